@@ -98,7 +98,8 @@ endif
 .PHONY: ui
 ui: all
 $(call obj,adapters/ui/page.c): | $(BUILD)/gen/ui_page.h
-# ... the schemas and a page for each rule of `check` become tables
+# ... the help texts, the schemas and a page for each rule of `check` become tables
+$(BUILD)/gen/embedded_help.c: $(sort $(wildcard adapters/cli/help/*.txt))
 $(BUILD)/gen/embedded_crds.c: crds/canary.yaml crds/metrictemplate.yaml crds/alertprovider.yaml
 $(BUILD)/gen/embedded_pages.c: $(sort $(wildcard docs/checks/CM*.md))
 # ... and a page that is missing stops the build (adapters/check/rules.c)
@@ -109,7 +110,7 @@ $(call obj,adapters/check/rules.c): | $(BUILD)/gen/pages.h
 $(BUILD)/gen/embedded_%.c: scripts/embed-table.sh
 	@mkdir -p $(@D)
 	@scripts/embed-table.sh embedded_$* $(filter-out $<,$^) >$@
-EMBEDDED := $(BUILD)/gen/embedded_crds.o $(BUILD)/gen/embedded_pages.o
+EMBEDDED := $(patsubst %,$(BUILD)/gen/embedded_%.o,help crds pages)
 $(EMBEDDED): $(BUILD)/gen/%.o: $(BUILD)/gen/%.c | $(BUILD)/.deps-build
 	$(CC) $(CFLAGS_ALL) -c -o $@ $<
 

@@ -11,7 +11,7 @@
 #include "adapters/base/diag.h"
 
 const struct option_spec common_options[] = {
-    {.name = "help", .letter = 'h', .help = "print this help and exit", .group = "General"},
+    {.name = "help", .letter = 'h', .group = "General"},
     {.name = NULL},
 };
 

@@ -1,6 +1,7 @@
 /*
- * adapters/cli/cli.h — the frame of the command line: one table per verb, from which --help, the man page,
- * the shell completions and docs/reference/cli.md are made.
+ * adapters/cli/cli.h — the frame of the command line. Each verb has a table here and its words in
+ * adapters/cli/help/VERB.txt (help_text.h). --help, the man page, the shell completions and
+ * docs/reference/cli.md are made from the two.
  */
 #ifndef COALMINE_CLI_CLI_H
 #define COALMINE_CLI_CLI_H
@@ -18,11 +19,17 @@ struct option_spec {
     const char *value;    /* "FILE", "N"; NULL = a switch */
     const char *choices;  /* "text|json|junit|tap", or NULL: checked and completed */
     const char *fallback; /* default as text for --help, or NULL */
-    const char *help;     /* one line */
     const char *group;    /* heading in --help, NULL = "Options" */
     bool repeats;
     bool hidden; /* kept for old scripts: only the manual lists it */
 };
+
+/* Rows that many verbs have. */
+/* clang-format off */
+#define OUTPUT_OPTION(forms) \
+    {.name = "output", .letter = 'o', .value = "FORM", .choices = (forms), .fallback = "text"}
+#define MESH_PROVIDER_OPTION {.name = "mesh-provider", .value = "NAME", .fallback = "istio"}
+/* clang-format on */
 
 /* A parsed command line. Values are borrowed from argv. */
 struct args {
@@ -38,11 +45,7 @@ struct args {
 
 struct verb {
     const char *name;
-    const char *summary; /* one line, no full stop */
-    const char *usage;   /* "[OPTION]... SCENARIO..." */
-    const char *about;   /* a paragraph */
-    const char *example; /* one runnable line */
-    const char *exits;   /* "0 …\n1 …": what each exit code means here, or NULL for the general table */
+    const char *usage;                 /* "[OPTION]... SCENARIO..." */
     const struct option_spec *options; /* ends with a NULL name */
     size_t values_min, values_max;     /* positional arguments; SIZE_MAX = any */
     bool single_dash;                  /* also accept -name, as Flagger does */

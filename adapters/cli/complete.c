@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "adapters/cli/help_text.h"
 #include "engine/deviation.h"
 
 /* Completions: verbs first, then the options of the verb, then choices, rollouts or verbs, else
@@ -124,7 +125,7 @@ static void zsh_option(FILE *out, const struct verb *verb, const struct option_s
         fprintf(out, "            '%s'{-%c,%s%s%s}'[", many, o->letter, dashes, o->name, equals);
     else
         fprintf(out, "            '%s%s%s%s[", many, dashes, o->name, equals);
-    shell_text(out, o->help, "[]:\\");
+    shell_text(out, help_of_option(verb, o).text, "[]:\\");
     putc(']', out);
     if (has_words(o)) {
         fprintf(out, ":%s:(", o->name);
@@ -144,7 +145,7 @@ void complete_zsh(FILE *out)
         out);
     for (size_t i = 0; verbs[i]; i++) {
         fprintf(out, "            '%s:", verbs[i]->name);
-        shell_text(out, verbs[i]->summary, ":\\");
+        shell_text(out, help_text(verbs[i]->name, "purpose").text, ":\\");
         fputs("'\n", out);
     }
     fputs("        )\n        _describe verb verbs\n        return\n    fi\n"
@@ -174,7 +175,7 @@ void complete_fish(FILE *out)
     fputs("# fish completion of coalmine, made by `coalmine help --completion fish`\n", out);
     for (size_t i = 0; verbs[i]; i++) {
         fprintf(out, "complete -c coalmine -n __fish_use_subcommand -f -a %s -d '", verbs[i]->name);
-        shell_text(out, verbs[i]->summary, "");
+        shell_text(out, help_text(verbs[i]->name, "purpose").text, "");
         fputs("'\n", out);
     }
     for (size_t i = 0; verbs[i]; i++) {
@@ -201,7 +202,7 @@ void complete_fish(FILE *out)
                     putc('\'', out);
                 }
                 fputs(" -d '", out);
-                shell_text(out, o->help, "");
+                shell_text(out, help_of_option(verbs[i], o).text, "");
                 fputs("'\n", out);
             }
         }

@@ -32,7 +32,7 @@ void complete_bash(FILE *out);
 void complete_zsh(FILE *out);
 void complete_fish(FILE *out);
 
-/* The meaning of the exit codes where a verb does not say otherwise. */
-extern const char *const exits_general;
+/* "-o, --output=text|json"; four blanks stand in for a missing letter. */
+void option_signature(char *text, size_t size, const struct option_spec *o, bool single_dash);
 
 #endif

@@ -18,20 +18,12 @@ int operator_ui_start(struct operator_ui *u, struct loop *l, const struct operat
 /* After the loop has ended. NULL is fine. */
 void operator_ui_free(struct operator_ui *u);
 
-#define OPERATOR_UI_OPTION(option, what, text)                                                     \
-    {                                                                                              \
-        .name = option, .value = what, .help = text, .group = "Web page"                           \
-    }
-#define OPERATOR_UI_OPTIONS                                                                        \
-    OPERATOR_UI_OPTION("ui-address", "[ADDRESS]:PORT", "serve the page of 'coalmine ui' here"),    \
-        {.name = "ui-host",                                                                        \
-         .value = "NAME",                                                                          \
-         .repeats = true,                                                                          \
-         .help = "a host name to accept besides localhost",                                        \
-         .group = "Web page"},                                                                     \
-        OPERATOR_UI_OPTION("ui-user-header", "NAME",                                               \
-                           "header in which the pod's login proxy names the user; without it the " \
-                           "page is read-only"),                                                   \
-        OPERATOR_UI_OPTION("ui-groups-header", "NAME", "header with the groups of that user")
+/* clang-format off */
+#define OPERATOR_UI_OPTIONS \
+    {.name = "ui-address", .value = "[ADDRESS]:PORT", .group = "Web page"}, \
+    {.name = "ui-host", .value = "NAME", .repeats = true, .group = "Web page"}, \
+    {.name = "ui-user-header", .value = "NAME", .group = "Web page"}, \
+    {.name = "ui-groups-header", .value = "NAME", .group = "Web page"}
+/* clang-format on */
 
 #endif

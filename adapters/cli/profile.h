@@ -10,22 +10,13 @@
 #include "adapters/cli/cli.h"
 #include "engine/deviation.h"
 
-#define PROFILE_OPTIONS                                                                            \
-    {.name = "profile",                                                                            \
-     .value = "NAME",                                                                              \
-     .choices = "default|flagger-1.44",                                                            \
-     .fallback = "default",                                                                        \
-     .help = "decide as Coalmine, or exactly as Flagger 1.44",                                     \
-     .group = "Profile"},                                                                          \
-        {.name = "deviate",                                                                        \
-         .value = "NAME",                                                                          \
-         .repeats = true,                                                                          \
-         .help = "switch this deviation from Flagger on (docs/engine/deviations.md)",              \
-         .group = "Profile"},                                                                      \
-    {                                                                                              \
-        .name = "comply", .value = "NAME", .repeats = true, .help = "switch this deviation off",   \
-        .group = "Profile"                                                                         \
-    }
+/* clang-format off */
+#define PROFILE_OPTIONS \
+    {.name = "profile", .value = "NAME", .choices = "default|flagger-1.44", \
+     .fallback = "default", .group = "Profile"}, \
+    {.name = "deviate", .value = "NAME", .repeats = true, .group = "Profile"}, \
+    {.name = "comply", .value = "NAME", .repeats = true, .group = "Profile"}
+/* clang-format on */
 
 /*
  * The deviations that the options ask for, starting from `base` where --profile is absent; options

@@ -7,12 +7,9 @@
 
 /* clang-format off */
 #define BUDGET_OPTIONS \
-    {.name = "max-weight", .value = "PERCENT", .group = "Budget", \
-     .help = "the most traffic that a version may have when it fails a check"}, \
-    {.name = "gone-within", .value = "DURATION", .group = "Budget", \
-     .help = "how long a failing version may keep users after its first failed check"}, \
-    {.name = "done-within", .value = "DURATION", .group = "Budget", \
-     .help = "how long a healthy release may take"}
+    {.name = "max-weight", .value = "PERCENT", .group = "Budget"}, \
+    {.name = "gone-within", .value = "DURATION", .group = "Budget"}, \
+    {.name = "done-within", .value = "DURATION", .group = "Budget"}
 /* clang-format on */
 
 /* Both return false after a usage error. */

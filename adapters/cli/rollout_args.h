@@ -17,10 +17,4 @@ bool rollout_args_read(const struct args *args, struct arena *arena, const char 
 /* The namespace, once the cluster is known. */
 const char *rollout_namespace(const struct rollout_name *r, const struct kube_config *config);
 
-#define NAMESPACE_OPTION                                                                           \
-    {                                                                                              \
-        .name = "namespace", .letter = 'n', .value = "NAME", .help = "the rollout's namespace",    \
-        .fallback = "the context's"                                                                \
-    }
-
 #endif

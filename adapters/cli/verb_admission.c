@@ -116,40 +116,17 @@ static int run(const struct args *args)
 
 const struct verb verb_admission = {
     .name = "admission",
-    .summary = "keep broken and harmful Canaries out of a cluster",
     .usage = "[OPTION]...",
-    .about =
-        "A validating admission webhook at POST /validate. It refuses a new or changed Canary if "
-        "coalmine check "
-        "finds an error in it, or if coalmine prove finds a story in which it breaks the budget. "
-        "Aborts, pauses and "
-        "deletions always pass. The chart runs it with admission.enabled (docs/whatif/prove.md).",
-    .example = "coalmine admission --tls-cert tls.crt --tls-key tls.key --max-weight 30",
-    .exits = "0  stopped by SIGTERM or SIGINT\n2  wrong usage\n3  the certificate cannot be "
-             "read\n4  the port cannot be opened",
     .options =
         (const struct option_spec[]){
-            {.name = "port",
-             .value = "N",
-             .fallback = "8443",
-             .help = "listen on this port; 0 = any free one"},
-            {.name = "address",
-             .value = "IP",
-             .help = "listen on this address only; default: on all"},
-            {.name = "tls-cert",
-             .value = "FILE",
-             .help = "serve HTTPS; a renewed file counts within a minute, or after SIGHUP"},
-            {.name = "tls-key", .value = "FILE", .help = "the key of that certificate"},
-            {.name = "timeout",
-             .value = "DURATION",
-             .fallback = "1s",
-             .help = "admit with a warning if a review takes longer"},
-            {.name = "warn-only", .help = "refuse nothing, and give the reasons as warnings"},
-            {.name = "mesh-provider",
-             .value = "NAME",
-             .fallback = "istio",
-             .help = "the provider of Canaries that name none"},
-            {.name = "no-cross-namespace-refs", .help = "the operator runs with this option"},
+            {.name = "port", .value = "N", .fallback = "8443"},
+            {.name = "address", .value = "IP"},
+            {.name = "tls-cert", .value = "FILE"},
+            {.name = "tls-key", .value = "FILE"},
+            {.name = "timeout", .value = "DURATION", .fallback = "1s"},
+            {.name = "warn-only"},
+            MESH_PROVIDER_OPTION,
+            {.name = "no-cross-namespace-refs"},
             BUDGET_OPTIONS,
             PROFILE_OPTIONS,
             {.name = NULL},

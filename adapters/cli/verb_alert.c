@@ -135,23 +135,12 @@ static int run(const struct args *args)
 
 const struct verb verb_alert = {
     .name = "alert",
-    .summary = "send a test message to the chat of an AlertProvider",
     .usage = "[OPTION]... FILE|FOLDER|GLOB|-...",
-    .about = "Sends one message to each AlertProvider in the files, as the operator would. Include "
-             "the Secret that holds the address: `kubectl get secret slack -o yaml | coalmine "
-             "alert slack.yaml -`.",
-    .example = "coalmine alert slack.yaml --severity error",
-    .exits = "0  every chat accepted the message\n1  a chat refused it\n2  wrong usage\n3  a file "
-             "cannot be read, is not valid, or lacks the address\n4  a chat cannot be reached",
     .options =
         (const struct option_spec[]){
-            {.name = "severity",
-             .value = "NAME",
-             .choices = "info|warn|error",
-             .fallback = "info",
-             .help = "the message's severity"},
-            {.name = "message", .value = "TEXT", .help = "what to say"},
-            {.name = "ui-url", .value = "URL", .help = "a link to this page, as in alerts"},
+            {.name = "severity", .value = "NAME", .choices = "info|warn|error", .fallback = "info"},
+            {.name = "message", .value = "TEXT"},
+            {.name = "ui-url", .value = "URL"},
             {.name = NULL},
         },
     .values_min = 1,

@@ -193,43 +193,14 @@ static int run(const struct args *args)
 
 const struct verb verb_cluster = {
     .name = "cluster",
-    .summary = "serve the simulated Kubernetes API for experiments",
     .usage = "[OPTION]...",
-    .about = "Serves a Kubernetes API without a cluster behind it: objects, watches, schemas, "
-             "garbage collection and the "
-             "controllers of Deployments, DaemonSets and HPAs are simulated, pods become ready "
-             "after a second (never, when "
-             "labelled test/ready=never) and nothing runs in them. A Service annotated "
-             "test/backend=http://HOST:PORT leads there when it is reached through the API. "
-             "Everything is kept in memory "
-             "and forgotten at the end. It "
-             "speaks plain HTTP; the bearer token is taken as the user's name, and only admin (the "
-             "default) may do everything.",
-    .example = "coalmine cluster --apply crds/ --write-kubeconfig kubeconfig",
-    .exits = "0  stopped by SIGINT or SIGTERM\n1  a manifest of --apply was refused\n2  wrong "
-             "usage\n3  a file could not be "
-             "read\n4  the port could not be opened",
     .options =
         (const struct option_spec[]){
-            {.name = "port",
-             .value = "N",
-             .fallback = "8001",
-             .help = "TCP port; 0 = any free one, printed on stdout"},
-            {.name = "address",
-             .value = "ADDRESS",
-             .fallback = "127.0.0.1",
-             .help = "numeric address to listen on"},
-            {.name = "apply",
-             .value = "FILE",
-             .repeats = true,
-             .help = "a file or folder to begin with (CRDs, workloads, Canaries)"},
-            {.name = "write-kubeconfig",
-             .value = "FILE",
-             .help = "write a kubeconfig for this cluster"},
-            {.name = "seed",
-             .value = "N",
-             .fallback = "1",
-             .help = "seed of generated names and identifiers"},
+            {.name = "port", .value = "N", .fallback = "8001"},
+            {.name = "address", .value = "ADDRESS", .fallback = "127.0.0.1"},
+            {.name = "apply", .value = "FILE", .repeats = true},
+            {.name = "write-kubeconfig", .value = "FILE"},
+            {.name = "seed", .value = "N", .fallback = "1"},
             {.name = NULL},
         },
     .values_min = 0,

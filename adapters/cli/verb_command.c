@@ -124,48 +124,30 @@ static int run_one_or_all(const struct args *args)
 
 /* Only pause and resume have the first one. */
 static const struct option_spec options[] = {
-    {.name = "all", .help = "every Canary of the cluster, or of --namespace"},
-    NAMESPACE_OPTION,
-    {.name = "reason", .letter = 'm', .value = "TEXT", .help = "why; kept in the Event"},
-    {.name = "who", .value = "NAME", .help = "the name to record", .fallback = "user@host"},
-    {.name = "revision",
-     .value = "HASH",
-     .help = "the release that you mean, as in status.lastAppliedSpec",
-     .fallback = "the current one"},
-    {.name = "output",
-     .letter = 'o',
-     .value = "FORM",
-     .choices = "text|json",
-     .fallback = "text",
-     .help = "how to print"},
-    {.name = "kubeconfig", .value = "FILE", .help = "kubeconfig of the cluster"},
-    {.name = "context", .value = "NAME", .help = "context of the kubeconfig"},
-    {0}};
+    {.name = "all"},
+    {.name = "namespace", .letter = 'n', .value = "NAME", .fallback = "the context's"},
+    {.name = "reason", .letter = 'm', .value = "TEXT"},
+    {.name = "who", .value = "NAME", .fallback = "user@host"},
+    {.name = "revision", .value = "HASH", .fallback = "the current one"},
+    OUTPUT_OPTION("text|json"),
+    {.name = "kubeconfig", .value = "FILE"},
+    {.name = "context", .value = "NAME"},
+    {0},
+};
 
-#define COMMAND(verb_name, has_all, short_text, long_text, reason)                                 \
+#define COMMAND(verb_name, has_all)                                                                \
     const struct verb verb_##verb_name = {                                                         \
         .name = #verb_name,                                                                        \
-        .summary = short_text,                                                                     \
         .usage =                                                                                   \
             (has_all) ? "[OPTION]... [NAMESPACE/]NAME|--all" : "[OPTION]... [NAMESPACE/]NAME",     \
-        .about = long_text " An Event records who asked and why (docs/operations/steering.md).",   \
-        .example = "coalmine " #verb_name " prod/podinfo --reason '" reason "'",                   \
-        .exits = "0  the command was recorded\n1  there is nothing to do\n2  wrong usage\n3  no "  \
-                 "kubeconfig\n4  the API server refused or could not be reached",                  \
         .options = &options[!(has_all)],                                                           \
         .values_min = !(has_all),                                                                  \
         .values_max = 1,                                                                           \
         .run = (has_all) ? run_one_or_all : run,                                                   \
     }
 
-COMMAND(promote, false, "promote a canary now, whatever its analysis says",
-        "Ends the analysis of a rollout under way and promotes the new revision.", "seen it work");
-COMMAND(abort, false, "roll a canary back now", "Sends all traffic back to the primary.",
-        "checkout is broken");
-COMMAND(retry, false, "try a failed revision again", "Restarts the rollout of a failed revision.",
-        "the database is back");
-COMMAND(pause, true, "hold a rollout where it is", "Keeps weights and phase until it is resumed.",
-        "wait for the sale to end");
-COMMAND(resume, true, "continue a paused rollout",
-        "Continues with the next tick. --all resumes what `pause --all` has paused.",
-        "the sale is over");
+COMMAND(promote, false);
+COMMAND(abort, false);
+COMMAND(retry, false);
+COMMAND(pause, true);
+COMMAND(resume, true);

@@ -169,22 +169,11 @@ static int run(const struct args *args)
 
 const struct verb verb_convert = {
     .name = "convert",
-    .summary = "rewrite a Canary for another provider",
     .usage = "--provider P [OPTION]... FILE|-...",
-    .about = "Rewrites the Canaries in the files for another mesh, ingress or gateway, and prints "
-             "the result. Release steps, comments and other objects stay the same. Settings that "
-             "the new provider lacks are removed and reported with their lines. Include the "
-             "Ingress for its hosts and paths, and the Gateway to attach the route to.",
-    .example = "coalmine convert --provider gatewayapi:v1 canary.yaml ingress.yaml",
-    .exits = "0  converted, and nothing is lost\n"
-             "1  converted, but something is lost or has to be added by hand: stderr names it\n"
-             "2  wrong usage\n3  a file cannot be read, or holds no Canary",
     .options =
         (const struct option_spec[]){
-            {.name = "provider", .value = "P", .help = "the new provider"},
-            {.name = "gateway",
-             .value = "[NAMESPACE/]NAME",
-             .help = "the Gateway that serves the route (the first one in the files)"},
+            {.name = "provider", .value = "P"},
+            {.name = "gateway", .value = "[NAMESPACE/]NAME"},
             {.name = NULL},
         },
     .values_min = 1,

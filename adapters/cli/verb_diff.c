@@ -382,45 +382,19 @@ static int run(const struct args *args)
 
 const struct verb verb_diff = {
     .name = "diff",
-    .summary = "what a change of a Canary means for its releases, as Markdown",
     .usage = "[OPTION]... BEFORE AFTER",
-    .about = "Compares two Canaries, or two folders by name, as a comment for a pull request. It "
-             "sweeps both policies, and plays the releases of --record and --scenarios under "
-             "each.\n\nA scenario gets the policy's spec and annotations, and keeps its names, "
-             "targetRef and events. Its `expect:` is ignored. Scenarios that do not fit are listed "
-             "with the reason.",
-    .example =
-        "coalmine diff docs/whatif/gloo.yaml docs/whatif/nginx.yaml --scenarios scenarios/demo",
-    .exits =
-        "0  compared, whatever came out\n1  --exit-code: a release of the corpus ends differently, "
-        "or "
-        "verdicts are right less often\n2  wrong usage\n3  a file cannot be read or is not valid",
     .options =
         (const struct option_spec[]){
-            {.name = "scenarios",
-             .value = "PATH",
-             .repeats = true,
-             .help = "a scenario, or a folder of them: the corpus of releases"},
-            {.name = "record",
-             .value = "FLIGHT.db",
-             .repeats = true,
-             .help = "a flight record: which of its releases would have ended differently?"},
+            {.name = "scenarios", .value = "PATH", .repeats = true},
+            {.name = "record", .value = "FLIGHT.db", .repeats = true},
             {.name = "output",
              .letter = 'o',
              .value = "FORM",
              .choices = "markdown|text|json",
-             .fallback = "markdown",
-             .help = "how to print"},
-            {.name = "exit-code",
-             .help = "the answer is no when the change is for the worse; see below"},
-            {.name = "rps",
-             .value = "LIST",
-             .fallback = "1,20",
-             .help = "requests per second to the service"},
-            {.name = "error-rate",
-             .value = "LIST",
-             .fallback = "0.001,0.05",
-             .help = "share of the new version's requests that fail"},
+             .fallback = "markdown"},
+            {.name = "exit-code"},
+            {.name = "rps", .value = "LIST", .fallback = "1,20"},
+            {.name = "error-rate", .value = "LIST", .fallback = "0.001,0.05"},
             WHATIF_OPTIONS,
             PROFILE_OPTIONS,
             {.name = NULL},

@@ -162,29 +162,11 @@ static int run(const struct args *args)
 
 const struct verb verb_explain = {
     .name = "explain",
-    .summary = "what a Canary will do: weights, times, exposure, webhooks",
     .usage = "[OPTION]... FILE|FOLDER|GLOB|-...",
-    .about =
-        "Plays each Canary with a healthy release, and once for each weight at which a release may "
-        "turn bad. Shows the weights with their times, how long a promotion or rollback takes, how "
-        "much traffic meets the new version, and when each webhook is called. Where Flagger 1.44 "
-        "differs, it shows both.\n\nPods are ready at once and gates are open. Times count from "
-        "the tick that finds the new revision, up to one interval after the deploy.",
-    .example = "coalmine explain podinfo-canary.yaml",
-    .exits = "0  explained, whatever the rollout does\n2  wrong usage\n3  a file cannot be read, "
-             "is not valid, or holds no Canary",
     .options =
         (const struct option_spec[]){
-            {.name = "output",
-             .letter = 'o',
-             .value = "FORM",
-             .choices = "text|markdown|json",
-             .fallback = "text",
-             .help = "output format; markdown suits pull requests"},
-            {.name = "mesh-provider",
-             .value = "NAME",
-             .fallback = "istio",
-             .help = "the provider of Canaries that name none"},
+            OUTPUT_OPTION("text|markdown|json"),
+            MESH_PROVIDER_OPTION,
             PROFILE_OPTIONS,
             {.name = NULL},
         },

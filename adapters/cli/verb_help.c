@@ -35,19 +35,12 @@ static int run(const struct args *args)
 
 const struct verb verb_help = {
     .name = "help",
-    .summary = "help on a verb, the manual, shell completions",
     .usage = "[OPTION]... [VERB]",
-    .about = "Prints a verb's help, the man page, the reference page or shell completions.",
-    .example = "source <(coalmine help --completion bash)",
-    .exits = "0  printed\n2  wrong usage",
     .options =
         (const struct option_spec[]){
-            {.name = "man", .help = "print the man page coalmine(1)"},
-            {.name = "markdown", .help = "print docs/reference/cli.md"},
-            {.name = "completion",
-             .value = "SHELL",
-             .choices = "bash|zsh|fish",
-             .help = "print the completions for a shell"},
+            {.name = "man"},
+            {.name = "markdown"},
+            {.name = "completion", .value = "SHELL", .choices = "bash|zsh|fish"},
             {.name = NULL},
         },
     .values_min = 0,

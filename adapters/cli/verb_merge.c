@@ -56,20 +56,10 @@ static int run(const struct args *args)
 
 const struct verb verb_merge = {
     .name = "merge",
-    .summary = "join the shards of a sweep",
     .usage = "[OPTION]... SHARD.json...",
-    .about =
-        "Joins all outputs of `coalmine sweep --output json --shard I/N` into the same bytes as "
-        "one sweep. --db adds them to a SQLite database instead.",
-    .example = "coalmine merge shard-*.json",
-    .exits = "0  joined\n2  wrong usage\n3  a file cannot be read, or is no shard of the same "
-             "sweep\n4  the "
-             "database cannot be written",
     .options =
         (const struct option_spec[]){
-            {.name = "db",
-             .value = "FILE",
-             .help = "add the sweep to a SQLite database instead of printing it"},
+            {.name = "db", .value = "FILE"},
             {.name = NULL},
         },
     .values_min = 1,

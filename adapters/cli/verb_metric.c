@@ -458,45 +458,20 @@ static int run(const struct args *args)
 
 const struct verb verb_metric = {
     .name = "metric",
-    .summary = "query a metric and show its verdict",
     .usage = "--canary=FILE [OPTION]... [FILE|NAME]...",
-    .about = "Runs a MetricTemplate's query for a Canary and shows the value, its window, the "
-             "bounds and the verdict. NAME is a metric of the Canary, request-success-rate or "
-             "request-duration. Without one, it queries the templates in the files, or else all "
-             "the Canary's metrics. Secrets come from the files or standard input (-), cloud "
-             "credentials from the environment.",
-    .example = "coalmine metric error-rate.yaml --canary canary.yaml",
-    .exits = "0  every metric passes\n1  a value is beyond its bounds, or there is none\n2  wrong "
-             "usage\n3  a file cannot be read, is not valid, or lacks a Secret\n4  a source cannot "
-             "be read",
     .options =
         (const struct option_spec[]){
-            {.name = "canary", .value = "FILE", .help = "the Canary (required)"},
-            {.name = "name", .value = "NAME", .help = "which Canary, if FILE has several"},
-            {.name = "at",
-             .value = "TIME",
-             .help = "query this time (RFC 3339); an error if the query sets its own"},
-            {.name = "watch", .help = "repeat every analysis interval"},
-            {.name = "checks", .value = "N", .help = "stop after N checks"},
-            {.name = "metrics-server",
-             .value = "URL",
-             .fallback = "http://prometheus:9090",
-             .help = "Prometheus for metrics without a template; spec.metricsServer comes first"},
-            {.name = "mesh-provider",
-             .value = "NAME",
-             .fallback = "istio",
-             .help = "the provider of Canaries that name none"},
-            {.name = "allow-link-local", .help = "allow link-local sources and credential agents"},
-            {.name = "kubeconfig",
-             .value = "FILE",
-             .help = "the cluster, for keptn and externalmetrics"},
-            {.name = "context", .value = "NAME", .help = "its context"},
-            {.name = "output",
-             .letter = 'o',
-             .value = "FORMAT",
-             .choices = "text|json",
-             .fallback = "text",
-             .help = "text, or one JSON object for each answer"},
+            {.name = "canary", .value = "FILE"},
+            {.name = "name", .value = "NAME"},
+            {.name = "at", .value = "TIME"},
+            {.name = "watch"},
+            {.name = "checks", .value = "N"},
+            {.name = "metrics-server", .value = "URL", .fallback = "http://prometheus:9090"},
+            MESH_PROVIDER_OPTION,
+            {.name = "allow-link-local"},
+            {.name = "kubeconfig", .value = "FILE"},
+            {.name = "context", .value = "NAME"},
+            OUTPUT_OPTION("text|json"),
             PROFILE_OPTIONS,
             {.name = NULL},
         },

@@ -206,42 +206,14 @@ static int run(const struct args *args)
 
 const struct verb verb_mutate = {
     .name = "mutate",
-    .summary = "inject twelve faults: which of them would this policy promote?",
     .usage = "[OPTION]... FILE|FOLDER|GLOB|-...",
-    .about =
-        "Plays twelve broken releases many times: errors of several kinds, slow answers, missing "
-        "metrics and empty tests. A fault is caught if at most a share --miss of its rollouts is "
-        "promoted or never ends. --latency defaults to 50,200.",
-    .example = "coalmine mutate --rps 20 docs/whatif/gloo.yaml",
-    .exits =
-        "0  every fault that must be caught is\n1  one of them is promoted\n2  wrong usage\n3  a "
-        "file cannot be read or is not valid",
     .options =
         (const struct option_spec[]){
-            {.name = "must",
-             .value = "FAULT",
-             .repeats = true,
-             .help = "faults that must be caught (default: all-errors, half-errors, "
-                     "five-percent-errors, slow-10x, metrics-down, hook-tests-nothing)"},
-            {.name = "miss",
-             .value = "SHARE",
-             .fallback = "0.05",
-             .help = "how many rollouts of a fault may be promoted"},
-            {.name = "rps",
-             .value = "R",
-             .fallback = "20",
-             .help = "requests per second to the service"},
-            {.name = "error-rate",
-             .value = "E",
-             .help = "ignored, because each fault has its own",
-             .hidden = true,
-             .group = "Model"},
-            {.name = "output",
-             .letter = 'o',
-             .value = "FORM",
-             .choices = "text|json",
-             .fallback = "text",
-             .help = "how to print"},
+            {.name = "must", .value = "FAULT", .repeats = true},
+            {.name = "miss", .value = "SHARE", .fallback = "0.05"},
+            {.name = "rps", .value = "R", .fallback = "20"},
+            {.name = "error-rate", .value = "E", .hidden = true, .group = "Model"},
+            OUTPUT_OPTION("text|json"),
             WHATIF_OPTIONS,
             PROFILE_OPTIONS,
             {.name = NULL},

@@ -630,17 +630,9 @@ static int run(const struct args *args)
     return rc;
 }
 
-#define FLAG(flag, what, otherwise, text)                                                          \
-    {                                                                                              \
-        .name = flag, .value = what, .fallback = otherwise, .help = text                           \
-    }
-#define SWITCH(flag, text)                                                                         \
-    {                                                                                              \
-        .name = flag, .help = text                                                                 \
-    }
 #define UNUSED(flag, what)                                                                         \
     {                                                                                              \
-        .name = flag, .value = what, .help = "no effect", .group = "Flags of Flagger's libraries"  \
+        .name = flag, .value = what, .group = "Flags of Flagger's libraries"                       \
     }
 /* What the flag packages of Flagger's libraries add. */
 #define KLOG_FLAGS                                                                                 \
@@ -650,103 +642,73 @@ static int run(const struct args *args)
         UNUSED("log_dir", "DIR"), UNUSED("log_file", "FILE"), UNUSED("log_file_max_size", "N"),    \
         UNUSED("one_output", NULL), UNUSED("skip_headers", NULL),                                  \
         UNUSED("skip_log_headers", NULL), UNUSED("add_dir_header", NULL)
-#define CHAT(flag, what, text)                                                                     \
-    {                                                                                              \
-        .name = flag, .value = what, .help = text, .group = "Alerts"                               \
-    }
 
 const struct verb verb_operator = {
     .name = "operator",
-    .summary = "run rollouts in a Kubernetes cluster",
     .usage = "[OPTION]...",
-    .about = "Watches Canaries and runs their rollouts. Accepts Flagger's flags, with one dash or "
-             "two. SLACK_URL, SLACK_TOKEN, SLACK_PROXY_URL, MSTEAMS_URL, MSTEAMS_PROXY_URL and "
-             "EVENT_WEBHOOK_URL override their flags. HTTP_PROXY, HTTPS_PROXY and NO_PROXY work as "
-             "in Go. All state is in the Canaries, so it is safe to kill; SIGTERM lets running "
-             "ticks finish.",
-    .example = "coalmine operator --mesh-provider kubernetes --metrics-server "
-               "http://localhost:9090 --dry-run",
-    .exits = "0  stopped by SIGINT or SIGTERM; with --once: no rollout would start\n1  leadership "
-             "was lost; with --once: one would, or would begin again\n2  wrong usage\n4  the API "
-             "server or the port could not be used",
     .single_dash = true,
     .options =
         (const struct option_spec[]){
-            FLAG("kubeconfig", "FILE", NULL, "kubeconfig of the cluster"),
-            FLAG("context", "NAME", NULL, "context of the kubeconfig"),
-            FLAG("master", "URL", NULL, "API server, instead of the kubeconfig's"),
-            FLAG("kubeconfig-service-mesh", "FILE", NULL, "kubeconfig of the mesh's cluster"),
-            FLAG("kubeconfig-qps", "N", "100", "requests per second to the API server"),
-            FLAG("kubeconfig-burst", "N", "250", "requests in a burst"),
-            FLAG("kube-api-qps", "N", NULL, "the same as --kubeconfig-qps"),
-            FLAG("kube-api-burst", "N", NULL, "the same as --kubeconfig-burst"),
-            FLAG("namespace", "NAME", NULL, "watch this namespace only"),
-            FLAG("mesh-provider", "NAME", "istio", "provider of Canaries that name none"),
-            FLAG("metrics-server", "URL", "http://prometheus:9090", "Prometheus"),
-            FLAG("control-loop-interval", "DURATION", "10s",
-                 "how often to look for new Canaries (profile flagger-1.44)"),
-            FLAG("port", "N", "8080", "port of /metrics, /healthz and /readyz"),
-            FLAG("ticks", "N", "64", "concurrent ticks"),
-            FLAG("max-rollouts", "N", "no limit",
-                 "rollouts under way at once; others wait for a turn"),
-            FLAG("max-rollouts-per-namespace", "LIST", "no limit",
-                 "the same in each namespace; 2,shop=5 allows 5 in shop and 2 elsewhere"),
-            FLAG("selector-labels", "LIST", "app,name,app.kubernetes.io/name",
-                 "labels that select the pods of a workload"),
-            FLAG("include-label-prefix", "LIST", NULL,
-                 "prefixes of labels and annotations that are copied to the primary, * = all"),
-            FLAG("ingress-annotations-prefix", "PREFIX", "nginx.ingress.kubernetes.io",
-                 "of the annotations of ingress-nginx"),
-            FLAG("ingress-class", "NAME", NULL, "class of Contour's HTTPProxy"),
+            {.name = "kubeconfig", .value = "FILE"},
+            {.name = "context", .value = "NAME"},
+            {.name = "master", .value = "URL"},
+            {.name = "kubeconfig-service-mesh", .value = "FILE"},
+            {.name = "kubeconfig-qps", .value = "N", .fallback = "100"},
+            {.name = "kubeconfig-burst", .value = "N", .fallback = "250"},
+            {.name = "kube-api-qps", .value = "N"},
+            {.name = "kube-api-burst", .value = "N"},
+            {.name = "namespace", .value = "NAME"},
+            MESH_PROVIDER_OPTION,
+            {.name = "metrics-server", .value = "URL", .fallback = "http://prometheus:9090"},
+            {.name = "control-loop-interval", .value = "DURATION", .fallback = "10s"},
+            {.name = "port", .value = "N", .fallback = "8080"},
+            {.name = "ticks", .value = "N", .fallback = "64"},
+            {.name = "max-rollouts", .value = "N", .fallback = "no limit"},
+            {.name = "max-rollouts-per-namespace", .value = "LIST", .fallback = "no limit"},
+            {.name = "selector-labels",
+             .value = "LIST",
+             .fallback = "app,name,app.kubernetes.io/name"},
+            {.name = "include-label-prefix", .value = "LIST"},
+            {.name = "ingress-annotations-prefix",
+             .value = "PREFIX",
+             .fallback = "nginx.ingress.kubernetes.io"},
+            {.name = "ingress-class", .value = "NAME"},
             {.name = "enable-config-tracking",
              .value = "BOOL",
              .choices = "true|false",
-             .fallback = "true",
-             .help = "track and copy ConfigMaps and Secrets"},
-            SWITCH("enable-leader-election", "work only while holding the Lease"),
-            FLAG("leader-election-namespace", "NAME", NULL,
-                 "namespace of the Lease, unless --namespace is given; default: kube-system"),
-            FLAG("cluster-name", "NAME", NULL, "named in alerts"),
-            SWITCH("no-cross-namespace-refs", "refuse references into other namespaces"),
-            SWITCH("allow-cross-namespace-refs", "allow them (the default)"),
-            SWITCH("allow-link-local",
-                   "allow link-local and metadata addresses for hooks and metric servers"),
-            SWITCH("dry-run", "decide and log, but change nothing and call nobody"),
-            SWITCH("once", "with --dry-run: look at each Canary once, say which would start a "
-                           "rollout, and end; exit 1 when one would"),
-            FLAG("log-level", "LEVEL", "info", "debug, info, warn, error"),
+             .fallback = "true"},
+            {.name = "enable-leader-election"},
+            {.name = "leader-election-namespace", .value = "NAME"},
+            {.name = "cluster-name", .value = "NAME"},
+            {.name = "no-cross-namespace-refs"},
+            {.name = "allow-cross-namespace-refs"},
+            {.name = "allow-link-local"},
+            {.name = "dry-run"},
+            {.name = "once"},
+            {.name = "log-level", .value = "LEVEL", .fallback = "info"},
             {.name = "zap-encoding",
              .value = "NAME",
              .choices = "json|console",
-             .fallback = "json",
-             .help = "log format"},
-            SWITCH("version", "print the version and exit"),
+             .fallback = "json"},
+            {.name = "version"},
             OPERATOR_UI_OPTIONS,
             KLOG_FLAGS,
             PROFILE_OPTIONS,
-            {.name = "record",
-             .value = "FILE",
-             .help = "record every tick in this SQLite file, for 'coalmine replay'",
-             .group = "Flight recorder"},
-            {.name = "record-size",
-             .value = "MIB",
-             .fallback = "256",
-             .help = "drop the oldest ticks beyond this size",
-             .group = "Flight recorder"},
+            {.name = "record", .value = "FILE", .group = "Flight recorder"},
+            {.name = "record-size", .value = "MIB", .fallback = "256", .group = "Flight recorder"},
             {.name = "record-keep",
              .value = "DURATION",
              .fallback = "336h",
-             .help = "drop older ticks",
              .group = "Flight recorder"},
-            CHAT("event-webhook", "URL", "hook that gets every event"),
-            CHAT("slack-url", "URL", "Slack hook for Canaries without alerts of their own"),
-            CHAT("slack-token", "TOKEN", "Slack bot token"),
-            CHAT("slack-proxy-url", "URL", "proxy for Slack"),
-            CHAT("slack-user", "NAME", "name of the sender"),
-            CHAT("slack-channel", "NAME", "channel"),
-            CHAT("msteams-url", "URL", "Microsoft Teams hook, in place of Slack"),
-            CHAT("msteams-proxy-url", "URL", "proxy for Teams"),
-            CHAT("ui-url", "URL", "address of the page of `coalmine ui`, for links in alerts"),
+            {.name = "event-webhook", .value = "URL", .group = "Alerts"},
+            {.name = "slack-url", .value = "URL", .group = "Alerts"},
+            {.name = "slack-token", .value = "TOKEN", .group = "Alerts"},
+            {.name = "slack-proxy-url", .value = "URL", .group = "Alerts"},
+            {.name = "slack-user", .value = "NAME", .group = "Alerts"},
+            {.name = "slack-channel", .value = "NAME", .group = "Alerts"},
+            {.name = "msteams-url", .value = "URL", .group = "Alerts"},
+            {.name = "msteams-proxy-url", .value = "URL", .group = "Alerts"},
+            {.name = "ui-url", .value = "URL", .group = "Alerts"},
             {0},
         },
     .run = run,

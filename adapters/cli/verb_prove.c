@@ -222,62 +222,22 @@ static int run(const struct args *args)
 
 const struct verb verb_prove = {
     .name = "prove",
-    .summary = "what can never happen to a release, whatever happens around it",
     .usage = "[OPTION]... FILE|FOLDER|GLOB|-...",
-    .about = "Tries every answer that gates, metrics and pods can give to the engine, at every "
-             "tick of a release. "
-             "It adds mishaps: failed calls, crashes, newer versions, commands and routes changed "
-             "by hand. Then it "
-             "says how much traffic a failing version can get and for how long, what a promotion "
-             "needs, and how long "
-             "a release can take.\n\nEach ✗ comes with the shortest story that shows it, as a "
-             "scenario for "
-             "coalmine simulate and coalmine test. A budget or --against makes it a check for CI.",
-    .example = "coalmine prove scenarios/demo/bad.yaml --max-weight 50 --gone-within 5m",
-    .exits = "0  explored, and within the budget\n1  over the budget, worse than --against, or any "
-             "✗ with --strict\n"
-             "2  wrong usage\n3  a file cannot be read, is not valid, or holds no Canary\n"
-             "4  no answer within the limit, or a story cannot be written",
     .options =
         (const struct option_spec[]){
-            {.name = "against",
-             .value = "OLD",
-             .help = "does the policy ever expose users more than the one in this file or folder?"},
-            {.name = "stories",
-             .value = "FOLDER",
-             .fallback = STORY_FOLDER,
-             .help = "where to write the scenario of each ✗"},
-            {.name = "no-stories", .help = "write no files"},
-            {.name = "rules", .help = "also list the rules of the engine that hold"},
-            {.name = "output",
-             .letter = 'o',
-             .value = "FORM",
-             .choices = "text|json",
-             .fallback = "text",
-             .help = "how to print"},
-            {.name = "name", .value = "NAME", .help = "only the Canary of this name"},
-            {.name = "mesh-provider",
-             .value = "NAME",
-             .fallback = "istio",
-             .help = "the provider of Canaries that name none"},
+            {.name = "against", .value = "OLD"},
+            {.name = "stories", .value = "FOLDER", .fallback = STORY_FOLDER},
+            {.name = "no-stories"},
+            {.name = "rules"},
+            OUTPUT_OPTION("text|json"),
+            {.name = "name", .value = "NAME"},
+            MESH_PROVIDER_OPTION,
             BUDGET_OPTIONS,
-            {.name = "strict", .help = "every ✗ fails the check", .group = "Budget"},
-            {.name = "mishaps",
-             .value = "N",
-             .fallback = "1",
-             .help = "how many mishaps may come together",
-             .group = "Depth"},
-            {.name = "turns",
-             .help = "also prove that releases keep the operator's --max-rollouts",
-             .group = "Depth"},
-            {.name = "exact",
-             .help = "tell all counts of checks apart; slow, with the same claims",
-             .group = "Depth"},
-            {.name = "max-states",
-             .value = "N",
-             .fallback = "250000",
-             .help = "stop there, and say what is known so far",
-             .group = "Depth"},
+            {.name = "strict", .group = "Budget"},
+            {.name = "mishaps", .value = "N", .fallback = "1", .group = "Depth"},
+            {.name = "turns", .group = "Depth"},
+            {.name = "exact", .group = "Depth"},
+            {.name = "max-states", .value = "N", .fallback = "250000", .group = "Depth"},
             PROFILE_OPTIONS,
             {.name = NULL},
         },

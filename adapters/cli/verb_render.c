@@ -310,33 +310,19 @@ static int run(const struct args *args)
 
 const struct verb verb_render = {
     .name = "render",
-    .summary = "print the objects a Canary produces",
     .usage = "[OPTION]... FILE|FOLDER|GLOB|-...",
-    .about = "Prints each Canary's Services and mesh or ingress objects: at rest, at a weight, or "
-             "after a step. It needs no cluster, so include what the provider starts from: the "
-             "target, the Ingress for nginx and skipper, the ApisixRoute for apisix.",
-    .example = "coalmine render canary.yaml --step 2",
-    .exits = "0  printed\n1  a Canary cannot be rendered\n2  wrong usage\n3  a file cannot be "
-             "read, is not valid, or holds no Canary",
     .options =
         (const struct option_spec[]){
-            {.name = "weight", .value = "N", .help = "with N percent of the traffic on the canary"},
-            {.name = "step",
-             .value = "K",
-             .help = "after step K (from 1) of a rollout without failures"},
-            {.name = "provider",
-             .value = "P",
-             .help = "override spec.provider (istio if neither is set)"},
-            {.name = "name", .value = "NAME", .help = "only the Canary of this name"},
-            {.name = "ingress-class",
-             .value = "CLASS",
-             .help = "ingressClassName of Contour's HTTPProxy"},
+            {.name = "weight", .value = "N"},
+            {.name = "step", .value = "K"},
+            {.name = "provider", .value = "P"},
+            {.name = "name", .value = "NAME"},
+            {.name = "ingress-class", .value = "CLASS"},
             {.name = "output",
              .letter = 'o',
              .value = "FORMAT",
              .choices = "yaml|json",
-             .fallback = "yaml",
-             .help = "YAML documents, or one JSON List"},
+             .fallback = "yaml"},
             PROFILE_OPTIONS,
             {.name = NULL},
         },

@@ -390,60 +390,25 @@ static int run(const struct args *args)
 
 const struct verb verb_replay = {
     .name = "replay",
-    .summary = "decide a production flight record again, or with another spec",
     .usage = "[OPTION]... FLIGHT.db [NAMESPACE/NAME]",
-    .about =
-        "Decides each tick of 'coalmine operator --record' again, prints its Events, and checks "
-        "that the result is the same. With a change, it shows what happened (-) and what would "
-        "have (+). A release that needs an unrecorded answer ends as not known. The operator may "
-        "keep writing the file.",
-    .example = "coalmine replay flight.db prod/podinfo --since 2026-01-02T00:00:00Z",
-    .exits =
-        "0  decided the same; or what would have been is known of each release\n1  "
-        "decided differently, or ticks are missing; or what --fail-on names\n2  wrong usage\n3  a "
-        "file cannot be read, or is damaged\n4  the copy could not be written",
     .options =
         (const struct option_spec[]){
-            {.name = "since", .value = "TIME", .help = "ticks from then on, RFC 3339"},
-            {.name = "until", .value = "TIME", .help = "ticks up to then"},
-            {.name = "quiet", .letter = 'q', .help = "print the verdict only"},
-            {.name = "output",
-             .letter = 'o',
-             .value = "FORM",
-             .choices = "text|json",
-             .fallback = "text",
-             .help = "json: one object a line"},
-            {.name = "verify",
-             .help = "only see whether the file is as it was written: each changed bit, missing "
-                     "tick and cut end"},
-            {.name = "copy-to",
-             .value = "FILE",
-             .help = "write a whole copy of the record, though it is being written; -: to "
-                     "standard output"},
-            {.name = "forecast",
-             .help = "compare each release with what explain and sweep foretold"},
-            {.name = "rps",
-             .value = "R",
-             .help = "requests per second to the service, for --forecast"},
-            {.name = "spec",
-             .value = "FILE",
-             .help = "decide by the first Canary of this file",
-             .group = "What if"},
-            {.name = "set",
-             .value = "PATH=VALUE",
-             .repeats = true,
-             .help = "change one value of the spec, e.g. analysis.threshold=5",
-             .group = "What if"},
+            {.name = "since", .value = "TIME"},
+            {.name = "until", .value = "TIME"},
+            {.name = "quiet", .letter = 'q'},
+            OUTPUT_OPTION("text|json"),
+            {.name = "verify"},
+            {.name = "copy-to", .value = "FILE"},
+            {.name = "forecast"},
+            {.name = "rps", .value = "R"},
+            {.name = "spec", .value = "FILE", .group = "What if"},
+            {.name = "set", .value = "PATH=VALUE", .repeats = true, .group = "What if"},
             {.name = "fail-on",
              .value = "WHAT",
              .choices = "flip|unknown|any",
              .fallback = "unknown",
-             .help =
-                 "exit 1 when a release would have ended differently, when nobody knows, or both",
              .group = "What if"},
-            {.name = "assume-last",
-             .help = "take the last answer of a hook or metric, however old",
-             .group = "What if"},
+            {.name = "assume-last", .group = "What if"},
             PROFILE_OPTIONS,
             {0},
         },

@@ -213,28 +213,16 @@ static int run_simulate(const struct args *a)
 }
 
 static const struct option_spec options[] = {
-    {.name = "output",
-     .letter = 'o',
-     .value = "FORMAT",
-     .choices = "text|json",
-     .fallback = "text",
-     .help = "output format"},
-    {.name = "db", .value = "FILE", .help = "also write a SQLite database"},
-    {.name = "seed", .value = "N", .help = "override the scenario's random seed"},
+    OUTPUT_OPTION("text|json"),
+    {.name = "db", .value = "FILE"},
+    {.name = "seed", .value = "N"},
     PROFILE_OPTIONS,
     {0},
 };
 
 const struct verb verb_simulate = {
     .name = "simulate",
-    .summary = "play rollouts in virtual time and show what happens",
     .usage = "[OPTION]... FILE|FOLDER|GLOB|-...",
-    .about = "Plays scenarios (docs/reference/scenario.md) with the production engine and prints "
-             "their timelines: weights, checks, webhooks and events. A plain Canary is played with "
-             "a healthy new revision. --profile overrides a scenario's own profile.",
-    .example = "coalmine simulate scenarios/bad-release.yaml",
-    .exits = "0  played, however the rollouts ended\n2  wrong usage\n3  a scenario cannot be read\n"
-             "4  the database cannot be written",
     .options = options,
     .values_min = 1,
     .values_max = SIZE_MAX,

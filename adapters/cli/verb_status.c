@@ -323,30 +323,17 @@ static int run(const struct args *args)
 
 const struct verb verb_status = {
     .name = "status",
-    .summary = "show all rollouts, or one, and what holds them",
     .usage = "[OPTION]... [[NAMESPACE/]NAME]",
-    .about = "Lists rollouts, those in trouble first: phase, the new version's share of traffic, "
-             "failed checks, and what holds each or comes next. With a name, shows that rollout's "
-             "metrics and remaining steps. It reads Canaries and Events with your permissions.",
-    .example = "coalmine status prod/shop -w",
-    .exits = "0  shown\n2  wrong usage\n3  no kubeconfig, or no such Canary\n4  the API server "
-             "refused or could not be reached",
     .options =
         (const struct option_spec[]){
-            {.name = "watch", .letter = 'w', .help = "keep showing changes"},
+            {.name = "watch", .letter = 'w'},
             {.name = "namespace",
              .letter = 'n',
              .value = "NAME",
-             .fallback = "all; of a name without one, the context's",
-             .help = "rollouts of one namespace only"},
-            {.name = "output",
-             .letter = 'o',
-             .value = "FORM",
-             .choices = "text|json|name",
-             .fallback = "text",
-             .help = "output format; json as in docs/reference/ui.md"},
-            {.name = "kubeconfig", .value = "FILE", .help = "kubeconfig of the cluster"},
-            {.name = "context", .value = "NAME", .help = "context of the kubeconfig"},
+             .fallback = "all; of a name without one, the context's"},
+            OUTPUT_OPTION("text|json|name"),
+            {.name = "kubeconfig", .value = "FILE"},
+            {.name = "context", .value = "NAME"},
             {.name = NULL},
         },
     .values_min = 0,

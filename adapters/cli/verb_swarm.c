@@ -238,32 +238,16 @@ static int run(const struct args *args)
 
 const struct verb verb_swarm = {
     .name = "swarm",
-    .summary = "test the operator against random faults",
     .usage = "[OPTION]... [FILE]...",
-    .about = "Each seed draws a life: a Canary, a cluster, people's actions, and faults such as "
-             "lost calls, crashes and failing pods. The operator runs through it in virtual time, "
-             "and every write is checked against the safety rules. A life that breaks one is "
-             "shrunk and printed as a file, with the command that repeats it. FILE plays such a "
-             "life, or one that you wrote (docs/reference/swarm.md).",
-    .example = "coalmine swarm --seeds 100 --seed 1",
-    .exits = "0  no rule was broken\n1  at least one life broke a rule, or went wrong\n2  wrong "
-             "usage\n3  a file "
-             "that cannot be read\n4  out of memory or processes",
     .options =
         (const struct option_spec[]){
-            {.name = "seeds", .value = "N", .fallback = "1000", .help = "how many lives"},
-            {.name = "seed", .value = "S", .fallback = "1", .help = "the first seed"},
-            {.name = "jobs",
-             .value = "J",
-             .fallback = "1",
-             .help = "processes that share the seeds"},
-            {.name = "keep", .value = "DIR", .help = "write each shrunk plan to a file in DIR"},
-            {.name = "troubles",
-             .value = "LIST",
-             .help = "only lives in which these happen: all, those that once broke a rule (judged, "
-                     "nowhere, way-back, enough, word, sharing, releases), or single ones"},
-            {.name = "whole", .help = "do not shrink the plans that fail"},
-            {.name = "trace", .help = "print every write and every line of the operators' logs"},
+            {.name = "seeds", .value = "N", .fallback = "1000"},
+            {.name = "seed", .value = "S", .fallback = "1"},
+            {.name = "jobs", .value = "J", .fallback = "1"},
+            {.name = "keep", .value = "DIR"},
+            {.name = "troubles", .value = "LIST"},
+            {.name = "whole"},
+            {.name = "trace"},
             {.name = NULL},
         },
     .values_min = 0,

@@ -119,47 +119,16 @@ static int run(const struct args *args)
 
 const struct verb verb_sweep = {
     .name = "sweep",
-    .summary = "what-if: how often a policy rolls back good releases and lets bad ones through",
     .usage = "[OPTION]... FILE|FOLDER|GLOB|-...",
-    .about =
-        "Plays many rollouts for each combination of --set, --rps and --error-rate. It prints how"
-        " often and how soon they are rolled back, and how many requests fail. The setting that "
-        "errs least comes first. A release is bad if it breaks the bounds of the metrics.\n\nThe "
-        "same seed gives the same bytes everywhere. See docs/whatif/models.md.",
-    .example = "coalmine sweep docs/whatif/gloo.yaml --set analysis.threshold=2..10:2 --rps 1,5,20",
-    .exits =
-        "0  swept, whatever came out\n2  wrong usage\n3  a file cannot be read or is not valid\n4  "
-        "the outside world failed",
     .options =
         (const struct option_spec[]){
-            {.name = "set",
-             .value = "PATH=VALUES",
-             .repeats = true,
-             .help = "a field below .spec, alpha, or an annotation such as watch or judge.METRIC: "
-                     "1..10, 5..50:5, 10s,1m or JSON; "
-                     "repeated: every combination"},
-            {.name = "rps",
-             .value = "LIST",
-             .fallback = "1,5,20,100",
-             .help = "requests per second to the service"},
-            {.name = "error-rate",
-             .value = "LIST",
-             .fallback = "0.001,0.05",
-             .help = "share of the new version's requests that fail"},
-            {.name = "output",
-             .letter = 'o',
-             .value = "FORM",
-             .choices = "text|wide|json",
-             .fallback = "text",
-             .help = "how to print; wide has every figure"},
-            {.name = "db",
-             .value = "FILE",
-             .help = "add the cells to a SQLite database, for coalmine report"},
-            {.name = "fan",
-             .help = "keep how many rollouts had which weight when: for the fan chart"},
-            {.name = "shard",
-             .value = "I/N",
-             .help = "only every N-th cell, from the I-th; counted from 0"},
+            {.name = "set", .value = "PATH=VALUES", .repeats = true},
+            {.name = "rps", .value = "LIST", .fallback = "1,5,20,100"},
+            {.name = "error-rate", .value = "LIST", .fallback = "0.001,0.05"},
+            OUTPUT_OPTION("text|wide|json"),
+            {.name = "db", .value = "FILE"},
+            {.name = "fan"},
+            {.name = "shard", .value = "I/N"},
             WHATIF_OPTIONS,
             PROFILE_OPTIONS,
             {.name = NULL},

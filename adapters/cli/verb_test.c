@@ -280,33 +280,20 @@ static int run_test(const struct args *a)
 }
 
 static const struct option_spec options[] = {
-    {.name = "output",
-     .letter = 'o',
-     .value = "FORMAT",
-     .choices = "text|tap|junit|json",
-     .fallback = "text",
-     .help = "output format"},
-    {.name = "run", .value = "REGEX", .help = "only scenarios whose path matches"},
-    {.name = "require-expect", .help = "fail scenarios with no expectation or no rollout"},
-    {.name = "coverage", .help = "list untested metrics, limits, webhooks and phases"},
-    {.name = "threads", .value = "N", .help = "default: one for each core"},
-    {.name = "update", .help = "rewrite golden traces (NAME.trace beside the scenario)"},
-    {.name = "seed", .value = "N", .help = "override the scenario's random seed"},
+    OUTPUT_OPTION("text|tap|junit|json"),
+    {.name = "run", .value = "REGEX"},
+    {.name = "require-expect"},
+    {.name = "coverage"},
+    {.name = "threads", .value = "N"},
+    {.name = "update"},
+    {.name = "seed", .value = "N"},
     PROFILE_OPTIONS,
     {0},
 };
 
 const struct verb verb_test = {
     .name = "test",
-    .summary = "run scenarios as tests",
     .usage = "[OPTION]... FILE|FOLDER...",
-    .about =
-        "Plays the scenarios on all cores and compares each with its `expect:` block and golden "
-        "trace. A failure comes with its timeline. In folders it reads .yaml and .yml files, "
-        "skipping folders named manifests and files with only other Kubernetes objects.",
-    .example = "coalmine test scenarios/",
-    .exits = "0  all expectations were met\n1  at least one was not\n2  wrong usage\n"
-             "3  a scenario cannot be read\n4  a golden trace cannot be written",
     .options = options,
     .values_min = 1,
     .values_max = SIZE_MAX,

@@ -157,55 +157,17 @@ static int run(const struct args *args)
 
 const struct verb verb_tune = {
     .name = "tune",
-    .summary = "find the analysis that meets a stated objective",
     .usage = "[OPTION]... FILE|FOLDER|GLOB|-...",
-    .about =
-        "Finds the setting with the fewest failed requests among those that meet your objective "
-        "with 95 % certainty. It prints a merge patch, and compares it with what you have. If "
-        "none does, it says why, or how much traffic it would take.\n\nWithout --set it varies "
-        "interval, threshold, stepWeight, maxWeight, the first metric's window and the judges' "
-        "alpha.",
-    .example = "coalmine tune docs/whatif/gloo.yaml --max-false-rollback 1% --catch 5%@95% --rps 5",
-    .exits = "0  found\n1  no setting of the grid meets the objective\n2  wrong usage\n3  a file "
-             "cannot be "
-             "read or is not valid",
     .options =
         (const struct option_spec[]){
-            {.name = "max-false-rollback",
-             .value = "SHARE",
-             .fallback = "1%",
-             .help = "how many healthy releases may be rolled back"},
-            {.name = "catch",
-             .value = "ERRORS@CHANCE",
-             .fallback = "5%@95%",
-             .help = "a release with such errors must be rolled back so often; 'latency x3@95%' "
-                     "is one that takes three times as long"},
-            {.name = "max-duration",
-             .value = "TIME",
-             .fallback = "30m",
-             .help = "time limit for nine of ten healthy releases"},
-            {.name = "min-capacity",
-             .value = "SHARE",
-             .help = "share of its load that the primary must always serve; needs --pods"},
-            {.name = "set",
-             .value = "PATH=VALUES",
-             .repeats = true,
-             .help = "the grid, as for coalmine sweep"},
-            {.name = "rps",
-             .value = "LIST",
-             .fallback = "5",
-             .help = "requests per second to the service; with 3,80 it must hold at night and by "
-                     "day"},
-            {.name = "error-rate",
-             .value = "E",
-             .fallback = "0.001",
-             .help = "error rate of a healthy release"},
-            {.name = "output",
-             .letter = 'o',
-             .value = "FORM",
-             .choices = "text|json",
-             .fallback = "text",
-             .help = "how to print"},
+            {.name = "max-false-rollback", .value = "SHARE", .fallback = "1%"},
+            {.name = "catch", .value = "ERRORS@CHANCE", .fallback = "5%@95%"},
+            {.name = "max-duration", .value = "TIME", .fallback = "30m"},
+            {.name = "min-capacity", .value = "SHARE"},
+            {.name = "set", .value = "PATH=VALUES", .repeats = true},
+            {.name = "rps", .value = "LIST", .fallback = "5"},
+            {.name = "error-rate", .value = "E", .fallback = "0.001"},
+            OUTPUT_OPTION("text|json"),
             WHATIF_OPTIONS,
             PROFILE_OPTIONS,
             {.name = NULL},

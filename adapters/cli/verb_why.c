@@ -254,32 +254,14 @@ static int run(const struct args *args)
 
 const struct verb verb_why = {
     .name = "why",
-    .summary = "say why a release was rolled back, and what would have promoted it",
     .usage = "[OPTION]... [FLIGHT.db] [NAMESPACE/NAME]",
-    .about =
-        "Explains a Canary's last release: the checks that decided, and the smallest change that "
-        "would have helped. Without a Canary it prints a sentence for each release. Without a "
-        "file it reads flight.db, /flight/flight.db, or else the Canary's status.",
-    .example = "coalmine why flight.db prod/podinfo",
-    .exits = "0  explained\n2  wrong usage\n3  a file cannot be read, or has no such release",
     .options =
         (const struct option_spec[]){
-            {.name = "at",
-             .value = "TIME",
-             .help = "the release that was under way then, or the last before; RFC 3339"},
-            {.name = "canary",
-             .value = "FILE",
-             .help = "name the lines of this manifest that set the bounds"},
-            {.name = "output",
-             .letter = 'o',
-             .value = "FORM",
-             .choices = "text|markdown|json|html",
-             .fallback = "text",
-             .help = "how to print it"},
-            {.name = "kubeconfig",
-             .value = "FILE",
-             .help = "kubeconfig of the cluster, where there is no record"},
-            {.name = "context", .value = "NAME", .help = "context of the kubeconfig"},
+            {.name = "at", .value = "TIME"},
+            {.name = "canary", .value = "FILE"},
+            OUTPUT_OPTION("text|markdown|json|html"),
+            {.name = "kubeconfig", .value = "FILE"},
+            {.name = "context", .value = "NAME"},
             {0},
         },
     .values_min = 0,

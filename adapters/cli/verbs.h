@@ -1,6 +1,6 @@
 /*
- * adapters/cli/verbs.h — the table of verbs. A new one is a line here and a file
- * adapters/cli/verb_NAME.c that defines verb_NAME; help, the man page and the completions follow.
+ * adapters/cli/verbs.h — the table of verbs. A new one is a line here, a file verb_NAME.c that
+ * defines verb_NAME, and its words in help/NAME.txt. The man page and the completions follow.
  */
 #ifndef COALMINE_CLI_VERBS_H
 #define COALMINE_CLI_VERBS_H

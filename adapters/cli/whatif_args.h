@@ -7,148 +7,46 @@
 #include "adapters/cli/profile.h"
 #include "adapters/whatif/whatif.h"
 
-#define WHATIF_OPTIONS                                                                             \
-    {.name = "runs", .value = "N", .fallback = "10000", .help = "rollouts for each row"},          \
-        {.name = "seed", .value = "S", .fallback = "1", .help = "random seed"},                    \
-        {.name = "threads", .value = "N", .help = "default: one for each core"},                   \
-        {.name = "precision",                                                                      \
-         .value = "P",                                                                             \
-         .help = "stop once the rollback rate is known to within P, e.g. 0.01"},                   \
-        {.name = "slo",                                                                            \
-         .value = "SHARE",                                                                         \
-         .fallback = "0.999",                                                                      \
-         .help = "requests that must succeed, for the month's error budget"},                      \
-        {.name = "name", .value = "NAME", .help = "the Canary, where the files have several"},     \
-        {.name = "mesh-provider",                                                                  \
-         .value = "NAME",                                                                          \
-         .fallback = "istio",                                                                      \
-         .help = "the provider of Canaries that name none"},                                       \
-        {.name = "metric",                                                                         \
-         .value = "NAME=KIND",                                                                     \
-         .repeats = true,                                                                          \
-         .help =                                                                                   \
-             "what a metric measures: success-rate, error-rate (percent), error-share, p50..p99, " \
-             "p99-seconds, passes",                                                                \
-         .group = "Model"},                                                                        \
-        {.name = "latency",                                                                        \
-         .value = "MEDIAN,P99",                                                                    \
-         .help = "log-normal, in ms; without it latency metrics pass when there is traffic",       \
-         .group = "Model"},                                                                        \
-        {.name = "latency-metric",                                                                 \
-         .value = "HOW",                                                                           \
-         .choices = "bucketed|count",                                                              \
-         .fallback = "bucketed",                                                                   \
-         .help = "quantiles out of Istio's buckets, or exact: requests over the bound",            \
-         .group = "Model"},                                                                        \
-        {.name = "latency-histogram",                                                              \
-         .value = "FILE",                                                                          \
-         .help = "the latency as recorded instead: buckets as Prometheus exposes or answers them", \
-         .group = "Model"},                                                                        \
-        {.name = "latency-unit",                                                                   \
-         .value = "UNIT",                                                                          \
-         .choices = "ms|s",                                                                        \
-         .help = "unit of the histogram; default: by its name, or ms",                             \
-         .group = "Model"},                                                                        \
-        {.name = "slowdown",                                                                       \
-         .value = "F",                                                                             \
-         .help = "the new version's latency is F times that",                                      \
-         .group = "Model"},                                                                        \
-        {.name = "base-error-rate",                                                                \
-         .value = "E",                                                                             \
-         .help = "error rate of the old version, and before the fault",                            \
-         .group = "Model"},                                                                        \
-        {.name = "onset",                                                                          \
-         .value = "TIME",                                                                          \
-         .help = "the fault sets in so long after the first request",                              \
-         .group = "Model"},                                                                        \
-        {.name = "onset-weight",                                                                   \
-         .value = "W",                                                                             \
-         .help = "the fault needs at least this weight",                                           \
-         .group = "Model"},                                                                        \
-        {.name = "ramp", .value = "TIME", .help = "how long the fault grows", .group = "Model"},   \
-        {.name = "warm-up",                                                                        \
-         .value = "TIME,E",                                                                        \
-         .help = "errors of a cold start, fading",                                                 \
-         .group = "Model"},                                                                        \
-        {.name = "diurnal",                                                                        \
-         .value = "A[,TIME]",                                                                      \
-         .help = "rate swings by share A over a day; the first tick comes TIME after its mean",    \
-         .group = "Model"},                                                                        \
-        {.name = "start",                                                                          \
-         .value = "TIME",                                                                          \
-         .help = "rollouts begin at this time of the day (--diurnal) or of the --trace; any: "     \
-                 "each at one of its own",                                                         \
-         .group = "Model"},                                                                        \
-        {.name = "burst",                                                                          \
-         .value = "CHANCE,F",                                                                      \
-         .help = "a minute's rate is F times as high",                                             \
-         .group = "Model"},                                                                        \
-        {.name = "blip",                                                                           \
-         .value = "CHANCE,E",                                                                      \
-         .help = "a minute in which share E of all requests fails",                                \
-         .group = "Model"},                                                                        \
-        {.name = "trace",                                                                          \
-         .value = "FILE.csv",                                                                      \
-         .help =                                                                                   \
-             "requests per second as recorded (TimeStamp,Value), or Prometheus' range answer; "    \
-             "--rps then multiplies it, 0 thins the recorded counts",                              \
-         .group = "Model"},                                                                        \
-        {.name = "load-rps",                                                                       \
-         .value = "R",                                                                             \
-         .help = "a load generator that hits the canary alone",                                    \
-         .group = "Model"},                                                                        \
-        {.name = "pods",                                                                           \
-         .value = "MIN..MAX",                                                                      \
-         .help = "an autoscaler sizes the primary: tell how far it falls short when traffic "      \
-                 "returns",                                                                        \
-         .group = "Capacity"},                                                                     \
-        {.name = "pod-rps",                                                                        \
-         .value = "R",                                                                             \
-         .help = "requests per second that one pod can serve",                                     \
-         .group = "Capacity"},                                                                     \
-        {.name = "pod-load",                                                                       \
-         .value = "SHARE",                                                                         \
-         .fallback = "0.7",                                                                        \
-         .help = "the autoscaler's target utilisation",                                            \
-         .group = "Capacity"},                                                                     \
-        {.name = "pod-start",                                                                      \
-         .value = "TIME",                                                                          \
-         .fallback = "30s",                                                                        \
-         .help = "how long a pod takes to start",                                                  \
-         .group = "Capacity"},                                                                     \
-        {.name = "scale-down-after",                                                               \
-         .value = "TIME",                                                                          \
-         .fallback = "5m",                                                                         \
-         .help = "the autoscaler's stabilization window, at most 15m",                             \
-         .group = "Capacity"},                                                                     \
-        {.name = "match-percent",                                                                  \
-         .value = "P",                                                                             \
-         .fallback = "10",                                                                         \
-         .help = "A/B: requests that match",                                                       \
-         .group = "Model"},                                                                        \
-        {.name = "scrape",                                                                         \
-         .value = "TIME",                                                                          \
-         .help = "windows begin and end at scrapes",                                               \
-         .group = "Model"},                                                                        \
-        {.name = "outage",                                                                         \
-         .value = "CHANCE",                                                                        \
-         .help = "the metric server does not answer a check",                                      \
-         .group = "Model"},                                                                        \
-        {.name = "sticky",                                                                         \
-         .value = "SIDE",                                                                          \
-         .choices = "none|canary|both",                                                            \
-         .fallback = "none",                                                                       \
-         .help = "where sessions stick",                                                           \
-         .group = "Model"},                                                                        \
-        {.name = "user-rpm",                                                                       \
-         .value = "N",                                                                             \
-         .fallback = "1",                                                                          \
-         .help = "requests of one user per minute",                                                \
-         .group = "Model"},                                                                        \
-    {                                                                                              \
-        .name = "gate-closed", .value = "TIME", .help = "confirm-promotion refuses until then",    \
-        .group = "Model"                                                                           \
-    }
+/* clang-format off */
+#define WHATIF_OPTIONS \
+    {.name = "runs", .value = "N", .fallback = "10000"}, \
+    {.name = "seed", .value = "S", .fallback = "1"}, \
+    {.name = "threads", .value = "N"}, \
+    {.name = "precision", .value = "P"}, \
+    {.name = "slo", .value = "SHARE", .fallback = "0.999"}, \
+    {.name = "name", .value = "NAME"}, \
+    MESH_PROVIDER_OPTION, \
+    {.name = "metric", .value = "NAME=KIND", .repeats = true, .group = "Model"}, \
+    {.name = "latency", .value = "MEDIAN,P99", .group = "Model"}, \
+    {.name = "latency-metric", .value = "HOW", .choices = "bucketed|count", \
+     .fallback = "bucketed", .group = "Model"}, \
+    {.name = "latency-histogram", .value = "FILE", .group = "Model"}, \
+    {.name = "latency-unit", .value = "UNIT", .choices = "ms|s", .group = "Model"}, \
+    {.name = "slowdown", .value = "F", .group = "Model"}, \
+    {.name = "base-error-rate", .value = "E", .group = "Model"}, \
+    {.name = "onset", .value = "TIME", .group = "Model"}, \
+    {.name = "onset-weight", .value = "W", .group = "Model"}, \
+    {.name = "ramp", .value = "TIME", .group = "Model"}, \
+    {.name = "warm-up", .value = "TIME,E", .group = "Model"}, \
+    {.name = "diurnal", .value = "A[,TIME]", .group = "Model"}, \
+    {.name = "start", .value = "TIME", .group = "Model"}, \
+    {.name = "burst", .value = "CHANCE,F", .group = "Model"}, \
+    {.name = "blip", .value = "CHANCE,E", .group = "Model"}, \
+    {.name = "trace", .value = "FILE.csv", .group = "Model"}, \
+    {.name = "load-rps", .value = "R", .group = "Model"}, \
+    {.name = "pods", .value = "MIN..MAX", .group = "Capacity"}, \
+    {.name = "pod-rps", .value = "R", .group = "Capacity"}, \
+    {.name = "pod-load", .value = "SHARE", .fallback = "0.7", .group = "Capacity"}, \
+    {.name = "pod-start", .value = "TIME", .fallback = "30s", .group = "Capacity"}, \
+    {.name = "scale-down-after", .value = "TIME", .fallback = "5m", .group = "Capacity"}, \
+    {.name = "match-percent", .value = "P", .fallback = "10", .group = "Model"}, \
+    {.name = "scrape", .value = "TIME", .group = "Model"}, \
+    {.name = "outage", .value = "CHANCE", .group = "Model"}, \
+    {.name = "sticky", .value = "SIDE", .choices = "none|canary|both", .fallback = "none", \
+     .group = "Model"}, \
+    {.name = "user-rpm", .value = "N", .fallback = "1", .group = "Model"}, \
+    {.name = "gate-closed", .value = "TIME", .group = "Model"}
+/* clang-format on */
 
 /* What the options and the file come to. Everything lives in `arena` but what _release frees. */
 struct whatif_setup {

@@ -8,11 +8,11 @@
 #include "tests/support/suite.h"
 
 static const struct option_spec go_options[] = {
-    {.name = "output", .letter = 'o', .value = "FORM", .choices = "text|json|tap", .help = "form"},
-    {.name = "seed", .value = "N", .help = "seed", .fallback = "1"},
-    {.name = "set", .value = "A=B", .help = "set", .repeats = true},
-    {.name = "verbose", .letter = 'v', .help = "talk"},
-    {.name = "quick", .letter = 'q', .help = "hurry", .group = "Speed"},
+    {.name = "output", .letter = 'o', .value = "FORM", .choices = "text|json|tap"},
+    {.name = "seed", .value = "N", .fallback = "1"},
+    {.name = "set", .value = "A=B", .repeats = true},
+    {.name = "verbose", .letter = 'v'},
+    {.name = "quick", .letter = 'q', .group = "Speed"},
     {.name = NULL},
 };
 
@@ -24,10 +24,7 @@ static int run_nothing(const struct args *args)
 
 static const struct verb verb_go = {
     .name = "go",
-    .summary = "go somewhere",
     .usage = "[OPTION]... PLACE",
-    .about = "Goes.",
-    .example = "coalmine go home",
     .options = go_options,
     .values_min = 1,
     .values_max = 2,
@@ -35,7 +32,6 @@ static const struct verb verb_go = {
 };
 static const struct verb verb_dash = {
     .name = "dash",
-    .summary = "flags as Flagger takes them",
     .usage = "[OPTION]...",
     .options = go_options,
     .values_max = 0,
