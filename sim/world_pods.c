@@ -1,7 +1,4 @@
-/*
- * The pods of a side: how many are ready when, and what the cluster says of them. Source:
- * docs/engine/semantics.md, appendix A.
- */
+/* The pods of a side: how many are ready when, and what the cluster says about them. */
 #include "sim/world_parts.h"
 
 #define MS_PER_S 1000

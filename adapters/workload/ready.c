@@ -1,4 +1,4 @@
-/* Is a workload ready? The texts are those of docs/engine/semantics.md, Appendix A. */
+/* Is a workload ready? The texts are Flagger's. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,7 @@
  *
  * As the routers, these are builders: they read through a world and answer with a list of writes
  * (plan_apply() performs them). Nothing here knows a clock, an API client or a random source but
- * those it is handed. Source: Flagger 1.44, pkg/canary; docs/engine/semantics.md, Appendix A.
+ * those it is handed. Source: Flagger 1.44, pkg/canary.
  */
 #ifndef COALMINE_WORKLOAD_WORKLOAD_H
 #define COALMINE_WORKLOAD_WORKLOAD_H

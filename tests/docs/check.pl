@@ -26,10 +26,8 @@ for my $file (@code) {
         }
     }
     next unless $file =~ /^engine/;
-    while ($text =~ /\{"(§?[GQ]?[\d.]+\d)",/g) {
-        my $name = $1;
-        fail("$file cites $name, which docs/engine/semantics.md does not have")
-            unless $semantics =~ /^#+ \Q$name\E |^\| \Q$name\E |^\*\*\Q$name\E /m || $semantics =~ /^\| \Q$name\E[a-z]? /m || $semantics =~ /^\| \Q$name\E[a-z]/m;
+    for my $name ($text =~ /"(§[\d.]+|[GQ]\d+)"/g) {
+        fail("$file cites $name, which docs/engine/semantics.md does not have") unless $semantics =~ /^(?:#+|\|) \Q$name\E /m;
     }
 }
 for my $n (1 .. 63) {
