@@ -65,141 +65,141 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
     X(KEEP_WORD,                     IN_DECISIONS, "keep-word",                     "Q80", "a command counts once, for the release that it meant; a pause, an abort and a closed gate last") \
     X(EDITS_RELEASE_NOTHING,         IN_DECISIONS, "edits-release-nothing",         "Q81", "other options and edits of the Canary neither start nor promote a release") \
     /* Services and the routes of meshes, gateways and ingresses */ \
-    X(KEEP_WEIGHTS,              IN_ROUTES, "reset-weights",          "any change of spec.service during a rollout sends all traffic back to the primary", \
+    X(KEEP_WEIGHTS,              IN_ROUTES, "reset-weights",          "Editing `spec.service` during a rollout resets the weights.", \
           "the routes are updated with the weights they have") \
-    X(KEEP_UNKNOWN_FIELDS,       IN_ROUTES, "lose-unknown-fields",    "spec fields that Flagger's types lack vanish with an update", \
+    X(KEEP_UNKNOWN_FIELDS,       IN_ROUTES, "lose-unknown-fields",    "Updates drop top-level spec fields that Flagger does not know.", \
           "top-level spec fields of others stay") \
-    X(NAMED_PRIMARY_COOKIE,      IN_ROUTES, "unnamed-primary-cookie", "a primary cookie `=xxxxxxxxxx` is made even without primaryCookieName", \
+    X(NAMED_PRIMARY_COOKIE,      IN_ROUTES, "unnamed-primary-cookie", "A primary cookie is made even without `primaryCookieName`.", \
           "it is made only when it has a name") \
-    X(DRIFT_WITHOUT_COOKIE_NAME, IN_ROUTES, "empty-name-hides-drift", "with session affinity but no primaryCookieName, no route with a match is ever repaired", \
+    X(DRIFT_WITHOUT_COOKIE_NAME, IN_ROUTES, "empty-name-hides-drift", "Without `primaryCookieName`, no route with a match is ever repaired.", \
           "only routes of the session cookie are left alone") \
-    X(EMPTY_IS_ABSENT,           IN_ROUTES, "empty-is-drift",         "an empty list in the Canary makes every tick rewrite the object", \
+    X(EMPTY_IS_ABSENT,           IN_ROUTES, "empty-is-drift",         "An empty list in the Canary makes every tick rewrite the route.", \
           "empty and absent are the same") \
-    X(SINGLE_RULE,               IN_ROUTES, "twin-rule",              "before there is a cookie the weighted rule is written twice", \
+    X(SINGLE_RULE,               IN_ROUTES, "twin-rule",              "The weighted rule is written twice until there is a cookie.", \
           "it is written once") \
-    X(FULL_DELETION_COOKIE,      IN_ROUTES, "bare-deletion-cookie",   "the deletion cookie has no Domain and Path, so that browsers keep cookies set with them", \
+    X(FULL_DELETION_COOKIE,      IN_ROUTES, "bare-deletion-cookie",   "The deletion cookie lacks Domain and Path, so browsers keep the old cookie.", \
           "it repeats the attributes of the cookie") \
-    X(SINGLE_RESPONSE_FILTER,    IN_ROUTES, "twin-response-filter",   "with spec.service.headers.response the deletion rule has two filters of one type, which the API refuses", \
+    X(SINGLE_RESPONSE_FILTER,    IN_ROUTES, "twin-response-filter",   "With response headers, the deletion rule has two filters of one type, which the server refuses.", \
           "the deletion cookie joins the existing filter") \
-    X(MIRROR_ON_WEIGHTED,        IN_ROUTES, "mirror-on-sticky",       "with session affinity the mirror is put on the sticky rule", \
+    X(MIRROR_ON_WEIGHTED,        IN_ROUTES, "mirror-on-sticky",       "The mirror is put on the sticky rule instead of the weighted one.", \
           "it is put on the weighted rule") \
-    X(COOKIE_KEEPS_HEADERS,      IN_ROUTES, "cookie-drops-headers",   "the cookie match replaces the header matches of spec.service.match", \
+    X(COOKIE_KEEPS_HEADERS,      IN_ROUTES, "cookie-drops-headers",   "The cookie match replaces the headers of `spec.service.match`.", \
           "it is added to them") \
-    X(AB_DEFAULT_FULL,           IN_ROUTES, "ab-default-zero",        "during an A/B test the default route has the weight 0", \
+    X(AB_DEFAULT_FULL,           IN_ROUTES, "ab-default-zero",        "During an A/B test, the default route has weight 0 instead of 100.", \
           "it has 100") \
-    X(SNAPSHOT_ONCE,             IN_ROUTES, "snapshot-overwritten",   "the stored original VirtualService is replaced by Flagger's own earlier specs", \
+    X(SNAPSHOT_ONCE,             IN_ROUTES, "snapshot-overwritten",   "Flagger's own earlier specs overwrite the stored original VirtualService.", \
           "it is stored once, and only for an adopted object") \
-    X(KEEP_ANALYSIS_MATCH,       IN_ROUTES, "drop-analysis-match",    "with spec.service.match only headers and sourceLabels of analysis.match count", \
+    X(KEEP_ANALYSIS_MATCH,       IN_ROUTES, "drop-analysis-match",    "With `spec.service.match`, only the headers and `sourceLabels` of `analysis.match` count.", \
           "all its fields count") \
-    X(WRITE_DEFAULT_PATH,        IN_ROUTES, "no-default-path",        "a match without uri lacks the path that the server fills in: every tick rewrites the route", \
+    X(WRITE_DEFAULT_PATH,        IN_ROUTES, "no-default-path",        "A match without `uri` lacks the default path, so every tick rewrites the route.", \
           "the default path is written") \
-    X(WRITE_CORS_AGE,            IN_ROUTES, "no-cors-age",            "a CORS policy without maxAge lacks the value that the server fills in: every tick rewrites the route", \
+    X(WRITE_CORS_AGE,            IN_ROUTES, "no-cors-age",            "A CORS policy without `maxAge` has the same effect.", \
           "the default is written") \
-    X(AB_WITHOUT_AFFINITY,       IN_ROUTES, "affinity-meets-ab",      "session affinity together with A/B sends everybody to the canary", \
+    X(AB_WITHOUT_AFFINITY,       IN_ROUTES, "affinity-meets-ab",      "Session affinity in an A/B test sends everybody to the canary.", \
           "A/B alone, as with Istio") \
-    X(REPORT_AB_ERROR,           IN_ROUTES, "swallow-ab-error",       "an analysis.match that the Gateway API cannot express matches everybody", \
+    X(REPORT_AB_ERROR,           IN_ROUTES, "swallow-ab-error",       "A match that cannot be expressed matches everybody.", \
           "it is an error") \
-    X(SEPARATE_HEADERS,          IN_ROUTES, "shared-headers",         "with spec.service.headers the deletion cookie goes to everybody", \
+    X(SEPARATE_HEADERS,          IN_ROUTES, "shared-headers",         "With `spec.service.headers`, everybody gets the deletion cookie.", \
           "it goes to requests with the old cookie") \
-    X(COMPARE_ANNOTATIONS,       IN_ROUTES, "labels-as-annotations",  "App Mesh nodes are rewritten on every tick", \
+    X(COMPARE_ANNOTATIONS,       IN_ROUTES, "labels-as-annotations",  "Every tick rewrites the nodes.", \
           "they are rewritten when they differ") \
-    X(SELECT_BY_LABEL,           IN_ROUTES, "select-by-target-name",  "App Mesh nodes select pods by the target's name", \
+    X(SELECT_BY_LABEL,           IN_ROUTES, "select-by-target-name",  "Nodes select pods by the target's name instead of its label.", \
           "by the value of its selector label") \
-    X(SINGLE_PREFIX,             IN_ROUTES, "repeated-prefix",        "two headers make the HTTPProxy invalid, as each repeats the prefix", \
+    X(SINGLE_PREFIX,             IN_ROUTES, "repeated-prefix",        "Two headers each repeat the prefix, which makes the HTTPProxy invalid.", \
           "the prefix is one condition") \
-    X(REFUSE_REGEX,              IN_ROUTES, "regex-matches-all",      "a regex header of a Contour A/B test matches everybody", \
+    X(REFUSE_REGEX,              IN_ROUTES, "regex-matches-all",      "A regex header matches everybody.", \
           "it is matched") \
-    X(OMIT_RETRY_ON,             IN_ROUTES, "blank-retry-on",         "retries without retryOn make an HTTPProxy that the server refuses", \
+    X(OMIT_RETRY_ON,             IN_ROUTES, "blank-retry-on",         "The server refuses retries without `retryOn`.", \
           "retryOn is left out") \
-    X(UPSTREAM_BESIDE_CANARY,    IN_ROUTES, "upstream-namespace",     "an upstreamRef without namespace is never found", \
+    X(UPSTREAM_BESIDE_CANARY,    IN_ROUTES, "upstream-namespace",     "An `upstreamRef` without a namespace is never found.", \
           "it is looked up beside the Canary") \
-    X(REMOVE_LOAD_BALANCER,      IN_ROUTES, "empty-patch",            "a loadBalancerConfig removed from the Upstream is patched with nothing on every tick", \
+    X(REMOVE_LOAD_BALANCER,      IN_ROUTES, "empty-patch",            "Removing `loadBalancerConfig` causes an empty patch at every tick.", \
           "it is removed from the copies") \
-    X(AB_FALLBACK,               IN_ROUTES, "no-ab-fallback",         "Gloo A/B leaves requests that do not match without a route", \
+    X(AB_FALLBACK,               IN_ROUTES, "no-ab-fallback",         "Requests outside an A/B test have no route.", \
           "they get a route to the primary") \
-    X(DROP_STALE_ANNOTATIONS,    IN_ROUTES, "stale-annotations",      "header and cookie annotations of an earlier match stay on the canary Ingress", \
+    X(DROP_STALE_ANNOTATIONS,    IN_ROUTES, "stale-annotations",      "Annotations of an earlier match stay on the canary Ingress.", \
           "they are removed") \
-    X(WEIGH_MATCHED,             IN_ROUTES, "match-takes-all",        "NGINX: with a match and steps the first step is read as 100 %, and the release is promoted after one check", \
+    X(WEIGH_MATCHED,             IN_ROUTES, "match-takes-all",        "With a match, the first step is read as 100 % and promoted.", \
           "the steps are taken; who matches reaches the canary from the first on") \
-    X(OWN_PATHS_ONLY,            IN_ROUTES, "foreign-paths",          "paths of other services are copied into the canary Ingress", \
+    X(OWN_PATHS_ONLY,            IN_ROUTES, "foreign-paths",          "Other services' paths are copied into the canary Ingress.", \
           "only the Canary's paths are") \
-    X(CHECK_BACKEND,             IN_ROUTES, "no-backend-check",       "Skipper: a source Ingress without the service is accepted", \
+    X(CHECK_BACKEND,             IN_ROUTES, "no-backend-check",       "A source Ingress without the service is accepted.", \
           "it is an error") \
-    X(KEEP_CANARY_INGRESS,       IN_ROUTES, "reenable-on-drift",      "Skipper: a change of the source Ingress switches the canary Ingress on and resets the weights", \
+    X(KEEP_CANARY_INGRESS,       IN_ROUTES, "reenable-on-drift",      "Editing the source Ingress enables the canary Ingress and resets the weights.", \
           "annotations stay as they are") \
-    X(COPY_LABELS_ONLY,          IN_ROUTES, "copy-all-metadata",      "Skipper: uid, finalizers and the like travel to the canary Ingress", \
+    X(COPY_LABELS_ONLY,          IN_ROUTES, "copy-all-metadata",      "The canary Ingress inherits the uid, finalizers and other metadata.", \
           "labels and annotations do") \
-    X(KEEP_SPLIT,                IN_ROUTES, "even-split",             "Traefik: a change during a rollout splits the traffic evenly", \
+    X(KEEP_SPLIT,                IN_ROUTES, "even-split",             "An edit during a rollout splits the traffic evenly.", \
           "the weights stay") \
-    X(FOLLOW_MESH,               IN_ROUTES, "mesh-fixed",             "Kuma: a changed kuma.io/mesh annotation has no effect", \
+    X(FOLLOW_MESH,               IN_ROUTES, "mesh-fixed",             "Editing `kuma.io/mesh` does not move the route.", \
           "the route moves to that mesh") \
-    X(OMIT_STREAMS,              IN_ROUTES, "copy-streams",           "APISIX: stream routes are duplicated into the canary route", \
+    X(OMIT_STREAMS,              IN_ROUTES, "copy-streams",           "Stream routes are duplicated into the canary route.", \
           "they are left out") \
-    X(COMPARE_NUMBERS,           IN_ROUTES, "whole-number-drift",     "APISIX: with a whole number in a plugin's config every tick rewrites the canary route and resets its weights", \
+    X(COMPARE_NUMBERS,           IN_ROUTES, "whole-number-drift",     "A whole number in a plugin's config makes every tick reset the weights.", \
           "a number equals itself") \
-    X(PINNED_IS_PRIMARY,         IN_ROUTES, "latest-is-primary",      "Knative: once promoted, the latest revision is read as the primary", \
+    X(PINNED_IS_PRIMARY,         IN_ROUTES, "latest-is-primary",      "After a promotion, the latest revision is read as the primary.", \
           "only a pinned entry is the primary; while none is pinned to it yet, all that does not go to the latest") \
-    X(FOLLOW_DISTRIBUTION,       IN_ROUTES, "service-fixed",          "a later trafficDistribution has no effect on existing Services", \
+    X(FOLLOW_DISTRIBUTION,       IN_ROUTES, "service-fixed",          "A later `trafficDistribution` does not reach existing Services.", \
           "it is written") \
-    X(DISTINCT_PORTS,            IN_ROUTES, "port-collision",         "discovered ports may repeat a name or number, which the server refuses, and UDP becomes TCP", \
+    X(DISTINCT_PORTS,            IN_ROUTES, "port-collision",         "Discovered ports may repeat a name or number, which the server refuses, and UDP becomes TCP.", \
           "repetitions are left out, the protocol stays") \
-    X(GIVEN_LABELS,              IN_ROUTES, "label-leak",             "with spec.service.apex the mesh object gets the apex Service's own label", \
+    X(GIVEN_LABELS,              IN_ROUTES, "label-leak",             "With `spec.service.apex`, the mesh object gets the apex Service's own label.", \
           "it gets the given labels") \
-    X(KEEP_MARKS,                IN_ROUTES, "lose-marks",             "labels and annotations of other programs are taken off the mesh object, as often as they are put on", \
+    X(KEEP_MARKS,                IN_ROUTES, "lose-marks",             "Other programs' labels and annotations are removed from the mesh object.", \
           "they stay") \
-    X(GIVE_BACK,                 IN_ROUTES, "keep-found",             "with revertOnDeletion, most objects that were there before the Canary are left leading to Services that are deleted with it", \
+    X(GIVE_BACK,                 IN_ROUTES, "keep-found",             "Most adopted objects still lead to the deleted Services afterwards.", \
           "every object is as it was found") \
-    X(KEEP_PORTS,                IN_ROUTES, "lose-ports",             "a Service that was there before the Canary loses its other ports, and the names of its ports", \
+    X(KEEP_PORTS,                IN_ROUTES, "lose-ports",             "An adopted Service loses its port names and its other ports.", \
           "they stay") \
-    X(CLEAR_DELEGATE,            IN_ROUTES, "delegate-keeps-hosts",   "when delegation is switched on later the VirtualService keeps its hosts and gateways, with which Istio ignores it", \
+    X(CLEAR_DELEGATE,            IN_ROUTES, "delegate-keeps-hosts",   "Enabling delegation later leaves hosts and gateways, so Istio ignores the VirtualService.", \
           "they go") \
-    X(MESH_ROUTES,               IN_ROUTES, "traffic-route",          "Kuma: a TrafficRoute, named like the Service for all namespaces; with it in the mesh, Services without one cannot be reached", \
+    X(MESH_ROUTES,               IN_ROUTES, "traffic-route",          "A mesh-wide TrafficRoute cuts off Services that have none.", \
           "a MeshHTTPRoute and a MeshTCPRoute in the Canary's namespace, which change this Service alone; an earlier TrafficRoute goes") \
-    X(SPELL_SUFFIX,               IN_ROUTES, "suffix-matches-all",      "Istio: a match by suffix, which Istio does not know, takes everybody who sends the header", \
+    X(SPELL_SUFFIX,               IN_ROUTES, "suffix-matches-all",      "A suffix matches any value.", \
           "it is written as a regular expression") \
-    X(HASH_QUERY,                 IN_ROUTES, "lose-hash-query",         "Istio: consistentHash by httpQueryParameterName makes a rule without any stickiness", \
+    X(HASH_QUERY,                 IN_ROUTES, "lose-hash-query",         "`consistentHash` loses its `httpQueryParameterName`.", \
           "the name is written") \
-    X(WHOLE_ROUTE,                IN_ROUTES, "known-fields-only",       "APISIX: the canary route lacks the class, filters, plugin Secrets and other parts of its source that Flagger does not know: it serves the requests of others, or none", \
+    X(WHOLE_ROUTE,                IN_ROUTES, "known-fields-only",       "The canary route lacks its source's class, filters, plugin Secrets and other unknown fields.", \
           "it has all that its source has") \
-    X(COPY_UPSTREAM,              IN_ROUTES, "upstream-settings",       "APISIX: the ApisixUpstream of the Service (scheme, retries, health checks) no longer applies", \
+    X(COPY_UPSTREAM,              IN_ROUTES, "upstream-settings",       "The Service's ApisixUpstream stops applying.", \
           "the primary's and the canary's Service get copies of it") \
-    X(SPELL_TIMEOUT,              IN_ROUTES, "timeout-as-given",        "Gateway API: a timeout such as 1.5s is refused by the server", \
+    X(SPELL_TIMEOUT,              IN_ROUTES, "timeout-as-given",        "The server refuses a timeout of `1.5s`.", \
           "it is written as 1s500ms") \
-    X(RULE_PER_MATCH,             IN_ROUTES, "one-rule-for-all",        "Gateway API: rewriting a prefix with several matches is refused by the server, which wants one match in such a rule", \
+    X(RULE_PER_MATCH,             IN_ROUTES, "one-rule-for-all",        "The server refuses a prefix rewrite with several matches.", \
           "each match has a rule") \
-    X(SPELL_CHARACTERS,           IN_ROUTES, "refused-characters",      "NGINX: a header value such as a@b.com is dropped by ingress-nginx: nobody who matches reaches the canary", \
+    X(SPELL_CHARACTERS,           IN_ROUTES, "refused-characters",      "ingress-nginx drops a header value such as `a@b.com`.", \
           "it is written as a pattern that ingress-nginx takes") \
-    X(WRITE_ZERO,                 IN_ROUTES, "zero-is-one",             "Traefik: a weight of 0 is left out, which means 1: at 100 % one of 101 requests stays on the primary", \
+    X(WRITE_ZERO,                 IN_ROUTES, "zero-is-one",             "Weight 0 is left out, which means 1.", \
           "it is written") \
-    X(SPELL_PREFIX,               IN_ROUTES, "contains-for-prefix",     "Contour: a match by prefix or suffix takes every value that contains the text", \
+    X(SPELL_PREFIX,               IN_ROUTES, "contains-for-prefix",     "A prefix or suffix matches anywhere in the value.", \
           "it is written as a regular expression") \
-    X(SPELL_RETRIES,              IN_ROUTES, "retries-as-given",        "Contour: retries with 0 attempts are made once, and a blank in retryOn is refused by the server", \
+    X(SPELL_RETRIES,              IN_ROUTES, "retries-as-given",        "Zero attempts retry once, and the server refuses a space in `retryOn`.", \
           "none are made, and blanks are left out") \
-    X(ALL_SETTINGS,               IN_ROUTES, "lose-upstream-settings",  "Gloo: health checks, outlier detection, failover and the proxy's host name of the upstreamRef are not copied", \
+    X(ALL_SETTINGS,               IN_ROUTES, "lose-upstream-settings",  "Health checks, outlier detection, failover and the proxy's host name are not copied.", \
           "all its settings are, and they follow its edits") \
-    X(READ_STATUS,                IN_ROUTES, "half-read-status",        "of what a gateway says of a route only Accepted counts: Linkerd, which names no generation, holds every release, and a route that answers with errors is promoted", \
+    X(READ_STATUS,                IN_ROUTES, "half-read-status",        "Only `Accepted` is read, so a broken route is promoted. Linkerd reports no generation, which holds every release.", \
           "every refusal ends the analysis, and a missing generation means that none was said") \
-    X(SHARE_PORTS,                IN_ROUTES, "one-port-each",           "primary and canary have the Canary's port alone, under its name: calls to a second port of the Service fail, and gRPC that its port names is taken for HTTP/1.1", \
+    X(SHARE_PORTS,                IN_ROUTES, "one-port-each",           "Primary and canary lack the adopted Service's other ports, names, protocols and protocol annotations, so gRPC is taken for HTTP/1.1.", \
           "they have the ports of the Service that was there, with names, protocols, and annotations that say how to speak to it") \
-    X(NAME_PORTS,                 IN_ROUTES, "first-gateway-port",      "Istio: of several gateways only the first decides whether a destination names its port, and a mirror never does: requests through the others end at a port that is not there", \
+    X(NAME_PORTS,                 IN_ROUTES, "first-gateway-port",      "Only the first gateway decides whether a destination names its port, and mirrors never do.", \
           "destinations and mirrors name it for each gateway, and the mesh has routes of its own") \
-    X(REFUSE_EMPTY,               IN_ROUTES, "empty-match-is-all",      "an entry of analysis.match without a condition that the provider knows sends everybody to the canary", \
+    X(REFUSE_EMPTY,               IN_ROUTES, "empty-match-is-all",      "A match without a condition that the provider knows sends everybody to the canary.", \
           "it is refused") \
-    X(JOIN_CONDITIONS,            IN_ROUTES, "match-drops-headers",     "the conditions of an A/B test replace the headers and parameters of spec.service.match: testers of another service reach this canary, and this one's may not", \
+    X(JOIN_CONDITIONS,            IN_ROUTES, "match-drops-headers",     "`analysis.match` replaces the headers and parameters of `spec.service.match`.", \
           "both must match") \
-    X(AB_ALTERNATIVES,            IN_ROUTES, "all-entries-at-once",     "Contour and Gloo: all entries of analysis.match must match at once, and with two values of one header Contour answers 404 to everybody", \
+    X(AB_ALTERNATIVES,            IN_ROUTES, "all-entries-at-once",     "All entries of `analysis.match` must match, not just one. Two values of one header make Contour answer 404.", \
           "one entry is enough, as elsewhere") \
-    X(KEEP_NESTED,                IN_ROUTES, "lose-nested-fields",      "fields of others inside the lists and objects of a spec, such as Traefik's sticky, vanish with an update", \
+    X(KEEP_NESTED,                IN_ROUTES, "lose-nested-fields",      "They also drop nested ones, such as Traefik's `sticky`.", \
           "they stay") \
-    X(WRITE_SCHEME,               IN_ROUTES, "no-scheme",               "Traefik speaks HTTP/1.1 to gRPC pods, and a scheme set by hand vanishes", \
+    X(WRITE_SCHEME,               IN_ROUTES, "no-scheme",               "gRPC pods get HTTP/1.1, and a scheme set by hand is lost.", \
           "h2c is written where the Service's port says gRPC or h2c, and another scheme stays") \
-    X(OMIT_IDLE,                  IN_ROUTES, "idle-service-listed",     "Traefik: with all traffic on the canary, a primary without ready pods makes it answer 404 to everybody", \
+    X(OMIT_IDLE,                  IN_ROUTES, "idle-service-listed",     "A primary without traffic or pods makes everybody get 404.", \
           "a service without traffic is left out") \
-    X(ANY_HOST,                   IN_ROUTES, "star-as-host",            "Gateway API: the host * is refused by the server", \
+    X(ANY_HOST,                   IN_ROUTES, "star-as-host",            "The server refuses the host `*`.", \
           "it stands for every host, which is a route without hostnames") \
-    X(REPLACE_EXACT,              IN_ROUTES, "exact-as-prefix",         "Gateway API: replacing a prefix is refused by the server where a match has an exact path", \
+    X(REPLACE_EXACT,              IN_ROUTES, "exact-as-prefix",         "It also refuses one with an exact path.", \
           "the whole path is replaced there, which is the same") \
-    X(NAME_REFUSAL,               IN_ROUTES, "send-refused-route",      "an HTTPRoute with too many rules or a backendTimeout longer than the timeout, or a retryOn that App Mesh lacks, is sent all the same: the release stands still", \
+    X(NAME_REFUSAL,               IN_ROUTES, "send-refused-route",      "Too many rules, a `backendTimeout` above the timeout, or an unknown `retryOn` stall the release.", \
           "the error says what is wrong, and check finds it") \
     /* workloads, the Canary itself, and what the operator says */ \
     X(REFUSAL_EVENT,      IN_CLUSTER, "refusal-event",      "a Canary that is refused says so in the log only", \
