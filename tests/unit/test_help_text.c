@@ -53,15 +53,18 @@ static bool includes(const struct audit *a, const struct verb *verb, const char 
     return false;
 }
 
-static void describe(char *text, size_t size, const struct option_spec *o)
+/* What the reference page prints once for all verbs that share the option, so they must agree. */
+static void shared_part(char *text, size_t size, const struct option_spec *o, bool is_common)
 {
     char signature[256];
 
     option_signature(signature, sizeof signature, o, false);
-    snprintf(text, size, "%s %d %s", signature, o->repeats, o->fallback ? o->fallback : "");
+    if (is_common)
+        snprintf(text, size, "%d %d", o->letter, o->repeats);
+    else
+        snprintf(text, size, "%s %d %s", signature, o->repeats, o->fallback ? o->fallback : "");
 }
 
-/* The reference page prints a shared option once, so all its verbs must have the same row. */
 static void audit_option(struct audit *a, const struct help_entry *e)
 {
     char first[512] = "", row[512];
@@ -73,7 +76,7 @@ static void audit_option(struct audit *a, const struct help_entry *e)
             strbuf_addf(&a->mistakes, "%s.txt: %s has no %s\n", e->file->name, (*v)->name, e->key);
         if (!o || help_find(a->files, (*v)->name, e->key).file != e->file)
             continue;
-        describe(row, sizeof row, o);
+        shared_part(row, sizeof row, o, strcmp(e->file->name, HELP_COMMON) == 0);
         if (!first[0])
             strcpy(first, row);
         if (strcmp(first, row) != 0)
