@@ -256,6 +256,23 @@ START_TEST(a_pause_holds_the_tick_under_way)
 }
 END_TEST
 
+/* Argo CD's health check joins the messages of all conditions, and fails if one is missing. */
+START_TEST(every_condition_of_a_copied_canary_has_a_message)
+{
+    const cJSON *conditions;
+
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_patch(&w, CANARY,
+                  "{\"metadata\":{\"annotations\":{\"coalmine.dev/state\":\"{\\\"v\\\":1}\"}}}");
+    opworld_run_for(&w, 60000);
+    conditions = json_at(simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo"), "status",
+                         "conditions", NULL);
+    ck_assert_int_eq(cJSON_GetArraySize(conditions), 2); /* Promoted and Steered */
+    for (const cJSON *c = conditions->child; c; c = c->next)
+        ck_assert_msg(json_str(c, "message"), "%s has no message", json_str(c, "type"));
+}
+END_TEST
+
 START_TEST(two_commands_in_a_row_are_both_answered)
 {
     opworld_install(&w, "istio", OPWORLD_STEPS);
@@ -497,6 +514,7 @@ static const struct test tests[] = {
     TEST_TIMES(an_abort_in_any_tick_is_obeyed_or_refused, 4),
     TEST(a_promotion_is_begun_within_a_second),
     TEST(a_pause_holds_the_tick_under_way),
+    TEST(every_condition_of_a_copied_canary_has_a_message),
     TEST(two_commands_in_a_row_are_both_answered),
     TEST(a_command_does_not_wait_for_the_answer_to_the_one_before),
     TEST(a_command_is_heard_at_any_request),

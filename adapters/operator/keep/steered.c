@@ -93,6 +93,8 @@ bool steered_put(const struct tick *t, cJSON *status, uint32_t memory, bool anyw
     if (set_text(c, "status", memory & MEMORY_STEERED ? "True" : "False"))
         build_set(c, "lastTransitionTime", status_time(clock->wall_ms(clock->self)));
     changed = set_text(c, "reason", steered_reason(memory));
+    if (json_get(c, "message") == NULL) /* Argo CD's health check fails without one */
+        changed |= set_text(c, "message", "No commands answered");
     for (int i = UNSTORED_MAX; i-- > 0;) {
         if (t->job->keep->answered[i] == 0)
             continue;
