@@ -22,9 +22,9 @@ static cJSON *yaml(const char *text, size_t len)
     return v;
 }
 
-static char *read_base(void)
+static char *read_text(const char *path)
 {
-    FILE *f = fopen("docs/checks/base.yaml", "rb");
+    FILE *f = fopen(path, "rb");
     static char buffer[8192];
     size_t n;
 
@@ -35,11 +35,40 @@ static char *read_base(void)
     return buffer;
 }
 
-char *lay_over_base(const char *fragment)
+static const char *read_base(void)
 {
-    const char *base = read_base();
-    cJSON *patch = yaml(fragment, strlen(fragment)),
-          *merged = json_merge_patch(yaml(base, strlen(base)), patch);
+    return read_text("docs/checks/base.yaml");
+}
+
+/* Cuts the first document off; returns the rest, or NULL. */
+static char *cut_document(char *text)
+{
+    char *end = strstr(text, "\n---\n");
+
+    if (end == NULL)
+        return NULL;
+    end[1] = 0;
+    return end + strlen("\n---\n");
+}
+
+static const char *other_base(const char *kind)
+{
+    char line[80];
+
+    snprintf(line, sizeof line, "\nkind: %s\n", kind);
+    for (char *text = read_text("docs/checks/others.yaml"), *next; text; text = next) {
+        next = cut_document(text);
+        if (strstr(text, line))
+            return text;
+    }
+    ck_abort_msg("docs/checks/others.yaml has no %s", kind);
+    return NULL;
+}
+
+/* Frees the patch. */
+static char *lay_over(const char *base, cJSON *patch)
+{
+    cJSON *merged = json_merge_patch(yaml(base, strlen(base)), patch);
     char *text = json_print(merged);
 
     json_free(patch);
@@ -47,8 +76,32 @@ char *lay_over_base(const char *fragment)
     return text;
 }
 
-/* Documents without a kind are laid over the base. If there is none, the base stands beside. */
-static char *with_base(char *text)
+char *lay_over_base(const char *fragment)
+{
+    return lay_over(read_base(), yaml(fragment, strlen(fragment)));
+}
+
+/* On a page, `iterations` and `stepWeights` replace the steps of the base. */
+static char *whole_object(const char *fragment)
+{
+    cJSON *patch = yaml(fragment, strlen(fragment)),
+          *analysis = json_at(patch, "spec", "analysis", NULL);
+    const char *kind = json_str(patch, "kind");
+
+    if (json_get(analysis, "iterations") || json_get(analysis, "stepWeights")) {
+        if (!json_get(analysis, "stepWeight"))
+            json_set(analysis, "stepWeight", cJSON_CreateNull());
+        if (!json_get(analysis, "maxWeight"))
+            json_set(analysis, "maxWeight", cJSON_CreateNull());
+    }
+    return lay_over(kind ? other_base(kind) : read_base(), patch);
+}
+
+/*
+ * A document that begins with its kind is laid over that kind's base, and one without a kind over
+ * the Canary. If there is no Canary, the base stands beside. `raw` leaves the Canary out of both.
+ */
+static char *with_bases(char *text, bool raw)
 {
     struct strbuf out = STRBUF_INIT;
     bool has_canary = false;
@@ -56,18 +109,17 @@ static char *with_base(char *text)
     for (char *next; text; text = next) {
         char *whole = NULL;
 
-        next = strstr(text, "\n---\n");
-        if (next) {
-            next[1] = 0;
-            next += strlen("\n---\n");
+        next = cut_document(text);
+        if (strncmp(text, "kind:", 5) == 0) {
+            whole = whole_object(text);
+        } else if (!raw && !strstr(text, "\nkind:")) {
+            whole = whole_object(text);
+            has_canary = true;
         }
-        if (!strstr(text, "\nkind:") || strncmp(text, "apiVersion:", 11) != 0)
-            whole = lay_over_base(text);
-        has_canary = has_canary || whole;
         strbuf_addf(&out, "%s%s\n", out.len ? "---\n" : "", whole ? whole : text);
         free(whole);
     }
-    if (!has_canary)
+    if (!has_canary && !raw)
         strbuf_addf(&out, "---\n%s", read_base());
     return strbuf_detach(&out);
 }
@@ -122,9 +174,7 @@ char *page_fragment(const char *page, const char *heading, char *ret_info, size_
         free(diff);
     }
     snprintf(ret_info, info_size, "%.*s", (int)strcspn(info, "\n"), info);
-    if (strstr(ret_info, "raw"))
-        return text;
-    whole = with_base(text);
+    whole = with_bases(text, strstr(ret_info, "raw") != NULL);
     free(text);
     return whole;
 }

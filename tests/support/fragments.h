@@ -11,7 +11,7 @@
 char *lay_over_base(const char *fragment);
 /*
  * The first YAML below a heading of a page, whole; the caller frees it. The words behind ```yaml
- * are copied: with "raw" it stands for itself.
+ * are copied: with "raw" no Canary is added.
  */
 char *page_fragment(const char *page, const char *heading, char *ret_info, size_t info_size);
 /* Check a text to its end. `info` may have rps=NUMBER. */
