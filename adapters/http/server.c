@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <assert.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <microhttpd.h>
 #include <netinet/in.h>
 #include <pthread.h>
@@ -606,6 +607,36 @@ static int listen_address(const struct server_options *o, struct sockaddr_storag
     return 0;
 }
 
+int server_listen(const struct server_options *o, uint16_t *ret_port)
+{
+    const int on = 1, v6_only = o->address != NULL;
+    struct sockaddr_storage address;
+    struct sockaddr_in6 bound = {0}; /* the port has the same place in both families */
+    socklen_t len = sizeof bound;
+    bool v6;
+    int r = listen_address(o, &address, &v6), fd;
+
+    if (r != 0)
+        return r;
+    fd = socket(address.ss_family, SOCK_STREAM, 0);
+    if (fd < 0)
+        return -errno;
+    (void)fcntl(fd, F_SETFD, FD_CLOEXEC);
+    (void)fcntl(fd, F_SETFL, O_NONBLOCK);
+    (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+    if (v6)
+        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &v6_only, sizeof v6_only);
+    if (bind(fd, (const struct sockaddr *)&address,
+             v6 ? sizeof(struct sockaddr_in6) : sizeof(struct sockaddr_in)) != 0 ||
+        listen(fd, SOMAXCONN) != 0 || getsockname(fd, (struct sockaddr *)&bound, &len) != 0) {
+        r = -errno;
+        close(fd);
+        return r;
+    }
+    *ret_port = ntohs(bound.sin6_port);
+    return fd;
+}
+
 /* The other half is for those whom this process asks. */
 static unsigned connections_max(const struct server_options *o)
 {
@@ -618,11 +649,15 @@ static unsigned connections_max(const struct server_options *o)
 }
 
 static struct MHD_Daemon *start_daemon(struct server *s, const struct server_options *o,
-                                       unsigned flags, const struct sockaddr_storage *address)
+                                       unsigned flags, struct sockaddr_storage *address)
 {
     struct MHD_OptionItem tls[] = {
         {MHD_OPTION_END, 0, NULL}, {MHD_OPTION_END, 0, NULL}, {MHD_OPTION_END, 0, NULL}};
+    struct MHD_OptionItem port[] = {{MHD_OPTION_LISTEN_SOCKET, o->port_fd, NULL},
+                                    {MHD_OPTION_END, 0, NULL}};
 
+    if (o->port_fd == 0)
+        port[0] = (struct MHD_OptionItem){MHD_OPTION_SOCK_ADDR, 0, address};
     if (o->cert_pem && o->key_pem) {
         flags |= MHD_USE_TLS;
         tls[0].option = MHD_OPTION_HTTPS_MEM_CERT;
@@ -631,27 +666,22 @@ static struct MHD_Daemon *start_daemon(struct server *s, const struct server_opt
         memcpy(&tls[1].ptr_value, &o->key_pem, sizeof o->key_pem);
     }
     return MHD_start_daemon(
-        flags, o->port, NULL, NULL, on_access, s, MHD_OPTION_SOCK_ADDR, address,
+        flags, o->port, NULL, NULL, on_access, s, MHD_OPTION_ARRAY, port,
         MHD_OPTION_NOTIFY_COMPLETED, on_completed, s, MHD_OPTION_CONNECTION_TIMEOUT,
         o->idle_s ? o->idle_s : IDLE_S_DEFAULT, MHD_OPTION_NOTIFY_CONNECTION, on_connection, s,
         MHD_OPTION_CONNECTION_LIMIT, s->guests_max, MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
 }
 
 /* Why nothing can listen there: libmicrohttpd 1.0 leaves an errno of its own cleaning up. */
-static int listen_error(const struct sockaddr_storage *address)
+static int listen_error(const struct server_options *o)
 {
-    const int on = 1, fd = socket(address->ss_family, SOCK_STREAM, 0);
-    int r = -EINVAL;
+    uint16_t port;
+    int fd = server_listen(o, &port);
 
     if (fd < 0)
-        return -errno;
-    setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-    if (bind(fd, (const struct sockaddr *)address,
-             address->ss_family == AF_INET6 ? sizeof(struct sockaddr_in6)
-                                            : sizeof(struct sockaddr_in)) != 0)
-        r = -errno;
+        return fd;
     close(fd);
-    return r;
+    return -EINVAL;
 }
 
 static int server_start(const struct server_options *o, unsigned flags, struct server **ret_server)
@@ -678,7 +708,7 @@ static int server_start(const struct server_options *o, unsigned flags, struct s
             flags |= o->address ? MHD_USE_IPv6 : MHD_USE_DUAL_STACK;
         s->daemon = start_daemon(s, o, flags | MHD_ALLOW_SUSPEND_RESUME, &address);
         if (!s->daemon)
-            r = listen_error(&address);
+            r = listen_error(o);
     }
     if (r != 0) {
         server_stop(s);

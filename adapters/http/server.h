@@ -27,11 +27,12 @@ typedef void server_handler(void *ctx, struct server_call *call);
 struct server_options {
     const char *address; /* numeric, "127.0.0.1"; NULL = every address, IPv4 and IPv6 */
     uint16_t port;       /* 0 = any free port, see server_port */
+    int port_fd;         /* from server_listen, taken over; 0 = the server opens the port */
     server_handler *handler;
     void *ctx;
     size_t body_max;        /* larger requests are answered 413; 0 = 4 MiB */
     const char *large_json; /* the body of that answer; NULL = a line of text */
-    unsigned idle_s; /* close a connection silent for so long; 0 = 60. Streams are exempt. */
+    unsigned idle_s;        /* close a connection silent for so long; 0 = 60. Streams are exempt. */
     /* Close a connection whose request is not whole after so long, a byte a second or not: such
      * clients would hold up all others. 0 = 60. */
     unsigned request_s;
@@ -43,6 +44,8 @@ struct server_options {
 int server_start_on_loop(struct loop *l, const struct server_options *options,
                          struct server **ret_server);
 int server_start_thread(const struct server_options *options, struct server **ret_server);
+/* Only open the port, for a server that starts later. Returns the descriptor, or such an error. */
+int server_listen(const struct server_options *options, uint16_t *ret_port);
 /* Close the port and all connections; unanswered calls are dropped. NULL is fine. */
 void server_stop(struct server *s);
 uint16_t server_port(const struct server *s);
