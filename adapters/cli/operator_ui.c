@@ -4,12 +4,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
+#include "adapters/cli/on_demand.h"
 #include "adapters/http/server.h"
 #include "adapters/ui/ui.h"
 #include "engine/num.h"
 
 #define HOSTS_MAX 32
+#define IDLE_MS 300000 /* without a visitor, until the page's process ends */
+#define NICENESS 10    /* added to the operator's: ticks come first when CPU is scarce */
 /*
  * Whoever may have the page is given the key with it, so that it keeps nobody out: it only has to
  * be a header that another site's page cannot send. The same everywhere, it lets a page go on when
@@ -22,8 +27,11 @@ struct operator_ui {
     char address[64]; /* "" = all */
     uint16_t port;
     const char *hosts[HOSTS_MAX + 1];
-    struct ui *ui;
-    struct server *server;
+    const struct operator_options *options;
+    struct operator_ui_world world;
+    struct child keeper;
+    struct loop *loop; /* the operator's */
+    struct controller *op;
 };
 
 /* ---- options ---- */
@@ -95,64 +103,83 @@ bool operator_ui_read(const struct args *args, struct operator_ui **ret_ui)
     return true;
 }
 
-/* ---- life ---- */
+/* ---- the page's process ---- */
 
-static void on_canary(void *ctx, const char *ns, const char *name)
+struct page {
+    struct loop *loop;
+    struct ui *ui;
+    int line;
+};
+
+static void on_operator_gone(void *ctx)
 {
-    struct operator_ui *u = ctx;
+    struct page *p = ctx;
 
-    if (u->ui)
-        ui_canary_changed(u->ui, ns, name);
+    loop_forget_fd(p->loop, p->line);
+    ui_stop(p->ui);
 }
 
-static void on_ended(void *ctx)
+static struct ui *open_ui(const struct operator_ui *u, struct loop *l)
 {
-    struct operator_ui *u = ctx;
-
-    if (u->ui)
-        ui_stop(u->ui);
-}
-
-void operator_ui_listen(struct operator_ui *u, struct operator_options *options)
-{
-    if (u == NULL)
-        return;
-    options->on_canary = on_canary;
-    options->on_ended = on_ended;
-    options->on_ctx = u;
-}
-
-int operator_ui_start(struct operator_ui *u, struct loop *l, const struct operator_options *options,
-                      struct controller *op)
-{
+    const struct operator_options *options = u->options;
+    struct http_client *api = loop_http_new(l, u->world.api);
     struct ui_options o = {
         .loop = l,
-        .kube = options->kube,
+        .kube = api ? kube_client_new(u->world.config, api, loop_clock(l), &u->world.limits) : NULL,
         .ns = options->ns && *options->ns ? options->ns : NULL,
         .hosts = u->hosts,
         .user_header = args_get(u->args, "ui-user-header", NULL),
         .groups_header = args_get(u->args, "ui-groups-header", NULL),
         .key = KEY,
         .key_in_page = true,
-        .canaries = operator_canary_cache(op),
         .canary = {.mesh_provider = options->mesh_provider, .deviations = options->deviations},
+        .read_only = !args_has(u->args, "ui-user-header"),
         .record = args_get(u->args, "record", NULL),
+        .idle_ms = IDLE_MS,
     };
-    struct server_options listen = {.address = *u->address ? u->address : NULL,
-                                    .port = u->port,
+
+    return o.kube ? ui_new(&o) : NULL;
+}
+
+/* The process ends right after this function, so it frees nothing. */
+static int serve(void *ctx, int port_fd, int line)
+{
+    struct page p = {.loop = loop_new(NULL), .line = line};
+    struct server_options listen = {.port_fd = port_fd,
                                     .handler = ui_handle,
                                     .body_max = UI_BODY_MAX,
                                     .large_json = UI_TOO_LARGE};
+    struct server *server;
     int rc;
 
-    o.read_only = o.user_header == NULL;
-    u->ui = ui_new(&o);
-    if (u->ui == NULL)
+    (void)setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + NICENESS);
+    listen.ctx = p.ui = p.loop ? open_ui(ctx, p.loop) : NULL;
+    if (!p.ui || loop_on_readable(p.loop, line, on_operator_gone, &p) != 0 ||
+        server_start_on_loop(p.loop, &listen, &server) != 0)
         return EXIT_WORLD;
-    listen.ctx = u->ui;
-    rc = server_start_on_loop(l, &listen, &u->server);
+    rc = loop_run(p.loop);
+    server_stop(server);
+    return rc == 0 ? EXIT_YES : EXIT_WORLD;
+}
+
+/* ---- the operator's side ---- */
+
+int operator_ui_start(struct operator_ui *u, const struct operator_options *options,
+                      const struct operator_ui_world *world)
+{
+    int rc;
+
+    if (u == NULL)
+        return EXIT_YES;
+    u->options = options;
+    u->world = *world;
+    rc = server_listen(
+        &(struct server_options){.address = *u->address ? u->address : NULL, .port = u->port},
+        &u->port);
+    if (rc >= 0)
+        rc = on_demand_start(rc, serve, u, &u->keeper);
     if (rc == 0) {
-        fprintf(stderr, "the page for people is on port %u\n", server_port(u->server));
+        fprintf(stderr, "the page for people is on port %u\n", u->port);
         return EXIT_YES;
     }
     fprintf(stderr, "coalmine operator: --ui-address=%s: %s\n", args_get(u->args, "ui-address", ""),
@@ -160,11 +187,34 @@ int operator_ui_start(struct operator_ui *u, struct loop *l, const struct operat
     return EXIT_WORLD;
 }
 
+static void on_keeper(void *ctx)
+{
+    struct operator_ui *u = ctx;
+    char failures[16];
+
+    if (read(u->keeper.line, failures, sizeof failures) > 0) {
+        operator_warn(u->op, "the process of the web page failed; the next visitor starts another");
+        return;
+    }
+    loop_forget_fd(u->loop, u->keeper.line);
+    operator_warn(u->op, "the process that holds the port of the web page was killed; restart the "
+                         "operator to get the page back");
+}
+
+void operator_ui_report_to(struct operator_ui *u, struct loop *l, struct controller *op)
+{
+    if (u == NULL || loop_on_readable(l, u->keeper.line, on_keeper, u) != 0)
+        return;
+    u->loop = l;
+    u->op = op;
+}
+
 void operator_ui_free(struct operator_ui *u)
 {
     if (u == NULL)
         return;
-    server_stop(u->server);
-    ui_free(u->ui);
+    if (u->loop)
+        loop_forget_fd(u->loop, u->keeper.line);
+    on_demand_stop(&u->keeper);
     free(u);
 }

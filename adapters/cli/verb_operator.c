@@ -331,13 +331,18 @@ static struct kube_config *load_config(struct process *p, const char *path)
     return rc == 0 ? config : NULL;
 }
 
+static struct kube_client_options client_options(const struct process *p)
+{
+    return (struct kube_client_options){.qps = (double)p->qps,
+                                        .burst = (int)p->burst,
+                                        .user_agent = "flagger/coalmine-" COALMINE_VERSION,
+                                        .dry_run = p->options.dry_run};
+}
+
 static struct kube_client *make_client(struct process *p, struct kube_config *config)
 {
-    struct kube_client_options o = {.user_agent = "flagger/coalmine-" COALMINE_VERSION,
-                                    .dry_run = p->options.dry_run};
+    struct kube_client_options o = client_options(p);
 
-    o.qps = (double)p->qps;
-    o.burst = (int)p->burst;
     return kube_client_new(config, p->kube_http, loop_clock(p->loop), &o);
 }
 
@@ -550,6 +555,8 @@ static void warn_of_provider(const struct process *p)
 static int serve(struct process *p)
 {
     struct sigaction ignore = {.sa_handler = SIG_IGN};
+    struct operator_ui_world world = {p->config, &p->api_options, &p->web_options,
+                                      client_options(p)};
 
     p->options.tasks = loop_tasks(p->loop);
     p->options.clock = loop_clock(p->loop);
@@ -559,10 +566,11 @@ static int serve(struct process *p)
     p->options.web = p->web;
     p->options.environment = environ;
     p->options.identity = identity_of(p);
-    p->exit_code = start_recorder(p);
+    p->exit_code = operator_ui_start(p->ui, &p->options, &world); /* before the recorder's thread */
+    if (p->exit_code == EXIT_YES)
+        p->exit_code = start_recorder(p);
     if (p->exit_code != EXIT_YES)
         return p->exit_code;
-    operator_ui_listen(p->ui, &p->options);
     p->op = operator_new(&p->options);
     if (p->op == NULL || !start_server(p))
         return EXIT_WORLD;
@@ -571,10 +579,7 @@ static int serve(struct process *p)
     loop_on_signal(p->loop, SIGINT, on_signal, p);
     sigaction(SIGPIPE, &ignore, NULL); /* a peer that went away is an error like others */
     operator_start(p->op);
-    if (p->ui && operator_ui_start(p->ui, p->loop, &p->options, p->op) != EXIT_YES) {
-        p->exit_code = EXIT_WORLD;
-        operator_stop(p->op, 0);
-    }
+    operator_ui_report_to(p->ui, p->loop, p->op);
     task_spawn(loop_tasks(p->loop), check_start, p);
     if (loop_run(p->loop) != 0)
         p->exit_code = EXIT_WORLD;

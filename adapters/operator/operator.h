@@ -75,9 +75,7 @@ struct operator_options {
     bool dry_run; /* the API server checks writes and stores none; no hooks, no chats */
     const char *version;
     struct flight *flight; /* records every tick; NULL = no record */
-    /* The first is called when a Canary came, changed or went, the second when the operator has
-     * ended. Either may be NULL. They must not wait. */
-    void (*on_canary)(void *ctx, const char *ns, const char *name);
+    /* Called when the operator has ended. It may be NULL, and must not wait. */
     void (*on_ended)(void *ctx);
     void *on_ctx;
     /* For the simulated cluster: should the engine get the answer of this ask twice? */
@@ -122,18 +120,15 @@ void operator_warn(const struct controller *o, const char *text);
 /* What the first tick of each Canary has shown. */
 struct operator_survey {
     size_t canaries;
-    size_t starts;  /* a rollout began, or would have begun without dry_run */
+    size_t starts;   /* a rollout began, or would have begun without dry_run */
     size_t restarts; /* Flagger has begun their analysis, and we begin it again */
-    size_t refused; /* their spec cannot be run; the log says why */
-    size_t unseen;  /* not seen yet */
+    size_t refused;  /* their spec cannot be run; the log says why */
+    size_t unseen;   /* not seen yet */
 };
 typedef void operator_on_start(void *ctx, const char *ns, const char *name, bool again);
 /* Has each Canary been seen? `on_start` hears of starts and restarts. It may be NULL. */
 bool operator_survey(const struct controller *o, operator_on_start *on_start, void *ctx,
                      struct operator_survey *ret_survey);
-
-/* The cache of Canaries, to look at only. Call it after operator_start. */
-struct kube_cache *operator_canary_cache(const struct controller *o);
 
 /* ---- people's commands ---- */
 

@@ -22,6 +22,8 @@ struct ui {
     struct cond changed;   /* something is to be told, or all of it ends */
     struct beside *beside; /* for what takes long */
     bool stopping;
+    int64_t visited_ms; /* when somebody last used the JSON interface, by mono_ms */
+    bool events_failed; /* do not wait for their list */
     char problem[1024]; /* why the API server gives no list of Canaries; "" = it does */
     char unheard[1024]; /* why the user may not read Events; "" = they may */
 
@@ -38,6 +40,15 @@ struct ui {
 
 void ui_answer(struct server_call *call, int status, const struct strbuf *json);
 void ui_refuse(struct server_call *call, int status, const char *why);
+
+/* ---- watches.c ---- */
+
+/* Make the caches that the options do not bring. False when memory is out. */
+bool watches_open(struct ui *ui);
+/* Start them, unless they run. */
+void watches_start(struct ui *ui);
+/* Have they brought their first lists, or failed to? */
+bool watches_have_settled(const struct ui *ui);
 
 /* ---- page.c ---- */
 
@@ -59,8 +70,7 @@ cJSON *build_row(const struct outlook *o);
  */
 const struct strbuf *rollouts_row(struct ui *ui, const struct kube_entry *entry);
 
-#define PIECE_ROWS 32 /* computed at one time at most: the loop may also run an operator's ticks   \
-                       */
+#define PIECE_ROWS 32 /* rows that one page gets before the others have their turn */
 /* How far a list has been written. All zero before it begins, and after its end. */
 struct list_cursor {
     bool begun, has_rows;

@@ -253,7 +253,7 @@ static bool send_pieces(struct ui *ui)
     return sent;
 }
 
-/* Send lists while changes gather. Ticks have their turn after each piece. */
+/* Send lists while changes gather. Other requests have their turn after each piece. */
 static void gather(struct ui *ui)
 {
     int64_t end_ms = ui_mono_ms(ui) + GATHER_MS;
@@ -283,26 +283,40 @@ static void note_old_rows(struct ui *ui, int64_t now_ms)
     }
 }
 
+/* When the ui stops itself unless a visitor comes. */
+static int64_t idle_end_ms(struct ui *ui, int64_t now_ms)
+{
+    for (const struct ui_user *u = ui->users.first; u; u = u->next)
+        if (u->visits > 0)
+            ui->visited_ms = now_ms;
+    return ui->o.idle_ms > 0 ? ui->visited_ms + ui->o.idle_ms : INT64_MAX;
+}
+
 void stream_run(struct ui *ui)
 {
     const struct strbuf ping = {.data = (char[]){": \n\n"}, .len = 4};
     int64_t look_ms = ui_mono_ms(ui) + LOOK_MS, ping_ms = ui_mono_ms(ui) + PING_MS;
 
     while (!ui->stopping) {
-        int64_t now_ms = ui_mono_ms(ui);
+        int64_t now_ms = ui_mono_ms(ui), end_ms = idle_end_ms(ui, now_ms);
 
+        if (now_ms >= end_ms) {
+            ui_stop(ui);
+            break;
+        }
         if (now_ms >= ping_ms) {
             send_text(ui, &ping, NULL);
             ping_ms = now_ms + PING_MS;
         }
         if (now_ms >= look_ms) {
             if (!ui->listeners)
-                rows_release(&ui->rows); /* nobody looks: the operator has its memory back */
+                rows_release(&ui->rows); /* nobody looks */
             note_old_rows(ui, look_ms);
             look_ms = now_ms + LOOK_MS;
         }
         if (ui->change_count == 0 && !ui->all_changed && !somebody_lacks_list(ui)) {
-            (void)cond_wait(loop_tasks(ui->o.loop), &ui->changed, ping_ms - now_ms);
+            (void)cond_wait(loop_tasks(ui->o.loop), &ui->changed,
+                            (ping_ms < end_ms ? ping_ms : end_ms) - now_ms);
             continue;
         }
         gather(ui);

@@ -11,8 +11,8 @@
 #include "adapters/ui/play.h"
 
 #define DECIDE_PATH "/api/v1/decide"
-#define THREADS 2     /* that compute at one time */
-#define PAUSE_MS 3000 /* between tries to reach an API server that is away: somebody waits */
+#define THREADS 2      /* that compute at one time */
+#define LISTS_MS 20000 /* a question waits at most so long for the first lists */
 
 void ui_make_key(const struct clock *clock, char out[UI_KEY_SIZE])
 {
@@ -238,16 +238,60 @@ static void visit_stream(struct ui *ui, struct server_call *call)
 static const struct route {
     const char *method, *path;
     void (*answer)(struct ui *ui, struct server_call *call);
+    bool needs_lists;
 } routes[] = {
-    {"GET", "/", page_answer},
-    {"GET", "/api/v1/about", visit_about},
-    {"GET", "/api/v1/rollouts", visit_rollouts},
-    {"GET", "/api/v1/events", visit_stream},
-    {"POST", "/api/v1/play", answer_play},
-    {"POST", DECIDE_PATH, visit_decide},
-    {"GET", ROLLOUT_PATH, rollout_answer}, /* and all below it */
-    {"POST", ROLLOUT_PATH, rollout_act},
+    {"GET", "/", page_answer, false},
+    {"GET", "/api/v1/about", visit_about, false},
+    {"GET", "/api/v1/rollouts", visit_rollouts, true},
+    {"GET", "/api/v1/events", visit_stream, true},
+    {"POST", "/api/v1/play", answer_play, false},
+    {"POST", DECIDE_PATH, visit_decide, true},
+    {"GET", ROLLOUT_PATH, rollout_answer, true}, /* and all below it */
+    {"POST", ROLLOUT_PATH, rollout_act, true},
 };
+
+/* A question that came before the first lists. */
+struct early {
+    struct ui *ui;
+    const struct route *route;
+    struct server_call *call;
+};
+
+static void run_early(void *arg)
+{
+    struct early *e = arg;
+    int64_t end_ms = ui_mono_ms(e->ui) + LISTS_MS;
+
+    while (!e->ui->stopping && !watches_have_settled(e->ui) &&
+           cond_wait(loop_tasks(e->ui->o.loop), &e->ui->changed, end_ms - ui_mono_ms(e->ui)) == 0)
+        ;
+    if (e->ui->stopping)
+        ui_refuse(e->call, 503, "the server is stopping");
+    else
+        e->route->answer(e->ui, e->call);
+    free(e);
+}
+
+static void follow_route(struct ui *ui, const struct route *route, struct server_call *call)
+{
+    struct early *e;
+
+    if (route->answer != page_answer) /* health checks ask for the page */
+        ui->visited_ms = ui_mono_ms(ui);
+    if (ui->o.idle_ms == 0 || !route->needs_lists || watches_have_settled(ui)) {
+        route->answer(ui, call);
+        return;
+    }
+    if (!ui->stopping)
+        watches_start(ui);
+    e = malloc(sizeof *e);
+    if (e)
+        *e = (struct early){ui, route, call};
+    if (!e || task_spawn(loop_tasks(ui->o.loop), run_early, e) == 0) {
+        free(e);
+        ui_refuse(call, 500, "out of memory");
+    }
+}
 
 static bool is_path(const char *route, const char *path)
 {
@@ -272,7 +316,7 @@ void ui_handle(void *self, struct server_call *call)
             continue;
         known = true;
         if (strcmp(routes[i].method, call_method(call)) == 0) {
-            routes[i].answer(ui, call);
+            follow_route(ui, &routes[i], call);
             return;
         }
     }
@@ -282,135 +326,12 @@ void ui_handle(void *self, struct server_call *call)
         ui_refuse(call, known ? 405 : 404, known ? "not with this method" : "no such address");
 }
 
-/* ---- what is watched ---- */
-
-static bool keep_canary(void *ctx, cJSON *object)
-{
-    (void)ctx;
-    json_remove(json_get(object, "metadata"), "managedFields");
-    return true;
-}
-
-static void on_canary(void *ctx, enum watch_event type, const struct kube_entry *entry)
-{
-    (void)type;
-    stream_note(ctx, entry->ns, entry->name, strlen(entry->name));
-}
-
-static void on_event(void *ctx, enum watch_event type, const struct kube_entry *entry)
-{
-    if (type != WATCH_DELETED) /* Events go after an hour, and that is no news */
-        stream_note(ctx, entry->ns, entry->name, canary_events_name_length(entry->name));
-}
-
-static void on_failure(void *ctx, const struct kube_error *error, int64_t pause_ms)
-{
-    struct ui *ui = ctx;
-    bool one = error->reason == KUBE_FORBIDDEN && !ui->o.ns;
-
-    (void)pause_ms;
-    if (error->reason == KUBE_NOT_FOUND)
-        snprintf(ui->problem, sizeof ui->problem,
-                 "this cluster does not know Canaries: the chart of Coalmine or of Flagger "
-                 "installs them");
-    else if (error->reason == KUBE_TRANSPORT || error->reason == KUBE_TIMEOUT)
-        snprintf(ui->problem, sizeof ui->problem, "the API server does not answer");
-    else
-        snprintf(ui->problem, sizeof ui->problem,
-                 "the API server gives no list of rollouts: %.900s%s", error->message,
-                 one ? "; --namespace shows those of one namespace" : "");
-    stream_renew(ui);
-}
-
-/* Who may not list Events sees rollouts without what was said of them, and is told so. */
-static void on_events_failure(void *ctx, const struct kube_error *error, int64_t pause_ms)
-{
-    struct ui *ui = ctx;
-
-    (void)pause_ms;
-    if (error->reason != KUBE_FORBIDDEN)
-        return;
-    snprintf(ui->unheard, sizeof ui->unheard, "%.1000s", error->message);
-    stream_renew(ui);
-}
-
-static void on_events_recovery(void *ctx)
-{
-    struct ui *ui = ctx;
-
-    *ui->unheard = '\0';
-    stream_renew(ui);
-}
-
-static void on_synced(void *ctx)
-{
-    stream_renew(ctx);
-}
-
-static void on_recovery(void *ctx)
-{
-    struct ui *ui = ctx;
-
-    *ui->problem = '\0';
-    stream_renew(ui);
-}
-
-static struct kube_cache *canary_cache_new(struct ui *ui)
-{
-    struct kube_cache_options o = {
-        .watch = {.resource = &RESOURCE_CANARY,
-                  .ns = ui->o.ns,
-                  .page_size = 500,
-                  .pause_ms_max = PAUSE_MS},
-        .keep = keep_canary,
-        .on_change = on_canary,
-        .on_synced = on_synced,
-        .on_failure = on_failure,
-        .on_recovery = on_recovery,
-        .ctx = ui,
-    };
-
-    return kube_cache_new(ui->kube, &o);
-}
-
-static struct kube_cache *event_cache_new(struct ui *ui)
-{
-    struct kube_cache_options o = {
-        .watch = {.resource = &RESOURCE_EVENT,
-                  .ns = ui->o.ns,
-                  .field_selector = "involvedObject.kind=Canary",
-                  .page_size = 500,
-                  .pause_ms_max = PAUSE_MS},
-        .keep = canary_events_keep,
-        .on_change = on_event,
-        .on_failure = on_events_failure,
-        .on_recovery = on_events_recovery,
-        .ctx = ui,
-    };
-
-    return kube_cache_new(ui->kube, &o);
-}
-
 void ui_canary_changed(struct ui *ui, const char *ns, const char *name)
 {
     stream_note(ui, ns, name, strlen(name));
 }
 
 /* ---- life ---- */
-
-static void watch_canaries(void *arg)
-{
-    struct ui *ui = arg;
-
-    (void)kube_cache_run(ui->own_canaries);
-}
-
-static void watch_events(void *arg)
-{
-    struct ui *ui = arg;
-
-    (void)kube_cache_run(ui->own_events);
-}
 
 /* A loop ends with its last task: this one lasts as long as the page is served. */
 static void tell(void *arg)
@@ -421,13 +342,7 @@ static void tell(void *arg)
 static bool open_cluster(struct ui *ui)
 {
     ui->kube = kube_client_as(ui->o.kube, NULL, NULL);
-    if (!ui->kube)
-        return false;
-    if (!ui->canaries)
-        ui->canaries = ui->own_canaries = canary_cache_new(ui);
-    if (!ui->events)
-        ui->events = ui->own_events = event_cache_new(ui);
-    return ui->canaries && ui->events;
+    return ui->kube && watches_open(ui);
 }
 
 struct ui *ui_new(const struct ui_options *options)
@@ -452,16 +367,16 @@ struct ui *ui_new(const struct ui_options *options)
         ui_free(ui);
         return NULL;
     }
-    if (ui->own_canaries)
-        ui->tasks[1] = task_spawn(tasks, watch_canaries, ui);
-    if (ui->own_events)
-        ui->tasks[2] = task_spawn(tasks, watch_events, ui);
+    ui->visited_ms = ui_mono_ms(ui);
+    if (ui->o.idle_ms == 0)
+        watches_start(ui);
     return ui;
 }
 
 void ui_stop(struct ui *ui)
 {
     ui->stopping = true;
+    cond_notify(loop_tasks(ui->o.loop), &ui->changed);
     if (ui->own_canaries)
         kube_cache_stop(ui->own_canaries);
     if (ui->own_events)

@@ -45,6 +45,9 @@ struct ui_options {
     const char *record;           /* a flight record, for what has ended; NULL = none */
     const struct ui_file *files;
     size_t file_count;
+    /* If not 0, the watches start with the first question about rollouts, which waits for their
+     * lists, and the ui stops itself after so long without a visitor. */
+    int64_t idle_ms;
 };
 
 struct ui;

@@ -143,12 +143,14 @@ void user_look_around(struct ui_user *u, const struct kube_cache *canaries)
     size_t count = 0, kept = 0;
     const struct clock *clock;
     char **list;
+    bool whole;
 
     if (!u->limited || !canaries)
         return;
     clock = kube_client_clock(u->kube);
     if (clock->mono_ms(clock->self) < u->until_ms)
         return;
+    whole = kube_cache_has_synced(canaries); /* otherwise more namespaces are about to come */
     list = namespaces_of(canaries, &count);
     u->sees_all = list && may_list(u, "");
     for (size_t i = 0; list && i < count; i++) {
@@ -160,7 +162,7 @@ void user_look_around(struct ui_user *u, const struct kube_cache *canaries)
     forget_namespaces(u);
     u->namespaces = list;
     u->namespace_count = kept;
-    u->until_ms = clock->mono_ms(clock->self) + AROUND_MS;
+    u->until_ms = whole ? clock->mono_ms(clock->self) + AROUND_MS : 0;
 }
 
 bool user_sees(const struct ui_user *u, const char *ns)

@@ -1,7 +1,10 @@
 /* The rows of the page's table: computed once for each change, however many pages are open. */
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include "adapters/ui/internal.h"
 #include "tests/support/suite.h"
@@ -13,6 +16,7 @@ static struct loop *loop;
 static struct kube_config *config;
 static struct kube_client *client;
 static struct ui ui;
+static struct ui *told; /* of each change */
 
 static cJSON *canary(int i, int version, const char *phase)
 {
@@ -30,17 +34,19 @@ static cJSON *canary(int i, int version, const char *phase)
 
 static void on_change(void *ctx, enum watch_event type, const struct kube_entry *entry)
 {
+    (void)ctx;
     (void)type;
-    ui_canary_changed(ctx, entry->ns, entry->name);
+    ui_canary_changed(told, entry->ns, entry->name);
 }
 
 static void setup(void)
 {
-    struct kube_cache_options options = {
-        .watch = {.resource = &RESOURCE_CANARY}, .on_change = on_change, .ctx = &ui};
+    struct kube_cache_options options = {.watch = {.resource = &RESOURCE_CANARY},
+                                         .on_change = on_change};
     const struct watch_sink *sink;
 
     memset(&ui, 0, sizeof ui);
+    told = &ui;
     loop = loop_new(NULL);
     config = kube_config_plain("http://127.0.0.1:1", NULL);
     client = kube_client_new(config, NULL, clock_real(), NULL);
@@ -155,12 +161,129 @@ START_TEST(a_deletion_between_two_pieces_loses_no_other_row)
 }
 END_TEST
 
+/* ---- over sockets ---- */
+
+static struct server *server;
+
+static void serve(void (*visitors)(void *arg), int64_t idle_ms)
+{
+    struct ui_options o = ui.o;
+    struct server_options listen = {.address = "127.0.0.1", .handler = ui_handle};
+
+    o.canaries = ui.canaries;
+    o.key = "key";
+    o.idle_ms = idle_ms;
+    listen.ctx = told = ui_new(&o);
+    ck_assert_int_eq(server_start_on_loop(loop, &listen, &server), 0);
+    ck_assert_uint_ne(task_spawn(loop_tasks(loop), visitors, NULL), 0);
+    ck_assert_int_eq(loop_run(loop), 0);
+    server_stop(server);
+    ui_free(told);
+}
+
+struct stream {
+    int fd;
+    struct strbuf text;
+};
+
+/* HTTP/1.0, so that no chunk sizes stand between the bytes. */
+static struct stream open_stream(void)
+{
+    static const char request[] =
+        "GET /api/v1/events HTTP/1.0\r\nHost: localhost\r\nCoalmine-Key: key\r\n\r\n";
+    const struct sockaddr_in to = {.sin_family = AF_INET,
+                                   .sin_port = htons(server_port(server)),
+                                   .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    struct stream s = {socket(AF_INET, SOCK_STREAM, 0), STRBUF_INIT};
+
+    ck_assert_int_ge(s.fd, 0);
+    ck_assert_int_eq(connect(s.fd, (const struct sockaddr *)&to, sizeof to), 0);
+    ck_assert_int_eq(write(s.fd, request, strlen(request)), (ssize_t)strlen(request));
+    return s;
+}
+
+static void read_until(struct stream *s, const char *words)
+{
+    while (!strstr(strbuf_str(&s->text), words)) {
+        char bytes[65536];
+        ssize_t len = recv(s->fd, bytes, sizeof bytes, MSG_DONTWAIT);
+
+        ck_assert_int_ne(len, 0);
+        if (len > 0)
+            strbuf_add(&s->text, bytes, (size_t)len);
+        else
+            (void)task_sleep(loop_tasks(loop), 1);
+    }
+}
+
+static void close_stream(struct stream *s)
+{
+    close(s->fd);
+    strbuf_release(&s->text);
+}
+
+static void watch_two_changes(void *arg)
+{
+    const struct watch_sink *sink = kube_cache_sink(ui.canaries);
+    struct stream pages[PAGES]; /* the first one never reads */
+
+    (void)arg;
+    for (int i = 0; i < PAGES; i++)
+        pages[i] = open_stream();
+    for (int i = 1; i < PAGES; i++)
+        read_until(&pages[i], "]}\n\n");
+    ck_assert_uint_eq(told->listener_count, PAGES);
+    ck_assert_uint_eq(told->rows.computed, CANARIES);
+    sink->changed(sink->ctx, WATCH_MODIFIED, canary(42, 2, "Failed"));
+    sink->changed(sink->ctx, WATCH_MODIFIED, canary(44, 3, "Promoting"));
+    for (int i = 1; i < PAGES; i++) {
+        read_until(&pages[i], "\"name\":\"app-42\",\"phase\":\"Failed\"");
+        read_until(&pages[i], "\"name\":\"app-44\",\"phase\":\"Promoting\"");
+    }
+    ck_assert_uint_eq(told->rows.computed, CANARIES + 2);
+    for (int i = 0; i < PAGES; i++)
+        close_stream(&pages[i]);
+    ui_stop(told);
+}
+
+START_TEST(all_streams_share_one_row_for_each_change)
+{
+    serve(watch_two_changes, 0);
+}
+END_TEST
+
+static void stay_and_leave(void *arg)
+{
+    struct stream page = open_stream();
+
+    (void)arg;
+    read_until(&page, "]}\n\n");
+    told->o.idle_ms = 1;
+    stream_renew(told);
+    strbuf_clear(&page.text);
+    read_until(&page, "]}\n\n");
+    ck_assert(!told->stopping);
+    close_stream(&page);
+    while (!told->stopping) { /* the server learns at its next write that the page is gone */
+        stream_renew(told);
+        (void)task_sleep(loop_tasks(loop), 10);
+    }
+}
+
+START_TEST(a_page_on_demand_ends_after_its_last_visitor)
+{
+    serve(stay_and_leave, 3600000);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("ui_rows", .setup = setup, .teardown = teardown),
     TEST(many_pages_cost_as_much_as_one),
     TEST(a_change_costs_one_row),
     TEST(what_is_gone_leaves_no_row),
     TEST(a_deletion_between_two_pieces_loses_no_other_row),
+    TEST(all_streams_share_one_row_for_each_change),
+    TEST(a_page_on_demand_ends_after_its_last_visitor),
 };
 
 int main(void)

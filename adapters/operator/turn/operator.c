@@ -97,11 +97,6 @@ void operator_start(struct controller *o)
     o->turn->schedule_task = task_spawn(o->o.tasks, run_schedule, o);
 }
 
-struct kube_cache *operator_canary_cache(const struct controller *o)
-{
-    return o->cluster.canaries->cache;
-}
-
 void operator_stop(struct controller *o, int64_t grace_ms)
 {
     if (o->stopping)

@@ -108,8 +108,6 @@ void on_canary_change(void *ctx, enum watch_event type, const struct kube_entry 
         }
     }
     cond_notify(o->o.tasks, &o->wake);
-    if (o->o.on_canary)
-        o->o.on_canary(o->o.on_ctx, entry->ns, entry->name);
 }
 
 /* ---- running ---- */
