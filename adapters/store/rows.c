@@ -1,3 +1,4 @@
+/* Write the rows of a simulated run into the tables of reports/schema.sql. */
 #include "adapters/store/rows.h"
 
 #include <errno.h>
@@ -5,18 +6,19 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/strbuf.h"
 #include "engine/render.h"
 
-/* In the order of enum table; columns are counted, so that a change of the schema shows at once. */
-static const struct table_spec {
-    const char *name;
-    int columns;
-} tables[TABLE_COUNT] = {
-    {"runs", 10},   {"canaries", 11}, {"rollouts", 10}, {"ticks", 10},
-    {"checks", 22}, {"hooks", 14},    {"events", 10},   {"alerts", 9},
-    {"routes", 11}, {"effects", 10},  {"status", 19},   {"world", 7},
-    {"outages", 9}, {"gauges", 11},   {"logs", 8},      {"asks", 31},
+/* clang-format off */
+static const char *const table_names[TABLE_COUNT] = {
+    [TABLE_RUNS] = "runs",         [TABLE_CANARIES] = "canaries", [TABLE_ROLLOUTS] = "rollouts",
+    [TABLE_TICKS] = "ticks",       [TABLE_CHECKS] = "checks",     [TABLE_HOOKS] = "hooks",
+    [TABLE_EVENTS] = "events",     [TABLE_ALERTS] = "alerts",     [TABLE_ROUTES] = "routes",
+    [TABLE_EFFECTS] = "effects",   [TABLE_STATUS] = "status",     [TABLE_WORLD] = "world",
+    [TABLE_OUTAGES] = "outages",   [TABLE_GAUGES] = "gauges",     [TABLE_LOGS] = "logs",
+    [TABLE_ASKS] = "asks",
 };
+/* clang-format on */
 
 static sqlite3_stmt *prepare(struct store *s, const char *sql)
 {
@@ -28,22 +30,40 @@ static sqlite3_stmt *prepare(struct store *s, const char *sql)
     return statement;
 }
 
+/* "INSERT INTO logs VALUES (:run, :seq, ...)", with the columns that the table has. */
+static sqlite3_stmt *prepare_insert(struct store *s, const char *table)
+{
+    struct strbuf sql = STRBUF_INIT;
+
+    strbuf_addf(&sql, "SELECT * FROM %s", table);
+    sqlite3_stmt *select = prepare(s, strbuf_str(&sql));
+
+    strbuf_clear(&sql);
+    strbuf_addf(&sql, "INSERT INTO %s VALUES (", table);
+    for (int i = 0; i < sqlite3_column_count(select); i++) {
+        const char *column = sqlite3_column_name(select, i);
+
+        strbuf_addf(&sql, "%s:%s", i > 0 ? ", " : "", column ? column : "");
+    }
+    strbuf_addc(&sql, ')');
+    sqlite3_finalize(select);
+    if (sql.failed)
+        store_fail(s, -ENOMEM, "out of memory");
+    sqlite3_stmt *insert = prepare(s, strbuf_str(&sql));
+
+    strbuf_release(&sql);
+    return insert;
+}
+
 int store_prepare(struct store *s)
 {
-    char sql[256];
-
-    for (int t = 0; t < TABLE_COUNT; t++) {
-        int len = snprintf(sql, sizeof sql, "INSERT INTO %s VALUES (?", tables[t].name);
-        for (int i = 1; i < tables[t].columns; i++)
-            len += snprintf(sql + len, sizeof sql - (size_t)len, ",?");
-        snprintf(sql + len, sizeof sql - (size_t)len, ")");
-        s->inserts[t] = prepare(s, sql);
-    }
+    for (int t = 0; t < TABLE_COUNT; t++)
+        s->inserts[t] = prepare_insert(s, table_names[t]);
     s->end_run = prepare(s, "UPDATE runs SET end_ms = ?1 WHERE run = ?2");
-    s->end_rollout = prepare(s, "UPDATE rollouts SET ended_ms = ?1, result = ?2 "
-                                "WHERE run = ?3 AND canary = ?4 AND rollout = ?5");
-    s->end_tick = prepare(s, "UPDATE ticks SET ended_ms = ?1, phase_after = ?2 "
-                             "WHERE run = ?3 AND seq = ?4");
+    s->end_rollout = prepare(s, "UPDATE rollouts SET ended_ms = :ended_ms, result = :result "
+                                "WHERE run = :run AND canary = :canary AND rollout = :rollout");
+    s->end_tick = prepare(s, "UPDATE ticks SET ended_ms = :ended_ms, phase_after = :phase_after "
+                             "WHERE run = :run AND seq = :seq");
     return s->failed;
 }
 
@@ -60,70 +80,99 @@ void store_finalize(struct store *s)
 
 /* ---- one row, column by column ---- */
 
+/*
+ * Values come in the order of the columns, each with its column's name. Comparing names is slow, so
+ * only the first row of a statement does it; the same code fills all later rows.
+ */
 struct filling {
     struct store *store;
     sqlite3_stmt *statement;
-    int column;
+    int filled;
+    bool is_first;
 };
 
-static void put_int(struct filling *f, int64_t value)
+static struct filling fill(struct store *s, sqlite3_stmt *statement)
 {
-    sqlite3_bind_int64(f->statement, ++f->column, value);
+    bool has_run = statement && sqlite3_stmt_status(statement, SQLITE_STMTSTATUS_RUN, 0) > 0;
+
+    return (struct filling){.store = s, .statement = statement, .is_first = !has_run};
 }
 
-static void put_null(struct filling *f)
+/* `column` is the name that the next column must have, or NULL if there must be no more. */
+static void check_next(const struct filling *f, const char *column)
 {
-    sqlite3_bind_null(f->statement, ++f->column);
+    const char *parameter = sqlite3_bind_parameter_name(f->statement, f->filled + 1);
+    const char *found = parameter ? parameter + 1 : "none", *wanted = column ? column : "none";
+
+    if (strcmp(found, wanted) != 0)
+        store_fail(f->store, -EIO, "a table has the column %s where %s is expected", found, wanted);
 }
 
-static void put_count(struct filling *f, uint64_t value, bool known)
+static int next_column(struct filling *f, const char *column)
+{
+    if (f->is_first)
+        check_next(f, column);
+    return ++f->filled;
+}
+
+static void put_int(struct filling *f, const char *column, int64_t value)
+{
+    sqlite3_bind_int64(f->statement, next_column(f, column), value);
+}
+
+static void put_null(struct filling *f, const char *column)
+{
+    sqlite3_bind_null(f->statement, next_column(f, column));
+}
+
+static void put_count(struct filling *f, const char *column, uint64_t value, bool known)
 {
     if (known)
-        put_int(f, value > INT64_MAX ? INT64_MAX : (int64_t)value);
+        put_int(f, column, value > INT64_MAX ? INT64_MAX : (int64_t)value);
     else
-        put_null(f);
+        put_null(f, column);
 }
 
 /* SQLite has no NaN: it becomes NULL. */
-static void put_real(struct filling *f, double value, bool known)
+static void put_real(struct filling *f, const char *column, double value, bool known)
 {
     if (known)
-        sqlite3_bind_double(f->statement, ++f->column, value);
+        sqlite3_bind_double(f->statement, next_column(f, column), value);
     else
-        put_null(f);
+        put_null(f, column);
 }
 
-/* Texts outlive the step that follows. */
-static void put_text_n(struct filling *f, const char *text, size_t len)
+/* SQLite does not copy the text, so it must last until finish(). */
+static void put_text_n(struct filling *f, const char *column, const char *text, size_t len)
 {
     if (text)
-        sqlite3_bind_text(f->statement, ++f->column, text, (int)len, SQLITE_STATIC);
+        sqlite3_bind_text(f->statement, next_column(f, column), text, (int)len, SQLITE_STATIC);
     else
-        put_null(f);
+        put_null(f, column);
 }
 
-static void put_text(struct filling *f, const char *text)
+static void put_text(struct filling *f, const char *column, const char *text)
 {
-    put_text_n(f, text, text ? strlen(text) : 0);
+    put_text_n(f, column, text, text ? strlen(text) : 0);
 }
 
-static void put_row_text(struct filling *f, const struct row *row)
+static void put_row_text(struct filling *f, const char *column, const struct row *row)
 {
-    put_text_n(f, row->text_len > 0 ? row->text : NULL, row->text_len);
+    put_text_n(f, column, row->text_len > 0 ? row->text : NULL, row->text_len);
 }
 
-static void put_revision(struct filling *f, revision_t revision)
+static void put_revision(struct filling *f, const char *column, revision_t revision)
 {
     static const char digits[] = "0123456789abcdef";
     char text[16];
 
     if (revision == 0) {
-        put_null(f);
+        put_null(f, column);
         return;
     }
     for (size_t i = 0; i < 16; i++)
         text[i] = digits[revision >> (60 - 4 * i) & 15];
-    sqlite3_bind_text(f->statement, ++f->column, text, 16, SQLITE_TRANSIENT);
+    sqlite3_bind_text(f->statement, next_column(f, column), text, 16, SQLITE_TRANSIENT);
 }
 
 static void step(struct store *s, sqlite3_stmt *statement)
@@ -136,20 +185,23 @@ static void step(struct store *s, sqlite3_stmt *statement)
 
 static void finish(struct filling *f)
 {
-    step(f->store, f->statement);
+    if (f->is_first)
+        check_next(f, NULL);
+    if (f->store->failed == 0)
+        step(f->store, f->statement);
 }
 
 /* The columns that all tables of rows begin with. */
 static struct filling begin(struct store *s, enum table table, const struct row *row)
 {
-    struct filling f = {s, s->inserts[table], 0};
+    struct filling f = fill(s, s->inserts[table]);
 
-    put_int(&f, s->run);
-    put_int(&f, ++s->seq);
-    put_int(&f, row->canary);
-    put_int(&f, row->rollout);
-    put_int(&f, row->tick);
-    put_int(&f, row->at_ms);
+    put_int(&f, "run", s->run);
+    put_int(&f, "seq", ++s->seq);
+    put_int(&f, "canary", row->canary);
+    put_int(&f, "rollout", row->rollout);
+    put_int(&f, "tick", row->tick);
+    put_int(&f, "at_ms", row->at_ms);
     return f;
 }
 
@@ -210,7 +262,7 @@ static const char *metric_name(const struct row *row, unsigned index)
 
 void rows_put_run(struct store *s, const struct run_info *info)
 {
-    struct filling f = {s, s->inserts[TABLE_RUNS], 0};
+    struct filling f = fill(s, s->inserts[TABLE_RUNS]);
     struct text names;
 
     text_init(&names, s->text, STORE_TEXT_BYTES);
@@ -221,64 +273,64 @@ void rows_put_run(struct store *s, const struct run_info *info)
             text_addc(&names, ' ');
         text_adds(&names, deviation_name((enum deviation)d));
     }
-    put_int(&f, s->run);
-    put_text(&f, info->name ? info->name : "");
-    put_text(&f, info->file);
-    put_text(&f, info->title);
-    put_text(&f, info->profile ? info->profile : "");
-    put_text(&f, s->text);
-    put_int(&f, (int64_t)info->seed);
-    put_int(&f, info->epoch_ms);
-    put_null(&f);
-    put_text(&f, COALMINE_VERSION);
+    put_int(&f, "run", s->run);
+    put_text(&f, "name", info->name ? info->name : "");
+    put_text(&f, "file", info->file);
+    put_text(&f, "title", info->title);
+    put_text(&f, "profile", info->profile ? info->profile : "");
+    put_text(&f, "deviations", s->text);
+    put_int(&f, "seed", (int64_t)info->seed);
+    put_int(&f, "epoch_ms", info->epoch_ms);
+    put_null(&f, "end_ms");
+    put_text(&f, "version", COALMINE_VERSION);
     finish(&f);
 }
 
 static void put_canary(struct store *s, const struct row *row)
 {
-    struct filling f = {s, s->inserts[TABLE_CANARIES], 0};
+    struct filling f = fill(s, s->inserts[TABLE_CANARIES]);
     const struct spec *spec = row->spec;
 
-    put_int(&f, s->run);
-    put_int(&f, row->canary);
-    put_text(&f, spec->ns);
-    put_text(&f, spec->name);
-    put_text(&f, spec->target_kind_name);
-    put_text(&f, spec->target_name);
-    put_text(&f, spec->provider);
-    put_text(&f, strategy_name(spec_strategy(spec)));
-    put_int(&f, spec->analysis.interval_ms);
-    put_int(&f, spec->analysis.threshold);
-    put_int(&f, spec_max_weight(spec));
+    put_int(&f, "run", s->run);
+    put_int(&f, "canary", row->canary);
+    put_text(&f, "namespace", spec->ns);
+    put_text(&f, "name", spec->name);
+    put_text(&f, "target_kind", spec->target_kind_name);
+    put_text(&f, "target", spec->target_name);
+    put_text(&f, "provider", spec->provider);
+    put_text(&f, "strategy", strategy_name(spec_strategy(spec)));
+    put_int(&f, "interval_ms", spec->analysis.interval_ms);
+    put_int(&f, "threshold", spec->analysis.threshold);
+    put_int(&f, "max_weight", spec_max_weight(spec));
     finish(&f);
 }
 
 static void put_rollout(struct store *s, const struct row *row)
 {
-    struct filling f = {s, s->inserts[TABLE_ROLLOUTS], 0};
+    struct filling f = fill(s, s->inserts[TABLE_ROLLOUTS]);
 
-    put_int(&f, s->run);
-    put_int(&f, row->canary);
-    put_int(&f, row->rollout);
-    put_int(&f, ++s->seq);
-    put_row_text(&f, row);
-    put_revision(&f, row->u.rollout.from);
-    put_revision(&f, row->u.rollout.to);
-    put_int(&f, row->at_ms);
-    put_null(&f);
-    put_null(&f);
+    put_int(&f, "run", s->run);
+    put_int(&f, "canary", row->canary);
+    put_int(&f, "rollout", row->rollout);
+    put_int(&f, "seq", ++s->seq);
+    put_row_text(&f, "revision", row);
+    put_revision(&f, "from_revision", row->u.rollout.from);
+    put_revision(&f, "to_revision", row->u.rollout.to);
+    put_int(&f, "began_ms", row->at_ms);
+    put_null(&f, "ended_ms");
+    put_null(&f, "result");
     finish(&f);
 }
 
 static void end_rollout(struct store *s, const struct row *row)
 {
-    struct filling f = {s, s->end_rollout, 0};
+    struct filling f = fill(s, s->end_rollout);
 
-    put_int(&f, row->at_ms);
-    put_text(&f, rollout_result_name((enum rollout_result)row->u.rollout_end.result));
-    put_int(&f, s->run);
-    put_int(&f, row->canary);
-    put_int(&f, row->rollout);
+    put_int(&f, "ended_ms", row->at_ms);
+    put_text(&f, "result", rollout_result_name((enum rollout_result)row->u.rollout_end.result));
+    put_int(&f, "run", s->run);
+    put_int(&f, "canary", row->canary);
+    put_int(&f, "rollout", row->rollout);
     finish(&f);
 }
 
@@ -298,23 +350,23 @@ static struct open_tick *tick_of(struct store *s, unsigned canary)
     return &s->ticks[canary];
 }
 
-/* A tick that has ended has a row of its own kind; one that has not has NULLs there. */
+/* `end` is the ROW_TICK_END of the tick, or NULL while the tick is still running. */
 static void write_tick(struct store *s, unsigned canary, const struct open_tick *t,
                        const struct row *end)
 {
     static const char *const kinds[] = {"analysis", "finalize"};
-    struct filling f = {s, s->inserts[TABLE_TICKS], 0};
+    struct filling f = fill(s, s->inserts[TABLE_TICKS]);
 
-    put_int(&f, s->run);
-    put_int(&f, t->seq);
-    put_int(&f, canary);
-    put_int(&f, t->rollout);
-    put_int(&f, t->tick);
-    put_int(&f, t->at_ms);
-    put_count(&f, end ? (uint64_t)end->at_ms : 0, end != NULL);
-    put_text(&f, NAME_IN(kinds, t->kind));
-    put_text(&f, phase_name((enum phase)t->phase));
-    put_text(&f, end ? phase_name((enum phase)end->u.tick.phase) : NULL);
+    put_int(&f, "run", s->run);
+    put_int(&f, "seq", t->seq);
+    put_int(&f, "canary", canary);
+    put_int(&f, "rollout", t->rollout);
+    put_int(&f, "tick", t->tick);
+    put_int(&f, "at_ms", t->at_ms);
+    put_count(&f, "ended_ms", end ? (uint64_t)end->at_ms : 0, end != NULL);
+    put_text(&f, "kind", NAME_IN(kinds, t->kind));
+    put_text(&f, "phase", phase_name((enum phase)t->phase));
+    put_text(&f, "phase_after", end ? phase_name((enum phase)end->u.tick.phase) : NULL);
     finish(&f);
 }
 
@@ -345,11 +397,11 @@ static void end_tick(struct store *s, const struct row *row)
         return;
     t->rollout = row->rollout; /* the tick that starts a rollout belongs to it */
     if (t->written) {
-        struct filling f = {s, s->end_tick, 0};
-        put_int(&f, row->at_ms);
-        put_text(&f, phase_name((enum phase)row->u.tick.phase));
-        put_int(&f, s->run);
-        put_int(&f, t->seq);
+        struct filling f = fill(s, s->end_tick);
+        put_int(&f, "ended_ms", row->at_ms);
+        put_text(&f, "phase_after", phase_name((enum phase)row->u.tick.phase));
+        put_int(&f, "run", s->run);
+        put_int(&f, "seq", t->seq);
         finish(&f);
     } else {
         write_tick(s, row->canary, t, row);
@@ -371,22 +423,22 @@ static void put_check(struct store *s, const struct row *row)
     const struct check_row *c = &row->u.check;
     struct filling f = begin(s, TABLE_CHECKS, row);
 
-    put_int(&f, c->canary_weight);
-    put_text(&f, metric_name(row, c->index));
-    put_text(&f, metric_kind_name(c->metric));
-    put_count(&f, (uint64_t)c->window_ms, c->window_ms > 0);
-    put_real(&f, c->value, c->has_value);
-    put_real(&f, c->min, c->has_min);
-    put_real(&f, c->max, c->has_max);
-    put_real(&f, c->bound, c->has_bound);
-    put_text(&f, check_verdict_name((enum check_verdict)c->verdict));
-    put_text(&f, c->verdict == VERDICT_ERROR ? cause_name(c->cause) : NULL);
-    put_text(&f, c->event < EVENT_COUNT ? event_name((enum event_id)c->event) : NULL);
-    put_row_text(&f, row);
-    put_count(&f, c->canary_errors, c->canary_requests > 0);
-    put_count(&f, c->canary_requests, c->canary_requests > 0);
-    put_count(&f, c->primary_errors, c->primary_requests > 0);
-    put_count(&f, c->primary_requests, c->primary_requests > 0);
+    put_int(&f, "weight", c->canary_weight);
+    put_text(&f, "metric", metric_name(row, c->index));
+    put_text(&f, "kind", metric_kind_name(c->metric));
+    put_count(&f, "window_ms", (uint64_t)c->window_ms, c->window_ms > 0);
+    put_real(&f, "value", c->value, c->has_value);
+    put_real(&f, "min", c->min, c->has_min);
+    put_real(&f, "max", c->max, c->has_max);
+    put_real(&f, "bound", c->bound, c->has_bound);
+    put_text(&f, "verdict", check_verdict_name((enum check_verdict)c->verdict));
+    put_text(&f, "cause", c->verdict == VERDICT_ERROR ? cause_name(c->cause) : NULL);
+    put_text(&f, "event", c->event < EVENT_COUNT ? event_name((enum event_id)c->event) : NULL);
+    put_row_text(&f, "text", row);
+    put_count(&f, "canary_errors", c->canary_errors, c->canary_requests > 0);
+    put_count(&f, "canary_requests", c->canary_requests, c->canary_requests > 0);
+    put_count(&f, "primary_errors", c->primary_errors, c->primary_requests > 0);
+    put_count(&f, "primary_requests", c->primary_requests, c->primary_requests > 0);
     finish(&f);
 }
 
@@ -398,14 +450,14 @@ static void put_hook(struct store *s, const struct row *row)
         h->index < analysis->hook_count ? &analysis->hooks[h->index] : NULL;
     struct filling f = begin(s, TABLE_HOOKS, row);
 
-    put_text(&f, hook ? hook->name : "");
-    put_text(&f, hook ? hook_type_name(hook->type) : "");
-    put_text(&f, phase_name((enum phase)h->phase));
-    put_int(&f, h->call);
-    put_text(&f, outcome_name(h->outcome));
-    put_count(&f, h->status, h->status > 0);
-    put_int(&f, h->took_ms);
-    put_row_text(&f, row);
+    put_text(&f, "hook", hook ? hook->name : "");
+    put_text(&f, "type", hook ? hook_type_name(hook->type) : "");
+    put_text(&f, "phase", phase_name((enum phase)h->phase));
+    put_int(&f, "call", h->call);
+    put_text(&f, "outcome", outcome_name(h->outcome));
+    put_count(&f, "http_status", h->status, h->status > 0);
+    put_int(&f, "took_ms", h->took_ms);
+    put_row_text(&f, "text", row);
     finish(&f);
 }
 
@@ -424,10 +476,10 @@ static void put_event(struct store *s, const struct row *row)
     size_t len = render(s, row);
     struct filling f = begin(s, TABLE_EVENTS, row);
 
-    put_text(&f, event_name(id));
-    put_text(&f, event_type(id));
-    put_text(&f, phase_name((enum phase)row->u.note.phase));
-    put_text_n(&f, s->text, len);
+    put_text(&f, "event", event_name(id));
+    put_text(&f, "type", event_type(id));
+    put_text(&f, "phase", phase_name((enum phase)row->u.note.phase));
+    put_text_n(&f, "message", s->text, len);
     finish(&f);
 }
 
@@ -437,9 +489,9 @@ static void put_alert(struct store *s, const struct row *row)
     size_t len = render(s, row);
     struct filling f = begin(s, TABLE_ALERTS, row);
 
-    put_text(&f, alert_name(id));
-    put_text(&f, alert_severity_name(alert_id_severity(id)));
-    put_text_n(&f, s->text, len);
+    put_text(&f, "alert", alert_name(id));
+    put_text(&f, "severity", alert_severity_name(alert_id_severity(id)));
+    put_text_n(&f, "message", s->text, len);
     finish(&f);
 }
 
@@ -447,11 +499,11 @@ static void put_routes(struct store *s, const struct row *row)
 {
     struct filling f = begin(s, TABLE_ROUTES, row);
 
-    put_int(&f, row->u.routes.primary);
-    put_int(&f, row->u.routes.canary);
-    put_int(&f, row->u.routes.mirror);
-    put_text(&f, outcome_name(row->u.routes.outcome));
-    put_row_text(&f, row);
+    put_int(&f, "primary_weight", row->u.routes.primary);
+    put_int(&f, "canary_weight", row->u.routes.canary);
+    put_int(&f, "mirror", row->u.routes.mirror);
+    put_text(&f, "outcome", outcome_name(row->u.routes.outcome));
+    put_row_text(&f, "text", row);
     finish(&f);
 }
 
@@ -459,10 +511,10 @@ static void put_effect(struct store *s, const struct row *row)
 {
     struct filling f = begin(s, TABLE_EFFECTS, row);
 
-    put_text(&f, ask_kind_name((enum ask_kind)row->u.workload.ask));
-    put_int(&f, row->u.workload.flag);
-    put_text(&f, outcome_name(row->u.workload.outcome));
-    put_row_text(&f, row);
+    put_text(&f, "effect", ask_kind_name((enum ask_kind)row->u.workload.ask));
+    put_int(&f, "flag", row->u.workload.flag);
+    put_text(&f, "outcome", outcome_name(row->u.workload.outcome));
+    put_row_text(&f, "text", row);
     finish(&f);
 }
 
@@ -471,19 +523,19 @@ static void put_status(struct store *s, const struct row *row)
     const struct status *after = &row->u.status.after;
     struct filling f = begin(s, TABLE_STATUS, row);
 
-    put_text(&f, save_name(row->u.status.save.op));
-    put_text(&f, phase_name((enum phase)after->phase));
-    put_int(&f, after->canary_weight);
-    put_int(&f, after->failed_checks);
-    put_int(&f, after->iterations);
-    put_text(&f, condition_status_name((enum condition_status)after->condition));
-    put_text(&f, phase_name((enum phase)after->condition_reason));
-    put_revision(&f, after->applied);
-    put_revision(&f, after->promoted);
-    put_revision(&f, after->configs);
-    put_int(&f, row->u.status.save.memory);
-    put_text(&f, outcome_name(row->u.status.outcome));
-    put_row_text(&f, row);
+    put_text(&f, "op", save_name(row->u.status.save.op));
+    put_text(&f, "phase", phase_name((enum phase)after->phase));
+    put_int(&f, "canary_weight", after->canary_weight);
+    put_int(&f, "failed_checks", after->failed_checks);
+    put_int(&f, "iterations", after->iterations);
+    put_text(&f, "condition", condition_status_name((enum condition_status)after->condition));
+    put_text(&f, "condition_reason", phase_name((enum phase)after->condition_reason));
+    put_revision(&f, "last_applied", after->applied);
+    put_revision(&f, "last_promoted", after->promoted);
+    put_revision(&f, "tracked_configs", after->configs);
+    put_int(&f, "memory", row->u.status.save.memory);
+    put_text(&f, "outcome", outcome_name(row->u.status.outcome));
+    put_row_text(&f, "text", row);
     finish(&f);
 }
 
@@ -491,7 +543,7 @@ static void put_world(struct store *s, const struct row *row)
 {
     struct filling f = begin(s, TABLE_WORLD, row);
 
-    put_text_n(&f, row->text ? row->text : "", row->text_len);
+    put_text_n(&f, "text", row->text ? row->text : "", row->text_len);
     finish(&f);
 }
 
@@ -499,9 +551,9 @@ static void put_outage(struct store *s, const struct row *row)
 {
     struct filling f = begin(s, TABLE_OUTAGES, row);
 
-    put_int(&f, row->u.outage.lost);
-    put_int(&f, row->u.outage.primary);
-    put_int(&f, row->u.outage.canary);
+    put_int(&f, "lost", row->u.outage.lost);
+    put_int(&f, "to_primary", row->u.outage.primary);
+    put_int(&f, "to_canary", row->u.outage.canary);
     finish(&f);
 }
 
@@ -510,11 +562,11 @@ static void put_gauge(struct store *s, const struct row *row)
     const struct note *note = &row->u.note;
     struct filling f = begin(s, TABLE_GAUGES, row);
 
-    put_text(&f, gauge_name(note->id));
-    put_text(&f, note->id == GAUGE_ANALYSIS ? metric_name(row, note->index) : NULL);
-    put_int(&f, note->a);
-    put_int(&f, note->b);
-    put_real(&f, note->x, note->id == GAUGE_ANALYSIS);
+    put_text(&f, "gauge", gauge_name(note->id));
+    put_text(&f, "metric", note->id == GAUGE_ANALYSIS ? metric_name(row, note->index) : NULL);
+    put_int(&f, "a", note->a);
+    put_int(&f, "b", note->b);
+    put_real(&f, "x", note->x, note->id == GAUGE_ANALYSIS);
     finish(&f);
 }
 
@@ -522,25 +574,26 @@ static void put_log(struct store *s, const struct row *row)
 {
     struct filling f = begin(s, TABLE_LOGS, row);
 
-    put_text(&f, log_name(row->u.note.id));
-    put_text_n(&f, row->u.note.text, row->u.note.text_len);
+    put_text(&f, "log", log_name(row->u.note.id));
+    put_text_n(&f, "text", row->u.note.text, row->u.note.text_len);
     finish(&f);
 }
 
-static void put_samples(struct filling *f, const double *samples, uint32_t count)
+static void put_samples(struct filling *f, const char *column, const double *samples,
+                        uint32_t count)
 {
     if (samples && count > 0)
-        sqlite3_bind_blob64(f->statement, ++f->column, samples, count * sizeof *samples,
+        sqlite3_bind_blob64(f->statement, next_column(f, column), samples, count * sizeof *samples,
                             SQLITE_STATIC);
     else
-        put_null(f);
+        put_null(f, column);
 }
 
 /* The status that an ASK_LOAD brought, as JSON of its fields. */
-static void put_loaded(struct filling *f, const struct status *status)
+static void put_loaded(struct filling *f, const char *column, const struct status *status)
 {
     if (!status) {
-        put_null(f);
+        put_null(f, column);
         return;
     }
     int len = snprintf(
@@ -554,7 +607,7 @@ static void put_loaded(struct filling *f, const struct status *status)
         (unsigned long long)status->applied, (unsigned long long)status->promoted,
         (unsigned long long)status->configs, (long long)status->transition_ms,
         (long long)status->condition_update_ms, (long long)status->condition_transition_ms);
-    put_text_n(f, f->store->text, (size_t)len);
+    put_text_n(f, column, f->store->text, (size_t)len);
 }
 
 static void put_ask(struct store *s, const struct row *row)
@@ -565,31 +618,31 @@ static void put_ask(struct store *s, const struct row *row)
     int64_t bits;
 
     memcpy(&bits, &answer->value, sizeof bits);
-    put_int(&f, ask->id);
-    put_text(&f, ask_kind_name((enum ask_kind)ask->kind));
-    put_int(&f, ask->index);
-    put_text(&f, ask->kind == ASK_METRIC ? metric_kind_name(ask->metric) : NULL);
-    put_text(&f, phase_name((enum phase)ask->phase));
-    put_int(&f, ask->flag);
-    put_int(&f, ask->primary);
-    put_int(&f, ask->canary);
-    put_int(&f, answer->outcome);
-    put_int(&f, answer->cause);
-    put_int(&f, answer->mirrored);
-    put_int(&f, answer->primary);
-    put_int(&f, answer->canary);
-    put_int(&f, bits);
-    put_revision(&f, answer->target);
-    put_revision(&f, answer->configs);
-    put_text(&f, answer->subject);
-    put_text_n(&f, answer->text, answer->text_len);
-    put_count(&f, answer->canary_errors, true);
-    put_count(&f, answer->canary_requests, true);
-    put_count(&f, answer->primary_errors, true);
-    put_count(&f, answer->primary_requests, true);
-    put_samples(&f, answer->canary_samples, answer->canary_sample_count);
-    put_samples(&f, answer->primary_samples, answer->primary_sample_count);
-    put_loaded(&f, answer->status);
+    put_int(&f, "ask_id", ask->id);
+    put_text(&f, "ask", ask_kind_name((enum ask_kind)ask->kind));
+    put_int(&f, "item", ask->index);
+    put_text(&f, "metric", ask->kind == ASK_METRIC ? metric_kind_name(ask->metric) : NULL);
+    put_text(&f, "phase", phase_name((enum phase)ask->phase));
+    put_int(&f, "flag", ask->flag);
+    put_int(&f, "primary_weight", ask->primary);
+    put_int(&f, "canary_weight", ask->canary);
+    put_int(&f, "outcome", answer->outcome);
+    put_int(&f, "cause", answer->cause);
+    put_int(&f, "mirrored", answer->mirrored);
+    put_int(&f, "got_primary", answer->primary);
+    put_int(&f, "got_canary", answer->canary);
+    put_int(&f, "value_bits", bits);
+    put_revision(&f, "target", answer->target);
+    put_revision(&f, "configs", answer->configs);
+    put_text(&f, "subject", answer->subject);
+    put_text_n(&f, "text", answer->text, answer->text_len);
+    put_count(&f, "canary_errors", answer->canary_errors, true);
+    put_count(&f, "canary_requests", answer->canary_requests, true);
+    put_count(&f, "primary_errors", answer->primary_errors, true);
+    put_count(&f, "primary_requests", answer->primary_requests, true);
+    put_samples(&f, "canary_samples", answer->canary_samples, answer->canary_sample_count);
+    put_samples(&f, "primary_samples", answer->primary_samples, answer->primary_sample_count);
+    put_loaded(&f, "loaded", answer->status);
     finish(&f);
 }
 

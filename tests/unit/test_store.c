@@ -405,6 +405,37 @@ START_TEST(a_newer_schema_is_refused)
 }
 END_TEST
 
+static const struct {
+    const char *sql, *error;
+} altered[] = {
+    {"ALTER TABLE events RENAME type TO sort",
+     "a table has the column sort where type is expected"},
+    {"ALTER TABLE events ADD more", "a table has the column more where none is expected"},
+};
+
+START_TEST(no_value_goes_into_a_column_of_another_name)
+{
+    sqlite3 *db = NULL;
+
+    make_directory();
+    ck_assert_int_eq(write_run(STORE_REPLACE), 0);
+    ck_assert_int_eq(sqlite3_open(path, &db), SQLITE_OK);
+    ck_assert_int_eq(sqlite3_exec(db, altered[_i].sql, NULL, NULL, NULL), SQLITE_OK);
+    sqlite3_close(db);
+    struct store *s = open_store(STORE_APPEND);
+    struct sink sink = store_sink(s, false);
+
+    store_begin_run(s, &info, NULL);
+    put_first_tick(&sink);
+    put_second_tick(&sink);
+    ck_assert_int_eq(store_commit(s), -EIO);
+    ck_assert_str_eq(store_error(s), altered[_i].error);
+    store_close(s);
+    ck_assert_str_eq(query("SELECT run FROM runs"), "1");
+    remove_directory();
+}
+END_TEST
+
 START_TEST(values_that_are_no_numbers_are_kept_as_far_as_sqlite_can)
 {
     static const double values[] = {(double)INFINITY, -(double)INFINITY, (double)NAN, 0.1};
@@ -511,6 +542,7 @@ static const struct test tests[] = {
     TEST_TIMES(a_full_disk_leaves_the_old_runs_or_the_new_ones, 2),
     TEST(other_files_are_left_alone),
     TEST(a_newer_schema_is_refused),
+    TEST_EACH(no_value_goes_into_a_column_of_another_name, altered),
     TEST(values_that_are_no_numbers_are_kept_as_far_as_sqlite_can),
     TEST(asks_come_back_bit_for_bit),
     TEST(ten_times_the_rollouts_take_ten_times_the_steps),
