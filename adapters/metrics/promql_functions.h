@@ -1,0 +1,22 @@
+/* adapters/metrics/promql_functions.h — the functions and aggregations that Prometheus knows. */
+#ifndef COALMINE_METRICS_PROMQL_FUNCTIONS_H
+#define COALMINE_METRICS_PROMQL_FUNCTIONS_H
+
+#include "adapters/metrics/promql_tree.h"
+
+/*
+ * `args` has a letter for each argument: s scalar, v vector, m range vector, t string. A capital
+ * marks an optional one, and a final `*` repeats the last.
+ */
+struct promql_signature {
+    const char *name, *args;
+    enum promql_type gives;
+};
+
+/* NULL for an unknown name. Only aggregations may be written in any case. */
+const struct promql_signature *promql_function(const char *name, size_t len);
+const struct promql_signature *promql_aggregation(const char *name, size_t len);
+/* The function or aggregation that a misspelt name may mean, or NULL. */
+const char *promql_nearest_function(const char *name, size_t len);
+
+#endif

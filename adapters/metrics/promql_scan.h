@@ -1,0 +1,71 @@
+/*
+ * adapters/metrics/promql_scan.h — the words of a PromQL query, for the parser in promql_lint.c.
+ *
+ * A scan walks through the text once and reports findings on its way.
+ */
+#ifndef COALMINE_METRICS_PROMQL_SCAN_H
+#define COALMINE_METRICS_PROMQL_SCAN_H
+
+#include "adapters/metrics/promql_lint.h"
+#include "adapters/metrics/promql_tree.h"
+
+struct promql_scan {
+    struct arena *arena;
+    const char *text;
+    size_t len, pos;
+    unsigned depth;
+    bool stopped; /* a syntax error: nothing after it means anything */
+    bool bad;
+    bool selector; /* what was read last is a bare selector: the only thing a range may follow */
+    promql_on_finding *on_finding;
+    void *ctx;
+    struct promql_tree nothing; /* stands for what could not be read; then `stopped` is set */
+};
+
+static inline bool is_name_start(char c)
+{
+    return c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+static inline bool is_quote(char c)
+{
+    return c == '"' || c == '\'' || c == '`';
+}
+
+static inline char scan_at(const struct promql_scan *l, size_t ahead)
+{
+    return l->pos + ahead < l->len ? l->text[l->pos + ahead] : '\0';
+}
+
+/* Report a mistake after which the scan can go on. A `what` of NULL means that memory is out. */
+void scan_report(struct promql_scan *l, size_t offset, size_t len, const char *what,
+                 const char *hint);
+/* Report a syntax error and end the scan. Both return &l->nothing. */
+struct promql_tree *scan_stop(struct promql_scan *l, size_t offset, size_t len, const char *what,
+                              const char *hint);
+struct promql_tree *scan_unexpected(struct promql_scan *l, const char *wanted);
+
+/* Move past blanks and comments. */
+void scan_skip(struct promql_scan *l);
+/* Move past this sign, or this keyword in any case, if it comes next. */
+bool scan_accept(struct promql_scan *l, const char *sign);
+bool scan_accept_word(struct promql_scan *l, const char *word);
+/* As scan_accept, but anything else is a syntax error. */
+bool scan_want(struct promql_scan *l, const char *sign, const char *shown);
+/* Read a string in ", ' or `. Its quotes and backslashes are dropped. NULL after an error. */
+const char *scan_string(struct promql_scan *l);
+/* Move past a duration or a number of seconds. False after an error. */
+bool scan_duration(struct promql_scan *l);
+
+/* These measure what stands at the position, without moving. 0 means that there is none. */
+/* A name; that of a metric may have colons. */
+size_t scan_name_len(const struct promql_scan *l, bool colons);
+/* A number: decimal, with an exponent, 0x, Inf or NaN. */
+size_t scan_number_len(const struct promql_scan *l);
+/* A duration such as 1h30m: each unit once, from large to small. */
+size_t scan_duration_len(const struct promql_scan *l);
+
+/* Are these `len` bytes the lower-case `word`, in any case? */
+bool scan_is_word(const char *s, size_t len, const char *word);
+
+#endif
