@@ -1,3 +1,4 @@
+/* Compute the chance of a rollback as an exact sum, without drawing rollouts. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

@@ -12,7 +12,13 @@ int64_t days_from_date(int64_t year, int64_t month, int64_t day);
 
 #define KUBE_TIME_MAX 40
 
-/* To ms since 1970, any zone; false when `text` is no such time. */
+/*
+ * Read a time as ms since 1970. False if `text` has none of these forms:
+ *
+ *     2026-01-02T03:04:05Z
+ *     2026-01-02T03:04:05.678901Z     digits beyond the millisecond are dropped
+ *     2026-01-02T04:04:05+01:00
+ */
 bool kube_time_parse(const char *text, int64_t *ret_ms);
 /* metav1.Time: "2026-01-02T03:04:05Z". `out` holds KUBE_TIME_MAX bytes. */
 void kube_time_format(char *out, int64_t wall_ms);

@@ -1,3 +1,4 @@
+/* coalmine cluster: serve the simulated Kubernetes API on a port. */
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>

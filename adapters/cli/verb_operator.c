@@ -1,3 +1,4 @@
+/* coalmine operator: read Flagger's flags, connect to the cluster and run the loop. */
 #include <errno.h>
 #ifdef __GLIBC__
 #include <malloc.h>

@@ -57,7 +57,7 @@ static void tell_line(struct story *s, char side, int64_t at_ms, const char *lin
     s->on_line(s->ctx, side, at_ms, name, line + phase + 1);
 }
 
-/* Lines that both have in the same order first; then what is left of each. */
+/* Print the lines with which both ticks begin, then the rest of the recorded and the changed. */
 static void tell_tick(struct story *s, const struct release_tick *t, int64_t at_ms)
 {
     const char *a = t && t->said ? t->said : "", *b = strbuf_str(&s->said),
@@ -149,6 +149,7 @@ static const struct spec *changed_spec(void *ctx, const struct spec *recorded)
     struct story *s = ctx;
     const struct recorded_spec *was = release_spec(s->release, recorded);
 
+    /* The changed spec is made once for each recorded one. A failure is not cached. */
     if (s->was != recorded) {
         s->spec = was ? make_spec(s, was) : NULL;
         s->was = s->spec ? recorded : NULL;
@@ -201,7 +202,7 @@ static void count(struct story *s, const struct recorded_release *r, const struc
         s->change->on_release(s->ctx, &told);
 }
 
-/* The next Canary begins, or the record ends. */
+/* Report the outcome of a Canary when the next one begins or the record ends. */
 static void close_canary(struct story *s)
 {
     if (s->outcome.ticks > 0 && s->on_outcome)

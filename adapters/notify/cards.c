@@ -10,7 +10,7 @@ static void add_string(struct strbuf *b, const char *before, const char *s)
     go_json_string(b, s ? s : "");
 }
 
-/* With < > & as in HTML, which Slack and Google Chat want: to them these begin links and more. */
+/* Escape < > & as HTML does, because Slack and Google Chat read them as markup. */
 static void add_escaped(struct strbuf *b, const char *before, const char *text)
 {
     struct strbuf html = STRBUF_INIT;
@@ -45,7 +45,7 @@ static bool is_error(const struct notify_message *m)
     return is_severity(m, "error");
 }
 
-/* ---- Slack, and who understands its messages ---- */
+/* ---- Slack, and the chats that take its format ---- */
 
 /* One line with all links: <URL|TITLE>, or [TITLE](URL) as in Markdown. */
 static void add_links(struct strbuf *b, const struct notify_message *m, bool angled)
@@ -69,6 +69,10 @@ static void add_links(struct strbuf *b, const struct notify_message *m, bool ang
     strbuf_release(&line);
 }
 
+/*
+ * {"channel":"ops","username":"flagger",…,"attachments":[{"color":"good",
+ *  "author_name":"podinfo.test","text":"…","fields":[{"title":"Target","value":"…"}]}]}
+ */
 static void slack_body(const struct notify_target *t, const struct notify_message *m,
                        const char *good, const char *bad, bool angled, struct strbuf *b)
 {
@@ -109,7 +113,7 @@ void card_rocket(const struct notify_target *t, const struct notify_message *m, 
 
 /* ---- Microsoft Teams ---- */
 
-/* {"name":…,"value":…} of every field, the first member under the name that the card has for it. */
+/* Write each field as {"FIRST":NAME,"value":VALUE}. The two cards differ in the first key. */
 static void add_facts(struct strbuf *b, const struct notify_message *m, const char *first)
 {
     for (size_t i = 0; i < m->field_count; i++) {
@@ -120,6 +124,10 @@ static void add_facts(struct strbuf *b, const struct notify_message *m, const ch
     }
 }
 
+/*
+ * {"@type":"MessageCard",…,"summary":"podinfo.test",
+ *  "sections":[{"activityTitle":"…","facts":[{"name":"Target","value":"…"}]}]}
+ */
 static void connector_card(const struct notify_message *m, struct strbuf *b)
 {
     strbuf_adds(b, "{\"@type\":\"MessageCard\",\"@context\":\"http://schema.org/extensions\"");
@@ -139,6 +147,10 @@ static void connector_card(const struct notify_message *m, struct strbuf *b)
     strbuf_adds(b, m->link_count ? "]}" : "}");
 }
 
+/*
+ * {"type":"message","attachments":[{…,"content":{"type":"AdaptiveCard",…,
+ *  "body":[{"type":"TextBlock","text":"…"},…]}}]}
+ */
 static void adaptive_card(const struct notify_message *m, struct strbuf *b)
 {
     strbuf_adds(b, "{\"type\":\"message\",\"attachments\":[{\"contentType\":"

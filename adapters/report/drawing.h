@@ -1,6 +1,6 @@
 /*
  * adapters/report/drawing.h — what the pictures share: queries, texts that gnuplot takes for texts,
- * the terminal. Internal to adapters/store.
+ * the terminal. Internal to adapters/report.
  */
 #ifndef COALMINE_REPORT_DRAWING_H
 #define COALMINE_REPORT_DRAWING_H

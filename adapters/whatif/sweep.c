@@ -1,3 +1,4 @@
+/* Play the cells of a sweep's grid on several threads, and sum up the rollouts of each. */
 #include <errno.h>
 #include <math.h>
 #include <pthread.h>

@@ -105,7 +105,15 @@ static struct sk_column disruption_columns[] = {
 static struct sk_column binding_columns[] = {
     NAME_COLUMN, {"Role", "string", "", "!role", 0}, AGE_COLUMN};
 
-enum { NAMESPACED = 1, STATUS = 2, SCALE = 4, UPSERT = 8, BLIND = 16, RETURNS = 32, ALL = 64 };
+enum {
+    NAMESPACED = 1,
+    STATUS = 2,   /* it has the subresource `status` */
+    SCALE = 4,    /* it has the subresource `scale` */
+    UPSERT = 8,   /* a PUT creates an object that is missing */
+    BLIND = 16,   /* a PUT needs no resourceVersion */
+    RETURNS = 32, /* a DELETE answers with the object, not with a Status */
+    ALL = 64      /* `kubectl get all` lists it */
+};
 
 static const struct builtin {
     const char *group, *version, *plural, *kind, *short_name;

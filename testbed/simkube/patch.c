@@ -1,3 +1,4 @@
+/* Apply a JSON patch or a strategic merge patch to an object. */
 #include "testbed/simkube/internal.h"
 
 #include <stdio.h>

@@ -1,3 +1,4 @@
+/* Answer get, list and watch, and delete a collection. */
 #include "testbed/simkube/call.h"
 #include "testbed/simkube/protobuf.h"
 

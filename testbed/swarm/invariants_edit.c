@@ -1,4 +1,4 @@
-/* The rules of edits: whatever a Canary points at next, nobody loses the pods that serve him. */
+/* An edit of a Canary must not take away pods that serve traffic. */
 #include <string.h>
 
 #include "testbed/swarm/invariants.h"

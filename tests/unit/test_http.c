@@ -1,3 +1,4 @@
+/* HTTP requests and the server: errors, proxies, redirects and TLS. */
 #include "adapters/http/http.h"
 
 #include <arpa/inet.h>

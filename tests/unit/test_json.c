@@ -1,3 +1,4 @@
+/* Reading and printing JSON. */
 #include <check.h>
 #include <pthread.h>
 #include <stdint.h>

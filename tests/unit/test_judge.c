@@ -1,3 +1,4 @@
+/* The judges of a metric, and the error rates that they promise. */
 #include "engine/judge.h"
 
 #include <check.h>

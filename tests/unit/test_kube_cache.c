@@ -1,3 +1,4 @@
+/* The cache of Kubernetes objects, against a scripted API server. */
 #include "adapters/kube/cache.h"
 
 #include <check.h>

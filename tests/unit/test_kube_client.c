@@ -1,3 +1,4 @@
+/* The Kubernetes client: requests, credentials and errors. */
 #include "adapters/kube/client.h"
 
 #include <check.h>

@@ -1,3 +1,4 @@
+/* The event loop and the HTTP requests that run on it. */
 #include "adapters/http/loop.h"
 
 #include <arpa/inet.h>

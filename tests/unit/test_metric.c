@@ -1,3 +1,4 @@
+/* The simulated metrics: rates, windows and scrapes. */
 #include "sim/metric.h"
 
 #include <check.h>

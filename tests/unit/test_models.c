@@ -1,3 +1,4 @@
+/* The what-if models, against the engine and against exact sums. */
 #include <check.h>
 #include <errno.h>
 #include <math.h>

@@ -1,3 +1,4 @@
+/* The rows of a simulated run, kept in memory. */
 #include "sim/record.h"
 
 #include <check.h>

@@ -1,3 +1,4 @@
+/* The simulator's random numbers and its queue of events. */
 #include "sim/evq.h"
 #include "sim/rng.h"
 

@@ -1,3 +1,4 @@
+/* Time series in scenarios: promtool's notation and CSV. */
 #include "adapters/scenario/series.h"
 
 #include <check.h>

@@ -1,3 +1,4 @@
+/* Whole rollouts in the simulator. */
 #include "sim/run.h"
 
 #include <check.h>

@@ -1,3 +1,4 @@
+/* Processes that talk to the simulated cluster in virtual time. */
 #include <check.h>
 #include <errno.h>
 #include <stdio.h>

@@ -1,3 +1,4 @@
+/* Elementary functions and random distributions. */
 #include "sim/stat.h"
 
 #include <check.h>

@@ -1,3 +1,4 @@
+/* The swarm: lives drawn from seeds, their files and their rules. */
 #include <check.h>
 #include <dirent.h>
 #include <stdio.h>

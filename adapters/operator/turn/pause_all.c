@@ -1,3 +1,4 @@
+/* Send pause or resume to every Canary, many at a time. */
 #include "adapters/operator/pause_all.h"
 
 #include <stdlib.h>
