@@ -28,22 +28,37 @@ static bool has(const char *word, size_t len, const char *name)
     return strlen(name) == len && memcmp(word, name, len) == 0;
 }
 
+static const char *const judge_names[] = {
+    [JUDGE_THRESHOLD] = "threshold",
+    [JUDGE_CONSECUTIVE] = "consecutive",
+    [JUDGE_K_OF_N] = "k-of-n",
+    [JUDGE_ANYTIME] = "anytime",
+    [JUDGE_MANN_WHITNEY] = "mann-whitney",
+    NULL,
+};
+
+/* "threshold, consecutive, … or mann-whitney" */
+static const char *all_judges(struct arena *arena)
+{
+    const char *list = judge_names[0];
+
+    for (size_t i = 1; list && judge_names[i]; i++)
+        list =
+            arena_printf(arena, "%s%s%s", list, judge_names[i + 1] ? ", " : " or ", judge_names[i]);
+    return list;
+}
+
 static void read_kind(struct judging *j, const char *word, size_t len, struct judge_spec *spec)
 {
-    static const char *const names[] = {"threshold", "consecutive",  "k-of-n",
-                                        "anytime",   "mann-whitney", NULL};
-    static const enum judge_kind kinds[] = {JUDGE_THRESHOLD, JUDGE_CONSECUTIVE, JUDGE_K_OF_N,
-                                            JUDGE_ANYTIME, JUDGE_MANN_WHITNEY};
-    const char *near = nearest_name(word, len, names);
+    const char *near = nearest_name(word, len, judge_names);
 
-    for (size_t i = 0; names[i]; i++)
-        if (has(word, len, names[i])) {
-            spec->kind = kinds[i];
+    for (size_t i = 0; judge_names[i]; i++)
+        if (has(word, len, judge_names[i])) {
+            spec->kind = (enum judge_kind)i;
             return;
         }
     wrong(j, arena_printf(j->r->arena, "no judge is called '%.*s'", (int)len, word),
-          near ? arena_printf(j->r->arena, "did you mean %s?", near)
-               : "threshold, consecutive, k-of-n, anytime or mann-whitney");
+          near ? arena_printf(j->r->arena, "did you mean %s?", near) : all_judges(j->r->arena));
 }
 
 static void read_count(struct judging *j, const char *s, size_t len, int64_t max,
@@ -103,6 +118,7 @@ static void read_option(struct judging *j, const char *word, size_t len, struct 
     }
 }
 
+/* KIND [NAME=VALUE]..., for example "k-of-n k=3 n=5" or "anytime alpha=0.01". */
 static void read_judge(struct judging *j, const char *text, struct judge_spec *ret_spec)
 {
     struct judge_spec spec = {.k = 3, .n = 5, .alpha = 0.01, .kappa = 10};
