@@ -82,8 +82,8 @@ static void keep_extras(void *ctx, const struct release *r)
 
             if (h->kind != ASK_METRIC)
                 continue;
-            checked = checked || !h->aside;
-            if (checked && h->aside && h->answer.outcome == OUTCOME_OK)
+            checked = checked || !h->is_extra;
+            if (checked && h->is_extra && h->answer.outcome == OUTCOME_OK)
                 e->items[e->count++] =
                     (struct extra){checks + 1, h->index, h->metric, h->answer.value};
         }

@@ -16,7 +16,7 @@
 #include "adapters/base/clock.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/flight/flight_file.h"
-#include "adapters/flight/known.h"
+#include "adapters/flight/known_specs.h"
 #include "adapters/flight/seal.h"
 #include "adapters/flight/upgrade.h"
 

@@ -67,7 +67,10 @@ void flight_step(struct flight_tick *t, const char *notes, const char *ask, cons
 /* Hand it over. `after` NULL: the tick was cut short. */
 void flight_end(struct flight *f, struct flight_tick *t, const char *after);
 
-/* What was asked for information after the tick of `at_ms`. The texts are copied. */
+/*
+ * A row of the table `asides`: something that was read after the tick of `at_ms` and decided
+ * nothing, such as an extra metric. The texts are copied.
+ */
 struct flight_note {
     const char *ns, *name;
     int64_t at_ms;

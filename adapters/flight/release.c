@@ -167,7 +167,8 @@ static bool is_known(const struct release *r, const struct ask *ask, const struc
            was->ready_pods == answer->ready_pods;
 }
 
-void release_hear(struct release *r, const struct ask *ask, const struct answer *answer, bool aside)
+void release_hear(struct release *r, const struct ask *ask, const struct answer *answer,
+                  bool is_extra)
 {
     struct release_tick *t = r->tick_count ? &r->ticks[r->tick_count - 1] : NULL;
     void *items = r->heard;
@@ -186,7 +187,7 @@ void release_hear(struct release *r, const struct ask *ask, const struct answer 
                        .kind = ask->kind,
                        .metric = ask->metric,
                        .index = ask->index,
-                       .aside = aside,
+                       .is_extra = is_extra,
                        .answer = *answer};
     h.answer.status = NULL; /* a play has its own */
     if (!make_room(r, &items, r->heard_count, &r->heard_cap, sizeof(*r->heard)))

@@ -17,7 +17,7 @@ struct heard {
     uint64_t about;
     uint8_t kind, metric; /* enum ask_kind, enum metric_ask */
     uint16_t index;       /* of the hook or metric in the spec of its tick */
-    bool aside;           /* asked for information: no decision rests on it */
+    bool is_extra;        /* asked for information: no decision rests on it */
     struct answer answer;
 };
 
@@ -59,7 +59,7 @@ void release_add_tick(struct release *r, const struct spec *spec, enum tick_kind
 void release_respec(struct release *r, const struct spec *spec);
 /* An answer in the last tick. Nothing of it is kept but what is copied here. */
 void release_hear(struct release *r, const struct ask *ask, const struct answer *answer,
-                  bool aside);
+                  bool is_extra);
 
 /* Does this ask change something, and answer only whether that was done? */
 bool ask_is_effect(enum ask_kind kind);

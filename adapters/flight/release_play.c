@@ -79,7 +79,7 @@ static int32_t share_of(const struct player *p, const struct release_tick *t,
 
     if (s == NULL)
         return 0;
-    return heard->aside && s->after < s->before && !looks_back(t, heard) ? s->after : s->before;
+    return heard->is_extra && s->after < s->before && !looks_back(t, heard) ? s->after : s->before;
 }
 
 /* From now on the answers of this tick are known. False when memory is out. */

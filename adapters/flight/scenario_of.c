@@ -92,7 +92,7 @@ cJSON *scenario_series(const double *values, size_t count, ms_t interval_ms)
 
 /* ---- metrics: a value for each tick ---- */
 
-/* What was answered of this metric in a tick, counted or aside; NULL = it was not asked. */
+/* What was answered of this metric in a tick, counted or extra; NULL = it was not asked. */
 static const struct answer *answer_in(const struct release *r, const struct release_tick *t,
                                       uint32_t index)
 {

@@ -83,7 +83,7 @@ static const char *without_preamble(const char *text)
 
 /* ---- failed checks ---- */
 
-static void add_value(struct explaining *e, uint32_t check, double value, bool aside)
+static void add_value(struct explaining *e, uint32_t check, double value, bool is_extra)
 {
     if (e->value_count == e->value_cap) {
         size_t cap = e->value_cap ? e->value_cap * 2 : 16;
@@ -97,7 +97,7 @@ static void add_value(struct explaining *e, uint32_t check, double value, bool a
         e->values = more;
         e->value_cap = cap;
     }
-    e->values[e->value_count++] = (struct why_value){check, aside, value};
+    e->values[e->value_count++] = (struct why_value){check, is_extra, value};
 }
 
 /* The entry for failures like this one; NULL when there is no room. */
@@ -111,7 +111,7 @@ static struct why_check *entry_for(struct explaining *e, const struct why_check 
         if (c->is_hook == like->is_hook && strcmp(c->name, like->name) == 0 &&
             c->observed == like->observed && c->twin == like->twin && c->too_low == like->too_low &&
             c->too_high == like->too_high && (like->wanted || c->wanted == NULL))
-            return c; /* asides come last: a check that counted stays one */
+            return c; /* extra metrics come last: a check that counted stays one */
     }
     if (w->check_count == CHECKS_MAX)
         return NULL;
@@ -126,8 +126,8 @@ static void add_failure(struct explaining *e, struct why_check like, ms_t at_ms)
     if (c == NULL)
         return;
     if (like.too_low || like.too_high)
-        add_value(e, (uint32_t)(c - e->why->checks), like.value, like.aside);
-    if (like.aside && !c->aside)
+        add_value(e, (uint32_t)(c - e->why->checks), like.value, like.is_extra);
+    if (like.is_extra && !c->is_extra)
         return;
     if (c->count++ == 0)
         c->first_ms = at_ms;
@@ -172,7 +172,7 @@ static struct why_check of_metric(struct explaining *e, uint32_t index)
         .path = arena_printf(e->arena, "spec.analysis.metrics[%u]", index),
         .query = why_query(e->arena, e->spec, m),
         .template = m->template_name ? arena_strdup(e->arena, m->template_name) : NULL,
-        .aside = m->observe_only,
+        .is_extra = m->observe_only,
         .observed = m->observe_only,
         .index = (uint16_t)index,
         .twin = why_twin(an, false, index),
@@ -196,7 +196,7 @@ static void find_window(const struct explaining *e, uint32_t index, struct why_c
 
 /* A value beyond its bound. */
 static void add_metric(struct explaining *e, uint32_t index, bool low, double value, double bound,
-                       bool aside, ms_t at_ms)
+                       bool is_extra, ms_t at_ms)
 {
     const struct metric_spec *m = &e->spec->analysis.metrics[index];
     struct why_check c = of_metric(e, index);
@@ -205,7 +205,7 @@ static void add_metric(struct explaining *e, uint32_t index, bool low, double va
     c.too_high = !low;
     c.value = value;
     c.bound = bound;
-    c.aside = aside || c.observed;
+    c.is_extra = is_extra || c.observed;
     find_window(e, index, &c);
     c.wanted =
         arena_printf(e->arena, "at %s %s", low ? "least" : "most", why_amount(e->arena, m, bound));
@@ -414,7 +414,7 @@ static void on_step(void *ctx, const struct release_tick *tick, ms_t at_ms,
 
 /* ---- what was asked for information ---- */
 
-static void add_asides(struct explaining *e)
+static void add_extras(struct explaining *e)
 {
     const struct release *r = e->release;
 
@@ -424,7 +424,7 @@ static void add_asides(struct explaining *e)
             const struct heard *h = &r->heard[r->ticks[t].heard_at + i];
             struct threshold_range b;
 
-            if (!h->aside || h->answer.outcome != OUTCOME_OK ||
+            if (!h->is_extra || h->answer.outcome != OUTCOME_OK ||
                 h->index >= e->spec->analysis.metric_count)
                 continue;
             metric_bounds(&e->spec->analysis.metrics[h->index], &b);
@@ -450,7 +450,7 @@ static void say_values(struct explaining *e)
         for (size_t v = 0; v < e->value_count; v++) {
             double value = why_round(e->values[v].value, c->too_low);
 
-            if (e->values[v].check != i || e->values[v].aside != c->aside)
+            if (e->values[v].check != i || e->values[v].is_extra != c->is_extra)
                 continue;
             low = any && low < value ? low : value;
             high = any && high > value ? high : value;
@@ -516,7 +516,7 @@ static void say_checks(struct explaining *e, struct strbuf *out)
     size_t said = 0;
 
     for (size_t i = 0; i < e->why->check_count; i++) {
-        if (e->why->checks[i].aside)
+        if (e->why->checks[i].is_extra)
             continue;
         strbuf_adds(out, said++ ? "; " : "");
         say_check(e, &e->why->checks[i], out);
@@ -699,14 +699,14 @@ static void add_earlier(struct explaining *e, const struct why_about *about)
     uint32_t unseen = w->failed > 0 ? (uint32_t)w->failed : 0;
 
     for (size_t i = 0; i < w->check_count; i++)
-        unseen -= w->checks[i].aside || w->checks[i].count > unseen ? 0 : w->checks[i].count;
+        unseen -= w->checks[i].is_extra || w->checks[i].count > unseen ? 0 : w->checks[i].count;
     for (size_t k = 0; k < about->earlier_count; k++) {
         const struct why_failed *f = &about->earlier[k];
 
         for (size_t i = 0; i < w->check_count; i++) {
             struct why_check *c = &w->checks[i];
 
-            if (c->aside || how_of(c) != f->how || strcmp(c->name, f->name) != 0 ||
+            if (c->is_extra || how_of(c) != f->how || strcmp(c->name, f->name) != 0 ||
                 f->count > unseen)
                 continue;
             c->count += f->count;
@@ -774,7 +774,7 @@ struct why *why_explain(const struct release *release, const struct why_about *a
     e.why = w;
     if (!hear_all(&e, &played))
         return NULL;
-    add_asides(&e);
+    add_extras(&e);
     w->threshold = e.spec->analysis.threshold;
     if (w->ending == ENDING_NONE) /* the last step counts, though no check has seen it yet */
         e.weight = played.status.canary_weight;

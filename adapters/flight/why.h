@@ -41,7 +41,7 @@ struct why_check {
     uint32_t count;       /* failures */
     ms_t first_ms, last_ms;
     int32_t weight; /* the canary's share when it failed last */
-    bool aside;     /* it was asked for information, and decided nothing */
+    bool is_extra;  /* it was asked for information, and decided nothing */
     bool observed;  /* ... because the Canary says that it is only observed */
     const char *if_trusted; /* then: "would have rolled it back at 20%"; or NULL */
     /* Typed, for those who look further. */

@@ -8,7 +8,7 @@
 /* What a metric gave in one failed check. */
 struct why_value {
     uint32_t check; /* in why.checks */
-    bool aside;
+    bool is_extra;
     double value;
 };
 

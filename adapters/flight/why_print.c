@@ -179,12 +179,12 @@ static void print_check(struct page *p, const struct why_check *c)
     strbuf_release(&line);
 }
 
-static void print_checks(struct page *p, const struct why *w, bool asides, const char *title)
+static void print_checks(struct page *p, const struct why *w, bool extras, const char *title)
 {
     bool any = false;
 
     for (size_t i = 0; i < w->check_count; i++) {
-        if (w->checks[i].aside != asides)
+        if (w->checks[i].is_extra != extras)
             continue;
         if (!any)
             heading(p, title);
@@ -291,7 +291,7 @@ static cJSON *check_json(const struct why_check *c)
                         build_str(c->query), "metricTemplate", build_str(c->template), "failures",
                         build_int(c->count), "first", time_json(c->first_ms), "last",
                         time_json(c->last_ms), "canaryWeight", build_int(c->weight), "counted",
-                        build_bool(!c->aside), "ifTrusted", build_str(c->if_trusted), NULL);
+                        build_bool(!c->is_extra), "ifTrusted", build_str(c->if_trusted), NULL);
 }
 
 static void print_json(const struct why *w, struct strbuf *out)

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "adapters/flight/code.h"
-#include "adapters/flight/known.h"
+#include "adapters/flight/known_specs.h"
 #include "adapters/flight/seal.h"
 #include "adapters/workload/workload.h"
 #include "engine/hash.h"

@@ -23,7 +23,7 @@ struct world {
     int unread_from;      /* the metric server is away from that check on; 0 = never */
     int never_ready;      /* 1: the canary misses its deadline */
     enum command command; /* at the third tick */
-    bool asides;          /* what the engine does not ask is asked for information */
+    bool extras;          /* what the engine does not ask is asked for information */
 };
 
 static struct arena *arena;
@@ -105,7 +105,7 @@ static void answer(const struct world *w, const struct ask *ask, int check, stru
 }
 
 /* What nobody asked in this check. */
-static void ask_aside(const struct world *w, struct release *r, int check, unsigned asked)
+static void ask_extra(const struct world *w, struct release *r, int check, unsigned asked)
 {
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
@@ -150,8 +150,8 @@ static enum phase fly(const struct world *w, struct release *r)
             asked |= ask.kind == ASK_METRIC ? 1u << ask.index : 0;
             engine_answer(&rollout, spec, &a, &step);
         }
-        if (r && w->asides && tick > 1)
-            ask_aside(w, r, check, asked);
+        if (r && w->extras && tick > 1)
+            ask_extra(w, r, check, asked);
         check += tick > 1;
         if (rollout.stored.phase == PHASE_SUCCEEDED || rollout.stored.phase == PHASE_FAILED)
             break;
@@ -219,7 +219,7 @@ static const struct told {
     {{.canary = CANARY(""),
       .rate = {99.9, 99.9, 99.9, 99.9, 97.4},
       .duration = {120},
-      .asides = true},
+      .extras = true},
      "shop.prod was rolled back at 50% of the traffic: request-success-rate was 97.4% where at "
      "least 99% is asked, 3 times; a minimum of 97.4% would have promoted it"},
     {{.canary = CANARY(""), .rate = {99.9, 97.123, 96.5, 98.9}, .duration = {120}},
@@ -228,7 +228,7 @@ static const struct told {
      "20%, where nobody has measured request-duration"
      " (fewer than 3 checks would have failed)"},
     /* 98.57 * 100 is less than 9857 */
-    {{.canary = CANARY(""), .rate = {98.57}, .duration = {120}, .asides = true},
+    {{.canary = CANARY(""), .rate = {98.57}, .duration = {120}, .extras = true},
      "shop.prod was rolled back at 10% of the traffic: request-success-rate was 98.57% where at "
      "least 99% is asked, 3 times; a minimum of 98.57% would have let it go on to 20%, where "
      "nobody "
@@ -270,7 +270,7 @@ static const struct told {
       .hook_text = "POST http://t/... giving up after 1 attempt(s): Post \"http://t/...\": EOF"},
      "shop.prod was rolled back at 20% of the traffic: webhook smoke did not answer: Post "
      "\"http://t/...\": EOF, 3 times"},
-    {{.canary = CANARY(""), .rate = {99.9, 97.4}, .duration = {120, 640}, .asides = true},
+    {{.canary = CANARY(""), .rate = {99.9, 97.4}, .duration = {120, 640}, .extras = true},
      "shop.prod was rolled back at 20% of the traffic: request-success-rate was 97.4% where at "
      "least 99% is asked, 3 times; a minimum of 97.4%, together with a maximum of 640ms for "
      "request-duration, would have let it go on to 30%, where nobody has measured it"},
@@ -278,7 +278,7 @@ static const struct told {
     {{.canary = CANARY(""),
       .rate = {99.9, 97.4, 97.4, 97.4, 99.9},
       .duration = {120},
-      .asides = true},
+      .extras = true},
      "shop.prod was rolled back at 20% of the traffic: request-success-rate was 97.4% where at "
      "least 99% is asked, 3 times; a minimum of 97.4% would have let it go on to 30%, where nobody "
      "has measured it"},
@@ -339,7 +339,7 @@ START_TEST(the_bound_that_is_named_promotes_and_no_tighter_one_does)
     static const struct world worlds[] = {
         {.canary = CANARY(""), .rate = {99.9, 97.4}, .duration = {120}},
         {.canary = CANARY(""), .rate = {99.9, 98.123456, 95, 97.7}, .duration = {120}},
-        {.canary = CANARY(""), .rate = {98.996}, .duration = {120}, .asides = true},
+        {.canary = CANARY(""), .rate = {98.996}, .duration = {120}, .extras = true},
     };
     const struct world *w = &worlds[_i];
     double min =
@@ -357,7 +357,7 @@ START_TEST(the_threshold_that_is_named_promotes_and_no_lower_one_does)
         {.canary = CANARY(""),
          .rate = {99.9, 97.4, 97.4, 97.4, 99.9},
          .duration = {120},
-         .asides = true},
+         .extras = true},
     };
     const struct world *w = &worlds[_i];
     int threshold = (int)change_of(explain(w, 0, 0, 0), "spec.analysis.threshold")->value;
@@ -391,7 +391,7 @@ START_TEST(every_promise_holds_when_it_is_followed)
     unsigned promises = 0;
 
     for (int course = 0; course < 32 * 7; course++) {
-        struct world w = {.canary = promising[_i], .asides = true, .hook_fails_from = course / 32};
+        struct world w = {.canary = promising[_i], .extras = true, .hook_fails_from = course / 32};
         const struct why *why;
 
         for (int i = 0; i < 5; i++)
@@ -448,7 +448,7 @@ START_TEST(metrics_of_one_name_are_told_apart)
         "\"threshold\":3,\"maxWeight\":50,\"stepWeight\":10,\"metrics\":["
         "{\"name\":\"lat\",\"query\":\"a\",\"thresholdRange\":{\"max\":100}},"
         "{\"name\":\"lat\",\"query\":\"b\",\"thresholdRange\":{\"max\":120}}]}}}";
-    static const struct world w = {.canary = twins, .rate = {10, 150}, .asides = true};
+    static const struct world w = {.canary = twins, .rate = {10, 150}, .extras = true};
     struct why *why = explain(&w, 0, 0, 0);
     const struct why_change *c = change_of(why, "spec.analysis.metrics[0].thresholdRange.max");
 
@@ -462,11 +462,11 @@ END_TEST
 START_TEST(what_was_bad_as_well_is_told_apart)
 {
     static const struct world w = {
-        .canary = CANARY(""), .rate = {99.9, 97.4}, .duration = {120, 640}, .asides = true};
+        .canary = CANARY(""), .rate = {99.9, 97.4}, .duration = {120, 640}, .extras = true};
     struct why *why = explain(&w, 0, 0, 0);
 
     ck_assert_uint_eq(why->check_count, 2);
-    ck_assert(!why->checks[0].aside && why->checks[1].aside);
+    ck_assert(!why->checks[0].is_extra && why->checks[1].is_extra);
     ck_assert_str_eq(why->checks[1].was, "640ms");
     ck_assert_int_eq(ends(&w, 0, 97.4, 0), PHASE_FAILED);
     ck_assert_int_eq(ends(&w, 0, 97.4, 640), PHASE_SUCCEEDED);

@@ -1,4 +1,4 @@
-#include "adapters/flight/known.h"
+#include "adapters/flight/known_specs.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
  * What is the user's own, in a whole cluster: no Service loses its pods or gets those of another,
  * and objects of an earlier version are left as they are.
  *
- *   test_found FILE   writes FILE: what this version leaves at rest, for the test of a later one
+ *   test_users_objects FILE   writes what this version leaves at rest, for the test of a later one
  */
 #include <check.h>
 #include <stdio.h>

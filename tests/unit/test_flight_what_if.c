@@ -485,5 +485,5 @@ static const struct test tests[] = {
 
 int main(void)
 {
-    return suite_run("hindsight", tests, COUNT(tests));
+    return suite_run("flight what-if", tests, COUNT(tests));
 }

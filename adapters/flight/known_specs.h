@@ -1,12 +1,12 @@
 /*
- * adapters/flight/known.h — the specs that a flight record holds already, by their hashes: a set
- * that forgets.
+ * adapters/flight/known_specs.h — the specs that a flight record holds already, by their hashes: a
+ * set that forgets.
  *
  * A spec that was forgotten is written once more, which changes nothing in the file. So the set
  * stays small however many specs a process sees in its life.
  */
-#ifndef COALMINE_FLIGHT_KNOWN_H
-#define COALMINE_FLIGHT_KNOWN_H
+#ifndef COALMINE_FLIGHT_KNOWN_SPECS_H
+#define COALMINE_FLIGHT_KNOWN_SPECS_H
 
 #include <stdbool.h>
 #include <stddef.h>
