@@ -162,6 +162,27 @@ static void tell_state(struct loadtester *l, struct server_call *c, const struct
     strbuf_release(&json);
 }
 
+/* {"open":["podinfo.test"]}: the gates that are open for every release. */
+static void list_gates(struct loadtester *l, struct server_call *c)
+{
+    struct strbuf json = STRBUF_INIT;
+    const char *comma = "";
+
+    strbuf_adds(&json, "{\"open\":[");
+    pthread_mutex_lock(&l->lock);
+    for (const struct gate_entry *g = l->gates; g; g = g->next) {
+        if (g->rollback || !g->open || g->only_for)
+            continue;
+        strbuf_adds(&json, comma);
+        strbuf_add_json(&json, g->name, strlen(g->name));
+        comma = ",";
+    }
+    pthread_mutex_unlock(&l->lock);
+    strbuf_adds(&json, "]}");
+    call_answer(c, 200, "application/json", strbuf_str(&json), json.len);
+    strbuf_release(&json);
+}
+
 static void handle_gate(struct loadtester *l, struct server_call *c, const struct payload *p,
                         bool rollback, const char *verb)
 {
@@ -304,6 +325,10 @@ void loadtester_handle(void *ctx, struct server_call *call)
     }
     if (strcmp(path, "/gate/halt") == 0) {
         answer(call, 403, "Forbidden");
+        return;
+    }
+    if (strcmp(path, "/gate/list") == 0) {
+        list_gates(l, call);
         return;
     }
     for (size_t i = 0; (gate || rollback) && verbs[i]; i++) {
