@@ -126,6 +126,8 @@ static struct ui *open_ui(const struct operator_ui *u, struct loop *l)
     struct ui_options o = {
         .loop = l,
         .kube = api ? kube_client_new(u->world.config, api, loop_clock(l), &u->world.limits) : NULL,
+        .web = loop_http_new(l, u->world.web), /* the operator has no right to use the proxy */
+        .calls_nobody = options->dry_run,
         .ns = options->ns && *options->ns ? options->ns : NULL,
         .hosts = u->hosts,
         .user_header = args_get(u->args, "ui-user-header", NULL),
@@ -138,7 +140,7 @@ static struct ui *open_ui(const struct operator_ui *u, struct loop *l)
         .idle_ms = IDLE_MS,
     };
 
-    return o.kube ? ui_new(&o) : NULL;
+    return o.kube && o.web ? ui_new(&o) : NULL;
 }
 
 /* The process ends right after this function, so it frees nothing. */

@@ -32,11 +32,28 @@ static void add_duration(struct strbuf *out, int64_t ms)
         strbuf_addf(out, "%d days", (int)(s / 86400));
 }
 
+/* "gates a, b are open for every release"; nothing if none is. */
+static void add_open_gates(struct strbuf *out, const cJSON *row, const char *before)
+{
+    const cJSON *gates = json_get(row, "openGates");
+    bool one = json_count(gates) == 1;
+
+    if (json_count(gates) == 0)
+        return;
+    strbuf_addf(out, "%s%s", before, one ? "gate " : "gates ");
+    for (const cJSON *gate = gates->child; gate; gate = gate->next) {
+        quote_line(out, gate->valuestring);
+        strbuf_adds(out, gate->next ? ", " : "");
+    }
+    strbuf_addf(out, " %s open for every release", one ? "is" : "are");
+}
+
 /* What holds it, or what comes next. */
 static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
 {
     const cJSON *next = json_get(row, "next");
     const char *waits = json_str(row, "waits");
+    size_t before = out->len;
     int64_t at_ms;
 
     if (waits) {
@@ -48,6 +65,7 @@ static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
         strbuf_adds(out, *json_text(next, "what") ? ": " : "");
         quote_line(out, json_text(next, "what"));
     }
+    add_open_gates(out, row, out->len > before ? "; " : "");
 }
 
 static double trouble_of(const cJSON *row)
@@ -78,7 +96,11 @@ static int rank(const cJSON *row)
         return person ? 2 : 5;
     if (person)
         return 1;
-    return json_str(row, "waits") ? 3 : cJSON_IsObject(json_get(row, "next")) ? 4 : 6;
+    if (json_str(row, "waits"))
+        return 3;
+    if (cJSON_IsObject(json_get(row, "next")))
+        return 4;
+    return json_count(json_get(row, "openGates")) > 0 ? 6 : 7;
 }
 
 static int in_order(const void *left, const void *right)
@@ -263,6 +285,10 @@ void status_print_one(struct strbuf *out, const cJSON *detail, const struct stat
     } else if (json_count(json_get(detail, "steps")) > 0) {
         strbuf_adds(out, "nothing holds it\n");
     }
+    strbuf_clear(&line);
+    add_open_gates(&line, detail, "");
+    if (line.len > 0)
+        add_line(out, &line, "", form);
     add_course(out, json_get(detail, "course"), form);
     add_checks(out, json_get(detail, "checks"), form);
     add_steps(out, json_get(detail, "steps"), form);

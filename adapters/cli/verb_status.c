@@ -1,4 +1,5 @@
 /* coalmine status: all rollouts, or one, in a terminal. */
+#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,6 +27,8 @@ struct view {
     struct kube_config *config;
     struct kube_client *kube;
     struct kube_cache *canaries, *events;
+    struct open_gates *gates;
+    bool gates_changed;
     struct rollout_name rollout; /* name NULL = all */
     const char *ns;              /* NULL = all */
     struct cond changed;
@@ -46,6 +49,17 @@ static void on_change(void *ctx, enum watch_event type, const struct kube_entry 
     (void)type;
     (void)entry;
     wake(ctx);
+}
+
+static void on_gate(void *ctx, const char *ns, const char *name, size_t name_len)
+{
+    struct view *v = ctx;
+
+    (void)ns;
+    (void)name;
+    (void)name_len;
+    v->gates_changed = true;
+    wake(v);
 }
 
 static void on_synced(void *ctx)
@@ -101,6 +115,7 @@ static void stop(void *arg, int signo)
 
     (void)signo;
     v->stopping = true;
+    open_gates_stop(v->gates);
     kube_cache_stop(v->canaries);
     kube_cache_stop(v->events);
     tasks_cancel_all(loop_tasks(v->loop));
@@ -126,7 +141,8 @@ static struct status_form form_of(const struct view *v)
 static cJSON *read_rollout(struct view *v, const struct kube_entry *entry, int64_t now_ms,
                            bool whole)
 {
-    struct outlook_options options = {.canary = {.deviations = PROFILE_DEFAULT}, .now_ms = now_ms};
+    struct outlook_options options = {
+        .canary = {.deviations = PROFILE_DEFAULT}, .now_ms = now_ms, .gates = v->gates};
     const cJSON *canary = kube_cache_look(v->canaries, entry);
     struct outlook o = {0};
     cJSON *built = NULL;
@@ -166,10 +182,44 @@ static void print(const struct view *v, const cJSON *answer, bool whole,
     strbuf_release(&out);
 }
 
+/* The rollout that was asked for, or the rows of all. NULL if it is not there. */
+static cJSON *read_answer(struct view *v, int64_t now_ms)
+{
+    const struct kube_entry *entry;
+    cJSON *rows;
+
+    if (v->rollout.name) {
+        entry = kube_cache_get(v->canaries, v->ns, v->rollout.name);
+        return entry ? read_rollout(v, entry, now_ms, true) : NULL;
+    }
+    rows = build_list(NULL);
+    for (size_t i = 0; (entry = kube_cache_at(v->canaries, i)) != NULL; i++)
+        build_append(rows, read_rollout(v, entry, now_ms, false));
+    return rows;
+}
+
+/* The first reading finds the load testers. If they know of open gates, it is repeated. */
+static cJSON *read_with_gates(struct view *v, int64_t now_ms)
+{
+    cJSON *answer = read_answer(v, now_ms);
+    bool watch = args_has(v->args, "watch");
+    size_t unheard;
+
+    v->gates_changed = false;
+    open_gates_ask(v->gates, watch ? 0 : OPEN_GATES_WAIT_MS); /* a watch is woken by the answers */
+    unheard = watch ? 0 : open_gates_unheard(v->gates);
+    if (unheard > 0)
+        fprintf(stderr, "open gates may be missing: no answer yet from %zu load tester%s\n",
+                unheard, unheard == 1 ? "" : "s");
+    if (!v->gates_changed)
+        return answer;
+    json_free(answer);
+    return read_answer(v, now_ms);
+}
+
 static int show_one(struct view *v, const struct status_form *form)
 {
-    const struct kube_entry *entry = kube_cache_get(v->canaries, v->ns, v->rollout.name);
-    cJSON *detail = entry ? read_rollout(v, entry, form->now_ms, true) : NULL;
+    cJSON *detail = read_with_gates(v, form->now_ms);
 
     if (!detail) {
         fprintf(stderr, "coalmine status: there is no Canary %s/%s\n", v->ns, v->rollout.name);
@@ -192,10 +242,8 @@ static int print_names(const struct view *v)
 
 static int show_all(struct view *v, const struct status_form *form)
 {
-    cJSON *rows = build_list(NULL);
+    cJSON *rows = read_with_gates(v, form->now_ms);
 
-    for (size_t i = 0; i < kube_cache_count(v->canaries); i++)
-        build_append(rows, read_rollout(v, kube_cache_at(v->canaries, i), form->now_ms, false));
     if (json_count(rows) == 0)
         fprintf(stderr, "there is no Canary in %s%s\n", v->ns ? "namespace " : "this cluster",
                 v->ns ? v->ns : "");
@@ -241,7 +289,8 @@ static void run_view(void *arg)
         v->rc = show(v);
         if (!watch)
             break;
-        rc = cond_wait(tasks, &v->changed, terminal ? DRAW_MS : INT64_MAX);
+        while ((rc = cond_wait(tasks, &v->changed, DRAW_MS)) == -ETIMEDOUT && !terminal)
+            open_gates_ask(v->gates, 0);
         if (rc == 0)
             (void)task_sleep(tasks, GATHER_MS);
         if (!v->stopping && !terminal)
@@ -275,7 +324,9 @@ static bool open_caches(struct view *v)
 
     v->canaries = kube_cache_new(v->kube, &canaries);
     v->events = kube_cache_new(v->kube, &events);
-    return v->canaries && v->events;
+    v->gates = open_gates_new(
+        &(struct open_gates_options){loop_tasks(v->loop), v->kube, NULL, on_gate, v});
+    return v->canaries && v->events && v->gates;
 }
 
 static int look(struct view *v)
@@ -313,6 +364,7 @@ static int run(const struct args *args)
                  : look(&v);
     kube_cache_free(v.canaries);
     kube_cache_free(v.events);
+    open_gates_free(v.gates);
     kube_client_free(v.kube);
     loop_http_free(v.http);
     kube_config_free(v.config);

@@ -172,14 +172,13 @@ bool gate_find(struct arena *arena, const struct hook_spec *hook, struct gate_pl
     return ret_place->ns && ret_place->service;
 }
 
-/* Its path in the load tester, through the API server. */
-static const char *gate_path(const struct outlook *o, uint32_t gate, const char *verb)
+const char *gate_path(struct arena *arena, const struct hook_spec *hook, const char *verb)
 {
     struct gate_place place = {0};
 
-    if (!gate_find(o->arena, &o->canary.spec.analysis.hooks[gate], &place))
+    if (!gate_find(arena, hook, &place))
         return NULL;
-    return arena_printf(o->arena, "/api/v1/namespaces/%s/services/%s/proxy/gate/%s", place.ns,
+    return arena_printf(arena, "/api/v1/namespaces/%s/services/%s/proxy/gate/%s", place.ns,
                         place.service, verb);
 }
 
@@ -193,7 +192,7 @@ static cJSON *gate_body(const struct outlook *o)
 
 enum gate_state gate_ask(const struct outlook *o, struct kube_client *kube, uint32_t gate)
 {
-    const char *path = gate_path(o, gate, "state");
+    const char *path = gate_path(o->arena, &o->canary.spec.analysis.hooks[gate], "state");
     cJSON *body = gate_body(o), *answer = NULL;
     enum gate_state state = GATE_UNKNOWN;
     struct kube_error error;
@@ -217,7 +216,7 @@ enum gate_state gate_ask(const struct outlook *o, struct kube_client *kube, uint
 int gate_turn(const struct outlook *o, struct kube_client *kube, uint32_t gate, enum action a,
               bool once, struct kube_error *reterr)
 {
-    const char *path = gate_path(o, gate, action_name(a));
+    const char *path = gate_path(o->arena, &o->canary.spec.analysis.hooks[gate], action_name(a));
     cJSON *body = gate_body(o);
     char checksum[16];
     int rc;

@@ -43,5 +43,7 @@ struct gate_place {
 };
 /* False when its URL leads elsewhere: such a gate is opened by whoever keeps it. */
 bool gate_find(struct arena *arena, const struct hook_spec *hook, struct gate_place *ret_place);
+/* The path of /gate/VERB in the API server's proxy; NULL where gate_find fails. */
+const char *gate_path(struct arena *arena, const struct hook_spec *hook, const char *verb);
 
 #endif

@@ -30,8 +30,8 @@ static cJSON *build_timeline(const struct telling *tell)
     for (size_t i = 0; i < o->events.count; i++) {
         const struct canary_event *t = &o->events.items[i];
         struct event_text r = tell->texts[i];
-        bool plain = r.id == EVENT_RAW &&
-                     (canary_event_is_aside(t) || strcmp(t->reason, "Why") == 0);
+        bool plain =
+            r.id == EVENT_RAW && (canary_event_is_aside(t) || strcmp(t->reason, "Why") == 0);
         cJSON *values = tell->values[i];
         int weight = event_text_weight(&o->canary.spec, &r);
         bool failed =
@@ -89,7 +89,8 @@ static void add_gate(cJSON *list, const struct outlook *o, const struct actor *w
 {
     static const char *const states[] = {NULL, "closed", "open for this release", "open"};
     bool allowed = may(who, o, ACTION_OPEN, gate);
-    enum gate_state state = allowed ? gate_ask(o, who->kube, gate) : GATE_UNKNOWN;
+    enum gate_state listed = o->open_gates >> gate & 1 ? GATE_OPEN : GATE_UNKNOWN;
+    enum gate_state state = allowed ? gate_ask(o, who->kube, gate) : listed;
     const char *name = o->canary.spec.analysis.hooks[gate].name;
 
     for (enum action a = ACTION_OPEN; a <= ACTION_CLOSE; a++) {

@@ -18,6 +18,7 @@ struct ui {
     struct kube_cache *canaries, *events; /* likewise */
     struct kube_cache *own_canaries, *own_events;
     struct users users;
+    struct open_gates *gates; /* NULL = no load tester is asked */
     uint64_t tasks[3];
     struct cond changed;   /* something is to be told, or all of it ends */
     struct beside *beside; /* for what takes long */
@@ -69,6 +70,9 @@ cJSON *build_row(const struct outlook *o);
 /* The same as text, computed only where it has changed; until the next call. NULL = out of memory.
  */
 const struct strbuf *rollouts_row(struct ui *ui, const struct kube_entry *entry);
+
+/* Bring the open gates of all rows up to date, as far as a short wait allows. */
+void rollouts_ask_gates(struct ui *ui);
 
 #define PIECE_ROWS 32 /* rows that one page gets before the others have their turn */
 /* How far a list has been written. All zero before it begins, and after its end. */

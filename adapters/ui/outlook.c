@@ -219,6 +219,17 @@ static int decode(struct outlook *o, const struct canary_options *options)
     return rc == -ENOMEM ? rc : 0;
 }
 
+static void find_open_gates(struct outlook *o, struct open_gates *gates)
+{
+    const struct analysis_spec *a = &o->canary.spec.analysis;
+    const cJSON *metadata = json_get(o->object, "metadata");
+
+    for (uint32_t i = 0; i < a->hook_count && i < CHECKS_MAX; i++)
+        if (open_gates_has(gates, o->arena, &a->hooks[i], json_text(metadata, "namespace"),
+                           json_text(metadata, "name")))
+            o->open_gates |= UINT64_C(1) << i;
+}
+
 int outlook_read(struct outlook *o, const struct outlook_options *options, const cJSON *canary,
                  struct kube_cache *events)
 {
@@ -241,6 +252,7 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
                                    json_text(metadata, "name"), json_text(metadata, "uid"));
     hear_last_check(o);
     read_weight(o);
+    find_open_gates(o, options->gates);
     o->holder = holder_find(o, options->now_ms);
     if (!phase_moves(o->status.phase) || !spec_is_playable(&o->canary.spec))
         return 0;

@@ -10,6 +10,7 @@
 #include "adapters/base/event_text.h"
 #include "adapters/base/last_check.h"
 #include "adapters/ui/canary_events.h"
+#include "adapters/ui/open_gates.h"
 #include "sim/forecast.h"
 
 enum holder_kind {
@@ -47,6 +48,7 @@ struct outlook {
     struct last_check last_check;
     struct canary_events events; /* with that of the last check, if the API server has none */
     struct holder holder;
+    uint64_t open_gates; /* a bit for each webhook that is a gate, and open for every release */
     struct forecast forecast; /* from the next tick on; no ticks at rest */
     int64_t next_ms;          /* when that is due; 0 = at rest, or until somebody does something */
 };
@@ -55,6 +57,7 @@ struct outlook {
 struct outlook_options {
     struct canary_options canary;
     int64_t now_ms;
+    struct open_gates *gates; /* NULL = none is known to be open */
 };
 
 /* `events` may be NULL: then nothing is heard. 0 or -ENOMEM. Release it in any case. */

@@ -159,6 +159,7 @@ static void run_detail(void *arg)
 
     if (!is_visible(a))
         return;
+    open_gates_ask(a->ui->gates, 0);
     pods_find_holder(&a->outlook, a->user->kube);
     detail = detail_build(&a->outlook, a->user->kube, a->ui->o.read_only ? NULL : a->user->rights);
 
@@ -293,8 +294,12 @@ static void run_action(void *arg)
     rc = wish.action >= ACTION_OPEN ? gate_turn(&a->outlook, a->user->kube, wish.gate, wish.action,
                                                 wish.once && wish.action == ACTION_OPEN, &error)
                                     : send_command(a, &wish, &error);
-    if (rc == 0 && wish.action >= ACTION_OPEN)
+    if (rc == 0 && wish.action >= ACTION_OPEN) {
+        open_gates_doubt(a->ui->gates, a->outlook.arena,
+                         &a->outlook.canary.spec.analysis.hooks[wish.gate]);
+        open_gates_ask(a->ui->gates, 0);
         tell_of_gate(a, &wish);
+    }
     if (rc != 0)
         ui_refuse(a->call, error.reason == KUBE_FORBIDDEN ? 403 : 502, error.message);
     else

@@ -59,6 +59,16 @@ cJSON *build_step(const struct outlook *o, size_t n)
     return step;
 }
 
+static cJSON *build_open_gates(const struct outlook *o)
+{
+    cJSON *names = build_list(NULL);
+
+    for (unsigned i = 0; i < CHECKS_MAX; i++)
+        if (o->open_gates >> i & 1)
+            build_append(names, build_str(o->canary.spec.analysis.hooks[i].name));
+    return names;
+}
+
 cJSON *build_row(const struct outlook *o)
 {
     const cJSON *metadata = json_get(o->object, "metadata");
@@ -75,12 +85,13 @@ cJSON *build_row(const struct outlook *o)
         "trouble", cJSON_CreateNumber(outlook_trouble(o)), "since",
         build_time(o->status.transition_ms), "next",
         o->next_ms > 0 && o->forecast.tick_count > 0 ? build_step(o, 0) : cJSON_CreateNull(),
-        "promotionAt", build_time(outlook_promotion_ms(o)), NULL);
+        "promotionAt", build_time(outlook_promotion_ms(o)), "openGates", build_open_gates(o), NULL);
 }
 
 struct outlook_options ui_outlook_options(const struct ui *ui)
 {
-    return (struct outlook_options){.canary = ui->o.canary, .now_ms = ui_now_ms(ui)};
+    return (struct outlook_options){
+        .canary = ui->o.canary, .now_ms = ui_now_ms(ui), .gates = ui->gates};
 }
 
 /* The time until which a row is true when nothing changes: a step may be late, an operator silent.
@@ -111,6 +122,16 @@ const struct strbuf *rollouts_row(struct ui *ui, const struct kube_entry *entry)
     }
     outlook_release(&o);
     return row;
+}
+
+void rollouts_ask_gates(struct ui *ui)
+{
+    for (size_t i = 0; ui->gates && i < kube_cache_count(ui->canaries); i++) {
+        (void)rollouts_row(ui, kube_cache_at(ui->canaries, i)); /* rows name the load testers */
+        if (i % PIECE_ROWS == PIECE_ROWS - 1)
+            (void)task_sleep(loop_tasks(ui->o.loop), 0);
+    }
+    open_gates_ask(ui->gates, OPEN_GATES_WAIT_MS);
 }
 
 static void add_text_or_null(struct strbuf *out, const char *text)

@@ -314,6 +314,8 @@ void stream_run(struct ui *ui)
             note_old_rows(ui, look_ms);
             look_ms = now_ms + LOOK_MS;
         }
+        if (ui->listeners)
+            open_gates_ask(ui->gates, 0);
         if (ui->change_count == 0 && !ui->all_changed && !somebody_lacks_list(ui)) {
             (void)cond_wait(loop_tasks(ui->o.loop), &ui->changed,
                             (ping_ms < end_ms ? ping_ms : end_ms) - now_ms);

@@ -172,6 +172,7 @@ static void answer_rollouts(struct ui *ui, struct ui_user *user, struct server_c
     }
     *l = (struct listing){.ui = ui, .user = user};
     user->visits++;
+    rollouts_ask_gates(ui);
     add_headers(call);
     call_answer_pieces(call, 200, "application/json", listing_more, listing_done, l);
 }
@@ -339,10 +340,27 @@ static void tell(void *arg)
     stream_run(arg);
 }
 
+static void on_gate(void *ctx, const char *ns, const char *name, size_t name_len)
+{
+    struct ui *ui = ctx;
+    char *whole = strndup(name, name_len);
+
+    /* A load tester also remembers the gates of deleted Canaries, and of other namespaces. */
+    if (whole && kube_cache_get(ui->canaries, ns, whole))
+        stream_note(ui, ns, name, name_len);
+    free(whole);
+}
+
 static bool open_cluster(struct ui *ui)
 {
     ui->kube = kube_client_as(ui->o.kube, NULL, NULL);
-    return ui->kube && watches_open(ui);
+    if (!ui->kube || !watches_open(ui))
+        return false;
+    if (ui->o.calls_nobody)
+        return true;
+    ui->gates = open_gates_new(
+        &(struct open_gates_options){loop_tasks(ui->o.loop), ui->kube, ui->o.web, on_gate, ui});
+    return ui->gates != NULL;
 }
 
 struct ui *ui_new(const struct ui_options *options)
@@ -377,6 +395,7 @@ void ui_stop(struct ui *ui)
 {
     ui->stopping = true;
     cond_notify(loop_tasks(ui->o.loop), &ui->changed);
+    open_gates_stop(ui->gates);
     if (ui->own_canaries)
         kube_cache_stop(ui->own_canaries);
     if (ui->own_events)
@@ -391,6 +410,7 @@ void ui_free(struct ui *ui)
         return;
     kube_cache_free(ui->own_canaries);
     kube_cache_free(ui->own_events);
+    open_gates_free(ui->gates);
     users_release(&ui->users);
     kube_client_free(ui->kube);
     beside_free(ui->beside);

@@ -24,6 +24,9 @@ struct ui_file {
 struct ui_options {
     struct loop *loop;
     struct kube_client *kube; /* NULL: there is no cluster, and play alone */
+    /* Which gates are open is asked at their URLs with this client; NULL = through `kube`. */
+    struct http_client *web;
+    bool calls_nobody;        /* do not ask that at all */
     const char *ns;           /* rollouts of this namespace only; NULL = all */
     const char *key;          /* every request but that for the page must bring it */
     const char *const *hosts; /* names besides loopback's that `Host` may hold; NULL-terminated, or

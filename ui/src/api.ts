@@ -24,6 +24,8 @@ export interface Row {
   since: string | null;
   next: Step | null;
   promotionAt: string | null;
+  /** Gates that are known to let every release through. */
+  openGates: string[];
 }
 export interface List {
   now: string;

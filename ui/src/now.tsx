@@ -4,7 +4,7 @@ import { address, replaceAddress } from "./address";
 import { keyIsTold, type Row } from "./api";
 import { idOf, useClock, useLive } from "./live";
 import { hasRelease, Phase, sentence, Share, told, Unheard } from "./parts";
-import { ago, atRest, byNumbers, clock, earliest, isUnderWay, percent, until } from "./words";
+import { ago, atRest, byNumbers, clock, earliest, isUnderWay, openGates, percent, until } from "./words";
 
 const groups: [string, string, (row: Row) => boolean][] = [
   ["", "All", () => true],
@@ -12,6 +12,7 @@ const groups: [string, string, (row: Row) => boolean][] = [
   ["person", "Need a person", (row) => row.needsPerson],
   ["moving", "Under way", (row) => isUnderWay(row.phase)],
   ["failed", "Failed", (row) => row.phase === "Failed"],
+  ["gates", "Gate left open", (row) => row.openGates.length > 0],
 ];
 
 type Order = (a: Row, b: Row) => number;
@@ -22,7 +23,7 @@ function rank(row: Row) {
   if (row.trouble > 0) return 0;
   if (row.phase === "Failed") return row.needsPerson ? 2 : 5;
   if (row.needsPerson) return 1;
-  return isUnderWay(row.phase) ? (row.waits ? 3 : 4) : 6;
+  return isUnderWay(row.phase) ? (row.waits ? 3 : 4) : row.openGates.length > 0 ? 6 : 7;
 }
 const byNeed: Order = (a, b) =>
   rank(a) - rank(b) || b.trouble - a.trouble || (a.phase === "Failed" ? compare(b.since ?? "", a.since ?? "") : 0);
@@ -132,6 +133,11 @@ function Line({ row, index, now }: { row: Row; index: number; now: number }) {
       </td>
       <td class="c-state">
         <State row={row} now={now} />
+        {row.openGates.length > 0 && !(row.waits && isUnderWay(row.phase)) && (
+          <small class="gates" title={openGates(row.openGates)}>
+            <bdi>{openGates(row.openGates)}</bdi>
+          </small>
+        )}
       </td>
       <td class="c-promotion number">
         {promotionAt && (
@@ -192,11 +198,14 @@ export function Now({ query }: { query: URLSearchParams }) {
       <h1 class="quiet">Rollouts</h1>
       <div class="filters" role="search">
         <div class="groups" role="group" aria-label="Show">
-          {groups.map(([id, name], i) => (
-            <button aria-pressed={(query.get("show") ?? "") === id} onClick={() => filter("show", id)}>
-              {name} <span>{counts[i].toLocaleString("en")}</span>
-            </button>
-          ))}
+          {groups.map(
+            ([id, name], i) =>
+              (id !== "gates" || counts[i] > 0 || query.get("show") === id) && (
+                <button aria-pressed={(query.get("show") ?? "") === id} onClick={() => filter("show", id)}>
+                  {name} <span>{counts[i].toLocaleString("en")}</span>
+                </button>
+              ),
+          )}
         </div>
         <input
           type="search"

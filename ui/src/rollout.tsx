@@ -17,6 +17,7 @@ import {
   isLate,
   isUnderWay,
   number,
+  openGates,
   percent,
   unitOf,
   until,
@@ -357,6 +358,11 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
       {shown && (
         <>
           <Why r={shown} now={now} />
+          {shown.openGates.length > 0 && (
+            <p class="gates">
+              <bdi>{openGates(shown.openGates)}</bdi>
+            </p>
+          )}
           <Facts r={shown} now={now} />
         </>
       )}

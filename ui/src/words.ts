@@ -70,6 +70,10 @@ const resting: Record<string, string> = {
 };
 export const atRest = (phase: string) => resting[phase] ?? "Nothing to do";
 
+const nameList = new Intl.ListFormat("en-GB");
+export const openGates = (names: string[]) =>
+  `${names.length > 1 ? "Gates" : "Gate"} ${nameList.format(names)} ${names.length > 1 ? "are" : "is"} open for every release.`;
+
 const metricUnits: Record<string, string> = { "request-success-rate": "\u00a0%", "request-duration": "\u00a0ms" };
 export const unitOf = (metric: string) => metricUnits[metric] ?? "";
 export function bounds(c: { metric: string; min?: number | null; max?: number | null }): string {

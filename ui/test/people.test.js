@@ -141,6 +141,28 @@ test("open the gate that holds a release", async () => {
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
+test("find a gate that was left open, and close it", async () => {
+  const page = await tab(browser);
+  await page.goto(world.page);
+  await page.getByRole("link", { name: "checkout", exact: true }).click();
+  const turn = async (name, choice) => {
+    await page.getByRole("button", { name: `${name} release-gate` }).click();
+    if (choice) await page.getByRole("radio", { name: choice }).check();
+    await page.getByRole("textbox", { name: /Reason/ }).fill("holidays");
+    await page.keyboard.press("Enter");
+  };
+  await turn("Open gate", /From now on/);
+  const notice = page.getByText("Gate release-gate is open for every release.");
+  await notice.waitFor();
+  await page.getByRole("main").getByRole("link", { name: "Rollouts" }).click();
+  await page.getByRole("button", { name: "Gate left open 1" }).click();
+  await row(page, "checkout").filter({ has: notice }).waitFor();
+  assert.deepEqual([...page.faults, ...(await barriers(page))], []);
+  await page.getByRole("link", { name: "checkout", exact: true }).click();
+  await turn("Close gate");
+  await notice.waitFor({ state: "detached" });
+});
+
 test("tune a policy, and hand it on in a link", async () => {
   const page = await tab(browser);
   await page.goto(world.page);
