@@ -29,10 +29,16 @@ struct draft {
     } lines[LINES_MAX]; /* of the timeline */
     size_t line_count;
     struct strbuf spec, analysis, webhooks, metrics, hooks, annotations, documents;
-    bool service;   /* the Canary says more of its own */
-    bool other_hands; /* somebody else changes its routes */
-    bool config;    /* the pods read the ConfigMap settings ... */
-    bool untracked; /* ... which the operator does not track at first */
+    /* What one trouble has to know of the others: */
+    bool service;       /* the Canary has a spec.service of its own */
+    bool other_hands;   /* somebody else changes its routes */
+    bool other_default; /* it names no provider, and the operator's default changes */
+    bool other;         /* there is a second Canary */
+    bool judged;        /* the metric has a judge */
+    bool watches, long_step;
+    bool config;     /* the pods read the ConfigMap settings ... */
+    bool untracked;  /* ... which the operator does not track at first */
+    int64_t opens_s; /* when the window for releases opens; 0 = there is none */
 };
 
 /* Draw numbers before a call that needs several: compilers differ in which argument comes first. */

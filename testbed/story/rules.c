@@ -47,9 +47,9 @@ static void broken(struct stage *s, enum story_rule rule, const struct watched *
 
 /* ---- what the Canary asks for ---- */
 
-static ms_t duration_of(const cJSON *map, const char *name, ms_t otherwise)
+static ms_t duration_of(const char *text, ms_t otherwise)
 {
-    const char *text = json_text(map, name), *unit;
+    const char *unit;
     size_t unit_len;
     int64_t ns;
 
@@ -61,20 +61,46 @@ static ms_t duration_of(const cJSON *map, const char *name, ms_t otherwise)
 struct asked {
     ms_t interval_ms, deadline_ms;
     int64_t threshold;
+    int64_t step;       /* 0 = it has no equal steps */
     int64_t weight_max; /* the last step may overshoot maxWeight */
-    unsigned checks; /* at least, before a promotion */
+    unsigned checks;      /* at least, before a promotion */
+    unsigned more_checks; /* that a long first step and a watch add */
+    bool watches, at_once;
     const cJSON *metrics, *webhooks;
     bool skips;
 };
+
+static const cJSON *annotations_of(const struct stage *s, const struct watched *w)
+{
+    return json_at(stage_canary(s, w->name), "metadata", "annotations", NULL);
+}
+
+/* So many checks fit into a length of time. */
+static unsigned checks_in(ms_t length_ms, const struct asked *a)
+{
+    return (unsigned)((length_ms + a->interval_ms - 1) / a->interval_ms);
+}
+
+static void add_annotations(const cJSON *annotations, struct asked *a)
+{
+    const char *step = strchr(json_text(annotations, "coalmine.dev/step-lengths"), '=');
+    ms_t watch_ms = duration_of(json_text(annotations, "coalmine.dev/watch"), 0),
+         step_ms = duration_of(step ? step + 1 : "", a->interval_ms);
+
+    a->watches = watch_ms > 0;
+    a->at_once = strcmp(json_text(annotations, "coalmine.dev/rollback"), "at-once") == 0;
+    a->more_checks = checks_in(watch_ms, a) + checks_in(step_ms, a) - 1;
+}
 
 static struct asked asked_by(const struct stage *s, const struct watched *w)
 {
     const cJSON *spec = json_get(stage_canary(s, w->name), "spec"),
                 *analysis = json_get(spec, "analysis"), *steps = json_get(analysis, "stepWeights");
     int64_t step = json_int(analysis, "stepWeight", 0), most = json_int(analysis, "maxWeight", 100);
-    struct asked a = {.interval_ms = duration_of(analysis, "interval", 60000),
+    struct asked a = {.interval_ms = duration_of(json_text(analysis, "interval"), 60000),
                       .deadline_ms = json_int(spec, "progressDeadlineSeconds", 600) * 1000,
                       .threshold = json_int(analysis, "threshold", 0),
+                      .step = step,
                       .weight_max = step > 0 ? most + step - 1 : 100,
                       .checks = (unsigned)json_int(analysis, "iterations", 0),
                       .metrics = json_get(analysis, "metrics"),
@@ -85,6 +111,7 @@ static struct asked asked_by(const struct stage *s, const struct watched *w)
         a.checks = steps ? (unsigned)json_count(steps)
                    : step > 0 && step < most ? (unsigned)((most + step - 1) / step)
                                              : 1;
+    add_annotations(annotations_of(s, w), &a);
     return a;
 }
 
@@ -106,8 +133,7 @@ static const char *metric_name(const cJSON *metric)
 
 static bool is_only_observed(const struct stage *s, const struct watched *w, const cJSON *metric)
 {
-    const cJSON *annotations = json_at(stage_canary(s, w->name), "metadata", "annotations", NULL);
-    const char *list = json_text(annotations, "coalmine.dev/observe-only"),
+    const char *list = json_text(annotations_of(s, w), "coalmine.dev/observe-only"),
                *name = json_text(metric, "name");
 
     for (; *list; list += strcspn(list, ",")) {
@@ -251,6 +277,40 @@ static bool is_plain(const struct stage *s)
     return true;
 }
 
+/* Have pods fallen, or has somebody else moved users? Then steps and the watch may be skipped. */
+static bool is_disturbed(const struct stage *s)
+{
+    return has_happened(s, DEED_PODS) || has_happened(s, DEED_SCALE) ||
+           has_happened(s, DEED_ROUTES);
+}
+
+static bool is_analysing(const struct seen *seen)
+{
+    return !seen->alike && (strcmp(seen->phase, "Progressing") == 0 ||
+                            strcmp(seen->phase, "WaitingPromotion") == 0);
+}
+
+static const char *group_of(const struct stage *s, const struct watched *w)
+{
+    return json_text(annotations_of(s, w), "coalmine.dev/group");
+}
+
+/* Is `other` another member of the group of `w`? */
+static bool is_partner(const struct stage *s, const struct watched *w, const struct watched *other)
+{
+    return other != w && *group_of(s, w) && strcmp(group_of(s, w), group_of(s, other)) == 0;
+}
+
+/* Has a check of this release failed, or one of another member of its group? */
+static bool has_failed_check(const struct stage *s, const struct watched *w)
+{
+    for (size_t i = 0; i < s->watched_count; i++) {
+        if (s->watched[i].failed > 0 && is_partner(s, w, &s->watched[i]))
+            return true;
+    }
+    return w->failed > 0;
+}
+
 /* ---- over time ---- */
 
 static void count(ms_t *clock, bool runs, bool stands, ms_t ms)
@@ -266,10 +326,13 @@ static ms_t greater(ms_t a, ms_t b)
     return a > b ? a : b;
 }
 
-/* For how long users may be on a version that fails: until `threshold` checks have. */
-static ms_t failing_ms_max(const struct stage *s, const struct asked *a)
+/* For how long users may be on a version that fails: until `threshold` checks have, or one check
+ * during the watch. */
+static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const struct asked *a)
 {
-    ms_t most = (a->threshold + 2) * a->interval_ms + refusals(s) * a->interval_ms;
+    bool watching = a->watches && w->seen.users.share[SIDE_CANARY] == 100 && !is_disturbed(s);
+    int64_t checks = watching ? 1 : a->at_once ? a->threshold : a->threshold + 1;
+    ms_t most = (checks + 1 + refusals(s)) * a->interval_ms;
 
     return is_hindered(s) ? most + greater(a->deadline_ms, a->threshold * a->interval_ms) : most;
 }
@@ -287,8 +350,9 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
     bool new = serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0,
          stands = new && (is_halted(s, w) || is_blocked(s)), refused = was_refused(s);
     ms_t most = greater(a->deadline_ms, a->threshold * a->interval_ms);
+    size_t pods = w->seen.users.ready[SIDE_PRIMARY];
 
-    count(&w->short_ms, new && w->seen.users.ready[SIDE_PRIMARY] < w->served,
+    count(&w->short_ms, new && (pods < w->served || pods < w->began_with),
           new || !is_rest(w->seen.phase), ms);
     count(&w->unjudged_ms, new && !stands, stands, ms);
     count(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
@@ -298,7 +362,7 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
         most += greater(most, UNREAD_MS);
     if (a->metrics && w->unjudged_ms > most + 2 * a->interval_ms + excused_ms(s, w))
         broken(s, RULE_JUDGED, w, "users stay on a version that nobody judges");
-    if (w->failing_ms > failing_ms_max(s, a) + excused_ms(s, w))
+    if (w->failing_ms > failing_ms_max(s, w, a) + excused_ms(s, w))
         broken(s, refused ? RULE_WAY_BACK : RULE_JUDGED, w, "users stay on a version that fails");
     if (w->unseen_ms > a->interval_ms + excused_ms(s, w))
         broken(s, RULE_JUDGED, w, "users are on a version that came during a pause");
@@ -363,8 +427,50 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
         (w->misled ? 0 : a->interval_ms) + (refusals(s) > 0 ? PATIENCE_MS : 0) + SLACK_MS)
         broken(s, rule_of_nowhere(s), w,
                "users are led to a side without pods, and the other has some");
-    if (lost && rests && same && s->watched_count > 1 && !has_happened(s, DEED_ROUTES))
+    if (lost && rests && same && s->watched_count > 1 && !w->misled &&
+        !has_happened(s, DEED_ROUTES))
         broken(s, RULE_SHARING, w, "another Canary's release leads users astray");
+}
+
+/* ---- groups ---- */
+
+/* Has another member of its group taken fewer steps, though it has more to take? */
+static bool is_ahead(const struct stage *s, const struct watched *w, const struct asked *a)
+{
+    for (size_t i = 0; a->step > 0 && i < s->watched_count; i++) {
+        const struct watched *other = &s->watched[i];
+        int share = other->seen.users.share[SIDE_CANARY];
+        struct asked b;
+
+        if (!is_partner(s, w, other) || !is_analysing(&other->seen))
+            continue;
+        b = asked_by(s, other);
+        if (b.step > 0 && share + b.step <= b.weight_max &&
+            share / b.step < w->seen.users.share[SIDE_CANARY] / a->step)
+            return true;
+    }
+    return false;
+}
+
+/* Members take each step together, and go back together. */
+static void judge_group(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
+{
+    bool fails = is_analysing(&w->seen) && strcmp(now->phase, "Failed") == 0,
+         advances = now->users.share[SIDE_CANARY] > w->seen.users.share[SIDE_CANARY] && !foreign &&
+                    now->users.ready[SIDE_PRIMARY] > 0;
+
+    if (advances && w->ahead_ms > TICK_MS + (refusals(s) > 0 ? PATIENCE_MS : 0))
+        broken(s, RULE_SHARING, w, "a member of a group leaves another one behind");
+    for (size_t i = 0; fails && i < s->watched_count; i++) {
+        struct watched *other = &s->watched[i];
+
+        if (is_partner(s, w, other) && is_analysing(&other->seen))
+            other->called_back = true;
+    }
+    /* A member that went back for another one's fault is tried again with the group. */
+    if (*group_of(s, w) && !is_rest(w->seen.phase) && strcmp(now->phase, "Failed") == 0 &&
+        w->failed < asked_by(s, w).threshold)
+        w->again = true;
 }
 
 /* ---- who may be the primary ---- */
@@ -413,6 +519,7 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms)
     judge_waiting(s, w, &a, ms);
     judge_nowhere(s, w, &a, ms);
     judge_primary(s, w, &a, ms);
+    count(&w->ahead_ms, is_ahead(s, w, &a), false, ms);
     count(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);
     count(&w->awaited_ms, w->seen.primary_pods >= (int64_t)w->served, false, ms);
 }
@@ -492,12 +599,11 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
 static void judge_end(struct stage *s, struct watched *w, const struct seen *now)
 {
     struct asked a = asked_by(s, w);
-    bool budget = json_at(stage_canary(s, w->name), "metadata", "annotations",
-                          "coalmine.dev/metric-error-budget", NULL) != NULL;
+    bool budget = json_get(annotations_of(s, w), "coalmine.dev/metric-error-budget") != NULL;
     ms_t least_ms = greater(a.threshold * a.interval_ms, budget ? 0 : a.deadline_ms);
 
     if (strcmp(now->phase, "Failed") == 0 && strcmp(w->seen.phase, "Progressing") == 0 &&
-        !w->failed && w->unchecked_ms + TICK_MS < least_ms && is_plain(s))
+        !has_failed_check(s, w) && w->unchecked_ms + TICK_MS < least_ms && is_plain(s))
         broken(s, RULE_JUDGED, w, "a release is rolled back that has not failed");
 }
 
@@ -515,7 +621,9 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     if (w->begun == now->whole && !w->again)
         broken(s, RULE_RELEASES, w, "a rollout begins, and nobody has released anything");
     w->begun = now->whole;
-    w->again = w->failed = false;
+    w->again = false;
+    w->failed = 0;
+    w->began_with = now->users.ready[SIDE_PRIMARY];
 }
 
 /* Does this write come from the operator, or a controller? */
@@ -548,7 +656,7 @@ static void note_release(struct watched *w, const struct seen *now,
                    json_at(write->after, "status", "lastAppliedSpec", NULL)))
         return;
     memcpy(w->started, now->version[SIDE_CANARY], sizeof(w->started));
-    w->failed = false;
+    w->failed = 0;
 }
 
 void rules_change(struct stage *s, struct watched *w, const struct seen *now,
@@ -559,6 +667,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
     judge_pods(s, w, write);
     judge_return(s, w, &now->users, is_foreign(write));
     judge_word(s, w, now, is_foreign(write));
+    judge_group(s, w, now, is_foreign(write));
     judge_start(s, w, now);
     judge_end(s, w, now);
     note_release(w, now, write);
@@ -575,8 +684,10 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
     if (w->seen.revision[SIDE_PRIMARY] == 0 && now->revision[SIDE_PRIMARY]) /* installed */
         w->checked[entry_of(w, now->revision[SIDE_PRIMARY])].vouched = true;
     if (now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY]) {
+        struct asked a = asked_by(s, w);
+
         w->promoted_ms = 0;
-        w->needed = asked_by(s, w).checks;
+        w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);
         w->scaled = false;
         w->promoted_pods = now->primary_pods;
     }
@@ -649,7 +760,7 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
 
 static bool waits_for_requests(const struct stage *s, const struct watched *w, const char *metric)
 {
-    const cJSON *annotations = json_at(stage_canary(s, w->name), "metadata", "annotations", NULL);
+    const cJSON *annotations = annotations_of(s, w);
     char name[200];
 
     snprintf(name, sizeof(name), "coalmine.dev/judge.%s", metric);
@@ -675,7 +786,7 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
     }
     if (r->kind == READING_FAULT)
         w->unread = true;
-    w->failed = w->failed || bad;
+    w->failed += bad;
     if (r->kind != READING_VALUE || (r->requests >= 0 && waits_for_requests(s, w, r->metric)))
         return;
     w->heard |= bit;

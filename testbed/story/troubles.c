@@ -59,8 +59,9 @@ static void few_requests(struct draft *d)
     int64_t at = draft_under_way(d);
     int requests = draft_number(d, 1, 99);
 
-    if (d->annotations.len > 0)
-        return; /* the metric has a judge already */
+    if (d->judged)
+        return;
+    d->judged = true;
     d->calm = d->good = false;
     draft_item(&d->annotations, "coalmine.dev/judge.request-success-rate: threshold min-samples=100");
     draft_happen(d, at, "metrics: {request-success-rate: {value: %d, requests: %d}}",
@@ -90,8 +91,9 @@ static void repaired_in_time(struct draft *d)
 {
     if (d->metrics.len == 0)
         draft_item(&d->metrics, "request-success-rate: {versions: {v2: 10}}");
-    if (d->annotations.len == 0)
+    if (!d->judged)
         draft_item(&d->annotations, "coalmine.dev/judge.request-success-rate: k-of-n k=1 n=8");
+    d->judged = true;
     d->good = d->calm = false;
     draft_happen(d, draft_under_way(d), "deploy: v7");
 }
@@ -127,7 +129,7 @@ static void other_hands_on_routes(struct draft *d)
     int64_t at = draft_under_way(d) + (draft_chance(d, 50) ? 0 : 600000);
     int canary = draft_number(d, 1, 10) * 10;
 
-    if (strcmp(d->provider, "null") == 0)
+    if (d->other_default)
         return; /* the routes of the provider before are nobody's any more */
     d->other_hands = true;
     if (strcmp(d->provider, "kubernetes") == 0)
@@ -307,8 +309,9 @@ static void other_provider(struct draft *d)
     int64_t at = draft_under_way(d) + (draft_chance(d, 50) ? 0 : 600000);
     const char *provider = draft_chance(d, 50) ? "kubernetes" : "contour";
 
-    if (strcmp(d->provider, "istio") != 0 || d->other_hands)
+    if (strcmp(d->provider, "istio") != 0 || d->other_hands || d->watches || d->long_step)
         return;
+    d->other_default = true;
     d->provider = "null";
     draft_happen(d, at, "restart: {mesh-provider: %s}", provider);
 }
@@ -347,6 +350,7 @@ static void config_during_a_hook(struct draft *d)
 /* Another app with a Canary of its own, whose versions are w1, w2, …. */
 static void add_other(struct draft *d, const char *container, const char *spec)
 {
+    d->other = true;
     strbuf_addf(&d->documents,
                 "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: other}, spec: "
                 "{selector: {matchLabels: {app: other}}, template: {metadata: {labels: {app: "
@@ -405,6 +409,73 @@ static void config_with_a_request(struct draft *d)
            "{color: blue}}",
            request);
     draft_happen(d, at, "request: %d, metrics: {request-success-rate: 10}", request);
+}
+
+/* ---- annotations, which give the other troubles more to meet ---- */
+
+static void with_a_watch(struct draft *d)
+{
+    int64_t checks = draft_between(d, 1, 4);
+
+    if (d->strategy == MATCHES || strcmp(d->provider, "kubernetes") == 0 || d->other_default)
+        return;
+    d->watches = true;
+    draft_item(&d->annotations, "coalmine.dev/watch: %ds", (int)(checks * d->interval_s));
+    if (draft_chance(d, 40))
+        fail_later(d, (d->release_s + (d->steps + 3) * d->interval_s) * 1000 + 500);
+}
+
+static void back_at_once(struct draft *d)
+{
+    draft_item(&d->annotations, "coalmine.dev/rollback: at-once");
+    if (draft_chance(d, 50))
+        fail_later(d, draft_under_way(d));
+}
+
+static void with_a_long_step(struct draft *d)
+{
+    int64_t checks = draft_between(d, 2, 4);
+
+    if (d->strategy != STEPS || d->other_default)
+        return;
+    d->long_step = true;
+    draft_item(&d->annotations, "coalmine.dev/step-lengths: 10=%ds", (int)(checks * d->interval_s));
+}
+
+/* The first version comes back, during the release or after it. */
+static void reverted_quickly(struct draft *d)
+{
+    int64_t at = draft_under_way(d) + draft_between(d, 0, 4 * d->interval_s * 1000);
+
+    d->calm = false;
+    draft_item(&d->annotations, "coalmine.dev/quick-revert: 1h");
+    draft_happen(d, at, "deploy: v1");
+}
+
+/* A life begins on a Thursday at midnight, UTC. */
+static void before_its_window(struct draft *d)
+{
+    int64_t minute = draft_under_way(d) / 60000 + 1;
+
+    d->opens_s = minute * 60;
+    draft_item(&d->annotations, "coalmine.dev/window: 'Thu 0:%02d-23'", (int)minute);
+}
+
+/* The other member is released at about the same time, and may fail. */
+static void in_a_group(struct draft *d)
+{
+    int64_t at = d->release_s * 1000 + draft_between(d, 0, 3 * d->interval_s * 1000);
+
+    if (!d->other)
+        add_other(d, "", "provider: istio");
+    draft_item(&d->annotations, "coalmine.dev/group: shop");
+    strbuf_adds(&d->documents, "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: "
+                               "{name: other, annotations: {coalmine.dev/group: shop}}}\n");
+    draft_happen(d, at, "canary: other, deploy: w3");
+    if (draft_chance(d, 40)) {
+        d->good = false;
+        draft_happen(d, draft_under_way(d), "metrics: {request-success-rate: {versions: {w3: 10}}}");
+    }
 }
 
 /* ---- all of them ---- */

@@ -41,7 +41,13 @@
     X(tracking_switched_on,    "tracking-switched-on",    RELEASES) \
     X(smaller_weight,          "smaller-weight",          RELEASES) \
     X(config_during_a_hook,    "config-during-a-hook",    RELEASES) \
-    X(config_with_a_request,   "config-with-a-request",   RELEASES)
+    X(config_with_a_request,   "config-with-a-request",   RELEASES) \
+    X(with_a_watch,            "with-a-watch",            JUDGED) \
+    X(back_at_once,            "back-at-once",            JUDGED) \
+    X(with_a_long_step,        "with-a-long-step",        JUDGED) \
+    X(reverted_quickly,        "reverted-quickly",        WORD) \
+    X(before_its_window,       "before-its-window",       WORD) \
+    X(in_a_group,              "in-a-group",              SHARING)
 /* clang-format on */
 
 /* Sets of them: a bit for each, in this order. */

@@ -40,6 +40,7 @@ struct watched {
     ms_t short_ms;    /* users on the new version, and the primary lacks pods for them; in all */
     ms_t unseen_ms;   /* users on what was pushed during a pause */
     ms_t promoted_ms; /* the primary as it is */
+    ms_t ahead_ms;    /* another member of its group has taken fewer steps */
     ms_t closed_ms;   /* the gate before the promotion */
     uint64_t heard;   /* the metrics that were fine since the last whole check: a bit for each */
     bool unread;      /* ... and one of them could not be read */
@@ -57,7 +58,7 @@ struct watched {
     ms_t aborted_ms;  /* when a person said so last */
     char started[24]; /* the version that the status names */
     char aborted[24]; /* the version that ended so; nobody has wanted it since */
-    bool failed;      /* a check of what is under way has */
+    unsigned failed;  /* checks of the release under way */
     bool unseen;      /* the target was changed during a pause */
     bool misled;      /* another hand has led the users where they are */
     ms_t edited_ms;   /* when the Canary was edited last */
@@ -66,6 +67,7 @@ struct watched {
     bool scaled;      /* the primary, since it was promoted last */
     int64_t promoted_pods; /* that it asked for then */
     size_t served;    /* pods with which a side served everybody last */
+    size_t began_with; /* ready pods of the primary when the release began */
     ms_t awaited_ms;  /* for so long the primary has asked for as many */
 };
 
