@@ -103,10 +103,18 @@ flow_t gate_guard_primary_answered(struct walk *w, const struct answer *a)
     return NEXT;
 }
 
+/* A revert is a way back, too. It does not wait until the set-up of a tick works again. */
+static bool cancel_is_due(const struct walk *w)
+{
+    return deviates(w->s, WAY_BACK) && w->r->reverted && w->r->primary_ready && !stands_still(w);
+}
+
 flow_t gate_guard_canary_answered(struct walk *w, const struct answer *a)
 {
     flow_t flow = rollback_is_due(w) ? G_ROLLBACK : follow_pods(w, a);
 
+    if (flow == END && cancel_is_due(w))
+        return G_RESTART_REVERTED;
     if (flow != NEXT)
         return flow;
     if (stands_still(w) || a->outcome == OUTCOME_OK || !has(w, F_ANALYSING))

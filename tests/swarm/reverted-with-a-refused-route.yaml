@@ -1,0 +1,10 @@
+life: v1
+title: a revert cancels the release, although the server refuses an edit of the route
+timeline:
+  - {at: 35s, deploy: v2}
+  - {at: 55s, fail: update VirtualService, holds: 15 s, status: 422}
+  - {at: 55s, edit: {service: {timeout: 15 s}}}
+  - {at: 85s, deploy: v1}
+expect:
+  states: [{at: 84s, canaryWeight: 20}, {at: 95s, phase: Succeeded, canaryWeight: 0, canaryPods: 0}]
+  promoted: v1
