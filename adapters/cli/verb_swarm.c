@@ -3,10 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/types.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "adapters/cli/file_write.h"
 #include "adapters/cli/swarm_run.h"
 #include "adapters/cli/verbs.h"
 #include "testbed/story/story.h"
@@ -20,24 +22,10 @@ void swarm_print_line(void *ctx, const char *line)
     fprintf(ctx, "%s\n", line);
 }
 
-/* The text as a file in the folder: 0, or -errno. */
-static int keep(const char *path, const struct strbuf *text)
-{
-    FILE *out = fopen(path, "w");
-    int code = 0;
-
-    if (out == NULL || fputs(strbuf_str(text), out) < 0)
-        code = -errno;
-    if (out != NULL && fclose(out) != 0)
-        code = -errno;
-    return code;
-}
-
 int swarm_print_file(const struct swarm_run *run, const char *name, uint64_t seed,
                      const struct strbuf *text)
 {
     char path[1024];
-    int code;
 
     for (const char *line = strbuf_str(text); *line;) {
         size_t len = strcspn(line, "\n");
@@ -48,9 +36,8 @@ int swarm_print_file(const struct swarm_run *run, const char *name, uint64_t see
     if (run->keep == NULL)
         return EXIT_NO;
     snprintf(path, sizeof(path), "%s/%s-%llu.yaml", run->keep, name, (unsigned long long)seed);
-    code = keep(path, text);
-    if (code != 0) {
-        fprintf(stderr, "coalmine swarm: %s: %s\n", path, strerror(-code));
+    if ((mkdir(run->keep, 0777) != 0 && errno != EEXIST) || !file_write(path, text)) {
+        fprintf(stderr, "coalmine swarm: %s: %s\n", path, strerror(errno));
         return EXIT_WORLD;
     }
     printf("  again: coalmine swarm %s --trace\n", path);
