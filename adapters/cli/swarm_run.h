@@ -2,7 +2,11 @@
 #ifndef COALMINE_CLI_SWARM_RUN_H
 #define COALMINE_CLI_SWARM_RUN_H
 
+#include <stdio.h>
+
+#include "adapters/cli/swarm_timeline.h"
 #include "adapters/yaml/node.h"
+#include "testbed/story/story.h"
 #include "testbed/swarm/swarm.h"
 
 /* What every seed and file is lived with. */
@@ -12,12 +16,6 @@ struct swarm_run {
     bool trace, whole; /* do not shrink */
     uint64_t troubles; /* that stories may have: testbed/story/troubles.h */
     bool only_stories;
-};
-
-/* A file, as the user named it. */
-struct swarm_text {
-    const char *path, *source;
-    size_t len;
 };
 
 void swarm_print_line(void *ctx, const char *line);
@@ -30,6 +28,9 @@ int swarm_exit_of(int code);
 
 /* swarm_story.c: names with commas; NULL = those that are on. False after saying what is wrong. */
 bool swarm_read_troubles(const char *list, uint64_t *ret_set);
+/* Read a story, and print its mistakes. An exit code. */
+int swarm_read_story(struct arena *arena, const struct swarm_text *text, struct story *ret_story);
+void swarm_print_wrongs(FILE *out, const char *path, const struct story_result *r);
 /* The story that a seed draws, and one that a file holds. An exit code. */
 int swarm_live_story(const struct swarm_run *run, uint64_t seed);
 int swarm_play_story(const struct swarm_run *run, struct arena *arena,

@@ -42,9 +42,7 @@ bool swarm_read_troubles(const char *list, uint64_t *ret_set)
     return true;
 }
 
-/* Read and play it. An exit code: EXIT_NO when it went wrong. */
-static int play(const struct swarm_run *run, struct arena *arena, const struct swarm_text *text,
-                struct story *ret_story, struct story_result *ret_result)
+int swarm_read_story(struct arena *arena, const struct swarm_text *text, struct story *ret_story)
 {
     struct diags diags;
     int code;
@@ -53,21 +51,30 @@ static int play(const struct swarm_run *run, struct arena *arena, const struct s
     code = swarm_exit_of(
         story_read(arena, &diags, text->path, text->source, text->len, ret_story));
     swarm_print_findings(text, &diags);
+    return code;
+}
+
+/* Read and play it. An exit code: EXIT_NO when it went wrong. */
+static int play(const struct swarm_run *run, struct arena *arena, const struct swarm_text *text,
+                struct story *ret_story, struct story_result *ret_result)
+{
+    int code = swarm_read_story(arena, text, ret_story);
+
     if (code == EXIT_YES && story_play(run->from, ret_story, run->trace ? swarm_print_line : NULL,
                                        stdout, ret_result) != 0)
         code = EXIT_WORLD;
     return code == EXIT_YES && ret_result->wrong_count > 0 ? EXIT_NO : code;
 }
 
-static void print_wrongs(const char *path, const struct story_result *r)
+void swarm_print_wrongs(FILE *out, const char *path, const struct story_result *r)
 {
     for (size_t i = 0; i < r->wrong_count && i < STORY_WRONGS_MAX; i++) {
-        printf("  %s:", path);
+        fprintf(out, "  %s:", path);
         if (r->wrongs[i].line > 0) /* a rule has none */
-            printf("%d:", (int)r->wrongs[i].line);
-        printf(" %s\n", r->wrongs[i].text);
+            fprintf(out, "%d:", (int)r->wrongs[i].line);
+        fprintf(out, " %s\n", r->wrongs[i].text);
     }
-    printf("  at the end: %s\n", r->end);
+    fprintf(out, "  at the end: %s\n", r->end);
 }
 
 int swarm_play_story(const struct swarm_run *run, struct arena *arena,
@@ -81,7 +88,7 @@ int swarm_play_story(const struct swarm_run *run, struct arena *arena,
         return code;
     printf("%s %s: %s\n", code == EXIT_NO ? "FAILED" : "right ", text->path, story.title);
     if (code == EXIT_NO)
-        print_wrongs(text->path, &result);
+        swarm_print_wrongs(stdout, text->path, &result);
     return code;
 }
 

@@ -9,13 +9,16 @@
 #include "adapters/cli/manifests.h"
 #include "adapters/cli/profile.h"
 #include "adapters/cli/scenario_file.h"
+#include "adapters/cli/swarm_timeline.h"
 #include "adapters/cli/terminal.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/scenario/objects.h"
 #include "adapters/scenario/show.h"
+#include "adapters/scenario/timeline.h"
 #include "adapters/store/store.h"
 
-enum { SKIPPED = -1 }; /* beside the exit codes: nothing to play in this file */
+/* Beside the exit codes: there is nothing to play in this file; it holds a life. */
+enum { SKIPPED = -1, LIFE = -2 };
 
 /* What the runs of all files share. */
 struct simulation {
@@ -29,15 +32,21 @@ struct simulation {
     bool first;
 };
 
-static void add_timeline(struct simulation *x, const struct scenario *s,
-                         const struct scenario_run *run, const struct canary_result *results)
+/* Print what one run has written. A timeline is wrapped to the terminal. */
+static void print_run(struct simulation *x)
 {
-    struct strbuf wide = STRBUF_INIT;
-    size_t columns = terminal_columns();
+    struct strbuf wrapped = STRBUF_INIT;
+    size_t columns = x->json ? 0 : terminal_columns();
+    const struct strbuf *text = columns > 0 ? &wrapped : &x->out;
 
-    show_timeline(columns > 0 ? &wide : &x->out, s, run, &x->record, results, x->color);
-    terminal_wrap(&x->out, strbuf_str(&wide), columns, TIMELINE_TEXT_COLUMN + 2);
-    strbuf_release(&wide);
+    if (!x->first)
+        fputs(x->json ? ",\n" : "\n", stdout);
+    x->first = false;
+    if (columns > 0)
+        terminal_wrap(&wrapped, strbuf_str(&x->out), columns, TIMELINE_TEXT_COLUMN + 2);
+    fwrite(strbuf_str(text), 1, text->len, stdout);
+    strbuf_clear(&x->out);
+    strbuf_release(&wrapped);
 }
 
 static int simulate_run(struct simulation *x, const struct scenario *s,
@@ -56,15 +65,11 @@ static int simulate_run(struct simulation *x, const struct scenario *s,
     rc = sim_run(x->sim, &run->plan, &run->options, &sink, results, &end);
     if (rc == 0 && !x->record.failed) {
         x->record.info.end_ms = x->record.info.epoch_ms + end;
-        if (!x->first)
-            strbuf_adds(&x->out, x->json ? ",\n" : "\n");
-        x->first = false;
         if (x->json)
             show_json(&x->out, s, run, &x->record, results);
         else
-            add_timeline(x, s, run, results);
-        fwrite(strbuf_str(&x->out), 1, x->out.len, stdout);
-        strbuf_clear(&x->out);
+            show_timeline(&x->out, s, run, &x->record, results, x->color);
+        print_run(x);
         if (x->store)
             store_put_record(x->store, &x->record);
     } else {
@@ -75,14 +80,41 @@ static int simulate_run(struct simulation *x, const struct scenario *s,
     return rc == 0 ? EXIT_YES : EXIT_WORLD;
 }
 
+/* Has the user named this file, rather than its folder? */
+static bool is_named(const struct simulation *x, const char *path)
+{
+    for (size_t i = 0; i < x->args->value_count; i++)
+        if (strcmp(x->args->values[i], path) == 0)
+            return true;
+    return false;
+}
+
+/* A life is played by the whole operator, which leaves no rows for JSON or a database. */
+static int simulate_life(struct simulation *x, const char *path, const struct scenario_file *f)
+{
+    const struct swarm_text life = {path, f->source, f->source_len};
+    int rc;
+
+    if (x->json || x->store) {
+        if (!is_named(x, path))
+            return SKIPPED;
+        fprintf(stderr, "coalmine simulate: %s: a life has only a timeline; leave out %s\n", path,
+                x->json ? "--output" : "--db");
+        return EXIT_USAGE;
+    }
+    rc = life_timeline(&life, &x->options, x->color, &x->out);
+    if (rc == EXIT_YES)
+        print_run(x);
+    return rc;
+}
+
 /* In a folder there are files of other kinds. */
 static bool is_bystander(const struct simulation *x, const char *path, struct scenario_file *f)
 {
     struct documents docs = {NULL, 0}, objects = {NULL, 0};
 
-    for (size_t i = 0; i < x->args->value_count; i++)
-        if (strcmp(x->args->values[i], path) == 0)
-            return false;
+    if (is_named(x, path))
+        return false;
     if (node_parse_all(f->arena, &f->diags, path, f->source, f->source_len, NULL, &docs) == 0)
         (void)scenario_objects(f->arena, &f->diags, path, &docs, &objects);
     for (size_t i = 0; i < objects.count; i++)
@@ -117,7 +149,9 @@ static int open_file(struct simulation *x, const char *path, struct scenario_fil
     struct strbuf own = STRBUF_INIT, talk = STRBUF_INIT;
     int rc = scenario_file_read(path, &x->options, file, &own, color_wanted(stderr));
 
-    if (rc == EXIT_INPUT && file->source && is_bystander(x, path, file))
+    if (file->source && is_life(file->source, file->source_len))
+        rc = LIFE;
+    else if (rc == EXIT_INPUT && file->source && is_bystander(x, path, file))
         rc = SKIPPED;
     else if (file->source &&
              manifests_refuse(x->args, path, file->source, file->source_len, rc != 0, &talk))
@@ -142,6 +176,8 @@ static int simulate_file(struct simulation *x, const char *path)
                 path);
     for (uint32_t i = 0; rc == 0 && i < file.scenario->run_count; i++)
         rc = simulate_run(x, file.scenario, &file.scenario->runs[i]);
+    if (rc == LIFE)
+        rc = simulate_life(x, path, &file);
     scenario_file_close(&file);
     return rc;
 }

@@ -20,7 +20,6 @@ void show_clock(struct strbuf *out, ms_t ms);
 bool show_row(struct strbuf *out, const struct record *record, const struct row *row, bool named);
 /* The whole run, one line per row: what a golden trace holds. */
 void show_trace(struct strbuf *out, const struct scenario_run *run, const struct record *record);
-#define TIMELINE_TEXT_COLUMN 44 /* where "what happened" begins */
 /* The timeline that `coalmine simulate` prints. */
 void show_timeline(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
                    const struct record *record, const struct canary_result *results, bool color);

@@ -1,6 +1,6 @@
 /*
  * adapters/scenario/show_parts.h — pieces of lines that traces (show.c) and timelines
- * (show_timeline.c) share. Private to the two.
+ * (show_timeline.c, timeline.c) share. Private to them.
  */
 #ifndef COALMINE_SCENARIO_SHOW_PARTS_H
 #define COALMINE_SCENARIO_SHOW_PARTS_H

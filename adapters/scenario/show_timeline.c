@@ -4,88 +4,19 @@
 
 #include "adapters/base/quote.h"
 #include "adapters/scenario/show_parts.h"
+#include "adapters/scenario/timeline.h"
 #include "engine/render.h"
 
-#define BAR_CELLS 10
-#define PHASE_WIDTH 15
-
-enum ink { INK_NONE, INK_DIM, INK_GREEN, INK_RED, INK_YELLOW, INK_BOLD, INK_CYAN };
-
 struct canvas {
-    struct strbuf *out;
+    struct timeline timeline;
     const struct scenario_run *run;
     const struct record *record;
-    bool color;
     size_t *routes; /* see find_routes */
-    /* The last printed block, to fold repetitions. */
-    struct strbuf last, block;
-    uint32_t repeats;
-    ms_t repeat_until;
-    uint16_t canary;
 };
 
-static void ink(struct canvas *c, struct strbuf *out, enum ink which)
+static void ink(const struct canvas *c, struct strbuf *out, enum ink which)
 {
-    static const char *const codes[] = {"\033[0m",  "\033[2m", "\033[32m", "\033[31m",
-                                        "\033[33m", "\033[1m", "\033[36m"};
-
-    if (c->color)
-        strbuf_adds(out, codes[which]);
-}
-
-static void add_bar(struct canvas *c, struct strbuf *out, int weight)
-{
-    int halves = (weight * BAR_CELLS * 2 + 50) / 100;
-
-    if (weight > 0 && halves == 0)
-        halves = 1;
-    if (halves > BAR_CELLS * 2)
-        halves = BAR_CELLS * 2;
-    ink(c, out, INK_CYAN);
-    for (int i = 0; i < BAR_CELLS; i++) {
-        int left = halves - i * 2;
-
-        if (left == 0)
-            ink(c, out, INK_DIM);
-        strbuf_adds(out, left >= 2 ? "█" : left == 1 ? "▌" : "░");
-    }
-    ink(c, out, INK_NONE);
-    strbuf_addc(out, ' ');
-    part_int(out, weight, 3);
-    strbuf_addc(out, '%');
-}
-
-/* What a block of the timeline stands for: one tick, or one thing from outside. */
-struct block {
-    ms_t at_ms;
-    const struct row *first;
-    int weight;
-    bool mirror;
-    uint8_t phase, phase_before;
-    uint32_t lines;
-};
-
-/* The left columns of a line: on the first one time, traffic and phase; blanks below. */
-static void add_left(struct canvas *c, struct strbuf *out, struct block *b, bool traffic)
-{
-    if (b->lines++ > 0) {
-        part_padded(out, "", TIMELINE_TEXT_COLUMN, false);
-        return;
-    }
-    strbuf_adds(out, "\001  "); /* the time takes its place later, so that blocks compare */
-    if (!traffic) {
-        strbuf_adds(out, "                                 ");
-        return;
-    }
-    add_bar(c, out, b->weight);
-    strbuf_adds(out, b->mirror ? "+m " : "   ");
-    if (b->phase != b->phase_before)
-        ink(c, out, INK_BOLD);
-    part_padded(out, part_phase(b->phase), PHASE_WIDTH, false);
-    if (b->phase != b->phase_before)
-        ink(c, out, INK_NONE);
-    if (strlen(part_phase(b->phase)) >= PHASE_WIDTH)
-        strbuf_addc(out, ' '); /* WaitingPromotion is wider than its column */
+    timeline_ink(&c->timeline, out, which);
 }
 
 static bool is_observed(const struct row *check)
@@ -278,77 +209,40 @@ static size_t *find_routes(const struct canvas *c)
 }
 
 /* The metrics behind the check that ended the asking. */
-static void add_not_asked(struct canvas *c, struct block *b, const struct row *check)
+static void add_not_asked(struct canvas *c, struct timeline_block *b, const struct row *check)
 {
     const struct analysis_spec *an = &check->spec->analysis;
 
     for (uint32_t k = check->u.check.index + 1u; k < an->metric_count; k++) {
-        add_left(c, &c->block, b, true);
-        ink(c, &c->block, INK_DIM);
-        strbuf_adds(&c->block, "· ");
-        quote_line(&c->block, an->metrics[k].name);
-        strbuf_adds(&c->block, " not asked");
-        ink(c, &c->block, INK_NONE);
-        strbuf_addc(&c->block, '\n');
+        struct strbuf *line = timeline_line(&c->timeline, b);
+
+        ink(c, line, INK_DIM);
+        strbuf_adds(line, "· ");
+        quote_line(line, an->metrics[k].name);
+        strbuf_adds(line, " not asked");
+        ink(c, line, INK_NONE);
     }
 }
 
-/* Prints what was folded, and takes the new block unless it repeats the last one. */
-static void flush_repeats(struct canvas *c)
+static struct timeline_block block_at(const struct canvas *c, const struct row *row)
 {
-    struct strbuf clock = STRBUF_INIT;
+    struct timeline_block b = {.at_ms = row->at_ms - c->record->info.epoch_ms,
+                               .canary = row->canary};
 
-    if (c->repeats == 0)
-        return;
-    show_clock(&clock, c->repeat_until - c->record->info.epoch_ms);
-    ink(c, c->out, INK_DIM);
-    strbuf_addf(c->out, "%12s  … the same %s, until %s", "",
-                c->repeats == 1 ? "once more" : "again and again", strbuf_str(&clock));
-    if (c->repeats > 1)
-        strbuf_addf(c->out, " (%u times)", c->repeats);
-    ink(c, c->out, INK_NONE);
-    strbuf_addc(c->out, '\n');
-    strbuf_release(&clock);
-    c->repeats = 0;
-}
-
-static void emit_block(struct canvas *c, const struct block *b)
-{
-    struct strbuf clock = STRBUF_INIT;
-    const char *text = strbuf_str(&c->block), *mark;
-
-    if (c->block.len == 0)
-        return;
-    if (c->last.len == c->block.len && memcmp(c->last.data, c->block.data, c->last.len) == 0 &&
-        c->canary == b->first->canary) {
-        c->repeats++;
-        c->repeat_until = b->at_ms;
-        return;
+    if (c->run->plan.canary_count > 1) {
+        b.name = row->spec->name;
+        b.ns = row->spec->ns;
     }
-    flush_repeats(c);
-    if (c->run->plan.canary_count > 1 && c->canary != b->first->canary) {
-        ink(c, c->out, INK_BOLD);
-        strbuf_addf(c->out, "%12s%s.%s\n", "", b->first->spec->name, b->first->spec->ns);
-        ink(c, c->out, INK_NONE);
-    }
-    c->canary = b->first->canary;
-    mark = strchr(text, '\001');
-    show_clock(&clock, b->at_ms - c->record->info.epoch_ms);
-    if (mark) { /* the mark is one byte wide, the column nine */
-        part_padded(c->out, strbuf_str(&clock), 9, true);
-        strbuf_adds(c->out, mark + 1);
-    }
-    strbuf_clear(&c->last);
-    strbuf_add(&c->last, c->block.data, c->block.len);
-    strbuf_release(&clock);
+    return b;
 }
 
 static size_t add_tick(struct canvas *c, size_t at)
 {
     const struct row *rows = c->record->rows, *tick = &rows[at];
-    struct block b = {.at_ms = tick->at_ms, .first = tick, .phase_before = tick->u.tick.phase};
+    struct timeline_block b = block_at(c, tick);
     size_t end = at + 1, last = at, routes;
     const struct row *check = NULL; /* the last one, where it ended the asking */
+    uint8_t phase;
 
     while (end < c->record->count &&
            !(rows[end].kind == ROW_TICK_END && rows[end].canary == tick->canary &&
@@ -360,36 +254,32 @@ static size_t add_tick(struct canvas *c, size_t at)
         }
         end++;
     }
-    b.phase = end < c->record->count ? rows[end].u.tick.phase : tick->u.tick.phase;
+    phase = end < c->record->count ? rows[end].u.tick.phase : tick->u.tick.phase;
+    b.phase = part_phase(phase);
+    b.phase_is_new = phase != tick->u.tick.phase;
     routes = c->routes[last];
     if (routes > 0) {
         b.weight = rows[routes - 1].u.routes.canary;
         b.mirror = rows[routes - 1].u.routes.mirror;
     }
-    strbuf_clear(&c->block);
     for (size_t i = at + 1; i < end; i++) {
         if (rows[i].canary != tick->canary || rows[i].tick != tick->tick || !shown(&rows[i]))
             continue;
-        add_left(c, &c->block, &b, true);
-        add_line(c, &c->block, &rows[i]);
-        strbuf_addc(&c->block, '\n');
+        add_line(c, timeline_line(&c->timeline, &b), &rows[i]);
         if (&rows[i] == check)
             add_not_asked(c, &b, check);
     }
-    emit_block(c, &b);
+    timeline_block_end(&c->timeline, &b);
     return end;
 }
 
 static void add_outside(struct canvas *c, size_t at)
 {
     const struct row *row = &c->record->rows[at];
-    struct block b = {.at_ms = row->at_ms, .first = row};
+    struct timeline_block b = block_at(c, row);
 
-    strbuf_clear(&c->block);
-    add_left(c, &c->block, &b, false);
-    add_line(c, &c->block, row);
-    strbuf_addc(&c->block, '\n');
-    emit_block(c, &b);
+    add_line(c, timeline_line(&c->timeline, &b), row);
+    timeline_block_end(&c->timeline, &b);
 }
 
 /* What the last lines say of a Canary. */
@@ -424,64 +314,47 @@ static void add_summary(struct canvas *c, uint16_t canary, const struct canary_r
                         const struct counts *n)
 {
     const struct spec *spec = c->run->plan.canaries[canary].specs[0];
-    bool good = r->status.phase == PHASE_SUCCEEDED || r->status.phase == PHASE_INITIALIZED;
-    bool bad = r->status.phase == PHASE_FAILED;
+    struct strbuf *out = c->timeline.out;
+    struct timeline_block end = {.at_ms = r->settled_ms,
+                                 .name = spec->name,
+                                 .ns = spec->ns,
+                                 .phase = part_phase(r->status.phase)};
 
-    ink(c, c->out, bad ? INK_RED : good ? INK_GREEN : INK_YELLOW);
-    strbuf_addf(c->out, "%s %s.%s: %s",
-                bad    ? "✗"
-                : good ? "✓"
-                       : "…",
-                spec->name, spec->ns, r->gone ? "deleted" : part_phase(r->status.phase));
-    ink(c, c->out, INK_NONE);
-    strbuf_adds(c->out, " at ");
-    show_clock(c->out, r->settled_ms);
-    strbuf_addf(c->out, "; %u %s, %u failed; the canary got at most %d%%", n->checks,
+    timeline_verdict(&c->timeline, &end, r->gone);
+    strbuf_addf(out, "; %u %s, %u failed; the canary got at most %d%%", n->checks,
                 n->checks == 1 ? "check" : "checks", n->failed, n->highest);
     if (r->outage_ms > 0) {
-        strbuf_adds(c->out, "; for ");
-        show_clock(c->out, r->outage_ms);
-        strbuf_adds(c->out, " requests met no ready pod");
+        strbuf_adds(out, "; for ");
+        show_clock(out, r->outage_ms);
+        strbuf_adds(out, " requests met no ready pod");
     }
     if (r->has_capacity)
-        strbuf_addf(c->out, "; the primary could serve %.0f%% of its load at the worst moment",
+        strbuf_addf(out, "; the primary could serve %.0f%% of its load at the worst moment",
                     100 * r->capacity_least);
     if (r->has_capacity && r->capacity_short_ms > 0) {
-        strbuf_adds(c->out, ", too little for ");
-        show_clock(c->out, r->capacity_short_ms);
+        strbuf_adds(out, ", too little for ");
+        show_clock(out, r->capacity_short_ms);
     }
-    strbuf_addc(c->out, '\n');
+    strbuf_addc(out, '\n');
 }
 
 static void add_title(struct canvas *c, const struct scenario *s, const struct scenario_run *run)
 {
-    ink(c, c->out, INK_BOLD);
-    quote_line(c->out, s->title ? s->title : s->name);
-    ink(c, c->out, INK_NONE);
-    strbuf_addc(c->out, '\n');
-    ink(c, c->out, INK_DIM);
-    quote_line(c->out, s->file);
-    strbuf_addf(c->out, ", profile %s", run->plan.info.profile);
-    if (run->label && strcmp(run->label, run->plan.info.profile) != 0) {
-        strbuf_adds(c->out, " (");
-        quote_line(c->out, run->label);
-        strbuf_addc(c->out, ')');
-    }
-    strbuf_addf(c->out, ", seed %llu\n\n", (unsigned long long)run->options.seed);
-    strbuf_adds(c->out, "     time  canary traffic    phase          what happened\n");
-    ink(c, c->out, INK_NONE);
+    const char *profile = run->plan.info.profile;
+    struct timeline_title title = {.title = s->title ? s->title : s->name,
+                                   .file = s->file,
+                                   .profile = profile,
+                                   .seed = run->options.seed};
+
+    if (run->label && strcmp(run->label, profile) != 0)
+        title.label = run->label;
+    timeline_begin(&c->timeline, &title);
 }
 
 void show_timeline(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
                    const struct record *record, const struct canary_result *results, bool color)
 {
-    struct canvas c = {.out = out,
-                       .run = run,
-                       .record = record,
-                       .color = color,
-                       .last = STRBUF_INIT,
-                       .block = STRBUF_INIT,
-                       .canary = UINT16_MAX};
+    struct canvas c = {.timeline = {.out = out, .color = color}, .run = run, .record = record};
     struct counts *counts;
 
     c.routes = find_routes(&c);
@@ -501,12 +374,9 @@ void show_timeline(struct strbuf *out, const struct scenario *s, const struct sc
         else if (row->tick == 0 && shown(row))
             add_outside(&c, i);
     }
-    flush_repeats(&c);
-    strbuf_addc(out, '\n');
+    timeline_end(&c.timeline);
     for (uint32_t i = 0; i < run->plan.canary_count; i++)
         add_summary(&c, (uint16_t)i, &results[i], &counts[i]);
-    strbuf_release(&c.last);
-    strbuf_release(&c.block);
     free(c.routes);
     free(counts);
 }

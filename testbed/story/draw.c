@@ -147,9 +147,9 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
     last = last / 1000 + REST_S;
     strbuf_addf(out, "until: %llds\n", (long long)last);
     if (d->good && d->calm)
-        strbuf_addf(out,
-                    "expect: {promoted: v2, canaryWeight: 0, states: [{at: %llds, promoted: v1}]}\n",
-                    (long long)(d->opens_s > d->release_s ? d->opens_s : d->release_s));
+        strbuf_addf(
+            out, "expect: {promoted: v2, canaryWeight: 0, states: [{at: %llds, promoted: v1}]}\n",
+            (long long)(d->opens_s > d->release_s ? d->opens_s : d->release_s));
     if (d->config)
         strbuf_adds(out,
                     "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: "

@@ -181,7 +181,7 @@ static void add_wanted(const struct story_expectation *x, struct strbuf *out)
 static bool judge(struct stage *s, const struct story_expectation *x)
 {
     struct strbuf is = STRBUF_INIT, wanted = STRBUF_INIT;
-    bool never = x->kind == EXPECT_NEVER, right = look(s, x, &is) != never;
+    bool never = x->kind == STORY_NEVER, right = look(s, x, &is) != never;
 
     if (!right) {
         add_wanted(x, &wanted);
@@ -200,7 +200,7 @@ void facts_look(struct stage *s, ms_t at_ms)
     for (size_t i = 0; i < s->story->expectation_count; i++) {
         const struct story_expectation *x = &s->story->expectations[i];
 
-        if (x->kind == EXPECT_IS && x->at_ms == at_ms)
+        if (x->kind == STORY_IS && x->at_ms == at_ms)
             (void)judge(s, x);
     }
 }
@@ -208,7 +208,7 @@ void facts_look(struct stage *s, ms_t at_ms)
 void facts_look_at_nevers(struct stage *s)
 {
     for (size_t i = 0; i < s->story->expectation_count; i++) {
-        if (s->story->expectations[i].kind == EXPECT_NEVER && !s->broken[i])
+        if (s->story->expectations[i].kind == STORY_NEVER && !s->broken[i])
             s->broken[i] = !judge(s, &s->story->expectations[i]);
     }
 }

@@ -25,14 +25,14 @@ void stage_tell(struct stage *s, const char *format, ...)
     ms_t now = stage_now(s);
     va_list args;
 
-    if (s->tell == NULL)
+    if (s->audience.tell == NULL)
         return;
     strbuf_addf(&line, "%3lld:%02lld:%02lld.%03lld ", (long long)(now / 3600000),
                 (long long)(now / 60000 % 60), (long long)(now / 1000 % 60), (long long)(now % 1000));
     va_start(args, format);
     strbuf_addv(&line, format, args);
     va_end(args);
-    s->tell(s->ctx, strbuf_str(&line));
+    s->audience.tell(s->audience.ctx, strbuf_str(&line));
     strbuf_release(&line);
 }
 
@@ -124,6 +124,7 @@ static void write_log(void *ctx, const char *line, size_t len)
     cJSON *entry = json_parse(line, len, NULL);
     const char *message = json_str_or(entry, "msg", "");
 
+    watch_said(s, json_str_or(entry, "canary", ""), message);
     if (strcmp(strbuf_str(&s->said), message) != 0) {
         strbuf_clear(&s->said);
         strbuf_adds(&s->said, message);
@@ -139,6 +140,12 @@ static void on_ended(void *ctx)
     cond_notify(s->tasks, &s->ended);
 }
 
+struct deviations story_deviations(const struct story_options *o)
+{
+    return deviations_change(o->flagger ? PROFILE_FLAGGER_1_44 : PROFILE_DEFAULT, o->deviate,
+                             o->comply);
+}
+
 static void run_process(struct stage *s)
 {
     const struct clock *clock = simworld_clock(s->world);
@@ -151,11 +158,9 @@ static void run_process(struct stage *s)
         .kube = kube,
         .config = config,
         .web = &s->http,
-        .write_log = s->tell ? write_log : NULL,
+        .write_log = s->audience.tell || s->audience.on_moment ? write_log : NULL,
         .log_ctx = s,
-        .deviations =
-            deviations_change(s->options.flagger ? PROFILE_FLAGGER_1_44 : PROFILE_DEFAULT,
-                              DEVIATIONS_NONE, s->options.comply),
+        .deviations = story_deviations(&s->options),
         .mesh_provider = s->options.mesh_provider,
         .no_config_tracking = !s->options.config_tracking,
         .metrics_server = "http://prometheus",
@@ -299,8 +304,8 @@ static void stage_free(struct stage *s)
     free(s);
 }
 
-int story_play(struct swarm *from, const struct story *story,
-               void (*tell)(void *ctx, const char *line), void *ctx, struct story_result *ret_result)
+static int play_to(struct audience audience, struct swarm *from, const struct story *story,
+                   struct story_result *ret_result)
 {
     struct stage *s = stage_new(story);
     struct simworld_options options = {
@@ -323,8 +328,7 @@ int story_play(struct swarm *from, const struct story *story,
     s->tasks = simworld_tasks(s->world);
     s->began_ms = simkube_now(s->k);
     s->result = ret_result;
-    s->tell = tell;
-    s->ctx = ctx;
+    s->audience = audience;
     code = play(s);
     if (code != 0)
         facts_wrong(s, 0, "the operator's process does not end: %s", strerror(-code));
@@ -332,4 +336,18 @@ int story_play(struct swarm *from, const struct story *story,
         return swarm_new_stacks(from) ? 0 : -ENOMEM;
     stage_free(s);
     return 0;
+}
+
+int story_play(struct swarm *from, const struct story *story,
+               void (*tell)(void *ctx, const char *line), void *ctx,
+               struct story_result *ret_result)
+{
+    return play_to((struct audience){.tell = tell, .ctx = ctx}, from, story, ret_result);
+}
+
+int story_follow(struct swarm *from, const struct story *story,
+                 void (*on_moment)(void *ctx, const struct story_moment *m), void *ctx,
+                 struct story_result *ret_result)
+{
+    return play_to((struct audience){.on_moment = on_moment, .ctx = ctx}, from, story, ret_result);
 }

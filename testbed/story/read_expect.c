@@ -81,7 +81,7 @@ static void add_fact(const struct expecting *e, enum story_fact fact, const stru
     struct story *story = e->s->story;
     struct story_expectation *x = &story->expectations[story->expectation_count];
 
-    x->kind = e->never ? EXPECT_NEVER : EXPECT_IS;
+    x->kind = e->never ? STORY_NEVER : STORY_IS;
     x->at_ms = e->at_ms;
     x->canary = e->canary;
     x->fact = fact;

@@ -169,6 +169,7 @@ static void read_deletion(struct story_reader *s, const struct node *n, struct s
 static void read_deed(struct story_reader *s, const struct node *entry, const struct node *n,
                       struct story_event *e)
 {
+    e->value = n;
     switch (e->deed) {
     case DEED_DEPLOY:
     case DEED_NOTE:

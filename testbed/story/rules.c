@@ -63,7 +63,7 @@ struct asked {
     int64_t threshold;
     int64_t step;       /* 0 = it has no equal steps */
     int64_t weight_max; /* the last step may overshoot maxWeight */
-    unsigned checks;      /* at least, before a promotion */
+    unsigned checks;    /* at least, before a promotion */
     unsigned more_checks; /* that a long first step and a watch add */
     bool watches, at_once;
     const cJSON *metrics, *webhooks;
@@ -787,6 +787,8 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
     if (r->kind == READING_FAULT)
         w->unread = true;
     w->failed += bad;
+    if (r->kind == READING_VALUE)
+        w->waiting_ms = 0; /* it waits for requests, if at all, and not for pods */
     if (r->kind != READING_VALUE || (r->requests >= 0 && waits_for_requests(s, w, r->metric)))
         return;
     w->heard |= bit;
@@ -795,6 +797,6 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
     if (!bad)
         w->checked[entry_of(w, w->seen.revision[SIDE_CANARY])].good++;
     w->heard = 0;
-    w->unjudged_ms = w->unchecked_ms = w->waiting_ms = 0;
+    w->unjudged_ms = w->unchecked_ms = 0;
     w->unread = w->unseen = false;
 }

@@ -24,8 +24,11 @@ struct stage {
     struct simworld *world;
     struct tasks *tasks;
     struct story_result *result;
-    void (*tell)(void *ctx, const char *line);
-    void *ctx;
+    struct audience {
+        void (*tell)(void *ctx, const char *line);
+        void (*on_moment)(void *ctx, const struct story_moment *m);
+        void *ctx;
+    } audience;
     ms_t began_ms;
     struct happened *past; /* in order */
     size_t past_count;

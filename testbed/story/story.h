@@ -81,8 +81,9 @@ struct story_options {
     const char *mesh_provider;
     int flagger; /* profile flagger-1.44 */
     int config_tracking;
-    struct deviations comply; /* for tests: in these points it does as Flagger */
+    struct deviations deviate, comply; /* on top of the profile; no file can say these */
 };
+struct deviations story_deviations(const struct story_options *o);
 
 #define PODS_ALL INT64_MAX /* each pod gets ready */
 
@@ -93,6 +94,7 @@ struct story_event {
     const char *canary; /* NULL = the only one, or the first */
     enum story_deed deed;
     uint32_t line;
+    const struct node *value;  /* of the deed, as it was written */
     const struct node *object; /* edit, apply: a merge patch; NULL = none */
     const char *text;          /* deploy, command, open, close, delete, note */
     const char *seen;          /* command: the version its sender saw; NULL = what runs then */
@@ -131,7 +133,7 @@ const char *story_fact_name(enum story_fact fact);
 bool story_fact_is_number(enum story_fact fact);
 
 struct story_expectation {
-    enum { EXPECT_IS, EXPECT_NEVER } kind;
+    enum { STORY_IS, STORY_NEVER } kind;
     ms_t at_ms; /* MS_NEVER = at the end */
     const char *canary;
     enum story_fact fact;
@@ -190,5 +192,24 @@ struct story_result {
 int story_play(struct swarm *from, const struct story *story,
                void (*tell)(void *ctx, const char *line), void *ctx,
                struct story_result *ret_result);
+
+/* Something that belongs into the timeline of a Canary. It is borrowed for the call. */
+struct story_moment {
+    enum { MOMENT_DEED, MOMENT_SAID, MOMENT_STATE } kind;
+    ms_t at_ms;
+    size_t canary; /* counted from 0 ... */
+    const char *name;
+    size_t canary_count;             /* ... among so many */
+    const struct story_event *event; /* MOMENT_DEED */
+    const char *text;                /* MOMENT_SAID: what the operator logs about it */
+    /* How things stand. MOMENT_STATE says that one of these has changed. */
+    const char *phase;
+    int share; /* percent of the users on the canary */
+    bool lost; /* some users meet no ready pod */
+};
+/* Like story_play, but it reports moments instead of the lines of a trace. */
+int story_follow(struct swarm *from, const struct story *story,
+                 void (*on_moment)(void *ctx, const struct story_moment *m), void *ctx,
+                 struct story_result *ret_result);
 
 #endif

@@ -474,7 +474,8 @@ static void in_a_group(struct draft *d)
     draft_happen(d, at, "canary: other, deploy: w3");
     if (draft_chance(d, 40)) {
         d->good = false;
-        draft_happen(d, draft_under_way(d), "metrics: {request-success-rate: {versions: {w3: 10}}}");
+        draft_happen(d, draft_under_way(d),
+                     "metrics: {request-success-rate: {versions: {w3: 10}}}");
     }
 }
 

@@ -105,6 +105,27 @@ static void tell_users(struct stage *s, const struct watched *w, const struct us
                u->ready[SIDE_CANARY]);
 }
 
+/* Complete the moment with how things stand, and hand it to whoever follows the life. */
+static void report(const struct stage *s, const struct watched *w, struct story_moment m)
+{
+    if (s->audience.on_moment == NULL)
+        return;
+    m.at_ms = stage_now(s);
+    m.canary = (size_t)(w - s->watched);
+    m.name = w->name;
+    m.canary_count = s->watched_count;
+    m.phase = w->seen.phase;
+    m.share = w->seen.users.share[SIDE_CANARY];
+    m.lost = is_lost(&w->seen);
+    s->audience.on_moment(s->audience.ctx, &m);
+}
+
+static bool looks_different(const struct seen *a, const struct seen *b)
+{
+    return strcmp(a->phase, b->phase) != 0 || is_lost(a) != is_lost(b) ||
+           a->users.share[SIDE_CANARY] != b->users.share[SIDE_CANARY];
+}
+
 static void on_write(void *ctx, const struct simkube_write *write)
 {
     static const char *const others[] = {"events", "leases", "replicasets"};
@@ -121,12 +142,15 @@ static void on_write(void *ctx, const struct simkube_write *write)
     for (size_t i = 0; i < s->watched_count; i++) {
         struct watched *w = &s->watched[i];
         struct seen now = see(s, w->name);
+        bool changed = looks_different(&w->seen, &now);
 
         pass(s, w);
         if (is_lost(&w->seen) != is_lost(&now))
             tell_users(s, w, &now.users);
         rules_change(s, w, &now, write);
         w->seen = now;
+        if (changed)
+            report(s, w, (struct story_moment){.kind = MOMENT_STATE});
     }
     facts_look_at_nevers(s);
 }
@@ -137,8 +161,21 @@ void watch_event(struct stage *s, const struct story_event *e)
         struct watched *w = &s->watched[i];
 
         pass(s, w);
-        if (strcmp(w->name, stage_canary_name(s, e->canary)) == 0)
-            rules_event(s, w, e);
+        if (strcmp(w->name, stage_canary_name(s, e->canary)) != 0)
+            continue;
+        rules_event(s, w, e);
+        report(s, w, (struct story_moment){.kind = MOMENT_DEED, .event = e});
+    }
+}
+
+void watch_said(struct stage *s, const char *canary, const char *text)
+{
+    for (size_t i = 0; i < s->watched_count; i++) {
+        const struct watched *w = &s->watched[i];
+        size_t len = strlen(w->name);
+
+        if (strncmp(canary, w->name, len) == 0 && strcmp(canary + len, "." STORY_NS) == 0)
+            report(s, w, (struct story_moment){.kind = MOMENT_SAID, .text = text});
     }
 }
 

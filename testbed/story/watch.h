@@ -75,6 +75,8 @@ void watch_start(struct stage *s);
 void watch_stop(struct stage *s);
 /* Something is about to happen. */
 void watch_event(struct stage *s, const struct story_event *e);
+/* The operator has logged something about a Canary, which it calls NAME.NAMESPACE. */
+void watch_said(struct stage *s, const char *canary, const char *text);
 /* A metric of this Canary was read. */
 void watch_heard(struct stage *s, const char *canary, const struct story_reading *r);
 /* What a workload is made of: a hash of its version and, if they count, its configs. */

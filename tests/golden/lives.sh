@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# coalmine simulate shows what the whole operator does in a life.
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+coalmine=${BUILD:-build}/coalmine
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+failed=0
+shows() { # shows CODE PATTERN ARGUMENT...
+    "$coalmine" simulate "${@:3}" >"$work/out" 2>&1
+    { [ $? = "$1" ] && grep -q -- "$2" "$work/out"; } || { echo "FAILED - simulate ${*:3}: no $2"; cat "$work/out"; failed=1; }
+}
+
+shows 0 '1m20s  ████░░░░░░  40%   Progressing    Advance shop.test canary weight 40' tests/swarm/one-ingress.yaml
+shows 0 'pay.test: Initialized at 0m10s; the canary got at most 0%' tests/swarm/one-ingress.yaml
+shows 0 '1m25s  *▶ restart {"mesh-provider":"kubernetes"}' tests/swarm/another-mesh-provider.yaml
+shows 0 'podinfo.test: Initialized at 1m10s' tests/swarm/another-target.yaml
+# Flagger releases when its options change. The timeline shows that, and does not judge it.
+shows 0 'podinfo.test: Failed at 1m40s' - <tests/swarm/config-tracking-switched-on.yaml
+shows 0 'podinfo.test: Succeeded at 1.m' --profile flagger-1.44 tests/swarm/config-tracking-switched-on.yaml
+shows 0 '⚠ some requests meet no ready pod' tests/swarm/canary-crashes.yaml
+shows 2 'a life has only a timeline; leave out --db' tests/swarm/peak.yaml --db "$work/run.db"
+shows 2 'leave out --output' tests/swarm/peak.yaml -o json
+printf 'life: v1\ntimeline: [{at: 1m, deplyo: v2}]\n' >"$work/typo.yaml"
+shows 3 'typo.yaml:2:21: error' "$work/typo.yaml"
+printf 'life: v1\ntimeline: [{at: 1m, delete: Secret/none}]\n' >"$work/refused.yaml"
+shows 3 'refused.yaml:2: the API server refuses this' "$work/refused.yaml"
+exit $failed
