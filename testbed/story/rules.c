@@ -641,8 +641,10 @@ static void judge_abort(struct stage *s, struct watched *w, const struct seen *n
         return;
     if (obeyed)
         snprintf(w->aborted, sizeof(w->aborted), "%s", w->started);
-    /* a promotion may also fail because the primary does not get ready */
+    /* A promotion may fail because the primary does not get ready. And a release may fail just
+     * after its target was reverted: then it is not the one that the primary runs. */
     if (!is_rest(w->seen.phase) && now->revision[SIDE_PRIMARY] == now->revision[SIDE_CANARY] &&
+        strcmp(w->started, now->version[SIDE_PRIMARY]) == 0 &&
         (int64_t)now->users.ready[SIDE_PRIMARY] >= now->primary_pods && !now->updates[SIDE_PRIMARY])
         broken(s, obeyed ? RULE_WORD : RULE_JUDGED, w, "what the primary runs is rolled back to itself");
 }
