@@ -33,6 +33,7 @@ BEGIN {
     ban("engine", "snprintf vsnprintf", "struct text")
     ban(pure, "printf fprintf vfprintf puts fputs putchar fopen fwrite", "a result, and let the caller print it")
     ban(all, "cJSON_Parse cJSON_ParseWithOpts cJSON_ParseWithLength cJSON_ParseWithLengthOpts cJSON_Print cJSON_PrintUnformatted cJSON_GetObjectItem cJSON_HasObjectItem", "adapters/base/json.h")
+    ban(all, "cJSON_SetValuestring", "json_node_set_text")
     ban(all, "readdir", "scandir with an order of its own")
     ban(all, "signal system popen", "sigaction, or no shell at all")
     # the one door to what everybody else must not touch

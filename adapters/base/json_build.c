@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_node.h"
+
 /* Here every allocation failure ends; the header says why. */
 static void *must(void *p)
 {
@@ -14,7 +16,7 @@ static void *must(void *p)
 
 cJSON *build_str(const char *s)
 {
-    return s == NULL ? NULL : must(cJSON_CreateString(s));
+    return s == NULL ? NULL : must(json_node_text(s, strlen(s)));
 }
 
 cJSON *build_given(const char *s)

@@ -328,18 +328,48 @@ bool json_node_rename(cJSON *v, const char *name, size_t len)
     return named;
 }
 
-cJSON *json_node_text(const char *s, size_t len)
+cJSON *json_node_with_room(int type, size_t len)
 {
-    cJSON *v = json_node_new(cJSON_String);
+    cJSON *v = malloc(sizeof(cJSON) + len + 1);
 
-    if (v == NULL)
-        return NULL;
-    v->valuestring = text_copy(s, len);
-    if (v->valuestring == NULL) {
-        json_free(v);
-        return NULL;
+    if (v)
+        *v = (cJSON){.type = type | cJSON_IsReference, .valuestring = (char *)(v + 1)};
+    return v;
+}
+
+static cJSON *text_node(int type, const char *s, size_t len)
+{
+    cJSON *v = json_node_with_room(type, len);
+
+    if (v) {
+        v->valuestring[len] = '\0';
+        memcpy(v->valuestring, s, len);
     }
     return v;
+}
+
+cJSON *json_node_text(const char *s, size_t len)
+{
+    return text_node(cJSON_String, s, len);
+}
+
+bool json_node_set_text(cJSON *v, const char *text)
+{
+    size_t len = strlen(text);
+    char *copy;
+
+    if (len <= strlen(v->valuestring)) {
+        memmove(v->valuestring, text, len + 1);
+        return true;
+    }
+    copy = text_copy(text, len);
+    if (copy == NULL)
+        return false;
+    if (!(v->type & cJSON_IsReference))
+        free(v->valuestring);
+    v->type &= ~cJSON_IsReference;
+    v->valuestring = copy;
+    return true;
 }
 
 void json_node_append(cJSON *parent, cJSON *last, cJSON *child)
@@ -442,63 +472,74 @@ cJSON *json_own(cJSON *v)
     return own;
 }
 
-void json_free(cJSON *v)
+/* Free `v` and the members or items after it. */
+static void free_from(cJSON *v)
 {
-    if (v && v->type & SHARED && give_up_share(v))
-        return;
-    while (v) {
-        cJSON *next = v->next;
-
+    for (cJSON *next; v; v = next) {
+        next = v->next;
         __builtin_prefetch(next, 1); /* on its way while this one is taken apart */
-
         if (!(v->type & cJSON_IsReference)) {
             if (v->child)
-                json_free(v->child);
+                free_from(v->child);
             if (v->valuestring)
                 free(v->valuestring);
         }
-        if (v->string && !(v->type & cJSON_StringIsConst))
+        if (!(v->type & cJSON_StringIsConst) && v->string)
             free(v->string);
         free(v);
-        v = next;
     }
+}
+
+void json_free(cJSON *v)
+{
+    if (v && !(v->type & SHARED && give_up_share(v)))
+        free_from(v);
+}
+
+/* A copy of `v` with its name, but without what is in it. */
+static inline cJSON *copy_node(const cJSON *v)
+{
+    int type = v->type & ~(cJSON_IsReference | SHARED);
+    cJSON *copy = v->valuestring ? text_node(type, v->valuestring, strlen(v->valuestring))
+                                 : json_node_new(type);
+
+    if (copy == NULL)
+        return NULL;
+    copy->valueint = v->type & SHARED ? 0 : v->valueint;
+    copy->valuedouble = v->valuedouble;
+    copy->string = v->string;
+    if (type & cJSON_StringIsConst || v->string == NULL)
+        return copy;
+    copy->string = text_copy(v->string, strlen(v->string));
+    if (copy->string)
+        return copy;
+    free(copy);
+    return NULL;
+}
+
+static bool copy_children(cJSON *to, const cJSON *from)
+{
+    cJSON *last = NULL;
+
+    for (const cJSON *child = from->child; child; child = child->next) {
+        cJSON *copy = copy_node(child);
+
+        if (copy == NULL)
+            return false;
+        json_node_append(to, last, copy);
+        last = copy;
+        if (child->child && !copy_children(copy, child))
+            return false;
+    }
+    return true;
 }
 
 cJSON *json_copy(const cJSON *v)
 {
-    cJSON *copy, *last = NULL;
+    cJSON *copy = v ? copy_node(v) : NULL;
 
-    if (v == NULL)
-        return NULL;
-    copy = malloc(sizeof(cJSON));
-    if (copy == NULL)
-        return NULL;
-    *copy = (cJSON){.type = v->type & ~(cJSON_IsReference | SHARED),
-                    .valueint = v->type & SHARED ? 0 : v->valueint,
-                    .valuedouble = v->valuedouble};
-    if (v->valuestring) {
-        copy->valuestring = text_copy(v->valuestring, strlen(v->valuestring));
-        if (copy->valuestring == NULL)
-            goto fail;
-    }
-    if (v->string && v->type & cJSON_StringIsConst) {
-        copy->string = v->string;
-    } else if (v->string) {
-        copy->string = text_copy(v->string, strlen(v->string));
-        if (copy->string == NULL)
-            goto fail;
-    }
-    for (const cJSON *child = v->child; child; child = child->next) {
-        cJSON *member = json_copy(child);
-
-        if (member == NULL)
-            goto fail;
-        json_node_append(copy, last, member);
-        last = member;
-    }
-    return copy;
-fail:
-    json_free(copy);
-    /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): nobody shares the copy, so all of it is freed */
+    if (copy == NULL || copy_children(copy, v))
+        return copy;
+    free_from(copy);
     return NULL;
 }

@@ -21,13 +21,10 @@ static char *decoded(const struct json_token *t)
 /* A string, or a number that is kept as it is written. */
 static cJSON *text_node(const struct json_token *t, int type)
 {
-    char *text = decoded(t);
-    cJSON *v = text ? json_node_new(type) : NULL;
+    cJSON *v = json_node_with_room(type, t->len);
 
     if (v)
-        v->valuestring = text;
-    else
-        free(text);
+        json_token_decode(t, v->valuestring);
     return v;
 }
 

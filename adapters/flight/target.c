@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/json_node.h"
 #include "adapters/flight/upgrade.h"
 #include "adapters/flight/upgrade_int.h"
 #include "adapters/router/objectmap.h"
@@ -24,7 +25,7 @@ static bool may_be_secret(const char *name)
 static void hide(cJSON *v, bool hidden)
 {
     if (hidden && cJSON_IsString(v) && *v->valuestring)
-        cJSON_SetValuestring(v, "x");
+        json_node_set_text(v, "x");
     for (cJSON *m = cJSON_IsObject(v) || cJSON_IsArray(v) ? v->child : NULL; m; m = m->next)
         hide(m, hidden || (m->string && may_be_secret(m->string)));
 }

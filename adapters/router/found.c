@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_node.h"
+
 #define KUBECTL_ANNOTATION "kubectl.kubernetes.io/last-applied-configuration"
 #define ISTIO_ANNOTATION "flagger.kubernetes.io/original-configuration" /* holds the spec alone */
 
@@ -252,7 +254,7 @@ static bool lead_to_apex(const struct call *c, cJSON *v)
         } else if (names(m, c->names.primary)) {
             char *text = build_join(c->names.apex, m->valuestring + strlen(c->names.primary));
 
-            if (cJSON_SetValuestring(m, text) == NULL)
+            if (!json_node_set_text(m, text))
                 abort();
             free(text);
             changed = true;

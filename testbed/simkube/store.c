@@ -359,6 +359,11 @@ static void tree_set_version(cJSON *tree, uint64_t rv)
     json_set_str(meta, "resourceVersion", text);
 }
 
+static bool is_lent(const cJSON *member)
+{
+    return cJSON_IsObject(member) && member->type & cJSON_IsReference;
+}
+
 struct sk_object *sk_commit(struct simkube *k, struct sk_kind *kind, enum sk_change change,
                             struct sk_object *before, cJSON *tree)
 {
@@ -375,7 +380,7 @@ struct sk_object *sk_commit(struct simkube *k, struct sk_kind *kind, enum sk_cha
         sk_object_unref(e.before);
         return NULL;
     }
-    if (before && (json_get(tree, "spec") ? json_get(tree, "spec")->type & cJSON_IsReference : 0))
+    if (before && is_lent(json_get(tree, "spec")))
         after->lender = sk_object_ref(before->lender ? before->lender : before);
     after->born_ms = before ? before->born_ms : k->now_ms;
     e.after = after;

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/base/json.h"
+#include "adapters/base/json_node.h"
 #include "tests/support/suite.h"
 
 static void round_trip(const char *text, const char *want)
@@ -66,6 +66,10 @@ static const char *const bad_texts[] = {
     "1e999",
     "[1,]",
     "{\"a\":1,}",
+    "{\"a\":1 ,\n}",
+    "{,}",
+    "[,1]",
+    "\"\\",
     "{12345678901234567890:1}",
     "\"a\nb\"",
     "\"\\u0000\"",
@@ -297,6 +301,30 @@ START_TEST(an_odd_character_is_found_anywhere_in_a_string)
 }
 END_TEST
 
+START_TEST(blanks_and_escapes_are_read)
+{
+    round_trip(" { \"a\" : [ 1 , { } , [ ] ] ,\r\n\t\"b\" : \"c\" } ",
+               "{\"a\":[1,{},[]],\"b\":\"c\"}");
+    round_trip("\"\\\"\\\\\\/\\b\\f\\n\\r\\t\\u0041\\ud83d\\ude00z\"",
+               "\"\\\"\\\\/\\b\\f\\n\\r\\tA\xf0\x9f\x98\x80z\"");
+}
+END_TEST
+
+START_TEST(a_text_is_changed_in_its_own_tree_only)
+{
+    static const char text[] = "{\"a\":\"one\",\"b\":\"two\"}";
+    cJSON *v = json_parse(text, strlen(text), NULL), *copy = json_copy(v);
+
+    ck_assert(json_node_set_text(json_get(v, "a"), "longer than its room"));
+    ck_assert_str_eq(json_str(v, "a"), "longer than its room");
+    ck_assert(json_node_set_text(json_get(v, "a"), json_str(v, "a") + 16));
+    ck_assert_str_eq(json_str(v, "a"), "room");
+    cJSON_Delete(v); /* the library frees both kinds of text */
+    ck_assert_str_eq(json_str(copy, "a"), "one");
+    json_free(copy);
+}
+END_TEST
+
 START_TEST(a_member_is_set_where_it_was)
 {
     static const char text[] = "{\"kind\":1,\"middle\":[2],\"last\":{\"x\":3}}";
@@ -335,6 +363,8 @@ static const struct test tests[] = {
     TEST(sorted_text_is_the_same_for_equal_values),
     TEST_RANGE(any_number_of_members_is_sorted, 15, 18),
     TEST(an_odd_character_is_found_anywhere_in_a_string),
+    TEST(blanks_and_escapes_are_read),
+    TEST(a_text_is_changed_in_its_own_tree_only),
     TEST(a_member_is_set_where_it_was),
 };
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/json_node.h"
 #include "adapters/manifest/defaults.h"
 #include "adapters/operator/stored.h"
 #include "adapters/operator/tell/tell.h"
@@ -47,7 +48,7 @@ static void hide_values(cJSON *map)
 {
     for (cJSON *v = map && cJSON_IsObject(map) ? map->child : NULL; v; v = v->next) {
         if (cJSON_IsString(v))
-            cJSON_SetValuestring(v, "");
+            json_node_set_text(v, "");
     }
 }
 
@@ -61,7 +62,7 @@ static void hide_known(const struct secrets *s, cJSON *map)
         strbuf_adds(&shown, cJSON_IsString(v) ? v->valuestring : "");
         secrets_hide(s, &shown);
         if (cJSON_IsString(v))
-            cJSON_SetValuestring(v, strbuf_str(&shown));
+            json_node_set_text(v, strbuf_str(&shown));
         strbuf_release(&shown);
     }
 }
