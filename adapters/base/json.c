@@ -19,6 +19,12 @@ static bool is_exact_integer(double value)
            value == (double)(int64_t)value;
 }
 
+/* Most calls of this file ask for a type, and cJSON_IsString and its kin are calls of a library. */
+static inline int type_of(const cJSON *v)
+{
+    return v ? v->type & 0xff : cJSON_Invalid;
+}
+
 /* ---- writing ---- */
 
 static void add_digits(struct text *t, const struct decimal *x, int32_t from, int32_t to)
@@ -92,21 +98,23 @@ static int compare_slots(const void *left, const void *right)
 
 static void add_value(struct strbuf *b, const cJSON *v, bool sorted);
 
-static void add_member(struct strbuf *b, const cJSON *v, bool sorted)
+/* `before` is the brace or the comma. */
+static inline void add_member(struct strbuf *b, char before, const cJSON *v, bool sorted)
 {
     const char *name = v->string ? v->string : "";
     size_t len = strlen(name);
 
     if (v->type & cJSON_StringIsConst) { /* the names of json_node.c: nothing to escape */
-        char *out = strbuf_extend(b, len + 3);
+        char *out = strbuf_extend(b, len + 4);
 
         if (!out)
             return;
-        out[0] = '"';
-        memcpy(out + 1, name, len);
-        out[len + 1] = '"';
-        out[len + 2] = ':';
+        out[0] = before;
+        out[1] = out[len + 2] = '"';
+        out[len + 3] = ':';
+        memcpy(out + 2, name, len);
     } else {
+        strbuf_addc(b, before);
         strbuf_add_json(b, name, len);
         strbuf_addc(b, ':');
     }
@@ -133,8 +141,6 @@ static void add_sorted_members(struct strbuf *b, const cJSON *obj)
 
     for (const cJSON *v = obj->child; v; v = v->next)
         count++;
-    if (count == 0)
-        return;
     if (count > sizeof few / sizeof few[0])
         slots = malloc(count * sizeof *slots);
     if (!slots) {
@@ -147,18 +153,28 @@ static void add_sorted_members(struct strbuf *b, const cJSON *obj)
         sort_few(slots, count);
     else
         qsort(slots, count, sizeof *slots, compare_slots);
-    for (i = 0; i < count; i++) {
-        if (i)
-            strbuf_addc(b, ',');
-        add_member(b, slots[i].item, true);
-    }
+    for (i = 0; i < count; i++)
+        add_member(b, i == 0 ? '{' : ',', slots[i].item, true);
     if (slots != few)
         free(slots);
 }
 
+static void add_object(struct strbuf *b, const cJSON *obj, bool sorted)
+{
+    if (obj->child == NULL) {
+        strbuf_addc(b, '{');
+    } else if (sorted) {
+        add_sorted_members(b, obj);
+    } else {
+        for (const cJSON *v = obj->child; v; v = v->next)
+            add_member(b, v == obj->child ? '{' : ',', v, false);
+    }
+    strbuf_addc(b, '}');
+}
+
 static void add_value(struct strbuf *b, const cJSON *v, bool sorted)
 {
-    switch (v->type & 0xff) {
+    switch (type_of(v)) {
     case cJSON_False:
         strbuf_adds(b, "false");
         break;
@@ -184,15 +200,7 @@ static void add_value(struct strbuf *b, const cJSON *v, bool sorted)
         strbuf_addc(b, ']');
         break;
     case cJSON_Object:
-        strbuf_addc(b, '{');
-        if (sorted)
-            add_sorted_members(b, v);
-        for (const cJSON *item = sorted ? NULL : v->child; item; item = item->next) {
-            if (item != v->child)
-                strbuf_addc(b, ',');
-            add_member(b, item, sorted);
-        }
-        strbuf_addc(b, '}');
+        add_object(b, v, sorted);
         break;
     default:
         strbuf_adds(b, "null");
@@ -201,10 +209,7 @@ static void add_value(struct strbuf *b, const cJSON *v, bool sorted)
 
 void json_add_to(struct strbuf *b, const cJSON *v)
 {
-    if (v)
-        add_value(b, v, false);
-    else
-        strbuf_adds(b, "null");
+    add_value(b, v, false);
 }
 
 char *json_print(const cJSON *v)
@@ -219,10 +224,7 @@ char *json_print_sorted(const cJSON *v)
 {
     struct strbuf b = STRBUF_INIT;
 
-    if (v)
-        add_value(&b, v, true);
-    else
-        strbuf_adds(&b, "null");
+    add_value(&b, v, true);
     return strbuf_detach(&b);
 }
 
@@ -230,12 +232,13 @@ char *json_print_sorted(const cJSON *v)
 
 cJSON *json_get(const cJSON *obj, const char *name)
 {
-    if (obj == NULL || (obj->type & 0xff) != cJSON_Object)
+    if (type_of(obj) != cJSON_Object)
         return NULL;
     for (cJSON *v = obj->child; v; v = v->next) {
         const char *have = v->string;
 
-        if (have && have[0] == name[0] && strcmp(have, name) == 0)
+        /* The linker makes one of equal constants, so a common name has the same address. */
+        if (have && have[0] == name[0] && (have == name || strcmp(have, name) == 0))
             return v;
     }
     return NULL;
@@ -262,7 +265,7 @@ const char *json_str(const cJSON *obj, const char *name)
 {
     const cJSON *v = json_get(obj, name);
 
-    return cJSON_IsString(v) ? v->valuestring : NULL;
+    return type_of(v) == cJSON_String ? v->valuestring : NULL;
 }
 
 const char *json_str_or(const cJSON *obj, const char *name, const char *otherwise)
@@ -288,9 +291,9 @@ int64_t json_int(const cJSON *obj, const char *name, int64_t otherwise)
 
 bool json_as_int(const cJSON *v, int64_t *ret_value)
 {
-    if (cJSON_IsRaw(v))
+    if (type_of(v) == cJSON_Raw)
         return v->valuestring && num_parse_int(v->valuestring, strlen(v->valuestring), ret_value);
-    if (!cJSON_IsNumber(v) || !(v->valuedouble >= -0x1p63 && v->valuedouble < 0x1p63) ||
+    if (type_of(v) != cJSON_Number || !(v->valuedouble >= -0x1p63 && v->valuedouble < 0x1p63) ||
         v->valuedouble != (double)(int64_t)v->valuedouble)
         return false;
     *ret_value = (int64_t)v->valuedouble;
@@ -315,7 +318,7 @@ int json_set(cJSON *obj, const char *name, cJSON *value)
 {
     cJSON *old = json_get(obj, name);
 
-    if (!value || !cJSON_IsObject(obj)) {
+    if (!value || type_of(obj) != cJSON_Object) {
         json_free(value);
         return -ENOMEM; /* a member that could not be made, or has nowhere to go */
     }
@@ -359,7 +362,7 @@ cJSON *json_child_object(cJSON *obj, const char *name)
 {
     cJSON *child = json_get(obj, name);
 
-    if (cJSON_IsObject(child))
+    if (type_of(child) == cJSON_Object)
         return child;
     child = cJSON_CreateObject();
     return json_set(obj, name, child) ? NULL : child;
@@ -367,14 +370,14 @@ cJSON *json_child_object(cJSON *obj, const char *name)
 
 static bool is_number(const cJSON *v)
 {
-    return cJSON_IsNumber(v) || cJSON_IsRaw(v);
+    return type_of(v) == cJSON_Number || type_of(v) == cJSON_Raw;
 }
 
 static double as_double(const cJSON *v)
 {
     double value = 0;
 
-    if (!cJSON_IsRaw(v))
+    if (type_of(v) != cJSON_Raw)
         return v->valuedouble;
     return num_parse(v->valuestring, strlen(v->valuestring), &value) ? value : 0;
 }
@@ -383,7 +386,7 @@ static bool numbers_equal(const cJSON *a, const cJSON *b)
 {
     int64_t left, right;
 
-    if (!cJSON_IsRaw(a) || !cJSON_IsRaw(b))
+    if (type_of(a) != cJSON_Raw || type_of(b) != cJSON_Raw)
         return as_double(a) == as_double(b);
     if (json_as_int(a, &left) && json_as_int(b, &right))
         return left == right;
@@ -428,13 +431,13 @@ bool json_equal(const cJSON *a, const cJSON *b)
         return a == b;
     if (is_number(a) && is_number(b))
         return numbers_equal(a, b);
-    if ((a->type & 0xff) != (b->type & 0xff))
+    if (type_of(a) != type_of(b))
         return false;
-    if (cJSON_IsString(a))
+    if (type_of(a) == cJSON_String)
         return strcmp(a->valuestring, b->valuestring) == 0;
-    if (cJSON_IsObject(a))
+    if (type_of(a) == cJSON_Object)
         return objects_equal(a, b);
-    if (cJSON_IsArray(a))
+    if (type_of(a) == cJSON_Array)
         return arrays_equal(a, b);
     return true; /* null, true, false */
 }
@@ -447,7 +450,7 @@ static int merge_member(cJSON *target, const cJSON *patch)
         json_remove(target, patch->string);
         return 0;
     }
-    if (cJSON_IsObject(old) && cJSON_IsObject(patch)) {
+    if (type_of(old) == cJSON_Object && type_of(patch) == cJSON_Object) {
         for (const cJSON *p = patch->child; p; p = p->next) {
             int err = merge_member(old, p);
 
@@ -456,18 +459,18 @@ static int merge_member(cJSON *target, const cJSON *patch)
         }
         return 0;
     }
-    if (!cJSON_IsObject(patch))
+    if (type_of(patch) != cJSON_Object)
         return json_set(target, patch->string, json_copy(patch));
     return json_set(target, patch->string, json_merge_patch(NULL, patch)); /* drops its nulls */
 }
 
 cJSON *json_merge_patch(cJSON *target, const cJSON *patch)
 {
-    if (!cJSON_IsObject(patch)) {
+    if (type_of(patch) != cJSON_Object) {
         json_free(target);
         return json_copy(patch);
     }
-    if (!cJSON_IsObject(target)) {
+    if (type_of(target) != cJSON_Object) {
         json_free(target);
         target = cJSON_CreateObject();
     }
@@ -486,8 +489,9 @@ static int diff_member(cJSON *patch, const cJSON *before, const cJSON *after)
 
     if (json_equal(before, after))
         return 0;
-    value = cJSON_IsObject(before) && cJSON_IsObject(after) ? json_merge_diff(before, after)
-                                                            : json_copy(after);
+    value = type_of(before) == cJSON_Object && type_of(after) == cJSON_Object
+                ? json_merge_diff(before, after)
+                : json_copy(after);
     return value ? json_set(patch, after->string, value) : -ENOMEM;
 }
 

@@ -1,5 +1,6 @@
 #include "adapters/base/json_scan.h"
 
+#include <limits.h>
 #include <string.h>
 
 #include "adapters/base/chars.h"
@@ -23,6 +24,15 @@ static inline void skip_blanks(struct json_scanner *s)
 {
     while (s->at < s->end && (*s->at == ' ' || *s->at == '\n' || *s->at == '\t' || *s->at == '\r'))
         s->at++;
+}
+
+/* Take `mark`, with blanks before it. An API server writes none, so they are looked for last. */
+static inline bool take_mark(struct json_scanner *s, char mark)
+{
+    if (take(s, mark))
+        return true;
+    skip_blanks(s);
+    return take(s, mark);
 }
 
 /* ---- strings ---- */
@@ -76,28 +86,31 @@ static bool scan_unicode(struct json_scanner *s, uint32_t *ret_character)
     return s->lax || (c != 0 && !half) || fail(s, "in string escape code");
 }
 
-/* From behind the backslash. */
-static bool scan_escape(struct json_scanner *s, uint32_t *ret_character)
-{
-    static const char names[] = "\"\\n/bfrt", meanings[] = "\"\\\n/\b\f\r\t";
+/* What a backslash and this letter stand for; 0 = nothing. */
+static const char escapes[UCHAR_MAX + 1] = {
+    ['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['b'] = '\b',
+    ['f'] = '\f', ['n'] = '\n',  ['r'] = '\r', ['t'] = '\t'};
 
-    for (size_t i = 0; names[i]; i++)
-        if (take(s, names[i])) {
-            *ret_character = (uint32_t)meanings[i];
-            return true;
-        }
-    return take(s, 'u') ? scan_unicode(s, ret_character) : fail(s, "in string escape code");
+/* From behind the backslash. */
+static bool scan_escape(struct json_scanner *s)
+{
+    uint32_t character;
+
+    if (s->at < s->end && escapes[(unsigned char)*s->at]) {
+        s->at++;
+        return true;
+    }
+    return take(s, 'u') ? scan_unicode(s, &character) : fail(s, "in string escape code");
 }
 
 /* An escape, or a character outside of ASCII. */
 static bool scan_special(struct json_scanner *s, struct json_token *t)
 {
-    uint32_t character;
     size_t tail;
 
     if (take(s, '\\')) {
         t->plain = false;
-        return scan_escape(s, &character);
+        return scan_escape(s);
     }
     tail = utf8_tail((const unsigned char *)s->at, (size_t)(s->end - s->at));
     if (s->at == s->end || (unsigned char)*s->at < ' ' || (tail == 0 && !s->lax))
@@ -106,31 +119,51 @@ static bool scan_special(struct json_scanner *s, struct json_token *t)
     return true;
 }
 
-/* From behind the first quote. */
-static bool scan_string(struct json_scanner *s, struct json_token *t)
+/* Pass the bytes that need no look. True when the string ends behind them. */
+static inline bool scan_plain(struct json_scanner *s, struct json_token *t)
 {
-    *t = (struct json_token){.kind = TOKEN_STRING, .text = s->at, .plain = true};
-    do {
-        s->at += plain_bytes(s->at, (size_t)(s->end - s->at));
-        t->len = (size_t)(s->at - t->text);
-        if (take(s, '"'))
+    s->at += plain_bytes(s->at, (size_t)(s->end - s->at));
+    t->len = (size_t)(s->at - t->text);
+    return take(s, '"');
+}
+
+/* From the first special character of a string to its end. */
+static bool scan_rest(struct json_scanner *s, struct json_token *t)
+{
+    while (scan_special(s, t)) {
+        if (scan_plain(s, t))
             return true;
-    } while (scan_special(s, t));
+    }
     return false;
 }
 
-/* No escape is shorter than what it stands for. */
+/* From behind the first quote. */
+static inline bool scan_string(struct json_scanner *s, struct json_token *t)
+{
+    *t = (struct json_token){.kind = TOKEN_STRING, .text = s->at, .plain = true};
+    return scan_plain(s, t) || scan_rest(s, t);
+}
+
+/* The scanner has passed the string, so its escapes are whole. None is shorter than its meaning. */
 static size_t unescape(const struct json_token *t, char *out)
 {
-    struct json_scanner s = {.at = t->text, .end = t->text + t->len, .lax = true};
+    const char *at = t->text, *end = at + t->len;
     char *to = out;
-    uint32_t character;
 
-    while (s.at < s.end) {
-        if (!take(&s, '\\'))
-            *to++ = *s.at++;
-        else if (scan_escape(&s, &character))
-            to = utf8_put(to, character);
+    while (at < end) {
+        if (*at != '\\') {
+            *to++ = *at++;
+        } else if (at[1] != 'u') {
+            *to++ = escapes[(unsigned char)at[1]];
+            at += 2;
+        } else {
+            struct json_scanner s = {.at = at + 2, .end = end, .lax = true};
+            uint32_t character;
+
+            if (scan_unicode(&s, &character))
+                to = utf8_put(to, character);
+            at = s.at;
+        }
     }
     return (size_t)(to - out);
 }
@@ -196,8 +229,7 @@ static bool scan_word(struct json_scanner *s, const char *word, enum json_token_
 
 bool json_scan_value(struct json_scanner *s, struct json_token *ret_token)
 {
-    skip_blanks(s);
-    if (take(s, '"'))
+    if (take_mark(s, '"'))
         return scan_string(s, ret_token);
     switch (s->at < s->end ? *s->at : '\0') {
     case '{':
@@ -215,27 +247,19 @@ bool json_scan_value(struct json_scanner *s, struct json_token *ret_token)
     }
 }
 
-static inline bool take_mark(struct json_scanner *s, char mark)
-{
-    skip_blanks(s);
-    return take(s, mark);
-}
-
 bool json_scan_item(struct json_scanner *s, bool first)
 {
-    if (take_mark(s, ']'))
-        return false;
-    return first || take(s, ',') || fail(s, "after array element");
+    if (!first && take_mark(s, ','))
+        return true;
+    return !take_mark(s, ']') && (first || fail(s, "after array element"));
 }
 
 bool json_scan_member(struct json_scanner *s, bool first, struct json_token *ret_name)
 {
-    if (take_mark(s, '}'))
-        return false;
-    if (!first && !take(s, ','))
-        return fail(s, "after object key:value pair");
+    if (!first && !take_mark(s, ','))
+        return !take(s, '}') && fail(s, "after object key:value pair");
     if (!take_mark(s, '"'))
-        return fail(s, "looking for beginning of object key string");
+        return !(first && take(s, '}')) && fail(s, "looking for beginning of object key string");
     return scan_string(s, ret_name) && (take_mark(s, ':') || fail(s, "after object key"));
 }
 

@@ -50,7 +50,7 @@ static inline int by_name(const void *left, const void *right)
     const struct schema_property *a = left, *b = right;
     int order = (unsigned char)a->name[0] - (unsigned char)b->name[0];
 
-    return order != 0 ? order : strcmp(a->name, b->name);
+    return order != 0 || a->name == b->name ? order : strcmp(a->name, b->name);
 }
 
 void schema_sort_properties(struct schema *s)

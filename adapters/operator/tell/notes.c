@@ -138,7 +138,7 @@ void tell_event_for(struct tick *t, const char *reason, enum event_level level, 
 
 static char *message_of(struct tick *t, const struct note *n)
 {
-    char *message = arena_alloc(t->arena, MESSAGE_MAX + n->text_len);
+    char *message = arena_take(t->arena, MESSAGE_MAX + n->text_len);
     struct text text;
 
     if (message == NULL)
