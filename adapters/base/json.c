@@ -324,7 +324,7 @@ int json_set(cJSON *obj, const char *name, cJSON *value)
     }
     if (old == value)
         return 0;
-    if (!json_node_rename(value, name, strlen(name))) {
+    if (value->string != name && !json_node_rename(value, name, strlen(name))) {
         json_free(value);
         return -ENOMEM;
     }
@@ -337,12 +337,21 @@ int json_set(cJSON *obj, const char *name, cJSON *value)
 
 int json_set_str(cJSON *obj, const char *name, const char *value)
 {
+    cJSON *old = json_get(obj, name);
+
+    if (value && type_of(old) == cJSON_String)
+        return json_node_set_text(old, value) ? 0 : -ENOMEM;
     return json_set(obj, name, value ? json_node_text(value, strlen(value)) : NULL);
 }
 
 int json_set_int(cJSON *obj, const char *name, int64_t value)
 {
-    return json_set(obj, name, json_new_int(value));
+    cJSON *old = json_get(obj, name);
+
+    if (type_of(old) != cJSON_Number || !is_exact_integer((double)value))
+        return json_set(obj, name, json_new_int(value));
+    cJSON_SetNumberHelper(old, (double)value);
+    return 0;
 }
 
 int json_set_bool(cJSON *obj, const char *name, bool value)

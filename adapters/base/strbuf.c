@@ -7,8 +7,9 @@
 
 #include "adapters/base/plain.h"
 
-#define CAP_MIN 64u
-#define CAP_STEEP 4096u /* up to here a buffer grows eightfold, from here on twofold */
+/* The second size is below 1 KiB: before a larger block, glibc merges all its small free ones. */
+#define CAP_MIN 120u
+#define CAP_STEEP 960u  /* up to here a buffer grows eightfold, from here on twofold */
 #define ADDF_GUESS 60u  /* most formatted texts are shorter, and are written at the first try */
 
 void strbuf_release(struct strbuf *b)

@@ -331,8 +331,12 @@ START_TEST(a_member_is_set_where_it_was)
     cJSON *v = json_parse(text, strlen(text), NULL);
     char *back;
 
+    ck_assert_int_eq(json_set_str(v, "last", ""), 0);
     ck_assert_int_eq(json_set_str(v, "last", "l"), 0);
     ck_assert_int_eq(json_set(v, "new", cJSON_CreateArray()), 0); /* behind the last */
+    ck_assert_int_eq(json_set_int(v, "kind", INT64_MAX), 0);      /* no double holds it */
+    ck_assert_int_eq(json_int(v, "kind", 0), INT64_MAX);
+    ck_assert_int_eq(json_set_int(v, "kind", 6), 0);
     ck_assert_int_eq(json_set_int(v, "kind", 7), 0);
     ck_assert_int_eq(json_set(v, "middle", json_copy(json_get(v, "last"))), 0); /* is renamed */
     ck_assert_int_eq(json_set(v, "new", json_get(v, "new")), 0);                /* is there */
