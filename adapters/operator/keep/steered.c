@@ -108,6 +108,23 @@ bool steered_put(const struct tick *t, cJSON *status, uint32_t memory, bool anyw
     return changed;
 }
 
+/* Most ticks find the condition as it should be, so the whole Canary is copied only to be sent. */
+static int steered_write(struct tick *t, uint32_t memory, struct kube_error *reterr)
+{
+    cJSON *status = build_copy(json_get(newest(t), "status")), *object;
+    int code;
+
+    if (!steered_put(t, status, memory, false)) {
+        json_free(status);
+        return 0;
+    }
+    object = build_copy(newest(t));
+    build_set(object, "status", status);
+    code = put_status(t, object, reterr);
+    json_free(object);
+    return code;
+}
+
 int steered_keep(struct tick *t)
 {
     const struct job *j = t->job;
@@ -118,12 +135,7 @@ int steered_keep(struct tick *t)
     int code = 0;
 
     for (int attempt = 0; attempt < 4 && is_wanted(t, memory, false); attempt++) {
-        cJSON *object = build_copy(newest(t));
-
-        code = steered_put(t, json_get(object, "status"), memory, false)
-                   ? put_status(t, object, &error)
-                   : 0;
-        json_free(object);
+        code = steered_write(t, memory, &error);
         if (code == 0 || error.reason != KUBE_CONFLICT || status_read_again(t) != 0)
             break;
     }
