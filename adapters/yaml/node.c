@@ -157,10 +157,16 @@ struct room {
 
 static struct node *read_json(const struct room *room, const cJSON *v);
 
-static bool set_text(const struct room *room, struct node *n, const char *text)
+/* `text` itself if there is no arena for texts. */
+static const char *keep_text(struct arena *texts, const char *text, size_t len)
+{
+    return texts ? arena_strndup(texts, text, len) : text;
+}
+
+static bool set_text(struct arena *texts, struct node *n, const char *text)
 {
     n->text_len = strlen(text);
-    n->text = arena_strndup(room->texts, text, n->text_len);
+    n->text = keep_text(texts, text, n->text_len);
     return n->text != NULL;
 }
 
@@ -178,14 +184,14 @@ static bool set_number(const struct room *room, struct node *n, const cJSON *v)
     if (cJSON_IsRaw(v)) {
         if (!whole)
             num_parse(v->valuestring, strlen(v->valuestring), &n->u.number);
-        return set_text(room, n, v->valuestring);
+        return set_text(room->texts, n, v->valuestring);
     }
     text_init(&t, digits, sizeof digits);
     if (whole)
         text_add_int(&t, n->u.integer);
     else
         text_add_float(&t, n->u.number);
-    return set_text(room, n, digits);
+    return set_text(room->texts ? room->texts : room->nodes, n, digits);
 }
 
 static bool set_list(const struct room *room, struct node *n, const cJSON *v)
@@ -215,7 +221,7 @@ static bool set_map(const struct room *room, struct node *n, const cJSON *v)
     n->u.map.count = count;
     for (const cJSON *item = v->child; m && item; item = item->next, m++) {
         m->key_len = strlen(item->string);
-        m->key = arena_strndup(room->texts, item->string, m->key_len);
+        m->key = keep_text(room->texts, item->string, m->key_len);
         m->value = read_json(room, item);
         if (!m->key || !m->value)
             return false;
@@ -238,7 +244,7 @@ static struct node *read_json(const struct room *room, const cJSON *v)
     } else if (cJSON_IsString(v)) {
         n->kind = NODE_STRING;
         n->quoted = true;
-        good = set_text(room, n, v->valuestring);
+        good = set_text(room->texts, n, v->valuestring);
     } else if (cJSON_IsNumber(v) || cJSON_IsRaw(v)) {
         good = set_number(room, n, v);
     } else if (cJSON_IsBool(v)) {

@@ -122,7 +122,8 @@ const char *node_kind_name(enum node_kind kind);      /* "a string", "an integer
 cJSON *node_to_json(const struct node *n);
 /*
  * An API object as a tree without positions (line 0). Its texts and names are copied to an arena
- * that may live longer, for who reads the tree keeps these. NULL when one of the two is full.
+ * that may live longer, because readers of the tree keep them. Without that arena they stay those
+ * of `v`. NULL when an arena is full.
  */
 struct node *node_from_json(struct arena *nodes, struct arena *texts, const cJSON *v);
 

@@ -9,7 +9,7 @@
 
 static char *unescape(char *s)
 {
-    char *in = s, *out = s;
+    char *in = s + strcspn(s, "%+"), *out = in;
 
     for (; *in; in++) {
         unsigned int byte;

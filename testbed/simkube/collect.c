@@ -53,7 +53,7 @@ static void delete_namespace(struct simkube *k, struct sk_object *o)
 
     if (o->deleting)
         return;
-    tree = sk_edit(o);
+    tree = sk_edit_status(o);
     mark_deleted(k, tree, 0);
     json_remove(json_get(tree, "metadata"), "deletionGracePeriodSeconds");
     json_set_str(json_child_object(tree, "status"), "phase", "Terminating");
@@ -78,7 +78,7 @@ static void delete_object(struct simkube *k, struct sk_object *o, const char *po
         sk_remove_now(k, o);
         return;
     }
-    tree = sk_edit(o);
+    tree = sk_edit_status(o);
     if (foreground)
         add_finalizer(tree, FOREGROUND);
     else if (orphan)
@@ -166,8 +166,8 @@ static void drop_reference(struct simkube *k, struct sk_object *o,
                            bool (*drop)(const struct simkube *, const cJSON *, const char *),
                            const char *uid)
 {
-    cJSON *tree = sk_edit(o), *list = json_at(tree, "metadata", "ownerReferences", (char *)NULL),
-          *ref, *next;
+    cJSON *tree = sk_edit_status(o),
+          *list = json_at(tree, "metadata", "ownerReferences", (char *)NULL), *ref, *next;
 
     for (ref = list ? list->child : NULL; ref; ref = next) {
         next = ref->next;
@@ -194,7 +194,7 @@ static bool is_dangling(const struct simkube *k, const cJSON *ref, const char *u
 /* Let go of an object's finalizer of ours; remove the object when it was the last. */
 static void release(struct simkube *k, struct sk_object *o, const char *finalizer)
 {
-    cJSON *tree = sk_edit(o);
+    cJSON *tree = sk_edit_status(o);
     const char *was = k->actor;
 
     sk_drop_finalizer(tree, finalizer);

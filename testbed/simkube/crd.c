@@ -188,7 +188,8 @@ static cJSON *condition(const struct simkube *k, const char *type, const char *r
 /* Names accepted and established, as the real server's controllers write into the status. */
 static void establish(struct simkube *k, struct sk_object *o)
 {
-    cJSON *tree = sk_edit(o), *status = json_child_object(tree, "status"), *conditions, *stored, *v;
+    cJSON *tree = sk_edit_status(o), *status = json_child_object(tree, "status"), *conditions,
+          *stored, *v;
     cJSON *names = json_copy(json_at(tree, "spec", "names", (char *)NULL));
 
     conditions = cJSON_CreateArray();

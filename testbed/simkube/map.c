@@ -7,11 +7,18 @@
 
 static char tombstone[1];
 
+/* Eight bytes at a time: keys are long, and every write looks up several. */
 static uint64_t text_hash(const char *s)
 {
-    uint64_t h = fnv1a_64_text(FNV1A_64_INIT, s);
+    size_t len = strlen(s);
+    uint64_t h = fnv1a_64(FNV1A_64_INIT, s, len % 8), word;
 
-    return h ^ (h >> 29);
+    for (size_t i = len % 8; i < len; i += 8) {
+        memcpy(&word, s + i, sizeof(word));
+        h = (h ^ h >> 32 ^ word) * 0x9e3779b97f4a7c15u;
+    }
+    h = (h ^ h >> 32) * 0x9e3779b97f4a7c15u;
+    return h >> 32;
 }
 
 static size_t map_slot(const struct sk_map *m, const char *key)

@@ -88,9 +88,9 @@ void sk_owners_update(struct simkube *k, const struct sk_object *before,
         cJSON_ArrayForEach(ref, before->owners)
         {
             const char *uid = json_str_or(ref, "uid", "");
-            struct sk_uid *u = sk_uid_entry(k, uid);
+            struct sk_uid *u = after && names_owner(after, uid) ? NULL : sk_uid_entry(k, uid);
 
-            if (u && !(after && names_owner(after, uid))) {
+            if (u) {
                 dependent_remove(u, before);
                 uid_drop_if_empty(k, u);
             }

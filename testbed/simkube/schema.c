@@ -48,6 +48,8 @@ static void prune_object(const struct schema *s, cJSON *value, const struct sche
 static void prune(const struct schema *s, cJSON *value, const struct schema_path *at, bool root,
                   struct sk_findings *unknown)
 {
+    if (!value->child)
+        return;
     if (cJSON_IsArray(value) && s->items) {
         cJSON *item;
         size_t i = 0;
@@ -105,10 +107,12 @@ void sk_schema_drop_nulls(const struct schema *s, cJSON *value)
     cJSON *member = s && value ? value->child : NULL, *next;
 
     for (; member; member = next) {
-        const struct schema *child =
-            cJSON_IsArray(value) ? s->items : schema_member(s, member->string);
+        const struct schema *child;
 
         next = member->next;
+        if (!member->child && !cJSON_IsNull(member))
+            continue;
+        child = cJSON_IsArray(value) ? s->items : schema_member(s, member->string);
         if (!child)
             continue;
         if (!cJSON_IsNull(member))
@@ -124,9 +128,9 @@ void sk_drop_nulls(cJSON *value)
 
     for (; member; member = next) {
         next = member->next;
-        if (cJSON_IsNull(member) && cJSON_IsObject(value))
-            cJSON_Delete(cJSON_DetachItemViaPointer(value, member));
-        else
+        if (member->child)
             sk_drop_nulls(member);
+        else if (cJSON_IsNull(member) && cJSON_IsObject(value))
+            cJSON_Delete(cJSON_DetachItemViaPointer(value, member));
     }
 }

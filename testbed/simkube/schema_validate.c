@@ -123,7 +123,7 @@ static void on_breach(void *out, const struct schema_visit *at, enum schema_keyw
 void sk_schema_validate(const struct schema *s, const cJSON *value, struct sk_findings *out)
 {
     struct arena *arena = s ? arena_new_small(0) : NULL;
-    const struct node *root = arena ? node_from_json(arena, arena, value) : NULL;
+    const struct node *root = arena ? node_from_json(arena, NULL, value) : NULL;
 
     if (root)
         schema_validate(&(struct schema_visit){.schema = s, .value = root}, on_breach, out);
@@ -171,6 +171,8 @@ static enum node_kind kind_of(const cJSON *v)
         return NODE_LIST;
     if (cJSON_IsBool(v))
         return NODE_BOOL;
+    if (cJSON_IsNull(v))
+        return NODE_NULL;
     return cJSON_IsRaw(v) || json_as_int(v, &whole) ? NODE_INT : NODE_FLOAT;
 }
 
@@ -186,12 +188,12 @@ static const char *go_value(const cJSON *v)
 static bool misfit(const struct schema *s, const cJSON *value, const struct schema_path *at,
                    const char *owner, struct strbuf *text)
 {
+    enum node_kind kind = kind_of(value);
+    bool is_list = kind == NODE_LIST;
     const cJSON *member;
     size_t i = 0;
 
-    if (cJSON_IsNull(value))
-        return false;
-    if (!schema_type_takes(s->type, kind_of(value))) {
+    if (kind != NODE_NULL && !schema_type_takes(s->type, kind)) {
         char *where = sk_place_text(at);
 
         strbuf_addf(text, "json: cannot unmarshal %s into Go struct field %s%s%s of type %s",
@@ -202,9 +204,8 @@ static bool misfit(const struct schema *s, const cJSON *value, const struct sche
     }
     cJSON_ArrayForEach(member, value)
     {
-        const struct schema *child =
-            cJSON_IsArray(value) ? s->items : schema_member(s, member->string);
-        struct schema_path here = {at, cJSON_IsArray(value) ? NULL : member->string, i};
+        const struct schema *child = is_list ? s->items : schema_member(s, member->string);
+        struct schema_path here = {at, is_list ? NULL : member->string, i};
 
         i++;
         if (child && misfit(child, member, s->additional ? at : &here,

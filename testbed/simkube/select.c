@@ -337,7 +337,7 @@ size_t simkube_ready_pods(const struct simkube *k, const char *namespace_name,
 
         if (strcmp(o->ns, namespace_name) != 0)
             break;
-        if (json_at(o->tree, "metadata", "deletionTimestamp", (char *)NULL))
+        if (o->deleting)
             continue;
         labels = json_at(o->tree, "metadata", "labels", (char *)NULL);
         cJSON_ArrayForEach(item, selector)

@@ -78,7 +78,6 @@ void sk_object_unref(struct sk_object *o)
     } else {
         json_free(o->tree);
         sk_object_unref(o->lender);
-        free(o->key);
     }
     free(o->text);
     free(o->spec_text);
@@ -149,27 +148,20 @@ static void note_metadata(struct sk_object *o, const cJSON *meta)
 
 static struct sk_object *object_new(struct sk_kind *kind, cJSON *tree, uint64_t rv)
 {
-    struct sk_object *o = calloc(1, sizeof(*o));
     const cJSON *meta = json_get(tree, "metadata");
+    struct sk_object fresh = {.refs = 1, .kind = kind, .tree = tree, .rv = rv}, *o;
     size_t ns_len, name_len;
 
-    if (!o || !meta) {
-        free(o);
+    note_metadata(&fresh, meta);
+    ns_len = strlen(fresh.ns);
+    name_len = strlen(fresh.name);
+    o = meta ? malloc(sizeof(*o) + ns_len + name_len + 2) : NULL;
+    if (!o) {
         json_free(tree);
         return NULL;
     }
-    o->refs = 1;
-    o->kind = kind;
-    o->tree = tree;
-    o->rv = rv;
-    note_metadata(o, meta);
-    ns_len = strlen(o->ns);
-    name_len = strlen(o->name);
-    o->key = malloc(ns_len + name_len + 2);
-    if (!o->key) {
-        sk_object_unref(o);
-        return NULL;
-    }
+    *o = fresh;
+    o->key = (char *)(o + 1);
     memcpy(o->key, o->ns, ns_len);
     o->key[ns_len] = '/';
     memcpy(o->key + ns_len + 1, o->name, name_len + 1);

@@ -21,7 +21,7 @@ bool sk_same(const cJSON *a, const cJSON *b)
     if (cJSON_IsNumber(a))
         return !(a->valuedouble < b->valuedouble) && !(a->valuedouble > b->valuedouble);
     for (a = a->child, b = b->child; a && b; a = a->next, b = b->next) {
-        if ((a->string || b->string) &&
+        if (a->string != b->string &&
             (!a->string || !b->string || strcmp(a->string, b->string) != 0))
             return false;
         if (!sk_same(a, b))
@@ -381,7 +381,7 @@ void sk_replicaset_sync(struct simkube *k, const char *key)
     sk_object_ref(rs);
     want = json_int(json_get(rs->tree, "spec"), "replicas", 1);
     count_pods(k, rs, &count, &ready, &available, &terminating);
-    if (!rs->deleting) {
+    if (!rs->deleting && count != want) {
         for (int64_t i = count; i < want; i++)
             sk_create_pod(k, REPLICASETS, rs, json_at(rs->tree, "spec", "template", (char *)NULL),
                           NULL, NULL, NULL);

@@ -105,28 +105,31 @@ bool sk_call_identity_agrees(struct sk_call *c, cJSON *tree)
     return true;
 }
 
-/* Drop what Go's omitempty drops: empty lists, maps and strings of built-in types. */
+/* Is it what Go's omitempty drops: an empty list, map or string of a built-in type? */
+static bool is_omitted(const struct schema *s, const cJSON *member)
+{
+    if (member->child)
+        return false;
+    return s->type == SCHEMA_LIST || s->additional ||
+           (s->type == SCHEMA_STRING && cJSON_IsString(member) &&
+            strcmp(member->string, "type") != 0);
+}
+
 static void drop_empty(const struct schema *s, cJSON *value)
 {
-    cJSON *member = value->child, *next;
+    bool is_list = cJSON_IsArray(value);
 
-    for (; member; member = next) {
-        const struct schema *child =
-            cJSON_IsArray(value) ? s->items : schema_member(s, member->string);
-        bool empty_here;
+    for (cJSON *member = value->child, *next; member; member = next) {
+        const struct schema *child;
 
         next = member->next;
+        if (member->valuestring && *member->valuestring)
+            continue;
+        child = is_list ? s->items : schema_member(s, member->string);
         if (!child)
             continue;
-        if (cJSON_IsObject(member) || cJSON_IsArray(member))
-            drop_empty(child, member);
-        if (cJSON_IsArray(value) || s->additional)
-            continue;
-        empty_here = (child->type == SCHEMA_LIST && !member->child) ||
-                     (child->additional && !member->child) ||
-                     (child->type == SCHEMA_STRING && cJSON_IsString(member) &&
-                      !*member->valuestring && strcmp(member->string, "type") != 0);
-        if (empty_here)
+        drop_empty(child, member);
+        if (!is_list && !s->additional && is_omitted(child, member))
             cJSON_Delete(cJSON_DetachItemViaPointer(value, member));
     }
 }
@@ -206,14 +209,11 @@ static cJSON *in_order(struct sk_call *c, cJSON *tree)
 
     json_set_str(out, "kind", c->kind->kind);
     json_set_str(out, "apiVersion", sk_kind_storage(c->kind)->group_version);
-    cJSON_AddItemToObject(out, "metadata", meta);
+    json_set(out, "metadata", meta);
     json_remove(tree, "kind");
     json_remove(tree, "apiVersion");
-    while (tree->child) {
-        cJSON *member = cJSON_DetachItemViaPointer(tree, tree->child);
-
-        cJSON_AddItemToObject(out, member->string, member);
-    }
+    while (tree->child) /* each keeps its name */
+        cJSON_AddItemToArray(out, cJSON_DetachItemViaPointer(tree, tree->child));
     json_free(tree);
     return out;
 }
@@ -589,7 +589,7 @@ void sk_call_update_to(struct sk_call *c, struct sk_object *old, cJSON *tree, bo
               *notes = json_at(tree, "metadata", "annotations", (char *)NULL);
 
         if (fresh)
-            cJSON_AddItemToObject(base, "status", cJSON_DetachItemViaPointer(tree, fresh));
+            json_set(base, "status", cJSON_DetachItemViaPointer(tree, fresh));
         if (!c->kind->custom && notes)
             json_set(json_get(base, "metadata"), "annotations", json_copy(notes));
         json_free(tree);
