@@ -291,6 +291,8 @@ void engine_answer(struct rollout *r, const struct spec *spec, const struct answ
     if (r->ask_kind == ASK_SAVE)
         rollout_saved(r, spec, answer);
     update_duties(&w, answer);
+    if (r->company.in_group)
+        company_follow_routes(r, answer);
     if (r->ask_kind == ASK_ROUTES_SET && answer->outcome == OUTCOME_OK)
         rollout_routed(r, spec);
     walk(&w, (enum gate)r->gate, rows[r->gate].answered(&w, answer));

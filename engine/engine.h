@@ -74,7 +74,7 @@ enum fleet_question {
     QUESTION_START, /* may a member start now? */
     /* Have all passed my step? NO_VALUE: all had, and one is checking again. FAILED: go back. */
     QUESTION_MOVE,
-    QUESTION_NEWS,     /* the same at the top of a tick; never RETRY unless I have passed */
+    QUESTION_NEWS,     /* the same at the top of a tick; RETRY only if I have passed or am ahead */
     QUESTION_ALL_BACK, /* is the group's rollback over? */
     QUESTION_REJOIN,   /* I was taken back: does the group try again? */
 };

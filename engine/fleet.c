@@ -50,6 +50,8 @@ void fleet_tick_begins(struct fleet_member *m, enum tick_kind kind)
         m->wants_turn = c->at_gate = false;
         group_remind(m);
     }
+    if (m->group && m->errand == ERRAND_START_OVER)
+        c->stage = STAGE_AHEAD;
 }
 
 enum outcome fleet_answer(struct fleet *f, struct fleet_member *m, const struct ask *ask,

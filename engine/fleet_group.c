@@ -2,7 +2,8 @@
  * Groups: members take each step together, and when one fails, all go back.
  *
  * Forward, the slowest member decides. Its progress is one number, made of its step and of whether
- * it has passed there.
+ * it has passed there. A member can also fall behind: it starts late, gets a new revision or loses
+ * its pods. Those that are then more than one step ahead of it start over.
  *
  * Backward, a mark decides. A member stores MEMORY_GROUP_FAILED with its own rollback. While any
  * member has the mark, those under way roll back and nobody starts. Members drop it when all are
@@ -43,11 +44,22 @@ static bool is_still_broken(const struct fleet_member *m)
            r->stored.applied != r->stored.promoted;
 }
 
+/* Its step, if it has more to take. A step that it has passed may be newer than its last tick. */
+static int32_t steps_of_climber(const struct fleet_member *m)
+{
+    const struct company *c = &m->rollout->company;
+
+    if (!m->known || !c->climbs)
+        return INT32_MAX;
+    return c->steps_least + (c->stage != STAGE_CHECKING && c->step == c->steps_least + 1);
+}
+
 /* A group at a glance. Each pointer is one such member, or NULL. */
 struct survey {
     const struct fleet_member *slowest, *failed, *under_way, *unknown, *broken;
-    int32_t progress; /* of the slowest */
-    int32_t step;     /* of the fastest */
+    const struct fleet_member *lowest; /* the climber with the fewest steps */
+    int32_t progress;                  /* of the slowest */
+    int32_t step;                      /* of the fastest */
 };
 
 static struct survey survey_of(const struct fleet_group *group)
@@ -69,6 +81,8 @@ static struct survey survey_of(const struct fleet_group *group)
             s.failed = m;
         if (member_is(m, F_WAITING | F_ANALYSING))
             s.under_way = m;
+        if (steps_of_climber(m) < (s.lowest ? steps_of_climber(s.lowest) : INT32_MAX))
+            s.lowest = m;
         if (is_still_broken(m))
             s.broken = m;
         if (m->rollout->company.step > s.step)
@@ -85,6 +99,11 @@ static bool all_are_back(const struct survey *s)
 static bool tries_again(const struct survey *s)
 {
     return s->under_way && !s->failed && !s->broken && !s->unknown;
+}
+
+static bool is_ahead(const struct fleet_member *m, const struct survey *s)
+{
+    return s->lowest && m->rollout->company.steps_most - 1 > steps_of_climber(s->lowest);
 }
 
 /* ---- answers ---- */
@@ -105,6 +124,8 @@ static enum outcome may_move(const struct fleet_member *m, const struct survey *
 
     if (s->failed)
         return because_of(OUTCOME_FAILED, s->failed, why);
+    if (m->rollout->company.stage == STAGE_AHEAD && is_ahead(m, s))
+        return because_of(OUTCOME_RETRY, s->lowest, why);
     if (m->rollout->company.stage != STAGE_PASSED || s->progress >= own)
         return OUTCOME_OK;
     return because_of(s->progress == own - 1 ? OUTCOME_NO_VALUE : OUTCOME_RETRY, s->slowest, why);
@@ -158,8 +179,12 @@ static int32_t errand_of(const struct fleet_member *m, const struct survey *s)
     if (s->failed)
         return member_remembers(m, MEMORY_MARKS) && all_are_back(s) ? ERRAND_DROP_MARK
                                                                     : ERRAND_NONE;
+    if (is_ahead(m, s))
+        return ERRAND_START_OVER;
     if (m->rollout->company.stage == STAGE_RECALLED)
         return ERRAND_RECALL;
+    if (!m->rollout->company.counted && member_is(m, F_WAITING | F_ANALYSING))
+        return ERRAND_COUNT_STEPS;
     if (m->rollout->company.stage == STAGE_PASSED && s->progress >= progress_of(m))
         return ERRAND_MOVE;
     if (phase_is_at_rest(m->rollout->stored.phase) && !s->unknown &&

@@ -33,7 +33,9 @@ enum errand {
     ERRAND_NONE,
     ERRAND_GO_BACK,
     ERRAND_DROP_MARK,
+    ERRAND_START_OVER,
     ERRAND_RECALL,
+    ERRAND_COUNT_STEPS, /* it has just been loaded */
     ERRAND_MOVE,
     ERRAND_LOOK /* + step */
 };

@@ -195,7 +195,10 @@
     X(GROUP_READY_SAVE       , "G30" , F_JUMP                        , 0                    , SAVE            , gate_group_ready_enter           , gate_group_ready_answered) \
     X(GROUP_MOVE             , "G30" , F_JUMP                        , 0                    , OTHERS          , gate_group_move_enter            , gate_group_move_answered) \
     /* ... and of a rollout that takes turns */ \
-    X(TURN                   , "G30" , F_JUMP                        , 0                    , OTHERS          , gate_turn_enter                  , gate_turn_answered)
+    X(TURN                   , "G30" , F_JUMP                        , 0                    , OTHERS          , gate_turn_enter                  , gate_turn_answered) \
+    /* a member is too far ahead of its group: before GROUP_NEWS, and between it and LOWERED_SAVE */ \
+    X(AHEAD_PRIMARY          , "G30" , F_JUMP                        , 0                    , PRIMARY_READY   , gate_just_ask                    , gate_ahead_primary_answered) \
+    X(AHEAD_ROUTES           , "G30" , F_JUMP                        , 0                    , ROUTES_SET      , gate_ahead_routes_enter          , gate_ahead_routes_answered)
 /* clang-format on */
 
 enum gate {

@@ -50,6 +50,8 @@ static bool moves_forward(const struct walk *w, enum gate row)
         return w->r->canary < spec_max_weight(w->s);
     if (row == G_AB_ROUTES || row == G_BLUE_GREEN_MIRROR)
         return w->r->status.phase != PHASE_WAITING_PROMOTION; /* that repeats the last iteration */
+    if (row == G_WATCH_ROUTES) /* the watch was stored in an earlier tick, and lacks its users */
+        return pace_is_watching(w->s, &w->r->status);
     return row == G_BLUE_GREEN_SWITCH || row == G_WATCH_SAVE || row == G_PROMOTE;
 }
 
@@ -60,10 +62,21 @@ static bool disturbs(enum gate row)
            row != G_WATCH_ROUTES;
 }
 
+/* The step that the member leaves by this row. */
+static uint16_t step_before(const struct walk *w, enum gate row)
+{
+    const struct status last = {.phase = PHASE_WAITING_PROMOTION};
+
+    if (row == G_PROMOTE)
+        return STEP_PROMOTION;
+    return row == G_WATCH_ROUTES ? step_of(w, &last, WEIGHT_TOTAL)
+                                 : step_of(w, &w->r->status, w->r->canary);
+}
+
 static flow_t before_move(struct walk *w, enum gate row)
 {
     struct company *c = &w->r->company;
-    uint16_t step = row == G_PROMOTE ? STEP_PROMOTION : step_of(w, &w->r->status, w->r->canary);
+    uint16_t step = step_before(w, row);
 
     if (c->stage == STAGE_MOVING && c->step == step)
         return NEXT;
@@ -113,6 +126,9 @@ static flow_t group_comes_first(struct walk *w, enum gate row)
         return has_asked(w, QUESTION_START) ? NEXT : G_GROUP_START;
     if (row == G_ANALYSIS_BEGIN && passed)
         return before_checks(w);
+    if (row == G_WATCH_ROUTES && pace_has_weights(w->s) && w->r->canary < spec_max_weight(w->s) &&
+        primary_may_serve(w))
+        return G_LOST_ROUTES; /* it was starting over, and must not jump past the others */
     if (row == G_CONFIRM_TRAFFIC && passed)
         return G_CANARY_STEP;
     return moves_forward(w, row) && !starts_revert(w) ? before_move(w, row) : NEXT;
@@ -161,7 +177,17 @@ void company_load(struct rollout *r)
         (r->stored.phase == PHASE_PROGRESSING || r->stored.phase == PHASE_WAITING_PROMOTION);
 
     r->company.stage = ready ? STAGE_RECALLED : STAGE_CHECKING;
-    r->company.step = 0;
+    r->company.step = r->company.steps_least = r->company.steps_most = 0;
+    r->company.counted = r->company.climbs = false;
+    r->company.weight = routed_share(r->stored.canary_weight, false) / 2;
+}
+
+void company_follow_routes(struct rollout *r, const struct answer *a)
+{
+    if (a->outcome == OUTCOME_OK && r->ask_kind == ASK_ROUTES_GET)
+        r->company.weight = routed_share(a->canary, false) / 2;
+    if (a->outcome == OUTCOME_OK && r->ask_kind == ASK_ROUTES_SET)
+        r->company.weight = routed_share(r->next_canary, false) / 2;
 }
 
 /* TICK_GROUP does what the group wants, and no more. */
@@ -181,8 +207,39 @@ flow_t group_news_first(struct walk *w, enum gate row)
         return (flow_t)row;
     w->r->company.resume = (uint8_t)row;
     if (has(w, F_WAITING | F_ANALYSING))
-        return G_GROUP_NEWS;
+        return w->r->company.stage == STAGE_AHEAD ? G_AHEAD_PRIMARY : G_GROUP_NEWS;
     return remembers(w, MEMORY_MARKS) && has(w, F_STARTING) ? G_GROUP_ALL_BACK : resume_tick(w);
+}
+
+/* Does the release go step by step, with a primary that users can go back to? */
+static bool goes_by_steps(const struct walk *w)
+{
+    return (phase_facts[w->r->stored.phase] & (F_WAITING | F_ANALYSING)) && !has(w, F_SKIP) &&
+           w->r->command != COMMAND_PROMOTE && !starts_revert(w) &&
+           !(w->r->company.weight == WEIGHT_TOTAL &&
+             remembers(w, MEMORY_CARRIES | MEMORY_PRIMARY_LOST));
+}
+
+/* A member with fewer steps than the others is not behind when it has taken them all. */
+static void note_steps(struct walk *w)
+{
+    const struct status *stored = &w->r->stored;
+    struct company *c = &w->r->company;
+    bool by_steps = stored->phase < PHASE_COUNT && goes_by_steps(w);
+    int32_t weight = c->weight;
+
+    c->steps_least = c->steps_most = 0;
+    c->counted = true;
+    c->climbs = by_steps;
+    if (!by_steps || stored->phase == PHASE_WAITING)
+        return;
+    c->steps_least = step_of(w, stored, weight);
+    if (c->steps_least > 0 && weight < WEIGHT_TOTAL && pace_is_watching(w->s, stored))
+        c->steps_least--;
+    c->steps_most =
+        step_of(w, stored, weight > stored->canary_weight ? weight : stored->canary_weight);
+    c->climbs = pace_has_weights(w->s) ? pace_next_weight(w->s, weight) > 0
+                                       : c->steps_least < pace_iterations(w->s);
 }
 
 /* A member that was let go and is still at its step, as after mirroring, holds nobody up. */
@@ -195,6 +252,8 @@ void company_end_tick(struct walk *w)
     uint16_t step = 0;
 
     c->asked = c->resume = 0;
+    if (c->in_group)
+        note_steps(w);
     if (analysing && c->in_group && (c->stage == STAGE_PASSED || has(w, F_MEND)))
         return;
     if (analysing && c->in_group)
@@ -282,6 +341,39 @@ flow_t gate_group_rejoin_answered(struct walk *w, const struct answer *a)
     return G_PRIMARY_READY;
 }
 
+/* ---- within one step ---- */
+
+static flow_t start_over(struct walk *w, const struct answer *a)
+{
+    add_text(event(w, EVENT_GROUP_AHEAD), a);
+    forget_pass(w, STAGE_CHECKING);
+    return G_AHEAD_ROUTES;
+}
+
+/* A promotion that has begun goes on. So does a release whose users have nowhere else to go. */
+flow_t gate_ahead_primary_answered(struct walk *w, const struct answer *a)
+{
+    bool serves = a->outcome == OUTCOME_OK || a->ready_pods == PODS_SOME;
+
+    if (!serves || a->promoted)
+        forget_pass(w, STAGE_CHECKING);
+    return G_GROUP_NEWS;
+}
+
+flow_t gate_ahead_routes_enter(struct walk *w)
+{
+    return ask_routes(w, WEIGHT_TOTAL, 0, false);
+}
+
+/* If the routes stay as they are, the users on them are still looked after. */
+flow_t gate_ahead_routes_answered(struct walk *w, const struct answer *a)
+{
+    if (gate_lost_routes_answered(w, a) == END)
+        return resume_tick(w);
+    w->r->memory &= ~(uint32_t)(MEMORY_MIRROR_TRIED | MEMORY_PROMOTION_CONFIRMED);
+    return G_LOWERED_SAVE;
+}
+
 /* ---- forward together ---- */
 
 flow_t gate_group_news_enter(struct walk *w)
@@ -301,6 +393,8 @@ flow_t gate_group_news_answered(struct walk *w, const struct answer *a)
 
     if (a->outcome == OUTCOME_FAILED && follows && !(has(w, F_ANALYSING) && starts_revert(w)))
         return go_back(w, a);
+    if (c->stage == STAGE_AHEAD && a->outcome == OUTCOME_RETRY && follows)
+        return start_over(w, a);
     if (c->stage == STAGE_RECALLED && follows && !remembers(w, MEMORY_PAUSED))
         return resume(w);
     if (passed && a->outcome == OUTCOME_OK) {

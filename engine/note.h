@@ -109,7 +109,8 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(GROUP_WAIT, N) \
     X(GROUP_REJOIN, N) \
     X(RB_GROUP, W) \
-    X(GIT_REVERT, N)
+    X(GIT_REVERT, N) \
+    X(GROUP_AHEAD, N)
 /* clang-format on */
 
 enum event_id {

@@ -8,6 +8,11 @@ static int32_t checks_in(const struct spec *s, ms_t length_ms)
     return (int32_t)(spec_checks_until(length_ms, s->analysis.interval_ms) - 1);
 }
 
+int32_t pace_iterations(const struct spec *s)
+{
+    return s->analysis.iterations > 0 ? s->analysis.iterations : FALLBACK_ITERATIONS;
+}
+
 int32_t pace_next_weight(const struct spec *s, int32_t weight)
 {
     int32_t step = spec_next_step(s, weight);
@@ -56,7 +61,7 @@ bool pace_is_watching(const struct spec *s, const struct status *status)
 static int64_t analysis_ticks(const struct spec *s, int32_t *ret_weight)
 {
     int64_t ticks = s->analysis.mirror, watch = pace_watch_checks(s);
-    int64_t iterations = s->analysis.iterations > 0 ? s->analysis.iterations : FALLBACK_ITERATIONS;
+    int64_t iterations = pace_iterations(s);
 
     *ret_weight = WEIGHT_TOTAL;
     if (spec_strategy(s) == STRATEGY_AB && !s->provider_is_kubernetes)

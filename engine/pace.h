@@ -26,6 +26,8 @@ static inline bool pace_counts_per_weight(const struct spec *s)
     return (s->step_length_count > 0 || s->watch_ms > 0) && pace_has_weights(s);
 }
 
+/* How many iterations a release without weights makes. */
+int32_t pace_iterations(const struct spec *s);
 /* The step that follows `weight`; 0 = none does. */
 int32_t pace_next_weight(const struct spec *s, int32_t weight);
 /* How many checks must pass at this weight; at least 1. */

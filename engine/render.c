@@ -93,6 +93,7 @@ static const char *const event_texts[EVENT_COUNT] = {
     [EVENT_M_HELD] = "Halt %N advancement until its metrics can be read, for %a checks at most",
     [EVENT_GROUP_WAIT] = "Halt %N advancement waiting for %e",
     [EVENT_GROUP_REJOIN] = "Retrying the revision of %T together with its group",
+    [EVENT_GROUP_AHEAD] = "Starting %N again at the first step to stay level with %e",
     [EVENT_RB_GROUP] = "Rolling back %N together with %e",
     [EVENT_TURN_WAIT] = "Halt %N advancement waiting for its turn: %e",
     [EVENT_GIT_REVERT] = "Asking for a revert of %T in Git",

@@ -170,6 +170,7 @@ enum group_stage {
     STAGE_RECHECKING, /* it had passed, and this tick checks it again */
     STAGE_MOVING,     /* the group has let it go */
     STAGE_RECALLED,   /* it was ready for the promotion when the last process ended */
+    STAGE_AHEAD,      /* another member is more than one step behind it */
 };
 
 /* A rollout among others (engine/gates_others.c). All zero for one that is alone. */
@@ -182,6 +183,12 @@ struct company {
     uint8_t asked;   /* a bit for each enum fleet_question */
     uint8_t resume;  /* the row to which the detour returns */
     bool has_waited; /* the tick before waited at the same step */
+    /* For the fleet alone, which keeps members within one step. No tick decides by them. */
+    uint8_t weight;       /* that the routes had when they were last read or written */
+    bool counted;         /* a tick of this process has set what follows */
+    bool climbs;          /* it has steps left to take, and has taken `steps_least` */
+    uint16_t steps_least; /* routes and status differ after a crash: the lesser of the two ... */
+    uint16_t steps_most;  /* ... and the greater; 0 if it cannot give its users back */
 };
 
 struct rollout {

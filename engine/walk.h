@@ -131,6 +131,8 @@ flow_t group_news_first(struct walk *w, enum gate row);
 /* What a member stores with its failure, as bits of the memory. */
 uint32_t group_marks(const struct walk *w);
 void company_load(struct rollout *r);
+/* The open ask of a member is answered, which may tell where its users are. */
+void company_follow_routes(struct rollout *r, const struct answer *a);
 void company_end_tick(struct walk *w);
 
 /* ---- engine/gates_revert.c ---- */

@@ -4,7 +4,8 @@
 #include <string.h>
 
 #include "engine/facts.h"
-#include "engine/fleet.h"
+#include "engine/fleet_parts.h"
+#include "engine/pace.h"
 
 #define STEPS_MAX 3 /* a first one, a last one, and one between */
 
@@ -15,9 +16,10 @@ struct couple {
     struct fleet_group group;
     struct fleet_namespace space;
     struct fleet_member members[2];
+    bool checked[2]; /* it has had a regular tick in this process */
     /* Seen from outside: it has moved in this process, and has stood at a gate since it moved. */
     bool running[2], stopped[2];
-    uint32_t mishaps; /* crashes, and pods that were lost with users on them */
+    uint32_t mishaps; /* crashes, new revisions, and pods that were lost with users on them */
 };
 
 struct search {
@@ -36,9 +38,16 @@ static bool is(const struct prove_world *w, uint32_t facts)
     return (phase_facts[w->stored.phase] & facts) != 0;
 }
 
-static bool is_promoted(const struct prove_world *w)
+/* There is no way back from a promotion. A revision that follows a failure is another release. */
+static bool is_over(const struct prove_world *w)
 {
-    return w->primary == w->target;
+    return w->primary == w->target || (is(w, F_FAILED) && w->target != w->stored.applied);
+}
+
+/* Its new revision comes whenever it first ticks. */
+static bool is_late(const struct prove_world *w)
+{
+    return w->stored.phase == PHASE_INITIALIZED;
 }
 
 /* ---- what must hold after each move ---- */
@@ -49,11 +58,21 @@ static bool advances(const struct move *m)
            (m->facts & MOVE_PROMOTED);
 }
 
+/* An A/B test has the same weight at all of its steps. */
+static int32_t progress_of(const struct prove_world *w, const struct spec *spec)
+{
+    if (spec_strategy(spec) != STRATEGY_AB)
+        return prove_weight(w, spec);
+    return w->stored.iterations + (w->stored.phase == PHASE_WAITING_PROMOTION);
+}
+
 static const char *breach_of_group(const struct move *m, const struct prove_world *other)
 {
     const struct prove_world *before = &m->before->world;
-    bool ahead = prove_weight(before, m->spec) > prove_weight(other, m->spec);
+    bool ahead = progress_of(before, m->spec) > progress_of(other, m->spec);
 
+    if (is_late(other))
+        return NULL;
     if ((m->facts & MOVE_PROMOTED) &&
         (ahead || !is(other, F_ANALYSING) || !(other->memory & MEMORY_WAITS_OTHERS)))
         return "a member can be promoted before the others of its group have passed";
@@ -62,6 +81,32 @@ static const char *breach_of_group(const struct move *m, const struct prove_worl
     if (is(other, F_FAILED) && !(m->facts & MOVE_CALL_FAILED) &&
         (!is(&m->now.world, F_FAILED) || (m->facts & MOVE_HAS_USERS)))
         return "a member can go on after another one of its group has failed";
+    return NULL;
+}
+
+/* Is this member more than one step ahead of the other? A new operator first has to look. */
+static bool is_far_ahead(const struct search *s, int who)
+{
+    const struct prove_world *own = &s->now.states[who].world, *other = &s->now.states[!who].world;
+    int32_t next = pace_next_weight(&s->spec, other->canary_weight);
+
+    if (!s->now.checked[0] || !s->now.checked[1] || !is(own, F_ANALYSING) ||
+        !is(other, F_WAITING | F_ANALYSING))
+        return false;
+    if (pace_has_weights(&s->spec))
+        return next > 0 && own->canary_weight > next;
+    return other->stored.phase != PHASE_WAITING_PROMOTION &&
+           other->stored.iterations < pace_iterations(&s->spec) &&
+           own->stored.iterations > other->stored.iterations + 1;
+}
+
+/* Whoever is too far ahead is called at once, and goes back in that tick. */
+static const char *breach_of_distance(const struct search *s, int who, bool was_far_ahead)
+{
+    for (int i = 0; i < 2; i++)
+        if (is_far_ahead(s, i) &&
+            (s->now.members[i].errand == ERRAND_NONE || (i == who && was_far_ahead)))
+            return "a member can stay more than one step ahead of one that has fallen behind";
     return NULL;
 }
 
@@ -132,7 +177,8 @@ static void add_state(struct search *s)
         memset(&m->node.key, 0, sizeof m->node.key);
         m->next_called = NULL;
         m->called = false;
-        m->errand = m->call = 0;
+        m->errand = m->errand == ERRAND_START_OVER ? m->errand : 0;
+        m->call = 0;
     }
     if (word_set_add(&s->keys, key, key_pack(c, sizeof *c, key)) == SET_NONE)
         s->incomplete = PROVE_NO_MEMORY;
@@ -204,6 +250,7 @@ static void play_move(struct search *s, int who, enum tick_kind kind)
     struct prove_reply reply = {0};
     struct prove_state before;
     struct move m;
+    bool was_far_ahead = s->grouped && is_far_ahead(s, who);
 
     fleet_tick_begins(&c->members[who], kind);
     memcpy(&before, &c->states[who], sizeof before);
@@ -223,10 +270,13 @@ static void play_move(struct search *s, int who, enum tick_kind kind)
     s->broken =
         s->grouped ? breach_of_group(&m, &c->states[!who].world) : breach_of_turns(c, &m, who);
     c->mishaps += (uint32_t)(loses_pods(&m) + (reply.kind == REPLY_CRASH));
+    c->checked[who] |= s->grouped && kind == TICK_ANALYSIS;
     if (reply.kind == REPLY_CRASH)
         start_operator(s);
     else
         fleet_update(&c->fleet, &c->members[who]);
+    if (s->grouped && !s->broken)
+        s->broken = breach_of_distance(s, who, was_far_ahead);
     add_state(s);
 }
 
@@ -239,6 +289,28 @@ static void play_all_moves(struct search *s, const struct couple *from, int who,
     }
 }
 
+/* Both members are alike, so it is always the second one that comes late. */
+static bool may_tick(const struct couple *c, int who)
+{
+    const struct prove_world *other = &c->states[!who].world;
+
+    return !is_late(&c->states[who].world) || who == 0 || is(other, F_WAITING | F_ANALYSING);
+}
+
+/* It is the revision under analysis that gets another name, so the states repeat afterwards. */
+static void play_new_revision(struct search *s, const struct couple *from, int who)
+{
+    struct couple pushed;
+
+    if (from->mishaps >= s->options->mishaps || !is(&from->states[who].world, F_ANALYSING) ||
+        !is(&from->states[!who].world, F_ANALYSING))
+        return;
+    memcpy(&pushed, from, sizeof pushed);
+    pushed.mishaps++;
+    pushed.states[who].world.stored.applied = PROVE_REVISION(UINT16_MAX);
+    play_all_moves(s, &pushed, who, TICK_ANALYSIS);
+}
+
 static void explore(struct search *s)
 {
     struct couple from;
@@ -249,17 +321,16 @@ static void explore(struct search *s)
     add_state(s);
     for (uint32_t n = 0; n < s->keys.count && !s->broken && !s->incomplete; n++) {
         key_unpack(word_set_row(&s->keys, n), &from, sizeof from);
-        if (s->grouped &&
-            (is_promoted(&from.states[0].world) || is_promoted(&from.states[1].world)))
-            continue; /* there is no way back from here */
+        if (s->grouped && (is_over(&from.states[0].world) || is_over(&from.states[1].world)))
+            continue;
         for (int who = 0; who < 2; who++) {
-            /* The first member to start calls the other one, which starts before anything else. */
-            if (s->grouped && from.states[!who].world.stored.phase == PHASE_INITIALIZED &&
-                from.states[who].world.stored.phase != PHASE_INITIALIZED)
+            if (s->grouped && !may_tick(&from, who))
                 continue;
             play_all_moves(s, &from, who, TICK_ANALYSIS);
-            if (s->grouped)
+            if (s->grouped) {
                 play_all_moves(s, &from, who, TICK_GROUP);
+                play_new_revision(s, &from, who);
+            }
         }
         if (s->options->must_stop && s->options->must_stop(s->options->ctx))
             s->incomplete = PROVE_NO_TIME;
@@ -309,8 +380,9 @@ void claim_group(struct claiming *c)
 {
     if (c->spec->group)
         claim_of_couple(c, true,
-                        "two such members of a group take each step together, are promoted only "
-                        "when both have passed, and go back within one interval of each other");
+                        "two such members of a group stay within one step even if one is late, "
+                        "are promoted only when both have passed, and go back within one interval "
+                        "of each other");
 }
 
 void claim_turns(struct claiming *c)

@@ -305,6 +305,7 @@ static const struct {
     [EVENT_RB_REFUSED] = {TELLS_CAUSE, WHY_REFUSED, NULL},
     [EVENT_RB_GROUP] = {TELLS_CAUSE, WHY_GROUP, NULL},
     [EVENT_GROUP_WAIT] = {TELLS_HELD, 0, "it waits for "},
+    [EVENT_GROUP_AHEAD] = {TELLS_HELD, 0, "it starts again to stay level with "},
     [EVENT_TURN_WAIT] = {TELLS_HELD, 0, "it waits for its turn: "},
     [EVENT_RBH_YES] = {TELLS_CAUSE, WHY_HOOK, NULL},
     [EVENT_ABORTED] = {TELLS_CAUSE, WHY_PERSON, NULL},

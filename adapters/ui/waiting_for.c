@@ -61,6 +61,7 @@ static const struct meaning meanings[EVENT_COUNT] = {
     [EVENT_M_HELD] = {HOLDER_METRIC, "its metrics cannot be read"},
     [EVENT_M_WAIT] = {HOLDER_METRIC, "%m waits for more requests"},
     [EVENT_GROUP_WAIT] = {HOLDER_GROUP, "it waits for %e"},
+    [EVENT_GROUP_AHEAD] = {HOLDER_GROUP, "it starts again to stay level with %e"},
     [EVENT_RB_GROUP] = {HOLDER_GROUP, "%e failed"},
     [EVENT_TURN_WAIT] = {HOLDER_TURN, "it waits for its turn: %e"},
     [EVENT_NO_STEPS] = {HOLDER_PERSON, "its analysis has no steps: stepWeight, stepWeights or iterations is needed"},

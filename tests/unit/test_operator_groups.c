@@ -24,7 +24,8 @@ static struct life {
     bool all_break_once_promoted;
     int writes, kill_at_write;
     int64_t gap_max, weight_max;
-    int64_t verdict_ms, back_ms; /* when the first member was back, and the last */
+    int64_t verdict_ms, back_ms;      /* when the first member was back, and the last */
+    int64_t apart_ms, apart_since_ms; /* for how long another was over one step ahead of cart */
     int under_way_max;
     char started[64]; /* names, in their order */
 } life;
@@ -78,6 +79,17 @@ static void look_at_weights(void)
         life.gap_max = most - least;
 }
 
+static void look_at_distance(void)
+{
+    bool apart = false;
+
+    for (int i = 0; i < COUNT(names); i++)
+        apart |= is_in("cart", "Progressing") && is_in(names[i], "Progressing") &&
+                 weight_of(names[i]) > weight_of("cart") + 10;
+    life.apart_ms += life.apart_since_ms ? w.now_ms - life.apart_since_ms : 0;
+    life.apart_since_ms = apart ? w.now_ms : 0;
+}
+
 static void look_at_phases(void)
 {
     int under_way = 0;
@@ -105,6 +117,7 @@ static int watched_api(void *self, const struct http_request *req, struct http_r
     code = api.perform(self, req, ret);
     if (writes) {
         look_at_weights();
+        look_at_distance();
         look_at_phases();
     }
     return code;
@@ -222,6 +235,26 @@ START_TEST(killed_anywhere_a_group_is_promoted_as_a_whole)
 }
 END_TEST
 
+static void play_late_member(void)
+{
+    life.all_break_once_promoted = true;
+    opworld_set_image(&w, "web", "app:2");
+    opworld_set_image(&w, "pay", "app:2");
+    opworld_run_restarting(&w, 35000);
+    ck_assert_int_ge(weight_of("web"), 20);
+    opworld_set_image(&w, "cart", "app:2");
+    opworld_run_restarting(&w, 240000);
+    assert_all("Succeeded", 3);
+    ck_assert_int_le(life.apart_ms, 1000);
+    ck_assert(opworld_said(&w, "to stay level with"));
+}
+
+START_TEST(killed_anywhere_a_group_starts_over_with_a_late_member)
+{
+    kill_at_each_write(IN_GROUP, play_late_member);
+}
+END_TEST
+
 static void play_turns(void)
 {
     w.options.limits.all = 1;
@@ -294,6 +327,18 @@ START_TEST(the_record_of_a_group_replays_and_says_why)
     expect_all_the_same();
     ck_assert(opworld_events_hold(&w, "pay.test of group checkout failed"));
     ck_assert(opworld_events_hold(&w, "request-success-rate was"));
+    flown_teardown();
+}
+END_TEST
+
+START_TEST(the_record_of_a_late_member_replays)
+{
+    install_members(IN_GROUP);
+    start_recording((struct flight_options){0});
+    life.kill_at_write = INT32_MAX;
+    play_late_member();
+    stop_recording();
+    expect_all_the_same();
     flown_teardown();
 }
 END_TEST
@@ -390,12 +435,14 @@ static const struct test tests[] = {
     TEST_EACH(a_member_that_leaves_takes_nobody_back, ways_out),
     TEST(flaggers_profile_knows_no_groups),
     TEST(the_record_of_a_group_replays_and_says_why),
+    TEST(the_record_of_a_late_member_replays),
     TEST(the_page_shows_who_waits_for_a_turn),
     TEST(pause_all_holds_everything_and_resume_all_keeps_an_earlier_pause),
     TEST(pause_all_does_not_replace_an_abort),
     GROUP("crashes", .timeout_s = 600),
     TEST(killed_anywhere_a_group_goes_back_together),
     TEST(killed_anywhere_a_group_is_promoted_as_a_whole),
+    TEST(killed_anywhere_a_group_starts_over_with_a_late_member),
     TEST(killed_anywhere_releases_keep_their_limit_and_their_order),
 };
 
