@@ -301,16 +301,6 @@ static bool is_partner(const struct stage *s, const struct watched *w, const str
     return other != w && *group_of(s, w) && strcmp(group_of(s, w), group_of(s, other)) == 0;
 }
 
-/* Has a check of this release failed, or one of another member of its group? */
-static bool has_failed_check(const struct stage *s, const struct watched *w)
-{
-    for (size_t i = 0; i < s->watched_count; i++) {
-        if (s->watched[i].failed > 0 && is_partner(s, w, &s->watched[i]))
-            return true;
-    }
-    return w->failed > 0;
-}
-
 /* ---- over time ---- */
 
 static void count(ms_t *clock, bool runs, bool stands, ms_t ms)
@@ -375,9 +365,11 @@ static void judge_way_back(struct stage *s, struct watched *w, const struct aske
          called = w->called_back &&serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0,
          switched =
              new &&strcmp(w->seen.phase, "Progressing") == 0 && has_gate(s, a, "rollback", true);
+    /* Once the users are back, only the phase is missing. Each refusal may cost it a tick. */
+    int64_t ticks = serves_new(&w->seen) ? 1 : 1 + refusals(s);
 
     count(&w->unwanted_ms, (called || switched) && !is_blocked(s), called || switched, ms);
-    if (w->unwanted_ms > a->interval_ms + excused_ms(s, w))
+    if (w->unwanted_ms > ticks * a->interval_ms + excused_ms(s, w))
         broken(s, RULE_WAY_BACK, w, "a release goes on that was called back");
 }
 
@@ -594,17 +586,30 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
         broken(s, RULE_RELEASES, w, "an edit of the Canary promotes");
 }
 
-/* What no check has failed, and nobody called back, is not rolled back for want of measurements
- * before its deadline, nor before `threshold` checks could have failed. */
-static void judge_end(struct stage *s, struct watched *w, const struct seen *now)
+/* Has a check failed, or has there been none for the deadline and for `threshold` intervals? */
+static bool may_fail(const struct stage *s, const struct watched *w)
 {
     struct asked a = asked_by(s, w);
     bool budget = json_get(annotations_of(s, w), "coalmine.dev/metric-error-budget") != NULL;
     ms_t least_ms = greater(a.threshold * a.interval_ms, budget ? 0 : a.deadline_ms);
 
-    if (strcmp(now->phase, "Failed") == 0 && strcmp(w->seen.phase, "Progressing") == 0 &&
-        !has_failed_check(s, w) && w->unchecked_ms + TICK_MS < least_ms && is_plain(s))
-        broken(s, RULE_JUDGED, w, "a release is rolled back that has not failed");
+    return w->failed > 0 || w->unchecked_ms + TICK_MS >= least_ms;
+}
+
+/* A release that nobody called back is rolled back only for its own fault, or for its group's. */
+static void judge_end(struct stage *s, struct watched *w, const struct seen *now)
+{
+    if (strcmp(now->phase, "Failed") != 0 || strcmp(w->seen.phase, "Progressing") != 0 ||
+        !is_plain(s) || may_fail(s, w))
+        return;
+    for (size_t i = 0; i < s->watched_count; i++) {
+        const struct watched *other = &s->watched[i];
+
+        if (is_partner(s, w, other) &&
+            (may_fail(s, other) || strcmp(other->seen.phase, "Failed") == 0))
+            return;
+    }
+    broken(s, RULE_JUDGED, w, "a release is rolled back that has not failed");
 }
 
 static void judge_start(struct stage *s, struct watched *w, const struct seen *now)
@@ -623,6 +628,7 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     w->begun = now->whole;
     w->again = false;
     w->failed = 0;
+    w->began_needing = asked_by(s, w).checks;
     w->began_with = now->users.ready[SIDE_PRIMARY];
 }
 
@@ -689,6 +695,8 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         struct asked a = asked_by(s, w);
 
         w->promoted_ms = 0;
+        if (w->began_needing > 0 && w->began_needing < a.checks)
+            a.checks = w->began_needing; /* an edit may come too late to add steps */
         w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);
         w->scaled = false;
         w->promoted_pods = now->primary_pods;

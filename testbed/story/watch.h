@@ -52,6 +52,7 @@ struct watched {
     } checked[CHECKED_MAX];
     size_t checked_count;
     unsigned needed;  /* good checks when the primary was overwritten */
+    unsigned began_needing; /* checks for its steps when the release began */
     uint64_t begun;   /* the revision of the last rollout */
     ms_t paused_ms;   /* when a person said so; MS_NEVER = it is not */
     bool called_back; /* a person wants the users of what is under way back */
