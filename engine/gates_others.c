@@ -378,10 +378,6 @@ flow_t gate_ahead_routes_answered(struct walk *w, const struct answer *a)
 
 flow_t gate_group_news_enter(struct walk *w)
 {
-    struct company *c = &w->r->company;
-
-    if (c->stage == STAGE_MOVING && c->step == STEP_PROMOTION)
-        c->stage = STAGE_PASSED; /* the promotion was cut short */
     return ask_others(w, QUESTION_NEWS);
 }
 
