@@ -195,27 +195,43 @@ static bool is_of_routes(const struct story_fault *f)
     return f->plural && strcmp(f->plural, "events") != 0;
 }
 
+static bool is_of_primary(const struct story_fault *f)
+{
+    return f->name && strcmp(f->plural, "deployments") == 0 && strstr(f->name, "-primary");
+}
+
 /* Each of them may have taken a tick. */
 static int64_t refusals(const struct stage *s)
 {
     int64_t count = 0;
 
-    for (size_t i = 0; i < s->past_count; i++)
-        count += is_of_routes(&s->past[i].event->fault) ? s->past[i].met : 0;
+    for (size_t i = 0; i < s->past_count; i++) {
+        const struct story_fault *f = &s->past[i].event->fault;
+
+        count += is_of_routes(f) && !is_of_primary(f) ? s->past[i].met : 0;
+    }
     return count;
 }
 
-/* Does the API server refuse to change any routes just now? */
-static bool is_blocked(const struct stage *s)
+/* Does the API server refuse every request of some kind just now: for the primary, or for others?
+ */
+static bool is_refusing(const struct stage *s, bool primary)
 {
     for (size_t i = 0; i < s->past_count; i++) {
         const struct story_fault *f = &s->past[i].event->fault;
 
-        if (is_of_routes(f) && f->holds == NULL && f->times < 0 &&
+        if (is_of_routes(f) && is_of_primary(f) == primary && f->holds == NULL && f->times < 0 &&
             (f->for_ms == MS_NEVER || stage_now(s) < s->past[i].at_ms + f->for_ms))
             return true;
     }
     return false;
+}
+
+/* Can users not be moved just now? A frozen primary is no excuse: it keeps nobody from going back.
+ */
+static bool is_blocked(const struct stage *s)
+{
+    return is_refusing(s, false);
 }
 
 /* Does the server refuse every change of the routes but that of their weights? */
@@ -379,8 +395,10 @@ static void judge_waiting(struct stage *s, struct watched *w, const struct asked
     bool waits = strcmp(w->seen.phase, "Progressing") == 0 && !serves_new(&w->seen) &&
                  w->seen.lacks_pods && !w->seen.alike && w->seen.users.ready[SIDE_PRIMARY] > 0,
          stands = waits && (is_halted(s, w) || is_blocked(s) || only_weights_change(s));
-    ms_t deadline_ms = greater(a->deadline_ms, w->seen.updates[SIDE_CANARY] ? UPDATE_MS : 0);
+    ms_t deadline_ms;
 
+    w->rolled = !is_rest(w->seen.phase) && (w->rolled || w->seen.updates[SIDE_CANARY]);
+    deadline_ms = greater(a->deadline_ms, w->rolled ? UPDATE_MS : 0);
     count(&w->waiting_ms, waits && !stands, stands, ms);
     if (w->waiting_ms >
         greater(deadline_ms, a->threshold * a->interval_ms) + 2 * a->interval_ms + excused_ms(s, w))
@@ -545,7 +563,7 @@ static void judge_return(struct stage *s, struct watched *w, const struct users 
     const struct users *was = &w->seen.users;
     size_t needed = (w->served * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
 
-    if (was->known && !foreign && !is_blocked(s) && !now->fixed &&
+    if (was->known && !foreign && !is_blocked(s) && !is_refusing(s, true) && !now->fixed &&
         now->share[SIDE_CANARY] < was->share[SIDE_CANARY] && now->ready[SIDE_PRIMARY] < needed &&
         now->ready[SIDE_CANARY] > 0 && w->awaited_ms < PATIENCE_MS - SLACK_MS)
         broken(s, RULE_ENOUGH, w, "users come back to a primary that has not the pods for them");

@@ -60,6 +60,7 @@ struct watched {
     char started[24]; /* the version that the status names */
     char aborted[24]; /* the version that ended so; nobody has wanted it since */
     unsigned failed;  /* checks of the release under way */
+    bool rolled;      /* its pods have had a rolling update, which may not be over */
     bool unseen;      /* the target was changed during a pause */
     bool misled;      /* another hand has led the users where they are */
     ms_t edited_ms;   /* when the Canary was edited last */
