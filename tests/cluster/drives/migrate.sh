@@ -7,36 +7,8 @@
 . "$cluster/provider_apps.sh"
 # shellcheck source=../every_phase.sh
 . "$cluster/every_phase.sh"
-# shellcheck source=../../support/page.sh
-. "$root/tests/support/page.sh"
-bin=${BIN:-${XDG_CACHE_HOME:-$HOME/.cache}/coalmine/cluster}
-[ -x "$bin/flagger" ] || { echo "skipped migrate: no Flagger in $bin"; exit 77; }
-charts=$(cd "$cluster/flagger" && go list -m -f '{{.Dir}}' github.com/fluxcd/flagger)/charts
-home=flagger-system
-export KUBECONFIG=$config
-follow() { # HEADING
-    page_commands "$root/docs/operations/migrate.md" "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
-    (cd "$dir" && ln -sfn "$root/charts" charts && bash -euo pipefail "$dir/commands") >"$dir/follow.log" 2>&1 || fail "'$1': $(tail -n 3 "$dir/follow.log")"
-}
-arguments() { # DEPLOYMENT: of its container, one a line
-    k -n $home get deployment "$1" -o json | jq -r '.spec.template.spec.containers[0] | ((.command // []) + (.args // []))[] | select(startswith("-"))'
-}
-flagger() {
-    mapfile -t args < <(arguments flagger)
-    "$bin/flagger" "${args[@]}" -kubeconfig "$config" -namespace "$ns" -port "$("$cluster/free_port")" >>"$dir/flagger.log" 2>&1 &
-    program=$!
-    pids+=("$program")
-}
-coalmine() { # under the rights of the chart
-    mapfile -t args < <(arguments coalmine)
-    mine=$dir/coalmine.kubeconfig
-    k config view --raw --minify --flatten >"$mine"
-    kubectl --kubeconfig "$mine" config set-credentials coalmine --token="$(k -n $home create token coalmine --duration 6h)" >/dev/null || fail "no token"
-    kubectl --kubeconfig "$mine" config set-context --current --user=coalmine >/dev/null
-    "$build/coalmine" operator "${args[@]}" --kubeconfig "$mine" --namespace "$ns" --port "$("$cluster/free_port")" 2>>"$dir/coalmine.log" &
-    program=$!
-    pids+=("$program")
-}
+# shellcheck source=../both_operators.sh
+. "$cluster/both_operators.sh"
 tidy() { # what the charts made is not of this drive's namespace
     helm uninstall coalmine -n $home
     helm uninstall flagger -n $home
@@ -46,10 +18,7 @@ trap 'tidy; finish' EXIT
 stand_in_crds
 helm install flagger "$charts/flagger" -n $home --create-namespace --skip-crds --set meshProvider=istio --set "metricsServer=$PROMETHEUS" \
     --set selectorLabels='team\,app' >/dev/null || fail "Flagger's chart"
-for kind in apis/apps/v1/deployments api/v1/services apis/networking.k8s.io/v1/ingresses apis/networking.istio.io/v1beta1/virtualservices; do
-    kubectl get --raw "/${kind%/*}/namespaces/$ns/${kind##*/}?watch=1&resourceVersion=0&timeoutSeconds=9000" >"$dir/${kind##*/}.watch" &
-    pids+=($!)
-done
+watch_routes
 loadtester
 flagger
 phases_install
@@ -136,8 +105,6 @@ phases_ended back "$dir/flagger.log"
 want "the analyses that began again" "$(grep ^back "$dir/foretold")" restarted flagger.log
 ok "Flagger ends Coalmine's releases"
 
-# The garbage collector removes the routes and the primary of a deleted Canary in any order.
-nowhere() { jq -rs -f "$cluster/nowhere.jq" "$dir"/*.watch | grep -v terminating; }
 stop "$program"
 # Take pods away on purpose, to prove that the watches would have seen it.
 patch_spec deployment fresh-primary '{"replicas": 0}'
