@@ -113,6 +113,9 @@ numbers() {
 }
 queries=0
 for board in "$files"/dashboards/*.json; do
+    # Without colours of its own, Grafana paints a number green below 80 and red from there.
+    jq -e 'all(.panels[] | select(.type == "stat" and .options.colorMode != "none"); .fieldConfig.defaults | .mappings or .thresholds)' "$board" >/dev/null ||
+        fail "$board has a number in Grafana's default colours"
     [ "${board##*/}" != sides.json ] || continue # it needs the series of meshes: tests/unit/test_builtin_series.c
     jq -r '(.panels[].targets[].expr), (.templating.list[].query.query? // empty | capture("^label_values\\((?<q>.*), *[a-z]+\\)$").q)' "$board" >"$dir/queries" ||
         fail "$board cannot be read"

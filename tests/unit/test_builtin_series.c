@@ -222,9 +222,11 @@ END_TEST
 
 static const char *with_variables(const char *query, const struct series *s)
 {
+    /* Users fill in the Service only if its name differs. */
+    const char *service = strcmp(s->service, s->target) != 0 ? s->service : "";
     const char *variables[][2] = {{"${namespace}", "prod"},
                                   {"${name}", s->target},
-                                  {"${service}", s->service},
+                                  {"${service}", service},
                                   {"${ingress}", arena_printf(arena, "in-%s", s->target)},
                                   {"$__rate_interval", "1m"}};
 
