@@ -193,7 +193,8 @@ networkPolicy:
 
 # ---- watching the operator -------------------------------------------------------------------------------------------
 
-# For the Prometheus operator. Empty namespaces = that of the release.
+# For the Prometheus operator. Empty namespaces = that of the release. The alerts and dashboards below need honorLabels: true; without it,
+# the label `namespace` names the operator's namespace instead of the Canary's.
 podMonitor:
   enabled: false
   namespace: ""
