@@ -1,9 +1,9 @@
 /* Write docs/reference/cli.md. What several verbs share stands once, at the end of the page. */
 #include "adapters/cli/frame.h"
 
-#include <ctype.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/cli/help_text.h"
 
 static bool stands_in(const struct help_entry *e, const char *file)
@@ -100,9 +100,9 @@ static void shared_link(FILE *out, const char *file)
 {
     struct help_entry title = help_text(file, "title");
 
-    fprintf(out, "[%c%s](#", tolower((unsigned char)title.text[0]), title.text + 1);
+    fprintf(out, "[%c%s](#", lower(title.text[0]), title.text + 1);
     for (const char *p = title.text; *p; p++)
-        putc(*p == ' ' ? '-' : tolower((unsigned char)*p), out);
+        putc(*p == ' ' ? '-' : lower(*p), out);
     putc(')', out);
 }
 
