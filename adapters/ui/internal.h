@@ -2,7 +2,7 @@
 #ifndef COALMINE_UI_INTERNAL_H
 #define COALMINE_UI_INTERNAL_H
 
-#include "adapters/http/beside.h"
+#include "adapters/http/offload.h"
 #include "adapters/kube/cache.h"
 #include "adapters/ui/rows.h"
 #include "adapters/ui/users.h"
@@ -21,7 +21,7 @@ struct ui {
     struct open_gates *gates; /* NULL = no load tester is asked */
     uint64_t tasks[3];
     struct cond changed;   /* something is to be told, or all of it ends */
-    struct beside *beside; /* for what takes long */
+    struct offload *offload; /* for what takes long */
     bool stopping;
     int64_t visited_ms; /* when somebody last used the JSON interface, by mono_ms */
     bool events_failed; /* do not wait for their list */

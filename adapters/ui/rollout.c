@@ -139,7 +139,7 @@ static void add_past(struct asked *a, cJSON *detail)
     cJSON *past = NULL, *why = NULL;
 
     if (a->ui->o.record)
-        (void)beside_run(a->ui->beside, read_past, &r);
+        (void)offload_run(a->ui->offload, read_past, &r);
     if (r.rc == 0) {
         past = json_parse(strbuf_str(&r.past), r.past.len, NULL);
         why = json_parse(strbuf_str(&r.why), r.why.len, NULL);

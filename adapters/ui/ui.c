@@ -68,7 +68,7 @@ static void run_play(void *arg)
 {
     struct playing *p = arg;
 
-    if (beside_run(p->ui->beside, play, p) == 0)
+    if (offload_run(p->ui->offload, play, p) == 0)
         ui_answer(p->call, p->status, &p->json);
     else
         ui_refuse(p->call, 503, "too many simulations are running");
@@ -373,8 +373,8 @@ struct ui *ui_new(const struct ui_options *options)
     ui->o = *options;
     ui->canaries = ui->o.canaries;
     ui->events = ui->o.events;
-    ui->beside = beside_new(ui->o.loop, THREADS);
-    if (ui->beside && (!ui->o.kube || open_cluster(ui))) {
+    ui->offload = offload_new(ui->o.loop, THREADS);
+    if (ui->offload && (!ui->o.kube || open_cluster(ui))) {
         ui->users = (struct users){.kube = ui->kube,
                                    .user_header = ui->o.user_header,
                                    .groups_header = ui->o.groups_header};
@@ -413,7 +413,7 @@ void ui_free(struct ui *ui)
     open_gates_free(ui->gates);
     users_release(&ui->users);
     kube_client_free(ui->kube);
-    beside_free(ui->beside);
+    offload_free(ui->offload);
     rows_release(&ui->rows);
     free(ui->changes);
     free(ui);
