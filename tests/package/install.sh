@@ -13,7 +13,7 @@ prefix=$work/prefix
 make -s BUILD="$build" PREFIX="$prefix" install >"$work/log" 2>&1 || { cat "$work/log"; exit 1; }
 coalmine=$prefix/bin/coalmine
 "$coalmine" --help >"$work/texts"
-for verb in $("$coalmine" --help | sed -n '/^Verbs:/,/^$/s/^  \([a-z]*\) .*/\1/p'); do
+for verb in $("$coalmine" --help | sed -n 's/^  \([a-z][a-z]*\)  .*/\1/p'); do
     "$coalmine" "$verb" --help
 done >>"$work/texts"
 "$coalmine" simulate --comply=zzzzzzzzzzzz x.yaml 2>>"$work/texts"
