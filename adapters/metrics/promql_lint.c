@@ -1,6 +1,8 @@
 /* The grammar of PromQL: check a query's syntax and types, and build its tree. */
 #include "adapters/metrics/promql_lint.h"
 
+#include <assert.h>
+
 #include "adapters/metrics/promql_functions.h"
 #include "adapters/metrics/promql_scan.h"
 #include "engine/num.h"
@@ -594,5 +596,6 @@ struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t le
     struct promql_scan l = {.arena = arena, .text = text, .len = len};
     struct promql_tree *t = read_query(&l);
 
+    assert(l.stopped || t != &l.nothing); /* only a stopped scan returns the stand-in */
     return l.stopped || arena_failed(arena) ? NULL : t;
 }
