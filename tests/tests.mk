@@ -67,6 +67,7 @@ CHECK_SCRIPTS := \
 	tests/docs/examples.pl \
 	tests/docs/links.pl \
 	tests/docs/mistakes.sh \
+	tests/docs/shell.sh \
 	tests/fuzz/replay.sh \
 	tests/plants/check.sh \
 	tests/proofs/check.sh \

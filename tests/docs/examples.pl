@@ -1,6 +1,6 @@
 #!/usr/bin/env perl
-# commands.sh runs the ```console blocks. Commands in ```sh blocks and in sentences need a cluster or the reader's own
-# files, so this checks what can be known without: shell syntax, verbs, options, choices, make targets, files of ours.
+# commands.sh and shell.sh run the blocks. For commands in sentences, and those that cannot run here, this checks what can be known
+# without running them: shell syntax, verbs, options, choices, make targets, files of ours.
 use strict;
 use warnings;
 use FindBin;

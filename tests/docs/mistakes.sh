@@ -33,4 +33,15 @@ example 'coalmine test scenarios/gone.yaml' 'there is no scenarios/gone.yaml'
 example 'make everything' 'no target everything'
 example 'echo "open' 'not valid shell'
 finds tests/docs/examples.pl 'no option --now' "Run \`coalmine abort --now\`."
+
+export TOOLS= # no kubectl is needed
+block() { finds tests/docs/shell.sh "$1" '# Page' "$2" "${fence}sh" "${@:3}" "$fence"; } # MESSAGE LINE-ABOVE COMMAND...
+block 'gone.yaml: No such file' '' 'coalmine explain canary.yaml' 'coalmine explain gone.yaml' 'true'
+block 'no-such-program: command not found' '' 'no-such-program | cat'
+block 'exit 1: false' '' 'exit 5 # needs root' 'false'
+block 'no test tests/gone.sh' '<!-- run by: tests/gone.sh -->' 'true'
+printf '#!/bin/sh\n' >other.sh && chmod +x other.sh
+block 'other.sh does not read this page' '<!-- run by: other.sh -->' 'true'
+echo 'grep "coalmine check" docs/page.md' >>other.sh
+block 'other.sh does not run: coalmine explain' '<!-- run by: other.sh -->' 'coalmine check deploy/' 'coalmine explain canary.yaml'
 exit $failed
