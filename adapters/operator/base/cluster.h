@@ -100,6 +100,8 @@ void cluster_rest(struct controller *o, bool all);
 void touched_read(struct job *j, const struct feed *f, const char *ns, const char *name);
 void touched_add(const struct feed *f, const char *ns, const char *name);
 void touched_by_us(const struct feed *f, const char *ns, const char *name);
+/* Has this Canary read an object whose change nobody has taken yet? */
+bool touched_concerns(const struct job *j);
 /* Call `found` for each Canary that has read a changed object, and forget the changes. */
 void touched_take(struct controller *o, void (*found)(struct job *j));
 

@@ -64,6 +64,17 @@ void touched_by_us(const struct feed *f, const char *ns, const char *name)
         t->objects[i] = t->objects[--t->count];
 }
 
+bool touched_concerns(const struct job *j)
+{
+    const struct touched *t = &j->op->cluster.touched;
+
+    for (size_t i = 0; i < HASHES_IN(j->reads.routing) && j->reads.routing[i] != 0; i++) {
+        if (index_of(t->objects, t->count, j->reads.routing[i]) < t->count)
+            return true;
+    }
+    return false;
+}
+
 static int by_value(const void *a, const void *b)
 {
     uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;

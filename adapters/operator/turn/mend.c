@@ -29,6 +29,29 @@ int64_t mend_look(struct controller *o, int64_t now)
     return t->count > 0 ? t->since_ms + GATHER_MS : INT64_MAX;
 }
 
+/*
+ * Changes are gathered for a moment, but not past a tick. The analysis would take one more step in
+ * the routes for its own, whose status was lost in a crash.
+ */
+bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
+{
+    return j->turn->mend.due_ms <= now || (before_tick && touched_concerns(j));
+}
+
+/*
+ * The first tick with a spec sets Services and routes up, and from then on their changes are
+ * noticed. A Canary that is paused or held does not get that far, so a TICK_MEND has to.
+ */
+void mend_after_tick(struct job *j)
+{
+    struct mending *m = &j->turn->mend;
+
+    if (m->edited && j->loaded && deviates(&j->op->o, USERS_FOLLOW_PODS) &&
+        ((j->rollout->memory & MEMORY_PAUSED) || j->turn->held))
+        m->due_ms = op_now_ms(j->op);
+    m->edited = false;
+}
+
 void mend_run(struct job *j)
 {
     j->turn->mend.due_ms = INT64_MAX;

@@ -152,9 +152,9 @@ static void run_due_tick(struct job *j, int64_t now)
 
     histogram_add(&j->op->tell->figures.tick_delay, late_ms > 0 ? (double)late_ms / 1000 : 0);
     keep_pace(j, now);
-    j->turn->mend.edited = false;
     if (job_tick(j, TICK_ANALYSIS)) /* if not, it comes again after the command */
         job_move_on(j, op_now_ms(j->op));
+    mend_after_tick(j);
     if (j->turn->left_overs > 0 && j->turn->left_overs < COLLECTED_TRIES &&
         j->turn->next_ms != INT64_MAX)
         j->turn->next_ms = earlier(j->turn->next_ms, op_now_ms(j->op) + COLLECTED_MS);
@@ -176,7 +176,7 @@ static void run_job(void *arg)
             finalize(j);
         if (!j->gone && j->wishes && j->turn->wish_ms <= now && j->turn->state != JOB_CHANGED)
             (void)job_tick(j, TICK_COMMAND);
-        if (!j->gone && j->turn->mend.due_ms <= now)
+        if (!j->gone && mend_is_due(j, now, tick_is_due(j, now)))
             mend_run(j);
         if (j->turn->called && job_has_ticks(j) && !command_stands(j))
             others_follow_call(j);

@@ -171,6 +171,10 @@ void survey_note(struct tick *t, const struct status *before);
 
 /* Make the Canaries due that are affected. Returns when to call this again; INT64_MAX = never. */
 int64_t mend_look(struct controller *o, int64_t now);
+/* Is a TICK_MEND due? `before_tick` says that a tick of the analysis comes next. */
+bool mend_is_due(const struct job *j, int64_t now, bool before_tick);
+/* A tick of the analysis has ended. */
+void mend_after_tick(struct job *j);
 /* Begin the TICK_MEND that is due; and what such a tick does. */
 void mend_run(struct job *j);
 void mend_tick(struct tick *t);
