@@ -531,7 +531,7 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms)
     judge_primary(s, w, &a, ms);
     count(&w->ahead_ms, is_ahead(s, w, &a), false, ms);
     count(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);
-    count(&w->awaited_ms, w->seen.primary_pods >= (int64_t)w->served, false, ms);
+    count(&w->awaited_ms, w->seen.wanted[SIDE_PRIMARY] >= (int64_t)w->served, false, ms);
 }
 
 /* ---- with each write ---- */
@@ -554,13 +554,21 @@ static void judge_pods(struct stage *s, struct watched *w, const struct simkube_
         w->served = (size_t)now; /* the manifest wants fewer */
 }
 
+/* The ready pods of a side, without those that a rolling update adds for a moment. */
+static size_t lasting_pods(const struct seen *seen, enum story_side side)
+{
+    size_t ready = seen->users.ready[side], wanted = (size_t)seen->wanted[side];
+
+    return seen->updates[side] && ready > wanted ? wanted : ready;
+}
+
 /*
  * Users come back to the primary: it has as many pods as served them, or has asked for them a
  * minute ago, or the others have none, or the server refuses them.
  */
-static void judge_return(struct stage *s, struct watched *w, const struct users *now, bool foreign)
+static void judge_return(struct stage *s, struct watched *w, const struct seen *seen, bool foreign)
 {
-    const struct users *was = &w->seen.users;
+    const struct users *was = &w->seen.users, *now = &seen->users;
     size_t needed = (w->served * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
 
     if (was->known && !foreign && !is_blocked(s) && !is_refusing(s, true) && !now->fixed &&
@@ -568,7 +576,7 @@ static void judge_return(struct stage *s, struct watched *w, const struct users 
         now->ready[SIDE_CANARY] > 0 && w->awaited_ms < PATIENCE_MS - SLACK_MS)
         broken(s, RULE_ENOUGH, w, "users come back to a primary that has not the pods for them");
     if (now->known && (now->share[SIDE_PRIMARY] == 0 || now->share[SIDE_CANARY] == 0))
-        w->served = now->ready[now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY];
+        w->served = lasting_pods(seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
 }
 
 /* Blue/green moves all users on a yes, and copies in the next tick. */
@@ -669,7 +677,8 @@ static void judge_abort(struct stage *s, struct watched *w, const struct seen *n
      * after its target was reverted: then it is not the one that the primary runs. */
     if (!is_rest(w->seen.phase) && now->revision[SIDE_PRIMARY] == now->revision[SIDE_CANARY] &&
         strcmp(w->started, now->version[SIDE_PRIMARY]) == 0 &&
-        (int64_t)now->users.ready[SIDE_PRIMARY] >= now->primary_pods && !now->updates[SIDE_PRIMARY])
+        (int64_t)now->users.ready[SIDE_PRIMARY] >= now->wanted[SIDE_PRIMARY] &&
+        !now->updates[SIDE_PRIMARY])
         broken(s, obeyed ? RULE_WORD : RULE_JUDGED, w, "what the primary runs is rolled back to itself");
 }
 
@@ -691,7 +700,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
     if (s->story->rules == 0 || !now->there)
         return;
     judge_pods(s, w, write);
-    judge_return(s, w, &now->users, is_foreign(write));
+    judge_return(s, w, now, is_foreign(write));
     judge_word(s, w, now, is_foreign(write));
     judge_group(s, w, now, is_foreign(write));
     judge_start(s, w, now);
@@ -717,7 +726,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
             a.checks = w->began_needing; /* an edit may come too late to add steps */
         w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);
         w->scaled = false;
-        w->promoted_pods = now->primary_pods;
+        w->promoted_pods = now->wanted[SIDE_PRIMARY];
     }
     if (!serves_new(now))
         w->called_back = false;

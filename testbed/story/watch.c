@@ -60,17 +60,17 @@ static struct seen see(const struct stage *s, const char *name)
         return now;
     now.users = users_of(s->k, canary);
     for (int i = 0; i < SIDES; i++) {
+        const cJSON *deployment;
         char workload[200];
 
         snprintf(workload, sizeof(workload), "%s%s", target, i == SIDE_PRIMARY ? "-primary" : "");
         snprintf(now.version[i], sizeof(now.version[i]), "%s", stage_version(s, workload));
         now.revision[i] = watch_revision(s, workload, s->options.config_tracking);
-        now.updates[i] = updates(simkube_get(s->k, "apps", "deployments", STORY_NS, workload));
+        deployment = simkube_get(s->k, "apps", "deployments", STORY_NS, workload);
+        now.updates[i] = updates(deployment);
+        now.wanted[i] = json_int(json_get(deployment, "spec"), "replicas", 0);
     }
     snprintf(primary, sizeof(primary), "%s-primary", target);
-    now.primary_pods = json_int(
-        json_get(simkube_get(s->k, "apps", "deployments", STORY_NS, primary), "spec"), "replicas",
-        0);
     now.whole = watch_revision(s, target, true);
     now.alike = now.revision[SIDE_PRIMARY] == now.revision[SIDE_CANARY] ||
                 (strcmp(now.version[SIDE_PRIMARY], now.version[SIDE_CANARY]) == 0 &&

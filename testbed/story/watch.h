@@ -20,7 +20,7 @@ struct seen {
     uint64_t whole;           /* the target's with its configs, tracked or not */
     bool alike;               /* both sides run the same */
     char phase[24];
-    int64_t primary_pods; /* that are asked for */
+    int64_t wanted[SIDES]; /* pods */
     bool lacks_pods; /* the target has fewer of its newest kind than it asks for */
     bool updates[SIDES]; /* it has old and new pods */
 };
