@@ -124,56 +124,18 @@ static char *with_bases(char *text, bool raw)
     return strbuf_detach(&out);
 }
 
-/* The first block below a heading. `*ret_info` is what follows its three backticks. */
-static char *block_below(const char *page, const char *heading, const char **ret_info)
+char *page_fragment(const char *page, bool fixed, char *ret_info, size_t info_size)
 {
-    const char *at = strstr(page, heading), *end;
+    struct strbuf side = STRBUF_INIT;
+    const char *line = strstr(page, "```diff");
+    char *text, *whole;
 
-    ck_assert_msg(at != NULL, "no '%s'", heading);
-    at = strstr(at, "```");
-    ck_assert_msg(at != NULL, "no block below '%s'", heading);
-    *ret_info = at + 3;
-    at += strcspn(at, "\n") + 1;
-    end = strstr(at, "\n```");
-    ck_assert(end != NULL);
-    return strndup(at, (size_t)(end - at) + 1);
-}
-
-/* `diff` is one hunk, whose old lines must stand in the text exactly once. */
-static char *patched(const char *text, const char *diff)
-{
-    struct strbuf old = STRBUF_INIT, made = STRBUF_INIT, out = STRBUF_INIT;
-    const char *at;
-
-    for (size_t len; *diff; diff += len + 1) {
-        len = strcspn(diff, "\n");
-        if (*diff != '+')
-            strbuf_add(&old, diff + 1, len);
-        if (*diff != '-')
-            strbuf_add(&made, diff + 1, len);
-    }
-    at = strstr(text, strbuf_str(&old));
-    ck_assert_msg(at && !strstr(at + 1, strbuf_str(&old)), "not once in the example:\n%s",
-                  strbuf_str(&old));
-    strbuf_addf(&out, "%.*s%s%s", (int)(at - text), text, strbuf_str(&made), at + old.len);
-    strbuf_release(&old);
-    strbuf_release(&made);
-    return strbuf_detach(&out);
-}
-
-char *page_fragment(const char *page, const char *heading, char *ret_info, size_t info_size)
-{
-    const char *info;
-    char *text = block_below(page, heading, &info), *whole;
-
-    if (strncmp(info, "diff", 4) == 0) {
-        char *diff = text, *example = block_below(page, "## Example", &info);
-
-        text = patched(example, diff);
-        free(example);
-        free(diff);
-    }
-    snprintf(ret_info, info_size, "%.*s", (int)strcspn(info, "\n"), info);
+    ck_assert_msg(line != NULL, "no diff in: %s", page);
+    snprintf(ret_info, info_size, "%.*s", (int)strcspn(line, "\n"), line);
+    while ((line = strchr(line, '\n')) != NULL && *++line != '`')
+        if (*line != (fixed ? '-' : '+'))
+            strbuf_add(&side, line + 1, strcspn(line, "\n"));
+    text = strbuf_detach(&side);
     whole = with_bases(text, strstr(ret_info, "raw") != NULL);
     free(text);
     return whole;

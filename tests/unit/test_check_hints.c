@@ -141,8 +141,7 @@ static bool same_words(const char *a, const char *b)
 static bool on_its_page(const struct finding *f)
 {
     char info[80];
-    char *text =
-        page_fragment(check_page(check_rules[f->rule].id), "## Example", info, sizeof info);
+    char *text = page_fragment(check_page(check_rules[f->rule].id), false, info, sizeof info);
     struct check *c = check_fragment(text, info);
     const struct findings *all = check_findings(c);
     bool yes = false;

@@ -18,25 +18,25 @@ static void dump(const struct check *c)
     strbuf_release(&b);
 }
 
-static struct check *check_section(int rule, const char *heading, char **ret_text)
+static struct check *check_side(int rule, bool fixed, char **ret_text)
 {
     const char *page = check_page(check_rules[rule].id);
     char info[80];
 
     ck_assert_msg(page != NULL, "%s has no page", check_rules[rule].id);
-    *ret_text = page_fragment(page, heading, info, sizeof info);
+    *ret_text = page_fragment(page, fixed, info, sizeof info);
     return check_fragment(*ret_text, info);
 }
 
-static void walk(int rule, const char *heading, bool wanted)
+static void walk(int rule, bool fixed)
 {
     char *text;
-    struct check *c = check_section(rule, heading, &text);
+    struct check *c = check_side(rule, fixed, &text);
 
-    if (has_rule(c, (enum rule_id)rule) != wanted) {
+    if (has_rule(c, (enum rule_id)rule) == fixed) {
         dump(c);
-        ck_abort_msg("%s %s on its %s:\n%s", check_rules[rule].id, wanted ? "is silent" : "fires",
-                     heading + 3, text);
+        ck_abort_msg("%s %s:\n%s", check_rules[rule].id,
+                     fixed ? "fires on its fix" : "is silent on its example", text);
     }
     check_free(c);
     free(text);
@@ -44,21 +44,20 @@ static void walk(int rule, const char *heading, bool wanted)
 
 START_TEST(the_example_of_each_page_fires)
 {
-    walk(_i, "## Example", true);
+    walk(_i, false);
 }
 END_TEST
 
 START_TEST(the_fix_of_each_page_is_silent)
 {
-    walk(_i, "## Fix", false);
+    walk(_i, true);
 }
 END_TEST
 
 START_TEST(the_fix_of_each_page_leads_to_nothing_new)
 {
     char *text, *mended;
-    struct check *before = check_section(_i, "## Example", &text),
-                 *after = check_section(_i, "## Fix", &mended);
+    struct check *before = check_side(_i, false, &text), *after = check_side(_i, true, &mended);
     const struct findings *left = check_findings(after);
 
     for (size_t i = 0; i < left->count; i++)
