@@ -96,11 +96,11 @@ void recorded_write_summary(struct strbuf *out, const struct recorded_change *c)
         strbuf_adds(out, c->asked ? "none" : "–");
         return;
     }
-    strbuf_addf(out, "%s%llu of %llu%s would have ended otherwise", c->flipped > 0 ? "**" : "",
+    strbuf_addf(out, "%s%llu of %llu%s would have ended differently", c->flipped > 0 ? "**" : "",
                 (unsigned long long)c->flipped, (unsigned long long)c->releases,
                 c->flipped > 0 ? "**" : "");
     if (c->unknown > 0)
-        strbuf_addf(out, ", of %llu nobody knows", (unsigned long long)c->unknown);
+        strbuf_addf(out, ", %llu unknown", (unsigned long long)c->unknown);
 }
 
 void recorded_write_markdown(struct strbuf *out, const struct recorded_change *c)
@@ -117,10 +117,10 @@ void recorded_write_text(struct strbuf *out, const struct recorded_change *c)
 {
     if (!c->asked)
         return;
-    strbuf_addf(out, "recorded releases: %llu of %llu would have ended otherwise",
+    strbuf_addf(out, "recorded releases: %llu of %llu would have ended differently",
                 (unsigned long long)c->flipped, (unsigned long long)c->releases);
     if (c->unknown > 0)
-        strbuf_addf(out, ", of %llu nobody knows", (unsigned long long)c->unknown);
+        strbuf_addf(out, ", %llu unknown", (unsigned long long)c->unknown);
     strbuf_addf(out, "\n%s", strbuf_str(&c->text));
     if (c->flipped > LINES_MAX)
         strbuf_addf(out, "  … and %llu more\n", (unsigned long long)(c->flipped - LINES_MAX));

@@ -1,4 +1,5 @@
-/* adapters/cli/diff_record.h — releases out of flight records: which would have ended otherwise? */
+/* adapters/cli/diff_record.h — releases out of flight records: which would have ended differently?
+ */
 #ifndef COALMINE_CLI_DIFF_RECORD_H
 #define COALMINE_CLI_DIFF_RECORD_H
 

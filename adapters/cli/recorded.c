@@ -100,8 +100,9 @@ bool recorded_plays(const char *name, const struct strbuf *text, struct arena *a
     if (ok && s->run_count > 0)
         play(&s->runs[0], record, &found);
     for (size_t i = 0; i < found.count; i++)
-        fprintf(stderr, "%s:%u: it plays otherwise than it was: %s\n%s", name, found.items[i].line,
-                found.items[i].what, found.items[i].detail ? found.items[i].detail : "");
+        fprintf(stderr, "%s:%u: the scenario differs from the real release: %s\n%s", name,
+                found.items[i].line, found.items[i].what,
+                found.items[i].detail ? found.items[i].detail : "");
     record_release(&own);
     scenario_free(s);
     diags_release(&diags);

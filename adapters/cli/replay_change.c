@@ -121,7 +121,7 @@ static void on_release(void *ctx, const struct replay_release *r)
     if (r->undecided) {
         strbuf_addf(&j->lines, ": it goes on to %d%% and asks for ", r->changed.weight);
         quote_line(&j->lines, r->undecided);
-        strbuf_adds(&j->lines, ", and nobody had asked that then");
+        strbuf_adds(&j->lines, ", which the record lacks");
     }
     strbuf_addc(&j->lines, '\n');
 }
@@ -146,10 +146,10 @@ static void outcome_json(struct job *j, const struct replay_outcome *o)
 
 static void print_verdict(const char *who, uint64_t flipped, uint64_t releases, uint64_t unknown)
 {
-    printf("%s%llu of %llu release%s would have ended otherwise", who, (unsigned long long)flipped,
-           (unsigned long long)releases, releases == 1 ? "" : "s");
+    printf("%s%llu of %llu release%s would have ended differently", who,
+           (unsigned long long)flipped, (unsigned long long)releases, releases == 1 ? "" : "s");
     if (unknown > 0)
-        printf("; of %llu nobody knows", (unsigned long long)unknown);
+        printf("; %llu unknown", (unsigned long long)unknown);
     puts("");
 }
 

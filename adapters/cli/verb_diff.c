@@ -202,9 +202,9 @@ static void add_silent(struct strbuf *out, const struct diffing *d)
     }
     if (names.len > 0)
         strbuf_addf(out,
-                    "Before its promotion no traffic but that of a load test reaches %s. Without "
-                    "it every check finds no values, and every release is rolled back: "
-                    "`--load-rps` tells of it.\n\n",
+                    "Before its promotion, only a load test reaches %s. Without "
+                    "one, no check finds values and every release is rolled back; "
+                    "describe it with `--load-rps`.\n\n",
                     strbuf_str(&names));
     strbuf_release(&names);
 }

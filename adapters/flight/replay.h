@@ -80,9 +80,10 @@ struct replay_outcome {
     const char *ns, *name;
     struct replay_end recorded, changed;
     uint64_t ticks;
-    uint64_t releases, flipped, unknown; /* ... that would have ended otherwise, or nobody knows */
-    uint64_t as_recorded;                /* answers of the same ask in the same tick */
-    uint64_t carried;                    /* the last answer known then, from a tick before */
+    uint64_t releases, flipped,
+        unknown;             /* ... that would have ended differently, or nobody knows */
+    uint64_t as_recorded;    /* answers of the same ask in the same tick */
+    uint64_t carried;        /* the last answer known then, from a tick before */
     uint64_t taken_for_done; /* effects that the recording did not try: taken for done */
     int64_t oldest_ms;       /* age of the oldest answer carried over */
     const char *undecided;   /* the first ask that nobody had answered; NULL = all were */

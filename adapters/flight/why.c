@@ -477,7 +477,7 @@ static void say_check(struct explaining *e, const struct why_check *c, struct st
                 c->too_low || c->too_high ? "was " : "");
     strbuf_adds(out, c->was);
     if (c->wanted)
-        strbuf_addf(out, " where %s is asked", c->wanted);
+        strbuf_addf(out, " where %s is required", c->wanted);
     strbuf_addf(out, ", %s", times(e->arena, c->count));
 }
 

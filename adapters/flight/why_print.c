@@ -132,7 +132,7 @@ static void print_head(struct page *p, const struct why *w)
     kube_time_format(day, w->began_ms);
     strbuf_addf(&line, "It began on %.10s at %.8s UTC%s and %s ", day, day + 11,
                 w->is_whole ? "" : " or earlier, before this record,",
-                w->ending == ENDING_NONE ? "was last looked at" : "ended");
+                w->ending == ENDING_NONE ? "was last checked" : "ended");
     add_duration(&line, (w->at_ms / 1000 - w->began_ms / 1000) * 1000);
     strbuf_adds(&line, " later, at ");
     add_clock(&line, w->at_ms);
@@ -149,7 +149,7 @@ static void print_check(struct page *p, const struct why_check *c)
 
     strbuf_adds(&line, c->was);
     if (c->wanted)
-        strbuf_addf(&line, ", asked: %s", c->wanted);
+        strbuf_addf(&line, ", required: %s", c->wanted);
     if (c->window && !c->is_hook)
         strbuf_addf(&line, ", over %s", c->window);
     strbuf_addf(&line, "; %u time%s, ", c->count, c->count == 1 ? "" : "s");

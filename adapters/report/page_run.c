@@ -89,7 +89,7 @@ static void add_failed_metric(struct strbuf *out, sqlite3_stmt *st)
         add_plain(&text, sqlite3_column_double(st, 5));
         strbuf_addf(&text, "%s where %s ", unit, low ? "at least" : "at most");
         drawing_add_number(&text, sqlite3_column_double(st, 6));
-        strbuf_addf(&text, "%s is asked for: %d of %d checks failed", unit, count, of);
+        strbuf_addf(&text, "%s is required: %d of %d checks failed", unit, count, of);
     }
     strbuf_adds(&text, ", the first at ");
     page_add_clock(&text, sqlite3_column_double(st, 4));

@@ -1,5 +1,5 @@
 # .github/workflows/canary-comment.yml: one comment under a pull request says what its Canaries mean for releases: how soon they are promoted,
-# what a bad one costs, and which recorded releases would have ended otherwise. Later pushes rewrite it. COALMINE_REPOSITORY is a variable of
+# what a bad one costs, and which recorded releases would have ended differently. Later pushes rewrite it. COALMINE_REPOSITORY is a variable of
 # yours: where to clone from. scenarios/ (releases that coalmine test plays) and flight.db (a copy of production's record, made by
 # coalmine replay --copy-to) count where they are there.
 name: canary comment

@@ -35,12 +35,12 @@ canary cart 1 >repo/deploy/cart.yaml
 canary new >repo/deploy/new.yaml
 web '' >repo/deploy/web.yaml
 "$program" diff before repo/deploy --runs 300 --record flight.db --scenarios repo/scenarios >comment.md 2>err || fail "diff of two folders: exit $?: $(cat err)"
-for line in '^3 changed or new, 1 as they were, 1 removed: `test/old`.$' '^| `test/new` (new) |' '^| `default/web` |.*\*\*1 of 3\*\* would have ended otherwise |$' \
+for line in '^3 changed or new, 1 as they were, 1 removed: `test/old`.$' '^| `test/new` (new) |' '^| `default/web` |.*\*\*1 of 3\*\* would have ended differently |$' \
     '^| 2026-12-18T19:03:47Z | rolled back | \*\*promoted\*\* |$' 'a bad minute for the cart.*| Succeeded → \*\*Failed\*\* |'; do
     grep -q "$line" comment.md || fail "the comment lacks $line: $(cat comment.md)"
 done
 [ "$(grep -c 'a bad minute' comment.md)" = 1 ] || fail 'a scenario of one Canary is played with another'
-"$program" replay flight.db default/web --quiet --spec repo/deploy/web.yaml | grep -q '^default/web: 1 of 3 releases would have ended otherwise' || fail 'replay says otherwise'
+"$program" replay flight.db default/web --quiet --spec repo/deploy/web.yaml | grep -q '^default/web: 1 of 3 releases would have ended differently' || fail 'replay says otherwise'
 "$program" diff before repo/deploy --runs 300 --record flight.db -o json 2>/dev/null | jq -e '.unchanged == 1 and .removed == 1 and (.canaries | map({key: .canary, value: .}) | from_entries
     | .["default/web"].diff.recorded.flipped == 1 and .["test/new"].new and (.["test/cart"].diff.verdicts.of == 4))' >/dev/null || fail 'the JSON of two folders'
 "$program" diff before repo/deploy --runs 300 --record flight.db --exit-code >/dev/null 2>&1; [ $? = 1 ] || fail '--exit-code: a flip is no news'
@@ -49,7 +49,7 @@ grep -q '^0 changed or new, 4 as they were, 0 removed.$' same.md || fail "nothin
 
 # figures that come of missing traffic say so
 mkdir green && canary green | sed 's/stepWeight: .*/iterations: 10/; /maxWeight/d' >green/green.yaml
-"$program" diff before green --runs 20 2>/dev/null | grep -q 'no traffic but that of a load test reaches `test/green`' || fail 'blue/green: nothing is said of its traffic'
+"$program" diff before green --runs 20 2>/dev/null | grep -q 'only a load test reaches `test/green`' || fail 'blue/green: nothing is said of its traffic'
 grep -q 'load test reaches' comment.md && fail 'a Canary with steps has traffic'
 
 # a change that mends a Canary says so, and is no error
@@ -117,6 +117,6 @@ for push in 1 2; do
         bash --noprofile --norc -eo pipefail -c "$(step $shell)" >../out 2>&1 || fail "push $push, step $shell: exit $?: $(tail -n 3 ../out)"
     done
     jq -e 'length == 2 and .[0].body == "looks good" and (.[1].body | startswith("<!-- coalmine diff -->\n### What `before/deploy` → `deploy` means")
-        and contains("**1 of 3** would have ended otherwise"))' "$GH_STORE" >/dev/null || fail "push $push: $(jq -c . "$GH_STORE" | head -c 600)"
+        and contains("**1 of 3** would have ended differently"))' "$GH_STORE" >/dev/null || fail "push $push: $(jq -c . "$GH_STORE" | head -c 600)"
 done
 exit $failed

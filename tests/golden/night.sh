@@ -46,7 +46,7 @@ grep -q edit "$work/first.yaml" && fail "another process is taken for an edit"
 # A policy that would have promoted it is told as a flip, and fails the build that asks for that.
 replay() { "$coalmine" replay "$work/night.db" --quiet --set 'analysis.metrics[0].thresholdRange.min=40' --assume-last "$@" >"$work/flips"; }
 replay || fail "a flip is no failure unless somebody says so"
-grep -q '^test/podinfo: 1 of 1 release would have ended otherwise' "$work/flips" && grep -q 'rolled back at 00:01:40 → promoted at' "$work/flips" ||
+grep -q '^test/podinfo: 1 of 1 release would have ended differently' "$work/flips" && grep -q 'rolled back at 00:01:40 → promoted at' "$work/flips" ||
     fail "the flip is not told: $(cat "$work/flips")"
 replay --fail-on flip
 [ $? -eq 1 ] || fail "--fail-on flip"

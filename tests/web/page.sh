@@ -51,7 +51,7 @@ done
 
 perl tests/web/look.pl --text 'v2<i> was caught and rolled back after 8m0s, at 30 % of the traffic' \
     --text '<script>document.title = "taken"</script> & "it'"'"'s" {{main}} </title>' \
-    --text '<img src=x onerror=alert(1)> fell to 97.00 where at least 99 is asked for' \
+    --text '<img src=x onerror=alert(1)> fell to 97.00 where at least 99 is required' \
     --text '</td></table><h1>gone</h1> a-word-of' --text '"><svg onload=alert(2)>' "$work/hostile.html" || fail "hostile: exit $?"
 perl tests/web/look.pl --text 'Of 6 settings, the recommended one: threshold 10, interval 1m' --text 'What-if of <script>alert(3)</script>' \
     --text 'interval <b onclick=alert(4)>10s</b>' --text 'How far a release comes' "$work/sweep.html" || fail "sweep: exit $?"
