@@ -71,6 +71,10 @@ void fleet_remove(struct fleet *f, struct fleet_member *m);
 /* Move it to another group; NULL = to none. */
 void fleet_set_group(struct fleet *f, struct fleet_member *m, struct fleet_group *group);
 
+/* How far has a member got? One that has passed may move once no other has a lower number. */
+#define FLEET_PROGRESS_DONE INT32_MAX /* it has nothing to release, or is being promoted */
+int32_t fleet_progress(const struct fleet_member *m);
+
 void fleet_tick_begins(struct fleet_member *m, enum tick_kind kind);
 /* Answer an ASK_OTHERS. Unless the answer is OK, `why` gets the reason, for an Event. */
 enum outcome fleet_answer(struct fleet *f, struct fleet_member *m, const struct ask *ask,

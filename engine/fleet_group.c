@@ -11,8 +11,7 @@
  */
 #include "engine/fleet_parts.h"
 
-#define PROGRESS_BEHIND (-1)    /* it has not started, or is paused */
-#define PROGRESS_DONE INT32_MAX /* it has nothing to release, or is being promoted */
+#define PROGRESS_BEHIND (-1) /* it has not started, or is paused */
 enum { AT_STEP, AT_STEP_RECHECKING, AT_STEP_PASSED, PROGRESS_PER_STEP };
 
 /* At rest, it has seen a new revision and could not start it. */
@@ -22,7 +21,7 @@ static bool is_about_to_start(const struct rollout *r)
            r->target != r->stored.promoted;
 }
 
-static int32_t progress_of(const struct fleet_member *m)
+int32_t fleet_progress(const struct fleet_member *m)
 {
     const struct company *c = &m->rollout->company;
     int32_t part = c->stage == STAGE_PASSED || c->stage == STAGE_MOVING ? AT_STEP_PASSED
@@ -32,7 +31,7 @@ static int32_t progress_of(const struct fleet_member *m)
     if (!m->known || member_is(m, F_WAITING) || member_remembers(m, MEMORY_PAUSED) ||
         is_about_to_start(m->rollout))
         return PROGRESS_BEHIND;
-    return member_is(m, F_ANALYSING) ? c->step * PROGRESS_PER_STEP + part : PROGRESS_DONE;
+    return member_is(m, F_ANALYSING) ? c->step * PROGRESS_PER_STEP + part : FLEET_PROGRESS_DONE;
 }
 
 /* It failed by its own fault, and its target still has that revision. */
@@ -64,10 +63,10 @@ struct survey {
 
 static struct survey survey_of(const struct fleet_group *group)
 {
-    struct survey s = {.slowest = group->first, .progress = PROGRESS_DONE};
+    struct survey s = {.slowest = group->first, .progress = FLEET_PROGRESS_DONE};
 
     for (const struct fleet_member *m = group->first; m; m = m->next) {
-        int32_t progress = progress_of(m);
+        int32_t progress = fleet_progress(m);
 
         if (progress < s.progress) {
             s.progress = progress;
@@ -120,7 +119,7 @@ static enum outcome because_of(enum outcome outcome, const struct fleet_member *
 
 static enum outcome may_move(const struct fleet_member *m, const struct survey *s, struct text *why)
 {
-    int32_t own = progress_of(m);
+    int32_t own = fleet_progress(m);
 
     if (s->failed)
         return because_of(OUTCOME_FAILED, s->failed, why);
@@ -185,7 +184,7 @@ static int32_t errand_of(const struct fleet_member *m, const struct survey *s)
         return ERRAND_RECALL;
     if (!m->rollout->company.counted && member_is(m, F_WAITING | F_ANALYSING))
         return ERRAND_COUNT_STEPS;
-    if (m->rollout->company.stage == STAGE_PASSED && s->progress >= progress_of(m))
+    if (m->rollout->company.stage == STAGE_PASSED && s->progress >= fleet_progress(m))
         return ERRAND_MOVE;
     if (phase_is_at_rest(m->rollout->stored.phase) && !s->unknown &&
         (s->under_way || is_about_to_start(m->rollout)))

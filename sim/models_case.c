@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "engine/fleet.h"
 #include "sim/models_int.h"
 
 static ms_t common_divisor(ms_t a, ms_t b)
@@ -80,10 +81,10 @@ static void cut(struct whatif_case *c, ms_t slot_ms)
 static int choose_cells(struct whatif_case *c)
 {
     const struct policy *p = c->policy;
-    ms_t longest = c->interval_ms;
+    ms_t longest = p->spec->analysis.interval_ms;
     uint64_t cells;
 
-    c->unit_ms = c->interval_ms;
+    c->unit_ms = c->tick_ms;
     for (uint32_t i = 0; i < p->metric_count; i++) {
         c->unit_ms = common_divisor(c->unit_ms, p->metrics[i].window_ms);
         if (p->metrics[i].window_ms > longest)
@@ -99,7 +100,7 @@ static int choose_cells(struct whatif_case *c)
         cut(c, c->model.blip_slot_ms);
     if (c->model.scrape_ms > 0 && c->unit_ms % 4 == 0) /* scrapes fall between ticks */
         c->unit_ms /= 4;
-    c->cells_per_tick = (uint32_t)(c->interval_ms / c->unit_ms);
+    c->cells_per_tick = (uint32_t)(c->tick_ms / c->unit_ms);
     cells = (uint64_t)((longest + c->model.scrape_ms) / c->unit_ms) + c->cells_per_tick + 2;
     for (c->ring = 2; c->ring < cells; c->ring *= 2)
         if (c->ring >= RING_LIMIT)
@@ -118,8 +119,8 @@ static int fill_sampler(const struct whatif_case *c, struct sampler *s)
     s->mean = live + copied + load;
     s->live_ppk = s->mean > 0 ? (uint32_t)(1000 * live / s->mean + 0.5) : 0;
     s->errors = model_errors(&c->model, s->weight, 0);
-    s->spared = model_users_spared(run_share(c, s->weight),
-                                   c->model.user_rps * (double)c->interval_ms / 1000);
+    s->spared =
+        model_users_spared(run_share(c, s->weight), c->model.user_rps * (double)c->tick_ms / 1000);
     for (uint32_t b = 0; b < c->bucket_count && rc == 0 && c->stationary; b++) {
         rc = stat_table_poisson(&s->good[b], s->mean * (1 - s->errors) * c->shares[b]);
         if (rc == 0)
@@ -164,40 +165,65 @@ static int choose_samplers(struct whatif_case *c)
 static uint32_t choose_ticks(const struct whatif_case *c)
 {
     const struct policy *p = c->policy;
+    ms_t interval_ms = p->spec->analysis.interval_ms;
     uint64_t ticks = p->best_ticks ? p->best_ticks : 200;
 
     ticks += 16 + 4 * (uint64_t)p->spec->analysis.threshold;
-    ticks += p->gate ? (uint64_t)(c->model.gate_ms / c->interval_ms) : 0;
-    ticks *= 4; /* judges may wait for requests */
+    ticks += p->gate ? (uint64_t)(c->model.gate_ms / interval_ms) : 0;
+    ticks *= 4;                                /* judges may wait for requests */
     if (memchr(p->digits, DIGIT_FEW, p->base)) /* each time until just before the deadline */
         ticks += ticks / 4 * (uint64_t)spec_unjudged_checks(p->spec);
+    ticks *= (uint64_t)(interval_ms / c->tick_ms);
+    ticks += c->next ? c->next->ticks_max : 0; /* it may have to wait for all of the others */
     return ticks < TICKS_LIMIT ? (uint32_t)ticks : TICKS_LIMIT;
 }
 
-int whatif_case_new(struct whatif_case **ret_case, const struct policy *policy,
-                    const struct whatif_model *model)
+/* Put a member in front of `*list`. */
+static int add_member(struct whatif_case **list, const struct policy *policy,
+                      const struct whatif_model *model, ms_t tick_ms)
 {
     struct whatif_case *c = calloc(1, sizeof *c);
     int rc;
 
     if (!c)
         return -ENOMEM;
+    c->next = *list;
+    *list = c;
     c->policy = policy;
     c->model = *model;
     c->stationary = model_is_stationary(model);
-    c->interval_ms = policy->spec->analysis.interval_ms;
+    c->tick_ms = tick_ms;
     rc = choose_cells(c);
     if (rc == 0) {
         choose_buckets(c);
         rc = choose_samplers(c);
     }
-    if (rc != 0) {
-        whatif_case_free(c);
-        return rc;
-    }
     c->ticks_max = choose_ticks(c);
-    *ret_case = c;
-    return 0;
+    return rc;
+}
+
+int whatif_group_new(struct whatif_case **ret_case, const struct policy *policies, uint32_t count,
+                     const struct whatif_model *model, const struct whatif_model *of_others)
+{
+    struct whatif_case *list = NULL;
+    ms_t tick_ms = 0;
+    int rc = count <= GROUP_MEMBERS_MAX ? 0 : -E2BIG;
+
+    for (uint32_t i = 0; i < count; i++)
+        tick_ms = common_divisor(tick_ms, policies[i].spec->analysis.interval_ms);
+    for (uint32_t i = count; rc == 0 && i-- > 0;)
+        rc = add_member(&list, &policies[i], i == 0 ? model : of_others, tick_ms);
+    if (rc != 0)
+        whatif_case_free(list);
+    else
+        *ret_case = list;
+    return rc;
+}
+
+int whatif_case_new(struct whatif_case **ret_case, const struct policy *policy,
+                    const struct whatif_model *model)
+{
+    return whatif_group_new(ret_case, policy, 1, model, NULL);
 }
 
 void whatif_case_free(struct whatif_case *c)
@@ -209,9 +235,15 @@ void whatif_case_free(struct whatif_case *c)
             stat_table_release(&c->samplers[k].good[b]);
             stat_table_release(&c->samplers[k].failed[b]);
         }
+    whatif_case_free(c->next);
     free(c->samplers);
     free(c->sampler_of);
     free(c);
+}
+
+ms_t whatif_tick_ms(const struct whatif_case *c)
+{
+    return c->tick_ms;
 }
 
 uint32_t whatif_ticks_max(const struct whatif_case *c)

@@ -18,6 +18,7 @@ const char *exact_flaw_text(enum exact_flaw flaw)
         "rates change with time",
         "windows are cut at scrapes",
         "a judge remembers what it has seen",
+        "members of a group wait for each other",
     };
     return texts[flaw];
 }
@@ -93,7 +94,7 @@ static void add_symbols(const struct whatif_case *c, const struct sampler *s, ui
 
 static void symbol_chances(const struct whatif_case *c, const struct sampler *s, double *ret_chance)
 {
-    ms_t window = c->interval_ms;
+    ms_t window = c->tick_ms;
     uint64_t allowed[POLICY_METRICS_MAX] = {0};
     double mean, spread;
 
@@ -121,6 +122,8 @@ static enum exact_flaw find_flaw(const struct whatif_case *c, bool *ret_known)
     ms_t window = 0;
 
     *ret_known = false;
+    if (c->next)
+        return EXACT_GROUP;
     if (p->compares)
         return EXACT_JUDGES;
     if (!c->stationary)
@@ -148,7 +151,7 @@ static enum exact_flaw find_flaw(const struct whatif_case *c, bool *ret_known)
     }
     if (failures > 1 || (latencies > 1 && c->model.latency))
         flaw = EXACT_SAME_COUNTS;
-    if (window > c->interval_ms)
+    if (window > c->tick_ms)
         flaw = EXACT_OVERLAP;
     return flaw;
 }
@@ -163,7 +166,7 @@ static double sum_tick(const struct whatif_case *c, const double *chances, uint3
                        const double *mass, double *after, struct whatif_exact *e)
 {
     const struct policy *p = c->policy;
-    bool closed = p->gate && (ms_t)tick * c->interval_ms < c->model.gate_ms;
+    bool closed = p->gate && (ms_t)tick * c->tick_ms < c->model.gate_ms;
     double left = 0;
 
     for (uint32_t s = 0; s < p->state_count; s++) {

@@ -13,6 +13,7 @@
 #define STREAM_PRIMARY 0x57484180u
 #define STREAM_START 0x57484190u
 #define STREAM_SCRAPE 0x57484191u
+#define MEMBER_SEED_STEP UINT64_C(0x9e3779b97f4a7c15) /* far from the seeds that people type */
 #define BLOCKS_PER_CELL 64u /* of random bits: a cell's draws have a place of their own */
 #define TICKS_LIMIT 20000u
 #define RING_LIMIT (1u << 16)
@@ -33,7 +34,8 @@ struct whatif_case {
     const struct policy *policy;
     struct whatif_model model;
     bool stationary;
-    ms_t interval_ms, unit_ms;
+    ms_t tick_ms; /* the interval; in a group, the longest time that divides those of all */
+    ms_t unit_ms;
     uint32_t cells_per_tick, ring; /* cells kept: a power of two */
     uint32_t ticks_max;
     uint32_t bucket_count;
@@ -42,7 +44,8 @@ struct whatif_case {
     uint32_t slow_from[POLICY_METRICS_MAX]; /* latency_counts: the first bucket over the bound */
     struct sampler *samplers;
     uint32_t sampler_count;
-    uint32_t *sampler_of; /* per state; UINT32_MAX = nothing is served */
+    uint32_t *sampler_of;     /* per state; UINT32_MAX = nothing is served */
+    struct whatif_case *next; /* the next member of its group, or NULL */
 };
 
 /* A metric of both sides, window by window, for judges that compare: the newest of them. */

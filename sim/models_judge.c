@@ -39,7 +39,7 @@ static void add_samples(struct run *r, uint32_t metric, ms_t at_ms, uint32_t tic
 {
     const struct whatif_case *c = r->c;
     ms_t window = c->policy->metrics[metric].window_ms;
-    uint32_t windows = (uint32_t)(c->interval_ms / window);
+    uint32_t windows = (uint32_t)(c->policy->spec->analysis.interval_ms / window);
     struct samples *s = &r->samples[metric];
 
     for (uint32_t k = 0; k < windows; k++) {

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "engine/fleet.h"
 #include "engine/hash.h"
 #include "engine/judge.h"
 
@@ -49,17 +50,28 @@ static struct answer answer_to(const struct policy_walker *w, const struct spec 
     return a;
 }
 
-void policy_walker_tick(struct policy_walker *w, const struct spec *spec, ms_t at_ms,
-                        bool gate_closed, struct policy_state *ret_state)
+/* The others are always a little behind, and call a member when they have caught up. */
+static bool is_held(const struct rollout *r, const struct ask *ask, enum tick_kind kind)
 {
+    if (ask->kind != ASK_OTHERS || r->company.stage != STAGE_PASSED)
+        return false;
+    return ask->index == QUESTION_MOVE || kind != TICK_GROUP;
+}
+
+static void walk_tick(struct policy_walker *w, const struct spec *spec, enum tick_kind kind,
+                      ms_t at_ms, bool gate_closed, struct policy_state *ret_state)
+{
+    const struct fleet_member member = {.rollout = &w->rollout, .known = true};
     const struct status *status = &w->rollout.stored;
     struct step step;
     bool starting;
 
     w->asked = 0;
-    engine_begin(&w->rollout, spec, TICK_ANALYSIS, at_ms, &step);
+    engine_begin(&w->rollout, spec, kind, at_ms, &step);
     while (step.ask.kind != ASK_DONE) {
         struct answer a = answer_to(w, spec, &step.ask, gate_closed);
+        if (is_held(&w->rollout, &step.ask, kind))
+            a.outcome = OUTCOME_RETRY;
         if (step.ask.kind == ASK_METRIC && step.ask.index < POLICY_METRICS_MAX)
             w->asked |= 1u << step.ask.index;
         if (step.ask.kind == ASK_ROUTES_SET) {
@@ -76,12 +88,20 @@ void policy_walker_tick(struct policy_walker *w, const struct spec *spec, ms_t a
         .phase = status->phase,
         .failed_checks = status->failed_checks,
         .iterations = status->iterations,
+        .passed = w->rollout.company.stage == STAGE_PASSED,
+        .progress = fleet_progress(&member),
     };
     if (!starting && status->phase == PHASE_SUCCEEDED)
         ret_state->end = END_PROMOTED;
     if (!starting && status->phase == PHASE_FAILED)
         ret_state->end = END_ROLLED_BACK;
     ret_state->loaded = !starting && ret_state->end == END_NONE;
+}
+
+void policy_walker_tick(struct policy_walker *w, const struct spec *spec, ms_t at_ms,
+                        bool gate_closed, struct policy_state *ret_state)
+{
+    walk_tick(w, spec, TICK_ANALYSIS, at_ms, gate_closed, ret_state);
 }
 
 struct answer policy_answer(const struct policy_metric *m, enum check_digit digit)
@@ -111,7 +131,8 @@ struct answer policy_answer(const struct policy_metric *m, enum check_digit digi
 struct key {
     int32_t failed, weight, iterations, primary, canary;
     uint32_t memory, phase, mirrored;
-    uint64_t unjudged;
+    uint16_t unjudged, stage;
+    uint32_t step;
     uint64_t applied, promoted;
     uint64_t judges[JUDGED_METRICS_MAX * 2];
 };
@@ -145,6 +166,8 @@ static void make_key(struct key *k, const struct policy_walker *w)
     k->canary = w->canary;
     k->memory = w->rollout.memory;
     k->unjudged = w->rollout.unjudged;
+    k->stage = w->rollout.company.stage;
+    k->step = w->rollout.company.step;
     k->phase = s->phase;
     k->mirrored = w->mirrored;
     k->applied = s->applied;
@@ -180,6 +203,7 @@ static int grow(struct builder *b)
     GROW(b->saved, cap);
     GROW(b->keys, cap);
     GROW(p->states, cap);
+    GROW(p->moved, cap);
     GROW(p->next, cap * symbols);
     GROW(p->failing, cap * symbols);
     GROW(b->slots, cap * 4);
@@ -259,12 +283,36 @@ static void fill_unasked(struct policy *p, size_t entry, uint32_t asked, uint32_
         }
 }
 
+static void restore(struct policy_walker *w, const struct saved *saved)
+{
+    w->rollout = saved->rollout;
+    w->primary = saved->primary;
+    w->canary = saved->canary;
+    w->mirrored = saved->mirrored;
+}
+
+/* The step of a member that has passed. Its gates were open, and stay so. */
+static int explore_move(struct builder *b, uint32_t from, ms_t at_ms)
+{
+    struct policy_state state;
+    uint32_t to = from;
+    int rc = 0;
+
+    if (b->policy->states[from].passed) {
+        restore(&b->walker, &b->saved[from]);
+        walk_tick(&b->walker, b->policy->spec, TICK_GROUP, at_ms, false, &state);
+        rc = intern(b, &b->walker, &state, &to);
+    }
+    b->policy->moved[from] = to;
+    return rc;
+}
+
 /* Every outcome of the tick that follows state `from`. */
 static int explore(struct builder *b, uint32_t from, ms_t at_ms)
 {
     struct policy *p = b->policy;
     size_t row = (size_t)from * p->symbol_count;
-    int rc = 0;
+    int rc = explore_move(b, from, at_ms);
 
     memset(&p->next[row], 0xff, p->symbol_count * sizeof *p->next);
     for (uint32_t symbol = 0; symbol < p->symbol_count && rc == 0; symbol++) {
@@ -280,10 +328,7 @@ static int explore(struct builder *b, uint32_t from, ms_t at_ms)
             p->failing[row + symbol] = 0;
             continue;
         }
-        w->rollout = b->saved[from].rollout;
-        w->primary = b->saved[from].primary;
-        w->canary = b->saved[from].canary;
-        w->mirrored = b->saved[from].mirrored;
+        restore(w, &b->saved[from]);
         for (uint32_t i = 0; i < p->metric_count; i++, rest /= p->base) {
             enum check_digit digit = (enum check_digit)p->digits[rest % p->base];
             if (digit == DIGIT_OUT && !p->metrics[i].can_be_out)
@@ -384,7 +429,7 @@ static uint32_t best_case(const struct policy *p)
     uint32_t state = 0;
 
     for (uint32_t ticks = 1; ticks <= p->state_count + 1; ticks++) {
-        state = p->next[(size_t)state * p->symbol_count];
+        state = p->moved[p->next[(size_t)state * p->symbol_count]];
         if (p->states[state].end == END_PROMOTED)
             return ticks;
     }
@@ -409,6 +454,7 @@ int policy_make(struct policy *ret_policy, const struct spec *spec,
     table.calendar = NULL; /* a run begins when the release may */
     p.spec = &table;
     policy_walker_init(&b.walker);
+    b.walker.rollout.company.in_group = options->in_group;
     rc = grow(&b);
     if (rc == 0)
         rc = intern(&b, &b.walker, &(struct policy_state){.phase = PHASE_INITIALIZED}, &index);
@@ -437,6 +483,7 @@ void policy_respec(struct policy *p, const struct spec *spec)
 void policy_release(struct policy *p)
 {
     free(p->states);
+    free(p->moved);
     free(p->next);
     free(p->failing);
     memset(p, 0, sizeof *p);

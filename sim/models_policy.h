@@ -49,7 +49,9 @@ struct policy_state {
     uint8_t phase, end; /* enum phase, enum policy_end */
     bool loaded;        /* load generators are at work: a rollout is under way */
     bool checks;        /* its tick asks metrics */
+    bool passed;        /* it waits for its group */
     int32_t failed_checks, iterations;
+    int32_t progress; /* in a group: fleet_progress() */
 };
 
 struct policy {
@@ -64,6 +66,7 @@ struct policy {
     struct policy_state *states; /* the first: before the tick that finds the revision */
     uint32_t state_count;
     uint32_t *next;      /* [state * symbol_count + symbol] */
+    uint32_t *moved;     /* [state]: after its group has let a member go that has passed */
     uint8_t *failing;    /* likewise: the tick counted a failed check */
     bool compares;       /* some metric is judged against the primary */
     uint32_t best_ticks; /* ticks to the promotion when every check passes, 0 = never */
@@ -73,6 +76,7 @@ struct policy_options {
     enum policy_metric_kind kinds[POLICY_METRICS_MAX];
     double quantiles[POLICY_METRICS_MAX];
     bool outages;
+    bool in_group;       /* each tick that passes a step ends by waiting for the others */
     uint32_t states_max; /* more of them take too long; 0 = 200,000 */
 };
 /*

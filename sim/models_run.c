@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "engine/enough_pods.h"
+#include "sim/models_group.h"
 
 /* ---- tallies ---- */
 
@@ -255,7 +256,7 @@ static void scale(struct run *r, uint32_t state, ms_t at_ms)
     double share = run_share_now(r, c->samplers[c->sampler_of[state]].weight);
 
     shift_load(r, share, at_ms);
-    scaler_run(&r->scaler, at_ms + c->interval_ms, run_rate(r, at_ms) * (1 - share));
+    scaler_run(&r->scaler, at_ms + c->tick_ms, run_rate(r, at_ms) * (1 - share));
 }
 
 /* All traffic is on the primary again: it has the time to start what is missing. */
@@ -264,7 +265,7 @@ static void count_capacity(struct run *r, uint32_t tick, struct whatif_tally *t)
     const struct whatif_model *m = &r->c->model;
     struct scaler *s = &r->scaler;
     uint64_t least;
-    ms_t at_ms = (ms_t)tick * r->c->interval_ms;
+    ms_t at_ms = (ms_t)tick * r->c->tick_ms;
 
     shift_load(r, 0, at_ms);
     scaler_run(s, s->now_ms + m->capacity.start_ms + 2 * CAPACITY_LOOK_MS, run_rate(r, at_ms));
@@ -531,33 +532,68 @@ static size_t new_share(const struct policy_state *s)
     return s->weight < 0 ? 0 : s->weight > 100 ? 100 : (size_t)s->weight;
 }
 
+static inline uint32_t symbol_of(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick)
+{
+    const struct policy *p = r->c->policy;
+
+    return p->states[state].checks || p->gate ? check(r, state, at_ms, tick) : 0;
+}
+
+/* The release stays in this state until the next tick. */
+static inline void stay(struct run *r, uint32_t state, uint32_t tick, uint64_t *weights)
+{
+    ms_t at_ms = (ms_t)tick * r->c->tick_ms;
+
+    if (weights)
+        weights[(size_t)tick * 101 + new_share(&r->c->policy->states[state])]++;
+    serve(r, state, at_ms);
+    if (r->c->model.capacity.pod_rps > 0)
+        scale(r, state, at_ms);
+}
+
 /* Returns the tick at which the run ended, ticks_max when it did not. */
-static uint32_t play(struct run *r, uint32_t *ret_state, uint64_t *weights, uint32_t *states,
-                     uint32_t *symbols)
+static uint32_t play(struct run *r, enum policy_end *ret_end, uint64_t *weights)
 {
     const struct policy *p = r->c->policy;
     uint32_t state = 0, tick = 0;
 
     for (; tick < r->c->ticks_max; tick++) {
-        ms_t at_ms = (ms_t)tick * r->c->interval_ms;
-        uint32_t symbol = 0;
+        uint32_t symbol = symbol_of(r, state, (ms_t)tick * r->c->tick_ms, tick);
 
-        if (p->states[state].checks || p->gate)
-            symbol = check(r, state, at_ms, tick);
         state = p->next[(size_t)state * p->symbol_count + symbol];
-        if (states) {
-            states[tick] = state;
-            symbols[tick] = symbol;
-        }
         if (p->states[state].end != END_NONE)
             break;
-        if (weights)
-            weights[(size_t)tick * 101 + new_share(&p->states[state])]++;
-        serve(r, state, at_ms);
-        if (r->c->model.capacity.pod_rps > 0)
-            scale(r, state, at_ms);
+        stay(r, state, tick, weights);
     }
-    *ret_state = state;
+    *ret_end = (enum policy_end)p->states[state].end;
+    return tick;
+}
+
+static uint32_t member_symbol(void *runs, uint32_t member, uint32_t state, ms_t at_ms)
+{
+    struct run *r = (struct run *)runs + member;
+
+    return symbol_of(r, state, at_ms, (uint32_t)(at_ms / r->c->tick_ms));
+}
+
+/* As play(), with a run for each member. They begin at the same time of day. */
+static uint32_t play_group(struct run *runs, struct group_walk *g, enum policy_end *ret_end,
+                           uint64_t *weights)
+{
+    uint32_t tick = 0;
+
+    group_walk_begin(g);
+    for (uint32_t i = 1; i < g->count; i++) {
+        begin_run(&runs[i], runs->number);
+        runs[i].start_ms = runs->start_ms / runs[i].c->unit_ms * runs[i].c->unit_ms;
+    }
+    for (; tick < runs->c->ticks_max; tick++) {
+        *ret_end = group_walk_to(g, (ms_t)tick * runs->c->tick_ms);
+        if (*ret_end != END_NONE)
+            break;
+        for (uint32_t i = 0; i < g->count; i++)
+            stay(&runs[i], g->members[i].state, tick, i == 0 ? weights : NULL);
+    }
     return tick;
 }
 
@@ -573,13 +609,11 @@ static int run_init(struct run *r, const struct whatif_case *c, uint64_t seed)
     r->sums = malloc((size_t)c->ring * (c->bucket_count + 1) * sizeof *r->sums);
     if (c->policy->compares)
         r->samples = malloc(POLICY_METRICS_MAX * sizeof *r->samples);
-    if (r->sums && (r->samples || !c->policy->compares))
-        return 0;
-    run_release(r);
-    return -ENOMEM;
+    return r->sums && (r->samples || !c->policy->compares) ? 0 : -ENOMEM;
 }
 
-static void count_end(const struct run *r, uint32_t state, uint32_t tick, struct whatif_tally *t)
+static void count_end(const struct run *r, enum policy_end end, uint32_t tick,
+                      struct whatif_tally *t)
 {
     const struct whatif_case *c = r->c;
     uint32_t onset = tick;
@@ -590,7 +624,7 @@ static void count_end(const struct run *r, uint32_t state, uint32_t tick, struct
     t->exposed += (uint64_t)((1 - r->spared) * 1000000 + 0.5);
     if (tick == c->ticks_max) {
         t->unfinished++;
-    } else if (c->policy->states[state].end == END_PROMOTED) {
+    } else if (end == END_PROMOTED) {
         t->promoted++;
         t->promotion[tick]++;
     } else {
@@ -598,7 +632,7 @@ static void count_end(const struct run *r, uint32_t state, uint32_t tick, struct
         t->back[tick]++;
         t->bad_back += r->bad;
         if (r->served_from_ms != MS_NEVER)
-            onset = (uint32_t)((r->served_from_ms + c->model.onset_ms) / c->interval_ms);
+            onset = (uint32_t)((r->served_from_ms + c->model.onset_ms) / c->tick_ms);
         t->detection[tick > onset ? tick - onset : 0]++;
     }
 }
@@ -606,17 +640,30 @@ static void count_end(const struct run *r, uint32_t state, uint32_t tick, struct
 void whatif_play(const struct whatif_case *c, uint64_t seed, uint32_t first, uint32_t count,
                  struct whatif_tally *tally)
 {
-    struct run r;
-    uint32_t state;
+    struct group_walk g = {.symbol = member_symbol};
+    struct run *runs;
+    int rc;
 
-    if (run_init(&r, c, seed) != 0)
+    for (const struct whatif_case *m = c; m; m = m->next)
+        g.members[g.count++].policy = m->policy;
+    g.ctx = runs = calloc(g.count, sizeof *runs);
+    if (!runs)
         return; /* the caller sees that no runs were counted */
-    for (uint32_t i = 0; i < count; i++) {
-        begin_run(&r, first + i);
-        uint32_t tick = play(&r, &state, tally->weights, NULL, NULL);
-        count_end(&r, state, tick, tally);
+    rc = run_init(runs, c, seed);
+    for (uint32_t i = 1; i < g.count && rc == 0; i++)
+        rc = run_init(&runs[i], runs[i - 1].c->next, seed + i * MEMBER_SEED_STEP);
+    for (uint32_t i = 0; i < count && rc == 0; i++) {
+        enum policy_end end = END_NONE;
+        uint32_t tick;
+
+        begin_run(runs, first + i);
+        tick =
+            c->next ? play_group(runs, &g, &end, tally->weights) : play(runs, &end, tally->weights);
+        count_end(runs, end, tick, tally);
         if (c->model.capacity.pod_rps > 0)
-            count_capacity(&r, tick, tally);
+            count_capacity(runs, tick, tally);
     }
-    run_release(&r);
+    for (uint32_t i = 0; i < g.count; i++)
+        run_release(&runs[i]);
+    free(runs);
 }

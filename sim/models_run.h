@@ -36,7 +36,15 @@ uint32_t whatif_quantile(const uint64_t *ticks, uint32_t ticks_max, double share
 struct whatif_case;
 int whatif_case_new(struct whatif_case **ret_case, const struct policy *policy,
                     const struct whatif_model *model);
+/*
+ * The same for the first of `count` members, whose tables are made for a group. The others serve
+ * traffic of their own. They count only by holding the first one up and by taking it back.
+ */
+int whatif_group_new(struct whatif_case **ret_case, const struct policy *policies, uint32_t count,
+                     const struct whatif_model *model, const struct whatif_model *of_others);
 void whatif_case_free(struct whatif_case *c);
+/* How long a tick of the tally is. */
+ms_t whatif_tick_ms(const struct whatif_case *c);
 /* Ticks after which a run is given up as unfinished. */
 uint32_t whatif_ticks_max(const struct whatif_case *c);
 
@@ -57,6 +65,7 @@ enum exact_flaw {
     EXACT_UNSTEADY,    /* rates change with time: no sum */
     EXACT_SCRAPES,     /* windows are cut at scrapes: no sum */
     EXACT_JUDGES,      /* a judge remembers counts or samples: no sum */
+    EXACT_GROUP,       /* members wait for each other: no sum */
 };
 const char *exact_flaw_text(enum exact_flaw flaw); /* NULL for EXACT_TRUE */
 struct whatif_exact {

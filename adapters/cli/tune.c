@@ -62,8 +62,9 @@ static void patch_annotations(cJSON *patch, const cJSON *before, const cJSON *wh
 }
 
 /* What a setting changes, as a merge patch; NULL when memory is out. */
-static cJSON *make_patch(const struct tuning *t, const struct candidate *c)
+static cJSON *make_patch(const struct tuning *t, const struct candidate *c, size_t member)
 {
+    const cJSON *before = whatif_member(&t->setup->source, member)->object;
     size_t axes[WHATIF_AXES_MAX], rps, error;
     struct arena *arena = t->setup->arena;
     const char *wrong = NULL, *path;
@@ -71,15 +72,19 @@ static cJSON *make_patch(const struct tuning *t, const struct candidate *c)
 
     struct whatif_plan plan = t->setup->plan;
     plan.grid = &t->grid;
-    whole = whatif_cell_object(&plan, c->first, arena, &wrong, &path);
+    whole = whatif_member_object(&plan, member, c->first, arena, &wrong, &path);
     if (!whole || !patch)
         wrong = "out of memory";
     whatif_cell_place(&t->grid, c->first, axes, &rps, &error);
-    for (size_t i = 0; i < t->grid.axis_count && !wrong; i++)
-        wrong = patch_field(patch, whole, arena, &t->grid.axes[i], t->grid.axes[i].values[axes[i]]);
+    for (size_t i = 0; i < t->grid.axis_count && !wrong; i++) {
+        struct whatif_axis axis = t->grid.axes[i];
+
+        axis.path = whatif_member_path(&t->setup->source, member, arena, axis.path);
+        wrong = axis.path ? patch_field(patch, whole, arena, &axis, axis.values[axes[i]]) : NULL;
+    }
     if (!wrong) {
-        patch_excluded(patch, t->setup->source.object, whole);
-        patch_annotations(patch, t->setup->source.object, whole);
+        patch_excluded(patch, before, whole);
+        patch_annotations(patch, before, whole);
     }
     if (!wrong && cJSON_GetArraySize(json_get(patch, "spec")) == 0)
         json_remove(patch, "spec"); /* annotations alone */
@@ -193,6 +198,11 @@ static void add_evidence(struct strbuf *out, const struct tuning *t, const struc
     if (h->promoted > 0)
         strbuf_addf(out, "#     nine of ten promoted within %s\n",
                     whatif_duration(took, sizeof took, h->promotion.p90_s));
+    if (h->wait.known && h->wait.never)
+        strbuf_adds(out, "#     none ever starts, because none fits into the windows\n");
+    else if (h->wait.known)
+        strbuf_addf(out, "#     nine of ten wait at most %s for a window before that\n",
+                    whatif_duration(took, sizeof took, (double)h->wait.p90_ms / 1000));
     add_verdicts(out, t, true, b);
     strbuf_adds(out, "#     ");
     if (b->rolled_back > 0)
@@ -247,19 +257,41 @@ static void add_caveats(struct strbuf *out, const struct tuning *t)
         whatif_paragraph(out, "# ", &text);
 }
 
-static int recommend(struct strbuf *out, const struct tuning *t)
+static void add_command(struct strbuf *out, const struct whatif_source *member)
 {
-    const struct candidate *c = &t->items[0];
-    const cJSON *meta = json_get(t->setup->source.object, "metadata");
-    cJSON *patch = make_patch(t, c);
+    const cJSON *meta = json_get(member->object, "metadata");
 
-    if (!patch)
-        return -ENOMEM;
-    strbuf_adds(out, "\n# Recommended: kubectl patch canary ");
+    strbuf_adds(out, "kubectl patch canary ");
     quote_line(out, json_str_or(meta, "name", "NAME"));
     strbuf_adds(out, " -n ");
     quote_line(out, json_str_or(meta, "namespace", "default"));
     strbuf_adds(out, " --type merge --patch-file=FILE\n");
+}
+
+static int recommend_for_others(struct strbuf *out, const struct tuning *t)
+{
+    for (size_t i = 1; i <= t->items[0].results->others; i++) {
+        cJSON *patch = make_patch(t, &t->items[0], i);
+
+        if (!patch)
+            return -ENOMEM;
+        strbuf_adds(out, "---\n# And: ");
+        add_command(out, whatif_member(&t->setup->source, i));
+        yaml_write(out, patch);
+        json_free(patch);
+    }
+    return 0;
+}
+
+static int recommend(struct strbuf *out, const struct tuning *t)
+{
+    const struct candidate *c = &t->items[0];
+    cJSON *patch = make_patch(t, c, 0);
+
+    if (!patch)
+        return -ENOMEM;
+    strbuf_adds(out, "\n# Recommended: ");
+    add_command(out, &t->setup->source);
     add_comparison(out, t);
     strbuf_addf(out, "# %llu rollouts each, seed %llu, coalmine %s\n",
                 (unsigned long long)c->results->runs, (unsigned long long)t->setup->plan.seed,
@@ -270,13 +302,16 @@ static int recommend(struct strbuf *out, const struct tuning *t)
     add_caveats(out, t);
     yaml_write(out, patch);
     json_free(patch);
-    return 0;
+    return recommend_for_others(out, t);
 }
 
 int tune_write_text(struct strbuf *out, const struct tuning *t)
 {
     struct strbuf reason = STRBUF_INIT;
 
+    whatif_say_group(&reason, &t->setup->source, t->present);
+    if (reason.len > 0)
+        whatif_paragraph(out, "", &reason);
     write_front(out, t);
     if (t->found)
         return recommend(out, t);
@@ -336,6 +371,7 @@ static void add_release(struct strbuf *out, const char *name, const struct whati
     member(out, "detectionSeconds", r->detection.median_s);
     strbuf_addc(out, ',');
     member(out, "promotedSeconds", r->promotion.p90_s);
+    whatif_write_wait(out, &r->wait);
     strbuf_addc(out, '}');
 }
 
@@ -386,10 +422,32 @@ static void add_reason(struct strbuf *out, const struct tuning *t)
     strbuf_release(&reason);
 }
 
+static void add_group_patches(struct strbuf *out, const struct tuning *t)
+{
+    size_t count = t->found ? t->items[0].results->others : 0;
+
+    for (size_t i = 1; i <= count; i++) {
+        const struct spec *spec = &whatif_member(&t->setup->source, i)->canary.spec;
+        cJSON *patch = make_patch(t, &t->items[0], i);
+
+        strbuf_adds(out, i == 1 ? ",\"groupPatches\":[{\"name\":" : ",{\"name\":");
+        strbuf_add_json(out, spec->name, strlen(spec->name));
+        strbuf_adds(out, ",\"namespace\":");
+        strbuf_add_json(out, spec->ns, strlen(spec->ns));
+        strbuf_adds(out, ",\"patch\":");
+        if (patch)
+            json_add_to(out, patch);
+        else
+            out->failed = true;
+        strbuf_adds(out, i == count ? "}]" : "}");
+        json_free(patch);
+    }
+}
+
 int tune_write_json(struct strbuf *out, const struct tuning *t)
 {
     const struct objective *o = &t->objective;
-    cJSON *patch = t->found ? make_patch(t, &t->items[0]) : NULL;
+    cJSON *patch = t->found ? make_patch(t, &t->items[0], 0) : NULL;
 
     if (t->found && !patch)
         return -ENOMEM;
@@ -418,6 +476,7 @@ int tune_write_json(struct strbuf *out, const struct tuning *t)
         json_add_to(out, patch);
     else
         strbuf_adds(out, "null");
+    add_group_patches(out, t);
     strbuf_adds(out, ",\"settings\":[\n"); /* the recommended one first */
     for (size_t i = 0; i < t->count; i++) {
         add_setting(out, t, &t->items[i]);

@@ -346,6 +346,9 @@ static bool read_plan(struct whatif_setup *s, const struct args *args)
         !args_int(args, "threads", 1, 1024, cores > 0 ? cores : 1, &threads) ||
         !number(args, "precision", 0, 1, &p->precision) || !number(args, "slo", 0, 1, &p->slo))
         return false;
+    if (!number(args, "group-error-rate", 0, 1, &s->other_errors))
+        return false;
+    p->other_errors = args_has(args, "group-error-rate") ? &s->other_errors : NULL;
     p->runs = (uint32_t)runs;
     p->seed = (uint64_t)seed;
     p->threads = (uint32_t)threads;
@@ -356,11 +359,28 @@ static bool read_plan(struct whatif_setup *s, const struct args *args)
     return read_model(s, args, &p->model);
 }
 
+/* Take a Canary of the files as the source, or as another member of its group. */
+static int add_canary(struct whatif_setup *s, const struct args *args, const struct document *doc,
+                      const struct canary_options *options)
+{
+    int rc = options ? whatif_source_make(&s->source, s->arena, &s->diags, doc, options)
+                     : whatif_source_join(&s->source, s->arena, &s->diags, doc);
+
+    diags_sort(&s->diags);
+    for (size_t i = 0; i < s->diags.count; i++)
+        diag_print(stderr, &s->diags.items[i], doc->source, doc->source_len, color_wanted(stderr));
+    diags_release(&s->diags);
+    diags_init(&s->diags, s->arena);
+    if (rc == -E2BIG)
+        return whatif_failed(args->verb->name, rc);
+    return rc == 0 ? 0 : rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
+}
+
 /* The Canary that is meant: of the name given, or the first. */
 static int read_canary(struct whatif_setup *s, const struct args *args, const char *const *words,
                        size_t count, struct deviations deviations, const struct whatif_usual *usual)
 {
-    const struct document *doc = usual->canary;
+    const struct document *doc = usual->canary, *other;
     struct canary_options options = {.mesh_provider =
                                          args_get(args, "mesh-provider", usual->provider),
                                      .deviations = deviations};
@@ -380,14 +400,15 @@ static int read_canary(struct whatif_setup *s, const struct args *args, const ch
                 args->verb->name, want.name ? " " : "", want.name ? want.name : "");
         return EXIT_INPUT;
     }
-    if (!want.name && manifests_canary(&s->manifests, NULL, 1))
+    rc = add_canary(s, args, doc, &options);
+    for (size_t i = 0; rc == 0 && (other = manifests_canary(&s->manifests, NULL, i)) != NULL; i++)
+        rc = other == doc ? 0 : add_canary(s, args, other, NULL);
+    if (rc == 0 && s->plan.other_errors && s->source.other_count == 0)
+        return usage_error(args, "--group-error-rate: the files hold no other member of a group");
+    if (!want.name && manifests_canary(&s->manifests, NULL, 1 + s->source.other_count))
         fprintf(stderr, "coalmine %s: several Canaries: %s is taken; --name takes another\n",
                 args->verb->name, document_name(doc));
-    rc = whatif_source_make(&s->source, s->arena, &s->diags, doc, &options);
-    diags_sort(&s->diags);
-    for (size_t i = 0; i < s->diags.count; i++)
-        diag_print(stderr, &s->diags.items[i], doc->source, doc->source_len, color_wanted(stderr));
-    return rc == 0 ? 0 : rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
+    return rc;
 }
 
 int whatif_setup_read(struct whatif_setup *s, const struct args *args, const char *const *words,
@@ -443,6 +464,18 @@ static bool is_told(const struct whatif_metrics *given, const char *name)
     return false;
 }
 
+static bool is_metric_of_group(const struct whatif_source *s, const char *name)
+{
+    for (size_t k = 0; k < s->other_count; k++) {
+        const struct analysis_spec *a = &s->others[k].canary.spec.analysis;
+
+        for (uint32_t i = 0; i < a->metric_count; i++)
+            if (strcmp(a->metrics[i].name, name) == 0)
+                return true;
+    }
+    return false;
+}
+
 /* A misspelt --metric would leave the one that is meant as it was. */
 static void tell_unknown(const struct whatif_setup *s, const struct analysis_spec *a,
                          const char *verb)
@@ -459,7 +492,7 @@ static void tell_unknown(const struct whatif_setup *s, const struct analysis_spe
 
         while (i < count && strcmp(names[i], name) != 0)
             i++;
-        if (i < count)
+        if (i < count || is_metric_of_group(&s->source, name))
             continue;
         near = nearest_name(name, strlen(name), names);
         fprintf(stderr, "coalmine %s: --metric=%s: the Canary has no such metric%s%s%s\n", verb,
@@ -487,26 +520,34 @@ bool whatif_is_silent(const struct whatif_setup *s)
            spec->analysis.metric_count > 0 && s->plan.model.load_rps <= 0;
 }
 
-void whatif_tell_metrics(const struct whatif_setup *s, const char *verb)
+static void tell_unmodelled(const struct whatif_setup *s, size_t member, const char *verb)
 {
-    const struct spec *spec = &s->source.canary.spec;
+    const struct spec *spec = &whatif_member(&s->source, member)->canary.spec;
     const struct analysis_spec *a = &spec->analysis;
     struct policy_options options;
 
     whatif_choose_metrics(spec, &s->metrics, &options);
-    tell_unknown(s, a, verb);
     for (uint32_t i = 0; i < a->metric_count && i < POLICY_METRICS_MAX; i++)
         if (options.kinds[i] == POLICY_PASSES && !a->metrics[i].observe_only &&
             !is_told(&s->metrics, a->metrics[i].name)) {
             struct strbuf name = STRBUF_INIT;
 
             quote_line(&name, a->metrics[i].name);
+            if (member > 0)
+                strbuf_addf(&name, " of %s", spec->name);
             fprintf(stderr,
                     "coalmine %s: metric %s is not modelled and always passes; say what it "
                     "measures with --metric\n",
                     verb, strbuf_str(&name));
             strbuf_release(&name);
         }
+}
+
+void whatif_tell_metrics(const struct whatif_setup *s, const char *verb)
+{
+    tell_unknown(s, &s->source.canary.spec.analysis, verb);
+    for (size_t i = 0; i <= s->source.other_count; i++)
+        tell_unmodelled(s, i, verb);
     if (whatif_is_silent(s))
         fprintf(stderr,
                 "coalmine %s: no traffic reaches this canary before its promotion: without "
@@ -516,7 +557,7 @@ void whatif_tell_metrics(const struct whatif_setup *s, const char *verb)
 
 const char *whatif_why(int rc)
 {
-    return rc == -E2BIG ? "too many metrics or states for what-if"
+    return rc == -E2BIG ? "too many metrics, states or members for what-if"
            : rc == -ENOTSUP
                ? "a Mann-Whitney judge whose window does not divide the interval, which "
                  "what-if does not play"

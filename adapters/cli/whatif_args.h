@@ -45,7 +45,8 @@
     {.name = "sticky", .value = "SIDE", .choices = "none|canary|both", .fallback = "none", \
      .group = "Model"}, \
     {.name = "user-rpm", .value = "N", .fallback = "1", .group = "Model"}, \
-    {.name = "gate-closed", .value = "TIME", .group = "Model"}
+    {.name = "gate-closed", .value = "TIME", .group = "Model"}, \
+    {.name = "group-error-rate", .value = "E", .group = "Model"}
 /* clang-format on */
 
 /* What the options and the file come to. Everything lives in `arena` but what _release frees. */
@@ -57,6 +58,7 @@ struct whatif_setup {
     struct whatif_grid grid;
     struct whatif_metrics metrics;
     struct whatif_plan plan;
+    double other_errors;
     const char **warnings; /* by setting, after whatif_judge(): a new warning of check, or NULL */
 };
 /* What differs between the verbs. */

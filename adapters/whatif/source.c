@@ -28,6 +28,8 @@ void whatif_source_release(struct whatif_source *s)
 {
     json_free(s->object);
     s->object = NULL;
+    while (s->other_count > 0)
+        whatif_source_release(&s->others[--s->other_count]);
 }
 
 /* ---- axes ---- */

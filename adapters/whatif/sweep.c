@@ -7,6 +7,8 @@
 
 #include "adapters/base/thread.h"
 #include "adapters/whatif/whatif.h"
+#include "engine/fleet.h"
+#include "sim/run.h"
 #include "sim/stat.h"
 
 #define BATCH 4096u /* runs between two looks at the precision */
@@ -44,8 +46,10 @@ struct ready {
     struct arena *arena;
     struct canary canary;
     struct policy_options options;
-    const struct policy *policy;
-    struct whatif_model model;
+    const struct spec *specs[GROUP_MEMBERS_MAX]; /* its own, then those of its group */
+    uint32_t member_count;
+    const struct policy *policy; /* one for each spec */
+    struct whatif_model model, of_others;
     struct whatif_case *cases;
 };
 
@@ -109,19 +113,20 @@ static void blame_axes(const struct whatif_plan *plan, struct arena *arena, cons
         }
 }
 
-cJSON *whatif_cell_object(const struct whatif_plan *plan, size_t cell, struct arena *arena,
-                          const char **ret_wrong, const char **ret_path)
+cJSON *whatif_member_object(const struct whatif_plan *plan, size_t member, size_t cell,
+                            struct arena *arena, const char **ret_wrong, const char **ret_path)
 {
     size_t axes[WHATIF_AXES_MAX], rps, error;
-    cJSON *object = json_copy(plan->source->object);
+    cJSON *object = json_copy(whatif_member(plan->source, member)->object);
 
     *ret_wrong = NULL;
     whatif_cell_place(plan->grid, cell, axes, &rps, &error);
     for (size_t i = 0; i < plan->grid->axis_count && object && !*ret_wrong; i++) {
         const struct whatif_axis *a = &plan->grid->axes[i];
+        const char *path = whatif_member_path(plan->source, member, arena, a->path);
 
         *ret_path = a->path;
-        *ret_wrong = whatif_set(object, arena, a->path, a->values[axes[i]]);
+        *ret_wrong = path ? whatif_set(object, arena, path, a->values[axes[i]]) : NULL;
     }
     if (!*ret_wrong)
         return object;
@@ -129,12 +134,19 @@ cJSON *whatif_cell_object(const struct whatif_plan *plan, size_t cell, struct ar
     return NULL;
 }
 
-static int decode_cell(const struct whatif_plan *plan, size_t cell, struct arena *arena,
-                       struct diags *diags, struct canary *ret_canary)
+cJSON *whatif_cell_object(const struct whatif_plan *plan, size_t cell, struct arena *arena,
+                          const char **ret_wrong, const char **ret_path)
 {
+    return whatif_member_object(plan, 0, cell, arena, ret_wrong, ret_path);
+}
+
+static int decode_member(const struct whatif_plan *plan, size_t member, size_t cell,
+                         struct arena *arena, struct diags *diags, struct canary *ret_canary)
+{
+    const char *file = whatif_member(plan->source, member)->file;
     size_t axes[WHATIF_AXES_MAX], rps, error, before = diags->count;
     const char *what, *path = "";
-    cJSON *object = whatif_cell_object(plan, cell, arena, &what, &path);
+    cJSON *object = whatif_member_object(plan, member, cell, arena, &what, &path);
     int rc = object ? 0 : what ? -EINVAL : -ENOMEM;
 
     whatif_cell_place(plan->grid, cell, axes, &rps, &error);
@@ -143,11 +155,34 @@ static int decode_cell(const struct whatif_plan *plan, size_t cell, struct arena
                                         .path = arena_printf(arena, ".spec.%s", path),
                                         .what = what});
     if (rc == 0)
-        rc = canary_read(arena, diags, document_of_json(arena, plan->source->file, object),
+        rc = canary_read(arena, diags, document_of_json(arena, file, object),
                          &plan->source->options, ret_canary);
     json_free(object);
     if (rc == -EINVAL)
         blame_axes(plan, arena, axes, diags, before);
+    return rc;
+}
+
+static bool are_together(const struct spec *a, const struct spec *b)
+{
+    return a->group_key && b->group_key && strcmp(a->group_key, b->group_key) == 0;
+}
+
+/* Fill in the Canary and the specs. A setting may have taken the Canary out of its group. */
+static int decode_cell(const struct whatif_plan *plan, size_t cell, struct arena *arena,
+                       struct diags *diags, struct ready *r)
+{
+    int rc = decode_member(plan, 0, cell, arena, diags, &r->canary);
+
+    r->specs[0] = &r->canary.spec;
+    r->member_count = 1;
+    for (size_t i = 1; rc == 0 && i <= plan->source->other_count; i++) {
+        struct canary *other = arena_alloc(arena, sizeof *other);
+
+        rc = other ? decode_member(plan, i, cell, arena, diags, other) : -ENOMEM;
+        if (rc == 0 && are_together(r->specs[0], &other->spec))
+            r->specs[r->member_count++] = &other->spec;
+    }
     return rc;
 }
 
@@ -171,30 +206,77 @@ static double errors_before(const struct whatif_plan *plan, const struct ready *
     return allowed < HEALTHY_ERRORS ? allowed : HEALTHY_ERRORS;
 }
 
-/* The table of a thread's last cell. Making one can take longer than all runs of a cell. */
+/* The tables of a thread's last cell. Making one can take longer than all runs of a cell. */
 struct last_table {
     size_t cell;
-    struct policy policy;
+    struct policy *policies;
+    uint32_t count;
 };
+
+static void drop_tables(struct last_table *last)
+{
+    while (last->count > 0)
+        policy_release(&last->policies[--last->count]);
+    free(last->policies);
+    last->policies = NULL;
+}
+
+static int make_tables(const struct whatif_plan *plan, struct last_table *last,
+                       const struct ready *r)
+{
+    int rc = 0;
+
+    drop_tables(last);
+    last->policies = calloc(r->member_count, sizeof *last->policies);
+    if (!last->policies)
+        return -ENOMEM;
+    while (rc == 0 && last->count < r->member_count) {
+        const struct spec *spec = r->specs[last->count];
+        struct policy_options options;
+
+        whatif_choose_metrics(spec, plan->metrics, &options);
+        options.outages =
+            plan->model.outage_ppm > 0 || plan->model.outage_to_ms > plan->model.outage_from_ms;
+        options.in_group = r->member_count > 1;
+        options.states_max = plan->states_max;
+        rc = policy_make(&last->policies[last->count++], spec, &options);
+    }
+    if (rc != 0)
+        drop_tables(last);
+    return rc;
+}
 
 static int take_table(const struct whatif_plan *plan, size_t cell, struct last_table *last,
                       struct ready *r)
 {
     size_t was[WHATIF_AXES_MAX], is[WHATIF_AXES_MAX], rps, error;
-    bool fits = last->policy.state_count > 0;
+    bool fits = last->count == r->member_count;
+    int rc = 0;
 
     whatif_cell_place(plan->grid, last->cell, was, &rps, &error);
     whatif_cell_place(plan->grid, cell, is, &rps, &error);
     for (size_t i = 0; i < plan->grid->axis_count; i++)
         fits = fits && (was[i] == is[i] || strcmp(plan->grid->axes[i].path, "alpha") == 0);
     last->cell = cell;
-    r->policy = &last->policy;
-    if (fits) {
-        policy_respec(&last->policy, &r->canary.spec);
-        return 0;
-    }
-    policy_release(&last->policy);
-    return policy_make(&last->policy, &r->canary.spec, &r->options);
+    for (uint32_t i = 0; fits && i < last->count; i++)
+        policy_respec(&last->policies[i], r->specs[i]);
+    if (!fits)
+        rc = make_tables(plan, last, r);
+    r->policy = last->policies;
+    return rc;
+}
+
+/* The fault that is swept is in one member alone. The others have the same traffic. */
+static struct whatif_model model_of_others(const struct whatif_plan *plan,
+                                           const struct whatif_model *own)
+{
+    struct whatif_model m = *own;
+
+    m.errors = m.errors_before = plan->other_errors ? *plan->other_errors : own->old_errors;
+    m.onset_ms = m.ramp_ms = m.onset_weight = 0;
+    m.slowdown = 1;
+    m.capacity.pod_rps = 0;
+    return m;
 }
 
 static int make_ready(const struct whatif_plan *plan, size_t cell, struct last_table *last,
@@ -209,13 +291,10 @@ static int make_ready(const struct whatif_plan *plan, size_t cell, struct last_t
     if (!r->arena)
         return -ENOMEM;
     diags_init(&diags, r->arena);
-    rc = decode_cell(plan, cell, r->arena, &diags, &r->canary);
+    rc = decode_cell(plan, cell, r->arena, &diags, r);
     diags_release(&diags);
     if (rc == 0) {
         whatif_choose_metrics(&r->canary.spec, plan->metrics, &r->options);
-        r->options.outages =
-            plan->model.outage_ppm > 0 || plan->model.outage_to_ms > plan->model.outage_from_ms;
-        r->options.states_max = plan->states_max;
         rc = take_table(plan, cell, last, r);
     }
     whatif_cell_place(plan->grid, cell, axes, &rps, &error);
@@ -228,11 +307,20 @@ static int make_ready(const struct whatif_plan *plan, size_t cell, struct last_t
         r->model.old_errors = errors_before(plan, r);
     if (model_is_stationary(&r->model) && r->model.onset_weight == 0)
         r->model.errors_before = r->model.errors;
+    r->of_others = model_of_others(plan, &r->model);
     if (rc == 0)
-        rc = whatif_case_new(&r->cases, r->policy, &r->model);
+        rc = whatif_group_new(&r->cases, r->policy, r->member_count, &r->model, &r->of_others);
     if (rc != 0)
         release(r);
     return rc;
+}
+
+static bool can_play(const struct ready *r)
+{
+    for (uint32_t i = 0; i < r->member_count; i++)
+        if (!policy_can_play(r->specs[i]))
+            return false;
+    return true;
 }
 
 int whatif_check(const struct whatif_plan *plan, struct arena *arena, struct diags *diags,
@@ -241,7 +329,7 @@ int whatif_check(const struct whatif_plan *plan, struct arena *arena, struct dia
     size_t step = plan->grid->rps_count * plan->grid->error_count;
 
     for (size_t cell = 0; cell < whatif_cell_count(plan->grid); cell += step) {
-        struct canary canary;
+        struct ready r;
         struct arena *scratch = arena_new(0);
         struct diags unsaid;
         int rc;
@@ -249,13 +337,13 @@ int whatif_check(const struct whatif_plan *plan, struct arena *arena, struct dia
         if (!scratch)
             return -ENOMEM;
         diags_init(&unsaid, scratch);
-        rc = decode_cell(plan, cell, scratch, &unsaid, &canary);
+        rc = decode_cell(plan, cell, scratch, &unsaid, &r);
         if (ret_invalid)
-            ret_invalid[cell / step] = rc != 0 || !policy_can_play(&canary.spec);
+            ret_invalid[cell / step] = rc != 0 || !can_play(&r);
         diags_release(&unsaid);
         arena_free(scratch);
         if (rc != 0 && (rc != -EINVAL || !ret_invalid)) /* once more, to keep what is said */
-            return decode_cell(plan, cell, arena, diags, &canary);
+            return decode_cell(plan, cell, arena, diags, &r);
     }
     return 0;
 }
@@ -289,28 +377,46 @@ static double mean_of(uint64_t sum, uint64_t runs, double unit)
 }
 
 /* Judges that compare have no bounds: worse than the old version is bad. */
-static bool is_worse(const struct ready *r)
+static bool is_worse(const struct policy *p, const struct whatif_model *model)
 {
-    for (uint32_t i = 0; i < r->policy->metric_count; i++) {
-        const struct policy_metric *m = &r->policy->metrics[i];
+    for (uint32_t i = 0; i < p->metric_count; i++) {
+        const struct policy_metric *m = &p->metrics[i];
         bool latency = m->kind == POLICY_LATENCY || m->kind == POLICY_LATENCY_S;
 
-        if (m->judged && (latency ? r->model.latency && r->model.slowdown > 1
-                                  : r->model.errors > r->model.old_errors))
+        if (m->judged &&
+            (latency ? model->latency && model->slowdown > 1 : model->errors > model->old_errors))
             return true;
     }
     return false;
 }
 
 /* Is the quantile of some latency check truly beyond its bound? */
-static bool is_slow(const struct ready *r)
+static bool is_slow(const struct policy *p, const struct whatif_model *model)
 {
-    for (uint32_t i = 0; r->model.latency && i < r->policy->metric_count; i++) {
-        const struct policy_metric *m = &r->policy->metrics[i];
+    for (uint32_t i = 0; model->latency && i < p->metric_count; i++) {
+        const struct policy_metric *m = &p->metrics[i];
         bool seconds = m->kind == POLICY_LATENCY_S;
 
         if (!m->judged && (m->kind == POLICY_LATENCY || seconds) && m->bounds.has_max &&
-            model_latency_cdf(&r->model, m->bounds.max * (seconds ? 1000 : 1)) < m->quantile)
+            model_latency_cdf(model, m->bounds.max * (seconds ? 1000 : 1)) < m->quantile)
+            return true;
+    }
+    return false;
+}
+
+static bool is_bad(const struct policy *p, const struct whatif_model *model, double allowed_errors)
+{
+    return model->errors > allowed_errors || is_slow(p, model) || is_worse(p, model);
+}
+
+/* If another member has a bad release, it is right that this one goes back. */
+static bool is_other_bad(const struct whatif_plan *plan, const struct ready *r)
+{
+    for (uint32_t i = 1; i < r->member_count; i++) {
+        struct policy_options options;
+
+        whatif_choose_metrics(r->specs[i], plan->metrics, &options);
+        if (is_bad(&r->policy[i], &r->of_others, whatif_allowed_errors(r->specs[i], &options)))
             return true;
     }
     return false;
@@ -336,7 +442,7 @@ static double best_seconds(const struct ready *r)
 static int conclude(const struct whatif_plan *plan, size_t cell, const struct ready *r,
                     const struct whatif_tally *t, struct whatif_result *out)
 {
-    ms_t interval = r->canary.spec.analysis.interval_ms;
+    ms_t interval = whatif_tick_ms(r->cases);
     double extra;
 
     *out = (struct whatif_result){.cell = cell,
@@ -356,13 +462,16 @@ static int conclude(const struct whatif_plan *plan, size_t cell, const struct re
     if (plan->model.capacity.pod_rps > 0)
         conclude_capacity(t, &out->capacity);
     out->allowed_errors = whatif_allowed_errors(&r->canary.spec, &r->options);
-    out->bad = r->model.errors > out->allowed_errors || is_slow(r) || is_worse(r);
+    out->bad = is_bad(r->policy, &r->model, out->allowed_errors) || is_other_bad(plan, r);
+    out->wait = window_wait_of(r->specs, r->member_count);
+    out->others = r->member_count - 1;
+    out->other_errors = r->of_others.errors;
     out->interval_s = (double)interval / 1000;
     out->best_s = best_seconds(r);
     extra = out->bad_mean;
     if (plan->slo < 1 && mean_rate(&r->model) > 0)
         out->budget = extra / ((1 - plan->slo) * mean_rate(&r->model) * MONTH_S);
-    return plan->runs_alone ? 0 : whatif_sum(r->cases, &out->exact);
+    return plan->runs_alone || out->wait.never ? 0 : whatif_sum(r->cases, &out->exact);
 }
 
 /* ---- runs ---- */
@@ -502,7 +611,9 @@ static int run_cell(const struct whatif_plan *plan, size_t cell, uint32_t thread
         return 0;
     }
     rc = whatif_tally_init(&tally, whatif_ticks_max(r.cases), plan->fan);
-    if (rc == 0)
+    if (window_common_start(r.specs, r.member_count, SIM_EPOCH_MS) == MS_NEVER)
+        tally.runs = tally.unfinished = plan->runs;
+    else if (rc == 0)
         rc = play_cell(plan, r.cases, threads, &tally);
     if (rc == 0)
         rc = conclude(plan, cell, &r, &tally, ret_result);
@@ -520,7 +631,7 @@ int whatif_run_cell(const struct whatif_plan *plan, size_t cell, struct whatif_r
     struct last_table table = {0};
     int rc = run_cell(plan, cell, plan->threads ? plan->threads : 1, &table, ret_result);
 
-    policy_release(&table.policy);
+    drop_tables(&table);
     return rc;
 }
 
@@ -552,7 +663,7 @@ static void *sweep_work(void *ctx)
         bool stop = i >= s->count || s->rc != 0;
         pthread_mutex_unlock(&s->lock);
         if (stop) {
-            policy_release(&last.policy);
+            drop_tables(&last);
             return NULL;
         }
         size_t cell = i * s->plan->shard_count + s->plan->shard;

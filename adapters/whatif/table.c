@@ -112,8 +112,8 @@ static void write_reasons(struct strbuf *out, const struct whatif_result *result
 
     for (size_t i = 0; i < count; i++)
         told |= 1u << results[i].exact.flaw;
-    for (int f = 1; f < 8; f++)
-        if (told >> f & 1 && (f == EXACT_UNSTEADY || f == EXACT_SCRAPES || f == EXACT_JUDGES))
+    for (int f = 1; f <= EXACT_GROUP; f++)
+        if (told >> f & 1 && f >= EXACT_UNSTEADY)
             strbuf_addf(out, "`exact` is empty: %s\n", exact_flaw_text((enum exact_flaw)f));
         else if (told >> f & 1)
             strbuf_addf(out, "* `exact` does not hold here, go by P(rollback): %s\n",
@@ -196,7 +196,7 @@ static void write_row(struct strbuf *out, const struct whatif_plan *plan,
                 strbuf_str(&errors), r->bad ? "bad" : "healthy",
                 whatif_percent(share[0], sizeof share[0], (double)r->rolled_back / n), range,
                 took[0], r->bad_mean, took[1]);
-    if (r->unfinished > 0)
+    if (r->unfinished > 0 && !r->wait.never)
         strbuf_addf(out, "                  %s of them never end, and keep their users\n",
                     whatif_percent(share[0], sizeof share[0], (double)r->unfinished / n));
     if (r->capacity.known)
@@ -242,26 +242,79 @@ static void write_misread(struct strbuf *out, const struct whatif_plan *plan)
     whatif_paragraph(out, "", &text);
 }
 
-/* False alarms add up in a group, if those of its members are independent. */
-static void write_group(struct strbuf *out, const char *group, const struct whatif_result *results,
-                        size_t count)
+void whatif_say_wait(struct strbuf *out, const struct window_wait *w)
+{
+    char share[16], took[3][24];
+
+    if (w->known && w->never)
+        strbuf_adds(out, "No release ever starts, because none fits into the windows.");
+    else if (w->known && w->share > 0)
+        strbuf_addf(out,
+                    "%s of the releases first wait for a window. Half of all start within "
+                    "%s, nine of ten within %s, and the last after %s.",
+                    whatif_percent(share, sizeof share, w->share),
+                    whatif_duration(took[0], sizeof took[0], (double)w->median_ms / 1000),
+                    whatif_duration(took[1], sizeof took[1], (double)w->p90_ms / 1000),
+                    whatif_duration(took[2], sizeof took[2], (double)w->longest_ms / 1000));
+}
+
+static void write_wait(struct strbuf *out, const struct window_wait *wait)
 {
     struct strbuf text = STRBUF_INIT;
+
+    whatif_say_wait(&text, wait);
+    if (text.len > 0)
+        whatif_paragraph(out, "  ", &text);
+}
+
+void whatif_say_group(struct strbuf *out, const struct whatif_source *s,
+                      const struct whatif_result *r)
+{
+    if (r->others == 0)
+        return;
+    strbuf_addf(out, "These figures are for %s in group %s. It waits for ", s->canary.spec.name,
+                s->canary.spec.group);
+    for (size_t i = 0; i < s->other_count; i++)
+        strbuf_addf(out, "%s%s",
+                    i == 0                   ? ""
+                    : i + 1 < s->other_count ? ", "
+                                             : " and ",
+                    s->others[i].canary.spec.name);
+    strbuf_adds(out, ", whose releases fail ");
+    whatif_add_number(out, r->other_errors * 100);
+    strbuf_adds(out, "% of the same traffic, and goes back when any member does.");
+}
+
+/* Without the other members, this is a guess: their false alarms add up. */
+static void say_lone_member(struct strbuf *out, const char *group,
+                            const struct whatif_result *results, size_t count)
+{
     char share[2][16];
     double kept = 1;
 
     for (size_t i = 0; i < count; i++)
         if (!results[i].bad && 1 - harm_of(&results[i]) < kept)
             kept = 1 - harm_of(&results[i]);
-    strbuf_addf(&text,
-                "These figures are for one member of group %s, which also goes back when another "
-                "one fails.",
+    strbuf_addf(out,
+                "These figures are for one member of group %s; give the files of the others to "
+                "play them too.",
                 group);
     if (kept < 1)
         strbuf_addf(
-            &text, " Where one alone loses %s of its healthy releases, three such members lose %s.",
+            out, " Where one alone loses %s of its healthy releases, three such members lose %s.",
             whatif_percent(share[0], sizeof share[0], 1 - kept),
             whatif_percent(share[1], sizeof share[1], 1 - kept * kept * kept));
+}
+
+static void write_group(struct strbuf *out, const struct whatif_source *s,
+                        const struct whatif_result *results, size_t count)
+{
+    struct strbuf text = STRBUF_INIT;
+
+    for (size_t i = 0; i < count && text.len == 0; i++)
+        whatif_say_group(&text, s, &results[i]);
+    if (text.len == 0)
+        say_lone_member(&text, s->canary.spec.group, results, count);
     strbuf_addc(out, '\n');
     whatif_paragraph(out, "", &text);
 }
@@ -314,11 +367,12 @@ void whatif_write_text(struct strbuf *out, const struct whatif_plan *plan,
         }
         for (size_t i = rank[k].first; i < count && results[i].cell / group == place; i++)
             (wide ? write_wide_row : write_row)(out, plan, &results[i]);
+        write_wait(out, &results[rank[k].first].wait);
     }
     if (wide)
         write_reasons(out, results, count);
     write_misread(out, plan);
     if (plan->source->canary.spec.group)
-        write_group(out, plan->source->canary.spec.group, results, count);
+        write_group(out, plan->source, results, count);
     free(rank);
 }

@@ -11,6 +11,7 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/manifest/canary.h"
 #include "sim/models_run.h"
+#include "sim/models_window.h"
 
 /* ---- where specs come from ---- */
 
@@ -18,14 +19,24 @@ struct whatif_source {
     const char *file; /* as the user typed it */
     cJSON *object;    /* the Canary, as the API would hold it */
     struct canary_options options;
-    struct canary canary; /* what it says, read with these */
+    struct canary canary;         /* what it says, read with these */
+    struct whatif_source *others; /* the other members of its group */
+    size_t other_count;
 };
+/* Member 0 is the Canary itself. */
+static inline const struct whatif_source *whatif_member(const struct whatif_source *s, size_t n)
+{
+    return n == 0 ? s : &s->others[n - 1];
+}
 /*
  * A Canary as the source of specs. Mistakes go to `diags`. Returns 0, -EINVAL or -ENOMEM; release
  * it in any case.
  */
 int whatif_source_make(struct whatif_source *ret_source, struct arena *arena, struct diags *diags,
                        const struct document *doc, const struct canary_options *options);
+/* Add this Canary if it is another member of the group. As above, or -E2BIG. */
+int whatif_source_join(struct whatif_source *s, struct arena *arena, struct diags *diags,
+                       const struct document *doc);
 void whatif_source_release(struct whatif_source *s);
 
 /* One axis: `analysis.threshold=1..10`, `analysis.interval=10s,1m`,
@@ -47,6 +58,10 @@ bool whatif_is_annotation(const char *path);
  * goes: a Canary has stepWeight, stepWeights or iterations.
  */
 const char *whatif_set(cJSON *canary, struct arena *arena, const char *path, const cJSON *value);
+
+/* What a setting of the Canary is called for a member of its group; NULL = it is not shared. */
+const char *whatif_member_path(const struct whatif_source *s, size_t member, struct arena *arena,
+                               const char *path);
 
 /* ---- how metrics are modelled ---- */
 
@@ -104,7 +119,10 @@ struct whatif_result {
     double bad_mean, bad_back_mean, requests_mean; /* of users; per run, and per rolled back run */
     double users;                                  /* share of users who met the canary */
     struct whatif_capacity capacity;
-    double budget; /* share of the month's error budget that the extra failures cost */
+    struct window_wait wait; /* before the start, from which all other times are counted */
+    uint32_t others;         /* members of its group that were played with it ... */
+    double other_errors;     /* ... and the error rate of their releases */
+    double budget;           /* share of the month's error budget that the extra failures cost */
     double allowed_errors, best_s; /* best_s: shortest time to promote, 0 = never */
     bool bad;                      /* the release is bad: a promotion is a miss */
     /* With plan.fan, else NULL: JSON, for each tick until nothing changes any more the pairs of a
@@ -121,6 +139,8 @@ struct whatif_plan {
     const struct whatif_grid *grid;
     const struct whatif_metrics *metrics;
     struct whatif_model model; /* rps and errors are the cells' */
+    /* Of the releases of the other members; NULL = that of the old version. */
+    const double *other_errors;
     uint64_t seed;
     uint32_t runs, threads;
     double precision; /* stop when the 95 % interval is narrower on each side; 0 = never */
@@ -132,8 +152,8 @@ struct whatif_plan {
     bool fan;   /* keep the fan of weights of each cell */
     bool curve; /* add points between the error rates, for the operating curve */
     const bool
-        *left_out; /* by setting: these are not played, and their results are empty; or NULL */
-    double best_s_max;     /* nor are those that cannot promote within this time; 0 = no limit */
+        *left_out;     /* by setting: these are not played, and their results are empty; or NULL */
+    double best_s_max; /* nor are those that cannot promote within this time; 0 = no limit */
     double catch_slowdown; /* of the release with the last error rate, beside that of the model; 0 =
                               none */
     uint32_t shard, shard_count; /* of so many, cells n with n % shard_count == shard */
@@ -144,6 +164,9 @@ struct whatif_plan {
  * out. */
 cJSON *whatif_cell_object(const struct whatif_plan *plan, size_t cell, struct arena *arena,
                           const char **ret_wrong, const char **ret_path);
+/* The same for any member of its group. */
+cJSON *whatif_member_object(const struct whatif_plan *plan, size_t member, size_t cell,
+                            struct arena *arena, const char **ret_wrong, const char **ret_path);
 /*
  * Every cell's spec must be valid before one run is played. 0 or -EINVAL with `diags`, -ENOMEM.
  * With `ret_invalid` a setting that is not valid is marked there, and nothing is said of it.
@@ -177,8 +200,15 @@ void whatif_write_set(struct strbuf *out, const struct whatif_grid *g, size_t ce
 /* "8.5%" and "7m30s" for people; both return `out`. */
 const char *whatif_percent(char *out, size_t cap, double share);
 const char *whatif_duration(char *out, size_t cap, double seconds);
+/* One sentence on the wait for a window; nothing where there are no windows. */
+void whatif_say_wait(struct strbuf *out, const struct window_wait *wait);
+/* One sentence on the other members that were played; nothing where there were none. */
+void whatif_say_group(struct strbuf *out, const struct whatif_source *s,
+                      const struct whatif_result *r);
 /* Write `text` on lines of 80 columns that begin with `prefix`, and release it. */
 void whatif_paragraph(struct strbuf *out, const char *prefix, struct strbuf *text);
+/* `,"waitSeconds":{…}`; nothing where there are no windows. */
+void whatif_write_wait(struct strbuf *out, const struct window_wait *wait);
 /* One value of an axis, as --set takes it. */
 void whatif_add_value(struct strbuf *out, const cJSON *value);
 void whatif_add_number(struct strbuf *out,

@@ -103,6 +103,31 @@ static void write_capacity(struct strbuf *out, const struct whatif_result *r)
     strbuf_addc(out, '}');
 }
 
+void whatif_write_wait(struct strbuf *out, const struct window_wait *w)
+{
+    const char *const names[] = {"median", "p90", "longest"};
+    const ms_t times[] = {w->median_ms, w->p90_ms, w->longest_ms};
+
+    if (!w->known)
+        return;
+    strbuf_adds(out, ",\"waitSeconds\":{");
+    member(out, "p", w->share);
+    for (int i = 0; i < 3; i++) {
+        strbuf_addc(out, ',');
+        member(out, names[i], w->never ? (double)NAN : (double)times[i] / 1000);
+    }
+    strbuf_addc(out, '}');
+}
+
+static void write_group(struct strbuf *out, const struct whatif_result *r)
+{
+    if (r->others == 0)
+        return;
+    strbuf_addf(out, ",\"group\":{\"members\":%u,", r->others + 1);
+    member(out, "errorRate", r->other_errors);
+    strbuf_addc(out, '}');
+}
+
 static void write_fan(struct strbuf *out, const struct whatif_result *r)
 {
     if (!r->fan)
@@ -147,6 +172,8 @@ static void write_cell(struct strbuf *out, const struct whatif_plan *plan,
     strbuf_addc(out, ',');
     member(out, "errorBudget", r->budget);
     write_capacity(out, r);
+    whatif_write_wait(out, &r->wait);
+    write_group(out, r);
     write_fan(out, r);
     if (r->curve)
         strbuf_addf(out, ",\"curve\":[%s]", r->curve);
