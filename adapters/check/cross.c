@@ -61,16 +61,14 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
             ".spec.targetRef.name",
             "add one of the labels app, name, app.kubernetes.io/name to spec.selector.matchLabels "
             "of the target",
-            check_text(
-                p->c,
-                "the selector of %s %s has none of the labels a rollout tells versions apart by",
-                cross_kind_word(o->kind), cross_text(p->x, r->name)));
+            check_text(p->c, "the selector of %s %s has no label that tells the versions apart",
+                       cross_kind_word(o->kind), cross_text(p->x, r->name)));
     if (o->flags & FLAG_LONG_LABEL)
         check_find_at(
             p->c, check_rules[CM621].severity, CM621, cd->seat.file, r->line, r->col,
             ".spec.targetRef.name", "give the label at most 55 characters",
             check_text(p->c,
-                       "with -primary behind it the selector label of %s %s is longer than the 63 "
+                       "with -primary appended, the selector label of %s %s is longer than the 63 "
                        "characters a label may have",
                        cross_kind_word(o->kind), cross_text(p->x, r->name)));
     if (cd->deadline < o->a && cd->deadline > 0)
@@ -157,10 +155,8 @@ static void check_use(struct pass *p, const struct canary_record *cd, const stru
         check_find_at(
             p->c, check_rules[CM203].severity, CM203, cd->seat.file, r->line, r->col,
             check_text(p->c, ".spec.analysis.metrics[%u].interval", r->index), "write interval: 1m",
-            check_text(
-                p->c,
-                "the provider of MetricTemplate %s computes with the window and needs a duration",
-                cross_text(p->x, r->name)));
+            check_text(p->c, "the provider of MetricTemplate %s needs the window as a duration",
+                       cross_text(p->x, r->name)));
     if (strcmp(uses, "?") == 0 || o->words == r->words)
         return;
     name = cross_first_missing(p, uses, gives);

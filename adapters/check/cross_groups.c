@@ -90,9 +90,9 @@ static void check_consent(struct pass *p, const struct group_record *all, size_t
         if (all[i].key == g->key || !(invites(p, g, &all[i]) || invites(p, &all[i], g)))
             continue;
         find(p, CM740, g, "give all members the same " GROUP_NAMESPACES_ANNOTATION,
-             check_text(p->c, "this is group \"%s\", but %s is in \"%s\": they are released apart",
-                        cross_text(p->x, g->key), name_of(p, &all[i]),
-                        cross_text(p->x, all[i].key)));
+             check_text(
+                 p->c, "this is group \"%s\", but %s is in \"%s\": they are released separately",
+                 cross_text(p->x, g->key), name_of(p, &all[i]), cross_text(p->x, all[i].key)));
         return;
     }
 }

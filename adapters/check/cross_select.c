@@ -252,9 +252,9 @@ static void report(struct pass *p, const struct moved *m, const struct selection
                    s->peer                  ? "%s %s lets %s through, but the primary of Canary "
                                               "%s has %s: it is shut out"
                    : s->kind == KIND_BUDGET ? "%s %s asks for %s, but the primary of Canary %s has "
-                                              "%s: nobody protects it"
+                                              "%s: it is not protected"
                                             : "%s %s asks for %s, but the primary of Canary %s has "
-                                              "%s: the policy is not for it",
+                                              "%s: the policy does not cover it",
                    cross_kind_word((enum object_kind)s->kind), cross_text(p->x, s->name), m->pair,
                    cross_text(p->x, m->canary->name), m->primary));
 }

@@ -95,7 +95,7 @@ static const struct {
     {" is not JSON", " is no JSON"},
     {" cannot be used together", " exclude each other"},
     {"text after this value", "text behind this value's end"},
-    {"is allowed only at the start of a file", "may stand at the start of a file only"},
+    {"is allowed only at the start of a file", "is allowed only at the start of a file"},
     {"matches an empty list", "has nothing and more"},
 };
 /* What is needed and has no value is missing; it was of the wrong type. */

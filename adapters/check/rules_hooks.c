@@ -30,7 +30,7 @@ static void url(struct check *c, const struct hook *h)
              strchr(h->url->text, '@') <
                  strstr(h->url->text, "://") + 3 + strcspn(strstr(h->url->text, "://") + 3, "/"))
         check_find(c, CM508, h->url, HOOK_PATH(".url"), "let the receiver read it from a Secret",
-                   "the address carries a password, readable for everyone who can read the Canary");
+                   "the address carries a password, visible to anyone who can read the Canary");
 }
 
 /* Hooks that are asked while checks are due. Before the first check and after the last one a slow
@@ -66,7 +66,7 @@ static void trust(struct check *c, const struct hook *h)
     if (h->said->disable_tls)
         check_find(c, CM509, node_get(h->node, "disableTLS"), HOOK_PATH(".disableTLS"),
                    "give the receiver a certificate the operator trusts",
-                   "the certificate is not verified: anybody on the way can answer for the gate");
+                   "the certificate is not verified: anyone in between can answer for the gate");
 }
 
 static void mute(struct check *c, const struct hook *h)
@@ -190,10 +190,9 @@ static void asked_twice(struct check *c, const struct canary_view *v, const stru
     if (strcmp(h->type, "confirm-promotion") == 0 && v->blue_green &&
         check_fixed_answer(check_str(h->url)) == 0)
         check_find(c, CM513, h->type_node, HOOK_PATH(".type"),
-                   "let the gate keep its yes until the rollout has ended",
-                   "Flagger asks before it switches traffic and again before it promotes: a yes "
-                   "that is used up after "
-                   "one call leaves all users on the new version");
+                   "keep the gate open until the rollout has ended",
+                   "Flagger asks before it switches traffic and again before it promotes: an "
+                   "approval that lasts for only one call leaves all users on the new version");
 }
 
 /* ---- load tester ---- */
@@ -250,7 +249,7 @@ static const char *harmless(const char *cmd)
 {
     if (strstr(cmd, "|| true") || strstr(cmd, "; true") || strstr(cmd, "||true") ||
         strstr(cmd, "|| exit 0") || strstr(cmd, "; exit 0"))
-        return "the command ends in success whatever happens";
+        return "the command always succeeds";
     if (output_is_judged(cmd))
         return NULL;
     if (has_word(cmd, "hey"))
@@ -288,7 +287,7 @@ static void load_test(struct check *c, const struct canary_view *v, const struct
         check_find(c, CM507, type, HOOK_PATH(".metadata.type"),
                    near ? check_text(c, "did you mean '%s'?", near)
                         : "one of cmd, bash, helm, helmv3, kubectl, ngrinder, concord",
-                   "the load tester knows no task '%.40s' and drops the call", kind);
+                   "the load tester has no task '%.40s' and drops the call", kind);
         return;
     }
     if (shell && (cmd == NULL || check_str(cmd)[strspn(check_str(cmd), " \t\n")] == 0)) {
@@ -421,8 +420,7 @@ static void secrets(struct check *c, const struct hook *h)
                 c, CM508, m->value,
                 check_text(c, ".spec.analysis.webhooks[%zu].metadata.%.60s", h->index, m->key),
                 "let the receiver read it from a Secret",
-                "'%.60s' looks like a secret, readable for everyone who can read the Canary",
-                m->key);
+                "'%.60s' looks like a secret, visible to anyone who can read the Canary", m->key);
     }
 }
 

@@ -116,7 +116,7 @@ static void idle_refs(struct check *c, const struct canary_view *v)
     if (v->upstream && f->upstream_ref && *v->said.objects.upstream.ns == 0)
         check_find(c, CM617, v->upstream, ".spec.upstreamRef.namespace",
                    "add the namespace of the Upstream",
-                   "Flagger does not fill in the namespace and looks in none");
+                   "Flagger has no default for this namespace");
 }
 
 /* Of a provider that takes a prefix alone: what else stands in spec.service.match. */

@@ -122,7 +122,7 @@ static void template_problem(struct check *c, const struct node *query, const ch
     check_find(
         c, unknown ? CM402 : CM401, &place, path,
         meant            ? check_text(c, "write {{ %s }}, without a point", meant)
-        : e->unsupported ? "Flagger may fill this in, and Coalmine cannot: write it in another way"
+        : e->unsupported ? "Flagger may fill this in, and Coalmine cannot: write it differently"
         : near           ? check_text(c, "did you mean '%s'?", near)
         : unknown
             ? "name, namespace, target, service, ingress, route, interval and variables can be used"

@@ -36,7 +36,7 @@ static void provider_settings(struct check *c, const struct node *provider, cons
     if (strcmp(type, "externalmetrics") == 0 && *check_str(address) &&
         !is_given(node_get(provider, "secretRef")))
         check_find_as(c, SEVERITY_WARNING, CM405, provider, ".spec.provider.secretRef",
-                      "name a Secret with a token, unless the server wants none",
+                      "name a Secret with a token, unless the server needs none",
                       "the operator's own credential does not go to an address of a template");
     if (*check_str(address) && (t->used & SET_URL)) {
         problem = check_url_problem(address->text);
@@ -126,13 +126,13 @@ void rules_alert_provider(struct check *c, const struct node *root)
                  strstr(address->text, "//outlook.office.com/webhook"))
             check_find(
                 c, CM804, address, ".spec.address",
-                "make a workflow of Teams, \"Send webhook alerts to a channel\", and use its "
+                "create the Teams workflow \"Send webhook alerts to a channel\", and use its "
                 "address",
-                "Microsoft has retired the connectors of Teams: no alert arrives");
+                "Microsoft has retired Teams connectors: no alert arrives");
         if (!problem && strstr(address->text, "{{") == NULL && strchr(address->text, '$') == NULL)
             check_find(c, CM803, address, ".spec.address",
                        "move it to a Secret, key address, and use secretRef",
-                       "whoever can read this object can write to the channel");
+                       "anyone who can read this object can write to the channel");
     }
     if (*check_str(proxy) && (problem = check_url_problem(proxy->text)) != NULL)
         check_find(c, CM802, proxy, ".spec.proxy", NULL, "'%.80s' %s", proxy->text, problem);

@@ -106,7 +106,7 @@ static void threshold(struct check *c, const struct canary_view *v, const struct
     else if (written == 1)
         check_find(
             c, CM206, v->threshold, ".spec.analysis.threshold",
-            check_text(c, "%lld or more forgive a hiccup of the metrics server", (long long)least),
+            check_text(c, "%lld or more tolerate a hiccup of the metrics server", (long long)least),
             "the first failed check rolls back");
     else if (checks > 0 && written > 2 * checks && written > 10 && written > least &&
              !has_patient_gate(v))
@@ -154,7 +154,7 @@ static void window(struct check *c, const struct canary_view *v, const struct no
         check_find(
             c, CM208, n, WINDOW_PATH,
             check_text(c,
-                       "use at least %s, or tell the true scrape interval with --scrape-interval",
+                       "use at least %s, or give the real scrape interval with --scrape-interval",
                        duration_text(c, 2 * scrape)),
             "a rate over %s needs two samples, but the server scrapes every %s", n->text,
             duration_text(c, scrape));
@@ -204,7 +204,7 @@ static void deadline(struct check *c, const struct canary_view *v)
     if (n && s < 60)
         check_find(c, CM210, n, ".spec.progressDeadlineSeconds",
                    "use 60 or more; the default is 600",
-                   s <= 0 ? "%lld seconds are over before they begin: a pod that is not ready at "
+                   s <= 0 ? "%lld seconds leave no time: a pod that is not ready at "
                             "once fails the rollout"
                           : "%lld seconds are less than most pods need to start",
                    (long long)check_int(n, s));

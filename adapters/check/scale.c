@@ -144,16 +144,16 @@ struct scale_finding scale_finding_of(enum query_scale scale, enum scale_problem
 
     if (problem == SCALE_NEVER_PASSES) {
         f.rule = CM305;
-        f.what = share ? "the query answers a share from 0 to 1: none reaches this minimum"
-                       : "the query answers a percentage: none reaches this minimum";
+        f.what = share ? "the query returns a share from 0 to 1: none reaches this minimum"
+                       : "the query returns a percentage: none reaches this minimum";
     } else if (problem == SCALE_NEVER_FAILS) {
         f.rule = CM304;
         f.hint = share ? "write 0.01 for 1 %, or multiply the query by 100" : "write 1 for 1 %";
-        f.what = share ? "the query answers a share from 0 to 1: none is above this maximum"
-                       : "the query answers a percentage: none is above this maximum";
+        f.what = share ? "the query returns a share from 0 to 1: none is above this maximum"
+                       : "the query returns a percentage: none is above this maximum";
     } else {
         f.rule = CM308;
-        f.what = "the query answers a percentage: less than 1 % is enough for this minimum";
+        f.what = "the query returns a percentage: less than 1 % is enough for this minimum";
     }
     return f;
 }

@@ -237,7 +237,7 @@ static void comment_found(struct suppressions *s, struct check *c, uint32_t file
     } else {
         check_find_at(c, check_rules[CM016].severity, CM016, file, item.line, item.col, "",
                       "the words are ignore and ignore-document",
-                      "the comment asks for nothing we know");
+                      "this comment is not a known suppression");
         return;
     }
     item.first += line_base;

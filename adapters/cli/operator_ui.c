@@ -77,7 +77,7 @@ static bool read_all(struct operator_ui *u)
         u->hosts[i] = args_nth(a, "ui-host", i);
     }
     if (args_has(a, "ui-user-header") && !is_loopback(u->address)) {
-        usage_error(a, "--ui-user-header: whoever reaches the port could write it, so "
+        usage_error(a, "--ui-user-header: anyone who reaches the port could forge it, so "
                        "--ui-address must be on loopback, with the login proxy in the same pod");
         return false;
     }

@@ -18,8 +18,9 @@ static bool unknown_name(const struct args *a, const char *option, const char *n
     enum deviation unused;
 
     if (deviation_find(name, &unused)) {
-        usage_error(a, "--%s=%s: is about objects in a cluster: 'operator' and 'render' take it",
-                    option, name);
+        usage_error(
+            a, "--%s=%s: affects objects in a cluster, so only 'operator' and 'render' accept it",
+            option, name);
         return false;
     }
     for (unsigned d = 0; d < known; d++)

@@ -319,8 +319,8 @@ int tune_write_text(struct strbuf *out, const struct tuning *t)
     add_comparison(out, t);
     if (t->undecided > 0) {
         strbuf_addf(out,
-                    "\nno setting is sure to meet the objective: %llu rollouts are too few to tell "
-                    "of %zu of them; --runs takes more\n",
+                    "\nno setting is sure to meet the objective: %llu rollouts are too few to "
+                    "judge %zu of them; raise --runs\n",
                     (unsigned long long)t->items[0].results->runs, t->undecided);
         return 0;
     }
@@ -335,8 +335,8 @@ int tune_write_text(struct strbuf *out, const struct tuning *t)
         return 0;
     }
     if (t->silent) {
-        strbuf_adds(out, ": before its promotion this canary gets no traffic but that of a load "
-                         "test, which --load-rps tells\n");
+        strbuf_adds(out, ": before its promotion only a load test reaches this canary; describe it "
+                         "with --load-rps\n");
         return 0;
     }
     strbuf_adds(out, " at ");

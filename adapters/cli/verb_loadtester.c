@@ -132,7 +132,7 @@ static int run(const struct args *args)
     fflush(stdout);
     if (!options.token || !*options.token)
         log_line(&log, "warn", "",
-                 "no --token is set: whoever reaches this port runs commands here");
+                 "no --token is set: anyone who reaches this port can run commands");
     serve(l, &signals);
     loadtester_stop(l);
     server_stop(s);

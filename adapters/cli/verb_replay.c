@@ -188,8 +188,7 @@ static int verify(struct job *j, sqlite3 *db)
                (unsigned long long)j->ticks);
     } else {
         printf("✓ %llu ticks decided again, bit for bit the same%s\n", (unsigned long long)j->ticks,
-               j->cut_short ? " (the last of a process that was stopped in it: as far as it goes)"
-                            : "");
+               j->cut_short ? " (the last one only until its process stopped)" : "");
     }
     if (j->other_version)
         fprintf(stderr,
@@ -235,8 +234,8 @@ static int look_ahead(struct job *j, sqlite3 *db)
         printf("✓ with this program none of %llu Canaries would start a rollout\n",
                (unsigned long long)r.canaries);
     if (j->other_version && r.unhashed + r.undecided > 0)
-        fprintf(stderr, "%s: of %llu Canaries the record does not hold enough to be sure\n",
-                j->file, (unsigned long long)(r.unhashed > r.undecided ? r.unhashed : r.undecided));
+        fprintf(stderr, "%s: of %llu Canaries the record holds too little to be sure\n", j->file,
+                (unsigned long long)(r.unhashed > r.undecided ? r.unhashed : r.undecided));
     return r.starts ? EXIT_NO : EXIT_YES;
 }
 
@@ -273,10 +272,9 @@ static int verify_seals(struct job *j, sqlite3 *db)
         return r.broken ? EXIT_NO : EXIT_YES;
     }
     if (r.unsealed)
-        printf(
-            "%llu ticks have no seals: an earlier release recorded them, and nothing can be said "
-            "of them\n",
-            (unsigned long long)r.unsealed);
+        printf("%llu ticks have no seals: an earlier release recorded them, so they cannot be "
+               "verified\n",
+               (unsigned long long)r.unsealed);
     if (r.broken)
         printf("✗ %llu place%s not as written\n", (unsigned long long)r.broken,
                r.broken == 1 ? " is" : "s are");
@@ -349,9 +347,8 @@ static int work(struct job *j)
         return EXIT_USAGE;
     if (!replay_is_changed(j->args) &&
         (args_has(j->args, "fail-on") || args_has(j->args, "assume-last")))
-        return usage_error(j->args,
-                           "--fail-on and --assume-last are about a change: --set, --spec, "
-                           "--profile, --deviate or --comply is missing");
+        return usage_error(j->args, "--fail-on and --assume-last need a change: --set, --spec, "
+                                    "--profile, --deviate or --comply");
     if (args_has(j->args, "forecast") &&
         (replay_is_changed(j->args) || args_has(j->args, "verify") || args_has(j->args, "copy-to")))
         return usage_error(j->args, "--forecast excludes --verify, --copy-to and changes");

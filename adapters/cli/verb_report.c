@@ -355,7 +355,7 @@ static int read_format(struct report *r)
         return usage_error(r->args, "--output=FILE is missing");
     r->html = args_has(r->args, "html") || ends_with(r->out, ".html");
     if (r->html && args_has(r->args, "picture"))
-        return usage_error(r->args, "a page has all pictures: --picture does not go with it");
+        return usage_error(r->args, "a page has all pictures, so leave out --picture");
     if (r->html)
         return ends_with(r->out, ".html") || ends_with(r->out, ".htm")
                    ? 0
@@ -381,20 +381,20 @@ static int choose(struct report *r)
     for (size_t i = 0; i < sizeof of_sweeps / sizeof *of_sweeps; i++)
         wants_sweep = wants_sweep || args_has(r->args, of_sweeps[i]);
     if (wants_run && wants_sweep)
-        return usage_error(r->args, "either a run or a sweep: --run, --canary and a timeline do "
-                                    "not go with what is said of a sweep");
+        return usage_error(r->args, "either a run or a sweep: --run, --canary and a timeline "
+                                    "cannot be used with a sweep's options");
     r->of_sweep = wants_sweep || (!wants_run && sweeps && !runs);
     if (r->of_sweep && !sweeps && runs) {
         fprintf(stderr,
                 "coalmine report: %s: holds runs and no sweep\nhint: coalmine sweep --db writes "
-                "one; of runs there are the pictures timeline and fan\n",
+                "one; runs have the pictures timeline and fan\n",
                 r->file);
         return EXIT_INPUT;
     }
     if (!r->of_sweep && !runs && sweeps) {
         fprintf(stderr,
-                "coalmine report: %s: holds a sweep and no run\nhint: of a sweep there are the "
-                "pictures curve, heatmap, pareto and fan\n",
+                "coalmine report: %s: holds a sweep and no run\nhint: a sweep has the pictures "
+                "curve, heatmap, pareto and fan\n",
                 r->file);
         return EXIT_INPUT;
     }

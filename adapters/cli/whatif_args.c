@@ -188,8 +188,7 @@ static bool read_start(const struct args *args, struct whatif_model *m)
     if (!text)
         return true;
     if (m->diurnal_amplitude <= 0 && !args_has(args, "trace"))
-        return usage_error(args, "--start: needs a --diurnal or a --trace, whose time it is"),
-               false;
+        return usage_error(args, "--start: needs --diurnal or --trace"), false;
     m->any_start = strcmp(text, "any") == 0;
     if (m->any_start || time_at(text, strlen(text), &m->start_ms))
         return true;
@@ -318,7 +317,7 @@ static bool read_model(struct whatif_setup *s, const struct args *args, struct w
     if (!ok)
         return false;
     if (m->latency && (m->median_ms <= 0 || m->p99_ms < m->median_ms)) {
-        usage_error(args, "--latency=%s: must be a median above 0 and a P99 no less",
+        usage_error(args, "--latency=%s: must be a median above 0 and a P99 at least as high",
                     args_get(args, "latency", ""));
         return false;
     }

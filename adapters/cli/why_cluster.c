@@ -19,11 +19,10 @@ static int print(const struct args *args, struct arena *arena, const cJSON *cana
 
     last_check_read(&last, arena, canary);
     if (!last.message) {
-        fprintf(
-            stderr,
-            "coalmine why: there is no flight record here, and the status of %s/%s says nothing "
-            "of its last check\n",
-            c->ns, c->name);
+        fprintf(stderr,
+                "coalmine why: there is no flight record here, and the status of %s/%s does not "
+                "hold its last check\n",
+                c->ns, c->name);
         return EXIT_INPUT;
     }
     if (strcmp(args_get(args, "output", "text"), "json") == 0) {

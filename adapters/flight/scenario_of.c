@@ -492,9 +492,9 @@ static const char *why_not(const struct writing *w)
     if (!w->r->is_whole)
         return "its beginning is not in the record";
     if (!phase_is_at_rest(w->ticks->start.stored.phase))
-        return "it began in the midst of another one, and a scenario begins at rest";
+        return "it began in the middle of another one, and a scenario begins at rest";
     if (depended_on_others(w))
-        return "its group or a limit held it or took it back, and the scenario would have it alone";
+        return "its group or a limit held it or rolled it back, and a scenario would play it alone";
     if (was_quick_revert(w))
         return "it was a quick revert, so it had no analysis to test";
     for (uint32_t i = 0; i < an->metric_count; i++) {

@@ -24,7 +24,7 @@ struct looking {
     struct rollout last; /* as the process left it */
     ms_t last_ms;
     bool is_over;  /* the last tick removed the Canary, or was cut short */
-    bool rehashed; /* this program makes another hash of the same target */
+    bool rehashed; /* this program hashes the same target differently */
 };
 
 /* ---- what is known of a Canary ---- */
@@ -110,8 +110,8 @@ static int decide(struct looking *l)
                !phase_is_at_rest(played.status.phase)) {
         l->report->starts++;
         l->on_start(l->ctx, l->ns, l->name,
-                    l->rehashed ? "this program makes another hash of the same target"
-                                : "its first tick takes what runs for a new revision");
+                    l->rehashed ? "this program hashes the same target differently"
+                                : "its first tick mistakes the running version for a new revision");
     }
     return 0;
 }

@@ -537,7 +537,7 @@ void why_outcome(const struct why_change *c, struct strbuf *out)
     if (c->would == ENDING_PROMOTED)
         strbuf_adds(out, "would have promoted it");
     else if (c->goes_on_at == 0)
-        strbuf_adds(out, "would have let it go on, and nobody has measured what came then");
+        strbuf_adds(out, "would have let it go on, and nobody has measured what came next");
     else if (c->unmeasured == NULL)
         strbuf_addf(out, "would have let it go on to %d%%, where nobody has measured it",
                     c->goes_on_at);
@@ -545,7 +545,7 @@ void why_outcome(const struct why_change *c, struct strbuf *out)
         strbuf_addf(out, "would have let it go on at %d%%, where nobody has measured %s",
                     c->goes_on_at, c->unmeasured);
     else
-        strbuf_addf(out, "would have let it go on at %d%%, and nobody has measured what came then",
+        strbuf_addf(out, "would have let it go on at %d%%, and nobody has measured what came next",
                     c->goes_on_at);
     if (c->fewer_than > 1)
         strbuf_addf(out, " (fewer than %d checks would have failed)", c->fewer_than);
@@ -636,7 +636,7 @@ static const char *sentence(struct explaining *e)
         [ENDING_NONE] = "is under way",
         [ENDING_PROMOTED] = "was promoted",
         [ENDING_ROLLED_BACK] = "was rolled back",
-        [ENDING_CANCELLED] = "was cancelled, its target being what was promoted before",
+        [ENDING_CANCELLED] = "was cancelled, because its target went back to the promoted version",
         [ENDING_REPLACED] = "was replaced by a newer revision",
         [ENDING_INITIALIZED] = "was installed",
         [ENDING_UNKNOWN] = "has no known end",

@@ -318,7 +318,7 @@ static void add_pictures(struct sweep_page *s)
     if (settings_count(s->sweep) > 1)
         add_picture(s, "pareto", draw_pareto,
                     "Settings by their false rollbacks and the failed requests before the verdict "
-                    "on a bad release; the table below lists those that are beaten by none.",
+                    "on a bad release; the table below lists those that no other beats.",
                     "Left is fewer false rollbacks, down is fewer failed requests.", "With a ring");
     add_picture(s, "fan", draw_fan,
                 "Fan chart: quantiles of the share of the traffic on the new version over time, of "

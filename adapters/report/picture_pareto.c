@@ -233,8 +233,8 @@ static void add_points(struct pareto *p)
 
     strbuf_adds(front, "# false rollbacks in percent, figure, number\n" NOWHERE " 0 \"\"\n\n");
     strbuf_adds(dominated, "# false rollbacks in percent, figure\n" NOWHERE " 0\n");
-    strbuf_adds(missing, "# those that let more than 5 % of bad releases through, or half of the "
-                         "healthy ones not\n" NOWHERE " 0\n");
+    strbuf_adds(missing, "# those that let more than 5 % of bad releases through, or stop half of "
+                         "the healthy ones\n" NOWHERE " 0\n");
     strbuf_adds(legend, "# number, settings, false rollbacks, misses, figure\n" NOWHERE
                         " \"\" \"\" \"\" \"\"\n");
     for (size_t i = 0; i < p->count; i++) {

@@ -259,7 +259,7 @@ static int find_replaced(struct loader *l, const struct node *with)
             found = (int)i;
     }
     if (found < 0)
-        field_error(&l->r, l->root, "with several Canaries, the one of the same name is taken",
+        field_error(&l->r, l->root, "with several Canaries, the one with the same name is used",
                     "none of its Canaries (%s) is called %s", strbuf_str(&names),
                     name ? name : "so");
     strbuf_release(&names);

@@ -81,7 +81,7 @@ void explain_head(struct strbuf *out, const struct spec *spec)
         if (an->metrics[i].observe_only)
             strbuf_addf(out, "metric %s is only observed: it never decides\n", an->metrics[i].name);
     if (spec->suspend)
-        strbuf_adds(out, "suspended: nothing below happens before spec.suspend is taken away\n");
+        strbuf_adds(out, "suspended: nothing below happens until spec.suspend is removed\n");
 }
 
 /* ---- the ladder ---- */

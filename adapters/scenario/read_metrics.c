@@ -474,7 +474,7 @@ static void check_judge(struct loader *l, const struct canary_draft *c, const st
     if ((food & (FOOD_REQUESTS | FOOD_COUNTS)) != 0 && !(source && source->counts))
         field_error(&l->r, at,
                     "give the metric values from a `model:`, such as {model: success-rate}",
-                    "the judge of metric %s wants counts of requests and errors, which this source "
+                    "the judge of metric %s needs counts of requests and errors, which this source "
                     "of values does not give",
                     m->name);
     else if ((food & FOOD_SAMPLES) != 0 && !(source && source->sides))

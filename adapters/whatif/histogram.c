@@ -232,10 +232,11 @@ static int finish(struct buckets *b, double unit_ms, struct model_histogram *out
     if (unit_ms <= 0 && b->name)
         unit_ms = ends_with(b->name, b->name_len, "_seconds_bucket") ? 1000 : 1;
     if (unit_ms <= 0 && b->bounds[0] < 1 && b->bounds[b->count - 1] <= SECONDS_MOST)
-        return wrong(b, 0,
-                     arena_printf(b->arena, "the bounds, %g to %g, can be seconds or milliseconds",
-                                  b->bounds[0], b->bounds[b->count - 1]),
-                     "--latency-unit says it, `unit: s` in a scenario, and a column called le_ms");
+        return wrong(
+            b, 0,
+            arena_printf(b->arena, "the bounds, %g to %g, can be seconds or milliseconds",
+                         b->bounds[0], b->bounds[b->count - 1]),
+            "choose with --latency-unit, `unit: s` in a scenario, or a column called le_ms");
     if (unit_ms <= 0)
         unit_ms = 1;
     for (uint32_t i = 0; i < b->count; i++) {

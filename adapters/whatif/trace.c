@@ -41,12 +41,15 @@ static int add_row(struct diags *diags, const char *file, const struct table_row
     if (!(row->key >= 0 && row->key < 1e12))
         return wrong(diags, file, row->line, "times must grow from line to line");
     if (*count > 0 && at == points[*count - 1].at_ms) {
-        diags_add(diags, &(struct diag){.severity = SEVERITY_WARNING,
-                                        .file = file,
-                                        .line = row->line,
-                                        .col = 1,
-                                        .what = "the time of the line before once more, as "
-                                                "when clocks are set back: left out"});
+        diags_add(
+            diags,
+            &(struct diag){
+                .severity = SEVERITY_WARNING,
+                .file = file,
+                .line = row->line,
+                .col = 1,
+                .what =
+                    "skipped: it repeats the previous line's time, as when clocks are set back"});
         return 0;
     }
     if (*count > 0 && at < points[*count - 1].at_ms)

@@ -258,7 +258,7 @@ static const char *check_shards(struct arena *arena, const struct shard_text *s,
     for (size_t i = 0; i < count; i++) {
         if (s[i].head_len != s[0].head_len || memcmp(s[i].head, s[0].head, s[0].head_len) != 0 ||
             s[i].shards != s[0].shards)
-            return bad_shard(arena, s[i].file, "of another sweep than the first file");
+            return bad_shard(arena, s[i].file, "from a different sweep than the first file");
         for (size_t k = 0; k < i; k++)
             if (s[k].shard == s[i].shard)
                 return bad_shard(arena, s[i].file, "this shard was given before");

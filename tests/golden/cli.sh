@@ -57,7 +57,7 @@ expect 2 "coalmine: no verb 'get'" get
 expect 2 "coalmine: no option '--hepl'" --hepl
 expect 2 "coalmine help: no verb 'nosuchverb'" help nosuchverb
 # names of deviations in a cluster are for those who make its objects
-expect 2 "coalmine simulate: --comply=drop-pause: is about objects in a cluster: 'operator' and 'render' take it" \
+expect 2 "coalmine simulate: --comply=drop-pause: affects objects in a cluster, so only 'operator' and 'render' accept it" \
     simulate scenarios/demo/good.yaml --comply drop-pause
 expect 2 "coalmine render: --deviate=drop-pose: no such deviation; did you mean drop-pause?" \
     render --deviate drop-pose tests/golden/render/kubernetes.yaml

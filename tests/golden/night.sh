@@ -40,7 +40,7 @@ first=$("$coalmine" why "$work/two.db" -o json | jq -r 'select(.ending == "repla
     fail "a release that was replaced goes another way"
 grep -q edit "$work/first.yaml" && fail "another process is taken for an edit"
 "$coalmine" scenario "$work/two.db" test/podinfo 2>"$work/err" >/dev/null
-[ $? -eq 1 ] && grep -q 'in the midst of another one' "$work/err" || fail "a release that replaced another: $(cat "$work/err")"
+[ $? -eq 1 ] && grep -q 'in the middle of another one' "$work/err" || fail "a release that replaced another: $(cat "$work/err")"
 "$coalmine" why "$work/two.db" test/podinfo | grep -q 'before this record' && fail "its beginning is in the record"
 
 # A policy that would have promoted it is told as a flip, and fails the build that asks for that.

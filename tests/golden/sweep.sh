@@ -58,7 +58,7 @@ expect() { # EXIT TEXT WORDS...
 }
 expect 3 '4 of 5 shards' merge "$work"/s[0-3]
 expect 3 'given before' merge "$work"/s0 "$work"/s0
-expect 3 'another sweep' merge "$work"/s0 "$work/p1"
+expect 3 'a different sweep' merge "$work"/s0 "$work/p1"
 expect 3 'not the JSON of a sweep' merge docs/whatif/gloo.yaml
 expect 2 '--set analysis.treshold=5: error: .spec.analysis.treshold: unknown field' sweep docs/whatif/gloo.yaml --set analysis.treshold=5
 expect 2 'did you mean threshold' sweep docs/whatif/gloo.yaml --set analysis.treshold=5
@@ -85,7 +85,7 @@ printf 'TimeStamp,Value\n2018-04-25T00:00:00Z,20\n2018-04-25T00:00:00Z,x\n' >"$w
 expect 3 'bad.csv:3:22: error: expected a number' sweep docs/whatif/gloo.yaml --trace "$work/bad.csv"
 # a local clock: the hour that comes twice in autumn counts once, the one that is missing in spring holds no request
 printf 'TimeStamp,Value,Label\n"2017-11-05T00:00:00Z",20,0\n"2017-11-05T01:00:00Z",30,0\n"2017-11-05T01:00:00Z",31,0\n"2017-11-05T03:00:00Z",9,0\n' >"$work/autumn.csv"
-expect 0 'autumn.csv:4:1: warning: the time of the line before once more' sweep docs/whatif/gloo.yaml --runs 50 --trace "$work/autumn.csv" --rps 0
+expect 0 'autumn.csv:4:1: warning: skipped: it repeats' sweep docs/whatif/gloo.yaml --runs 50 --trace "$work/autumn.csv" --rps 0
 printf 'TimeStamp,Value\n2018-04-25T01:00:00Z,20\n2018-04-25T00:00:00Z,3\n' >"$work/back.csv"
 expect 3 'back.csv:3:1: error: times must grow' sweep docs/whatif/gloo.yaml --trace "$work/back.csv"
 printf '{"data":{"result":[{"values":[[1,"5"],[16,"7.5"],[31,"NaN"]]}]}}' >"$work/range.json"

@@ -67,18 +67,18 @@ for verb in sweep tune; do
 done
 # without traffic there is no figure, and no other rate to ask for
 sed 's/stepWeight: .*/iterations: 10/; /maxWeight/d' "$two" >"$work/green.yaml"
-expect 1 'gets no traffic but that of a load test, which --load-rps tells' tune "$work/green.yaml" --runs 100
+expect 1 'only a load test reaches this canary; describe it with --load-rps' tune "$work/green.yaml" --runs 100
 "$coalmine" tune "$work/green.yaml" --runs 100 2>&1 | grep -i '\bnan' && fail 'tune prints nan'
 expect 0 'iterations: ' tune "$work/green.yaml" --runs 500 --load-rps 20 --set analysis.iterations=5,10
-expect 1 'gets no traffic but that of a load test, which --load-rps tells' tune "$two" --runs 100 --set analysis.iterations=5,10
+expect 1 'only a load test reaches this canary; describe it with --load-rps' tune "$two" --runs 100 --set analysis.iterations=5,10
 "$coalmine" tune "$work/green.yaml" --rps 80 --runs 100 --set analysis.stepWeight=5,10 2>&1 | grep 'no traffic reaches' && fail 'steps bring traffic'
 # too few rollouts are no reason for more traffic
-expect 1 '20 rollouts are too few to tell of 1 of them; --runs takes more' tune "$two" --rps 20 --runs 20 --set analysis.threshold=5
+expect 1 '20 rollouts are too few to judge 1 of them; raise --runs' tune "$two" --rps 20 --runs 20 --set analysis.threshold=5
 # with a day's curve the hour counts: at 18 h, a quarter before midnight of its sine, there is a tenth of the traffic
 at() { "$coalmine" sweep "$two" --rps 20 --diurnal 0.9 --start "$1" --error-rate 0.005 --runs 500 -o json | jq '.cells[0].canaryRequests'; }
 night=$(at 18h) day=$(at 6h) any=$(at any)
 jq -ne "$day > 15 * $night and $any > 5 * $night and $any < 0.7 * $day" >/dev/null || fail "sweep --start: $night at night, $day by day, $any at any time"
-expect 2 'needs a --diurnal or a --trace' sweep "$two" --start 6h
+expect 2 'needs --diurnal or --trace' sweep "$two" --start 6h
 
 "$coalmine" diff docs/whatif/gloo.yaml docs/whatif/nginx.yaml --runs 2000 >"$work/diff.md" || fail "diff: exit $?"
 grep -q '^| 20 | 5 % | bad | 100.0 % | 0.0 % | 1m10s → \*\*2m00s\*\* |' "$work/diff.md" || fail "diff: $(cat "$work/diff.md")"
@@ -193,7 +193,7 @@ expect 0 '0 changed or new, 2 as they were' diff "$work/tree" "$work/tree" --run
 # a judge that its source of values cannot feed is refused, not ignored
 sed 's/^model:/unused:/; /^unused:/,/^timeline:/{/^timeline:/!d}' scenarios/judges/anytime.yaml |
     sed 's/^timeline:/metrics: {request-success-rate: 99.9x40}\ntimeline:/' >"$work/unfed.yaml"
-expect 3 "unfed.yaml:22:33: error: the judge of metric request-success-rate wants counts" simulate "$work/unfed.yaml"
+expect 3 "unfed.yaml:22:33: error: the judge of metric request-success-rate needs counts" simulate "$work/unfed.yaml"
 sed '/primary: {/d; s/canary: {series: \(.*\)}/series: \1/' scenarios/judges/mann-whitney.yaml >"$work/unfed.yaml"
 expect 3 'compares the canary with the primary, whose values this source does not give' simulate "$work/unfed.yaml"
 sed 's/interval: 1m$/interval: 20s/' scenarios/judges/anytime.yaml >"$work/overlap.yaml"

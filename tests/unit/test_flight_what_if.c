@@ -399,7 +399,7 @@ START_TEST(an_upgrade_that_would_start_rollouts_is_found)
     report = look_ahead(&told_of);
     ck_assert_uint_eq(report.starts, 1);
     ck_assert_str_eq(strbuf_str(&told_of),
-                     "test/podinfo: this program makes another hash of the same target");
+                     "test/podinfo: this program hashes the same target differently");
     strbuf_release(&told_of);
 }
 END_TEST
