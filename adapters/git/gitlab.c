@@ -11,13 +11,14 @@ static const char *api_of(struct git *g, const struct url *url, const char *proj
 
 static cJSON *list_commits(struct git *g, const char *path)
 {
-    return git_call(g, NULL, "/repository/commits?ref_name=%s&path=%s&per_page=1",
+    return git_call(g, NULL, "/repository/commits?ref_name=%s&path=%s&first_parent=true&per_page=1",
                     git_escaped(g, g->branch), git_escaped(g, path));
 }
 
 static cJSON *list_requests(struct git *g, const char *branch)
 {
-    return git_call(g, NULL, "/merge_requests?state=all&source_branch=%s&target_branch=%s",
+    return git_call(g, NULL,
+                    "/merge_requests?state=all&source_branch=%s&target_branch=%s&per_page=1",
                     git_escaped(g, branch), git_escaped(g, g->branch));
 }
 

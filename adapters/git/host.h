@@ -13,6 +13,8 @@ struct git_host {
     const char *commit_id, *commit_date, *request_url;
     const char *(*api_of)(struct git *g, const struct url *url, const char *project);
     cJSON *(*list_commits)(struct git *g, const char *path);
+    /* Replace a commit and its date by the merge that brought it. NULL = the list has merges. */
+    bool (*find_merge)(struct git *g, const char **commit, const char **date);
     cJSON *(*list_requests)(struct git *g, const char *branch);
     /* Afterwards the branch exists and has the revert. */
     bool (*make_branch)(struct git *g, const struct git_revert *revert, const char *branch);

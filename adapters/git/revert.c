@@ -6,9 +6,11 @@
 
 #include "adapters/base/time.h"
 #include "adapters/git/host.h"
+#include "engine/num.h"
 
 #define TIMEOUT_MS 15000
 #define ANSWER_MAX (1u << 20)
+#define RATE_PAUSE_S 60 /* where a rate limit names no time, as GitHub asks */
 
 static bool fail(struct git *g, const char *error)
 {
@@ -18,17 +20,65 @@ static bool fail(struct git *g, const char *error)
 
 /* ---- calls ---- */
 
+/* GitHub has details beside its message. GitLab's may be a list, an object, or of OAuth. */
+static const char *reason_of(struct git *g, const cJSON *answer, const char *body)
+{
+    const cJSON *message = json_get(answer, "message"), *errors = json_get(answer, "errors");
+    const char *detail = errors ? json_text(errors->child, "message") : "";
+    char *line;
+
+    if (g->status == 301)
+        return "the repository has moved; correct `repository` in the Secret";
+    if (answer == NULL && (*body == '\0' || *body == '<' || g->status / 100 == 2))
+        return "the answer is not JSON";
+    if (cJSON_IsArray(message))
+        message = message->child;
+    if (message && cJSON_IsString(message) && (*detail || !errors))
+        return *detail ? detail : message->valuestring;
+    if (answer == NULL || json_str(answer, "error_description"))
+        return json_str_or(answer, "error_description", body);
+    line = json_print(answer);
+    body = line ? arena_strdup(g->arena, line) : NULL;
+    free(line);
+    return body ? body : "";
+}
+
+/* Seconds in a header, as milliseconds. */
+static int64_t header_ms(const struct http_response *r, const char *name, int64_t otherwise_s)
+{
+    const char *text = http_response_header(r, name);
+    int64_t seconds;
+
+    if (!text || !num_parse_int(text, strlen(text), &seconds) || seconds < 0 ||
+        seconds > INT64_MAX / 1000)
+        seconds = otherwise_s;
+    return seconds * 1000;
+}
+
+static void note_rate_limit(struct git *g, const struct http_response *r)
+{
+    bool may_be_limit = r->status == 403 || r->status == 429;
+
+    g->pause_ms = header_ms(r, "Retry-After", may_be_limit ? RATE_PAUSE_S : 0);
+    if (header_ms(r, "x-ratelimit-remaining", 1) == 0)
+        g->reset_ms = header_ms(r, "x-ratelimit-reset", 0);
+}
+
 static cJSON *read_answer(struct git *g, const struct http_request *req,
                           const struct http_response *response)
 {
     cJSON *answer = json_parse(response->body, response->body_len, NULL);
-    const char *message = answer ? json_text(answer, "message") : "the answer is not JSON";
+    const char *reason;
+    size_t len;
 
     g->status = response->status;
     if (answer && g->status / 100 == 2)
         return answer;
-    fail(g, arena_printf(g->arena, "%s answered %d to %s: %.200s", g->host->name, g->status,
-                         req->body ? "a write" : "a read", *message ? message : response->body));
+    note_rate_limit(g, response);
+    reason = reason_of(g, answer, response->body);
+    len = strcspn(reason, "\r\n");
+    fail(g, arena_printf(g->arena, "%s answered %d to %s: %.*s", g->host->name, g->status,
+                         req->body ? "a write" : "a read", len < 200 ? (int)len : 200, reason));
     json_free(answer);
     return NULL;
 }
@@ -202,10 +252,23 @@ bool git_last_commit(struct git *g, const char *path, const char **ret_commit, i
     commit = git_text(g, commits, g->host->commit_id);
     if (!date || !commit || !check_commit(g, commit))
         return false;
+    if (g->host->find_merge && !(g->host->find_merge(g, &commit, &date) && check_commit(g, commit)))
+        return false;
     if (!kube_time_parse(date, ret_at_ms))
         return fail(g, arena_printf(g->arena, "'%.40s' is not the time of a commit", date));
     *ret_commit = commit;
     return true;
+}
+
+static cJSON *find_or_open(struct git *g, const struct git_revert *revert, const char *branch)
+{
+    cJSON *found = g->host->list_requests(g, branch);
+
+    if (!is_empty_list(found))
+        return found;
+    json_free(found);
+    return g->host->make_branch(g, revert, branch) ? g->host->open_request(g, revert, branch)
+                                                   : NULL;
 }
 
 bool git_request_revert(struct git *g, const struct git_revert *revert, const char **ret_url)
@@ -216,12 +279,10 @@ bool git_request_revert(struct git *g, const struct git_revert *revert, const ch
     if (!check_commit(g, revert->commit))
         return false;
     branch = build_text("coalmine/revert-%.12s", revert->commit);
-    request = g->host->list_requests(g, branch);
-    if (is_empty_list(request)) {
-        json_free(request);
-        request = g->host->make_branch(g, revert, branch) ? g->host->open_request(g, revert, branch)
-                                                          : NULL;
-    }
+    request = find_or_open(g, revert, branch);
+    /* "It exists already" has these codes: another Canary may have failed with the same commit. */
+    if (request == NULL && (g->status == 400 || g->status == 409 || g->status == 422))
+        request = find_or_open(g, revert, branch);
     free(branch);
     *ret_url = git_text(g, request, g->host->request_url);
     return *ret_url != NULL;

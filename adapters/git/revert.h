@@ -29,6 +29,8 @@ struct git {
     const char *token, *branch;
     int status; /* of the last answer; 0 = there was none */
     const char *error;
+    /* A rate limit asks for no call within this time, and for none before that moment. */
+    int64_t pause_ms, reset_ms;
 };
 
 struct git_revert {
@@ -39,7 +41,8 @@ struct git_revert {
 /* Check the settings, and find the default branch if they name none. */
 bool git_open(struct git *g, struct arena *arena, const struct http_client *http,
               const struct git_settings *settings);
-/* The newest commit on the branch that changed this file or folder. */
+/* The newest commit that changed this file or folder on the branch, and when it got there. For a
+ * request that was merged with a merge commit, it is that commit. */
 bool git_last_commit(struct git *g, const char *path, const char **ret_commit, int64_t *ret_at_ms);
 /* Open the request, or find the one that exists, even if it is closed. */
 bool git_request_revert(struct git *g, const struct git_revert *revert, const char **ret_url);

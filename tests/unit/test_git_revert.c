@@ -76,6 +76,7 @@ static void assert_requests(int count)
         json_get(host.commits, json_text(host.branches, json_text(request, "from")));
 
     ck_assert_uint_eq(json_count(host.requests), (size_t)count);
+    ck_assert_int_eq(host.duplicates, 0);
     ck_assert_str_eq(json_text(request, "into"), "trunk");
     ck_assert_str_eq(json_text(head, "parent"), bad_commit);
     ck_assert_str_eq(json_text(head, "tree"), "good");
@@ -158,6 +159,38 @@ START_TEST(a_fix_that_came_after_the_rollback_is_not_reverted)
 }
 END_TEST
 
+/* Each ends about half an hour after the operator's clock has begun. */
+static const struct {
+    const char *provider;
+    int status;
+    const char *header, *value;
+} limits[] = {
+    {"github", 403, "x-ratelimit-reset", "1767227400"},
+    {"github", 429, "retry-after", "1700"},
+    {"gitlab", 429, "Retry-After", "1700"},
+};
+
+static void lift_limit(struct opworld *v)
+{
+    (void)v;
+    ck_assert_int_eq(host.calls, 1);
+    host.refuses = 0;
+}
+
+START_TEST(a_rate_limit_is_waited_for)
+{
+    begin(limits[_i].provider);
+    host.refuses = limits[_i].status;
+    host.limit[0] = limits[_i].header;
+    host.limit[1] = limits[_i].value;
+    w.later = lift_limit;
+    w.later_ms = 1680000;
+    opworld_run_for(&w, 1860000);
+    assert_requests(1);
+    end();
+}
+END_TEST
+
 static const char *const lacks[][2] = {
     {"{\"data\":{\"token\":null}}", "needs a `token`"},
     {"{\"data\":{\"provider\":null}}", "needs a `provider`"},
@@ -190,6 +223,7 @@ static const struct test tests[] = {
     TEST_EACH(each_failed_revision_gets_one_request, providers),
     TEST_EACH(a_host_that_is_down_delays_only_the_request, providers),
     TEST_EACH(a_fix_that_came_after_the_rollback_is_not_reverted, providers),
+    TEST_EACH(a_rate_limit_is_waited_for, limits),
     TEST_EACH(an_incomplete_secret_is_reported_and_nothing_is_sent, lacks),
     TEST(a_good_release_sends_nothing),
     GROUP("crashes", .timeout_s = 600),

@@ -74,7 +74,7 @@ static const char *request_revert(struct tick *t, struct git *g, cJSON *note)
         if (revert_note_write(t, note) != 0) /* the next process must choose the same one */
             return NULL;
     }
-    title = build_text("Revert the failed release of %s/%s", t->job->ns, t->job->name);
+    title = build_text("Revert the failed release of %s/%.150s", t->job->ns, t->job->name);
     text = request_text(t, note);
     opened = git_request_revert(g, &(struct git_revert){commit, title, text}, &url);
     free(title);
@@ -82,15 +82,18 @@ static const char *request_revert(struct tick *t, struct git *g, cJSON *note)
     return opened ? arena_printf(t->arena, "Revert requested: %.300s", url) : NULL;
 }
 
-/* The pause is as long as the failure is old, so it doubles. */
-static void try_later(struct tick *t, const cJSON *note, const char *error)
+/* The pause is as long as the failure is old, so it doubles; or as long as a rate limit asks. */
+static void try_later(struct tick *t, const cJSON *note, const struct git *g)
 {
     int64_t now_ms = t->job->rollout->now_ms, at_ms = json_int(note, "at", 0);
+    int64_t pause_ms = at_ms > now_ms - PAUSE_MAX_MS ? now_ms - at_ms : PAUSE_MAX_MS;
+    int64_t asked_ms = g->reset_ms - now_ms > g->pause_ms ? g->reset_ms - now_ms : g->pause_ms;
 
-    t->job->ask->git_again_ms =
-        op_now_ms(t->op) + (at_ms > now_ms - PAUSE_MAX_MS ? now_ms - at_ms : PAUSE_MAX_MS);
+    if (asked_ms > pause_ms)
+        pause_ms = asked_ms < PAUSE_MAX_MS ? asked_ms : PAUSE_MAX_MS;
+    t->job->ask->git_again_ms = op_now_ms(t->op) + pause_ms;
     strbuf_clear(&t->text);
-    strbuf_addf(&t->text, "Cannot request a revert: %s", error ? error : "out of memory");
+    strbuf_addf(&t->text, "Cannot request a revert: %s", g->error ? g->error : "out of memory");
     clean_text(t->op, &t->text);
     tell_event_for(t, "Revert", LEVEL_WARNING, "Failed", strbuf_str(&t->text));
 }
@@ -115,7 +118,7 @@ static void try_now(struct tick *t, cJSON *note)
         tell_event_for(t, "Revert", LEVEL_NORMAL, "Failed", json_text(note, "done"));
         tell_settle_briefly(t);
     } else if (!cut) {
-        try_later(t, note, g.error);
+        try_later(t, note, &g);
     }
     tell_rest(t);
     if (done)
