@@ -125,8 +125,12 @@ static flow_t start(struct walk *w)
  */
 flow_t gate_start_routes_enter(struct walk *w)
 {
-    if (!remembers(w, MEMORY_PRIMARY_LOST) || !deviates(w->s, SAFE_ROLLBACK) ||
-        !w->r->primary_ready || w->r->canary == 0 || w->s->provider_is_kubernetes)
+    const struct rollout *r = w->r;
+    /* A part of the traffic would count as steps that the new revision has taken. */
+    bool takes = r->primary_ready || (r->primary_pods == PODS_SOME && r->canary < WEIGHT_TOTAL);
+
+    if (!remembers(w, MEMORY_PRIMARY_LOST) || !deviates(w->s, SAFE_ROLLBACK) || !takes ||
+        r->canary == 0 || w->s->provider_is_kubernetes)
         return start(w);
     event(w, EVENT_TO_PRIMARY);
     return ask_routes(w, WEIGHT_TOTAL, 0, false);
