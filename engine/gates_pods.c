@@ -115,7 +115,9 @@ static flow_t follow_pods_in_analysis(struct walk *w, const struct answer *a)
     if (remembers(w, MEMORY_CARRIES) && r->primary_ready)
         return G_NO_PODS_ROUTES;
     if (has(w, F_GUARDING) && r->canary < r->status.canary_weight && !watch_lacks_users(w))
-        return G_ROUTED_SAVE;        /* somebody has given the primary more, and it keeps that */
+        return G_ROUTED_SAVE; /* somebody has given the primary more, and it keeps that */
+    if (r->reverted && a->outcome == OUTCOME_OK)
+        set_clock_back(w);           /* all pods of the canary run the promoted version again */
     return r->reverted ? END : NEXT; /* what was taken back is not analysed */
 }
 
