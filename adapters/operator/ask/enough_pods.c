@@ -86,6 +86,16 @@ static bool is_worth_waiting(const struct tick *t, const struct pod_counts *n, i
            op_now_ms(t->op) < t->job->ask->pods_due_ms;
 }
 
+static void begin_wait(struct tick *t, const struct pod_counts *n, int64_t needed)
+{
+    const char *text = arena_printf(
+        t->arena, "%s-primary.%s has %lld ready pods, and needs %lld for the users who return",
+        t->spec->target_name, t->job->ns, (long long)n->primary, (long long)needed);
+
+    t->job->ask->pods_due_ms = op_now_ms(t->op) + PODS_WAIT_MS_MAX - LOOK_AGAIN_MS;
+    tell_event(t, LEVEL_NORMAL, "", text ? text : "");
+}
+
 /* What cannot be read or written here does not close the way back. */
 bool wait_for_pods(struct tick *t, const struct ask *ask)
 {
@@ -94,7 +104,7 @@ bool wait_for_pods(struct tick *t, const struct ask *ask)
     struct job *j = t->job;
     struct pod_counts n;
     int64_t needed;
-    bool had_pods;
+    bool had_pods, begins;
 
     if (!deviates(t->spec, ENOUGH_PODS) || t->spec->provider_is_kubernetes || t->op->o.dry_run ||
         ask->canary > j->rollout->canary || PLANTED(RETURN_AT_ONCE) || !count_pods(t, &n))
@@ -102,16 +112,13 @@ bool wait_for_pods(struct tick *t, const struct ask *ask)
     needed = pods_needed(t, &n, ask->primary);
     if (n.primary >= needed)
         return true;
-    if (j->ask->pods_due_ms == 0) {
-        const char *text = arena_printf(
-            t->arena, "%s-primary.%s has %lld ready pods, and needs %lld for the users who return",
-            t->spec->target_name, j->ns, (long long)n.primary, (long long)needed);
-
-        j->ask->pods_due_ms = op_now_ms(t->op) + PODS_WAIT_MS_MAX - LOOK_AGAIN_MS;
-        tell_event(t, LEVEL_NORMAL, "", text ? text : "");
-    }
     had_pods = n.primary > 0;
+    begins = j->ask->pods_due_ms == 0;
+    if (begins)
+        begin_wait(t, &n, needed);
     grow_primary(t, needed, &grown);
+    if (begins && is_worth_waiting(t, &n, needed))
+        pods_due_keep(t, j->ask->pods_due_ms - op_now_ms(t->op));
     while (count_pods(t, &n) && is_worth_waiting(t, &n, needed)) {
         if (task_is_cancelled(t->op->o.tasks) || (command_waiting(j) && rollout_yields(j->rollout)))
             return false;

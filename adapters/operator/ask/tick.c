@@ -87,6 +87,7 @@ int tick_load(struct tick *t)
     if (deviates(o, STATE_ANNOTATION)) {
         judges_recall(t, j->rollout);
         j->keep->seen = seen_recall(t->canary);
+        j->ask->pods_due_ms = pods_due_recall(t);
     }
     j->loaded = t->uid;
     job_forget_answered(j);

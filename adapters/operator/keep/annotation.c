@@ -7,6 +7,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/keep/state.h"
+#include "engine/enough_pods.h"
 #include "engine/num.h"
 
 cJSON *state_now(struct tick *t)
@@ -353,10 +354,54 @@ static void mend_memory(struct tick *t)
     json_free(before);
 }
 
+/* A copy of the annotation to edit. */
+static cJSON *state_copy(const cJSON *before)
+{
+    return before ? build_copy(before)
+                  : build_object("v", build_int(1), "memory", build_int(0), NULL);
+}
+
+/* Write the edited copy, and free it. Nothing depends on this write, so it may fail. */
+static void state_write(struct tick *t, cJSON *state)
+{
+    char *text = json_print(state);
+    struct kube_error unused;
+
+    json_free(state);
+    (void)annotations_write(t, STATE_ANNOTATION, build_str(text ? text : ""), &unused);
+    free(text);
+}
+
+void pods_due_keep(struct tick *t, int64_t left_ms)
+{
+    const struct clock *clock = t->op->o.clock;
+    cJSON *before, *state;
+
+    if (!state_is_kept(t))
+        return;
+    before = state_now(t);
+    state = state_copy(before);
+    json_free(before);
+    build_set(state, "podsDue", build_int(clock->wall_ms(clock->self) + left_ms));
+    state_write(t, state);
+}
+
+int64_t pods_due_recall(struct tick *t)
+{
+    const struct clock *clock = t->op->o.clock;
+    cJSON *state = state_now(t);
+    int64_t due_ms = json_int(state, "podsDue", 0), wall_ms = clock->wall_ms(clock->self);
+
+    json_free(state);
+    if (due_ms < wall_ms - PODS_WAIT_MS_MAX || due_ms > wall_ms + PODS_WAIT_MS_MAX)
+        return 0; /* the note is of an earlier wait, or of another clock */
+    due_ms = op_now_ms(t->op) + (due_ms - wall_ms);
+    return due_ms > 0 ? due_ms : 1;
+}
+
 void state_keep(struct tick *t, bool scaler_is_back, bool provider_is_back)
 {
     const char *applied;
-    struct kube_error unused;
     cJSON *before, *seen, *held, *failed, *waits;
 
     assert(state_is_kept(t));
@@ -375,9 +420,7 @@ void state_keep(struct tick *t, bool scaler_is_back, bool provider_is_back)
         json_free(held);
         json_free(failed);
     } else {
-        cJSON *state = before ? build_copy(before)
-                              : build_object("v", build_int(1), "memory", build_int(0), NULL);
-        char *text;
+        cJSON *state = state_copy(before);
 
         build_set(state, "target", seen);
         build_set(state, "held", held);
@@ -385,11 +428,7 @@ void state_keep(struct tick *t, bool scaler_is_back, bool provider_is_back)
         json_remove(state, "waits");
         build_set(state, "waits", waits);
         note_belongings(t, state, before, scaler_is_back, provider_is_back);
-        text = json_print(state);
-        json_free(state);
-        (void)annotations_write(t, STATE_ANNOTATION, build_str(text ? text : ""),
-                                &unused); /* if this fails, the next tick writes it */
-        free(text);
+        state_write(t, state); /* if this fails, the next tick writes it */
     }
     json_free(before);
 }

@@ -101,6 +101,10 @@ int status_follow_edits(struct tick *t);
 
 /* Restore the counts of judges that were stored with the status. */
 void judges_recall(struct tick *t, struct rollout *rollout);
+/* Note for how long users will still wait for the primary's pods, and recall the end of that wait
+ * on this process's clock; 0 = nobody waits. A restart must not make them wait once more. */
+void pods_due_keep(struct tick *t, int64_t left_ms);
+int64_t pods_due_recall(struct tick *t);
 /* The target as the last process saw it. */
 struct target_seen seen_recall(const cJSON *canary);
 /* The checks that failed before this process started, or before an edit of the Canary. They live in
