@@ -654,6 +654,7 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     w->begun = now->whole;
     w->again = false;
     w->failed = 0;
+    w->overwritten = false;
     w->began_needing = asked_by(s, w).checks;
     w->began_with = now->users.ready[SIDE_PRIMARY];
 }
@@ -673,10 +674,10 @@ static void judge_abort(struct stage *s, struct watched *w, const struct seen *n
         return;
     if (obeyed)
         snprintf(w->aborted, sizeof(w->aborted), "%s", w->started);
-    /* A promotion may fail because the primary does not get ready. And a release may fail just
-     * after its target was reverted: then it is not the one that the primary runs. */
+    /* A promotion may fail because the primary does not get ready. A release may also fail just
+     * after its target was reverted, or be a revert that repairs the primary. */
     if (!is_rest(w->seen.phase) && now->revision[SIDE_PRIMARY] == now->revision[SIDE_CANARY] &&
-        strcmp(w->started, now->version[SIDE_PRIMARY]) == 0 &&
+        w->overwritten && strcmp(w->started, now->version[SIDE_PRIMARY]) == 0 &&
         (int64_t)now->users.ready[SIDE_PRIMARY] >= now->wanted[SIDE_PRIMARY] &&
         !now->updates[SIDE_PRIMARY])
         broken(s, obeyed ? RULE_WORD : RULE_JUDGED, w, "what the primary runs is rolled back to itself");
@@ -711,6 +712,9 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         w->misled = is_foreign(write) && strcmp(write->resource, "pods") != 0 &&
                     strcmp(write->resource, "deployments") != 0;
     if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY]) {
+        /* A plain annotation also means the release that is applied together with it. */
+        if (stage_now(s) < w->annotated_ms + TICK_MS && is_rest(w->seen.phase))
+            w->checked[entry_of(w, now->revision[SIDE_CANARY])].vouched = true;
         w->unseen = w->paused_ms != MS_NEVER;
         w->waiting_ms = 0;
     }
@@ -722,6 +726,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         struct asked a = asked_by(s, w);
 
         w->promoted_ms = 0;
+        w->overwritten = true;
         if (w->began_needing > 0 && w->began_needing < a.checks)
             a.checks = w->began_needing; /* an edit may come too late to add steps */
         w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);
@@ -783,8 +788,10 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
         adopt(s, w, e->options.config_tracking);
     if (e->deed == DEED_COMMAND)
         hear_command(w, e, stage_now(s));
-    if (applies_promote(s, e))
+    if (applies_promote(s, e)) {
         hear_command(w, &(struct story_event){.text = "promote"}, stage_now(s));
+        w->annotated_ms = stage_now(s);
+    }
     if (e->deed == DEED_SCALE && e->sides[SIDE_PRIMARY] >= 0)
         w->scaled = e->sides[SIDE_PRIMARY] != w->promoted_pods;
     if (e->deed == DEED_DELETE)

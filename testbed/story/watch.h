@@ -57,6 +57,8 @@ struct watched {
     ms_t paused_ms;   /* when a person said so; MS_NEVER = it is not */
     bool called_back; /* a person wants the users of what is under way back */
     ms_t aborted_ms;  /* when a person said so last */
+    ms_t annotated_ms; /* when a manifest said `promote` */
+    bool overwritten;  /* the primary, since the release began */
     char started[24]; /* the version that the status names */
     char aborted[24]; /* the version that ended so; nobody has wanted it since */
     unsigned failed;  /* checks of the release under way */
