@@ -1,0 +1,137 @@
+/* sim/run_parts.h — what the files of sim/run.h share: the run, and its Canaries. Internal. */
+#ifndef COALMINE_SIM_RUN_PARTS_H
+#define COALMINE_SIM_RUN_PARTS_H
+
+#include <string.h>
+
+#include "sim/evq.h"
+#include "sim/members.h"
+#include "sim/run.h"
+#include "sim/world.h"
+
+enum {
+    EV_CHANGE, /* event.index is the number of the change ... */
+    EV_BORN,   /* ... and here and below the number of the Canary */
+    EV_TICK,
+    EV_ANSWER,   /* the open ask of a tick is answered */
+    EV_WAITED,   /* the open ask has waited for pods */
+    EV_MEND,     /* the watch tells that another hand has changed the routes */
+    EV_PASS,     /* Flagger's scheduler looks at the interval */
+    EV_FINALIZE, /* the finalizer runs (again) */
+    EV_PODS,     /* pods may have become ready */
+    EV_CALL,     /* its group wants something of it, or its turn has come */
+};
+
+/* One Canary under way. */
+struct actor {
+    struct world world;
+    struct rollout rollout;
+    struct fleet_member member;
+    struct step step;
+    struct answer answer; /* the answer to the open ask, kept until it is due */
+    ms_t took_ms;         /* how long that answer takes */
+    uint32_t waited_id;   /* the last ask that waited for pods */
+    bool born, deleting;
+    bool ticking;      /* a tick is under way */
+    bool tick_missed;  /* a tick came due while another one was under way */
+    bool finalize_due; /* the finalizer came due then */
+    bool command_due;  /* a person's command came then */
+    bool call_due;     /* the others called it then */
+    uint8_t tick_kind;
+    uint8_t phase_before, phase_seen;
+    bool open;      /* a rollout is open */
+    bool cancelled; /* the open rollout was called off */
+    bool eventful;  /* the tick under way has said something */
+    bool quiet;     /* the last tick found nothing to do after the last change */
+    uint32_t tick, rollouts;
+    uint64_t schedule; /* tag of live tick events: an edit of the interval withdraws the others */
+    uint64_t serial;   /* tag of the tick under way */
+    uint64_t life;     /* tag of pod events */
+    ms_t armed_ms;     /* the interval by which ticks are scheduled */
+    ms_t job_ms;       /* when the last tick was due: the next one comes an interval later */
+    int16_t lost;      /* percent of requests that meet no pod, as last reported */
+    ms_t lost_since_ms;
+    ms_t pods_ms;     /* when the next pods are expected, MS_NEVER = none */
+    revision_t waits; /* the release that the last tick left waiting at a gate; 0 = none */
+    ms_t unseen_until_ms;
+    struct canary_result result;
+};
+
+struct sim {
+    struct evq queue;
+    struct actor *actors;
+    uint32_t actor_cap;
+    struct members members;
+    const struct sim_plan *plan;
+    const struct sink *sink;
+    const struct sim_options *options;
+    ms_t epoch_ms, now_ms; /* absolute */
+    uint32_t changes_left;
+    bool failed; /* memory was out */
+};
+
+static inline void push(struct sim *s, ms_t at_ms, uint32_t kind, uint32_t index, uint64_t tag)
+{
+    if (evq_push(&s->queue, at_ms, kind, index, tag) != 0)
+        s->failed = true;
+}
+
+static inline uint32_t index_of(const struct sim *s, const struct actor *a)
+{
+    return (uint32_t)(a - s->actors);
+}
+
+static inline bool listening(const struct sim *s)
+{
+    return s->sink && s->sink->put;
+}
+
+static inline struct row row_begin(const struct sim *s, const struct actor *a, enum row_kind kind)
+{
+    struct row row;
+
+    memset(&row, 0, sizeof row);
+    row.kind = (uint8_t)kind;
+    row.canary = (uint16_t)index_of(s, a);
+    row.rollout = a->rollouts;
+    row.tick = a->ticking ? a->tick : 0;
+    row.at_ms = s->now_ms;
+    row.spec = a->world.spec;
+    return row;
+}
+
+static inline void row_put(const struct sim *s, struct row *row, const char *text,
+                           uint32_t text_len)
+{
+    row->text = text;
+    row->text_len = text ? text_len : 0;
+    s->sink->put(s->sink->self, row);
+}
+
+/* ---- run_rows.c ---- */
+
+void actor_end_rollout(struct sim *s, struct actor *a, enum rollout_result result);
+void actor_put_notes(struct sim *s, struct actor *a);
+void actor_follow_outage(struct sim *s, struct actor *a);
+void actor_put_check(struct sim *s, struct actor *a, const struct ask *ask,
+                     const struct answer *answer);
+void actor_put_hook(struct sim *s, struct actor *a, const struct ask *ask,
+                    const struct answer *answer, ms_t took_ms);
+void actor_put_effect(struct sim *s, struct actor *a, const struct ask *ask,
+                      const struct answer *answer);
+void actor_follow_save(struct sim *s, struct actor *a, const struct answer *answer);
+
+/* ---- run_ticks.c ---- */
+
+void actor_update_others(struct sim *s, struct actor *a);
+void actor_arm(struct sim *s, struct actor *a, ms_t at_ms);
+void actor_take_edit(struct actor *a);
+void actor_deliver(struct sim *s, struct actor *a);
+void actor_run_tick(struct sim *s, struct actor *a);
+void actor_begin_tick(struct sim *s, struct actor *a, enum tick_kind kind);
+void actor_on_tick(struct sim *s, struct actor *a, uint64_t tag);
+void actor_on_command(struct sim *s, struct actor *a, enum command command);
+void actor_on_call(struct sim *s, struct actor *a);
+void actor_on_finalize(struct sim *s, struct actor *a);
+
+#endif

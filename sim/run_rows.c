@@ -1,0 +1,271 @@
+/* What a run tells its sink, and counts for its results. */
+#include "sim/run_parts.h"
+
+/* ---- rollouts, notes and outages ---- */
+
+static void put_answer_row(const struct sim *s, struct row *row, const struct answer *answer)
+{
+    bool told = answer->outcome != OUTCOME_OK && answer->text && answer->text_len > 0;
+
+    row_put(s, row, told ? answer->text : NULL, answer->text_len);
+}
+
+void actor_end_rollout(struct sim *s, struct actor *a, enum rollout_result result)
+{
+    struct row row;
+
+    if (!a->open)
+        return;
+    a->open = false;
+    a->result.succeeded += result == ROLLOUT_SUCCEEDED;
+    a->result.failed += result == ROLLOUT_FAILED;
+    if (!listening(s))
+        return;
+    row = row_begin(s, a, ROW_ROLLOUT_END);
+    row.u.rollout_end.result = (uint8_t)result;
+    row_put(s, &row, NULL, 0);
+}
+
+static const char *revision_name(const struct world *w, revision_t revision)
+{
+    for (uint32_t i = 0; i < w->plan->world.revision_count; i++)
+        if (w->plan->world.revisions[i].revision == revision)
+            return w->plan->world.revisions[i].name;
+    return NULL;
+}
+
+static void begin_rollout(struct sim *s, struct actor *a)
+{
+    const char *name = revision_name(&a->world, a->world.target);
+    struct row row;
+
+    a->open = true;
+    a->cancelled = false;
+    a->rollouts++;
+    a->result.rollouts++;
+    if (!listening(s))
+        return;
+    row = row_begin(s, a, ROW_ROLLOUT);
+    row.u.rollout.from = a->world.stored.promoted;
+    row.u.rollout.to = a->world.target;
+    row_put(s, &row, name, name ? (uint32_t)strlen(name) : 0);
+}
+
+/* Notes that say where a rollout begins. */
+static void follow_note(struct sim *s, struct actor *a, const struct note *note)
+{
+    if (note->kind != NOTE_EVENT)
+        return;
+    a->eventful = true;
+    if (note->id == EVENT_NEWREV && !a->open) {
+        begin_rollout(s, a);
+    } else if (note->id == EVENT_RESTART) {
+        actor_end_rollout(s, a, ROLLOUT_SUPERSEDED);
+        begin_rollout(s, a);
+    } else if (note->id == EVENT_REVERTED) {
+        a->cancelled = true;
+    }
+}
+
+/* An alert that no entry of analysis.alerts wants is not sent; without entries all are. */
+static bool alert_is_sent(const struct spec *spec, const struct note *note)
+{
+    bool wanted = spec->analysis.alert_count == 0;
+
+    for (uint32_t i = 0; i < spec->analysis.alert_count && !wanted; i++)
+        wanted = spec_alert_wanted(spec, i, alert_id_severity((enum alert_id)note->id));
+    return wanted;
+}
+
+void actor_put_notes(struct sim *s, struct actor *a)
+{
+    static const uint8_t kinds[] = {ROW_EVENT, ROW_ALERT, ROW_GAUGE, ROW_LOG};
+
+    for (uint32_t i = 0; i < a->step.note_count && i < STEP_NOTES_MAX; i++) {
+        const struct note *note = &a->step.notes[i];
+        struct row row;
+
+        follow_note(s, a, note);
+        if (!listening(s) || note->kind > NOTE_LOG ||
+            (note->kind == NOTE_GAUGE && !s->sink->wants_gauges) ||
+            (note->kind == NOTE_ALERT && !alert_is_sent(a->world.spec, note)))
+            continue;
+        row = row_begin(s, a, (enum row_kind)kinds[note->kind]);
+        row.u.note = *note;
+        row_put(s, &row, note->text, note->text_len);
+    }
+}
+
+/* Traffic may have begun or ceased to meet a side without pods. */
+void actor_follow_outage(struct sim *s, struct actor *a)
+{
+    struct outage_row now = world_outage(&a->world);
+    ms_t next = world_next_ready(&a->world);
+    struct row row;
+
+    if (next != a->pods_ms) {
+        a->pods_ms = next;
+        a->life++;
+        if (next != MS_NEVER)
+            push(s, next, EV_PODS, index_of(s, a), a->life);
+    }
+    if (now.lost == a->lost)
+        return;
+    if (a->lost > 0)
+        a->result.outage_ms += s->now_ms - a->lost_since_ms;
+    a->lost = now.lost;
+    a->lost_since_ms = s->now_ms;
+    if (!listening(s))
+        return;
+    row = row_begin(s, a, ROW_OUTAGE);
+    row.u.outage = now;
+    row_put(s, &row, NULL, 0);
+}
+
+/* ---- what an answered ask leaves behind ---- */
+
+static const struct note *verdict_note(const struct step *step, uint16_t index)
+{
+    for (uint32_t i = 0; i < step->note_count && i < STEP_NOTES_MAX; i++) {
+        const struct note *n = &step->notes[i];
+
+        if (n->kind == NOTE_EVENT && n->index == index &&
+            ((n->id >= EVENT_M_RATE_LOW && n->id <= EVENT_M_KNATIVE) ||
+             (n->id >= EVENT_M_OBSERVED && n->id <= EVENT_M_OBSERVED_FEW) ||
+             n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED || n->id == EVENT_M_WAIT))
+            return n;
+    }
+    return NULL;
+}
+
+/* The bounds in force. Source: docs/engine/semantics.md §7.3. */
+static void check_bounds(struct check_row *c, const struct metric_spec *m)
+{
+    if (m->judge.kind == JUDGE_ANYTIME || m->judge.kind == JUDGE_MANN_WHITNEY)
+        return; /* judges that compare look at no bound */
+    if (m->has_range) {
+        c->has_min = m->range.has_min;
+        c->has_max = m->range.has_max;
+        c->min = m->range.min;
+        c->max = m->range.max;
+    } else if (c->metric == METRIC_RATE) {
+        c->has_min = true;
+        c->min = m->threshold;
+    } else {
+        c->has_max = true;
+        c->max = m->threshold;
+    }
+}
+
+static void check_verdict(struct check_row *c, const struct answer *answer, const struct note *note)
+{
+    c->event = note ? note->id : (uint8_t)EVENT_COUNT;
+    if (answer->outcome == OUTCOME_NO_VALUE)
+        c->verdict = VERDICT_NO_VALUE;
+    else if (answer->outcome != OUTCOME_OK)
+        c->verdict = VERDICT_ERROR;
+    else if (note && note->id != EVENT_M_WAIT)
+        c->verdict = VERDICT_FAIL;
+    if (note && (note->id == EVENT_M_WAIT || note->id == EVENT_M_OBSERVED_FEW))
+        c->verdict = VERDICT_WAIT;
+    if (c->verdict == VERDICT_FAIL &&
+        (note->id == EVENT_M_OBSERVED ? note->a : note->id) <= EVENT_M_VAL_LOW) {
+        c->has_bound = true;
+        c->bound = note->bound;
+    }
+}
+
+void actor_put_check(struct sim *s, struct actor *a, const struct ask *ask,
+                     const struct answer *answer)
+{
+    const struct spec *spec = a->world.spec;
+    const struct note *note = verdict_note(&a->step, ask->index);
+    struct row row = row_begin(s, a, ROW_CHECK);
+    struct check_row *c = &row.u.check;
+
+    if (ask->index >= spec->analysis.metric_count)
+        return;
+    c->index = ask->index;
+    c->metric = ask->metric;
+    c->cause = answer->cause;
+    c->canary_weight = (int16_t)a->rollout.canary;
+    c->has_value = answer->outcome == OUTCOME_OK;
+    c->value = answer->value;
+    c->canary_errors = answer->canary_errors;
+    c->canary_requests = answer->canary_requests;
+    c->primary_errors = answer->primary_errors;
+    c->primary_requests = answer->primary_requests;
+    check_bounds(c, &spec->analysis.metrics[ask->index]);
+    check_verdict(c, answer, note);
+    c->window_ms = metric_window_ms(&spec->analysis.metrics[ask->index]);
+    a->result.checks++;
+    a->result.failed_checks += c->verdict != VERDICT_PASS && c->verdict != VERDICT_WAIT &&
+                               !spec->analysis.metrics[ask->index].observe_only;
+    if (listening(s))
+        put_answer_row(s, &row, answer);
+}
+
+void actor_put_hook(struct sim *s, struct actor *a, const struct ask *ask,
+                    const struct answer *answer, ms_t took_ms)
+{
+    struct row row = row_begin(s, a, ROW_HOOK);
+
+    row.u.hook = (struct hook_row){.index = ask->index,
+                                   .phase = ask->phase,
+                                   .outcome = answer->outcome,
+                                   .status = a->world.hook_status,
+                                   .call = a->world.hook_call,
+                                   .took_ms = took_ms};
+    put_answer_row(s, &row, answer);
+}
+
+/* Effects leave a row; reads, and what is done again at each tick, do not. */
+static const bool leaves_row[ASK_KIND_COUNT] = {
+    [ASK_ROUTES_SET] = true,       [ASK_SAVE] = true,          [ASK_SCALE_UP] = true,
+    [ASK_SCALE_ZERO] = true,       [ASK_PROMOTE] = true,       [ASK_SCALER_PAUSE] = true,
+    [ASK_SCALER_RESUME] = true,    [ASK_REVERT_TARGET] = true, [ASK_REVERT_ROUTER] = true,
+    [ASK_FINALIZER_REMOVE] = true, [ASK_COOKIES] = true,
+};
+
+void actor_put_effect(struct sim *s, struct actor *a, const struct ask *ask,
+                      const struct answer *answer)
+{
+    struct row row;
+
+    if (ask->kind >= ASK_KIND_COUNT || !leaves_row[ask->kind])
+        return;
+    if (ask->kind == ASK_ROUTES_SET) {
+        row = row_begin(s, a, ROW_ROUTES);
+        row.u.routes = (struct routes_row){.primary = ask->primary,
+                                           .canary = ask->canary,
+                                           .mirror = ask->flag,
+                                           .outcome = answer->outcome};
+        row.u.routes.stands = a->world.primary_weight == ask->primary &&
+                              a->world.canary_weight == ask->canary &&
+                              a->world.mirrored == ask->flag;
+    } else if (ask->kind == ASK_SAVE) {
+        row = row_begin(s, a, ROW_STATUS);
+        row.u.status = (struct status_row){
+            .save = ask->save, .after = a->world.stored, .outcome = answer->outcome};
+    } else {
+        row = row_begin(s, a, ROW_WORKLOAD);
+        row.u.workload =
+            (struct workload_row){.ask = ask->kind, .flag = ask->flag, .outcome = answer->outcome};
+    }
+    put_answer_row(s, &row, answer);
+}
+
+void actor_follow_save(struct sim *s, struct actor *a, const struct answer *answer)
+{
+    uint8_t phase = a->world.stored.phase;
+
+    if (answer->outcome != OUTCOME_OK)
+        return;
+    if (phase != a->phase_seen)
+        a->result.settled_ms = s->now_ms - s->epoch_ms;
+    a->phase_seen = phase;
+    if (phase == PHASE_SUCCEEDED)
+        actor_end_rollout(s, a, a->cancelled ? ROLLOUT_CANCELLED : ROLLOUT_SUCCEEDED);
+    else if (phase == PHASE_FAILED)
+        actor_end_rollout(s, a, ROLLOUT_FAILED);
+}

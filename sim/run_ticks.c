@@ -1,0 +1,297 @@
+/* The ticks of one Canary: when they come, and how their asks are answered. */
+#include "sim/run_parts.h"
+
+#define RESYNC_MS 30000 /* how often a finalizer that failed is tried again */
+
+/* ---- groups and turns ---- */
+
+static void queue_called(struct sim *s)
+{
+    const struct fleet_member *m;
+
+    while ((m = fleet_next_called(&s->members.fleet)) != NULL) {
+        struct actor *a = m->owner;
+
+        a->quiet = false;
+        push(s, s->now_ms, EV_CALL, index_of(s, a), 0);
+    }
+}
+
+void actor_update_others(struct sim *s, struct actor *a)
+{
+    if (!s->members.slots || !a->born)
+        return;
+    if (a->world.gone || a->deleting)
+        fleet_remove(&s->members.fleet, &a->member);
+    else
+        fleet_update(&s->members.fleet, &a->member);
+    queue_called(s);
+}
+
+static ms_t answer_ask(struct sim *s, struct actor *a)
+{
+    struct text why;
+
+    if (a->step.ask.kind != ASK_OTHERS)
+        return world_answer(&a->world, &a->step.ask, &a->answer);
+    text_init(&why, a->world.text, sizeof a->world.text);
+    a->answer = (struct answer){.id = a->step.ask.id, .text = why.data};
+    a->answer.outcome = (uint8_t)fleet_answer(&s->members.fleet, &a->member, &a->step.ask, &why);
+    a->answer.text_len = (uint32_t)strlen(why.data);
+    return 0;
+}
+
+/* ---- ticks ---- */
+
+void actor_arm(struct sim *s, struct actor *a, ms_t at_ms)
+{
+    a->schedule++;
+    push(s, at_ms, EV_TICK, index_of(s, a), a->schedule);
+}
+
+static bool idle_phase(const struct actor *a)
+{
+    return a->world.spec->suspend || phase_is_at_rest(a->world.stored.phase);
+}
+
+/* An edit counts from the next tick on: Flagger works on the copy that it read at the start. */
+void actor_take_edit(struct actor *a)
+{
+    if (!a->ticking)
+        a->world.spec = a->world.edited;
+}
+
+static revision_t release_of(const struct actor *a)
+{
+    return a->world.target * 31 + a->world.configs;
+}
+
+static void note_waiting(const struct sim *s, struct actor *a)
+{
+    bool waits = a->world.stored.phase == PHASE_WAITING && deviates(a->world.spec, KEEP_WORD);
+
+    if (waits && a->waits && a->waits != release_of(a))
+        a->unseen_until_ms = s->now_ms + UNSEEN_MS;
+    a->waits = waits ? release_of(a) : 0;
+}
+
+static void finish_tick(struct sim *s, struct actor *a)
+{
+    struct row row;
+
+    if (listening(s)) {
+        row = row_begin(s, a, ROW_TICK_END);
+        row.u.tick.kind = a->tick_kind;
+        row.u.tick.phase = a->world.stored.phase;
+        row_put(s, &row, NULL, 0);
+    }
+    if (s->options->after_tick)
+        s->options->after_tick(s->options->ctx, &a->rollout, &a->world);
+    a->ticking = false;
+    note_waiting(s, a);
+    actor_take_edit(a);
+    a->quiet = s->changes_left == 0 && a->tick_kind != TICK_GROUP && a->tick_kind != TICK_MEND &&
+               idle_phase(a) && !a->open && (!a->eventful || a->world.spec->suspend) &&
+               a->phase_before == a->world.stored.phase && a->rollout.command == COMMAND_NONE;
+    actor_update_others(s, a);
+    if (a->call_due)
+        push(s, s->now_ms, EV_CALL, index_of(s, a), 0);
+    if (a->world.gone) {
+        actor_end_rollout(s, a, ROLLOUT_GONE);
+        return;
+    }
+    if (a->tick_kind == TICK_FINALIZE)
+        push(s, s->now_ms + RESYNC_MS, EV_FINALIZE, index_of(s, a), 0);
+    if (a->finalize_due) {
+        a->finalize_due = false;
+        actor_begin_tick(s, a, TICK_FINALIZE);
+    } else if (a->command_due) {
+        a->command_due = false;
+        actor_begin_tick(s, a, TICK_COMMAND);
+    } else if (a->tick_missed) {
+        a->tick_missed = false;
+        actor_begin_tick(s, a, TICK_ANALYSIS);
+    }
+}
+
+void sim_restart(struct rollout *r, const struct status *stored, uint32_t memory, bool saved)
+{
+    rollout_load(r, stored, memory);
+    r->failed_unsaved = r->next_canary = 0;
+    r->unjudged = r->unjudged_kept = saved ? r->unjudged : r->unjudged_kept;
+}
+
+static void crash(struct sim *s, struct actor *a)
+{
+    static const char text[] = "the operator crashes";
+    bool saved = a->step.ask.kind == ASK_SAVE && a->answer.outcome == OUTCOME_OK;
+    struct row row = row_begin(s, a, ROW_WORLD);
+
+    if (saved)
+        actor_follow_save(s, a, &a->answer);
+    if (listening(s))
+        row_put(s, &row, text, sizeof text - 1);
+    sim_restart(&a->rollout, &a->world.stored, a->world.memory, saved);
+    a->eventful = true;
+    a->step.ask.kind = ASK_DONE;
+}
+
+/* The open ask has its answer: give it to the engine. */
+void actor_deliver(struct sim *s, struct actor *a)
+{
+    struct ask ask = a->step.ask;
+    const struct answer *answer = &a->answer;
+
+    if (listening(s)) {
+        if (ask.kind == ASK_HOOK)
+            actor_put_hook(s, a, &ask, answer, a->took_ms);
+        else
+            actor_put_effect(s, a, &ask, answer);
+        if (s->sink->wants_asks) {
+            struct row row = row_begin(s, a, ROW_ASK);
+
+            row.u.ask.ask = &ask;
+            row.u.ask.answer = answer;
+            row_put(s, &row, NULL, 0);
+        }
+    }
+    if (world_is_changed_by((enum ask_kind)ask.kind))
+        actor_follow_outage(s, a);
+    if (a->world.crashed) {
+        crash(s, a);
+        return;
+    }
+    engine_answer(&a->rollout, a->world.spec, answer, &a->step);
+    if (ask.kind == ASK_METRIC && a->phase_before != PHASE_FAILED) /* else it is only probed */
+        actor_put_check(s, a, &ask, answer);
+    actor_put_notes(s, a);
+    if (ask.kind == ASK_SAVE)
+        actor_follow_save(s, a, answer);
+}
+
+static bool waits_for_pods(struct sim *s, struct actor *a)
+{
+    ms_t wait_ms =
+        a->waited_id == a->step.ask.id ? 0 : world_wait_for_pods(&a->world, &a->step.ask);
+
+    if (wait_ms <= 0)
+        return false;
+    a->waited_id = a->step.ask.id;
+    push(s, s->now_ms + wait_ms, EV_WAITED, index_of(s, a), a->serial);
+    return true;
+}
+
+/* Perform asks until the tick is done or an answer takes time. */
+void actor_run_tick(struct sim *s, struct actor *a)
+{
+    while (a->step.ask.kind != ASK_DONE && a->step.ask.kind != ASK_NONE) {
+        if (waits_for_pods(s, a))
+            return;
+        a->took_ms = answer_ask(s, a);
+        if (a->took_ms > 0) {
+            push(s, s->now_ms + a->took_ms, EV_ANSWER, index_of(s, a), a->serial);
+            return;
+        }
+        actor_deliver(s, a);
+    }
+    finish_tick(s, a);
+}
+
+void actor_begin_tick(struct sim *s, struct actor *a, enum tick_kind kind)
+{
+    struct row row;
+
+    a->ticking = true;
+    a->eventful = false;
+    a->tick++;
+    a->serial++;
+    a->result.ticks++;
+    a->tick_kind = (uint8_t)kind;
+    a->phase_before = a->world.stored.phase;
+    world_advance(&a->world, s->now_ms);
+    if (listening(s)) {
+        row = row_begin(s, a, ROW_TICK);
+        row.u.tick.kind = (uint8_t)kind;
+        row.u.tick.phase = a->phase_before;
+        row_put(s, &row, NULL, 0);
+    }
+    if (a->born)
+        fleet_tick_begins(&a->member, kind);
+    engine_begin(&a->rollout, a->world.spec, kind, s->now_ms, &a->step);
+    actor_put_notes(s, a);
+    actor_run_tick(s, a);
+}
+
+void actor_on_tick(struct sim *s, struct actor *a, uint64_t tag)
+{
+    if (tag != a->schedule || a->world.gone)
+        return;
+    a->job_ms = s->now_ms;
+    push(s, s->now_ms + a->armed_ms, EV_TICK, index_of(s, a), a->schedule);
+    if (a->ticking)
+        a->tick_missed = true; /* one is kept and runs straight away */
+    else
+        actor_begin_tick(s, a, TICK_ANALYSIS);
+}
+
+/* As in the operator: a person cannot have meant a release that has only just come. */
+static bool refuse_unseen(struct sim *s, struct actor *a)
+{
+    struct step open = a->step;
+
+    if (a->waits == 0 || (a->waits == release_of(a) && s->now_ms >= a->unseen_until_ms))
+        return false;
+    rollout_refuse(&a->rollout, &a->step);
+    actor_put_notes(s, a);
+    a->step = open;
+    return true;
+}
+
+/* As in the operator: at once, and before what the tick under way can ask again. */
+void actor_on_command(struct sim *s, struct actor *a, enum command command)
+{
+    struct answer given_up;
+
+    rollout_command(&a->rollout, command);
+    if (command == COMMAND_PROMOTE && refuse_unseen(s, a))
+        return;
+    if (!a->ticking) {
+        actor_begin_tick(s, a, TICK_COMMAND);
+        return;
+    }
+    a->command_due = true;
+    if (!rollout_yields(&a->rollout))
+        return;
+    memset(&given_up, 0, sizeof given_up);
+    given_up.id = a->step.ask.id;
+    given_up.outcome = OUTCOME_GIVEN_UP;
+    a->serial++; /* the answer on its way is not heard any more */
+    a->tick_missed = true;
+    engine_answer(&a->rollout, a->world.spec, &given_up, &a->step);
+    actor_put_notes(s, a);
+    finish_tick(s, a);
+}
+
+void actor_on_call(struct sim *s, struct actor *a)
+{
+    bool restarts;
+
+    a->call_due = a->ticking;
+    if (a->ticking || a->world.gone || !fleet_call_stands(&a->member, &restarts))
+        return;
+    if (restarts) {
+        a->job_ms = s->now_ms;
+        actor_arm(s, a, s->now_ms + a->armed_ms);
+    }
+    actor_begin_tick(s, a, (enum tick_kind)a->member.call);
+}
+
+void actor_on_finalize(struct sim *s, struct actor *a)
+{
+    if (a->world.gone)
+        return;
+    if (a->ticking)
+        a->finalize_due = true;
+    else
+        actor_begin_tick(s, a, TICK_FINALIZE);
+}
