@@ -254,8 +254,9 @@ void company_end_tick(struct walk *w)
     c->asked = c->resume = 0;
     if (c->in_group)
         note_steps(w);
-    if (analysing && c->in_group && (c->stage == STAGE_PASSED || has(w, F_MEND)))
-        return;
+    if (analysing && c->in_group &&
+        (c->stage == STAGE_PASSED || (has(w, F_MEND) && c->stage != STAGE_CHECKING)))
+        return; /* a correction that took its users away has set the stage back */
     if (analysing && c->in_group)
         step = remembers(w, MEMORY_WAITS_OTHERS) ? STEP_PROMOTION : step_of(w, stored, weight);
     if (c->stage != STAGE_MOVING && step > c->step)
