@@ -147,7 +147,7 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
           "it gets the given labels") \
     X(KEEP_MARKS,                IN_ROUTES, "lose-marks",             "Other programs' labels and annotations are removed from the mesh object.", \
           "they stay") \
-    X(GIVE_BACK,                 IN_ROUTES, "keep-found",             "Most adopted objects still lead to the deleted Services afterwards.", \
+    X(GIVE_BACK,                 IN_ROUTES, "keep-found",             "After revertOnDeletion, most adopted objects lead to deleted Services.", \
           "every object is as it was found") \
     X(KEEP_PORTS,                IN_ROUTES, "lose-ports",             "An adopted Service loses its port names and its other ports.", \
           "they stay") \

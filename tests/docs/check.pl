@@ -40,6 +40,7 @@ my $header = slurp('engine/deviation.h');
 my (%table, %page);
 $table{$1} = $2 // 'no quirk' while $header =~ /X\(\w+,\s*IN_\w+,\s*"([a-z0-9-]+)",\s*"(Q\d+)?/g;
 $page{$1} = 1 while $deviations =~ /^\| \[?`([a-z0-9-]+)`\S* \| \S.* \| \S.* \|$/mg;
+$page{$1} = 1 while $deviations =~ /^- `([a-z0-9-]+)`: \S/mg;
 fail('engine/deviation.h: no table found') unless %table;
 for my $name (sort keys %table) {
     fail("docs/engine/deviations.md has no row for $name") unless $page{$name};

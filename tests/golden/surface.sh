@@ -45,7 +45,7 @@ json() {
 }
 names() {
     "$coalmine" check --list | awk '{ print "rules: " $1 }'
-    sed -n 's/^| \[\{0,1\}`\([a-z-]*\)`.*/\1/p' docs/engine/deviations.md | while read -r name; do
+    sed -n 's/^[|-] \[\{0,1\}`\([a-z-]*\)`.*/\1/p' docs/engine/deviations.md | while read -r name; do
         "$coalmine" render --deviate "$name" tests/golden/render/kubernetes.yaml >/dev/null 2>&1 </dev/null && echo "deviations: $name"
     done
 }

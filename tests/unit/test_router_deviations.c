@@ -225,7 +225,7 @@ START_TEST(the_reference_page_says_what_the_table_says)
         if (t->place != IN_ROUTES)
             continue;
         strbuf_clear(&row);
-        strbuf_addf(&row, "| `%s` | %s ", t->name, t->flagger);
+        strbuf_addf(&row, "- `%s`: %s", t->name, t->flagger);
         ck_assert_msg(strstr(page, strbuf_str(&row)) != NULL, PAGE " lacks the row\n%s",
                       strbuf_str(&row));
     }
