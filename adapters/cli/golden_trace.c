@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "adapters/cli/file_write.h"
 #include "adapters/cli/test_suite.h"
@@ -75,16 +76,23 @@ static void trace_diff(struct strbuf *out, const char *want, const char *got)
         strbuf_addc(out, '\n');
 }
 
+bool suite_has_trace(const struct test_case *c, const struct scenario *scenario)
+{
+    char *path = strcmp(c->path, "-") != 0 ? trace_path(c->path) : NULL;
+    bool has = path && (scenario->golden || access(path, F_OK) == 0);
+
+    free(path);
+    return has;
+}
+
 void suite_judge_trace(struct suite *s, struct test_case *c, const struct scenario *scenario,
                        const struct strbuf *trace)
 {
     char *path = trace_path(c->path), *old;
     size_t len = 0;
 
-    if (!path || strcmp(c->path, "-") == 0) {
-        free(path);
+    if (!path)
         return;
-    }
     old = read_all(path, &len);
     if (old || scenario->golden)
         c->idle = NULL; /* the trace is what it expects */

@@ -38,7 +38,9 @@ struct totals {
     uint64_t runs, expectations;
 };
 
-/* golden_trace.c: hold the runs of a case to the trace beside its file, or write that anew. */
+/* golden_trace.c: is there a trace beside the file of this case, or should there be one? */
+bool suite_has_trace(const struct test_case *c, const struct scenario *scenario);
+/* Hold the runs of such a case to its trace, or write that anew. */
 void suite_judge_trace(struct suite *s, struct test_case *c, const struct scenario *scenario,
                        const struct strbuf *trace);
 /* test_report.c: `output` is text, tap, junit or json; `coverage` may be NULL. */

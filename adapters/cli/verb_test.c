@@ -134,7 +134,8 @@ static bool play_run(struct player *p, struct test_case *c, const struct scenari
         c->idle = scenario_idle(run, &p->record);
     c->runs++;
     c->expectations += run->expect_count;
-    show_trace(trace, run, &p->record);
+    if (trace)
+        show_trace(trace, run, &p->record);
     if (c->mismatches > before) {
         strbuf_adds(&c->report, "\n");
         show_timeline(&c->report, f->scenario, run, &p->record, results, false);
@@ -151,12 +152,14 @@ static void play_case(struct player *p, struct test_case *c)
     if (rc != 0) {
         c->outcome = rc == EXIT_INPUT ? CASE_UNREADABLE : CASE_BROKEN;
     } else {
+        bool traced = suite_has_trace(c, f.scenario);
+
         for (uint32_t i = 0; i < f.scenario->run_count && c->outcome == CASE_PASSED; i++)
-            if (!play_run(p, c, &f, &f.scenario->runs[i], &trace)) {
+            if (!play_run(p, c, &f, &f.scenario->runs[i], traced ? &trace : NULL)) {
                 strbuf_addf(&c->report, "  %s: out of memory\n", c->path);
                 c->outcome = CASE_BROKEN;
             }
-        if (c->outcome == CASE_PASSED)
+        if (c->outcome == CASE_PASSED && traced)
             suite_judge_trace(p->suite, c, f.scenario, &trace);
         if (c->outcome == CASE_PASSED && c->idle && p->suite->strict) {
             strbuf_adds(&c->report, "  ");
