@@ -55,8 +55,11 @@ void diag_print(FILE *out, const struct diag *d, const char *source, size_t sour
  */
 const char *nearest_name(const char *word, size_t word_len, const char *const *names);
 
-/* Edits that make one text into the other: insert, delete, replace, swap neighbours. */
-size_t name_distance(const char *a, size_t a_len, const char *b, size_t b_len);
+/*
+ * Edits that make one text into the other: insert, delete, replace, swap neighbours. If they are
+ * more than `most`, the result is some number above `most`.
+ */
+size_t name_distance(const char *a, size_t a_len, const char *b, size_t b_len, size_t most);
 #define NAME_DISTANCE_MAX 63u /* longer texts are compared up to here */
 
 #endif

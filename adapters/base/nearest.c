@@ -11,8 +11,9 @@ static size_t least(size_t a, size_t b)
 }
 
 /* Edits that make `a` into `b`: insert, delete, replace, swap two neighbours. Three rows of the
- * table. */
-static size_t edit_distance(const char *a, size_t a_len, const char *b, size_t b_len)
+ * table. No row has a smaller number than the row before it, so one without a number up to `most`
+ * is the last. */
+static size_t edit_distance(const char *a, size_t a_len, const char *b, size_t b_len, size_t most)
 {
     size_t rows[3][WORD_MAX + 1];
     size_t *before = rows[0], *last = rows[1], *now = rows[2];
@@ -20,12 +21,16 @@ static size_t edit_distance(const char *a, size_t a_len, const char *b, size_t b
     for (size_t j = 0; j <= b_len; j++)
         last[j] = j;
     for (size_t i = 1; i <= a_len; i++) {
-        now[0] = i;
+        size_t smallest = now[0] = i;
+
         for (size_t j = 1; j <= b_len; j++) {
             now[j] = least(least(last[j], now[j - 1]) + 1, last[j - 1] + (a[i - 1] != b[j - 1]));
             if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
                 now[j] = least(now[j], before[j - 2] + 1);
+            smallest = least(smallest, now[j]);
         }
+        if (smallest > most)
+            return smallest;
         size_t *spare = before;
         before = last;
         last = now;
@@ -34,9 +39,9 @@ static size_t edit_distance(const char *a, size_t a_len, const char *b, size_t b
     return last[b_len];
 }
 
-size_t name_distance(const char *a, size_t a_len, const char *b, size_t b_len)
+size_t name_distance(const char *a, size_t a_len, const char *b, size_t b_len, size_t most)
 {
-    return edit_distance(a, least(a_len, WORD_MAX), b, least(b_len, WORD_MAX));
+    return edit_distance(a, least(a_len, WORD_MAX), b, least(b_len, WORD_MAX), most);
 }
 
 const char *nearest_name(const char *word, size_t word_len, const char *const *names)
@@ -50,7 +55,7 @@ const char *nearest_name(const char *word, size_t word_len, const char *const *n
         size_t len = strlen(*names);
         if (len > WORD_MAX)
             continue;
-        size_t distance = edit_distance(word, word_len, *names, len);
+        size_t distance = edit_distance(word, word_len, *names, len, best);
         if (distance < best) {
             best = distance;
             nearest = *names;

@@ -199,7 +199,7 @@ static bool is_mistyped(const char *a, const char *b)
     const size_t len = strlen(a), other = strlen(b);
 
     if (len > other + 2 || other > len + 2 || len < 4 ||
-        name_distance(a, len, b, other) > (len < 10 ? 1u : 2u))
+        name_distance(a, len, b, other, 2) > (len < 10 ? 1u : 2u))
         return false;
     for (;; a++, b++) {
         a += strspn(a, digits);

@@ -147,7 +147,7 @@ static void misspelt_group(struct check *c, const struct node *root, const char 
         strcmp(kind, "AlertProvider") != 0)
         return;
     if (slash && len <= NAME_DISTANCE_MAX && !contains_flagger(api, len) &&
-        name_distance(api, len, group, sizeof group - 1) > 3)
+        name_distance(api, len, group, sizeof group - 1, 3) > 3)
         return;
     if (*api)
         check_find(c, CM011, node_get(root, "apiVersion"), ".apiVersion", "use flagger.app/v1beta1",

@@ -63,7 +63,7 @@ static void say_unknown(struct listener *l, const struct schema_visit *at)
 {
     const struct member *m = at->member;
     const char *near = nearest_name(m->key, m->key_len, at->schema->prop_names);
-    bool close = near && name_distance(m->key, m->key_len, near, strlen(near)) < 2;
+    bool close = near && name_distance(m->key, m->key_len, near, strlen(near), 1) <= 1;
     bool has_home = l->count < HOMES_MAX && schema_say_home(l->root, m, at->path, close, &l->hint);
 
     strbuf_addf(&l->what, "unknown field '%.60s'", m->key);

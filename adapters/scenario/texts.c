@@ -8,6 +8,13 @@
 
 #define ANYTHING '\001' /* in a pattern: whatever the run puts there */
 
+static void add_name(struct strbuf *out, const char *name, const char *between, const char *ns)
+{
+    strbuf_adds(out, name);
+    strbuf_adds(out, between);
+    strbuf_adds(out, ns);
+}
+
 /* A template with what the spec says; ANYTHING stands for the rest. */
 static void fill(struct strbuf *out, const struct spec *s, const char *text, const char *hook,
                  const char *metric)
@@ -22,13 +29,13 @@ static void fill(struct strbuf *out, const struct spec *s, const char *text, con
             break;
         switch (*++text) {
         case 'N':
-            strbuf_addf(out, "%s.%s", s->name, s->ns);
+            add_name(out, s->name, ".", s->ns);
             break;
         case 'T':
-            strbuf_addf(out, "%s.%s", s->target_name, s->ns);
+            add_name(out, s->target_name, ".", s->ns);
             break;
         case 'P':
-            strbuf_addf(out, "%s-primary.%s", s->target_name, s->ns);
+            add_name(out, s->target_name, "-primary.", s->ns);
             break;
         case 'K':
             strbuf_adds(out, s->target_kind_name);
@@ -94,7 +101,7 @@ static void try_pattern(struct search *x)
         text_len = len;
     if (len <= NAME_DISTANCE_MAX && (len > text_len + most || text_len > len + most))
         return; /* the distance is at least the difference of the lengths */
-    edits = name_distance(pattern, len, x->text, text_len);
+    edits = name_distance(pattern, len, x->text, text_len, most);
     if (edits > most || edits >= x->best)
         return;
     x->best = edits;
@@ -218,7 +225,7 @@ static bool is_misspelt(const char *word, size_t len, const char *right, size_t 
 {
     size_t least = len < right_len ? len : right_len, most = len + right_len - least;
 
-    if (most - least > 1 || name_distance(word, len, right, right_len) != 1)
+    if (most - least > 1 || name_distance(word, len, right, right_len, 1) != 1)
         return false;
     return strncasecmp(word, right, least) != 0 ||
            (most > least && (len > right_len ? word : right)[least] != 's');
@@ -268,7 +275,7 @@ static void check_words(struct loader *l, const struct canary_draft *c, enum not
         if (len < 5 || !word || is_possible(c, kind, word, names) || is_said(l->root, n, word))
             continue;
         near = nearest_name(word, len, names);
-        if (near && name_distance(word, len, near, strlen(near)) <= len / 6) {
+        if (near && name_distance(word, len, near, strlen(near), len / 6) <= len / 6) {
             field_error(&l->r, n, arena_printf(l->arena, "did you mean %s?", near),
                         "Canary %s has no metric or webhook \"%s\"", c->name, word);
             continue;
