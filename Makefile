@@ -34,7 +34,8 @@ WARN    = -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wstr
           -Wdouble-promotion -Wnull-dereference -Wimplicit-fallthrough -Wdate-time
 # Warnings are errors only where .ci/run asks for it: a newer compiler knows new ones.
 WERROR  ?=
-LDLIBS_ALL = -lyaml -lcjson -lzstd -lsqlite3 -lcurl -lmicrohttpd -lssl -lcrypto -lpthread -lm
+# At each start the loader searches the libraries in this order, so those with the most symbols to bind come first.
+LDLIBS_ALL = -lssl -lcrypto -lsqlite3 -lcurl -lmicrohttpd -lzstd -lyaml -lcjson -lpthread -lm
 
 obj = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
 LIBS = $(BUILD)/libadapters.a $(BUILD)/libsim.a $(BUILD)/libengine.a
