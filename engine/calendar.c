@@ -23,22 +23,26 @@ static uint32_t changes_until(const struct zone *zone, ms_t at_ms)
     return low;
 }
 
+static ms_t offset_after(const struct zone *zone, uint32_t changes)
+{
+    return changes > 0 ? zone->changes[changes - 1].offset_ms : zone->first_offset_ms;
+}
+
 ms_t zone_offset_ms(const struct zone *zone, ms_t at_ms)
 {
-    uint32_t past = changes_until(zone, at_ms);
-
-    return past > 0 ? zone->changes[past - 1].offset_ms : zone->first_offset_ms;
+    return offset_after(zone, changes_until(zone, at_ms));
 }
 
 static ms_t within_week(ms_t ms)
 {
-    return (ms % CALENDAR_WEEK_MS + CALENDAR_WEEK_MS) % CALENDAR_WEEK_MS;
+    ms %= CALENDAR_WEEK_MS;
+    return ms < 0 ? ms + CALENDAR_WEEK_MS : ms;
 }
 
 /* 1 January 1970 was a Thursday. */
-static ms_t since_monday(const struct calendar *c, ms_t at_ms)
+static ms_t since_monday(ms_t at_ms, ms_t offset_ms)
 {
-    return within_week(within_week(at_ms) + zone_offset_ms(&c->zone, at_ms) + 3 * CALENDAR_DAY_MS);
+    return within_week(within_week(at_ms) + offset_ms + 3 * CALENDAR_DAY_MS);
 }
 
 /* Is a window open? The answer holds until a window opens or closes, or the clock is changed. */
@@ -46,7 +50,7 @@ static bool is_open(const struct calendar *c, ms_t at_ms, ms_t *ret_until_ms)
 {
     uint32_t past = changes_until(&c->zone, at_ms);
     ms_t until_ms = past < c->zone.change_count ? c->zone.changes[past].at_ms : MS_NEVER;
-    ms_t local_ms = since_monday(c, at_ms);
+    ms_t local_ms = since_monday(at_ms, offset_after(&c->zone, past));
     bool open = false;
 
     for (uint32_t i = 0; i < c->window_count; i++) {
@@ -101,7 +105,7 @@ static void add_two_digits(struct text *t, char before, ms_t number)
 
 void calendar_add_time(struct text *t, const struct calendar *c, ms_t at_ms)
 {
-    ms_t local_ms = since_monday(c, at_ms);
+    ms_t local_ms = since_monday(at_ms, zone_offset_ms(&c->zone, at_ms));
     ms_t minutes = local_ms % CALENDAR_DAY_MS / CALENDAR_MINUTE_MS;
 
     text_adds(t, calendar_days[local_ms / CALENDAR_DAY_MS]);

@@ -167,6 +167,8 @@ void text_add_fixed2(struct text *t, double value)
     double_split(value, &negative, &mantissa, &exponent);
     if (negative)
         text_addc(t, '-');
+    for (; mantissa > 0 && mantissa % 256 == 0; mantissa /= 256)
+        exponent += 8; /* round values have few digits to shift */
     decimal_set(&x, mantissa);
     decimal_shift(&x, exponent);
     if (x.count > 0 && x.point + 2 < 0)
