@@ -34,11 +34,9 @@ static int32_t side_ready_new(const struct side *s, ms_t now)
                                                          : s->kept + (int32_t)batches * s->surge;
 }
 
-/* Pods of the former revision that still serve. */
-static int32_t side_ready_old(const struct side *s, ms_t now)
+/* Pods of the former revision that still serve beside `ready` new ones. */
+static int32_t side_ready_old(const struct side *s, int32_t ready)
 {
-    int32_t ready = side_ready_new(s, now);
-
     if (!s->exists || s->state != SIDE_AUTO || ready >= s->desired)
         return 0;
     return s->old > ready ? s->old - ready : 0;
@@ -46,7 +44,9 @@ static int32_t side_ready_old(const struct side *s, ms_t now)
 
 static int32_t side_ready(const struct side *s, ms_t now)
 {
-    return side_ready_new(s, now) + side_ready_old(s, now);
+    int32_t ready = side_ready_new(s, now);
+
+    return ready + side_ready_old(s, ready);
 }
 
 /* Does the Deployment report that it is not available? Its strategy is the default: 25 % may lack.
@@ -148,7 +148,7 @@ static struct pods pods_of(const struct world *w, const struct side *s)
     ms_t deadline = (ms_t)w->plan->world.deployment_deadline_s * MS_PER_S;
     ms_t progress = s->since_ms;
 
-    p.old = side_ready_old(s, w->now_ms);
+    p.old = side_ready_old(s, ready);
     p.available = ready + p.old;
     p.updated = s->surge > 0 && ready + s->surge < s->desired ? ready + s->surge : s->desired;
     if (s->state != SIDE_AUTO)
@@ -171,13 +171,18 @@ static struct pods pods_of(const struct world *w, const struct side *s)
     return p;
 }
 
-/* Texts of a Deployment; returns the outcome. */
-static enum outcome deployment_ready(struct text *t, const struct world *w, const struct pods *p,
-                                     int32_t threshold, bool primary)
+static bool deployment_is_ready(const struct pods *p, int32_t threshold)
+{
+    return !p->stalled && p->updated >= p->desired && p->old <= 0 &&
+           p->available >= (int64_t)p->updated * threshold / 100;
+}
+
+/* Say why a Deployment is not ready; returns the outcome. */
+static enum outcome deployment_lack(struct text *t, const struct world *w, const struct pods *p,
+                                    int32_t threshold, bool primary)
 {
     ms_t deadline = (ms_t)w->spec->progress_deadline_s * MS_PER_S;
     bool late = p->unavailable_ms != MS_NEVER && p->unavailable_ms + deadline < w->now_ms;
-    int32_t needed = (int32_t)((int64_t)p->updated * threshold / 100);
 
     if (p->growing && deviates(w->spec, GROWING_IS_HEALTHY))
         late = false;
@@ -197,7 +202,7 @@ static enum outcome deployment_ready(struct text *t, const struct world *w, cons
         text_adds(t, "waiting for rollout to finish: ");
         text_add_int(t, p->old);
         text_adds(t, " old replicas are pending termination");
-    } else if (p->available < needed) {
+    } else {
         text_adds(t, "waiting for rollout to finish: ");
         text_add_int(t, p->available);
         text_adds(t, " of ");
@@ -205,8 +210,6 @@ static enum outcome deployment_ready(struct text *t, const struct world *w, cons
         text_adds(t, " (readyThreshold ");
         text_add_int(t, threshold);
         text_adds(t, "%) updated replicas are available");
-    } else {
-        return OUTCOME_OK;
     }
     return late ? OUTCOME_FAILED : OUTCOME_RETRY;
 }
@@ -247,12 +250,15 @@ static void answer_deployment(struct world *w, const struct pods *p, bool primar
 {
     struct text t = text_begin(w);
 
+    out->outcome = OUTCOME_OK;
+    if (deployment_is_ready(p, threshold))
+        return;
     text_adds(&t, primary ? "" : "canary deployment ");
     text_name(&t, w, primary);
     text_addc(&t, '.');
     text_adds(&t, w->spec->ns);
     text_adds(&t, " not ready: ");
-    out->outcome = (uint8_t)deployment_ready(&t, w, p, threshold, primary);
+    out->outcome = (uint8_t)deployment_lack(&t, w, p, threshold, primary);
     text_end(w, &t, out);
 }
 

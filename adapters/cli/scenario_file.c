@@ -14,7 +14,7 @@ static void talk_diags(struct scenario_file *f, const char *path, struct strbuf 
 {
     char *bytes = NULL;
     size_t len = 0;
-    FILE *out = open_memstream(&bytes, &len);
+    FILE *out = f->diags.count > 0 ? open_memstream(&bytes, &len) : NULL;
 
     if (!out)
         return;

@@ -157,7 +157,7 @@ bool reader_object(struct reader *r, const struct node *n, const struct place *a
         bool known = false;
 
         for (size_t k = 0; names[k] && !known; k++)
-            known = strcmp(names[k], m->key) == 0;
+            known = names[k][0] == m->key[0] && strcmp(names[k], m->key) == 0;
         if (!known)
             add_diag(r, m->line, m->col, m->col + (uint32_t)m->key_len, &here, "unknown field",
                      word_hint(r, m->key, m->key_len, names));

@@ -188,7 +188,12 @@ static void judge_state(struct judging *j)
 
 static void add_item(struct strbuf *b, const char *item, bool wrong)
 {
-    strbuf_addf(b, "%s%s%s%s", b->len > 0 ? ", " : "", wrong ? "[" : "", item, wrong ? "]" : "");
+    if (b->len > 0)
+        strbuf_adds(b, ", ");
+    if (wrong)
+        strbuf_addf(b, "[%s]", item);
+    else
+        strbuf_adds(b, item);
 }
 
 /* expected and actual beneath each other, the first difference in brackets */
@@ -530,36 +535,40 @@ static bool beyond(const struct expectation *e, int32_t value)
            (e->never.below && value < e->never.limit_below);
 }
 
+/* As beyond(); if it is, `value` says so. */
+static bool said_beyond(const struct expectation *e, const char *what, int32_t number,
+                        struct strbuf *value)
+{
+    if (!beyond(e, number))
+        return false;
+    strbuf_addf(value, "%s was %d", what, number);
+    return true;
+}
+
 /* Does this row meet the condition? `value` is what it says. */
 static bool violates(struct judging *j, const struct row *row, struct strbuf *value)
 {
     const struct expectation *e = j->e;
     bool routes = has_routes(row);
     bool status = row->kind == ROW_STATUS && row->u.status.outcome == OUTCOME_OK;
-    int32_t number = 0;
+    const struct status *after = &row->u.status.after;
 
     strbuf_clear(value);
     switch (e->state.fields) {
     case STATE_CANARY_WEIGHT:
+        return routes && said_beyond(e, "canary weight", row->u.routes.canary, value);
     case STATE_PRIMARY_WEIGHT:
-        number =
-            e->state.fields == STATE_CANARY_WEIGHT ? row->u.routes.canary : row->u.routes.primary;
-        strbuf_addf(value, "%s weight was %d",
-                    e->state.fields == STATE_CANARY_WEIGHT ? "canary" : "primary", number);
-        return routes && beyond(e, number);
+        return routes && said_beyond(e, "primary weight", row->u.routes.primary, value);
     case STATE_STATUS_WEIGHT:
-        strbuf_addf(value, "status.canaryWeight was %d", row->u.status.after.canary_weight);
-        return status && beyond(e, row->u.status.after.canary_weight);
+        return status && said_beyond(e, "status.canaryWeight", after->canary_weight, value);
     case STATE_FAILED_CHECKS:
-        strbuf_addf(value, "failedChecks was %d", row->u.status.after.failed_checks);
-        return status && beyond(e, row->u.status.after.failed_checks);
+        return status && said_beyond(e, "failedChecks", after->failed_checks, value);
     case STATE_ITERATIONS:
-        strbuf_addf(value, "iterations was %d", row->u.status.after.iterations);
-        return status && beyond(e, row->u.status.after.iterations);
+        return status && said_beyond(e, "iterations", after->iterations, value);
     case STATE_PHASE:
         strbuf_adds(value, "phase was ");
-        strbuf_adds(value, status ? phase_or_none(row->u.status.after.phase) : "");
-        return status && (e->state.phases >> row->u.status.after.phase & 1);
+        strbuf_adds(value, status ? phase_or_none(after->phase) : "");
+        return status && (e->state.phases >> after->phase & 1);
     case STATE_MIRROR:
         strbuf_adds(value, "traffic was mirrored");
         return routes && row->u.routes.mirror == e->state.mirror;

@@ -117,7 +117,8 @@ static void add_block(struct timeline *t, const struct timeline_block *b)
     t->canary = b->canary;
     show_clock(&clock, b->at_ms);
     part_padded(t->out, strbuf_str(&clock), TIME_WIDTH, true);
-    strbuf_addf(t->out, "%s\n", strbuf_str(&t->block));
+    strbuf_add(t->out, t->block.data, t->block.len);
+    strbuf_addc(t->out, '\n');
     strbuf_clear(&t->last);
     strbuf_add(&t->last, t->block.data, t->block.len);
     strbuf_release(&clock);
