@@ -10,20 +10,26 @@ static size_t least(size_t a, size_t b)
     return a < b ? a : b;
 }
 
-/* Edits that make `a` into `b`: insert, delete, replace, swap two neighbours. Three rows of the
- * table. No row has a smaller number than the row before it, so one without a number up to `most`
- * is the last. */
+/*
+ * Edits that make `a` into `b`: insert, delete, replace, swap two neighbours. Three rows of the
+ * table are kept. Only cells within `most` of the diagonal can be `most` or less, and no row has a
+ * smaller number than the row before it.
+ */
 static size_t edit_distance(const char *a, size_t a_len, const char *b, size_t b_len, size_t most)
 {
-    size_t rows[3][WORD_MAX + 1];
+    size_t rows[3][WORD_MAX + 2];
     size_t *before = rows[0], *last = rows[1], *now = rows[2];
 
+    if (a_len > b_len + most || b_len > a_len + most)
+        return most + 1;
     for (size_t j = 0; j <= b_len; j++)
         last[j] = j;
     for (size_t i = 1; i <= a_len; i++) {
-        size_t smallest = now[0] = i;
+        size_t from = i > most ? i - most : 1, to = least(i + most, b_len), smallest = i;
 
-        for (size_t j = 1; j <= b_len; j++) {
+        now[from - 1] = i;
+        now[to + 1] = most + 1;
+        for (size_t j = from; j <= to; j++) {
             now[j] = least(least(last[j], now[j - 1]) + 1, last[j - 1] + (a[i - 1] != b[j - 1]));
             if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
                 now[j] = least(now[j], before[j - 2] + 1);

@@ -205,6 +205,26 @@ START_TEST(nearest_name_guesses_only_near_ones)
 }
 END_TEST
 
+START_TEST(edits_are_counted_up_to_a_bound)
+{
+    static const struct {
+        const char *a, *b;
+        size_t edits;
+    } pairs[] = {{"kitten", "sitting", 3}, {"abcd", "badc", 2},     {"", "abc", 3},
+                 {"same", "same", 0},      {"xxabcd", "abcdyy", 4}, {"abc", "xyz", 3}};
+
+    for (size_t i = 0; i < COUNT(pairs); i++) {
+        for (size_t most = 0; most <= 6; most++) {
+            const char *a = pairs[i].a, *b = pairs[i].b;
+            size_t got = name_distance(a, strlen(a), b, strlen(b), most);
+
+            ck_assert_msg(pairs[i].edits <= most ? got == pairs[i].edits : got > most,
+                          "%s, %s, at most %zu: %zu", a, b, most, got);
+        }
+    }
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_EACH(mistakes_get_one_line_and_a_way_on, bad_cases),
     TEST(values_are_joined_or_follow),
@@ -214,6 +234,7 @@ static const struct test tests[] = {
     TEST(single_dash_options_read_as_go_reads_flags),
     TEST_EACH(whole_numbers_keep_their_bounds, int_cases),
     TEST(nearest_name_guesses_only_near_ones),
+    TEST(edits_are_counted_up_to_a_bound),
 };
 
 int main(void)
