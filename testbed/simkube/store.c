@@ -516,6 +516,8 @@ bool sk_tree_equal(const cJSON *a, const cJSON *b)
     const cJSON *m;
     int count = 0;
 
+    if (!json_equal(json_get(a, "status"), json_get(b, "status")))
+        return false; /* most writes change this, and it stands last */
     cJSON_ArrayForEach(m, a)
     {
         const cJSON *other = json_get(b, m->string);
