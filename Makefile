@@ -132,6 +132,10 @@ BENCH_BINS = $(patsubst %.c,$(BUILD)/%,$(sort $(wildcard bench/bench_*.c)))
 $(BUILD)/bench/%: $(BUILD)/obj/bench/%.o $(LIBS)
 	@mkdir -p $(@D)
 	$(LINK) $< $(LIBS) $(LDLIBS_ALL)
+$(BENCH_BINS): | $(BUILD)/bench/empty
+$(BUILD)/bench/empty: $(call obj,bench/empty.c)
+	@mkdir -p $(@D)
+	$(LINK) $< $(if $(filter Linux,$(SYSTEM)),-Xlinker --no-as-needed) $(LDLIBS_ALL)
 $(call obj,$(wildcard bench/*.c)): | $(BUILD)/.deps-bench
 bench: all $(BENCH_BINS) $(BUILD)/cluster/world
 	@for program in $(BENCH_BINS); do $$program || exit 1; done

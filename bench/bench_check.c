@@ -183,19 +183,19 @@ static int count_one(const char *what, const char *document)
 
 int main(int argc, char **argv)
 {
-    const char *build = getenv("BUILD"), *document = read_typical();
-    char program[256], *stream;
+    const char *document = read_typical();
+    char program[512], *stream;
     size_t len, kept, large = 100u * 1000 * 1000 / strlen(document);
     double libyaml = 1e9, check = 1e9, grown, ms, limit, bare;
 
     if (argc > 1)
         return count_one(argv[1], document);
-    snprintf(program, sizeof program, "%s/coalmine", build ? build : "build");
+    built(program, "coalmine");
     grown = (resident(program, document, large) - resident(program, document, 1)) / (double)large;
     figure_at_most("check-100MB-stream", grown, "bytes/document", NO_LIMIT, 200);
     ms = 1000 * start_to_exit(program, "bench/typical.yaml");
     figure("check-one-file", ms, "ms", NO_LIMIT);
-    count_process_at_most("check-one-file-work", program, "check bench/typical.yaml", 15e6);
+    count_print("check-one-file-work", count_command(program, "check bench/typical.yaml"), 10.2e6);
     stream = make_stream(document, DOCUMENTS, &len);
     for (int round = 0; round < ROUNDS; round++) { /* in turns: both meet the same noise */
         double a = bare_libyaml(stream, len), b = whole_check(stream, len, DOCUMENTS, &kept);

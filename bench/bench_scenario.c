@@ -1,6 +1,7 @@
 /*
  * What a scenario costs: a 30-minute rollout with its full timeline in memory; one file from start
- * to exit, in time and memory; the whole library under `coalmine test`.
+ * to exit, in time and memory; the whole library under `coalmine test`. Work and memory of a
+ * command are those beyond a program that only loads the same libraries (bench/empty.c).
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -116,31 +117,56 @@ static double command_ms(const char *const *argv)
     return best;
 }
 
+/* The largest resident set of the commands that ran so far. */
+static double largest_mib(void)
+{
+    struct rusage usage;
+
+    getrusage(RUSAGE_CHILDREN, &usage);
+    return (double)usage.ru_maxrss / 1024;
+}
+
+/* How many scenarios `coalmine test` plays, by its last line. */
+static double library_size(const char *program)
+{
+    char command[600], line[256] = "";
+    FILE *f;
+
+    snprintf(command, sizeof command, "'%s' test scenarios | tail -n 1", program);
+    f = popen(command, "r");
+    if (!f || !fgets(line, sizeof line, f) || pclose(f) != 0 || strtoul(line, NULL, 10) == 0)
+        die("the library of scenarios cannot be played");
+    return (double)strtoul(line, NULL, 10);
+}
+
 int main(int argc, char **argv)
 {
-    const char *build = getenv("BUILD");
-    char program[512];
-    struct rusage usage;
-    double ms;
+    char program[512], empty[512];
+    double ms, libraries_mib;
 
     if (argc > 1) {
         rollout_us(true);
         return count_done(RUNS);
     }
-    snprintf(program, sizeof program, "%s/coalmine", build ? build : "build");
+    built(program, "coalmine");
+    if (command_ms((const char *const[]){built(empty, "bench/empty"), NULL}) < 0)
+        die("bench/empty does not run");
+    libraries_mib = largest_mib();
     ms = command_ms((const char *const[]){program, "simulate", "scenarios/bad-release.yaml", NULL});
     if (ms < 0)
         die("the program does not run");
-    getrusage(RUSAGE_CHILDREN, &usage); /* the largest child so far: the one command that ran */
     figure("scenario-file-start-to-exit", ms, "ms", NO_LIMIT);
-    figure_at_most("scenario-file-memory", (double)usage.ru_maxrss / 1024, "MiB", NO_LIMIT, 8);
+    figure_at_most("scenario-file-memory", largest_mib() - libraries_mib, "MiB", NO_LIMIT, 4.4);
+    figure("start-libraries-memory", libraries_mib, "MiB", NO_LIMIT);
+    figure("start-work", count(program, "--version", true), "instructions", count_libraries());
     /* half of it checks the Canary, as `coalmine check` does */
-    count_process_at_most("scenario-file-work", program, "simulate scenarios/bad-release.yaml",
-                          13e6);
+    count_print("scenario-file-work", count_command(program, "simulate scenarios/bad-release.yaml"),
+                8.2e6);
     figure("scenario-30min-rollout-with-timeline", rollout_us(false), "us", NO_LIMIT);
     count_at_most("scenario-30min-rollout-work", argv[0], "once", 700e3);
     ms = command_ms((const char *const[]){program, "test", "scenarios", NULL});
     figure("scenario-library-test", ms, "ms", NO_LIMIT);
-    count_process_at_most("scenario-library-test-work", program, "test scenarios", 175e6);
+    count_print("scenario-library-work-of-each",
+                count_command(program, "test scenarios") / library_size(program), 910e3);
     return 0;
 }

@@ -73,11 +73,27 @@ static inline void count_at_most(const char *name, const char *program, const ch
     count_print(name, count(program, arguments, false), wanted);
 }
 
-/* A command from start to exit, its threads included. */
-static inline void count_process_at_most(const char *name, const char *program,
-                                         const char *arguments, double wanted)
+/* A program of the build, such as "coalmine". */
+static inline const char *built(char out[512], const char *name)
 {
-    count_print(name, count(program, arguments, true), wanted);
+    const char *build = getenv("BUILD");
+
+    snprintf(out, 512, "%s/%s", build ? build : "build", name);
+    return out;
+}
+
+/* What the libraries take to start and end, in a program that does nothing (bench/empty.c). */
+static inline double count_libraries(void)
+{
+    char empty[512];
+
+    return count(built(empty, "bench/empty"), "", true);
+}
+
+/* A command from start to exit, its threads and its own start included, but not the libraries'. */
+static inline double count_command(const char *program, const char *arguments)
+{
+    return count(program, arguments, true) - count_libraries();
 }
 
 #endif
