@@ -111,6 +111,7 @@ struct claim {
 /* A Canary with coalmine.dev/group. */
 struct group_record {
     uint32_t home, name, key, steps; /* names */
+    uint32_t starts;                 /* name: when it may start (cross_groups.c); 0 = always */
     uint32_t canary;                 /* index */
     uint32_t line, col;
 };

@@ -4,10 +4,14 @@
 
 #include "adapters/check/cross.h"
 #include "adapters/manifest/group.h"
+#include "engine/calendar.h"
 #include "engine/fleet.h"
 #include "engine/pace.h"
+#include "sim/run.h"
 
 #define PATH ".metadata.annotations"
+#define SLOT_MS (30 * CALENDAR_MINUTE_MS) /* two weeks of them fit into a name */
+#define SLOTS ((size_t)(CALENDAR_WEEK_MS / SLOT_MS))
 
 /* "weights 10, 20, 30" */
 static uint32_t steps_of(struct cross *x, const struct spec *s)
@@ -26,6 +30,27 @@ static uint32_t steps_of(struct cross *x, const struct spec *s)
     return name;
 }
 
+/*
+ * For each half hour of two weeks, "y" if the member may take its first step then. The first
+ * week is in January and the second in July, because zones change their clocks differently.
+ */
+static uint32_t starts_of(struct cross *x, const struct spec *s)
+{
+    ms_t length_ms = pace_release_ms(s) - s->analysis.interval_ms, next_ms = 0;
+    char starts[2 * SLOTS + 1] = "";
+
+    if (s->calendar == NULL)
+        return 0;
+    for (size_t i = 0; i < 2 * SLOTS; i++) {
+        ms_t at_ms = SIM_EPOCH_MS + (ms_t)i * SLOT_MS + (i < SLOTS ? 0 : 26 * CALENDAR_WEEK_MS);
+
+        if (next_ms < at_ms)
+            next_ms = calendar_next_start(s->calendar, at_ms, length_ms);
+        starts[i] = next_ms < at_ms + SLOT_MS ? 'y' : 'n';
+    }
+    return strchr(starts, 'y') ? cross_name(x, starts) : 0; /* CM220 has told of that */
+}
+
 void cross_read_group(struct cross *x, const struct canary_view *v, uint32_t home,
                       uint32_t line_base)
 {
@@ -38,6 +63,7 @@ void cross_read_group(struct cross *x, const struct canary_view *v, uint32_t hom
     g.name = cross_name(x, s->group);
     g.key = cross_name(x, s->group_key);
     g.steps = steps_of(x, s);
+    g.starts = starts_of(x, s);
     g.line = at->line + line_base;
     g.col = at->col;
     cross_push(x, &x->groups, &g);
@@ -97,15 +123,33 @@ static void check_consent(struct pass *p, const struct group_record *all, size_t
     }
 }
 
+/* `common` has the slots in which all members before this one may start. */
+static void check_windows(struct pass *p, const struct group_record *g, char *common)
+{
+    const char *own = cross_text(p->x, g->starts);
+
+    if (g->starts == 0 || !memchr(common, 'y', 2 * SLOTS))
+        return;
+    for (size_t i = 0; i < 2 * SLOTS; i++)
+        common[i] = own[i] == 'y' ? common[i] : 'n';
+    if (!memchr(common, 'y', 2 * SLOTS))
+        find(p, CM740, g, "give all members the same window",
+             "the windows of the members do not overlap, so they never start together");
+}
+
 void cross_check_groups(struct pass *p)
 {
     struct group_record *all = p->x->groups.items;
+    char common[2 * SLOTS];
 
     if (p->x->groups.count > 1)
         qsort(all, p->x->groups.count, sizeof *all, compare_members);
     for (size_t i = 0, first = 0; i < p->x->groups.count; i++) {
         if (all[i].key != all[first].key || all[i].home != all[first].home)
             first = i;
+        if (first == i)
+            memset(common, 'y', sizeof common);
+        check_windows(p, &all[i], common);
         check_consent(p, all, i);
         if (i - first == GROUP_MEMBERS_MAX)
             find(p, CM740, &all[i], "split the group",

@@ -77,6 +77,10 @@ bool tune_say_reason(struct strbuf *out, const struct tuning *t)
         strbuf_adds(out, "none can promote a release within --max-duration");
         return true;
     }
+    if (t->present->wait.never) {
+        strbuf_adds(out, "no release fits into the windows");
+        return true;
+    }
     whatif_choose_metrics(spec, &t->setup->metrics, &o);
     if (!sees(&o, spec, slow)) {
         strbuf_addf(out, "no metric of this Canary sees %s", slow ? "latency" : "errors");

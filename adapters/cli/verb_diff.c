@@ -69,10 +69,14 @@ static bool is_same(const struct document *a, const struct document *b)
 
 /* ---- playing ---- */
 
-static int play_side(struct side *s, const struct diffing *d, const struct document *doc)
+static int play_side(struct side *s, const struct diffing *d, const struct manifests *files,
+                     const struct document *doc)
 {
-    const struct whatif_usual usual = {
-        .rps = "1,20", .errors = "0.001,0.05", .provider = d->b.provider, .canary = doc};
+    const struct whatif_usual usual = {.rps = "1,20",
+                                       .errors = "0.001,0.05",
+                                       .provider = d->b.provider,
+                                       .canary = doc,
+                                       .files = files};
     int rc = whatif_setup_read(&s->setup, d->args, NULL, 0, &usual);
 
     s->file = doc->file;
@@ -112,7 +116,7 @@ static int play_corpus(struct diffing *d, struct diff_pair *p)
 static int play_pair(struct diffing *d, const struct document *a, const struct document *b)
 {
     struct diff_pair *p = &d->pairs[d->count++];
-    int rc = a ? play_side(&p->a, d, a) : 0;
+    int rc = a ? play_side(&p->a, d, &d->a, a) : 0;
 
     p->name = full_name(d, b);
     p->is_new = a == NULL || rc == EXIT_INPUT;
@@ -123,7 +127,7 @@ static int play_pair(struct diffing *d, const struct document *a, const struct d
     p->corpus.only = d->single ? NULL : document_name(b);
     p->corpus.own = d->single ? document_name(b) : NULL;
     if (rc == 0)
-        rc = play_side(&p->b, d, b);
+        rc = play_side(&p->b, d, &d->b, b);
     if (rc == 0 && !p->is_new)
         exposure_compare(&p->a.setup.source, &p->b.setup.source, &p->exposure);
     if (rc == 0)

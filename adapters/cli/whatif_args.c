@@ -380,6 +380,7 @@ static int read_canary(struct whatif_setup *s, const struct args *args, const ch
                        size_t count, struct deviations deviations, const struct whatif_usual *usual)
 {
     const struct document *doc = usual->canary, *other;
+    const struct manifests *files = doc ? usual->files : &s->manifests;
     struct canary_options options = {.mesh_provider =
                                          args_get(args, "mesh-provider", usual->provider),
                                      .deviations = deviations};
@@ -400,7 +401,7 @@ static int read_canary(struct whatif_setup *s, const struct args *args, const ch
         return EXIT_INPUT;
     }
     rc = add_canary(s, args, doc, &options);
-    for (size_t i = 0; rc == 0 && (other = manifests_canary(&s->manifests, NULL, i)) != NULL; i++)
+    for (size_t i = 0; rc == 0 && (other = manifests_canary(files, NULL, i)) != NULL; i++)
         rc = other == doc ? 0 : add_canary(s, args, other, NULL);
     if (rc == 0 && s->plan.other_errors && s->source.other_count == 0)
         return usage_error(args, "--group-error-rate: the files hold no other member of a group");

@@ -66,6 +66,7 @@ struct whatif_usual {
     const char *rps, *errors;      /* when --rps and --error-rate do not say otherwise */
     const char *provider;          /* of Canaries that name none, unless --mesh-provider says it */
     const struct document *canary; /* this one, whatever the words say; NULL = read them */
+    const struct manifests *files; /* with `canary`: where the rest of its group is */
 };
 /*
  * Read options, and the Canary of the files that `words` mean. Returns 0 or an exit code after

@@ -50,6 +50,13 @@ canary shop 'coalmine.dev/git-secret: git' >wrong.yaml
 says 1 'add the annotation coalmine.dev/git-path' check wrong.yaml
 { canary shop 'coalmine.dev/group: checkout' && canary stage 'coalmine.dev/group: checkout'; } >apart.yaml
 says 0 '' check apart.yaml
+both='coalmine.dev/group: checkout, coalmine.dev/group-namespaces: "bank, shop"'
+{ canary shop "$both, coalmine.dev/window: 9-12" && canary bank "$both, coalmine.dev/window: 9-12 Asia/Tokyo"; } >hours.yaml
+says 1 'the windows of the members do not overlap' check hours.yaml
+sed -i 's|Asia/Tokyo|Europe/Berlin|' hours.yaml
+says 0 '' check hours.yaml
+sed 's/threshold: 1/threshold: 2/' hours.yaml >patient.yaml
+says 0 '| 0 % | bad | 100.0 % |' diff hours.yaml patient.yaml --error-rate 0 --group-error-rate 0.5 --runs 50
 
 says 0 'together with pay.test' simulate "$many/group-bad.yaml" --db run.db
 says 0 '' report run.db --picture fleet --keep kept -o run.svg
