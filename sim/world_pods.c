@@ -161,8 +161,10 @@ static struct pods pods_of(const struct world *w, const struct side *s)
     if (s->state >= SIDE_SHORT && s->desired > 0) { /* a pod is missing, however few are wanted */
         p.desired += s->desired == 1;
         p.updated = 1;
-        p.in_time = true;
         p.growing = s->state == SIDE_GROWING;
+    }
+    if (s->state >= SIDE_RESTARTING && s->desired > 0) {
+        p.in_time = true;
         p.unavailable_ms = MS_NEVER;
     }
     p.stalled = s->state == SIDE_LOST || s->state == SIDE_STUCK ||
