@@ -198,7 +198,9 @@
     X(TURN                   , "G30" , F_JUMP                        , 0                    , OTHERS          , gate_turn_enter                  , gate_turn_answered) \
     /* a member is too far ahead of its group: before GROUP_NEWS, and between it and LOWERED_SAVE */ \
     X(AHEAD_PRIMARY          , "G30" , F_JUMP                        , 0                    , PRIMARY_READY   , gate_just_ask                    , gate_ahead_primary_answered) \
-    X(AHEAD_ROUTES           , "G30" , F_JUMP                        , 0                    , ROUTES_SET      , gate_ahead_routes_enter          , gate_ahead_routes_answered)
+    X(AHEAD_ROUTES           , "G30" , F_JUMP                        , 0                    , ROUTES_SET      , gate_ahead_routes_enter          , gate_ahead_routes_answered) \
+    /* before PROMOTE, where the status does not show that it is due */ \
+    X(PROMOTION_DUE_SAVE     , "Q82" , F_JUMP                        , 0                    , SAVE            , gate_promotion_due_enter         , gate_promotion_due_answered)
 /* clang-format on */
 
 enum gate {

@@ -7,6 +7,8 @@
 
 flow_t gate_rollback_enter(struct walk *w)
 {
+    if (primary_has_taken_over(w))
+        return call_rollback_off(w);
     if (deviates(w->s, FINISH_ROLLBACK))
         remember(w, MEMORY_ROLLING_BACK);
     if (w->r->status.failed_checks >= w->s->analysis.threshold) {
@@ -21,6 +23,8 @@ flow_t gate_rollback_primary_answered(struct walk *w, const struct answer *a)
     bool follows = deviates(w->s, USERS_FOLLOW_PODS);
 
     w->r->primary_is_new |= follows && a->promoted;
+    if (primary_has_taken_over(w))
+        return call_rollback_off(w);
     w->r->primary_ready = a->outcome == OUTCOME_OK || (follows && a->ready_pods == PODS_SOME);
     if (w->r->primary_ready)
         return G_ROLLBACK_ROUTES;
@@ -121,7 +125,9 @@ flow_t gate_promotion_failed_enter(struct walk *w)
     a.text = cause->text;
     a.text_len = cause->text_len;
     add_text(event(w, EVENT_PROMO_FAILED), &a);
-    alert_once(w, ALERT_PROMOTION_FAILED, MEMORY_PROMOTION_ALERTED, &a);
+    alert_once(w, ALERT_PROMOTION_FAILED,
+               deviates(w->s, ONLY_FORWARD) ? MEMORY_THRESHOLD_ALERTED : MEMORY_PROMOTION_ALERTED,
+               &a);
     return deviates(w->s, SAFE_ROLLBACK) ? NEXT : G_PROMOTION_FAILED_ROUTES;
 }
 

@@ -9,9 +9,12 @@
 void look_at_primary(struct walk *w, const struct answer *a)
 {
     w->r->primary_ready = a->outcome == OUTCOME_OK || can_be_judged(w, a);
+    if (deviates(w->s, USERS_FOLLOW_PODS) || deviates(w->s, ONLY_FORWARD))
+        w->r->primary_is_new = a->promoted;
+    if (a->promoted || (a->outcome != OUTCOME_OK && a->ready_pods == PODS_UNKNOWN))
+        keep_promotion_due(w);
     if (!deviates(w->s, USERS_FOLLOW_PODS))
         return;
-    w->r->primary_is_new = a->promoted;
     w->r->primary_late = a->outcome == OUTCOME_FAILED;
     w->r->primary_pods = a->outcome == OUTCOME_OK ? (uint8_t)PODS_SOME : a->ready_pods;
 }
@@ -63,7 +66,11 @@ bool promotion_has_begun(const struct walk *w)
 {
     const struct rollout *r = w->r;
 
-    if (!r->primary_is_new || r->reverted || remembers(w, MEMORY_PRIMARY_LOST))
+    if (!r->primary_is_new || r->reverted)
+        return false;
+    if (primary_has_taken_over(w) && !has(w, F_SKIP_BLIND))
+        return true;
+    if (remembers(w, MEMORY_PRIMARY_LOST))
         return false;
     if (has(w, F_SKIP) || is_quick_revert(w) || r->command == COMMAND_PROMOTE)
         return !has(w, F_SKIP_BLIND); /* these need no last check */

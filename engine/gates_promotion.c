@@ -32,6 +32,10 @@ flow_t gate_skip_routes_answered(struct walk *w, const struct answer *a)
 
 flow_t gate_promote_enter(struct walk *w)
 {
+    flow_t first = note_promotion_due(w);
+
+    if (first != NEXT)
+        return first;
     event(w, EVENT_COPY);
     return ASKED;
 }
@@ -175,6 +179,7 @@ flow_t gate_blue_green_save_enter(struct walk *w)
 /* The weight too: the save that should have told of it may have been lost. */
 flow_t gate_promote_save_enter(struct walk *w)
 {
+    forget_rollback(w);
     return save_phase_and_weight(w, PHASE_PROMOTING);
 }
 

@@ -46,6 +46,8 @@ flow_t take_status(struct walk *w, const struct answer *a)
     tick_set_facts(w);
     if (!has(w, F_ANALYSING))
         r->failed_unsaved = 0;
+    if (!has(w, F_ANALYSING) && deviates(w->s, ONLY_FORWARD)) /* a promotion found late left them */
+        r->unjudged = r->unjudged_kept = 0;
     if (r->failed_unsaved > 0 && r->status.failed_checks < r->failed_unsaved)
         r->status.failed_checks = r->failed_unsaved; /* a rollback does not wait for the status */
     return NEXT;

@@ -218,23 +218,31 @@ flow_t gate_restart_reverted_answered(struct walk *w, const struct answer *a)
 
 flow_t gate_restart_routes_enter(struct walk *w)
 {
+    if (restart_waits_for_primary(w))
+        return END;
     event(w, EVENT_RESTART);
     return primary_may_serve(w) ? ask_routes(w, WEIGHT_TOTAL, 0, false) : G_RESTART_SAVE;
 }
 
 flow_t gate_restart_save_enter(struct walk *w)
 {
+    uint32_t due = deviates(w->s, ONLY_FORWARD) ? w->r->memory & MEMORY_PROMOTION_DUE : 0;
+
     if (w->r->command != COMMAND_NONE)
         refuse_command(w, REFUSED_CHANGED);
     if (!PLANTED(KEEP_APPROVAL))
         forget_rollout(w);
-    return save_sync(w, PHASE_PROGRESSING, primary_may_serve(w) ? 0 : w->r->canary, 0, 0);
+    save_sync(w, PHASE_PROGRESSING, primary_may_serve(w) ? 0 : w->r->canary, 0, 0);
+    remember(w, due); /* it holds for the old revision until the new one is stored */
+    return ASKED;
 }
 
 flow_t gate_restart_save_answered(struct walk *w, const struct answer *a)
 {
     if (a->outcome != OUTCOME_OK)
         return raw(w, a);
+    if (deviates(w->s, ONLY_FORWARD))
+        w->r->primary_is_new = false; /* that was said of the old revision */
     return w->r->primary_pods == PODS_NONE ? G_CARRY_READY : END;
 }
 

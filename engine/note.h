@@ -110,7 +110,8 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(GROUP_REJOIN, N) \
     X(RB_GROUP, W) \
     X(GIT_REVERT, N) \
-    X(GROUP_AHEAD, N)
+    X(GROUP_AHEAD, N) \
+    X(TOO_LATE, W)
 /* clang-format on */
 
 enum event_id {

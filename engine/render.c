@@ -89,6 +89,7 @@ static const char *const event_texts[EVENT_COUNT] = {
     [EVENT_RETRIED] = "Retrying the failed revision of %T",
     [EVENT_CONFIGS_WAIT] = "The edited configs of %T wait for a release or a retry: it was aborted",
     [EVENT_LOWERED] = "Weight %a is more than %N allows now, starting again at the first step",
+    [EVENT_TOO_LATE] = "Too late to roll back %N: its primary has the new version already",
     [EVENT_PROMOTED_NOW] = "Promoting %N now, the rest of the analysis is skipped by a person",
     [EVENT_M_HELD] = "Halt %N advancement until its metrics can be read, for %a checks at most",
     [EVENT_GROUP_WAIT] = "Halt %N advancement waiting for %e",

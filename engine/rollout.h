@@ -82,6 +82,9 @@ struct save {
 enum memory_flag {
     MEMORY_THRESHOLD_ALERTED = 1 << 0,
     MEMORY_PROMOTION_ALERTED = 1 << 1,
+    /* With only-forward, that alert takes the bit of the threshold, and this one says that the copy
+     * to the primary may have been made (engine/gates_forward.c). */
+    MEMORY_PROMOTION_DUE = MEMORY_PROMOTION_ALERTED,
     MEMORY_DEADLINE_ALERTED = 1 << 2,
     MEMORY_PROMOTION_CONFIRMED = 1 << 3, /* confirm-promotion has passed for this promotion */
     MEMORY_MIRROR_TRIED = 1 << 4,        /* the mirror step was made, whatever the router reports */

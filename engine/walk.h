@@ -84,6 +84,21 @@ bool skips_steps(const struct walk *w);
 /* All checks have passed. Does the release take its next step? */
 bool may_advance(const struct walk *w);
 
+/* ---- engine/gates_forward.c: once the primary has the version, there is no way back ---- */
+
+/* The copy to the primary comes next. Returns the row that has to come first, or NEXT. */
+flow_t note_promotion_due(struct walk *w);
+/* Has this tick seen that the copy was made, although the status does not say so? */
+bool primary_has_taken_over(const struct walk *w);
+/* The copy may have been made. Whatever this tick stores must not hide that it was due. */
+void keep_promotion_due(struct walk *w);
+/* A restart has to know what the primary runs, and whether it can take the users. Does it wait? */
+bool restart_waits_for_primary(const struct walk *w);
+/* A rollback has found that the primary has taken over. Returns the row that goes on. */
+flow_t call_rollback_off(struct walk *w);
+/* The promotion is about to be stored. No rollback that has begun outlasts it. */
+void forget_rollback(struct walk *w);
+
 /* ---- engine/gates_guard.c: what a tick does wherever it ends ---- */
 
 /* The status is read: note the duties of this tick. */

@@ -90,8 +90,10 @@ static void forget_tick(struct rollout *r)
 static void forget_words(struct prove_state *s)
 {
     struct status *st = &s->world.stored;
-    uint32_t told = MEMORY_PROMOTION_ALERTED | MEMORY_DEADLINE_ALERTED;
+    uint32_t told = MEMORY_DEADLINE_ALERTED;
 
+    if (!(phase_facts[st->phase] & F_ANALYSING)) /* there, the bit is MEMORY_PROMOTION_DUE */
+        told |= MEMORY_PROMOTION_ALERTED;
     if (!(phase_facts[st->phase] & F_STARTING)) /* before, the bit is MEMORY_CONFIGS_WAIT */
         told |= MEMORY_THRESHOLD_ALERTED;
 

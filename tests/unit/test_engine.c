@@ -98,12 +98,14 @@ START_TEST(a_retry_starts_the_failed_revision_again)
 }
 END_TEST
 
+#define PROMOTED_NOW "PROMOTED_NOW; save ; COPY; promote; save Promoting; "
+
 START_TEST(a_person_may_promote_without_the_rest_of_the_analysis)
 {
     to_first_step(&world);
     rollout_command(&world.rollout, COMMAND_PROMOTE);
     tick(&world);
-    ck_assert_str_eq(world.log, "PROMOTED_NOW; COPY; promote; save Promoting; ");
+    ck_assert_str_eq(world.log, PROMOTED_NOW);
     ticks(&world, 2);
     ck_assert_int_eq(phase_of(&world), PHASE_SUCCEEDED);
 }
@@ -171,7 +173,7 @@ START_TEST(an_abort_after_the_copy_was_made_comes_too_late)
     to_first_step(&world);
     world.promoted = true;
     command(&world, COMMAND_ABORT);
-    ck_assert_str_eq(world.log, "COMMAND_REFUSED; COPY; promote; save Promoting; ");
+    ck_assert_str_eq(world.log, "COMMAND_REFUSED; save ; COPY; promote; save Promoting; ");
     ck_assert_int_eq(world.refusal, REFUSED_PROMOTED);
 }
 END_TEST
@@ -182,7 +184,7 @@ START_TEST(a_command_ends_a_pause)
     command(&world, COMMAND_PAUSE);
     ck_assert_str_eq(world.log, "PAUSED; save ; ");
     command(&world, _i ? COMMAND_PROMOTE : COMMAND_ABORT);
-    ck_assert_str_eq(world.log, _i ? "PROMOTED_NOW; COPY; promote; save Promoting; " : ROLLED_BACK);
+    ck_assert_str_eq(world.log, _i ? PROMOTED_NOW : ROLLED_BACK);
     ck_assert_uint_eq(world.rollout.memory & MEMORY_PAUSED, 0);
 }
 END_TEST
@@ -195,7 +197,7 @@ START_TEST(a_person_promotes_whatever_checks_and_gates_say)
     world.spec.analysis.hooks = world.hooks;
     world.spec.analysis.hook_count = 1;
     command(&world, COMMAND_PROMOTE);
-    ck_assert_str_eq(world.log, "PROMOTED_NOW; COPY; promote; save Promoting; ");
+    ck_assert_str_eq(world.log, PROMOTED_NOW);
 }
 END_TEST
 

@@ -329,6 +329,61 @@ START_TEST(at_rest_all_users_are_on_the_primary_whoever_changes_the_routes)
 }
 END_TEST
 
+/* ---- only forward ---- */
+
+/* The primary gets the version at the last step, or earlier by a command. Then the operator dies. */
+static void copy_and_die(struct world *w, bool by_command)
+{
+    to_first_step(w);
+    if (by_command)
+        rollout_command(&w->rollout, COMMAND_PROMOTE);
+    else
+        ticks(w, 2);
+    w->outcomes[ASK_PROMOTE] = OUTCOME_RETRY; /* it lands, and its answer is lost */
+    tick(w);
+    ck_assert_ptr_nonnull(strstr(w->log, "promote; "));
+    w->promoted = true;
+    restart(w);
+}
+
+START_TEST(a_rollback_is_called_off_when_the_primary_has_taken_over)
+{
+    struct world *w = &world;
+
+    copy_and_die(w, _i);
+    w->rollout.unjudged = (uint16_t)spec_unjudged_checks(&w->spec); /* its time is over */
+    tick(w);
+    ck_assert_ptr_nonnull(strstr(w->log, "TOO_LATE; save Promoting; "));
+    ticks(w, 2);
+    ck_assert_int_eq(phase_of(w), PHASE_SUCCEEDED);
+}
+END_TEST
+
+/* Somebody deleted it at the first step, and it was made again from the target. */
+START_TEST(a_primary_that_got_the_version_otherwise_promotes_nothing)
+{
+    to_first_step(&world);
+    world.promoted = true;
+    world.value = 50;
+    ck_assert_int_eq(ticks_to_the_end(&world, TICK_ANALYSIS), 3);
+}
+END_TEST
+
+START_TEST(a_newer_revision_keeps_no_weight_because_the_primary_cannot_be_read)
+{
+    struct world *w = &world;
+
+    to_first_step(w);
+    w->target = 3;
+    w->outcomes[ASK_PRIMARY_READY] = OUTCOME_RETRY;
+    tick(w);
+    w->outcomes[ASK_PRIMARY_READY] = OUTCOME_OK;
+    tick(w);
+    ck_assert_uint_eq(w->rollout.stored.applied, 3);
+    ck_assert_int_eq(w->canary, 0);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("judged or ended", .setup = setup),
     TEST_TIMES(a_version_that_nobody_judges_loses_its_users, 5),
@@ -347,6 +402,10 @@ static const struct test tests[] = {
     TEST_TIMES(a_release_begins_though_production_is_down, 2),
     TEST_TIMES(a_promotion_goes_forward_on_the_side_that_has_pods, 1),
     TEST_TIMES(at_rest_all_users_are_on_the_primary_whoever_changes_the_routes, 2),
+    GROUP("only forward", .setup = setup),
+    TEST_TIMES(a_rollback_is_called_off_when_the_primary_has_taken_over, 2),
+    TEST(a_primary_that_got_the_version_otherwise_promotes_nothing),
+    TEST(a_newer_revision_keeps_no_weight_because_the_primary_cannot_be_read),
 };
 
 int main(void)

@@ -138,7 +138,7 @@ static bool primary_is_new(struct tick *t)
     cJSON *configs = NULL;
     struct requests r;
 
-    if (!deviates(t->spec, USERS_FOLLOW_PODS) ||
+    if (!(deviates(t->spec, USERS_FOLLOW_PODS) || deviates(t->spec, ONLY_FORWARD)) ||
         (!is_under_way(&t->status) && t->status.applied == t->status.promoted))
         return false;
     requests_init(t, &r);
