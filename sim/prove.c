@@ -99,9 +99,8 @@ static void claim_rules(struct proof *p, struct graph *g)
     for (uint32_t i = 0; i < g->label_keys.count; i++)
         broken |= g->labels[i].broken;
     for (uint32_t i = 0; i < prove_rule_count; i++) {
-        const struct question q = {.without = prove_rules[i].without,
-                                   .move.broken = UINT64_C(1) << i};
-        bool is_broken = (broken & q.move.broken) && paths_heaviest(g, &q) != PATHS_NONE;
+        const struct question q = {.move.broken = UINT64_C(1) << i};
+        bool is_broken = broken & q.move.broken;
         struct claiming c = begin_claim(p, g, prove_rules[i].id);
 
         c.claim->is_rule = true;

@@ -6,6 +6,7 @@
  * docs/design/prover.md.
  *
  *   prove_move    a small world, and everything that can happen in it next
+ *   prove_fork    all moves from one state
  *   prove_key     which states count as the same
  *   prove_graph   the exploration
  *   prove_paths   questions to the graph: the greatest, the longest, the shortest story

@@ -49,7 +49,7 @@ static void tick(struct race *r, struct both *b, int policy, struct prove_story 
 
     move_begin(&m, r->moment.specs[policy], &b->states[policy], BY_TICK, 0);
     while (!move_is_over(&m)) {
-        if (move_replies(&m) == 0 || m.asks == MOVE_ASKS_MAX) {
+        if (move_replies(&m, false) == 0 || m.asks == MOVE_ASKS_MAX) {
             r->incomplete = PROVE_UNKNOWN_ASK;
             return;
         }

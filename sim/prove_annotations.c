@@ -41,6 +41,8 @@ uint64_t annotation_facts(const struct move *m)
         facts |= MOVE_ROLLED_BACK;
     if (remembers_version(&m->before->rollout, 1, was->applied, was->configs))
         facts |= MOVE_REVERTING;
+    if (was->applied == was->promoted && (m->before->world.memory & MEMORY_PRIMARY_AHEAD))
+        facts |= MOVE_REPAIRING;
     return facts | (trusts_a_stranger(m) ? MOVE_TRUSTS_STRANGER : 0);
 }
 
@@ -174,9 +176,10 @@ void claim_quick_revert(struct claiming *c)
 
 void claim_window(struct claiming *c)
 {
-    const struct question q = {
-        .without = MOVE_OVERRULED,
-        .move.need = MOVE_OUT_OF_HOURS | (c->spec->skip_analysis ? MOVE_PROMOTED : MOVE_STARTED)};
+    const struct question q = {.without = MOVE_OVERRULED,
+                               .move.need = MOVE_OUT_OF_HOURS |
+                                            (c->spec->skip_analysis ? MOVE_PROMOTED : MOVE_STARTED),
+                               .move.never = MOVE_REPAIRING};
 
     if (c->spec->calendar && never(c, q, "a release can take its first step outside its windows"))
         claim_say(c, "no release takes its first step outside its windows");

@@ -197,7 +197,7 @@ static bool loses_pods(const struct move *m)
 static uint32_t replies_to(const struct search *s, const struct move *m)
 {
     bool mishap = s->now.mishaps + loses_pods(m) < s->options->mishaps;
-    uint32_t all = move_replies(m), wanted = REPLY(YES) | (mishap ? REPLY(CRASH) : 0);
+    uint32_t all = move_replies(m, true), wanted = REPLY(YES) | (mishap ? REPLY(CRASH) : 0);
 
     if (m->ask.kind == ASK_HOOK)
         wanted |= REPLY(NO);
@@ -212,13 +212,9 @@ static uint32_t replies_to(const struct search *s, const struct move *m)
 
 static enum reply_kind next_reply(struct search *s, const struct move *m)
 {
-    unsigned kind = 0;
-
     if (m->asks == s->depth)
         s->untried[s->depth++] = replies_to(s, m);
-    while (!(s->untried[m->asks] >> kind & 1))
-        kind++;
-    return (enum reply_kind)kind;
+    return first_reply_kind(s->untried[m->asks]);
 }
 
 /* Turn to the next combination of replies. False after the last one. */
@@ -258,7 +254,7 @@ static void play_move(struct search *s, int who, enum tick_kind kind)
     while (!move_is_over(&m)) {
         if (m.ask.kind == ASK_OTHERS) {
             answer_others(c, &m, who);
-        } else if (m.asks < MOVE_ASKS_MAX && move_replies(&m) != 0) {
+        } else if (m.asks < MOVE_ASKS_MAX && move_replies(&m, true) != 0) {
             reply = move_reply_of(&m, next_reply(s, &m));
             move_reply(&m, &reply);
         } else {

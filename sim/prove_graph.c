@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/prove_fork.h"
 #include "sim/prove_rules.h"
 
 #define STATE_WORDS KEY_WORDS(sizeof(struct prove_state))
@@ -10,6 +11,7 @@
     200                     /* on average: it bounds time and memory where ticks fork widely       \
                              */
 #define MOVES_PER_LOOK 4096 /* at options->must_stop */
+#define RECENT_MAX 256
 #define UNSEEN_REVISION PROVE_REVISION(1000)
 
 const char PROVE_NO_MEMORY[] = "memory is out";
@@ -28,89 +30,6 @@ const char *prove_refusal(const struct spec *spec)
     return NULL;
 }
 
-/* ---- every move from a state ---- */
-
-struct forking {
-    uint32_t mishaps; /* that a move may have */
-    /* Gets each finished move, and may change it. False = enough. */
-    bool (*visit)(void *ctx, struct move *m);
-    void *ctx;
-    bool unknown_ask;
-    struct word_set midway;
-    struct prove_reply replies[MOVE_ASKS_MAX];
-};
-
-/* Different values often lead to the same. Without this, n metrics could take 4^n moves. */
-static bool was_here_before(struct forking *f, const struct move *m)
-{
-    uint64_t key[KEY_WORDS(sizeof *m)];
-    uint32_t known = f->midway.count;
-
-    return m->ask.kind == ASK_METRIC && m->ask.index >= 2 &&
-           word_set_add(&f->midway, key, key_pack(m, sizeof *m, key)) < known;
-}
-
-static struct prove_reply reply_with_first(struct move *m, uint32_t kinds)
-{
-    enum reply_kind kind = REPLY_YES;
-    struct prove_reply reply;
-
-    while (!(kinds >> kind & 1))
-        kind++;
-    reply = move_reply_of(m, kind);
-    move_reply(m, &reply);
-    return reply;
-}
-
-static bool finish_move(struct forking *f, struct move *m);
-
-/* Each reply goes on in a copy, together with the next ones if they lead to the same. */
-static bool fork_move(struct forking *f, const struct move *m, uint32_t kinds)
-{
-    struct move copies[2], *waiting = NULL;
-
-    for (; kinds != 0; kinds &= kinds - 1) {
-        struct move *copy = memcpy(&copies[waiting == &copies[0]], m, sizeof *m);
-        struct prove_reply reply = reply_with_first(copy, kinds);
-
-        if (waiting && move_absorb(waiting, copy))
-            continue;
-        if (waiting && !finish_move(f, waiting))
-            return false;
-        waiting = copy;
-        f->replies[m->asks] = reply;
-    }
-    return !waiting || finish_move(f, waiting);
-}
-
-static bool finish_move(struct forking *f, struct move *m)
-{
-    for (size_t n = m->asks; !move_is_over(m); n++) {
-        uint32_t kinds = move_replies(m) & (m->mishaps < f->mishaps ? ~0u : ~REPLIES_MISHAP);
-
-        if (kinds == 0 || n == MOVE_ASKS_MAX) {
-            f->unknown_ask = true;
-            return false;
-        }
-        if (kinds & (kinds - 1))
-            return was_here_before(f, m) || fork_move(f, m, kinds);
-        f->replies[n] = reply_with_first(m, kinds);
-    }
-    return f->visit(f->ctx, m);
-}
-
-static void each_move(struct forking *f, const struct spec *spec, const struct prove_state *from,
-                      revision_t fresh)
-{
-    struct move m;
-
-    word_set_clear(&f->midway);
-    for (enum move_cause cause = BY_TICK; cause < MOVE_CAUSE_COUNT; cause++)
-        if ((f->mishaps > 0 || !move_is_mishap(from, cause)) &&
-            move_begin(&m, spec, from, cause, fresh) && !finish_move(f, &m))
-            return;
-}
-
 /* ---- the exploration ---- */
 
 struct exploring {
@@ -118,6 +37,9 @@ struct exploring {
     uint32_t from;
     uint32_t *last_edges; /* by label: the newest edge that has it */
     size_t last_cap;
+    /* Most moves end in a state that one has ended in lately. Those need no key. */
+    struct word_set recent;
+    uint32_t recent_nodes[RECENT_MAX];
 };
 
 static bool give_up(struct graph *g, const char *why)
@@ -127,11 +49,10 @@ static bool give_up(struct graph *g, const char *why)
     return false;
 }
 
-static size_t key_of(const struct graph *g, struct prove_state *s, uint64_t *ret_key)
+static void fold_counts(const struct graph *g, struct prove_state *s)
 {
     for (enum count_kind kind = 0; kind < TALLY_KINDS; kind++)
         count_fold(s, kind, g->ranges[kind], g->ranges[kind].high);
-    return key_pack(s, sizeof *s, ret_key);
 }
 
 uint32_t graph_find(const struct graph *g, const struct prove_state *state)
@@ -139,15 +60,16 @@ uint32_t graph_find(const struct graph *g, const struct prove_state *state)
     uint64_t key[STATE_WORDS];
     struct prove_state s;
 
-    memcpy(&s, state, sizeof s);
+    memcpy(&s, state, g->state_size);
     key_forget(&s, g->spec);
-    return word_set_find(&g->keys, key, key_of(g, &s, key));
+    fold_counts(g, &s);
+    return word_set_find(&g->keys, key, key_pack(&s, g->state_size, key));
 }
 
-static bool add_node(struct graph *g, struct prove_state *s, uint8_t mishaps, uint32_t *ret_node)
+static bool add_node(struct graph *g, const struct prove_state *s, uint32_t *ret_node)
 {
     uint64_t key[STATE_WORDS];
-    size_t len = key_of(g, s, key);
+    size_t len = key_pack(s, g->state_size, key);
     uint32_t known = g->keys.count, node;
     bool full = known >= g->options->states_max;
 
@@ -157,20 +79,53 @@ static bool add_node(struct graph *g, struct prove_state *s, uint8_t mishaps, ui
     if (node == SET_NONE)
         return give_up(g, full ? PROVE_TOO_MANY : PROVE_NO_MEMORY);
     *ret_node = node;
-    if (node < known) {
-        if (mishaps < g->nodes[node].mishaps)
-            g->nodes[node].mishaps = mishaps;
+    if (node < known)
         return true;
-    }
-    g->nodes[node] = (struct graph_node){.mishaps = mishaps};
+    g->nodes[node] = (struct graph_node){.mishaps = UINT8_MAX};
     for (enum count_kind kind = 0; kind < TALLY_KINDS; kind++) {
         int32_t count = count_get(s, kind);
 
         g->nodes[node].counts[kind] =
             count_is_in(g->ranges[kind], count) ? g->ranges[kind].low : count;
     }
-    return !key_holds_time(key, len) ||
+    return !key_holds_time(key, len, g->state_size) ||
            give_up(g, "the engine keeps a time that the prover does not know");
+}
+
+/* Enough of a state to tell it from most of its neighbours. */
+static uint32_t quick_hash(const struct prove_state *s)
+{
+    const struct prove_world *w = &s->world;
+    const struct rollout *r = &s->rollout;
+    uint64_t weights = (uint64_t)(uint16_t)w->canary_weight << 48 | (uint64_t)r->routed << 40 |
+                       (uint64_t)(uint8_t)w->stored.canary_weight << 32 |
+                       (uint64_t)(uint8_t)r->next_canary << 24 | (uint64_t)w->stored.phase << 16 |
+                       (uint64_t)r->command << 8 | w->scaled_up;
+    uint64_t counts = (uint64_t)(uint16_t)w->stored.iterations << 48 |
+                      (uint64_t)(uint16_t)(w->stored.failed_checks + 3 * r->failed_unsaved) << 32 |
+                      (uint64_t)r->unjudged << 16 | r->unjudged_kept;
+    uint64_t revisions = w->target + 5 * w->configs + 25 * w->primary + 125 * w->stored.applied;
+
+    return hash_end(hash_with(
+        hash_with(hash_with(weights, counts), (uint64_t)w->memory << 32 | r->memory), revisions));
+}
+
+/* The node of a state, which is added if it is new. Its counts are folded. */
+static bool find_node(struct exploring *x, struct prove_state *s, uint32_t *ret_node)
+{
+    uint32_t known, place;
+
+    if (x->recent.count == RECENT_MAX)
+        word_set_clear(&x->recent);
+    known = x->recent.count;
+    fold_counts(x->g, s);
+    place = word_set_add_hashed(&x->recent, s, x->g->state_size / 8, quick_hash(s));
+    if (place == SET_NONE)
+        return give_up(x->g, PROVE_NO_MEMORY);
+    if (place == known && !add_node(x->g, s, &x->recent_nodes[place]))
+        return false;
+    *ret_node = x->recent_nodes[place];
+    return true;
 }
 
 /* The second try after metrics could not be read repeats a whole release. It is always followed,
@@ -190,10 +145,13 @@ static bool add_edge(struct exploring *x, struct move *m, const struct graph_lab
     struct graph *g = x->g;
     uint64_t key[sizeof *label / 8];
     uint32_t known = g->label_keys.count;
+    uint8_t mishaps = mishaps_after(g, x->from, m);
     struct graph_edge edge = {0};
 
-    if (!add_node(g, &m->now, mishaps_after(g, x->from, m), &edge.to))
+    if (!find_node(x, &m->now, &edge.to))
         return false;
+    if (mishaps < g->nodes[edge.to].mishaps)
+        g->nodes[edge.to].mishaps = mishaps;
     if (!RESERVE(g->labels, g->label_cap, (size_t)known + 1) ||
         !RESERVE(x->last_edges, x->last_cap, (size_t)known + 1) ||
         !RESERVE(g->edges, g->edge_cap, (size_t)g->edge_count + 1))
@@ -224,7 +182,7 @@ static bool add_edges(struct exploring *x, struct move *m, struct graph_label la
 
         if (label.counts[kind] != TALLY_RUNS_OUT)
             continue;
-        memcpy(&copy, m, sizeof copy);
+        memcpy(&copy, m, offsetof(struct move, now) + x->g->state_size);
         count_fold(&copy.now, kind, (struct count_range){high, high + 1}, high);
         earlier.counts[kind] = TALLY_GROWS;
         if (!add_edges(x, &copy, earlier, kind + 1))
@@ -270,7 +228,7 @@ static bool add_move(void *ctx, struct move *m)
 static bool explore_level(struct exploring *x, struct forking *f, uint32_t mishaps)
 {
     struct graph *g = x->g;
-    struct prove_state state;
+    struct prove_state state = {0};
     bool any = false;
 
     f->mishaps = g->options->mishaps - mishaps;
@@ -279,8 +237,8 @@ static bool explore_level(struct exploring *x, struct forking *f, uint32_t misha
             continue;
         any = g->nodes[x->from].explored = true;
         g->nodes[x->from].first_edge = g->edge_count;
-        key_unpack(word_set_row(&g->keys, x->from), &state, sizeof state);
-        each_move(f, g->spec, &state, UNSEEN_REVISION);
+        key_unpack(word_set_row(&g->keys, x->from), &state, g->state_size);
+        fork_each_move(f, g->spec, &state, UNSEEN_REVISION);
         g->nodes[x->from].end_edge = g->edge_count;
         if (f->unknown_ask)
             give_up(g, PROVE_UNKNOWN_ASK);
@@ -298,15 +256,18 @@ void graph_explore(struct graph *g, const struct spec *spec, const struct prove_
     *g = (struct graph){.spec = spec, .options = options, .incomplete = prove_refusal(spec)};
     if (g->incomplete)
         return;
+    g->state_size = key_size(spec);
     count_ranges(spec, options->exact, g->ranges);
     prove_state_init(&start, spec);
     key_forget(&start, spec);
-    add_node(g, &start, 0, &x.from);
+    if (find_node(&x, &start, &x.from))
+        g->nodes[0].mishaps = 0;
     while (mishaps <= options->mishaps)
         if (!explore_level(&x, &f, mishaps))
             mishaps++;
     free(x.last_edges);
-    word_set_release(&f.midway);
+    word_set_release(&x.recent);
+    fork_release(&f);
 }
 
 void graph_release(struct graph *g)
@@ -337,7 +298,7 @@ static bool take_if_same(void *ctx, struct move *m)
     if (m->facts != label->facts || m->approved != label->approved ||
         prove_rules_broken(m) != label->broken || graph_find(p->g, &m->now) != p->edge.to)
         return true;
-    memcpy(&p->after, &m->now, sizeof p->after);
+    memcpy(&p->after, &m->now, p->g->state_size);
     p->found = prove_story_add(p->story, m, p->forking.replies);
     return false;
 }
@@ -345,8 +306,10 @@ static bool take_if_same(void *ctx, struct move *m)
 bool graph_play(const struct graph *g, const uint32_t *edges, size_t count,
                 struct prove_story *ret_story)
 {
-    struct playing p = {
-        .g = g, .forking = {.visit = take_if_same, .ctx = &p}, .story = ret_story, .found = true};
+    struct playing p = {.g = g,
+                        .forking = {.keeps_evidence = true, .visit = take_if_same, .ctx = &p},
+                        .story = ret_story,
+                        .found = true};
     revision_t fresh = PROVE_REVISION(3);
     struct prove_state state;
 
@@ -358,9 +321,9 @@ bool graph_play(const struct graph *g, const uint32_t *edges, size_t count,
         p.found = false;
         for (p.forking.mishaps = 0; p.forking.mishaps <= g->options->mishaps && !p.found;
              p.forking.mishaps++)
-            each_move(&p.forking, g->spec, &state, fresh);
+            fork_each_move(&p.forking, g->spec, &state, fresh);
     }
-    word_set_release(&p.forking.midway);
+    fork_release(&p.forking);
     if (!p.found)
         prove_story_release(ret_story);
     return p.found;

@@ -33,6 +33,7 @@ struct graph_node {
 struct graph {
     const struct spec *spec;
     const struct prove_options *options;
+    size_t state_size; /* key_size() */
     struct count_range ranges[TALLY_KINDS];
     struct word_set keys, label_keys;
     struct graph_node *nodes;   /* keys.count */

@@ -6,6 +6,7 @@
 #include "engine/facts.h"
 
 #define REVISIONS_MAX 64
+#define STALE_REVISION PROVE_REVISION(2000)
 #define WEEK_MS UINT64_C(604800000)
 
 /* ---- counts ---- */
@@ -22,44 +23,6 @@ void count_ranges(const struct spec *spec, bool exact, struct count_range ret_ra
     for (int kind = 0; kind < TALLY_KINDS; kind++)
         if (exact || ret_ranges[kind].high < 2)
             ret_ranges[kind] = (struct count_range){0, -1};
-}
-
-int32_t count_get(const struct prove_state *s, enum count_kind kind)
-{
-    if (kind == TALLY_FAILED)
-        return s->rollout.failed_unsaved > s->world.stored.failed_checks
-                   ? s->rollout.failed_unsaved
-                   : s->world.stored.failed_checks;
-    return kind == TALLY_UNREAD ? memory_unread_checks(s->rollout.memory) : s->rollout.unjudged;
-}
-
-static int32_t folded(int32_t count, struct count_range range, int32_t value)
-{
-    return count_is_in(range, count) ? value : count;
-}
-
-static uint32_t folded_memory(uint32_t memory, struct count_range range, int32_t value)
-{
-    return memory % MEMORY_UNREAD_ONE +
-           (uint32_t)folded(memory_unread_checks(memory), range, value) * MEMORY_UNREAD_ONE;
-}
-
-void count_fold(struct prove_state *s, enum count_kind kind, struct count_range range,
-                int32_t value)
-{
-    struct rollout *r = &s->rollout;
-
-    if (kind == TALLY_FAILED) {
-        s->world.stored.failed_checks = folded(s->world.stored.failed_checks, range, value);
-        if (r->failed_unsaved > 0)
-            r->failed_unsaved = folded(r->failed_unsaved, range, value);
-    } else if (kind == TALLY_UNREAD) {
-        r->memory = folded_memory(r->memory, range, value);
-        s->world.memory = folded_memory(s->world.memory, range, value);
-    } else {
-        r->unjudged = (uint16_t)folded(r->unjudged, range, value);
-        r->unjudged_kept = (uint16_t)folded(r->unjudged_kept, range, value);
-    }
 }
 
 /* A count that has reached its limit may go on, and that changes nothing. */
@@ -114,6 +77,30 @@ static void forget_old_counts(struct prove_state *s)
     memset(s->rollout.judges, 0, sizeof s->rollout.judges);
 }
 
+/* Can the target or the status ever name this revision again? */
+static bool can_come_back(const struct prove_state *s, revision_t revision)
+{
+    const struct prove_world *w = &s->world;
+
+    for (int i = 0; i < VERSIONS_MAX; i++)
+        if (s->rollout.versions[i].target == revision)
+            return true;
+    return revision == w->target || revision == w->stored.applied || revision == w->stored.promoted;
+}
+
+/* A primary whose workload or configs cannot come back differs from all that will be released. */
+static void forget_stale_primary(struct prove_state *s)
+{
+    struct prove_world *w = &s->world;
+    bool fresh_configs =
+        w->primary_configs == w->configs || w->primary_configs == w->stored.configs;
+
+    if (fresh_configs && can_come_back(s, w->primary))
+        return;
+    w->primary = w->primary == w->stored.promoted ? w->primary : STALE_REVISION;
+    w->primary_configs = w->configs != 0 ? STALE_REVISION + 1 : 0;
+}
+
 /* Of k in n, only the newest k failures count, and the oldest check leaves before the next one. */
 static uint64_t telling_history(uint64_t history, const struct judge_spec *j)
 {
@@ -125,7 +112,7 @@ static uint64_t telling_history(uint64_t history, const struct judge_spec *j)
 }
 
 /* A judge that compares the sides may say anything at any check, so its sums do not matter. */
-static void forget_evidence(struct judge_state *state, const struct judge_spec *j)
+static void forget_sums(struct judge_state *state, const struct judge_spec *j)
 {
     uint32_t run = state->run;
     uint64_t history = state->history;
@@ -137,6 +124,19 @@ static void forget_evidence(struct judge_state *state, const struct judge_spec *
         state->history = telling_history(history, j);
 }
 
+void key_forget_evidence(struct prove_state *s, const struct spec *spec, uint32_t metric)
+{
+    if (metric < JUDGED_METRICS_MAX)
+        forget_sums(&s->rollout.judges[metric], &spec->analysis.metrics[metric].judge);
+}
+
+/* An analysis only minds the primary's deadline while the canary serves in its place. */
+void key_forget_deadline(struct prove_state *s)
+{
+    if ((s->rollout.facts & F_ANALYSING) && !(s->rollout.memory & MEMORY_CARRIES))
+        s->rollout.primary_late = false;
+}
+
 void key_forget(struct prove_state *s, const struct spec *spec)
 {
     const struct analysis_spec *an = &spec->analysis;
@@ -144,8 +144,9 @@ void key_forget(struct prove_state *s, const struct spec *spec)
     forget_tick(&s->rollout);
     forget_words(s);
     forget_old_counts(s);
+    forget_stale_primary(s);
     for (uint32_t i = 0; i < an->metric_count && i < JUDGED_METRICS_MAX; i++)
-        forget_evidence(&s->rollout.judges[i], &an->metrics[i].judge);
+        key_forget_evidence(s, spec, i);
     for (int i = 0; i < VERSIONS_MAX; i++) /* one that is no longer recent is like a new one */
         if (s->rollout.versions[i].replaced_ms != 0)
             s->rollout.versions[i].replaced_ms = MS_NEVER;
@@ -158,6 +159,19 @@ void key_forget(struct prove_state *s, const struct spec *spec)
 }
 
 /* ---- bytes ---- */
+
+_Static_assert(offsetof(struct prove_state, rollout.judges[JUDGED_METRICS_MAX]) ==
+                   sizeof(struct prove_state),
+               "the judges come last, or key_size() would leave something else out");
+
+size_t key_size(const struct spec *spec)
+{
+    uint32_t metrics = spec->analysis.metric_count;
+
+    return offsetof(struct prove_state, rollout.judges) +
+           (metrics < JUDGED_METRICS_MAX ? metrics : JUDGED_METRICS_MAX) *
+               sizeof(struct judge_state);
+}
 
 struct numbering {
     revision_t seen[REVISIONS_MAX];
@@ -184,17 +198,12 @@ static size_t masks_for(size_t size)
 
 size_t key_pack(const void *bytes, size_t size, uint64_t *ret_key)
 {
-    static const char nothing[JUDGED_METRICS_MAX * sizeof(struct judge_state)];
     struct numbering numbering;
     size_t len = masks_for(size);
 
     assert(size % 8 == 0);
     numbering.count = 0;
     memset(ret_key, 0, len * sizeof *ret_key);
-    if (size >= sizeof nothing &&
-        memcmp((const char *)bytes + size - sizeof nothing, nothing, sizeof nothing) == 0)
-        size -=
-            sizeof nothing; /* half of a state is room for judges, and most policies have none */
     for (size_t i = 0; i < size / 8; i++) {
         uint64_t word;
 
@@ -218,9 +227,9 @@ void key_unpack(const uint64_t *key, void *ret_bytes, size_t size)
             memcpy((char *)ret_bytes + i * 8, word++, sizeof *word);
 }
 
-bool key_holds_time(const uint64_t *key, size_t len)
+bool key_holds_time(const uint64_t *key, size_t len, size_t size)
 {
-    for (size_t i = masks_for(sizeof(struct prove_state)); i < len; i++)
+    for (size_t i = masks_for(size); i < len; i++)
         if (key[i] - (uint64_t)PROVE_NOW_MS < WEEK_MS)
             return true;
     return false;

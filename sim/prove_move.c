@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "engine/calendar.h"
+#include "engine/facts.h"
 #include "engine/pace.h"
 #include "sim/prove_annotations.h"
 #include "sim/run.h"
@@ -23,11 +24,6 @@ void prove_state_init(struct prove_state *s, const struct spec *spec)
     status_apply(&w->stored, &initialised, spec, w->primary, w->configs, PROVE_NOW_MS);
     rollout_init(&s->rollout);
     rollout_load(&s->rollout, &w->stored, 0);
-}
-
-int32_t prove_weight(const struct prove_world *w, const struct spec *spec)
-{
-    return spec->provider_is_kubernetes ? 0 : w->canary_weight;
 }
 
 bool prove_is_taken_over(const struct prove_world *w)
@@ -159,28 +155,26 @@ static uint32_t metric_replies(const struct move *m)
 
 /* A crash before an effect leaves the same behind as one after the effect before it, or one at the
  * first ask. */
-uint32_t move_replies(const struct move *m)
+static uint32_t mishap_replies(const struct move *m, enum ask_role role)
 {
-    uint32_t errors = REPLY(REFUSED) | REPLY(REJECTED) | REPLY(BLIND);
-    uint32_t cut =
+    uint32_t kinds =
         (m->asks == 0 ? REPLY(CRASH) : 0) | (rollout_yields(&m->now.rollout) ? REPLY(GIVEN_UP) : 0);
 
-    switch (role_of((enum ask_kind)m->ask.kind)) {
-    case ROLE_SET_UP:
-    case ROLE_READ:
-        return REPLY(YES) | errors | cut;
-    case ROLE_WRITE:
-        return REPLY(YES) | REPLY(LOST) | REPLY(CRASH) | errors | cut;
-    case ROLE_PODS:
-        return pod_replies(m) | REPLY(REFUSED) | REPLY(BLIND) | cut;
-    case ROLE_HOOK:
-        return REPLY(YES) | REPLY(NO) | cut;
-    case ROLE_METRIC:
-        return metric_replies(m) | cut;
-    case ROLE_UNKNOWN:
-        break;
-    }
-    return 0;
+    if (role == ROLE_HOOK || role == ROLE_METRIC)
+        return kinds;
+    return kinds | REPLY(REFUSED) | REPLY(BLIND) | (role == ROLE_PODS ? 0 : REPLY(REJECTED)) |
+           (role == ROLE_WRITE ? REPLY(LOST) | REPLY(CRASH) : 0);
+}
+
+uint32_t move_replies(const struct move *m, bool with_mishaps)
+{
+    enum ask_role role = role_of((enum ask_kind)m->ask.kind);
+    uint32_t usual = role == ROLE_PODS     ? pod_replies(m)
+                     : role == ROLE_METRIC ? metric_replies(m)
+                     : role == ROLE_HOOK   ? REPLY(YES) | REPLY(NO)
+                                           : REPLY(YES);
+
+    return role == ROLE_UNKNOWN ? 0 : usual | (with_mishaps ? mishap_replies(m, role) : 0);
 }
 
 /* The operator does not promote a target that has changed since it was analysed. */
@@ -197,13 +191,12 @@ static bool must_refuse(const struct move *m)
 
 struct prove_reply move_reply_of(const struct move *m, enum reply_kind kind)
 {
-    struct prove_reply reply = {.ask = m->ask.kind, .kind = (uint8_t)kind, .index = m->ask.index};
+    double value = 0;
 
     if (m->ask.kind == ASK_METRIC && (1u << kind & (REPLY(YES) | REPLY(NO) | REPLY(TOO_FEW))))
-        value_for(m, kind, &reply.value);
-    if (must_refuse(m))
-        reply.kind = REPLY_REFUSED;
-    return reply;
+        value_for(m, kind, &value);
+    return (struct prove_reply){m->ask.kind, (uint8_t)(must_refuse(m) ? REPLY_REFUSED : kind),
+                                m->ask.index, value};
 }
 
 /* ---- answers ---- */
@@ -241,11 +234,14 @@ static void perform(struct move *m, struct answer *out)
         w->scaled_up = q->kind == ASK_SCALE_UP;
     } else if (q->kind == ASK_PROMOTE) {
         m->facts |= primary_runs_target(w) ? 0 : MOVE_PROMOTED;
+        w->copied |= !primary_runs_target(w) && w->target == w->stored.applied &&
+                     w->configs == w->stored.configs;
         w->primary = w->target;
         w->primary_configs = w->configs;
     } else if (q->kind == ASK_SAVE) {
         status_apply(&w->stored, &q->save, m->spec, w->target, w->configs, PROVE_NOW_MS);
         w->memory = q->save.memory;
+        w->copied &= prove_is_taken_over(w) && (phase_facts[w->stored.phase] & F_ANALYSING);
         m->facts |= rollout_wants_git_revert(&m->now.rollout, m->spec) ? MOVE_ASKS_GIT : 0;
     }
 }
@@ -395,22 +391,6 @@ void move_reply(struct move *m, const struct prove_reply *reply)
     }
     engine_answer(&m->now.rollout, m->spec, &answer, &step);
     take_step(m, &step, kind == REPLY_GIVEN_UP);
-}
-
-/* No claim is about pods that lack where that changes nothing. */
-bool move_absorb(struct move *m, const struct move *other)
-{
-    const size_t rest = offsetof(struct move, asked);
-
-    for (int side = ON_PRIMARY; side <= ON_CANARY; side++)
-        if (!(m->pods[side] & REPLIES_NO_POD) != !(other->pods[side] & REPLIES_NO_POD))
-            return false;
-    if ((m->facts | (other->facts & MOVE_PODS_LACK)) != other->facts ||
-        memcmp((const char *)m + rest, (const char *)other + rest, sizeof *m - rest) != 0)
-        return false;
-    m->pods[ON_PRIMARY] |= other->pods[ON_PRIMARY];
-    m->pods[ON_CANARY] |= other->pods[ON_CANARY];
-    return true;
 }
 
 void move_answer(struct move *m, enum outcome outcome)

@@ -4,7 +4,7 @@
  *
  *     move_begin(&m, spec, &state, BY_TICK, 0);
  *     while (!move_is_over(&m))
- *         move_reply(&m, one of move_replies(&m));
+ *         move_reply(&m, one of move_replies(&m, true));
  *
  * A move is a flat value like the rollout in it, so assignment forks it.
  */
@@ -28,6 +28,7 @@ struct prove_world {
     int16_t primary_weight, canary_weight;
     bool mirrored;
     bool scaled_up; /* the canary is meant to have pods */
+    bool copied;    /* this analysis has given the primary its version, and is stored as going on */
 };
 
 struct prove_state {
@@ -63,12 +64,12 @@ enum reply_kind {
     REPLY_NO_VALUE,
     REPLY_UNREAD,
     REPLY_TOO_FEW, /* requests for a judge */
-    /* pods that are not all ready, before and after their deadline */
-    REPLY_SOME,
+    /* pods that are not all ready, before and after their deadline; like ones stand together */
     REPLY_GROWING,
+    REPLY_SOME,
+    REPLY_SOME_LATE,
     REPLY_NONE,
     REPLY_NONE_LATE,
-    REPLY_SOME_LATE,
     /* mishaps */
     REPLY_REFUSED,  /* for now */
     REPLY_REJECTED, /* for good */
@@ -81,6 +82,16 @@ enum reply_kind {
 #define REPLY(kind) (1u << REPLY_##kind)
 #define REPLIES_NO_POD (REPLY(NONE) | REPLY(NONE_LATE))
 #define REPLIES_MISHAP (REPLY(KIND_COUNT) - REPLY(REFUSED))
+
+/* The first kind of a set that is not empty. */
+static inline enum reply_kind first_reply_kind(uint32_t kinds)
+{
+    enum reply_kind kind = REPLY_YES;
+
+    while (!(kinds >> kind & 1))
+        kind++;
+    return kind;
+}
 
 struct prove_reply {
     uint8_t ask;  /* enum ask_kind */
@@ -130,6 +141,7 @@ struct prove_reply {
 #define MOVE_ROLLED_BACK     MOVE_FACT(42)
 #define MOVE_REVERTING       MOVE_FACT(43) /* the release is of a recent version */
 #define MOVE_TRUSTS_STRANGER MOVE_FACT(44) /* a version that the primary does not run becomes a recent one */
+#define MOVE_REPAIRING       MOVE_FACT(45) /* the release is of the promoted revision, which the primary has lost */
 #define MOVE_ASKS_GIT        MOVE_FACT(50) /* the wish for a revert in Git is stored */
 /* clang-format on */
 #define MOVE_MISHAP                                                                                \
@@ -143,17 +155,19 @@ struct prove_reply {
 
 /* No policy is to blame where a person overrules it, or where the canary is all that is left. */
 #define MOVE_OVERRULED (MOVE_FORCED | MOVE_OTHER_HAND | MOVE_PRIMARY_DOWN)
+/* No claim needs these. So a move without them stands for the same move with them. */
+#define MOVE_EXCUSES (MOVE_PODS_LACK | MOVE_PRIMARY_DOWN)
 
 struct move {
     const struct spec *spec;
     const struct prove_state *before;
-    uint64_t facts;
+    uint32_t asks; /* answered so far */
     /* By enum prove_side: the replies that are still possible for its pods, which stay as they are
      * for a move. 0 = not asked. */
-    uint32_t pods[2];
+    _Alignas(uint64_t) uint32_t pods[2];
+    uint64_t facts;
     uint64_t asked, approved; /* a bit for each webhook: it was called, it said yes */
     struct ask ask;           /* the open one */
-    uint16_t asks;            /* answered so far */
     uint8_t cause;            /* enum move_cause */
     uint8_t mishaps;
     bool measured; /* a metric that decides was asked */
@@ -164,7 +178,10 @@ struct move {
 void prove_state_init(struct prove_state *s, const struct spec *spec);
 /* Percent of the requests that the routes send to the canary; in an A/B test, of those that match.
  */
-int32_t prove_weight(const struct prove_world *w, const struct spec *spec);
+static inline int32_t prove_weight(const struct prove_world *w, const struct spec *spec)
+{
+    return spec->provider_is_kubernetes ? 0 : w->canary_weight;
+}
 /* What somebody else sets it to. */
 int32_t prove_weight_by_hand(const struct spec *spec, enum move_cause cause);
 /* Is there a metric that decides, or a rollout webhook? */
@@ -185,12 +202,10 @@ static inline bool move_is_over(const struct move *m)
     return m->ask.kind == ASK_DONE;
 }
 /* The kinds of replies to the open ask, a bit for each. 0 = the prover does not know this ask. */
-uint32_t move_replies(const struct move *m);
+uint32_t move_replies(const struct move *m, bool with_mishaps);
 /* A reply of this kind to the open ask. */
 struct prove_reply move_reply_of(const struct move *m, enum reply_kind kind);
 void move_reply(struct move *m, const struct prove_reply *reply);
-/* If two replies to one ask have led to the same, `m` goes on for both. False = they have not. */
-bool move_absorb(struct move *m, const struct move *other);
 /* Answer an ask that is not for this world: ASK_OTHERS. */
 void move_answer(struct move *m, enum outcome outcome);
 

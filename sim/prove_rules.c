@@ -1,5 +1,6 @@
 #include "sim/prove_rules.h"
 
+#include "engine/facts.h"
 #include "engine/pace.h"
 #include "sim/prove_key.h"
 
@@ -56,12 +57,15 @@ static bool advances_unchecked(const struct move *m)
     return advances(m) && !first_step && !m->spec->skip_analysis;
 }
 
+/* Only a primary that does not come up can make a promotion fail, once that is stored. */
 static bool fails_what_serves(const struct move *m)
 {
-    const struct prove_world *w = &m->now.world;
+    const struct prove_world *before = &m->before->world;
+    bool promoting = phase_facts[before->stored.phase] & (F_PROMOTING | F_FINALISING);
 
-    return w->stored.phase == PHASE_FAILED && m->before->world.stored.phase != PHASE_WAITING &&
-           prove_is_taken_over(w) && w->primary != w->stored.promoted;
+    return m->now.world.stored.phase == PHASE_FAILED && prove_is_taken_over(&m->now.world) &&
+           (before->copied || (m->facts & MOVE_PROMOTED) ||
+            (promoting && !(m->facts & MOVE_PRIMARY_DOWN)));
 }
 
 /* Unless it is noted, a revert to the promoted revision looks as if there were nothing to do. */
@@ -170,43 +174,43 @@ static bool starts_by_itself(const struct move *m)
 
 /* clang-format off */
 const struct prove_rule prove_rules[] = {
-    {"clock-runs", 0, STAYS | MOVE_TICK, MOVE_PASSED | MOVE_FAILED | MOVE_PRIMARY_DOWN | MOVE_CALL_FAILED | MOVE_FORCED, sets_clock_back,
+    {"clock-runs", STAYS | MOVE_TICK, MOVE_PASSED | MOVE_FAILED | MOVE_PRIMARY_DOWN | MOVE_CALL_FAILED | MOVE_FORCED, sets_clock_back,
      "only a complete check sets back the time that users have gone without one",
      "the time that users have gone without a check can start again without one"},
-    {"checked-steps", 0, 0, BY_OTHERS | MOVE_PASSED | MOVE_FORCED | MOVE_PRIMARY_DOWN, advances_unchecked,
+    {"checked-steps", 0, BY_OTHERS | MOVE_PASSED | MOVE_FORCED | MOVE_PRIMARY_DOWN, advances_unchecked,
      "after its first step, a release only advances on a passed check",
      "a release can advance without a passed check"},
-    {"step-by-step", 0, 0, BY_OTHERS | MOVE_PRIMARY_DOWN, jumps,
+    {"step-by-step", 0, BY_OTHERS | MOVE_PRIMARY_DOWN, jumps,
      "the traffic never jumps past the next step",
      "the traffic can jump past the next step"},
-    {"only-forward", MOVE_PRIMARY_DOWN, MOVE_WAS_UNDER_WAY, 0, fails_what_serves,
+    {"only-forward", MOVE_WAS_UNDER_WAY, 0, fails_what_serves,
      "once a healthy primary has the new version, a release only goes forward",
      "a release can count as rolled back while the primary serves its version"},
-    {"revert-works", 0, 0, 0, loses_track_of_primary,
+    {"revert-works", 0, 0, loses_track_of_primary,
      "a revert repairs a primary that is left with a version that was not promoted",
      "the primary can be left with a version that was not promoted, and ignore a revert"},
-    {"users-follow-pods", 0, MOVE_TICK | MOVE_WAS_ANALYSED, MOVE_MISHAP | MOVE_WAS_PAUSED, leaves_users_without_pods,
+    {"users-follow-pods", MOVE_TICK | MOVE_WAS_ANALYSED, MOVE_MISHAP | MOVE_WAS_PAUSED, leaves_users_without_pods,
      "users leave a side without ready pods within one interval",
      "users can stay on a side without ready pods while the other side has some"},
-    {"pods-first", 0, 0, BY_OTHERS | MOVE_CALL_FAILED, sends_users_to_no_pods,
+    {"pods-first", 0, BY_OTHERS | MOVE_CALL_FAILED, sends_users_to_no_pods,
      "a side has pods before it gets users, and keeps them while it has users",
      "users can be sent from a side that serves to one without ready pods"},
-    {"way-back", 0, STAYS, BY_OTHERS | MOVE_CALL_FAILED | MOVE_PRIMARY_DOWN, stays_when_called_back,
+    {"way-back", STAYS, BY_OTHERS | MOVE_CALL_FAILED | MOVE_PRIMARY_DOWN, stays_when_called_back,
      "an abort or a rollback webhook takes users back at once",
      "users can stay on the new version after an abort or a rollback webhook"},
-    {"rollback-switch", 0, STAYS | MOVE_TICK, MOVE_CALL_FAILED | MOVE_WAS_PAUSED | MOVE_PRIMARY_DOWN | MOVE_FORCED | MOVE_CALLED_BACK, ignores_rollback_switch,
+    {"rollback-switch", STAYS | MOVE_TICK, MOVE_CALL_FAILED | MOVE_WAS_PAUSED | MOVE_PRIMARY_DOWN | MOVE_FORCED | MOVE_CALLED_BACK, ignores_rollback_switch,
      "rollback webhooks are asked at every tick while users are on the new version",
      "users can be on the new version while its rollback webhooks are not asked"},
-    {"gate-kept", 0, MOVE_GATE_CLOSED, MOVE_PRIMARY_DOWN, advances,
+    {"gate-kept", MOVE_GATE_CLOSED, MOVE_PRIMARY_DOWN, advances,
      "nothing advances past a closed gate",
      "a release can advance past a closed gate"},
-    {"pause-kept", 0, MOVE_WAS_PAUSED, BY_OTHERS | MOVE_PRIMARY_DOWN, breaks_pause,
+    {"pause-kept", MOVE_WAS_PAUSED, BY_OTHERS | MOVE_PRIMARY_DOWN, breaks_pause,
      "a paused release stays paused until a person speaks",
      "a paused release can go on by itself"},
-    {"command-kept", 0, 0, MOVE_COMMAND_REFUSED, drops_command,
+    {"command-kept", 0, MOVE_COMMAND_REFUSED, drops_command,
      "every command is obeyed, or refused with a reason",
      "a command can be dropped without a word"},
-    {"rest", 0, 0, MOVE_WAS_UNDER_WAY, starts_by_itself,
+    {"rest", 0, MOVE_WAS_UNDER_WAY, starts_by_itself,
      "no release starts without a change or a retry, unless it had failed for lack of measurements",
      "a release can start although nothing has changed"},
 };

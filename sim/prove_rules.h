@@ -11,7 +11,6 @@
 
 struct prove_rule {
     const char *id;
-    uint64_t without;     /* it is about lives without these facts */
     uint64_t need, never; /* facts of the moves that it is about */
     bool (*is_broken)(const struct move *m);
     const char *holds, *broken;

@@ -21,12 +21,12 @@ static uint32_t hash_of(const uint64_t *row, size_t len)
     uint64_t hash = len;
 
     for (size_t i = 0; i < len; i++)
-        hash = ((hash << 29 | hash >> 35) ^ row[i]) * UINT64_C(0x9e3779b97f4a7c15);
-    return (uint32_t)((hash ^ hash >> 32) * UINT64_C(0xbf58476d1ce4e5b9) >> 32);
+        hash = hash_with(hash, row[i]);
+    return hash_end(hash);
 }
 
 /* Where the row is, or the free slot where it belongs. */
-static size_t slot_of(const struct word_set *s, const uint64_t *row, size_t len, uint32_t hash)
+static inline size_t slot_of(const struct word_set *s, const void *row, size_t len, uint32_t hash)
 {
     size_t at = hash & (s->slot_count - 1);
 
@@ -34,7 +34,7 @@ static size_t slot_of(const struct word_set *s, const uint64_t *row, size_t len,
         uint32_t number = (uint32_t)s->slots[at] - 1;
 
         if (s->slots[at] >> 32 == hash && s->starts[number + 1] - s->starts[number] == len &&
-            memcmp(word_set_row(s, number), row, len * sizeof *row) == 0)
+            memcmp(word_set_row(s, number), row, len * sizeof *s->words) == 0)
             break;
     }
     return at;
@@ -70,7 +70,11 @@ uint32_t word_set_find(const struct word_set *s, const uint64_t *row, size_t len
 
 uint32_t word_set_add(struct word_set *s, const uint64_t *row, size_t len)
 {
-    uint32_t hash = hash_of(row, len);
+    return word_set_add_hashed(s, row, len, hash_of(row, len));
+}
+
+uint32_t word_set_add_hashed(struct word_set *s, const void *row, size_t len, uint32_t hash)
+{
     size_t at;
 
     if (s->count >= s->slot_count / 2 && !double_slots(s))
@@ -81,7 +85,7 @@ uint32_t word_set_add(struct word_set *s, const uint64_t *row, size_t len)
     if (!RESERVE(s->words, s->word_cap, s->word_count + len) ||
         !RESERVE(s->starts, s->start_cap, (size_t)s->count + 2))
         return SET_NONE;
-    memcpy(s->words + s->word_count, row, len * sizeof *row);
+    memcpy(s->words + s->word_count, row, len * sizeof *s->words);
     s->starts[s->count] = s->word_count;
     s->word_count += len;
     s->starts[s->count + 1] = s->word_count;

@@ -17,8 +17,21 @@ struct word_set {
     size_t slot_count;
 };
 
+static inline uint64_t hash_with(uint64_t hash, uint64_t word)
+{
+    return (hash ^ hash >> 29) * UINT64_C(0x9e3779b97f4a7c15) + word;
+}
+
+static inline uint32_t hash_end(uint64_t hash)
+{
+    return (uint32_t)((hash ^ hash >> 32) * UINT64_C(0xbf58476d1ce4e5b9) >> 32);
+}
+
 /* The number of the row; a new one gets the former s->count. SET_NONE when memory is out. */
 uint32_t word_set_add(struct word_set *s, const uint64_t *row, size_t len);
+/* The same with a hash that the caller has made, of some of its words for instance. Do not mix the
+ * two in one set. */
+uint32_t word_set_add_hashed(struct word_set *s, const void *row, size_t len, uint32_t hash);
 uint32_t word_set_find(const struct word_set *s, const uint64_t *row, size_t len);
 /* Valid until the next row is added. */
 static inline const uint64_t *word_set_row(const struct word_set *s, uint32_t number)

@@ -15,11 +15,9 @@ static ms_t time_of(struct prove_story *s, const struct move *m)
 
 static uint8_t mildest(uint32_t replies)
 {
-    uint8_t kind = REPLY_YES;
-
-    while (replies != 0 && !(replies >> kind & 1))
-        kind++;
-    return kind;
+    if (replies & REPLY(SOME))
+        replies &= ~REPLY(GROWING); /* it is the plainer story */
+    return (uint8_t)(replies != 0 ? first_reply_kind(replies) : REPLY_YES);
 }
 
 bool prove_story_add(struct prove_story *s, const struct move *m, const struct prove_reply *replies)

@@ -1,7 +1,10 @@
 /* What the prover abstracts away changes nothing: it is held against the simulator, and itself. */
 #include <string.h>
 
+#include "engine/facts.h"
+#include "sim/prove_fork.h"
 #include "sim/prove_graph.h"
+#include "sim/prove_rules.h"
 #include "sim/world.h"
 #include "tests/support/policies.h"
 #include "tests/support/suite.h"
@@ -78,6 +81,7 @@ struct following {
     const struct graph *graph;
     const char *life;
     bool has_mishap, tried_again; /* both together are two mishaps */
+    struct prove_world last;      /* after the tick before */
     struct word_set nodes;        /* that were met */
 };
 
@@ -116,6 +120,11 @@ static void find_state(void *ctx, const struct rollout *r, const struct world *w
     s.world.mirrored = w->mirrored;
     s.world.scaled_up = w->canary.desired > 0;
     name_revisions(&s);
+    s.world.copied = (phase_facts[w->stored.phase] & F_ANALYSING) &&
+                     prove_is_taken_over(&s.world) &&
+                     (f->last.copied || f->last.primary != s.world.primary ||
+                      f->last.primary_configs != s.world.primary_configs);
+    f->last = s.world;
     node = graph_find(f->graph, &s);
     if (node == SET_NONE)
         ck_abort_msg("after %d s this life is in a state that was not explored:\n%s",
@@ -165,7 +174,7 @@ END_TEST
 
 static enum reply_kind draw_reply(struct rng *rng, const struct move *m)
 {
-    uint32_t kinds = move_replies(m) & (rng_below(rng, 30) == 0 ? ~0u : ~REPLIES_MISHAP);
+    uint32_t kinds = move_replies(m, rng_below(rng, 30) == 0);
     bool calls_back =
         m->ask.kind == ASK_HOOK && m->spec->analysis.hooks[m->ask.index].type == HOOK_ROLLBACK;
     uint64_t kind = (kinds & REPLIES_MISHAP) || rng_below(rng, 4) == 0 ? REPLY_UNASKED
@@ -189,6 +198,9 @@ static bool draw_move(struct rng *rng, const struct spec *spec, struct prove_sta
     struct prove_reply replies[MOVE_ASKS_MAX];
     struct move m;
 
+    /* For the prover a recent version stays recent. For the simulator it must outlast the walk. */
+    if (cause == BY_QUICK_REVERT && spec->quick_revert_ms < WALK_MOVES * spec->analysis.interval_ms)
+        return false;
     if (!move_begin(&m, spec, state, cause, PROVE_REVISION(3 + story->scene_count)))
         return false;
     while (!move_is_over(&m)) {
@@ -266,6 +278,103 @@ START_TEST(the_simulator_plays_any_story_to_the_same_end)
 }
 END_TEST
 
+/* ---- moves that are left out because others stand for them ---- */
+
+struct outcome_of_move {
+    uint64_t facts, approved, broken, state;
+};
+
+struct outcomes {
+    struct word_set states, visited;
+};
+
+static struct outcome_of_move outcome_of(struct outcomes *o, struct move *m)
+{
+    struct outcome_of_move outcome = {m->facts, m->approved, prove_rules_broken(m), 0};
+    uint64_t key[KEY_WORDS(sizeof m->now)];
+
+    key_forget(&m->now, m->spec);
+    outcome.state = word_set_add(&o->states, key, key_pack(&m->now, key_size(m->spec), key));
+    return outcome;
+}
+
+static bool note_visit(void *ctx, struct move *m)
+{
+    struct outcomes *o = ctx;
+    struct outcome_of_move visited = outcome_of(o, m);
+    uint64_t row[sizeof visited / 8];
+
+    word_set_add(&o->visited, memcpy(row, &visited, sizeof row), sizeof row / 8);
+    return true;
+}
+
+static bool was_visited(const struct outcomes *o, const struct outcome_of_move *plain)
+{
+    for (uint32_t i = 0; i < o->visited.count; i++) {
+        struct outcome_of_move v;
+
+        memcpy(&v, word_set_row(&o->visited, i), sizeof v);
+        if (v.state == plain->state && v.approved == plain->approved &&
+            (v.facts | (plain->facts & MOVE_EXCUSES)) == plain->facts &&
+            (plain->broken & ~v.broken) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Try each reply to each ask, with no shortcut. */
+static void find_plain_moves(struct outcomes *o, struct move *m)
+{
+    if (move_is_over(m)) {
+        struct outcome_of_move plain = outcome_of(o, m);
+
+        if (!was_visited(o, &plain))
+            ck_abort_msg("no move stands for one with the facts %llx",
+                         (unsigned long long)plain.facts);
+        return;
+    }
+    for (uint32_t kinds = move_replies(m, m->mishaps == 0); kinds != 0; kinds &= kinds - 1) {
+        struct prove_reply reply = move_reply_of(m, first_reply_kind(kinds));
+        struct move copy;
+
+        move_reply(memcpy(&copy, m, sizeof copy), &reply);
+        find_plain_moves(o, &copy);
+    }
+}
+
+/* If this fails, the engine has begun to decide by something that sim/prove_fork.c clears. */
+START_TEST(the_shortcuts_within_a_tick_lose_no_move)
+{
+    struct outcomes o = {0};
+    struct forking f = {.mishaps = 1, .visit = note_visit, .ctx = &o};
+
+    for (int seed = 0; seed < 60; seed++) {
+        struct rng rng = rng_init((uint64_t)seed, 0, 4);
+        struct prove_story story = {0};
+        struct prove_state state;
+        struct test_policy p;
+        struct move m;
+
+        policy_open_drawn(&p, (uint64_t)seed, profile_for(seed));
+        prove_state_init(&state, p.canary.spec);
+        for (uint32_t n = 0; n < WALK_MOVES / 3; n++) {
+            draw_move(&rng, p.canary.spec, &state, &story);
+            key_forget(&state, p.canary.spec);
+            word_set_clear(&o.visited);
+            fork_each_move(&f, p.canary.spec, &state, PROVE_REVISION(1000));
+            for (enum move_cause cause = BY_TICK; cause < MOVE_CAUSE_COUNT; cause++)
+                if (move_begin(&m, p.canary.spec, &state, cause, PROVE_REVISION(1000)))
+                    find_plain_moves(&o, &m);
+        }
+        prove_story_release(&story);
+        policy_close(&p);
+    }
+    fork_release(&f);
+    word_set_release(&o.states);
+    word_set_release(&o.visited);
+}
+END_TEST
+
 /* ---- counts ---- */
 
 START_TEST(exact_counts_lead_to_the_same_claims)
@@ -297,6 +406,7 @@ static const struct test tests[] = {
     GROUP("walks"),
     TEST(what_the_key_leaves_out_decides_nothing),
     TEST(the_simulator_plays_any_story_to_the_same_end),
+    TEST(the_shortcuts_within_a_tick_lose_no_move),
     GROUP("counts"),
     TEST_TIMES(exact_counts_lead_to_the_same_claims, 12),
 };
