@@ -152,7 +152,9 @@ static void validate_name(const struct simkube *k, const struct sk_kind *kind, c
     if (strcmp(kind->group, "rbac.authorization.k8s.io") == 0)
         return;
     if (kind == k->services) {
-        if (!dns_label(s, strlen(s)) || (s[0] >= '0' && s[0] <= '9'))
+        if (strlen(s) > 63)
+            refuse(out, "metadata.name", name, "must be no more than 63 characters");
+        else if (!dns_label(s, strlen(s)) || (s[0] >= '0' && s[0] <= '9'))
             refuse(out, "metadata.name", name, DNS1035_RULE);
     } else if (kind == k->namespaces) {
         if (!dns_label(s, strlen(s)))
