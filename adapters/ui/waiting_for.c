@@ -105,10 +105,18 @@ static const char *find(const char *text, const char *end, const char *words)
     return at && at + strlen(words) <= end ? at : end;
 }
 
+/* `next` is within the second complaint, behind its field; or it is `end`. */
+static const char *first_complaint_end(const char *text, const char *next, const char *end)
+{
+    while (next < end && next > text && *next != ',')
+        next--;
+    return next > text ? next : end;
+}
+
 /*
  * What the API server says of an object that it refuses, as far as it helps:
  * `Service "x" is invalid: [metadata.name: Invalid value: "x": must be ... (e.g. ...), ...]`
- * becomes `metadata.name: must be ...`.
+ * becomes `metadata.name: must be ...`. Only the first complaint is kept.
  */
 static bool add_refusal(struct strbuf *out, const char *text, const char *end)
 {
@@ -130,6 +138,7 @@ static bool add_refusal(struct strbuf *out, const char *text, const char *end)
         strbuf_add(out, text, (size_t)(given - text));
         strbuf_adds(out, ": ");
         text = at + strlen("\": ");
+        end = first_complaint_end(text, find(text, end, value), end);
     }
     strbuf_add(out, text, (size_t)(end - text));
     return true;
@@ -145,6 +154,18 @@ static const char *without_body(const char *text, const char *end)
     return end;
 }
 
+/* A load tester answers "command COMMAND failed: OUTPUT: exit status 1". The output says why. */
+static const char *without_command(const char *text, const char *end)
+{
+    static const char failed[] = " failed: ";
+    const char *at = find(find(text, end, ": command "), end, failed);
+
+    if (at == end)
+        return text;
+    at += strlen(failed);
+    return find(at, end, ": ") == at && at < end ? at + strlen(": ") : at;
+}
+
 /* An error without the words that only its program needs. It lies within a whole message. */
 static void add_error(struct strbuf *out, const char *text, size_t len)
 {
@@ -157,6 +178,7 @@ static void add_error(struct strbuf *out, const char *text, size_t len)
     text = why_root(text, (size_t)(end - text));
     if (add_refusal(out, text, end))
         return;
+    text = without_command(text, end);
     end = without_body(text, end);
     at = find(text, end, waiting);
     if (at < end) {

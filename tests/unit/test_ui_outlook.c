@@ -561,6 +561,27 @@ START_TEST(of_an_error_its_cause_is_told)
 }
 END_TEST
 
+START_TEST(a_long_answer_is_cut_to_its_cause)
+{
+    static const char *const answers[][2] = {
+        {"status 500: command ./test --all failed: 2 wrong: exit status 1",
+         "2 wrong: exit status 1"},
+        {"status 500: command false failed: : exit status 1", "exit status 1"},
+        {"Service \"x\" is invalid: [metadata.name: Invalid value: \"x\": too long, "
+         "metadata.labels: Invalid value: \"x\": too long]",
+         "the API server refuses it: metadata.name: too long"},
+        {"status 500: the test failed: twice", "status 500: the test failed: twice"},
+    };
+    const struct event_text r = {
+        .id = EVENT_RO_FAIL, .text = answers[_i][0], .text_len = (uint32_t)strlen(answers[_i][0])};
+    struct arena *arena = arena_new(0);
+
+    ck_assert_str_eq(event_sentence(arena, &(struct spec){0}, &r),
+                     arena_printf(arena, "webhook of its analysis fails: %s", answers[_i][1]));
+    arena_free(arena);
+}
+END_TEST
+
 /* ---- pods ---- */
 
 static const struct pod_case {
@@ -657,6 +678,7 @@ static const struct test tests[] = {
     TEST(silence_is_heard),
     TEST(a_tick_that_does_not_come_is_overdue),
     TEST(of_an_error_its_cause_is_told),
+    TEST_TIMES(a_long_answer_is_cut_to_its_cause, 4),
     GROUP("gates"),
     TEST_EACH(a_gate_is_found_behind_its_service, gate_cases),
     TEST_EACH(a_pod_says_why_it_is_not_ready, pod_cases),
