@@ -11,6 +11,8 @@
 #include "engine/text.h"
 
 #define NAME_COLUMNS 40u
+#define STATE_COLUMNS_MIN 40u /* with less room, what holds a rollout gets lines of its own */
+#define MARGIN 4u
 #define STEPS_SHOWN 12u
 
 static const char red[] = "\033[31m", yellow[] = "\033[33m", plain[] = "\033[0m";
@@ -30,6 +32,12 @@ static void add_duration(struct strbuf *out, int64_t ms)
         strbuf_addf(out, "%d h", (int)(s / 3600));
     else
         strbuf_addf(out, "%d days", (int)(s / 86400));
+}
+
+/* An A/B test gives the new version a share of the requests that match, not of all. */
+static const char *of_matches(const cJSON *row)
+{
+    return json_bool(row, "matched", false) ? "of matches " : "";
 }
 
 /* "gates a, b are open for every release"; nothing if none is. */
@@ -59,7 +67,7 @@ static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
     if (waits) {
         quote_line(out, waits);
     } else if (kube_time_parse(json_text(next, "at"), &at_ms)) {
-        strbuf_addf(out, "%d %% ", (int)json_int(next, "weight", 0));
+        strbuf_addf(out, "%d %% %s", (int)json_int(next, "weight", 0), of_matches(row));
         strbuf_adds(out, at_ms > now_ms ? "in " : "due for ");
         add_duration(out, at_ms - now_ms);
         strbuf_adds(out, *json_text(next, "what") ? ": " : "");
@@ -117,38 +125,55 @@ static int in_order(const void *left, const void *right)
 
 /* ---- lines ---- */
 
-static void add_line(struct strbuf *out, const struct strbuf *line, const char *color,
-                     const struct status_form *form)
+static void add_wrapped(struct strbuf *out, const struct strbuf *line, const char *color,
+                        const struct status_form *form, size_t indent)
 {
     strbuf_adds(out, color);
-    terminal_wrap(out, strbuf_str(line), form->columns, 4);
+    terminal_wrap(out, strbuf_str(line), form->columns, indent);
     strbuf_adds(out, *color ? plain : "");
     strbuf_addc(out, '\n');
 }
 
-static void add_row(struct strbuf *out, const cJSON *row, int name_columns,
+static void add_line(struct strbuf *out, const struct strbuf *line, const char *color,
+                     const struct status_form *form)
+{
+    add_wrapped(out, line, color, form, MARGIN);
+}
+
+/* `state_column` is 0 if there is no room for one. */
+static void add_row(struct strbuf *out, const cJSON *row, int name_columns, size_t state_column,
                     const struct status_form *form)
 {
-    struct strbuf line = STRBUF_INIT, name = STRBUF_INIT;
+    struct strbuf line = STRBUF_INIT, name = STRBUF_INIT, state = STRBUF_INIT;
     int64_t failed = json_int(row, "failedChecks", 0);
     char checks[48] = "-";
 
     strbuf_addf(&name, "%s/%s", json_text(row, "namespace"), json_text(row, "name"));
+    if (form->columns > 0 && name.len > (size_t)name_columns) {
+        strbuf_addf(&line, "%s\n", strbuf_str(&name));
+        strbuf_clear(&name);
+    }
     if (failed > 0)
         snprintf(checks, sizeof checks, "%d of %d", (int)failed,
                  (int)json_int(row, "threshold", 0));
-    strbuf_addf(&line, "%-*s  %-16s  %3d %%  %-9s  ", name_columns, strbuf_str(&name),
+    strbuf_addf(&line, "%-*s  %-16s  %3d %%  %-*s", name_columns, strbuf_str(&name),
                 *json_text(row, "phase") ? json_text(row, "phase") : "New",
-                (int)json_int(row, "weight", 0), checks);
-    add_state(&line, row, form->now_ms);
-    add_line(out, &line, color_of(row, form), form);
+                (int)json_int(row, "weight", 0), state_column > 0 ? 9 : 0, checks);
+    add_state(&state, row, form->now_ms);
+    if (state_column > 0)
+        strbuf_addf(&line, "  %s", strbuf_str(&state));
+    else if (state.len > 0)
+        strbuf_addf(&line, "\n%*s%s", (int)MARGIN, "", strbuf_str(&state));
+    add_wrapped(out, &line, color_of(row, form), form, state_column > 0 ? state_column : MARGIN);
     strbuf_release(&name);
+    strbuf_release(&state);
     strbuf_release(&line);
 }
 
 void status_print_all(struct strbuf *out, const cJSON *rows, const struct status_form *form)
 {
-    size_t count = json_count(rows), longest = strlen("ROLLOUT"), i = 0;
+    static const char gap[] = "     ";
+    size_t count = json_count(rows), longest = strlen("ROLLOUT"), i = 0, state_column = 0;
     const cJSON **sorted = calloc(count + 1, sizeof *sorted);
     struct strbuf head = STRBUF_INIT;
 
@@ -161,11 +186,14 @@ void status_print_all(struct strbuf *out, const cJSON *rows, const struct status
     longest = longest < NAME_COLUMNS ? longest : NAME_COLUMNS;
     if (i > 1)
         qsort(sorted, i, sizeof *sorted, in_order);
-    strbuf_addf(&head, "%-*s  %-16s  %5s  %-9s  %s", (int)longest, "ROLLOUT", "PHASE", "NEW",
-                "FAILED", "HELD BY, OR NEXT");
+    strbuf_addf(&head, "%-*s  %-16s  %5s  FAILED", (int)longest, "ROLLOUT", "PHASE", "NEW");
+    if (form->columns == 0 || head.len + strlen(gap) + STATE_COLUMNS_MIN <= form->columns) {
+        state_column = head.len + strlen(gap);
+        strbuf_addf(&head, "%sHELD BY, OR NEXT", gap);
+    }
     add_line(out, &head, "", form);
     for (size_t n = 0; n < i; n++)
-        add_row(out, sorted[n], (int)longest, form);
+        add_row(out, sorted[n], (int)longest, state_column, form);
     strbuf_release(&head);
     free(sorted);
 }
@@ -185,19 +213,32 @@ static void add_number(struct strbuf *out, const char *before, const cJSON *numb
     strbuf_addf(out, "%s%s", before, digits);
 }
 
+/* A check ends at the first metric that fails, so an earlier pass of a later metric is old. */
+static bool is_old_pass(const cJSON *check, const cJSON *checks)
+{
+    for (const cJSON *c = checks->child; c; c = c->next)
+        if (strcmp(json_text(c, "verdict"), "pass") != 0 &&
+            strcmp(json_text(c, "at"), json_text(check, "at")) > 0)
+            return strcmp(json_text(check, "verdict"), "pass") == 0;
+    return false;
+}
+
 static void add_checks(struct strbuf *out, const cJSON *checks, const struct status_form *form)
 {
     if (json_count(checks) > 0)
         strbuf_adds(out, "\nMetrics\n");
     for (const cJSON *c = checks ? checks->child : NULL; c; c = c->next) {
-        const char *verdict = json_text(c, "verdict");
+        bool old = is_old_pass(c, checks);
+        const char *verdict = old ? "" : json_text(c, "verdict");
         struct strbuf line = STRBUF_INIT;
 
         strbuf_addf(&line, "  %-5s  ", *verdict ? verdict : "-");
         quote_line(&line, json_text(c, "metric"));
-        add_number(&line, " is ", json_get(c, "value"));
-        add_number(&line, ", at least ", json_get(c, "min"));
-        add_number(&line, ", at most ", json_get(c, "max"));
+        add_number(&line, old ? " was " : " is ", json_get(c, "value"));
+        add_number(&line, ", must be at least ", json_get(c, "min"));
+        add_number(&line,
+                   cJSON_IsNumber(json_get(c, "min")) ? " and at most " : ", must be at most ",
+                   json_get(c, "max"));
         add_line(out, &line, form->color && *verdict && strcmp(verdict, "pass") != 0 ? red : "",
                  form);
         strbuf_release(&line);
@@ -271,17 +312,22 @@ void status_print_one(struct strbuf *out, const cJSON *detail, const struct stat
     strbuf_addf(&line, "%s/%s: %s%s", json_text(detail, "namespace"), json_text(detail, "name"),
                 *json_text(detail, "phase") ? json_text(detail, "phase") : "New",
                 json_bool(detail, "paused", false) ? ", paused" : "");
-    strbuf_addf(&line, ", the new version gets %d %%", (int)json_int(detail, "weight", 0));
+    strbuf_addf(&line, ", the new version gets %d %%%s", (int)json_int(detail, "weight", 0),
+                json_bool(detail, "matched", false) ? " of matches" : "");
     if (json_int(rounds, "done", 0) > 0 && json_int(rounds, "done", 0) <= json_int(rounds, "of", 0))
         strbuf_addf(&line, ", iteration %d of %d", (int)json_int(rounds, "done", 0),
                     (int)json_int(rounds, "of", 0));
     if (failed > 0)
         strbuf_addf(&line, ", %d of %d checks failed", (int)failed,
                     (int)json_int(detail, "threshold", 0));
+    if (json_int(detail, "unreadChecks", 0) > 0)
+        strbuf_addf(&line, ", %d of %d checks unread", (int)json_int(detail, "unreadChecks", 0),
+                    (int)json_int(detail, "unreadThreshold", 0));
     add_line(out, &line, color_of(detail, form), form);
     if (waits) {
-        quote_line(out, waits); /* the whole reason, over as many lines as it takes */
-        strbuf_addc(out, '\n');
+        strbuf_clear(&line);
+        quote_line(&line, waits);
+        add_wrapped(out, &line, "", form, 0);
     } else if (json_count(json_get(detail, "steps")) > 0) {
         strbuf_adds(out, "nothing holds it\n");
     }

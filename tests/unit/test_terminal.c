@@ -62,10 +62,64 @@ START_TEST(one_rollout_shows_its_past_and_folds_equal_steps)
 }
 END_TEST
 
+static const struct {
+    size_t columns;
+    const char *want;
+} tables[] = {
+    {60, "ROLLOUT    PHASE               NEW  FAILED\n"
+         "prod/shop  Progressing       100 %  1 of 3\n"
+         "    100 % of matches in 5 s: 1 metric; gates a, b are open\n"
+         "    for every release\n"
+         "prod/cart  Initialized         0 %  -\n"},
+    {100, "ROLLOUT    PHASE               NEW  FAILED     HELD BY, OR NEXT\n"
+          "prod/shop  Progressing       100 %  1 of 3     100 % of matches in 5 s: 1 metric; gates "
+          "a, b are\n"
+          "                                               open for every release\n"
+          "prod/cart  Initialized         0 %  -          \n"},
+};
+
+START_TEST(the_table_fits_its_terminal)
+{
+    static const char json[] =
+        "[{\"namespace\":\"prod\",\"name\":\"cart\",\"phase\":\"Initialized\"},"
+        "{\"namespace\":\"prod\",\"name\":\"shop\",\"phase\":\"Progressing\",\"weight\":100,"
+        "\"matched\":true,\"failedChecks\":1,\"threshold\":3,\"openGates\":[\"a\",\"b\"],"
+        "\"next\":" STEP("05", "100", "1 metric") "}]";
+    cJSON *rows = json_parse(json, strlen(json), NULL);
+    struct strbuf out = STRBUF_INIT;
+
+    status_print_all(&out, rows, &(struct status_form){.columns = tables[_i].columns});
+    ck_assert_str_eq(strbuf_str(&out), tables[_i].want);
+    strbuf_release(&out);
+    json_free(rows);
+}
+END_TEST
+
+START_TEST(a_metric_that_was_not_asked_again_has_no_verdict)
+{
+    static const char json[] =
+        "{\"checks\":[{\"metric\":\"rate\",\"verdict\":\"fail\",\"value\":90,\"min\":99,"
+        "\"at\":\"1970-01-01T00:02:00Z\"},{\"metric\":\"time\",\"verdict\":\"pass\",\"value\":230,"
+        "\"max\":500,\"at\":\"1970-01-01T00:01:00Z\"}]}";
+    cJSON *detail = json_parse(json, strlen(json), NULL);
+    struct strbuf out = STRBUF_INIT;
+
+    status_print_one(&out, detail, &(struct status_form){.columns = 80});
+    ck_assert_pstr_eq(strstr(strbuf_str(&out), "Metrics"),
+                      "Metrics\n"
+                      "  fail   rate is 90, must be at least 99\n"
+                      "  -      time was 230, must be at most 500\n");
+    strbuf_release(&out);
+    json_free(detail);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("terminal"),
     TEST_EACH(long_lines_break_between_words, wraps),
     TEST(a_screen_keeps_the_first_lines),
+    TEST_EACH(the_table_fits_its_terminal, tables),
+    TEST(a_metric_that_was_not_asked_again_has_no_verdict),
     TEST(one_rollout_shows_its_past_and_folds_equal_steps),
 };
 
