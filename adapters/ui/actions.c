@@ -114,7 +114,9 @@ static const char *gate_effect(const struct outlook *o, uint32_t gate, bool open
                        : hook->type == HOOK_CONFIRM_ROLLOUT ? "the rollout"
                                                             : "more traffic";
 
-    return arena_printf(o->arena, "%s %s", open ? "approves" : "refuses", what);
+    if (!phase_moves(o->status.phase) && hook->type == HOOK_CONFIRM_ROLLOUT)
+        what = "the next rollout";
+    return arena_printf(o->arena, "%s %s", open ? "approves" : "holds back", what);
 }
 
 const char *action_effect(const struct outlook *o, enum action a, uint32_t gate)

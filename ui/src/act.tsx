@@ -1,4 +1,5 @@
 // What a person may do with a rollout. Each button says its effect before it is pressed, and a reason is asked for and kept.
+import { Fragment } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { address, replaceAddress, useAddress } from "./address";
 import { post, rolloutPath, type Action, type Rollout } from "./api";
@@ -105,15 +106,18 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
         </p>
       )}
       {possible.map((action) => (
-        <button key={nameOf(action)} class={`${action.action}${helps(action) ? " helps" : ""}`} onClick={() => ask(action)}>
-          <b>{nameOf(action)}</b>
-          <small>
-            {told(action.effect)}
-            {action.state && ` (now ${action.state})`}
-          </small>
-        </button>
+        <Fragment key={nameOf(action)}>
+          <button class={`${action.action}${helps(action) ? " helps" : ""}`} onClick={() => ask(action)}>
+            <b>{nameOf(action)}</b>
+            <small>
+              {action.state && `it is ${action.state}; this `}
+              {told(action.effect)}
+            </small>
+          </button>
+          {action.action === "retry" && <WhatIf rollout={rollout} />}
+        </Fragment>
       ))}
-      <WhatIf rollout={rollout} />
+      {!possible.some(({ action }) => action === "retry") && <WhatIf rollout={rollout} />}
       <p role="status" class="said" ref={status} tabIndex={-1}>
         {said}
       </p>

@@ -16,6 +16,9 @@ export interface Row {
   matched: boolean;
   failedChecks: number;
   threshold: number;
+  /** Checks in a row whose metrics could not be read, and how many of those roll it back. */
+  unreadChecks: number;
+  unreadThreshold: number;
   paused: boolean;
   waits: string | null;
   needsPerson: boolean;

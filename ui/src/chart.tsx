@@ -17,6 +17,8 @@ export interface Series {
 }
 interface Props {
   label: string;
+  /** An A/B test: the weights are shares of the requests that match. */
+  matched?: boolean;
   from: number;
   to: number;
   /** What has happened; each weight holds until the next. */
@@ -76,7 +78,7 @@ function Traffic({ p, x, width, top }: { p: Props; x: (at: number) => number; wi
   return (
     <g>
       <text class="name" x={0} y={HEAD - 12}>
-        Traffic of the new version
+        {p.matched ? "Matching requests that the new version gets" : "Traffic of the new version"}
       </text>
       <rect class="primary" x={LEFT} y={top} width={width - LEFT} height={TRAFFIC} />
       {runs.map(({ line, from }) => (
@@ -125,12 +127,6 @@ function Metric({ s, x, width, top }: { s: Series; x: (at: number) => number; wi
   const drawn = s.points.filter((p): p is { at: number; value: number; good?: boolean } => p.value != null);
   return (
     <g>
-      <text class="name" x={0} y={top - 12}>
-        {s.metric}
-        <tspan class="bound" dx={10}>
-          {bounds(s)}
-        </tspan>
-      </text>
       <rect class="panel" x={LEFT} y={top} width={width - LEFT} height={height} />
       {s.min != null && (
         <rect class="beyond" x={LEFT} y={y(s.min)} width={width - LEFT} height={Math.max(0, top + height - y(s.min))} />
@@ -172,6 +168,7 @@ export function Chart(p: Props) {
   const metrics = p.metrics ?? [];
   // "now" stands in a line of its own, below the heading.
   const top = HEAD + (p.now === undefined ? 0 : 16);
+  const topOf = (metric: number) => top + TRAFFIC + 8 + metric * (METRIC + 8) + HEAD;
   const bottom = top + TRAFFIC + metrics.length * (METRIC + 8) + 4;
   const x = (at: number) => Math.round((LEFT + ((at - p.from) / (p.to - p.from || 1)) * (width - LEFT)) * 10) / 10;
   const marks = ticks(p.from, p.to, Math.max(2, Math.floor((width - LEFT) / 84))).filter((at) => x(at) < width - 28);
@@ -181,7 +178,7 @@ export function Chart(p: Props) {
         <svg width={width} height={bottom + 24} role="img" aria-label={p.label}>
           <Traffic p={p} x={x} width={width} top={top} />
           {metrics.map((s, i) => (
-            <Metric s={s} x={x} width={width} top={top + TRAFFIC + 8 + i * (METRIC + 8) + HEAD} />
+            <Metric s={s} x={x} width={width} top={topOf(i)} />
           ))}
           {marks.map((at) => (
             <text class="tick" x={x(at)} y={bottom + 18} text-anchor="middle">
@@ -196,6 +193,15 @@ export function Chart(p: Props) {
               </text>
             </>
           )}
+          {/* last, so that the line of "now" passes behind them */}
+          {metrics.map((s, i) => (
+            <text class="name" x={0} y={topOf(i) - 12}>
+              {s.metric}
+              <tspan class="bound" dx={10}>
+                {bounds(s)}
+              </tspan>
+            </text>
+          ))}
         </svg>
       )}
     </div>

@@ -85,7 +85,8 @@ export function Course({ r, now }: { r: Rollout; now: number }) {
   return (
     <>
       <Chart
-        label={`The new version gets ${percent(r.weight)} of the traffic.${gaps ? " Some of the steps before are not known." : ""}`}
+        label={`The new version gets ${percent(r.weight)} of the ${r.matched ? "matching requests" : "traffic"}.${gaps ? " Some of the steps before are not known." : ""}`}
+        matched={r.matched}
         from={weights[0].at}
         to={(foreseen.length ? Math.max(foreseen.at(-1)!.at, now) : end) + (r.intervalMs ?? 60_000) / 2}
         now={foreseen.length ? now : undefined}

@@ -91,7 +91,7 @@ function State({ row, now }: { row: Row; now: number }) {
   const waits = row.waits?.replace(`${row.name}.${row.namespace} was `, "");
   if (waits)
     return (
-      <span class="state">
+      <span class="state" title={sentence(waits)}>
         {row.needsPerson && row.trouble === 0 && <b class="person">Needs you: </b>}
         <bdi>{row.needsPerson && row.trouble === 0 ? told(waits) : sentence(waits)}</bdi>
       </span>
@@ -99,11 +99,23 @@ function State({ row, now }: { row: Row; now: number }) {
   if (row.next)
     return (
       <span class="state soft">
-        {percent(row.next.weight)} {until(row.next.at, now)}
+        {percent(row.next.weight)} {row.matched && "of matches "}
+        {until(row.next.at, now)}
         {row.next.what && `: ${row.next.what}`}
       </span>
     );
   return <span class="state soft">{row.needsPerson ? "Needs you" : atRest(row.phase)}</span>;
+}
+
+function Failed({ row }: { row: Row }) {
+  const judged = isUnderWay(row.phase) && hasRelease(row.phase);
+  if (!judged && row.failedChecks === 0) return <td class="c-failed number soft blank">–</td>;
+  return (
+    <td class="c-failed number">
+      {row.failedChecks > 0 ? `${row.failedChecks} of ${row.threshold}` : <span class="soft">none</span>}
+      {judged && row.unreadChecks > 0 && <small> {row.unreadChecks} unread</small>}
+    </td>
+  );
 }
 
 function Line({ row, index, now }: { row: Row; index: number; now: number }) {
@@ -116,26 +128,26 @@ function Line({ row, index, now }: { row: Row; index: number; now: number }) {
         </a>
         <small>
           <bdi>{row.namespace}</bdi>
+          {row.openGates.length > 0 && row.waits && (
+            <span class="gates" title={openGates(row.openGates)}>
+              {" "}
+              · gate left open
+            </span>
+          )}
         </small>
       </th>
       <td class="c-phase">
         <Phase phase={row.phase} paused={row.paused} fails={row.trouble > 0} />
       </td>
       <td class="c-share">
-        {hasRelease(row.phase) ? <Share weight={row.weight} matched={row.matched} /> : <span class="soft">–</span>}
+        {hasRelease(row.phase) ? <Share weight={row.weight} matched={row.matched} /> : <span class="soft blank">–</span>}
       </td>
-      <td class="c-failed number">
-        {row.failedChecks > 0 ? (
-          `${row.failedChecks} of ${row.threshold}`
-        ) : (
-          <span class="soft">{isUnderWay(row.phase) && hasRelease(row.phase) ? "none" : "–"}</span>
-        )}
-      </td>
+      <Failed row={row} />
       <td class="c-state">
         <State row={row} now={now} />
-        {row.openGates.length > 0 && !(row.waits && isUnderWay(row.phase)) && (
+        {row.openGates.length > 0 && !row.waits && (
           <small class="gates" title={openGates(row.openGates)}>
-            <bdi>{openGates(row.openGates)}</bdi>
+            Gate left open: <bdi>{row.openGates.join(", ")}</bdi>
           </small>
         )}
       </td>

@@ -81,6 +81,32 @@ export const Fact = ({ name, note, children }: { name: string; note?: ComponentC
   </div>
 );
 
+/** A text without a server's JSON or HTML, the rules of the API server, and whatever else makes it long. */
+export function gist(text: string): string {
+  const cut = text.replace(/: [{<].*/s, "").replace(/ \(e\.g\. .*/s, "");
+  const refusal = /(\w+) "[^"]*" is invalid: \[?([^:]*): Invalid value: "[^"]*": ([^,\]]*)/.exec(cut);
+  const short = refusal ? `${refusal[1]} is invalid: ${refusal[2]}: ${refusal[3]}` : cut;
+  return short.length > 300 ? `${short.slice(0, 300)} …` : short;
+}
+/** The gist of a text, and all of it on a click. */
+export const Gist = ({ text, children }: { text: string; children?: ComponentChildren }) =>
+  gist(text) === text ? (
+    <>
+      {children}
+      <bdi>{text}</bdi>
+    </>
+  ) : (
+    <details class="whole">
+      <summary>
+        {children}
+        <bdi>{gist(text)}</bdi>
+      </summary>
+      <p>
+        <bdi>{text}</bdi>
+      </p>
+    </details>
+  );
+
 /** A percent sign stays with its number. */
 export const told = (text: string) => text.replaceAll(" %", "\u00a0%");
 /** Words of the server begin small, some of them with a name, and end without a full stop. */

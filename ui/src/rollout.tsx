@@ -4,7 +4,7 @@ import { Act, ReadOnly } from "./act";
 import { get, Refusal, rolloutPath, type Check, type Rollout as One, type Row, type Step } from "./api";
 import { Course, isCombined, plain } from "./course";
 import { idOf, setServerNow, useClock, useLive } from "./live";
-import { Ending, Fact, hasRelease, Icon, Phase, sentence, Share, Unheard, Warning } from "./parts";
+import { Ending, Fact, gist, Gist, hasRelease, Icon, Phase, sentence, Share, Unheard, Warning } from "./parts";
 import {
   afterwards,
   ago,
@@ -66,12 +66,17 @@ function Facts({ r, now }: { r: Shown; now: number }) {
           <Share weight={r.weight} matched={r.matched} />
         </Fact>
       )}
-      {isUnderWay(r.phase) && !r.stay?.watch && (
+      {isUnderWay(r.phase) && hasRelease(r.phase) && !r.stay?.watch && (
         <Fact
           name="Failed checks"
           note={r.failedChecks > 0 && (left > 0 ? `${left} more, and it is rolled back` : "it is rolled back with the next step")}
         >
           {r.failedChecks} of {r.threshold}
+        </Fact>
+      )}
+      {isUnderWay(r.phase) && r.unreadChecks > 0 && (
+        <Fact name="Unread checks" note="its metrics cannot be read">
+          {r.unreadChecks} of {r.unreadThreshold}
         </Fact>
       )}
       {r.iterations && isUnderWay(r.phase) && (
@@ -90,7 +95,7 @@ function Facts({ r, now }: { r: Shown; now: number }) {
         </Fact>
       )}
       {r.next && (
-        <Fact name="Next step" note={r.next.what}>
+        <Fact name={r.trouble > 0 ? "Next step, if it recovers" : "Next step"} note={r.next.what}>
           {percent(r.next.weight)} {r.holder?.kind === "gate" ? "once it is approved" : until(r.next.at, now)}
         </Fact>
       )}
@@ -130,13 +135,13 @@ function Checks({ checks, now }: { checks: Check[]; now: number }) {
             </th>
             <th scope="col">must be</th>
             <th scope="col">verdict</th>
-            <th scope="col">asked</th>
+            <th scope="col">reported</th>
           </tr>
         </thead>
         <tbody>
           {checks.map((c) => {
-            // The first metric that does not pass ends the check.
-            const missed = checks.some(({ verdict }) => verdict && verdict !== "pass") ? "not asked" : "not known";
+            // The first metric that fails ends the check. After one that cannot be read, the others may still be asked.
+            const missed = checks.some(({ verdict }) => verdict === "fail" || verdict === "none") ? "not asked" : "not known";
             const old = c.verdict === "pass" && checks.some(({ at, verdict }) => verdict !== "pass" && at && c.at && at > c.at);
             const [mood, words] = c.verdict && !old ? verdicts[c.verdict] : (["rest", old ? "not asked since" : missed] as const);
             return (
@@ -162,9 +167,13 @@ function Checks({ checks, now }: { checks: Check[]; now: number }) {
                     {words}
                   </span>
                   {c.observeOnly && <small>only observed: it decides nothing</small>}
-                  {c.error && <small>{c.error}</small>}
+                  {c.error && (
+                    <div class="soft error">
+                      <Gist text={c.error} />
+                    </div>
+                  )}
                 </td>
-                <td data-label="asked" class="soft short">
+                <td data-label="reported" class="soft short">
                   {c.at ? ago(c.at, now) : "–"}
                 </td>
               </tr>
@@ -202,7 +211,7 @@ function gatherSteps(steps: Step[]): Step[][] {
 
 function Lists({ r }: { r: One }) {
   const coming = gatherSteps(r.steps);
-  const happened = gather(r.timeline, (h) => `${h.weight} ${plain(h.message).replace(/\d+/g, "")}`);
+  const happened = gather(r.timeline, (h) => `${h.weight} ${gist(plain(h.message)).replace(/\d+/g, "")}`);
   return (
     <div class="columns">
       {r.steps.length > 0 && (
@@ -217,9 +226,9 @@ function Lists({ r }: { r: One }) {
                   <time dateTime={run[0].at}>{clock(run[0].at)}</time>
                   <b>{percent(run[0].weight)}</b>
                   <span>
-                    {afterwards(run[0].phase, run[0].what)}
+                    {afterwards(run[0].phase, run[0].what)}{" "}
                     {times && (
-                      <small> {last.weight === run[0].weight ? times : `up to ${percent(last.weight)} in ${times}`}</small>
+                      <small>{last.weight === run[0].weight ? times : `up to ${percent(last.weight)} in ${times}`}</small>
                     )}
                   </span>
                 </li>
@@ -234,22 +243,22 @@ function Lists({ r }: { r: One }) {
         <ol class="course" reversed>
           {happened.toReversed().map((run) => {
             const h = run.at(-1)!;
-            const times = run.reduce((sum, { count }) => sum + count, 0);
+            // The count of a combined Event may include other messages: "Promotion completed" does not happen twice.
+            const once = run.length === 1 && isCombined(h) && h.type !== "Warning";
+            const times = once ? 1 : run.reduce((sum, { count }) => sum + count, 0);
             const alike = run.every(({ message }) => message === h.message) && !isCombined(h);
             return (
               <li key={`${run[0].first}${run[0].message}`} class={h.type === "Warning" ? "warning" : ""}>
                 <time dateTime={h.at}>{clock(h.at)}</time>
                 <b>{h.weight != null && percent(h.event === "TO_PRIMARY" ? 100 : h.weight)}</b>
-                <span>
-                  {h.type === "Warning" && <Warning />}
-                  <bdi>{plain(h.message)}</bdi>
+                <div>
+                  <Gist text={plain(h.message)}>{h.type === "Warning" && <Warning />}</Gist>{" "}
                   {times > 1 && (
                     <small>
-                      {" "}
                       {alike ? `${times} times` : `the last of ${times}`} since {clock(run[0].first)}
                     </small>
                   )}
-                </span>
+                </div>
               </li>
             );
           })}
@@ -291,7 +300,7 @@ function Before({ r }: { r: One }) {
               <td data-label="waited" class="short">
                 {p.waitMs == null ? "–" : duration(p.waitMs)}
               </td>
-              <td data-label="why">{p.why ?? "–"}</td>
+              <td data-label="why">{p.why ? <Gist text={p.why} /> : "–"}</td>
             </tr>
           ))}
         </tbody>
@@ -326,8 +335,8 @@ function Why({ r, now }: { r: Shown; now: number }) {
             Its answer: <bdi>{answer}</bdi>
           </small>
         )}
-      </span>
-      {r.holder?.since && !r.why && <small> For {duration(now - Date.parse(r.holder.since))}.</small>}
+      </span>{" "}
+      {r.holder?.since && !r.why && <small>For {duration(now - Date.parse(r.holder.since))}.</small>}
     </p>
   );
 }

@@ -65,7 +65,7 @@ export const afterwards = (phase: string, what: string) =>
 
 const resting: Record<string, string> = {
   Initialized: "Ready for a release",
-  Succeeded: "Its newest release was promoted",
+  Succeeded: "Its last release was promoted",
   Terminating: "Is being deleted",
 };
 export const atRest = (phase: string) => resting[phase] ?? "Nothing to do";

@@ -156,7 +156,7 @@ test("find a gate that was left open, and close it", async () => {
   await notice.waitFor();
   await page.getByRole("main").getByRole("link", { name: "Rollouts" }).click();
   await page.getByRole("button", { name: "Gate left open 1" }).click();
-  await row(page, "checkout").filter({ has: notice }).waitFor();
+  await row(page, "checkout").getByText("Gate left open: release-gate").waitFor();
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
   await page.getByRole("link", { name: "checkout", exact: true }).click();
   await turn("Close gate");
@@ -180,7 +180,7 @@ test("tune a policy, and hand it on in a link", async () => {
   await page.keyboard.type("spoiled: [");
   const errors = page.getByRole("list", { name: "Findings" }).getByText(/Line \d+, error/);
   await errors.first().waitFor();
-  for (let i = 0; i < 3; i++) await page.keyboard.press("Control+z");
+  for (const _ of "spoiled: [") await page.keyboard.press("Control+z"); // each key may be a step of its own
   await errors.first().waitFor({ state: "detached" });
   await page.getByText(/Rolled back after/).waitFor();
 
