@@ -192,6 +192,17 @@ static cJSON *gate_body(const struct outlook *o)
                         build_str(json_text(metadata, "namespace")), NULL);
 }
 
+/* Webhooks get the checksum of the release that started last. So confirm-rollout still gets that of
+ * the release before, and the checksum that later gates will get is not known until it starts. */
+const char *gate_once_for(const struct outlook *o, uint32_t gate)
+{
+    bool waits = o->status.phase == PHASE_WAITING;
+
+    if (o->canary.spec.analysis.hooks[gate].type == HOOK_CONFIRM_ROLLOUT)
+        return waits ? "this" : "next";
+    return phase_moves(o->status.phase) && !waits ? "this" : NULL;
+}
+
 enum gate_state gate_ask(const struct outlook *o, struct kube_client *kube, uint32_t gate)
 {
     const char *path = gate_path(o->arena, &o->canary.spec.analysis.hooks[gate], "state");
@@ -205,10 +216,10 @@ enum gate_state gate_ask(const struct outlook *o, struct kube_client *kube, uint
         const char *only_for = json_str(answer, "onlyFor");
 
         checksum_read(o->object, checksum);
-        state = !json_bool(answer, "open", false) ? GATE_CLOSED
-                : !only_for                       ? GATE_OPEN
-                : strcmp(only_for, checksum) == 0 ? GATE_OPEN_ONCE
-                                                  : GATE_CLOSED;
+        state = json_bool(answer, "open", false) ? GATE_OPEN : GATE_CLOSED;
+        if (state == GATE_OPEN && only_for)
+            state = strcmp(only_for, checksum) == 0 && gate_once_for(o, gate) ? GATE_OPEN_ONCE
+                                                                              : GATE_CLOSED;
     }
     json_free(answer);
     json_free(body);

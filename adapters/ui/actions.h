@@ -28,6 +28,8 @@ const char *action_effect(const struct outlook *o, enum action a, uint32_t gate)
 /* The right that it takes. */
 struct access action_access(const struct outlook *o, enum action a, uint32_t gate);
 
+/* Which release a gate lets through if it is opened once now: "this", "next", or NULL for none. */
+const char *gate_once_for(const struct outlook *o, uint32_t gate);
 /* What is known of a gate: Flagger's load tester does not tell. */
 enum gate_state { GATE_UNKNOWN, GATE_CLOSED, GATE_OPEN_ONCE, GATE_OPEN };
 /* Asks the load tester, and waits. */

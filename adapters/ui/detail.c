@@ -87,7 +87,10 @@ static void add_action(cJSON *list, const struct outlook *o, enum action a, bool
 /* An open gate is to be closed, and a closed one to be opened; both where its state is unknown. */
 static void add_gate(cJSON *list, const struct outlook *o, const struct actor *who, uint32_t gate)
 {
-    static const char *const states[] = {NULL, "closed", "open for this release", "open"};
+    const char *once = gate_once_for(o, gate);
+    bool next = once && strcmp(once, "next") == 0;
+    const char *const states[] = {
+        NULL, "closed", next ? "open for the next release" : "open for this release", "open"};
     bool allowed = may(who, o, ACTION_OPEN, gate);
     enum gate_state listed = o->open_gates >> gate & 1 ? GATE_OPEN : GATE_UNKNOWN;
     enum gate_state state = allowed ? gate_ask(o, who->kube, gate) : listed;
@@ -100,7 +103,8 @@ static void add_gate(cJSON *list, const struct outlook *o, const struct actor *w
             build_append(list, build_object("action", build_str(action_name(a)), "gate",
                                             build_str(name), "allowed", build_bool(allowed),
                                             "effect", build_str(action_effect(o, a, gate)), "state",
-                                            build_text_or_null(states[state]), NULL));
+                                            build_text_or_null(states[state]), "once",
+                                            build_text_or_null(once), NULL));
     }
 }
 

@@ -235,6 +235,8 @@ static const char *refuse_wish(struct asked *a, const struct wish *wish, int *re
                    : arena_printf(a->outlook.arena, "%s makes no sense now: the rollout is %s%s",
                                   action_name(wish->action), phase_name(a->outlook.status.phase),
                                   (a->outlook.memory & MEMORY_PAUSED) != 0 ? ", and paused" : "");
+    if (wish->action == ACTION_OPEN && wish->once && !gate_once_for(&a->outlook, wish->gate))
+        return "this gate can be opened for one release only after that release has started";
     *ret_status = 403;
     access = action_access(&a->outlook, wish->action, wish->gate);
     return access_may(a->user->rights, &access) ? NULL : "you do not have permission to do this";

@@ -46,7 +46,8 @@ spec:
     iterations: 2
     metrics: [{name: request-success-rate, thresholdRange: {min: 99}}]
     webhooks:
-    - {name: release, type: confirm-promotion, url: "http://loadtester.shop/gate/check"}
+    - {name: release, type: confirm-rollout, url: "http://loadtester.shop/gate/check"}
+    - {name: finish, type: confirm-promotion, url: "http://loadtester.shop/gate/check"}
     - {name: elsewhere, type: confirm-promotion, url: "http://gates.example.com/release"}
 Y
 "$coalmine" cluster --port 0 --apply crds/canary.yaml --apply crds/metrictemplate.yaml --apply crds/alertprovider.yaml \
@@ -92,7 +93,7 @@ sqlite3 "$dir/flight.db" 'WITH RECURSIVE day(n) AS (SELECT 1 UNION ALL SELECT n 
     WITH RECURSIVE day(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM day WHERE n < 30)
         INSERT INTO steps SELECT tick + n * 100, step, notes, ask, answer FROM steps, day'
 is 'of a month of releases the newest twenty' "$want" "$(ask rollouts/shop/web | jq -c '[.past[].id]')"
-is 'what makes no sense is not offered' '["pause","open"]' "$(ask rollouts/shop/web | jq -c '[.actions[].action]')"
+is 'what makes no sense is not offered' '["pause","open","open"]' "$(ask rollouts/shop/web | jq -c '[.actions[].action]')"
 is 'a Canary that is not there' '"there is no such Canary"' "$(ask rollouts/shop/nothing | jq .error)"
 (curl -sN -m 600 -H "Coalmine-Key: $key" "$own/api/v1/events" >"$dir/stream") &
 pids+=($!)
@@ -102,7 +103,10 @@ gate_state() { ask rollouts/shop/web | jq -c '[.actions[] | select(.gate == "rel
 is 'a closed gate says so' '[["open","closed"]]' "$(gate_state)"
 is 'a gate is opened for one release' '"done; the rollout goes on with its next check"' \
     "$(ask rollouts/shop/web/open '{"gate": "release", "reason": "this one", "once": true}' | jq .said)"
-is 'and says that' '[["close","open for this release"]]' "$(gate_state)"
+is 'and says that' '[["close","open for the next release"]]' "$(gate_state)"
+is 'a later gate would not know that release' '["closed",null]' "$(ask rollouts/shop/web | jq -c '.actions[] | select(.gate == "finish") | [.state, .once]')"
+is 'so it is not opened for it' '"this gate can be opened for one release only after that release has started"' \
+    "$(ask rollouts/shop/web/open '{"gate": "finish", "once": true}' | jq .error)"
 is 'another release does not pass it' 403 "$(curl -s -o /dev/null -w '%{http_code}' -d '{"name": "web", "namespace": "shop", "checksum": "1"}' "http://127.0.0.1:$gates/gate/check")"
 open_gates() { ask rollouts | jq -c '.rollouts[0].openGates'; }
 is 'the table does not call it left open' '[]' "$(open_gates)"
@@ -110,9 +114,9 @@ is 'a gate of the load tester is opened' '"done; the rollout goes on with its ne
     "$(ask rollouts/shop/web/open '{"gate": "release", "reason": "seen it work"}' | jq .said)"
 is 'it is open' 200 "$(curl -s -o /dev/null -w '%{http_code}' -d '{"name": "web", "namespace": "shop"}' "http://127.0.0.1:$gates/gate/check")"
 is 'and says for how long' '[["close","open"]]' "$(gate_state)"
-left_open() { [ "$(open_gates)" = '["release"]' ]; }
+left_open() { [ "$(open_gates)" = '["release","finish"]' ]; }
 until_true left_open && ok 'the table shows it at rest' || fail "left open: $(open_gates)"
-until_true grep -q '^data: .*"openGates":\["release"\]' "$dir/stream" && ok 'and the stream tells of it' || fail "$(tail -n 3 "$dir/stream")"
+until_true grep -q '^data: .*"openGates":\["release",' "$dir/stream" && ok 'and the stream tells of it' || fail "$(tail -n 3 "$dir/stream")"
 told() { ask rollouts/shop/web | jq -e --arg m "$1" '.timeline | any(.message == $m)'; }
 until_true told 'open gate release asked for by ann: seen it work' && ok 'who opened it, and why, is kept' || fail 'the reason is lost'
 is 'a gate of somebody else is not' true "$(ask rollouts/shop/web/open '{"gate": "elsewhere"}' | jq '.error | contains("not a gate of a load tester")')"
@@ -132,11 +136,11 @@ is 'the cluster refuses foreign host names' 403 "$(curl -s -o /dev/null -w '%{ht
 
 # ---- the same in a terminal ----------------------------------------------------------------------------------
 status() { "$coalmine" status --kubeconfig "$dir/kubeconfig" "$@" 2>&1; }
-status | grep -qE '^shop/web +Initialized +0 % +- +paused by ann: lunch; gate release is open for every release$' && ok 'status has the table' || fail "status: $(status)"
+status | grep -qE '^shop/web +Initialized +0 % +- +paused by ann: lunch; gates release, finish are open for every release$' && ok 'status has the table' || fail "status: $(status)"
 is 'and the names alone' shop/web "$(status -o name)"
 is 'one rollout as JSON' '["web","Initialized"]' "$(status web -n shop -o json | jq -c '[.name, .phase]')"
 status shop/web | grep -q 'request-success-rate, must be at least 99' && ok 'one rollout has its metrics' || fail "status shop/web: $(status shop/web)"
-is 'and its open gate' 'gate release is open for every release' "$(status shop/web | grep gate)"
+is 'and its open gate' 'gates release, finish are open for every release' "$(status shop/web | grep gate)"
 is 'a rollout that is not there' '3 coalmine status: there is no Canary default/nobody' "$(said=$(status nobody); echo "$? $said")"
 why() { (cd "$dir" && "$coalmine" why --kubeconfig "$dir/kubeconfig" "$@" 2>&1); }
 mv "$dir/flight.db" "$dir/away.db"
@@ -144,7 +148,7 @@ why shop/web | grep -q 'no flight record here, and the status of shop/web says n
 mv "$dir/away.db" "$dir/flight.db"
 "$coalmine" status --kubeconfig "$dir/kubeconfig" --watch >"$dir/watched" 2>&1 &
 pids+=($!)
-until_true grep -q 'shop/web.*is open for every' "$dir/watched" && ok 'status --watch shows them' || fail "watched: $(cat "$dir/watched")"
+until_true grep -q 'shop/web.*are open for every' "$dir/watched" && ok 'status --watch shows them' || fail "watched: $(cat "$dir/watched")"
 
 # ---- the operator's page, behind a login ---------------------------------------------------------------------
 create() { curl -s -o /dev/null -H 'Content-Type: application/json' -d "$2" "$api/apis/rbac.authorization.k8s.io/v1/$1"; }
@@ -167,7 +171,7 @@ is 'who may list a namespace sees it' '["web"]' "$(as bob rollouts | jq -c '[.ro
 is 'but has no buttons' '[false]' "$(as bob rollouts/shop/web | jq -c '[.actions[].allowed] | unique')"
 is 'and is refused' '"you do not have permission to do this"' "$(as bob rollouts/shop/web/resume '{}' | jq .error)"
 is 'who has the right may act' '"resume asked for; the operator acts within a second"' "$(as admin rollouts/shop/web/resume "{\"version\": \"$seen\"}" | jq .said)"
-until_true grep -q 'shop/web  *Initialized .* -  *gate release' "$dir/watched" && ok 'status --watch follows' || fail "watched: $(cat "$dir/watched")"
+until_true grep -q 'shop/web  *Initialized .* -  *gates release' "$dir/watched" && ok 'status --watch follows' || fail "watched: $(cat "$dir/watched")"
 until_true told 'resume asked for by admin' && ok 'under their own name' || fail 'somebody else resumed it'
 canaries=apis/flagger.app/v1beta1/namespaces/later/canaries
 curl -s -o /dev/null -H 'Content-Type: application/json' -d '{"metadata": {"name": "later"}}' "$api/api/v1/namespaces"

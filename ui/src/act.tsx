@@ -5,7 +5,6 @@ import { address, replaceAddress, useAddress } from "./address";
 import { post, rolloutPath, type Action, type Rollout } from "./api";
 import { idOf, useLive } from "./live";
 import { sentence, told } from "./parts";
-import { isUnderWay } from "./words";
 
 const verbs: Record<string, string> = {
   promote: "Promote now",
@@ -133,13 +132,16 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
             {chosen.action === "open" && (
               <fieldset>
                 <legend class="unseen">For how long</legend>
+                {chosen.once && (
+                  <label>
+                    <input type="radio" name="for" value="once" checked /> For {chosen.once === "next" ? "the next" : "this"}{" "}
+                    release
+                  </label>
+                )}
                 <label>
-                  <input type="radio" name="for" value="once" checked /> For {isUnderWay(rollout.phase) ? "this" : "the next"}{" "}
-                  release
+                  <input type="radio" name="for" value="all" required /> From now on, for every release
                 </label>
-                <label>
-                  <input type="radio" name="for" value="all" /> From now on, for every release
-                </label>
+                {!chosen.once && <small>To approve only one release, wait until it has started.</small>}
               </fieldset>
             )}
             <label>

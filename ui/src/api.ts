@@ -86,8 +86,10 @@ export interface Action {
   gate: string | null;
   allowed: boolean;
   effect: string;
-  /** Of a gate, where its load tester tells: closed, open for this release, open. */
+  /** Of a gate, where its load tester tells: closed, open for this (or the next) release, open. */
   state?: string | null;
+  /** The release that passes if the gate is opened once; null = it opens only for all. */
+  once?: "this" | "next" | null;
 }
 export interface Rollout extends Row {
   now: string;
