@@ -1,5 +1,6 @@
 /* A policy and a model made ready for many runs: cells of time, buckets of latency, tables of
  * chances. */
+#include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -185,6 +186,7 @@ static int add_member(struct whatif_case **list, const struct policy *policy,
     struct whatif_case *c = calloc(1, sizeof *c);
     int rc;
 
+    assert(tick_ms > 0); /* intervals have a minimum */
     if (!c)
         return -ENOMEM;
     c->next = *list;

@@ -644,6 +644,7 @@ void whatif_play(const struct whatif_case *c, uint64_t seed, uint32_t first, uin
     struct run *runs;
     int rc;
 
+    assert(c);
     for (const struct whatif_case *m = c; m; m = m->next)
         g.members[g.count++].policy = m->policy;
     g.ctx = runs = calloc(g.count, sizeof *runs);
