@@ -570,10 +570,12 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
 {
     const struct users *was = &w->seen.users, *now = &seen->users;
     size_t needed = (w->served * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
+    /* A refusal may use up the minute before the pods are asked for. */
+    ms_t waited_ms = refusals(s) > 0 ? greater(w->awaited_ms, w->short_ms) : w->awaited_ms;
 
     if (was->known && !foreign && !is_blocked(s) && !is_refusing(s, true) && !now->fixed &&
         now->share[SIDE_CANARY] < was->share[SIDE_CANARY] && now->ready[SIDE_PRIMARY] < needed &&
-        now->ready[SIDE_CANARY] > 0 && w->awaited_ms < PATIENCE_MS - SLACK_MS)
+        now->ready[SIDE_CANARY] > 0 && waited_ms < PATIENCE_MS - SLACK_MS)
         broken(s, RULE_ENOUGH, w, "users come back to a primary that has not the pods for them");
     if (now->known && (now->share[SIDE_PRIMARY] == 0 || now->share[SIDE_CANARY] == 0))
         w->served = lasting_pods(seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
