@@ -365,6 +365,18 @@ static bool is_overdue(const struct job *j, const struct wish *w)
            op_now_ms(j->op) - w->seen_ms >= OVERDUE_MS;
 }
 
+/*
+ * A manifest has wiped the command out while it waits, so only this process still knows it. If that
+ * ends, the same text must not count as new for a later release.
+ */
+static void note_wiped_out(struct tick *t, const struct wish *w)
+{
+    if (*canary_command(newest(t)) != '\0')
+        return;
+    note_answered(t, w);
+    (void)steered_keep(t); /* if this fails, the next try of the command repeats it */
+}
+
 void command_close(struct tick *t)
 {
     struct job *j = t->job;
@@ -381,7 +393,9 @@ void command_close(struct tick *t)
         rollout_command(j->rollout, COMMAND_NONE);
     if (w->state == WISH_TAKEN && j->rollout->command == COMMAND_NONE)
         w->state = WISH_DONE;
-    if (w->state == WISH_DONE && is_settled(t, w))
+    if (w->state == WISH_TAKEN)
+        note_wiped_out(t, w);
+    else if (w->state == WISH_DONE && is_settled(t, w))
         drop_first(j);
     come_back(j);
 }
