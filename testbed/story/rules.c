@@ -244,12 +244,6 @@ static bool only_weights_change(const struct stage *s)
     return false;
 }
 
-static bool is_halted(const struct stage *s, const struct watched *w)
-{
-    return w->paused_ms != MS_NEVER ||
-           json_bool(json_get(stage_canary(s, w->name), "spec"), "suspend", false);
-}
-
 static bool has_happened(const struct stage *s, enum story_deed deed)
 {
     for (size_t i = 0; i < s->past_count; i++) {
@@ -257,6 +251,13 @@ static bool has_happened(const struct stage *s, enum story_deed deed)
             return true;
     }
     return false;
+}
+
+/* A promote that has to wait ends a pause only if no manifest wipes it out first. */
+static bool is_halted(const struct stage *s, const struct watched *w)
+{
+    return w->paused_ms != MS_NEVER || (w->pause_may_last && has_happened(s, DEED_REPLACE)) ||
+           json_bool(json_get(stage_canary(s, w->name), "spec"), "suspend", false);
 }
 
 /* Was a request refused without which no users come back? */
@@ -419,16 +420,17 @@ static enum story_rule rule_of_nowhere(const struct stage *s)
 static void judge_nowhere(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     const struct users *u = &w->seen.users;
-    bool lost = false, rests = is_rest(w->seen.phase), same = w->seen.alike;
+    bool lost = false, rests = is_rest(w->seen.phase), same = w->seen.alike,
+         unreleased = !same && (rests || strcmp(w->seen.phase, "Waiting") == 0);
     /* No weight moves those who do not match an A/B test. */
     bool unmatched = u->share[SIDE_CANARY] == 100 && only_weights_change(s);
 
     for (int i = 0; i < SIDES; i++) {
         enum story_side other = i == SIDE_PRIMARY ? SIDE_CANARY : SIDE_PRIMARY;
 
-        /* at rest nobody is led to what was not promoted, and without shares nobody at all */
+        /* nobody is led to a version before its release, and without shares nobody at all */
         if (u->share[i] > 0 && u->ready[i] == 0 && u->ready[other] > 0 &&
-            !(i == SIDE_PRIMARY && ((rests && !same) || u->fixed || unmatched)))
+            !(i == SIDE_PRIMARY && (unreleased || u->fixed || unmatched)))
             lost = true;
     }
     count(&w->nowhere_ms, lost && !is_blocked(s), lost, ms);
@@ -570,6 +572,8 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
 {
     const struct users *was = &w->seen.users, *now = &seen->users;
     size_t needed = (w->served * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
+    /* Users whom somebody leads to an idle canary say nothing about the load. */
+    bool stray = is_rest(seen->phase) && (foreign || w->led_astray);
     /* A refusal may use up the minute before the pods are asked for. */
     ms_t waited_ms = refusals(s) > 0 ? greater(w->awaited_ms, w->short_ms) : w->awaited_ms;
 
@@ -577,7 +581,8 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
         now->share[SIDE_CANARY] < was->share[SIDE_CANARY] && now->ready[SIDE_PRIMARY] < needed &&
         now->ready[SIDE_CANARY] > 0 && waited_ms < PATIENCE_MS - SLACK_MS)
         broken(s, RULE_ENOUGH, w, "users come back to a primary that has not the pods for them");
-    if (now->known && (now->share[SIDE_PRIMARY] == 0 || now->share[SIDE_CANARY] == 0))
+    w->led_astray = stray && now->share[SIDE_CANARY] > 0;
+    if (now->known && (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray)))
         w->served = lasting_pods(seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
 }
 
@@ -651,7 +656,8 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
         w->again = true; /* it is tried again when its metrics are back */
     if (!starts)
         return;
-    if (w->begun == now->whole && !w->again)
+    /* A revert may land in the very tick that starts the release. */
+    if (w->begun == now->whole && !w->again && stage_now(s) > w->pushed_ms + TICK_MS)
         broken(s, RULE_RELEASES, w, "a rollout begins, and nobody has released anything");
     w->begun = now->whole;
     w->again = false;
@@ -670,7 +676,7 @@ static bool is_foreign(const struct simkube_write *write)
 /* An abort is obeyed when the release fails at once: it may also have come too late. */
 static void judge_abort(struct stage *s, struct watched *w, const struct seen *now)
 {
-    bool obeyed = stage_now(s) < w->aborted_ms + PATIENCE_MS;
+    bool obeyed = stage_now(s) < w->abort_due_ms;
 
     if (strcmp(now->phase, "Failed") != 0 || strcmp(w->seen.phase, "Failed") == 0)
         return;
@@ -719,7 +725,11 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
             w->checked[entry_of(w, now->revision[SIDE_CANARY])].vouched = true;
         w->unseen = w->paused_ms != MS_NEVER;
         w->waiting_ms = 0;
+        w->pushed_ms = stage_now(s);
     }
+    if (now->users.ready[SIDE_CANARY] > w->seen.users.ready[SIDE_CANARY] &&
+        now->updates[SIDE_CANARY])
+        w->waiting_ms = 0; /* a Deployment counts its deadline from its last progress */
     if (w->paused_ms == MS_NEVER && now->users.share[SIDE_CANARY] == 0)
         w->unseen = false; /* it starts like any other release */
     if (w->seen.revision[SIDE_PRIMARY] == 0 && now->revision[SIDE_PRIMARY]) /* installed */
@@ -729,6 +739,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
 
         w->promoted_ms = 0;
         w->overwritten = true;
+        w->pause_may_last = false;
         if (w->began_needing > 0 && w->began_needing < a.checks)
             a.checks = w->began_needing; /* an edit may come too late to add steps */
         w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);
@@ -745,12 +756,16 @@ static void hear_command(struct watched *w, const struct story_event *e, ms_t no
 {
     const struct seen *seen = &w->seen;
 
+    w->pause_may_last =
+        strcmp(e->text, "promote") == 0 && (w->pause_may_last || w->paused_ms != MS_NEVER);
     if (strcmp(e->text, "pause") == 0)
         w->paused_ms = now_ms;
     else
         w->paused_ms = MS_NEVER;
     w->called_back = strcmp(e->text, "abort") == 0 && serves_new(seen);
-    w->aborted_ms = strcmp(e->text, "abort") == 0 ? now_ms : LONG_AGO;
+    w->abort_due_ms = LONG_AGO;
+    if (strcmp(e->text, "abort") == 0) /* at rest it may be refused, and the release fail later */
+        w->abort_due_ms = now_ms + (is_rest(seen->phase) ? SLACK_MS : PATIENCE_MS);
     w->aborted[0] = '\0';
     w->again = w->again || strcmp(e->text, "retry") == 0 || strcmp(e->text, "promote") == 0;
     if (strcmp(e->text, "promote") == 0 &&
@@ -788,6 +803,8 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
 {
     if (e->deed == DEED_RESTART && e->options.config_tracking >= 0)
         adopt(s, w, e->options.config_tracking);
+    if (e->deed == DEED_RESTART)
+        w->waiting_ms = 0; /* the clock of a release without users is not stored */
     if (e->deed == DEED_COMMAND)
         hear_command(w, e, stage_now(s));
     if (applies_promote(s, e)) {

@@ -159,12 +159,13 @@ void watch_event(struct stage *s, const struct story_event *e)
 {
     for (size_t i = 0; i < s->watched_count; i++) {
         struct watched *w = &s->watched[i];
+        bool meant = strcmp(w->name, stage_canary_name(s, e->canary)) == 0;
 
         pass(s, w);
-        if (strcmp(w->name, stage_canary_name(s, e->canary)) != 0)
-            continue;
-        rules_event(s, w, e);
-        report(s, w, (struct story_moment){.kind = MOMENT_DEED, .event = e});
+        if (meant || e->deed == DEED_RESTART)
+            rules_event(s, w, e);
+        if (meant)
+            report(s, w, (struct story_moment){.kind = MOMENT_DEED, .event = e});
     }
 }
 
@@ -209,7 +210,7 @@ static bool add_canary(void *ctx, const cJSON *canary)
         return false;
     s->watched = more;
     more[s->watched_count] =
-        (struct watched){.paused_ms = MS_NEVER, .aborted_ms = LONG_AGO, .annotated_ms = LONG_AGO};
+        (struct watched){.paused_ms = MS_NEVER, .abort_due_ms = LONG_AGO, .annotated_ms = LONG_AGO};
     snprintf(more[s->watched_count++].name, sizeof(more->name), "%s",
              json_text(json_get(canary, "metadata"), "name"));
     return true;

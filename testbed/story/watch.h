@@ -55,8 +55,10 @@ struct watched {
     unsigned began_needing; /* checks for its steps when the release began */
     uint64_t begun;   /* the revision of the last rollout */
     ms_t paused_ms;   /* when a person said so; MS_NEVER = it is not */
+    bool pause_may_last; /* the promote that ends it has not been obeyed yet */
+    ms_t pushed_ms;      /* when the target changed last */
     bool called_back; /* a person wants the users of what is under way back */
-    ms_t aborted_ms;  /* when a person said so last */
+    ms_t abort_due_ms; /* a release that fails before then was aborted */
     ms_t annotated_ms; /* when a manifest said `promote` */
     bool overwritten;  /* the primary, since the release began */
     char started[24]; /* the version that the status names */
@@ -65,6 +67,7 @@ struct watched {
     bool rolled;      /* its pods have had a rolling update, which may not be over */
     bool unseen;      /* the target was changed during a pause */
     bool misled;      /* another hand has led the users where they are */
+    bool led_astray;  /* ... to the canary, at rest */
     ms_t edited_ms;   /* when the Canary was edited last */
     bool lowered;     /* ... so that its steps do not reach the share that it still has */
     bool again;       /* a person wants what is there already */
