@@ -23,7 +23,8 @@ static uint16_t step_of(const struct walk *w, const struct status *status, int32
              at = pace_next_weight(w->s, at))
             steps++;
     } else {
-        steps = status->phase == PHASE_WAITING_PROMOTION ? w->r->iterations : status->iterations;
+        steps =
+            status->phase == PHASE_WAITING_PROMOTION ? pace_iterations(w->s) : status->iterations;
     }
     return (uint16_t)(steps < 0 ? 0 : steps < STEP_PROMOTION ? steps : STEP_PROMOTION - 1);
 }
