@@ -46,6 +46,12 @@ void keep_promotion_due(struct walk *w)
         remember(w, MEMORY_PROMOTION_DUE);
 }
 
+void keep_until_stored(struct walk *w, uint32_t flags)
+{
+    if (goes_only_forward(w))
+        remember(w, flags);
+}
+
 /* ---- before the copy ---- */
 
 flow_t note_promotion_due(struct walk *w)

@@ -230,6 +230,7 @@ flow_t follow_pods(struct walk *w, const struct answer *a)
 flow_t gate_no_pods_save_enter(struct walk *w)
 {
     const struct status *st = &w->r->status;
+    uint32_t before = w->r->memory;
     int32_t failed = st->failed_checks + !remembers(w, MEMORY_CARRIES);
 
     w->r->memory &= ~(uint32_t)MEMORY_CARRIES;
@@ -240,6 +241,7 @@ flow_t gate_no_pods_save_enter(struct walk *w)
         fail_watch(w);
     save_sync(w, PHASE_PROGRESSING, 0, failed, st->iterations > 0 ? st->iterations : 0);
     w->r->saving.record = RECORD_APPLIED;
+    keep_until_stored(w, before & MEMORY_CARRIES);
     return ASKED;
 }
 
@@ -297,6 +299,7 @@ flow_t gate_correct_routes_answered(struct walk *w, const struct answer *a)
 flow_t gate_routed_save_enter(struct walk *w)
 {
     const struct rollout *r = w->r;
+    uint32_t before = r->memory;
 
     if (r->canary == r->status.canary_weight)
         return END;
@@ -304,7 +307,9 @@ flow_t gate_routed_save_enter(struct walk *w)
     if (has(w, F_FAILED) && remembers(w, MEMORY_PRIMARY_LOST) && r->canary == 0 &&
         r->primary_pods == PODS_SOME && !promotion_has_failed(w))
         return G_RELIEVE_PAUSE;
-    return save_weight(w, r->canary);
+    save_weight(w, r->canary);
+    keep_until_stored(w, before & MEMORY_CARRIES);
+    return ASKED;
 }
 
 flow_t gate_relieve_save_enter(struct walk *w)

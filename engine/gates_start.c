@@ -226,14 +226,14 @@ flow_t gate_restart_routes_enter(struct walk *w)
 
 flow_t gate_restart_save_enter(struct walk *w)
 {
-    uint32_t due = deviates(w->s, ONLY_FORWARD) ? w->r->memory & MEMORY_PROMOTION_DUE : 0;
+    uint32_t before = w->r->memory;
 
     if (w->r->command != COMMAND_NONE)
         refuse_command(w, REFUSED_CHANGED);
     if (!PLANTED(KEEP_APPROVAL))
         forget_rollout(w);
     save_sync(w, PHASE_PROGRESSING, primary_may_serve(w) ? 0 : w->r->canary, 0, 0);
-    remember(w, due); /* it holds for the old revision until the new one is stored */
+    keep_until_stored(w, before & MEMORY_PROMOTION_DUE);
     return ASKED;
 }
 

@@ -92,6 +92,8 @@ flow_t note_promotion_due(struct walk *w);
 bool primary_has_taken_over(const struct walk *w);
 /* The copy may have been made. Whatever this tick stores must not hide that it was due. */
 void keep_promotion_due(struct walk *w);
+/* The open save drops these flags. Should it fail, this process must know what the next one reads. */
+void keep_until_stored(struct walk *w, uint32_t flags);
 /* A restart has to know what the primary runs, and whether it can take the users. Does it wait? */
 bool restart_waits_for_primary(const struct walk *w);
 /* A rollback has found that the primary has taken over. Returns the row that goes on. */
