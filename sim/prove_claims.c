@@ -253,7 +253,8 @@ static void claim_gates(struct claiming *c)
 /* ---- judged or ended ---- */
 
 #define USERS_WAIT (MOVE_TICK | MOVE_WAS_ANALYSED | MOVE_HAD_USERS)
-#define CLOCK_STANDS (MOVE_WAS_PAUSED | MOVE_PRIMARY_DOWN | MOVE_CALL_FAILED | MOVE_FORCED)
+#define CLOCK_STANDS                                                                               \
+    (MOVE_WAS_PAUSED | MOVE_PRIMARY_DOWN | MOVE_CALL_FAILED | MOVE_FORCED | MOVE_WAS_REVERTED)
 
 /* A rule with a number: the engine has to keep its own limit, whatever the budget is. */
 static void hold_to(struct claiming *c, int64_t ticks)

@@ -145,6 +145,8 @@ void key_forget(struct prove_state *s, const struct spec *spec)
     forget_words(s);
     forget_old_counts(s);
     forget_stale_primary(s);
+    if (!s->rollout.company.in_group) /* only a group reads it */
+        s->rollout.company.weight = 0;
     for (uint32_t i = 0; i < an->metric_count && i < JUDGED_METRICS_MAX; i++)
         key_forget_evidence(s, spec, i);
     for (int i = 0; i < VERSIONS_MAX; i++) /* one that is no longer recent is like a new one */

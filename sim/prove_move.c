@@ -407,8 +407,11 @@ static uint64_t facts_before(const struct prove_state *s, const struct spec *spe
     const struct prove_world *w = &s->world;
     bool analysing =
         w->stored.phase == PHASE_PROGRESSING || w->stored.phase == PHASE_WAITING_PROMOTION;
+    bool reverted = analysing && w->target == w->stored.promoted &&
+                    w->target != w->stored.applied && w->configs == w->stored.configs &&
+                    w->primary == w->target;
 
-    return (prove_weight(w, spec) > 0 ? MOVE_HAD_USERS : 0) |
+    return (prove_weight(w, spec) > 0 ? MOVE_HAD_USERS : 0) | (reverted ? MOVE_WAS_REVERTED : 0) |
            (s->rollout.memory & MEMORY_PAUSED ? MOVE_WAS_PAUSED : 0) |
            (phase_is_at_rest(w->stored.phase) ? 0 : MOVE_WAS_UNDER_WAY) |
            (analysing && !prove_is_taken_over(w) ? MOVE_WAS_ANALYSED : 0);

@@ -135,6 +135,7 @@ struct prove_reply {
 #define MOVE_COMMAND_REFUSED MOVE_FACT(25)
 #define MOVE_HAS_USERS       MOVE_FACT(26) /* afterwards */
 #define MOVE_OUT_OF_HOURS    MOVE_FACT(27) /* BY_LATE_TICK */
+#define MOVE_WAS_REVERTED    MOVE_FACT(28) /* before it, the canary ran the promoted version again */
 /* for the claims of sim/prove_annotations.h */
 #define MOVE_LAST_CHANCE     MOVE_FACT(40) /* a failed check would use up the threshold */
 #define MOVE_WATCHED         MOVE_FACT(41) /* the watch had all users */

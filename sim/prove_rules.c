@@ -174,7 +174,7 @@ static bool starts_by_itself(const struct move *m)
 
 /* clang-format off */
 const struct prove_rule prove_rules[] = {
-    {"clock-runs", STAYS | MOVE_TICK, MOVE_PASSED | MOVE_FAILED | MOVE_PRIMARY_DOWN | MOVE_CALL_FAILED | MOVE_FORCED, sets_clock_back,
+    {"clock-runs", STAYS | MOVE_TICK, MOVE_PASSED | MOVE_FAILED | MOVE_PRIMARY_DOWN | MOVE_CALL_FAILED | MOVE_FORCED | MOVE_WAS_REVERTED, sets_clock_back,
      "only a complete check sets back the time that users have gone without one",
      "the time that users have gone without a check can start again without one"},
     {"checked-steps", 0, BY_OTHERS | MOVE_PASSED | MOVE_FORCED | MOVE_PRIMARY_DOWN, advances_unchecked,
