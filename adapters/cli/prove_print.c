@@ -31,11 +31,26 @@ static void add_head(struct strbuf *out, const struct proof_report *r)
     if (r->proof.incomplete)
         strbuf_addf(out, " states, not complete: %s%s\n", r->proof.incomplete,
                     r->proof.claim_count > 0 ? ". Known so far:" : "");
+    else if (r->ended_at_story)
+        strbuf_adds(out, " states, up to the first story\n");
     else if (r->mishaps == 0)
         strbuf_adds(out, " states, complete without mishaps\n");
     else
         strbuf_addf(out, " states, complete for %u mishap%s at a time\n", r->mishaps,
                     r->mishaps > 1 ? "s" : "");
+}
+
+/* "Complete" holds up to a depth, so the report ends with what lies beyond it. */
+static void add_depth(struct strbuf *out, uint32_t mishaps)
+{
+    if (mishaps == 0)
+        strbuf_adds(out, "  Not tried: any mishap");
+    else
+        strbuf_addf(out, "  Not tried: %u mishaps before the release has recovered from the first",
+                    mishaps + 1);
+    strbuf_addf(out, " (--mishaps %u).\n", mishaps + 1);
+    strbuf_adds(out, "  A mishap is a failed call, a crash, a newer version, a command, or routes "
+                     "changed by hand.\n");
 }
 
 void proof_print_text(struct strbuf *out, const struct proof_report *r, bool all_rules, bool color)
@@ -66,6 +81,8 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, bool all
         quote_line(out, r->old_story);
         strbuf_addc(out, '\n');
     }
+    if (!r->proof.incomplete && !r->ended_at_story)
+        add_depth(out, r->mishaps);
 }
 
 static cJSON *claim_json(const struct claim *c, const char *story)

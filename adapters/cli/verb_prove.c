@@ -132,6 +132,7 @@ static void add_comparison(struct proving *p, const struct subject *s, const str
     canaries_compare(&s->proved, &old->proved, &p->options, &v);
     r->old_story =
         write_story(p, old, "against-old", "the same events under the old policy", &v.old_story);
+    r->ended_at_story = r->proof.claim_count == 0 && v.old_story.scene_count > 0;
     prove_story_release(&v.old_story);
     r->proof.claims[r->proof.claim_count++] = v.claim;
     r->proof.states += v.states;
