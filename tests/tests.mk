@@ -48,10 +48,11 @@ plants: $(BUILD)/plants
 # ---- the rules of the engine, proved for every Canary of scenarios/ and for random ones ------------------------
 $(BUILD)/proofs: $(call obj,tests/proofs/proofs.c tests/support/policies.c) $(LIBS)
 	$(LINK) $^ $(LDLIBS_ALL)
-# 10,000 of them: about 40 minutes of one core, which make -j shares out
+# 10,000 of them, and one small Canary of each kind with two mishaps: about 15 minutes of one core, which make -j shares out
 PROOF_PARTS := $(addprefix proofs-,0 1 2 3 4 5 6 7 8 9)
-.PHONY: proofs $(PROOF_PARTS)
-proofs: $(PROOF_PARTS) ; @$(BUILD)/proofs 1 1 0 $$(find scenarios -name '*.yaml' | sort)
+.PHONY: proofs proofs-small $(PROOF_PARTS)
+proofs-small: $(BUILD)/proofs ; @$< 2 1 0 tests/proofs/small/*.yaml
+proofs: proofs-small $(PROOF_PARTS) ; @$(BUILD)/proofs 1 1 0 $$(find scenarios -name '*.yaml' | sort)
 $(PROOF_PARTS): proofs-%: $(BUILD)/proofs ; @$< 1 $*000 $*999
 
 # ---- make check ------------------------------------------------------------------------------------------
