@@ -1,6 +1,7 @@
 /* Find the valid name that is nearest to a misspelt one. */
 #include "adapters/base/diag.h"
 
+#include <stdint.h>
 #include <string.h>
 
 #define WORD_MAX NAME_DISTANCE_MAX
@@ -17,27 +18,30 @@ static size_t least(size_t a, size_t b)
  */
 static size_t edit_distance(const char *a, size_t a_len, const char *b, size_t b_len, size_t most)
 {
-    size_t rows[3][WORD_MAX + 2];
-    size_t *before = rows[0], *last = rows[1], *now = rows[2];
+    uint8_t rows[3][WORD_MAX + 2] = {{0}};
+    uint8_t *before = rows[0], *last = rows[1], *now = rows[2];
 
     if (a_len > b_len + most || b_len > a_len + most)
         return most + 1;
     for (size_t j = 0; j <= b_len; j++)
-        last[j] = j;
+        last[j] = (uint8_t)j;
     for (size_t i = 1; i <= a_len; i++) {
         size_t from = i > most ? i - most : 1, to = least(i + most, b_len), smallest = i;
 
-        now[from - 1] = i;
-        now[to + 1] = most + 1;
+        now[from - 1] = (uint8_t)i;
+        now[to + 1] = UINT8_MAX;
         for (size_t j = from; j <= to; j++) {
-            now[j] = least(least(last[j], now[j - 1]) + 1, last[j - 1] + (a[i - 1] != b[j - 1]));
+            size_t edits =
+                least(least(last[j], now[j - 1]) + 1, (size_t)last[j - 1] + (a[i - 1] != b[j - 1]));
+
             if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
-                now[j] = least(now[j], before[j - 2] + 1);
-            smallest = least(smallest, now[j]);
+                edits = least(edits, before[j - 2] + 1u);
+            now[j] = (uint8_t)edits;
+            smallest = least(smallest, edits);
         }
         if (smallest > most)
             return smallest;
-        size_t *spare = before;
+        uint8_t *spare = before;
         before = last;
         last = now;
         now = spare;
