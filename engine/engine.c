@@ -10,15 +10,20 @@ _Static_assert(METRIC_RATE == 0 && METRIC_DURATION == 1 && METRIC_INLINE == 2 &&
                "metric_checks_of() counts them so");
 
 struct row {
-    uint32_t need, never; /* facts, see engine/gates.h */
+    uint32_t need, tested; /* facts: those that must hold; those and the ones that must not */
     enum ask_kind asks;
     flow_t (*enter)(struct walk *w);
     flow_t (*answered)(struct walk *w, const struct answer *a);
 };
 
+#define GATE_ROW(id, gate, need, never, ...)                                                       \
+    _Static_assert(((need) & (never)) == 0, "a row needs a fact that must not hold");
+GATES(GATE_ROW)
+#undef GATE_ROW
+
 static const struct row rows[GATE_COUNT] = {
 #define GATE_ROW(id, gate, need, never, asks, enter, answered)                                     \
-    [G_##id] = {need, never, ASK_##asks, enter, answered},
+    [G_##id] = {need, (need) | (never), ASK_##asks, enter, answered},
     GATES(GATE_ROW)
 #undef GATE_ROW
 };
@@ -59,7 +64,7 @@ void tick_set_facts(struct walk *w)
 }
 
 /* The ask that the row has decided on goes out to the driver. */
-static void open_ask(struct walk *w, enum gate row, enum ask_kind kind)
+static inline void open_ask(struct walk *w, enum gate row, enum ask_kind kind)
 {
     struct rollout *r = w->r;
     struct ask *q = &w->out->ask;
@@ -106,35 +111,39 @@ static flow_t enter_row(struct walk *w, enum gate row)
 
 static bool row_applies(const struct row *row, uint32_t facts)
 {
-    return (facts & row->need) == row->need && (facts & row->never) == 0;
+    return (facts & row->tested) == row->need;
 }
 
 /*
- * Walk the table from `row` on, which has decided on `flow`, until something is asked or the tick
- * ends. A row that is jumped to has the fact F_JUMP; one that is reached from above lacks it.
+ * The row that `flow` leads to from `row`, or else the first one below it that applies; GATE_COUNT
+ * if there is none. A row that is jumped to has the fact F_JUMP; one reached from above lacks it.
  */
-static void walk(struct walk *w, enum gate row, flow_t flow)
+static enum gate row_after(enum gate row, flow_t flow, uint32_t facts)
 {
-    if (flow == END)
-        flow = next_duty(w);
-    while (flow != ASKED && flow != END) {
-        uint32_t facts = w->r->facts | (flow == NEXT ? 0u : F_JUMP);
+    const struct row *next = &rows[flow == NEXT || flow == AGAIN ? (flow_t)row : flow];
 
-        if (flow == NEXT)
-            row = (enum gate)(row + 1);
-        else if (flow != AGAIN)
-            row = (enum gate)flow;
-        if (row == GATE_COUNT)
-            flow = END;
-        else
-            flow = row_applies(&rows[row], facts) ? enter_row(w, row) : NEXT;
+    if (flow == NEXT || !row_applies(next, facts | F_JUMP)) {
+        do
+            next++;
+        while (next < rows + GATE_COUNT && !row_applies(next, facts));
+    }
+    return (enum gate)(next - rows);
+}
+
+/* Walk the table from `row`, which has decided on `flow`, until it asks or the tick ends. */
+static inline void walk(struct walk *w, enum gate row, flow_t flow)
+{
+    while (flow != ASKED) {
         if (flow == END)
             flow = next_duty(w);
+        if (flow == END) {
+            end_tick(w);
+            return;
+        }
+        row = row_after(row, flow, w->r->facts);
+        flow = row == GATE_COUNT ? END : enter_row(w, row);
     }
-    if (flow == ASKED)
-        open_ask(w, row, cookies_come_first(w, rows[row].asks) ? ASK_COOKIES : rows[row].asks);
-    else
-        end_tick(w);
+    open_ask(w, row, cookies_come_first(w, rows[row].asks) ? ASK_COOKIES : rows[row].asks);
 }
 
 /* The cookies are stored: now the routes themselves. The way back does not wait for cookies. */
