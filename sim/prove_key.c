@@ -57,7 +57,9 @@ static void forget_words(struct prove_state *s)
 
     if (!(phase_facts[st->phase] & F_ANALYSING)) /* there, the bit is MEMORY_PROMOTION_DUE */
         told |= MEMORY_PROMOTION_ALERTED;
-    if (!(phase_facts[st->phase] & F_STARTING)) /* before, the bit is MEMORY_CONFIGS_WAIT */
+    /* After an abort, the bit is MEMORY_CONFIGS_WAIT. */
+    if (!(phase_facts[st->phase] & F_STARTING) ||
+        !((s->world.memory | s->rollout.memory) & MEMORY_ABORTED))
         told |= MEMORY_THRESHOLD_ALERTED;
 
     st->condition = st->condition_reason = 0;
