@@ -103,10 +103,11 @@ flow_t gate_guard_primary_answered(struct walk *w, const struct answer *a)
     return NEXT;
 }
 
-/* A revert is a way back, too. It does not wait until the set-up of a tick works again. */
+/* A revert is a way back, too. It waits neither for the end of a pause nor for refused objects. */
 static bool cancel_is_due(const struct walk *w)
 {
-    return deviates(w->s, WAY_BACK) && w->r->reverted && w->r->primary_ready && !stands_still(w);
+    return deviates(w->s, WAY_BACK) && w->r->reverted && w->r->primary_ready &&
+           !has(w, F_SUSPEND | F_MEND);
 }
 
 flow_t gate_guard_canary_answered(struct walk *w, const struct answer *a)

@@ -101,13 +101,23 @@ static bool share_was_raised(const struct walk *w)
     return has(w, F_MEND) || r->canary > stored + spec_next_step(w->s, stored);
 }
 
+/* The status may be refused for long, so users who are on no pods move before it is written. */
+static flow_t before_promotion_is_stored(const struct walk *w, enum ready_pods canary)
+{
+    if (!primary_has_taken_over(w))
+        return G_PROMOTE_SAVE;
+    if (primary_can_take(w) && canary == PODS_NONE)
+        return G_NO_PODS_ROUTES;
+    return canary_must_carry(w, canary) ? G_CARRY_ROUTES : G_PROMOTE_SAVE;
+}
+
 static flow_t follow_pods_in_analysis(struct walk *w, const struct answer *a)
 {
     enum ready_pods canary = canary_pods(a);
     const struct rollout *r = w->r;
 
     if (promotion_has_begun(w))
-        return G_PROMOTE_SAVE;
+        return before_promotion_is_stored(w, canary);
     if (primary_can_take(w) && share_was_raised(w) &&
         (canary != PODS_NONE || r->status.canary_weight == 0))
         return G_CORRECT_ROUTES;
@@ -169,10 +179,13 @@ static flow_t follow_pods_forward(const struct walk *w, enum ready_pods canary)
 
 /*
  * The canary is to keep its users, because the promotion waits, fails or has failed. That is right
- * only for the version that was judged, and the next push replaces its pods.
+ * only for the version that was judged, and the next push replaces its pods. The same goes for
+ * giving it the users of a primary that has fallen at rest.
  */
 static flow_t keep_unless(const struct walk *w, bool pushed)
 {
+    if (has(w, F_STARTING) && w->r->primary_pods == PODS_NONE)
+        return pushed ? G_ROUTED_SAVE : G_CARRY_ROUTES;
     if (has(w, F_STARTING))
         return pushed ? G_CORRECT_ROUTES : G_ROUTED_SAVE;
     if (w->r->primary_late && !has(w, F_GUARDING))
@@ -211,6 +224,8 @@ static flow_t follow_pods_at_rest(const struct walk *w, enum ready_pods canary)
     if (canary_must_carry(w, canary) &&
         (r->status.canary_weight == WEIGHT_TOTAL || (has(w, F_UNCHANGED) && !has(w, F_FAILED))))
         return G_CARRY_ROUTES;
+    if (canary_must_carry(w, canary) && !has(w, F_UNCHANGED | F_FAILED | F_WAITING))
+        return G_PUSHED_TARGET; /* the tick has not compared the target, as during a pause */
     return G_ROUTED_SAVE;
 }
 
@@ -226,6 +241,15 @@ flow_t follow_pods(struct walk *w, const struct answer *a)
 
 /* ---- moving them ---- */
 
+/* Did before_promotion_is_stored() ask for these routes? Then its save tells of them. */
+static bool users_moved_in_promotion(struct walk *w)
+{
+    if (!primary_has_taken_over(w) || !promotion_has_begun(w))
+        return false;
+    w->r->canary = w->r->next_canary;
+    return true;
+}
+
 /* Pods that are lost under way are a failed check. */
 flow_t gate_no_pods_save_enter(struct walk *w)
 {
@@ -233,6 +257,8 @@ flow_t gate_no_pods_save_enter(struct walk *w)
     uint32_t before = w->r->memory;
     int32_t failed = st->failed_checks + !remembers(w, MEMORY_CARRIES);
 
+    if (users_moved_in_promotion(w))
+        return G_PROMOTE_SAVE;
     w->r->memory &= ~(uint32_t)MEMORY_CARRIES;
     if (has(w, F_PROMOTING | F_FINALISING))
         return save_weight(w, 0);
@@ -268,6 +294,8 @@ flow_t gate_carry_routes_answered(struct walk *w, const struct answer *a)
 
 flow_t gate_carry_save_enter(struct walk *w)
 {
+    if (users_moved_in_promotion(w))
+        return G_PROMOTE_SAVE;
     remember(w, MEMORY_CARRIES);
     return save_weight(w, WEIGHT_TOTAL);
 }
