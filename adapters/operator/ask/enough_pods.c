@@ -135,6 +135,15 @@ bool wait_for_pods(struct tick *t, const struct ask *ask)
     return true;
 }
 
+/* Pods that did not come within the minute are not waited for again in this release. */
+void end_wait_for_pods(struct tick *t)
+{
+    int64_t *due_ms = &t->job->ask->pods_due_ms;
+
+    if (op_now_ms(t->op) < *due_ms || !is_under_way(&t->job->rollout->stored))
+        *due_ms = 0;
+}
+
 bool primary_stands_by(struct tick *t)
 {
     int64_t pods = t->job->keep->served_all;

@@ -84,6 +84,8 @@ bool wakes_primary(struct tick *t, struct answer *answer);
 /* Before ASK_ROUTES_SET. False when a command has come, the primary has fallen, or the process
  * ends. */
 bool wait_for_pods(struct tick *t, const struct ask *ask);
+/* The users have moved, or no release is under way. */
+void end_wait_for_pods(struct tick *t);
 /* During a watch, keep the idle primary large enough for all users. False at other times. */
 bool primary_stands_by(struct tick *t);
 /* Give the primary's autoscaler its own minimum back, when the time has come or at once. */

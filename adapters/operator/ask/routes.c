@@ -109,7 +109,7 @@ void perform_routes(struct tick *t, const struct ask *ask, struct answer *answer
         (ask->canary == 0 || rollout_is_urgent(t->job->rollout)) && deviates(&t->op->o, LEAD_BACK))
         write_weights_only(t, ask, answer);
     if (ask->kind == ASK_ROUTES_SET && answer->outcome == OUTCOME_OK)
-        t->job->ask->pods_due_ms = 0;
+        end_wait_for_pods(t);
 }
 
 void perform_routes_get(struct tick *t, const struct ask *ask, struct answer *answer)
