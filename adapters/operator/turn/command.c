@@ -12,6 +12,17 @@ static const char *canary_command(const cJSON *canary)
     return json_text(json_at(canary, "metadata", "annotations", NULL), COMMAND_ANNOTATION);
 }
 
+static enum command command_of(const cJSON *wish)
+{
+    const char *name = json_text(wish, "command");
+
+    for (unsigned i = COMMAND_PROMOTE; i <= COMMAND_RESUME; i++) {
+        if (strcmp(name, command_name((enum command)i)) == 0)
+            return (enum command)i;
+    }
+    return COMMAND_NONE;
+}
+
 /* ---- what the watch brings ---- */
 
 static void drop_first(struct job *j)
@@ -53,6 +64,18 @@ static bool was_replaced(const struct job *j, const cJSON *canary)
            json_at(canary, "metadata", "annotations", STATE_ANNOTATION, NULL) == NULL;
 }
 
+/* A promote may have to wait behind another command. It means the release under way now. */
+static void bind_promote(struct wish *w, const cJSON *canary)
+{
+    cJSON *wish = json_parse(w->text, strlen(w->text), NULL);
+    struct status s;
+
+    status_read(canary, &s);
+    if (command_of(wish) == COMMAND_PROMOTE && is_under_way(&s))
+        release_read(canary, w->release);
+    json_free(wish);
+}
+
 void command_seen(struct job *j, const cJSON *canary)
 {
     const char *text = canary_command(canary);
@@ -69,6 +92,7 @@ void command_seen(struct job *j, const cJSON *canary)
         memcpy(w->text, text, size);
         w->seen_ms = op_now_ms(j->op);
         w->uid = canary_uid(canary);
+        bind_promote(w, canary);
         while (*end)
             end = &(*end)->next;
         *end = w;
@@ -105,17 +129,6 @@ bool command_stands(const struct job *j)
 }
 
 /* ---- in a tick ---- */
-
-static enum command command_of(const cJSON *wish)
-{
-    const char *name = json_text(wish, "command");
-
-    for (unsigned i = COMMAND_PROMOTE; i <= COMMAND_RESUME; i++) {
-        if (strcmp(name, command_name((enum command)i)) == 0)
-            return (enum command)i;
-    }
-    return COMMAND_NONE;
-}
 
 /* Tell it in an Event with a reason of its own, so that it is found among all others. */
 static void tell(struct tick *t, bool warning, const char *message)
@@ -254,7 +267,8 @@ static void take_new(struct tick *t, struct wish *w)
         command == COMMAND_PROMOTE || command == COMMAND_RETRY ? t->refused : NULL;
 
     w->state = WISH_TAKEN;
-    snprintf(w->release, sizeof(w->release), "%s", json_text(wish, "revision"));
+    if (*json_text(wish, "revision"))
+        snprintf(w->release, sizeof(w->release), "%s", json_text(wish, "revision"));
     if (counts_once(t, w) && steered_has_answered(t, w->text))
         refused = "this command was answered before; take it out of the manifest, or give it "
                   "another \"at\"";
