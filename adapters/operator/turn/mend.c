@@ -52,10 +52,35 @@ void mend_after_tick(struct job *j)
     m->edited = false;
 }
 
+void mend_without_ticks(struct tick *t)
+{
+    struct job *j = t->job;
+
+    if (j->loaded || !canary_is_installed(t->canary) || !deviates(&j->op->o, USERS_FOLLOW_PODS))
+        return;
+    j->turn->mend.first_look = true;
+    j->turn->mend.due_ms = op_now_ms(j->op);
+}
+
+/* Nothing is built from a spec that cannot be run until somebody else changes an object. So this
+ * tick only corrects weights, and reads the Service to hear of its changes. */
+static void take_first_look(struct tick *t)
+{
+    cJSON *service = NULL;
+
+    t->job->turn->mend.first_look = false;
+    t->kind = TICK_UNCHECKED;
+    (void)cluster_get(t, &RESOURCE_SERVICE, t->job->ns, t->decoded->objects.apex, &service,
+                      &t->text);
+    strbuf_clear(&t->text);
+    json_free(service);
+}
+
 void mend_run(struct job *j)
 {
     j->turn->mend.due_ms = INT64_MAX;
-    if (!j->loaded || j->turn->state == JOB_CHANGED || j->turn->finalize_ms != INT64_MAX)
+    if (j->turn->state == JOB_CHANGED || j->turn->finalize_ms != INT64_MAX ||
+        (!j->loaded && !j->turn->mend.first_look))
         return;
     if (j->turn->mend.edited && j->turn->next_ms != INT64_MAX &&
         phase_is_at_rest(j->rollout->stored.phase))
@@ -82,6 +107,8 @@ void mend_tick(struct tick *t)
 
     if (t->job->keep->end != END_NONE || t->job->reads.missing || canary_is_deleted(t->canary))
         return;
+    if (m->first_look)
+        take_first_look(t);
     t->ask->backs_off = t->began_ms < m->pause_until_ms;
     steps_run(t);
     if (tick_is_orphan(t))

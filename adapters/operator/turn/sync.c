@@ -65,10 +65,12 @@ void spec_refuse(struct tick *t)
         tell_event(t, LEVEL_WARNING, "", strbuf_str(&t->text));
     if (j->turn->state != JOB_CHANGED) /* if it was edited meanwhile, look at it again */
         j->turn->state = JOB_REFUSED;
-    if (release_needs_end(t))
+    if (release_needs_end(t)) {
         plan_ticks(t, t->spec->analysis.interval_ms);
-    else
+    } else {
         j->turn->next_ms = INT64_MAX;
+        mend_without_ticks(t);
+    }
 }
 
 static void note_service_name(struct tick *t)

@@ -41,6 +41,7 @@ struct mending {
     int64_t due_ms; /* of the next look; INT64_MAX = never */
     int64_t pause_until_ms;
     uint8_t corrections; /* in a row */
+    bool first_look;     /* at a Canary that has no ticks is due */
     bool edited;         /* the spec, since the last tick of the analysis */
 };
 
@@ -175,6 +176,8 @@ int64_t mend_look(struct controller *o, int64_t now);
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick);
 /* A tick of the analysis has ended. */
 void mend_after_tick(struct job *j);
+/* The spec cannot be run, so no tick will read the routes. Look at them once all the same. */
+void mend_without_ticks(struct tick *t);
 /* Begin the TICK_MEND that is due; and what such a tick does. */
 void mend_run(struct job *j);
 void mend_tick(struct tick *t);
