@@ -133,6 +133,19 @@ static void write_log(void *ctx, const char *line, size_t len)
     json_free(entry);
 }
 
+/* The rules read the log for the answers to commands. It costs time, so others go without. */
+static bool needs_log(const struct stage *s)
+{
+    for (size_t i = 0; i < s->story->event_count; i++) {
+        const struct story_event *e = &s->story->events[i];
+
+        if (e->deed == DEED_COMMAND ||
+            node_at(e->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL))
+            return true;
+    }
+    return s->audience.tell || s->audience.on_moment;
+}
+
 static void on_ended(void *ctx)
 {
     struct stage *s = ctx;
@@ -152,21 +165,20 @@ static void run_process(struct stage *s)
     struct kube_client_options client = {.qps = 1000, .burst = 1000};
     struct kube_config *config = kube_config_plain(SIMWORLD_API, NULL);
     struct kube_client *kube = kube_client_new(config, &s->http, clock, &client);
-    struct operator_options options = {
-        .tasks = s->tasks,
-        .clock = clock,
-        .kube = kube,
-        .config = config,
-        .web = &s->http,
-        .write_log = s->audience.tell || s->audience.on_moment ? write_log : NULL,
-        .log_ctx = s,
-        .deviations = story_deviations(&s->options),
-        .mesh_provider = s->options.mesh_provider,
-        .no_config_tracking = !s->options.config_tracking,
-        .metrics_server = "http://prometheus",
-        .ticks_max = 16,
-        .on_ended = on_ended,
-        .on_ctx = s};
+    struct operator_options options = {.tasks = s->tasks,
+                                       .clock = clock,
+                                       .kube = kube,
+                                       .config = config,
+                                       .web = &s->http,
+                                       .write_log = needs_log(s) ? write_log : NULL,
+                                       .log_ctx = s,
+                                       .deviations = story_deviations(&s->options),
+                                       .mesh_provider = s->options.mesh_provider,
+                                       .no_config_tracking = !s->options.config_tracking,
+                                       .metrics_server = "http://prometheus",
+                                       .ticks_max = 16,
+                                       .on_ended = on_ended,
+                                       .on_ctx = s};
 
     s->op = operator_new(&options);
     operator_start(s->op);

@@ -444,6 +444,19 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
         broken(s, RULE_SHARING, w, "another Canary's release leads users astray");
 }
 
+static size_t entry_of(struct watched *w, uint64_t revision)
+{
+    size_t i = 0;
+
+    while (i < w->checked_count && w->checked[i].revision != revision)
+        i++;
+    if (i == w->checked_count && i < CHECKED_MAX) {
+        w->checked[i].revision = revision;
+        w->checked_count++;
+    }
+    return i < CHECKED_MAX ? i : CHECKED_MAX - 1;
+}
+
 /* ---- groups ---- */
 
 /* Has another member of its group taken fewer steps, though it has more to take? */
@@ -476,7 +489,9 @@ static void judge_group(struct stage *s, struct watched *w, const struct seen *n
     for (size_t i = 0; fails && i < s->watched_count; i++) {
         struct watched *other = &s->watched[i];
 
-        if (is_partner(s, w, other) && is_analysing(&other->seen))
+        /* a person's promote goes before the group */
+        if (is_partner(s, w, other) && is_analysing(&other->seen) &&
+            !other->checked[entry_of(other, other->seen.revision[SIDE_CANARY])].vouched)
             other->called_back = true;
     }
     /* A member that went back for another one's fault is tried again with the group. */
@@ -486,19 +501,6 @@ static void judge_group(struct stage *s, struct watched *w, const struct seen *n
 }
 
 /* ---- who may be the primary ---- */
-
-static size_t entry_of(struct watched *w, uint64_t revision)
-{
-    size_t i = 0;
-
-    while (i < w->checked_count && w->checked[i].revision != revision)
-        i++;
-    if (i == w->checked_count && i < CHECKED_MAX) {
-        w->checked[i].revision = revision;
-        w->checked_count++;
-    }
-    return i < CHECKED_MAX ? i : CHECKED_MAX - 1;
-}
 
 /* Copies of configs and the pods that read them are written one after the other: what stands for a
  * while counts. */
@@ -723,7 +725,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         /* A plain annotation also means the release that is applied together with it. */
         if (stage_now(s) < w->annotated_ms + TICK_MS && is_rest(w->seen.phase))
             w->checked[entry_of(w, now->revision[SIDE_CANARY])].vouched = true;
-        w->unseen = w->paused_ms != MS_NEVER;
+        w->unseen = w->paused_ms != MS_NEVER && now->revision[SIDE_CANARY] != w->paused_on;
         w->waiting_ms = 0;
         w->pushed_ms = stage_now(s);
     }
@@ -756,6 +758,8 @@ static void hear_command(struct watched *w, const struct story_event *e, ms_t no
 {
     const struct seen *seen = &w->seen;
 
+    w->before_command = (struct steering){e->text, w->paused_ms, w->called_back, w->abort_due_ms};
+    w->paused_on = seen->revision[SIDE_CANARY];
     w->pause_may_last =
         strcmp(e->text, "promote") == 0 && (w->pause_may_last || w->paused_ms != MS_NEVER);
     if (strcmp(e->text, "pause") == 0)
@@ -771,6 +775,37 @@ static void hear_command(struct watched *w, const struct story_event *e, ms_t no
     if (strcmp(e->text, "promote") == 0 &&
         (e->seen == NULL || strcmp(e->seen, seen->version[SIDE_CANARY]) == 0))
         w->checked[entry_of(w, seen->revision[SIDE_CANARY])].vouched = true;
+}
+
+/* Does the operator say that it does not obey this command? No spec is an excuse against an abort.
+ */
+static bool is_refusal(const char *text, const char *command)
+{
+    static const char *const starts[] = {"Did not ", "Too late to ", "Nothing to ", "Cannot ",
+                                         "cannot "};
+
+    for (size_t i = 0; i < sizeof(starts) / sizeof(starts[0]); i++) {
+        size_t len = strlen(starts[i]);
+
+        if (strncmp(text, starts[i], len) == 0 &&
+            strncmp(text + len, command, strlen(command)) == 0)
+            return strncmp(text, "cannot abort", strlen("cannot abort")) != 0;
+    }
+    return false;
+}
+
+void rules_said(struct watched *w, const char *text)
+{
+    struct steering *before = &w->before_command;
+
+    if (before->command == NULL || !is_refusal(text, before->command))
+        return;
+    if (strcmp(before->command, "abort") == 0)
+        w->aborted[0] = '\0'; /* if the release has failed meanwhile, it did so by itself */
+    w->paused_ms = before->paused_ms;
+    w->called_back = before->called_back;
+    w->abort_due_ms = before->abort_due_ms;
+    before->command = NULL;
 }
 
 /* A manifest with `promote` in it is a person's word the first time that it is applied. */
@@ -807,6 +842,8 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
         w->waiting_ms = 0; /* the clock of a release without users is not stored */
     if (e->deed == DEED_COMMAND)
         hear_command(w, e, stage_now(s));
+    if (node_at(e->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL))
+        w->before_command.command = NULL; /* the next refusal is not for an earlier command */
     if (applies_promote(s, e)) {
         hear_command(w, &(struct story_event){.text = "promote"}, stage_now(s));
         w->annotated_ms = stage_now(s);
@@ -850,8 +887,7 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
     if (r->kind == READING_FAULT)
         w->unread = true;
     w->failed += bad;
-    if (r->kind == READING_VALUE)
-        w->waiting_ms = 0; /* it waits for requests, if at all, and not for pods */
+    w->waiting_ms = 0; /* it waits for its metrics, if at all, and not for pods */
     if (r->kind != READING_VALUE || (r->requests >= 0 && waits_for_requests(s, w, r->metric)))
         return;
     w->heard |= bit;

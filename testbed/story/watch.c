@@ -172,11 +172,14 @@ void watch_event(struct stage *s, const struct story_event *e)
 void watch_said(struct stage *s, const char *canary, const char *text)
 {
     for (size_t i = 0; i < s->watched_count; i++) {
-        const struct watched *w = &s->watched[i];
+        struct watched *w = &s->watched[i];
         size_t len = strlen(w->name);
 
-        if (strncmp(canary, w->name, len) == 0 && strcmp(canary + len, "." STORY_NS) == 0)
-            report(s, w, (struct story_moment){.kind = MOMENT_SAID, .text = text});
+        if (strncmp(canary, w->name, len) != 0 || strcmp(canary + len, "." STORY_NS) != 0)
+            continue;
+        pass(s, w);
+        rules_said(w, text);
+        report(s, w, (struct story_moment){.kind = MOMENT_SAID, .text = text});
     }
 }
 

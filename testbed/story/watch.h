@@ -25,6 +25,14 @@ struct seen {
     bool updates[SIDES]; /* it has old and new pods */
 };
 
+/* What people have said, as it stood before a command that may be refused. */
+struct steering {
+    const char *command; /* NULL = none waits for its answer */
+    ms_t paused_ms;
+    bool called_back;
+    ms_t abort_due_ms;
+};
+
 struct watched {
     char name[64];
     struct seen seen;
@@ -56,6 +64,8 @@ struct watched {
     uint64_t begun;   /* the revision of the last rollout */
     ms_t paused_ms;   /* when a person said so; MS_NEVER = it is not */
     bool pause_may_last; /* the promote that ends it has not been obeyed yet */
+    uint64_t paused_on;  /* the revision of the target at the last command */
+    struct steering before_command;
     ms_t pushed_ms;      /* when the target changed last */
     bool called_back; /* a person wants the users of what is under way back */
     ms_t abort_due_ms; /* a release that fails before then was aborted */
@@ -95,6 +105,7 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms);
 void rules_change(struct stage *s, struct watched *w, const struct seen *now,
                   const struct simkube_write *write);
 void rules_event(struct stage *s, struct watched *w, const struct story_event *e);
+void rules_said(struct watched *w, const char *text);
 void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r);
 
 #endif
