@@ -6,6 +6,7 @@ spec:
   interval: 1h
   url: oci://ghcr.io/coalmine-dev/charts/coalmine
   ref: {tag: 0.3.0}
+  layerSelector: {mediaType: application/vnd.cncf.helm.chart.content.v1.tar+gzip, operation: copy}
 ---
 apiVersion: helm.toolkit.fluxcd.io/v2
 kind: HelmRelease
