@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Flagger and Coalmine in turn, for the drives that migrate. Pods are simulated, so each program runs here with the arguments that its chart
 # gave the pod. Its process id is $program.
+# shellcheck disable=SC2034,SC2154 # drive.sh sets the variables, and the drives read $charts
 # shellcheck source=../support/page.sh
 . "$root/tests/support/page.sh"
 home=flagger-system
@@ -8,8 +9,9 @@ bin=${BIN:-${XDG_CACHE_HOME:-$HOME/.cache}/coalmine/cluster}
 [ -x "$bin/flagger" ] || { echo "skipped migrate: no Flagger in $bin"; exit 77; }
 charts=$(cd "$cluster/flagger" && go list -m -f '{{.Dir}}' github.com/fluxcd/flagger)/charts
 export KUBECONFIG=$config
-follow() { # HEADING
+follow() { # HEADING [SED SCRIPT]
     page_commands "$root/docs/operations/migrate.md" "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
+    sed -i "${2-}" "$dir/commands"
     (cd "$dir" && ln -sfn "$root/charts" charts && bash -euo pipefail "$dir/commands") >"$dir/follow.log" 2>&1 || fail "'$1': $(tail -n 3 "$dir/follow.log")"
 }
 arguments() { # DEPLOYMENT: of its container, one a line
@@ -32,7 +34,7 @@ coalmine() { # under the rights of the chart
     pids+=("$program")
 }
 watch_routes() {
-    for kind in apis/apps/v1/deployments api/v1/services apis/networking.k8s.io/v1/ingresses apis/networking.istio.io/v1beta1/virtualservices; do
+    for kind in apis/apps/v1/{deployments,daemonsets} api/v1/services apis/networking.k8s.io/v1/ingresses apis/networking.istio.io/v1beta1/virtualservices; do
         kubectl get --raw "/${kind%/*}/namespaces/$ns/${kind##*/}?watch=1&resourceVersion=0&timeoutSeconds=9000" >"$dir/${kind##*/}.watch" &
         pids+=($!)
     done
