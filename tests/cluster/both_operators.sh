@@ -41,3 +41,9 @@ watch_routes() {
 }
 # The garbage collector removes the routes and the primary of a deleted Canary in any order.
 nowhere() { jq -rs -f "$cluster/nowhere.jq" "$dir"/*.watch | grep -v terminating; }
+users_had_pods() { # DEPLOYMENT: it loses its pods on purpose, to prove that the watches would have seen that
+    patch_spec deployment "$1" '{"replicas": 0}'
+    await 120 "the watches see missing pods" eval "nowhere | grep $1"
+    want "users were led to missing pods of" "$1" nowhere
+    ok "after each of $(cat "$dir"/*.watch | wc -l) writes, all users had pods"
+}

@@ -161,8 +161,7 @@ flagger
 takes_over Flagger back 'Initialized Initialized Initialized Initialized Initialized Failed Initialized Initialized Initialized Initialized Failed'
 for tool in "${tools[@]}"; do want "$tool-stuck is suspended" true get canary "$tool-stuck" '{.spec.suspend}'; done
 stop "$program"
-want "users were led to missing pods of" '' nowhere
-ok "after each of $(cat "$dir"/*.watch | wc -l) writes, all users had pods"
+users_had_pods flux-kept-primary
 
 # Argo CD's health check fails without these fields.
 want "Canaries without a health" '' jq -r '.object | select(.status and (.status | .canaryWeight and .conditions and all(.conditions[]; .message) | not))

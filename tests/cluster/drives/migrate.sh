@@ -106,8 +106,4 @@ want "the analyses that began again" "$(grep ^back "$dir/foretold")" restarted f
 ok "Flagger ends Coalmine's releases"
 
 stop "$program"
-# Take pods away on purpose, to prove that the watches would have seen it.
-patch_spec deployment fresh-primary '{"replicas": 0}'
-await 120 "the watches see missing pods" eval 'nowhere | grep fresh-primary'
-want "users were led to missing pods of" fresh-primary nowhere
-ok "after each of $(cat "$dir"/*.watch | wc -l) writes, all users had pods"
+users_had_pods fresh-primary
