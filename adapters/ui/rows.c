@@ -83,13 +83,16 @@ static bool make_room(struct rows *r)
 const struct strbuf *rows_keep(struct rows *r, const char *ns, const char *name,
                                struct strbuf *json, int64_t until_ms)
 {
-    struct row_text t = {strdup(ns), strdup(name), *json, until_ms};
+    /* A copy, because the buffer may be eight times as large as its text. */
+    struct strbuf exact = {
+        .data = strdup(strbuf_str(json)), .len = json->len, .cap = json->len + 1};
+    struct row_text t = {strdup(ns), strdup(name), exact, until_ms};
     size_t place;
 
-    *json = (struct strbuf)STRBUF_INIT;
+    strbuf_release(json);
     r->computed++;
     rows_forget(r, ns, name, strlen(name));
-    if (!t.ns || !t.name || !make_room(r)) {
+    if (!t.ns || !t.name || !t.json.data || !make_room(r)) {
         release(&t);
         return NULL;
     }
