@@ -12,17 +12,19 @@
 
 #include "engine/units.h"
 
-/* Where a deviation applies, which is also who takes its name: every verb takes those of
- * decisions, `operator` and `render` take all. */
+/*
+ * Where a deviation applies. Every verb accepts the names of IN_DECISIONS; `operator` and `render`
+ * accept all.
+ */
 enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
 
 /*
- * X(what Coalmine does, where, the name that users type, what Flagger does, what Coalmine does).
- * Names of routes say what Flagger does; they are as old as the option and stay.
+ * X(enumerator, where it applies, the name that users type, what Flagger does, what Coalmine does).
+ * The names of route deviations describe Flagger's behaviour, and stay because users type them.
  */
 /* clang-format off */
 #define DEVIATIONS(X) \
-    /* what the engine decides; Flagger's behaviour by its number in the list of quirks, docs/engine/semantics.md */ \
+    /* decisions of the engine; the numbers are those of the quirks in docs/engine/semantics.md */ \
     X(DEADLINE_ALERT,                IN_DECISIONS, "deadline-alert",                "Q01", "a canary past its progress deadline is reported and alerted") \
     X(ROLLBACK_WHILE_WAITING,        IN_DECISIONS, "rollback-while-waiting",        "Q02", "rollback hooks are asked in phase Waiting") \
     X(KEEP_REVISION,                 IN_DECISIONS, "keep-revision",                 "Q04", "a new revision is recorded only when its rollout starts") \
@@ -319,7 +321,7 @@ enum deviation {
 #undef DEVIATION_ID
         DEVIATION_COUNT
 };
-/* Those of decisions stand first, so that a loop can end behind them. */
+/* The deviations of decisions come first, so that a loop can stop after them. */
 #define DEVIATION_IS_DECISION(id, place, name, flagger, ours) +((place) == IN_DECISIONS)
 enum { DECISION_COUNT = 0 DEVIATIONS(DEVIATION_IS_DECISION) };
 #undef DEVIATION_IS_DECISION
@@ -327,7 +329,7 @@ enum { DECISION_COUNT = 0 DEVIATIONS(DEVIATION_IS_DECISION) };
 struct deviation_text {
     const char *name;
     enum deviation_place place;
-    const char *flagger, *ours; /* what each of the two does */
+    const char *flagger, *ours; /* what Flagger and Coalmine do */
 };
 extern const struct deviation_text deviation_texts[DEVIATION_COUNT];
 
@@ -360,7 +362,7 @@ static inline struct deviations deviations_without(struct deviations set, enum d
     return set;
 }
 
-/* The question that all code asks; `who` points to any struct that has a member `deviations`. */
+/* Is this deviation on? `who` points to any struct with a member `deviations`. */
 #define deviates(who, ID) deviations_have(&(who)->deviations, DEV_##ID)
 
 #define DEVIATIONS_NONE ((struct deviations){{0}})
@@ -370,9 +372,12 @@ static inline struct deviations deviations_without(struct deviations set, enum d
                                           : ((uint64_t)1 << DEVIATION_COUNT % 64) - 1)
 #define DEVIATIONS_ALL                                                                             \
     ((struct deviations){{DEVIATIONS_IN_WORD(0), DEVIATIONS_IN_WORD(1), DEVIATIONS_IN_WORD(2)}})
-/* Flagger meets no revisions but its own: whoever comes from there starts no rollout either. */
+/*
+ * This profile keeps adopt-at-rest. Flagger only meets its own revisions, so taking over from it
+ * must start no rollout.
+ */
 #define PROFILE_FLAGGER_1_44 deviations_with(DEVIATIONS_NONE, DEV_ADOPT_AT_REST)
-/* Teams share their metric templates and chats: refusing that is for those who ask for it. */
+/* own-namespace is off by default, because teams share their metric templates and chats. */
 #define PROFILE_DEFAULT deviations_without(DEVIATIONS_ALL, DEV_OWN_NAMESPACE)
 
 /* `set` with all of `more` and then without any of `less`. */

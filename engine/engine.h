@@ -25,58 +25,61 @@
 
 enum ask_kind {
     ASK_NONE, /* nothing new: the answer was late or repeated */
-    ASK_DONE, /* the tick has ended; rollout.stored is what stands */
+    ASK_DONE, /* the tick has ended; rollout.stored is the current status */
     /* set-up */
-    ASK_LOAD,      /* read the Canary; answer.status = its status, NULL = as the engine knows it */
+    ASK_LOAD, /* read the Canary; answer.status is its status, or NULL if that has not changed */
     ASK_SERVICES,  /* discover label and ports; create the -primary and -canary services */
     ASK_PROVIDERS, /* are the metric providers available? */
-    ASK_PRIMARY_INIT,   /* create the primary if absent; while initialising (unless skipAnalysis) it
-                           must be ready */
+    /* create the primary if absent; while initialising (unless skipAnalysis) it must be ready */
+    ASK_PRIMARY_INIT,
     ASK_SCALER_PRIMARY, /* ask.flag: initialising; create or update the primary's autoscaler */
     ASK_SCALER_PAUSE,
     ASK_SCALER_RESUME,    /* the target's autoscaler */
     ASK_APEX,             /* the apex service selects the primary */
     ASK_ROUTES_RECONCILE, /* create or repair the routing object, weights kept */
     /* facts */
-    ASK_TARGET,        /* answer.target = revision of the target now */
-    ASK_CONFIGS,       /* answer.configs = revision of its tracked configs now */
-    ASK_PRIMARY_READY, /* answers as ASK_CANARY_READY, and answer.promoted; with ask.flag one pod
-                          that serves is enough */
-    ASK_CANARY_READY,  /* OK, RETRY (not yet) or FAILED (deadline exceeded), with text */
-    ASK_ROUTES_GET,    /* answer.primary, .canary, .mirrored */
-    ASK_HOOK,          /* call hook ask.index with payload phase ask.phase */
-    ASK_METRICS_OPEN,  /* before a metric pass with its own server or Knative: FAILED with cause and
-                          text */
-    ASK_METRIC,        /* evaluate metric ask.index as ask.metric */
+    ASK_TARGET,  /* answer.target = revision of the target now */
+    ASK_CONFIGS, /* answer.configs = revision of its tracked configs now */
+    /* Like ASK_CANARY_READY, plus answer.promoted. With ask.flag, one serving pod is enough. */
+    ASK_PRIMARY_READY,
+    ASK_CANARY_READY, /* OK, RETRY (not yet) or FAILED (deadline exceeded), with text */
+    ASK_ROUTES_GET,   /* answer.primary, .canary, .mirrored */
+    ASK_HOOK,         /* call hook ask.index with payload phase ask.phase */
+    /* before a metric pass with its own server or Knative; FAILED has cause and text */
+    ASK_METRICS_OPEN,
+    ASK_METRIC, /* evaluate metric ask.index as ask.metric */
     /* effects */
-    ASK_ROUTES_SET, /* ask.primary, .canary, .mirror; may renew session cookies, saved by the next
-                       save; users who return wait for their pods (engine/enough_pods.h) */
+    /*
+     * Write ask.primary, .canary and .flag (mirror). This may renew session cookies, which the next
+     * save stores. Returning users first wait for the primary's pods (engine/enough_pods.h).
+     */
+    ASK_ROUTES_SET,
     ASK_SCALE_UP,
     ASK_SCALE_ZERO,    /* the canary workload */
     ASK_PROMOTE,       /* copy the target's spec and tracked configs to the primary */
     ASK_SAVE,          /* write the status: ask.save; SYNC answers .target and .configs as stored */
-    ASK_REVERT_TARGET, /* finalizer: bring the original workload back */
-    ASK_REVERT_ROUTER, /* finalizer: services, then mesh, as they were */
+    ASK_REVERT_TARGET, /* finalizer: restore the original workload */
+    ASK_REVERT_ROUTER, /* finalizer: restore the Services, then the routes */
     ASK_FINALIZER_REMOVE,
-    /* default profile: make or renew the session cookies for the routes that come next
-       (ask.primary, .canary, .flag) and store them in the status, so that a crash loses no user's
-       session */
+    /*
+     * Default profile: make or renew the session cookies for the next routes (ask.primary, .canary,
+     * .flag). Store them in the status first, so that a crash loses no user's session.
+     */
     ASK_COOKIES,
-    ASK_OTHERS, /* ask.index: enum fleet_question; only where rollout.company says there are others
-                 */
+    ASK_OTHERS, /* ask.index: enum fleet_question; only if rollout.company has others */
     ASK_KIND_COUNT
 };
 const char *ask_kind_name(enum ask_kind kind);
 
-/* What a rollout asks of the others (engine/fleet.h). OK is yes, and RETRY not yet. */
+/* What a rollout asks of the others (engine/fleet.h). OK means yes, and RETRY means not yet. */
 enum fleet_question {
     QUESTION_TURN,  /* is it my turn? ask.flag: this is a revert */
     QUESTION_START, /* may a member start now? */
-    /* Have all passed my step? NO_VALUE: all had, and one is checking again. FAILED: go back. */
+    /* Have all passed my step? NO_VALUE: yes, but one is checking again. FAILED: roll back. */
     QUESTION_MOVE,
-    QUESTION_NEWS,     /* the same at the top of a tick; RETRY only if I have passed or am ahead */
+    QUESTION_NEWS,     /* the same as a tick begins; RETRY only if I have passed or am ahead */
     QUESTION_ALL_BACK, /* is the group's rollback over? */
-    QUESTION_REJOIN,   /* I was taken back: does the group try again? */
+    QUESTION_REJOIN,   /* another member's fault rolled me back; does the group try again? */
 };
 
 enum metric_ask { METRIC_RATE, METRIC_DURATION, METRIC_INLINE, METRIC_TEMPLATE };
@@ -96,14 +99,14 @@ struct ask {
 
 enum outcome {
     OUTCOME_OK,       /* done; for a gate: approved; for readiness: ready */
-    OUTCOME_RETRY,    /* not now: retriable error, gate refused */
-    OUTCOME_FAILED,   /* for good */
+    OUTCOME_RETRY,    /* not now: a retriable error, or a closed gate */
+    OUTCOME_FAILED,   /* failed for good */
     OUTCOME_NO_VALUE, /* metrics: no values found */
     OUTCOME_UNREAD,   /* the cluster could not be read: the tick ends, and decides nothing */
     /*
-     * The driver gave the ask up for a reason of its own: a person's command is waiting, or it
-     * lacks memory. That says nothing about what was asked: the tick ends, and another one asks
-     * again. Where the tick cannot end (see rollout_yields) it counts as OUTCOME_FAILED.
+     * The driver gave up the ask for its own reason: a person's command is waiting, or memory is
+     * out. The tick ends without a decision, and a later tick asks again. If the tick must not end
+     * here (see rollout_yields), this counts as OUTCOME_FAILED.
      */
     OUTCOME_GIVEN_UP,
 };
@@ -125,21 +128,25 @@ struct answer {
     uint8_t outcome; /* enum outcome; any other value counts as OUTCOME_FAILED */
     uint8_t cause;   /* enum metric_cause */
     bool mirrored;
-    /* ASK_CANARY_READY: none are wanted, which Flagger counts as ready; or, not ready, there is no
-     * target. ASK_SERVICES, failed: there is no target. */
+    /*
+     * ASK_CANARY_READY, OK: the canary is scaled to zero, which Flagger counts as ready.
+     * ASK_CANARY_READY or ASK_SERVICES, not OK: the target does not exist.
+     */
     bool no_pods;
-    bool promoted; /* ASK_PRIMARY_READY: the primary is what is being analysed already */
-    /* ASK_PRIMARY_READY, ASK_CANARY_READY: enum ready_pods, whatever the outcome is. */
+    bool promoted; /* ASK_PRIMARY_READY: the primary already runs the analysed revision */
+    /* ASK_PRIMARY_READY, ASK_CANARY_READY: enum ready_pods, for every outcome. */
     uint8_t ready_pods;
     uint8_t lack;   /* ASK_CANARY_READY, not ready: enum pods_lack */
-    bool forbidden; /* OUTCOME_UNREAD, a failed ASK_SAVE: the API server is there, and refuses */
+    bool forbidden; /* OUTCOME_UNREAD or a failed ASK_SAVE: the API server answered, and refused */
     int32_t primary, canary;
     double value; /* metric: rate in percent, duration in milliseconds, else as queried */
-    /* Metric: the window that the value covers, in wall time, for those who ask why. The engine
-     * leaves it alone; 0 = unknown. */
+    /*
+     * Metric: the window that the value covers, in wall time; 0 = unknown. Only explanations use
+     * it, the engine does not.
+     */
     int64_t measured_from_ms, measured_to_ms;
     revision_t target, configs;
-    const char *text; /* error text, NULL = "" ; referred to by the notes of this step */
+    const char *text; /* error text, or NULL; the notes of this step point to it */
     uint32_t text_len;
     const char
         *subject; /* CAUSE_TEMPLATE_SECRET, _PROVIDER: the secret's name, the provider's type */
@@ -158,21 +165,19 @@ struct step {
 };
 
 /*
- * TICK_ANALYSIS moves the rollout on, and obeys a command.
+ * TICK_ANALYSIS moves the rollout on, and obeys a command. The driver begins one per interval.
  *
- * TICK_COMMAND comes between two of them: it does what a person has asked for, and no more.
+ * TICK_UNCHECKED replaces TICK_ANALYSIS when the driver knows that no check is possible: the spec
+ * cannot be run, a metric source lacks credentials, or an object is refused. Pass the last spec
+ * that could be run. The tick obeys commands and counts as one without a complete check. After
+ * spec_unjudged_checks() such ticks, users go back to the primary. So begin one whenever a release
+ * is under way and nothing else can be done. Begin none while the API server is unreachable,
+ * because that time does not count.
  *
- * TICK_GROUP comes between them, too: it follows the rollout's group, and checks nothing.
- *
- * TICK_UNCHECKED stands in for TICK_ANALYSIS, at the same interval, when the driver knows that no
- * check can be made: the spec cannot be run, a metric source lacks its credentials, an object is
- * refused. Give it the last spec that could be run. It obeys commands, and counts as a tick without
- * a complete check. After as many of them as spec_unjudged_checks() says, users go back to the
- * primary. So begin one whenever nothing else can be done for a release under way. Begin none while
- * the API server cannot be reached: that time does not count.
- *
- * TICK_MEND comes between two of them, when somebody else has changed a Service or a route. It
- * puts them right, and does not move the analysis on.
+ * Three kinds run between those ticks, and do not move the analysis on:
+ *   TICK_COMMAND  carries out a person's command.
+ *   TICK_GROUP    follows the rollout's group.
+ *   TICK_MEND     repairs a Service or a route that somebody else has changed.
  *
  * TICK_FINALIZE runs the finalizer of a deleted Canary (revertOnDeletion).
  */
@@ -192,28 +197,27 @@ void rollout_init(struct rollout *r);
 /* Take over a status (operator start, resumed scenario) and its memory. Ends any tick under way. */
 void rollout_load(struct rollout *r, const struct status *status, uint32_t memory);
 /*
- * A person's command, acted on in the next tick: promote now, abort, retry a failed revision,
- * pause, resume. A later command replaces an earlier one. r->command is COMMAND_NONE again when it
- * was obeyed, and that is stored, or refused with EVENT_COMMAND_REFUSED.
+ * Queue a person's command for the next tick. A later command replaces an earlier one. r->command
+ * returns to COMMAND_NONE once the result is stored, or after EVENT_COMMAND_REFUSED.
  */
 void rollout_command(struct rollout *r, enum command command);
 /*
- * Drop that command between two ticks, because it meant another release. Only the driver knows what
- * the person saw. `out` has the Event, and no ask.
+ * Refuse the queued command between two ticks, because it meant another release. Only the driver
+ * knows which release the person saw. `out` gets the Event and no ask.
  */
 void rollout_refuse(struct rollout *r, struct step *out);
-/* A release that takes the place of one that waits cannot be promoted by hand for so long. */
+/* A release that replaces a waiting one cannot be promoted by hand for this long. */
 #define UNSEEN_MS 5000
-/* May the open ask be given up? Not where the tick has done what only its end makes whole. */
+/* May the driver give up the open ask? Not if the tick has begun something that it must finish. */
 bool rollout_yields(const struct rollout *r);
-/* Does the open ask take users out of harm's way? Then the driver lets nothing slow come first. */
+/* Does the open ask move users away from harm? Then the driver must let nothing slow delay it. */
 bool rollout_is_urgent(const struct rollout *r);
-/* Does the canary serve in place of a primary without pods? Then an A/B test lets everybody in. */
+/* Does the canary serve in place of a primary without pods? Then an A/B route takes all users. */
 bool rollout_carries(const struct rollout *r);
 
 /*
- * Begin a tick. `now_ms` earlier than the last one is taken as no time passed. A tick under way is
- * given up: its open ask is dead.
+ * Begin a tick. If `now_ms` is earlier than the last one, no time has passed. A tick under way is
+ * given up, and an answer to its open ask is ignored.
  */
 void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kind, ms_t now_ms,
                   struct step *out);
@@ -222,20 +226,20 @@ void engine_answer(struct rollout *r, const struct spec *spec, const struct answ
                    struct step *out);
 
 /*
- * The status that `save` makes of `status` (the same field changes, applied again after a conflict
- * too). `target`, `configs` count for SYNC. Source: docs/engine/semantics.md §1.2, §1.4.
+ * Apply `save` to `status`. After a conflict, apply the same save to the newer status. Only SYNC
+ * uses `target` and `configs`. Source: docs/engine/semantics.md §1.2, §1.4.
  */
 void status_apply(struct status *status, const struct save *save, const struct spec *spec,
                   revision_t target, revision_t configs, ms_t now_ms);
-/* The open save has been answered: r->stored and r->memory are what stands now. */
+/* Take the answer to the open save: on success, update r->stored and r->memory. */
 void rollout_saved(struct rollout *r, const struct spec *spec, const struct answer *answer);
 /* Does the open save end a release whose commit should be reverted in Git? */
 bool rollout_wants_git_revert(const struct rollout *r, const struct spec *spec);
-/* The routes that were asked for are written: a step that they show counts as told. */
+/* Note that the requested routes are written, so that their step is not announced a second time. */
 void rollout_routed(struct rollout *r, const struct spec *spec);
-/* The canary's share as a number that grows: 0, 1 = mirrored, then twice its weight. */
+/* The canary's share as an ordered number: 0 = none, 1 = mirrored, else twice its weight. */
 uint8_t routed_share(int32_t canary, bool mirrored);
-/* Status and message of the Promoted condition of a phase. */
+/* The status of the Promoted condition in a phase. */
 enum condition_status condition_of(enum phase phase);
 const char *condition_status_name(enum condition_status s); /* "True", "False", "Unknown", "" */
 /* 0 Progressing, 2 Failed, 1 anything else: the value of flagger_canary_status. */

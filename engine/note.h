@@ -1,6 +1,6 @@
 /*
- * engine/note.h — what the engine has to say: codes with arguments. Rendering is separate
- * (engine/render.h), so that a million simulated rollouts format no string.
+ * engine/note.h — what the engine reports, as codes with arguments. engine/render.h turns them into
+ * text, so that a million simulated rollouts format no string.
  */
 #ifndef COALMINE_ENGINE_NOTE_H
 #define COALMINE_ENGINE_NOTE_H
@@ -75,7 +75,7 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(M_KNATIVE, E) \
     X(TERMINATING, N) \
     X(TERMINATED, N) \
-    /* of the default profile and of people's commands */ \
+    /* events of the default profile and of people's commands */ \
     X(REVERTED, N) \
     X(HELD_ON_CANARY, W) \
     X(NO_STEPS, W) \
@@ -93,7 +93,7 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(RB_UNJUDGED, W) \
     X(RB_REFUSED, W) \
     X(CORRECTED, W) \
-    /* of annotations */ \
+    /* events of annotations */ \
     X(STAY, N) \
     X(WATCH, N) \
     X(RB_WATCH, W) \
@@ -105,7 +105,7 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(WINDOW_NONE, W) \
     X(CONFIGS_WAIT, W) \
     X(LOWERED, N) \
-    X(TURN_WAIT, N) /* before GROUP_WAIT, whose text would match this one too */ \
+    X(TURN_WAIT, N) /* must precede GROUP_WAIT, whose text would also match this one */ \
     X(GROUP_WAIT, N) \
     X(GROUP_REJOIN, N) \
     X(RB_GROUP, W) \
@@ -174,7 +174,7 @@ enum refusal {
     REFUSED_SUSPENDED,  /* spec.suspend stops everything */
     REFUSED_ROLLBACK,   /* a rollback is under way */
     REFUSED_PROMOTED,   /* the primary is the new revision already */
-    REFUSED_CHANGED,    /* the target is not what the command was about any more */
+    REFUSED_CHANGED,    /* the target has changed since the command was given */
     REFUSED_AT_REST,    /* no rollout begins while it is paused */
 };
 

@@ -32,8 +32,10 @@ bool phase_find(const char *name, size_t len, enum phase *ret_phase);
 /* status of the one condition, type Promoted */
 enum condition_status { CONDITION_NONE, CONDITION_TRUE, CONDITION_FALSE, CONDITION_UNKNOWN };
 
-/* The Canary's status. Texts (hashes, configs, cookies) stay with the driver; here are their
- * hashes. */
+/*
+ * The Canary's status. The driver keeps the texts (revisions, configs, cookies); the engine sees
+ * only their hashes.
+ */
 struct status {
     int32_t failed_checks;
     int32_t canary_weight;
@@ -59,8 +61,9 @@ enum save_op {
 };
 
 /*
- * What SYNC records as lastAppliedSpec, with the tracked configs: the target as it is by then; or,
- * where an end is of what was analysed, that, so that a release in between is seen as one.
+ * What SYNC records as lastAppliedSpec and trackedConfigs. RECORD_TARGET takes the target as it is
+ * at the save. The other two keep a known revision, so that a push during the tick is still
+ * detected as a new release.
  */
 enum save_record { RECORD_TARGET, RECORD_APPLIED, RECORD_PROMOTED };
 
@@ -69,10 +72,12 @@ struct save {
     uint8_t op;     /* enum save_op */
     uint8_t phase;  /* SYNC, PHASE */
     uint8_t record; /* SYNC: enum save_record */
-    /* SYNC: all; PHASE(WaitingPromotion): iterations, weight; PHASE(Promoting): weight, if not 0;
-     * else the one field */
+    /*
+     * SYNC writes all three. PHASE writes iterations (WaitingPromotion), and weight if it is not 0.
+     * The other ops write the field that they name.
+     */
     int32_t weight, failed_checks, iterations;
-    uint32_t memory; /* to be written with it (default profile) */
+    uint32_t memory; /* written together with the status (default profile) */
 };
 
 /*
@@ -82,31 +87,39 @@ struct save {
 enum memory_flag {
     MEMORY_THRESHOLD_ALERTED = 1 << 0,
     MEMORY_PROMOTION_ALERTED = 1 << 1,
-    /* With only-forward, that alert takes the bit of the threshold, and this one says that the copy
-     * to the primary may have been made (engine/gates_forward.c). */
+    /*
+     * With only-forward, this bit says that the copy to the primary may have been made
+     * (engine/gates_forward.c). The promotion's alert then uses MEMORY_THRESHOLD_ALERTED.
+     */
     MEMORY_PROMOTION_DUE = MEMORY_PROMOTION_ALERTED,
     MEMORY_DEADLINE_ALERTED = 1 << 2,
     MEMORY_PROMOTION_CONFIRMED = 1 << 3, /* confirm-promotion has passed for this promotion */
     MEMORY_MIRROR_TRIED = 1 << 4,        /* the mirror step was made, whatever the router reports */
-    MEMORY_PRIMARY_LOST = 1 << 5,        /* a promotion failed: the canary holds the traffic */
+    MEMORY_PRIMARY_LOST = 1 << 5,        /* a promotion failed, so the canary holds the traffic */
     MEMORY_PAUSED = 1 << 6,              /* by a person */
     MEMORY_ABORTED = 1 << 7,             /* a person has ended the last rollout */
-    /* At rest, where no alert needs the bit: an Event has said that edited configs wait. */
+    /* An Event has said that edited configs wait. Set only at rest, where the alert bit is free. */
     MEMORY_CONFIGS_WAIT = MEMORY_THRESHOLD_ALERTED,
     MEMORY_ROLLING_BACK = 1 << 8, /* a rollback has begun and is not yet stored */
-    MEMORY_RETRYING = 1 << 9,     /* what waits is a failed revision that a person wants again */
+    MEMORY_RETRYING = 1 << 9,     /* a person has asked to retry the failed revision */
     MEMORY_CARRIES = 1 << 10,     /* the canary has all users while the primary has no pods */
-    /* Failed: only for lack of measurements, so it is tried again. Under way: this is that try. */
+    /*
+     * In phase Failed: the release lacked measurements, and will be tried again. Under way: this is
+     * that second try.
+     */
     MEMORY_UNMEASURED = 1 << 11,
     /* The primary runs a version that never succeeded. Kept until one does. */
     MEMORY_PRIMARY_AHEAD = 1 << 12,
-    /* Why a release may not start yet: one bit for each reason, and all of them. */
+    /* The reasons why a release may not start yet. MEMORY_WAITS has all of them. */
     MEMORY_WAITS_WINDOW = 1 << 15,
-    /* In phase Waiting, for its turn. Later for its group: to be promoted, or to be tried again. */
+    /*
+     * In phase Waiting the release waits for its turn. In later phases it waits for its group, to
+     * be promoted or to be tried again.
+     */
     MEMORY_WAITS_OTHERS = 1 << 14,
     MEMORY_WAITS = MEMORY_WAITS_WINDOW | MEMORY_WAITS_OTHERS,
     MEMORY_GROUP_FAILED = 1 << 13, /* kept until all members of its group are back */
-    MEMORY_TAKEN_BACK = MEMORY_GROUP_FAILED | MEMORY_WAITS_OTHERS, /* for another member's fault */
+    MEMORY_TAKEN_BACK = MEMORY_GROUP_FAILED | MEMORY_WAITS_OTHERS, /* by another member's fault */
     /* The upper half counts the checks in a row that could not read a metric source. */
     MEMORY_UNREAD_ONE = 1 << 16,
 };
@@ -131,22 +144,22 @@ enum command {
 };
 const char *command_name(enum command c);
 
-/* Does a side take requests? Users are moved by what is known only. */
+/* Does a side have pods that take requests? PODS_UNKNOWN is never a reason to move users. */
 enum ready_pods { PODS_UNKNOWN, PODS_NONE, PODS_SOME };
 
 /* Why does a side that is not ready lack pods? */
 enum pods_lack {
-    LACK_ROLLING,  /* its pods are being replaced, which has a deadline of its own; or unknown */
-    LACK_STANDING, /* nothing replaces them: they are lost, find no room, or it is paused */
-    LACK_GROWING,  /* all that served still do, and more have been wanted for GROWTH_WAIT_MS */
+    LACK_ROLLING,  /* unknown, or a rolling update, which has its own deadline */
+    LACK_STANDING, /* the pods are lost or unschedulable, or the workload is paused */
+    LACK_GROWING,  /* no pod is lost, but added pods have been missing for GROWTH_WAIT_MS */
 };
 /* Pods that an autoscaler adds usually come soon, so a release waits this long for them. */
 #define GROWTH_WAIT_MS 600000
 
-/* What a tick has yet to do, wherever it ends: bits. */
+/* What a tick still has to do if it ends early (engine/gates_guard.c). Each is a bit. */
 enum duty { DUTY_USERS = 1 << 0, DUTY_SWITCH = 1 << 1 };
 
-/* Why the check of this tick is not complete, though no metric has failed: bits. */
+/* Why this tick's check is incomplete although no metric has failed. Each is a bit. */
 enum check_gap { GAP_UNREAD = 1 << 0, GAP_FEW_REQUESTS = 1 << 1 };
 
 /* Bounded sums of one judged metric. */
@@ -163,7 +176,7 @@ struct judge_state {
 #define VERSIONS_MAX 4
 struct promoted_version {
     revision_t target, configs; /* target 0 = no version */
-    ms_t replaced_ms;           /* when the next one was promoted, or a revert to it was found */
+    ms_t replaced_ms; /* when the next version was promoted, or a revert to this one was detected */
 };
 
 /* Where a member of a group is within its step. */
@@ -171,12 +184,12 @@ enum group_stage {
     STAGE_CHECKING,
     STAGE_PASSED,     /* it waits for the others */
     STAGE_RECHECKING, /* it had passed, and this tick checks it again */
-    STAGE_MOVING,     /* the group has let it go */
+    STAGE_MOVING,     /* the group has allowed its next step */
     STAGE_RECALLED,   /* it was ready for the promotion when the last process ended */
     STAGE_AHEAD,      /* another member is more than one step behind it */
 };
 
-/* A rollout among others (engine/gates_others.c). All zero for one that is alone. */
+/* A rollout's state in its group or queue (engine/gates_others.c). All zero if it has neither. */
 struct company {
     bool in_group, takes_turns; /* set by fleet_tick_begins() */
     bool at_gate;               /* its last tick ended at a closed gate */
@@ -185,32 +198,33 @@ struct company {
     /* The tick under way. */
     uint8_t asked;   /* a bit for each enum fleet_question */
     uint8_t resume;  /* the row to which the detour returns */
-    bool has_waited; /* the tick before waited at the same step */
-    /* For the fleet alone, which keeps members within one step. No tick decides by them. */
-    uint8_t weight;       /* that the routes had when they were last read or written */
-    bool counted;         /* a tick of this process has set what follows */
-    bool climbs;          /* it has steps left to take, and has taken `steps_least` */
-    uint16_t steps_least; /* routes and status differ after a crash: the lesser of the two ... */
-    uint16_t steps_most;  /* ... and the greater; 0 if it cannot give its users back */
+    bool has_waited; /* the previous tick waited at the same step */
+    /* Only the fleet reads these, to keep members within one step of each other. */
+    uint8_t weight;       /* the canary's weight when the routes were last read or written */
+    bool counted;         /* a tick of this process has set the fields below */
+    bool climbs;          /* the member has steps left to take */
+    uint16_t steps_least; /* steps taken by routes or status, whichever is less after a crash */
+    uint16_t steps_most;  /* the greater of the two; 0 if it cannot give its users back */
 };
 
 struct rollout {
     struct status stored; /* as last saved, or as last loaded */
-    struct promoted_version versions[VERSIONS_MAX]; /* newest first; the driver keeps them, too */
+    struct promoted_version versions[VERSIONS_MAX]; /* newest first; the driver stores them too */
     uint32_t memory;      /* enum memory_flag; saved with the status */
     /*
-     * Ticks in a row that ended without a complete check while a new version was analysed. The
-     * driver keeps the number with the memory, and sets it again after rollout_load(). The second
-     * is what it has kept.
+     * `unjudged` counts the ticks in a row that ended without a complete check during an analysis.
+     * The driver stores it with the memory, and sets it again after rollout_load(). `unjudged_kept`
+     * is the stored value.
      */
     uint16_t unjudged, unjudged_kept;
-    int32_t failed_unsaved; /* failed checks, if the status lacks the last one; else 0 */
+    int32_t failed_unsaved; /* the failed checks, if their last save was lost; else 0 */
     uint8_t command; /* enum command waiting for the next tick */
     struct company company;
 
     /* The tick under way. */
     uint8_t gate;         /* row of the table that asked */
-    uint8_t stopped_at;   /* the row that asked last in the tick before */
+    /* the last row that asked in a counted tick; it explains an unjudged rollback */
+    uint8_t stopped_at;
     uint8_t duties;       /* enum duty */
     uint8_t gaps;         /* enum check_gap */
     uint8_t after;        /* what follows the post-rollout hooks */
@@ -219,22 +233,22 @@ struct rollout {
     uint32_t facts;       /* which rows of the table apply */
     uint32_t cursor;      /* index of the hook or metric being asked */
     int32_t iterations;   /* analysis.iterations of this tick */
-    struct status status; /* "st": as read at the start of the tick; most writes leave it alone */
+    struct status status; /* as read at the start of the tick; most saves do not change it */
     struct save saving;   /* the open save */
     int32_t primary, canary; /* weights of the routes as read in this tick */
     int32_t next_primary, next_canary;
     bool mirrored;
-    bool observed;        /* this tick observes the duration histogram when it ends */
-    bool primary_ready;   /* asked and ready in this tick */
-    uint8_t primary_pods; /* enum ready_pods of that answer */
-    bool primary_late;    /* ... which is past its deadline: it will not come back by itself */
-    bool primary_is_new;  /* ... which runs the revision of this release already */
+    bool observed;        /* this tick adds to the duration histogram when it ends */
+    bool primary_ready;   /* the primary was seen ready in this tick */
+    uint8_t primary_pods; /* enum ready_pods, as seen in this tick */
+    bool primary_late;    /* the primary is past its deadline, and will not recover by itself */
+    bool primary_is_new;  /* the primary already runs the revision of this release */
     bool reverted;        /* the target went back to the promoted revision */
     bool match;           /* analysis.match counts in this tick */
-    bool canary_short;    /* some of the canary's pods serve, not all: it takes no step */
-    bool confirmed;       /* confirm-promotion said yes in the tick before */
+    bool canary_short;    /* only some of the canary's pods serve, so it takes no step */
+    bool confirmed;       /* confirm-promotion said yes in the previous tick */
     bool next_mirrored;
-    uint8_t routed; /* the canary's share that was told of, see routed_share (tell-first) */
+    uint8_t routed; /* the last share that was announced, see routed_share (tell-first) */
     ms_t now_ms, began_ms;
     revision_t target, configs_now; /* as read in this tick */
     uint64_t ticks;

@@ -1,11 +1,9 @@
 /*
- * engine/spec.h — a Canary as the engine reads it: typed, checked, defaults already applied,
- * immutable.
+ * engine/spec.h — a Canary as the engine reads it: typed, checked and immutable.
  *
- * Made by adapters/manifest from a Canary object; shared by pointer between any number of rollouts.
- * All pointers belong to the maker and outlive the spec. Source: flagger.app/v1beta1 Canary; the
- * defaults and clamps of docs/engine/semantics.md §2 are the maker's duty where a comment here says
- * "effective".
+ * adapters/manifest makes it from a flagger.app/v1beta1 Canary, and owns what its pointers refer
+ * to. Any number of rollouts can share one spec. A field marked "effective" has the defaults and
+ * limits of docs/engine/semantics.md §2 applied.
  */
 #ifndef COALMINE_ENGINE_SPEC_H
 #define COALMINE_ENGINE_SPEC_H
@@ -62,19 +60,19 @@ enum judge_kind {
 struct judge_spec {
     enum judge_kind kind;
     uint32_t k, n;        /* CONSECUTIVE: k in a row fail; K_OF_N: k of the last n (n <= 64) */
-    uint64_t min_samples; /* requests of the canary needed for a verdict; 0 = none; fewer: wait */
+    uint64_t min_samples; /* the judge waits until the canary has had this many requests; 0 = any */
     double alpha;         /* ANYTIME, MANN_WHITNEY: false alarm probability */
     double kappa;         /* ANYTIME: prior weight, 10 */
     double tolerance;     /* MANN_WHITNEY: allowed relative shift */
     double critical;      /* MANN_WHITNEY: the normal quantile of 1 - alpha */
-    bool low_is_bad;      /* MANN_WHITNEY: of a metric that falls when things get worse */
+    bool low_is_bad;      /* MANN_WHITNEY: the metric falls when things get worse */
     /* The rest is 0 without strict-judges. */
-    bool has_bound; /* the Canary's own, on the side on which things get worse */
+    bool has_bound; /* the Canary sets a bound on the bad side */
     double bound;
     bool is_success_rate;
-    uint32_t patience;    /* MANN_WHITNEY: looks in a row that may wait on suspicion */
-    double metric_alpha;  /* this metric's part of alpha */
-    double look_critical; /* MANN_WHITNEY: as `critical`, for one look's part of that */
+    uint32_t patience;    /* MANN_WHITNEY: how many suspicious looks in a row may wait */
+    double metric_alpha;  /* this metric's share of alpha */
+    double look_critical; /* MANN_WHITNEY: like `critical`, for one look's share of metric_alpha */
 };
 
 struct metric_spec {
@@ -89,13 +87,14 @@ struct metric_spec {
     double threshold;             /* the deprecated single threshold, 0 when absent */
     const struct pair *variables; /* templateVariables, sorted by name */
     uint32_t variable_count;
-    bool observe_only; /* it is asked and judged, and never fails a check */
+    bool observe_only; /* the metric is queried and judged, but never fails a check */
     struct judge_spec judge;
-    /* Queries that feed it, NULL = those that follow from the metric: requests and errors of a
-     * side in the window, and the primary's value. */
+    /*
+     * Queries for the judge: a side's requests and errors in the window, and the primary's value.
+     * NULL = derive the query from the metric.
+     */
     const char *judge_requests, *judge_errors, *judge_primary;
-    uint8_t
-        checks; /* metric_checks_of() of this metric, or 0: it is then worked out at each look */
+    uint8_t checks; /* cache of metric_checks_of(); 0 = compute it each time */
 };
 
 enum alert_severity { ALERT_INFO, ALERT_WARN, ALERT_ERROR };
@@ -107,11 +106,13 @@ struct alert_spec {
 };
 
 struct analysis_spec {
-    bool present;      /* spec.analysis, or the alias where it counts */
+    bool present;      /* spec.analysis is there, or its old name canaryAnalysis counts */
     ms_t interval_ms;  /* effective: 60 s default, at least 10 s */
     int32_t threshold; /* effective: at least 1 */
-    /* The check in a row that ends a rollout when it cannot read a metric source either; 0 = the
-     * one at the progress deadline. It never comes before the threshold. */
+    /*
+     * The rollout ends after this many checks in a row that cannot read a metric source. 0 = at the
+     * progress deadline. It is never less than the threshold.
+     */
     int32_t unread_checks;
     int32_t max_weight;  /* as written, 0 when absent */
     int32_t step_weight; /* as written, 0 when absent */
@@ -141,15 +142,14 @@ struct calendar;
 struct spec {
     const char *name, *ns;
     const char *target_name;
-    /* Named in queries; the target's name where the Canary gives none. */
+    /* Names for queries. Each is the target's name if the Canary gives none. */
     const char *service_name, *ingress_name, *route_name;
     const char *target_kind_name; /* spec.targetRef.kind as written: it is printed */
     enum target_kind target_kind;
     const char *provider; /* effective: spec.provider or the process default */
     const char
         *metrics_provider; /* label printed in "no values found" (docs/engine/semantics.md §7.2) */
-    const char *
-        metrics_server; /* spec.metricsServer or NULL: a client of its own is built for each pass */
+    const char *metrics_server; /* spec.metricsServer or NULL; each pass builds a client for it */
     const char *cluster_name; /* of the process, NULL or "" = none */
     bool provider_is_kubernetes, provider_is_appmesh /* prefix */, provider_is_knative;
     bool skip_analysis; /* effective: also when there is no analysis */
@@ -175,16 +175,16 @@ struct spec {
 enum strategy spec_strategy(const struct spec *s);
 const char *strategy_name(enum strategy s); /* "canary", "ab-testing", "blue-green" */
 
-/* The checks up to the one that falls at this time or behind it, when the first falls at 0. */
+/* How many checks it takes until one falls at or after `time_ms`, if the first falls at 0. */
 static inline ms_t spec_checks_until(ms_t time_ms, ms_t interval_ms)
 {
     return (time_ms + interval_ms - 1) / interval_ms + 1;
 }
-/* As analysis.unread_checks, and never 0. */
+/* The effective analysis.unread_checks; never 0. */
 int32_t spec_unread_checks(const struct spec *s);
 /*
- * How many ticks in a row may end without a complete check while users are on a new version: as
- * many as fit progressDeadlineSeconds, and never fewer than could have failed the analysis.
+ * How many ticks in a row may end without a complete check while users are on a new version. That
+ * is as many as fit into progressDeadlineSeconds, but at least enough to reach the threshold.
  */
 int32_t spec_unjudged_checks(const struct spec *s);
 int32_t spec_last_listed_weight(const struct spec *s); /* of stepWeights */
@@ -226,7 +226,7 @@ static inline unsigned metric_checks(const struct metric_spec *m)
 {
     return m->checks ? m->checks : metric_checks_of(m);
 }
-/* Its window, 0 when it has none that can be read; it is then taken as a minute. */
+/* The metric's window. 0 means that it has no valid one, and callers then assume the default. */
 #define METRIC_WINDOW_DEFAULT_MS 60000
 ms_t metric_window_ms(const struct metric_spec *m);
 /* A metric named like a built-in check. */
@@ -236,8 +236,8 @@ bool metric_is_duration(const struct metric_spec *m);
 uint32_t spec_deciding_metrics(const struct spec *s);
 
 /*
- * The bounds that a metric is held to, as the engine compares them: thresholdRange, or the
- * deprecated threshold; those of the built-in duration cut to whole milliseconds.
+ * A metric's bounds as the engine compares them: thresholdRange, or the deprecated threshold. The
+ * bounds of the built-in duration are cut to whole milliseconds.
  */
 void metric_bounds(const struct metric_spec *m, struct threshold_range *ret_bounds);
 

@@ -6,13 +6,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Milliseconds since 1970-01-01 UTC as the driver counts them; in a simulation virtual ones. */
+/* Milliseconds since 1970-01-01 UTC on the driver's clock, which is virtual in a simulation. */
 typedef int64_t ms_t;
 #define MS_NEVER INT64_MAX
 
 /*
- * A revision of the target workload, or of its tracked configs: a 64-bit hash that the driver makes
- * of the text it stores (`lastAppliedSpec`, `trackedConfigs`). Only ever compared. 0 = none.
+ * A revision of the target workload or of its tracked configs. The driver hashes the text that it
+ * stores (`lastAppliedSpec`, `trackedConfigs`), and the engine only compares hashes. 0 = none.
  */
 typedef uint64_t revision_t;
 
