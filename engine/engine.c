@@ -1,6 +1,4 @@
-/*
- * The tick as a table (engine/gates.h): which rows apply, and walking them.
- */
+/* Walk the table of engine/gates.h, from one answer to the next ask. */
 #include "engine/plant.h"
 #include "engine/walk.h"
 
@@ -33,14 +31,14 @@ enum ask_kind gate_asks(enum gate row)
     return row < GATE_COUNT ? rows[row].asks : ASK_NONE;
 }
 
-/* Rows that do nothing but ask. */
+/* The enter function of rows that only ask. */
 flow_t gate_just_ask(struct walk *w)
 {
     (void)w;
     return ASKED;
 }
 
-/* Rows that ask nothing. */
+/* The answered function of rows that never ask. */
 flow_t gate_never_answered(struct walk *w, const struct answer *a)
 {
     (void)w;
@@ -56,14 +54,14 @@ void tick_set_facts(struct walk *w)
     if (r->command != COMMAND_NONE || (r->memory & (MEMORY_PAUSED | MEMORY_ROLLING_BACK)))
         facts |= F_COMMAND;
     if ((facts & F_WAITING) && deviates(w->s, REVERT_WHILE_WAITING)) {
-        /* Waiting is watched for a revert like a phase at rest. */
+        /* Phase Waiting detects a revert in the same way as a phase at rest. */
         facts |= F_DETECT_WAITING;
         facts &= ~(uint32_t)F_IN_PROGRESS;
     }
     r->facts = facts;
 }
 
-/* The ask that the row has decided on goes out to the driver. */
+/* Complete the row's ask and give it a new id. */
 static inline void open_ask(struct walk *w, enum gate row, enum ask_kind kind)
 {
     struct rollout *r = w->r;
@@ -95,7 +93,7 @@ static void end_tick(struct walk *w)
     ask(w, ASK_DONE);
 }
 
-/* Routes with session affinity: their cookies are stored first, and asked for in their stead. */
+/* With session affinity, ASK_COOKIES comes before each ASK_ROUTES_SET. */
 static bool cookies_come_first(const struct walk *w, enum ask_kind kind)
 {
     return kind == ASK_ROUTES_SET && w->s->analysis.has_session_affinity &&
@@ -146,7 +144,7 @@ static inline void walk(struct walk *w, enum gate row, flow_t flow)
     open_ask(w, row, cookies_come_first(w, rows[row].asks) ? ASK_COOKIES : rows[row].asks);
 }
 
-/* The cookies are stored: now the routes themselves. The way back does not wait for cookies. */
+/* Write the routes once the cookies are stored. Routes back to the primary need no cookies. */
 static void cookies_answered(struct walk *w, enum gate row, const struct answer *a)
 {
     if (a->outcome == OUTCOME_OK || (w->r->next_canary == 0 && deviates(w->s, WAY_BACK)))
@@ -210,10 +208,10 @@ void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kin
     walk(&w, G_LOAD, kind == TICK_FINALIZE ? G_FINALIZE_LOAD : G_LOAD);
 }
 
-/* Not to know is neither yes nor no: the next tick begins from the top. */
+/* End the tick without a decision, because the cluster could not be read. */
 static void end_unread(struct walk *w, const struct answer *a)
 {
-    if (a->forbidden && has(w, F_COUNTED)) { /* that does not pass by itself */
+    if (a->forbidden && has(w, F_COUNTED)) { /* a refusal will not go away, so the tick counts */
         walk(w, (enum gate)w->r->gate, raw(w, a));
         return;
     }
@@ -226,9 +224,9 @@ static void end_unread(struct walk *w, const struct answer *a)
 }
 
 /*
- * What was asked before anything was changed can be asked again, and so can what changes routes or
- * pods on the way to a save: the next tick begins from what is stored, as after a crash. Not so a
- * rollback, and not the hooks after an end that is stored: their tick is the one that tells of it.
+ * An ask can be repeated if nothing was changed yet. So can a change of routes or pods before its
+ * save, because the next tick starts from the stored status, as after a crash. A rollback must not
+ * be given up. Nor must the post-rollout hooks, because no later tick would call them.
  */
 bool rollout_yields(const struct rollout *r)
 {

@@ -1,6 +1,4 @@
-/*
- * engine/facts.h — when the rows of the table apply: facts about a tick, one bit each.
- */
+/* engine/facts.h — facts about a tick, one bit each. They decide which rows of the table apply. */
 #ifndef COALMINE_ENGINE_FACTS_H
 #define COALMINE_ENGINE_FACTS_H
 
@@ -22,30 +20,30 @@ enum fact {
     F_TRACKED = 1 << 11, /* ConfigMaps and Secrets are tracked */
     F_SUSPEND = 1 << 12,
     F_COMMAND = 1 << 13,          /* a person's command, a pause or an unfinished rollback */
-    F_JUMP = 1 << 14,             /* never true: the row is reached by a jump only */
-    F_EARLY_SYNC = 1 << 15,       /* not keep-revision */
-    F_SKIP_BLIND = 1 << 16,       /* skipAnalysis without skip-waits: nothing is waited for */
+    F_JUMP = 1 << 14,             /* true only for the row that the walk has jumped to */
+    F_EARLY_SYNC = 1 << 15,       /* the deviation keep-revision is off */
+    F_SKIP_BLIND = 1 << 16,       /* skipAnalysis without skip-waits: no waiting for pods */
     F_ROLLBACK_WAITING = 1 << 17, /* rollback-while-waiting */
     F_OWN_SERVER = 1 << 18,       /* metricsServer or Knative: a client is opened for each pass */
     F_DETECT_WAITING = 1 << 19,   /* revert-while-waiting, in phase Waiting */
     F_UNCHECKED = 1 << 20,        /* TICK_UNCHECKED: the tick ends before the cluster is touched */
-    F_ROLLOUT_HOOKS = 1 << 21,    /* there are hooks of the type */
+    F_ROLLOUT_HOOKS = 1 << 21,    /* the spec has hooks of this type */
     F_ROLLBACK_HOOKS = 1 << 22,
     F_TRAFFIC_HOOKS = 1 << 23, /* confirm-traffic-increase */
     F_COMMAND_ONLY = 1 << 25,  /* TICK_COMMAND: the analysis is not moved on */
-    F_SECOND_PASS = 1 << 24,   /* there are template metrics, or one that checks nothing */
-    F_COUNTED = 1 << 26,    /* this tick counts as one without a complete check until it has one */
-    F_KEEP_COUNT = 1 << 27, /* their number is stored when the tick ends, if it has changed */
-    F_MEND = 1 << 28,      /* TICK_MEND: routes and Services are put right, and no more */
-    F_GUARDING = 1 << 29,   /* the tick has ended early, and the guard is at work */
-    F_UNCHANGED = 1 << 30,  /* at rest, and this tick has seen that nothing new is released */
+    F_SECOND_PASS = 1 << 24,   /* a metric has a template, or nothing to query */
+    F_COUNTED = 1 << 26, /* this tick is counted in rollout.unjudged until it completes a check */
+    F_KEEP_COUNT = 1 << 27, /* store rollout.unjudged at the end of the tick, if it has changed */
+    F_MEND = 1 << 28,       /* TICK_MEND: only repair routes and Services */
+    F_GUARDING = 1 << 29,   /* the tick has ended early, and the guard is running */
+    F_UNCHANGED = 1 << 30,  /* at rest, and this tick has found no new revision */
 };
 
-/* Those that belong to the tick, whatever phase and spec say. */
+/* The facts that belong to the tick itself, whatever phase and spec say. */
 #define F_OF_TICK (F_COMMAND_ONLY | F_UNCHECKED | F_COUNTED | F_KEEP_COUNT | F_MEND | F_GUARDING)
-/* Those that follow from the phase. */
+/* The facts that follow from the phase. */
 extern const uint32_t phase_facts[PHASE_COUNT];
-/* Those that follow from the spec. */
+/* The facts that follow from the spec. */
 uint32_t spec_facts(const struct spec *s);
 
 #endif

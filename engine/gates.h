@@ -1,13 +1,14 @@
 /*
  * engine/gates.h — the whole machine on a page: the gates of a tick, in their order.
  *
- * A tick walks the rows from the top. A row applies when all facts of `need` hold and none of
- * `never` (engine/facts.h). Its enter function decides: the row asks what stands under `asks`, or
- * the tick ends, goes on with the next row or jumps to a named one; its answered function does the
- * same with the answer. To know what happens after the rollback hooks, read the row below theirs.
- * A tick that ends early still has duties (engine/gates_guard.c).
- * Rows that need F_JUMP are reached by jumps only. Gate numbers are those of
- * docs/engine/semantics.md §3 to §9.
+ * A tick walks the rows from the top. A row applies if all facts of `need` hold and none of `never`
+ * (engine/facts.h). The row's enter function then asks the driver what stands under `asks`, ends
+ * the tick, goes on to the next row, or jumps to a named one. Its answered function takes the
+ * answer, and ends, goes on or jumps. To learn what follows the rollback hooks, read the row below
+ * theirs. A tick that ends early still has duties (engine/gates_guard.c).
+ *
+ * Only a jump reaches a row that needs F_JUMP. Flight records store row numbers, so new rows go at
+ * the end. Gate numbers are those of docs/engine/semantics.md §3 to §9.
  */
 #ifndef COALMINE_ENGINE_GATES_H
 #define COALMINE_ENGINE_GATES_H
@@ -34,7 +35,7 @@
     X(MESH                   , "G13" , 0                             , F_APPMESH            , ROUTES_RECONCILE, gate_just_ask                    , gate_raw_or_next)                     \
     X(INITIALISED_SAVE       , "G14" , F_INITIALISING                , 0                    , SAVE            , gate_initialised_save_enter      , gate_initialised_save_answered)       \
     X(INITIALISED_LOAD       , "G14" , F_INITIALISING                , 0                    , LOAD            , gate_just_ask                    , gate_initialised_load_answered)       \
-    /* advance? */ \
+    /* is there anything to do? */ \
     X(FAILED_SYNC            , "G15" , F_FAILED | F_EARLY_SYNC       , 0                    , SAVE            , gate_failed_sync_enter           , gate_raw_or_next)                     \
     X(DETECT_TARGET          , "G15" , 0                             , F_IN_PROGRESS        , TARGET          , gate_just_ask                    , gate_detect_target_answered)          \
     X(DETECT_CONFIGS         , "G15" , F_TRACKED                     , F_IN_PROGRESS        , CONFIGS         , gate_just_ask                    , gate_detect_configs_answered)         \
@@ -131,16 +132,16 @@
     X(FINALIZE_READY         , "§9"  , 0                             , 0                    , CANARY_READY    , gate_finalize_ready_enter        , gate_finalize_ready_answered)         \
     X(FINALIZE_ROUTER        , "§9"  , 0                             , 0                    , REVERT_ROUTER   , gate_just_ask                    , gate_log_or_next)                     \
     X(FINALIZE_REMOVE        , "§9"  , 0                             , 0                    , FINALIZER_REMOVE, gate_finalize_remove_enter       , gate_finalize_remove_answered)        \
-    /* a person aborts: rows keep their numbers, which stand in flight records */ \
+    /* a person aborts */ \
     X(ABORT_PRIMARY          , "G01" , F_JUMP                        , 0                    , PRIMARY_READY   , gate_abort_primary_enter         , gate_abort_primary_answered)          \
     /* a metric source could not be read */ \
     X(UNREAD_SAVE            , "G27" , F_JUMP                        , 0                    , SAVE            , gate_unread_save_enter           , gate_raw_or_end)                      \
     /* the canary's workload is gone under way */ \
     X(LOST_ROUTES            , "G20" , F_JUMP                        , 0                    , ROUTES_SET      , gate_lost_routes_enter           , gate_lost_routes_answered)            \
     X(LOST_SAVE              , "G20" , 0                             , 0                    , SAVE            , gate_lost_save_enter             , gate_raw_or_end)                      \
-    /* a release is under way: LOAD comes here first, so that nothing below it can stand in the way */ \
+    /* a release is under way: LOAD jumps here first, so that no other row can delay this one */ \
     X(UNJUDGED               , "Q67" , F_JUMP                        , 0                    , ROUTES_GET      , gate_unjudged_enter              , gate_unjudged_answered)               \
-    /* the last thing of such a tick, wherever it ends */ \
+    /* the last row of such a tick, wherever it ended */ \
     X(UNJUDGED_SAVE          , "Q67" , F_JUMP                        , 0                    , SAVE            , gate_unjudged_save_enter         , gate_unjudged_save_answered)          \
     /* a release was ended for lack of measurements: do the sources answer again? */ \
     X(PROBE_OPEN             , "Q67" , F_JUMP | F_OWN_SERVER         , 0                    , METRICS_OPEN    , gate_just_ask                    , gate_next_or_end)                     \
@@ -150,7 +151,7 @@
     X(MEND_SERVICES          , "Q68" , F_JUMP                        , 0                    , SERVICES        , gate_just_ask                    , gate_raw_or_next)                     \
     X(MEND_APEX              , "Q68" , 0                             , 0                    , APEX            , gate_just_ask                    , gate_raw_or_next)                     \
     X(MEND_MESH              , "Q68" , 0                             , 0                    , ROUTES_RECONCILE, gate_just_ask                    , gate_raw_or_end)                      \
-    /* the guard: a tick that ends early still looks where users are, and asks the rollback switch */ \
+    /* the guard: after an early end, check where users are and ask the rollback hooks */ \
     X(GUARD_ROUTES           , "Q68" , F_JUMP                        , 0                    , ROUTES_GET      , gate_guard_routes_enter          , gate_guard_routes_answered)           \
     X(GUARD_PRIMARY          , "Q68" , 0                             , 0                    , PRIMARY_READY   , gate_just_ask                    , gate_guard_primary_answered)          \
     X(GUARD_TARGET           , "Q68" , F_ANALYSING                   , 0                    , TARGET          , gate_just_ask                    , gate_restart_target_answered)         \
@@ -167,7 +168,7 @@
     X(CARRY_READY            , "Q68" , F_JUMP                        , 0                    , CANARY_READY    , gate_just_ask                    , gate_carry_ready_answered)            \
     X(CARRY_ROUTES           , "Q68" , F_JUMP                        , 0                    , ROUTES_SET      , gate_carry_routes_enter          , gate_carry_routes_answered)           \
     X(CARRY_SAVE             , "Q68" , 0                             , 0                    , SAVE            , gate_carry_save_enter            , gate_raw_or_end)                      \
-    /* a failed version has served in place of the primary, which is back */ \
+    /* the primary is back, and takes over from a failed version that stood in for it */ \
     X(RELIEVE_PAUSE          , "Q68" , F_JUMP | F_SCALER             , 0                    , SCALER_PAUSE    , gate_just_ask                    , gate_raw_or_next)                     \
     X(RELIEVE_SCALE_ZERO     , "Q68" , 0                             , 0                    , SCALE_ZERO      , gate_just_ask                    , gate_raw_or_next)                     \
     X(RELIEVE_SAVE           , "Q68" , 0                             , 0                    , SAVE            , gate_relieve_save_enter          , gate_raw_or_end)                      \
@@ -194,12 +195,12 @@
     X(GROUP_REJOIN           , "G30" , F_JUMP                        , 0                    , OTHERS          , gate_group_rejoin_enter          , gate_group_rejoin_answered) \
     X(GROUP_READY_SAVE       , "G30" , F_JUMP                        , 0                    , SAVE            , gate_group_ready_enter           , gate_group_ready_answered) \
     X(GROUP_MOVE             , "G30" , F_JUMP                        , 0                    , OTHERS          , gate_group_move_enter            , gate_group_move_answered) \
-    /* ... and of a rollout that takes turns */ \
+    /* the detour of a rollout that waits for its turn */ \
     X(TURN                   , "G30" , F_JUMP                        , 0                    , OTHERS          , gate_turn_enter                  , gate_turn_answered) \
     /* a member is too far ahead of its group: before GROUP_NEWS, and between it and LOWERED_SAVE */ \
     X(AHEAD_PRIMARY          , "G30" , F_JUMP                        , 0                    , PRIMARY_READY   , gate_just_ask                    , gate_ahead_primary_answered) \
     X(AHEAD_ROUTES           , "G30" , F_JUMP                        , 0                    , ROUTES_SET      , gate_ahead_routes_enter          , gate_ahead_routes_answered) \
-    /* before PROMOTE, where the status does not show that it is due */ \
+    /* before PROMOTE, if the status does not show that the promotion is due */ \
     X(PROMOTION_DUE_SAVE     , "Q82" , F_JUMP                        , 0                    , SAVE            , gate_promotion_due_enter         , gate_promotion_due_answered)
 /* clang-format on */
 
@@ -215,7 +216,7 @@ typedef int flow_t;
 #define NEXT (-1)  /* the next row that applies */
 #define AGAIN (-2) /* the same row */
 #define END (-3)   /* the tick ends */
-#define ASKED (-4) /* the driver is asked what stands under `asks` */
+#define ASKED (-4) /* ask the driver what stands under `asks` */
 
 struct walk;
 #define GATE_FUNCTIONS(row, gate, need, never, asks, enter, answered)                              \

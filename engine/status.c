@@ -1,4 +1,4 @@
-/* The status and what each write makes of it. docs/engine/semantics.md §1.2, §1.4 */
+/* How each save changes the status. See docs/engine/semantics.md §1.2 and §1.4. */
 #include "engine/engine.h"
 #include "engine/pace.h"
 
@@ -62,7 +62,9 @@ static void apply_phase(struct status *status, const struct save *save, const st
     set_condition(status, phase, now_ms);
 }
 
-/* A new weight comes with its own count of checks: for long steps, and for steps that were skipped.
+/*
+ * Set the count of checks together with a new weight. Long steps and skipped steps count per
+ * weight.
  */
 static void apply_count(struct status *status, const struct save *save)
 {

@@ -1,7 +1,4 @@
-/*
- * engine/walk.h — what the rows of the table work with: facts, memory, notes, asks, hooks.
- * Internal.
- */
+/* engine/walk.h — the helpers that the rows of the table share. Only engine/ includes it. */
 #ifndef COALMINE_ENGINE_WALK_H
 #define COALMINE_ENGINE_WALK_H
 
@@ -10,106 +7,105 @@
 
 #include "engine/gates.h"
 
-/* A walk through the table, from one answer to the next ask. The tick itself is in the rollout. */
+/* A walk through the table, from one answer to the next ask. The rollout holds the tick's state. */
 struct walk {
     struct rollout *r;
     const struct spec *s;
     struct step *out;
 };
 
-/* What the driver is asked by this row. */
+/* What this row asks the driver. */
 enum ask_kind gate_asks(enum gate row);
-/* The status has been read: NEXT, or END without one (engine/gates_setup.c). */
+/* Take the status from the answer to ASK_LOAD. END if the read failed (engine/gates_setup.c). */
 flow_t take_status(struct walk *w, const struct answer *a);
 
 /* ---- engine/gates_people.c ---- */
 
-/* A yes of confirm-promotion from the tick before counts in this one, and in no later one. */
+/* Use up a stored yes of confirm-promotion. It counts in the next tick only. */
 void take_confirmation(struct walk *w);
 /* Is the target a version that a person has aborted? */
 bool target_is_aborted(const struct walk *w);
-/* Has the canary more traffic than its steps could have given it, as they are written now? */
+/* Does the canary have more traffic than the current spec's steps could give it? */
 bool weight_was_lowered(const struct walk *w);
 
-/* ---- engine/gates_under_way.c: the clock that only a complete check sets back ---- */
+/* ---- engine/gates_under_way.c: the clock that counts ticks without a complete check ---- */
 
-/* Does this tick begin with a look at the clock? */
+/* Does the clock run in this tick? */
 bool release_is_under_way(const struct walk *w);
-/* The version is judged: every check of this tick has said yes, or one of them no. Or it has no
- * users any more. */
+/* Reset the clock: this tick has a verdict, good or bad, or the version has no users any more. */
 void set_clock_back(struct walk *w);
-/* Is the number of ticks without a complete check to be stored before this one ends? */
+/* Must this tick store the clock before it ends? */
 bool count_is_to_be_stored(const struct walk *w);
-/* This tick says nothing about how long nobody has judged the version. */
+/* Take this tick off the clock again. */
 void tick_does_not_count(struct walk *w);
 /*
- * Is a side that is not ready fit to be judged? It is when it grows, or has lost one of several
- * pods: those that are left serve users. Kubernetes calls it not ready all the same.
+ * Can a side be judged although Kubernetes calls it not ready? Yes, if it is growing or has lost
+ * only some pods, because the remaining pods serve users.
  */
 bool can_be_judged(const struct walk *w, const struct answer *a);
-/* The canary is not ready. NEXT = it is judged, END = it is waited for; or it is given up. */
+/* Handle a canary that is not ready: NEXT judges it, END waits for it, or it is rolled back. */
 flow_t canary_lacks_pods(struct walk *w, const struct answer *a);
 
-/* ---- engine/gates_unread.c: metrics that say nothing ---- */
+/* ---- engine/gates_unread.c: metrics without a verdict ---- */
 
-/* The source of the metric at the cursor cannot be read. */
+/* Handle a metric whose source cannot be read. */
 flow_t metrics_unread(struct walk *w, const struct answer *a);
-/* The metric at the cursor says neither yes nor no. The others are still asked. */
+/* Note that the metric at the cursor has no verdict, and go on with the others. */
 flow_t leave_gap(struct walk *w, enum check_gap gap);
-/* No metric has failed, but there are gaps. */
+/* End a check in which no metric failed, but some had no verdict. */
 flow_t check_is_incomplete(struct walk *w);
 /* Does the release end for lack of measurements, and for the first time? */
 bool deserves_another_try(const struct walk *w);
 
-/* ---- engine/gates_pods.c: users belong where pods are, and where the release has sent them ---- */
+/* ---- engine/gates_pods.c: keep users on ready pods, at the weight of the release ---- */
 
-/* Keep for this tick what its readiness says of the primary. */
+/* Note the primary's readiness for the rest of this tick. */
 void look_at_primary(struct walk *w, const struct answer *a);
 /*
- * The primary is not ready. Is the rest of the tick worth while? It is where the canary may have
- * pods for its users, and for a release that may be the repair.
+ * Should the tick go on although the primary is not ready? Yes, if the canary may have pods for the
+ * primary's users, or if a new release may repair the primary.
  */
 bool goes_on_without_primary(const struct walk *w, const struct answer *a);
-/* What the canary's pods mean for the routes: NEXT = they stay. `a` answers ASK_CANARY_READY. */
+/* Move users if the pods require it. NEXT = the routes stay. `a` answers ASK_CANARY_READY. */
 flow_t follow_pods(struct walk *w, const struct answer *a);
-/* Was the version copied to the primary after its last check, and only the status lost? */
+/* Was the version copied to the primary after its last check, with only the save lost? */
 bool promotion_has_begun(const struct walk *w);
 /* The next row of a promotion whose primary is ready. */
 flow_t finish_promotion(const struct walk *w);
 /*
- * Has the canary all users because the primary is broken? It still has to pass the pre-rollout
- * hooks, and a check for each of its steps.
+ * Does the canary have all users because the primary is broken? It must still pass the pre-rollout
+ * hooks, and one check for each of its steps.
  */
 bool skips_steps(const struct walk *w);
-/* All checks have passed. Does the release take its next step? */
+/* May a release that has passed its check take its next step? */
 bool may_advance(const struct walk *w);
 
 /* ---- engine/gates_forward.c: once the primary has the version, there is no way back ---- */
 
-/* The copy to the primary comes next. Returns the row that has to come first, or NEXT. */
+/* The row that must come before the copy to the primary, or NEXT. */
 flow_t note_promotion_due(struct walk *w);
 /* Has this tick seen that the copy was made, although the status does not say so? */
 bool primary_has_taken_over(const struct walk *w);
-/* The copy may have been made. Whatever this tick stores must not hide that it was due. */
+/* Remember that the promotion was due, so that this tick's saves cannot hide a possible copy. */
 void keep_promotion_due(struct walk *w);
 /* The open save drops these flags. Should it fail, this process must know what the next one reads. */
 void keep_until_stored(struct walk *w, uint32_t flags);
-/* A restart has to know what the primary runs, and whether it can take the users. Does it wait? */
+/* Must a restart wait, because the primary's version and pods are unknown? */
 bool restart_waits_for_primary(const struct walk *w);
-/* A rollback has found that the primary has taken over. Returns the row that goes on. */
+/* Call off a rollback because the primary has taken over. Returns the next row. */
 flow_t call_rollback_off(struct walk *w);
-/* The promotion is about to be stored. No rollback that has begun outlasts it. */
+/* Clear the marks of a begun rollback before the promotion is stored. */
 void forget_rollback(struct walk *w);
 
-/* ---- engine/gates_guard.c: what a tick does wherever it ends ---- */
+/* ---- engine/gates_guard.c: what a tick must do even if it ends early ---- */
 
-/* The status is read: note the duties of this tick. */
+/* Set the duties of this tick, once the status is read. */
 void take_duties(struct walk *w);
-/* The open ask is answered, which may have done a duty, or made it unsafe. */
+/* Drop the duties that this answer has fulfilled or made unsafe. */
 void update_duties(struct walk *w, const struct answer *a);
-/* The tick is about to end: the row of a duty that is left, or END. */
+/* The row of the next open duty, or END. The walk calls it before it ends a tick. */
 flow_t next_duty(struct walk *w);
-/* Is a rollback decided already, so that neither pods nor hooks may hold it up? */
+/* Is a rollback already decided? Then neither pods nor hooks may delay it. */
 bool rollback_is_due(const struct walk *w);
 
 /* Is the open ask for a metric that is only observed? (engine/gates_analysis.c) */
@@ -117,22 +113,25 @@ bool asks_observed_metric(const struct walk *w);
 
 /* ---- engine/gates_wait.c ---- */
 
-/* Has it been stored and told that the release waits for this reason, a bit of MEMORY_WAITS? */
+/* Is this reason to wait, a bit of MEMORY_WAITS, already stored and announced? */
 bool waits_for(const struct walk *w, uint32_t reason);
-/* The release does not start in this tick. One that has no pods yet gets phase Waiting. */
+/* Hold the release in this tick. A release that has not started gets phase Waiting. */
 flow_t wait_to_start(struct walk *w, uint32_t reason);
-/* NEXT if the release still fits its window. Pods may be slow, and a restart skips G18. */
+/*
+ * NEXT if the release still fits its window. It is checked again here, because pods may have been
+ * slow and a restart skips G18.
+ */
 flow_t window_before_first_step(struct walk *w);
 
 /* ---- engine/gates_pace.c ---- */
 
-/* This check has passed. Does the step, or the watch, need more of them? */
+/* Does the step or the watch need more checks after this passed one? */
 bool stays_for_more_checks(const struct walk *w);
-/* The promotion is approved. Does a watch come first? */
+/* Must a watch come before the approved promotion? */
 bool watch_is_due(const struct walk *w);
-/* Is the watch stored, while the routes do not send all users to the canary? */
+/* Is the watch stored, although the routes do not send all users to the canary? */
 bool watch_lacks_users(const struct walk *w);
-/* A check has failed. During the watch, that begins the rollback. */
+/* Begin the rollback if a check has failed during the watch. */
 void fail_watch(struct walk *w);
 
 /* ---- engine/gates_others.c ---- */
@@ -141,28 +140,28 @@ static inline bool has_company(const struct walk *w)
 {
     return w->r->company.in_group || w->r->company.takes_turns;
 }
-/* The walk is about to enter this row. Returns the detour that comes first, or NEXT. */
+/* The detour to take before the walk enters this row, or NEXT. */
 flow_t others_come_first(struct walk *w, enum gate row);
-/* The status is loaded. Returns `row`, or the detour that comes first. */
+/* The detour to take after the status is loaded, or else `row`. */
 flow_t group_news_first(struct walk *w, enum gate row);
-/* What a member stores with its failure, as bits of the memory. */
+/* The memory bits that a member of a group stores with its failure. */
 uint32_t group_marks(const struct walk *w);
 void company_load(struct rollout *r);
-/* The open ask of a member is answered, which may tell where its users are. */
+/* Note a member's weight from an answer about its routes. */
 void company_follow_routes(struct rollout *r, const struct answer *a);
 void company_end_tick(struct walk *w);
 
 /* ---- engine/gates_revert.c ---- */
 
-/* Did the primary run the version under analysis until lately? */
+/* Did the primary run the version under analysis until recently? */
 bool is_quick_revert(const struct walk *w);
-/* Is the release that wants to start a way back? Nothing should make it wait. */
+/* Is the starting release a revert? Then nothing should make it wait. */
 bool starts_revert(const struct walk *w);
 /* The same, however long ago the primary ran that version. */
 bool returns_to_earlier_version(const struct walk *w);
-/* A revert that came in time gets that time again, for its approval and its pods. */
+/* Renew the time limit of a quick revert, so that approval and pods do not use it up. */
 void note_revert(struct walk *w);
-/* The release has succeeded. */
+/* Put the version that has succeeded on top of rollout.versions. */
 void note_promoted_version(struct walk *w);
 
 /* Work out the facts of this tick, which say what rows apply (engine/engine.c). */
@@ -184,19 +183,22 @@ static inline void remember(struct walk *w, uint32_t flag)
     w->r->memory |= flag;
 }
 
-/* Does this tick leave the release where it is? It still looks after the users. */
+/* Does this tick hold the release where it is? It still keeps users on ready pods. */
 static inline bool stands_still(const struct walk *w)
 {
     return has(w, F_SUSPEND | F_MEND) || remembers(w, MEMORY_PAUSED);
 }
 
-/* Two deviations need to know of a failed promotion afterwards; Flagger itself does not. */
+/* Two deviations need to remember a failed promotion. Flagger does not. */
 static inline bool remembers_lost_primary(const struct walk *w)
 {
     return deviates(w->s, SAFE_ROLLBACK) || deviates(w->s, REVERT_AFTER_FAILED_PROMOTION);
 }
 
-/* A rollout ends without success. If the primary has its version, a revert has to replace that. */
+/*
+ * Remember if the primary runs the version of a rollout that ends without success. A later revert
+ * must then replace it.
+ */
 static inline void note_primary_ahead(struct walk *w)
 {
     if (w->r->primary_is_new && w->r->status.applied != w->r->status.promoted)
@@ -204,8 +206,8 @@ static inline void note_primary_ahead(struct walk *w)
 }
 
 /*
- * A new rollout or a restart: what was asked, alerted or counted belongs to the one before. A retry
- * is one until its end: should only the annotation be stored, it waits as it did.
+ * Clear approvals, alerts and counts for a new rollout or a restart. MEMORY_RETRYING stays until
+ * the rollout ends, so that a retry is not lost if the annotation is stored but the status is not.
  */
 static inline void forget_rollout(struct walk *w)
 {
@@ -253,7 +255,7 @@ static inline void event_hook(struct walk *w, enum event_id id, uint32_t hook)
     event(w, id)->index = (uint16_t)hook;
 }
 
-/* No command is dropped: one that cannot be obeyed is refused, and the Event says why. */
+/* Refuse the command with an Event that says why. No command is dropped silently. */
 static inline void refuse_command(struct walk *w, enum refusal why)
 {
     struct note *n = event(w, EVENT_COMMAND_REFUSED);
@@ -278,7 +280,7 @@ static inline struct note *alert(struct walk *w, enum alert_id id)
     return n;
 }
 
-/* Alert, but where the profile says so only the first time in this rollout. */
+/* Send an alert. With alert-once, send it only the first time in this rollout. */
 static inline void alert_once(struct walk *w, enum alert_id id, uint32_t flag,
                               const struct answer *a)
 {
@@ -316,7 +318,7 @@ static inline void log_error(struct walk *w, enum log_id id, const struct answer
     add_text(add_note(w, NOTE_LOG, id), a);
 }
 
-/* The error verbatim as an event; the tick ends and the next one retries from the top. */
+/* Report the error verbatim as an Event and end the tick. The next tick starts from the top. */
 static inline flow_t raw(struct walk *w, const struct answer *a)
 {
     add_text(event(w, EVENT_RAW), a);
@@ -326,8 +328,8 @@ static inline flow_t raw(struct walk *w, const struct answer *a)
 /* ---- asks ---- */
 
 /*
- * Write an ask whose arguments are nowhere but here. Which kind a row asks stands in the table; one
- * without arguments, and those that the rollout holds, are written when it goes out.
+ * Begin an ask, so that the row can set its arguments. A row need not call this if its ask has no
+ * arguments or the rollout holds them, because open_ask() fills those in.
  */
 static inline struct ask *ask(struct walk *w, enum ask_kind kind)
 {
@@ -368,8 +370,10 @@ static inline flow_t save_sync(struct walk *w, enum phase phase, int32_t weight,
     return ASKED;
 }
 
-/* As save_sync, for the end of a rollout: of the memory only `kept` outlives it, once it is
- * stored. */
+/*
+ * Like save_sync, for the end of a rollout. The saved memory keeps only the pause,
+ * MEMORY_PRIMARY_AHEAD and the bits in `kept`.
+ */
 static inline flow_t save_end(struct walk *w, enum phase phase, int32_t weight, uint32_t kept)
 {
     set_clock_back(w);
@@ -431,7 +435,7 @@ static inline bool hook_is_muted(const struct walk *w)
     return w->s->analysis.hooks[w->r->cursor].mute_alert;
 }
 
-/* A gate is closed: said of the hook at the cursor. */
+/* Announce that the gate at the cursor is closed. */
 static inline void tell_halt(struct walk *w, enum event_id id, enum alert_id alert_of)
 {
     event_hook(w, id, w->r->cursor);
@@ -440,8 +444,8 @@ static inline void tell_halt(struct walk *w, enum event_id id, enum alert_id ale
 }
 
 /*
- * May all traffic go to the primary? In the default profile only when it was seen ready in this
- * tick, or when the canary has none anyway.
+ * May all traffic go to the primary? The default profile requires that the primary was seen ready
+ * in this tick, unless the canary has no traffic anyway.
  */
 static inline bool primary_may_serve(const struct walk *w)
 {
@@ -457,7 +461,7 @@ static inline bool target_changed(const struct walk *w)
     if (st->applied == 0)
         return true;
     if (w->r->target == st->promoted && promoted_counts)
-        return false; /* a revert to what is promoted starts nothing */
+        return false; /* a revert to the promoted revision starts nothing */
     return w->r->target != st->applied;
 }
 
