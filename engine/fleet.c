@@ -61,7 +61,7 @@ enum outcome fleet_answer(struct fleet *f, struct fleet_member *m, const struct 
         return m->space ? turn_answer(f, m, ask->flag, why) : OUTCOME_OK;
     if (m->group)
         return group_answer(m, (enum fleet_question)ask->index, why);
-    return OUTCOME_RETRY; /* it has left in this tick, and the next one does not ask */
+    return OUTCOME_RETRY; /* the member left its group in this tick; the next tick does not ask */
 }
 
 void fleet_update(struct fleet *f, struct fleet_member *m)
@@ -98,7 +98,10 @@ struct fleet_member *fleet_next_called(struct fleet *f)
     return m;
 }
 
-/* A check must never come early: not by a call, and not after a step that a call has made. */
+/*
+ * A check must never come early. So a call checks only a release that has not started, and a step
+ * that a call makes restarts the interval.
+ */
 bool fleet_call_stands(const struct fleet_member *m, bool *ret_restarts)
 {
     *ret_restarts = m->call == TICK_ANALYSIS || m->errand == ERRAND_MOVE;

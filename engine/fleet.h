@@ -31,7 +31,7 @@ struct fleet_namespace {
     struct heap_node node;     /* in fleet.waiting, with the key of its first waiting member */
     struct heap_node *waiting; /* its members that wait for a turn */
     uint32_t limit;            /* 0 = none */
-    uint32_t turns;            /* how many of its members have one */
+    uint32_t turns;            /* how many of its members have a turn */
 };
 
 enum fleet_turn { TURN_NONE, TURN_QUEUED, TURN_HELD };
@@ -47,7 +47,7 @@ struct fleet_member {
     struct fleet_group *group; /* NULL = none */
     struct fleet_member *next, *previous;
     bool known;      /* its rollout has been loaded */
-    bool wants_turn; /* it was refused one in its last tick */
+    bool wants_turn; /* its last tick was refused a turn */
     uint8_t turn;    /* enum fleet_turn */
     int32_t errand;  /* what its group last wanted of it: enum errand */
     bool called;     /* it is in fleet.called ... */
@@ -58,20 +58,20 @@ struct fleet_member {
 struct fleet {
     uint32_t limit; /* on all turns; 0 = none */
     uint32_t turns;
-    uint32_t unknown;          /* members under a limit that are not loaded: they may have turns */
-    uint64_t arrivals;         /* counts those who have joined a queue */
+    uint32_t unknown;  /* members under a limit that are not loaded yet, and may have turns */
+    uint64_t arrivals; /* counts the members that have joined a queue */
     struct heap_node *waiting; /* namespaces that have room and a waiting member */
     struct fleet_member *called, *last_called;
 };
 
 /* The others wait for a new member until its first fleet_update(). */
 void fleet_add(struct fleet *f, struct fleet_member *m);
-/* Take all calls before the member's memory is freed. */
+/* The driver must take all calls (fleet_next_called) before it frees the member. */
 void fleet_remove(struct fleet *f, struct fleet_member *m);
-/* Move it to another group; NULL = to none. */
+/* Move the member to another group; NULL = to none. */
 void fleet_set_group(struct fleet *f, struct fleet_member *m, struct fleet_group *group);
 
-/* How far has a member got? One that has passed may move once no other has a lower number. */
+/* How far has a member got? A member that has passed may move once no other has a lower number. */
 #define FLEET_PROGRESS_DONE INT32_MAX /* it has nothing to release, or is being promoted */
 int32_t fleet_progress(const struct fleet_member *m);
 
@@ -79,11 +79,16 @@ void fleet_tick_begins(struct fleet_member *m, enum tick_kind kind);
 /* Answer an ASK_OTHERS. Unless the answer is OK, `why` gets the reason, for an Event. */
 enum outcome fleet_answer(struct fleet *f, struct fleet_member *m, const struct ask *ask,
                           struct text *why);
-/* Its rollout has been loaded, or a tick has ended. */
+/* Call this after the member's rollout was loaded, and after each tick. */
 void fleet_update(struct fleet *f, struct fleet_member *m);
-/* A member that should not wait for its interval, or NULL. Regular ticks make up for lost calls. */
+/*
+ * The next member that needs a tick before its interval ends, or NULL. A lost call does no harm,
+ * because the regular tick does the same.
+ */
 struct fleet_member *fleet_next_called(struct fleet *f);
-/* Is the tick still wanted? `ret_restarts`: the member's interval begins anew with it. */
+/*
+ * Is the called tick still wanted? `ret_restarts` says whether it restarts the member's interval.
+ */
 bool fleet_call_stands(const struct fleet_member *m, bool *ret_restarts);
 
 #endif

@@ -1,20 +1,20 @@
 /*
  * Groups: members take each step together, and when one fails, all go back.
  *
- * Forward, the slowest member decides. Its progress is one number, made of its step and of whether
- * it has passed there. A member can also fall behind: it starts late, gets a new revision or loses
- * its pods. Those that are then more than one step ahead of it start over.
+ * The slowest member decides when the group moves forward. Its progress is one number, made of its
+ * step and of whether it has passed there. A member can also fall behind, if it starts late, gets a
+ * new revision or loses its pods. Members that are then more than one step ahead start over.
  *
- * Backward, a mark decides. A member stores MEMORY_GROUP_FAILED with its own rollback. While any
- * member has the mark, those under way roll back and nobody starts. Members drop it when all are
- * back. So no clock has to say which release a failure belongs to.
+ * A mark decides when the group goes back. A member stores MEMORY_GROUP_FAILED with its own
+ * rollback. While any member has the mark, members under way roll back and none starts. They drop
+ * the mark when all are back. So no clock has to say which release a failure belongs to.
  */
 #include "engine/fleet_parts.h"
 
 #define PROGRESS_BEHIND (-1) /* it has not started, or is paused */
 enum { AT_STEP, AT_STEP_RECHECKING, AT_STEP_PASSED, PROGRESS_PER_STEP };
 
-/* At rest, it has seen a new revision and could not start it. */
+/* Has a member at rest seen a new revision that it could not start yet? */
 static bool is_about_to_start(const struct rollout *r)
 {
     return phase_is_at_rest(r->stored.phase) && r->target != 0 && r->target != r->stored.applied &&
@@ -34,7 +34,7 @@ int32_t fleet_progress(const struct fleet_member *m)
     return member_is(m, F_ANALYSING) ? c->step * PROGRESS_PER_STEP + part : FLEET_PROGRESS_DONE;
 }
 
-/* It failed by its own fault, and its target still has that revision. */
+/* Did the member fail by its own fault, and does its target still have that revision? */
 static bool is_still_broken(const struct fleet_member *m)
 {
     const struct rollout *r = m->rollout;
@@ -43,7 +43,10 @@ static bool is_still_broken(const struct fleet_member *m)
            r->stored.applied != r->stored.promoted;
 }
 
-/* Its step, if it has more to take. A step that it has passed may be newer than its last tick. */
+/*
+ * The step of a member that has more to take, or INT32_MAX. A step that it has passed may be newer
+ * than its last finished tick.
+ */
 static int32_t steps_of_climber(const struct fleet_member *m)
 {
     const struct company *c = &m->rollout->company;
@@ -53,10 +56,10 @@ static int32_t steps_of_climber(const struct fleet_member *m)
     return c->steps_least + (c->stage != STAGE_CHECKING && c->step == c->steps_least + 1);
 }
 
-/* A group at a glance. Each pointer is one such member, or NULL. */
+/* A summary of a group. Each pointer names one member in that state, or is NULL. */
 struct survey {
     const struct fleet_member *slowest, *failed, *under_way, *unknown, *broken;
-    const struct fleet_member *lowest; /* the climber with the fewest steps */
+    const struct fleet_member *lowest; /* of the members with steps left, the one with the fewest */
     int32_t progress;                  /* of the slowest */
     int32_t step;                      /* of the fastest */
 };

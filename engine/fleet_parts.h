@@ -5,7 +5,7 @@
 #include "engine/facts.h"
 #include "engine/fleet.h"
 
-/* Either takes a group back. The second stays when the answer to the last save is lost. */
+/* Either bit rolls a group back. The second one remains if the answer to the last save is lost. */
 #define MEMORY_MARKS (MEMORY_GROUP_FAILED | MEMORY_ROLLING_BACK)
 
 /* Does its stored phase have one of these facts? */
@@ -26,8 +26,9 @@ void fleet_call(struct fleet *f, struct fleet_member *m, enum tick_kind kind);
 /* ---- fleet_group.c ---- */
 
 /*
- * A member is called once for each new errand, so calls cannot go round in circles. One at rest
- * looks at its target at each step of the others, because its own interval may be much longer.
+ * What the group wants of a member. A member is called once for each new errand, so calls cannot
+ * loop. A member at rest looks at its target at each step of the others, because its own interval
+ * may be much longer.
  */
 enum errand {
     ERRAND_NONE,
@@ -35,7 +36,7 @@ enum errand {
     ERRAND_DROP_MARK,
     ERRAND_START_OVER,
     ERRAND_RECALL,
-    ERRAND_COUNT_STEPS, /* it has just been loaded */
+    ERRAND_COUNT_STEPS, /* the member has just been loaded */
     ERRAND_MOVE,
     ERRAND_LOOK /* + step */
 };
@@ -44,19 +45,22 @@ enum outcome group_answer(const struct fleet_member *m, enum fleet_question ques
                           struct text *why);
 /* Call the members that have something new to do. */
 void group_update(struct fleet *f, struct fleet_group *group);
-/* A regular tick begins. If the member's part in a rollback is left undone, it is called again. */
+/*
+ * At the start of a regular tick, forget the member's errand in a rollback. It is then called again
+ * if the errand is still open.
+ */
 void group_remind(struct fleet_member *m);
 
 /* ---- fleet_turns.c ---- */
 
 enum outcome turn_answer(struct fleet *f, struct fleet_member *m, bool revert, struct text *why);
-/* Is it paused, suspended, or stopped by a gate or a window? That may last for days. */
+/* Is the member paused, suspended, or stopped by a gate or a window? That may last for days. */
 bool member_waits_for_person(const struct fleet_member *m);
 void turn_load(struct fleet *f, struct fleet_member *m);
 void turn_update(struct fleet *f, struct fleet_member *m);
-/* It leaves the queue, too. */
+/* Give up the member's turn, or its place in the queue. */
 void turn_give_up(struct fleet *f, struct fleet_member *m);
-/* Give free turns to those who wait, and call them. `asking` needs no call, and may be NULL. */
+/* Give free turns to waiting members, and call them. `asking` needs no call, and may be NULL. */
 void turns_hand_out(struct fleet *f, const struct fleet_member *asking);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * Turns: at most so many rollouts are under way, in all and in each namespace.
+ * Turns limit how many rollouts are under way, in all and in each namespace.
  *
  * Each namespace has a queue. Namespaces with room are in a queue themselves, sorted by their first
- * member. So a full namespace holds nobody else up, and nothing here looks at all members.
+ * member. So a full namespace delays no other, and nothing here looks at all members.
  */
 #include "engine/fleet_parts.h"
 
@@ -43,7 +43,9 @@ static void take_turn(struct fleet *f, struct fleet_member *m)
     place_namespace(f, m->space);
 }
 
-/* The status says since when a release has waited, so it keeps its place over a restart. */
+/*
+ * The status says since when a release has waited, so the release keeps its place after a restart.
+ */
 static void join_queue(struct fleet *f, struct fleet_member *m, bool revert)
 {
     const struct rollout *r = m->rollout;
@@ -60,7 +62,7 @@ static void join_queue(struct fleet *f, struct fleet_member *m, bool revert)
     place_namespace(f, m->space);
 }
 
-/* A release under way goes on at its next check, which must not come early. */
+/* A release under way gets no call. It goes on at its next check, which must not come early. */
 static void give_turn(struct fleet *f, struct fleet_member *m, const struct fleet_member *asking)
 {
     take_turn(f, m);
@@ -73,13 +75,17 @@ static struct fleet_member *first_of_group(const struct fleet_member *m)
     return m->group ? m->group->first : NULL;
 }
 
-/* It has not looked at its target yet. If nothing is new there, its tick frees the turn again. */
+/*
+ * This member has not looked at its target yet. If nothing is new there, its tick frees the turn.
+ */
 static bool may_start_too(const struct fleet_member *m)
 {
     return m->space && m->turn == TURN_NONE && phase_is_at_rest(m->rollout->stored.phase);
 }
 
-/* A group gets its turns as a whole, even past a limit: its members wait for each other. */
+/*
+ * A group gets all its turns at once, even beyond a limit, because its members wait for each other.
+ */
 void turns_hand_out(struct fleet *f, const struct fleet_member *asking)
 {
     while (f->waiting && f->unknown == 0 && !is_full(f->turns, f->limit)) {
@@ -141,7 +147,10 @@ static bool needs_turn(const struct fleet_member *m)
     return member_is(m, F_IN_PROGRESS) && !member_waits_for_person(m);
 }
 
-/* Nothing stored says who had a turn. One that waits for a gate gives it up in its next tick. */
+/*
+ * Turns are not stored, so guess from the phase. A member that waits at a gate gives its turn up in
+ * its next tick.
+ */
 void turn_load(struct fleet *f, struct fleet_member *m)
 {
     f->unknown--;
@@ -157,7 +166,7 @@ void turn_load(struct fleet *f, struct fleet_member *m)
 void turn_update(struct fleet *f, struct fleet_member *m)
 {
     if (needs_turn(m) && member_is(m, F_PROMOTING | F_FINALISING))
-        take_turn(f, m); /* a person may have promoted it without one */
+        take_turn(f, m); /* a person may have promoted it without a turn */
     else if (!needs_turn(m))
         turn_give_up(f, m);
     else if (m->turn == TURN_NONE && m->rollout->stored.phase == PHASE_PROGRESSING)

@@ -1,9 +1,9 @@
 /*
- * A rollout that belongs to a group, or takes turns, asks the others before it starts or moves.
+ * A rollout that belongs to a group or takes turns asks the others before it starts or moves.
  * engine/fleet.h answers.
  *
- * These rows are detours. others_come_first() says before which rows of the table they come, and
- * they return there if nothing is against it. Each question is asked once in a tick.
+ * These rows are detours. others_come_first() says which rows of the table they precede, and they
+ * return there unless the answer forbids it. A tick asks each question once.
  */
 #include "engine/fleet_parts.h"
 #include "engine/pace.h"
@@ -17,7 +17,7 @@ static uint16_t step_of(const struct walk *w, const struct status *status, int32
     int32_t steps = pace_is_watching(w->s, status);
 
     if (remembers(w, MEMORY_CARRIES))
-        return 0; /* it has not earned its users */
+        return 0; /* it has users only because the primary is down */
     if (pace_has_weights(w->s)) {
         for (int32_t at = pace_next_weight(w->s, 0); at > 0 && at <= weight;
              at = pace_next_weight(w->s, at))
@@ -29,7 +29,7 @@ static uint16_t step_of(const struct walk *w, const struct status *status, int32
     return (uint16_t)(steps < 0 ? 0 : steps < STEP_PROMOTION ? steps : STEP_PROMOTION - 1);
 }
 
-/* The member has to pass again. */
+/* Make the member pass its check again. */
 static void forget_pass(struct walk *w, enum group_stage stage)
 {
     w->r->company.stage = (uint8_t)stage;
@@ -50,7 +50,8 @@ static bool moves_forward(const struct walk *w, enum gate row)
     if (row == G_CANARY_STEP)
         return w->r->canary < spec_max_weight(w->s);
     if (row == G_AB_ROUTES || row == G_BLUE_GREEN_MIRROR)
-        return w->r->status.phase != PHASE_WAITING_PROMOTION; /* that repeats the last iteration */
+        /* WaitingPromotion only repeats the last iteration */
+        return w->r->status.phase != PHASE_WAITING_PROMOTION;
     if (row == G_WATCH_ROUTES) /* the watch was stored in an earlier tick, and lacks its users */
         return pace_is_watching(w->s, &w->r->status);
     return row == G_BLUE_GREEN_SWITCH || row == G_WATCH_SAVE || row == G_PROMOTE;
@@ -63,7 +64,7 @@ static bool disturbs(enum gate row)
            row != G_WATCH_ROUTES;
 }
 
-/* The step that the member leaves by this row. */
+/* The step that the member leaves when it takes this row. */
 static uint16_t step_before(const struct walk *w, enum gate row)
 {
     const struct status last = {.phase = PHASE_WAITING_PROMOTION};
@@ -89,7 +90,7 @@ static flow_t before_move(struct walk *w, enum gate row)
     return G_GROUP_MOVE;
 }
 
-/* A member that has waited has passed its checks already, unless it has lost users since. */
+/* Skip the checks of a member that has passed them and waited, unless it has lost users since. */
 static flow_t before_checks(struct walk *w)
 {
     const struct rollout *r = w->r;
@@ -103,7 +104,7 @@ static flow_t before_checks(struct walk *w)
     return has(w, F_COMMAND_ONLY) ? END : NEXT;
 }
 
-/* Nothing new is there to release. A member that was taken back may still have its revision. */
+/* At rest without a new revision, a member that was taken back may rejoin with its old one. */
 static flow_t before_rest(struct walk *w)
 {
     if (!has(w, F_FAILED) || w->r->target != w->r->status.applied)
@@ -129,7 +130,7 @@ static flow_t group_comes_first(struct walk *w, enum gate row)
         return before_checks(w);
     if (row == G_WATCH_ROUTES && pace_has_weights(w->s) && w->r->canary < spec_max_weight(w->s) &&
         primary_may_serve(w))
-        return G_LOST_ROUTES; /* it was starting over, and must not jump past the others */
+        return G_LOST_ROUTES; /* the member was starting over, and must not jump ahead */
     if (row == G_CONFIRM_TRAFFIC && passed)
         return G_CANARY_STEP;
     return moves_forward(w, row) && !starts_revert(w) ? before_move(w, row) : NEXT;
@@ -168,8 +169,8 @@ static flow_t resume(const struct walk *w)
 /* ---- the beginning and the end of a tick ---- */
 
 /*
- * Only the readiness for the promotion is stored. It counts again once the member has seen that it
- * still has its pods and users. For a step, the check is made again.
+ * Only the readiness for promotion survives a restart. It counts again once the member has seen
+ * that it still has its pods and users. Before any other step, the check is repeated.
  */
 void company_load(struct rollout *r)
 {
@@ -191,7 +192,7 @@ void company_follow_routes(struct rollout *r, const struct answer *a)
         r->company.weight = routed_share(r->next_canary, false) / 2;
 }
 
-/* TICK_GROUP does what the group wants, and no more. */
+/* Is this a TICK_GROUP, which only follows the group? */
 static bool is_for_group_only(const struct walk *w)
 {
     return has(w, F_COMMAND_ONLY) && w->r->command == COMMAND_NONE;
@@ -221,7 +222,10 @@ static bool goes_by_steps(const struct walk *w)
              remembers(w, MEMORY_CARRIES | MEMORY_PRIMARY_LOST));
 }
 
-/* A member with fewer steps than the others is not behind when it has taken them all. */
+/*
+ * Count the member's steps for the fleet. A member with fewer steps than the others is not behind
+ * once it has taken them all.
+ */
 static void note_steps(struct walk *w)
 {
     const struct status *stored = &w->r->stored;
@@ -243,7 +247,7 @@ static void note_steps(struct walk *w)
                                        : c->steps_least < pace_iterations(w->s);
 }
 
-/* A member that was let go and is still at its step, as after mirroring, holds nobody up. */
+/* A member that was allowed to move but is still at its step, as after mirroring, delays nobody. */
 void company_end_tick(struct walk *w)
 {
     const struct status *stored = &w->r->stored;
@@ -257,7 +261,7 @@ void company_end_tick(struct walk *w)
         note_steps(w);
     if (analysing && c->in_group &&
         (c->stage == STAGE_PASSED || (has(w, F_MEND) && c->stage != STAGE_CHECKING)))
-        return; /* a correction that took its users away has set the stage back */
+        return; /* a correction that moved users has already reset the stage */
     if (analysing && c->in_group)
         step = remembers(w, MEMORY_WAITS_OTHERS) ? STEP_PROMOTION : step_of(w, stored, weight);
     if (c->stage != STAGE_MOVING && step > c->step)
@@ -320,7 +324,10 @@ flow_t gate_group_start_enter(struct walk *w)
     return ask_others(w, QUESTION_START);
 }
 
-/* It waits at rest. In phase Waiting it would be a part of the release that is going back. */
+/*
+ * The member waits at rest. In phase Waiting it would become part of the release that is being
+ * rolled back.
+ */
 flow_t gate_group_start_answered(struct walk *w, const struct answer *a)
 {
     if (a->outcome == OUTCOME_OK)
@@ -343,7 +350,7 @@ flow_t gate_group_rejoin_answered(struct walk *w, const struct answer *a)
     return G_PRIMARY_READY;
 }
 
-/* ---- within one step ---- */
+/* ---- staying within one step of the others ---- */
 
 static flow_t start_over(struct walk *w, const struct answer *a)
 {
@@ -352,7 +359,7 @@ static flow_t start_over(struct walk *w, const struct answer *a)
     return G_AHEAD_ROUTES;
 }
 
-/* A promotion that has begun goes on. So does a release whose users have nowhere else to go. */
+/* Do not start over if the promotion has begun, or if the primary cannot take the users. */
 flow_t gate_ahead_primary_answered(struct walk *w, const struct answer *a)
 {
     bool serves = a->outcome == OUTCOME_OK || a->ready_pods == PODS_SOME;
@@ -367,7 +374,7 @@ flow_t gate_ahead_routes_enter(struct walk *w)
     return ask_routes(w, WEIGHT_TOTAL, 0, false);
 }
 
-/* If the routes stay as they are, the users on them are still looked after. */
+/* If the routes cannot be written, the tick goes on and still looks after their users. */
 flow_t gate_ahead_routes_answered(struct walk *w, const struct answer *a)
 {
     if (gate_lost_routes_answered(w, a) == END)
@@ -399,14 +406,21 @@ flow_t gate_group_news_answered(struct walk *w, const struct answer *a)
         c->stage = STAGE_MOVING;
         return resume(w);
     }
-    /* If slow checks always overlapped, there would be no moment at which all have passed. */
+    /*
+     * Do not check again while another member does. With slow, overlapping checks there would never
+     * be a moment when all have passed.
+     */
     if (is_for_group_only(w) || (passed && a->outcome == OUTCOME_NO_VALUE))
         return END;
-    forget_pass(w, passed ? STAGE_RECHECKING : STAGE_CHECKING); /* one that waits is still judged */
+    /* a waiting member is still judged */
+    forget_pass(w, passed ? STAGE_RECHECKING : STAGE_CHECKING);
     return resume(w);
 }
 
-/* Once all members have stored this, all are promoted, even if the process dies between two. */
+/*
+ * Store that the member is ready. Once all have, all are promoted, even if the process dies between
+ * two promotions.
+ */
 flow_t gate_group_ready_enter(struct walk *w)
 {
     start_save(w, SAVE_MEMORY)->memory |= MEMORY_WAITS_OTHERS;
@@ -427,7 +441,9 @@ flow_t gate_group_move_enter(struct walk *w)
     return ask_others(w, QUESTION_MOVE);
 }
 
-/* All but the last member wait a moment at each step. Only a whole interval is worth an Event. */
+/*
+ * All but the last member wait briefly at each step. Only a wait of a whole interval gets an Event.
+ */
 flow_t gate_group_move_answered(struct walk *w, const struct answer *a)
 {
     struct company *c = &w->r->company;
