@@ -76,7 +76,7 @@ flow_t gate_pre_rollout_enter(struct walk *w)
 
     if (flow == NEXT && skips_steps(w)) {
         w->r->cursor = 0;
-        return NEXT; /* it has users, so this tick checks it too */
+        return NEXT; /* the canary has users, so this tick also checks it */
     }
     return flow == NEXT ? G_DISPATCH : flow;
 }
@@ -122,7 +122,7 @@ flow_t gate_metrics_open_answered(struct walk *w, const struct answer *a)
     return metrics_unread(w, a);
 }
 
-/* One thing asked of one metric. */
+/* One query of one metric. */
 struct check {
     uint32_t index;
     enum metric_ask what;
@@ -217,8 +217,8 @@ static enum event_id error_event(enum metric_ask what, unsigned cause)
 }
 
 /*
- * A double of milliseconds cut to whole ones, as Go on amd64 makes a Duration of it: what does not
- * fit an int64 becomes 0, and the product with a million wraps.
+ * Cut milliseconds to whole ones, as Go on amd64 does when it makes a Duration. A value that does
+ * not fit an int64 becomes 0, and the product with a million wraps.
  */
 static double whole_ms(double ms)
 {
@@ -251,7 +251,7 @@ void metric_bounds(const struct metric_spec *m, struct threshold_range *ret_boun
     *ret_bounds = b;
 }
 
-/* Which bound a value breaks: an event, or EVENT_COUNT for none; *ret_bound is the bound. */
+/* The event for the bound that a value breaks, or EVENT_COUNT. *ret_bound gets the bound. */
 static enum event_id broken_bound(const struct metric_spec *m, enum metric_ask what, double value,
                                   double *ret_bound)
 {
@@ -312,7 +312,7 @@ static flow_t judge_value(struct walk *w, struct check c, const struct answer *a
     return G_CHECK_FAILED_SAVE;
 }
 
-/* As Go's Duration.Seconds: whole seconds and the rest are added as two floats. */
+/* Convert as Go's Duration.Seconds does: add whole seconds and the rest as two floats. */
 static double seconds(double ms)
 {
     int64_t whole = (int64_t)ms / 1000;
@@ -398,11 +398,11 @@ flow_t gate_check_failed_save_enter(struct walk *w)
         return G_DISPATCH;
     set_clock_back(w);
     if (deviates(w->s, JUDGED_OR_ENDED))
-        w->r->memory %= MEMORY_UNREAD_ONE; /* a verdict ends the row of checks without one */
+        w->r->memory %= MEMORY_UNREAD_ONE; /* a verdict resets the count of unread checks */
     fail_watch(w);
     save = start_save(w, SAVE_FAILED_CHECKS);
     save->failed_checks = w->r->status.failed_checks + 1;
-    /* A step whose save was lost is stored with the check that fails after it. */
+    /* If the save of the last step was lost, store its weight with this failed check. */
     if (deviates(w->s, TELL_FIRST) && w->r->iterations <= 0 && !w->s->provider_is_kubernetes &&
         w->r->status.canary_weight != w->r->canary)
         save->weight = w->r->canary;
@@ -534,7 +534,7 @@ flow_t gate_blue_green_mirror_enter(struct walk *w)
 flow_t gate_blue_green_mirror_answered(struct walk *w, const struct answer *a)
 {
     if (a->outcome != OUTCOME_OK)
-        raw(w, a); /* reported, and the iteration counts all the same */
+        raw(w, a); /* report the error; the iteration still counts */
     return NEXT;
 }
 

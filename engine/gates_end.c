@@ -31,7 +31,7 @@ flow_t gate_rollback_primary_answered(struct walk *w, const struct answer *a)
     if (follows)
         w->r->primary_pods = a->ready_pods;
     if (follows && a->outcome == OUTCOME_RETRY && a->ready_pods == PODS_UNKNOWN)
-        return raw(w, a); /* nobody knows where users belong: the next tick asks again */
+        return raw(w, a); /* the primary's pods are unknown, so the next tick asks again */
     return NEXT;
 }
 
@@ -40,7 +40,7 @@ flow_t gate_rollback_canary_answered(struct walk *w, const struct answer *a)
     bool some = deviates(w->s, USERS_FOLLOW_PODS) && a->ready_pods == PODS_SOME;
 
     if ((a->outcome != OUTCOME_OK && !some) || a->no_pods)
-        return G_ROLLBACK_ROUTES; /* neither side serves: traffic waits for the primary */
+        return G_ROLLBACK_ROUTES; /* neither side serves, so traffic waits for the primary */
     if (!w->s->provider_is_kubernetes)
         event(w, EVENT_HELD_ON_CANARY);
     remember(w, MEMORY_PRIMARY_LOST);
@@ -61,7 +61,7 @@ flow_t gate_rollback_routes_answered(struct walk *w, const struct answer *a)
     return NEXT;
 }
 
-/* What failed is what was analysed, not what the target has become since: that is a release. */
+/* Record the analysed revision as failed. A newer target is then still detected as a release. */
 static flow_t save_failed(struct walk *w, int32_t weight, uint32_t kept)
 {
     save_end(w, PHASE_FAILED, weight, kept);
@@ -80,7 +80,7 @@ flow_t gate_rollback_save_enter(struct walk *w)
     return save_failed(w, 0, 0);
 }
 
-/* A rollout has ended: that was the wish, or it comes too late. */
+/* Clear the command at the end of a rollout. Refuse it if it asked for something else. */
 static void end_command(struct walk *w, enum command obeyed)
 {
     if (w->r->command == obeyed)
@@ -89,7 +89,7 @@ static void end_command(struct walk *w, enum command obeyed)
         refuse_command(w, REFUSED_IN_PHASE);
 }
 
-/* Only a version that ran, and failed by its own fault, is bad. */
+/* Revert only a version that ran and failed by its own fault. */
 bool rollout_wants_git_revert(const struct rollout *r, const struct spec *spec)
 {
     return spec->git_secret && r->ask_kind == ASK_SAVE && r->saving.phase == PHASE_FAILED &&
@@ -117,7 +117,7 @@ flow_t gate_failed_save_answered(struct walk *w, const struct answer *a)
 
 flow_t gate_promotion_failed_enter(struct walk *w)
 {
-    /* The answer that brought us here is still at hand: the event of its text is the last note. */
+    /* The last note holds the error that made the promotion fail. */
     const struct note *cause = &w->out->notes[w->out->note_count > 0 ? w->out->note_count - 1 : 0];
     struct answer a;
 
@@ -134,8 +134,7 @@ flow_t gate_promotion_failed_enter(struct walk *w)
 flow_t gate_promotion_failed_ready_answered(struct walk *w, const struct answer *a)
 {
     if (a->no_pods)
-        return G_ROLLBACK_ROUTES; /* without pods the canary cannot hold the traffic: it goes to the
-                                     primary */
+        return G_ROLLBACK_ROUTES; /* a canary without pods cannot hold the traffic */
     if (a->outcome == OUTCOME_OK ||
         (deviates(w->s, USERS_FOLLOW_PODS) && a->ready_pods == PODS_SOME))
         return w->r->primary_pods == PODS_SOME ? G_PUSHED_TARGET : NEXT;
@@ -143,7 +142,9 @@ flow_t gate_promotion_failed_ready_answered(struct walk *w, const struct answer 
     return a->ready_pods == PODS_NONE && w->r->primary_pods == PODS_SOME ? G_ROLLBACK_ROUTES : END;
 }
 
-/* The Service of provider kubernetes stays with the primary: there is nothing to route. */
+/*
+ * With provider kubernetes the Service always selects the primary, so the canary cannot take over.
+ */
 static bool cannot_hold(const struct walk *w)
 {
     return w->s->provider_is_kubernetes && deviates(w->s, SAFE_ROLLBACK);
@@ -176,7 +177,8 @@ flow_t gate_promotion_failed_save_enter(struct walk *w)
 flow_t gate_cancel_routes_enter(struct walk *w)
 {
     if (deviates(w->s, SAFE_ROLLBACK) && !w->r->primary_ready)
-        return G_CANARY_READY; /* the canary is kept until the primary is back, and may serve all */
+        /* keep the canary, which may serve all users, until the primary is back */
+        return G_CANARY_READY;
     event(w, EVENT_REVERTED);
     return ask_routes(w, WEIGHT_TOTAL, 0, false);
 }
@@ -205,7 +207,7 @@ flow_t gate_cancel_save_answered(struct walk *w, const struct answer *a)
     return END;
 }
 
-/* ---- post-rollout hooks, last thing of a rollout ---- */
+/* ---- post-rollout hooks, the last step of a rollout ---- */
 
 static flow_t post_rollout_end(struct walk *w)
 {
@@ -240,7 +242,7 @@ flow_t gate_post_rollout_answered(struct walk *w, const struct answer *a)
         return AGAIN;
     }
     add_text(n, a);
-    return post_rollout_end(w); /* the hooks after it are not called */
+    return post_rollout_end(w); /* the remaining hooks are not called */
 }
 
 /* ---- §9 the finalizer ---- */
@@ -282,7 +284,7 @@ flow_t gate_finalize_save_answered(struct walk *w, const struct answer *a)
     return NEXT;
 }
 
-/* Waits of 3, 6 and 12 s between attempts, as many as fit the interval. */
+/* Wait 3, 6 and 12 s between attempts, and make as many attempts as fit the interval. */
 flow_t gate_finalize_ready_enter(struct walk *w)
 {
     static const int32_t waits_ms[] = {0, 3000, 6000, 12000};

@@ -1,10 +1,11 @@
 /*
- * From the moment the primary has the new version, a release only goes forward.
+ * Once the primary has the new version, a release only goes forward.
  *
- * The copy and the status that tells of it are two writes, and anything can come between them. The
- * primary alone does not tell either: it also runs the version if it was made again from the
- * target, or ran it before the release. So the status must show beforehand that the promotion is
- * due. Usually its last step does. Otherwise MEMORY_PROMOTION_DUE is stored before the copy.
+ * The copy to the primary and the save of its status are two writes, and anything can come between
+ * them. The primary's version alone proves no promotion, because the primary may have been created
+ * again from the target, or may have run that version before the release. So the status must show
+ * beforehand that the promotion is due. Usually its last step shows that. Otherwise
+ * MEMORY_PROMOTION_DUE is stored before the copy.
  */
 #include "engine/pace.h"
 #include "engine/walk.h"
@@ -73,7 +74,7 @@ flow_t gate_promotion_due_answered(struct walk *w, const struct answer *a)
     return has(w, F_SKIP) ? G_SKIP_PROMOTE : G_PROMOTE;
 }
 
-/* ---- after a copy that the status does not tell of ---- */
+/* ---- after a copy whose save was lost ---- */
 
 bool restart_waits_for_primary(const struct walk *w)
 {

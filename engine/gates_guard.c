@@ -1,18 +1,18 @@
 /*
- * The guard. A tick may end long before it looks at pods or asks the rollback switch: nothing is
- * released, it is paused, an object is refused, the spec cannot be run. Whatever ends it, it has
- * three duties, and those that it has not done on its way are done here:
+ * The guard. A tick may end before it looks at pods or asks the rollback hooks: nothing is
+ * released, the Canary is paused, an object is refused, or the spec cannot be run. Every tick has
+ * three duties, and the guard does those that are still open:
  *
- *   1. look whether users are where they belong (engine/gates_pods.c),
- *   2. ask the rollback switch,
- *   3. store for how long nobody has judged the version (engine/gates_under_way.c).
+ *   1.  Check that users are where they belong (engine/gates_pods.c).
+ *   2.  Ask the rollback hooks, also called the rollback switch.
+ *   3.  Store how long the version has gone unjudged (engine/gates_under_way.c).
  */
 #include "engine/plant.h"
 #include "engine/walk.h"
 
 void take_duties(struct walk *w)
 {
-    /* Before the start nobody is on a new version, so `suspend` means hands off. */
+    /* Before a release starts, nobody is on a new version, so `suspend` stops the guard too. */
     bool idle = has(w, F_STARTING) && (has(w, F_SUSPEND) || w->s->provider_is_kubernetes);
 
     if (has(w, F_COMMAND_ONLY) || !(has(w, F_IN_PROGRESS | F_WAITING) ||
@@ -37,8 +37,8 @@ void update_duties(struct walk *w, const struct answer *a)
         r->ask_kind == ASK_PROMOTE || r->stored.phase != r->status.phase)
         r->duties &= (uint8_t)~DUTY_SWITCH;
     if (r->ask_kind == ASK_SERVICES && failed && has(w, F_STARTING))
-        r->duties = 0; /* Services and routes of this name may be somebody else's */
-    if (r->ask_kind == ASK_SAVE && failed) { /* it may have landed: nothing is stored over it */
+        r->duties = 0; /* Services and routes of this name may belong to somebody else */
+    if (r->ask_kind == ASK_SAVE && failed) { /* the save may have landed, so do not write over it */
         r->duties = 0;
         r->facts &= ~(uint32_t)F_KEEP_COUNT;
     }
@@ -75,7 +75,10 @@ flow_t gate_guard_routes_enter(struct walk *w)
     return ASKED;
 }
 
-/* A gateway that is slow to accept the routes does not keep users on a release under way. */
+/*
+ * If the routes cannot be read, assume the stored weight. A gateway that is slow to accept routes
+ * must not keep users on a bad release.
+ */
 flow_t gate_guard_routes_answered(struct walk *w, const struct answer *a)
 {
     struct rollout *r = w->r;
@@ -96,7 +99,8 @@ flow_t gate_guard_primary_answered(struct walk *w, const struct answer *a)
 {
     look_at_primary(w, a);
     if (has(w, F_STARTING) && a->no_pods)
-        w->r->primary_pods = PODS_UNKNOWN; /* it is parked, or KEDA wakes it on a request */
+        /* the primary is scaled to zero on purpose, or by KEDA */
+        w->r->primary_pods = PODS_UNKNOWN;
     if (has(w, F_STARTING) && w->r->canary == 0 && w->r->status.canary_weight == 0 &&
         w->r->primary_pods != PODS_NONE)
         return END; /* at rest, and all is well */
@@ -131,7 +135,7 @@ bool rollback_is_due(const struct walk *w)
     if (!has(w, F_ANALYSING) || has(w, F_SUSPEND | F_MEND))
         return false;
     if (remembers(w, MEMORY_ROLLING_BACK))
-        return true; /* it was cut short in an earlier tick, which may have taken the pods away */
+        return true; /* an earlier tick began it, and may have removed the pods */
     return deviates(w->s, WAY_BACK) && !has(w, F_SKIP) && !w->r->reverted && !stands_still(w) &&
            w->r->command == COMMAND_NONE && w->r->status.failed_checks >= w->s->analysis.threshold;
 }

@@ -12,7 +12,7 @@ static bool is_watching(const struct walk *w)
 
 /* ---- staying where the release is ---- */
 
-/* The number to store when this check has passed. A step whose save was lost has no checks yet. */
+/* The count to store if this check passes. A step whose save was lost has no checks yet. */
 static int32_t count_with_this_check(const struct walk *w)
 {
     const struct status *st = &w->r->status;
@@ -46,7 +46,7 @@ bool stays_for_more_checks(const struct walk *w)
     return count_with_this_check(w) < pace_step_checks(w->s, r->canary);
 }
 
-/* A gate has been closed since the watch began. The watch goes on, and its count stops. */
+/* Keep watching while confirm-promotion is closed. The count stops at the watch's length. */
 static flow_t stay_at_gate(struct walk *w)
 {
     int32_t stored = w->r->status.iterations;
@@ -80,13 +80,13 @@ flow_t gate_stay_save_enter(struct walk *w)
 
 /* ---- the watch ---- */
 
-/* If the primary cannot serve, there is nothing to go back to, and the release is its repair. */
+/* A primary that cannot serve offers no way back, so the release that repairs it has no watch. */
 bool watch_is_due(const struct walk *w)
 {
     return w->s->watch_ms > 0 && !is_watching(w) && w->r->primary_ready;
 }
 
-/* The watch is stored before users are moved, so that its strict rule holds after any crash. */
+/* Store the watch before moving users, so that one failed check rolls back even after a crash. */
 flow_t gate_watch_save_enter(struct walk *w)
 {
     event(w, EVENT_WATCH)->a = pace_watch_checks(w->s);
@@ -107,7 +107,7 @@ flow_t gate_watch_routes_answered(struct walk *w, const struct answer *a)
     return END;
 }
 
-/* ---- back at once ---- */
+/* ---- rolling back in the same tick ---- */
 
 static bool uses_up_threshold(const struct walk *w)
 {

@@ -1,11 +1,9 @@
-/*
- * What people have said stands, and their edits release nothing.
- */
+/* Keep people's decisions in force, and make sure that editing a Canary promotes nothing. */
 #include "engine/pace.h"
 #include "engine/plant.h"
 #include "engine/walk.h"
 
-/* ---- a person's word is kept ---- */
+/* ---- people's decisions ---- */
 
 void rollout_refuse(struct rollout *r, struct step *out)
 {
@@ -25,7 +23,10 @@ void take_confirmation(struct walk *w)
     w->r->memory &= ~(uint32_t)MEMORY_PROMOTION_CONFIRMED;
 }
 
-/* If only configs were aborted, the pods are the promoted ones, and the next edit is a release. */
+/*
+ * If the aborted release changed only configs, the target is the promoted one, and the next edit is
+ * a release.
+ */
 bool target_is_aborted(const struct walk *w)
 {
     const struct rollout *r = w->r;
@@ -34,7 +35,7 @@ bool target_is_aborted(const struct walk *w)
            r->target == r->status.applied && r->target != r->status.promoted;
 }
 
-/* The configs are not recorded, so they are still new when the target is reverted. */
+/* Do not record the configs, so that they still count as new when the target is reverted. */
 flow_t gate_configs_wait_enter(struct walk *w)
 {
     if (remembers(w, MEMORY_CONFIGS_WAIT) || has(w, F_COMMAND | F_WAITING))
@@ -46,7 +47,7 @@ flow_t gate_configs_wait_enter(struct walk *w)
 
 /* ---- edits release nothing ---- */
 
-/* The last step may overshoot maxWeight. */
+/* Can the steps lead to this weight? The last step may overshoot maxWeight. */
 static bool is_reachable(const struct spec *s, int32_t weight)
 {
     int32_t most = spec_max_weight(s);
@@ -76,7 +77,7 @@ flow_t gate_lowered_routes_enter(struct walk *w)
     return ask_routes(w, WEIGHT_TOTAL, 0, false);
 }
 
-/* It is the same version, so its failed checks still count. */
+/* The version is the same, so its failed checks still count. */
 flow_t gate_lowered_save_enter(struct walk *w)
 {
     set_clock_back(w);

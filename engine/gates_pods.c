@@ -1,5 +1,6 @@
 /*
- * No users on pods that do not exist, and no more on a new version than the release has sent there.
+ * Keep users away from a side without pods, and keep the new version's share at the weight that the
+ * release has reached.
  */
 #include "engine/plant.h"
 #include "engine/walk.h"
@@ -23,7 +24,7 @@ bool goes_on_without_primary(const struct walk *w, const struct answer *a)
 {
     if (!deviates(w->s, USERS_FOLLOW_PODS) || a->ready_pods == PODS_UNKNOWN)
         return false;
-    if (has(w, F_STARTING)) /* as long as it may get ready by itself, a release waits */
+    if (has(w, F_STARTING)) /* a release waits while the primary may still recover */
         return a->ready_pods == PODS_NONE || a->outcome == OUTCOME_FAILED;
     return has(w, F_ANALYSING) || a->outcome == OUTCOME_RETRY;
 }
@@ -35,13 +36,15 @@ static enum ready_pods canary_pods(const struct answer *a)
     return PLANTED(IGNORE_FALLEN_PODS) ? PODS_UNKNOWN : (enum ready_pods)a->ready_pods;
 }
 
-/* Has the canary users whom the primary could take? Provider kubernetes has no routes to change. */
+/* Does the canary have users whom the primary could take? Provider kubernetes has no routes. */
 static bool primary_can_take(const struct walk *w)
 {
     return !w->s->provider_is_kubernetes && w->r->primary_pods == PODS_SOME && w->r->canary > 0;
 }
 
-/* The weight alone does not say that it carries already: an A/B test has 100 for those who match.
+/*
+ * Must all users move to the canary because the primary has no pods? Weight 100 does not show that
+ * they have, because an A/B test gives that weight to matching requests only.
  */
 static bool canary_must_carry(const struct walk *w, enum ready_pods canary)
 {
@@ -83,7 +86,8 @@ bool promotion_has_begun(const struct walk *w)
 
 /*
  * Has somebody else given the canary more users? The routes may also be ahead of the status because
- * a save was lost: then this process has asked for them, or the one before it took one step.
+ * a save was lost. In that case this process has asked for them, or the previous process took one
+ * step.
  */
 static bool share_was_raised(const struct walk *w)
 {
@@ -132,15 +136,15 @@ static flow_t follow_pods_in_analysis(struct walk *w, const struct answer *a)
     if (remembers(w, MEMORY_CARRIES) && r->primary_ready)
         return G_NO_PODS_ROUTES;
     if (has(w, F_GUARDING) && r->canary < r->status.canary_weight && !watch_lacks_users(w))
-        return G_ROUTED_SAVE; /* somebody has given the primary more, and it keeps that */
+        return G_ROUTED_SAVE; /* somebody has moved users to the primary; accept that */
     if (r->reverted && a->outcome == OUTCOME_OK)
         set_clock_back(w);           /* all pods of the canary run the promoted version again */
-    return r->reverted ? END : NEXT; /* what was taken back is not analysed */
+    return r->reverted ? END : NEXT; /* a reverted release is not analysed */
 }
 
 /*
- * A canary that lacks pods gets no more users before it has them. One that serves in place of the
- * primary is not promoted as long as the primary may come back by itself.
+ * A canary that lacks pods gets no more users until it has them. A canary that stands in for the
+ * primary is not promoted while the primary may still recover.
  */
 bool may_advance(const struct walk *w)
 {
@@ -220,7 +224,7 @@ static flow_t follow_pods_at_rest(const struct walk *w, enum ready_pods canary)
     if (primary_can_take(w))
         return canary != PODS_NONE && promotion_has_failed(w) ? G_PUSHED_TARGET : G_CORRECT_ROUTES;
     if (r->canary > 0 && canary == PODS_NONE && !remembers(w, MEMORY_PRIMARY_LOST))
-        return G_CORRECT_ROUTES; /* neither side serves, and only the primary will again */
+        return G_CORRECT_ROUTES; /* neither side serves, and only the primary will get pods again */
     if (canary_must_carry(w, canary) &&
         (r->status.canary_weight == WEIGHT_TOTAL || (has(w, F_UNCHANGED) && !has(w, F_FAILED))))
         return G_CARRY_ROUTES;
@@ -239,7 +243,7 @@ flow_t follow_pods(struct walk *w, const struct answer *a)
                                : follow_pods_forward(w, canary_pods(a));
 }
 
-/* ---- moving them ---- */
+/* ---- moving users ---- */
 
 /* Did before_promotion_is_stored() ask for these routes? Then its save tells of them. */
 static bool users_moved_in_promotion(struct walk *w)
@@ -250,7 +254,7 @@ static bool users_moved_in_promotion(struct walk *w)
     return true;
 }
 
-/* Pods that are lost under way are a failed check. */
+/* Losing all pods during the analysis counts as a failed check. */
 flow_t gate_no_pods_save_enter(struct walk *w)
 {
     const struct status *st = &w->r->status;
@@ -271,7 +275,9 @@ flow_t gate_no_pods_save_enter(struct walk *w)
     return ASKED;
 }
 
-/* The tick has started over with a new revision, and the primary's users cannot wait for the next.
+/*
+ * The analysis has just restarted. Move the users of a primary without pods now, because they
+ * cannot wait for the next tick.
  */
 flow_t gate_carry_ready_answered(struct walk *w, const struct answer *a)
 {
@@ -320,10 +326,11 @@ flow_t gate_correct_routes_answered(struct walk *w, const struct answer *a)
     } else {
         raw(w, a);
     }
-    return has(w, F_STARTING) ? G_ROUTED_SAVE : END; /* a stored weight counts as earned */
+    /* Under way the weight is not stored, because it would then count as earned. */
+    return has(w, F_STARTING) ? G_ROUTED_SAVE : END;
 }
 
-/* The status tells where users are, whoever has sent them there. */
+/* Store the weight that the routes have, whoever has set it. */
 flow_t gate_routed_save_enter(struct walk *w)
 {
     const struct rollout *r = w->r;

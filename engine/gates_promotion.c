@@ -78,7 +78,7 @@ flow_t gate_skip_save_answered(struct walk *w, const struct answer *a)
 
 /* ---- promotion ---- */
 
-/* After the gate: which strategy is it, and has its traffic moved? */
+/* Choose the next row after confirm-promotion, by the strategy and where its traffic is. */
 static flow_t promotion_confirmed(struct walk *w)
 {
     struct rollout *r = w->r;
@@ -129,7 +129,7 @@ static flow_t save_phase_and_weight(struct walk *w, enum phase phase)
 
 flow_t gate_promotion_refused_save_enter(struct walk *w)
 {
-    if (pace_is_watching(w->s, &w->r->status)) { /* closed again: the watch goes on */
+    if (pace_is_watching(w->s, &w->r->status)) { /* the gate is closed again, so keep watching */
         event_hook(w, EVENT_CP_HALT, w->r->cursor);
         return END;
     }
@@ -176,7 +176,7 @@ flow_t gate_blue_green_save_enter(struct walk *w)
     return ASKED;
 }
 
-/* The weight too: the save that should have told of it may have been lost. */
+/* Store the weight too, because the save of the last step may have been lost. */
 flow_t gate_promote_save_enter(struct walk *w)
 {
     forget_rollback(w);
@@ -228,7 +228,7 @@ flow_t gate_shift_routes_answered(struct walk *w, const struct answer *a)
 
     if (a->outcome != OUTCOME_OK) {
         raw(w, a);
-        /* The set-up was refused too. Only the way back to the primary is always open. */
+        /* The set-up was refused too, so only the way back to the primary is left. */
         return has(w, F_GUARDING) && r->next_canary > 0 ? G_NO_PODS_ROUTES : END;
     }
     gauge_weights(w, r->next_primary, r->next_canary);

@@ -1,18 +1,19 @@
 /*
- * Quick reverts: a version that the primary ran until lately needs no new analysis.
+ * Quick reverts: a version that the primary ran until recently needs no new analysis.
  *
  * rollout.versions is a stack with the primary's version on top. A promotion pushes a version. A
- * revert pops those above it, so a version that someone took back is analysed if it comes again.
+ * revert pops the versions above its own, so a version that someone took back is analysed if it
+ * comes again.
  */
 #include "engine/walk.h"
 
-/* Under a limit, any revert gets its turn first. */
+/* A limit on rollouts needs the versions too, because a revert gets the first turn. */
 static bool keeps_versions(const struct walk *w)
 {
     return w->s->quick_revert_ms > 0 || w->r->company.takes_turns;
 }
 
-/* Its place in the stack, or VERSIONS_MAX. */
+/* The version's place in the stack, or VERSIONS_MAX. */
 static uint32_t find_version(const struct rollout *r, revision_t target, revision_t configs)
 {
     for (uint32_t i = 0; i < VERSIONS_MAX && r->versions[i].target != 0; i++)
@@ -72,14 +73,17 @@ void note_promoted_version(struct walk *w)
     if (place < VERSIONS_MAX) {
         memmove(stack, stack + place, (VERSIONS_MAX - place) * sizeof *stack);
         memset(stack + VERSIONS_MAX - place, 0, place * sizeof *stack);
-    } else if (stack[0].target == st->promoted) { /* otherwise the primary did not run the top */
+    } else if (stack[0].target == st->promoted) { /* keep the top only if the primary ran it */
         stack[0].replaced_ms = w->r->now_ms;
         memmove(stack + 1, stack, (VERSIONS_MAX - 1) * sizeof *stack);
     }
     stack[0] = (struct promoted_version){st->applied, st->configs, 0};
 }
 
-/* The annotation may be newer than the primary's version. The status still describes that one. */
+/*
+ * Take the primary's version from the status if the stack has another on top. The annotation may
+ * have been stored without its status.
+ */
 static void note_first_version(struct walk *w)
 {
     const struct status *st = &w->r->status;
@@ -89,7 +93,7 @@ static void note_first_version(struct walk *w)
         w->r->versions[0] = (struct promoted_version){st->promoted, st->configs, 0};
 }
 
-/* A version is its workload and its configs. G15 stops reading at the first that has changed. */
+/* Read both the target and its configs, because G15 stops at the first that has changed. */
 flow_t gate_version_target_enter(struct walk *w)
 {
     if (!keeps_versions(w))

@@ -12,8 +12,8 @@ flow_t gate_raw_or_next(struct walk *w, const struct answer *a)
 }
 
 /*
- * Without a target nothing can be set up. Who has traffic on the canary by then is looked after
- * where its pods are asked for (G20).
+ * Nothing can be set up without a target. If a release is under way, go on to G20, which moves its
+ * users away from the missing pods.
  */
 flow_t gate_services_answered(struct walk *w, const struct answer *a)
 {
@@ -36,7 +36,7 @@ flow_t take_status(struct walk *w, const struct answer *a)
     r->status = r->stored;
     if (r->status.phase >= PHASE_COUNT)
         r->status.phase = PHASE_NONE;
-    /* A failed promotion leaves this mark in Flagger's own status, should the memory be lost. */
+    /* Weight 100 in phase Failed shows a failed promotion, even if the memory was lost. */
     if (remembers_lost_primary(w) && r->status.phase == PHASE_FAILED &&
         r->status.canary_weight == WEIGHT_TOTAL)
         remember(w, MEMORY_PRIMARY_LOST);
@@ -46,10 +46,10 @@ flow_t take_status(struct walk *w, const struct answer *a)
     tick_set_facts(w);
     if (!has(w, F_ANALYSING))
         r->failed_unsaved = 0;
-    if (!has(w, F_ANALYSING) && deviates(w->s, ONLY_FORWARD)) /* a promotion found late left them */
+    if (!has(w, F_ANALYSING) && deviates(w->s, ONLY_FORWARD)) /* left by a promotion found late */
         r->unjudged = r->unjudged_kept = 0;
     if (r->failed_unsaved > 0 && r->status.failed_checks < r->failed_unsaved)
-        r->status.failed_checks = r->failed_unsaved; /* a rollback does not wait for the status */
+        r->status.failed_checks = r->failed_unsaved; /* a lost save must not delay a rollback */
     return NEXT;
 }
 
@@ -63,7 +63,7 @@ flow_t gate_load_answered(struct walk *w, const struct answer *a)
     return group_news_first(w, release_is_under_way(w) ? G_UNJUDGED : G_COMMAND);
 }
 
-/* The command is done with: go on with the tick, unless it was for that command alone. */
+/* After a command the tick goes on, unless the Canary is paused or it was a TICK_COMMAND. */
 static flow_t command_is_done(const struct walk *w)
 {
     return remembers(w, MEMORY_PAUSED) || has(w, F_COMMAND_ONLY) ? END : NEXT;
@@ -86,8 +86,8 @@ static flow_t pause_or_resume(struct walk *w)
 }
 
 /*
- * Can there be anything to promote, abort or try again? At rest a new revision may have come with
- * the command: whether one has, DETECT_TARGET finds out.
+ * Can there be anything to promote, abort or retry? At rest a new revision may have come with the
+ * command, which DETECT_TARGET finds out.
  */
 static bool command_fits(const struct walk *w)
 {
@@ -97,7 +97,7 @@ static bool command_fits(const struct walk *w)
            !(has(w, F_INITIALISING | F_IN_PROGRESS) || remembers(w, MEMORY_PAUSED));
 }
 
-/* What has been released meanwhile waits, so there may well be something to promote. */
+/* Is the Canary paused at rest? A new revision may be waiting, so the refusal names the pause. */
 static bool rests_paused(const struct walk *w)
 {
     return remembers(w, MEMORY_PAUSED) && w->r->command != COMMAND_RETRY &&
@@ -105,9 +105,8 @@ static bool rests_paused(const struct walk *w)
 }
 
 /*
- * Pause and resume act here. An abort goes straight to the rollback: nothing that the tick would
- * wait for on its way may hold it up. Promote and retry end a pause, and have their gates further
- * down.
+ * Pause and resume act here. An abort jumps straight to the rollback, so that no other row can
+ * delay it. Promote and retry end a pause, and act in later rows.
  */
 flow_t gate_command_enter(struct walk *w)
 {
@@ -126,7 +125,7 @@ flow_t gate_command_enter(struct walk *w)
         refuse_command(w, REFUSED_ROLLBACK);
     if (r->command == COMMAND_NONE)
         return command_is_done(w);
-    r->memory &= ~(uint32_t)MEMORY_PAUSED; /* stored with what the command leads to */
+    r->memory &= ~(uint32_t)MEMORY_PAUSED; /* the command's next save stores this */
     return r->command == COMMAND_ABORT && has(w, F_WAITING | F_ANALYSING) ? G_ABORT_PRIMARY : NEXT;
 }
 
@@ -139,7 +138,7 @@ flow_t gate_command_save_enter(struct walk *w)
 flow_t gate_command_save_answered(struct walk *w, const struct answer *a)
 {
     if (a->outcome != OUTCOME_OK) {
-        w->r->memory ^= MEMORY_PAUSED; /* not stored: ask again next tick */
+        w->r->memory ^= MEMORY_PAUSED; /* undo it; the next tick tries again */
         return raw(w, a);
     }
     w->r->command = COMMAND_NONE;
@@ -175,7 +174,7 @@ flow_t gate_primary_init_answered(struct walk *w, const struct answer *a)
     if (a->outcome == OUTCOME_RETRY)
         return END;
     if (deviates(w->s, FIRST_INSTALL_HOLDS)) {
-        /* Nothing has been taken from the users yet, and nothing will be. */
+        /* The target still serves all users, so there is nothing to roll back. */
         alert_once(w, ALERT_DEADLINE, MEMORY_DEADLINE_ALERTED, a);
         return END;
     }
@@ -215,7 +214,7 @@ flow_t gate_initialised_save_answered(struct walk *w, const struct answer *a)
 {
     if (a->outcome == OUTCOME_OK)
         return NEXT;
-    w->r->status.phase = PHASE_INITIALIZED; /* the event's payload has it already */
+    w->r->status.phase = PHASE_INITIALIZED; /* the Event's payload names the new phase */
     return raw_prefixed(w, a, RAW_SYNC_FAILED);
 }
 
@@ -262,8 +261,10 @@ flow_t gate_detect_target_answered(struct walk *w, const struct answer *a)
     }
     if (has(w, F_WAITING) && remembers(w, MEMORY_RETRYING) && r->target == r->status.applied)
         return G_PRIMARY_READY;
-    /* While waiting the stored hash is still the one before: any revision but the promoted goes
-     * on. */
+    /*
+     * In phase Waiting the stored revision is still the old one, so any revision but the promoted
+     * one goes on.
+     */
     return target_changed(w) ? G_PRIMARY_READY : NEXT;
 }
 
@@ -331,15 +332,16 @@ flow_t gate_primary_ready_answered(struct walk *w, const struct answer *a)
     if (has(w, F_PROMOTING | F_FINALISING))
         return G_PROMOTION_FAILED;
     if (deviates(w->s, SAFE_ROLLBACK) && remembers(w, MEMORY_PRIMARY_LOST))
-        return NEXT; /* the canary holds the traffic; only a new revision can mend the primary */
+        /* the canary holds the traffic, and only a new revision can repair the primary */
+        return NEXT;
     if (deviates(w->s, HOLD_NEW_REVISION) && has(w, F_STARTING))
         return END;
     return G_ROLLBACK;
 }
 
 /*
- * A step that landed and was not told: its answer was lost, or the process died. The routes show
- * it.
+ * Announce a step that the routes show but no Event has reported, because its answer was lost or
+ * the process died.
  */
 static void tell_what_is_routed(struct walk *w)
 {
@@ -357,8 +359,8 @@ static void tell_what_is_routed(struct walk *w)
 }
 
 /*
- * The gateway refuses the route, so requests get errors. During an analysis all traffic goes back
- * to the primary. A promotion goes on, as it leads there anyway. At other times no release begins.
+ * The gateway refuses the route, so requests fail. An analysis is rolled back. A promotion goes on,
+ * because it leads to the primary anyway. At other times no release begins.
  */
 static flow_t route_is_refused(struct walk *w, const struct answer *a)
 {

@@ -16,7 +16,7 @@ flow_t gate_status_gauge_enter(struct walk *w)
 flow_t gate_rolling_back_enter(struct walk *w)
 {
     if (remembers(w, MEMORY_ROLLING_BACK))
-        return G_ROLLBACK; /* begun in an earlier tick and cut short */
+        return G_ROLLBACK; /* an earlier tick began it and was cut short */
     return w->r->command == COMMAND_PROMOTE && has(w, F_ANALYSING) ? G_PROMOTE_NOW : NEXT;
 }
 
@@ -27,9 +27,9 @@ flow_t gate_abort_primary_enter(struct walk *w)
 }
 
 /*
- * The command stays until the end is stored: an abort that is cut short is repeated. A primary that
- * serves takes the traffic; for one that is just starting the abort waits, and one without pods
- * is what rollbacks are careful about.
+ * The command stays until the end is stored, so an abort that is cut short is repeated. A serving
+ * primary takes the traffic. The abort waits for a primary that is just starting. The rollback
+ * itself handles a primary without pods.
  */
 flow_t gate_abort_primary_answered(struct walk *w, const struct answer *a)
 {
@@ -37,8 +37,7 @@ flow_t gate_abort_primary_answered(struct walk *w, const struct answer *a)
 
     if (a->promoted && has(w, F_ANALYSING)) {
         refuse_command(w, REFUSED_PROMOTED);
-        return G_PROMOTE; /* the primary is the new revision already, which the status does not say
-                             yet */
+        return G_PROMOTE; /* the primary already runs the new revision; only the save was lost */
     }
     w->r->primary_ready = a->outcome == OUTCOME_OK;
     if (a->outcome == OUTCOME_RETRY && !(a->ready_pods == PODS_NONE && deviates(w->s, WAY_BACK)))
@@ -120,13 +119,13 @@ static flow_t start(struct walk *w)
 }
 
 /*
- * After a failed promotion the canary may hold the traffic. A primary that has come back takes it,
- * so that the new revision goes step by step; else the canary goes on holding it.
+ * After a failed promotion the canary may hold the traffic. If the primary is back, it takes the
+ * traffic, so that the new revision goes step by step. Otherwise the canary keeps it.
  */
 flow_t gate_start_routes_enter(struct walk *w)
 {
     const struct rollout *r = w->r;
-    /* A part of the traffic would count as steps that the new revision has taken. */
+    /* Leave the canary no partial share, which would count as steps of the new revision. */
     bool takes = r->primary_ready || (r->primary_pods == PODS_SOME && r->canary < WEIGHT_TOTAL);
 
     if (!remembers(w, MEMORY_PRIMARY_LOST) || !deviates(w->s, SAFE_ROLLBACK) || !takes ||
@@ -174,7 +173,7 @@ flow_t gate_start_save_answered(struct walk *w, const struct answer *a)
     gauge_status(w, PHASE_PROGRESSING);
     if (!deviates(w->s, SCALE_UP_AGAIN))
         return END;
-    /* Pods after the status: cut short, the rollout is known and CANARY_READY scales up again. */
+    /* Scale up after the save. If the tick is cut short, CANARY_READY scales up later. */
     return has(w, F_SCALER) ? G_START_RESUME : G_START_SCALE;
 }
 
@@ -201,7 +200,10 @@ flow_t gate_restart_configs_answered(struct walk *w, const struct answer *a)
     return NEXT;
 }
 
-/* What is cancelled may have been copied to the primary already, and not stored. */
+/*
+ * Before a cancel, ask whether the version was already copied to the primary and only the save was
+ * lost.
+ */
 flow_t gate_restart_reverted_enter(struct walk *w)
 {
     if (!w->r->reverted)
@@ -242,7 +244,7 @@ flow_t gate_restart_save_answered(struct walk *w, const struct answer *a)
     if (a->outcome != OUTCOME_OK)
         return raw(w, a);
     if (deviates(w->s, ONLY_FORWARD))
-        w->r->primary_is_new = false; /* that was said of the old revision */
+        w->r->primary_is_new = false; /* that was true of the old revision */
     w->r->primary_is_new = false; /* that was said of the revision before */
     return w->r->primary_pods == PODS_NONE ? G_CARRY_READY : END;
 }
@@ -255,9 +257,9 @@ flow_t gate_raw_or_end(struct walk *w, const struct answer *a)
 /* ---- G20: is the canary ready? ---- */
 
 /*
- * The canary has no pods and cannot get any: its workload was deleted. Users go back to the
- * primary; the rollout waits, and goes on where the workload comes back. No verdict is due: what
- * was deleted may be made again a moment later, as tools do that replace objects.
+ * The target was deleted, so the canary cannot get pods. Users go back to the primary, and the
+ * rollout waits for the target. It does not fail, because some tools replace an object by deleting
+ * it and creating it a moment later.
  */
 static flow_t canary_is_lost(const struct walk *w)
 {
@@ -294,7 +296,7 @@ flow_t gate_canary_ready_answered(struct walk *w, const struct answer *a)
     if (flow != NEXT)
         return flow;
     if (a->no_pods && w->r->canary == 0)
-        set_clock_back(w); /* pods get their time from the moment they are asked for */
+        set_clock_back(w); /* the clock starts when pods are requested */
     if (a->outcome == OUTCOME_OK && a->no_pods && has(w, F_ANALYSING) &&
         deviates(w->s, SCALE_UP_AGAIN))
         return G_RESCALE_RESUME;

@@ -1,6 +1,4 @@
-/*
- * Judged or ended: nobody stays on a version that nobody judges.
- */
+/* End a release that has users but has gone too long without a complete check. */
 #include "engine/plant.h"
 #include "engine/walk.h"
 
@@ -11,13 +9,13 @@ bool release_is_under_way(const struct walk *w)
 
 /* ---- the clock ---- */
 
-/* As far as the status and this process know. */
+/* Might the canary have users, going by the status and by this process's last routes? */
 static bool may_have_users(const struct rollout *r)
 {
     return r->status.canary_weight > 0 || r->status.iterations > 0 || r->routed > 0;
 }
 
-/* Each tick counts as one without a complete check until it has completed one. */
+/* Count this tick as unjudged. A complete check resets the count. */
 static flow_t count_tick(struct walk *w)
 {
     struct rollout *r = w->r;
@@ -46,7 +44,10 @@ void tick_does_not_count(struct walk *w)
     w->r->facts &= ~(uint32_t)F_COUNTED;
 }
 
-/* The count outlives the process. It is written only where it changes and users depend on it. */
+/*
+ * The count must survive a restart. It is stored only if it has changed and the canary may have
+ * users.
+ */
 bool count_is_to_be_stored(const struct walk *w)
 {
     const struct rollout *r = w->r;
@@ -57,12 +58,15 @@ bool count_is_to_be_stored(const struct walk *w)
 
 flow_t gate_unjudged_save_enter(struct walk *w)
 {
-    w->r->facts &= ~(uint32_t)F_KEEP_COUNT; /* tried once in a tick */
+    w->r->facts &= ~(uint32_t)F_KEEP_COUNT; /* try once per tick */
     start_save(w, SAVE_MEMORY);
     return ASKED;
 }
 
-/* Caches answer while the API server is away, so this may be the first request that finds out. */
+/*
+ * Caches keep answering while the API server is away, so this save may be the first request to
+ * notice. That time does not count.
+ */
 flow_t gate_unjudged_save_answered(struct walk *w, const struct answer *a)
 {
     if (a->outcome != OUTCOME_OK && !a->forbidden)
@@ -73,14 +77,17 @@ flow_t gate_unjudged_save_answered(struct walk *w, const struct answer *a)
 flow_t gate_unjudged_enter(struct walk *w)
 {
     bool over = w->r->unjudged >= spec_unjudged_checks(w->s) && !PLANTED(FORGET_UNJUDGED);
-    /* Someone has decided already: that comes first. A promotion may be refused for ever. */
+    /*
+     * A pause, an abort or a begun rollback comes first. A promote command does not, because its
+     * promotion may be refused for ever.
+     */
     bool decided = (w->r->command != COMMAND_NONE && w->r->command != COMMAND_PROMOTE) ||
                    remembers(w, MEMORY_PAUSED | MEMORY_ROLLING_BACK) || has(w, F_COMMAND_ONLY);
 
     return over && !decided ? ASKED : count_tick(w);
 }
 
-/* What kept the last tick from its checks, by what it asked last. */
+/* Why the last tick made no check, judging by what it asked last. */
 static const char *last_obstacle(const struct walk *w)
 {
     static const char objects[] = "its objects could not be written";
@@ -109,7 +116,10 @@ static void tell_unjudged(const struct walk *w, struct note *n)
     n->text_len = (uint32_t)strlen(n->text);
 }
 
-/* Time is over. Only users matter: pods that start slowly have a deadline of their own. */
+/*
+ * The time is up. Roll back only if the canary has users, because slow pods have their own
+ * deadline.
+ */
 flow_t gate_unjudged_answered(struct walk *w, const struct answer *a)
 {
     bool has_users = a->outcome == OUTCOME_OK ? a->canary > 0 : may_have_users(w->r);
@@ -123,7 +133,7 @@ flow_t gate_unjudged_answered(struct walk *w, const struct answer *a)
 
 /* ---- what stands between a release and its checks ---- */
 
-/* From here on a tick touches the cluster and checks. */
+/* TICK_UNCHECKED ends here, before the first row that writes to the cluster. */
 flow_t gate_services_enter(struct walk *w)
 {
     return has(w, F_UNCHECKED) ? END : ASKED;
@@ -138,9 +148,9 @@ bool can_be_judged(const struct walk *w, const struct answer *a)
 }
 
 /*
- * A canary that has lost pods takes no step. One that cannot grow takes all but those that bring
- * everybody at once. After the switch of blue/green it has all users, and only the promotion
- * relieves it.
+ * A canary that has lost pods takes no step. A canary that cannot grow takes every step except one
+ * that brings all users at once. After the blue/green switch it has all users anyway, and only the
+ * promotion relieves it.
  */
 static bool step_needs_pods(const struct walk *w, enum pods_lack lack)
 {

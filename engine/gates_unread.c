@@ -1,6 +1,7 @@
 /*
- * Metrics that say nothing about a release. It stays where it is, and no failed check is counted,
- * until they can be read again or its time is over. Then it gets one more try when they are back.
+ * Handle metric sources that cannot be read. The release stays where it is, without a failed check,
+ * until they answer or its time is up. A release that ended this way gets one more try when they
+ * are back.
  */
 #include "engine/plant.h"
 #include "engine/walk.h"
@@ -15,7 +16,7 @@ flow_t check_is_incomplete(struct walk *w)
     if (memory_unread_checks(w->r->memory) == 0)
         event(w, EVENT_M_HELD)->a = spec_unread_checks(w->s);
     w->r->memory += MEMORY_UNREAD_ONE;
-    tick_does_not_count(w); /* it has a limit of its own */
+    tick_does_not_count(w); /* unread checks have their own limit */
     return G_UNREAD_SAVE;
 }
 
@@ -38,7 +39,7 @@ flow_t metrics_unread(struct walk *w, const struct answer *a)
     if (checks < spec_unread_checks(w->s))
         return leave_gap(w, GAP_UNREAD);
     if (deviates(w->s, JUDGED_OR_ENDED) && checks <= UNREAD_CHECKS_MAX)
-        w->r->memory += MEMORY_UNREAD_ONE; /* so the end of the rollback knows its cause */
+        w->r->memory += MEMORY_UNREAD_ONE; /* deserves_another_try() reads this count */
     n = event(w, EVENT_RB_UNREAD);
     n->a = checks;
     add_text(n, a);
@@ -56,7 +57,10 @@ flow_t gate_unread_save_enter(struct walk *w)
 
 /* ---- another try ---- */
 
-/* Only one: a query that fails whenever the canary has users would release it for ever. */
+/*
+ * A release gets only one more try. Otherwise a query that fails whenever the canary has users
+ * would restart it for ever.
+ */
 bool deserves_another_try(const struct walk *w)
 {
     return deviates(w->s, JUDGED_OR_ENDED) && !remembers(w, MEMORY_UNMEASURED) &&
@@ -70,7 +74,7 @@ flow_t gate_next_or_end(struct walk *w, const struct answer *a)
     return a->outcome == OUTCOME_OK ? NEXT : END;
 }
 
-/* Ask all that a check would ask: cursor = metric * 4 + enum metric_ask. */
+/* Run every query that a check would run: cursor = metric * 4 + enum metric_ask. */
 flow_t gate_probe_metrics_enter(struct walk *w)
 {
     const struct analysis_spec *an = &w->s->analysis;
@@ -100,7 +104,7 @@ flow_t gate_probe_metrics_answered(struct walk *w, const struct answer *a)
     return a->outcome == OUTCOME_OK || a->outcome == OUTCOME_NO_VALUE ? AGAIN : END;
 }
 
-/* An abort calls the try off. */
+/* An abort cancels the second try. */
 flow_t gate_probe_abort_save_enter(struct walk *w)
 {
     event(w, EVENT_ABORTED);

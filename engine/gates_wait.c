@@ -1,6 +1,4 @@
-/*
- * A release that may not start yet, and the windows in which it may.
- */
+/* Hold a release that may not start yet, and check its release windows. */
 #include "engine/calendar.h"
 #include "engine/pace.h"
 #include "engine/walk.h"
