@@ -1,13 +1,13 @@
 #include "engine/calendar.h"
 
-/* Weeks repeat themselves. One more is searched, because the clock may be changed in the first. */
+/* Windows repeat every week. Search two weeks, because the clock may be changed in the first. */
 #define SEARCH_MS (2 * CALENDAR_WEEK_MS)
-/* Times that lie further out than this could overflow. No window is open then. */
+/* Later times could overflow, so no window is open after this. */
 #define TIME_MAX_MS (MS_NEVER / 2)
 
 const char *const calendar_days[] = {"Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun", NULL};
 
-/* How many changes of the clock have happened by then. */
+/* How many changes of the clock have happened by `at_ms`. */
 static uint32_t changes_until(const struct zone *zone, ms_t at_ms)
 {
     uint32_t low = 0, high = zone->change_count;

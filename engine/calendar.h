@@ -1,9 +1,9 @@
 /*
- * engine/calendar.h — the hours of the week in which releases may run, by the clock of one place.
+ * engine/calendar.h — the hours of the week in which releases may run, in one time zone.
  *
- * The rules of the time zone come as data (adapters/base/zone.h), so this is plain arithmetic. A
- * window is open whenever the local clock shows a time inside it. When the clock is changed, the
- * window is therefore an hour shorter or longer.
+ * The zone's rules come as data (adapters/base/zone.h), so this is plain arithmetic. A window is
+ * open whenever the local clock shows a time inside it. A change of the clock therefore makes the
+ * window an hour shorter or longer.
  */
 #ifndef COALMINE_ENGINE_CALENDAR_H
 #define COALMINE_ENGINE_CALENDAR_H

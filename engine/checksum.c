@@ -1,4 +1,4 @@
-/* engine/checksum.c — FNV-1a over the text that Go's spew prints of a status, in safe digits. */
+/* Flagger's checksum: FNV-1a over the text that Go's spew prints of a status. */
 #include "engine/checksum.h"
 
 #include "engine/hash.h"

@@ -17,7 +17,7 @@ struct checksum_config {
 };
 /*
  * The checksum of a webhook payload.
- *   configs            NULL = none recorded; else `count` entries sorted by key bytes
+ *   configs            `count` entries, sorted by the bytes of their keys; NULL = none recorded
  *   last_applied_spec  the status field; NULL reads as ""
  */
 void checksum_of_status(const struct checksum_config *configs, size_t count,

@@ -1,6 +1,6 @@
 /*
- * engine/hash.h — FNV-1a, for tables, fingerprints and revisions. Some results are stored: the
- * numbers never change.
+ * engine/hash.h — FNV-1a, for tables, fingerprints and revisions. Some results are stored, so these
+ * functions must never change.
  */
 #ifndef COALMINE_ENGINE_HASH_H
 #define COALMINE_ENGINE_HASH_H
@@ -11,7 +11,7 @@
 #define FNV1A_32_INIT 2166136261u
 #define FNV1A_64_INIT UINT64_C(14695981039346656037)
 
-/* Each goes on from `hash`, which is FNV1A_…_INIT at the start. */
+/* Each function continues from `hash`. Start with FNV1A_…_INIT. */
 static inline uint32_t fnv1a_32(uint32_t hash, const char *bytes, size_t len)
 {
     for (size_t i = 0; i < len; i++)

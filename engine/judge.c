@@ -41,10 +41,10 @@ static double natural_log(double x)
 }
 
 /*
- * The factor by which the evidence grows when, of the next errors, `canary` fell on the canary and
- * `primary` on the primary: the product of predictive over null probability, error by error, from a
- * Beta(a, b) belief. Their order does not matter. The whole is the beta mixture
- * B(a+S, b+n-S) / B(a, b) / (theta^S (1-theta)^(n-S)). As a logarithm.
+ * The logarithm of the factor by which the evidence grows when `canary` new errors fall on the
+ * canary and `primary` on the primary. It multiplies, error by error, the probability under a
+ * Beta(a, b) belief over that under the null hypothesis. The order does not matter, and the product
+ * is the beta mixture B(a+S, b+n-S) / B(a, b) / (theta^S (1-theta)^(n-S)).
  */
 static double evidence(double a, double b, double theta, uint64_t canary, uint64_t primary)
 {
@@ -72,9 +72,9 @@ static double evidence(double a, double b, double theta, uint64_t canary, uint64
 
 /*
  * Lindon and Malek 2022. Under the null hypothesis the next error falls on the canary with
- * probability theta, its share of the requests. The share may change from look to look: the belief
- * that the past gives (an odds ratio) is carried to the new share before its errors are seen, so
- * the product stays a martingale and may be looked at whenever one likes (Ville's inequality).
+ * probability theta, its share of the requests. That share may change between looks. So the belief
+ * from past looks, an odds ratio, is moved to the new share before its errors are seen. The product
+ * then stays a martingale, and may be tested at any time (Ville's inequality).
  */
 static enum verdict look_anytime(struct judge_state *s, const struct judge_spec *j,
                                  const struct answer *a)
@@ -114,7 +114,7 @@ static enum verdict look_anytime(struct judge_state *s, const struct judge_spec 
 
 /* ---- Mann-Whitney ---- */
 
-/* Doubles in the order of their values as integers: bisection then ends at an exact one. */
+/* Map doubles to integers in the same order, so that a bisection ends at an exact double. */
 static int64_t order_of(double x)
 {
     int64_t bits;
@@ -170,7 +170,10 @@ double judge_shift(const double *x, uint32_t m, const double *y, uint32_t n)
     return (difference_at(x, m, y, n, pairs / 2) + upper) / 2;
 }
 
-/* Sum of t^3 - t over groups of equal values of both samples together, the first less `shift`. */
+/*
+ * The sum of t^3 - t over the groups of t equal values in both samples, after subtracting `shift`
+ * from x.
+ */
 static double tie_sum(const double *x, uint32_t m, const double *y, uint32_t n, double shift)
 {
     double sum = 0;
@@ -187,7 +190,7 @@ static double tie_sum(const double *x, uint32_t m, const double *y, uint32_t n, 
     return sum;
 }
 
-/* U: the pairs in which x, less `shift`, is the greater one. A tie counts half. */
+/* U: how many pairs have x - shift > y. A tie counts half. */
 static double pairs_won(const double *x, uint32_t m, const double *y, uint32_t n, double shift)
 {
     double u = 0;
@@ -229,8 +232,8 @@ static double median_of(const double *y, uint32_t n)
 }
 
 /*
- * By how much the canary may be worse: the tolerated share of the primary's median, but not so much
- * that it would break the bound. A quarter of 300 ms is little, a quarter of a success rate is not.
+ * By how much the canary may be worse: the tolerated share of the primary's median, but never
+ * beyond the bound. A quarter of 300 ms is little, but a quarter of a success rate is not.
  */
 static double allowed_shift(const struct judge_spec *j, const struct answer *a, uint32_t n)
 {
@@ -266,9 +269,10 @@ static double spread_of(const double *x, uint32_t count)
 }
 
 /*
- * Is each sample of the canary worse than each of the primary, and is that rarer than `alpha` by
- * chance? Sides that have mixed once stay mixed, so further looks add no false alarms. A side
- * with far fewer requests scatters widely around the other: each of its samples is a coin toss.
+ * Is every sample of the canary worse than every sample of the primary, and is the chance of that
+ * below `alpha`? Sides that have overlapped once keep overlapping, so further looks add no false
+ * alarms. If one side has far fewer requests, it scatters widely around the other, and each sample
+ * counts only as a coin toss.
  */
 static bool are_apart(const struct sides *s, double alpha)
 {
@@ -290,7 +294,7 @@ static double critical_at(const struct judge_spec *j, uint32_t looks)
     return j->look_critical + 2 * natural_log((double)looks / JUDGE_EVEN_LOOKS) / j->look_critical;
 }
 
-/* Does the canary break the bound, without the excuse that the primary is as bad? */
+/* Does the canary break the bound while the primary does better? */
 static bool breaks_bound_alone(const struct judge_spec *j, const struct answer *a, uint32_t n)
 {
     double sign = j->low_is_bad ? -1 : 1;
@@ -306,8 +310,8 @@ static bool breaks_bound_alone(const struct judge_spec *j, const struct answer *
 }
 
 /*
- * Half of the metric's alpha goes to sides that are wholly apart, half to the rank test. A few
- * samples prove nothing at such a level, so a canary under suspicion waits for more of them.
+ * Half of the metric's alpha goes to are_apart(), and half to the rank test. A few samples prove
+ * nothing at such a level, so a suspicious canary waits for more.
  */
 static enum verdict look_mann_whitney(const struct judge_state *state, const struct judge_spec *j,
                                       bool outside, const struct answer *a)

@@ -10,22 +10,25 @@
 enum verdict { VERDICT_PASS, VERDICT_FAIL, VERDICT_WAIT };
 
 /*
- * One look at one metric. `outside` says whether the value broke its bounds. Updates the bounded
- * sums in `state`; NULL = there is no room for them, each look is the first. Without a judge
- * annotation the verdict is that of the bounds.
+ * Judge one value of one metric. `outside` says whether it broke its bounds. `state` keeps the sums
+ * between looks; if it is NULL, each look is the first. Without a judge annotation the bounds alone
+ * decide.
  */
 enum verdict judge_look(struct judge_state *state, const struct judge_spec *judge, bool outside,
                         const struct answer *answer);
-/* How many errors break the bound, even if all other requests of min-samples succeed; 0 = none. */
+/*
+ * How many errors break the bound even if all other requests up to min-samples succeed. 0 = no such
+ * number.
+ */
 uint64_t judge_errors_certain(const struct judge_spec *judge);
 /* Does the judge compare the canary with the primary? Those that do share alpha. */
 static inline bool judge_compares(const struct judge_spec *judge)
 {
     return judge->kind == JUDGE_ANYTIME || judge->kind == JUDGE_MANN_WHITNEY;
 }
-/* Mann-Whitney spreads its alpha evenly over so many looks; later ones get less and less. */
+/* Mann-Whitney spreads its alpha evenly over this many looks. Later looks get less and less. */
 #define JUDGE_EVEN_LOOKS 10
-/* Samples of each side that are looked at; further ones are left out. */
+/* At most this many samples of each side are used. */
 #define JUDGE_SAMPLES_MAX 512
 /*
  * Does x lie above y by more than `shift`? Mann-Whitney with tie correction and continuity

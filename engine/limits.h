@@ -6,7 +6,7 @@
 
 #define ROLLOUT_LIMIT_MAX 1000000
 
-/* A limit of 0 is none. */
+/* A limit of 0 means no limit. */
 struct rollout_limits {
     uint32_t all;
     const char *per_namespace; /* "2,shop=5": 5 in shop, and 2 in each other one; may be NULL */

@@ -60,7 +60,7 @@ static bool parse_special(const char *s, size_t len, bool negative, double *ret_
     return true;
 }
 
-/* Digits and point into x; returns how many bytes were taken, 0 when there is no digit. */
+/* Read digits and a point into x. Returns how many bytes that took, or 0 if there is no digit. */
 static size_t parse_digits(const char *s, size_t len, struct decimal *x)
 {
     bool seen_point = false, seen_digit = false;
@@ -110,7 +110,7 @@ static size_t parse_exponent(const char *s, size_t len, int32_t *ret_exponent)
     return i;
 }
 
-/* Up to 15 digits and a small power of ten: both exact, so one operation rounds once. */
+/* Up to 15 digits and a small power of ten are both exact, so one operation rounds correctly. */
 static bool parse_fast(const struct decimal *x, bool negative, double *ret_value)
 {
     static const double tens[] = {1e0,  1e1,  1e2,  1e3,  1e4,  1e5,  1e6,  1e7,
@@ -182,8 +182,10 @@ struct group {
     double scale;
 };
 
-/* One decimal number; false when it is none or too large. Digits of the fraction past 2^63 are
- * dropped. */
+/*
+ * Read one decimal number. False if there is none or it is too large. Digits of the fraction past
+ * 2^63 are dropped.
+ */
 static bool parse_group(const char **at, const char *end, struct group *g)
 {
     const uint64_t limit = (uint64_t)1 << 63;
@@ -274,7 +276,7 @@ enum duration_error duration_parse(const char *s, size_t len, int64_t *ret_nanos
     return DURATION_OK;
 }
 
-/* As package time of Go quotes: bytes beyond ASCII and controls by their number. */
+/* Quote as Go's package time does, with control and non-ASCII bytes as numbers. */
 static void add_quoted(struct text *t, const char *s, size_t len)
 {
     static const char hex[] = "0123456789abcdef";

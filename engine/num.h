@@ -1,5 +1,5 @@
 /*
- * engine/num.h — numbers and durations out of text, the same on every machine and in every locale.
+ * engine/num.h — read numbers and durations from text, alike on every machine and in every locale.
  */
 #ifndef COALMINE_ENGINE_NUM_H
 #define COALMINE_ENGINE_NUM_H
@@ -17,10 +17,10 @@ bool num_parse_int(const char *s, size_t len, int64_t *ret_value);
 /* What is wrong with a duration, in the order Go's time.ParseDuration finds it. */
 enum duration_error { DURATION_OK, DURATION_INVALID, DURATION_NO_UNIT, DURATION_UNKNOWN_UNIT };
 /*
- * Go's duration syntax: optional sign, then <decimal><unit> groups, units ns us µs μs ms s m h; or
- * "0".
- *   ret_nanoseconds     set on success
- *   reterr_unit, _len   the culprit unit, set with DURATION_UNKNOWN_UNIT; NULL = not asked for
+ * Go's duration syntax: "0", or an optional sign and groups of a decimal and a unit (ns, us, µs,
+ * μs, ms, s, m, h).
+ *   ret_nanoseconds    set on success
+ *   reterr_unit, _len  the unit, after DURATION_UNKNOWN_UNIT; may be NULL
  */
 enum duration_error duration_parse(const char *s, size_t len, int64_t *ret_nanoseconds,
                                    const char **reterr_unit, size_t *reterr_unit_len);

@@ -39,7 +39,7 @@ int64_t pace_long_checks(const struct spec *s);
 /* What status.iterations says when the watch begins. */
 int32_t pace_watch_start(const struct spec *s);
 bool pace_is_watching(const struct spec *s, const struct status *status);
-/* From the tick that finds a release to phase Succeeded, if nothing holds it up. */
+/* The time from the tick that finds a release to phase Succeeded, if nothing delays it. */
 ms_t pace_release_ms(const struct spec *s);
 
 #endif

@@ -1,7 +1,6 @@
 /*
- * engine/plant.h — bugs planted on purpose, to see that the simulated cluster finds them. Only
- * tests/plants builds with COALMINE_PLANTS; everywhere else no bug is planted, and no code for one
- * is there.
+ * engine/plant.h — bugs planted on purpose, to prove that the simulated cluster finds them. Only
+ * tests/plants builds with COALMINE_PLANTS. Other builds contain none of their code.
  */
 #ifndef COALMINE_ENGINE_PLANT_H
 #define COALMINE_ENGINE_PLANT_H
@@ -49,7 +48,10 @@ enum plant {
     PLANTS(PLANT_ID)
 #undef PLANT_ID
         PLANT_COUNT,
-    /* For the prover alone, because random lives are too short: it ignores checks from 70 % on. */
+    /*
+     * Ignores failed checks from weight 70 on. Only the prover finds it; random lives are too
+     * short.
+     */
     PLANT_TIRED_OF_CHECKS
 };
 

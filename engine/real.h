@@ -1,9 +1,9 @@
 /*
  * engine/real.h — elementary functions of real numbers that give the same bits on every machine.
  *
- * The C library's exp, log and lgamma differ from one libm to the next in the last bit, and one bit
- * can turn a draw. These use nothing but additions, multiplications and divisions of IEEE doubles
- * in a fixed order; the tests hold them to libm within a few units in the last place.
+ * exp, log and lgamma differ between C libraries in the last bit, and one bit can change a random
+ * draw. These functions only add, multiply and divide IEEE doubles, in a fixed order. The tests
+ * hold them to libm within a few units in the last place.
  */
 #ifndef COALMINE_ENGINE_REAL_H
 #define COALMINE_ENGINE_REAL_H

@@ -145,7 +145,7 @@ static const struct metric_spec *metric_of(const struct spec *s, const struct no
     return n->index < s->analysis.metric_count ? &s->analysis.metrics[n->index] : NULL;
 }
 
-/* Whole milliseconds are multiplied as integers: their nanoseconds are more than a double holds. */
+/* Multiply whole milliseconds as integers, because a double cannot hold all their nanoseconds. */
 static void add_ms(struct text *t, double ms)
 {
     bool fits = ms > -9223372036854.7755 && ms < 9223372036854.7755;
@@ -293,7 +293,7 @@ const char *render_template(enum note_kind kind, uint32_t n)
         text = refusal_texts[n - EVENT_COUNT];
     else
         text = n == EVENT_COUNT + refusals ? sync_failed : get_failed;
-    return text ? text : ""; /* a refused command has its texts apart */
+    return text ? text : ""; /* the texts of a refused command are in refusal_texts */
 }
 
 void render_message(struct text *t, const struct spec *spec, const struct note *note)

@@ -12,8 +12,8 @@
  * §3.4, §3.5. */
 void render_message(struct text *t, const struct spec *spec, const struct note *note);
 /*
- * The n-th text that an event or alert can have, its places still open: %N and the like, as
- * render.c lists them. NULL past the last one.
+ * The n-th text that an event or alert can have, with its placeholders (%N and others, see
+ * render.c). NULL past the last one.
  */
 const char *render_template(enum note_kind kind, uint32_t n);
 /*

@@ -53,8 +53,7 @@ static int32_t next_greater(const struct analysis_spec *a, int32_t weight)
     return best;
 }
 
-/* The next element above `weight` in the order of the list: elements that do not grow do not
- * count. */
+/* The first element of stepWeights above `weight`, skipping elements that do not grow. */
 static int32_t next_growing(const struct analysis_spec *a, int32_t weight)
 {
     int32_t top = 0;
@@ -70,7 +69,7 @@ static int32_t next_growing(const struct analysis_spec *a, int32_t weight)
     return 0;
 }
 
-/* Is `weight` one of the elements that count? */
+/* Is `weight` an element of stepWeights that is greater than all before it? */
 static bool is_growing(const struct analysis_spec *a, int32_t weight)
 {
     int32_t top = 0;

@@ -1,6 +1,6 @@
 /*
- * engine/text.h — text built in the caller's buffer: no allocation, always NUL-terminated, cut at
- * the end of the buffer (then `cut` is set and `len` still counts what would have been written).
+ * engine/text.h — build text in the caller's buffer, without allocation. The text always ends with
+ * a NUL. If it does not fit, `cut` is set and `len` still counts the whole.
  */
 #ifndef COALMINE_ENGINE_TEXT_H
 #define COALMINE_ENGINE_TEXT_H
