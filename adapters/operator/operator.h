@@ -55,20 +55,20 @@ struct operator_options {
     const char *const *selector_labels;  /* NULL-terminated */
     const char *const *include_prefixes; /* NULL-terminated */
     bool no_config_tracking, separate_mesh;
-    /* The first one wins. Without either, the deviation own-namespace decides. */
+    /* The first flag wins. Without either, the deviation own-namespace decides. */
     bool no_cross_namespace_refs, allow_cross_namespace_refs;
     const char *cluster_name;
     const char *event_webhook;
-    const char *const *secret_urls; /* more addresses with secrets, of proxies; NULL-terminated */
+    const char *const *secret_urls; /* proxy addresses that may hold secrets; NULL-terminated */
     const char *notify_type, *notify_url, *notify_token, *notify_proxy, *notify_user,
         *notify_channel;     /* the chat for all Canaries; no URL = none */
     const char *ui_url;      /* the address of the page, for links in alerts; NULL or "" = none */
     int64_t control_loop_ms; /* 10,000 */
-    /* Called after a whole loop without a tick, and every few loops otherwise. May be NULL. */
+    /* Called after a whole loop without a tick, and else every few loops. May be NULL. */
     void (*give_memory_back)(void);
     size_t ticks_max; /* how many may run at one time; 64 */
     size_t specs_max; /* how many specs stay decoded between ticks; 1024 */
-    int64_t slack_ms; /* how early a tick may begin, together with others; 0 */
+    int64_t slack_ms; /* how early a tick may begin, to share a wake-up with others; 0 */
     struct rollout_limits limits;
     bool leader_election;
     const char *lease_ns, *identity;
@@ -96,16 +96,16 @@ void operator_start(struct controller *o);
 void operator_stop(struct controller *o, int64_t grace_ms);
 /* Have all its tasks ended? Then it may be freed. */
 bool operator_has_ended(const struct controller *o);
-/* Did it lead, and lose the Lease? Then the process should end. */
+/* Has the operator led and then lost the Lease? Then the process should end. */
 bool operator_was_deposed(const struct controller *o);
-/* Does it see the Canaries, and is there a leader, if leaders are elected? */
+/* Does the operator see the Canaries? With leader election, is there also a leader? */
 bool operator_is_ready(const struct controller *o);
 /* Has no list or watch of Canaries been answered for some seconds? */
 bool operator_is_blind(const struct controller *o);
 /*
- * The text for Prometheus, in pieces, because for ten thousand Canaries it is larger than they are.
- * metrics_page_more adds a piece to `out`, and returns false with the last one. The operator may
- * work between two pieces, but not be freed.
+ * Write the text for Prometheus in pieces, because for ten thousand Canaries it takes more memory
+ * than they do. metrics_page_more adds a piece to `out`, and returns false with the last one. The
+ * operator may run between two pieces, but must not be freed.
  */
 struct metrics_page;
 struct metrics_page *metrics_page_new(struct controller *o); /* NULL when memory is out */
@@ -121,12 +121,12 @@ void operator_warn(const struct controller *o, const char *text);
 struct operator_survey {
     size_t canaries;
     size_t starts;   /* a rollout began, or would have begun without dry_run */
-    size_t restarts; /* Flagger has begun their analysis, and we begin it again */
+    size_t restarts; /* Flagger has begun their analysis, and this operator restarts it */
     size_t refused;  /* their spec cannot be run; the log says why */
     size_t unseen;   /* not seen yet */
 };
 typedef void operator_on_start(void *ctx, const char *ns, const char *name, bool again);
-/* Has each Canary been seen? `on_start` hears of starts and restarts. It may be NULL. */
+/* Has every Canary been seen? `on_start`, which may be NULL, is called for starts and restarts. */
 bool operator_survey(const struct controller *o, operator_on_start *on_start, void *ctx,
                      struct operator_survey *ret_survey);
 
@@ -136,7 +136,7 @@ bool operator_survey(const struct controller *o, operator_on_start *on_start, vo
 struct command_order {
     const char *command; /* "promote", "abort", … */
     const char *who, *why;
-    const char *release; /* the one that the person saw; NULL = the one that the Canary shows now */
+    const char *release; /* the release that the person saw; NULL = the current one */
     int64_t now_ms;
 };
 /* Give the operator a command by an annotation of the Canary. 0, or -Exxx with reterr. */

@@ -1,4 +1,4 @@
-/* adapters/operator/pause_all.h — pauses every Canary at once, and resumes those. */
+/* adapters/operator/pause_all.h — pause every Canary at once, and resume the same ones. */
 #ifndef COALMINE_OPERATOR_PAUSE_ALL_H
 #define COALMINE_OPERATOR_PAUSE_ALL_H
 
@@ -9,7 +9,7 @@
 
 enum pause_result {
     PAUSE_SENT,
-    PAUSE_NEEDLESS, /* it is as wanted already, or gone */
+    PAUSE_NEEDLESS, /* it is already as wanted, or gone */
     PAUSE_KEPT,     /* not resumed, because someone has paused it by name */
     PAUSE_FAILED,
 };
@@ -19,7 +19,7 @@ struct pause_all {
     struct kube_client *kube;
     const char *ns;             /* NULL = all namespaces */
     struct command_order order; /* "pause" or "resume" */
-    /* Hears of each Canary at the end, in the server's order. `error` goes with PAUSE_FAILED. */
+    /* Called for each Canary at the end, in the server's order. PAUSE_FAILED comes with `error`. */
     void (*on_result)(void *ctx, const char *ns, const char *name, enum pause_result result,
                       const char *error);
     void *ctx;

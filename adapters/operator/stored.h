@@ -19,15 +19,15 @@ void checksum_read(const cJSON *canary, char out[16]);
 revision_t configs_revision(const cJSON *configs);
 /* The annotation, parsed. NULL = there is none. The caller frees it. */
 cJSON *state_parse(const cJSON *canary);
-/* What the annotation adds to the status: a set of enum memory_flag. */
+/* The bits of enum memory_flag in the annotation. */
 uint32_t memory_of(const cJSON *state);
-/* The same, but what people have said is taken from the status, which no manifest replaces. */
+/* The same, but pause and abort come from the status, which no applied manifest can replace. */
 uint32_t memory_read(const cJSON *canary);
 
-/* NULL = the status has none of this type. */
+/* NULL if the status has no condition of this type. */
 cJSON *condition_find(const cJSON *status, const char *type);
 
-/* The condition that keeps what people have said: keep/steered.c. */
+/* The condition that stores pause and abort; see keep/steered.c. */
 #define STEERED_TYPE "Steered"
 #define MEMORY_STEERED ((uint32_t)(MEMORY_PAUSED | MEMORY_ABORTED))
 const char *steered_reason(uint32_t memory);
@@ -35,7 +35,7 @@ const char *steered_reason(uint32_t memory);
 /* The name of a release in commands: its lastAppliedSpec, then a dot and a hash of any configs. */
 #define RELEASE_NAME_SIZE 48
 void release_name(const char *applied, const cJSON *configs, char out[RELEASE_NAME_SIZE]);
-/* The release that the Canary shows: the one that waits, or else the last to start. "" = none. */
+/* The Canary's current release: the waiting one, or else the last to start. "" = none. */
 void release_read(const cJSON *canary, char out[RELEASE_NAME_SIZE]);
 /* The VERSIONS_MAX versions for quick reverts, as member "versions" of the state; NULL = none. */
 cJSON *versions_json(const struct promoted_version *versions);

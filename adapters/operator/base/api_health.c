@@ -1,4 +1,4 @@
-/* Whether this process sees the Canaries. If it does not, it must not call itself ready. */
+/* Track whether this process sees the Canaries. If it does not, it must not call itself ready. */
 #include <string.h>
 
 #include "adapters/operator/base/tick.h"

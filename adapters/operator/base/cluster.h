@@ -37,13 +37,15 @@ struct feed {
 };
 
 /*
- * Changes of objects are counted in this many places. The place of an object follows from its kind
- * and name. A tick that changed nothing is not repeated until one of the places that it read has
- * counted on.
+ * Changes of objects are counted in this many places. An object's kind and name give its place. A
+ * tick that changed nothing is repeated only after a counter that it read has changed.
  */
 #define CHANGE_PLACES 16384u
 
-/* Services and routes that somebody else has changed, as hashes. Ticks find any further ones. */
+/*
+ * Hashes of Services and routes that somebody else has changed. Regular ticks find any that do not
+ * fit.
+ */
 struct touched {
     uint32_t objects[1024];
     size_t count;
@@ -58,12 +60,12 @@ struct cluster {
     struct config_memo *memos; /* see cluster_config */
     size_t memo_count, memo_cap;
     bool synced;     /* the first lists are complete: Canaries, metric templates, alert providers */
-    bool news;       /* objects have changed since the scheduler last set this to false */
+    bool news;       /* objects have changed since the scheduler last cleared this */
     bool trimmable;  /* some feeds may be unused: their last Canary has gone, or their watch has
                         ended */
     size_t sleepers; /* how many Canaries sleep until something changes */
-    bool stirred;    /* an object has changed while there were sleepers, ... */
-    int64_t stirred_ms;              /* ... and this is when the first one did */
+    bool stirred;    /* an object has changed while Canaries slept */
+    int64_t stirred_ms;              /* when the first such change came */
     int64_t blind_ms, blind_wall_ms; /* since when the Canaries are not seen; 0 = they are */
 };
 
@@ -76,31 +78,29 @@ struct feed *feed_find(struct controller *o, const struct resource *r, bool meta
                        const char *ns);
 struct feed *feed_start(struct controller *o, const struct resource *r, bool metadata_only,
                         feed_on_change *on_change);
-/* Wait until the first list of this kind is complete. False when it cannot be had for now. */
+/* Wait until the first list of this kind is complete. False if the list is unavailable for now. */
 bool feed_is_usable(struct feed *f);
 /* A hash of the object, and the place where its changes are counted. */
 uint64_t feed_object(const struct feed *f, const char *ns, const char *name);
 uint16_t feed_place(const struct feed *f, const char *ns, const char *name);
-/* Is this a kind of a mesh? Those may live in another cluster's API. */
+/* Does this kind belong to a mesh? Such objects may live in another cluster. */
 bool is_mesh_resource(const struct resource *r);
 /* Stop watching ConfigMaps and Secrets of namespaces that have no Canary any more. */
 void feeds_trim(struct controller *o);
 void feeds_stop(struct controller *o);
 bool feeds_ended(const struct controller *o);
-/* To be called for every object that came, changed or went. */
+/* Call this for every object that was added, changed or deleted. */
 void cluster_changed(struct feed *f, const struct kube_entry *entry);
-/*
- * Give up memory that is only kept to be fast and was not used since the last call; or all of it.
- */
+/* Free cached data that was not used since the last call, or with `all` everything. */
 void cluster_rest(struct controller *o, bool all);
 
-/* ---- whose Services and routes has somebody else changed? touched.c ---- */
+/* ---- Services and routes that somebody else has changed: touched.c ---- */
 
-/* A tick of this Canary has read the object; the watch tells of a change; that change was ours. */
+/* Note that a Canary has read the object, that the watch shows a change, or that we made it. */
 void touched_read(struct job *j, const struct feed *f, const char *ns, const char *name);
 void touched_add(const struct feed *f, const char *ns, const char *name);
 void touched_by_us(const struct feed *f, const char *ns, const char *name);
-/* Has this Canary read an object whose change nobody has taken yet? */
+/* Has this Canary read an object whose change is not handled yet? */
 bool touched_concerns(const struct job *j);
 /* Call `found` for each Canary that has read a changed object, and forget the changes. */
 void touched_take(struct controller *o, void (*found)(struct job *j));
@@ -115,7 +115,7 @@ void api_health_write(const struct controller *o, struct strbuf *out);
 /* An object that a tick has read. */
 struct read {
     uint16_t place;
-    uint32_t changes; /* how many changes its place had counted by then */
+    uint32_t changes; /* the counter of its place at that time */
 };
 
 /* What a tick has read. */
@@ -124,14 +124,14 @@ struct tick_reads {
     size_t count, cap;
     unsigned past_caches; /* while this is not 0, every read asks the API server */
     struct strbuf failed; /* why a read failed though the object may exist; "" = none failed */
-    bool forbidden;       /* ... because the operator lacks the right */
+    bool forbidden;       /* that read failed because the operator lacks the right */
     bool met_left_over;   /* the tick met an object that the garbage collector is about to delete */
 };
 
 /* What is remembered of a Canary's reads. */
 struct job_reads {
-    struct read *items; /* everything that the last tick read; only for a quiet Canary */
-    uint64_t *answered; /* hashes of objects that the API server itself has answered for */
+    struct read *items; /* everything that the last tick read; kept only if it changed nothing */
+    uint64_t *answered; /* hashes of objects that were read directly from the API server */
     uint32_t count, answered_count;
     uint32_t routing[12]; /* hashes of the Services and routes that it has read, the newest first */
     const struct resource *missing; /* a kind of its mesh that the API server did not know */
@@ -146,8 +146,7 @@ int cluster_look(struct tick *t, const struct feed *f, const char *ns, const cha
  * version. */
 int cluster_config(void *self, const struct resource *r, const char *ns, const char *name,
                    struct config_facts *ret_facts, struct strbuf *reterr_text);
-/* Forget checksums that nobody has asked for in an hour; forget which versions they belong to; free
- * all. */
+/* These forget checksums unused for an hour, forget their versions, and free them all. */
 void configs_trim(struct controller *o);
 void configs_forget_versions(struct controller *o);
 void configs_free(struct controller *o);
@@ -161,7 +160,7 @@ bool decides_a_rollout(const struct tick *t);
 /* Start the watches that every tick of this Canary needs, all at once rather than one after the
  * other. */
 void cluster_foresee(struct tick *t);
-/* The next tick is needed once this object changes, or appears. */
+/* Run another tick when this object changes or appears. */
 void cluster_depend(struct tick *t, const struct feed *f, const char *ns, const char *name);
 /* Put the API server's answer to a write into the cache, so that no later read shows an older
  * object. */
@@ -169,9 +168,11 @@ void cluster_answered(struct tick *t, struct feed *f, const char *ns, const char
                       cJSON *object);
 /* Remember what the tick read, to see whether it changes. False when memory is out. */
 bool job_keep_reads(struct job *j, const struct tick *t);
-/* Has nothing changed of what the last tick read? */
+/* Is everything that the last tick read unchanged? */
 bool job_is_settled(const struct job *j);
-/* Ask the API server itself again for each object that decides a rollout. */
+/*
+ * Make the next ticks read each object that decides a rollout directly from the API server again.
+ */
 void job_forget_answered(struct job *j);
 void job_reads_release(struct job *j);
 

@@ -139,7 +139,7 @@ int cluster_config(void *self, const struct resource *r, const char *ns, const c
         return 0;
     }
     code = read_config(t, r, ns, name, ret_facts, &object, reterr_text);
-    memo = memo_of(t->op, strbuf_str(&key)); /* the list may have moved */
+    memo = memo_of(t->op, strbuf_str(&key)); /* the array may have moved during the read */
     if (code == 0 && memo) {
         const char *version = json_str(json_get(object, "metadata"), "resourceVersion");
 

@@ -5,8 +5,10 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/operator/operator.h"
 
-/* Clean a text from elsewhere before it is logged, told or recorded: take out secrets, and shorten
- * addresses to their host. */
+/*
+ * Remove secrets from a foreign text and shorten its addresses to the host. Do this before the text
+ * is logged, sent or recorded.
+ */
 void clean_text(const struct controller *o, struct strbuf *text);
 /* Log a message that is clean already. */
 void op_log_clean(const struct controller *o, enum log_level level, const char *caller,

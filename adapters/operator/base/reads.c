@@ -54,9 +54,9 @@ void cluster_foresee(struct tick *t)
 }
 
 /*
- * Return -ENOENT only if the API server itself says that the object does not exist. A proxy's 404
- * proves nothing. For a Canary that is being deleted it counts all the same, because its mesh may
- * have gone first.
+ * Return -ENOENT only if the API server itself says that the object does not exist, because a
+ * proxy's 404 proves nothing. For a Canary that is being deleted any 404 counts, because its mesh
+ * may have been removed first.
  */
 static int read_code(struct tick *t, int code, const struct kube_error *error)
 {
@@ -91,7 +91,7 @@ static bool is_answered(const struct job *j, uint64_t hash)
     return i < j->reads.answered_count;
 }
 
-/* Note that the API server itself has told this process about the object. */
+/* Note that this process has read the object directly from the API server. */
 static void note_answered(struct tick *t, const struct feed *f, const char *ns, const char *name)
 {
     uint64_t hash = feed_object(f, ns, name), *answered;
@@ -107,9 +107,9 @@ static void note_answered(struct tick *t, const struct feed *f, const char *ns, 
 }
 
 /*
- * The first list may be old, and the watch after it silent. It may show the routes of the last
- * rollout, or lack a primary that serves users. So the API server is asked once for each object
- * that decides a rollout or seems to be missing. After that the cache never falls behind its
+ * The first list may be old, and the watch after it silent. The cache may then show the routes of
+ * the last rollout, or lack a primary that serves users. So ask the API server once for each object
+ * that decides a rollout or seems to be missing. After that the cache is never older than this
  * answer.
  */
 static bool is_doubtful(const struct tick *t, const struct feed *f, const char *ns,
@@ -130,8 +130,10 @@ static void note_missing(struct tick *t, const struct resource *r, struct strbuf
                 r->kind, r->group, r->version);
 }
 
-/* Kuma 3 no longer has TrafficRoutes. The operator only reads them to take them over, so without
- * the kind there are none. A 404 may come from a proxy; the list of Kuma's kinds does not. */
+/*
+ * Kuma 3 has no TrafficRoutes. The operator reads them only to take them over, so a missing kind
+ * means that there are none. A 404 may come from a proxy, so ask for the list of Kuma's kinds.
+ */
 static bool has_outgrown(const struct tick *t, const struct feed *f)
 {
     struct kube_error error;
@@ -206,7 +208,8 @@ static int get(struct tick *t, const struct resource *r, const char *ns, const c
     if (f == NULL)
         return -ENOMEM;
     touched_read(t->job, f, where, name);
-    none = f->outgrown && !kube_cache_has_synced(f->cache); /* once there is a list, it is right */
+    /* a complete list proves that the kind exists */
+    none = f->outgrown && !kube_cache_has_synced(f->cache);
     if (!none && (t->reads.past_caches || config || !feed_is_usable(f))) {
         t->restless = true;
         return get_fresh(t, f, ns, name, ret_object, reterr_text);

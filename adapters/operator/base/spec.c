@@ -44,8 +44,10 @@ static bool has_mistake(const struct diags *diags, const char *key)
     return false;
 }
 
-/* Judges go too, since they depend on each other's annotations. The rest stays, so that a watch is
- * still strict, and a metric that is only observed still decides nothing. */
+/*
+ * Drop the wrong annotations, and all judges, because those depend on each other. The others stay,
+ * so that a watch is still strict and an observed metric still decides nothing.
+ */
 static cJSON *without_wrong_annotations(const cJSON *canary, const struct diags *diags)
 {
     const cJSON *all = json_at(canary, "metadata", "annotations", NULL);
@@ -67,8 +69,8 @@ static cJSON *without_annotations(const cJSON *canary)
 }
 
 /*
- * What is left of a Canary whose analysis cannot be run: where its users are, and how they get
- * back. That is all that a deleted Canary needs, and one that has to end its release.
+ * Reduce a Canary whose analysis cannot be run to its routes, interval and threshold. That is
+ * enough to revert a deleted Canary or to end a release.
  */
 static cJSON *without_checks(const cJSON *canary)
 {
@@ -111,7 +113,7 @@ bool tick_read_other(const struct tick *t, struct arena *arena, const cJSON *can
     return code != -ENOMEM;
 }
 
-/* ---- a spec that can be read, and not be run ---- */
+/* ---- a spec that can be read but not run ---- */
 
 static bool is_blocked(struct tick *t, const char *what, const char *name, const char *ns)
 {
@@ -200,7 +202,7 @@ static int read_what_is_left(const struct tick *t, struct arena *arena, struct d
         bare = without_checks(t->canary);
         code = read_object(t, arena, diags, bare, &s->canary);
         json_free(bare);
-        s->canary.objects = objects; /* those of the whole spec */
+        s->canary.objects = objects; /* keep the objects of the whole spec */
     }
     return code;
 }
@@ -219,7 +221,7 @@ static int read_anew(struct tick *t, struct job_spec *s)
         t->refused = first_mistake(t, &diags);
         code = read_what_is_left(t, arena, &diags, s);
         if (code == 0 && canary_is_deleted(t->canary))
-            t->refused = NULL; /* it is only reverted */
+            t->refused = NULL; /* a deleted Canary is only reverted */
         code = code == -EINVAL ? 0 : code;
     } else if (code == 0 && !canary_is_deleted(t->canary)) {
         refuse_what_cannot_run(t, ret_said);

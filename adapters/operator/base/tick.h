@@ -1,9 +1,9 @@
 /*
- * adapters/operator/base/tick.h — what all rooms of the operator share: the operator itself, a
- * Canary in it, and the tick under way.
+ * adapters/operator/base/tick.h — what all rooms of the operator share: the operator itself, one of
+ * its Canaries, and the tick under way.
  *
- * Each room adds a part of its own (`tell`, `keep`, `ask`, `turn`). Its struct is in the header of
- * that room, so only this room and the rooms above it can look inside.
+ * Each room adds its own part (`tell`, `keep`, `ask`, `turn`). That part's struct is in the room's
+ * header, so only this room and the rooms above it can look inside.
  */
 #ifndef COALMINE_OPERATOR_BASE_TICK_H
 #define COALMINE_OPERATOR_BASE_TICK_H
@@ -53,11 +53,11 @@ int64_t op_now_ms(const struct controller *o);
 struct job_spec {
     struct arena *arena; /* holds this struct and everything it points to */
     struct canary canary;
-    int64_t generation;   /* of this generation ... */
-    revision_t uid;       /* ... of this Canary */
-    uint64_t judges;      /* a hash of the annotations that configure judges */
-    uint64_t secrets_at;  /* the sweep (from 1) after which its secrets were added last */
-    bool lacks_checks;    /* nobody knows how to check the release: no process has read its spec */
+    int64_t generation;  /* the generation that was decoded */
+    revision_t uid;      /* the Canary that was decoded */
+    uint64_t judges;     /* canary_judges() at that time */
+    uint64_t secrets_at; /* the sweep of secrets (from 1) after which this spec's were last added */
+    bool lacks_checks;   /* this process has not seen an analysis that it can run */
     const char **queries; /* rendered built-in queries, by the metric's index */
 };
 
@@ -77,7 +77,7 @@ struct wish {
     revision_t uid;    /* of the Canary that had the annotation */
     int64_t seen_ms;
     enum wish_state state;
-    char release[RELEASE_NAME_SIZE]; /* the one that it is meant for; "" = not known yet */
+    char release[RELEASE_NAME_SIZE]; /* the release that it is meant for; "" = not known yet */
     uint64_t said; /* the number of the last Event that answers it */
     char text[];   /* the annotation's text */
 };
@@ -89,14 +89,14 @@ enum job_wait {
     WAIT_TO_TELL, /* a chat or an event hook */
 };
 
-/* A Canary in the operator. There are thousands, so a member more costs memory. */
+/* One Canary in the operator. There are thousands, so every new member costs memory. */
 struct job {
     struct controller *op;
     char *ns, *name;
     uint64_t seq;      /* counts the Canaries in the order in which they came */
     revision_t uid;    /* of the Canary that the watch showed last */
     revision_t loaded; /* the uid of the Canary whose status the rollout holds; 0 = none yet */
-    bool gone;         /* the Canary is deleted, but a task still works on it or has to */
+    bool gone;         /* the Canary is deleted, but a task still has work to do on it */
     struct rollout *rollout; /* as the last tick left it */
     struct job_spec *spec;   /* NULL at rest */
     struct wish *wishes;     /* commands, in the order in which they came */
@@ -136,9 +136,11 @@ struct tick {
     struct job *job;
     struct arena *arena;
     cJSON *canary; /* the Canary as it was loaded; new session cookies are added to its status */
-    const struct canary *decoded; /* everything that the Canary says ... */
-    const struct spec *spec;      /* ... and the part of it that the engine decides with */
-    /* Why the spec cannot be run; NULL = it can. Then the two above are the last that could be. */
+    const struct canary *decoded; /* everything that the Canary says */
+    const struct spec *spec;      /* the part that the engine decides with */
+    /*
+     * Why the spec cannot be run, or NULL. If set, the two above are the last spec that could run.
+     */
     const char *refused;
     enum tick_kind kind;
     revision_t uid; /* of this Canary; another one may have its name by the end of the tick */
@@ -146,8 +148,11 @@ struct tick {
     struct status status;
     char checksum[16];
     struct strbuf text; /* the text of the last answer */
-    bool restless; /* another tick must follow: this one wrote, spoke, failed, or read what no watch
-                      covers */
+    /*
+     * Another tick must follow, because this one wrote, reported, failed or read what no watch
+     * covers.
+     */
+    bool restless;
     struct tick_reads reads;
     struct http_client web; /* hooks, metrics, chat */
     bool lacked;            /* a request by `web` failed for lack of memory or descriptors */
@@ -163,7 +168,10 @@ bool tick_is_orphan(const struct tick *t);
 /* ---- what a Canary says: spec.c ---- */
 
 revision_t canary_uid(const cJSON *canary);
-/* A hash of the annotations that configure judges. A change of them does not count a generation. */
+/*
+ * A hash of Coalmine's annotations, except state and command. Editing them does not raise the
+ * generation.
+ */
 uint64_t canary_judges(const cJSON *canary);
 /* Has somebody asked to delete it? */
 bool canary_is_deleted(const cJSON *canary);

@@ -6,7 +6,7 @@
 
 #define HASHES_IN(array) (sizeof(array) / sizeof(uint32_t))
 
-/* 0 = objects of this kind lead no users anywhere. */
+/* 0 for kinds that do not route traffic. */
 static uint32_t hash_of(const struct feed *f, const char *ns, const char *name)
 {
     const struct resource *r = f->resource;
@@ -19,7 +19,7 @@ static uint32_t hash_of(const struct feed *f, const char *ns, const char *name)
     return (uint32_t)(hash ^ hash >> 32) | 1;
 }
 
-/* `count` when it is not there. */
+/* `count` if the hash is not there. */
 static size_t index_of(const uint32_t *hashes, size_t count, uint32_t hash)
 {
     size_t i = 0;

@@ -25,7 +25,7 @@ void web_open(struct tick *t)
     t->web = (struct http_client){.self = t, .perform = request};
 }
 
-/* ---- room for others ---- */
+/* ---- making room for other ticks ---- */
 
 void tick_waits(struct tick *t)
 {
@@ -39,7 +39,7 @@ void tick_goes_on(struct tick *t)
     t->op->waiting--;
 }
 
-/* ---- a person's wish comes first ---- */
+/* ---- a person's command comes first ---- */
 
 const struct wish *command_waiting(const struct job *j)
 {
@@ -50,7 +50,7 @@ const struct wish *command_waiting(const struct job *j)
     return w;
 }
 
-/* How long a command waits for the hooks and chats that hear of its outcome. */
+/* How long a command's tick waits for the hooks and chats that hear of its result. */
 #define TELL_MS 10000
 
 void wait_hurry(struct job *j)

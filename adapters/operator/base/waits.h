@@ -16,7 +16,7 @@ bool wait_end(struct tick *t);
 /* Let another tick run while this one waits for a hook or a chat. */
 void tick_waits(struct tick *t);
 void tick_goes_on(struct tick *t);
-/* A command has come. End what its Canary waits for, at once or after a short chance to finish. */
+/* A command has come. End the Canary's wait, at once or after a short chance to finish. */
 void wait_hurry(struct job *j);
 
 #endif

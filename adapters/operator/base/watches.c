@@ -38,9 +38,7 @@ void cluster_rest(struct controller *o, bool all)
         kube_cache_cool(f->cache, all);
 }
 
-/*
- * Wake those who wait for this kind. Until the first lists are complete, the scheduler waits too.
- */
+/* Wake the tasks that wait for this kind, and the scheduler until the first lists are complete. */
 static void feed_told(struct feed *f, bool failing)
 {
     f->failing = failing;

@@ -1,9 +1,9 @@
 /*
- * Alerts on their way into chats, and Events on their way to event hooks.
+ * Queues for alerts to chats, and for Events to event hooks.
  *
- * A chat may be slow, away, or ask for a pause. Only its own line waits for it. What is stored of a
- * rollout waits a moment for its alerts, so that they are told even if the process dies then. It
- * does not wait again for a chat that was too slow.
+ * A chat may be slow or away, or ask for a pause. That delays only its own line. A write of the
+ * status waits a moment for its alerts, so that they get out even if the process dies next. It does
+ * not wait again for a chat that was too slow.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -14,9 +14,9 @@
 #include "adapters/notify/notify.h"
 #include "adapters/operator/tell/queues.h"
 
-#define WAITING_MAX 200      /* alerts; more than these are dropped, and the log says so */
-#define EVENTS_MAX 100       /* Events of one Canary to one hook; the log tells of more, ... */
-#define ALL_EVENTS_MAX 2000  /* ... and more than these of all Canaries */
+#define WAITING_MAX 200 /* alerts; further ones are dropped and logged */
+#define EVENTS_MAX 100  /* Events of one Canary to one hook; further ones are dropped and logged */
+#define ALL_EVENTS_MAX 2000 /* the same for all Canaries together */
 #define CALLS_MAX 256        /* event hooks called at one time; the others wait */
 #define TRIES_MAX 5          /* for a chat that asks for a pause each time */
 #define PAUSE_GROWS_MS 10000 /* pauses below this double each time */
@@ -42,7 +42,7 @@ struct line {
     struct alert *first;
     size_t count;
     uint64_t task;
-    bool slow; /* somebody waited for this line in vain, and it has taken nothing since */
+    bool slow; /* a wait for this line has timed out, and nothing was delivered since */
 };
 
 struct alert_queue {
@@ -79,8 +79,7 @@ static void lose(struct controller *o, struct events *events, const struct event
     strbuf_release(&text);
 }
 
-/* Send an alert. Try again while that may help, each time after a longer pause, but not for ever.
- */
+/* Send an alert. Try again with growing pauses while that may help, at most TRIES_MAX times. */
 static void send(struct line *l, struct alert *a)
 {
     struct controller *o = l->op;
@@ -235,7 +234,7 @@ static void canary_of(const struct tick *t, struct arena *arena, struct event_ob
                                  .kind = "Canary",
                                  .ns = copy(arena, t->job->ns),
                                  .name = copy(arena, t->job->name),
-                                 .reason = "Alert", /* it does not say how the rollout does */
+                                 .reason = "Alert", /* not a step of the rollout */
                                  .uid = copy(arena, json_text(metadata, "uid")),
                                  .resource_version =
                                      copy(arena, json_text(metadata, "resourceVersion"))};

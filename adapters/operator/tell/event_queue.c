@@ -1,9 +1,8 @@
 /*
- * Events on their way to the API server.
+ * Queues for Events to the API server.
  *
- * The Events of one Canary are sent one after the other, and what is stored of its rollout waits
- * for them. Other Canaries use other queues: a thousand rollouts in one queue would be as slow as
- * their requests in a row.
+ * The Events of one Canary are sent in order, and a write of its status waits for them. There are
+ * several queues, because a thousand rollouts in one queue would wait for each other's requests.
  */
 #include <stdlib.h>
 

@@ -1,5 +1,7 @@
-/* Why a rollout is rolled back, in one sentence. The answers of a rollout are kept while it is
- * under way, and explained in the same way as `coalmine why` explains a flight record. */
+/*
+ * Explains a rollback in one sentence. The answers of a rollout are kept while it is under way, and
+ * explained as `coalmine why` explains a flight record.
+ */
 #include <string.h>
 
 #include "adapters/flight/why.h"
@@ -20,7 +22,7 @@ void explain_begin(struct tick *t, enum tick_kind kind, ms_t now_ms)
     const struct rollout *r = j->rollout;
     const struct job_spec *s = j->spec;
     uint64_t key = s ? s->uid ^ s->judges ^ (uint64_t)s->generation * 0x9e3779b97f4a7c15u : 0;
-    /* It may wait for days before it starts, and that explains nothing. */
+    /* A release may wait for days before it starts, and those ticks explain nothing. */
     bool waits =
         (r->memory & (r->stored.phase == PHASE_WAITING ? MEMORY_WAITS : MEMORY_WAITS_WINDOW)) != 0;
     bool anew = !is_under_way(&r->stored) || waits || key != j->tell->release_key;

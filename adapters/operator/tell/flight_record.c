@@ -67,8 +67,10 @@ static void hide_known(const struct secrets *s, cJSON *map)
     }
 }
 
-/* Take secrets out of the copy that is recorded. Nothing is decided here: operator and replay read
- * a Canary with canary.h alone. */
+/*
+ * Remove secrets from the recorded copy. This changes no decision, because operator and replay both
+ * read a Canary with canary.h alone.
+ */
 static void hide_secrets(const struct secrets *s, cJSON *spec)
 {
     cJSON *hooks, *metrics;

@@ -74,8 +74,7 @@ static void labels_text(struct strbuf *b, const struct label *labels, size_t cou
     }
 }
 
-/* ---- the index: where a series is found by its hash; slots hold its number from 1, 0 = empty ----
- */
+/* ---- the hash index of the series: a slot holds a series' number from 1, or 0 ---- */
 
 static uint64_t hash_of(uint8_t family, const char *labels)
 {

@@ -28,18 +28,21 @@ void registry_add(struct registry *r, const char *family, const struct label *la
 /* Add to a histogram with Prometheus' default buckets. */
 void registry_observe(struct registry *r, const char *family, const struct label *labels,
                       size_t count, double seconds);
-/* Forget every series with this value of a label. */
+/* Forget every series with these labels. */
 void registry_forget(struct registry *r, const char *family, const struct label *labels,
                      size_t count);
 
-/* Reads the series as text in pieces, while others may change them. A series that exists all the
- * time is read exactly once. */
+/*
+ * Reads the series as text in pieces, while other tasks may change them. A series that exists
+ * throughout is read exactly once.
+ */
 struct registry_reader {
     struct registry *registry;
     struct registry_reader *next; /* of the same registry */
     uint8_t family;
     bool is_headed;      /* the header of this family is written */
-    size_t at, overtook; /* the index of its next series; how many before that one have just gone */
+    /* the index of its next series; how many series before that were just removed */
+    size_t at, overtook;
 };
 void registry_reader_init(struct registry_reader *reader, struct registry *r);
 /* Add text to `out` until it is `enough` long. False at the end. */

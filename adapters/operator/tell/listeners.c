@@ -1,4 +1,4 @@
-/* Who hears of a rollout: event hooks and chats, now or at the end of the tick. */
+/* Sends the news of a rollout to event hooks and chats, now or at the end of the tick. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -202,8 +202,10 @@ static void tell_now(struct tick *t, const struct told *w)
         call_event_hooks(t, w->phase, w->type, w->message);
 }
 
-/* Chats and event hooks can be slow, and traffic must move first. So a rollback, or a tick for a
- * person's command, tells them at its end, before the outcome is stored. */
+/*
+ * Chats and event hooks can be slow, and traffic must move first. So a rollback or a command's tick
+ * calls them at its end, before the outcome is stored.
+ */
 void tell_others(struct tick *t, const struct told *w)
 {
     bool urgent = t->kind == TICK_COMMAND || t->tell->later != NULL ||
@@ -216,7 +218,7 @@ void tell_others(struct tick *t, const struct told *w)
     }
     *later = *w;
     later->next = NULL;
-    if (w->message) { /* the caller may free both before they are told */
+    if (w->message) { /* the caller may free both before they are sent */
         later->message = arena_strdup(t->arena, w->message);
         later->phase = arena_strdup(t->arena, w->phase);
     }

@@ -1,5 +1,4 @@
-/* The page at /metrics: what the operator tells of itself, and the series of Canaries from
- * gauges.c. */
+/* The page at /metrics: the operator's own series, and those of Canaries from gauges.c. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -77,7 +76,7 @@ static void write_head(const struct controller *o, struct strbuf *out)
     write_totals(o, out);
 }
 
-/* Write what the operator tells of itself. */
+/* Write the operator's own series. */
 static void write_own(const struct controller *o, uint64_t slept, struct strbuf *out)
 {
     strbuf_addf(out,

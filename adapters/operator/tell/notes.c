@@ -1,5 +1,4 @@
-/* Tells the notes of the engine: to the log, as Kubernetes Events, to event hooks and chats, as
- * gauges. */
+/* Passes the engine's notes on to the log, Kubernetes Events, event hooks, chats and gauges. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -48,9 +47,11 @@ static void record_event(struct tick *t, const char *reason, bool warning, const
 /* How long to wait for the API server to take an Event. It takes 25 s to find out that a connection
  * went silent, and the next connection may go silent as well. */
 #define SETTLE_MS 120000
-/* How long checks and rollbacks wait, once. Their users are on a version that may fail. */
+/*
+ * Checks and rollbacks wait this long, and only once, because their users may be on a bad version.
+ */
 #define SETTLE_BRIEFLY_MS 30000
-/* Nobody waits for Events that the API server has put off for longer than this. */
+/* Do not wait for Events that the API server has put off for longer than this. */
 #define PUT_OFF_MS 2000
 
 bool tell_is_put_off(const struct controller *o)
@@ -106,7 +107,7 @@ void tell_event(struct tick *t, enum event_level level, const char *phase, const
     tell_event_for(t, NULL, level, phase, message);
 }
 
-/* What the status is to say of the last check. */
+/* Keep the message for the condition LastCheck. */
 static void hear(struct tick *t, const char *message, bool warning)
 {
     const char *copy = deviates(&t->op->o, LAST_CHECK) ? arena_strdup(t->arena, message) : NULL;
@@ -196,7 +197,7 @@ static size_t fields_of(struct tick *t, const struct note *n, struct notify_fiel
 
 #define LINKS_MAX 3
 
-/* Link to what can still be done about this alert's rollout. */
+/* Add links to what a person can still do about this rollout. */
 static size_t links_of(struct tick *t, enum alert_id id, struct notify_link *links)
 {
     const char *page = t->op->o.ui_url ? t->op->o.ui_url : "", *rollout;
@@ -311,8 +312,9 @@ static void tell_log(struct tick *t, const struct note *n)
     strbuf_release(&name);
 }
 
-/* Answers to people's commands have a reason of their own, so that they are found among all other
- * Events. */
+/*
+ * Answers to people's commands have their own reason, so that they can be found among the Events.
+ */
 static bool answers_command(const struct note *n)
 {
     return n->id >= EVENT_PAUSED && n->id <= EVENT_COMMAND_REFUSED;

@@ -1,5 +1,7 @@
-/* Tells what the provider cannot do for a Canary when the Canary is new or edited. Then people know
- * before a release, and not after it went wrong. */
+/*
+ * Warns of what the provider cannot do for a new or edited Canary, so that people know before a
+ * release goes wrong.
+ */
 #include "adapters/operator/tell/tell.h"
 #include "adapters/router/limits.h"
 

@@ -15,7 +15,7 @@ struct event_queue {
     struct events *events;
     uint64_t task; /* the task that sends them */
     bool sending;
-    bool slow; /* somebody has waited in vain, and not all Events are sent since */
+    bool slow;        /* a wait has timed out, and the queue has not been empty since */
     struct cond told; /* notified when an Event was sent or given up, and when a command comes */
 };
 /* False when memory is out. Call event_queue_close in any case. */
@@ -34,8 +34,7 @@ void alert_queue_free(struct alert_queue *c); /* nothing may be under way */
 /* Copy an alert into the queue. If it fails, its log line begins with `who`. */
 void alert_queue_add(struct tick *t, const struct notify_target *target,
                      const struct notify_message *m, const char *who);
-/* An alert that cannot be sent: log why, count it, and tell the Canary's Events, which the page
- * shows. */
+/* Report an alert that cannot be sent: log why, count it, and add an Event for the web page. */
 void alert_queue_lose(struct tick *t, const char *why);
 /* The same for a call of an event hook. False when memory is out. */
 bool alert_queue_add_call(struct tick *t, const struct hook_call *call);
@@ -45,15 +44,14 @@ void alert_queue_write(const struct controller *o, struct strbuf *out);
 
 /* ---- who hears what: listeners.c ---- */
 
-/* What event hooks hear (`message`) or chats (`alert`). */
+/* One message for event hooks (`message`) or for chats (`alert`). */
 struct told {
     struct told *next;
     const char *phase, *type, *message;
     const struct notify_message *alert;
     enum alert_severity severity;
 };
-/* Tell it now, or at the end of the tick if that obeys a person's command, which must not wait for
- * it. */
+/* Send it now. A tick that obeys a person's command must not wait, and sends it at its end. */
 void tell_others(struct tick *t, const struct told *w);
 
 #endif

@@ -2,8 +2,8 @@
  * adapters/operator/tell/tell.h — what others hear of a rollout: Events, chats, event hooks, series
  * at /metrics, the flight record, and the reason of a rollback.
  *
- * Nothing is decided here. Events, alerts and calls of hooks go through queues. Before a write that
- * must not come first, tell_settle() waits for them.
+ * Nothing is decided here. Events, alerts and calls of hooks go through queues. If they must be out
+ * before a write, tell_settle() waits for them.
  */
 #ifndef COALMINE_OPERATOR_TELL_TELL_H
 #define COALMINE_OPERATOR_TELL_TELL_H
@@ -42,12 +42,12 @@ struct tell_op {
 struct tell_job {
     struct release *release; /* the answers of the rollout under way; see explain.c */
     uint64_t release_key;    /* which spec that release has */
-    uint64_t flight_key;     /* which spec was recorded last ... */
-    char flight_hash[20];    /* ... and its hash in the flight record; "" = never recorded */
+    uint64_t flight_key;     /* which spec was recorded last */
+    char flight_hash[20];    /* that spec's hash in the flight record; "" = never recorded */
 };
 
 struct tell_tick {
-    bool explains; /* the release points at the spec of this tick; an earlier one may be freed */
+    bool explains; /* `release` points at this tick's spec; earlier specs may be freed */
     uint64_t said;               /* the number of its last Event */
     uint64_t first_alert, alert; /* the numbers of its first and last alert; 0 = none */
     struct told *later, *last;   /* what chats and event hooks hear at the end of the tick */
@@ -68,7 +68,7 @@ void tell_tick_release(struct tick *t);
 
 void tell_notes(struct tick *t, const struct step *step);
 void tell_event(struct tick *t, enum event_level level, const char *phase, const char *message);
-/* The same with a reason of its own, by which the Event is found among all others. */
+/* The same with its own reason, so that the Event can be found among the others. */
 void tell_event_for(struct tick *t, const char *reason, enum event_level level, const char *phase,
                     const char *message);
 /* Remember what a check measured, for the Events that follow. */
@@ -76,27 +76,26 @@ void tell_measured(struct tick *t, const struct ask *ask, const struct answer *a
 /* Wait until the Events and alerts of this tick are sent. Call it before a write that removes their
  * cause. */
 void tell_settle(struct tick *t);
-/* The same for half a minute at most. A release that may have to be rolled back waits no longer. */
+/* The same for at most half a minute, for a release that may have to be rolled back. */
 void tell_settle_briefly(struct tick *t);
 /* Wait for event hooks and chats only, and for a second at most. */
 void tell_settle_hooks(struct tick *t);
 /* Has the Event with this number been sent? */
 bool tell_is_sent(const struct job *j, uint64_t number);
-/* Has the server asked to send Events later? */
+/* Has the API server asked for Events to be sent later? */
 bool tell_is_put_off(const struct controller *o);
-/* A command has come: let those who wait for Events look again. */
+/* Wake the tasks that wait for Events, because a command has come. */
 void tell_hurry(const struct job *j);
 /* Tell chats and event hooks what was kept for the end of the tick. */
 void tell_rest(struct tick *t);
 /* Tell what the provider cannot do for this Canary. Call it after an edit. */
 void provider_limits_tell(struct tick *t);
 
-/* ---- why a rollout is rolled back: explain.c. Nothing happens where that is not explained. ----
- */
+/* ---- why a rollout is rolled back: explain.c. These do nothing if explaining is off. ---- */
 
 void explain_begin(struct tick *t, enum tick_kind kind, ms_t now_ms);
 void explain_heard(struct tick *t, const struct ask *ask, const struct answer *answer);
-/* An answer for information, asked after the tick. */
+/* Note the answer of an extra metric, which is asked after the tick and decides nothing. */
 void explain_extra(struct tick *t, const struct ask *ask, const struct answer *answer);
 /* Does one of these notes tell of a rollback? Then call explain_rollback first. */
 bool explain_is_due(const struct step *step);
@@ -106,7 +105,7 @@ void explain_rollback(struct tick *t, const struct why_failed *earlier, size_t e
 void explain_end(struct tick *t, const struct status *before);
 void explain_forget(struct job *j);
 
-/* ---- the flight record: flight_record.c. Nothing happens where no flight is recorded. ---- */
+/* ---- the flight record: flight_record.c. These do nothing without a record. ---- */
 
 void record_begin(struct tick *t, enum tick_kind kind, ms_t now_ms);
 void record_asked(struct tick *t, const struct step *step);
