@@ -2,7 +2,7 @@
  * Takes Canaries over from Flagger.
  *
  * Flagger's hash of a revision cannot be compared with ours. But at rest the target is the revision
- * that was decided last, so our hash can take the place of Flagger's.
+ * that was last promoted or rolled back, so our hash of it can replace Flagger's.
  */
 #include <errno.h>
 #include <string.h>
@@ -89,5 +89,5 @@ int status_adopt(struct tick *t)
     if (code == 0)
         code = adopt(t, &f, promoted);
     json_free(f.configs);
-    return code == -ENOENT ? 0 : code; /* without a target no rollout starts either */
+    return code == -ENOENT ? 0 : code; /* without a target, no rollout can start either */
 }

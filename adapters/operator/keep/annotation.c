@@ -82,7 +82,7 @@ static void judge_read(const char *text, struct judge_state *ret)
         *ret = j;
 }
 
-/* Ticks in a row without a complete check; NULL = the last one had one. */
+/* How many ticks in a row had no complete check; NULL = none. */
 static cJSON *unjudged_json(const struct tick *t)
 {
     const struct rollout *r = t->job->rollout;
@@ -163,7 +163,7 @@ struct target_seen seen_recall(const cJSON *canary)
 
 /* ---- where the rollout under way began ---- */
 
-/* Keep the revision of the rollout too, because the place means nothing to a later one. */
+/* Store the rollout's revision too, because the place does not apply to a later rollout. */
 static cJSON *held_json(const struct tick *t)
 {
     const char *applied = json_text(json_get(newest(t), "status"), "lastAppliedSpec");
@@ -184,7 +184,7 @@ char *held_recall(const cJSON *canary)
     char *copy = NULL;
 
     if (cJSON_IsObject(place) && strcmp(json_text(held, "applied"), applied) == 0) {
-        /* Earlier versions left out a provider that came from their options. */
+        /* Earlier versions did not store a provider that came from their options. */
         if (*json_text(place, "provider") == '\0')
             build_set(place, "provider", build_copy(json_get(state, "provider")));
         copy = json_print_sorted(place);
@@ -196,8 +196,10 @@ char *held_recall(const cJSON *canary)
 
 /* ---- what the Canary had before an edit, and has to give back ---- */
 
-/* The ScaledObject that keeps the target at rest; "" = there is none. KEDA keeps the target at zero
- * until the pause is taken off, even if the Canary no longer names that ScaledObject. */
+/*
+ * The ScaledObject that keeps the target at rest, or "". KEDA holds the target at zero until the
+ * pause is removed, even if the Canary no longer names that ScaledObject.
+ */
 static const char *scaler_of(const struct tick *t)
 {
     const struct object_spec *said = &t->decoded->objects;
@@ -215,8 +217,10 @@ static const char *left_name(const cJSON *state, const char *member, const char 
 
 #define SERVICES_MAX 16
 
-/* The names that the Service had before edits of service.name; NULL = none. People still use them,
- * so these Services lead to the primary until the Canary is deleted. */
+/*
+ * The names that the Service had before edits of service.name, or NULL. Clients still use them, so
+ * these Services select the primary until the Canary is deleted.
+ */
 static cJSON *services_left(const struct tick *t, const cJSON *before)
 {
     const char *noted = json_text(before, "service"), *now = t->decoded->objects.apex;
@@ -248,7 +252,7 @@ static void note_services(struct tick *t, cJSON *state, const cJSON *before)
     build_set(state, "service", build_str(t->decoded->objects.apex));
 }
 
-/* Set or remove a text. If it is the same, it keeps its place in the object. */
+/* Set a text, or remove it if it is empty. An unchanged text keeps its position in the object. */
 static void note_text(cJSON *state, const char *name, const char *text)
 {
     if (strcmp(json_text(state, name), text) == 0)
@@ -297,7 +301,7 @@ void left_behind_release(struct left_behind *left)
 
 /* ---- the annotation ---- */
 
-/* The text of the annotation, with everything else that is known. Takes over `state`. */
+/* The annotation's text: `state` plus everything else that is known. Takes over `state`. */
 cJSON *state_value(struct tick *t, cJSON *state)
 {
     cJSON *judges = judges_json(t), *seen = seen_json(t), *held = held_json(t),
@@ -339,7 +343,7 @@ bool state_is_kept(const struct tick *t)
     return deviates(&t->op->o, STATE_ANNOTATION) && !t->op->o.dry_run;
 }
 
-/* A manifest has replaced the annotation, or a gate's yes has run out. Write what we know. */
+/* Rewrite the memory if a manifest has replaced the annotation, or a gate's yes has expired. */
 static void mend_memory(struct tick *t)
 {
     const struct job *j = t->job;
@@ -447,8 +451,10 @@ cJSON *state_json(struct tick *t, uint32_t memory)
                : cJSON_CreateNull();
 }
 
-/* Write the annotation before the status. If the process dies between the two, the save is repeated
- * and nothing is lost. Also remove the note of an end that has been told, if that failed before. */
+/*
+ * Write the annotation before the status. If the process dies between the two, the save is repeated
+ * and nothing is lost. Also remove the note of an announced end, if that failed earlier.
+ */
 int memory_write(struct tick *t, const struct save *save, struct kube_error *reterr)
 {
     bool same;

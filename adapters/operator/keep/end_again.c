@@ -1,8 +1,8 @@
 /*
- * Tells the end of a rollout again if the process died before it was told.
+ * Announces the end of a rollout again if the process died before it was announced.
  *
- * The end is stored first and told afterwards. Until everything is told, the annotation keeps the
- * status from before the end, so that the next process can go back to it.
+ * The end is stored first, and hooks, alerts and Events follow. Until all are out, the annotation
+ * keeps the status from before the end, so that the next process can go back to it.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -23,8 +23,10 @@ static const char *const ended_members[] = {
     "lastAppliedSpec", "lastPromotedSpec", "trackedConfigs", NULL};
 #define REDO_CONFIGS_MAX 3000 /* in bytes; a longer list does not fit well into an annotation */
 
-/* The annotation with the status as it is now, for end_undo. If a rollback is cut short, the next
- * process finishes it, whatever hooks and checks say by then. */
+/*
+ * The annotation with a copy of the current status, for end_undo. If a rollback is cut short, the
+ * next process finishes it, whatever hooks and checks say by then.
+ */
 static cJSON *end_note_json(struct tick *t, const struct save *save)
 {
     const cJSON *s = json_get(newest(t), "status");
@@ -107,7 +109,7 @@ void end_told(struct tick *t)
     struct kube_error error = {0};
     uint32_t memory = t->job->rollout->memory;
 
-    /* Until the end is stored and told, its note is the only way back to it. */
+    /* The note must stay until the end is stored, because nothing else could repeat it. */
     assert(t->job->keep->end == END_STORED);
     for (int attempt = 0; attempt < 4; attempt++) {
         cJSON *value = state_json(t, memory);
@@ -119,9 +121,8 @@ void end_told(struct tick *t)
 }
 
 /*
- * The annotation while an end is repeated. It keeps the note of the end. What is saved meanwhile is
- * put into both places, because the status may still be that of the end, or already the one before
- * it.
+ * The annotation while an end is repeated. It keeps the note of the end. A save in this time goes
+ * into both the note and the memory, because the stored status may be from before or after the end.
  */
 cJSON *end_note_kept(struct tick *t, const struct save *save, const cJSON *redo)
 {

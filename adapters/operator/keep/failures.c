@@ -1,5 +1,7 @@
-/* Keeps which checks of a rollout have failed, for the next process. That process only sees later
- * failures, and the status has only their number. */
+/*
+ * Stores which checks of a rollout have failed, for the next process. That process sees only later
+ * failures, and the status has only their number.
+ */
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,8 +13,8 @@
 
 /*
  * {"applied": REVISION, "count": N, "from": MS, "before": [...], "since": [...]}. `count` is
- * failedChecks of the status. `from` is the first tick that the writer saw of this rollout, and
- * `before` has what had failed by then. Each check is a text, "HOW COUNT LEAST MOST NAME".
+ * failedChecks of the status. `from` is the first tick of this rollout that the writer saw, and
+ * `before` lists the failures until then. Each check is a text, "HOW COUNT LEAST MOST NAME".
  */
 static cJSON *written(struct tick *t)
 {
@@ -110,7 +112,7 @@ static cJSON *list_json(const struct why_failed *failed, size_t count)
     return list;
 }
 
-/* Has no check failed since this was written? */
+/* Has no check failed since the list was written? */
 static bool is_current(struct tick *t)
 {
     cJSON *failed = written(t);

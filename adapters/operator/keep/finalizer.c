@@ -1,4 +1,4 @@
-/* The finalizer of a Canary that restores its target when it is deleted. */
+/* Sets the finalizer, which lets a deleted Canary restore its target. */
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -53,7 +53,7 @@ int finalizer_set(struct tick *t, bool wanted, struct strbuf *reterr_text)
         json_free(patch);
         if (code == 0) {
             if (canary_is_deleted(object))
-                json_free(object); /* it may be gone by now, and the watch will say so */
+                json_free(object); /* the Canary may be gone by now, and the watch will say so */
             else
                 take_answer(t, object);
             return 0;

@@ -3,8 +3,8 @@
  *
  * While traffic is split, an edit of the provider, the target or the name of the Services would
  * leave the old routes with their weights, leading to pods that are scaled down. An A/B test that
- * becomes another strategy would send everybody to the canary. So such an edit counts once the
- * rollout is over, however it ends.
+ * becomes another strategy would send everybody to the canary. So such an edit takes effect once
+ * the rollout is over, however it ends. The held values together are called the rollout's place.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -18,8 +18,10 @@
 static const char *const members[] = {"provider", "targetRef",   "ingressRef",
                                       "routeRef", "upstreamRef", NULL};
 
-/* The matches of an A/B test, or NULL if there is none. Without them its routes would lead
- * everybody to the canary. The caller frees it. */
+/*
+ * The matches and iterations of an A/B test, or NULL. Without the matches, its routes would send
+ * everybody to the canary. The caller frees the result.
+ */
 static cJSON *test_of(const cJSON *canary)
 {
     const cJSON *analysis = canary_analysis_json(json_get(canary, "spec"));
@@ -32,8 +34,10 @@ static cJSON *test_of(const cJSON *canary)
                               NULL);
 }
 
-/* What is held back, as text: the members above, the name of the Services, the A/B test. The caller
- * frees it. */
+/*
+ * The place as text: the members above, the name of the Services, and the A/B test. The caller
+ * frees it.
+ */
 static char *place_of(const struct tick *t)
 {
     const cJSON *canary = t->canary, *spec = json_get(canary, "spec");
@@ -84,7 +88,7 @@ static void keep_place(struct job *j, char *place)
     free(place);
 }
 
-/* Remember where the next rollout will begin. It may have begun already, if an answer was lost. */
+/* Remember the place of the next rollout. If an answer was lost, it may have begun already. */
 static void note_place(struct tick *t)
 {
     keep_place(t->job, place_of(t));
@@ -169,7 +173,10 @@ void hold_put(const struct tick *t, cJSON *status, const struct status *now)
                                         build_str(t->job->keep->place), NULL));
 }
 
-/* The annotation has it where no status was written since, and from earlier versions. */
+/*
+ * Fall back to the annotation. It has the place if no status was written since, or if an earlier
+ * version wrote it.
+ */
 static char *recall_place(const cJSON *canary)
 {
     const char *text = stored_place(canary);
@@ -204,7 +211,7 @@ void hold_begin(struct tick *t)
     if (j->keep->place == NULL)
         keep_place(j, recall_place(t->canary));
     if (j->keep->place == NULL)
-        note_place(t); /* nobody knows where it began, so take what is there */
+        note_place(t); /* no place was stored, so take the current one */
     now = place_of(t);
     if (strcmp(now, j->keep->place) != 0)
         follow_test(j, t->canary);

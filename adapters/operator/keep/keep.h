@@ -32,18 +32,18 @@ enum job_end {
 
 struct keep_job {
     int64_t served_all; /* how many pods last served all users; 0 = unknown */
-    uint32_t answered[UNSTORED_MAX]; /* hashes of commands that the status does not have yet */
+    uint32_t answered[UNSTORED_MAX]; /* hashes of answered commands that are not stored yet */
     enum job_end end;
-    bool moved;  /* its spec names another place than `place` */
-    bool compared; /* this process has looked at how the checksums of its configs were made */
-    char *place; /* where the rollout under way began; see hold_edits.c; or NULL */
+    bool moved;    /* the spec differs from `place` */
+    bool compared; /* this process has checked how the checksums of the configs were made */
+    char *place;   /* the values that the rollout began with (hold_edits.c), or NULL */
     struct target_seen seen;
 };
 
 struct keep_tick {
     cJSON *latest;          /* the Canary as our last write left it, or NULL */
-    cJSON *state;           /* the annotation, parsed, ... */
-    const char *state_text; /* ... from this text */
+    cJSON *state;           /* the parsed annotation */
+    const char *state_text; /* the text that `state` was parsed from */
 };
 
 void keep_tick_release(struct tick *t);
@@ -55,26 +55,28 @@ void keep_job_release(struct job *j);
 const cJSON *newest(const struct tick *t);
 /* Replace t->canary by the newest one. */
 void newest_take(struct tick *t);
-/* Read the Canary from the API server. It is the newest one then. 0 or -Exxx. */
+/* Read the Canary from the API server, for newest(). 0 or -Exxx. */
 int status_read_again(struct tick *t);
 int status_save(struct tick *t, const struct save *save, struct answer *answer);
 /* Write the first status of a new Canary. 0 or -Exxx. */
 int status_initialize(struct tick *t);
 int status_save_cookies(struct tick *t, struct strbuf *reterr_text);
-/* Take the Canary over from Flagger, if it is at rest. 0, or negative with t->text when it could
- * not be stored. */
+/*
+ * Take the Canary over from Flagger, if it is at rest. 0, or negative with t->text if the write
+ * failed.
+ */
 int status_adopt(struct tick *t);
-/* Write an annotation of the Canary, if nobody else has changed it. Takes over `value`. */
+/* Write an annotation, unless somebody else has changed the Canary. Takes over `value`. */
 int annotations_write(struct tick *t, const char *key, cJSON *value, struct kube_error *reterr);
 int finalizer_set(struct tick *t, bool wanted, struct strbuf *reterr_text);
-/* A request to the builders of workloads. `world` is the caller's, and must live as long. */
+/* A request to the builders of workloads. The caller's `world` must live as long as the request. */
 struct workload_request request_of(struct tick *t, struct object_reader *world);
 
 /* ---- the condition LastCheck: last_check.c ---- */
 
-/* Put what this tick has told into a status that is about to be written. */
+/* Put this tick's check into a status that is about to be written. */
 void last_check_put(struct tick *t, cJSON *status);
-/* After the tick, write it if the status says something else. */
+/* After the tick, write its check if the status does not have it yet. */
 void last_check_keep(struct tick *t);
 
 /* ---- the condition Steered: steered.c ---- */
@@ -87,22 +89,24 @@ int steered_keep(struct tick *t);
 
 /* ---- the release that waits at a gate: waiting.c ---- */
 
-/* The release that the target is now. False when it cannot be read. */
+/* Name the release that the target has now. False if it cannot be read. */
 bool release_of_target(struct tick *t, char out[RELEASE_NAME_SIZE]);
-/* Has it taken the place of another one so recently that nobody has looked at it? */
+/* Has the waiting release replaced another so recently that nobody can have looked at it? */
 bool waiting_is_unseen(struct tick *t);
 
-/* ---- what looks like a release and is none: no_release.c ---- */
+/* ---- changes that look like a release but are not: no_release.c ---- */
 
-/* Bring the status in line with other options or another target. 0, or negative with t->text. */
+/* Update the status after a change of options or of the target. 0, or negative with t->text. */
 int status_follow_edits(struct tick *t);
 
 /* ---- the annotation: annotation.c, failures.c ---- */
 
 /* Restore the counts of judges that were stored with the status. */
 void judges_recall(struct tick *t, struct rollout *rollout);
-/* Note for how long users will still wait for the primary's pods, and recall the end of that wait
- * on this process's clock; 0 = nobody waits. A restart must not make them wait once more. */
+/*
+ * Store how long users will still wait for the primary's pods, so that a restart does not make them
+ * wait again. pods_due_recall gives the end of that wait on this process's clock, or 0.
+ */
 void pods_due_keep(struct tick *t, int64_t left_ms);
 int64_t pods_due_recall(struct tick *t);
 /* The target as the last process saw it. */
@@ -122,31 +126,28 @@ void left_behind_read(struct tick *t, struct left_behind *ret);
 void left_behind_release(struct left_behind *left);
 /* Is the annotation written at all? */
 bool state_is_kept(const struct tick *t);
-/*
- * Write the annotation if it has to say something new. The flags say what was given back just now.
- */
+/* Write the annotation if it has changed. The flags say what was given back just now. */
 void state_keep(struct tick *t, bool scaler_is_back, bool provider_is_back);
 
 /* ---- a failed release that is to be reverted in Git: revert_note.c ---- */
 
-/* The note of the release in the status, or NULL. The caller frees it. */
+/* The revert note for the status's release, or NULL. The caller frees it. */
 cJSON *revert_note(struct tick *t);
-/* Store it, unless it is there already; NULL removes it. 0 or -Exxx. */
+/* Store the note, unless it is there already; NULL removes it. 0 or -Exxx. */
 int revert_note_write(struct tick *t, const cJSON *note);
 
-/* ---- the end of a rollout, told once more after a crash: end_again.c ---- */
+/* ---- the end of a rollout, announced again after a crash: end_again.c ---- */
 
 /*
- * If an end was noted and not told, take the Canary back to before it. False when there is no note.
+ * If an end was noted but not announced, restore the status from before it. False if there is no
+ * note.
  */
 bool end_undo(cJSON **canary, uint32_t *ret_memory);
-/* Has an end begun that is not told yet? */
+/* Has an end begun that is not announced yet? */
 bool end_is_open(const cJSON *canary);
 void end_told(struct tick *t);
 
-/* ---- what says where traffic goes stays as it is until the rollout under way is over:
- * hold_edits.c ----
- */
+/* ---- edits of the routing wait until the rollout is over: hold_edits.c ---- */
 
 void hold_begin(struct tick *t); /* call it before the spec is decoded */
 void hold_apply(struct tick *t); /* call it whenever the Canary was read again */

@@ -21,7 +21,7 @@ static void put_condition(cJSON *status, cJSON *condition)
         build_append(list, condition);
 }
 
-/* Another release begins before its Event says so, where a gate holds it first. */
+/* Does this status begin a release? If a gate holds it first, no Event has said so yet. */
 static bool begins_release(const struct tick *t, const cJSON *status)
 {
     const char *before = json_text(json_get(t->canary, "status"), "phase");
@@ -35,7 +35,7 @@ static bool begins_release(const struct tick *t, const cJSON *status)
 
 void last_check_put(struct tick *t, cJSON *status)
 {
-    /* The first condition is Promoted: without it, nothing has begun. */
+    /* The first condition is Promoted. Without it, nothing has begun. */
     bool begun = json_count(json_get(status, "conditions")) > 0;
     bool installed = strcmp(json_text(status, "phase"), phase_name(PHASE_INITIALIZED)) == 0;
     const struct clock *clock = t->op->o.clock;
@@ -43,7 +43,7 @@ void last_check_put(struct tick *t, cJSON *status)
     cJSON *measured = NULL;
 
     if (!deviates(&t->op->o, LAST_CHECK))
-        put_condition(status, NULL); /* of another profile */
+        put_condition(status, NULL); /* remove what another profile wrote */
     if (!begun || !t->tell->news.message)
         return;
     t->tell->news.begins = t->tell->news.begins || begins_release(t, status);
@@ -58,8 +58,10 @@ void last_check_put(struct tick *t, cJSON *status)
     strbuf_release(&values);
 }
 
-/* An ended release keeps what decided it. Its last tick adds the reason of a rollback, or replaces
- * a halt that the promotion has overcome. */
+/*
+ * An ended release keeps the check that decided it. Only its last tick may add the reason of a
+ * rollback, or replace a halt that the promotion has overcome.
+ */
 static bool may_write_again(struct tick *t)
 {
     enum phase phase = (enum phase)t->job->rollout->stored.phase;
@@ -81,12 +83,12 @@ void last_check_keep(struct tick *t)
     struct kube_error unused;
     cJSON *object;
 
-    /* While an end is repeated, this tick sees the status from before it: that is not written. */
+    /* A repeated end works with the status from before it, which must not be written. */
     if (!t->tell->news.message || t->op->o.dry_run || t->job->keep->end == END_REPEATED ||
         !may_write_again(t) || last_check_says(newest(t), t->tell->news.message))
         return;
     object = build_copy(newest(t));
     last_check_put(t, build_child(object, "status"));
-    (void)put_status(t, object, &unused); /* if this fails, the next tick says more */
+    (void)put_status(t, object, &unused); /* if this fails, the next tick writes its own check */
     json_free(object);
 }

@@ -1,7 +1,7 @@
 /*
- * The engine takes every difference between the status and the target for a release. Other options
- * of the operator and another targetRef make such differences too, so the status follows them
- * before the engine looks.
+ * The engine takes every difference between the status and the target for a release. A change of
+ * the operator's options or of targetRef also makes a difference. So the status is updated for
+ * those before the engine sees it.
  */
 #include "adapters/base/json_build.h"
 #include "adapters/operator/keep/state.h"
@@ -26,7 +26,7 @@ static int store(struct tick *t, cJSON *object)
 
 /* ---- config tracking ---- */
 
-/* NULL = they are not tracked. */
+/* NULL = configs are not tracked. */
 static int store_configs(struct tick *t, const cJSON *configs)
 {
     cJSON *object = build_copy(newest(t)), *status = json_get(object, "status");
@@ -36,7 +36,7 @@ static int store_configs(struct tick *t, const cJSON *configs)
     return store(t, object);
 }
 
-/* Tracking was switched on or off, or the checksums were made in Flagger's way. */
+/* Record the checksums anew if tracking was switched on or off, or if Flagger made them. */
 static int follow_tracking(struct tick *t)
 {
     const cJSON *recorded = json_at(newest(t), "status", "trackedConfigs", NULL);
@@ -94,7 +94,7 @@ static bool target_is_another(struct tick *t, const struct status *s)
     return before.uid != 0 && !is_recorded(s, revision);
 }
 
-/* It is installed like the first one, which records what its primary is made of. */
+/* Install a new target like the first one, which records what its primary is made of. */
 static int follow_target(struct tick *t)
 {
     struct status s;
@@ -127,7 +127,7 @@ int status_follow_edits(struct tick *t)
     code = follow_tracking(t);
     if (!is_under_way(&t->job->rollout->stored))
         return code == 0 ? follow_target(t) : code;
-    /* Nothing may stand in the way of a rollback. At worst the analysis begins again. */
+    /* Ignore errors, because nothing may block a rollback. At worst the analysis restarts. */
     strbuf_clear(&t->reads.failed);
     return 0;
 }

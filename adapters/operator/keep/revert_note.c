@@ -1,7 +1,7 @@
 /*
  * The member "revert" of the annotation: a failed release whose commit is to be reverted.
  *
- *     {"release": "...", "at": 1767225600000, "why": "...", "commit": "...", "done": "https://..."}
+ *   {"release": "...", "at": 1767225600000, "why": "...", "commit": "...", "done": "https://..."}
  *
  * It is written before the failure is stored, and stays while the status has that release. So a
  * crash does not lose it, and a retry that fails again does not make a second one.

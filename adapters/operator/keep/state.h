@@ -40,21 +40,23 @@ char *held_recall(const cJSON *canary);
 
 /* ---- steered.c, waiting.c ---- */
 
-/* Put what people have said into a status; `anyway`: also that they have said nothing. False when
- * it says so already. */
+/*
+ * Put pause, abort and answered commands into a status. With `anyway`, add the condition even if
+ * there are none. False if nothing changed.
+ */
 bool steered_put(const struct tick *t, cJSON *status, uint32_t memory, bool anyway);
-/* The member `waits` of the annotation, which had `before`. NULL = no release waits. */
+/* The new member `waits` of the annotation; `before` is the old one. NULL = no release waits. */
 cJSON *waiting_json(struct tick *t, const cJSON *before);
 
 /* ---- hold_edits.c ---- */
 
-/* Put where the rollout began into a status that is about to say `now`. */
+/* Put the rollout's place into `status`, which is about to become `now`. */
 void hold_put(const struct tick *t, cJSON *status, const struct status *now);
 bool hold_is_in_status(const struct tick *t);
 
 /* ---- failures.c ---- */
 
-/* The failed checks for the annotation, NULL if it has them already; and those that it has. */
+/* The new list of failed checks, or NULL if the annotation is up to date; and the stored list. */
 cJSON *failures_json(struct tick *t);
 cJSON *failures_kept(struct tick *t);
 

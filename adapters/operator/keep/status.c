@@ -16,7 +16,7 @@ cJSON *status_time(ms_t ms)
     return build_str(text);
 }
 
-/* The first of the conditions; those behind it stay. */
+/* Replace the first condition, Promoted. The others stay. */
 static void set_condition(cJSON *s, const struct spec *spec, const struct status *now)
 {
     char message[256];
@@ -340,7 +340,7 @@ void status_begin(const struct tick *t, cJSON *canary)
     status_write(build_child(canary, "status"), t->spec, &before, &now);
 }
 
-/* A Canary without a status that has our annotation was made from the file of another one. */
+/* A Canary that has our annotation but no status was made from another Canary's file. */
 static bool is_copy(const struct tick *t)
 {
     return deviates(&t->op->o, KEEP_WORD) && !canary_is_installed(t->canary) &&
@@ -369,8 +369,7 @@ int status_initialize(struct tick *t)
     struct kube_error error = {0};
     int code = 0;
 
-    /* A new Canary is often changed at once by a tool that labels it, or by a command. So try
-     * again. */
+    /* A tool or a command often changes a new Canary at once, so try again after a conflict. */
     for (int attempt = 0; attempt < 4 && !is_begun(t); attempt++) {
         code = initialize_once(t, &error);
         if (code == 0 || error.reason != KUBE_CONFLICT || status_read_again(t) != 0)

@@ -44,7 +44,7 @@ bool steered_has_answered(const struct tick *t, const char *command)
     return strstr(json_text(condition, "message"), mark) != NULL;
 }
 
-/* A command that comes again moves to the front, so one that stands in Git is not forgotten. */
+/* A repeated command moves to the front, so that one that is kept in Git is never forgotten. */
 static void add_answered(struct strbuf *message, const char *before, uint32_t hash)
 {
     const char *old = strchr(before, ':');
@@ -69,7 +69,7 @@ static bool set_text(cJSON *condition, const char *name, const char *text)
     return true;
 }
 
-/* A condition that is there is kept true in every profile. */
+/* An existing condition is kept up to date in every profile. */
 static bool is_wanted(const struct tick *t, uint32_t memory, bool anyway)
 {
     return condition_find(json_get(newest(t), "status"), STEERED_TYPE) != NULL ||

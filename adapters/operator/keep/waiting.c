@@ -1,5 +1,5 @@
 /*
- * Names the release that waits at a gate, so that a person can approve this very one. The status
+ * Names the release that waits at a gate, so that a person can approve exactly that one. The status
  * names a release only once it has started.
  */
 #include <string.h>
