@@ -4,7 +4,7 @@
  *
  * steps_run() goes back and forth between the engine and perform(), which has a function for each
  * kind of ask (see perform.h). The other functions here do what no ask covers: they give back what
- * an edit left behind, delete old copies, and ask metrics for the flight record.
+ * an edit left behind, delete old copies, and query metrics for the flight record.
  */
 #ifndef COALMINE_OPERATOR_ASK_ASK_H
 #define COALMINE_OPERATOR_ASK_ASK_H
@@ -21,16 +21,17 @@ struct ask_op {
     struct claim *claims[CLAIM_BUCKETS]; /* see claims.c */
     struct fleet fleet;         /* groups and turns; see turn/others.c */
     struct token_store *tokens; /* tokens that clouds gave to metric providers */
-    bool old_kuma;              /* what mesh_is_old_kuma() found ... */
-    int64_t kuma_until_ms;      /* ... which counts until this time */
+    bool old_kuma;              /* the last result of mesh_is_old_kuma() */
+    int64_t kuma_until_ms;      /* that result is valid until this time */
 };
 
 struct ask_job {
     struct claim *claims;
     struct fleet_member *member; /* NULL = it has no group and no limit */
     int64_t served[2]; /* how many pods served; see struct workload_request */
-    int64_t growth_due_ms; /* steps wait for more pods of the canary until then; 0 = it has all */
-    int64_t pods_due_ms; /* users who return wait for pods until then; 0 = nobody waits */
+    /* steps wait until then for the canary's missing pods; 0 = none are missing */
+    int64_t growth_due_ms;
+    int64_t pods_due_ms; /* returning users wait until then for the primary's pods; 0 = no wait */
     bool emptied;      /* this process has scaled its target to zero */
     /* Hashes, see shared_target.c; 0 = unknown. */
     uint64_t selects;   /* the label that selects the pods of its target */
@@ -39,20 +40,21 @@ struct ask_job {
     uint32_t dropped[4]; /* hashes of the last warnings about fields that the API server dropped */
     int64_t refused_ms; /* its mesh refused a write: wait until then */
     int64_t git_again_ms;       /* a revert could not be requested: wait until then */
-    revision_t old_copies;      /* a hash of the copies that were to be deleted last ... */
-    unsigned old_copies_tries;  /* ... and how often that was tried */
+    revision_t old_copies;      /* a hash of the copies that were last to be deleted */
+    unsigned old_copies_tries;  /* how often that was tried */
     revision_t recorded_target; /* the last target revision in the flight record */
 };
 
-#define EXTRA_METRICS_MAX 32 /* more metrics than these are not asked for information */
+#define EXTRA_METRICS_MAX 32 /* only this many metrics are queried for the record */
 
 struct ask_tick {
-    struct workload_metadata metadata; /* how the pods of the target are selected, ... */
-    cJSON *ports;                      /* ... and their ports */
+    struct workload_metadata metadata; /* how the target's pods are selected */
+    cJSON *ports;                      /* the ports of those pods */
     cJSON *apex_metadata;
     revision_t target; /* the target's revision that this tick read; 0 = none */
     bool gave_way;     /* the tick stopped for a person's command and must run again at once */
-    bool backs_off;    /* another controller insists, so this tick writes none of its objects */
+    /* another controller keeps undoing our writes, so this tick writes no objects */
+    bool backs_off;
     bool had_writes;   /* the tick has written an object, or would have */
     bool brings_back;  /* the tick restores what a deleted Canary left behind */
     bool checks_ended; /* a check failed before all checks were made */
@@ -76,14 +78,16 @@ struct whole_tick {
  * tick_decode. Call tick_close in any case. */
 int tick_open(struct whole_tick *w, struct job *j, cJSON *canary);
 void tick_close(struct tick *t);
-/* Read what earlier processes stored of the Canary: its status, the annotation, and an end that was
- * not told yet. */
+/*
+ * Read what earlier processes stored in the Canary: its status, the annotation, and an end that was
+ * not announced yet.
+ */
 int tick_load(struct tick *t);
 /* Ask the engine what to do, do it, and answer, until the tick is over. */
 void steps_run(struct tick *t);
 void perform(struct tick *t, const struct ask *ask, struct answer *answer);
 
-/* ---- may it begin? ---- */
+/* ---- may a tick begin? ---- */
 
 /*
  * measure.c: Does a metric template lack something that its source needs? Then t->text says what.
@@ -92,7 +96,7 @@ bool measure_is_refused(struct tick *t);
 /* mesh.c: Must this Canary wait for its mesh, because a kind is missing or a write was refused? */
 bool mesh_is_missing(struct tick *t);
 
-/* ---- beside the engine's asks ---- */
+/* ---- work that the engine does not ask for ---- */
 
 /* give_back.c: Give back what the Canary had before an edit, and note in the annotation what it has
  * now. */
@@ -101,8 +105,10 @@ void belongings_update(struct tick *t);
 void git_revert_request(struct tick *t);
 /* old_copies.c: Delete copies of configs that earlier promotions have left behind. */
 void old_copies_drop(struct tick *t);
-/* extra_metrics.c: For the flight record, ask metrics that the tick did not need, and describe the
- * target. */
+/*
+ * extra_metrics.c: For the flight record, query metrics that the tick did not need, and describe
+ * the target.
+ */
 void extra_metrics_ask(struct tick *t);
 void extra_target_note(struct tick *t);
 
@@ -110,7 +116,7 @@ void extra_target_note(struct tick *t);
 void claims_note(struct tick *t);
 void claims_forget(struct job *j);
 
-/* ---- a target has one Canary at a time, and so has a Service: shared_target.c ---- */
+/* ---- a target or a Service belongs to one Canary at a time: shared_target.c ---- */
 
 /* Note which target and which Service the Canary has. */
 void shared_mark(struct job *j, const cJSON *canary);

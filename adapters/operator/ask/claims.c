@@ -1,6 +1,7 @@
 /*
- * Finds what two Canaries cannot share: a target, a Service, an autoscaler, the requests for a
- * host. Each Canary notes its claims when it is new or edited, and the second to do so is told.
+ * Finds what two Canaries cannot share: a target, a Service, an autoscaler, or the requests for a
+ * host. Each Canary notes its claims when it is new or edited, and the second to claim something
+ * gets a warning.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -124,7 +125,7 @@ void claims_note(struct tick *t)
                       claim_host, &hosts);
 }
 
-/* The autoscaler itself says whose it is, so the order in which Canaries come does not matter. */
+/* The autoscaler names its target, so the order in which Canaries arrive does not matter. */
 int refuse_shared_scaler(struct tick *t, struct object_plan *plan)
 {
     const struct object_spec *said = &t->decoded->objects;

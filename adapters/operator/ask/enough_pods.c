@@ -20,9 +20,9 @@ static void grow_primary(struct tick *t, int64_t pods, struct answer *answer)
 }
 
 /*
- * Somebody has scaled the primary to zero during a rollout, and users are there or about to return.
- * Scale it up. The next tick waits for it as for any primary. A primary with KEDA may be at zero,
- * because KEDA wakes it up when requests come.
+ * Scale the primary up if somebody has scaled it to zero during a rollout, while it has users or is
+ * about to get them. The next tick waits for it as for any primary. A primary with KEDA may stay at
+ * zero, because KEDA wakes it when requests come.
  */
 bool wakes_primary(struct tick *t, struct answer *answer)
 {
@@ -46,7 +46,7 @@ bool wakes_primary(struct tick *t, struct answer *answer)
                 "users are led to it",
                 t->spec->target_name, t->job->ns, (long long)*pods);
     answer->outcome = OUTCOME_RETRY;
-    *pods = 0; /* if a person scales it to zero once more, let it be */
+    *pods = 0; /* if a person scales it to zero again, leave it there */
     return true;
 }
 
@@ -96,7 +96,7 @@ static void begin_wait(struct tick *t, const struct pod_counts *n, int64_t neede
     tell_event(t, LEVEL_NORMAL, "", text ? text : "");
 }
 
-/* What cannot be read or written here does not close the way back. */
+/* A failed read or write here must not keep users from going back. */
 bool wait_for_pods(struct tick *t, const struct ask *ask)
 {
     const struct clock *clock = t->op->o.clock;

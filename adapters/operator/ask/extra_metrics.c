@@ -1,9 +1,9 @@
 /*
- * Metrics that the tick did not need, asked for the flight record.
+ * Queries metrics that the tick did not need, for the flight record.
  *
- * After the first failed check the engine asks no other, and a rollback asks none. The record still
- * needs their values, so that another policy can be judged on it. These answers decide nothing. The
- * tick is over, and the questions end when the next tick is due or a person wants something.
+ * The engine stops at the first failed check, and a rollback checks nothing. The record still needs
+ * the other values, so that another policy can be judged on it. These answers decide nothing. The
+ * tick is over, and the queries stop when their time is up or a command comes.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +14,7 @@
 #include "adapters/flight/upgrade.h"
 #include "adapters/operator/ask/perform.h"
 
-#define EXTRA_MS 5000 /* how long the questions after one tick may take */
+#define EXTRA_MS 5000 /* how long the queries after one tick may take */
 
 static bool ends_checks(const struct note *n)
 {
@@ -63,8 +63,10 @@ static bool has_time(const struct tick *t)
            !t->op->stopping && !task_is_cancelled(t->op->o.tasks);
 }
 
-/* Describe the target once for each revision. An upgrade of Coalmine is tried on these
- * descriptions. */
+/*
+ * Describe the target once for each revision. An upgrade of Coalmine is tested on these
+ * descriptions.
+ */
 void extra_target_note(struct tick *t)
 {
     revision_t target = t->ask->target;

@@ -1,4 +1,6 @@
-/* Opens the pull request that keep/revert_note.c has noted. Users are back by then. */
+/*
+ * Opens the pull request that keep/revert_note.c has noted. Users are back on the primary by then.
+ */
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,7 +10,7 @@
 
 #define PAUSE_MAX_MS 3600000
 
-/* Files that Secrets are made from often end with a newline. */
+/* Trim the value, because files that Secrets are made from often end with a newline. */
 static const char *setting(struct tick *t, const cJSON *secret, const char *key)
 {
     char *value = secret_decode(t->arena, json_text(json_get(secret, "data"), key));
@@ -38,7 +40,10 @@ static bool open_repository(struct tick *t, struct git *g)
     return git_open(g, t->arena, &t->web, &settings);
 }
 
-/* The sentence may quote a server. As one line of code it mentions nobody, and commands nothing. */
+/*
+ * The reason may quote a server. Format it as one line of code, so that it cannot mention a user or
+ * trigger a bot.
+ */
 static char *request_text(const struct tick *t, const cJSON *note)
 {
     const char *cluster = t->spec->cluster_name ? t->spec->cluster_name : "";
@@ -54,7 +59,7 @@ static char *request_text(const struct tick *t, const cJSON *note)
     return text;
 }
 
-/* Returns what came of it, as a sentence; or NULL, and g->error says why. */
+/* Returns the result as a sentence, or NULL with the reason in g->error. */
 static const char *request_revert(struct tick *t, struct git *g, cJSON *note)
 {
     const char *commit = json_str(note, "commit"), *url;
@@ -71,7 +76,7 @@ static const char *request_revert(struct tick *t, struct git *g, cJSON *note)
                                 t->spec->git_path);
         build_set(note, "commit", build_str(commit));
         g->error = "the Canary could not be written";
-        if (revert_note_write(t, note) != 0) /* the next process must choose the same one */
+        if (revert_note_write(t, note) != 0) /* the next process must choose the same commit */
             return NULL;
     }
     title = build_text("Revert the failed release of %s/%.150s", t->job->ns, t->job->name);
@@ -82,7 +87,10 @@ static const char *request_revert(struct tick *t, struct git *g, cJSON *note)
     return opened ? arena_printf(t->arena, "Revert requested: %.300s", url) : NULL;
 }
 
-/* The pause is as long as the failure is old, so it doubles; or as long as a rate limit asks. */
+/*
+ * Pause for as long as the failure is old, so that each pause doubles. A rate limit may ask for a
+ * longer one.
+ */
 static void try_later(struct tick *t, const cJSON *note, const struct git *g)
 {
     int64_t now_ms = t->job->rollout->now_ms, at_ms = json_int(note, "at", 0);

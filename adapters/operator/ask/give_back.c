@@ -8,7 +8,7 @@
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/service.h"
 
-/* ---- one thing of each kind; 0, or -Exxx when that failed ---- */
+/* ---- each gives one thing back, and returns 0 or -Exxx ---- */
 
 /* Take off the pause of a ScaledObject. */
 static int give_back_scaler(struct tick *t, const char *name)
@@ -36,7 +36,7 @@ static int give_back(struct tick *t, const struct canary *before,
     r.router.canary = before;
     (void)finalize(&r.router, &plan);
     code = write_apart(t, &plan);
-    return code == -ENOENT || code == -EINVAL ? 0 : code; /* that can never be done */
+    return code == -ENOENT || code == -EINVAL ? 0 : code; /* these errors would never go away */
 }
 
 static int give_back_routes(struct tick *t, const char *provider)
@@ -53,7 +53,7 @@ static int finalize_service(const struct router_request *q, struct object_plan *
     return service_finalize(q, NULL, ret_plan);
 }
 
-/* The Service that the Canary had under this name, with its routes. */
+/* Give back the Service that the Canary had under this name, with its routes. */
 static int give_back_service(struct tick *t, const char *name)
 {
     struct canary before = *t->decoded;
@@ -64,7 +64,7 @@ static int give_back_service(struct tick *t, const char *name)
     return code == 0 ? give_back(t, &before, router_finalize) : code;
 }
 
-/* ---- when ---- */
+/* ---- after an edit or a deletion ---- */
 
 void belongings_update(struct tick *t)
 {

@@ -1,7 +1,7 @@
 /*
- * Gets the data that judges need: counts of both sides, or samples of both sides
- * (docs/whatif/judges.md). The simulator gives its judges the same (sim/world.c). If some data
- * cannot be had, the check fails. Otherwise a judge without data would pass for ever.
+ * Gets the data that judges need: counts or samples of both sides (docs/whatif/judges.md). The
+ * simulator gives its judges the same (sim/world.c). If some data is unavailable, the check fails,
+ * because a judge without data would pass for ever.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -81,7 +81,7 @@ static const char *count_query(struct tick *t, const struct measure *m, const ch
     return query;
 }
 
-/* A query without the name of a side would compare the canary with itself. */
+/* A query that does not name the side would compare the canary with itself. */
 static bool sides_differ(struct tick *t, const struct measure *m, const char *given,
                          const char **reterr)
 {
@@ -146,8 +146,10 @@ static const char *value_query(struct tick *t, const struct measure *m, bool pri
     return query;
 }
 
-/* Ask for one value in each window since the analysis began, as many as the judge has looked
- * before. Windows must not overlap, because values that share requests are not independent. */
+/*
+ * Ask for one value per window since the analysis began, going by the judge's earlier looks.
+ * Windows must not overlap, because values that share requests are not independent.
+ */
 static void choose_range(const struct tick *t, const struct measure *m, struct metric_range *ret)
 {
     const struct clock *clock = t->op->o.clock;

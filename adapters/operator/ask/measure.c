@@ -155,8 +155,8 @@ struct source {
     cJSON *object, *secret;
     const char *type, *secret_name, *query;
     struct metric_provider *provider;
-    enum metric_cause cause; /* what failed ... */
-    const char *why;         /* ... and why; NULL = nothing */
+    enum metric_cause cause; /* what failed */
+    const char *why;         /* why it failed; NULL = nothing did */
 };
 
 static void decode_secret(struct tick *t, const cJSON *secret, struct metric_provider_spec *spec)

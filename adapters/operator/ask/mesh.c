@@ -1,5 +1,7 @@
-/* A mesh that is missing, or too old for a field that was written for it. Both are reported once
- * and not in each tick, because nothing changes until somebody installs or upgrades the mesh. */
+/*
+ * Handles a mesh that is missing, or too old for a field that was written for it. Both are reported
+ * once and not in each tick, because nothing changes until somebody installs or upgrades the mesh.
+ */
 #include <errno.h>
 #include <string.h>
 
@@ -10,10 +12,10 @@
 
 /* The pause before a refused write is tried again. */
 #define REFUSED_MS 300000
-/* How long the age of Kuma counts as known. Somebody may upgrade it. */
+/* How long the version of Kuma is cached. Somebody may upgrade it. */
 #define KUMA_KNOWN_MS 300000
 
-/* A rollout under way does not wait: somebody may have to abort it. */
+/* A rollout under way does not wait, because somebody may have to abort it. */
 void mesh_wait(struct tick *t)
 {
     if (deviates(&t->op->o, NAME_MESH) && !is_under_way(&t->status))
@@ -52,8 +54,8 @@ static bool holds_kind(const cJSON *kinds, const char *plural)
 }
 
 /*
- * Kuma before 2.9 refuses routes in a Canary's namespace. No field says how old it is, but 2.9
- * brought the kind MeshMultiZoneService. Kuma 3 has no TrafficRoutes any more.
+ * Kuma before 2.9 refuses routes in a Canary's namespace. No field gives its version, but 2.9 added
+ * the kind MeshMultiZoneService. Kuma 3 has no TrafficRoutes any more.
  */
 bool mesh_is_old_kuma(const struct tick *t)
 {
@@ -101,7 +103,7 @@ static bool find_dropped(const cJSON *sent, const cJSON *kept, const struct plac
     return found;
 }
 
-/* Does this path say which users are meant? Without it everybody would get the new version. */
+/* Does this field choose which users are meant? Without it everybody would get the new version. */
 static bool says_who(const char *path)
 {
     return strstr(path, ".match") != NULL || strstr(path, ".conditions") != NULL;

@@ -12,7 +12,7 @@ bool ask_open(struct controller *o)
     if (o->ask == NULL)
         return false;
     o->ask->fleet.limit = o->o.limits.all;
-    o->ask->tokens = tokens_new(); /* if it is missing, every check asks for a new token */
+    o->ask->tokens = tokens_new(); /* without a store, every check asks for a new token */
     return true;
 }
 
@@ -40,7 +40,7 @@ static void perform_load(struct tick *t, const struct ask *ask, struct answer *a
     t->keep->latest = NULL;
     if ((deviates(&t->op->o, ADOPT_AT_REST) && status_adopt(t) != 0) ||
         status_follow_edits(t) != 0) {
-        answer->outcome = OUTCOME_UNREAD; /* its hash would look like a release */
+        answer->outcome = OUTCOME_UNREAD; /* Flagger's hash would look like a release */
         return;
     }
     strbuf_clear(&t->text);
@@ -130,8 +130,7 @@ static perform_one *const performers[ASK_KIND_COUNT] = {
 /* These asks go to servers outside of the cluster. A person's command may cut them short. */
 #define OUTSIDE (1u << ASK_HOOK | 1u << ASK_METRICS_OPEN | 1u << ASK_METRIC | 1u << ASK_PROVIDERS)
 
-/* If the question was cut short, or could not be sent at all, its answer says nothing about the
- * release. */
+/* If the request was cut short or could not be sent, its answer says nothing about the release. */
 static void perform_outside(struct tick *t, const struct ask *ask, struct answer *answer)
 {
     bool cut;

@@ -48,7 +48,7 @@ void change_begin(struct tick *t, struct change *c);
 bool change_write(struct tick *t, struct change *c, struct answer *answer);
 /* Perform the writes in order. 0, or -Exxx with the text that Flagger puts into the Event. */
 int plan_perform(struct tick *t, const struct object_plan *p, struct strbuf *reterr_text);
-/* Write a plan that no ask waits for, and release it. 0, or -Exxx. */
+/* Write a plan that belongs to no ask, and release it. 0 or -Exxx. */
 int write_apart(struct tick *t, struct object_plan *plan);
 /* Put session cookies that a router has drawn into the status, and save them. 0, or -Exxx. */
 int keep_cookies(struct tick *t, const struct object_plan *result);
@@ -66,7 +66,7 @@ perform_one perform_apex;
 
 /* -EEXIST when another Canary has this one's target or selects its pods. `plan` has the reason. */
 int refuse_overlap(struct tick *t, struct object_plan *plan);
-/* claims.c: The same if its autoscaler is that of another Canary. */
+/* claims.c: The same if another Canary has its autoscaler. */
 int refuse_shared_scaler(struct tick *t, struct object_plan *plan);
 
 /* ---- routes.c ---- */
@@ -78,17 +78,18 @@ perform_one perform_revert_router;
 
 /* ---- enough_pods.c ---- */
 
-/* Was the primary scaled to zero? Then it is woken up, `answer` says so, and the routes stay as
- * they are. */
+/* Was the primary scaled to zero? Then scale it up and say so in `answer`. The routes stay. */
 bool wakes_primary(struct tick *t, struct answer *answer);
-/* Before ASK_ROUTES_SET. False when a command has come, the primary has fallen, or the process
- * ends. */
+/*
+ * Wait before ASK_ROUTES_SET. False if a command has come, the primary has lost its pods, or the
+ * process ends.
+ */
 bool wait_for_pods(struct tick *t, const struct ask *ask);
 /* The users have moved, or no release is under way. */
 void end_wait_for_pods(struct tick *t);
 /* During a watch, keep the idle primary large enough for all users. False at other times. */
 bool primary_stands_by(struct tick *t);
-/* Give the primary's autoscaler its own minimum back, when the time has come or at once. */
+/* Restore the minimum of the primary's autoscaler, when its time has come or at once. */
 void lower_minimum(struct tick *t, bool at_once);
 
 /* ---- workloads.c ---- */
@@ -135,10 +136,12 @@ void judge_feed(struct tick *t, const struct measure *m, struct answer *answer);
  * The mesh has refused a write. Wait before trying again, because it will refuse the next one too.
  */
 void mesh_wait(struct tick *t);
-/* Is the mesh of this Canary a Kuma that takes nothing but TrafficRoutes? */
+/* Is this Canary's mesh a Kuma that accepts only TrafficRoutes? */
 bool mesh_is_old_kuma(const struct tick *t);
-/* Compare what was written with what the API server has kept. Report once what it has dropped.
- * -EINVAL if that was a condition for users: then no release begins with it. */
+/*
+ * Compare what was written with what the API server has kept, and report a dropped field once.
+ * -EINVAL if that field chooses users, because then no release may begin.
+ */
 int mesh_see_dropped(struct tick *t, const struct object_write *w, const cJSON *answer,
                      struct strbuf *reterr_text);
 

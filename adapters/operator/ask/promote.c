@@ -21,8 +21,8 @@ bool is_promoted(struct tick *t, const struct workload_request *q)
 
 /*
  * Is the target still what this rollout analysed? Gates, checks and hooks take time, and the target
- * may have changed meanwhile. The plan for the primary is made before this check, so what is
- * unchanged now was unchanged then. Ask the API server itself, because a watch may have gone
+ * may have changed meanwhile. The plan for the primary is made before this check, so a target that
+ * is unchanged now was unchanged then. Ask the API server itself, because a watch may have gone
  * silent. If the target cannot be read, do not promote it.
  */
 static bool target_is_analysed(struct tick *t, const struct workload_request *q,
@@ -50,8 +50,9 @@ static bool target_is_analysed(struct tick *t, const struct workload_request *q,
 }
 
 /*
- * Copies of configs are written before the primary, whose pods read them already. If a change
- * freeze then refused the primary, half of the release would be in production. So ask first.
+ * Try the write of the primary as a dry run. The copies of configs are written first, and the
+ * primary's pods already read them. If a change freeze then refused the primary, half of the
+ * release would be in production.
  */
 static int try_primary(struct tick *t, const struct object_plan *plan, struct strbuf *reterr)
 {

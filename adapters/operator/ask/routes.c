@@ -1,11 +1,11 @@
-/* Asks about routes: how much traffic goes to the primary and how much to the canary. */
+/* Performs the asks about routes: how much traffic goes to the primary and to the canary. */
 #include <errno.h>
 
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/service.h"
 #include "engine/plant.h"
 
-/* Read what the set-up of a tick reads. An abort changes the routes without the set-up. */
+/* Read what a tick's set-up would have read. An abort changes the routes without the set-up. */
 static void read_for_routes(struct tick *t)
 {
     struct object_plan result;
@@ -49,8 +49,10 @@ static void plant_before_routes(struct tick *t, const struct ask *ask)
     }
 }
 
-/* The server refuses the routes of a rollback, perhaps for a part that somebody has just edited.
- * Users must get back all the same. */
+/*
+ * Write only the weights, because the server refuses the whole routes of a rollback, perhaps for a
+ * part that somebody has just edited. Users must still get back.
+ */
 static void write_weights_only(struct tick *t, const struct ask *ask, struct answer *answer)
 {
     struct strbuf why = STRBUF_INIT;

@@ -1,4 +1,6 @@
-/* Asks about the Services of a Canary, and reads the labels and ports of the target's pods. */
+/*
+ * Performs the asks about a Canary's Services, and reads the labels and ports of the target's pods.
+ */
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/service.h"
 

@@ -20,7 +20,7 @@ bool shares_target(const struct job *a, const struct job *b)
     return a != b && a->ask->targets == b->ask->targets && strcmp(a->ns, b->ns) == 0;
 }
 
-/* Two Canaries may not share a Service either, because it can lead to the pods of one only. */
+/* Two Canaries cannot share a Service either, because it can select the pods of only one. */
 static bool are_rivals(const struct job *a, const struct job *b)
 {
     return shares_target(a, b) ||

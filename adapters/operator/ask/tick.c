@@ -1,5 +1,7 @@
-/* A tick of one Canary. The engine says what it wants to know or to have done, perform() does it,
- * and the engine hears what came of it, until the tick is over. */
+/*
+ * A tick of one Canary. The engine asks, perform() does it, and the engine gets the answer, until
+ * the tick is over.
+ */
 #include <errno.h>
 #include <string.h>
 
@@ -33,7 +35,7 @@ int tick_open(struct whole_tick *w, struct job *j, cJSON *canary)
     return code;
 }
 
-/* After an installation very many Canaries are under way. Do not keep the specs of all of them. */
+/* Right after an installation very many Canaries are active, so do not keep all their specs. */
 static void spec_leave(struct job *j)
 {
     if (j->op->spec_count > j->op->o.specs_max)
@@ -55,7 +57,7 @@ void tick_close(struct tick *t)
 }
 
 /*
- * Read the Canary from the API server when a process sees it first. The first list may lack what
+ * Read the Canary from the API server when a process first sees it. The first list may lack what
  * the last process wrote, and a tick in an older phase would scale down the pods of a running
  * rollout.
  */
@@ -125,7 +127,7 @@ static void perform_or_give_way(struct tick *t, const struct ask *ask, struct an
         t->ask->gave_way = true;
 }
 
-/* Tell what the engine has to say. If it rolls back, find out why first. */
+/* Pass on the engine's notes. If it rolls back, find the reason first. */
 static void tell_step(struct tick *t, const struct step *step)
 {
     if (explain_is_due(step)) {
@@ -167,7 +169,7 @@ void steps_run(struct tick *t)
 
         record_asked(t, step);
         extra_metrics_note(t, step);
-        /* The Canary may be gone already when the end of its deletion is told. */
+        /* The Canary may already be gone when the end of its deletion is announced. */
         if (tick_is_orphan(t) && !(t->kind == TICK_FINALIZE && ask.kind == ASK_DONE))
             break;
         tell_step(t, step);

@@ -1,4 +1,4 @@
-/* Asks about the target, its primary and their autoscalers. */
+/* Performs the asks about the target, its primary and their autoscalers. */
 #include <string.h>
 
 #include "adapters/operator/ask/perform.h"
@@ -116,8 +116,10 @@ static void answer_for_abort(struct tick *t, struct answer *answer)
     strbuf_release(&unused);
 }
 
-/* While the spec cannot be run, the release is judged by the last one that could be, and gets no
- * more users: the edit may have been meant to stop it. */
+/*
+ * While the spec cannot be run, the last one that could judges the release. The release gets no
+ * more users, because the edit may have been meant to stop it.
+ */
 static void stay_here(struct tick *t, struct answer *answer)
 {
     enum phase phase = t->job->rollout->stored.phase;
@@ -146,7 +148,8 @@ static bool primary_is_new(struct tick *t)
     requests_init(t, &r);
     if (t->status.phase == PHASE_FAILED && t->status.canary_weight == WEIGHT_TOTAL &&
         workload_made_of(&r.workload, hash, &configs) != 0)
-        return workload_runs_same_images(&r.workload); /* Flagger made it, and noted nothing */
+        /* Flagger made the primary, and left no note */
+        return workload_runs_same_images(&r.workload);
     json_free(configs);
     return is_promoted(t, &r.workload);
 }
@@ -167,8 +170,10 @@ void perform_ready(struct tick *t, const struct ask *ask, struct answer *answer)
         stay_here(t, answer);
 }
 
-/* Somebody has deleted the primary during a rollout. What it ran is lost, so it is created from the
- * target as it is now. Warn about that. */
+/*
+ * Warn that the primary was deleted during a rollout. Its version is lost, so it was created again
+ * from the current target.
+ */
 static void tell_made_again(struct tick *t)
 {
     const struct operator_options *o = &t->op->o;
@@ -209,7 +214,7 @@ void perform_scaler(struct tick *t, const struct ask *ask, struct answer *answer
     struct change c;
 
     if (ask->kind == ASK_SCALER_PRIMARY && deviates(t->spec, ENOUGH_PODS) && !primary_stands_by(t))
-        lower_minimum(t, !ask->flag); /* a promotion brings a minimum of its own */
+        lower_minimum(t, !ask->flag); /* a promotion sets its own minimum */
     change_begin(t, &c);
     do {
         requests_init(t, &r);
@@ -249,7 +254,8 @@ static void write_workload(struct tick *t, enum ask_kind kind, struct answer *an
 
 void perform_workload(struct tick *t, const struct ask *ask, struct answer *answer)
 {
-    bool for_good = ask->kind == ASK_REVERT_TARGET; /* what is missing now stays missing */
+    /* no later tick repeats this, so skip the caches */
+    bool for_good = ask->kind == ASK_REVERT_TARGET;
 
     if (PLANTED(NO_SCALE_UP) && ask->kind == ASK_SCALE_UP)
         return;

@@ -203,8 +203,10 @@ int write_apart(struct tick *t, struct object_plan *plan)
 
 /* ---- a change: planned, written, and planned again after a conflict ---- */
 
-/* A deleted Canary restores what it can. If something is missing or can never be done, ignore it,
- * since the next try would fail in the same way. */
+/*
+ * A deleted Canary restores what it can. Ignore what is missing or can never be done, because the
+ * next try would fail in the same way.
+ */
 static bool is_past_reverting(struct tick *t, int code)
 {
     if ((code != -ENOENT && code != -EINVAL) || !canary_is_deleted(t->canary) ||
