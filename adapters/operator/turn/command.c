@@ -39,7 +39,10 @@ void commands_free(struct job *j)
         drop_first(j);
 }
 
-/* The annotation is gone. Another process has obeyed it, or the person took it back. */
+/*
+ * Drop waiting commands whose annotation is gone. Another process has obeyed them, or the person
+ * took them back.
+ */
 static void forget_waiting(struct job *j)
 {
     struct wish **at = &j->wishes;
@@ -56,7 +59,7 @@ static void forget_waiting(struct job *j)
     }
 }
 
-/* A manifest has taken all of our annotations away. Nobody meant the command by that. */
+/* Has a manifest removed all our annotations? That was not meant to take the command back. */
 static bool was_replaced(const struct job *j, const cJSON *canary)
 {
     return deviates(&j->op->o, KEEP_WORD) && deviates(&j->op->o, STATE_ANNOTATION) &&
@@ -117,7 +120,7 @@ static bool first_is_done(const struct job *j)
     return j->wishes && j->wishes->state == WISH_DONE;
 }
 
-/* Users may be on a new version, so its ticks wait only until the retries are this far apart. */
+/* Users may be on a new version, so their ticks wait only until the retries are this far apart. */
 #define STANDS_MS 8000
 
 bool command_stands(const struct job *j)
@@ -130,7 +133,7 @@ bool command_stands(const struct job *j)
 
 /* ---- in a tick ---- */
 
-/* Tell it in an Event with a reason of its own, so that it is found among all others. */
+/* Answer in an Event with its own reason, so that it can be found among the others. */
 static void tell(struct tick *t, bool warning, const char *message)
 {
     tell_event_for(t, "Command", warning ? LEVEL_WARNING : LEVEL_NORMAL,
@@ -165,7 +168,7 @@ static void tell_refused(struct tick *t, const struct wish *w, const char *why)
     json_free(wish);
 }
 
-/* Give up a command that was begun and is not done, because a newer one has come. */
+/* Give up an unfinished command, because a newer one has come. */
 static void give_way(struct tick *t)
 {
     struct rollout *r = t->job->rollout;
@@ -179,11 +182,11 @@ static void give_way(struct tick *t)
     drop_first(t->job);
 }
 
-/* ---- once, and for the release that the person saw ---- */
+/* ---- obey once, and only for the release that the person saw ---- */
 
 /*
- * Does this text stand for one occasion? It does if it has a time, or comes from a manifest, which
- * is applied again and again. A person may well type any other text twice.
+ * May this text be obeyed only once? Yes if it has a time, or comes from a manifest, which is
+ * applied again and again. A person may well type any other text twice.
  */
 static bool counts_once(const struct tick *t, const struct wish *w)
 {
@@ -204,7 +207,7 @@ static void note_answered(const struct tick *t, const struct wish *w)
         steered_answer(t->job, w->text);
 }
 
-/* A name without configs fits whatever the configs are. What is unknown fits too. */
+/* A name without configs fits any configs. An unknown name fits too. */
 static bool fits(const char *meant, const char *release)
 {
     size_t len = strlen(meant);
@@ -214,8 +217,8 @@ static bool fits(const char *meant, const char *release)
 }
 
 /*
- * Would the command hit another release than it is meant for? One that names none is bound here to
- * the release under way, or at rest to the one that has come with it.
+ * Would the command hit a different release than it is meant for? A command that names none is
+ * bound here to the release under way, or at rest to the one that came with it.
  */
 static bool is_outdated(struct tick *t, struct wish *w, enum command command)
 {
@@ -226,7 +229,7 @@ static bool is_outdated(struct tick *t, struct wish *w, enum command command)
     status_read(t->canary, &s);
     started = s.phase == PHASE_PROGRESSING || s.phase == PHASE_WAITING_PROMOTION;
     release_read(t->canary, shown);
-    if (command != COMMAND_PROMOTE) /* other configs are no reason to keep users on a version */
+    if (command != COMMAND_PROMOTE) /* changed configs must not block an abort or a retry */
         w->release[strcspn(w->release, ".")] = '\0';
     if (command == COMMAND_RETRY)
         return s.phase == PHASE_FAILED && !fits(w->release, shown);
@@ -243,7 +246,7 @@ static bool is_outdated(struct tick *t, struct wish *w, enum command command)
            (command == COMMAND_PROMOTE && s.phase == PHASE_WAITING && waiting_is_unseen(t));
 }
 
-/* A pause is for the Canary, whatever it releases. */
+/* Pause and resume apply to the Canary, whatever it releases. */
 static void refuse_if_outdated(struct tick *t, struct wish *w)
 {
     enum command command = t->job->rollout->command;
@@ -305,7 +308,7 @@ void command_take(struct tick *t)
 /* Remove the annotation, but only if it still has the command that was obeyed. 0 or -Exxx. */
 static int remove_first(struct tick *t)
 {
-    const char *text = t->job->wishes->text; /* newer ones come after it */
+    const char *text = t->job->wishes->text; /* newer commands come after it */
     struct kube_error error = {0};
     int code = 0;
 
@@ -346,8 +349,10 @@ static void come_back(struct job *j)
 
 #define OVERDUE_MS 60000
 
-/* Has the person been told? The command stays in its annotation until its Events are sent, or for a
- * minute if the server puts them off. */
+/*
+ * Has the person been answered? The command stays in its annotation until its Events are sent, or
+ * for a minute if the server puts them off.
+ */
 static bool is_answered(struct tick *t, struct wish *w)
 {
     if (t->tell->said > 0)
@@ -357,8 +362,9 @@ static bool is_answered(struct tick *t, struct wish *w)
            (tell_is_put_off(t->op) && op_now_ms(t->op) - w->seen_ms >= OVERDUE_MS);
 }
 
-/* Is there nothing left to do for this command? If another one followed, the annotation is the
- * other's. */
+/*
+ * Is nothing left to do for this command? If another one followed, the annotation belongs to that.
+ */
 static bool is_settled(struct tick *t, struct wish *w)
 {
     note_answered(t, w);
@@ -367,9 +373,9 @@ static bool is_settled(struct tick *t, struct wish *w)
 }
 
 /*
- * A promotion or an abort at rest is meant for what has just been released. If no tick gets as far
- * as that release, drop the command after a while. It must not hit the next release, which nobody
- * has looked at.
+ * A promotion or an abort at rest is meant for what has just been released. If no tick reaches that
+ * release, drop the command after a while. It must not hit the next release, which nobody has
+ * looked at.
  */
 static bool is_overdue(const struct job *j, const struct wish *w)
 {
@@ -380,8 +386,8 @@ static bool is_overdue(const struct job *j, const struct wish *w)
 }
 
 /*
- * A manifest has wiped the command out while it waits, so only this process still knows it. If that
- * ends, the same text must not count as new for a later release.
+ * Mark a command as answered if a manifest has removed it while it waits. Only this process still
+ * knows it, and after a restart the same text must not count as new for a later release.
  */
 static void note_wiped_out(struct tick *t, const struct wish *w)
 {
@@ -431,9 +437,9 @@ void command_refuse(struct tick *t, const char *why)
     come_back(j);
 }
 
-/* ---- waits that are ended for a wish ---- */
+/* ---- ending waits for a command ---- */
 
-/* How long a wait may go on after a command has come, if its question cannot be repeated. */
+/* How long a wait may go on after a command has come, if its request cannot be repeated. */
 #define CHANCE_MS 500
 
 static void cut(struct job *j)

@@ -1,4 +1,4 @@
-/* The other end of command.c: gives the operator a person's command. */
+/* Sends a person's command to the operator. command.c receives it. */
 #include <stdlib.h>
 
 #include "adapters/base/json_build.h"
@@ -9,8 +9,10 @@
 #define TURN_MS 100
 #define TURNS_MAX 5
 
-/* Wait until the operator has seen an older command, which would be overwritten otherwise. That
- * takes a moment. If no operator is running, the newer command counts. */
+/*
+ * Wait a moment until the operator has seen an older command, which would otherwise be overwritten.
+ * If no operator is running, the newer command wins.
+ */
 static void wait_for_turn(struct kube_client *kube, const char *ns, const char *name,
                           char ret_release[RELEASE_NAME_SIZE])
 {
@@ -37,7 +39,7 @@ cJSON *command_patch(const struct command_order *order, const char *release)
     cJSON *value, *annotations;
 
     kube_time_format(at, order->now_ms);
-    /* Each text is obeyed once, and `at` has whole seconds, so the id tells two of them apart. */
+    /* Each text is obeyed once, and `at` has whole seconds, so the id tells two commands apart. */
     value = build_object("command", build_str(order->command), "who", build_str(order->who), "why",
                          build_str(order->why), "at", build_str(at), "id", build_int(order->now_ms),
                          "revision", build_given(release), NULL);

@@ -1,7 +1,7 @@
 /*
- * When somebody else changes a Service or a route, a tick of its own puts it right at once. If
- * another controller insists, the pauses between corrections double. Ticks of the analysis correct
- * it in any case, so users never wait longer than an interval.
+ * When somebody else changes a Service or a route, an extra tick repairs it at once. If another
+ * controller keeps changing it, the pauses between corrections double. Regular ticks always correct
+ * it, so users never wait longer than an interval.
  */
 #include "adapters/operator/turn/turn.h"
 
@@ -9,7 +9,7 @@
 #define FREE_CORRECTIONS 3 /* in a row, without a pause */
 #define PAUSE_MS_MIN 4000
 #define DOUBLINGS_MAX 7
-#define CALM_MS 60000 /* after a pause: nobody insists any more */
+#define CALM_MS 60000 /* this long after a pause, the count of corrections starts again */
 
 static void mend_soon(struct job *j)
 {
@@ -30,8 +30,8 @@ int64_t mend_look(struct controller *o, int64_t now)
 }
 
 /*
- * Changes are gathered for a moment, but not past a tick. The analysis would take one more step in
- * the routes for its own, whose status was lost in a crash.
+ * Changes are gathered for a moment, but are repaired before the next tick. The analysis would
+ * mistake a foreign step in the routes for its own step whose save was lost.
  */
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
 {

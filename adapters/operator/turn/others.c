@@ -11,7 +11,7 @@
 #include "adapters/operator/turn/turn.h"
 
 #define LOAD_AGAIN_MS 5000
-#define MEET_MS 1000 /* a member's first tick waits so long for the others to be loaded */
+#define MEET_MS 1000 /* a member's first tick waits this long for the others to be loaded */
 
 /* ---- groups and namespaces, by name ---- */
 
@@ -30,7 +30,10 @@ static int by_key(const void *a, const void *b)
     return strcmp(((const struct shared *)a)->key, ((const struct shared *)b)->key);
 }
 
-/* A Canary must not be released without its group. The next process goes on from what is stored. */
+/*
+ * Abort when memory is out, because a Canary must not be released without its group. The next
+ * process goes on from what is stored.
+ */
 static void *or_abort(void *memory)
 {
     if (memory == NULL)

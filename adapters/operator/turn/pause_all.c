@@ -11,11 +11,11 @@
 #define TRIES 10
 #define AGAIN_MS 300
 
-/* What matters of one Canary. */
+/* What this file needs to know of one Canary. */
 struct item {
     struct item *next, *next_to_send;
     char *ns, *name, *version, *error;
-    enum pause_result result; /* before it is sent: what is to be done */
+    enum pause_result result; /* before sending: what is to be done */
     bool busy;                /* a pause would replace another command, or be refused */
 };
 
@@ -45,7 +45,7 @@ static void judge(const struct sending *s, struct item *item, const cJSON *canar
     json_free(open);
 }
 
-/* Canaries at rest come last. Those that wait must not get the turns that a pause frees. */
+/* Canaries at rest come last. Waiting ones must not get the turns that a pause frees. */
 static int queue_of(const struct sending *s, const cJSON *canary)
 {
     struct status status;
@@ -74,7 +74,7 @@ static bool add_item(void *ctx, cJSON *canary)
     return true;
 }
 
-/* The version keeps it from overwriting an abort that has just come. */
+/* The resourceVersion keeps the patch from overwriting an abort that has just come. */
 static int send_once(const struct sending *s, const struct item *item, struct kube_error *reterr)
 {
     cJSON *patch = command_patch(&s->p->order, ""), *metadata = json_get(patch, "metadata");
@@ -130,7 +130,7 @@ static void send_all(void *arg)
     }
 }
 
-/* If the list breaks off, those that it has shown are paused all the same. */
+/* If the list breaks off, the Canaries that it has shown still get the command. */
 int pause_all_run(const struct pause_all *p, struct kube_error *reterr)
 {
     const struct kube_list_options options = {.page_size = 500};

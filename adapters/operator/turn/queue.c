@@ -1,5 +1,7 @@
-/* The order in which Canaries are due. Those that wait are in a heap, sorted by time; the others
- * are asleep. */
+/*
+ * The order in which Canaries are due. Waiting ones are in a heap, sorted by time. The others are
+ * asleep.
+ */
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -216,7 +218,7 @@ static void job_free(struct job *j)
     free(j);
 }
 
-/* Make room in the heap for one more than exist. heap[0] is unused. */
+/* Make room in the heap for one more Canary. heap[0] is unused. */
 static bool reserve(struct queue *q, size_t jobs)
 {
     size_t cap = q->cap ? q->cap * 2 : 16;
@@ -284,8 +286,10 @@ void queue_forget_gone(struct controller *o, int64_t since)
     struct queue *q = &o->turn->queue;
     size_t at = q->count;
 
-    /* Go from the end to the start. When one leaves, its place is taken by one that was looked at
-     * before, or that moves up and is looked at next. */
+    /*
+     * Go from the end to the start. The place of a removed Canary goes to one that was already
+     * visited, or to one that is visited next.
+     */
     for (; at > 0; at--) {
         struct job *j = at <= q->count ? q->heap[at] : NULL;
 

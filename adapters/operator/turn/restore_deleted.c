@@ -13,9 +13,9 @@
 #include "adapters/operator/turn/turn.h"
 
 #define PAUSE_MS 1000    /* if the target is deleted together with its Canary, it is gone by then */
-#define PAUSES_DOUBLED 6 /* the pause doubles so often, up to a minute */
-#define TRIES_QUIET 7    /* after so many tries, or two minutes, the log tells of the failure */
-#define TRIES_MAX 64     /* after so many tries, or an hour, give up */
+#define PAUSES_DOUBLED 6 /* the pause doubles this often, up to a minute */
+#define TRIES_QUIET 7    /* after this many tries, about two minutes, log the failure */
+#define TRIES_MAX 64     /* after this many tries, about an hour, give up */
 
 /* Restore the target last. Once it has pods again, everything is done (see is_done). */
 static const enum ask_kind steps[] = {ASK_SCALER_RESUME, ASK_REVERT_ROUTER, ASK_REVERT_TARGET};
@@ -23,8 +23,7 @@ enum { STEP_COUNT = sizeof(steps) / sizeof(steps[0]), ALL_STEPS = (1 << STEP_COU
 
 /* ---- the Canary goes ---- */
 
-/* If there was a finalizer, it has done all this. With `orphan` the primary stays and goes on
- * serving. */
+/* A finalizer has already done all this. With `orphan` the primary stays and keeps serving. */
 static bool is_taken_care_of(const cJSON *canary)
 {
     const cJSON *list = json_at(canary, "metadata", "finalizers", NULL);
@@ -38,9 +37,9 @@ static bool is_taken_care_of(const cJSON *canary)
 }
 
 /*
- * Note how many pods served, since the primary may be gone soon. False if there was no primary yet:
- * then the target is as users left it. A process that never led does not watch Deployments and
- * cannot tell. If the target has pods when it leads, there is nothing to do.
+ * Note how many pods served, because the primary may be gone soon. False if there was no primary
+ * yet, so the target is as users left it. A process that never led does not watch Deployments and
+ * cannot tell. If the target has pods when that process leads, there is nothing to do.
  */
 static bool note_served(struct job *j, const cJSON *canary)
 {
@@ -95,7 +94,7 @@ void restore_begin(struct job *j, const cJSON *canary, bool leads)
         return;
     served_hand_on(j);
     j->turn->last = build_copy(canary);
-    /* The server sets this only if a finalizer is left. Everything else here looks for it. */
+    /* The server sets this only if a finalizer is left, but the rest of the code relies on it. */
     if (!canary_is_deleted(canary))
         build_set(build_child(j->turn->last, "metadata"), "deletionTimestamp",
                   build_str("1970-01-01T00:00:00Z"));
@@ -123,7 +122,7 @@ static int look(struct tick *t, const struct resource *r, const char *name, cJSO
     return code;
 }
 
-/* Has the last leader restored it already? Nothing is given back twice. */
+/* Has the last leader already restored the target? Nothing is given back twice. */
 static bool is_done(const struct job *j, const cJSON *target)
 {
     const cJSON *nodes = json_at(target, "spec", "template", "spec", "nodeSelector", NULL);

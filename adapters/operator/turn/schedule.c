@@ -7,8 +7,8 @@
 
 #define WAITING_MAX 2048  /* ticks under way, including those that wait for a hook or a chat */
 #define RESYNC_MS 30000   /* the pause before a failed finalization is tried again */
-#define INHERIT_MS 120000 /* a new leader restores what was deleted so recently */
-#define REST_PASSES 3     /* after so many passes with ticks, free trees that nobody reads */
+#define INHERIT_MS 120000 /* a new leader restores Canaries that were deleted this recently */
+#define REST_PASSES 3     /* after this many passes with ticks, free unused trees */
 #define TOGETHER_MAX 8    /* ticks that may begin together, some of them early */
 #define LATE_MS 20        /* if a tick begins later than this, others have kept it waiting */
 
@@ -118,8 +118,10 @@ static bool tick_is_due(const struct job *j, int64_t now)
     return !j->gone && job_has_ticks(j) && j->turn->next_ms - job_slack_ms(j) <= now;
 }
 
-/* If a tick begins late, count the interval from now on. After an installation many Canaries are
- * due at once. In this way they spread over the interval, and then each begins when it is due. */
+/*
+ * If a tick begins late, count the interval from now. After an installation many Canaries are due
+ * at once. This spreads them over the interval, so that later ticks begin on time.
+ */
 static void keep_pace(struct job *j, int64_t now)
 {
     if (now - j->turn->next_ms > LATE_MS)
@@ -140,9 +142,7 @@ static void finalize(struct job *j)
     json_free(canary);
 }
 
-/*
- * The garbage collector is quick, and nothing serves users until the next tick. So look again soon.
- */
+/* Nothing serves users between the garbage collector and the next tick, so tick again soon. */
 #define COLLECTED_MS 1000
 #define COLLECTED_TRIES 60
 
@@ -221,7 +221,7 @@ static int64_t stir_due(const struct controller *o)
     return o->cluster.stirred ? o->cluster.stirred_ms + o->o.slack_ms : INT64_MAX;
 }
 
-/* A pass has nothing to do without ticks and changes. */
+/* A pass has nothing to do if there were no ticks and no changes. */
 static int64_t pass_due(const struct controller *o)
 {
     return o->turn->warm || o->cluster.news || o->tell->figures.ticks != o->turn->pass_ticks

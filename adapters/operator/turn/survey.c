@@ -27,7 +27,7 @@ static bool goes_on(const struct job *j)
     return under_way;
 }
 
-/* To us, Flagger's hash is that of another revision. Only for Knative do both hash alike. */
+/* Flagger's hash looks like another revision to us. Only for Knative do both hash alike. */
 static bool begins_again(const struct job *j)
 {
     cJSON *canary = kube_cache_read(j->op->cluster.canaries->cache, j->ns, j->name);

@@ -1,5 +1,7 @@
-/* Looks at the spec of a new or edited Canary. If it can be run, the Canary gets its first status
- * and its ticks. */
+/*
+ * Checks the spec of a new or edited Canary. If it can be run, the Canary gets its first status and
+ * its ticks.
+ */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

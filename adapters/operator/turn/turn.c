@@ -15,7 +15,7 @@ static void settle(struct job *j, const struct tick *t)
         j->turn->state = JOB_QUIET;
 }
 
-/* Once the end of a rollout is told, remove its note. */
+/* Once the end of a rollout is announced, remove its note. */
 static void close_end(struct tick *t)
 {
     struct job *j = t->job;
@@ -25,14 +25,14 @@ static void close_end(struct tick *t)
         end_told(t);
         j->keep->end = END_NONE;
     } else if (j->keep->end == END_NOTED) {
-        j->keep->end = END_REPEATED; /* it may be stored, and the answer lost */
+        j->keep->end = END_REPEATED; /* the end may be stored, with only the answer lost */
     }
 }
 
 /*
- * Is the Canary held back, because a metric source lacks something and cannot be asked? That says
- * nothing about the release, so no rollout begins. One under way asks its other metrics: they may
- * say that it fails.
+ * Is the Canary held because a metric source lacks a setting and cannot be asked? That says nothing
+ * about the release, so no rollout begins. A rollout under way still asks its other metrics,
+ * because they may show that it fails.
  */
 static bool is_held(struct tick *t)
 {
@@ -54,9 +54,9 @@ static bool is_held(struct tick *t)
 }
 
 /*
- * Can this tick check nothing, whatever the release does? Then one at rest is left alone. Under way
- * users are on a version that nobody judges, so such ticks are counted, and people's commands
- * obeyed. If only the spec cannot be run, the last one that could be says how to go on.
+ * Is this tick unable to check anything? Then a Canary at rest is left alone. Under way, users are
+ * on a version that nobody judges, so such ticks are counted and commands are obeyed. If only the
+ * spec cannot be run, the last one that could says how to go on.
  */
 static bool cannot_check(struct tick *t)
 {
@@ -71,7 +71,7 @@ static bool cannot_check(struct tick *t)
     return is_held(t) || (!j->wishes && mesh_is_missing(t));
 }
 
-/* There are no more ticks for a spec that cannot be run, once its release has ended. */
+/* A spec that cannot be run gets no more ticks once its release has ended. */
 static void end_refused_release(struct tick *t)
 {
     if (t->refused && !release_needs_end(t))
@@ -105,7 +105,7 @@ static void run_tick(struct tick *t, enum tick_kind kind)
         return;
     if (kind == TICK_ANALYSIS && j->turn->looked != LOOKED_STARTS)
         survey_note(t, &before);
-    others_update(j); /* they need not wait for chats */
+    others_update(j); /* other members need not wait for chats */
     tell_rest(t);
     close_end(t);
     last_check_keep(t);
@@ -177,7 +177,7 @@ static void end_refused(struct tick *t, enum tick_kind kind)
     if (j->wishes)
         command_refuse(t, t->refused);
     if (kind == TICK_FINALIZE && deviates(&j->op->o, MISSING_TARGET))
-        (void)finalizer_set(t, false, &t->text); /* nobody will ever know what to restore */
+        (void)finalizer_set(t, false, &t->text); /* without a spec, nothing can ever be restored */
 }
 
 /* There is no tick, because the Canary could not be read. */

@@ -26,23 +26,23 @@
  * else is.
  */
 enum job_state {
-    JOB_CHANGED, /* its spec is new and has to be looked at first */
+    JOB_CHANGED, /* its spec is new and must be checked first */
     JOB_REFUSED, /* its spec cannot be run; ticks only end the release under way */
     JOB_TICKING, /* a tick runs when it is due */
     JOB_QUIET,   /* the same, but the last tick changed nothing and said nothing */
-    JOB_ASLEEP,  /* there is no tick until something changes that the last one read */
+    JOB_ASLEEP,  /* no tick runs until something that the last one read changes */
 };
 
 /* What the last tick of the analysis has shown; see survey.c. */
 enum job_look { LOOKED_NOT, LOOKED_QUIET, LOOKED_STARTS };
 
-/* Corrections of what others have changed; see mend.c. */
+/* The corrections of changes that others have made; see mend.c. */
 struct mending {
-    int64_t due_ms; /* of the next look; INT64_MAX = never */
+    int64_t due_ms; /* the next TICK_MEND; INT64_MAX = never */
     int64_t pause_until_ms;
     uint8_t corrections; /* in a row */
     bool first_look;     /* at a Canary that has no ticks is due */
-    bool edited;         /* the spec, since the last tick of the analysis */
+    bool edited;         /* the spec has changed since the last tick of the analysis */
 };
 
 struct turn_job {
@@ -50,17 +50,17 @@ struct turn_job {
     enum job_state state;
     enum job_look looked;
     bool called;   /* its group wants something of it, or its turn has come */
-    bool running;  /* a task works on this Canary ... */
-    uint64_t task; /* ... and this is its id */
+    bool running;  /* a task works on this Canary */
+    uint64_t task; /* the id of that task */
     int64_t interval_ms;
     /* When each of these is due, by the monotonic clock. INT64_MAX = never. */
     int64_t next_ms;       /* a tick of the analysis */
     int64_t finalize_ms;   /* another try to finalize the deleted Canary */
-    int64_t sync_ms;       /* a look at its spec, if that is JOB_CHANGED */
+    int64_t sync_ms;       /* a check of its spec, in state JOB_CHANGED */
     int64_t wish_ms;       /* a tick for its commands */
-    int64_t wish_pause_ms; /* the pause before the one after that */
+    int64_t wish_pause_ms; /* the pause before the next try of a command */
     revision_t wish_seen;  /* a hash of the last command in the annotation; 0 = none */
-    revision_t held;       /* a hash of why metrics cannot be asked, as it was told; 0 = they can */
+    revision_t held; /* a hash of the reported reason why metrics cannot be asked; 0 = they can */
     uint8_t left_overs;    /* how many ticks in a row met objects of a deleted Canary */
     /* The Canary as the watch showed it last. A difference means that it is new or was edited. */
     int64_t generation;
@@ -99,11 +99,11 @@ void job_remove(struct job *j);
 /* Forget deleted Canaries that were due before `since`. */
 void queue_forget_gone(struct controller *o, int64_t since);
 bool job_has_ticks(const struct job *j);
-/* Look at its spec at that time; INT64_MIN = at once. It must not be asleep. */
+/* Check its spec at that time; INT64_MIN = at once. It must not be asleep. */
 void job_look_again(struct job *j, int64_t at_ms);
 /* How early its ticks may begin, together with others. */
 int64_t job_slack_ms(const struct job *j);
-/* Plan the next tick. If one was missed, it is made up for; further ones are dropped. */
+/* Plan the next tick. One missed tick is made up for, and further ones are dropped. */
 void job_move_on(struct job *j, int64_t now);
 /* Put it into its place in the queue. Call this after every change of the times above. It must not
  * be asleep. */
@@ -112,11 +112,11 @@ void job_place(struct job *j);
  * Wake it up, if it is asleep, so that its times can be changed. Its next tick is not before `now`.
  */
 void job_rouse(struct job *j, int64_t now);
-/* Objects have changed since then. Wake those who had read one of them. */
+/* Wake the Canaries that have read an object that changed since then. */
 void queue_stir(struct controller *o, int64_t since);
 /* How many ticks were skipped because nothing had changed. */
 uint64_t queue_slept(const struct controller *o, int64_t now);
-/* The one that is due first. NULL = none is ever due. */
+/* The Canary that is due first. NULL = none is ever due. */
 struct job *queue_first(const struct controller *o);
 /* A task begins or ends its work on the Canary. After job_ended it may be freed. */
 void job_began(struct job *j);
@@ -154,7 +154,7 @@ void election_end(struct controller *o);
 
 /* ---- a turn ---- */
 
-/* sync.c: Look at a spec that is new or was edited. */
+/* sync.c: Check a spec that is new or was edited. */
 void job_sync(struct job *j);
 /* Say why the spec cannot be run (t->refused). There are no ticks until it is edited, except for a
  * release under way. */
@@ -170,36 +170,36 @@ void survey_note(struct tick *t, const struct status *before);
 
 /* ---- Services and routes that others have changed: mend.c ---- */
 
-/* Make the Canaries due that are affected. Returns when to call this again; INT64_MAX = never. */
+/* Make the affected Canaries due. Returns when to call this again; INT64_MAX = never. */
 int64_t mend_look(struct controller *o, int64_t now);
 /* Is a TICK_MEND due? `before_tick` says that a tick of the analysis comes next. */
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick);
-/* A tick of the analysis has ended. */
+/* Call this after a tick of the analysis. */
 void mend_after_tick(struct job *j);
 /* The spec cannot be run, so no tick will read the routes. Look at them once all the same. */
 void mend_without_ticks(struct tick *t);
-/* Begin the TICK_MEND that is due; and what such a tick does. */
+/* mend_run begins the TICK_MEND that is due, and mend_tick is the body of that tick. */
 void mend_run(struct job *j);
 void mend_tick(struct tick *t);
 
 /* ---- groups and limits: others.c ---- */
 
-/* To be called whenever the watch shows the Canary: its group may have changed. */
+/* Call this whenever the watch shows the Canary, because its group may have changed. */
 void others_seen(struct job *j, const cJSON *canary);
-/* Load a new member now. The others cannot decide without it. */
+/* Load a new member now, because the others cannot decide without it. */
 void others_meet(struct job *j);
-/* A tick has ended, so others may have something to do. */
+/* Call this after a tick, because other members may now have something to do. */
 void others_update(struct job *j);
-/* Run the tick for which it was called. */
+/* Run the tick for which the fleet has called this Canary. */
 void others_follow_call(struct job *j);
-/* The Canary is deleted. */
+/* Call this when the Canary is deleted. */
 void others_leave(struct job *j);
-/* The process ends: free the member, and tell nobody. */
+/* Free the member at the end of the process, without telling the others. */
 void others_release(struct job *j);
 
 /* ---- people's commands: command.c ---- */
 
-/* To be called whenever the watch shows the Canary: it may have a new command. */
+/* Call this whenever the watch shows the Canary, because it may have a new command. */
 void command_seen(struct job *j, const cJSON *canary);
 /* Obey only the current command. The ones before it were meant for another leader. */
 void command_only(struct job *j, const cJSON *canary);
@@ -210,18 +210,20 @@ bool command_stands(const struct job *j);
 /* Give the next command to the engine; after the tick, see whether it is done. */
 void command_take(struct tick *t);
 void command_close(struct tick *t);
-/* No tick could run for the commands. Try again later. */
+/* Try the commands again later, because no tick could run. */
 void command_put_off(struct job *j);
-/* No tick will ever obey. Answer every command with the reason. */
+/* Refuse every command with this reason, because no tick will ever obey. */
 void command_refuse(struct tick *t, const char *why);
 void commands_free(struct job *j);
 /* End waits that have had their chance. Returns when to call this again; INT64_MAX = never. */
 int64_t waits_cut(struct controller *o, int64_t now_ms);
 
-/* ---- what a deleted Canary leaves behind is brought back: restore_deleted.c ---- */
+/* ---- restoring the target of a deleted Canary: restore_deleted.c ---- */
 
-/* The Canary has gone, and `canary` is its last version. Call it before job_remove. `leads`: this
- * process is the leader; otherwise it may take over what the leader leaves undone. */
+/*
+ * The Canary is gone, and `canary` is its last version. Call this before job_remove. A process that
+ * does not lead may later finish what the leader leaves undone.
+ */
 void restore_begin(struct job *j, const cJSON *canary, bool leads);
 /* Try to restore the target. j->turn->last is NULL after the last try. */
 void restore_run(struct job *j);
