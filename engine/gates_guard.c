@@ -15,8 +15,8 @@ void take_duties(struct walk *w)
     /* Before a release starts, nobody is on a new version, so `suspend` stops the guard too. */
     bool idle = has(w, F_STARTING) && (has(w, F_SUSPEND) || w->s->provider_is_kubernetes);
 
-    if (has(w, F_COMMAND_ONLY) || !(has(w, F_IN_PROGRESS | F_WAITING) ||
-                                    phase_is_at_rest(w->r->status.phase)))
+    if (has(w, F_COMMAND_ONLY) ||
+        !(has(w, F_IN_PROGRESS | F_WAITING) || phase_is_at_rest(w->r->status.phase)))
         return;
     if (deviates(w->s, USERS_FOLLOW_PODS) && !idle)
         w->r->duties |= DUTY_USERS;

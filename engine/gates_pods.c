@@ -211,7 +211,7 @@ flow_t gate_pushed_configs_answered(struct walk *w, const struct answer *a)
 
 /* ---- at rest: users move only to the promoted revision ---- */
 
-/* After a failed promotion both sides run the same version, and the canary is the one that worked. */
+/* After a failed promotion both sides run the same version, and only the canary has worked. */
 static bool promotion_has_failed(const struct walk *w)
 {
     return remembers(w, MEMORY_PRIMARY_LOST) && w->r->primary_is_new;

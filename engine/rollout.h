@@ -208,9 +208,9 @@ struct company {
 };
 
 struct rollout {
-    struct status stored; /* as last saved, or as last loaded */
+    struct status stored;                           /* as last saved, or as last loaded */
     struct promoted_version versions[VERSIONS_MAX]; /* newest first; the driver stores them too */
-    uint32_t memory;      /* enum memory_flag; saved with the status */
+    uint32_t memory;                                /* enum memory_flag; saved with the status */
     /*
      * `unjudged` counts the ticks in a row that ended without a complete check during an analysis.
      * The driver stores it with the memory, and sets it again after rollout_load(). `unjudged_kept`
@@ -218,23 +218,23 @@ struct rollout {
      */
     uint16_t unjudged, unjudged_kept;
     int32_t failed_unsaved; /* the failed checks, if their last save was lost; else 0 */
-    uint8_t command; /* enum command waiting for the next tick */
+    uint8_t command;        /* enum command waiting for the next tick */
     struct company company;
 
     /* The tick under way. */
-    uint8_t gate;         /* row of the table that asked */
+    uint8_t gate; /* row of the table that asked */
     /* the last row that asked in a counted tick; it explains an unjudged rollback */
     uint8_t stopped_at;
-    uint8_t duties;       /* enum duty */
-    uint8_t gaps;         /* enum check_gap */
-    uint8_t after;        /* what follows the post-rollout hooks */
-    uint8_t ask_kind;     /* of the open ask, ASK_NONE = idle */
-    uint32_t ask_id;      /* of the open ask; counts up from 1, never reused */
-    uint32_t facts;       /* which rows of the table apply */
-    uint32_t cursor;      /* index of the hook or metric being asked */
-    int32_t iterations;   /* analysis.iterations of this tick */
-    struct status status; /* as read at the start of the tick; most saves do not change it */
-    struct save saving;   /* the open save */
+    uint8_t duties;          /* enum duty */
+    uint8_t gaps;            /* enum check_gap */
+    uint8_t after;           /* what follows the post-rollout hooks */
+    uint8_t ask_kind;        /* of the open ask, ASK_NONE = idle */
+    uint32_t ask_id;         /* of the open ask; counts up from 1, never reused */
+    uint32_t facts;          /* which rows of the table apply */
+    uint32_t cursor;         /* index of the hook or metric being asked */
+    int32_t iterations;      /* analysis.iterations of this tick */
+    struct status status;    /* as read at the start of the tick; most saves do not change it */
+    struct save saving;      /* the open save */
     int32_t primary, canary; /* weights of the routes as read in this tick */
     int32_t next_primary, next_canary;
     bool mirrored;

@@ -150,7 +150,7 @@ struct spec {
     const char
         *metrics_provider; /* label printed in "no values found" (docs/engine/semantics.md §7.2) */
     const char *metrics_server; /* spec.metricsServer or NULL; each pass builds a client for it */
-    const char *cluster_name; /* of the process, NULL or "" = none */
+    const char *cluster_name;   /* of the process, NULL or "" = none */
     bool provider_is_kubernetes, provider_is_appmesh /* prefix */, provider_is_knative;
     bool skip_analysis; /* effective: also when there is no analysis */
     bool suspend;
@@ -166,8 +166,8 @@ struct spec {
     const struct step_length *step_lengths;
     uint32_t step_length_count;
     ms_t watch_ms, quick_revert_ms;
-    const struct calendar *calendar; /* when releases may run */
-    const char *group, *group_key;   /* members of one group have the same key */
+    const struct calendar *calendar;   /* when releases may run */
+    const char *group, *group_key;     /* members of one group have the same key */
     const char *git_secret, *git_path; /* where a failed release is reverted */
 };
 

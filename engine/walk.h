@@ -455,8 +455,8 @@ static inline bool primary_may_serve(const struct walk *w)
 static inline bool target_changed(const struct walk *w)
 {
     const struct status *st = &w->r->status;
-    bool promoted_counts =
-        !(remembers(w, MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD) && deviates(w->s, REVERT_AFTER_FAILED_PROMOTION));
+    bool promoted_counts = !(remembers(w, MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD) &&
+                             deviates(w->s, REVERT_AFTER_FAILED_PROMOTION));
 
     if (st->applied == 0)
         return true;

@@ -19,27 +19,27 @@
 
 struct ask_op {
     struct claim *claims[CLAIM_BUCKETS]; /* see claims.c */
-    struct fleet fleet;         /* groups and turns; see turn/others.c */
-    struct token_store *tokens; /* tokens that clouds gave to metric providers */
-    bool old_kuma;              /* the last result of mesh_is_old_kuma() */
-    int64_t kuma_until_ms;      /* that result is valid until this time */
+    struct fleet fleet;                  /* groups and turns; see turn/others.c */
+    struct token_store *tokens;          /* tokens that clouds gave to metric providers */
+    bool old_kuma;                       /* the last result of mesh_is_old_kuma() */
+    int64_t kuma_until_ms;               /* that result is valid until this time */
 };
 
 struct ask_job {
     struct claim *claims;
     struct fleet_member *member; /* NULL = it has no group and no limit */
-    int64_t served[2]; /* how many pods served; see struct workload_request */
+    int64_t served[2];           /* how many pods served; see struct workload_request */
     /* steps wait until then for the canary's missing pods; 0 = none are missing */
     int64_t growth_due_ms;
     int64_t pods_due_ms; /* returning users wait until then for the primary's pods; 0 = no wait */
-    bool emptied;      /* this process has scaled its target to zero */
+    bool emptied;        /* this process has scaled its target to zero */
     /* Hashes, see shared_target.c; 0 = unknown. */
-    uint64_t selects;   /* the label that selects the pods of its target */
-    uint64_t targets;   /* the kind and name of its target */
-    uint64_t serves;    /* the name of its Service */
-    uint32_t dropped[4]; /* hashes of the last warnings about fields that the API server dropped */
-    int64_t refused_ms; /* its mesh refused a write: wait until then */
-    int64_t git_again_ms;       /* a revert could not be requested: wait until then */
+    uint64_t selects;     /* the label that selects the pods of its target */
+    uint64_t targets;     /* the kind and name of its target */
+    uint64_t serves;      /* the name of its Service */
+    uint32_t dropped[4];  /* hashes of the last warnings about fields that the API server dropped */
+    int64_t refused_ms;   /* its mesh refused a write: wait until then */
+    int64_t git_again_ms; /* a revert could not be requested: wait until then */
     revision_t old_copies;      /* a hash of the copies that were last to be deleted */
     unsigned old_copies_tries;  /* how often that was tried */
     revision_t recorded_target; /* the last target revision in the flight record */

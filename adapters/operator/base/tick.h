@@ -78,8 +78,8 @@ struct wish {
     int64_t seen_ms;
     enum wish_state state;
     char release[RELEASE_NAME_SIZE]; /* the release that it is meant for; "" = not known yet */
-    uint64_t said; /* the number of the last Event that answers it */
-    char text[];   /* the annotation's text */
+    uint64_t said;                   /* the number of the last Event that answers it */
+    char text[];                     /* the annotation's text */
 };
 
 /* What a tick is waiting for, outside of the cluster. */

@@ -31,7 +31,7 @@ enum job_end {
 #define UNSTORED_MAX 4
 
 struct keep_job {
-    int64_t served_all; /* how many pods last served all users; 0 = unknown */
+    int64_t served_all;              /* how many pods last served all users; 0 = unknown */
     uint32_t answered[UNSTORED_MAX]; /* hashes of answered commands that are not stored yet */
     enum job_end end;
     bool moved;    /* the spec differs from `place` */

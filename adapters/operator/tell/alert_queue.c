@@ -16,7 +16,7 @@
 
 #define WAITING_MAX 200 /* alerts; further ones are dropped and logged */
 #define EVENTS_MAX 100  /* Events of one Canary to one hook; further ones are dropped and logged */
-#define ALL_EVENTS_MAX 2000 /* the same for all Canaries together */
+#define ALL_EVENTS_MAX 2000  /* the same for all Canaries together */
 #define CALLS_MAX 256        /* event hooks called at one time; the others wait */
 #define TRIES_MAX 5          /* for a chat that asks for a pause each time */
 #define PAUSE_GROWS_MS 10000 /* pauses below this double each time */

@@ -40,7 +40,7 @@ struct registry_reader {
     struct registry *registry;
     struct registry_reader *next; /* of the same registry */
     uint8_t family;
-    bool is_headed;      /* the header of this family is written */
+    bool is_headed; /* the header of this family is written */
     /* the index of its next series; how many series before that were just removed */
     size_t at, overtook;
 };

@@ -48,7 +48,7 @@ struct tell_job {
 
 struct tell_tick {
     bool explains; /* `release` points at this tick's spec; earlier specs may be freed */
-    uint64_t said;               /* the number of its last Event */
+    uint64_t said; /* the number of its last Event */
     uint64_t first_alert, alert; /* the numbers of its first and last alert; 0 = none */
     struct told *later, *last;   /* what chats and event hooks hear at the end of the tick */
     struct tick_news news;       /* the last Event, for the status */

@@ -61,7 +61,7 @@ struct turn_job {
     int64_t wish_pause_ms; /* the pause before the next try of a command */
     revision_t wish_seen;  /* a hash of the last command in the annotation; 0 = none */
     revision_t held; /* a hash of the reported reason why metrics cannot be asked; 0 = they can */
-    uint8_t left_overs;    /* how many ticks in a row met objects of a deleted Canary */
+    uint8_t left_overs; /* how many ticks in a row met objects of a deleted Canary */
     /* The Canary as the watch showed it last. A difference means that it is new or was edited. */
     int64_t generation;
     revision_t spec_revision;
