@@ -40,7 +40,5 @@ void release_read(const cJSON *canary, char out[RELEASE_NAME_SIZE]);
 /* The VERSIONS_MAX versions for quick reverts, as member "versions" of the state; NULL = none. */
 cJSON *versions_json(const struct promoted_version *versions);
 void versions_read(const cJSON *state, struct promoted_version *ret_versions);
-/* Of its release and the configs with it, as hooks are told it. */
-void checksum_read(const cJSON *canary, char out[16]);
 
 #endif
