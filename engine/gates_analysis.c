@@ -352,8 +352,12 @@ static flow_t metric_observed(struct walk *w, struct check c, const struct answe
     } else if (metric_value(w, c, a) == AGAIN) {
         return AGAIN;
     } else {
-        struct note *verdict = &w->out->notes[w->out->note_count - 1];
+        struct note *verdict;
 
+        /* A metric that does not pass has just added the Event of its verdict. */
+        assert(w->out->note_count > 0);
+        verdict = &w->out->notes[w->out->note_count - 1];
+        assert(verdict->kind == NOTE_EVENT);
         verdict->a = verdict->id;
         verdict->id = verdict->id == EVENT_M_WAIT ? EVENT_M_OBSERVED_FEW : EVENT_M_OBSERVED;
     }

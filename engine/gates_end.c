@@ -117,10 +117,12 @@ flow_t gate_failed_save_answered(struct walk *w, const struct answer *a)
 
 flow_t gate_promotion_failed_enter(struct walk *w)
 {
-    /* The last note holds the error that made the promotion fail. */
-    const struct note *cause = &w->out->notes[w->out->note_count > 0 ? w->out->note_count - 1 : 0];
+    const struct note *cause;
     struct answer a;
 
+    /* Only G16 jumps here, right after it has reported why the primary is not ready. */
+    assert(w->out->note_count > 0);
+    cause = &w->out->notes[w->out->note_count - 1];
     memset(&a, 0, sizeof a);
     a.text = cause->text;
     a.text_len = cause->text_len;

@@ -55,9 +55,13 @@ bool returns_to_earlier_version(const struct walk *w)
 void note_revert(struct walk *w)
 {
     struct rollout *r = w->r;
+    uint32_t place;
 
-    if (ran_lately(w, r->target, r->configs_now))
-        r->versions[find_version(r, r->target, r->configs_now)].replaced_ms = r->now_ms;
+    if (!ran_lately(w, r->target, r->configs_now))
+        return;
+    place = find_version(r, r->target, r->configs_now);
+    assert(place < VERSIONS_MAX); /* a version that ran lately is in the stack */
+    r->versions[place].replaced_ms = r->now_ms;
 }
 
 void note_promoted_version(struct walk *w)

@@ -10,6 +10,8 @@ flow_t check_is_incomplete(struct walk *w)
 {
     bool unread = w->r->gaps & GAP_UNREAD;
 
+    /* Without a gap the check has passed, and ending the tick here would hold a good release. */
+    assert(w->r->gaps != 0);
     w->r->gaps = 0;
     if (!unread)
         return END;

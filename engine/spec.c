@@ -97,6 +97,7 @@ int32_t spec_last_listed_weight(const struct spec *s)
 {
     const struct analysis_spec *a = &s->analysis;
 
+    assert(a->step_weight_count > 0); /* spec_max_weight() handles a Canary without the list */
     if (deviates(s, INCREASING_STEPS))
         return greatest_step(a);
     return least(a->step_weights[a->step_weight_count - 1], WEIGHT_TOTAL);
@@ -119,6 +120,7 @@ int32_t spec_next_listed_step(const struct spec *s, int32_t weight)
     uint32_t i = 0;
     bool last;
 
+    assert(a->step_weight_count > 0); /* spec_next_step() handles a Canary without the list */
     if (weight == WEIGHT_TOTAL)
         return 1; /* any positive value: promotion goes on */
     if (deviates(s, INCREASING_STEPS)) {
