@@ -8,7 +8,7 @@ _Static_assert(METRIC_RATE == 0 && METRIC_DURATION == 1 && METRIC_INLINE == 2 &&
                "metric_checks_of() counts them so");
 
 struct row {
-    uint32_t need, tested; /* facts: those that must hold; those and the ones that must not */
+    uint32_t need, tested; /* facts that must hold; those plus the ones that must not */
     enum ask_kind asks;
     flow_t (*enter)(struct walk *w);
     flow_t (*answered)(struct walk *w, const struct answer *a);

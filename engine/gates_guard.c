@@ -107,7 +107,7 @@ flow_t gate_guard_primary_answered(struct walk *w, const struct answer *a)
     return NEXT;
 }
 
-/* A revert is a way back, too. It waits neither for the end of a pause nor for refused objects. */
+/* A revert is also a way back, so neither a pause nor a refused object delays it. */
 static bool cancel_is_due(const struct walk *w)
 {
     return deviates(w->s, WAY_BACK) && w->r->reverted && w->r->primary_ready &&

@@ -105,7 +105,7 @@ static bool share_was_raised(const struct walk *w)
     return has(w, F_MEND) || r->canary > stored + spec_next_step(w->s, stored);
 }
 
-/* The status may be refused for long, so users who are on no pods move before it is written. */
+/* The save may be refused for a long time, so users without pods move before it. */
 static flow_t before_promotion_is_stored(const struct walk *w, enum ready_pods canary)
 {
     if (!primary_has_taken_over(w))
@@ -182,9 +182,9 @@ static flow_t follow_pods_forward(const struct walk *w, enum ready_pods canary)
 }
 
 /*
- * The canary is to keep its users, because the promotion waits, fails or has failed. That is right
- * only for the version that was judged, and the next push replaces its pods. The same goes for
- * giving it the users of a primary that has fallen at rest.
+ * The canary keeps its users while the promotion waits or after it has failed. That is right only
+ * for the version that was judged, so users leave once a push replaces the canary's pods. The same
+ * holds before it gets the users of a primary that has lost its pods at rest.
  */
 static flow_t keep_unless(const struct walk *w, bool pushed)
 {
@@ -245,7 +245,7 @@ flow_t follow_pods(struct walk *w, const struct answer *a)
 
 /* ---- moving users ---- */
 
-/* Did before_promotion_is_stored() ask for these routes? Then its save tells of them. */
+/* Did before_promotion_is_stored() ask for these routes? Then its save stores their weight. */
 static bool users_moved_in_promotion(struct walk *w)
 {
     if (!primary_has_taken_over(w) || !promotion_has_begun(w))

@@ -245,7 +245,7 @@ flow_t gate_restart_save_answered(struct walk *w, const struct answer *a)
         return raw(w, a);
     if (deviates(w->s, ONLY_FORWARD))
         w->r->primary_is_new = false; /* that was true of the old revision */
-    w->r->primary_is_new = false; /* that was said of the revision before */
+    w->r->primary_is_new = false;     /* that was true of the old revision */
     return w->r->primary_pods == PODS_NONE ? G_CARRY_READY : END;
 }
 

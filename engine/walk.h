@@ -88,7 +88,10 @@ flow_t note_promotion_due(struct walk *w);
 bool primary_has_taken_over(const struct walk *w);
 /* Remember that the promotion was due, so that this tick's saves cannot hide a possible copy. */
 void keep_promotion_due(struct walk *w);
-/* The open save drops these flags. Should it fail, this process must know what the next one reads. */
+/*
+ * The open save drops these flags. Keep them until it succeeds, as the next process would read
+ * them.
+ */
 void keep_until_stored(struct walk *w, uint32_t flags);
 /* Must a restart wait, because the primary's version and pods are unknown? */
 bool restart_waits_for_primary(const struct walk *w);

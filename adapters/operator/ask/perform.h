@@ -85,7 +85,7 @@ bool wakes_primary(struct tick *t, struct answer *answer);
  * process ends.
  */
 bool wait_for_pods(struct tick *t, const struct ask *ask);
-/* The users have moved, or no release is under way. */
+/* End the wait, because the users have moved or no release is under way. */
 void end_wait_for_pods(struct tick *t);
 /* During a watch, keep the idle primary large enough for all users. False at other times. */
 bool primary_stands_by(struct tick *t);

@@ -67,7 +67,7 @@ static bool was_replaced(const struct job *j, const cJSON *canary)
            json_at(canary, "metadata", "annotations", STATE_ANNOTATION, NULL) == NULL;
 }
 
-/* A promote may have to wait behind another command. It means the release under way now. */
+/* A promote may wait behind another command, so bind it now to the release under way. */
 static void bind_promote(struct wish *w, const cJSON *canary)
 {
     cJSON *wish = json_parse(w->text, strlen(w->text), NULL);

@@ -41,7 +41,7 @@ struct mending {
     int64_t due_ms; /* the next TICK_MEND; INT64_MAX = never */
     int64_t pause_until_ms;
     uint8_t corrections; /* in a row */
-    bool first_look;     /* at a Canary that has no ticks is due */
+    bool first_look;     /* a first look at a Canary without ticks is due */
     bool edited;         /* the spec has changed since the last tick of the analysis */
 };
 
@@ -176,7 +176,7 @@ int64_t mend_look(struct controller *o, int64_t now);
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick);
 /* Call this after a tick of the analysis. */
 void mend_after_tick(struct job *j);
-/* The spec cannot be run, so no tick will read the routes. Look at them once all the same. */
+/* Look at the routes once, although the spec cannot be run and no tick will read them. */
 void mend_without_ticks(struct tick *t);
 /* mend_run begins the TICK_MEND that is due, and mend_tick is the body of that tick. */
 void mend_run(struct job *j);
