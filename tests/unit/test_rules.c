@@ -329,6 +329,20 @@ START_TEST(at_rest_all_users_are_on_the_primary_whoever_changes_the_routes)
 }
 END_TEST
 
+START_TEST(the_tick_that_stores_a_pause_still_looks_after_the_users)
+{
+    struct world *w = &world;
+
+    to_first_step(w);
+    w->outcomes[ASK_CANARY_READY] = OUTCOME_RETRY;
+    w->ready_pods[1] = PODS_NONE;
+    rollout_command(&w->rollout, COMMAND_PAUSE);
+    tick(w);
+    ck_assert(w->rollout.memory & MEMORY_PAUSED);
+    ck_assert_int_eq(w->canary, 0);
+}
+END_TEST
+
 /* ---- only forward ---- */
 
 /* The primary gets the version at the last step, or earlier by a command. Then the operator dies. */
@@ -402,6 +416,7 @@ static const struct test tests[] = {
     TEST_TIMES(a_release_begins_though_production_is_down, 2),
     TEST_TIMES(a_promotion_goes_forward_on_the_side_that_has_pods, 1),
     TEST_TIMES(at_rest_all_users_are_on_the_primary_whoever_changes_the_routes, 2),
+    TEST(the_tick_that_stores_a_pause_still_looks_after_the_users),
     GROUP("only forward", .setup = setup),
     TEST_TIMES(a_rollback_is_called_off_when_the_primary_has_taken_over, 2),
     TEST(a_primary_that_got_the_version_otherwise_promotes_nothing),
