@@ -23,8 +23,10 @@ static uint16_t step_of(const struct walk *w, const struct status *status, int32
              at = pace_next_weight(w->s, at))
             steps++;
     } else {
-        steps =
-            status->phase == PHASE_WAITING_PROMOTION ? pace_iterations(w->s) : status->iterations;
+        /* Waiting for approval repeats the last iteration. The switch after it is a step. */
+        steps = status->iterations;
+        if (status->phase == PHASE_WAITING_PROMOTION && steps < pace_iterations(w->s))
+            steps = pace_iterations(w->s);
     }
     return (uint16_t)(steps < 0 ? 0 : steps < STEP_PROMOTION ? steps : STEP_PROMOTION - 1);
 }
