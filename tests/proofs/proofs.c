@@ -22,7 +22,7 @@ static void tell_broken(const char *name, const struct proved_canary *canary, co
     struct strbuf text = STRBUF_INIT;
 
     wrong++;
-    if (c->verdict == CLAIM_BROKEN && !json_get(told, c->id)) {
+    if (c->story.scene_count > 0 && !json_get(told, c->id)) {
         story_as_scenario(&text, canary, c->text, &c->story);
         build_set(told, c->id, build_bool(true));
     }
@@ -47,13 +47,14 @@ static void prove_rules(const char *name, const struct proved_canary *canary)
     for (uint32_t i = 0; i < proof.claim_count && !proof.incomplete; i++) {
         const struct claim *c = &proof.claims[i];
         /* Where a healthy release ends, no mishap may bring one to a standstill. */
-        bool must_hold = c->is_rule ||
+        bool has_story = c->story.scene_count > 0; /* the claims about two releases have none */
+        bool must_hold = c->is_rule || !has_story ||
                          (strcmp(c->id, "ends") == 0 && healthy && healthy->verdict == CLAIM_HOLDS);
 
         if (c->verdict == CLAIM_UNDECIDED || (c->verdict == CLAIM_BROKEN && must_hold))
             tell_broken(name, canary, c);
-        stories += c->verdict == CLAIM_BROKEN;
-        if (c->verdict == CLAIM_BROKEN && !story_plays(canary, &c->story)) {
+        stories += has_story;
+        if (has_story && !story_plays(canary, &c->story)) {
             printf("FAILED %s: the story of %s ends differently\n", name, c->id);
             wrong++;
         }
