@@ -278,7 +278,7 @@ START_TEST(a_page_tells_the_verdict_and_why)
         html,
         "<h1 class=\"bad\">v2 was caught and rolled back after 5m0s, at 10 % of the traffic"));
     ck_assert_ptr_nonnull(strstr(html, "<p>it&#39;s `touch x`\n fell to 97.12 where at least 99 is "
-                                       "asked for: 3 of 4 checks failed, the first at 0:03:00 with "
+                                       "required: 3 of 4 checks failed, the first at 0:03:00 with "
                                        "0 % of the traffic"));
     ck_assert_ptr_nonnull(strstr(html, ">deploy &quot;v2&quot; `touch z`</span>"));
     ck_assert_ptr_nonnull(strstr(html, "<span>no values</span>"));
