@@ -4,6 +4,14 @@
 #include "engine/pace.h"
 #include "engine/walk.h"
 
+/* The save tells of a promotion. If a person asked for it, that ends a pause. */
+static flow_t end_pause(struct walk *w)
+{
+    if (w->r->command == COMMAND_PROMOTE)
+        w->r->saving.memory &= ~(uint32_t)MEMORY_PAUSED;
+    return ASKED;
+}
+
 /* ---- G21: skipAnalysis ---- */
 
 flow_t gate_skip_begin_enter(struct walk *w)
@@ -49,7 +57,8 @@ flow_t gate_skip_promote_answered(struct walk *w, const struct answer *a)
 
 flow_t gate_promoted_save_enter(struct walk *w)
 {
-    return save_phase(w, PHASE_PROMOTING);
+    save_phase(w, PHASE_PROMOTING);
+    return end_pause(w);
 }
 
 flow_t gate_succeeded_save_enter(struct walk *w)
@@ -57,7 +66,7 @@ flow_t gate_succeeded_save_enter(struct walk *w)
     note_promoted_version(w);
     save_phase(w, PHASE_SUCCEEDED);
     w->r->saving.memory &= MEMORY_PAUSED;
-    return ASKED;
+    return end_pause(w);
 }
 
 static flow_t succeeded(struct walk *w, enum after after)
@@ -180,7 +189,8 @@ flow_t gate_blue_green_save_enter(struct walk *w)
 flow_t gate_promote_save_enter(struct walk *w)
 {
     forget_rollback(w);
-    return save_phase_and_weight(w, PHASE_PROMOTING);
+    save_phase_and_weight(w, PHASE_PROMOTING);
+    return end_pause(w);
 }
 
 flow_t gate_promote_save_answered(struct walk *w, const struct answer *a)

@@ -125,7 +125,8 @@ flow_t gate_command_enter(struct walk *w)
         refuse_command(w, REFUSED_ROLLBACK);
     if (r->command == COMMAND_NONE)
         return command_is_done(w);
-    r->memory &= ~(uint32_t)MEMORY_PAUSED; /* the command's next save stores this */
+    if (is_paused(w))
+        r->memory &= ~(uint32_t)MEMORY_PAUSED; /* the command's next save stores this */
     return r->command == COMMAND_ABORT && has(w, F_WAITING | F_ANALYSING) ? G_ABORT_PRIMARY : NEXT;
 }
 

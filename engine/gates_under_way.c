@@ -20,7 +20,7 @@ static flow_t count_tick(struct walk *w)
 {
     struct rollout *r = w->r;
 
-    if (!remembers(w, MEMORY_PAUSED) && !has(w, F_COMMAND_ONLY)) {
+    if (!is_paused(w) && !has(w, F_COMMAND_ONLY)) {
         if (r->unjudged <= spec_unjudged_checks(w->s) && r->unjudged < UINT16_MAX)
             r->unjudged++;
         r->facts |= F_COUNTED | F_KEEP_COUNT;
@@ -82,7 +82,7 @@ flow_t gate_unjudged_enter(struct walk *w)
      * promotion may be refused for ever.
      */
     bool decided = (w->r->command != COMMAND_NONE && w->r->command != COMMAND_PROMOTE) ||
-                   remembers(w, MEMORY_PAUSED | MEMORY_ROLLING_BACK) || has(w, F_COMMAND_ONLY);
+                   is_paused(w) || remembers(w, MEMORY_ROLLING_BACK) || has(w, F_COMMAND_ONLY);
 
     return over && !decided ? ASKED : count_tick(w);
 }

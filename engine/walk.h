@@ -186,10 +186,18 @@ static inline void remember(struct walk *w, uint32_t flag)
     w->r->memory |= flag;
 }
 
+/* A promote goes past a pause. It may still be refused, so it ends the pause only once it is
+ * stored. */
+static inline bool is_paused(const struct walk *w)
+{
+    return remembers(w, MEMORY_PAUSED) &&
+           !(w->r->command == COMMAND_PROMOTE && deviates(w->s, KEEP_WORD));
+}
+
 /* Does this tick hold the release where it is? It still keeps users on ready pods. */
 static inline bool stands_still(const struct walk *w)
 {
-    return has(w, F_SUSPEND | F_MEND) || remembers(w, MEMORY_PAUSED);
+    return has(w, F_SUSPEND | F_MEND) || is_paused(w);
 }
 
 /* Two deviations need to remember a failed promotion. Flagger does not. */
