@@ -253,10 +253,9 @@ static bool has_happened(const struct stage *s, enum story_deed deed)
     return false;
 }
 
-/* A promote that has to wait ends a pause only if no manifest wipes it out first. */
 static bool is_halted(const struct stage *s, const struct watched *w)
 {
-    return w->paused_ms != MS_NEVER || (w->pause_may_last && has_happened(s, DEED_REPLACE)) ||
+    return w->paused_ms != MS_NEVER || w->pause_may_last ||
            json_bool(json_get(stage_canary(s, w->name), "spec"), "suspend", false);
 }
 
@@ -367,7 +366,7 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
     count(&w->unseen_ms, new && w->unseen && !is_blocked(s), false, ms);
     if (w->unread) /* that has a limit of its own, and the other one goes on after it */
         most += greater(most, UNREAD_MS);
-    if (a->metrics && w->unjudged_ms > most + 2 * a->interval_ms + excused_ms(s, w))
+    if (a->metrics && w->unjudged_ms > most + (2 + refusals(s)) * a->interval_ms + excused_ms(s, w))
         broken(s, RULE_JUDGED, w, "users stay on a version that nobody judges");
     if (w->failing_ms > failing_ms_max(s, w, a) + excused_ms(s, w))
         broken(s, refused ? RULE_WAY_BACK : RULE_JUDGED, w, "users stay on a version that fails");
@@ -398,7 +397,7 @@ static void judge_waiting(struct stage *s, struct watched *w, const struct asked
          stands = waits && (is_halted(s, w) || is_blocked(s) || only_weights_change(s));
     ms_t deadline_ms;
 
-    w->rolled = !is_rest(w->seen.phase) && (w->rolled || w->seen.updates[SIDE_CANARY]);
+    w->rolled = w->rolled || w->seen.updates[SIDE_CANARY];
     deadline_ms = greater(a->deadline_ms, w->rolled ? UPDATE_MS : 0);
     count(&w->waiting_ms, waits && !stands, stands, ms);
     if (w->waiting_ms >
@@ -406,14 +405,19 @@ static void judge_waiting(struct stage *s, struct watched *w, const struct asked
         broken(s, RULE_JUDGED, w, "a release waits for pods for ever");
 }
 
-/* Whose doing is it that users are nowhere? */
-static enum story_rule rule_of_nowhere(const struct stage *s)
+static bool has_left_mesh(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
         if (s->past[i].event->deed == DEED_RESTART && s->past[i].event->options.mesh_provider)
-            return RULE_RELEASES;
+            return true;
     }
-    return s->watched_count > 1 ? RULE_SHARING : RULE_NOWHERE;
+    return false;
+}
+
+/* Whose doing is it that users are nowhere? */
+static enum story_rule rule_of_nowhere(const struct stage *s)
+{
+    return has_left_mesh(s) ? RULE_RELEASES : s->watched_count > 1 ? RULE_SHARING : RULE_NOWHERE;
 }
 
 /* One side has no pods, and the other has some. */
@@ -422,8 +426,8 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     const struct users *u = &w->seen.users;
     bool lost = false, rests = is_rest(w->seen.phase), same = w->seen.alike,
          unreleased = !same && (rests || strcmp(w->seen.phase, "Waiting") == 0);
-    /* No weight moves those who do not match an A/B test. */
-    bool unmatched = u->share[SIDE_CANARY] == 100 && only_weights_change(s);
+    /* No weight moves those who do not match an A/B test, or who still use the mesh before. */
+    bool unmatched = u->share[SIDE_CANARY] == 100 && (only_weights_change(s) || has_left_mesh(s));
 
     for (int i = 0; i < SIDES; i++) {
         enum story_side other = i == SIDE_PRIMARY ? SIDE_CANARY : SIDE_PRIMARY;
@@ -579,9 +583,10 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
     /* A refusal may use up the minute before the pods are asked for. */
     ms_t waited_ms = refusals(s) > 0 ? greater(w->awaited_ms, w->short_ms) : w->awaited_ms;
 
-    if (was->known && !foreign && !is_blocked(s) && !is_refusing(s, true) && !now->fixed &&
-        now->share[SIDE_CANARY] < was->share[SIDE_CANARY] && now->ready[SIDE_PRIMARY] < needed &&
-        now->ready[SIDE_CANARY] > 0 && waited_ms < PATIENCE_MS - SLACK_MS)
+    if (was->known && !foreign && !stray && !is_blocked(s) && !is_refusing(s, true) &&
+        !now->fixed && now->share[SIDE_CANARY] < was->share[SIDE_CANARY] &&
+        now->ready[SIDE_PRIMARY] < needed && now->ready[SIDE_CANARY] > 0 &&
+        waited_ms < PATIENCE_MS - SLACK_MS)
         broken(s, RULE_ENOUGH, w, "users come back to a primary that has not the pods for them");
     w->led_astray = stray && now->share[SIDE_CANARY] > 0;
     if (now->known && (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray)))
@@ -665,6 +670,7 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     w->again = false;
     w->failed = 0;
     w->overwritten = false;
+    w->rolled = stage_now(s) < w->pushed_ms + TICK_MS; /* the push and the pods come together */
     w->began_needing = asked_by(s, w).checks;
     w->began_with = now->users.ready[SIDE_PRIMARY];
 }
@@ -758,10 +764,12 @@ static void hear_command(struct watched *w, const struct story_event *e, ms_t no
 {
     const struct seen *seen = &w->seen;
 
-    w->before_command = (struct steering){e->text, w->paused_ms, w->called_back, w->abort_due_ms};
+    w->before_command = (struct steering){.command = e->text,
+                                          .paused_ms = w->paused_ms,
+                                          .called_back = w->called_back,
+                                          .abort_due_ms = w->abort_due_ms};
     w->paused_on = seen->revision[SIDE_CANARY];
-    w->pause_may_last =
-        strcmp(e->text, "promote") == 0 && (w->pause_may_last || w->paused_ms != MS_NEVER);
+    w->pause_may_last = false;
     if (strcmp(e->text, "pause") == 0)
         w->paused_ms = now_ms;
     else
@@ -794,18 +802,49 @@ static bool is_refusal(const char *text, const char *command)
     return false;
 }
 
+/* The last command has had no effect. */
+static void undo_command(struct watched *w)
+{
+    struct steering *before = &w->before_command;
+    bool aborts = strcmp(before->command, "abort") == 0;
+
+    if (aborts)
+        w->aborted[0] = '\0'; /* if the release has failed meanwhile, it did so by itself */
+    if (aborts || strcmp(before->command, "retry") == 0)
+        w->pause_may_last = before->paused_ms != MS_NEVER; /* these end it as soon as they begin */
+    else
+        w->paused_ms = before->paused_ms;
+    w->called_back = before->called_back;
+    w->abort_due_ms = before->abort_due_ms;
+    before->command = NULL;
+}
+
 void rules_said(struct watched *w, const char *text)
 {
     struct steering *before = &w->before_command;
 
-    if (before->command == NULL || !is_refusal(text, before->command))
+    if (before->command == NULL)
         return;
-    if (strcmp(before->command, "abort") == 0)
-        w->aborted[0] = '\0'; /* if the release has failed meanwhile, it did so by itself */
-    w->paused_ms = before->paused_ms;
-    w->called_back = before->called_back;
-    w->abort_due_ms = before->abort_due_ms;
-    before->command = NULL;
+    before->taken = before->taken || strstr(text, " asked for by ");
+    if (is_refusal(text, before->command))
+        undo_command(w);
+}
+
+/* A manifest may wipe out a command that no process has taken, or one that a process takes along.
+ */
+static void lose_command(const struct stage *s, struct watched *w, const struct story_event *e)
+{
+    struct steering *before = &w->before_command;
+
+    if (e->deed == DEED_RESTART)
+        w->restarted_ms = stage_now(s);
+    before->wiped_out = before->wiped_out || e->deed == DEED_REPLACE;
+    if (before->command == NULL || !before->wiped_out || stage_now(s) > w->restarted_ms + SLACK_MS)
+        return;
+    if (!before->taken)
+        undo_command(w);
+    else if (strcmp(before->command, "promote") == 0 && !w->overwritten)
+        w->pause_may_last = before->paused_ms != MS_NEVER;
 }
 
 /* A manifest with `promote` in it is a person's word the first time that it is applied. */
@@ -840,6 +879,8 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
         adopt(s, w, e->options.config_tracking);
     if (e->deed == DEED_RESTART)
         w->waiting_ms = 0; /* the clock of a release without users is not stored */
+    if (e->deed == DEED_RESTART || e->deed == DEED_REPLACE)
+        lose_command(s, w, e);
     if (e->deed == DEED_COMMAND)
         hear_command(w, e, stage_now(s));
     if (node_at(e->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL))

@@ -212,8 +212,10 @@ static bool add_canary(void *ctx, const cJSON *canary)
     if (more == NULL)
         return false;
     s->watched = more;
-    more[s->watched_count] =
-        (struct watched){.paused_ms = MS_NEVER, .abort_due_ms = LONG_AGO, .annotated_ms = LONG_AGO};
+    more[s->watched_count] = (struct watched){.paused_ms = MS_NEVER,
+                                              .abort_due_ms = LONG_AGO,
+                                              .annotated_ms = LONG_AGO,
+                                              .restarted_ms = LONG_AGO};
     snprintf(more[s->watched_count++].name, sizeof(more->name), "%s",
              json_text(json_get(canary, "metadata"), "name"));
     return true;

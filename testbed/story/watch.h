@@ -31,6 +31,7 @@ struct steering {
     ms_t paused_ms;
     bool called_back;
     ms_t abort_due_ms;
+    bool taken, wiped_out; /* by the operator; by a manifest */
 };
 
 struct watched {
@@ -63,7 +64,8 @@ struct watched {
     unsigned began_needing; /* checks for its steps when the release began */
     uint64_t begun;   /* the revision of the last rollout */
     ms_t paused_ms;   /* when a person said so; MS_NEVER = it is not */
-    bool pause_may_last; /* the promote that ends it has not been obeyed yet */
+    bool pause_may_last; /* the command that would end it came to nothing */
+    ms_t restarted_ms;   /* when the operator was last told to restart */
     uint64_t paused_on;  /* the revision of the target at the last command */
     struct steering before_command;
     ms_t pushed_ms;      /* when the target changed last */
