@@ -28,7 +28,8 @@ struct pause_all {
 /* 0, or -Exxx with reterr if the Canaries could not all be listed. */
 int pause_all_run(const struct pause_all *p, struct kube_error *reterr);
 
-/* The merge patch that gives a Canary this command. `release` may be "". */
-cJSON *command_patch(const struct command_order *order, const char *release);
+/* The merge patch that gives a Canary this command. `release` may be "". `replaces` is the hash of
+ * a command that it overwrites, or 0. */
+cJSON *command_patch(const struct command_order *order, const char *release, uint32_t replaces);
 
 #endif

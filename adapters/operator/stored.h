@@ -40,5 +40,7 @@ void release_read(const cJSON *canary, char out[RELEASE_NAME_SIZE]);
 /* The VERSIONS_MAX versions for quick reverts, as member "versions" of the state; NULL = none. */
 cJSON *versions_json(const struct promoted_version *versions);
 void versions_read(const cJSON *state, struct promoted_version *ret_versions);
+/* What the condition Steered remembers of a command's text. */
+uint32_t command_hash(const char *text);
 
 #endif

@@ -184,3 +184,8 @@ bool is_under_way(const struct status *s)
 {
     return s->phase >= PHASE_WAITING && s->phase <= PHASE_FINALISING;
 }
+
+uint32_t command_hash(const char *text)
+{
+    return (uint32_t)text_revision(text);
+}

@@ -81,8 +81,8 @@ void last_check_keep(struct tick *t);
 
 /* ---- the condition Steered: steered.c ---- */
 
-/* Note that this command was answered, and ask whether it was. */
-void steered_answer(struct job *j, const char *command);
+/* Note that the command with this command_hash() was answered, and ask whether one was. */
+void steered_answer(struct job *j, uint32_t hash);
 bool steered_has_answered(const struct tick *t, const char *command);
 /* Store a pause, an abort and the commands that were answered. 0 or -Exxx. */
 int steered_keep(struct tick *t);

@@ -21,9 +21,9 @@ static void mark_of(uint32_t hash, char out[MARK_LEN + 1])
     snprintf(out, MARK_LEN + 1, " %08x", (unsigned)hash);
 }
 
-void steered_answer(struct job *j, const char *command)
+void steered_answer(struct job *j, uint32_t hash)
 {
-    uint32_t *marks = j->keep->answered, hash = (uint32_t)text_revision(command);
+    uint32_t *marks = j->keep->answered;
 
     if (marks[0] != hash)
         memmove(marks + 1, marks, (UNSTORED_MAX - 1) * sizeof(*marks));
@@ -33,7 +33,7 @@ void steered_answer(struct job *j, const char *command)
 bool steered_has_answered(const struct tick *t, const char *command)
 {
     const cJSON *condition = condition_find(json_get(t->canary, "status"), STEERED_TYPE);
-    uint32_t hash = (uint32_t)text_revision(command);
+    uint32_t hash = command_hash(command);
     char mark[MARK_LEN + 1];
 
     for (int i = 0; i < UNSTORED_MAX; i++) {

@@ -126,9 +126,9 @@ static bool first_is_done(const struct job *j)
 bool command_stands(const struct job *j)
 {
     const struct status *s = &j->rollout->stored;
+    bool may_have_users = s->canary_weight > 0 || (is_under_way(s) && s->phase != PHASE_WAITING);
 
-    return first_is_done(j) &&
-           (!is_under_way(s) || s->phase == PHASE_WAITING || j->turn->wish_pause_ms < STANDS_MS);
+    return first_is_done(j) && (!may_have_users || j->turn->wish_pause_ms < STANDS_MS);
 }
 
 /* ---- in a tick ---- */
@@ -204,7 +204,7 @@ static bool counts_once(const struct tick *t, const struct wish *w)
 static void note_answered(const struct tick *t, const struct wish *w)
 {
     if (counts_once(t, w))
-        steered_answer(t->job, w->text);
+        steered_answer(t->job, command_hash(w->text));
 }
 
 /* A name without configs fits any configs. An unknown name fits too. */
@@ -272,6 +272,8 @@ static void take_new(struct tick *t, struct wish *w)
     w->state = WISH_TAKEN;
     if (*json_text(wish, "revision"))
         snprintf(w->release, sizeof(w->release), "%s", json_text(wish, "revision"));
+    if (json_get(wish, "replaces")) /* perhaps no process has finished that one */
+        steered_answer(t->job, (uint32_t)json_int(wish, "replaces", 0));
     if (counts_once(t, w) && steered_has_answered(t, w->text))
         refused = "this command was answered before; take it out of the manifest, or give it "
                   "another \"at\"";

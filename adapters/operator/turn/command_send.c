@@ -1,5 +1,6 @@
 /* Sends a person's command to the operator. command.c receives it. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
@@ -10,14 +11,29 @@
 #define TURNS_MAX 5
 
 /*
- * Wait a moment until the operator has seen an older command, which would otherwise be overwritten.
- * If no operator is running, the newer command wins.
+ * Hash the command in the annotation; 0 = there is none. If it has replaced another one, return that
+ * hash, because the oldest command may come from a manifest and be applied again.
  */
-static void wait_for_turn(struct kube_client *kube, const char *ns, const char *name,
-                          char ret_release[RELEASE_NAME_SIZE])
+static uint32_t oldest_command(const cJSON *canary)
+{
+    const char *text =
+        json_text(json_at(canary, "metadata", "annotations", NULL), COMMAND_ANNOTATION);
+    cJSON *command = json_parse(text, strlen(text), NULL);
+    uint32_t hash = (uint32_t)json_int(command, "replaces", *text ? command_hash(text) : 0);
+
+    json_free(command);
+    return hash;
+}
+
+/*
+ * Wait a moment until the operator has seen an older command, which would otherwise be overwritten.
+ * If no operator is running, the newer command wins. Returns the hash of what it replaces.
+ */
+static uint32_t wait_for_turn(struct kube_client *kube, const char *ns, const char *name,
+                              char ret_release[RELEASE_NAME_SIZE])
 {
     const struct clock *clock = kube_client_clock(kube);
-    bool stands = true;
+    uint32_t stands = 1;
 
     for (int i = 0; stands && i < TURNS_MAX; i++) {
         struct kube_error error;
@@ -25,15 +41,17 @@ static void wait_for_turn(struct kube_client *kube, const char *ns, const char *
 
         if (i > 0)
             clock->sleep_ms(clock->self, TURN_MS);
-        stands = kube_get(kube, &RESOURCE_CANARY, ns, name, &canary, &error) == 0 &&
-                 json_at(canary, "metadata", "annotations", COMMAND_ANNOTATION, NULL);
+        stands = kube_get(kube, &RESOURCE_CANARY, ns, name, &canary, &error) == 0
+                     ? oldest_command(canary)
+                     : 0;
         if (i == 0)
             release_read(canary, ret_release);
         json_free(canary);
     }
+    return stands;
 }
 
-cJSON *command_patch(const struct command_order *order, const char *release)
+cJSON *command_patch(const struct command_order *order, const char *release, uint32_t replaces)
 {
     char at[KUBE_TIME_MAX], *text;
     cJSON *value, *annotations;
@@ -43,6 +61,8 @@ cJSON *command_patch(const struct command_order *order, const char *release)
     value = build_object("command", build_str(order->command), "who", build_str(order->who), "why",
                          build_str(order->why), "at", build_str(at), "id", build_int(order->now_ms),
                          "revision", build_given(release), NULL);
+    if (replaces != 0)
+        build_set(value, "replaces", build_int(replaces));
     text = json_print(value);
     annotations = build_object(COMMAND_ANNOTATION, build_str(text), PAUSED_WITH_ALL,
                                cJSON_CreateNull(), NULL);
@@ -55,13 +75,11 @@ int operator_command(struct kube_client *kube, const char *ns, const char *name,
                      const struct command_order *order, struct kube_error *reterr)
 {
     char shown[RELEASE_NAME_SIZE];
-    cJSON *patch;
-    int code;
-
-    wait_for_turn(kube, ns, name, shown);
-    patch = command_patch(order, order->release ? order->release : shown);
-    code =
+    uint32_t replaces = wait_for_turn(kube, ns, name, shown);
+    cJSON *patch = command_patch(order, order->release ? order->release : shown, replaces);
+    int code =
         kube_patch(kube, &RESOURCE_CANARY, ns, name, NULL, KUBE_PATCH_MERGE, patch, NULL, reterr);
+
     json_free(patch);
     return code;
 }

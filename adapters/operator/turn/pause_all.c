@@ -77,7 +77,7 @@ static bool add_item(void *ctx, cJSON *canary)
 /* The resourceVersion keeps the patch from overwriting an abort that has just come. */
 static int send_once(const struct sending *s, const struct item *item, struct kube_error *reterr)
 {
-    cJSON *patch = command_patch(&s->p->order, ""), *metadata = json_get(patch, "metadata");
+    cJSON *patch = command_patch(&s->p->order, "", 0), *metadata = json_get(patch, "metadata");
     int code;
 
     build_set(metadata, "resourceVersion", build_str(item->version));
