@@ -539,7 +539,8 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms)
     judge_primary(s, w, &a, ms);
     count(&w->ahead_ms, is_ahead(s, w, &a), false, ms);
     count(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);
-    count(&w->awaited_ms, w->seen.wanted[SIDE_PRIMARY] >= (int64_t)w->served, false, ms);
+    count(&w->awaited_ms, w->grown || w->seen.wanted[SIDE_PRIMARY] >= (int64_t)w->served, false,
+          ms);
 }
 
 /* ---- with each write ---- */
@@ -558,6 +559,8 @@ static void judge_pods(struct stage *s, struct watched *w, const struct simkube_
         return;
     if (w->scaled && now < was)
         broken(s, RULE_ENOUGH, w, "production has fewer pods after a promotion");
+    if (now > was && (size_t)now >= w->served)
+        w->grown = true;
     if (now < was && w->served > (size_t)now)
         w->served = (size_t)now; /* the manifest wants fewer */
 }
@@ -588,6 +591,7 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
         now->ready[SIDE_PRIMARY] < needed && now->ready[SIDE_CANARY] > 0 &&
         waited_ms < PATIENCE_MS - SLACK_MS)
         broken(s, RULE_ENOUGH, w, "users come back to a primary that has not the pods for them");
+    w->grown = w->grown && now->share[SIDE_CANARY] > 0;
     w->led_astray = stray && now->share[SIDE_CANARY] > 0;
     if (now->known && (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray)))
         w->served = lasting_pods(seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
@@ -684,7 +688,7 @@ static bool is_foreign(const struct simkube_write *write)
 /* An abort is obeyed when the release fails at once: it may also have come too late. */
 static void judge_abort(struct stage *s, struct watched *w, const struct seen *now)
 {
-    bool obeyed = stage_now(s) < w->abort_due_ms;
+    bool obeyed = stage_now(s) < w->abort_due_ms && stage_now(s) > w->pushed_ms + TICK_MS;
 
     if (strcmp(now->phase, "Failed") != 0 || strcmp(w->seen.phase, "Failed") == 0)
         return;

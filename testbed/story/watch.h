@@ -87,6 +87,7 @@ struct watched {
     int64_t promoted_pods; /* that it asked for then */
     size_t served;    /* pods with which a side served everybody last */
     size_t began_with; /* ready pods of the primary when the release began */
+    bool grown;        /* the operator has asked for as many as served at that moment */
     ms_t awaited_ms;  /* for so long the primary has asked for as many */
 };
 
