@@ -1,6 +1,6 @@
 /*
  * testbed/story/watch.h — each Canary of a life, looked at after every write: how things stand now,
- * and for how long they have been so. What the rules say is read from this (rules.c).
+ * and for how long they have been so. What the rules say is read from this (rules_parts.h).
  */
 #ifndef COALMINE_STORY_WATCH_H
 #define COALMINE_STORY_WATCH_H
@@ -103,7 +103,7 @@ void watch_heard(struct stage *s, const char *canary, const struct story_reading
 uint64_t watch_revision(const struct stage *s, const char *workload, bool with_configs);
 ms_t watch_outage_ms(const struct stage *s, const char *canary);
 
-/* rules.c: what was so for `ms`; what has changed with this write; who may be the primary. */
+/* rules_parts.h: what was so for `ms`; what has changed with this write; who may be the primary. */
 void rules_time(struct stage *s, struct watched *w, ms_t ms);
 void rules_change(struct stage *s, struct watched *w, const struct seen *now,
                   const struct simkube_write *write);

@@ -1,0 +1,152 @@
+/* How things stand in a life, and what has happened in it that a rule has to allow for. */
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "testbed/story/rules_parts.h"
+
+bool is_rest(const char *phase)
+{
+    return strcmp(phase, "Initialized") == 0 || strcmp(phase, "Succeeded") == 0 ||
+           strcmp(phase, "Failed") == 0;
+}
+
+bool serves_new(const struct seen *seen)
+{
+    return seen->there && seen->users.share[SIDE_CANARY] > 0 && seen->revision[SIDE_PRIMARY] &&
+           !seen->alike;
+}
+
+/* May this fault keep users from coming back? */
+static bool is_of_routes(const struct story_fault *f)
+{
+    return f->plural && strcmp(f->plural, "events") != 0;
+}
+
+static bool is_of_primary(const struct story_fault *f)
+{
+    return f->name && strcmp(f->plural, "deployments") == 0 && strstr(f->name, "-primary");
+}
+
+int64_t refusal_count(const struct stage *s)
+{
+    int64_t count = 0;
+
+    for (size_t i = 0; i < s->past_count; i++) {
+        const struct story_fault *f = &s->past[i].event->fault;
+
+        count += is_of_routes(f) && !is_of_primary(f) ? s->past[i].met : 0;
+    }
+    return count;
+}
+
+bool is_refusing(const struct stage *s, bool primary)
+{
+    for (size_t i = 0; i < s->past_count; i++) {
+        const struct story_fault *f = &s->past[i].event->fault;
+
+        if (is_of_routes(f) && is_of_primary(f) == primary && f->holds == NULL && f->times < 0 &&
+            (f->for_ms == MS_NEVER || stage_now(s) < s->past[i].at_ms + f->for_ms))
+            return true;
+    }
+    return false;
+}
+
+bool is_blocked(const struct stage *s)
+{
+    return is_refusing(s, false);
+}
+
+bool only_weights_change(const struct stage *s)
+{
+    for (size_t i = 0; i < s->past_count; i++) {
+        if (s->past[i].event->fault.holds)
+            return true;
+    }
+    return false;
+}
+
+bool has_happened(const struct stage *s, enum story_deed deed)
+{
+    for (size_t i = 0; i < s->past_count; i++) {
+        if (s->past[i].event->deed == deed)
+            return true;
+    }
+    return false;
+}
+
+bool is_halted(const struct stage *s, const struct watched *w)
+{
+    return w->paused_ms != MS_NEVER || w->pause_may_last ||
+           json_bool(json_get(stage_canary(s, w->name), "spec"), "suspend", false);
+}
+
+bool was_refused(const struct stage *s)
+{
+    for (size_t i = 0; i < s->past_count; i++) {
+        if (is_of_routes(&s->past[i].event->fault))
+            return true;
+    }
+    return false;
+}
+
+bool is_hindered(const struct stage *s)
+{
+    for (size_t i = 0; i < s->past_count; i++) {
+        const struct story_event *e = s->past[i].event;
+
+        if (e->fault.holds || e->deed == DEED_EDIT || (e->deed == DEED_APPLY && e->object))
+            return true;
+    }
+    return false;
+}
+
+bool is_plain(const struct stage *s)
+{
+    for (size_t i = 0; i < s->past_count; i++) {
+        enum story_deed deed = s->past[i].event->deed;
+
+        if (deed != DEED_DEPLOY && deed != DEED_METRICS && deed != DEED_NOTE && deed != DEED_HOOK)
+            return false;
+    }
+    return true;
+}
+
+bool is_disturbed(const struct stage *s)
+{
+    return has_happened(s, DEED_PODS) || has_happened(s, DEED_SCALE) ||
+           has_happened(s, DEED_ROUTES);
+}
+
+bool is_analysing(const struct seen *seen)
+{
+    return !seen->alike && (strcmp(seen->phase, "Progressing") == 0 ||
+                            strcmp(seen->phase, "WaitingPromotion") == 0);
+}
+
+const char *group_of(const struct stage *s, const struct watched *w)
+{
+    return json_text(annotations_of(s, w), "coalmine.dev/group");
+}
+
+bool is_partner(const struct stage *s, const struct watched *w, const struct watched *other)
+{
+    return other != w && *group_of(s, w) && strcmp(group_of(s, w), group_of(s, other)) == 0;
+}
+
+size_t checked_index(struct watched *w, uint64_t revision)
+{
+    size_t i = 0;
+
+    while (i < w->checked_count && w->checked[i].revision != revision)
+        i++;
+    if (i == w->checked_count && i < CHECKED_MAX) {
+        w->checked[i].revision = revision;
+        w->checked_count++;
+    }
+    return i < CHECKED_MAX ? i : CHECKED_MAX - 1;
+}
+
+ms_t longer_ms(ms_t a, ms_t b)
+{
+    return a > b ? a : b;
+}

@@ -1,0 +1,187 @@
+/* Notes what people and metrics say, which the rules then hold the operator to. */
+#include <stdio.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "testbed/story/rules_parts.h"
+
+static void hear_command(struct watched *w, const struct story_event *e, ms_t now_ms)
+{
+    const struct seen *seen = &w->seen;
+
+    w->before_command = (struct steering){.command = e->text,
+                                          .paused_ms = w->paused_ms,
+                                          .called_back = w->called_back,
+                                          .abort_due_ms = w->abort_due_ms};
+    w->paused_on = seen->revision[SIDE_CANARY];
+    w->pause_may_last = false;
+    if (strcmp(e->text, "pause") == 0)
+        w->paused_ms = now_ms;
+    else
+        w->paused_ms = MS_NEVER;
+    w->called_back = strcmp(e->text, "abort") == 0 && serves_new(seen);
+    w->abort_due_ms = LONG_AGO;
+    if (strcmp(e->text, "abort") == 0) /* at rest it may be refused, and the release fail later */
+        w->abort_due_ms = now_ms + (is_rest(seen->phase) ? SLACK_MS : PATIENCE_MS);
+    w->aborted[0] = '\0';
+    w->again = w->again || strcmp(e->text, "retry") == 0 || strcmp(e->text, "promote") == 0;
+    if (strcmp(e->text, "promote") == 0 &&
+        (e->seen == NULL || strcmp(e->seen, seen->version[SIDE_CANARY]) == 0))
+        w->checked[checked_index(w, seen->revision[SIDE_CANARY])].vouched = true;
+}
+
+/* Does the operator say that it does not obey this command? No spec is an excuse against an abort.
+ */
+static bool is_refusal(const char *text, const char *command)
+{
+    static const char *const starts[] = {"Did not ", "Too late to ", "Nothing to ", "Cannot ",
+                                         "cannot "};
+
+    for (size_t i = 0; i < sizeof(starts) / sizeof(starts[0]); i++) {
+        size_t len = strlen(starts[i]);
+
+        if (strncmp(text, starts[i], len) == 0 &&
+            strncmp(text + len, command, strlen(command)) == 0)
+            return strncmp(text, "cannot abort", strlen("cannot abort")) != 0;
+    }
+    return false;
+}
+
+/* The last command has had no effect. */
+static void undo_command(struct watched *w)
+{
+    struct steering *before = &w->before_command;
+    bool aborts = strcmp(before->command, "abort") == 0;
+
+    if (aborts)
+        w->aborted[0] = '\0'; /* if the release has failed meanwhile, it did so by itself */
+    if (aborts || strcmp(before->command, "retry") == 0)
+        w->pause_may_last = before->paused_ms != MS_NEVER; /* these end it as soon as they begin */
+    else
+        w->paused_ms = before->paused_ms;
+    w->called_back = before->called_back;
+    w->abort_due_ms = before->abort_due_ms;
+    before->command = NULL;
+}
+
+void rules_said(struct watched *w, const char *text)
+{
+    struct steering *before = &w->before_command;
+
+    if (before->command == NULL)
+        return;
+    before->taken = before->taken || strstr(text, " asked for by ");
+    if (is_refusal(text, before->command))
+        undo_command(w);
+}
+
+/* A manifest may wipe out a command that no process has taken, or one that a process takes along.
+ */
+static void lose_command(const struct stage *s, struct watched *w, const struct story_event *e)
+{
+    struct steering *before = &w->before_command;
+
+    if (e->deed == DEED_RESTART)
+        w->restarted_ms = stage_now(s);
+    before->wiped_out = before->wiped_out || e->deed == DEED_REPLACE;
+    if (before->command == NULL || !before->wiped_out || stage_now(s) > w->restarted_ms + SLACK_MS)
+        return;
+    if (!before->taken)
+        undo_command(w);
+    else if (strcmp(before->command, "promote") == 0 && !w->overwritten)
+        w->pause_may_last = before->paused_ms != MS_NEVER;
+}
+
+/* A manifest with `promote` in it is a person's word the first time that it is applied. */
+static bool applies_promote(const struct stage *s, const struct story_event *e)
+{
+    const char *text =
+        node_str(node_at(e->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL));
+
+    for (size_t i = 0; text && i < s->past_count; i++) {
+        if (node_is(node_at(s->past[i].event->object, "metadata", "annotations", COMMAND_ANNOTATION,
+                            NULL),
+                    text))
+            return false;
+    }
+    return text && strstr(text, "\"promote\"");
+}
+
+/* From now on configs count, or do not: checks of the same target stand. */
+static void adopt(const struct stage *s, struct watched *w, bool tracked)
+{
+    const char *target = stage_target(stage_canary(s, w->name));
+    uint64_t revision = watch_revision(s, target, tracked);
+    size_t was = checked_index(w, w->seen.revision[SIDE_CANARY]), now = checked_index(w, revision);
+
+    w->checked[now] = w->checked[was];
+    w->checked[now].revision = w->seen.revision[SIDE_CANARY] = revision;
+}
+
+void rules_event(struct stage *s, struct watched *w, const struct story_event *e)
+{
+    if (e->deed == DEED_RESTART && e->options.config_tracking >= 0)
+        adopt(s, w, e->options.config_tracking);
+    if (e->deed == DEED_RESTART)
+        w->waiting_ms = 0; /* the clock of a release without users is not stored */
+    if (e->deed == DEED_RESTART || e->deed == DEED_REPLACE)
+        lose_command(s, w, e);
+    if (e->deed == DEED_COMMAND)
+        hear_command(w, e, stage_now(s));
+    if (node_at(e->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL))
+        w->before_command.command = NULL; /* the next refusal is not for an earlier command */
+    if (applies_promote(s, e)) {
+        hear_command(w, &(struct story_event){.text = "promote"}, stage_now(s));
+        w->annotated_ms = stage_now(s);
+    }
+    if (e->deed == DEED_SCALE && e->sides[SIDE_PRIMARY] >= 0)
+        w->scaled = e->sides[SIDE_PRIMARY] != w->promoted_pods;
+    if (e->deed == DEED_DELETE)
+        w->again = true;
+    if (e->deed == DEED_DEPLOY)
+        w->aborted[0] = '\0';
+    if (e->deed == DEED_EDIT)
+        w->edited_ms = stage_now(s);
+}
+
+static bool waits_for_requests(const struct stage *s, const struct watched *w, const char *metric)
+{
+    const cJSON *annotations = annotations_of(s, w);
+    char name[200];
+
+    snprintf(name, sizeof(name), "coalmine.dev/judge.%s", metric);
+    return json_get(annotations, name) || json_get(annotations, "coalmine.dev/judge");
+}
+
+void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r)
+{
+    struct asked a = asked_by(s, w);
+    uint64_t all = 0, bit = 0;
+    const cJSON *metric;
+    bool bad = false;
+
+    cJSON_ArrayForEach(metric, a.metrics)
+    {
+        if (is_only_observed(s, w, metric))
+            continue;
+        all = all << 1 | 1;
+        if (strcmp(asked_metric_name(metric), r->metric) == 0) {
+            bit = (all + 1) >> 1;
+            bad = reading_is_bad(r, metric);
+        }
+    }
+    if (r->kind == READING_FAULT)
+        w->unread = true;
+    w->failed += bad;
+    w->waiting_ms = 0; /* it waits for its metrics, if at all, and not for pods */
+    if (r->kind != READING_VALUE || (r->requests >= 0 && waits_for_requests(s, w, r->metric)))
+        return;
+    w->heard |= bit;
+    if (!bad && w->heard != all)
+        return;
+    if (!bad)
+        w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].good++;
+    w->heard = 0;
+    w->unjudged_ms = w->unchecked_ms = 0;
+    w->unread = w->unseen = false;
+}

@@ -1,0 +1,119 @@
+/* What a Canary asks for. It is read from the cluster, without the operator's own reader. */
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "engine/num.h"
+#include "testbed/story/rules_parts.h"
+
+static ms_t duration_of(const char *text, ms_t otherwise)
+{
+    const char *unit;
+    size_t unit_len;
+    int64_t ns;
+
+    return *text && duration_parse(text, strlen(text), &ns, &unit, &unit_len) == DURATION_OK
+               ? ns / 1000000
+               : otherwise;
+}
+
+const cJSON *annotations_of(const struct stage *s, const struct watched *w)
+{
+    return json_at(stage_canary(s, w->name), "metadata", "annotations", NULL);
+}
+
+/* So many checks fit into a length of time. */
+static unsigned checks_in(ms_t length_ms, const struct asked *a)
+{
+    return (unsigned)((length_ms + a->interval_ms - 1) / a->interval_ms);
+}
+
+static void add_annotations(const cJSON *annotations, struct asked *a)
+{
+    const char *step = strchr(json_text(annotations, "coalmine.dev/step-lengths"), '=');
+    ms_t watch_ms = duration_of(json_text(annotations, "coalmine.dev/watch"), 0),
+         step_ms = duration_of(step ? step + 1 : "", a->interval_ms);
+
+    a->watches = watch_ms > 0;
+    a->at_once = strcmp(json_text(annotations, "coalmine.dev/rollback"), "at-once") == 0;
+    a->more_checks = checks_in(watch_ms, a) + checks_in(step_ms, a) - 1;
+}
+
+struct asked asked_by(const struct stage *s, const struct watched *w)
+{
+    const cJSON *spec = json_get(stage_canary(s, w->name), "spec"),
+                *analysis = json_get(spec, "analysis"), *steps = json_get(analysis, "stepWeights");
+    int64_t step = json_int(analysis, "stepWeight", 0), most = json_int(analysis, "maxWeight", 100);
+    struct asked a = {.interval_ms = duration_of(json_text(analysis, "interval"), 60000),
+                      .deadline_ms = json_int(spec, "progressDeadlineSeconds", 600) * 1000,
+                      .threshold = json_int(analysis, "threshold", 0),
+                      .step = step,
+                      .weight_max = step > 0 ? most + step - 1 : 100,
+                      .checks = (unsigned)json_int(analysis, "iterations", 0),
+                      .metrics = json_get(analysis, "metrics"),
+                      .webhooks = json_get(analysis, "webhooks"),
+                      .skips = json_bool(spec, "skipAnalysis", false)};
+
+    if (a.checks == 0)
+        a.checks = steps                     ? (unsigned)json_count(steps)
+                   : step > 0 && step < most ? (unsigned)((most + step - 1) / step)
+                                             : 1;
+    add_annotations(annotations_of(s, w), &a);
+    return a;
+}
+
+bool reading_is_bad(const struct story_reading *r, const cJSON *metric)
+{
+    const cJSON *range = json_get(metric, "thresholdRange"), *min = json_get(range, "min"),
+                *max = json_get(range, "max");
+
+    return r->kind == READING_VALUE && ((cJSON_IsNumber(min) && r->value < min->valuedouble) ||
+                                        (cJSON_IsNumber(max) && r->value > max->valuedouble));
+}
+
+const char *asked_metric_name(const cJSON *metric)
+{
+    const char *template = json_text(json_get(metric, "templateRef"), "name");
+
+    return *template ? template : json_text(metric, "name");
+}
+
+bool is_only_observed(const struct stage *s, const struct watched *w, const cJSON *metric)
+{
+    const char *list = json_text(annotations_of(s, w), "coalmine.dev/observe-only"),
+               *name = json_text(metric, "name");
+
+    for (; *list; list += strcspn(list, ",")) {
+        list += strspn(list, ", ");
+        if (strcspn(list, ",") == strlen(name) && strncmp(list, name, strlen(name)) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool is_failing(const struct stage *s, const struct watched *w, const struct asked *a)
+{
+    const cJSON *metric;
+
+    cJSON_ArrayForEach(metric, a->metrics)
+    {
+        struct story_reading r =
+            answers_reading(s, asked_metric_name(metric), w->seen.version[SIDE_CANARY]);
+
+        if (r.requests < 0 && reading_is_bad(&r, metric) && !is_only_observed(s, w, metric))
+            return true;
+    }
+    return false;
+}
+
+bool has_gate(const struct stage *s, const struct asked *a, const char *type, bool open)
+{
+    const cJSON *hook;
+
+    cJSON_ArrayForEach(hook, a->webhooks)
+    {
+        if (strcmp(json_text(hook, "type"), type) == 0 &&
+            (answers_hook(s, json_text(hook, "name")).status < 300) == open)
+            return true;
+    }
+    return false;
+}

@@ -1,0 +1,193 @@
+/* Rules that are broken when something lasts too long. Each has a clock in struct watched. */
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "testbed/story/rules_parts.h"
+
+static void count(ms_t *clock, bool runs, bool stands, ms_t ms)
+{
+    if (runs)
+        *clock += ms;
+    else if (!stands)
+        *clock = 0;
+}
+
+/* For how long users may be on a version that fails: until `threshold` checks have, or one check
+ * during the watch. */
+static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const struct asked *a)
+{
+    bool watching = a->watches && w->seen.users.share[SIDE_CANARY] == 100 && !is_disturbed(s);
+    int64_t checks = watching ? 1 : a->at_once ? a->threshold : a->threshold + 1;
+    ms_t most = (checks + 1 + refusal_count(s)) * a->interval_ms;
+
+    return is_hindered(s) ? most + longer_ms(a->deadline_ms, a->threshold * a->interval_ms) : most;
+}
+
+/* Users who return wait for their pods, and a server may ask to come later: a minute each. */
+static ms_t excused_ms(const struct stage *s, const struct watched *w)
+{
+    return (w->short_ms < PATIENCE_MS ? w->short_ms : PATIENCE_MS) +
+           (refusal_count(s) > 0 ? PATIENCE_MS : 0) + SLACK_MS;
+}
+
+/* Users on the new version, while the primary could take them. */
+static void judge_serving(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+{
+    bool new = serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0,
+         stands = new && (is_halted(s, w) || is_blocked(s)), refused = was_refused(s);
+    ms_t most = longer_ms(a->deadline_ms, a->threshold * a->interval_ms);
+    size_t pods = w->seen.users.ready[SIDE_PRIMARY];
+
+    count(&w->short_ms, new && (pods < w->served || pods < w->began_with),
+          new || !is_rest(w->seen.phase), ms);
+    count(&w->unjudged_ms, new && !stands, stands, ms);
+    count(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
+    count(&w->failing_ms, new && !stands &&is_failing(s, w, a), stands, ms);
+    count(&w->unseen_ms, new && w->unseen && !is_blocked(s), false, ms);
+    if (w->unread) /* that has a limit of its own, and the other one goes on after it */
+        most += longer_ms(most, UNREAD_MS);
+    if (a->metrics &&
+        w->unjudged_ms > most + (2 + refusal_count(s)) * a->interval_ms + excused_ms(s, w))
+        rule_broken(s, RULE_JUDGED, w, "users stay on a version that nobody judges");
+    if (w->failing_ms > failing_ms_max(s, w, a) + excused_ms(s, w))
+        rule_broken(s, refused ? RULE_WAY_BACK : RULE_JUDGED, w,
+                    "users stay on a version that fails");
+    if (w->unseen_ms > a->interval_ms + excused_ms(s, w))
+        rule_broken(s, RULE_JUDGED, w, "users are on a version that came during a pause");
+}
+
+/* A person wants the release back, or its switch does, whether it has users or not. */
+static void judge_way_back(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+{
+    bool new = !w->seen.alike,
+         called = w->called_back &&serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0,
+         switched =
+             new &&strcmp(w->seen.phase, "Progressing") == 0 && has_gate(s, a, "rollback", true);
+    /* Once the users are back, only the phase is missing. Each refusal may cost it a tick. */
+    int64_t ticks = serves_new(&w->seen) ? 1 : 1 + refusal_count(s);
+
+    count(&w->unwanted_ms, (called || switched) && !is_blocked(s), called || switched, ms);
+    if (w->unwanted_ms > ticks * a->interval_ms + excused_ms(s, w))
+        rule_broken(s, RULE_WAY_BACK, w, "a release goes on that was called back");
+}
+
+/* A release that has no users yet, and lacks pods: it gets them in time, or is given up. */
+static void judge_waiting(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+{
+    bool waits = strcmp(w->seen.phase, "Progressing") == 0 && !serves_new(&w->seen) &&
+                 w->seen.lacks_pods && !w->seen.alike && w->seen.users.ready[SIDE_PRIMARY] > 0,
+         stands = waits && (is_halted(s, w) || is_blocked(s) || only_weights_change(s));
+    ms_t deadline_ms;
+
+    w->rolled = w->rolled || w->seen.updates[SIDE_CANARY];
+    deadline_ms = longer_ms(a->deadline_ms, w->rolled ? UPDATE_MS : 0);
+    count(&w->waiting_ms, waits && !stands, stands, ms);
+    if (w->waiting_ms > longer_ms(deadline_ms, a->threshold * a->interval_ms) + 2 * a->interval_ms +
+                            excused_ms(s, w))
+        rule_broken(s, RULE_JUDGED, w, "a release waits for pods for ever");
+}
+
+static bool has_left_mesh(const struct stage *s)
+{
+    for (size_t i = 0; i < s->past_count; i++) {
+        if (s->past[i].event->deed == DEED_RESTART && s->past[i].event->options.mesh_provider)
+            return true;
+    }
+    return false;
+}
+
+/* Whose doing is it that users are nowhere? */
+static enum story_rule rule_of_nowhere(const struct stage *s)
+{
+    return has_left_mesh(s) ? RULE_RELEASES : s->watched_count > 1 ? RULE_SHARING : RULE_NOWHERE;
+}
+
+/* One side has no pods, and the other has some. */
+static void judge_nowhere(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+{
+    const struct users *u = &w->seen.users;
+    bool lost = false, rests = is_rest(w->seen.phase), same = w->seen.alike,
+         unreleased = !same && (rests || strcmp(w->seen.phase, "Waiting") == 0);
+    /* No weight moves those who do not match an A/B test, or who still use the mesh before. */
+    bool unmatched = u->share[SIDE_CANARY] == 100 && (only_weights_change(s) || has_left_mesh(s));
+
+    for (int i = 0; i < SIDES; i++) {
+        enum story_side other = i == SIDE_PRIMARY ? SIDE_CANARY : SIDE_PRIMARY;
+
+        /* nobody is led to a version before its release, and without shares nobody at all */
+        if (u->share[i] > 0 && u->ready[i] == 0 && u->ready[other] > 0 &&
+            !(i == SIDE_PRIMARY && (unreleased || u->fixed || unmatched)))
+            lost = true;
+    }
+    count(&w->nowhere_ms, lost && !is_blocked(s), lost, ms);
+    w->misled = w->misled && lost;
+    if (w->nowhere_ms >
+        (w->misled ? 0 : a->interval_ms) + (refusal_count(s) > 0 ? PATIENCE_MS : 0) + SLACK_MS)
+        rule_broken(s, rule_of_nowhere(s), w,
+                    "users are led to a side without pods, and the other has some");
+    if (lost && rests && same && s->watched_count > 1 && !w->misled &&
+        !has_happened(s, DEED_ROUTES))
+        rule_broken(s, RULE_SHARING, w, "another Canary's release leads users astray");
+}
+
+/* ---- groups ---- */
+
+/* Has another member of its group taken fewer steps, though it has more to take? */
+static bool is_ahead(const struct stage *s, const struct watched *w, const struct asked *a)
+{
+    for (size_t i = 0; a->step > 0 && i < s->watched_count; i++) {
+        const struct watched *other = &s->watched[i];
+        int share = other->seen.users.share[SIDE_CANARY];
+        struct asked b;
+
+        if (!is_partner(s, w, other) || !is_analysing(&other->seen))
+            continue;
+        b = asked_by(s, other);
+        if (b.step > 0 && share + b.step <= b.weight_max &&
+            share / b.step < w->seen.users.share[SIDE_CANARY] / a->step)
+            return true;
+    }
+    return false;
+}
+
+/* ---- who may be the primary ---- */
+
+/* Copies of configs and the pods that read them are written one after the other: what stands for a
+ * while counts. */
+static void judge_primary(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+{
+    size_t i;
+
+    if (!w->seen.there || w->seen.revision[SIDE_PRIMARY] == 0)
+        return;
+    w->promoted_ms += ms;
+    i = checked_index(w, w->seen.revision[SIDE_PRIMARY]);
+    if (w->promoted_ms < PATIENCE_MS || w->checked[i].vouched || a->skips || !a->metrics)
+        return;
+    if (w->checked[i].good >= w->needed)
+        w->checked[i].vouched = true;
+    else
+        rule_broken(s,
+                    s->watched_count > 1            ? RULE_SHARING
+                    : has_happened(s, DEED_COMMAND) ? RULE_WORD
+                                                    : RULE_RELEASES,
+                    w, "what runs as the primary has not passed its checks");
+}
+
+void rules_time(struct stage *s, struct watched *w, ms_t ms)
+{
+    struct asked a;
+
+    if (s->story->rules == 0 || !w->seen.there)
+        return;
+    a = asked_by(s, w);
+    judge_serving(s, w, &a, ms);
+    judge_way_back(s, w, &a, ms);
+    judge_waiting(s, w, &a, ms);
+    judge_nowhere(s, w, &a, ms);
+    judge_primary(s, w, &a, ms);
+    count(&w->ahead_ms, is_ahead(s, w, &a), false, ms);
+    count(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);
+    count(&w->awaited_ms, w->grown || w->seen.wanted[SIDE_PRIMARY] >= (int64_t)w->served, false,
+          ms);
+}

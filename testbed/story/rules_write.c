@@ -1,0 +1,249 @@
+/* Rules that one write can break. */
+#include <stdio.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "testbed/story/rules_parts.h"
+
+/* A promotion is no reason to take pods from production. */
+static void judge_pods(struct stage *s, struct watched *w, const struct simkube_write *write)
+{
+    const char *target = stage_target(stage_canary(s, w->name));
+    size_t len = strlen(target);
+    int64_t was = json_int(json_get(write->before, "spec"), "replicas", 0),
+            now = json_int(json_get(write->after, "spec"), "replicas", 0);
+
+    if (strcmp(write->resource, "deployments") != 0 || strncmp(write->name, target, len) != 0 ||
+        strcmp(write->name + len, "-primary") != 0 ||
+        strncmp(write->user, "coalmine-", strlen("coalmine-")) != 0)
+        return;
+    if (w->scaled && now < was)
+        rule_broken(s, RULE_ENOUGH, w, "production has fewer pods after a promotion");
+    if (now > was && (size_t)now >= w->served)
+        w->grown = true;
+    if (now < was && w->served > (size_t)now)
+        w->served = (size_t)now; /* the manifest wants fewer */
+}
+
+/* The ready pods of a side, without those that a rolling update adds for a moment. */
+static size_t lasting_pods(const struct seen *seen, enum story_side side)
+{
+    size_t ready = seen->users.ready[side], wanted = (size_t)seen->wanted[side];
+
+    return seen->updates[side] && ready > wanted ? wanted : ready;
+}
+
+/*
+ * Users come back to the primary: it has as many pods as served them, or has asked for them a
+ * minute ago, or the others have none, or the server refuses them.
+ */
+static void judge_return(struct stage *s, struct watched *w, const struct seen *seen, bool foreign)
+{
+    const struct users *was = &w->seen.users, *now = &seen->users;
+    size_t needed = (w->served * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
+    /* Users whom somebody leads to an idle canary say nothing about the load. */
+    bool stray = is_rest(seen->phase) && (foreign || w->led_astray);
+    /* A refusal may use up the minute before the pods are asked for. */
+    ms_t waited_ms = refusal_count(s) > 0 ? longer_ms(w->awaited_ms, w->short_ms) : w->awaited_ms;
+
+    if (was->known && !foreign && !stray && !is_blocked(s) && !is_refusing(s, true) &&
+        !now->fixed && now->share[SIDE_CANARY] < was->share[SIDE_CANARY] &&
+        now->ready[SIDE_PRIMARY] < needed && now->ready[SIDE_CANARY] > 0 &&
+        waited_ms < PATIENCE_MS - SLACK_MS)
+        rule_broken(s, RULE_ENOUGH, w,
+                    "users come back to a primary that has not the pods for them");
+    w->grown = w->grown && now->share[SIDE_CANARY] > 0;
+    w->led_astray = stray && now->share[SIDE_CANARY] > 0;
+    if (now->known && (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray)))
+        w->served = lasting_pods(seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
+}
+
+/* Blue/green moves all users on a yes, and copies in the next tick. */
+static ms_t yes_lasts_ms(const struct watched *w, const struct asked *a)
+{
+    const struct users *u = &w->seen.users;
+
+    return TICK_MS + (u->fixed || u->share[SIDE_PRIMARY] == 0 ? a->interval_ms : 0);
+}
+
+static void judge_word(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
+{
+    struct asked a = asked_by(s, w);
+    bool promoted = w->seen.revision[SIDE_PRIMARY] &&
+                    now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY],
+         by_hand = promoted && w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched;
+    int share = now->users.share[SIDE_CANARY];
+    /* Users leave a primary without pods also during a pause. */
+    bool advanced =
+        share > w->seen.users.share[SIDE_CANARY] && !foreign && now->users.ready[SIDE_PRIMARY] > 0;
+
+    if (share != w->seen.users.share[SIDE_CANARY] || stage_now(s) == w->edited_ms)
+        w->lowered = stage_now(s) == w->edited_ms && share > a.weight_max && share < 100;
+
+    if (w->paused_ms != MS_NEVER && stage_now(s) > w->paused_ms + PATIENCE_MS &&
+        (promoted || advanced))
+        rule_broken(s, RULE_WORD, w, "a release goes on that a person has paused");
+    if (promoted && !by_hand && w->closed_ms > yes_lasts_ms(w, &a))
+        rule_broken(s, RULE_WORD, w, "a release is promoted while its gate is closed");
+    if (promoted && *w->aborted && strcmp(w->aborted, now->version[SIDE_PRIMARY]) == 0)
+        rule_broken(s, RULE_WORD, w,
+                    "an aborted version is promoted, and nobody has released it again");
+    if (promoted && !by_hand && w->lowered && stage_now(s) > w->edited_ms + TICK_MS)
+        rule_broken(s, RULE_RELEASES, w, "an edit of the Canary promotes");
+}
+
+/* Has a check failed, or has there been none for the deadline and for `threshold` intervals? */
+static bool may_fail(const struct stage *s, const struct watched *w)
+{
+    struct asked a = asked_by(s, w);
+    bool budget = json_get(annotations_of(s, w), "coalmine.dev/metric-error-budget") != NULL;
+    ms_t least_ms = longer_ms(a.threshold * a.interval_ms, budget ? 0 : a.deadline_ms);
+
+    return w->failed > 0 || w->unchecked_ms + TICK_MS >= least_ms;
+}
+
+/* A release that nobody called back is rolled back only for its own fault, or for its group's. */
+static void judge_end(struct stage *s, struct watched *w, const struct seen *now)
+{
+    if (strcmp(now->phase, "Failed") != 0 || strcmp(w->seen.phase, "Progressing") != 0 ||
+        !is_plain(s) || may_fail(s, w))
+        return;
+    for (size_t i = 0; i < s->watched_count; i++) {
+        const struct watched *other = &s->watched[i];
+
+        if (is_partner(s, w, other) &&
+            (may_fail(s, other) || strcmp(other->seen.phase, "Failed") == 0))
+            return;
+    }
+    rule_broken(s, RULE_JUDGED, w, "a release is rolled back that has not failed");
+}
+
+static void judge_start(struct stage *s, struct watched *w, const struct seen *now)
+{
+    bool starts = is_rest(w->seen.phase) &&
+                  (strcmp(now->phase, "Progressing") == 0 || strcmp(now->phase, "Waiting") == 0);
+
+    if (!is_rest(w->seen.phase) && strcmp(now->phase, "Initialized") == 0)
+        w->begun = now->whole;
+    if (!is_rest(w->seen.phase) && strcmp(now->phase, "Failed") == 0 && w->unread)
+        w->again = true; /* it is tried again when its metrics are back */
+    if (!starts)
+        return;
+    /* A revert may land in the very tick that starts the release. */
+    if (w->begun == now->whole && !w->again && stage_now(s) > w->pushed_ms + TICK_MS)
+        rule_broken(s, RULE_RELEASES, w, "a rollout begins, and nobody has released anything");
+    w->begun = now->whole;
+    w->again = false;
+    w->failed = 0;
+    w->overwritten = false;
+    w->rolled = stage_now(s) < w->pushed_ms + TICK_MS; /* the push and the pods come together */
+    w->began_needing = asked_by(s, w).checks;
+    w->began_with = now->users.ready[SIDE_PRIMARY];
+}
+
+/* Members take each step together, and go back together. */
+static void judge_group(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
+{
+    bool fails = is_analysing(&w->seen) && strcmp(now->phase, "Failed") == 0,
+         advances = now->users.share[SIDE_CANARY] > w->seen.users.share[SIDE_CANARY] && !foreign &&
+                    now->users.ready[SIDE_PRIMARY] > 0;
+
+    if (advances && w->ahead_ms > TICK_MS + (refusal_count(s) > 0 ? PATIENCE_MS : 0))
+        rule_broken(s, RULE_SHARING, w, "a member of a group leaves another one behind");
+    for (size_t i = 0; fails && i < s->watched_count; i++) {
+        struct watched *other = &s->watched[i];
+
+        /* a person's promote goes before the group */
+        if (is_partner(s, w, other) && is_analysing(&other->seen) &&
+            !other->checked[checked_index(other, other->seen.revision[SIDE_CANARY])].vouched)
+            other->called_back = true;
+    }
+    /* A member that went back for another one's fault is tried again with the group. */
+    if (*group_of(s, w) && !is_rest(w->seen.phase) && strcmp(now->phase, "Failed") == 0 &&
+        w->failed < asked_by(s, w).threshold)
+        w->again = true;
+}
+
+/* Does this write come from the operator, or a controller? */
+static bool is_foreign(const struct simkube_write *write)
+{
+    return strcmp(write->user, "admin") == 0;
+}
+
+/* An abort is obeyed when the release fails at once: it may also have come too late. */
+static void judge_abort(struct stage *s, struct watched *w, const struct seen *now)
+{
+    bool obeyed = stage_now(s) < w->abort_due_ms && stage_now(s) > w->pushed_ms + TICK_MS;
+
+    if (strcmp(now->phase, "Failed") != 0 || strcmp(w->seen.phase, "Failed") == 0)
+        return;
+    if (obeyed)
+        snprintf(w->aborted, sizeof(w->aborted), "%s", w->started);
+    /* A promotion may fail because the primary does not get ready. A release may also fail just
+     * after its target was reverted, or be a revert that repairs the primary. */
+    if (!is_rest(w->seen.phase) && now->revision[SIDE_PRIMARY] == now->revision[SIDE_CANARY] &&
+        w->overwritten && strcmp(w->started, now->version[SIDE_PRIMARY]) == 0 &&
+        (int64_t)now->users.ready[SIDE_PRIMARY] >= now->wanted[SIDE_PRIMARY] &&
+        !now->updates[SIDE_PRIMARY])
+        rule_broken(s, obeyed ? RULE_WORD : RULE_JUDGED, w,
+                    "what the primary runs is rolled back to itself");
+}
+
+/* The status names another release. What is pushed later is not this one. */
+static void note_release(struct watched *w, const struct seen *now,
+                         const struct simkube_write *write)
+{
+    if (strcmp(write->name, w->name) != 0 ||
+        json_equal(json_at(write->before, "status", "lastAppliedSpec", NULL),
+                   json_at(write->after, "status", "lastAppliedSpec", NULL)))
+        return;
+    memcpy(w->started, now->version[SIDE_CANARY], sizeof(w->started));
+    w->failed = 0;
+}
+
+void rules_change(struct stage *s, struct watched *w, const struct seen *now,
+                  const struct simkube_write *write)
+{
+    if (s->story->rules == 0 || !now->there)
+        return;
+    judge_pods(s, w, write);
+    judge_return(s, w, now, is_foreign(write));
+    judge_word(s, w, now, is_foreign(write));
+    judge_group(s, w, now, is_foreign(write));
+    judge_start(s, w, now);
+    judge_end(s, w, now);
+    note_release(w, now, write);
+    judge_abort(s, w, now);
+    if (users_are_lost(&now->users) && !users_are_lost(&w->seen.users))
+        w->misled = is_foreign(write) && strcmp(write->resource, "pods") != 0 &&
+                    strcmp(write->resource, "deployments") != 0;
+    if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY]) {
+        /* A plain annotation also means the release that is applied together with it. */
+        if (stage_now(s) < w->annotated_ms + TICK_MS && is_rest(w->seen.phase))
+            w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched = true;
+        w->unseen = w->paused_ms != MS_NEVER && now->revision[SIDE_CANARY] != w->paused_on;
+        w->waiting_ms = 0;
+        w->pushed_ms = stage_now(s);
+    }
+    if (now->users.ready[SIDE_CANARY] > w->seen.users.ready[SIDE_CANARY] &&
+        now->updates[SIDE_CANARY])
+        w->waiting_ms = 0; /* a Deployment counts its deadline from its last progress */
+    if (w->paused_ms == MS_NEVER && now->users.share[SIDE_CANARY] == 0)
+        w->unseen = false; /* it starts like any other release */
+    if (w->seen.revision[SIDE_PRIMARY] == 0 && now->revision[SIDE_PRIMARY]) /* installed */
+        w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].vouched = true;
+    if (now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY]) {
+        struct asked a = asked_by(s, w);
+
+        w->promoted_ms = 0;
+        w->overwritten = true;
+        w->pause_may_last = false;
+        if (w->began_needing > 0 && w->began_needing < a.checks)
+            a.checks = w->began_needing; /* an edit may come too late to add steps */
+        w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);
+        w->scaled = false;
+        w->promoted_pods = now->wanted[SIDE_PRIMARY];
+    }
+    if (!serves_new(now))
+        w->called_back = false;
+}
