@@ -18,6 +18,8 @@ flow_t gate_rollback_hooks_enter(struct walk *w)
 
 flow_t gate_threshold_enter(struct walk *w)
 {
+    if (w->r->command == COMMAND_PROMOTE && has(w, F_ANALYSING))
+        return NEXT; /* a person overrules the checks */
     return w->r->status.failed_checks >= w->s->analysis.threshold ? G_ROLLBACK : NEXT;
 }
 
@@ -436,9 +438,9 @@ flow_t gate_dispatch_enter(struct walk *w)
         return check_is_incomplete(w);
     if (w->s->provider_is_kubernetes)
         kubernetes_fallback(w);
-    if (!PLANTED(ADD_UNREAD_UP))
-        r->memory %= MEMORY_UNREAD_ONE; /* all metrics were read */
     set_clock_back(w);
+    if (!PLANTED(ADD_UNREAD_UP))
+        forget_unread_checks(w);
     if (!may_advance(w))
         return END;
     if (stays_for_more_checks(w))

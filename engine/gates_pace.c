@@ -5,9 +5,13 @@
 #include "engine/pace.h"
 #include "engine/walk.h"
 
+/* A canary that stands in for the primary has all users too, but nowhere to send them back to. */
 static bool is_watching(const struct walk *w)
 {
-    return pace_is_watching(w->s, &w->r->status);
+    bool stands_in =
+        remembers(w, MEMORY_CARRIES) || (remembers(w, MEMORY_PRIMARY_LOST) && !w->r->primary_ready);
+
+    return pace_is_watching(w->s, &w->r->status) && !stands_in;
 }
 
 /* ---- staying where the release is ---- */

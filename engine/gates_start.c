@@ -17,13 +17,28 @@ flow_t gate_rolling_back_enter(struct walk *w)
 {
     if (remembers(w, MEMORY_ROLLING_BACK))
         return G_ROLLBACK; /* an earlier tick began it and was cut short */
-    return w->r->command == COMMAND_PROMOTE && has(w, F_ANALYSING) ? G_PROMOTE_NOW : NEXT;
+    if (w->r->command != COMMAND_PROMOTE || !has(w, F_ANALYSING))
+        return NEXT;
+    /* A promote that is still here at a regular tick has had to wait, so the switch counts again.
+     */
+    return (w->r->duties & DUTY_SWITCH) ? NEXT : G_PROMOTE_NOW;
 }
 
 flow_t gate_abort_primary_enter(struct walk *w)
 {
     ask(w, ASK_PRIMARY_READY)->flag = true;
     return ASKED;
+}
+
+/* After a failed promotion, the primary has the version before the retry has earned it. */
+static bool abort_is_too_late(struct walk *w, const struct answer *a)
+{
+    if (!a->promoted || !has(w, F_ANALYSING))
+        return false;
+    if (!deviates(w->s, ONLY_FORWARD) || !remembers(w, MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD))
+        return true;
+    w->r->primary_is_new = true;
+    return primary_has_taken_over(w);
 }
 
 /*
@@ -35,7 +50,7 @@ flow_t gate_abort_primary_answered(struct walk *w, const struct answer *a)
 {
     bool told = remembers(w, MEMORY_ROLLING_BACK);
 
-    if (a->promoted && has(w, F_ANALYSING)) {
+    if (abort_is_too_late(w, a)) {
         refuse_command(w, REFUSED_PROMOTED);
         return G_PROMOTE; /* the primary already runs the new revision; only the save was lost */
     }

@@ -51,6 +51,14 @@ flow_t metrics_unread(struct walk *w, const struct answer *a)
     return G_ROLLBACK;
 }
 
+/* The tick may end without a save, as at a closed gate. The next process must not count on. */
+void forget_unread_checks(struct walk *w)
+{
+    if (memory_unread_checks(w->r->memory) > 0)
+        store_count_again(w);
+    w->r->memory %= MEMORY_UNREAD_ONE;
+}
+
 flow_t gate_unread_save_enter(struct walk *w)
 {
     start_save(w, SAVE_MEMORY);

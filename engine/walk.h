@@ -36,6 +36,8 @@ bool release_is_under_way(const struct walk *w);
 void set_clock_back(struct walk *w);
 /* Must this tick store the clock before it ends? */
 bool count_is_to_be_stored(const struct walk *w);
+/* Have the count stored even if it has not changed. The memory is stored with it. */
+void store_count_again(struct walk *w);
 /* Take this tick off the clock again. */
 void tick_does_not_count(struct walk *w);
 /*
@@ -54,6 +56,8 @@ flow_t metrics_unread(struct walk *w, const struct answer *a);
 flow_t leave_gap(struct walk *w, enum check_gap gap);
 /* End a check in which no metric failed, but some had no verdict. */
 flow_t check_is_incomplete(struct walk *w);
+/* All metrics were read, which ends a row of unread checks. */
+void forget_unread_checks(struct walk *w);
 /* Does the release end for lack of measurements, and for the first time? */
 bool deserves_another_try(const struct walk *w);
 
