@@ -45,17 +45,21 @@ static bool has_mistake(const struct diags *diags, const char *key)
 }
 
 /*
- * Drop the wrong annotations, and all judges, because those depend on each other. The others stay,
- * so that a watch is still strict and an observed metric still decides nothing.
+ * Drop the wrong annotations. The others stay, so that a watch is still strict and an observed
+ * metric still decides nothing. Judges depend on each other, so they stay or go together.
  */
-static cJSON *without_wrong_annotations(const cJSON *canary, const struct diags *diags)
+static cJSON *without_wrong_annotations(const cJSON *canary, const struct diags *diags,
+                                        bool keep_judges)
 {
     const cJSON *all = json_at(canary, "metadata", "annotations", NULL);
-    cJSON *bare = build_copy(canary), *kept = build_object(NULL);
+    cJSON *bare = build_copy(canary),
+          *kept = keep_judges && all ? build_copy(all) : build_object(NULL);
 
-    for (const char *const *key = annotation_keys; *key; key++)
+    for (const char *const *key = annotation_keys; *key; key++) {
+        json_remove(kept, *key);
         if (!has_mistake(diags, *key))
             build_set(kept, *key, build_copy(json_get(all, *key)));
+    }
     build_set(build_child(bare, "metadata"), "annotations", kept);
     return bare;
 }
@@ -193,10 +197,14 @@ static int read_what_is_left(const struct tick *t, struct arena *arena, struct d
                              struct job_spec *s)
 {
     const struct object_spec objects = s->canary.objects;
-    cJSON *bare = without_wrong_annotations(t->canary, diags);
-    int code = read_object(t, arena, diags, bare, &s->canary);
+    cJSON *bare;
+    int code = -EINVAL;
 
-    json_free(bare);
+    for (int attempt = 0; attempt < 2 && code == -EINVAL; attempt++) {
+        bare = without_wrong_annotations(t->canary, diags, attempt == 0);
+        code = read_object(t, arena, diags, bare, &s->canary);
+        json_free(bare);
+    }
     if (code == -EINVAL) {
         s->lacks_checks = true;
         bare = without_checks(t->canary);
