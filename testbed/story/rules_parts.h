@@ -51,8 +51,6 @@ bool is_rest(const char *phase);
 bool serves_new(const struct seen *seen);
 /* How many requests were refused that users may depend on? Each may have taken a tick. */
 int64_t refusal_count(const struct stage *s);
-/* Is every request of some kind refused just now: for the primary, or for other objects? */
-bool is_refusing(const struct stage *s, bool primary);
 /* Can users not be moved just now? A frozen primary keeps nobody from going back. */
 bool is_blocked(const struct stage *s);
 /* Does the server refuse every change of the routes but that of their weights? */
@@ -74,6 +72,8 @@ const char *group_of(const struct stage *s, const struct watched *w);
 bool is_partner(const struct stage *s, const struct watched *w, const struct watched *other);
 /* The place of this revision in w->checked; it gets one if it has none. */
 size_t checked_index(struct watched *w, uint64_t revision);
+/* The checks of the target, as it was seen last, count for this revision too. */
+void checks_carry_over(struct watched *w, uint64_t revision);
 ms_t longer_ms(ms_t a, ms_t b);
 
 #endif

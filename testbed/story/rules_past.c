@@ -39,21 +39,16 @@ int64_t refusal_count(const struct stage *s)
     return count;
 }
 
-bool is_refusing(const struct stage *s, bool primary)
+bool is_blocked(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
         const struct story_fault *f = &s->past[i].event->fault;
 
-        if (is_of_routes(f) && is_of_primary(f) == primary && f->holds == NULL && f->times < 0 &&
+        if (is_of_routes(f) && !is_of_primary(f) && f->holds == NULL && f->times < 0 &&
             (f->for_ms == MS_NEVER || stage_now(s) < s->past[i].at_ms + f->for_ms))
             return true;
     }
     return false;
-}
-
-bool is_blocked(const struct stage *s)
-{
-    return is_refusing(s, false);
 }
 
 bool only_weights_change(const struct stage *s)
@@ -149,4 +144,12 @@ size_t checked_index(struct watched *w, uint64_t revision)
 ms_t longer_ms(ms_t a, ms_t b)
 {
     return a > b ? a : b;
+}
+
+void checks_carry_over(struct watched *w, uint64_t revision)
+{
+    size_t was = checked_index(w, w->seen.revision[SIDE_CANARY]), now = checked_index(w, revision);
+
+    w->checked[now] = w->checked[was];
+    w->checked[now].revision = revision;
 }

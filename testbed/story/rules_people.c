@@ -71,7 +71,7 @@ void rules_said(struct watched *w, const char *text)
     if (before->command == NULL)
         return;
     before->taken = before->taken || strstr(text, " asked for by ");
-    if (is_refusal(text, before->command))
+    if (is_refusal(text, before->command) && !strstr(text, "was answered before"))
         undo_command(w);
 }
 
@@ -110,12 +110,11 @@ static bool applies_promote(const struct stage *s, const struct story_event *e)
 /* From now on configs count, or do not: checks of the same target stand. */
 static void adopt(const struct stage *s, struct watched *w, bool tracked)
 {
-    const char *target = stage_target(stage_canary(s, w->name));
-    uint64_t revision = watch_revision(s, target, tracked);
-    size_t was = checked_index(w, w->seen.revision[SIDE_CANARY]), now = checked_index(w, revision);
+    uint64_t revision = watch_revision(s, stage_target(stage_canary(s, w->name)), tracked);
 
-    w->checked[now] = w->checked[was];
-    w->checked[now].revision = w->seen.revision[SIDE_CANARY] = revision;
+    checks_carry_over(w, revision);
+    w->seen.revision[SIDE_CANARY] = revision;
+    w->tracked_ms = stage_now(s);
 }
 
 void rules_event(struct stage *s, struct watched *w, const struct story_event *e)
@@ -174,7 +173,9 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
         w->unread = true;
     w->failed += bad;
     w->waiting_ms = 0; /* it waits for its metrics, if at all, and not for pods */
-    if (r->kind != READING_VALUE || (r->requests >= 0 && waits_for_requests(s, w, r->metric)))
+    /* If all of few requests fail, the verdict is certain. */
+    if (r->kind != READING_VALUE ||
+        (r->requests >= 0 && r->value > 0 && waits_for_requests(s, w, r->metric)))
         return;
     w->heard |= bit;
     if (!bad && w->heard != all)

@@ -47,7 +47,8 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
     if (w->unread) /* that has a limit of its own, and the other one goes on after it */
         most += longer_ms(most, UNREAD_MS);
     if (a->metrics &&
-        w->unjudged_ms > most + (2 + refusal_count(s)) * a->interval_ms + excused_ms(s, w))
+        w->unjudged_ms >
+            most + (2 + refusal_count(s) + s->processes - 1) * a->interval_ms + excused_ms(s, w))
         rule_broken(s, RULE_JUDGED, w, "users stay on a version that nobody judges");
     if (w->failing_ms > failing_ms_max(s, w, a) + excused_ms(s, w))
         rule_broken(s, refused ? RULE_WAY_BACK : RULE_JUDGED, w,

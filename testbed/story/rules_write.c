@@ -43,18 +43,16 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
     size_t needed = (w->served * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
     /* Users whom somebody leads to an idle canary say nothing about the load. */
     bool stray = is_rest(seen->phase) && (foreign || w->led_astray);
-    /* A refusal may use up the minute before the pods are asked for. */
-    ms_t waited_ms = refusal_count(s) > 0 ? longer_ms(w->awaited_ms, w->short_ms) : w->awaited_ms;
 
-    if (was->known && !foreign && !stray && !is_blocked(s) && !is_refusing(s, true) &&
-        !now->fixed && now->share[SIDE_CANARY] < was->share[SIDE_CANARY] &&
-        now->ready[SIDE_PRIMARY] < needed && now->ready[SIDE_CANARY] > 0 &&
-        waited_ms < PATIENCE_MS - SLACK_MS)
+    if (was->known && !foreign && !stray && !was_refused(s) && !now->fixed &&
+        now->share[SIDE_CANARY] < was->share[SIDE_CANARY] && now->ready[SIDE_PRIMARY] < needed &&
+        now->ready[SIDE_CANARY] > 0 && w->awaited_ms < PATIENCE_MS - SLACK_MS)
         rule_broken(s, RULE_ENOUGH, w,
                     "users come back to a primary that has not the pods for them");
     w->grown = w->grown && now->share[SIDE_CANARY] > 0;
     w->led_astray = stray && now->share[SIDE_CANARY] > 0;
-    if (now->known && (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray)))
+    if (now->known &&
+        (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray && !w->grown)))
         w->served = lasting_pods(seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
 }
 
@@ -88,7 +86,8 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
     if (promoted && *w->aborted && strcmp(w->aborted, now->version[SIDE_PRIMARY]) == 0)
         rule_broken(s, RULE_WORD, w,
                     "an aborted version is promoted, and nobody has released it again");
-    if (promoted && !by_hand && w->lowered && stage_now(s) > w->edited_ms + TICK_MS)
+    if (promoted && !by_hand && w->lowered &&
+        stage_now(s) > w->edited_ms + TICK_MS + (refusal_count(s) > 0 ? PATIENCE_MS : 0))
         rule_broken(s, RULE_RELEASES, w, "an edit of the Canary promotes");
 }
 
@@ -218,12 +217,17 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         w->misled = is_foreign(write) && strcmp(write->resource, "pods") != 0 &&
                     strcmp(write->resource, "deployments") != 0;
     if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY]) {
+        /* A process that begins to track configs takes them as it finds them. */
+        if (stage_now(s) < w->tracked_ms + SLACK_MS &&
+            strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) == 0)
+            checks_carry_over(w, now->revision[SIDE_CANARY]);
         /* A plain annotation also means the release that is applied together with it. */
         if (stage_now(s) < w->annotated_ms + TICK_MS && is_rest(w->seen.phase))
             w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched = true;
         w->unseen = w->paused_ms != MS_NEVER && now->revision[SIDE_CANARY] != w->paused_on;
         w->waiting_ms = 0;
         w->pushed_ms = stage_now(s);
+        w->abort_due_ms = LONG_AGO; /* the abort was for the version before */
     }
     if (now->users.ready[SIDE_CANARY] > w->seen.users.ready[SIDE_CANARY] &&
         now->updates[SIDE_CANARY])

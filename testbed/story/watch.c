@@ -215,6 +215,7 @@ static bool add_canary(void *ctx, const cJSON *canary)
     more[s->watched_count] = (struct watched){.paused_ms = MS_NEVER,
                                               .abort_due_ms = LONG_AGO,
                                               .annotated_ms = LONG_AGO,
+                                              .tracked_ms = LONG_AGO,
                                               .restarted_ms = LONG_AGO};
     snprintf(more[s->watched_count++].name, sizeof(more->name), "%s",
              json_text(json_get(canary, "metadata"), "name"));

@@ -65,6 +65,7 @@ struct watched {
     uint64_t begun;   /* the revision of the last rollout */
     ms_t paused_ms;   /* when a person said so; MS_NEVER = it is not */
     bool pause_may_last; /* the command that would end it came to nothing */
+    ms_t tracked_ms;     /* when config tracking was last switched */
     ms_t restarted_ms;   /* when the operator was last told to restart */
     uint64_t paused_on;  /* the revision of the target at the last command */
     struct steering before_command;
