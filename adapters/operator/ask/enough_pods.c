@@ -119,7 +119,12 @@ bool wait_for_pods(struct tick *t, const struct ask *ask)
     grow_primary(t, needed, &grown);
     if (begins && is_worth_waiting(t, &n, needed))
         pods_due_keep(t, j->ask->pods_due_ms - op_now_ms(t->op));
-    while (count_pods(t, &n) && is_worth_waiting(t, &n, needed)) {
+    while (count_pods(t, &n)) {
+        int64_t now_needed = pods_needed(t, &n, ask->primary); /* the canary may have grown */
+
+        needed = now_needed > needed ? now_needed : needed;
+        if (!is_worth_waiting(t, &n, needed))
+            break;
         if (task_is_cancelled(t->op->o.tasks) || (command_waiting(j) && rollout_yields(j->rollout)))
             return false;
         if (had_pods && n.primary == 0)
