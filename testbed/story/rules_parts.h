@@ -49,8 +49,10 @@ bool has_gate(const struct stage *s, const struct asked *a, const char *type, bo
 bool is_rest(const char *phase);
 /* Users are on a version that is not the primary's. */
 bool serves_new(const struct seen *seen);
-/* How many requests were refused that users may depend on? Each may have taken a tick. */
-int64_t refusal_count(const struct stage *s);
+/* Has a request been refused that users may depend on? */
+bool met_refusal(const struct stage *s);
+/* Restarts, and refusals that pass. Each may have taken a tick. Lasting ones excuse nothing. */
+int64_t lost_ticks(const struct stage *s);
 /* Can users not be moved just now? A frozen primary keeps nobody from going back. */
 bool is_blocked(const struct stage *s);
 /* Does the server refuse every change of the routes but that of their weights? */

@@ -27,14 +27,25 @@ static bool is_of_primary(const struct story_fault *f)
     return f->name && strcmp(f->plural, "deployments") == 0 && strstr(f->name, "-primary");
 }
 
-int64_t refusal_count(const struct stage *s)
+bool met_refusal(const struct stage *s)
 {
-    int64_t count = 0;
+    for (size_t i = 0; i < s->past_count; i++) {
+        const struct story_fault *f = &s->past[i].event->fault;
+
+        if (is_of_routes(f) && (f->times >= 0 || !is_of_primary(f)) && s->past[i].met > 0)
+            return true;
+    }
+    return false;
+}
+
+int64_t lost_ticks(const struct stage *s)
+{
+    int64_t count = s->processes - 1;
 
     for (size_t i = 0; i < s->past_count; i++) {
         const struct story_fault *f = &s->past[i].event->fault;
 
-        count += is_of_routes(f) && !is_of_primary(f) ? s->past[i].met : 0;
+        count += is_of_routes(f) && f->times >= 0 ? s->past[i].met : 0;
     }
     return count;
 }

@@ -18,7 +18,7 @@ static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const
 {
     bool watching = a->watches && w->seen.users.share[SIDE_CANARY] == 100 && !is_disturbed(s);
     int64_t checks = watching ? 1 : a->at_once ? a->threshold : a->threshold + 1;
-    ms_t most = (checks + 1 + refusal_count(s)) * a->interval_ms;
+    ms_t most = (checks + 1 + lost_ticks(s)) * a->interval_ms;
 
     return is_hindered(s) ? most + longer_ms(a->deadline_ms, a->threshold * a->interval_ms) : most;
 }
@@ -27,7 +27,7 @@ static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const
 static ms_t excused_ms(const struct stage *s, const struct watched *w)
 {
     return (w->short_ms < PATIENCE_MS ? w->short_ms : PATIENCE_MS) +
-           (refusal_count(s) > 0 ? PATIENCE_MS : 0) + SLACK_MS;
+           (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS;
 }
 
 /* Users on the new version, while the primary could take them. */
@@ -47,8 +47,7 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
     if (w->unread) /* that has a limit of its own, and the other one goes on after it */
         most += longer_ms(most, UNREAD_MS);
     if (a->metrics &&
-        w->unjudged_ms >
-            most + (2 + refusal_count(s) + s->processes - 1) * a->interval_ms + excused_ms(s, w))
+        w->unjudged_ms > most + (2 + lost_ticks(s)) * a->interval_ms + excused_ms(s, w))
         rule_broken(s, RULE_JUDGED, w, "users stay on a version that nobody judges");
     if (w->failing_ms > failing_ms_max(s, w, a) + excused_ms(s, w))
         rule_broken(s, refused ? RULE_WAY_BACK : RULE_JUDGED, w,
@@ -65,7 +64,7 @@ static void judge_way_back(struct stage *s, struct watched *w, const struct aske
          switched =
              new &&strcmp(w->seen.phase, "Progressing") == 0 && has_gate(s, a, "rollback", true);
     /* Once the users are back, only the phase is missing. Each refusal may cost it a tick. */
-    int64_t ticks = serves_new(&w->seen) ? 1 : 1 + refusal_count(s);
+    int64_t ticks = serves_new(&w->seen) ? 1 : 1 + lost_ticks(s);
 
     count(&w->unwanted_ms, (called || switched) && !is_blocked(s), called || switched, ms);
     if (w->unwanted_ms > ticks * a->interval_ms + excused_ms(s, w))
@@ -123,7 +122,7 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     count(&w->nowhere_ms, lost && !is_blocked(s), lost, ms);
     w->misled = w->misled && lost;
     if (w->nowhere_ms >
-        (w->misled ? 0 : a->interval_ms) + (refusal_count(s) > 0 ? PATIENCE_MS : 0) + SLACK_MS)
+        (w->misled ? 0 : a->interval_ms) + (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS)
         rule_broken(s, rule_of_nowhere(s), w,
                     "users are led to a side without pods, and the other has some");
     if (lost && rests && same && s->watched_count > 1 && !w->misled &&

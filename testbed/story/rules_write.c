@@ -25,12 +25,12 @@ static void judge_pods(struct stage *s, struct watched *w, const struct simkube_
         w->served = (size_t)now; /* the manifest wants fewer */
 }
 
-/* The ready pods of a side, without those that a rolling update adds for a moment. */
-static size_t lasting_pods(const struct seen *seen, enum story_side side)
+/* The ready pods of a side. Those that a rolling update adds may be there for a moment only. */
+static size_t lasting_pods(const struct watched *w, const struct seen *seen, enum story_side side)
 {
-    size_t ready = seen->users.ready[side], wanted = (size_t)seen->wanted[side];
+    size_t ready = seen->users.ready[side];
 
-    return seen->updates[side] && ready > wanted ? wanted : ready;
+    return seen->updates[side] && ready > w->served ? w->served : ready;
 }
 
 /*
@@ -53,7 +53,8 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
     w->led_astray = stray && now->share[SIDE_CANARY] > 0;
     if (now->known &&
         (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray && !w->grown)))
-        w->served = lasting_pods(seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
+        w->served =
+            lasting_pods(w, seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
 }
 
 /* Blue/green moves all users on a yes, and copies in the next tick. */
@@ -87,7 +88,7 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
         rule_broken(s, RULE_WORD, w,
                     "an aborted version is promoted, and nobody has released it again");
     if (promoted && !by_hand && w->lowered &&
-        stage_now(s) > w->edited_ms + TICK_MS + (refusal_count(s) > 0 ? PATIENCE_MS : 0))
+        stage_now(s) > w->edited_ms + TICK_MS + (met_refusal(s) ? PATIENCE_MS : 0))
         rule_broken(s, RULE_RELEASES, w, "an edit of the Canary promotes");
 }
 
@@ -147,7 +148,7 @@ static void judge_group(struct stage *s, struct watched *w, const struct seen *n
          advances = now->users.share[SIDE_CANARY] > w->seen.users.share[SIDE_CANARY] && !foreign &&
                     now->users.ready[SIDE_PRIMARY] > 0;
 
-    if (advances && w->ahead_ms > TICK_MS + (refusal_count(s) > 0 ? PATIENCE_MS : 0))
+    if (advances && w->ahead_ms > TICK_MS + (met_refusal(s) ? PATIENCE_MS : 0))
         rule_broken(s, RULE_SHARING, w, "a member of a group leaves another one behind");
     for (size_t i = 0; fails && i < s->watched_count; i++) {
         struct watched *other = &s->watched[i];
@@ -178,6 +179,7 @@ static void judge_abort(struct stage *s, struct watched *w, const struct seen *n
         return;
     if (obeyed)
         snprintf(w->aborted, sizeof(w->aborted), "%s", w->started);
+    w->abort_due_ms = LONG_AGO;
     /* A promotion may fail because the primary does not get ready. A release may also fail just
      * after its target was reverted, or be a revert that repairs the primary. */
     if (!is_rest(w->seen.phase) && now->revision[SIDE_PRIMARY] == now->revision[SIDE_CANARY] &&
@@ -218,19 +220,21 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
                     strcmp(write->resource, "deployments") != 0;
     if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY]) {
         /* A process that begins to track configs takes them as it finds them. */
-        if (stage_now(s) < w->tracked_ms + SLACK_MS &&
-            strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) == 0)
+        bool adopted = stage_now(s) < w->tracked_ms + SLACK_MS &&
+                       strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) == 0;
+
+        if (adopted)
             checks_carry_over(w, now->revision[SIDE_CANARY]);
         /* A plain annotation also means the release that is applied together with it. */
         if (stage_now(s) < w->annotated_ms + TICK_MS && is_rest(w->seen.phase))
             w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched = true;
-        w->unseen = w->paused_ms != MS_NEVER && now->revision[SIDE_CANARY] != w->paused_on;
+        w->unseen =
+            w->paused_ms != MS_NEVER && !adopted && now->revision[SIDE_CANARY] != w->paused_on;
         w->waiting_ms = 0;
         w->pushed_ms = stage_now(s);
         w->abort_due_ms = LONG_AGO; /* the abort was for the version before */
     }
-    if (now->users.ready[SIDE_CANARY] > w->seen.users.ready[SIDE_CANARY] &&
-        now->updates[SIDE_CANARY])
+    if (now->users.ready[SIDE_CANARY] > w->seen.users.ready[SIDE_CANARY] && w->rolled)
         w->waiting_ms = 0; /* a Deployment counts its deadline from its last progress */
     if (w->paused_ms == MS_NEVER && now->users.share[SIDE_CANARY] == 0)
         w->unseen = false; /* it starts like any other release */
