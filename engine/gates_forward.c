@@ -55,10 +55,15 @@ void keep_until_stored(struct walk *w, uint32_t flags)
 
 /* ---- before the copy ---- */
 
+/* The mark in this process does not prove that it is stored: the answer of a save can be lost. */
 flow_t note_promotion_due(struct walk *w)
 {
+    bool just_stored = w->r->gate == G_PROMOTION_DUE_SAVE;
+
     keep_promotion_due(w);
-    return goes_only_forward(w) && !promotion_was_due(w) ? G_PROMOTION_DUE_SAVE : NEXT;
+    return goes_only_forward(w) && !just_stored && !status_shows_promotion_due(w)
+               ? G_PROMOTION_DUE_SAVE
+               : NEXT;
 }
 
 flow_t gate_promotion_due_enter(struct walk *w)
