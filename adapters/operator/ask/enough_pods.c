@@ -58,12 +58,29 @@ static bool count_pods(struct tick *t, struct pod_counts *ret_counts)
     return workload_count_pods(&r.workload, ret_counts);
 }
 
+/* In an A/B test, the whole weight is only of the requests that match. */
+static bool canary_has_all(const struct tick *t, int32_t weight)
+{
+    return weight == WEIGHT_TOTAL &&
+           (spec_strategy(t->spec) != STRATEGY_AB || (t->job->rollout->memory & MEMORY_CARRIES));
+}
+
+/* When users return, a push may be replacing the canary's pods, and fewer of them are ready. */
+void note_canary_pods(struct tick *t, int32_t weight)
+{
+    int64_t *all = &t->job->keep->served_all;
+    struct pod_counts n;
+
+    if (deviates(t->spec, ENOUGH_PODS) && is_under_way(&t->status) && canary_has_all(t, weight) &&
+        count_pods(t, &n) && n.canary > *all)
+        *all = n.canary;
+}
+
 /* How many pods does the primary need for this weight? 0 = it gets no more users than it has. */
 static int64_t pods_needed(struct tick *t, const struct pod_counts *n, int32_t weight)
 {
     int64_t *all = &t->job->keep->served_all;
     struct answer routes = {0};
-    bool had_all;
 
     if ((n->primary >= *all && n->primary >= n->canary) ||
         (n->primary_wanted == 0 && t->status.phase != PHASE_PROMOTING))
@@ -71,9 +88,7 @@ static int64_t pods_needed(struct tick *t, const struct pod_counts *n, int32_t w
     perform_routes_get(t, NULL, &routes);
     if (routes.outcome != OUTCOME_OK || routes.canary <= WEIGHT_TOTAL - weight)
         return 0;
-    had_all = routes.canary == WEIGHT_TOTAL &&
-              (spec_strategy(t->spec) != STRATEGY_AB || (t->job->rollout->memory & MEMORY_CARRIES));
-    if (n->canary > *all && (had_all || t->spec->has_autoscaler))
+    if (n->canary > *all && (canary_has_all(t, routes.canary) || t->spec->has_autoscaler))
         *all = n->canary; /* the load has grown since the release began */
     return pods_for_share(*all < n->primary_max ? *all : n->primary_max, weight);
 }
@@ -119,12 +134,7 @@ bool wait_for_pods(struct tick *t, const struct ask *ask)
     grow_primary(t, needed, &grown);
     if (begins && is_worth_waiting(t, &n, needed))
         pods_due_keep(t, j->ask->pods_due_ms - op_now_ms(t->op));
-    while (count_pods(t, &n)) {
-        int64_t now_needed = pods_needed(t, &n, ask->primary); /* the canary may have grown */
-
-        needed = now_needed > needed ? now_needed : needed;
-        if (!is_worth_waiting(t, &n, needed))
-            break;
+    while (count_pods(t, &n) && is_worth_waiting(t, &n, needed)) {
         if (task_is_cancelled(t->op->o.tasks) || (command_waiting(j) && rollout_yields(j->rollout)))
             return false;
         if (had_pods && n.primary == 0)

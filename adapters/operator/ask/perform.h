@@ -87,6 +87,8 @@ bool wakes_primary(struct tick *t, struct answer *answer);
 bool wait_for_pods(struct tick *t, const struct ask *ask);
 /* End the wait, because the users have moved or no release is under way. */
 void end_wait_for_pods(struct tick *t);
+/* The canary has this weight. If that is all users, remember how many pods serve them. */
+void note_canary_pods(struct tick *t, int32_t weight);
 /* During a watch, keep the idle primary large enough for all users. False at other times. */
 bool primary_stands_by(struct tick *t);
 /* Restore the minimum of the primary's autoscaler, when its time has come or at once. */

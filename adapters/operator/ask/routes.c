@@ -110,8 +110,10 @@ void perform_routes(struct tick *t, const struct ask *ask, struct answer *answer
         answer->outcome != OUTCOME_OK && ask->kind == ASK_ROUTES_SET &&
         (ask->canary == 0 || rollout_is_urgent(t->job->rollout)) && deviates(&t->op->o, LEAD_BACK))
         write_weights_only(t, ask, answer);
-    if (ask->kind == ASK_ROUTES_SET && answer->outcome == OUTCOME_OK)
+    if (ask->kind == ASK_ROUTES_SET && answer->outcome == OUTCOME_OK) {
         end_wait_for_pods(t);
+        note_canary_pods(t, ask->canary);
+    }
 }
 
 void perform_routes_get(struct tick *t, const struct ask *ask, struct answer *answer)

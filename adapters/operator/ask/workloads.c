@@ -83,6 +83,8 @@ static void answer_readiness(struct tick *t, bool canary, struct answer *answer)
     answer->no_pods = readiness.no_pods && !PLANTED(NO_SCALE_UP);
     if (!canary && primary_has_all(t) && deviates(t->spec, ENOUGH_PODS))
         t->job->keep->served_all = readiness.available;
+    if (canary && readiness.state == WORKLOAD_READY)
+        note_canary_pods(t, t->job->rollout->canary);
     if (!canary && phase_is_at_rest(t->job->rollout->stored.phase))
         end_wait_for_pods(t);
     /* If the primary was at zero before the release, it may stay there. */

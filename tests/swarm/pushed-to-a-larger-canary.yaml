@@ -1,6 +1,6 @@
 # v3 replaces the canary's six pods, so only five are ready when the users begin to wait for the primary.
 life: v1
-title: the primary also gets the pods that the canary gains while users wait
+title: the primary gets as many pods as the canary had before a push
 canary: {analysis: {iterations: 1}}
 world: {replicas: 3, startup: 5s}
 timeline:
