@@ -107,7 +107,8 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
 {
     const struct users *u = &w->seen.users;
     bool lost = false, rests = is_rest(w->seen.phase), same = w->seen.alike,
-         unreleased = !same && (rests || strcmp(w->seen.phase, "Waiting") == 0);
+         unreleased = (!same && (rests || strcmp(w->seen.phase, "Waiting") == 0)) ||
+                      (strcmp(w->seen.phase, "Failed") == 0 && !w->overwritten);
     /* No weight moves those who do not match an A/B test, or who still use the mesh before. */
     bool unmatched = u->share[SIDE_CANARY] == 100 && (only_weights_change(s) || has_left_mesh(s));
 
