@@ -145,10 +145,13 @@ static const struct field rollout_fields[] = {
     FIELD(struct rollout, configs_now),    FIELD(struct rollout, ticks),
 };
 static const struct field company_fields[] = {
-    FIELD(struct company, in_group), FIELD(struct company, takes_turns),
-    FIELD(struct company, at_gate),  FIELD(struct company, stage),
-    FIELD(struct company, step),     FIELD(struct company, asked),
-    FIELD(struct company, resume),   FIELD(struct company, has_waited),
+    FIELD(struct company, in_group),   FIELD(struct company, takes_turns),
+    FIELD(struct company, at_gate),    FIELD(struct company, stage),
+    FIELD(struct company, step),       FIELD(struct company, asked),
+    FIELD(struct company, resume),     FIELD(struct company, has_waited),
+    FIELD(struct company, weight),     FIELD(struct company, counted),
+    FIELD(struct company, climbs),     FIELD(struct company, steps_least),
+    FIELD(struct company, steps_most),
 };
 static const struct field ask_fields[] = {
     NAMED(struct ask, kind, kind_text),
