@@ -144,7 +144,7 @@ is 'and its open gate' 'gates release, finish are open for every release' "$(sta
 is 'a rollout that is not there' '3 coalmine status: there is no Canary default/nobody' "$(said=$(status nobody); echo "$? $said")"
 why() { (cd "$dir" && "$coalmine" why --kubeconfig "$dir/kubeconfig" "$@" 2>&1); }
 mv "$dir/flight.db" "$dir/away.db"
-why shop/web | grep -q 'no flight record here, and the status of shop/web says nothing' && ok 'why says what is missing' || fail "why: $(why shop/web)"
+why shop/web | grep -q 'no flight record here, and the status of shop/web does not hold its last check' && ok 'why says what is missing' || fail "why: $(why shop/web)"
 mv "$dir/away.db" "$dir/flight.db"
 "$coalmine" status --kubeconfig "$dir/kubeconfig" --watch >"$dir/watched" 2>&1 &
 pids+=($!)
