@@ -32,7 +32,7 @@ void update_duties(struct walk *w, const struct answer *a)
     bool failed = a->outcome != OUTCOME_OK;
 
     if (r->ask_kind == ASK_CANARY_READY || r->ask_kind == ASK_ROUTES_SET ||
-        (r->ask_kind == ASK_SAVE && r->gate != G_COMMAND_SAVE))
+        (r->ask_kind == ASK_SAVE && r->saving.op != SAVE_MEMORY))
         r->duties &= (uint8_t)~DUTY_USERS;
     if (r->gate == G_ROLLBACK_HOOKS || r->gate == G_START_ROLLBACK_HOOKS ||
         r->ask_kind == ASK_PROMOTE || r->stored.phase != r->status.phase)
