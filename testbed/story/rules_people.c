@@ -9,6 +9,9 @@ static void hear_command(struct watched *w, const struct story_event *e, ms_t no
 {
     const struct seen *seen = &w->seen;
 
+    if (w->before_command.command && !w->before_command.taken &&
+        strcmp(w->before_command.command, "pause") == 0)
+        w->paused_ms = w->before_command.paused_ms; /* this command takes its place */
     w->before_command = (struct steering){.command = e->text,
                                           .paused_ms = w->paused_ms,
                                           .called_back = w->called_back,

@@ -110,7 +110,7 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
          unreleased = (!same && (rests || strcmp(w->seen.phase, "Waiting") == 0)) ||
                       (strcmp(w->seen.phase, "Failed") == 0 && !w->overwritten);
     /* No weight moves those who do not match an A/B test, or who still use the mesh before. */
-    bool unmatched = u->share[SIDE_CANARY] == 100 && (only_weights_change(s) || has_left_mesh(s));
+    bool unmatched = (u->share[SIDE_CANARY] == 100 && only_weights_change(s)) || has_left_mesh(s);
 
     for (int i = 0; i < SIDES; i++) {
         enum story_side other = i == SIDE_PRIMARY ? SIDE_CANARY : SIDE_PRIMARY;
@@ -126,8 +126,7 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
         (w->misled ? 0 : a->interval_ms) + (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS)
         rule_broken(s, rule_of_nowhere(s), w,
                     "users are led to a side without pods, and the other has some");
-    if (lost && rests && same && s->watched_count > 1 && !w->misled &&
-        !has_happened(s, DEED_ROUTES))
+    if (lost && rests && same && s->watched_count > 1 && !w->misled && !is_disturbed(s))
         rule_broken(s, RULE_SHARING, w, "another Canary's release leads users astray");
 }
 
@@ -187,7 +186,7 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms)
     judge_waiting(s, w, &a, ms);
     judge_nowhere(s, w, &a, ms);
     judge_primary(s, w, &a, ms);
-    count(&w->ahead_ms, is_ahead(s, w, &a), false, ms);
+    count(&w->ahead_ms, is_ahead(s, w, &a) && !has_left_mesh(s), false, ms);
     count(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);
     count(&w->awaited_ms, w->grown || w->seen.wanted[SIDE_PRIMARY] >= (int64_t)w->served, false,
           ms);

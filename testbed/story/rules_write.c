@@ -42,7 +42,8 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
     const struct users *was = &w->seen.users, *now = &seen->users;
     size_t needed = (w->served * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
     /* Users whom somebody leads to an idle canary say nothing about the load. */
-    bool stray = is_rest(seen->phase) && (foreign || w->led_astray);
+    bool stray = w->led_astray || (foreign && now->share[SIDE_CANARY] > was->share[SIDE_CANARY] &&
+                                   (is_rest(seen->phase) || was->share[SIDE_CANARY] == 0));
 
     if (was->known && !foreign && !stray && !was_refused(s) && !now->fixed &&
         now->share[SIDE_CANARY] < was->share[SIDE_CANARY] && now->ready[SIDE_PRIMARY] < needed &&
@@ -220,7 +221,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
                     strcmp(write->resource, "deployments") != 0;
     if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY]) {
         /* A process that begins to track configs takes them as it finds them. */
-        bool adopted = stage_now(s) < w->tracked_ms + SLACK_MS &&
+        bool adopted = stage_now(s) < w->tracked_ms + asked_by(s, w).interval_ms + SLACK_MS &&
                        strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) == 0;
 
         if (adopted)
@@ -232,6 +233,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
             w->paused_ms != MS_NEVER && !adopted && now->revision[SIDE_CANARY] != w->paused_on;
         w->waiting_ms = 0;
         w->pushed_ms = stage_now(s);
+        w->rolled = w->rolled || !is_rest(w->seen.phase);
         w->abort_due_ms = LONG_AGO; /* the abort was for the version before */
     }
     if (now->users.ready[SIDE_CANARY] > w->seen.users.ready[SIDE_CANARY] && w->rolled)

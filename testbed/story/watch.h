@@ -80,7 +80,7 @@ struct watched {
     bool rolled;      /* its pods have had a rolling update, which may not be over */
     bool unseen;      /* the target was changed during a pause */
     bool misled;      /* another hand has led the users where they are */
-    bool led_astray;  /* ... to the canary, at rest */
+    bool led_astray;  /* ... to a canary that had none */
     ms_t edited_ms;   /* when the Canary was edited last */
     bool lowered;     /* ... so that its steps do not reach the share that it still has */
     bool again;       /* a person wants what is there already */
