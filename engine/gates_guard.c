@@ -5,7 +5,7 @@
  *
  *   1.  Check that users are where they belong (engine/gates_pods.c).
  *   2.  Ask the rollback hooks, also called the rollback switch.
- *   3.  Store how long the version has gone unjudged (engine/gates_under_way.c).
+ *   3.  Store how long the version has gone unjudged or unread (engine/gates_under_way.c).
  */
 #include "engine/plant.h"
 #include "engine/walk.h"
@@ -37,6 +37,8 @@ void update_duties(struct walk *w, const struct answer *a)
     if (r->gate == G_ROLLBACK_HOOKS || r->gate == G_START_ROLLBACK_HOOKS ||
         r->ask_kind == ASK_PROMOTE || r->stored.phase != r->status.phase)
         r->duties &= (uint8_t)~DUTY_SWITCH;
+    if (r->ask_kind == ASK_SAVE)
+        r->duties &= (uint8_t)~DUTY_MEMORY; /* every save stores the memory */
     if (r->ask_kind == ASK_SERVICES && failed && has(w, F_STARTING))
         r->duties = 0; /* Services and routes of this name may belong to somebody else */
     if (r->ask_kind == ASK_SAVE && failed) { /* the save may have landed, so do not write over it */
@@ -65,7 +67,7 @@ flow_t next_duty(struct walk *w)
         r->cursor = 0;
         return G_GUARD_SWITCH;
     }
-    return count_is_to_be_stored(w) ? G_UNJUDGED_SAVE : END;
+    return take_up(r, DUTY_MEMORY) || count_is_to_be_stored(w) ? G_UNJUDGED_SAVE : END;
 }
 
 /* ---- where are the users? ---- */

@@ -56,12 +56,6 @@ bool count_is_to_be_stored(const struct walk *w)
            (phase_facts[r->stored.phase] & F_ANALYSING);
 }
 
-void store_count_again(struct walk *w)
-{
-    if (has(w, F_KEEP_COUNT) && w->r->unjudged_kept == w->r->unjudged)
-        w->r->unjudged_kept++;
-}
-
 flow_t gate_unjudged_save_enter(struct walk *w)
 {
     w->r->facts &= ~(uint32_t)F_KEEP_COUNT; /* try once per tick */

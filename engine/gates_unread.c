@@ -54,8 +54,8 @@ flow_t metrics_unread(struct walk *w, const struct answer *a)
 /* The tick may end without a save, as at a closed gate. The next process must not count on. */
 void forget_unread_checks(struct walk *w)
 {
-    if (memory_unread_checks(w->r->memory) > 0)
-        store_count_again(w);
+    if (memory_unread_checks(w->r->memory) > 0 && has(w, F_KEEP_COUNT))
+        w->r->duties |= DUTY_MEMORY;
     w->r->memory %= MEMORY_UNREAD_ONE;
 }
 

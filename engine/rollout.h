@@ -157,7 +157,7 @@ enum pods_lack {
 #define GROWTH_WAIT_MS 600000
 
 /* What a tick still has to do if it ends early (engine/gates_guard.c). Each is a bit. */
-enum duty { DUTY_USERS = 1 << 0, DUTY_SWITCH = 1 << 1 };
+enum duty { DUTY_USERS = 1 << 0, DUTY_SWITCH = 1 << 1, DUTY_MEMORY = 1 << 2 };
 
 /* Why this tick's check is incomplete although no metric has failed. Each is a bit. */
 enum check_gap { GAP_UNREAD = 1 << 0, GAP_FEW_REQUESTS = 1 << 1 };

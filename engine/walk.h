@@ -36,8 +36,6 @@ bool release_is_under_way(const struct walk *w);
 void set_clock_back(struct walk *w);
 /* Must this tick store the clock before it ends? */
 bool count_is_to_be_stored(const struct walk *w);
-/* Have the count stored even if it has not changed. The memory is stored with it. */
-void store_count_again(struct walk *w);
 /* Take this tick off the clock again. */
 void tick_does_not_count(struct walk *w);
 /*
