@@ -12,10 +12,17 @@
 #include "adapters/metrics/answer_json.h"
 #include "adapters/base/secrets.h"
 
+/*
+ * All gates of a Canary share one entry, and the start of a release has the checksum of the one
+ * before. So an approval may also name the part of a release that it is for.
+ */
+enum gate_part { PART_ANY, PART_START, PART_ANALYSIS };
+
 struct gate_entry {
     struct gate_entry *next;
     bool rollback, open;
     char *only_for; /* the checksum of the release that it was opened for; NULL = of all */
+    enum gate_part only_at;
     char name[];    /* "canary.namespace" */
 };
 
@@ -38,6 +45,7 @@ struct payload {
     const char *name, *name_space;
     const char *checksum; /* of the release that a hook asks for */
     const char *only_for; /* the one that a gate is opened for; NULL = all */
+    enum gate_part only_at, asked_at; /* of an approval; of a question, by its phase */
     const struct answer_json *metadata;
     char canary[600];
 };

@@ -45,6 +45,26 @@ static bool is_text(const struct answer_json *v)
     return !v || (v->kind == JSON_STRING && strlen(v->text) == v->len);
 }
 
+static const char *const part_names[] = {"", "start", "analysis"};
+
+/* False if onlyAt is not the name of a part. */
+static bool read_parts(const struct answer_json *v, struct payload *p)
+{
+    const struct answer_json *phase = answer_json_get(v, "phase"),
+                             *only_at = answer_json_get(v, "onlyAt");
+    bool analyses = phase && (strcmp(phase->text, "Progressing") == 0 ||
+                              strcmp(phase->text, "WaitingPromotion") == 0);
+
+    p->asked_at = analyses ? PART_ANALYSIS : PART_START;
+    if (!is_text(only_at))
+        return false;
+    for (p->only_at = PART_ANALYSIS; p->only_at > PART_ANY; p->only_at--) {
+        if (only_at && strcmp(only_at->text, part_names[p->only_at]) == 0)
+            return true;
+    }
+    return !only_at;
+}
+
 /* Flagger's webhook payload; other members do not matter. False when it is none. */
 static bool read_payload(struct arena *arena, const char *body, size_t len, struct payload *p)
 {
@@ -61,7 +81,7 @@ static bool read_payload(struct arena *arena, const char *body, size_t len, stru
     only_for = answer_json_get(v, "onlyFor");
     p->metadata = answer_json_get(v, "metadata");
     if (!is_text(name) || !is_text(name_space) || !is_text(answer_json_get(v, "phase")) ||
-        !is_text(checksum) || !is_text(only_for) ||
+        !is_text(checksum) || !is_text(only_for) || !read_parts(v, p) ||
         (p->metadata && p->metadata->kind != JSON_OBJECT))
         return false;
     for (const struct answer_json *m = p->metadata ? p->metadata->first : NULL; m; m = m->next) {
@@ -105,7 +125,8 @@ static bool is_open(struct loadtester *l, bool rollback, const struct payload *p
 
     pthread_mutex_lock(&l->lock);
     g = find_gate(l, rollback, p->canary);
-    open = g && g->open && (!g->only_for || strcmp(g->only_for, p->checksum) == 0);
+    open = g && g->open && (!g->only_for || strcmp(g->only_for, p->checksum) == 0) &&
+           (g->only_at == PART_ANY || g->only_at == p->asked_at);
     pthread_mutex_unlock(&l->lock);
     return open;
 }
@@ -134,6 +155,7 @@ static bool set_gate(struct loadtester *l, bool rollback, const struct payload *
         g->open = open;
         free(g->only_for);
         g->only_for = only_for;
+        g->only_at = only_for ? p->only_at : PART_ANY;
     } else {
         free(only_for);
     }
@@ -156,6 +178,8 @@ static void tell_state(struct loadtester *l, struct server_call *c, const struct
         strbuf_adds(&json, ",\"onlyFor\":");
         strbuf_add_json(&json, g->only_for, strlen(g->only_for));
     }
+    if (g && g->only_at != PART_ANY)
+        strbuf_addf(&json, ",\"onlyAt\":\"%s\"", part_names[g->only_at]);
     pthread_mutex_unlock(&l->lock);
     strbuf_addc(&json, '}');
     call_answer(c, 200, "application/json", strbuf_str(&json), json.len);

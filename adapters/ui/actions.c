@@ -203,6 +203,12 @@ const char *gate_once_for(const struct outlook *o, uint32_t gate)
     return phase_moves(o->status.phase) && !waits ? "this" : NULL;
 }
 
+/* The part of a release in which this gate is asked, in the load tester's words. */
+static const char *gate_part(const struct outlook *o, uint32_t gate)
+{
+    return o->canary.spec.analysis.hooks[gate].type == HOOK_CONFIRM_ROLLOUT ? "start" : "analysis";
+}
+
 enum gate_state gate_ask(const struct outlook *o, struct kube_client *kube, uint32_t gate)
 {
     const char *path = gate_path(o->arena, &o->canary.spec.analysis.hooks[gate], "state");
@@ -213,13 +219,14 @@ enum gate_state gate_ask(const struct outlook *o, struct kube_client *kube, uint
 
     if (path && kube_post_path(kube, path, body, &answer, &error) == 0 &&
         cJSON_IsBool(json_get(answer, "open"))) {
-        const char *only_for = json_str(answer, "onlyFor");
+        const char *only_for = json_str(answer, "onlyFor"), *part = gate_part(o, gate);
+        bool here =
+            gate_once_for(o, gate) && strcmp(json_str_or(answer, "onlyAt", part), part) == 0;
 
         checksum_read(o->object, checksum);
         state = json_bool(answer, "open", false) ? GATE_OPEN : GATE_CLOSED;
         if (state == GATE_OPEN && only_for)
-            state = strcmp(only_for, checksum) == 0 && gate_once_for(o, gate) ? GATE_OPEN_ONCE
-                                                                              : GATE_CLOSED;
+            state = strcmp(only_for, checksum) == 0 && here ? GATE_OPEN_ONCE : GATE_CLOSED;
     }
     json_free(answer);
     json_free(body);
@@ -237,6 +244,7 @@ int gate_turn(const struct outlook *o, struct kube_client *kube, uint32_t gate, 
     if (once) {
         checksum_read(o->object, checksum);
         build_set(body, "onlyFor", build_str(checksum));
+        build_set(body, "onlyAt", build_str(gate_part(o, gate)));
     }
     rc = path ? kube_post_path(kube, path, body, NULL, reterr) : -EINVAL;
     json_free(body);

@@ -56,6 +56,14 @@ expect 'a gate closes' 202 '' /gate/close "$who"
 expect 'a closed gate does not pass' 403 Forbidden /gate/check "$who"
 of() { printf '{"name":"podinfo","namespace":"test","checksum":"%s"}' "$1"; }
 expect 'the state of a closed gate' 200 '{"open":false}' /gate/state "$who"
+once='"name":"podinfo","namespace":"test","onlyFor":"5d9f"' asks='"name":"podinfo","namespace":"test","checksum":"5d9f"'
+expect 'a promotion is approved' 202 '' /gate/open "{$once,\"onlyAt\":\"analysis\"}"
+expect 'and passes' 200 Approved /gate/check "{$asks,\"phase\":\"Progressing\"}"
+expect 'but not the start of the next release' 403 Forbidden /gate/check "{$asks,\"phase\":\"Succeeded\"}"
+expect 'the next start is approved' 202 '' /gate/open "{$once,\"onlyAt\":\"start\"}"
+expect 'the state tells the part' 200 '{"open":true,"onlyFor":"5d9f","onlyAt":"start"}' /gate/state "$who"
+expect 'the release under way is not promoted by that' 403 Forbidden /gate/check "{$asks,\"phase\":\"Progressing\"}"
+expect 'and the next one starts' 200 Approved /gate/check "{$asks,\"phase\":\"Waiting\"}"
 expect 'a gate opens for one release' 202 '' /gate/open '{"name":"podinfo","namespace":"test","onlyFor":"5d9f"}'
 expect 'it passes that release' 200 Approved /gate/check "$(of 5d9f)"
 expect 'and not the next one' 403 Forbidden /gate/check "$(of 77aa)"
