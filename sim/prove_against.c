@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "sim/prove_claims.h"
-#include "sim/prove_twins.h"
+#include "sim/prove_same_answers.h"
 #include "sim/verdict.h"
 
 #define PROMOTED (WEIGHT_TOTAL + 1) /* more than any weight, because there is no way back */

@@ -1,5 +1,5 @@
 /* The flight recorder: what the operator records in the simulated cluster is decided the same
- * flown_again. */
+ * recorded_replay. */
 #include <check.h>
 #include <errno.h>
 #include <sqlite3.h>
@@ -14,7 +14,7 @@
 #include "adapters/flight/seal.h"
 #include "adapters/workload/workload.h"
 #include "engine/hash.h"
-#include "tests/support/flown.h"
+#include "tests/support/recorded_release.h"
 #include "tests/support/suite.h"
 
 /* Gaps that the compiler leaves in struct rollout: a new field that is not recorded shows here. */
@@ -26,9 +26,9 @@ START_TEST(every_tick_is_decided_the_same_again)
 
     fly(f->provider, f->strategy, f->metric);
     expect_all_the_same();
-    ck_assert_uint_ge(flown_again.ticks, 8);
-    ck_assert_uint_eq(flown_again.cut_short, 0);
-    ck_assert_msg(strstr(strbuf_str(&flown_again.events), f->last_words) != NULL,
+    ck_assert_uint_ge(recorded_replay.ticks, 8);
+    ck_assert_uint_eq(recorded_replay.cut_short, 0);
+    ck_assert_msg(strstr(strbuf_str(&recorded_replay.events), f->last_words) != NULL,
                   "%s never says so", f->name);
     ck_assert_int_eq(sql_int("SELECT count(*) FROM specs"), 1);
     ck_assert_int_ge(sql_int("SELECT count(*) FROM events WHERE event IN ('DONE', 'FAILED')"), 1);
@@ -43,7 +43,7 @@ START_TEST(a_dry_run_records_the_same_way)
     opworld_run_for(&w, 60000);
     stop_recording();
     expect_all_the_same();
-    ck_assert_uint_ge(flown_again.ticks, 3);
+    ck_assert_uint_ge(recorded_replay.ticks, 3);
 }
 END_TEST
 
@@ -124,7 +124,8 @@ START_TEST(judged_answers_are_recorded_whole)
     stop_recording();
     expect_all_the_same();
     ck_assert_int_gt(sql_int(kept[_i]), 0);
-    ck_assert_ptr_nonnull(strstr(strbuf_str(&flown_again.events), _i == 0 ? "M_JUDGED" : "M_WAIT"));
+    ck_assert_ptr_nonnull(
+        strstr(strbuf_str(&recorded_replay.events), _i == 0 ? "M_JUDGED" : "M_WAIT"));
 }
 END_TEST
 
@@ -157,9 +158,9 @@ START_TEST(a_tick_that_was_cut_short_is_the_same_as_far_as_it_goes)
     opworld_run_for(&w, 60000);
     stop_recording();
     expect_all_the_same();
-    ck_assert_uint_eq(flown_again.cut_short, 1);
+    ck_assert_uint_eq(recorded_replay.cut_short, 1);
     ck_assert_int_eq(sql_int("SELECT count(*) FROM ticks WHERE after IS NULL"), 1);
-    ck_assert_int_eq(sql_int("SELECT count(*) FROM ticks"), (int64_t)flown_again.ticks);
+    ck_assert_int_eq(sql_int("SELECT count(*) FROM ticks"), (int64_t)recorded_replay.ticks);
 }
 END_TEST
 
@@ -171,10 +172,10 @@ START_TEST(another_answer_is_another_decision)
     sql("UPDATE steps SET answer = replace(answer, '\"value\":100', '\"value\":50') WHERE tick = "
         "(SELECT min(tick) FROM steps WHERE answer LIKE '%\"value\":100%')");
     ck_assert_int_eq(decide_again(error, sizeof(error)), 0);
-    ck_assert_uint_eq(flown_again.different, 1);
-    ck_assert_msg(strstr(flown_again.difference, "< 99") != NULL ||
-                      strstr(flown_again.difference, "M_RATE_LOW") != NULL,
-                  "%s", flown_again.difference);
+    ck_assert_uint_eq(recorded_replay.different, 1);
+    ck_assert_msg(strstr(recorded_replay.difference, "< 99") != NULL ||
+                      strstr(recorded_replay.difference, "M_RATE_LOW") != NULL,
+                  "%s", recorded_replay.difference);
 }
 END_TEST
 
@@ -187,8 +188,8 @@ START_TEST(a_missing_tick_is_a_gap)
     sql("DELETE FROM ticks WHERE tick = (SELECT tick FROM events WHERE event LIKE 'ADV_W' OR event "
         "LIKE 'M_RATE_LOW' ORDER BY tick DESC LIMIT 1)");
     ck_assert_int_eq(decide_again(error, sizeof(error)), 0);
-    ck_assert_uint_eq(flown_again.gaps, 1);
-    ck_assert_uint_eq(flown_again.different, 0);
+    ck_assert_uint_eq(recorded_replay.gaps, 1);
+    ck_assert_uint_eq(recorded_replay.different, 0);
 }
 END_TEST
 
@@ -373,7 +374,7 @@ START_TEST(a_full_disk_stops_the_record_and_not_the_operator)
     ck_assert_ptr_nonnull(strstr(strbuf_str(&w.log), "flight recorder: "));
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
     expect_all_the_same();
-    ck_assert_uint_gt(flown_again.ticks, 0);
+    ck_assert_uint_gt(recorded_replay.ticks, 0);
 }
 END_TEST
 
@@ -711,7 +712,7 @@ START_TEST(write_the_record)
 END_TEST
 
 static const struct test tests[] = {
-    GROUP("flights", .setup = flown_setup, .teardown = flown_teardown),
+    GROUP("flights", .setup = recorded_setup, .teardown = recorded_teardown),
     TEST_TIMES(every_tick_is_decided_the_same_again, 4),
     TEST(a_dry_run_records_the_same_way),
     TEST(an_edited_spec_is_kept_beside_the_first),
@@ -738,7 +739,7 @@ static const struct test tests[] = {
 };
 
 static const struct test writing[] = {
-    GROUP("flights", .setup = flown_setup, .teardown = flown_teardown),
+    GROUP("flights", .setup = recorded_setup, .teardown = recorded_teardown),
     TEST(write_the_record),
 };
 

@@ -13,7 +13,7 @@
 #include "adapters/flight/upgrade.h"
 #include "adapters/flight/why.h"
 #include "adapters/manifest/canary.h"
-#include "tests/support/flown.h"
+#include "tests/support/recorded_release.h"
 #include "tests/support/suite.h"
 
 /* ---- as it would have been ---- */
@@ -465,7 +465,7 @@ START_TEST(a_canary_without_names_judges_as_before)
 END_TEST
 
 static const struct test tests[] = {
-    GROUP("flights", .setup = flown_setup, .teardown = flown_teardown),
+    GROUP("flights", .setup = recorded_setup, .teardown = recorded_teardown),
     TEST_TIMES(with_nothing_changed_both_stories_are_one, 4),
     TEST(a_lower_threshold_rolls_back_earlier),
     TEST(where_nobody_had_asked_the_story_ends),

@@ -8,7 +8,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/pause_all.h"
 #include "adapters/ui/outlook.h"
-#include "tests/support/flown.h"
+#include "tests/support/recorded_release.h"
 #include "tests/support/suite.h"
 
 #define INTERVAL_MS 10000
@@ -160,7 +160,7 @@ static void add_member(const char *name, const char *annotations)
 
 static void install_members(const char *annotations)
 {
-    flown_setup();
+    recorded_setup();
     for (int i = 0; i < COUNT(names); i++)
         add_member(names[i], annotations);
     opworld_run_for(&w, 80000);
@@ -196,7 +196,7 @@ static void kill_at_each_write(const char *annotations, void (*play)(void))
         install_members(annotations);
         life.kill_at_write = ++write;
         play();
-        flown_teardown();
+        recorded_teardown();
     } while (life.writes >= write);
     ck_assert_int_gt(write, 30);
 }
@@ -281,7 +281,7 @@ START_TEST(after_a_restart_a_fix_brings_the_others_along)
     opworld_set_image(&w, "pay", "app:3");
     opworld_run_for(&w, 220000);
     assert_all("Succeeded", 3);
-    flown_teardown();
+    recorded_teardown();
 }
 END_TEST
 
@@ -301,7 +301,7 @@ START_TEST(a_member_that_leaves_takes_nobody_back)
     w.later_ms = 65000;
     opworld_run_for(&w, 220000);
     ck_assert(is_in("web", "Succeeded") && is_in("cart", "Succeeded"));
-    flown_teardown();
+    recorded_teardown();
 }
 END_TEST
 
@@ -313,7 +313,7 @@ START_TEST(flaggers_profile_knows_no_groups)
     release_all();
     opworld_run_for(&w, 220000);
     ck_assert(is_in("web", "Succeeded") && is_in("pay", "Failed"));
-    flown_teardown();
+    recorded_teardown();
 }
 END_TEST
 
@@ -327,7 +327,7 @@ START_TEST(the_record_of_a_group_replays_and_says_why)
     expect_all_the_same();
     ck_assert(opworld_events_hold(&w, "pay.test of group checkout failed"));
     ck_assert(opworld_events_hold(&w, "request-success-rate was"));
-    flown_teardown();
+    recorded_teardown();
 }
 END_TEST
 
@@ -339,7 +339,7 @@ START_TEST(the_record_of_a_late_member_replays)
     play_late_member();
     stop_recording();
     expect_all_the_same();
-    flown_teardown();
+    recorded_teardown();
 }
 END_TEST
 
@@ -358,7 +358,7 @@ START_TEST(the_page_shows_who_waits_for_a_turn)
     ck_assert_int_eq(o.holder.kind, HOLDER_TURN);
     ck_assert_int_eq(outlook_promotion_ms(&o), 0);
     outlook_release(&o);
-    flown_teardown();
+    recorded_teardown();
 }
 END_TEST
 
@@ -413,7 +413,7 @@ START_TEST(pause_all_holds_everything_and_resume_all_keeps_an_earlier_pause)
     command_all_and_run("resume");
     ck_assert_int_eq(results[PAUSE_KEPT], 1);
     ck_assert(is_in("web", "Succeeded") && is_in("cart", "Succeeded") && weight_of("pay") == 20);
-    flown_teardown();
+    recorded_teardown();
 }
 END_TEST
 
@@ -426,7 +426,7 @@ START_TEST(pause_all_does_not_replace_an_abort)
     command_all_and_run("pause");
     assert_all("Failed", 0);
     ck_assert_int_eq(results[PAUSE_SENT], 3);
-    flown_teardown();
+    recorded_teardown();
 }
 END_TEST
 

@@ -5,7 +5,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/flight/scenario_of.h"
-#include "tests/support/flown.h"
+#include "tests/support/recorded_release.h"
 #include "tests/support/suite.h"
 
 static const char *primary_image(void)
@@ -125,7 +125,7 @@ START_TEST(the_wait_for_a_window_is_read_as_one_tick)
 END_TEST
 
 static const struct test tests[] = {
-    GROUP("operator", .setup = flown_setup, .teardown = flown_teardown),
+    GROUP("operator", .setup = recorded_setup, .teardown = recorded_teardown),
     TEST_EACH(the_old_version_serves_in_the_end_wherever_the_operator_is_killed, releases),
     TEST_EACH(the_record_is_decided_again_the_same, releases),
     TEST(the_wait_for_a_window_is_read_as_one_tick),

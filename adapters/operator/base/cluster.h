@@ -46,14 +46,14 @@ struct feed {
  * Hashes of Services and routes that somebody else has changed. Regular ticks find any that do not
  * fit.
  */
-struct touched {
+struct foreign_changes {
     uint32_t objects[1024];
     size_t count;
     int64_t since_ms;
 };
 
 struct cluster {
-    struct touched touched;
+    struct foreign_changes foreign;
     struct feed *feeds;
     struct feed *canaries, *templates, *providers;
     uint32_t *changes;         /* one counter for each of CHANGE_PLACES */
@@ -94,16 +94,16 @@ void cluster_changed(struct feed *f, const struct kube_entry *entry);
 /* Free cached data that was not used since the last call, or with `all` everything. */
 void cluster_rest(struct controller *o, bool all);
 
-/* ---- Services and routes that somebody else has changed: touched.c ---- */
+/* ---- Services and routes that somebody else has changed: foreign_changes.c ---- */
 
 /* Note that a Canary has read the object, that the watch shows a change, or that we made it. */
-void touched_read(struct job *j, const struct feed *f, const char *ns, const char *name);
-void touched_add(const struct feed *f, const char *ns, const char *name);
-void touched_by_us(const struct feed *f, const char *ns, const char *name);
+void foreign_note_read(struct job *j, const struct feed *f, const char *ns, const char *name);
+void foreign_change_add(const struct feed *f, const char *ns, const char *name);
+void foreign_change_was_ours(const struct feed *f, const char *ns, const char *name);
 /* Has this Canary read an object whose change is not handled yet? */
-bool touched_concerns(const struct job *j);
+bool foreign_changes_concern(const struct job *j);
 /* Call `found` for each Canary that has read a changed object, and forget the changes. */
-void touched_take(struct controller *o, void (*found)(struct job *j));
+void foreign_changes_take(struct controller *o, void (*found)(struct job *j));
 
 /* ---- api_health.c: see also operator_is_blind ---- */
 

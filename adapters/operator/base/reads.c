@@ -207,7 +207,7 @@ static int get(struct tick *t, const struct resource *r, const char *ns, const c
     *ret_object = NULL;
     if (f == NULL)
         return -ENOMEM;
-    touched_read(t->job, f, where, name);
+    foreign_note_read(t->job, f, where, name);
     /* a complete list proves that the kind exists */
     none = f->outgrown && !kube_cache_has_synced(f->cache);
     if (!none && (t->reads.past_caches || config || !feed_is_usable(f))) {
@@ -278,7 +278,7 @@ void cluster_answered(struct tick *t, struct feed *f, const char *ns, const char
     now = kube_cache_get(f->cache, where, name);
     if (now && strcmp(now->resource_version,
                       json_text(json_get(object, "metadata"), "resourceVersion")) == 0)
-        touched_by_us(f, where, name);
+        foreign_change_was_ours(f, where, name);
 }
 
 /* ---- what is kept for the next tick ---- */

@@ -53,7 +53,7 @@ static void on_feed_change(void *ctx, enum watch_event type, const struct kube_e
 
     (void)type;
     cluster_changed(f, entry);
-    touched_add(f, entry->ns, entry->name);
+    foreign_change_add(f, entry->ns, entry->name);
     /* An answer to our own read or write does not prove that lists work again. */
     feed_told(f, f->failing && !kube_cache_has_synced(f->cache));
 }

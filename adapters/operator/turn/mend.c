@@ -22,10 +22,10 @@ static void mend_soon(struct job *j)
 
 int64_t mend_look(struct controller *o, int64_t now)
 {
-    const struct touched *t = &o->cluster.touched;
+    const struct foreign_changes *t = &o->cluster.foreign;
 
     if (t->count > 0 && t->since_ms + GATHER_MS <= now)
-        touched_take(o, mend_soon);
+        foreign_changes_take(o, mend_soon);
     return t->count > 0 ? t->since_ms + GATHER_MS : INT64_MAX;
 }
 
@@ -35,7 +35,7 @@ int64_t mend_look(struct controller *o, int64_t now)
  */
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
 {
-    return j->turn->mend.due_ms <= now || (before_tick && touched_concerns(j));
+    return j->turn->mend.due_ms <= now || (before_tick && foreign_changes_concern(j));
 }
 
 /*

@@ -1,6 +1,6 @@
-/* sim/prove_twins.h — the same answers for two policies, where they ask the same thing. */
-#ifndef COALMINE_SIM_PROVE_TWINS_H
-#define COALMINE_SIM_PROVE_TWINS_H
+/* sim/prove_same_answers.h — the same answers for two policies, where they ask the same thing. */
+#ifndef COALMINE_SIM_PROVE_SAME_ANSWERS_H
+#define COALMINE_SIM_PROVE_SAME_ANSWERS_H
 
 #include "sim/prove_move.h"
 

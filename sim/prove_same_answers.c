@@ -1,4 +1,4 @@
-#include "sim/prove_twins.h"
+#include "sim/prove_same_answers.h"
 
 #include <string.h>
 

@@ -1,9 +1,9 @@
 /*
- * tests/support/flown.h — releases in the simulated cluster with the flight recorder on: made,
- * looked into and decided again.
+ * tests/support/recorded_release.h — releases in the simulated cluster with the flight recorder on:
+ * made, looked into and decided again.
  */
-#ifndef COALMINE_TESTS_FLOWN_H
-#define COALMINE_TESTS_FLOWN_H
+#ifndef COALMINE_TESTS_RECORDED_RELEASE_H
+#define COALMINE_TESTS_RECORDED_RELEASE_H
 
 #include "adapters/flight/flight.h"
 #include "adapters/flight/replay.h"
@@ -13,8 +13,8 @@ extern struct opworld w;
 extern char path[96]; /* the record's file, in a folder of its own */
 extern struct flight *flight;
 
-void flown_setup(void);
-void flown_teardown(void);
+void recorded_setup(void);
+void recorded_teardown(void);
 void start_recording(struct flight_options options);
 void stop_recording(void);
 
@@ -40,7 +40,7 @@ extern struct decided_again {
     size_t ticks, different, cut_short, gaps;
     char difference[4000];
     struct strbuf events;
-} flown_again;
+} recorded_replay;
 int decide_again(char *error, size_t size);
 void expect_all_the_same(void);
 

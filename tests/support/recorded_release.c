@@ -1,4 +1,4 @@
-#include "tests/support/flown.h"
+#include "tests/support/recorded_release.h"
 
 #include <check.h>
 #include <sqlite3.h>
@@ -25,7 +25,7 @@ static void remove_files(void)
     rmdir(dir);
 }
 
-void flown_setup(void)
+void recorded_setup(void)
 {
     opworld_init(&w, 11);
     snprintf(dir, sizeof(dir), "/tmp/coalmine-flight-XXXXXX");
@@ -34,7 +34,7 @@ void flown_setup(void)
     flight = NULL;
 }
 
-void flown_teardown(void)
+void recorded_teardown(void)
 {
     flight_close(flight);
     opworld_release(&w);
@@ -136,18 +136,18 @@ int64_t sql_int(const char *text)
 
 /* ---- decided again ---- */
 
-struct decided_again flown_again;
+struct decided_again recorded_replay;
 
 static bool on_tick(void *ctx, const struct replay_tick *t)
 {
     (void)ctx;
-    flown_again.ticks++;
-    flown_again.cut_short += t->cut_short;
-    flown_again.gaps += t->gap;
+    recorded_replay.ticks++;
+    recorded_replay.cut_short += t->cut_short;
+    recorded_replay.gaps += t->gap;
     for (size_t i = 0; i < t->note_count; i++)
-        strbuf_adds(&flown_again.events, t->notes[i]);
-    if (t->difference && flown_again.different++ == 0)
-        snprintf(flown_again.difference, sizeof(flown_again.difference), "%s: %s / %s",
+        strbuf_adds(&recorded_replay.events, t->notes[i]);
+    if (t->difference && recorded_replay.different++ == 0)
+        snprintf(recorded_replay.difference, sizeof(recorded_replay.difference), "%s: %s / %s",
                  t->difference, t->recorded, t->decided);
     return true;
 }
@@ -158,8 +158,8 @@ int decide_again(char *error, size_t size)
     struct sqlite3 *db;
     int rc;
 
-    strbuf_release(&flown_again.events);
-    memset(&flown_again, 0, sizeof(flown_again));
+    strbuf_release(&recorded_replay.events);
+    memset(&recorded_replay, 0, sizeof(recorded_replay));
     error[0] = '\0';
     ck_assert_msg(flight_open_read(path, &db, error, size) == 0, "%s", error);
     rc = replay_verify(db, &all, on_tick, NULL, error, size);
@@ -172,9 +172,9 @@ void expect_all_the_same(void)
     char error[600];
 
     ck_assert_msg(decide_again(error, sizeof(error)) == 0, "%s", error);
-    ck_assert_msg(flown_again.different == 0, "%zu differ, first %s", flown_again.different,
-                  flown_again.difference);
-    ck_assert_msg(flown_again.gaps == 0, "%zu gaps", flown_again.gaps);
+    ck_assert_msg(recorded_replay.different == 0, "%zu differ, first %s", recorded_replay.different,
+                  recorded_replay.difference);
+    ck_assert_msg(recorded_replay.gaps == 0, "%zu gaps", recorded_replay.gaps);
 }
 
 const struct flown flights[FLIGHTS] = {

@@ -29,7 +29,7 @@ static size_t index_of(const uint32_t *hashes, size_t count, uint32_t hash)
     return i;
 }
 
-void touched_read(struct job *j, const struct feed *f, const char *ns, const char *name)
+void foreign_note_read(struct job *j, const struct feed *f, const char *ns, const char *name)
 {
     uint32_t hash = hash_of(f, ns, name), *read = j->reads.routing;
 
@@ -39,10 +39,10 @@ void touched_read(struct job *j, const struct feed *f, const char *ns, const cha
     read[0] = hash;
 }
 
-void touched_add(const struct feed *f, const char *ns, const char *name)
+void foreign_change_add(const struct feed *f, const char *ns, const char *name)
 {
     struct controller *o = f->op;
-    struct touched *t = &o->cluster.touched;
+    struct foreign_changes *t = &o->cluster.foreign;
     uint32_t hash = hash_of(f, ns, name);
 
     if (hash == 0 || !deviates(&o->o, USERS_FOLLOW_PODS) || !kube_cache_has_synced(f->cache) ||
@@ -55,18 +55,18 @@ void touched_add(const struct feed *f, const char *ns, const char *name)
     cond_notify(o->o.tasks, &o->wake);
 }
 
-void touched_by_us(const struct feed *f, const char *ns, const char *name)
+void foreign_change_was_ours(const struct feed *f, const char *ns, const char *name)
 {
-    struct touched *t = &f->op->cluster.touched;
+    struct foreign_changes *t = &f->op->cluster.foreign;
     size_t i = index_of(t->objects, t->count, hash_of(f, ns, name));
 
     if (i < t->count)
         t->objects[i] = t->objects[--t->count];
 }
 
-bool touched_concerns(const struct job *j)
+bool foreign_changes_concern(const struct job *j)
 {
-    const struct touched *t = &j->op->cluster.touched;
+    const struct foreign_changes *t = &j->op->cluster.foreign;
 
     for (size_t i = 0; i < HASHES_IN(j->reads.routing) && j->reads.routing[i] != 0; i++) {
         if (index_of(t->objects, t->count, j->reads.routing[i]) < t->count)
@@ -82,7 +82,7 @@ static int by_value(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-static bool has_read_one(const struct job *j, const struct touched *t)
+static bool has_read_one(const struct job *j, const struct foreign_changes *t)
 {
     for (size_t i = 0; i < HASHES_IN(j->reads.routing) && j->reads.routing[i] != 0; i++) {
         if (bsearch(&j->reads.routing[i], t->objects, t->count, sizeof(uint32_t), by_value))
@@ -91,9 +91,9 @@ static bool has_read_one(const struct job *j, const struct touched *t)
     return false;
 }
 
-void touched_take(struct controller *o, void (*found)(struct job *j))
+void foreign_changes_take(struct controller *o, void (*found)(struct job *j))
 {
-    struct touched *t = &o->cluster.touched;
+    struct foreign_changes *t = &o->cluster.foreign;
 
     qsort(t->objects, t->count, sizeof(uint32_t), by_value);
     for (size_t i = 0; i < o->jobs.count; i++) {
