@@ -177,6 +177,8 @@ static void judge_weights(struct judge *j, const struct shares *was, const struc
         return;
     if (down && j->plan->promotion_step > 0 && (now->weight <= j->plan->max || is_promoted(j)))
         return; /* traffic goes back to the primary in steps, perhaps from 100 % on the canary */
+    if (down && j->plan->promotion_step > 0 && was->weight - now->weight == j->plan->promotion_step)
+        return; /* the same, while the next version is pushed */
     if (now->weight > j->plan->max || !shares_in_table(j->plan, now->weight))
         judge_fail(j, "weights stay in the step table", "canary weight %d -> %d, maxWeight %d",
                    was->weight, now->weight, (int)j->plan->max);
