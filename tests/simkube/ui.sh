@@ -192,6 +192,7 @@ until_true test -s "$dir/bobs"
 of_bob() { curl -s -H "Coalmine-Key: $(sed 's|.*#key=||' "$dir/bobs")" "$(sed 's|/#key=.*||' "$dir/bobs")/api/v1/rollouts"; }
 hinted() { of_bob | grep -q 'cannot list.*; --namespace shows those of one namespace'; }
 until_true hinted && ok 'who may not list all is told how to see some' || fail "$(of_bob)"
+: >"$dir/bobs"
 "$coalmine" ui --kubeconfig "$dir/bob" --namespace shop --port 0 >"$dir/bobs" 2>"$dir/err" &
 pids+=("$!")
 until_true grep -q key "$dir/bobs"
@@ -201,6 +202,7 @@ until_true deaf && ok 'who may not list Events is told that something is missing
 kill "$page" "$operator"
 wait "$page" && wait "$operator" && ok 'both end in order' || fail 'SIGTERM'
 
+: >"$dir/log" # or the wait below may find the line of the operator before
 "$coalmine" operator --kubeconfig "$dir/kubeconfig" --mesh-provider kubernetes --port 0 --ui-address 127.0.0.1:0 --ui-user-header X-User 2>"$dir/log" &
 pids+=("$!")
 until_true grep -q '^the page for people is on port' "$dir/log" || fail "$(cat "$dir/log")"

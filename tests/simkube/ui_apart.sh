@@ -13,7 +13,8 @@ comes() { # comes WHAT COMMAND...: for as long as the cluster lives, whatever wa
     tail -f /dev/null --pid "${pids[0]}" &
     until_true "${@:2}"
     is "$1" 0 $?
-    kill $!
+    kill -KILL $! # before its exec, a gentler signal would make it run our trap
+    wait $! 2>/dev/null
 }
 . tests/support/until.sh
 
