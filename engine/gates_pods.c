@@ -292,8 +292,10 @@ flow_t gate_carry_routes_enter(struct walk *w)
 
 flow_t gate_carry_routes_answered(struct walk *w, const struct answer *a)
 {
-    if (a->outcome != OUTCOME_OK)
+    if (a->outcome != OUTCOME_OK) {
+        w->r->next_canary = 0; /* the write may land, and must not count as a step of the release */
         return raw(w, a);
+    }
     gauge_weights(w, 0, WEIGHT_TOTAL);
     return NEXT;
 }
