@@ -355,10 +355,8 @@ static void come_back(struct job *j)
  * Has the person been answered? The command stays in its annotation until its Events are sent, or
  * for a minute if the server puts them off.
  */
-static bool is_answered(struct tick *t, struct wish *w)
+static bool is_answered(struct tick *t, const struct wish *w)
 {
-    if (t->tell->said > 0)
-        w->said = t->tell->said;
     tell_settle(t);
     return !deviates(t->spec, TELL_FIRST) || tell_is_sent(t->job, w->said) ||
            (tell_is_put_off(t->op) && op_now_ms(t->op) - w->seen_ms >= OVERDUE_MS);
@@ -369,6 +367,8 @@ static bool is_answered(struct tick *t, struct wish *w)
  */
 static bool is_settled(struct tick *t, struct wish *w)
 {
+    if (t->tell->said > 0) /* a later tick may have to wait for these Events */
+        w->said = t->tell->said;
     note_answered(t, w);
     return w->next || (steered_keep(t) == 0 && is_answered(t, w) && remove_first(t) == 0) ||
            w->next;
