@@ -349,6 +349,14 @@ static void come_back(struct job *j)
     }
 }
 
+void command_note_events(struct tick *t)
+{
+    struct wish *w = t->job->wishes;
+
+    if (w && w->state != WISH_WAITS && t->tell->said > 0)
+        w->said = t->tell->said;
+}
+
 #define OVERDUE_MS 60000
 
 /*
@@ -367,8 +375,7 @@ static bool is_answered(struct tick *t, const struct wish *w)
  */
 static bool is_settled(struct tick *t, struct wish *w)
 {
-    if (t->tell->said > 0) /* a later tick may have to wait for these Events */
-        w->said = t->tell->said;
+    command_note_events(t);
     note_answered(t, w);
     return w->next || (steered_keep(t) == 0 && is_answered(t, w) && remove_first(t) == 0) ||
            w->next;

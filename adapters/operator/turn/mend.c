@@ -114,6 +114,7 @@ void mend_tick(struct tick *t)
     if (tick_is_orphan(t))
         return;
     tell_rest(t);
+    command_note_events(t); /* the engine may have refused one */
     if (t->ask->had_writes && t->ask->backs_off)
         m->due_ms = m->pause_until_ms;
     else if (t->ask->had_writes)

@@ -210,6 +210,8 @@ bool command_stands(const struct job *j);
 /* Give the next command to the engine; after the tick, see whether it is done. */
 void command_take(struct tick *t);
 void command_close(struct tick *t);
+/* The Events of this tick may answer the command, so a later tick has to wait for them. */
+void command_note_events(struct tick *t);
 /* Try the commands again later, because no tick could run. */
 void command_put_off(struct job *j);
 /* Refuse every command with this reason, because no tick will ever obey. */
