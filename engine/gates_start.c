@@ -19,8 +19,7 @@ flow_t gate_rolling_back_enter(struct walk *w)
         return G_ROLLBACK; /* an earlier tick began it and was cut short */
     if (w->r->command != COMMAND_PROMOTE || !has(w, F_ANALYSING))
         return NEXT;
-    /* A promote that is still here at a regular tick has had to wait, so the switch counts again.
-     */
+    /* A promote that has had to wait for a regular tick asks the rollback hooks first. */
     return (w->r->duties & DUTY_SWITCH) ? NEXT : G_PROMOTE_NOW;
 }
 
@@ -258,9 +257,7 @@ flow_t gate_restart_save_answered(struct walk *w, const struct answer *a)
 {
     if (a->outcome != OUTCOME_OK)
         return raw(w, a);
-    if (deviates(w->s, ONLY_FORWARD))
-        w->r->primary_is_new = false; /* that was true of the old revision */
-    w->r->primary_is_new = false;     /* that was true of the old revision */
+    w->r->primary_is_new = false; /* the primary's version was compared with the old revision */
     return w->r->primary_pods == PODS_NONE ? G_CARRY_READY : END;
 }
 
