@@ -22,11 +22,11 @@ static void mend_soon(struct job *j)
 
 int64_t mend_look(struct controller *o, int64_t now)
 {
-    const struct foreign_changes *t = &o->cluster.foreign;
+    const struct foreign_changes *changes = &o->cluster.foreign;
 
-    if (t->count > 0 && t->since_ms + GATHER_MS <= now)
+    if (changes->count > 0 && changes->since_ms + GATHER_MS <= now)
         foreign_changes_take(o, mend_soon);
-    return t->count > 0 ? t->since_ms + GATHER_MS : INT64_MAX;
+    return changes->count > 0 ? changes->since_ms + GATHER_MS : INT64_MAX;
 }
 
 /*
