@@ -72,7 +72,10 @@ function take(event: string, data: unknown) {
   changed();
 }
 
+let stream: AbortController | undefined;
+// A stream that was opened before would go on, and its next event would show the rollouts again.
 login.ended = (why) => {
+  stream?.abort();
   live.state = "out";
   live.problem = why;
   changed();
@@ -89,7 +92,7 @@ const shown = () =>
 export async function follow() {
   for (let tries = 0; ; tries++) {
     await shown();
-    const end = new AbortController();
+    const end = (stream = new AbortController());
     const hide = () => document.hidden && end.abort();
     document.addEventListener("visibilitychange", hide);
     let full = false;

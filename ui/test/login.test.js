@@ -99,19 +99,25 @@ test("who has the right acts under their own name, until they log out", async ()
   await page.keyboard.press("Enter");
   await page.getByText("Paused by ann@example.com: lunch").waitFor();
 
-  const other = await page.context().newPage();
+  // A rollout asks again by itself, at any moment. The list asks only when it is told to.
+  await page.getByRole("link", { name: "Now" }).click();
+  const [unseen, other] = [await page.context().newPage(), await page.context().newPage()];
+  await unseen.goto(home);
+  await unseen.getByRole("link", { name: "cart", exact: true }).waitFor();
   await other.goto(`${home}oauth2/sign_out`);
   await other.getByRole("button", { name: /Sign in/ }).waitFor();
-  await page.getByRole("link", { name: "Now" }).click();
+
+  const streamEnded = page.waitForEvent("requestfailed", (request) => request.url().endsWith("/events"));
   await page.getByRole("link", { name: "cart", exact: true }).click();
   await page.getByText("Your login has ended: load the page again.", { exact: true }).waitFor();
+  await streamEnded;
   // A tab that nobody sees holds no connection, and opens one when it is seen again.
   for (const hidden of [true, false])
-    await page.evaluate((value) => {
+    await unseen.evaluate((value) => {
       Object.defineProperty(document, "hidden", { value, configurable: true });
       document.dispatchEvent(new Event("visibilitychange"));
     }, hidden);
-  await page.getByRole("heading", { name: "You are not logged in" }).waitFor();
+  await unseen.getByRole("heading", { name: "You are not logged in" }).waitFor();
   await page.getByRole("button", { name: "Load the page again" }).click();
   await page.getByRole("button", { name: /Sign in/ }).waitFor();
 });
