@@ -126,19 +126,31 @@ static bool looks_different(const struct seen *a, const struct seen *b)
            a->users.share[SIDE_CANARY] != b->users.share[SIDE_CANARY];
 }
 
+static void tell_write(struct stage *s, const struct simkube_write *write)
+{
+    static const char *const verbs[] = {"created", "updated", "deleted"};
+    const cJSON *status = json_get(write->after, "status");
+
+    if (strcmp(write->resource, "canaries") == 0 && strcmp(write->subresource, "status") == 0)
+        stage_tell(s, "  %s updated canaries/%s status: %s, weight %d, iterations %d, failed %d",
+                   write->user, write->name, json_text(status, "phase"),
+                   (int)json_int(status, "canaryWeight", 0), (int)json_int(status, "iterations", 0),
+                   (int)json_int(status, "failedChecks", 0));
+    else if (strcmp(write->resource, "pods") != 0)
+        stage_tell(s, "  %s %s %s/%s %s", write->user, verbs[write->verb], write->resource,
+                   write->name, write->subresource);
+}
+
 static void on_write(void *ctx, const struct simkube_write *write)
 {
     static const char *const others[] = {"events", "leases", "replicasets"};
-    static const char *const verbs[] = {"created", "updated", "deleted"};
     struct stage *s = ctx;
 
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
         if (strcmp(write->resource, others[i]) == 0)
             return;
     }
-    if (strcmp(write->resource, "pods") != 0)
-        stage_tell(s, "  %s %s %s/%s %s", write->user, verbs[write->verb], write->resource,
-                   write->name, write->subresource);
+    tell_write(s, write);
     for (size_t i = 0; i < s->watched_count; i++) {
         struct watched *w = &s->watched[i];
         struct seen now = see(s, w->name);
