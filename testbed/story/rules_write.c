@@ -235,6 +235,8 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         w->pushed_ms = stage_now(s);
         w->rolled = w->rolled || !is_rest(w->seen.phase);
         w->abort_due_ms = LONG_AGO; /* the abort was for the version before */
+        if (strcmp(w->aborted, now->version[SIDE_PRIMARY]) == 0)
+            w->aborted[0] = '\0'; /* the primary runs that version, so new configs are a release */
     }
     if (now->users.ready[SIDE_CANARY] > w->seen.users.ready[SIDE_CANARY] && w->rolled)
         w->waiting_ms = 0; /* a Deployment counts its deadline from its last progress */

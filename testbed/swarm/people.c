@@ -560,6 +560,15 @@ static bool ended(const char *seen)
            strncmp(seen, "Initialized", 11) == 0 || strncmp(seen, "gone", 4) == 0;
 }
 
+/* The operator raises the minimum of the primary's autoscaler for longer than REST_MS. */
+static bool minimum_is_raised(const struct life *l)
+{
+    const cJSON *scaler = simkube_get(l->k, "autoscaling", "horizontalpodautoscalers", SWARM_NS,
+                                      SWARM_NAME "-primary");
+
+    return json_at(scaler, "metadata", "annotations", "coalmine.dev/raised-from", NULL) != NULL;
+}
+
 static void wait_for_rest(struct life *l)
 {
     char last[240] = "", seen[240] = "";
@@ -575,7 +584,7 @@ static void wait_for_rest(struct life *l)
             snprintf(last, sizeof(last), "%s", seen);
             since = simkube_now(l->k);
         }
-        if (ended(seen) && simkube_now(l->k) - since >= REST_MS)
+        if (ended(seen) && simkube_now(l->k) - since >= REST_MS && !minimum_is_raised(l))
             break;
         task_sleep(l->tasks, LOOK_MS);
     }
