@@ -62,18 +62,44 @@ void mend_without_ticks(struct tick *t)
     j->turn->mend.due_ms = op_now_ms(j->op);
 }
 
-/* Nothing is built from a spec that cannot be run until somebody else changes an object. So this
- * tick only corrects weights, and reads the Service to hear of its changes. */
-static void take_first_look(struct tick *t)
+/* The caller frees it. NULL = there is no such Service. */
+static cJSON *service_get(struct tick *t, const char *suffix)
 {
+    const char *name = arena_printf(t->arena, "%s%s", t->decoded->objects.apex, suffix);
     cJSON *service = NULL;
 
+    if (name)
+        (void)cluster_get(t, &RESOURCE_SERVICE, t->job->ns, name, &service, &t->text);
+    strbuf_clear(&t->text);
+    return service;
+}
+
+void mend_look_at_service(struct tick *t)
+{
+    struct mending *m = &t->job->turn->mend;
+    cJSON *apex, *primary;
+
+    if (!canary_is_installed(t->canary) || !deviates(&t->op->o, USERS_FOLLOW_PODS))
+        return;
+    apex = service_get(t, "");
+    primary = service_get(t, "-primary");
+    if (apex && primary && t->spec->target_kind != TARGET_SERVICE &&
+        !json_equal(json_at(apex, "spec", "selector", NULL),
+                    json_at(primary, "spec", "selector", NULL)))
+        m->due_ms = op_now_ms(t->op);
+    json_free(apex);
+    json_free(primary);
+}
+
+/*
+ * Nothing is built from a spec that cannot be run until somebody else changes an object. So this
+ * tick only corrects weights.
+ */
+static void take_first_look(struct tick *t)
+{
     t->job->turn->mend.first_look = false;
     t->kind = TICK_UNCHECKED;
-    (void)cluster_get(t, &RESOURCE_SERVICE, t->job->ns, t->decoded->objects.apex, &service,
-                      &t->text);
-    strbuf_clear(&t->text);
-    json_free(service);
+    mend_look_at_service(t);
 }
 
 void mend_run(struct job *j)
