@@ -67,6 +67,7 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
     X(KEEP_WORD,                     IN_DECISIONS, "keep-word",                     "Q80", "a command counts once, for the release that it meant; a pause, an abort and a closed gate last") \
     X(EDITS_RELEASE_NOTHING,         IN_DECISIONS, "edits-release-nothing",         "Q81", "other options and edits of the Canary neither start nor promote a release") \
     X(ONLY_FORWARD,                  IN_DECISIONS, "only-forward",                  "Q82", "once the primary has the new version, a release only goes forward") \
+    X(OWN_DEADLINE,                  IN_DECISIONS, "own-deadline",                  "Q83", "a version that replaces broken pods has the whole progress deadline") \
     /* Services and the routes of meshes, gateways and ingresses */ \
     X(KEEP_WEIGHTS,              IN_ROUTES, "reset-weights",          "Editing `spec.service` during a rollout resets the weights.", \
           "the routes are updated with the weights they have") \

@@ -179,6 +179,18 @@ static bool deployment_is_ready(const struct pods *p, int32_t threshold)
            p->available >= (int64_t)p->updated * threshold / 100;
 }
 
+/* A version's deadline counts from its start on this side, even if the version before was broken. */
+static bool version_has_time(const struct world *w, bool primary)
+{
+    const struct status *st = &w->stored;
+    ms_t began = primary ? st->condition_update_ms : st->transition_ms;
+    bool starts = primary ? st->phase == PHASE_PROMOTING
+                          : st->phase == PHASE_PROGRESSING && st->failed_checks == 0;
+
+    return deviates(w->spec, OWN_DEADLINE) && starts &&
+           began + (ms_t)w->spec->progress_deadline_s * MS_PER_S >= w->now_ms;
+}
+
 /* Say why a Deployment is not ready; returns the outcome. */
 static enum outcome deployment_lack(struct text *t, const struct world *w, const struct pods *p,
                                     int32_t threshold, bool primary)
@@ -186,7 +198,7 @@ static enum outcome deployment_lack(struct text *t, const struct world *w, const
     ms_t deadline = (ms_t)w->spec->progress_deadline_s * MS_PER_S;
     bool late = p->unavailable_ms != MS_NEVER && p->unavailable_ms + deadline < w->now_ms;
 
-    if (p->growing && deviates(w->spec, GROWING_IS_HEALTHY))
+    if ((p->growing && deviates(w->spec, GROWING_IS_HEALTHY)) || version_has_time(w, primary))
         late = false;
     if (p->stalled) {
         text_adds(t, "deployment \"");

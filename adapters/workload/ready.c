@@ -54,6 +54,26 @@ static bool is_growing(struct workload *p, bool canary, int64_t available)
     return served > 0 && available >= served;
 }
 
+/*
+ * Is the deadline of this side's version still running? The Deployment may have been unavailable
+ * for much longer, with the version before. sim/world_pods.c has the same rule.
+ */
+static bool version_has_time(const struct workload *p, bool canary)
+{
+    const cJSON *status = json_get(p->q->object, "status");
+    const char *began = canary ? json_text(status, "lastTransitionTime")
+                               : json_text(condition_of_type(p->q->object, "Promoted"),
+                                           "lastUpdateTime");
+    enum phase starts = canary ? PHASE_PROGRESSING : PHASE_PROMOTING;
+    int64_t since;
+
+    return deviates(p->told, OWN_DEADLINE) &&
+           strcmp(json_text(status, "phase"), phase_name(starts)) == 0 &&
+           (!canary || json_int(status, "failedChecks", 0) == 0) &&
+           kube_time_parse(began, &since) &&
+           since + (int64_t)p->told->progress_deadline_s * 1000 >= p->q->now_ms;
+}
+
 /* A rollout that made no progress for the Canary's own deadline. */
 static bool deployment_is_stuck(const struct workload *p, const cJSON *object)
 {
@@ -108,6 +128,7 @@ static void deployment_look(struct workload *p, const cJSON *object, bool canary
     else
         f->state = WORKLOAD_READY;
     if (f->state == WORKLOAD_NOT_YET && deployment_is_stuck(p, object) &&
+        !version_has_time(p, canary) &&
         !(strcmp(json_text(condition_of_type(object, "Progressing"), "reason"),
                  "NewReplicaSetAvailable") == 0 &&
           is_growing(p, canary, available)))
@@ -154,6 +175,15 @@ static void daemonset_look(struct workload *p, const cJSON *object, bool canary,
     }
 }
 
+/* Has this Deployment had a version before its present one? */
+static bool was_updated(const cJSON *object)
+{
+    const char *revision = json_text(json_at(object, "metadata", "annotations", NULL),
+                                     "deployment.kubernetes.io/revision");
+
+    return *revision != '\0' && strcmp(revision, "1") != 0;
+}
+
 /*
  * Does anybody get an answer from these pods? A primary that has just been made has none yet, and
  * others serve its users meanwhile, so the answer for that one is "unknown".
@@ -171,7 +201,7 @@ static enum ready_pods ready_pods_of(const struct workload *p, const cJSON *obje
 
     if (available > 0)
         return PODS_SOME;
-    return canary || was_complete || is_routed ? PODS_NONE : PODS_UNKNOWN;
+    return canary || was_complete || is_routed || was_updated(object) ? PODS_NONE : PODS_UNKNOWN;
 }
 
 static enum pods_lack canary_lack_of(const struct workload *p, const cJSON *object, int64_t available)

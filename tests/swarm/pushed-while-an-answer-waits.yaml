@@ -1,7 +1,7 @@
 # The promotion fails, so all users are on the canary. The Events that answer the command are put off.
 life: v1
 title: a command that waits for its Events does not keep a push unjudged
-canary: {progressDeadlineSeconds: 60, analysis: {threshold: 4}}
+canary: {progressDeadlineSeconds: 30, analysis: {threshold: 4}}
 timeline:
   - {at: 35s, deploy: v2}
   - {at: 45s, fail: create Event, status: 429, retryAfter: 60s, for: 20m}
