@@ -24,15 +24,16 @@ void take_confirmation(struct walk *w)
 }
 
 /*
- * If the aborted release changed only configs, the target is the promoted one, and the next edit is
- * a release.
+ * If the aborted release changed only configs, the primary runs the target, and the next edit is a
+ * release.
  */
 bool target_is_aborted(const struct walk *w)
 {
     const struct rollout *r = w->r;
 
     return deviates(w->s, KEEP_WORD) && remembers(w, MEMORY_ABORTED) &&
-           r->target == r->status.applied && r->target != r->status.promoted;
+           r->target == r->status.applied &&
+           (r->target != r->status.promoted || remembers(w, MEMORY_PRIMARY_AHEAD));
 }
 
 /* Do not record the configs, so that they still count as new when the target is reverted. */
