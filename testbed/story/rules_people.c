@@ -174,7 +174,10 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
     }
     if (r->kind == READING_FAULT)
         w->unread = true;
-    w->failed += bad;
+    if (bad && stage_now(s) >= w->failed_ms + a.interval_ms / 2) { /* a check may ask twice */
+        w->failed++;
+        w->failed_ms = stage_now(s);
+    }
     w->waiting_ms = 0; /* it waits for its metrics, if at all, and not for pods */
     /* If all of few requests fail, the verdict is certain. */
     if (r->kind != READING_VALUE ||

@@ -77,6 +77,7 @@ struct watched {
     char started[24]; /* the version that the status names */
     char aborted[24]; /* the version that ended so; nobody has wanted it since */
     unsigned failed;  /* checks of the release under way */
+    ms_t failed_ms;   /* when the last of them was */
     bool rolled;      /* its pods have had a rolling update, which may not be over */
     bool unseen;      /* the target was changed during a pause */
     bool misled;      /* another hand has led the users where they are */
