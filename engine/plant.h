@@ -33,6 +33,7 @@
     X(TRUST_THE_DOOMED, "builds on what belonged to a Canary that is gone")                        \
     X(PROMOTE_UNSEEN, "promotes by hand what came after the person looked")                        \
     X(ONE_COPY_FOR_ALL, "promotes a config into the copy that another primary reads")              \
+    X(INHERIT_DEADLINE, "gives a fix only the time that the broken version has left")              \
     X(PROMOTE_LOWERED, "takes a smaller maxWeight for the end of the analysis")                    \
     X(KEEP_APPROVAL, "a new release inherits what the one before it was allowed")                  \
     X(ADD_UNREAD_UP, "counts all checks without an answer, and not those in a row")                \

@@ -67,7 +67,7 @@ static bool version_has_time(const struct workload *p, bool canary)
     enum phase starts = canary ? PHASE_PROGRESSING : PHASE_PROMOTING;
     int64_t since;
 
-    return deviates(p->told, OWN_DEADLINE) &&
+    return deviates(p->told, OWN_DEADLINE) && !PLANTED(INHERIT_DEADLINE) &&
            strcmp(json_text(status, "phase"), phase_name(starts)) == 0 &&
            (!canary || json_int(status, "failedChecks", 0) == 0) &&
            kube_time_parse(began, &since) &&

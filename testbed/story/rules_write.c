@@ -119,6 +119,28 @@ static void judge_end(struct stage *s, struct watched *w, const struct seen *now
     rule_broken(s, RULE_JUDGED, w, "a release is rolled back that has not failed");
 }
 
+/*
+ * Each version has the whole deadline for its pods: on the canary, and then on the primary. Only
+ * the Deployment's own deadline may come first.
+ */
+static void judge_deadline(struct stage *s, struct watched *w, const struct seen *now,
+                           const struct simkube_write *write)
+{
+    struct asked a = asked_by(s, w);
+    bool promotes = strcmp(w->seen.phase, "Promoting") == 0,
+         starts = strcmp(w->seen.phase, "Progressing") == 0 && w->failed == 0 &&
+                  json_int(json_get(write->before, "status"), "failedChecks", 0) == 0 &&
+                  !has_happened(s, DEED_COMMAND) && !has_gate(s, &a, "rollback", true) &&
+                  !*group_of(s, w) && !was_refused(s);
+    ms_t had_ms = promotes ? w->promoted_ms : stage_now(s) - w->started_ms;
+
+    for (int i = 0; i < SIDES; i++) /* a rollback scales the canary down before it is stored */
+        w->stalled[i] = now->stalled[i] || (w->stalled[i] && !is_rest(w->seen.phase));
+    if (strcmp(now->phase, "Failed") == 0 && (promotes || starts) &&
+        had_ms + TICK_MS < a.deadline_ms && !w->stalled[promotes ? SIDE_PRIMARY : SIDE_CANARY])
+        rule_broken(s, RULE_JUDGED, w, "a version is given up before its deadline");
+}
+
 static void judge_start(struct stage *s, struct watched *w, const struct seen *now)
 {
     bool starts = is_rest(w->seen.phase) &&
@@ -192,7 +214,7 @@ static void judge_abort(struct stage *s, struct watched *w, const struct seen *n
 }
 
 /* The status names another release. What is pushed later is not this one. */
-static void note_release(struct watched *w, const struct seen *now,
+static void note_release(const struct stage *s, struct watched *w, const struct seen *now,
                          const struct simkube_write *write)
 {
     if (strcmp(write->name, w->name) != 0 ||
@@ -200,6 +222,7 @@ static void note_release(struct watched *w, const struct seen *now,
                    json_at(write->after, "status", "lastAppliedSpec", NULL)))
         return;
     memcpy(w->started, now->version[SIDE_CANARY], sizeof(w->started));
+    w->started_ms = stage_now(s);
     w->failed = 0;
 }
 
@@ -214,7 +237,8 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
     judge_group(s, w, now, is_foreign(write));
     judge_start(s, w, now);
     judge_end(s, w, now);
-    note_release(w, now, write);
+    judge_deadline(s, w, now, write);
+    note_release(s, w, now, write);
     judge_abort(s, w, now);
     if (users_are_lost(&now->users) && !users_are_lost(&w->seen.users))
         w->misled = is_foreign(write) && strcmp(write->resource, "pods") != 0 &&

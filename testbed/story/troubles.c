@@ -98,6 +98,19 @@ static void repaired_in_time(struct draft *d)
     draft_happen(d, draft_under_way(d), "deploy: v7");
 }
 
+/* One side has no pods from before the release. The fix comes at about the deadline. */
+static void repaired_late(struct draft *d)
+{
+    const char *side = draft_chance(d, 50) ? "canary" : "primary";
+    int64_t at = (d->release_s + d->deadline_s) * 1000 + draft_between(d, -20000, 20000);
+
+    d->calm = false;
+    draft_happen(d, (d->release_s - 1) * 1000, "pods: {%s: down}", side);
+    draft_happen(d, at, "deploy: v8");
+    draft_happen(d, at + draft_between(d, 0, (d->steps + 5) * d->interval_s * 1000),
+                 "pods: {%s: up}", side);
+}
+
 static void push_during_a_pause(struct draft *d)
 {
     int64_t at = draft_under_way(d);

@@ -16,6 +16,7 @@
     X(few_requests,            "few-requests",            JUDGED) \
     X(unread_now_and_then,     "unread-now-and-then",     JUDGED) \
     X(repaired_in_time,        "repaired-in-time",        JUDGED) \
+    X(repaired_late,           "repaired-late",           JUDGED) \
     X(push_during_a_pause,     "push-during-a-pause",     JUDGED) \
     X(pods_that_fall,          "pods-that-fall",          NOWHERE) \
     X(scaled_to_zero,          "scaled-to-zero",          NOWHERE) \

@@ -38,6 +38,18 @@ static bool updates(const cJSON *deployment)
     return updated > 0 && updated < json_int(status, "replicas", 0);
 }
 
+static bool is_stalled(const cJSON *deployment)
+{
+    const cJSON *conditions = json_at(deployment, "status", "conditions", NULL), *condition;
+
+    cJSON_ArrayForEach(condition, conditions)
+    {
+        if (strcmp(json_text(condition, "reason"), "ProgressDeadlineExceeded") == 0)
+            return true;
+    }
+    return false;
+}
+
 /* A primary from before configs were tracked reads the target's, and no copies. */
 static bool read_the_same(const struct stage *s, const char *target, const char *primary)
 {
@@ -68,6 +80,7 @@ static struct seen see(const struct stage *s, const char *name)
         now.revision[i] = watch_revision(s, workload, s->options.config_tracking);
         deployment = simkube_get(s->k, "apps", "deployments", STORY_NS, workload);
         now.updates[i] = updates(deployment);
+        now.stalled[i] = is_stalled(deployment);
         now.wanted[i] = json_int(json_get(deployment, "spec"), "replicas", 0);
     }
     snprintf(primary, sizeof(primary), "%s-primary", target);

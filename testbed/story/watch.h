@@ -23,6 +23,7 @@ struct seen {
     int64_t wanted[SIDES]; /* pods */
     bool lacks_pods; /* the target has fewer of its newest kind than it asks for */
     bool updates[SIDES]; /* it has old and new pods */
+    bool stalled[SIDES]; /* it reports ProgressDeadlineExceeded */
 };
 
 /* What people have said, as it stood before a command that may be refused. */
@@ -75,9 +76,11 @@ struct watched {
     ms_t annotated_ms; /* when a manifest said `promote` */
     bool overwritten;  /* the primary, since the release began */
     char started[24]; /* the version that the status names */
+    ms_t started_ms;  /* since then */
     char aborted[24]; /* the version that ended so; nobody has wanted it since */
     unsigned failed;  /* checks of the release under way */
     ms_t failed_ms;   /* when the last of them was */
+    bool stalled[SIDES]; /* the Deployment has missed its own deadline during this release */
     bool rolled;      /* its pods have had a rolling update, which may not be over */
     bool unseen;      /* the target was changed during a pause */
     bool misled;      /* another hand has led the users where they are */

@@ -66,6 +66,7 @@ static const struct known {
     [PLANT_IGNORE_FALLEN_PODS] = {.trouble = "pods-that-fall"},
     [PLANT_SWITCH_BEHIND_PODS] = {.trouble = "rollback-switch"},
     [PLANT_RETURN_AT_ONCE] = {.trouble = "production-sent-home"},
+    [PLANT_INHERIT_DEADLINE] = {.trouble = "repaired-late"},
     [PLANT_FORGET_UNJUDGED] = {.trouble = "refused-part"},
 };
 
