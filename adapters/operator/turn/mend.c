@@ -38,6 +38,12 @@ bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
     return j->turn->mend.due_ms <= now || (before_tick && foreign_changes_concern(j));
 }
 
+/* Do its regular ticks end before they write Services? */
+static bool ticks_end_early(const struct job *j)
+{
+    return (j->rollout->memory & MEMORY_PAUSED) || j->turn->held;
+}
+
 /*
  * The first tick with a spec sets Services and routes up, and from then on their changes are
  * noticed. A Canary that is paused or held does not get that far, so a TICK_MEND has to.
@@ -46,8 +52,7 @@ void mend_after_tick(struct job *j)
 {
     struct mending *m = &j->turn->mend;
 
-    if (m->edited && j->loaded && deviates(&j->op->o, USERS_FOLLOW_PODS) &&
-        ((j->rollout->memory & MEMORY_PAUSED) || j->turn->held))
+    if (m->edited && j->loaded && deviates(&j->op->o, USERS_FOLLOW_PODS) && ticks_end_early(j))
         m->due_ms = op_now_ms(j->op);
     m->edited = false;
 }
@@ -74,19 +79,20 @@ static cJSON *service_get(struct tick *t, const char *suffix)
     return service;
 }
 
-void mend_look_at_service(struct tick *t)
+void mend_look_at_service(struct tick *t, int64_t delay_ms)
 {
     struct mending *m = &t->job->turn->mend;
     cJSON *apex, *primary;
 
-    if (!canary_is_installed(t->canary) || !deviates(&t->op->o, USERS_FOLLOW_PODS))
+    if (!canary_is_installed(t->canary) || t->spec->suspend ||
+        !deviates(&t->op->o, USERS_FOLLOW_PODS))
         return;
     apex = service_get(t, "");
     primary = service_get(t, "-primary");
     if (apex && primary && t->spec->target_kind != TARGET_SERVICE &&
         !json_equal(json_at(apex, "spec", "selector", NULL),
                     json_at(primary, "spec", "selector", NULL)))
-        m->due_ms = op_now_ms(t->op);
+        m->due_ms = earlier(m->due_ms, op_now_ms(t->op) + delay_ms);
     json_free(apex);
     json_free(primary);
 }
@@ -99,7 +105,7 @@ static void take_first_look(struct tick *t)
 {
     t->job->turn->mend.first_look = false;
     t->kind = TICK_UNCHECKED;
-    mend_look_at_service(t);
+    mend_look_at_service(t, 0);
 }
 
 void mend_run(struct job *j)
@@ -145,4 +151,7 @@ void mend_tick(struct tick *t)
         m->due_ms = m->pause_until_ms;
     else if (t->ask->had_writes)
         count_correction(m, t->began_ms);
+    /* The write may have been refused, or withheld because the primary has no pods. */
+    if (t->refused || ticks_end_early(t->job))
+        mend_look_at_service(t, t->spec->analysis.interval_ms);
 }

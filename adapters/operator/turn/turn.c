@@ -95,7 +95,7 @@ static void run_tick(struct tick *t, enum tick_kind kind)
             return;
         }
         t->kind = kind = TICK_UNCHECKED;
-        mend_look_at_service(t);
+        mend_look_at_service(t, 0);
     }
     if (j->wishes && canary_is_deleted(t->canary))
         command_refuse(t, "the Canary is being deleted");

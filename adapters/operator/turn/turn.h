@@ -180,9 +180,9 @@ void mend_after_tick(struct job *j);
 void mend_without_ticks(struct tick *t);
 /*
  * A TICK_UNCHECKED does not read the Service, so this does. From then on its changes are noticed.
- * If it no longer selects the primary, a TICK_MEND is due.
+ * If it no longer selects the primary, a TICK_MEND is due after the delay.
  */
-void mend_look_at_service(struct tick *t);
+void mend_look_at_service(struct tick *t, int64_t delay_ms);
 /* mend_run begins the TICK_MEND that is due, and mend_tick is the body of that tick. */
 void mend_run(struct job *j);
 void mend_tick(struct tick *t);
