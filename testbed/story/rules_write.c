@@ -35,7 +35,7 @@ static size_t lasting_pods(const struct watched *w, const struct seen *seen, enu
 
 /*
  * Users come back to the primary: it has as many pods as served them, or has asked for them a
- * minute ago, or the others have none, or the server refuses them.
+ * minute ago, or the others have none or are scaled to zero, or the server refuses them.
  */
 static void judge_return(struct stage *s, struct watched *w, const struct seen *seen, bool foreign)
 {
@@ -47,7 +47,8 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
 
     if (was->known && !foreign && !stray && !was_refused(s) && !now->fixed &&
         now->share[SIDE_CANARY] < was->share[SIDE_CANARY] && now->ready[SIDE_PRIMARY] < needed &&
-        now->ready[SIDE_CANARY] > 0 && w->awaited_ms < PATIENCE_MS - SLACK_MS)
+        now->ready[SIDE_CANARY] > 0 && seen->wanted[SIDE_CANARY] > 0 &&
+        w->awaited_ms < PATIENCE_MS - SLACK_MS)
         rule_broken(s, RULE_ENOUGH, w,
                     "users come back to a primary that has not the pods for them");
     w->grown = w->grown && now->share[SIDE_CANARY] > 0;
