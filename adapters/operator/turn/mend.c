@@ -57,16 +57,6 @@ void mend_after_tick(struct job *j)
     m->edited = false;
 }
 
-void mend_without_ticks(struct tick *t)
-{
-    struct job *j = t->job;
-
-    if (j->loaded || !canary_is_installed(t->canary) || !deviates(&j->op->o, USERS_FOLLOW_PODS))
-        return;
-    j->turn->mend.first_look = true;
-    j->turn->mend.due_ms = op_now_ms(j->op);
-}
-
 /* The caller frees it. NULL = there is no such Service. */
 static cJSON *service_get(struct tick *t, const char *suffix)
 {
@@ -79,7 +69,11 @@ static cJSON *service_get(struct tick *t, const char *suffix)
     return service;
 }
 
-void mend_look_at_service(struct tick *t, int64_t delay_ms)
+/*
+ * Read the Service, so that its changes are noticed. If it does not select the primary, a TICK_MEND
+ * is due after the delay.
+ */
+static void look_at_service(struct tick *t, int64_t delay_ms)
 {
     struct mending *m = &t->job->turn->mend;
     cJSON *apex, *primary;
@@ -97,6 +91,30 @@ void mend_look_at_service(struct tick *t, int64_t delay_ms)
     json_free(primary);
 }
 
+void mend_without_ticks(struct tick *t)
+{
+    struct job *j = t->job;
+
+    if (j->loaded) {
+        look_at_service(t, 0);
+    } else if (canary_is_installed(t->canary) && deviates(&j->op->o, USERS_FOLLOW_PODS)) {
+        j->turn->mend.first_look = true;
+        j->turn->mend.due_ms = op_now_ms(j->op);
+    }
+}
+
+void mend_what_was_skipped(struct tick *t, enum phase before)
+{
+    struct job *j = t->job;
+
+    if (t->kind == TICK_UNCHECKED || ticks_end_early(j))
+        look_at_service(t, 0);
+    /* A revert has ended the wait, and nobody has looked at the pods. */
+    if (before == PHASE_WAITING && j->rollout->stored.phase == PHASE_SUCCEEDED &&
+        deviates(&j->op->o, USERS_FOLLOW_PODS))
+        j->turn->mend.due_ms = op_now_ms(j->op);
+}
+
 /*
  * Nothing is built from a spec that cannot be run until somebody else changes an object. So this
  * tick only corrects weights.
@@ -105,7 +123,7 @@ static void take_first_look(struct tick *t)
 {
     t->job->turn->mend.first_look = false;
     t->kind = TICK_UNCHECKED;
-    mend_look_at_service(t, 0);
+    look_at_service(t, 0);
 }
 
 void mend_run(struct job *j)
@@ -153,5 +171,5 @@ void mend_tick(struct tick *t)
         count_correction(m, t->began_ms);
     /* The write may have been refused, or withheld because the primary has no pods. */
     if (t->refused || ticks_end_early(t->job))
-        mend_look_at_service(t, t->spec->analysis.interval_ms);
+        look_at_service(t, t->spec->analysis.interval_ms);
 }

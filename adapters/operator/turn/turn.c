@@ -92,10 +92,10 @@ static void run_tick(struct tick *t, enum tick_kind kind)
     if (cannot_check(t)) {
         if (!release_needs_end(t)) {
             j->turn->looked = j->turn->looked == LOOKED_STARTS ? LOOKED_STARTS : LOOKED_QUIET;
+            mend_what_was_skipped(t, (enum phase)before.phase);
             return;
         }
         t->kind = kind = TICK_UNCHECKED;
-        mend_look_at_service(t, 0);
     }
     if (j->wishes && canary_is_deleted(t->canary))
         command_refuse(t, "the Canary is being deleted");
@@ -106,6 +106,7 @@ static void run_tick(struct tick *t, enum tick_kind kind)
         return;
     if (kind == TICK_ANALYSIS && j->turn->looked != LOOKED_STARTS)
         survey_note(t, &before);
+    mend_what_was_skipped(t, (enum phase)before.phase);
     others_update(j); /* other members need not wait for chats */
     tell_rest(t);
     close_end(t);

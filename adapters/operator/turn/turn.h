@@ -178,11 +178,8 @@ bool mend_is_due(const struct job *j, int64_t now, bool before_tick);
 void mend_after_tick(struct job *j);
 /* Look at the routes once, although the spec cannot be run and no tick will read them. */
 void mend_without_ticks(struct tick *t);
-/*
- * A TICK_UNCHECKED does not read the Service, so this does. From then on its changes are noticed.
- * If it no longer selects the primary, a TICK_MEND is due after the delay.
- */
-void mend_look_at_service(struct tick *t, int64_t delay_ms);
+/* Plan a TICK_MEND for what this tick has left undone. It began in the phase `before`. */
+void mend_what_was_skipped(struct tick *t, enum phase before);
 /* mend_run begins the TICK_MEND that is due, and mend_tick is the body of that tick. */
 void mend_run(struct job *j);
 void mend_tick(struct tick *t);
