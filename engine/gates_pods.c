@@ -217,6 +217,16 @@ static bool promotion_has_failed(const struct walk *w)
     return remembers(w, MEMORY_PRIMARY_LOST) && w->r->primary_is_new;
 }
 
+/* Does the status name the promoted revision? In phase Waiting it still names the last release. */
+static bool status_names_promoted(const struct walk *w)
+{
+    const struct status *st = &w->r->status;
+
+    if (has(w, F_WAITING))
+        return st->applied == st->promoted && !remembers(w, MEMORY_RETRYING);
+    return !has(w, F_FAILED);
+}
+
 static flow_t follow_pods_at_rest(const struct walk *w, enum ready_pods canary)
 {
     const struct rollout *r = w->r;
@@ -228,7 +238,7 @@ static flow_t follow_pods_at_rest(const struct walk *w, enum ready_pods canary)
     if (canary_must_carry(w, canary) &&
         (r->status.canary_weight == WEIGHT_TOTAL || (has(w, F_UNCHANGED) && !has(w, F_FAILED))))
         return G_CARRY_ROUTES;
-    if (canary_must_carry(w, canary) && !has(w, F_UNCHANGED | F_FAILED | F_WAITING))
+    if (canary_must_carry(w, canary) && !has(w, F_UNCHANGED) && status_names_promoted(w))
         return G_PUSHED_TARGET; /* the tick has not compared the target, as during a pause */
     return G_ROUTED_SAVE;
 }
