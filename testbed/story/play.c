@@ -133,19 +133,6 @@ static void write_log(void *ctx, const char *line, size_t len)
     json_free(entry);
 }
 
-/* The rules read the log for the answers to commands. It costs time, so others go without. */
-static bool needs_log(const struct stage *s)
-{
-    for (size_t i = 0; i < s->story->event_count; i++) {
-        const struct story_event *e = &s->story->events[i];
-
-        if (e->deed == DEED_COMMAND ||
-            node_at(e->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL))
-            return true;
-    }
-    return s->audience.tell || s->audience.on_moment;
-}
-
 static void on_ended(void *ctx)
 {
     struct stage *s = ctx;
@@ -170,7 +157,7 @@ static void run_process(struct stage *s)
                                        .kube = kube,
                                        .config = config,
                                        .web = &s->http,
-                                       .write_log = needs_log(s) ? write_log : NULL,
+                                       .write_log = write_log,
                                        .log_ctx = s,
                                        .deviations = story_deviations(&s->options),
                                        .mesh_provider = s->options.mesh_provider,

@@ -12,6 +12,7 @@
 
 /* What requests take, and an operator that looks a moment later. */
 #define SLACK_MS 10000
+#define SAVE_MS 100       /* from reading the target to storing its revision */
 #define TICK_MS 3000      /* a tick that has begun goes by what it has read */
 #define UNREAD_MS 600000  /* the least time that metrics may be unread */
 #define UPDATE_MS 600000  /* a rolling update has the deadline of its Deployment */

@@ -8,12 +8,16 @@
 static void hear_command(struct watched *w, const struct story_event *e, ms_t now_ms)
 {
     const struct seen *seen = &w->seen;
+    const struct steering *last = &w->before_command;
 
-    if (w->before_command.command && !w->before_command.taken &&
-        strcmp(w->before_command.command, "pause") == 0)
-        w->paused_ms = w->before_command.paused_ms; /* this command takes its place */
+    if (last->command && !last->taken && strcmp(last->command, "pause") == 0)
+        w->paused_ms = last->paused_ms; /* this command takes its place */
+    if (last->command && strcmp(last->command, "promote") == 0 && !w->overwritten)
+        /* it is given up, and has not ended the pause */
+        w->pause_may_last |= last->paused_ms != MS_NEVER || last->pause_may_last;
     w->before_command = (struct steering){.command = e->text,
                                           .paused_ms = w->paused_ms,
+                                          .pause_may_last = w->pause_may_last,
                                           .called_back = w->called_back,
                                           .abort_due_ms = w->abort_due_ms};
     w->paused_on = seen->revision[SIDE_CANARY];
@@ -29,8 +33,11 @@ static void hear_command(struct watched *w, const struct story_event *e, ms_t no
     w->aborted[0] = '\0';
     w->again = w->again || strcmp(e->text, "retry") == 0 || strcmp(e->text, "promote") == 0;
     if (strcmp(e->text, "promote") == 0 &&
-        (e->seen == NULL || strcmp(e->seen, seen->version[SIDE_CANARY]) == 0))
-        w->checked[checked_index(w, seen->revision[SIDE_CANARY])].vouched = true;
+        (e->seen == NULL || strcmp(e->seen, seen->version[SIDE_CANARY]) == 0)) {
+        size_t i = checked_index(w, seen->revision[SIDE_CANARY]);
+
+        w->checked[i].vouched = w->checked[i].by_hand = true;
+    }
 }
 
 /* Does the operator say that it does not obey this command? No spec is an excuse against an abort.
@@ -62,6 +69,7 @@ static void undo_command(struct watched *w)
         w->pause_may_last = before->paused_ms != MS_NEVER; /* these end it as soon as they begin */
     else
         w->paused_ms = before->paused_ms;
+    w->pause_may_last |= before->pause_may_last;
     w->called_back = before->called_back;
     w->abort_due_ms = before->abort_due_ms;
     before->command = NULL;
@@ -71,6 +79,8 @@ void rules_said(struct watched *w, const char *text)
 {
     struct steering *before = &w->before_command;
 
+    w->grown |= strstr(text, "for the users who return") != NULL; /* the minute begins */
+    w->cannot_run |= strstr(text, "invalid canary spec") != NULL;
     if (before->command == NULL)
         return;
     before->taken = before->taken || strstr(text, " asked for by ");

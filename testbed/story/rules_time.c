@@ -37,9 +37,10 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
          stands = new && (is_halted(s, w) || is_blocked(s)), refused = was_refused(s);
     ms_t most = longer_ms(a->deadline_ms, a->threshold * a->interval_ms);
     size_t pods = w->seen.users.ready[SIDE_PRIMARY];
+    bool is_short = pods < w->served || pods < w->began_with ||
+                    (w->began_with == 0 && (int64_t)pods < w->seen.wanted[SIDE_PRIMARY]);
 
-    count(&w->short_ms, new && (pods < w->served || pods < w->began_with),
-          new || !is_rest(w->seen.phase), ms);
+    count(&w->short_ms, new && is_short, new || !is_rest(w->seen.phase), ms);
     count(&w->unjudged_ms, new && !stands, stands, ms);
     count(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
     count(&w->failing_ms, new && !stands &&is_failing(s, w, a), stands, ms);
@@ -108,7 +109,8 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     const struct users *u = &w->seen.users;
     bool lost = false, rests = is_rest(w->seen.phase), same = w->seen.alike,
          unreleased = (!same && (rests || strcmp(w->seen.phase, "Waiting") == 0)) ||
-                      (strcmp(w->seen.phase, "Failed") == 0 && !w->overwritten);
+                      (strcmp(w->seen.phase, "Failed") == 0 && !w->overwritten) ||
+                      (rests && w->cannot_run);
     /* No weight moves those who do not match an A/B test, or who still use the mesh before. */
     bool unmatched = (u->share[SIDE_CANARY] == 100 && only_weights_change(s)) || has_left_mesh(s);
 

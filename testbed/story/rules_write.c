@@ -19,6 +19,8 @@ static void judge_pods(struct stage *s, struct watched *w, const struct simkube_
         return;
     if (w->scaled && now < was)
         rule_broken(s, RULE_ENOUGH, w, "production has fewer pods after a promotion");
+    if (now > was && now == w->promoted_pods)
+        w->scaled = false; /* the scaling is undone */
     if (now > was && (size_t)now >= w->served)
         w->grown = true;
     if (now < was && w->served > (size_t)now)
@@ -72,7 +74,8 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
     struct asked a = asked_by(s, w);
     bool promoted = w->seen.revision[SIDE_PRIMARY] &&
                     now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY],
-         by_hand = promoted && w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched;
+         by_hand = promoted && (w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched ||
+                                w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].by_hand);
     int share = now->users.share[SIDE_CANARY];
     /* Users leave a primary without pods also during a pause. */
     bool advanced =
@@ -159,7 +162,7 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     w->begun = now->whole;
     w->again = false;
     w->failed = 0;
-    w->overwritten = false;
+    w->overwritten = w->cannot_run = false;
     w->rolled = stage_now(s) < w->pushed_ms + TICK_MS; /* the push and the pods come together */
     w->began_needing = asked_by(s, w).checks;
     w->began_with = now->users.ready[SIDE_PRIMARY];
@@ -223,6 +226,8 @@ static void note_release(const struct stage *s, struct watched *w, const struct 
                    json_at(write->after, "status", "lastAppliedSpec", NULL)))
         return;
     memcpy(w->started, now->version[SIDE_CANARY], sizeof(w->started));
+    if (stage_now(s) < w->pushed_ms + SAVE_MS)
+        w->started[0] = '\0'; /* the save may name the version before this push */
     w->started_ms = stage_now(s);
     w->failed = 0;
 }
@@ -260,6 +265,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         w->pushed_ms = stage_now(s);
         w->rolled = w->rolled || !is_rest(w->seen.phase);
         w->abort_due_ms = LONG_AGO; /* the abort was for the version before */
+        w->called_back = w->called_back && !is_rest(w->seen.phase);
         if (strcmp(w->aborted, now->version[SIDE_PRIMARY]) == 0)
             w->aborted[0] = '\0'; /* the primary runs that version, so new configs are a release */
     }
@@ -278,6 +284,8 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         if (w->began_needing > 0 && w->began_needing < a.checks)
             a.checks = w->began_needing; /* an edit may come too late to add steps */
         w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);
+        if (has_happened(s, DEED_ROUTES) && has_happened(s, DEED_RESTART))
+            w->needed--; /* a new process takes somebody's step for one whose save was lost */
         w->scaled = false;
         w->promoted_pods = now->wanted[SIDE_PRIMARY];
     }

@@ -30,6 +30,7 @@ struct seen {
 struct steering {
     const char *command; /* NULL = none waits for its answer */
     ms_t paused_ms;
+    bool pause_may_last;
     bool called_back;
     ms_t abort_due_ms;
     bool taken, wiped_out; /* by the operator; by a manifest */
@@ -59,6 +60,7 @@ struct watched {
         uint64_t revision;
         unsigned good; /* checks */
         bool vouched;
+        bool by_hand; /* a person has promoted it */
     } checked[CHECKED_MAX];
     size_t checked_count;
     unsigned needed;  /* good checks when the primary was overwritten */
@@ -81,6 +83,7 @@ struct watched {
     unsigned failed;  /* checks of the release under way */
     ms_t failed_ms;   /* when the last of them was */
     bool stalled[SIDES]; /* the Deployment has missed its own deadline during this release */
+    bool cannot_run;  /* the operator has refused the spec since the last release began */
     bool rolled;      /* its pods have had a rolling update, which may not be over */
     bool unseen;      /* the target was changed during a pause */
     bool misled;      /* another hand has led the users where they are */
