@@ -95,6 +95,8 @@ void perform(struct tick *t, const struct ask *ask, struct answer *answer);
 bool measure_is_refused(struct tick *t);
 /* mesh.c: Must this Canary wait for its mesh, because a kind is missing or a write was refused? */
 bool mesh_is_missing(struct tick *t);
+/* Read the routes, only so that their changes are noticed. */
+void routes_watch(struct tick *t);
 
 /* ---- work that the engine does not ask for ---- */
 

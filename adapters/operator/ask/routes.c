@@ -138,6 +138,14 @@ void perform_routes_get(struct tick *t, const struct ask *ask, struct answer *an
     plan_release(&result);
 }
 
+void routes_watch(struct tick *t)
+{
+    struct answer unused = {0};
+
+    perform_routes_get(t, NULL, &unused);
+    strbuf_clear(&t->text);
+}
+
 /* Put the cookies of the coming routes into the status. The engine asks for the routes next. */
 void perform_cookies(struct tick *t, const struct ask *ask, struct answer *answer)
 {

@@ -91,6 +91,18 @@ static void look_at_service(struct tick *t, int64_t delay_ms)
     json_free(primary);
 }
 
+void mend_until_first_tick(struct tick *t)
+{
+    struct job *j = t->job;
+
+    if (j->loaded || j->turn->next_ms <= op_now_ms(j->op) || !canary_is_installed(t->canary) ||
+        !deviates(&j->op->o, USERS_FOLLOW_PODS))
+        return;
+    routes_watch(t);
+    look_at_service(t, 0);
+    j->turn->mend.watches = true;
+}
+
 void mend_without_ticks(struct tick *t)
 {
     struct job *j = t->job;
@@ -130,7 +142,7 @@ void mend_run(struct job *j)
 {
     j->turn->mend.due_ms = INT64_MAX;
     if (j->turn->state == JOB_CHANGED || j->turn->finalize_ms != INT64_MAX ||
-        (!j->loaded && !j->turn->mend.first_look))
+        (!j->loaded && !j->turn->mend.first_look && !j->turn->mend.watches))
         return;
     if (j->turn->mend.edited && j->turn->next_ms != INT64_MAX &&
         phase_is_at_rest(j->rollout->stored.phase))

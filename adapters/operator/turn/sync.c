@@ -69,6 +69,7 @@ void spec_refuse(struct tick *t)
         j->turn->state = JOB_REFUSED;
     if (release_needs_end(t)) {
         plan_ticks(t, t->spec->analysis.interval_ms);
+        mend_until_first_tick(t);
     } else {
         j->turn->next_ms = INT64_MAX;
         mend_without_ticks(t);
@@ -138,6 +139,7 @@ void job_sync(struct job *j)
         claims_note(t);
         j->ask->refused_ms = 0;
         plan_ticks(t, t->spec->analysis.interval_ms);
+        mend_until_first_tick(t);
         op_log(j->op, LEVEL_INFO, HERE, NULL, "Synced %s/%s", j->ns, j->name);
     }
     j->turn->mend.edited = true;

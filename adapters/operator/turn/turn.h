@@ -42,6 +42,7 @@ struct mending {
     int64_t pause_until_ms;
     uint8_t corrections; /* in a row */
     bool first_look;     /* a first look at a Canary without ticks is due */
+    bool watches;        /* its routes were read before its first tick */
     bool edited;         /* the spec has changed since the last tick of the analysis */
 };
 
@@ -176,6 +177,8 @@ int64_t mend_look(struct controller *o, int64_t now);
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick);
 /* Call this after a tick of the analysis. */
 void mend_after_tick(struct job *j);
+/* Notice changes of routes and Services while a new process waits for its first tick. */
+void mend_until_first_tick(struct tick *t);
 /* Look at the routes once, although the spec cannot be run and no tick will read them. */
 void mend_without_ticks(struct tick *t);
 /* Plan a TICK_MEND for what this tick has left undone. It began in the phase `before`. */
