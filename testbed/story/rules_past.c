@@ -80,6 +80,11 @@ bool has_happened(const struct stage *s, enum story_deed deed)
     return false;
 }
 
+bool may_have_forgotten(const struct stage *s)
+{
+    return has_happened(s, DEED_REPLACE) && has_happened(s, DEED_RESTART);
+}
+
 bool is_halted(const struct stage *s, const struct watched *w)
 {
     return w->paused_ms != MS_NEVER || w->pause_may_last ||

@@ -80,6 +80,7 @@ void rules_said(struct watched *w, const char *text)
     struct steering *before = &w->before_command;
 
     w->grown |= strstr(text, "for the users who return") != NULL; /* the minute begins */
+    w->annotation_taken |= strstr(text, "promote asked for by somebody") != NULL;
     w->cannot_run |= strstr(text, "invalid canary spec") != NULL;
     if (before->command == NULL)
         return;
@@ -99,7 +100,7 @@ static void lose_command(const struct stage *s, struct watched *w, const struct 
     before->wiped_out = before->wiped_out || e->deed == DEED_REPLACE;
     if (before->command == NULL || !before->wiped_out || stage_now(s) > w->restarted_ms + SLACK_MS)
         return;
-    if (!before->taken)
+    if (!before->taken || (strcmp(before->command, "abort") == 0 && !is_rest(w->seen.phase)))
         undo_command(w);
     else if (strcmp(before->command, "promote") == 0 && !w->overwritten)
         w->pause_may_last = before->paused_ms != MS_NEVER;
@@ -118,6 +119,18 @@ static bool applies_promote(const struct stage *s, const struct story_event *e)
             return false;
     }
     return text && strstr(text, "\"promote\"");
+}
+
+static void hear_annotation(const struct stage *s, struct watched *w, const struct story_event *e)
+{
+    if (applies_promote(s, e)) {
+        hear_command(w, &(struct story_event){.text = "promote"}, stage_now(s));
+        w->annotated_ms = stage_now(s);
+        return;
+    }
+    w->before_command.command = NULL; /* the next refusal is not for an earlier command */
+    if (!w->annotation_taken && may_have_forgotten(s)) /* no process knows of the first time */
+        w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].vouched = true;
 }
 
 /* From now on configs count, or do not: checks of the same target stand. */
@@ -141,11 +154,7 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
     if (e->deed == DEED_COMMAND)
         hear_command(w, e, stage_now(s));
     if (node_at(e->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL))
-        w->before_command.command = NULL; /* the next refusal is not for an earlier command */
-    if (applies_promote(s, e)) {
-        hear_command(w, &(struct story_event){.text = "promote"}, stage_now(s));
-        w->annotated_ms = stage_now(s);
-    }
+        hear_annotation(s, w, e);
     if (e->deed == DEED_SCALE && e->sides[SIDE_PRIMARY] >= 0)
         w->scaled = e->sides[SIDE_PRIMARY] != w->promoted_pods;
     if (e->deed == DEED_DELETE)

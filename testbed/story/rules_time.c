@@ -64,8 +64,10 @@ static void judge_way_back(struct stage *s, struct watched *w, const struct aske
          called = w->called_back &&serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0,
          switched =
              new &&strcmp(w->seen.phase, "Progressing") == 0 && has_gate(s, a, "rollback", true);
-    /* Once the users are back, only the phase is missing. Each refusal may cost it a tick. */
-    int64_t ticks = serves_new(&w->seen) ? 1 : 1 + lost_ticks(s);
+    /* Once the users are back, only the phase is missing. Each refusal may cost it a tick, and so
+     * may pods that fall during the watch. */
+    int64_t ticks =
+        serves_new(&w->seen) ? 1 : 1 + lost_ticks(s) + (a->watches && is_disturbed(s));
 
     count(&w->unwanted_ms, (called || switched) && !is_blocked(s), called || switched, ms);
     if (w->unwanted_ms > ticks * a->interval_ms + excused_ms(s, w))

@@ -35,6 +35,17 @@ static size_t lasting_pods(const struct watched *w, const struct seen *seen, enu
     return seen->updates[side] && ready > w->served ? w->served : ready;
 }
 
+/* Does a canary get users that it had not? In an A/B test, those are the ones that do not match. */
+static bool is_led_astray(const struct users *was, const struct seen *seen)
+{
+    const struct users *now = &seen->users;
+
+    if (was->share[SIDE_PRIMARY] == 100 && now->share[SIDE_PRIMARY] < 100)
+        return true;
+    return now->share[SIDE_CANARY] > was->share[SIDE_CANARY] &&
+           (is_rest(seen->phase) || was->share[SIDE_CANARY] == 0);
+}
+
 /*
  * Users come back to the primary: it has as many pods as served them, or has asked for them a
  * minute ago, or the others have none or are scaled to zero, or the server refuses them.
@@ -44,13 +55,12 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
     const struct users *was = &w->seen.users, *now = &seen->users;
     size_t needed = (w->served * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
     /* Users whom somebody leads to an idle canary say nothing about the load. */
-    bool stray = w->led_astray || (foreign && now->share[SIDE_CANARY] > was->share[SIDE_CANARY] &&
-                                   (is_rest(seen->phase) || was->share[SIDE_CANARY] == 0));
+    bool stray = w->led_astray || (foreign && is_led_astray(was, seen));
 
-    if (was->known && !foreign && !stray && !was_refused(s) && !now->fixed &&
-        now->share[SIDE_CANARY] < was->share[SIDE_CANARY] && now->ready[SIDE_PRIMARY] < needed &&
-        now->ready[SIDE_CANARY] > 0 && seen->wanted[SIDE_CANARY] > 0 &&
-        w->awaited_ms < PATIENCE_MS - SLACK_MS)
+    if (was->known && !foreign && !stray && !was_refused(s) && !may_have_forgotten(s) &&
+        !now->fixed && now->share[SIDE_CANARY] < was->share[SIDE_CANARY] &&
+        now->ready[SIDE_PRIMARY] < needed && now->ready[SIDE_CANARY] > 0 &&
+        seen->wanted[SIDE_CANARY] > 0 && w->awaited_ms < PATIENCE_MS - SLACK_MS)
         rule_broken(s, RULE_ENOUGH, w,
                     "users come back to a primary that has not the pods for them");
     w->grown = w->grown && now->share[SIDE_CANARY] > 0;
@@ -160,7 +170,7 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     if (w->begun == now->whole && !w->again && stage_now(s) > w->pushed_ms + TICK_MS)
         rule_broken(s, RULE_RELEASES, w, "a rollout begins, and nobody has released anything");
     w->begun = now->whole;
-    w->again = false;
+    w->again = stage_now(s) < w->pushed_ms + SAVE_MS; /* this may be the release before the push */
     w->failed = 0;
     w->overwritten = w->cannot_run = false;
     w->rolled = stage_now(s) < w->pushed_ms + TICK_MS; /* the push and the pods come together */
@@ -173,7 +183,7 @@ static void judge_group(struct stage *s, struct watched *w, const struct seen *n
 {
     bool fails = is_analysing(&w->seen) && strcmp(now->phase, "Failed") == 0,
          advances = now->users.share[SIDE_CANARY] > w->seen.users.share[SIDE_CANARY] && !foreign &&
-                    now->users.ready[SIDE_PRIMARY] > 0;
+                    now->users.ready[SIDE_PRIMARY] > 0 && !now->alike;
 
     if (advances && w->ahead_ms > TICK_MS + (met_refusal(s) ? PATIENCE_MS : 0))
         rule_broken(s, RULE_SHARING, w, "a member of a group leaves another one behind");

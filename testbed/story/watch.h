@@ -76,6 +76,7 @@ struct watched {
     bool called_back; /* a person wants the users of what is under way back */
     ms_t abort_due_ms; /* a release that fails before then was aborted */
     ms_t annotated_ms; /* when a manifest said `promote` */
+    bool annotation_taken; /* a process has read that */
     bool overwritten;  /* the primary, since the release began */
     char started[24]; /* the version that the status names */
     ms_t started_ms;  /* since then */
