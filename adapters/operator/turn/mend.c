@@ -144,7 +144,7 @@ void mend_run(struct job *j)
     if (j->turn->state == JOB_CHANGED || j->turn->finalize_ms != INT64_MAX ||
         (!j->loaded && !j->turn->mend.first_look && !j->turn->mend.watches))
         return;
-    if (j->turn->mend.edited && j->turn->next_ms != INT64_MAX &&
+    if (j->turn->mend.edited && j->turn->next_ms != INT64_MAX && !command_stands(j) &&
         phase_is_at_rest(j->rollout->stored.phase))
         j->turn->next_ms = op_now_ms(j->op); /* only a whole tick can install what an edit wants */
     else
