@@ -10,8 +10,10 @@ static void hear_command(struct watched *w, const struct story_event *e, ms_t no
     const struct seen *seen = &w->seen;
     const struct steering *last = &w->before_command;
 
-    if (last->command && !last->taken && strcmp(last->command, "pause") == 0)
+    if (last->command && !last->taken && strcmp(last->command, "pause") == 0) {
         w->paused_ms = last->paused_ms; /* this command takes its place */
+        w->pause_may_last = true;       /* unless a busy process has seen it */
+    }
     if (last->command && strcmp(last->command, "promote") == 0 && !w->overwritten)
         /* it is given up, and has not ended the pause */
         w->pause_may_last |= last->paused_ms != MS_NEVER || last->pause_may_last;
@@ -103,7 +105,7 @@ static void lose_command(const struct stage *s, struct watched *w, const struct 
     if (!before->taken || (strcmp(before->command, "abort") == 0 && !is_rest(w->seen.phase)))
         undo_command(w);
     else if (strcmp(before->command, "promote") == 0 && !w->overwritten)
-        w->pause_may_last = before->paused_ms != MS_NEVER;
+        w->pause_may_last = before->paused_ms != MS_NEVER || before->pause_may_last;
 }
 
 /* A manifest with `promote` in it is a person's word the first time that it is applied. */

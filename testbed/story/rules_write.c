@@ -92,7 +92,8 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
         share > w->seen.users.share[SIDE_CANARY] && !foreign && now->users.ready[SIDE_PRIMARY] > 0;
 
     if (share != w->seen.users.share[SIDE_CANARY] || stage_now(s) == w->edited_ms)
-        w->lowered = stage_now(s) == w->edited_ms && share > a.weight_max && share < 100;
+        w->lowered = stage_now(s) == w->edited_ms && share > a.weight_max && share < 100 &&
+                     now->users.share[SIDE_PRIMARY] > 0;
 
     if (w->paused_ms != MS_NEVER && stage_now(s) > w->paused_ms + PATIENCE_MS &&
         (promoted || advanced))
