@@ -102,6 +102,7 @@ static void lose_command(const struct stage *s, struct watched *w, const struct 
     before->wiped_out = before->wiped_out || e->deed == DEED_REPLACE;
     if (before->command == NULL || !before->wiped_out || stage_now(s) > w->restarted_ms + SLACK_MS)
         return;
+    w->annotation_taken = false; /* it may not be marked as answered */
     if (!before->taken || (strcmp(before->command, "abort") == 0 && !is_rest(w->seen.phase)))
         undo_command(w);
     else if (strcmp(before->command, "promote") == 0 && !w->overwritten)
