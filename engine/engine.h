@@ -237,6 +237,8 @@ void rollout_saved(struct rollout *r, const struct spec *spec, const struct answ
 bool rollout_wants_git_revert(const struct rollout *r, const struct spec *spec);
 /* Note that the requested routes are written, so that their step is not announced a second time. */
 void rollout_routed(struct rollout *r, const struct spec *spec);
+/* Bring a weight into 0 to 100. Anyone can write any number into a route or a status. */
+uint8_t weight_clamp(int32_t weight);
 /* The canary's share as an ordered number: 0 = none, 1 = mirrored, else twice its weight. */
 uint8_t routed_share(int32_t canary, bool mirrored);
 /* The status of the Promoted condition in a phase. */

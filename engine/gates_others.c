@@ -183,15 +183,15 @@ void company_load(struct rollout *r)
     r->company.stage = ready ? STAGE_RECALLED : STAGE_CHECKING;
     r->company.step = r->company.steps_least = r->company.steps_most = 0;
     r->company.counted = r->company.climbs = false;
-    r->company.weight = routed_share(r->stored.canary_weight, false) / 2;
+    r->company.weight = weight_clamp(r->stored.canary_weight);
 }
 
 void company_follow_routes(struct rollout *r, const struct answer *a)
 {
     if (a->outcome == OUTCOME_OK && r->ask_kind == ASK_ROUTES_GET)
-        r->company.weight = routed_share(a->canary, false) / 2;
+        r->company.weight = weight_clamp(a->canary);
     if (a->outcome == OUTCOME_OK && r->ask_kind == ASK_ROUTES_SET)
-        r->company.weight = routed_share(r->next_canary, false) / 2;
+        r->company.weight = weight_clamp(r->next_canary);
 }
 
 /* Is this a TICK_GROUP, which only follows the group? */

@@ -128,9 +128,14 @@ void rollout_saved(struct rollout *r, const struct spec *spec, const struct answ
     r->unjudged_kept = r->unjudged;
 }
 
+uint8_t weight_clamp(int32_t weight)
+{
+    return (uint8_t)(weight < 0 ? 0 : weight > WEIGHT_TOTAL ? WEIGHT_TOTAL : weight);
+}
+
 uint8_t routed_share(int32_t canary, bool mirrored)
 {
-    int32_t weight = canary < 0 ? 0 : canary > WEIGHT_TOTAL ? WEIGHT_TOTAL : canary;
+    int32_t weight = weight_clamp(canary);
 
     return (uint8_t)(weight > 0 ? 2 * weight : mirrored);
 }
