@@ -50,6 +50,7 @@ each_held() { # WAY COMMAND, as in every_phase.sh
     local tool phase
     for tool in "${tools[@]}"; do
         for phase in "${!gate_of[@]}"; do "$2" "$tool-$1-${phase,,}" "$phase" "${provider_of[$phase]}"; done
+        "$2" "$tool-$1-ingress" Progressing nginx
     done
 }
 add_held() { held_app "$@" | add "$1"; }
