@@ -179,7 +179,7 @@ static bool deployment_is_ready(const struct pods *p, int32_t threshold)
            p->available >= (int64_t)p->updated * threshold / 100;
 }
 
-/* A version's deadline counts from its start on this side, even if the version before was broken. */
+/* A version's deadline counts from its start on this side, even if the one before was broken. */
 static bool version_has_time(const struct world *w, bool primary)
 {
     const struct status *st = &w->stored;

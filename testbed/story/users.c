@@ -199,7 +199,7 @@ bool users_lead(cJSON *v, const char *service, const int share[SIDES])
     bool any = false;
     cJSON *m;
 
-    /* Contour leaves a weight of 0 out. A mirror is no item of a list, so it has a member's name. */
+    /* Contour leaves a weight of 0 out. Its backends are items of a list; a mirror is not. */
     if (side != SIDES && (json_get(v, "destination") || json_get(v, "weight") ||
                           (v->string == NULL && json_get(v, "port")))) {
         json_set_int(v, "weight", share[side]);

@@ -296,8 +296,8 @@ static void wind_up(struct controller *o)
         if (cond_wait(o->o.tasks, &o->wake, 1000) == -ECANCELED)
             break;
         feeds_stop(o); /* a tick may have started another watch since */
-        if (tell_is_put_off(o))
-            event_queue_cancel(o); /* or have told of its end, to a server that takes no Events */
+        if (tell_is_put_off(o)) /* a cancelled tick may have queued another Event */
+            event_queue_cancel(o);
     }
     o->turn->ended = true;
     if (o->o.on_ended)
