@@ -279,6 +279,18 @@ flow_t gate_detect_configs_answered(struct walk *w, const struct answer *a)
     return target_is_aborted(w) ? G_CONFIGS_WAIT : G_PRIMARY_READY;
 }
 
+/*
+ * Store the revision that this tick has compared. Reading the target again would record a release
+ * that came meanwhile as ended, and it would never start.
+ */
+static flow_t save_unchanged(struct walk *w, enum phase phase, int32_t weight, int32_t failed,
+                             int32_t iterations)
+{
+    save_sync(w, phase, weight, failed, iterations);
+    w->r->saving.record = w->r->target == w->r->status.applied ? RECORD_APPLIED : RECORD_PROMOTED;
+    return ASKED;
+}
+
 flow_t gate_unchanged_enter(struct walk *w)
 {
     struct rollout *r = w->r;
@@ -294,13 +306,14 @@ flow_t gate_unchanged_enter(struct walk *w)
         event(w, EVENT_REVERTED);
         r->memory &= ~(uint32_t)(MEMORY_RETRYING | MEMORY_UNMEASURED | MEMORY_WAITS);
         if (st->applied == st->promoted && !lost)
-            return save_sync(w, PHASE_SUCCEEDED, 0, 0, 0);
-        return save_sync(w, PHASE_FAILED, lost ? WEIGHT_TOTAL : 0, 0, 0);
+            return save_unchanged(w, PHASE_SUCCEEDED, 0, 0, 0);
+        return save_unchanged(w, PHASE_FAILED, lost ? WEIGHT_TOTAL : 0, 0, 0);
     }
     if (has(w, F_FAILED) && !has(w, F_EARLY_SYNC) && r->target != st->applied) {
         /* Back at the promoted revision: the failed one may be tried again later. */
         r->memory &= ~(uint32_t)MEMORY_UNMEASURED;
-        return save_sync(w, PHASE_FAILED, st->canary_weight, st->failed_checks, st->iterations);
+        return save_unchanged(w, PHASE_FAILED, st->canary_weight, st->failed_checks,
+                              st->iterations);
     }
     gauge_status(w, (enum phase)st->phase);
     if (r->duties & DUTY_USERS)
