@@ -346,9 +346,10 @@ static const char *meta_of(const cJSON *object, const char *name)
 
 /*
  * Replace or add; `object` is trimmed in place, and shared. 0, or -ENOMEM with the old entry still
- * there.
+ * there. Only a list may say that it has the object: one that is read while a list is on its way
+ * may be deleted before that list is made, and no watch would tell.
  */
-static int store(struct kube_cache *c, cJSON *object)
+static int store(struct kube_cache *c, cJSON *object, bool listed)
 {
     const char *ns = meta_of(object, "namespace"), *name = meta_of(object, "name");
     const char *version = meta_of(object, "resourceVersion");
@@ -356,10 +357,11 @@ static int store(struct kube_cache *c, cJSON *object)
     cJSON *shared;
     bool found;
     size_t at = find(c, ns, name, &found);
+    uint32_t list = listed ? c->list : found ? c->items[at]->list : 0;
 
     if (found) {
         int order = kube_version_compare(version, c->items[at]->entry.resource_version);
-        c->items[at]->list = c->list;
+        c->items[at]->list = list;
         if (order <= 0 && !c->back)
             return 0; /* known, or older than a write of ours */
     }
@@ -374,7 +376,7 @@ static int store(struct kube_cache *c, cJSON *object)
     if (!fresh)
         return -ENOMEM;
     c->bytes += item_size(fresh);
-    fresh->list = c->list;
+    fresh->list = list;
     shared = json_share(object);
     if (!tree_add(c, fresh, shared) || (!found && insert(c, at, fresh) != 0)) {
         if (fresh->tree == NULL)
@@ -403,7 +405,7 @@ static void sink_list_item(void *ctx, cJSON *object)
 {
     struct kube_cache *c = ctx;
 
-    if (*meta_of(object, "name") && store(c, object) != 0)
+    if (*meta_of(object, "name") && store(c, object, true) != 0)
         c->failed = true;
     json_free(object);
 }
@@ -450,7 +452,8 @@ static void sink_changed(void *ctx, enum watch_event type, cJSON *object)
     heard(c);
     if (type == WATCH_DELETED)
         forget(c, object);
-    else if (type != WATCH_BOOKMARK && *meta_of(object, "name") && store(c, object) != 0)
+    else if (type != WATCH_BOOKMARK && *meta_of(object, "name") &&
+             store(c, object, false) != 0)
         c->failed = true;
     saw_version(c, version);
     free(version);
@@ -610,7 +613,7 @@ int kube_cache_observe(struct kube_cache *c, cJSON *object)
     if (!kube_cache_get(c, meta_of(object, "namespace"), meta_of(object, "name")) && c->version &&
         kube_version_compare(version, c->version) <= 0)
         return 0; /* it has come and gone meanwhile */
-    return store(c, object);
+    return store(c, object, false);
 }
 
 bool kube_cache_has_seen(const struct kube_cache *c, const char *ns, const char *name,
