@@ -126,6 +126,26 @@ static void note_scaled(struct tick *t, const struct object_write *w, const cJSO
     workload_scaled(&q, answer);
 }
 
+/*
+ * An object that is missing may have been collected with its Canary, before the watch of Canaries
+ * has told. Ask the server, or the new Service would lead to a primary that is gone too.
+ */
+static bool went_with_canary(struct tick *t)
+{
+    cJSON *canary = NULL;
+    struct kube_error error;
+    int code;
+    bool gone;
+
+    if (!canary_is_installed(t->canary) || canary_is_deleted(t->canary) ||
+        !deviates(&t->op->o, USERS_FOLLOW_PODS))
+        return false;
+    code = kube_get(t->op->o.kube, &RESOURCE_CANARY, t->job->ns, t->job->name, &canary, &error);
+    gone = code == 0 ? canary_uid(canary) != t->uid : error.reason == KUBE_NOT_FOUND;
+    json_free(canary);
+    return gone;
+}
+
 /* Returns 0, or -Exxx with the server's message. -EAGAIN means that somebody else has changed the
  * object since it was read. */
 static int write_object(struct tick *t, const struct object_write *w, struct strbuf *reterr_text)
@@ -138,7 +158,8 @@ static int write_object(struct tick *t, const struct object_write *w, struct str
 
     if (f == NULL)
         return -ENOMEM;
-    if (tick_is_orphan(t) && !t->ask->brings_back) {
+    if (!t->ask->brings_back &&
+        (tick_is_orphan(t) || (w->verb == WRITE_POST && !config && went_with_canary(t)))) {
         strbuf_adds(reterr_text, "the Canary has gone meanwhile");
         return -ECANCELED;
     }
