@@ -218,6 +218,8 @@ static void judge_abort(struct stage *s, struct watched *w, const struct seen *n
     if (obeyed)
         snprintf(w->aborted, sizeof(w->aborted), "%s", w->started);
     w->abort_due_ms = LONG_AGO;
+    if (!obeyed && met_refusal(s))
+        return; /* the verdict may be a minute old */
     /* A promotion may fail because the primary does not get ready. A release may also fail just
      * after its target was reverted, or be a revert that repairs the primary. */
     if (!is_rest(w->seen.phase) && now->revision[SIDE_PRIMARY] == now->revision[SIDE_CANARY] &&
