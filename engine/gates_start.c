@@ -1,6 +1,7 @@
 /*
  * From a new revision to a ready canary: gates G18 to G20.
  */
+#include "engine/pace.h"
 #include "engine/plant.h"
 #include "engine/walk.h"
 
@@ -248,6 +249,9 @@ flow_t gate_restart_save_enter(struct walk *w)
         refuse_command(w, REFUSED_CHANGED);
     if (!PLANTED(KEEP_APPROVAL))
         forget_rollout(w);
+    /* The share that it keeps is not earned, so it starts over when the primary is back. */
+    if (!primary_may_serve(w) && pace_has_weights(w->s) && deviates(w->s, USERS_FOLLOW_PODS))
+        remember(w, MEMORY_CARRIES);
     save_sync(w, PHASE_PROGRESSING, primary_may_serve(w) ? 0 : w->r->canary, 0, 0);
     keep_until_stored(w, before & MEMORY_PROMOTION_DUE);
     return ASKED;
