@@ -299,6 +299,8 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);
         if (has_happened(s, DEED_ROUTES) && has_happened(s, DEED_RESTART))
             w->needed--; /* a new process takes somebody's step for one whose save was lost */
+        if (stage_now(s) < w->tracked_ms + TICK_MS && w->needed > 0)
+            w->needed--; /* the old process's last check was counted for the tracked revision */
         w->scaled = false;
         w->promoted_pods = now->wanted[SIDE_PRIMARY];
     }
