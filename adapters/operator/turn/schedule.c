@@ -7,7 +7,7 @@
 
 #define WAITING_MAX 2048  /* ticks under way, including those that wait for a hook or a chat */
 #define RESYNC_MS 30000   /* the pause before a failed finalization is tried again */
-#define INHERIT_MS 120000 /* a new leader restores Canaries that were deleted this recently */
+#define INHERIT_MS 600000 /* a new leader restores Canaries that were deleted this recently */
 #define REST_PASSES 3     /* after this many passes with ticks, free unused trees */
 #define TOGETHER_MAX 8    /* ticks that may begin together, some of them early */
 #define LATE_MS 20        /* if a tick begins later than this, others have kept it waiting */
