@@ -196,6 +196,16 @@ static void judge_cookies(struct judge *j, const cJSON *routes)
     free(text);
 }
 
+/* A write that was on its way when its Canary was deleted lands on an object that goes next. */
+static bool is_of_earlier_canary(const struct judge *j, const cJSON *object)
+{
+    const cJSON *owners = json_at(object, "metadata", "ownerReferences", NULL),
+                *owner = cJSON_GetArrayItem(owners, 0);
+
+    return owner && strcmp(json_str_or(owner, "uid", ""),
+                           json_str_or(json_get(canary_of(j), "metadata"), "uid", "")) != 0;
+}
+
 static void judge_routes(struct judge *j, enum swarm_provider provider,
                          const struct simkube_write *w)
 {
@@ -207,7 +217,7 @@ static void judge_routes(struct judge *j, enum swarm_provider provider,
     if (now.weight < 100)
         j->held = false;
     judge_sides(j, &was, &now, w->at_ms);
-    if (j->plan->affinity)
+    if (j->plan->affinity && !is_of_earlier_canary(j, w->after))
         judge_cookies(j, w->after);
 }
 
