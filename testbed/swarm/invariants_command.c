@@ -88,7 +88,9 @@ void judge_abort(struct judge *j, const struct simkube_write *w)
         strstr(command_of(w->after), "abort") == NULL)
         return;
     j->aborted[image] = true;
-    if (image == runs && strcmp(json_str_or(after, "lastPromotedSpec", ""), j->hashes[image]) != 0)
+    /* A revert may release again what the primary got in a promotion that was never stored. */
+    if (image == runs && !swarm_plan_has(j->plan, ACT_REVERT) &&
+        strcmp(json_str_or(after, "lastPromotedSpec", ""), j->hashes[image]) != 0)
         judge_fail(j, "an aborted release is not promoted", "podinfo:%d runs as the primary",
                    image);
 }
