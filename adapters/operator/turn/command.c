@@ -422,11 +422,12 @@ void command_close(struct tick *t)
         rollout_command(j->rollout, COMMAND_NONE);
     if (w->state == WISH_TAKEN && j->rollout->command == COMMAND_NONE)
         w->state = WISH_DONE;
-    command_note_events(t); /* a later tick may finish the command without another Event */
-    if (w->state == WISH_TAKEN)
+    if (w->state == WISH_TAKEN) {
+        command_note_events(t); /* a later tick may finish the command without another Event */
         note_wiped_out(t, w);
-    else if (w->state == WISH_DONE && is_settled(t, w))
+    } else if (w->state == WISH_DONE && is_settled(t, w)) {
         drop_first(j);
+    }
     come_back(j);
 }
 
