@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/operator/stored.h"
 #include "engine/hash.h"
 
 uint64_t watch_revision(const struct stage *s, const char *workload, bool with_configs)
@@ -40,14 +41,9 @@ static bool updates(const cJSON *deployment)
 
 static bool is_stalled(const cJSON *deployment)
 {
-    const cJSON *conditions = json_at(deployment, "status", "conditions", NULL), *condition;
+    const cJSON *progress = condition_find(json_get(deployment, "status"), "Progressing");
 
-    cJSON_ArrayForEach(condition, conditions)
-    {
-        if (strcmp(json_text(condition, "reason"), "ProgressDeadlineExceeded") == 0)
-            return true;
-    }
-    return false;
+    return strcmp(json_text(progress, "reason"), "ProgressDeadlineExceeded") == 0;
 }
 
 /* A primary from before configs were tracked reads the target's, and no copies. */
