@@ -249,7 +249,7 @@ flow_t gate_restart_save_enter(struct walk *w)
         refuse_command(w, REFUSED_CHANGED);
     if (!PLANTED(KEEP_APPROVAL))
         forget_rollout(w);
-    /* The share that it keeps is not earned, so it starts over when the primary is back. */
+    /* The new revision has not earned this share, so it starts over when the primary is back. */
     if (!primary_may_serve(w) && pace_has_weights(w->s) && deviates(w->s, USERS_FOLLOW_PODS))
         remember(w, MEMORY_CARRIES);
     save_sync(w, PHASE_PROGRESSING, primary_may_serve(w) ? 0 : w->r->canary, 0, 0);

@@ -346,8 +346,8 @@ static const char *meta_of(const cJSON *object, const char *name)
 
 /*
  * Replace or add; `object` is trimmed in place, and shared. 0, or -ENOMEM with the old entry still
- * there. Only a list may say that it has the object: one that is read while a list is on its way
- * may be deleted before that list is made, and no watch would tell.
+ * there. `listed` is true only for the items of a list. An object that was read directly may be
+ * deleted before the server makes the list, and no watch would report that.
  */
 static int store(struct kube_cache *c, cJSON *object, bool listed)
 {

@@ -196,7 +196,7 @@ static void judge_cookies(struct judge *j, const cJSON *routes)
     free(text);
 }
 
-/* A write that was on its way when its Canary was deleted lands on an object that goes next. */
+/* A late write may land on an object of a deleted Canary, just before Kubernetes removes it. */
 static bool is_of_earlier_canary(const struct judge *j, const cJSON *object)
 {
     const cJSON *owners = json_at(object, "metadata", "ownerReferences", NULL),

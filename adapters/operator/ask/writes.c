@@ -127,8 +127,8 @@ static void note_scaled(struct tick *t, const struct object_write *w, const cJSO
 }
 
 /*
- * An object that is missing may have been collected with its Canary, before the watch of Canaries
- * has told. Ask the server, or the new Service would lead to a primary that is gone too.
+ * A missing object may have been deleted with its Canary, and the watch of Canaries may be late.
+ * Ask the server, or a new Service would lead to a primary that is gone too.
  */
 static bool went_with_canary(struct tick *t)
 {
