@@ -59,8 +59,11 @@ bool is_blocked(const struct stage *s);
 /* Does the server refuse every change of the routes but that of their weights? */
 bool only_weights_change(const struct stage *s);
 bool has_happened(const struct stage *s, enum story_deed deed);
-/* A replaced manifest wipes out the operator's notes, and a restart its memory of them. */
-bool may_have_forgotten(const struct stage *s);
+/*
+ * Did the operator restart before a tick could follow this deed? After a replaced manifest, its
+ * notes are then lost. After foreign routes, it does not know who wrote them.
+ */
+bool restart_hid(const struct stage *s, const struct watched *w, enum story_deed deed);
 /* Is it paused or suspended? */
 bool is_halted(const struct stage *s, const struct watched *w);
 /* Was a request refused without which no users come back? */

@@ -80,9 +80,28 @@ bool has_happened(const struct stage *s, enum story_deed deed)
     return false;
 }
 
-bool may_have_forgotten(const struct stage *s)
+static bool restarted_between(const struct stage *s, ms_t from_ms, ms_t to_ms)
 {
-    return has_happened(s, DEED_REPLACE) && has_happened(s, DEED_RESTART);
+    for (size_t i = 0; i < s->past_count; i++) {
+        if (s->past[i].event->deed == DEED_RESTART && s->past[i].at_ms >= from_ms &&
+            s->past[i].at_ms <= to_ms)
+            return true;
+    }
+    return false;
+}
+
+bool restart_hid(const struct stage *s, const struct watched *w, enum story_deed deed)
+{
+    ms_t next_tick_ms = asked_by(s, w).interval_ms + TICK_MS;
+
+    for (size_t i = 0; i < s->past_count; i++) {
+        ms_t at_ms = s->past[i].at_ms;
+
+        if (s->past[i].event->deed == deed &&
+            restarted_between(s, at_ms - SLACK_MS, at_ms + next_tick_ms))
+            return true;
+    }
+    return false;
 }
 
 bool is_halted(const struct stage *s, const struct watched *w)

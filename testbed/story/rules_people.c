@@ -132,7 +132,7 @@ static void hear_annotation(const struct stage *s, struct watched *w, const stru
         return;
     }
     w->before_command.command = NULL; /* the next refusal is not for an earlier command */
-    if (!w->annotation_taken && may_have_forgotten(s)) /* no process knows of the first time */
+    if (!w->annotation_taken && restart_hid(s, w, DEED_REPLACE)) /* the first time is forgotten */
         w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].vouched = true;
 }
 

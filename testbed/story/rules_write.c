@@ -57,7 +57,7 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
     /* Users whom somebody leads to an idle canary say nothing about the load. */
     bool stray = w->led_astray || (foreign && is_led_astray(was, seen));
 
-    if (was->known && !foreign && !stray && !was_refused(s) && !may_have_forgotten(s) &&
+    if (was->known && !foreign && !stray && !was_refused(s) && !restart_hid(s, w, DEED_REPLACE) &&
         !now->fixed && now->share[SIDE_CANARY] < was->share[SIDE_CANARY] &&
         now->ready[SIDE_PRIMARY] < needed && now->ready[SIDE_CANARY] > 0 &&
         seen->wanted[SIDE_CANARY] > 0 && w->awaited_ms < PATIENCE_MS - SLACK_MS)
@@ -297,7 +297,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         if (w->began_needing > 0 && w->began_needing < a.checks)
             a.checks = w->began_needing; /* an edit may come too late to add steps */
         w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);
-        if (has_happened(s, DEED_ROUTES) && has_happened(s, DEED_RESTART))
+        if (restart_hid(s, w, DEED_ROUTES))
             w->needed--; /* a new process takes somebody's step for one whose save was lost */
         if (stage_now(s) < w->tracked_ms + TICK_MS && w->needed > 0)
             w->needed--; /* the old process's last check was counted for the tracked revision */

@@ -681,8 +681,10 @@ static void judge_rest(struct judge *j, const char *phase, int weight, int64_t s
     bool promoted = strcmp(phase, "Succeeded") == 0 || strcmp(phase, "Initialized") == 0,
          failed = strcmp(phase, "Failed") == 0,
          bad = judge_is_bad(j, last) && !same(last, j->installed);
-    bool held = failed && is_lost(j) &&
-                weight == (j->plan->provider == SWARM_KUBERNETES ? 0 : 100) && weight == status &&
+    /* After a failed promotion the canary's pods stay, even if its users had to leave them. */
+    bool has_left = weight == 0 && same(last, runs) && swarm_plan_has(j->plan, ACT_UNREADY);
+    bool held = failed && is_lost(j) && weight == status &&
+                (weight == (j->plan->provider == SWARM_KUBERNETES ? 0 : 100) || has_left) &&
                 (swarm_plan_has(j->plan, ACT_UNREADY) || swarm_plan_has(j->plan, ACT_CLOCK));
     /* A bad release that was there from the begin is checked when the target comes back. */
     bool either = others_decide(j->plan) ||

@@ -38,6 +38,7 @@ struct judge {
     /* What the status calls each image, and which releases were aborted and not wanted since. */
     char hashes[SWARM_VERSIONS_MAX][32];
     bool aborted[SWARM_VERSIONS_MAX];
+    int ran_before;   /* the primary's image when the status first named the present release */
     int64_t ended_ms; /* when the status said so last ... */
     int64_t told_ms;  /* ... and when a post-rollout hook heard of it */
     struct {

@@ -82,6 +82,9 @@ void judge_abort(struct judge *j, const struct simkube_write *w)
     int image = image_of_hash(j, json_str_or(after, "lastAppliedSpec", "")),
         runs = judge_revision(j, true).image;
 
+    if (image !=
+        image_of_hash(j, json_str_or(json_get(w->before, "status"), "lastAppliedSpec", "")))
+        j->ran_before = runs;
     if (j->plan->configs || image == 0 || /* a release may be a config, which has no name here */
         strcmp(json_str_or(after, "phase", ""), "Failed") != 0 ||
         strcmp(json_str_or(json_get(w->before, "status"), "phase", ""), "Failed") == 0 ||
@@ -89,7 +92,7 @@ void judge_abort(struct judge *j, const struct simkube_write *w)
         return;
     j->aborted[image] = true;
     /* A revert may release again what the primary got in a promotion that was never stored. */
-    if (image == runs && !swarm_plan_has(j->plan, ACT_REVERT) &&
+    if (image == runs && image != j->ran_before &&
         strcmp(json_str_or(after, "lastPromotedSpec", ""), j->hashes[image]) != 0)
         judge_fail(j, "an aborted release is not promoted", "podinfo:%d runs as the primary",
                    image);

@@ -100,6 +100,9 @@ size_t swarm_plan_conflicts(const struct swarm_plan *plan,
         ret_texts[n++] = "provider traefik has no strategy ab";
     if (plan->daemonset && plan->autoscaler)
         ret_texts[n++] = "a daemonset has no autoscaler";
+    if (plan->strategy == SWARM_CANARY && !plan->uneven && plan->step > 0 &&
+        plan->step < plan->max && plan->max % plan->step != 0)
+        ret_texts[n++] = "the last step would pass max: make max a multiple of step";
     return n;
 }
 

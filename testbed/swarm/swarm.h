@@ -182,7 +182,7 @@ bool swarm_plan_has(const struct swarm_plan *plan, enum swarm_act act);
 /* The act of a command by its number, from 1: promote, abort, retry, pause, resume. */
 enum swarm_act swarm_command_act(int64_t command);
 /* What does not go together in a plan: only some providers and strategies can do everything. */
-enum { SWARM_CONFLICTS_MAX = 3 };
+enum { SWARM_CONFLICTS_MAX = 4 };
 size_t swarm_plan_conflicts(const struct swarm_plan *plan,
                             const char *ret_texts[SWARM_CONFLICTS_MAX]);
 /* To which edit-provider goes. */
