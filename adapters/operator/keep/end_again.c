@@ -43,16 +43,24 @@ static cJSON *end_note_json(struct tick *t, const struct save *save)
     if (configs && strlen(configs) > REDO_CONFIGS_MAX)
         json_remove(redo, "trackedConfigs");
     free(configs);
+    if (hold_is_wanted(t))
+        build_set(redo, "place", build_str(t->job->keep->place));
     state = build_object("v", build_int(1), "memory", build_int(save->memory), "redo", redo, NULL);
     return state_value(t, state);
 }
 
-/* Does the annotation have a note of this end? */
+/*
+ * Does the annotation have a note of this end? A note with another status belongs to an earlier
+ * end, after which the rollout went on. Going back to it would undo what happened since.
+ */
 static bool is_noted(const struct tick *t, const char *end)
 {
     cJSON *state = state_parse(newest(t));
-    bool noted = strcmp(json_text(json_get(state, "redo"), "to"), end) == 0;
+    const cJSON *redo = json_get(state, "redo"), *status = json_get(newest(t), "status");
+    bool noted = strcmp(json_text(redo, "to"), end) == 0;
 
+    for (const char *const *m = ended_members; noted && *m; m++)
+        noted = json_get(redo, *m) == NULL || json_equal(json_get(redo, *m), json_get(status, *m));
     json_free(state);
     return noted;
 }
@@ -92,6 +100,16 @@ bool end_undo(cJSON **canary, uint32_t *ret_memory)
     }
     json_free(state);
     return found;
+}
+
+char *end_place(const cJSON *canary)
+{
+    cJSON *state = state_parse(canary);
+    const char *text = json_str(json_get(state, "redo"), "place");
+    char *place = text ? build_dup(text) : NULL;
+
+    json_free(state);
+    return place;
 }
 
 bool end_is_open(const cJSON *canary)

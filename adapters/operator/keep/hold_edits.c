@@ -69,12 +69,22 @@ static bool may_split(const struct status *s)
     return is_under_way(s) || s->canary_weight > 0;
 }
 
+/* A new process repeats an end that was not announced, and must do so in the same place. */
+static bool end_has_place(const struct tick *t)
+{
+    char *place = end_place(newest(t));
+    bool has = place != NULL;
+
+    free(place);
+    return has;
+}
+
 static bool traffic_may_be_split(const struct tick *t)
 {
     const struct rollout *r = t->job->rollout;
     struct status s;
 
-    if (r && t->job->loaded && may_split(&r->stored))
+    if (r && t->job->loaded ? may_split(&r->stored) : end_has_place(t))
         return true;
     status_read(newest(t), &s);
     return may_split(&s);
@@ -173,18 +183,32 @@ void hold_put(const struct tick *t, cJSON *status, const struct status *now)
                                         build_str(t->job->keep->place), NULL));
 }
 
+/* People can edit the status and the annotation, so the text may be anything. */
+static bool is_place(const char *text)
+{
+    cJSON *place = text ? json_parse(text, strlen(text), NULL) : NULL;
+    bool is = cJSON_IsObject(place);
+
+    json_free(place);
+    return is;
+}
+
 /*
- * Fall back to the annotation. It has the place if no status was written since, or if an earlier
- * version wrote it.
+ * Fall back to the annotation. It has the place if the rollout has just ended, if no status was
+ * written since, or if an earlier version wrote it.
  */
 static char *recall_place(const cJSON *canary)
 {
-    const char *text = stored_place(canary);
-    cJSON *place = text ? json_parse(text, strlen(text), NULL) : NULL;
-    char *found = cJSON_IsObject(place) ? build_dup(text) : held_recall(canary);
+    const char *stored = stored_place(canary);
+    char *ended;
 
-    json_free(place);
-    return found;
+    if (is_place(stored))
+        return build_dup(stored);
+    ended = end_place(canary);
+    if (is_place(ended))
+        return ended;
+    free(ended);
+    return held_recall(canary);
 }
 
 /* ---- in a tick ---- */

@@ -64,6 +64,8 @@ cJSON *failures_kept(struct tick *t);
 
 bool ends_rollout(const struct save *save);
 int end_note(struct tick *t, const struct save *save, struct kube_error *reterr);
+/* The place of the rollout whose end is noted, or NULL. The caller frees it. */
+char *end_place(const cJSON *canary);
 /* The annotation while an end is repeated and `save` is made. */
 cJSON *end_note_kept(struct tick *t, const struct save *save, const cJSON *redo);
 
