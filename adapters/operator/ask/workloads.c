@@ -212,9 +212,13 @@ void perform_primary_init(struct tick *t, const struct ask *ask, struct answer *
 
 void perform_scaler(struct tick *t, const struct ask *ask, struct answer *answer)
 {
+    /* The primary's autoscaler stays as it is copied now until the next promotion. */
+    bool copies =
+        ask->kind == ASK_SCALER_PRIMARY && (!ask->flag || t->status.phase <= PHASE_INITIALIZING);
     struct requests r;
     struct change c;
 
+    t->reads.past_caches += copies;
     if (ask->kind == ASK_SCALER_PRIMARY && deviates(t->spec, ENOUGH_PODS) && !primary_stands_by(t))
         lower_minimum(t, !ask->flag); /* a promotion sets its own minimum */
     change_begin(t, &c);
@@ -227,6 +231,7 @@ void perform_scaler(struct tick *t, const struct ask *ask, struct answer *answer
         else
             (void)scaler_reconcile(&r.workload, ask->flag, &c.plan);
     } while (change_write(t, &c, answer));
+    t->reads.past_caches -= copies;
 }
 
 static void plan_workload(struct tick *t, enum ask_kind kind, struct object_plan *ret_plan)

@@ -180,6 +180,7 @@ static int write_object(struct tick *t, const struct object_write *w, struct str
         json_free(object);
         return code;
     }
+    cluster_doubt(t, f, w->ns, w->name);
     if (w->verb == WRITE_DELETE && error.reason == KUBE_NOT_FOUND)
         return 0;
     if (w->optional && error.reason == KUBE_FORBIDDEN) {

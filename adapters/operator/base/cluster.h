@@ -166,6 +166,9 @@ void cluster_depend(struct tick *t, const struct feed *f, const char *ns, const 
  * object. */
 void cluster_answered(struct tick *t, struct feed *f, const char *ns, const char *name,
                       cJSON *object);
+/* A write has failed, but may have landed. The cache may not show that for a while, so the next
+ * read of this object in a rollout asks the API server. */
+void cluster_doubt(struct tick *t, const struct feed *f, const char *ns, const char *name);
 /* Remember what the tick read, to see whether it changes. False when memory is out. */
 bool job_keep_reads(struct job *j, const struct tick *t);
 /* Is everything that the last tick read unchanged? */

@@ -82,13 +82,18 @@ bool decides_a_rollout(const struct tick *t)
            t->status.phase != PHASE_FAILED;
 }
 
-static bool is_answered(const struct job *j, uint64_t hash)
+static size_t answered_index(const struct job *j, uint64_t hash)
 {
     size_t i = 0;
 
     while (i < j->reads.answered_count && j->reads.answered[i] != hash)
         i++;
-    return i < j->reads.answered_count;
+    return i;
+}
+
+static bool is_answered(const struct job *j, uint64_t hash)
+{
+    return answered_index(j, hash) < j->reads.answered_count;
 }
 
 /* Note that this process has read the object directly from the API server. */
@@ -279,6 +284,15 @@ void cluster_answered(struct tick *t, struct feed *f, const char *ns, const char
     if (now && strcmp(now->resource_version,
                       json_text(json_get(object, "metadata"), "resourceVersion")) == 0)
         foreign_change_was_ours(f, where, name);
+}
+
+void cluster_doubt(struct tick *t, const struct feed *f, const char *ns, const char *name)
+{
+    struct job *j = t->job;
+    size_t i = answered_index(j, feed_object(f, f->resource->cluster_scoped ? "" : ns, name));
+
+    if (i < j->reads.answered_count)
+        j->reads.answered[i] = j->reads.answered[--j->reads.answered_count];
 }
 
 /* ---- what is kept for the next tick ---- */
