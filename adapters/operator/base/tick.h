@@ -79,6 +79,7 @@ struct wish {
     enum wish_state state;
     char release[RELEASE_NAME_SIZE]; /* the release that it is meant for; "" = not known yet */
     uint64_t said;                   /* the number of the last Event that answers it */
+    int64_t said_ms;                 /* when the first one was queued */
     char text[];                     /* the annotation's text */
 };
 

@@ -353,8 +353,11 @@ void command_note_events(struct tick *t)
 {
     struct wish *w = t->job->wishes;
 
-    if (w && w->state != WISH_WAITS && t->tell->said > 0)
-        w->said = t->tell->said;
+    if (w == NULL || w->state == WISH_WAITS || t->tell->said == 0)
+        return;
+    w->said = t->tell->said;
+    if (w->said_ms == 0)
+        w->said_ms = op_now_ms(t->op);
 }
 
 #define OVERDUE_MS 60000
@@ -367,7 +370,7 @@ static bool is_answered(struct tick *t, const struct wish *w)
 {
     tell_settle(t);
     return !deviates(t->spec, TELL_FIRST) || tell_is_sent(t->job, w->said) ||
-           (tell_is_put_off(t->op) && op_now_ms(t->op) - w->seen_ms >= OVERDUE_MS);
+           (tell_is_put_off(t->op) && op_now_ms(t->op) - w->said_ms >= OVERDUE_MS);
 }
 
 /*
