@@ -85,8 +85,8 @@ static void end_command(struct walk *w, enum command obeyed)
 {
     if (w->r->command == obeyed)
         w->r->command = COMMAND_NONE;
-    else if (w->r->command != COMMAND_NONE)
-        refuse_command(w, REFUSED_IN_PHASE);
+    else
+        refuse_for_release(w, REFUSED_IN_PHASE);
 }
 
 /* Revert only a version that ran and failed by its own fault. */

@@ -245,8 +245,7 @@ flow_t gate_restart_save_enter(struct walk *w)
 {
     uint32_t before = w->r->memory;
 
-    if (w->r->command != COMMAND_NONE)
-        refuse_command(w, REFUSED_CHANGED);
+    refuse_for_release(w, REFUSED_CHANGED);
     if (!PLANTED(KEEP_APPROVAL))
         forget_rollout(w);
     /* The new revision has not earned this share, so it starts over when the primary is back. */

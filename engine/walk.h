@@ -278,6 +278,16 @@ static inline void refuse_command(struct walk *w, enum refusal why)
     w->r->command = COMMAND_NONE;
 }
 
+/* The release is over or has changed. A pause or resume applies to the Canary, so it still waits.
+ */
+static inline void refuse_for_release(struct walk *w, enum refusal why)
+{
+    enum command command = (enum command)w->r->command;
+
+    if (command != COMMAND_NONE && command != COMMAND_PAUSE && command != COMMAND_RESUME)
+        refuse_command(w, why);
+}
+
 static inline void add_text(struct note *n, const struct answer *a)
 {
     n->text = a->text;
