@@ -201,3 +201,15 @@ const char *json_text(const cJSON *v, const char *name)
 {
     return json_str_or(v, name, "");
 }
+
+cJSON *condition_find(const cJSON *status, const char *type)
+{
+    cJSON *c;
+
+    cJSON_ArrayForEach(c, json_get(status, "conditions"))
+    {
+        if (strcmp(json_text(c, "type"), type) == 0)
+            return c;
+    }
+    return NULL;
+}

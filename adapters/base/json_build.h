@@ -46,5 +46,7 @@ bool json_is_empty(const cJSON *v); /* absent, null, [] or {} */
 size_t json_count(const cJSON *v);  /* entries of a list or map; 0 when absent */
 /* Member `name` as text; "" when absent. */
 const char *json_text(const cJSON *v, const char *name);
+/* The condition of this type in the status of a Kubernetes object, or NULL. */
+cJSON *condition_find(const cJSON *status, const char *type);
 
 #endif

@@ -27,16 +27,6 @@ void tick_news_add(struct tick_news *n, const struct spec *spec, const char *mes
 
 /* ---- writing ---- */
 
-static const cJSON *condition_of(const cJSON *canary)
-{
-    const cJSON *list = json_at(canary, "status", "conditions", NULL);
-
-    for (const cJSON *c = list ? list->child : NULL; c; c = c->next)
-        if (strcmp(json_text(c, "type"), LAST_CHECK_TYPE) == 0)
-            return c;
-    return NULL;
-}
-
 /* The course is the last line: an error before it may have several. */
 static const char *last_line(const char *message)
 {
@@ -158,7 +148,7 @@ static cJSON *course_after(const cJSON *condition, const struct tick_news *news,
 cJSON *last_check_build(const cJSON *canary, const struct tick_news *news, const cJSON *values,
                         int64_t now_ms)
 {
-    const cJSON *before = condition_of(canary);
+    const cJSON *before = condition_find(json_get(canary, "status"), LAST_CHECK_TYPE);
     bool same = !news->begins && last_check_says(canary, news->message);
     cJSON *course = course_after(before, news, values, now_ms), *condition;
     char *text = json_print(course);
@@ -181,7 +171,9 @@ static bool is_digit(char c)
 
 bool last_check_says(const cJSON *canary, const char *message)
 {
-    const char *said = json_text(condition_of(canary), "message"), *end = last_line(said);
+    const char *said = json_text(condition_find(json_get(canary, "status"), LAST_CHECK_TYPE),
+                                 "message"),
+               *end = last_line(said);
 
     for (;; said++, message++) {
         while (said < end && is_digit(*said))
@@ -217,7 +209,7 @@ static void read_points(struct last_check *c, struct arena *arena)
 
 void last_check_read(struct last_check *c, struct arena *arena, const cJSON *canary)
 {
-    const cJSON *condition = condition_of(canary);
+    const cJSON *condition = condition_find(json_get(canary, "status"), LAST_CHECK_TYPE);
     const char *message = json_text(condition, "message"), *line = last_line(message);
 
     memset(c, 0, sizeof *c);

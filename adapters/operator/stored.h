@@ -24,9 +24,6 @@ uint32_t memory_of(const cJSON *state);
 /* The same, but pause and abort come from the status, which no applied manifest can replace. */
 uint32_t memory_read(const cJSON *canary);
 
-/* NULL if the status has no condition of this type. */
-cJSON *condition_find(const cJSON *status, const char *type);
-
 /* The condition that stores pause and abort; see keep/steered.c. */
 #define STEERED_TYPE "Steered"
 #define MEMORY_STEERED ((uint32_t)(MEMORY_PAUSED | MEMORY_ABORTED))

@@ -4,16 +4,6 @@
 
 #include "adapters/base/json_build.h"
 
-static const cJSON *condition(const cJSON *pod, const char *type)
-{
-    const cJSON *c = json_at(pod, "status", "conditions", NULL);
-
-    for (c = c ? c->child : NULL; c; c = c->next)
-        if (strcmp(json_text(c, "type"), type) == 0)
-            return c;
-    return NULL;
-}
-
 /* "REASON: message", either of which may be missing. */
 static const char *reason_of(struct arena *arena, const cJSON *state)
 {
@@ -43,8 +33,8 @@ static const char *container_trouble(struct arena *arena, const cJSON *statuses)
 
 const char *pod_trouble(struct arena *arena, const cJSON *pod)
 {
-    const cJSON *status = json_get(pod, "status"), *ready = condition(pod, "Ready");
-    const cJSON *scheduled = condition(pod, "PodScheduled");
+    const cJSON *status = json_get(pod, "status"), *ready = condition_find(status, "Ready");
+    const cJSON *scheduled = condition_find(status, "PodScheduled");
     const char *why = NULL;
 
     if (strcmp(json_text(ready, "status"), "True") == 0)

@@ -14,17 +14,6 @@ struct finding {
     int64_t available; /* pods */
 };
 
-static const cJSON *condition_of_type(const cJSON *object, const char *type)
-{
-    const cJSON *conditions = json_at(object, "status", "conditions", NULL);
-
-    for (const cJSON *c = conditions ? conditions->child : NULL; c; c = c->next) {
-        if (strcmp(json_text(c, "type"), type) == 0)
-            return c;
-    }
-    return NULL;
-}
-
 /* percent of n, in single precision as Flagger works it out */
 static int64_t share_of(int64_t n, int64_t percent)
 {
@@ -61,9 +50,10 @@ static bool is_growing(struct workload *p, bool canary, int64_t available)
 static bool version_has_time(const struct workload *p, bool canary)
 {
     const cJSON *status = json_get(p->q->object, "status");
-    const char *began = canary ? json_text(status, "lastTransitionTime")
-                               : json_text(condition_of_type(p->q->object, "Promoted"),
-                                           "lastUpdateTime");
+    const char *began =
+        canary ? json_text(status, "lastTransitionTime")
+               : json_text(condition_find(json_get(p->q->object, "status"), "Promoted"),
+                           "lastUpdateTime");
     enum phase starts = canary ? PHASE_PROGRESSING : PHASE_PROMOTING;
     int64_t since;
 
@@ -77,10 +67,10 @@ static bool version_has_time(const struct workload *p, bool canary)
 /* A rollout that made no progress for the Canary's own deadline. */
 static bool deployment_is_stuck(const struct workload *p, const cJSON *object)
 {
-    const cJSON *available = condition_of_type(object, "Available");
+    const cJSON *available = condition_find(json_get(object, "status"), "Available");
     int64_t since;
 
-    return condition_of_type(object, "Progressing") != NULL &&
+    return condition_find(json_get(object, "status"), "Progressing") != NULL &&
            strcmp(json_text(available, "status"), "False") == 0 &&
            strcmp(json_text(available, "reason"), "MinimumReplicasUnavailable") == 0 &&
            kube_time_parse(json_text(available, "lastUpdateTime"), &since) &&
@@ -105,7 +95,7 @@ static void deployment_look(struct workload *p, const cJSON *object, bool canary
                               "than desired generation");
         return;
     }
-    if (strcmp(json_text(condition_of_type(object, "Progressing"), "reason"),
+    if (strcmp(json_text(condition_find(json_get(object, "status"), "Progressing"), "reason"),
                "ProgressDeadlineExceeded") == 0) {
         f->state = WORKLOAD_FAILED;
         strbuf_addf(&f->text, "deployment \"%s\" exceeded its progress deadline", name);
@@ -129,7 +119,7 @@ static void deployment_look(struct workload *p, const cJSON *object, bool canary
         f->state = WORKLOAD_READY;
     if (f->state == WORKLOAD_NOT_YET && deployment_is_stuck(p, object) &&
         !version_has_time(p, canary) &&
-        !(strcmp(json_text(condition_of_type(object, "Progressing"), "reason"),
+        !(strcmp(json_text(condition_find(json_get(object, "status"), "Progressing"), "reason"),
                  "NewReplicaSetAvailable") == 0 &&
           is_growing(p, canary, available)))
         f->state = WORKLOAD_FAILED;
@@ -191,7 +181,8 @@ static bool was_updated(const cJSON *object)
 static enum ready_pods ready_pods_of(const struct workload *p, const cJSON *object, bool canary,
                                      int64_t available)
 {
-    const char *progress = json_text(condition_of_type(object, "Progressing"), "reason");
+    const char *progress =
+        json_text(condition_find(json_get(object, "status"), "Progressing"), "reason");
     bool was_complete = p->kind == TARGET_DEPLOYMENT
                             ? strcmp(progress, "NewReplicaSetAvailable") == 0 ||
                                   strcmp(progress, "ProgressDeadlineExceeded") == 0
@@ -204,9 +195,11 @@ static enum ready_pods ready_pods_of(const struct workload *p, const cJSON *obje
     return canary || was_complete || is_routed || was_updated(object) ? PODS_NONE : PODS_UNKNOWN;
 }
 
-static enum pods_lack canary_lack_of(const struct workload *p, const cJSON *object, int64_t available)
+static enum pods_lack canary_lack_of(const struct workload *p, const cJSON *object,
+                                     int64_t available)
 {
-    const char *progress = json_text(condition_of_type(object, "Progressing"), "reason");
+    const char *progress =
+        json_text(condition_find(json_get(object, "status"), "Progressing"), "reason");
     int64_t served = p->q->served ? p->q->served[1] : 0;
 
     if (json_bool(json_get(object, "spec"), "paused", false))
@@ -283,7 +276,8 @@ static bool revision_is_ready(const cJSON *revision)
 {
     return json_int(json_get(revision, "metadata"), "generation", 0) ==
                json_int(json_get(revision, "status"), "observedGeneration", -1) &&
-           strcmp(json_text(condition_of_type(revision, "Ready"), "status"), "True") == 0;
+           strcmp(json_text(condition_find(json_get(revision, "status"), "Ready"), "status"),
+                  "True") == 0;
 }
 
 static void knative_ready(struct workload *p, bool canary, struct workload_readiness *out)

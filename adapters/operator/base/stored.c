@@ -97,18 +97,6 @@ uint32_t memory_of(const cJSON *state)
     return memory >= 0 && memory <= UINT32_MAX ? (uint32_t)memory : 0;
 }
 
-cJSON *condition_find(const cJSON *status, const char *type)
-{
-    cJSON *c;
-
-    cJSON_ArrayForEach(c, json_get(status, "conditions"))
-    {
-        if (strcmp(json_text(c, "type"), type) == 0)
-            return c;
-    }
-    return NULL;
-}
-
 const char *steered_reason(uint32_t memory)
 {
     if (memory & MEMORY_ABORTED)

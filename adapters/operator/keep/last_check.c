@@ -9,14 +9,10 @@
 
 static void put_condition(cJSON *status, cJSON *condition)
 {
-    cJSON *list = json_get(status, "conditions");
+    cJSON *list = json_get(status, "conditions"), *old = condition_find(status, LAST_CHECK_TYPE);
 
-    for (cJSON *c = list ? list->child : NULL; c; c = c->next)
-        if (strcmp(json_text(c, "type"), LAST_CHECK_TYPE) == 0) {
-            cJSON_DetachItemViaPointer(list, c);
-            json_free(c);
-            break;
-        }
+    if (old)
+        json_free(cJSON_DetachItemViaPointer(list, old));
     if (condition)
         build_append(list, condition);
 }
