@@ -76,9 +76,12 @@ CHECK_SCRIPTS := \
 	tests/web/login.sh \
 	tests/web/page.sh \
 	tests/web/ui.sh
+# These start first, or the last of them would run alone
+LONGEST := tests/web/ui.sh tests/simkube/chart.sh tests/simkube/monitoring.sh $(BUILD)/tests/test_silent_connections \
+	tests/proofs/check.sh tests/web/login.sh tests/docs/shell.sh
 .PHONY: check crash-everywhere lint poison same sanitize valgrind
 check: all $(UNIT_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(BUILD)/proofs $(BUILD)/plants-proved $(BUILD)/plants | $(BUILD)/.deps-web $(BUILD)/.deps-sources
-	@BUILD=$(BUILD) tests/run $(UNIT_BINS) $(CHECK_SCRIPTS)
+	@BUILD=$(BUILD) tests/run $(LONGEST) $(UNIT_BINS) $(CHECK_SCRIPTS)
 # Chromium opens a page in one test, which is skipped without it
 $(BUILD)/.deps-web: scripts/deps.sh
 	@mkdir -p $(@D)
