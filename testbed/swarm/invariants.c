@@ -750,4 +750,5 @@ void judge_end(struct judge *j)
              (long long)wanted(judge_workload(j, SWARM_NAME)), runs.image, runs.config,
              (long long)wanted(judge_workload(j, SWARM_NAME "-primary")));
     judge_rest(j, phase, weight, status);
+    judge_owed_answer(j);
 }

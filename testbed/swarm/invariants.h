@@ -41,6 +41,12 @@ struct judge {
     int ran_before;   /* the primary's image when the status first named the present release */
     int64_t ended_ms; /* when the status said so last ... */
     int64_t told_ms;  /* ... and when a post-rollout hook heard of it */
+    int64_t asked_ms; /* when a person gave the last promote, abort or retry */
+    bool put_off;     /* the last command may have been removed before its Events were sent */
+    struct {
+        const char *command; /* it was removed before its answer was sent; NULL = none */
+        int ends;            /* of processes until then: a later one may lose the answer */
+    } owed;
     struct {
         char key[160];
         int writer, banned; /* the process that wrote last; a bit for each that was succeeded */
@@ -65,6 +71,8 @@ void judge_command(struct judge *j, const struct simkube_write *w);
 void judge_event(struct judge *j, const struct simkube_write *w);
 void judge_abort(struct judge *j, const struct simkube_write *w);
 void judge_copy(struct judge *j);
+/* At the end: an answer that the server had put off has come. */
+void judge_owed_answer(struct judge *j);
 /* A hook, a chat or an Event was told this. */
 void judge_told(struct judge *j, const char *what, const char *text);
 /* Is this what the Canary's targetRef says? */

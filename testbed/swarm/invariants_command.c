@@ -6,6 +6,8 @@
 #include "testbed/swarm/invariants.h"
 #include "adapters/workload/workload.h"
 
+#define PUT_OFF_MS 60000
+
 static int world_get(void *self, const struct resource *r, const char *ns, const char *name,
                      cJSON **ret_object, struct strbuf *reterr_text)
 {
@@ -56,6 +58,8 @@ static int image_of_hash(const struct judge *j, const char *hash)
 
 void judge_asked(struct judge *j, enum swarm_act act)
 {
+    if (act == ACT_RETRY || act == ACT_PROMOTE || act == ACT_ABORT)
+        j->asked_ms = simkube_now(j->k);
     /* a target that comes back is a release anew */
     if (act == ACT_RETRY || act == ACT_PROMOTE || act == ACT_EDIT_TARGET || act == ACT_REPLACE)
         memset(j->aborted, 0, sizeof(j->aborted));
@@ -124,10 +128,41 @@ void judge_event(struct judge *j, const struct simkube_write *w)
     const char *message = json_str_or(w->after, "message", "");
     const cJSON *canary = simkube_get(j->k, "flagger.app", "canaries", SWARM_NS, SWARM_NAME);
 
-    if (strstr(message, " asked for by ") && !*command_of(canary) &&
+    if (strstr(message, " asked for by ") && !*command_of(canary) && !j->put_off &&
         strcmp(json_str_or(json_get(w->after, "involvedObject"), "uid", ""),
                json_str_or(json_get(canary, "metadata"), "uid", "")) == 0)
         judge_fail(j, "a command is done once", "%s, which nobody asks for", message);
+}
+
+static bool was_answered(const struct judge *j, const char *command)
+{
+    struct answer_search s = {command, false};
+
+    simkube_each(j->k, "", "events", SWARM_NS, is_answer, &s);
+    return s.found;
+}
+
+static int processes_ended(const struct judge *j)
+{
+    return j->result->crashes + j->result->losses;
+}
+
+void judge_owed_answer(struct judge *j)
+{
+    if (j->owed.command && j->owed.ends == processes_ended(j) && !was_answered(j, j->owed.command))
+        judge_fail(j, "a command is obeyed or refused", "%s was never answered", j->owed.command);
+}
+
+/* A command waits a minute for Events that the server puts off. Its answer then comes later. */
+static void judge_unanswered(struct judge *j, const char *command, const char *phase)
+{
+    if (j->put_off) {
+        j->owed.command = command;
+        j->owed.ends = processes_ended(j);
+    } else {
+        judge_fail(j, "a command is obeyed or refused", "%s was taken away in phase %s", command,
+                   phase);
+    }
 }
 
 /* What a person asked for is taken away: was it done? */
@@ -142,15 +177,12 @@ void judge_command(struct judge *j, const struct simkube_write *w)
 
     if (!*command_of(w->before) || *command_of(w->after))
         return;
+    j->put_off = j->plan->throttle > 0 && simkube_now(j->k) >= j->asked_ms + PUT_OFF_MS;
     for (size_t i = 0; i < sizeof(obeyed) / sizeof(obeyed[0]); i++) {
-        struct answer_search s = {obeyed[i].command, false};
+        const char *command = obeyed[i].command;
+        bool is_obeyed = *phase && strstr(obeyed[i].phases, phase);
 
-        if (strstr(command_of(w->before), s.command) == NULL ||
-            (*phase && strstr(obeyed[i].phases, phase)))
-            continue;
-        simkube_each(j->k, "", "events", SWARM_NS, is_answer, &s);
-        if (!s.found)
-            judge_fail(j, "a command is obeyed or refused", "%s was taken away in phase %s",
-                       s.command, phase);
+        if (strstr(command_of(w->before), command) && !is_obeyed && !was_answered(j, command))
+            judge_unanswered(j, command, phase);
     }
 }

@@ -21,11 +21,20 @@ static size_t ready(const struct simkube *k, const char *app)
     return count;
 }
 
+/* The other workload has pods of its own while it is not the target. They are no canary then. */
+static bool selects_other(const struct judge *j)
+{
+    const cJSON *service = simkube_get(j->k, "", "services", SWARM_NS, SWARM_NAME "-canary");
+
+    return strcmp(json_str_or(json_at(service, "spec", "selector", NULL), "app", ""),
+                  SWARM_OTHER) == 0;
+}
+
 size_t judge_ready(const struct judge *j, bool primary)
 {
     size_t count = ready(j->k, primary ? SWARM_NAME "-primary" : SWARM_NAME);
 
-    if (swarm_plan_has(j->plan, ACT_EDIT_TARGET))
+    if (swarm_plan_has(j->plan, ACT_EDIT_TARGET) && (primary || selects_other(j)))
         count += ready(j->k, primary ? SWARM_OTHER "-primary" : SWARM_OTHER);
     return count;
 }
