@@ -94,7 +94,7 @@ static bool share_was_raised(const struct walk *w)
     const struct rollout *r = w->r;
     int32_t stored = r->status.canary_weight;
 
-    if (r->canary <= stored || r->canary == r->next_canary || remembers(w, MEMORY_PRIMARY_LOST))
+    if (r->canary <= stored || r->canary == r->next_canary)
         return false;
     if (r->status.phase == PHASE_WAITING_PROMOTION && stored == 0)
         return false; /* Flagger's status has no weight in this phase */

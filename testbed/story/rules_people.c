@@ -17,6 +17,11 @@ static void hear_command(struct watched *w, const struct story_event *e, ms_t no
     if (last->command && strcmp(last->command, "promote") == 0 && !w->overwritten)
         /* it is given up, and has not ended the pause */
         w->pause_may_last |= last->paused_ms != MS_NEVER || last->pause_may_last;
+    if (last->command && !last->taken && strcmp(last->command, "abort") == 0 &&
+        strcmp(e->text, "abort") == 0) { /* both may be refused */
+        w->called_back = last->called_back;
+        w->abort_due_ms = last->abort_due_ms;
+    }
     w->before_command = (struct steering){.command = e->text,
                                           .paused_ms = w->paused_ms,
                                           .pause_may_last = w->pause_may_last,
