@@ -307,7 +307,7 @@ flow_t gate_unchanged_enter(struct walk *w)
         r->memory &= ~(uint32_t)(MEMORY_RETRYING | MEMORY_UNMEASURED | MEMORY_WAITS);
         if (st->applied == st->promoted && !lost)
             return save_unchanged(w, PHASE_SUCCEEDED, 0, 0, 0);
-        return save_unchanged(w, PHASE_FAILED, lost ? WEIGHT_TOTAL : 0, 0, 0);
+        return save_unchanged(w, PHASE_FAILED, lost ? st->canary_weight : 0, 0, 0);
     }
     if (has(w, F_FAILED) && !has(w, F_EARLY_SYNC) && r->target != st->applied) {
         /* Back at the promoted revision: the failed one may be tried again later. */

@@ -683,8 +683,9 @@ static void judge_rest(struct judge *j, const char *phase, int weight, int64_t s
          bad = judge_is_bad(j, last) && !same(last, j->installed);
     /* After a failed promotion the canary's pods stay, even if its users had to leave them. */
     bool has_left = weight == 0 && same(last, runs) && swarm_plan_has(j->plan, ACT_UNREADY);
-    bool held = failed && is_lost(j) && weight == status &&
-                (weight == (j->plan->provider == SWARM_KUBERNETES ? 0 : 100) || has_left) &&
+    bool as_routed = weight == (j->plan->provider == SWARM_KUBERNETES ? 0 : 100) ||
+                     (weight % 100 == 0 && swarm_plan_has(j->plan, ACT_EDIT_PROVIDER));
+    bool held = failed && is_lost(j) && weight == status && (as_routed || has_left) &&
                 (swarm_plan_has(j->plan, ACT_UNREADY) || swarm_plan_has(j->plan, ACT_CLOCK));
     /* A bad release that was there from the begin is checked when the target comes back. */
     bool either = others_decide(j->plan) ||

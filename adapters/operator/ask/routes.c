@@ -1,6 +1,7 @@
 /* Performs the asks about routes: how much traffic goes to the primary and to the canary. */
 #include <errno.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/service.h"
 #include "engine/plant.h"
@@ -151,12 +152,18 @@ void perform_cookies(struct tick *t, const struct ask *ask, struct answer *answe
 {
     struct ask routes = *ask;
     struct object_plan result;
+    cJSON *before = build_copy(json_get(t->canary, "status"));
 
     routes.kind = ASK_ROUTES_SET;
     plan_routes(t, &routes, &result);
     if (keep_cookies(t, &result) != 0)
         answer->outcome = OUTCOME_RETRY;
     plan_release(&result);
+    /* Later routes must not use unsaved cookies. Only the way back does not wait for the save. */
+    if (answer->outcome != OUTCOME_OK && ask->canary > 0 && t->canary)
+        build_set(t->canary, "status", before);
+    else
+        json_free(before);
 }
 
 void perform_revert_router(struct tick *t, const struct ask *ask, struct answer *answer)
