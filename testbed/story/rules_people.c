@@ -137,8 +137,12 @@ static void hear_annotation(const struct stage *s, struct watched *w, const stru
         return;
     }
     w->before_command.command = NULL; /* the next refusal is not for an earlier command */
-    if (!w->annotation_taken && restart_hid(s, w, DEED_REPLACE)) /* the first time is forgotten */
-        w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].vouched = true;
+    if (w->annotation_taken || !restart_hid(s, w, DEED_REPLACE))
+        return;
+    /* No process may know of the first time. */
+    w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].vouched = true;
+    w->pause_may_last |= w->paused_ms != MS_NEVER;
+    w->paused_ms = MS_NEVER;
 }
 
 /* From now on configs count, or do not: checks of the same target stand. */

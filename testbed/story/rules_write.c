@@ -87,9 +87,10 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
          by_hand = promoted && (w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched ||
                                 w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].by_hand);
     int share = now->users.share[SIDE_CANARY];
-    /* Users leave a primary without pods also during a pause. */
-    bool advanced =
-        share > w->seen.users.share[SIDE_CANARY] && !foreign && now->users.ready[SIDE_PRIMARY] > 0;
+    /* Users leave a primary without pods also during a pause. The server may put that off. */
+    bool late = share == 100 && met_refusal(s) && has_happened(s, DEED_PODS);
+    bool advanced = share > w->seen.users.share[SIDE_CANARY] && !foreign && !late &&
+                    now->users.ready[SIDE_PRIMARY] > 0;
 
     if (share != w->seen.users.share[SIDE_CANARY] || stage_now(s) == w->edited_ms)
         w->lowered = stage_now(s) == w->edited_ms && share > a.weight_max && share < 100 &&

@@ -157,6 +157,7 @@ void end_wait_for_pods(struct tick *t)
 
     if (op_now_ms(t->op) < *due_ms || !is_under_way(&t->job->rollout->stored))
         *due_ms = 0;
+    t->job->keep->pods_late = *due_ms != 0;
 }
 
 bool primary_stands_by(struct tick *t)

@@ -301,6 +301,11 @@ void left_behind_release(struct left_behind *left)
 
 /* ---- the annotation ---- */
 
+static bool pods_are_late(const struct tick *t)
+{
+    return t->job->keep->pods_late && is_under_way(&t->job->rollout->stored);
+}
+
 /* The annotation's text: `state` plus everything else that is known. Takes over `state`. */
 cJSON *state_value(struct tick *t, cJSON *state)
 {
@@ -317,6 +322,8 @@ cJSON *state_value(struct tick *t, cJSON *state)
         json_set(state, "judges", judges);
     json_remove(state, "unjudged");
     build_set(state, "unjudged", unjudged_json(t));
+    if (pods_are_late(t))
+        build_set(state, "podsLate", cJSON_CreateTrue());
     build_set(state, "revert", revert_note(t));
     build_set(state, "versions", versions_now(t));
     if (seen)
@@ -396,7 +403,10 @@ int64_t pods_due_recall(struct tick *t)
     cJSON *state = state_now(t);
     int64_t due_ms = json_int(state, "podsDue", 0), wall_ms = clock->wall_ms(clock->self);
 
+    t->job->keep->pods_late = json_bool(state, "podsLate", false) && is_under_way(&t->status);
     json_free(state);
+    if (t->job->keep->pods_late)
+        return 1; /* long ago */
     if (due_ms < wall_ms - PODS_WAIT_MS_MAX || due_ms > wall_ms + PODS_WAIT_MS_MAX)
         return 0; /* the note is of an earlier wait, or of another clock */
     due_ms = op_now_ms(t->op) + (due_ms - wall_ms);
@@ -442,7 +452,7 @@ cJSON *state_json(struct tick *t, uint32_t memory)
 {
     cJSON *judges = judges_json(t), *seen = seen_json(t);
     bool any = memory != 0 || t->spec->git_secret || judges != NULL || seen != NULL ||
-               hold_is_wanted(t) || !versions_are_kept(t, NULL) ||
+               hold_is_wanted(t) || !versions_are_kept(t, NULL) || pods_are_late(t) ||
                (t->job->rollout && t->job->rollout->unjudged > 0);
 
     json_free(judges);
@@ -470,6 +480,7 @@ int memory_write(struct tick *t, const struct save *save, struct kube_error *ret
     same = same &&
            json_int(before, "unjudged", 0) == (t->job->rollout ? t->job->rollout->unjudged : 0);
     same = same && versions_are_kept(t, before);
+    same = same && json_bool(before, "podsLate", false) == pods_are_late(t);
     redo = json_get(before, "redo");
     if (redo && t->job->keep->end == END_REPEATED)
         value = end_note_kept(t, save, redo);
