@@ -92,7 +92,7 @@ static bool restarted_between(const struct stage *s, ms_t from_ms, ms_t to_ms)
 
 bool restart_hid(const struct stage *s, const struct watched *w, enum story_deed deed)
 {
-    ms_t next_tick_ms = asked_by(s, w).interval_ms + TICK_MS;
+    ms_t next_tick_ms = asked_by(s, w).interval_ms + PATIENCE_MS; /* a tick may wait */
 
     for (size_t i = 0; i < s->past_count; i++) {
         ms_t at_ms = s->past[i].at_ms;

@@ -40,7 +40,7 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
     bool is_short = pods < w->served || pods < w->began_with ||
                     (w->began_with == 0 && (int64_t)pods < w->seen.wanted[SIDE_PRIMARY]);
 
-    count(&w->short_ms, new && is_short, new || !is_rest(w->seen.phase), ms);
+    count(&w->short_ms, new &&is_short, new || !is_rest(w->seen.phase), ms);
     count(&w->unjudged_ms, new && !stands, stands, ms);
     count(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
     count(&w->failing_ms, new && !stands &&is_failing(s, w, a), stands, ms);
@@ -53,7 +53,7 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
     if (w->failing_ms > failing_ms_max(s, w, a) + excused_ms(s, w))
         rule_broken(s, refused ? RULE_WAY_BACK : RULE_JUDGED, w,
                     "users stay on a version that fails");
-    if (w->unseen_ms > a->interval_ms + excused_ms(s, w))
+    if (w->unseen_ms > a->interval_ms + excused_ms(s, w) && !restart_hid(s, w, DEED_REPLACE))
         rule_broken(s, RULE_JUDGED, w, "users are on a version that came during a pause");
 }
 
@@ -66,8 +66,7 @@ static void judge_way_back(struct stage *s, struct watched *w, const struct aske
              new &&strcmp(w->seen.phase, "Progressing") == 0 && has_gate(s, a, "rollback", true);
     /* Once the users are back, only the phase is missing. Each refusal may cost it a tick, and so
      * may pods that fall during the watch. */
-    int64_t ticks =
-        serves_new(&w->seen) ? 1 : 1 + lost_ticks(s) + (a->watches && is_disturbed(s));
+    int64_t ticks = serves_new(&w->seen) ? 1 : 1 + lost_ticks(s) + (a->watches && is_disturbed(s));
 
     count(&w->unwanted_ms, (called || switched) && !is_blocked(s), called || switched, ms);
     if (w->unwanted_ms > ticks * a->interval_ms + excused_ms(s, w))
@@ -109,7 +108,7 @@ static enum story_rule rule_of_nowhere(const struct stage *s)
 static void judge_nowhere(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     const struct users *u = &w->seen.users;
-    bool lost = false, rests = is_rest(w->seen.phase), same = w->seen.alike,
+    bool lost = false, at_once, rests = is_rest(w->seen.phase), same = w->seen.alike,
          unreleased = (!same && (rests || strcmp(w->seen.phase, "Waiting") == 0)) ||
                       (strcmp(w->seen.phase, "Failed") == 0 && !w->overwritten) ||
                       (rests && w->cannot_run);
@@ -126,8 +125,10 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     }
     count(&w->nowhere_ms, lost && !is_blocked(s), lost, ms);
     w->misled = w->misled && lost;
+    /* No watch tells of routes that were changed between two processes. */
+    at_once = w->misled && !restart_hid(s, w, DEED_ROUTES);
     if (w->nowhere_ms >
-        (w->misled ? 0 : a->interval_ms) + (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS)
+        (at_once ? 0 : a->interval_ms) + (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS)
         rule_broken(s, rule_of_nowhere(s), w,
                     "users are led to a side without pods, and the other has some");
     if (lost && rests && same && s->watched_count > 1 && !w->misled && !is_disturbed(s))

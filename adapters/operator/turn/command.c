@@ -336,6 +336,8 @@ void command_put_off(struct job *j)
     int64_t pause_ms = j->turn->wish_pause_ms ? j->turn->wish_pause_ms : AGAIN_MS;
 
     j->turn->wish_ms = op_now_ms(j->op) + pause_ms;
+    if (j->turn->interval_ms > 0 && command_stands(j)) /* each try also looks after the users */
+        j->turn->wish_ms = earlier(j->turn->wish_ms, op_now_ms(j->op) + j->turn->interval_ms);
     j->turn->wish_pause_ms = pause_ms * 2 < AGAIN_MAX_MS ? pause_ms * 2 : AGAIN_MAX_MS;
 }
 

@@ -31,11 +31,14 @@ int64_t mend_look(struct controller *o, int64_t now)
 
 /*
  * Changes are gathered for a moment, but are repaired before the next tick. The analysis would
- * mistake a foreign step in the routes for its own step whose save was lost.
+ * mistake a foreign step in the routes for its own step whose save was lost. If a command holds
+ * that tick up, users still have to follow the pods.
  */
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
 {
-    return j->turn->mend.due_ms <= now || (before_tick && foreign_changes_concern(j));
+    return j->turn->mend.due_ms <= now ||
+           (before_tick && (foreign_changes_concern(j) ||
+                            (command_stands(j) && deviates(&j->op->o, USERS_FOLLOW_PODS))));
 }
 
 /* Do its regular ticks end before they write Services? */

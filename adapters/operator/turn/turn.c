@@ -71,11 +71,13 @@ static bool cannot_check(struct tick *t)
     return is_held(t) || (!j->wishes && mesh_is_missing(t));
 }
 
-/* A spec that cannot be run gets no more ticks once its release has ended. */
+/* A spec that cannot be run gets no more ticks once its release has ended, only corrections. */
 static void end_refused_release(struct tick *t)
 {
-    if (t->refused && !release_needs_end(t))
-        t->job->turn->next_ms = INT64_MAX;
+    if (!t->refused || release_needs_end(t))
+        return;
+    t->job->turn->next_ms = INT64_MAX;
+    mend_without_ticks(t);
 }
 
 static void run_tick(struct tick *t, enum tick_kind kind)
