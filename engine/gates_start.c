@@ -30,12 +30,16 @@ flow_t gate_abort_primary_enter(struct walk *w)
     return ASKED;
 }
 
-/* After a failed promotion, the primary has the version before the retry has earned it. */
+/*
+ * After a failed promotion, the primary has the version before the retry has earned it. A rollback
+ * that has begun is called off only for a promotion that was due.
+ */
 static bool abort_is_too_late(struct walk *w, const struct answer *a)
 {
     if (!a->promoted || !has(w, F_ANALYSING))
         return false;
-    if (!deviates(w->s, ONLY_FORWARD) || !remembers(w, MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD))
+    if (!deviates(w->s, ONLY_FORWARD) ||
+        !remembers(w, MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD | MEMORY_ROLLING_BACK))
         return true;
     w->r->primary_is_new = true;
     return primary_has_taken_over(w);

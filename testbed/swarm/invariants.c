@@ -216,8 +216,10 @@ static void judge_routes(struct judge *j, enum swarm_provider provider,
     judge_weights(j, &was, &now);
     if (now.weight < 100)
         j->held = false;
+    if (is_of_earlier_canary(j, w->after))
+        return;
     judge_sides(j, &was, &now, w->at_ms);
-    if (j->plan->affinity && !is_of_earlier_canary(j, w->after))
+    if (j->plan->affinity)
         judge_cookies(j, w->after);
 }
 
@@ -315,6 +317,13 @@ static void judge_primary_of(struct judge *j, const struct simkube_write *w, con
         judge_fail(j, "an installed Canary has a primary", "it belongs to a Canary that is gone");
 }
 
+/* Cookies are saved before the routes are written, whatever those say until then. */
+static bool saves_cookie(const cJSON *before, const cJSON *after)
+{
+    return strcmp(json_str_or(before, "sessionAffinityCookie", ""),
+                  json_str_or(after, "sessionAffinityCookie", "")) != 0;
+}
+
 static void judge_status(struct judge *j, const struct simkube_write *w)
 {
     const cJSON *before = json_get(w->before, "status"), *after = json_get(w->after, "status");
@@ -333,7 +342,7 @@ static void judge_status(struct judge *j, const struct simkube_write *w)
     if (strcmp(phase, "Progressing") == 0 && strcmp(phase, phase_before) != 0)
         j->held = routes == 100 && (j->whole_ms == 0 || j->whole_ms + GRACE_MS > w->at_ms);
     if (j->plan->strategy == SWARM_CANARY && routes >= 0 && now != routes &&
-        (was != now || j->settled))
+        (was != now || (j->settled && !saves_cookie(before, after))))
         judge_fail(j, "the status says what the routes do", "status %d -> %d, routes %d (phase %s)",
                    (int)was, (int)now, routes, phase);
 }

@@ -42,6 +42,7 @@ struct judge {
     int64_t ended_ms; /* when the status said so last ... */
     int64_t told_ms;  /* ... and when a post-rollout hook heard of it */
     int64_t asked_ms; /* when a person gave the last promote, abort or retry */
+    bool obeyed;      /* the phase has changed as that command asks; it may change again */
     bool put_off;     /* the last command may have been removed before its Events were sent */
     struct {
         const char *command; /* it was removed before its answer was sent; NULL = none */

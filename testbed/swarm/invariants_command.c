@@ -58,8 +58,10 @@ static int image_of_hash(const struct judge *j, const char *hash)
 
 void judge_asked(struct judge *j, enum swarm_act act)
 {
-    if (act == ACT_RETRY || act == ACT_PROMOTE || act == ACT_ABORT)
+    if (act == ACT_RETRY || act == ACT_PROMOTE || act == ACT_ABORT) {
         j->asked_ms = simkube_now(j->k);
+        j->obeyed = false;
+    }
     /* a target that comes back is a release anew */
     if (act == ACT_RETRY || act == ACT_PROMOTE || act == ACT_EDIT_TARGET || act == ACT_REPLACE)
         memset(j->aborted, 0, sizeof(j->aborted));
@@ -79,10 +81,14 @@ void judge_copy(struct judge *j)
         judge_fail(j, "an aborted release is not promoted", "podinfo:%d after its abort", runs);
 }
 
-/* An abort is accepted when the rollout has failed for it: what it was about runs nowhere then. */
+/*
+ * An abort is accepted when the rollout has failed for it: what it was about runs nowhere then. A
+ * promotion fails by itself.
+ */
 void judge_abort(struct judge *j, const struct simkube_write *w)
 {
     const cJSON *after = json_get(w->after, "status");
+    const char *phase_before = json_str_or(json_get(w->before, "status"), "phase", "");
     int image = image_of_hash(j, json_str_or(after, "lastAppliedSpec", "")),
         runs = judge_revision(j, true).image;
 
@@ -91,7 +97,7 @@ void judge_abort(struct judge *j, const struct simkube_write *w)
         j->ran_before = runs;
     if (j->plan->configs || image == 0 || /* a release may be a config, which has no name here */
         strcmp(json_str_or(after, "phase", ""), "Failed") != 0 ||
-        strcmp(json_str_or(json_get(w->before, "status"), "phase", ""), "Failed") == 0 ||
+        strcmp(phase_before, "Failed") == 0 || strcmp(phase_before, "Promoting") == 0 ||
         strstr(command_of(w->after), "abort") == NULL)
         return;
     j->aborted[image] = true;
@@ -173,16 +179,22 @@ void judge_command(struct judge *j, const struct simkube_write *w)
     } obeyed[] = {{"abort", "Failed"},
                   {"promote", "Promoting Finalising Succeeded"},
                   {"retry", "Waiting Progressing WaitingPromotion Promoting Finalising Succeeded"}};
-    const char *phase = json_str_or(json_get(w->after, "status"), "phase", "");
+    const char *phase = json_str_or(json_get(w->after, "status"), "phase", ""),
+               *phase_before = json_str_or(json_get(w->before, "status"), "phase", "");
+    bool removed = !*command_of(w->after);
 
-    if (!*command_of(w->before) || *command_of(w->after))
+    if (!*command_of(w->before))
         return;
-    j->put_off = j->plan->throttle > 0 && simkube_now(j->k) >= j->asked_ms + PUT_OFF_MS;
+    if (removed)
+        j->put_off = j->plan->throttle > 0 && simkube_now(j->k) >= j->asked_ms + PUT_OFF_MS;
     for (size_t i = 0; i < sizeof(obeyed) / sizeof(obeyed[0]); i++) {
         const char *command = obeyed[i].command;
-        bool is_obeyed = *phase && strstr(obeyed[i].phases, phase);
+        bool fits = *phase && strstr(obeyed[i].phases, phase);
 
-        if (strstr(command_of(w->before), command) && !is_obeyed && !was_answered(j, command))
+        if (strstr(command_of(w->before), command) == NULL)
+            continue;
+        j->obeyed |= fits && strcmp(phase, phase_before) != 0;
+        if (removed && !fits && !j->obeyed && !was_answered(j, command))
             judge_unanswered(j, command, phase);
     }
 }
