@@ -117,14 +117,13 @@ void perform_routes(struct tick *t, const struct ask *ask, struct answer *answer
     }
 }
 
-void perform_routes_get(struct tick *t, const struct ask *ask, struct answer *answer)
+static void read_routes(struct tick *t, struct answer *answer)
 {
     struct object_plan result;
     struct routing routing = {0, 0, false};
     struct requests r;
     int code;
 
-    (void)ask;
     requests_init(t, &r);
     r.router_options.just_written =
         r.workload.now_ms - t->status.transition_ms < t->spec->analysis.interval_ms;
@@ -137,6 +136,18 @@ void perform_routes_get(struct tick *t, const struct ask *ask, struct answer *an
         strbuf_adds(&t->text, strbuf_str(&result.error));
     }
     plan_release(&result);
+}
+
+void perform_routes_get(struct tick *t, const struct ask *ask, struct answer *answer)
+{
+    (void)ask;
+    read_routes(t, answer);
+    if (answer->outcome != OUTCOME_OK || decides_a_rollout(t) ||
+        answer->canary == t->status.canary_weight)
+        return;
+    t->reads.past_caches++; /* the list may be old, and show the routes of the last rollout */
+    read_routes(t, answer);
+    t->reads.past_caches--;
 }
 
 void routes_watch(struct tick *t)
