@@ -73,12 +73,21 @@ static void judge_way_back(struct stage *s, struct watched *w, const struct aske
         rule_broken(s, RULE_WAY_BACK, w, "a release goes on that was called back");
 }
 
+/* A promote goes on with the pods that there are. Then it waits for the server, not for more pods.
+ */
+static bool promote_is_refused(const struct stage *s, struct watched *w)
+{
+    return w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].by_hand &&
+           w->seen.users.ready[SIDE_CANARY] > 0 && was_refused(s);
+}
+
 /* A release that has no users yet, and lacks pods: it gets them in time, or is given up. */
 static void judge_waiting(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     bool waits = strcmp(w->seen.phase, "Progressing") == 0 && !serves_new(&w->seen) &&
                  w->seen.lacks_pods && !w->seen.alike && w->seen.users.ready[SIDE_PRIMARY] > 0,
-         stands = waits && (is_halted(s, w) || is_blocked(s) || only_weights_change(s));
+         stands = waits && (is_halted(s, w) || is_blocked(s) || only_weights_change(s) ||
+                            promote_is_refused(s, w));
     ms_t deadline_ms;
 
     w->rolled = w->rolled || w->seen.updates[SIDE_CANARY];
