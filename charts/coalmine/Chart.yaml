@@ -2,8 +2,8 @@ apiVersion: v2
 name: coalmine
 description: Progressive delivery for Kubernetes, speaking Flagger's API
 type: application
-version: 0.4.0
-appVersion: 0.4.0
+version: 0.4.1
+appVersion: 0.4.1
 kubeVersion: ">=1.26.0-0"
 home: https://github.com/coalmine-dev/coalmine
 keywords: [canary, blue-green, progressive-delivery, flagger]

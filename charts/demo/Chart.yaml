@@ -2,8 +2,8 @@ apiVersion: v2
 name: demo
 description: A small web application with a Canary, to try rollouts on
 type: application
-version: 0.4.0
-appVersion: 0.4.0
+version: 0.4.1
+appVersion: 0.4.1
 kubeVersion: ">=1.26.0-0"
 home: https://github.com/coalmine-dev/coalmine
 keywords: [canary, tutorial, podinfo]

@@ -21,7 +21,7 @@ jobs:
       - name: Install coalmine
         env:
           COALMINE_REPOSITORY: ${{ vars.COALMINE_REPOSITORY || 'https://github.com/coalmine-dev/coalmine' }}
-          VERSION: 0.4.0
+          VERSION: 0.4.1
         run: |
           cd "$RUNNER_TEMP"
           if curl -fsSLo coalmine.deb "$COALMINE_REPOSITORY/releases/download/v$VERSION/coalmine_${VERSION}_amd64.deb"; then

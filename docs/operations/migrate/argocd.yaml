@@ -9,7 +9,7 @@ spec:
   source:
     repoURL: ghcr.io/coalmine-dev/charts
     chart: coalmine
-    targetRevision: 0.4.0
+    targetRevision: 0.4.1
     helm:
       skipCrds: true # as long as Flagger's Application has them
       valuesObject:

@@ -5,7 +5,7 @@ metadata: {name: coalmine, namespace: flagger-system}
 spec:
   interval: 1h
   url: oci://ghcr.io/coalmine-dev/charts/coalmine
-  ref: {tag: 0.4.0}
+  ref: {tag: 0.4.1}
   layerSelector: {mediaType: application/vnd.cncf.helm.chart.content.v1.tar+gzip, operation: copy}
 ---
 apiVersion: helm.toolkit.fluxcd.io/v2
