@@ -59,6 +59,7 @@ bool is_blocked(const struct stage *s);
 /* Does the server refuse every change of the routes but that of their weights? */
 bool only_weights_change(const struct stage *s);
 bool has_happened(const struct stage *s, enum story_deed deed);
+bool happened_between(const struct stage *s, enum story_deed deed, ms_t from_ms, ms_t to_ms);
 /*
  * Did the operator restart before a tick could follow this deed? After a replaced manifest, its
  * notes are then lost. After foreign routes, it does not know who wrote them.

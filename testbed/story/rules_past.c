@@ -80,10 +80,10 @@ bool has_happened(const struct stage *s, enum story_deed deed)
     return false;
 }
 
-static bool restarted_between(const struct stage *s, ms_t from_ms, ms_t to_ms)
+bool happened_between(const struct stage *s, enum story_deed deed, ms_t from_ms, ms_t to_ms)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        if (s->past[i].event->deed == DEED_RESTART && s->past[i].at_ms >= from_ms &&
+        if (s->past[i].event->deed == deed && s->past[i].at_ms >= from_ms &&
             s->past[i].at_ms <= to_ms)
             return true;
     }
@@ -98,7 +98,7 @@ bool restart_hid(const struct stage *s, const struct watched *w, enum story_deed
         ms_t at_ms = s->past[i].at_ms;
 
         if (s->past[i].event->deed == deed &&
-            restarted_between(s, at_ms - SLACK_MS, at_ms + next_tick_ms))
+            happened_between(s, DEED_RESTART, at_ms - SLACK_MS, at_ms + next_tick_ms))
             return true;
     }
     return false;

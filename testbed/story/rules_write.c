@@ -221,6 +221,8 @@ static void judge_abort(struct stage *s, struct watched *w, const struct seen *n
     w->abort_due_ms = LONG_AGO;
     if (!obeyed && met_refusal(s))
         return; /* the verdict may be a minute old */
+    if (!obeyed && happened_between(s, DEED_PODS, stage_now(s) - TICK_MS, stage_now(s)))
+        return; /* the pods came after this tick had looked at them */
     /* A promotion may fail because the primary does not get ready. A release may also fail just
      * after its target was reverted, or be a revert that repairs the primary. */
     if (!is_rest(w->seen.phase) && now->revision[SIDE_PRIMARY] == now->revision[SIDE_CANARY] &&
