@@ -107,7 +107,8 @@ bool watch_lacks_users(const struct walk *w)
 
 flow_t gate_watch_routes_answered(struct walk *w, const struct answer *a)
 {
-    (void)gate_carry_routes_answered(w, a);
+    if (gate_carry_routes_answered(w, a) == NEXT && has(w, F_COUNTED))
+        w->r->stopped_at = G_WATCH_ROUTES;
     return END;
 }
 

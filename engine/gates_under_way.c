@@ -74,9 +74,17 @@ flow_t gate_unjudged_save_answered(struct walk *w, const struct answer *a)
     return gate_raw_or_end(w, a);
 }
 
+/* A tick that gives the watch its users back makes no check, so one more tick may follow it. */
+static bool time_is_up(const struct walk *w)
+{
+    bool one_more = w->r->stopped_at == G_WATCH_ROUTES;
+
+    return w->r->unjudged >= spec_unjudged_checks(w->s) + one_more;
+}
+
 flow_t gate_unjudged_enter(struct walk *w)
 {
-    bool over = w->r->unjudged >= spec_unjudged_checks(w->s) && !PLANTED(FORGET_UNJUDGED);
+    bool over = time_is_up(w) && !PLANTED(FORGET_UNJUDGED);
     /*
      * A pause, an abort or a begun rollback comes first. A promote command does not, because its
      * promotion may be refused for ever.
