@@ -223,7 +223,7 @@ struct rollout {
 
     /* The tick under way. */
     uint8_t gate; /* row of the table that asked */
-    /* the last row that asked in a counted tick; it explains an unjudged rollback */
+    /* the last row that asked in a counted tick; it explains or delays an unjudged rollback */
     uint8_t stopped_at;
     uint8_t duties;          /* enum duty */
     uint8_t gaps;            /* enum check_gap */

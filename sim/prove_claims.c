@@ -271,7 +271,8 @@ static void claim_unjudged(struct claiming *c)
         .then = {.need = USERS_WAIT,
                  .never = CLOCK_STANDS | MOVE_PASSED | MOVE_FAILED | MOVE_UNREAD}};
 
-    hold_to(c, (int64_t)spec_unjudged_checks(c->spec) + 1);
+    /* A watch whose routes were corrected gets one more tick. */
+    hold_to(c, (int64_t)spec_unjudged_checks(c->spec) + 1 + (c->spec->watch_ms > 0));
     claim_time(c, &q, "users stay on a version that nobody judges for %t at most",
                "users can stay on a version that nobody judges for %t",
                "users can stay on a version that nobody judges without limit");

@@ -32,7 +32,7 @@ static bool was_forked_before(struct forking *f, struct move *m)
     if (!(m->facts & MOVE_MISHAP) && !(m->ask.kind == ASK_METRIC && m->ask.index >= 2))
         return false; /* it is unlikely, and looking costs more than it saves */
     m->ask.id = m->now.rollout.ask_id = 1; /* the engine only compares the two */
-    m->now.rollout.stopped_at = 0;         /* it chooses the words of an alert */
+    prove_forget_obstacle(&m->now.rollout);
     return word_set_add_hashed(&f->forks, (const char *)m + COMPARED_FROM,
                                (f->move_size - COMPARED_FROM) / 8, quick_hash(m)) < known;
 }

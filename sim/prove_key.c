@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "engine/facts.h"
+#include "engine/gates.h"
 
 #define REVISIONS_MAX 64
 #define STALE_REVISION PROVE_REVISION(2000)
@@ -66,7 +67,8 @@ static void forget_words(struct prove_state *s)
     st->transition_ms = st->condition_update_ms = st->condition_transition_ms = 0;
     s->world.memory &= ~told;
     s->rollout.memory &= ~told;
-    s->rollout.gate = s->rollout.stopped_at = 0;
+    s->rollout.gate = 0;
+    prove_forget_obstacle(&s->rollout);
 }
 
 /* The next analysis begins with fresh counts. */
@@ -237,4 +239,10 @@ bool key_holds_time(const uint64_t *key, size_t len, size_t size)
         if (key[i] - (uint64_t)PROVE_NOW_MS < WEEK_MS)
             return true;
     return false;
+}
+
+void prove_forget_obstacle(struct rollout *r)
+{
+    if (r->stopped_at != G_WATCH_ROUTES)
+        r->stopped_at = 0;
 }

@@ -77,5 +77,7 @@ size_t key_pack(const void *bytes, size_t size, uint64_t *ret_key);
 void key_unpack(const uint64_t *key, void *ret_bytes, size_t size);
 /* Is there a point in time in it? The prover cannot tell when that would run out. */
 bool key_holds_time(const uint64_t *key, size_t len, size_t size);
+/* Forget where the last tick stopped, if that only chooses the words of an alert. */
+void prove_forget_obstacle(struct rollout *r);
 
 #endif
