@@ -103,11 +103,11 @@ $(call obj,adapters/ui/page.c): | $(BUILD)/gen/ui_page.h
 $(BUILD)/gen/embedded_help.c: $(sort $(wildcard adapters/cli/help/*.txt))
 $(BUILD)/gen/embedded_crds.c: crds/canary.yaml crds/metrictemplate.yaml crds/alertprovider.yaml
 $(BUILD)/gen/embedded_pages.c: $(sort $(wildcard docs/checks/CM*.md))
-# ... and a page that is missing stops the build (adapters/check/rules.c)
+# ... and a page that is missing stops the build (adapters/check/findings/rules.c)
 $(BUILD)/gen/pages.h: $(sort $(wildcard docs/checks/CM*.md))
 	@mkdir -p $(@D)
 	@{ echo 'enum {'; printf '    PAGE_%s,\n' $(notdir $(basename $^)); echo '    PAGE_COUNT'; echo '};'; } >$@
-$(call obj,adapters/check/rules.c): | $(BUILD)/gen/pages.h
+$(call obj,adapters/check/findings/rules.c): | $(BUILD)/gen/pages.h
 $(BUILD)/gen/embedded_%.c: scripts/embed-table.sh
 	@mkdir -p $(@D)
 	@scripts/embed-table.sh embedded_$* $(filter-out $<,$^) >$@
@@ -117,7 +117,7 @@ $(EMBEDDED): $(BUILD)/gen/%.o: $(BUILD)/gen/%.c | $(BUILD)/.deps-build
 
 # make check proves that engine/ is pure (scripts/purity.sh) and that sim/ stands on it alone (scripts/layers.sh)
 $(BUILD)/libengine.a: $(call obj,$(wildcard engine/*.c))
-$(BUILD)/libsim.a: $(call obj,$(wildcard sim/*.c))
+$(BUILD)/libsim.a: $(call obj,$(wildcard sim/*.c sim/*/*.c))
 $(BUILD)/libadapters.a: $(call obj,$(filter-out adapters/cli/main.c,$(PARTS))) $(EMBEDDED)
 $(LIBS):
 	@rm -f $@; $(AR) rcs $@ $^
@@ -144,7 +144,7 @@ bench: all $(BENCH_BINS) $(BUILD)/cluster/world
 # One good and one bad release, and a picture of each. Packages are fetched in one go and the build is quiet.
 demo:
 	@scripts/deps.sh build report
-	@$(MAKE) -q page_wanted="$(strip $(page_wanted))" all >/dev/null 2>&1 || echo "compiling $(words $(wildcard engine/*.c sim/*.c) $(PARTS)) files on $(CORES) cores, some minutes"
+	@$(MAKE) -q page_wanted="$(strip $(page_wanted))" all >/dev/null 2>&1 || echo "compiling $(words $(wildcard engine/*.c sim/*.c sim/*/*.c) $(PARTS)) files on $(CORES) cores, some minutes"
 	@$(MAKE) --no-print-directory -s -j$(CORES) page_wanted="$(strip $(page_wanted))" all
 	@$(BUILD)/coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --db $(BUILD)/demo.db
 	@$(BUILD)/coalmine report $(BUILD)/demo.db --run good -o $(BUILD)/demo-good.png

@@ -1,7 +1,7 @@
 /*
  * engine/calendar.h — the hours of the week in which releases may run, in one time zone.
  *
- * The zone's rules come as data (adapters/base/zone.h), so this is plain arithmetic. A window is
+ * The zone's rules come as data (adapters/manifest/zone.h), so this is plain arithmetic. A window is
  * open whenever the local clock shows a time inside it. A change of the clock therefore makes the
  * window an hour shorter or longer.
  */

@@ -10,7 +10,7 @@
 
 #include "adapters/base/clock.h"
 #include "adapters/manifest/canary.h"
-#include "sim/prove.h"
+#include "sim/prove/prove.h"
 
 struct admission_options {
     struct canary_options canary; /* as the operator reads one */

@@ -5,7 +5,7 @@
 #define COALMINE_CHECK_INTERNAL_H
 
 #include "adapters/check/check.h"
-#include "adapters/check/schema.h"
+#include "adapters/check/read/schema.h"
 #include "adapters/manifest/canary.h"
 #include "adapters/router/features.h"
 #include "engine/units.h"
@@ -149,7 +149,7 @@ bool check_needs_duration(const char *provider_type);
 
 /* ---- rules, by topic ---- */
 
-/* X(topic), in the order of the findings: rules_TOPIC() of adapters/check/rules_TOPIC.c looks at
+/* X(topic), in the order of the findings: rules_TOPIC() of adapters/check/rules/TOPIC.c looks at
  * every Canary. */
 /* clang-format off */
 #define CANARY_TOPICS(X) \

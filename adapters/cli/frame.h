@@ -5,7 +5,7 @@
 #ifndef COALMINE_CLI_FRAME_H
 #define COALMINE_CLI_FRAME_H
 
-#include "adapters/cli/cli.h"
+#include "adapters/args/args.h"
 
 /* Options that every verb has without naming them; ends with a NULL name. */
 extern const struct option_spec common_options[];

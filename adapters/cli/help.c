@@ -1,7 +1,7 @@
 /* Write --help and the man page from the tables of the verbs and their help files. */
+#include "adapters/args/installed.h"
 #include "adapters/cli/frame.h"
 #include "adapters/cli/help_text.h"
-#include "adapters/cli/installed.h"
 #include "adapters/cli/verbs.h"
 
 #include <stdlib.h>

@@ -20,8 +20,8 @@
 #ifndef COALMINE_CLI_HELP_TEXT_H
 #define COALMINE_CLI_HELP_TEXT_H
 
+#include "adapters/args/args.h"
 #include "adapters/check/embedded.h"
-#include "adapters/cli/cli.h"
 
 #define HELP_COMMON "common-options"
 

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/args/profile.h"
 #include "adapters/base/quote.h"
-#include "adapters/cli/profile.h"
 #include "adapters/cli/swarm_run.h"
 #include "adapters/scenario/show.h"
 #include "adapters/scenario/timeline.h"

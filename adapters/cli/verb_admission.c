@@ -5,11 +5,11 @@
 #include <unistd.h>
 
 #include "adapters/admission/webhook.h"
-#include "adapters/cli/inputs.h"
-#include "adapters/cli/manifests.h"
-#include "adapters/cli/profile.h"
-#include "adapters/cli/prove_args.h"
+#include "adapters/args/profile.h"
+#include "adapters/args/prove_args.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/files/inputs.h"
+#include "adapters/files/manifests.h"
 
 #define RENEWAL_LOOK_S 60
 #define RENEWED (-1) /* in place of an exit code */

@@ -1,9 +1,9 @@
 /* coalmine alert — send a test message to a chat, as the operator would send an alert. */
 #include <string.h>
 
-#include "adapters/cli/file_secret.h"
-#include "adapters/cli/process.h"
+#include "adapters/args/process.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/files/file_secret.h"
 #include "adapters/manifest/templates.h"
 #include "adapters/notify/notify.h"
 

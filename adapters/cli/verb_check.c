@@ -4,10 +4,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "adapters/cli/check_cluster.h"
-#include "adapters/cli/inputs.h"
-#include "adapters/cli/manifests.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/client/check_cluster.h"
+#include "adapters/files/inputs.h"
+#include "adapters/files/manifests.h"
 #include "engine/num.h"
 
 static void on_patch(void *ctx, const char *text)

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/cli/inputs.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/files/inputs.h"
 #include "adapters/yaml/node.h"
 #include "testbed/simkube/serve.h"
 

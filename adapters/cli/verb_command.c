@@ -4,11 +4,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/args/process.h"
+#include "adapters/args/rollout_args.h"
 #include "adapters/base/arena.h"
-#include "adapters/cli/command_all.h"
-#include "adapters/cli/process.h"
-#include "adapters/cli/rollout_args.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/client/command_all.h"
 #include "adapters/operator/operator.h"
 #include "adapters/operator/stored.h"
 #include "adapters/ui/actions.h"

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "adapters/base/resource.h"
-#include "adapters/cli/convert.h"
-#include "adapters/cli/manifests.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/convert/convert.h"
+#include "adapters/files/manifests.h"
 
 struct file {
     const char *name, *text;

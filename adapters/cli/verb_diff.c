@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
-#include "adapters/cli/diff_pair.h"
-#include "adapters/cli/scenario_file.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/compare/diff_pair.h"
+#include "adapters/files/scenario_file.h"
 
 enum {
     COMMENT_MAX = 59900,    /* characters, and a line of the poster's own: GitHub takes 65,536 */

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/args/profile.h"
 #include "adapters/base/quote.h"
-#include "adapters/cli/manifests.h"
-#include "adapters/cli/profile.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/files/manifests.h"
 #include "adapters/scenario/explain.h"
 #include "sim/forecast.h"
 

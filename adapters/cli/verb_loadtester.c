@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/args/process.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/base/time.h"
-#include "adapters/cli/process.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/loadtester/loadtester.h"
 #include "engine/num.h"

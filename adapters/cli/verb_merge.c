@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "adapters/cli/verbs.h"
-#include "adapters/cli/whatif_args.h"
+#include "adapters/compare/whatif_args.h"
 
 static int write_db(const char *path, const struct strbuf *json)
 {

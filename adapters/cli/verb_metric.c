@@ -3,15 +3,15 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/args/flight_args.h"
+#include "adapters/args/process.h"
+#include "adapters/args/profile.h"
 #include "adapters/base/gotext.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/time.h"
-#include "adapters/cli/flight_args.h"
-#include "adapters/cli/metric_ask.h"
-#include "adapters/cli/process.h"
-#include "adapters/cli/profile.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/client/metric_ask.h"
 #include "engine/num.h"
 #include "engine/text.h"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "adapters/cli/verbs.h"
-#include "adapters/cli/whatif_args.h"
+#include "adapters/compare/whatif_args.h"
 
 /* What is wrong with the release, beside its error rate: changes of the model. */
 struct fault {

@@ -9,21 +9,21 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/args/process.h"
+#include "adapters/args/profile.h"
 #include "adapters/base/arena.h"
 #include "adapters/base/json.h"
-#include "adapters/cli/operator_checks.h"
-#include "adapters/cli/operator_ui.h"
-#include "adapters/cli/profile.h"
-#include "adapters/cli/process.h"
+#include "adapters/base/secrets.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/client/operator_checks.h"
+#include "adapters/flight/flight.h"
 #include "adapters/http/loop.h"
 #include "adapters/http/server.h"
 #include "adapters/kube/config.h"
 #include "adapters/metrics/provider.h"
 #include "adapters/operator/operator.h"
-#include "adapters/base/secrets.h"
-#include "adapters/flight/flight.h"
 #include "adapters/router/router.h"
+#include "adapters/ui/operator_ui.h"
 #include "engine/num.h"
 
 #define GRACE_MS 20000

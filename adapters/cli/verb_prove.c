@@ -3,15 +3,15 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "adapters/args/profile.h"
+#include "adapters/args/prove_args.h"
+#include "adapters/base/file_write.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
-#include "adapters/cli/file_write.h"
-#include "adapters/cli/manifests.h"
-#include "adapters/cli/profile.h"
-#include "adapters/cli/prove_args.h"
-#include "adapters/cli/prove_print.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/files/manifests.h"
 #include "adapters/prove/policy.h"
+#include "adapters/prove/prove_print.h"
 
 #define STORY_FOLDER "stories"
 #define STORY_NAME_MAX 160 /* bytes that a file's name takes from the Canary's */

@@ -5,14 +5,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/args/profile.h"
 #include "adapters/base/resource.h"
-#include "adapters/yaml/yaml_out.h"
-#include "adapters/cli/manifests.h"
-#include "adapters/cli/profile.h"
-#include "adapters/manifest/place.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/files/manifests.h"
+#include "adapters/manifest/place.h"
 #include "adapters/router/render.h"
 #include "adapters/workload/render.h"
+#include "adapters/yaml/yaml_out.h"
 
 /* ---- reading ---- */
 

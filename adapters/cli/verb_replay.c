@@ -8,16 +8,16 @@
 
 #include <sqlite3.h>
 
+#include "adapters/args/profile.h"
 #include "adapters/base/quote.h"
-#include "adapters/cli/profile.h"
-#include "adapters/cli/verbs.h"
 #include "adapters/base/time.h"
-#include "adapters/cli/replay_change.h"
-#include "adapters/cli/replay_forecast.h"
-#include "adapters/flight/replay.h"
+#include "adapters/cli/verbs.h"
 #include "adapters/flight/flight.h"
+#include "adapters/flight/replay.h"
 #include "adapters/flight/seal.h"
 #include "adapters/flight/upgrade.h"
+#include "adapters/replay/replay_change.h"
+#include "adapters/replay/replay_forecast.h"
 
 #define ERROR_MAX 600
 

@@ -5,10 +5,10 @@
 #include <unistd.h>
 
 #include "adapters/base/diag.h"
-#include "adapters/cli/fonts.h"
-#include "adapters/cli/gnuplot.h"
-#include "adapters/cli/report_flight.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/replay/report_flight.h"
+#include "adapters/report/fonts.h"
+#include "adapters/report/gnuplot.h"
 #include "adapters/report/page.h"
 #include "adapters/store/store.h"
 

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/cli/recorded.h"
-#include "adapters/cli/scenario_past.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/replay/recorded.h"
+#include "adapters/replay/scenario_past.h"
 
 struct job {
     const struct args *args;

@@ -5,13 +5,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "adapters/cli/inputs.h"
-#include "adapters/cli/manifests.h"
-#include "adapters/cli/profile.h"
-#include "adapters/cli/scenario_file.h"
+#include "adapters/args/profile.h"
+#include "adapters/base/terminal.h"
 #include "adapters/cli/swarm_timeline.h"
-#include "adapters/cli/terminal.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/files/inputs.h"
+#include "adapters/files/manifests.h"
+#include "adapters/files/scenario_file.h"
 #include "adapters/scenario/objects.h"
 #include "adapters/scenario/show.h"
 #include "adapters/scenario/timeline.h"

@@ -6,13 +6,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/args/process.h"
+#include "adapters/args/profile.h"
+#include "adapters/args/rollout_args.h"
 #include "adapters/base/json_build.h"
-#include "adapters/cli/process.h"
-#include "adapters/cli/profile.h"
-#include "adapters/cli/rollout_args.h"
-#include "adapters/cli/status_print.h"
-#include "adapters/cli/terminal.h"
+#include "adapters/base/terminal.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/client/status_print.h"
 #include "adapters/ui/detail.h"
 
 #define GATHER_MS 200 /* a tick changes a Canary several times */

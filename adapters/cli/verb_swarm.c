@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "adapters/cli/file_write.h"
+#include "adapters/base/file_write.h"
 #include "adapters/cli/swarm_run.h"
 #include "adapters/cli/verbs.h"
 #include "testbed/story/story.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "adapters/cli/verbs.h"
-#include "adapters/cli/whatif_args.h"
+#include "adapters/compare/whatif_args.h"
 #include "engine/num.h"
 
 static bool read_shard(struct whatif_setup *s, const struct args *args)

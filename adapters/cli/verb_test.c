@@ -4,15 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/args/profile.h"
 #include "adapters/base/pattern.h"
 #include "adapters/base/quote.h"
-#include "adapters/cli/profile.h"
-#include "adapters/cli/scenario_file.h"
-#include "adapters/cli/scenario_walk.h"
-#include "adapters/cli/test_suite.h"
+#include "adapters/base/workers.h"
 #include "adapters/cli/verbs.h"
-#include "adapters/cli/workers.h"
+#include "adapters/files/scenario_file.h"
+#include "adapters/files/scenario_walk.h"
 #include "adapters/scenario/show.h"
+#include "adapters/suite/test_suite.h"
 
 /* ---- which files ---- */
 

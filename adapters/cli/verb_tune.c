@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/cli/tune.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/compare/tune.h"
 #include "engine/num.h"
 
 #define RPS_MAX 65536.0

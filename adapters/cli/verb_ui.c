@@ -6,11 +6,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "adapters/cli/manifests.h"
-#include "adapters/cli/process.h"
-#include "adapters/cli/profile.h"
-#include "adapters/cli/ui_files.h"
+#include "adapters/args/process.h"
+#include "adapters/args/profile.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/files/manifests.h"
+#include "adapters/ui/ui_files.h"
 
 #define PORT 4870
 #define HOSTS_MAX 32

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/args/flight_args.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/time.h"
-#include "adapters/cli/flight_args.h"
-#include "adapters/cli/inputs.h"
-#include "adapters/cli/why_cluster.h"
+#include "adapters/client/why_cluster.h"
+#include "adapters/files/inputs.h"
 #include "adapters/flight/releases.h"
 #include "adapters/flight/why.h"
 #include "adapters/manifest/defaults.h"

@@ -5,7 +5,7 @@
 #ifndef COALMINE_CLI_VERBS_H
 #define COALMINE_CLI_VERBS_H
 
-#include "adapters/cli/cli.h"
+#include "adapters/args/args.h"
 
 /* In the order of --help: HEADING(text) stands before the verbs of a group. */
 /* clang-format off */

@@ -2,8 +2,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "adapters/base/zone.h"
 #include "adapters/manifest/annotations.h"
+#include "adapters/manifest/zone.h"
 #include "engine/num.h"
 
 #define WINDOWS_MAX 70

@@ -4,7 +4,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/manifest/annotations.h"
-#include "sim/prove_claims.h"
+#include "sim/prove/claims.h"
 
 #define SHORT_STORY_MAX 600 /* bytes */
 

@@ -3,7 +3,7 @@
 #define COALMINE_PROVE_POLICY_H
 
 #include "adapters/base/json.h"
-#include "sim/prove_against.h"
+#include "sim/prove/against.h"
 
 /* Both are borrowed. */
 struct proved_canary {

@@ -2,7 +2,7 @@
  * adapters/report/picture.h — pictures of a database, as data files and a gnuplot script.
  *
  * The same database gives the same bytes; gnuplot makes the picture of them
- * (adapters/cli/gnuplot.c). The figures come from the views of reports/views.sql.
+ * (adapters/report/gnuplot.c). The figures come from the views of reports/views.sql.
  */
 #ifndef COALMINE_REPORT_PICTURE_H
 #define COALMINE_REPORT_PICTURE_H

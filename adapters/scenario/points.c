@@ -1,8 +1,8 @@
 /* Values at given times: tables, Prometheus JSON and OpenMetrics. */
 #include "adapters/base/decode.h"
 #include "adapters/base/json.h"
-#include "adapters/base/table.h"
 #include "adapters/scenario/series.h"
+#include "adapters/spreadsheet/table.h"
 #include "engine/num.h"
 
 #include <errno.h>

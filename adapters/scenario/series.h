@@ -29,7 +29,7 @@ int series_parse(struct arena *arena, const char *text, size_t len,
                  struct series_error *reterr_error);
 
 /*
- * A table of times and values (adapters/base/table.h): times since the start as seconds or
+ * A table of times and values (adapters/spreadsheet/table.h): times since the start as seconds or
  * durations, all others relative to the first; an empty value or NaN is a gap. `column` names the
  * column of the values, NULL = the one called value, or the only one. Times must not go back.
  */

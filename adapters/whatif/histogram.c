@@ -5,7 +5,7 @@
 
 #include "adapters/base/decode.h"
 #include "adapters/base/json.h"
-#include "adapters/base/table.h"
+#include "adapters/spreadsheet/table.h"
 #include "engine/num.h"
 
 /* Counts by bound while they are read, in order of bounds. */

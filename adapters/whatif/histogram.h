@@ -6,7 +6,7 @@
 #define COALMINE_WHATIF_HISTOGRAM_H
 
 #include "adapters/base/diag.h"
-#include "sim/models.h"
+#include "sim/models/models.h"
 
 /*
  * Three forms: the answer of /api/v1/query with a label `le`, or of query_range (the increase from

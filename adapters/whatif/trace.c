@@ -6,7 +6,7 @@
 
 #include "adapters/base/decode.h"
 #include "adapters/base/json.h"
-#include "adapters/base/table.h"
+#include "adapters/spreadsheet/table.h"
 #include "engine/num.h"
 
 #define POINTS_MAX 10000000u

@@ -1,6 +1,6 @@
 /*
  * adapters/whatif/trace.h — recorded request rates: a table of times and values
- * (adapters/base/table.h), or the answer of Prometheus' /api/v1/query_range.
+ * (adapters/spreadsheet/table.h), or the answer of Prometheus' /api/v1/query_range.
  */
 #ifndef COALMINE_WHATIF_TRACE_H
 #define COALMINE_WHATIF_TRACE_H

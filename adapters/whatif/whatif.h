@@ -10,8 +10,8 @@
 
 #include "adapters/base/strbuf.h"
 #include "adapters/manifest/canary.h"
-#include "sim/models_run.h"
-#include "sim/models_window.h"
+#include "sim/models/run.h"
+#include "sim/models/window.h"
 
 /* ---- where specs come from ---- */
 

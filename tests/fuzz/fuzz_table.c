@@ -8,7 +8,7 @@
 
 #include "adapters/base/decode.h"
 #include "adapters/base/strbuf.h"
-#include "adapters/base/table.h"
+#include "adapters/spreadsheet/table.h"
 #include "engine/num.h"
 
 #define ROWS_MAX 200u

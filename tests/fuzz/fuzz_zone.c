@@ -1,7 +1,7 @@
 /* Any bytes as a time zone: its changes are in order, and a window opens when it is said to. */
 #include <assert.h>
 
-#include "adapters/base/zone.h"
+#include "adapters/manifest/zone.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -4,11 +4,11 @@
 #include <time.h>
 
 #include "adapters/base/time.h"
-#include "adapters/base/zone.h"
 #include "adapters/manifest/canary.h"
+#include "adapters/manifest/zone.h"
 #include "engine/pace.h"
 #include "sim/forecast.h"
-#include "sim/prove.h"
+#include "sim/prove/prove.h"
 #include "tests/support/suite.h"
 
 #define STEPS "analysis: {stepWeights: [1, 10, 50], metrics: [{name: request-duration}]}"

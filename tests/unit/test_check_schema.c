@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "adapters/check/embedded.h"
-#include "adapters/check/schema.h"
+#include "adapters/check/read/schema.h"
 #include "tests/support/suite.h"
 
 static struct arena *arena;

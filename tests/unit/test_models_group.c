@@ -7,9 +7,9 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/scenario/scenario.h"
 #include "engine/calendar.h"
-#include "sim/models_group.h"
-#include "sim/models_run.h"
-#include "sim/models_window.h"
+#include "sim/models/group.h"
+#include "sim/models/run.h"
+#include "sim/models/window.h"
 #include "tests/support/suite.h"
 
 #define MEMBERS 3

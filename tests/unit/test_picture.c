@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "adapters/cli/fonts.h"
 #include "adapters/report/drawing.h"
+#include "adapters/report/fonts.h"
 #include "adapters/report/page.h"
 #include "adapters/report/picture.h"
 #include "adapters/store/store.h"

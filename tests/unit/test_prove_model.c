@@ -2,9 +2,9 @@
 #include <string.h>
 
 #include "engine/facts.h"
-#include "sim/prove_fork.h"
-#include "sim/prove_graph.h"
-#include "sim/prove_rules.h"
+#include "sim/prove/fork.h"
+#include "sim/prove/graph.h"
+#include "sim/prove/rules.h"
 #include "sim/world.h"
 #include "tests/support/policies.h"
 #include "tests/support/suite.h"
@@ -342,7 +342,7 @@ static void find_plain_moves(struct outcomes *o, struct move *m)
     }
 }
 
-/* If this fails, the engine has begun to decide by something that sim/prove_fork.c clears. */
+/* If this fails, the engine has begun to decide by something that sim/prove/fork.c clears. */
 START_TEST(the_shortcuts_within_a_tick_lose_no_move)
 {
     struct outcomes o = {0};

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "adapters/base/decode.h"
-#include "adapters/base/table.h"
+#include "adapters/spreadsheet/table.h"
 #include "engine/num.h"
 #include "tests/support/suite.h"
 

@@ -1,8 +1,8 @@
 /* What `coalmine status` and `simulate` make of a terminal's width. */
 #include <string.h>
 
-#include "adapters/cli/status_print.h"
-#include "adapters/cli/terminal.h"
+#include "adapters/base/terminal.h"
+#include "adapters/client/status_print.h"
 #include "tests/support/suite.h"
 
 static const struct {

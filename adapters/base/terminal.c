@@ -1,0 +1,73 @@
+#include "adapters/base/terminal.h"
+
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#define ROOM_MIN 30u
+#define MARGIN 4u
+
+static struct winsize size_of_stdout(void)
+{
+    struct winsize size = {0};
+
+    return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 ? size : (struct winsize){0};
+}
+
+size_t terminal_columns(void)
+{
+    return size_of_stdout().ws_col;
+}
+
+size_t terminal_rows(void)
+{
+    return size_of_stdout().ws_row;
+}
+
+size_t terminal_fit(const char *text, size_t rows)
+{
+    size_t len = 0;
+
+    for (size_t lines = 0; text[len] && (rows == 0 || lines + 2 < rows); len++)
+        lines += text[len] == '\n';
+    return len;
+}
+
+static size_t width_of(const char *text, size_t len)
+{
+    size_t width = 0;
+
+    for (size_t i = 0; i < len; i++) {
+        if (text[i] == '\033')
+            i += strcspn(text + i, "m");
+        else
+            width += ((unsigned char)text[i] & 0xc0) != 0x80;
+    }
+    return width;
+}
+
+void terminal_wrap(struct strbuf *out, const char *text, size_t columns, size_t indent)
+{
+    size_t at = 0;
+
+    indent = indent + ROOM_MIN <= columns ? indent : MARGIN;
+    while (*text) {
+        size_t blanks = strspn(text, " "), len = strcspn(text + blanks, " \n");
+        size_t width = width_of(text + blanks, len);
+
+        if (columns > 0 && width > 0 && at + blanks > indent && at + blanks + width > columns) {
+            strbuf_addf(out, "%s%*s", at > 0 ? "\n" : "", (int)indent, "");
+            at = indent;
+            text += blanks;
+            blanks = 0;
+        }
+        at += blanks + width;
+        len += blanks;
+        if (text[len] == '\n') {
+            len++;
+            at = 0;
+        }
+        strbuf_add(out, text, len);
+        text += len;
+    }
+}

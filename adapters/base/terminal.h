@@ -1,0 +1,19 @@
+/* adapters/base/terminal.h — tables that stay readable in a narrow terminal. */
+#ifndef COALMINE_BASE_TERMINAL_H
+#define COALMINE_BASE_TERMINAL_H
+
+#include "adapters/base/strbuf.h"
+
+/* The size of standard output; 0 if it is not a terminal. */
+size_t terminal_columns(void);
+size_t terminal_rows(void);
+/* How many bytes of `text` fit on a screen of `rows` (0 = any), above a note and the cursor. */
+size_t terminal_fit(const char *text, size_t rows);
+/*
+ * Add `text`, breaking lines wider than `columns` (0 = none is) between words. The rest of a line
+ * continues at column `indent`, or near the margin if that leaves too little room. Colours take no
+ * room.
+ */
+void terminal_wrap(struct strbuf *out, const char *text, size_t columns, size_t indent);
+
+#endif

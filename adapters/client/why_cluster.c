@@ -1,0 +1,64 @@
+#include "adapters/client/why_cluster.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "adapters/args/process.h"
+#include "adapters/base/json_build.h"
+#include "adapters/base/last_check.h"
+#include "adapters/base/quote.h"
+#include "adapters/kube/client.h"
+
+static int print(const struct args *args, struct arena *arena, const cJSON *canary,
+                 const struct replay_choice *c)
+{
+    const char *phase = json_text(json_get(canary, "status"), "phase");
+    struct strbuf out = STRBUF_INIT;
+    struct last_check last;
+    cJSON *answer;
+
+    last_check_read(&last, arena, canary);
+    if (!last.message) {
+        fprintf(stderr,
+                "coalmine why: there is no flight record here, and the status of %s/%s does not "
+                "hold its last check\n",
+                c->ns, c->name);
+        return EXIT_INPUT;
+    }
+    if (strcmp(args_get(args, "output", "text"), "json") == 0) {
+        answer = build_object("namespace", build_str(c->ns), "name", build_str(c->name), "phase",
+                              build_str(phase), "why", build_str(last.message), NULL);
+        json_add_to(&out, answer);
+        json_free(answer);
+    } else {
+        strbuf_addf(&out, "%s/%s is %s: ", c->ns, c->name, phase);
+        quote_line(&out, last.message);
+    }
+    puts(strbuf_str(&out));
+    fputs("hint: 'coalmine operator --record' keeps what 'why' needs to explain each check\n",
+          stderr);
+    strbuf_release(&out);
+    last_check_release(&last);
+    return EXIT_YES;
+}
+
+int why_of_cluster(const struct args *args, struct arena *arena, const struct replay_choice *c)
+{
+    struct http_options proxies = proxies_of_environment();
+    struct kube_config *config = config_of_environment(args, arena, &proxies);
+    struct http_client *http = config ? http_client_curl_new_with(&proxies) : NULL;
+    struct kube_client *kube = http ? kube_client_new(config, http, clock_real(), NULL) : NULL;
+    struct kube_error error;
+    cJSON *canary = NULL;
+    int rc = config ? EXIT_WORLD : EXIT_INPUT;
+
+    if (kube && kube_get(kube, &RESOURCE_CANARY, c->ns, c->name, &canary, &error) == 0)
+        rc = print(args, arena, canary, c);
+    else if (kube)
+        fprintf(stderr, "coalmine why: %s/%s: %s\n", c->ns, c->name, error.message);
+    json_free(canary);
+    kube_client_free(kube);
+    http_client_curl_free(http);
+    kube_config_free(config);
+    return rc;
+}

@@ -1,0 +1,572 @@
+#include "adapters/compare/whatif_args.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "adapters/base/decode.h"
+#include "adapters/base/quote.h"
+#include "adapters/whatif/histogram.h"
+#include "adapters/whatif/trace.h"
+#include "engine/num.h"
+
+/* ---- single values ---- */
+
+static bool number_at(const char *s, size_t len, double min, double max, double *ret_value)
+{
+    double v;
+
+    if (!num_parse(s, len, &v) || !num_is_finite(v) || v < min || v > max)
+        return false;
+    *ret_value = v;
+    return true;
+}
+
+static bool number(const struct args *a, const char *name, double min, double max,
+                   double *ret_value)
+{
+    const char *text = args_get(a, name, NULL);
+
+    if (!text || number_at(text, strlen(text), min, max, ret_value))
+        return true;
+    usage_error(a, "--%s=%s: must be a number between %g and %g", name, text, min, max);
+    return false;
+}
+
+static bool time_at(const char *s, size_t len, ms_t *ret_ms)
+{
+    const char *unit;
+    size_t unit_len;
+    int64_t ns;
+
+    if (duration_parse(s, len, &ns, &unit, &unit_len) != DURATION_OK || ns < 0)
+        return false;
+    *ret_ms = ns / NS_PER_MS;
+    return true;
+}
+
+static bool time_of(const struct args *a, const char *name, ms_t *ret_ms)
+{
+    const char *text = args_get(a, name, NULL);
+
+    if (!text || time_at(text, strlen(text), ret_ms))
+        return true;
+    usage_error(a, "--%s=%s: must be a time such as 30s or 8h", name, text);
+    return false;
+}
+
+/* "A,B": two numbers, or a time and a number. */
+static bool pair(const struct args *a, const char *name, double max_first, double *ret_first,
+                 ms_t *ret_time, double max_second, double *ret_second)
+{
+    const char *text = args_get(a, name, NULL), *comma = text ? strchr(text, ',') : NULL;
+    size_t first = comma ? (size_t)(comma - text) : 0;
+
+    if (!text)
+        return true;
+    if (comma &&
+        (ret_time ? time_at(text, first, ret_time)
+                  : number_at(text, first, 0, max_first, ret_first)) &&
+        number_at(comma + 1, strlen(comma + 1), 0, max_second, ret_second))
+        return true;
+    usage_error(a, "--%s=%s: must be two values with a comma between", name, text);
+    return false;
+}
+
+bool whatif_numbers(struct whatif_setup *s, const struct args *args, const char *option,
+                    const char *otherwise, double min, double max, const double **ret_values,
+                    size_t *ret_count)
+{
+    const char *text = args_get(args, option, otherwise);
+    double *values = arena_alloc(s->arena, (strlen(text) + 1) * sizeof *values);
+    size_t count = 0;
+
+    for (const char *p = text; values && *p; p += strcspn(p, ","), p += *p == ',')
+        if (!number_at(p, strcspn(p, ","), min, max, &values[count++])) {
+            usage_error(args, "--%s=%s: must be numbers between %g and %g with commas between",
+                        option, text, min, max);
+            return false;
+        }
+    if (count == 0) {
+        usage_error(args, "--%s: no number", option);
+        return false;
+    }
+    *ret_values = values;
+    *ret_count = count;
+    return true;
+}
+
+bool whatif_read_axes(struct whatif_setup *s, const struct args *args)
+{
+    for (size_t i = 0; args_nth(args, "set", i); i++) {
+        const char *error;
+
+        if (s->grid.axis_count == WHATIF_AXES_MAX) {
+            usage_error(args, "--set: at most %d of them", WHATIF_AXES_MAX);
+            return false;
+        }
+        error =
+            whatif_axis_read(&s->grid.axes[s->grid.axis_count], s->arena, args_nth(args, "set", i));
+        if (error) {
+            usage_error(args, "--set: %s", error);
+            return false;
+        }
+        s->grid.axis_count++;
+    }
+    return true;
+}
+
+/* ---- the model ---- */
+
+static bool read_metric(struct whatif_setup *s, const struct args *args, const char *text)
+{
+    static const struct {
+        const char *name;
+        enum policy_metric_kind kind;
+    } kinds[] = {{"success-rate", POLICY_SUCCESS_RATE},
+                 {"error-rate", POLICY_ERROR_RATE},
+                 {"error-share", POLICY_ERROR_SHARE},
+                 {"passes", POLICY_PASSES}};
+    const char *equals = strrchr(text, '='), *kind = equals ? equals + 1 : "";
+    size_t at = s->metrics.count;
+    int64_t percent;
+
+    if (!equals || at == WHATIF_METRICS_MAX) {
+        usage_error(args, "--metric=%s: must be NAME=KIND", text);
+        return false;
+    }
+    s->metrics.items[at].name = arena_strndup(s->arena, text, (size_t)(equals - text));
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+        if (strcmp(kind, kinds[i].name) == 0) {
+            s->metrics.items[at].kind = kinds[i].kind;
+            s->metrics.count++;
+            return true;
+        }
+    size_t digits = strcspn(kind, "-");
+    if (kind[0] == 'p' && digits > 1 && num_parse_int(kind + 1, digits - 1, &percent) &&
+        percent > 0 && percent < 100 &&
+        (kind[digits] == 0 || strcmp(kind + digits, "-seconds") == 0)) {
+        s->metrics.items[at].kind = kind[digits] ? POLICY_LATENCY_S : POLICY_LATENCY;
+        s->metrics.items[at].quantile = (double)percent / 100;
+        s->metrics.count++;
+        return true;
+    }
+    usage_error(args,
+                "--metric=%s: KIND must be success-rate, error-rate, error-share, p99, "
+                "p99-seconds or passes",
+                text);
+    return false;
+}
+
+static bool read_chances(const struct args *args, struct whatif_model *m)
+{
+    double burst = 0, blip = 0, outage = 0;
+    const char *diurnal = args_get(args, "diurnal", NULL);
+    size_t first = diurnal ? strcspn(diurnal, ",") : 0;
+
+    if (!pair(args, "burst", 1, &burst, NULL, 1e6, &m->burst_factor) ||
+        !pair(args, "blip", 1, &blip, NULL, 1, &m->blip_errors) ||
+        !number(args, "outage", 0, 1, &outage))
+        return false;
+    if (diurnal && (!number_at(diurnal, first, 0, 1, &m->diurnal_amplitude) ||
+                    (diurnal[first] && !time_at(diurnal + first + 1, strlen(diurnal + first + 1),
+                                                &m->diurnal_phase_ms)))) {
+        usage_error(args, "--diurnal=%s: must be a share, or a share and a time", diurnal);
+        return false;
+    }
+    m->burst_ppm = (uint32_t)(burst * 1e6 + 0.5);
+    m->blip_ppm = (uint32_t)(blip * 1e6 + 0.5);
+    m->outage_ppm = (uint32_t)(outage * 1e6 + 0.5);
+    return true;
+}
+
+static bool read_start(const struct args *args, struct whatif_model *m)
+{
+    const char *text = args_get(args, "start", NULL);
+
+    if (!text)
+        return true;
+    if (m->diurnal_amplitude <= 0 && !args_has(args, "trace"))
+        return usage_error(args, "--start: needs --diurnal or --trace"), false;
+    m->any_start = strcmp(text, "any") == 0;
+    if (m->any_start || time_at(text, strlen(text), &m->start_ms))
+        return true;
+    return usage_error(args, "--start=%s: must be a time such as 8h, or any", text), false;
+}
+
+/* --pods 3..30 --pod-rps 50: an autoscaler of the primary. */
+static bool read_capacity(const struct args *args, struct capacity_model *c)
+{
+    const char *pods = args_get(args, "pods", NULL), *dots = pods ? strstr(pods, "..") : NULL;
+    int64_t least, most;
+
+    if (!pods && args_has(args, "pod-rps"))
+        return usage_error(args, "--pod-rps: needs --pods=MIN..MAX, the limits of the autoscaler"),
+               false;
+    if (!pods)
+        return true;
+    if (!dots || !num_parse_int(pods, (size_t)(dots - pods), &least) ||
+        !num_parse_int(dots + 2, strlen(dots + 2), &most) || least < 1 || most < least ||
+        most > 1000000)
+        return usage_error(args, "--pods=%s: must be MIN..MAX such as 3..30", pods), false;
+    if (!args_has(args, "pod-rps"))
+        return usage_error(args, "--pods: needs --pod-rps=R, what one pod can serve"), false;
+    *c = (struct capacity_model){.min_replicas = (int32_t)least,
+                                 .max_replicas = (int32_t)most,
+                                 .target = 0.7,
+                                 .start_ms = 30000,
+                                 .hold_ms = 300000};
+    if (!number(args, "pod-rps", 0.001, 1e7, &c->pod_rps) ||
+        !number(args, "pod-load", 0.01, 1, &c->target) ||
+        !time_of(args, "pod-start", &c->start_ms) ||
+        !time_of(args, "scale-down-after", &c->hold_ms))
+        return false;
+    if (c->hold_ms > CAPACITY_HOLD_MAX_MS)
+        return usage_error(args, "--scale-down-after=%s: must be at most 15m",
+                           args_get(args, "scale-down-after", "")),
+               false;
+    return true;
+}
+
+static int read_trace(struct whatif_setup *s, const struct args *args, struct whatif_model *m)
+{
+    const char *file = args_get(args, "trace", NULL), *text;
+    struct trace trace;
+    size_t len;
+    int rc;
+
+    if (!file)
+        return 0;
+    rc = file_read(s->arena, file, 0, &text, &len);
+    if (rc != 0) {
+        fprintf(stderr, "coalmine %s: %s: %s\n", args->verb->name, file, file_problem(rc));
+        return EXIT_INPUT;
+    }
+    if (!text_decode(s->arena, &text, &len)) /* so that messages can show its lines */
+        return EXIT_WORLD;
+    rc = trace_read(&trace, s->arena, &s->diags, file, text, len);
+    for (size_t i = 0; i < s->diags.count; i++)
+        diag_print(stderr, &s->diags.items[i], text, len, color_wanted(stderr));
+    if (rc != 0)
+        return rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
+    diags_release(&s->diags); /* warnings, and they are told */
+    diags_init(&s->diags, s->arena);
+    m->trace = trace.values;
+    m->trace_count = trace.count;
+    m->trace_slot_ms = trace.step_ms;
+    return 0;
+}
+
+static int read_histogram(struct whatif_setup *s, const struct args *args, struct whatif_model *m)
+{
+    const char *file = args_get(args, "latency-histogram", NULL), *text;
+    const char *unit = args_get(args, "latency-unit", "");
+    struct model_histogram *histogram;
+    size_t len;
+    int rc;
+
+    if (!file && *unit)
+        return usage_error(args, "--latency-unit: is that of a --latency-histogram");
+    if (!file)
+        return 0;
+    if (args_has(args, "latency"))
+        return usage_error(args, "--latency-histogram and --latency exclude each other");
+    histogram = arena_alloc(s->arena, sizeof *histogram);
+    rc = histogram ? file_read(s->arena, file, 0, &text, &len) : -ENOMEM;
+    if (rc != 0) {
+        fprintf(stderr, "coalmine %s: %s: %s\n", args->verb->name, file, file_problem(rc));
+        return rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
+    }
+    if (!text_decode(s->arena, &text, &len))
+        return EXIT_WORLD;
+    rc = histogram_read(histogram, s->arena, &s->diags, file, text, len,
+                        *unit == 's'   ? 1000
+                        : *unit == 'm' ? 1
+                                       : 0);
+    for (size_t i = 0; i < s->diags.count; i++)
+        diag_print(stderr, &s->diags.items[i], text, len, color_wanted(stderr));
+    if (rc != 0)
+        return rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
+    m->latency = true;
+    m->histogram = histogram;
+    return 0;
+}
+
+static bool read_model(struct whatif_setup *s, const struct args *args, struct whatif_model *m)
+{
+    const char *sticky = args_get(args, "sticky", "none");
+    int64_t match, weight;
+    double rpm = 1;
+    bool ok;
+
+    *m = whatif_model_default();
+    m->latency = args_has(args, "latency");
+    m->latency_counts = strcmp(args_get(args, "latency-metric", "bucketed"), "count") == 0;
+    m->sticky = sticky[0] == 'c' ? STICKY_CANARY : sticky[0] == 'b' ? STICKY_BOTH : STICKY_NONE;
+    ok = pair(args, "latency", 1e9, &m->median_ms, NULL, 1e9, &m->p99_ms) &&
+         number(args, "slowdown", 0.001, 1e6, &m->slowdown) &&
+         number(args, "base-error-rate", 0, 1, &m->errors_before) &&
+         number(args, "load-rps", 0, 1e7, &m->load_rps) && number(args, "user-rpm", 0, 1e6, &rpm) &&
+         time_of(args, "onset", &m->onset_ms) && time_of(args, "ramp", &m->ramp_ms) &&
+         time_of(args, "scrape", &m->scrape_ms) && time_of(args, "gate-closed", &m->gate_ms) &&
+         pair(args, "warm-up", 0, NULL, &m->warmup_ms, 1, &m->warmup_errors) &&
+         read_chances(args, m) && read_start(args, m) && read_capacity(args, &m->capacity) &&
+         args_int(args, "match-percent", 0, 100, 10, &match) &&
+         args_int(args, "onset-weight", 0, 100, 0, &weight);
+    if (!ok)
+        return false;
+    if (m->latency && (m->median_ms <= 0 || m->p99_ms < m->median_ms)) {
+        usage_error(args, "--latency=%s: must be a median above 0 and a P99 at least as high",
+                    args_get(args, "latency", ""));
+        return false;
+    }
+    m->user_rps = rpm / 60;
+    m->old_errors = args_has(args, "base-error-rate") ? m->errors_before : -1;
+    m->match_percent = (int32_t)match;
+    m->onset_weight = (int16_t)weight;
+    for (size_t i = 0; args_nth(args, "metric", i); i++)
+        if (!read_metric(s, args, args_nth(args, "metric", i)))
+            return false;
+    return true;
+}
+
+/* ---- all of it ---- */
+
+static bool read_plan(struct whatif_setup *s, const struct args *args)
+{
+    long cores = sysconf(_SC_NPROCESSORS_ONLN);
+    int64_t runs, seed, threads;
+    struct whatif_plan *p = &s->plan;
+
+    p->slo = 0.999;
+    if (!args_int(args, "runs", 1, 2000000000, 10000, &runs) ||
+        !args_int(args, "seed", 0, INT64_MAX, 1, &seed) ||
+        !args_int(args, "threads", 1, 1024, cores > 0 ? cores : 1, &threads) ||
+        !number(args, "precision", 0, 1, &p->precision) || !number(args, "slo", 0, 1, &p->slo))
+        return false;
+    if (!number(args, "group-error-rate", 0, 1, &s->other_errors))
+        return false;
+    p->other_errors = args_has(args, "group-error-rate") ? &s->other_errors : NULL;
+    p->runs = (uint32_t)runs;
+    p->seed = (uint64_t)seed;
+    p->threads = (uint32_t)threads;
+    p->shard_count = 1;
+    p->source = &s->source;
+    p->grid = &s->grid;
+    p->metrics = &s->metrics;
+    return read_model(s, args, &p->model);
+}
+
+/* Take a Canary of the files as the source, or as another member of its group. */
+static int add_canary(struct whatif_setup *s, const struct args *args, const struct document *doc,
+                      const struct canary_options *options)
+{
+    int rc = options ? whatif_source_make(&s->source, s->arena, &s->diags, doc, options)
+                     : whatif_source_join(&s->source, s->arena, &s->diags, doc);
+
+    diags_sort(&s->diags);
+    for (size_t i = 0; i < s->diags.count; i++)
+        diag_print(stderr, &s->diags.items[i], doc->source, doc->source_len, color_wanted(stderr));
+    diags_release(&s->diags);
+    diags_init(&s->diags, s->arena);
+    if (rc == -E2BIG)
+        return whatif_failed(args->verb->name, rc);
+    return rc == 0 ? 0 : rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
+}
+
+/* The Canary that is meant: of the name given, or the first. */
+static int read_canary(struct whatif_setup *s, const struct args *args, const char *const *words,
+                       size_t count, struct deviations deviations, const struct whatif_usual *usual)
+{
+    const struct document *doc = usual->canary, *other;
+    const struct manifests *files = doc ? usual->files : &s->manifests;
+    struct canary_options options = {.mesh_provider =
+                                         args_get(args, "mesh-provider", usual->provider),
+                                     .deviations = deviations};
+    const struct manifests_want want = {.provider = options.mesh_provider,
+                                        .name = args_get(args, "name", NULL)};
+    int rc;
+
+    if (!doc) {
+        manifests_read(&s->manifests, args, words, count, &want);
+        if (s->manifests.code != 0)
+            return s->manifests.code;
+        options.mesh_provider = s->manifests.provider;
+        doc = manifests_canary(&s->manifests, want.name, 0);
+    }
+    if (!doc) {
+        fprintf(stderr, "coalmine %s: no Canary%s%s (flagger.app/v1beta1) in the files\n",
+                args->verb->name, want.name ? " " : "", want.name ? want.name : "");
+        return EXIT_INPUT;
+    }
+    rc = add_canary(s, args, doc, &options);
+    for (size_t i = 0; rc == 0 && (other = manifests_canary(files, NULL, i)) != NULL; i++)
+        rc = other == doc ? 0 : add_canary(s, args, other, NULL);
+    if (rc == 0 && s->plan.other_errors && s->source.other_count == 0)
+        return usage_error(args, "--group-error-rate: the files hold no other member of a group");
+    if (!want.name && manifests_canary(&s->manifests, NULL, 1 + s->source.other_count))
+        fprintf(stderr, "coalmine %s: several Canaries: %s is taken; --name takes another\n",
+                args->verb->name, document_name(doc));
+    return rc;
+}
+
+int whatif_setup_read(struct whatif_setup *s, const struct args *args, const char *const *words,
+                      size_t count, const struct whatif_usual *usual)
+{
+    struct deviations deviations;
+    int rc;
+
+    memset(s, 0, sizeof *s);
+    s->arena = arena_new(0);
+    if (!s->arena)
+        return whatif_failed(args->verb->name, -ENOMEM);
+    diags_init(&s->diags, s->arena);
+    if (!profile_of(args, PROFILE_DEFAULT, &deviations, NULL) || !read_plan(s, args) ||
+        !whatif_numbers(s, args, "rps", usual->rps, 0, 1e7, &s->grid.rps, &s->grid.rps_count) ||
+        !whatif_numbers(s, args, "error-rate", usual->errors, 0, 1, &s->grid.errors,
+                        &s->grid.error_count))
+        return EXIT_USAGE;
+    rc = read_trace(s, args, &s->plan.model);
+    if (rc == 0)
+        rc = read_histogram(s, args, &s->plan.model);
+    return rc != 0 ? rc : read_canary(s, args, words, count, deviations, usual);
+}
+
+void whatif_setup_release(struct whatif_setup *s)
+{
+    for (size_t i = 0; i < s->grid.axis_count; i++)
+        whatif_axis_release(&s->grid.axes[i]);
+    whatif_source_release(&s->source);
+    manifests_release(&s->manifests);
+    diags_release(&s->diags);
+    arena_free(s->arena);
+}
+
+int whatif_setup_run(const struct args *args, const struct whatif_usual *usual,
+                     int (*play)(struct whatif_setup *s, const struct args *args))
+{
+    struct whatif_setup s;
+    int rc = whatif_setup_read(&s, args, args->values, args->value_count, usual);
+
+    if (rc == 0)
+        rc = play(&s, args);
+    whatif_setup_release(&s);
+    return rc;
+}
+
+/* Did the user say what the metric measures? */
+static bool is_told(const struct whatif_metrics *given, const char *name)
+{
+    for (size_t i = 0; i < given->count; i++)
+        if (strcmp(given->items[i].name, name) == 0)
+            return true;
+    return false;
+}
+
+static bool is_metric_of_group(const struct whatif_source *s, const char *name)
+{
+    for (size_t k = 0; k < s->other_count; k++) {
+        const struct analysis_spec *a = &s->others[k].canary.spec.analysis;
+
+        for (uint32_t i = 0; i < a->metric_count; i++)
+            if (strcmp(a->metrics[i].name, name) == 0)
+                return true;
+    }
+    return false;
+}
+
+/* A misspelt --metric would leave the one that is meant as it was. */
+static void tell_unknown(const struct whatif_setup *s, const struct analysis_spec *a,
+                         const char *verb)
+{
+    const char *names[POLICY_METRICS_MAX + 1], *near;
+    uint32_t count = a->metric_count < POLICY_METRICS_MAX ? a->metric_count : POLICY_METRICS_MAX;
+
+    for (uint32_t i = 0; i < count; i++)
+        names[i] = a->metrics[i].name;
+    names[count] = NULL;
+    for (size_t g = 0; g < s->metrics.count; g++) {
+        const char *name = s->metrics.items[g].name;
+        uint32_t i = 0;
+
+        while (i < count && strcmp(names[i], name) != 0)
+            i++;
+        if (i < count || is_metric_of_group(&s->source, name))
+            continue;
+        near = nearest_name(name, strlen(name), names);
+        fprintf(stderr, "coalmine %s: --metric=%s: the Canary has no such metric%s%s%s\n", verb,
+                name, near ? "; did you mean " : "", near ? near : "", near ? "?" : "");
+    }
+}
+
+bool whatif_is_silent(const struct whatif_setup *s)
+{
+    const struct spec *spec = &s->source.canary.spec;
+    bool has_steps = spec_strategy(spec) == STRATEGY_CANARY;
+
+    /* What --set puts in its place counts. */
+    for (size_t i = 0; i < s->grid.axis_count; i++) {
+        const struct whatif_axis *a = &s->grid.axes[i];
+
+        if (a->count == 0 || cJSON_IsNull(a->values[0]))
+            continue;
+        if (strcmp(a->path, "analysis.iterations") == 0)
+            has_steps = false;
+        else if (strncmp(a->path, "analysis.stepWeight", strlen("analysis.stepWeight")) == 0)
+            has_steps = true;
+    }
+    return !has_steps && spec->analysis.match_count == 0 && !spec->analysis.mirror &&
+           spec->analysis.metric_count > 0 && s->plan.model.load_rps <= 0;
+}
+
+static void tell_unmodelled(const struct whatif_setup *s, size_t member, const char *verb)
+{
+    const struct spec *spec = &whatif_member(&s->source, member)->canary.spec;
+    const struct analysis_spec *a = &spec->analysis;
+    struct policy_options options;
+
+    whatif_choose_metrics(spec, &s->metrics, &options);
+    for (uint32_t i = 0; i < a->metric_count && i < POLICY_METRICS_MAX; i++)
+        if (options.kinds[i] == POLICY_PASSES && !a->metrics[i].observe_only &&
+            !is_told(&s->metrics, a->metrics[i].name)) {
+            struct strbuf name = STRBUF_INIT;
+
+            quote_line(&name, a->metrics[i].name);
+            if (member > 0)
+                strbuf_addf(&name, " of %s", spec->name);
+            fprintf(stderr,
+                    "coalmine %s: metric %s is not modelled and always passes; say what it "
+                    "measures with --metric\n",
+                    verb, strbuf_str(&name));
+            strbuf_release(&name);
+        }
+}
+
+void whatif_tell_metrics(const struct whatif_setup *s, const char *verb)
+{
+    tell_unknown(s, &s->source.canary.spec.analysis, verb);
+    for (size_t i = 0; i <= s->source.other_count; i++)
+        tell_unmodelled(s, i, verb);
+    if (whatif_is_silent(s))
+        fprintf(stderr,
+                "coalmine %s: no traffic reaches this canary before its promotion: without "
+                "--load-rps every check finds no values\n",
+                verb);
+}
+
+const char *whatif_why(int rc)
+{
+    return rc == -E2BIG ? "too many metrics, states or members for what-if"
+           : rc == -ENOTSUP
+               ? "a Mann-Whitney judge whose window does not divide the interval, which "
+                 "what-if does not play"
+           : rc == -EINVAL ? "a changed Canary that is not valid"
+                           : "no memory left";
+}
+
+int whatif_failed(const char *verb, int rc)
+{
+    fprintf(stderr, "coalmine %s: %s\n", verb, whatif_why(rc));
+    return rc == -E2BIG || rc == -ENOTSUP || rc == -EINVAL ? EXIT_INPUT : EXIT_WORLD;
+}

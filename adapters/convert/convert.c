@@ -1,0 +1,454 @@
+#include "adapters/convert/convert.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/check/check.h"
+#include "adapters/manifest/defaults.h"
+#include "adapters/router/features.h"
+#include "adapters/yaml/yaml_edit.h"
+
+#define NGINX_PREFIX "nginx.ingress.kubernetes.io/"
+
+/* One Canary on its way. */
+struct rewriting {
+    struct conversion *c;
+    const char *file;
+    uint32_t line_base; /* lines before the document */
+    const struct node *root, *spec, *service, *analysis;
+    const char *from; /* the provider that it has */
+    const struct provider_features *old, *new;
+    struct yaml_edits edits;
+};
+
+/* ---- what is said ---- */
+
+/* LOST: the new provider cannot do it. MISSING: somebody has to add it. */
+#define LOST "lost"
+#define MISSING "missing"
+
+static void say(struct conversion *c, const char *kind, const char *file, uint32_t line,
+                uint32_t col, const char *path, const char *what, const char *hint)
+{
+    strbuf_addf(c->talk, "%s:%u:%u: %s: %s: %s\n", file, (unsigned)line, (unsigned)col, kind, path,
+                what);
+    if (hint != NULL && hint[0] != '\0')
+        strbuf_addf(c->talk, "hint: %s\n", hint);
+    c->losses++;
+}
+
+static void say_at(const struct rewriting *r, const char *kind, const struct node *n,
+                   const char *path, const char *what, const char *hint)
+{
+    if (n == NULL)
+        n = r->spec;
+    say(r->c, kind, r->file, n->line + r->line_base, n->col, path, what, hint);
+}
+
+/* ---- the Ingress that the route takes the place of ---- */
+
+static const struct document *find_object(const struct convert_files *files, const char *kind,
+                                          const char *name)
+{
+    for (size_t i = 0; i < files->count; i++) {
+        const struct node *root = files->items[i].root;
+
+        if (node_is(node_get(root, "kind"), kind) &&
+            (name == NULL || node_is(node_at(root, "metadata", "name", NULL), name)))
+            return &files->items[i];
+    }
+    return NULL;
+}
+
+static const char *text_of(const struct node *n)
+{
+    const char *text = node_str(n);
+
+    return text != NULL ? text : "";
+}
+
+static bool list_holds(const cJSON *list, const cJSON *item)
+{
+    for (const cJSON *v = list->child; v != NULL; v = v->next) {
+        if (json_equal(v, item))
+            return true;
+    }
+    return false;
+}
+
+static void add_once(cJSON *list, cJSON *item)
+{
+    if (list_holds(list, item))
+        json_free(item);
+    else
+        build_append(list, item);
+}
+
+/* The paths of a rule that lead to the Canary's Service. */
+static bool add_paths(const struct rewriting *r, const struct node *rule, cJSON *matches)
+{
+    const struct node *paths = node_at(rule, "http", "paths", NULL);
+    const char *apex = text_of(node_get(r->service, "name"));
+    bool found = false;
+
+    if (*apex == '\0')
+        apex = text_of(node_at(r->spec, "targetRef", "name", NULL));
+    for (size_t i = 0; paths && paths->kind == NODE_LIST && i < paths->u.list.count; i++) {
+        const struct node *p = paths->u.list.items[i];
+        const char *path = text_of(node_get(p, "path"));
+        bool exact = node_is(node_get(p, "pathType"), "Exact");
+
+        if (!node_is(node_at(p, "backend", "service", "name", NULL), apex))
+            continue;
+        found = true;
+        add_once(matches,
+                 build_object("uri",
+                              build_object(exact ? "exact" : "prefix",
+                                           build_str(*path ? path : "/"), NULL),
+                              NULL));
+    }
+    return found;
+}
+
+/* Settings of ingress-nginx, and where they are now. */
+static const struct {
+    const char *name, *now;
+} settings[] = {
+    {"rewrite-target", "write spec.service.rewrite"},
+    {"proxy-read-timeout", "write spec.service.timeout"},
+    {"proxy-send-timeout", "write spec.service.timeout"},
+    {"enable-cors", "write spec.service.corsPolicy"},
+    {"cors-allow-origin", "write spec.service.corsPolicy"},
+    {"backend-protocol", "write spec.service.appProtocol"},
+    {"affinity", "write spec.analysis.sessionAffinity, or use the Gateway's own policy"},
+    {"ssl-redirect", "redirect in a route of the Gateway's HTTP listener"},
+    {"force-ssl-redirect", "redirect in a route of the Gateway's HTTP listener"},
+};
+
+static void name_settings(const struct rewriting *r, const struct document *ingress)
+{
+    const struct node *annotations = node_at(ingress->root, "metadata", "annotations", NULL);
+    const struct member *tls = node_member(node_get(ingress->root, "spec"), "tls");
+
+    for (size_t i = 0; annotations && annotations->kind == NODE_MAP && i < annotations->u.map.count;
+         i++) {
+        const struct member *m = &annotations->u.map.members[i];
+        const char *hint = "see whether the new Gateway has a policy for it";
+
+        if (strncmp(m->key, NGINX_PREFIX, strlen(NGINX_PREFIX)) != 0)
+            continue;
+        for (size_t k = 0; k < sizeof settings / sizeof *settings; k++) {
+            if (strcmp(m->key + strlen(NGINX_PREFIX), settings[k].name) == 0)
+                hint = settings[k].now;
+        }
+        say(r->c, LOST, ingress->file, m->line, m->col, m->key, "only ingress-nginx reads it", hint);
+    }
+    if (tls != NULL)
+        say(r->c, LOST, ingress->file, tls->line, tls->col, ".spec.tls",
+            "certificates belong to the listener of a Gateway", "name the Secret there");
+}
+
+/* Hosts and paths that the Ingress has given to the Service so far. */
+static void take_from_ingress(struct rewriting *r)
+{
+    const struct node *ref = node_get(r->spec, "ingressRef"), *rules;
+    const struct document *ingress =
+        find_object(r->c->files, "Ingress", text_of(node_get(ref, "name")));
+    cJSON *hosts, *matches, *everything;
+
+    if (ref == NULL || !r->old->needs_ingress_ref || !r->new->hosts)
+        return;
+    if (ingress == NULL) {
+        if (node_get(r->service, "hosts") == NULL)
+            say_at(r, MISSING, ref, ".spec.ingressRef", "its hosts and paths are not known",
+                   "give the file of the Ingress as well, or write spec.service.hosts");
+        return;
+    }
+    rules = node_at(ingress->root, "spec", "rules", NULL);
+    hosts = build_list(NULL);
+    matches = build_list(NULL);
+    for (size_t i = 0; rules && rules->kind == NODE_LIST && i < rules->u.list.count; i++) {
+        const struct node *rule = rules->u.list.items[i];
+        const char *host = text_of(node_get(rule, "host"));
+
+        if (add_paths(r, rule, matches) && *host != '\0')
+            add_once(hosts, build_str(host));
+    }
+    everything = build_object("uri", build_object("prefix", build_str("/"), NULL), NULL);
+    if (matches->child != NULL && !list_holds(matches, everything) &&
+        node_get(r->service, "match") == NULL)
+        yaml_insert(&r->edits, r->service, "match", matches);
+    if (hosts->child != NULL && node_get(r->service, "hosts") == NULL)
+        yaml_insert(&r->edits, r->service, "hosts", hosts);
+    json_free(everything);
+    json_free(hosts);
+    json_free(matches);
+    name_settings(r, ingress);
+}
+
+/* ---- the Gateway ---- */
+
+/* A mesh splits what is called by the name of the Service: the Service is the parent of the route. */
+static bool is_mesh(const struct rewriting *r)
+{
+    const struct node *gateways = node_get(r->service, "gateways");
+
+    if (r->old == &features_istio)
+        return gateways == NULL || (gateways->kind == NODE_LIST && gateways->u.list.count == 1 &&
+                                    node_is(gateways->u.list.items[0], "mesh"));
+    return r->old == &features_kuma || r->old == &features_linkerd || r->old == &features_osm ||
+           strncmp(r->from, "smi:", 4) == 0;
+}
+
+static cJSON *service_parent(const struct rewriting *r)
+{
+    const char *name = text_of(node_get(r->service, "name"));
+    const struct node *port = node_get(r->service, "port");
+
+    return build_object(
+        "group", build_str(""), "kind", build_str("Service"), "name",
+        build_str(*name ? name : text_of(node_at(r->spec, "targetRef", "name", NULL))), "port",
+        port && port->kind == NODE_INT ? build_int(port->u.integer) : NULL, NULL);
+}
+
+static cJSON *gateway_parent(const struct rewriting *r)
+{
+    const struct document *given = find_object(r->c->files, "Gateway", NULL);
+    const struct node *metadata = given ? node_get(given->root, "metadata") : NULL;
+    const char *name = r->c->gateway, *slash = name ? strchr(name, '/') : NULL;
+
+    if (slash != NULL)
+        return build_object("name", build_str(slash + 1), "namespace",
+                            build_strf("%.*s", (int)(slash - name), name), NULL);
+    if (name != NULL)
+        return build_object("name", build_str(name), NULL);
+    if (metadata != NULL)
+        return build_object("name", build_str(text_of(node_get(metadata, "name"))), "namespace",
+                            build_given(text_of(node_get(metadata, "namespace"))), NULL);
+    say_at(r, MISSING, node_get(r->spec, "provider"), ".spec.service.gatewayRefs",
+           "nothing says which Gateway serves this route; it is called 'gateway' for now",
+           "say --gateway NAMESPACE/NAME, or give the file of the Gateway as well");
+    return build_object("name", build_str("gateway"), NULL);
+}
+
+static void attach(struct rewriting *r)
+{
+    cJSON *refs;
+
+    if (!r->new->needs_gateway_refs || node_get(r->service, "gatewayRefs") != NULL)
+        return;
+    refs = build_list(is_mesh(r) && r->c->gateway == NULL ? service_parent(r) : gateway_parent(r),
+                      NULL);
+    yaml_insert(&r->edits, r->service, "gatewayRefs", refs);
+    json_free(refs);
+}
+
+/* ---- strategies that depend on the provider ---- */
+
+/* To ingress-nginx `cookie: {exact: NAME}` is the name of a cookie whose value is "always". */
+static void spell_cookies(struct rewriting *r)
+{
+    const struct node *match = node_get(r->analysis, "match");
+
+    for (size_t i = 0; match && match->kind == NODE_LIST && i < match->u.list.count; i++) {
+        const struct node *headers = node_get(match->u.list.items[i], "headers");
+        const char *const names[] = {"cookie", "Cookie"};
+
+        for (size_t k = 0; k < 2 && r->old->ab_cookie_is_name && !r->new->ab_cookie_is_name; k++) {
+            const struct node *matcher = node_get(headers, names[k]);
+            const struct member *exact = node_member(matcher, "exact");
+            cJSON *regex;
+
+            if (exact == NULL)
+                continue;
+            regex = build_strf("^(.*;\\s*)?%s=always(;.*)?$", text_of(exact->value));
+            yaml_replace_member(&r->edits, matcher, "exact", "regex", regex);
+            json_free(regex);
+        }
+    }
+}
+
+/* What provider kubernetes makes of a Canary without iterations, for one that would read it
+ * otherwise. */
+static void keep_blue_green(struct rewriting *r)
+{
+    static const char *const ignored[] = {"stepWeight", "stepWeights", "maxWeight", "match"};
+    cJSON *ten;
+
+    if (!r->old->forced_blue_green || r->new->forced_blue_green || r->analysis == NULL)
+        return;
+    for (size_t i = 0; i < sizeof ignored / sizeof *ignored; i++)
+        yaml_remove(&r->edits, r->analysis, ignored[i]);
+    if (node_get(r->analysis, "iterations") != NULL)
+        return;
+    ten = build_int(10);
+    yaml_insert(&r->edits, r->analysis, "iterations", ten);
+    json_free(ten);
+}
+
+/* ---- what check says before and after ---- */
+
+static struct check *checked(const char *file, const char *provider, const char *text, size_t len)
+{
+    const struct check_options options = {.provider = provider, .objects_only = true};
+    struct check *c = check_new(&options);
+
+    if (c == NULL || check_add(c, file, text, len) == -ENOMEM) {
+        check_free(c);
+        return NULL;
+    }
+    check_finish(c);
+    return c;
+}
+
+static bool was_said(const struct findings *before, const struct finding *f)
+{
+    for (size_t i = 0; i < before->count; i++) {
+        const struct finding *b = &before->items[i];
+
+        /* What becomes of a match without iterations is another thing with each provider. */
+        if (b->rule == f->rule && strcmp(b->path, f->path) == 0 &&
+            (f->rule != CM607 || strcmp(b->what, f->what) == 0))
+            return true;
+    }
+    return false;
+}
+
+/* Take out what would do nothing, or worse, with the new provider. False: it stays. */
+static bool drop_lost(struct rewriting *r, const struct finding *f)
+{
+    static const char service[] = ".spec.service.";
+    const char *name = f->path + strlen(service);
+
+    if (f->rule == CM611 && strncmp(f->path, service, strlen(service)) == 0 &&
+        strpbrk(name, ".[") == NULL)
+        yaml_remove(&r->edits, r->service, name);
+    else if (f->rule == CM601 || f->rule == CM607 ||
+             (f->rule == CM606 && strcmp(f->path, ".spec.analysis.match") == 0))
+        yaml_remove(&r->edits, r->analysis, "match");
+    else if (f->rule == CM612 && strcmp(f->path, ".spec.analysis.sessionAffinity") == 0)
+        yaml_remove(&r->edits, r->analysis, "sessionAffinity");
+    else if (f->rule == CM112)
+        yaml_remove(&r->edits, r->analysis, "mirror");
+    else
+        return false;
+    return true;
+}
+
+static int name_losses(struct rewriting *r)
+{
+    struct strbuf text = STRBUF_INIT;
+    struct check *before, *after;
+    int code = -ENOMEM;
+
+    yaml_edits_apply(&r->edits, &text);
+    before = checked(r->file, r->from, r->edits.source, r->edits.source_len);
+    after = checked(r->file, NULL, strbuf_str(&text), text.len);
+    if (before != NULL && after != NULL) {
+        const struct findings *found = check_findings(after);
+
+        for (size_t i = 0; i < found->count; i++) {
+            const struct finding *f = &found->items[i];
+
+            if (f->rule == CM622 || was_said(check_findings(before), f))
+                continue;
+            say_at(r, f->rule == CM608 || f->rule == CM609 ? MISSING : LOST, canary_place(r->root, f->path), f->path, f->what,
+                   drop_lost(r, f) ? NULL : f->hint);
+        }
+        code = 0;
+    }
+    check_free(before);
+    check_free(after);
+    strbuf_release(&text);
+    return code;
+}
+
+/* ---- the whole ---- */
+
+static const char *provider_before(const struct conversion *c, const struct node *spec)
+{
+    const char *given = text_of(node_get(spec, "provider"));
+
+    return *given                        ? given
+           : c->before                   ? c->before
+           : node_get(spec, "ingressRef") ? "nginx"
+           : node_get(spec, "routeRef")   ? "apisix"
+                                         : "istio";
+}
+
+static void set_provider(struct rewriting *r)
+{
+    const struct node *given = node_get(r->spec, "provider");
+    cJSON *name = build_str(r->c->provider);
+
+    if (given != NULL)
+        yaml_replace(&r->edits, given, r->c->provider);
+    else
+        yaml_insert(&r->edits, r->spec, "provider", name);
+    json_free(name);
+}
+
+static void drop_references(struct rewriting *r)
+{
+    if (!r->new->needs_ingress_ref)
+        yaml_remove(&r->edits, r->spec, "ingressRef");
+    if (!r->new->needs_route_ref)
+        yaml_remove(&r->edits, r->spec, "routeRef");
+    if (!r->new->gateways)
+        yaml_remove(&r->edits, r->service, "gateways");
+    if (!r->new->gateway_refs)
+        yaml_remove(&r->edits, r->service, "gatewayRefs");
+    if (!r->new->upstream_ref && node_get(r->spec, "upstreamRef") != NULL) {
+        say_at(r, LOST, node_get(r->spec, "upstreamRef"), ".spec.upstreamRef",
+               "only Gloo knows the settings of an Upstream",
+               "see whether the new provider has a policy for them");
+        yaml_remove(&r->edits, r->spec, "upstreamRef");
+    }
+}
+
+int convert_canary(struct conversion *c, const char *file, uint32_t line, const char *text,
+                   size_t len, struct strbuf *out)
+{
+    struct rewriting r = {.c = c, .file = file, .line_base = line - 1};
+    struct arena *arena = arena_new(0);
+    struct documents docs = {0};
+    struct diags diags;
+    int code = -ENOMEM;
+
+    if (arena == NULL)
+        return -ENOMEM;
+    diags_init(&diags, arena);
+    code = node_parse_all(arena, &diags, file, text, len, NULL, &docs);
+    if (code == 0 && docs.count > 0) {
+        r.root = docs.items[0].root;
+        r.spec = node_get(r.root, "spec");
+        r.service = node_get(r.spec, "service");
+        r.analysis = node_get(r.spec, "analysis");
+        r.from = provider_before(c, r.spec);
+        r.old = provider_features_find(r.from);
+        r.new = provider_features_find(c->provider);
+        if (r.old == NULL)
+            r.old = &features_istio;
+    }
+    if (r.service == NULL || r.new == NULL) {
+        diags_release(&diags);
+        arena_free(arena);
+        return code != 0 ? code : -EINVAL;
+    }
+    yaml_edits_init(&r.edits, text, len);
+    set_provider(&r);
+    take_from_ingress(&r);
+    attach(&r);
+    drop_references(&r);
+    spell_cookies(&r);
+    keep_blue_green(&r);
+    code = name_losses(&r);
+    if (code == 0)
+        yaml_edits_apply(&r.edits, out);
+    yaml_edits_release(&r.edits);
+    diags_release(&diags);
+    arena_free(arena);
+    return code;
+}

@@ -1,0 +1,448 @@
+#include "adapters/files/manifests.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/files/inputs.h"
+#include "adapters/manifest/place.h"
+#include "adapters/router/router.h"
+#include "adapters/scenario/objects.h"
+
+/* One file while it is judged. */
+struct source {
+    const char *path, *bytes;
+    size_t len;
+    struct documents objects;
+    struct diags diags; /* of reading it here; check says the same, and more */
+    struct check_home home;
+    bool refused; /* as a whole */
+    bool *left;   /* objects that are refused alone */
+    bool told;    /* check has said what is wrong */
+};
+
+struct reading {
+    struct manifests *out;
+    const struct args *args;
+    const struct manifests_want *want;
+    struct inputs *in; /* NULL for files that a scenario names */
+    struct source *sources;
+    size_t count;
+};
+
+/* ---- what check says ---- */
+
+static struct check *new_check(const struct args *args, const char *provider, bool objects_only,
+                               struct check_config *ret_config)
+{
+    const struct check_options options = {.provider = provider, .objects_only = objects_only};
+    struct check *c = check_new(&options);
+
+    if (c != NULL && !inputs_configure(c, args, ret_config)) {
+        check_free(c);
+        return NULL;
+    }
+    return c;
+}
+
+static bool within(const struct document *doc, uint32_t line)
+{
+    return line >= doc->root->line && line <= doc->root->end_line;
+}
+
+/* With --name, what is wrong with other Canaries is nobody's business. */
+static bool concerns(const struct reading *r, const struct source *s, const struct finding *f)
+{
+    bool elsewhere = false;
+
+    for (size_t i = 0; r->want->name != NULL && i < s->objects.count; i++) {
+        const struct document *doc = &s->objects.items[i];
+
+        if (strcmp(doc->file, s->path) != 0 || !within(doc, f->line))
+            continue;
+        if (strcmp(document_name(doc), r->want->name) == 0)
+            return true;
+        elsewhere = true;
+    }
+    return !elsewhere;
+}
+
+/* Two versions of one Canary may be looked at side by side: neither is wrong for that. */
+static bool about_a_pair(const struct finding *f)
+{
+    return f->rule == CM708 || f->rule == CM712 || f->rule == CM715;
+}
+
+/* What cannot be played: what is wrong, and what is not yet written. */
+static bool stops(const struct finding *f)
+{
+    return f->rule == CM018 || f->severity == SEVERITY_ERROR;
+}
+
+/* What the provider cannot do (adapters/router/limits.h), where it is no error. */
+static bool is_limit(const struct finding *f)
+{
+    return f->rule == CM112 || f->rule == CM603 || f->rule == CM604 || f->rule == CM612;
+}
+
+/* One object that is wrong silences no other of its file. */
+static void leave_out(struct source *s, uint32_t line)
+{
+    for (size_t i = 0; s->left && i < s->objects.count; i++)
+        if (strcmp(s->objects.items[i].file, s->path) == 0 && within(&s->objects.items[i], line)) {
+            s->left[i] = true;
+            return;
+        }
+    s->refused = true;
+}
+
+static void refuse(struct reading *r, struct check *c)
+{
+    const struct findings *all = check_findings(c);
+    struct strbuf talk = STRBUF_INIT;
+    struct source *s = NULL;
+
+    for (size_t i = 0; i < all->count; i++) {
+        const struct finding *f = &all->items[i];
+
+        if (!(stops(f) || (r->want->limits && is_limit(f))) || about_a_pair(f) ||
+            (r->want->lenient && f->rule != CM001))
+            continue;
+        for (size_t k = 0; k < r->count && (s == NULL || strcmp(s->path, f->file) != 0); k++)
+            s = &r->sources[k];
+        if (s != NULL && strcmp(s->path, f->file) == 0) {
+            if (!concerns(r, s, f))
+                continue;
+            s->told = s->told || stops(f);
+            if (stops(f))
+                leave_out(s, f->line);
+        }
+        check_write_finding(f, color_wanted(stderr), &talk);
+        if (stops(f))
+            r->out->code = EXIT_INPUT; /* also for what a scenario names */
+    }
+    fwrite(strbuf_str(&talk), 1, talk.len, stderr);
+    strbuf_release(&talk);
+}
+
+/* ---- reading ---- */
+
+static void read_source(struct reading *r, struct check *c, struct source *s)
+{
+    struct arena *arena = r->out->arena;
+    struct documents docs = {NULL, 0};
+
+    diags_init(&s->diags, arena);
+    if (!inputs_read(r->args, arena, s->path, &s->bytes, &s->len)) {
+        s->refused = true;
+        r->out->code = EXIT_INPUT;
+        return;
+    }
+    s->home = r->in ? inputs_tell_file(r->in, c, s->path) : (struct check_home){.place = ""};
+    s->home.place = arena_strdup(arena, s->home.place);
+    s->home.ns = s->home.ns ? arena_strdup(arena, s->home.ns) : NULL;
+    if (check_add(c, s->path, s->bytes, s->len) != 0)
+        r->out->code = EXIT_WORLD;
+    if (check_was_foreign(c))
+        return; /* another program reads it */
+    if (node_parse_all(arena, &s->diags, s->path, s->bytes, s->len, NULL, &docs) == -ENOMEM ||
+        scenario_objects(arena, &s->diags, s->path, &docs, &s->objects) == -ENOMEM)
+        r->out->code = EXIT_WORLD;
+    s->left = arena_alloc(arena, (s->objects.count + 1) * sizeof *s->left);
+}
+
+/* Where a comment has silenced check. */
+static void tell_own(struct reading *r, struct source *s)
+{
+    if (s->refused || s->told || s->diags.errors == 0)
+        return;
+    diags_sort(&s->diags);
+    for (size_t i = 0; i < s->diags.count; i++)
+        diag_print(stderr, &s->diags.items[i], s->bytes, s->len, color_wanted(stderr));
+    s->refused = true;
+    r->out->code = EXIT_INPUT;
+}
+
+/* Standard input cannot be read again for the lines of its findings. */
+static void quote_input(struct check *c, const struct source *s)
+{
+    FILE *f = strcmp(s->path, "-") == 0 && s->len
+                  ? fmemopen((void *)(uintptr_t)s->bytes, s->len, "r")
+                  : NULL;
+
+    if (f) {
+        check_quote(c, s->path, f);
+        fclose(f);
+    }
+}
+
+static void judge(struct reading *r, struct check *c)
+{
+    if (r->in)
+        inputs_tell(r->in, c);
+    for (size_t i = 0; i < r->count; i++)
+        read_source(r, c, &r->sources[i]);
+    check_finish(c);
+    for (size_t i = 0; i < r->count; i++)
+        quote_input(c, &r->sources[i]);
+    inputs_quote(c);
+    refuse(r, c);
+    for (size_t i = 0; i < r->count; i++)
+        tell_own(r, &r->sources[i]);
+}
+
+/* ---- the Canaries of other files that scenarios name ---- */
+
+static bool is_known(const struct reading *r, const char *path)
+{
+    for (size_t i = 0; i < r->count; i++)
+        if (strcmp(r->sources[i].path, path) == 0)
+            return true;
+    return false;
+}
+
+static void judge_named(struct reading *r)
+{
+    struct check_config config = {0};
+    struct reading named = *r;
+    size_t room = 0;
+
+    for (size_t i = 0; i < r->count; i++)
+        room += r->sources[i].objects.count;
+    named.sources = arena_alloc(r->out->arena, (room + 1) * sizeof *named.sources);
+    named.count = 0;
+    named.in = NULL;
+    for (size_t i = 0; named.sources != NULL && i < r->count; i++)
+        for (size_t k = 0; !r->sources[i].refused && k < r->sources[i].objects.count; k++) {
+            const char *path = r->sources[i].objects.items[k].file;
+
+            if (strcmp(path, r->sources[i].path) != 0 && !is_known(r, path) &&
+                !is_known(&named, path))
+                named.sources[named.count++].path = path;
+        }
+    if (named.count > 0) {
+        struct check *c = new_check(r->args, r->want->provider, false, &config);
+
+        if (c != NULL)
+            judge(&named, c);
+        check_free(c);
+    }
+    for (size_t i = 0; i < named.count; i++)
+        diags_release(&named.sources[i].diags);
+    for (size_t i = 0; i < r->count; i++) /* a scenario stands and falls with what it names */
+        for (size_t k = 0; k < r->sources[i].objects.count; k++)
+            for (size_t n = 0; n < named.count; n++)
+                if (named.sources[n].refused &&
+                    strcmp(named.sources[n].path, r->sources[i].objects.items[k].file) == 0)
+                    r->sources[i].refused = true;
+}
+
+/* ---- all of it ---- */
+
+/* The namespace that a kustomization gives, where the object would be in another one. */
+static void put_namespace(struct arena *arena, struct node *root, const char *ns)
+{
+    struct node *metadata = node_get(root, "metadata"), *text = arena_alloc(arena, sizeof *text);
+    struct member *members;
+    size_t count;
+
+    if (metadata == NULL || metadata->kind != NODE_MAP || text == NULL)
+        return;
+    *text = *metadata;
+    text->kind = NODE_STRING;
+    text->text = ns;
+    text->text_len = strlen(ns);
+    count = metadata->u.map.count;
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(metadata->u.map.members[i].key, "namespace") == 0) {
+            metadata->u.map.members[i].value = text;
+            return;
+        }
+    members = arena_alloc(arena, (count + 1) * sizeof *members);
+    if (members == NULL)
+        return;
+    memcpy(members, metadata->u.map.members, count * sizeof *members);
+    members[count] = (struct member){"namespace", 9, metadata->line, metadata->col, text};
+    metadata->u.map.members = members;
+    metadata->u.map.count = count + 1;
+}
+
+/* The objects that nothing is wrong with, as a cluster has them. Where mistakes are let through,
+ * they stay. */
+static void gather(struct reading *r, struct check *c)
+{
+    struct manifests *m = r->out;
+    size_t room = 0;
+
+    for (size_t i = 0; i < r->count; i++)
+        room += r->sources[i].objects.count;
+    m->items = arena_alloc(m->arena, (room + 1) * sizeof *m->items);
+    m->places = arena_alloc(m->arena, (room + 1) * sizeof *m->places);
+    for (size_t i = 0; m->items != NULL && m->places != NULL && i < r->count; i++)
+        for (size_t k = 0; !r->sources[i].refused && k < r->sources[i].objects.count; k++) {
+            const struct check_home *home = &r->sources[i].home;
+            struct node *root = r->sources[i].objects.items[k].root;
+
+            if (r->sources[i].left && r->sources[i].left[k])
+                continue;
+            m->items[m->count] = r->sources[i].objects.items[k];
+            m->places[m->count] = home->place;
+            if (home->ns && *home->ns)
+                put_namespace(m->arena, root, home->ns);
+            if (!r->want->lenient)
+                check_as_stored(c, root);
+            m->count++;
+        }
+}
+
+bool provider_option_read(const struct args *args, const char *name)
+{
+    const char *provider = args_get(args, name, ""), *near;
+
+    if (!*provider || !router_is_missing(provider, &near))
+        return true;
+    (void)usage_error(args, "--%s: there is no provider '%s'%s%s%s", name, provider,
+                      near ? "; did you mean " : "", near ? near : "", near ? "?" : "");
+    return false;
+}
+
+void manifests_read(struct manifests *m, const struct args *args, const char *const *words,
+                    size_t count, const struct manifests_want *want)
+{
+    struct reading r = {.out = m, .args = args, .want = want};
+    struct check_config config = {0};
+    struct inputs in = {.args = args, .may_be_empty = want->lenient};
+    struct check *c = NULL;
+
+    *m = (struct manifests){.arena = arena_new(0)};
+    if (!provider_option_read(args, "mesh-provider")) {
+        m->code = EXIT_USAGE;
+        return;
+    }
+    if (m->arena != NULL)
+        c = new_check(args, want->provider, false, &config);
+    if (c == NULL) {
+        m->code = m->arena != NULL ? EXIT_INPUT : EXIT_WORLD;
+        return;
+    }
+    in.exclude = config.exclude;
+    m->provider = want->provider    ? want->provider
+                  : config.provider ? arena_strdup(m->arena, config.provider)
+                                    : NULL;
+    inputs_find(&in, words, count);
+    r.count = in.count;
+    r.sources = arena_alloc(m->arena, (in.count + 1) * sizeof *r.sources);
+    for (size_t i = 0; r.sources != NULL && i < in.count; i++)
+        r.sources[i].path = arena_strdup(m->arena, in.items[i]);
+    m->code = in.failed ? EXIT_INPUT : 0;
+    r.in = &in;
+    if (r.sources != NULL) {
+        judge(&r, c);
+        judge_named(&r);
+        gather(&r, c);
+        for (size_t i = 0; i < r.count; i++)
+            diags_release(&r.sources[i].diags);
+    }
+    inputs_release(&in);
+    check_free(c);
+    if (arena_failed(m->arena)) {
+        fprintf(stderr, "coalmine %s: out of memory\n", args->verb->name);
+        m->code = EXIT_WORLD;
+    }
+}
+
+void manifests_release(struct manifests *m)
+{
+    arena_free(m->arena);
+    *m = (struct manifests){0};
+}
+
+/* 0 in the same file, then by the folders between them. */
+static size_t distance(const struct manifests *m, size_t from, size_t to)
+{
+    size_t far = place_distance(m->places[from], m->places[to]);
+
+    return strcmp(m->items[from].file, m->items[to].file) == 0 ? 0
+           : far == PLACE_NONE                                 ? far
+                                                               : far + 1;
+}
+
+const struct document *manifests_find(const struct manifests *m, const char *kind, const char *ns,
+                                      const char *name)
+{
+    const struct document *found = NULL;
+    size_t best = 0, from = 0;
+
+    while (from < m->count && &m->items[from] != m->from)
+        from++;
+    for (size_t i = 0; i < m->count; i++) {
+        const struct document *d = &m->items[i];
+        size_t far;
+
+        if (strcmp(document_kind(d), kind) != 0 || strcmp(document_name(d), name) != 0 ||
+            strcmp(document_namespace(d), ns) != 0)
+            continue;
+        far = from < m->count ? distance(m, from, i) : 0;
+        if (!found || far < best) {
+            found = d;
+            best = far;
+        }
+    }
+    return found;
+}
+
+const struct document *manifests_canary(const struct manifests *m, const char *name, size_t n)
+{
+    for (size_t i = 0; i < m->count; i++)
+        if (document_is(&m->items[i], "Canary") &&
+            (name == NULL || strcmp(document_name(&m->items[i]), name) == 0) && n-- == 0)
+            return &m->items[i];
+    return NULL;
+}
+
+const char *manifests_provider(const struct args *args, struct arena *arena)
+{
+    struct check_config config = {0};
+    struct check *c = new_check(args, NULL, true, &config);
+    const char *provider = c && config.provider ? arena_strdup(arena, config.provider) : NULL;
+
+    check_free(c);
+    return provider;
+}
+
+bool manifests_refuse(const struct args *args, const char *path, const char *bytes, size_t len,
+                      bool whole, struct strbuf *talk)
+{
+    struct check_config config = {0};
+    struct check *c = new_check(args, args_get(args, "mesh-provider", NULL), !whole, &config);
+    const struct findings *all;
+    bool refused = false;
+
+    if (c == NULL)
+        return false;
+    (void)check_add(c, path, bytes, len);
+    check_finish(c);
+    inputs_quote(c);
+    all = check_findings(c);
+    for (size_t i = 0; i < all->count; i++)
+        if (stops(&all->items[i]) || is_limit(&all->items[i])) {
+            check_write_finding(&all->items[i], color_wanted(stderr), talk);
+            refused = refused || stops(&all->items[i]);
+        }
+    check_free(c);
+    return refused;
+}
+
+int manifests_canary_read(struct arena *arena, const struct document *doc,
+                          const struct canary_options *options, struct canary *ret_canary)
+{
+    struct diags diags;
+    int rc;
+
+    diags_init(&diags, arena);
+    rc = canary_read(arena, &diags, doc, options, ret_canary);
+    for (size_t i = 0; rc != 0 && i < diags.count; i++) /* a comment may have silenced check */
+        diag_print(stderr, &diags.items[i], doc->source, doc->source_len, color_wanted(stderr));
+    diags_release(&diags);
+    return rc;
+}

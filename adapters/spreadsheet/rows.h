@@ -1,0 +1,30 @@
+/* adapters/spreadsheet/rows.h — the lines of a table cut into cells, for one separator. */
+#ifndef COALMINE_SPREADSHEET_ROWS_H
+#define COALMINE_SPREADSHEET_ROWS_H
+
+#include "adapters/spreadsheet/cell.h"
+
+#define ROW_CELLS_MAX 64u
+
+struct rows {
+    const char *text;
+    size_t len, at;
+    uint32_t line; /* of the last row, from 1 */
+    uint32_t next; /* line that `at` stands in */
+    char separator;
+    bool unpaired; /* a quote has no partner up to the end: from here on it is a letter */
+};
+struct row_cells {
+    struct cell cells[ROW_CELLS_MAX]; /* trimmed, without their quotes */
+    bool quoted[ROW_CELLS_MAX];
+    uint32_t count;  /* of cells kept */
+    uint32_t filled; /* the last one that is not empty, from 1; 0 = a blank row */
+    /* It begins with #, which is left out of the first cell, or with the ``` around copied text. */
+    bool comment;
+};
+
+void rows_init(struct rows *r, const char *text, size_t len, char separator);
+/* The next row; false at the end. Lines end with LF, CRLF or CR, but not within quotes. */
+bool rows_next(struct rows *r, struct row_cells *ret_row);
+
+#endif

@@ -1,0 +1,617 @@
+#include "adapters/spreadsheet/table.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/decode.h"
+#include "adapters/spreadsheet/table_int.h"
+#include "engine/num.h"
+#include "engine/text.h"
+
+int table_fail(struct reading *r, uint32_t line, uint32_t col, const char *what)
+{
+    /* a cell that is missing stands nowhere */
+    *r->error = (struct table_error){line, col ? col : 1, what ? what : "out of memory"};
+    return -EINVAL;
+}
+
+int table_fail_key(struct reading *r, uint32_t line, const struct cell *c)
+{
+    return table_fail(r, line, c->col,
+                      r->form->times
+                          ? "expected a time: seconds, a duration such as 5m, a date with a time, "
+                            "or 10:00:00"
+                          : "the bound is not a number");
+}
+
+/* The part of "98.5 ms" that is a number; 0 = none, or all of it. */
+static size_t before_unit(const struct cell *c, double *ret_value)
+{
+    struct cell number = *c;
+
+    while (number.len > 0 && (number.s[number.len - 1] < '0' || number.s[number.len - 1] > '9'))
+        number.len--;
+    return number.len < c->len && cell_is_number(&number, ret_value) ? number.len : 0;
+}
+
+/* "980 ms" as seconds, "0.98 s" as milliseconds, "99.5%" as a share: "0.98", "980", "0.995"; or
+ * NULL. */
+static const char *other_reading(struct reading *r, const struct cell *c, size_t number,
+                                 double value, const char **ret_in)
+{
+    struct cell unit = {c->s + number, c->len - number, 0};
+    struct text text;
+    char s[40];
+    double size;
+
+    while (unit.len > 0 && *unit.s == ' ') {
+        unit.s++;
+        unit.len--;
+    }
+    size = cell_is(&unit, "%") ? 0.01 : memchr(unit.s, '/', unit.len) ? 0 : table_unit_of(&unit);
+    *ret_in = cell_is(&unit, "%") ? "" : size < 1 ? " in seconds" : " in milliseconds";
+    if (size <= 0 || size > 1 || !(value >= 0 && value < 1e6))
+        return NULL;
+    value *= size < 1 ? size : 1000;
+    text_init(&text, s, sizeof s);
+    text_add_float(&text, (double)(int64_t)(value * 1e9 + 0.5) / 1e9);
+    return arena_strdup(r->arena, s);
+}
+
+int table_fail_number(struct reading *r, uint32_t line, const struct cell *c)
+{
+    double value = 0;
+    int number = (int)before_unit(c, &value);
+    const char *in, *other = number > 0 ? other_reading(r, c, (size_t)number, value, &in) : NULL;
+
+    if (other)
+        return table_fail(r, line, c->col,
+                          arena_printf(r->arena,
+                                       "%.*s can be %.*s or %s%s: write the number alone, as the "
+                                       "query answers it",
+                                       cell_shown(c), c->s, number, c->s, other, in));
+    if (number > 0)
+        return table_fail(r, line, c->col,
+                          arena_printf(r->arena,
+                                       "\"%.*s\" has a unit: write numbers alone, all in the same "
+                                       "unit",
+                                       cell_shown(c), c->s));
+    return table_fail(
+        r, line, c->col,
+        arena_printf(r->arena, "expected a number, got \"%.*s\"", cell_shown(c), c->s));
+}
+
+/* ---- cells ---- */
+
+int cell_shown(const struct cell *c)
+{
+    return c->len < 60 ? (int)c->len : 60;
+}
+
+bool cell_is_gap(const struct cell *c)
+{
+    return c->len == 0 || cell_is(c, "null") || cell_is(c, "none");
+}
+
+bool cell_is_number(const struct cell *c, double *ret_value)
+{
+    return cell_number(c, '.', ret_value) || cell_number(c, ',', ret_value);
+}
+
+struct cell cell_at(const struct row_cells *row, uint32_t index)
+{
+    return index < row->count ? row->cells[index] : (struct cell){.s = ""};
+}
+
+/* ---- how numbers and dates are spelled ---- */
+
+static void note_sign(struct reading *r, const struct cell *c)
+{
+    enum decimal_sign sign;
+    double value;
+
+    if (!memchr(c->s, '.', c->len) && !memchr(c->s, ',', c->len))
+        return;
+    sign = cell_decimal(c);
+    if (sign == DECIMAL_POINT && r->point_line == 0 && cell_number(c, '.', &value))
+        r->point_line = r->rows.line;
+    else if (sign == DECIMAL_COMMA && r->comma_line == 0 && cell_number(c, ',', &value))
+        r->comma_line = r->rows.line;
+    if (sign != DECIMAL_POINT_OR_THOUSANDS && sign != DECIMAL_COMMA_OR_THOUSANDS)
+        return;
+    if (r->rows.separator == ',' && sign == DECIMAL_POINT_OR_THOUSANDS) {
+        if (r->point_line == 0) /* commas that separate leave the point for decimals */
+            r->point_line = r->rows.line;
+    } else if (r->doubt_line == 0) {
+        r->doubt_line = r->rows.line;
+        r->doubt = *c;
+    }
+}
+
+/* As written, up to the time of day. */
+static bool same_date(const struct cell *a, const struct cell *b)
+{
+    for (size_t i = 0; i < a->len || i < b->len; i++) {
+        bool ends = i == a->len || a->s[i] == ' ' || a->s[i] == ',' || a->s[i] == 'T';
+
+        if (ends || i == b->len)
+            return ends && (i == b->len || b->s[i] == ' ' || b->s[i] == ',' || b->s[i] == 'T');
+        if (a->s[i] != b->s[i])
+            return false;
+    }
+    return true;
+}
+
+static void note_date(struct reading *r, const struct cell *c)
+{
+    bool fits[DATE_ORDERS], ordered = false;
+    struct cell_time t;
+
+    if (c->len < 6 || (c->s[1] != '/' && c->s[2] != '/' && c->s[1] != '-' && c->s[2] != '-'))
+        return;
+    for (int i = 0; i < DATE_ORDERS; i++) {
+        fits[i] = cell_time(c, '.', (enum date_order)i, &t);
+        ordered = ordered || (fits[i] && t.ordered);
+    }
+    if (!ordered)
+        return;
+    for (int i = 0; i < DATE_ORDERS; i++)
+        r->no_order[i] = r->no_order[i] || !fits[i];
+    if (r->date_line == 0) {
+        r->date_line = r->rows.line;
+        r->date = *c;
+    } else if (!same_date(&r->date, c)) {
+        r->dates_differ = true; /* on one day the order does not matter: times are relative */
+    }
+}
+
+static bool only_digits(const struct cell *c)
+{
+    size_t i = 0;
+
+    while (i < c->len && ((c->s[i] >= '0' && c->s[i] <= '9') || (i == 0 && *c->s == '-')))
+        i++;
+    return i > 0 && i == c->len;
+}
+
+/* 0,99,9 beneath two names: a decimal comma, or a third column? */
+static void note_split(struct reading *r)
+{
+    uint32_t at = r->columns.value, names = r->columns.names > 0 ? r->columns.names : 2;
+    struct cell whole = cell_at(&r->row, at), rest = cell_at(&r->row, at + 1);
+
+    r->narrow = r->narrow || r->row.filled <= names;
+    if (r->rows.separator != ',' || r->split_line > 0 || r->row.filled <= names ||
+        !only_digits(&whole) || !only_digits(&rest) || r->row.quoted[at] || rest.s[0] == '-' ||
+        rest.s != whole.s + whole.len + 1)
+        return;
+    r->split_line = r->rows.line;
+    r->split = (struct cell){whole.s, whole.len + 1 + rest.len, whole.col};
+}
+
+static int decide_order(struct reading *r)
+{
+    static const char *const begins[] = {"month", "day", "year"};
+    int found = DATE_ORDERS;
+
+    for (int i = DATE_ORDERS; i-- > 0;) {
+        if (r->no_order[i])
+            continue;
+        if (r->dates_differ && found < DATE_ORDERS)
+            return table_fail(r, r->date_line, r->date.col,
+                              arena_printf(r->arena,
+                                           "%.*s can begin with the %s or with the %s: write dates "
+                                           "as 2026-03-04",
+                                           cell_shown(&r->date), r->date.s, begins[i],
+                                           begins[found]));
+        found = i;
+    }
+    r->order = found < DATE_ORDERS ? (enum date_order)found : MONTH_FIRST;
+    return 0;
+}
+
+static int decide_spelling(struct reading *r)
+{
+    if (r->point_line > 0 && r->comma_line > 0)
+        return table_fail(r, r->point_line > r->comma_line ? r->point_line : r->comma_line, 1,
+                          arena_printf(r->arena,
+                                       "line %u has a decimal point, line %u a decimal comma",
+                                       r->point_line, r->comma_line));
+    if (r->split_line > 0 && (r->point_line == 0 || r->narrow))
+        return table_fail(
+            r, r->split_line, r->split.col,
+            arena_printf(r->arena,
+                         "%.*s can be one number with a decimal comma, or two columns: "
+                         "write a point, or name all columns",
+                         cell_shown(&r->split), r->split.s));
+    if (r->doubt_line > 0 && r->point_line == 0 && r->comma_line == 0)
+        return table_fail(
+            r, r->doubt_line, r->doubt.col,
+            arena_printf(r->arena,
+                         "%.*s can be a number with three decimals, or one in thousands: "
+                         "write more decimals, or only digits",
+                         cell_shown(&r->doubt), r->doubt.s));
+    if (decide_order(r) != 0)
+        return -EINVAL;
+    r->decimal = r->comma_line > 0 ? ',' : '.';
+    return 0;
+}
+
+static int find_spelling(struct reading *r)
+{
+    struct rows start = r->rows;
+
+    while (rows_next(&r->rows, &r->row)) {
+        struct cell key = cell_at(&r->row, r->columns.key);
+        struct cell value = cell_at(&r->row, r->columns.value);
+
+        if (r->row.comment || r->row.filled == 0)
+            continue;
+        note_sign(r, &key);
+        note_sign(r, &value);
+        note_split(r);
+        if (r->form->times)
+            note_date(r, &key);
+    }
+    r->rows = start;
+    return decide_spelling(r);
+}
+
+/* ---- rows ---- */
+
+/* Date and time of day from two cells. */
+static struct cell joined(struct reading *r, const struct cell *date)
+{
+    struct cell clock = cell_at(&r->row, r->columns.clock);
+
+    snprintf(r->moment, sizeof(r->moment), "%.*s %.*s", cell_shown(date), date->s,
+             cell_shown(&clock), clock.s);
+    return (struct cell){r->moment, strlen(r->moment), date->col};
+}
+
+/* 0.4166667, and no sum of milliseconds */
+static bool is_fine(double number)
+{
+    return number * 1000 > (double)(int64_t)(number * 1000);
+}
+
+/*
+ * 46085.4166667: days since 1900, for dates from 1954 on. Seconds have no such fractions, and no
+ * column of theirs is called a date.
+ */
+static bool is_serial(const struct reading *r, const struct cell *c)
+{
+    struct cell name = cell_at(&r->header, r->columns.key);
+    double days;
+
+    return cell_number(c, r->decimal, &days) && days > 20000 && days < 80000 &&
+           (is_fine(days) ||
+            (r->columns.names > 0 && (cell_is(&name, "date") || cell_is(&name, "datum"))));
+}
+
+/* 0.4166667, 0.4173611: 10:00 and 10:01 as spreadsheets count them, or all within one second. */
+static bool are_parts_of_a_day(const struct reading *r, const struct table *t)
+{
+    bool fine = false;
+
+    if (!r->form->times || r->columns.unit > 0 || r->first.kind != TIME_ELAPSED || t->count < 2)
+        return false;
+    for (size_t i = 0; i < t->count; i++) {
+        if (t->rows[i].key < 0 || t->rows[i].key >= 1)
+            return false;
+        fine = fine || is_fine(t->rows[i].key);
+    }
+    return fine;
+}
+
+/* 1.77262E+12 is what a spreadsheet leaves of 1772618400000, and of all times near it. */
+static bool is_rounded(const struct reading *r, const struct cell *c, const struct cell_time *t)
+{
+    const char *exponent = memchr(c->s, 'E', c->len);
+    double number;
+
+    if (!exponent)
+        exponent = memchr(c->s, 'e', c->len);
+    return t->kind == TIME_DATED && t->seconds <= r->last.seconds && exponent &&
+           exponent - c->s < 10 && cell_number(c, r->decimal, &number);
+}
+
+static int read_time(struct reading *r, const struct cell *c, bool first, double *ret_seconds)
+{
+    struct cell_time t;
+    double number, period;
+
+    if (!cell_time(c, r->decimal, r->order, &t))
+        return table_fail_key(r, r->rows.line, c);
+    if (t.brief)
+        return table_fail(
+            r, r->rows.line, c->col,
+            arena_printf(r->arena,
+                         "%.*s can be hours and minutes, or minutes and seconds: write "
+                         "%.*s:00 or 00:%.*s",
+                         cell_shown(c), c->s, cell_shown(c), c->s, cell_shown(c), c->s));
+    /* seconds since 1970 are often none, whatever the name says: their size tells */
+    if (r->columns.unit > 0 && (r->columns.unit < 1 || r->columns.unit > 1) &&
+        cell_number(c, r->decimal, &number)) {
+        t = (struct cell_time){.seconds = number * r->columns.unit};
+        t.kind = t.seconds < EPOCH_SECONDS_MIN ? TIME_ELAPSED : TIME_DATED;
+        t.zoned = t.kind == TIME_DATED;
+    }
+    if (first && r->columns.unit <= 0 && is_serial(r, c))
+        return table_fail(
+            r, r->rows.line, c->col,
+            arena_printf(r->arena,
+                         "%.*s can be a date as spreadsheets count them, or seconds: write "
+                         "2026-03-04 10:00:00, or 1.5",
+                         cell_shown(c), c->s));
+    if (first)
+        r->first = r->last = t;
+    if (t.kind != r->first.kind || t.zoned != r->first.zoned || t.named != r->first.named)
+        return table_fail(r, r->rows.line, c->col, "a time of another kind than those above");
+    if (!first && is_rounded(r, c, &t))
+        return table_fail(r, r->rows.line, c->col,
+                          arena_printf(r->arena,
+                                       "%.*s stands for more than one time: a spreadsheet has "
+                                       "rounded it",
+                                       cell_shown(c), c->s));
+    period = t.hourless ? 3600 : 86400;
+    if (t.kind == TIME_CLOCK && t.seconds < r->last.seconds - period / 2)
+        r->days += period;
+    r->last = t;
+    *ret_seconds = t.kind == TIME_ELAPSED ? t.seconds : t.seconds - r->first.seconds + r->days;
+    return 0;
+}
+
+static int read_row(struct reading *r, bool first, struct table_row *out)
+{
+    struct cell key = cell_at(&r->row, r->columns.key);
+    struct cell value = cell_at(&r->row, r->columns.value);
+    int rc;
+
+    out->line = r->rows.line;
+    if (r->row.count <= r->columns.value || r->row.count <= r->columns.key)
+        return table_fail(r, r->rows.line, 1,
+                          arena_printf(r->arena, "expected %s", r->form->expected));
+    if (r->columns.clock != COLUMN_NONE)
+        key = joined(r, &key);
+    if (r->form->times) {
+        rc = read_time(r, &key, first, &out->key);
+        if (rc != 0)
+            return rc;
+    } else if (!cell_number(&key, r->decimal, &out->key)) {
+        return table_fail_key(r, r->rows.line, &key);
+    }
+    if (cell_is_gap(&value))
+        num_parse("NaN", 3, &out->value);
+    else if (!cell_number(&value, r->decimal, &out->value))
+        return table_fail_number(r, r->rows.line, &value);
+    return 0;
+}
+
+/*
+ * Several series below each other or mixed row by row are told apart by a column of texts. The
+ * times of one series go on, so only a row whose time does not is compared with the one above.
+ */
+static int expect_one_series(struct reading *r, struct rows before, const struct table_row *row)
+{
+    struct row_cells above;
+
+    if (!r->form->times || row->key > row[-1].key || !rows_next(&before, &above))
+        return 0;
+    for (uint32_t i = 0; i < r->row.count; i++) {
+        struct cell is = r->row.cells[i], was = cell_at(&above, i);
+        double number;
+
+        if (i == r->columns.key || i == r->columns.clock || i == r->columns.value || is.len == 0 ||
+            was.len == 0 || cell_is_number(&is, &number) ||
+            (is.len == was.len && memcmp(is.s, was.s, is.len) == 0))
+            continue;
+        return table_fail(r, row->line, is.col,
+                          arena_printf(r->arena,
+                                       "more than one series: \"%.*s\" after \"%.*s\"; keep the "
+                                       "rows of one",
+                                       cell_shown(&is), is.s, cell_shown(&was), was.s));
+    }
+    return 0;
+}
+
+/* Logs are often exported with the newest row first: dates or clock times that only fall tell. */
+static void turn_round(struct table *t)
+{
+    double oldest = t->rows[t->count - 1].key;
+
+    for (size_t i = 0, k = t->count - 1; i < k; i++, k--) {
+        struct table_row row = t->rows[i];
+
+        t->rows[i] = t->rows[k];
+        t->rows[k] = row;
+    }
+    for (size_t i = 0; i < t->count; i++)
+        t->rows[i].key -= oldest;
+}
+
+static int add_row(struct table *t, size_t *cap)
+{
+    struct table_row *rows;
+
+    if (t->count < *cap)
+        return 0;
+    *cap = *cap ? *cap * 2 : 64;
+    rows = realloc(t->rows, *cap * sizeof(*rows));
+    if (!rows)
+        return -ENOMEM;
+    t->rows = rows;
+    return 0;
+}
+
+static int read_rows(struct reading *r, struct table *t)
+{
+    bool filled = false, moves = false, falls = true;
+    struct rows here = r->rows, before = r->rows;
+    size_t cap = 0;
+
+    for (; rows_next(&r->rows, &r->row); here = r->rows) {
+        struct cell value = cell_at(&r->row, r->columns.value);
+        struct table_row *row;
+        int rc;
+
+        if (r->row.comment || r->row.filled == 0)
+            continue;
+        rc = add_row(t, &cap);
+        if (rc != 0)
+            return rc;
+        row = &t->rows[t->count];
+        rc = read_row(r, t->count == 0, row);
+        falls =
+            falls && r->first.kind != TIME_ELAPSED && (t->count == 0 || row->key <= row[-1].key);
+        if (rc == 0 && t->count > 0 && !(falls && row->key < row[-1].key))
+            rc = expect_one_series(r, before, row);
+        if (rc != 0)
+            return rc;
+        before = here;
+        moves = moves || row->key < t->rows[0].key || row->key > t->rows[0].key;
+        filled = filled || !cell_is_gap(&value);
+        t->count++;
+    }
+    if (t->count > 0 && !filled)
+        return table_fail(r, t->rows[0].line, 1, "the column of values is empty");
+    if (r->form->times && t->count > 1 && !moves)
+        return table_fail(r, t->rows[1].line, 1, "all rows have the same time");
+    if (are_parts_of_a_day(r, t))
+        return table_fail(r, t->rows[0].line, 1,
+                          "the times can be parts of a day as spreadsheets count them, or of one "
+                          "second: write 10:00:00, or call the column \"seconds\"");
+    if (r->form->times && falls && t->count > 2) /* of two rows, one may be misspelt */
+        turn_round(t);
+    return 0;
+}
+
+/* Refuses a table that is too long before anybody works on it. */
+static int expect_end(struct reading *r)
+{
+    const size_t max = r->form->rows_max ? r->form->rows_max : TABLE_ROWS_MAX;
+    struct rows rest = r->rows;
+    const char *end = rest.text + rest.len, *at = rest.text + rest.at;
+    const char newline = memchr(rest.text, '\n', rest.len) ? '\n' : '\r';
+    struct row_cells row;
+    size_t lines = 0, count = 0;
+
+    for (; lines <= max && at < end; lines++) {
+        at = memchr(at, newline, (size_t)(end - at));
+        at = at ? at + 1 : end;
+    }
+    while (lines > max && rows_next(&rest, &row))
+        if (!row.comment && row.filled > 0 && ++count > max)
+            return table_fail(r, rest.line, 1, arena_printf(r->arena, "more than %zu rows", max));
+    return 0;
+}
+
+static int read_with(char separator, struct table *t, struct arena *arena,
+                     const struct table_form *form, const char *text, size_t len,
+                     struct table_error *error, bool *ret_named)
+{
+    struct reading r = {.arena = arena, .form = form, .error = error};
+    int rc;
+
+    rows_init(&r.rows, text, len, separator);
+    rc = table_find_header(&r);
+    if (rc == 0)
+        rc = expect_end(&r);
+    if (rc == 0)
+        rc = table_find_columns(&r);
+    if (rc == 0)
+        rc = find_spelling(&r);
+    if (rc == 0)
+        rc = read_rows(&r, t);
+    t->unit = r.columns.unit;
+    *ret_named = r.columns.names > 1;
+    return rc;
+}
+
+/* ---- separators ---- */
+
+static bool same_number(double a, double b)
+{
+    return (num_is_nan(a) && num_is_nan(b)) || (a <= b && a >= b);
+}
+
+static bool same_tables(const struct table *a, const struct table *b)
+{
+    if (a->count != b->count)
+        return false;
+    for (size_t i = 0; i < a->count; i++)
+        if (!same_number(a->rows[i].key, b->rows[i].key) ||
+            !same_number(a->rows[i].value, b->rows[i].value))
+            return false;
+    return true;
+}
+
+static bool further(const struct table_error *a, const struct table_error *b)
+{
+    return a->line != b->line ? a->line > b->line : a->col > b->col;
+}
+
+int table_read(struct table *ret_table, struct arena *arena, const struct table_form *form,
+               const char *text, size_t len, struct table_error *reterr_error)
+{
+    static const char separators[] = {'\t', ';', ','};
+    struct table found = {0};
+    struct table_error worst = {0};
+    const char *other = text_other_kind(text, len);
+    char with = '\0';
+    bool named = false; /* the worst error is of a reading that found the names of columns */
+    int rc = 0;
+
+    if (!other && len > 1 &&
+        ((*text == '{' && memchr("\" \r\n\t", text[1], 5)) ||
+         (*text == '[' && memchr("{[\"", text[1], 3))))
+        other = "this is JSON, and no table";
+    if (other) {
+        *reterr_error = (struct table_error){1, 1, other};
+        return -EINVAL;
+    }
+    for (size_t i = 0; i < sizeof(separators) && rc != -ENOMEM; i++) {
+        struct table t = {0};
+        struct table_error error = {0};
+        bool names = false;
+
+        if (len == 0 || (!memchr(text, separators[i], len) && separators[i] != ','))
+            continue;
+        rc = read_with(separators[i], &t, arena, form, text, len, &error, &names);
+        if (rc == -EINVAL && (names != named ? names : further(&error, &worst))) {
+            worst = error;
+            named = names;
+        }
+        if (rc == 0 && t.count > 0 && with != '\0' && !same_tables(&found, &t)) {
+            worst = (struct table_error){
+                1, 1,
+                arena_printf(arena, "the columns can be separated by '%s' or by '%c'",
+                             with == '\t' ? "tab" : ";", separators[i])};
+            table_release(&t);
+            table_release(&found);
+            *reterr_error = worst;
+            return -EINVAL;
+        }
+        if (rc == 0 && t.count > 0 && with == '\0') {
+            found = t;
+            with = separators[i];
+        } else {
+            table_release(&t);
+        }
+    }
+    if (rc == -ENOMEM || (with == '\0' && worst.line > 0)) {
+        table_release(&found);
+        *reterr_error = worst;
+        return rc == -ENOMEM ? rc : -EINVAL;
+    }
+    *ret_table = found;
+    return 0;
+}
+
+void table_release(struct table *t)
+{
+    free(t->rows);
+    *t = (struct table){0};
+}

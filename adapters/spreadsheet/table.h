@@ -1,0 +1,57 @@
+/*
+ * adapters/spreadsheet/table.h — two columns out of a table as people have them: comma, semicolon or tab,
+ * quotes, titles above the header, columns in any order, a decimal comma, any way to write a time.
+ * A table that can be read in two ways is refused, and both are named.
+ */
+#ifndef COALMINE_SPREADSHEET_TABLE_H
+#define COALMINE_SPREADSHEET_TABLE_H
+
+#include "adapters/base/arena.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define TABLE_ROWS_MAX 10000000u
+
+/* What the caller is looking for. */
+struct table_form {
+    bool times; /* the keys are times, else numbers */
+    /* What the two columns may be called, in small letters, each list ending with NULL. */
+    const char *const *keys, *const *values;
+    const char *column;   /* the column of values by its own name, NULL = as the lists say */
+    const char *expected; /* "time,value" */
+    size_t rows_max;      /* 0 = TABLE_ROWS_MAX */
+};
+
+/* What a column of times may be called. */
+extern const char *const table_time_names[];
+
+struct table_row {
+    /*
+     * Of times: seconds. Dates, clock times and seconds or milliseconds since 1970 count from the
+     * first row; smaller numbers and durations are as written.
+     */
+    double key;
+    double value; /* NaN where the cell is empty */
+    uint32_t line;
+};
+struct table {
+    struct table_row *rows; /* freed by table_release */
+    size_t count;
+    double unit; /* seconds in one of the keys, as the name of their column ends; 0 = unsaid */
+};
+struct table_error {
+    uint32_t line, col; /* from 1, col in bytes */
+    const char *what;   /* in the arena */
+};
+
+/*
+ * Without a header the key is the first column and the value the second. Lines that begin with #
+ * and blank ones are left out. 0, -EINVAL with *reterr_error, or -ENOMEM. A table without rows is
+ * none: the callers know what to say.
+ */
+int table_read(struct table *ret_table, struct arena *arena, const struct table_form *form,
+               const char *text, size_t len, struct table_error *reterr_error);
+void table_release(struct table *t);
+
+#endif

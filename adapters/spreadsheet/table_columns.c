@@ -1,0 +1,235 @@
+/* Which column holds the times, and which one the values, where no name says it. */
+#include "adapters/spreadsheet/table_int.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "adapters/base/diag.h"
+
+/* What stands in one column, all rows taken together. */
+struct column_kind {
+    uint32_t filled;
+    uint32_t numbers, dates, moments, clocks; /* 7, 2026-03-04, 2026-03-04 10:00, 10:00:00 */
+    uint32_t epochs;                          /* numbers: seconds or ms since 1970, of our days */
+    uint32_t elapsed;                         /* of the moments: 90s, 480ms */
+    bool grows;                               /* numbers, elapsed: each is greater than the last */
+    double last;
+};
+
+struct survey {
+    struct column_kind columns[ROW_CELLS_MAX];
+    uint32_t rows;
+};
+
+/* 2014 to 2049 */
+static bool is_epoch(double seconds)
+{
+    return seconds > 1.4e9 && seconds < 2.5e9;
+}
+
+static void note_cell(struct column_kind *k, const struct cell *c)
+{
+    struct cell_time t;
+    double number;
+
+    if (cell_is_gap(c))
+        return;
+    if (cell_is_number(c, &number)) {
+        k->grows = k->numbers == 0 || (k->grows && number > k->last);
+        k->epochs += is_epoch(number) || is_epoch(number / 1000);
+        k->last = number;
+        k->numbers++;
+    } else if (cell_is_time(c, &t)) {
+        if (t.kind == TIME_ELAPSED) {
+            k->grows = k->elapsed == 0 || (k->grows && t.seconds > k->last);
+            k->last = t.seconds;
+            k->elapsed++;
+        }
+        k->dates += t.kind == TIME_DATED && t.date_only;
+        k->moments += (t.kind == TIME_DATED && !t.date_only) || t.kind == TIME_ELAPSED;
+        k->clocks += t.kind == TIME_CLOCK;
+    }
+    k->filled++;
+}
+
+static void look(struct reading *r, struct survey *s)
+{
+    struct rows start = r->rows;
+
+    memset(s, 0, sizeof *s);
+    while (rows_next(&r->rows, &r->row)) {
+        if (r->row.comment || r->row.filled == 0)
+            continue;
+        for (uint32_t i = 0; i < r->row.count; i++)
+            note_cell(&s->columns[i], &r->row.cells[i]);
+        s->rows++;
+    }
+    r->rows = start;
+}
+
+static bool all_numbers(const struct column_kind *k)
+{
+    return k->filled > 0 && k->numbers == k->filled;
+}
+
+static bool all_times(const struct column_kind *k)
+{
+    return k->filled > 0 && k->numbers == 0 && k->dates + k->moments + k->clocks == k->filled;
+}
+
+/* The only column of clock times beside one of mere dates. */
+static void find_clock(struct columns *columns, const struct survey *s)
+{
+    const struct column_kind *key = &s->columns[columns->key];
+    uint32_t count = 0, found = COLUMN_NONE;
+
+    if (columns->clock != COLUMN_NONE || key->filled == 0 || key->dates != key->filled)
+        return;
+    for (uint32_t i = 0; i < ROW_CELLS_MAX; i++)
+        if (s->columns[i].filled > 0 && s->columns[i].clocks == s->columns[i].filled) {
+            found = i;
+            count++;
+        }
+    if (count != 1)
+        return;
+    columns->clock = found;
+    if (columns->value == found)
+        columns->value = COLUMN_NONE;
+}
+
+static const char *name_of(struct reading *r, uint32_t column)
+{
+    struct cell name = cell_at(&r->header, column);
+
+    if (r->columns.names == 0 || name.len == 0)
+        return arena_printf(r->arena, "%u", column + 1);
+    return arena_printf(r->arena, "\"%.*s\"", cell_shown(&name), name.s);
+}
+
+static int two_columns(struct reading *r, const char *what, uint32_t a, uint32_t b,
+                       const char *name)
+{
+    return table_fail(r, r->rows.next, 1,
+                      arena_printf(r->arena,
+                                   "the %s can be those of column %s or of %s: call the right one "
+                                   "\"%s\"",
+                                   what, name_of(r, a), name_of(r, b), name));
+}
+
+/* "End time" beside "Begin time" */
+static bool is_end(struct reading *r, uint32_t column)
+{
+    struct cell name = cell_at(&r->header, column);
+
+    return r->columns.names > 0 && name.len >= 3 &&
+           (cell_is(&(struct cell){name.s, 3, 0}, "end") ||
+            (name.len >= 4 && cell_is(&(struct cell){name.s, 4, 0}, "stop")));
+}
+
+/*
+ * Times that are written as such are known at sight. Numbers are times when they alone grow from
+ * row to row; two columns in their natural order, times and values, need no header.
+ */
+static int find_times(struct reading *r, const struct survey *s)
+{
+    uint32_t texts = COLUMN_NONE, grows = COLUMN_NONE, numbers = 0, second = COLUMN_NONE;
+    struct columns *columns = &r->columns;
+    bool moved = false; /* dates since 1970 stand behind the first column */
+
+    if (columns->key_named)
+        return 0;
+    for (uint32_t i = ROW_CELLS_MAX; i-- > 0;) {
+        const struct column_kind *k = &s->columns[i];
+
+        if (columns->names > 0 && i == columns->value)
+            continue;
+        if (all_times(k) && (texts == COLUMN_NONE || k->dates + k->moments > 0))
+            texts = i;
+        numbers += all_numbers(k);
+        if (all_numbers(k) && k->grows && k->filled == s->rows && s->rows > 1) {
+            second = grows;
+            grows = i;
+            moved = moved || (i > 0 && k->epochs == k->filled);
+        }
+    }
+    /* 0,480ms and 60,470ms: durations beside numbers that grow are what was measured */
+    if (texts != COLUMN_NONE && grows != COLUMN_NONE && numbers == 1 &&
+        s->columns[texts].elapsed == s->columns[texts].filled) {
+        if (s->columns[texts].grows)
+            return two_columns(r, "times", grows < texts ? grows : texts,
+                               grows < texts ? texts : grows, r->form->keys[0]);
+        columns->key = grows;
+    } else if (texts != COLUMN_NONE) {
+        columns->key = texts;
+    } else if (grows != COLUMN_NONE && (columns->names > 0 || numbers > 2 || moved)) {
+        if (second != COLUMN_NONE && !is_end(r, second))
+            return two_columns(r, "times", grows, second, r->form->keys[0]);
+        columns->key = grows;
+    }
+    if (columns->value == columns->key)
+        columns->value = COLUMN_NONE;
+    return 0;
+}
+
+static int no_such_column(struct reading *r)
+{
+    const char *names[ROW_CELLS_MAX + 1], *near;
+    uint32_t count = 0;
+
+    for (uint32_t i = 0; r->columns.names > 0 && i < r->header.count; i++)
+        names[count++] = arena_strndup(r->arena, r->header.cells[i].s, r->header.cells[i].len);
+    for (uint32_t i = 0; i < count; i++)
+        if (!names[i])
+            return -ENOMEM;
+    names[count] = NULL;
+    near = nearest_name(r->form->column, strlen(r->form->column), names);
+    return table_fail(r, r->rows.next, 1,
+                      arena_printf(r->arena, "there is no column \"%s\"%s%s%s", r->form->column,
+                                   near ? "; did you mean " : "", near ? near : "",
+                                   near ? "?" : ""));
+}
+
+/* No name says it: the only other one that holds numbers. */
+static int find_values(struct reading *r, const struct survey *s)
+{
+    uint32_t found = COLUMN_NONE, second = COLUMN_NONE;
+
+    if (r->columns.value != COLUMN_NONE && (r->columns.names > 0 || !r->form->column))
+        return 0;
+    if (r->form->column)
+        return no_such_column(r);
+    for (uint32_t i = ROW_CELLS_MAX; i-- > 0;) {
+        if (!all_numbers(&s->columns[i]) || i == r->columns.key || i == r->columns.clock)
+            continue;
+        if (is_end(r, i) && s->columns[i].epochs == s->columns[i].filled)
+            continue;
+        /* pandas writes the number of each row into a first column without a name */
+        if (i == 0 && found != COLUMN_NONE && r->columns.names > 0 && r->header.cells[0].len == 0)
+            continue;
+        second = found;
+        found = i;
+    }
+    if (second != COLUMN_NONE)
+        return two_columns(r, "values", found, second, r->form->values[0]);
+    r->columns.value = found != COLUMN_NONE ? found : r->columns.key == 0 ? 1 : 0;
+    return 0;
+}
+
+int table_find_columns(struct reading *r)
+{
+    struct survey s;
+    int rc = 0;
+
+    look(r, &s);
+    if (r->form->times) {
+        rc = find_times(r, &s);
+        find_clock(&r->columns, &s);
+    }
+    if (r->columns.names > 0) {
+        struct cell name = cell_at(&r->header, r->columns.key);
+
+        if (r->columns.unit <= 0)
+            r->columns.unit = table_unit_of(&name);
+    }
+    return rc == 0 ? find_values(r, &s) : rc;
+}

@@ -1,0 +1,267 @@
+/* What stands above the data of a table: titles, and the names of the columns. */
+#include "adapters/spreadsheet/table_int.h"
+
+#include <errno.h>
+#include <string.h>
+
+/* The first ones are tried first, so the most telling lead. */
+const char *const table_time_names[] = {
+    "time", "timestamp", "datetime", "date",   "ts",    "at",   "when", "elapsed",
+    "t",    "seconds",   "minutes",  "minute", "hours", "hour", "days", "day",
+    "ms",   "zeit",      "datum",    "heure",  "fecha", "hora", NULL,
+};
+
+static bool is_letter(char c)
+{
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c & 0x80;
+}
+
+static bool is_capital(char c)
+{
+    return c >= 'A' && c <= 'Z';
+}
+
+/* _value, @timestamp */
+static struct cell without_sign(const struct cell *c)
+{
+    size_t start = 0;
+
+    while (start < c->len && !is_letter(c->s[start]))
+        start++;
+    return (struct cell){c->s + start, c->len - start, 0};
+}
+
+static struct cell first_word(const struct cell *c)
+{
+    struct cell name = without_sign(c);
+    size_t end = 0;
+
+    while (end < name.len && is_letter(name.s[end]))
+        end++;
+    return (struct cell){name.s, end, 0};
+}
+
+/* "ms" of "time (ms)", "time_ms" and "timeMs" */
+static struct cell last_word(const struct cell *c)
+{
+    size_t end = c->len, start;
+
+    while (end > 0 && !is_letter(c->s[end - 1]))
+        end--;
+    for (start = end; start > 0 && is_letter(c->s[start - 1]);) {
+        start--;
+        if (is_capital(c->s[start]) && start > 0 && is_letter(c->s[start - 1]) &&
+            !is_capital(c->s[start - 1]))
+            break;
+    }
+    return (struct cell){c->s + start, end - start, 0};
+}
+
+double table_unit_of(const struct cell *name)
+{
+    // clang-format off
+    static const struct {
+        double seconds;
+        const char *words[8];
+    } units[] = {
+        {1e-9, {"ns", "nanos", "nanoseconds", NULL}},
+        {1e-6, {"us", "\xc2\xb5s", "\xce\xbcs", "usec", "micros", "microseconds", NULL}},
+        {1e-3, {"ms", "msec", "msecs", "millis", "milliseconds", "millisekunden", NULL}},
+        {1, {"s", "sec", "secs", "seconds", "sekunden", NULL}},
+        {60, {"min", "mins", "minute", "minutes", "minuten", NULL}},
+        {3600, {"h", "hr", "hrs", "hour", "hours", "stunden", NULL}},
+        {86400, {"d", "day", "days", "tage", NULL}},
+    };
+    // clang-format on
+    struct cell word = last_word(name);
+
+    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
+        for (const char *const *w = units[i].words; *w; w++)
+            if (cell_is(&word, *w))
+                return units[i].seconds;
+    return 0;
+}
+
+/* The only column of that name, or NONE; or else whose name begins with that word. */
+static uint32_t find_name(const struct row_cells *row, const char *name, bool whole)
+{
+    uint32_t found = COLUMN_NONE, count = 0;
+
+    for (uint32_t i = row->count; i-- > 0;) {
+        struct cell cell = whole ? without_sign(&row->cells[i]) : first_word(&row->cells[i]);
+
+        if (cell_is(&cell, name)) {
+            found = i;
+            count++;
+        }
+    }
+    return count == 1 ? found : COLUMN_NONE;
+}
+
+/* A whole name goes before a first word: "time to first byte" beside "timestamp" is no time. */
+static uint32_t find_names(const struct row_cells *row, const char *const *names)
+{
+    uint32_t found = COLUMN_NONE;
+
+    for (const char *const *n = names; *n && found == COLUMN_NONE; n++)
+        found = find_name(row, *n, true);
+    for (const char *const *n = names; *n && found == COLUMN_NONE; n++)
+        found = find_name(row, *n, false);
+    return found;
+}
+
+/* Reads a row as the header: 2 for a column of keys, and 1 for one of values. */
+static int read_header(const struct reading *r, const struct row_cells *row, struct columns *out)
+{
+    const char *const own[] = {r->form->column, NULL};
+    uint32_t date = find_name(row, "date", true), time = find_name(row, "time", true);
+    int score;
+
+    *out = (struct columns){.clock = COLUMN_NONE, .names = row->filled};
+    out->key = find_names(row, r->form->keys);
+    out->value = find_names(row, r->form->column ? own : r->form->values);
+    out->key_named = out->key != COLUMN_NONE;
+    score = (out->key_named ? 2 : 0) + (out->value != COLUMN_NONE ? 1 : 0);
+    if (r->form->times && date != COLUMN_NONE && time != COLUMN_NONE) {
+        out->key = date;
+        out->clock = time;
+    }
+    if (!out->key_named)
+        out->key = out->value == 0 ? 1 : 0;
+    if (out->key == out->value)
+        out->value = COLUMN_NONE;
+    return score;
+}
+
+static bool is_key(const struct reading *r, const struct cell *c)
+{
+    struct cell_time t;
+    double number;
+
+    if (!r->form->times || cell_is_number(c, &number))
+        return cell_is_number(c, &number);
+    return cell_is_time(c, &t);
+}
+
+/* A number beside the key `at`, or where `gaps` will do, nothing but these. */
+static bool has_value(const struct reading *r, const struct row_cells *row, uint32_t at, bool gaps)
+{
+    bool filled = false;
+    double number;
+
+    for (uint32_t i = 0; i < row->count; i++) {
+        if (i == at || i == r->columns.clock || cell_is_gap(&row->cells[i]))
+            continue;
+        if (cell_is_number(&row->cells[i], &number))
+            return true;
+        filled = true;
+    }
+    return gaps && !filled;
+}
+
+static bool is_data(const struct reading *r, const struct row_cells *row)
+{
+    struct cell key = cell_at(row, r->columns.key), value = cell_at(row, r->columns.value);
+    double number;
+
+    if (is_key(r, &key) &&
+        (r->columns.value != COLUMN_NONE ? cell_is_gap(&value) || cell_is_number(&value, &number)
+                                         : has_value(r, row, r->columns.key, true)))
+        return true;
+    /* Where no name says which column holds the times, another one may. */
+    for (uint32_t i = 0; r->form->times && !r->columns.key_named && i < row->count; i++)
+        if (is_key(r, &row->cells[i]) && has_value(r, row, i, false))
+            return true;
+    return false;
+}
+
+/* A name for each column, though one may be a number: pandas calls a column without a name 0. */
+static bool has_number(const struct row_cells *row)
+{
+    bool unnamed = row->count == 2 && row->cells[0].len == 0 && cell_is(&row->cells[1], "0");
+    double number;
+
+    if (row->cells[0].len > 0 && *row->cells[0].s >= '0' && *row->cells[0].s <= '9')
+        return true;
+    for (uint32_t i = 0; i < row->count && !unnamed; i++)
+        if (cell_is_number(&row->cells[i], &number))
+            return true;
+    return false;
+}
+
+/* "Period" of "Period,60", among other such lines about the data: no time has only letters. */
+static bool is_label(const struct cell *c)
+{
+    for (size_t i = 0; i < c->len; i++)
+        if (c->s[i] >= '0' && c->s[i] <= '9')
+            return false;
+    return c->len > 0 && is_letter(*c->s);
+}
+
+int table_find_header(struct reading *r)
+{
+    struct rows before = r->rows;
+    struct table_error suspect = {0}, *error = r->error;
+    uint32_t first = 0; /* line with a text, 0 = none, or it is followed by data */
+    uint32_t texts = 0; /* rows of texts without a name that is known */
+    uint32_t below = 0; /* line with a text beneath the header, 0 = none, or data follow */
+    struct cell odd = {0};
+    int best = -1;
+
+    r->columns = (struct columns){.key = 0, .value = 1, .clock = COLUMN_NONE};
+    for (; rows_next(&r->rows, &r->row); before = r->rows) {
+        struct columns columns;
+        struct cell key = cell_at(&r->row, r->columns.key);
+        int score;
+
+        if (r->row.filled == 0)
+            continue;
+        if (!r->row.comment && is_data(r, &r->row)) {
+            first = below = 0;
+            break;
+        }
+        first = first == 0 && !r->row.comment ? r->rows.line : first;
+        score = r->row.filled > 1 ? read_header(r, &r->row, &columns) : 0;
+        if (r->row.comment && score < 3)
+            continue;
+        if (score > 0 || !has_number(&r->row)) {
+            texts += score == 0 && r->row.filled > 1;
+            if (below == 0 && r->row.filled > 1) {
+                below = r->rows.line;
+                odd = key;
+            }
+            if (score < best) /* a row of units beneath the names, perhaps */
+                r->columns.unit = table_unit_of(&key);
+            if (score < best || r->row.filled < 2)
+                continue;
+            below = 0;
+            r->columns = columns;
+            r->header = r->row;
+            best = score;
+            if (score > 1)
+                suspect.line = 0; /* it was a title */
+        } else if (suspect.line == 0 && !(texts > 1 && is_label(&key))) {
+            /* a row of data that cannot be read */
+            r->error = &suspect;
+            if (!is_key(r, &key))
+                table_fail_key(r, r->rows.line, &key);
+            else if (r->row.filled > 1)
+                table_fail_number(
+                    r, r->rows.line,
+                    &r->row.cells[r->columns.value < r->row.count ? r->columns.value
+                                                                  : r->row.filled - 1]);
+            else
+                table_fail(r, r->rows.line, 1,
+                           arena_printf(r->arena, "expected %s", r->form->expected));
+            r->error = error;
+        }
+    }
+    r->rows = before;
+    if (suspect.line != 0)
+        return table_fail(r, suspect.line, suspect.col ? suspect.col : 1, suspect.what);
+    if (first != 0 && best < 2) /* some other text */
+        return table_fail(r, first, 1, arena_printf(r->arena, "expected %s", r->form->expected));
+    if (below != 0)
+        return table_fail_key(r, below, &odd);
+    return 0;
+}

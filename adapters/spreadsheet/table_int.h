@@ -1,0 +1,59 @@
+/* adapters/spreadsheet/table_int.h — what the files table*.c share: one way to read a table. */
+#ifndef COALMINE_SPREADSHEET_TABLE_INT_H
+#define COALMINE_SPREADSHEET_TABLE_INT_H
+
+#include "adapters/spreadsheet/rows.h"
+#include "adapters/spreadsheet/table.h"
+
+#define COLUMN_NONE UINT32_MAX
+
+/* Where the two columns stand. */
+struct columns {
+    uint32_t key, value; /* value COLUMN_NONE = not known by its name */
+    uint32_t clock;      /* of times in two columns, date and time; else COLUMN_NONE */
+    uint32_t names;      /* cells of the header; 0 = there is none */
+    bool key_named;      /* the header says which one holds the keys */
+    double unit;         /* seconds in one of what the header says times are in; 0 = it does not */
+};
+
+/* One way to read a table: with one separator. */
+struct reading {
+    struct arena *arena;
+    const struct table_form *form;
+    struct table_error *error;
+    struct rows rows;
+    struct row_cells row, header;
+    struct columns columns;
+    char decimal;
+    enum date_order order;
+    /* what the whole table says about its spelling; lines, 0 = none */
+    uint32_t point_line, comma_line, doubt_line, split_line;
+    struct cell doubt, split, date;
+    uint32_t date_line;
+    bool no_order[DATE_ORDERS], dates_differ;
+    bool narrow; /* a row has no more cells than there are names */
+    /* times */
+    struct cell_time first, last;
+    double days;      /* a clock has begun anew so often, in seconds */
+    char moment[128]; /* date and time of day of two columns, in one */
+};
+
+/* Notes the mistake; always -EINVAL. */
+int table_fail(struct reading *r, uint32_t line, uint32_t col, const char *what);
+int table_fail_key(struct reading *r, uint32_t line, const struct cell *c);
+int table_fail_number(struct reading *r, uint32_t line, const struct cell *c);
+
+/* As precision of %.*s. */
+int cell_shown(const struct cell *c);
+bool cell_is_gap(const struct cell *c);
+bool cell_is_number(const struct cell *c, double *ret_value);
+struct cell cell_at(const struct row_cells *row, uint32_t index);
+
+/* table_header.c: reads titles and names, and stops before the first row of data. */
+int table_find_header(struct reading *r);
+/* Seconds in one of what the name of a column ends with; 0 = it does not say. */
+double table_unit_of(const struct cell *name);
+/* table_columns.c: settles by the contents what no name says. */
+int table_find_columns(struct reading *r);
+
+#endif

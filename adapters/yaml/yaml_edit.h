@@ -1,0 +1,38 @@
+/*
+ * adapters/yaml/yaml_edit.h — changes to the text of a YAML or JSON file that leave the rest as it is
+ * written, comments included.
+ *
+ * Edits are collected against the nodes of the unchanged text, and applied at once.
+ */
+#ifndef COALMINE_YAML_YAML_EDIT_H
+#define COALMINE_YAML_YAML_EDIT_H
+
+#include "adapters/base/strbuf.h"
+#include "adapters/yaml/node.h"
+
+struct yaml_edits {
+    const char *source;
+    size_t source_len;
+    struct yaml_edit {
+        size_t from, to; /* these bytes give way ... */
+        char *text;      /* ... to this text */
+    } *items;
+    size_t count, cap;
+};
+
+void yaml_edits_init(struct yaml_edits *e, const char *source, size_t source_len);
+void yaml_edits_release(struct yaml_edits *e);
+
+/* Put another text in the place of a scalar, in quotes if it had some. */
+void yaml_replace(struct yaml_edits *e, const struct node *scalar, const char *text);
+/* Take a member out of a map, with its lines. Nothing happens where there is none. */
+void yaml_remove(struct yaml_edits *e, const struct node *map, const char *name);
+/* Put another member in the place of one that there is. */
+void yaml_replace_member(struct yaml_edits *e, const struct node *map, const char *name,
+                         const char *new_name, const cJSON *json);
+/* Put a member in front of the others. `json` is its value; it is written on one line. */
+void yaml_insert(struct yaml_edits *e, const struct node *map, const char *name, const cJSON *json);
+/* The text with all edits. An edit inside a part that is taken out is left out. */
+void yaml_edits_apply(struct yaml_edits *e, struct strbuf *out);
+
+#endif

@@ -1,0 +1,254 @@
+/* A policy and a model made ready for many runs: cells of time, buckets of latency, tables of
+ * chances. */
+#include <assert.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "engine/fleet.h"
+#include "sim/models/internal.h"
+
+static ms_t common_divisor(ms_t a, ms_t b)
+{
+    while (b != 0) {
+        ms_t rest = a % b;
+        a = b;
+        b = rest;
+    }
+    return a;
+}
+
+/* The share of requests that falls into each bucket. */
+static void fill_shares(const struct whatif_case *c, const struct whatif_model *m, double *ret)
+{
+    double before = 0;
+
+    for (uint32_t b = 0; b < c->bucket_count; b++) {
+        double cdf = b + 1 < c->bucket_count ? model_latency_cdf(m, c->bounds[b]) : 1;
+        ret[b] = cdf > before ? cdf - before : 0;
+        before = cdf;
+    }
+}
+
+/* Buckets of latency: one when nobody looks, Istio's, or one boundary per bound. */
+static void choose_buckets(struct whatif_case *c)
+{
+    const struct policy *p = c->policy;
+    struct whatif_model old = c->model;
+    bool looked_at = false;
+
+    for (uint32_t i = 0; i < p->metric_count; i++)
+        looked_at = looked_at || metric_is_latency(&p->metrics[i]);
+    c->bucket_count = 1;
+    if (looked_at && c->model.latency && (!c->model.latency_counts || p->compares)) {
+        memcpy(c->bounds, model_bucket_bounds, sizeof model_bucket_bounds);
+        c->bucket_count = MODEL_BUCKETS;
+    } else if (looked_at && c->model.latency) {
+        for (uint32_t i = 0; i < p->metric_count; i++) {
+            double bound = metric_bound_ms(&p->metrics[i]);
+            uint32_t at = 0;
+            if (!metric_is_latency(&p->metrics[i]))
+                continue;
+            while (at + 1 < c->bucket_count && c->bounds[at] < bound)
+                at++;
+            if (at + 1 < c->bucket_count && !(c->bounds[at] > bound))
+                continue; /* the same bound once more */
+            memmove(&c->bounds[at + 1], &c->bounds[at],
+                    (c->bucket_count - 1 - at) * sizeof(double));
+            c->bounds[at] = bound;
+            c->bucket_count++;
+        }
+    }
+    fill_shares(c, &c->model, c->shares);
+    old.slowdown = 1;
+    fill_shares(c, &old, c->old_shares);
+    for (uint32_t i = 0; i < p->metric_count; i++)
+        for (c->slow_from[i] = 0; c->slow_from[i] + 1 < c->bucket_count; c->slow_from[i]++)
+            if (c->bounds[c->slow_from[i]] >= metric_bound_ms(&p->metrics[i])) {
+                c->slow_from[i]++;
+                break;
+            }
+}
+
+/* Cells that fit into slots of this length, if they are not too short for it. */
+static void cut(struct whatif_case *c, ms_t slot_ms)
+{
+    ms_t unit = common_divisor(c->unit_ms, slot_ms);
+
+    if (unit >= 1000)
+        c->unit_ms = unit;
+}
+
+static int choose_cells(struct whatif_case *c)
+{
+    const struct policy *p = c->policy;
+    ms_t longest = p->spec->analysis.interval_ms;
+    uint64_t cells;
+
+    c->unit_ms = c->tick_ms;
+    for (uint32_t i = 0; i < p->metric_count; i++) {
+        c->unit_ms = common_divisor(c->unit_ms, p->metrics[i].window_ms);
+        if (p->metrics[i].window_ms > longest)
+            longest = p->metrics[i].window_ms;
+    }
+    if (c->model.scrape_ms > 0)
+        c->unit_ms = common_divisor(c->unit_ms, c->model.scrape_ms);
+    if (c->model.trace)
+        cut(c, c->model.trace_slot_ms);
+    if (c->model.burst_ppm > 0)
+        cut(c, c->model.burst_slot_ms);
+    if (c->model.blip_ppm > 0)
+        cut(c, c->model.blip_slot_ms);
+    if (c->model.scrape_ms > 0 && c->unit_ms % 4 == 0) /* scrapes fall between ticks */
+        c->unit_ms /= 4;
+    c->cells_per_tick = (uint32_t)(c->tick_ms / c->unit_ms);
+    cells = (uint64_t)((longest + c->model.scrape_ms) / c->unit_ms) + c->cells_per_tick + 2;
+    for (c->ring = 2; c->ring < cells; c->ring *= 2)
+        if (c->ring >= RING_LIMIT)
+            return -E2BIG;
+    return 0;
+}
+
+static int fill_sampler(const struct whatif_case *c, struct sampler *s)
+{
+    double seconds = (double)c->unit_ms / 1000;
+    double live = run_share(c, s->weight) * c->model.rps * seconds;
+    double copied = s->mirrored ? c->model.rps * seconds - live : 0;
+    double load = s->loaded ? c->model.load_rps * seconds : 0;
+    int rc = 0;
+
+    s->mean = live + copied + load;
+    s->live_ppk = s->mean > 0 ? (uint32_t)(1000 * live / s->mean + 0.5) : 0;
+    s->errors = model_errors(&c->model, s->weight, 0);
+    s->spared =
+        model_users_spared(run_share(c, s->weight), c->model.user_rps * (double)c->tick_ms / 1000);
+    for (uint32_t b = 0; b < c->bucket_count && rc == 0 && c->stationary; b++) {
+        rc = stat_table_poisson(&s->good[b], s->mean * (1 - s->errors) * c->shares[b]);
+        if (rc == 0)
+            rc = stat_table_poisson(&s->failed[b], s->mean * s->errors * c->shares[b]);
+    }
+    return rc;
+}
+
+/* One sampler for each way in which requests reach the canary. */
+static int choose_samplers(struct whatif_case *c)
+{
+    const struct policy *p = c->policy;
+    int rc = 0;
+
+    c->sampler_of = malloc(p->state_count * sizeof *c->sampler_of);
+    if (!c->sampler_of)
+        return -ENOMEM;
+    for (uint32_t i = 0; i < p->state_count && rc == 0; i++) {
+        const struct policy_state *state = &p->states[i];
+        uint32_t k = 0;
+
+        for (; k < c->sampler_count; k++)
+            if (c->samplers[k].weight == state->weight &&
+                c->samplers[k].mirrored == state->mirrored &&
+                c->samplers[k].loaded == state->loaded)
+                break;
+        c->sampler_of[i] = k;
+        if (k < c->sampler_count)
+            continue;
+        struct sampler *grown = realloc(c->samplers, (k + 1) * sizeof *grown);
+        if (!grown)
+            return -ENOMEM;
+        c->samplers = grown;
+        c->sampler_count++;
+        c->samplers[k] = (struct sampler){
+            .weight = state->weight, .mirrored = state->mirrored, .loaded = state->loaded};
+        rc = fill_sampler(c, &c->samplers[k]);
+    }
+    return rc;
+}
+
+static uint32_t choose_ticks(const struct whatif_case *c)
+{
+    const struct policy *p = c->policy;
+    ms_t interval_ms = p->spec->analysis.interval_ms;
+    uint64_t ticks = p->best_ticks ? p->best_ticks : 200;
+
+    ticks += 16 + 4 * (uint64_t)p->spec->analysis.threshold;
+    ticks += p->gate ? (uint64_t)(c->model.gate_ms / interval_ms) : 0;
+    ticks *= 4;                                /* judges may wait for requests */
+    if (memchr(p->digits, DIGIT_FEW, p->base)) /* each time until just before the deadline */
+        ticks += ticks / 4 * (uint64_t)spec_unjudged_checks(p->spec);
+    ticks *= (uint64_t)(interval_ms / c->tick_ms);
+    ticks += c->next ? c->next->ticks_max : 0; /* it may have to wait for all of the others */
+    return ticks < TICKS_LIMIT ? (uint32_t)ticks : TICKS_LIMIT;
+}
+
+/* Put a member in front of `*list`. */
+static int add_member(struct whatif_case **list, const struct policy *policy,
+                      const struct whatif_model *model, ms_t tick_ms)
+{
+    struct whatif_case *c = calloc(1, sizeof *c);
+    int rc;
+
+    assert(tick_ms > 0); /* intervals have a minimum */
+    if (!c)
+        return -ENOMEM;
+    c->next = *list;
+    *list = c;
+    c->policy = policy;
+    c->model = *model;
+    c->stationary = model_is_stationary(model);
+    c->tick_ms = tick_ms;
+    rc = choose_cells(c);
+    if (rc == 0) {
+        choose_buckets(c);
+        rc = choose_samplers(c);
+    }
+    c->ticks_max = choose_ticks(c);
+    return rc;
+}
+
+int whatif_group_new(struct whatif_case **ret_case, const struct policy *policies, uint32_t count,
+                     const struct whatif_model *model, const struct whatif_model *of_others)
+{
+    struct whatif_case *list = NULL;
+    ms_t tick_ms = 0;
+    int rc = count <= GROUP_MEMBERS_MAX ? 0 : -E2BIG;
+
+    for (uint32_t i = 0; i < count; i++)
+        tick_ms = common_divisor(tick_ms, policies[i].spec->analysis.interval_ms);
+    for (uint32_t i = count; rc == 0 && i-- > 0;)
+        rc = add_member(&list, &policies[i], i == 0 ? model : of_others, tick_ms);
+    if (rc != 0)
+        whatif_case_free(list);
+    else
+        *ret_case = list;
+    return rc;
+}
+
+int whatif_case_new(struct whatif_case **ret_case, const struct policy *policy,
+                    const struct whatif_model *model)
+{
+    return whatif_group_new(ret_case, policy, 1, model, NULL);
+}
+
+void whatif_case_free(struct whatif_case *c)
+{
+    if (!c)
+        return;
+    for (uint32_t k = 0; k < c->sampler_count; k++)
+        for (uint32_t b = 0; b < MODEL_BUCKETS; b++) {
+            stat_table_release(&c->samplers[k].good[b]);
+            stat_table_release(&c->samplers[k].failed[b]);
+        }
+    whatif_case_free(c->next);
+    free(c->samplers);
+    free(c->sampler_of);
+    free(c);
+}
+
+ms_t whatif_tick_ms(const struct whatif_case *c)
+{
+    return c->tick_ms;
+}
+
+uint32_t whatif_ticks_max(const struct whatif_case *c)
+{
+    return c->ticks_max;
+}

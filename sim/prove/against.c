@@ -1,0 +1,276 @@
+#include "sim/prove/against.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/prove/claims.h"
+#include "sim/prove/same_answers.h"
+#include "sim/verdict.h"
+
+#define PROMOTED (WEIGHT_TOTAL + 1) /* more than any weight, because there is no way back */
+#define MOMENTS_PER_STATE_MAX 10    /* on average */
+
+struct both {
+    struct prove_state states[2];
+    ms_t due_ms[2]; /* until the next tick of each; one of them is 0 */
+};
+
+struct race {
+    const struct prove_options *options;
+    struct moment moment;
+    struct word_set keys;
+    struct origin {
+        uint32_t parent, moment; /* the how-manieth moment led here */
+    } * origins;
+    size_t origin_cap;
+    uint64_t moments;
+    const char *incomplete;
+};
+
+static int64_t exposure_of(const struct race *r, const struct both *b, int policy)
+{
+    const struct prove_world *w = &b->states[policy].world;
+
+    return w->primary == w->target ? PROMOTED : prove_weight(w, r->moment.specs[policy]);
+}
+
+static void start(const struct race *r, struct both *b)
+{
+    for (int policy = 0; policy < 2; policy++) {
+        prove_state_init(&b->states[policy], r->moment.specs[policy]);
+        b->due_ms[policy] = 0;
+    }
+}
+
+static void tick(struct race *r, struct both *b, int policy, struct prove_story *story)
+{
+    struct prove_reply replies[MOVE_ASKS_MAX];
+    struct move m;
+
+    move_begin(&m, r->moment.specs[policy], &b->states[policy], BY_TICK, 0);
+    while (!move_is_over(&m)) {
+        if (move_replies(&m, false) == 0 || m.asks == MOVE_ASKS_MAX) {
+            r->incomplete = PROVE_UNKNOWN_ASK;
+            return;
+        }
+        replies[m.asks] = moment_reply(&r->moment, policy, &m);
+        move_reply(&m, &replies[m.asks]);
+    }
+    if (story && !prove_story_add(story, &m, replies))
+        r->incomplete = PROVE_NO_MEMORY;
+    key_forget(&m.now, m.spec);
+    memcpy(&b->states[policy], &m.now, sizeof m.now);
+    b->due_ms[policy] = m.spec->analysis.interval_ms;
+}
+
+/* The ticks that are due, then on to the next one. `v` gets the stories, or is NULL. */
+static ms_t live_moment(struct race *r, struct both *b, struct policy_verdict *v)
+{
+    ms_t wait_ms;
+
+    if (b->due_ms[POLICY_NEW] == 0)
+        tick(r, b, POLICY_NEW, v ? &v->claim.story : NULL);
+    if (b->due_ms[POLICY_OLD] == 0)
+        tick(r, b, POLICY_OLD, v ? &v->old_story : NULL);
+    wait_ms = b->due_ms[0] < b->due_ms[1] ? b->due_ms[0] : b->due_ms[1];
+    b->due_ms[0] -= wait_ms;
+    b->due_ms[1] -= wait_ms;
+    return wait_ms;
+}
+
+static uint32_t add_state(struct race *r, const struct both *b, struct origin origin)
+{
+    uint64_t key[KEY_WORDS(sizeof *b)];
+    uint32_t known = r->keys.count,
+             number = word_set_add(&r->keys, key, key_pack(b, sizeof *b, key));
+
+    if (number == SET_NONE || !RESERVE(r->origins, r->origin_cap, (size_t)known + 1))
+        r->incomplete = PROVE_NO_MEMORY;
+    else if (known >= r->options->states_max ||
+             ++r->moments / MOMENTS_PER_STATE_MAX > r->options->states_max)
+        r->incomplete = PROVE_TOO_MANY;
+    else if (number == known)
+        r->origins[number] = origin;
+    return r->incomplete ? SET_NONE : number;
+}
+
+/* Breadth first: the first state in which the new policy is ahead, or SET_NONE. */
+static uint32_t find_lead(struct race *r)
+{
+    struct both from, b;
+
+    start(r, &b);
+    add_state(r, &b, (struct origin){0, 0});
+    for (uint32_t i = 0; i < r->keys.count && !r->incomplete; i++) {
+        struct origin origin = {i, 0};
+
+        key_unpack(word_set_row(&r->keys, i), &from, sizeof from);
+        if (exposure_of(r, &from, POLICY_OLD) == PROMOTED ||
+            from.states[POLICY_NEW].world.stored.phase == PHASE_FAILED)
+            continue;
+        do {
+            uint32_t number;
+
+            memcpy(&b, &from, sizeof b);
+            live_moment(r, &b, NULL);
+            number = add_state(r, &b, origin);
+            if (exposure_of(r, &b, POLICY_NEW) > exposure_of(r, &b, POLICY_OLD))
+                return number;
+            origin.moment++;
+        } while (moment_next(&r->moment) && !r->incomplete);
+    }
+    return SET_NONE;
+}
+
+/* Live the way to a state again, with stories. Returns the time of its last moment. */
+static ms_t retell(struct race *r, uint32_t last, struct both *b, struct policy_verdict *v)
+{
+    uint32_t next = SET_NONE;
+    ms_t at_ms = 0, wait_ms = 0;
+
+    for (uint32_t parent; last != 0; next = last, last = parent) { /* turn the chain round */
+        parent = r->origins[last].parent;
+        r->origins[last].parent = next;
+    }
+    start(r, b);
+    for (; next != SET_NONE; next = r->origins[next].parent) {
+        r->moment.count = 0;
+        for (uint32_t i = 0; i < r->origins[next].moment; i++) {
+            struct both other = *b;
+
+            live_moment(r, &other, NULL);
+            moment_next(&r->moment);
+        }
+        at_ms += wait_ms;
+        wait_ms = live_moment(r, b, v);
+    }
+    return at_ms;
+}
+
+/* The last thing that spoke against the version. */
+static void say_objection(struct claiming *c, const struct prove_story *s,
+                          const struct analysis_spec *an)
+{
+    for (size_t i = s->reply_count; i-- > 0;) {
+        const struct prove_reply *r = &s->replies[i];
+        bool yes = r->kind == REPLY_YES;
+
+        if (r->ask == ASK_HOOK && yes == (an->hooks[r->index].type == HOOK_ROLLBACK)) {
+            claim_say(c, "when \"%s\" says %s, ", an->hooks[r->index].name, yes ? "yes" : "no");
+            return;
+        }
+        if (r->ask != ASK_METRIC || yes)
+            continue;
+        claim_say(c, "when %s ", an->metrics[r->index].name);
+        if (r->kind == REPLY_NO && !metric_is_compared(&an->metrics[r->index])) {
+            claim_say(c, "is ");
+            text_add_float(&c->text, r->value);
+        } else {
+            claim_say(c, r->kind == REPLY_NO        ? "is bad"
+                         : r->kind == REPLY_TOO_FEW ? "has few requests"
+                                                    : "has no value");
+        }
+        claim_say(c, ", ");
+        return;
+    }
+}
+
+#define MORE "the new policy can expose users more: "
+
+static void tell_lead(struct claiming *c, struct race *r, uint32_t lead, struct policy_verdict *v)
+{
+    struct both b;
+    ms_t at_ms = retell(r, lead, &b, v);
+    int64_t new_weight = exposure_of(r, &b, POLICY_NEW);
+
+    if (r->incomplete)
+        return;
+    c->claim->verdict = CLAIM_BROKEN;
+    claim_say(c, MORE);
+    say_objection(c, &v->old_story, &r->moment.specs[POLICY_OLD]->analysis);
+    claim_say(c,
+              new_weight == PROMOTED ? "after %t it has promoted a version"
+                                     : "after %t it gives %w to a version",
+              at_ms, new_weight);
+    if (b.states[POLICY_OLD].world.stored.phase == PHASE_FAILED)
+        claim_say(c, " that the old one has rolled back");
+    else
+        claim_say(c, " that the old one keeps at %n %%", exposure_of(r, &b, POLICY_OLD));
+}
+
+/* The figures of the old policy are the budget of the new one. */
+static void compare_figures(struct claiming *c, struct race *r, struct policy_verdict *v)
+{
+    struct prove_options options = *r->options;
+    struct proof proof;
+
+    options.budget_only = true;
+    for (int figure = 0; figure < FIGURE_COUNT; figure++) {
+        options.budget.has[figure] = figure != FIGURE_HEALTHY;
+        options.budget.most[figure] = PROVE_ENDLESS;
+    }
+    /* A watch has all users, but in place of the promotion, which has them for good. */
+    options.budget.has[FIGURE_WEIGHT] = c->spec->watch_ms == 0;
+    for (int policy = POLICY_OLD; policy >= POLICY_NEW && !r->incomplete; policy--) {
+        prove(r->moment.specs[policy], &options, &proof);
+        v->states += proof.states;
+        r->incomplete = proof.incomplete;
+        for (uint32_t i = 0; i < proof.claim_count && c->claim->verdict == CLAIM_HOLDS; i++) {
+            struct claim *worse = &proof.claims[i];
+
+            if (!worse->over_budget)
+                continue;
+            claim_say(c, MORE "%s", worse->text);
+            c->claim->verdict = worse->verdict;
+            c->claim->story = worse->story;
+            memset(&worse->story, 0, sizeof worse->story);
+        }
+        options.budget = proof.figures;
+        proof_release(&proof);
+    }
+}
+
+void prove_against(const struct spec *new_spec, const struct spec *old_spec,
+                   const struct prove_options *options, struct policy_verdict *ret_verdict)
+{
+    struct spec specs[2] = {*new_spec, *old_spec};
+    struct race r = {.options = options, .moment.specs = {&specs[0], &specs[1]}};
+    struct claiming c = {.spec = new_spec, .claim = &ret_verdict->claim};
+    uint32_t lead;
+
+    *ret_verdict = (struct policy_verdict){.claim = {.id = "against", .budgeted = true}};
+    text_init(&c.text, c.claim->text, sizeof c.claim->text);
+    specs[0].suspend = specs[1].suspend = false;
+    r.incomplete = prove_refusal(new_spec) ? prove_refusal(new_spec) : prove_refusal(old_spec);
+    lead = find_lead(&r);
+    ret_verdict->states = r.keys.count;
+    if (lead != SET_NONE)
+        tell_lead(&c, &r, lead, ret_verdict);
+    word_set_release(&r.keys);
+    free(r.origins);
+    if (lead == SET_NONE)
+        compare_figures(&c, &r, ret_verdict);
+    c.claim->over_budget = c.text.len > 0;
+    if (c.text.len == 0 && r.incomplete)
+        policy_verdict_unknown(ret_verdict, r.incomplete);
+    else if (c.text.len == 0)
+        claim_say(&c, "the new policy never exposes users more than the old one");
+}
+
+void policy_verdict_unknown(struct policy_verdict *v, const char *why)
+{
+    struct text t;
+
+    policy_verdict_release(v);
+    v->claim = (struct claim){.id = "against", .budgeted = true, .verdict = CLAIM_UNDECIDED};
+    text_init(&t, v->claim.text, sizeof v->claim.text);
+    text_adds(&t, "it is not known whether the new policy exposes users more: ");
+    text_adds(&t, why);
+    v->incomplete = why;
+}
+
+void policy_verdict_release(struct policy_verdict *v)
+{
+    prove_story_release(&v->claim.story);
+    prove_story_release(&v->old_story);
+}

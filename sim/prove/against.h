@@ -1,0 +1,25 @@
+/*
+ * sim/prove/against.h — does a new policy ever expose users more than the old one?
+ *
+ * Both release the same version side by side, and get the same values and answers at the same time.
+ * If the new one is never ahead, its worst figures are held against those of the old one, too.
+ */
+#ifndef COALMINE_SIM_PROVE_AGAINST_H
+#define COALMINE_SIM_PROVE_AGAINST_H
+
+#include "sim/prove/prove.h"
+
+struct policy_verdict {
+    struct claim claim;           /* with the story of the new policy */
+    struct prove_story old_story; /* the same events under the old one; may be empty */
+    uint32_t states;
+    const char *incomplete; /* as in struct proof */
+};
+
+void prove_against(const struct spec *new_spec, const struct spec *old_spec,
+                   const struct prove_options *options, struct policy_verdict *ret_verdict);
+/* There is no answer, for this reason. */
+void policy_verdict_unknown(struct policy_verdict *v, const char *why);
+void policy_verdict_release(struct policy_verdict *v);
+
+#endif

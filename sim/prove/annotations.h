@@ -1,0 +1,22 @@
+/*
+ * sim/prove/annotations.h — claims that the annotations of a Canary keep their word. Each says
+ * nothing about a Canary without its annotation.
+ */
+#ifndef COALMINE_SIM_PROVE_ANNOTATIONS_H
+#define COALMINE_SIM_PROVE_ANNOTATIONS_H
+
+#include "sim/prove/move.h"
+
+/* The facts of a finished move that only these claims ask for. */
+uint64_t annotation_facts(const struct move *m);
+
+struct claiming;
+void claim_at_once(struct claiming *c);
+void claim_step_lengths(struct claiming *c);
+void claim_observe_only(struct claiming *c);
+void claim_watch(struct claiming *c);
+void claim_quick_revert(struct claiming *c);
+void claim_window(struct claiming *c);
+void claim_git_revert(struct claiming *c);
+
+#endif

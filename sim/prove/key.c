@@ -1,0 +1,248 @@
+#include "sim/prove/key.h"
+
+#include <assert.h>
+#include <string.h>
+
+#include "engine/facts.h"
+#include "engine/gates.h"
+
+#define REVISIONS_MAX 64
+#define STALE_REVISION PROVE_REVISION(2000)
+#define WEEK_MS UINT64_C(604800000)
+
+/* ---- counts ---- */
+
+void count_ranges(const struct spec *spec, bool exact, struct count_range ret_ranges[TALLY_KINDS])
+{
+    bool looks_ahead = spec->rolls_back_at_once || spec->watch_ms > 0;
+
+    ret_ranges[TALLY_FAILED] =
+        (struct count_range){0, spec->analysis.threshold - (looks_ahead ? 2 : 1)};
+    ret_ranges[TALLY_UNREAD] = (struct count_range){0, spec_unread_checks(spec) - 2};
+    ret_ranges[TALLY_UNJUDGED] = (struct count_range){1, spec_unjudged_checks(spec) - 1};
+    /* At 0 or 1, a count that stays could not be told from one that starts again. */
+    for (int kind = 0; kind < TALLY_KINDS; kind++)
+        if (exact || ret_ranges[kind].high < 2)
+            ret_ranges[kind] = (struct count_range){0, -1};
+}
+
+/* A count that has reached its limit may go on, and that changes nothing. */
+static void count_stop(struct prove_state *s, enum count_kind kind, int32_t limit)
+{
+    count_fold(s, kind, (struct count_range){limit, INT32_MAX}, limit);
+}
+
+/* ---- what is left out ---- */
+
+/* The next tick sets all of this before it reads it. */
+static void forget_tick(struct rollout *r)
+{
+    memset(&r->stored, 0, sizeof r->stored);
+    memset(&r->status, 0, sizeof r->status);
+    memset(&r->saving, 0, sizeof r->saving);
+    r->after = r->ask_kind = r->primary_pods = r->duties = r->gaps = 0;
+    r->ask_id = r->facts = r->cursor = 0;
+    r->iterations = r->primary = r->canary = r->next_primary = 0;
+    r->mirrored = r->next_mirrored = r->observed = r->match = r->reverted = r->confirmed = false;
+    r->primary_ready = r->primary_late = r->primary_is_new = r->canary_short = false;
+    r->now_ms = r->began_ms = 0;
+    r->target = r->configs_now = 0;
+    r->ticks = 0;
+}
+
+/* This only changes what Events, alerts and conditions say. */
+static void forget_words(struct prove_state *s)
+{
+    struct status *st = &s->world.stored;
+    uint32_t told = MEMORY_DEADLINE_ALERTED;
+
+    if (!(phase_facts[st->phase] & F_ANALYSING)) /* there, the bit is MEMORY_PROMOTION_DUE */
+        told |= MEMORY_PROMOTION_ALERTED;
+    /* After an abort, the bit is MEMORY_CONFIGS_WAIT. */
+    if (!(phase_facts[st->phase] & F_STARTING) ||
+        !((s->world.memory | s->rollout.memory) & MEMORY_ABORTED))
+        told |= MEMORY_THRESHOLD_ALERTED;
+
+    st->condition = st->condition_reason = 0;
+    st->transition_ms = st->condition_update_ms = st->condition_transition_ms = 0;
+    s->world.memory &= ~told;
+    s->rollout.memory &= ~told;
+    s->rollout.gate = 0;
+    prove_forget_obstacle(&s->rollout);
+}
+
+/* The next analysis begins with fresh counts. */
+static void forget_old_counts(struct prove_state *s)
+{
+    if (phase_facts[s->world.stored.phase] & F_ANALYSING)
+        return;
+    for (enum count_kind kind = 0; kind < TALLY_KINDS; kind++)
+        count_stop(s, kind, 0);
+    memset(s->rollout.judges, 0, sizeof s->rollout.judges);
+}
+
+/* Can the target or the status ever name this revision again? */
+static bool can_come_back(const struct prove_state *s, revision_t revision)
+{
+    const struct prove_world *w = &s->world;
+
+    for (int i = 0; i < VERSIONS_MAX; i++)
+        if (s->rollout.versions[i].target == revision)
+            return true;
+    return revision == w->target || revision == w->stored.applied || revision == w->stored.promoted;
+}
+
+/* A primary whose workload or configs cannot come back differs from all that will be released. */
+static void forget_stale_primary(struct prove_state *s)
+{
+    struct prove_world *w = &s->world;
+    bool fresh_configs =
+        w->primary_configs == w->configs || w->primary_configs == w->stored.configs;
+
+    if (fresh_configs && can_come_back(s, w->primary))
+        return;
+    w->primary = w->primary == w->stored.promoted ? w->primary : STALE_REVISION;
+    w->primary_configs = w->configs != 0 ? STALE_REVISION + 1 : 0;
+}
+
+/* Of k in n, only the newest k failures count, and the oldest check leaves before the next one. */
+static uint64_t telling_history(uint64_t history, const struct judge_spec *j)
+{
+    uint64_t older = history;
+
+    for (uint32_t i = 0; i < j->k && older != 0; i++)
+        older &= older - 1;
+    return (history ^ older) & ~(UINT64_C(1) << (j->n - 1) % 64);
+}
+
+/* A judge that compares the sides may say anything at any check, so its sums do not matter. */
+static void forget_sums(struct judge_state *state, const struct judge_spec *j)
+{
+    uint32_t run = state->run;
+    uint64_t history = state->history;
+
+    memset(state, 0, sizeof *state);
+    if (j->kind == JUDGE_CONSECUTIVE)
+        state->run = run < j->k ? run : j->k - 1;
+    if (j->kind == JUDGE_K_OF_N)
+        state->history = telling_history(history, j);
+}
+
+void key_forget_evidence(struct prove_state *s, const struct spec *spec, uint32_t metric)
+{
+    if (metric < JUDGED_METRICS_MAX)
+        forget_sums(&s->rollout.judges[metric], &spec->analysis.metrics[metric].judge);
+}
+
+/* An analysis only minds the primary's deadline while the canary serves in its place. */
+void key_forget_deadline(struct prove_state *s)
+{
+    if ((s->rollout.facts & F_ANALYSING) && !(s->rollout.memory & MEMORY_CARRIES))
+        s->rollout.primary_late = false;
+}
+
+void key_forget(struct prove_state *s, const struct spec *spec)
+{
+    const struct analysis_spec *an = &spec->analysis;
+
+    forget_tick(&s->rollout);
+    forget_words(s);
+    forget_old_counts(s);
+    forget_stale_primary(s);
+    if (!s->rollout.company.in_group) /* only a group reads it */
+        s->rollout.company.weight = 0;
+    for (uint32_t i = 0; i < an->metric_count && i < JUDGED_METRICS_MAX; i++)
+        key_forget_evidence(s, spec, i);
+    for (int i = 0; i < VERSIONS_MAX; i++) /* one that is no longer recent is like a new one */
+        if (s->rollout.versions[i].replaced_ms != 0)
+            s->rollout.versions[i].replaced_ms = MS_NEVER;
+    /* Blue/green counts each switch after its last iteration, and only asks whether there was one.
+     */
+    if (an->iterations > 0 && spec->watch_ms == 0 && s->world.stored.iterations > an->iterations)
+        s->world.stored.iterations = an->iterations + 1;
+    count_stop(s, TALLY_FAILED, an->threshold);
+    count_stop(s, TALLY_UNJUDGED, spec_unjudged_checks(spec));
+}
+
+/* ---- bytes ---- */
+
+_Static_assert(offsetof(struct prove_state, rollout.judges[JUDGED_METRICS_MAX]) ==
+                   sizeof(struct prove_state),
+               "the judges come last, or key_size() would leave something else out");
+
+size_t key_size(const struct spec *spec)
+{
+    uint32_t metrics = spec->analysis.metric_count;
+
+    return offsetof(struct prove_state, rollout.judges) +
+           (metrics < JUDGED_METRICS_MAX ? metrics : JUDGED_METRICS_MAX) *
+               sizeof(struct judge_state);
+}
+
+struct numbering {
+    revision_t seen[REVISIONS_MAX];
+    uint32_t count;
+};
+
+/* Revisions are only ever compared, so one name is as good as another. */
+static revision_t renumbered(struct numbering *n, revision_t revision)
+{
+    uint32_t i = 0;
+
+    while (i < n->count && n->seen[i] != revision)
+        i++;
+    assert(i < REVISIONS_MAX);
+    if (i == n->count)
+        n->seen[n->count++] = revision;
+    return PROVE_REVISION(i);
+}
+
+static size_t masks_for(size_t size)
+{
+    return (size / 8 + 63) / 64;
+}
+
+size_t key_pack(const void *bytes, size_t size, uint64_t *ret_key)
+{
+    struct numbering numbering;
+    size_t len = masks_for(size);
+
+    assert(size % 8 == 0);
+    numbering.count = 0;
+    memset(ret_key, 0, len * sizeof *ret_key);
+    for (size_t i = 0; i < size / 8; i++) {
+        uint64_t word;
+
+        memcpy(&word, (const char *)bytes + i * 8, sizeof word);
+        if (word == 0)
+            continue;
+        ret_key[i / 64] |= UINT64_C(1) << i % 64;
+        ret_key[len++] =
+            word >> 32 == PROVE_REVISION(0) >> 32 ? renumbered(&numbering, word) : word;
+    }
+    return len;
+}
+
+void key_unpack(const uint64_t *key, void *ret_bytes, size_t size)
+{
+    const uint64_t *word = key + masks_for(size);
+
+    memset(ret_bytes, 0, size);
+    for (size_t i = 0; i < size / 8; i++)
+        if (key[i / 64] >> i % 64 & 1)
+            memcpy((char *)ret_bytes + i * 8, word++, sizeof *word);
+}
+
+bool key_holds_time(const uint64_t *key, size_t len, size_t size)
+{
+    for (size_t i = masks_for(size); i < len; i++)
+        if (key[i] - (uint64_t)PROVE_NOW_MS < WEEK_MS)
+            return true;
+    return false;
+}
+
+void prove_forget_obstacle(struct rollout *r)
+{
+    if (r->stopped_at != G_WATCH_ROUTES)
+        r->stopped_at = 0;
+}

@@ -1,0 +1,213 @@
+/*
+ * sim/prove/move.h — the prover's world, and one move in it: a tick of the engine, or something
+ * that a person does between two ticks.
+ *
+ *     move_begin(&m, spec, &state, BY_TICK, 0);
+ *     while (!move_is_over(&m))
+ *         move_reply(&m, one of move_replies(&m, true));
+ *
+ * A move is a flat value like the rollout in it, so assignment forks it.
+ */
+#ifndef COALMINE_SIM_PROVE_MOVE_H
+#define COALMINE_SIM_PROVE_MOVE_H
+
+#include "engine/engine.h"
+
+/* Revisions and the time are values that nothing else has, so the key finds them in any field. */
+#define PROVE_REVISION(n) (UINT64_C(0xc0a1c0a100000000) | (n))
+#define PROVE_NOW_MS INT64_C(1704067200000)
+
+#define PROVE_CALLS_MAX 64 /* webhooks of a Canary, and metrics */
+#define MOVE_ASKS_MAX 512
+
+struct prove_world {
+    struct status stored;
+    revision_t target, configs;          /* what the user has deployed */
+    revision_t primary, primary_configs; /* what the primary runs */
+    uint32_t memory;                     /* as stored */
+    int16_t primary_weight, canary_weight;
+    bool mirrored;
+    bool scaled_up; /* the canary is meant to have pods */
+    bool copied;    /* this analysis has given the primary its version, and is stored as going on */
+};
+
+struct prove_state {
+    struct prove_world world;
+    struct rollout rollout;
+};
+
+enum prove_side { ON_PRIMARY, ON_CANARY };
+
+enum move_cause {
+    BY_TICK = COMMAND_NONE,
+    BY_PROMOTE = COMMAND_PROMOTE,
+    BY_ABORT = COMMAND_ABORT,
+    BY_RETRY = COMMAND_RETRY,
+    BY_PAUSE = COMMAND_PAUSE,
+    BY_RESUME = COMMAND_RESUME,
+    BY_LATE_TICK, /* outside the windows for releases */
+    BY_DEPLOY,
+    BY_CONFIG,
+    BY_REVERT,
+    BY_QUICK_REVERT,  /* to the version before the promoted one */
+    BY_ROUTES_ODD,    /* somebody sets a weight that is none of the steps */
+    BY_ROUTES_ALL,    /* somebody sends everybody to the canary */
+    BY_ROUTES_UNSEEN, /* likewise, and the operator only notices at its next tick */
+    MOVE_CAUSE_COUNT
+};
+
+enum reply_kind {
+    REPLY_UNASKED,
+    REPLY_YES, /* done, open, good, ready */
+    REPLY_NO,  /* closed, bad */
+    /* metrics */
+    REPLY_NO_VALUE,
+    REPLY_UNREAD,
+    REPLY_TOO_FEW, /* requests for a judge */
+    /* pods that are not all ready, before and after their deadline; like ones stand together */
+    REPLY_GROWING,
+    REPLY_SOME,
+    REPLY_SOME_LATE,
+    REPLY_NONE,
+    REPLY_NONE_LATE,
+    /* mishaps */
+    REPLY_REFUSED,  /* for now */
+    REPLY_REJECTED, /* for good */
+    REPLY_LOST,     /* the effect happens, and the answer is an error */
+    REPLY_CRASH,    /* the effect happens, and the operator dies */
+    REPLY_BLIND,    /* the cluster cannot be read */
+    REPLY_GIVEN_UP,
+    REPLY_KIND_COUNT
+};
+#define REPLY(kind) (1u << REPLY_##kind)
+#define REPLIES_NO_POD (REPLY(NONE) | REPLY(NONE_LATE))
+#define REPLIES_MISHAP (REPLY(KIND_COUNT) - REPLY(REFUSED))
+
+/* The first kind of a set that is not empty. */
+static inline enum reply_kind first_reply_kind(uint32_t kinds)
+{
+    enum reply_kind kind = REPLY_YES;
+
+    while (!(kinds >> kind & 1))
+        kind++;
+    return kind;
+}
+
+struct prove_reply {
+    uint8_t ask;  /* enum ask_kind */
+    uint8_t kind; /* enum reply_kind */
+    uint16_t index;
+    double value; /* of a metric */
+};
+
+/* What is true of a move. Claims pick moves by these. */
+#define MOVE_FACT(n) (UINT64_C(1) << (n))
+/* clang-format off */
+/* its cause */
+#define MOVE_TICK            MOVE_FACT(0)  /* an interval passes */
+#define MOVE_COMMAND         MOVE_FACT(1)
+#define MOVE_FORCED          MOVE_FACT(2)  /* a person has said promote, or gone back to a recent version */
+#define MOVE_NEW_VERSION     MOVE_FACT(3)
+#define MOVE_OTHER_HAND      MOVE_FACT(4)  /* somebody else changes the routes */
+/* before it */
+#define MOVE_HAD_USERS       MOVE_FACT(5)  /* on the canary */
+#define MOVE_WAS_PAUSED      MOVE_FACT(6)
+#define MOVE_WAS_UNDER_WAY   MOVE_FACT(7)
+#define MOVE_WAS_ANALYSED    MOVE_FACT(8)  /* under analysis, and the primary runs something else */
+/* the replies */
+#define MOVE_GOOD            MOVE_FACT(9)  /* a value that could have been bad */
+#define MOVE_BAD             MOVE_FACT(10) /* a bad value, or none */
+#define MOVE_TEST_PASSED     MOVE_FACT(11) /* a rollout or pre-rollout webhook */
+#define MOVE_TEST_FAILED     MOVE_FACT(12)
+#define MOVE_UNREAD          MOVE_FACT(13)
+#define MOVE_TOO_FEW         MOVE_FACT(14)
+#define MOVE_GATE_CLOSED     MOVE_FACT(15)
+#define MOVE_CALLED_BACK     MOVE_FACT(16) /* a rollback webhook says yes */
+#define MOVE_PODS_LACK       MOVE_FACT(17)
+#define MOVE_PRIMARY_DOWN    MOVE_FACT(18) /* no pod is ready, or its deadline has passed */
+#define MOVE_OBJECT_REFUSED  MOVE_FACT(19) /* a call that only sets things up */
+#define MOVE_CALL_FAILED     MOVE_FACT(20) /* any other call, or a crash */
+/* what the engine made of them */
+#define MOVE_STARTED         MOVE_FACT(21) /* the first step, which needs no check */
+#define MOVE_PASSED          MOVE_FACT(22) /* a complete check */
+#define MOVE_FAILED          MOVE_FACT(23) /* a failed one */
+#define MOVE_PROMOTED        MOVE_FACT(24) /* the primary gets another version */
+#define MOVE_COMMAND_REFUSED MOVE_FACT(25)
+#define MOVE_HAS_USERS       MOVE_FACT(26) /* afterwards */
+#define MOVE_OUT_OF_HOURS    MOVE_FACT(27) /* BY_LATE_TICK */
+#define MOVE_WAS_REVERTED    MOVE_FACT(28) /* before it, the canary ran the promoted version again */
+/* for the claims of sim/prove/annotations.h */
+#define MOVE_LAST_CHANCE     MOVE_FACT(40) /* a failed check would use up the threshold */
+#define MOVE_WATCHED         MOVE_FACT(41) /* the watch had all users */
+#define MOVE_ROLLED_BACK     MOVE_FACT(42)
+#define MOVE_REVERTING       MOVE_FACT(43) /* the release is of a recent version */
+#define MOVE_TRUSTS_STRANGER MOVE_FACT(44) /* a version that the primary does not run becomes a recent one */
+#define MOVE_REPAIRING       MOVE_FACT(45) /* the release is of the promoted revision, which the primary has lost */
+#define MOVE_ASKS_GIT        MOVE_FACT(50) /* the wish for a revert in Git is stored */
+/* clang-format on */
+#define MOVE_MISHAP                                                                                \
+    (MOVE_COMMAND | MOVE_NEW_VERSION | MOVE_OTHER_HAND | MOVE_OBJECT_REFUSED | MOVE_CALL_FAILED)
+/* What keeps a tick from its checks, what fails them, and all that is not as it should be. */
+#define MOVE_HINDERED                                                                              \
+    (MOVE_MISHAP | MOVE_WAS_PAUSED | MOVE_UNREAD | MOVE_TOO_FEW | MOVE_PODS_LACK |                 \
+     MOVE_OUT_OF_HOURS)
+#define MOVE_FAULTY (MOVE_BAD | MOVE_TEST_FAILED | MOVE_CALLED_BACK)
+#define MOVE_TROUBLE (MOVE_HINDERED | MOVE_FAULTY | MOVE_GATE_CLOSED)
+
+/* No policy is to blame where a person overrules it, or where the canary is all that is left. */
+#define MOVE_OVERRULED (MOVE_FORCED | MOVE_OTHER_HAND | MOVE_PRIMARY_DOWN)
+/* No claim needs these. So a move without them stands for the same move with them. */
+#define MOVE_EXCUSES (MOVE_PODS_LACK | MOVE_PRIMARY_DOWN)
+
+struct move {
+    const struct spec *spec;
+    const struct prove_state *before;
+    uint32_t asks; /* answered so far */
+    /* By enum prove_side: the replies that are still possible for its pods, which stay as they are
+     * for a move. 0 = not asked. */
+    _Alignas(uint64_t) uint32_t pods[2];
+    uint64_t facts;
+    uint64_t asked, approved; /* a bit for each webhook: it was called, it said yes */
+    struct ask ask;           /* the open one */
+    uint8_t cause;            /* enum move_cause */
+    uint8_t mishaps;
+    bool measured; /* a metric that decides was asked */
+    struct prove_state now;
+};
+
+/* Revision 1 is promoted, and revision 2 has just been deployed. */
+void prove_state_init(struct prove_state *s, const struct spec *spec);
+/* Percent of the requests that the routes send to the canary; in an A/B test, of those that match.
+ */
+static inline int32_t prove_weight(const struct prove_world *w, const struct spec *spec)
+{
+    return spec->provider_is_kubernetes ? 0 : w->canary_weight;
+}
+/* What somebody else sets it to. */
+int32_t prove_weight_by_hand(const struct spec *spec, enum move_cause cause);
+/* Is there a metric that decides, or a rollout webhook? */
+bool prove_has_checks(const struct analysis_spec *an);
+/* Does the primary run what the status says is being released? */
+bool prove_is_taken_over(const struct prove_world *w);
+
+/* Everything is, except a tick and the end of a pause. */
+bool move_is_mishap(const struct prove_state *before, enum move_cause cause);
+/* False = this cannot happen now. A deploy makes `fresh` the revision; `before` is borrowed. */
+bool move_begin(struct move *m, const struct spec *spec, const struct prove_state *before,
+                enum move_cause cause, revision_t fresh);
+/* As BY_TICK, for a tick of this kind. */
+void move_begin_tick(struct move *m, const struct spec *spec, const struct prove_state *before,
+                     enum tick_kind kind);
+static inline bool move_is_over(const struct move *m)
+{
+    return m->ask.kind == ASK_DONE;
+}
+/* The kinds of replies to the open ask, a bit for each. 0 = the prover does not know this ask. */
+uint32_t move_replies(const struct move *m, bool with_mishaps);
+/* A reply of this kind to the open ask. */
+struct prove_reply move_reply_of(const struct move *m, enum reply_kind kind);
+void move_reply(struct move *m, const struct prove_reply *reply);
+/* Answer an ask that is not for this world: ASK_OTHERS. */
+void move_answer(struct move *m, enum outcome outcome);
+
+#endif

@@ -1,0 +1,89 @@
+/*
+ * sim/prove/prove.h — what can never happen to a release, whatever happens around it.
+ *
+ * The prover forks the real engine at every ask, once for each kind of answer, until no new state
+ * appears. Then it reads its claims off the graph of those states. What it leaves out stands in
+ * docs/design/prover.md.
+ *
+ *   prove_move    a small world, and everything that can happen in it next
+ *   prove_fork    all moves from one state
+ *   prove_key     which states count as the same
+ *   prove_graph   the exploration
+ *   prove_paths   questions to the graph: the greatest, the longest, the shortest story
+ *   prove_claims  what is claimed about a policy
+ *   prove_rules   what is claimed about every single move of the engine
+ *   prove_fleet   two releases in a group, or with one turn
+ *   prove_against two policies side by side
+ */
+#ifndef COALMINE_SIM_PROVE_PROVE_H
+#define COALMINE_SIM_PROVE_PROVE_H
+
+#include "sim/prove/story.h"
+
+#define PROVE_MISHAPS 1
+#define PROVE_STATES_MAX 250000
+#define PROVE_ENDLESS INT64_MAX
+
+/* The numbers that a budget can limit. */
+enum prove_figure {
+    FIGURE_WEIGHT,   /* percent of the traffic on a version that fails a check */
+    FIGURE_GONE,     /* ms from its first failed check until it has no users */
+    FIGURE_HEALTHY,  /* ms that a healthy release takes */
+    FIGURE_UNJUDGED, /* ms that users stay without a complete check */
+    FIGURE_UNREAD,   /* ms that they stay while metrics cannot be read */
+    FIGURE_COUNT
+};
+
+struct prove_budget {
+    bool has[FIGURE_COUNT];
+    int64_t most[FIGURE_COUNT];
+};
+
+struct prove_options {
+    uint32_t mishaps;    /* how many may come together */
+    uint32_t states_max; /* the exploration stops there */
+    bool exact;          /* tell all values of the counts apart (sim/prove/key.h) */
+    bool turns;          /* also make the claim about limits (sim/prove/fleet.h) */
+    bool budget_only;    /* leave out the claims that the budget does not limit */
+    struct prove_budget budget;
+    /* Asked now and then; true ends the work. NULL = never. */
+    bool (*must_stop)(void *ctx);
+    void *ctx;
+};
+#define PROVE_DEFAULTS                                                                             \
+    ((struct prove_options){.mishaps = PROVE_MISHAPS, .states_max = PROVE_STATES_MAX})
+
+enum claim_verdict { CLAIM_HOLDS, CLAIM_BROKEN, CLAIM_UNDECIDED };
+const char *claim_verdict_name(enum claim_verdict verdict); /* "holds" */
+const char *claim_mark(enum claim_verdict verdict);         /* "✓" */
+enum claim_unit { UNIT_NONE, UNIT_PERCENT, UNIT_MS, UNIT_CHECKS };
+
+#define CLAIM_TEXT_MAX 640
+struct claim {
+    const char *id; /* "gone-within"; stable */
+    enum claim_verdict verdict;
+    bool is_rule; /* about the engine, and true of every policy in the default profile */
+    bool budgeted, over_budget;
+    enum claim_unit unit;
+    int64_t value; /* or PROVE_ENDLESS */
+    char text[CLAIM_TEXT_MAX];
+    struct prove_story story; /* of CLAIM_BROKEN */
+};
+
+#define PROOF_CLAIMS_MAX 40
+struct proof {
+    uint32_t states;
+    uint64_t moves;
+    const char *incomplete;      /* why the exploration stopped early; NULL = it is complete */
+    struct prove_budget figures; /* what was found: the tightest budget that this policy keeps */
+    struct claim claims[PROOF_CLAIMS_MAX];
+    uint32_t claim_count;
+};
+
+/* Explore `spec` and make the claims. Lack of memory makes the proof incomplete. */
+void prove(const struct spec *spec, const struct prove_options *options, struct proof *ret_proof);
+void proof_release(struct proof *p);
+/* NULL = the claim does not apply to this policy. */
+const struct claim *proof_claim(const struct proof *p, const char *id);
+
+#endif

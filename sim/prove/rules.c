@@ -1,0 +1,231 @@
+#include "sim/prove/rules.h"
+
+#include "engine/facts.h"
+#include "engine/pace.h"
+#include "sim/prove/key.h"
+
+static int32_t weight_before(const struct move *m)
+{
+    return prove_weight(&m->before->world, m->spec);
+}
+
+static int32_t weight_after(const struct move *m)
+{
+    return prove_weight(&m->now.world, m->spec);
+}
+
+static bool advances(const struct move *m)
+{
+    return weight_after(m) > weight_before(m) || (m->facts & MOVE_PROMOTED);
+}
+
+static bool has_no_pods(const struct move *m, enum prove_side side)
+{
+    if (side == ON_CANARY && m->pods[side] == 0 && !m->before->world.scaled_up)
+        return m->spec->target_kind != TARGET_SERVICE;
+    return m->pods[side] & REPLIES_NO_POD;
+}
+
+/* Pods that the engine did not ask for may be in any state, so the worst one counts. */
+static bool may_have_no_pods(const struct move *m, enum prove_side side)
+{
+    return has_no_pods(m, side) || (m->pods[side] == 0 && m->spec->target_kind != TARGET_SERVICE);
+}
+
+static enum command command_of(const struct move *m)
+{
+    return (enum command)(m->facts & MOVE_COMMAND ? m->cause : m->before->rollout.command);
+}
+
+/* ---- judged or ended ---- */
+
+/* The two clocks are bounded one by one (sim/prove/claims.c). This keeps their sum bounded. */
+static bool sets_clock_back(const struct move *m)
+{
+    return count_get(&m->now, TALLY_UNJUDGED) < count_get(m->before, TALLY_UNJUDGED) ||
+           count_get(&m->now, TALLY_UNREAD) < count_get(m->before, TALLY_UNREAD);
+}
+
+static bool advances_unchecked(const struct move *m)
+{
+    bool first_step = weight_before(m) == 0 && (m->facts & MOVE_STARTED) &&
+                      !(m->facts & (MOVE_FAILED | MOVE_PROMOTED));
+
+    /* The watch was granted by an earlier check, and only its routes were missing. */
+    if (pace_is_watching(m->spec, &m->before->world.stored))
+        return m->facts & MOVE_PROMOTED;
+    return advances(m) && !first_step && !m->spec->skip_analysis;
+}
+
+/* Only a primary that does not come up can make a promotion fail, once that is stored. */
+static bool fails_what_serves(const struct move *m)
+{
+    const struct prove_world *before = &m->before->world;
+    bool promoting = phase_facts[before->stored.phase] & (F_PROMOTING | F_FINALISING);
+
+    return m->now.world.stored.phase == PHASE_FAILED && prove_is_taken_over(&m->now.world) &&
+           (before->copied || (m->facts & MOVE_PROMOTED) ||
+            (promoting && !(m->facts & MOVE_PRIMARY_DOWN)));
+}
+
+/* Unless it is noted, a revert to the promoted revision looks as if there were nothing to do. */
+static bool loses_track_of_primary(const struct move *m)
+{
+    const struct prove_world *w = &m->now.world;
+
+    return phase_is_at_rest(w->stored.phase) && w->primary != w->stored.promoted &&
+           !(w->memory & (MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD));
+}
+
+/* The next weight by the words of the Canary, without the engine's arithmetic. */
+static int32_t next_weight(const struct analysis_spec *an, int32_t weight)
+{
+    if (an->step_weight > 0)
+        return an->step_weight < WEIGHT_TOTAL ? weight + an->step_weight : WEIGHT_TOTAL;
+    for (uint32_t i = 0; i < an->step_weight_count; i++)
+        if (an->step_weights[i] > weight)
+            return an->step_weights[i];
+    return weight;
+}
+
+static bool jumps(const struct move *m)
+{
+    return weight_after(m) > weight_before(m) && spec_strategy(m->spec) == STRATEGY_CANARY &&
+           !pace_is_watching(m->spec, &m->now.world.stored) &&
+           weight_after(m) > next_weight(&m->spec->analysis, weight_before(m));
+}
+
+/* ---- pods ---- */
+
+/* In an A/B test, those who do not match have nowhere to go. */
+static bool leaves_users_without_pods(const struct move *m)
+{
+    if (m->spec->provider_is_kubernetes)
+        return false;
+    if (has_no_pods(m, ON_CANARY))
+        return !has_no_pods(m, ON_PRIMARY) && weight_after(m) > 0;
+    return has_no_pods(m, ON_PRIMARY) && weight_after(m) < WEIGHT_TOTAL &&
+           m->spec->analysis.match_count == 0 &&
+           m->now.world.stored.applied == m->before->world.stored.applied &&
+           m->now.world.stored.configs == m->before->world.stored.configs;
+}
+
+static bool sends_users_to_no_pods(const struct move *m)
+{
+    bool canary_served = m->before->world.scaled_up && !has_no_pods(m, ON_CANARY);
+
+    if (weight_after(m) > weight_before(m))
+        return may_have_no_pods(m, ON_CANARY);
+    if (weight_after(m) < weight_before(m))
+        return may_have_no_pods(m, ON_PRIMARY) && canary_served;
+    return weight_after(m) > 0 && m->before->world.scaled_up && !m->now.world.scaled_up;
+}
+
+/* ---- the way back, and a person's word ---- */
+
+static bool stays_when_called_back(const struct move *m)
+{
+    return command_of(m) == COMMAND_ABORT || (m->facts & MOVE_CALLED_BACK);
+}
+
+static bool ignores_rollback_switch(const struct move *m)
+{
+    const struct analysis_spec *an = &m->spec->analysis;
+
+    for (uint32_t i = 0; i < an->hook_count; i++)
+        if (an->hooks[i].type == HOOK_ROLLBACK && !(m->asked >> i & 1))
+            return !m->spec->skip_analysis;
+    return false;
+}
+
+static bool breaks_pause(const struct move *m)
+{
+    if (command_of(m) != COMMAND_NONE && command_of(m) != COMMAND_PAUSE)
+        return false;
+    return advances(m) ||
+           ((m->before->world.memory & MEMORY_PAUSED) && !(m->now.world.memory & MEMORY_PAUSED));
+}
+
+static bool drops_command(const struct move *m)
+{
+    const struct prove_world *w = &m->now.world;
+    enum command command = command_of(m);
+
+    if (command == COMMAND_NONE || m->now.rollout.command != COMMAND_NONE)
+        return false;
+    if (command == COMMAND_PAUSE || command == COMMAND_RESUME)
+        return ((w->memory & MEMORY_PAUSED) != 0) != (command == COMMAND_PAUSE);
+    if (command == COMMAND_PROMOTE)
+        return !prove_is_taken_over(w);
+    return phase_is_at_rest(w->stored.phase) != (command == COMMAND_ABORT);
+}
+
+static bool starts_by_itself(const struct move *m)
+{
+    const struct prove_world *w = &m->before->world;
+
+    return !phase_is_at_rest(m->now.world.stored.phase) && w->target == w->stored.applied &&
+           w->configs == w->stored.configs && command_of(m) != COMMAND_RETRY &&
+           !(m->before->rollout.memory & MEMORY_UNMEASURED);
+}
+
+#define BY_OTHERS (MOVE_OTHER_HAND | MOVE_NEW_VERSION)
+#define STAYS (MOVE_WAS_ANALYSED | MOVE_HAD_USERS | MOVE_HAS_USERS)
+
+/* clang-format off */
+const struct prove_rule prove_rules[] = {
+    {"clock-runs", STAYS | MOVE_TICK, MOVE_PASSED | MOVE_FAILED | MOVE_PRIMARY_DOWN | MOVE_CALL_FAILED | MOVE_FORCED | MOVE_WAS_REVERTED, sets_clock_back,
+     "only a complete check sets back the time that users have gone without one",
+     "the time that users have gone without a check can start again without one"},
+    {"checked-steps", 0, BY_OTHERS | MOVE_PASSED | MOVE_FORCED | MOVE_PRIMARY_DOWN, advances_unchecked,
+     "after its first step, a release only advances on a passed check",
+     "a release can advance without a passed check"},
+    {"step-by-step", 0, BY_OTHERS | MOVE_PRIMARY_DOWN, jumps,
+     "the traffic never jumps past the next step",
+     "the traffic can jump past the next step"},
+    {"only-forward", MOVE_WAS_UNDER_WAY, 0, fails_what_serves,
+     "once a healthy primary has the new version, a release only goes forward",
+     "a release can count as rolled back while the primary serves its version"},
+    {"revert-works", 0, 0, loses_track_of_primary,
+     "a revert repairs a primary that is left with a version that was not promoted",
+     "the primary can be left with a version that was not promoted, and ignore a revert"},
+    {"users-follow-pods", MOVE_TICK | MOVE_WAS_ANALYSED, MOVE_MISHAP | MOVE_WAS_PAUSED, leaves_users_without_pods,
+     "users leave a side without ready pods within one interval",
+     "users can stay on a side without ready pods while the other side has some"},
+    {"pods-first", 0, BY_OTHERS | MOVE_CALL_FAILED, sends_users_to_no_pods,
+     "a side has pods before it gets users, and keeps them while it has users",
+     "users can be sent from a side that serves to one without ready pods"},
+    {"way-back", STAYS, BY_OTHERS | MOVE_CALL_FAILED | MOVE_PRIMARY_DOWN, stays_when_called_back,
+     "an abort or a rollback webhook takes users back at once",
+     "users can stay on the new version after an abort or a rollback webhook"},
+    {"rollback-switch", STAYS | MOVE_TICK, MOVE_CALL_FAILED | MOVE_WAS_PAUSED | MOVE_PRIMARY_DOWN | MOVE_FORCED | MOVE_CALLED_BACK, ignores_rollback_switch,
+     "rollback webhooks are asked at every tick while users are on the new version",
+     "users can be on the new version while its rollback webhooks are not asked"},
+    {"gate-kept", MOVE_GATE_CLOSED, MOVE_PRIMARY_DOWN, advances,
+     "nothing advances past a closed gate",
+     "a release can advance past a closed gate"},
+    {"pause-kept", MOVE_WAS_PAUSED, BY_OTHERS | MOVE_PRIMARY_DOWN, breaks_pause,
+     "a paused release stays paused until a person speaks",
+     "a paused release can go on by itself"},
+    {"command-kept", 0, MOVE_COMMAND_REFUSED, drops_command,
+     "every command is obeyed, or refused with a reason",
+     "a command can be dropped without a word"},
+    {"rest", 0, MOVE_WAS_UNDER_WAY, starts_by_itself,
+     "no release starts without a change or a retry, unless it had failed for lack of measurements",
+     "a release can start although nothing has changed"},
+};
+/* clang-format on */
+const uint32_t prove_rule_count = sizeof prove_rules / sizeof *prove_rules;
+
+uint64_t prove_rules_broken(const struct move *m)
+{
+    uint64_t broken = 0;
+
+    for (uint32_t i = 0; i < prove_rule_count; i++) {
+        const struct prove_rule *r = &prove_rules[i];
+
+        if ((m->facts & (r->need | r->never)) == r->need && r->is_broken(m))
+            broken |= UINT64_C(1) << i;
+    }
+    return broken;
+}

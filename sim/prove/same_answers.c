@@ -1,0 +1,170 @@
+#include "sim/prove/same_answers.h"
+
+#include <string.h>
+
+#include "sim/verdict.h"
+
+/* The topics below these are the values of enum metric_ask. */
+enum { TOPIC_REQUESTS = METRIC_TEMPLATE + 1, TOPIC_HOOK };
+#define NO_TWIN PROVE_CALLS_MAX
+
+static bool same_text(const char *a, const char *b)
+{
+    return strcmp(a ? a : "", b ? b : "") == 0;
+}
+
+static bool same_pairs(const struct pair *a, uint32_t a_count, const struct pair *b,
+                       uint32_t b_count)
+{
+    for (uint32_t i = 0; i < a_count && i < b_count; i++)
+        if (!same_text(a[i].name, b[i].name) || !same_text(a[i].value, b[i].value))
+            return false;
+    return a_count == b_count;
+}
+
+static bool same_hook(const struct hook_spec *a, const struct hook_spec *b)
+{
+    return a->type == b->type && same_text(a->name, b->name) && same_text(a->url, b->url) &&
+           same_pairs(a->metadata, a->metadata_count, b->metadata, b->metadata_count);
+}
+
+static bool same_comparison(const struct judge_spec *a, const struct judge_spec *b)
+{
+    return a->kind == b->kind && a->alpha == b->alpha && a->kappa == b->kappa &&
+           a->tolerance == b->tolerance && a->low_is_bad == b->low_is_bad &&
+           a->has_bound == b->has_bound && a->bound == b->bound;
+}
+
+/* Bounds may differ. Another query or window may give any other value. */
+static bool same_metric(const struct metric_spec *a, const struct metric_spec *b)
+{
+    if ((metric_is_compared(a) || metric_is_compared(b)) && !same_comparison(&a->judge, &b->judge))
+        return false;
+    return same_text(a->name, b->name) && same_text(a->query, b->query) &&
+           same_text(a->template_name, b->template_name) &&
+           same_text(a->template_namespace, b->template_namespace) &&
+           metric_window_ms(a) == metric_window_ms(b) &&
+           same_pairs(a->variables, a->variable_count, b->variables, b->variable_count);
+}
+
+static bool is_twin(const struct move *m, const struct analysis_spec *other, uint32_t index)
+{
+    const struct analysis_spec *own = &m->spec->analysis;
+
+    if (m->ask.kind == ASK_HOOK)
+        return index < other->hook_count &&
+               same_hook(&own->hooks[m->ask.index], &other->hooks[index]);
+    return index < other->metric_count &&
+           same_metric(&own->metrics[m->ask.index], &other->metrics[index]);
+}
+
+/* Where the other policy has what is being asked. Of several, the one in the same place counts. */
+static uint32_t find_twin(const struct move *m, const struct analysis_spec *other)
+{
+    uint32_t index = is_twin(m, other, m->ask.index) ? m->ask.index : 0;
+
+    while (index < NO_TWIN && !is_twin(m, other, index))
+        index++;
+    return index;
+}
+
+/* `at`: the index in each policy. */
+static uint32_t decide(struct moment *now, uint32_t topic, const uint32_t at[2], uint32_t choices)
+{
+    uint32_t subject = topic << 16 | at[POLICY_NEW] << 8 | at[POLICY_OLD];
+
+    for (uint32_t i = 0; i < now->count; i++)
+        if (now->decisions[i].subject == subject)
+            return now->decisions[i].chosen;
+    now->decisions[now->count++] = (struct decision){subject, 0, (uint8_t)choices};
+    return 0;
+}
+
+bool moment_next(struct moment *now)
+{
+    for (; now->count > 0; now->count--) {
+        struct decision *last = &now->decisions[now->count - 1];
+
+        if (++last->chosen < last->choices)
+            return true;
+    }
+    return false;
+}
+
+/* A webhook that only the new policy has can only put its release off, so it lets it pass. */
+static enum reply_kind hook_reply(struct moment *now, const struct move *m, const uint32_t at[2])
+{
+    bool objects = at[POLICY_OLD] != NO_TWIN && decide(now, TOPIC_HOOK, at, 2) == 1;
+
+    return objects == (m->spec->analysis.hooks[m->ask.index].type == HOOK_ROLLBACK) ? REPLY_YES
+                                                                                    : REPLY_NO;
+}
+
+/* One value for each pair of verdicts that there can be; one that both allow comes first. */
+static uint32_t telling_values(const struct metric_spec *const both[2], enum metric_ask what,
+                               double ret_values[4])
+{
+    struct threshold_range a = metric_bounds_for(both[0], what),
+                           b = metric_bounds_for(both[1], what);
+    double values[] = {0, 0, 0, 0, a.min, b.min, a.max, b.max, a.min - 1, b.min - 1};
+    uint32_t count = 0;
+
+    for (int i = 0; i < 4; i++)
+        verdict_value(both[i % 2], what, i < 2 ? WANTED_GOOD : WANTED_BAD, &values[i]);
+    for (int refusals = 0; refusals < 4; refusals++)
+        for (size_t i = 0; i < sizeof values / sizeof *values; i++)
+            if (value_is_possible(what, values[i]) &&
+                2 * !bounds_allow(&a, values[i]) + !bounds_allow(&b, values[i]) == refusals) {
+                ret_values[count++] = values[i];
+                break;
+            }
+    return count;
+}
+
+/* There are enough requests, or one fewer than one of the two wants. */
+static bool has_too_few(struct moment *now, const struct metric_spec *const both[2],
+                        const uint32_t at[2], int policy)
+{
+    uint64_t wanted = both[policy]->judge.min_samples;
+    uint32_t chosen = wanted > 0 ? decide(now, TOPIC_REQUESTS, at, 3) : 0;
+
+    return chosen > 0 && both[chosen - 1]->judge.min_samples <= wanted;
+}
+
+static struct prove_reply metric_reply(struct moment *now, int policy, const struct move *m,
+                                       const uint32_t at[2])
+{
+    const struct metric_spec *own = &m->spec->analysis.metrics[m->ask.index], *both[2] = {own, own};
+    enum metric_ask what = (enum metric_ask)m->ask.metric;
+    struct threshold_range bounds = metric_bounds_for(own, what);
+    struct prove_reply reply;
+    uint32_t count, chosen;
+    double values[4] = {0};
+
+    if (at[!policy] != NO_TWIN)
+        both[!policy] = &now->specs[!policy]->analysis.metrics[at[!policy]];
+    if (both[POLICY_NEW]->observe_only && both[POLICY_OLD]->observe_only)
+        return move_reply_of(m, REPLY_YES);
+    count = metric_is_compared(own) ? 2 : telling_values(both, what, values);
+    chosen = decide(now, what, at, count + 1);
+    if (chosen == count)
+        return move_reply_of(m, REPLY_NO_VALUE);
+    if (has_too_few(now, both, at, policy))
+        return move_reply_of(m, REPLY_TOO_FEW);
+    if (metric_is_compared(own))
+        return move_reply_of(m, chosen == 0 ? REPLY_YES : REPLY_NO);
+    reply = move_reply_of(m, bounds_allow(&bounds, values[chosen]) ? REPLY_YES : REPLY_NO);
+    reply.value = values[chosen];
+    return reply;
+}
+
+struct prove_reply moment_reply(struct moment *now, int policy, const struct move *m)
+{
+    uint32_t at[2] = {m->ask.index, m->ask.index};
+
+    if (m->ask.kind != ASK_HOOK && m->ask.kind != ASK_METRIC)
+        return move_reply_of(m, REPLY_YES);
+    at[!policy] = find_twin(m, &now->specs[!policy]->analysis);
+    return m->ask.kind == ASK_HOOK ? move_reply_of(m, hook_reply(now, m, at))
+                                   : metric_reply(now, policy, m, at);
+}

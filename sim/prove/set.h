@@ -1,0 +1,51 @@
+/* sim/prove/set.h — a set of short rows of words, numbered in the order they came. Starts zeroed.
+ */
+#ifndef COALMINE_SIM_PROVE_SET_H
+#define COALMINE_SIM_PROVE_SET_H
+
+#include "engine/units.h"
+
+#define SET_NONE UINT32_MAX
+
+struct word_set {
+    uint32_t count;
+    uint64_t *words;
+    size_t word_count, word_cap;
+    size_t *starts; /* of each row in `words`, and of the next one to come */
+    size_t start_cap;
+    uint64_t *slots; /* upper half of the hash, and number + 1; 0 = free */
+    size_t slot_count;
+};
+
+static inline uint64_t hash_with(uint64_t hash, uint64_t word)
+{
+    return (hash ^ hash >> 29) * UINT64_C(0x9e3779b97f4a7c15) + word;
+}
+
+static inline uint32_t hash_end(uint64_t hash)
+{
+    return (uint32_t)((hash ^ hash >> 32) * UINT64_C(0xbf58476d1ce4e5b9) >> 32);
+}
+
+/* The number of the row; a new one gets the former s->count. SET_NONE when memory is out. */
+uint32_t word_set_add(struct word_set *s, const uint64_t *row, size_t len);
+/* The same with a hash that the caller has made, of some of its words for instance. Do not mix the
+ * two in one set. */
+uint32_t word_set_add_hashed(struct word_set *s, const void *row, size_t len, uint32_t hash);
+uint32_t word_set_find(const struct word_set *s, const uint64_t *row, size_t len);
+/* Valid until the next row is added. */
+static inline const uint64_t *word_set_row(const struct word_set *s, uint32_t number)
+{
+    return s->words + s->starts[number];
+}
+void word_set_clear(struct word_set *s);
+void word_set_release(struct word_set *s);
+
+/* Make room for `count` items in a growing array. False when memory is out; it then stays as it is.
+ */
+#define RESERVE(items, cap, count)                                                                 \
+    ((count) <= (cap) ||                                                                           \
+     ((items) = array_grown(items, &(cap), count, sizeof *(items)), (count) <= (cap)))
+void *array_grown(void *items, size_t *cap, size_t count, size_t item_size);
+
+#endif

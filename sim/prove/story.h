@@ -1,0 +1,32 @@
+/*
+ * sim/prove/story.h — one life of a release as the prover found it: what happened, and how each ask
+ * was answered. adapters/prove writes it as a scenario.
+ */
+#ifndef COALMINE_SIM_PROVE_STORY_H
+#define COALMINE_SIM_PROVE_STORY_H
+
+#include "sim/prove/move.h"
+
+struct prove_scene {
+    uint8_t cause;   /* enum move_cause */
+    uint8_t pods[2]; /* enum reply_kind, by enum prove_side */
+    uint64_t facts;
+    ms_t at_ms;
+    size_t first_reply, end_reply; /* in prove_story.replies, half open */
+    struct prove_world world;      /* afterwards */
+};
+
+struct prove_story {
+    struct prove_scene *scenes;
+    size_t scene_count, scene_cap;
+    struct prove_reply *replies;
+    size_t reply_count, reply_cap;
+    uint32_t ticks;
+};
+
+/* Append a finished move with its m->asks replies. False when memory is out. */
+bool prove_story_add(struct prove_story *s, const struct move *m,
+                     const struct prove_reply *replies);
+void prove_story_release(struct prove_story *s);
+
+#endif
