@@ -14,8 +14,8 @@ failed=0
 defined() { nm -g --defined-only "$@" 2>/dev/null | awk 'NF == 3 { print $3 }' | sort -u; }
 undefined() { nm -u "$@" 2>/dev/null | awk '$1 == "U" { print $2 }' | sort -u; }
 includes() { # includes FOLDER ALLOWED: the headers in quotes that are neither its own nor below ALLOWED
-    strange=$(grep -HnE '^[[:space:]]*#[[:space:]]*include[[:space:]]*"' "$1"/*.[ch] |
-        grep -vE "include \"($1|$2)/[a-z_0-9]+\.h\"" | sed "s|\$|   is neither in $1/ nor in $2/|")
+    strange=$(grep -HnE '^[[:space:]]*#[[:space:]]*include[[:space:]]*"' -r --include='*.[ch]' "$1" |
+        grep -vE "include \"($1|$2)/[a-z_0-9/]+\.h\"" | sed "s|\$|   is neither in $1/ nor in $2/|")
     [ -z "$strange" ] || { echo "$strange"; failed=1; }
 }
 calls() { # calls FOLDER SYMBOLS WHY

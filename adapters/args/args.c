@@ -1,5 +1,5 @@
 /* Parse a command line by the verb's table of options. */
-#include "adapters/cli/frame.h"
+#include "adapters/args/args.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -318,29 +318,4 @@ bool color_wanted(FILE *out)
     if (no_color && *no_color)
         return false;
     return isatty(fileno(out)) && term && strcmp(term, "dumb") != 0;
-}
-
-const struct verb *verb_find(const char *name)
-{
-    for (size_t i = 0; verbs[i]; i++)
-        if (strcmp(verbs[i]->name, name) == 0)
-            return verbs[i];
-    return NULL;
-}
-
-const char *verb_nearest(const char *name)
-{
-    const char *names[64], *near;
-    size_t count = 0, len = strlen(name);
-
-    while (verbs[count] && count < 63) {
-        names[count] = verbs[count]->name;
-        count++;
-    }
-    names[count] = NULL;
-    for (size_t i = 0; i < count; i++)
-        if (len >= 2 && strncmp(names[i], name, len) == 0)
-            return names[i]; /* who types `sim` means `simulate` */
-    near = nearest_name(name, len, names);
-    return near && near[0] == name[0] ? near : NULL; /* of short words many are near */
 }

@@ -1,6 +1,6 @@
 /*
- * adapters/args/args.h — the frame of the command line. Each verb has a table here and its words in
- * adapters/cli/help/VERB.txt (help_text.h). --help, the man page, the shell completions and
+ * adapters/args/args.h — what a command line says. Each verb has a table of options, and its
+ * words in adapters/cli/help/VERB.txt. --help, the man page, the shell completions and
  * docs/reference/cli.md are made from the two.
  */
 #ifndef COALMINE_ARGS_ARGS_H
@@ -68,7 +68,15 @@ int usage_error(const struct args *a, const char *format, ...) __attribute__((fo
  */
 bool color_wanted(FILE *out);
 
-/* Every verb, in the order of --help; ends with NULL (adapters/cli/main.c). */
-extern const struct verb *const verbs[];
+/* Options that every verb has without naming them; ends with a NULL name. */
+extern const struct option_spec common_options[];
+
+/*
+ * Parse the words behind the verb. Mistakes are printed to stderr, one line and where to read on.
+ *   ret_args  borrows from argv; release it with args_release
+ * Returns 0 or EXIT_USAGE. With --help anywhere before `--` nothing else is checked.
+ */
+int args_parse(const struct verb *verb, int argc, const char *const *argv, struct args *ret_args);
+void args_release(struct args *a);
 
 #endif

@@ -1,22 +1,14 @@
 /*
- * adapters/cli/frame.h — what main.c needs of the frame and verbs do not: parsing, and the texts made
- * from the tables.
+ * adapters/cli/frame.h — what main.c needs of the frame and verbs do not: finding a verb, and
+ * the texts made from the tables.
  */
 #ifndef COALMINE_CLI_FRAME_H
 #define COALMINE_CLI_FRAME_H
 
 #include "adapters/args/args.h"
 
-/* Options that every verb has without naming them; ends with a NULL name. */
-extern const struct option_spec common_options[];
-
-/*
- * Parse the words behind the verb. Mistakes are printed to stderr, one line and where to read on.
- *   ret_args  borrows from argv; release it with args_release
- * Returns 0 or EXIT_USAGE. With --help anywhere before `--` nothing else is checked.
- */
-int args_parse(const struct verb *verb, int argc, const char *const *argv, struct args *ret_args);
-void args_release(struct args *a);
+/* Every verb, in the order of --help; ends with NULL (adapters/cli/main.c). */
+extern const struct verb *const verbs[];
 
 const struct verb *verb_find(const char *name);
 /* The verb's name nearest to a misspelt one, or NULL. */

@@ -6,8 +6,8 @@
 
 #include <string.h>
 
+#include "adapters/args/args.h"
 #include "adapters/base/strbuf.h"
-#include "adapters/cli/verbs.h"
 #include "adapters/suite/test_coverage.h"
 
 enum outcome_kind { CASE_PASSED, CASE_FAILED, CASE_UNREADABLE, CASE_BROKEN };
