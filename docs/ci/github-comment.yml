@@ -20,9 +20,10 @@ jobs:
           fetch-depth: 2 # the merge, and the branch that it goes to
       - name: Install coalmine
         env:
-          COALMINE_REPOSITORY: ${{ vars.COALMINE_REPOSITORY || 'https://github.com/coalmine-dev/coalmine' }}
+          COALMINE_REPOSITORY: ${{ vars.COALMINE_REPOSITORY }}
           VERSION: 0.4.1
         run: |
+          : "${COALMINE_REPOSITORY:?set this variable of your repository to the address of your copy of Coalmine}"
           cd "$RUNNER_TEMP"
           if curl -fsSLo coalmine.deb "$COALMINE_REPOSITORY/releases/download/v$VERSION/coalmine_${VERSION}_amd64.deb"; then
             sudo apt-get update -qq

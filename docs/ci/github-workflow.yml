@@ -14,9 +14,10 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - name: Install coalmine
         env:
-          COALMINE_REPOSITORY: ${{ vars.COALMINE_REPOSITORY || 'https://github.com/coalmine-dev/coalmine' }}
+          COALMINE_REPOSITORY: ${{ vars.COALMINE_REPOSITORY }}
           VERSION: 0.4.1
         run: |
+          : "${COALMINE_REPOSITORY:?set this variable of your repository to the address of your copy of Coalmine}"
           cd "$RUNNER_TEMP"
           if curl -fsSLo coalmine.deb "$COALMINE_REPOSITORY/releases/download/v$VERSION/coalmine_${VERSION}_amd64.deb"; then
             sudo apt-get update -qq

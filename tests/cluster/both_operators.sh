@@ -8,7 +8,7 @@ home=flagger-system
 bin=${BIN:-${XDG_CACHE_HOME:-$HOME/.cache}/coalmine/cluster}
 [ -x "$bin/flagger" ] || { echo "skipped migrate: no Flagger in $bin"; exit 77; }
 charts=$(cd "$cluster/flagger" && go list -m -f '{{.Dir}}' github.com/fluxcd/flagger)/charts
-export KUBECONFIG=$config
+export KUBECONFIG=$config REGISTRY=registry.example.com
 follow() { # HEADING [SED SCRIPT]
     page_commands "$root/docs/operations/migrate.md" "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
     sed -i "${2-}" "$dir/commands"

@@ -17,7 +17,7 @@ for chart in charts/*/Chart.yaml; do
 done
 while IFS=: read -r file line image; do
     [ "${image##*:}" = "$version" ] || fail "$file:$line: $image, the Makefile has $version"
-done < <(grep -rnoE 'ghcr\.io/coalmine-dev/[a-z/-]+:[0-9][0-9A-Za-z.-]*' charts docs README.md)
+done < <(grep -rnoE '(ghcr\.io/coalmine-dev|REGISTRY|registry\.example\.com)/coalmine[a-z/-]*:[0-9][0-9A-Za-z.-]*' charts docs README.md)
 for file in docs/operations/migrate/*.yaml docs/ci/github-*.yml; do
     grep -qF ": $version" "$file" || fail "$file does not install $version"
 done

@@ -69,9 +69,9 @@ printf 'fullnameOverride: flagger\nnameOverride: flagger\n' >"$dir/flagger.yaml"
 helm install flagger charts/coalmine -n flagger-system -f "$dir/flagger.yaml" >"$dir/err" 2>&1 || fail "a first release: $(tail -n 1 "$dir/err")"
 echo 'crd: {create: true}' >>"$dir/flagger.yaml"
 ln -s "$PWD/charts" "$dir/charts"
-sed -n 's/^ *\(helm upgrade --install coalmine .*\)/\1/p' docs/operations/migrate.md >"$dir/command"
+sed -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}' docs/operations/migrate.md | grep '^helm upgrade ' >"$dir/command"
 grep -q . "$dir/command" || fail "docs/operations/migrate.md has no command"
-if (cd "$dir" && sh -e ./command) >"$dir/err" 2>&1 && k get deployment flagger coalmine -n flagger-system >/dev/null; then
+if (cd "$dir" && REGISTRY=registry.example.com sh -e ./command) >"$dir/err" 2>&1 && k get deployment flagger coalmine -n flagger-system >/dev/null; then
     echo "ok - beside Flagger's release"
 else
     fail "beside Flagger's release: $(tail -n 1 "$dir/err")"
@@ -80,7 +80,7 @@ fi
 for file in docs/operations/migrate/*.yaml; do
     cat "$dir/flagger.yaml" - <<<'leaderElection: {replicaCount: 0}' >"$dir/stopped.yaml"
     sed '1,/^ *values\(Object\)\?:$/d' "$file" >"$dir/values.yaml"
-    helm template coalmine charts/coalmine -n flagger-system -f "$dir/stopped.yaml" -f "$dir/values.yaml" 2>/dev/null |
+    helm template coalmine charts/coalmine -n flagger-system -f "$dir/stopped.yaml" -f "$dir/values.yaml" --set replicas=1 2>/dev/null |
         diff -B - <(helm get manifest coalmine -n flagger-system) || fail "$file installs something else than the command"
 done
 # In its place it cannot be, and nothing of it is changed by the try.

@@ -1,4 +1,5 @@
 # Coalmine in Flagger's place, installed by Argo CD (../migrate.md).
+# Replace registry.example.com with the registry to which you pushed the chart and the image.
 apiVersion: argoproj.io/v1alpha1
 kind: Application
 metadata: {name: coalmine, namespace: argocd}
@@ -7,14 +8,15 @@ spec:
   destination: {name: in-cluster, namespace: flagger-system}
   syncPolicy: {automated: {selfHeal: true}}
   source:
-    repoURL: ghcr.io/coalmine-dev/charts
+    repoURL: registry.example.com/charts
     chart: coalmine
     targetRevision: 0.4.1
     helm:
       skipCrds: true # as long as Flagger's Application has them
       valuesObject:
-        # Add the values of Flagger here. These five override them.
-        replicas: 1
+        # Add the values of Flagger here. The following ones override them.
+        replicas: 0 # change it to 1 when Flagger's pod is gone
+        image: {repository: registry.example.com/coalmine, tag: ""}
         profile: flagger-1.44
         fullnameOverride: coalmine
         crd: {create: false}

@@ -48,9 +48,6 @@ make_files
 make_cluster --apply crds/ --apply "$own/cluster.yaml" --apply canary.yaml
 
 case $page in
-README.md)
-    git() { [ "$1" = clone ] && ln -s . "${2##*/}"; }
-    ;;
 docs/checks/README.md)
     mkdir -p overlays/prod app/templates
     cp canary.yaml overlays/prod
