@@ -68,6 +68,7 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
     X(EDITS_RELEASE_NOTHING,         IN_DECISIONS, "edits-release-nothing",         "Q81", "other options and edits of the Canary neither start nor promote a release") \
     X(ONLY_FORWARD,                  IN_DECISIONS, "only-forward",                  "Q82", "once the primary has the new version, a release only goes forward") \
     X(OWN_DEADLINE,                  IN_DECISIONS, "own-deadline",                  "Q83", "a version that replaces broken pods has the whole progress deadline") \
+    X(BOUNDS_ALWAYS,                 IN_DECISIONS, "bounds-always",                 "-", "a value out of bounds also fails under a judge that compares the two versions") \
     /* Services and the routes of meshes, gateways and ingresses */ \
     X(KEEP_WEIGHTS,              IN_ROUTES, "reset-weights",          "Editing `spec.service` during a rollout resets the weights.", \
           "the routes are updated with the weights they have") \

@@ -385,13 +385,15 @@ enum verdict judge_look(struct judge_state *state, const struct judge_spec *judg
                         const struct answer *answer)
 {
     struct judge_state first = {0};
-    bool may_fail;
-
-    state = state ? state : &first;
-    if (answer->canary_requests >= judge->min_samples)
-        return look(state, judge, outside, answer);
+    bool enough = answer->canary_requests >= judge->min_samples;
     /* Too few requests never pass, but they may be enough to fail. */
-    may_fail = judge_compares(judge) ? is_strict(judge) : outside && is_certain(judge, answer);
-    return may_fail && look(state, judge, outside, answer) == VERDICT_FAIL ? VERDICT_FAIL
-                                                                           : VERDICT_WAIT;
+    bool breaks_bounds = outside && (enough || is_certain(judge, answer));
+    bool may_fail = judge_compares(judge) ? is_strict(judge) : breaks_bounds;
+    enum verdict verdict = VERDICT_WAIT;
+
+    if (enough || may_fail)
+        verdict = look(state ? state : &first, judge, outside, answer);
+    if (breaks_bounds && judge->keeps_bounds)
+        return VERDICT_FAIL;
+    return enough || verdict == VERDICT_FAIL ? verdict : VERDICT_WAIT;
 }

@@ -26,6 +26,11 @@ static inline bool judge_compares(const struct judge_spec *judge)
 {
     return judge->kind == JUDGE_ANYTIME || judge->kind == JUDGE_MANN_WHITNEY;
 }
+/* Is a value out of bounds a reason for this judge to fail? */
+static inline bool judge_uses_bounds(const struct judge_spec *judge)
+{
+    return !judge_compares(judge) || judge->keeps_bounds;
+}
 /* Mann-Whitney spreads its alpha evenly over this many looks. Later looks get less and less. */
 #define JUDGE_EVEN_LOOKS 10
 /* At most this many samples of each side are used. */

@@ -66,7 +66,9 @@ struct judge_spec {
     double tolerance;     /* MANN_WHITNEY: allowed relative shift */
     double critical;      /* MANN_WHITNEY: the normal quantile of 1 - alpha */
     bool low_is_bad;      /* MANN_WHITNEY: the metric falls when things get worse */
+    bool ignores_bounds;  /* ANYTIME, MANN_WHITNEY: the annotation says bounds=ignore */
     /* The rest is 0 without strict-judges. */
+    bool keeps_bounds; /* ANYTIME, MANN_WHITNEY: a value out of bounds fails, too */
     bool has_bound; /* the Canary sets a bound on the bad side */
     double bound;
     bool is_success_rate;

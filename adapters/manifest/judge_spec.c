@@ -89,8 +89,8 @@ static void read_number(struct judging *j, const char *s, size_t len, double min
 
 static void read_option(struct judging *j, const char *word, size_t len, struct judge_spec *spec)
 {
-    static const char *const names[] = {"k",         "n",           "alpha", "kappa",
-                                        "tolerance", "min-samples", NULL};
+    static const char *const names[] = {"k",         "n",           "alpha",  "kappa",
+                                        "tolerance", "min-samples", "bounds", NULL};
     const char *equals = memchr(word, '=', len), *value = equals ? equals + 1 : word + len;
     size_t name = equals ? (size_t)(equals - word) : len, rest = len - (size_t)(value - word);
     int64_t count = 0;
@@ -110,11 +110,17 @@ static void read_option(struct judging *j, const char *word, size_t len, struct 
         read_number(j, value, rest, 0.01, 1e6, &spec->kappa);
     } else if (has(word, name, "tolerance") && equals) {
         read_number(j, value, rest, 0, 1e6, &spec->tolerance);
+    } else if (has(word, name, "bounds") && equals) {
+        spec->ignores_bounds = has(value, rest, "ignore");
+        if (!spec->ignores_bounds && !has(value, rest, "keep"))
+            wrong(j,
+                  arena_printf(j->r->arena, "'%.*s' is neither keep nor ignore", (int)rest, value),
+                  "with bounds=ignore, only the comparison with the primary fails a check");
     } else {
         const char *near = nearest_name(word, name, names);
         wrong(j, arena_printf(j->r->arena, "'%.*s' is not an option of a judge", (int)len, word),
               near ? arena_printf(j->r->arena, "did you mean %s=?", near)
-                   : "k, n, alpha, kappa, tolerance and min-samples, each as NAME=VALUE");
+                   : "k, n, alpha, kappa, tolerance, min-samples and bounds, each as NAME=VALUE");
     }
 }
 
@@ -136,6 +142,9 @@ static void read_judge(struct judging *j, const char *text, struct judge_spec *r
         wrong(j, "the judge is empty", "for example \"consecutive k=3\"");
     if (spec.kind == JUDGE_K_OF_N && spec.k > spec.n)
         wrong(j, "k is more than n", "k failures of the last n checks fail the metric");
+    if (spec.ignores_bounds && !judge_compares(&spec) && !j->failed)
+        wrong(j, "this judge has nothing but the bounds to judge by",
+              "bounds=ignore is for anytime and mann-whitney");
     spec.critical = real_normal_quantile(1 - spec.alpha);
     if (!j->failed)
         *ret_spec = spec;
@@ -240,7 +249,7 @@ static bool low_is_bad(const struct metric_spec *m)
 }
 
 /* On the side on which things get worse. */
-static void set_bound(struct metric_spec *m)
+static void set_bound(const struct spec *spec, struct metric_spec *m)
 {
     struct judge_spec *j = &m->judge;
     struct threshold_range bounds;
@@ -251,6 +260,7 @@ static void set_bound(struct metric_spec *m)
     j->has_bound = j->low_is_bad ? bounds.has_min : bounds.has_max;
     j->bound = !j->has_bound ? 0 : j->low_is_bad ? bounds.min : bounds.max;
     j->is_success_rate = metric_is_success_rate(m);
+    j->keeps_bounds = judge_compares(j) && !j->ignores_bounds && deviates(spec, BOUNDS_ALWAYS);
 }
 
 /* Alpha is for the whole release, so the judges that compare get equal parts of it. */
@@ -266,7 +276,7 @@ static void make_strict(struct spec *spec)
         struct judge_spec *j = &metrics[i].judge;
 
         if (judge_food(j) != 0)
-            set_bound(&metrics[i]);
+            set_bound(spec, &metrics[i]);
         if (!judge_compares(j))
             continue;
         j->patience = (uint32_t)spec_unjudged_checks(spec) / 2; /* well before the deadline */

@@ -61,21 +61,20 @@ static void add_samples(struct run *r, uint32_t metric, ms_t at_ms, uint32_t tic
 enum check_digit run_judge(struct run *r, uint32_t metric, ms_t at_ms, uint32_t tick,
                            int32_t weight, uint64_t n, uint64_t failed)
 {
-    const struct judge_spec *judge = &r->c->policy->metrics[metric].spec->judge;
+    const struct policy_metric *m = &r->c->policy->metrics[metric];
+    const struct judge_spec *judge = &m->spec->judge;
     struct answer a = {.outcome = OUTCOME_OK, .canary_requests = n, .canary_errors = failed};
     struct served primary;
-    bool outside = false;
+    bool outside;
 
+    a.value = metric_of_counts(r->c, metric, n, failed, r->seen.buckets);
+    outside =
+        (r->c->model.latency || !metric_is_latency(m)) && metric_out_of_bounds(&m->bounds, a.value);
     if (judge->kind == JUDGE_ANYTIME) {
         draw_primary(r, metric, at_ms, tick, weight, &primary);
         a.primary_requests = primary.n;
         a.primary_errors = primary.failed;
     } else {
-        const struct policy_metric *m = &r->c->policy->metrics[metric];
-
-        a.value = metric_of_counts(r->c, metric, n, failed, r->seen.buckets);
-        outside = (r->c->model.latency || !metric_is_latency(m)) &&
-                  metric_out_of_bounds(&m->bounds, a.value);
         add_samples(r, metric, at_ms, tick, weight);
         a.canary_samples = r->samples[metric].canary;
         a.primary_samples = r->samples[metric].primary;

@@ -32,7 +32,8 @@ static bool same_comparison(const struct judge_spec *a, const struct judge_spec 
 {
     return a->kind == b->kind && a->alpha == b->alpha && a->kappa == b->kappa &&
            a->tolerance == b->tolerance && a->low_is_bad == b->low_is_bad &&
-           a->has_bound == b->has_bound && a->bound == b->bound;
+           a->keeps_bounds == b->keeps_bounds && a->has_bound == b->has_bound &&
+           a->bound == b->bound;
 }
 
 /* Bounds may differ. Another query or window may give any other value. */

@@ -161,9 +161,9 @@ holds '.cells | all(.rollback.p == 1)' sweep "$work/judged.yaml" --set analysis.
 judged 'threshold min-samples=100'
 holds '.cells | all(.rollback.p == 1) and map(.detectionSeconds.median) == [660, 360]' sweep "$work/judged.yaml" --rps 5 --error-rate 0,0.5 --runs 100 -o json
 # faults are the new version's alone, and a greater alpha saves a third of the failed requests
-judged anytime
+judged 'anytime bounds=ignore'
 expect 1 'caught        flapping-errors' mutate "$work/judged.yaml" --runs 200 --miss 0.2
-holds '(.patch.metadata.annotations | .[]) == "anytime alpha=0.15" and .settings[0].badRequests < 0.7 * .settings[1].badRequests' tune "$work/judged.yaml" \
+holds '(.patch.metadata.annotations | .[]) == "anytime bounds=ignore alpha=0.15" and .settings[0].badRequests < 0.7 * .settings[1].badRequests' tune "$work/judged.yaml" \
     --set alpha=0.01,0.15 --set analysis.threshold=1 --set analysis.stepWeight=5 --rps 100 --error-rate 0.005 --catch 1%@80% --max-false-rollback 3% --runs 2000 -o json
 expect 2 'no metric has a judge with an alpha' sweep "$two" --set alpha=0.1
 # tune: slow releases, and the reasons that it knows

@@ -194,6 +194,48 @@ START_TEST(no_tolerance_reaches_beyond_the_bound)
 }
 END_TEST
 
+/* Both sides are equally bad, so no comparison objects. The bound is 99 %. */
+static const struct {
+    uint64_t min_samples, requests;
+    double value;
+    enum verdict kept, ignored;
+} alike[] = {
+    {0, 100, 80, VERDICT_FAIL, VERDICT_PASS},
+    {0, 100, 99, VERDICT_PASS, VERDICT_PASS},
+    {1000, 100, 80, VERDICT_FAIL, VERDICT_WAIT}, /* 20 errors are too many even for 1000 */
+    {1000, 100, 95, VERDICT_WAIT, VERDICT_WAIT},
+};
+START_TEST(judges_that_compare_keep_the_bounds)
+{
+    const double samples[] = {alike[_i].value, alike[_i].value, alike[_i].value};
+    const struct answer a = {.value = alike[_i].value,
+                             .canary_requests = alike[_i].requests,
+                             .primary_requests = alike[_i].requests,
+                             .canary_errors = (uint64_t)(100 - alike[_i].value),
+                             .primary_errors = (uint64_t)(100 - alike[_i].value),
+                             .canary_samples = samples,
+                             .primary_samples = samples,
+                             .canary_sample_count = 3,
+                             .primary_sample_count = 3};
+
+    for (int i = 0; i < 4; i++) {
+        const struct judge_spec j = {.kind = i < 2 ? JUDGE_ANYTIME : JUDGE_MANN_WHITNEY,
+                                     .min_samples = alike[_i].min_samples,
+                                     .metric_alpha = 0.01,
+                                     .kappa = 10,
+                                     .critical = 2.326,
+                                     .low_is_bad = true,
+                                     .keeps_bounds = i % 2 == 0,
+                                     .has_bound = true,
+                                     .bound = 99,
+                                     .is_success_rate = true};
+
+        ck_assert_int_eq(judge_look(NULL, &j, a.value < 99, &a),
+                         j.keeps_bounds ? alike[_i].kept : alike[_i].ignored);
+    }
+}
+END_TEST
+
 /* Of a success rate the lower one is the worse. */
 START_TEST(which_way_is_worse_depends_on_the_metric)
 {
@@ -231,6 +273,11 @@ static const struct {
     {"anytime alpha=2", "'2' is not a number from 1e-09 to 0.5", {.k = 0}},
     {"consecutive j=2", "'j=2' is not an option of a judge", {.k = 0}},
     {"", "the judge is empty", {.k = 0}},
+    {"anytime bounds=off", "'off' is neither keep nor ignore", {.k = 0}},
+    {"k-of-n bounds=ignore", "this judge has nothing but the bounds to judge by", {.k = 0}},
+    {"anytime bounds=ignore",
+     NULL,
+     {.kind = JUDGE_ANYTIME, .alpha = 0.01, .kappa = 10, .k = 3, .n = 5, .ignores_bounds = true}},
 };
 START_TEST(annotations_choose_the_judge)
 {
@@ -261,6 +308,7 @@ START_TEST(annotations_choose_the_judge)
         got = &canary.spec.analysis.metrics[0].judge;
         ck_assert_int_eq(rc, 0);
         ck_assert(got->kind == want->kind && got->k == want->k && got->n == want->n);
+        ck_assert(got->keeps_bounds == (judge_compares(want) && !want->ignores_bounds));
         ck_assert(got->min_samples == want->min_samples && fabs(got->alpha - want->alpha) < 1e-15 &&
                   fabs(got->kappa - want->kappa) < 1e-15);
     }
@@ -365,13 +413,14 @@ END_TEST
 static const struct test tests[] = {
     TEST(evidence_is_the_beta_mixture_of_lindon_and_malek),
     TEST(anytime_test_keeps_its_promise_when_weights_change),
+    TEST_EACH(judges_that_compare_keep_the_bounds, alike),
     TEST_TIMES(anytime_test_finds_a_difference_in_time, 4),
     TEST(hodges_lehmann_is_the_exact_median_of_differences),
     TEST(mann_whitney_keeps_its_level_and_has_power),
     TEST(tolerance_lets_a_small_shift_pass_and_few_samples_wait),
     TEST(no_tolerance_reaches_beyond_the_bound),
     TEST(which_way_is_worse_depends_on_the_metric),
-    TEST_TIMES(annotations_choose_the_judge, 8),
+    TEST_EACH(annotations_choose_the_judge, annotations),
     TEST_EACH(a_judge_that_cannot_be_fed_is_refused, fed),
 };
 

@@ -156,7 +156,7 @@ END_TEST
 START_TEST(what_a_judge_has_counted_survives_the_process)
 {
     static const char *const judges[] = {"consecutive k=4", "k-of-n k=4 n=5",
-                                         "anytime alpha=0.0001"};
+                                         "anytime alpha=0.0001 bounds=ignore"};
 
     snprintf(judged, sizeof judged, JUDGE "\"%s\"", judges[_i]);
     install_judged(judged, RATE);
