@@ -1,0 +1,298 @@
+/* What a query measures. query_versions.c tells of which version. */
+#include "adapters/metrics/query_meaning.h"
+
+#include <string.h>
+
+#include "engine/num.h"
+
+#define COUNT(table) (sizeof(table) / sizeof *(table))
+
+static bool is(const struct promql_tree *t, const char *name)
+{
+    return t->kind != PROMQL_SERIES && strcmp(t->name, name) == 0;
+}
+
+static bool is_near(double a, double b)
+{
+    return a - b < 1e-9 && b - a < 1e-9;
+}
+
+static bool ends_with(const char *text, const char *end)
+{
+    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+/* Is the word a part of the name, as `ok` is of `is_ok` and not of `token`? */
+static bool has_part(const char *name, const char *word)
+{
+    size_t len = strlen(word);
+
+    for (const char *at = name; (at = strstr(at, word)) != NULL; at++)
+        if ((at == name || at[-1] == '_' || at[-1] == ':') &&
+            (at[len] == 0 || at[len] == '_' || at[len] == ':' || at[len] == 's'))
+            return true;
+    return false;
+}
+
+/* ---- which requests a series counts ---- */
+
+enum outcomes { SUCCEEDED = 1, FAILED = 2, ALL = SUCCEEDED | FAILED };
+
+static enum outcomes outcomes_of_matcher(const struct promql_matcher *m)
+{
+    /* clang-format off */
+    static const struct {
+        const char *labels[6], *good, *bad[4];
+    } words[] = {
+        {{"grpc"}, "0", {"2", "13", "14"}},
+        {{"code", "status"}, "200", {"500", "503"}},
+        {{"code", "status", "class"}, "2xx", {"5xx"}},
+        {{"code", "status"}, "OK", {"Internal", "Unavailable", "INTERNAL"}},
+        {{"code", "status"}, "STATUS_CODE_OK", {"STATUS_CODE_ERROR"}},
+        {{"class"}, "2", {"5"}},
+        {{"status", "result", "outcome", "classification", "state"}, "success", {"error", "failure", "failed"}},
+        {{"status", "result", "outcome"}, "ok", {"error", "failure", "failed"}},
+        {{"status", "result", "outcome"}, "SUCCESS", {"SERVER_ERROR", "ERROR", "FAILURE"}},
+        {{"success", "ok"}, "true", {"false"}},
+        {{"error", "failed"}, "false", {"true"}},
+    };
+    /* clang-format on */
+
+    for (size_t i = 0; i < COUNT(words); i++) {
+        bool named = false, good;
+
+        for (size_t k = 0; words[i].labels[k]; k++)
+            named = named || has_part(m->label, words[i].labels[k]);
+        good = named && promql_lets_through(m, words[i].good);
+        for (size_t k = 0; named && words[i].bad[k]; k++)
+            if (good != promql_lets_through(m, words[i].bad[k]))
+                return good ? SUCCEEDED : FAILED;
+    }
+    return ALL;
+}
+
+static enum outcomes outcomes_of(const struct promql_tree *series)
+{
+    unsigned left = ALL;
+
+    if (has_part(series->name, "error") || has_part(series->name, "failure") ||
+        has_part(series->name, "failed") || has_part(series->name, "5xx"))
+        left = FAILED;
+    else if (has_part(series->name, "success") || has_part(series->name, "succeeded"))
+        left = SUCCEEDED;
+    for (const struct promql_matcher *m = series->matchers; m; m = m->next)
+        left &= outcomes_of_matcher(m);
+    return (enum outcomes)left;
+}
+
+/* Does `b` have every matcher of `a`, except those that pick an outcome? */
+static bool has_matchers_of(const struct promql_tree *b, const struct promql_tree *a)
+{
+    for (const struct promql_matcher *m = a->matchers; m; m = m->next) {
+        bool found = false;
+
+        for (const struct promql_matcher *o = b->matchers; o && !found; o = o->next)
+            found = strcmp(m->label, o->label) == 0 && m->op[0] == o->op[0] &&
+                    strcmp(m->value, o->value) == 0;
+        if (!found && outcomes_of_matcher(m) == ALL)
+            return false;
+    }
+    return true;
+}
+
+static bool is_same_traffic(const struct promql_tree *a, const struct promql_tree *b)
+{
+    return !a || !b || (has_matchers_of(a, b) && has_matchers_of(b, a));
+}
+
+/* ---- the value of an expression ---- */
+
+/* Each form is linear in what it measures: `good` and `bad` are its two coefficients. */
+struct value {
+    enum {
+        VALUE_OTHER,
+        VALUE_NUMBER,   /* good */
+        VALUE_REQUESTS, /* good * those that succeed + bad * those that fail */
+        VALUE_TIME,     /* good * the time of all requests */
+        VALUE_RATIO,    /* good if none fails, bad if all do */
+        VALUE_LATENCY,  /* good * the quantile or the mean */
+    } form;
+    double good, bad;
+};
+
+static const struct value other = {VALUE_OTHER, 0, 0};
+
+static struct value value_of(const struct promql_tree *t, struct query_meaning *m);
+
+/* A second series in the same role would be added to the first, and the roles would not tell. */
+static bool take(const struct promql_tree **role, const struct promql_tree *series)
+{
+    if (*role && (strcmp((*role)->name, series->name) != 0 || !is_same_traffic(*role, series)))
+        return false;
+    *role = *role ? *role : series;
+    return true;
+}
+
+static struct value value_of_counter(const struct promql_tree *series, struct query_meaning *m)
+{
+    enum outcomes o;
+
+    if (!series || series->kind != PROMQL_SERIES)
+        return other;
+    if (ends_with(series->name, "_sum"))
+        return take(&m->sum, series) ? (struct value){VALUE_TIME, 1, 1} : other;
+    o = outcomes_of(series);
+    if (o == 0 || !take(o == ALL ? &m->all : o == FAILED ? &m->failed : &m->succeeded, series))
+        return other;
+    return (struct value){VALUE_REQUESTS, o != FAILED, o != SUCCEEDED};
+}
+
+static struct value value_of_summary(const struct promql_tree *series, struct query_meaning *m)
+{
+    for (const struct promql_matcher *q = series->matchers; q; q = q->next)
+        if (strcmp(q->label, "quantile") == 0 && strcmp(q->op, "=") == 0 && !m->all &&
+            num_parse(q->value, strlen(q->value), &m->quantile)) {
+            m->all = series;
+            return (struct value){VALUE_LATENCY, 1, 1};
+        }
+    return other;
+}
+
+static struct value value_of_quantile(const struct promql_tree *t, struct query_meaning *m)
+{
+    struct query_meaning inner = {0};
+
+    if (!t->first || t->first->kind != PROMQL_NUMBER || m->all ||
+        value_of(t->first->next, &inner).form != VALUE_REQUESTS || inner.failed)
+        return other;
+    m->quantile = t->first->number;
+    m->is_instant = inner.is_instant;
+    m->all = inner.all ? inner.all : inner.succeeded;
+    return (struct value){VALUE_LATENCY, 1, 1};
+}
+
+static struct value value_of_call(const struct promql_tree *t, struct query_meaning *m)
+{
+    static const char *const same[] = {"sum", "max", "min", "avg", "scalar", "vector", "clamp_min"};
+
+    m->is_instant = m->is_instant || is(t, "irate");
+    if (is(t, "rate") || is(t, "irate") || is(t, "increase"))
+        return value_of_counter(t->first, m);
+    if (is(t, "histogram_quantile"))
+        return value_of_quantile(t, m);
+    for (size_t i = 0; i < COUNT(same); i++)
+        if (is(t, same[i]))
+            return value_of(t->first, m);
+    return other;
+}
+
+static struct value scaled(struct value v, double factor)
+{
+    return (struct value){v.form, v.good * factor, v.bad * factor};
+}
+
+static struct value quotient(struct value a, struct value b)
+{
+    if (is_near(b.good, 0) || !is_near(b.good, b.bad))
+        return other;
+    if (b.form == VALUE_REQUESTS && a.form == VALUE_REQUESTS)
+        a.form = VALUE_RATIO;
+    else if (b.form == VALUE_REQUESTS && a.form == VALUE_TIME)
+        a.form = VALUE_LATENCY;
+    else if (b.form != VALUE_NUMBER)
+        return other;
+    return scaled(a, 1 / b.good);
+}
+
+static struct value total(struct value a, struct value b)
+{
+    bool has_number = a.form == VALUE_NUMBER || b.form == VALUE_NUMBER;
+    struct value rest = a.form == VALUE_NUMBER ? b : a, number = a.form == VALUE_NUMBER ? a : b;
+
+    /* People add a tiny number to a count, so that nothing is divided by zero. */
+    if (has_number && rest.form == VALUE_REQUESTS && number.good >= 0 && number.good <= 0.001)
+        return rest;
+    if (has_number ? rest.form != VALUE_RATIO && rest.form != VALUE_NUMBER
+                   : a.form != VALUE_REQUESTS || b.form != VALUE_REQUESTS)
+        return other;
+    return (struct value){rest.form, a.good + b.good, a.bad + b.bad};
+}
+
+static struct value value_of_binary(const struct promql_tree *t, struct query_meaning *m)
+{
+    struct value a = value_of(t->first, m), b;
+
+    if (is(t, "or")) /* the right side only stands in while there is no data */
+        return a;
+    b = value_of(t->first->next, m);
+    if (is(t, ">") || is(t, ">=") || is(t, "!="))
+        return b.form == VALUE_NUMBER && is_near(b.good, 0) ? a : other;
+    if (is(t, "*") && (a.form == VALUE_NUMBER || b.form == VALUE_NUMBER))
+        return a.form == VALUE_NUMBER ? scaled(b, a.good) : scaled(a, b.good);
+    if (is(t, "/"))
+        return quotient(a, b);
+    if (is(t, "+") || is(t, "-"))
+        return total(a, is(t, "-") ? scaled(b, -1) : b);
+    return other;
+}
+
+static struct value value_of(const struct promql_tree *t, struct query_meaning *m)
+{
+    if (t == NULL)
+        return other;
+    if (t->kind == PROMQL_NUMBER)
+        return (struct value){VALUE_NUMBER, t->number, t->number};
+    if (t->kind == PROMQL_SERIES)
+        return value_of_summary(t, m);
+    return t->kind == PROMQL_CALL ? value_of_call(t, m) : value_of_binary(t, m);
+}
+
+/* ---- the meaning ---- */
+
+/* In milliseconds; 0 = the name does not tell. Envoy and APISIX name no unit. */
+static double unit_of(const char *name)
+{
+    if (has_part(name, "seconds"))
+        return 1000;
+    if (has_part(name, "milliseconds") || has_part(name, "ms") || has_part(name, "millis") ||
+        strstr(name, "_rq_time") || strstr(name, "apisix_http_latency"))
+        return 1;
+    return has_part(name, "microseconds") ? 0.001 : 0;
+}
+
+static bool is_about_time(const char *name)
+{
+    return unit_of(name) > 0 || has_part(name, "duration") || has_part(name, "latency") ||
+           has_part(name, "time");
+}
+
+/* Chains of operators are not limited by the parser, and value_of() would follow all of them. */
+static bool is_shallow(const struct promql_tree *t, int depth)
+{
+    for (const struct promql_tree *part = t->first; part; part = part->next)
+        if (depth == 0 || !is_shallow(part, depth - 1))
+            return false;
+    return true;
+}
+
+struct query_meaning query_meaning(const struct promql_tree *t)
+{
+    struct query_meaning m = {0};
+    struct value v = t && is_shallow(t, 32) ? value_of(t, &m) : other;
+
+    if (v.form == VALUE_RATIO && is_same_traffic(m.all, m.succeeded) &&
+        is_same_traffic(m.all, m.failed) && is_same_traffic(m.succeeded, m.failed)) {
+        m.full = v.good + v.bad;
+        if (m.full > 0 && is_near(v.good, 0) != is_near(v.bad, 0))
+            m.kind = is_near(v.bad, 0) ? QUERY_SUCCESS_RATE : QUERY_ERROR_RATE;
+    } else if (v.form == VALUE_LATENCY && v.good > 0) {
+        m.all = m.all ? m.all : m.succeeded;
+        m.succeeded = NULL;
+        if (m.all && is_about_time(m.all->name) && is_same_traffic(m.all, m.sum) &&
+            (m.sum || (m.quantile > 0 && m.quantile < 1))) {
+            m.kind = m.sum ? QUERY_MEAN : QUERY_QUANTILE;
+            m.unit_ms = unit_of(m.all->name) / v.good;
+        }
+    }
+    return m.kind == QUERY_OTHER ? (struct query_meaning){0} : m;
+}

@@ -1,0 +1,52 @@
+/*
+ * adapters/metrics/query_meaning.h — what a PromQL query measures, and of which version.
+ *
+ * The text alone decides, so both answers may be "cannot tell". The what-if model, `audit` and the
+ * rules of `check` all ask here.
+ */
+#ifndef COALMINE_METRICS_QUERY_MEANING_H
+#define COALMINE_METRICS_QUERY_MEANING_H
+
+#include "adapters/metrics/promql_tree.h"
+
+enum query_kind {
+    QUERY_OTHER,
+    QUERY_SUCCESS_RATE, /* falls from `full` to 0 as requests fail */
+    QUERY_ERROR_RATE,   /* rises from 0 to `full` */
+    QUERY_QUANTILE,     /* of latency, from a histogram or a summary */
+    QUERY_MEAN,         /* of latency: NAME_sum / NAME_count */
+};
+
+struct query_meaning {
+    enum query_kind kind;
+    double full;     /* rates: 100 for percent, 1 for a share */
+    double unit_ms;  /* latency: 1000 if the answer is in seconds; 0 = the names tell no unit */
+    double quantile; /* 0.99 */
+    bool is_instant; /* irate: only the last two scrapes count, however long the range is */
+    /*
+     * The series that the query reads; NULL = it reads no such series. A rate has at least two of
+     * the first three. A latency has `all`: its buckets, its summary, or NAME_count.
+     */
+    const struct promql_tree *all, *succeeded, *failed, *sum;
+};
+/* `t` may be NULL. */
+struct query_meaning query_meaning(const struct promql_tree *t);
+
+enum query_versions {
+    QUERY_OF_CANARY,  /* some series has the new version alone */
+    QUERY_OF_UNKNOWN, /* a matcher may single it out, such as version="v2" */
+    QUERY_OF_BOTH,    /* nothing tells the versions apart */
+    QUERY_OF_PRIMARY, /* the new version is left out */
+};
+/*
+ * Whose requests does the query count? `target` and `service` are the names as they stand in its
+ * text. The new version's pods are called TARGET-…, and its Service is SERVICE-canary. Both are
+ * NULL for a template that has a row of x in place of each name, as `check` fills it in.
+ */
+enum query_versions query_versions(const struct promql_tree *t, const char *target,
+                                   const char *service);
+/* The same for one matcher. */
+enum query_versions query_matcher_versions(const struct promql_matcher *m, const char *target,
+                                           const char *service);
+
+#endif

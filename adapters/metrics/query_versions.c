@@ -1,0 +1,148 @@
+/* Of which version a query counts the requests (query_meaning.h). */
+#include <stdio.h>
+#include <string.h>
+
+#include "adapters/metrics/query_meaning.h"
+
+enum { NAME_MAX_LEN = 320 };
+
+static bool is_among(const char *label, const char *const *labels)
+{
+    for (; *labels; labels++)
+        if (strcmp(*labels, label) == 0)
+            return true;
+    return false;
+}
+
+static bool lets_name_through(const struct promql_matcher *m, const char *name, const char *suffix)
+{
+    char whole[NAME_MAX_LEN];
+
+    snprintf(whole, sizeof whole, "%s%s", name, suffix);
+    return promql_lets_through(m, whole);
+}
+
+/* A matcher that fits neither name uses names of its own, or is a mistake. */
+static enum query_versions by_names(const struct promql_matcher *m, const char *name,
+                                    const char *of_canary, const char *of_primary)
+{
+    bool canary = lets_name_through(m, name, of_canary);
+
+    if (lets_name_through(m, name, of_primary))
+        return canary ? QUERY_OF_BOTH : QUERY_OF_PRIMARY;
+    return canary ? QUERY_OF_CANARY : QUERY_OF_UNKNOWN;
+}
+
+/* Meshes put the names of Services into longer ones, and people label pods `track: canary`. */
+static enum query_versions by_words(const struct promql_matcher *m)
+{
+    bool canary = strstr(m->value, "canary") != NULL;
+    bool primary = strstr(m->value, "primary") || strstr(m->value, "stable");
+
+    if (canary && primary) /* Skipper's routes name the Ingress first */
+        return strchr(m->value, '|') ? QUERY_OF_BOTH : QUERY_OF_UNKNOWN;
+    if (canary && strstr(m->value, "canary)?"))
+        return QUERY_OF_BOTH;
+    return canary == (m->op[0] == '=') ? QUERY_OF_CANARY : QUERY_OF_PRIMARY;
+}
+
+static enum query_versions of_matcher(const struct promql_matcher *m, const char *target,
+                                      const char *service)
+{
+    /* clang-format off */
+    static const char *const pods[] = {
+        "pod", "pod_name", "kubernetes_pod_name", "exported_pod", "k8s_pod_name", NULL};
+    static const char *const workloads[] = {
+        "deployment", "deployment_name", "daemonset", "destination_workload", "destination_name",
+        "workload", "workload_name", "k8s_deployment_name", "dst_deployment", "app",
+        "destination_app", "app_kubernetes_io_name", NULL};
+    static const char *const services[] = {
+        "service", "destination_service_name", "exported_service", "dst_service", NULL};
+    static const char *const shared[] = {
+        "namespace", "kubernetes_namespace", "exported_namespace", "destination_workload_namespace",
+        "destination_service_namespace", "destination_namespace", "container", "ingress", "host",
+        "cluster", NULL};
+    /* clang-format on */
+    bool names_it = strstr(m->value, target) || strstr(m->value, service);
+    enum query_versions v = QUERY_OF_UNKNOWN;
+
+    if (is_among(m->label, shared))
+        return QUERY_OF_BOTH;
+    if (strcmp(m->label, "canary") == 0) /* ingress-nginx names the upstream, or nothing */
+        return !promql_lets_through(m, "") ? QUERY_OF_CANARY
+               : *m->value                 ? QUERY_OF_UNKNOWN
+                                           : QUERY_OF_PRIMARY;
+    if (is_among(m->label, pods))
+        v = by_names(m, target, "-7d9f8b6c5-x2k4j", "-primary-5f6d7c8b9-zq8wn");
+    else if (is_among(m->label, workloads))
+        v = by_names(m, target, "", "-primary");
+    if (is_among(m->label, pods) && v == QUERY_OF_UNKNOWN) /* of a DaemonSet */
+        return by_names(m, target, "-x2k4j", "-primary-zq8wn");
+    if (is_among(m->label, workloads) || is_among(m->label, pods))
+        return v;
+    if (is_among(m->label, services) || strcmp(m->label, "job") == 0 ||
+        strcmp(m->label, "service_name") == 0)
+        v = by_names(m, service, "-canary", "-primary");
+    if (v != QUERY_OF_UNKNOWN)
+        return v;
+    if (is_among(m->label, services) && lets_name_through(m, service, ""))
+        return QUERY_OF_BOTH; /* the Service that users call */
+    if (strstr(m->value, "canary") || strstr(m->value, "primary") || strstr(m->value, "stable"))
+        return by_words(m);
+    if (names_it || strstr(m->label, "version") || strstr(m->label, "revision") ||
+        strstr(m->label, "hash") || strstr(m->label, "canary") || strstr(m->label, "image") ||
+        strcmp(m->label, "envoy_cluster_name") == 0)
+        return QUERY_OF_UNKNOWN;
+    return QUERY_OF_BOTH;
+}
+
+enum query_versions query_matcher_versions(const struct promql_matcher *m, const char *target,
+                                           const char *service)
+{
+    const char *row = strstr(m->value, "xxxxx");
+    char name[NAME_MAX_LEN / 2] = "xxxxx";
+
+    if (target)
+        return of_matcher(m, target, service);
+    if (row)
+        snprintf(name, sizeof name, "%.*s", (int)strspn(row, "x"), row);
+    return of_matcher(m, name, name);
+}
+
+/* A request must pass every matcher, so one that leaves a version out decides. */
+static enum query_versions of_series(const struct promql_tree *series, const char *target,
+                                     const char *service)
+{
+    enum query_versions v = strstr(series->name, "canary") ? QUERY_OF_UNKNOWN : QUERY_OF_BOTH;
+
+    for (const struct promql_matcher *m = series->matchers; m; m = m->next) {
+        enum query_versions one = query_matcher_versions(m, target, service);
+
+        if (one == QUERY_OF_PRIMARY)
+            return one;
+        v = one < v ? one : v;
+    }
+    return v;
+}
+
+static void add_series(const struct promql_tree *t, const char *target, const char *service,
+                       unsigned *seen)
+{
+    if (t->kind == PROMQL_SERIES)
+        *seen |= 1u << of_series(t, target, service);
+    for (const struct promql_tree *part = t->first; part; part = part->next)
+        add_series(part, target, service, seen);
+}
+
+enum query_versions query_versions(const struct promql_tree *t, const char *target,
+                                   const char *service)
+{
+    unsigned seen = 0;
+
+    if (t)
+        add_series(t, target, service, &seen);
+    for (enum query_versions v = QUERY_OF_CANARY; v <= QUERY_OF_PRIMARY; v++)
+        if (seen >> v & 1)
+            return v;
+    return QUERY_OF_UNKNOWN;
+}
