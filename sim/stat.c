@@ -283,8 +283,7 @@ static uint64_t binomial_large(struct rng *r, uint64_t n, double p)
     double m = (double)n, deviation = stat_sqrt(m * p * (1 - p));
     double b = 1.15 + 2.53 * deviation, a = -0.0873 + 0.0248 * b + 0.01 * p;
     double c = m * p + 0.5, ceiling = 0.92 - 4.2 / b, alpha = (2.83 + 5.1 / b) * deviation;
-    double log_odds = real_log(p / (1 - p)), mode = whole((m + 1) * p);
-    double h = real_lgamma(mode + 1) + real_lgamma(m - mode + 1);
+    double mode = whole((m + 1) * p);
 
     for (;;) {
         double u = rng_unit(r) - 0.5;
@@ -295,6 +294,10 @@ static uint64_t binomial_large(struct rng *r, uint64_t n, double p)
             continue;
         if (us >= 0.07 && v <= ceiling)
             return (uint64_t)k;
+        /* Most draws end above, and need none of these logarithms. */
+        double log_odds = real_log(p / (1 - p));
+        double h = real_lgamma(mode + 1) + real_lgamma(m - mode + 1);
+
         v = real_log(v * alpha / (a / (us * us) + b));
         if (v <= h - real_lgamma(k + 1) - real_lgamma(m - k + 1) + (k - mode) * log_odds)
             return (uint64_t)k;
