@@ -1,0 +1,54 @@
+#include "sim/models/history.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <stdlib.h>
+
+int history_allocate(struct history *h)
+{
+    assert(h->count <= HISTORY_SLOTS_MAX);
+    assert(h->bound_count <= HISTORY_BOUNDS_MAX);
+    h->values = calloc((size_t)h->count * history_column_count(h) + 1, sizeof *h->values);
+    return h->values ? 0 : -ENOMEM;
+}
+
+void history_release(struct history *h)
+{
+    free(h->values);
+    h->values = NULL;
+}
+
+double history_slower(const struct history *h, uint32_t slot, double ms)
+{
+    double timed = history_column(h, HISTORY_TIMED)[slot], low, above_low, above_high;
+    uint32_t b = 0;
+
+    if (timed <= 0 || h->bound_count == 0)
+        return 0;
+    while (b < h->bound_count && h->bounds_ms[b] <= ms)
+        b++;
+    above_low = history_column(h, HISTORY_TIMED + b)[slot];
+    if (b == h->bound_count)
+        return above_low / timed;
+    above_high = history_column(h, HISTORY_SLOWER + b)[slot];
+    low = b > 0 ? h->bounds_ms[b - 1] : 0;
+    return (above_low - (above_low - above_high) * (ms - low) / (h->bounds_ms[b] - low)) / timed;
+}
+
+struct history_sum history_sum(const struct history *h, uint32_t first, uint32_t count)
+{
+    const uint32_t *requests = history_column(h, HISTORY_REQUESTS);
+    const uint32_t *failed = history_column(h, HISTORY_FAILED);
+    struct history_sum sum = {0};
+
+    for (uint32_t i = first; i < h->count && i - first < count; i++) {
+        if (requests[i] == HISTORY_GAP) {
+            sum.gaps++;
+            continue;
+        }
+        sum.slots++;
+        sum.requests += requests[i];
+        sum.failed += failed[i];
+    }
+    return sum;
+}

@@ -1,0 +1,54 @@
+/*
+ * sim/models/history.h — what a service has served, slot by slot: requests, failures and latency.
+ *
+ * A backtest starts releases at many slots and gives the canary its share of those very requests.
+ */
+#ifndef COALMINE_SIM_MODELS_HISTORY_H
+#define COALMINE_SIM_MODELS_HISTORY_H
+
+#include "engine/units.h"
+
+#define HISTORY_GAP UINT32_MAX /* in place of the requests of a slot without data */
+#define HISTORY_BOUNDS_MAX 64
+#define HISTORY_SLOTS_MAX 600000u /* more than a year of minutes */
+
+enum history_column {
+    HISTORY_REQUESTS,
+    HISTORY_FAILED,
+    HISTORY_TIMED,  /* requests that the histogram of latency has counted */
+    HISTORY_SLOWER, /* of those, the ones above the first bound; one column for each bound */
+};
+
+struct history {
+    ms_t start_ms, step_ms; /* wall time of the first slot, and the length of each */
+    ms_t scrape_ms;         /* a window loses so much of its length; 0 = nothing */
+    uint32_t count;
+    uint32_t bound_count;                 /* 0 = latency is not known */
+    double bounds_ms[HISTORY_BOUNDS_MAX]; /* growing */
+    uint32_t *values;                     /* column after column */
+};
+
+static inline uint32_t history_column_count(const struct history *h)
+{
+    return HISTORY_SLOWER + h->bound_count;
+}
+
+static inline uint32_t *history_column(const struct history *h, uint32_t column)
+{
+    return h->values + (size_t)column * h->count;
+}
+
+/* Make room for `count` slots with `bound_count` bounds, all 0. Returns 0 or -ENOMEM. */
+int history_allocate(struct history *h);
+void history_release(struct history *h);
+/* The share of a slot's requests that took longer than `ms`; linear within a bucket. */
+double history_slower(const struct history *h, uint32_t slot, double ms);
+
+struct history_sum {
+    uint64_t requests, failed;
+    uint32_t slots, gaps; /* with and without data */
+};
+/* Of the slots [first, first + count), as far as they exist. */
+struct history_sum history_sum(const struct history *h, uint32_t first, uint32_t count);
+
+#endif
