@@ -28,6 +28,15 @@ enum object_kind {
     KIND_VOLUME_CLAIM,
     KIND_COUNT
 };
+struct known_kind {
+    const char *name;
+    const char *group; /* before the slash of apiVersion; "" = core */
+    bool checked;
+};
+extern const struct known_kind known_kinds[KIND_COUNT];
+enum object_kind check_kind_of_target(enum target_kind kind);
+/* Is it a kind of target that has a pod template? */
+bool check_has_template(enum object_kind kind);
 
 /* ---- findings ---- */
 

@@ -6,6 +6,7 @@
 
 #include "adapters/cli/verbs.h"
 #include "adapters/files/inputs.h"
+#include "adapters/manifest/targets.h"
 #include "adapters/yaml/node.h"
 #include "testbed/simkube/serve.h"
 
@@ -22,9 +23,6 @@ static const char *plural_path(const cJSON *object, char *out, size_t size)
     } known[] = {
         {"CustomResourceDefinition", "customresourcedefinitions", false},
         {"Namespace", "namespaces", false},
-        {"Deployment", "deployments", true},
-        {"DaemonSet", "daemonsets", true},
-        {"Service", "services", true},
         {"ConfigMap", "configmaps", true},
         {"Secret", "secrets", true},
         {"HorizontalPodAutoscaler", "horizontalpodautoscalers", true},
@@ -33,16 +31,21 @@ static const char *plural_path(const cJSON *object, char *out, size_t size)
         {"MetricTemplate", "metrictemplates", true},
         {"AlertProvider", "alertproviders", true},
     };
+    const struct resource *target = target_traits(canary_target_kind(kind, version))->resource;
+    const char *plural = strcmp(kind, target->kind) == 0 ? target->plural : NULL;
+    bool namespaced = true;
 
     for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
-        if (strcmp(kind, known[i].kind) != 0)
-            continue;
-        snprintf(out, size, "/%s/%s%s%s/%s", strchr(version, '/') ? "apis" : "api", version,
-                 known[i].namespaced ? "/namespaces/" : "", known[i].namespaced ? ns : "",
-                 known[i].plural);
-        return out;
+        if (strcmp(kind, known[i].kind) == 0) {
+            plural = known[i].plural;
+            namespaced = known[i].namespaced;
+        }
     }
-    return NULL;
+    if (plural == NULL)
+        return NULL;
+    snprintf(out, size, "/%s/%s%s%s/%s", strchr(version, '/') ? "apis" : "api", version,
+             namespaced ? "/namespaces/" : "", namespaced ? ns : "", plural);
+    return out;
 }
 
 static int post(struct simkube *k, const char *file, const cJSON *object)

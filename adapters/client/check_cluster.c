@@ -8,20 +8,27 @@
 #include "adapters/args/process.h"
 #include "adapters/client/check_cluster.h"
 #include "adapters/kube/client.h"
+#include "adapters/manifest/targets.h"
 #include "adapters/yaml/yaml_out.h"
 
 extern char **environ;
 
 /* What is read, in the order of the findings. Of Secrets only the names are asked for. */
-static const struct {
+struct wanted {
     const struct resource *resource;
     bool optional, names_only;
-} wanted[] = {
-    {&RESOURCE_CANARY, false, false},         {&RESOURCE_METRIC_TEMPLATE, false, false},
-    {&RESOURCE_ALERT_PROVIDER, false, false}, {&RESOURCE_DEPLOYMENT, false, false},
-    {&RESOURCE_DAEMONSET, false, false},      {&RESOURCE_HPA, false, false},
-    {&RESOURCE_INGRESS, false, false},        {&RESOURCE_SCALED_OBJECT, true, false},
-    {&RESOURCE_KNATIVE_SERVICE, true, false}, {&RESOURCE_SECRET, false, true},
+};
+
+/* The targets that have a pod template are read between these two. */
+static const struct wanted ours[] = {
+    {&RESOURCE_CANARY, false, false},
+    {&RESOURCE_METRIC_TEMPLATE, false, false},
+    {&RESOURCE_ALERT_PROVIDER, false, false},
+};
+static const struct wanted others[] = {
+    {&RESOURCE_HPA, false, false},          {&RESOURCE_INGRESS, false, false},
+    {&RESOURCE_SCALED_OBJECT, true, false}, {&RESOURCE_KNATIVE_SERVICE, true, false},
+    {&RESOURCE_SECRET, false, true},
 };
 
 struct reading {
@@ -52,9 +59,10 @@ static bool on_item(void *ctx, cJSON *item)
     return r->rc == 0;
 }
 
-static bool read_all_kinds(struct check *c, struct kube_client *client, const char *ns)
+static bool read_kinds(struct check *c, struct kube_client *client, const char *ns,
+                       const struct wanted *wanted, size_t count)
 {
-    for (size_t i = 0; i < sizeof wanted / sizeof *wanted; i++) {
+    for (size_t i = 0; i < count; i++) {
         struct kube_list_options options = {.metadata_only = wanted[i].names_only};
         struct reading r = {c, wanted[i].resource, 0};
         struct kube_error error;
@@ -69,6 +77,19 @@ static bool read_all_kinds(struct check *c, struct kube_client *client, const ch
         }
     }
     return true;
+}
+
+static bool read_all_kinds(struct check *c, struct kube_client *client, const char *ns)
+{
+    bool ok = read_kinds(c, client, ns, ours, sizeof ours / sizeof *ours);
+
+    for (int i = 0; ok && i < TARGET_KIND_COUNT; i++) {
+        const struct target_traits *kind = target_traits((enum target_kind)i);
+
+        if (kind->has_template)
+            ok = read_kinds(c, client, ns, &(struct wanted){.resource = kind->resource}, 1);
+    }
+    return ok && read_kinds(c, client, ns, others, sizeof others / sizeof *others);
 }
 
 static void print_diags(const struct diags *diags)

@@ -350,8 +350,7 @@ static void derive(struct reader *r, const struct canary_options *o, struct spec
     s->provider_is_kubernetes = strcmp(s->provider, "kubernetes") == 0;
     s->provider_is_appmesh = strncmp(s->provider, "appmesh", 7) == 0;
     s->provider_is_knative = strcmp(s->provider, "knative") == 0;
-    s->tracks_configs = !o->no_config_tracking &&
-                        (s->target_kind == TARGET_DEPLOYMENT || s->target_kind == TARGET_DAEMONSET);
+    s->tracks_configs = !o->no_config_tracking && target_traits(s->target_kind)->has_template;
     s->cluster_name = o->cluster_name;
     if (s->metrics_server && !*s->metrics_server)
         s->metrics_server = NULL;

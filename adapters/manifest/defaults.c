@@ -116,15 +116,6 @@ const char *canary_named_or_target(const char *name, const char *target)
     return name && *name ? name : target;
 }
 
-enum target_kind canary_target_kind(const char *kind, const char *api_version)
-{
-    if (strcmp(kind, "DaemonSet") == 0)
-        return TARGET_DAEMONSET;
-    if (strcmp(kind, "Service") != 0)
-        return TARGET_DEPLOYMENT;
-    return strcmp(api_version, "serving.knative.dev/v1") == 0 ? TARGET_KNATIVE : TARGET_SERVICE;
-}
-
 enum scaler_kind canary_scaler_kind(const char *kind)
 {
     return strcmp(kind, "HorizontalPodAutoscaler") == 0 ? SCALER_HPA

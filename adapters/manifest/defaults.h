@@ -9,6 +9,7 @@
 #define COALMINE_MANIFEST_DEFAULTS_H
 
 #include "adapters/base/json.h"
+#include "adapters/manifest/targets.h"
 #include "adapters/yaml/node.h"
 #include "engine/spec.h"
 
@@ -41,12 +42,6 @@ const char *canary_hook_type(const char *type);
 /* The apex Service is named after the target where spec.service.name is absent or "". So are the
  * Ingress and the route in query templates. */
 const char *canary_named_or_target(const char *name, const char *target);
-/* A kind that is neither a DaemonSet nor a Service counts as a Deployment. */
-enum target_kind canary_target_kind(const char *kind, const char *api_version);
-static inline bool is_service(enum target_kind kind)
-{
-    return kind == TARGET_SERVICE || kind == TARGET_KNATIVE;
-}
 /* The autoscalers that are copied for the primary. */
 enum scaler_kind { SCALER_NONE, SCALER_HPA, SCALER_KEDA };
 enum scaler_kind canary_scaler_kind(const char *kind);

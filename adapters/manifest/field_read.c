@@ -107,14 +107,17 @@ struct object_ref canary_field_ref(struct reader *r, const struct node *map, con
 struct object_ref canary_field_target(struct reader *r, const struct node *map,
                                       const struct place *at)
 {
-    static const char *const kinds[] = {"DaemonSet", "Deployment", "Service", NULL};
     struct object_ref ref = canary_field_ref(r, map, at);
+    const struct resource *taken_for =
+        target_traits(canary_target_kind(ref.kind, ref.api_version))->resource;
+    const char *kinds[TARGET_KIND_COUNT + 1];
 
     if (ref.given)
         reader_missing(r, map, at, "kind");
-    if (canary_target_kind(ref.kind, ref.api_version) == TARGET_DEPLOYMENT && *ref.kind &&
-        strcmp(ref.kind, "Deployment") != 0)
+    if (*ref.kind && strcmp(ref.kind, taken_for->kind) != 0) {
+        target_kind_names(kinds);
         reader_unknown_word(r, node_get(map, "kind"), PLACE(at, "kind"), "target kind", kinds);
+    }
     return ref;
 }
 

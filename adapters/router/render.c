@@ -336,7 +336,7 @@ static bool has_port(const struct rendering *r)
 {
     const struct object_spec *spec = &r->canary.objects;
 
-    if (is_service(spec->target_kind) || spec->service.port != 0)
+    if (target_traits(spec->target_kind)->is_service || spec->service.port != 0)
         return true;
     strbuf_adds(r->error, "there is no spec.service.port: the Services would have port 0, which no "
                           "server takes");
@@ -356,7 +356,8 @@ bool render_is_sure(const struct canary *canary)
     const struct service_spec *s = &o->service;
 
     if (f == NULL || s->delegation || o->analysis.affinity.given ||
-        !json_is_empty(o->analysis.match) || (s->port == 0 && !is_service(o->target_kind)))
+        !json_is_empty(o->analysis.match) ||
+        (s->port == 0 && !target_traits(o->target_kind)->is_service))
         return false;
     if (canary->spec.provider_is_appmesh && *json_text(s->retries, "retryOn"))
         return false;

@@ -25,7 +25,7 @@ static const char *value_of(const struct call *c)
 
 static bool has_services(const struct call *c)
 {
-    return !is_service(c->spec->target_kind);
+    return !target_traits(c->spec->target_kind)->is_service;
 }
 
 /* ---- metadata ---- */

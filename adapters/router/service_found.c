@@ -12,7 +12,7 @@ int service_found(struct call *c, cJSON **ret_service)
     int code;
 
     *ret_service = NULL;
-    if (!deviates(c->options, SHARE_PORTS) || is_service(c->spec->target_kind))
+    if (!deviates(c->options, SHARE_PORTS) || target_traits(c->spec->target_kind)->is_service)
         return 0;
     code = plan_get(c->plan, &RESOURCE_SERVICE, c->names.apex, &live);
     if (code == -ENOENT)

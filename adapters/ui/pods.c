@@ -71,8 +71,7 @@ static const char *selector_of(const struct outlook *o, struct kube_client *kube
     const struct spec *spec = &o->canary.spec;
     const char *primary = arena_printf(o->arena, "%s-primary", spec->target_name);
     bool is_primary = primary && strstr(o->holder.sentence, primary);
-    const struct resource *kind =
-        spec->target_kind == TARGET_DAEMONSET ? &RESOURCE_DAEMONSET : &RESOURCE_DEPLOYMENT;
+    const struct resource *kind = target_traits(spec->target_kind)->resource;
     struct strbuf labels = STRBUF_INIT;
     struct kube_error error;
     cJSON *workload = NULL;
@@ -98,8 +97,7 @@ void pods_find_holder(struct outlook *o, struct kube_client *kube)
     struct kube_error error;
 
     if (!kube || o->holder.kind != HOLDER_PODS || !o->holder.sentence ||
-        o->canary.spec.target_kind == TARGET_SERVICE ||
-        o->canary.spec.target_kind == TARGET_KNATIVE)
+        !target_traits(o->canary.spec.target_kind)->has_template)
         return;
     options.label_selector = selector_of(o, kube);
     if (!options.label_selector ||

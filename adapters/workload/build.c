@@ -17,6 +17,7 @@ void workload_open(struct workload *p, const struct workload_request *q, struct 
     p->ns = p->told->ns;
     p->name = p->told->name;
     p->kind = p->spec->target_kind;
+    p->traits = target_traits(p->kind);
     p->target = p->spec->target.name;
     p->primary = build_join(p->target, "-primary");
 }
@@ -41,16 +42,6 @@ bool workload_is_promoting(const struct workload *p)
 
     return strcmp(phase, phase_name(PHASE_PROMOTING)) == 0 ||
            strcmp(phase, phase_name(PHASE_FINALISING)) == 0;
-}
-
-const struct resource *pods_resource(const struct workload *p)
-{
-    return p->kind == TARGET_DAEMONSET ? &RESOURCE_DAEMONSET : &RESOURCE_DEPLOYMENT;
-}
-
-const char *pods_word(const struct workload *p)
-{
-    return p->kind == TARGET_DAEMONSET ? "daemonset" : "deployment";
 }
 
 cJSON *patch_of(const cJSON *live, const char *member, cJSON *value)

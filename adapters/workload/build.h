@@ -13,6 +13,7 @@ struct workload {
     const struct workload_request *q;
     const struct workload_options *o;
     enum target_kind kind;
+    const struct target_traits *traits; /* of that kind */
     const struct object_spec *spec;
     const struct spec *told; /* what the engine decides with */
     const char *ns, *name, *target;
@@ -33,10 +34,6 @@ int workload_close(struct workload *p);
 
 /* Is the Canary in phase Promoting or Finalising? */
 bool workload_is_promoting(const struct workload *p);
-
-/* The kind of the target, Deployment or DaemonSet, and its words. */
-const struct resource *pods_resource(const struct workload *p);
-const char *pods_word(const struct workload *p); /* "deployment", "daemonset" */
 
 /* A merge patch that lands only on the version it was made for. */
 cJSON *patch_of(const cJSON *live, const char *member, cJSON *value);

@@ -330,6 +330,7 @@ static bool is_others(const struct workload *p, bool secret, const cJSON *source
 /* Does the primary of this owner read the copy? Where that cannot be found out, it may. */
 static bool owner_reads(struct workload *p, const cJSON *owner, const char *key)
 {
+    const struct target_traits *kind;
     cJSON *canary = NULL, *primary = NULL, *named;
     int code = plan_get(p->plan, &RESOURCE_CANARY, json_text(owner, "name"), &canary);
     struct canary_glance other;
@@ -339,11 +340,10 @@ static bool owner_reads(struct workload *p, const cJSON *owner, const char *key)
     if (code != 0)
         return code != -ENOENT;
     other = canary_glance(canary);
+    kind = target_traits(canary_target_kind(other.target_kind, ""));
     name = build_join(other.target_name, "-primary");
-    code = plan_get(p->plan,
-                    strcmp(other.target_kind, "DaemonSet") == 0 ? &RESOURCE_DAEMONSET
-                                                                : &RESOURCE_DEPLOYMENT,
-                    name, &primary);
+    code = plan_get(p->plan, kind->has_template ? kind->resource : &RESOURCE_DEPLOYMENT, name,
+                    &primary);
     named = configs_named(json_at(primary, "spec", "template", "spec", NULL));
     reads = code != 0 || json_get(named, key) != NULL;
     json_free(named);

@@ -91,10 +91,7 @@ static bool is_rolled_out(const struct workload *p, const cJSON *primary)
     if (json_int(json_get(primary, "metadata"), "generation", 0) >
         json_int(status, "observedGeneration", 0))
         return false;
-    if (p->kind == TARGET_DAEMONSET)
-        return json_int(status, "updatedNumberScheduled", 0) >=
-               json_int(status, "desiredNumberScheduled", 0);
-    return json_int(status, "updatedReplicas", 0) >= json_int(status, "replicas", 0);
+    return json_int(status, p->traits->updated, 0) >= json_int(status, p->traits->desired, 0);
 }
 
 static bool is_unused(const cJSON *note, const cJSON *named)
@@ -111,8 +108,8 @@ revision_t workload_old_copies(const struct workload_request *q)
     revision_t old = 0;
 
     workload_open(&p, q, &unused);
-    if ((p.kind == TARGET_DEPLOYMENT || p.kind == TARGET_DAEMONSET) &&
-        plan_get(p.plan, pods_resource(&p), p.primary, &primary) == 0 && is_rolled_out(&p, primary))
+    if (p.traits->has_template && plan_get(p.plan, p.traits->resource, p.primary, &primary) == 0 &&
+        is_rolled_out(&p, primary))
         notes = notes_of(primary);
     for (const cJSON *m = build_members(notes); m && old == 0; m = m->next) {
         if (is_unused(m, NULL))
@@ -201,9 +198,9 @@ int workload_drop_copies(const struct workload_request *q, struct object_plan *r
     int code;
 
     workload_open(&p, q, ret_plan);
-    code = plan_get(p.plan, pods_resource(&p), p.primary, &primary);
+    code = plan_get(p.plan, p.traits->resource, p.primary, &primary);
     if (code != 0)
-        plan_fail(p.plan, code, "%s %s.%s get query error: %s", pods_word(&p), p.primary, p.ns,
+        plan_fail(p.plan, code, "%s %s.%s get query error: %s", p.traits->noun, p.primary, p.ns,
                   plan_api_error(p.plan));
     notes = code == 0 && is_rolled_out(&p, primary) ? notes_of(primary) : NULL;
     named = configs_named(pod_spec_of(primary));
@@ -218,9 +215,9 @@ int workload_drop_copies(const struct workload_request *q, struct object_plan *r
     if (code == 0 && notes != NULL) {
         value = notes_text(kept);
         value = build_object(OLD_COPIES_ANNOTATION, value ? value : cJSON_CreateNull(), NULL);
-        plan_write(p.plan, WRITE_PATCH, pods_resource(&p), p.primary,
+        plan_write(p.plan, WRITE_PATCH, p.traits->resource, p.primary,
                    patch_of(primary, "metadata", build_object("annotations", value, NULL)),
-                   "updating %s %s.%s failed: ", pods_word(&p), p.primary, p.ns);
+                   "updating %s %s.%s failed: ", p.traits->noun, p.primary, p.ns);
     }
     json_free(notes);
     json_free(named);

@@ -1,4 +1,4 @@
-/* Deployments and DaemonSets: the primary's copy, promotion, scaling. */
+/* Targets with a pod template: the primary's copy, promotion, scaling. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,17 +7,6 @@
 #include "adapters/workload/build.h"
 #include "engine/hash.h"
 #include "engine/plant.h"
-
-/* The members of the spec that the primary takes over as they are. */
-static const char *const *copied_members(const struct workload *p)
-{
-    static const char *const deployment[] = {"progressDeadlineSeconds", "minReadySeconds",
-                                             "revisionHistoryLimit", "strategy", NULL};
-    static const char *const daemonset[] = {"minReadySeconds", "revisionHistoryLimit",
-                                            "updateStrategy", NULL};
-
-    return p->kind == TARGET_DAEMONSET ? daemonset : deployment;
-}
 
 static cJSON *pod_template_of(const cJSON *object)
 {
@@ -34,7 +23,7 @@ static int fail_target(struct workload *p, const char *word, int code)
 
 static int get_target(struct workload *p, const char *word, cJSON **ret_target)
 {
-    int code = plan_get(p->plan, pods_resource(p), p->target, ret_target);
+    int code = plan_get(p->plan, p->traits->resource, p->target, ret_target);
 
     return code == 0 ? 0 : fail_target(p, word, code);
 }
@@ -147,7 +136,7 @@ static cJSON *primary_template(const struct workload *p, const cJSON *target, co
     json_remove(annotations, "flagger-id");
     build_set(annotations, "flagger-id", flagger_id(p, template, refs));
     configs_rewrite(p, pod_spec);
-    if (p->kind == TARGET_DEPLOYMENT) {
+    if (p->traits->has_replicas) {
         rewrite_placement(p, pod_spec);
     } else if (!creating || deviates(p->o, STRIP_SELECTOR)) {
         cJSON *selector = json_get(pod_spec, "nodeSelector");
@@ -205,12 +194,12 @@ static cJSON *primary_object(const struct workload *p, const cJSON *target, cons
     const cJSON *metadata = json_get(target, "metadata"), *spec = json_get(target, "spec");
     cJSON *kept = filter_prefix(p, json_get(metadata, "labels"));
     cJSON *annotations = filter_strip(json_get(metadata, "annotations")), *new_spec;
-    const struct resource *r = pods_resource(p);
+    const struct resource *r = p->traits->resource;
 
     new_spec = build_object(NULL);
-    for (const char *const *m = copied_members(p); *m; m++)
+    for (const char *const *m = p->traits->copied; *m; m++)
         build_set(new_spec, *m, build_copy(json_get(spec, *m)));
-    if (p->kind == TARGET_DEPLOYMENT) {
+    if (p->traits->has_replicas) {
         int64_t replicas = json_int(spec, "replicas", 1);
 
         if (replicas < 1)
@@ -243,7 +232,7 @@ static int create_primary(struct workload *p, const cJSON *target)
     strbuf_adds(&p->plan->prefix, "GetTargetConfigs failed: ");
     code = configs_find(p, json_get(pod_template_of(target), "spec"), &refs);
     strbuf_clear(&p->plan->prefix);
-    strbuf_addf(&p->plan->prefix, "createPrimary%s failed: ", pods_resource(p)->kind);
+    strbuf_addf(&p->plan->prefix, "createPrimary%s failed: ", p->traits->resource->kind);
     if (code != 0) {
         char *text = build_dup(strbuf_str(&p->plan->error));
 
@@ -254,8 +243,8 @@ static int create_primary(struct workload *p, const cJSON *target)
     p->creates = true;
     code = configs_copy(p, refs);
     if (code == 0)
-        plan_write(p->plan, WRITE_POST, pods_resource(p), p->primary,
-                   primary_object(p, target, refs), "creating %s %s.%s failed: ", pods_word(p),
+        plan_write(p->plan, WRITE_POST, p->traits->resource, p->primary,
+                   primary_object(p, target, refs), "creating %s %s.%s failed: ", p->traits->noun,
                    p->primary, p->ns);
     json_free(refs);
     return code;
@@ -265,10 +254,10 @@ static bool has_rolling_update(struct workload *p, const cJSON *target)
 {
     const char *type = json_text(json_at(target, "spec", "updateStrategy", NULL), "type");
 
-    if (p->kind != TARGET_DAEMONSET || *type == '\0' || strcmp(type, "RollingUpdate") == 0)
+    if (!p->traits->has_update_strategy || *type == '\0' || strcmp(type, "RollingUpdate") == 0)
         return true;
-    plan_fail(p->plan, -EINVAL, "daemonset %s.%s must have RollingUpdate strategy but have %s",
-              p->target, p->ns, type);
+    plan_fail(p->plan, -EINVAL, "%s %s.%s must have RollingUpdate strategy but have %s",
+              p->traits->noun, p->target, p->ns, type);
     return false;
 }
 
@@ -286,20 +275,20 @@ int pods_initialize(struct workload *p)
     cJSON *target = NULL, *primary = NULL;
     int code;
 
-    strbuf_addf(&p->plan->prefix, "createPrimary%s failed: ", pods_resource(p)->kind);
-    code = get_selected_target(p, pods_word(p), &target);
+    strbuf_addf(&p->plan->prefix, "createPrimary%s failed: ", p->traits->resource->kind);
+    code = get_selected_target(p, p->traits->noun, &target);
     if (code != 0)
         return code;
     if (!has_rolling_update(p, target)) {
         code = p->plan->code;
-    } else if ((code = plan_get(p->plan, pods_resource(p), p->primary, &primary)) == -ENOENT) {
+    } else if ((code = plan_get(p->plan, p->traits->resource, p->primary, &primary)) == -ENOENT) {
         strbuf_clear(&p->plan->prefix);
         code = create_primary(p, target);
     } else if (code != 0 && deviates(p->o, PRIMARY_ERRORS)) {
-        plan_fail(p->plan, code, "%s %s.%s get query error: %s", pods_word(p), p->primary, p->ns,
+        plan_fail(p->plan, code, "%s %s.%s get query error: %s", p->traits->noun, p->primary, p->ns,
                   plan_api_error(p->plan));
     } else if (code == 0 && !pods_is_primary(p, primary)) {
-        code = plan_leave(p->plan, pods_resource(p), p->primary);
+        code = plan_leave(p->plan, p->traits->resource, p->primary);
     } else if (code == 0) {
         restored_own(p, target, primary);
     } else {
@@ -331,13 +320,13 @@ static cJSON *promoted_object(const struct workload *p, const cJSON *target, con
     const cJSON *from = json_get(target, "spec"), *from_metadata = json_get(target, "metadata");
     cJSON *kept = filter_prefix(p, json_get(from_metadata, "labels"));
 
-    for (const char *const *m = copied_members(p); *m; m++) {
+    for (const char *const *m = p->traits->copied; *m; m++) {
         if (json_get(from, *m))
             build_set(spec, *m, build_copy(json_get(from, *m)));
         else
             json_remove(spec, *m);
     }
-    if (p->kind == TARGET_DEPLOYMENT && !p->spec->scaler.given && json_int(from, "replicas", 0) > 0)
+    if (p->traits->has_replicas && !p->spec->scaler.given && json_int(from, "replicas", 0) > 0)
         build_set(spec, "replicas", build_copy(json_get(from, "replicas")));
     build_set(spec, "template", primary_template(p, target, refs, false));
     annotations = filter_prefix(p, json_get(from_metadata, "annotations"));
@@ -355,7 +344,7 @@ static cJSON *promoted_object(const struct workload *p, const cJSON *target, con
 
 int pods_promote(struct workload *p)
 {
-    const char *word = pods_word(p);
+    const char *word = p->traits->noun;
     bool misspelt = p->kind == TARGET_DAEMONSET && !deviates(p->o, PLAIN_TEXTS);
     cJSON *target = NULL, *live = NULL, *refs = NULL;
     int code;
@@ -365,7 +354,7 @@ int pods_promote(struct workload *p)
     code = get_selected_target(p, misspelt ? "damonset" : word, &target);
     if (code != 0)
         return code;
-    code = plan_get(p->plan, pods_resource(p), p->primary, &live);
+    code = plan_get(p->plan, p->traits->resource, p->primary, &live);
     if (code != 0) {
         plan_fail(p->plan, code, "%s %s.%s get query error: %s", word, p->primary, p->ns,
                   plan_api_error(p->plan));
@@ -381,7 +370,7 @@ int pods_promote(struct workload *p)
     p->read = configs_named(json_get(pod_template_of(live), "spec"));
     code = configs_copy(p, refs);
     if (code == 0)
-        plan_write(p->plan, WRITE_PUT, pods_resource(p), p->primary,
+        plan_write(p->plan, WRITE_PUT, p->traits->resource, p->primary,
                    promoted_object(p, target, live, refs), "%s", "");
 out:
     json_free(target);
@@ -397,7 +386,7 @@ static void set_replicas(struct workload *p, const cJSON *target, int64_t replic
 {
     if (json_int(json_get(target, "spec"), "replicas", 1) == replicas)
         return;
-    plan_write(p->plan, WRITE_PATCH, &RESOURCE_DEPLOYMENT, p->target,
+    plan_write(p->plan, WRITE_PATCH, p->traits->resource, p->target,
                patch_of(target, "spec", build_object("replicas", build_int(replicas), NULL)), "%s",
                what);
 }
@@ -416,7 +405,7 @@ static void set_unschedulable(struct workload *p, const cJSON *target, bool want
     value = build_object(SCALE_TO_ZERO_KEY, value, NULL);
     value = build_object("nodeSelector", value, NULL);
     value = build_object("template", build_object("spec", value, NULL), NULL);
-    plan_write(p->plan, WRITE_PATCH, &RESOURCE_DAEMONSET, p->target,
+    plan_write(p->plan, WRITE_PATCH, p->traits->resource, p->target,
                patch_of(target, "spec", value), "%s", what);
 }
 
@@ -424,17 +413,17 @@ int pods_scale_zero(struct workload *p)
 {
     cJSON *target = NULL;
     char *what;
-    int code = plan_get(p->plan, pods_resource(p), p->target, &target);
+    int code = plan_get(p->plan, p->traits->resource, p->target, &target);
 
     if (code == -ENOENT && deviates(p->o, MISSING_TARGET))
         return 0; /* nor has it pods */
     if (code != 0)
-        return fail_target(p, pods_word(p), code);
-    if (p->kind == TARGET_DAEMONSET) {
-        what = build_text("updating daemonset %s.%s failed: ", p->target, p->ns);
+        return fail_target(p, p->traits->noun, code);
+    if (!p->traits->has_replicas) {
+        what = build_text("updating %s %s.%s failed: ", p->traits->noun, p->target, p->ns);
         set_unschedulable(p, target, true, what);
     } else {
-        what = build_text("deployment %s.%s patch query error: ", p->target, p->ns);
+        what = build_text("%s %s.%s patch query error: ", p->traits->noun, p->target, p->ns);
         set_replicas(p, target, 0, what);
     }
     free(what);
@@ -469,10 +458,10 @@ static int replicas_wanted(struct workload *p, const cJSON *target, int64_t *ret
         *ret_replicas = scaler_minimum(p);
         return 0;
     }
-    code = plan_get(p->plan, &RESOURCE_DEPLOYMENT, p->primary, &primary);
+    code = plan_get(p->plan, p->traits->resource, p->primary, &primary);
     if (code != 0)
-        return plan_fail(p->plan, code, "deployment %s.%s get query error: %s", p->primary, p->ns,
-                         plan_api_error(p->plan));
+        return plan_fail(p->plan, code, "%s %s.%s get query error: %s", p->traits->noun, p->primary,
+                         p->ns, plan_api_error(p->plan));
     own = json_int(json_get(primary, "spec"), "replicas", 1);
     *ret_replicas = own > 0 ? own : 1;
     json_free(primary);
@@ -484,15 +473,15 @@ int pods_scale_up(struct workload *p)
     cJSON *target = NULL;
     int64_t replicas = 1;
     char *what = NULL;
-    int code = plan_get(p->plan, pods_resource(p), p->target, &target);
+    int code = plan_get(p->plan, p->traits->resource, p->target, &target);
 
     if (code != 0)
         return plan_fail(p->plan, code,
-                         p->kind == TARGET_DAEMONSET ? "daemonset %s.%s query error: %s"
-                                                     : "deployment %s.%s get query error: %s",
-                         p->target, p->ns, plan_api_error(p->plan));
-    if (p->kind == TARGET_DAEMONSET) {
-        what = build_text("scaling up daemonset %s.%s failed: ", p->target, p->ns);
+                         p->traits->has_replicas ? "%s %s.%s get query error: %s"
+                                                 : "%s %s.%s query error: %s",
+                         p->traits->noun, p->target, p->ns, plan_api_error(p->plan));
+    if (!p->traits->has_replicas) {
+        what = build_text("scaling up %s %s.%s failed: ", p->traits->noun, p->target, p->ns);
         set_unschedulable(p, target, false, what);
     } else if ((code = replicas_wanted(p, target, &replicas)) == 0) {
         what =
@@ -511,18 +500,18 @@ int pods_revert(struct workload *p)
     char *what;
     int code;
 
-    if (p->kind == TARGET_DAEMONSET) {
+    if (!p->traits->has_replicas) {
         strbuf_adds(&p->plan->prefix, "ScaleFromZero failed: ");
         return pods_scale_up(p);
     }
-    code = get_target(p, deviates(p->o, PLAIN_TEXTS) ? "deployment" : "deplyoment", &target);
+    code = get_target(p, deviates(p->o, PLAIN_TEXTS) ? p->traits->noun : "deplyoment", &target);
     if (code == -ENOENT && deviates(p->o, MISSING_TARGET)) {
         strbuf_clear(&p->plan->error);
         return p->plan->code = 0; /* nothing is left to bring back */
     }
     if (code != 0)
         return code;
-    code = plan_get(p->plan, &RESOURCE_DEPLOYMENT, p->primary, &primary);
+    code = plan_get(p->plan, p->traits->resource, p->primary, &primary);
     if (code == -ENOENT && (replicas = replicas_lost(p, target)) == 0) {
         strbuf_adds(&p->plan->prefix, "ScaleFromZero failed: ");
         json_free(target);
@@ -532,7 +521,7 @@ int pods_revert(struct workload *p)
         code = 0;
     if (code != 0) {
         plan_fail(p->plan, code, "%s %s.%s get query error: %s",
-                  deviates(p->o, PLAIN_TEXTS) ? "deployment" : "deplyoment", p->primary, p->ns,
+                  deviates(p->o, PLAIN_TEXTS) ? p->traits->noun : "deplyoment", p->primary, p->ns,
                   plan_api_error(p->plan));
     } else {
         if (replicas == 0)
@@ -554,7 +543,7 @@ cJSON *pods_revision_of(const struct workload *p, const cJSON *target)
     cJSON *template = build_copy(pod_template_of(target));
     cJSON *pod_spec = json_get(template, "spec"), *selector = json_get(pod_spec, "nodeSelector");
 
-    if (p->kind == TARGET_DAEMONSET)
+    if (!p->traits->has_replicas)
         json_remove(selector, SCALE_TO_ZERO_KEY);
     if (selector != NULL && json_is_empty(selector))
         json_remove(pod_spec, "nodeSelector");

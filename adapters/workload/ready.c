@@ -38,7 +38,7 @@ static bool is_growing(struct workload *p, bool canary, int64_t available)
 
     if (!deviates(p->told, GROWING_IS_HEALTHY) || available == 0)
         return false;
-    if (served == 0 && p->spec->scaler.given && p->kind == TARGET_DEPLOYMENT)
+    if (served == 0 && p->spec->scaler.given && p->traits->has_replicas)
         served = scaler_minimum(p);
     return served > 0 && available >= served;
 }
@@ -183,7 +183,7 @@ static enum ready_pods ready_pods_of(const struct workload *p, const cJSON *obje
 {
     const char *progress =
         json_text(condition_find(json_get(object, "status"), "Progressing"), "reason");
-    bool was_complete = p->kind == TARGET_DEPLOYMENT
+    bool was_complete = p->traits->has_progress
                             ? strcmp(progress, "NewReplicaSetAvailable") == 0 ||
                                   strcmp(progress, "ProgressDeadlineExceeded") == 0
                             : p->q->served && p->q->served[0] > 0;
@@ -204,7 +204,7 @@ static enum pods_lack canary_lack_of(const struct workload *p, const cJSON *obje
 
     if (json_bool(json_get(object, "spec"), "paused", false))
         return LACK_STANDING;
-    if (p->kind == TARGET_DEPLOYMENT && strcmp(progress, "NewReplicaSetAvailable") != 0)
+    if (p->traits->has_progress && strcmp(progress, "NewReplicaSetAvailable") != 0)
         return LACK_ROLLING;
     return served > 0 && available >= served ? LACK_GROWING : LACK_STANDING;
 }
@@ -217,7 +217,7 @@ static void wrap(const struct workload *p, bool canary, const struct finding *f,
         strbuf_addf(out, "canary damonset %s.%s not ready with retryable %s: %s", p->target, p->ns,
                     f->state == WORKLOAD_FAILED ? "false" : "true", text);
     else if (canary)
-        strbuf_addf(out, "canary %s %s.%s not ready: %s", pods_word(p), p->target, p->ns, text);
+        strbuf_addf(out, "canary %s %s.%s not ready: %s", p->traits->noun, p->target, p->ns, text);
     else
         strbuf_addf(out, "%s%s.%s not ready: %s",
                     p->kind == TARGET_DAEMONSET ? "primary daemonset " : "", p->primary, p->ns,
@@ -231,12 +231,16 @@ static bool is_gone_for_good(const struct workload *p, int code)
            json_get(json_get(p->q->object, "metadata"), "deletionTimestamp") != NULL;
 }
 
-static void pods_ready(struct workload *p, bool canary, struct workload_readiness *out)
+typedef void look_at_status(struct workload *p, const cJSON *object, bool canary,
+                            struct finding *f);
+
+static void pods_ready(struct workload *p, bool canary, look_at_status *look,
+                       struct workload_readiness *out)
 {
     const char *name = canary ? p->target : p->primary;
     struct finding f = {WORKLOAD_NOT_YET, STRBUF_INIT, 0};
     cJSON *object = NULL;
-    int code = plan_get(p->plan, pods_resource(p), name, &object);
+    int code = plan_get(p->plan, p->traits->resource, name, &object);
 
     if (is_gone_for_good(p, code)) {
         out->no_pods = true;
@@ -245,18 +249,16 @@ static void pods_ready(struct workload *p, bool canary, struct workload_readines
     if (code != 0) {
         out->state = WORKLOAD_NOT_YET;
         out->no_pods = code == -ENOENT && deviates(p->o, MISSING_TARGET);
-        strbuf_addf(&out->text, "%s %s.%s get query error: %s", pods_word(p), name, p->ns,
+        strbuf_addf(&out->text, "%s %s.%s get query error: %s", p->traits->noun, name, p->ns,
                     plan_api_error(p->plan));
         return;
     }
-    if (p->kind == TARGET_DAEMONSET) {
-        daemonset_look(p, object, canary, &f);
+    look(p, object, canary, &f);
+    if (p->traits->has_replicas)
+        out->no_pods = json_int(json_get(object, "spec"), "replicas", 1) == 0;
+    else
         out->no_pods = json_get(json_at(object, "spec", "template", "spec", "nodeSelector", NULL),
                                 SCALE_TO_ZERO_KEY) != NULL;
-    } else {
-        deployment_look(p, object, canary, &f);
-        out->no_pods = json_int(json_get(object, "spec"), "replicas", 1) == 0;
-    }
     out->state = f.state;
     out->available = json_int(json_get(object, "spec"), "replicas", f.available);
     if (out->available > f.available)
@@ -323,8 +325,10 @@ void workload_ready(const struct workload_request *q, bool canary,
     workload_open(&p, q, &unused);
     switch (p.kind) {
     case TARGET_DEPLOYMENT:
+        pods_ready(&p, canary, deployment_look, ret_readiness);
+        break;
     case TARGET_DAEMONSET:
-        pods_ready(&p, canary, ret_readiness);
+        pods_ready(&p, canary, daemonset_look, ret_readiness);
         break;
     case TARGET_KNATIVE:
         knative_ready(&p, canary, ret_readiness);

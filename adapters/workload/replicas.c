@@ -54,7 +54,7 @@ void replicas_settle(const struct workload *p, const cJSON *live, cJSON *spec, c
     bool known = read_pair(live, REPLICAS_ANNOTATION, &given, &had);
     bool repeated = known && strcmp(pods_id(spec), pods_id(json_get(live, "spec"))) == 0;
 
-    if (p->kind != TARGET_DEPLOYMENT || p->spec->scaler.given || p->q->served == NULL ||
+    if (!p->traits->has_replicas || p->spec->scaler.given || p->q->served == NULL ||
         !deviates(p->o, ENOUGH_PODS))
         return;
     if (wanted < has && (!known || given != has || repeated)) {
@@ -151,9 +151,9 @@ bool workload_count_pods(const struct workload_request *q, struct pod_counts *re
     bool found;
 
     workload_open(&p, q, &unused);
-    found = p.kind == TARGET_DEPLOYMENT &&
-            plan_get(p.plan, &RESOURCE_DEPLOYMENT, p.primary, &primary) == 0 &&
-            plan_get(p.plan, &RESOURCE_DEPLOYMENT, p.target, &target) == 0;
+    found = p.traits->has_replicas &&
+            plan_get(p.plan, p.traits->resource, p.primary, &primary) == 0 &&
+            plan_get(p.plan, p.traits->resource, p.target, &target) == 0;
     if (found) {
         struct primary_scaler s = primary_scaler_get(&p);
         int64_t most = json_int(json_get(s.object, "spec"), s.max, INT32_MAX), given, had;
@@ -182,12 +182,12 @@ int workload_grow_primary(const struct workload_request *q, int64_t pods,
     int code;
 
     workload_open(&p, q, ret_plan);
-    code = plan_get(p.plan, &RESOURCE_DEPLOYMENT, p.primary, &primary);
+    code = plan_get(p.plan, p.traits->resource, p.primary, &primary);
     if (code != 0) {
-        plan_fail(p.plan, code, "deployment %s.%s get query error: %s", p.primary, p.ns,
+        plan_fail(p.plan, code, "%s %s.%s get query error: %s", p.traits->noun, p.primary, p.ns,
                   plan_api_error(p.plan));
     } else if (replicas_of(primary) < pods) {
-        plan_write(p.plan, WRITE_PATCH, &RESOURCE_DEPLOYMENT, p.primary,
+        plan_write(p.plan, WRITE_PATCH, p.traits->resource, p.primary,
                    patch_of(primary, "spec", build_object("replicas", build_int(pods), NULL)),
                    "scaling up %s.%s to %lld failed: ", p.primary, p.ns, (long long)pods);
     }

@@ -71,5 +71,5 @@ void restored_own(struct workload *p, const cJSON *target, const cJSON *primary)
                 p->spec->scaler.name, "-primary");
     if (!p->o->no_config_tracking)
         own_copies(p, target, primary);
-    add_owner(p, pods_resource(p), primary); /* last, so that a failure above is tried again */
+    add_owner(p, p->traits->resource, primary); /* last, so that a failure above is tried again */
 }

@@ -143,8 +143,8 @@ static void hash_text(const char *mark, const char *text, char out[WORKLOAD_HASH
 /* What is hashed of a target; the caller's. */
 static cJSON *part_of(const struct workload *p, const cJSON *target)
 {
-    return p->kind == TARGET_SERVICE ? build_copy(json_get(target, "spec"))
-                                     : pods_revision_of(p, target);
+    return p->traits->has_template ? pods_revision_of(p, target)
+                                   : build_copy(json_get(target, "spec"));
 }
 
 void revision_hash(const struct workload *p, const cJSON *target, char out[WORKLOAD_HASH_SIZE])

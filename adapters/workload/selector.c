@@ -46,7 +46,7 @@ static int choose_label(struct workload *p, const cJSON *target)
     }
     strbuf_clear(&p->plan->api_error);
     strbuf_addf(&p->plan->api_error, "%s %s.%s spec.selector.matchLabels must contain one of [",
-                pods_word(p), p->target, p->ns);
+                p->traits->noun, p->target, p->ns);
     for (l = selector_labels(p); *l; l++)
         strbuf_addf(&p->plan->api_error, "%s%s", l == selector_labels(p) ? "" : " ", *l);
     strbuf_adds(&p->plan->api_error,
@@ -123,9 +123,9 @@ int selector_find(struct workload *p, const cJSON *target)
     json_free(p->to_primary);
     p->to_canary = p->to_primary = NULL;
     if (deviates(p->o, KEEP_SELECTOR))
-        code = plan_get(p->plan, pods_resource(p), p->primary, &primary);
+        code = plan_get(p->plan, p->traits->resource, p->primary, &primary);
     if (code != 0 && code != -ENOENT && deviates(p->o, PRIMARY_ERRORS))
-        return plan_fail(p->plan, code, "%s %s.%s get query error: %s", pods_word(p), p->primary,
+        return plan_fail(p->plan, code, "%s %s.%s get query error: %s", p->traits->noun, p->primary,
                          p->ns, plan_api_error(p->plan));
     if (primary && !pods_is_primary(p, primary)) {
         json_free(primary);

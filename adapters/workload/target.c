@@ -10,7 +10,7 @@
 
 typedef int step(struct workload *p);
 struct steps {
-    step *deployment_and_daemonset, *service, *knative;
+    step *pods, *service, *knative;
 };
 
 static int do_nothing(struct workload *p)
@@ -25,9 +25,9 @@ static int run(const struct workload_request *q, const struct steps *s, struct o
     int code;
 
     workload_open(&p, q, ret);
-    code = p.kind == TARGET_SERVICE   ? s->service(&p)
-           : p.kind == TARGET_KNATIVE ? s->knative(&p)
-                                      : s->deployment_and_daemonset(&p);
+    code = p.traits->has_template    ? s->pods(&p)
+           : p.traits->has_revisions ? s->knative(&p)
+                                     : s->service(&p);
     ret->code = code;
     return workload_close(&p);
 }
@@ -101,10 +101,10 @@ int workload_metadata(const struct workload_request *q, struct workload_metadata
 
     memset(ret_metadata, 0, sizeof(*ret_metadata));
     workload_open(&p, q, ret_plan);
-    if (p.kind == TARGET_DEPLOYMENT || p.kind == TARGET_DAEMONSET) {
-        code = plan_get(p.plan, pods_resource(&p), p.target, &target);
+    if (p.traits->has_template) {
+        code = plan_get(p.plan, p.traits->resource, p.target, &target);
         if (code != 0)
-            plan_fail(p.plan, code, "%s %s.%s get query error: %s", pods_word(&p), p.target, p.ns,
+            plan_fail(p.plan, code, "%s %s.%s get query error: %s", p.traits->noun, p.target, p.ns,
                       plan_api_error(p.plan));
         else if ((code = selector_find(&p, target)) != 0 && p.plan->code == 0)
             plan_fail(p.plan, code, "getSelectorLabel failed: %s", plan_api_error(p.plan));
@@ -136,23 +136,16 @@ int workload_revision(const struct workload_request *q, char ret_hash[WORKLOAD_H
                       struct strbuf *reterr_text)
 {
     struct object_plan unused;
-    const struct resource *r;
     cJSON *target = NULL;
     struct workload p;
     int code;
 
     workload_open(&p, q, &unused);
-    r = p.kind == TARGET_SERVICE   ? &RESOURCE_SERVICE
-        : p.kind == TARGET_KNATIVE ? &RESOURCE_KNATIVE_SERVICE
-                                   : pods_resource(&p);
-    code = plan_get(p.plan, r, p.target, &target);
+    code = plan_get(p.plan, p.traits->resource, p.target, &target);
     if (code != 0) {
-        strbuf_addf(reterr_text, "%s %s.%s get query error: %s",
-                    p.kind == TARGET_SERVICE   ? "service"
-                    : p.kind == TARGET_KNATIVE ? "Knative Service"
-                                               : pods_word(&p),
-                    p.target, p.ns, plan_api_error(p.plan));
-    } else if (p.kind == TARGET_KNATIVE) {
+        strbuf_addf(reterr_text, "%s %s.%s get query error: %s", p.traits->noun, p.target, p.ns,
+                    plan_api_error(p.plan));
+    } else if (p.traits->has_revisions) {
         const char *latest = json_text(json_get(target, "status"), "latestCreatedRevisionName");
 
         if (*latest == '\0' && deviates(p.o, REVISION_FIRST)) {
@@ -193,9 +186,8 @@ bool workload_runs_same_images(const struct workload_request *q)
     bool same = true;
 
     workload_open(&p, q, &unused);
-    if ((p.kind == TARGET_DEPLOYMENT || p.kind == TARGET_DAEMONSET) &&
-        plan_get(p.plan, pods_resource(&p), p.target, &target) == 0 &&
-        plan_get(p.plan, pods_resource(&p), p.primary, &primary) == 0)
+    if (p.traits->has_template && plan_get(p.plan, p.traits->resource, p.target, &target) == 0 &&
+        plan_get(p.plan, p.traits->resource, p.primary, &primary) == 0)
         same = same_images(target, primary, "containers") &&
                same_images(target, primary, "initContainers");
     json_free(target);
@@ -215,10 +207,10 @@ int workload_configs(const struct workload_request *q, cJSON **ret_configs,
 
     *ret_configs = NULL;
     workload_open(&p, q, &result);
-    if ((p.kind == TARGET_DEPLOYMENT || p.kind == TARGET_DAEMONSET) && !p.o->no_config_tracking) {
-        code = plan_get(p.plan, pods_resource(&p), p.target, &target);
+    if (p.traits->has_template && !p.o->no_config_tracking) {
+        code = plan_get(p.plan, p.traits->resource, p.target, &target);
         if (code != 0)
-            plan_fail(p.plan, code, "%s %s.%s get query error: %s", pods_word(&p), p.target, p.ns,
+            plan_fail(p.plan, code, "%s %s.%s get query error: %s", p.traits->noun, p.target, p.ns,
                       plan_api_error(p.plan));
         else
             code = configs_find(&p, json_at(target, "spec", "template", "spec", NULL), ret_configs);
@@ -249,7 +241,7 @@ static int knative_made_of(struct workload *p, char ret_hash[WORKLOAD_HASH_SIZE]
 static int pods_made_of(struct workload *p, char ret_hash[WORKLOAD_HASH_SIZE], cJSON **ret_configs)
 {
     cJSON *primary = NULL, *made_of;
-    int code = plan_get(p->plan, pods_resource(p), p->primary, &primary);
+    int code = plan_get(p->plan, p->traits->resource, p->primary, &primary);
     const char *text =
                    json_text(json_at(primary, "metadata", "annotations", NULL), MADE_OF_ANNOTATION),
                *revision;
@@ -278,9 +270,9 @@ int workload_made_of(const struct workload_request *q, char ret_hash[WORKLOAD_HA
 
     *ret_configs = NULL;
     workload_open(&p, q, &unused);
-    if (p.kind == TARGET_KNATIVE)
+    if (p.traits->has_revisions)
         code = knative_made_of(&p, ret_hash);
-    else if (p.kind != TARGET_SERVICE)
+    else if (p.traits->has_template)
         code = pods_made_of(&p, ret_hash, ret_configs);
     (void)workload_close(&p);
     plan_release(&unused);

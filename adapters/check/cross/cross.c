@@ -53,7 +53,7 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
         missing(p, cd, r, CM701, cd->target_kind, ".spec.targetRef.name");
         return;
     }
-    if (cd->target_kind != KIND_DEPLOYMENT && cd->target_kind != KIND_DAEMON_SET)
+    if (!check_has_template(cd->target_kind))
         return;
     if (!(o->flags & FLAG_LABELLED))
         check_find_at(

@@ -5,27 +5,11 @@
 #include "adapters/check/cross/cross.h"
 #include "adapters/manifest/place.h"
 
-static const char *const kind_words[KIND_COUNT] = {
-    [KIND_OTHER] = "object",
-    [KIND_CANARY] = "Canary",
-    [KIND_METRIC_TEMPLATE] = "MetricTemplate",
-    [KIND_ALERT_PROVIDER] = "AlertProvider",
-    [KIND_DEPLOYMENT] = "Deployment",
-    [KIND_DAEMON_SET] = "DaemonSet",
-    [KIND_SERVICE] = "Service",
-    [KIND_HPA] = "HorizontalPodAutoscaler",
-    [KIND_SCALED_OBJECT] = "ScaledObject",
-    [KIND_INGRESS] = "Ingress",
-    [KIND_SECRET] = "Secret",
-    [KIND_KNATIVE_SERVICE] = "Knative Service",
-    [KIND_BUDGET] = "PodDisruptionBudget",
-    [KIND_POLICY] = "NetworkPolicy",
-    [KIND_VOLUME_CLAIM] = "PersistentVolumeClaim",
-};
-
 const char *cross_kind_word(enum object_kind kind)
 {
-    return kind_words[kind];
+    if (kind == KIND_KNATIVE_SERVICE)
+        return "Knative Service";
+    return kind == KIND_OTHER ? "object" : known_kinds[kind].name;
 }
 
 const char *cross_full_name(struct pass *p, uint32_t ns, uint32_t name)
@@ -247,7 +231,7 @@ void cross_missing(struct pass *p, const struct wanted *w)
                   whole  ? NULL
                   : near ? check_text(p->c, "did you mean '%s'?", near)
                          : "give the file that defines it too, or correct the name",
-                  check_text(p->c, "%s %s is not %s", kind_words[w->kind],
+                  check_text(p->c, "%s %s is not %s", cross_kind_word(w->kind),
                              cross_full_name(p, w->ns, w->name),
                              whole ? "in the cluster" : "among the given files"));
 }

@@ -224,7 +224,7 @@ static void check_selectors(struct pass *p)
 
     for (size_t i = 0; list && i < count; i++) {
         const struct object *o =
-            all[i].target_kind == KIND_DEPLOYMENT || all[i].target_kind == KIND_DAEMON_SET
+            check_has_template(all[i].target_kind)
                 ? cross_nearest(p->x, &all[i].seat, all[i].target_kind, all[i].ns, all[i].target)
                 : NULL;
 

@@ -60,13 +60,6 @@ static const char *or_default(const char *s, const char *otherwise)
     return *s ? s : otherwise;
 }
 
-static const enum object_kind target_kinds[] = {
-    [TARGET_DEPLOYMENT] = KIND_DEPLOYMENT,
-    [TARGET_DAEMONSET] = KIND_DAEMON_SET,
-    [TARGET_SERVICE] = KIND_SERVICE,
-    [TARGET_KNATIVE] = KIND_KNATIVE_SERVICE,
-};
-
 /* Where the current document belongs. */
 static struct seat seat_of(struct cross *x, struct check *c)
 {
@@ -97,7 +90,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     cd.apex = cross_name(x, v->apex);
     cd.line = name->line + line_base;
     cd.col = column(name);
-    cd.target_kind = (uint8_t)target_kinds[v->workload];
+    cd.target_kind = (uint8_t)check_kind_of_target(v->workload);
     if (port && port->kind == NODE_STRING && *port->text) {
         cd.port = cross_name(x, port->text);
         cd.port_line = port->line + line_base;
@@ -408,7 +401,7 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
 
         o.a = cross_name(x, or_default(check_str(node_get(ref, "kind")), "Deployment"));
         o.b = cross_name(x, check_str(node_get(ref, "name")));
-    } else if (kind == KIND_DEPLOYMENT || kind == KIND_DAEMON_SET) {
+    } else if (check_has_template(kind)) {
         o.flags = read_selector(x, root, &o.words);
         o.a = (uint32_t)probe_seconds(root);
         o.b = port_names(x, root);

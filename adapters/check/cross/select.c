@@ -362,7 +362,7 @@ void cross_check_fit(struct pass *p)
 
         if (all[i].flags & CANARY_ROUTED)
             check_attachments(p, &all[i]);
-        if (kind == KIND_DEPLOYMENT || kind == KIND_DAEMON_SET)
+        if (check_has_template(kind))
             m.target = cross_nearest(p->x, &all[i].seat, kind, all[i].ns, all[i].target);
         if (m.target == NULL)
             continue;

@@ -325,7 +325,7 @@ static void other_service(struct check *c, const struct canary_view *v, const st
     const char *at = check_str(text);
     struct host h;
 
-    if (*v->apex == 0 || is_service(v->workload))
+    if (*v->apex == 0 || target_traits(v->workload)->is_service)
         return;
     while ((at = next_host(at, &h)) != NULL) {
         const char *suffix = ends_with(h.name, h.name_len, "-canary")    ? "-canary"

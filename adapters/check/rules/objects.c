@@ -187,7 +187,7 @@ void rules_objects(struct check *c, const struct canary_view *v)
     if (v->features == NULL || *v->target_name == 0)
         return;
     if (v->service == NULL) {
-        if (!is_service(v->workload))
+        if (!target_traits(v->workload)->is_service)
             no_port(c, v);
         return;
     }

@@ -9,28 +9,6 @@
 
 enum { LIST_DEPTH_MAX = 4 };
 
-static const struct {
-    const char *name;
-    const char *group; /* before the slash of apiVersion; "" = core */
-    bool checked;
-} kind_table[KIND_COUNT] = {
-    [KIND_OTHER] = {"", "", false},
-    [KIND_CANARY] = {"Canary", "flagger.app", true},
-    [KIND_METRIC_TEMPLATE] = {"MetricTemplate", "flagger.app", true},
-    [KIND_ALERT_PROVIDER] = {"AlertProvider", "flagger.app", true},
-    [KIND_DEPLOYMENT] = {"Deployment", "apps", false},
-    [KIND_DAEMON_SET] = {"DaemonSet", "apps", false},
-    [KIND_SERVICE] = {"Service", "", false},
-    [KIND_HPA] = {"HorizontalPodAutoscaler", "autoscaling", false},
-    [KIND_SCALED_OBJECT] = {"ScaledObject", "keda.sh", false},
-    [KIND_INGRESS] = {"Ingress", "networking.k8s.io", false},
-    [KIND_SECRET] = {"Secret", "", false},
-    [KIND_KNATIVE_SERVICE] = {"Service", "serving.knative.dev", false},
-    [KIND_BUDGET] = {"PodDisruptionBudget", "policy", false},
-    [KIND_POLICY] = {"NetworkPolicy", "networking.k8s.io", false},
-    [KIND_VOLUME_CLAIM] = {"PersistentVolumeClaim", "", false},
-};
-
 static bool name_character(char ch)
 {
     return (ch >= 'a' && ch <= 'z') || (ch >= '0' && ch <= '9') || ch == '-' || ch == '.';
@@ -69,7 +47,7 @@ static void check_name(struct check *c, const struct node *root)
 static enum object_kind kind_of(const char *api, const char *kind)
 {
     for (size_t i = 1; i < KIND_COUNT; i++)
-        if (strcmp(kind, kind_table[i].name) == 0 && resource_in_group(api, kind_table[i].group))
+        if (strcmp(kind, known_kinds[i].name) == 0 && resource_in_group(api, known_kinds[i].group))
             return (enum object_kind)i;
     return KIND_OTHER;
 }
@@ -446,7 +424,7 @@ void check_object(struct check *c, struct node *root, unsigned depth)
         return;
     }
     c->kind_counts[k]++;
-    if (kind_table[k].checked)
+    if (known_kinds[k].checked)
         check_ours(c, root, k);
     if (k == KIND_CANARY)
         return;
@@ -490,7 +468,7 @@ void check_list_kinds(struct check *c)
 {
     for (size_t i = 1; i < KIND_COUNT; i++)
         if (c->kind_counts[i])
-            list_kind(c, kind_table[i].name, c->kind_counts[i], kind_table[i].checked);
+            list_kind(c, known_kinds[i].name, c->kind_counts[i], known_kinds[i].checked);
     if (c->scenarios)
         list_kind(c, "scenario", c->scenarios, true);
     for (size_t i = 0; i < c->other_count && i < 64; i++)

@@ -30,7 +30,7 @@ bool wakes_primary(struct tick *t, struct answer *answer)
     struct workload_readiness primary;
     struct requests r;
 
-    if (*pods == 0 || t->spec->target_kind != TARGET_DEPLOYMENT ||
+    if (*pods == 0 || !target_traits(t->spec->target_kind)->has_replicas ||
         t->decoded->objects.scaler_kind == SCALER_KEDA || !deviates(t->spec, SAFE_ROLLBACK))
         return false;
     requests_init(t, &r);

@@ -34,7 +34,7 @@ static bool target_is_analysed(struct tick *t, const struct workload_request *q,
     bool same;
 
     if (!deviates(&t->op->o, PROMOTE_CHECKED) || !workload_revision_is_ours(applied) ||
-        (t->spec->target_kind != TARGET_DEPLOYMENT && t->spec->target_kind != TARGET_DAEMONSET))
+        !target_traits(t->spec->target_kind)->has_template)
         return true;
     t->reads.past_caches++;
     same = workload_revision(q, hash, reterr) == 0 && strcmp(hash, applied) == 0;

@@ -96,9 +96,8 @@ static void answer_readiness(struct tick *t, bool canary, struct answer *answer)
 /* An abort needs one pod of the primary that serves. It does not wait for all of them. */
 static void answer_for_abort(struct tick *t, struct answer *answer)
 {
-    const struct resource *r = t->spec->target_kind == TARGET_DEPLOYMENT  ? &RESOURCE_DEPLOYMENT
-                               : t->spec->target_kind == TARGET_DAEMONSET ? &RESOURCE_DAEMONSET
-                                                                          : NULL;
+    const struct target_traits *kind = target_traits(t->spec->target_kind);
+    const struct resource *r = kind->has_template ? kind->resource : NULL;
     char *name = arena_printf(t->arena, "%s-primary", t->spec->target_name);
     struct strbuf unused = STRBUF_INIT;
     cJSON *primary = NULL;

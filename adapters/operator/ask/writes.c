@@ -115,12 +115,12 @@ static int send(struct feed *f, const struct object_write *w, cJSON **ret_object
  * object differently. */
 static void note_scaled(struct tick *t, const struct object_write *w, const cJSON *answer)
 {
+    const struct target_traits *kind = target_traits(t->spec->target_kind);
     struct workload_request q = {
         .canary = t->decoded, .object = newest(t), .options = &t->op->workload};
 
-    if (w->verb != WRITE_PATCH || answer == NULL || t->op->o.dry_run ||
-        (w->resource != &RESOURCE_DEPLOYMENT && w->resource != &RESOURCE_DAEMONSET) ||
-        strcmp(w->name, t->spec->target_name) != 0)
+    if (w->verb != WRITE_PATCH || answer == NULL || t->op->o.dry_run || !kind->has_template ||
+        w->resource != kind->resource || strcmp(w->name, t->spec->target_name) != 0)
         return;
     q.seen = &t->job->keep->seen;
     workload_scaled(&q, answer);

@@ -42,14 +42,11 @@ bool job_is_settled(const struct job *j)
 
 void cluster_foresee(struct tick *t)
 {
-    static const struct resource *const targets[] = {[TARGET_DEPLOYMENT] = &RESOURCE_DEPLOYMENT,
-                                                     [TARGET_DAEMONSET] = &RESOURCE_DAEMONSET,
-                                                     [TARGET_SERVICE] = &RESOURCE_SERVICE};
-    unsigned kind = t->spec->target_kind;
+    const struct target_traits *kind = target_traits(t->spec->target_kind);
 
-    if (kind >= sizeof(targets) / sizeof(targets[0]) || targets[kind] == NULL)
+    if (kind->has_revisions)
         return;
-    (void)feed_find(t->op, targets[kind], false, NULL);
+    (void)feed_find(t->op, kind->resource, false, NULL);
     (void)feed_find(t->op, &RESOURCE_SERVICE, false, NULL);
 }
 

@@ -79,7 +79,8 @@ int status_adopt(struct tick *t)
     int code;
 
     if (*applied == '\0' || workload_revision_is_ours(applied) ||
-        t->spec->target_kind == TARGET_KNATIVE || (!promoted && strcmp(phase, "Failed") != 0))
+        target_traits(t->spec->target_kind)->has_revisions ||
+        (!promoted && strcmp(phase, "Failed") != 0))
         return 0;
     /* If a new release came while no operator was running, leave it for a rollout. After a rollback
      * the images differ anyway. */

@@ -117,11 +117,10 @@ static int follow_target(struct tick *t)
 
 int status_follow_edits(struct tick *t)
 {
-    enum target_kind kind = t->spec->target_kind;
     int code;
 
     if (!deviates(&t->op->o, EDITS_RELEASE_NOTHING) || !canary_is_installed(t->canary) ||
-        (kind != TARGET_DEPLOYMENT && kind != TARGET_DAEMONSET) || t->spec->suspend ||
+        !target_traits(t->spec->target_kind)->has_template || t->spec->suspend ||
         canary_is_deleted(t->canary) || t->job->keep->end != END_NONE)
         return 0;
     code = follow_tracking(t);

@@ -45,13 +45,15 @@ static bool note_served(struct job *j, const cJSON *canary)
 {
     struct canary_glance seen = canary_glance(canary);
     const char *phase = json_text(json_get(canary, "status"), "phase");
-    const struct feed *f = feed_find(j->op, &RESOURCE_DEPLOYMENT, false, NULL);
+    const struct target_traits *kind = target_traits(canary_target_kind(seen.target_kind, ""));
+    bool counts = kind->has_replicas && strcmp(seen.target_kind, kind->resource->kind) == 0;
+    const struct feed *f = counts ? feed_find(j->op, kind->resource, false, NULL) : NULL;
     bool sees = f && kube_cache_has_synced(f->cache);
     char *name = build_join(seen.target_name, "-primary");
     cJSON *primary;
     bool had_primary;
 
-    if (strcmp(seen.target_kind, "Deployment") != 0) {
+    if (!counts) {
         free(name);
         return *phase != '\0';
     }
@@ -135,12 +137,6 @@ static bool is_done(const struct job *j, const cJSON *target)
 /* Does the target still have to be restored? 1, 0, or negative with t->text. */
 static int is_wanted(struct tick *t)
 {
-    static const struct resource *const targets[] = {
-        [TARGET_DEPLOYMENT] = &RESOURCE_DEPLOYMENT,
-        [TARGET_DAEMONSET] = &RESOURCE_DAEMONSET,
-        [TARGET_SERVICE] = &RESOURCE_SERVICE,
-        [TARGET_KNATIVE] = &RESOURCE_KNATIVE_SERVICE,
-    };
     cJSON *object = NULL;
     int code;
 
@@ -148,7 +144,8 @@ static int is_wanted(struct tick *t)
         return 0;
     code = look(t, &RESOURCE_CANARY, t->job->name, &object);
     if (code == 0) {
-        code = look(t, targets[t->spec->target_kind], t->spec->target_name, &object);
+        code =
+            look(t, target_traits(t->spec->target_kind)->resource, t->spec->target_name, &object);
         if (code > 0 && (canary_is_deleted(object) || is_done(t->job, object)))
             code = 0;
     } else if (code > 0) {
