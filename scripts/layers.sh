@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Proves what the lower parts stand on, by what they include and by what their objects call:
 # sim/ on engine/ and a few functions of the C library, adapters/base on engine/ and none of our other parts. No folders below adapters/
-# include each other in a circle. Only the verbs that start the test bench include testbed/. The rooms of adapters/operator/ stand on
-# each other in one order.
+# include each other in a circle. Only the verbs that start the test bench include testbed/. The rooms of adapters/operator/ and of
+# adapters/check/ stand on each other in one order. adapters/cli holds verbs and their frame, and nobody else uses it. The simulator does
+# without the prover and the statistics of sweeps.
 #   scripts/layers.sh [TREE]     prints every breach, exit 1 when there is one; the libraries are in $BUILD
 set -u
 cd "${1:-.}" || exit 2
@@ -75,4 +76,17 @@ rooms() { # rooms FOLDER LOWEST...HIGHEST: each of its folders stands on those b
     [ -z "$strange" ] || { echo "$strange" | sed "s|\$|   is for $folder/ alone|"; failed=1; }
 }
 rooms adapters/operator base tell keep ask turn
+rooms adapters/check read findings rules cross run
+
+strange=$(grep -HnE '^#include "sim/(prove|models)/' sim/*.[ch])
+[ -z "$strange" ] || { echo "$strange" | sed 's|$|   stands on the simulator, and is no part of it|'; failed=1; }
+
+for source in adapters/cli/*.[ch]; do
+    case ${source##*/} in
+    verb_*.c | verbs.h | main.c | frame.h | find.c | complete*.[ch] | help*.[ch] | swarm_*) ;;
+    *) echo "$source is neither a verb nor their frame: a feature has a folder of its own"; failed=1 ;;
+    esac
+done
+strange=$(grep -rHnE --include='*.[ch]' '^#include "adapters/cli/' adapters testbed | grep -v '^adapters/cli/')
+[ -z "$strange" ] || { echo "$strange" | sed 's|$|   is for adapters/cli/ alone|'; failed=1; }
 exit $failed
