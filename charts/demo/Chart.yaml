@@ -5,5 +5,4 @@ type: application
 version: 0.4.1
 appVersion: 0.4.1
 kubeVersion: ">=1.26.0-0"
-home: https://github.com/coalmine-dev/coalmine
 keywords: [canary, tutorial, podinfo]
