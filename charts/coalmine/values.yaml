@@ -1,6 +1,7 @@
 # Every value of Flagger's chart is understood here, under its name: a values file written for Flagger can be given as it is.
 
 image:
+  # Not published yet: build the image and name your registry here (docs/operations/install.md).
   repository: ghcr.io/coalmine-dev/coalmine
   # Empty = the version that this chart is made for.
   tag: ""
@@ -41,6 +42,8 @@ configTracking:
 # Delete copies of Secrets and ConfigMaps that primaries have left behind, for which the operator may delete both kinds. false: they stay
 # until their Canary goes.
 dropCopies: true
+# Read pods, to see why a new version fails: a crash, too little memory, an image that cannot be pulled.
+readPods: true
 # Refuse references to metric templates, alert providers and upstreams of other namespaces.
 noCrossNamespaceRefs: false
 # The API server runs the admission plugin OwnerReferencesPermissionEnforcement (OpenShift does): the owner of a copied ConfigMap or

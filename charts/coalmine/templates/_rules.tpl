@@ -19,6 +19,11 @@
 - apiGroups: [""]
   resources: [services]
   verbs: [get, list, watch, create, update]
+{{- if .Values.readPods }}
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [get, list, watch]
+{{- end }}
 - apiGroups: [""]
   resources: [events]
   verbs: [create, patch{{ if .Values.ui.enabled }}, get, list, watch{{ end }}]

@@ -11,7 +11,10 @@ metadata:
   {{- end }}
 spec:
   replicas: {{ include "coalmine.replicas" . }}
-  {{- if not (include "coalmine.elects" .) }}
+  {{- if include "coalmine.elects" . }}
+  {{- /* Written out, because server-side apply never removes defaults, and with them the API server refuses Recreate. */}}
+  strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 25%, maxUnavailable: 25%}}
+  {{- else }}
   strategy: {type: Recreate}
   {{- end }}
   selector:
