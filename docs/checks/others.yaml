@@ -24,6 +24,7 @@ spec:
       containers:
         - name: app
           ports: [{name: http, containerPort: 9898}]
+          lifecycle: {preStop: {sleep: {seconds: 10}}}
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler

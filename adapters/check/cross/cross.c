@@ -71,6 +71,14 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                        "with -primary appended, the selector label of %s %s is longer than the 63 "
                        "characters a label may have",
                        cross_kind_word(o->kind), cross_text(p->x, r->name)));
+    if (o->flags & FLAG_NO_PRE_STOP)
+        check_find_at(p->c, check_rules[CM750].severity, CM750, cd->seat.file, r->line, r->col,
+                      ".spec.targetRef.name",
+                      "give its container lifecycle: {preStop: {sleep: {seconds: 10}}}",
+                      check_text(p->c,
+                                 "%s %s has no preStop hook: if it stops at once at SIGTERM, "
+                                 "each release loses requests",
+                                 cross_kind_word(o->kind), cross_text(p->x, r->name)));
     if (cd->deadline < o->a && cd->deadline > 0)
         check_find_at(
             p->c, check_rules[CM211].severity, CM211, cd->seat.file, r->line, r->col,

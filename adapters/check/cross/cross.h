@@ -35,7 +35,8 @@ struct object {
 enum {
     FLAG_APPLIED = 1, /* together with the others of its place, for certain */
     FLAG_LABELLED = 2,
-    FLAG_LONG_LABEL = 4, /* no room for -primary behind the value of the selector label */
+    FLAG_LONG_LABEL = 4,   /* no room for -primary behind the value of the selector label */
+    FLAG_NO_PRE_STOP = 64, /* Deployment, DaemonSet */
     FLAG_MIN_ONE = 8,
     FLAG_WIDE = 16,
     FLAG_DURATION = 32,

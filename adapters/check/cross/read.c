@@ -183,6 +183,26 @@ static int64_t probe_seconds(const struct node *root)
     return most < 0 || most > 1000000 ? 0 : most;
 }
 
+/* Some containers have ports, and none of those has a preStop hook. */
+static bool lacks_pre_stop(const struct node *root)
+{
+    const struct node *containers = node_at(root, "spec", "template", "spec", "containers", NULL);
+    bool serves = false;
+
+    for (size_t i = 0; containers && containers->kind == NODE_LIST && i < containers->u.list.count;
+         i++) {
+        const struct node *item = containers->u.list.items[i], *ports = node_get(item, "ports");
+        const struct node *hook = node_at(item, "lifecycle", "preStop", NULL);
+
+        if (!ports || ports->kind != NODE_LIST || ports->u.list.count == 0)
+            continue;
+        if (hook && hook->kind == NODE_MAP)
+            return false;
+        serves = true;
+    }
+    return serves;
+}
+
 /* The names of the target's ports, joined by spaces around each: " http grpc ". */
 static uint32_t port_names(struct cross *x, const struct node *root)
 {
@@ -403,6 +423,8 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
         o.b = cross_name(x, check_str(node_get(ref, "name")));
     } else if (check_has_template(kind)) {
         o.flags = read_selector(x, root, &o.words);
+        if (lacks_pre_stop(root))
+            o.flags |= FLAG_NO_PRE_STOP;
         o.a = (uint32_t)probe_seconds(root);
         o.b = port_names(x, root);
         o.labels = label_words(x, node_at(root, "spec", "template", "metadata", "labels", NULL));

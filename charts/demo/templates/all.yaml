@@ -51,6 +51,7 @@ spec:
         - {name: metrics, containerPort: 9797}
         livenessProbe: {httpGet: {path: /healthz, port: http}}
         readinessProbe: {httpGet: {path: /readyz, port: http}}
+        lifecycle: {preStop: {exec: {command: [sleep, "10"]}}}
         resources: {{- toYaml .Values.resources | nindent 10 }}
         securityContext:
           readOnlyRootFilesystem: true
