@@ -1,4 +1,5 @@
 /* coalmine operator: read Flagger's flags, connect to the cluster and run the loop. */
+#include <arpa/inet.h>
 #include <errno.h>
 #ifdef __GLIBC__
 #include <malloc.h>
@@ -44,6 +45,7 @@ struct process {
     struct kube_client *kube, *mesh_kube;
     struct controller *op;
     struct operator_options options;
+    struct server_options listen;
     struct server *server;
     struct flight *flight;
     struct operator_ui *ui; /* NULL: nobody wants a page */
@@ -450,23 +452,40 @@ static void on_call(void *ctx, struct server_call *call)
     }
 }
 
-static bool start_server(struct process *p)
+static bool read_listen(struct process *p)
 {
-    struct server_options o = {.handler = on_call, .ctx = p, .idle_s = 15, .request_s = 15};
+    const char *address = args_get(p->args, "address", NULL);
+    struct in6_addr parsed;
     int64_t port;
-    int rc;
 
     if (!args_int(p->args, "port", 0, 65535, 8080, &port))
         return false;
-    o.port = (uint16_t)port;
-    rc = server_start_on_loop(p->loop, &o, &p->server);
+    if (address && inet_pton(AF_INET, address, &parsed) != 1 &&
+        inet_pton(AF_INET6, address, &parsed) != 1) {
+        usage_error(p->args, "--address=%s: not an IP address such as 127.0.0.1 or ::1", address);
+        return false;
+    }
+    p->listen = (struct server_options){.address = address,
+                                        .port = (uint16_t)port,
+                                        .handler = on_call,
+                                        .ctx = p,
+                                        .idle_s = 15,
+                                        .request_s = 15};
+    return true;
+}
+
+static bool start_server(struct process *p)
+{
+    const struct server_options *o = &p->listen;
+    int rc = server_start_on_loop(p->loop, o, &p->server);
+
     if (rc != 0) {
-        fprintf(stderr, "coalmine operator: cannot listen on port %lld: %s\n", (long long)port,
-                strerror(-rc));
+        fprintf(stderr, "coalmine operator: cannot listen on port %u%s%s: %s\n", (unsigned)o->port,
+                o->address ? " of " : "", o->address ? o->address : "", strerror(-rc));
         p->exit_code = EXIT_WORLD;
         return false;
     }
-    if (port == 0)
+    if (o->port == 0)
         fprintf(stderr, "listening on port %u\n", server_port(p->server));
     return true;
 }
@@ -616,7 +635,8 @@ static int run(const struct args *args)
     raise_descriptors();
     keep_large_apart();
     p.loop = loop_new(&lo);
-    if (p.arena && p.loop && operator_options_read(&p) && operator_ui_read(args, &p.ui)) {
+    if (p.arena && p.loop && operator_options_read(&p) && read_listen(&p) &&
+        operator_ui_read(args, &p.ui)) {
         rc = EXIT_WORLD;
         if (make_clients(&p))
             rc = serve(&p);
@@ -668,6 +688,7 @@ const struct verb verb_operator = {
             {.name = "metrics-server", .value = "URL", .fallback = "http://prometheus:9090"},
             {.name = "control-loop-interval", .value = "DURATION", .fallback = "10s"},
             {.name = "port", .value = "N", .fallback = "8080"},
+            {.name = "address", .value = "IP", .fallback = "all"},
             {.name = "ticks", .value = "N", .fallback = "64"},
             {.name = "max-rollouts", .value = "N", .fallback = "no limit"},
             {.name = "max-rollouts-per-namespace", .value = "LIST", .fallback = "no limit"},

@@ -76,6 +76,7 @@ expect 2 "coalmine operator: --enable-config-tracking=maybe: must be one of true
 # what is wrong on the command line is wrong usage, whatever it is about
 demo=tests/golden/render/kubernetes.yaml
 expect 2 "coalmine operator: --kubeconfig-qps=fast: not a whole number" operator --kubeconfig-qps fast
+expect 2 "coalmine operator: --address=localhost: not an IP address such as 127.0.0.1 or ::1" operator --address localhost
 for verb in explain sweep tune mutate ui; do
     expect 2 "coalmine $verb: --mesh-provider: there is no provider 'ngnix'; did you mean nginx?" "$verb" $demo --mesh-provider ngnix
 done

@@ -33,6 +33,11 @@ says 'AlertProvider CRD is not registered'
 says 'Metrics server .* unreachable'
 omits s3cr3t
 
+# The cluster has this port on 127.0.0.1, so the operator gets it only on another address.
+once 0 --port "${api##*:}" --address 127.0.0.2
+once 4 --port "${api##*:}" --address 127.0.0.1
+says "cannot listen on port ${api##*:} of 127.0.0.1"
+
 cluster --apply crds --apply docs/tutorial/playground.yaml
 while read -r phase hash code; do
     curl -sf -X PATCH -H 'Content-Type: application/merge-patch+json' -d "{\"status\": {\"phase\": \"$phase\", \"lastAppliedSpec\": \"$hash\"}}" \
