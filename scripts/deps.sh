@@ -45,6 +45,7 @@ fresh    debootstrap           debootstrap
 package  binutils              readelf
 package  dpkg-dev              dpkg-shlibdeps
 package  jq                    jq
+package  unzip                 unzip
 package  xz-utils              xz
 cross-amd64 gcc-x86-64-linux-gnu  x86_64-linux-gnu-gcc
 cross-arm64 gcc-aarch64-linux-gnu aarch64-linux-gnu-gcc
@@ -60,6 +61,11 @@ cluster  prometheus            prometheus
 cluster  unzip                 unzip
 cluster  util-linux            flock
 cluster  wrk                   wrk
+node     curl                  curl
+node     iproute2              ip
+node     nftables              nft
+node     openssl               openssl
+node     procps                pgrep
 '
 compiler=${CC:-cc}
 work=$(mktemp -d)

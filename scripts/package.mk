@@ -39,41 +39,43 @@ $(PACK)/%/coalmine: FORCE $(if $(page_needed),$(PAGE)) | $(BUILD)/.deps-package
 
 deb: $(PACK)/$(ARCH)/coalmine $(BUILD)/coalmine
 	@STRIP=$(triplet_$(ARCH))-strip scripts/package/deb $(ARCH) $(VERSION) $< $(BUILD)/coalmine $(RELEASE)
-dist:
+dist: | $(BUILD)/.deps-package
 	@scripts/package/dist $(VERSION) $(RELEASE)
 
 # ---- images: make image, make image-loadtester -------------------------------------------------------------------
 # One file for all of ARCHES, written without a container engine.
+# Where images and charts go. The images are named after it, and the packed charts name the images there.
+REGISTRY ?= ghcr.io/coalmine-dev
 .PHONY: image packages
 packages:
 	+@for arch in $(ARCHES); do $(MAKE) --no-print-directory deb ARCH=$$arch || exit 1; done
 image: packages
 	@for arch in $(ARCHES); do scripts/package/root $$arch $(PACK)/root-$$arch $(LIBRARIES) && \
 	    scripts/package/rootfs $$arch $(PACK)/root-$$arch $(RELEASE)/coalmine_$(VERSION)_$$arch.deb $(PACK)/image-$$arch || exit 1; done
-	@scripts/package/oci $(RELEASE)/coalmine-image-$(VERSION).tar coalmine $(VERSION) '["/usr/bin/coalmine"]' \
+	@scripts/package/oci $(RELEASE)/coalmine-image-$(VERSION).tar $(REGISTRY)/coalmine $(VERSION) '["/usr/bin/coalmine"]' \
 	    $(foreach arch,$(ARCHES),$(arch)=$(PACK)/image-$(arch))
 
 # The load tester's image has what hooks call besides: Go builds some of it
-HOOK_PACKAGES := bash bats ca-certificates coreutils curl dash findutils grep jq mawk sed tzdata wrk \
+HOOK_PACKAGES := bash bats ca-certificates coreutils curl dash findutils grep jq mawk netbase sed tzdata wrk \
     libcjson1 libcurl4 libmicrohttpd12 libsqlite3-0 libssl3 libyaml-0-2 libzstd1
+# Most of the time goes into these; name fewer for a smaller image.
+HOOK_TOOLS ?= ghz grpc_health_probe helm hey kubectl
 .PHONY: image-loadtester
 image-loadtester: packages
-	@for arch in $(ARCHES); do scripts/package/tools $$arch $(PACK)/tools-$$arch && \
+	@for arch in $(ARCHES); do scripts/package/tools $$arch $(PACK)/tools-$$arch $(HOOK_TOOLS) && \
 	    scripts/package/root $$arch $(PACK)/root-hooks-$$arch $(HOOK_PACKAGES) && \
 	    scripts/package/rootfs $$arch $(PACK)/root-hooks-$$arch $(RELEASE)/coalmine_$(VERSION)_$$arch.deb $(PACK)/image-loadtester-$$arch && \
-	    scripts/package/rootfs-tools $(PACK)/root-hooks-$$arch $(PACK)/tools-$$arch $(PACK)/image-loadtester-$$arch || exit 1; done
-	@scripts/package/oci $(RELEASE)/coalmine-loadtester-image-$(VERSION).tar coalmine-loadtester $(VERSION) '["/usr/bin/coalmine", "loadtester"]' \
+	    scripts/package/rootfs-tools $(PACK)/root-hooks-$$arch $(PACK)/tools-$$arch $(PACK)/image-loadtester-$$arch $(HOOK_TOOLS) || exit 1; done
+	@scripts/package/oci $(RELEASE)/coalmine-loadtester-image-$(VERSION).tar $(REGISTRY)/coalmine-loadtester $(VERSION) '["/usr/bin/coalmine", "loadtester"]' \
 	    $(foreach arch,$(ARCHES),$(arch)=$(PACK)/image-loadtester-$(arch))
 
 # ---- a release: make release builds its files, make push and make publish bring them to people -----------------------
-# Where images and charts go; the packed charts name the images there.
-REGISTRY ?= ghcr.io/coalmine-dev
 # ONLY=images: push and sign nothing else
 ONLY     ?=
 .PHONY: charts manifests sbom checksums release push sign publish
-charts:
+charts: | $(BUILD)/.deps-package
 	@scripts/package/charts $(VERSION) $(REGISTRY) $(RELEASE)
-manifests:
+manifests: | $(BUILD)/.deps-package
 	@scripts/package/manifests $(VERSION) $(REGISTRY) $(RELEASE)
 sbom: image image-loadtester
 	@scripts/package/sbom coalmine $(VERSION) $(ARCHES:%=$(PACK)/image-%) >$(RELEASE)/coalmine-image-$(VERSION).spdx.json
@@ -93,10 +95,10 @@ publish:
 	scripts/package/notes $(VERSION) >$(BUILD)/notes.md
 	gh release create v$(VERSION) --title 'Coalmine $(VERSION)' --notes-file $(BUILD)/notes.md $(RELEASE)/*
 
-# Packages, archive and image do their job where nothing else of Coalmine is: some minutes, and root for the roots
+# Packages, archive and image do their job where nothing else of Coalmine is: an hour, and root for the roots
 .PHONY: package-check
 package-check: all | $(BUILD)/.deps-package
-	@BUILD=$(BUILD) JOBS=1 tests/run tests/package/source.sh tests/package/image.sh tests/package/loadtester.sh tests/package/fresh.sh
+	@BUILD=$(BUILD) JOBS=1 tests/run tests/package/source.sh tests/package/image.sh tests/package/loadtester.sh tests/package/fresh.sh tests/package/workflow.sh
 
 # The program compiles and links for macOS. Another system: PORTABLE=x86_64-linux-musl
 PORTABLE ?= aarch64-macos

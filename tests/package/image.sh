@@ -15,7 +15,7 @@ finish() {
     rm -rf "$work"
 }
 trap finish EXIT
-unset MAKEFLAGS MAKELEVEL MFLAGS
+unset MAKEFLAGS MAKELEVEL MFLAGS REGISTRY
 [ "$(id -u)" -eq 0 ] || { echo "a root of its own can be entered by root only"; exit 77; }
 
 for folder in one two; do
@@ -25,6 +25,10 @@ diff -r "$work/one" "$work/two" || fail "two images of one source differ"
 image=$(echo "$work"/one/coalmine-image-*.tar)
 size=$(stat -c %s "$image")
 [ "$size" -lt 60000000 ] || fail "the image has $size bytes, over 20 MB for each architecture"
+
+named=$(tar -xOf "$image" --wildcards '*index.json' | jq -r '.manifests[0].annotations["io.containerd.image.name"]')
+wanted=$(sed -n 's/^  repository: //p' charts/coalmine/values.yaml):$(sed -n 's/^appVersion: //p' charts/coalmine/Chart.yaml)
+[ "$named" = "$wanted" ] || fail "containerd imports it as $named, and the chart asks for $wanted"
 
 arch=$(dpkg --print-architecture)
 tests/package/unpack "$image" "$arch" "$work/root" >"$work/config" || fail "the image cannot be unpacked"

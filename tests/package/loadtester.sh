@@ -51,5 +51,8 @@ for command in 'sh -c true' 'curl --version' 'jq -n 1' 'wrk -v | grep wrk' 'hey 
     status=$(hook "$command")
     [ "$status" = 200 ] || fail "hook '$command': $status $(cat "$work/answer")"
 done
+# For a URL without a port, wrk looks `http` up in /etc/services. This network has only loopback, and nothing listens there.
+unshare --net chroot --userspec=65534:65534 "$work/root" wrk -d1s -c1 -t1 http://127.0.0.1/ >"$work/answer" 2>&1
+grep -q 'unable to connect to 127.0.0.1:http' "$work/answer" || fail "wrk with a URL without a port: $(cat "$work/answer")"
 [ "$(hook 'false')" = 200 ] && fail "a hook that fails is answered with 200"
 exit "$failed"
