@@ -7,6 +7,7 @@
 #include "adapters/base/url.h"
 #include "adapters/notify/cards.h"
 #include "adapters/notify/fit.h"
+#include "adapters/notify/markdown.h"
 
 #define TIMEOUT_MS 5000
 #define BODY_MAX 4096
@@ -17,13 +18,14 @@ static const struct service {
     const char *type, *title; /* as error texts name it */
     bool wants_names;         /* user name and channel must be given */
     bool takes_token;
+    bool reads_markdown;
     card_writer *body;
 } services[] = {
-    {"slack", "Slack hook", true, true, card_slack},
-    {"msteams", "MS Teams webhook", false, false, card_msteams},
-    {"discord", "Discord hook", true, false, card_discord},
-    {"rocket", "Rocket hook", true, false, card_rocket},
-    {"gchat", "Google Chat webhook", false, false, card_gchat},
+    {"slack", "Slack hook", true, true, false, card_slack},
+    {"msteams", "MS Teams webhook", false, false, true, card_msteams},
+    {"discord", "Discord hook", true, false, true, card_discord},
+    {"rocket", "Rocket hook", true, false, true, card_rocket},
+    {"gchat", "Google Chat webhook", false, false, false, card_gchat},
 };
 #define SERVICE_COUNT (sizeof services / sizeof *services)
 
@@ -128,7 +130,7 @@ int notify_request(const struct notify_target *t, const struct notify_message *m
     const struct service *s = find(t->type);
     struct http_header *headers = arena_alloc(arena, 2 * sizeof *headers);
     struct strbuf b = STRBUF_INIT;
-    struct notify_message fit;
+    struct notify_message plain, fit;
 
     if (is_empty(t->address))
         return -ENOENT;
@@ -139,6 +141,11 @@ int notify_request(const struct notify_target *t, const struct notify_message *m
         return -EINVAL;
     if (!headers)
         return -ENOMEM;
+    if (!t->as_it_is && s->reads_markdown) {
+        if (notify_without_markdown(m, arena, &plain) != 0)
+            return -ENOMEM;
+        m = &plain;
+    }
     if (!t->as_it_is) {
         if (notify_fit(m, arena, &fit) != 0)
             return -ENOMEM;

@@ -103,6 +103,44 @@ START_TEST(each_chat_gets_its_own_card)
 }
 END_TEST
 
+static const char *const markup[][2] = {
+    {"[sign in](https://x.test)", "[sign in] (https://x.test)"},
+    {"![a][1]\n\n[1]: https://x.test", "![a] [1]\n\n[1] : https://x.test"},
+    {"<https://x.test|sign in> <a href=x>", "< https://x.test|sign in> < a href=x>"},
+    {"@everyone ops@x.test", "@ everyone ops@x.test"},
+    {"http_errors{code=~\"5.*\"} _a_ `b`", "http_errors{code=\\~\"5.\\*\"} \\_a\\_ \\`b\\`"},
+    {"rate 96.50% < 99% (min)", "rate 96.50% < 99% (min)"},
+};
+
+START_TEST(a_servers_words_make_no_link_mention_or_emphasis)
+{
+    static const char *const places[][3] = {
+        {"discord", "attachments.0.text", "attachments.0.fields.0.value"},
+        {"rocket", "attachments.0.text", "attachments.0.fields.0.value"},
+        {"msteams", "sections.0.activityTitle", "sections.0.facts.0.value"}};
+    const struct notify_field why = {"Why", markup[_i][0]};
+    const struct notify_message m = {.workload = "shop",
+                                     .name_space = "prod",
+                                     .text = why.value,
+                                     .fields = &why,
+                                     .field_count = 1};
+
+    for (int i = 0; i < COUNT(places); i++) {
+        const struct notify_target t = {
+            .type = places[i][0], .address = "http://chat/", .username = "u", .channel = "c"};
+        struct http_request req;
+        const char *error = NULL;
+        cJSON *body;
+
+        ck_assert_int_eq(notify_request(&t, &m, arena, &req, &error), 0);
+        body = json_parse(req.body, req.body_len, NULL);
+        ck_assert_str_eq(at(body, places[i][1]), markup[_i][1]);
+        ck_assert_str_eq(at(body, places[i][2]), markup[_i][1]);
+        json_free(body);
+    }
+}
+END_TEST
+
 /* A proxy's error page, as it comes in the text and the fields of an alert. */
 START_TEST(a_long_text_is_cut_to_what_each_chat_takes)
 {
@@ -389,6 +427,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("messages", .setup = stand_in_setup, .teardown = stand_in_teardown),
     TEST_EACH(each_chat_gets_its_own_card, parts),
+    TEST_EACH(a_servers_words_make_no_link_mention_or_emphasis, markup),
     TEST_TIMES(a_long_text_is_cut_to_what_each_chat_takes, 5),
     TEST_EACH(a_no_in_an_answer_of_200_is_a_no, answers),
     GROUP("operator", .setup = world_setup, .teardown = world_teardown),
