@@ -8,6 +8,7 @@
 #include "adapters/args/profile.h"
 #include "adapters/args/prove_args.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/http/key_pair.h"
 #include "adapters/files/inputs.h"
 #include "adapters/files/manifests.h"
 
@@ -36,6 +37,11 @@ static bool is_renewed(const struct args *args, const struct server_options *lis
     struct server_options now = *listen;
     bool renewed = listen->cert_pem && read_certificate(args, arena, &now) &&
                    strcmp(now.cert_pem, listen->cert_pem) != 0;
+
+    if (renewed && !key_pair_fits(now.cert_pem, now.key_pem)) {
+        log_line("the new certificate does not fit the key; the old pair stays in use");
+        renewed = false;
+    }
 
     arena_free(arena);
     return renewed;

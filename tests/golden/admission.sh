@@ -30,7 +30,15 @@ grep -q '^prod/shop refused: .*max-weight' "$dir/log" || fail "the log: $(cat "$
 [ "$(ask /validate -d '{"request":' -o /dev/null -w '%{http_code}')" = 400 ] || fail "half a review"
 [ "$(ask /validate -o /dev/null -w '%{http_code}')" = 404 ] || fail "GET /validate"
 
+cp "$dir/cert" "$dir/old-cert"
+cp "$dir/key" "$dir/old-key"
 certificate
+mv "$dir/key" "$dir/new-key"
+cp "$dir/old-key" "$dir/key"
+kill -HUP $pid
+until_true grep -q 'old pair stays' "$dir/log" || fail "a new certificate beside the old key"
+ask /healthz --fail --cacert "$dir/old-cert" >/dev/null || fail "the old pair is gone"
+mv "$dir/new-key" "$dir/key"
 kill -HUP $pid
 until_true ask /healthz --fail || fail "the renewed certificate"
 exits 4 --port "$port"
