@@ -283,7 +283,7 @@ static void print_window(const struct asked *q)
     if (q->points == 1)
         printf("points   1\n");
     else
-        printf("points   %u, and the one in that window counts\n", q->points);
+        printf("points   %u, and those in that window count\n", q->points);
 }
 
 static void print_text(const struct metric_job *j, struct arena *arena, const struct asked *q)

@@ -1,5 +1,6 @@
 #include "adapters/metrics/evidence.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "adapters/base/time.h"
@@ -7,6 +8,7 @@
 #include "engine/num.h"
 
 #define CLOCKS_DIFFER_MS 1000
+#define JITTER_MS 500     /* samples that are an interval apart may be this much closer */
 #define SETTLED_MS 120000 /* a window that is still empty so long after its end stays empty */
 #define NAME_MAX_LENGTH 60
 
@@ -148,6 +150,20 @@ struct found {
     int64_t silent_until_ms;             /* the end of the newest window that stays empty */
 };
 
+/*
+ * Has a whole interval without traffic followed this value, so that the source is not just late?
+ * Some sources show empty windows, and others leave them out.
+ */
+static bool is_followed_by_silence(const struct evidence *e, const struct evidence_point *p,
+                                   int64_t silent_until_ms)
+{
+    int64_t settled_ms = e->now_ms - SETTLED_MS;
+
+    if (!e->has_last_only && settled_ms - p->to_ms >= p->to_ms - p->from_ms)
+        silent_until_ms = settled_ms;
+    return silent_until_ms > p->to_ms && silent_until_ms - p->to_ms >= e->interval_ms;
+}
+
 static void look(const struct evidence *e, const struct evidence_rule *rule, struct found *f)
 {
     for (uint32_t i = 0; i < e->point_count; i++) {
@@ -167,10 +183,70 @@ static void look(const struct evidence *e, const struct evidence_rule *rule, str
                 *place = p;
         }
     }
-    /* A whole interval without traffic has followed the value: the source is not just late. */
-    if (f->newest && f->silent_until_ms > f->newest->to_ms &&
-        f->silent_until_ms - f->newest->to_ms >= e->interval_ms)
+    if (f->newest && is_followed_by_silence(e, f->newest, f->silent_until_ms)) {
         f->newest = NULL;
+        f->empty = true;
+    }
+}
+
+static bool is_before_traffic(const struct evidence_point *p, const struct evidence_rule *rule)
+{
+    return rule->since_ms > 0 && p->to_ms < rule->since_ms - CLOCKS_DIFFER_MS;
+}
+
+/* Does this value of the chosen series lie in the interval that ends with the newest one? */
+static bool goes_with(const struct evidence *e, const struct evidence_rule *rule,
+                      const struct evidence_point *p, const struct evidence_point *newest)
+{
+    if (p->series != newest->series || !has_value(p, rule) || p->to_ms > newest->to_ms ||
+        is_before_traffic(p, rule))
+        return false;
+    return p->to_ms == newest->to_ms ||
+           (newest->to_ms - newest->from_ms < e->interval_ms &&
+            p->to_ms > newest->to_ms - e->interval_ms + (p->to_ms == p->from_ms ? JITTER_MS : 0));
+}
+
+/* Does the window of the newest value have another one? */
+static bool has_rival(const struct evidence *e, const struct evidence_rule *rule,
+                      const struct evidence_point *newest)
+{
+    for (uint32_t i = 0; i < e->point_count; i++) {
+        const struct evidence_point *p = &e->points[i];
+
+        if (p->to_ms == newest->to_ms && goes_with(e, rule, p, newest) &&
+            (p->value < newest->value || p->value > newest->value))
+            return true;
+    }
+    return false;
+}
+
+/*
+ * One point for the whole interval. It is the mean, because the bounds are written in the unit of
+ * the points, and the source does not say whether they are counts.
+ */
+static struct evidence_point combine(const struct evidence *e, const struct evidence_rule *rule,
+                                     const struct evidence_point *newest)
+{
+    struct evidence_point whole = *newest;
+    double sum = 0, least = newest->value, most = newest->value;
+    uint32_t count = 0;
+
+    for (uint32_t i = 0; i < e->point_count; i++) {
+        const struct evidence_point *p = &e->points[i];
+
+        if (!goes_with(e, rule, p, newest))
+            continue;
+        sum += p->value;
+        count++;
+        least = p->value < least ? p->value : least;
+        most = p->value > most ? p->value : most;
+        whole.from_ms = p->from_ms < whole.from_ms ? p->from_ms : whole.from_ms;
+    }
+    assert(count > 0); /* the newest one is among them */
+    whole.value = sum / count;
+    /* Rounding must not push equal points over a bound that each of them meets. */
+    whole.value = whole.value < least ? least : whole.value > most ? most : whole.value;
+    return whole;
 }
 
 static void refuse(struct metric_answer *a, const char *text)
@@ -228,6 +304,30 @@ static void refuse_several(const struct evidence *e, struct metric_answer *a)
                           e->series_count, names)};
 }
 
+static void take_newest(const struct evidence *e, const struct evidence_rule *rule,
+                        const struct evidence_point *newest, struct metric_answer *a)
+{
+    struct evidence_point whole;
+    char until[KUBE_TIME_MAX];
+
+    if (is_before_traffic(newest, rule)) {
+        kube_time_format(until, newest->to_ms);
+        refuse(a, provider_text(e->arena,
+                                "the newest value covers the time until %s, when the canary had no "
+                                "traffic yet; waiting for a newer one",
+                                until));
+    } else if (!rule->any_part && has_rival(e, rule, newest)) {
+        *a = (struct metric_answer){
+            .outcome = ANSWER_MULTIPLE,
+            .text =
+                "the query gives several values for one time, and no rule says which one "
+                "counts: write a query that combines them, with a sum, an average or a maximum"};
+    } else {
+        whole = combine(e, rule, newest);
+        take(e, &whole, a);
+    }
+}
+
 void evidence_choose(const struct evidence *e, const struct evidence_rule *rule,
                      struct metric_answer *ret_answer)
 {
@@ -257,7 +357,7 @@ void evidence_choose(const struct evidence *e, const struct evidence_rule *rule,
     if (flagger && has_value(flagger, rule))
         take(e, flagger, ret_answer);
     else if (f.newest)
-        take(e, f.newest, ret_answer);
+        take_newest(e, rule, f.newest, ret_answer);
     else if (e->partial && !rule->nan_counts)
         refuse(ret_answer, e->partial);
     else if (f.stale && !f.empty)

@@ -7,10 +7,12 @@
  * answer is missing. evidence_choose then picks the value, by one rule for all sources:
  *
  *   - The newest complete window counts. A window that is not over yet does not, nor does an older
- *     one.
- *   - A partial answer, several series, and a value that is too old are no evidence. The source
- *     counts as unread, and the text names the cause and what to write instead.
- *   - A source that measured nothing in that window has no value: the check fails.
+ *     one. Points that are shorter than the metric's interval are averaged over it.
+ *   - A partial answer, several series, a value that is too old, and one from before the canary
+ *     had traffic are no evidence. The source counts as unread, and the text names the cause and
+ *     what to write instead. Two values for one window are several series.
+ *   - A source that measured nothing in that window has no value: the check fails. A window that
+ *     the answer leaves out is empty.
  *
  * tests/unit/test_evidence.c holds every source to these rules.
  */
@@ -48,6 +50,7 @@ struct evidence {
     const char *partial;                    /* which part of the answer is missing, or NULL */
     const char *none; /* what to say when there is no value; NULL = "no values found" */
     bool is_range;    /* a range where one value was wanted */
+    bool has_last_only; /* the source keeps its last value, and does not list windows */
 };
 
 void evidence_init(struct evidence *e, struct arena *arena, int64_t now_ms, int64_t interval_ms);
@@ -71,6 +74,7 @@ struct evidence_rule {
     bool nan_counts; /* not-a-number is a value, and a part without one is the whole (deviation
                       * no-value-is-none) */
     enum flagger_point flagger;
+    int64_t since_ms; /* a window that ended before this time does not count */
 };
 void evidence_choose(const struct evidence *e, const struct evidence_rule *rule,
                      struct metric_answer *ret_answer);

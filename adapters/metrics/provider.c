@@ -102,6 +102,17 @@ const char *provider_secret(const struct metric_provider *p, const char *key)
     return NULL;
 }
 
+const char *provider_check_namespace(const struct metric_provider *p, const char *ns,
+                                     struct arena *arena)
+{
+    if (!p->spec.only_namespace || strcmp(ns, p->spec.only_namespace) == 0)
+        return NULL;
+    return provider_text(arena,
+                         "the query names the namespace '%.63s', but cross-namespace references "
+                         "are blocked by -no-cross-namespace-refs",
+                         ns);
+}
+
 const char *provider_variable(const struct metric_provider *p, const char *name)
 {
     size_t len = strlen(name);
@@ -389,7 +400,8 @@ void provider_choose(const struct metric_provider *p, const struct evidence *e,
     const struct evidence_rule rule = {.any_window = p->spec.any_window,
                                        .any_part = p->spec.any_part,
                                        .nan_counts = p->spec.as_flagger && !p->ops->nan_is_none,
-                                       .flagger = p->ops->flagger};
+                                       .flagger = p->ops->flagger,
+                                       .since_ms = p->spec.since_ms};
 
     evidence_choose(e, &rule, ret_answer);
     if (ret_answer->outcome != ANSWER_VALUE)

@@ -35,6 +35,39 @@ static const struct param data_query[] = {{"Id", false, NULL},
                                           {"MetricStat", false, metric_stat},
                                           {0}};
 
+static bool ends_with(const char *text, const char *end)
+{
+    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+/*
+ * Is the endpoint CloudWatch's own, or one that the environment names? Other names under Amazon's
+ * domain belong to its customers, and so do those in a "region" such as s3.
+ */
+static bool is_trusted(const struct metric_provider *p, struct arena *arena)
+{
+    static const char *const variables[] = {"AWS_ENDPOINT_URL_CLOUDWATCH", "AWS_ENDPOINT_URL"};
+    const char *region = p->spec.region, *why;
+    struct url u, own;
+
+    if (url_parse(arena, p->endpoint, &u, &why) != 0)
+        return false;
+    for (size_t i = 0; i < sizeof variables / sizeof *variables; i++) {
+        const char *named = provider_variable(p, variables[i]);
+
+        if (named && url_parse(arena, named, &own, &why) == 0 &&
+            strcmp(own.scheme, u.scheme) == 0 && strcmp(own.host, u.host) == 0)
+            return true;
+    }
+    if (strcmp(u.scheme, "https") != 0 || strncmp(region, "s3", 2) == 0 || !strchr(region, '-') ||
+        url_parse(arena, aws_endpoint(SERVICE, region, arena), &own, &why) != 0)
+        return false;
+    return strcmp(u.host, own.host) == 0 ||
+           strcmp(u.host, provider_text(arena, SERVICE "-fips%s", strchr(own.host, '.'))) == 0 ||
+           strcmp(u.host, provider_text(arena, SERVICE ".%s.api.aws", region)) == 0 ||
+           ends_with(u.host, provider_text(arena, "." SERVICE ".%s.vpce.amazonaws.com", region));
+}
+
 static const char *build(struct metric_provider *p, struct arena *arena)
 {
     const char *address = p->spec.address;
@@ -45,6 +78,11 @@ static const char *build(struct metric_provider *p, struct arena *arena)
     if (p->spec.region[strspn(p->spec.region, "abcdefghijklmnopqrstuvwxyz0123456789-")])
         return provider_text(arena, "%s is not an AWS region", p->spec.region);
     p->endpoint = *address ? address : aws_endpoint(SERVICE, p->spec.region, arena);
+    if (p->spec.guards_identity && !is_trusted(p, arena) &&
+        !(provider_secret(p, "AWS_ACCESS_KEY_ID") && provider_secret(p, "AWS_SECRET_ACCESS_KEY")))
+        return "the operator's own credentials go only to CloudWatch in the template's region; "
+               "for another address, give the template a secretRef with AWS_ACCESS_KEY_ID and "
+               "AWS_SECRET_ACCESS_KEY";
     return provider_read_interval(p, arena);
 }
 
@@ -180,6 +218,28 @@ static void check_status(const char *result, bool is_last, struct evidence *e)
         e->partial = PARTIAL_ANSWER "the result's status is PartialData";
 }
 
+/* GROUP BY and SEARCH give many results with one Id, and a Label for each. */
+static const char *name_of(const char *result, struct arena *arena)
+{
+    const char *id = aws_xml_child(arena, result, "Id"),
+               *label = aws_xml_child(arena, result, "Label");
+
+    return id && label && strcmp(id, label) != 0 ? provider_text(arena, "%s %s", id, label) : id;
+}
+
+/* Messages stand in the whole answer and in each result. These codes say that data is missing. */
+static void check_messages(const char *body, struct evidence *e)
+{
+    static const char *const codes[] = {"MaxMetricsExceeded", "MaxQueryTimeRangeExceeded",
+                                        "MaxQueryResultsExceeded", "MaxMatchingResultsExceeded"};
+
+    for (size_t i = 0; i < sizeof codes / sizeof *codes; i++) {
+        if (strstr(body, provider_text(e->arena, "<Code>%s</Code>", codes[i])))
+            e->partial = provider_text(
+                e->arena, PARTIAL_ANSWER "CloudWatch says %s; narrow the query", codes[i]);
+    }
+}
+
 static void read(const struct metric_provider *p, const struct http_response *r, struct evidence *e)
 {
     const char *results, *result, *first = NULL, *next;
@@ -193,15 +253,18 @@ static void read(const struct metric_provider *p, const struct http_response *r,
     results = aws_xml_child(e->arena, result_of(r, e->arena), "MetricDataResults");
     next = aws_xml_child(e->arena, result_of(r, e->arena), "NextToken");
     while (results && (result = aws_xml_child(e->arena, results, "member")) != NULL) {
-        const char *id = aws_xml_child(e->arena, result, "Id");
+        const char *name =
+            p->spec.any_part ? aws_xml_child(e->arena, result, "Id") : name_of(result, e->arena);
 
         first = first ? first : result;
-        evidence_resume(e, id ? id : provider_text(e->arena, "result %zu", strlen(results)));
+        evidence_resume(e, name ? name : provider_text(e->arena, "result %zu", strlen(results)));
         read_result(result, period_ms, e);
         check_status(result, !next || !*next, e);
         results = strstr(results, result) + strlen(result);
         results = behind_member(results);
     }
+    if (!p->spec.any_part)
+        check_messages(r->body, e);
     e->none = provider_text(e->arena, "invalid response: %s: " NO_VALUES,
                             first ? first : "without results");
 }

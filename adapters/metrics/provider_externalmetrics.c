@@ -50,8 +50,18 @@ static const char *build(struct metric_provider *p, struct arena *arena)
     return NULL;
 }
 
+/* The server decodes the name once more, so escapes in it could lead to another namespace. */
+static const char *check_reach(const struct metric_provider *p, const char *ns, const char *name,
+                               struct arena *arena)
+{
+    if (p->spec.only_namespace && (strchr(name, '%') || strcmp(name, "..") == 0))
+        return provider_text(arena, MALFORMED "'%.80s' is not the name of a metric", name);
+    return provider_check_namespace(p, ns, arena);
+}
+
 /* The path at the API server, or NULL with *reterr. */
-static const char *path_of(const char *query, struct arena *arena, const char **reterr)
+static const char *path_of(const struct metric_provider *p, const char *query, struct arena *arena,
+                           const char **reterr)
 {
     const char *end = query + strlen(query), *path, *slash, *ns = "default", *why, *text;
     struct strbuf b = STRBUF_INIT;
@@ -83,6 +93,10 @@ static const char *path_of(const char *query, struct arena *arena, const char **
         *reterr = MALFORMED "metric name cannot be empty";
         return NULL;
     }
+    if (!p->endpoint && (why = check_reach(p, ns, path, arena)) != NULL) {
+        *reterr = why;
+        return NULL;
+    }
     strbuf_addf(&b, "/apis/external.metrics.k8s.io/v1beta1/namespaces/%s/%s", ns, path);
     url_query_parse(arena, u.query, &pairs);
     for (size_t i = 0; i < pairs.count; i++) {
@@ -97,7 +111,7 @@ static const char *path_of(const char *query, struct arena *arena, const char **
 static int request(const struct metric_provider *p, const char *query, int64_t now_ms,
                    struct arena *arena, struct http_request *ret_request, const char **reterr)
 {
-    const char *path = path_of(query, arena, reterr);
+    const char *path = path_of(p, query, arena, reterr);
 
     (void)now_ms;
     if (!path)
@@ -162,7 +176,7 @@ static void read_item(const struct metric_provider *p, const cJSON *item, struct
     (void)kube_time_parse(json_text(item, "timestamp"), &to_ms);
     if (to_ms > e->now_ms) /* its clock is ahead of ours */
         to_ms = e->now_ms;
-    from_ms = to_ms - json_int(item, "windowSeconds", 0) % 1000000 * 1000;
+    from_ms = to_ms - json_int(item, "window", json_int(item, "windowSeconds", 0)) % 1000000 * 1000;
     if (!value || cJSON_IsNull(value) || (text && is_no_number(text) && !p->spec.as_flagger))
         evidence_add_empty(e, from_ms, to_ms);
     else if (text && read_quantity(text, &number))
@@ -177,6 +191,7 @@ static void read_list(const struct metric_provider *p, const cJSON *list, struct
     const cJSON *items = json_get(list, "items");
 
     e->none = "no external metrics found: " NO_VALUES;
+    e->has_last_only = true;
     for (const cJSON *item = cJSON_IsArray(items) ? items->child : NULL; item && !e->error;
          item = p->spec.any_part ? NULL : item->next) /* Flagger reads the first */
         read_item(p, item, e);
@@ -226,7 +241,7 @@ static void query(const struct metric_provider *p, const struct http_client *htt
         return;
     }
     evidence_init(&e, arena, clock->wall_ms(clock->self), p->interval_ms);
-    path = path_of(text, arena, &e.error);
+    path = path_of(p, text, arena, &e.error);
     if (path)
         query_kube(p, path, &e);
     provider_choose(p, &e, a);
@@ -235,9 +250,10 @@ static void query(const struct metric_provider *p, const struct http_client *htt
 static const char *online(const struct metric_provider *p, const struct http_client *http,
                           const struct clock *clock, struct arena *arena)
 {
+    const char *ns = p->spec.only_namespace ? p->spec.only_namespace : "kube-system";
     struct metric_answer a;
 
-    query(p, http, clock, "kube-system/dummy-metric", arena, &a);
+    query(p, http, clock, provider_text(arena, "%s/dummy-metric", ns), arena, &a);
     return a.outcome == ANSWER_ERROR
                ? provider_text(arena, "external metrics service unavailable: %s", a.text)
                : NULL;

@@ -103,6 +103,9 @@ const char *provider_perform(const struct http_client *http, struct http_request
 void provider_ask(const struct metric_provider *p, const struct http_client *http,
                   const struct clock *clock, const char *query, struct arena *arena,
                   struct metric_answer *ret_answer);
+/* NULL, or why a query may not use objects of this namespace with the operator's rights. */
+const char *provider_check_namespace(const struct metric_provider *p, const char *ns,
+                                     struct arena *arena);
 /* The value of a secret's key, or NULL. */
 const char *provider_secret(const struct metric_provider *p, const char *key);
 /* A variable of the environment; NULL when it is unset or empty. */

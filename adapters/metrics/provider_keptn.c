@@ -68,7 +68,7 @@ static const char *read_query(const struct metric_provider *p, const char *query
     ret_wanted->analysis = strcmp(kind, "analysis") == 0 || strcmp(kind, "analyses") == 0;
     if (ret_wanted->analysis || strcmp(kind, "keptnmetric") == 0 ||
         strcmp(kind, "keptnmetrics") == 0)
-        return NULL;
+        return provider_check_namespace(p, ns, arena);
     return "unexpected resource kind provided in the query. must be one of: ['keptnmetric', "
            "'analysis']";
 }
@@ -108,6 +108,7 @@ static void read_metric(const struct metric_provider *p, const cJSON *metric, co
         e->arena, "could not retrieve KeptnMetric - no value found in resource %s", name);
 
     e->none = none;
+    e->has_last_only = true;
     evidence_series(e, NULL);
     if (!p->spec.any_window && cJSON_GetArraySize(stored) > 0)
         last = cJSON_GetArrayItem(stored, cJSON_GetArraySize(stored) - 1);

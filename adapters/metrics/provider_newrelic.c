@@ -165,11 +165,19 @@ static void read_result(const struct answer_json *result, struct evidence *e)
         evidence_add_empty(e, from_ms, to_ms);
 }
 
-static const char *name_of(const struct answer_json *result)
+/* A FACET of several attributes is a list. */
+static const char *name_of(const struct answer_json *result, struct arena *arena)
 {
-    const char *facet = answer_json_text(answer_json_get(result, "facet"));
+    const struct answer_json *facet = answer_json_get(result, "facet");
+    struct strbuf printed = STRBUF_INIT;
+    const char *name;
 
-    return facet ? facet : answer_json_text(answer_json_get(result, "name"));
+    if (!facet)
+        return answer_json_text(answer_json_get(result, "name"));
+    answer_json_print(facet, &printed);
+    name = arena_strdup(arena, strbuf_str(&printed));
+    strbuf_release(&printed);
+    return name;
 }
 
 /* One result, one for each slot of a TIMESERIES, or one for each FACET, which is a series. */
@@ -178,8 +186,10 @@ static void read_results(const struct answer_json *results, struct evidence *e)
     for (const struct answer_json *v = results ? results->first : NULL; v; v = v->next) {
         bool is_slot = answer_json_get(v, "endTimeSeconds") != NULL;
 
-        if (!is_slot || v == results->first)
-            evidence_series(e, name_of(v));
+        if (is_slot)
+            evidence_resume(e, name_of(v, e->arena));
+        else
+            evidence_series(e, name_of(v, e->arena));
         read_result(unwrap(v), e);
     }
 }

@@ -30,9 +30,9 @@ static const char *authorize(const struct metric_provider *p, const struct http_
     return why ? provider_text(arena, "%s%s", p->ops->query_error, why) : NULL;
 }
 
-void metric_provider_query(const struct metric_provider *p, const struct http_client *http,
-                           const struct clock *clock, const char *query, struct arena *arena,
-                           struct metric_answer *ret_answer)
+static void ask_value(const struct metric_provider *p, const struct http_client *http,
+                      const struct clock *clock, const char *query, struct arena *arena,
+                      struct metric_answer *ret_answer)
 {
     struct metric_provider known;
     const char *why = authorize(p, http, clock, arena, &known);
@@ -129,10 +129,10 @@ void metric_provider_range_answer(const struct metric_provider *p,
         ret_values->error = p->ops->misread(response, arena);
 }
 
-void metric_provider_range(const struct metric_provider *p, const struct http_client *http,
-                           const struct clock *clock, const char *query,
-                           const struct metric_range *range, struct arena *arena,
-                           struct metric_values *ret_values)
+static void ask_range(const struct metric_provider *p, const struct http_client *http,
+                      const struct clock *clock, const char *query,
+                      const struct metric_range *range, struct arena *arena,
+                      struct metric_values *ret_values)
 {
     struct metric_provider known;
     struct http_response response;
@@ -153,8 +153,8 @@ void metric_provider_range(const struct metric_provider *p, const struct http_cl
     http_response_release(&response);
 }
 
-const char *metric_provider_online(const struct metric_provider *p, const struct http_client *http,
-                                   const struct clock *clock, struct arena *arena)
+static const char *ask_online(const struct metric_provider *p, const struct http_client *http,
+                              const struct clock *clock, struct arena *arena)
 {
     struct metric_provider known;
     struct http_response response;
@@ -175,5 +175,67 @@ const char *metric_provider_online(const struct metric_provider *p, const struct
     if (!why)
         why = metric_provider_online_answer(p, &response, arena);
     http_response_release(&response);
+    return why;
+}
+
+/* ---- each answer has its own memory, so that a large one cannot use up the caller's ---- */
+
+#define ANSWER_MEMORY_MAX ((size_t)16 * METRIC_BODY_MAX)
+#define KEPT_TEXT_MAX 16384
+#define TOO_LARGE "the answer is too large to read: write a query that gives one series"
+
+/* Copy a text, which may be NULL, out of the answer's memory. */
+static const char *keep_text(struct arena *arena, const char *text)
+{
+    size_t len = text ? strnlen(text, KEPT_TEXT_MAX) : 0;
+
+    while (len > 0 && ((unsigned char)text[len] & 0xc0) == 0x80) /* no half character */
+        len--;
+    return text ? provider_text(arena, "%.*s", (int)len, text) : NULL;
+}
+
+void metric_provider_query(const struct metric_provider *p, const struct http_client *http,
+                           const struct clock *clock, const char *query, struct arena *arena,
+                           struct metric_answer *ret_answer)
+{
+    struct arena *own = arena_new(ANSWER_MEMORY_MAX);
+
+    if (own)
+        ask_value(p, http, clock, query, own, ret_answer);
+    if (!own || arena_failed(own))
+        answer_error(ret_answer, TOO_LARGE);
+    else
+        ret_answer->text = keep_text(arena, ret_answer->text);
+    arena_free(own);
+}
+
+void metric_provider_range(const struct metric_provider *p, const struct http_client *http,
+                           const struct clock *clock, const char *query,
+                           const struct metric_range *range, struct arena *arena,
+                           struct metric_values *ret_values)
+{
+    struct arena *own = arena_new(ANSWER_MEMORY_MAX);
+    struct metric_values got = {0};
+    double *values;
+
+    if (own)
+        ask_range(p, http, clock, query, range, own, &got);
+    values = arena_alloc(arena, (got.count + 1) * sizeof *values);
+    if (values && got.count > 0)
+        memcpy(values, got.values, got.count * sizeof *values);
+    if (!own || arena_failed(own) || !values)
+        *ret_values = (struct metric_values){.error = TOO_LARGE};
+    else
+        *ret_values = (struct metric_values){values, got.count, keep_text(arena, got.error)};
+    arena_free(own);
+}
+
+const char *metric_provider_online(const struct metric_provider *p, const struct http_client *http,
+                                   const struct clock *clock, struct arena *arena)
+{
+    struct arena *own = arena_new(ANSWER_MEMORY_MAX);
+    const char *why = own ? keep_text(arena, ask_online(p, http, clock, own)) : "out of memory";
+
+    arena_free(own);
     return why;
 }

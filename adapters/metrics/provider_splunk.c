@@ -209,12 +209,17 @@ static void read(const struct metric_provider *p, const struct http_response *r,
     e->none = "invalid response: " NO_VALUES;
     length_ms = resolution_ms(at, e->arena);
     while (!e->error && next_event(e->arena, &at, &event)) {
-        const char *what = answer_json_text(answer_json_get(event.data, "event"));
+        const char *what = answer_json_text(answer_json_get(event.data, "event")),
+                   *code = answer_json_text(
+                       answer_json_get(answer_json_get(event.data, "message"), "messageCode"));
 
         if (strcmp(event.type, "error") == 0)
             e->error = refusal(event.data, r, e->arena);
         else if (what && strcmp(what, "CHANNEL_ABORT") == 0)
             e->partial = PARTIAL_ANSWER "the computation was aborted";
+        else if (code && strcmp(code, "FIND_LIMITED_RESULT_SET") == 0 && !p->spec.any_part)
+            e->partial =
+                PARTIAL_ANSWER "the query matches more series than Splunk reads; narrow it";
         else if (strcmp(event.type, "data") == 0)
             read_values(event.data, length_ms, e);
     }

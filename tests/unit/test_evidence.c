@@ -231,6 +231,8 @@ static const struct {
 };
 #define CASES (int)(sizeof cases / sizeof *cases)
 
+static int64_t since_ms;
+
 static struct metric_provider_spec spec_of(const char *type, struct kube_client *kube)
 {
     static char *environment[3];
@@ -245,6 +247,7 @@ static struct metric_provider_spec spec_of(const char *type, struct kube_client 
                                          .environment = environment,
                                          .address = address,
                                          .interval = "1m",
+                                         .since_ms = since_ms,
                                          .secret = secret,
                                          .secret_count = sizeof secret / sizeof *secret,
                                          .region = "eu-west-1",
@@ -411,12 +414,88 @@ START_TEST(a_canary_whose_traffic_has_ended_has_no_value)
 }
 END_TEST
 
+/* ---- answers that look like evidence ---- */
+/* clang-format off */
+#define POD(label, time, value) "<member><Id>a</Id><Label>" label "</Label><StatusCode>Complete</StatusCode><Timestamps>" T(time) "</Timestamps><Values>" M(value) "</Values></member>"
+#define FACET(name, value) "{\"facet\":" name ",\"beginTimeSeconds\":1767322980,\"endTimeSeconds\":1767323040,\"count\":" value "}"
+#define QUARTERS(a, b, c, d) DATADOG("{\"interval\":15,\"pointlist\":[[1767322965000,900],[1767322980000," a "],[1767322995000," b "],[1767323010000," c "],[1767323025000," d "],[1767323040000,900]]}")
+static const struct {
+    const char *type;
+    const struct source *source;
+    const char *body;
+    int64_t traffic_for_ms; /* how long the canary has had traffic; 0 = unknown */
+    enum answer_outcome outcome;
+    double value;
+    const char *text;
+} doubtful[] = {
+#define FROM(type) #type, &source_##type
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:03:00", "40") POD("y", "03:03:00", "0"), ""), 0, ANSWER_MULTIPLE, 0, "(a x and a y)"},
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:02:00", "40") POD("y", "03:03:00", "0"), ""), 0, ANSWER_MULTIPLE, 0, "2 series"},
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:03:00", "40") POD("x", "03:03:00", "0"), ""), 0, ANSWER_MULTIPLE, 0, "several values for one time"},
+    {FROM(newrelic), NEWRELIC(FACET("\"x\"", "40") "," FACET("\"y\"", "0")), 0, ANSWER_MULTIPLE, 0, "(x and y)"},
+    {FROM(newrelic), NEWRELIC(FACET("[\"x\",1]", "0") "," FACET("[\"x\",2]", "0")), 0, ANSWER_MULTIPLE, 0, "2 series"},
+    /* two missing minutes may be late, and three are silence */
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:01:00", "1"), ""), 0, ANSWER_VALUE, 1, ""},
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:00:00", "1"), ""), 0, ANSWER_NONE, 0, "no values"},
+    {FROM(datadog), DATADOG(POINTS("a", "[1767322800000,1]")), 0, ANSWER_NONE, 0, "no values"},
+    {FROM(splunk), JOB DATA("1767322800000", OF("a", "1")), 0, ANSWER_NONE, 0, "no values"},
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:02:00", "1"), ""), 30000, ANSWER_ERROR, 0, "had no traffic yet"},
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:03:00", "1"), ""), 30000, ANSWER_VALUE, 1, ""},
+    {FROM(keptn), METRIC("\"value\":\"1\",\"lastUpdated\":\"2026-01-02T03:03:00Z\""), 30000, ANSWER_ERROR, 0, "had no traffic yet"},
+    {FROM(datadog), QUARTERS("40", "40", "40", "0"), 0, ANSWER_VALUE, 30, ""},
+    {FROM(datadog), QUARTERS("3", "null", "0", "0"), 0, ANSWER_VALUE, 1, ""},
+    {FROM(datadog), QUARTERS("0", "0", "40", "20"), 25000, ANSWER_VALUE, 30, ""},
+    {FROM(datadog), QUARTERS("null", "0.1", "0.1", "0.1"), 0, ANSWER_VALUE, 0.1, ""},
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:03:00", "1"), "<Messages>" M("<Code>MaxMetricsExceeded</Code>") "</Messages>"), 0, ANSWER_ERROR, 0, "MaxMetricsExceeded"},
+    {FROM(splunk), JOB "event: message\ndata: {\"message\":{\"messageCode\":\"FIND_LIMITED_RESULT_SET\"}}\n\n" DATA("1767322980000", OF("a", "1")), 0, ANSWER_ERROR, 0, "a part of"},
+    {FROM(externalmetrics), ITEMS("{\"timestamp\":\"2026-01-02T02:55:00Z\",\"window\":600,\"value\":\"1\"}"), 0, ANSWER_VALUE, 1, ""},
+};
+/* clang-format on */
+
+START_TEST(only_the_whole_recent_interval_of_one_series_is_evidence)
+{
+    struct metric_answer a;
+
+    since_ms = doubtful[_i].traffic_for_ms ? NOW_MS - doubtful[_i].traffic_for_ms : 0;
+    a = answer_of(doubtful[_i].type, doubtful[_i].source, doubtful[_i].body, false);
+    since_ms = 0;
+    ck_assert_msg(a.outcome == doubtful[_i].outcome && strstr(a.text, doubtful[_i].text) &&
+                      a.value >= doubtful[_i].value && a.value <= doubtful[_i].value,
+                  "outcome %d, %g, '%s'", (int)a.outcome, a.value, a.text);
+}
+END_TEST
+
+static const struct {
+    const char *item, *text;
+} large[] = {
+    {SAMPLE("a-pod-with-a-long-name", "40"), "series (pod=a-pod"},
+    {"0", "too large to read"}, /* each two bytes become a node of the tree */
+};
+
+START_TEST(a_large_answer_is_unread_and_takes_no_memory_of_the_caller)
+{
+    struct strbuf body = STRBUF_INIT;
+    struct metric_answer a;
+
+    strbuf_adds(&body, "{\"data\":{\"result\":[");
+    while (body.len < METRIC_BODY_MAX - 1000)
+        strbuf_addf(&body, "%s,", large[_i].item);
+    strbuf_addf(&body, "%s]}}", large[_i].item);
+    a = answer_of("prometheus", &source_prometheus, strbuf_str(&body), false);
+    ck_assert_msg(a.outcome >= ANSWER_MULTIPLE && strstr(a.text, large[_i].text), "%.200s", a.text);
+    ck_assert_uint_lt(arena_used(arena), body.len + 100000); /* the stand-in's copy is in there */
+    strbuf_release(&body);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("contract", .setup = stand_in_setup, .teardown = stand_in_teardown),
     TEST_TIMES(the_same_evidence_decides_whatever_the_source, SOURCES *CASES),
     TEST_EACH(as_flagger_old_values_and_parts_decide, flagger),
     TEST_TIMES(an_analysis_that_takes_seconds_says_no_or_yes, 2),
     TEST_EACH(a_canary_whose_traffic_has_ended_has_no_value, silences),
+    TEST_EACH(only_the_whole_recent_interval_of_one_series_is_evidence, doubtful),
+    TEST_EACH(a_large_answer_is_unread_and_takes_no_memory_of_the_caller, large),
 };
 
 int main(void)
