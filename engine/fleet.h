@@ -43,6 +43,7 @@ struct fleet_member {
     struct rollout *rollout;
     struct fleet_namespace *space; /* NULL = no limit applies */
     void *owner;                   /* the driver's own */
+    bool stuck; /* the driver's finding: the release has stopped, and a person must repair it */
 
     struct fleet_group *group; /* NULL = none */
     struct fleet_member *next, *previous;

@@ -54,7 +54,7 @@ void group_remind(struct fleet_member *m);
 /* ---- fleet_turns.c ---- */
 
 enum outcome turn_answer(struct fleet *f, struct fleet_member *m, bool revert, struct text *why);
-/* Is the member paused, suspended, or stopped by a gate or a window? That may last for days. */
+/* Is the member paused, suspended, stuck, or stopped by a gate or a window? That may take days. */
 bool member_waits_for_person(const struct fleet_member *m);
 void turn_load(struct fleet *f, struct fleet_member *m);
 void turn_update(struct fleet *f, struct fleet_member *m);

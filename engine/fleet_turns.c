@@ -137,7 +137,7 @@ enum outcome turn_answer(struct fleet *f, struct fleet_member *m, bool revert, s
 
 bool member_waits_for_person(const struct fleet_member *m)
 {
-    return member_remembers(m, MEMORY_PAUSED | MEMORY_WAITS_WINDOW) ||
+    return m->stuck || member_remembers(m, MEMORY_PAUSED | MEMORY_WAITS_WINDOW) ||
            (m->rollout->facts & F_SUSPEND) != 0 || m->rollout->company.at_gate ||
            (member_is(m, F_WAITING) && !m->wants_turn);
 }

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "adapters/base/chars.h"
+#include "engine/hash.h"
 
 #define LENGTH_MIN 6
 #define TOKEN_LENGTH_MIN 8 /* of capitals, small letters and digits */
@@ -22,14 +23,20 @@ struct form {
     size_t next;   /* the next form with the same last bytes; SIZE_MAX = none */
     bool packed;   /* the form is base64: the whole word around it is taken out */
     uint64_t used; /* the sweep in which it was added last */
+    uint64_t owner;
 };
 
-struct secrets {
+struct table {
     struct form *forms;
     size_t count, cap, limit;
     size_t *slots; /* forms by their last LENGTH_MIN bytes, since tokens often begin alike */
     size_t slot_count;
     uint64_t sweeps;
+};
+
+struct secrets {
+    struct table *table;
+    uint64_t owner; /* a hash of a namespace; 0 = the process */
 };
 
 static void *must(void *memory)
@@ -103,7 +110,18 @@ struct secrets *secrets_new(void)
 {
     struct secrets *s = must(calloc(1, sizeof(*s)));
 
-    s->limit = KNOWN_FIRST;
+    s->table = must(calloc(1, sizeof(*s->table)));
+    s->table->limit = KNOWN_FIRST;
+    return s;
+}
+
+struct secrets *secrets_of_namespace(struct secrets *all, const char *ns, struct arena *arena)
+{
+    struct secrets *s = arena_alloc(arena, sizeof(*s));
+
+    if (s == NULL)
+        return all;
+    *s = (struct secrets){all->table, fnv1a_64_text(FNV1A_64_INIT, ns) | 1};
     return s;
 }
 
@@ -120,14 +138,15 @@ void secrets_free(struct secrets *s)
 {
     if (s == NULL)
         return;
-    for (size_t i = 0; i < s->count; i++)
-        forget(&s->forms[i]);
-    free(s->forms);
-    free(s->slots);
+    for (size_t i = 0; i < s->table->count; i++)
+        forget(&s->table->forms[i]);
+    free(s->table->forms);
+    free(s->table->slots);
+    free(s->table);
     free(s);
 }
 
-static size_t slot_of(const struct secrets *s, const char *end)
+static size_t slot_of(const struct table *s, const char *end)
 {
     uint64_t h = 0;
 
@@ -135,7 +154,7 @@ static size_t slot_of(const struct secrets *s, const char *end)
     return (size_t)((h * 0x9e3779b97f4a7c15u) >> 32) & (s->slot_count - 1);
 }
 
-static void index_anew(struct secrets *s)
+static void index_anew(struct table *s)
 {
     s->slot_count = 256;
     while (s->slot_count < 2 * s->cap)
@@ -151,13 +170,16 @@ static void index_anew(struct secrets *s)
     }
 }
 
-/* Tokens rotate: those go that nobody has used since the last sweep. */
-static void sweep(struct secrets *s)
+/*
+ * Tokens rotate, so forget those that were not used since the last sweep. An owner forgets only its
+ * own, or a flood of values from one namespace would uncover the secrets of the others.
+ */
+static void sweep(struct table *s, uint64_t owner)
 {
     size_t kept = 0;
 
     for (size_t i = 0; i < s->count; i++) {
-        if (s->forms[i].used == s->sweeps)
+        if (s->forms[i].used == s->sweeps || s->forms[i].owner != owner)
             s->forms[kept++] = s->forms[i];
         else
             forget(&s->forms[i]);
@@ -171,24 +193,26 @@ static void sweep(struct secrets *s)
 
 uint64_t secrets_sweeps(const struct secrets *s)
 {
-    return s->sweeps;
+    return s->table->sweeps;
 }
 
-static struct form *find(struct secrets *s, const char *bytes, size_t len)
+static struct form *find(struct table *s, uint64_t owner, const char *bytes, size_t len)
 {
     for (size_t i = s->slot_count ? s->slots[slot_of(s, bytes + len)] : SIZE_MAX; i != SIZE_MAX;
          i = s->forms[i].next) {
-        if (s->forms[i].len == len && memcmp(s->forms[i].bytes, bytes, len) == 0)
+        if (s->forms[i].owner == owner && s->forms[i].len == len &&
+            memcmp(s->forms[i].bytes, bytes, len) == 0)
             return &s->forms[i];
     }
     return NULL;
 }
 
 /* False when it was known, or is too short. */
-static bool add_form(struct secrets *s, const char *bytes, size_t len, bool packed)
+static bool add_form(struct secrets *to, const char *bytes, size_t len, bool packed)
 {
-    struct form *known = len < LENGTH_MIN ? NULL : find(s, bytes, len);
-    struct form f = {.len = len, .packed = packed, .used = s->sweeps};
+    struct table *s = to->table;
+    struct form *known = len < LENGTH_MIN ? NULL : find(s, to->owner, bytes, len);
+    struct form f = {.len = len, .packed = packed, .used = s->sweeps, .owner = to->owner};
 
     if (known)
         known->used = s->sweeps;
@@ -278,8 +302,8 @@ void secrets_add(struct secrets *s, const char *value)
     if (value == NULL || strlen(value) < LENGTH_MIN)
         return;
     p = plain_of(value, strlen(value));
-    if (s->count >= s->limit)
-        sweep(s);
+    if (s->table->count >= s->table->limit)
+        sweep(s->table, s->owner);
     add_form(s, p.bytes, p.len, false);
     if (p.len >= LENGTH_MIN) {
         for (size_t before = 0; before < 3; before++)
@@ -573,12 +597,16 @@ void secrets_add_chat(struct secrets *s, const char *url)
 /* ---- texts ---- */
 
 /* Mark in `covered` what of the known ones ends before `end`. */
-static void cover(const struct secrets *s, const struct plain *p, size_t end, char *covered)
+static void cover(const struct secrets *of, const struct plain *p, size_t end, char *covered)
 {
+    const struct table *s = of->table;
+
     for (size_t n = s->slots[slot_of(s, p->bytes + end)]; n != SIZE_MAX; n = s->forms[n].next) {
         const struct form *f = &s->forms[n];
         size_t begin = end - f->len;
 
+        if (of->owner != 0 && f->owner != 0 && f->owner != of->owner)
+            continue;
         if (f->len <= end && memcmp(f->bytes, p->bytes + begin, f->len) == 0)
             memset(covered + begin, f->packed ? PACKED : PLAIN, f->len);
     }
@@ -597,7 +625,7 @@ void secrets_hide(const struct secrets *s, struct strbuf *text)
     struct plain p;
     char *covered;
 
-    if (s->count == 0 || text->len < LENGTH_MIN)
+    if (s->table->count == 0 || text->len < LENGTH_MIN)
         return;
     p = plain_of(text->data, text->len);
     covered = must(calloc(p.len + 1, 1));

@@ -22,6 +22,11 @@ struct secrets;
 struct secrets *secrets_new(void);
 /* NULL is fine. */
 void secrets_free(struct secrets *s);
+/*
+ * One namespace's view of `all`. It hides the values added to it or to `all` itself, but not those
+ * of other namespaces. `all` hides everything, and is returned when the arena is full.
+ */
+struct secrets *secrets_of_namespace(struct secrets *all, const char *ns, struct arena *arena);
 
 /* A value as a Secret holds it, base64, into the arena; NULL when memory is out. */
 char *secret_decode(struct arena *arena, const char *in);

@@ -15,6 +15,7 @@
 /* Retry-After is obeyed for so long in one call. Further tries come each second. */
 #define PATIENCE_MS 50000
 #define PAGE_SIZE_DEFAULT 100
+#define TOO_LARGE "the server's answer is too large"
 #define ACCEPT_METADATA                                                                            \
     "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json"
 #define ACCEPT_METADATA_LIST                                                                       \
@@ -391,11 +392,12 @@ static int parse_object(const struct api_call *call, const struct http_response 
 {
     bool changed;
     /* One odd object must not make a list unreadable, and with it all others. */
-    cJSON *object = json_parse_tolerant(resp->body, resp->body_len, &changed);
+    cJSON *object =
+        resp->truncated ? NULL : json_parse_tolerant(resp->body, resp->body_len, &changed);
     const char *wrong = NULL;
 
     if (resp->truncated)
-        wrong = "the server's answer is too large";
+        wrong = TOO_LARGE;
     else if (!cJSON_IsObject(object))
         wrong = "the server's answer is not a JSON object";
     else if (!answers(call, json_str_or(object, "kind", "")))
@@ -470,8 +472,7 @@ static void list_path(struct strbuf *path, const struct resource *r, const char 
         kube_path_add_query(path, "labelSelector", o->label_selector);
     if (o->field_selector)
         kube_path_add_query(path, "fieldSelector", o->field_selector);
-    snprintf(limit, sizeof limit, "%lld",
-             (long long)(o->page_size > 0 ? o->page_size : PAGE_SIZE_DEFAULT));
+    snprintf(limit, sizeof limit, "%lld", (long long)o->page_size);
     kube_path_add_query(path, "limit", limit);
     if (continue_token)
         kube_path_add_query(path, "continue", continue_token);
@@ -515,19 +516,25 @@ static bool hand_over(const struct resource *r, cJSON *page, bool metadata_only,
     return true;
 }
 
+/* Large objects make a page too large. Then ask for fewer, and leave o->page_size at that. */
 static int list_page(struct kube_client *c, const struct resource *r, const char *ns,
-                     const struct kube_list_options *o, const char *continue_token,
-                     cJSON **ret_page, struct kube_error *reterr)
+                     struct kube_list_options *o, const char *continue_token, cJSON **ret_page,
+                     struct kube_error *reterr)
 {
     struct api_call call = {.verb = KUBE_LIST,
                             .resource = r,
                             .method = "GET",
                             .accept = o->metadata_only ? ACCEPT_METADATA_LIST : NULL};
-    struct strbuf path = STRBUF_INIT;
     int code;
 
-    list_path(&path, r, ns, o, continue_token);
-    code = run(c, &call, &path, ret_page, reterr);
+    for (;; o->page_size = (o->page_size + 3) / 4) {
+        struct strbuf path = STRBUF_INIT;
+
+        list_path(&path, r, ns, o, continue_token);
+        code = run(c, &call, &path, ret_page, reterr);
+        if (code == 0 || o->page_size == 1 || strcmp(reterr->message, TOO_LARGE) != 0)
+            break;
+    }
     if (code != -ECANCELED)
         tell_sight(c, r, code == 0);
     return code;
@@ -537,12 +544,13 @@ int kube_list(struct kube_client *c, const struct resource *r, const char *ns,
               const struct kube_list_options *options, kube_on_item *on_item, void *ctx,
               char **ret_resource_version, struct kube_error *reterr)
 {
-    static const struct kube_list_options defaults = {0};
-    const struct kube_list_options *o = options ? options : &defaults;
+    struct kube_list_options own = options ? *options : (struct kube_list_options){0}, *o = &own;
     char *token = NULL;
     bool more = true;
     int result = 0;
 
+    if (o->page_size <= 0)
+        o->page_size = PAGE_SIZE_DEFAULT;
     while (more) {
         cJSON *page = NULL, *meta;
         const char *next, *version;

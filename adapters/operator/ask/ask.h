@@ -20,6 +20,7 @@
 struct ask_op {
     struct claim *claims[CLAIM_BUCKETS]; /* see claims.c */
     struct fleet fleet;                  /* groups and turns; see turn/others.c */
+    int64_t stuck_look_ms;               /* when to look for stuck releases again */
     struct token_store *tokens;          /* tokens that clouds gave to metric providers */
     bool old_kuma;                       /* the last result of mesh_is_old_kuma() */
     int64_t kuma_until_ms;               /* that result is valid until this time */

@@ -36,7 +36,7 @@ static bool open_repository(struct tick *t, struct git *g)
                                      .provider = setting(t, secret, "provider"),
                                      .branch = setting(t, secret, "branch")};
     json_free(secret);
-    secrets_add(t->op->secrets, settings.token);
+    secrets_add(tick_secrets(t), settings.token);
     return git_open(g, t->arena, &t->web, &settings);
 }
 
@@ -102,7 +102,7 @@ static void try_later(struct tick *t, const cJSON *note, const struct git *g)
     t->job->ask->git_again_ms = op_now_ms(t->op) + pause_ms;
     strbuf_clear(&t->text);
     strbuf_addf(&t->text, "Cannot request a revert: %s", g->error ? g->error : "out of memory");
-    clean_text(t->op, &t->text);
+    clean_text(t, &t->text);
     tell_event_for(t, "Revert", LEVEL_WARNING, "Failed", strbuf_str(&t->text));
 }
 
@@ -120,7 +120,7 @@ static void try_now(struct tick *t, cJSON *note)
     if (done) {
         strbuf_clear(&t->text);
         strbuf_adds(&t->text, done);
-        secrets_hide(t->op->secrets, &t->text);
+        secrets_hide(tick_secrets(t), &t->text);
         json_remove(note, "why");
         build_set(note, "done", build_str(strbuf_str(&t->text)));
         tell_event_for(t, "Revert", LEVEL_NORMAL, "Failed", json_text(note, "done"));

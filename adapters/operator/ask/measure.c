@@ -10,6 +10,7 @@
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/types.h"
 #include "adapters/operator/ask/perform.h"
+#include "engine/pace.h"
 
 static const char *metrics_server(const struct tick *t)
 {
@@ -171,7 +172,7 @@ static void decode_secret(struct tick *t, const cJSON *secret, struct metric_pro
         const char *value = secret_decode(t->arena, cJSON_IsString(m) ? m->valuestring : "");
 
         if (!metric_secret_is_public(spec->type, m->string))
-            secrets_add_named(t->op->secrets, m->string, value);
+            secrets_add_named(tick_secrets(t), m->string, value);
         pairs[i++] = (struct metric_secret){arena_strdup(t->arena, m->string), value};
     }
     spec->secret = pairs;
@@ -188,7 +189,7 @@ static void decode_headers(struct tick *t, const cJSON *headers, struct metric_p
     list = arena_alloc(t->arena, (count + 1) * sizeof(*list));
     for (const cJSON *h = build_members(headers); list && h; h = h->next) {
         for (const cJSON *v = h->child; v; v = v->next) {
-            secrets_add_suspect(t->op->secrets, h->string, v->valuestring);
+            secrets_add_suspect(tick_secrets(t), h->string, v->valuestring);
             list[i++] = (struct http_header){arena_strdup(t->arena, h->string),
                                              arena_strdup(t->arena, v->valuestring)};
         }
@@ -232,6 +233,24 @@ static bool source_object(struct tick *t, const struct metric_spec *m, struct so
     return code == 0;
 }
 
+/*
+ * A time before which this release had no traffic; 0 = unknown. Until the first check has a result,
+ * the last write of the status is the first step. After that, the start of the release is enough,
+ * because later checks see no older windows than the first one did.
+ */
+static int64_t traffic_began_ms(const struct tick *t)
+{
+    const struct status *s = &t->job->rollout->stored;
+    bool at_first_step =
+        pace_has_weights(t->spec)
+            ? s->iterations == 0 && s->canary_weight <= pace_next_weight(t->spec, 0)
+            : s->iterations <= 1;
+
+    if (s->phase != PHASE_PROGRESSING)
+        return 0;
+    return at_first_step && s->failed_checks == 0 ? s->transition_ms : s->condition_transition_ms;
+}
+
 static void source_open(struct tick *t, const struct metric_spec *m, struct source *s)
 {
     struct metric_provider_spec spec = {.interval = m->interval};
@@ -251,9 +270,12 @@ static void source_open(struct tick *t, const struct metric_spec *m, struct sour
     s->query = json_text(json_get(s->object, "spec"), "query");
     s->secret_name = json_str(json_get(provider, "secretRef"), "name");
     spec.address = json_text(provider, "address");
-    secrets_add_url(t->op->secrets, spec.address);
+    secrets_add_url(tick_secrets(t), spec.address);
     spec.region = json_text(provider, "region");
     spec.insecure_skip_verify = json_bool(provider, "insecureSkipVerify", false);
+    spec.since_ms = traffic_began_ms(t);
+    spec.only_namespace = t->op->o.no_cross_namespace_refs ? t->job->ns : NULL;
+    spec.guards_identity = !deviations_decide_alike(t->op->o.deviations, PROFILE_FLAGGER_1_44);
     spec.environment = t->op->o.environment;
     spec.tokens = t->op->ask->tokens;
     spec.kube = t->op->o.kube;

@@ -54,7 +54,7 @@ void old_copies_drop(struct tick *t)
     j->ask->old_copies_tries = code == -EPERM ? TRIES_MAX : j->ask->old_copies_tries + 1;
     if (code == 0 || j->ask->old_copies_tries < TRIES_MAX)
         return;
-    clean_text(t->op, &t->text);
+    clean_text(t, &t->text);
     op_log(t->op, LEVEL_WARN, HERE, NULL, "%s.%s: old copies of its configs stay: %s", j->name,
            j->ns, strbuf_str(&t->text));
 }

@@ -172,7 +172,7 @@ void perform(struct tick *t, const struct ask *ask, struct answer *answer)
         if (t->text.len == 0)
             strbuf_adds(&t->text, strbuf_str(&t->reads.failed));
     }
-    clean_text(t->op, &t->text);
+    clean_text(t, &t->text);
     answer->text = strbuf_str(&t->text);
     answer->text_len = (uint32_t)strlen(answer->text);
 }

@@ -39,11 +39,21 @@ static void format_time(char out[KUBE_TIME_MAX], int64_t now_ms)
     }
 }
 
-void clean_text(const struct controller *o, struct strbuf *text)
+struct secrets *tick_secrets(const struct tick *t)
+{
+    return secrets_of_namespace(t->op->secrets, t->job->ns, t->arena);
+}
+
+static void clean(const struct controller *o, const struct secrets *secrets, struct strbuf *text)
 {
     if (deviates(&o->o, HIDE_CHAT_URL))
         url_text_shorten(text, o->api_servers);
-    secrets_hide(o->secrets, text);
+    secrets_hide(secrets, text);
+}
+
+void clean_text(const struct tick *t, struct strbuf *text)
+{
+    clean(t->op, tick_secrets(t), text);
 }
 
 void op_log(const struct controller *o, enum log_level level, const char *caller,
@@ -57,7 +67,7 @@ void op_log(const struct controller *o, enum log_level level, const char *caller
     va_start(args, format);
     strbuf_addv(&message, format, args);
     va_end(args);
-    clean_text(o, &message);
+    clean(o, o->secrets, &message);
     op_log_clean(o, level, caller, canary, strbuf_str(&message));
     strbuf_release(&message);
 }

@@ -5,6 +5,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/defaults.h"
+#include "adapters/operator/base/log.h"
 #include "adapters/operator/base/tick.h"
 #include "adapters/operator/stored.h"
 #include "engine/num.h"
@@ -271,19 +272,19 @@ static void know_secrets(const struct tick *t)
     if (s->secrets_at == secrets_sweeps(t->op->secrets) + 1)
         return;
     s->secrets_at = secrets_sweeps(t->op->secrets) + 1;
-    secrets_add_url(t->op->secrets, t->spec->metrics_server);
+    secrets_add_url(tick_secrets(t), t->spec->metrics_server);
     for (uint32_t i = 0; i < an->hook_count; i++) {
         const struct hook_spec *h = &an->hooks[i];
 
-        secrets_add_url(t->op->secrets, h->url);
+        secrets_add_url(tick_secrets(t), h->url);
         for (uint32_t m = 0; m < h->metadata_count; m++)
-            secrets_add_suspect(t->op->secrets, h->metadata[m].name, h->metadata[m].value);
+            secrets_add_suspect(tick_secrets(t), h->metadata[m].name, h->metadata[m].value);
     }
     for (uint32_t i = 0; i < an->metric_count; i++) {
         const struct metric_spec *m = &an->metrics[i];
 
         for (uint32_t v = 0; v < m->variable_count; v++)
-            secrets_add_suspect(t->op->secrets, m->variables[v].name, m->variables[v].value);
+            secrets_add_suspect(tick_secrets(t), m->variables[v].name, m->variables[v].value);
     }
 }
 

@@ -18,6 +18,7 @@
 #define EVENTS_MAX 100  /* Events of one Canary to one hook; further ones are dropped and logged */
 #define ALL_EVENTS_MAX 2000  /* the same for all Canaries together */
 #define CALLS_MAX 256        /* event hooks called at one time; the others wait */
+#define RESERVED_MAX 20      /* each namespace may queue this many beyond the limits for all */
 #define TRIES_MAX 5          /* for a chat that asks for a pause each time */
 #define PAUSE_GROWS_MS 10000 /* pauses below this double each time */
 #define PATIENCE_MS 1000     /* how long a write of the status waits for alerts */
@@ -66,14 +67,14 @@ static void alert_free(struct alert *a)
 /* ---- one line ---- */
 
 static void lose(struct controller *o, struct events *events, const struct event_object *about,
-                 const char *why)
+                 const char *why, struct arena *arena)
 {
     struct strbuf text = STRBUF_INIT;
 
     o->tell->alerts->lost++;
     op_log(o, LEVEL_FAULT, HERE, NULL, "%s", why);
     strbuf_addf(&text, "An alert was not delivered: %s", why);
-    secrets_hide(o->secrets, &text);
+    secrets_hide(secrets_of_namespace(o->secrets, about->ns, arena), &text);
     if (deviates(&o->o, DELIVER_ALERTS))
         (void)events_record(events, about, true, strbuf_str(&text));
     strbuf_release(&text);
@@ -98,7 +99,8 @@ static void send(struct line *l, struct alert *a)
             clock->sleep_ms(clock->self, pause_ms);
     }
     if (why)
-        lose(o, a->events, &a->about, or_no_memory(arena_printf(a->arena, "%s: %s", a->who, why)));
+        lose(o, a->events, &a->about, or_no_memory(arena_printf(a->arena, "%s: %s", a->who, why)),
+             a->arena);
     else
         l->slow = false;
 }
@@ -124,13 +126,14 @@ static void forget(struct line *l)
     free(l);
 }
 
-static void begin_next(struct controller *o);
+static void begin_next(struct controller *o, const char *ns);
 
 static void run(void *arg)
 {
     struct line *l = arg;
     struct controller *o = l->op;
     bool calls = l->first->hook.url != NULL;
+    char *ns = build_dup(l->first->about.ns);
 
     while (l->first) {
         struct alert *a = l->first;
@@ -149,8 +152,19 @@ static void run(void *arg)
     if (!l->slow)
         forget(l);
     o->tell->alerts->calls -= calls;
-    begin_next(o);
+    begin_next(o, ns);
+    free(ns);
     cond_notify(o->o.tasks, &o->wake);
+}
+
+/* Is one of this namespace's event hooks being called? */
+static bool is_calling(const struct alert_queue *c, const char *ns)
+{
+    for (const struct line *l = c->lines; l; l = l->next) {
+        if (l->task && l->first && l->first->hook.url && strcmp(l->first->about.ns, ns) == 0)
+            return true;
+    }
+    return false;
 }
 
 static void begin(struct line *l)
@@ -158,18 +172,20 @@ static void begin(struct line *l)
     struct alert_queue *c = l->op->tell->alerts;
     bool calls = l->first->hook.url != NULL;
 
-    if (calls && c->calls >= CALLS_MAX)
+    if (calls && c->calls >= CALLS_MAX && is_calling(c, l->first->about.ns))
         return;
     c->calls += calls;
     l->task = task_spawn(l->op->o.tasks, run, l);
 }
 
-/* Begin a line that had to wait for its turn. */
-static void begin_next(struct controller *o)
+/* Begin a line that had to wait for its turn; while all places are taken, one of this namespace. */
+static void begin_next(struct controller *o, const char *ns)
 {
-    struct line *l = o->tell->alerts->lines;
+    const struct alert_queue *c = o->tell->alerts;
+    struct line *l = c->lines;
 
-    while (l && (l->task != 0 || l->first == NULL))
+    while (l && (l->task != 0 || l->first == NULL ||
+                 (c->calls >= CALLS_MAX && strcmp(l->first->about.ns, ns) != 0)))
         l = l->next;
     if (l && !task_is_cancelled(o->o.tasks))
         begin(l);
@@ -293,12 +309,27 @@ static bool put(struct tick *t, struct alert *a, const char *address)
     return true;
 }
 
+/* Has the namespace used up its own room? It keeps that room however much the others queue. */
+static bool has_used_reserve(const struct tick *t, bool for_hooks)
+{
+    size_t count = 0;
+
+    for (const struct line *l = t->op->tell->alerts->lines; l; l = l->next) {
+        for (const struct alert *a = l->first; a; a = a->next) {
+            count += (a->hook.url != NULL) == for_hooks && strcmp(a->about.ns, t->job->ns) == 0;
+            if (count == RESERVED_MAX)
+                return true;
+        }
+    }
+    return false;
+}
+
 void alert_queue_lose(struct tick *t, const char *why)
 {
     struct event_object about;
 
     canary_of(t, t->arena, &about);
-    lose(t->op, event_queue_of(t->job)->events, &about, or_no_memory(why));
+    lose(t->op, event_queue_of(t->job)->events, &about, or_no_memory(why), t->arena);
 }
 
 void alert_queue_add(struct tick *t, const struct notify_target *target,
@@ -308,7 +339,7 @@ void alert_queue_add(struct tick *t, const struct notify_target *target,
     const char *why = NULL;
     struct alert *a;
 
-    if (c->waiting >= WAITING_MAX) {
+    if (c->waiting >= WAITING_MAX && has_used_reserve(t, false)) {
         alert_queue_lose(t, arena_printf(t->arena, "%s: %d alerts are waiting already: %s", who,
                                          WAITING_MAX, m->text));
         return;
@@ -333,12 +364,14 @@ bool alert_queue_add_call(struct tick *t, const struct hook_call *call)
         return false;
     }
     *a = (struct alert){.arena = arena, .hook = *call, .who = who};
+    a->about.ns = copy(arena, t->job->ns);
     a->hook.url = copy(arena, call->url);
     a->hook.timeout = copy(arena, call->timeout);
     a->hook.body = copy(arena, call->body);
     key = arena_printf(arena, "%s/%s %s", t->job->ns, t->job->name, call->url);
     l = arena_failed(arena) ? NULL : line_to(t->op, key);
-    if (l && (l->count >= EVENTS_MAX || t->op->tell->alerts->events >= ALL_EVENTS_MAX)) {
+    if (l && (l->count >= EVENTS_MAX ||
+              (t->op->tell->alerts->events >= ALL_EVENTS_MAX && has_used_reserve(t, true)))) {
         op_log(t->op, LEVEL_FAULT, HERE, NULL, "%s: too many are waiting already", who);
         alert_free(a);
         return true;

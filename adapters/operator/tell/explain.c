@@ -94,7 +94,7 @@ void explain_rollback(struct tick *t, const struct why_failed *earlier, size_t e
                 : NULL;
     if (why && why->cause != WHY_NOTHING) {
         strbuf_adds(&clean, why->sentence);
-        secrets_hide(t->op->secrets, &clean);
+        secrets_hide(tick_secrets(t), &clean);
         t->tell->why = arena_strdup(t->arena, strbuf_str(&clean));
     }
     strbuf_release(&clean);

@@ -119,7 +119,7 @@ static const char *spec_hash(struct tick *t, char **ret_text)
     free(printed);
     json_free(annotations);
     if (generation == 0 || j->tell->flight_key != key || j->tell->flight_hash[0] == '\0') {
-        *ret_text = kept_canary(t->op->secrets, t->canary);
+        *ret_text = kept_canary(tick_secrets(t), t->canary);
         snprintf(j->tell->flight_hash, sizeof(j->tell->flight_hash), "%016llx",
                  (unsigned long long)text_revision(*ret_text));
         j->tell->flight_key = key;
@@ -147,7 +147,7 @@ void record_begin(struct tick *t, enum tick_kind kind, ms_t now_ms)
     head.spec_hash = spec_hash(t, &text);
     if (!flight_knows_spec(f, head.spec_hash)) {
         if (text == NULL)
-            text = kept_canary(t->op->secrets, t->canary);
+            text = kept_canary(tick_secrets(t), t->canary);
         head.spec = text;
     }
     t->tell->flight = flight_begin(f, &head);

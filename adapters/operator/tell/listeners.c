@@ -84,7 +84,7 @@ static const char *secret_text(struct tick *t, const cJSON *secret, const char *
     const char *in = json_str(json_get(secret, "data"), key);
     const char *value = in ? secret_decode(t->arena, in) : NULL;
 
-    secrets_add_named(t->op->secrets, key, value);
+    secrets_add_named(tick_secrets(t), key, value);
     return value;
 }
 
@@ -120,8 +120,8 @@ static bool alert_target(struct tick *t, const struct alert_spec *a, struct noti
         .outdated = !deviates(&t->op->o, CURRENT_CHATS),
     };
     if (!ret->reveal)
-        secrets_add_chat(t->op->secrets, ret->address);
-    secrets_add_url(t->op->secrets, ret->proxy);
+        secrets_add_chat(tick_secrets(t), ret->address);
+    secrets_add_url(tick_secrets(t), ret->proxy);
     if (provider && secret_name) {
         struct strbuf why = STRBUF_INIT;
 

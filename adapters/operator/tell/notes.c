@@ -125,7 +125,7 @@ void tell_event_for(struct tick *t, const char *reason, enum event_level level, 
     t->restless = true;
     job_name(t->job, &name);
     strbuf_adds(&clean, message);
-    secrets_hide(t->op->secrets, &clean);
+    secrets_hide(tick_secrets(t), &clean);
     message = strbuf_str(&clean);
     op_log_clean(t->op, level == LEVEL_ERROR ? LEVEL_FAULT : LEVEL_INFO, HERE, strbuf_str(&name),
                  message);

@@ -12,6 +12,15 @@
 
 #define LOAD_AGAIN_MS 5000
 #define MEET_MS 1000 /* a member's first tick waits this long for the others to be loaded */
+#define DEADLINE_MAX_MS 600000 /* a longer progress deadline keeps no turn for longer */
+#define STUCK_LOOK_MS 5000
+
+struct timed_member {
+    struct fleet_member m; /* comes first, so a pointer to it is one to this struct */
+    ms_t written_ms;       /* lastTransitionTime of its status, as last seen */
+    int64_t moved_ms;      /* when that changed, or the member last had no turn */
+    int64_t patience_ms;   /* the member is stuck if it does not move for this long */
+};
 
 /* ---- groups and namespaces, by name ---- */
 
@@ -92,9 +101,12 @@ static void queue_called(struct controller *o)
 static void join(struct job *j)
 {
     struct controller *o = j->op;
-    struct fleet_member *m = or_abort(malloc(sizeof(*m)));
+    struct timed_member *own = or_abort(malloc(sizeof(*own)));
+    struct fleet_member *m = &own->m;
 
-    *m = (struct fleet_member){.name = j->name, .ns = j->ns, .rollout = j->rollout, .owner = j};
+    *own = (struct timed_member){
+        .m = {.name = j->name, .ns = j->ns, .rollout = j->rollout, .owner = j},
+        .patience_ms = DEADLINE_MAX_MS};
     if (limits_are_set(&o->o.limits))
         m->space = &shared_take(o, j->ns, NULL)->u.space;
     j->ask->member = m;
@@ -164,14 +176,72 @@ void others_leave(struct job *j)
     j->turn->called = false;
 }
 
+/* ---- releases that are stuck ---- */
+
+/*
+ * Every check writes the status, whether it passes or fails, and pods have the progress deadline.
+ * So a release whose status stands still for longer is stuck, whatever the cause is.
+ */
+void others_set_patience(const struct tick *t)
+{
+    struct timed_member *own = (struct timed_member *)t->job->ask->member;
+    int64_t deadline_ms;
+
+    if (own == NULL)
+        return;
+    deadline_ms = earlier((int64_t)t->spec->progress_deadline_s * 1000, DEADLINE_MAX_MS);
+    own->patience_ms = (t->refused ? 0 : deadline_ms) + 2 * t->spec->analysis.interval_ms;
+}
+
+static void note_progress(struct timed_member *own, int64_t now_ms)
+{
+    struct fleet_member *m = &own->m;
+    const struct job *j = m->owner;
+    ms_t written_ms = m->rollout->stored.transition_ms;
+    bool waits_for_others =
+        m->wants_turn || (m->group && m->rollout->company.stage == STAGE_PASSED);
+    bool waits_for_hook = j->waits == WAIT_TO_KNOW && now_ms - own->moved_ms <= DEADLINE_MAX_MS;
+
+    if (written_ms != own->written_ms || waits_for_others || (m->turn != TURN_HELD && !m->stuck)) {
+        own->written_ms = written_ms;
+        own->moved_ms = now_ms;
+    }
+    m->stuck = now_ms - own->moved_ms > own->patience_ms && !waits_for_hook;
+}
+
+/* Waiting members look for stuck ones, because the tick of a stuck member may never end. */
+static void take_stuck_turns(struct controller *o)
+{
+    int64_t now_ms = op_now_ms(o);
+
+    if (now_ms < o->ask->stuck_look_ms)
+        return;
+    o->ask->stuck_look_ms = now_ms + STUCK_LOOK_MS;
+    for (size_t i = 0; i < o->jobs.count; i++) {
+        const struct job *j = o->jobs.items[i];
+        struct fleet_member *m = j->ask->member;
+
+        if (m == NULL || m->turn != TURN_HELD || !j->loaded)
+            continue;
+        note_progress((struct timed_member *)m, now_ms);
+        if (m->stuck)
+            fleet_update(&o->ask->fleet, m);
+    }
+}
+
 /* ---- ticks ---- */
 
 void others_update(struct job *j)
 {
-    if (j->ask->member && j->loaded) {
-        fleet_update(&j->op->ask->fleet, j->ask->member);
-        queue_called(j->op);
-    }
+    struct fleet_member *m = j->ask->member;
+
+    if (m == NULL || !j->loaded)
+        return;
+    note_progress((struct timed_member *)m, op_now_ms(j->op));
+    fleet_update(&j->op->ask->fleet, m);
+    if (m->turn == TURN_QUEUED)
+        take_stuck_turns(j->op);
+    queue_called(j->op);
 }
 
 void others_meet(struct job *j)

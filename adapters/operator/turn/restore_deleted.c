@@ -120,7 +120,7 @@ static int look(struct tick *t, const struct resource *r, const char *name, cJSO
         return 0;
     strbuf_clear(&t->text);
     strbuf_adds(&t->text, error.message);
-    clean_text(t->op, &t->text);
+    clean_text(t, &t->text);
     return code;
 }
 

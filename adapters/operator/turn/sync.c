@@ -60,7 +60,7 @@ void spec_refuse(struct tick *t)
 
     strbuf_clear(&t->text);
     strbuf_adds(&t->text, t->refused);
-    clean_text(t->op, &t->text);
+    clean_text(t, &t->text);
     op_log(t->op, LEVEL_FAULT, HERE, NULL, "error syncing '%s/%s': %s", j->ns, j->name,
            strbuf_str(&t->text));
     if (deviates(&t->op->o, REFUSAL_EVENT))

@@ -45,7 +45,7 @@ static bool is_held(struct tick *t)
         return false;
     j->turn->held = measure_is_refused(t) ? text_revision(strbuf_str(&t->text)) : 0;
     if (j->turn->held && j->turn->held != told) {
-        clean_text(t->op, &t->text);
+        clean_text(t, &t->text);
         op_log(t->op, LEVEL_FAULT, HERE, NULL, "%s.%s is held, %s", j->name, j->ns,
                strbuf_str(&t->text));
         tell_event(t, LEVEL_WARNING, "", strbuf_str(&t->text));
@@ -226,6 +226,8 @@ bool job_tick(struct job *j, enum tick_kind kind)
         j->turn->left_overs = t->reads.met_left_over ? count_up(j->turn->left_overs) : 0;
         count_tick(t);
     }
+    if (code == 0)
+        others_set_patience(t);
     tick_close(t);
     others_update(j);
     return !t->ask->gave_way;

@@ -193,6 +193,8 @@ void mend_tick(struct tick *t);
 void others_seen(struct job *j, const cJSON *canary);
 /* Load a new member now, because the others cannot decide without it. */
 void others_meet(struct job *j);
+/* Call this at the end of a tick: its spec says how long the release may stand still. */
+void others_set_patience(const struct tick *t);
 /* Call this after a tick, because other members may now have something to do. */
 void others_update(struct job *j);
 /* Run the tick for which the fleet has called this Canary. */
