@@ -63,6 +63,19 @@ void annotation_unknown_metric(const struct annotation *a, const struct analysis
                      "the analysis has no metric '%.200s'", name);
 }
 
+/* Quotes would not mend `watch: 10`, so the error is about the value, and not about its type. */
+static bool is_wrong_number(struct annotation *a,
+                            void (*read)(const struct annotation *, struct spec *), struct spec *s)
+{
+    const size_t errors = a->reader->errors;
+
+    if (!a->node || (a->node->kind != NODE_INT && a->node->kind != NODE_FLOAT) || !a->node->text)
+        return false;
+    a->text = a->node->text;
+    read(a, s);
+    return a->reader->errors > errors;
+}
+
 void annotations_read(struct reader *r, const struct node *root, struct spec *spec)
 {
     static const struct place metadata = {NULL, "metadata", 0};
@@ -76,7 +89,7 @@ void annotations_read(struct reader *r, const struct node *root, struct spec *sp
         const struct place at = {&annotations, annotation_keys[i], 0};
         struct annotation a = {r, node_get(map, at.name), &at, ""};
 
-        if (!reader_string(r, a.node, &at, &a.text))
+        if (is_wrong_number(&a, readers[i], spec) || !reader_string(r, a.node, &at, &a.text))
             continue;
         if (strlen(a.text) > TEXT_MAX)
             annotation_wrong(&a, NULL, "the text is longer than %d bytes", TEXT_MAX);

@@ -2,37 +2,35 @@
 #include <string.h>
 
 #include "adapters/manifest/annotations.h"
+#include "adapters/manifest/spelling.h"
 #include "engine/num.h"
 #include "engine/pace.h"
 
 #define STEPS_HINT "write weights with their lengths, such as \"1=30m, 10=5m\""
 
-/* A Go duration that is not negative, rounded up to milliseconds. */
-static bool parse_length(const char *text, ms_t *ret_ms)
+static const char *plain_text(const struct annotation *a)
 {
-    int64_t ns;
+    const char *text = spelling_plain(a->reader->arena, a->text);
 
-    if (duration_parse(text, strlen(text), &ns, NULL, NULL) != DURATION_OK || ns < 0)
-        return false;
-    *ret_ms = ns / NS_PER_MS + (ns % NS_PER_MS > 0);
-    return true;
+    return text ? text : "";
 }
 
 static bool read_length(const struct annotation *a, const char *text, ms_t *ret_ms)
 {
-    return parse_length(text, ret_ms) ||
+    return spelling_length(text, ret_ms) ||
            annotation_wrong(a, "write 90s, 10m or 24h", "'%.60s' is not a length of time", text);
 }
 
 /* Checks in a row, or a time: of that as many as begin in it, and one more. */
 void annotation_read_error_budget(const struct annotation *a, struct spec *s)
 {
+    const char *text = plain_text(a);
     int64_t checks = 0;
     ms_t ms;
 
     if (!deviates(s, HOLD_UNREADABLE))
         return;
-    if (!num_parse_int(a->text, strlen(a->text), &checks) && parse_length(a->text, &ms) && ms > 0)
+    if (!num_parse_int(text, strlen(text), &checks) && spelling_length(text, &ms) && ms > 0)
         checks = spec_checks_until(ms, s->analysis.interval_ms);
     if (checks >= 1 && checks <= UNREAD_CHECKS_MAX)
         s->analysis.unread_checks = (int32_t)checks;
@@ -62,9 +60,10 @@ void annotation_read_observe_only(const struct annotation *a, struct spec *s)
 void annotation_read_rollback(const struct annotation *a, struct spec *s)
 {
     static const char *const words[] = {"at-once", "next-tick", NULL};
+    const char *text = plain_text(a);
 
-    s->rolls_back_at_once = strcmp(a->text, words[0]) == 0;
-    if (!s->rolls_back_at_once && strcmp(a->text, words[1]) != 0)
+    s->rolls_back_at_once = spelling_is(text, words[0]);
+    if (!s->rolls_back_at_once && !spelling_is(text, words[1]))
         reader_unknown_word(a->reader, a->node, a->at, "time to roll back", words);
 }
 
@@ -118,7 +117,7 @@ void annotation_read_step_lengths(const struct annotation *a, struct spec *s)
     /* An entry has more than three characters. */
     struct step_length *steps =
         arena_alloc(a->reader->arena, (strlen(a->text) / 3 + 1) * sizeof *steps);
-    const char *rest = a->text, *entry;
+    const char *rest = plain_text(a), *entry;
 
     if (!pace_has_weights(s) || pace_next_weight(s, 0) == 0) {
         annotation_wrong(a,
@@ -127,7 +126,7 @@ void annotation_read_step_lengths(const struct annotation *a, struct spec *s)
         return;
     }
     s->step_lengths = steps;
-    while (steps && (entry = annotation_next(a, &rest, ",\n")) != NULL)
+    while (steps && (entry = annotation_next(a, &rest, ",;\n")) != NULL)
         if (read_step(a, s, entry, &steps[s->step_length_count]))
             s->step_length_count++;
     if (!checks_fit(a, s))
@@ -144,7 +143,7 @@ static bool can_route_everybody(const struct annotation *a, const struct spec *s
 
 void annotation_read_watch(const struct annotation *a, struct spec *s)
 {
-    if (read_length(a, a->text, &s->watch_ms) && s->watch_ms > 0 &&
+    if (read_length(a, plain_text(a), &s->watch_ms) && s->watch_ms > 0 &&
         !(can_route_everybody(a, s) && checks_fit(a, s)))
         s->watch_ms = 0;
     s->quick_revert_ms = s->watch_ms;
@@ -152,5 +151,5 @@ void annotation_read_watch(const struct annotation *a, struct spec *s)
 
 void annotation_read_quick_revert(const struct annotation *a, struct spec *s)
 {
-    read_length(a, a->text, &s->quick_revert_ms);
+    read_length(a, plain_text(a), &s->quick_revert_ms);
 }

@@ -4,7 +4,7 @@
 
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/zone.h"
-#include "engine/num.h"
+#include "adapters/manifest/spelling.h"
 
 #define WINDOWS_MAX 70
 #define EVERY_DAY 0x7fu
@@ -17,52 +17,27 @@ struct window_reader {
     struct weekly_window *windows;
 };
 
-/* 0 for "Mon", or -1. */
-static int parse_day(const char *s)
-{
-    for (int day = 0; calendar_days[day]; day++)
-        if (strncasecmp(s, calendar_days[day], 3) == 0)
-            return day;
-    return -1;
-}
-
-/* "Mon" or "Sun-Thu" as one bit for each day; 0 = it is neither. */
+/* "Mon", "Sun-Thu" or "Friday:" as one bit for each day; 0 = it is none of these. */
 static unsigned parse_days(const char *word)
 {
-    bool range = strlen(word) == 7 && word[3] == '-';
-    int first = parse_day(word), last = range ? parse_day(word + 4) : first;
+    const size_t len = strlen(word) - (word[strlen(word) - 1] == ':'), dash = strcspn(word, "-");
+    int first = spelling_day(word, dash < len ? dash : len);
+    int last = dash < len ? spelling_day(word + dash + 1, len - dash - 1) : first;
     unsigned days = 0;
 
-    if (first < 0 || last < 0 || (!range && strlen(word) != 3))
+    if (first < 0 || last < 0)
         return 0;
     for (int day = first; day != last; day = (day + 1) % 7)
         days |= 1u << day;
     return days | 1u << last;
 }
 
-/* "9" or "09:30", up to "24:00" */
-static bool parse_clock(const char *s, size_t len, ms_t *ret_ms)
-{
-    size_t digits = strspn(s, "0123456789");
-    int64_t hours, minutes = 0;
-
-    if (digits > 2 || strspn(s, "0123456789:") != len || !num_parse_int(s, digits, &hours))
-        return false;
-    if (len != digits && (len != digits + 3 || !num_parse_int(s + digits + 1, 2, &minutes)))
-        return false;
-    *ret_ms = (hours * 60 + minutes) * CALENDAR_MINUTE_MS;
-    return minutes < 60 && *ret_ms <= CALENDAR_DAY_MS;
-}
-
 /* Hours such as 22-6 end on the day after the one that is named. */
 static bool add_hours(struct window_reader *r, unsigned days, const char *word)
 {
-    const char *dash = strchr(word, '-');
     ms_t from_ms, to_ms;
 
-    if (!dash || !parse_clock(word, (size_t)(dash - word), &from_ms) ||
-        !parse_clock(dash + 1, strlen(dash + 1), &to_ms) || from_ms == to_ms ||
-        from_ms == CALENDAR_DAY_MS)
+    if (!spelling_hours(word, &from_ms, &to_ms) || from_ms == to_ms || from_ms == CALENDAR_DAY_MS)
         return annotation_wrong(r->a, "write 9-16, 22:30-06:00 or 0-24",
                                 "'%.60s' is not a range of hours", word);
     if (to_ms < from_ms)
@@ -78,14 +53,33 @@ static bool add_hours(struct window_reader *r, unsigned days, const char *word)
     return true;
 }
 
+/* "Europe/Berlin" of "europe/berlin", or with `all` "UTC" of "utc". */
+static const char *with_capitals(struct arena *arena, const char *word, bool all)
+{
+    char *name = arena_strdup(arena, word);
+
+    for (char *s = name; s && *s; s++) {
+        bool capital = all || s == name || s[-1] == '/' || s[-1] == '_';
+
+        if (capital && *s >= 'a' && *s <= 'z')
+            *s = (char)(*s - 'a' + 'A');
+        else if (!capital && *s >= 'A' && *s <= 'Z')
+            *s = (char)(*s - 'A' + 'a');
+    }
+    return name ? name : word;
+}
+
 static bool read_zone(struct window_reader *r, const char *word)
 {
     struct arena *arena = r->a->reader->arena;
-    const char *known = r->calendar->zone.name;
+    struct zone *zone = &r->calendar->zone;
+    const char *known = zone->name;
 
-    if (known && strcmp(known, word) == 0)
+    if (known && strcasecmp(known, word) == 0)
         return true;
-    if (zone_load(arena, word, &r->calendar->zone) == 0)
+    if (zone_load(arena, word, zone) == 0 ||
+        zone_load(arena, with_capitals(arena, word, true), zone) == 0 ||
+        zone_load(arena, with_capitals(arena, word, false), zone) == 0)
         return !known || annotation_wrong(r->a, "all windows of a Canary share one time zone",
                                           "both %s and %s are named", known, word);
     if (!strchr(word, '/'))
@@ -102,7 +96,7 @@ static bool read_clause(struct window_reader *r, const char *rest)
     bool has_hours = false, fine = true;
     const char *word;
 
-    while (fine && (word = annotation_next(r->a, &rest, ", \t")) != NULL) {
+    while (fine && (word = annotation_next(r->a, &rest, ", ()")) != NULL) {
         unsigned named = parse_days(word);
 
         if (named && has_hours && days == 0) {
@@ -124,13 +118,15 @@ void annotation_read_window(const struct annotation *a, struct spec *s)
 {
     struct arena *arena = a->reader->arena;
     struct window_reader r = {.a = a};
-    const char *rest = a->text, *clause;
+    char *text = spelling_plain(arena, a->text);
+    const char *rest = text, *clause;
     bool fine = true;
 
     r.calendar = arena_alloc(arena, sizeof *r.calendar);
     r.windows = arena_take(arena, WINDOWS_MAX * sizeof *r.windows);
-    if (!r.calendar || !r.windows)
+    if (!text || !r.calendar || !r.windows)
         return;
+    spelling_join_ranges(text);
     while ((clause = annotation_next(a, &rest, ";\n")) != NULL)
         fine = read_clause(&r, clause) && fine;
     if (fine && r.calendar->window_count == 0)

@@ -44,12 +44,15 @@ static int read_canary(const char *annotation, const char *spec)
 
 static const char *const mistakes[][3] = {
     {"rollback: atonce", STEPS, "did you mean at-once?"},
-    {"watch: 10", STEPS, "not a string"},
+    {"watch: 10", STEPS, "not a length of time"},
+    {"metric-error-budget: 5", STEPS, "not a string"},
+    {"watch: 10M", STEPS, "not a length of time"},
+    {"watch: 1h 30", STEPS, "not a length of time"},
     {"watch: -1m", STEPS, "not a length of time"},
     {"watch: 167h", STEPS, "10020 checks"},
     {"watch: 1m", "provider: kubernetes, analysis: {iterations: 2}", "kubernetes cannot"},
     {"watch: 1m", "analysis: {iterations: 2, match: [{}]}", "A/B test cannot"},
-    {"quick-revert: 2d", STEPS, "not a length of time"},
+    {"quick-revert: 2 months", STEPS, "not a length of time"},
     {"step-lengths: 5=1m", STEPS, "its steps are 1, 10, 50"},
     {"step-lengths: 30m", STEPS, "not WEIGHT=LENGTH"},
     {"step-lengths: 1=1m, 1=2m", STEPS, "two lengths"},
@@ -57,7 +60,9 @@ static const char *const mistakes[][3] = {
     {"step-lengths: 1=5m", "analysis: {iterations: 2}", "no weights"},
     {"observe-only: request-duraton", STEPS, "did you mean request-duration?"},
     {"window: ''", STEPS, "no days and no hours"},
-    {"window: Monday 9-16", STEPS, "'Monday' is neither"},
+    {"window: Montag 9-16", STEPS, "'Montag' is neither"},
+    {"window: Mon 1-5pm", STEPS, "range of hours"},
+    {"window: Mon 9am-17pm", STEPS, "range of hours"},
     {"window: 9-16 Mon", STEPS, "before its hours"},
     {"window: Mon 9-9", STEPS, "range of hours"},
     {"window: Mon 9-24:01", STEPS, "range of hours"},
@@ -79,6 +84,46 @@ START_TEST(a_mistake_is_reported_at_its_line)
     ck_assert_uint_eq(d->line, 4);
     ck_assert_msg(strstr(d->what, mistakes[_i][2]) || (d->hint && strstr(d->hint, mistakes[_i][2])),
                   "%s: %s", mistakes[_i][0], d->what);
+}
+END_TEST
+
+/* As somebody typed it, and as the manual writes it. */
+static const char *const spellings[][2] = {
+    {"window: monday-friday 9-17 utc", "window: Mon-Fri 9-17"},
+    {"window: Mon–Fri 09:00—17:00 cet", "window: Mon-Fri 9-17 CET"},
+    {"window: Mon - Fri\u00a09 - 17 america/new_york", "window: Mon-Fri 9-17 America/New_York"},
+    {"window: 'Tues to THURS: 9 am to 5:30 PM (Asia/Tokyo)'", "window: Tue-Thu 9-17:30 Asia/Tokyo"},
+    {"window: Sun 12am-12pm", "window: Sun 0-12"},
+    {"watch: 10 min", "watch: 10m"},
+    {"watch: \"1 Hour 30 minutes\\n\"", "watch: 90m"},
+    {"quick-revert: 1d", "quick-revert: 24h"},
+    {"quick-revert: 1w1.1d", "quick-revert: 194h24m"},
+    {"step-lengths: 1 % = 1 day; 10=2 hrs", "step-lengths: 1=24h, 10=2h"},
+    {"metric-error-budget: 30 min", "metric-error-budget: 30m"},
+    {"rollback: At once", "rollback: at-once"},
+};
+
+static const char *meaning_of(const char *annotation)
+{
+    const struct spec *s = &canary.spec;
+    const char *text;
+
+    ck_assert_msg(read_canary(annotation, STEPS) == 0, "%s is refused", annotation);
+    text = arena_printf(arena, "%lld %lld %lld %d %d %s", (long long)pace_release_ms(s),
+                        (long long)s->watch_ms, (long long)s->quick_revert_ms,
+                        (int)s->analysis.unread_checks, s->rolls_back_at_once,
+                        s->calendar ? s->calendar->zone.name : "");
+    for (uint32_t i = 0; s->calendar && i < s->calendar->window_count; i++)
+        text = arena_printf(arena, "%s %lld+%lld", text, (long long)s->calendar->windows[i].from_ms,
+                            (long long)s->calendar->windows[i].length_ms);
+    return text;
+}
+
+START_TEST(a_spelling_with_one_meaning_is_accepted)
+{
+    const char *typed = meaning_of(spellings[_i][0]), *plain = meaning_of(spellings[_i][1]);
+
+    ck_assert_str_eq(typed, plain);
 }
 END_TEST
 
@@ -209,6 +254,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("annotations", .setup = setup, .teardown = teardown),
     TEST_EACH(a_mistake_is_reported_at_its_line, mistakes),
+    TEST_EACH(a_spelling_with_one_meaning_is_accepted, spellings),
     TEST_EACH(a_release_takes_as_long_as_its_window_reckons, releases),
     TEST_EACH(each_annotation_has_a_claim_that_is_proved, claims),
     TEST_EACH(a_release_starts_when_it_can_finish_in_its_window, starts),

@@ -1,0 +1,28 @@
+/*
+ * adapters/manifest/spelling.h — lengths of time, days and hours as people write them in
+ * annotations. Only spellings with one meaning are accepted.
+ */
+#ifndef COALMINE_MANIFEST_SPELLING_H
+#define COALMINE_MANIFEST_SPELLING_H
+
+#include "adapters/base/arena.h"
+#include "engine/units.h"
+
+/*
+ * A copy of the text without blanks around it, with "-" for every dash and " " for every other
+ * blank than a line break. NULL when the arena is full.
+ */
+char *spelling_plain(struct arena *arena, const char *text);
+/* Close the gaps in a plain text: "Mon - Fri" and "9 am to 5 pm" become "Mon-Fri" and "9am-5pm". */
+void spelling_join_ranges(char *text);
+
+/* Is the text this word, in any case, and with " " or "_" for "-"? */
+bool spelling_is(const char *text, const char *word);
+/* A Go duration that is not negative, "1d", "10 min" or "1 hour 30 minutes", rounded up. */
+bool spelling_length(const char *text, ms_t *ret_ms);
+/* 0 for "Mon" or "monday", up to 6; or -1. */
+int spelling_day(const char *s, size_t len);
+/* "9-17", "22:30-06:00" or "9am-5:30pm", as times since midnight, up to 24:00. */
+bool spelling_hours(const char *word, ms_t *ret_from_ms, ms_t *ret_to_ms);
+
+#endif
