@@ -151,6 +151,10 @@ struct node check_inside(struct check *c, const struct node *scalar, uint32_t li
 /* The variables a query template speaks of, as " a b ", in scratch memory; NULL when it cannot be
  * read. */
 const char *check_template_variables(struct check *c, const struct node *query);
+/* A variable with this value for each of those words. */
+struct metric_variable;
+const struct metric_variable *check_sample_variables(struct check *c, const char *words,
+                                                     const char *value, size_t *ret_count);
 /* Does the query say {{ interval }}? True as well when that cannot be told. */
 bool check_template_window(struct check *c, const struct node *query);
 /* Metric providers that compute with the window and need a Go duration. */
@@ -178,6 +182,8 @@ CANARY_TOPICS(TOPIC_DECLARED)
 #undef TOPIC_DECLARED
 /* Asked last, of a Canary in which nothing else is an error. */
 void rules_objects(struct check *c, const struct canary_view *v);
+/* Keys under coalmine.dev/ in any object. */
+void rules_keys(struct check *c, const struct node *root, bool is_canary);
 void rules_template(struct check *c, const struct node *root);
 void rules_alert_provider(struct check *c, const struct node *root);
 /* The text of a query with something likely in the place of each `{{ … }}`; NULL = who knows. */
@@ -189,19 +195,22 @@ const char *rules_filled(struct check *c, const struct node *query);
 void rules_query(struct check *c, const struct node *query, const char *path, const char *provider,
                  const char *address, const struct node *variables);
 
-/* What a query answers, as far as its text tells: a ratio of some events to all of them. */
+/* The unit of a query's answers, as far as its text tells. */
 enum query_scale {
     SCALE_UNKNOWN,
-    SCALE_SHARE,  /* 0 to 1 */
-    SCALE_PERCENT /* 0 to 100 */
+    SCALE_SHARE,   /* some events of all, from 0 to 1 */
+    SCALE_PERCENT, /* the same from 0 to 100 */
+    SCALE_SECONDS, /* the latency of requests */
+    SCALE_MILLISECONDS,
+    SCALE_COUNT
 };
 /* Of a query as rules_filled() gives it. */
 enum query_scale query_scale_of(struct check *c, const char *text);
 /* What is wrong with bounds for such answers; 0 = nothing. */
 enum scale_problem {
     SCALE_FINE,
-    SCALE_NEVER_PASSES, /* min: 99 for a share */
-    SCALE_NEVER_FAILS,  /* max: 1 for a share */
+    SCALE_NEVER_PASSES, /* min: 99 for a share, max: 0.5 for milliseconds */
+    SCALE_NEVER_FAILS,  /* max: 1 for a share, max: 500 for seconds */
     SCALE_SHARE_MEANT   /* min: 0.99 for a percentage */
 };
 enum scale_problem scale_problem_of(enum query_scale scale, const struct threshold_range *range);
@@ -211,6 +220,15 @@ struct scale_finding {
 };
 /* Of a problem that is one. */
 struct scale_finding scale_finding_of(enum query_scale scale, enum scale_problem problem);
+
+/* Is it certain that a query template does not single out the new version of this target? */
+bool query_is_blind(struct check *c, const char *query, const char *target, const char *service);
+/* Do only MetricTemplates decide about a release, apart from inline queries that are blind? */
+bool check_templates_decide(struct check *c, const struct canary_view *v);
+#define BLIND_TEXT                                                                                 \
+    "no metric singles out the new version: while the primary has most of the traffic, what is "   \
+    "wrong with the new version hardly shows"
+#define BLIND_HINT "add a matcher such as pod=~\"{{ target }}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)\""
 
 /* The place of a byte of a query's text. */
 struct node check_in_query(struct check *c, const struct node *query, size_t offset);
@@ -264,6 +282,8 @@ void cross_finish(struct cross *x, struct check *c);
 /* ---- the rest of the check ---- */
 
 const struct check_options *check_options(const struct check *c);
+/* Some rules are silent unless an option or the configuration asks for them. */
+bool check_is_asked(const struct check *c, enum rule_id rule);
 uint32_t check_file_index(const struct check *c);
 /* Where the current file belongs. */
 const struct check_home *check_home_of(const struct check *c);

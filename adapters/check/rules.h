@@ -66,7 +66,8 @@ enum finding_group {
     X(CM212, WARNING, POLICY, "rollout hooks may take longer than the interval")                   \
     X(CM213, INFO, POLICY, "judge that waits for more requests than may come")                     \
     X(CM220, ERROR, POLICY, "release that fits no window")                                         \
-    X(CM221, WARNING, POLICY, "misspelt annotation")                                               \
+    X(CM221, WARNING, POLICY, "annotation without effect")                                         \
+    X(CM222, WARNING, POLICY, "window that is open at other hours than it seems")                  \
     X(CM301, WARNING, POLICY, "nothing is measured")                                               \
     X(CM302, ERROR, POLICY, "metric neither built-in nor with a query or template")                \
     X(CM303, WARNING, POLICY, "metric without a bound")                                            \
@@ -96,6 +97,7 @@ enum finding_group {
     X(CM412, WARNING, POLICY, "query about pods that never exist")                                 \
     X(CM413, WARNING, POLICY, "query that counts the primary, too")                                \
     X(CM414, WARNING, POLICY, "counter without a rate")                                            \
+    X(CM415, WARNING, POLICY, "pattern that is compared as a text")                                \
     X(CM501, ERROR, POLICY, "webhook url is not a URL")                                            \
     X(CM502, INFO, POLICY, "gate that can wait for ever")                                          \
     X(CM503, WARNING, POLICY, "gate that spends the failure budget while waiting")                 \

@@ -4,7 +4,7 @@ kind: MetricTemplate
 metadata: {name: latency, namespace: test}
 spec:
   provider: {type: prometheus, address: "http://prometheus:9090"}
-  query: up
+  query: up{app="{{ target }}"}
 ---
 apiVersion: flagger.app/v1beta1
 kind: AlertProvider

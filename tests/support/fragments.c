@@ -148,6 +148,7 @@ struct check *check_fragment(const char *text, const char *info)
     struct check *c;
 
     options.rps = rps ? atof(rps + 4) : 0;
+    options.cross_refs_blocked = strstr(info, "no-cross-namespace-refs") != NULL;
     c = check_new(&options);
     ck_assert(c != NULL);
     ck_assert_int_eq(check_add(c, "page.yaml", text, strlen(text)), 0);

@@ -206,13 +206,11 @@ static void check_window(struct pass *p, const struct canary_record *cd, const s
 static void check_bounds(struct pass *p, const struct canary_record *cd, const struct ref *r,
                          const struct object *o)
 {
-    enum query_scale scale = o->flags & FLAG_SHARE     ? SCALE_SHARE
-                             : o->flags & FLAG_PERCENT ? SCALE_PERCENT
-                                                       : SCALE_UNKNOWN;
-    int problem = r->flags >> (scale == SCALE_SHARE ? SHARE_PROBLEM : PERCENT_PROBLEM) & 3;
+    enum query_scale scale = (enum query_scale)o->claims;
+    int problem = scale == SCALE_UNKNOWN ? SCALE_FINE : r->problems[scale - 1];
     struct scale_finding f;
 
-    if (scale == SCALE_UNKNOWN || problem == SCALE_FINE)
+    if (problem == SCALE_FINE)
         return;
     f = scale_finding_of(scale, (enum scale_problem)problem);
     check_find_at(p->c, check_rules[f.rule].severity, f.rule, cd->seat.file, r->line - r->above,
@@ -325,6 +323,7 @@ void cross_finish(struct cross *x, struct check *c)
         p.have[all[i].kind] = true;
     check_references(&p);
     check_objects(&p);
+    cross_check_versions(&p);
     cross_check_scalers(&p);
     cross_check_fit(&p);
     cross_check_hosts(&p);

@@ -26,8 +26,10 @@ struct object {
                       its probes take, names of its ports; ours: Secret and its line */
     uint32_t words;  /* " a b ": MetricTemplate: its variables; Ingress: its Services; Deployment,
                         DaemonSet: its selector, the label of the rollout first */
-    uint32_t labels; /* Deployment, DaemonSet: " a=b ", those of its pods */
-    uint32_t claims; /* Deployment: " a b ", the PersistentVolumeClaims of its pods */
+    uint32_t labels; /* Deployment, DaemonSet: " a=b ", those of its pods; MetricTemplate: its
+                        query, if that is PromQL */
+    uint32_t claims; /* Deployment: " a b ", the PersistentVolumeClaims of its pods;
+                        MetricTemplate: its enum query_scale */
     uint16_t col;
     uint8_t kind; /* enum object_kind */
     uint8_t flags;
@@ -41,15 +43,12 @@ enum {
     FLAG_WIDE = 16,
     FLAG_DURATION = 32,
     FLAG_WINDOW = 64, /* MetricTemplate: its query says {{ interval }} */
-    FLAG_SHARE = 2,   /* MetricTemplate: what its query answers */
-    FLAG_PERCENT = 4,
     FLAG_ONE_POD = 2, /* PersistentVolumeClaim: who may mount it */
     FLAG_ONE_NODE = 4
 };
 
-enum { NO_DURATION = 1, NO_INTERVAL = 2 };
-/* Above them stands an enum scale_problem of two bits for each scale the query may have. */
-enum { SHARE_PROBLEM = 2, PERCENT_PROBLEM = 4 };
+/* The metric's interval is no duration; it has none; the metric decides nothing. */
+enum { NO_DURATION = 1, NO_INTERVAL = 2, OBSERVED = 4 };
 enum ref_kind { REF_TARGET, REF_SCALER, REF_INGRESS, REF_TEMPLATE, REF_ALERT, REF_SECRET };
 
 struct ref {
@@ -60,9 +59,9 @@ struct ref {
     uint32_t words; /* REF_TEMPLATE: the variables given, " a b " */
     uint8_t kind;   /* enum ref_kind */
     uint8_t index;  /* of the metric or alert, 255 = more */
-    uint8_t flags;  /* REF_TEMPLATE: NO_DURATION = the metric's interval is none, NO_INTERVAL = it
-                       has none; SHARE_PROBLEM, PERCENT_PROBLEM */
+    uint8_t flags;  /* REF_TEMPLATE: NO_DURATION, NO_INTERVAL, OBSERVED */
     uint8_t metric_col;
+    uint8_t problems[SCALE_COUNT - 1]; /* REF_TEMPLATE: its enum scale_problem for each scale */
 };
 
 struct canary_record {
@@ -80,6 +79,7 @@ struct canary_record {
 enum {
     CANARY_ROUTED = 1, /* requests go to -primary and -canary, past the Service itself */
     CANARY_TRAFFIC_POLICY = 32,
+    CANARY_TEMPLATES_DECIDE = 64, /* check_templates_decide() */
     CANARY_STEP_BACK = 2,
     CANARY_DISCOVERY = 4,
     CANARY_APPLIED = 8, /* as FLAG_APPLIED */
@@ -202,6 +202,10 @@ void cross_check_fit(struct pass *p);
 
 /* Autoscalers of a target, and whether its Canary knows them. */
 void cross_check_scalers(struct pass *p);
+
+/* ---- versions.c ---- */
+
+void cross_check_versions(struct pass *p);
 
 /* ---- hosts.c ---- */
 

@@ -28,8 +28,8 @@ static bool add_ref(struct cross *x, struct canary_record *cd, enum ref_kind kin
 }
 
 /* What the last reference, to a MetricTemplate, brings along. */
-static void template_ref(struct cross *x, const struct node *metric,
-                         const struct threshold_range *range, uint32_t line_base)
+static void template_ref(struct cross *x, const struct node *metric, const struct metric_spec *said,
+                         uint32_t line_base)
 {
     struct ref *r = (struct ref *)x->refs.items + x->refs.count - 1;
     const struct node *variables = node_get(metric, "templateVariables");
@@ -40,8 +40,10 @@ static void template_ref(struct cross *x, const struct node *metric,
         r->flags |= NO_DURATION;
     if (node_get(metric, "interval") == NULL)
         r->flags |= NO_INTERVAL;
-    r->flags |= (uint8_t)(scale_problem_of(SCALE_SHARE, range) << SHARE_PROBLEM |
-                          scale_problem_of(SCALE_PERCENT, range) << PERCENT_PROBLEM);
+    if (said->observe_only)
+        r->flags |= OBSERVED;
+    for (enum query_scale scale = SCALE_SHARE; scale < SCALE_COUNT; scale++)
+        r->problems[scale - 1] = (uint8_t)scale_problem_of(scale, &said->range);
     if (r->line - line_base >= metric->line && r->line - line_base - metric->line <= UINT16_MAX) {
         r->above = (uint16_t)(r->line - line_base - metric->line);
         r->metric_col = metric->col > UINT8_MAX ? 0 : (uint8_t)metric->col;
@@ -105,6 +107,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
                          (v->said.objects.service.port_discovery ? CANARY_DISCOVERY : 0));
     cd.flags |= strcmp(v->provider, "kubernetes") != 0 ? CANARY_ROUTED : 0;
     cd.flags |= node_get(v->service, "trafficPolicy") ? CANARY_TRAFFIC_POLICY : 0;
+    cd.flags |= check_templates_decide(c, v) ? CANARY_TEMPLATES_DECIDE : 0;
     add_ref(x, &cd, REF_TARGET, node_get(v->target, "name"), "", 0, line_base);
     add_ref(x, &cd, REF_SCALER, node_get(v->autoscaler, "name"), "",
             v->said.objects.scaler_kind == SCALER_KEDA, line_base);
@@ -114,7 +117,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
 
         if (add_ref(x, &cd, REF_TEMPLATE, node_get(ref, "name"),
                     check_str(node_get(ref, "namespace")), i, line_base))
-            template_ref(x, v->metrics->u.list.items[i], &v->said.spec.analysis.metrics[i].range,
+            template_ref(x, v->metrics->u.list.items[i], &v->said.spec.analysis.metrics[i],
                          line_base);
     }
     for (size_t i = 0; i < v->said.spec.analysis.alert_count; i++) {
@@ -368,16 +371,6 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
     }
 }
 
-static enum query_scale template_scale(struct check *c, const struct node *root)
-{
-    const struct node *query = node_at(root, "spec", "query", NULL);
-
-    if (query == NULL || query->kind != NODE_STRING ||
-        !node_is(node_at(root, "spec", "provider", "type", NULL), "prometheus"))
-        return SCALE_UNKNOWN;
-    return query_scale_of(c, rules_filled(c, query));
-}
-
 /* Which variables the query of a MetricTemplate needs, and in which unit it answers. */
 static void read_template(struct cross *x, struct check *c, const struct node *root,
                           struct object *o)
@@ -385,14 +378,14 @@ static void read_template(struct cross *x, struct check *c, const struct node *r
     const struct node *query = node_at(root, "spec", "query", NULL);
     const char *provider = check_str(node_at(root, "spec", "provider", "type", NULL));
     const char *words = check_template_variables(c, query);
-    enum query_scale scale = template_scale(c, root);
 
     o->words = cross_name(x, words ? words : "?");
     o->flags = (uint8_t)((check_needs_duration(provider) ? FLAG_DURATION : 0) |
-                         (check_template_window(c, query) ? FLAG_WINDOW : 0) |
-                         (scale == SCALE_SHARE     ? FLAG_SHARE
-                          : scale == SCALE_PERCENT ? FLAG_PERCENT
-                                                   : 0));
+                         (check_template_window(c, query) ? FLAG_WINDOW : 0));
+    if (*check_str(query) && strcmp(provider, "prometheus") == 0) {
+        o->labels = cross_name(x, query->text);
+        o->claims = query_scale_of(c, rules_filled(c, query));
+    }
 }
 
 int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,

@@ -80,17 +80,46 @@ static void rivals(struct pass *p, const struct canary_record *cd, const struct 
                              cross_text(p->x, cd->target), cross_text(p->x, cd->name)));
 }
 
-static void unknown(struct pass *p, const struct canary_record *cd, const struct object *o)
+/*
+ * An HPA rests while its target has no pods, so it only fails to scale the primary. KEDA also
+ * starts a target that has none. `own` scales the primary, or is NULL.
+ */
+static void unknown(struct pass *p, const struct canary_record *cd, const struct object *o,
+                    const struct object *own)
 {
+    const char *kind = cross_kind_word(o->kind), *name = cross_text(p->x, o->name);
+
+    if (own && o->kind == KIND_HPA)
+        return;
     check_find_at(
         p->c, check_rules[CM711].severity, CM711, cd->seat.file, cd->line, cd->col, ".spec",
-        check_text(p->c, "add spec.autoscalerRef with kind %s and name %s",
-                   cross_kind_word(o->kind), cross_text(p->x, o->name)),
-        check_text(p->c,
-                   "%s %s scales the target of Canary %s and will undo what the rollout does "
-                   "with it",
-                   cross_kind_word(o->kind), cross_text(p->x, o->name),
-                   cross_text(p->x, cd->name)));
+        own ? check_text(p->c, "remove it: the primary has %s %s", cross_kind_word(own->kind),
+                         cross_text(p->x, own->name))
+            : check_text(p->c, "add spec.autoscalerRef with kind %s and name %s", kind, name),
+        check_text(p->c, "%s %s scales the target of Canary %s %s", kind, name,
+                   cross_text(p->x, cd->name),
+                   own ? "and may start its pods between releases"
+                       : "but not its primary, which serves the users"));
+}
+
+/* An autoscaler that people wrote for the primary, here or in a folder above; or NULL. */
+static const struct object *of_primary(struct pass *p, const struct scalers *s,
+                                       const struct canary_record *cd)
+{
+    const char *place = cross_text(p->x, cd->seat.home);
+    const uint32_t primary =
+        cross_known_name(p->x, check_text(p->c, "%s-primary", cross_text(p->x, cd->target)));
+
+    for (size_t len = strlen(place); primary != UINT32_MAX && len != PLACE_NONE;
+         len = place_above(place, len)) {
+        const uint32_t home = cross_known_place(p->x, place, len);
+
+        for (size_t i = first_of(s, home, primary, 0);
+             i < s->count && compare_keys(s->items[i], home, primary, s->items[i]->ns) == 0; i++)
+            if (same_namespace(s->items[i]->ns, cd->ns))
+                return s->items[i];
+    }
+    return NULL;
 }
 
 static bool together(struct pass *p, const struct object *a, const struct object *b)
@@ -135,7 +164,7 @@ static bool check_there(struct pass *p, const struct scalers *s, const struct ca
     if (cd->ns)
         look(p, s, cd, home, cd->ns, &f);
     if (f.first && !f.known)
-        unknown(p, cd, f.first);
+        unknown(p, cd, f.first, of_primary(p, s, cd));
     else if (f.known && (f.known->flags & FLAG_MIN_ONE))
         check_find_at(p->c, check_rules[CM710].severity, CM710, f.known->seat.file, f.known->line,
                       f.known->col, ".spec.minReplicas", "set minReplicas to 2 or more",

@@ -295,7 +295,7 @@ void suppressions_report(struct suppressions *s, struct check *c)
     for (size_t i = 0; i < s->count; i++) {
         const struct suppression *item = &s->items[i];
 
-        if (!item->used)
+        if (!item->used && check_is_asked(c, item->rule))
             check_find_at(
                 c, check_rules[CM015].severity, CM015, item->file, item->line, item->col, "",
                 "remove it",

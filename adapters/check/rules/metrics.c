@@ -279,6 +279,25 @@ static void inline_query(struct check *c, const struct metric *m, size_t i)
     check_find(c, f.rule, m->range, RANGE_PATH, f.hint, "%s", f.what);
 }
 
+/* With a MetricTemplate among them, the checks across documents ask this. */
+static void blind_inline_queries(struct check *c, const struct canary_view *v)
+{
+    const struct analysis_spec *a = &v->said.spec.analysis;
+    size_t first = a->metric_count;
+
+    for (size_t i = a->metric_count; i-- > 0;) {
+        if (a->metrics[i].observe_only)
+            continue;
+        if (a->metrics[i].template_name)
+            return;
+        first = i;
+    }
+    if (first < a->metric_count && check_templates_decide(c, v))
+        check_find(c, CM413, node_get(v->metrics->u.list.items[first], "query"),
+                   check_text(c, ".spec.analysis.metrics[%zu].query", first), BLIND_HINT,
+                   BLIND_TEXT);
+}
+
 void rules_metrics(struct check *c, const struct canary_view *v)
 {
     const struct node *server = node_get(v->spec, "metricsServer");
@@ -292,6 +311,7 @@ void rules_metrics(struct check *c, const struct canary_view *v)
     if (v->analysis == NULL)
         return;
     nothing_measured(c, v);
+    blind_inline_queries(c, v);
     for (size_t i = 0; i < v->said.spec.analysis.metric_count; i++) {
         struct metric metric, *m = &metric;
         struct bounds b;

@@ -1,4 +1,4 @@
-/* What a query answers, where its text alone tells: CM404, CM409, CM410. */
+/* What a query answers, where its text alone tells: CM404, CM409, CM410, CM415. */
 #include <string.h>
 
 #include "adapters/check/internal.h"
@@ -200,6 +200,46 @@ static const struct promql_tree *ratio_of_itself(const struct promql_tree *t,
     return found;
 }
 
+/* ---- patterns behind = and != ---- */
+
+static bool looks_like_a_pattern(const struct promql_matcher *m)
+{
+    /* Web frameworks put the pattern of a route into these. */
+    static const char *const routes[] = {"route", "path",     "handler", "uri",
+                                         "url",   "endpoint", "view"};
+    const char *v = m->value;
+
+    for (size_t i = 0; i < sizeof routes / sizeof *routes; i++)
+        if (has_part(m->label, routes[i]))
+            return strstr(v, "|/") != NULL;
+    if (strstr(v, "bound|") || strstr(v, "||")) /* Istio's clusters: outbound|80||shop */
+        return strstr(v, ".*") || strstr(v, ".+");
+    return strstr(v, ".*") || strstr(v, ".+") || strstr(v, "\\d") || strstr(v, "[0-9") ||
+           strstr(v, "[a-z") || strchr(v, '|') ||
+           ((*v == '[' || (*v >= '1' && *v <= '5')) && (strstr(v, "..") || strchr(v, '*'))) ||
+           (*v >= '1' && *v <= '5' && strchr(v, '['));
+}
+
+static void patterns_as_texts(struct check *c, const struct node *query, const char *path,
+                              const struct promql_tree *t)
+{
+    for (const struct promql_matcher *m = t->matchers; m; m = m->next) {
+        const char *written;
+        struct node place;
+
+        if (m->op[1] == '~' || !looks_like_a_pattern(m))
+            continue;
+        written = strstr(query->text + t->offset, m->label);
+        place = check_in_query(c, query, written ? (size_t)(written - query->text) : t->offset);
+        check_find(c, CM415, &place, path,
+                   check_text(c, "write %.60s%c~ for a pattern", m->label, *m->op),
+                   "%.60s%s compares with a text, and this is a pattern: it %s no series", m->label,
+                   m->op, *m->op == '=' ? "matches" : "leaves out");
+    }
+    for (const struct promql_tree *part = t->first; part; part = part->next)
+        patterns_as_texts(c, query, path, part);
+}
+
 /* ---- the rules ---- */
 
 #define OF_ALL "divide the failures by all events: 100 * (sum(…) or vector(0)) / sum(…)"
@@ -231,6 +271,7 @@ void rules_promql(struct check *c, const struct node *query, const char *path, c
 
     if (t == NULL)
         return;
+    patterns_as_texts(c, query, path, t);
     if (answers(t, NULL, &value)) {
         if (strstr(text, "vector("))
             check_find(c, CM404, query, path,

@@ -312,12 +312,15 @@ static void foreign(struct check *c, const struct canary_view *v, const struct n
     bool blocked = check_options(c)->cross_refs_blocked;
     struct strbuf path = STRBUF_INIT;
 
+    if (!check_is_asked(c, CM707))
+        return; /* shared templates and providers are what Flagger's documentation recommends */
     if (*check_str(ns) == 0 || strcmp(ns->text, v->ns) == 0 || check_has_variable(ns->text) ||
         check_has_variable(v->ns))
         return;
     if (!v->ns_given && !blocked)
         return; /* the Canary's own namespace is not known here */
-    strbuf_addf(&path, ".spec.analysis.%s[%zu].namespace", format, i);
+    strbuf_addf(&path, ".spec.analysis.%s[%zu].%s.namespace", format, i,
+                strcmp(format, "metrics") == 0 ? "templateRef" : "providerRef");
     check_find_as(c, blocked ? SEVERITY_ERROR : SEVERITY_INFO, CM707, ns,
                   check_text(c, "%s", strbuf_str(&path)),
                   blocked ? "keep a copy in the Canary's namespace"

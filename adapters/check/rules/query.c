@@ -130,9 +130,8 @@ static void template_problem(struct check *c, const struct node *query, const ch
         "%s", e->what);
 }
 
-/* Of every word that stands between blanks. */
-static const struct metric_variable *sample_variables(struct check *c, const char *words,
-                                                      const char *value, size_t *ret_count)
+const struct metric_variable *check_sample_variables(struct check *c, const char *words,
+                                                     const char *value, size_t *ret_count)
 {
     struct metric_variable *out =
         arena_alloc(check_scratch(c), (strlen(words) / 2 + 1) * sizeof *out);
@@ -159,7 +158,7 @@ static bool fill_template(struct check *c, const struct node *query, const char 
     struct strbuf out = STRBUF_INIT;
     bool failed;
 
-    m.variables = sample_variables(c, words_of(c, t), name, &m.variable_count);
+    m.variables = check_sample_variables(c, words_of(c, t), name, &m.variable_count);
     failed = template_render(t, &m, check_scratch(c), &out, &error) == -EINVAL &&
              strstr(error.what, "map has no entry") == NULL;
     if (failed)

@@ -1,8 +1,9 @@
-/* Bounds in another unit than the answers of a query: a share from 0 to 1, or a percentage. */
+/* Bounds in another unit than the answers of a query: a share or a percentage, seconds or
+ * milliseconds. */
 #include <string.h>
 
 #include "adapters/check/internal.h"
-#include "adapters/metrics/promql_tree.h"
+#include "adapters/metrics/query_meaning.h"
 
 /* The least and the greatest answer. */
 struct span {
@@ -112,14 +113,40 @@ static bool near(double a, double b)
     return a > b - 1e-9 && a < b + 1e-9;
 }
 
+/* Such work may well take minutes. */
+static bool is_long_work(const char *series)
+{
+    static const char *const words[] = {"job", "batch", "task", "build", "backup", "workflow"};
+
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (strstr(series, words[i]))
+            return true;
+    return false;
+}
+
 enum query_scale query_scale_of(struct check *c, const char *text)
 {
     const struct promql_tree *t = text ? promql_tree(check_scratch(c), text, strlen(text)) : NULL;
+    const struct query_meaning m = query_meaning(t);
     struct span s = span_of(t);
 
+    if (near(m.unit_ms, 1000) && !is_long_work(m.all->name))
+        return SCALE_SECONDS;
+    if (near(m.unit_ms, 1))
+        return SCALE_MILLISECONDS;
+    if (!s.known)
+        s = (struct span){m.full > 0, 0, m.full};
     if (!s.known || !near(s.least, 0))
         return SCALE_UNKNOWN;
     return near(s.most, 1) ? SCALE_SHARE : near(s.most, 100) ? SCALE_PERCENT : SCALE_UNKNOWN;
+}
+
+/* A minute is a bound that people mean; 50, 100 or 500 seconds for a request are not. */
+static enum scale_problem latency_problem(enum query_scale scale, double max)
+{
+    if (scale == SCALE_SECONDS)
+        return max >= 50 && !near(max, 60) ? SCALE_NEVER_FAILS : SCALE_FINE;
+    return max > 0 && max < 1 ? SCALE_NEVER_PASSES : SCALE_FINE;
 }
 
 enum scale_problem scale_problem_of(enum query_scale scale, const struct threshold_range *range)
@@ -127,6 +154,8 @@ enum scale_problem scale_problem_of(enum query_scale scale, const struct thresho
     const double most = scale == SCALE_SHARE ? 1 : 100;
     bool has_min = range->has_min && range->min > 0;
 
+    if (scale == SCALE_SECONDS || scale == SCALE_MILLISECONDS)
+        return range->has_max ? latency_problem(scale, range->max) : SCALE_FINE;
     if (scale == SCALE_UNKNOWN)
         return SCALE_FINE;
     if (has_min && range->min > most)
@@ -142,7 +171,15 @@ struct scale_finding scale_finding_of(enum query_scale scale, enum scale_problem
     struct scale_finding f = {.hint = share ? "write 0.99 for 99 %, or multiply the query by 100"
                                             : "write 99 for 99 %"};
 
-    if (problem == SCALE_NEVER_PASSES) {
+    if (scale == SCALE_SECONDS) {
+        f.rule = CM304;
+        f.what = "the query returns seconds: hardly any request is slower than this maximum";
+        f.hint = "write 0.5 for 500 ms, or multiply the query by 1000";
+    } else if (scale == SCALE_MILLISECONDS) {
+        f.rule = CM307;
+        f.what = "the query returns milliseconds: hardly any request is faster than this maximum";
+        f.hint = "write 500 for half a second";
+    } else if (problem == SCALE_NEVER_PASSES) {
         f.rule = CM305;
         f.what = share ? "the query returns a share from 0 to 1: none reaches this minimum"
                        : "the query returns a percentage: none reaches this minimum";

@@ -7,7 +7,8 @@
 #include <string.h>
 
 #include "adapters/check/internal.h"
-#include "adapters/metrics/promql_tree.h"
+#include "adapters/metrics/model.h"
+#include "adapters/metrics/query_meaning.h"
 
 enum { TARGET_MAX = 64 };
 
@@ -173,4 +174,64 @@ void rules_series(struct check *c, const struct node *query, const char *path,
                    check_text(c, "write increase(%.80s[{{ interval }}])", s.raw->name),
                    "%.80s grows for as long as the pods live, so no bound fits it", s.raw->name);
     }
+}
+
+/* ---- queries that name no version ---- */
+
+/* A variable may hold the name of the new version, so each is taken to. */
+static const char *render(struct check *c, const char *query, const char *target,
+                          const char *service)
+{
+    const struct node text = {.kind = NODE_STRING, .text = query, .text_len = strlen(query)};
+    const char *words = check_template_variables(c, &text), *why;
+    struct metric_model m = {target,  "namespace", target, service, "ingress",
+                             "route", "1m",        NULL,   0};
+
+    if (words == NULL)
+        return NULL;
+    m.variables = check_sample_variables(c, words, "canary", &m.variable_count);
+    return metric_render(check_scratch(c), query, &m, &why);
+}
+
+/* A pattern that fits the names of both versions has its own finding, at the query. */
+static bool is_told(struct check *c, const char *query)
+{
+    const char *text = rules_filled(
+        c, &(struct node){.kind = NODE_STRING, .text = query, .text_len = strlen(query)});
+    const struct promql_tree *t = text ? promql_tree(check_scratch(c), text, strlen(text)) : NULL;
+    struct seen s = {0};
+
+    if (t)
+        walk(t, &s);
+    return s.both && !s.one;
+}
+
+bool query_is_blind(struct check *c, const char *query, const char *target, const char *service)
+{
+    const char *text = *target && !strstr(query, "${") ? render(c, query, target, service) : NULL;
+    const struct promql_tree *t = text ? promql_tree(check_scratch(c), text, strlen(text)) : NULL;
+    const enum query_versions versions = query_versions(t, target, service);
+
+    return (versions == QUERY_OF_BOTH || versions == QUERY_OF_PRIMARY) && !is_told(c, query);
+}
+
+bool check_templates_decide(struct check *c, const struct canary_view *v)
+{
+    const struct analysis_spec *a = &v->said.spec.analysis;
+
+    if (v->skip_analysis || v->workload == TARGET_SERVICE || v->workload == TARGET_KNATIVE ||
+        check_has_variable(v->target_name))
+        return false;
+    for (uint32_t i = 0; i < a->metric_count; i++) {
+        const struct metric_spec *m = &a->metrics[i];
+
+        if (m->observe_only)
+            continue;
+        if (metric_is_success_rate(m) || metric_is_duration(m) ||
+            (m->template_name && check_has_variable(m->template_name)) ||
+            (!m->template_name &&
+             !(m->query && query_is_blind(c, m->query, v->target_name, v->apex))))
+            return false;
+    }
+    return true;
 }

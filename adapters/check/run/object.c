@@ -188,6 +188,13 @@ static bool follows(const struct finding *f, const struct finding *unreadable)
            strpbrk(field + sizeof analysis - 1, ".[") == NULL;
 }
 
+/* The schema asks for quotes around `watch: 10`; the reader of annotations knows what is wrong. */
+static bool says_less(const struct finding *f, const struct finding *other)
+{
+    return f->rule == CM003 && other->rule == CM312 && f->line == other->line &&
+           f->col == other->col;
+}
+
 static void drop_consequences(struct check *c, size_t first)
 {
     size_t left = first;
@@ -196,8 +203,9 @@ static void drop_consequences(struct check *c, size_t first)
         bool drop = false;
 
         for (size_t k = first; k < c->count && !drop; k++)
-            drop = (c->items[k].rule == CM003 || c->items[k].rule == CM007) &&
-                   follows(&c->items[i], &c->items[k]);
+            drop = ((c->items[k].rule == CM003 || c->items[k].rule == CM007) &&
+                    follows(&c->items[i], &c->items[k])) ||
+                   says_less(&c->items[i], &c->items[k]);
         if (drop)
             continue;
         c->items[left] = c->items[i];
@@ -412,6 +420,8 @@ void check_object(struct check *c, struct node *root, unsigned depth)
         return;
     }
     k = kind_of(api, kind);
+    if (*kind)
+        rules_keys(c, root, strcmp(kind, "Canary") == 0);
     if (resource_in_group(api, FLAGGER_GROUP))
         flagger_group(c, root, api, kind);
     else

@@ -90,6 +90,7 @@ static const struct {
 static const struct {
     const char *now, *before;
 } rephrased[] = {
+    {"but not its primary, which serves the users", "and will undo what the rollout does with it"},
     {" is not a ", " is no "},
     {" is not an ", " is no "},
     {" is not JSON", " is no JSON"},
@@ -156,6 +157,12 @@ static bool in_baseline(struct check *c, const struct finding *f)
                                check_text(c, "%.*s%s%s", (int)(at - f->what), f->what,
                                           rephrased[i].before, at + strlen(rephrased[i].now))))
             return true;
+    }
+    if (f->rule == CM707 && strchr(f->path, ']')) { /* its path did not name the reference */
+        struct finding before = *f;
+
+        before.path = check_text(c, "%.*s].namespace", (int)strcspn(f->path, "]"), f->path);
+        return take_from_baseline(c, &before, f->rule, f->what);
     }
     for (size_t i = 0; f->rule == CM004 && i < sizeof nulls / sizeof *nulls; i++)
         if (take_from_baseline(c, f, CM003, nulls[i]))

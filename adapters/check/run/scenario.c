@@ -55,8 +55,10 @@ static void check_own_words(struct check *c, const struct scenario *s, const cha
         const struct node *object = s->canaries[i].object, *spec = node_get(object, "spec");
 
         if (strcmp(s->canaries[i].file, file) == 0 && spec && spec->line >= c->scenario_line &&
-            spec->line <= c->scenario_end)
+            spec->line <= c->scenario_end) {
             check_words(c, object);
+            rules_keys(c, object, true);
+        }
     }
 }
 

@@ -4,21 +4,21 @@ kind: MetricTemplate
 metadata: {name: share, namespace: prod}
 spec:
   provider: {type: prometheus, address: "http://prometheus:9090"}
-  query: sum(rate(http_total{code!~"5.."}[1m])) / sum(rate(http_total[1m]))
+  query: sum(rate(http_total{app="shop", code!~"5.."}[1m])) / sum(rate(http_total{app="shop"}[1m]))
 ---
 apiVersion: flagger.app/v1beta1
 kind: MetricTemplate
 metadata: {name: percent, namespace: prod}
 spec:
   provider: {type: prometheus, address: "http://prometheus:9090"}
-  query: 100 * sum(rate(http_total{code!~"5.."}[1m])) / sum(rate(http_total[1m]))
+  query: 100 * sum(rate(http_total{app="shop", code!~"5.."}[1m])) / sum(rate(http_total{app="shop"}[1m]))
 ---
 apiVersion: flagger.app/v1beta1
 kind: MetricTemplate
 metadata: {name: errors, namespace: prod}
 spec:
   provider: {type: prometheus, address: "http://prometheus:9090"}
-  query: (sum(rate(http_total{code=~"5.."}[1m])) or vector(0)) / sum(rate(http_total[1m]))
+  query: (sum(rate(http_total{app="shop", code=~"5.."}[1m])) or vector(0)) / sum(rate(http_total{app="shop"}[1m]))
 ---
 apiVersion: flagger.app/v1beta1
 kind: Canary
