@@ -14,6 +14,7 @@ struct review {
     const struct admission_options *options;
     ms_t deadline_ms;
     cJSON *reasons;        /* to refuse it: lines */
+    cJSON *doubts;         /* claims of the budget that the prover cannot decide: lines */
     const char *undecided; /* why the review was not finished; or NULL */
 };
 
@@ -73,13 +74,13 @@ static bool time_is_up(void *ctx)
     return r->options->clock->mono_ms(r->options->clock->self) >= r->deadline_ms;
 }
 
-static void add_reason(struct review *r, struct strbuf *reason)
+static void add_line(cJSON *lines, struct strbuf *reason)
 {
     struct strbuf line = STRBUF_INIT;
 
     quote_line(&line, strbuf_str(reason));
-    if (json_count(r->reasons) < REASONS_MAX)
-        build_append(r->reasons, build_str(strbuf_str(&line)));
+    if (json_count(lines) < REASONS_MAX)
+        build_append(lines, build_str(strbuf_str(&line)));
     strbuf_release(&line);
     strbuf_release(reason);
 }
@@ -105,7 +106,7 @@ static void find_errors(struct review *r, const cJSON *policy)
             continue;
         strbuf_addf(&reason, "%s%s%s [%s]%s%s", f->path, *f->path ? ": " : "", f->what,
                     check_rules[f->rule].id, f->hint ? "; " : "", f->hint ? f->hint : "");
-        add_reason(r, &reason);
+        add_line(r->reasons, &reason);
     }
     strbuf_release(&text);
     check_free(c);
@@ -127,13 +128,21 @@ static void hold_to_budget(struct review *r, const struct spec *spec, uint32_t m
         const struct claim *c = &proof.claims[i];
         struct strbuf reason = STRBUF_INIT;
 
-        if (c->verdict == CLAIM_UNDECIDED && !r->undecided)
+        if (c->verdict == CLAIM_UNDECIDED && !c->beyond_model && !r->undecided)
             r->undecided = "a claim is undecided";
+        if (c->beyond_model && mishaps == PROVE_MISHAPS) {
+            strbuf_addf(&reason, "it is not known whether the budget is kept: %s [%s]", c->text,
+                        c->id);
+            add_line(r->doubts, &reason);
+        }
         if (!c->over_budget || c->verdict != CLAIM_BROKEN)
             continue;
-        strbuf_addf(&reason, "%s [%s]: ", c->text, c->id);
-        story_in_short(&reason, spec, &c->story);
-        add_reason(r, &reason);
+        strbuf_addf(&reason, "%s [%s]", c->text, c->id);
+        if (c->story.scene_count > 0) {
+            strbuf_adds(&reason, ": ");
+            story_in_short(&reason, spec, &c->story);
+        }
+        add_line(r->reasons, &reason);
     }
     proof_release(&proof);
 }
@@ -207,6 +216,8 @@ static cJSON *response_to(struct review *r, const cJSON *request)
         build_append(r->reasons, build_strf("Coalmine has not finished its review: %s. Run "
                                             "coalmine check and coalmine prove on this Canary",
                                             r->undecided));
+    for (const cJSON *doubt = r->doubts->child; doubt && !refused; doubt = doubt->next)
+        build_append(r->reasons, build_copy(doubt));
     log_reasons(r, request, refused);
     for (const cJSON *reason = r->reasons->child; reason; reason = reason->next)
         strbuf_addf(&message, "%s%s", message.len > 0 ? "\n" : "", reason->valuestring);
@@ -232,6 +243,7 @@ bool admission_review(const struct admission_options *options, const char *body,
         return false;
     }
     r.reasons = build_list(NULL);
+    r.doubts = build_list(NULL);
     if (writes_canary(request))
         review_change(&r, request);
     answer = build_object("apiVersion", build_str("admission.k8s.io/v1"), "kind",
@@ -239,6 +251,7 @@ bool admission_review(const struct admission_options *options, const char *body,
     json_add_to(out, answer);
     json_free(answer);
     json_free(r.reasons);
+    json_free(r.doubts);
     json_free(asked);
     return true;
 }

@@ -55,15 +55,20 @@ static const struct document *find(const struct manifests *m, const struct docum
     return found;
 }
 
-static bool is_same(const struct document *a, const struct document *b)
+static bool is_same(const struct diffing *d, const struct document *a, const struct document *b)
 {
     cJSON *x = node_to_json(a->root), *y = node_to_json(b->root);
+    cJSON *templates_x = manifests_templates(&d->a, a),
+          *templates_y = manifests_templates(&d->b, b);
     bool same = json_equal(json_get(x, "spec"), json_get(y, "spec")) &&
+                json_equal(templates_x, templates_y) &&
                 json_equal(json_at(x, "metadata", "annotations", NULL),
                            json_at(y, "metadata", "annotations", NULL));
 
     json_free(x);
     json_free(y);
+    json_free(templates_x);
+    json_free(templates_y);
     return same;
 }
 
@@ -129,7 +134,8 @@ static int play_pair(struct diffing *d, const struct document *a, const struct d
     if (rc == 0)
         rc = play_side(&p->b, d, &d->b, b);
     if (rc == 0 && !p->is_new)
-        exposure_compare(&p->a.setup.source, &p->b.setup.source, &p->exposure);
+        exposure_compare((struct exposure_side){&p->a.setup.source, &d->a, a},
+                         (struct exposure_side){&p->b.setup.source, &d->b, b}, &p->exposure);
     if (rc == 0)
         rc = play_corpus(d, p);
     if (rc == 0)
@@ -157,7 +163,7 @@ static int play(struct diffing *d)
     for (size_t i = 0; rc == 0 && i < count; i++) {
         b = manifests_canary(&d->b, only, i);
         a = find(&d->a, b);
-        if (a && is_same(a, b))
+        if (a && is_same(d, a, b))
             d->unchanged++;
         else
             rc = play_pair(d, a, b);

@@ -32,11 +32,12 @@ struct proving {
 /* A Canary that has been read. */
 struct subject {
     struct canary canary;
-    cJSON *object;
+    cJSON *object, *templates;
     struct proved_canary proved;
 };
 
-static bool read_subject(struct proving *p, const struct document *doc, struct subject *s)
+static bool read_subject(struct proving *p, const struct manifests *files,
+                         const struct document *doc, struct subject *s)
 {
     const struct canary_options options = {.mesh_provider = p->manifests.provider,
                                            .deviations = p->deviations};
@@ -44,7 +45,8 @@ static bool read_subject(struct proving *p, const struct document *doc, struct s
     s->object = manifests_canary_read(p->manifests.arena, doc, &options, &s->canary) == 0
                     ? node_to_json(doc->root)
                     : NULL;
-    s->proved = (struct proved_canary){s->object, &s->canary.spec};
+    s->templates = manifests_templates(files, doc);
+    s->proved = (struct proved_canary){s->object, &s->canary.spec, s->templates};
     p->unreadable |= !s->object;
     return s->object != NULL;
 }
@@ -70,6 +72,20 @@ static const char *story_path(struct proving *p, const char *folder, const struc
     return path;
 }
 
+/* As mkdir -p. False, with errno. */
+static bool make_folders(struct arena *arena, const char *folder)
+{
+    for (const char *end = folder; *end;) {
+        const char *part;
+
+        end += 1 + strcspn(end + 1, "/");
+        part = arena_printf(arena, "%.*s", (int)(end - folder), folder);
+        if (!part || (mkdir(part, 0777) != 0 && errno != EEXIST))
+            return false;
+    }
+    return true;
+}
+
 /* Returns the file's path, or NULL. */
 static const char *write_story(struct proving *p, const struct subject *s, const char *id,
                                const char *title, const struct prove_story *story)
@@ -81,7 +97,7 @@ static const char *write_story(struct proving *p, const struct subject *s, const
         return NULL;
     path = story_path(p, folder, &s->canary.spec, id);
     story_as_scenario(&text, &s->proved, title, story);
-    if (!path || (mkdir(folder, 0777) != 0 && errno != EEXIST) || !file_write(path, &text)) {
+    if (!path || !make_folders(p->manifests.arena, folder) || !file_write(path, &text)) {
         fprintf(stderr, "coalmine prove: cannot write a story to %s: %s\n", folder,
                 strerror(errno));
         p->unknown = true;
@@ -148,7 +164,8 @@ static void prove_canary(struct proving *p, const struct document *doc)
     struct subject s, old = {.object = NULL};
     struct proof_report r = {.spec = &s.canary.spec, .file = doc->file, .mishaps = options.mishaps};
 
-    if (read_subject(p, doc, &s) && (!old_doc || read_subject(p, old_doc, &old))) {
+    if (read_subject(p, &p->manifests, doc, &s) &&
+        (!old_doc || read_subject(p, &p->old, old_doc, &old))) {
         options.budget_only =
             old_doc && !args_has(p->args, "strict") && !args_has(p->args, "rules");
         prove(r.spec, &options, &r.proof);
@@ -158,15 +175,19 @@ static void prove_canary(struct proving *p, const struct document *doc)
         proof_release(&r.proof);
     }
     json_free(s.object);
+    json_free(s.templates);
     json_free(old.object);
+    json_free(old.templates);
 }
 
+/* An error of `check` in the old files is let through, because the change may be what mends it. */
 static int read_files(struct proving *p, struct manifests *m, const char *const *words,
                       size_t count)
 {
     const struct manifests_want want = {.provider = args_get(p->args, "mesh-provider", NULL),
                                         .name = args_get(p->args, "name", NULL),
-                                        .lenient = true};
+                                        .lenient = m == &p->old,
+                                        .pruned = true};
 
     manifests_read(m, p->args, words, count, &want);
     p->unreadable |= m->code != 0;

@@ -3,11 +3,18 @@
 #ifndef COALMINE_COMPARE_DIFF_PROOF_H
 #define COALMINE_COMPARE_DIFF_PROOF_H
 
+#include "adapters/files/manifests.h"
 #include "adapters/whatif/whatif.h"
 #include "sim/prove/prove.h"
 
+/* A Canary as it was or as it will be. */
+struct exposure_side {
+    const struct whatif_source *source;
+    const struct manifests *files;
+    const struct document *doc;
+};
 /* The claim has no story: `coalmine prove --against` writes that. */
-void exposure_compare(const struct whatif_source *before, const struct whatif_source *after,
+void exposure_compare(struct exposure_side before, struct exposure_side after,
                       struct claim *ret_claim);
 void exposure_write_line(struct strbuf *out, const struct claim *c, bool markdown);
 void exposure_write_json(struct strbuf *out, const struct claim *c); /* a member, and a comma */

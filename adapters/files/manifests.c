@@ -1,3 +1,4 @@
+#include "adapters/base/json_build.h"
 #include "adapters/files/manifests.h"
 
 #include <errno.h>
@@ -289,7 +290,7 @@ static void gather(struct reading *r, struct check *c)
             m->places[m->count] = home->place;
             if (home->ns && *home->ns)
                 put_namespace(m->arena, root, home->ns);
-            if (!r->want->lenient)
+            if (!r->want->lenient || r->want->pruned)
                 check_as_stored(c, root);
             m->count++;
         }
@@ -389,6 +390,36 @@ const struct document *manifests_find(const struct manifests *m, const char *kin
         }
     }
     return found;
+}
+
+cJSON *manifests_templates(const struct manifests *m, const struct document *canary)
+{
+    cJSON *object = node_to_json(canary->root), *templates = build_object(NULL);
+    const cJSON *spec = json_get(object, "spec"), *analysis = json_get(spec, "analysis"), *metric;
+    const cJSON *metrics =
+        json_get(analysis ? analysis : json_get(spec, "canaryAnalysis"), "metrics");
+    struct manifests near = *m;
+
+    near.from = canary;
+    cJSON_ArrayForEach(metric, metrics)
+    {
+        const cJSON *ref = json_get(metric, "templateRef");
+        const char *name = json_text(ref, "name"), *ns = json_text(ref, "namespace");
+        const struct document *doc;
+        char *key;
+
+        if (!*name)
+            continue;
+        ns = *ns ? ns : document_namespace(canary);
+        doc = manifests_find(&near, "MetricTemplate", ns, name);
+        key = build_text("%s/%s", ns, name);
+        build_set(templates, key,
+                  doc && node_get(doc->root, "spec") ? node_to_json(node_get(doc->root, "spec"))
+                                                     : cJSON_CreateNull());
+        free(key);
+    }
+    json_free(object);
+    return templates;
 }
 
 const struct document *manifests_canary(const struct manifests *m, const char *name, size_t n)

@@ -25,6 +25,7 @@ struct manifests_want {
     const char *name;     /* the only Canary that matters, or NULL */
     bool limits;          /* say also what the provider cannot do, without refusing it */
     bool lenient; /* refuse only what cannot be read: what is wrong may be what was mended */
+    bool pruned;  /* with `lenient`: drop the fields that a cluster drops, as is done without it */
 };
 
 /*
@@ -43,6 +44,11 @@ const struct document *manifests_find(const struct manifests *m, const char *kin
                                       const char *name);
 /* The n-th Canary (of that name), or NULL. */
 const struct document *manifests_canary(const struct manifests *m, const char *name, size_t n);
+/*
+ * The specs of the MetricTemplates that this Canary of `m` names, by "namespace/name"; null for one
+ * that the files lack. The caller frees it.
+ */
+cJSON *manifests_templates(const struct manifests *m, const struct document *canary);
 /* As canary_read(), with its errors on stderr. */
 int manifests_canary_read(struct arena *arena, const struct document *doc,
                           const struct canary_options *options, struct canary *ret_canary);

@@ -18,6 +18,23 @@ void strbuf_add_time(struct strbuf *out, ms_t time_ms)
     strbuf_adds(out, bytes);
 }
 
+void strbuf_add_exceptions(struct strbuf *out, uint32_t exceptions)
+{
+    for (unsigned i = 0; i < EXCEPTION_COUNT; i++)
+        if (exceptions >> i & 1)
+            strbuf_addf(out, "%s%s", exception_texts[i].words, exceptions >> i > 1 ? ", " : "");
+}
+
+cJSON *claim_exception_ids(const struct claim *c)
+{
+    cJSON *ids = build_list(NULL);
+
+    for (unsigned i = 0; i < EXCEPTION_COUNT; i++)
+        if (c->exceptions >> i & 1)
+            build_append(ids, build_str(exception_texts[i].id));
+    return ids;
+}
+
 cJSON *policy_of_canary(const cJSON *object)
 {
     const cJSON *all = json_get(object, "metadata");
@@ -46,11 +63,23 @@ void canaries_compare(const struct proved_canary *new_canary,
                       const struct proved_canary *old_canary, const struct prove_options *options,
                       struct policy_verdict *ret_verdict)
 {
+    struct strbuf unseen = STRBUF_INIT, why = STRBUF_INIT;
+
     memset(ret_verdict, 0, sizeof *ret_verdict);
-    if (json_equal(match_of(new_canary), match_of(old_canary)))
-        prove_against(new_canary->spec, old_canary->spec, options, ret_verdict);
-    else
+    if (!json_equal(match_of(new_canary), match_of(old_canary))) {
         policy_verdict_unknown(ret_verdict, "that depends on how many requests match");
+        return;
+    }
+    prove_against(new_canary->spec, old_canary->spec, options, ret_verdict);
+    canaries_unseen_changes(new_canary, old_canary, &unseen);
+    if (ret_verdict->claim.verdict == CLAIM_HOLDS && unseen.len > 0) {
+        strbuf_addf(&why, "the proof does not cover the change of %s", strbuf_str(&unseen));
+        policy_verdict_unknown(ret_verdict, strbuf_str(&why));
+        ret_verdict->claim.beyond_model = true;
+        ret_verdict->incomplete = NULL;
+    }
+    strbuf_release(&unseen);
+    strbuf_release(&why);
 }
 
 static const char *news_of(const struct prove_scene *scene)
@@ -81,7 +110,7 @@ void story_in_short(struct strbuf *out, const struct spec *spec, const struct pr
     const char *last_news = NULL;
     int32_t last_weight = 0;
 
-    strbuf_adds(out, "0s deploy");
+    strbuf_adds(out, story->has_slow_hooks ? "0s deploy, webhooks are slow" : "0s deploy");
     for (size_t i = 0; i < story->scene_count; i++) {
         const struct prove_scene *scene = &story->scenes[i];
         int32_t weight = prove_weight(&scene->world, spec);

@@ -4,6 +4,8 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/prove/policy.h"
+#include "sim/prove/graph.h"
 
 static void add_thousands(struct strbuf *out, uint32_t number)
 {
@@ -29,7 +31,8 @@ static void add_head(struct strbuf *out, const struct proof_report *r)
     strbuf_adds(out, ": ");
     add_thousands(out, r->proof.states);
     if (r->proof.incomplete)
-        strbuf_addf(out, " states, not complete: %s%s\n", r->proof.incomplete,
+        strbuf_addf(out, " states, not complete: %s%s%s\n", r->proof.incomplete,
+                    r->proof.incomplete == PROVE_TOO_MANY ? " (--max-states)" : "",
                     r->proof.claim_count > 0 ? ". Known so far:" : "");
     else if (r->ended_at_story)
         strbuf_adds(out, " states, up to the first story\n");
@@ -38,6 +41,32 @@ static void add_head(struct strbuf *out, const struct proof_report *r)
     else
         strbuf_addf(out, " states, complete for %u mishap%s at a time\n", r->mishaps,
                     r->mishaps > 1 ? "s" : "");
+}
+
+static void add_exception_line(struct strbuf *out, const char *head, uint32_t exceptions)
+{
+    if (exceptions == 0)
+        return;
+    strbuf_addf(out, "  %s: ", head);
+    strbuf_add_exceptions(out, exceptions);
+    strbuf_adds(out, ".\n");
+}
+
+/* Each stands once. Claims about weights and checks have far fewer than the others. */
+static void add_exceptions(struct strbuf *out, const struct proof *proof)
+{
+    uint32_t common = 0, all = 0;
+
+    for (uint32_t i = 0; i < proof->claim_count; i++) {
+        const struct claim *c = &proof->claims[i];
+
+        all |= c->exceptions;
+        if (c->unit == UNIT_PERCENT || c->unit == UNIT_CHECKS)
+            common |= c->exceptions;
+    }
+    common = common != 0 ? common : all;
+    add_exception_line(out, "Not covered", common);
+    add_exception_line(out, "Not covered by times and rules", all & ~common);
 }
 
 /* "Complete" holds up to a depth, so the report ends with what lies beyond it. */
@@ -81,8 +110,22 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, bool all
         quote_line(out, r->old_story);
         strbuf_addc(out, '\n');
     }
+    add_exceptions(out, &r->proof);
     if (!r->proof.incomplete && !r->ended_at_story)
         add_depth(out, r->mishaps);
+}
+
+static cJSON *exception_words(const struct proof *proof)
+{
+    cJSON *words = build_object(NULL);
+    uint32_t all = 0;
+
+    for (uint32_t i = 0; i < proof->claim_count; i++)
+        all |= proof->claims[i].exceptions;
+    for (unsigned i = 0; i < EXCEPTION_COUNT; i++)
+        if (all >> i & 1)
+            build_set(words, exception_texts[i].id, build_str(exception_texts[i].words));
+    return words;
 }
 
 static cJSON *claim_json(const struct claim *c, const char *story)
@@ -98,6 +141,7 @@ static cJSON *claim_json(const struct claim *c, const char *story)
         build_set(json, "endless", build_bool(true));
     else if (c->unit != UNIT_NONE)
         build_set(json, units[c->unit], build_int(c->value));
+    build_set(json, "exceptions", claim_exception_ids(c));
     return json;
 }
 
@@ -111,7 +155,7 @@ void proof_print_json(struct strbuf *out, const struct proof_report *r)
                         "file", build_str(r->file), "states", build_int(r->proof.states), "mishaps",
                         build_int(r->mishaps), "complete", build_bool(!r->proof.incomplete),
                         "stopped", build_str(r->proof.incomplete), "claims", claims, "oldStory",
-                        build_str(r->old_story), NULL);
+                        build_str(r->old_story), "exceptions", exception_words(&r->proof), NULL);
     json_add_to(out, json);
     json_free(json);
 }

@@ -100,6 +100,17 @@ static bool is_fault(const struct prove_reply *r)
     return (1u << r->kind & REPLIES_MISHAP) || (r->ask == ASK_METRICS_OPEN && r->kind != REPLY_YES);
 }
 
+static void add_hook_reply(struct writing *w, const struct prove_reply *r)
+{
+    if (!w->story->has_slow_hooks) {
+        strbuf_adds(w->out, r->kind == REPLY_YES ? "open" : "closed");
+        return;
+    }
+    strbuf_addf(w->out, "{status: %d, takes: ", r->kind == REPLY_YES ? 200 : 403);
+    strbuf_add_time(w->out, delay_in_story(&w->spec->analysis.hooks[r->index]));
+    strbuf_addc(w->out, '}');
+}
+
 static void add_reply(struct writing *w, const struct prove_reply *r)
 {
     static const char *const words[REPLY_KIND_COUNT] = {[REPLY_YES] = "good",
@@ -114,7 +125,7 @@ static void add_reply(struct writing *w, const struct prove_reply *r)
     text_init(&number, bytes, sizeof bytes);
     text_add_float(&number, r->value);
     if (r->ask == ASK_HOOK)
-        strbuf_adds(w->out, r->kind == REPLY_YES ? "open" : "closed");
+        add_hook_reply(w, r);
     else if (r->kind > REPLY_NO || judge_food(&w->spec->analysis.metrics[r->index].judge) != 0)
         strbuf_adds(w->out, words[r->kind]);
     else

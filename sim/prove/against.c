@@ -205,6 +205,7 @@ static void compare_figures(struct claiming *c, struct race *r, struct policy_ve
     struct proof proof;
 
     options.budget_only = true;
+    options.long_waits_only = true; /* or any new webhook would count as a loss, for its 10s */
     for (int figure = 0; figure < FIGURE_COUNT; figure++) {
         options.budget.has[figure] = figure != FIGURE_HEALTHY;
         options.budget.most[figure] = PROVE_ENDLESS;
@@ -255,6 +256,11 @@ void prove_against(const struct spec *new_spec, const struct spec *old_spec,
         policy_verdict_unknown(ret_verdict, r.incomplete);
     else if (c.text.len == 0)
         claim_say(&c, "the new policy never exposes users more than the old one");
+    /* Side by side, both policies have no mishaps, and pods that are always ready. */
+    if (c.claim->verdict == CLAIM_HOLDS)
+        c.claim->exceptions =
+            (exceptions_of(new_spec, MOVE_MISHAP | MOVE_PODS_LACK) & ~EXCEPT(EDIT)) |
+            (new_spec->analysis.hook_count > 0 ? EXCEPT(SHORT_WAITS) : 0);
 }
 
 void policy_verdict_unknown(struct policy_verdict *v, const char *why)

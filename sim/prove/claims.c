@@ -1,52 +1,151 @@
 #include "sim/prove/claims.h"
 
-#include "engine/enough_pods.h"
+#include <string.h>
+
 #include "sim/prove/annotations.h"
 #include "sim/prove/fleet.h"
 
-/* The time of the longest run becomes the claim's value. False = there is no such run. */
-static bool measure(struct claiming *c, const struct question *q)
-{
-    int64_t ticks = paths_longest(c->graph, q);
-    ms_t interval_ms = c->spec->analysis.interval_ms;
+/* ---- times ---- */
 
-    if (ticks == PATHS_NONE)
-        return false;
-    c->claim->value = ticks >= PROVE_ENDLESS / interval_ms ? PROVE_ENDLESS : ticks * interval_ms;
-    if (c->claim->value == PROVE_ENDLESS)
-        claim_refute(c, q, ticks);
-    else if (c->claim->value > c->most)
-        claim_refute(c, q, c->most / interval_ms + 1);
-    return true;
+/* A time, with more and more of what the Canary can wait for. */
+struct timing {
+    int64_t ticks;
+    ms_t plain_ms, with_hooks_ms, with_pods_ms, all_ms;
+};
+
+static bool has_retries(const struct analysis_spec *an)
+{
+    for (uint32_t i = 0; i < an->hook_count; i++)
+        if (an->hooks[i].retries > 0 && an->hooks[i].type != HOOK_EVENT)
+            return true;
+    return false;
 }
 
-/* One of three sentences about a time, each with %t for it. */
-static void claim_time(struct claiming *c, const struct question *q, const char *within,
-                       const char *over, const char *endless)
+/* `whole`: the time is that of a release, from the tick that finds it. */
+static struct timing measure(struct claiming *c, const struct question *q, bool whole)
 {
-    if (!measure(c, q))
-        return;
-    if (c->claim->value == PROVE_ENDLESS) {
-        claim_say(c, endless);
-    } else if (c->claim->value > c->most) {
-        claim_say(c, over, c->claim->value);
-        claim_say(c, ", longer than %t", c->most);
+    ms_t interval_ms = c->spec->analysis.interval_ms, window_ms;
+    unsigned waits = WAITS_HOOKS | (whole ? WAITS_FIRST_HOOKS : 0);
+    struct timing t = {.ticks = paths_longest(c->graph, q)};
+
+    t.plain_ms = t.ticks >= PROVE_ENDLESS / interval_ms ? PROVE_ENDLESS : t.ticks * interval_ms;
+    t.all_ms = t.with_pods_ms = t.with_hooks_ms = t.plain_ms;
+    if (t.ticks == PATHS_NONE || t.plain_ms == PROVE_ENDLESS)
+        return t;
+    if (c->spec->analysis.hook_count > 0)
+        t.with_hooks_ms = paths_slowest(c->graph, q, waits);
+    t.all_ms = t.with_pods_ms =
+        c->spec->has_autoscaler ? paths_slowest(c->graph, q, waits | WAITS_PODS) : t.with_hooks_ms;
+    window_ms = whole ? delay_of_windows(c->spec) : 0;
+    /* A release can begin, miss the window before its first step, and begin again in the next. */
+    if (window_ms > 0)
+        t.all_ms = delay_sum(delay_sum(t.all_ms, window_ms), delay_sum(t.all_ms, interval_ms));
+    return t;
+}
+
+/* A story has neither a load nor a date, so of all waits it can only show slow webhooks. */
+static void refute_time(struct claiming *c, const struct question *q, const struct timing *t)
+{
+    bool hooks_suffice = t->with_hooks_ms > c->most || t->with_hooks_ms == PROVE_ENDLESS;
+
+    if (t->plain_ms == PROVE_ENDLESS) {
+        claim_refute(c, q, t->ticks);
+    } else if (t->plain_ms > c->most) {
+        claim_refute(c, q, c->most / c->spec->analysis.interval_ms + 1);
     } else {
-        claim_say(c, within, c->claim->value);
+        c->claim->verdict = CLAIM_BROKEN;
+        if (hooks_suffice && paths_story(c->graph, q, t->ticks, &c->claim->story) &&
+            !delay_story(&c->claim->story, c->spec))
+            prove_story_release(&c->claim->story);
     }
+}
+
+static void say_waits(struct claiming *c, const struct timing *t)
+{
+    const char *before = " (with ";
+
+    if (t->with_hooks_ms > t->plain_ms) {
+        claim_say(c, "%s%s", before,
+                  t->with_hooks_ms == PROVE_ENDLESS ? "a webhook that has no timeout"
+                                                    : "the timeouts of webhooks");
+        before = " and ";
+    }
+    if (t->with_pods_ms > t->with_hooks_ms) {
+        claim_say(c, "%s%t for the primary to scale up", before,
+                  t->with_pods_ms - t->with_hooks_ms);
+        before = " and ";
+    }
+    if (t->all_ms > t->with_pods_ms)
+        claim_say(c, "%sthe wait for a window", before);
+    if (t->all_ms > t->plain_ms)
+        claim_say(c, "; %t without)", t->plain_ms);
+}
+
+/* Sentences about a time, the first two with %t for it. */
+struct time_words {
+    const char *within, *over, *endless;
+};
+
+static void claim_time(struct claiming *c, const struct question *q, bool whole,
+                       struct time_words words)
+{
+    struct timing t = measure(c, q, whole);
+
+    if (t.ticks == PATHS_NONE)
+        return;
+    if (c->ticks_max > 0 && t.ticks > c->ticks_max && !c->claim->budgeted)
+        c->most = c->ticks_max * c->spec->analysis.interval_ms;
+    c->claim->value = t.all_ms;
+    c->claim->exceptions |= has_retries(&c->spec->analysis) ? EXCEPT(RETRY_AFTER) : 0;
+    if (t.all_ms == PROVE_ENDLESS || t.all_ms > c->most)
+        refute_time(c, q, &t);
+    claim_say(c,
+              t.all_ms == PROVE_ENDLESS ? words.endless
+              : t.all_ms > c->most      ? words.over
+                                        : words.within,
+              t.all_ms);
+    say_waits(c, &t);
+    if (t.all_ms != PROVE_ENDLESS && t.all_ms > c->most)
+        claim_say(c, ", longer than %t", c->most);
 }
 
 /* ---- a version that fails ---- */
 
-/* Lives in which every value is bad. Without a metric that can tell, every test fails. */
+static const char *hook_metadata(const struct hook_spec *hook, const char *name)
+{
+    for (uint32_t i = 0; i < hook->metadata_count; i++)
+        if (strcmp(hook->metadata[i].name, name) == 0)
+            return hook->metadata[i].value;
+    return "";
+}
+
+/* The load tester runs a task of type cmd in the background, and says yes before it has ended. */
+static bool only_starts_load(const struct hook_spec *hook)
+{
+    const char *type = hook_metadata(hook, "type");
+
+    return *hook_metadata(hook, "cmd") && (!*type || strcmp(type, "cmd") == 0);
+}
+
+static bool has_test(const struct analysis_spec *an, enum hook_type type)
+{
+    for (uint32_t i = 0; i < an->hook_count; i++)
+        if (an->hooks[i].type == type && !only_starts_load(&an->hooks[i]))
+            return true;
+    return false;
+}
+
+/* Lives in which every value is bad. Without a metric that can tell, every real test fails. */
 static struct question always_bad(struct claiming *c)
 {
-    uint64_t facts = 0;
+    const struct analysis_spec *an = &c->spec->analysis;
+    struct question q = {.without = MOVE_OVERRULED};
 
     for (uint32_t i = 0; i < c->graph->label_keys.count; i++)
-        facts |= c->graph->labels[i].facts;
-    return (struct question){.without = MOVE_OVERRULED |
-                                        (facts & MOVE_GOOD ? MOVE_GOOD : MOVE_TEST_PASSED)};
+        q.without |= c->graph->labels[i].facts & MOVE_GOOD;
+    if (!(q.without & MOVE_GOOD) && (has_test(an, HOOK_ROLLOUT) || has_test(an, HOOK_PRE_ROLLOUT)))
+        q.without |= MOVE_TEST_PASSED;
+    return q;
 }
 
 /* Where nothing stops such a version, no budget of harm is kept. */
@@ -63,6 +162,41 @@ static bool bad_version_is_promoted(struct claiming *c, int64_t value, const cha
     return true;
 }
 
+/* What a version may do and still be promoted. */
+static void say_forgiven(struct claiming *c)
+{
+    const struct analysis_spec *an = &c->spec->analysis;
+    int64_t forgiven = an->threshold - 1;
+
+    if (forgiven == 1)
+        claim_say(c, "; 1 failed check does not stop a promotion");
+    else if (forgiven > 1)
+        claim_say(c, "; up to %n failed checks do not stop a promotion", forgiven);
+    for (uint32_t i = 0; i < an->metric_count; i++) {
+        const struct judge_spec *j = &an->metrics[i].judge;
+        bool counts = j->kind == JUDGE_CONSECUTIVE || j->kind == JUDGE_K_OF_N;
+
+        if (!an->metrics[i].observe_only && ((counts && j->k > 1) || j->ignores_bounds)) {
+            claim_say(c, "; the judge of %s lets values out of bounds pass", an->metrics[i].name);
+            return;
+        }
+    }
+}
+
+static void doubt_weight(struct claiming *c, int64_t weight)
+{
+    if (c->spec->analysis.has_session_affinity && spec_strategy(c->spec) == STRATEGY_CANARY &&
+        weight > 0 && weight < WEIGHT_TOTAL) {
+        claim_say(c, "; sessionAffinity keeps users on the new version, so it can get more than "
+                     "these weights");
+        claim_doubt(c);
+    }
+    if (c->spec->quick_revert_ms > 0 && c->claim->verdict != CLAIM_BROKEN) {
+        claim_say(c, "; a quick revert gets all users unchecked");
+        claim_doubt(c);
+    }
+}
+
 static void claim_max_weight(struct claiming *c)
 {
     struct question q = {.without = MOVE_OVERRULED, .move.need = MOVE_FAILED}, bad = always_bad(c);
@@ -76,19 +210,32 @@ static void claim_max_weight(struct claiming *c)
     at_once = paths_heaviest(c->graph, &bad);
     if (weight == PATHS_NONE)
         return;
+    /* Until the operator sees a push, the newer version has the users of the one before it. */
+    c->graph->left_out |= MOVE_NEW_VERSION;
     c->claim->value = weight;
     if (weight > c->most) {
         q.move.weight = (int32_t)c->most + 1;
         claim_refute(c, &q, 0);
         claim_say(c, "a version that fails its checks can get %w, more than %n %%", weight,
                   c->most);
-    } else if (weight == 0) {
-        claim_say(c, "a version that fails its checks never gets any traffic");
-    } else {
-        claim_say(c, "a version that fails its checks never gets more than %w", weight);
-        if (at_once >= 0 && at_once < weight)
-            claim_say(c, "; %n %% if it is bad from the start", at_once);
+        return;
     }
+    if (weight == WEIGHT_TOTAL) {
+        q.move.weight = WEIGHT_TOTAL;
+        claim_refute(c, &q, 0);
+        claim_say(c, "a version can have %w when a check fails", weight);
+    } else if (weight == 0) {
+        claim_say(c, "a version has no traffic when a check fails");
+    } else {
+        claim_say(c, "a version has at most %w when a check fails", weight);
+    }
+    if (at_once >= 0 && at_once < weight)
+        claim_say(c, ", and %s%n %% if it is bad from the start",
+                  weight == WEIGHT_TOTAL && at_once > 0 ? "at most " : "", at_once);
+    if (c->spec->analysis.mirror && !c->spec->provider_is_kubernetes)
+        claim_say(c, ", beside mirrored requests");
+    say_forgiven(c);
+    doubt_weight(c, weight);
 }
 
 static void claim_gone_within(struct claiming *c)
@@ -102,14 +249,12 @@ static void claim_gone_within(struct claiming *c)
         bad_version_is_promoted(c, PROVE_ENDLESS,
                                 "a version that is bad from the start can stay for good"))
         return;
-    claim_time(c, &q,
-               "a version that keeps failing is gone %t after the first failed check at the latest",
-               "a version that keeps failing can stay for %t after the first failed check",
-               "a version that keeps failing can stay without limit");
-    if (c->text.len > 0 && c->claim->verdict == CLAIM_HOLDS && c->spec->has_autoscaler &&
-        deviates(c->spec, ENOUGH_PODS))
-        claim_say(c, ", plus up to %t if the primary has to scale up first",
-                  (ms_t)PODS_WAIT_MS_MAX);
+    claim_time(
+        c, &q, false,
+        (struct time_words){
+            "a version that keeps failing is gone %t after the first failed check at the latest",
+            "a version that keeps failing can stay for %t after the first failed check",
+            "a version that keeps failing can stay without limit"});
 }
 
 /* ---- what must have said yes ---- */
@@ -121,12 +266,6 @@ static struct question promotion_after(uint32_t hook)
                              .counted.approved = UINT64_C(1) << hook};
 }
 
-static bool is_gate(const struct hook_spec *hook)
-{
-    return hook->type == HOOK_CONFIRM_ROLLOUT || hook->type == HOOK_CONFIRM_TRAFFIC_INCREASE ||
-           hook->type == HOOK_CONFIRM_PROMOTION;
-}
-
 static void say_hooks(struct claiming *c, uint64_t hooks)
 {
     for (uint32_t i = 0; hooks != 0; i++, hooks >>= 1) {
@@ -134,7 +273,8 @@ static void say_hooks(struct claiming *c, uint64_t hooks)
 
         if (!(hooks & 1))
             continue;
-        claim_say(c, "%s\"%s\"%s", is_gate(&c->spec->analysis.hooks[i]) ? "the gate " : "the test ",
+        claim_say(c, "%s\"%s\"%s",
+                  hook_is_gate(&c->spec->analysis.hooks[i]) ? "the gate " : "the test ",
                   c->spec->analysis.hooks[i].name,
                   rest == 0           ? ""
                   : rest & (rest - 1) ? ", "
@@ -145,26 +285,28 @@ static void say_hooks(struct claiming *c, uint64_t hooks)
 /* Those that every promotion needs, in lives without `without`. */
 static uint64_t needed_hooks(struct claiming *c, uint64_t among, uint64_t without)
 {
-    uint64_t needed = 0;
+    uint64_t needed = 0, left_out = c->graph->left_out;
 
     for (uint32_t i = 0; i < c->spec->analysis.hook_count; i++) {
         const struct hook_spec *hook = &c->spec->analysis.hooks[i];
         struct question q = promotion_after(i);
 
         q.without |= without;
-        if ((among >> i & 1) && (is_gate(hook) || hook->type == HOOK_PRE_ROLLOUT) &&
+        if ((among >> i & 1) && (hook_is_gate(hook) || hook->type == HOOK_PRE_ROLLOUT) &&
             paths_fewest(c->graph, &q) > 0)
             needed |= q.counted.approved;
     }
+    c->graph->left_out = left_out; /* the sentence names what `without` leaves out */
     return needed;
 }
 
 static void claim_promotion(struct claiming *c)
 {
     const struct analysis_spec *an = &c->spec->analysis;
+    bool can_fail = spec_deciding_metrics(c->spec) > 0 || has_test(an, HOOK_ROLLOUT);
     struct question q = {.without = MOVE_OVERRULED,
                          .move.need = MOVE_PROMOTED,
-                         .counted.need = prove_has_checks(an) ? MOVE_PASSED : 0};
+                         .counted.need = can_fail ? MOVE_PASSED : 0};
     int64_t checks = paths_fewest(c->graph, &q);
     uint64_t always, at_first;
 
@@ -174,6 +316,8 @@ static void claim_promotion(struct claiming *c)
     if (checks == 0) {
         claim_refute(c, &q, 0);
         claim_say(c, "a version can be promoted without any check");
+        if (!can_fail && prove_has_checks(an))
+            claim_say(c, ": a load test of type cmd says yes before it has run");
         return;
     }
     always = needed_hooks(c, UINT64_MAX, 0);
@@ -194,9 +338,28 @@ static void claim_promotion(struct claiming *c)
     if (at_first != 0)
         claim_say(c, "; only a version that replaces another under way can skip ");
     say_hooks(c, at_first);
+    if (c->spec->quick_revert_ms > 0) {
+        claim_say(c, "; a quick revert, to a version of the last %t, needs no check",
+                  c->spec->quick_revert_ms);
+        claim_doubt(c);
+    }
 }
 
 /* ---- how long it takes ---- */
+
+static void claim_release_time(struct claiming *c, const struct question *q,
+                               struct time_words words)
+{
+    claim_time(c, q, true, words);
+    c->claim->exceptions |= EXCEPT(TURN);
+    if (c->spec->group && c->text.len > 0 && c->claim->verdict == CLAIM_HOLDS) {
+        claim_say(c,
+                  " if it is alone; the other members of group \"%s\" can delay it, and this "
+                  "proof does not cover them",
+                  c->spec->group);
+        claim_doubt(c);
+    }
+}
 
 static void claim_healthy(struct claiming *c)
 {
@@ -204,8 +367,11 @@ static void claim_healthy(struct claiming *c)
                                .move.never = MOVE_WAS_UNDER_WAY,
                                .then = {.need = MOVE_WAS_UNDER_WAY, .never = MOVE_TROUBLE}};
 
-    claim_time(c, &q, "a healthy release is done within %t", "a healthy release takes %t",
-               "a healthy release comes to a standstill, and is never done");
+    claim_release_time(
+        c, &q,
+        (struct time_words){"a healthy release is done within %t of its first tick",
+                            "a healthy release takes %t",
+                            "a healthy release comes to a standstill, and is never done"});
 }
 
 static void claim_ends(struct claiming *c)
@@ -213,9 +379,12 @@ static void claim_ends(struct claiming *c)
     const struct question q = {
         .then = {.need = MOVE_WAS_UNDER_WAY, .never = MOVE_HINDERED | MOVE_GATE_CLOSED}};
 
-    claim_time(
-        c, &q, "every release ends within %t once its gates are open and the cluster answers", "",
-        "a release can come to a standstill although its gates are open and the cluster answers");
+    claim_release_time(
+        c, &q,
+        (struct time_words){
+            "every release ends within %t once its gates are open and the cluster answers", "",
+            "a release can come to a standstill although its gates are open and the cluster "
+            "answers"});
 }
 
 static const struct hook_spec *last_closed_gate(const struct claiming *c)
@@ -226,7 +395,7 @@ static const struct hook_spec *last_closed_gate(const struct claiming *c)
         const struct prove_reply *r = &s->replies[i];
 
         if (r->ask == ASK_HOOK && r->kind == REPLY_NO &&
-            is_gate(&c->spec->analysis.hooks[r->index]))
+            hook_is_gate(&c->spec->analysis.hooks[r->index]))
             return &c->spec->analysis.hooks[r->index];
     }
     return NULL;
@@ -242,8 +411,10 @@ static void claim_gates(struct claiming *c)
     const struct hook_spec *gate;
 
     q.move.weight = (int32_t)weight;
-    claim_time(c, &q, "a closed gate holds users on the new version for %t at most", "",
-               "a closed gate can hold users on the new version without limit");
+    claim_time(
+        c, &q, false,
+        (struct time_words){"a closed gate holds users on the new version for %t at most", "",
+                            "a closed gate can hold users on the new version without limit"});
     gate = last_closed_gate(c);
     if (gate)
         claim_say(c, ": %w, for as long as %s \"%s\" says no", weight, hook_type_name(gate->type),
@@ -256,12 +427,11 @@ static void claim_gates(struct claiming *c)
 #define CLOCK_STANDS                                                                               \
     (MOVE_WAS_PAUSED | MOVE_PRIMARY_DOWN | MOVE_CALL_FAILED | MOVE_FORCED | MOVE_WAS_REVERTED)
 
-/* A rule with a number: the engine has to keep its own limit, whatever the budget is. */
+/* A rule with a number: the engine has to keep its own limit of ticks, whatever the budget is. */
 static void hold_to(struct claiming *c, int64_t ticks)
 {
     c->claim->is_rule = true;
-    if (!c->claim->budgeted)
-        c->most = ticks * c->spec->analysis.interval_ms;
+    c->ticks_max = ticks;
 }
 
 static void claim_unjudged(struct claiming *c)
@@ -273,9 +443,10 @@ static void claim_unjudged(struct claiming *c)
 
     /* A watch whose routes were corrected gets one more tick. */
     hold_to(c, (int64_t)spec_unjudged_checks(c->spec) + 1 + (c->spec->watch_ms > 0));
-    claim_time(c, &q, "users stay on a version that nobody judges for %t at most",
-               "users can stay on a version that nobody judges for %t",
-               "users can stay on a version that nobody judges without limit");
+    claim_time(c, &q, false,
+               (struct time_words){"users stay on a version that nobody judges for %t at most",
+                                   "users can stay on a version that nobody judges for %t",
+                                   "users can stay on a version that nobody judges without limit"});
 }
 
 static void claim_unread(struct claiming *c)
@@ -289,9 +460,12 @@ static void claim_unread(struct claiming *c)
     if (c->spec->analysis.metric_count == 0 || c->spec->skip_analysis)
         return;
     hold_to(c, (unread > failed ? unread : failed) + 1);
-    claim_time(c, &q, "while metrics cannot be read, users stay on the new version for %t at most",
-               "while metrics cannot be read, users can stay on the new version for %t",
-               "while metrics cannot be read, users can stay on the new version without limit");
+    claim_time(
+        c, &q, false,
+        (struct time_words){
+            "while metrics cannot be read, users stay on the new version for %t at most",
+            "while metrics cannot be read, users can stay on the new version for %t",
+            "while metrics cannot be read, users can stay on the new version without limit"});
 }
 
 /* clang-format off */

@@ -14,6 +14,7 @@ struct claiming {
     struct claim *claim; /* it holds until it is refuted */
     struct text text;    /* a claim that says nothing does not apply */
     int64_t most;        /* what the budget allows; PROVE_ENDLESS = anything */
+    int64_t ticks_max;   /* what the engine allows itself; 0 = anything */
 };
 
 struct claim_maker {
@@ -31,6 +32,8 @@ extern const struct claim_maker prove_claims[]; /* ends with a NULL id */
 void claim_say(struct claiming *c, const char *format, ...);
 /* The claim is false, and paths_story() tells how. Without a story it stays undecided. */
 void claim_refute(struct claiming *c, const struct question *q, int64_t run);
+/* The Canary declares something that the prover lacks, so a claim that holds is not decided. */
+void claim_doubt(struct claiming *c);
 /* "1h30m", "2m10s" */
 void text_add_time(struct text *t, ms_t time_ms);
 

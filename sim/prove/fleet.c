@@ -369,6 +369,7 @@ static void claim_of_couple(struct claiming *c, bool grouped, const char *holds)
         free(s);
     }
     c->claim->verdict = broken ? CLAIM_BROKEN : incomplete ? CLAIM_UNDECIDED : CLAIM_HOLDS;
+    c->graph->left_out |= MOVE_OVERRULED | MOVE_COMMAND | MOVE_CALL_FAILED | MOVE_UNREAD;
     claim_say(c, "%s", broken ? broken : holds);
 }
 

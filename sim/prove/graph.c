@@ -210,6 +210,7 @@ static bool add_move(void *ctx, struct move *m)
     struct graph_label label = {.facts = m->facts,
                                 .approved = m->approved,
                                 .broken = prove_rules_broken(m),
+                                .delay = delay_of_move(m, g->hooks_ms),
                                 .weight = before > after ? before : after};
 
     if (++g->moves % MOVES_PER_LOOK == 0) {
@@ -256,6 +257,8 @@ void graph_explore(struct graph *g, const struct spec *spec, const struct prove_
     *g = (struct graph){.spec = spec, .options = options, .incomplete = prove_refusal(spec)};
     if (g->incomplete)
         return;
+    for (uint32_t i = 0; i < spec->analysis.hook_count; i++)
+        g->hooks_ms[i] = delay_of_hook(&spec->analysis.hooks[i]);
     g->state_size = key_size(spec);
     count_ranges(spec, options->exact, g->ranges);
     prove_state_init(&start, spec);

@@ -2,6 +2,7 @@
 #ifndef COALMINE_SIM_PROVE_GRAPH_H
 #define COALMINE_SIM_PROVE_GRAPH_H
 
+#include "sim/prove/delays.h"
 #include "sim/prove/key.h"
 #include "sim/prove/prove.h"
 #include "sim/prove/set.h"
@@ -14,6 +15,7 @@ struct graph_label {
     uint64_t facts;
     uint64_t approved; /* webhooks that said yes */
     uint64_t broken;   /* a bit for each of prove_rules */
+    struct move_delay delay;
     int32_t counts[TALLY_KINDS];
     int32_t weight; /* the greater one of before and after */
 };
@@ -42,6 +44,8 @@ struct graph {
     size_t node_cap, label_cap, edge_cap;
     uint32_t edge_count;
     uint64_t moves;
+    ms_t hooks_ms[PROVE_CALLS_MAX]; /* delay_of_hook() */
+    uint64_t left_out; /* facts that questions have excluded; whoever makes a claim resets it */
     const char *incomplete; /* as in struct proof */
 };
 

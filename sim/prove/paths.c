@@ -1,5 +1,6 @@
 #include "sim/prove/paths.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -80,8 +81,10 @@ struct cursor {
 
 static bool next_asked(struct graph *g, const struct question *q, struct cursor *c)
 {
-    if (!c->fewest)
+    if (!c->fewest) {
+        g->left_out |= q->without | q->move.never | q->then.never;
         c->fewest = reach(g, q);
+    }
     for (; c->fewest && c->node < g->keys.count; c->node++, c->next = 0) {
         const struct graph_node *n = &g->nodes[c->node];
 
@@ -167,6 +170,7 @@ static uint32_t place_number(struct graph *g, struct word_set *set, const struct
 struct runs {
     struct graph *g;
     const struct move_filter *then;
+    unsigned waits; /* 0 = lengths count moves; otherwise they are times with these waits */
     struct word_set places;
     int64_t *lengths; /* by place; endless while it is on the stack, so a circle makes it so */
     struct run_frame {
@@ -196,6 +200,33 @@ static int64_t enter(struct runs *r, const struct place *p)
     return PATHS_NONE;
 }
 
+/*
+ * The time from the start of a move to the end of a run. `rest_ms` is the length of the run after
+ * it, which counts one interval before its first tick. A tick that outlasts that delays the next.
+ */
+static ms_t time_from(const struct graph *g, struct move_delay d, unsigned waits, ms_t rest_ms)
+{
+    ms_t interval_ms = g->spec->analysis.interval_ms;
+    ms_t busy_ms =
+        delay_sum(waits & WAITS_HOOKS ? d.hooks_ms : 0, waits & WAITS_PODS ? d.pods_ms : 0);
+
+    if (rest_ms == 0 && g->options->long_waits_only && d.hooks_ms != PROVE_ENDLESS &&
+        (waits & WAITS_HOOKS))
+        return busy_ms - (d.hooks_ms < interval_ms ? d.hooks_ms : interval_ms);
+    if (rest_ms == 0)
+        return busy_ms;
+    busy_ms = delay_sum(busy_ms, waits & WAITS_HOOKS ? d.after_hooks_ms : 0);
+    return delay_sum(rest_ms - interval_ms, busy_ms > interval_ms ? busy_ms : interval_ms);
+}
+
+static int64_t length_with(const struct runs *r, uint32_t edge, int64_t rest)
+{
+    if (r->waits == 0 || rest == PROVE_ENDLESS)
+        return delay_sum(rest, 1);
+    return delay_sum(time_from(r->g, label_of(r->g, edge)->delay, r->waits, rest),
+                     r->g->spec->analysis.interval_ms);
+}
+
 /* Depth first, with a stack of its own: a run may be as long as a deadline has ticks. */
 static int64_t run_from(struct runs *r, const struct place *start)
 {
@@ -206,8 +237,9 @@ static int64_t run_from(struct runs *r, const struct place *start)
         uint32_t end = r->g->nodes[top->place.node].end_edge;
         struct place next = top->place;
 
-        if (length >= top->length)
-            top->length = length == PROVE_ENDLESS ? length : length + 1;
+        length = length == PATHS_NONE ? length : length_with(r, top->edge - 1, length);
+        if (length > top->length)
+            top->length = length;
         while (top->edge < end && !matches(r->then, label_of(r->g, top->edge)))
             top->edge++;
         if (top->edge < end) {
@@ -227,12 +259,13 @@ static void runs_release(struct runs *r)
     free(r->stack);
 }
 
-int64_t paths_longest(struct graph *g, const struct question *q)
+static int64_t longest_run(struct graph *g, const struct question *q, unsigned waits)
 {
-    struct runs runs = {.g = g, .then = &q->then};
+    struct runs runs = {.g = g, .then = &q->then, .waits = waits};
     int64_t longest = PATHS_NONE;
 
     for (struct cursor c = {0}; next_asked(g, q, &c);) {
+        struct move_delay first = label_of(g, c.edge)->delay;
         struct place p;
         int64_t length;
 
@@ -242,11 +275,26 @@ int64_t paths_longest(struct graph *g, const struct question *q)
                                  ? g->ranges[kind].high
                                  : g->nodes[c.node].counts[kind];
         length = longest != PROVE_ENDLESS && follow(g, &p, c.edge) ? run_from(&runs, &p) : 0;
+        if (!(waits & WAITS_FIRST_HOOKS))
+            first.hooks_ms = 0;
+        if (waits != 0 && length != PATHS_NONE && length != PROVE_ENDLESS)
+            length = time_from(g, first, waits, length);
         if (length > longest)
             longest = length;
     }
     runs_release(&runs);
     return longest;
+}
+
+int64_t paths_longest(struct graph *g, const struct question *q)
+{
+    return longest_run(g, q, 0);
+}
+
+ms_t paths_slowest(struct graph *g, const struct question *q, unsigned waits)
+{
+    assert(waits != 0);
+    return longest_run(g, q, waits);
 }
 
 /* ---- the shortest story ---- */

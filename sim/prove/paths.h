@@ -27,6 +27,14 @@ int64_t paths_heaviest(struct graph *g, const struct question *q);
 int64_t paths_fewest(struct graph *g, const struct question *q);
 /* The most moves like `then` that can follow such a move in a row, or PROVE_ENDLESS. */
 int64_t paths_longest(struct graph *g, const struct question *q);
+/* Which waits a time includes, beside the intervals. */
+enum {
+    WAITS_HOOKS = 1 << 0,
+    WAITS_PODS = 1 << 1,
+    WAITS_FIRST_HOOKS = 1 << 2, /* the time begins before the webhooks of the first move */
+};
+/* The most time from such a move to the decision of the last move like `then`, in ms. */
+ms_t paths_slowest(struct graph *g, const struct question *q, unsigned waits);
 
 /*
  * The shortest story that leads to such a move, with no counted move since the version came. Among

@@ -60,6 +60,14 @@ void claim_refute(struct claiming *c, const struct question *q, int64_t run)
         paths_story(c->graph, q, run, &c->claim->story) ? CLAIM_BROKEN : CLAIM_UNDECIDED;
 }
 
+void claim_doubt(struct claiming *c)
+{
+    if (c->claim->verdict != CLAIM_HOLDS)
+        return;
+    c->claim->verdict = CLAIM_UNDECIDED;
+    c->claim->beyond_model = true;
+}
+
 static struct claiming begin_claim(struct proof *p, struct graph *g, const char *id)
 {
     struct claiming c = {.graph = g, .spec = g->spec, .most = PROVE_ENDLESS};
@@ -83,7 +91,11 @@ static void make_claim(struct proof *p, struct graph *g, const struct claim_make
         c.most = budget->most[maker->figure];
     else if (g->options->budget_only)
         return;
+    g->left_out = 0;
     maker->make(&c);
+    c.claim->exceptions |= exceptions_of(g->spec, g->left_out);
+    if (c.claim->verdict == CLAIM_BROKEN)
+        c.claim->exceptions = 0;
     c.claim->over_budget = c.claim->budgeted && c.claim->value > c.most;
     p->claim_count += c.text.len > 0;
     if (is_figure) {
@@ -104,6 +116,7 @@ static void claim_rules(struct proof *p, struct graph *g)
         struct claiming c = begin_claim(p, g, prove_rules[i].id);
 
         c.claim->is_rule = true;
+        c.claim->exceptions = is_broken ? 0 : exceptions_of(g->spec, prove_rules[i].never);
         if (is_broken)
             claim_refute(&c, &q, 0);
         claim_say(&c, "%s", is_broken ? prove_rules[i].broken : prove_rules[i].holds);

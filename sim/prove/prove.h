@@ -18,6 +18,7 @@
 #ifndef COALMINE_SIM_PROVE_PROVE_H
 #define COALMINE_SIM_PROVE_PROVE_H
 
+#include "sim/prove/exceptions.h"
 #include "sim/prove/story.h"
 
 #define PROVE_MISHAPS 1
@@ -45,6 +46,7 @@ struct prove_options {
     bool exact;          /* tell all values of the counts apart (sim/prove/key.h) */
     bool turns;          /* also make the claim about limits (sim/prove/fleet.h) */
     bool budget_only;    /* leave out the claims that the budget does not limit */
+    bool long_waits_only; /* webhooks only count for what they take beyond one interval */
     struct prove_budget budget;
     /* Asked now and then; true ends the work. NULL = never. */
     bool (*must_stop)(void *ctx);
@@ -64,10 +66,12 @@ struct claim {
     enum claim_verdict verdict;
     bool is_rule; /* about the engine, and true of every policy in the default profile */
     bool budgeted, over_budget;
+    bool beyond_model;   /* CLAIM_UNDECIDED, because the Canary declares what the prover lacks */
+    uint32_t exceptions; /* a bit for each enum claim_exception; 0 if it is broken */
     enum claim_unit unit;
     int64_t value; /* or PROVE_ENDLESS */
     char text[CLAIM_TEXT_MAX];
-    struct prove_story story; /* of CLAIM_BROKEN */
+    struct prove_story story; /* of CLAIM_BROKEN; empty if no scenario can show it */
 };
 
 #define PROOF_CLAIMS_MAX 40

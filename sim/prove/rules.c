@@ -190,7 +190,7 @@ const struct prove_rule prove_rules[] = {
      "a revert repairs a primary that is left with a version that was not promoted",
      "the primary can be left with a version that was not promoted, and ignore a revert"},
     {"users-follow-pods", MOVE_TICK | MOVE_WAS_ANALYSED, MOVE_MISHAP | MOVE_WAS_PAUSED, leaves_users_without_pods,
-     "users leave a side without ready pods within one interval",
+     "users leave a side without ready pods at the next tick",
      "users can stay on a side without ready pods while the other side has some"},
     {"pods-first", 0, BY_OTHERS | MOVE_CALL_FAILED, sends_users_to_no_pods,
      "a side has pods before it gets users, and keeps them while it has users",

@@ -22,6 +22,7 @@ struct prove_story {
     struct prove_reply *replies;
     size_t reply_count, reply_cap;
     uint32_t ticks;
+    bool has_slow_hooks; /* delay_story() */
 };
 
 /* Append a finished move with its m->asks replies. False when memory is out. */

@@ -41,7 +41,7 @@ canary shop 'coalmine.dev/group: checkout' 'skipAnalysis: true,' >skips.yaml
 says 1 '✗ a member can be promoted before the others' prove --strict --no-stories skips.yaml
 canary shop 'coalmine.dev/group: checkout, coalmine.dev/watch: 1m' >watch.yaml
 says 0 '✓ two such members of a group stay within one step' prove --no-stories watch.yaml
-sed 's/stepWeight: 20, maxWeight: 40/iterations: 3, match: [{headers: {x: {exact: y}}}]/; s/threshold: 1/threshold: 2/' member.yaml >ab.yaml
+sed 's/stepWeight: 20, maxWeight: 40/iterations: 3, match: [{headers: {x: {exact: "y"}}}]/; s/threshold: 1/threshold: 2/' member.yaml >ab.yaml
 says 0 '✓ two such members of a group stay within one step' prove --no-stories ab.yaml
 
 canary shop 'coalmine.dev/group: Check Out' >wrong.yaml

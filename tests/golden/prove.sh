@@ -40,6 +40,46 @@ proves 4 'cannot write a story' old.yaml --stories old.yaml
 proves 3 'none.yaml' old.yaml --against none.yaml
 proves 3 'named shop' old.yaml --name shop
 proves 2 'a duration such as' old.yaml --gone-within 5
+proves 4 '(--max-states)' old.yaml --max-states 20
+proves 0 'a/b/podinfo.test.gates.yaml' old.yaml --stories a/b
+proves 0 '; 1 failed check does not stop a promotion' old.yaml --no-stories
+proves 0 'Not covered: a promotion by hand, routes changed by hand, a primary that is down, a push' old.yaml --no-stories
+proves 0 '"checks":3,"exceptions":["promote","routes","primary-down","edit"]' old.yaml --no-stories -o json
+sed 's/type: confirm-promotion/timeout: 10s/' old.yaml >quick.yaml
+sed 's/type: confirm-promotion/timeout: 30m/' old.yaml >slow.yaml
+proves 1 'can stay for 31m after the first failed check (with the timeouts of webhooks; 2m without)' slow.yaml --gone-within 2m
+proves 1 'can expose users more' slow.yaml --against quick.yaml
+sed 's|^canary:|&\n  annotations: {coalmine.dev/group: shop}|' old.yaml >member.yaml
+proves 4 'the other members of group "shop"' member.yaml --no-stories --done-within 6m
+for factor in 100 1; do
+    mkdir "times-$factor"
+    cat >"times-$factor/shop.yaml" <<END
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: shop, namespace: test}
+spec:
+  provider: istio
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}
+  service: {port: 80}
+  analysis: {interval: 1m, threshold: 2, stepWeight: 20, maxWeight: 40, metrics: [{name: errors, interval: 1m, templateRef: {name: errors}, thresholdRange: {max: 1}}]}
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: errors, namespace: test}
+spec:
+  provider: {type: prometheus, address: "http://prometheus:9090"}
+  query: $factor * max(error_ratio{app="{{ target }}"})
+END
+    sed '/^---/,$d; s/shop/cart/' "times-$factor/shop.yaml" | sed 's/name: errors, interval.*{max: 1}/name: request-duration, interval: 1m, thresholdRange: {max: 500}/' >"times-$factor/cart.yaml"
+done
+sed 's/maxWeight: 40/iterations: 3/' times-1/cart.yaml >wrong.yaml
+proves 3 CM104 wrong.yaml
+! grep -q ✓ out || fail "something holds for a Canary that check refuses"
+proves 1 'can expose users more' times-1/cart.yaml --against wrong.yaml
+proves 4 'the change of MetricTemplate test/errors' times-1 --against times-100 --name shop
+proves 0 'never exposes users more' times-1 --against times-1
+"$coalmine" diff times-100 times-1 --rps 1 --runs 100 >out 2>&1
+grep -q '^? It is not known.*MetricTemplate test/errors' out || fail "diff of a template: $(cat out)"
 
 "$coalmine" test --require-expect stories >out 2>&1 || fail "test: $(cat out)"
 { "$coalmine" simulate stories/podinfo.test.gates.yaml --db run.db && "$coalmine" report run.db -o run.svg; } >out 2>&1 || fail "report: $(cat out)"

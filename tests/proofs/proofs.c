@@ -51,7 +51,8 @@ static void prove_rules(const char *name, const struct proved_canary *canary)
         bool must_hold = c->is_rule || !has_story ||
                          (strcmp(c->id, "ends") == 0 && healthy && healthy->verdict == CLAIM_HOLDS);
 
-        if (c->verdict == CLAIM_UNDECIDED || (c->verdict == CLAIM_BROKEN && must_hold))
+        if ((c->verdict == CLAIM_UNDECIDED && !c->beyond_model) ||
+            (c->verdict == CLAIM_BROKEN && must_hold))
             tell_broken(name, canary, c);
         stories += has_story;
         if (has_story && !story_plays(canary, &c->story)) {
@@ -81,7 +82,7 @@ static void prove_scenario(const char *file, cJSON *seen)
 
         spec.deviations = PROFILE_DEFAULT;
         if (!json_get(seen, key))
-            prove_rules(file, &(struct proved_canary){object, &spec});
+            prove_rules(file, &(struct proved_canary){object, &spec, NULL});
         build_set(seen, key, build_bool(true));
         free(key);
         json_free(object);

@@ -20,7 +20,8 @@ void policy_open(struct test_policy *p, const char *file, const char *text)
     }
     diags_release(&diags);
     p->object = node_to_json(p->scenario->canaries[0].object);
-    p->canary = (struct proved_canary){p->object, p->scenario->runs[0].plan.canaries[0].specs[0]};
+    p->canary =
+        (struct proved_canary){p->object, p->scenario->runs[0].plan.canaries[0].specs[0], NULL};
 }
 
 void policy_close(struct test_policy *p)

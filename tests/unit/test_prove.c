@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/hook/hook.h"
 #include "tests/support/policies.h"
 #include "tests/support/suite.h"
 
@@ -16,6 +17,16 @@
 #define USUAL CANARY(STEPS METRIC, "")
 #define GATED(type) CANARY(STEPS METRIC "webhooks: [" HOOK(type) "]", "")
 #define ANNOTATED(text) CANARY(STEPS METRIC, "annotations: {coalmine.dev/" text "}")
+#define TIMED(type, more)                                                                          \
+    CANARY(STEPS METRIC "webhooks: [{name: h, type: " type ", url: \"http://h.test/\", " more      \
+                        "}]",                                                                      \
+           "")
+#define LOAD_TEST(metadata)                                                                        \
+    CANARY(STEPS "webhooks: [{name: h, url: \"http://h.test/\", metadata: {" metadata "}}]", "")
+#define SCALED                                                                                     \
+    CANARY(STEPS METRIC, "autoscalerRef: {apiVersion: autoscaling/v2, kind: "                      \
+                         "HorizontalPodAutoscaler, name: podinfo}")
+#define STICKY CANARY(STEPS METRIC "sessionAffinity: {cookieName: c}", "")
 #define FLAGGER "profile: flagger-1.44\n"
 
 static struct test_policy policy;
@@ -54,7 +65,7 @@ static const struct {
 } numbers[] = {
     {USUAL, "max-weight", CLAIM_HOLDS, 30},
     {CANARY(METRIC "stepWeight: 20, maxWeight: 30", ""), "max-weight", CLAIM_HOLDS, 40}, /* it overshoots */
-    {CANARY(METRIC "iterations: 3", ""), "max-weight", CLAIM_HOLDS, 100}, /* one check comes after the switch */
+    {CANARY(METRIC "iterations: 3", ""), "max-weight", CLAIM_BROKEN, 100}, /* one check comes after the switch */
     {CANARY(METRIC "iterations: 3", "provider: kubernetes"), "max-weight", CLAIM_HOLDS, 0},
     {CANARY(STEPS, ""), "max-weight", CLAIM_BROKEN, 100},
     {CANARY(STEPS METRIC, "skipAnalysis: true"), "max-weight", CLAIM_BROKEN, 100},
@@ -67,6 +78,25 @@ static const struct {
     {USUAL, "done-within", CLAIM_HOLDS, MINUTES(6)}, /* three steps, copy, routes, scale down */
     {CANARY(STEPS METRIC, "suspend: true"), "done-within", CLAIM_HOLDS, MINUTES(6)},
     {GATED("confirm-traffic-increase"), "gates", CLAIM_BROKEN, PROVE_ENDLESS},
+    /* what the Canary declares is in the number, or leaves the claim open */
+    {TIMED("rollout", "timeout: 50s"), "gone-within", CLAIM_HOLDS, MINUTES(3)}, /* it fits into each interval */
+    {TIMED("rollout", "timeout: 10m"), "gone-within", CLAIM_HOLDS, MINUTES(1 + 10 + 10)},
+    {TIMED("rollout", "timeout: 1m, retries: 2"), "gone-within", CLAIM_HOLDS, MINUTES(1) + 2 * (MINUTES(3) + 3000)},
+    /* The last check has to wait for its webhook, for 10s by default. */
+    {CANARY(STEPS METRIC "webhooks: [" HOOK("rollout") "]", "annotations: {coalmine.dev/rollback: at-once}"), "gone-within", CLAIM_HOLDS, MINUTES(2) + 10000},
+    {TIMED("post-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(6)},
+    {TIMED("confirm-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(10 + 5)},
+    {SCALED, "gone-within", CLAIM_HOLDS, MINUTES(4)},
+    /* From 23:54 until 0:00 six days later, with the hour that the autumn adds; a tick; two releases. */
+    {ANNOTATED("window: Mon Europe/Berlin"), "done-within", CLAIM_HOLDS, MINUTES(6 + (6 * 24 + 1) * 60 + 1 + 2 * 6)},
+    {ANNOTATED("group: shop"), "done-within", CLAIM_UNDECIDED, MINUTES(6)},
+    {ANNOTATED("group: shop"), "gone-within", CLAIM_HOLDS, MINUTES(3)},
+    {ANNOTATED("quick-revert: 1h"), "promotion", CLAIM_UNDECIDED, 3},
+    {ANNOTATED("quick-revert: 1h"), "max-weight", CLAIM_UNDECIDED, 30},
+    {STICKY, "max-weight", CLAIM_UNDECIDED, 30},
+    {LOAD_TEST("cmd: hey -z 1m http://podinfo/"), "promotion", CLAIM_BROKEN, 0},
+    {LOAD_TEST("cmd: hey -z 1m http://podinfo/"), "max-weight", CLAIM_BROKEN, 100},
+    {LOAD_TEST("type: bash, cmd: curl --fail http://podinfo/"), "promotion", CLAIM_HOLDS, 3},
     /* the quirks of Flagger: Q09, Q10, Q11, Q67, and its gates */
     {FLAGGER CANARY(METRIC "stepWeight: 50, maxWeight: 150", ""), "done-within", CLAIM_BROKEN, PROVE_ENDLESS},
     {FLAGGER CANARY(METRIC "stepWeights: [20, 20]", ""), "done-within", CLAIM_BROKEN, PROVE_ENDLESS},
@@ -83,6 +113,52 @@ START_TEST(claims_have_the_numbers_of_the_policy)
 
     ck_assert_msg(c->verdict == numbers[_i].verdict && c->value == numbers[_i].value, "%s",
                   c->text);
+}
+END_TEST
+
+START_TEST(a_webhook_without_a_timeout_can_hold_users_for_good)
+{
+    policy_open(&policy, "canary.yaml", TIMED("rollout", "timeout: 0s"));
+    prove(policy.canary.spec, &options, &proof);
+    ck_assert_int_eq(proof_claim(&proof, "gone-within")->verdict, CLAIM_BROKEN);
+    ck_assert_int_eq(proof_claim(&proof, "gone-within")->value, PROVE_ENDLESS);
+}
+END_TEST
+
+START_TEST(the_story_of_a_slow_webhook_takes_its_time)
+{
+    const struct prove_story *s;
+
+    options.budget =
+        (struct prove_budget){.has[FIGURE_GONE] = true, .most[FIGURE_GONE] = MINUTES(5)};
+    s = &claim_of(TIMED("rollout", "timeout: 10m"), "gone-within")->story;
+    ck_assert_int_gt(s->scenes[s->scene_count - 1].at_ms - s->scenes[2].at_ms, MINUTES(19));
+    ck_assert(s->scenes[2].facts & MOVE_FAILED);
+}
+END_TEST
+
+START_TEST(the_time_of_a_webhook_is_what_the_operator_allows_it)
+{
+    const struct hook_spec hook = {.timeout = "", .retries = _i};
+    const struct hook_spec usual = {.timeout = HOOK_TIMEOUT_DEFAULT};
+    ms_t want_ms = (_i + 1) * delay_of_attempt(&usual);
+
+    for (int attempt = 0; attempt < _i; attempt++)
+        want_ms += hook_pause_ms((unsigned)attempt, 0, NULL, 0);
+    ck_assert_int_eq(delay_of_hook(&hook), want_ms);
+}
+END_TEST
+
+START_TEST(a_claim_names_what_it_leaves_out)
+{
+    const uint32_t overruled =
+        EXCEPT(PROMOTE) | EXCEPT(ROUTES) | EXCEPT(PRIMARY_DOWN) | EXCEPT(EDIT);
+
+    ck_assert_uint_eq(claim_of(USUAL, "promotion")->exceptions, overruled);
+    ck_assert_uint_eq(proof_claim(&proof, "max-weight")->exceptions, overruled | EXCEPT(PUSH));
+    ck_assert_uint_eq(proof_claim(&proof, "gone-within")->exceptions,
+                      overruled | EXCEPT(PUSH) | EXCEPT(COMMAND) | EXCEPT(CALLS) | EXCEPT(PODS) |
+                          EXCEPT(METRICS));
 }
 END_TEST
 
@@ -185,7 +261,7 @@ static const struct {
     {USUAL, GATED("confirm-rollout"), "says no, after 1m it gives 10 %", false},
     {USUAL, GATED("rollback"), "says yes", false},
     {USUAL, ANNOTATED("rollback: at-once"), "after 4m", false},
-    {USUAL, ANNOTATED("watch: 5m"), "after 4m it has promoted", false},
+    {USUAL, CANARY(STEPS METRIC, "annotations: {coalmine.dev/watch: 5m, coalmine.dev/quick-revert: 0s}"), "after 4m it has promoted", false},
     {ANNOTATED("judge.request-success-rate: consecutive k=2"), USUAL, "after 2m it gives 20 %", false},
     {CANARY(STEPS METRIC, "progressDeadlineSeconds: 1200"), USUAL, "new version for 21m, longer than 11m", false},
     {CANARY(METRIC "threshold: 3, stepWeight: 10, maxWeight: 50", ""), USUAL, "can get 50 % of the traffic, more than 30 %", true},
@@ -224,17 +300,39 @@ START_TEST(no_policy_exposes_users_more_than_itself)
 }
 END_TEST
 
-START_TEST(another_match_gets_no_answer)
+/* clang-format off */
+static const struct {
+    const char *new_canary, *old_canary, *why; /* NULL = it holds */
+} unseen[] = {
+    {CANARY(METRIC "iterations: 2, match: [{headers: {user: {exact: a}}}]", ""),
+     CANARY(METRIC "iterations: 2, match: [{headers: {user: {exact: b}}}]", ""), "how many requests match"},
+    {STICKY, USUAL, "analysis.sessionAffinity"},
+    {USUAL, STICKY, "analysis.sessionAffinity"},
+    {USUAL, SCALED, "autoscalerRef"},
+    {ANNOTATED("quick-revert: 1h"), USUAL, "coalmine.dev/quick-revert"},
+    {ANNOTATED("watch: 5m"), USUAL, "coalmine.dev/quick-revert"}, /* a watch turns them on */
+    {ANNOTATED("group: shop"), USUAL, "coalmine.dev/group"},
+    {CANARY(STEPS METRIC "canaryReadyThreshold: 50", ""), USUAL, "analysis.canaryReadyThreshold"},
+    {CANARY(STEPS METRIC, "metricsServer: \"http://other.test\""), USUAL, "metricsServer"},
+    {TIMED("rollout", "timeout: 20s"), TIMED("rollout", "retries: 0"), "timeout of webhook \"h\""},
+    {TIMED("rollout", "retries: 1"), TIMED("rollout", "retries: 0"), "retries of webhook \"h\""},
+    {TIMED("rollout", "timeout: 10s"), TIMED("rollout", "retries: 0"), NULL},
+    {CANARY(STEPS METRIC "mirror: false, canaryReadyThreshold: 100", ""), USUAL, NULL},
+};
+/* clang-format on */
+
+START_TEST(a_change_that_the_prover_cannot_see_gets_no_answer)
 {
     struct policy_verdict v;
     struct test_policy old;
 
-    policy_open(&policy, "new.yaml",
-                CANARY(METRIC "iterations: 2, match: [{headers: {user: {exact: a}}}]", ""));
-    policy_open(&old, "old.yaml",
-                CANARY(METRIC "iterations: 2, match: [{headers: {user: {exact: b}}}]", ""));
+    policy_open(&policy, "new.yaml", unseen[_i].new_canary);
+    policy_open(&old, "old.yaml", unseen[_i].old_canary);
     canaries_compare(&policy.canary, &old.canary, &options, &v);
-    ck_assert_int_eq(v.claim.verdict, CLAIM_UNDECIDED);
+    ck_assert_msg(unseen[_i].why
+                      ? v.claim.verdict == CLAIM_UNDECIDED && strstr(v.claim.text, unseen[_i].why)
+                      : v.claim.verdict == CLAIM_HOLDS,
+                  "%s", v.claim.text);
     policy_close(&old);
 }
 END_TEST
@@ -242,6 +340,10 @@ END_TEST
 static const struct test tests[] = {
     GROUP("claims", .setup = setup, .teardown = teardown),
     TEST_EACH(claims_have_the_numbers_of_the_policy, numbers),
+    TEST(a_webhook_without_a_timeout_can_hold_users_for_good),
+    TEST(the_story_of_a_slow_webhook_takes_its_time),
+    TEST_TIMES(the_time_of_a_webhook_is_what_the_operator_allows_it, 9),
+    TEST(a_claim_names_what_it_leaves_out),
     TEST(users_stay_unjudged_for_the_deadline_and_one_tick),
     TEST(flagger_jumps_to_all_traffic_from_a_weight_that_is_not_listed),
     TEST(flagger_stands_still_after_a_lost_save_in_the_promotion),
@@ -251,7 +353,7 @@ static const struct test tests[] = {
     GROUP("against", .setup = setup, .teardown = teardown),
     TEST_EACH(the_laxer_of_two_policies_has_a_story, changes),
     TEST_TIMES(no_policy_exposes_users_more_than_itself, 20),
-    TEST(another_match_gets_no_answer),
+    TEST_EACH(a_change_that_the_prover_cannot_see_gets_no_answer, unseen),
 };
 
 int main(void)

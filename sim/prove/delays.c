@@ -1,0 +1,124 @@
+#include "sim/prove/delays.h"
+
+#include <string.h>
+
+#include "engine/calendar.h"
+#include "engine/enough_pods.h"
+#include "engine/num.h"
+#include "engine/pace.h"
+
+/* The same as in adapters/hook, which sim/ cannot include. tests/unit/test_prove.c compares them.
+ */
+#define ATTEMPT_DEFAULT_MS 10000
+#define PAUSE_FIRST_MS 1000
+#define PAUSE_MAX_MS 30000
+
+#define YEAR_MS (53 * CALENDAR_WEEK_MS)
+#define STORY_SPARE_MS 1000
+#define STORY_ATTEMPT_MAX_MS CALENDAR_DAY_MS
+
+ms_t delay_of_attempt(const struct hook_spec *hook)
+{
+    size_t len = hook->timeout ? strlen(hook->timeout) : 0;
+    int64_t ns;
+
+    if (len < 2)
+        return ATTEMPT_DEFAULT_MS;
+    if (duration_parse(hook->timeout, len, &ns, NULL, NULL) != DURATION_OK)
+        return 0; /* the call fails at once */
+    return ns <= 0 ? PROVE_ENDLESS : (ns - 1) / NS_PER_MS + 1;
+}
+
+ms_t delay_of_hook(const struct hook_spec *hook)
+{
+    ms_t attempt_ms = delay_of_attempt(hook), sum_ms = attempt_ms, retry_ms;
+    int64_t left = attempt_ms > 0 ? hook->retries : 0;
+
+    for (ms_t pause_ms = PAUSE_FIRST_MS; left > 0 && pause_ms < PAUSE_MAX_MS; pause_ms *= 2, left--)
+        sum_ms = delay_sum(sum_ms, delay_sum(pause_ms, attempt_ms));
+    if (left <= 0)
+        return sum_ms;
+    retry_ms = delay_sum(PAUSE_MAX_MS, attempt_ms);
+    return retry_ms >= PROVE_ENDLESS / left ? PROVE_ENDLESS : delay_sum(sum_ms, left * retry_ms);
+}
+
+struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms)
+{
+    const struct spec *s = m->spec;
+    struct move_delay d = {0};
+    uint32_t i = 0;
+
+    for (uint64_t asked = m->asked; asked != 0; asked >>= 1, i++) {
+        ms_t *sum =
+            s->analysis.hooks[i].type == HOOK_POST_ROLLOUT ? &d.after_hooks_ms : &d.hooks_ms;
+
+        if (asked & 1)
+            *sum = delay_sum(*sum, hooks_ms[i]);
+    }
+    if (s->has_autoscaler && deviates(s, ENOUGH_PODS) &&
+        prove_weight(&m->now.world, s) < prove_weight(&m->before->world, s))
+        d.pods_ms = PODS_WAIT_MS_MAX;
+    return d;
+}
+
+/* The longest wait begins just after the last moment at which a release fits into a window. */
+ms_t delay_of_windows(const struct spec *spec)
+{
+    const struct calendar *c = spec->calendar;
+    ms_t length_ms = pace_release_ms(spec), longest_ms = 0, from_ms = PROVE_NOW_MS;
+
+    while (c && from_ms < PROVE_NOW_MS + YEAR_MS) {
+        ms_t start_ms = calendar_next_start(c, from_ms, length_ms), closes_ms;
+
+        if (start_ms == MS_NEVER)
+            return PROVE_ENDLESS;
+        if (start_ms - from_ms > longest_ms)
+            longest_ms = start_ms - from_ms;
+        closes_ms = calendar_closes(c, start_ms);
+        if (closes_ms == MS_NEVER)
+            break;
+        from_ms = closes_ms - length_ms > start_ms ? closes_ms - length_ms + 1 : start_ms + 1;
+    }
+    return longest_ms > 0 ? longest_ms + 1 : 0;
+}
+
+ms_t delay_in_story(const struct hook_spec *hook)
+{
+    ms_t attempt_ms = delay_of_attempt(hook);
+
+    if (hook->type == HOOK_POST_ROLLOUT || attempt_ms <= STORY_SPARE_MS)
+        return 0;
+    return (attempt_ms < STORY_ATTEMPT_MAX_MS ? attempt_ms : STORY_ATTEMPT_MAX_MS) - STORY_SPARE_MS;
+}
+
+static ms_t length_of_scene(const struct prove_story *story, const struct prove_scene *scene,
+                            const struct spec *spec)
+{
+    ms_t length_ms = 0;
+
+    for (size_t i = scene->first_reply; i < scene->end_reply; i++)
+        if (story->replies[i].ask == ASK_HOOK)
+            length_ms += delay_in_story(&spec->analysis.hooks[story->replies[i].index]);
+    return length_ms;
+}
+
+bool delay_story(struct prove_story *story, const struct spec *spec)
+{
+    ms_t interval_ms = spec->analysis.interval_ms, start_ms = 0;
+    bool slower = false;
+
+    for (size_t i = 0; i < story->scene_count; i++) {
+        if (story->scenes[i].facts & (MOVE_MISHAP | MOVE_PODS_LACK | MOVE_OUT_OF_HOURS))
+            return false;
+        slower = slower || length_of_scene(story, &story->scenes[i], spec) > 0;
+    }
+    for (size_t i = 0; slower && i < story->scene_count; i++) {
+        ms_t end_ms = start_ms + length_of_scene(story, &story->scenes[i], spec);
+        ms_t due_ms = (start_ms / interval_ms + 1) * interval_ms;
+
+        story->scenes[i].at_ms = end_ms;
+        start_ms = end_ms > due_ms ? end_ms : due_ms;
+    }
+    story->has_slow_hooks = slower;
+    return slower;
+}

@@ -1,0 +1,36 @@
+/* sim/prove/delays.h — the waits that a Canary declares: webhooks, its autoscaler, its windows. */
+#ifndef COALMINE_SIM_PROVE_DELAYS_H
+#define COALMINE_SIM_PROVE_DELAYS_H
+
+#include "sim/prove/prove.h"
+
+/* The longest that one move can wait. Each time may be PROVE_ENDLESS. */
+struct move_delay {
+    ms_t hooks_ms;       /* for the webhooks that it asks before it decides */
+    ms_t after_hooks_ms; /* for post-rollout webhooks, which only delay the next tick */
+    ms_t pods_ms;        /* for the primary to scale up before users return to it */
+};
+
+static inline ms_t delay_sum(ms_t a_ms, ms_t b_ms)
+{
+    return a_ms >= PROVE_ENDLESS - b_ms ? PROVE_ENDLESS : a_ms + b_ms;
+}
+
+/* The limit of one attempt; PROVE_ENDLESS if it has none. */
+ms_t delay_of_attempt(const struct hook_spec *hook);
+/* All attempts, and the pauses between them. */
+ms_t delay_of_hook(const struct hook_spec *hook);
+/* `hooks_ms` has delay_of_hook() for each webhook of the Canary. */
+struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms);
+/* The longest wait for a window in a year, changes of the clock included. */
+ms_t delay_of_windows(const struct spec *spec);
+
+/*
+ * Let the webhooks of a story answer just before their timeouts, and move its scenes to the ends of
+ * their ticks. False = that makes no tick longer, or the story has events between its ticks.
+ */
+bool delay_story(struct prove_story *story, const struct spec *spec);
+/* How long a webhook takes in such a story. */
+ms_t delay_in_story(const struct hook_spec *hook);
+
+#endif
