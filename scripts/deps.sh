@@ -19,6 +19,7 @@ report   gnuplot-nox           gnuplot
 check    binutils              objdump
 check    check                 check.h:check
 check    curl                  curl
+check    git                   git
 check    gnuplot-nox           gnuplot
 check    jq                    jq
 check    pkg-config            pkg-config

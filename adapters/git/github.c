@@ -3,6 +3,8 @@
 
 #include "adapters/git/host.h"
 
+#define COMPARED_FILES_MAX 300 /* a comparison lists no more, and does not say so */
+
 static const char *api_of(struct git *g, const struct url *url, const char *project)
 {
     const char *domain = strchr(url->host, '.');
@@ -13,43 +15,86 @@ static const char *api_of(struct git *g, const struct url *url, const char *proj
     return arena_printf(g->arena, "%s://%s/api/v3/repos/%s", url->scheme, url->host, project);
 }
 
-static cJSON *list_commits(struct git *g, const char *path)
+static cJSON *list_commits(struct git *g, const char *from, const char *path, int count)
 {
-    return git_call(g, NULL, "/commits?sha=%s&path=%s&per_page=1", git_escaped(g, g->branch),
-                    git_escaped(g, path));
+    return git_call(g, NULL, "/commits?sha=%s%s%s&per_page=%d", git_escaped(g, from),
+                    path ? "&path=" : "", git_escaped(g, path ? path : ""), count);
 }
 
-/* After a squash or a rebase, the request's last commit is no merge, and may be about anything. */
-static bool take_merge(struct git *g, const cJSON *request, const char **commit, const char **date)
+static cJSON *requests_of_commit(struct git *g, const char *commit)
 {
-    const char *last = json_text(request, "merge_commit_sha");
-    cJSON *answer;
+    return git_call(g, NULL, "/commits/%s/pulls?per_page=20", commit);
+}
 
-    *date = git_text(g, build_copy(request), "merged_at");
-    if (*date == NULL || *last == '\0' || strcmp(last, *commit) == 0)
-        return *date != NULL;
-    answer = git_call(g, NULL, "/git/commits/%s", git_escaped(g, last));
+static const char *tree_of(struct git *g, const char *commit)
+{
+    return git_text(g, git_call(g, NULL, "/git/commits/%s", commit), "tree.sha");
+}
+
+/* The path's entry in a commit, as POST /git/trees takes it. Its sha is null if there is none. */
+static cJSON *entry_of(struct git *g, const char *commit, const char *path)
+{
+    const char *hash = tree_of(g, commit), *mode = "", *type = "";
+
+    for (const char *rest = path; hash && *rest; rest += *rest == '/') {
+        cJSON *tree = git_call(g, NULL, "/git/trees/%s", git_escaped(g, hash));
+        const cJSON *e = cJSON_GetArrayItem(json_get(tree, "tree"), 0);
+        size_t len = strcspn(rest, "/");
+
+        if (tree == NULL)
+            return NULL;
+        while (e && !(strlen(json_text(e, "path")) == len &&
+                      strncmp(json_text(e, "path"), rest, len) == 0))
+            e = e->next;
+        if (e == NULL) {
+            json_free(tree);
+            return build_object("sha", cJSON_CreateNull(), NULL);
+        }
+        hash = arena_strdup(g->arena, json_text(e, "sha"));
+        mode = arena_strdup(g->arena, json_text(e, "mode"));
+        type = arena_strdup(g->arena, json_text(e, "type"));
+        json_free(tree);
+        rest += len;
+    }
+    return hash ? build_object("path", build_str(path), "mode", build_str(mode), "type",
+                               build_str(type), "sha", build_str(hash), NULL)
+                : NULL;
+}
+
+static bool compare_entries(struct git *g, struct git_release *r)
+{
+    cJSON *before = entry_of(g, r->before, r->path);
+    cJSON *after = before ? entry_of(g, r->after, r->path) : NULL;
+    bool ok = after != NULL;
+
+    if (ok && !json_str(before, "sha"))
+        r->refusal = "the path was missing when the primary's version was released";
+    else if (ok && json_equal(before, after))
+        r->refusal = GIT_SAME;
+    json_free(before);
+    json_free(after);
+    return ok;
+}
+
+static bool compare(struct git *g, struct git_release *r)
+{
+    cJSON *answer = git_call(g, NULL, "/compare/%s...%s?per_page=1", r->before, r->after);
+    const cJSON *files = json_get(answer, "files");
+    size_t count = json_count(files);
+
     if (answer == NULL)
         return false;
-    if (json_count(json_get(answer, "parents")) > 1)
-        *commit = git_text(g, build_copy(request), "merge_commit_sha");
+    r->changes_others = files == NULL || count >= COMPARED_FILES_MAX;
+    for (const cJSON *f = files ? files->child : NULL; f; f = f->next) {
+        if (!git_is_within(json_text(f, "filename"), r->path) ||
+            !git_is_within(json_str_or(f, "previous_filename", r->path), r->path))
+            r->changes_others = true;
+    }
     json_free(answer);
-    return *commit != NULL;
-}
-
-/* The list of commits leaves merges out, and has those of the merged branch instead. */
-static bool find_merge(struct git *g, const char **commit, const char **date)
-{
-    cJSON *requests = git_call(g, NULL, "/commits/%s/pulls?per_page=20", git_escaped(g, *commit));
-    const cJSON *r = requests ? requests->child : NULL;
-    bool ok;
-
-    while (r && !(json_str(r, "merged_at") &&
-                  strcmp(json_text(json_get(r, "base"), "ref"), g->branch) == 0))
-        r = r->next;
-    ok = r ? take_merge(g, r, commit, date) : requests != NULL;
-    json_free(requests);
-    return ok;
+    if (r->changes_others)
+        return compare_entries(g, r);
+    r->refusal = count == 0 ? GIT_SAME : NULL;
+    return true;
 }
 
 static cJSON *list_requests(struct git *g, const char *branch)
@@ -58,23 +103,31 @@ static cJSON *list_requests(struct git *g, const char *branch)
                     git_escaped(g, branch), git_escaped(g, g->branch));
 }
 
-static const char *of_commit(struct git *g, const char *commit, const char *member)
+/* The tree of the release's last commit, with the path as it was before the release. */
+static const char *restored_tree(struct git *g, const struct git_release *r)
 {
-    return git_text(g, git_call(g, NULL, "/git/commits/%s", git_escaped(g, commit)), member);
+    const char *tree = tree_of(g, r->changes_others ? r->after : r->before);
+    cJSON *entry, *body;
+
+    if (tree == NULL || !r->changes_others)
+        return tree;
+    entry = entry_of(g, r->before, r->path);
+    if (entry == NULL)
+        return NULL;
+    body = build_object("base_tree", build_str(tree), "tree", build_list(entry, NULL), NULL);
+    return git_text(g, git_call(g, body, "/git/trees"), "sha");
 }
 
-/* This API cannot revert. A child of the bad commit with the tree of its parent is the same. */
+/* This API cannot revert. A child of the last commit with the earlier tree is the same. */
 static const char *make_commit(struct git *g, const struct git_revert *revert)
 {
-    const char *parent = of_commit(g, revert->commit, "parents.sha");
-    const char *tree = parent ? of_commit(g, parent, "tree.sha") : NULL;
+    const char *tree = restored_tree(g, revert->release);
     cJSON *body;
 
     if (tree == NULL)
         return NULL;
-    body = build_object(
-        "message", build_strf("%s\n\nThis reverts commit %s.", revert->title, revert->commit),
-        "tree", build_str(tree), "parents", build_list(build_str(revert->commit), NULL), NULL);
+    body = build_object("message", git_message(revert), "tree", build_str(tree), "parents",
+                        build_list(build_str(revert->release->after), NULL), NULL);
     return git_text(g, git_call(g, body, "/git/commits"), "sha");
 }
 
@@ -103,12 +156,16 @@ static cJSON *open_request(struct git *g, const struct git_revert *revert, const
 const struct git_host git_github = {
     .name = "github",
     .public_host = "github.com",
+    .version = {"X-GitHub-Api-Version", "2022-11-28"},
     .commit_id = "sha",
     .commit_date = "commit.committer.date",
+    .commit_parent = "parents.sha",
+    .request_base = "base.ref",
     .request_url = "html_url",
     .api_of = api_of,
     .list_commits = list_commits,
-    .find_merge = find_merge,
+    .requests_of_commit = requests_of_commit,
+    .compare = compare,
     .list_requests = list_requests,
     .make_branch = make_branch,
     .open_request = open_request,

@@ -9,12 +9,15 @@
 /* Functions that return JSON return NULL after a failure. The caller frees it. */
 struct git_host {
     const char *name, *public_host;
-    /* Members of answers, as for git_text(). */
-    const char *commit_id, *commit_date, *request_url;
+    struct http_header version; /* names the version of the API, unless its addresses do */
+    /* Members of answers, as for git_member(). */
+    const char *commit_id, *commit_date, *commit_parent, *request_base, *request_url;
     const char *(*api_of)(struct git *g, const struct url *url, const char *project);
-    cJSON *(*list_commits)(struct git *g, const char *path);
-    /* Replace a commit and its date by the merge that brought it. NULL = the list has merges. */
-    bool (*find_merge)(struct git *g, const char **commit, const char **date);
+    /* Commits that lead to `from`, newest first; with a path, only those that changed it. */
+    cJSON *(*list_commits)(struct git *g, const char *from, const char *path, int count);
+    cJSON *(*requests_of_commit)(struct git *g, const char *commit);
+    /* Compare `before` and `after`: fill in the rest of the release, or its refusal. */
+    bool (*compare)(struct git *g, struct git_release *release);
     cJSON *(*list_requests)(struct git *g, const char *branch);
     /* Afterwards the branch exists and has the revert. */
     bool (*make_branch)(struct git *g, const struct git_revert *revert, const char *branch);
@@ -25,12 +28,20 @@ extern const struct git_host git_github, git_gitlab;
 /* GET a path below g->api, or POST `body`, which is taken over. NULL unless the answer is 2xx. */
 cJSON *git_call(struct git *g, cJSON *body, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/*
- * A text of an answer, by a path such as "tree.sha"; a list stands for its first item. Frees the
- * answer. NULL, with g->error, if the text or the answer is missing.
- */
+/* A text by a path such as "tree.sha", or NULL. A list stands for its first item. */
+const char *git_member(const cJSON *v, const char *path);
+/* The same as a copy. Frees the answer. NULL, with g->error, if the text or answer is missing. */
 const char *git_text(struct git *g, cJSON *answer, const char *path);
 /* As one part of a path or a query. */
 const char *git_escaped(struct git *g, const char *text);
+/* Set g->error, and return false. NULL stands for "out of memory". */
+bool git_fail(struct git *g, const char *error);
+bool git_check_hash(struct git *g, const char *hash);
+/* Is this file the path itself, or below it? */
+bool git_is_within(const char *file, const char *path);
+/* The message of the commit that reverts. */
+cJSON *git_message(const struct git_revert *revert);
+
+#define GIT_SAME "the commits since the primary's version leave the path as it was"
 
 #endif

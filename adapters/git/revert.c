@@ -1,18 +1,19 @@
 #include "adapters/git/revert.h"
 
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/base/time.h"
 #include "adapters/git/host.h"
+#include "engine/hash.h"
 #include "engine/num.h"
 
 #define TIMEOUT_MS 15000
-#define ANSWER_MAX (1u << 20)
-#define RATE_PAUSE_S 60 /* where a rate limit names no time, as GitHub asks */
+#define ANSWER_MAX (16u << 20) /* a comparison comes with its patches */
+#define RATE_PAUSE_S 60        /* where a rate limit names no time, as GitHub asks */
 
-static bool fail(struct git *g, const char *error)
+bool git_fail(struct git *g, const char *error)
 {
     g->error = error ? error : "out of memory";
     return false;
@@ -77,8 +78,8 @@ static cJSON *read_answer(struct git *g, const struct http_request *req,
     note_rate_limit(g, response);
     reason = reason_of(g, answer, response->body);
     len = strcspn(reason, "\r\n");
-    fail(g, arena_printf(g->arena, "%s answered %d to %s: %.*s", g->host->name, g->status,
-                         req->body ? "a write" : "a read", len < 200 ? (int)len : 200, reason));
+    git_fail(g, arena_printf(g->arena, "%s answered %d to %s: %.*s", g->host->name, g->status,
+                             req->body ? "a write" : "a read", len < 200 ? (int)len : 200, reason));
     json_free(answer);
     return NULL;
 }
@@ -87,13 +88,15 @@ static cJSON *read_answer(struct git *g, const struct http_request *req,
 static cJSON *send_request(struct git *g, const char *url, const char *body)
 {
     char *bearer = build_join("Bearer ", g->token);
-    const struct http_header headers[] = {{"Authorization", bearer},
+    const struct http_header headers[] = {{"Content-Type", "application/json"},
+                                          {"Authorization", bearer},
                                           {"Accept", "application/json"},
-                                          {"Content-Type", "application/json"}};
+                                          g->host->version};
+    size_t first = body ? 0 : 1, end = g->host->version.name ? 4 : 3;
     const struct http_request req = {.method = body ? "POST" : "GET",
                                      .url = url,
-                                     .headers = headers,
-                                     .header_count = body ? 3 : 2,
+                                     .headers = headers + first,
+                                     .header_count = end - first,
                                      .body = body,
                                      .body_len = body ? strlen(body) : 0,
                                      .timeout_ms = TIMEOUT_MS,
@@ -105,7 +108,7 @@ static cJSON *send_request(struct git *g, const char *url, const char *body)
     if (g->http->perform(g->http->self, &req, &response) == 0)
         answer = read_answer(g, &req, &response);
     else
-        fail(g, arena_strdup(g->arena, response.error));
+        git_fail(g, arena_strdup(g->arena, response.error));
     http_response_release(&response);
     free(bearer);
     return answer;
@@ -124,7 +127,7 @@ cJSON *git_call(struct git *g, cJSON *body, const char *format, ...)
     va_end(arguments);
     g->status = 0;
     if (url.failed || arena_failed(g->arena) || (body && !text))
-        fail(g, NULL);
+        git_fail(g, NULL);
     else
         answer = send_request(g, strbuf_str(&url), text);
     strbuf_release(&url);
@@ -133,24 +136,34 @@ cJSON *git_call(struct git *g, cJSON *body, const char *format, ...)
     return answer;
 }
 
+static const cJSON *first_if_list(const cJSON *v)
+{
+    return v && cJSON_IsArray(v) ? v->child : v;
+}
+
+const char *git_member(const cJSON *v, const char *path)
+{
+    while (v && *path) {
+        size_t len = strcspn(path, ".");
+        char name[32];
+
+        snprintf(name, sizeof name, "%.*s", (int)len, path);
+        v = json_get(first_if_list(v), name);
+        path += len + (path[len] == '.');
+    }
+    v = first_if_list(v);
+    return v && cJSON_IsString(v) && *v->valuestring ? v->valuestring : NULL;
+}
+
 const char *git_text(struct git *g, cJSON *answer, const char *path)
 {
-    const cJSON *v = answer;
-    const char *text;
+    const char *text = git_member(answer, path);
 
     if (answer == NULL)
         return NULL;
-    for (const char *rest = path; v && *rest; rest += *rest == '.') {
-        size_t len = strcspn(rest, ".");
-        const char *name = arena_strndup(g->arena, rest, len);
-
-        v = name ? json_get(cJSON_IsArray(v) ? v->child : v, name) : NULL;
-        rest += len;
-    }
-    text =
-        v && cJSON_IsString(v) && *v->valuestring ? arena_strdup(g->arena, v->valuestring) : NULL;
+    text = text ? arena_strdup(g->arena, text) : NULL;
     if (text == NULL)
-        fail(g, arena_printf(g->arena, "an answer of %s lacks %s", g->host->name, path));
+        git_fail(g, arena_printf(g->arena, "an answer of %s lacks %s", g->host->name, path));
     json_free(answer);
     return text;
 }
@@ -206,18 +219,18 @@ bool git_open(struct git *g, struct arena *arena, const struct http_client *http
     *g = (struct git){
         .arena = arena, .http = http, .token = settings->token, .branch = settings->branch};
     if (*g->token == '\0' || strpbrk(g->token, " \r\n"))
-        return fail(g, "the Secret needs a `token` of one word");
+        return git_fail(g, "the Secret needs a `token` of one word");
     if (url_parse(arena, settings->repository, &url, &unused) == 0)
         project = project_of(arena, &url);
     if (project == NULL)
-        return fail(g, "the Secret needs a `repository` of the form https://HOST/OWNER/NAME");
+        return git_fail(g, "the Secret needs a `repository` of the form https://HOST/OWNER/NAME");
     g->host = host_of(settings->provider, &url);
     if (g->host == NULL)
-        return fail(g, "the Secret needs a `provider`: github or gitlab");
+        return git_fail(g, "the Secret needs a `provider`: github or gitlab");
     g->owner = arena_strndup(arena, project, strcspn(project, "/"));
     g->api = g->host->api_of(g, &url, project);
     if (arena_failed(arena))
-        return fail(g, NULL);
+        return git_fail(g, NULL);
     if (*g->branch == '\0')
         g->branch = git_text(g, git_call(g, NULL, "%s", ""), "default_branch");
     return g->branch != NULL;
@@ -230,34 +243,27 @@ static bool is_empty_list(const cJSON *answer)
     return answer && cJSON_IsArray(answer) && answer->child == NULL;
 }
 
-static bool check_commit(struct git *g, const char *commit)
+bool git_check_hash(struct git *g, const char *commit)
 {
     size_t len = strlen(commit);
 
     if ((len == 40 || len == 64) && strspn(commit, "0123456789abcdef") == len)
         return true;
-    return fail(g, arena_printf(g->arena, "'%.70s' is not the hash of a commit", commit));
+    return git_fail(g, arena_printf(g->arena, "'%.70s' is not the hash of a commit", commit));
 }
 
-bool git_last_commit(struct git *g, const char *path, const char **ret_commit, int64_t *ret_at_ms)
+bool git_is_within(const char *file, const char *path)
 {
-    cJSON *commits = g->host->list_commits(g, path);
-    const char *date, *commit;
+    size_t len = strlen(path);
 
-    if (is_empty_list(commits)) {
-        json_free(commits);
-        return fail(g, arena_printf(g->arena, "no commit on %s has changed %s", g->branch, path));
-    }
-    date = git_text(g, build_copy(commits), g->host->commit_date);
-    commit = git_text(g, commits, g->host->commit_id);
-    if (!date || !commit || !check_commit(g, commit))
-        return false;
-    if (g->host->find_merge && !(g->host->find_merge(g, &commit, &date) && check_commit(g, commit)))
-        return false;
-    if (!kube_time_parse(date, ret_at_ms))
-        return fail(g, arena_printf(g->arena, "'%.40s' is not the time of a commit", date));
-    *ret_commit = commit;
-    return true;
+    return strncmp(file, path, len) == 0 && (file[len] == '\0' || file[len] == '/');
+}
+
+cJSON *git_message(const struct git_revert *revert)
+{
+    const struct git_release *r = revert->release;
+
+    return build_strf("%s\n\nThis restores %s from %s.", revert->title, r->path, r->before);
 }
 
 static cJSON *find_or_open(struct git *g, const struct git_revert *revert, const char *branch)
@@ -273,12 +279,13 @@ static cJSON *find_or_open(struct git *g, const struct git_revert *revert, const
 
 bool git_request_revert(struct git *g, const struct git_revert *revert, const char **ret_url)
 {
-    char *branch;
+    const struct git_release *r = revert->release;
+    /* One commit may hold the releases of several paths, and each has its own revert. */
+    char *branch = r->changes_others ? build_text("coalmine/revert-%.12s-%08x", r->after,
+                                                  fnv1a_32_text(FNV1A_32_INIT, r->path))
+                                     : build_text("coalmine/revert-%.12s", r->after);
     cJSON *request;
 
-    if (!check_commit(g, revert->commit))
-        return false;
-    branch = build_text("coalmine/revert-%.12s", revert->commit);
     request = find_or_open(g, revert, branch);
     /* "It exists already" has these codes: another Canary may have failed with the same commit. */
     if (request == NULL && (g->status == 400 || g->status == 409 || g->status == 422))

@@ -1,9 +1,10 @@
 /*
- * adapters/git/revert.h — asks GitHub or GitLab to revert a commit, by a pull request.
+ * adapters/git/revert.h — asks GitHub or GitLab, by a pull request, to undo a failed release.
  *
- * The revert goes onto a branch of its own, which starts at the bad commit and is named after it.
- * No other branch is ever written. Each step first looks whether it is done already, so all of this
- * can be repeated after a crash, or by several Canaries, and still makes one request.
+ * The release is what reached one path of the deployed branch between two times (release.c). Its
+ * revert goes onto a branch of its own, which starts at the release's last commit and is named
+ * after it. No other branch is ever written. Each step first looks whether it is done already, so
+ * all of this can be repeated after a crash, or by several Canaries, and still makes one request.
  */
 #ifndef COALMINE_GIT_REVERT_H
 #define COALMINE_GIT_REVERT_H
@@ -33,17 +34,33 @@ struct git {
     int64_t pause_ms, reset_ms;
 };
 
+#define GIT_CHANGES_MAX 50 /* commits of one release, and files that they change */
+
+struct git_release {
+    /* The caller fills these. Both times are of the wall clock. */
+    const char *path;
+    int64_t primary_ms; /* when the release of the primary's version began */
+    int64_t began_ms;   /* when the failed release began */
+
+    const char *refusal;        /* why nothing may be reverted; if NULL, the rest is set */
+    const char *before, *after; /* the branch just before the release, and its last commit */
+    bool changes_others;        /* other paths changed between the two, and must stay as they are */
+    /* For GitLab: the release's commits, newest first, and the files of the path that they touch.
+     */
+    const char *commits[GIT_CHANGES_MAX], *files[GIT_CHANGES_MAX];
+    size_t commit_count, file_count;
+};
+
 struct git_revert {
-    const char *commit;
+    const struct git_release *release;
     const char *title, *text; /* the text is Markdown */
 };
 
 /* Check the settings, and find the default branch if they name none. */
 bool git_open(struct git *g, struct arena *arena, const struct http_client *http,
               const struct git_settings *settings);
-/* The newest commit that changed this file or folder on the branch, and when it got there. For a
- * request that was merged with a merge commit, it is that commit. */
-bool git_last_commit(struct git *g, const char *path, const char **ret_commit, int64_t *ret_at_ms);
+/* Find the release in the history of the branch, or the reason to leave the branch alone. */
+bool git_find_release(struct git *g, struct git_release *release);
 /* Open the request, or find the one that exists, even if it is closed. */
 bool git_request_revert(struct git *g, const struct git_revert *revert, const char **ret_url);
 

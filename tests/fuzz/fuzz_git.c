@@ -21,8 +21,8 @@ static int answer(void *rest, const struct http_request *req, struct http_respon
 {
     const char *line = next_line(rest);
 
-    /* Every write makes a loose commit, or is about the branch of the revert. */
-    assert(!req->body || strstr(req->body, "coalmine/revert-") || strstr(req->url, "/git/commits"));
+    /* Every write makes a loose object, or is about the branch of the revert. */
+    assert(!req->body || strstr(req->body, "coalmine/revert-") || strstr(req->url, "/git/"));
     memset(ret, 0, sizeof *ret);
     return http_response_fill(ret, *line ? 200 : 404, NULL, 0, line, strlen(line));
 }
@@ -35,14 +35,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         char *rest = arena_strndup(arena, (const char *)data, size);
         const struct http_client http = {.self = &rest, .perform = answer};
         const struct git_settings settings = {next_line(&rest), "t", hub ? "github" : "gitlab", ""};
-        struct git_revert revert = {.title = "Revert", .text = "why"};
+        struct git_release release = {
+            .path = "apps", .primary_ms = 1767225600000, .began_ms = 1767398400000};
+        const struct git_revert revert = {&release, "Revert", "why"};
         const char *url;
-        int64_t at_ms;
         struct git g;
 
         if (!git_open(&g, arena, &http, &settings) ||
-            !git_last_commit(&g, "apps", &revert.commit, &at_ms) ||
-            !git_request_revert(&g, &revert, &url))
+            !git_find_release(&g, &release) ||
+            !(release.refusal || git_request_revert(&g, &revert, &url)))
             assert(g.error != NULL);
     }
     arena_free(arena);

@@ -1,62 +1,81 @@
 #include "tests/support/git_host.h"
 
 #include <check.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
 
 /* ---- the repository ---- */
 
-static const char *add_commit(struct git_host_state *h, const char *tree, const char *parent,
-                              const char *path, const char *date)
-{
-    char hash[41];
+#define EPOCH_S 1767225600
+#define PRELUDE                                                                                    \
+    "set -e; cd %s; unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE\n"                                  \
+    "export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1 GIT_AUTHOR_NAME=team "               \
+    "GIT_COMMITTER_NAME=team EMAIL=team@git.test\n"                                                \
+    "at() { export GIT_COMMITTER_DATE=\"$((%d + $1)) +0000\"; }\n"                                 \
+    "put() { mkdir -p \"$(dirname \"$1\")\"; echo \"$2\" >\"$1\"; git add -A; "                    \
+    "git commit -qm \"$2\"; }\n"
+#define OWN_INDEX "export GIT_INDEX_FILE=$PWD/.git/other-index; "
 
-    snprintf(hash, sizeof hash, "%08x%032d", (unsigned)json_count(h->commits) + 0xc0, 0);
-    build_set(h->commits, hash,
-              build_object("tree", build_str(tree), "parent", build_given(parent), "path",
-                           build_str(path), "date", build_str(date), NULL));
-    return json_get(h->commits, hash)->string;
+const char *git_host_run(struct git_host_state *h, const char *format, ...)
+{
+    struct strbuf command = STRBUF_INIT, out = STRBUF_INIT;
+    const char *text = NULL;
+    va_list arguments;
+    FILE *shell;
+
+    strbuf_addf(&command, PRELUDE, h->folder, EPOCH_S);
+    va_start(arguments, format);
+    strbuf_addv(&command, format, arguments);
+    va_end(arguments);
+    /* NOLINTNEXTLINE(cert-env33-c): the commands are the test's own */
+    shell = popen(strbuf_str(&command), "r");
+    for (int c; shell && (c = getc(shell)) != EOF;)
+        strbuf_addc(&out, (char)c);
+    if (shell && pclose(shell) == 0)
+        text = arena_strndup(h->arena, strbuf_str(&out), out.len - (out.len > 0));
+    strbuf_release(&command);
+    strbuf_release(&out);
+    return text;
 }
 
-const char *git_host_push(struct git_host_state *h, const char *tree, const char *path,
-                          const char *date)
+/* Cut the next field off a text. NULL at its end. */
+static const char *field(struct git_host_state *h, const char **rest, const char *ends)
 {
-    const char *hash = add_commit(h, tree, json_text(h->branches, "trunk"), path, date);
+    size_t len = *rest ? strcspn(*rest, ends) : 0;
+    const char *text = *rest && **rest ? arena_strndup(h->arena, *rest, len) : NULL;
 
-    build_set(h->branches, "trunk", build_str(hash));
-    return hash;
+    if (text)
+        *rest += len + ((*rest)[len] != '\0');
+    return text;
 }
 
-static const char *of_commit(const struct git_host_state *h, const char *hash, const char *member)
+void git_host_note_merge(struct git_host_state *h, const char *range, int at_s)
 {
-    return json_text(json_get(h->commits, hash), member);
+    const char *hashes = git_host_run(h, "git rev-list %s", range), *hash;
+    char when[KUBE_TIME_MAX];
+
+    kube_time_format(when, ((int64_t)EPOCH_S + at_s) * 1000);
+    while ((hash = field(h, &hashes, "\n")) != NULL)
+        build_set(h->merged, hash, build_str(when));
 }
 
-const char *git_host_merge(struct git_host_state *h, enum git_merge how, const char *tree,
-                           const char *path, const char *written, const char *merged)
+const char *git_host_merge_request(struct git_host_state *h)
 {
-    const char *base = json_get(h->commits, json_text(h->branches, "trunk"))->string;
-    const char *date = how == GIT_MERGE_COMMIT ? written : merged, *changed, *last;
+    const cJSON *newest = cJSON_GetArrayItem(h->requests, (int)json_count(h->requests) - 1);
+    const char *files = git_host_run(h, "at 86400; git merge -q --no-ff -m merge %s; git grep ''",
+                                     json_text(newest, "from"));
 
-    if (how == GIT_SQUASH) {
-        changed = last = add_commit(h, tree, base, path, merged);
-    } else {
-        changed = add_commit(h, "second", add_commit(h, "first", base, path, date), path, date);
-        last = add_commit(h, tree, changed, "README.md", date);
-    }
-    if (how == GIT_MERGE_COMMIT) {
-        const char *second = last;
+    return files ? files : "conflict";
+}
 
-        last = add_commit(h, tree, base, path, merged);
-        build_set(json_get(h->commits, last), "second", build_str(second));
-    }
-    build_set(json_get(h->commits, changed), "landed", build_str(last));
-    build_set(json_get(h->commits, changed), "landed_at", build_str(merged));
-    build_set(h->branches, "trunk", build_str(last));
-    return how == GIT_MERGE_COMMIT ? last : changed;
+static const char *head_of(struct git_host_state *h, const char *branch)
+{
+    return git_host_run(h, "git rev-parse -q --verify 'refs/heads/%s'", branch);
 }
 
 /* ---- what both do, each in its words ---- */
@@ -115,36 +134,71 @@ static cJSON *refuse_request(struct visit *v, int lab, const char *reason)
     return answer;
 }
 
-/* By default Git follows the side of a merge that the change came from, and leaves the merge out.
- */
+static cJSON *commit_json(struct visit *v, const char *line)
+{
+    const char *hash = field(v->h, &line, " "), *tree = field(v->h, &line, " "), *parent;
+    cJSON *date = build_str(field(v->h, &line, " ")), *parents = build_list(NULL);
+
+    while ((parent = field(v->h, &line, " ")) != NULL)
+        build_append(parents, v->hub ? one("sha", build_str(parent)) : build_str(parent));
+    if (!v->hub)
+        return build_object("id", build_str(hash), "committed_date", date, "parent_ids", parents,
+                            NULL);
+    return build_object("sha", build_str(hash), "commit", one("committer", one("date", date)),
+                        "parents", parents, "tree", one("sha", build_str(tree)), NULL);
+}
+
+#define LOG "git log --format='%%H %%T %%cI %%P' "
+
 static cJSON *list_commits(struct visit *v)
 {
-    const char *hash = json_text(v->h->branches, query(v, "sha", "ref_name")), *next;
     bool first_parent = !v->hub && strcmp(query(v, "", "first_parent"), "true") == 0;
+    const char *path = query(v, "path", "path"), *line;
+    const char *lines = git_host_run(
+        v->h, LOG "%s -%zu '%s' -- %s%s%s", first_parent ? "--first-parent" : "", page_size(v),
+        query(v, "sha", "ref_name"), *path ? "'" : "", path, *path ? "'" : "");
     cJSON *list;
 
-    if (*hash == '\0' && v->hub)
+    if (lines == NULL && v->hub)
         return refuse(v, 404, 404, "Not Found");
-    for (list = build_list(NULL); *hash && json_count(list) < page_size(v); hash = next) {
-        bool changes = behind(of_commit(v->h, hash, "path"), query(v, "path", "path")) != NULL;
-        bool is_left_out = changes && !first_parent && *of_commit(v->h, hash, "second");
-        cJSON *date;
+    for (list = build_list(NULL); (line = field(v->h, &lines, "\n")) != NULL;)
+        build_append(list, commit_json(v, line));
+    return list;
+}
 
-        next = of_commit(v->h, hash, is_left_out ? "second" : "parent");
-        if (!changes || is_left_out)
-            continue;
-        date = build_str(of_commit(v->h, hash, "date"));
-        build_append(list, v->hub
-                               ? build_object("sha", build_str(hash), "commit",
-                                              one("committer", one("date", date)), NULL)
-                               : build_object("id", build_str(hash), "committed_date", date, NULL));
+/* An open request names the commit, too, and so does one into another branch. */
+static cJSON *requests_of_commit(const struct visit *v, const char *hash)
+{
+    const char *const requests[][2] = {{NULL, "trunk"},
+                                       {"2030-01-01T00:00:00Z", "staging"},
+                                       {json_str(v->h->merged, hash), "trunk"}};
+    cJSON *list = build_list(NULL);
+
+    for (size_t i = 0; i < 3; i++) {
+        cJSON *at = requests[i][0] ? build_str(requests[i][0]) : cJSON_CreateNull();
+        cJSON *into = build_str(requests[i][1]);
+
+        build_append(list, build_object("merged_at", at, v->hub ? "base" : "target_branch",
+                                        v->hub ? one("ref", into) : into, NULL));
     }
+    return list;
+}
+
+static cJSON *list_files(struct visit *v, const char *range)
+{
+    const char *names = git_host_run(v->h, "git diff --name-only --no-renames %s", range), *name;
+    cJSON *list = build_list(NULL);
+
+    while ((name = field(v->h, &names, "\n")) != NULL)
+        build_append(list, v->hub ? one("filename", build_str(name))
+                                  : build_object("old_path", build_str(name), "new_path",
+                                                 build_str(name), NULL));
     return list;
 }
 
 static cJSON *get_branch(struct visit *v, const char *name)
 {
-    cJSON *hash = build_str(json_str(v->h->branches, name));
+    cJSON *hash = build_str(head_of(v->h, name));
 
     if (hash == NULL)
         return refuse(v, 404, 404, "Not Found");
@@ -153,13 +207,12 @@ static cJSON *get_branch(struct visit *v, const char *name)
 
 static cJSON *add_branch(struct visit *v, const char *name, const char *hash)
 {
-    if (!name || !*name || !json_get(v->h->commits, hash))
-        return refuse(v, 422, 400, "Invalid reference");
-    if (json_get(v->h->branches, name)) {
+    if (name && head_of(v->h, name)) {
         v->h->duplicates++;
         return refuse(v, 422, 400, "Branch already exists");
     }
-    build_set(v->h->branches, name, build_str(hash));
+    if (!name || !hash || !git_host_run(v->h, "git branch '%s' %s", name, hash))
+        return refuse(v, 422, 400, "Invalid reference");
     return get_branch(v, name);
 }
 
@@ -194,7 +247,7 @@ static cJSON *add_request(struct visit *v, const char *from, const char *into, c
 
     from = json_text(v->body, from);
     into = json_text(v->body, into);
-    if (!json_get(v->h->branches, from) || !json_get(v->h->branches, into))
+    if (!head_of(v->h, from) || !head_of(v->h, into))
         return refuse_request(v, 400, "a branch does not exist");
     if (title_len == 0 || title_len > 255)
         return refuse_request(v, 400, "the title is missing or too long");
@@ -212,103 +265,160 @@ static cJSON *add_request(struct visit *v, const char *from, const char *into, c
 
 /* ---- GitHub ---- */
 
-static cJSON *get_commit(struct visit *v, const char *hash)
+static cJSON *made(struct visit *v, const char *hash)
 {
-    static const char *const names[] = {"parent", "second"};
-    cJSON *parents;
-
-    if (!json_get(v->h->commits, hash))
-        return refuse(v, 404, 404, "Not Found");
-    parents = build_list(NULL);
-    for (int i = 0; i < 2 && *of_commit(v->h, hash, names[i]); i++)
-        build_append(parents, one("sha", build_str(of_commit(v->h, hash, names[i]))));
-    return build_object("tree", one("sha", build_str(of_commit(v->h, hash, "tree"))), "parents",
-                        parents, NULL);
+    return hash ? one(v->hub ? "sha" : "id", build_str(hash)) : refuse(v, 422, 400, "Invalid");
 }
 
-/* An open request has a merge commit, too: that of a trial, which is on no branch. */
-static cJSON *requests_of_commit(const struct visit *v, const char *hash)
+static cJSON *get_tree(struct visit *v, const char *hash)
 {
-    cJSON *list = build_list(build_object("merged_at", cJSON_CreateNull(), "merge_commit_sha",
-                                          build_strf("%040d", 1), "base",
-                                          one("ref", build_str("trunk")), NULL),
-                             NULL);
+    const char *lines = git_host_run(v->h, "git ls-tree %s", hash), *mode;
+    cJSON *list = build_list(NULL);
 
-    if (*of_commit(v->h, hash, "landed"))
-        build_append(list,
-                     build_object("merged_at", build_str(of_commit(v->h, hash, "landed_at")),
-                                  "merge_commit_sha", build_str(of_commit(v->h, hash, "landed")),
-                                  "base", one("ref", build_str("trunk")), NULL));
-    return list;
+    while ((mode = field(v->h, &lines, " ")) != NULL) {
+        const char *type = field(v->h, &lines, " "), *sha = field(v->h, &lines, "\t");
+
+        build_append(list, build_object("mode", build_str(mode), "type", build_str(type), "sha",
+                                        build_str(sha), "path",
+                                        build_str(field(v->h, &lines, "\n")), NULL));
+    }
+    return one("tree", list);
 }
 
-static cJSON *github(struct visit *v)
+/* An entry replaces whatever the base has at its path. */
+static cJSON *add_tree(struct visit *v)
+{
+    const cJSON *e = cJSON_GetArrayItem(json_get(v->body, "tree"), 0);
+
+    return made(v, git_host_run(v->h,
+                                OWN_INDEX "path='%s' sha=%s; git read-tree %s\n"
+                                          "git rm -qrf --cached \"$path\"\n"
+                                          "if [ %s = tree ]; then git read-tree -i "
+                                          "--prefix=\"$path/\" $sha\n"
+                                          "else git update-index --add --cacheinfo %s $sha "
+                                          "\"$path\"; fi; git write-tree",
+                                json_text(e, "path"), json_text(e, "sha"),
+                                json_text(v->body, "base_tree"), json_text(e, "type"),
+                                json_text(e, "mode")));
+}
+
+static cJSON *github_write(struct visit *v)
 {
     const cJSON *parent = cJSON_GetArrayItem(json_get(v->body, "parents"), 0);
-    const char *hash = behind(v->path, "/git/commits/"), *ref = behind(v->path, "/git/ref/heads/");
 
     if (strcmp(v->path, "/pulls") == 0)
-        return v->body ? add_request(v, "head", "base", "body") : list_requests(v);
-    if (!v->body && strcmp(v->path, "/commits") == 0)
-        return list_commits(v);
-    for (const cJSON *c = v->h->commits->child; c && !v->body; c = c->next) {
-        const char *rest = behind(behind(v->path, "/commits/"), c->string);
-
-        if (rest && strcmp(rest, "/pulls") == 0)
-            return requests_of_commit(v, c->string);
-    }
-    if (!v->body && ref)
-        return get_branch(v, ref);
-    if (!v->body && hash)
-        return get_commit(v, hash);
-    if (v->body && strcmp(v->path, "/git/commits") == 0) {
-        if (!json_str(v->body, "message") || !json_str(v->body, "tree"))
-            return refuse(v, 422, 422, "Invalid request");
-        return one("sha", build_str(add_commit(v->h, json_text(v->body, "tree"),
-                                               parent ? parent->valuestring : "", "", "")));
-    }
-    if (v->body && strcmp(v->path, "/git/refs") == 0)
+        return add_request(v, "head", "base", "body");
+    if (strcmp(v->path, "/git/trees") == 0)
+        return add_tree(v);
+    if (strcmp(v->path, "/git/commits") == 0 && parent)
+        return made(v, git_host_run(v->h, "git commit-tree %s -p %s -m '%s'",
+                                    json_text(v->body, "tree"), parent->valuestring,
+                                    json_text(v->body, "message")));
+    if (strcmp(v->path, "/git/refs") == 0)
         return add_branch(v, behind(json_str(v->body, "ref"), "refs/heads/"),
                           json_text(v->body, "sha"));
     return refuse(v, 404, 404, "Not Found");
 }
 
-/* ---- GitLab ---- */
-
-/* A merge is reverted to its first parent. This only knows how to revert the head of a branch. */
-static cJSON *revert_commit(struct visit *v, const char *action)
+static cJSON *github_read(struct visit *v)
 {
-    const char *name = json_text(v->body, "branch"), *head = json_text(v->h->branches, name);
-    cJSON *answer;
+    const char *rest;
 
-    if (*head == '\0')
-        return refuse(v, 404, 404, "404 Branch Not Found");
-    action = behind(action, head);
-    if (!action || strcmp(action, "/revert") != 0) {
-        answer = refuse(v, 400, 400, "this commit cannot be reverted automatically");
-        build_set(answer, "error_code", build_str("empty"));
-        return answer;
-    }
-    head = add_commit(v->h, of_commit(v->h, of_commit(v->h, head, "parent"), "tree"), head, "", "");
-    build_set(v->h->branches, name, build_str(head));
-    return one("id", build_str(head));
+    if (strcmp(v->path, "/pulls") == 0)
+        return list_requests(v);
+    if (strcmp(v->path, "/commits") == 0)
+        return list_commits(v);
+    if ((rest = behind(v->path, "/commits/")) && strstr(rest, "/pulls"))
+        return requests_of_commit(v, field(v->h, &rest, "/"));
+    if ((rest = behind(v->path, "/compare/")) != NULL)
+        return one("files", list_files(v, rest));
+    if ((rest = behind(v->path, "/git/ref/heads/")) != NULL)
+        return get_branch(v, rest);
+    if ((rest = behind(v->path, "/git/trees/")) != NULL)
+        return get_tree(v, rest);
+    if ((rest = behind(v->path, "/git/commits/")) != NULL)
+        return commit_json(v, git_host_run(v->h, LOG "-1 %s", rest));
+    return refuse(v, 404, 404, "Not Found");
 }
 
-static cJSON *gitlab(struct visit *v)
+/* ---- GitLab ---- */
+
+/* A merge is reverted to its first parent. */
+static cJSON *revert_commit(struct visit *v, const char *hash)
 {
+    return made(v, git_host_run(v->h,
+                                OWN_INDEX "b='%s' c=%s; git read-tree $b\n"
+                                          "git diff --binary $c $c^ | git apply --cached 2>&-\n"
+                                          "c=$(git commit-tree $(git write-tree) -p $b -m revert)\n"
+                                          "git branch -f $b $c; echo $c",
+                                json_text(v->body, "branch"), hash));
+}
+
+static cJSON *commit_actions(struct visit *v)
+{
+    const char *start = json_text(v->body, "start_sha"), *hash;
+    const cJSON *a = cJSON_GetArrayItem(json_get(v->body, "actions"), 0);
+    bool ok = a && git_host_run(v->h, OWN_INDEX "git read-tree %s", start);
+    cJSON *branch;
+
+    for (; ok && a; a = a->next) {
+        const char *action = json_text(a, "action"), *file = json_text(a, "file_path");
+        bool exists = *git_host_run(v->h, OWN_INDEX "git ls-files '%s'", file) != '\0';
+
+        if (exists == (strcmp(action, "create") == 0))
+            ok = false;
+        else if (strcmp(action, "delete") == 0)
+            ok = git_host_run(v->h, OWN_INDEX "git rm -qf --cached '%s'", file) != NULL;
+        else
+            ok = git_host_run(v->h,
+                              OWN_INDEX "git update-index --add --cacheinfo 100644 $(echo %s | "
+                                        "base64 -d | git hash-object -w --stdin) '%s'",
+                              json_text(a, "content"), file) != NULL;
+    }
+    hash = ok ? git_host_run(v->h, OWN_INDEX "git commit-tree $(git write-tree) -p %s -m '%s'",
+                             start, json_text(v->body, "commit_message"))
+              : NULL;
+    branch = add_branch(v, json_text(v->body, "branch"), hash);
+    if (v->status != 201)
+        return branch;
+    json_free(branch);
+    return made(v, hash);
+}
+
+static cJSON *gitlab_write(struct visit *v)
+{
+    const char *rest = behind(v->path, "/repository/commits/");
+
     if (strcmp(v->path, "/merge_requests") == 0)
-        return v->body ? add_request(v, "source_branch", "target_branch", "description")
-                       : list_requests(v);
-    if (!v->body && strcmp(v->path, "/repository/commits") == 0)
-        return list_commits(v);
-    if (!v->body && behind(v->path, "/repository/branches/"))
-        return get_branch(v, behind(v->path, "/repository/branches/"));
-    if (v->body && strcmp(v->path, "/repository/branches") == 0)
+        return add_request(v, "source_branch", "target_branch", "description");
+    if (strcmp(v->path, "/repository/branches") == 0)
         return add_branch(v, json_text(v->body, "branch"), json_text(v->body, "ref"));
-    if (v->body && behind(v->path, "/repository/commits/"))
-        return revert_commit(v, behind(v->path, "/repository/commits/"));
-    v->status = 404;
-    return one("error", build_str("404 Not Found"));
+    if (strcmp(v->path, "/repository/commits") == 0)
+        return commit_actions(v);
+    if (rest && strstr(rest, "/revert"))
+        return revert_commit(v, field(v->h, &rest, "/"));
+    return refuse(v, 404, 404, "404 Not Found");
+}
+
+static cJSON *gitlab_read(struct visit *v)
+{
+    const char *rest = behind(v->path, "/repository/commits/"), *hash = field(v->h, &rest, "/");
+
+    if (strcmp(v->path, "/merge_requests") == 0)
+        return list_requests(v);
+    if (strcmp(v->path, "/repository/commits") == 0)
+        return list_commits(v);
+    if (hash && strcmp(rest, "merge_requests") == 0)
+        return requests_of_commit(v, hash);
+    if (hash && strcmp(rest, "diff") == 0)
+        return list_files(v, arena_printf(v->h->arena, "%s^ %s", hash, hash));
+    if ((rest = behind(v->path, "/repository/branches/")) != NULL)
+        return get_branch(v, rest);
+    if ((rest = behind(v->path, "/repository/files/")) != NULL)
+        rest =
+            git_host_run(v->h, "f='%s:%s'; git cat-file -e \"$f\" 2>&-; git show \"$f\" | base64",
+                         query(v, "", "ref"), rest);
+    return rest ? one("content", build_str(rest)) : refuse(v, 404, 404, "404 Not Found");
 }
 
 /* ---- a call ---- */
@@ -330,6 +440,8 @@ static cJSON *answer_to(struct visit *v)
         return refuse(v, v->h->refuses, v->h->refuses, token);
     if (v->hub && !call_header(v->call, "User-Agent"))
         return refuse(v, 403, 403, "a User-Agent is required");
+    if (v->hub && !behind(call_header(v->call, "X-GitHub-Api-Version"), "2022-11-28"))
+        return refuse(v, 400, 400, "this stand-in speaks version 2022-11-28 only");
     if (!token || strcmp(token, GIT_HOST_TOKEN) != 0)
         return refuse(v, 401, 401, "Bad credentials");
     if (v->path == NULL)
@@ -338,7 +450,9 @@ static cJSON *answer_to(struct visit *v)
         return refuse_write(v);
     if (*v->path == '\0')
         return one("default_branch", build_str("trunk"));
-    return v->hub ? github(v) : gitlab(v);
+    if (v->body)
+        return v->hub ? github_write(v) : gitlab_write(v);
+    return v->hub ? github_read(v) : gitlab_read(v);
 }
 
 static void serve(void *ctx, struct server_call *call)
@@ -374,16 +488,19 @@ void git_host_start(struct git_host_state *h)
 {
     const struct server_options options = {.address = "127.0.0.1", .handler = serve, .ctx = h};
 
-    *h = (struct git_host_state){.commits = build_object(NULL),
-                                 .branches = build_object(NULL),
+    *h = (struct git_host_state){.arena = arena_new(0),
+                                 .folder = "/tmp/git-host-XXXXXX",
+                                 .merged = build_object(NULL),
                                  .requests = build_list(NULL)};
+    ck_assert(mkdtemp(h->folder) && git_host_run(h, "git init -q --template= -b trunk"));
     ck_assert_int_eq(server_start_thread(&options, &h->server), 0);
 }
 
 void git_host_stop(struct git_host_state *h)
 {
     server_stop(h->server);
-    json_free(h->commits);
-    json_free(h->branches);
+    ck_assert(git_host_run(h, "rm -rf %s", h->folder));
+    arena_free(h->arena);
+    json_free(h->merged);
     json_free(h->requests);
 }

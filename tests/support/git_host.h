@@ -1,6 +1,6 @@
 /*
- * tests/support/git_host.h — a stand-in for GitHub and GitLab on loopback, with the repository
- * acme/deploy. It keeps commits, branches and requests.
+ * tests/support/git_host.h — a stand-in for GitHub and GitLab on loopback. Behind it is a real
+ * repository, acme/deploy, whose default branch is trunk.
  *
  * Paths, parameters, defaults, status codes and the shapes of errors follow GitHub's OpenAPI
  * description and GitLab's doc/api. Answers hold only the members that Coalmine reads.
@@ -8,6 +8,7 @@
 #ifndef COALMINE_TESTS_SUPPORT_GIT_HOST_H
 #define COALMINE_TESTS_SUPPORT_GIT_HOST_H
 
+#include "adapters/base/arena.h"
 #include "adapters/base/json.h"
 #include "adapters/http/server.h"
 
@@ -15,10 +16,9 @@
 
 struct git_host_state {
     struct server *server;
-    /* By hash: {tree, parent, path, date}. A merge has its `second` parent. A commit that came by
-     * a request has the request's last commit on trunk, and its time: `landed`, `landed_at`. */
-    cJSON *commits;
-    cJSON *branches; /* by name: a hash. The default branch is trunk. */
+    struct arena *arena; /* holds what git has printed */
+    char folder[40];
+    cJSON *merged;   /* by hash: when the request that brought this commit was merged */
     cJSON *requests; /* [{from, into, text, closed}] */
     int calls;
     int duplicates;       /* branches and requests that were refused because they exist */
@@ -29,16 +29,17 @@ struct git_host_state {
 
 void git_host_start(struct git_host_state *h);
 void git_host_stop(struct git_host_state *h);
-/* Somebody pushes a change of this path to trunk. Returns its hash. */
-const char *git_host_push(struct git_host_state *h, const char *tree, const char *path,
-                          const char *date);
-
-enum git_merge { GIT_MERGE_COMMIT, GIT_SQUASH, GIT_REBASE };
 /*
- * Somebody merges a request into trunk. Two of its commits change the path and a third does not,
- * which leaves `tree`. Returns the last commit of trunk's own line that changed the path.
+ * Run a shell command in the repository, where `at SECONDS` sets the time of later commits, counted
+ * from 2026-01-01, and `put FILE TEXT` writes a file and commits everything. Returns the output
+ * without its last newline, or NULL if the command failed.
  */
-const char *git_host_merge(struct git_host_state *h, enum git_merge how, const char *tree,
-                           const char *path, const char *written, const char *merged);
+const char *git_host_run(struct git_host_state *h, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Say that the commits of a range, such as "@~2..", came by a request merged at this time. */
+void git_host_note_merge(struct git_host_state *h, const char *range, int at_s);
+/* Merge the newest request into trunk. Returns "FILE:TEXT" for each line of trunk, or "conflict".
+ */
+const char *git_host_merge_request(struct git_host_state *h);
 
 #endif

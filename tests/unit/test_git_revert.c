@@ -9,14 +9,15 @@
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
 
-#define BEFORE "2025-12-31T23:00:00.000+01:00"
+#define APP "'apps/pod info/app' "
+#define FILES(app) "apps/blog:2\napps/pod info/app:" app
 #define SECRET "/api/v1/namespaces/test/secrets/git"
 
 static const char *const providers[] = {"github", "gitlab"};
 static struct opworld w;
 static struct git_host_state host;
 static struct http_client web, *curl;
-static const char *bad_commit, *newest_commit;
+static int dies_at_git_call; /* 0 = only at w.kill_at, which counts all calls */
 
 /* The operator may die at these calls as it does at those to the API server. */
 static int to_git_or_web(void *self, const struct http_request *req, struct http_response *ret)
@@ -26,22 +27,33 @@ static int to_git_or_web(void *self, const struct http_request *req, struct http
     if (w.dead || strncmp(req->url, "http://127.0.0.1:", 17) != 0)
         return web.perform(self, req, ret);
     code = curl->perform(curl->self, req, ret);
-    if (w.kill_at == 0 || ++w.requests < w.kill_at)
+    if (host.calls != dies_at_git_call && (w.kill_at == 0 || ++w.requests < w.kill_at))
         return code;
     w.dead = true;
     operator_stop(w.op, 0);
     return -ECANCELED;
 }
 
-/* A bad release is deployed, and another team has pushed since. */
-static void begin(const char *provider)
+static void push(const char *file, const char *text)
+{
+    ck_assert(git_host_run(&host, "at %d; put %s %s", (int)(w.now_ms / 1000), file, text));
+}
+
+static void deploy(const char *version)
+{
+    char *image = build_text("podinfo:%s", version);
+
+    push(APP, version);
+    opworld_set_image(&w, "podinfo", image);
+    free(image);
+}
+
+static void install(const char *provider)
 {
     char *secret;
 
     git_host_start(&host);
-    git_host_push(&host, "good", "apps/pod info/app.yaml", BEFORE);
-    bad_commit = git_host_push(&host, "bad", "apps/pod info/app.yaml", BEFORE);
-    newest_commit = git_host_push(&host, "bad, and more", "apps/blog/app.yaml", BEFORE);
+    ck_assert(git_host_run(&host, "at -9999; put apps/blog 1; put " APP "0; put " APP "1"));
     secret = build_text("{apiVersion: v1, kind: Secret, metadata: {name: git, namespace: test},\n"
                         " stringData: {token: \"" GIT_HOST_TOKEN "\\n\", provider: %s,\n"
                         "  repository: 'http://127.0.0.1:%u/acme/deploy.git'}}",
@@ -55,34 +67,44 @@ static void begin(const char *provider)
     opworld_annotate(&w, "git-path", "./apps/pod info/");
     opworld_annotate(&w, "git-secret", "git");
     opworld_run_for(&w, 30000);
-    w.metric = 50;
-    opworld_set_image(&w, "podinfo", "podinfo:2");
     free(secret);
+}
+
+/* A bad release is deployed, and another team has pushed since. */
+static void begin(const char *provider)
+{
+    install(provider);
+    w.metric = 50;
+    deploy("2");
+    push("apps/blog", "2");
 }
 
 static void end(void)
 {
-    ck_assert_str_eq(json_text(host.branches, "trunk"), newest_commit);
     ck_assert(!opworld_said(&w, GIT_HOST_TOKEN) && !opworld_events_hold(&w, GIT_HOST_TOKEN));
     opworld_release(&w);
     http_client_curl_free(curl);
     git_host_stop(&host);
 }
 
-static void assert_requests(int count)
+static void assert_requests(int count, const char *files_after_merge)
 {
     const cJSON *request = cJSON_GetArrayItem(host.requests, count - 1);
-    const cJSON *head =
-        json_get(host.commits, json_text(host.branches, json_text(request, "from")));
 
     ck_assert_uint_eq(json_count(host.requests), (size_t)count);
     ck_assert_int_eq(host.duplicates, 0);
     ck_assert_str_eq(json_text(request, "into"), "trunk");
-    ck_assert_str_eq(json_text(head, "parent"), bad_commit);
-    ck_assert_str_eq(json_text(head, "tree"), "good");
     ck_assert_msg(strstr(json_text(request, "text"), "was rolled back at 20% of the traffic: "),
                   "no reason in: %s", json_text(request, "text"));
     ck_assert(opworld_events_hold(&w, "Revert requested: https://git.test/acme/deploy/requests/1"));
+    ck_assert_str_eq(git_host_merge_request(&host), files_after_merge);
+}
+
+static void assert_no_request(const char *reason)
+{
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Failed");
+    ck_assert_msg(opworld_events_hold(&w, reason), "no Event says: %s", reason);
+    ck_assert_str_eq(git_host_run(&host, "git branch"), "* trunk");
 }
 
 START_TEST(killed_at_any_call_it_opens_one_request)
@@ -90,14 +112,31 @@ START_TEST(killed_at_any_call_it_opens_one_request)
     uint64_t call = 0;
 
     do {
-        begin(providers[_i]);
+        begin("github");
         w.kill_at = ++call;
         w.kill_after = true;
         opworld_run_restarting(&w, 90000);
-        assert_requests(1);
+        assert_requests(1, FILES("1"));
         end();
     } while (w.requests >= call);
     ck_assert_uint_gt(call, 30);
+}
+END_TEST
+
+/* GitLab needs a call for each commit, so a crash may leave half a revert on the branch. */
+START_TEST(killed_at_any_call_to_gitlab_it_reverts_each_commit_once)
+{
+    dies_at_git_call = 0;
+    do {
+        dies_at_git_call++;
+        begin("gitlab");
+        push(APP, "2.1");
+        opworld_run_restarting(&w, 90000);
+        assert_requests(1, FILES("1"));
+        end();
+    } while (host.calls >= dies_at_git_call);
+    ck_assert_int_gt(dies_at_git_call, 10);
+    dies_at_git_call = 0;
 }
 END_TEST
 
@@ -117,15 +156,12 @@ START_TEST(each_failed_revision_gets_one_request)
     build_set(host.requests->child, "closed", build_bool(true));
     opworld_set_image(&w, "podinfo", "podinfo:3");
     opworld_run_for(&w, 90000);
-    assert_requests(1);
+    ck_assert_uint_eq(json_count(host.requests), 1);
 
-    git_host_push(&host, "good", "apps/pod info/app.yaml", BEFORE);
-    opworld_set_image(&w, "podinfo", "podinfo:1");
-    opworld_run_for(&w, 30000);
-    newest_commit = bad_commit = git_host_push(&host, "bad", "apps/pod info/app.yaml", BEFORE);
-    opworld_set_image(&w, "podinfo", "podinfo:3");
+    /* The next request goes back to the primary's version, and not to the one that failed first. */
+    deploy("4");
     opworld_run_for(&w, 90000);
-    assert_requests(2);
+    assert_requests(2, FILES("1"));
     end();
 }
 END_TEST
@@ -140,7 +176,7 @@ START_TEST(a_host_that_is_down_delays_only_the_request)
     ck_assert_int_le(host.calls, 8); /* and not one in each of 56 ticks */
     host.refuses = 0;
     opworld_run_for(&w, 10000);
-    assert_requests(1);
+    assert_requests(1, FILES("1"));
     end();
 }
 END_TEST
@@ -150,11 +186,82 @@ START_TEST(a_fix_that_came_after_the_rollback_is_not_reverted)
     begin(providers[_i]);
     host.refuses = 503;
     opworld_run_for(&w, 180000);
-    newest_commit = git_host_push(&host, "fixed", "apps/pod info/app.yaml", "2026-01-01T00:03:00Z");
+    push(APP, "3");
     host.refuses = 0;
     opworld_run_for(&w, 10000);
-    ck_assert(opworld_events_hold(&w, "apps/pod info has changed since the rollback"));
-    ck_assert_uint_eq(json_count(host.branches), 1);
+    assert_no_request("apps/pod info has changed since the release began");
+    end();
+}
+END_TEST
+
+/* Flux applies no commit while a release runs, or waits at its gate. */
+START_TEST(a_fix_that_was_not_applied_yet_is_not_reverted)
+{
+    begin("github");
+    w.hooks_allow = !_i;
+    opworld_run_for(&w, 15000);
+    push(APP, "3");
+    opworld_run_for(&w, 15000);
+    w.hooks_allow = true;
+    opworld_run_for(&w, 90000);
+    assert_no_request("apps/pod info has changed since the release began");
+    end();
+}
+END_TEST
+
+START_TEST(a_commit_from_during_the_last_release_belongs_to_the_next)
+{
+    begin("gitlab");
+    w.metric = 100;
+    opworld_run_for(&w, 15000);
+    push(APP, "3");
+    opworld_run_for(&w, 90000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+    w.metric = 50;
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    opworld_run_for(&w, 90000);
+    assert_requests(1, FILES("2"));
+    end();
+}
+END_TEST
+
+START_TEST(a_release_that_git_did_not_start_reverts_nothing)
+{
+    begin("github");
+    w.metric = 100;
+    opworld_run_for(&w, 100000);
+    w.metric = 50;
+    opworld_patch(&w, "/api/v1/namespaces/test/configmaps/settings", "{\"data\":{\"a\":\"new\"}}");
+    opworld_run_for(&w, 90000);
+    assert_no_request("did not change between the primary's version and this release");
+    end();
+}
+END_TEST
+
+START_TEST(an_abort_without_a_bad_check_reverts_nothing)
+{
+    begin("github");
+    w.metric = 100;
+    opworld_run_for(&w, 15000);
+    opworld_command(&w, "abort");
+    opworld_run_for(&w, 60000);
+    assert_no_request("No revert is requested: the release ended without a bad check");
+    w.metric = 50;
+    opworld_command(&w, "retry");
+    opworld_run_for(&w, 90000);
+    assert_requests(1, FILES("1"));
+    end();
+}
+END_TEST
+
+/* Version 0.4.1 noted nothing before the failure, and a replaced manifest loses the note. */
+START_TEST(a_release_whose_beginning_is_unknown_reverts_nothing)
+{
+    begin("github");
+    opworld_run_for(&w, 15000);
+    opworld_annotate(&w, "state", "{\\\"v\\\":1,\\\"memory\\\":0}");
+    opworld_run_for(&w, 90000);
+    assert_no_request("it is not known when the primary's version was released");
     end();
 }
 END_TEST
@@ -186,7 +293,7 @@ START_TEST(a_rate_limit_is_waited_for)
     w.later = lift_limit;
     w.later_ms = 1680000;
     opworld_run_for(&w, 1860000);
-    assert_requests(1);
+    assert_requests(1, FILES("1"));
     end();
 }
 END_TEST
@@ -220,6 +327,12 @@ START_TEST(a_good_release_sends_nothing)
 END_TEST
 
 static const struct test tests[] = {
+    GROUP("releases", .timeout_s = 120),
+    TEST_TIMES(a_fix_that_was_not_applied_yet_is_not_reverted, 2),
+    TEST(a_commit_from_during_the_last_release_belongs_to_the_next),
+    TEST(a_release_that_git_did_not_start_reverts_nothing),
+    TEST(an_abort_without_a_bad_check_reverts_nothing),
+    TEST(a_release_whose_beginning_is_unknown_reverts_nothing),
     TEST_EACH(each_failed_revision_gets_one_request, providers),
     TEST_EACH(a_host_that_is_down_delays_only_the_request, providers),
     TEST_EACH(a_fix_that_came_after_the_rollback_is_not_reverted, providers),
@@ -227,7 +340,8 @@ static const struct test tests[] = {
     TEST_EACH(an_incomplete_secret_is_reported_and_nothing_is_sent, lacks),
     TEST(a_good_release_sends_nothing),
     GROUP("crashes", .timeout_s = 600),
-    TEST_EACH(killed_at_any_call_it_opens_one_request, providers),
+    TEST(killed_at_any_call_it_opens_one_request),
+    TEST(killed_at_any_call_to_gitlab_it_reverts_each_commit_once),
 };
 
 int main(void)

@@ -9,6 +9,7 @@
 #include "adapters/operator/ask/ask.h"
 
 #define PAUSE_MAX_MS 3600000
+#define NO_REVERT "No revert is requested: "
 
 /* Trim the value, because files that Secrets are made from often end with a newline. */
 static const char *setting(struct tick *t, const cJSON *secret, const char *key)
@@ -44,7 +45,7 @@ static bool open_repository(struct tick *t, struct git *g)
  * The reason may quote a server. Format it as one line of code, so that it cannot mention a user or
  * trigger a bot.
  */
-static char *request_text(const struct tick *t, const cJSON *note)
+static char *request_text(const struct tick *t, const cJSON *note, const struct git_release *r)
 {
     const char *cluster = t->spec->cluster_name ? t->spec->cluster_name : "";
     char *why = build_dup(json_str_or(note, "why", "The Events of the Canary say why.")), *text;
@@ -52,36 +53,32 @@ static char *request_text(const struct tick *t, const cJSON *note)
     for (char *c = why; (c = strpbrk(c, "\r\n")) != NULL;)
         *c = ' ';
     text = build_text("Coalmine rolled back the release of `%s/%s`%s%s:\n\n    %s\n\n"
-                      "This reverts %s, the last commit that changed `%s`.\n",
-                      t->job->ns, t->job->name, *cluster ? " in " : "", cluster, why,
-                      json_text(note, "commit"), t->spec->git_path);
+                      "This undoes the changes to `%s` in %s...%s, and nothing else.\n",
+                      t->job->ns, t->job->name, *cluster ? " in " : "", cluster, why, r->path,
+                      r->before, r->after);
     free(why);
     return text;
 }
 
 /* Returns the result as a sentence, or NULL with the reason in g->error. */
-static const char *request_revert(struct tick *t, struct git *g, cJSON *note)
+static const char *request_revert(struct tick *t, struct git *g, const cJSON *note)
 {
-    const char *commit = json_str(note, "commit"), *url;
+    struct git_release r = {.path = t->spec->git_path,
+                            .primary_ms = json_int(note, "primary", 0),
+                            .began_ms = json_int(note, "began", 0)};
+    const char *url;
     char *title, *text;
-    int64_t at_ms;
     bool opened;
 
-    if (commit == NULL) {
-        if (!git_last_commit(g, t->spec->git_path, &commit, &at_ms))
-            return NULL;
-        if (at_ms > json_int(note, "at", 0))
-            return arena_printf(t->arena,
-                                "No revert is requested: %s has changed since the rollback",
-                                t->spec->git_path);
-        build_set(note, "commit", build_str(commit));
-        g->error = "the Canary could not be written";
-        if (revert_note_write(t, note) != 0) /* the next process must choose the same commit */
-            return NULL;
-    }
+    if (r.primary_ms <= 0 || r.began_ms < r.primary_ms)
+        return NO_REVERT "it is not known when the primary's version was released";
+    if (!open_repository(t, g) || !git_find_release(g, &r))
+        return NULL;
+    if (r.refusal)
+        return arena_printf(t->arena, NO_REVERT "%s", r.refusal);
     title = build_text("Revert the failed release of %s/%.150s", t->job->ns, t->job->name);
-    text = request_text(t, note);
-    opened = git_request_revert(g, &(struct git_revert){commit, title, text}, &url);
+    text = request_text(t, note, &r);
+    opened = git_request_revert(g, &(struct git_revert){&r, title, text}, &url);
     free(title);
     free(text);
     return opened ? arena_printf(t->arena, "Revert requested: %.300s", url) : NULL;
@@ -114,7 +111,7 @@ static void try_now(struct tick *t, cJSON *note)
 
     tick_waits(t);
     wait_begin(t, WAIT_TO_KNOW);
-    done = open_repository(t, &g) ? request_revert(t, &g, note) : NULL;
+    done = request_revert(t, &g, note);
     cut = wait_end(t);
     tick_goes_on(t);
     if (done) {
@@ -138,18 +135,21 @@ void git_revert_request(struct tick *t)
     const struct job *j = t->job;
     cJSON *note;
 
-    if (!t->spec->git_secret || !state_is_kept(t) || j->rollout->stored.phase != PHASE_FAILED ||
-        j->keep->end != END_NONE || task_is_cancelled(t->op->o.tasks)) {
-        j->ask->git_again_ms = 0;
+    if (!t->spec->git_secret || !state_is_kept(t) || j->keep->end != END_NONE ||
+        task_is_cancelled(t->op->o.tasks))
         return;
-    }
     note = revert_note(t);
-    if (note == NULL) {
-        (void)revert_note_write(t, NULL); /* the target has been reverted */
-    } else if (!json_get(note, "done")) {
+    (void)revert_note_write(t, note); /* if this fails, the next tick writes it */
+    if (j->rollout->stored.phase != PHASE_FAILED || json_get(note, "done")) {
+        j->ask->git_again_ms = 0;
+    } else if (json_get(note, "at")) {
         t->restless = true;
-        if (op_now_ms(t->op) >= j->ask->git_again_ms)
+        if (t->kind == TICK_ANALYSIS && op_now_ms(t->op) >= j->ask->git_again_ms)
             try_now(t, note);
+    } else if (is_under_way(&t->status)) {
+        tell_event_for(t, "Revert", LEVEL_NORMAL, "Failed",
+                       NO_REVERT "the release ended without a bad check");
+        tell_rest(t);
     }
     json_free(note);
 }

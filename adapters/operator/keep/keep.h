@@ -132,7 +132,7 @@ void state_keep(struct tick *t, bool scaler_is_back, bool provider_is_back);
 
 /* ---- a failed release that is to be reverted in Git: revert_note.c ---- */
 
-/* The revert note for the status's release, or NULL. The caller frees it. */
+/* The revert note for the Canary's release, or NULL. The caller frees it. */
 cJSON *revert_note(struct tick *t);
 /* Store the note, unless it is there already; NULL removes it. 0 or -Exxx. */
 int revert_note_write(struct tick *t, const cJSON *note);

@@ -1,10 +1,11 @@
 /*
- * The member "revert" of the annotation: a failed release whose commit is to be reverted.
+ * The member "revert" of the annotation: what a revert in Git needs to know of the last release.
  *
- *   {"release": "...", "at": 1767225600000, "why": "...", "commit": "...", "done": "https://..."}
+ *   {"release": "...", "began": MS, "primary": MS, "at": MS, "why": "...", "done": "..."}
  *
- * It is written before the failure is stored, and stays while the status has that release. So a
- * crash does not lose it, and a retry that fails again does not make a second one.
+ * `began` is when this release was first seen, and `primary` is the same for the primary's version.
+ * `at` and `why` are added by a failure, before it is stored. They stay while the Canary has that
+ * release, so a crash does not lose them, and a retry that fails again makes no second request.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -13,23 +14,57 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/keep/state.h"
 
-cJSON *revert_note(struct tick *t)
+/* Bring the note, which may be NULL, up to date with this Canary. Takes over `note`. */
+static cJSON *follow(const struct tick *t, cJSON *note, const cJSON *canary)
+{
+    char release[RELEASE_NAME_SIZE];
+    struct status s;
+
+    status_read(canary, &s);
+    release_read(canary, release);
+    if (*release == '\0' || !(is_under_way(&s) || phase_is_at_rest(s.phase)))
+        return note;
+    if (strcmp(json_text(note, "release"), release) != 0) {
+        ms_t began_ms = s.phase == PHASE_WAITING ? t->job->rollout->now_ms : s.transition_ms;
+        cJSON *next = build_object("release", build_str(release), "began", build_int(began_ms),
+                                   "primary", build_copy(json_get(note, "primary")), NULL);
+
+        json_free(note);
+        note = next;
+    }
+    if (s.phase == PHASE_INITIALIZED || s.phase == PHASE_FINALISING || s.phase == PHASE_SUCCEEDED)
+        build_set(note, "primary", build_int(json_int(note, "began", s.transition_ms)));
+    return note;
+}
+
+/* A deadline, an abort or a rollback webhook alone does not show that the commit is at fault. */
+static bool fails_by_a_check(const struct tick *t)
 {
     const struct rollout *r = t->job->rollout;
-    const cJSON *status = json_get(newest(t), "status");
-    char release[RELEASE_NAME_SIZE];
-    cJSON *state, *note = NULL;
+
+    return rollout_wants_git_revert(r, t->spec) &&
+           (r->stored.failed_checks > 0 || r->status.failed_checks > 0);
+}
+
+cJSON *revert_note(struct tick *t)
+{
+    char loaded[RELEASE_NAME_SIZE];
+    cJSON *state, *note;
 
     if (t->spec->git_secret == NULL)
         return NULL;
-    release_name(json_text(status, "lastAppliedSpec"), json_get(status, "trackedConfigs"), release);
     state = state_now(t);
-    if (strcmp(json_text(json_get(state, "revert"), "release"), release) == 0)
-        note = build_copy(json_get(state, "revert"));
-    else if (rollout_wants_git_revert(r, t->spec))
-        note = build_object("release", build_str(release), "at", build_int(r->now_ms), "why",
-                            build_str(t->tell->why), NULL);
+    note = build_copy(json_get(state, "revert"));
     json_free(state);
+    /* The last process may have missed a promotion, or the Canary has just got its annotations. */
+    release_read(t->canary, loaded);
+    if (note == NULL || strcmp(json_text(note, "release"), loaded) == 0)
+        note = follow(t, note, t->canary);
+    note = follow(t, note, newest(t));
+    if (note && !json_get(note, "at") && fails_by_a_check(t)) {
+        build_set(note, "at", build_int(t->job->rollout->now_ms));
+        build_set(note, "why", build_str(t->tell->why));
+    }
     return note;
 }
 
@@ -40,6 +75,8 @@ int revert_note_write(struct tick *t, const cJSON *note)
     char *text;
     int code = 0;
 
+    if (state == NULL && note)
+        state = build_object("v", build_int(1), "memory", build_int(t->job->rollout->memory), NULL);
     if (state && !json_equal(json_get(state, "revert"), note)) {
         json_remove(state, "revert");
         build_set(state, "revert", build_copy(note));

@@ -117,8 +117,8 @@ static void run_tick(struct tick *t, enum tick_kind kind)
         belongings_update(t);
         (void)steered_keep(t);
         old_copies_drop(t);
-        git_revert_request(t);
     }
+    git_revert_request(t);
     command_close(t);
     extra_target_note(t);
     if (kind == TICK_ANALYSIS && !j->wishes && !t->restless && j->turn->state == JOB_TICKING &&
