@@ -6,31 +6,16 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/check/check.h"
+#include "adapters/convert/rewriting.h"
 #include "adapters/manifest/defaults.h"
-#include "adapters/router/features.h"
-#include "adapters/yaml/yaml_edit.h"
+#include "adapters/manifest/place.h"
 
 #define NGINX_PREFIX "nginx.ingress.kubernetes.io/"
 
-/* One Canary on its way. */
-struct rewriting {
-    struct conversion *c;
-    const char *file;
-    uint32_t line_base; /* lines before the document */
-    const struct node *root, *spec, *service, *analysis;
-    const char *from; /* the provider that it has */
-    const struct provider_features *old, *new;
-    struct yaml_edits edits;
-};
-
 /* ---- what is said ---- */
 
-/* LOST: the new provider cannot do it. MISSING: somebody has to add it. */
-#define LOST "lost"
-#define MISSING "missing"
-
-static void say(struct conversion *c, const char *kind, const char *file, uint32_t line,
-                uint32_t col, const char *path, const char *what, const char *hint)
+void convert_say(struct conversion *c, const char *kind, const char *file, uint32_t line,
+                 uint32_t col, const char *path, const char *what, const char *hint)
 {
     strbuf_addf(c->talk, "%s:%u:%u: %s: %s: %s\n", file, (unsigned)line, (unsigned)col, kind, path,
                 what);
@@ -39,78 +24,61 @@ static void say(struct conversion *c, const char *kind, const char *file, uint32
     c->losses++;
 }
 
-static void say_at(const struct rewriting *r, const char *kind, const struct node *n,
-                   const char *path, const char *what, const char *hint)
+void convert_say_at(const struct rewriting *r, const char *kind, const struct node *n,
+                    const char *path, const char *what, const char *hint)
 {
     if (n == NULL)
         n = r->spec;
-    say(r->c, kind, r->file, n->line + r->line_base, n->col, path, what, hint);
+    convert_say(r->c, kind, r->file, n->line + r->line_base, n->col, path, what, hint);
+}
+
+/* ---- the objects beside the Canary ---- */
+
+const char *convert_text(const struct node *n)
+{
+    return n && n->kind != NODE_NULL && n->text ? n->text : "";
+}
+
+static const char *namespace_of(const struct node *root)
+{
+    return convert_text(node_at(root, "metadata", "namespace", NULL));
+}
+
+const char *convert_namespace(const struct rewriting *r)
+{
+    return namespace_of(r->root);
+}
+
+bool convert_is(const struct document *d, const char *kind, const char *ns)
+{
+    const char *own = namespace_of(d->root);
+
+    return node_is(node_get(d->root, "kind"), kind) && (!*own || !*ns || strcmp(own, ns) == 0);
+}
+
+/* Of several, take the one that names the namespace, and then the one nearest to the Canary. */
+const struct document *convert_find(const struct rewriting *r, const char *kind, const char *ns,
+                                    const char *name)
+{
+    const struct document *best = NULL;
+    size_t folder = place_of_file(r->file);
+    int best_score = -1;
+
+    for (size_t i = 0; i < r->c->files->count; i++) {
+        const struct document *d = &r->c->files->items[i];
+        int score = 4 * (strcmp(namespace_of(d->root), ns) == 0) + (strcmp(d->file, r->file) == 0) +
+                    (place_of_file(d->file) == folder && strncmp(d->file, r->file, folder) == 0);
+
+        if (score > best_score && convert_is(d, kind, ns) &&
+            node_is(node_at(d->root, "metadata", "name", NULL), name)) {
+            best = d;
+            best_score = score;
+        }
+    }
+    return best;
 }
 
 /* ---- the Ingress that the route takes the place of ---- */
-
-static const struct document *find_object(const struct convert_files *files, const char *kind,
-                                          const char *name)
-{
-    for (size_t i = 0; i < files->count; i++) {
-        const struct node *root = files->items[i].root;
-
-        if (node_is(node_get(root, "kind"), kind) &&
-            (name == NULL || node_is(node_at(root, "metadata", "name", NULL), name)))
-            return &files->items[i];
-    }
-    return NULL;
-}
-
-static const char *text_of(const struct node *n)
-{
-    const char *text = node_str(n);
-
-    return text != NULL ? text : "";
-}
-
-static bool list_holds(const cJSON *list, const cJSON *item)
-{
-    for (const cJSON *v = list->child; v != NULL; v = v->next) {
-        if (json_equal(v, item))
-            return true;
-    }
-    return false;
-}
-
-static void add_once(cJSON *list, cJSON *item)
-{
-    if (list_holds(list, item))
-        json_free(item);
-    else
-        build_append(list, item);
-}
-
-/* The paths of a rule that lead to the Canary's Service. */
-static bool add_paths(const struct rewriting *r, const struct node *rule, cJSON *matches)
-{
-    const struct node *paths = node_at(rule, "http", "paths", NULL);
-    const char *apex = text_of(node_get(r->service, "name"));
-    bool found = false;
-
-    if (*apex == '\0')
-        apex = text_of(node_at(r->spec, "targetRef", "name", NULL));
-    for (size_t i = 0; paths && paths->kind == NODE_LIST && i < paths->u.list.count; i++) {
-        const struct node *p = paths->u.list.items[i];
-        const char *path = text_of(node_get(p, "path"));
-        bool exact = node_is(node_get(p, "pathType"), "Exact");
-
-        if (!node_is(node_at(p, "backend", "service", "name", NULL), apex))
-            continue;
-        found = true;
-        add_once(matches,
-                 build_object("uri",
-                              build_object(exact ? "exact" : "prefix",
-                                           build_str(*path ? path : "/"), NULL),
-                              NULL));
-    }
-    return found;
-}
 
 /* Settings of ingress-nginx, and where they are now. */
 static const struct {
@@ -143,79 +111,56 @@ static void name_settings(const struct rewriting *r, const struct document *ingr
             if (strcmp(m->key + strlen(NGINX_PREFIX), settings[k].name) == 0)
                 hint = settings[k].now;
         }
-        say(r->c, LOST, ingress->file, m->line, m->col, m->key, "only ingress-nginx reads it", hint);
+        convert_say(r->c, LOST, ingress->file, m->line, m->col, m->key,
+                    "only ingress-nginx reads it", hint);
     }
     if (tls != NULL)
-        say(r->c, LOST, ingress->file, tls->line, tls->col, ".spec.tls",
-            "certificates belong to the listener of a Gateway", "name the Secret there");
+        convert_say(r->c, LOST, ingress->file, tls->line, tls->col, ".spec.tls",
+                    "certificates belong to the listener of a Gateway", "name the Secret there");
 }
 
-/* Hosts and paths that the Ingress has given to the Service so far. */
 static void take_from_ingress(struct rewriting *r)
 {
-    const struct node *ref = node_get(r->spec, "ingressRef"), *rules;
     const struct document *ingress =
-        find_object(r->c->files, "Ingress", text_of(node_get(ref, "name")));
-    cJSON *hosts, *matches, *everything;
+        convert_find(r, "Ingress", convert_namespace(r),
+                     convert_text(node_at(r->spec, "ingressRef", "name", NULL)));
 
-    if (ref == NULL || !r->old->needs_ingress_ref || !r->new->hosts)
+    if (ingress == NULL || !r->old->needs_ingress_ref || r->new->needs_ingress_ref)
         return;
-    if (ingress == NULL) {
-        if (node_get(r->service, "hosts") == NULL)
-            say_at(r, MISSING, ref, ".spec.ingressRef", "its hosts and paths are not known",
-                   "give the file of the Ingress as well, or write spec.service.hosts");
-        return;
-    }
-    rules = node_at(ingress->root, "spec", "rules", NULL);
-    hosts = build_list(NULL);
-    matches = build_list(NULL);
-    for (size_t i = 0; rules && rules->kind == NODE_LIST && i < rules->u.list.count; i++) {
-        const struct node *rule = rules->u.list.items[i];
-        const char *host = text_of(node_get(rule, "host"));
-
-        if (add_paths(r, rule, matches) && *host != '\0')
-            add_once(hosts, build_str(host));
-    }
-    everything = build_object("uri", build_object("prefix", build_str("/"), NULL), NULL);
-    if (matches->child != NULL && !list_holds(matches, everything) &&
-        node_get(r->service, "match") == NULL)
-        yaml_insert(&r->edits, r->service, "match", matches);
-    if (hosts->child != NULL && node_get(r->service, "hosts") == NULL)
-        yaml_insert(&r->edits, r->service, "hosts", hosts);
-    json_free(everything);
-    json_free(hosts);
-    json_free(matches);
+    if (r->new->hosts && !r->new->hosts_first_only)
+        ways_take_from(r, ingress);
     name_settings(r, ingress);
 }
 
 /* ---- the Gateway ---- */
 
-/* A mesh splits what is called by the name of the Service: the Service is the parent of the route. */
-static bool is_mesh(const struct rewriting *r)
-{
-    const struct node *gateways = node_get(r->service, "gateways");
-
-    if (r->old == &features_istio)
-        return gateways == NULL || (gateways->kind == NODE_LIST && gateways->u.list.count == 1 &&
-                                    node_is(gateways->u.list.items[0], "mesh"));
-    return r->old == &features_kuma || r->old == &features_linkerd || r->old == &features_osm ||
-           strncmp(r->from, "smi:", 4) == 0;
-}
-
+/* A mesh splits what is called by the name of the Service: the Service is the parent of the route.
+ */
 static cJSON *service_parent(const struct rewriting *r)
 {
-    const char *name = text_of(node_get(r->service, "name"));
+    const char *name = convert_text(node_get(r->service, "name"));
     const struct node *port = node_get(r->service, "port");
 
     return build_object(
         "group", build_str(""), "kind", build_str("Service"), "name",
-        build_str(*name ? name : text_of(node_at(r->spec, "targetRef", "name", NULL))), "port",
+        build_str(*name ? name : convert_text(node_at(r->spec, "targetRef", "name", NULL))), "port",
         port && port->kind == NODE_INT ? build_int(port->u.integer) : NULL, NULL);
+}
+
+/* Istio has a kind of the same name. */
+static const struct document *first_gateway(const struct convert_files *files)
+{
+    for (const struct document *d = files->items; d < files->items + files->count; d++) {
+        if (convert_is(d, "Gateway", "") &&
+            !strstr(convert_text(node_get(d->root, "apiVersion")), "istio.io"))
+            return d;
+    }
+    return NULL;
 }
 
 static cJSON *gateway_parent(const struct rewriting *r)
 {
-    const struct document *given = find_object(r->c->files, "Gateway", NULL);
+    const struct document *given = first_gateway(r->c->files);
     const struct node *metadata = given ? node_get(given->root, "metadata") : NULL;
     const char *name = r->c->gateway, *slash = name ? strchr(name, '/') : NULL;
 
@@ -225,23 +170,42 @@ static cJSON *gateway_parent(const struct rewriting *r)
     if (name != NULL)
         return build_object("name", build_str(name), NULL);
     if (metadata != NULL)
-        return build_object("name", build_str(text_of(node_get(metadata, "name"))), "namespace",
-                            build_given(text_of(node_get(metadata, "namespace"))), NULL);
-    say_at(r, MISSING, node_get(r->spec, "provider"), ".spec.service.gatewayRefs",
-           "nothing says which Gateway serves this route; it is called 'gateway' for now",
-           "say --gateway NAMESPACE/NAME, or give the file of the Gateway as well");
+        return build_object("name", build_str(convert_text(node_get(metadata, "name"))),
+                            "namespace", build_given(convert_text(node_get(metadata, "namespace"))),
+                            NULL);
+    convert_say_at(r, MISSING, node_get(r->spec, "provider"), ".spec.service.gatewayRefs",
+                   "nothing says which Gateway serves this route; it is called 'gateway' for now",
+                   "say --gateway NAMESPACE/NAME, or give the file of the Gateway as well");
     return build_object("name", build_str("gateway"), NULL);
 }
 
+static bool has_istio_gateway(const struct rewriting *r)
+{
+    const cJSON *gateways = r->old == &features_istio ? r->before.objects.service.gateways : NULL;
+
+    for (const cJSON *g = gateways ? gateways->child : NULL; g; g = g->next) {
+        if (cJSON_IsString(g) && strcmp(g->valuestring, "mesh") != 0)
+            return true;
+    }
+    return false;
+}
+
+/* A Canary that had both a gateway and the mesh keeps both. */
 static void attach(struct rewriting *r)
 {
+    bool mesh = ways_has_mesh(&r->before, r->old), is_istio = r->new == &features_istio;
+    const char *field = is_istio ? "gateways" : "gatewayRefs";
     cJSON *refs;
 
-    if (!r->new->needs_gateway_refs || node_get(r->service, "gatewayRefs") != NULL)
+    if (!(is_istio ? r->c->gateway != NULL : r->new->needs_gateway_refs) ||
+        node_get(r->service, field) != NULL)
         return;
-    refs = build_list(is_mesh(r) && r->c->gateway == NULL ? service_parent(r) : gateway_parent(r),
-                      NULL);
-    yaml_insert(&r->edits, r->service, "gatewayRefs", refs);
+    refs = build_list(NULL);
+    if (!mesh || r->c->gateway != NULL || has_istio_gateway(r))
+        build_append(refs, is_istio ? build_str(r->c->gateway) : gateway_parent(r));
+    if (mesh)
+        build_append(refs, is_istio ? build_str("mesh") : service_parent(r));
+    yaml_insert(&r->edits, r->service, field, refs);
     json_free(refs);
 }
 
@@ -263,7 +227,7 @@ static void spell_cookies(struct rewriting *r)
 
             if (exact == NULL)
                 continue;
-            regex = build_strf("^(.*;\\s*)?%s=always(;.*)?$", text_of(exact->value));
+            regex = build_strf("^(.*;\\s*)?%s=always(;.*)?$", convert_text(exact->value));
             yaml_replace_member(&r->edits, matcher, "exact", "regex", regex);
             json_free(regex);
         }
@@ -354,8 +318,9 @@ static int name_losses(struct rewriting *r)
 
             if (f->rule == CM622 || was_said(check_findings(before), f))
                 continue;
-            say_at(r, f->rule == CM608 || f->rule == CM609 ? MISSING : LOST, canary_place(r->root, f->path), f->path, f->what,
-                   drop_lost(r, f) ? NULL : f->hint);
+            convert_say_at(r, f->rule == CM608 || f->rule == CM609 ? MISSING : LOST,
+                           canary_place(r->root, f->path), f->path, f->what,
+                           drop_lost(r, f) ? NULL : f->hint);
         }
         code = 0;
     }
@@ -369,7 +334,7 @@ static int name_losses(struct rewriting *r)
 
 static const char *provider_before(const struct conversion *c, const struct node *spec)
 {
-    const char *given = text_of(node_get(spec, "provider"));
+    const char *given = convert_text(node_get(spec, "provider"));
 
     return *given                        ? given
            : c->before                   ? c->before
@@ -401,11 +366,57 @@ static void drop_references(struct rewriting *r)
     if (!r->new->gateway_refs)
         yaml_remove(&r->edits, r->service, "gatewayRefs");
     if (!r->new->upstream_ref && node_get(r->spec, "upstreamRef") != NULL) {
-        say_at(r, LOST, node_get(r->spec, "upstreamRef"), ".spec.upstreamRef",
-               "only Gloo knows the settings of an Upstream",
-               "see whether the new provider has a policy for them");
+        convert_say_at(r, LOST, node_get(r->spec, "upstreamRef"), ".spec.upstreamRef",
+                       "only Gloo knows the settings of an Upstream",
+                       "see whether the new provider has a policy for them");
         yaml_remove(&r->edits, r->spec, "upstreamRef");
     }
+}
+
+/* Read a Canary as far as it goes: its mistakes are for `check` to report. 0 or -ENOMEM. */
+static int read_canary(const struct rewriting *r, const char *provider, const char *text,
+                       size_t len, struct canary *ret_canary)
+{
+    const struct canary_options options = {
+        .mesh_provider = provider, .deviations = PROFILE_DEFAULT, .lenient = true};
+    const char *copy = arena_strndup(r->arena, text, len);
+    struct documents docs = {0};
+    struct diags unused;
+    int code;
+
+    diags_init(&unused, r->arena);
+    code = copy ? node_parse_all(r->arena, &unused, r->file, copy, len, NULL, &docs) : -ENOMEM;
+    if (code == 0 && docs.count == 0)
+        code = -EINVAL;
+    if (code == 0 && canary_read(r->arena, &unused, docs.items, &options, ret_canary) == -ENOMEM)
+        code = -ENOMEM;
+    diags_release(&unused);
+    return code;
+}
+
+static int rewrite(struct rewriting *r, struct strbuf *out)
+{
+    size_t begin = out->len;
+    int code = read_canary(r, r->from, r->edits.source, r->edits.source_len, &r->before);
+
+    if (code != 0)
+        return code;
+    set_provider(r);
+    take_from_ingress(r);
+    attach(r);
+    drop_references(r);
+    spell_cookies(r);
+    keep_blue_green(r);
+    code = name_losses(r);
+    if (code != 0)
+        return code;
+    yaml_edits_apply(&r->edits, out);
+    code = read_canary(r, NULL, strbuf_str(out) + begin, out->len - begin, &r->after);
+    if (code != 0)
+        return code;
+    ways_compare(r);
+    queries_compare(r);
+    return arena_failed(r->arena) ? -ENOMEM : 0;
 }
 
 int convert_canary(struct conversion *c, const char *file, uint32_t line, const char *text,
@@ -438,15 +449,8 @@ int convert_canary(struct conversion *c, const char *file, uint32_t line, const 
         return code != 0 ? code : -EINVAL;
     }
     yaml_edits_init(&r.edits, text, len);
-    set_provider(&r);
-    take_from_ingress(&r);
-    attach(&r);
-    drop_references(&r);
-    spell_cookies(&r);
-    keep_blue_green(&r);
-    code = name_losses(&r);
-    if (code == 0)
-        yaml_edits_apply(&r.edits, out);
+    r.arena = arena;
+    code = rewrite(&r, out);
     yaml_edits_release(&r.edits);
     diags_release(&diags);
     arena_free(arena);

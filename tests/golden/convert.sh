@@ -34,4 +34,64 @@ expect() { # EXIT STDERR-LINE WORDS...
 }
 expect 2 "coalmine convert: --provider=P is missing: the new provider" nginx.yaml
 expect 3 "coalmine convert: no Canary in the files" --provider gatewayapi:v1 ingress.yaml
+
+# Before and after. Each case is a stream of objects, and what must be said about it, without places and hints.
+canary() { # PROVIDER SERVICE [METRIC]
+    echo "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: shop, namespace: prod}, spec: {provider: $1,"
+    [ "$1" != nginx ] || echo "  ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: public},"
+    echo "  targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}, service: {port: 80${2:+, $2}},"
+    echo "  analysis: {interval: 1m, threshold: 3, stepWeight: 10, maxWeight: 30, metrics: [${3:+{name: m, interval: 1m, threshold: 1, $3\}}]}}}"
+}
+ingress() { # NAMESPACE/NAME 'HOST PATH TYPE SERVICE PORT'...
+    echo "--- {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: ${1#*/}, namespace: ${1%/*}}, spec: {rules: ["
+    for rule in "${@:2}"; do
+        read -r host path type service port <<<"$rule"
+        echo "  {host: $host, http: {paths: [{path: '$path', pathType: $type, backend: {service: {name: $service, port: {$port}}}}]}},"
+    done
+    echo "  ]}}"
+}
+template() { echo "--- {apiVersion: flagger.app/v1beta1, kind: MetricTemplate, metadata: {name: t, namespace: $1}, spec: {query: '$2'}}"; }
+compares() { # 'OPTIONS' PART-OF-THE-RESULT LINE... <OBJECTS
+    cat >"$work/in.yaml"
+    # shellcheck disable=SC2086
+    "$coalmine" convert $1 "$work/in.yaml" >"$work/result" 2>"$work/said"
+    rc=$?
+    [ "$rc" -eq $(($# > 2)) ] || fail "line ${BASH_LINENO[0]}: exit $rc"
+    grep -qF -- "$2" "$work/result" || fail "line ${BASH_LINENO[0]}: the result lacks $2: $(grep service: "$work/result")"
+    diff -u <([ $# -eq 2 ] || printf '%s\n' "${@:3}") <(sed -E '/^hint:/d; s/^[^ ]+ ([a-z]+:) [^ ]+/\1/' "$work/said") ||
+        fail "line ${BASH_LINENO[0]}: it says something else"
+}
+web='--provider gatewayapi:v1 --gateway infra/web'
+own='Prefix shop number: 80'
+all=$(ingress prod/public "a.test / $own")
+compares "$web" 'hosts: [a.test]' < <(ingress staging/public "b.test / $own" && canary nginx && echo "$all")
+compares "$web" 'hosts: [a.test, b.test]' < <(canary nginx && ingress prod/public "a.test /x $own" "b.test /x Prefix shop name: http")
+compares "$web" 'match: [{uri: {prefix: "/api"}}]' 'lost: admin.test/admin led to shop:80, and has no route now' \
+    < <(canary nginx && ingress prod/public "a.test /api $own" "admin.test /admin $own")
+compares "$web" 'hosts: [a.test]' 'lost: b.test/ led to shop:80, and has no route now' \
+    < <(canary nginx && echo "$all" && ingress prod/internal "b.test / $own" && ingress prod/blog "c.test / Prefix blog number: 80")
+compares "$web" 'hosts: [a.test]' 'changed: a.test/static led to cdn:80, and now leads to shop:80' \
+    'changed: a.test/metrics led to shop:9090, and now leads to shop:80' \
+    < <(canary nginx && ingress prod/public "a.test / $own" "a.test /static Prefix cdn number: 80" "a.test /metrics Exact shop number: 9090")
+compares "$web" 'regex:' 'changed: the expression /v[0-9]+ is now /v[0-9]+.*' \
+    < <(canary nginx && ingress prod/public "a.test /v[0-9]+ ImplementationSpecific shop number: 80")
+compares "$web" 'prefix: "/api"' 'lost: a.test/api-x led to shop:80, and has no route now' \
+    < <(canary nginx && ingress prod/public "a.test /api ImplementationSpecific shop number: 80")
+compares "$web" 'hosts: [old.test]' 'lost: a.test/ led to shop:80, and has no route now' \
+    'changed: old.test/ led nowhere, and now leads to shop:80' < <(canary nginx 'hosts: [old.test]' && echo "$all")
+compares "$web" 'kind: Service' < <(canary istio 'gateways: [public, mesh], hosts: [a.test]')
+compares "$web" 'name: web' 'changed: / of any host led nowhere, and now leads to shop:80' < <(canary linkerd)
+compares "$web" 'name: web' 'missing: with provider traefik, hosts and paths stand in other objects, and were not compared' < <(canary traefik)
+compares '--provider istio' 'provider: istio' 'lost: a.test/ led to shop:80, and has no route now' \
+    < <(canary gatewayapi:v1 'gatewayRefs: [{name: web}], hosts: [a.test]')
+compares '--provider istio --gateway infra/web' 'gateways: [infra/web]' < <(canary gatewayapi:v1 'gatewayRefs: [{name: web}], hosts: [a.test]')
+compares '--provider kuma' 'provider: kuma' < <(canary linkerd)
+compares "$web" 'name: web' 'lost: m still reads nginx_ingress_controller_requests, which comes from nginx' \
+    < <(canary nginx '' 'templateRef: {name: t}' && echo "$all" && template staging 'sum(errors)' &&
+        template prod 'sum(nginx_ingress_controller_requests) or vector(0)')
+compares "$web" 'name: web' < <(canary nginx '' 'templateRef: {name: t}' && echo "$all" && template prod 'sum(errors)')
+compares "$web" 'name: web' 'changed: in the query of m, {{ ingress }} or {{ route }} now means shop' \
+    < <(canary nginx '' 'templateRef: {name: t}' && echo "$all" && template prod 'sum(errors{via="{{ ingress }}"})')
+compares "$web" 'name: web' 'missing: the query of m is not known, and may read series of nginx' \
+    < <(canary nginx '' 'templateRef: {name: t}' && echo "$all")
 exit $failed
