@@ -41,6 +41,7 @@ obj = $(patsubst %.c,$(BUILD)/obj/%.o,$(1))
 LIBS = $(BUILD)/libadapters.a $(BUILD)/libsim.a $(BUILD)/libengine.a
 LINK = $(CC) $(CFLAGS) $(LDFLAGS) -o $@
 
+ENGINE := $(wildcard engine/*.c engine/*/*.c)
 # the parts in which the program talks to the world, and the test bench
 PARTS := $(wildcard adapters/*/*.c adapters/*/*/*.c testbed/*/*.c)
 
@@ -116,7 +117,7 @@ $(EMBEDDED): $(BUILD)/gen/%.o: $(BUILD)/gen/%.c | $(BUILD)/.deps-build
 	$(CC) $(CFLAGS_ALL) -c -o $@ $<
 
 # make check proves that engine/ is pure (scripts/purity.sh) and that sim/ stands on it alone (scripts/layers.sh)
-$(BUILD)/libengine.a: $(call obj,$(wildcard engine/*.c))
+$(BUILD)/libengine.a: $(call obj,$(ENGINE))
 $(BUILD)/libsim.a: $(call obj,$(wildcard sim/*.c sim/*/*.c))
 $(BUILD)/libadapters.a: $(call obj,$(filter-out adapters/cli/main.c,$(PARTS))) $(EMBEDDED)
 $(LIBS):
@@ -144,7 +145,7 @@ bench: all $(BENCH_BINS) $(BUILD)/cluster/world
 # One good and one bad release, and a picture of each. Packages are fetched in one go and the build is quiet.
 demo:
 	@scripts/deps.sh build report
-	@$(MAKE) -q page_wanted="$(strip $(page_wanted))" all >/dev/null 2>&1 || echo "compiling $(words $(wildcard engine/*.c sim/*.c sim/*/*.c) $(PARTS)) files on $(CORES) cores, some minutes"
+	@$(MAKE) -q page_wanted="$(strip $(page_wanted))" all >/dev/null 2>&1 || echo "compiling $(words $(ENGINE) $(wildcard sim/*.c sim/*/*.c) $(PARTS)) files on $(CORES) cores, some minutes"
 	@$(MAKE) --no-print-directory -s -j$(CORES) page_wanted="$(strip $(page_wanted))" all
 	@$(BUILD)/coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --db $(BUILD)/demo.db
 	@$(BUILD)/coalmine report $(BUILD)/demo.db --run good -o $(BUILD)/demo-good.png

@@ -1,157 +1,8 @@
-/* Walk the table of engine/gates.h, from one answer to the next ask. */
+/* Run a tick from one answer to the next ask. The tick itself is in engine/tick/tick.c. */
 #include "engine/plant.h"
-#include "engine/walk.h"
+#include "engine/tick/tick.h"
 
-_Static_assert(GATE_COUNT <= UINT8_MAX, "rollout.gate names each row");
-_Static_assert(METRIC_RATE == 0 && METRIC_DURATION == 1 && METRIC_INLINE == 2 &&
-                   METRIC_TEMPLATE == 3,
-               "metric_checks_of() counts them so");
-
-struct row {
-    uint32_t need, tested; /* facts that must hold; those plus the ones that must not */
-    enum ask_kind asks;
-    flow_t (*enter)(struct walk *w);
-    flow_t (*answered)(struct walk *w, const struct answer *a);
-};
-
-#define GATE_ROW(id, gate, need, never, ...)                                                       \
-    _Static_assert(((need) & (never)) == 0, "a row needs a fact that must not hold");
-GATES(GATE_ROW)
-#undef GATE_ROW
-
-static const struct row rows[GATE_COUNT] = {
-#define GATE_ROW(id, gate, need, never, asks, enter, answered)                                     \
-    [G_##id] = {need, (need) | (never), ASK_##asks, enter, answered},
-    GATES(GATE_ROW)
-#undef GATE_ROW
-};
-
-enum ask_kind gate_asks(enum gate row)
-{
-    return row < GATE_COUNT ? rows[row].asks : ASK_NONE;
-}
-
-/* The enter function of rows that only ask. */
-flow_t gate_just_ask(struct walk *w)
-{
-    (void)w;
-    return ASKED;
-}
-
-/* The answered function of rows that never ask. */
-flow_t gate_never_answered(struct walk *w, const struct answer *a)
-{
-    (void)w;
-    (void)a;
-    return END;
-}
-
-void tick_set_facts(struct walk *w)
-{
-    struct rollout *r = w->r;
-    uint32_t facts = phase_facts[r->status.phase] | spec_facts(w->s) | (r->facts & F_OF_TICK);
-
-    if (r->command != COMMAND_NONE || (r->memory & (MEMORY_PAUSED | MEMORY_ROLLING_BACK)))
-        facts |= F_COMMAND;
-    if ((facts & F_WAITING) && deviates(w->s, REVERT_WHILE_WAITING)) {
-        /* Phase Waiting detects a revert in the same way as a phase at rest. */
-        facts |= F_DETECT_WAITING;
-        facts &= ~(uint32_t)F_IN_PROGRESS;
-    }
-    r->facts = facts;
-}
-
-/* Complete the row's ask and give it a new id. */
-static inline void open_ask(struct walk *w, enum gate row, enum ask_kind kind)
-{
-    struct rollout *r = w->r;
-    struct ask *q = &w->out->ask;
-
-    if (q->kind != kind)
-        ask(w, kind);
-    if (kind == ASK_SAVE)
-        q->save = r->saving;
-    if (kind == ASK_ROUTES_SET || kind == ASK_COOKIES) {
-        q->primary = (int16_t)r->next_primary;
-        q->canary = (int16_t)r->next_canary;
-        q->flag = r->next_mirrored;
-    }
-    if (has(w, F_COUNTED) && row < G_ROLLBACK)
-        r->stopped_at = (uint8_t)row;
-    r->gate = (uint8_t)row;
-    r->ask_kind = q->kind;
-    r->ask_id = r->ask_id == UINT32_MAX ? 1 : r->ask_id + 1;
-    q->id = r->ask_id;
-}
-
-static void end_tick(struct walk *w)
-{
-    if (w->r->observed)
-        add_note(w, NOTE_GAUGE, GAUGE_DURATION);
-    company_end_tick(w);
-    w->r->ask_kind = ASK_NONE;
-    ask(w, ASK_DONE);
-}
-
-/* With session affinity, ASK_COOKIES comes before each ASK_ROUTES_SET. */
-static bool cookies_come_first(const struct walk *w, enum ask_kind kind)
-{
-    return kind == ASK_ROUTES_SET && w->s->analysis.has_session_affinity &&
-           deviates(w->s, COOKIES_FIRST);
-}
-
-static flow_t enter_row(struct walk *w, enum gate row)
-{
-    flow_t detour = has_company(w) ? others_come_first(w, row) : NEXT;
-
-    return detour == NEXT ? rows[row].enter(w) : detour;
-}
-
-static bool row_applies(const struct row *row, uint32_t facts)
-{
-    return (facts & row->tested) == row->need;
-}
-
-/*
- * The row that `flow` leads to from `row`, or else the first one below it that applies; GATE_COUNT
- * if there is none. A row that is jumped to has the fact F_JUMP; one reached from above lacks it.
- */
-static enum gate row_after(enum gate row, flow_t flow, uint32_t facts)
-{
-    const struct row *next = &rows[flow == NEXT || flow == AGAIN ? (flow_t)row : flow];
-
-    if (flow == NEXT || !row_applies(next, facts | F_JUMP)) {
-        do
-            next++;
-        while (next < rows + GATE_COUNT && !row_applies(next, facts));
-    }
-    return (enum gate)(next - rows);
-}
-
-/* Walk the table from `row`, which has decided on `flow`, until it asks or the tick ends. */
-static inline void walk(struct walk *w, enum gate row, flow_t flow)
-{
-    while (flow != ASKED) {
-        if (flow == END)
-            flow = next_duty(w);
-        if (flow == END) {
-            end_tick(w);
-            return;
-        }
-        row = row_after(row, flow, w->r->facts);
-        flow = row == GATE_COUNT ? END : enter_row(w, row);
-    }
-    open_ask(w, row, cookies_come_first(w, rows[row].asks) ? ASK_COOKIES : rows[row].asks);
-}
-
-/* Write the routes once the cookies are stored. Routes back to the primary need no cookies. */
-static void cookies_answered(struct walk *w, enum gate row, const struct answer *a)
-{
-    if (a->outcome == OUTCOME_OK || (w->r->next_canary == 0 && deviates(w->s, WAY_BACK)))
-        open_ask(w, row, ASK_ROUTES_SET);
-    else
-        walk(w, row, raw(w, a));
-}
+/* ---- between ticks ---- */
 
 void rollout_init(struct rollout *r)
 {
@@ -181,126 +32,171 @@ static void clear_step(struct step *out)
     out->note_count = 0;
 }
 
+void rollout_refuse(struct rollout *r, struct step *out)
+{
+    struct tick t = {.r = r, .out = out};
+
+    clear_step(out);
+    refuse_command(&t, REFUSED_CHANGED);
+}
+
+/* ---- the open ask ---- */
+
+static bool asks_for_routes(const struct rollout *r)
+{
+    return r->ask_kind == ASK_ROUTES_SET || r->ask_kind == ASK_COOKIES;
+}
+
+void open_ask(struct tick *t, enum ask_kind kind)
+{
+    struct rollout *r = t->r;
+    struct ask *q = &t->out->ask;
+
+    assert(q->kind == ASK_NONE || q->kind == kind); /* no other ask was prepared */
+    q->kind = r->ask_kind = (uint8_t)kind;
+    q->id = r->ask_id = r->ask_id == UINT32_MAX ? 1 : r->ask_id + 1;
+    if (kind == ASK_SAVE)
+        q->save = r->saving;
+    if (asks_for_routes(r)) {
+        q->primary = (int16_t)r->next_primary;
+        q->canary = (int16_t)r->next_canary;
+        q->flag = r->next_mirrored;
+    }
+}
+
+/*
+ * An ask can be repeated if nothing was changed yet. So can a planned change of routes or pods
+ * before its save, because the next tick starts from the stored status, as after a crash. A
+ * rollback must not be given up. Nor must the post-rollout hooks, because no later tick calls them.
+ */
+bool rollout_yields(const struct rollout *r)
+{
+    if (r->ask_kind == ASK_METRICS_OPEN || r->ask_kind == ASK_METRIC)
+        return true;
+    if ((r->memory & MEMORY_ROLLING_BACK) || (r->facts & F_POST_ROLLOUT))
+        return false;
+    if (asks_for_routes(r))
+        return r->move == USERS_STEP || r->move == USERS_RETURN;
+    return r->ask_kind == ASK_PROVIDERS || r->ask_kind == ASK_HOOK || r->ask_kind == ASK_PROMOTE;
+}
+
+bool rollout_is_urgent(const struct rollout *r)
+{
+    if (r->ask_kind == ASK_NONE)
+        return false;
+    return (r->memory & MEMORY_ROLLING_BACK) ||
+           (asks_for_routes(r) && (r->move == USERS_FLEE || r->move == USERS_CARRIED));
+}
+
+bool rollout_carries(const struct rollout *r)
+{
+    bool sets = r->ask_kind == ASK_ROUTES_SET;
+    int32_t weight = sets ? r->next_canary : r->stored.canary_weight;
+
+    return (sets && r->move == USERS_CARRIED) ||
+           ((r->memory & MEMORY_CARRIES) && weight == WEIGHT_TOTAL);
+}
+
+/* ---- running ---- */
+
+static void leave_procedures(struct rollout *r)
+{
+    memset(&r->calls, 0, sizeof r->calls);
+    r->move = 0;
+}
+
+static void end_tick(struct tick *t)
+{
+    if (t->r->observed)
+        add_note(t, NOTE_GAUGE, GAUGE_DURATION);
+    company_end_tick(t);
+    leave_procedures(t->r);
+    t->r->ask_kind = ASK_NONE;
+    t->out->ask.kind = ASK_DONE;
+}
+
+/* Begin the tick, or go on where it has stopped, until it asks or is over. */
+static void run(struct tick *t)
+{
+    if (!has(t, F_ENDED)) {
+        if ((has(t, F_FINALIZER) ? finalize(t) : run_tick(t)) == ASKED)
+            return;
+        t->r->facts |= F_ENDED;
+    }
+    if (guard(t) != ASKED)
+        end_tick(t);
+}
+
 void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kind, ms_t now_ms,
                   struct step *out)
 {
-    struct walk w = {r, spec, out};
+    struct tick t = {.r = r, .s = spec, .out = out};
 
     clear_step(out);
+    leave_procedures(r);
     if (now_ms > r->now_ms)
         r->now_ms = now_ms;
     r->began_ms = r->now_ms;
     r->ticks++;
-    r->company.asked = 0;
-    r->mirrored = r->observed = r->primary_ready = r->reverted = r->canary_short = r->primary_late =
-        false;
-    r->primary_is_new = false;
+    r->company.has_turn = false;
+    r->mirrored = r->observed = r->reverted = r->canary_short = false;
+    r->primary_ready = r->primary_late = r->primary_is_new = false;
     r->primary_pods = PODS_UNKNOWN;
     r->duties = r->gaps = 0;
     r->primary = WEIGHT_TOTAL;
     r->canary = 0;
     r->cursor = 0;
-    r->facts = kind == TICK_COMMAND     ? F_COMMAND_ONLY
-               : kind == TICK_GROUP     ? F_COMMAND_ONLY
-               : kind == TICK_UNCHECKED ? F_UNCHECKED
-               : kind == TICK_MEND      ? F_MEND
-                                        : 0;
-    walk(&w, G_LOAD, kind == TICK_FINALIZE ? G_FINALIZE_LOAD : G_LOAD);
+    r->facts = tick_facts(kind);
+    run(&t);
 }
 
-/* End the tick without a decision, because the cluster could not be read. */
-static void end_unread(struct walk *w, const struct answer *a)
+/* The cluster could not be read, so the tick decides nothing. */
+static void end_unread(struct tick *t)
 {
-    if (a->forbidden && has(w, F_COUNTED)) { /* a refusal will not go away, so the tick counts */
-        walk(w, (enum gate)w->r->gate, raw(w, a));
+    if (t->a->forbidden && has(t, F_COUNTED)) { /* a refusal will not go away, so the tick counts */
+        report_error(t);
+        leave_procedures(t->r);
+        t->r->facts |= F_ENDED;
+        run(t);
         return;
     }
-    tick_does_not_count(w);
-    if (w->r->gate >= G_FINALIZE_LOAD && w->r->gate <= G_FINALIZE_REMOVE)
-        log_error(w, LOG_FINALIZE_FAILED, a);
+    tick_does_not_count(t);
+    if (has(t, F_FINALIZER))
+        log_error(t, LOG_FINALIZE_FAILED);
     else
-        raw(w, a);
-    end_tick(w);
+        report_error(t);
+    end_tick(t);
 }
 
-/*
- * An ask can be repeated if nothing was changed yet. So can a change of routes or pods before its
- * save, because the next tick starts from the stored status, as after a crash. A rollback must not
- * be given up. Nor must the post-rollout hooks, because no later tick would call them.
- */
-bool rollout_yields(const struct rollout *r)
+static bool asks_observed_metric(const struct tick *t)
 {
-    enum gate row = (enum gate)r->gate;
-
-    if (row == G_GUARD_SWITCH || row == G_PROBE_OPEN || row == G_PROBE_METRICS)
-        return true;
-    if (row >= G_ROLLBACK || (r->memory & MEMORY_ROLLING_BACK))
-        return false;
-    switch ((enum ask_kind)r->ask_kind) {
-    case ASK_PROVIDERS:
-    case ASK_HOOK:
-    case ASK_METRICS_OPEN:
-    case ASK_METRIC:
-    case ASK_ROUTES_SET:
-    case ASK_COOKIES:
-    case ASK_PROMOTE:
-        return true;
-    case ASK_NONE:
-    case ASK_DONE:
-    case ASK_LOAD:
-    case ASK_SERVICES:
-    case ASK_PRIMARY_INIT:
-    case ASK_SCALER_PRIMARY:
-    case ASK_SCALER_PAUSE:
-    case ASK_SCALER_RESUME:
-    case ASK_APEX:
-    case ASK_ROUTES_RECONCILE:
-    case ASK_TARGET:
-    case ASK_CONFIGS:
-    case ASK_PRIMARY_READY:
-    case ASK_CANARY_READY:
-    case ASK_ROUTES_GET:
-    case ASK_SCALE_UP:
-    case ASK_SCALE_ZERO:
-    case ASK_SAVE:
-    case ASK_REVERT_TARGET:
-    case ASK_REVERT_ROUTER:
-    case ASK_FINALIZER_REMOVE:
-    case ASK_OTHERS:
-    case ASK_KIND_COUNT:
-        break;
-    }
-    return false;
+    return t->r->ask_kind == ASK_METRIC && metric_at_cursor(t)->observe_only;
 }
 
 void engine_answer(struct rollout *r, const struct spec *spec, const struct answer *answer,
                    struct step *out)
 {
-    struct walk w = {r, spec, out};
+    struct tick t = {.r = r, .s = spec, .a = answer, .out = out};
 
     clear_step(out);
-    if (r->ask_kind == ASK_NONE || (answer->id != r->ask_id && !PLANTED(NO_FENCE)) ||
-        r->gate >= GATE_COUNT)
+    if (r->ask_kind == ASK_NONE || r->calls.depth == 0 ||
+        (answer->id != r->ask_id && !PLANTED(NO_FENCE)))
         return; /* late or repeated: nothing changes */
-    if (answer->outcome == OUTCOME_UNREAD && !asks_observed_metric(&w)) {
-        end_unread(&w, answer);
+    if (answer->outcome == OUTCOME_UNREAD && !asks_observed_metric(&t)) {
+        end_unread(&t);
         return;
     }
     if (answer->outcome == OUTCOME_GIVEN_UP && rollout_yields(r)) {
-        tick_does_not_count(&w);
-        end_tick(&w);
-        return;
-    }
-    if (r->ask_kind == ASK_COOKIES) {
-        cookies_answered(&w, (enum gate)r->gate, answer);
+        tick_does_not_count(&t);
+        end_tick(&t);
         return;
     }
     if (r->ask_kind == ASK_SAVE)
         rollout_saved(r, spec, answer);
-    update_duties(&w, answer);
-    if (r->company.in_group)
-        company_follow_routes(r, answer);
     if (r->ask_kind == ASK_ROUTES_SET && answer->outcome == OUTCOME_OK)
         rollout_routed(r, spec);
-    walk(&w, (enum gate)r->gate, rows[r->gate].answered(&w, answer));
+    if (r->company.in_group)
+        company_follow_routes(r, answer);
+    update_duties(&t);
+    run(&t);
 }

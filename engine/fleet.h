@@ -1,7 +1,7 @@
 /*
  * engine/fleet.h — what rollouts decide together: groups, and turns under a limit.
  *
- * A rollout knows only itself. Where others matter, it asks ASK_OTHERS (gates_others.c), and the
+ * A rollout knows only itself. Where others matter, it asks ASK_OTHERS (tick/group.c), and the
  * driver passes that to fleet_answer(). The fleet stores nothing: after a restart it follows from
  * the rollouts as they are loaded. All memory is the driver's, and begins as zeros.
  *

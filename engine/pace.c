@@ -64,7 +64,7 @@ static int64_t analysis_ticks(const struct spec *s, int32_t *ret_weight)
     int64_t iterations = pace_iterations(s);
 
     *ret_weight = WEIGHT_TOTAL;
-    if (spec_strategy(s) == STRATEGY_AB && !s->provider_is_kubernetes)
+    if (spec_strategy(s) == STRATEGY_AB && spec_has_routes(s))
         return iterations;
     if (!pace_has_weights(s))
         return iterations + (watch > 0 ? watch : 1);
@@ -78,7 +78,7 @@ static int64_t analysis_ticks(const struct spec *s, int32_t *ret_weight)
 
 ms_t pace_release_ms(const struct spec *s)
 {
-    int32_t weight, back = s->provider_is_kubernetes ? 0 : s->analysis.step_weight_promotion;
+    int32_t weight, back = spec_has_routes(s) ? s->analysis.step_weight_promotion : 0;
     int64_t ticks = 2; /* one in which the canary's pods start, and one in which they stop */
 
     if (!s->skip_analysis) {

@@ -17,7 +17,7 @@
 /* Does the release go by weights, rather than by iterations? */
 static inline bool pace_has_weights(const struct spec *s)
 {
-    return s->analysis.iterations <= 0 && !s->provider_is_kubernetes;
+    return s->analysis.iterations <= 0 && spec_has_routes(s);
 }
 
 /* Does status.iterations count the checks that have passed at the present weight? */

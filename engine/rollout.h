@@ -89,7 +89,7 @@ enum memory_flag {
     MEMORY_PROMOTION_ALERTED = 1 << 1,
     /*
      * With only-forward, this bit says that the copy to the primary may have been made
-     * (engine/gates_forward.c). The promotion's alert then uses MEMORY_THRESHOLD_ALERTED.
+     * (engine/tick/forward.c). The promotion's alert then uses MEMORY_THRESHOLD_ALERTED.
      */
     MEMORY_PROMOTION_DUE = MEMORY_PROMOTION_ALERTED,
     MEMORY_DEADLINE_ALERTED = 1 << 2,
@@ -156,11 +156,40 @@ enum pods_lack {
 /* Pods that an autoscaler adds usually come soon, so a release waits this long for them. */
 #define GROWTH_WAIT_MS 600000
 
-/* What a tick still has to do if it ends early (engine/gates_guard.c). Each is a bit. */
+/* What a tick still has to do if it ends early (engine/tick/guard.c). Each is a bit. */
 enum duty { DUTY_USERS = 1 << 0, DUTY_SWITCH = 1 << 1, DUTY_MEMORY = 1 << 2 };
 
 /* Why this tick's check is incomplete although no metric has failed. Each is a bit. */
 enum check_gap { GAP_UNREAD = 1 << 0, GAP_FEW_REQUESTS = 1 << 1 };
+
+/* What kept a tick from making its check. It explains a rollback for lack of checks. */
+enum obstacle {
+    OBSTACLE_OTHER,
+    OBSTACLE_OBJECTS,
+    OBSTACLE_ROUTES,
+    OBSTACLE_PRIMARY,
+    OBSTACLE_CANARY,
+    OBSTACLE_METRICS,
+    OBSTACLE_WATCH_USERS, /* the tick had to give the watch its users back */
+};
+
+/* Why routes are written. The driver may give up a step or a return, and must hurry the last two.
+ */
+enum user_move {
+    USERS_STEP = 1, /* the release takes a step */
+    USERS_WATCH,    /* the watch gets all users */
+    USERS_RETURN,   /* users return to the primary as planned */
+    USERS_LEAVE,    /* the release ends or starts over */
+    USERS_FLEE,     /* users are on a side without pods, or where no step has sent them */
+    USERS_CARRIED,  /* the canary serves in place of a primary without pods */
+};
+
+/* Where the procedures of a tick have stopped, innermost first (engine/tick/procedure.h). */
+#define CALL_DEPTH_MAX 23 /* scripts/procedures.pl proves that this is enough */
+struct calls {
+    uint16_t depth;
+    uint16_t lines[CALL_DEPTH_MAX];
+};
 
 /* Bounded sums of one judged metric. */
 #define JUDGED_METRICS_MAX 8
@@ -172,7 +201,7 @@ struct judge_state {
     double log_e; /* ANYTIME: log of the e-value so far */
 };
 
-/* A version that the primary runs, or ran (engine/gates_revert.c). */
+/* A version that the primary runs, or ran (engine/tick/revert.c). */
 #define VERSIONS_MAX 4
 struct promoted_version {
     revision_t target, configs; /* target 0 = no version */
@@ -189,15 +218,14 @@ enum group_stage {
     STAGE_AHEAD,      /* another member is more than one step behind it */
 };
 
-/* A rollout's state in its group or queue (engine/gates_others.c). All zero if it has neither. */
+/* A rollout's state in its group or queue (engine/tick/group.c). All zero if it has neither. */
 struct company {
     bool in_group, takes_turns; /* set by fleet_tick_begins() */
     bool at_gate;               /* its last tick ended at a closed gate */
     uint8_t stage;              /* enum group_stage */
     uint16_t step;              /* how many steps it has taken */
     /* The tick under way. */
-    uint8_t asked;   /* a bit for each enum fleet_question */
-    uint8_t resume;  /* the row to which the detour returns */
+    bool has_turn;   /* it has asked for its turn, and got it */
     bool has_waited; /* the previous tick waited at the same step */
     /* Only the fleet reads these, to keep members within one step of each other. */
     uint8_t weight;       /* the canary's weight when the routes were last read or written */
@@ -217,21 +245,20 @@ struct rollout {
      * is the stored value.
      */
     uint16_t unjudged, unjudged_kept;
-    int32_t failed_unsaved; /* the failed checks, if their last save was lost; else 0 */
     uint8_t command;        /* enum command waiting for the next tick */
+    uint8_t obstacle;       /* enum obstacle, of the last counted tick */
+    int32_t failed_unsaved; /* the failed checks, if their last save was lost; else 0 */
     struct company company;
 
     /* The tick under way. */
-    uint8_t gate; /* row of the table that asked */
-    /* the last row that asked in a counted tick; it explains or delays an unjudged rollback */
-    uint8_t stopped_at;
+    struct calls calls;
+    uint8_t move;            /* enum user_move, while routes are written */
     uint8_t duties;          /* enum duty */
     uint8_t gaps;            /* enum check_gap */
-    uint8_t after;           /* what follows the post-rollout hooks */
     uint8_t ask_kind;        /* of the open ask, ASK_NONE = idle */
     uint32_t ask_id;         /* of the open ask; counts up from 1, never reused */
-    uint32_t facts;          /* which rows of the table apply */
-    uint32_t cursor;         /* index of the hook or metric being asked */
+    uint32_t facts;          /* enum fact (engine/facts.h) */
+    uint32_t cursor;         /* the hook, query or attempt that is being asked */
     int32_t iterations;      /* analysis.iterations of this tick */
     struct status status;    /* as read at the start of the tick; most saves do not change it */
     struct save saving;      /* the open save */

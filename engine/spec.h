@@ -173,6 +173,17 @@ struct spec {
     const char *git_secret, *git_path; /* where a failed release is reverted */
 };
 
+/* Can traffic be split? Otherwise the Service selects the primary, and the canary has no users. */
+static inline bool spec_has_routes(const struct spec *s)
+{
+    return !s->provider_is_kubernetes;
+}
+/* With spec.metricsServer or Knative, each check opens a client of its own. */
+static inline bool spec_has_own_metrics_server(const struct spec *s)
+{
+    return s->metrics_server || s->provider_is_knative;
+}
+
 /* Strategy selection: match and iterations > 0 → A/B; iterations > 0 → blue/green; else canary. */
 enum strategy spec_strategy(const struct spec *s);
 const char *strategy_name(enum strategy s); /* "canary", "ab-testing", "blue-green" */

@@ -35,8 +35,8 @@ if [ -n "$writable" ]; then
 fi
 
 if [ $# -eq 0 ]; then
-    strange=$(grep -nE '^[[:space:]]*#[[:space:]]*include' engine/*.[ch] |
-        grep -vE 'include ("engine/[a-z_]+\.h"|<(assert|float|limits|stdbool|stddef|stdint|string)\.h>)' || true)
+    strange=$(grep -nE '^[[:space:]]*#[[:space:]]*include' engine/*.[ch] engine/*/*.[ch] |
+        grep -vE 'include ("engine/[a-z_/]+\.h"|<(assert|float|limits|stdbool|stddef|stdint|string)\.h>)' || true)
     if [ -n "$strange" ]; then
         echo "$strange" | sed 's/$/   is not a header of the engine/'
         failed=1

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/flight/older_state.h"
 #include "engine/num.h"
 #include "engine/render.h"
 #include "engine/text.h"
@@ -123,14 +124,12 @@ static const struct list rollout_lists[] = {
      version_fields, COUNT(version_fields)},
 };
 
-/* All but the links of the gate table, which follow from `facts`. */
+/* All but the place in the code at which a tick has stopped: calls, move, facts and cursor. */
 static const struct field rollout_fields[] = {
     FIELD(struct rollout, memory),         NAMED(struct rollout, command, command_text),
     FIELD(struct rollout, unjudged),       FIELD(struct rollout, unjudged_kept),
-    FIELD(struct rollout, gate),           FIELD(struct rollout, stopped_at),
-    FIELD(struct rollout, after),          NAMED(struct rollout, ask_kind, kind_text),
-    FIELD(struct rollout, ask_id),         FIELD(struct rollout, facts),
-    FIELD(struct rollout, cursor),         FIELD(struct rollout, primary),
+    FIELD(struct rollout, obstacle),       NAMED(struct rollout, ask_kind, kind_text),
+    FIELD(struct rollout, ask_id),         FIELD(struct rollout, primary),
     FIELD(struct rollout, canary),         FIELD(struct rollout, next_primary),
     FIELD(struct rollout, next_canary),    FIELD(struct rollout, mirrored),
     FIELD(struct rollout, next_mirrored),  FIELD(struct rollout, routed),
@@ -147,8 +146,7 @@ static const struct field rollout_fields[] = {
 static const struct field company_fields[] = {
     FIELD(struct company, in_group),   FIELD(struct company, takes_turns),
     FIELD(struct company, at_gate),    FIELD(struct company, stage),
-    FIELD(struct company, step),       FIELD(struct company, asked),
-    FIELD(struct company, resume),     FIELD(struct company, has_waited),
+    FIELD(struct company, step),       FIELD(struct company, has_waited),
     FIELD(struct company, weight),     FIELD(struct company, counted),
     FIELD(struct company, climbs),     FIELD(struct company, steps_least),
     FIELD(struct company, steps_most),
@@ -664,6 +662,7 @@ const char *decode_rollout(struct arena *arena, const char *text, struct rollout
     const char *why;
 
     rollout_init(ret);
+    older_state_upgrade(object, ret);
     why = read_fields(arena, object, rollout_fields, COUNT(rollout_fields), apart, ret);
     if (!why)
         why =

@@ -6,6 +6,7 @@
 
 #include "adapters/flight/code.h"
 #include "adapters/flight/gaps.h"
+#include "adapters/flight/older_state.h"
 #include "adapters/flight/ticks.h"
 
 /* One tick being decided again. */
@@ -93,10 +94,25 @@ static int read_before(struct again *a)
     if (why)
         return recording_bad(r, a->t->tick, -1, "before", why);
     code_rollout(&again, &a->rollout);
-    if (strcmp(strbuf_str(&again), a->t->before) != 0)
+    if (strcmp(strbuf_str(&again), a->t->before) != 0 && !older_state_is(a->t->before))
         rc = recording_bad(r, a->t->tick, -1, "before", "is not as this program writes it");
     strbuf_release(&again);
     return rc;
+}
+
+/* The recorded state after the tick, as this release would write it. */
+static const char *recorded_end(struct again *a)
+{
+    struct strbuf text = STRBUF_INIT;
+    struct rollout end;
+    const char *upgraded;
+
+    if (!older_state_is(a->t->after) || decode_rollout(a->record->arena, a->t->after, &end))
+        return a->t->after;
+    code_rollout(&text, &end);
+    upgraded = arena_strdup(a->record->arena, strbuf_str(&text));
+    strbuf_release(&text);
+    return upgraded ? upgraded : a->t->after;
 }
 
 static void compare_end(struct again *a)
@@ -105,7 +121,7 @@ static void compare_end(struct again *a)
 
     code_rollout(&after, &a->rollout);
     if (a->t->after)
-        (void)same(a, (int64_t)a->t->step_count - 1, "state after the tick", a->t->after,
+        (void)same(a, (int64_t)a->t->step_count - 1, "state after the tick", recorded_end(a),
                    strbuf_str(&after));
     strbuf_release(&after);
 }

@@ -14,7 +14,7 @@ static uint32_t quick_hash(const struct move *m)
     uint64_t hash = hash_with(m->facts, (uint64_t)m->pods[ON_PRIMARY] << 32 | m->pods[ON_CANARY]);
 
     hash = hash_with(hash, (uint64_t)r->facts << 32 | r->memory);
-    hash = hash_with(hash, (uint64_t)r->cursor << 32 | (uint64_t)r->gate << 24 |
+    hash = hash_with(hash, (uint64_t)r->cursor << 40 | (uint64_t)r->calls.lines[0] << 24 |
                                (uint64_t)m->cause << 16 | (uint64_t)r->duties << 8 | m->mishaps);
     for (uint32_t i = 0; i < m->spec->analysis.metric_count && i < JUDGED_METRICS_MAX; i++)
         hash = hash_with(hash, r->judges[i].history + r->judges[i].run);
@@ -54,7 +54,7 @@ static bool absorb(const struct forking *f, struct move *m, const struct move *o
     const size_t rest = offsetof(struct move, asked);
 
     if ((m->facts | (other->facts & MOVE_EXCUSES)) != other->facts ||
-        m->now.rollout.gate != other->now.rollout.gate)
+        m->now.rollout.calls.lines[0] != other->now.rollout.calls.lines[0])
         return false;
     for (int side = ON_PRIMARY; side <= ON_CANARY; side++)
         if (!(m->pods[side] & REPLIES_NO_POD) != !(other->pods[side] & REPLIES_NO_POD))

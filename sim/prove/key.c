@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "engine/facts.h"
-#include "engine/gates.h"
 
 #define REVISIONS_MAX 64
 #define STALE_REVISION PROVE_REVISION(2000)
@@ -40,7 +39,7 @@ static void forget_tick(struct rollout *r)
     memset(&r->stored, 0, sizeof r->stored);
     memset(&r->status, 0, sizeof r->status);
     memset(&r->saving, 0, sizeof r->saving);
-    r->after = r->ask_kind = r->primary_pods = r->duties = r->gaps = 0;
+    r->ask_kind = r->primary_pods = r->duties = r->gaps = 0;
     r->ask_id = r->facts = r->cursor = 0;
     r->iterations = r->primary = r->canary = r->next_primary = 0;
     r->mirrored = r->next_mirrored = r->observed = r->match = r->reverted = r->confirmed = false;
@@ -67,7 +66,6 @@ static void forget_words(struct prove_state *s)
     st->transition_ms = st->condition_update_ms = st->condition_transition_ms = 0;
     s->world.memory &= ~told;
     s->rollout.memory &= ~told;
-    s->rollout.gate = 0;
     prove_forget_obstacle(&s->rollout);
 }
 
@@ -243,6 +241,6 @@ bool key_holds_time(const uint64_t *key, size_t len, size_t size)
 
 void prove_forget_obstacle(struct rollout *r)
 {
-    if (r->stopped_at != G_WATCH_ROUTES)
-        r->stopped_at = 0;
+    if (r->obstacle != OBSTACLE_WATCH_USERS)
+        r->obstacle = OBSTACLE_OTHER;
 }

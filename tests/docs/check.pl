@@ -11,7 +11,7 @@ our $failed;
 my $semantics = slurp('docs/engine/semantics.md');
 my $deviations = slurp('docs/engine/deviations.md');
 my @code = split /\n/, qx(git ls-files 'engine/*.[ch]' 'sim/*.[ch]' 'adapters/*.[ch]' 'testbed/*.[ch]' 2>/dev/null || true);
-@code = (glob('engine/*.[ch]'), glob('sim/*.[ch]'), glob('sim/*/*.[ch]'), glob('adapters/*/*.[ch]'), glob('adapters/*/*/*.[ch]'), glob('testbed/*/*.[ch]')) unless @code;
+@code = (glob('engine/*.[ch]'), glob('engine/*/*.[ch]'), glob('sim/*.[ch]'), glob('sim/*/*.[ch]'), glob('adapters/*/*.[ch]'), glob('adapters/*/*/*.[ch]'), glob('testbed/*/*.[ch]')) unless @code;
 
 # ---- sections, gates and quirks cited by code
 for my $file (@code) {

@@ -599,7 +599,9 @@ START_TEST(no_secret_is_recorded_logged_or_told)
 END_TEST
 /* ---- the code ---- */
 
-/* Every byte of the state but its padding is in the record. */
+#define MEMBER_SIZE(name) sizeof(((struct rollout *)0)->name)
+
+/* Every byte of the state is in the record, but its padding and the place in the engine's code. */
 START_TEST(all_of_the_state_is_recorded)
 {
     struct rollout r;
@@ -619,6 +621,8 @@ START_TEST(all_of_the_state_is_recorded)
         strbuf_release(&zero);
         strbuf_release(&one);
     }
+    missing -= MEMBER_SIZE(calls) + MEMBER_SIZE(move) + MEMBER_SIZE(facts) + MEMBER_SIZE(cursor) +
+               MEMBER_SIZE(company.has_turn);
     ck_assert_uint_le(missing, ROLLOUT_PADDING);
 }
 END_TEST

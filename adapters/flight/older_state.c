@@ -1,0 +1,40 @@
+#include "adapters/flight/older_state.h"
+
+#include <string.h>
+
+static const char *const dropped[] = {"gate", "stopped_at", "after", "facts", "cursor"};
+#define DROPPED_COUNT (sizeof dropped / sizeof *dropped)
+
+/* What each row of the table stood for. These numbers are frozen. */
+static const uint8_t obstacle_of_row[] = {
+    [4] = OBSTACLE_OBJECTS,  [6] = OBSTACLE_OBJECTS,  [7] = OBSTACLE_OBJECTS,
+    [8] = OBSTACLE_OBJECTS,  [10] = OBSTACLE_OBJECTS, [12] = OBSTACLE_OBJECTS,
+    [19] = OBSTACLE_PRIMARY, [20] = OBSTACLE_ROUTES,  [33] = OBSTACLE_PRIMARY,
+    [36] = OBSTACLE_CANARY,  [41] = OBSTACLE_OBJECTS, [47] = OBSTACLE_OBJECTS,
+    [60] = OBSTACLE_METRICS, [61] = OBSTACLE_METRICS, [139] = OBSTACLE_WATCH_USERS,
+};
+
+bool older_state_is(const char *text)
+{
+    for (size_t i = 0; i < DROPPED_COUNT; i++) {
+        const char *name = strstr(text, dropped[i]);
+
+        if (name && name > text && name[-1] == '"' && name[strlen(dropped[i])] == '"')
+            return true;
+    }
+    return false;
+}
+
+void older_state_upgrade(cJSON *state, struct rollout *r)
+{
+    const cJSON *row = json_get(state, "stopped_at");
+    cJSON *company = json_get(state, "company");
+
+    if (cJSON_IsNumber(row) && row->valuedouble >= 0 &&
+        row->valuedouble < (double)sizeof obstacle_of_row)
+        r->obstacle = obstacle_of_row[(size_t)row->valuedouble];
+    for (size_t i = 0; i < DROPPED_COUNT; i++)
+        json_remove(state, dropped[i]);
+    json_remove(company, "asked");
+    json_remove(company, "resume");
+}

@@ -1,0 +1,131 @@
+/* One check: pre-rollout hooks before the first step, then rollout hooks and metrics. G26, G27. */
+#include "engine/pace.h"
+#include "engine/plant.h"
+#include "engine/tick/tick.h"
+
+/* ---- a failed check ---- */
+
+static void prepare_failed_check(struct tick *t)
+{
+    const struct rollout *r = t->r;
+    struct save *save = prepare_save(t, SAVE_FAILED_CHECKS);
+
+    save->failed_checks = r->status.failed_checks + 1;
+    /* If the save of the last step was lost, store its weight with this failed check. */
+    if (tells_first(t) && has_weights(t) && r->status.canary_weight != r->canary)
+        save->weight = r->canary;
+}
+
+flow_t fail_check(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (PLANTED(TIRED_OF_CHECKS) && t->r->canary >= 70)
+            RETURN(advance(t));
+        reset_unjudged(t);
+        if (deviates(t->s, JUDGED_OR_ENDED))
+            t->r->memory %= MEMORY_UNREAD_ONE; /* a verdict resets the count of unread checks */
+        fail_watch(t);
+        prepare_failed_check(t);
+        ASK(ASK_SAVE);
+        if (failed(t))
+            report_error(t);
+        /* Usually the next tick rolls back. These two do so now, even if the save has failed. */
+        if (is_watching(t) || (t->s->rolls_back_at_once && uses_up_threshold(t))) {
+            t->r->status.failed_checks++;
+            CALL(roll_back(t));
+        }
+    }
+    return END;
+}
+
+/* ---- hooks ---- */
+
+static flow_t call_pre_rollout_hooks(struct tick *t)
+{
+    RESUMABLE(t) {
+        EACH_HOOK(HOOK_PRE_ROLLOUT, PHASE_PROGRESSING) {
+            ASK(ASK_HOOK);
+            if (failed(t)) {
+                with_text(t, hook_event(t, EVENT_PRE_FAIL));
+                RETURN(fail_check(t));
+            }
+            hook_event(t, EVENT_PRE_OK);
+        }
+    }
+    return NEXT;
+}
+
+static flow_t call_rollout_hooks(struct tick *t)
+{
+    RESUMABLE(t) {
+        EACH_HOOK(HOOK_ROLLOUT, PHASE_PROGRESSING) {
+            ASK(ASK_HOOK);
+            if (failed(t)) {
+                with_text(t, hook_event(t, EVENT_RO_FAIL));
+                RETURN(fail_check(t));
+            }
+        }
+    }
+    return NEXT;
+}
+
+/* ---- the check ---- */
+
+bool mirror_step_is_done(const struct tick *t)
+{
+    if (!t->s->analysis.mirror)
+        return false;
+    return t->r->mirrored || (deviates(t->s, MIRROR_ONCE) && remembers(t, MEMORY_MIRROR_TRIED));
+}
+
+static bool has_taken_a_step(const struct tick *t)
+{
+    bool iterated = t->r->status.iterations != 0 && !pace_counts_per_weight(t->s);
+
+    return t->r->canary != 0 || iterated || mirror_step_is_done(t);
+}
+
+/* Before the first step there are no users, so only the pre-rollout hooks can judge. */
+static flow_t check_before_first_step(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (deviates(t->s, REFUSE_NO_STEPS) && pace_has_weights(t->s) &&
+            spec_next_step(t->s, 0) <= 0) {
+            event(t, EVENT_NO_STEPS);
+            return END;
+        }
+        CALL(wait_for_window_to_step(t));
+        event(t, EVENT_START);
+        CALL(call_pre_rollout_hooks(t));
+    }
+    return NEXT;
+}
+
+flow_t run_check(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (has_passed_in_group(t)) {
+            if (has_kept_its_place(t))
+                return NEXT;
+            lose_place_in_group(t);
+            if (has(t, F_COMMAND_ONLY))
+                return END;
+        }
+        t->r->observed = true;
+        if (is_quick_revert(t)) {
+            event(t, EVENT_QUICK_REVERT);
+            RETURN(promote(t));
+        }
+        if (watch_lacks_users(t))
+            RETURN(give_watch_its_users(t));
+        if (!has_taken_a_step(t))
+            RETURN(check_before_first_step(t));
+        if (skips_steps(t) && t->r->status.iterations == 0 && may_advance(t))
+            CALL(call_pre_rollout_hooks(t));
+        CALL(call_rollout_hooks(t));
+        CALL(check_metrics(t));
+        if (t->r->gaps)
+            CALL(end_incomplete_check(t));
+    }
+    return NEXT;
+}

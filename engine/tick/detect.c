@@ -1,0 +1,170 @@
+/* Is there anything to release? Gate G15. */
+#include "engine/tick/tick.h"
+
+bool target_changed(const struct tick *t)
+{
+    const struct status *st = &t->r->status;
+    bool promoted_counts = !(remembers(t, MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD) &&
+                             deviates(t->s, REVERT_AFTER_FAILED_PROMOTION));
+
+    if (st->applied == 0)
+        return true;
+    if (t->r->target == st->promoted && promoted_counts)
+        return false; /* a revert to the promoted revision starts nothing */
+    return t->r->target != st->applied;
+}
+
+/* ---- nothing is new ---- */
+
+/*
+ * Store the revision that this tick has compared. Reading the target again would record a release
+ * that came meanwhile as ended, and it would never start.
+ */
+static flow_t store_rest(struct tick *t, enum phase phase, int32_t weight, int32_t failed_checks,
+                         int32_t iterations)
+{
+    struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        prepare_sync(t, phase, weight, failed_checks, iterations)->record =
+            r->target == r->status.applied ? RECORD_APPLIED : RECORD_PROMOTED;
+        MUST(ASK_SAVE);
+        gauge_status(t, (enum phase)r->stored.phase);
+    }
+    return END;
+}
+
+/* The target was reverted while its release waited, so the Canary goes back to its last result. */
+static flow_t stop_waiting(struct tick *t)
+{
+    const struct status *st = &t->r->status;
+    const bool lost = remembers(t, MEMORY_PRIMARY_LOST);
+
+    RESUMABLE(t) {
+        event(t, EVENT_REVERTED);
+        forget(t, MEMORY_RETRYING | MEMORY_UNMEASURED | MEMORY_WAITS);
+        if (st->applied == st->promoted && !lost)
+            RETURN(store_rest(t, PHASE_SUCCEEDED, 0, 0, 0));
+        CALL(store_rest(t, PHASE_FAILED, lost ? st->canary_weight : 0, 0, 0));
+    }
+    return END;
+}
+
+static flow_t cancel_second_try(struct tick *t)
+{
+    RESUMABLE(t) {
+        event(t, EVENT_ABORTED);
+        prepare_save(t, SAVE_MEMORY)->memory &= ~(uint32_t)(MEMORY_UNMEASURED | MEMORY_RETRYING);
+        MUST(ASK_SAVE);
+        t->r->command = COMMAND_NONE;
+    }
+    return END;
+}
+
+/* Goes on only if the last release is tried again. */
+static flow_t rest(struct tick *t)
+{
+    struct rollout *r = t->r;
+    const struct status *st = &r->status;
+    const bool unmeasured = has(t, F_FAILED) && remembers(t, MEMORY_UNMEASURED);
+
+    RESUMABLE(t) {
+        if (prepare_rejoin(t)) {
+            ASK(ASK_OTHERS);
+            if (!failed(t)) {
+                rejoin_group(t);
+                return NEXT;
+            }
+        }
+        if (unmeasured && r->command == COMMAND_ABORT)
+            RETURN(cancel_second_try(t));
+        if (r->command != COMMAND_NONE)
+            refuse_command(t, REFUSED_IN_PHASE);
+        if (has(t, F_WAITING))
+            RETURN(stop_waiting(t));
+        if (has(t, F_FAILED) && deviates(t->s, KEEP_REVISION) && r->target != st->applied) {
+            /* Back at the promoted revision: the failed one may be tried again later. */
+            forget(t, MEMORY_UNMEASURED);
+            RETURN(
+                store_rest(t, PHASE_FAILED, st->canary_weight, st->failed_checks, st->iterations));
+        }
+        gauge_status(t, (enum phase)st->phase);
+        if (r->duties & DUTY_USERS)
+            r->facts |= F_UNCHANGED;
+        if (unmeasured && !has(t, F_COMMAND_ONLY))
+            RETURN(retry_if_sources_answer(t));
+    }
+    return END;
+}
+
+/* ---- something may be new ---- */
+
+static bool retries_failed_revision(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    if (r->command == COMMAND_RETRY && has(t, F_FAILED)) {
+        if (!remembers(t, MEMORY_RETRYING))
+            event(t, EVENT_RETRIED);
+        remember(t, MEMORY_RETRYING);
+        return true;
+    }
+    return has(t, F_WAITING) && remembers(t, MEMORY_RETRYING) && r->target == r->status.applied;
+}
+
+/*
+ * Is the target a version that a person has aborted? If the aborted release changed only configs,
+ * the primary runs the target, and the next edit is a release.
+ */
+static bool target_is_aborted(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    return deviates(t->s, KEEP_WORD) && remembers(t, MEMORY_ABORTED) &&
+           r->target == r->status.applied &&
+           (r->target != r->status.promoted || remembers(t, MEMORY_PRIMARY_AHEAD));
+}
+
+/* Do not record the configs, so that they still count as new when the target is reverted. */
+static flow_t tell_once_that_configs_wait(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (remembers(t, MEMORY_CONFIGS_WAIT) || has(t, F_COMMAND | F_WAITING))
+            return NEXT;
+        event(t, EVENT_CONFIGS_WAIT);
+        prepare_save(t, SAVE_MEMORY)->memory |= MEMORY_CONFIGS_WAIT;
+        MUST(ASK_SAVE);
+    }
+    return END;
+}
+
+flow_t find_new_revision(struct tick *t)
+{
+    struct rollout *r = t->r;
+    const struct status *st = &r->status;
+
+    RESUMABLE(t) {
+        if (has(t, F_FAILED) && !deviates(t->s, KEEP_REVISION)) {
+            prepare_sync(t, PHASE_FAILED, st->canary_weight, st->failed_checks, st->iterations);
+            MUST(ASK_SAVE);
+        }
+        MUST(ASK_TARGET);
+        r->target = t->a->target;
+        r->configs_now = st->configs;
+        /* In phase Waiting the stored revision is still the old one, so the target counts as new.
+         */
+        if (retries_failed_revision(t) || target_changed(t))
+            return NEXT;
+        if (t->s->tracks_configs) {
+            MUST(ASK_CONFIGS);
+            r->configs_now = t->a->configs;
+        }
+        if (r->configs_now != st->configs) {
+            if (!target_is_aborted(t))
+                return NEXT;
+            CALL(tell_once_that_configs_wait(t));
+        }
+        CALL(rest(t));
+    }
+    return NEXT;
+}

@@ -1,0 +1,87 @@
+/*
+ * Once the primary has the new version, a release only goes forward.
+ *
+ * The copy to the primary and the save of its status are two writes, and anything can come between
+ * them. The primary's version alone proves no promotion, because the primary may have been created
+ * again from the target, or may have run that version before the release. So the status must show
+ * beforehand that the promotion is due. Usually its last step shows that. Otherwise
+ * MEMORY_PROMOTION_DUE is stored before the copy.
+ */
+#include "engine/pace.h"
+#include "engine/tick/tick.h"
+
+static bool status_shows_promotion_due(const struct tick *t)
+{
+    const struct status *st = &t->r->status;
+
+    if (remembers(t, MEMORY_PRIMARY_LOST | MEMORY_CARRIES))
+        return false;
+    if (t->s->skip_analysis)
+        return true;
+    if (st->failed_checks >= t->s->analysis.threshold)
+        return false;
+    if (pace_has_weights(t->s))
+        return st->canary_weight >= spec_max_weight(t->s);
+    return st->iterations > 0 && st->iterations >= t->r->iterations;
+}
+
+static bool goes_only_forward(const struct tick *t)
+{
+    return deviates(t->s, ONLY_FORWARD) && has(t, F_ANALYSING);
+}
+
+static bool promotion_was_due(const struct tick *t)
+{
+    return goes_only_forward(t) &&
+           (remembers(t, MEMORY_PROMOTION_DUE) || status_shows_promotion_due(t));
+}
+
+bool primary_has_taken_over(const struct tick *t)
+{
+    return t->r->primary_is_new && promotion_was_due(t);
+}
+
+void keep_promotion_due(struct tick *t)
+{
+    if (promotion_was_due(t))
+        remember(t, MEMORY_PROMOTION_DUE);
+}
+
+void keep_until_stored(struct tick *t, uint32_t flags)
+{
+    if (goes_only_forward(t))
+        remember(t, flags);
+}
+
+/* The mark in this process does not prove that it is stored: the answer of a save can be lost. */
+bool promotion_needs_mark(const struct tick *t)
+{
+    return goes_only_forward(t) && !status_shows_promotion_due(t);
+}
+
+/* ---- after a copy whose save was lost ---- */
+
+bool promotion_has_begun(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    if (!r->primary_is_new || r->reverted)
+        return false;
+    if (primary_has_taken_over(t) && !skips_blindly(t))
+        return true;
+    if (remembers(t, MEMORY_PRIMARY_LOST))
+        return false;
+    if (t->s->skip_analysis || is_quick_revert(t) || r->command == COMMAND_PROMOTE)
+        return !skips_blindly(t); /* these need no last check */
+    if (r->iterations > 0)
+        return r->status.iterations >= r->iterations;
+    return (r->canary >= spec_max_weight(t->s) ||
+            r->status.canary_weight >= spec_max_weight(t->s)) &&
+           !remembers(t, MEMORY_CARRIES);
+}
+
+bool restart_waits_for_primary(const struct tick *t)
+{
+    return goes_only_forward(t) && deviates(t->s, USERS_FOLLOW_PODS) && !skips_blindly(t) &&
+           t->r->primary_pods == PODS_UNKNOWN;
+}

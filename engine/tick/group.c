@@ -1,0 +1,306 @@
+/*
+ * A rollout that belongs to a group or takes turns asks the others before it starts or moves.
+ * engine/fleet.h answers.
+ */
+#include "engine/fleet_parts.h"
+#include "engine/pace.h"
+#include "engine/tick/tick.h"
+
+bool obeys_group(const struct tick *t)
+{
+    return t->r->company.in_group && !person_promotes(t);
+}
+
+static struct ask *prepare_question(struct tick *t, enum fleet_question question)
+{
+    struct ask *q = prepare(t, ASK_OTHERS);
+
+    q->index = (uint16_t)question;
+    return q;
+}
+
+/* ---- a member's place ---- */
+
+static void forget_pass(struct tick *t, enum group_stage stage)
+{
+    t->r->company.stage = (uint8_t)stage;
+    if (has(t, F_ANALYSING) && !was_taken_back(t->r->memory))
+        forget(t, MEMORY_WAITS_OTHERS);
+}
+
+void lose_place_in_group(struct tick *t)
+{
+    if (obeys_group(t))
+        forget_pass(t, STAGE_CHECKING);
+}
+
+bool has_passed_in_group(const struct tick *t)
+{
+    enum group_stage stage = t->r->company.stage;
+
+    return obeys_group(t) && (stage == STAGE_MOVING || stage == STAGE_RECALLED);
+}
+
+bool has_kept_its_place(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    if (watch_lacks_users(t))
+        return false;
+    if (remembers(t, MEMORY_WAITS_OTHERS)) /* it was ready for the promotion */
+        return r->canary >= (pace_has_weights(t->s) ? spec_max_weight(t->s) : 0);
+    return steps_taken(t, &r->status, r->canary) == r->company.step;
+}
+
+void note_gate(struct tick *t, bool at_gate)
+{
+    struct company *c = &t->r->company;
+
+    if (c->in_group || c->takes_turns)
+        c->at_gate = at_gate;
+}
+
+/* ---- back together ---- */
+
+static flow_t go_back_with_group(struct tick *t)
+{
+    RESUMABLE(t) {
+        t->r->company.stage = STAGE_CHECKING;
+        /* A member that has a verdict of its own fails by its own fault. */
+        if (!remembers(t, MEMORY_MARKS) && !(has(t, F_ANALYSING) && threshold_is_reached(t))) {
+            with_text(t, event(t, EVENT_RB_GROUP));
+            with_text(t, alert(t, ALERT_GROUP));
+            remember(t, MEMORY_TAKEN_BACK);
+        }
+        CALL(roll_back(t));
+    }
+    return END;
+}
+
+uint32_t group_marks(const struct tick *t)
+{
+    if (!t->r->company.in_group)
+        return 0;
+    return was_taken_back(t->r->memory) && t->r->command != COMMAND_ABORT ? MEMORY_TAKEN_BACK
+                                                                          : MEMORY_GROUP_FAILED;
+}
+
+static flow_t drop_mark_if_all_are_back(struct tick *t)
+{
+    RESUMABLE(t) {
+        prepare_question(t, QUESTION_ALL_BACK);
+        ASK(ASK_OTHERS);
+        if (failed(t))
+            return NEXT;
+        prepare_save(t, SAVE_MEMORY)->memory &= ~(uint32_t)MEMORY_MARKS;
+        MUST(ASK_SAVE);
+    }
+    return NEXT;
+}
+
+/* ---- as a tick begins ---- */
+
+/* Is this a TICK_GROUP, which only follows the group? */
+static bool is_for_group_only(const struct tick *t)
+{
+    return has(t, F_COMMAND_ONLY) && t->r->command == COMMAND_NONE;
+}
+
+/* Members stay within one step of each other. If the routes cannot be written, the tick goes on. */
+static flow_t start_over_with_group(struct tick *t)
+{
+    RESUMABLE(t) {
+        with_text(t, event(t, EVENT_GROUP_AHEAD));
+        CALL(try_routes(t, USERS_LEAVE, WEIGHT_TOTAL, 0, false));
+        if (failed(t)) {
+            report_error(t);
+            return is_for_group_only(t) ? END : NEXT;
+        }
+        gauge_weights(t, WEIGHT_TOTAL, 0);
+        forget(t, MEMORY_MIRROR_TRIED | MEMORY_PROMOTION_CONFIRMED);
+        CALL(store_start_over(t));
+    }
+    return END;
+}
+
+/* A command or `suspend` comes before the group. */
+static bool is_free_to_follow(const struct tick *t)
+{
+    return t->r->command == COMMAND_NONE && !has(t, F_SUSPEND);
+}
+
+/* The group neither fails nor holds the member back. Does this tick check it, move it, or end? */
+static flow_t take_place_in_group(struct tick *t)
+{
+    struct company *c = &t->r->company;
+    bool runs = is_free_to_follow(t) && !remembers(t, MEMORY_PAUSED);
+    bool passed = runs && c->stage == STAGE_PASSED;
+
+    if (runs && c->stage == STAGE_RECALLED)
+        return NEXT;
+    if (passed && !failed(t)) {
+        c->stage = STAGE_MOVING;
+        return NEXT;
+    }
+    /*
+     * Do not check again while another member does. With slow, overlapping checks there would never
+     * be a moment when all have passed.
+     */
+    if (is_for_group_only(t) || (passed && t->a->outcome == OUTCOME_NO_VALUE))
+        return END;
+    forget_pass(t, passed ? STAGE_RECHECKING : STAGE_CHECKING); /* a waiting member is judged too */
+    return NEXT;
+}
+
+static flow_t follow_group_under_way(struct tick *t)
+{
+    const struct company *c = &t->r->company;
+
+    RESUMABLE(t) {
+        if (c->stage == STAGE_AHEAD) {
+            ASK(ASK_PRIMARY_READY);
+            /* Do not start over if the promotion has begun, or the primary cannot take the users.
+             */
+            if (t->a->promoted || (failed(t) && t->a->ready_pods != PODS_SOME))
+                forget_pass(t, STAGE_CHECKING);
+        }
+        prepare_question(t, QUESTION_NEWS);
+        ASK(ASK_OTHERS);
+        if (t->a->outcome == OUTCOME_FAILED && is_free_to_follow(t) &&
+            !(has(t, F_ANALYSING) && starts_revert(t)))
+            RETURN(go_back_with_group(t));
+        if (t->a->outcome == OUTCOME_RETRY && is_free_to_follow(t) && c->stage == STAGE_AHEAD)
+            RETURN(start_over_with_group(t));
+    }
+    return take_place_in_group(t);
+}
+
+flow_t follow_group(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (has(t, F_WAITING | F_ANALYSING))
+            RETURN(follow_group_under_way(t));
+        if (has(t, F_STARTING) && remembers(t, MEMORY_MARKS))
+            CALL(drop_mark_if_all_are_back(t));
+    }
+    return is_for_group_only(t) ? END : NEXT;
+}
+
+/* ---- starting together ---- */
+
+/*
+ * The member waits at rest. In phase Waiting it would become part of the release that is being
+ * rolled back.
+ */
+flow_t wait_for_group_to_start(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!obeys_group(t) || !phase_is_at_rest(t->r->status.phase))
+            return NEXT;
+        prepare_question(t, QUESTION_START);
+        ASK(ASK_OTHERS);
+        if (!failed(t))
+            return NEXT;
+        with_text(t, event(t, EVENT_GROUP_WAIT));
+    }
+    return END;
+}
+
+bool prepare_rejoin(struct tick *t)
+{
+    if (!obeys_group(t))
+        return false;
+    if (!has(t, F_FAILED) || t->r->target != t->r->status.applied) {
+        forget(t, MEMORY_WAITS_OTHERS); /* the revision that was taken back is gone */
+        return false;
+    }
+    if (!remembers(t, MEMORY_WAITS_OTHERS | MEMORY_RETRYING) || t->r->command != COMMAND_NONE)
+        return false;
+    prepare_question(t, QUESTION_REJOIN);
+    return true;
+}
+
+void rejoin_group(struct tick *t)
+{
+    event(t, EVENT_GROUP_REJOIN);
+    forget(t, MEMORY_WAITS_OTHERS);
+    remember(t, MEMORY_RETRYING);
+}
+
+/* ---- forward together ---- */
+
+/* The step that the member leaves with this advance. */
+static uint16_t step_before(const struct tick *t, enum advance advance)
+{
+    const struct status last = {.phase = PHASE_WAITING_PROMOTION};
+
+    if (advance == ADVANCE_PROMOTION)
+        return STEP_PROMOTION;
+    return advance == ADVANCE_WATCH_USERS ? steps_taken(t, &last, WEIGHT_TOTAL)
+                                          : steps_taken(t, &t->r->status, t->r->canary);
+}
+
+static flow_t wait_for_group(struct tick *t, enum advance advance)
+{
+    struct company *c = &t->r->company;
+    const bool has_waited = c->has_waited;
+
+    RESUMABLE(t) {
+        if (c->stage == STAGE_MOVING && c->step == step_before(t, advance))
+            return NEXT;
+        if (advance != ADVANCE_PROMOTION) {
+            forget(t, MEMORY_WAITS_OTHERS);
+        } else if (!remembers(t, MEMORY_WAITS_OTHERS)) {
+            /* Once all have stored this, all are promoted, even if the process dies in between. */
+            prepare_save(t, SAVE_MEMORY)->memory |= MEMORY_WAITS_OTHERS;
+            MUST(ASK_SAVE);
+        }
+        c->step = step_before(t, advance);
+        c->has_waited = c->stage == STAGE_RECHECKING;
+        c->stage = STAGE_PASSED;
+        prepare_question(t, QUESTION_MOVE);
+        ASK(ASK_OTHERS);
+        c->has_waited = false;
+        if (t->a->outcome == OUTCOME_FAILED)
+            RETURN(go_back_with_group(t));
+        if (!failed(t)) {
+            c->stage = STAGE_MOVING;
+            return NEXT;
+        }
+        /* All but the last member wait briefly. Only a wait of a whole interval gets an Event. */
+        if (has_waited)
+            with_text(t, event(t, EVENT_GROUP_WAIT));
+    }
+    return END;
+}
+
+flow_t wait_for_turn(struct tick *t)
+{
+    struct company *c = &t->r->company;
+
+    RESUMABLE(t) {
+        if (!c->takes_turns || c->has_turn || person_promotes(t))
+            return NEXT;
+        prepare_question(t, QUESTION_TURN)->flag = returns_to_earlier_version(t);
+        ASK(ASK_OTHERS);
+        c->has_turn = !failed(t);
+        if (c->has_turn)
+            return NEXT;
+        if (!has(t, F_STARTING) || !waits_for(t, MEMORY_WAITS_OTHERS))
+            with_text(t, event(t, EVENT_TURN_WAIT));
+        if (has(t, F_STARTING))
+            CALL(hold_release(t, MEMORY_WAITS_OTHERS));
+    }
+    return END;
+}
+
+flow_t wait_for_others(struct tick *t, enum advance advance)
+{
+    RESUMABLE(t) {
+        if (obeys_group(t) && !starts_revert(t))
+            CALL(wait_for_group(t, advance));
+        if (t->r->company.takes_turns)
+            CALL(wait_for_turn(t));
+    }
+    return NEXT;
+}

@@ -1,0 +1,104 @@
+/* How far a member of a group has got. engine/fleet.h compares the members by these counts. */
+#include "engine/pace.h"
+#include "engine/tick/tick.h"
+
+uint16_t steps_taken(const struct tick *t, const struct status *status, int32_t weight)
+{
+    int32_t steps = pace_is_watching(t->s, status);
+
+    if (remembers(t, MEMORY_CARRIES))
+        return 0; /* it has users only because the primary is down */
+    if (pace_has_weights(t->s)) {
+        for (int32_t at = pace_next_weight(t->s, 0); at > 0 && at <= weight;
+             at = pace_next_weight(t->s, at))
+            steps++;
+    } else {
+        /* Waiting for approval repeats the last iteration. The switch after it is a step. */
+        steps = status->iterations;
+        if (status->phase == PHASE_WAITING_PROMOTION && steps < pace_iterations(t->s))
+            steps = pace_iterations(t->s);
+    }
+    return (uint16_t)(steps < 0 ? 0 : steps < STEP_PROMOTION ? steps : STEP_PROMOTION - 1);
+}
+
+/*
+ * Only the readiness for promotion survives a restart. It counts again once the member has seen
+ * that it still has its pods and users. Before any other step, the check is repeated.
+ */
+void company_load(struct rollout *r)
+{
+    bool ready =
+        (r->memory & MEMORY_WAITS_OTHERS) != 0 &&
+        (r->stored.phase == PHASE_PROGRESSING || r->stored.phase == PHASE_WAITING_PROMOTION);
+
+    r->company.stage = ready ? STAGE_RECALLED : STAGE_CHECKING;
+    r->company.step = r->company.steps_least = r->company.steps_most = 0;
+    r->company.counted = r->company.climbs = false;
+    r->company.weight = weight_clamp(r->stored.canary_weight);
+}
+
+void company_follow_routes(struct rollout *r, const struct answer *a)
+{
+    if (a->outcome == OUTCOME_OK && r->ask_kind == ASK_ROUTES_GET)
+        r->company.weight = weight_clamp(a->canary);
+    if (a->outcome == OUTCOME_OK && r->ask_kind == ASK_ROUTES_SET)
+        r->company.weight = weight_clamp(r->next_canary);
+}
+
+/* Does the release go step by step, with a primary that users can go back to? */
+static bool goes_by_steps(const struct tick *t)
+{
+    return (phase_facts[t->r->stored.phase] & (F_WAITING | F_ANALYSING)) && !t->s->skip_analysis &&
+           t->r->command != COMMAND_PROMOTE && !starts_revert(t) &&
+           !(t->r->company.weight == WEIGHT_TOTAL &&
+             remembers(t, MEMORY_CARRIES | MEMORY_PRIMARY_LOST));
+}
+
+/*
+ * Count the member's steps for the fleet. A member with fewer steps than the others is not behind
+ * once it has taken them all.
+ */
+static void note_steps(struct tick *t)
+{
+    const struct status *stored = &t->r->stored;
+    struct company *c = &t->r->company;
+    bool by_steps = stored->phase < PHASE_COUNT && goes_by_steps(t);
+    int32_t weight = c->weight;
+
+    c->steps_least = c->steps_most = 0;
+    c->counted = true;
+    c->climbs = by_steps;
+    if (!by_steps || stored->phase == PHASE_WAITING)
+        return;
+    c->steps_least = steps_taken(t, stored, weight);
+    if (c->steps_least > 0 && weight < WEIGHT_TOTAL && pace_is_watching(t->s, stored))
+        c->steps_least--;
+    c->steps_most =
+        steps_taken(t, stored, weight > stored->canary_weight ? weight : stored->canary_weight);
+    c->climbs = pace_has_weights(t->s) ? pace_next_weight(t->s, weight) > 0
+                                       : c->steps_least < pace_iterations(t->s);
+}
+
+/* A member that was allowed to move but is still at its step, as after mirroring, delays nobody. */
+void company_end_tick(struct tick *t)
+{
+    const struct status *stored = &t->r->stored;
+    struct company *c = &t->r->company;
+    bool analysing = stored->phase == PHASE_PROGRESSING || stored->phase == PHASE_WAITING_PROMOTION;
+    int32_t weight = deviates(t->s, TELL_FIRST) ? t->r->routed / 2 : stored->canary_weight;
+    uint16_t step = 0;
+
+    c->has_turn = false;
+    if (c->in_group)
+        note_steps(t);
+    if (analysing && c->in_group &&
+        (c->stage == STAGE_PASSED || (has(t, F_MEND) && c->stage != STAGE_CHECKING)))
+        return; /* a correction that moved users has already reset the stage */
+    if (analysing && c->in_group)
+        step = remembers(t, MEMORY_WAITS_OTHERS) ? STEP_PROMOTION : steps_taken(t, stored, weight);
+    if (c->stage != STAGE_MOVING && step > c->step)
+        step = c->step; /* after a crash the routes may have less than the status says */
+    if (!analysing || c->stage != STAGE_MOVING || step != c->step)
+        c->stage = STAGE_CHECKING;
+    c->step = step;
+}

@@ -1,0 +1,164 @@
+/*
+ * The guard. A tick may end before it looks at pods or asks the rollback hooks: nothing is
+ * released, the Canary is paused, an object is refused, or the spec cannot be run. Every tick has
+ * three duties, and the guard does those that are still open:
+ *
+ *   1.  Check that users are where they belong (users.c).
+ *   2.  Ask the rollback hooks, also called the rollback switch.
+ *   3.  Store how long the version has gone unjudged or unread (unjudged.c).
+ */
+#include "engine/plant.h"
+#include "engine/tick/tick.h"
+
+static bool has_rollback_hooks(const struct analysis_spec *an)
+{
+    for (uint32_t i = 0; i < an->hook_count; i++) {
+        if (an->hooks[i].type == HOOK_ROLLBACK)
+            return true;
+    }
+    return false;
+}
+
+void take_duties(struct tick *t)
+{
+    /* Before a release starts, nobody is on a new version, so `suspend` stops the guard too. */
+    bool idle = has(t, F_STARTING) && (has(t, F_SUSPEND) || !has_routes(t));
+    bool can_roll_back =
+        has(t, F_ANALYSING) || (has(t, F_WAITING) && deviates(t->s, ROLLBACK_WHILE_WAITING));
+
+    if (has(t, F_COMMAND_ONLY) || !(has(t, F_IN_PROGRESS) || phase_is_at_rest(t->r->status.phase)))
+        return;
+    if (deviates(t->s, USERS_FOLLOW_PODS) && !idle)
+        t->r->duties |= DUTY_USERS;
+    if (deviates(t->s, WAY_BACK) && can_roll_back && !has(t, F_SUSPEND | F_MEND) &&
+        has_rollback_hooks(&t->s->analysis) && !PLANTED(SWITCH_BEHIND_PODS))
+        t->r->duties |= DUTY_SWITCH;
+}
+
+void update_duties(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    if (r->ask_kind == ASK_CANARY_READY || r->ask_kind == ASK_ROUTES_SET ||
+        (r->ask_kind == ASK_SAVE && r->saving.op != SAVE_MEMORY))
+        r->duties &= (uint8_t)~DUTY_USERS;
+    if (r->ask_kind == ASK_PROMOTE || r->stored.phase != r->status.phase)
+        r->duties &= (uint8_t)~DUTY_SWITCH;
+    if (r->ask_kind == ASK_SAVE)
+        r->duties &= (uint8_t)~DUTY_MEMORY; /* every save stores the memory */
+    if (r->ask_kind == ASK_SERVICES && failed(t) && has(t, F_STARTING))
+        r->duties = 0; /* Services and routes of this name may belong to somebody else */
+    if (r->ask_kind == ASK_SAVE && failed(t)) { /* it may have landed, so do not write over it */
+        r->duties = 0;
+        r->facts &= ~(uint32_t)F_KEEP_COUNT;
+    }
+}
+
+/* ---- where are the users? ---- */
+
+/*
+ * If the routes cannot be read, assume the stored weight. A gateway that is slow to accept routes
+ * must not keep users on a bad release.
+ */
+static flow_t find_users(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        ASK(ASK_ROUTES_GET);
+        if (!failed(t) || t->a->outcome == OUTCOME_FAILED) {
+            note_routes(t);
+            return NEXT;
+        }
+        r->canary = r->status.canary_weight > 0 ? r->status.canary_weight : r->routed / 2;
+        r->primary = WEIGHT_TOTAL - r->canary;
+    }
+    return has(t, F_ANALYSING) && r->canary > 0 ? NEXT : END;
+}
+
+static bool all_is_well_at_rest(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    return has(t, F_STARTING) && r->canary == 0 && r->status.canary_weight == 0 &&
+           r->primary_pods != PODS_NONE;
+}
+
+/* A revert is also a way back, so neither a pause nor a refused object delays it. */
+static bool cancel_is_due(const struct tick *t)
+{
+    return deviates(t->s, WAY_BACK) && t->r->reverted && t->r->primary_ready &&
+           !has(t, F_SUSPEND | F_MEND);
+}
+
+static flow_t look_after_users(struct tick *t)
+{
+    RESUMABLE(t) {
+        t->r->facts |= F_GUARDING;
+        CALL(find_users(t));
+        ASK(ASK_PRIMARY_READY);
+        note_primary(t);
+        if (has(t, F_STARTING) && t->a->no_pods) /* scaled to zero on purpose, or by KEDA */
+            t->r->primary_pods = PODS_UNKNOWN;
+        if (all_is_well_at_rest(t))
+            return END;
+        if (has(t, F_ANALYSING))
+            CALL(restart_if_pushed(t));
+        ASK(ASK_CANARY_READY);
+        if (rollback_is_due(t))
+            RETURN(roll_back(t));
+        CALL(follow_pods(t));
+        if (cancel_is_due(t))
+            RETURN(cancel_release(t));
+        if (failed(t) && !t->r->reverted && !stands_still(t))
+            CALL(canary_lacks_pods(t));
+    }
+    return END;
+}
+
+/* ---- the count ---- */
+
+static flow_t store_counts(struct tick *t)
+{
+    RESUMABLE(t) {
+        t->r->facts &= ~(uint32_t)F_KEEP_COUNT; /* try once per tick */
+        prepare_save(t, SAVE_MEMORY);
+        ASK(ASK_SAVE);
+        /*
+         * Caches keep answering while the API server is away, so this save may be the first request
+         * to notice. That time does not count.
+         */
+        if (failed(t) && !t->a->forbidden)
+            tick_does_not_count(t);
+    }
+    return failed(t) ? end_with_error(t) : END;
+}
+
+/* ---- the three duties ---- */
+
+static bool take_up(struct rollout *r, enum duty duty)
+{
+    bool open = r->duties & duty;
+
+    r->duties &= (uint8_t)~duty;
+    return open;
+}
+
+/* However one duty ends, the next one is done. */
+flow_t guard(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        if (take_up(r, DUTY_USERS))
+            TRY(look_after_users(t));
+        if (take_up(r, DUTY_SWITCH) && (r->command == COMMAND_NONE || person_promotes(t)) &&
+            !remembers(t, MEMORY_ROLLING_BACK)) {
+            r->status = r->stored; /* the tick may have started over with a new revision */
+            TRY(ask_rollback_hooks(t));
+        }
+        if (take_up(r, DUTY_MEMORY) || count_is_to_be_stored(t))
+            TRY(store_counts(t));
+    }
+    return END;
+}

@@ -1,0 +1,284 @@
+/* Query the metrics, and judge each value against its bounds: gate G27. */
+#include "engine/judge.h"
+#include "engine/num.h"
+#include "engine/tick/tick.h"
+
+_Static_assert(METRIC_RATE == 0 && METRIC_DURATION == 1 && METRIC_INLINE == 2 &&
+                   METRIC_TEMPLATE == 3 && QUERY_KINDS == 4,
+               "metric_checks_of() counts them so");
+
+/* Flagger asks the built-in and inline queries of all metrics before the first template. */
+#define FIRST_PASS (1u << METRIC_RATE | 1u << METRIC_DURATION | 1u << METRIC_INLINE)
+
+static enum metric_ask query_at_cursor(const struct tick *t)
+{
+    return (enum metric_ask)(t->r->cursor % QUERY_KINDS);
+}
+
+static void prepare_query_at_cursor(struct tick *t)
+{
+    struct ask *q = prepare(t, ASK_METRIC);
+
+    note_obstacle(t, OBSTACLE_METRICS);
+    q->index = (uint16_t)(t->r->cursor / QUERY_KINDS);
+    q->metric = (uint8_t)query_at_cursor(t);
+}
+
+bool prepare_query(struct tick *t, unsigned kinds)
+{
+    struct rollout *r = t->r;
+
+    while (r->cursor / QUERY_KINDS < t->s->analysis.metric_count) {
+        unsigned left = (metric_checks(metric_at_cursor(t)) & kinds) >> query_at_cursor(t);
+
+        if (left & 1) {
+            prepare_query_at_cursor(t);
+            return true;
+        }
+        r->cursor += left ? 1 : QUERY_KINDS - query_at_cursor(t);
+    }
+    return false;
+}
+
+/* ---- Events ---- */
+
+static struct note *metric_event(struct tick *t, enum event_id id)
+{
+    struct note *n = with_text(t, event(t, id));
+
+    n->index = (uint16_t)(t->r->cursor / QUERY_KINDS);
+    n->detail = (uint8_t)query_at_cursor(t);
+    return n;
+}
+
+static enum event_id no_value_event(enum metric_ask what)
+{
+    static const uint8_t ids[] = {EVENT_M_RATE_NONE, EVENT_M_DUR_NONE, EVENT_M_INL_NONE,
+                                  EVENT_M_TPL_NONE};
+
+    return (enum event_id)ids[what];
+}
+
+static enum event_id error_event(enum metric_ask what, unsigned cause)
+{
+    if (what == METRIC_TEMPLATE) {
+        static const uint8_t ids[] = {
+            [CAUSE_QUERY] = EVENT_M_TPL_ERR,
+            [CAUSE_CLIENT] = EVENT_M_CLIENT,
+            [CAUSE_TEMPLATE_GET] = EVENT_M_TPL_GET,
+            [CAUSE_TEMPLATE_SECRET] = EVENT_M_TPL_SECRET,
+            [CAUSE_TEMPLATE_PROVIDER] = EVENT_M_TPL_PROV,
+            [CAUSE_TEMPLATE_RENDER] = EVENT_M_TPL_RENDER,
+            [CAUSE_KNATIVE] = EVENT_M_KNATIVE,
+        };
+        return cause < sizeof ids ? (enum event_id)ids[cause] : EVENT_M_TPL_ERR;
+    }
+    return what == METRIC_INLINE ? EVENT_M_INL_ERR : EVENT_M_PROM_ERR;
+}
+
+/* ---- bounds ---- */
+
+/*
+ * Cut milliseconds to whole ones, as Go on amd64 does when it makes a Duration. A value that does
+ * not fit an int64 becomes 0, and the product with a million wraps.
+ */
+static double whole_ms(double ms)
+{
+    uint64_t wrapped;
+    int64_t ns;
+
+    if (ms > -9e12 && ms < 9e12)
+        return (double)(int64_t)ms;
+    if (!(ms > -9.2e18 && ms < 9.2e18))
+        return 0;
+    wrapped = (uint64_t)(int64_t)ms * 1000000u;
+    memcpy(&ns, &wrapped, sizeof ns);
+    return (double)ns / 1e6;
+}
+
+void metric_bounds(const struct metric_spec *m, struct threshold_range *ret_bounds)
+{
+    unsigned checks = metric_checks(m);
+    bool rate = checks & 1u << METRIC_RATE, duration = !rate && (checks & 1u << METRIC_DURATION);
+    struct threshold_range b = m->range;
+
+    if (!m->has_range) {
+        b = (struct threshold_range){.has_min = rate, .has_max = !rate};
+        b.min = b.max = m->threshold;
+    }
+    if (duration) {
+        b.min = whole_ms(b.min);
+        b.max = whole_ms(b.max);
+    }
+    *ret_bounds = b;
+}
+
+/* The event for the bound that a value breaks, or EVENT_COUNT. *ret_bound gets the bound. */
+static enum event_id broken_bound(const struct metric_spec *m, enum metric_ask what, double value,
+                                  double *ret_bound)
+{
+    bool duration = what == METRIC_DURATION, rate = what == METRIC_RATE;
+    /* The deprecated threshold: a minimum for the rate, a maximum elsewhere. */
+    bool has_min = m->has_range ? m->range.has_min : rate;
+    bool has_max = m->has_range ? m->range.has_max : !rate;
+
+    if (has_min) {
+        double min = m->has_range ? m->range.min : m->threshold;
+        min = duration ? whole_ms(min) : min;
+        if (value < min) {
+            *ret_bound = min;
+            return rate ? EVENT_M_RATE_LOW : duration ? EVENT_M_DUR_LOW : EVENT_M_VAL_LOW;
+        }
+    }
+    if (has_max) {
+        double max = m->has_range ? m->range.max : m->threshold;
+        max = duration ? whole_ms(max) : max;
+        if (value > max) {
+            *ret_bound = max;
+            return rate ? EVENT_M_RATE_HIGH : duration ? EVENT_M_DUR_HIGH : EVENT_M_VAL_HIGH;
+        }
+    }
+    if (!m->has_range)
+        *ret_bound = duration ? whole_ms(m->threshold) : m->threshold;
+    return EVENT_COUNT;
+}
+
+/* ---- verdicts: all but a pass come with an Event ---- */
+
+static enum verdict judge_value(struct tick *t, double value)
+{
+    const struct metric_spec *m = metric_at_cursor(t);
+    uint32_t index = t->r->cursor / QUERY_KINDS;
+    double bound = 0;
+    enum event_id broken = broken_bound(m, query_at_cursor(t), value, &bound);
+    bool outside = broken != EVENT_COUNT;
+    enum verdict verdict;
+
+    if (m->judge.kind == JUDGE_THRESHOLD && m->judge.min_samples == 0 && !outside)
+        return VERDICT_PASS;
+    verdict = judge_look(index < JUDGED_METRICS_MAX ? &t->r->judges[index] : NULL, &m->judge,
+                         outside, t->a);
+    if (verdict == VERDICT_WAIT)
+        metric_event(t, EVENT_M_WAIT)->x = (double)t->a->canary_requests;
+    if (verdict == VERDICT_FAIL) {
+        struct note *n =
+            metric_event(t, outside && !judge_compares(&m->judge) ? broken : EVENT_M_JUDGED);
+
+        n->x = value;
+        n->bound = bound;
+    }
+    return verdict;
+}
+
+/* Convert as Go's Duration.Seconds does: add whole seconds and the rest as two floats. */
+static double seconds(double ms)
+{
+    int64_t whole = (int64_t)ms / 1000;
+
+    return (double)whole + (ms - (double)whole * 1000) * 1e6 / 1e9;
+}
+
+static enum verdict judge_answer(struct tick *t)
+{
+    bool duration = query_at_cursor(t) == METRIC_DURATION;
+    double value = t->a->value;
+    struct note *n;
+
+    if (!num_is_finite(value) && deviates(t->s, FINITE_VALUES)) {
+        metric_event(t, EVENT_M_NOT_FINITE)->x = value;
+        return VERDICT_FAIL;
+    }
+    if (duration)
+        value = whole_ms(value);
+    n = add_note(t, NOTE_GAUGE, GAUGE_ANALYSIS);
+    n->index = (uint16_t)(t->r->cursor / QUERY_KINDS);
+    n->x = duration ? seconds(value) : value;
+    return judge_value(t, value);
+}
+
+/* A metric that is only observed gets its verdict like any other. The verdict is only reported. */
+static void observe_answer(struct tick *t)
+{
+    struct note *told;
+
+    if (failed(t)) {
+        metric_event(t, EVENT_M_OBSERVED_NONE);
+        return;
+    }
+    if (judge_answer(t) == VERDICT_PASS)
+        return;
+    assert(t->out->note_count > 0);
+    told = &t->out->notes[t->out->note_count - 1];
+    assert(told->kind == NOTE_EVENT);
+    told->a = told->id;
+    told->id = told->id == EVENT_M_WAIT ? EVENT_M_OBSERVED_FEW : EVENT_M_OBSERVED;
+}
+
+/* ---- the check ---- */
+
+/* The query is prepared. */
+static flow_t check_metric(struct tick *t)
+{
+    RESUMABLE(t) {
+        ASK(ASK_METRIC);
+        if (metric_at_cursor(t)->observe_only) {
+            observe_answer(t);
+            return NEXT;
+        }
+        if (t->a->outcome == OUTCOME_NO_VALUE) {
+            metric_event(t, no_value_event(query_at_cursor(t)));
+            RETURN(fail_check(t));
+        }
+        if (failed(t)) {
+            metric_event(t, error_event(query_at_cursor(t), t->a->cause));
+            CALL(source_is_unread(t));
+        } else {
+            const enum verdict verdict = judge_answer(t);
+
+            if (verdict == VERDICT_PASS)
+                return NEXT;
+            if (verdict == VERDICT_FAIL)
+                RETURN(fail_check(t));
+            t->r->gaps |= GAP_FEW_REQUESTS;
+        }
+        /* This metric has no verdict. With judged-or-ended, another one may still fail. */
+        if (!deviates(t->s, JUDGED_OR_ENDED))
+            CALL(end_incomplete_check(t));
+    }
+    return NEXT;
+}
+
+static bool has_nothing_to_query(const struct metric_spec *m)
+{
+    return (metric_checks(m) & METRIC_CHECKS) == 0 && !m->observe_only;
+}
+
+flow_t check_metrics(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        if (spec_has_own_metrics_server(t->s)) {
+            note_obstacle(t, OBSTACLE_OTHER);
+            ASK(ASK_METRICS_OPEN);
+            if (failed(t)) {
+                with_text(
+                    t, event(t, t->a->cause == CAUSE_KNATIVE ? EVENT_M_KNATIVE : EVENT_M_CLIENT));
+                RETURN(source_is_unread(t));
+            }
+        }
+        for (r->cursor = 0; prepare_query(t, FIRST_PASS); r->cursor++)
+            CALL(check_metric(t));
+        for (r->cursor = METRIC_TEMPLATE; r->cursor / QUERY_KINDS < t->s->analysis.metric_count;
+             r->cursor += QUERY_KINDS) {
+            if (metric_checks(metric_at_cursor(t)) >> METRIC_TEMPLATE & 1) {
+                prepare_query_at_cursor(t);
+                CALL(check_metric(t));
+            } else if (has_nothing_to_query(metric_at_cursor(t))) {
+                event(t, EVENT_M_NOTHING)->index = (uint16_t)(r->cursor / QUERY_KINDS);
+                RETURN(fail_check(t));
+            }
+        }
+    }
+    return NEXT;
+}

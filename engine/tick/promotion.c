@@ -1,0 +1,231 @@
+/* The way to the primary: the copy, the return of the users, and the end. G21, G23 and G24. */
+#include "engine/tick/tick.h"
+
+/* The open save tells of a promotion. If a person asked for it, that ends a pause. */
+static void end_pause(struct tick *t)
+{
+    if (person_promotes(t))
+        t->r->saving.memory &= ~(uint32_t)MEMORY_PAUSED;
+}
+
+/* ---- the copy ---- */
+
+static flow_t copy_to_primary(struct tick *t)
+{
+    RESUMABLE(t) {
+        keep_promotion_due(t);
+        if (promotion_needs_mark(t)) {
+            prepare_save(t, SAVE_MEMORY)->memory |= MEMORY_PROMOTION_DUE;
+            MUST(ASK_SAVE);
+        }
+        event(t, EVENT_COPY);
+        note_obstacle(t, OBSTACLE_OTHER);
+        MUST(ASK_PROMOTE);
+    }
+    return NEXT;
+}
+
+/* Store the weight too, because the save of the last step may have been lost. */
+struct save *prepare_phase_and_weight(struct tick *t, enum phase phase)
+{
+    const struct rollout *r = t->r;
+    struct save *save = prepare_phase(t, phase);
+
+    save->weight = has_weights(t) && !r->match ? r->canary : r->status.canary_weight;
+    return save;
+}
+
+flow_t store_promotion(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (deviates(t->s, ONLY_FORWARD)) /* a rollback that had begun is called off */
+            forget(t, MEMORY_ROLLING_BACK | MEMORY_THRESHOLD_ALERTED | MEMORY_GROUP_FAILED);
+        note_obstacle(t, OBSTACLE_OTHER);
+        prepare_phase_and_weight(t, PHASE_PROMOTING);
+        end_pause(t);
+        MUST(ASK_SAVE);
+        finish_command(t, COMMAND_PROMOTE);
+    }
+    return END;
+}
+
+static flow_t promote_unanalysed(struct tick *t);
+
+flow_t promote(struct tick *t)
+{
+    RESUMABLE(t) {
+        CALL(wait_for_others(t, ADVANCE_PROMOTION));
+        if (t->s->skip_analysis && promotion_needs_mark(t))
+            RETURN(promote_unanalysed(t));
+        CALL(copy_to_primary(t));
+        CALL(store_promotion(t));
+    }
+    return END;
+}
+
+/* ---- the end ---- */
+
+static flow_t succeed(struct tick *t)
+{
+    const bool skipped = t->s->skip_analysis;
+
+    RESUMABLE(t) {
+        CALL(stop_canary(t));
+        note_promoted_version(t);
+        prepare_phase(t, PHASE_SUCCEEDED)->memory &= MEMORY_PAUSED;
+        end_pause(t);
+        MUST(ASK_SAVE);
+        finish_command(t, COMMAND_PROMOTE);
+        gauge_status(t, PHASE_SUCCEEDED);
+        gauge_count(t, GAUGE_SUCCESSES, skipped ? ANALYSIS_SKIPPED : ANALYSIS_COMPLETED);
+        CALL(call_post_rollout_hooks(t, PHASE_SUCCEEDED));
+        event_in(t, skipped ? EVENT_DONE_SKIP : EVENT_DONE, PHASE_SUCCEEDED);
+        alert(t, skipped ? ALERT_SKIPPED : ALERT_DONE);
+    }
+    return END;
+}
+
+/* ---- phase Promoting: users return to the primary ---- */
+
+/* How many users return in one tick; 0 = all. Flagger also takes a negative step. */
+static int32_t promotion_step(const struct tick *t)
+{
+    int32_t step = t->s->analysis.step_weight_promotion;
+
+    return step < 0 && deviates(t->s, FINISH_PROMOTION) ? 0 : step;
+}
+
+static flow_t route_promotion_step(struct tick *t)
+{
+    const struct rollout *r = t->r;
+    const int32_t step = promotion_step(t);
+
+    RESUMABLE(t) {
+        if (step == 0)
+            event(t, EVENT_TO_PRIMARY);
+        if (step == 0 || r->canary <= 0) /* somebody else may have set both weights to zero */
+            CALL(try_routes(t, USERS_RETURN, WEIGHT_TOTAL, 0, false));
+        else
+            CALL(try_routes(t, USERS_RETURN,
+                            r->primary + step < WEIGHT_TOTAL ? r->primary + step : WEIGHT_TOTAL,
+                            r->canary - step > 0 ? r->canary - step : 0, false));
+        if (failed(t)) {
+            report_error(t);
+            /* If the set-up was refused too, only the way back to the primary is left. */
+            if (has(t, F_GUARDING) && r->next_canary > 0)
+                CALL(evacuate_canary(t));
+            return END;
+        }
+        gauge_weights(t, r->next_primary, r->next_canary);
+        if (step != 0)
+            event(t, EVENT_ADV_PW)->a = r->next_primary;
+    }
+    return NEXT;
+}
+
+static flow_t return_users(struct tick *t)
+{
+    struct rollout *r = t->r;
+    const bool none_is_left = promotion_step(t) != 0 && r->canary <= 0;
+
+    RESUMABLE(t) {
+        if (t->s->has_autoscaler)
+            MUST(ASK_SCALER_PRIMARY);
+        if (has_routes(t) && none_is_left && !deviates(t->s, FINISH_PROMOTION))
+            return END; /* Flagger stays in this phase for ever */
+        if (has_routes(t) && none_is_left && r->primary == WEIGHT_TOTAL)
+            r->next_primary = WEIGHT_TOTAL;
+        else if (has_routes(t))
+            CALL(route_promotion_step(t));
+        if (!has_routes(t) || r->next_primary == WEIGHT_TOTAL)
+            prepare_phase(t, PHASE_FINALISING);
+        else
+            prepare_weight(t, r->next_canary);
+        MUST(ASK_SAVE);
+    }
+    return END;
+}
+
+/* ---- phase Finalising ---- */
+
+static flow_t finalise(struct tick *t)
+{
+    RESUMABLE(t) {
+        /* A failed promotion that could not be stored may have left the traffic on the canary. */
+        if (has_routes(t) && t->r->canary != 0 && deviates(t->s, ROUTE_BEFORE_SCALE)) {
+            event(t, EVENT_TO_PRIMARY);
+            CALL(try_routes(t, USERS_RETURN, WEIGHT_TOTAL, 0, false));
+            return failed(t) ? end_with_error(t) : END;
+        }
+        CALL(succeed(t));
+    }
+    return END;
+}
+
+/* ---- skipAnalysis ---- */
+
+static flow_t succeed_unanalysed(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (t->s->has_autoscaler) {
+            note_obstacle(t, OBSTACLE_OBJECTS);
+            MUST(ASK_SCALER_PRIMARY);
+        }
+        note_obstacle(t, OBSTACLE_OTHER);
+        CALL(succeed(t));
+    }
+    return END;
+}
+
+/* Flagger ends the release in the same tick. The default profile waits for the primary's pods. */
+static flow_t promote_unanalysed(struct tick *t)
+{
+    RESUMABLE(t) {
+        CALL(copy_to_primary(t));
+        if (skips_blindly(t))
+            RETURN(succeed_unanalysed(t));
+        prepare_phase(t, PHASE_PROMOTING);
+        end_pause(t);
+        MUST(ASK_SAVE);
+    }
+    return END;
+}
+
+static flow_t finish_unanalysed(struct tick *t)
+{
+    RESUMABLE(t) {
+        note_obstacle(t, OBSTACLE_OTHER);
+        CALL(move_users(t, USERS_RETURN, 0));
+        if (skips_blindly(t))
+            RETURN(promote_unanalysed(t));
+        CALL(succeed_unanalysed(t));
+    }
+    return END;
+}
+
+flow_t skip_analysis(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (has(t, F_ANALYSING) && t->r->canary == 0)
+            CALL(wait_for_window_to_step(t));
+        if (has(t, F_ANALYSING) && !skips_blindly(t))
+            RETURN(promote_unanalysed(t));
+        CALL(finish_unanalysed(t));
+    }
+    return END;
+}
+
+/* ---- with or without an analysis ---- */
+
+flow_t finish_promotion(struct tick *t)
+{
+    RESUMABLE(t) {
+        assert(has(t, F_PROMOTING | F_FINALISING));
+        if (t->s->skip_analysis)
+            RETURN(finish_unanalysed(t));
+        if (has(t, F_PROMOTING))
+            RETURN(return_users(t));
+        CALL(finalise(t));
+    }
+    return END;
+}

@@ -1,0 +1,181 @@
+/* Are the primary and the canary ready, and what follows if not? Gates G16 and G20. */
+#include "engine/tick/tick.h"
+
+/*
+ * Can a side be judged although Kubernetes calls it not ready? Yes, if it is growing or has lost
+ * only some pods, because the remaining pods serve users.
+ */
+static bool can_be_judged(const struct tick *t)
+{
+    return failed(t) && t->a->ready_pods == PODS_SOME && deviates(t->s, JUDGED_OR_ENDED) &&
+           has(t, F_ANALYSING);
+}
+
+/* ---- the primary ---- */
+
+void note_primary(struct tick *t)
+{
+    const struct answer *a = t->a;
+    struct rollout *r = t->r;
+
+    r->primary_ready = !failed(t) || can_be_judged(t);
+    if (deviates(t->s, USERS_FOLLOW_PODS) || deviates(t->s, ONLY_FORWARD))
+        r->primary_is_new = a->promoted;
+    if (a->promoted || (failed(t) && a->ready_pods == PODS_UNKNOWN))
+        keep_promotion_due(t);
+    if (!deviates(t->s, USERS_FOLLOW_PODS))
+        return;
+    r->primary_late = a->outcome == OUTCOME_FAILED;
+    r->primary_pods = failed(t) ? a->ready_pods : (uint8_t)PODS_SOME;
+}
+
+/*
+ * Should the tick go on although the primary is not ready? Yes, if the canary may have pods for the
+ * primary's users, or if a new release may repair the primary.
+ */
+static bool goes_on_without_primary(const struct tick *t)
+{
+    const struct answer *a = t->a;
+
+    if (!deviates(t->s, USERS_FOLLOW_PODS) || a->ready_pods == PODS_UNKNOWN)
+        return false;
+    if (has(t, F_STARTING)) /* a release waits while the primary may still recover */
+        return a->ready_pods == PODS_NONE || a->outcome == OUTCOME_FAILED;
+    return has(t, F_ANALYSING) || a->outcome == OUTCOME_RETRY;
+}
+
+flow_t wait_for_primary(struct tick *t)
+{
+    RESUMABLE(t) {
+        note_obstacle(t, OBSTACLE_PRIMARY);
+        ASK(ASK_PRIMARY_READY);
+        note_primary(t);
+        if (!failed(t) || (t->s->skip_analysis && !has(t, F_PROMOTING | F_FINALISING)))
+            return NEXT;
+        report_error(t);
+        if (t->r->primary_ready || goes_on_without_primary(t))
+            return NEXT;
+        if (t->a->outcome == OUTCOME_RETRY)
+            return END;
+        if (has(t, F_PROMOTING | F_FINALISING))
+            RETURN(fail_promotion(t));
+        if (deviates(t->s, SAFE_ROLLBACK) && remembers(t, MEMORY_PRIMARY_LOST))
+            return NEXT; /* the canary has the users, and only a new revision repairs the primary */
+        if (deviates(t->s, HOLD_NEW_REVISION) && has(t, F_STARTING))
+            return END;
+        CALL(roll_back(t));
+    }
+    return END;
+}
+
+/* ---- the canary ---- */
+
+/*
+ * A canary that has lost pods takes no step. A canary that cannot grow takes every step except one
+ * that brings all users at once. After the blue/green switch it has all users anyway, and only the
+ * promotion relieves it.
+ */
+static bool step_needs_pods(const struct tick *t, enum pods_lack lack)
+{
+    const struct rollout *r = t->r;
+
+    if (t->s->watch_ms > 0 && r->canary < WEIGHT_TOTAL)
+        return true; /* the watch will bring all users */
+    if (r->iterations > 0 && r->status.iterations > r->iterations)
+        return false;
+    if (lack != LACK_GROWING)
+        return true;
+    return has_routes(t) && !r->match && r->iterations > 0 && r->status.iterations == r->iterations;
+}
+
+/* Kubernetes has a deadline only for pods that it is replacing. Others get the release's own. */
+static bool pods_may_still_come(const struct tick *t)
+{
+    return t->a->outcome == OUTCOME_RETRY && (t->a->lack == LACK_ROLLING || !has(t, F_COUNTED) ||
+                                              t->r->unjudged <= spec_unjudged_checks(t->s));
+}
+
+flow_t canary_lacks_pods(struct tick *t)
+{
+    struct rollout *r = t->r;
+    const bool used = r->canary > 0 || r->status.iterations > 0;
+
+    RESUMABLE(t) {
+        if (t->a->outcome == OUTCOME_RETRY && used && can_be_judged(t)) {
+            r->canary_short = step_needs_pods(t, (enum pods_lack)t->a->lack);
+            return NEXT;
+        }
+        if (pods_may_still_come(t))
+            return END;
+        if (deviates(t->s, DEADLINE_ALERT)) {
+            with_text(t, event(t, EVENT_RB_DEADLINE));
+            if (alert_is_due(t, MEMORY_DEADLINE_ALERTED))
+                with_text(t, alert(t, ALERT_DEADLINE));
+        }
+        CALL(roll_back(t));
+    }
+    return END;
+}
+
+static bool target_is_missing(const struct tick *t)
+{
+    return t->a->outcome == OUTCOME_RETRY && t->a->no_pods && deviates(t->s, MISSING_TARGET);
+}
+
+/* Does the promotion go on without the canary, which is past its deadline or deleted? */
+static bool promotion_needs_no_canary(const struct tick *t)
+{
+    return (t->a->outcome != OUTCOME_RETRY || target_is_missing(t)) &&
+           deviates(t->s, FINALISING_SUCCEEDS) && has(t, F_PROMOTING | F_FINALISING) &&
+           t->r->primary_ready;
+}
+
+/*
+ * The target was deleted, so the canary cannot get pods. Users go back to the primary, and the
+ * release waits for the target. It does not fail, because some tools replace an object by deleting
+ * it and creating it a moment later.
+ */
+static flow_t wait_for_target(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (has_routes(t) && t->r->canary > 0 && t->r->primary_ready)
+            CALL(return_users_to_primary(t));
+    }
+    return END;
+}
+
+static flow_t scale_up_again(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (t->s->has_autoscaler)
+            MUST(ASK_SCALER_RESUME);
+        MUST(ASK_SCALE_UP);
+    }
+    return END;
+}
+
+flow_t wait_for_canary(struct tick *t)
+{
+    RESUMABLE(t) {
+        note_obstacle(t, OBSTACLE_CANARY);
+        ASK(ASK_CANARY_READY);
+        if (rollback_is_due(t))
+            RETURN(roll_back(t));
+        CALL(follow_pods(t)); /* it asks nothing if it goes on, so t->a is still the readiness */
+        if (t->r->reverted)
+            return END; /* a reverted release is not analysed */
+        if (t->a->no_pods && t->r->canary == 0)
+            reset_unjudged(t); /* the count starts when pods are requested */
+        if (!failed(t) && t->a->no_pods && has(t, F_ANALYSING) && deviates(t->s, SCALE_UP_AGAIN))
+            RETURN(scale_up_again(t));
+        if (!failed(t))
+            return NEXT;
+        report_error(t);
+        if (promotion_needs_no_canary(t))
+            RETURN(finish_promotion(t));
+        if (target_is_missing(t))
+            RETURN(wait_for_target(t));
+        CALL(canary_lacks_pods(t));
+    }
+    return NEXT;
+}

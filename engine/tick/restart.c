@@ -1,0 +1,138 @@
+/* The target or the Canary was edited during the analysis: gate G19. */
+#include "engine/pace.h"
+#include "engine/plant.h"
+#include "engine/tick/tick.h"
+
+/* ---- a new revision ---- */
+
+static void prepare_restart(struct tick *t)
+{
+    uint32_t before = t->r->memory;
+
+    refuse_for_release(t, REFUSED_CHANGED);
+    if (!PLANTED(KEEP_APPROVAL))
+        forget_release(t);
+    /* The new revision has not earned this share, so it starts over when the primary is back. */
+    if (!primary_may_serve(t) && pace_has_weights(t->s) && deviates(t->s, USERS_FOLLOW_PODS))
+        remember(t, MEMORY_CARRIES);
+    prepare_sync(t, PHASE_PROGRESSING, primary_may_serve(t) ? 0 : t->r->canary, 0, 0);
+    keep_until_stored(t, before & MEMORY_PROMOTION_DUE);
+}
+
+static flow_t restart(struct tick *t)
+{
+    RESUMABLE(t) {
+        lose_place_in_group(t);
+        if (restart_waits_for_primary(t))
+            return END;
+        event(t, EVENT_RESTART);
+        note_obstacle(t, OBSTACLE_OTHER);
+        if (primary_may_serve(t)) {
+            CALL(try_routes(t, USERS_RETURN, WEIGHT_TOTAL, 0, false));
+            if (failed(t))
+                return end_with_error(t);
+        }
+        prepare_restart(t);
+        MUST(ASK_SAVE);
+        t->r->primary_is_new = false;        /* the primary was compared with the old revision */
+        if (t->r->primary_pods == PODS_NONE) /* its users cannot wait for the next tick */
+            CALL(carry_if_canary_serves(t));
+    }
+    return END;
+}
+
+/* A target or a config that cannot be read counts as unchanged. */
+flow_t restart_if_pushed(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        ASK(ASK_TARGET);
+        r->reverted = false;
+        if (!failed(t)) {
+            r->target = t->a->target;
+            if (target_changed(t))
+                RETURN(restart(t));
+            r->reverted = deviates(t->s, REVERT_CANCELS) && r->target != r->status.applied;
+        }
+        if (t->s->tracks_configs) {
+            ASK(ASK_CONFIGS);
+            if (!failed(t) && t->a->configs != r->status.configs)
+                RETURN(restart(t));
+        }
+    }
+    return NEXT;
+}
+
+/* ---- a revert ---- */
+
+flow_t cancel_release(struct tick *t)
+{
+    RESUMABLE(t) {
+        note_obstacle(t, OBSTACLE_PRIMARY);
+        prepare(t, ASK_PRIMARY_READY)->flag = true;
+        ASK(ASK_PRIMARY_READY);
+        if (t->a->promoted) /* the version was copied to the primary, and only the save was lost */
+            RETURN(restart(t));
+        lose_place_in_group(t);
+        if (deviates(t->s, SAFE_ROLLBACK) && !t->r->primary_ready)
+            return NEXT; /* keep the canary, which may serve all users, until the primary is back */
+        event(t, EVENT_REVERTED);
+        CALL(move_users(t, USERS_LEAVE, 0));
+        CALL(stop_canary(t));
+        prepare_end(t, PHASE_SUCCEEDED, 0, 0)->record = RECORD_PROMOTED;
+        MUST(ASK_SAVE);
+        end_command(t);
+        gauge_status(t, PHASE_SUCCEEDED);
+    }
+    return END;
+}
+
+/* ---- smaller steps: editing a Canary must promote nothing ---- */
+
+/* Can the steps lead to this weight? The last step may overshoot maxWeight. */
+static bool is_reachable(const struct spec *s, int32_t weight)
+{
+    int32_t most = spec_max_weight(s);
+
+    for (int32_t from = 0; from < most && weight > most; from++) {
+        if (spec_next_step(s, from) >= weight - from)
+            return true;
+    }
+    return weight <= most;
+}
+
+static bool weight_was_lowered(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+    bool by_steps = has_weights(t) && !t->s->skip_analysis && !pace_is_watching(t->s, &r->status);
+    bool stands_in = !r->primary_ready || remembers(t, MEMORY_CARRIES | MEMORY_PRIMARY_LOST);
+
+    return deviates(t->s, EDITS_RELEASE_NOTHING) && !PLANTED(PROMOTE_LOWERED) && by_steps &&
+           !has(t, F_COMMAND) && !stands_in && r->canary > 0 && !is_reachable(t->s, r->canary) &&
+           !is_reachable(t->s, r->status.canary_weight);
+}
+
+/* The version is the same, so its failed checks still count. */
+flow_t store_start_over(struct tick *t)
+{
+    RESUMABLE(t) {
+        reset_unjudged(t);
+        prepare_sync(t, PHASE_PROGRESSING, 0, t->r->status.failed_checks, 0)->record =
+            RECORD_APPLIED;
+        MUST(ASK_SAVE);
+    }
+    return END;
+}
+
+flow_t restart_if_lowered(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!weight_was_lowered(t))
+            return NEXT;
+        event(t, EVENT_LOWERED)->a = t->r->canary;
+        CALL(move_users(t, USERS_LEAVE, 0));
+        CALL(store_start_over(t));
+    }
+    return END;
+}

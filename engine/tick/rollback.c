@@ -1,0 +1,206 @@
+/*
+ * How a release fails: docs/engine/semantics.md §5. If a write fails, the phase stays, so the next
+ * tick repeats the whole sequence.
+ */
+#include "engine/tick/tick.h"
+
+bool rollback_is_due(const struct tick *t)
+{
+    if (!has(t, F_ANALYSING) || has(t, F_SUSPEND | F_MEND))
+        return false;
+    if (remembers(t, MEMORY_ROLLING_BACK))
+        return true; /* an earlier tick began it, and may have removed the pods */
+    return deviates(t->s, WAY_BACK) && !t->s->skip_analysis && !t->r->reverted &&
+           !stands_still(t) && t->r->command == COMMAND_NONE && threshold_is_reached(t);
+}
+
+flow_t ask_rollback_hooks(struct tick *t)
+{
+    RESUMABLE(t) {
+        EACH_HOOK(HOOK_ROLLBACK, t->r->status.phase) {
+            ASK(ASK_HOOK);
+            t->r->duties &= (uint8_t)~DUTY_SWITCH;
+            if (!failed(t)) {
+                hook_event(t, EVENT_RBH_YES);
+                event(t, EVENT_RB_MANUAL);
+                alert(t, ALERT_MANUAL);
+                RETURN(roll_back(t));
+            }
+            hook_event(t, EVENT_RBH_NO);
+        }
+    }
+    return NEXT;
+}
+
+/* ---- phase Failed ---- */
+
+/* Revert only a version that ran and failed by its own fault. */
+bool rollout_wants_git_revert(const struct rollout *r, const struct spec *spec)
+{
+    return spec->git_secret && r->ask_kind == ASK_SAVE && r->saving.phase == PHASE_FAILED &&
+           (r->facts & F_STARTING) == 0 && !was_taken_back(r->saving.memory) &&
+           !(r->saving.memory & MEMORY_UNMEASURED);
+}
+
+/* Record the analysed revision as failed. A newer target is then still detected as a release. */
+static void prepare_failure(struct tick *t, int32_t weight, uint32_t kept)
+{
+    struct save *save = prepare_end(t, PHASE_FAILED, weight, kept);
+
+    if (deserves_another_try(t))
+        save->memory |= MEMORY_UNMEASURED;
+    if (t->r->command == COMMAND_ABORT && deviates(t->s, KEEP_WORD))
+        save->memory |= MEMORY_ABORTED;
+    save->memory |= group_marks(t);
+    if (deviates(t->s, KEEP_REVISION) && has(t, F_ANALYSING | F_PROMOTING | F_FINALISING))
+        save->record = RECORD_APPLIED;
+}
+
+static flow_t store_failure(struct tick *t, int32_t weight, uint32_t kept)
+{
+    RESUMABLE(t) {
+        prepare_failure(t, weight, kept);
+        ASK(ASK_SAVE);
+        if (failed(t))
+            return end_with_log(t, LOG_SAVE_FAILED);
+        end_command(t);
+        if (rollout_wants_git_revert(t->r, t->s))
+            event_in(t, EVENT_GIT_REVERT, PHASE_FAILED);
+        gauge_status(t, PHASE_FAILED);
+        gauge_count(t, GAUGE_FAILURES, ANALYSIS_COMPLETED);
+        CALL(call_post_rollout_hooks(t, PHASE_FAILED));
+    }
+    return END;
+}
+
+/* The usual end: all users go to the primary, and the canary loses its pods. */
+flow_t fail_to_primary(struct tick *t)
+{
+    RESUMABLE(t) {
+        CALL(try_routes(t, USERS_LEAVE, WEIGHT_TOTAL, 0, false));
+        if (failed(t))
+            return end_with_error(t);
+        event_in(t, EVENT_FAILED, PHASE_FAILED);
+        gauge_weights(t, WEIGHT_TOTAL, 0);
+        CALL(stop_canary(t));
+        CALL(store_failure(t, 0, 0));
+    }
+    return END;
+}
+
+/* The primary cannot serve, so the canary keeps its pods and gets all users. */
+flow_t fail_to_canary(struct tick *t)
+{
+    /* Without routes the Service always selects the primary, so the canary cannot take over. */
+    const bool takes_over = has_routes(t) || !deviates(t->s, SAFE_ROLLBACK);
+
+    RESUMABLE(t) {
+        lose_place_in_group(t);
+        if (takes_over && t->r->primary_pods == PODS_NONE)
+            remember(t, MEMORY_CARRIES);
+        if (takes_over)
+            CALL(move_users(t, USERS_FLEE, WEIGHT_TOTAL));
+        if (remembers_lost_primary(t))
+            remember(t, MEMORY_PRIMARY_LOST);
+        CALL(store_failure(t, takes_over ? WEIGHT_TOTAL : 0, MEMORY_PRIMARY_LOST | MEMORY_CARRIES));
+    }
+    return END;
+}
+
+/* ---- the rollback ---- */
+
+/* Does the side that the last answer describes have pods that take requests? */
+static bool side_serves(const struct tick *t)
+{
+    return !failed(t) || (deviates(t->s, USERS_FOLLOW_PODS) && t->a->ready_pods == PODS_SOME);
+}
+
+static flow_t call_off_if_promoted(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!primary_has_taken_over(t))
+            return NEXT;
+        event(t, EVENT_TOO_LATE);
+        if (t->r->command == COMMAND_ABORT)
+            refuse_command(t, REFUSED_PROMOTED);
+        CALL(store_promotion(t));
+    }
+    return END;
+}
+
+/* Goes on if users should go to the primary. If neither side serves, they wait there. */
+static flow_t spare_users_a_broken_primary(struct tick *t)
+{
+    struct rollout *r = t->r;
+    const bool follows_pods = deviates(t->s, USERS_FOLLOW_PODS);
+
+    RESUMABLE(t) {
+        ASK(ASK_PRIMARY_READY);
+        r->primary_is_new |= follows_pods && t->a->promoted;
+        CALL(call_off_if_promoted(t));
+        r->primary_ready = side_serves(t);
+        if (r->primary_ready)
+            return NEXT;
+        if (follows_pods)
+            r->primary_pods = t->a->ready_pods;
+        if (follows_pods && t->a->outcome == OUTCOME_RETRY && t->a->ready_pods == PODS_UNKNOWN)
+            return end_with_error(t); /* the next tick asks again */
+        ASK(ASK_CANARY_READY);
+        if (!side_serves(t) || t->a->no_pods)
+            return NEXT;
+        if (has_routes(t))
+            event(t, EVENT_HELD_ON_CANARY);
+        remember(t, MEMORY_PRIMARY_LOST);
+        CALL(fail_to_canary(t));
+    }
+    return END;
+}
+
+flow_t roll_back(struct tick *t)
+{
+    RESUMABLE(t) {
+        CALL(call_off_if_promoted(t));
+        if (deviates(t->s, FINISH_ROLLBACK))
+            remember(t, MEMORY_ROLLING_BACK);
+        if (threshold_is_reached(t)) {
+            event(t, EVENT_RB_THRESHOLD)->a = t->r->status.failed_checks;
+            if (alert_is_due(t, MEMORY_THRESHOLD_ALERTED))
+                alert(t, ALERT_THRESHOLD);
+        }
+        if (deviates(t->s, SAFE_ROLLBACK) && !t->r->primary_ready)
+            CALL(spare_users_a_broken_primary(t));
+        CALL(fail_to_primary(t));
+    }
+    return END;
+}
+
+/* ---- a primary that does not become ready with the new version ---- */
+
+/* t->a says why the primary is not ready. */
+flow_t fail_promotion(struct tick *t)
+{
+    const bool primary_serves = t->r->primary_pods == PODS_SOME;
+
+    RESUMABLE(t) {
+        with_text(t, event(t, EVENT_PROMO_FAILED));
+        if (alert_is_due(t, deviates(t->s, ONLY_FORWARD) ? MEMORY_THRESHOLD_ALERTED
+                                                         : MEMORY_PROMOTION_ALERTED))
+            with_text(t, alert(t, ALERT_PROMOTION_FAILED));
+        if (!deviates(t->s, SAFE_ROLLBACK))
+            RETURN(fail_to_canary(t));
+        if (t->s->has_autoscaler)
+            MUST(ASK_SCALER_RESUME);
+        MUST(ASK_SCALE_UP);
+        ASK(ASK_CANARY_READY);
+        if (t->a->no_pods)
+            RETURN(fail_to_primary(t)); /* a canary without pods cannot hold the traffic */
+        if (side_serves(t) && primary_serves)
+            RETURN(keep_users_unless_pushed(t));
+        if (side_serves(t))
+            RETURN(fail_to_canary(t));
+        report_error(t);
+        if (t->a->ready_pods == PODS_NONE && primary_serves)
+            CALL(fail_to_primary(t));
+    }
+    return END;
+}

@@ -1,0 +1,175 @@
+/* Read the status, and create or correct the objects that a Canary owns: gates G01 to G14. */
+#include "engine/tick/tick.h"
+
+/* ---- the status ---- */
+
+static void set_facts(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    r->facts = phase_facts[r->status.phase] | (r->facts & F_OF_TICK);
+    if (t->s->suspend)
+        r->facts |= F_SUSPEND;
+    if (r->command != COMMAND_NONE || remembers(t, MEMORY_PAUSED | MEMORY_ROLLING_BACK))
+        r->facts |= F_COMMAND;
+}
+
+/* Use up a stored yes of confirm-promotion. It counts in the next tick only. */
+static void take_confirmation(struct tick *t)
+{
+    t->r->confirmed = false;
+    if (!deviates(t->s, KEEP_WORD) || has(t, F_COMMAND_ONLY | F_MEND))
+        return;
+    t->r->confirmed = remembers(t, MEMORY_PROMOTION_CONFIRMED);
+    forget(t, MEMORY_PROMOTION_CONFIRMED);
+}
+
+static void take_status(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    if (t->a->status)
+        r->stored = *t->a->status;
+    r->status = r->stored;
+    if (r->status.phase >= PHASE_COUNT)
+        r->status.phase = PHASE_NONE;
+    /* Weight 100 in phase Failed shows a failed promotion, even if the memory was lost. */
+    if (remembers_lost_primary(t) && r->status.phase == PHASE_FAILED &&
+        r->status.canary_weight == WEIGHT_TOTAL)
+        remember(t, MEMORY_PRIMARY_LOST);
+    take_confirmation(t);
+    r->iterations = t->s->analysis.iterations;
+    r->match = t->s->analysis.match_count > 0;
+    set_facts(t);
+    if (!has(t, F_ANALYSING))
+        r->failed_unsaved = 0;
+    if (!has(t, F_ANALYSING) && deviates(t->s, ONLY_FORWARD)) /* left by a promotion found late */
+        r->unjudged = r->unjudged_kept = 0;
+    if (r->failed_unsaved > 0 && r->status.failed_checks < r->failed_unsaved)
+        r->status.failed_checks = r->failed_unsaved; /* a lost save must not delay a rollback */
+}
+
+flow_t load_status(struct tick *t)
+{
+    RESUMABLE(t) {
+        ASK(ASK_LOAD);
+        if (failed(t))
+            return end_with_log(t, LOG_LOAD_FAILED);
+        take_status(t);
+    }
+    return NEXT;
+}
+
+/* ---- the objects ---- */
+
+/* Without a target nothing can be set up. But the users of a release must leave its pods (G20). */
+static bool release_has_lost_target(const struct tick *t)
+{
+    return t->a->no_pods && deviates(t->s, MISSING_TARGET) &&
+           has(t, F_ANALYSING | F_PROMOTING | F_FINALISING);
+}
+
+static flow_t primary_is_not_set_up(struct tick *t)
+{
+    RESUMABLE(t) {
+        report_error(t);
+        if (t->a->outcome == OUTCOME_RETRY)
+            return END;
+        if (!deviates(t->s, FIRST_INSTALL_HOLDS))
+            RETURN(roll_back(t));
+        /* The target still serves all users, so there is nothing to roll back. */
+        if (alert_is_due(t, MEMORY_DEADLINE_ALERTED))
+            with_text(t, alert(t, ALERT_DEADLINE));
+    }
+    return END;
+}
+
+static flow_t end_with_prefixed_error(struct tick *t, enum raw_prefix prefix)
+{
+    report_error(t)->detail = (uint8_t)prefix;
+    return END;
+}
+
+static flow_t store_initialised(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        prepare_sync(t, PHASE_INITIALIZED, 0, 0, 0);
+        ASK(ASK_SAVE);
+        if (failed(t)) {
+            r->status.phase = PHASE_INITIALIZED; /* the Event's payload names the new phase */
+            return end_with_prefixed_error(t, RAW_SYNC_FAILED);
+        }
+        ASK(ASK_LOAD);
+        if (failed(t))
+            return end_with_prefixed_error(t, RAW_GET_FAILED);
+        if (t->a->status)
+            r->stored = *t->a->status;
+        r->status.phase = PHASE_INITIALIZED;
+        r->status.applied = r->stored.applied;
+        r->status.configs = r->stored.configs;
+        set_facts(t);
+        gauge_status(t, PHASE_INITIALIZED);
+        event(t, EVENT_INIT);
+        alert(t, ALERT_INITIALIZED);
+    }
+    return NEXT;
+}
+
+flow_t set_up(struct tick *t)
+{
+    const struct spec *s = t->s;
+    const bool first_time = has(t, F_INITIALISING);
+
+    RESUMABLE(t) {
+        note_obstacle(t, OBSTACLE_OBJECTS);
+        ASK(ASK_SERVICES);
+        if (failed(t))
+            return release_has_lost_target(t) ? NEXT : end_with_error(t);
+        if (first_time && !s->skip_analysis) {
+            ASK(ASK_PROVIDERS); /* this never blocks */
+            if (failed(t))
+                with_text(t, event(t, EVENT_PROV_ERR));
+            else
+                event(t, EVENT_PROV_OK);
+        }
+        if (s->provider_is_appmesh) /* its pods need their routes to become ready */
+            MUST(ASK_ROUTES_RECONCILE);
+        prepare(t, ASK_PRIMARY_INIT)->flag = first_time && !skips_blindly(t);
+        ASK(ASK_PRIMARY_INIT);
+        if (failed(t))
+            RETURN(primary_is_not_set_up(t));
+        if (s->has_autoscaler) {
+            prepare(t, ASK_SCALER_PRIMARY)->flag = true;
+            MUST(ASK_SCALER_PRIMARY);
+        }
+        if (first_time && s->has_autoscaler)
+            MUST(ASK_SCALER_PAUSE);
+        MUST(ASK_APEX);
+        if (first_time) {
+            ASK(ASK_SCALE_ZERO);
+            if (failed(t)) {
+                with_text(t, event(t, EVENT_SCALE0_ERR));
+                return END;
+            }
+        }
+        if (!s->provider_is_appmesh)
+            MUST(ASK_ROUTES_RECONCILE);
+        if (first_time)
+            CALL(store_initialised(t));
+    }
+    return NEXT;
+}
+
+flow_t mend(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (has(t, F_INITIALISING | F_SUSPEND))
+            return END;
+        MUST(ASK_SERVICES);
+        MUST(ASK_APEX);
+        MUST(ASK_ROUTES_RECONCILE);
+    }
+    return END;
+}

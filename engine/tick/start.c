@@ -1,0 +1,146 @@
+/* From a new revision to phase Progressing: gate G18. */
+#include "engine/tick/tick.h"
+
+/*
+ * MEMORY_RETRYING stays until the release ends, so that a retry is not lost if the annotation is
+ * stored but the status is not.
+ */
+void forget_release(struct tick *t)
+{
+    struct rollout *r = t->r;
+    uint32_t kept = MEMORY_PAUSED | MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD | MEMORY_RETRYING;
+
+    note_primary_ahead(t);
+    if (remembers(t, MEMORY_RETRYING) && r->target == r->status.applied)
+        kept |= MEMORY_UNMEASURED;
+    if (r->canary > 0 && !r->primary_ready)
+        kept |= MEMORY_CARRIES;
+    r->memory &= kept;
+    r->failed_unsaved = 0;
+    reset_unjudged(t);
+    memset(r->judges, 0, sizeof r->judges);
+}
+
+/* ---- confirm-rollout ---- */
+
+static flow_t wait_at_rollout_gate(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (t->r->stored.phase == PHASE_WAITING && !remembers(t, MEMORY_WAITS))
+            return END;
+        forget(t, MEMORY_WAITS); /* now it waits for this approval */
+        if (tells_first(t))
+            tell_closed_gate(t, EVENT_CR_HALT, ALERT_CONFIRM_ROLLOUT);
+        prepare_phase(t, PHASE_WAITING);
+        ASK(ASK_SAVE);
+        if (failed(t))
+            log_error(t, LOG_PHASE_FAILED);
+        else if (remembers(t, MEMORY_RETRYING))
+            finish_command(t, COMMAND_RETRY);
+        if (!tells_first(t))
+            tell_closed_gate(t, EVENT_CR_HALT, ALERT_CONFIRM_ROLLOUT);
+    }
+    return END;
+}
+
+static flow_t confirm_rollout(struct tick *t)
+{
+    RESUMABLE(t) {
+        EACH_HOOK(HOOK_CONFIRM_ROLLOUT, t->r->stored.phase) {
+            ASK(ASK_HOOK);
+            if (failed(t))
+                RETURN(wait_at_rollout_gate(t));
+            hook_event(t, EVENT_CR_OK);
+        }
+    }
+    return NEXT;
+}
+
+/* ---- the start ---- */
+
+/*
+ * After a failed promotion the canary may hold the traffic. If the primary is back, it takes the
+ * traffic, so that the new revision goes step by step. Otherwise the canary keeps it.
+ */
+static bool primary_takes_users_back(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+    /* Leave the canary no partial share, which would count as steps of the new revision. */
+    bool can = r->primary_ready || (r->primary_pods == PODS_SOME && r->canary < WEIGHT_TOTAL);
+
+    return remembers(t, MEMORY_PRIMARY_LOST) && deviates(t->s, SAFE_ROLLBACK) && can &&
+           r->canary != 0 && has_routes(t);
+}
+
+static flow_t scale_canary_up(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (t->s->has_autoscaler)
+            MUST(ASK_SCALER_RESUME);
+        ASK(ASK_SCALE_UP);
+        if (failed(t)) {
+            with_text(t, event(t, EVENT_RAW_E));
+            return END;
+        }
+    }
+    return NEXT;
+}
+
+static void prepare_start(struct tick *t)
+{
+    bool keeps_users = (deviates(t->s, SAFE_ROLLBACK) && remembers(t, MEMORY_PRIMARY_LOST)) ||
+                       (remembers(t, MEMORY_CARRIES) && !t->r->primary_ready);
+
+    forget_release(t);
+    prepare_sync(t, PHASE_PROGRESSING, keeps_users ? t->r->canary : 0, 0, 0);
+}
+
+static flow_t begin_release(struct tick *t)
+{
+    /* If the tick is cut short after the save, wait_for_canary() scales up later. */
+    const bool stores_first = deviates(t->s, SCALE_UP_AGAIN);
+
+    RESUMABLE(t) {
+        event_in(t, EVENT_NEWREV, PHASE_PROGRESSING);
+        alert(t, ALERT_NEW_REVISION);
+        lose_place_in_group(t);
+        if (primary_takes_users_back(t)) {
+            event(t, EVENT_TO_PRIMARY);
+            CALL(move_users(t, USERS_RETURN, 0));
+            t->r->primary = WEIGHT_TOTAL;
+            t->r->canary = 0;
+        }
+        if (!stores_first)
+            CALL(scale_canary_up(t));
+        prepare_start(t);
+        ASK(ASK_SAVE);
+        if (failed(t))
+            return end_with_log(t, LOG_SAVE_FAILED);
+        finish_command(t, COMMAND_RETRY);
+        gauge_status(t, PHASE_PROGRESSING);
+        if (stores_first)
+            CALL(scale_canary_up(t));
+    }
+    return END;
+}
+
+/* A person's promote passes the group, the hooks, the window and the limit. */
+flow_t start_release(struct tick *t)
+{
+    RESUMABLE(t) {
+        CALL(wait_for_group_to_start(t));
+        gauge_status(t, (enum phase)t->r->status.phase);
+        if (has(t, F_WAITING) && remembers(t, MEMORY_ROLLING_BACK))
+            RETURN(roll_back(t)); /* an earlier tick began it and was cut short */
+        if (has(t, F_WAITING) && deviates(t->s, ROLLBACK_WHILE_WAITING) && !person_promotes(t))
+            CALL(ask_rollback_hooks(t));
+        CALL(read_version(t));
+        note_revert(t);
+        CALL(wait_for_window_to_start(t));
+        if (!person_promotes(t))
+            CALL(confirm_rollout(t));
+        CALL(wait_for_turn(t));
+        CALL(begin_release(t));
+    }
+    return END;
+}

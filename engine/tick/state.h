@@ -1,0 +1,174 @@
+/* engine/tick/state.h — what a tick knows, and how it prepares an ask or a save. */
+#ifndef COALMINE_ENGINE_TICK_STATE_H
+#define COALMINE_ENGINE_TICK_STATE_H
+
+#include <string.h>
+
+#include "engine/facts.h"
+#include "engine/tick/procedure.h"
+
+/* Does any of these facts hold? */
+static inline bool has(const struct tick *t, uint32_t facts)
+{
+    return (t->r->facts & facts) != 0;
+}
+
+/* ---- the memory: what the default profile stores beyond Flagger's status ---- */
+
+static inline bool remembers(const struct tick *t, uint32_t flags)
+{
+    return (t->r->memory & flags) != 0;
+}
+
+static inline void remember(struct tick *t, uint32_t flags)
+{
+    t->r->memory |= flags;
+}
+
+static inline void forget(struct tick *t, uint32_t flags)
+{
+    t->r->memory &= ~flags;
+}
+
+/* ---- conditions that many procedures ask for ---- */
+
+static inline bool has_routes(const struct tick *t)
+{
+    return spec_has_routes(t->s);
+}
+
+/* Like pace_has_weights(), but by the iterations of this tick. */
+static inline bool has_weights(const struct tick *t)
+{
+    return t->r->iterations <= 0 && has_routes(t);
+}
+
+/* With skipAnalysis, Flagger does not wait for the primary's pods. */
+static inline bool skips_blindly(const struct tick *t)
+{
+    return t->s->skip_analysis && !deviates(t->s, SKIP_WAITS);
+}
+
+static inline bool person_promotes(const struct tick *t)
+{
+    return t->r->command == COMMAND_PROMOTE;
+}
+
+/* A promote goes past a pause. It may still be refused, so only its save ends the pause. */
+static inline bool is_paused(const struct tick *t)
+{
+    return remembers(t, MEMORY_PAUSED) && !(person_promotes(t) && deviates(t->s, KEEP_WORD));
+}
+
+/* Does this tick hold the release where it is? It still keeps users on ready pods. */
+static inline bool stands_still(const struct tick *t)
+{
+    return has(t, F_SUSPEND | F_MEND) || is_paused(t);
+}
+
+static inline bool threshold_is_reached(const struct tick *t)
+{
+    return t->r->status.failed_checks >= t->s->analysis.threshold;
+}
+
+/* Two deviations need to remember a failed promotion. Flagger does not. */
+static inline bool remembers_lost_primary(const struct tick *t)
+{
+    return deviates(t->s, SAFE_ROLLBACK) || deviates(t->s, REVERT_AFTER_FAILED_PROMOTION);
+}
+
+/*
+ * May all traffic go to the primary? The default profile requires that the primary was seen ready
+ * in this tick, unless the canary has no traffic anyway.
+ */
+static inline bool primary_may_serve(const struct tick *t)
+{
+    return t->r->primary_ready || t->r->canary == 0 || !deviates(t->s, SAFE_ROLLBACK);
+}
+
+/* Name what this tick asks next. If the tick ends there, that has prevented its check. */
+static inline void note_obstacle(struct tick *t, enum obstacle obstacle)
+{
+    if (has(t, F_COUNTED))
+        t->r->obstacle = (uint8_t)obstacle;
+}
+
+/* ---- asks ---- */
+
+/* Set the arguments of the next ask. Saves and routes take theirs from the rollout. */
+static inline struct ask *prepare(struct tick *t, enum ask_kind kind)
+{
+    t->out->ask.kind = (uint8_t)kind;
+    return &t->out->ask;
+}
+
+/* Move the cursor to the next hook of this type, and prepare its call. False if none is left. */
+static inline bool prepare_hook(struct tick *t, enum hook_type type, enum phase payload)
+{
+    const struct analysis_spec *an = &t->s->analysis;
+    struct ask *q;
+
+    while (t->r->cursor < an->hook_count && an->hooks[t->r->cursor].type != type)
+        t->r->cursor++;
+    if (t->r->cursor >= an->hook_count)
+        return false;
+    if (!has(t, F_ENDED))
+        note_obstacle(t, OBSTACLE_OTHER);
+    q = prepare(t, ASK_HOOK);
+    q->index = (uint16_t)t->r->cursor;
+    q->phase = (uint8_t)payload;
+    return true;
+}
+
+/* Loop over the hooks of a type. `payload` is the phase that they are told. */
+#define EACH_HOOK(type, payload)                                                                   \
+    for (t->r->cursor = 0; prepare_hook(t, type, (enum phase)(payload)); t->r->cursor++)
+
+/* ---- saves: each prepares the next ASK_SAVE ---- */
+
+static inline struct save *prepare_save(struct tick *t, enum save_op op)
+{
+    struct save *save = &t->r->saving;
+
+    memset(save, 0, sizeof *save);
+    save->op = (uint8_t)op;
+    save->memory = t->r->memory;
+    return save;
+}
+
+static inline struct save *prepare_sync(struct tick *t, enum phase phase, int32_t weight,
+                                        int32_t failed_checks, int32_t iterations)
+{
+    struct save *save = prepare_save(t, SAVE_SYNC);
+
+    save->phase = (uint8_t)phase;
+    save->weight = weight;
+    save->failed_checks = failed_checks;
+    save->iterations = iterations;
+    return save;
+}
+
+static inline struct save *prepare_phase(struct tick *t, enum phase phase)
+{
+    struct save *save = prepare_save(t, SAVE_PHASE);
+
+    save->phase = (uint8_t)phase;
+    if (phase == PHASE_WAITING_PROMOTION)
+        save->iterations = t->r->iterations - 1;
+    return save;
+}
+
+static inline struct save *prepare_weight(struct tick *t, int32_t weight)
+{
+    struct save *save = prepare_save(t, SAVE_WEIGHT);
+
+    save->weight = weight;
+    return save;
+}
+
+static inline void prepare_iterations(struct tick *t, int32_t iterations)
+{
+    prepare_save(t, SAVE_ITERATIONS)->iterations = iterations;
+}
+
+#endif

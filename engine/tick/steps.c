@@ -1,0 +1,243 @@
+/* After a passed check, each strategy takes its next step or asks to promote: G28 and G29. */
+#include "engine/pace.h"
+#include "engine/plant.h"
+#include "engine/tick/tick.h"
+
+/* ---- after the last step ---- */
+
+static flow_t wait_at_promotion_gate(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (pace_is_watching(t->s, &t->r->status))
+            RETURN(watch_at_gate(t));
+        note_gate(t, true);
+        if (t->r->status.phase == PHASE_WAITING_PROMOTION) {
+            prepare_iterations(t, t->r->iterations - 1);
+            MUST(ASK_SAVE);
+            return END;
+        }
+        if (tells_first(t))
+            tell_closed_gate(t, EVENT_CP_HALT, ALERT_CONFIRM_PROMOTION);
+        prepare_phase_and_weight(t, PHASE_WAITING_PROMOTION);
+        ASK(ASK_SAVE);
+        if (failed(t))
+            log_error(t, LOG_PHASE_FAILED);
+        if (!tells_first(t))
+            tell_closed_gate(t, EVENT_CP_HALT, ALERT_CONFIRM_PROMOTION);
+    }
+    return END;
+}
+
+static flow_t confirm_promotion(struct tick *t)
+{
+    const bool once = deviates(t->s, CONFIRM_PROMOTION_ONCE);
+
+    RESUMABLE(t) {
+        if (!once || !(t->r->confirmed || remembers(t, MEMORY_PROMOTION_CONFIRMED))) {
+            EACH_HOOK(HOOK_CONFIRM_PROMOTION, PHASE_PROGRESSING) {
+                ASK(ASK_HOOK);
+                if (failed(t))
+                    RETURN(wait_at_promotion_gate(t));
+                hook_event(t, EVENT_CP_OK);
+            }
+        }
+        if (once && !deviates(t->s, KEEP_WORD))
+            remember(t, MEMORY_PROMOTION_CONFIRMED);
+    }
+    return NEXT;
+}
+
+/* Blue/green gives the canary all users one tick before the promotion. */
+static bool switch_is_due(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    if (r->iterations <= 0 || r->match)
+        return false;
+    return r->status.iterations == r->iterations ||
+           (deviates(t->s, ITERATIONS_REACHED) && has_routes(t) && r->canary != WEIGHT_TOTAL);
+}
+
+static flow_t switch_to_canary(struct tick *t)
+{
+    RESUMABLE(t) {
+        CALL(wait_for_others(t, ADVANCE_STEP));
+        if (has_routes(t)) {
+            event(t, t->s->analysis.mirror ? EVENT_MIRROR_OFF : EVENT_TO_CANARY);
+            CALL(move_users(t, USERS_STEP, WEIGHT_TOTAL));
+        }
+        prepare_iterations(t, t->r->status.iterations + 1);
+        if (deviates(t->s, CONFIRM_PROMOTION_ONCE) && !t->r->confirmed)
+            t->r->saving.memory |= MEMORY_PROMOTION_CONFIRMED; /* for the copy in the next tick */
+        MUST(ASK_SAVE);
+    }
+    return END;
+}
+
+/* Flagger never ends an A/B test whose iterations were lowered below its count. */
+static bool ab_test_has_overrun(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    return r->iterations > 0 && r->match && r->status.iterations != r->iterations &&
+           !deviates(t->s, ITERATIONS_REACHED);
+}
+
+static flow_t end_analysis(struct tick *t)
+{
+    RESUMABLE(t) {
+        CALL(confirm_promotion(t));
+        if (watch_is_due(t))
+            RETURN(begin_watch(t));
+        if (switch_is_due(t))
+            RETURN(switch_to_canary(t));
+        if (!ab_test_has_overrun(t))
+            CALL(promote(t));
+    }
+    return END;
+}
+
+/* ---- weights ---- */
+
+static flow_t confirm_traffic_increase(struct tick *t)
+{
+    RESUMABLE(t) {
+        EACH_HOOK(HOOK_CONFIRM_TRAFFIC_INCREASE, PHASE_PROGRESSING) {
+            note_gate(t, true);
+            ASK(ASK_HOOK);
+            if (failed(t)) {
+                tell_closed_gate(t, EVENT_CTI_HALT, ALERT_CONFIRM_TRAFFIC);
+                return END;
+            }
+            hook_event(t, EVENT_CTI_OK);
+        }
+    }
+    return NEXT;
+}
+
+static flow_t route_next_weight(struct tick *t)
+{
+    const struct rollout *r = t->r;
+    const int32_t step = spec_next_step(t->s, r->canary);
+
+    RESUMABLE(t) {
+        if (t->s->analysis.mirror && r->canary == 0 && !mirror_step_is_done(t))
+            RETURN(try_routes(t, USERS_STEP, WEIGHT_TOTAL, 0, true));
+        if (t->s->analysis.mirror && r->canary == 0)
+            RETURN(try_routes(t, USERS_STEP, WEIGHT_TOTAL - step, step, false));
+        CALL(try_routes(t, USERS_STEP, r->primary - step > 0 ? r->primary - step : 0,
+                        r->canary + step < WEIGHT_TOTAL ? r->canary + step : WEIGHT_TOTAL,
+                        r->mirrored));
+    }
+    return NEXT;
+}
+
+static flow_t raise_weight(struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        CALL(wait_for_others(t, ADVANCE_STEP));
+        CALL(route_next_weight(t));
+        if (failed(t))
+            return end_with_error(t);
+        if (r->next_mirrored && deviates(t->s, MIRROR_ONCE))
+            remember(t, MEMORY_MIRROR_TRIED);
+        if (tells_first(t))
+            event(t, EVENT_ADV_W)->a = r->next_canary;
+        prepare_weight(t, r->next_canary);
+        MUST(ASK_SAVE);
+        gauge_weights(t, r->next_primary, r->next_canary);
+        if (!tells_first(t))
+            event(t, EVENT_ADV_W)->a = r->next_canary;
+    }
+    return END;
+}
+
+static flow_t advance_by_weight(struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        if (spec_next_step(t->s, r->canary) <= 0)
+            return END;
+        if (!r->mirrored && r->status.phase != PHASE_WAITING_PROMOTION && !has_passed_in_group(t))
+            CALL(confirm_traffic_increase(t));
+        note_gate(t, false);
+        if (r->canary < spec_max_weight(t->s))
+            RETURN(raise_weight(t));
+        CALL(end_analysis(t));
+    }
+    return END;
+}
+
+/* ---- iterations: A/B tests and blue/green ---- */
+
+static void tell_iteration(struct tick *t)
+{
+    struct note *n = event(t, EVENT_ADV_IT);
+
+    n->a = t->r->status.iterations + 1;
+    n->b = t->r->iterations;
+}
+
+static flow_t advance_by_iteration(struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        if (r->status.iterations >= r->iterations)
+            RETURN(end_analysis(t));
+        if (r->status.phase != PHASE_WAITING_PROMOTION) /* that only repeats the last iteration */
+            CALL(wait_for_others(t, ADVANCE_STEP));
+        if (r->match) {
+            CALL(move_users(t, USERS_STEP, WEIGHT_TOTAL));
+        } else if (has_routes(t) && t->s->analysis.mirror && !r->mirrored && primary_may_serve(t)) {
+            CALL(try_routes(t, USERS_STEP, WEIGHT_TOTAL, 0, true));
+            if (failed(t))
+                report_error(t); /* the iteration still counts */
+        }
+        if (tells_first(t))
+            tell_iteration(t);
+        prepare_iterations(t, r->status.iterations + 1);
+        MUST(ASK_SAVE);
+        if (!tells_first(t))
+            tell_iteration(t);
+    }
+    return END;
+}
+
+/* Without routes, only blue/green is possible. */
+static void fall_back_to_blue_green(struct tick *t)
+{
+    if (t->s->analysis.match_count > 0) {
+        event(t, EVENT_K8S_AB);
+        t->r->match = false;
+    }
+    if (t->s->analysis.iterations < 1) {
+        event(t, EVENT_K8S_PT);
+        event(t, EVENT_K8S_IT);
+        t->r->iterations = pace_iterations(t->s);
+    }
+}
+
+/* ---- all strategies ---- */
+
+flow_t advance(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!has_routes(t))
+            fall_back_to_blue_green(t);
+        reset_unjudged(t);
+        if (!PLANTED(ADD_UNREAD_UP))
+            forget_unread_checks(t);
+        if (!may_advance(t))
+            return END;
+        if (stays_for_more_checks(t))
+            RETURN(stay_at_step(t));
+        if (has_weights(t))
+            RETURN(advance_by_weight(t));
+        CALL(advance_by_iteration(t));
+    }
+    return END;
+}

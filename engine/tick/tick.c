@@ -1,0 +1,73 @@
+/*
+ * One tick, from top to bottom. Each call may end it. The guard follows however it ends (guard.c).
+ * docs/engine/semantics.md has the exact rules, and the comments name its gates.
+ */
+#include "engine/tick/tick.h"
+
+/* Phase Waiting detects a revert in the same way as a phase at rest. */
+static bool looks_for_revision(const struct tick *t)
+{
+    return !has(t, F_IN_PROGRESS) || (has(t, F_WAITING) && deviates(t->s, REVERT_WHILE_WAITING));
+}
+
+/* Phases Progressing and WaitingPromotion, with a canary that can be judged. */
+static flow_t analyse(struct tick *t)
+{
+    RESUMABLE(t) {
+        /* A promote that has had to wait for a regular tick asks the rollback hooks first. */
+        if (!person_promotes(t) || (t->r->duties & DUTY_SWITCH))
+            CALL(ask_rollback_hooks(t)); /* G22 */
+        if (person_promotes(t)) {
+            event(t, EVENT_PROMOTED_NOW);
+            RETURN(promote(t));
+        }
+        if (threshold_is_reached(t)) /* G25, by the checks of earlier ticks */
+            RETURN(roll_back(t));
+        CALL(run_check(t)); /* G26, G27 */
+        CALL(advance(t));   /* G28, G29 */
+    }
+    return END;
+}
+
+flow_t run_tick(struct tick *t)
+{
+    RESUMABLE(t) {
+        CALL(load_status(t)); /* G01 */
+        take_duties(t);
+        if (has(t, F_MEND))
+            RETURN(mend(t));
+        if (t->r->company.in_group)
+            CALL(follow_group(t)); /* G30 */
+        if (has(t, F_ANALYSING))
+            CALL(end_if_unjudged(t));
+        if (has(t, F_COMMAND))
+            CALL(obey_command(t));
+        if (has(t, F_SUSPEND)) /* G02 */
+            event(t, EVENT_SUSPEND);
+        if (has(t, F_SUSPEND | F_UNCHECKED))
+            return END;
+
+        CALL(set_up(t)); /* G06 to G14 */
+        if (looks_for_revision(t))
+            CALL(find_new_revision(t)); /* G15 */
+        if (!skips_blindly(t))
+            CALL(wait_for_primary(t)); /* G16 */
+        CALL(read_routes(t));          /* G17 */
+        if (has(t, F_STARTING))
+            RETURN(start_release(t)); /* G18 */
+
+        gauge_status(t, (enum phase)t->r->status.phase);
+        if (has(t, F_ANALYSING)) { /* G19 */
+            note_obstacle(t, OBSTACLE_OTHER);
+            CALL(restart_if_pushed(t));
+            CALL(t->r->reverted ? cancel_release(t) : restart_if_lowered(t));
+        }
+        CALL(wait_for_canary(t)); /* G20; a rollback that is due begins here */
+        if (t->s->skip_analysis)
+            RETURN(skip_analysis(t)); /* G21 */
+        if (has(t, F_PROMOTING | F_FINALISING))
+            RETURN(finish_promotion(t)); /* G23, G24 */
+        CALL(analyse(t));
+    }
+    return END;
+}

@@ -1,0 +1,301 @@
+/*
+ * engine/tick/tick.h — the procedures of a tick, file by file. Begin to read in tick.c.
+ *
+ * A function that returns flow_t and asks is a procedure (procedure.h). "Ends the tick" means that
+ * it never returns NEXT. Only engine/ includes this header.
+ */
+#ifndef COALMINE_ENGINE_TICK_TICK_H
+#define COALMINE_ENGINE_TICK_TICK_H
+
+#include "engine/tick/notes.h"
+#include "engine/tick/state.h"
+
+/* ---- tick.c ---- */
+
+flow_t run_tick(struct tick *t);
+
+/* ---- setup.c: the status, and the objects that a Canary owns ---- */
+
+flow_t load_status(struct tick *t);
+/* Create or correct the Services, the primary, its autoscaler and the routes. */
+flow_t set_up(struct tick *t);
+/* TICK_MEND: correct the Services and the routes. Ends the tick. */
+flow_t mend(struct tick *t);
+
+/* ---- commands.c: what people decide ---- */
+
+flow_t obey_command(struct tick *t);
+/* Refuse the command with an Event that says why. No command is dropped silently. */
+void refuse_command(struct tick *t, enum refusal why);
+/* The release is over or has changed. A pause or resume applies to the Canary, so it still waits.
+ */
+void refuse_for_release(struct tick *t, enum refusal why);
+/* The result of this command is stored, so it is done. */
+void finish_command(struct tick *t, enum command command);
+
+/* ---- detect.c: is there anything to release? ---- */
+
+/* Does the target, as this tick has read it, need a release? */
+bool target_changed(const struct tick *t);
+/* Goes on only if a release should start. */
+flow_t find_new_revision(struct tick *t);
+
+/* ---- start.c ---- */
+
+/* Pass the gates before a release, store it and give the canary its pods. Ends the tick. */
+flow_t start_release(struct tick *t);
+/* Clear approvals, alerts and counts for a new release. */
+void forget_release(struct tick *t);
+
+/* ---- windows.c ---- */
+
+/* Is this reason to wait, a bit of MEMORY_WAITS, already stored and announced? */
+bool waits_for(const struct tick *t, uint32_t reason);
+/* Hold the release. One that has not started gets phase Waiting. Ends the tick. */
+flow_t hold_release(struct tick *t, uint32_t reason);
+/* Each goes on only if the release fits into the window that is open. */
+flow_t wait_for_window_to_start(struct tick *t);
+flow_t wait_for_window_to_step(struct tick *t);
+
+/* ---- revert.c: quick reverts ---- */
+
+/* Read the version that is about to start, if the rollout keeps a list of versions. */
+flow_t read_version(struct tick *t);
+/* Did the primary run the version under analysis until recently? */
+bool is_quick_revert(const struct tick *t);
+/* Is the starting release a revert? Then nothing should make it wait. */
+bool starts_revert(const struct tick *t);
+/* The same, however long ago the primary ran that version. */
+bool returns_to_earlier_version(const struct tick *t);
+/* Renew the time limit of a quick revert, so that approval and pods do not use it up. */
+void note_revert(struct tick *t);
+/* Put the version that has succeeded on top of rollout.versions. */
+void note_promoted_version(struct tick *t);
+
+/* ---- restart.c: the target or the Canary was edited under way ---- */
+
+/* Start over if the target has a new revision. A revert only sets rollout.reverted. */
+flow_t restart_if_pushed(struct tick *t);
+/* End the release, because the target is back at the promoted revision. */
+flow_t cancel_release(struct tick *t);
+/* Start over if the canary has more traffic than the edited steps could give it. */
+flow_t restart_if_lowered(struct tick *t);
+/* Store that the same version begins at its first step again. Ends the tick. */
+flow_t store_start_over(struct tick *t);
+
+/* ---- readiness.c: are the two sides ready? ---- */
+
+flow_t wait_for_primary(struct tick *t);
+flow_t wait_for_canary(struct tick *t);
+/* Note the answer to ASK_PRIMARY_READY for the rest of this tick. */
+void note_primary(struct tick *t);
+/* The answer says that the canary is not ready. Judge it anyway, wait for it, or roll back. */
+flow_t canary_lacks_pods(struct tick *t);
+
+/* ---- routes.c ---- */
+
+/* Read where the users are. */
+flow_t read_routes(struct tick *t);
+/* Note the answer to ASK_ROUTES_GET for the rest of this tick. */
+void note_routes(struct tick *t);
+/* Write routes. It goes on even if the write fails, and t->a says whether it did. */
+flow_t try_routes(struct tick *t, enum user_move why, int32_t primary, int32_t canary, bool mirror);
+/* Give the canary this share of the users, and the primary the rest. */
+flow_t move_users(struct tick *t, enum user_move why, int32_t canary);
+/* Give all users to the primary and store that, while the release goes on. Ends the tick. */
+flow_t return_users_to_primary(struct tick *t);
+
+/* ---- users.c: keep users on ready pods, at the weight of the release ---- */
+
+/* Move users if the pods require it. t->a answers ASK_CANARY_READY. */
+flow_t follow_pods(struct tick *t);
+/* Give all users to the canary, if it has pods and the primary has none. Ends the tick. */
+flow_t carry_if_canary_serves(struct tick *t);
+/* Give all users to the canary. */
+flow_t move_all_to_canary(struct tick *t, enum user_move why);
+/* Take all users from a canary that cannot serve them. Ends the tick. */
+flow_t evacuate_canary(struct tick *t);
+/* Let the canary keep its users, unless a push replaces its pods. Ends the tick. */
+flow_t keep_users_unless_pushed(struct tick *t);
+/*
+ * Does the canary have all users because the primary is broken? It must still pass the pre-rollout
+ * hooks, and one check for each of its steps.
+ */
+bool skips_steps(const struct tick *t);
+/* May a release that has passed its check take its next step? */
+bool may_advance(const struct tick *t);
+
+/* ---- unjudged.c: the count of ticks without a complete check ---- */
+
+/* Count this tick, or roll back if users have been on an unchecked version for too long. */
+flow_t end_if_unjudged(struct tick *t);
+/* Reset the count: this tick has a verdict, good or bad, or the version has no users any more. */
+void reset_unjudged(struct tick *t);
+/* Take this tick off the count again. */
+void tick_does_not_count(struct tick *t);
+/* Must this tick store the count before it ends? */
+bool count_is_to_be_stored(const struct tick *t);
+
+/* ---- analysis.c, metrics.c: one check ---- */
+
+/* Check the canary. Goes on only if it has passed. */
+flow_t run_check(struct tick *t);
+/* Query and judge each metric. Goes on unless one fails; rollout.gaps says if some had no verdict.
+ */
+flow_t check_metrics(struct tick *t);
+/* Count a failed check. Ends the tick. */
+flow_t fail_check(struct tick *t);
+/* Has a release that begins with mirroring taken that step? */
+bool mirror_step_is_done(const struct tick *t);
+/* Move the cursor to the next query of these kinds (bits of enum metric_ask), and prepare it. */
+bool prepare_query(struct tick *t, unsigned kinds);
+/* The cursor counts queries: metric * QUERY_KINDS + enum metric_ask. */
+#define QUERY_KINDS 4
+static inline const struct metric_spec *metric_at_cursor(const struct tick *t)
+{
+    return &t->s->analysis.metrics[t->r->cursor / QUERY_KINDS];
+}
+
+/* ---- unread.c: metrics without a verdict ---- */
+
+/* A metric source cannot be read. Note the gap, or roll back if that has gone on for too long. */
+flow_t source_is_unread(struct tick *t);
+/* End a check in which no metric failed, but some had no verdict. Ends the tick. */
+flow_t end_incomplete_check(struct tick *t);
+/* All metrics were read, which ends a row of unread checks. */
+void forget_unread_checks(struct tick *t);
+/* Does the release end for lack of measurements, and for the first time? */
+bool deserves_another_try(const struct tick *t);
+/* At rest after such an end. Goes on only if all sources answer again. */
+flow_t retry_if_sources_answer(struct tick *t);
+
+/* ---- steps.c, watch.c: after a passed check ---- */
+
+/* Take the next step of the strategy, or promote after the last. Ends the tick. */
+flow_t advance(struct tick *t);
+/* Is the release in its watch, with a primary to go back to? */
+bool is_watching(const struct tick *t);
+/* Does the step or the watch need more checks after this passed one? */
+bool stays_for_more_checks(const struct tick *t);
+/* Count the passed check at the present weight. Ends the tick. */
+flow_t stay_at_step(struct tick *t);
+/* Keep watching while confirm-promotion is closed. Ends the tick. */
+flow_t watch_at_gate(struct tick *t);
+/* Must a watch come before the approved promotion? */
+bool watch_is_due(const struct tick *t);
+/* Each ends the tick. */
+flow_t begin_watch(struct tick *t);
+flow_t give_watch_its_users(struct tick *t);
+/* Is the watch stored, although the routes do not send all users to the canary? */
+bool watch_lacks_users(const struct tick *t);
+/* Does one more failed check reach the threshold? */
+bool uses_up_threshold(const struct tick *t);
+/* Begin the rollback if a check has failed during the watch. */
+void fail_watch(struct tick *t);
+
+/* ---- promotion.c: each procedure ends the tick ---- */
+
+/* Copy the new version to the primary. */
+flow_t promote(struct tick *t);
+/* Store phase Promoting, after the copy. */
+flow_t store_promotion(struct tick *t);
+/* The primary is ready with the new version: return the users, then stop the canary. */
+flow_t finish_promotion(struct tick *t);
+flow_t skip_analysis(struct tick *t);
+/* Prepare a save of this phase that keeps the weight of the routes. */
+struct save *prepare_phase_and_weight(struct tick *t, enum phase phase);
+
+/* ---- forward.c: once the primary has the version, there is no way back ---- */
+
+/* Does the status fail to show that the promotion is due? Then a save must say so first. */
+bool promotion_needs_mark(const struct tick *t);
+/* Was the version copied to the primary after its last check, with only the save lost? */
+bool promotion_has_begun(const struct tick *t);
+/* Has this tick seen that the copy was made, although the status does not say so? */
+bool primary_has_taken_over(const struct tick *t);
+/* Remember that the promotion was due, so that this tick's saves cannot hide a possible copy. */
+void keep_promotion_due(struct tick *t);
+/* The open save drops these flags. Keep them until it succeeds, as the next process would. */
+void keep_until_stored(struct tick *t, uint32_t flags);
+/* Must a restart wait, because the primary's version and pods are unknown? */
+bool restart_waits_for_primary(const struct tick *t);
+
+/* ---- rollback.c ---- */
+
+/* Is a rollback already decided? Then neither pods nor hooks may delay it. */
+bool rollback_is_due(const struct tick *t);
+/* Roll back if one of the rollback hooks says so. */
+flow_t ask_rollback_hooks(struct tick *t);
+/* Each ends the tick. */
+flow_t roll_back(struct tick *t);
+flow_t fail_promotion(struct tick *t);
+flow_t fail_to_primary(struct tick *t);
+flow_t fail_to_canary(struct tick *t);
+
+/* ---- end.c: what all ends of a release share ---- */
+
+flow_t stop_canary(struct tick *t);
+/*
+ * Remember if the primary runs the version of a release that ends without success. A later revert
+ * must then replace it.
+ */
+void note_primary_ahead(struct tick *t);
+/* Prepare the last save. Of the memory it keeps the pause, MEMORY_PRIMARY_AHEAD and `kept`. */
+struct save *prepare_end(struct tick *t, enum phase phase, int32_t weight, uint32_t kept);
+/* Clear the command of a release that has ended without a promotion. */
+void end_command(struct tick *t);
+/* `result` is PHASE_SUCCEEDED or PHASE_FAILED. */
+flow_t call_post_rollout_hooks(struct tick *t, enum phase result);
+
+/* ---- guard.c: what a tick must do even if it ends early ---- */
+
+/* Set the duties of this tick, once the status is read. */
+void take_duties(struct tick *t);
+/* Drop the duties that the last answer has fulfilled or made unsafe. */
+void update_duties(struct tick *t);
+/* Do the duties that are still open. */
+flow_t guard(struct tick *t);
+
+/* ---- group.c: groups and turns ---- */
+
+/* How a release gives the new version more than it has. */
+enum advance { ADVANCE_STEP, ADVANCE_WATCH_USERS, ADVANCE_PROMOTION };
+
+/* As a tick begins: go back with the group, start over if too far ahead, or go on. */
+flow_t follow_group(struct tick *t);
+/* Each goes on only if the others allow it. */
+flow_t wait_for_group_to_start(struct tick *t);
+flow_t wait_for_turn(struct tick *t);
+flow_t wait_for_others(struct tick *t, enum advance advance);
+/* Does a group decide when this release moves? A person's promote overrules the group. */
+bool obeys_group(const struct tick *t);
+/* At rest: may a member that was taken back rejoin its group? If so, the question is prepared. */
+bool prepare_rejoin(struct tick *t);
+void rejoin_group(struct tick *t);
+/* Has the member passed its check at this step already, and only waited for the others? */
+bool has_passed_in_group(const struct tick *t);
+/* Does such a member still have the users with whom it has passed? */
+bool has_kept_its_place(const struct tick *t);
+/* Make the member pass its check again, because its users have moved. */
+void lose_place_in_group(struct tick *t);
+/* Note whether the tick stands at a gate, where a release gives up its turn. */
+void note_gate(struct tick *t, bool at_gate);
+/* The memory bits that a member of a group stores with its failure. */
+uint32_t group_marks(const struct tick *t);
+
+/* ---- group_steps.c: how far a member has got, for engine/fleet.h ---- */
+
+#define STEP_PROMOTION UINT16_MAX
+/* How many steps has a release taken when it has this status and weight? */
+uint16_t steps_taken(const struct tick *t, const struct status *status, int32_t weight);
+void company_load(struct rollout *r);
+/* Note a member's weight from an answer about its routes. */
+void company_follow_routes(struct rollout *r, const struct answer *a);
+void company_end_tick(struct tick *t);
+
+/* ---- finalizer.c ---- */
+
+/* TICK_FINALIZE: give a deleted Canary's objects back. */
+flow_t finalize(struct tick *t);
+
+#endif

@@ -1,0 +1,116 @@
+/* End a release that has users but has gone too long without a complete check. */
+#include "engine/plant.h"
+#include "engine/tick/tick.h"
+
+/* Might the canary have users, going by the status and by this process's last routes? */
+static bool may_have_users(const struct rollout *r)
+{
+    return r->status.canary_weight > 0 || r->status.iterations > 0 || r->routed > 0;
+}
+
+/* ---- the count ---- */
+
+/* Count this tick as unjudged. A complete check resets the count. */
+static void count_tick(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    if (is_paused(t) || has(t, F_COMMAND_ONLY))
+        return;
+    if (r->unjudged <= spec_unjudged_checks(t->s) && r->unjudged < UINT16_MAX)
+        r->unjudged++;
+    r->facts |= F_COUNTED | F_KEEP_COUNT;
+}
+
+void reset_unjudged(struct tick *t)
+{
+    t->r->unjudged = 0;
+    t->r->obstacle = OBSTACLE_OTHER;
+    t->r->facts &= ~(uint32_t)F_COUNTED;
+}
+
+void tick_does_not_count(struct tick *t)
+{
+    if (!has(t, F_COUNTED))
+        return;
+    assert(t->r->unjudged > 0); /* this tick was counted when it began */
+    t->r->unjudged--;
+    t->r->facts &= ~(uint32_t)F_COUNTED;
+}
+
+/*
+ * The count must survive a restart. It is stored only if it has changed and the canary may have
+ * users.
+ */
+bool count_is_to_be_stored(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    return has(t, F_KEEP_COUNT) && r->unjudged != r->unjudged_kept && may_have_users(r) &&
+           (phase_facts[r->stored.phase] & F_ANALYSING);
+}
+
+/* ---- the end ---- */
+
+/* A tick that gives the watch its users back makes no check, so one more tick may follow it. */
+static bool time_is_up(const struct tick *t)
+{
+    bool one_more = t->r->obstacle == OBSTACLE_WATCH_USERS;
+
+    return t->r->unjudged >= spec_unjudged_checks(t->s) + one_more && !PLANTED(FORGET_UNJUDGED);
+}
+
+/*
+ * A pause, an abort or a begun rollback comes first. A promote command does not, because its
+ * promotion may be refused for ever.
+ */
+static bool is_decided_otherwise(const struct tick *t)
+{
+    return (t->r->command != COMMAND_NONE && !person_promotes(t)) || is_paused(t) ||
+           remembers(t, MEMORY_ROLLING_BACK) || has(t, F_COMMAND_ONLY);
+}
+
+static const char *obstacle_text(const struct tick *t)
+{
+    static const char *const texts[] = {
+        [OBSTACLE_OBJECTS] = "its objects could not be written",
+        [OBSTACLE_ROUTES] = "its routes were not ready",
+        [OBSTACLE_PRIMARY] = "the primary's pods were not ready",
+        [OBSTACLE_CANARY] = "the canary's pods were not ready",
+        [OBSTACLE_METRICS] = "its metrics did not say enough",
+    };
+    uint8_t obstacle = t->r->obstacle;
+
+    if (has(t, F_UNCHECKED))
+        return "its spec could not be run";
+    if (obstacle < sizeof texts / sizeof *texts && texts[obstacle])
+        return texts[obstacle];
+    return "earlier Events say what was missing";
+}
+
+static void tell_unjudged(const struct tick *t, struct note *n)
+{
+    n->x = (double)(t->r->unjudged * t->s->analysis.interval_ms);
+    n->text = obstacle_text(t);
+    n->text_len = (uint32_t)strlen(n->text);
+}
+
+/* This comes early in a tick, so that nothing which keeps failing can delay it. */
+flow_t end_if_unjudged(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!deviates(t->s, JUDGED_OR_ENDED) || has(t, F_SUSPEND))
+            return NEXT;
+        if (time_is_up(t) && !is_decided_otherwise(t)) {
+            ASK(ASK_ROUTES_GET);
+            /* A canary without users is left to the deadline of its pods. */
+            if (failed(t) ? may_have_users(t->r) : t->a->canary > 0) {
+                tell_unjudged(t, event(t, EVENT_RB_UNJUDGED));
+                tell_unjudged(t, alert(t, ALERT_UNJUDGED));
+                RETURN(roll_back(t));
+            }
+        }
+        count_tick(t);
+    }
+    return NEXT;
+}

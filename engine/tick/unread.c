@@ -1,0 +1,100 @@
+/*
+ * Handle metric sources that cannot be read. The release stays where it is, without a failed check,
+ * until they answer or its time is up. A release that ended this way gets one more try when they
+ * are back.
+ */
+#include "engine/plant.h"
+#include "engine/tick/tick.h"
+
+flow_t source_is_unread(struct tick *t)
+{
+    const int32_t checks = memory_unread_checks(t->r->memory) + 1;
+
+    RESUMABLE(t) {
+        if (!deviates(t->s, HOLD_UNREADABLE) || PLANTED(COUNT_UNREAD))
+            RETURN(fail_check(t));
+        if (checks < spec_unread_checks(t->s)) {
+            t->r->gaps |= GAP_UNREAD;
+            return NEXT;
+        }
+        if (deviates(t->s, JUDGED_OR_ENDED) && checks <= UNREAD_CHECKS_MAX)
+            t->r->memory += MEMORY_UNREAD_ONE; /* deserves_another_try() reads this count */
+        with_text(t, event(t, EVENT_RB_UNREAD))->a = checks;
+        with_text(t, alert(t, ALERT_UNREAD))->a = checks;
+        CALL(roll_back(t));
+    }
+    return END;
+}
+
+flow_t end_incomplete_check(struct tick *t)
+{
+    const bool unread = t->r->gaps & GAP_UNREAD;
+
+    RESUMABLE(t) {
+        /* Without a gap the check has passed, and ending the tick would hold a good release. */
+        assert(t->r->gaps != 0);
+        t->r->gaps = 0;
+        if (!unread)
+            return END;
+        if (memory_unread_checks(t->r->memory) == 0)
+            event(t, EVENT_M_HELD)->a = spec_unread_checks(t->s);
+        t->r->memory += MEMORY_UNREAD_ONE;
+        tick_does_not_count(t); /* unread checks have their own limit */
+        prepare_save(t, SAVE_MEMORY);
+        MUST(ASK_SAVE);
+    }
+    return END;
+}
+
+/* The tick may end without a save, as at a closed gate. The next process must not count on. */
+void forget_unread_checks(struct tick *t)
+{
+    if (memory_unread_checks(t->r->memory) > 0 && has(t, F_KEEP_COUNT))
+        t->r->duties |= DUTY_MEMORY;
+    t->r->memory %= MEMORY_UNREAD_ONE;
+}
+
+/* ---- another try ---- */
+
+/*
+ * A release gets only one more try. Otherwise a query that fails whenever the canary has users
+ * would restart it for ever.
+ */
+bool deserves_another_try(const struct tick *t)
+{
+    return deviates(t->s, JUDGED_OR_ENDED) && !remembers(t, MEMORY_UNMEASURED) &&
+           t->r->command != COMMAND_ABORT &&
+           memory_unread_checks(t->r->memory) >= spec_unread_checks(t->s);
+}
+
+/* Move the cursor to the next query that can fail a check, and prepare it. */
+static bool prepare_deciding_query(struct tick *t)
+{
+    for (; prepare_query(t, METRIC_CHECKS); t->r->cursor++) {
+        if (!metric_at_cursor(t)->observe_only)
+            return true;
+    }
+    memset(&t->out->ask, 0, sizeof t->out->ask);
+    return false;
+}
+
+flow_t retry_if_sources_answer(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (spec_has_own_metrics_server(t->s)) {
+            ASK(ASK_METRICS_OPEN);
+            if (failed(t))
+                return END;
+        }
+        for (t->r->cursor = 0; prepare_deciding_query(t); t->r->cursor++) {
+            ASK(ASK_METRIC);
+            /* The canary has no pods now, so "no values" is a good answer. */
+            if (failed(t) && t->a->outcome != OUTCOME_NO_VALUE)
+                return END;
+        }
+        if (!remembers(t, MEMORY_RETRYING))
+            event(t, EVENT_RETRIED);
+        remember(t, MEMORY_RETRYING);
+    }
+    return NEXT;
+}

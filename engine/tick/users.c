@@ -1,0 +1,369 @@
+/*
+ * Keep users away from a side without pods, and keep the new version's share at the weight that the
+ * release has reached.
+ */
+#include "engine/plant.h"
+#include "engine/tick/tick.h"
+
+/* ---- what is known of the two sides ---- */
+
+/* What the answer to ASK_CANARY_READY says. */
+static enum ready_pods canary_pods(const struct tick *t)
+{
+    if (!failed(t))
+        return t->a->no_pods ? PODS_NONE : PODS_SOME;
+    return PLANTED(IGNORE_FALLEN_PODS) ? PODS_UNKNOWN : (enum ready_pods)t->a->ready_pods;
+}
+
+/* Does the canary have users whom the primary could take? */
+static bool primary_can_take(const struct tick *t)
+{
+    return has_routes(t) && t->r->primary_pods == PODS_SOME && t->r->canary > 0;
+}
+
+/*
+ * Must all users move to the canary because the primary has no pods? Weight 100 does not show that
+ * they have, because an A/B test gives that weight to matching requests only.
+ */
+static bool canary_must_carry(const struct tick *t)
+{
+    return has_routes(t) && canary_pods(t) == PODS_SOME && t->r->primary_pods == PODS_NONE &&
+           (t->r->canary < WEIGHT_TOTAL ||
+            (!rollout_carries(t->r) && (t->r->match || has(t, F_ANALYSING))));
+}
+
+/*
+ * A canary that lacks pods gets no more users until it has them. A canary that stands in for the
+ * primary is not promoted while the primary may still recover.
+ */
+bool may_advance(const struct tick *t)
+{
+    return !t->r->canary_short && !(remembers(t, MEMORY_CARRIES) && !t->r->primary_late);
+}
+
+bool skips_steps(const struct tick *t)
+{
+    return deviates(t->s, USERS_FOLLOW_PODS) && t->r->canary == WEIGHT_TOTAL &&
+           t->r->status.phase == PHASE_PROGRESSING &&
+           remembers(t, MEMORY_CARRIES | MEMORY_PRIMARY_LOST);
+}
+
+/* After a failed promotion both sides run the same version, and only the canary has worked. */
+static bool promotion_has_failed(const struct tick *t)
+{
+    return remembers(t, MEMORY_PRIMARY_LOST) && t->r->primary_is_new;
+}
+
+/* ---- the four things that can be done ---- */
+
+/* Have users moved before the save of a promotion? Then that save stores their weight. */
+static bool users_moved_in_promotion(struct tick *t)
+{
+    if (!primary_has_taken_over(t) || !promotion_has_begun(t))
+        return false;
+    t->r->canary = t->r->next_canary;
+    return true;
+}
+
+/* Losing all pods during the analysis counts as a failed check. */
+static void prepare_evacuated(struct tick *t)
+{
+    const struct status *st = &t->r->status;
+    uint32_t carried = t->r->memory & MEMORY_CARRIES;
+
+    forget(t, MEMORY_CARRIES);
+    if (has(t, F_PROMOTING | F_FINALISING)) {
+        prepare_weight(t, 0);
+        return;
+    }
+    reset_unjudged(t);
+    if (!carried)
+        fail_watch(t);
+    prepare_sync(t, PHASE_PROGRESSING, 0, st->failed_checks + !carried,
+                 st->iterations > 0 ? st->iterations : 0)
+        ->record = RECORD_APPLIED;
+    keep_until_stored(t, carried);
+}
+
+flow_t evacuate_canary(struct tick *t)
+{
+    RESUMABLE(t) {
+        event(t, EVENT_TO_PRIMARY);
+        CALL(move_users(t, USERS_FLEE, 0));
+        if (users_moved_in_promotion(t))
+            RETURN(store_promotion(t));
+        prepare_evacuated(t);
+        MUST(ASK_SAVE);
+    }
+    return END;
+}
+
+flow_t move_all_to_canary(struct tick *t, enum user_move why)
+{
+    RESUMABLE(t) {
+        event(t, EVENT_TO_CANARY);
+        CALL(try_routes(t, why, 0, WEIGHT_TOTAL, false));
+        if (failed(t)) {
+            t->r->next_canary = 0; /* the write may land, and must not count as a step */
+            return end_with_error(t);
+        }
+        gauge_weights(t, 0, WEIGHT_TOTAL);
+    }
+    return NEXT;
+}
+
+/* Let the canary serve in place of a primary that has no pods. */
+static flow_t carry(struct tick *t)
+{
+    RESUMABLE(t) {
+        CALL(move_all_to_canary(t, USERS_CARRIED));
+        if (users_moved_in_promotion(t))
+            RETURN(store_promotion(t));
+        remember(t, MEMORY_CARRIES);
+        prepare_weight(t, WEIGHT_TOTAL);
+        MUST(ASK_SAVE);
+    }
+    return END;
+}
+
+flow_t carry_if_canary_serves(struct tick *t)
+{
+    RESUMABLE(t) {
+        ASK(ASK_CANARY_READY);
+        if (canary_must_carry(t))
+            CALL(carry(t));
+    }
+    return END;
+}
+
+/* Is the primary back, with the users of a failed version that stood in for it? */
+static bool primary_has_relieved_canary(const struct tick *t)
+{
+    return has(t, F_FAILED) && remembers(t, MEMORY_PRIMARY_LOST) && t->r->canary == 0 &&
+           t->r->primary_pods == PODS_SOME && !promotion_has_failed(t);
+}
+
+/* Store the weight that the routes have, whoever has set it. */
+static flow_t accept_routes(struct tick *t)
+{
+    struct rollout *r = t->r;
+    const uint32_t carried = r->memory & MEMORY_CARRIES;
+
+    RESUMABLE(t) {
+        if (r->canary == r->status.canary_weight)
+            return END;
+        forget(t, MEMORY_CARRIES);
+        if (!primary_has_relieved_canary(t)) {
+            prepare_weight(t, r->canary);
+            keep_until_stored(t, carried);
+        } else {
+            CALL(stop_canary(t));
+            prepare_weight(t, 0)->memory &= ~(uint32_t)MEMORY_PRIMARY_LOST;
+        }
+        MUST(ASK_SAVE);
+    }
+    return END;
+}
+
+/* Set the routes back to the weight that the release has reached. */
+static flow_t correct_routes(struct tick *t)
+{
+    struct rollout *r = t->r;
+    const int32_t weight = has(t, F_STARTING) ? 0 : r->status.canary_weight;
+
+    RESUMABLE(t) {
+        struct note *n = event(t, EVENT_CORRECTED);
+
+        n->a = r->canary;
+        n->b = weight;
+        CALL(try_routes(t, USERS_FLEE, WEIGHT_TOTAL - weight, weight,
+                        has(t, F_ANALYSING) && r->mirrored));
+        if (failed(t)) {
+            report_error(t);
+        } else {
+            r->canary = weight;
+            gauge_weights(t, WEIGHT_TOTAL - weight, weight);
+        }
+        /* Under way the weight is not stored, because it would then count as earned. */
+        if (has(t, F_STARTING))
+            CALL(accept_routes(t));
+    }
+    return END;
+}
+
+/* ---- during the analysis ---- */
+
+/*
+ * Has somebody else given the canary more users? The routes may also be ahead of the status because
+ * a save was lost. In that case this process has asked for them, or the previous process took one
+ * step.
+ */
+static bool share_was_raised(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+    int32_t stored = r->status.canary_weight;
+
+    if (r->canary <= stored || r->canary == r->next_canary)
+        return false;
+    if (r->status.phase == PHASE_WAITING_PROMOTION && stored == 0)
+        return false; /* Flagger's status has no weight in this phase */
+    if (r->iterations > 0 && r->match)
+        return r->status.iterations == 0 && (has(t, F_GUARDING) || r->canary < WEIGHT_TOTAL);
+    if (r->iterations > 0)
+        return r->status.iterations < r->iterations;
+    return has(t, F_MEND) || r->canary > stored + spec_next_step(t->s, stored);
+}
+
+/* Take users from a side without pods, if the other side has some. */
+static flow_t leave_empty_side(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (primary_can_take(t) && canary_pods(t) == PODS_NONE)
+            RETURN(evacuate_canary(t));
+        if (canary_must_carry(t))
+            RETURN(carry(t));
+    }
+    return NEXT;
+}
+
+static flow_t follow_pods_in_analysis(struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        if (promotion_has_begun(t)) {
+            /* The save may be refused for a long time, so users without pods move before it. */
+            if (primary_has_taken_over(t))
+                CALL(leave_empty_side(t));
+            RETURN(store_promotion(t));
+        }
+        if (primary_can_take(t) && share_was_raised(t) &&
+            (canary_pods(t) != PODS_NONE || r->status.canary_weight == 0))
+            RETURN(correct_routes(t));
+        if (primary_can_take(t) && canary_pods(t) == PODS_NONE && failed(t))
+            report_error(t);
+        CALL(leave_empty_side(t));
+        if (remembers(t, MEMORY_CARRIES) && r->primary_ready)
+            RETURN(evacuate_canary(t)); /* the primary is back: begin at the first step */
+        if (has(t, F_GUARDING) && r->canary < r->status.canary_weight && !watch_lacks_users(t))
+            RETURN(accept_routes(t)); /* somebody has moved users to the primary */
+        if (r->reverted && !failed(t))
+            reset_unjudged(t); /* all pods of the canary run the promoted version again */
+    }
+    return NEXT;
+}
+
+/* ---- from the promotion on: both sides run the new version, and it only goes forward ---- */
+
+static flow_t keep_users_unless(struct tick *t, bool pushed)
+{
+    RESUMABLE(t) {
+        if (has(t, F_STARTING) && t->r->primary_pods == PODS_NONE) {
+            if (pushed)
+                RETURN(accept_routes(t));
+            RETURN(carry(t));
+        }
+        if (has(t, F_STARTING)) {
+            if (pushed)
+                RETURN(correct_routes(t));
+            RETURN(accept_routes(t));
+        }
+        if (t->r->primary_late && !has(t, F_GUARDING)) {
+            if (pushed)
+                RETURN(fail_to_primary(t));
+            RETURN(fail_to_canary(t));
+        }
+        if (pushed)
+            CALL(evacuate_canary(t));
+    }
+    return END;
+}
+
+/*
+ * The canary keeps its users while the promotion waits or after it has failed. That is right only
+ * for the version that was judged, so users leave once a push replaces the canary's pods. The same
+ * holds before it gets the users of a primary that has lost its pods at rest.
+ */
+flow_t keep_users_unless_pushed(struct tick *t)
+{
+    const struct status *st = &t->r->status;
+
+    RESUMABLE(t) {
+        ASK(ASK_TARGET);
+        if (!failed(t) && t->a->target != st->applied)
+            RETURN(keep_users_unless(t, true));
+        if (t->s->tracks_configs) {
+            ASK(ASK_CONFIGS);
+            if (!failed(t) && t->a->configs != st->configs)
+                RETURN(keep_users_unless(t, true));
+        }
+        CALL(keep_users_unless(t, false));
+    }
+    return END;
+}
+
+static flow_t follow_pods_forward(struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        CALL(leave_empty_side(t));
+        if (r->primary_ready && !stands_still(t))
+            RETURN(finish_promotion(t));
+        if (primary_can_take(t) && has(t, F_MEND) && r->canary > r->status.canary_weight &&
+            (has(t, F_FINALISING) || r->iterations <= 0))
+            RETURN(correct_routes(t));
+        if (primary_can_take(t))
+            CALL(keep_users_unless_pushed(t));
+    }
+    return END;
+}
+
+/* ---- at rest: users move only to the promoted revision ---- */
+
+/* Does the status name the promoted revision? In phase Waiting it still names the last release. */
+static bool status_names_promoted(const struct tick *t)
+{
+    const struct status *st = &t->r->status;
+
+    if (has(t, F_WAITING))
+        return st->applied == st->promoted && !remembers(t, MEMORY_RETRYING);
+    return !has(t, F_FAILED);
+}
+
+static flow_t follow_pods_at_rest(struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        if (primary_can_take(t) && canary_pods(t) != PODS_NONE && promotion_has_failed(t))
+            RETURN(keep_users_unless_pushed(t));
+        if (primary_can_take(t))
+            RETURN(correct_routes(t));
+        /* If neither side serves, only the primary will get pods again. */
+        if (r->canary > 0 && canary_pods(t) == PODS_NONE && !remembers(t, MEMORY_PRIMARY_LOST))
+            RETURN(correct_routes(t));
+        if (canary_must_carry(t) &&
+            (r->status.canary_weight == WEIGHT_TOTAL || (has(t, F_UNCHANGED) && !has(t, F_FAILED))))
+            RETURN(carry(t));
+        /* The tick may not have compared the target, as during a pause. */
+        if (canary_must_carry(t) && !has(t, F_UNCHANGED) && status_names_promoted(t))
+            RETURN(keep_users_unless_pushed(t));
+        CALL(accept_routes(t));
+    }
+    return END;
+}
+
+flow_t follow_pods(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!deviates(t->s, USERS_FOLLOW_PODS))
+            return NEXT;
+        if (has(t, F_STARTING))
+            RETURN(follow_pods_at_rest(t));
+        if (has(t, F_ANALYSING))
+            RETURN(follow_pods_in_analysis(t));
+        CALL(follow_pods_forward(t));
+    }
+    return END;
+}

@@ -1,0 +1,73 @@
+/* Hold a release that may not start yet, and check its release windows. */
+#include "engine/calendar.h"
+#include "engine/pace.h"
+#include "engine/tick/tick.h"
+
+bool waits_for(const struct tick *t, uint32_t reason)
+{
+    return has(t, F_IN_PROGRESS) && remembers(t, reason);
+}
+
+flow_t hold_release(struct tick *t, uint32_t reason)
+{
+    RESUMABLE(t) {
+        if (waits_for(t, reason))
+            return END;
+        forget(t, MEMORY_WAITS);
+        remember(t, reason);
+        if (has(t, F_STARTING))
+            prepare_phase(t, PHASE_WAITING);
+        else
+            prepare_save(t, SAVE_MEMORY);
+        ASK(ASK_SAVE);
+        if (failed(t)) {
+            forget(t, MEMORY_WAITS); /* the next tick stores it */
+            return end_with_error(t);
+        }
+        if (remembers(t, MEMORY_RETRYING))
+            finish_command(t, COMMAND_RETRY);
+    }
+    return END;
+}
+
+/* Does the rest of the release fit into the open window? If not, an Event says so once. */
+static bool fits_window(struct tick *t, ms_t done_ms)
+{
+    ms_t length_ms, start_ms;
+
+    if (!t->s->calendar || person_promotes(t) || starts_revert(t))
+        return true;
+    length_ms = pace_release_ms(t->s);
+    start_ms = calendar_next_start(t->s->calendar, t->r->now_ms, length_ms - done_ms);
+    if (start_ms == t->r->now_ms)
+        return true;
+    if (!waits_for(t, MEMORY_WAITS_WINDOW)) {
+        struct note *n = event(t, start_ms == MS_NEVER ? EVENT_WINDOW_NONE : EVENT_WINDOW_WAIT);
+
+        n->x = (double)length_ms;
+        n->bound = start_ms == MS_NEVER ? 0 : (double)start_ms;
+    }
+    return false;
+}
+
+flow_t wait_for_window_to_start(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!fits_window(t, 0))
+            CALL(hold_release(t, MEMORY_WAITS_WINDOW));
+    }
+    return NEXT;
+}
+
+/* The first step looks again, because pods may have been slow and a restart skips G18. */
+flow_t wait_for_window_to_step(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!fits_window(t, t->s->analysis.interval_ms)) {
+            reset_unjudged(t); /* nobody is on the new version */
+            RETURN(hold_release(t, MEMORY_WAITS_WINDOW));
+        }
+        forget(t, MEMORY_WAITS_WINDOW);
+    }
+    return NEXT;
+}
