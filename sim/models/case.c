@@ -93,6 +93,8 @@ static int choose_cells(struct whatif_case *c)
     }
     if (c->model.scrape_ms > 0)
         c->unit_ms = common_divisor(c->unit_ms, c->model.scrape_ms);
+    if (c->model.history)
+        cut(c, c->model.history->step_ms);
     if (c->model.trace)
         cut(c, c->model.trace_slot_ms);
     if (c->model.burst_ppm > 0)
@@ -114,7 +116,7 @@ static int fill_sampler(const struct whatif_case *c, struct sampler *s)
     double seconds = (double)c->unit_ms / 1000;
     double live = run_share(c, s->weight) * c->model.rps * seconds;
     double copied = s->mirrored ? c->model.rps * seconds - live : 0;
-    double load = s->loaded ? c->model.load_rps * seconds : 0;
+    double load = s->loaded ? run_load_rps(c, s) * seconds : 0;
     int rc = 0;
 
     s->mean = live + copied + load;
@@ -193,13 +195,19 @@ static int add_member(struct whatif_case **list, const struct policy *policy,
     *list = c;
     c->policy = policy;
     c->model = *model;
-    c->stationary = model_is_stationary(model);
+    if (model->load_ms >= policy->spec->analysis.interval_ms)
+        c->model.load_ms = 0;
+    if (model->history) /* it has scrapes of its own */
+        c->model.scrape_ms = 0;
+    c->stationary = model_is_stationary(&c->model) && !policy->dilutes;
     c->tick_ms = tick_ms;
     rc = choose_cells(c);
-    if (rc == 0) {
+    if (rc == 0 && model->history)
+        rc = backtest_prepare(c);
+    else if (rc == 0)
         choose_buckets(c);
+    if (rc == 0)
         rc = choose_samplers(c);
-    }
     c->ticks_max = choose_ticks(c);
     return rc;
 }
@@ -238,6 +246,7 @@ void whatif_case_free(struct whatif_case *c)
             stat_table_release(&c->samplers[k].failed[b]);
         }
     whatif_case_free(c->next);
+    free(c->starts);
     free(c->samplers);
     free(c->sampler_of);
     free(c);

@@ -19,15 +19,14 @@ const char *exact_flaw_text(enum exact_flaw flaw)
         "windows are cut at scrapes",
         "a judge remembers what it has seen",
         "members of a group wait for each other",
+        "a metric counts both versions",
     };
     return texts[flaw];
 }
 
 static double count_value(const struct policy_metric *m, double n, double k)
 {
-    if (m->kind == POLICY_SUCCESS_RATE)
-        return (n - k) / n * 100;
-    return m->kind == POLICY_ERROR_RATE ? k / n * 100 : k / n;
+    return metric_of_errors(m->kind, n, k);
 }
 
 /* The most failures among n requests that keep a metric within its bounds; *k is the answer for the
@@ -108,12 +107,6 @@ static void symbol_chances(const struct whatif_case *c, const struct sampler *s,
         add_symbols(c, s, n, stat_poisson_pmf(n, mean), allowed, ret_chance);
 }
 
-static bool counts_failures(const struct policy_metric *m)
-{
-    return m->kind == POLICY_SUCCESS_RATE || m->kind == POLICY_ERROR_RATE ||
-           m->kind == POLICY_ERROR_SHARE;
-}
-
 static enum exact_flaw find_flaw(const struct whatif_case *c, bool *ret_known)
 {
     const struct policy *p = c->policy;
@@ -126,6 +119,8 @@ static enum exact_flaw find_flaw(const struct whatif_case *c, bool *ret_known)
         return EXACT_GROUP;
     if (p->compares)
         return EXACT_JUDGES;
+    if (p->dilutes)
+        return EXACT_DILUTED;
     if (!c->stationary)
         return EXACT_UNSTEADY;
     if (c->model.scrape_ms > 0)
@@ -138,7 +133,7 @@ static enum exact_flaw find_flaw(const struct whatif_case *c, bool *ret_known)
 
         if (m->kind == POLICY_PASSES)
             continue;
-        failures += counts_failures(m);
+        failures += policy_sees_errors(m->kind);
         latencies += metric_is_latency(m);
         for (int b = 0; b < MODEL_BUCKETS - 1; b++)
             boundary =

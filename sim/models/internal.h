@@ -45,6 +45,8 @@ struct whatif_case {
     struct sampler *samplers;
     uint32_t sampler_count;
     uint32_t *sampler_of;     /* per state; UINT32_MAX = nothing is served */
+    uint32_t *starts, start_count; /* with a history: the slots in which a run may start */
+    double usual[MODEL_BUCKETS];   /* ... and its usual share of failures, then above each bound */
     struct whatif_case *next; /* the next member of its group, or NULL */
 };
 
@@ -55,6 +57,20 @@ struct samples {
     double canary[SAMPLES_MAX], primary[SAMPLES_MAX];
 };
 
+/* What was counted in one cell, or in a window. */
+struct cell {
+    uint64_t failed, bucket[MODEL_BUCKETS];
+};
+
+/* What reaches the canary in one cell. */
+struct serving {
+    ms_t at_ms;
+    double share; /* of the users' requests */
+    bool mirrored;
+    double load;   /* requests of load tests, on average */
+    double errors; /* share that fails because of the new version */
+};
+
 /* Sums since the start, of which the last `ring` cells are kept: a window is one difference. */
 struct run {
     const struct whatif_case *c;
@@ -62,6 +78,7 @@ struct run {
     uint32_t number;
     uint32_t cell;  /* of the next one to be drawn, from 1 */
     uint64_t *sums; /* [ring * columns] */
+    uint64_t *old_sums; /* the same of the primary; NULL = no check reads them */
     uint64_t requests, bad;
     ms_t start_ms;       /* of day, or of the trace, at the first tick */
     ms_t scraped_ms;     /* from the last scrape to the first tick */
@@ -72,8 +89,12 @@ struct run {
     double share;       /* of the canary, as the autoscaler last saw it */
     struct {
         ms_t at_ms, window_ms;
-        uint64_t n, failed, buckets[MODEL_BUCKETS];
+        bool diluted;
+        uint64_t n;
+        struct cell counts;
     } seen; /* the last window that was looked at: metrics often share it */
+    uint32_t causes[FAILED_CAUSES]; /* of its failed checks, where `tells_causes` */
+    bool tells_causes;
     struct judge_state judges[POLICY_METRICS_MAX];
     struct samples *samples; /* [POLICY_METRICS_MAX], where the policy compares */
 };
@@ -82,11 +103,13 @@ struct run {
 double run_rate(const struct run *r, ms_t at_ms);
 /* The share of the live requests that the canary gets at this weight. */
 double run_share(const struct whatif_case *c, int32_t weight);
-/* The same, with the users who have met the canary and stay there (--sticky canary). */
+/* Requests per second that load tests send to the canary while they run. */
+double run_load_rps(const struct whatif_case *c, const struct sampler *s);
+/* As run_share, with the users who have met the canary and stay there (--sticky canary). */
 double run_share_now(const struct run *r, int32_t weight);
 /* Requests of a window that ends at a tick, their failures, and how many fell into each bucket. */
-uint64_t run_look_back(const struct run *r, ms_t at_ms, ms_t window_ms, uint64_t *ret_failed,
-                       uint64_t *ret_buckets);
+uint64_t run_look_back(const struct run *r, const uint64_t *sums, ms_t at_ms, ms_t window_ms,
+                       uint64_t *ret_failed, uint64_t *ret_buckets);
 bool metric_is_latency(const struct policy_metric *m);
 double metric_bound_ms(const struct policy_metric *m);
 bool metric_out_of_bounds(const struct threshold_range *b, double value);
@@ -102,5 +125,19 @@ void run_spread(struct rng *rng, const struct whatif_case *c, const double *shar
 /* judge.c: what a judge says that compares the canary, n > 0, with the primary. */
 enum check_digit run_judge(struct run *r, uint32_t metric, ms_t at_ms, uint32_t tick,
                            int32_t weight, uint64_t n, uint64_t failed);
+/* What the primary serves in so long a time from `from_ms` on. Returns the failures. */
+uint64_t run_draw_primary(const struct run *r, struct rng *rng, ms_t from_ms, ms_t length_ms,
+                          int32_t weight, uint64_t *ret_buckets);
+
+/* backtest.c: what differs with a history. Preparing returns 0, -ENOMEM or -ENODATA. */
+int backtest_prepare(struct whatif_case *c);
+ms_t backtest_start(const struct run *r);
+/* One cell; `ret_primary` may be NULL. Returns how many of the canary's requests are users'. */
+uint64_t backtest_draw(const struct run *r, struct rng *rng, const struct serving *s,
+                       struct cell *ret_canary, struct cell *ret_primary);
+/* Leave the requests of a window that lie between its scrapes, and return their number. */
+uint64_t backtest_scrape(const struct run *r, uint32_t tick, ms_t window_ms, struct cell *seen);
+enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum check_digit digit,
+                                 ms_t at_ms);
 
 #endif

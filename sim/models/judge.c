@@ -9,22 +9,37 @@ struct served {
     uint64_t n, failed, buckets[MODEL_BUCKETS];
 };
 
+uint64_t run_draw_primary(const struct run *r, struct rng *rng, ms_t from_ms, ms_t length_ms,
+                          int32_t weight, uint64_t *ret_buckets)
+{
+    const struct whatif_model *m = &r->c->model;
+    double share = run_share_now(r, weight), rate = run_rate(r, from_ms), errors;
+    uint64_t n, failed;
+
+    rate *= run_slot(r, m->burst_ppm, m->burst_slot_ms, from_ms, 0, m->burst_factor, 1);
+    errors = run_slot(r, m->blip_ppm, m->blip_slot_ms, from_ms, 1, m->blip_errors, 0);
+    errors = m->old_errors > errors || m->blip_spares_primary ? m->old_errors : errors;
+    n = stat_poisson(rng, rate * (1 - share) * (double)length_ms / 1000);
+    failed = stat_binomial(rng, n, errors);
+    run_spread(rng, r->c, r->c->old_shares, n, ret_buckets);
+    return failed;
+}
+
 static void draw_primary(const struct run *r, uint32_t metric, ms_t at_ms, uint32_t place,
                          int32_t weight, struct served *out)
 {
-    const struct whatif_case *c = r->c;
-    const struct whatif_model *m = &c->model;
-    ms_t window = c->policy->metrics[metric].window_ms, from = at_ms - window;
+    ms_t window = r->c->policy->metrics[metric].window_ms;
     struct rng rng = rng_init(r->seed, r->number, STREAM_PRIMARY + metric);
-    double share = run_share_now(r, weight), rate = run_rate(r, from), errors;
 
+    if (r->c->model.history) {
+        out->n = run_look_back(r, r->old_sums, at_ms, window, &out->failed, out->buckets);
+        return;
+    }
     rng.next = (uint64_t)place << 20;
-    rate *= run_slot(r, m->burst_ppm, m->burst_slot_ms, from, 0, m->burst_factor, 1);
-    errors = run_slot(r, m->blip_ppm, m->blip_slot_ms, from, 1, m->blip_errors, 0);
-    errors = m->old_errors > errors || m->blip_spares_primary ? m->old_errors : errors;
-    out->n = stat_poisson(&rng, rate * (1 - share) * (double)window / 1000);
-    out->failed = stat_binomial(&rng, out->n, errors);
-    run_spread(&rng, c, c->old_shares, out->n, out->buckets);
+    out->failed = run_draw_primary(r, &rng, at_ms - window, window, weight, out->buckets);
+    out->n = 0;
+    for (uint32_t b = 0; b < r->c->bucket_count; b++)
+        out->n += out->buckets[b];
 }
 
 static void add_sample(double *samples, uint32_t count, double value)
@@ -46,7 +61,7 @@ static void add_samples(struct run *r, uint32_t metric, ms_t at_ms, uint32_t tic
         ms_t end_ms = at_ms - (ms_t)(windows - 1 - k) * window;
         struct served primary;
         uint64_t buckets[MODEL_BUCKETS], failed;
-        uint64_t n = run_look_back(r, end_ms, window, &failed, buckets);
+        uint64_t n = run_look_back(r, r->sums, end_ms, window, &failed, buckets);
 
         draw_primary(r, metric, end_ms, tick * windows + k, weight, &primary);
         if (n == 0 || primary.n == 0)
@@ -67,7 +82,7 @@ enum check_digit run_judge(struct run *r, uint32_t metric, ms_t at_ms, uint32_t 
     struct served primary;
     bool outside;
 
-    a.value = metric_of_counts(r->c, metric, n, failed, r->seen.buckets);
+    a.value = metric_of_counts(r->c, metric, n, failed, r->seen.counts.bucket);
     outside =
         (r->c->model.latency || !metric_is_latency(m)) && metric_out_of_bounds(&m->bounds, a.value);
     if (judge->kind == JUDGE_ANYTIME) {

@@ -28,7 +28,8 @@ struct whatif_model whatif_model_default(void)
 bool model_is_stationary(const struct whatif_model *m)
 {
     return m->diurnal_amplitude <= 0 && !m->trace && m->burst_ppm == 0 && m->onset_ms == 0 &&
-           m->ramp_ms == 0 && m->warmup_ms == 0 && m->blip_ppm == 0 && m->sticky != STICKY_CANARY;
+           m->ramp_ms == 0 && m->warmup_ms == 0 && m->blip_ppm == 0 && m->sticky != STICKY_CANARY &&
+           m->load_ms == 0 && !m->history;
 }
 
 /* sin(2 pi turns): Taylor series within a quarter turn. */
@@ -54,6 +55,12 @@ double model_rate(const struct whatif_model *m, ms_t at_ms)
 {
     double rate = m->rps;
 
+    if (m->history) {
+        const struct history *h = m->history;
+        uint32_t n = history_column(h, HISTORY_REQUESTS)[at_ms / h->step_ms % h->count];
+
+        return n == HISTORY_GAP ? 0 : n * 1000.0 / (double)h->step_ms;
+    }
     if (m->trace && m->trace_count > 0) {
         double slot = m->trace[(uint64_t)(at_ms / m->trace_slot_ms) % m->trace_count];
         rate = m->rps > 0 ? m->rps * slot : slot;

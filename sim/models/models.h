@@ -12,6 +12,7 @@
 
 #include "engine/engine.h"
 #include "sim/capacity.h"
+#include "sim/models/history.h"
 #include "sim/rng.h"
 
 /* Upper bounds of Istio's istio_request_duration_milliseconds; the last bucket is +Inf. */
@@ -49,8 +50,15 @@ struct whatif_model {
     uint32_t burst_ppm; /* chance per slot that its rate is multiplied */
     ms_t burst_slot_ms;
     double burst_factor;
-    double load_rps;       /* a load generator that hits the canary alone */
-    int32_t match_percent; /* A/B: share of the requests that match */
+    double load_rps;        /* a load generator that hits the canary alone */
+    double routed_load_rps; /* one that takes the users' route, and is split by the weight */
+    ms_t load_ms;           /* both run so long after each tick; 0 = without a break */
+    int32_t match_percent;  /* A/B: share of the requests that match */
+    /*
+     * Recorded requests with their failures and latency, in place of rps, trace, bursts and the
+     * distribution of latency; NULL = none. Errors and the slowdown come on top of them.
+     */
+    const struct history *history;
 
     /* errors */
     double errors;        /* share of the new version's requests that fail */

@@ -374,7 +374,11 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
         metric->spec = m;
         metric->kind = options->kinds[i];
         metric->quantile = options->quantiles[i];
+        metric->diluted = options->diluted[i];
+        p->dilutes = p->dilutes || metric->diluted;
         metric->window_ms = metric_window_ms(m);
+        if (options->windows_ms[i] > 0 && m->judge.kind != JUDGE_MANN_WHITNEY)
+            metric->window_ms = options->windows_ms[i];
         if (metric->window_ms <= 0)
             metric->window_ms = 60000;
         metric_bounds(m, &metric->bounds);

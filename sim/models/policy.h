@@ -22,13 +22,33 @@ enum check_digit {
 };
 
 enum policy_metric_kind {
-    POLICY_PASSES,       /* not modelled: always within its bounds */
-    POLICY_SUCCESS_RATE, /* percent of requests that succeed */
-    POLICY_ERROR_RATE,   /* percent of requests that fail */
-    POLICY_ERROR_SHARE,  /* the same as a share */
-    POLICY_LATENCY,      /* quantile in milliseconds */
-    POLICY_LATENCY_S,    /* in seconds */
+    POLICY_PASSES,        /* not modelled: always within its bounds */
+    POLICY_SUCCESS_RATE,  /* percent of requests that succeed */
+    POLICY_SUCCESS_SHARE, /* the same as a share */
+    POLICY_ERROR_RATE,    /* percent of requests that fail */
+    POLICY_ERROR_SHARE,   /* the same as a share */
+    POLICY_LATENCY,       /* quantile in milliseconds */
+    POLICY_LATENCY_S,     /* in seconds */
 };
+
+static inline bool policy_sees_latency(enum policy_metric_kind kind)
+{
+    return kind == POLICY_LATENCY || kind == POLICY_LATENCY_S;
+}
+
+static inline bool policy_sees_errors(enum policy_metric_kind kind)
+{
+    return kind != POLICY_PASSES && !policy_sees_latency(kind);
+}
+
+/* What a metric that sees errors answers when `failed` of `n` requests fail. */
+static inline double metric_of_errors(enum policy_metric_kind kind, double n, double failed)
+{
+    bool successes = kind == POLICY_SUCCESS_RATE || kind == POLICY_SUCCESS_SHARE;
+    double share = (successes ? n - failed : failed) / n;
+
+    return kind == POLICY_SUCCESS_RATE || kind == POLICY_ERROR_RATE ? share * 100 : share;
+}
 
 #define POLICY_METRICS_MAX 6
 struct policy_metric {
@@ -38,6 +58,7 @@ struct policy_metric {
     ms_t window_ms;
     struct threshold_range bounds; /* effective */
     bool can_be_out;               /* some value breaks the bounds */
+    bool diluted;                  /* it counts the primary's requests, too */
     bool judged; /* by counts or samples: runs ask the judge, OUT in the table is its no */
 };
 
@@ -69,12 +90,16 @@ struct policy {
     uint32_t *moved;     /* [state]: after its group has let a member go that has passed */
     uint8_t *failing;    /* likewise: the tick counted a failed check */
     bool compares;       /* some metric is judged against the primary */
+    bool dilutes;        /* some metric is diluted */
     uint32_t best_ticks; /* ticks to the promotion when every check passes, 0 = never */
 };
 
 struct policy_options {
     enum policy_metric_kind kinds[POLICY_METRICS_MAX];
     double quantiles[POLICY_METRICS_MAX];
+    bool diluted[POLICY_METRICS_MAX];
+    ms_t
+        windows_ms[POLICY_METRICS_MAX]; /* where the query has its own; 0 = the metric's interval */
     bool outages;
     bool in_group;       /* each tick that passes a step ends by waiting for the others */
     uint32_t states_max; /* more of them take too long; 0 = 200,000 */

@@ -42,7 +42,8 @@ void whatif_tally_clear(struct whatif_tally *t)
                                .promotion = kept.promotion,
                                .detection = kept.detection,
                                .weights = kept.weights,
-                               .ticks_max = kept.ticks_max};
+                               .ticks_max = kept.ticks_max,
+                               .ends = kept.ends};
 }
 
 void whatif_tally_add(struct whatif_tally *t, const struct whatif_tally *o)
@@ -97,7 +98,7 @@ uint32_t whatif_quantile(const uint64_t *ticks, uint32_t ticks_max, double share
 
 bool metric_is_latency(const struct policy_metric *m)
 {
-    return m->kind == POLICY_LATENCY || m->kind == POLICY_LATENCY_S;
+    return policy_sees_latency(m->kind);
 }
 
 double metric_bound_ms(const struct policy_metric *m)
@@ -116,6 +117,13 @@ double run_share(const struct whatif_case *c, int32_t weight)
     return share;
 }
 
+double run_load_rps(const struct whatif_case *c, const struct sampler *s)
+{
+    double routed = s->mirrored ? 1 : run_share(c, s->weight);
+
+    return c->model.load_rps + c->model.routed_load_rps * routed;
+}
+
 /* Those who have met it stay, and the others are still sent by the weight. */
 double run_share_now(const struct run *r, int32_t weight)
 {
@@ -125,11 +133,6 @@ double run_share_now(const struct run *r, int32_t weight)
         return share;
     return 1 - r->spared * (1 - share);
 }
-
-/* What was counted in one cell. */
-struct cell {
-    uint64_t failed, bucket[MODEL_BUCKETS];
-};
 
 /*
  * 32 random bits for each number: off by less than 2^-32 in any probability, half the time. One
@@ -202,36 +205,67 @@ static uint64_t recorded(const struct whatif_case *c, ms_t at_ms, double rate)
     return (uint64_t)(rate * until + 0.5) - (uint64_t)(rate * in_slot + 0.5);
 }
 
-/* Rates that change with time: each number drawn by itself. */
-static void draw_at(struct run *r, const struct sampler *s, ms_t at_ms, struct cell *cell,
-                    uint64_t *ret_live)
+static struct serving serving_at(const struct run *r, const struct sampler *s, ms_t at_ms)
 {
     const struct whatif_model *m = &r->c->model;
+    struct serving now = {at_ms, run_share_now(r, s->weight), s->mirrored, 0, s->errors};
+    double blip = run_slot(r, m->blip_ppm, m->blip_slot_ms, at_ms, 1, m->blip_errors, 0);
+    ms_t loaded_ms = r->c->unit_ms, left_ms = m->load_ms - at_ms % r->c->tick_ms;
+
+    if (m->load_ms > 0 && left_ms < loaded_ms)
+        loaded_ms = left_ms > 0 ? left_ms : 0;
+    if (s->loaded)
+        now.load = run_load_rps(r->c, s) * ((double)loaded_ms / 1000);
+    if (r->served_from_ms != MS_NEVER)
+        now.errors = model_errors(m, s->weight, at_ms - r->served_from_ms);
+    now.errors = blip > now.errors ? blip : now.errors;
+    return now;
+}
+
+/* Rates that change with time: each number drawn by itself. Returns the requests of users. */
+static uint64_t draw_at(struct run *r, const struct sampler *s, ms_t at_ms, struct cell *cell,
+                        struct cell *old)
+{
+    const struct whatif_model *m = &r->c->model;
+    const struct serving now = serving_at(r, s, at_ms);
     struct rng rng = rng_init(r->seed, r->number, STREAM_STEADY);
-    double seconds = (double)r->c->unit_ms / 1000, share = run_share_now(r, s->weight);
-    double rate = run_rate(r, at_ms) *
-                  run_slot(r, m->burst_ppm, m->burst_slot_ms, at_ms, 0, m->burst_factor, 1);
-    double errors = s->errors, blip;
-    uint64_t live, n, failed;
+    double seconds = (double)r->c->unit_ms / 1000, rate;
+    uint64_t live, n;
 
     rng.next = (uint64_t)r->cell << 20;
+    if (m->history)
+        return backtest_draw(r, &rng, &now, cell, r->old_sums ? old : NULL);
+    rate = run_rate(r, at_ms) *
+           run_slot(r, m->burst_ppm, m->burst_slot_ms, at_ms, 0, m->burst_factor, 1);
     if (m->trace && m->rps <= 0) /* a recorded count is thinned, not drawn again */
-        live = stat_binomial(&rng, recorded(r->c, at_ms + r->start_ms, rate), share);
+        live = stat_binomial(&rng, recorded(r->c, at_ms + r->start_ms, rate), now.share);
     else
-        live = stat_poisson(&rng, rate * seconds * share);
+        live = stat_poisson(&rng, rate * seconds * now.share);
     n = live;
     if (s->mirrored)
-        n += stat_poisson(&rng, rate * seconds * (1 - share));
-    if (s->loaded && m->load_rps > 0)
-        n += stat_poisson(&rng, m->load_rps * seconds);
-    if (r->served_from_ms != MS_NEVER)
-        errors = model_errors(m, s->weight, at_ms - r->served_from_ms);
-    blip = run_slot(r, m->blip_ppm, m->blip_slot_ms, at_ms, 1, m->blip_errors, 0);
-    errors = blip > errors ? blip : errors;
-    failed = stat_binomial(&rng, n, errors);
-    cell->failed = failed;
-    *ret_live = live;
+        n += stat_poisson(&rng, rate * seconds * (1 - now.share));
+    n += stat_poisson(&rng, now.load);
+    cell->failed = stat_binomial(&rng, n, now.errors);
     run_spread(&rng, r->c, r->c->shares, n, cell->bucket);
+    if (r->old_sums)
+        old->failed = run_draw_primary(r, &rng, at_ms, r->c->unit_ms, s->weight, old->bucket);
+    return live;
+}
+
+/* Add the present cell to a ring of sums. Returns its requests. */
+static inline uint64_t add_cell(const struct run *r, uint64_t *ring, const struct cell *cell)
+{
+    const struct whatif_case *c = r->c;
+    uint32_t columns = c->bucket_count + 1;
+    const uint64_t *before = &ring[(size_t)((r->cell - 1) % c->ring) * columns];
+    uint64_t *sums = &ring[(size_t)(r->cell % c->ring) * columns], n = 0;
+
+    for (uint32_t b = 0; b < c->bucket_count; b++) {
+        n += cell->bucket[b];
+        sums[b + 1] = before[b + 1] + cell->bucket[b];
+    }
+    sums[0] = before[0] + cell->failed;
+    return n;
 }
 
 /* The canary's share becomes `share`. Users who return wait for the primary's pods (enough-pods).
@@ -282,29 +316,26 @@ static void serve(struct run *r, uint32_t state, ms_t at_ms)
 {
     const struct whatif_case *c = r->c;
     const struct sampler *s = &c->samplers[c->sampler_of[state]];
-    uint32_t columns = c->bucket_count + 1;
 
     if (r->served_from_ms == MS_NEVER && (s->weight > 0 || s->mirrored))
         r->served_from_ms = at_ms;
     for (uint32_t i = 0; i < c->cells_per_tick; i++, r->cell++) {
-        uint64_t *before = &r->sums[(r->cell - 1) % c->ring * columns];
-        uint64_t *sums = &r->sums[r->cell % c->ring * columns];
-        struct cell cell;
-        uint64_t n = 0, live = 0;
+        static const struct cell empty = {0};
+        struct cell cell, old;
+        uint64_t n, live = 0;
 
         if (s->mean <= 0 && c->stationary) {
-            memcpy(sums, before, columns * sizeof *sums);
+            add_cell(r, r->sums, &empty);
             continue;
         }
-        if (c->stationary)
+        if (c->stationary) {
             draw_from_tables(r, s, &cell);
-        else
-            draw_at(r, s, at_ms + (ms_t)i * c->unit_ms, &cell, &live);
-        for (uint32_t b = 0; b < c->bucket_count; b++) {
-            n += cell.bucket[b];
-            sums[b + 1] = before[b + 1] + cell.bucket[b];
+        } else {
+            live = draw_at(r, s, at_ms + (ms_t)i * c->unit_ms, &cell, &old);
+            if (r->old_sums)
+                add_cell(r, r->old_sums, &old);
         }
-        sums[0] = before[0] + cell.failed;
+        n = add_cell(r, r->sums, &cell);
         if (c->stationary) {
             r->requests += s->live_ppk == 1000 ? n : n * s->live_ppk / 1000;
             r->bad += cell.failed * s->live_ppk;
@@ -323,8 +354,8 @@ static void serve(struct run *r, uint32_t state, ms_t at_ms)
 }
 
 /* Requests and failures of a window that ends at a tick; buckets too when asked for. */
-uint64_t run_look_back(const struct run *r, ms_t at_ms, ms_t window_ms, uint64_t *ret_failed,
-                       uint64_t *ret_buckets)
+uint64_t run_look_back(const struct run *r, const uint64_t *sums, ms_t at_ms, ms_t window_ms,
+                       uint64_t *ret_failed, uint64_t *ret_buckets)
 {
     const struct whatif_case *c = r->c;
     uint32_t columns = c->bucket_count + 1;
@@ -340,8 +371,8 @@ uint64_t run_look_back(const struct run *r, ms_t at_ms, ms_t window_ms, uint64_t
         from = from < to ? from : to;
     }
     from = from > 0 ? from : 0;
-    const uint64_t *end = &r->sums[(uint64_t)(to / c->unit_ms) % c->ring * columns];
-    const uint64_t *begin = &r->sums[(uint64_t)(from / c->unit_ms) % c->ring * columns];
+    const uint64_t *end = &sums[(uint64_t)(to / c->unit_ms) % c->ring * columns];
+    const uint64_t *begin = &sums[(uint64_t)(from / c->unit_ms) % c->ring * columns];
     *ret_failed = end[0] - begin[0];
     for (uint32_t b = 0; b < c->bucket_count; b++) {
         ret_buckets[b] = end[b + 1] - begin[b + 1];
@@ -365,11 +396,10 @@ double metric_of_counts(const struct whatif_case *c, uint32_t metric, uint64_t n
     case POLICY_PASSES:
         break;
     case POLICY_SUCCESS_RATE:
-        return (double)(n - failed) / (double)n * 100;
+    case POLICY_SUCCESS_SHARE:
     case POLICY_ERROR_RATE:
-        return (double)failed / (double)n * 100;
     case POLICY_ERROR_SHARE:
-        return (double)failed / (double)n;
+        return metric_of_errors(m->kind, (double)n, (double)failed);
     case POLICY_LATENCY:
     case POLICY_LATENCY_S:
         value = model_histogram_quantile(m->quantile, buckets, c->bounds, c->bucket_count);
@@ -401,6 +431,25 @@ static enum check_digit digit_of_counts(const struct whatif_case *c, uint32_t me
     return out ? DIGIT_OUT : DIGIT_IN;
 }
 
+/* Set r->seen to what a metric's query counts. */
+static void read_window(struct run *r, const struct policy_metric *m, ms_t at_ms, uint32_t tick)
+{
+    struct cell *seen = &r->seen.counts, old;
+
+    r->seen.at_ms = at_ms;
+    r->seen.window_ms = m->window_ms;
+    r->seen.diluted = m->diluted;
+    r->seen.n = run_look_back(r, r->sums, at_ms, m->window_ms, &seen->failed, seen->bucket);
+    if (m->diluted) {
+        r->seen.n += run_look_back(r, r->old_sums, at_ms, m->window_ms, &old.failed, old.bucket);
+        seen->failed += old.failed;
+        for (uint32_t b = 0; b < r->c->bucket_count; b++)
+            seen->bucket[b] += old.bucket[b];
+    }
+    if (r->c->model.history)
+        r->seen.n = backtest_scrape(r, tick, m->window_ms, seen);
+}
+
 /* One metric in one check. */
 static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint32_t tick,
                                      int32_t weight)
@@ -419,21 +468,19 @@ static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint
         if (rng_chance(&chance, c->model.outage_ppm))
             return DIGIT_ERROR;
     }
-    if (r->seen.at_ms != at_ms || r->seen.window_ms != m->window_ms) {
-        r->seen.at_ms = at_ms;
-        r->seen.window_ms = m->window_ms;
-        r->seen.n = run_look_back(r, at_ms, m->window_ms, &r->seen.failed, r->seen.buckets);
-    }
+    if (r->seen.at_ms != at_ms || r->seen.window_ms != m->window_ms ||
+        r->seen.diluted != m->diluted)
+        read_window(r, m, at_ms, tick);
     if (r->seen.n == 0)
         return DIGIT_NONE;
     if (m->judged)
-        return run_judge(r, i, at_ms, tick, weight, r->seen.n, r->seen.failed);
+        return run_judge(r, i, at_ms, tick, weight, r->seen.n, r->seen.counts.failed);
     if (r->seen.n < m->spec->judge.min_samples) {
         uint64_t certain = judge_errors_certain(&m->spec->judge);
 
-        return certain > 0 && r->seen.failed >= certain ? DIGIT_FEW_BAD : DIGIT_FEW;
+        return certain > 0 && r->seen.counts.failed >= certain ? DIGIT_FEW_BAD : DIGIT_FEW;
     }
-    return digit_of_counts(c, i, r->seen.n, r->seen.failed, r->seen.buckets);
+    return digit_of_counts(c, i, r->seen.n, r->seen.counts.failed, r->seen.counts.bucket);
 }
 
 /*
@@ -472,6 +519,11 @@ static uint32_t check(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick)
     else
         for (uint32_t i = 0; i < p->metric_count; i++)
             digits[i] = p->compares ? DIGIT_IN : (uint8_t)check_metric(r, i, at_ms, tick, 0);
+    for (uint32_t i = 0; r->tells_causes && p->states[state].checks && i < p->metric_count; i++)
+        if (digits[i] != DIGIT_IN) {
+            r->causes[backtest_cause(r, i, (enum check_digit)digits[i], at_ms)]++;
+            break;
+        }
     return policy_symbol(p, digits, p->gate && at_ms < c->model.gate_ms);
 }
 
@@ -482,6 +534,8 @@ static ms_t choose_start(const struct run *r)
     ms_t period = m->trace ? (ms_t)m->trace_count * m->trace_slot_ms : m->diurnal_period_ms;
     struct rng rng = rng_init(r->seed, r->number, STREAM_START);
 
+    if (m->history)
+        return backtest_start(r);
     if (!m->any_start)
         return m->start_ms / r->c->unit_ms * r->c->unit_ms;
     return (ms_t)rng_below(&rng, (uint64_t)period) / r->c->unit_ms * r->c->unit_ms;
@@ -517,6 +571,9 @@ static void begin_run(struct run *r, uint32_t number)
     r->served_all = r->scaler.ready;
     r->share = 0;
     memset(r->sums, 0, (r->c->bucket_count + 1) * sizeof *r->sums);
+    if (r->old_sums)
+        memset(r->old_sums, 0, (r->c->bucket_count + 1) * sizeof *r->old_sums);
+    memset(r->causes, 0, sizeof r->causes);
     if (r->samples) {
         memset(r->judges, 0, sizeof r->judges);
         for (int i = 0; i < POLICY_METRICS_MAX; i++)
@@ -605,11 +662,26 @@ static void run_release(struct run *r)
 
 static int run_init(struct run *r, const struct whatif_case *c, uint64_t seed)
 {
+    bool reads_primary = c->policy->dilutes || (c->policy->compares && c->model.history);
+    size_t ring = (size_t)c->ring * (c->bucket_count + 1);
+
     *r = (struct run){.c = c, .seed = seed};
-    r->sums = malloc((size_t)c->ring * (c->bucket_count + 1) * sizeof *r->sums);
+    r->sums = malloc((reads_primary ? 2 : 1) * ring * sizeof *r->sums);
+    r->old_sums = reads_primary && r->sums ? r->sums + ring : NULL;
     if (c->policy->compares)
         r->samples = malloc(POLICY_METRICS_MAX * sizeof *r->samples);
     return r->sums && (r->samples || !c->policy->compares) ? 0 : -ENOMEM;
+}
+
+static struct whatif_end end_of(const struct run *r, enum policy_end end)
+{
+    struct whatif_end e = {(uint32_t)(r->start_ms / r->c->model.history->step_ms),
+                           end == END_PROMOTED, 0};
+
+    for (int cause = 1; cause < FAILED_CAUSES; cause++)
+        if (r->causes[cause] >= r->causes[e.cause] && r->causes[cause] > 0)
+            e.cause = (uint8_t)cause;
+    return e;
 }
 
 static void count_end(const struct run *r, enum policy_end end, uint32_t tick,
@@ -618,6 +690,8 @@ static void count_end(const struct run *r, enum policy_end end, uint32_t tick,
     const struct whatif_case *c = r->c;
     uint32_t onset = tick;
 
+    if (r->tells_causes)
+        t->ends[r->number] = end_of(r, end);
     t->runs++;
     t->requests += r->requests;
     t->bad += r->bad;
@@ -651,6 +725,7 @@ void whatif_play(const struct whatif_case *c, uint64_t seed, uint32_t first, uin
     if (!runs)
         return; /* the caller sees that no runs were counted */
     rc = run_init(runs, c, seed);
+    runs->tells_causes = tally->ends && c->model.history;
     for (uint32_t i = 1; i < g.count && rc == 0; i++)
         rc = run_init(&runs[i], runs[i - 1].c->next, seed + i * MEMBER_SEED_STEP);
     for (uint32_t i = 0; i < count && rc == 0; i++) {

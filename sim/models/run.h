@@ -7,6 +7,24 @@
 
 #include "sim/models/policy.h"
 
+/* Why most of the failed checks of a run on a history have failed. */
+enum whatif_cause {
+    FAILED_BY_CHANCE, /* the service was as usual, but the canary's few requests were not */
+    FAILED_WITHOUT_REQUESTS,
+    FAILED_IN_ERROR_BURSTS,
+    FAILED_IN_SLOW_MINUTES,
+    FAILED_ALWAYS_ERRORS, /* the service breaks the bound even when it is as usual */
+    FAILED_ALWAYS_SLOW,
+    FAILED_CAUSES
+};
+
+/* One run on a history. */
+struct whatif_end {
+    uint32_t slot; /* of its start */
+    bool promoted;
+    uint8_t cause; /* enum whatif_cause, if it was not */
+};
+
 /* What many runs came to. Integers only: sums in any order are the same. */
 struct whatif_tally {
     uint64_t runs, rolled_back, promoted, unfinished;
@@ -23,6 +41,7 @@ struct whatif_tally {
     uint64_t *weights; /* [tick * 101 + share]: runs under way in which the new version has so many
                           percent of the traffic after the tick; NULL = not wanted */
     uint32_t ticks_max;
+    struct whatif_end *ends; /* [number of the run]; the caller's, NULL = not wanted */
 };
 int whatif_tally_init(struct whatif_tally *t, uint32_t ticks_max, bool weights);
 void whatif_tally_add(struct whatif_tally *t, const struct whatif_tally *other);
@@ -32,7 +51,8 @@ void whatif_tally_release(struct whatif_tally *t);
  * none. */
 uint32_t whatif_quantile(const uint64_t *ticks, uint32_t ticks_max, double share);
 
-/* A policy and a model made ready: immutable, shared by threads. */
+/* A policy and a model made ready: immutable, shared by threads. -ENODATA: no release fits into the
+ * model's history. */
 struct whatif_case;
 int whatif_case_new(struct whatif_case **ret_case, const struct policy *policy,
                     const struct whatif_model *model);
@@ -66,6 +86,8 @@ enum exact_flaw {
     EXACT_SCRAPES,     /* windows are cut at scrapes: no sum */
     EXACT_JUDGES,      /* a judge remembers counts or samples: no sum */
     EXACT_GROUP,       /* members wait for each other: no sum */
+    EXACT_DILUTED,     /* a metric counts both versions: no sum */
+    EXACT_FLAWS
 };
 const char *exact_flaw_text(enum exact_flaw flaw); /* NULL for EXACT_TRUE */
 struct whatif_exact {

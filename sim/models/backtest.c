@@ -1,0 +1,263 @@
+/* Runs on a history: when they start, and which of the recorded requests the canary gets. */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "engine/calendar.h"
+#include "engine/pace.h"
+#include "sim/models/internal.h"
+
+#define GOLDEN UINT32_C(2654435769) /* 2^32 over the golden ratio */
+#define USUAL_STRIDE 13             /* so few slots tell what is usual */
+
+/* ---- made ready once ---- */
+
+/*
+ * Whether a quantile is above a bound depends only on the bucket that holds the bound, so the other
+ * buckets are merged. Judges that compare values need more of them.
+ */
+static void choose_bounds(struct whatif_case *c)
+{
+    const struct history *h = c->model.history;
+    const struct policy *p = c->policy;
+    bool wanted[HISTORY_BOUNDS_MAX] = {false};
+
+    for (uint32_t i = 0; i < p->metric_count; i++) {
+        const struct policy_metric *m = &p->metrics[i];
+        uint32_t reach = m->judged || m->bounds.has_min ? MODEL_BUCKETS / 2 - 1 : 1, above = 0;
+
+        while (above < h->bound_count && h->bounds_ms[above] <= metric_bound_ms(m))
+            above++;
+        for (uint32_t b = 0; metric_is_latency(m) && b < h->bound_count; b++)
+            wanted[b] = wanted[b] || (b + reach >= above && b < above + reach);
+    }
+    c->bucket_count = 1;
+    for (uint32_t b = 0; b < h->bound_count && c->bucket_count < MODEL_BUCKETS; b++)
+        if (wanted[b])
+            c->bounds[c->bucket_count++ - 1] = h->bounds_ms[b];
+}
+
+/* The share of a slot's requests that have failed (mark 0), or were slower than bound mark - 1. */
+static double share_of(const struct whatif_case *c, uint32_t slot, uint32_t mark, double slowdown)
+{
+    const struct history *h = c->model.history;
+    uint32_t n = history_column(h, HISTORY_REQUESTS)[slot];
+
+    if (n == 0 || n == HISTORY_GAP)
+        return 0;
+    if (mark == 0)
+        return (double)history_column(h, HISTORY_FAILED)[slot] / n;
+    return history_slower(h, slot, c->bounds[mark - 1] / slowdown);
+}
+
+/* More than chance explains: three standard deviations and one request. */
+static bool is_unusual(double share, double n, double usual)
+{
+    return share * n > usual * n + 3 * stat_sqrt(usual * n) + 1;
+}
+
+/* The share in ordinary slots: the mean of all, then the mean of those that fit it. */
+static double usual_share(const struct whatif_case *c, uint32_t mark)
+{
+    const struct history *h = c->model.history;
+    double usual = 1;
+
+    for (int round = 0; round < 2; round++) {
+        double hits = 0, all = 0;
+
+        for (uint32_t slot = 0; slot<h->count; slot += h->count> 1000 ? USUAL_STRIDE : 1) {
+            uint32_t n = history_column(h, HISTORY_REQUESTS)[slot];
+            double share = share_of(c, slot, mark, c->model.slowdown);
+
+            if (n != HISTORY_GAP && !is_unusual(share, n, usual)) {
+                hits += share * n;
+                all += n;
+            }
+        }
+        usual = all > 0 ? hits / all : 0;
+    }
+    return usual;
+}
+
+/* A release may start where its window lets it, and where data lasts until its latest end. */
+static void list_starts(struct whatif_case *c)
+{
+    const struct history *h = c->model.history;
+    const struct spec *spec = c->policy->spec;
+    const uint32_t *requests = history_column(h, HISTORY_REQUESTS);
+    ms_t release_ms = pace_release_ms(spec), opens_ms = 0, last_ms = spec->calendar ? -1 : MS_NEVER;
+    ms_t needed = (release_ms + spec->analysis.threshold * spec->analysis.interval_ms) / h->step_ms;
+    uint32_t gap = 0; /* the next slot without data */
+
+    for (uint32_t slot = 0; slot < h->count && opens_ms != MS_NEVER; slot++) {
+        ms_t at_ms = h->start_ms + slot * h->step_ms;
+
+        while (gap < slot || (gap < h->count && requests[gap] != HISTORY_GAP))
+            gap++;
+        if (at_ms > last_ms) {
+            opens_ms = calendar_next_start(spec->calendar, at_ms, release_ms);
+            last_ms = opens_ms == MS_NEVER ? MS_NEVER : calendar_closes(spec->calendar, opens_ms);
+            last_ms -= last_ms == MS_NEVER ? 0 : release_ms;
+        }
+        if (at_ms >= opens_ms && gap - slot > needed)
+            c->starts[c->start_count++] = slot;
+    }
+}
+
+int backtest_prepare(struct whatif_case *c)
+{
+    c->starts = malloc(((size_t)c->model.history->count + 1) * sizeof *c->starts);
+    if (!c->starts)
+        return -ENOMEM;
+    c->model.latency = c->model.history->bound_count > 0;
+    c->model.latency_counts = false;
+    choose_bounds(c);
+    for (uint32_t mark = 0; mark < c->bucket_count; mark++)
+        c->usual[mark] = usual_share(c, mark);
+    list_starts(c);
+    return c->start_count > 0 ? 0 : -ENODATA;
+}
+
+/* ---- one run ---- */
+
+/* However many runs are played, their starts lie evenly over the history. */
+ms_t backtest_start(const struct run *r)
+{
+    const struct whatif_case *c = r->c;
+    uint32_t place = (r->number + (uint32_t)r->seed * 1000003u) * GOLDEN;
+
+    return c->starts[(uint64_t)place * c->start_count >> 32] * c->model.history->step_ms;
+}
+
+static uint32_t slot_at(const struct run *r, ms_t at_ms)
+{
+    const struct history *h = r->c->model.history;
+
+    return (uint32_t)((r->start_ms + at_ms) / h->step_ms % h->count);
+}
+
+/* All recorded requests of a slot. `slowdown` moves them to later buckets. */
+static void recall(const struct whatif_case *c, uint32_t slot, double slowdown, double dice,
+                   struct cell *ret)
+{
+    uint32_t n = history_column(c->model.history, HISTORY_REQUESTS)[slot];
+    uint64_t left = n == HISTORY_GAP ? 0 : n;
+
+    ret->failed = left > 0 ? history_column(c->model.history, HISTORY_FAILED)[slot] : 0;
+    for (uint32_t b = 0; b < c->bucket_count; b++) {
+        double share = b + 1 < c->bucket_count ? share_of(c, slot, b + 1, slowdown) : 0;
+        uint64_t slower = share > 0 ? (uint64_t)(share * n + dice) : 0;
+
+        slower = slower < left ? slower : left;
+        ret->bucket[b] = left - slower;
+        left = slower;
+    }
+}
+
+/* Keep each request with chance `share`. Failures count as the fastest. Returns how many stay. */
+static uint64_t thin(struct rng *rng, uint32_t bucket_count, double share, struct cell *cell)
+{
+    uint64_t failures = cell->failed, n = 0;
+
+    cell->failed = 0;
+    for (uint32_t b = 0; b < bucket_count; b++) {
+        uint64_t here = failures < cell->bucket[b] ? failures : cell->bucket[b];
+        uint64_t failed = stat_binomial(rng, here, share);
+
+        cell->bucket[b] = failed + stat_binomial(rng, cell->bucket[b] - here, share);
+        cell->failed += failed;
+        failures -= here;
+        n += cell->bucket[b];
+    }
+    return n;
+}
+
+/*
+ * A load test is in no record. It fails as the service did, but one failure among a few recorded
+ * requests says nothing about thousands, so ordinary slots give it the usual shares.
+ */
+static uint64_t add_load(const struct whatif_case *c, struct rng *rng, uint32_t slot, double mean,
+                         struct cell *cell)
+{
+    double recorded = history_column(c->model.history, HISTORY_REQUESTS)[slot], before = 1;
+    uint64_t n = stat_poisson(rng, mean), left = n;
+
+    for (uint32_t mark = 0; n > 0 && mark < c->bucket_count; mark++) {
+        double share = share_of(c, slot, mark, c->model.slowdown);
+        uint64_t hit;
+
+        share = is_unusual(share, recorded, c->usual[mark]) ? share : c->usual[mark];
+        hit = stat_binomial(rng, left, before > 0 ? share / before : 0);
+        if (mark == 0) {
+            cell->failed += hit;
+            continue;
+        }
+        cell->bucket[mark - 1] += left - hit;
+        left = hit;
+        before = share;
+    }
+    cell->bucket[c->bucket_count - 1] += left;
+    return n;
+}
+
+uint64_t backtest_draw(const struct run *r, struct rng *rng, const struct serving *s,
+                       struct cell *ret_canary, struct cell *ret_primary)
+{
+    const struct whatif_case *c = r->c;
+    uint32_t slot = slot_at(r, s->at_ms);
+    double part = (double)c->unit_ms / (double)c->model.history->step_ms;
+    double dice = c->model.slowdown > 1 || c->model.slowdown < 1 ? rng_unit(rng) : 0.5;
+    uint64_t n, live;
+
+    recall(c, slot, c->model.slowdown, dice, ret_canary);
+    n = thin(rng, c->bucket_count, part * (s->mirrored ? 1 : s->share), ret_canary);
+    live = s->mirrored ? (uint64_t)((double)n * s->share) : n;
+    n += add_load(c, rng, slot, s->load, ret_canary);
+    ret_canary->failed += stat_binomial(rng, n - ret_canary->failed, s->errors);
+    if (ret_primary) {
+        recall(c, slot, 1, 0.5, ret_primary);
+        thin(rng, c->bucket_count, part * (1 - s->share), ret_primary);
+    }
+    return live;
+}
+
+/* A rate reaches from the first scrape in its window to the last one, so it misses the rest. */
+uint64_t backtest_scrape(const struct run *r, uint32_t tick, ms_t window_ms, struct cell *seen)
+{
+    struct rng rng = rng_init(r->seed, r->number, STREAM_SCRAPE);
+    ms_t scrape_ms = r->c->model.history->scrape_ms, spans;
+
+    if (scrape_ms <= 0)
+        return thin(&rng, r->c->bucket_count, 1, seen);
+    rng.next = (uint64_t)tick << 20;
+    spans = window_ms / scrape_ms - 1;
+    if (window_ms % scrape_ms != 0)
+        spans += (ms_t)rng_below(&rng, (uint64_t)scrape_ms) < window_ms % scrape_ms;
+    return thin(&rng, r->c->bucket_count, (double)(spans * scrape_ms) / (double)window_ms, seen);
+}
+
+enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum check_digit digit,
+                                 ms_t at_ms)
+{
+    const struct whatif_case *c = r->c;
+    const struct policy_metric *m = &c->policy->metrics[metric];
+    const struct history *h = c->model.history;
+    bool latency = metric_is_latency(m);
+    uint32_t mark = 0;
+
+    if (digit != DIGIT_OUT && digit != DIGIT_FEW_BAD)
+        return FAILED_WITHOUT_REQUESTS;
+    while (latency && mark + 1 < c->bucket_count &&
+           (mark == 0 || c->bounds[mark] <= metric_bound_ms(m)))
+        mark++;
+    if (latency ? c->usual[mark] > 1 - m->quantile
+                : metric_out_of_bounds(&m->bounds, metric_of_errors(m->kind, 1, c->usual[0])))
+        return latency ? FAILED_ALWAYS_SLOW : FAILED_ALWAYS_ERRORS;
+    for (ms_t ago = 1; ago <= m->window_ms && ago <= at_ms; ago += h->step_ms) {
+        uint32_t slot = slot_at(r, at_ms - ago);
+
+        if (is_unusual(share_of(c, slot, mark, 1), history_column(h, HISTORY_REQUESTS)[slot],
+                       c->usual[mark]))
+            return latency ? FAILED_IN_SLOW_MINUTES : FAILED_IN_ERROR_BURSTS;
+    }
+    return FAILED_BY_CHANCE;
+}
