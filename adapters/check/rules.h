@@ -65,6 +65,7 @@ enum finding_group {
     X(CM211, WARNING, POLICY, "progress deadline shorter than the pods' probes")                   \
     X(CM212, WARNING, POLICY, "rollout hooks may take longer than the interval")                   \
     X(CM213, INFO, POLICY, "judge that waits for more requests than may come")                     \
+    X(CM214, WARNING, POLICY, "watch that rolls back good releases of a small service")            \
     X(CM220, ERROR, POLICY, "release that fits no window")                                         \
     X(CM221, WARNING, POLICY, "annotation without effect")                                         \
     X(CM222, WARNING, POLICY, "window that is open at other hours than it seems")                  \

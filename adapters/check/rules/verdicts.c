@@ -1,9 +1,16 @@
-/* Bounds and judges that cannot decide what they seem to: CM213, CM314, CM315. */
+/* Bounds and judges that cannot decide what they seem to: CM213, CM214, CM314, CM315. */
 #include <string.h>
 
 #include "adapters/check/internal.h"
+#include "adapters/manifest/annotations.h"
 #include "adapters/manifest/judge_spec.h"
+#include "engine/pace.h"
+#include "engine/real.h"
 #include "sim/models/models.h"
+#include "sim/stat.h"
+
+#define SMALL_SERVICE_RPS 5
+#define WATCH_LOSS_MAX 0.1
 
 struct annotation_place {
     const struct node *node;
@@ -39,6 +46,45 @@ static void samples(struct check *c, const struct canary_view *v, const struct m
                   "releases are rolled back at the deadline",
                   (unsigned long long)m->judge.min_samples, needed < 1 ? 2 : 1, needed,
                   stepped ? "service" : "new version");
+}
+
+/* How often one check of so many requests fails, if the service uses half of the errors allowed. */
+static double chance_to_fail(double requests, double allowed)
+{
+    return 1 - stat_binomial_cdf((uint64_t)(requests * allowed + 1e-9), (uint64_t)requests,
+                                 allowed / 2);
+}
+
+/* The threshold forgives nothing in the watch, so each of its checks is a chance to lose. */
+static bool watch(struct check *c, const struct canary_view *v, const struct metric_spec *m)
+{
+    const struct spec *s = &v->said.spec;
+    const char *key = ANNOTATION_PREFIX "watch";
+    double rps = check_options(c)->rps > 0 ? check_options(c)->rps : SMALL_SERVICE_RPS;
+    double window_ms = (double)metric_window_ms(m), watched_ms, lost;
+    struct threshold_range b;
+
+    metric_bounds(m, &b);
+    if (pace_watch_checks(s) == 0 || !metric_is_success_rate(m) || m->observe_only ||
+        m->judge.kind != JUDGE_THRESHOLD || !b.has_min || b.min <= 0 || b.min >= 100 ||
+        rps * window_ms < 1000)
+        return false;
+    /* Checks whose windows overlap count once. */
+    watched_ms = (double)pace_watch_checks(s) * (double)s->analysis.interval_ms;
+    lost = watched_ms / window_ms < pace_watch_checks(s) ? watched_ms / window_ms
+                                                         : pace_watch_checks(s);
+    lost *= real_log1p(-chance_to_fail(rps * window_ms / 1000, (100 - b.min) / 100));
+    lost = 1 - real_exp(lost);
+    if (!(lost > WATCH_LOSS_MAX))
+        return false;
+    check_find(c, CM214, node_at(v->metadata, "annotations", key, NULL),
+               check_text(c, ".metadata.annotations.%s", key),
+               check_text(c, "add " JUDGE_ANNOTATIONS ".%s: consecutive k=2%s", m->name,
+                          check_options(c)->rps > 0 ? "" : ", or give the real rate with --rps"),
+               "one failed check of the watch rolls back: at %g requests a second and %.2g %% of "
+               "errors, chance does that to about %.0f %% of the good releases",
+               rps, (100 - b.min) / 2, 100 * lost);
+    return true;
 }
 
 static void tolerance(struct check *c, const struct canary_view *v, const struct metric_spec *m)
@@ -79,7 +125,10 @@ static void buckets(struct check *c, const struct canary_view *v, size_t i)
 
 void rules_verdicts(struct check *c, const struct canary_view *v)
 {
+    bool told = false;
+
     for (size_t i = 0; i < v->said.spec.analysis.metric_count; i++) {
+        told = told || watch(c, v, &v->said.spec.analysis.metrics[i]);
         samples(c, v, &v->said.spec.analysis.metrics[i]);
         tolerance(c, v, &v->said.spec.analysis.metrics[i]);
         buckets(c, v, i);
