@@ -102,7 +102,7 @@ static void measure(const struct kind *kind, const char *self)
     const char *file = "tests/golden/whatif/two-metrics.yaml";
     struct canary_options options = {.deviations = PROFILE_DEFAULT};
     struct arena *arena = arena_new(0);
-    struct whatif_metrics none = {.count = 0};
+    struct whatif_metrics none = {NULL};
     struct policy_options metrics;
     struct whatif_source source;
     struct whatif_model model = whatif_model_default();

@@ -87,7 +87,10 @@ static int play_side(struct side *s, const struct diffing *d, const struct manif
     s->file = doc->file;
     if (rc != 0)
         return rc;
-    whatif_tell_metrics(&s->setup, "diff");
+    whatif_tell_metrics(&s->setup, d->args);
+    s->unknown = s->blind = whatif_is_blind(&s->setup, false);
+    if (s->blind)
+        return 0;
     rc = whatif_run(&s->setup.plan, &s->results, &s->count);
     if ((rc == -ENOTSUP || rc == -E2BIG) &&
         (args_has(d->args, "scenarios") || args_has(d->args, "record"))) {

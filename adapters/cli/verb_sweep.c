@@ -94,7 +94,9 @@ static int sweep(struct whatif_setup *s, const struct args *args)
         return whatif_failed("sweep", rc);
     if (count > 0)
         return EXIT_USAGE;
-    whatif_tell_metrics(s, "sweep");
+    whatif_tell_metrics(s, args);
+    if (whatif_is_blind(s, false) && (s->plan.model.slowdown <= 1 || whatif_is_blind(s, true)))
+        return whatif_refuse(s, args);
     s->plan.fan = args_has(args, "fan");
     /* pictures need it, and shards must come to what one sweep would have printed */
     s->plan.curve = args_has(args, "db") || strcmp(args_get(args, "output", "text"), "json") == 0;

@@ -5,6 +5,7 @@
 
 #include "adapters/cli/verbs.h"
 #include "adapters/compare/tune.h"
+#include "adapters/whatif/faults.h"
 #include "engine/num.h"
 
 #define RPS_MAX 65536.0
@@ -91,6 +92,22 @@ static void take_slowdown(const struct args *args, struct whatif_model *m, struc
         o->catch_errors = 0;
 }
 
+static bool read_given_up(const struct args *args, unsigned *ret_faults)
+{
+    for (size_t i = 0; args_nth(args, "give-up", i); i++) {
+        const char *name = args_nth(args, "give-up", i), *near;
+        int fault = fault_find(name, &near);
+
+        if (fault < 0) {
+            usage_error(args, "--give-up=%s: no such fault%s%s", name,
+                        near ? "; did you mean " : "", near ? near : "");
+            return false;
+        }
+        *ret_faults |= 1u << fault;
+    }
+    return true;
+}
+
 /* ---- the verb ---- */
 
 static int answer(struct tuning *t, const struct args *args)
@@ -119,7 +136,8 @@ static int tune(struct whatif_setup *s, const struct args *args)
     size_t refused, settings;
     int rc;
 
-    if (!read_objective(args, &t.objective) || !whatif_read_axes(s, args))
+    if (!read_objective(args, &t.objective) || !read_given_up(args, &t.given_up) ||
+        !whatif_read_axes(s, args))
         return EXIT_USAGE;
     if (own_grid && tune_make_grid(&t) != 0)
         return whatif_failed("tune", -ENOMEM);
@@ -142,7 +160,9 @@ static int tune(struct whatif_setup *s, const struct args *args)
         return EXIT_USAGE;
     for (size_t i = 0; own_grid && i < settings; i++)
         t.refused[i] = t.refused[i] || invalid[i];
-    whatif_tell_metrics(s, "tune");
+    whatif_tell_metrics(s, args);
+    if (whatif_is_blind(s, tune_is_for_latency(&t.objective)))
+        return whatif_refuse(s, args);
     t.errors[0] = s->grid.errors[0];
     t.errors[1] = tune_is_for_latency(&t.objective) ? t.errors[0] : t.objective.catch_errors;
     return answer(&t, args);
@@ -164,6 +184,7 @@ const struct verb verb_tune = {
             {.name = "catch", .value = "ERRORS@CHANCE", .fallback = "5%@95%"},
             {.name = "max-duration", .value = "TIME", .fallback = "30m"},
             {.name = "min-capacity", .value = "SHARE"},
+            {.name = "give-up", .value = "FAULT", .repeats = true},
             {.name = "set", .value = "PATH=VALUES", .repeats = true},
             {.name = "rps", .value = "LIST", .fallback = "5"},
             {.name = "error-rate", .value = "E", .fallback = "0.001"},

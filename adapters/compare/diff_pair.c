@@ -103,9 +103,10 @@ static struct verdicts count_verdicts(const struct side *a, const struct side *b
     for (size_t i = 0; i < a->count; i++) {
         const struct whatif_result *x = &a->results[i], *y = &b->results[i];
         bool more = y->rollback_low > x->rollback_high;
+        bool bad = y->allowed_errors < 1 ? y->bad : x->bad; /* a bound that nothing breaks */
         if (changed(x, y)) {
-            v.better += more == y->bad;
-            v.worse += more != y->bad;
+            v.better += more == bad;
+            v.worse += more != bad;
         }
     }
     return v;
@@ -158,6 +159,25 @@ static void add_verdicts(struct strbuf *out, const struct side *a, const struct 
                 (unsigned long long)a->setup.plan.seed, COALMINE_VERSION);
 }
 
+/* The notes of the model, once if both sides have the same. */
+static void add_notes(struct strbuf *out, const struct side *a, const struct side *b, bool markdown)
+{
+    struct strbuf was = STRBUF_INIT, is = STRBUF_INIT;
+    const char *end = markdown ? "\n\n" : "\n";
+
+    whatif_write_notes(&was, a->setup.plan.notes, "", markdown);
+    whatif_write_notes(&is, b->setup.plan.notes, "", markdown);
+    strbuf_adds(out, markdown && was.len + is.len > 0 ? "\n" : "");
+    if (was.len > 0 && strcmp(strbuf_str(&was), strbuf_str(&is)) != 0)
+        strbuf_addf(out, "Before the change:%s%s%s%s", end, strbuf_str(&was),
+                    is.len > 0 ? "After it:" : "", is.len > 0 ? end : "");
+    strbuf_adds(out, strbuf_str(&is));
+    if (a->blind || b->blind)
+        strbuf_adds(out, WHATIF_NO_FIGURES "\n");
+    strbuf_release(&was);
+    strbuf_release(&is);
+}
+
 void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t room)
 {
     const struct side *a = &p->a, *b = &p->b;
@@ -166,6 +186,10 @@ void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t r
     exposure_write_line(out, &p->exposure, true);
     corpus_write_markdown(out, &p->corpus, room);
     recorded_write_markdown(out, &p->record);
+    if (a->blind || b->blind) {
+        add_notes(out, a, b, true);
+        return;
+    }
     if (a->unknown || b->unknown) {
         strbuf_adds(out, "No figures: ");
         quote_markdown_code(out, a->unknown ? a->file : b->file);
@@ -184,6 +208,7 @@ void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t r
     strbuf_addc(out, '\n');
     add_verdicts(out, a, &v);
     add_untested(out, a, b, quote_markdown_code);
+    add_notes(out, a, b, true);
 }
 
 static void text_cell(struct strbuf *out, const struct side *a, const struct side *b, size_t i)
@@ -221,6 +246,7 @@ void diff_write_text(struct strbuf *out, const struct diff_pair *p)
     exposure_write_line(out, &p->exposure, false);
     corpus_write_text(out, &p->corpus);
     recorded_write_text(out, &p->record);
+    add_notes(out, a, b, false);
     if (a->unknown || b->unknown)
         return;
     for (size_t i = 0; i < a->count; i++)
@@ -233,6 +259,8 @@ static void json_side(struct strbuf *out, const struct side *s)
 {
     strbuf_adds(out, "{\"file\":");
     strbuf_add_json(out, s->file, strlen(s->file));
+    if (s->unknown)
+        whatif_write_notes_json(out, s->setup.plan.notes);
     strbuf_adds(out, ",\"sweep\":");
     if (s->unknown)
         strbuf_adds(out, "null");

@@ -14,6 +14,7 @@ struct side {
     struct whatif_result *results;
     size_t count;
     bool unknown; /* there are no figures */
+    bool blind;   /* ... because they would depend on something that is not modelled */
 };
 
 struct diff_pair {

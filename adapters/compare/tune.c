@@ -7,8 +7,6 @@
 #include "adapters/base/quote.h"
 #include "adapters/yaml/yaml_out.h"
 
-#define FRONT_MAX 8
-
 /* ---- the patch ---- */
 
 /* The value at `path` of the Canary after all settings; lists whole, as a merge patch needs them.
@@ -108,6 +106,11 @@ static const char *harm_name(const struct tuning *t)
     return tune_is_for_latency(&t->objective) ? "slow" : "failed";
 }
 
+static const struct harm *harm_of(const struct tuning *t, const struct candidate *c)
+{
+    return &t->harms[c->first / (2 * t->grid.rps_count)];
+}
+
 static void add_candidate(struct strbuf *out, const struct tuning *t, const struct candidate *c)
 {
     size_t axes[WHATIF_AXES_MAX], rps, error;
@@ -116,9 +119,10 @@ static void add_candidate(struct strbuf *out, const struct tuning *t, const stru
     if (c->took_s < TUNE_NEVER)
         whatif_duration(took, sizeof took, c->took_s);
     strbuf_addf(out, "%-6s %10.2f%% %7.2f%% %9.1f %9s",
-                c->meets ? "yes"
-                : c->may ? "maybe"
-                         : "no",
+                c->harms   ? "harms"
+                : c->meets ? "yes"
+                : c->may   ? "maybe"
+                           : "no",
                 100 * c->false_rollback, 100 * (1 - c->missed), c->bad_requests, took);
     if (c->results->capacity.known)
         strbuf_addf(out, " %7.0f%%", 100 * c->capacity);
@@ -161,7 +165,7 @@ static void write_front(struct strbuf *out, const struct tuning *t)
                 "\ngood       healthy      bad %9s  promoted\n"
                 "enough rolled back   caught  requests    within%s  setting\n",
                 harm_name(t), t->present->capacity.known ? " capacity" : "");
-    for (size_t i = 0, shown = 0; i < t->count && shown < FRONT_MAX; i++)
+    for (size_t i = 0, shown = 0; i < t->count && shown < TUNE_SHOWN_MAX; i++)
         if (i == 0 || t->items[i].on_front) {
             add_candidate(out, t, &t->items[i]);
             shown++;
@@ -235,6 +239,11 @@ static void add_caveats(struct strbuf *out, const struct tuning *t)
     const struct candidate *best = &t->items[0];
     struct strbuf text = STRBUF_INIT;
 
+    if (best->harms) {
+        strbuf_adds(&text, "This setting ");
+        tune_say_harm(&text, harm_of(t, best));
+        strbuf_adds(&text, ". ");
+    }
     if (best->warning)
         strbuf_addf(&text, "coalmine check will warn: %s. ", best->warning);
     if (best->cost > best->bad_requests)
@@ -246,7 +255,8 @@ static void add_caveats(struct strbuf *out, const struct tuning *t)
                     "requests. ",
                     t->at_once_saves, best->bad_requests, harm_name(t));
     for (const struct candidate *c = best + 1; c < best + t->count; c++)
-        if (c->may && !c->meets && !c->avoided && c->cost < best->cost) {
+        if (c->may && !c->meets && !c->avoided && c->cost < best->cost && !harm_of(t, c)->faults &&
+            !harm_of(t, c)->scrapes) {
             strbuf_addf(&text,
                         "A setting with %.1f %s requests may be good enough, too; more --runs "
                         "would tell.",
@@ -312,11 +322,20 @@ int tune_write_text(struct strbuf *out, const struct tuning *t)
     whatif_say_group(&reason, &t->setup->source, t->present);
     if (reason.len > 0)
         whatif_paragraph(out, "", &reason);
+    whatif_write_notes(out, t->setup->plan.notes, "", false);
     write_front(out, t);
     if (t->found)
         return recommend(out, t);
     strbuf_addc(out, '\n');
     add_comparison(out, t);
+    if (t->items[0].harms) {
+        strbuf_adds(&reason, "no setting meets the objective without harm: the best one ");
+        tune_say_harm(&reason, harm_of(t, t->items));
+        strbuf_adds(&reason, harm_of(t, t->items)->faults ? "; --give-up FAULT allows that" : "");
+        strbuf_addc(out, '\n');
+        whatif_paragraph(out, "", &reason);
+        return 0;
+    }
     if (t->undecided > 0) {
         strbuf_addf(out,
                     "\nno setting is sure to meet the objective: %llu rollouts are too few to "
@@ -395,6 +414,15 @@ static void add_setting(struct strbuf *out, const struct tuning *t, const struct
     whatif_write_set(out, &t->grid, c->first);
     strbuf_addf(out, ",\"meets\":%s,\"front\":%s,", c->meets ? "true" : "false",
                 c->on_front ? "true" : "false");
+    if (c->harms) {
+        struct strbuf harm = STRBUF_INIT;
+
+        tune_say_harm(&harm, harm_of(t, c));
+        strbuf_adds(out, "\"harm\":");
+        strbuf_add_json(out, strbuf_str(&harm), harm.len);
+        strbuf_addc(out, ',');
+        strbuf_release(&harm);
+    }
     member(out, "falseRollback", c->false_rollback);
     strbuf_addc(out, ',');
     member(out, "caught", 1 - c->missed);
@@ -467,6 +495,7 @@ int tune_write_json(struct strbuf *out, const struct tuning *t)
                 t->undecided);
     whatif_add_number(out, t->least_rps > 0 ? t->least_rps : (double)NAN);
     add_reason(out, t);
+    whatif_write_notes_json(out, t->setup->plan.notes);
     strbuf_addc(out, ',');
     member(out, "atOnceSavesRequests", t->at_once_saves);
     strbuf_adds(out, ",\"present\":");

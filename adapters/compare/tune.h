@@ -5,6 +5,7 @@
 #include "adapters/compare/whatif_args.h"
 
 #define TUNE_NEVER 1e300 /* a time that does not come */
+#define TUNE_SHOWN_MAX 8 /* rows of the table */
 
 struct objective {
     double false_rollback, catch_errors, catch_share, duration_s;
@@ -26,6 +27,7 @@ struct candidate {
     bool meets, on_front;
     bool hopeless;       /* more runs would not make it meet the objective */
     bool avoided;        /* it is advised only if nothing else meets the objective */
+    bool harms;          /* it meets the objective, but is worse than today in another way */
     const char *warning; /* of coalmine check, or NULL */
     double cost;         /* what settings are ranked by */
     bool may; /* the figures meet the objective, but more runs are needed to be sure */
@@ -33,6 +35,14 @@ struct candidate {
     double bad_requests, took_s; /* failed requests of a bad one; TUNE_NEVER = none was promoted */
     double capacity;             /* of the primary over its load, at worst */
 };
+
+/* What a setting loses against the Canary as it is (tune_harm.c). */
+struct harm {
+    bool known;
+    unsigned faults; /* that get through, though they are caught today: bit n for faults[n] */
+    bool scrapes;    /* it misses the objective with TUNE_SCRAPE_MS, and is worse than today */
+};
+#define TUNE_SCRAPE_MS 30000 /* without --scrape; the default of the Prometheus operator */
 
 struct tuning {
     struct whatif_setup *setup;
@@ -49,6 +59,10 @@ struct tuning {
     struct candidate *items;       /* by merit */
     size_t count;
     bool found;
+    struct harm *harms;            /* by setting, as far as they were looked at */
+    unsigned *caught;              /* today, by rate: bit n for faults[n] */
+    unsigned given_up;             /* faults that the user can do without */
+    struct whatif_result *scraped; /* as `present`, with TUNE_SCRAPE_MS */
     double at_once_saves;      /* of the best setting's bad requests, by a rollback at once */
     size_t undecided;          /* settings that only more rollouts can tell of */
     bool silent;               /* no traffic reaches the canary: nothing can meet the objective */
@@ -60,6 +74,12 @@ struct tuning {
 int tune_make_grid(struct tuning *t);
 /* Play the Canary and its grid, and fill in what was found. 0 or an error of whatif_run. */
 int tune_search(struct tuning *t);
+/* Play what `caught` and `scraped` hold, and make room for `harms`. As tune_search. */
+int tune_learn_present(struct tuning *t, size_t settings);
+/* Fill in t->harms[setting]; unless `whole`, only up to the first harm. As tune_search. */
+int tune_find_harm(struct tuning *t, size_t setting, bool whole);
+/* "misses late-errors, which is caught today" */
+void tune_say_harm(struct strbuf *out, const struct harm *h);
 void tune_release(struct tuning *t);
 /* Does the Canary itself keep every setting from the objective? Then append why (tune_reason.c). */
 bool tune_say_reason(struct strbuf *out, const struct tuning *t);

@@ -128,6 +128,8 @@ static int by_cost(const void *a, const void *b)
 
     if (x->meets != y->meets)
         return x->meets ? -1 : 1;
+    if (x->harms != y->harms)
+        return x->harms ? 1 : -1;
     if (x->avoided != y->avoided)
         return x->avoided ? 1 : -1;
     if (x->cost < y->cost || x->cost > y->cost)
@@ -146,6 +148,11 @@ static size_t setting_count(const struct tuning *t)
     return whatif_cell_count(&t->grid) / cells_per_setting(t);
 }
 
+static bool does_harm(const struct tuning *t, size_t setting)
+{
+    return t->harms[setting].faults || t->harms[setting].scrapes;
+}
+
 static struct candidate candidate_of(const struct tuning *t, const struct whatif_result *results,
                                      size_t setting)
 {
@@ -160,6 +167,7 @@ static struct candidate candidate_of(const struct tuning *t, const struct whatif
 
     for (size_t k = 0; k < t->grid.rps_count; k++)
         judge_rate(&t->objective, &c.results[2 * k], &c.results[2 * k + 1], &c);
+    c.harms = t->harms && c.meets && does_harm(t, setting);
     c.avoided = t->own_grid && c.warning;
     c.cost = c.bad_requests;
     whatif_cell_place(&t->grid, first, axes, &rps, &error);
@@ -196,10 +204,37 @@ static void rank(struct tuning *t)
     for (size_t i = 0; i < t->count; i++) {
         t->undecided += t->items[i].may && !t->items[i].meets;
         for (size_t k = 0; k < t->count && t->items[i].on_front; k++)
-            t->items[i].on_front = k == i || !dominates(&t->items[k], &t->items[i]);
+            t->items[i].on_front =
+                k == i || t->items[k].harms || !dominates(&t->items[k], &t->items[i]);
     }
     qsort(t->items, t->count, sizeof *t->items, by_cost);
     t->found = t->count > 0 && t->items[0].meets;
+}
+
+/* Put the best setting that does no harm first. A user's own grid may have to do with another. */
+static int rank_harmless(struct tuning *t)
+{
+    bool changed = true;
+    int rc = 0;
+
+    while (rc == 0 && changed) { /* until all that will be shown have been looked at */
+        rank(t);
+        changed = false;
+        for (size_t i = 0, shown = 0; rc == 0 && i < t->count && shown < TUNE_SHOWN_MAX; i++) {
+            size_t setting = t->items[i].first / cells_per_setting(t);
+
+            if (!t->items[i].meets || t->items[i].harms || (i > 0 && !t->items[i].on_front))
+                continue;
+            rc = tune_find_harm(t, setting, false);
+            changed = changed || does_harm(t, setting);
+            shown += !does_harm(t, setting);
+        }
+    }
+    if (rc == 0 && t->found && t->items[0].harms) {
+        rc = tune_find_harm(t, t->items[0].first / cells_per_setting(t), true);
+        t->found = !t->own_grid;
+    }
+    return rc;
 }
 
 /* All settings but the variants, at no rate below `least_rps`. */
@@ -229,8 +264,8 @@ static int search(struct tuning *t, double least_rps)
 }
 
 /* Leave out the variants that cannot win. `*best`: the least cost that meets the objective. */
-static void thin_out(const struct tuning *t, const struct whatif_result *rough, double *best,
-                     bool *left_out)
+static int thin_out(struct tuning *t, const struct whatif_result *rough, double *best,
+                    bool *left_out)
 {
     struct candidate *left = t->items + t->count; /* there is room for every setting */
     size_t count = 0;
@@ -240,16 +275,26 @@ static void thin_out(const struct tuning *t, const struct whatif_result *rough, 
         if (rough[i * cells_per_setting(t)].runs == 0)
             continue;
         left[count] = candidate_of(t, rough, i);
-        if (left[count].meets && left[count].cost < *best)
-            *best = left[count].cost;
         count += !left[count].hopeless;
     }
     qsort(left, count, sizeof *left, by_cost);
-    for (size_t i = 0, kept = 0; i < count && kept < ROUND_MAX; i++)
-        if (left[i].cost < *best * NOISE) {
-            left_out[left[i].first / cells_per_setting(t)] = false;
-            kept++;
-        }
+    for (size_t i = 0, kept = 0; i < count && kept < ROUND_MAX; i++) {
+        size_t setting = left[i].first / cells_per_setting(t);
+        int rc;
+
+        if (left[i].cost >= *best * NOISE)
+            continue;
+        rc = left[i].may ? tune_find_harm(t, setting, false) : 0;
+        if (rc != 0)
+            return rc;
+        if (does_harm(t, setting))
+            continue;
+        if (left[i].meets && left[i].cost < *best)
+            *best = left[i].cost;
+        left_out[setting] = false;
+        kept++;
+    }
+    return 0;
 }
 
 /* There are thousands of variants. Each round plays fewer of them more often, the last in full. */
@@ -268,8 +313,10 @@ static int race_variants(struct tuning *t)
         rc = play(t, &t->grid, left_out, runs, &results);
         if (rc != 0)
             return rc;
-        thin_out(t, results, &best, left_out);
+        rc = thin_out(t, results, &best, left_out);
         free(results);
+        if (rc != 0)
+            return rc;
     }
     rc = play(t, &t->grid, left_out, t->setup->plan.runs, &results);
     if (rc != 0)
@@ -278,8 +325,7 @@ static int race_variants(struct tuning *t)
         if (results[i].runs > 0)
             t->results[i] = results[i];
     free(results);
-    rank(t);
-    return 0;
+    return rank_harmless(t);
 }
 
 /* Play the best setting again with the same seeds. Verdicts stay, and only the harm changes. */
@@ -327,6 +373,7 @@ static int least_traffic(const struct tuning *found, double *ret_rps)
 
     t.items = NULL; /* these are the caller's */
     t.results = NULL;
+    t.harms = NULL;
     for (size_t i = 1; i < found->grid.rps_count; i++)
         low = found->grid.rps[i] < low ? found->grid.rps[i] : low;
     for (double at = low > 0 ? low * 2 : 1;
@@ -353,12 +400,16 @@ int tune_search(struct tuning *t)
     if (rc == 0)
         rc = play(t, &unchanged, NULL, t->setup->plan.runs, &t->present);
     t->silent = whatif_is_silent(t->setup);
+    if (rc == 0)
+        rc = tune_learn_present(t, setting_count(t));
+    if (rc == 0)
+        rc = rank_harmless(t);
     if (rc == 0 && t->variants > 1 && !t->silent)
         rc = race_variants(t);
     if (rc == 0 && t->found)
         rc = try_at_once(t);
-    if (rc == 0 && !t->found && !t->silent && t->undecided == 0 && !t->setup->plan.model.trace &&
-        !tune_say_reason(&reason, t))
+    if (rc == 0 && !t->found && !t->silent && t->undecided == 0 && !t->items[0].harms &&
+        !t->setup->plan.model.trace && !tune_say_reason(&reason, t))
         rc = least_traffic(t, &t->least_rps);
     strbuf_release(&reason);
     return rc;

@@ -7,6 +7,7 @@
 
 #include "adapters/base/decode.h"
 #include "adapters/base/quote.h"
+#include "adapters/compare/whatif_files.h"
 #include "adapters/whatif/histogram.h"
 #include "adapters/whatif/trace.h"
 #include "engine/num.h"
@@ -125,36 +126,37 @@ static bool read_metric(struct whatif_setup *s, const struct args *args, const c
         const char *name;
         enum policy_metric_kind kind;
     } kinds[] = {{"success-rate", POLICY_SUCCESS_RATE},
+                 {"success-share", POLICY_SUCCESS_SHARE},
                  {"error-rate", POLICY_ERROR_RATE},
                  {"error-share", POLICY_ERROR_SHARE},
                  {"passes", POLICY_PASSES}};
     const char *equals = strrchr(text, '='), *kind = equals ? equals + 1 : "";
-    size_t at = s->metrics.count;
+    struct whatif_metric m = {0};
+    size_t digits = strcspn(kind, "-");
     int64_t percent;
 
-    if (!equals || at == WHATIF_METRICS_MAX) {
+    if (!equals) {
         usage_error(args, "--metric=%s: must be NAME=KIND", text);
         return false;
     }
-    s->metrics.items[at].name = arena_strndup(s->arena, text, (size_t)(equals - text));
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+    m.name = arena_strndup(s->arena, text, (size_t)(equals - text));
+    for (size_t i = 0; m.name && i < sizeof kinds / sizeof *kinds; i++)
         if (strcmp(kind, kinds[i].name) == 0) {
-            s->metrics.items[at].kind = kinds[i].kind;
-            s->metrics.count++;
+            m.kind = kinds[i].kind;
+            whatif_add_metric(&s->metrics, s->arena, &m);
             return true;
         }
-    size_t digits = strcspn(kind, "-");
-    if (kind[0] == 'p' && digits > 1 && num_parse_int(kind + 1, digits - 1, &percent) &&
+    if (m.name && kind[0] == 'p' && digits > 1 && num_parse_int(kind + 1, digits - 1, &percent) &&
         percent > 0 && percent < 100 &&
         (kind[digits] == 0 || strcmp(kind + digits, "-seconds") == 0)) {
-        s->metrics.items[at].kind = kind[digits] ? POLICY_LATENCY_S : POLICY_LATENCY;
-        s->metrics.items[at].quantile = (double)percent / 100;
-        s->metrics.count++;
+        m.kind = kind[digits] ? POLICY_LATENCY_S : POLICY_LATENCY;
+        m.quantile = (double)percent / 100;
+        whatif_add_metric(&s->metrics, s->arena, &m);
         return true;
     }
     usage_error(args,
-                "--metric=%s: KIND must be success-rate, error-rate, error-share, p99, "
-                "p99-seconds or passes",
+                "--metric=%s: KIND must be success-rate, success-share, error-rate, "
+                "error-share, p99, p99-seconds or passes",
                 text);
     return false;
 }
@@ -185,6 +187,7 @@ static bool read_start(const struct args *args, struct whatif_model *m)
 {
     const char *text = args_get(args, "start", NULL);
 
+    m->any_start = args_has(args, "trace");
     if (!text)
         return true;
     if (m->diurnal_amplitude <= 0 && !args_has(args, "trace"))
@@ -375,6 +378,22 @@ static int add_canary(struct whatif_setup *s, const struct args *args, const str
     return rc == 0 ? 0 : rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
 }
 
+/* What the options leave open, the files decide. */
+static int read_files(struct whatif_setup *s, const struct args *args, const struct manifests *all)
+{
+    const struct whatif_files files = {s->arena, all, &s->metrics, &s->plan.model, &s->plan.notes};
+
+    whatif_files_metrics(&files, &s->source);
+    if (!args_has(args, "load-rps"))
+        s->load_unknown = !whatif_files_load(&files, &s->source.canary.spec);
+    if (!args_has(args, "sticky"))
+        whatif_files_cookie(&files, &s->source.canary);
+    if (s->plan.model.trace && args_has(args, "rps") &&
+        (s->grid.rps[0] > 1 || s->grid.rps_count > 1))
+        whatif_note(&s->plan.notes, s->arena, "the trace, multiplied by each value of --rps", NULL);
+    return arena_failed(s->arena) ? whatif_failed(args->verb->name, -ENOMEM) : 0;
+}
+
 /* The Canary that is meant: of the name given, or the first. */
 static int read_canary(struct whatif_setup *s, const struct args *args, const char *const *words,
                        size_t count, struct deviations deviations, const struct whatif_usual *usual)
@@ -408,7 +427,7 @@ static int read_canary(struct whatif_setup *s, const struct args *args, const ch
     if (!want.name && manifests_canary(&s->manifests, NULL, 1 + s->source.other_count))
         fprintf(stderr, "coalmine %s: several Canaries: %s is taken; --name takes another\n",
                 args->verb->name, document_name(doc));
-    return rc;
+    return rc == 0 ? read_files(s, args, files) : rc;
 }
 
 int whatif_setup_read(struct whatif_setup *s, const struct args *args, const char *const *words,
@@ -423,7 +442,8 @@ int whatif_setup_read(struct whatif_setup *s, const struct args *args, const cha
         return whatif_failed(args->verb->name, -ENOMEM);
     diags_init(&s->diags, s->arena);
     if (!profile_of(args, PROFILE_DEFAULT, &deviations, NULL) || !read_plan(s, args) ||
-        !whatif_numbers(s, args, "rps", usual->rps, 0, 1e7, &s->grid.rps, &s->grid.rps_count) ||
+        !whatif_numbers(s, args, "rps", args_has(args, "trace") ? "1" : usual->rps, 0, 1e7,
+                        &s->grid.rps, &s->grid.rps_count) ||
         !whatif_numbers(s, args, "error-rate", usual->errors, 0, 1, &s->grid.errors,
                         &s->grid.error_count))
         return EXIT_USAGE;
@@ -455,15 +475,6 @@ int whatif_setup_run(const struct args *args, const struct whatif_usual *usual,
     return rc;
 }
 
-/* Did the user say what the metric measures? */
-static bool is_told(const struct whatif_metrics *given, const char *name)
-{
-    for (size_t i = 0; i < given->count; i++)
-        if (strcmp(given->items[i].name, name) == 0)
-            return true;
-    return false;
-}
-
 static bool is_metric_of_group(const struct whatif_source *s, const char *name)
 {
     for (size_t k = 0; k < s->other_count; k++) {
@@ -486,8 +497,8 @@ static void tell_unknown(const struct whatif_setup *s, const struct analysis_spe
     for (uint32_t i = 0; i < count; i++)
         names[i] = a->metrics[i].name;
     names[count] = NULL;
-    for (size_t g = 0; g < s->metrics.count; g++) {
-        const char *name = s->metrics.items[g].name;
+    for (const struct whatif_metric *m = s->metrics.first; m; m = m->next) {
+        const char *name = m->name;
         uint32_t i = 0;
 
         while (i < count && strcmp(names[i], name) != 0)
@@ -520,39 +531,41 @@ bool whatif_is_silent(const struct whatif_setup *s)
            spec->analysis.metric_count > 0 && s->plan.model.load_rps <= 0;
 }
 
-static void tell_unmodelled(const struct whatif_setup *s, size_t member, const char *verb)
+void whatif_tell_metrics(const struct whatif_setup *s, const struct args *args)
 {
-    const struct spec *spec = &whatif_member(&s->source, member)->canary.spec;
-    const struct analysis_spec *a = &spec->analysis;
-    struct policy_options options;
+    const char *verb = args->verb->name;
 
-    whatif_choose_metrics(spec, &s->metrics, &options);
-    for (uint32_t i = 0; i < a->metric_count && i < POLICY_METRICS_MAX; i++)
-        if (options.kinds[i] == POLICY_PASSES && !a->metrics[i].observe_only &&
-            !is_told(&s->metrics, a->metrics[i].name)) {
-            struct strbuf name = STRBUF_INIT;
-
-            quote_line(&name, a->metrics[i].name);
-            if (member > 0)
-                strbuf_addf(&name, " of %s", spec->name);
-            fprintf(stderr,
-                    "coalmine %s: metric %s is not modelled and always passes; say what it "
-                    "measures with --metric\n",
-                    verb, strbuf_str(&name));
-            strbuf_release(&name);
-        }
-}
-
-void whatif_tell_metrics(const struct whatif_setup *s, const char *verb)
-{
     tell_unknown(s, &s->source.canary.spec.analysis, verb);
-    for (size_t i = 0; i <= s->source.other_count; i++)
-        tell_unmodelled(s, i, verb);
-    if (whatif_is_silent(s))
+    if (whatif_is_silent(s) && !s->load_unknown)
         fprintf(stderr,
                 "coalmine %s: no traffic reaches this canary before its promotion: without "
                 "--load-rps every check finds no values\n",
                 verb);
+}
+
+bool whatif_is_blind(const struct whatif_setup *s, bool latency)
+{
+    return whatif_lacks_metric(&s->source.canary.spec, &s->metrics, latency) ||
+           (s->load_unknown && whatif_is_silent(s));
+}
+
+int whatif_refuse(const struct whatif_setup *s, const struct args *args)
+{
+    const char *name = s->source.canary.spec.name;
+    struct strbuf out = STRBUF_INIT;
+
+    if (strcmp(args_get(args, "output", "text"), "json") == 0) {
+        strbuf_adds(&out, "{\"canary\":");
+        strbuf_add_json(&out, name, strlen(name));
+        whatif_write_notes_json(&out, s->plan.notes);
+        strbuf_adds(&out, "}\n");
+    } else {
+        whatif_write_notes(&out, s->plan.notes, "", false);
+        strbuf_adds(&out, WHATIF_NO_FIGURES "\n");
+    }
+    fputs(strbuf_str(&out), stdout);
+    strbuf_release(&out);
+    return EXIT_INPUT;
 }
 
 const char *whatif_why(int rc)
@@ -561,12 +574,13 @@ const char *whatif_why(int rc)
            : rc == -ENOTSUP
                ? "a Mann-Whitney judge whose window does not divide the interval, which "
                  "what-if does not play"
-           : rc == -EINVAL ? "a changed Canary that is not valid"
-                           : "no memory left";
+           : rc == -ENODATA ? "no release fits into the history and the Canary's window"
+           : rc == -EINVAL  ? "a changed Canary that is not valid"
+                            : "no memory left";
 }
 
 int whatif_failed(const char *verb, int rc)
 {
     fprintf(stderr, "coalmine %s: %s\n", verb, whatif_why(rc));
-    return rc == -E2BIG || rc == -ENOTSUP || rc == -EINVAL ? EXIT_INPUT : EXIT_WORLD;
+    return rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
 }

@@ -59,6 +59,7 @@ struct whatif_setup {
     struct whatif_metrics metrics;
     struct whatif_plan plan;
     double other_errors;
+    bool load_unknown;     /* the Canary has a load test, and nothing tells its rate */
     const char **warnings; /* by setting, after whatif_judge(): a new warning of check, or NULL */
 };
 /* What differs between the verbs. */
@@ -92,8 +93,14 @@ int whatif_judge(struct whatif_setup *s, const struct args *args, bool **ret_ref
                  size_t *ret_count);
 /* Does no traffic reach the canary before its promotion, so that its metrics have no values? */
 bool whatif_is_silent(const struct whatif_setup *s);
-/* Metrics that are not modelled, told on stderr once. */
-void whatif_tell_metrics(const struct whatif_setup *s, const char *verb);
+/* Tell on stderr of a --metric that names nothing, and of a canary without traffic. */
+void whatif_tell_metrics(const struct whatif_setup *s, const struct args *args);
+/* Does the verdict on errors, or on latency, depend on something that is not modelled? */
+bool whatif_is_blind(const struct whatif_setup *s, bool latency);
+#define WHATIF_NO_FIGURES                                                                          \
+    "No figures. Add the missing files, or say what a metric measures: --metric NAME=KIND"
+/* Print why there are no figures, in place of the result. Returns the exit code. */
+int whatif_refuse(const struct whatif_setup *s, const struct args *args);
 /* Why whatif_run gave this error, in words; tell it and return the exit code. */
 const char *whatif_why(int rc);
 int whatif_failed(const char *verb, int rc);

@@ -41,7 +41,8 @@ bool whatif_say_misread(struct strbuf *out, const struct spec *spec,
     struct policy_options o;
 
     whatif_choose_metrics(spec, given, &o);
-    for (uint32_t i = 0; m->latency && i < spec->analysis.metric_count && i < POLICY_METRICS_MAX;
+    for (uint32_t i = 0;
+         m->latency && !m->history && i < spec->analysis.metric_count && i < POLICY_METRICS_MAX;
          i++) {
         struct threshold_range bounds;
         double unit = o.kinds[i] == POLICY_LATENCY_S ? 1000 : 1;

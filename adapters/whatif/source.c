@@ -16,7 +16,7 @@ int whatif_source_make(struct whatif_source *ret_source, struct arena *arena, st
 {
     int rc;
 
-    *ret_source = (struct whatif_source){.file = doc->file, .options = *options};
+    *ret_source = (struct whatif_source){.file = doc->file, .doc = doc, .options = *options};
     rc = canary_read(arena, diags, doc, options, &ret_source->canary);
     if (rc != 0)
         return rc;
@@ -258,26 +258,67 @@ const char *whatif_set(cJSON *canary, struct arena *arena, const char *path, con
 
 /* ---- metrics ---- */
 
+void whatif_add_metric(struct whatif_metrics *all, struct arena *arena,
+                       const struct whatif_metric *m)
+{
+    struct whatif_metric *copy = arena_alloc(arena, sizeof *copy);
+
+    if (!copy)
+        return;
+    *copy = *m;
+    copy->next = all->first;
+    all->first = copy;
+}
+
+struct whatif_metric *whatif_find_metric(const struct whatif_metrics *all, const struct spec *spec,
+                                         const char *name)
+{
+    for (struct whatif_metric *m = all->first; m; m = m->next)
+        if (strcmp(m->name, name) == 0 &&
+            (!m->canary || (strcmp(m->canary, spec->name) == 0 && strcmp(m->ns, spec->ns) == 0)))
+            return m;
+    return NULL;
+}
+
 void whatif_choose_metrics(const struct spec *spec, const struct whatif_metrics *given,
                            struct policy_options *ret_options)
 {
     memset(ret_options, 0, sizeof *ret_options);
     for (uint32_t i = 0; i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
+        const struct whatif_metric *known = whatif_find_metric(given, spec, m->name);
 
         ret_options->quantiles[i] = 0.99;
         if (metric_is_success_rate(m))
             ret_options->kinds[i] = POLICY_SUCCESS_RATE;
         else if (metric_is_duration(m))
             ret_options->kinds[i] = POLICY_LATENCY;
-        for (size_t g = 0; g < given->count; g++)
-            if (strcmp(given->items[g].name, m->name) == 0) {
-                ret_options->kinds[i] = given->items[g].kind;
-                ret_options->quantiles[i] = given->items[g].quantile;
-            }
+        if (known) {
+            ret_options->kinds[i] = known->kind;
+            ret_options->quantiles[i] = known->quantile;
+            ret_options->diluted[i] = known->diluted;
+            ret_options->windows_ms[i] = known->window_ms;
+        }
         if (m->observe_only)
             ret_options->kinds[i] = POLICY_PASSES;
     }
+}
+
+bool whatif_lacks_metric(const struct spec *spec, const struct whatif_metrics *all, bool latency)
+{
+    struct policy_options o;
+    bool lacks = false;
+
+    whatif_choose_metrics(spec, all, &o);
+    for (uint32_t i = 0; i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++) {
+        const struct whatif_metric *m =
+            whatif_find_metric(all, spec, spec->analysis.metrics[i].name);
+
+        if (latency ? policy_sees_latency(o.kinds[i]) : policy_sees_errors(o.kinds[i]))
+            return false;
+        lacks = lacks || (m && m->why_not);
+    }
+    return lacks;
 }
 
 double whatif_allowed_errors(const struct spec *spec, const struct policy_options *options)
@@ -294,6 +335,8 @@ double whatif_allowed_errors(const struct spec *spec, const struct policy_option
         metric_bounds(&spec->analysis.metrics[i], &b);
         if (options->kinds[i] == POLICY_SUCCESS_RATE && b.has_min)
             here = (100 - b.min) / 100;
+        else if (options->kinds[i] == POLICY_SUCCESS_SHARE && b.has_min)
+            here = 1 - b.min;
         else if (options->kinds[i] == POLICY_ERROR_RATE && b.has_max)
             here = b.max / 100;
         else if (options->kinds[i] == POLICY_ERROR_SHARE && b.has_max)

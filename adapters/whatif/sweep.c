@@ -61,6 +61,8 @@ static bool is_worse(const struct policy *p, const struct whatif_model *model)
 /* Is the quantile of some latency check truly beyond its bound? */
 static bool is_slow(const struct policy *p, const struct whatif_model *model)
 {
+    if (model->history) /* its own latency counts as healthy */
+        return model->slowdown > 1;
     for (uint32_t i = 0; model->latency && i < p->metric_count; i++) {
         const struct policy_metric *m = &p->metrics[i];
         bool seconds = m->kind == POLICY_LATENCY_S;
@@ -200,6 +202,7 @@ static int play_cell(const struct whatif_plan *plan, const struct whatif_case *c
         workers[ready].seed = plan->seed;
         rc = whatif_tally_init(&workers[ready].tally, whatif_ticks_max(cases),
                                tally->weights != NULL);
+        workers[ready].tally.ends = plan->ends;
     }
     while (rc == 0 && !done && next < plan->runs) {
         for (uint32_t i = 0; i < threads; i++) {

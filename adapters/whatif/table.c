@@ -112,7 +112,7 @@ static void write_reasons(struct strbuf *out, const struct whatif_result *result
 
     for (size_t i = 0; i < count; i++)
         told |= 1u << results[i].exact.flaw;
-    for (int f = 1; f <= EXACT_GROUP; f++)
+    for (int f = 1; f < EXACT_FLAWS; f++)
         if (told >> f & 1 && f >= EXACT_UNSTEADY)
             strbuf_addf(out, "`exact` is empty: %s\n", exact_flaw_text((enum exact_flaw)f));
         else if (told >> f & 1)
@@ -154,7 +154,7 @@ static void write_words(struct strbuf *out, const struct whatif_plan *plan,
 
     whatif_cell_place(plan->grid, r->cell, axes, &rps, &error);
     strbuf_adds(&text, "How to read it: ");
-    if (plan->model.trace) {
+    if (plan->model.trace || plan->model.history) {
         strbuf_adds(&text, "with the recorded traffic");
     } else {
         strbuf_adds(&text, "at ");
@@ -374,5 +374,8 @@ void whatif_write_text(struct strbuf *out, const struct whatif_plan *plan,
     write_misread(out, plan);
     if (plan->source->canary.spec.group)
         write_group(out, plan->source, results, count);
+    if (plan->notes)
+        strbuf_addc(out, '\n');
+    whatif_write_notes(out, plan->notes, "", false);
     free(rank);
 }

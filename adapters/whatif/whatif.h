@@ -17,6 +17,7 @@
 
 struct whatif_source {
     const char *file; /* as the user typed it */
+    const struct document *doc; /* borrowed */
     cJSON *object;    /* the Canary, as the API would hold it */
     struct canary_options options;
     struct canary canary;         /* what it says, read with these */
@@ -65,16 +66,28 @@ const char *whatif_member_path(const struct whatif_source *s, size_t member, str
 
 /* ---- how metrics are modelled ---- */
 
-#define WHATIF_METRICS_MAX 16
-struct whatif_metrics {
-    struct {
-        const char *name;
-        enum policy_metric_kind kind;
-        double quantile;
-    } items[WHATIF_METRICS_MAX];
-    size_t count;
+struct whatif_metric {
+    const char *name;
+    const char *canary, *ns; /* whose it is; NULL = the user's word, which holds for all */
+    enum policy_metric_kind kind;
+    double quantile;
+    bool diluted, is_instant;
+    ms_t window_ms;      /* 0 = the metric's interval */
+    const char *query;   /* filled in; NULL = not known */
+    const char *why_not; /* it cannot be modelled, and passes; or NULL */
+    struct whatif_metric *next;
 };
-/* By the user's word, else the built-in checks by name; ret_options is filled for policy_make(). */
+struct whatif_metrics {
+    struct whatif_metric *first;
+};
+/* Copy it into the arena. It hides an earlier one of its name. */
+void whatif_add_metric(struct whatif_metrics *all, struct arena *arena,
+                       const struct whatif_metric *m);
+struct whatif_metric *whatif_find_metric(const struct whatif_metrics *all, const struct spec *spec,
+                                         const char *name);
+/* Might a metric that is not modelled be the only one to see errors, or latency? */
+bool whatif_lacks_metric(const struct spec *spec, const struct whatif_metrics *all, bool latency);
+/* As listed, else the built-in checks by name; ret_options is filled for policy_make(). */
 void whatif_choose_metrics(const struct spec *spec, const struct whatif_metrics *given,
                            struct policy_options *ret_options);
 /* The error rate that the spec's own bounds allow: what lies above is a bad release. */
@@ -83,6 +96,19 @@ double whatif_allowed_errors(const struct spec *spec, const struct policy_option
 /* Does the release keep a latency bound that it seems to break in Istio's buckets? Then say so. */
 bool whatif_say_misread(struct strbuf *out, const struct spec *spec,
                         const struct whatif_metrics *given, const struct whatif_model *model);
+
+/* What the model took from the files, and what it had to leave out. Every result tells both. */
+struct whatif_note {
+    const char *what; /* "metric errors" */
+    const char *why;  /* it is not modelled; NULL = it is, as `what` says */
+    struct whatif_note *next;
+};
+void whatif_note(struct whatif_note **list, struct arena *arena, const char *what, const char *why);
+/* A sentence for each; without Markdown, on lines that begin with `prefix`. */
+void whatif_write_notes(struct strbuf *out, const struct whatif_note *notes, const char *prefix,
+                        bool markdown);
+/* `,"modelled":[…],"notModelled":[…]`; an empty list is left out. */
+void whatif_write_notes_json(struct strbuf *out, const struct whatif_note *notes);
 
 /* ---- the grid ---- */
 
@@ -138,6 +164,7 @@ struct whatif_plan {
     const struct whatif_source *source;
     const struct whatif_grid *grid;
     const struct whatif_metrics *metrics;
+    struct whatif_note *notes;
     struct whatif_model model; /* rps and errors are the cells' */
     /* Of the releases of the other members; NULL = that of the old version. */
     const double *other_errors;
@@ -156,6 +183,7 @@ struct whatif_plan {
     double best_s_max; /* nor are those that cannot promote within this time; 0 = no limit */
     double catch_slowdown; /* of the release with the last error rate, beside that of the model; 0 =
                               none */
+    struct whatif_end *ends;     /* [runs], for one cell on a history; or NULL */
     uint32_t shard, shard_count; /* of so many, cells n with n % shard_count == shard */
     void (*progress)(void *ctx, size_t done, size_t count);
     void *ctx;
@@ -173,7 +201,8 @@ cJSON *whatif_member_object(const struct whatif_plan *plan, size_t member, size_
  */
 int whatif_check(const struct whatif_plan *plan, struct arena *arena, struct diags *diags,
                  bool *ret_invalid);
-/* Results in the order of cells; free with whatif_results_free. 0, -ENOMEM, -E2BIG, -ENOTSUP. */
+/* Results in the order of cells; free with whatif_results_free. 0, -ENOMEM, -E2BIG, -ENOTSUP,
+ * -ENODATA. */
 int whatif_run(const struct whatif_plan *plan, struct whatif_result **ret_results,
                size_t *ret_count);
 void whatif_results_free(struct whatif_result *results, size_t count);

@@ -38,7 +38,7 @@ for case in "$cases"/*.yaml; do
             { [ $rc = 3 ] && grep -q 'variables are filled in later: .* \[CM018\]$' err; } || fail "$verb ${case##*/}: exit $rc: $(cat err)"
         elif [ $checked = 0 ]; then
             errors err | grep . && fail "$verb ${case##*/}: finds an error that check does not"
-            [ $rc -le 1 ] || fail "$verb ${case##*/}: exit $rc: $(head -n 3 err)"
+            [ $rc -le 1 ] || grep -q '^Left out: ' out || fail "$verb ${case##*/}: exit $rc: $(head -n 3 err)"
         else
             [ $rc = 3 ] || fail "$verb ${case##*/}: exit $rc, check finds errors"
             diff <(errors said) <(errors err) || fail "$verb ${case##*/}: not what check says"

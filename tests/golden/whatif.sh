@@ -190,6 +190,67 @@ cp "$work/400.yaml" "$work/tree/dev/app.yaml"
 cp "$two" "$work/tree/prod/app.yaml"
 expect 0 '0 changed or new, 2 as they were' diff "$work/tree" "$work/tree" --runs 10
 
+# the files say what a query measures, in which unit and of which version
+templated() { # QUERY BOUNDS
+    sed '/metrics:/,$d' docs/whatif/istio.yaml >"$work/t.yaml"
+    cat >>"$work/t.yaml" <<EOF
+    metrics: [{name: own, templateRef: {name: own}, interval: 1m, thresholdRange: {$2}}]
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: own, namespace: test}
+spec:
+  provider: {type: prometheus, address: "http://prometheus:9090"}
+  query: |
+    $1
+EOF
+}
+share() { echo "sum(rate(x{$1,code!~\"5..\"}[${2:-1m}])) / sum(rate(x{$1}[${2:-1m}]))"; }
+figures() { "$coalmine" sweep "$@" --rps 5 --error-rate 0.005,0.02 --runs 500 -o json | jq -c '.cells | map([.release, .rollback.count])'; }
+same() { if [ -z "$1" ] || [ "$1" != "$2" ]; then fail "$3: $1, not $2"; fi; }
+built_in=$(figures docs/whatif/istio.yaml)
+templated "100 * $(share 'app="{{ target }}"')" 'min: 99'
+same "$(figures "$work/t.yaml")" "$built_in" 'a success rate in percent'
+templated "$(share 'app="{{ target }}"')" 'min: 0.99'
+same "$(figures "$work/t.yaml")" "$built_in" 'a success rate as a share'
+templated "$(share 'app="{{ target }}"' 5m)" 'min: 0.99'
+same "$(figures "$work/t.yaml")" "$(figures docs/whatif/istio.yaml --set 'analysis.metrics[0].interval=5m')" 'a window in the query'
+# half of the traffic at most fails 1.5 %, so both versions together stay near 0.8 %
+templated "$(share 'pod=~"{{ target }}-.*"')" 'min: 0.99'
+holds '.cells[0].rollback.p < 0.05 and (.modelled[0] | contains("counts the primary too"))' sweep "$work/t.yaml" --rps 100 --error-rate 0.015 --runs 200 -o json
+templated 'histogram_quantile(0.99, sum by (le) (rate(x_seconds_bucket{app="{{ target }}"}[1m])))' 'max: 0.5'
+expect 1 'caught   must slow-10x' mutate "$work/t.yaml" --runs 100
+# what is not modelled gets no figure, and the result says so
+templated 'sum(queue_length{app="{{ target }}"})' 'max: 10'
+for verb in sweep tune mutate; do
+    expect 3 'No figures' $verb "$work/t.yaml"
+    holds '.notModelled[0].what == "metric own" and (.cells // .faults // .patch | not)' $verb "$work/t.yaml" -o json
+done
+"$coalmine" diff "$work/t.yaml" "$work/t.yaml" 2>/dev/null >"$work/t.md"
+{ grep -q 'metric own is not modelled' "$work/t.md" && ! grep -q ' % |' "$work/t.md"; } || fail "diff: $(cat "$work/t.md")"
+expect 3 'unknown  must slow-10x' mutate "$work/queue.yaml" --runs 100
+# the load test, the cookie and a trace count as the files say
+loaded() { sed "s|^  analysis:|&\n    webhooks: [{name: load, url: 'http://tester/', metadata: {cmd: '$1 http://shop-canary/'}}]|" "$work/green.yaml" >"$work/loaded.yaml"; }
+loaded 'hey -z 1m -q 10 -c 2'
+same "$(figures "$work/loaded.yaml")" "$(figures "$work/green.yaml" --load-rps 20)" 'a load test'
+holds '.cells[0].rollback.p == 1' sweep "$work/loaded.yaml" --set analysis.interval=5m --rps 1 --error-rate 0 --runs 20 -o json # it has ended before the window
+loaded 'wrk -d 1m'
+expect 3 'No figures' sweep "$work/loaded.yaml"
+sed 's/^  analysis:/&\n    sessionAffinity: {cookieName: c}/' docs/whatif/istio.yaml >"$work/sticky.yaml"
+same "$(figures "$work/sticky.yaml")" "$(figures docs/whatif/istio.yaml --sticky canary)" 'a cookie'
+printf 'TimeStamp,Value\n2026-01-01T00:00:00Z,2\n2026-01-01T01:00:00Z,6\n' >"$work/trace.csv"
+# four requests a second, and weights that add up to 2 in minutes
+holds '.cells | length == 1 and (.[0].canaryRequests | . > 450 and . < 510)' sweep docs/whatif/istio.yaml --trace "$work/trace.csv" --error-rate 0 --runs 500 -o json
+
+# advice catches what is caught today, and survives slow scrapes
+short=(tune docs/whatif/istio.yaml --rps 20 --runs 500 --set analysis.interval=15s --set analysis.threshold=5)
+holds '.settings[0].harm | contains("late-errors")' "${short[@]}" --set analysis.stepWeight=10 -o json
+holds '.settings[0].harm // "" | contains("late-errors") | not' "${short[@]}" --set analysis.stepWeight=10 --give-up late-errors -o json
+holds '.patch.spec.analysis.stepWeight == 2' "${short[@]}" --set analysis.stepWeight=2,10 --rps 100 -o json
+expect 0 '- interval: 1m' tune docs/whatif/istio.yaml --rps 100 --runs 500 --set 'analysis.metrics[0].interval=30s,1m'
+holds '.settings[0].harm | contains("scrapes every 30s")' tune docs/whatif/istio.yaml --rps 100 --runs 500 --set 'analysis.metrics[0].interval=30s' -o json
+holds '.found and .settings[0].harm == null' tune docs/whatif/istio.yaml --rps 100 --runs 500 --set 'analysis.metrics[0].interval=30s' --scrape 5s -o json
+
 # a judge that its source of values cannot feed is refused, not ignored
 sed 's/^model:/unused:/; /^unused:/,/^timeline:/{/^timeline:/!d}' scenarios/judges/anytime.yaml |
     sed 's/^timeline:/metrics: {request-success-rate: 99.9x40}\ntimeline:/' >"$work/unfed.yaml"
