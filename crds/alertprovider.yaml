@@ -24,6 +24,7 @@ spec:
         - {name: Type, type: string, jsonPath: .spec.type}
       schema:
         openAPIV3Schema:
+          description: A chat channel that Canaries send their alerts to.
           type: object
           required: [spec]
           properties:
@@ -34,32 +35,34 @@ spec:
             metadata:
               type: object
             spec:
+              description: The chat and its address. Set `type`, and either `address` or `secretRef`.
               type: object
               oneOf:
                 - required: [type, address]
                 - required: [type, secretRef]
               properties:
                 type:
-                  description: Which chat.
+                  description: The kind of chat.
                   type: string
                   enum: [slack, msteams, discord, rocket, gchat]
                 channel:
-                  description: Channel (default general).
+                  description: "The channel to post in. Default: `general`."
                   type: string
                 username:
-                  description: Name of the sender (default flagger).
+                  description: "The sender's name. Default: `flagger`."
                   type: string
                 address:
-                  description: Incoming webhook URL; it is a secret, so better in a Secret.
+                  description: The chat's incoming webhook URL. Anyone who knows it can post, so prefer `secretRef`.
                   type: string
                 proxy:
-                  description: HTTP proxy to use.
+                  description: The address of an HTTP proxy for the requests to the chat.
                   type: string
                 secretRef:
-                  description: Secret with the keys address and, when needed, token.
+                  description: The Secret with the key `address`, and `token` if the chat needs one.
                   type: object
                   required: [name]
                   properties:
                     name:
+                      description: The Secret's name.
                       type: string
                       minLength: 1

@@ -24,6 +24,7 @@ spec:
         - {name: Provider, type: string, jsonPath: .spec.provider.type}
       schema:
         openAPIV3Schema:
+          description: A query that Canaries use as a metric. It must return one number.
           type: object
           required: [spec]
           properties:
@@ -34,15 +35,17 @@ spec:
             metadata:
               type: object
             spec:
+              description: The query, and the server that answers it.
               type: object
               required: [provider, query]
               properties:
                 provider:
-                  description: Who answers the query.
+                  description: The server that answers the query.
                   type: object
                   required: [type]
                   properties:
                     type:
+                      description: The kind of server.
                       type: string
                       enum:
                         - prometheus
@@ -57,29 +60,30 @@ spec:
                         - keptn
                         - splunk
                     address:
-                      description: Base URL of the server.
+                      description: The server's base URL. Prometheus needs it; hosted services such as Datadog have a default.
                       type: string
                     headers:
-                      description: Request headers, each a list of values (Prometheus).
+                      description: Headers to send with each request, each with a list of values (Prometheus).
                       type: object
                       additionalProperties:
                         type: array
                         items:
                           type: string
                     secretRef:
-                      description: Secret with the credentials, in the template's namespace.
+                      description: The Secret with the credentials, in the template's namespace.
                       type: object
                       required: [name]
                       properties:
                         name:
+                          description: The Secret's name.
                           type: string
                           minLength: 1
                     region:
-                      description: AWS region (CloudWatch).
+                      description: The AWS region (CloudWatch).
                       type: string
                     insecureSkipVerify:
                       description: Do not verify the server's certificate.
                       type: boolean
                 query:
-                  description: The query, a Go template with name, namespace, target, service, ingress, route, interval and variables.
+                  description: The query, as a Go template. It may use `{{ name }}`, `{{ namespace }}`, `{{ target }}`, `{{ service }}`, `{{ ingress }}`, `{{ route }}`, `{{ interval }}` and `{{ variables.NAME }}`.
                   type: string

@@ -67,6 +67,7 @@ CHECK_SCRIPTS := \
 	tests/docs/check.pl \
 	tests/docs/commands.sh \
 	tests/docs/examples.pl \
+	tests/docs/fields.sh \
 	tests/docs/links.pl \
 	tests/docs/mistakes.sh \
 	tests/docs/shell.sh \
