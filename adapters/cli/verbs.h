@@ -11,6 +11,7 @@
 /* clang-format off */
 #define VERBS(X, HEADING) \
     HEADING("On a laptop") \
+    X(init) \
     X(check) \
     X(explain) \
     X(simulate) \

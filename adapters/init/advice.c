@@ -1,0 +1,222 @@
+/* Say what was found around a Deployment, and what must change there once it has a Canary. */
+#include "adapters/init/app.h"
+
+struct advice {
+    const struct app *app;
+    struct strbuf *out;
+    bool urgent;
+};
+
+enum when {
+    FIRST, /* users would suffer if the Canary came before this change */
+    LATER
+};
+
+__attribute__((format(printf, 5, 6))) static void advise(struct advice *a, enum when when,
+                                                         const struct object *o,
+                                                         const struct node *at, const char *format,
+                                                         ...)
+{
+    va_list list;
+
+    at = at ? at : o->root;
+    strbuf_adds(a->out, o->file);
+    if (!a->app->all->from_cluster)
+        strbuf_addf(a->out, ":%u:%u", at->line, at->col);
+    strbuf_adds(a->out, when == FIRST ? ": warning: " : ": note: ");
+    va_start(list, format);
+    strbuf_addv(a->out, format, list);
+    va_end(list);
+    strbuf_addc(a->out, '\n');
+    a->urgent = a->urgent || when == FIRST;
+}
+
+static void advise_deployment(struct advice *a)
+{
+    const struct object *d = a->app->deployment;
+    const struct node *containers = node_at(d->spec, "template", "spec", "containers", NULL);
+    const struct node *strategy = node_at(d->spec, "strategy", "type", NULL);
+    bool drains = false;
+
+    if (node_get(d->spec, "replicas"))
+        advise(a, LATER, d, node_get(d->spec, "replicas"),
+               "once the Canary is Initialized, remove `replicas` from the manifest; each apply "
+               "would start idle pods");
+    if (node_is(strategy, "Recreate"))
+        advise(a, LATER, d, strategy,
+               "two versions will run at once, despite Recreate; make sure that the application "
+               "allows that");
+    for (size_t i = 0; i < list_count(containers); i++)
+        drains = drains || node_at(list_item(containers, i), "lifecycle", "preStop", NULL);
+    if (!drains)
+        advise(a, LATER, d, list_item(containers, 0),
+               "add `lifecycle: {preStop: {sleep: {seconds: 5}}}`, so that stopping pods lose no "
+               "request");
+}
+
+/* The label that the primary's pods have with another value, or NULL. */
+static const char *renamed_label(const struct object *deployment)
+{
+    static const char *const keys[] = {"app", "name", "app.kubernetes.io/name"};
+
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
+        if (text_of(node_at(deployment->spec, "selector", "matchLabels", NULL), keys[i]))
+            return keys[i];
+    return NULL;
+}
+
+static void advise_service(struct advice *a)
+{
+    const struct object *service = a->app->service, *d = a->app->deployment;
+    const char *type = text_of(service->spec, "type");
+
+    advise(a, LATER, service, NULL,
+           "the operator takes Service %s over; take it out of your manifests without deleting "
+           "it%s, or each apply points it at idle pods",
+           service->name,
+           type && !text_is(type, "ClusterIP") ? " (a new one would be a ClusterIP)" : "");
+    for (const struct object *o = a->app->all->first; o; o = o->next)
+        if (!text_is(o->name, d->name) && same_namespace(o->ns, a->app->ns) &&
+            selects(node_get(service->spec, "selector"), pod_labels(o)))
+            advise(a, FIRST, o, NULL,
+                   "%s %s also serves Service %s, and will get no more of its requests; keep one "
+                   "workload for all versions",
+                   o->kind, o->name, service->name);
+}
+
+/* Between releases the Deployment has no pods, so whatever selects them by name finds none. */
+static void advise_selectors(struct advice *a)
+{
+    const struct object *d = a->app->deployment;
+    const char *key = renamed_label(d);
+
+    for (const struct object *o = a->app->all->first; key && o; o = o->next) {
+        const bool is_service = object_is(o, "", "Service");
+        const struct node *selector = node_get(o->spec, "selector");
+
+        if (object_is(o, "monitoring.coreos.com", "PodMonitor"))
+            selector = node_get(selector, "matchLabels");
+        else if (!is_service)
+            continue;
+        if (o == a->app->service || !same_namespace(o->ns, a->app->ns) || !text_of(selector, key) ||
+            !selects(selector, pod_labels(d)))
+            continue;
+        if (is_service)
+            advise(a, FIRST, o, selector,
+                   "Service %s would lose all its pods; select them by another label for now, and "
+                   "by `%s: %s-primary` once the Canary is Initialized",
+                   o->name, key, text_of(selector, key));
+        else
+            advise(a, LATER, o, selector,
+                   "PodMonitor %s will miss the pods that serve; also select `%s: %s-primary`",
+                   o->name, key, text_of(selector, key));
+    }
+}
+
+static void advise_replaced_route(struct advice *a)
+{
+    const struct route *r = &a->app->route;
+    const struct object *o = r->object;
+    const bool taken_over =
+        text_is(o->name, a->app->service_name) && same_namespace(o->ns, a->app->ns);
+    struct strbuf lost = STRBUF_INIT;
+
+    json_free(route_as_service(r, a->app->ns, &lost));
+    if (lost.len > 0)
+        advise(a, FIRST, o, r->rules[0],
+               "the Canary lacks this route's %s; write what you need into its spec.service",
+               strbuf_str(&lost));
+    if (taken_over && r->shared)
+        advise(a, FIRST, o, NULL,
+               "the operator overwrites %s %s; first move the rules for other backends to a route "
+               "of another name",
+               o->kind, o->name);
+    if (taken_over)
+        advise(a, LATER, o, NULL,
+               "the operator takes %s %s over; take it out of your manifests without deleting it",
+               o->kind, o->name);
+    else
+        advise(a, LATER, o, r->rules[0],
+               "once the Canary is Initialized, delete %s%s %s; it would hide the operator's route",
+               r->shared ? "this Service's rules from " : "", o->kind, o->name);
+    strbuf_release(&lost);
+}
+
+static void advise_route(struct advice *a, const struct route *r)
+{
+    const struct app *app = a->app;
+    const struct object *o = r->object;
+
+    if (o == app->route.object && app_replaces_route(app))
+        advise_replaced_route(a);
+    else if (r->kind == ROUTE_TRAEFIK && text_is(app->provider, "traefik"))
+        advise(a, LATER, o, r->backend,
+               "once the Canary is Initialized, add `kind: TraefikService` here; until then the "
+               "new version gets no users");
+    else if (r->kind == ROUTE_CONTOUR && text_is(app->provider, "contour") &&
+             !text_is(o->name, app->service_name))
+        advise(a, LATER, o, r->backend,
+               "once the Canary is Initialized, replace this route with `includes: [{name: %s}]`; "
+               "until then the new version gets no users",
+               app->service_name);
+    else if (r->kind == ROUTE_CONTOUR && text_is(app->provider, "contour"))
+        advise(a, FIRST, o, NULL,
+               "the operator writes an HTTPProxy named %s; rename this one, and replace its route "
+               "with `includes: [{name: %s}]`",
+               o->name, o->name);
+    else if (r->kind == ROUTE_INGRESS && !r->provider && !app_has_weights(app))
+        advise(a, LATER, o, NULL,
+               "Coalmine cannot split the traffic of Ingress %s; for steps, use an HTTPRoute, or "
+               "--provider nginx if ingress-nginx serves it",
+               o->name);
+    else if (app_has_weights(app) &&
+             !(o == app->route.object && text_is(app->route.provider, app->provider)))
+        advise(a, LATER, o, r->backend,
+               "the users of %s %s get each version only after its promotion", o->kind, o->name);
+}
+
+bool app_advise(const struct app *app, struct strbuf *out)
+{
+    struct advice a = {app, out, false};
+    struct route route;
+
+    advise_deployment(&a);
+    if (app->service)
+        advise_service(&a);
+    advise_selectors(&a);
+    for (const struct object *o = app->all->first; app->service && o; o = o->next)
+        if (route_read(o, app->service, &route))
+            advise_route(&a, &route);
+    return a.urgent;
+}
+
+static void add_found(struct strbuf *out, const char *what, const struct object *o)
+{
+    if (o)
+        strbuf_addf(out, "  %-11s %s %s\n", what, o->kind, o->name);
+    else
+        strbuf_addf(out, "  %-11s none found\n", what);
+}
+
+void app_summary(const struct app *app, struct strbuf *out)
+{
+    static const char *const meshes[] = {[MESH_NONE] = "none found",
+                                         [MESH_ISTIO] = "Istio",
+                                         [MESH_LINKERD] = "Linkerd",
+                                         [MESH_KUMA] = "Kuma"};
+
+    strbuf_addf(out, "A Canary for Deployment %s:\n", app->deployment->name);
+    strbuf_addf(out, "  port        %s of %s %s\n", app->port,
+                app->service ? "Service" : "the new Service", app->service_name);
+    add_found(out, "autoscaler", app->autoscaler);
+    add_found(out, "route", app->route.object);
+    strbuf_addf(out, "  sidecars    %s\n", meshes[app->mesh]);
+    strbuf_addf(out, "  provider    %s, %s\n", app->provider,
+                app_has_weights(app) ? "which moves the traffic in steps"
+                                     : "blue/green: users move once the checks have passed");
+    strbuf_addf(out, "  checks      %s\n",
+                app->series == SERIES_KUBELET
+                    ? "only restarts, because nothing found counts its requests"
+                : app->series == SERIES_BUILT_IN ? "the provider's built-in metrics"
+                                                 : "the success rate that the mesh reports");
+}
