@@ -1,5 +1,4 @@
-# Values for docs/tutorial/playground.md: quick steps, and no metrics, because simulated pods serve no requests.
+# Values for docs/tutorial/playground.md: quick steps, and a quick rollback.
 canary:
-  provider: nginx
-  progressDeadlineSeconds: 5
-  analysis: {interval: 10s, stepWeight: 50, metrics: []}
+  provider: istio
+  analysis: {interval: 10s, threshold: 2, stepWeight: 25}

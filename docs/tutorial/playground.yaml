@@ -1,4 +1,4 @@
-# The application of playground.md. It has no metrics, because simulated pods serve no requests.
+# The application of playground.md, with a Canary that needs no mesh.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: shop}
@@ -15,6 +15,9 @@ metadata: {name: shop}
 spec:
   provider: kubernetes
   targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}
-  progressDeadlineSeconds: 5
   service: {port: 80}
-  analysis: {interval: 10s, threshold: 2, iterations: 1}
+  analysis:
+    interval: 10s
+    threshold: 2
+    iterations: 1
+    metrics: [{name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}]

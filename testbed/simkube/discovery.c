@@ -198,10 +198,35 @@ static void add_patch_path(struct strbuf *b, const struct sk_kind *kind, const s
                 v->name, kind->kind);
 }
 
+/* `kubectl explain` reads these. Only custom resources have one. */
+static void add_schema(cJSON *schemas, const struct sk_kind *kind, const struct sk_version *v)
+{
+    const cJSON *source;
+
+    cJSON_ArrayForEach(source, json_at(kind->shared->source, "spec", "versions", (char *)NULL))
+    {
+        const cJSON *given = json_at(source, "schema", "openAPIV3Schema", (char *)NULL);
+        cJSON *schema, *kinds, *named;
+
+        if (!given || strcmp(json_str_or(source, "name", ""), v->name) != 0)
+            continue;
+        schema = json_copy(given);
+        kinds = cJSON_CreateArray();
+        named = cJSON_CreateObject();
+        json_set_str(named, "group", kind->group);
+        json_set_str(named, "version", v->name);
+        json_set_str(named, "kind", kind->kind);
+        cJSON_AddItemToArray(kinds, named);
+        json_set(schema, "x-kubernetes-group-version-kind", kinds);
+        json_set(schemas, kind->kind, schema);
+    }
+}
+
 static bool openapi_group(const struct simkube *k, const char *group_version,
                           struct simkube_reply *r)
 {
     const char *sep = "";
+    cJSON *schemas = cJSON_CreateObject();
 
     for (size_t i = 0; i < k->kind_count; i++) {
         const struct sk_kind *kind = k->kinds[i];
@@ -217,13 +242,18 @@ static bool openapi_group(const struct simkube *k, const char *group_version,
             }
             strbuf_adds(&r->body, sep);
             add_patch_path(&r->body, kind, &kind->versions[v]);
+            if (kind->custom)
+                add_schema(schemas, kind, &kind->versions[v]);
             sep = ",";
         }
     }
-    if (!*sep)
-        return false;
-    strbuf_adds(&r->body, "},\"components\":{\"schemas\":{}}}\n");
-    return true;
+    if (*sep) {
+        strbuf_adds(&r->body, "},\"components\":{\"schemas\":");
+        json_add_to(&r->body, schemas);
+        strbuf_adds(&r->body, "}}\n");
+    }
+    json_free(schemas);
+    return *sep != '\0';
 }
 
 static void plain(struct simkube_reply *r, const char *text)

@@ -8,6 +8,7 @@
 #include "adapters/http/server.h"
 #include "adapters/ui/guard.h"
 #include "testbed/simkube/backend.h"
+#include "testbed/simkube/prometheus.h"
 
 struct stream {
     struct stream *next;
@@ -201,7 +202,7 @@ static void handle(void *ctx, struct server_call *call)
         call_answer(call, 403, "text/plain", why, strlen(why));
         return;
     }
-    if (backend_handle(h->loop, h->web, h->k, user_of(call), call))
+    if (prometheus_handle(h->k, call) || backend_handle(h->loop, h->web, h->k, user_of(call), call))
         return;
     rebuild_target(&target, call);
     req.user = user_of(call);

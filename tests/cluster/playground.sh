@@ -17,13 +17,14 @@ page=docs/tutorial/playground.md
 # shellcheck disable=SC2016 # this prints a script
 commands() { # OPERATOR HEADING APP TEXT: the text shows that the primary has the second version
     echo 'trap "kill \$(jobs -p) 2>/dev/null || :" EXIT'
-    if [ "$1" = flagger ]; then # it asks its metrics server at the start, so give it a server of ours
-        page_commands $page Start | sed 's/^coalmine operator [^&]*/flagger -kubeconfig "$KUBECONFIG" -port 0 -metrics-server "$(kubectl config view -o jsonpath={..server})" /'
+    if [ "$1" = flagger ]; then # the page offers it in the operator's place
+        page_commands $page Start | sed 's/^coalmine operator [^&]*/flagger -kubeconfig "$KUBECONFIG" -port 0 -metrics-server "$(kubectl config view -o jsonpath={..server})\/prometheus" /'
     else
         page_commands $page Start
     fi
     page_commands $page "$2"
-    echo "kubectl get deployment $3-primary -o json | jq -e '.spec.template | tostring | contains(\"$4\") and (contains(\"never\") | not)'"
+    echo "kubectl get deployment $3-primary -o json | jq -e '.spec.template | tostring | contains(\"$4\") and (contains(\"test/error-rate\") | not)'"
+    echo "kubectl get events -o json | jq -e '[.items[].message] | any(test(\"$3.default advancement success rate .* < 99%\"))'"
     # Flagger sends its copy as protocol buffers, and no field may get lost.
     echo "kubectl get deployment $3 $3-primary -o json | jq -e '[.items[].spec.template.spec | del(.containers[] | .command, .env)] | .[0] == .[1]'"
     page_commands $page Stop

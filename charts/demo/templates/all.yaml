@@ -25,6 +25,9 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9797"
+        {{- if .Values.faults.error }}
+        test/error-rate: 33% # for `coalmine cluster`, whose pods run nothing
+        {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- with .Values.image.pullSecret }}

@@ -1,0 +1,16 @@
+/*
+ * testbed/simkube/prometheus.h — a stand-in for Prometheus below /prometheus, so that a release in
+ * the simulated cluster can fail its metrics. It evaluates no PromQL. It recognises the two
+ * built-in metrics of the providers istio, kubernetes and gatewayapi, and answers them from the
+ * annotations test/error-rate and test/latency of the Deployment's pod template.
+ */
+#ifndef COALMINE_SIMKUBE_PROMETHEUS_H
+#define COALMINE_SIMKUBE_PROMETHEUS_H
+
+#include "adapters/http/server.h"
+#include "testbed/simkube/api.h"
+
+/* Is the call a query? Then it is answered. */
+bool prometheus_handle(const struct simkube *k, struct server_call *call);
+
+#endif
