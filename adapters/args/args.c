@@ -139,6 +139,8 @@ static void option_forget(struct args *a, const struct option_spec *o)
 
 static int option_add(struct args *a, const struct option_spec *o, const char *value)
 {
+    if (o->same_as)
+        o = option_by_name(a->verb, o->same_as, strlen(o->same_as));
     if (o->value == NULL && value != NULL) {
         if (a->verb->single_dash && go_bool(value) == 0) {
             option_forget(a, o);
@@ -261,8 +263,17 @@ void args_release(struct args *a)
     *a = (struct args){.verb = a->verb};
 }
 
+/* An option is stored under its first name, whichever was typed. */
+static const char *first_name(const struct args *a, const char *name)
+{
+    const struct option_spec *o = a->verb ? option_by_name(a->verb, name, strlen(name)) : NULL;
+
+    return o && o->same_as ? o->same_as : name;
+}
+
 const char *args_nth(const struct args *a, const char *name, size_t n)
 {
+    name = first_name(a, name);
     for (size_t i = 0; i < a->option_count; i++)
         if (strcmp(a->options[i].option->name, name) == 0 && n-- == 0)
             return a->options[i].value;
@@ -271,6 +282,7 @@ const char *args_nth(const struct args *a, const char *name, size_t n)
 
 const char *args_get(const struct args *a, const char *name, const char *otherwise)
 {
+    name = first_name(a, name);
     for (size_t i = a->option_count; i-- > 0;)
         if (strcmp(a->options[i].option->name, name) == 0)
             return a->options[i].value;
@@ -279,6 +291,7 @@ const char *args_get(const struct args *a, const char *name, const char *otherwi
 
 bool args_has(const struct args *a, const char *name)
 {
+    name = first_name(a, name);
     for (size_t i = 0; i < a->option_count; i++)
         if (strcmp(a->options[i].option->name, name) == 0)
             return true;
@@ -297,6 +310,9 @@ bool args_int(const struct args *a, const char *name, int64_t min, int64_t max, 
     }
     errno = 0;
     long long value = strtoll(text, &end, 10);
+    if (end > text && strcmp(end, "%") == 0 &&
+        strcmp(option_by_name(a->verb, name, strlen(name))->value, "PERCENT") == 0)
+        end++;
     if (*text == 0 || *end != 0 || *text == ' ') {
         usage_error(a, "--%s=%s: not a whole number", name, text);
         return false;

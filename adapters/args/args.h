@@ -20,6 +20,7 @@ struct option_spec {
     const char *choices;  /* "text|json|junit|tap", or NULL: checked and completed */
     const char *fallback; /* default as text for --help, or NULL */
     const char *group;    /* heading in --help, NULL = "Options" */
+    const char *same_as;  /* another option of the verb, for which this one is a second name */
     bool repeats;
     bool hidden; /* kept for old scripts: only the manual lists it */
 };
@@ -28,7 +29,9 @@ struct option_spec {
 /* clang-format off */
 #define OUTPUT_OPTION(forms) \
     {.name = "output", .letter = 'o', .value = "FORM", .choices = (forms), .fallback = "text"}
-#define MESH_PROVIDER_OPTION {.name = "mesh-provider", .value = "NAME", .fallback = "istio"}
+#define MESH_PROVIDER_OPTION \
+    {.name = "provider", .value = "NAME", .fallback = "istio"}, \
+    {.name = "mesh-provider", .value = "NAME", .fallback = "istio", .same_as = "provider", .hidden = true}
 /* clang-format on */
 
 /* A parsed command line. Values are borrowed from argv. */
@@ -57,7 +60,8 @@ const char *args_get(const struct args *a, const char *name, const char *otherwi
 bool args_has(const struct args *a, const char *name);
 /* The n-th value of a repeated option, or NULL past the end. */
 const char *args_nth(const struct args *a, const char *name, size_t n);
-/* An integer option within [min, max]; prints a usage error and returns false otherwise. */
+/* An integer option within [min, max]; a PERCENT may end with %. It prints a usage error and
+ * returns false otherwise. */
 bool args_int(const struct args *a, const char *name, int64_t min, int64_t max, int64_t otherwise, int64_t *ret_value);
 /* One specific line on stderr plus "try 'coalmine VERB --help'". Returns EXIT_USAGE. */
 int usage_error(const struct args *a, const char *format, ...) __attribute__((format(printf, 2, 3)));

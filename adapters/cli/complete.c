@@ -4,17 +4,22 @@
 #include <string.h>
 
 #include "adapters/cli/help_text.h"
+#include "adapters/router/features.h"
 #include "engine/deviation.h"
 
-/* Completions: verbs first, then the options of the verb, then choices, rollouts or verbs, else
- * files. */
-
-/* Prints the rollouts that the cluster has, and gives up soon. */
+/* Shell commands that print what the cluster or the kubeconfig has. Each gives up soon. */
 #define ROLLOUTS "timeout 2 coalmine status --output name 2>/dev/null"
+#define NAMESPACES ROLLOUTS " | cut -d/ -f1 | sort -u"
+#define CONTEXTS "kubectl config get-contexts --output name 2>/dev/null"
 
 static bool takes_rollout(const struct verb *v)
 {
     return strstr(v->usage, "[NAMESPACE/]NAME") != NULL;
+}
+
+static bool takes_files(const struct verb *v)
+{
+    return !takes_rollout(v) || strstr(v->usage, "FLIGHT.db");
 }
 
 static bool takes_verb(const struct verb *v)
@@ -27,18 +32,43 @@ static bool takes_deviation(const struct option_spec *o)
     return strcmp(o->name, "deviate") == 0 || strcmp(o->name, "comply") == 0;
 }
 
-/* Is it known what the option may be given? */
+static bool takes_provider(const struct option_spec *o)
+{
+    return strcmp(o->same_as ? o->same_as : o->name, "provider") == 0;
+}
+
+static bool takes_path(const struct option_spec *o)
+{
+    static const char *const paths[] = {"FILE", "FLIGHT", "FOLDER", "DIR", "PATH", "GLOB", "OLD"};
+
+    for (size_t i = 0; !strchr(o->value, '=') && i < sizeof paths / sizeof *paths; i++)
+        if (strncmp(o->value, paths[i], strlen(paths[i])) == 0)
+            return true;
+    return false;
+}
+
+/* The shell command that prints the option's values, or NULL. */
+static const char *lister_of(const struct option_spec *o)
+{
+    if (strcmp(o->name, "namespace") == 0)
+        return NAMESPACES;
+    return strcmp(o->name, "context") == 0 ? CONTEXTS : NULL;
+}
+
+/* Is it known beforehand what the option may be given? */
 static bool has_words(const struct option_spec *o)
 {
-    return o->choices || takes_deviation(o);
+    return o->choices || takes_deviation(o) || takes_provider(o);
 }
 
 static void add_words(FILE *out, const struct option_spec *o)
 {
     for (const char *c = o->choices ? o->choices : ""; *c; c++)
         putc(*c == '|' ? ' ' : *c, out);
-    for (int d = 0; !o->choices && d < DEVIATION_COUNT; d++)
+    for (int d = 0; takes_deviation(o) && d < DEVIATION_COUNT; d++)
         fprintf(out, "%s%s", d > 0 ? " " : "", deviation_name((enum deviation)d));
+    for (size_t i = 0; takes_provider(o) && provider_rows[i].provider; i++)
+        fprintf(out, "%s%s", i > 0 ? " " : "", provider_rows[i].provider);
 }
 
 static void add_verbs(FILE *out)
@@ -50,6 +80,28 @@ static void add_verbs(FILE *out)
 static const struct option_spec *lists_of(const struct verb *v, size_t i)
 {
     return i == 0 ? v->options : common_options;
+}
+
+/* What bash offers after an option that takes a value. */
+static void bash_value(FILE *out, const struct verb *verb, const struct option_spec *o)
+{
+    fprintf(out, "        --%s", o->name);
+    if (verb->single_dash)
+        fprintf(out, "|-%s", o->name);
+    if (o->letter)
+        fprintf(out, "|-%c", o->letter);
+    fputs(") ", out);
+    if (has_words(o)) {
+        fputs("mapfile -t COMPREPLY < <(compgen -W '", out);
+        add_words(out, o);
+        fputs("' -- \"$cur\")", out);
+    } else if (lister_of(o)) {
+        fprintf(out, "mapfile -t COMPREPLY < <(compgen -W \"$(%s)\" -- \"$cur\")", lister_of(o));
+    } else {
+        fputs(takes_path(o) ? "mapfile -t COMPREPLY < <(compgen -f -- \"$cur\")" : "COMPREPLY=()",
+              out);
+    }
+    fputs("; return ;;\n", out);
 }
 
 void complete_bash(FILE *out)
@@ -70,16 +122,9 @@ void complete_bash(FILE *out)
     for (size_t i = 0; verbs[i]; i++) {
         const char *dashes = verbs[i]->single_dash ? "-" : "--";
         fprintf(out, "    %s)\n        case $prev in\n", verbs[i]->name);
-        for (const struct option_spec *o = verbs[i]->options; o && o->name; o++) {
-            if (!has_words(o))
-                continue;
-            fprintf(out, "        %s%s", dashes, o->name);
-            if (o->letter)
-                fprintf(out, "|-%c", o->letter);
-            fputs(") mapfile -t COMPREPLY < <(compgen -W '", out);
-            add_words(out, o);
-            fputs("' -- \"$cur\"); return ;;\n", out);
-        }
+        for (const struct option_spec *o = verbs[i]->options; o && o->name; o++)
+            if (o->value)
+                bash_value(out, verbs[i], o);
         fputs(
             "        esac\n        case $cur in\n        -*) mapfile -t COMPREPLY < <(compgen -W '",
             out);
@@ -88,9 +133,10 @@ void complete_bash(FILE *out)
                 fprintf(out, "%s%s ", l == 0 ? dashes : "--", o->name);
         fputs("' -- \"$cur\"); return ;;\n        esac\n", out);
         if (takes_rollout(verbs[i]))
-            fputs("        mapfile -t COMPREPLY < <(compgen -W \"$(" ROLLOUTS
-                  ")\" -- \"$cur\"); return\n",
-                  out);
+            fprintf(out,
+                    "        mapfile -t COMPREPLY < <(compgen%s -W \"$(" ROLLOUTS
+                    ")\" -- \"$cur\"); return\n",
+                    takes_files(verbs[i]) ? " -f" : "");
         if (takes_verb(verbs[i])) {
             fputs("        mapfile -t COMPREPLY < <(compgen -W '", out);
             add_verbs(out);
@@ -131,8 +177,10 @@ static void zsh_option(FILE *out, const struct verb *verb, const struct option_s
         fprintf(out, ":%s:(", o->name);
         add_words(out, o);
         putc(')', out);
+    } else if (lister_of(o)) {
+        fprintf(out, ":%s:{compadd -- ${(f)\"$(%s)\"}}", o->name, lister_of(o));
     } else if (o->value) {
-        fprintf(out, ":%s:_files", o->name);
+        fprintf(out, ":%s:%s", o->name, takes_path(o) ? "_files" : " ");
     }
     fputs("' \\\n", out);
 }
@@ -158,7 +206,8 @@ void complete_zsh(FILE *out)
             for (const struct option_spec *o = lists_of(verbs[i], l); o && o->name; o++)
                 zsh_option(out, verbs[i], o, l);
         if (takes_rollout(verbs[i])) {
-            fputs("            '*:rollout:{compadd -- ${(f)\"$(" ROLLOUTS ")\"}}' ;;\n", out);
+            fprintf(out, "            '*:rollout:{compadd -- ${(f)\"$(" ROLLOUTS ")\"}%s}' ;;\n",
+                    takes_files(verbs[i]) ? "; _files" : "");
         } else if (takes_verb(verbs[i])) {
             fputs("            '*:verb:(", out);
             add_verbs(out);
@@ -180,8 +229,8 @@ void complete_fish(FILE *out)
     }
     for (size_t i = 0; verbs[i]; i++) {
         if (takes_rollout(verbs[i]) || takes_verb(verbs[i])) {
-            fprintf(out, "complete -c coalmine -n '__fish_seen_subcommand_from %s' -f -a '",
-                    verbs[i]->name);
+            fprintf(out, "complete -c coalmine -n '__fish_seen_subcommand_from %s'%s -a '",
+                    verbs[i]->name, takes_rollout(verbs[i]) && takes_files(verbs[i]) ? "" : " -f");
             if (takes_verb(verbs[i]))
                 add_verbs(out);
             else
@@ -195,7 +244,9 @@ void complete_fish(FILE *out)
                 if (o->letter)
                     fprintf(out, " -s %c", o->letter);
                 if (o->value)
-                    fputs(has_words(o) ? " -x" : " -r", out);
+                    fputs(takes_path(o) ? " -r -F" : " -x", out);
+                if (lister_of(o))
+                    fprintf(out, " -a '(%s)'", lister_of(o));
                 if (has_words(o)) {
                     fputs(" -a '", out);
                     add_words(out, o);

@@ -12,11 +12,27 @@ const struct verb *verb_find(const char *name)
     return NULL;
 }
 
+/* What users of kubectl, Helm and Argo Rollouts may type. */
+/* clang-format off */
+static const struct {
+    const char *typed, *meant;
+} other_words[] = {
+    {"rollback", "abort"},  {"undo", "abort"},    {"cancel", "abort"},    {"restart", "retry"},
+    {"get", "status"},      {"list", "status"},   {"describe", "status"}, {"watch", "status -w"},
+    {"lint", "check"},      {"validate", "check"},
+    {"create", "init"},     {"new", "init"},      {"dashboard", "ui"},    {"history", "why"},
+    {"completion", "help --completion"},
+};
+/* clang-format on */
+
 const char *verb_nearest(const char *name)
 {
     const char *names[64], *near;
     size_t count = 0, len = strlen(name);
 
+    for (size_t i = 0; i < sizeof other_words / sizeof *other_words; i++)
+        if (strcmp(name, other_words[i].typed) == 0)
+            return other_words[i].meant;
     while (verbs[count] && count < 63) {
         names[count] = verbs[count]->name;
         count++;

@@ -58,7 +58,7 @@ static int run_main(int argc, const char *const *argv)
         help_overview(stdout);
         return EXIT_YES;
     }
-    if (strcmp(name, "--version") == 0) {
+    if (strcmp(name, "--version") == 0 || strcmp(name, "version") == 0) {
 #ifdef COALMINE_COMMIT
         puts("coalmine " COALMINE_VERSION " (" COALMINE_COMMIT ")");
 #else

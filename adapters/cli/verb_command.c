@@ -9,6 +9,7 @@
 #include "adapters/base/arena.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/client/command_all.h"
+#include "adapters/client/rollout_find.h"
 #include "adapters/operator/operator.h"
 #include "adapters/operator/stored.h"
 #include "adapters/ui/actions.h"
@@ -83,19 +84,19 @@ static int run(const struct args *args)
     struct http_client *http;
     struct kube_config *config;
     struct kube_client *kube;
-    int rc = EXIT_WORLD;
+    int rc = rollout_find(args, arena, args->values[0], &rollout);
 
-    if (!rollout_args_read(args, arena, args->values[0], &rollout)) {
+    if (rc != EXIT_YES) {
         arena_free(arena);
-        return EXIT_USAGE;
+        return rc;
     }
     config = config_of_environment(args, arena, &proxies);
     http = http_client_curl_new_with(&proxies);
     kube = config && http ? kube_client_new(config, http, clock_real(), NULL) : NULL;
     if (kube)
         rc = send_command(args, arena, rollout_namespace(&rollout, config), rollout.name, kube);
-    else if (config == NULL)
-        rc = EXIT_INPUT;
+    else
+        rc = config ? EXIT_WORLD : EXIT_INPUT;
     kube_client_free(kube);
     http_client_curl_free(http);
     kube_config_free(config);

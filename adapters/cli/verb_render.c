@@ -313,7 +313,7 @@ const struct verb verb_render = {
     .usage = "[OPTION]... FILE|FOLDER|GLOB|-...",
     .options =
         (const struct option_spec[]){
-            {.name = "weight", .value = "N"},
+            {.name = "weight", .value = "PERCENT"},
             {.name = "step", .value = "K"},
             {.name = "provider", .value = "P"},
             {.name = "name", .value = "NAME"},

@@ -387,9 +387,10 @@ static int run(const struct args *args)
 
 const struct verb verb_replay = {
     .name = "replay",
-    .usage = "[OPTION]... FLIGHT.db [NAMESPACE/NAME]",
+    .usage = "[OPTION]... FLIGHT.db [[NAMESPACE/]NAME]",
     .options =
         (const struct option_spec[]){
+            {.name = "namespace", .letter = 'n', .value = "NAME"},
             {.name = "since", .value = "TIME"},
             {.name = "until", .value = "TIME"},
             {.name = "quiet", .letter = 'q'},

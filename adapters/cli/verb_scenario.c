@@ -73,9 +73,10 @@ static int run(const struct args *args)
 
 const struct verb verb_scenario = {
     .name = "scenario",
-    .usage = "[OPTION]... [FLIGHT.db] NAMESPACE/NAME",
+    .usage = "[OPTION]... [FLIGHT.db] [NAMESPACE/]NAME",
     .options =
         (const struct option_spec[]){
+            {.name = "namespace", .letter = 'n', .value = "NAME"},
             {.name = "at", .value = "TIME"},
             {.name = "anonymous"},
             {.name = "out", .letter = 'o', .value = "FILE", .fallback = "-"},

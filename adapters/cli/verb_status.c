@@ -12,6 +12,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/terminal.h"
 #include "adapters/cli/verbs.h"
+#include "adapters/client/rollout_find.h"
 #include "adapters/client/status_print.h"
 #include "adapters/ui/detail.h"
 
@@ -338,8 +339,9 @@ static int look(struct view *v)
     v->config = config_of_environment(v->args, v->arena, &proxies);
     if (!v->config)
         return EXIT_INPUT;
-    v->ns = v->rollout.name ? rollout_namespace(&v->rollout, v->config)
-                            : args_get(v->args, "namespace", NULL);
+    v->ns = v->rollout.name                       ? rollout_namespace(&v->rollout, v->config)
+            : args_has(v->args, "all-namespaces") ? NULL
+                                                  : args_get(v->args, "namespace", NULL);
     v->http = loop_http_new(v->loop, &proxies);
     v->kube = v->http ? kube_client_new(v->config, v->http, loop_clock(v->loop), NULL) : NULL;
     if (!v->kube || !open_caches(v))
@@ -359,9 +361,10 @@ static int run(const struct args *args)
     int rc = EXIT_WORLD;
 
     if (v.arena && v.loop)
-        rc = args->value_count > 0 && !rollout_args_read(args, v.arena, args->values[0], &v.rollout)
-                 ? EXIT_USAGE
-                 : look(&v);
+        rc = args->value_count > 0 ? rollout_find(args, v.arena, args->values[0], &v.rollout)
+                                   : EXIT_YES;
+    if (rc == EXIT_YES)
+        rc = look(&v);
     kube_cache_free(v.canaries);
     kube_cache_free(v.events);
     open_gates_free(v.gates);
@@ -383,6 +386,7 @@ const struct verb verb_status = {
              .letter = 'n',
              .value = "NAME",
              .fallback = "all; of a name without one, the context's"},
+            {.name = "all-namespaces", .letter = 'A'},
             OUTPUT_OPTION("text|json|name"),
             {.name = "kubeconfig", .value = "FILE"},
             {.name = "context", .value = "NAME"},

@@ -236,9 +236,7 @@ static int run(const struct args *args)
         return EXIT_USAGE;
     }
     if (flight_args_lacks_file(args)) {
-        rc = flight_args_name(args, j.arena, args->values[0], &j.flight.choice)
-                 ? why_of_cluster(args, j.arena, &j.flight.choice)
-                 : EXIT_USAGE;
+        rc = why_of_cluster(args, j.arena, args->values[0]);
         arena_free(j.arena);
         return rc;
     }
@@ -254,9 +252,10 @@ static int run(const struct args *args)
 
 const struct verb verb_why = {
     .name = "why",
-    .usage = "[OPTION]... [FLIGHT.db] [NAMESPACE/NAME]",
+    .usage = "[OPTION]... [FLIGHT.db] [[NAMESPACE/]NAME]",
     .options =
         (const struct option_spec[]){
+            {.name = "namespace", .letter = 'n', .value = "NAME"},
             {.name = "at", .value = "TIME"},
             {.name = "canary", .value = "FILE"},
             OUTPUT_OPTION("text|markdown|json|html"),

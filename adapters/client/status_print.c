@@ -19,19 +19,19 @@ static const char red[] = "\033[31m", yellow[] = "\033[33m", plain[] = "\033[0m"
 
 /* ---- words ---- */
 
-/* "12 s", "3 min" */
+/* "12s", "3m": rounded down, as kubectl shows an age. */
 static void add_duration(struct strbuf *out, int64_t ms)
 {
     int64_t s = (ms < 0 ? -ms : ms) / 1000;
 
     if (s < 120)
-        strbuf_addf(out, "%d s", (int)s);
+        strbuf_addf(out, "%ds", (int)s);
     else if (s < 7200)
-        strbuf_addf(out, "%d min", (int)(s / 60));
+        strbuf_addf(out, "%dm", (int)(s / 60));
     else if (s < 172800)
-        strbuf_addf(out, "%d h", (int)(s / 3600));
+        strbuf_addf(out, "%dh", (int)(s / 3600));
     else
-        strbuf_addf(out, "%d days", (int)(s / 86400));
+        strbuf_addf(out, "%dd", (int)(s / 86400));
 }
 
 /* An A/B test gives the new version a share of the requests that match, not of all. */

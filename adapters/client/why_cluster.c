@@ -7,10 +7,11 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/last_check.h"
 #include "adapters/base/quote.h"
+#include "adapters/client/rollout_find.h"
 #include "adapters/kube/client.h"
 
 static int print(const struct args *args, struct arena *arena, const cJSON *canary,
-                 const struct replay_choice *c)
+                 const struct rollout_name *c)
 {
     const char *phase = json_text(json_get(canary, "status"), "phase");
     struct strbuf out = STRBUF_INIT;
@@ -42,7 +43,7 @@ static int print(const struct args *args, struct arena *arena, const cJSON *cana
     return EXIT_YES;
 }
 
-int why_of_cluster(const struct args *args, struct arena *arena, const struct replay_choice *c)
+static int ask(const struct args *args, struct arena *arena, struct rollout_name *c)
 {
     struct http_options proxies = proxies_of_environment();
     struct kube_config *config = config_of_environment(args, arena, &proxies);
@@ -52,6 +53,8 @@ int why_of_cluster(const struct args *args, struct arena *arena, const struct re
     cJSON *canary = NULL;
     int rc = config ? EXIT_WORLD : EXIT_INPUT;
 
+    if (config)
+        c->ns = rollout_namespace(c, config);
     if (kube && kube_get(kube, &RESOURCE_CANARY, c->ns, c->name, &canary, &error) == 0)
         rc = print(args, arena, canary, c);
     else if (kube)
@@ -61,4 +64,12 @@ int why_of_cluster(const struct args *args, struct arena *arena, const struct re
     http_client_curl_free(http);
     kube_config_free(config);
     return rc;
+}
+
+int why_of_cluster(const struct args *args, struct arena *arena, const char *rollout)
+{
+    struct rollout_name name;
+    int rc = rollout_find(args, arena, rollout, &name);
+
+    return rc == EXIT_YES ? ask(args, arena, &name) : rc;
 }

@@ -3,10 +3,10 @@
 #ifndef COALMINE_CLIENT_WHY_CLUSTER_H
 #define COALMINE_CLIENT_WHY_CLUSTER_H
 
-#include "adapters/args/flight_args.h"
+#include "adapters/args/args.h"
+#include "adapters/base/arena.h"
 
 /* Print it. Returns an exit code. */
-int why_of_cluster(const struct args *args, struct arena *arena,
-                   const struct replay_choice *canary);
+int why_of_cluster(const struct args *args, struct arena *arena, const char *rollout);
 
 #endif

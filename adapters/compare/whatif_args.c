@@ -16,9 +16,16 @@
 
 static bool number_at(const char *s, size_t len, double min, double max, double *ret_value)
 {
+    const bool percent = max <= 1 && len > 0 && s[len - 1] == '%'; /* a share: 0.05 or 5% */
+    char shifted[64];
     double v;
 
-    if (!num_parse(s, len, &v) || !num_is_finite(v) || v < min || v > max)
+    if (percent) { /* dividing by 100 would not always give the same bits as the decimal */
+        len = (size_t)snprintf(shifted, sizeof shifted, "%.*se-2", (int)len - 1, s);
+        s = shifted;
+    }
+    if ((percent && len >= sizeof shifted) || !num_parse(s, len, &v) || !num_is_finite(v) ||
+        v < min || v > max)
         return false;
     *ret_value = v;
     return true;

@@ -25,7 +25,7 @@
     {.name = "slowdown", .value = "F", .group = "Model"}, \
     {.name = "base-error-rate", .value = "E", .group = "Model"}, \
     {.name = "onset", .value = "TIME", .group = "Model"}, \
-    {.name = "onset-weight", .value = "W", .group = "Model"}, \
+    {.name = "onset-weight", .value = "PERCENT", .group = "Model"}, \
     {.name = "ramp", .value = "TIME", .group = "Model"}, \
     {.name = "warm-up", .value = "TIME,E", .group = "Model"}, \
     {.name = "diurnal", .value = "A[,TIME]", .group = "Model"}, \
@@ -39,7 +39,7 @@
     {.name = "pod-load", .value = "SHARE", .fallback = "0.7", .group = "Capacity"}, \
     {.name = "pod-start", .value = "TIME", .fallback = "30s", .group = "Capacity"}, \
     {.name = "scale-down-after", .value = "TIME", .fallback = "5m", .group = "Capacity"}, \
-    {.name = "match-percent", .value = "P", .fallback = "10", .group = "Model"}, \
+    {.name = "match-percent", .value = "PERCENT", .fallback = "10", .group = "Model"}, \
     {.name = "scrape", .value = "TIME", .group = "Model"}, \
     {.name = "outage", .value = "CHANCE", .group = "Model"}, \
     {.name = "sticky", .value = "SIDE", .choices = "none|canary|both", .fallback = "none", \

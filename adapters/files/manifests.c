@@ -302,7 +302,7 @@ bool provider_option_read(const struct args *args, const char *name)
 
     if (!*provider || !router_is_missing(provider, &near))
         return true;
-    (void)usage_error(args, "--%s: there is no provider '%s'%s%s%s", name, provider,
+    (void)usage_error(args, "--provider: there is no provider '%s'%s%s%s", provider,
                       near ? "; did you mean " : "", near ? near : "", near ? "?" : "");
     return false;
 }

@@ -228,7 +228,11 @@ void page_add_clock(struct strbuf *out, double seconds)
 {
     int64_t s = (int64_t)seconds;
 
-    strbuf_addf(out, "%lld:%02d:%02d", (long long)(s / 3600), (int)(s / 60 % 60), (int)(s % 60));
+    if (s >= 3600)
+        strbuf_addf(out, "%lldh%02dm%02ds", (long long)(s / 3600), (int)(s / 60 % 60),
+                    (int)(s % 60));
+    else
+        strbuf_addf(out, "%dm%02ds", (int)(s / 60), (int)(s % 60));
 }
 
 static void add_value(struct page *p, struct strbuf *b, sqlite3_stmt *st, int i,

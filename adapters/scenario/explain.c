@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/scenario/show.h"
 #include "engine/text.h"
 
 #define BAR_CELLS 20
@@ -12,21 +13,26 @@
 
 /* ---- small texts ---- */
 
-/* "8m0s"; `text` holds 32 bytes. */
+/* "8m00s", as in a timeline; `text` holds 32 bytes. */
+static const char *clock_text(char *text, ms_t ms)
+{
+    struct strbuf shown = STRBUF_INIT;
+
+    show_clock(&shown, ms);
+    snprintf(text, 32, "%s", strbuf_str(&shown));
+    strbuf_release(&shown);
+    return text;
+}
+
+/* The same, but "36s" below a minute. */
 static const char *duration(char *text, ms_t ms)
 {
     struct text t;
 
+    if (ms >= 60000)
+        return clock_text(text, ms);
     text_init(&t, text, 32);
     text_add_duration(&t, ms * 1000000);
-    return text;
-}
-
-/* "0:08:00" */
-static const char *clock_text(char *text, ms_t ms)
-{
-    snprintf(text, 32, "%lld:%02d:%02d", (long long)(ms / 3600000), (int)(ms / 60000 % 60),
-             (int)(ms / 1000 % 60));
     return text;
 }
 

@@ -284,7 +284,8 @@ static void add_outside(struct canvas *c, size_t at)
 
 /* What the last lines say of a Canary. */
 struct counts {
-    uint32_t checks, failed;
+    uint32_t checks, failed;     /* a check is all metrics of one tick, as `threshold` counts */
+    uint32_t checked, failed_in; /* the ticks that were counted last */
     int highest; /* percent of the traffic */
 };
 
@@ -299,9 +300,12 @@ static struct counts *count_checks(const struct canvas *c)
         struct counts *own = &counts[row->canary];
 
         if (row->kind == ROW_CHECK && !is_observed(row)) {
-            own->checks++;
-            own->failed +=
-                row->u.check.verdict != VERDICT_PASS && row->u.check.verdict != VERDICT_WAIT;
+            own->checks += own->checks == 0 || row->tick != own->checked;
+            own->checked = row->tick;
+            if (row->u.check.verdict != VERDICT_PASS && row->u.check.verdict != VERDICT_WAIT) {
+                own->failed += own->failed == 0 || row->tick != own->failed_in;
+                own->failed_in = row->tick;
+            }
         }
         if (row->kind == ROW_ROUTES && row->u.routes.outcome == OUTCOME_OK &&
             row->u.routes.canary > own->highest)

@@ -39,6 +39,16 @@ words coalmine help --comp | grep -qx -- --completion || fail "bash does not com
 words coalmine help --completion z | grep -qx zsh || fail "bash does not complete a choice"
 words coalmine help sim | grep -qx simulate || fail "bash does not complete the verb to be explained"
 words coalmine simulate --deviate alert | grep -qx alert-once || fail "bash does not complete a deviation"
+words coalmine check --provider gatew | grep -qx gatewayapi:v1 || fail "bash does not complete a provider"
+words coalmine check --config READ | grep -qx README.md || fail "bash does not complete an option's file"
+[ -z "$(words coalmine sweep --runs READ)" ] || fail "bash offers files for a number"
+listed() { # the same, where the cluster has two rollouts and the kubeconfig two contexts
+    # shellcheck disable=SC2317
+    (timeout() { printf '%s\n' prod/pay shop/web; }; kubectl() { printf '%s\n' east west; }; export -f timeout kubectl; words "$@") | xargs
+}
+[ "$(listed coalmine abort -n '')" = "prod shop" ] || fail "bash does not complete a namespace"
+[ "$(listed coalmine abort --context '')" = "east west" ] || fail "bash does not complete a context"
+[ "$(listed coalmine why sh)" = shop/web ] || fail "bash does not complete the rollout of why"
 words coalmine check -o j | grep -qx junit || fail "bash does not complete the choice of a letter"
 
 expect() { # EXIT STDERR-LINE WORDS...
@@ -53,7 +63,12 @@ expect 0 '' --help
 expect 0 '' --version
 expect 2 "coalmine: no verb 'hlep'; did you mean help?" hlep
 expect 2 "coalmine: no verb 'sim'; did you mean simulate?" sim
-expect 2 "coalmine: no verb 'get'" get
+expect 2 "coalmine: no verb 'frob'" frob
+expect 2 "coalmine: no verb 'get'; did you mean status?" get
+expect 2 "coalmine: no verb 'rollback'; did you mean abort?" rollback prod/shop
+expect 2 "coalmine: no verb 'restart'; did you mean retry?" restart
+expect 2 "coalmine: no verb 'completion'; did you mean help --completion?" completion bash
+expect 0 '' version
 expect 2 "coalmine: no option '--hepl'" --hepl
 expect 2 "coalmine help: no verb 'nosuchverb'" help nosuchverb
 # names of deviations in a cluster are for those who make its objects
@@ -78,8 +93,22 @@ demo=tests/golden/render/kubernetes.yaml
 expect 2 "coalmine operator: --kubeconfig-qps=fast: not a whole number" operator --kubeconfig-qps fast
 expect 2 "coalmine operator: --address=localhost: not an IP address such as 127.0.0.1 or ::1" operator --address localhost
 for verb in explain sweep tune mutate ui; do
-    expect 2 "coalmine $verb: --mesh-provider: there is no provider 'ngnix'; did you mean nginx?" "$verb" $demo --mesh-provider ngnix
+    expect 2 "coalmine $verb: --provider: there is no provider 'ngnix'; did you mean nginx?" "$verb" $demo --provider ngnix
 done
+same() { # WORDS OTHER-WORDS: two spellings give one result
+    # shellcheck disable=SC2086
+    one=$("$coalmine" $1 2>&1) && other=$("$coalmine" $2 2>&1) && [ "$one" = "$other" ] || fail "coalmine $1 and coalmine $2 differ: $one"
+}
+same "explain docs/whatif/docs.yaml --provider linkerd" "explain docs/whatif/docs.yaml --mesh-provider linkerd"
+expect 2 "coalmine check: --provider: there is no provider 'ngnix'; did you mean nginx?" check $demo --mesh-provider ngnix
+same "sweep docs/whatif/gloo.yaml --runs 20 --rps 5 --error-rate 0.7%,5% -o json" "sweep docs/whatif/gloo.yaml --runs 20 --rps 5 --error-rate 0.007,0.05 -o json"
+same "render docs/tutorial/playground.yaml --provider istio --weight 30%" "render docs/tutorial/playground.yaml --provider istio --weight 30"
+expect 2 "coalmine sweep: --runs=20%: not a whole number" sweep docs/whatif/gloo.yaml --runs 20%
+record=$(mktemp --suffix .db)
+gzip -dc tests/golden/stored/flight-1.db.gz >"$record"
+for name in web web.default "web -n default"; do same "why $record $name" "why $record default/web"; done
+expect 3 "$record: error: no tick of prod/web" replay "$record" web -n prod
+rm -f "$record"*
 expect 2 "coalmine check: --provider: there is no provider 'ngnix'; did you mean nginx?" check $demo --provider ngnix
 expect 2 "coalmine metric: --metrics-server: 'localhost:9090' is not an address such as http://localhost:9090" \
     metric --canary $demo --metrics-server localhost:9090 request-duration

@@ -55,7 +55,7 @@ START_TEST(one_rollout_shows_its_past_and_folds_equal_steps)
                                        "nothing holds it\n"
                                        "\nSteps so far: 0, 5, 10 %\n"
                                        "\nNext, if all goes well\n"
-                                       "  in 5 s           15 %  1 metric (3 steps, to 25 %)\n"
+                                       "  in 5s           15 %  1 metric (3 steps, to 25 %)\n"
                                        "  in 35 s         100 %  done\n");
     strbuf_release(&out);
     json_free(detail);
@@ -68,11 +68,11 @@ static const struct {
 } tables[] = {
     {60, "ROLLOUT    PHASE               NEW  FAILED\n"
          "prod/shop  Progressing       100 %  1 of 3\n"
-         "    100 % of matches in 5 s: 1 metric; gates a, b are open\n"
+         "    100 % of matches in 5s: 1 metric; gates a, b are open\n"
          "    for every release\n"
          "prod/cart  Initialized         0 %  -\n"},
     {100, "ROLLOUT    PHASE               NEW  FAILED     HELD BY, OR NEXT\n"
-          "prod/shop  Progressing       100 %  1 of 3     100 % of matches in 5 s: 1 metric; gates "
+          "prod/shop  Progressing       100 %  1 of 3     100 % of matches in 5s: 1 metric; gates "
           "a, b are\n"
           "                                               open for every release\n"
           "prod/cart  Initialized         0 %  -          \n"},
