@@ -64,6 +64,13 @@ docs/ci/README.md)
         wait $!
     }
     ;;
+docs/guides/no-mesh.md | docs/guides/gateway-api.md | docs/guides/istio.md)
+    # The reader runs the page's `init`, and adds the lines of the marked block to the end of the Canary.
+    eval "$(sed -n 's/^\$ \(coalmine init \)/\1/p' "$ROOT/$page")"
+    mv canary.yaml first.yaml
+    { sed '/^---$/,$d' first.yaml; sed '1,/^<!-- add to: canary.yaml -->$/d; /^```yaml$/d; /^```$/,$d' "$ROOT/$page"; sed -n '/^---$/,$p' first.yaml; } >canary.yaml
+    coalmine check --fail-on warning canary.yaml
+    ;;
 docs/operations/gitops.md) another shop ;;
 docs/operations/install.md) # each way to install gets an empty cluster
     make_cluster
@@ -72,7 +79,7 @@ docs/operations/install.md) # each way to install gets an empty cluster
         command kubectl "$@"
     }
     ;;
-docs/operations/leave-ingress-nginx.md | docs/operations/upgrade.md)
+docs/operations/leave-ingress-nginx.md | docs/operations/uninstall.md | docs/operations/upgrade.md)
     helm install coalmine charts/coalmine -n coalmine-system --create-namespace
     ;;
 docs/operations/load-tests.md)
