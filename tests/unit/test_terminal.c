@@ -55,8 +55,8 @@ START_TEST(one_rollout_shows_its_past_and_folds_equal_steps)
                                        "nothing holds it\n"
                                        "\nSteps so far: 0, 5, 10 %\n"
                                        "\nNext, if all goes well\n"
-                                       "  in 5s           15 %  1 metric (3 steps, to 25 %)\n"
-                                       "  in 35 s         100 %  done\n");
+                                       "  in 5s            15 %  1 metric (3 steps, to 25 %)\n"
+                                       "  in 35s          100 %  done\n");
     strbuf_release(&out);
     json_free(detail);
 }

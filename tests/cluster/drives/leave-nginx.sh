@@ -50,7 +50,7 @@ start_traefik prod,infra
 
 # ---- 2. convert
 typed 'coalmine convert' 2>convert.log || fail "convert failed"
-ladder() { grep -E '^ +[0-9]+:[0-9:]+ '; }
+ladder() { grep -E '^ +[0-9hm]+s '; }
 before=$("$build/coalmine" explain canary.yaml | ladder) || fail "explain shows no ladder"
 typed 'coalmine explain' | want "the ladder" "$before" ladder
 
