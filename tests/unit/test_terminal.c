@@ -73,8 +73,8 @@ static const struct {
          "prod/cart  Initialized         0 %  -\n"},
     {100, "ROLLOUT    PHASE               NEW  FAILED     HELD BY, OR NEXT\n"
           "prod/shop  Progressing       100 %  1 of 3     100 % of matches in 5s: 1 metric; gates "
-          "a, b are\n"
-          "                                               open for every release\n"
+          "a, b are open\n"
+          "                                               for every release\n"
           "prod/cart  Initialized         0 %  -          \n"},
 };
 
