@@ -70,6 +70,14 @@ static ms_t least_time(struct claiming *c, const struct question *q)
     return paths_fewest(c->graph, q) * c->spec->analysis.interval_ms;
 }
 
+/* A step that is made after slow webhooks gets its first check sooner than an interval later. */
+static ms_t shortened_by(const struct claiming *c)
+{
+    ms_t hooks_ms = graph_longest_delay(c->graph).hooks_ms;
+
+    return hooks_ms < c->spec->analysis.interval_ms ? hooks_ms : c->spec->analysis.interval_ms;
+}
+
 void claim_at_once(struct claiming *c)
 {
     if (c->spec->rolls_back_at_once &&
@@ -119,6 +127,9 @@ void claim_step_lengths(struct claiming *c)
             return;
         }
     }
+    c->claim->value = shortened_by(c);
+    if (c->text.len > 0 && c->claim->value > 0)
+        claim_say(c, "; slow webhooks can take %t off that", c->claim->value);
 }
 
 /* The replies of an observed metric are no trouble, so healthy lives have all of them. */
@@ -157,10 +168,13 @@ void claim_watch(struct claiming *c)
         claim_say(c, "the old version can be replaced after a watch of only %t", least_ms);
     } else if (never(c, users_stay_after_failure(MOVE_WATCHED),
                      "users can stay after a failed check of the watch")) {
+        c->claim->value -= shortened_by(c);
         claim_say(c,
                   "the old version stands by for %t with all users on the new one, and one "
                   "failed check brings it back",
-                  least_ms);
+                  c->claim->value);
+        if (c->claim->value < least_ms)
+            claim_say(c, " (after slow webhooks; %t without)", least_ms);
     }
 }
 

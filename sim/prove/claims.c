@@ -21,11 +21,17 @@ static bool has_retries(const struct analysis_spec *an)
     return false;
 }
 
-/* `whole`: the time is that of a release, from the tick that finds it. */
-static struct timing measure(struct claiming *c, const struct question *q, bool whole)
+/* When a time begins. */
+enum time_start {
+    FROM_FAILED_CHECK, /* no webhook comes after it in its tick */
+    FROM_TICK,
+    FROM_RELEASE, /* the tick that finds it, which may be outside the windows */
+};
+
+static struct timing measure(struct claiming *c, const struct question *q, enum time_start from)
 {
     ms_t interval_ms = c->spec->analysis.interval_ms, window_ms;
-    unsigned waits = WAITS_HOOKS | (whole ? WAITS_FIRST_HOOKS : 0);
+    unsigned waits = WAITS_HOOKS | (from == FROM_FAILED_CHECK ? 0 : WAITS_FIRST_HOOKS);
     struct timing t = {.ticks = paths_longest(c->graph, q)};
 
     t.plain_ms = t.ticks >= PROVE_ENDLESS / interval_ms ? PROVE_ENDLESS : t.ticks * interval_ms;
@@ -36,7 +42,7 @@ static struct timing measure(struct claiming *c, const struct question *q, bool 
         t.with_hooks_ms = paths_slowest(c->graph, q, waits);
     t.all_ms = t.with_pods_ms =
         c->spec->has_autoscaler ? paths_slowest(c->graph, q, waits | WAITS_PODS) : t.with_hooks_ms;
-    window_ms = whole ? delay_of_windows(c->spec) : 0;
+    window_ms = from == FROM_RELEASE ? delay_of_windows(c->spec) : 0;
     /* A release can begin, miss the window before its first step, and begin again in the next. */
     if (window_ms > 0)
         t.all_ms = delay_sum(delay_sum(t.all_ms, window_ms), delay_sum(t.all_ms, interval_ms));
@@ -86,10 +92,10 @@ struct time_words {
     const char *within, *over, *endless;
 };
 
-static void claim_time(struct claiming *c, const struct question *q, bool whole,
+static void claim_time(struct claiming *c, const struct question *q, enum time_start from,
                        struct time_words words)
 {
-    struct timing t = measure(c, q, whole);
+    struct timing t = measure(c, q, from);
 
     if (t.ticks == PATHS_NONE)
         return;
@@ -135,7 +141,8 @@ static bool has_test(const struct analysis_spec *an, enum hook_type type)
     return false;
 }
 
-/* Lives in which every value is bad. Without a metric that can tell, every real test fails. */
+/* Lives in which every value is bad. Without a metric that can tell, the tests of each
+ * check fail, or else those before the rollout. */
 static struct question always_bad(struct claiming *c)
 {
     const struct analysis_spec *an = &c->spec->analysis;
@@ -143,7 +150,11 @@ static struct question always_bad(struct claiming *c)
 
     for (uint32_t i = 0; i < c->graph->label_keys.count; i++)
         q.without |= c->graph->labels[i].facts & MOVE_GOOD;
-    if (!(q.without & MOVE_GOOD) && (has_test(an, HOOK_ROLLOUT) || has_test(an, HOOK_PRE_ROLLOUT)))
+    if (q.without & MOVE_GOOD)
+        return q;
+    if (has_test(an, HOOK_ROLLOUT))
+        q.without |= MOVE_PASSED;
+    else if (has_test(an, HOOK_PRE_ROLLOUT))
         q.without |= MOVE_TEST_PASSED;
     return q;
 }
@@ -213,6 +224,7 @@ static void claim_max_weight(struct claiming *c)
     /* Until the operator sees a push, the newer version has the users of the one before it. */
     c->graph->left_out |= MOVE_NEW_VERSION;
     c->claim->value = weight;
+    c->claim->percent_if_bad = at_once >= 0 ? at_once : weight;
     if (weight > c->most) {
         q.move.weight = (int32_t)c->most + 1;
         claim_refute(c, &q, 0);
@@ -250,7 +262,7 @@ static void claim_gone_within(struct claiming *c)
                                 "a version that is bad from the start can stay for good"))
         return;
     claim_time(
-        c, &q, false,
+        c, &q, FROM_FAILED_CHECK,
         (struct time_words){
             "a version that keeps failing is gone %t after the first failed check at the latest",
             "a version that keeps failing can stay for %t after the first failed check",
@@ -350,7 +362,7 @@ static void claim_promotion(struct claiming *c)
 static void claim_release_time(struct claiming *c, const struct question *q,
                                struct time_words words)
 {
-    claim_time(c, q, true, words);
+    claim_time(c, q, FROM_RELEASE, words);
     c->claim->exceptions |= EXCEPT(TURN);
     if (c->spec->group && c->text.len > 0 && c->claim->verdict == CLAIM_HOLDS) {
         claim_say(c,
@@ -412,7 +424,7 @@ static void claim_gates(struct claiming *c)
 
     q.move.weight = (int32_t)weight;
     claim_time(
-        c, &q, false,
+        c, &q, FROM_TICK,
         (struct time_words){"a closed gate holds users on the new version for %t at most", "",
                             "a closed gate can hold users on the new version without limit"});
     gate = last_closed_gate(c);
@@ -443,7 +455,7 @@ static void claim_unjudged(struct claiming *c)
 
     /* A watch whose routes were corrected gets one more tick. */
     hold_to(c, (int64_t)spec_unjudged_checks(c->spec) + 1 + (c->spec->watch_ms > 0));
-    claim_time(c, &q, false,
+    claim_time(c, &q, FROM_TICK,
                (struct time_words){"users stay on a version that nobody judges for %t at most",
                                    "users can stay on a version that nobody judges for %t",
                                    "users can stay on a version that nobody judges without limit"});
@@ -461,7 +473,7 @@ static void claim_unread(struct claiming *c)
         return;
     hold_to(c, (unread > failed ? unread : failed) + 1);
     claim_time(
-        c, &q, false,
+        c, &q, FROM_TICK,
         (struct time_words){
             "while metrics cannot be read, users stay on the new version for %t at most",
             "while metrics cannot be read, users can stay on the new version for %t",

@@ -42,6 +42,25 @@ ms_t delay_of_hook(const struct hook_spec *hook)
     return retry_ms >= PROVE_ENDLESS / left ? PROVE_ENDLESS : delay_sum(sum_ms, left * retry_ms);
 }
 
+/*
+ * Pods that start near the end of an interval, or after it, are not ready at the next tick. That
+ * tick is lost, and while the canary starts it still asks the rollback webhooks.
+ */
+static ms_t lost_tick(const struct move *m, const ms_t *hooks_ms, ms_t busy_ms)
+{
+    const struct analysis_spec *an = &m->spec->analysis;
+    bool starts_canary = m->now.world.scaled_up && !m->before->world.scaled_up;
+    ms_t tick_ms = 0;
+
+    if (busy_ms <= an->interval_ms / 2 || !(starts_canary || (m->facts & MOVE_PROMOTED)))
+        return 0;
+    for (uint32_t i = 0; starts_canary && i < an->hook_count; i++)
+        if (an->hooks[i].type == HOOK_ROLLBACK)
+            tick_ms = delay_sum(tick_ms, hooks_ms[i]);
+    return delay_sum(busy_ms < an->interval_ms ? an->interval_ms - busy_ms : 0,
+                     tick_ms > an->interval_ms ? tick_ms : an->interval_ms);
+}
+
 struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms)
 {
     const struct spec *s = m->spec;
@@ -49,12 +68,12 @@ struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms)
     uint32_t i = 0;
 
     for (uint64_t asked = m->asked; asked != 0; asked >>= 1, i++) {
-        ms_t *sum =
-            s->analysis.hooks[i].type == HOOK_POST_ROLLOUT ? &d.after_hooks_ms : &d.hooks_ms;
+        ms_t *sum = s->analysis.hooks[i].type == HOOK_POST_ROLLOUT ? &d.after_ms : &d.hooks_ms;
 
         if (asked & 1)
             *sum = delay_sum(*sum, hooks_ms[i]);
     }
+    d.after_ms = delay_sum(d.after_ms, lost_tick(m, hooks_ms, d.hooks_ms));
     if (s->has_autoscaler && deviates(s, ENOUGH_PODS) &&
         prove_weight(&m->now.world, s) < prove_weight(&m->before->world, s))
         d.pods_ms = PODS_WAIT_MS_MAX;

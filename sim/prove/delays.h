@@ -6,9 +6,9 @@
 
 /* The longest that one move can wait. Each time may be PROVE_ENDLESS. */
 struct move_delay {
-    ms_t hooks_ms;       /* for the webhooks that it asks before it decides */
-    ms_t after_hooks_ms; /* for post-rollout webhooks, which only delay the next tick */
-    ms_t pods_ms;        /* for the primary to scale up before users return to it */
+    ms_t hooks_ms; /* for the webhooks that it asks before it decides */
+    ms_t after_ms; /* after it has decided: this only delays the next tick that counts */
+    ms_t pods_ms;  /* for the primary to scale up before users return to it */
 };
 
 static inline ms_t delay_sum(ms_t a_ms, ms_t b_ms)

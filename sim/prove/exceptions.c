@@ -14,11 +14,14 @@ bool hook_is_gate(const struct hook_spec *hook)
 
 static uint32_t impossible_for(const struct spec *spec)
 {
-    uint32_t set = EXCEPT(GATE);
+    uint32_t set = EXCEPT(GATE) | EXCEPT(FEW_REQUESTS);
 
     for (uint32_t i = 0; i < spec->analysis.hook_count; i++)
         if (hook_is_gate(&spec->analysis.hooks[i]))
-            set = 0;
+            set &= ~EXCEPT(GATE);
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
+        if (judge_food(&spec->analysis.metrics[i].judge) != 0)
+            set &= ~EXCEPT(FEW_REQUESTS);
     return set | (spec->quick_revert_ms > 0 ? 0 : EXCEPT(QUICK_REVERT)) |
            (spec->provider_is_kubernetes ? EXCEPT(ROUTES) : 0) |
            (spec->analysis.metric_count > 0 ? 0 : EXCEPT(METRICS));

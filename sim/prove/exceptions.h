@@ -20,7 +20,8 @@
     X(COMMAND,      "command",      MOVE_COMMAND | MOVE_WAS_PAUSED,         "pauses and other commands") \
     X(CALLS,        "calls",        MOVE_CALL_FAILED | MOVE_OBJECT_REFUSED, "crashes and slow or failed API calls") \
     X(PODS,         "pods",         MOVE_PODS_LACK,                         "unready pods") \
-    X(METRICS,      "metrics",      MOVE_UNREAD | MOVE_TOO_FEW,             "slow or unreadable metrics, too few requests") \
+    X(METRICS,      "metrics",      MOVE_UNREAD,                            "slow or unreadable metrics") \
+    X(FEW_REQUESTS, "few-requests", MOVE_TOO_FEW,                           "too few requests for a judge") \
     X(GATE,         "gate",         MOVE_GATE_CLOSED,                       "a closed gate") \
     X(RETRY_AFTER,  "retry-after",  0,                                      "a webhook's Retry-After") \
     X(SHORT_WAITS,  "short-waits",  0,                                      "webhook delays below one interval") \

@@ -373,13 +373,27 @@ static void claim_of_couple(struct claiming *c, bool grouped, const char *holds)
     claim_say(c, "%s", broken ? broken : holds);
 }
 
+/* A member goes back when the tick that it is in has ended. */
 void claim_group(struct claiming *c)
 {
-    if (c->spec->group)
-        claim_of_couple(c, true,
-                        "two such members of a group stay within one step even if one is late, "
-                        "are promoted only when both have passed, and go back within one interval "
-                        "of each other");
+    struct move_delay longest;
+    ms_t interval_ms = c->spec->analysis.interval_ms;
+
+    if (!c->spec->group)
+        return;
+    longest = graph_longest_delay(c->graph);
+    c->claim->value =
+        delay_sum(longest.hooks_ms > interval_ms ? longest.hooks_ms : interval_ms, longest.pods_ms);
+    claim_of_couple(c, true,
+                    "two such members of a group stay within one step even if one is late, are "
+                    "promoted only when both have passed, and go back ");
+    if (c->claim->verdict == CLAIM_BROKEN)
+        return;
+    claim_say(c,
+              c->claim->value == PROVE_ENDLESS ? "when their webhooks have answered"
+              : c->claim->value > interval_ms  ? "within %t of each other"
+                                               : "within one interval of each other",
+              c->claim->value);
 }
 
 void claim_turns(struct claiming *c)

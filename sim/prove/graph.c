@@ -273,6 +273,20 @@ void graph_explore(struct graph *g, const struct spec *spec, const struct prove_
     fork_release(&f);
 }
 
+struct move_delay graph_longest_delay(const struct graph *g)
+{
+    struct move_delay most = {0};
+
+    for (uint32_t i = 0; i < g->label_keys.count; i++) {
+        const struct move_delay *d = &g->labels[i].delay;
+
+        most.hooks_ms = d->hooks_ms > most.hooks_ms ? d->hooks_ms : most.hooks_ms;
+        most.after_ms = d->after_ms > most.after_ms ? d->after_ms : most.after_ms;
+        most.pods_ms = d->pods_ms > most.pods_ms ? d->pods_ms : most.pods_ms;
+    }
+    return most;
+}
+
 void graph_release(struct graph *g)
 {
     word_set_release(&g->keys);

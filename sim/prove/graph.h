@@ -56,6 +56,8 @@ const char *prove_refusal(const struct spec *spec);
 /* `spec` and `options` are borrowed until the graph is released. */
 void graph_explore(struct graph *g, const struct spec *spec, const struct prove_options *options);
 void graph_release(struct graph *g);
+/* The longest of each wait that any move has. */
+struct move_delay graph_longest_delay(const struct graph *g);
 /* The node that stands for a state, or SET_NONE. */
 uint32_t graph_find(const struct graph *g, const struct prove_state *state);
 /*

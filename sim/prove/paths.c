@@ -215,7 +215,7 @@ static ms_t time_from(const struct graph *g, struct move_delay d, unsigned waits
         return busy_ms - (d.hooks_ms < interval_ms ? d.hooks_ms : interval_ms);
     if (rest_ms == 0)
         return busy_ms;
-    busy_ms = delay_sum(busy_ms, waits & WAITS_HOOKS ? d.after_hooks_ms : 0);
+    busy_ms = delay_sum(busy_ms, waits & WAITS_HOOKS ? d.after_ms : 0);
     return delay_sum(rest_ms - interval_ms, busy_ms > interval_ms ? busy_ms : interval_ms);
 }
 

@@ -70,6 +70,7 @@ struct claim {
     uint32_t exceptions; /* a bit for each enum claim_exception; 0 if it is broken */
     enum claim_unit unit;
     int64_t value; /* or PROVE_ENDLESS */
+    int64_t percent_if_bad; /* UNIT_PERCENT: the value for a version that is bad from the start */
     char text[CLAIM_TEXT_MAX];
     struct prove_story story; /* of CLAIM_BROKEN; empty if no scenario can show it */
 };

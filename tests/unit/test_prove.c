@@ -85,7 +85,7 @@ static const struct {
     /* The last check has to wait for its webhook, for 10s by default. */
     {CANARY(STEPS METRIC "webhooks: [" HOOK("rollout") "]", "annotations: {coalmine.dev/rollback: at-once}"), "gone-within", CLAIM_HOLDS, MINUTES(2) + 10000},
     {TIMED("post-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(6)},
-    {TIMED("confirm-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(10 + 5)},
+    {TIMED("confirm-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(10 + 1 + 5)}, /* the next tick comes before the pods */
     {SCALED, "gone-within", CLAIM_HOLDS, MINUTES(4)},
     /* From 23:54 until 0:00 six days later, with the hour that the autumn adds; a tick; two releases. */
     {ANNOTATED("window: Mon Europe/Berlin"), "done-within", CLAIM_HOLDS, MINUTES(6 + (6 * 24 + 1) * 60 + 1 + 2 * 6)},
@@ -96,6 +96,7 @@ static const struct {
     {STICKY, "max-weight", CLAIM_UNDECIDED, 30},
     {LOAD_TEST("cmd: hey -z 1m http://podinfo/"), "promotion", CLAIM_BROKEN, 0},
     {LOAD_TEST("cmd: hey -z 1m http://podinfo/"), "max-weight", CLAIM_BROKEN, 100},
+    {CANARY(STEPS METRIC "webhooks: [" HOOK("confirm-promotion") "]", "annotations: {coalmine.dev/watch: 5m}"), "watch", CLAIM_HOLDS, MINUTES(5) - 10000},
     {LOAD_TEST("type: bash, cmd: curl --fail http://podinfo/"), "promotion", CLAIM_HOLDS, 3},
     /* the quirks of Flagger: Q09, Q10, Q11, Q67, and its gates */
     {FLAGGER CANARY(METRIC "stepWeight: 50, maxWeight: 150", ""), "done-within", CLAIM_BROKEN, PROVE_ENDLESS},
