@@ -55,6 +55,15 @@ proofs-small: $(BUILD)/proofs ; @$< 2 1 0 tests/proofs/small/*.yaml
 proofs: proofs-small $(PROOF_PARTS) ; @$(BUILD)/proofs 1 1 0 $$(find scenarios -name '*.yaml' | sort)
 $(PROOF_PARTS): proofs-%: $(BUILD)/proofs ; @$< 1 $*000 $*999
 
+# ---- the claims of the prover, attacked by the real operator -------------------------------------------------
+$(BUILD)/attack: $(call obj,$(wildcard tests/claims/*.c) tests/support/policies.c) $(LIBS)
+	$(LINK) $^ $(LDLIBS_ALL)
+# 1,000 random Canaries with ten lives each, which make -j shares out
+ATTACK_PARTS := $(addprefix attack-,0 1 2 3 4 5 6 7 8 9)
+.PHONY: attack $(ATTACK_PARTS)
+attack: $(ATTACK_PARTS)
+$(ATTACK_PARTS): attack-%: $(BUILD)/attack ; @$< 10 $*00 $*99
+
 # ---- make check ------------------------------------------------------------------------------------------
 CHECK_SCRIPTS := \
 	$(sort $(wildcard tests/conformance/*.sh tests/golden/*.sh tests/simkube/*.sh)) \
@@ -63,6 +72,7 @@ CHECK_SCRIPTS := \
 	scripts/lint.sh \
 	scripts/procedures.pl \
 	scripts/purity.sh \
+	tests/claims/check.sh \
 	tests/cluster/compare_test.sh \
 	tests/docs/check.pl \
 	tests/docs/commands.sh \
@@ -80,9 +90,9 @@ CHECK_SCRIPTS := \
 	tests/web/ui.sh
 # These start first, or the last of them would run alone
 LONGEST := tests/web/ui.sh tests/simkube/chart.sh tests/simkube/monitoring.sh $(BUILD)/tests/test_silent_connections \
-	tests/proofs/check.sh tests/web/login.sh tests/docs/shell.sh
+	tests/proofs/check.sh tests/claims/check.sh tests/web/login.sh tests/docs/shell.sh
 .PHONY: check crash-everywhere lint poison same sanitize valgrind
-check: all $(UNIT_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(BUILD)/proofs $(BUILD)/plants-proved $(BUILD)/plants | $(BUILD)/.deps-web $(BUILD)/.deps-sources
+check: all $(UNIT_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(BUILD)/attack $(BUILD)/proofs $(BUILD)/plants-proved $(BUILD)/plants | $(BUILD)/.deps-web $(BUILD)/.deps-sources
 	@BUILD=$(BUILD) tests/run $(LONGEST) $(UNIT_BINS) $(CHECK_SCRIPTS)
 # Chromium opens a page in one test, which is skipped without it
 $(BUILD)/.deps-web: scripts/deps.sh

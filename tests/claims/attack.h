@@ -1,0 +1,105 @@
+/*
+ * tests/claims/attack.h — the real operator against the claims of `coalmine prove`.
+ *
+ *   target.c   a Canary as a life can run it
+ *   plot.c     what happens in a life, drawn from a seed and written as a life file
+ *   judge.c    each claim that holds, as a rule for such a life
+ *   attack.c   the program
+ */
+#ifndef COALMINE_TEST_CLAIMS_ATTACK_H
+#define COALMINE_TEST_CLAIMS_ATTACK_H
+
+#include "adapters/manifest/canary.h"
+#include "adapters/prove/policy.h"
+#include "sim/rng.h"
+#include "testbed/story/story.h"
+
+#define TARGET_NAME "shop"
+#define PARTNER_NAME "partner"
+
+static inline bool one_in(struct rng *rng, unsigned n)
+{
+    return rng_below(rng, n) == 0;
+}
+
+/* ---- target.c ---- */
+
+struct target {
+    struct arena *arena;
+    cJSON *object;
+    struct canary canary;
+};
+
+/*
+ * Take over the policy of `original` for the Deployment TARGET_NAME. With `vary`, webhooks get
+ * other timeouts, and the Canary may get a judge or a group. False = `prove` would refuse it. Close
+ * it in any case.
+ */
+bool target_open(struct target *t, const cJSON *original, struct rng *vary);
+void target_close(struct target *t);
+/* The documents that follow a life: the Canary, and all that it needs. */
+void target_write(const struct target *t, bool partner_is_slower, struct strbuf *out);
+
+/* ---- plot.c ---- */
+
+/* What is wrong with version v2. */
+enum fault {
+    FAULT_NONE,
+    FAULT_BAD,      /* from fault_ms on; 0 = from the start */
+    FAULT_FLICKERS, /* bad for a while */
+    FAULT_STARVES,  /* too few requests, from fault_ms on */
+    FAULT_UNREAD,   /* unreadable metrics, from fault_ms on */
+    FAULT_GATE,     /* one gate never opens */
+    FAULT_COUNT
+};
+
+struct plot {
+    enum fault fault;
+    ms_t deploy_ms, fault_ms, until_ms;
+    const struct hook_spec *closed_gate;
+    bool hooks_are_slow;
+    bool v3_is_bad;
+    bool partner_is_bad, partner_is_slower;
+};
+
+void plot_draw(const struct target *t, const struct proof *proof, struct rng *rng,
+               struct plot *ret_plot, struct strbuf *out);
+
+/* ---- judge.c ---- */
+
+/* X(enumerator, the id of its claim) */
+#define ATTACKED_CLAIMS(X)                                                                         \
+    X(WEIGHT, "max-weight")                                                                        \
+    X(GONE, "gone-within")                                                                         \
+    X(PROMOTION, "promotion")                                                                      \
+    X(DONE, "done-within")                                                                         \
+    X(ENDS, "ends")                                                                                \
+    X(UNJUDGED, "judged-or-ended")                                                                 \
+    X(UNREAD, "unread")                                                                            \
+    X(AT_ONCE, "at-once")                                                                          \
+    X(LENGTHS, "step-lengths")                                                                     \
+    X(OBSERVED, "observe-only")                                                                    \
+    X(WATCH, "watch")                                                                              \
+    X(REVERT, "quick-revert")                                                                      \
+    X(WINDOW, "window")                                                                            \
+    X(GROUP, "group")
+
+enum attacked {
+#define ATTACKED_ID(name, id) ATTACK_##name,
+    ATTACKED_CLAIMS(ATTACKED_ID)
+#undef ATTACKED_ID
+        ATTACK_COUNT
+};
+extern const char *const attacked_ids[ATTACK_COUNT];
+
+struct outcome_of_life {
+    bool tested[ATTACK_COUNT];      /* the life came to a point where the claim had to hold */
+    char broken[ATTACK_COUNT][160]; /* how; "" = it was not */
+    struct story_result result;
+};
+
+/* Play a life, and hold it to the claims of `proof` that have a ✓. 0 or -ENOMEM. */
+int judge_life(struct swarm *from, const struct story *story, const struct spec *spec,
+               const struct proof *proof, const struct plot *plot, struct outcome_of_life *ret);
+
+#endif

@@ -1,0 +1,391 @@
+/* The rules see what a user sees: the routes, the phase and the operator's log. */
+#include <stdio.h>
+#include <string.h>
+
+#include "engine/calendar.h"
+#include "engine/enough_pods.h"
+#include "engine/pace.h"
+#include "tests/claims/attack.h"
+
+#define SLACK_MS 2000                /* for the API calls of the ticks */
+#define LIFE_BEGINS_MS 1767225601000 /* by the clock of the simulated cluster */
+#define NOT_YET MS_NEVER
+
+const char *const attacked_ids[ATTACK_COUNT] = {
+#define ATTACKED_TEXT(name, id) id,
+    ATTACKED_CLAIMS(ATTACKED_TEXT)
+#undef ATTACKED_TEXT
+};
+
+/* What is known of the release of one version. */
+struct release {
+    ms_t fails_from_ms; /* from then on every check of it fails */
+    ms_t started_ms;    /* its analysis */
+    ms_t step_ms;       /* since when it has had its share */
+    int32_t failed;     /* checks */
+    bool is_first;      /* v2 */
+    bool must_be_quick; /* a quick revert */
+    bool was_copied;
+};
+
+struct judge {
+    const struct spec *spec;
+    const struct plot *plot;
+    const struct claim *claims[ATTACK_COUNT]; /* those with a ✓ */
+    struct outcome_of_life *outcome;
+    ms_t now_ms;
+    uint32_t happened; /* a bit for each enum claim_exception */
+    int share;
+    bool under_way, analysing;
+    ms_t succeeded_ms, partner_failed_ms;
+    struct release release, pushed;
+    bool push_is_unseen;
+    struct timer {
+        ms_t since_ms, limit_ms;
+    } timers[ATTACK_COUNT];
+};
+
+static bool applies(const struct judge *j, enum attacked claim)
+{
+    return j->claims[claim] && !(j->claims[claim]->exceptions & j->happened);
+}
+
+static void hold(struct judge *j, enum attacked claim, bool holds, const char *what, int64_t seen)
+{
+    char *broken = j->outcome->broken[claim];
+
+    if (!applies(j, claim))
+        return;
+    j->outcome->tested[claim] = true;
+    if (!holds && !*broken)
+        snprintf(broken, sizeof j->outcome->broken[claim], "at %llds: %s %lld",
+                 (long long)(j->now_ms / 1000), what, (long long)seen);
+}
+
+static int64_t value_of(const struct judge *j, enum attacked claim)
+{
+    return j->claims[claim] ? j->claims[claim]->value : 0;
+}
+
+/* ---- times ---- */
+
+/* A timer that runs keeps its start. */
+static void start(struct judge *j, enum attacked claim, ms_t since_ms, ms_t limit_ms)
+{
+    if (since_ms < j->timers[claim].since_ms)
+        j->timers[claim] = (struct timer){since_ms, limit_ms};
+}
+
+static void start_now(struct judge *j, enum attacked claim)
+{
+    start(j, claim, j->now_ms, value_of(j, claim));
+}
+
+static void stop(struct judge *j, enum attacked claim)
+{
+    j->timers[claim].since_ms = NOT_YET;
+}
+
+static void pass_time(struct judge *j, ms_t now_ms)
+{
+    j->now_ms = now_ms;
+    for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++) {
+        const struct timer *t = &j->timers[claim];
+
+        if (t->since_ms <= now_ms)
+            hold(j, claim, now_ms - t->since_ms <= delay_sum(t->limit_ms, SLACK_MS),
+                 "seconds so far:", (now_ms - t->since_ms) / 1000);
+    }
+}
+
+/* Users must be gone in this tick, which may wait for the primary's pods. */
+static void expect_no_users(struct judge *j, enum attacked claim)
+{
+    if (j->share > 0)
+        start(j, claim, j->now_ms, j->spec->has_autoscaler ? PODS_WAIT_MS_MAX : 0);
+}
+
+/* Users are on a version that gets no verdict. */
+static void watch_waiting_users(struct judge *j)
+{
+    const struct plot *p = j->plot;
+    enum attacked claim = p->fault == FAULT_STARVES  ? ATTACK_UNJUDGED
+                          : p->fault == FAULT_UNREAD ? ATTACK_UNREAD
+                                                     : ATTACK_COUNT;
+
+    if (claim == ATTACK_COUNT)
+        return;
+    if (j->share > 0 && j->analysing && j->release.is_first && !j->release.was_copied)
+        start(j, claim, j->now_ms > p->fault_ms ? j->now_ms : p->fault_ms, value_of(j, claim));
+    else
+        stop(j, claim);
+}
+
+/* ---- what the operator says ---- */
+
+static bool begins(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+static bool is_failed_check(const char *text)
+{
+    return begins(text, "Halt ") && !strstr(text, "advancement waiting for") &&
+           !strstr(text, "advancement until") && !strstr(text, "advancement:");
+}
+
+/* From outside, a watch cannot be told from a last step of 100 %. */
+static bool is_watched(const struct judge *j)
+{
+    if (j->spec->watch_ms == 0 || !pace_has_weights(j->spec) || j->release.was_copied)
+        return false;
+    for (int32_t w = pace_next_weight(j->spec, 0); w > 0; w = pace_next_weight(j->spec, w))
+        if (w >= WEIGHT_TOTAL)
+            return false;
+    return j->share == WEIGHT_TOTAL;
+}
+
+static void check_failed(struct judge *j)
+{
+    hold(j, ATTACK_WEIGHT, j->share <= value_of(j, ATTACK_WEIGHT), "a check fails at", j->share);
+    if (j->share > 0 && j->release.fails_from_ms <= j->now_ms)
+        start_now(j, ATTACK_GONE);
+    if (++j->release.failed >= j->spec->analysis.threshold)
+        expect_no_users(j, ATTACK_AT_ONCE);
+    if (is_watched(j))
+        expect_no_users(j, ATTACK_WATCH);
+}
+
+/* Does the claim name this gate among those that every promotion needs? */
+static bool needs_gate(const struct claim *c, const struct hook_spec *gate)
+{
+    const char *named = c && gate ? strstr(c->text, gate->name) : NULL;
+
+    return named && named < c->text + strcspn(c->text, ";");
+}
+
+static void promoted(struct judge *j)
+{
+    const struct release *r = &j->release;
+    ms_t interval_ms = j->spec->analysis.interval_ms;
+    ms_t analysed_ms = r->started_ms == NOT_YET ? 0 : j->now_ms - r->started_ms;
+    /* Checks are an interval apart. After a slow tick, the first of them comes at once. */
+    int64_t checks = (analysed_ms + SLACK_MS) / interval_ms + j->plot->hooks_are_slow;
+
+    if (!(j->happened & EXCEPT(CALLS))) { /* a restart makes a tick come early, or repeats one */
+        hold(j, ATTACK_PROMOTION, checks >= value_of(j, ATTACK_PROMOTION),
+             "promoted; checks that had time:", checks);
+        hold(j, ATTACK_WEIGHT, r->failed < j->spec->analysis.threshold,
+             "promoted; failed checks:", r->failed);
+    }
+    if (r->is_first)
+        hold(j, ATTACK_PROMOTION, !needs_gate(j->claims[ATTACK_PROMOTION], j->plot->closed_gate),
+             "promoted past a closed gate; share:", j->share);
+    hold(j, ATTACK_WATCH,
+         j->share == WEIGHT_TOTAL && j->now_ms - r->step_ms + SLACK_MS >= value_of(j, ATTACK_WATCH),
+         "promoted; seconds of the watch:", (j->now_ms - r->step_ms) / 1000);
+    if (r->is_first && !j->spec->skip_analysis)
+        hold(j, ATTACK_GROUP, !j->plot->partner_is_bad,
+             "promoted beside a bad member; share:", j->share);
+    if (r->must_be_quick)
+        hold(j, ATTACK_REVERT, r->started_ms == NOT_YET,
+             "a revert was analysed; seconds:", analysed_ms / 1000);
+    j->release.was_copied = true;
+}
+
+static void analysis_started(struct judge *j)
+{
+    ms_t wall_ms = LIFE_BEGINS_MS + j->now_ms;
+
+    if (j->release.started_ms == NOT_YET)
+        j->release.started_ms = j->now_ms;
+    if (j->spec->calendar)
+        hold(j, ATTACK_WINDOW, calendar_closes(j->spec->calendar, wall_ms) > wall_ms,
+             "a first step outside the windows; share:", j->share);
+}
+
+/* Once the operator has seen a push, the claims hold for the newer version. */
+static void revision_seen(struct judge *j)
+{
+    if (!j->push_is_unseen)
+        return;
+    j->push_is_unseen = false;
+    j->release = j->pushed;
+    if (j->release.is_first)
+        return;
+    for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++)
+        stop(j, claim);
+    start_now(j, ATTACK_ENDS);
+}
+
+static void said(struct judge *j, const char *text)
+{
+    if (is_failed_check(text))
+        check_failed(j);
+    else if (begins(text, "Copying ") && !j->release.was_copied)
+        promoted(j);
+    else if (begins(text, "Starting canary analysis"))
+        analysis_started(j);
+    else if (begins(text, "New revision detected"))
+        revision_seen(j);
+}
+
+/* ---- what the cluster shows ---- */
+
+static void left_step(struct judge *j)
+{
+    ms_t stayed_ms = j->now_ms - j->release.step_ms;
+
+    for (uint32_t i = 0; i < j->spec->step_length_count; i++)
+        if (j->spec->step_lengths[i].weight == j->share)
+            hold(j, ATTACK_LENGTHS,
+                 stayed_ms + value_of(j, ATTACK_LENGTHS) + SLACK_MS >=
+                     j->spec->step_lengths[i].length_ms,
+                 "a step is left after seconds:", stayed_ms / 1000);
+}
+
+static void share_changed(struct judge *j, int share)
+{
+    const struct claim *weight = j->claims[ATTACK_WEIGHT];
+
+    if (share > j->share)
+        left_step(j);
+    j->share = share;
+    j->release.step_ms = j->now_ms;
+    if (weight && j->release.fails_from_ms == 0 && !j->push_is_unseen)
+        hold(j, ATTACK_WEIGHT, share <= weight->percent_if_bad,
+             "a version that is bad from the start gets", share);
+    if (share > 0)
+        return;
+    stop(j, ATTACK_GONE);
+    stop(j, ATTACK_AT_ONCE);
+    stop(j, ATTACK_WATCH);
+    stop(j, ATTACK_GROUP);
+}
+
+static bool is_healthy(const struct judge *j)
+{
+    return j->plot->fault == FAULT_NONE && !j->plot->partner_is_bad && j->release.is_first &&
+           !j->push_is_unseen;
+}
+
+static void phase_seen(struct judge *j, const char *phase)
+{
+    bool failed = strcmp(phase, "Failed") == 0, succeeded = strcmp(phase, "Succeeded") == 0;
+    bool under_way = *phase && !failed && !succeeded && !begins(phase, "Initializ");
+
+    j->analysing = strcmp(phase, "Progressing") == 0 || strcmp(phase, "WaitingPromotion") == 0;
+    if (under_way && !j->under_way) {
+        start_now(j, ATTACK_ENDS);
+        if (j->timers[ATTACK_DONE].since_ms != NOT_YET)
+            start_now(j, ATTACK_DONE);
+    } else if (!under_way && j->under_way) {
+        stop(j, ATTACK_ENDS);
+        if (is_healthy(j) && !j->plot->partner_is_slower)
+            hold(j, ATTACK_OBSERVED, succeeded, "rolled back; failed checks:", j->release.failed);
+        if (succeeded) {
+            stop(j, ATTACK_DONE);
+            j->succeeded_ms = j->now_ms;
+        }
+    }
+    j->under_way = under_way;
+}
+
+/* ---- what is done to it ---- */
+
+static void deployed(struct judge *j, const char *version)
+{
+    const struct plot *p = j->plot;
+    ms_t first_tick_ms = j->now_ms + j->spec->analysis.interval_ms; /* at the latest */
+    bool first = strcmp(version, "v2") == 0, reverts = strcmp(version, "v1") == 0;
+
+    j->push_is_unseen = true;
+    j->pushed = (struct release){
+        .fails_from_ms = first ? (p->fault == FAULT_BAD ? p->fault_ms : NOT_YET)
+                         : !reverts && p->v3_is_bad ? 0
+                                                    : NOT_YET,
+        .started_ms = NOT_YET,
+        .is_first = first,
+        .must_be_quick = reverts && j->succeeded_ms != NOT_YET &&
+                         first_tick_ms - j->release.step_ms < j->spec->quick_revert_ms / 2};
+    if (first) {
+        start(j, ATTACK_ENDS, first_tick_ms, value_of(j, ATTACK_ENDS));
+        if (p->fault == FAULT_NONE)
+            start(j, ATTACK_DONE, first_tick_ms, value_of(j, ATTACK_DONE));
+    } else if (j->under_way || j->timers[ATTACK_ENDS].since_ms != NOT_YET) {
+        j->happened |= EXCEPT(PUSH);
+    }
+    if (reverts && j->spec->quick_revert_ms > 0)
+        j->happened |= EXCEPT(QUICK_REVERT);
+}
+
+static void done_to_it(struct judge *j, const struct story_event *e)
+{
+    if (e->deed == DEED_DEPLOY)
+        deployed(j, e->text);
+    else if (e->deed == DEED_COMMAND)
+        j->happened |= EXCEPT(COMMAND) | (strcmp(e->text, "promote") == 0 ? EXCEPT(PROMOTE) : 0);
+    else if (e->deed == DEED_RESTART || e->deed == DEED_FAIL)
+        j->happened |= EXCEPT(CALLS);
+    else if (e->deed == DEED_PODS)
+        j->happened |= EXCEPT(PODS) | (e->sides[SIDE_PRIMARY] == 0 ? EXCEPT(PRIMARY_DOWN) : 0);
+    else if (e->deed == DEED_METRICS && j->plot->fault == FAULT_UNREAD)
+        j->happened |= EXCEPT(METRICS);
+    else if (e->deed == DEED_METRICS && j->plot->fault == FAULT_STARVES)
+        j->happened |= EXCEPT(FEW_REQUESTS);
+}
+
+/* Members go back together. */
+static void partner_seen(struct judge *j, const char *phase)
+{
+    if (strcmp(phase, "Failed") != 0 || j->partner_failed_ms != NOT_YET)
+        return;
+    j->partner_failed_ms = j->now_ms;
+    if (j->share > 0 && j->analysing && !j->release.was_copied)
+        start_now(j, ATTACK_GROUP);
+}
+
+static void on_moment(void *ctx, const struct story_moment *m)
+{
+    struct judge *j = ctx;
+
+    pass_time(j, m->at_ms);
+    if (strcmp(m->name, PARTNER_NAME) == 0) {
+        partner_seen(j, m->phase);
+        return;
+    }
+    if (m->kind == MOMENT_DEED)
+        done_to_it(j, m->event);
+    else if (m->kind == MOMENT_SAID)
+        said(j, m->text);
+    if (m->share != j->share && j->now_ms >= j->plot->deploy_ms)
+        share_changed(j, m->share);
+    phase_seen(j, m->phase);
+    if (!j->push_is_unseen && j->share == 0 && j->analysing)
+        j->happened &= ~EXCEPT(PUSH);
+    watch_waiting_users(j);
+}
+
+int judge_life(struct swarm *from, const struct story *story, const struct spec *spec,
+               const struct proof *proof, const struct plot *plot, struct outcome_of_life *ret)
+{
+    struct judge j = {.spec = spec,
+                      .plot = plot,
+                      .outcome = ret,
+                      .happened = plot->closed_gate ? EXCEPT(GATE) : 0,
+                      .succeeded_ms = NOT_YET,
+                      .partner_failed_ms = NOT_YET,
+                      .release = {.fails_from_ms = NOT_YET, .started_ms = NOT_YET}};
+    int code;
+
+    memset(ret, 0, sizeof *ret);
+    for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++) {
+        const struct claim *c = proof_claim(proof, attacked_ids[claim]);
+
+        j.claims[claim] = c && c->verdict == CLAIM_HOLDS ? c : NULL;
+        stop(&j, claim);
+    }
+    code = story_follow(from, story, on_moment, &j, &ret->result);
+    pass_time(&j, plot->until_ms);
+    return code;
+}
