@@ -162,7 +162,7 @@ static enum verdict judge_value(struct tick *t, double value)
         metric_event(t, EVENT_M_WAIT)->x = (double)t->a->canary_requests;
     if (verdict == VERDICT_FAIL) {
         struct note *n =
-            metric_event(t, outside && !judge_compares(&m->judge) ? broken : EVENT_M_JUDGED);
+            metric_event(t, outside && judge_uses_bounds(&m->judge) ? broken : EVENT_M_JUDGED);
 
         n->x = value;
         n->bound = bound;

@@ -32,4 +32,4 @@ runs:
   - comply: [bounds-always]
     expect: {phase: Succeeded}
   - profile: default
-    expect: {phase: Failed}
+    expect: {phase: Failed, events: [/success rate 80.00% < 99%/]}
