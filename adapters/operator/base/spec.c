@@ -3,12 +3,10 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
-#include "adapters/manifest/annotations.h"
-#include "adapters/manifest/defaults.h"
+#include "adapters/manifest/salvage.h"
 #include "adapters/operator/base/log.h"
 #include "adapters/operator/base/tick.h"
 #include "adapters/operator/stored.h"
-#include "engine/num.h"
 
 bool canary_is_deleted(const cJSON *canary)
 {
@@ -37,71 +35,19 @@ static struct job_spec *spec_new(void)
     return s;
 }
 
-static bool has_mistake(const struct diags *diags, const char *key)
+static struct canary_options options_of(const struct tick *t)
 {
-    for (size_t i = 0; i < diags->count; i++)
-        if (diags->items[i].path && strstr(diags->items[i].path, key))
-            return true;
-    return false;
-}
-
-/*
- * Drop the wrong annotations. The others stay, so that a watch is still strict and an observed
- * metric still decides nothing. Judges depend on each other, so they stay or go together.
- */
-static cJSON *without_wrong_annotations(const cJSON *canary, const struct diags *diags,
-                                        bool keep_judges)
-{
-    const cJSON *all = json_at(canary, "metadata", "annotations", NULL);
-    cJSON *bare = build_copy(canary),
-          *kept = keep_judges && all ? build_copy(all) : build_object(NULL);
-
-    for (const char *const *key = annotation_keys; *key; key++) {
-        json_remove(kept, *key);
-        if (!has_mistake(diags, *key))
-            build_set(kept, *key, build_copy(json_get(all, *key)));
-    }
-    build_set(build_child(bare, "metadata"), "annotations", kept);
-    return bare;
-}
-
-static cJSON *without_annotations(const cJSON *canary)
-{
-    cJSON *bare = build_copy(canary);
-
-    json_remove(json_get(bare, "metadata"), "annotations");
-    return bare;
-}
-
-/*
- * Reduce a Canary whose analysis cannot be run to its routes, interval and threshold. That is
- * enough to revert a deleted Canary or to end a release.
- */
-static cJSON *without_checks(const cJSON *canary)
-{
-    cJSON *bare = without_annotations(canary), *spec = build_child(bare, "spec");
-    const cJSON *analysis = canary_analysis_json(spec);
-    const char *interval = json_text(analysis, "interval"), *unit;
-    int64_t threshold = json_int(analysis, "threshold", 0), ns;
-    size_t unit_len;
-    bool valid = duration_parse(interval, strlen(interval), &ns, &unit, &unit_len) == DURATION_OK;
-    cJSON *left = build_object("interval", build_str(valid ? interval : "1m"), "threshold",
-                               build_int(threshold > 0 && threshold <= INT32_MAX ? threshold : 1),
-                               NULL);
-
-    json_remove(spec, "canaryAnalysis");
-    build_set(spec, CANARY_ANALYSIS, left);
-    return bare;
+    return (struct canary_options){.mesh_provider = t->op->o.mesh_provider,
+                                   .cluster_name = t->op->o.cluster_name,
+                                   .no_config_tracking = t->op->o.no_config_tracking,
+                                   .deviations = t->op->o.deviations,
+                                   .lenient = true};
 }
 
 static int read_object(const struct tick *t, struct arena *arena, struct diags *diags,
                        const cJSON *canary, struct canary *ret_said)
 {
-    const struct canary_options options = {.mesh_provider = t->op->o.mesh_provider,
-                                           .cluster_name = t->op->o.cluster_name,
-                                           .no_config_tracking = t->op->o.no_config_tracking,
-                                           .deviations = t->op->o.deviations,
-                                           .lenient = true};
+    const struct canary_options options = options_of(t);
 
     return canary_read(arena, diags, document_to_read(t->arena, arena, canary), &options, ret_said);
 }
@@ -150,72 +96,6 @@ static bool refs_are_blocked(struct tick *t, const struct canary *said)
     return false;
 }
 
-static bool knative_is_wrong(struct tick *t, const struct object_spec *objects)
-{
-    bool knative_target = objects->target_kind == TARGET_KNATIVE,
-         knative = strcmp(objects->provider, "knative") == 0;
-
-    if (knative_target && !knative)
-        t->refused = arena_printf(
-            t->arena, "invalid canary spec: can't use %s provider with Knative Service as target",
-            objects->provider);
-    else if (knative && !knative_target)
-        t->refused = arena_printf(
-            t->arena,
-            "invalid canary spec: can't use %s/%s as target if provider is set to knative",
-            objects->target.api_version, objects->target.kind);
-    else if (knative_target && objects->scaler.given)
-        t->refused = "invalid canary spec: can't use autoscaler with Knative Service";
-    return t->refused != NULL;
-}
-
-static bool cookies_are_wrong(struct tick *t, const struct affinity_spec *a)
-{
-    if (*a->cookie_name == '\0' || strcmp(a->cookie_name, a->primary_cookie_name) != 0)
-        return false;
-    t->refused = "invalid canary spec: can't use the same cookie name for both primary and "
-                 "cookie name; please update them to be different";
-    return true;
-}
-
-static void refuse_what_cannot_run(struct tick *t, const struct canary *said)
-{
-    (void)(refs_are_blocked(t, said) || knative_is_wrong(t, &said->objects) ||
-           cookies_are_wrong(t, &said->objects.analysis.affinity));
-}
-
-/* Why the spec cannot be read, by its first mistake. */
-static const char *first_mistake(const struct tick *t, const struct diags *diags)
-{
-    const struct diag *first = diags->count ? &diags->items[0] : NULL;
-    const char *path = first && first->path ? first->path : "";
-
-    return arena_printf(t->arena, "invalid canary spec: %s%s%s", path, *path ? ": " : "",
-                        first ? first->what : "cannot be read");
-}
-
-static int read_what_is_left(const struct tick *t, struct arena *arena, struct diags *diags,
-                             struct job_spec *s)
-{
-    const struct object_spec objects = s->canary.objects;
-    cJSON *bare;
-    int code = -EINVAL;
-
-    for (int attempt = 0; attempt < 2 && code == -EINVAL; attempt++) {
-        bare = without_wrong_annotations(t->canary, diags, attempt == 0);
-        code = read_object(t, arena, diags, bare, &s->canary);
-        json_free(bare);
-    }
-    if (code == -EINVAL) {
-        s->lacks_checks = true;
-        bare = without_checks(t->canary);
-        code = read_object(t, arena, diags, bare, &s->canary);
-        json_free(bare);
-        s->canary.objects = objects; /* keep the objects of the whole spec */
-    }
-    return code;
-}
-
 /* 0 or -ENOMEM. If the spec cannot be run, t->refused says why, and `s` has what is left. */
 static int read_anew(struct tick *t, struct job_spec *s)
 {
@@ -227,13 +107,16 @@ static int read_anew(struct tick *t, struct job_spec *s)
     diags_init(&diags, t->arena);
     code = read_object(t, arena, &diags, t->canary, ret_said);
     if (code == -EINVAL) {
-        t->refused = first_mistake(t, &diags);
-        code = read_what_is_left(t, arena, &diags, s);
+        const struct canary_options options = options_of(t);
+
+        t->refused = canary_first_mistake(t->arena, &diags);
+        code = canary_salvage(t->arena, arena, &diags, t->canary, &options, ret_said,
+                              &s->lacks_checks);
         if (code == 0 && canary_is_deleted(t->canary))
             t->refused = NULL; /* a deleted Canary is only reverted */
         code = code == -EINVAL ? 0 : code;
-    } else if (code == 0 && !canary_is_deleted(t->canary)) {
-        refuse_what_cannot_run(t, ret_said);
+    } else if (code == 0 && !canary_is_deleted(t->canary) && !refs_are_blocked(t, ret_said)) {
+        t->refused = canary_contradiction(t->arena, ret_said);
     }
     diags_release(&diags);
     return code;

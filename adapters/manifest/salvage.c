@@ -1,0 +1,122 @@
+#include "adapters/manifest/salvage.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/manifest/annotations.h"
+#include "adapters/manifest/defaults.h"
+#include "engine/num.h"
+
+/* ---- what is wrong ---- */
+
+const char *canary_first_mistake(struct arena *arena, const struct diags *diags)
+{
+    const struct diag *first = diags->count ? &diags->items[0] : NULL;
+    const char *path = first && first->path ? first->path : "";
+
+    return arena_printf(arena, INVALID_SPEC "%s%s%s", path, *path ? ": " : "",
+                        first ? first->what : "cannot be read");
+}
+
+const char *canary_contradiction(struct arena *arena, const struct canary *canary)
+{
+    const struct object_spec *objects = &canary->objects;
+    const struct affinity_spec *a = &objects->analysis.affinity;
+    bool knative_target = objects->target_kind == TARGET_KNATIVE,
+         knative = strcmp(objects->provider, "knative") == 0;
+
+    if (knative_target && !knative)
+        return arena_printf(arena,
+                            INVALID_SPEC "can't use %s provider with Knative Service as target",
+                            objects->provider);
+    if (knative && !knative_target)
+        return arena_printf(arena,
+                            INVALID_SPEC "can't use %s/%s as target if provider is set to knative",
+                            objects->target.api_version, objects->target.kind);
+    if (knative_target && objects->scaler.given)
+        return INVALID_SPEC "can't use autoscaler with Knative Service";
+    if (*a->cookie_name != '\0' && strcmp(a->cookie_name, a->primary_cookie_name) == 0)
+        return INVALID_SPEC "can't use the same cookie name for both primary and cookie name; "
+                            "please update them to be different";
+    return NULL;
+}
+
+/* ---- what is left ---- */
+
+static bool has_mistake(const struct diags *diags, const char *key)
+{
+    for (size_t i = 0; i < diags->count; i++)
+        if (diags->items[i].path && strstr(diags->items[i].path, key))
+            return true;
+    return false;
+}
+
+/*
+ * Drop the wrong annotations. The others stay, so that a watch is still strict and an observed
+ * metric still decides nothing. Judges depend on each other, so they stay or go together.
+ */
+static cJSON *without_wrong_annotations(const cJSON *canary, const struct diags *diags,
+                                        bool keep_judges)
+{
+    const cJSON *all = json_at(canary, "metadata", "annotations", NULL);
+    cJSON *bare = build_copy(canary),
+          *kept = keep_judges && all ? build_copy(all) : build_object(NULL);
+
+    for (const char *const *key = annotation_keys; *key; key++) {
+        json_remove(kept, *key);
+        if (!has_mistake(diags, *key))
+            build_set(kept, *key, build_copy(json_get(all, *key)));
+    }
+    build_set(build_child(bare, "metadata"), "annotations", kept);
+    return bare;
+}
+
+static cJSON *without_annotations(const cJSON *canary)
+{
+    cJSON *bare = build_copy(canary);
+
+    json_remove(json_get(bare, "metadata"), "annotations");
+    return bare;
+}
+
+/*
+ * Reduce a Canary whose analysis cannot be run to its routes, interval and threshold. That is
+ * enough to revert a deleted Canary or to end a release.
+ */
+static cJSON *without_checks(const cJSON *canary)
+{
+    cJSON *bare = without_annotations(canary), *spec = build_child(bare, "spec");
+    const cJSON *analysis = canary_analysis_json(spec);
+    const char *interval = json_text(analysis, "interval"), *unit;
+    int64_t threshold = json_int(analysis, "threshold", 0), ns;
+    size_t unit_len;
+    bool valid = duration_parse(interval, strlen(interval), &ns, &unit, &unit_len) == DURATION_OK;
+    cJSON *left =
+        build_object("interval", build_str(valid ? interval : "1m"), "threshold",
+                     build_int(threshold > 0 && threshold <= INT32_MAX ? threshold : 1), NULL);
+
+    json_remove(spec, "canaryAnalysis");
+    build_set(spec, CANARY_ANALYSIS, left);
+    return bare;
+}
+
+int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *diags,
+                   const cJSON *object, const struct canary_options *options, struct canary *canary,
+                   bool *ret_lacks_checks)
+{
+    const struct object_spec objects = canary->objects;
+    int code = -EINVAL;
+
+    for (int attempt = 0; attempt < 3 && code == -EINVAL; attempt++) {
+        cJSON *bare = attempt < 2 ? without_wrong_annotations(object, diags, attempt == 0)
+                                  : without_checks(object);
+
+        *ret_lacks_checks = attempt == 2;
+        code = canary_read(arena, diags, document_to_read(scratch, arena, bare), options, canary);
+        json_free(bare);
+    }
+    if (*ret_lacks_checks)
+        canary->objects = objects; /* keep the objects of the whole spec */
+    return code;
+}

@@ -1,0 +1,26 @@
+/*
+ * adapters/manifest/salvage.h — Canaries that cannot be run as they are written. The operator still
+ * has to end their releases, and the page has to show them.
+ */
+#ifndef COALMINE_MANIFEST_SALVAGE_H
+#define COALMINE_MANIFEST_SALVAGE_H
+
+#include "adapters/manifest/canary.h"
+
+#define INVALID_SPEC "invalid canary spec: "
+
+/* The first mistake that canary_read() has found, after INVALID_SPEC. */
+const char *canary_first_mistake(struct arena *arena, const struct diags *diags);
+/* Why a Canary that was read without a mistake cannot be run, in the same form; or NULL. */
+const char *canary_contradiction(struct arena *arena, const struct canary *canary);
+
+/*
+ * After canary_read() has failed with `diags`, read `object` again into `canary`, without the parts
+ * that are wrong. `scratch` holds what is needed only while reading. `ret_lacks_checks` says that
+ * the analysis had to go, too. Returns as canary_read().
+ */
+int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *diags,
+                   const cJSON *object, const struct canary_options *options, struct canary *canary,
+                   bool *ret_lacks_checks);
+
+#endif
