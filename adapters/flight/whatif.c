@@ -173,6 +173,7 @@ static void count(struct story *s, const struct recorded_release *r, const struc
     struct replay_release told = {.ns = s->ns,
                                   .name = s->name,
                                   .began_ms = r->began_ms,
+                                  .group = s->spec ? s->spec->group : NULL,
                                   .was = r->ending,
                                   .would = p->ending,
                                   .recorded = end_of(&r->end, r->at_ms),

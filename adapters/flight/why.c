@@ -535,7 +535,8 @@ static void say_checks(struct explaining *e, struct strbuf *out)
 void why_outcome(const struct why_change *c, struct strbuf *out)
 {
     if (c->would == ENDING_PROMOTED)
-        strbuf_adds(out, "would have promoted it");
+        strbuf_adds(out,
+                    c->group ? "would have let it pass its own checks" : "would have promoted it");
     else if (c->goes_on_at == 0)
         strbuf_adds(out, "would have let it go on, and nobody has measured what came next");
     else if (c->unmeasured == NULL)
@@ -549,6 +550,8 @@ void why_outcome(const struct why_change *c, struct strbuf *out)
                     c->goes_on_at);
     if (c->fewer_than > 1)
         strbuf_addf(out, " (fewer than %d checks would have failed)", c->fewer_than);
+    if (c->group)
+        strbuf_addf(out, "; the other members of group %s were not replayed", c->group);
 }
 
 /* One that is known to promote the release comes before one that only goes further. */

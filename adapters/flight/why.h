@@ -64,6 +64,7 @@ struct why_change {
     /* ... and what nobody has measured with as much: a metric, or NULL = nothing at all was; "" =
      * it was measured, but not that late. */
     const char *unmeasured;
+    const char *group;  /* the Canary's group, whose other members were not replayed; or NULL */
     int32_t fewer_than; /* the threshold, where some values break the new bound, too; or 0 */
 };
 /* "would have let it go on to 30%, where nobody has measured it", or "would have promoted it" */

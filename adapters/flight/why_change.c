@@ -140,6 +140,7 @@ static void add(struct explaining *e, const struct why_change *change)
     if (w->change_count > 0)
         memcpy(more, w->changes, w->change_count * sizeof(*more));
     more[w->change_count] = *change;
+    more[w->change_count].group = e->spec->group ? arena_strdup(e->arena, e->spec->group) : NULL;
     w->changes = more;
     w->change_count = count;
 }

@@ -314,7 +314,8 @@ static void print_json(const struct why *w, struct strbuf *out)
                                   build_str(c->to), "also", build_str(c->also), "value",
                                   c->to ? number_json(c->value) : NULL, "would",
                                   build_str(goes_on ? "go on" : ending_name(c->would)),
-                                  "canaryWeight", goes_on ? build_int(c->goes_on_at) : NULL, NULL));
+                                  "canaryWeight", goes_on ? build_int(c->goes_on_at) : NULL,
+                                  "group", build_str(c->group), NULL));
     }
     page = build_object("namespace", build_str(w->ns), "name", build_str(w->name), "sentence",
                         build_str(w->sentence), "ending", build_str(ending_name(w->ending)),

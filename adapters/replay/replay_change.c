@@ -29,6 +29,7 @@ struct job {
     struct deviations deviations;
     bool has_deviations;
     /* of the Canary at hand: its releases that would have gone another way */
+    const char *group; /* of the Canary that is being played, or NULL */
     struct strbuf lines;
     cJSON *releases;
     /* of all */
@@ -109,9 +110,11 @@ static void on_release(void *ctx, const struct replay_release *r)
                                   build_str(ending_name(r->would)), "flipped",
                                   build_bool(is_flipped(r)), "recordedEnd", end_json(&r->recorded),
                                   "changedEnd", end_json(&r->changed), "undecided",
-                                  build_str(r->undecided), NULL));
+                                  build_str(r->undecided), "group", build_str(r->group), NULL));
         return;
     }
+    if (r->group)
+        j->group = arena_strdup(j->arena, r->group);
     if (r->was == r->would && r->recorded.at_ms == r->changed.at_ms)
         return;
     strbuf_addf(&j->lines, "  %s  %s at %.8s → %s at %.8s", began, ending_name(r->was),
@@ -171,6 +174,10 @@ static void on_outcome(void *ctx, const struct replay_outcome *o)
     print_verdict(who, o->flipped, o->releases, o->unknown);
     fputs(strbuf_str(&j->lines), stdout);
     strbuf_clear(&j->lines);
+    if (j->group)
+        printf("  played alone: the other members of group %s may still have taken it back\n",
+               j->group);
+    j->group = NULL;
     if (j->quiet)
         return;
     printf("answers: %llu as recorded, %llu from a tick before", (unsigned long long)o->as_recorded,
