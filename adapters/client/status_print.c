@@ -335,6 +335,9 @@ void status_print_one(struct strbuf *out, const cJSON *detail, const struct stat
     add_open_gates(&line, detail, "");
     if (line.len > 0)
         add_line(out, &line, "", form);
+    if (json_str(detail, "group"))
+        strbuf_addf(out, "group %s: its members step and go back together\n",
+                    json_text(detail, "group"));
     add_course(out, json_get(detail, "course"), form);
     add_checks(out, json_get(detail, "checks"), form);
     add_steps(out, json_get(detail, "steps"), form);

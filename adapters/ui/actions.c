@@ -32,7 +32,8 @@ bool action_fits(const struct outlook *o, enum action a, uint32_t gate)
     bool paused = (o->memory & MEMORY_PAUSED) != 0;
     struct gate_place place;
 
-    if (!o->readable || o->canary.spec.suspend)
+    if (o->canary.spec.suspend ||
+        (o->invalid && a != ACTION_ABORT && a != ACTION_PAUSE && a != ACTION_RESUME))
         return false;
     switch (a) {
     case ACTION_PROMOTE:
@@ -92,9 +93,27 @@ static const char *promote_effect(const struct outlook *o)
 
 static const char *abort_effect(const struct outlook *o)
 {
-    if (o->weight == 0)
-        return "ends this release; the old version keeps all traffic";
-    return arena_printf(o->arena, "all traffic back to the old version: %s → 0 %%", share_of(o));
+    const char *own =
+        o->weight == 0
+            ? "ends this release; the old version keeps all traffic"
+            : arena_printf(o->arena, "all traffic back to the old version: %s → 0 %%", share_of(o));
+
+    if (!o->group || !own || (o->taken_back && !*o->taken_back))
+        return own;
+    return arena_printf(o->arena, "%s; in group %s it also takes back %s", own, o->group,
+                        o->taken_back ? o->taken_back : "each member that is under way");
+}
+
+const char *action_why_not(const struct outlook *o)
+{
+    const char *phase = *phase_name(o->status.phase) ? phase_name(o->status.phase) : "new";
+
+    if (o->canary.spec.suspend)
+        return arena_printf(o->arena, "the rollout is %s, and suspended; remove spec.suspend first",
+                            phase);
+    return arena_printf(o->arena, "the rollout is %s%s%s", phase,
+                        (o->memory & MEMORY_PAUSED) != 0 ? ", and paused" : "",
+                        o->invalid ? ", and its spec is invalid" : "");
 }
 
 static const char *pause_effect(const struct outlook *o)

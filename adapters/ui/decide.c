@@ -49,7 +49,8 @@ static void on_release(void *ctx, const struct replay_release *r)
                               build_str(ending_name(r->was)), "would",
                               build_str(ending_name(r->would)), "recorded", build_end(&r->recorded),
                               "changed", build_end(&r->changed), "undecided",
-                              r->undecided ? build_str(r->undecided) : cJSON_CreateNull(), NULL));
+                              r->undecided ? build_str(r->undecided) : cJSON_CreateNull(), "group",
+                              build_str(r->group), NULL));
 }
 
 static void on_line(void *ctx, char side, int64_t at_ms, const char *phase, const char *message)

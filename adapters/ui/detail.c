@@ -213,6 +213,11 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
 
     build_set(row, "version", build_str(detail_version(o)));
     if (!o->readable || !understand(&tell)) {
+        build_set(row, "checks", build_list(NULL));
+        build_set(row, "holder", build_holder(&o->holder));
+        build_set(row, "timeline", build_list(NULL));
+        build_set(row, "steps", build_list(NULL));
+        build_set(row, "actions", build_actions(o, &(struct actor){kube, rights}));
         build_set(row, "yaml", build_str(yaml_of(o)));
         return row;
     }
@@ -225,9 +230,7 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
                   build_object("done", build_int(o->status.iterations), "of",
                                build_int(spec->analysis.iterations), NULL));
     build_set(row, "stay", build_stay(o));
-    build_set(row, "group", build_str(spec->group));
-    build_set(row, "why",
-              o->status.phase == PHASE_FAILED ? build_str(o->holder.sentence) : cJSON_CreateNull());
+    build_set(row, "why", build_text_or_null(o->failure));
     build_set(row, "checks", build_checks(&tell));
     build_set(row, "course", build_course(o));
     build_set(row, "holder", build_holder(&o->holder));

@@ -5,6 +5,8 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/kube/events.h"
+#include "adapters/manifest/group.h"
+#include "adapters/manifest/salvage.h"
 #include "adapters/operator/stored.h"
 #include "engine/pace.h"
 #include "sim/run.h"
@@ -208,12 +210,19 @@ static int decode(struct outlook *o, const struct canary_options *options)
 {
     struct canary_options lenient = *options;
     struct diags diags;
+    bool unused;
     int rc;
 
     lenient.lenient = true;
     diags_init(&diags, o->arena);
     rc = canary_read(o->arena, &diags, document_of_json(o->arena, "", o->object), &lenient,
                      &o->canary);
+    if (rc == -EINVAL) {
+        o->invalid = canary_first_mistake(o->arena, &diags);
+        rc = canary_salvage(o->arena, o->arena, &diags, o->object, &lenient, &o->canary, &unused);
+    } else if (rc == 0) {
+        o->invalid = canary_contradiction(o->arena, &o->canary);
+    }
     diags_release(&diags);
     o->readable = rc == 0;
     return rc == -ENOMEM ? rc : 0;
@@ -246,17 +255,26 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
     o->memory = memory_read(canary);
     release_read(canary, o->release);
     rc = decode(o, &options->canary);
-    if (rc != 0 || !o->readable)
+    if (rc != 0)
         return rc;
+    if (group_key_of(o->arena, canary) &&
+        !deviations_decide_alike(options->canary.deviations, PROFILE_FLAGGER_1_44))
+        o->group = json_text(json_get(metadata, "annotations"), GROUP_ANNOTATION);
+    if (!o->readable) {
+        obstacles_find(o, options->now_ms);
+        return 0;
+    }
     o->events = canary_events_read(events, o->arena, json_text(metadata, "namespace"),
                                    json_text(metadata, "name"), json_text(metadata, "uid"));
     hear_last_check(o);
     read_weight(o);
     find_open_gates(o, options->gates);
     o->holder = holder_find(o, options->now_ms);
-    if (!phase_moves(o->status.phase) || !spec_is_playable(&o->canary.spec))
+    o->failure = o->status.phase == PHASE_FAILED ? o->holder.sentence : NULL;
+    obstacles_find(o, options->now_ms);
+    if (!phase_moves(o->status.phase) || !spec_is_playable(&o->canary.spec) || o->invalid)
         return 0;
-    if (o->holder.kind != HOLDER_PERSON)
+    if (o->holder.kind != HOLDER_PERSON && o->holder.kind != HOLDER_COMMAND)
         o->next_ms = next_tick(o, options->now_ms);
     return foresee(o, options->now_ms);
 }

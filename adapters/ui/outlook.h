@@ -22,7 +22,9 @@ enum holder_kind {
     HOLDER_PERSON,
     HOLDER_WINDOW,
     HOLDER_GROUP,
-    HOLDER_TURN
+    HOLDER_TURN,
+    HOLDER_SPEC,   /* it is invalid */
+    HOLDER_COMMAND /* nobody has obeyed it yet */
 };
 const char *holder_kind_name(enum holder_kind kind); /* "gate"; NULL for none */
 
@@ -39,7 +41,12 @@ struct outlook {
     struct arena *arena;
     const cJSON *object; /* the Canary */
     struct canary canary;
-    bool readable; /* its spec could be decoded; without, what follows is empty */
+    const char *invalid; /* why its spec cannot be run; then `canary` has what is left. Or NULL */
+    bool readable;       /* enough of its spec could be decoded; if not, most of this is empty */
+    const char *group;   /* its name, or NULL */
+    const char *taken_back; /* whom an abort takes back, too (members.h); NULL = not known */
+    const char *failure;    /* why it was rolled back, in phase Failed */
+    int64_t changes_ms;     /* the holder changes then, unless the Canary does before; 0 = never */
     struct status status;
     uint32_t memory; /* enum memory_flag */
     char release[RELEASE_NAME_SIZE];
@@ -73,8 +80,11 @@ bool spec_is_playable(const struct spec *spec);
 bool phase_moves(enum phase phase);
 /* waiting_for.c: who holds it. */
 struct holder holder_find(const struct outlook *o, int64_t now_ms);
+/* obstacles.c: put an invalid spec or an open command in the place of o->holder. */
+void obstacles_find(struct outlook *o, int64_t now_ms);
 /* How near a release that fails is to its rollback: the share of its failed checks, up to 1. 1 also
- * where the cluster refuses what the Canary needs. 0 = all is well. */
+ * where the cluster refuses what the Canary needs, the spec is invalid, or an abort is unanswered.
+ * 0 = all is well. */
 double outlook_trouble(const struct outlook *o);
 /* The last Event of the operator's own accord, or NULL. */
 const struct canary_event *outlook_last_told(const struct outlook *o);

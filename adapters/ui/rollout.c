@@ -8,6 +8,7 @@
 #include "adapters/operator/operator.h"
 #include "adapters/ui/actions.h"
 #include "adapters/ui/detail.h"
+#include "adapters/ui/members.h"
 #include "adapters/ui/past.h"
 #include "adapters/ui/pods.h"
 
@@ -152,17 +153,33 @@ static void add_past(struct asked *a, cJSON *detail)
     strbuf_release(&r.why);
 }
 
+static bool sees(const void *user, const char *ns)
+{
+    return user_sees(user, ns);
+}
+
+static cJSON *find_members(struct asked *a)
+{
+    const struct outlook_options options = ui_outlook_options(a->ui);
+    const struct members_source source = {a->ui->canaries, a->ui->events, a->ui->o.ns, sees,
+                                          a->user};
+
+    return members_build(&a->outlook, &options, &source);
+}
+
 static void run_detail(void *arg)
 {
     struct asked *a = arg;
-    cJSON *detail;
+    cJSON *detail, *members;
 
     if (!is_visible(a))
         return;
     open_gates_ask(a->ui->gates, 0);
     pods_find_holder(&a->outlook, a->user->kube);
+    members = find_members(a);
     detail = detail_build(&a->outlook, a->user->kube, a->ui->o.read_only ? NULL : a->user->rights);
 
+    build_set(detail, "members", members);
     build_set(detail, "now", build_time(ui_now_ms(a->ui)));
     add_past(a, detail);
     answer_json(a, 200, detail);
@@ -232,9 +249,8 @@ static const char *refuse_wish(struct asked *a, const struct wish *wish, int *re
         return wish->action >= ACTION_OPEN
                    ? "this webhook is not a gate of a load tester in the cluster: open it in its "
                      "own service"
-                   : arena_printf(a->outlook.arena, "%s makes no sense now: the rollout is %s%s",
-                                  action_name(wish->action), phase_name(a->outlook.status.phase),
-                                  (a->outlook.memory & MEMORY_PAUSED) != 0 ? ", and paused" : "");
+                   : arena_printf(a->outlook.arena, "%s makes no sense now: %s",
+                                  action_name(wish->action), action_why_not(&a->outlook));
     if (wish->action == ACTION_OPEN && wish->once && !gate_once_for(&a->outlook, wish->gate))
         return "this gate can be opened for one release only after that release has started";
     *ret_status = 403;

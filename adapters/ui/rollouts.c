@@ -87,7 +87,8 @@ cJSON *build_row(const struct outlook *o)
         "trouble", cJSON_CreateNumber(outlook_trouble(o)), "since",
         build_time(o->status.transition_ms), "next",
         o->next_ms > 0 && o->forecast.tick_count > 0 ? build_step(o, 0) : cJSON_CreateNull(),
-        "promotionAt", build_time(outlook_promotion_ms(o)), "openGates", build_open_gates(o), NULL);
+        "promotionAt", build_time(outlook_promotion_ms(o)), "openGates", build_open_gates(o),
+        "group", build_str(o->group), NULL);
 }
 
 struct outlook_options ui_outlook_options(const struct ui *ui)
@@ -98,11 +99,15 @@ struct outlook_options ui_outlook_options(const struct ui *ui)
 
 /* The time until which a row is true when nothing changes: a step may be late, an operator silent.
  */
-static int64_t row_ends(const struct ui *ui, const struct outlook *o)
+static int64_t row_ends(struct ui *ui, const struct outlook *o)
 {
-    bool rests = o->readable && phase_is_at_rest(o->status.phase);
+    int64_t end_ms = ui_mono_ms(ui) + (o->changes_ms ? o->changes_ms - ui_now_ms(ui) : LOOK_MS);
 
-    return rests ? INT64_MAX : ui_mono_ms(ui) + LOOK_MS;
+    if (o->changes_ms && end_ms < ui->look_ms) {
+        ui->look_ms = end_ms;
+        cond_notify(loop_tasks(ui->o.loop), &ui->changed);
+    }
+    return !o->changes_ms && phase_is_at_rest(o->status.phase) ? INT64_MAX : end_ms;
 }
 
 const struct strbuf *rollouts_row(struct ui *ui, const struct kube_entry *entry)

@@ -7,6 +7,7 @@
 #define LISTENERS_MAX 64
 #define CHANGES_MAX 256 /* more at once: everybody gets the whole list again */
 #define GATHER_MS 200   /* a tick changes a Canary several times */
+#define SOON_MS 10000   /* a row that grows old so soon does not wait for the next regular look */
 #define PING_MS 15000   /* proxies end what is silent */
 /* A page that is this many bytes behind gets no more changes, and a new list when it catches up. */
 #define BEHIND_MAX (128u << 10)
@@ -275,11 +276,14 @@ static void send_changes(struct ui *ui)
 /* An operator that is away tells of nothing, and that is to be told, too. */
 static void note_old_rows(struct ui *ui, int64_t now_ms)
 {
+    ui->look_ms = now_ms + LOOK_MS;
     for (size_t i = 0; i < ui->rows.count; i++) {
         const struct row_text *row = &ui->rows.items[i];
 
         if (row->until_ms <= now_ms)
             note_change(ui, row->ns, row->name, strlen(row->name));
+        else if (row->until_ms < now_ms + SOON_MS && row->until_ms < ui->look_ms)
+            ui->look_ms = row->until_ms > now_ms + 1000 ? row->until_ms : now_ms + 1000;
     }
 }
 
@@ -295,8 +299,9 @@ static int64_t idle_end_ms(struct ui *ui, int64_t now_ms)
 void stream_run(struct ui *ui)
 {
     const struct strbuf ping = {.data = (char[]){": \n\n"}, .len = 4};
-    int64_t look_ms = ui_mono_ms(ui) + LOOK_MS, ping_ms = ui_mono_ms(ui) + PING_MS;
+    int64_t ping_ms = ui_mono_ms(ui) + PING_MS;
 
+    ui->look_ms = ui_mono_ms(ui) + LOOK_MS;
     while (!ui->stopping) {
         int64_t now_ms = ui_mono_ms(ui), end_ms = idle_end_ms(ui, now_ms);
 
@@ -308,15 +313,15 @@ void stream_run(struct ui *ui)
             send_text(ui, &ping, NULL);
             ping_ms = now_ms + PING_MS;
         }
-        if (now_ms >= look_ms) {
+        if (now_ms >= ui->look_ms) {
             if (!ui->listeners)
                 rows_release(&ui->rows); /* nobody looks */
-            note_old_rows(ui, look_ms);
-            look_ms = now_ms + LOOK_MS;
+            note_old_rows(ui, now_ms);
         }
         if (ui->listeners)
             open_gates_ask(ui->gates, 0);
         if (ui->change_count == 0 && !ui->all_changed && !somebody_lacks_list(ui)) {
+            end_ms = ui->look_ms < end_ms ? ui->look_ms : end_ms;
             (void)cond_wait(loop_tasks(ui->o.loop), &ui->changed,
                             (ping_ms < end_ms ? ping_ms : end_ms) - now_ms);
             continue;

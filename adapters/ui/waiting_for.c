@@ -12,8 +12,8 @@
 
 const char *holder_kind_name(enum holder_kind kind)
 {
-    static const char *const names[] = {NULL,     "gate",   "hook",  "metric", "pods",
-                                        "person", "window", "group", "turn"};
+    static const char *const names[] = {NULL,     "gate",  "hook", "metric", "pods",   "person",
+                                        "window", "group", "turn", "spec",   "command"};
 
     return names[kind];
 }
@@ -506,7 +506,8 @@ double outlook_trouble(const struct outlook *o)
     bool fails = o->holder.kind == HOLDER_METRIC || o->holder.kind == HOLDER_HOOK;
     double failed, unread;
 
-    if (is_refused(o))
+    if (is_refused(o) || o->invalid ||
+        (o->holder.kind == HOLDER_COMMAND && strcmp(o->holder.name, "abort") == 0))
         return 1;
     if (!phase_moves(o->status.phase) || !fails)
         return 0;

@@ -7,8 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/ui/actions.h"
 #include "adapters/ui/detail.h"
+#include "adapters/ui/members.h"
 #include "adapters/ui/pods.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
@@ -660,6 +662,123 @@ START_TEST(a_gate_is_found_behind_its_service)
 }
 END_TEST
 
+/* ---- what stands above all else ---- */
+
+static void begin_release(void)
+{
+    w.metric = 100;
+    opworld_install(&w, "istio", "    maxWeight: 90\n    stepWeight: 5\n");
+    opworld_run_for(&w, 30000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 35000);
+}
+
+static const char *const mistakes[][2] = {
+    {"{\"metadata\":{\"annotations\":{\"coalmine.dev/watch\":\"10\"}}}", "watch: '10' is not"},
+    {"{\"spec\":{\"provider\":\"knative\"}}", "if provider is set to knative"},
+};
+
+START_TEST(an_invalid_spec_is_the_worst_trouble_and_can_be_aborted)
+{
+    struct outlook o;
+
+    begin_release();
+    opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo",
+                  mistakes[_i][0]);
+    look(&w, &o);
+    ck_assert_msg(strstr(o.holder.sentence, mistakes[_i][1]), "%s", o.holder.sentence);
+    ck_assert(o.holder.needs_person && outlook_trouble(&o) >= 1 && o.next_ms == 0);
+    ck_assert(o.weight > 0 && o.events.count > 0 && o.canary.spec.analysis.metric_count == 1);
+    ck_assert(action_fits(&o, ACTION_ABORT, 0) && !action_fits(&o, ACTION_PROMOTE, 0));
+    outlook_release(&o);
+    opworld_command(&w, "abort");
+    opworld_run_for(&w, 15000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Failed");
+}
+END_TEST
+
+START_TEST(a_command_shows_from_when_it_is_overdue_until_it_is_obeyed)
+{
+    struct outlook o;
+
+    begin_release(); /* the operator has stopped, at second 65 */
+    opworld_annotate(&w, "command",
+                     "{\\\"command\\\":\\\"abort\\\",\\\"at\\\":\\\"2026-01-01T00:01:05Z\\\"}");
+    look(&w, &o);
+    ck_assert_int_eq(o.holder.kind, HOLDER_NONE);
+    w.now_ms = o.changes_ms - w.start_ms;
+    outlook_release(&o);
+    look(&w, &o);
+    ck_assert_pstr_eq(o.holder.sentence, "abort is waiting: no operator has answered");
+    ck_assert(o.holder.needs_person && outlook_trouble(&o) >= 1 && o.next_ms == 0);
+    outlook_release(&o);
+    opworld_run_for(&w, 5000);
+    look(&w, &o);
+    ck_assert(o.status.phase == PHASE_FAILED && o.holder.kind != HOLDER_COMMAND);
+    outlook_release(&o);
+}
+END_TEST
+
+/* ---- groups ---- */
+
+static cJSON *member(const char *ns, const char *name, const char *namespaces, const char *phase)
+{
+    cJSON *canary = json_copy(simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo"));
+    cJSON *metadata = json_get(canary, "metadata");
+
+    json_set_str(metadata, "namespace", ns);
+    json_set_str(metadata, "name", name);
+    json_set_str(json_get(metadata, "annotations"), "coalmine.dev/group", "shop");
+    json_set_str(json_get(metadata, "annotations"), "coalmine.dev/group-namespaces", namespaces);
+    json_set_str(json_get(canary, "status"), "phase", phase);
+    return canary;
+}
+
+static bool is_own(const void *ctx, const char *ns)
+{
+    return strcmp(ctx, ns) == 0;
+}
+
+START_TEST(abort_names_the_members_that_it_takes_back)
+{
+    static const char *const canaries[][4] = {{"a", "web", "b", "Progressing"},
+                                              {"a", "cart", "b", "Waiting"},
+                                              {"a", "idle", "b", "Succeeded"},
+                                              {"a", "namesake", "a", "Progressing"},
+                                              {"b", "pay", "a", "Progressing"}};
+    const struct outlook_options options = {.canary.deviations = PROFILE_DEFAULT};
+    const struct kube_cache_options watch = {.watch.resource = &RESOURCE_CANARY};
+    struct kube_config *config = kube_config_plain("http://api", NULL);
+    struct kube_client *kube = kube_client_new(config, &w.api, &w.clock, NULL);
+    struct members_source source = {
+        .canaries = kube_cache_new(kube, &watch), .is_visible = _i ? is_own : NULL, .ctx = "a"};
+    const struct watch_sink *sink = kube_cache_sink(source.canaries);
+    struct outlook o;
+    cJSON *web, *rows;
+
+    begin_release();
+    sink->list_begin(sink->ctx);
+    for (int i = 0; i < COUNT(canaries); i++)
+        sink->list_item(sink->ctx,
+                        member(canaries[i][0], canaries[i][1], canaries[i][2], canaries[i][3]));
+    sink->list_end(sink->ctx, "1");
+    web = kube_cache_read(source.canaries, "a", "web");
+    ck_assert_int_eq(outlook_read(&o, &options, web, NULL), 0);
+    rows = members_build(&o, &options, &source);
+    ck_assert_uint_eq(json_count(rows), _i ? 2 : 3);
+    ck_assert_pstr_eq(strstr(action_effect(&o, ACTION_ABORT, 0), "in group"),
+                      _i ? "in group shop it also takes back a/cart and any members that are not "
+                           "shown here"
+                         : "in group shop it also takes back a/cart, b/pay");
+    outlook_release(&o);
+    json_free(rows);
+    json_free(web);
+    kube_cache_free(source.canaries);
+    kube_client_free(kube);
+    kube_config_free(config);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("lives", .setup = setup, .teardown = teardown),
     TEST_EACH(what_is_foreseen_happens, strategies),
@@ -676,6 +795,9 @@ static const struct test tests[] = {
     TEST_TIMES(a_failure_without_an_event_is_told, 2),
     TEST(flaggers_rollbacks_are_explained_too),
     TEST(silence_is_heard),
+    TEST_EACH(an_invalid_spec_is_the_worst_trouble_and_can_be_aborted, mistakes),
+    TEST(a_command_shows_from_when_it_is_overdue_until_it_is_obeyed),
+    TEST_TIMES(abort_names_the_members_that_it_takes_back, 2),
     TEST(a_tick_that_does_not_come_is_overdue),
     TEST(of_an_error_its_cause_is_told),
     TEST_TIMES(a_long_answer_is_cut_to_its_cause, 4),

@@ -9,4 +9,5 @@ command -v chromium >/dev/null || command -v chromium-browser >/dev/null || skip
 [ -d ui/node_modules/playwright-core ] || ui/build >&2 || skip "npm cannot bring what tests the page"
 BUILD=$(realpath "${BUILD:-build}")
 export BUILD
-cd ui && npm run --silent check && node --test test/people.test.js && node --test test/many.test.js
+cd ui && npm run --silent check && node --test test/people.test.js && node --test test/many.test.js &&
+    node --test test/obstacles.test.js

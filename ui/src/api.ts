@@ -29,6 +29,7 @@ export interface Row {
   promotionAt: string | null;
   /** Gates that are known to let every release through. */
   openGates: string[];
+  group?: string;
 }
 export interface List {
   now: string;
@@ -101,7 +102,8 @@ export interface Rollout extends Row {
   /** Of a blue/green or an A/B test. */
   iterations?: { done: number; of: number };
   stay?: { watch: boolean; done: number; of: number };
-  group?: string;
+  /** The other members of its group that the user may see. */
+  members?: (Row&{goesBack : boolean})[];
   why: string | null;
   checks: Check[];
   holder: { kind: string; name: string | null; answer: string | null; since: string | null } | null;
@@ -111,7 +113,8 @@ export interface Rollout extends Row {
   steps: Step[];
   past: Past[];
   actions: Action[];
-  explanation: { changes: { path: string; from: string; to?: string; would: string }[] } | null;
+  explanation:
+      {changes: {path: string; from : string; to?: string; would : string; group?: string}[]}|null;
   recordProblem: string | null;
   yaml: string;
 }

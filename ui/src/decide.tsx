@@ -5,7 +5,7 @@ import { Ending, sentence } from "./parts";
 import { day } from "./words";
 
 interface Decided {
-  releases: { id: string; was: string; would: string; undecided: string | null; recorded: { at: string } }[];
+  releases: { id: string; was: string; would: string; undecided: string | null; group?: string; recorded: { at: string } }[];
 }
 
 export function Decide({ rollout, yaml }: { rollout: string; yaml: string }) {
@@ -56,6 +56,7 @@ export function Decide({ rollout, yaml }: { rollout: string; yaml: string }) {
                 <td data-label="would have been">
                   <Ending words={r.would} />
                   {r.undecided && <small>{r.undecided}</small>}
+                  {r.group && <small>by its own checks; the rest of group {r.group} was not replayed</small>}
                 </td>
               </tr>
             ))}

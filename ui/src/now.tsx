@@ -48,7 +48,9 @@ function choose(rows: Iterable<Row>, query: URLSearchParams): Row[] {
   const order = (columns.find(({ id }) => id === sort.replace("-", "")) ?? columns[4]).order;
   const sign = sort.startsWith("-") ? -1 : 1;
   return [...rows]
-    .filter((row) => inGroup(row) && words.every((word) => `${idOf(row)} ${row.phase}`.toLowerCase().includes(word)))
+    .filter(
+      (row) => inGroup(row) && words.every((word) => `${idOf(row)} ${row.phase} ${row.group ?? ""}`.toLowerCase().includes(word)),
+    )
     .sort((a, b) => sign * order(a, b) || byName(a, b));
 }
 
@@ -128,6 +130,7 @@ function Line({ row, index, now }: { row: Row; index: number; now: number }) {
         </a>
         <small>
           <bdi>{row.namespace}</bdi>
+          {row.group && ` · group ${row.group}`}
           {row.openGates.length > 0 && row.waits && (
             <span class="gates" title={openGates(row.openGates)}>
               {" "}
@@ -221,8 +224,8 @@ export function Now({ query }: { query: URLSearchParams }) {
         </div>
         <input
           type="search"
-          aria-label="Find by name, namespace or phase"
-          placeholder="Find by name, namespace or phase"
+          aria-label="Find by name, namespace, group or phase"
+          placeholder="Find by name, namespace, group or phase"
           aria-keyshortcuts="/"
           value={query.get("q") ?? ""}
           onInput={(event) => filter("q", event.currentTarget.value)}

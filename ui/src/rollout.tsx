@@ -1,6 +1,7 @@
 // One rollout: where it stands, what holds it, what comes next, and what has been.
 import { useEffect, useState } from "preact/hooks";
 import { Act, ReadOnly } from "./act";
+import { address } from "./address";
 import { get, Refusal, rolloutPath, type Check, type Rollout as One, type Row, type Step } from "./api";
 import { Course, isCombined, plain } from "./course";
 import { idOf, setServerNow, useClock, useLive } from "./live";
@@ -25,8 +26,16 @@ import {
 
 /** The answer of the server, asked again whenever the stream tells of a change. */
 function useRollout(namespace: string, name: string) {
-  const row = useLive().rows.get(idOf({ namespace, name }));
+  const { rows } = useLive();
+  const row = rows.get(idOf({ namespace, name }));
   const [rollout, setRollout] = useState<One | null>(null);
+  // What Abort does depends on the other members, so their news count, too.
+  const others = row?.group
+    ? [...rows.values()]
+        .filter(({ group }) => group === row.group)
+        .map((m) => `${idOf(m)} ${m.phase} ${m.weight} ${m.waits}`)
+        .join()
+    : "";
   const [problem, setProblem] = useState("");
   const [asked, again] = useState(0);
   useEffect(() => {
@@ -43,7 +52,7 @@ function useRollout(namespace: string, name: string) {
       },
     );
     return () => end.abort();
-  }, [namespace, name, row, asked]);
+  }, [namespace, name, row, others, asked]);
   const look = () => again((n) => n + 1);
   // The flight record is written a moment after the cluster is told.
   useEffect(() => {
@@ -86,7 +95,7 @@ function Facts({ r, now }: { r: Shown; now: number }) {
       )}
       {r.group && (
         <Fact name="Group" note="its members step and go back together">
-          {r.group}
+          <a href={address([], { q: r.group })}>{r.group}</a>
         </Fact>
       )}
       {r.stay && (
@@ -110,6 +119,43 @@ function Facts({ r, now }: { r: Shown; now: number }) {
         </Fact>
       )}
     </dl>
+  );
+}
+
+function Members({ r }: { r: One }) {
+  if (!r.members?.length) return null;
+  return (
+    <section>
+      <h2>The other members of group {r.group}</h2>
+      <table class="plain cards">
+        <thead>
+          <tr>
+            <th scope="col">rollout</th>
+            <th scope="col">phase</th>
+            <th scope="col">new version gets</th>
+            <th scope="col">what holds it</th>
+          </tr>
+        </thead>
+        <tbody>
+          {r.members.map((m) => (
+            <tr key={idOf(m)}>
+              <th scope="row">
+                <a href={address(["rollout", m.namespace, m.name])}>
+                  <bdi>{idOf(m)}</bdi>
+                </a>
+              </th>
+              <td data-label="phase">
+                <Phase phase={m.phase} paused={m.paused} fails={m.trouble > 0} />
+              </td>
+              <td data-label="new version gets" class="short">
+                {hasRelease(m.phase) ? percent(m.weight) : "–"}
+              </td>
+              <td data-label="what holds it">{m.waits ? <Gist text={sentence(m.waits)} /> : "–"}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
   );
 }
 
@@ -307,8 +353,8 @@ function Before({ r }: { r: One }) {
       </table>
       {changes.map((c) => (
         <p>
-          The newest would have {c.would === "promoted" ? "been promoted" : "gone on"} with <code>{c.path}</code>: {c.to}, not{" "}
-          {c.from}.
+          The newest would have {c.would !== "promoted" ? "gone on" : c.group ? "passed its own checks" : "been promoted"} with{" "}
+          <code>{c.path}</code>: {c.to}, not {c.from}.{c.group && ` The other members of group ${c.group} were not replayed.`}
         </p>
       ))}
     </section>
@@ -318,7 +364,7 @@ function Before({ r }: { r: One }) {
 /** What holds it, or that nothing does. The time stands beside what a screen reader repeats when it changes. */
 function Why({ r, now }: { r: Shown; now: number }) {
   const { unheard, problem, state } = useLive();
-  const why = r.why ?? r.waits;
+  const why = r.waits ?? r.why;
   const nothing = () => {
     if (unheard) return "";
     if (problem || state === "lost") return "Nothing held it when it was last seen.";
@@ -378,6 +424,7 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
       {r && (
         <>
           {readOnly ? <ReadOnly rollout={r} /> : <Act rollout={r} done={look} />}
+          <Members r={r} />
           <Course r={r} now={now} />
           <Checks checks={r.checks} now={now} />
           <Lists r={r} />
