@@ -7,8 +7,11 @@
 #include "adapters/args/process.h"
 #include "adapters/args/rollout_args.h"
 #include "adapters/base/arena.h"
+#include "adapters/base/json_build.h"
+#include "adapters/base/quote.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/client/command_all.h"
+#include "adapters/client/command_answer.h"
 #include "adapters/client/rollout_find.h"
 #include "adapters/operator/operator.h"
 #include "adapters/operator/stored.h"
@@ -33,12 +36,12 @@ static bool is_pointless(const struct args *args, const char *ns, const char *na
     if (action_find(args->verb->name, &action) &&
         kube_get(kube, &RESOURCE_CANARY, ns, name, &canary, &error) == 0 &&
         !json_at(canary, "metadata", "annotations", COMMAND_ANNOTATION, NULL) && /* one waits */
-        outlook_read(&o, &options, canary, NULL) == 0 && o.readable)
+        outlook_read(&o, &options, canary, NULL) == 0 && !o.invalid)
         pointless = !action_fits(&o, action, 0);
     if (pointless)
-        fprintf(stderr, "coalmine: %s/%s: there is nothing to %s: the rollout is %s%s\n", ns, name,
-                args->verb->name, *phase_name(o.status.phase) ? phase_name(o.status.phase) : "new",
-                (o.memory & MEMORY_PAUSED) != 0 ? ", and paused" : "");
+        fprintf(stderr, "coalmine: %s/%s: %s %s: %s\n", ns, name,
+                o.canary.spec.suspend ? "cannot" : "there is nothing to", args->verb->name,
+                action_why_not(&o));
     outlook_release(&o);
     json_free(canary);
     return pointless;
@@ -55,25 +58,71 @@ static struct command_order order_of(const struct args *args, struct arena *aren
                                   .now_ms = clock->wall_ms(clock->self)};
 }
 
+static void print_json(const char *ns, const char *name, const char *command,
+                       const struct command_answer *a)
+{
+    cJSON *object = build_object("namespace", build_str(ns), "name", build_str(name), "asked",
+                                 build_str(command), "answered", build_bool(a->answered), "refused",
+                                 build_bool(a->refused), "phase", build_str(a->phase), "said",
+                                 build_str(a->said), NULL);
+    char *text = json_print(object);
+
+    puts(text ? text : "");
+    free(text);
+    json_free(object);
+}
+
+static void print_text(const char *ns, const char *name, const char *command,
+                       const struct command_answer *a)
+{
+    struct strbuf line = STRBUF_INIT;
+    bool waits = !a->answered && !*a->said;
+
+    strbuf_addf(&line, "%s/%s: %s %s", ns, name, command,
+                a->refused                ? "was refused"
+                : a->answered && *a->said ? "was carried out"
+                : a->answered             ? "was answered"
+                : a->is_unreadable        ? "asked for, but the answer cannot be read"
+                : waits && a->taken       ? "has begun, but is not carried out yet"
+                : waits ? "asked for, but no operator has answered; it waits in the "
+                          "Canary until one does"
+                        : "asked for");
+    strbuf_adds(&line, *a->said ? ": " : "");
+    quote_line(&line, a->said);
+    if (*a->phase) {
+        strbuf_adds(&line, "\nthe rollout is ");
+        quote_line(&line, a->phase);
+    }
+    if (a->group && a->answered && !a->refused && strcmp(command, "abort") == 0)
+        strbuf_addf(&line, "; the members of group %s that are under way go back, too", a->group);
+    puts(strbuf_str(&line));
+    strbuf_release(&line);
+}
+
 static int send_command(const struct args *args, struct arena *arena, const char *ns,
                         const char *name, struct kube_client *kube)
 {
     const struct command_order order = order_of(args, arena);
+    struct command_answer answer;
     struct kube_error error;
+    int64_t patience_ms;
 
+    if (!command_patience(args, &patience_ms))
+        return EXIT_USAGE;
     if (is_pointless(args, ns, name, kube))
         return EXIT_NO;
     if (operator_command(kube, ns, name, &order, &error) != 0) {
         fprintf(stderr, "coalmine: %s/%s: %s\n", ns, name, error.message);
         return EXIT_WORLD;
     }
+    answer = command_await(kube, arena, ns, name, &order, patience_ms);
     if (strcmp(args_get(args, "output", "text"), "json") == 0)
-        printf("{\"namespace\":\"%s\",\"name\":\"%s\",\"asked\":\"%s\"}\n", ns, name,
-               args->verb->name); /* names that the server has taken: nothing in them to quote */
+        print_json(ns, name, order.command, &answer);
     else
-        printf("%s/%s: %s asked for; the operator acts within a second and says so in an Event\n",
-               ns, name, args->verb->name);
-    return EXIT_YES;
+        print_text(ns, name, order.command, &answer);
+    if (!args_has(args, "wait"))
+        return EXIT_YES;
+    return !answer.answered ? EXIT_WORLD : answer.refused ? EXIT_NO : EXIT_YES;
 }
 
 static int run(const struct args *args)
@@ -130,6 +179,8 @@ static const struct option_spec options[] = {
     {.name = "reason", .letter = 'm', .value = "TEXT"},
     {.name = "who", .value = "NAME", .fallback = "user@host"},
     {.name = "revision", .value = "HASH", .fallback = "the current one"},
+    {.name = "wait"},
+    {.name = "timeout", .value = "DURATION", .fallback = "5s, or 30s with --wait"},
     OUTPUT_OPTION("text|json"),
     {.name = "kubeconfig", .value = "FILE"},
     {.name = "context", .value = "NAME"},

@@ -82,11 +82,31 @@ until_true paused && grep -q 'default/web: there is nothing to pause: the rollou
 "$coalmine" abort default/web --kubeconfig "$dir/none" >"$dir/out" 2>&1
 [ $? -eq 3 ] || fail "abort without a kubeconfig: $(cat "$dir/out")"
 ok "commands have their exit codes"
+steers() { # EXIT WORDS VERB OPTION...
+    "$coalmine" "${@:3}" --kubeconfig "$dir/kubeconfig" >"$dir/out" 2>&1
+    [ $? -eq "$1" ] && grep -q "$2" "$dir/out" && ok "${*:3}: $2" || fail "${*:3}: $(cat "$dir/out")"
+}
+watch_for() {
+    curl -s -o /dev/null -X PATCH -H 'Content-Type: application/merge-patch+json' "$api/apis/flagger.app/v1beta1/namespaces/default/canaries/web" \
+        -d "{\"metadata\":{\"annotations\":{\"coalmine.dev/watch\":$1}}}"
+}
+steers 0 'resume was carried out: Canary web.default resumed' resume web --wait
+steers 0 'the operator has answered all of them' pause --all --wait
+steers 0 'the operator has answered all of them' resume --all --wait
+watch_for '"10"'
+steers 0 "invalid canary spec: .*watch: '10'" status web
+steers 1 'retry was refused: cannot retry: invalid canary spec' retry web --wait
+steers 0 '"answered":true,"refused":true' promote web --timeout 30s -o json
+watch_for null
+steers 2 'takes a duration' pause web --timeout 5
 
 kill "$operator"; wait "$operator"
 rc=$?
 operator=
 [ $rc -eq 0 ] && grep -q 'Shutting down operator workers' "$dir/log" && ok "SIGTERM ends it in order" || fail "SIGTERM: exit $rc"
+steers 4 'no answer has been seen from 1 of them' pause --all --wait --timeout 200ms
+steers 0 'no operator has answered' pause web --timeout 0s
+steers 4 'no operator has answered' pause web --wait --timeout 200ms
 
 # nothing to talk to
 kill "$cluster"; wait "$cluster" 2>/dev/null; cluster=
