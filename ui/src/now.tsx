@@ -90,7 +90,7 @@ const Gap = ({ height }: { height: number }) =>
 
 function State({ row, now }: { row: Row; now: number }) {
   // Its name stands in the same line already.
-  const waits = row.waits?.replace(`${row.name}.${row.namespace} was `, "");
+  const waits = row.waits?.replace(`${row.name}.${row.namespace} was `, "").replace(".metadata.annotations.", "");
   if (waits)
     return (
       <span class="state" title={sentence(waits)}>
@@ -225,7 +225,7 @@ export function Now({ query }: { query: URLSearchParams }) {
         <input
           type="search"
           aria-label="Find by name, namespace, group or phase"
-          placeholder="Find by name, namespace, group or phase"
+          placeholder="Name, namespace, group or phase"
           aria-keyshortcuts="/"
           value={query.get("q") ?? ""}
           onInput={(event) => filter("q", event.currentTarget.value)}
