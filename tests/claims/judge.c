@@ -134,10 +134,11 @@ static bool is_failed_check(const char *text)
            !strstr(text, "advancement until") && !strstr(text, "advancement:");
 }
 
-/* From outside, a watch cannot be told from a last step of 100 %. */
+/* From outside, a watch cannot be told from a last step of 100 %, or from a sticky route. */
 static bool is_watched(const struct judge *j)
 {
-    if (j->spec->watch_ms == 0 || !pace_has_weights(j->spec) || j->release.was_copied)
+    if (j->spec->watch_ms == 0 || !pace_has_weights(j->spec) || j->release.was_copied ||
+        j->spec->analysis.has_session_affinity)
         return false;
     for (int32_t w = pace_next_weight(j->spec, 0); w > 0; w = pace_next_weight(j->spec, w))
         if (w >= WEIGHT_TOTAL)
