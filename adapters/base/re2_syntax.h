@@ -1,0 +1,9 @@
+/* adapters/base/re2_syntax.h — whether Envoy and programs in Go can compile a regular expression.
+ */
+#ifndef COALMINE_BASE_RE2_SYNTAX_H
+#define COALMINE_BASE_RE2_SYNTAX_H
+
+/* NULL when RE2 and Go's regexp both take it; else why not, as in "RE2 has no look-ahead". */
+const char *re2_problem(const char *pattern);
+
+#endif
