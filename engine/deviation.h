@@ -206,6 +206,8 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
           "the whole path is replaced there, which is the same") \
     X(NAME_REFUSAL,               IN_ROUTES, "send-refused-route",      "Too many rules, a `backendTimeout` above the timeout, or an unknown `retryOn` stall the release.", \
           "the error says what is wrong, and check finds it") \
+    X(ROUTE_OWN_PORT,             IN_ROUTES, "wrong-port-routed",       "A route misses a port that Istio takes for TCP, or takes the other ports of a parent Service.", \
+          "the first gets a TCP route too, and the second names its port") \
     /* workloads, the Canary itself, and what the operator says */ \
     X(REFUSAL_EVENT,      IN_CLUSTER, "refusal-event",      "a Canary that is refused says so in the log only", \
           "it says so in an Event") \
@@ -314,7 +316,11 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
     X(PLAIN_TEXTS,        IN_CLUSTER, "plain-texts",        "some error texts are misspelt or name nothing", \
           "they are spelt right and name the object") \
     X(EXPLAIN_ROLLBACK,   IN_CLUSTER, "explain-rollback",   "a rollback says how many checks failed", \
-          "one more Event, and a field of its alert, say which ones, by how much, and what would have promoted it")
+          "one more Event, and a field of its alert, say which ones, by how much, and what would have promoted it") \
+    X(KEEP_SERVING,       IN_CLUSTER, "keep-serving",       "a version that moves a port, or the takeover of a route or of pods, cuts off users", \
+          "Services keep the ports of their pods, and a takeover keeps what it finds or does not begin") \
+    X(WHOLE_PROMOTION,    IN_CLUSTER, "whole-promotion",    "a promotion drops the primary's annotations, and leaves autoscalers that the Canary no longer names", \
+          "the primary and its autoscaler become what an installation would make")
 /* clang-format on */
 
 enum deviation {

@@ -175,6 +175,7 @@ bool check_needs_duration(const char *provider_type);
     X(hooks) \
     X(calls) \
     X(provider) \
+    X(istio) \
     X(alerts)
 /* clang-format on */
 #define TOPIC_DECLARED(topic) void rules_##topic(struct check *c, const struct canary_view *v);

@@ -136,13 +136,17 @@ enum finding_group {
     X(CM615, ERROR, POLICY, "Knative target and provider do not fit")                              \
     X(CM616, WARNING, POLICY, "session cookie that browsers refuse")                               \
     X(CM617, ERROR, POLICY, "upstreamRef without namespace")                                       \
-    X(CM618, ERROR, POLICY, "Contour retries without retryOn")                                     \
+    X(CM618, INFO, POLICY, "Contour retries without retryOn")                                      \
     X(CM619, ERROR, POLICY, "every host of the mesh")                                              \
     X(CM620, ERROR, POLICY, "Canary without a service port")                                       \
     X(CM621, ERROR, POLICY, "objects that cannot be created")                                      \
     X(CM622, INFO, POLICY, "provider whose project ends")                                          \
     X(CM623, INFO, POLICY, "field that only newer releases of the provider take")                  \
     X(CM624, INFO, POLICY, "session affinity that not every gateway takes")                        \
+    X(CM625, ERROR, POLICY, "pattern that the proxy cannot compile")                               \
+    X(CM626, ERROR, POLICY, "strategy that a TCP route cannot carry out")                          \
+    X(CM627, WARNING, POLICY, "route that its callers do not follow")                              \
+    X(CM628, ERROR, POLICY, "route that Istio refuses")                                            \
     X(CM701, WARNING, POLICY, "target not among the given files")                                  \
     X(CM702, WARNING, POLICY, "autoscaler or Ingress not among the given files")                   \
     X(CM703, WARNING, POLICY, "MetricTemplate not among the given files")                          \
@@ -163,6 +167,9 @@ enum finding_group {
     X(CM718, WARNING, POLICY, "volume that two versions cannot mount")                             \
     X(CM719, ERROR, POLICY, "several Canaries on one host")                                        \
     X(CM720, WARNING, POLICY, "policy for a Service that routes bypass")                           \
+    X(CM721, WARNING, POLICY, "Service that loses its pods")                                       \
+    X(CM722, WARNING, POLICY, "route that a takeover would break")                                 \
+    X(CM723, WARNING, POLICY, "route that another one hides")                                      \
     X(CM730, ERROR, POLICY, "one autoscaler in two Canaries")                                      \
     X(CM740, ERROR, POLICY, "group that does not form")                                            \
     X(CM741, WARNING, POLICY, "members of a group with different steps")                           \

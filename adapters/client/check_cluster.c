@@ -23,6 +23,10 @@ static const struct wanted others[] = {
     {&RESOURCE_SCALED_OBJECT, true, false}, {&RESOURCE_KNATIVE_SERVICE, true, false},
     {&RESOURCE_SECRET, false, true},
 };
+/* Only warnings come of these, so they are left out where the reader has no right to them. */
+static const struct resource *const neighbours[] = {
+    &RESOURCE_SERVICE, &RESOURCE_ISTIO_VIRTUAL_SERVICE, &RESOURCE_GATEWAY_V1_HTTPROUTE,
+    &RESOURCE_GATEWAY_V1_GRPCROUTE, NULL};
 
 static int on_object(void *ctx, const char *name, const char *text, size_t len)
 {
@@ -60,6 +64,11 @@ bool check_cluster(struct check *c, const struct args *args)
             ok = read_kinds(&reader, ns, &(struct wanted){.resource = kind->resource}, 1);
     }
     ok = ok && read_kinds(&reader, ns, others, sizeof others / sizeof *others);
+    for (const struct resource *const *kind = neighbours; ok && *kind != NULL; kind++) {
+        struct kube_error unused;
+
+        (void)cluster_reader_list(&reader, *kind, ns, &(struct kube_list_options){0}, &unused);
+    }
     cluster_reader_close(&reader);
     return ok;
 }

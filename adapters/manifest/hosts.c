@@ -22,23 +22,27 @@ static const char *text_of(const struct node *n)
     return n && node_str(n) ? node_str(n) : "";
 }
 
-static void add_claim(struct routes *r, const char *gateway, const struct node *host)
+static void add_claim(struct routes *r, const char *gateway, const char *host,
+                      const struct node *where)
 {
     uint64_t key = fnv1a_64_text(fnv1a_64_text(FNV1A_64_INIT, gateway), " ");
 
-    key = fnv1a_64_text(fnv1a_64_text(fnv1a_64_text(key, text_of(host)), " "), r->match);
-    if (*text_of(host))
-        r->on_claim(r->ctx, key, host);
+    key = fnv1a_64_text(fnv1a_64_text(fnv1a_64_text(key, host), " "), r->match);
+    if (*host)
+        r->on_claim(r->ctx, key, host, where);
 }
 
-static void add_hosts(struct routes *r, const char *ns, const char *name)
+/* A route of the Gateway API without hosts takes all of them; `ref` is NULL for Istio's. */
+static void add_hosts(struct routes *r, const char *ns, const char *name, const struct node *ref)
 {
     const struct node *hosts = node_get(r->service, "hosts");
     struct strbuf gateway = STRBUF_INIT;
 
     strbuf_addf(&gateway, "%s%s%s", ns, *ns ? "/" : "", name);
     for (size_t i = 0; hosts && hosts->kind == NODE_LIST && i < hosts->u.list.count; i++)
-        add_claim(r, strbuf_str(&gateway), hosts->u.list.items[i]);
+        add_claim(r, strbuf_str(&gateway), text_of(hosts->u.list.items[i]), hosts->u.list.items[i]);
+    if (ref && (!hosts || hosts->kind != NODE_LIST || hosts->u.list.count == 0))
+        add_claim(r, strbuf_str(&gateway), "*", ref);
     strbuf_release(&gateway);
 }
 
@@ -60,7 +64,7 @@ static void add_gateway(struct routes *r, const char *name)
         snprintf(ns, sizeof ns, "%s", r->ns);
         snprintf(bare, sizeof bare, "%s", name);
     }
-    add_hosts(r, ns, bare);
+    add_hosts(r, ns, bare, NULL);
 }
 
 void hosts_claimed(const struct node *service, const char *provider, const char *own_ns,
@@ -90,7 +94,7 @@ void hosts_claimed(const struct node *service, const char *provider, const char 
             snprintf(name, sizeof name, "%s%s%s", text_of(node_get(ref, "name")),
                      *listener ? "#" : "", listener);
             if (!*text_of(node_get(ref, "kind")) || node_is(node_get(ref, "kind"), "Gateway"))
-                add_hosts(&r, *ns ? ns : own_ns, name);
+                add_hosts(&r, *ns ? ns : own_ns, name, ref);
         }
     }
     free(r.match);

@@ -6,7 +6,7 @@
 
 /* `key` is a hash of gateway, host and match. Of two Canaries with one key, one gets no requests.
  */
-typedef void hosts_on_claim(void *ctx, uint64_t key, const struct node *host);
+typedef void hosts_on_claim(void *ctx, uint64_t key, const char *host, const struct node *where);
 /* Call `on_claim` for each host of spec.service at each gateway. */
 void hosts_claimed(const struct node *service, const char *provider, const char *own_ns,
                    hosts_on_claim *on_claim, void *ctx);

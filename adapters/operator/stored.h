@@ -29,6 +29,9 @@ uint32_t memory_read(const cJSON *canary);
 #define MEMORY_STEERED ((uint32_t)(MEMORY_PAUSED | MEMORY_ABORTED))
 const char *steered_reason(uint32_t memory);
 
+/* The condition that says what is wrong with the route or the Services; see keep/routed.c. */
+#define ROUTED_TYPE "Routed"
+
 /* The name of a release in commands: its lastAppliedSpec, then a dot and a hash of any configs. */
 #define RELEASE_NAME_SIZE 48
 void release_name(const char *applied, const cJSON *configs, char out[RELEASE_NAME_SIZE]);

@@ -289,6 +289,24 @@ cJSON *retry_events(const cJSON *retries, const char *otherwise)
     }
 }
 
+cJSON *call_retries(const struct call *c)
+{
+    cJSON *retries = build_copy(c->service->retries);
+    const char *given = json_text(retries, "retryOn");
+    struct strbuf events = STRBUF_INIT;
+
+    if (!deviates(c->options, SPELL_RETRIES) || strchr(given, ' ') == NULL)
+        return retries;
+    for (; *given != '\0'; given++) {
+        if (*given != ' ')
+            strbuf_addc(&events, *given);
+    }
+    json_remove(retries, "retryOn");
+    build_set(retries, "retryOn", build_given(strbuf_str(&events)));
+    strbuf_release(&events);
+    return retries;
+}
+
 bool duration_ms(const char *s, int64_t *ret_ms)
 {
     const char *unit;

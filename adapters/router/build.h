@@ -37,6 +37,9 @@ struct call {
     /* What service_look_at_ports() found: */
     bool many_ports;       /* primary and canary have more than the Canary's port */
     bool speaks_h2c;       /* the Canary's port takes gRPC, or other HTTP/2 without TLS */
+    bool is_opaque;        /* Istio's sidecars do not read the requests to that port */
+    bool contour_misses_h2c; /* its appProtocol says h2c in a word that Contour does not know */
+    cJSON *found_proxy;      /* Contour: the spec of the HTTPProxy that is there, or NULL */
     char *found_scheme;    /* Traefik: what its services have, or NULL */
     char *found_port_name; /* the name that the Canary's port has there, or NULL */
     struct strbuf label;   /* see call_label */
@@ -112,6 +115,8 @@ const char *call_first_prefix(const struct call *c);
 
 /* retryOn split at commas, or the single `otherwise`. */
 cJSON *retry_events(const cJSON *retries, const char *otherwise);
+/* A copy of spec.service.retries without blanks in retryOn, which no server takes; or NULL. */
+cJSON *call_retries(const struct call *c);
 /* A Go duration in whole milliseconds; false when it is none. */
 bool duration_ms(const char *s, int64_t *ret_ms);
 
@@ -126,6 +131,10 @@ struct router {
     int (*set)(struct call *c, const struct routing *routing);
     int (*finalize)(struct call *c);
 };
+
+/* review.c: Fail if the Canary asks for what must not be written. `splits`: the canary gets users.
+ */
+int call_refuse_faults(struct call *c, bool splits);
 
 int router_does_nothing(struct call *c);
 

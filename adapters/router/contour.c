@@ -1,5 +1,6 @@
 /*
- * Contour: one HTTPProxy per Canary, to be included by the user's root HTTPProxy.
+ * Contour: one HTTPProxy per Canary. Either the user's root HTTPProxy includes it, or it was a root
+ * before the Canary came. What a Canary cannot say stays as it is in the cluster.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -8,6 +9,7 @@
 #include "adapters/router/build.h"
 #include "adapters/router/found.h"
 #include "adapters/router/route_status.h"
+#include "adapters/router/service_found.h"
 #include "adapters/router/string_match.h"
 
 static const struct field header_match_fields[] = {{"name", &SHAPE_OF_STRING, FIELD_KEEP},
@@ -85,14 +87,108 @@ static const struct field proxy_fields[] = {
     {"ingressClassName", &SHAPE_OF_STRING, FIELD_OMIT}, END_OF_FIELDS};
 static const struct shape proxy_shape = {SHAPE_STRUCT, NULL, proxy_fields};
 
+/* ---- what is there already ---- */
+
+#define LINKERD_HEADER "l5d-dst-override"
+
+static int look_at_proxy(struct call *c)
+{
+    cJSON *live = NULL;
+
+    if (deviates(c->options, KEEP_SERVING) &&
+        plan_get(c->plan, &RESOURCE_CONTOUR_HTTPPROXY, c->names.apex, &live) == 0)
+        c->found_proxy = build_copy(json_get(live, "spec"));
+    json_free(live);
+    return deviates(c->options, WRITE_SCHEME) ? service_look_at_ports(c) : 0;
+}
+
+/* The last entry of `services` that leads to this side, or else to the apex Service; or NULL. */
+static const cJSON *found_service(const struct call *c, const char *name, const cJSON **ret_route)
+{
+    const cJSON *routes = json_get(c->found_proxy, "routes"), *found = NULL;
+
+    for (const cJSON *r = routes ? routes->child : NULL; r != NULL; r = r->next) {
+        const cJSON *services = json_get(r, "services");
+
+        for (const cJSON *s = services ? services->child : NULL; s != NULL; s = s->next) {
+            const char *to = json_text(s, "name");
+
+            if (strcmp(to, name) != 0 && strcmp(to, c->names.apex) != 0)
+                continue;
+            found = s;
+            if (ret_route != NULL)
+                *ret_route = r;
+        }
+    }
+    return found;
+}
+
+static const cJSON *found_route(const struct call *c)
+{
+    const cJSON *route = NULL;
+
+    (void)found_service(c, c->names.primary, &route);
+    return route;
+}
+
+/* The normal form of `found`, or NULL, without the members that come from the Canary. */
+static cJSON *kept_of(const struct shape *shape, const cJSON *found, const char *const *given)
+{
+    cJSON *kept = found ? shape_decode(shape, found) : build_object(NULL);
+
+    for (; *given != NULL; given++)
+        json_remove(kept, *given);
+    return kept;
+}
+
+/* Every route that is about to be written gets the fields that this program does not know. */
+static void keep_unknown_in_routes(const struct call *c)
+{
+    const cJSON *found = found_route(c), *routes;
+
+    if (c->plan->count == 0 || found == NULL)
+        return;
+    routes = json_at(c->plan->writes[0].object, "spec", "routes", NULL);
+    for (cJSON *r = routes->child; r != NULL; r = r->next) {
+        shape_keep_unknown(&route_shape, r, found);
+        for (cJSON *s = json_get(r, "services")->child; s != NULL; s = s->next)
+            shape_keep_unknown(&service_shape, s, found_service(c, json_text(s, "name"), NULL));
+    }
+}
+
+/* ---- what the Canary says ---- */
+
+static void set_linkerd_header(const struct call *c, cJSON *service, const char *name)
+{
+    cJSON *policy = build_child(service, "requestHeadersPolicy"), *set = build_list(NULL);
+    const cJSON *had = json_get(policy, "set");
+
+    for (const cJSON *h = had ? had->child : NULL; h != NULL; h = h->next) {
+        if (strcmp(json_text(h, "name"), LINKERD_HEADER) != 0)
+            build_append(set, build_copy(h));
+    }
+    build_append(set, build_object("name", build_str(LINKERD_HEADER), "value",
+                                   build_strf("%s.%s.svc.cluster.local:%lld", name, c->ns,
+                                              (long long)c->port),
+                                   NULL));
+    build_set(policy, "set", set);
+}
+
 static cJSON *make_service(const struct call *c, const char *name, int64_t weight)
 {
-    cJSON *address = build_strf("%s.%s.svc.cluster.local:%lld", name, c->ns, (long long)c->port);
-    cJSON *header = build_object("name", build_str("l5d-dst-override"), "value", address, NULL);
+    static const char *const given[] = {"name", "port", "weight", "mirror", NULL};
+    cJSON *service = kept_of(&service_shape, found_service(c, name, NULL), given);
 
-    return build_object("name", build_str(name), "port", build_int(c->port), "weight",
-                        weight != 0 ? build_int(weight) : NULL, "requestHeadersPolicy",
-                        build_object("set", build_list(header, NULL), NULL), NULL);
+    build_set(service, "name", build_str(name));
+    build_set(service, "port", build_int(c->port));
+    build_set(service, "weight", weight != 0 ? build_int(weight) : NULL);
+    if (c->contour_misses_h2c && json_get(service, "protocol") == NULL)
+        build_set(service, "protocol", build_str("h2c"));
+    else if (strcmp(c->service->app_protocol, "http") == 0 &&
+             strcmp(json_text(service, "protocol"), "h2c") == 0)
+        json_remove(service, "protocol");
+    set_linkerd_header(c, service, name);
+    return service;
 }
 
 static cJSON *make_timeout(const struct call *c)
@@ -104,46 +200,38 @@ static cJSON *make_timeout(const struct call *c)
     return build_object("response", build_str(timeout), "idle", build_str("5m"), NULL);
 }
 
-/* Each event without the blanks around it, which the server does not know. Takes over `events`. */
-static cJSON *trim_events(cJSON *events)
-{
-    cJSON *trimmed = build_list(NULL);
-
-    for (const cJSON *e = events->child; e != NULL; e = e->next) {
-        const char *text = e->valuestring + strspn(e->valuestring, " ");
-
-        build_append(trimmed, build_strf("%.*s", (int)strcspn(text, " "), text));
-    }
-    json_free(events);
-    return trimmed;
-}
-
 static cJSON *make_retry(const struct call *c)
 {
-    const cJSON *retries = c->service->retries;
+    cJSON *retries = call_retries(c), *events = NULL, *policy;
     bool named = json_text(retries, "retryOn")[0] != '\0';
     int64_t count = json_int(retries, "attempts", 0);
-    cJSON *events = NULL;
 
     if (retries == NULL)
         return NULL;
     if (named || !deviates(c->options, OMIT_RETRY_ON))
         events = retry_events(retries, "");
-    if (deviates(c->options, SPELL_RETRIES)) {
-        count = count == 0 ? -1 : count; /* 0 means one retry there, and -1 none */
-        events = events ? trim_events(events) : NULL;
-    }
-    return build_object("count", build_int(count), "perTryTimeout",
-                        build_copy(json_get(retries, "perTryTimeout")), "retryOn", events, NULL);
+    if (deviates(c->options, SPELL_RETRIES) && count == 0)
+        count = -1; /* 0 means one retry there, and -1 none */
+    policy = build_object("count", build_int(count), "perTryTimeout",
+                          build_copy(json_get(retries, "perTryTimeout")), "retryOn", events, NULL);
+    json_free(retries);
+    return policy;
 }
 
 /* Takes over `conditions`. */
 static cJSON *make_route(const struct call *c, cJSON *conditions, int64_t primary, int64_t canary)
 {
-    return build_object("conditions", conditions, "services",
-                        build_list(make_service(c, c->names.primary, primary),
-                                   make_service(c, c->names.canary, canary), NULL),
-                        "timeoutPolicy", make_timeout(c), "retryPolicy", make_retry(c), NULL);
+    static const char *const given[] = {
+        "conditions", "services", "timeoutPolicy", "retryPolicy", "requestRedirectPolicy", NULL};
+    cJSON *route = kept_of(&route_shape, found_route(c), given);
+
+    build_set(route, "conditions", conditions);
+    build_set(route, "services",
+              build_list(make_service(c, c->names.primary, primary),
+                         make_service(c, c->names.canary, canary), NULL));
+    build_set(route, "timeoutPolicy", make_timeout(c));
+    build_set(route, "retryPolicy", make_retry(c));
+    return route;
 }
 
 static cJSON *plain_condition(const struct call *c)
@@ -217,9 +305,11 @@ static cJSON *make_proxy(const struct call *c, int64_t primary, int64_t canary)
     cJSON *routes = c->match != NULL
                         ? ab_routes(c, primary, canary)
                         : build_list(make_route(c, plain_condition(c), primary, canary), NULL);
+    cJSON *proxy = kept_of(&proxy_shape, c->found_proxy, (const char *const[]){"routes", NULL});
 
-    return build_object("routes", routes, "ingressClassName",
-                        class != NULL && class[0] != '\0' ? build_str(class) : NULL, NULL);
+    build_set(proxy, "routes", routes);
+    build_set(proxy, "ingressClassName", class != NULL ? build_given(class) : NULL);
+    return proxy;
 }
 
 static void strip_proxy(cJSON *spec)
@@ -291,13 +381,12 @@ static int contour_reconcile(struct call *c)
     struct simple_route route = route_of(c);
     int code = check_match(c);
 
-    return code != 0 ? code : reconcile_simple(c, &route, NULL);
-}
-
-/* Until a proxy of the user's includes it, a proxy without a host is called invalid, too. */
-static bool is_orphaned(const cJSON *live)
-{
-    return strcmp(json_text(json_get(live, "status"), "currentStatus"), "orphaned") == 0;
+    if (code == 0)
+        code = look_at_proxy(c);
+    if (code == 0)
+        code = reconcile_simple(c, &route, NULL);
+    keep_unknown_in_routes(c);
+    return code;
 }
 
 static int contour_get(struct call *c, struct routing *ret_routing)
@@ -312,10 +401,8 @@ static int contour_get(struct call *c, struct routing *ret_routing)
     spec = shape_decode(&proxy_shape, json_get(live, "spec"));
     if (!read_proxy(c, spec, ret_routing))
         code = plan_fail(c->plan, -ENODATA, "%s services not found", route.label);
-    else if (deviates(c->options, READ_STATUS) && !is_orphaned(live))
-        code =
-            route_status_read(c, live, route_verdicts_contour,
-                              json_at(live, "status", "conditions", NULL), route.label, "Contour");
+    else if (deviates(c->options, READ_STATUS))
+        code = route_status_of_proxy(c, live, false);
     json_free(spec);
     json_free(live);
     return code;
@@ -330,12 +417,15 @@ static int contour_set(struct call *c, const struct routing *routing)
     if (routing->primary == 0 && routing->canary == 0)
         return plan_fail(c->plan, -EINVAL, "%s update failed: no valid weights", route.label);
     code = check_match(c);
+    if (code == 0)
+        code = look_at_proxy(c);
     if (code != 0)
         return code;
     code = plan_get(c->plan, route.resource, route.name, &live);
     if (code != 0)
         return plan_fail(c->plan, code, "%s query error: %s", route.label, plan_api_error(c->plan));
     put_spec(c, &route, live, make_proxy(c, routing->primary, routing->canary), " update error: ");
+    keep_unknown_in_routes(c);
     json_free(live);
     return 0;
 }

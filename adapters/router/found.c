@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_node.h"
+#include "adapters/router/service_pods.h"
 
 #define KUBECTL_ANNOTATION "kubectl.kubernetes.io/last-applied-configuration"
 #define ISTIO_ANNOTATION "flagger.kubernetes.io/original-configuration" /* holds the spec alone */
@@ -108,6 +109,11 @@ static bool was_written(const struct call *c, const cJSON *live)
     return found || json_get(marks_of(live, "annotations"), FOUND_ANNOTATION) != NULL;
 }
 
+bool found_is_untouched(const struct call *c, const cJSON *live)
+{
+    return !object_has_canary(live) && !was_written(c, live);
+}
+
 /* The members of `live` that `wanted` has as well; takes over `wanted`. */
 static cJSON *replaced(const cJSON *live, cJSON *wanted)
 {
@@ -129,7 +135,7 @@ void found_note(const struct call *c, const cJSON *live, cJSON *spec, bool marke
 {
     cJSON *labels, *others, *found;
 
-    if (!deviates(c->options, GIVE_BACK) || object_has_canary(live) || was_written(c, live)) {
+    if (!deviates(c->options, GIVE_BACK) || !found_is_untouched(c, live)) {
         json_free(spec);
         return;
     }
@@ -166,7 +172,8 @@ cJSON *found_spec(const cJSON *live)
 /* Take off what the Canary put on, and put back what that replaced. */
 static void restore_marks(cJSON *object, const char *what, const cJSON *given, const cJSON *found)
 {
-    static const char *const own[] = {FOUND_ANNOTATION, GIVEN_ANNOTATION, ISTIO_ANNOTATION, NULL};
+    static const char *const own[] = {FOUND_ANNOTATION, GIVEN_ANNOTATION, ISTIO_ANNOTATION,
+                                      WAITING_ANNOTATION, NULL};
     cJSON *map = build_child(build_child(object, "metadata"), what);
     cJSON *flux = build_object(NULL);
 

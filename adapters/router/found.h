@@ -20,6 +20,9 @@ void given_note(const struct call *c, const cJSON *labels, cJSON *annotations);
 /* Add what others wrote on the live object to the labels and annotations that it shall have. */
 void marks_keep(const struct call *c, const cJSON *live, cJSON *labels, cJSON *annotations);
 
+/* Is this object still as somebody else made it? */
+bool found_is_untouched(const struct call *c, const cJSON *live);
+
 /*
  * Before an object is first written for this Canary: note in `annotations` the members of its spec
  * that change, and the values that its own labels and annotations lose; `marked`: to those of

@@ -11,6 +11,7 @@
 #include "adapters/router/gateway_grpc.h"
 #include "adapters/router/gateway_rules.h"
 #include "adapters/router/route_status.h"
+#include "adapters/router/service_found.h"
 
 /* ---- what Flagger knows of the types ---- */
 
@@ -220,9 +221,7 @@ static const struct shape *shape_of_route(const struct call *c)
 
 static const struct resource *resource_of_route(const struct call *c)
 {
-    if (gateway_is_grpc(c))
-        return &RESOURCE_GATEWAY_V1_GRPCROUTE;
-    return gateway_is_v1(c) ? &RESOURCE_GATEWAY_V1_HTTPROUTE : &RESOURCE_GATEWAY_V1BETA1_HTTPROUTE;
+    return gateway_route_kind(c->provider, c->request->object);
 }
 
 /* ---- comparing ---- */
@@ -414,25 +413,6 @@ static int check_acceptance(struct call *c, const cJSON *live, const cJSON *spec
     return code;
 }
 
-/* Every gateway of the spec is asked what it makes of the route. */
-static int check_parents(struct call *c, const cJSON *live)
-{
-    const cJSON *refs = json_at(live, "spec", "parentRefs", NULL),
-                *parents = json_at(live, "status", "parents", NULL);
-    int code = 0;
-
-    for (const cJSON *ref = refs ? refs->child : NULL; ref != NULL && code == 0; ref = ref->next) {
-        for (const cJSON *p = parents ? parents->child : NULL; p != NULL && code == 0;
-             p = p->next) {
-            if (route_status_is_of(c, json_get(p, "parentRef"), ref))
-                code = route_status_read(c, live, route_verdicts_gateway, json_get(p, "conditions"),
-                                         call_label(c, "%s %s.%s", resource_of_route(c)->kind, c->names.apex, c->ns),
-                                         json_text(ref, "name"));
-        }
-    }
-    return code;
-}
-
 /* ---- the calls ---- */
 
 /* Annotations of other controllers stay. */
@@ -491,6 +471,18 @@ static void update_route(struct call *c, const cJSON *live, cJSON *spec)
     json_free(live_spec);
 }
 
+/* The ports of the Service matter only where it is a parent of the route. */
+static int look_at_parents(struct call *c)
+{
+    const cJSON *refs = c->service->gateway_refs;
+
+    for (const cJSON *ref = refs ? refs->child : NULL; ref != NULL; ref = ref->next) {
+        if (gateway_is_own_service(c, ref))
+            return service_look_at_ports(c);
+    }
+    return 0;
+}
+
 static int gateway_reconcile(struct call *c)
 {
     const char *apex = c->names.apex;
@@ -500,7 +492,9 @@ static int gateway_reconcile(struct call *c)
     if (json_is_empty(c->service->gateway_refs))
         return plan_fail(c->plan, -EINVAL,
                          "GatewayRefs must be specified when using Gateway API as a provider.");
-    code = gateway_spec_at_rest(c, &spec);
+    code = look_at_parents(c);
+    if (code == 0)
+        code = gateway_spec_at_rest(c, &spec);
     if (code != 0)
         return code;
     code = plan_get(c->plan, resource_of_route(c), apex, &live);
@@ -532,7 +526,7 @@ static int gateway_get(struct call *c, struct routing *ret_routing)
                          plan_api_error(c->plan));
     spec = shape_decode(shape_of_route(c), json_get(live, "spec"));
     if (deviates(c->options, READ_STATUS))
-        code = check_parents(c, live);
+        code = route_status_of_parents(c, live, resource_of_route(c)->kind, false);
     else if (gateway_is_v1(c))
         code = check_acceptance(c, live, spec);
     read_spec(c, spec, ret_routing);
@@ -550,7 +544,9 @@ static int gateway_set(struct call *c, const struct routing *routing)
     if (code != 0)
         return plan_fail(c->plan, code, "%s %s.%s get error: %s", resource_of_route(c)->kind, apex, c->ns,
                          plan_api_error(c->plan));
-    code = gateway_rules(c, routing, &rules);
+    code = look_at_parents(c);
+    if (code == 0)
+        code = gateway_rules(c, routing, &rules);
     if (code == 0) {
         spec = gateway_spec(c, rules);
         shape_encode(shape_of_route(c), spec);

@@ -5,17 +5,41 @@
 
 #include "adapters/router/gateway_rules.h"
 
+const struct resource *gateway_route_kind(const char *provider, const cJSON *canary)
+{
+    const cJSON *annotations = json_at(canary, "metadata", "annotations", NULL);
+
+    if (strncmp(provider, "gatewayapi:v1beta1", strlen("gatewayapi:v1beta1")) == 0)
+        return &RESOURCE_GATEWAY_V1BETA1_HTTPROUTE;
+    return strcmp(json_text(annotations, ROUTE_KIND_ANNOTATION), "GRPCRoute") == 0
+               ? &RESOURCE_GATEWAY_V1_GRPCROUTE
+               : &RESOURCE_GATEWAY_V1_HTTPROUTE;
+}
+
 bool gateway_is_grpc(const struct call *c)
 {
-    const cJSON *annotations = json_at(c->request->object, "metadata", "annotations", NULL);
-
-    return gateway_is_v1(c) &&
-           strcmp(json_text(annotations, ROUTE_KIND_ANNOTATION), "GRPCRoute") == 0;
+    return gateway_route_kind(c->provider, c->request->object) == &RESOURCE_GATEWAY_V1_GRPCROUTE;
 }
 
 static int refuse(struct call *c, const char *what)
 {
     return plan_fail(c->plan, -EINVAL, "GRPCRoute %s.%s: %s", c->names.apex, c->ns, what);
+}
+
+/* A name of Protocol Buffers; with `dots`, several of them as in shop.v1.Cart. */
+static bool is_name(const char *text, size_t len, bool dots)
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_";
+    bool begins = true;
+
+    for (size_t i = 0; i < len; i++) {
+        bool dot = dots && text[i] == '.', digit = text[i] >= '0' && text[i] <= '9';
+
+        if (strchr(letters, text[i]) == NULL && (begins || (!dot && !digit)))
+            return false;
+        begins = dot;
+    }
+    return !begins;
 }
 
 /* A call has the path /SERVICE/METHOD. NULL where the path is something else. */
@@ -25,8 +49,8 @@ static cJSON *method_of(const cJSON *path)
     size_t len = strcspn(service, "/");
     const char *method = service[len] == '/' ? service + len + 1 : "";
 
-    if (strcmp(type, "RegularExpression") == 0 || len == 0 || strchr(method, '/') != NULL ||
-        (strcmp(type, "Exact") == 0 && *method == '\0'))
+    if (strcmp(type, "RegularExpression") == 0 || !is_name(service, len, true) ||
+        (*method != '\0' ? !is_name(method, strlen(method), false) : strcmp(type, "Exact") == 0))
         return NULL;
     return build_object("type", build_str("Exact"), "service",
                         build_strf("%.*s", (int)len, service), "method", build_given(method), NULL);
@@ -52,7 +76,8 @@ static int convert_match(struct call *c, cJSON *match)
 
 static int convert_rule(struct call *c, cJSON *rule)
 {
-    cJSON *matches = json_get(rule, "matches"), *next;
+    cJSON *matches = json_get(rule, "matches");
+    bool everything = false;
     const cJSON *filters = json_get(rule, "filters");
 
     for (const cJSON *f = filters ? filters->child : NULL; f != NULL; f = f->next) {
@@ -62,16 +87,14 @@ static int convert_rule(struct call *c, cJSON *rule)
     }
     if (json_get(rule, "timeouts") != NULL)
         return refuse(c, "it takes no timeout and no backendTimeout");
-    for (cJSON *m = matches ? matches->child : NULL; m != NULL; m = next) {
+    for (cJSON *m = matches ? matches->child : NULL; m != NULL; m = m->next) {
         int code = convert_match(c, m);
 
-        next = m->next;
         if (code != 0)
             return code;
-        if (m->child == NULL) /* a rule without matches takes every call */
-            json_free(cJSON_DetachItemViaPointer(matches, m));
+        everything |= m->child == NULL;
     }
-    if (matches != NULL && matches->child == NULL)
+    if (everything || json_is_empty(matches)) /* a rule without matches takes every call */
         json_remove(rule, "matches");
     return 0;
 }

@@ -10,6 +10,8 @@
 /* The annotation of a Canary whose value GRPCRoute asks for it. */
 #define ROUTE_KIND_ANNOTATION "coalmine.dev/route-kind"
 
+/* The kind of route for this provider and this Canary, whose annotations count. */
+const struct resource *gateway_route_kind(const char *provider, const cJSON *canary);
 bool gateway_is_grpc(const struct call *c);
 /* The rules of an HTTPRoute as those of a GRPCRoute, in place. 0, or the code of the call's error
  * when they say something that a GRPCRoute cannot. */

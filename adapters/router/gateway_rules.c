@@ -15,7 +15,7 @@
 
 bool gateway_is_v1(const struct call *c)
 {
-    return strncmp(c->provider, "gatewayapi:v1beta1", strlen("gatewayapi:v1beta1")) != 0;
+    return gateway_route_kind(c->provider, NULL) != &RESOURCE_GATEWAY_V1BETA1_HTTPROUTE;
 }
 
 /* ---- matches ---- */
@@ -524,10 +524,30 @@ static cJSON *rules_after_run(struct call *c, cJSON *weighted)
 
 /* ---- the route ---- */
 
+/* A route whose parent is a Service takes the calls to all its ports, unless it names one. */
+static cJSON *make_parents(const struct call *c)
+{
+    cJSON *refs = build_copy(c->service->gateway_refs);
+
+    for (cJSON *r = refs && c->many_ports ? refs->child : NULL; r != NULL; r = r->next) {
+        if (gateway_is_own_service(c, r) && deviates(c->options, ROUTE_OWN_PORT))
+            build_set(r, "port", build_int(c->port));
+    }
+    return refs;
+}
+
+bool gateway_is_own_service(const struct call *c, const cJSON *ref)
+{
+    return strcmp(json_text(ref, "kind"), "Service") == 0 &&
+           strcmp(json_text(ref, "name"), c->names.apex) == 0 &&
+           strcmp(json_str_or(ref, "namespace", c->ns), c->ns) == 0 &&
+           json_get(ref, "port") == NULL && json_get(ref, "sectionName") == NULL;
+}
+
 cJSON *gateway_spec(const struct call *c, cJSON *rules)
 {
-    return build_object("parentRefs", build_copy(c->service->gateway_refs), "hostnames",
-                        gateway_hostnames(c), "rules", rules, NULL);
+    return build_object("parentRefs", make_parents(c), "hostnames", gateway_hostnames(c), "rules",
+                        rules, NULL);
 }
 
 /* Turn the first rule into the A/B rule and add the one for everybody else. */

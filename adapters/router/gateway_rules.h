@@ -9,6 +9,8 @@
 
 /* Version v1, not v1beta1. */
 bool gateway_is_v1(const struct call *c);
+/* Does this parentRef mean the apex Service with all its ports? */
+bool gateway_is_own_service(const struct call *c, const cJSON *ref);
 /* All rules for these weights. 0, or the code of the call's error. */
 int gateway_rules(struct call *c, const struct routing *r, cJSON **ret_rules);
 /* A spec of these rules, which it takes over. */

@@ -167,6 +167,39 @@ static int too_many(struct call *c, size_t count, const char *what, size_t most)
                      c->names.apex, c->ns, count, what, most);
 }
 
+/* What the server has against an exact path or a prefix, or NULL. */
+static const char *path_problem(const char *path)
+{
+    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+                                "-/._~!$&'()*+,;=:@";
+    const char *last = strrchr(path, '/');
+
+    if (*path != '/')
+        return "does not begin with /";
+    if (strstr(path, "//") || strstr(path, "/./") || strstr(path, "/../") ||
+        strcmp(last, "/.") == 0 || strcmp(last, "/..") == 0)
+        return "has an empty part, . or ..";
+    if (strstr(path, "%2f") || strstr(path, "%2F"))
+        return "has an escaped /";
+    while (*(path += strspn(path, plain)) == '%' && strspn(path + 1, "0123456789abcdefABCDEF") >= 2)
+        path++;
+    return *path ? "has a character that no URL has; use regex for a pattern" : NULL;
+}
+
+static int check_paths(struct call *c, const cJSON *matches)
+{
+    for (const cJSON *m = matches ? matches->child : NULL; m != NULL; m = m->next) {
+        const cJSON *path = json_get(m, "path");
+        const char *value = json_str_or(path, "value", "/"), *problem = path_problem(value);
+
+        if (problem != NULL && strcmp(json_text(path, "type"), "RegularExpression") != 0)
+            return plan_fail(c->plan, -EINVAL,
+                             "HTTPRoute %s.%s: the API server refuses the path '%.80s', which %s",
+                             c->names.apex, c->ns, value, problem);
+    }
+    return 0;
+}
+
 int gateway_check_rules(struct call *c, const cJSON *rules)
 {
     size_t all = 0;
@@ -179,6 +212,8 @@ int gateway_check_rules(struct call *c, const cJSON *rules)
         const cJSON *matches = json_get(rule, "matches");
         const char *type = json_text(json_get(matches ? matches->child : NULL, "path"), "type");
 
+        if (check_paths(c, matches) != 0)
+            return c->plan->code;
         all += json_count(matches);
         if (json_count(matches) > MATCHES_MAX)
             return too_many(c, json_count(matches), "matches in a rule", MATCHES_MAX);

@@ -203,11 +203,11 @@ static cJSON *make_http(const struct call *c, cJSON *match, cJSON *route)
 
     if (deviates(c->options, SPELL_SUFFIX))
         string_match_spell_suffixes(match);
-    return build_object(
-        "match", match, "route", route, "rewrite",
-        rewrite == NULL ? NULL : shape_decode(&uri_authority_shape, rewrite), "timeout",
-        build_given(c->service->timeout), "retries", build_copy(c->service->retries), "corsPolicy",
-        build_copy(c->service->cors_policy), "headers", build_copy(c->service->headers), NULL);
+    return build_object("match", match, "route", route, "rewrite",
+                        rewrite == NULL ? NULL : shape_decode(&uri_authority_shape, rewrite),
+                        "timeout", build_given(c->service->timeout), "retries", call_retries(c),
+                        "corsPolicy", build_copy(c->service->cors_policy), "headers",
+                        build_copy(c->service->headers), NULL);
 }
 
 static cJSON *service_match(const struct call *c)
@@ -263,6 +263,34 @@ static cJSON *tcp_route(const struct call *c, int64_t primary, int64_t canary)
     return istio_part_routes(
         c, build_list(build_object("match", match, "route", both_targets(c, primary, canary), NULL),
                       NULL));
+}
+
+/*
+ * Sidecars ignore HTTP routes on a port such as `tcp-db`, while gateways follow them. So the mesh
+ * gets a TCP route beside them. NULL where there is no need, or no way.
+ */
+static cJSON *tcp_beside_http(const struct call *c, int64_t primary, int64_t canary)
+{
+    cJSON *route, *targets;
+
+    if (!c->is_opaque || !deviates(c->options, ROUTE_OWN_PORT) || is_delegate(c) ||
+        c->match != NULL || !istio_serves(c->service->gateways, true))
+        return NULL;
+    targets = both_targets(c, primary, canary);
+    strip_path(targets, (const char *const[]){"destination", "port", NULL});
+    route = build_object("route", targets, NULL);
+    if (istio_serves(c->service->gateways, false))
+        build_set(
+            route, "match",
+            build_list(build_object("gateways", build_list(build_str("mesh"), NULL), NULL), NULL));
+    return build_list(route, NULL);
+}
+
+/* Put routes into a spec; takes over `https`. */
+static void set_https(const struct call *c, cJSON *spec, cJSON *https, const struct routing *r)
+{
+    build_set(spec, "http", https);
+    build_set(spec, "tcp", tcp_beside_http(c, r->primary, r->canary));
 }
 
 static cJSON *ab_routes(const struct call *c, int64_t primary, int64_t canary, int64_t fallback)
@@ -471,7 +499,8 @@ static cJSON *make_spec_at_rest(const struct call *c)
     else if (c->match != NULL)
         build_set(spec, "http", istio_part_routes(c, ab_routes(c, 100, 0, 100)));
     else
-        build_set(spec, "http", istio_part_routes(c, build_list(weighted_route(c, 100, 0), NULL)));
+        set_https(c, spec, istio_part_routes(c, build_list(weighted_route(c, 100, 0), NULL)),
+                  &(struct routing){100, 0, false});
     return spec;
 }
 
@@ -598,7 +627,7 @@ static void carry_routing(struct call *c, const cJSON *live_spec, cJSON *spec)
     if (is_tcp(c))
         build_set(spec, "tcp", tcp_route(c, r.primary, r.canary));
     else if (make_https(c, &r, &https) == 0)
-        build_set(spec, "http", https);
+        set_https(c, spec, https, &r);
 }
 
 static void carry_annotation(const cJSON *live, cJSON *annotations, const char *name)
@@ -762,7 +791,7 @@ static int istio_set(struct call *c, const struct routing *routing)
     } else {
         code = make_https(c, routing, &https);
         if (code == 0)
-            build_set(spec, "http", https);
+            set_https(c, spec, https, routing);
     }
     if (code == 0) {
         shape_encode(&virtual_service_shape, spec);

@@ -1,6 +1,20 @@
 #include "adapters/router/istio_ports.h"
 
 #include <string.h>
+#include <strings.h>
+
+bool istio_is_opaque(const char *app_protocol, const char *port_name)
+{
+    static const char *const names[] = {"tcp", "tls", "https", "mongo", "mysql", "redis", NULL};
+    const char *said = *app_protocol ? app_protocol : port_name;
+    size_t len = strcspn(said, "-");
+
+    for (const char *const *name = names; *name != NULL; name++) {
+        if (strlen(*name) == len && strncasecmp(said, *name, len) == 0)
+            return true;
+    }
+    return false;
+}
 
 static bool is_mesh(const cJSON *gateway)
 {
@@ -22,10 +36,10 @@ static cJSON *pick(const cJSON *gateways, bool mesh)
     return NULL;
 }
 
-static bool serves(const struct call *c, bool mesh)
+bool istio_serves(const cJSON *gateways, bool mesh)
 {
-    cJSON *picked = pick(c->service->gateways, mesh);
-    bool found = picked != NULL || (mesh && json_is_empty(c->service->gateways));
+    cJSON *picked = pick(gateways, mesh);
+    bool found = picked != NULL || (mesh && json_is_empty(gateways));
 
     json_free(picked);
     return found;
@@ -36,7 +50,8 @@ bool istio_names_port(const struct call *c)
     const cJSON *first = cJSON_GetArrayItem(c->service->gateways, 0);
 
     if (deviates(c->options, NAME_PORTS))
-        return c->many_ports && (c->service->delegation || serves(c, false));
+        return c->many_ports &&
+               (c->service->delegation || istio_serves(c->service->gateways, false));
     return c->service->port_discovery &&
            (c->service->delegation || (first != NULL && !is_mesh(first)));
 }
@@ -88,7 +103,7 @@ cJSON *istio_part_routes(const struct call *c, cJSON *routes)
     cJSON *parted;
 
     if (!deviates(c->options, NAME_PORTS) || c->service->delegation || !istio_names_port(c) ||
-        !serves(c, true))
+        !istio_serves(c->service->gateways, true))
         return routes;
     parted = build_list(NULL);
     for (const cJSON *r = routes->child; r != NULL; r = r->next) {

@@ -11,6 +11,11 @@
 
 #include "adapters/router/build.h"
 
+/* Do sidecars pass the bytes of such a port on, without reading requests? Then only TCP routes
+ * count. */
+bool istio_is_opaque(const char *app_protocol, const char *port_name);
+/* Is the route for the mesh, or else for some gateway? `gateways` is spec.service.gateways. */
+bool istio_serves(const cJSON *gateways, bool mesh);
 /* Do destinations name the Canary's port? service_look_at_ports() has been called. */
 bool istio_names_port(const struct call *c);
 /* Where the same routes serve gateways and the mesh, give each a copy of its own: the mesh's copy

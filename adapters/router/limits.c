@@ -1,10 +1,13 @@
 #include "adapters/router/limits.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/re2_syntax.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/router/features.h"
+#include "adapters/router/istio_ports.h"
 
 struct search {
     const char *provider;
@@ -12,6 +15,7 @@ struct search {
     const struct analysis_spec *analysis;
     const struct service_spec *service;
     const cJSON *match; /* NULL unless it has entries */
+    bool tcp;           /* no route can tell the requests to its port apart */
     limit_found *found;
     void *ctx;
 };
@@ -40,7 +44,6 @@ static void strategy(const struct search *s)
 {
     const struct provider_features *f = s->features;
     bool step = s->analysis->step_weight != 0, steps = s->analysis->step_weight_count > 0;
-    bool tcp = f->tcp && strcmp(s->service->app_protocol, "tcp") == 0;
 
     if (f->forced_blue_green && (step || steps))
         say(s, LIMIT_SPLIT, false,
@@ -51,13 +54,34 @@ static void strategy(const struct search *s)
     if (f->forced_blue_green && s->match)
         say(s, LIMIT_SPLIT, true, ".spec.analysis.match", "remove it, or use a provider that can",
             "provider %s cannot do A/B testing: match is dropped", s->provider);
-    else if (s->match && s->analysis->iterations > 0 && (f->ab == MATCH_LOGIC_NONE || tcp))
+}
+
+static void impossible_strategy(const struct search *s)
+{
+    const struct provider_features *f = s->features;
+
+    if (s->match && s->analysis->iterations > 0 && f->ab == MATCH_LOGIC_NONE &&
+        !f->forced_blue_green)
         say(s, LIMIT_AB, true, ".spec.analysis.match",
             "remove match for blue/green, or use another provider",
-            "%s%s cannot do A/B testing: every user, not only the matching ones, gets the new "
-            "version",
-            f->ab == MATCH_LOGIC_NONE ? "provider " : "TCP traffic",
-            f->ab == MATCH_LOGIC_NONE ? s->provider : "");
+            "provider %s cannot do A/B testing: every user, not only the matching ones, gets the "
+            "new version",
+            s->provider);
+    if (s->tcp && s->match)
+        say(s, LIMIT_TCP, true, ".spec.analysis.match", "remove match, or name an HTTP protocol",
+            "TCP traffic cannot do A/B testing: its connections have no headers to match");
+    if (s->tcp && s->analysis->mirror)
+        say(s, LIMIT_TCP, false, ".spec.analysis.mirror", "remove it, or name an HTTP protocol",
+            "TCP traffic cannot be mirrored: the new version would get no copy");
+}
+
+static void bypassed(const struct search *s)
+{
+    if (s->features->tcp && s->service->headless && istio_serves(s->service->gateways, true))
+        say(s, LIMIT_BYPASSED, false, ".spec.service.headless",
+            "remove it, or take mesh out of spec.service.gateways",
+            "a sidecar sends calls for a headless Service to the pod that the caller chose, "
+            "whatever the weights");
 }
 
 static void mirroring(const struct search *s)
@@ -207,7 +231,81 @@ static void matches(const struct search *s)
     conditions(s, headers, cookies);
 }
 
-void provider_limits(const struct canary *canary, limit_found *found, void *ctx)
+/* ---- regular expressions ---- */
+
+/* Envoy rejects all routes of a listener for one of these, and Contour drops the HTTPProxy. */
+static void pattern(const struct search *s, const cJSON *m, const char *list, size_t i,
+                    const char *kind, const char *name)
+{
+    const char *regex = json_str(m, "regex"), *problem = regex ? re2_problem(regex) : NULL;
+    struct strbuf path = STRBUF_INIT;
+
+    /* Istio takes this one for any value. */
+    if (problem == NULL || (strcmp(kind, "withoutHeaders") == 0 && strcmp(regex, "*") == 0))
+        return;
+    strbuf_addf(&path, "%s[%zu]%s%s%s%.60s.regex", list, i, *kind ? "." : "", kind,
+                *name ? "." : "", name);
+    say(s, LIMIT_PATTERN, true, strbuf_str(&path),
+        "write it in RE2's syntax (github.com/google/re2/wiki/Syntax)",
+        "the proxy cannot compile the pattern '%.80s': %s", regex, problem);
+    strbuf_release(&path);
+}
+
+static void patterns_in(const struct search *s, const cJSON *entries, const char *list)
+{
+    size_t i = 0;
+
+    for (const cJSON *entry = entries ? entries->child : NULL; entry; entry = entry->next, i++) {
+        for (const cJSON *part = build_members(entry); part != NULL; part = part->next) {
+            bool named = strcmp(part->string, "headers") == 0 ||
+                         strcmp(part->string, "withoutHeaders") == 0 ||
+                         strcmp(part->string, "queryParams") == 0;
+
+            if (!named && strcmp(part->string, "sourceLabels") != 0)
+                pattern(s, part, list, i, part->string, "");
+            for (const cJSON *m = named ? build_members(part) : NULL; m != NULL; m = m->next)
+                pattern(s, m, list, i, part->string, m->string);
+        }
+    }
+}
+
+/* A session's route finds its cookie by a pattern that holds the name as it stands. */
+static void cookie_pattern(const struct search *s, const char *name, const char *path)
+{
+    struct strbuf regex = STRBUF_INIT;
+    const char *problem;
+
+    strbuf_addf(&regex, ".*%s.*", name);
+    problem = *name ? re2_problem(strbuf_str(&regex)) : NULL;
+    if (problem != NULL)
+        say(s, LIMIT_PATTERN, true, path, "use letters, digits, '-' and '_'",
+            "the proxy cannot compile the pattern for the cookie '%.60s': %s", name, problem);
+    strbuf_release(&regex);
+}
+
+static void patterns(const struct search *s, const struct affinity_spec *affinity)
+{
+    const struct provider_features *f = s->features;
+    const cJSON *origins = json_get(s->service->cors_policy, "allowOrigins");
+    size_t i = 0;
+
+    if (f->service_match)
+        patterns_in(s, s->service->match, ".spec.service.match");
+    if (f->ab != MATCH_LOGIC_NONE && f->ab != MATCH_LOGIC_NGINX) /* nginx has PCRE */
+        patterns_in(s, s->match, ".spec.analysis.match");
+    for (const cJSON *o = origins && f->cors_allow_origins ? origins->child : NULL; o; o = o->next)
+        pattern(s, o, ".spec.service.corsPolicy.allowOrigins", i++, "", "");
+    if (!affinity->given || f->affinity == AFFINITY_NONE)
+        return;
+    cookie_pattern(s, affinity->cookie_name, ".spec.analysis.sessionAffinity.cookieName");
+    cookie_pattern(s, affinity->primary_cookie_name,
+                   ".spec.analysis.sessionAffinity.primaryCookieName");
+}
+
+/* ---- all of them ---- */
+
+static struct search search_of(const struct canary *canary, bool opaque, limit_found *found,
+                               void *ctx)
 {
     const char *provider = canary->spec.provider;
     const cJSON *match = canary->objects.analysis.match;
@@ -219,8 +317,32 @@ void provider_limits(const struct canary *canary, limit_found *found, void *ctx)
                        .found = found,
                        .ctx = ctx};
 
+    /* Gateways follow HTTP routes, unless appProtocol asks for a TCP route alone. */
+    opaque |= istio_is_opaque(s.service->app_protocol, s.service->port_name);
+    s.tcp = s.features && s.features->tcp && opaque &&
+            (strcasecmp(s.service->app_protocol, "tcp") == 0 ||
+             (!s.service->delegation && !istio_serves(s.service->gateways, false)));
+    return s;
+}
+
+void provider_faults(const struct canary *canary, bool opaque, limit_found *found, void *ctx)
+{
+    struct search s = search_of(canary, opaque, found, ctx);
+
+    if (s.features == NULL)
+        return;
+    patterns(&s, &canary->objects.analysis.affinity);
+    impossible_strategy(&s);
+}
+
+void provider_limits(const struct canary *canary, limit_found *found, void *ctx)
+{
+    struct search s = search_of(canary, false, found, ctx);
+
     if (s.features == NULL || !s.analysis->present)
         return;
+    provider_faults(canary, false, found, ctx);
+    bypassed(&s);
     strategy(&s);
     matches(&s);
     mirroring(&s);
@@ -228,5 +350,8 @@ void provider_limits(const struct canary *canary, limit_found *found, void *ctx)
         say(&s, LIMIT_AFFINITY, false, ".spec.analysis.sessionAffinity",
             "remove it, or use istio or gatewayapi:v1",
             "provider %s has no session affinity: users change versions from request to request",
-            provider);
+            s.provider);
+    else if (s.analysis->has_session_affinity && s.tcp)
+        say(&s, LIMIT_AFFINITY, false, ".spec.analysis.sessionAffinity", "remove it",
+            "TCP traffic has no cookies: users change versions from connection to connection");
 }

@@ -18,6 +18,9 @@ enum limit_kind {
     LIMIT_SPLIT,      /* no part of the traffic */
     LIMIT_MIRROR,
     LIMIT_AFFINITY,
+    LIMIT_PATTERN,  /* a regular expression that its proxy cannot compile */
+    LIMIT_TCP,      /* an A/B test or mirroring on a port without requests */
+    LIMIT_BYPASSED, /* callers that do not follow the route */
 };
 
 struct limit {
@@ -32,5 +35,10 @@ typedef void limit_found(void *ctx, const struct limit *limit);
 /* Each limit of the provider that this Canary meets, in the order of the Canary; texts live during
  * the call. Nothing for an unknown provider. */
 void provider_limits(const struct canary *canary, limit_found *found, void *ctx);
+/*
+ * Only those for which no route is written: LIMIT_PATTERN, LIMIT_AB and LIMIT_TCP. `opaque` says
+ * that the Service makes the port one without requests, whatever the Canary calls it.
+ */
+void provider_faults(const struct canary *canary, bool opaque, limit_found *found, void *ctx);
 
 #endif

@@ -7,6 +7,7 @@
 #include "adapters/manifest/canary.h"
 #include "adapters/router/build.h"
 #include "adapters/router/features.h"
+#include "adapters/router/limits.h"
 #include "adapters/router/objectmap.h"
 #include "adapters/router/service.h"
 
@@ -230,8 +231,13 @@ static int render_all(struct rendering *r, cJSON *workloads)
     cJSON *ports = service_discover_ports(&q, json_at(r->target, "spec", "template", "spec", NULL)),
           *apex = NULL;
     bool mesh_first = router_reconciles_first(r->canary.spec.provider);
-    int code = render_services(r, ports, false);
+    struct object_plan refusal;
+    int code;
 
+    (void)router_may_take_over(&q, &refusal);
+    code = perform(r, &refusal);
+    if (code == 0)
+        code = render_services(r, ports, false);
     if (code == 0 && mesh_first)
         code = render_mesh(r);
     if (code == 0)
@@ -349,15 +355,25 @@ static bool has_gateway_terms(const struct service_spec *s)
     return !json_is_empty(s->match) || *s->timeout || *s->backend_timeout;
 }
 
+static void note_fault(void *faulty, const struct limit *limit)
+{
+    (void)limit;
+    *(bool *)faulty = true;
+}
+
 bool render_is_sure(const struct canary *canary)
 {
     const struct provider_features *f = provider_features_find(canary->spec.provider);
     const struct object_spec *o = &canary->objects;
     const struct service_spec *s = &o->service;
+    bool faulty = false;
 
     if (f == NULL || s->delegation || o->analysis.affinity.given ||
         !json_is_empty(o->analysis.match) ||
         (s->port == 0 && !target_traits(o->target_kind)->is_service))
+        return false;
+    provider_faults(canary, false, note_fault, &faulty);
+    if (faulty)
         return false;
     if (canary->spec.provider_is_appmesh && *json_text(s->retries, "retryOn"))
         return false;

@@ -79,7 +79,8 @@ static const char *group_of(const cJSON *ref)
     return strcmp(group, "core") == 0 ? "" : group;
 }
 
-bool route_status_is_of(const struct call *c, const cJSON *reported, const cJSON *ref)
+/* Absent members have the values that the Gateway API gives them. */
+static bool is_status_of(const struct call *c, const cJSON *reported, const cJSON *ref)
 {
     return strcmp(group_of(reported), group_of(ref)) == 0 &&
            strcmp(json_str_or(reported, "kind", "Gateway"), json_str_or(ref, "kind", "Gateway")) ==
@@ -89,4 +90,53 @@ bool route_status_is_of(const struct call *c, const cJSON *reported, const cJSON
            strcmp(json_text(reported, "name"), json_text(ref, "name")) == 0 &&
            strcmp(json_text(reported, "sectionName"), json_text(ref, "sectionName")) == 0 &&
            json_int(reported, "port", 0) == json_int(ref, "port", 0);
+}
+
+int route_status_of_parents(struct call *c, const cJSON *route, const char *kind, bool must_answer)
+{
+    const cJSON *refs = json_at(route, "spec", "parentRefs", NULL),
+                *parents = json_at(route, "status", "parents", NULL), *silent = NULL;
+    const char *label = call_label(c, "%s %s.%s", kind, c->names.apex, c->ns);
+    int code = 0;
+
+    for (const cJSON *ref = refs ? refs->child : NULL; ref != NULL && code == 0; ref = ref->next) {
+        bool answered = false;
+
+        for (const cJSON *p = parents ? parents->child : NULL; p && code == 0; p = p->next) {
+            if (!is_status_of(c, json_get(p, "parentRef"), ref))
+                continue;
+            answered = true;
+            code = route_status_read(c, route, route_verdicts_gateway, json_get(p, "conditions"),
+                                     label, json_text(ref, "name"));
+        }
+        silent = silent || answered ? silent : ref;
+    }
+    if (code != 0 || silent == NULL || !must_answer)
+        return code;
+    return plan_fail(c->plan, ROUTER_UNANSWERED,
+                     "%s has no answer from %s %s.%s, so its weights may reach nobody: check the "
+                     "namespace and the group under spec.service.gatewayRefs",
+                     label, json_str_or(silent, "kind", "Gateway"), json_text(silent, "name"),
+                     json_str_or(silent, "namespace", c->ns));
+}
+
+int route_status_of_proxy(struct call *c, const cJSON *proxy, bool must_answer)
+{
+    const char *label = call_label(c, "HTTPProxy %s.%s", c->names.apex, c->ns),
+               *state = json_text(json_get(proxy, "status"), "currentStatus");
+    const cJSON *conditions = json_at(proxy, "status", "conditions", NULL);
+
+    /* Until a proxy of the user's includes it, a proxy without a host is called invalid, too. */
+    if (strcmp(state, "orphaned") == 0)
+        return must_answer ? plan_fail(c->plan, ROUTER_UNANSWERED,
+                                       "%s gets no requests: include it in an HTTPProxy that has "
+                                       "a virtualhost",
+                                       label)
+                           : 0;
+    if (must_answer && json_is_empty(conditions))
+        return plan_fail(c->plan, ROUTER_UNANSWERED,
+                         "%s has no answer from Contour, so its weights may reach nobody: check "
+                         "its ingress class",
+                         label);
+    return route_status_read(c, proxy, route_verdicts_contour, conditions, label, "Contour");
 }

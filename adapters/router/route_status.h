@@ -27,8 +27,11 @@ extern const struct route_verdict route_verdicts_contour[];
 int route_status_read(struct call *c, const cJSON *route, const struct route_verdict *verdicts,
                       const cJSON *conditions, const char *label, const char *gateway);
 
-/* Does the status of one parent belong to this parentRef of a route? Absent members have the values
- * that the Gateway API gives them. */
-bool route_status_is_of(const struct call *c, const cJSON *reported, const cJSON *ref);
+/*
+ * The same for all parents of an HTTPRoute or GRPCRoute, and for an HTTPProxy. With `must_answer`,
+ * silence gives ROUTER_UNANSWERED.
+ */
+int route_status_of_parents(struct call *c, const cJSON *route, const char *kind, bool must_answer);
+int route_status_of_proxy(struct call *c, const cJSON *proxy, bool must_answer);
 
 #endif

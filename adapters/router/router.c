@@ -48,6 +48,7 @@ int call_end(struct call *c)
     free(c->names.canary);
     free(c->found_port_name);
     free(c->found_scheme);
+    json_free(c->found_proxy);
     strbuf_release(&c->label);
     return c->plan->code;
 }
@@ -57,7 +58,7 @@ int router_reconcile(const struct router_request *q, struct object_plan *ret_pla
     struct call c;
 
     call_begin(&c, q, ret_plan);
-    if (ab_match_check(&c) == 0)
+    if (ab_match_check(&c) == 0 && call_refuse_faults(&c, false) == 0)
         (void)c.router->reconcile(&c);
     return call_end(&c);
 }
@@ -70,7 +71,9 @@ int router_get(const struct router_request *q, struct routing *ret_routing,
     int code;
 
     call_begin(&c, q, ret_plan);
-    (void)c.router->get(&c, &routing);
+    /* The route at rest works for any strategy, but no release may use it for this one. */
+    if (c.router->get(&c, &routing) == 0 && call_refuse_faults(&c, true) != 0)
+        ret_plan->code = ROUTER_REFUSED;
     code = call_end(&c);
     if (code == 0 || code == ROUTER_REFUSED)
         *ret_routing = routing;
@@ -83,7 +86,8 @@ int router_set(const struct router_request *q, const struct routing *routing,
     struct call c;
 
     call_begin(&c, q, ret_plan);
-    if (routing->canary == 0 || ab_match_check(&c) == 0)
+    if ((routing->canary == 0 || ab_match_check(&c) == 0) &&
+        call_refuse_faults(&c, routing->canary > 0 || routing->mirror) == 0)
         (void)c.router->set(&c, routing);
     return call_end(&c);
 }

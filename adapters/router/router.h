@@ -29,6 +29,8 @@ struct routing {
     bool mirror;
 };
 
+struct service_pods;
+
 struct router_options {
     bool set_owner_references;
     const char *ingress_class;              /* Contour; NULL or "" = none */
@@ -45,6 +47,7 @@ struct router_options {
     /* {labels, annotations} to use in place of spec.service.apex (service.h says why); NULL = as in
      * the spec */
     const cJSON *apex_metadata;
+    struct service_pods *pods; /* behind the Services; NULL = their ports are as the Canary says */
     struct deviations deviations;
     uint64_t (*random)(void *self); /* 64 random bits; needed only where cookies are made */
     void *random_self;
@@ -73,9 +76,11 @@ struct router_request {
 
 /*
  * The code of router_get() when the gateway refuses the route as it stands: its requests get
- * errors. The error quotes the gateway.
+ * errors. The error quotes the gateway. Also when the route cannot carry out the strategy.
  */
 #define ROUTER_REFUSED (-ENOEXEC)
+/* The code of router_review() when no gateway has said that it serves the route. */
+#define ROUTER_UNANSWERED (-ENOMSG)
 
 /*
  * The calls of the contract. Each clears `ret_plan`, which the caller releases, and returns
@@ -90,5 +95,11 @@ int router_set(const struct router_request *q, const struct routing *routing,
 /* Give the canary this weight, and change nothing else of what is there: lead_back.c. */
 int router_set_weight(const struct router_request *q, int64_t canary, struct object_plan *ret_plan);
 int router_finalize(const struct router_request *q, struct object_plan *ret_plan);
+
+/* These two make no writes (review.c). */
+/* May a new Canary begin? Not if its route cannot work, or would replace one that does more. */
+int router_may_take_over(const struct router_request *q, struct object_plan *ret_plan);
+/* Is the route in use? -EINVAL if it cannot be written, ROUTER_REFUSED or ROUTER_UNANSWERED. */
+int router_review(const struct router_request *q, struct object_plan *ret_plan);
 
 #endif

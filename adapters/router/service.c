@@ -7,6 +7,7 @@
 #include "adapters/router/build.h"
 #include "adapters/router/found.h"
 #include "adapters/router/service_found.h"
+#include "adapters/router/service_pods.h"
 #include "adapters/router/service_ports.h"
 
 #define KUBECTL_ANNOTATION "kubectl.kubernetes.io/last-applied-configuration"
@@ -111,17 +112,43 @@ static cJSON *make_selector(const struct call *c, bool to_primary)
                          : service_selector(NULL, label_of(c), value_of(c), to_primary);
 }
 
+static cJSON *wanted_ports(const struct call *c, const struct wanted_service *w)
+{
+    const struct service_pods *pods = c->options->pods;
+    cJSON *own, *ports;
+
+    if (!w->to_primary || pods == NULL || pods->primary == NULL)
+        return service_found_ports(c, w->ports, w->found);
+    own = service_ports_discover(c, pods->primary);
+    ports = service_found_ports(c, own, w->found);
+    json_free(own);
+    return ports;
+}
+
+/* `live` may be NULL. Returns what service_fit_primary() does. */
+static cJSON *fit_ports(const struct call *c, const struct wanted_service *w, cJSON *ports,
+                        const cJSON *live)
+{
+    if (w->to_primary)
+        return service_fit_primary(
+            c, ports, live, live && !has_canary_owner(live) && strcmp(w->name, c->names.apex) == 0);
+    service_fit_canary(c, ports, live);
+    return NULL;
+}
+
 static void create_service(struct call *c, const struct wanted_service *w)
 {
-    cJSON *spec = build_object("type", build_str("ClusterIP"), "clusterIP",
-                               c->service->headless ? build_str("None") : NULL, "selector",
-                               make_selector(c, w->to_primary), "ports",
-                               service_found_ports(c, w->ports, w->found), "trafficDistribution",
-                               build_given(c->service->traffic_distribution), NULL);
+    cJSON *ports = wanted_ports(c, w);
+    cJSON *spec =
+        build_object("type", build_str("ClusterIP"), "clusterIP",
+                     c->service->headless ? build_str("None") : NULL, "selector",
+                     make_selector(c, w->to_primary), "ports", ports, "trafficDistribution",
+                     build_given(c->service->traffic_distribution), NULL);
     cJSON *object =
         call_new_object(c, &RESOURCE_SERVICE, w->name, wanted_labels(c, w->marks, w->name),
                         wanted_annotations(w->marks, w->found), spec);
 
+    json_free(fit_ports(c, w, ports, NULL));
     /* unlike mesh objects, a Service always lives beside its Canary */
     build_set(json_get(object, "metadata"), "ownerReferences",
               owner_references(c->request->object));
@@ -152,10 +179,25 @@ static void note_as_found(const struct call *c, struct edit *e, bool other_ports
     found_note(c, e->live, was, false, build_child(changed_child(e, "metadata"), "annotations"));
 }
 
+/* Takes over `note`; NULL = no port waits. */
+static void note_waiting(struct edit *e, cJSON *note)
+{
+    char *text = note ? json_print_sorted(note) : NULL;
+    const cJSON *annotations = json_at(e->live, "metadata", "annotations", NULL);
+
+    if (strcmp(text ? text : "", json_text(annotations, WAITING_ANNOTATION)) != 0) {
+        cJSON *changed = build_child(changed_child(e, "metadata"), "annotations");
+
+        json_remove(changed, WAITING_ANNOTATION);
+        build_set(changed, WAITING_ANNOTATION, build_str(text));
+    }
+    free(text);
+    json_free(note);
+}
+
 static void update_spec(const struct call *c, const struct wanted_service *w, struct edit *e)
 {
-    cJSON *selector = make_selector(c, w->to_primary),
-          *ports = service_found_ports(c, w->ports, w->found);
+    cJSON *selector = make_selector(c, w->to_primary), *ports = wanted_ports(c, w);
     const cJSON *spec = json_get(e->live, "spec");
     cJSON *live_ports = shape_decode(&SHAPE_OF_SERVICE_PORTS, json_get(spec, "ports"));
     const char *distribution = c->service->traffic_distribution;
@@ -168,8 +210,13 @@ static void update_spec(const struct call *c, const struct wanted_service *w, st
     }
 
     service_ports_keep_nodes(ports, live_ports);
-    if (deviates(c->options, KEEP_PORTS) && !has_canary_owner(e->live))
-        ports = service_ports_join(c, ports, live_ports);
+    if (deviates(c->options, KEEP_PORTS) && !has_canary_owner(e->live)) {
+        cJSON *meant = service_ports_meant(c, e->live);
+
+        ports = service_ports_join(c, ports, meant);
+        json_free(meant);
+    }
+    note_waiting(e, fit_ports(c, w, ports, e->live));
     same_ports = service_ports_equal(ports, live_ports);
     if (!same_ports || !same_selector) {
         if (!same_selector && w->to_primary && !has_canary_owner(e->live))
@@ -360,6 +407,11 @@ static void give_apex_back(struct call *c, cJSON *live)
         spec = build_object("selector", make_selector(c, false), NULL);
     if (selector != NULL)
         build_set(spec, "selector", build_copy(selector));
+    if (json_at(live, "metadata", "annotations", WAITING_ANNOTATION, NULL) &&
+        json_get(spec, "ports") == NULL)
+        build_set(spec, "ports", service_ports_meant(c, live));
+    if (json_get(spec, "ports") && c->options->pods)
+        service_fit_canary(c, json_get(spec, "ports"), live);
     if (selects_primary(c, json_get(spec, "selector"))) /* as in a backup; those pods go now */
         build_set(spec, "selector", make_selector(c, false));
     plan_write(c->plan, WRITE_PUT, &RESOURCE_SERVICE, c->names.apex,

@@ -18,14 +18,17 @@
  */
 cJSON *service_selector(const cJSON *all, const char *label, const char *value, bool to_primary);
 
+/* Does this init container go on running beside the others? Then Services lead to its ports too. */
+bool container_is_sidecar(const cJSON *init_container);
+
 /*
  * Ports that portDiscovery finds in a pod spec beside the main one, in the order of the containers:
  * [{name, port, protocol}, …]; NULL when the Canary does not ask for them. The caller's.
  */
 cJSON *service_discover_ports(const struct router_request *q, const cJSON *pod_spec);
 
-/* Services `<apex>-canary`, then `<apex>-primary`. `ports` as above, or NULL. Returns the result's
- * code. */
+/* Services `<apex>-canary`, then `<apex>-primary`. `ports` as above, or NULL; with options.pods,
+ * the primary's come from its own pods. Returns the result's code. */
 int service_initialize(const struct router_request *q, const cJSON *ports,
                        struct object_plan *ret_plan);
 /* Service `<apex>`, pointing at the primary. */

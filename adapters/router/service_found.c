@@ -4,7 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/router/istio_ports.h"
+#include "adapters/router/service_pods.h"
 #include "adapters/router/service_ports.h"
+
+#define CONTOUR_PROTOCOL "projectcontour.io/upstream-protocol."
 
 int service_found(struct call *c, cJSON **ret_service)
 {
@@ -33,7 +37,7 @@ cJSON *service_found_ports(const struct call *c, const cJSON *discovered, const 
 
     if (found == NULL)
         return ports;
-    theirs = shape_decode(&SHAPE_OF_SERVICE_PORTS, json_at(found, "spec", "ports", NULL));
+    theirs = service_ports_meant(c, found);
     ports = service_ports_join(c, ports, theirs);
     for (cJSON *p = ports->child; p != NULL; p = p->next) {
         json_remove(p, "nodePort");
@@ -49,10 +53,10 @@ cJSON *service_found_ports(const struct call *c, const cJSON *discovered, const 
 static bool says_how_to_speak(const char *name)
 {
     static const char *const parts[] = {
-        "projectcontour.io/upstream-protocol.", /* Contour */
-        ".service.kuma.io/protocol",            /* Kuma */
-        "networking.istio.io/",                 /* Istio */
-        "balancer.linkerd.io/",                 /* Linkerd: failure accrual, ... */
+        CONTOUR_PROTOCOL,            /* Contour */
+        ".service.kuma.io/protocol", /* Kuma */
+        "networking.istio.io/",      /* Istio */
+        "balancer.linkerd.io/",      /* Linkerd: failure accrual, ... */
         "retry.linkerd.io/",
         "timeout.linkerd.io/",
         "config.linkerd.io/opaque-ports",
@@ -92,6 +96,24 @@ static bool names_h2c(const char *protocol, const char *name)
     return false;
 }
 
+static bool has_contour_protocol(const cJSON *metadata)
+{
+    const cJSON *a = build_members(json_get(metadata, "annotations"));
+
+    while (a != NULL && strstr(a->string, CONTOUR_PROTOCOL) == NULL)
+        a = a->next;
+    return a != NULL;
+}
+
+/* Contour knows only one of the words for h2c. The name of a port is too weak a reason to switch.
+ */
+static bool contour_misses_h2c(const struct call *c, const cJSON *found, const char *protocol)
+{
+    return names_h2c(protocol, "") && strcmp(protocol, "kubernetes.io/h2c") != 0 &&
+           !has_contour_protocol(c->service->primary) &&
+           !has_contour_protocol(json_get(found, "metadata"));
+}
+
 int service_look_at_ports(struct call *c)
 {
     cJSON *found, *ports;
@@ -99,16 +121,23 @@ int service_look_at_ports(struct call *c)
 
     c->many_ports = c->service->port_discovery;
     c->speaks_h2c = names_h2c(c->service->app_protocol, c->service->port_name);
+    c->is_opaque = istio_is_opaque(c->service->app_protocol, c->service->port_name);
+    c->contour_misses_h2c = contour_misses_h2c(c, found, c->service->app_protocol);
     if (code != 0 || found == NULL)
         return code;
     ports = service_found_ports(c, NULL, found);
     c->many_ports |= json_count(ports) > 1;
     for (const cJSON *p = ports->child; p != NULL; p = p->next) {
-        if (json_int(p, "port", 0) == c->port && c->found_port_name == NULL &&
-            strcmp(json_text(p, "protocol"), "UDP") != 0)
-            c->found_port_name = build_dup(json_text(p, "name"));
-        if (json_int(p, "port", 0) == c->port)
-            c->speaks_h2c |= names_h2c(json_text(p, "appProtocol"), json_text(p, "name"));
+        const char *protocol = json_text(p, "appProtocol"), *name = json_text(p, "name");
+
+        if (json_int(p, "port", 0) != c->port)
+            continue;
+        c->speaks_h2c |= names_h2c(protocol, name);
+        if (c->found_port_name != NULL || strcmp(json_text(p, "protocol"), "UDP") == 0)
+            continue;
+        c->found_port_name = build_dup(name);
+        c->is_opaque = istio_is_opaque(protocol, name);
+        c->contour_misses_h2c = contour_misses_h2c(c, found, protocol);
     }
     json_free(ports);
     json_free(found);

@@ -29,6 +29,11 @@ static const cJSON *given_target_port(const struct call *c)
     return json_as_int(target, &number) && number == 0 ? NULL : target;
 }
 
+bool service_names_target_port(const struct call *c)
+{
+    return given_target_port(c) != NULL;
+}
+
 static bool is_main_port(const struct call *c, const cJSON *port)
 {
     const cJSON *target = given_target_port(c);
@@ -73,34 +78,55 @@ static void add_discovered(const struct call *c, cJSON *list, const cJSON *port,
     free(name);
 }
 
+bool container_is_sidecar(const cJSON *init_container)
+{
+    return strcmp(json_text(init_container, "restartPolicy"), "Always") == 0;
+}
+
+static void discover_in(const struct call *c, cJSON *list, const cJSON *container)
+{
+    const char *container_name = json_text(container, "name");
+    const cJSON *ports = json_get(container, "ports");
+    unsigned index = 0;
+
+    if (strcmp(container_name, "istio-proxy") == 0 || strcmp(container_name, "envoy") == 0)
+        return;
+    for (const cJSON *p = ports == NULL ? NULL : ports->child; p != NULL; p = p->next, index++) {
+        const char *name = json_text(p, "name");
+
+        if (!is_main_port(c, p))
+            add_discovered(c, list, p,
+                           name[0] != '\0' ? build_dup(name)
+                                           : build_text("tcp-%s-%u", container_name, index));
+    }
+}
+
+cJSON *service_ports_discover(const struct call *c, const cJSON *pod_spec)
+{
+    const cJSON *containers = json_get(pod_spec, "containers"),
+                *init = json_get(pod_spec, "initContainers");
+    cJSON *list;
+
+    if (!c->service->port_discovery)
+        return NULL;
+    list = build_list(NULL);
+    for (const cJSON *k = containers ? containers->child : NULL; k != NULL; k = k->next)
+        discover_in(c, list, k);
+    for (const cJSON *k = init ? init->child : NULL; k != NULL; k = k->next) {
+        if (container_is_sidecar(k) && deviates(c->options, DISTINCT_PORTS))
+            discover_in(c, list, k);
+    }
+    return list;
+}
+
 cJSON *service_discover_ports(const struct router_request *q, const cJSON *pod_spec)
 {
-    const cJSON *containers = json_get(pod_spec, "containers");
     struct object_plan unused;
     struct call c;
-    cJSON *list = NULL;
+    cJSON *list;
 
     call_begin(&c, q, &unused);
-    if (c.service->port_discovery)
-        list = build_list(NULL);
-    for (const cJSON *k = containers == NULL ? NULL : containers->child; list != NULL && k != NULL;
-         k = k->next) {
-        const char *container = json_text(k, "name");
-        const cJSON *ports = json_get(k, "ports");
-        unsigned index = 0;
-
-        if (strcmp(container, "istio-proxy") == 0 || strcmp(container, "envoy") == 0)
-            continue;
-        for (const cJSON *p = ports == NULL ? NULL : ports->child; p != NULL;
-             p = p->next, index++) {
-            const char *name = json_text(p, "name");
-
-            if (!is_main_port(&c, p))
-                add_discovered(&c, list, p,
-                               name[0] != '\0' ? build_dup(name)
-                                               : build_text("tcp-%s-%u", container, index));
-        }
-    }
+    list = service_ports_discover(&c, pod_spec);
     (void)call_end(&c);
     plan_release(&unused);
     return list;

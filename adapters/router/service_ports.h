@@ -9,6 +9,9 @@
 
 extern const struct shape SHAPE_OF_SERVICE_PORTS;
 
+bool service_names_target_port(const struct call *c);
+/* As service_discover_ports(). */
+cJSON *service_ports_discover(const struct call *c, const cJSON *pod_spec);
 /* The port that the Canary names, and the discovered ones (or NULL). */
 cJSON *service_ports_make(const struct call *c, const cJSON *discovered);
 /*

@@ -1,6 +1,8 @@
 /* Who holds a rollout: read from the last thing that was said of it. */
 #include <string.h>
 
+#include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
 #include "adapters/flight/why.h"
 #include "adapters/ui/outlook.h"
 #include "engine/calendar.h"
@@ -441,7 +443,21 @@ static struct holder by_gate(const struct outlook *o)
     return h;
 }
 
-struct holder holder_find(const struct outlook *o, int64_t now_ms)
+/* The first problem in the condition Routed. A port that is kept harms nobody. */
+static struct holder by_route(const struct outlook *o)
+{
+    const cJSON *routed = condition_find(json_get(o->object, "status"), ROUTED_TYPE);
+    const char *message = json_text(routed, "message");
+    struct holder h = {.kind = HOLDER_PERSON, .needs_person = true};
+
+    if (*message == '\0' || strcmp(json_text(routed, "reason"), "PortKept") == 0)
+        return (struct holder){0};
+    h.sentence = arena_strndup(o->arena, message, strcspn(message, "\n"));
+    (void)kube_time_parse(json_text(routed, "lastTransitionTime"), &h.since_ms);
+    return h;
+}
+
+static struct holder by_release(const struct outlook *o, int64_t now_ms)
 {
     int64_t silence_ms = 3 * o->canary.spec.analysis.interval_ms, heard_ms;
     const struct canary_event *last = outlook_last_told(o), *telling;
@@ -486,6 +502,17 @@ struct holder holder_find(const struct outlook *o, int64_t now_ms)
                                .needs_person = true,
                                .since_ms = heard_ms,
                                .sentence = "its operator has gone silent"};
+    return h;
+}
+
+struct holder holder_find(const struct outlook *o, int64_t now_ms)
+{
+    struct holder h = by_release(o, now_ms), route = by_route(o);
+
+    if (h.sentence == NULL)
+        return route;
+    if (route.sentence != NULL && o->status.phase == PHASE_FAILED)
+        h.sentence = arena_printf(o->arena, "%s; %s", h.sentence, route.sentence);
     return h;
 }
 

@@ -92,6 +92,10 @@ int64_t scaler_minimum(struct workload *p);
 cJSON *pods_revision_of(const struct workload *p, const cJSON *target);
 #define SCALE_TO_ZERO_KEY "flagger.app/scale-to-zero"
 
+/* ---- scaler.c ---- */
+/* Did somebody make this autoscaler for the primary by hand? Then it stays as it is. */
+bool scaler_is_hand_made(struct workload *p, const cJSON *live);
+
 /* ---- replicas.c ---- */
 /*
  * `spec` and `annotations` are about to be written over the primary `live`, or NULL for a new one.

@@ -311,6 +311,18 @@ static void set_or_remove(cJSON *object, const char *name, cJSON *map)
     }
 }
 
+/* Flagger copies all annotations at the installation, and drops most of them at a promotion. */
+static cJSON *promoted_annotations(const struct workload *p, const cJSON *given)
+{
+    cJSON *annotations;
+
+    if (!deviates(p->o, WHOLE_PROMOTION))
+        return filter_prefix(p, given);
+    annotations = filter_strip(given);
+    drop_own_annotations(p, annotations);
+    return annotations;
+}
+
 /* The live primary with what the target is now. */
 static cJSON *promoted_object(const struct workload *p, const cJSON *target, const cJSON *live,
                               const cJSON *refs)
@@ -329,7 +341,7 @@ static cJSON *promoted_object(const struct workload *p, const cJSON *target, con
     if (p->traits->has_replicas && !p->spec->scaler.given && json_int(from, "replicas", 0) > 0)
         build_set(spec, "replicas", build_copy(json_get(from, "replicas")));
     build_set(spec, "template", primary_template(p, target, refs, false));
-    annotations = filter_prefix(p, json_get(from_metadata, "annotations"));
+    annotations = promoted_annotations(p, json_get(from_metadata, "annotations"));
     if (deviates(p->o, MADE_OF))
         build_set(annotations, MADE_OF_ANNOTATION, made_of(p, target, refs));
     replicas_settle(p, live, spec, annotations);

@@ -119,7 +119,7 @@ static void raise_minimum(struct workload *p, int64_t pods)
 
     if (!raised)
         own = min;
-    if (s.object != NULL && (min < pods || runs_out))
+    if (s.object != NULL && (min < pods || runs_out) && !scaler_is_hand_made(p, s.object))
         set_minimum(p, &s, pods, pair_json(own, p->q->now_ms + PODS_RAISED_MS));
     json_free(s.object);
 }

@@ -8,6 +8,8 @@
 #include "engine/plant.h"
 
 #define NAME_MAX_HPA 63 /* KEDA refuses a ScaledObject whose autoscaler has a longer name */
+/* On the primary's autoscaler: the names of the annotations that it has from the target's. */
+#define COPIED_ANNOTATION "coalmine.dev/copied"
 #define PAUSED_KEY "autoscaling.keda.sh/paused-replicas"
 
 static bool is_under_way(const struct workload *p)
@@ -100,6 +102,105 @@ static bool is_others(const struct workload *p, const cJSON *live)
            strcmp(json_text(ref, "name"), p->primary) != 0;
 }
 
+/* A backup brings the primary and its autoscaler back without their owner. */
+bool scaler_is_hand_made(struct workload *p, const cJSON *live)
+{
+    cJSON *primary = NULL;
+    bool hand_made;
+
+    if (!deviates(p->o, LEAVE_OTHERS) || object_has_canary(live))
+        return false;
+    hand_made = plan_get(p->plan, p->traits->resource, p->primary, &primary) == 0 &&
+                object_has_canary(primary);
+    json_free(primary);
+    return hand_made;
+}
+
+static cJSON *rewritten_query(const struct workload *p, const char *query);
+
+/* Does an annotation speak of the object that it stands on, and not of how to scale? */
+static bool is_about_itself(const char *key)
+{
+    static const char *const prefixes[] = {"kubectl.kubernetes.io/",
+                                           "autoscaling.alpha.kubernetes.io/",
+                                           "autoscaling.keda.sh/paused",
+                                           "meta.helm.sh/",
+                                           "argocd.argoproj.io/tracking-id",
+                                           "coalmine.dev/",
+                                           NULL};
+
+    for (const char *const *prefix = prefixes; *prefix != NULL; prefix++) {
+        if (strncmp(key, *prefix, strlen(*prefix)) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Give a copy the labels and annotations of its source. Those that others have added stay. */
+static void copy_metadata(const struct workload *p, const cJSON *source, cJSON *copy)
+{
+    cJSON *metadata = json_get(copy, "metadata"), *own = build_child(metadata, "annotations");
+    cJSON *labels = filter_strip(json_at(source, "metadata", "labels", NULL)),
+          *given = filter_strip(json_at(source, "metadata", "annotations", NULL));
+    char *before = build_dup(json_text(own, COPIED_ANNOTATION)), *rest = NULL;
+    struct strbuf names = STRBUF_INIT;
+
+    for (char *key = strtok_r(before, " ", &rest); key != NULL; key = strtok_r(NULL, " ", &rest))
+        json_remove(own, key);
+    for (const cJSON *a = given->child; a != NULL; a = a->next) {
+        bool is_query = strncmp(a->string, "metric-config.", strlen("metric-config.")) == 0 &&
+                        strstr(a->string, "/query") != NULL && cJSON_IsString(a);
+
+        if (is_about_itself(a->string))
+            continue;
+        build_set(own, a->string, is_query ? rewritten_query(p, a->valuestring) : build_copy(a));
+        strbuf_addf(&names, "%s%s", names.len > 0 ? " " : "", a->string);
+    }
+    json_remove(own, COPIED_ANNOTATION);
+    build_set(own, COPIED_ANNOTATION, build_given(strbuf_str(&names)));
+    if (json_is_empty(own))
+        json_remove(metadata, "annotations");
+    for (const cJSON *l = labels->child; l != NULL; l = l->next)
+        build_set(build_child(metadata, "labels"), l->string, build_copy(l));
+    strbuf_release(&names);
+    free(before);
+    json_free(labels);
+    json_free(given);
+}
+
+/* A new copy with the metadata of its source. */
+static cJSON *created(const struct workload *p, const cJSON *source, cJSON *copy)
+{
+    if (deviates(p->o, WHOLE_PROMOTION))
+        copy_metadata(p, source, copy);
+    return copy;
+}
+
+/* As with_spec, and with the metadata of the source. */
+static cJSON *promoted(struct workload *p, const cJSON *source, const cJSON *live, cJSON *spec,
+                       const char *const *known)
+{
+    cJSON *object = with_spec(live, spec, known);
+
+    if (scaler_is_hand_made(p, live)) {
+        if (object != NULL)
+            plan_log(p->plan, "%s.%s was not made by the Canary, and stays as it is",
+                     json_text(json_get(live, "metadata"), "name"), p->ns);
+        json_free(object);
+        return NULL;
+    }
+    if (!deviates(p->o, WHOLE_PROMOTION))
+        return object;
+    object = object ? object : build_copy(live);
+    copy_metadata(p, source, object);
+    if (json_equal(object, live)) {
+        json_free(object);
+        return NULL;
+    }
+    json_remove(object, "status");
+    return object;
+}
+
 /* ---- HPA ---- */
 
 static const char *const hpa_members[] = {"minReplicas", "maxReplicas", "metrics", "behavior",
@@ -116,6 +217,23 @@ static cJSON *cpu_metric(const cJSON *percentage)
                       NULL);
 }
 
+/* A metric of the target, or of the canary's Service, is idle between releases. */
+static void describe_primary(const struct workload *p, cJSON *metrics)
+{
+    char *canary = build_join(p->spec->apex, "-canary");
+
+    for (cJSON *m = metrics ? metrics->child : NULL; m != NULL; m = m->next) {
+        cJSON *object = json_at(m, "object", "describedObject", NULL);
+        const char *kind = json_text(object, "kind"), *name = json_text(object, "name");
+
+        if (strcmp(kind, p->traits->resource->kind) == 0 && strcmp(name, p->target) == 0)
+            build_set(object, "name", build_str(p->primary));
+        else if (strcmp(kind, "Service") == 0 && strcmp(name, canary) == 0)
+            build_set(object, "name", build_strf("%s-primary", p->spec->apex));
+    }
+    free(canary);
+}
+
 static cJSON *hpa_spec(const struct workload *p, const cJSON *hpa)
 {
     const cJSON *from = json_get(hpa, "spec");
@@ -125,6 +243,8 @@ static cJSON *hpa_spec(const struct workload *p, const cJSON *hpa)
         build_set(spec, *m, build_copy(json_get(from, *m)));
     if (json_get(from, "targetCPUUtilizationPercentage") && json_get(spec, "metrics") == NULL)
         build_set(spec, "metrics", cpu_metric(json_get(from, "targetCPUUtilizationPercentage")));
+    if (deviates(p->o, WHOLE_PROMOTION))
+        describe_primary(p, json_get(spec, "metrics"));
     override_replicas(p, spec, "minReplicas", "maxReplicas");
     return spec;
 }
@@ -144,10 +264,10 @@ static int reconcile_hpa(struct workload *p, const cJSON *hpa, bool init)
     int code = plan_get(p->plan, &RESOURCE_HPA, name, &live);
 
     if (code == -ENOENT) {
-        plan_write(p->plan, WRITE_POST, &RESOURCE_HPA, name,
-                   new_scaler(p, "autoscaling/v2", &RESOURCE_HPA, name,
-                              map_or_null(filter_strip(json_at(hpa, "metadata", "labels", NULL))),
-                              NULL, spec),
+        object = new_scaler(p, "autoscaling/v2", &RESOURCE_HPA, name,
+                            map_or_null(filter_strip(json_at(hpa, "metadata", "labels", NULL))),
+                            NULL, spec);
+        plan_write(p->plan, WRITE_POST, &RESOURCE_HPA, name, created(p, hpa, object),
                    "creating HorizontalPodAutoscaler v2 %s.%s failed: ", name, p->ns);
         code = 0;
     } else if (code != 0) {
@@ -160,7 +280,7 @@ static int reconcile_hpa(struct workload *p, const cJSON *hpa, bool init)
         code = plan_leave(p->plan, &RESOURCE_HPA, name);
     } else if (init) {
         json_free(spec);
-    } else if ((object = with_spec(live, spec, hpa_members)) != NULL) {
+    } else if ((object = promoted(p, hpa, live, spec, hpa_members)) != NULL) {
         plan_write(p->plan, WRITE_PUT, &RESOURCE_HPA, name, object,
                    "updating HorizontalPodAutoscaler v2 %s.%s failed: ", name, p->ns);
     }
@@ -325,12 +445,11 @@ static int reconcile_keda(struct workload *p, const cJSON *scaled, bool init)
                 json_remove(annotations, pauses[i]);
             json_remove(annotations, "kubectl.kubernetes.io/last-applied-configuration");
         }
-        plan_write(
-            p->plan, WRITE_POST, &RESOURCE_SCALED_OBJECT, name,
-            new_scaler(p, "keda.sh/v1alpha1", &RESOURCE_SCALED_OBJECT, name,
-                       map_or_null(filter_strip(json_at(scaled, "metadata", "labels", NULL))),
-                       map_or_null(annotations), spec),
-            "creating Keda ScaledObject %s.%s failed: ", name, p->ns);
+        object = new_scaler(p, "keda.sh/v1alpha1", &RESOURCE_SCALED_OBJECT, name,
+                            map_or_null(filter_strip(json_at(scaled, "metadata", "labels", NULL))),
+                            map_or_null(annotations), spec);
+        plan_write(p->plan, WRITE_POST, &RESOURCE_SCALED_OBJECT, name, created(p, scaled, object),
+                   "creating Keda ScaledObject %s.%s failed: ", name, p->ns);
         code = 0;
     } else if (code != 0) {
         json_free(spec);
@@ -343,7 +462,7 @@ static int reconcile_keda(struct workload *p, const cJSON *scaled, bool init)
         json_free(spec);
         if (is_stuck_at_zero(p, live))
             set_paused(p, name, live, false);
-    } else if ((object = with_spec(live, spec, NULL)) != NULL) {
+    } else if ((object = promoted(p, scaled, live, spec, NULL)) != NULL) {
         plan_write(p->plan, WRITE_PUT, &RESOURCE_SCALED_OBJECT, name, object,
                    "updating ScaledObject %s.%s failed: ", name, p->ns);
     }

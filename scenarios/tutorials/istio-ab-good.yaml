@@ -7,7 +7,7 @@ canary:
     threshold: 10
     iterations: 10
     match:
-      - headers: {user-agent: {regex: "^(?!.*Chrome).*Safari.*"}}
+      - headers: {user-agent: {regex: ".*Version/.*Safari.*"}}
       - headers: {cookie: {regex: "^(.*?;)?(type=insider)(;.*)?$"}}
     metrics:
       - {name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}

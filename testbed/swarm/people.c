@@ -133,7 +133,7 @@ static void install_bystanders(struct life *l)
               "\"data\":{\"owner\":\"somebody else\"}}");
     admin_ask(l->k, "POST", CORE "/services", NULL,
               "{\"apiVersion\":\"v1\",\"kind\":\"Service\",\"metadata\":{\"name\":"
-              "\"podinfo-admin\"},\"spec\":{\"selector\":{\"app\":\"podinfo\"},\"ports\":[{"
+              "\"podinfo-admin\"},\"spec\":{\"selector\":{\"app\":\"admin\"},\"ports\":[{"
               "\"port\":80}]}}");
 }
 

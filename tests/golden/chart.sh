@@ -64,12 +64,13 @@ cp tests/golden/stored/values-1.yaml "$dir/reused/values.yaml"
 helm template coalmine $chart -f tests/golden/stored/values-1.yaml >"$dir/given" 2>/dev/null
 helm template coalmine "$dir/reused" 2>"$dir/err" | diff "$dir/given" - >"$dir/differs" || fail "values of an earlier chart: $(cat "$dir/err" "$dir/differs")"
 grep -q -- '--mesh-provider=kubernetes' "$dir/given" || fail "values of an earlier chart: another provider"
-# Deleting is a right over copies of configs alone, which go when nobody reads them, and change their owners.
+# Deleting is a right over copies alone: of autoscalers that the Canary no longer names, and of configs that nobody reads.
 deletes() { helm template coalmine $chart -s templates/rbac.yaml "$@" 2>/dev/null | grep -B1 'verbs:.*delete' | sed -n 's/^  resources: //p' | tr '\n' ' '; }
-[ "$(deletes)" = '[configmaps, secrets] ' ] || fail "by default the operator may delete: $(deletes)"
-for less in dropCopies=false configTracking=false profile=flagger-1.44; do
-    [ -z "$(deletes --set $less)" ] || fail "$less: it may delete $(deletes --set $less)"
+[ "$(deletes)" = '[horizontalpodautoscalers] [configmaps, secrets] ' ] || fail "by default the operator may delete: $(deletes)"
+for less in dropCopies=false configTracking=false; do
+    [ "$(deletes --set $less)" = '[horizontalpodautoscalers] ' ] || fail "$less: it may delete $(deletes --set $less)"
 done
+[ -z "$(deletes --set profile=flagger-1.44)" ] || fail "profile flagger-1.44: it may delete $(deletes --set profile=flagger-1.44)"
 helm template coalmine $chart -s templates/rbac.yaml 2>/dev/null | grep -A1 'resources: \[canaries/finalizers\]' | grep -q 'update' ||
     fail "objects that block the deletion of their Canary could not be made under the plugin"
 # The other charts: the API server takes them, and coalmine has nothing to say against the demo's Canary.

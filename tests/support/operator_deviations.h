@@ -21,7 +21,8 @@
     X(finish_in_place, DEV_FINISH_IN_PLACE) X(serve_afterwards, DEV_SERVE_AFTERWARDS) \
     X(explain_rollback, DEV_EXPLAIN_ROLLBACK) X(drop_copies, DEV_DROP_COPIES) \
     X(newest_window, DEV_NEWEST_WINDOW) X(whole_answers, DEV_WHOLE_ANSWERS) \
-    X(post_stays_post, DEV_POST_STAYS_POST) X(deliver_alerts, DEV_DELIVER_ALERTS)
+    X(post_stays_post, DEV_POST_STAYS_POST) X(deliver_alerts, DEV_DELIVER_ALERTS) \
+    X(keep_serving, DEV_KEEP_SERVING) X(whole_promotion, DEV_WHOLE_PROMOTION)
 /* clang-format on */
 
 #endif

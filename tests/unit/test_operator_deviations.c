@@ -639,6 +639,33 @@ START_TEST(serve_afterwards)
 }
 END_TEST
 
+START_TEST(keep_serving)
+{
+    choose(_i, DEV_KEEP_SERVING);
+    opworld_apply(&w, "{apiVersion: v1, kind: Service, metadata: {name: public, namespace: test}, "
+                      "spec: {selector: {app: podinfo}, ports: [{port: 80}]}}");
+    install("");
+    opworld_run_for(&w, 30000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), _i ? "Initialized" : "Initializing");
+}
+END_TEST
+
+START_TEST(whole_promotion)
+{
+    choose(_i, DEV_WHOLE_PROMOTION);
+    install("");
+    opworld_patch(&w, "/apis/apps/v1/namespaces/test/deployments/podinfo",
+                  "{\"metadata\":{\"annotations\":{\"reloader.stakater.com/auto\":\"true\"}}}");
+    opworld_run_for(&w, 30000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 120000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+    ck_assert_int_eq(json_at(simkube_get(w.k, "apps", "deployments", "test", "podinfo-primary"),
+                             "metadata", "annotations", "reloader.stakater.com/auto", NULL) != NULL,
+                     _i == 0);
+}
+END_TEST
+
 static bool chat_heard_why;
 
 static int hear_why(struct opworld *world, const struct http_request *req,

@@ -73,6 +73,7 @@ struct canary_record {
     uint16_t col;
     uint32_t port, deadline; /* targetPort name or number as a name; seconds */
     uint32_t port_line;
+    uint32_t reach; /* as in struct route_record; 0 = its route is of no kind that is compared */
     uint8_t target_kind; /* enum object_kind */
     uint8_t flags;       /* CANARY_… */
 };
@@ -88,7 +89,8 @@ enum {
 
 /*
  * A value of a rollout's label that a budget or a policy asks for. With KIND_SERVICE a policy names
- * a Service: `pair` is that name, and `words` the policy's kind.
+ * a Service: `pair` is that name, and `words` the policy's kind. KIND_OTHER is a Service's
+ * selector.
  */
 struct selection {
     uint32_t pair;  /* "app=shop" */
@@ -117,6 +119,18 @@ struct group_record {
     uint32_t line, col;
 };
 
+/* A route in the files, the route of a Canary, or a Gateway. */
+struct route_record {
+    uint32_t ns, name;
+    uint32_t canary; /* name; 0 = it is an object of its own */
+    uint32_t reach;  /* name of its text (adapters/router/reach.h), or LONG_REACH and an index */
+    struct seat seat;
+    uint32_t line;
+    uint16_t col;
+    bool told;
+};
+#define LONG_REACH 0x80000000u
+
 struct array {
     void *items;
     size_t count, cap, size;
@@ -124,6 +138,7 @@ struct array {
 
 struct cross {
     struct array objects, refs, canaries, selections, claims, groups;
+    struct array routes, gateways, long_reaches; /* the last has texts from malloc */
     struct array bringers; /* namespaces in which others make objects, as names; 0 = any */
     bool open;             /* a chart was left out: any object may come from it */
     char *text;            /* names, each NUL-terminated; offset 0 = "" */
@@ -211,6 +226,16 @@ void cross_check_versions(struct pass *p);
 
 void cross_read_hosts(struct cross *x, const struct canary_view *v, uint32_t line_base);
 void cross_check_hosts(struct pass *p);
+
+/* ---- routes.c ---- */
+
+/* The value of canary_record.reach. */
+uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t ns);
+/* Keeps routes and Gateways, and no other kind. `r` has the seat and the namespace. */
+void cross_read_route(struct cross *x, const char *kind, const struct node *root,
+                      struct route_record r, uint32_t line_base);
+void cross_check_routes(struct pass *p);
+void cross_free_routes(struct cross *x);
 
 /* ---- groups.c ---- */
 

@@ -11,7 +11,7 @@ struct reading {
     uint32_t line_base;
 };
 
-static void add_claim(void *ctx, uint64_t key, const struct node *host)
+static void add_claim(void *ctx, uint64_t key, const char *name, const struct node *host)
 {
     const struct reading *r = ctx;
     struct claim claim = {.key = key,
@@ -19,6 +19,7 @@ static void add_claim(void *ctx, uint64_t key, const struct node *host)
                           .line = host->line + r->line_base,
                           .col = host->col > UINT16_MAX ? UINT16_MAX : (uint16_t)host->col};
 
+    (void)name;
     if (!check_is_variable(host))
         cross_push(r->x, &r->x->claims, &claim);
 }

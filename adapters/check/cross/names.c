@@ -90,6 +90,8 @@ struct cross *cross_new(void)
     x->selections.size = sizeof(struct selection);
     x->claims.size = sizeof(struct claim);
     x->groups.size = sizeof(struct group_record);
+    x->routes.size = x->gateways.size = sizeof(struct route_record);
+    x->long_reaches.size = sizeof(char *);
     x->bringers.size = sizeof(uint32_t);
     x->text = calloc(1, 64);
     x->text_cap = 64;
@@ -112,6 +114,7 @@ void cross_free(struct cross *x)
     free(x->claims.items);
     free(x->groups.items);
     free(x->bringers.items);
+    cross_free_routes(x);
     free(x->text);
     free(x->table);
     free(x);
@@ -122,7 +125,8 @@ size_t cross_bytes(const struct cross *x)
     return x->objects.cap * x->objects.size + x->refs.cap * x->refs.size +
            x->canaries.cap * x->canaries.size + x->selections.cap * x->selections.size +
            x->claims.cap * x->claims.size + x->bringers.cap * x->bringers.size +
-           x->groups.cap * x->groups.size + x->text_cap + x->table_size * sizeof *x->table;
+           x->groups.cap * x->groups.size + x->routes.cap * x->routes.size + x->text_cap +
+           x->table_size * sizeof *x->table;
 }
 
 const char *cross_text(const struct cross *x, uint32_t name)

@@ -127,6 +127,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
                 line_base);
     }
     cross_read_hosts(x, v, line_base);
+    cd.reach = cross_read_reach(x, v, cd.ns);
     cross_read_group(x, v, cd.seat.home, line_base);
     cross_push(x, &x->canaries, &cd);
     return x->failed ? -ENOMEM : 0;
@@ -206,23 +207,32 @@ static bool lacks_pre_stop(const struct node *root)
     return serves;
 }
 
-/* The names of the target's ports, joined by spaces around each: " http grpc ". */
-static uint32_t port_names(struct cross *x, const struct node *root)
+/* Of init containers, only sidecars count. */
+static void add_port_names(struct strbuf *b, const struct node *containers, bool init)
 {
-    const struct node *containers = node_at(root, "spec", "template", "spec", "containers", NULL);
-    struct strbuf b = STRBUF_INIT;
-    uint32_t name;
-
-    strbuf_addc(&b, ' ');
     for (size_t i = 0; containers && containers->kind == NODE_LIST && i < containers->u.list.count;
          i++) {
         const struct node *ports = node_get(containers->u.list.items[i], "ports");
 
+        if (init && !node_is(node_get(containers->u.list.items[i], "restartPolicy"), "Always"))
+            continue;
         for (size_t k = 0; ports && ports->kind == NODE_LIST && k < ports->u.list.count; k++) {
-            strbuf_adds(&b, check_str(node_get(ports->u.list.items[k], "name")));
-            strbuf_addc(&b, ' ');
+            strbuf_adds(b, check_str(node_get(ports->u.list.items[k], "name")));
+            strbuf_addc(b, ' ');
         }
     }
+}
+
+/* The names of the target's ports, joined by spaces around each: " http grpc ". */
+static uint32_t port_names(struct cross *x, const struct node *root)
+{
+    const struct node *pods = node_at(root, "spec", "template", "spec", NULL);
+    struct strbuf b = STRBUF_INIT;
+    uint32_t name;
+
+    strbuf_addc(&b, ' ');
+    add_port_names(&b, node_get(pods, "containers"), false);
+    add_port_names(&b, node_get(pods, "initContainers"), true);
     name = cross_name(x, strbuf_str(&b));
     strbuf_release(&b);
     return name;
@@ -353,6 +363,11 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
                                               : 0;
         cross_push(x, &x->bringers, &name);
     }
+    if (!is_made(metadata))
+        cross_read_route(
+            x, kind, root,
+            (struct route_record){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)},
+            line_base);
     if (is_backend_policy(kind) && !is_made(metadata))
         cross_read_attachment(
             x, kind, root,
@@ -422,7 +437,7 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
         o.b = port_names(x, root);
         o.labels = label_words(x, node_at(root, "spec", "template", "metadata", "labels", NULL));
         o.claims = claim_names(x, root);
-    } else if (kind == KIND_BUDGET || kind == KIND_POLICY) {
+    } else if (kind == KIND_BUDGET || kind == KIND_POLICY || kind == KIND_SERVICE) {
         cross_read_selectors(x, kind, root, &o, line_base);
     } else if (kind == KIND_VOLUME_CLAIM) {
         o.flags = access_of(root);

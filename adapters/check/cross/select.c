@@ -1,7 +1,7 @@
 /*
- * What no longer fits once a rollout has begun: CM716 to CM718, and CM720. The pods of the primary
- * bear another value of the label that tells versions apart, shop-primary in the place of shop, and
- * between rollouts there are no others. Who selects `app: shop` selects nobody.
+ * What no longer fits once a rollout has begun: CM716 to CM718, CM720 and CM721. The pods of the
+ * primary bear another value of the label that tells versions apart, shop-primary in the place of
+ * shop, and between rollouts there are no others. Who selects `app: shop` selects nobody.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -74,7 +74,7 @@ static void read_expression(struct reading *r, const struct node *e, bool collec
 static void read_selector(struct cross *x, const struct selection *like, const struct node *n,
                           uint32_t line_base)
 {
-    const struct node *labels = node_get(n, "matchLabels"),
+    const struct node *labels = like->kind == KIND_OTHER ? n : node_get(n, "matchLabels"),
                       *expressions = node_get(n, "matchExpressions");
     struct reading r = {.x = x, .s = *like, .words = STRBUF_INIT};
 
@@ -122,7 +122,9 @@ void cross_read_selectors(struct cross *x, enum object_kind kind, const struct n
     struct selection s = {.ns = o->ns, .name = o->name, .seat = o->seat, .kind = (uint8_t)kind};
     const struct node *spec = node_get(root, "spec");
 
-    read_selector(x, &s, node_get(spec, kind == KIND_BUDGET ? "selector" : "podSelector"),
+    if (kind == KIND_SERVICE)
+        s.kind = KIND_OTHER;
+    read_selector(x, &s, node_get(spec, kind == KIND_POLICY ? "podSelector" : "selector"),
                   line_base);
     if (kind != KIND_POLICY)
         return;
@@ -259,6 +261,38 @@ static void report(struct pass *p, const struct moved *m, const struct selection
                    cross_text(p->x, m->canary->name), m->primary));
 }
 
+/* Does a workload that no rollout moves have the labels that a Service selects? */
+static bool has_other_pods(struct pass *p, const struct moved *m, const struct selection *s)
+{
+    const struct object *all = p->x->objects.items;
+
+    for (size_t i = 0; i < p->x->objects.count; i++)
+        if ((all[i].kind == KIND_DEPLOYMENT || all[i].kind == KIND_DAEMON_SET) &&
+            all[i].name != m->target->name && same_namespace(all[i].ns, s->ns) &&
+            strstr(cross_text(p->x, all[i].labels), m->pair) &&
+            concerns(p, &(struct moved){m->canary, &all[i], NULL, NULL}, s))
+            return true;
+    return false;
+}
+
+static void check_service(struct pass *p, const struct moved *m, const struct selection *s)
+{
+    const char *name = cross_text(p->x, s->name), *apex = cross_text(p->x, m->canary->apex);
+    size_t len = strlen(apex);
+
+    if ((strncmp(name, apex, len) == 0 && (name[len] == 0 || strcmp(name + len, "-canary") == 0 ||
+                                           strcmp(name + len, "-primary") == 0)) ||
+        !concerns(p, m, s) || has_other_pods(p, m, s))
+        return;
+    check_find_at(p->c, check_rules[CM721].severity, CM721, s->seat.file, s->line, s->col,
+                  ".spec.selector",
+                  "select a label that both versions have, or name it in spec.service.name",
+                  check_text(p->c,
+                             "Service %s selects %s, but the primary of Canary %s has %s: between "
+                             "releases it has no pods",
+                             name, m->pair, cross_text(p->x, m->canary->name), m->primary));
+}
+
 static void check_selections(struct pass *p, const struct moved *m, uint32_t ns)
 {
     const struct selection *all = p->x->selections.items;
@@ -267,7 +301,9 @@ static void check_selections(struct pass *p, const struct moved *m, uint32_t ns)
     for (size_t i = first_of(p->x, pair, ns); i < p->x->selections.count; i++) {
         if (all[i].pair != pair || (m->canary->ns && all[i].ns != ns))
             break;
-        if (concerns(p, m, &all[i]) && !is_covered(p, m, &all[i]))
+        if (all[i].kind == KIND_OTHER)
+            check_service(p, m, &all[i]);
+        else if (concerns(p, m, &all[i]) && !is_covered(p, m, &all[i]))
             report(p, m, &all[i]);
     }
 }

@@ -31,9 +31,10 @@ struct limits {
 static void on_limit(void *ctx, const struct limit *l)
 {
     static const enum rule_id rules[] = {
-        [LIMIT_AB] = CM601,      [LIMIT_MATCHER] = CM602, [LIMIT_CONDITIONS] = CM603,
-        [LIMIT_LABELS] = CM604,  [LIMIT_SPLIT] = CM606,   [LIMIT_MIRROR] = CM112,
-        [LIMIT_AFFINITY] = CM612};
+        [LIMIT_AB] = CM601,       [LIMIT_MATCHER] = CM602, [LIMIT_CONDITIONS] = CM603,
+        [LIMIT_LABELS] = CM604,   [LIMIT_SPLIT] = CM606,   [LIMIT_MIRROR] = CM112,
+        [LIMIT_AFFINITY] = CM612, [LIMIT_PATTERN] = CM625, [LIMIT_TCP] = CM626,
+        [LIMIT_BYPASSED] = CM627};
     const struct limits *limits = ctx;
     struct check *c = limits->c;
 
@@ -212,7 +213,24 @@ static void service_fields(struct check *c, const struct canary_view *v)
     if (f->needs_retry_on && any(node_get(v->service, "retries")) &&
         *check_str(node_at(v->service, "retries", "retryOn", NULL)) == 0)
         check_find(c, CM618, node_get(v->service, "retries"), ".spec.service.retries.retryOn",
-                   "such as retryOn: 5xx", "Contour refuses retries without retryOn");
+                   "such as retryOn: 5xx",
+                   "under Flagger, Contour refuses retries without retryOn");
+}
+
+/* Linkerd takes both names of the core group. */
+static void parent_groups(struct check *c, const struct canary_view *v)
+{
+    const struct node *refs = node_get(v->service, "gatewayRefs");
+
+    for (size_t i = 0; v->features->gateway_refs && item(refs, i); i++) {
+        const struct node *ref = item(refs, i), *group = node_get(ref, "group");
+
+        if (node_is(node_get(ref, "kind"), "Service") && (!group || *check_str(group) != 0))
+            check_find(c, CM627, group ? group : ref,
+                       check_text(c, ".spec.service.gatewayRefs[%zu].group", i),
+                       "write group: \"\", which every mesh takes",
+                       "Istio does not find a Service in this group, and ignores the route");
+    }
 }
 
 /* ---- session affinity ---- */
@@ -359,6 +377,7 @@ void rules_provider(struct check *c, const struct canary_view *v)
     needs(c, v);
     idle_refs(c, v);
     service_fields(c, v);
+    parent_groups(c, v);
     knative(c, v);
     if (v->analysis == NULL)
         return;

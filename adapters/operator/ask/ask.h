@@ -11,6 +11,7 @@
 
 #include "adapters/operator/base/waits.h"
 #include "adapters/operator/keep/keep.h"
+#include "adapters/router/service_pods.h"
 #include "engine/fleet.h"
 
 /* ---- parts of the operator, a Canary, a tick ---- */
@@ -34,6 +35,9 @@ struct ask_job {
     int64_t growth_due_ms;
     int64_t pods_due_ms; /* returning users wait until then for the primary's pods; 0 = no wait */
     bool emptied;        /* this process has scaled its target to zero */
+    bool told_unchecked; /* it has warned that the deleted Canary's target was not promoted */
+    /* since then no gateway has answered for its route; 0 = one has */
+    int64_t unanswered_ms;
     /* Hashes, see shared_target.c; 0 = unknown. */
     uint64_t selects;     /* the label that selects the pods of its target */
     uint64_t targets;     /* the kind and name of its target */
@@ -51,6 +55,9 @@ struct ask_job {
 struct ask_tick {
     struct workload_metadata metadata; /* how the target's pods are selected */
     cJSON *ports;                      /* the ports of those pods */
+    cJSON *primary;                    /* the primary's Deployment or DaemonSet, or NULL */
+    struct service_pods pods;          /* of both; unknown while its `target` is NULL */
+    bool has_services;                 /* the tick has brought all three Services up to date */
     cJSON *apex_metadata;
     revision_t target; /* the target's revision that this tick read; 0 = none */
     bool gave_way;     /* the tick stopped for a person's command and must run again at once */
@@ -104,6 +111,8 @@ void routes_watch(struct tick *t);
 /* give_back.c: Give back what the Canary had before an edit, and note in the annotation what it has
  * now. */
 void belongings_update(struct tick *t);
+/* review.c: Report what keeps users from getting what the status says. */
+void routes_review(struct tick *t);
 /* git_revert.c: Open the pull request that reverts a failed release, if one is due. */
 void git_revert_request(struct tick *t);
 /* old_copies.c: Delete copies of configs that earlier promotions have left behind. */

@@ -91,13 +91,14 @@ struct hosts {
     bool told;
 };
 
-static void claim_host(void *ctx, uint64_t key, const struct node *host)
+static void claim_host(void *ctx, uint64_t key, const char *host, const struct node *where)
 {
     struct hosts *h = ctx;
     const struct job *other = h->count++ < CLAIMS_MAX ? claim(h->t->job, key) : NULL;
 
+    (void)where;
     if (other && !h->told)
-        warn(h->t, other, "host", host->text,
+        warn(h->t, other, "host", host,
              "one of them gets no requests, so give each its own host or spec.service.match");
     h->told = h->told || other;
 }
@@ -120,7 +121,7 @@ void claims_note(struct tick *t)
     claim_object(t, "Service", said->apex);
     if (said->scaler.given)
         claim_object(t, scaler_of(said)->kind, said->scaler.name);
-    if (json_get(service, "hosts"))
+    if (json_get(service, "hosts") || json_get(service, "gatewayRefs"))
         hosts_claimed(node_from_json(t->arena, t->arena, service), t->spec->provider, t->job->ns,
                       claim_host, &hosts);
 }

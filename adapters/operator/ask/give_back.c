@@ -81,6 +81,26 @@ void belongings_update(struct tick *t)
     state_keep(t, scaler, provider);
 }
 
+void belongings_warn(struct tick *t)
+{
+    const char *text;
+    bool unpromoted;
+
+    if (t->job->ask->told_unchecked || !deviates(&t->op->o, KEEP_SERVING))
+        return;
+    unpromoted = target_is_unpromoted(t);
+    strbuf_clear(&t->reads.failed); /* a warning must not hold the deletion up */
+    text = arena_printf(t->arena,
+                        "Canary %s.%s is deleted: all users get the version in %s, which was not "
+                        "promoted. Revert it if it was rejected",
+                        t->job->name, t->job->ns, t->spec->target_name);
+    if (!unpromoted || text == NULL)
+        return;
+    t->job->ask->told_unchecked = true;
+    tell_event_for(t, "NotPromoted", LEVEL_WARNING, "", text);
+    tell_warning(t, text);
+}
+
 void belongings_give_back(struct tick *t)
 {
     struct left_behind left;

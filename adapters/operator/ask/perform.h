@@ -59,8 +59,32 @@ int keep_cookies(struct tick *t, const struct object_plan *result);
  * t->ask->ports. */
 int read_metadata(struct tick *t, struct object_plan *ret_plan);
 void plan_service_finalize(struct tick *t, struct object_plan *ret_plan);
+/* Deployment or DaemonSet. */
+const struct resource *pods_kind(const struct tick *t);
+/* Is the target another version than the one that was last promoted? */
+bool target_is_unpromoted(struct tick *t);
+/* Before a promotion, make the Services fit both the old and the new pods. 0 or -Exxx. */
+int services_bridge(struct tick *t, struct strbuf *reterr_text);
 perform_one perform_services;
 perform_one perform_apex;
+
+/* ---- takeover.c ---- */
+
+/* Not 0 when a new Canary would cut users off. `plan` has the reason. */
+int refuse_takeover(struct tick *t, struct object_plan *plan);
+/* Name a Service of somebody else that has no pods while the target has none, if there is one. */
+void services_left_empty(struct tick *t, struct strbuf *out);
+
+/* ---- old_scalers.c ---- */
+
+/*
+ * Delete the autoscalers that the Canary made and no longer names. 0 or -Exxx. `ret_others` may be
+ * NULL; it gets one that somebody else made for the primary, or NULL.
+ */
+int old_scalers_delete(struct tick *t, const char **ret_others, struct strbuf *reterr_text);
+/* If the plan creates an autoscaler, do that first; or empty the plan if the primary has its own.
+ */
+void old_scalers_make_way(struct tick *t, struct object_plan *plan);
 
 /* ---- selector_overlap.c ---- */
 
@@ -152,6 +176,8 @@ int mesh_see_dropped(struct tick *t, const struct object_write *w, const cJSON *
 /* Give back what would keep the target at zero pods or lead its users to the primary. Call it
  * before the target is reverted. */
 void belongings_give_back(struct tick *t);
+/* Warn once if the deletion gives all users a version that was not promoted. */
+void belongings_warn(struct tick *t);
 /* Give back the Services that the Canary had under other names. Call it with the routes. */
 void belongings_give_back_services(struct tick *t);
 

@@ -77,10 +77,18 @@ void plan_promotion(struct tick *t, struct requests *r, struct object_plan *ret_
     if (code != 0)
         return;
     code = try_primary(t, ret_plan, &why);
-    if (code == 0 && target_is_analysed(t, &r->workload, &why))
+    if (code == 0 && !target_is_analysed(t, &r->workload, &why))
+        code = -ECANCELED;
+    if (code == 0) /* both come first, because nothing repeats a promotion that has landed */
+        code = services_bridge(t, &why);
+    if (code == 0)
+        code = old_scalers_delete(t, NULL, &why);
+    if (code == 0) {
+        strbuf_release(&why);
         return;
+    }
     plan_release(ret_plan);
     memset(ret_plan, 0, sizeof(*ret_plan));
     ret_plan->error = why;
-    ret_plan->code = code ? code : -ECANCELED;
+    ret_plan->code = code;
 }

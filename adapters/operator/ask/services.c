@@ -1,8 +1,87 @@
 /*
  * Performs the asks about a Canary's Services, and reads the labels and ports of the target's pods.
  */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/service.h"
+
+const struct resource *pods_kind(const struct tick *t)
+{
+    return target_traits(t->spec->target_kind)->resource;
+}
+
+/* The primary says what it was made of. If Flagger made it, or it is gone, the status does. */
+bool target_is_unpromoted(struct tick *t)
+{
+    char now[WORKLOAD_HASH_SIZE], promoted[WORKLOAD_HASH_SIZE];
+    cJSON *configs = NULL, *promoted_configs = NULL;
+    struct strbuf unused = STRBUF_INIT;
+    struct requests r;
+    bool other;
+
+    requests_init(t, &r);
+    if (workload_revision(&r.workload, now, &unused) != 0)
+        other = false;
+    else if (workload_made_of(&r.workload, promoted, &promoted_configs) != 0)
+        other = canary_is_installed(t->canary) &&
+                (text_revision(now) != t->status.promoted ||
+                 (t->status.phase == PHASE_FAILED && t->status.applied == t->status.promoted));
+    else
+        other = strcmp(now, promoted) != 0 ||
+                (promoted_configs && workload_configs(&r.workload, &configs, &unused) == 0 &&
+                 configs && !json_equal(configs, promoted_configs));
+    json_free(configs);
+    json_free(promoted_configs);
+    strbuf_release(&unused);
+    return other;
+}
+
+static bool versions_differ(void *t)
+{
+    return target_is_unpromoted(t);
+}
+
+/* The status does not say which of the available pods are old. They go last, so count them first.
+ */
+static enum old_pods count_old_pods(const cJSON *primary, bool nodes)
+{
+    const cJSON *status = json_get(primary, "status");
+    int64_t available = json_int(status, nodes ? "numberAvailable" : "availableReplicas", 0);
+    int64_t old = json_int(status, nodes ? "currentNumberScheduled" : "replicas", 0);
+
+    if (json_int(status, "observedGeneration", 0) >=
+        json_int(json_get(primary, "metadata"), "generation", 0))
+        old -= json_int(status, nodes ? "updatedNumberScheduled" : "updatedReplicas", 0);
+    if (old <= 0)
+        return OLD_PODS_NONE;
+    return available > 0 && 2 * old > available ? OLD_PODS_MOST : OLD_PODS_FEW;
+}
+
+static void read_pods(struct tick *t)
+{
+    struct ask_tick *a = t->ask;
+    struct strbuf unused = STRBUF_INIT;
+
+    if (a->metadata.pod_spec == NULL || !deviates(&t->op->o, KEEP_SERVING))
+        return;
+    if (a->metadata.has_primary) {
+        char *name = build_join(t->spec->target_name, "-primary");
+
+        (void)cluster_get(t, pods_kind(t), t->job->ns, name, &a->primary, &unused);
+        free(name);
+    }
+    a->pods = (struct service_pods){
+        .target = a->metadata.pod_spec,
+        .primary = json_at(a->primary, "spec", "template", "spec", NULL),
+        .old = count_old_pods(a->primary, t->spec->target_kind == TARGET_DAEMONSET),
+        .differ = versions_differ,
+        .self = t};
+    strbuf_release(&unused);
+}
 
 int read_metadata(struct tick *t, struct object_plan *ret_plan)
 {
@@ -12,11 +91,15 @@ int read_metadata(struct tick *t, struct object_plan *ret_plan)
     requests_init(t, &r);
     workload_metadata_release(&t->ask->metadata);
     json_free(t->ask->ports);
-    t->ask->ports = NULL;
+    json_free(t->ask->primary);
+    t->ask->ports = t->ask->primary = NULL;
+    strbuf_release(&t->ask->pods.kept);
+    memset(&t->ask->pods, 0, sizeof(t->ask->pods));
     code = workload_metadata(&r.workload, &t->ask->metadata, ret_plan);
     if (code == 0) {
         requests_init(t, &r);
         t->ask->ports = service_discover_ports(&r.router, t->ask->metadata.pod_spec);
+        read_pods(t);
     }
     return code;
 }
@@ -30,6 +113,8 @@ static void plan_services(struct tick *t, struct object_plan *ret_plan)
         code = refuse_overlap(t, ret_plan);
     if (code == 0)
         code = refuse_shared_scaler(t, ret_plan);
+    if (code == 0)
+        code = refuse_takeover(t, ret_plan);
     if (code != 0)
         return;
     plan_release(ret_plan);
@@ -67,9 +152,39 @@ void perform_apex(struct tick *t, const struct ask *ask, struct answer *answer)
         requests_for_services(t, &r);
         (void)service_reconcile(&r.router, t->ask->ports, &c.plan);
     } while (change_write(t, &c, answer));
+    t->ask->has_services = answer->outcome == OUTCOME_OK;
     requests_for_services(t, &r);
     json_free(t->ask->apex_metadata);
     t->ask->apex_metadata = service_apex_metadata(&r.router);
+}
+
+/* Write the Services of the primary and the canary, or else the apex Service. */
+static int write_services(struct tick *t, bool apex, struct strbuf *reterr_text)
+{
+    struct object_plan plan;
+    struct requests r;
+    int code;
+
+    requests_for_services(t, &r);
+    (void)(apex ? service_reconcile : service_initialize)(&r.router, t->ask->ports, &plan);
+    code = cluster_is_unread(t) ? -EIO : plan_perform(t, &plan, reterr_text);
+    plan_release(&plan);
+    return code;
+}
+
+int services_bridge(struct tick *t, struct strbuf *reterr_text)
+{
+    struct service_pods *pods = &t->ask->pods;
+    int code;
+
+    if (pods->primary == NULL || (pods->kept.len == 0 && t->ask->ports == NULL))
+        return 0;
+    pods->promotes = true;
+    code = write_services(t, false, reterr_text);
+    if (code == 0)
+        code = write_services(t, true, reterr_text);
+    pods->promotes = false;
+    return code;
 }
 
 void plan_service_finalize(struct tick *t, struct object_plan *ret_plan)

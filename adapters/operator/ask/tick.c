@@ -47,6 +47,8 @@ void tick_close(struct tick *t)
     json_free(t->canary);
     json_free(t->ask->apex_metadata);
     json_free(t->ask->ports);
+    json_free(t->ask->primary);
+    strbuf_release(&t->ask->pods.kept);
     workload_metadata_release(&t->ask->metadata);
     keep_tick_release(t);
     tell_tick_release(t);

@@ -229,6 +229,7 @@ void perform_scaler(struct tick *t, const struct ask *ask, struct answer *answer
             (void)scaler_resume(&r.workload, &c.plan);
         else
             (void)scaler_reconcile(&r.workload, ask->flag, &c.plan);
+        old_scalers_make_way(t, &c.plan);
     } while (change_write(t, &c, answer));
     t->reads.past_caches -= copies;
 }
@@ -271,8 +272,10 @@ void perform_workload(struct tick *t, const struct ask *ask, struct answer *answ
         t->job->ask->served[1] = 0; /* the next release does not grow from these pods */
     t->job->ask->emptied |= ask->kind == ASK_SCALE_ZERO;
     t->reads.past_caches += for_good;
-    if (for_good)
+    if (for_good) {
+        belongings_warn(t);
         belongings_give_back(t);
+    }
     write_workload(t, (enum ask_kind)ask->kind, answer);
     t->reads.past_caches -= for_good;
 }

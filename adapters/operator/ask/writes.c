@@ -57,6 +57,7 @@ void requests_for_services(struct tick *t, struct requests *r)
 {
     requests_init(t, r);
     r->router_options.set_owner_references = true;
+    r->router_options.pods = t->ask->pods.target ? &t->ask->pods : NULL;
     r->router_options.keep_selectors = deviates(&t->op->o, KEEP_SELECTOR) &&
                                        t->ask->metadata.label && *t->ask->metadata.label &&
                                        !t->ask->metadata.primary_serves && !PLANTED(SELECT_AT_ONCE);

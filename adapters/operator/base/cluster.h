@@ -33,6 +33,7 @@ struct feed {
     uint64_t seed; /* spreads the objects of different kinds over the counters of changes */
     struct cond changed;
     uint64_t task;
+    struct neighbours *neighbours; /* see neighbours.c; NULL = nobody has searched yet */
     struct feed *next;
 };
 
@@ -105,6 +106,16 @@ bool foreign_changes_concern(const struct job *j);
 /* Call `found` for each Canary that has read a changed object, and forget the changes. */
 void foreign_changes_take(struct controller *o, void (*found)(struct job *j));
 
+/* ---- Services and routes by what they claim: neighbours.c ---- */
+
+/* The key of Services that select this label; the caller frees it. Routes have reach_keys(). */
+char *neighbour_key(const char *ns, const char *label, const char *value);
+/* Add the objects with this key to `found`, as NAME.NAMESPACE, except the one with the Canary's
+ * name. */
+void neighbours_find(struct tick *t, const struct resource *r, const char *key, cJSON *found);
+void neighbours_follow(struct feed *f, const struct kube_entry *entry, bool gone);
+void neighbours_free(struct feed *f);
+
 /* ---- api_health.c: see also operator_is_blind ---- */
 
 void api_health_watch(struct controller *o);
@@ -139,6 +150,9 @@ struct job_reads {
 
 int cluster_get(void *self, const struct resource *r, const char *ns, const char *name,
                 cJSON **ret_object, struct strbuf *reterr_text);
+/* The same from the cache alone, for what decides nothing. `reterr_text` is not used. */
+int cluster_peek(void *self, const struct resource *r, const char *ns, const char *name,
+                 cJSON **ret_object, struct strbuf *reterr_text);
 /* The same for a kind that is always watched. */
 int cluster_look(struct tick *t, const struct feed *f, const char *ns, const char *name,
                  cJSON **ret_object, struct strbuf *reterr_text);

@@ -249,6 +249,20 @@ int cluster_get(void *self, const struct resource *r, const char *ns, const char
     return -EIO;
 }
 
+int cluster_peek(void *self, const struct resource *r, const char *ns, const char *name,
+                 cJSON **ret_object, struct strbuf *reterr_text)
+{
+    struct tick *t = self;
+    const struct feed *f = feed_find(t->op, r, false, NULL);
+
+    (void)reterr_text;
+    if (f == NULL)
+        return -ENOMEM;
+    cluster_depend(t, f, ns, name);
+    *ret_object = kube_cache_read(f->cache, ns, name);
+    return *ret_object ? 0 : -ENOENT;
+}
+
 int cluster_look(struct tick *t, const struct feed *f, const char *ns, const char *name,
                  cJSON **ret_object, struct strbuf *reterr_text)
 {

@@ -51,7 +51,7 @@ static void on_feed_change(void *ctx, enum watch_event type, const struct kube_e
 {
     struct feed *f = ctx;
 
-    (void)type;
+    neighbours_follow(f, entry, type == WATCH_DELETED);
     cluster_changed(f, entry);
     foreign_change_add(f, entry->ns, entry->name);
     /* An answer to our own read or write does not prove that lists work again. */
@@ -205,6 +205,7 @@ void feeds_trim(struct controller *o)
 
         if (f->ended && (f->stopped || !wanted)) {
             *at = f->next;
+            neighbours_free(f);
             kube_cache_free(f->cache);
             free(f->ns);
             free(f);
@@ -233,6 +234,7 @@ static void feeds_free(struct controller *o)
     while (o->cluster.feeds) {
         struct feed *next = o->cluster.feeds->next;
 
+        neighbours_free(o->cluster.feeds);
         kube_cache_free(o->cluster.feeds->cache);
         free(o->cluster.feeds->ns);
         free(o->cluster.feeds);

@@ -88,6 +88,13 @@ bool steered_has_answered(const struct tick *t, const char *command);
 /* Store a pause, an abort and the commands that were answered. 0 or -Exxx. */
 int steered_keep(struct tick *t);
 
+/* ---- the condition Routed: routed.c ---- */
+
+/* Its message; "" = there is none. Borrowed until the next write of the Canary. */
+const char *routed_message(const struct tick *t);
+/* Write it, or remove it if `message` is empty. 0 or -Exxx. */
+int routed_keep(struct tick *t, const char *reason, const char *message);
+
 /* ---- the release that waits at a gate: waiting.c ---- */
 
 /* Name the release that the target has now. False if it cannot be read. */

@@ -239,6 +239,19 @@ static void tell_alert(struct tick *t, const struct note *n)
     tell_others(t, &(struct told){.alert = m, .severity = severity});
 }
 
+void tell_warning(struct tick *t, const char *message)
+{
+    struct notify_message *m = arena_alloc(t->arena, sizeof(*m));
+
+    if (t->op->o.dry_run || m == NULL)
+        return;
+    *m = (struct notify_message){.workload = t->job->name,
+                                 .name_space = t->job->ns,
+                                 .text = message,
+                                 .severity = alert_severity_name(ALERT_WARN)};
+    tell_others(t, &(struct told){.alert = m, .severity = ALERT_WARN});
+}
+
 /* ---- gauges ---- */
 
 static void count_end(struct tick *t, const struct note *n)

@@ -71,6 +71,9 @@ void tell_event(struct tick *t, enum event_level level, const char *phase, const
 /* The same with its own reason, so that the Event can be found among the others. */
 void tell_event_for(struct tick *t, const char *reason, enum event_level level, const char *phase,
                     const char *message);
+/* Send an alert of severity warn that the engine has no note for. `message` must outlive the tick's
+ * work. */
+void tell_warning(struct tick *t, const char *message);
 /* Remember what a check measured, for the Events that follow. */
 void tell_measured(struct tick *t, const struct ask *ask, const struct answer *answer);
 /* Wait until the Events and alerts of this tick are sent. Call it before a write that removes their

@@ -9,6 +9,7 @@
 #define FREE_CORRECTIONS 3 /* in a row, without a pause */
 #define PAUSE_MS_MIN 4000
 #define DOUBLINGS_MAX 7
+#define FOLLOW_MS 1000
 #define CALM_MS 60000 /* this long after a pause, the count of corrections starts again */
 
 static void mend_soon(struct job *j)
@@ -118,10 +119,20 @@ void mend_without_ticks(struct tick *t)
     }
 }
 
+/* A port that fits only the old or only the new pods has to move when most of them are new. */
+static void follow_moving_port(struct tick *t)
+{
+    struct mending *m = &t->job->turn->mend;
+
+    if (t->ask->pods.moves && t->job->rollout->stored.phase == PHASE_PROMOTING)
+        m->due_ms = earlier(m->due_ms, op_now_ms(t->op) + FOLLOW_MS);
+}
+
 void mend_what_was_skipped(struct tick *t, enum phase before)
 {
     struct job *j = t->job;
 
+    follow_moving_port(t);
     if (t->kind == TICK_UNCHECKED || ticks_end_early(j))
         look_at_service(t, 0);
     /* A revert has ended the wait, and nobody has looked at the pods. */
@@ -184,6 +195,7 @@ void mend_tick(struct tick *t)
         m->due_ms = m->pause_until_ms;
     else if (t->ask->had_writes)
         count_correction(m, t->began_ms);
+    follow_moving_port(t);
     /* The write may have been refused, or withheld because the primary has no pods. */
     if (t->refused || ticks_end_early(t->job))
         look_at_service(t, t->spec->analysis.interval_ms);

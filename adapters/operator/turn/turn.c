@@ -117,6 +117,7 @@ static void run_tick(struct tick *t, enum tick_kind kind)
         belongings_update(t);
         (void)steered_keep(t);
         old_copies_drop(t);
+        routes_review(t);
     }
     git_revert_request(t);
     command_close(t);

@@ -35,7 +35,7 @@
 {{- end }}
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
-  verbs: [get, list, watch, create, update]
+  verbs: [get, list, watch, create, update{{ if ne .Values.profile "flagger-1.44" }}, delete{{ end }}]
 {{- if include "coalmine.tracks" . }}
 - apiGroups: [""]
   resources: [configmaps, secrets]
@@ -49,7 +49,7 @@
 {{- if or .Values.keda (contains ",keda," $providers) }}
 - apiGroups: [keda.sh]
   resources: [scaledobjects]
-  verbs: [get, list, watch, create, update, patch]
+  verbs: [get, list, watch, create, update, patch{{ if ne .Values.profile "flagger-1.44" }}, delete{{ end }}]
 {{- end }}
 {{- if contains ",istio," $providers }}
 - apiGroups: [networking.istio.io]

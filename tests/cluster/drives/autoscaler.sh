@@ -67,3 +67,11 @@ ok "HPA: the primary's follows at the promotion, and its pods stay"
 want "the primary's ScaledObject after the promotion" 'queue-primary 2 8 sum(rate(http_requests_total{app="queue-primary"}[2m]))' get scaledobject queue-primary "$primary_keda"
 want "the target's is paused again" 0 paused queue
 ok "KEDA: resumed for the release, paused after it"
+
+for name in web queue; do
+    kn patch canary $name --type merge -p '{"spec": {"autoscalerRef": null}}' >/dev/null || fail "autoscalerRef was not removed"
+    push $name app:3
+done
+for name in web queue; do await 300 "the primary's image" is app:3 image $name-primary; done
+want "the primaries' autoscalers" "" kn get hpa/web-primary scaledobject/queue-primary --ignore-not-found -o name
+ok "a promotion deletes the autoscalers that the Canaries no longer name"

@@ -99,9 +99,6 @@ spec:
               to:
                 us-west1/zone1/*: 80
                 us-west1/zone2/*: 20
-          failover:
-            - from: us-east
-              to: eu-west
       outlierDetection:
         consecutive5xxErrors: 7
         interval: 5m

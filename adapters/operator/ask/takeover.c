@@ -1,0 +1,122 @@
+/* Stops a new Canary before its first write, if it would take something from those who are served.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/operator/ask/perform.h"
+
+static const cJSON *pod_labels(const cJSON *workload)
+{
+    return json_at(workload, "spec", "template", "metadata", "labels", NULL);
+}
+
+static bool selects(const cJSON *service, const cJSON *labels)
+{
+    for (const cJSON *l = build_members(json_at(service, "spec", "selector", NULL)); l;
+         l = l->next) {
+        if (!json_equal(l, json_get(labels, l->string)))
+            return false;
+    }
+    return true;
+}
+
+/* Does the Service lead to another workload of the target's kind, too? */
+static bool has_other_pods(struct tick *t, const cJSON *service)
+{
+    struct feed *f = feed_find(t->op, pods_kind(t), false, NULL);
+    const struct kube_entry *entry;
+
+    for (size_t i = f ? kube_cache_place(f->cache, t->job->ns, "") : 0;
+         f && (entry = kube_cache_at(f->cache, i)) && strcmp(entry->ns, t->job->ns) == 0; i++) {
+        const cJSON *workload = kube_cache_look(f->cache, entry);
+
+        if (strcmp(entry->name, t->spec->target_name) != 0 &&
+            json_int(json_get(workload, "spec"), "replicas", 1) > 0 &&
+            selects(service, pod_labels(workload))) {
+            cluster_depend(t, f, entry->ns, entry->name);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The Canary takes these over, and gives back those that it had before an edit of their name. */
+static bool is_own(struct tick *t, const char *name)
+{
+    const char *apex = t->decoded->objects.apex, *rest = name + strlen(apex);
+
+    return strncmp(name, apex, strlen(apex)) == 0 &&
+           (strcmp(rest, "-canary") == 0 || strcmp(rest, "-primary") == 0);
+}
+
+void services_left_empty(struct tick *t, struct strbuf *out)
+{
+    const struct workload_metadata *m = &t->ask->metadata;
+    cJSON *found, *target = NULL;
+    char *key;
+
+    if (m->pod_spec == NULL)
+        return;
+    found = build_object(NULL);
+    key = neighbour_key(t->job->ns, m->label, m->value);
+    neighbours_find(t, &RESOURCE_SERVICE, key, found);
+    if (found->child != NULL)
+        (void)cluster_peek(t, pods_kind(t), t->job->ns, t->spec->target_name, &target, NULL);
+    for (const cJSON *s = target ? found->child : NULL; s != NULL && out->len == 0; s = s->next) {
+        const char *name = json_text(json_get(s, "metadata"), "name");
+
+        if (!is_own(t, name) && selects(s, pod_labels(target)) && !has_other_pods(t, s))
+            strbuf_addf(
+                out,
+                "Service %s selects %s=%s, but between releases all pods have %s=%s-primary:"
+                " let it select a label that both versions have, or name it in "
+                "spec.service.name",
+                s->string, m->label, m->value, m->label, m->value);
+    }
+    json_free(target);
+    json_free(found);
+    free(key);
+}
+
+/* Are the target's own pods still those that serve? */
+static bool target_serves(struct tick *t)
+{
+    cJSON *target = NULL;
+    bool serves =
+        cluster_peek(t, pods_kind(t), t->job->ns, t->spec->target_name, &target, NULL) == 0 &&
+        json_int(json_get(target, "spec"), "replicas", 1) > 0 &&
+        !json_at(target, "spec", "template", "spec", "nodeSelector", "flagger.app/scale-to-zero",
+                 NULL);
+
+    json_free(target);
+    return serves;
+}
+
+int refuse_takeover(struct tick *t, struct object_plan *plan)
+{
+    struct strbuf why = STRBUF_INIT;
+    struct feed *services = feed_find(t->op, &RESOURCE_SERVICE, false, NULL);
+    struct requests r;
+    int code;
+
+    /* A Canary that has run is installed again when it gets another target. */
+    if (!deviates(&t->op->o, KEEP_SERVING) || canary_is_installed(t->canary) ||
+        *json_text(json_get(t->canary, "status"), "lastAppliedSpec") != '\0')
+        return 0;
+    plan_release(plan);
+    requests_init(t, &r);
+    code = router_may_take_over(&r.router, plan);
+    if (t->job->reads.missing) { /* no route is there, and the ask for the routes reports that */
+        t->job->reads.missing = NULL;
+        strbuf_clear(&t->reads.failed);
+    }
+    if (code == 0 && t->ask->metadata.pod_spec && services && feed_is_usable(services) &&
+        target_serves(t))
+        services_left_empty(t, &why);
+    if (why.len > 0)
+        code = plan_fail(plan, -EEXIST, "%s", strbuf_str(&why));
+    strbuf_release(&why);
+    return code;
+}

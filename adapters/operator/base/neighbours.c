@@ -1,0 +1,164 @@
+/*
+ * Finds objects by what they claim: Services by the labels that they select, routes by their hosts.
+ * A feed gets this index at its first search, so that no tick has to read a whole namespace.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/operator/base/tick.h"
+#include "adapters/router/reach.h"
+
+enum { BUCKETS = 1024, NEIGHBOURS_MAX = 32 };
+
+struct neighbour {
+    uint64_t key;
+    struct neighbour *next_of_key, *next_of_object; /* in the two buckets */
+    bool stale;                                     /* while its object is read again */
+    char names[];                                   /* its namespace, then its name */
+};
+
+struct neighbours {
+    struct neighbour *by_key[BUCKETS], *by_object[BUCKETS];
+};
+
+static const char *name_of(const struct neighbour *n)
+{
+    return n->names + strlen(n->names) + 1;
+}
+
+static bool is_of(const struct neighbour *n, const struct kube_entry *entry)
+{
+    return strcmp(n->names, entry->ns) == 0 && strcmp(name_of(n), entry->name) == 0;
+}
+
+struct reading {
+    struct feed *f;
+    const struct kube_entry *entry;
+    struct neighbour **bucket; /* of the object */
+};
+
+static void add_key(void *ctx, const char *text)
+{
+    const struct reading *r = ctx;
+    uint64_t key = feed_object(r->f, "", text);
+    size_t ns_size = strlen(r->entry->ns) + 1, name_size = strlen(r->entry->name) + 1;
+    struct neighbour **bucket = &r->f->neighbours->by_key[key % BUCKETS], *n = *r->bucket;
+
+    while (n != NULL && (n->key != key || !is_of(n, r->entry)))
+        n = n->next_of_object;
+    if (n != NULL) {
+        n->stale = false;
+        return;
+    }
+    n = malloc(sizeof(*n) + ns_size + name_size);
+    if (n == NULL)
+        return;
+    *n = (struct neighbour){.key = key, .next_of_key = *bucket, .next_of_object = *r->bucket};
+    memcpy(n->names, r->entry->ns, ns_size);
+    memcpy(n->names + ns_size, r->entry->name, name_size);
+    *bucket = *r->bucket = n;
+    r->f->op->cluster.changes[feed_place(r->f, "", text)]++; /* wake those who have searched */
+}
+
+char *neighbour_key(const char *ns, const char *label, const char *value)
+{
+    return build_text("%s %s=%s", ns, label, value);
+}
+
+/* What Canaries make for their own name alone competes with nobody, and is left out. */
+static void read_keys(struct reading *r, const cJSON *object)
+{
+    const cJSON *spec = json_get(object, "spec");
+    bool made = object_has_canary(object);
+    cJSON *reach;
+
+    if (r->f->resource != &RESOURCE_SERVICE) {
+        if (made && json_count(json_get(spec, "hosts")) == 1 &&
+            !strpbrk(json_get(spec, "hosts")->child->valuestring, ".*"))
+            return;
+        reach = reach_of_route(object, r->f->resource->kind, r->entry->ns);
+        reach_keys(reach, add_key, r);
+        json_free(reach);
+        return;
+    }
+    for (const cJSON *l = made ? NULL : build_members(json_get(spec, "selector")); l; l = l->next) {
+        char *key = neighbour_key(r->entry->ns, l->string, cJSON_IsString(l) ? l->valuestring : "");
+
+        add_key(r, key);
+        free(key);
+    }
+}
+
+static void drop_stale(struct neighbours *all, struct neighbour **at)
+{
+    while (*at != NULL) {
+        struct neighbour *n = *at, **of_key = &all->by_key[n->key % BUCKETS];
+
+        if (!n->stale) {
+            at = &n->next_of_object;
+            continue;
+        }
+        while (*of_key != n)
+            of_key = &(*of_key)->next_of_key;
+        *of_key = n->next_of_key;
+        *at = n->next_of_object;
+        free(n);
+    }
+}
+
+void neighbours_follow(struct feed *f, const struct kube_entry *entry, bool gone)
+{
+    struct reading r = {f, entry, NULL};
+
+    if (f->neighbours == NULL)
+        return;
+    r.bucket = &f->neighbours->by_object[feed_object(f, entry->ns, entry->name) % BUCKETS];
+    for (struct neighbour *n = *r.bucket; n != NULL; n = n->next_of_object)
+        n->stale = is_of(n, entry);
+    if (!gone)
+        read_keys(&r, kube_cache_look(f->cache, entry));
+    drop_stale(f->neighbours, r.bucket);
+}
+
+void neighbours_free(struct feed *f)
+{
+    for (size_t i = 0; f->neighbours && i < BUCKETS; i++) {
+        while (f->neighbours->by_key[i] != NULL) {
+            struct neighbour *n = f->neighbours->by_key[i];
+
+            f->neighbours->by_key[i] = n->next_of_key;
+            free(n);
+        }
+    }
+    free(f->neighbours);
+}
+
+void neighbours_find(struct tick *t, const struct resource *r, const char *key, cJSON *found)
+{
+    struct feed *f = feed_find(t->op, r, false, NULL);
+    const struct kube_entry *entry;
+    uint64_t hash;
+
+    if (f == NULL || !kube_cache_has_synced(f->cache))
+        return;
+    if (f->neighbours == NULL) {
+        f->neighbours = calloc(1, sizeof(*f->neighbours));
+        for (size_t i = 0; (entry = kube_cache_at(f->cache, i)) != NULL; i++)
+            neighbours_follow(f, entry, false);
+    }
+    cluster_depend(t, f, "", key);
+    hash = feed_object(f, "", key);
+    for (const struct neighbour *n = f->neighbours ? f->neighbours->by_key[hash % BUCKETS] : NULL;
+         n != NULL && json_count(found) < NEIGHBOURS_MAX; n = n->next_of_key) {
+        char *name;
+
+        if (n->key != hash || (strcmp(n->names, t->job->ns) == 0 &&
+                               strcmp(name_of(n), t->decoded->objects.apex) == 0))
+            continue;
+        name = build_text("%s.%s", name_of(n), n->names);
+        cluster_depend(t, f, n->names, name_of(n));
+        build_set(found, name, build_own(kube_cache_read(f->cache, n->names, name_of(n))));
+        free(name);
+    }
+}

@@ -1,0 +1,42 @@
+/*
+ * adapters/router/reach.h — which requests a route takes, and where it leads them.
+ *
+ * A reach says that in one form for VirtualServices, HTTPRoutes, GRPCRoutes and HTTPProxies, and
+ * for the route that a Canary asks for. It is JSON, so that `check` can keep it as text.
+ */
+#ifndef COALMINE_ROUTER_REACH_H
+#define COALMINE_ROUTER_REACH_H
+
+#include "adapters/base/json.h"
+#include "adapters/base/resource.h"
+#include "adapters/base/strbuf.h"
+#include "adapters/manifest/canary.h"
+
+/* The kind of a Canary's route; NULL where it is none of the four. `object` has its annotations. */
+const struct resource *reach_resource(const struct canary *canary, const cJSON *object);
+/* Is this one of the four kinds? */
+bool reach_knows(const char *api_version, const char *kind);
+
+/* These make a reach, which the caller frees. `ns` is the namespace of the route or the Canary. */
+cJSON *reach_of_route(const cJSON *route, const char *kind, const char *ns);
+/* It lacks the Canary's name until reach_name adds it, so that many Canaries have the same one. */
+cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, const char *ns);
+void reach_name(cJSON *reach, const char *apex);
+
+/* Call `found` with a text for each host at each parent. Routes that compete have one in common. */
+void reach_keys(const cJSON *reach, void (*found)(void *ctx, const char *key), void *ctx);
+
+/*
+ * Would users lose something if the Canary wrote over the route `found`, which has its name? Then
+ * `what` gets the loss and `instead` what to change.
+ */
+bool reach_is_lost(const cJSON *found, const cJSON *canary, struct strbuf *what,
+                   struct strbuf *instead);
+/* Does `other` take requests that `own` is meant for, if it is the older one? `what` says which. */
+bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what);
+bool reach_has_same_paths(const cJSON *a, const cJSON *b);
+/* Of a Canary's reach as json_print() gives it: can it hide a Canary with other paths, or be
+ * hidden? */
+bool reach_text_may_hide(const char *text);
+
+#endif

@@ -1,0 +1,270 @@
+/* Compares two reaches: what a takeover would lose, and which route hides another. */
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/router/reach.h"
+
+static bool is(const cJSON *object, const char *member, const char *text)
+{
+    return strcmp(json_text(object, member), text) == 0;
+}
+
+static const cJSON *first_of(const cJSON *reach, const char *name)
+{
+    const cJSON *list = json_get(reach, name);
+
+    return list ? list->child : NULL;
+}
+
+static bool says(const cJSON *canary, const char *field)
+{
+    return json_bool(json_get(canary, "says"), field, false);
+}
+
+static bool host_covers(const char *wide, const char *host)
+{
+    size_t len = strlen(host), tail = strlen(wide) - 1;
+
+    return *wide == '*' ? len >= tail && strcmp(host + len - tail, wide + 1) == 0
+                        : strcmp(wide, host) == 0;
+}
+
+/* A parent without a listener stands for all of them. */
+static bool parent_covers(const char *wide, const char *parent)
+{
+    size_t len = strlen(wide);
+
+    return strncmp(wide, parent, len) == 0 && (parent[len] == '\0' || parent[len] == '#');
+}
+
+static bool is_conditional(const cJSON *rule)
+{
+    return json_bool(rule, "when", false);
+}
+
+static bool has_all_paths(const cJSON *rule)
+{
+    return is(rule, "form", "prefix") && is(rule, "path", "/");
+}
+
+static bool has_same_path(const cJSON *a, const cJSON *b)
+{
+    return is(a, "form", json_text(b, "form")) && is(a, "path", json_text(b, "path"));
+}
+
+static bool path_covers(const cJSON *wide, const cJSON *rule)
+{
+    const char *prefix = json_text(wide, "path");
+
+    if (has_same_path(wide, rule) || is(rule, "form", "tcp") || !is(wide, "form", "prefix"))
+        return has_same_path(wide, rule);
+    return has_all_paths(wide) || strncmp(json_text(rule, "path"), prefix, strlen(prefix)) == 0;
+}
+
+/* ---- a takeover ---- */
+
+struct loss {
+    const cJSON *found, *canary;
+    struct strbuf *what, *instead;
+};
+
+#define SPLIT_IT "move that rule into a route with another name"
+
+/* The first entry of this list of the route that the Canary's list lacks, or NULL. */
+static const char *first_missing(const struct loss *l, const char *list,
+                                 bool (*covers)(const char *wide, const char *one))
+{
+    for (const cJSON *had = first_of(l->found, list); had != NULL; had = had->next) {
+        const cJSON *own = first_of(l->canary, list);
+
+        while (own != NULL && !covers(own->valuestring, had->valuestring))
+            own = own->next;
+        if (own == NULL)
+            return had->valuestring;
+    }
+    return NULL;
+}
+
+static bool loses_place(const struct loss *l)
+{
+    bool istio = is(l->found, "kind", "VirtualService");
+    const char *host = first_missing(l, "hosts", host_covers),
+               *parent = first_missing(l, "parents", parent_covers);
+    const cJSON *first = first_of(l->found, "hosts");
+
+    if (istio && first == NULL && !says(l->canary, "delegation")) {
+        strbuf_adds(l->what, "is a delegate of another one");
+        strbuf_adds(l->instead, "set spec.service.delegation");
+    } else if (host != NULL) {
+        strbuf_addf(l->what, "serves the host %s", host);
+        strbuf_adds(l->instead, "add it to spec.service.hosts, or take it out of the route");
+    } else if (parent != NULL) {
+        strbuf_addf(l->what, "is attached to %s", parent);
+        strbuf_addf(l->instead, "add that to spec.service.%s, or take it out of the route",
+                    istio ? "gateways" : "gatewayRefs");
+    } else if (!istio && first && !says(l->canary, "hosts") && *first->valuestring != 0 &&
+               strcmp(first->valuestring, "*") != 0) {
+        strbuf_addf(l->what, "is limited to the host %s", first->valuestring);
+        strbuf_adds(l->instead, "add it to spec.service.hosts");
+    }
+    return l->what->len > 0;
+}
+
+static bool is_taken(const struct loss *l, const cJSON *rule)
+{
+    for (const cJSON *own = first_of(l->canary, "rules"); own != NULL; own = own->next) {
+        if (path_covers(own, rule) && (!is_conditional(own) || is_conditional(rule)))
+            return true;
+    }
+    return false;
+}
+
+static const char *first_unsaid(const struct loss *l, const cJSON *rule)
+{
+    const cJSON *field = build_members(json_get(rule, "needs"));
+
+    while (field != NULL && says(l->canary, field->string))
+        field = field->next;
+    return field ? field->string : NULL;
+}
+
+static bool loses_rule(const struct loss *l, const cJSON *rule)
+{
+    const char *path = is(rule, "form", "tcp") ? "TCP" : json_text(rule, "path"),
+               *to = json_str(rule, "to"), *field = first_unsaid(l, rule);
+    int64_t own_port = json_int(l->canary, "port", 0), port = json_int(rule, "port", own_port);
+
+    if (to != NULL) {
+        strbuf_addf(l->what, *to ? "leads %s to %s" : "answers %s without a Service%s", path, to);
+        strbuf_adds(l->instead, SPLIT_IT);
+    } else if (port != own_port) {
+        strbuf_addf(l->what, "leads %s to port %lld", path, (long long)port);
+        strbuf_adds(l->instead, "set spec.service.port to that, or " SPLIT_IT);
+    } else if (!is_taken(l, rule)) {
+        strbuf_addf(l->what, "serves %s", path);
+        strbuf_adds(l->instead, is(rule, "form", "tcp")
+                                    ? "set spec.service.appProtocol to TCP"
+                                    : "add it to spec.service.match, or " SPLIT_IT);
+    } else if (field != NULL) {
+        strbuf_addf(l->what, "applies %s to %s", field, path);
+        if (*field >= 'a') /* the types of filters have capitals */
+            strbuf_addf(l->instead, "repeat that in spec.service.%s", field);
+        else
+            strbuf_adds(l->instead, "a Canary has no such filter, so use a policy of the gateway");
+    } else if (json_int(rule, "how", 0) != json_int(first_of(l->found, "rules"), "how", 0)) {
+        strbuf_addf(l->what, "treats %s differently from %s", path,
+                    json_text(first_of(l->found, "rules"), "path"));
+        strbuf_adds(l->instead, SPLIT_IT);
+    }
+    return l->what->len > 0;
+}
+
+/* A Canary without a match would make every path public. */
+static bool loses_limit(const struct loss *l)
+{
+    const cJSON *first = first_of(l->found, "rules");
+
+    if (first == NULL || says(l->canary, "match"))
+        return false;
+    for (const cJSON *rule = first; rule != NULL; rule = rule->next) {
+        if ((has_all_paths(rule) && !is_conditional(rule)) || is(rule, "form", "tcp"))
+            return false;
+    }
+    strbuf_addf(l->what, "is limited to %s%s", is_conditional(first) ? "some requests for " : "",
+                json_text(first, "path"));
+    strbuf_adds(l->instead, "repeat that in spec.service.match");
+    return true;
+}
+
+bool reach_is_lost(const cJSON *found, const cJSON *canary, struct strbuf *what,
+                   struct strbuf *instead)
+{
+    struct strbuf detail = STRBUF_INIT;
+    struct loss l = {found, canary, &detail, instead};
+    bool lost;
+
+    if (json_bool(found, "written", false))
+        return false;
+    lost = loses_place(&l);
+    for (const cJSON *rule = first_of(found, "rules"); rule != NULL && !lost; rule = rule->next)
+        lost = loses_rule(&l, rule);
+    lost = lost || loses_limit(&l);
+    if (lost)
+        strbuf_addf(what, "%s %s %s, and the Canary would replace it without that",
+                    json_text(found, "kind"), json_text(found, "name"), strbuf_str(&detail));
+    strbuf_release(&detail);
+    return lost;
+}
+
+/* ---- two routes for one host ---- */
+
+/*
+ * The Gateway API takes the most exact match, and then the older route. Istio joins the routes of a
+ * gateway by age, and moves only those without any condition to the end.
+ */
+static bool rule_hides(const cJSON *other, const cJSON *own, bool istio)
+{
+    if (is_conditional(own) || is(own, "form", "tcp"))
+        return false;
+    if (has_same_path(other, own))
+        return !is_conditional(other);
+    return istio && path_covers(other, own) && (is_conditional(other) || !has_all_paths(other));
+}
+
+bool reach_has_same_paths(const cJSON *a, const cJSON *b)
+{
+    const cJSON *x = first_of(a, "rules"), *y = first_of(b, "rules");
+
+    for (; x && y && !is_conditional(x) && !is_conditional(y); x = x->next, y = y->next) {
+        if (!has_same_path(x, y))
+            return false;
+    }
+    return (x == NULL || is_conditional(x)) && (y == NULL || is_conditional(y));
+}
+
+bool reach_text_may_hide(const char *text)
+{
+    return strstr(text, "\"hosts\":true") != NULL;
+}
+
+static const char *first_shared(const cJSON *other, const cJSON *own, const char *list,
+                                const char *except)
+{
+    for (const cJSON *a = first_of(other, list); a != NULL; a = a->next) {
+        for (const cJSON *b = first_of(own, list); b != NULL; b = b->next) {
+            if (strcmp(a->valuestring, except) != 0 &&
+                (parent_covers(a->valuestring, b->valuestring) ||
+                 parent_covers(b->valuestring, a->valuestring)))
+                return a->valuestring;
+        }
+    }
+    return NULL;
+}
+
+bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what)
+{
+    const char *host = first_shared(other, own, "hosts", ""),
+               *gateway = first_shared(other, own, "parents", "mesh");
+
+    if (host == NULL || !is(other, "kind", json_text(own, "kind")))
+        return false;
+    for (const cJSON *a = gateway ? first_of(other, "rules") : NULL; a != NULL; a = a->next) {
+        for (const cJSON *b = first_of(own, "rules"); b != NULL; b = b->next) {
+            if (!rule_hides(a, b, is(own, "kind", "VirtualService")))
+                continue;
+            strbuf_addf(what, "%s requests for %s%s at %s", is_conditional(a) ? "some" : "the",
+                        strcmp(host, "*") == 0 ? "" : host, json_text(b, "path"), gateway);
+            return true;
+        }
+    }
+    /* A sidecar follows one VirtualService for each host. */
+    for (const cJSON *a = first_of(other, "parents"); a != NULL; a = a->next) {
+        for (const cJSON *b = first_of(own, "parents"); b != NULL; b = b->next) {
+            if (strcmp(a->valuestring, "mesh") != 0 || !json_equal(a, b))
+                continue;
+            strbuf_addf(what, "the requests for %s in the mesh", host);
+            return true;
+        }
+    }
+    return false;
+}

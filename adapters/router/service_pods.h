@@ -1,0 +1,48 @@
+/*
+ * adapters/router/service_pods.h — each Service keeps the ports that its pods listen on.
+ *
+ * The Canary and the target say which ports the next version has, while the primary still runs the
+ * last one. What a pod spec declares counts as what its pods listen on.
+ */
+#ifndef COALMINE_ROUTER_SERVICE_PODS_H
+#define COALMINE_ROUTER_SERVICE_PODS_H
+
+#include "adapters/base/json.h"
+#include "adapters/base/strbuf.h"
+
+struct call;
+
+/* Pods of the primary that an earlier template made. */
+enum old_pods { OLD_PODS_NONE, OLD_PODS_FEW, OLD_PODS_MOST };
+
+struct service_pods {
+    const cJSON *target, *primary; /* pod specs; NULL = there is no primary yet */
+    enum old_pods old;
+    bool promotes; /* the primary is about to get the target's template */
+    /* Is the target another version than the primary? Asked only if no declared port decides. */
+    bool (*differ)(void *self);
+    void *self;
+
+    /* Results. */
+    struct strbuf kept; /* which port the primary keeps and why; the caller releases it */
+    bool moves; /* a port fits either the old or the new pods, so it must follow them closely */
+};
+
+/* ---- private to adapters/router ---- */
+
+/* Make the ports that are wanted for the canary's Service `live`, or NULL, fit the target's pods.
+ */
+void service_fit_canary(const struct call *c, cJSON *ports, const cJSON *live);
+/*
+ * The same for the primary's Service or the apex Service. Returns the value of WAITING_ANNOTATION
+ * for an adopted Service, or NULL; the caller's.
+ */
+cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live, bool adopted);
+
+/* On an adopted Service: {"80": [9090, 8080]}, the targetPort that waits and the one that is kept.
+ */
+#define WAITING_ANNOTATION "coalmine.dev/waiting-ports"
+/* The ports of a Service as its owner wants them, in normal form; the caller's. */
+cJSON *service_ports_meant(const struct call *c, const cJSON *service);
+
+#endif

@@ -1,0 +1,646 @@
+/* What served before still serves: ports that move, takeovers, autoscalers, and routes not in use.
+ */
+#include <check.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "tests/support/opworld.h"
+#include "tests/support/suite.h"
+
+#define CANARY "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo"
+#define DEPLOYMENT "/apis/apps/v1/namespaces/test/deployments/podinfo"
+#define HPAS "/apis/autoscaling/v2/namespaces/test/horizontalpodautoscalers/"
+#define MINUTE 60000
+
+static struct opworld w;
+
+static void setup(void)
+{
+    opworld_init(&w, 11);
+    opworld_add_kind(&w, &RESOURCE_CONTOUR_HTTPPROXY);
+    opworld_add_kind(&w, &RESOURCE_GATEWAY_V1_HTTPROUTE);
+    opworld_add_kind(&w, &RESOURCE_SCALED_OBJECT);
+}
+
+static void teardown(void)
+{
+    opworld_release(&w);
+}
+
+static void apply(const char *format, ...) __attribute__((format(printf, 1, 2)));
+static void apply(const char *format, ...)
+{
+    struct strbuf text = STRBUF_INIT;
+    va_list args;
+
+    va_start(args, format);
+    strbuf_addv(&text, format, args);
+    va_end(args);
+    opworld_apply(&w, strbuf_str(&text));
+    strbuf_release(&text);
+}
+
+static void deploy(int version, const char *ports)
+{
+    apply("{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo, namespace: test}, "
+          "spec: {replicas: 4, selector: {matchLabels: {app: podinfo}}, template: {metadata: "
+          "{labels: {app: podinfo, team: shop}}, spec: {containers: [{name: app, image: "
+          "'podinfo:%d', ports: [%s]}]}}}}",
+          version, ports);
+}
+
+static void canary(const char *provider, const char *service, const char *more)
+{
+    apply("{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, namespace: "
+          "test}, spec: {provider: '%s', targetRef: {apiVersion: apps/v1, kind: Deployment, name: "
+          "podinfo}, service: {port: 80, %s}, %s analysis: {interval: 10s, threshold: 2, "
+          "iterations: 2, metrics: [{name: request-success-rate, thresholdRange: {min: 99}}]}}}",
+          provider, service, more);
+}
+
+static void service(const char *name, const char *selector, const char *ports)
+{
+    apply("{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: test}, spec: "
+          "{selector: {%s}, ports: [%s]}}",
+          name, selector, ports);
+}
+
+static void run_until(const char *phase)
+{
+    opworld_run_for(&w, 3 * MINUTE);
+    ck_assert_msg(strcmp(opworld_status(&w, "podinfo", "phase"), phase) == 0, "not %s:\n%.3000s",
+                  phase, strbuf_str(&w.log));
+}
+
+static const cJSON *get(const struct resource *r, const char *name)
+{
+    return simkube_get(w.k, r->group, r->plural, "test", name);
+}
+
+static const cJSON *routed(void)
+{
+    return condition_find(json_get(get(&RESOURCE_CANARY, "podinfo"), "status"), "Routed");
+}
+
+/* As JSON; borrowed until the next call. */
+static const char *shown(const cJSON *v)
+{
+    static char text[4000];
+    char *printed = v ? json_print_sorted(v) : NULL;
+
+    snprintf(text, sizeof text, "%s", printed ? printed : "");
+    free(printed);
+    return text;
+}
+
+/* ---- ports ---- */
+
+/* "80>8080 9000>grpc"; borrowed until the next call. */
+static const char *ports_of(const char *name)
+{
+    static char text[200];
+    const cJSON *ports = json_at(get(&RESOURCE_SERVICE, name), "spec", "ports", NULL);
+    size_t len = 0;
+
+    text[0] = '\0';
+    for (const cJSON *p = ports ? ports->child : NULL; p != NULL; p = p->next) {
+        const cJSON *target = json_get(p, "targetPort");
+
+        len += (size_t)snprintf(text + len, sizeof text - len, "%s%d>%s", len ? " " : "",
+                                (int)json_int(p, "port", 0),
+                                cJSON_IsString(target) ? target->valuestring : shown(target));
+    }
+    return text;
+}
+
+static void expect_ports(const char *primary, const char *of_canary)
+{
+    ck_assert_str_eq(ports_of("podinfo"), primary);
+    ck_assert_str_eq(ports_of("podinfo-primary"), primary);
+    ck_assert_str_eq(ports_of("podinfo-canary"), of_canary);
+}
+
+static struct strbuf course; /* each value that the ports of the apex Service had, with commas */
+
+static void watch_ports(struct opworld *v)
+{
+    char last[200] = "";
+
+    for (int i = 0; i < 1700; i++) {
+        if (strcmp(last, ports_of("podinfo")) != 0) {
+            snprintf(last, sizeof last, "%s", ports_of("podinfo"));
+            strbuf_addf(&course, "%s%s", course.len ? ", " : "", last);
+        }
+        v->clock.sleep_ms(v->clock.self, 100);
+    }
+}
+
+#define HTTP(number) "{name: http, containerPort: " #number "}"
+#define GRPC(number) "{name: grpc, containerPort: " #number "}"
+
+static const struct move {
+    const char *name, *old_ports, *old_service, *new_ports, *new_service;
+    const char *before, *after, *course;
+} moves[] = {
+    {"named", HTTP(8080), "targetPort: 8080", HTTP(9090), "targetPort: 9090", "80>8080", "80>9090",
+     "80>8080, 80>http, 80>9090"},
+    {"unnamed", "{containerPort: 8080}", "targetPort: 8080", "{containerPort: 9090}",
+     "targetPort: 9090", "80>8080", "80>9090", "80>8080, 80>9090"},
+    {"not listed", "", "targetPort: 8080", "", "targetPort: 9090", "80>8080", "80>9090",
+     "80>8080, 80>9090"},
+    {"renamed", HTTP(8080), "targetPort: http", "{name: web, containerPort: 8080}",
+     "targetPort: web", "80>http", "80>web", "80>http, 80>8080, 80>web"},
+    {"swapped", HTTP(8080) ", " GRPC(9090), "targetPort: 8080", HTTP(9090) ", " GRPC(8080),
+     "targetPort: 9090", "80>8080", "80>9090", "80>8080, 80>http, 80>9090"},
+    {"discovered", HTTP(8080) ", " GRPC(9000), "targetPort: 8080, portDiscovery: true",
+     HTTP(8080) ", " GRPC(9001), "targetPort: 8080, portDiscovery: true", "80>8080 9000>9000",
+     "80>8080 9001>9001", "80>8080 9000>9000, 80>8080 9000>grpc, 80>8080 9001>9001"},
+    {"beside discovery", "{name: web, containerPort: 8080}, " GRPC(9000),
+     "targetPort: 8080, portDiscovery: true", "{name: web, containerPort: 9090}, " GRPC(9000),
+     "targetPort: 9090, portDiscovery: true", "80>8080 9000>9000", "80>9090 9000>9000",
+     "80>8080 9000>9000, 80>web 9000>9000, 80>9090 9000>9000"},
+};
+
+static void push_move(const struct move *m)
+{
+    deploy(1, m->old_ports);
+    canary("istio", m->old_service, "");
+    run_until("Initialized");
+    deploy(2, m->new_ports);
+    canary("istio", m->new_service, "");
+}
+
+START_TEST(a_moved_port_that_is_rolled_back_never_reaches_the_primary)
+{
+    push_move(&moves[_i]);
+    w.metric = 10;
+    run_until("Failed");
+    expect_ports(moves[_i].before, moves[_i].after);
+}
+END_TEST
+
+START_TEST(a_moved_port_follows_the_promotion)
+{
+    push_move(&moves[_i]);
+    w.later = watch_ports;
+    w.later_ms = 1;
+    run_until("Succeeded");
+    expect_ports(moves[_i].after, moves[_i].after);
+    ck_assert_str_eq(strbuf_str(&course), moves[_i].course);
+    ck_assert_ptr_null(routed());
+    strbuf_release(&course);
+}
+END_TEST
+
+START_TEST(a_correction_that_fits_the_pods_applies_at_once)
+{
+    deploy(1, _i == 0 ? HTTP(8080) : "");
+    canary("istio", "targetPort: 8081", "");
+    run_until("Initialized");
+    canary("istio", "targetPort: 8080", "");
+    opworld_run_for(&w, 5000);
+    expect_ports("80>8080", "80>8080");
+}
+END_TEST
+
+START_TEST(a_port_that_no_pod_has_waits_and_is_reported)
+{
+    deploy(1, HTTP(8080));
+    canary("istio", "targetPort: 8080", "");
+    run_until("Initialized");
+    canary("istio", "targetPort: 8081", "");
+    run_until("Initialized");
+    expect_ports("80>8080", "80>8080");
+    ck_assert_str_eq(json_text(routed(), "reason"), "PortKept");
+    ck_assert(opworld_events_hold(&w, "8081, which the target does not list"));
+}
+END_TEST
+
+/* The user's own Service says where the port is, and is applied again with each commit. */
+START_TEST(a_port_moved_in_an_adopted_service_waits_too)
+{
+    deploy(1, HTTP(8080));
+    service("podinfo", "app: podinfo", "{name: http, port: 80, targetPort: 8080}");
+    canary("istio", "", "");
+    run_until("Initialized");
+    deploy(2, HTTP(9090));
+    service("podinfo", "app: podinfo", "{name: http, port: 80, targetPort: 9090}");
+    w.metric = 10;
+    run_until("Failed");
+    expect_ports("80>8080", "80>9090");
+    w.metric = 100;
+    deploy(3, _i == 0 ? HTTP(9090) : HTTP(8080));
+    run_until("Succeeded");
+    expect_ports(_i == 0 ? "80>9090" : "80>8080", _i == 0 ? "80>9090" : "80>8080");
+    ck_assert_ptr_null(strstr(shown(get(&RESOURCE_SERVICE, "podinfo")), "waiting-ports"));
+}
+END_TEST
+
+/* ---- takeovers ---- */
+
+#define ISTIO "{apiVersion: networking.istio.io/v1beta1, kind: VirtualService, "
+#define GATEWAY "{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, "
+#define CONTOUR "{apiVersion: projectcontour.io/v1, kind: HTTPProxy, "
+#define NAMED(name) "metadata: {name: " name ", namespace: test}, spec: "
+#define TO_APP "route: [{destination: {host: podinfo}}]"
+#define BACKEND "backendRefs: [{name: podinfo, port: 80}]"
+#define AT_WEB "gatewayRefs: [{name: web}]"
+#define OWN NAMED("podinfo")
+
+static const struct takeover {
+    const char *provider, *object, *service, *said, *corrected;
+} takeovers[] = {
+    {"istio", ISTIO OWN "{hosts: [shop.example.com], gateways: [web], http: [{" TO_APP "}]}}",
+     "gateways: [web]", "serves the host shop.example.com",
+     "gateways: [test/web], hosts: ['*.example.com']"},
+    {"istio", ISTIO OWN "{hosts: [podinfo], gateways: [mesh, web], http: [{" TO_APP "}]}}", "",
+     "is attached to test/web", "gateways: [web, mesh]"},
+    {"istio", ISTIO OWN "{hosts: [podinfo], http: [{rewrite: {uri: /v1}, " TO_APP "}]}}", "",
+     "repeat that in spec.service.rewrite", "rewrite: {uri: /v1}"},
+    {"istio", ISTIO OWN "{hosts: [podinfo], tcp: [{" TO_APP "}]}}", "", "serves TCP",
+     "appProtocol: TCP"},
+    {"istio",
+     ISTIO OWN "{hosts: [podinfo], http: [{match: [{uri: {prefix: /api}}], route: [{destination: "
+               "{host: api}}]}, {" TO_APP "}]}}",
+     "", "leads /api to api", NULL},
+    {"gatewayapi:v1",
+     GATEWAY OWN "{parentRefs: [{name: web}], rules: [{matches: [{path: {value: /api}}], " BACKEND
+                 "}]}}",
+     AT_WEB, "is limited to /api", AT_WEB ", match: [{uri: {prefix: /api}}]"},
+    {"gatewayapi:v1",
+     GATEWAY OWN "{parentRefs: [{name: web}], hostnames: [a.example.com], rules: [{" BACKEND "}]}}",
+     AT_WEB, "is limited to the host a.example.com", AT_WEB ", hosts: [a.example.com]"},
+    {"gatewayapi:v1",
+     GATEWAY OWN "{parentRefs: [{name: web}], rules: [{filters: [{type: ExtensionRef}], " BACKEND
+                 "}]}}",
+     AT_WEB, "applies ExtensionRef to /", NULL},
+    {"contour",
+     CONTOUR OWN "{routes: [{conditions: [{prefix: /ws}], enableWebsockets: true, services: "
+                 "[{name: podinfo, port: 80}]}, {services: [{name: podinfo, port: 80}]}]}}",
+     "", "treats / differently from /ws", NULL},
+    {"kubernetes",
+     "{apiVersion: v1, kind: Service, " NAMED("public") "{selector: {app: podinfo}, ports: [{port: "
+                                                        "80}]}}",
+     "", "Service public.test selects app=podinfo", "name: public"},
+};
+
+START_TEST(a_takeover_that_would_lose_users_stops_before_its_first_write)
+{
+    const struct takeover *c = &takeovers[_i];
+
+    deploy(1, HTTP(80));
+    opworld_apply(&w, c->object);
+    canary(c->provider, c->service, "");
+    run_until("Initializing");
+    ck_assert_msg(opworld_events_hold(&w, c->said), "%.2000s", strbuf_str(&w.log));
+    ck_assert_ptr_null(get(&RESOURCE_SERVICE, "podinfo-canary"));
+    ck_assert_ptr_null(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"));
+    if (c->corrected == NULL)
+        return;
+    canary(c->provider, c->corrected, "");
+    run_until("Initialized");
+}
+END_TEST
+
+START_TEST(a_service_that_keeps_some_pods_stops_nothing)
+{
+    deploy(1, HTTP(80));
+    service("team", "team: shop", "{port: 80}");
+    service("other-version", "app: podinfo, version: two", "{port: 80}");
+    canary("istio", "", "");
+    run_until("Initialized");
+    ck_assert_ptr_null(routed());
+}
+END_TEST
+
+START_TEST(a_root_proxy_keeps_its_host_protocol_and_policies)
+{
+    static const char *const kept[] = {"shop.example.com", "\"secretName\":\"tls\"",
+                                       "\"h2c\"",          "enableWebsockets",
+                                       "10.0.0.0/8",       "x-from"};
+    uint64_t version;
+
+    deploy(1, HTTP(80));
+    apply(CONTOUR OWN "{virtualhost: {fqdn: shop.example.com, tls: {secretName: tls}}, routes: "
+                      "[{enableWebsockets: true, ipAllowPolicy: [{cidr: 10.0.0.0/8}], services: "
+                      "[{name: podinfo, port: 80, protocol: h2c, requestHeadersPolicy: {set: "
+                      "[{name: x-from, value: edge}]}}]}]}}");
+    canary("contour", "", "");
+    run_until("Initialized");
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    for (size_t i = 0; i < COUNT(kept); i++)
+        ck_assert_msg(
+            strstr(shown(json_get(get(&RESOURCE_CONTOUR_HTTPPROXY, "podinfo"), "spec")), kept[i]),
+            "%s is lost", kept[i]);
+    version = simkube_version(w.k);
+    opworld_run_for(&w, MINUTE);
+    ck_assert_uint_eq(simkube_version(w.k), version);
+}
+END_TEST
+
+/* ---- routes that are not in use ---- */
+
+static void add_public(struct opworld *v)
+{
+    (void)v;
+    service("public", "app: podinfo", "{port: 80}");
+}
+
+START_TEST(a_canary_that_runs_is_warned_of_a_new_service_and_goes_on)
+{
+    deploy(1, HTTP(80));
+    canary("istio", "", "");
+    w.later = add_public;
+    w.later_ms = 2 * MINUTE; /* it sleeps by then */
+    run_until("Initialized");
+    ck_assert_str_eq(json_text(routed(), "reason"), "ServiceWithoutPods");
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    opworld_delete_later(&w, "/api/v1/namespaces/test/services/public", MINUTE);
+    run_until("Succeeded");
+    ck_assert_ptr_null(routed());
+}
+END_TEST
+
+START_TEST(an_older_route_for_the_host_shows_in_the_status)
+{
+    static const char other[] =
+        ISTIO NAMED("web") "{hosts: [shop.example.com], gateways: [web], http: [{" TO_APP "}]}}";
+
+    deploy(1, HTTP(80));
+    if (_i == 0)
+        opworld_apply(&w, other);
+    opworld_run_for(&w, 5000);
+    canary("istio", "hosts: [shop.example.com], gateways: [web]", "");
+    run_until("Initialized");
+    opworld_apply(&w, other);
+    run_until("Initialized");
+    ck_assert_str_eq(json_text(routed(), "reason"), _i == 0 ? "RouteHidden" : "");
+    ck_assert_int_eq(opworld_events_hold(&w, "VirtualService web.test is older"), _i == 0);
+}
+END_TEST
+
+static void gateway_says(const char *accepted)
+{
+    char patch[300];
+
+    snprintf(
+        patch, sizeof patch,
+        "{\"status\":{\"parents\":[{\"parentRef\":{\"name\":\"web\"},\"conditions\":[{\"type\":"
+        "\"Accepted\",\"status\":\"%s\"}]}]}}",
+        accepted);
+    opworld_patch(&w, "/apis/gateway.networking.k8s.io/v1/namespaces/test/httproutes/podinfo",
+                  patch);
+    run_until("Initialized");
+}
+
+START_TEST(what_a_gateway_says_shows_in_the_status_at_rest)
+{
+    deploy(1, HTTP(80));
+    canary("gatewayapi:v1", AT_WEB, "");
+    opworld_run_for(&w, MINUTE / 2);
+    ck_assert_ptr_null(routed());
+    run_until("Initialized");
+    ck_assert_str_eq(json_text(routed(), "reason"), "RouteUnanswered");
+    gateway_says("False");
+    ck_assert_str_eq(json_text(routed(), "reason"), "RouteRefused");
+    gateway_says("True");
+    ck_assert_ptr_null(routed());
+}
+END_TEST
+
+static void edit_to_a_bad_pattern(struct opworld *v)
+{
+    opworld_patch(v, CANARY,
+                  "{\"spec\":{\"analysis\":{\"match\":[{\"headers\":{\"a\":{\"regex\":\"(?!b)\"}}}]"
+                  "}}}");
+}
+
+/* _i 0: at rest; 1: while the testers are on the new version, which must give them back. */
+START_TEST(a_bad_pattern_is_never_written)
+{
+    const cJSON *routes;
+
+    deploy(1, HTTP(80));
+    canary("contour", "", "progressDeadlineSeconds: 60,");
+    opworld_patch(&w, CANARY,
+                  "{\"spec\":{\"analysis\":{\"iterations\":9,\"match\":[{\"headers\":{\"a\":{"
+                  "\"regex\":\"b.*\"}}}]}}}");
+    run_until("Initialized");
+    w.later = edit_to_a_bad_pattern;
+    w.later_ms = _i == 0 ? 1 : 45000;
+    if (_i == 1)
+        deploy(2, HTTP(80));
+    run_until(_i == 0 ? "Initialized" : "Failed");
+    routes = json_at(get(&RESOURCE_CONTOUR_HTTPPROXY, "podinfo"), "spec", "routes", NULL);
+    ck_assert_ptr_nonnull(strstr(shown(routes), "b.*"));
+    ck_assert_int_eq(json_int(json_get(routes->child, "services")->child, "weight", 0), 100);
+    ck_assert_str_eq(json_text(routed(), "reason"), "RouteInvalid");
+}
+END_TEST
+
+START_TEST(an_ab_test_on_a_tcp_port_never_starts)
+{
+    deploy(1, HTTP(80));
+    service("podinfo", "app: podinfo", "{name: tcp-db, port: 80}");
+    canary("istio", "", "");
+    run_until("Initialized");
+    opworld_patch(
+        &w, CANARY,
+        "{\"spec\":{\"analysis\":{\"match\":[{\"headers\":{\"a\":{\"exact\":\"b\"}}}]}}}");
+    deploy(2, HTTP(80));
+    run_until("Initialized");
+    ck_assert_str_eq(json_text(routed(), "reason"), "RouteInvalid");
+    opworld_patch(&w, CANARY, "{\"spec\":{\"analysis\":{\"match\":null}}}");
+    run_until("Succeeded");
+    ck_assert_ptr_null(routed());
+}
+END_TEST
+
+/* ---- autoscalers ---- */
+
+#define BY_HPA(name)                                                                               \
+    "autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: " name "},"
+#define BY_KEDA "autoscalerRef: {apiVersion: keda.sh/v1alpha1, kind: ScaledObject, name: podinfo},"
+
+static void hpa(const char *name, const char *scales, int least, const char *annotations)
+{
+    apply("{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: %s, "
+          "namespace: test, annotations: {%s}}, spec: {scaleTargetRef: {apiVersion: apps/v1, kind: "
+          "Deployment, name: %s}, minReplicas: %d, maxReplicas: 20, metrics: [{type: Object, "
+          "object: {describedObject: {kind: Deployment, name: %s}, metric: {name: rps}, target: "
+          "{type: Value, value: '10'}}}]}}",
+          name, annotations, scales, least, scales);
+}
+
+static bool add_if_of_primary(void *names, const cJSON *scaler)
+{
+    if (strstr(shown(json_at(scaler, "spec", "scaleTargetRef", NULL)), "podinfo-primary"))
+        strbuf_addf(names, "%s %s;", json_text(scaler, "kind"),
+                    json_text(json_get(scaler, "metadata"), "name"));
+    return true;
+}
+
+static void expect_scalers(const char *want)
+{
+    struct strbuf names = STRBUF_INIT;
+
+    simkube_each(w.k, "autoscaling", "horizontalpodautoscalers", "test", add_if_of_primary, &names);
+    simkube_each(w.k, "keda.sh", "scaledobjects", "test", add_if_of_primary, &names);
+    ck_assert_str_eq(strbuf_str(&names), want);
+    strbuf_release(&names);
+}
+
+static const struct rescaling {
+    const char *before, *after, *left;
+} rescalings[] = {
+    {BY_HPA("podinfo"), NULL, ""},
+    {BY_HPA("podinfo"), BY_HPA("other"), "HorizontalPodAutoscaler other-primary;"},
+    {BY_HPA("podinfo"), BY_KEDA, "ScaledObject podinfo-primary;"},
+    {BY_KEDA, BY_HPA("podinfo"), "HorizontalPodAutoscaler podinfo-primary;"},
+    {BY_KEDA, NULL, ""},
+};
+
+static void install_scaled(const char *scaler)
+{
+    deploy(1, HTTP(80));
+    hpa("podinfo", "podinfo", 2, "");
+    hpa("other", "podinfo", 3, "");
+    apply("{apiVersion: keda.sh/v1alpha1, kind: ScaledObject, " OWN
+          "{scaleTargetRef: {name: podinfo}}}");
+    canary("istio", "", scaler);
+    run_until("Initialized");
+}
+
+static void release_with(const char *scaler)
+{
+    if (scaler != NULL)
+        canary("istio", "", scaler);
+    else
+        opworld_patch(&w, CANARY, "{\"spec\":{\"autoscalerRef\":null}}");
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+}
+
+START_TEST(an_autoscaler_that_is_no_longer_named_goes)
+{
+    install_scaled(rescalings[_i].before);
+    release_with(rescalings[_i].after);
+    expect_scalers(rescalings[_i].left);
+}
+END_TEST
+
+START_TEST(an_autoscaler_that_may_not_be_deleted_stops_no_release)
+{
+    install_scaled(BY_HPA("podinfo"));
+    w.undeletable = "horizontalpodautoscalers";
+    release_with(NULL);
+    ck_assert(opworld_events_hold(&w, "it still scales podinfo-primary, so delete it"));
+}
+END_TEST
+
+START_TEST(a_hand_made_autoscaler_stays_as_it_is_and_alone)
+{
+    const char *name = _i == 0 ? "podinfo-primary" : "production";
+
+    hpa(name, "podinfo-primary", 8, "");
+    install_scaled("");
+    release_with(BY_HPA("podinfo"));
+    expect_scalers(_i == 0 ? "HorizontalPodAutoscaler podinfo-primary;"
+                           : "HorizontalPodAutoscaler production;");
+    ck_assert_int_eq(json_int(json_get(get(&RESOURCE_HPA, name), "spec"), "minReplicas", 0), 8);
+}
+END_TEST
+
+START_TEST(the_primarys_autoscaler_follows_the_annotations_of_its_source)
+{
+    const cJSON *copy;
+
+    deploy(1, HTTP(80));
+    hpa("podinfo", "podinfo", 2,
+        "old: x, metric-config.object.rps.prometheus/query: 'r{app=\"podinfo\"}'");
+    canary("istio", "", BY_HPA("podinfo"));
+    run_until("Initialized");
+    opworld_patch(&w, HPAS "podinfo-primary",
+                  "{\"metadata\":{\"annotations\":{\"theirs\":\"y\"}}}");
+    opworld_patch(&w, HPAS "podinfo", "{\"metadata\":{\"annotations\":{\"old\":null}}}");
+    release_with(BY_HPA("podinfo"));
+    copy = get(&RESOURCE_HPA, "podinfo-primary");
+    ck_assert_str_eq(
+        shown(json_at(copy, "metadata", "annotations", NULL)),
+        "{\"coalmine.dev/copied\":\"metric-config.object.rps.prometheus/query\","
+        "\"metric-config.object.rps.prometheus/query\":\"r{app=\\\"podinfo-primary\\\"}"
+        "\",\"theirs\":\"y\"}");
+    ck_assert_ptr_nonnull(
+        strstr(shown(json_at(copy, "spec", "metrics", NULL)), "\"name\":\"podinfo-primary\""));
+}
+END_TEST
+
+/* ---- deletion ---- */
+
+static int alerts;
+
+static int count_alert(struct opworld *v, const struct http_request *req, struct http_response *ret)
+{
+    (void)v;
+    alerts += strstr(req->body, "which was not promoted") != NULL;
+    return http_response_fill(ret, 200, NULL, 0, "ok", 2);
+}
+
+/* Bit 0: with revertOnDeletion; bit 1: the last release has failed. */
+START_TEST(deleting_a_canary_with_a_rejected_version_alerts_once)
+{
+    bool failed = _i & 2;
+
+    alerts = 0;
+    w.on_chat = count_alert;
+    w.options.notify_type = "slack";
+    w.options.notify_url = "http://chat/";
+    w.options.notify_channel = "releases";
+    deploy(1, HTTP(80));
+    canary("istio", "", _i & 1 ? "revertOnDeletion: true," : "");
+    run_until("Initialized");
+    w.metric = failed ? 10 : 100;
+    deploy(2, HTTP(80));
+    run_until(failed ? "Failed" : "Succeeded");
+    opworld_delete_later(&w, CANARY, 5000);
+    opworld_run_for(&w, 3 * MINUTE);
+    ck_assert_ptr_null(get(&RESOURCE_CANARY, "podinfo"));
+    ck_assert_int_eq(opworld_events_hold(&w, "which was not promoted"), failed);
+    ck_assert_int_eq(alerts, failed);
+}
+END_TEST
+
+static const struct test tests[] = {
+    GROUP("ports", .setup = setup, .teardown = teardown),
+    TEST_EACH(a_moved_port_that_is_rolled_back_never_reaches_the_primary, moves),
+    TEST_EACH(a_moved_port_follows_the_promotion, moves),
+    TEST_TIMES(a_correction_that_fits_the_pods_applies_at_once, 2),
+    TEST(a_port_that_no_pod_has_waits_and_is_reported),
+    TEST_TIMES(a_port_moved_in_an_adopted_service_waits_too, 2),
+    GROUP("takeovers", .setup = setup, .teardown = teardown),
+    TEST_EACH(a_takeover_that_would_lose_users_stops_before_its_first_write, takeovers),
+    TEST(a_service_that_keeps_some_pods_stops_nothing),
+    TEST(a_root_proxy_keeps_its_host_protocol_and_policies),
+    GROUP("routes", .setup = setup, .teardown = teardown),
+    TEST(a_canary_that_runs_is_warned_of_a_new_service_and_goes_on),
+    TEST_TIMES(an_older_route_for_the_host_shows_in_the_status, 2),
+    TEST(what_a_gateway_says_shows_in_the_status_at_rest),
+    TEST_TIMES(a_bad_pattern_is_never_written, 2),
+    TEST(an_ab_test_on_a_tcp_port_never_starts),
+    GROUP("autoscalers", .setup = setup, .teardown = teardown),
+    TEST_EACH(an_autoscaler_that_is_no_longer_named_goes, rescalings),
+    TEST(an_autoscaler_that_may_not_be_deleted_stops_no_release),
+    TEST_TIMES(a_hand_made_autoscaler_stays_as_it_is_and_alone, 2),
+    TEST(the_primarys_autoscaler_follows_the_annotations_of_its_source),
+    GROUP("deletion", .setup = setup, .teardown = teardown),
+    TEST_TIMES(deleting_a_canary_with_a_rejected_version_alerts_once, 4),
+};
+
+int main(void)
+{
+    return suite_run("keep serving", tests, COUNT(tests));
+}
