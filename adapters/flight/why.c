@@ -583,7 +583,7 @@ static void say_change(const struct explaining *e, struct strbuf *out)
     why_outcome(c, out);
 }
 
-static void say_cause(struct explaining *e, struct strbuf *out)
+static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
 {
     const struct why *w = e->why;
     const char *detail = w->detail ? w->detail : "";
@@ -591,7 +591,8 @@ static void say_cause(struct explaining *e, struct strbuf *out)
     switch (w->cause) {
     case WHY_CHECKS:
         say_checks(e, out);
-        say_change(e, out);
+        if (!cause_only)
+            say_change(e, out);
         break;
     case WHY_DEADLINE:
         strbuf_addf(out, "its pods did not become ready in time%s%s", *detail ? ": " : "", detail);
@@ -633,7 +634,7 @@ static void say_cause(struct explaining *e, struct strbuf *out)
     }
 }
 
-static const char *sentence(struct explaining *e)
+static const char *sentence(struct explaining *e, bool cause_only)
 {
     static const char *const endings[] = {
         [ENDING_NONE] = "is under way",
@@ -658,7 +659,7 @@ static const char *sentence(struct explaining *e)
         w->ending != ENDING_INITIALIZED && !(w->ending == ENDING_NONE && w->cause == WHY_NOTHING)) {
         strbuf_adds(&out,
                     w->ending == ENDING_PROMOTED && w->cause == WHY_CHECKS ? ", though " : ": ");
-        say_cause(e, &out);
+        say_cause(e, cause_only, &out);
     }
     if (w->ending != ENDING_ROLLED_BACK) /* that sentence is about what decided */
         say_observed(w, &out);
@@ -791,6 +792,6 @@ struct why *why_explain(const struct release *release, const struct why_about *a
     say_values(&e);
     why_find_changes(&e);
     why_try_observed(&e);
-    w->sentence = sentence(&e);
+    w->sentence = sentence(&e, about->cause_only);
     return arena_failed(arena) ? NULL : w;
 }

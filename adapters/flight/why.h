@@ -102,6 +102,7 @@ struct why_about {
     bool is_whole;
     const struct why_failed *earlier; /* before the first tick; or NULL */
     size_t earlier_count;
+    bool cause_only; /* the sentence names no looser bound, which in an alert reads like advice */
 };
 /* Explain; all texts live in `arena`. NULL when memory is out. */
 struct why *why_explain(const struct release *release, const struct why_about *about,

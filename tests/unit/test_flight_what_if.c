@@ -151,7 +151,16 @@ static void release_a_bad_one(struct opworld *world)
     opworld_set_image(world, "podinfo", "podinfo:3");
 }
 
-/* One sentence, whoever says it: the operator as it rolls back, or its record later. */
+/* Only the record's sentence goes on to say which looser bound would have helped. */
+static void an_event_gives_the_cause(struct arena *arena, const char *of_record)
+{
+    const char *cause = arena_strndup(arena, of_record, strcspn(of_record, ";"));
+
+    ck_assert_msg(opworld_events_hold(&w, cause), "no Event says: %s", cause);
+    ck_assert(!opworld_events_hold(&w, "; a minimum of"));
+}
+
+/* One cause, whoever gives it: the operator as it rolls back, or its record later. */
 START_TEST(the_event_says_what_the_record_says)
 {
     struct arena *arena = arena_new(0);
@@ -164,7 +173,7 @@ START_TEST(the_event_says_what_the_record_says)
     ck_assert_int_eq(releases_read(db, &all, explain, arena, error, sizeof(error)), 0);
     sqlite3_close(db);
     ck_assert_ptr_nonnull(strstr(sentence, "a minimum of 50% would have let it go on to "));
-    ck_assert_msg(opworld_events_hold(&w, sentence), "no Event says: %s", sentence);
+    an_event_gives_the_cause(arena, sentence);
     arena_free(arena);
 }
 END_TEST
@@ -196,7 +205,7 @@ START_TEST(a_release_on_top_of_another_is_explained)
     stop_recording();
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Failed");
     ck_assert_ptr_nonnull(strstr(explain_record(arena), "request-success-rate was 50%"));
-    ck_assert_msg(opworld_events_hold(&w, sentence), "no Event says: %s", sentence);
+    an_event_gives_the_cause(arena, sentence);
     arena_free(arena);
 }
 END_TEST
@@ -275,7 +284,7 @@ START_TEST(what_the_engine_did_not_ask_is_in_the_record)
                          "a minimum of 50%, together with a maximum of 50 for queue, would "
                          "have let it go on to 40%, where nobody has measured it") != NULL,
                   "%s", sentence);
-    ck_assert_msg(opworld_events_hold(&w, sentence), "no Event says: %s", sentence);
+    an_event_gives_the_cause(arena, sentence);
     arena_free(arena);
 }
 END_TEST

@@ -89,7 +89,8 @@ void explain_rollback(struct tick *t, const struct why_failed *earlier, size_t e
                                                   .began_ms = r->ticks[0].at_ms,
                                                   .is_whole = !is_under_way(&r->start.stored),
                                                   .earlier = earlier,
-                                                  .earlier_count = earlier_count},
+                                                  .earlier_count = earlier_count,
+                                                  .cause_only = true},
                               arena)
                 : NULL;
     if (why && why->cause != WHY_NOTHING) {
