@@ -1,6 +1,6 @@
 # The Canaries of one run, one below the other: the share of the traffic that each new version has.
 #
-# `coalmine report` writes the variables used here in front of this file, and weights.dat beside it:
+# `coalmine report` writes the variables used here in front of this file, and the .dat files beside it:
 #   title, x1, x_step, y1           header; the axes end at x1 seconds and y1 percent
 #   rows, top, row_height           one panel for each Canary, in pixels from the upper edge
 #   name[], verdict[], color[]      what stands above each panel
@@ -26,7 +26,9 @@ do for [i = 1:rows] {
     set label 2 name[i] at graph 0, screen at(y + 26) font font_bold textcolor rgb "#1f2328"
     set label 3 verdict[i] at graph 1, screen at(y + 26) right textcolor rgb color[i]
     if (i == rows) { set xtics time format "%tH:%tM:%tS" }
-    plot "weights.dat" index i - 1 with fillsteps fs solid 1.0 noborder lc rgb "#f7c325", \
+    plot "promoted.dat" index i - 1 using 1:(0):1:2:(0):(y1) with boxxyerror fs solid 1.0 noborder lc rgb "#8fd3a1", \
+         "" index i - 1 using (($1 + $2) / 2):(y1 / 2.0):3 with labels textcolor rgb "#0b4f2a", \
+         "weights.dat" index i - 1 with fillsteps fs solid 1.0 noborder lc rgb "#f7c325", \
          "" index i - 1 with steps lw 2 lc rgb "#d19a00"
     unset label 1
 }

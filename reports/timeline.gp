@@ -57,7 +57,9 @@ set label 10 "traffic" at screen margin / width, screen at(top_traffic - 14) fon
 set label 11 "primary" at screen 1.0 - (right + 75) / width, screen at(top_traffic - 14) right textcolor rgb "#7b90a8"
 set label 12 "canary" at screen 1.0 - right / width, screen at(top_traffic - 14) right font font_bold textcolor rgb "#d19a00"
 plot "traffic.dat" using 1:(100):2 with filledcurves lc rgb "#dfe6ee", \
-     "" using 1:3:(0) with filledcurves fs pattern 4 lc rgb "#f7c325", \
+     "promoted.dat" using 1:(0):1:2:(0):(100) with boxxyerror lc rgb "#8fd3a1", \
+     "" using (($1 + $2) / 2):(88):3 with labels textcolor rgb "#0b4f2a", \
+     "traffic.dat" using 1:3:(0) with filledcurves fs pattern 4 lc rgb "#f7c325", \
      "" using 1:2:(0) with filledcurves lc rgb "#f7c325", \
      for [y = 25:75:25] y with lines lw 1 lc rgb "#40ffffff", \
      "" using 1:2 with lines lw 2 lc rgb "#d19a00", \

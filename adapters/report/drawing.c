@@ -7,6 +7,7 @@
 
 #include "adapters/base/quote.h"
 #include "engine/num.h"
+#include "adapters/report/page_parts.h"
 #include "engine/text.h"
 
 /* ---- queries ---- */
@@ -162,9 +163,37 @@ void drawing_add_duration_text(struct strbuf *b, double seconds)
     char text[64];
     struct text t;
 
+    if (seconds >= 60) {
+        page_add_clock(b, seconds);
+        return;
+    }
     text_init(&t, text, sizeof text);
     text_add_duration(&t, (int64_t)(seconds * 1000) * 1000000);
     strbuf_adds(b, text);
+}
+
+void drawing_add_promotions(struct drawing *d, struct strbuf *b, double end_s, double label_s)
+{
+    sqlite3_stmt *st = drawing_query(
+        d, "SELECT coalesce((SELECT max(from_s) FROM phases p WHERE p.run = ?1 AND p.canary = ?2 "
+           "AND phase = 'Finalising' AND from_s BETWEEN began AND ended), ended), next FROM ("
+           "SELECT result, (began_ms - epoch_ms) / 1000.0 AS began, "
+           "(ended_ms - epoch_ms) / 1000.0 AS ended, "
+           "(lead(began_ms) OVER (ORDER BY rollout) - epoch_ms) / 1000.0 AS next "
+           "FROM rollouts JOIN runs USING (run) WHERE run = ?1 AND canary = ?2) "
+           "WHERE result = 'succeeded' ORDER BY began");
+
+    strbuf_adds(b, "# from to label\n" NOWHERE " " NOWHERE " \"\"\n");
+    while (drawing_next(d, st)) {
+        const double from = sqlite3_column_double(st, 0);
+        const double to = drawing_column_finite(st, 1) ? sqlite3_column_double(st, 1) : end_s;
+
+        drawing_add_number(b, from);
+        strbuf_addc(b, ' ');
+        drawing_add_number(b, to);
+        strbuf_adds(b, to - from >= label_s ? " \"promoted: 100 %\"\n" : " \"\"\n");
+    }
+    sqlite3_finalize(st);
 }
 
 int drawing_time_step(double span_s, int marks)

@@ -31,6 +31,13 @@ sqlite3_stmt *drawing_query(struct drawing *d, const char *sql);
 bool drawing_next(struct drawing *d, sqlite3_stmt *st);
 /* The first column of the first row, or `otherwise`. */
 double drawing_number(struct drawing *d, const char *sql, double otherwise);
+/*
+ * The spans in which the primary serves a version that was just promoted, each until the next
+ * release or `end_s`. The canary's weight is 0 then, as after a rollback, so pictures mark them.
+ * A span of at least `label_s` gets a label.
+ */
+#define PROMOTED_LABEL_WIDTH 145 /* pixels */
+void drawing_add_promotions(struct drawing *d, struct strbuf *b, double end_s, double label_s);
 void drawing_fail(struct drawing *d, int error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

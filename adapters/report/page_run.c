@@ -147,7 +147,7 @@ static void add_why(struct page *p)
 
     if (!add_failed_metrics(p, out))
         add_paragraph(p, out,
-                      "SELECT printf('All %d checks of %d metrics passed.', count(*), "
+                      "SELECT printf('All %d checks of %d metrics passed.', count(DISTINCT at_ms), "
                       "count(DISTINCT metric)) FROM checks WHERE run = ?1 AND canary = ?2 AND "
                       "rollout = " LAST_ROLLOUT " HAVING count(*) > 0",
                       "");

@@ -30,7 +30,8 @@ static void add_weights(struct drawing *d, struct strbuf *data, double end_s)
 
 static int add_rows(struct drawing *d, double end_s)
 {
-    struct strbuf *data = drawing_file(d, "weights.dat");
+    struct strbuf *data = drawing_file(d, "weights.dat"),
+                  *promoted = drawing_file(d, "promoted.dat");
     sqlite3_stmt *st =
         drawing_query(d, "SELECT canary, name || '.' || namespace, (SELECT result FROM rollouts r "
                          "WHERE r.run = ?1 AND r.canary = c.canary ORDER BY rollout DESC LIMIT 1) "
@@ -50,6 +51,8 @@ static int add_rows(struct drawing *d, double end_s)
                     strcmp(result, "failed") == 0 ? "#cf222e" : "#00795a");
         d->keys[1] = sqlite3_column_int64(st, 0);
         add_weights(d, data, end_s);
+        drawing_add_promotions(d, promoted, end_s, end_s * PROMOTED_LABEL_WIDTH / d->style.width);
+        strbuf_adds(promoted, "\n\n");
     }
     sqlite3_finalize(st);
     if (rows > ROWS_MAX)

@@ -130,8 +130,8 @@ static void add_header(struct timeline *t)
     strbuf_addf(&text, "%s: %s on %s, a tick every ", drawing_column_text(st, 1),
                 drawing_column_text(st, 2), drawing_column_text(st, 3));
     drawing_add_duration_text(&text, sqlite3_column_double(st, 4));
-    strbuf_addf(&text, ", rolled back after %d failed checks, profile %s",
-                sqlite3_column_int(st, 5), drawing_column_text(st, 6));
+    strbuf_addf(&text, ", threshold %d, profile %s", sqlite3_column_int(st, 5),
+                drawing_column_text(st, 6));
     drawing_add_text_variable(&t->d.script, "subtitle", t->d.style.bare ? "" : strbuf_str(&text));
     strbuf_release(&text);
     sqlite3_finalize(st);
@@ -284,6 +284,8 @@ static void add_traffic(struct timeline *t)
     }
     add_step(t, b, labels, since, t->to_s, weight, mirror);
     sqlite3_finalize(st);
+    drawing_add_promotions(&t->d, drawing_file(&t->d, "promoted.dat"), t->to_s,
+                           (t->to_s - t->from_s) * PROMOTED_LABEL_WIDTH / t->plot_width);
     b = drawing_file(&t->d, "outages.dat");
     strbuf_adds(b, "# from to label\n" NOWHERE " " NOWHERE " \"\"\n");
     st = drawing_query(

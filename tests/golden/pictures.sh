@@ -93,6 +93,10 @@ cd "$root" || exit 1
 cp "$work/run.db" "$work/both.db"
 "$coalmine" sweep docs/whatif/gloo.yaml --runs 100 --rps 5 --db "$work/both.db" >/dev/null || fail "sweep into a database of runs: exit $?"
 cd "$work" || exit 1
+default timeline run.db --run good
+same 'the promoted version has all users from the seventh minute on' "$(tail -n 1 kept/promoted.dat | cut -d' ' -f1)" 420
+default timeline run.db --run bad
+same 'a rollback is not drawn as a promotion' "$(grep -vc '^#\|^-1e+\?09' kept/promoted.dat)" 0
 default timeline run.db
 default curve plain.db
 default timeline both.db

@@ -125,7 +125,7 @@ START_TEST(data_are_the_figures_of_the_run)
     ck_assert_str_eq(file_of(&p, "phases.dat"),
                      "# from to color label\n-1e+09 -1e+09 0 \"\"\n300 360 0xf5b8b3 \"Failed\"\n");
     ck_assert_ptr_nonnull(
-        strstr(file_of(&p, "picture.gp"), "verdict = 'rolled back after 5m0s'\n"));
+        strstr(file_of(&p, "picture.gp"), "verdict = 'rolled back after 5m00s'\n"));
     picture_release(&p);
     sqlite3_close(db);
 }
@@ -276,9 +276,9 @@ START_TEST(a_page_tells_the_verdict_and_why)
     ck_assert_int_eq(drawn.count, 2); /* wide, and for a phone */
     ck_assert_ptr_nonnull(strstr(
         html,
-        "<h1 class=\"bad\">v2 was caught and rolled back after 5m0s, at 10 % of the traffic"));
+        "<h1 class=\"bad\">v2 was caught and rolled back after 5m00s, at 10 % of the traffic"));
     ck_assert_ptr_nonnull(strstr(html, "<p>it&#39;s `touch x`\n fell to 97.12 where at least 99 is "
-                                       "required: 3 of 4 checks failed, the first at 0:03:00 with "
+                                       "required: 3 of 4 checks failed, the first at 3m00s with "
                                        "0 % of the traffic"));
     ck_assert_ptr_nonnull(strstr(html, ">deploy &quot;v2&quot; `touch z`</span>"));
     ck_assert_ptr_nonnull(strstr(html, "<span>no values</span>"));
