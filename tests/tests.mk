@@ -108,7 +108,7 @@ $(BUILD)/.deps-sources: scripts/deps.sh
 	done
 	@touch $@
 
-# what the project bans; clang-tidy and shellcheck on the last day's changes, on LINT="FILE...", or on everything: LINT=all
+# what the project bans; clang-tidy, shellcheck, tsc and ESLint on what scripts/new-files names, on LINT="FILE...", or on everything: LINT=all
 LINT = # make itself says "lint"
 lint: $(BUILD)/.deps-check $(BUILD)/.deps-lint $(EMBEDDED_HEADERS) $(BUILD)/gen/pages.h $(BUILD)/gen/ui_page.h
 	@scripts/lint.sh

@@ -81,7 +81,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
     event.preventDefault();
     const form = event.target as HTMLFormElement;
     const fields = new FormData(form);
-    const reason = String(fields.get("reason")).trim();
+    const reason = (fields.get("reason") as string).trim();
     const once = fields.get("for") === "once";
     setBusy(true);
     try {

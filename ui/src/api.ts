@@ -179,7 +179,7 @@ export async function findKey() {
 // ---- questions ----
 
 /** Set by whoever shows it: the login before the page has ended. */
-export const login = { ended: (_why: string) => {} };
+export const login: { ended: (why: string) => void } = { ended: () => {} };
 
 async function ask(path: string, init: RequestInit = {}): Promise<Response> {
   // Who asks for JSON is told by a login proxy that a login has ended, and not given its page or sent to another.
@@ -198,7 +198,7 @@ async function ask(path: string, init: RequestInit = {}): Promise<Response> {
     throw new Refusal(401, why);
   }
   if (!answer.ok) {
-    const said = await answer.json().catch(() => null);
+    const said = (await answer.json().catch(() => null)) as { error?: string } | null;
     if (keyIsTold && said?.error === "nobody is logged in") login.ended(said.error);
     throw new Refusal(answer.status, said?.error ?? `answer ${answer.status}`);
   }
@@ -206,10 +206,10 @@ async function ask(path: string, init: RequestInit = {}): Promise<Response> {
 }
 
 export async function get<T>(path: string, signal?: AbortSignal): Promise<T> {
-  return (await ask(path, { signal })).json();
+  return (await ask(path, { signal })).json() as Promise<T>;
 }
 export async function post<T>(path: string, body: unknown, signal?: AbortSignal): Promise<T> {
-  return (await ask(path, { method: "POST", body: JSON.stringify(body), signal })).json();
+  return (await ask(path, { method: "POST", body: JSON.stringify(body), signal })).json() as Promise<T>;
 }
 export const rolloutPath = (r: { namespace: string; name: string }) =>
   `rollouts/${encodeURIComponent(r.namespace)}/${encodeURIComponent(r.name)}`;

@@ -64,7 +64,7 @@ function focusMain(event: Event) {
 function AskKey() {
   const enter = (event: SubmitEvent) => {
     event.preventDefault();
-    const typed = String(new FormData(event.target as HTMLFormElement).get("key"));
+    const typed = new FormData(event.target as HTMLFormElement).get("key") as string;
     setKey(typed.replace(/^.*#key=/, ""));
     location.reload();
   };

@@ -21,7 +21,7 @@ export const fresh = (yaml: string, base?: string): Played => ({
 const SIZE_MAX = 256 * 1024; // as the server has it
 
 const through = (bytes: BlobPart, by: GenericTransformStream): ReadableStream =>
-  new Blob([bytes]).stream().pipeThrough(by as ReadableWritablePair);
+  new Blob([bytes]).stream().pipeThrough(by as ReadableWritablePair<unknown, Uint8Array>);
 
 export async function toLink(played: Played): Promise<string> {
   const packed = new Uint8Array(
@@ -46,14 +46,14 @@ export async function fromLink(text: string): Promise<Played | null> {
       json += value;
       if (json.length > 3 * SIZE_MAX) return null;
     }
-    const read = JSON.parse(json);
+    const read = JSON.parse(json) as Record<string, unknown> | null;
     const number = (value: unknown, otherwise: number) =>
       typeof value === "number" && Number.isFinite(value) ? value : otherwise;
     if (typeof read?.yaml !== "string") return null;
     const played = fresh(read.yaml, typeof read.base === "string" ? read.base : undefined);
     return {
       ...played,
-      profile: String(read.profile ?? played.profile),
+      profile: typeof read.profile === "string" ? read.profile : played.profile,
       requests: number(read.requests, played.requests),
       errors: number(read.errors, played.errors),
       latencyMs: number(read.latencyMs, played.latencyMs),

@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# tests/run counts what passed, failed and was skipped, names the slowest, and gives a test that waits none of the places.
+set -u
+run=$PWD/tests/run
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work" || exit 2
+failed=0
+program() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod +x "$1"; }
+says() { # says EXIT PATTERN ARGUMENT...
+    JOBS=1 timeout 100 "$run" "${@:3}" >out 2>&1
+    { [ $? = "$1" ] && grep -qE -- "$2" out; } || { echo "FAILED - tests/run ${*:3}: no $2"; cat out; failed=1; }
+}
+
+program good 'echo >>runs'
+program bad 'echo the reason; exit 3'
+program absent 'echo no server; exit 77'
+says 0 '^1 passed, 0 failed, 1 skipped$' ./good ./absent ./good --waiting ./good
+[ "$(wc -l <runs)" -eq 1 ] || { echo 'FAILED - a test that is named thrice ran more than once'; failed=1; }
+says 1 '^    the reason$' ./good ./bad
+says 1 '^1 passed, 1 failed, 0 skipped$' ./good --waiting ./bad
+says 1 '^0 passed, 0 failed, 1 skipped$' ./absent
+says 0 '^ +[0-9]+ s +[0-9]+ s of CPU  ./good$' ./good ./absent
+
+# None of these ends before all three have begun, and there is one place.
+for name in a b c; do
+    program $name "touch $name.began; until [ -e a.began ] && [ -e b.began ] && [ -e c.began ]; do sleep 0.1; done"
+done
+says 0 '^3 passed' ./a --waiting ./b ./c
+exit $failed
