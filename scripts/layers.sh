@@ -32,7 +32,7 @@ circle=$(grep -rHoE --include='*.[ch]' '^#include "adapters/[a-z]+/' adapters | 
     awk '$1 != $2' | sort -u | tsort 2>&1 >/dev/null | sed -n 's/^tsort: \([a-z]*\)$/\1/p' | tr '\n' ' ')
 [ -z "$circle" ] || { echo "folders of adapters/ include each other in a circle: $circle"; failed=1; }
 
-production=$(find engine sim adapters -name '*.[ch]' | grep -vE '/(verb_cluster\.c|(verb_)?swarm[a-z_]*\.[ch])$' | xargs grep -HnE '^#include "testbed/')
+production=$(find engine sim adapters -name '*.[ch]' | grep -vE '/(verb_(cluster|simulate|swarm)\.c)$' | xargs grep -HnE '^#include "testbed/')
 [ -z "$production" ] || { echo "$production" | sed 's|$|   is the test bench, which production code does without|'; failed=1; }
 
 objects=()
@@ -83,7 +83,7 @@ strange=$(grep -HnE '^#include "sim/(prove|models)/' sim/*.[ch])
 
 for source in adapters/cli/*.[ch]; do
     case ${source##*/} in
-    verb_*.c | verbs.h | main.c | frame.h | find.c | complete*.[ch] | help*.[ch] | swarm_*) ;;
+    verb_*.c | verbs.h | main.c | frame.h | find.c | complete*.[ch] | help*.[ch]) ;;
     *) echo "$source is neither a verb nor their frame: a feature has a folder of its own"; failed=1 ;;
     esac
 done

@@ -7,7 +7,6 @@
 
 #include "adapters/args/profile.h"
 #include "adapters/base/terminal.h"
-#include "adapters/cli/swarm_timeline.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/files/inputs.h"
 #include "adapters/files/manifests.h"
@@ -16,6 +15,7 @@
 #include "adapters/scenario/show.h"
 #include "adapters/scenario/timeline.h"
 #include "adapters/store/store.h"
+#include "testbed/swarm/timeline.h"
 
 /* Beside the exit codes: there is nothing to play in this file; it holds a life. */
 enum { SKIPPED = -1, LIFE = -2 };

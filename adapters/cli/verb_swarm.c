@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "adapters/base/file_write.h"
-#include "adapters/cli/swarm_run.h"
 #include "adapters/cli/verbs.h"
 #include "testbed/story/story.h"
+#include "testbed/swarm/run.h"
 #include "testbed/swarm/swarm.h"
 
 #define SHRINK_LIVES 400

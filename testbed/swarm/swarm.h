@@ -5,7 +5,7 @@
  * calls, broken watches, crashes, lost leadership, jumping clocks, failing pods and hooks, two
  * operators at once. A life has a faulty phase and then a healed one. Every write is judged when it
  * takes effect (judge.c); the end is judged when the cluster rests. The same plan gives the same
- * life. A plan that fails is made small (shrink.c) and kept as a file (file.c).
+ * life. A plan that fails is made small (shrink_story.c) and kept as a file (file.c).
  */
 #ifndef COALMINE_SWARM_SWARM_H
 #define COALMINE_SWARM_SWARM_H
@@ -170,7 +170,7 @@ struct simkube *swarm_cluster(const struct swarm *s);
 int swarm_live(struct swarm *from, const struct swarm_plan *plan, swarm_tell *tell, void *ctx,
                struct swarm_result *ret_result);
 
-/* ---- plans: plan.c, file.c, shrink.c ---- */
+/* ---- plans: plan.c, file.c, shrink_story.c ---- */
 
 void swarm_plan_draw(struct swarm_plan *plan, uint64_t seed);
 /* One calm canary: no faults, nobody does anything. */

@@ -11,11 +11,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "testbed/story/draw.h"
-#include "testbed/story/story.h"
-#include "testbed/story/troubles.h"
-#include "testbed/swarm/swarm.h"
 #include "engine/plant.h"
+#include "testbed/story/story.h"
+#include "testbed/swarm/draw.h"
+#include "testbed/swarm/swarm.h"
+#include "testbed/swarm/troubles.h"
 
 enum plant plant_now = PLANT_NONE;
 

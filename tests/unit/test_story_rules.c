@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "testbed/story/draw.h"
 #include "testbed/story/rules.h"
 #include "testbed/story/story.h"
-#include "testbed/story/troubles.h"
+#include "testbed/swarm/draw.h"
 #include "testbed/swarm/swarm.h"
+#include "testbed/swarm/troubles.h"
 #include "tests/support/suite.h"
 
 enum { SEEDS = 150 };

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "testbed/story/draft.h"
+#include "testbed/swarm/draft.h"
 
 #define REST_S 1500 /* after the last thing that happens */
 

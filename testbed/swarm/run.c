@@ -3,12 +3,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "adapters/cli/swarm_run.h"
-#include "adapters/cli/verbs.h"
-#include "testbed/story/draw.h"
+#include "adapters/args/args.h"
 #include "testbed/story/rules.h"
 #include "testbed/story/story.h"
-#include "testbed/story/troubles.h"
+#include "testbed/swarm/draw.h"
+#include "testbed/swarm/run.h"
+#include "testbed/swarm/troubles.h"
 
 #define SHRINK_LIVES 400
 

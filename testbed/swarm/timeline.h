@@ -1,10 +1,10 @@
 /*
- * adapters/cli/swarm_timeline.h — a life (docs/reference/swarm.md) as a timeline of `coalmine
+ * testbed/swarm/timeline.h — a life (docs/reference/swarm.md) as a timeline of `coalmine
  * simulate`. It shows what only the whole operator does: with shared objects, other options or a
  * new target.
  */
-#ifndef COALMINE_CLI_SWARM_TIMELINE_H
-#define COALMINE_CLI_SWARM_TIMELINE_H
+#ifndef COALMINE_SWARM_TIMELINE_H
+#define COALMINE_SWARM_TIMELINE_H
 
 #include "adapters/base/strbuf.h"
 #include "adapters/scenario/scenario.h"

@@ -1,20 +1,20 @@
-/* adapters/cli/swarm_run.h — what the files of `coalmine swarm` share. */
-#ifndef COALMINE_CLI_SWARM_RUN_H
-#define COALMINE_CLI_SWARM_RUN_H
+/* testbed/swarm/run.h — what the files of `coalmine swarm` share. */
+#ifndef COALMINE_SWARM_RUN_H
+#define COALMINE_SWARM_RUN_H
 
 #include <stdio.h>
 
-#include "adapters/cli/swarm_timeline.h"
 #include "adapters/yaml/node.h"
 #include "testbed/story/story.h"
 #include "testbed/swarm/swarm.h"
+#include "testbed/swarm/timeline.h"
 
 /* What every seed and file is lived with. */
 struct swarm_run {
     struct swarm *from;
     const char *keep;  /* the folder for lives that fail, or NULL */
     bool trace, whole; /* do not shrink */
-    uint64_t troubles; /* that stories may have: testbed/story/troubles.h */
+    uint64_t troubles; /* that stories may have: testbed/swarm/troubles.h */
     bool only_stories;
 };
 
@@ -26,7 +26,7 @@ int swarm_print_file(const struct swarm_run *run, const char *name, uint64_t see
 /* Of what a reader returns. */
 int swarm_exit_of(int code);
 
-/* swarm_story.c: names with commas; NULL = those that are on. False after saying what is wrong. */
+/* run.c: names with commas; NULL = those that are on. False after saying what is wrong. */
 bool swarm_read_troubles(const char *list, uint64_t *ret_set);
 /* Read a story, and print its mistakes. An exit code. */
 int swarm_read_story(struct arena *arena, const struct swarm_text *text, struct story *ret_story);

@@ -1,10 +1,10 @@
 /* What goes wrong in stories of chance. Most of it does not heal. */
-#include "testbed/story/troubles.h"
+#include "testbed/swarm/troubles.h"
 
 #include <string.h>
 
-#include "testbed/story/draft.h"
 #include "testbed/story/rules.h"
+#include "testbed/swarm/draft.h"
 
 enum { TROUBLES_MAX = 3 }; /* in one life */
 

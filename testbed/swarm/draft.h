@@ -1,6 +1,6 @@
-/* testbed/story/draft.h — a story while it is drawn: its Canary, and what happens in it. */
-#ifndef COALMINE_STORY_DRAFT_H
-#define COALMINE_STORY_DRAFT_H
+/* testbed/swarm/draft.h — a story while it is drawn: its Canary, and what happens in it. */
+#ifndef COALMINE_SWARM_DRAFT_H
+#define COALMINE_SWARM_DRAFT_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -8,8 +8,8 @@
 
 #include "adapters/base/strbuf.h"
 #include "sim/rng.h"
-#include "testbed/story/draw.h"
-#include "testbed/story/troubles.h"
+#include "testbed/swarm/draw.h"
+#include "testbed/swarm/troubles.h"
 
 enum { LINES_MAX = 64, LINE_MAX = 240 };
 enum strategy { STEPS, ITERATIONS, MATCHES };

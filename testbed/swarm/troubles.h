@@ -1,8 +1,8 @@
 /*
- * testbed/story/troubles.h — what goes wrong in lives that are drawn from seeds.
+ * testbed/swarm/troubles.h — what goes wrong in lives that are drawn from seeds.
  */
-#ifndef COALMINE_STORY_TROUBLES_H
-#define COALMINE_STORY_TROUBLES_H
+#ifndef COALMINE_SWARM_TROUBLES_H
+#define COALMINE_SWARM_TROUBLES_H
 
 #include <stddef.h>
 #include <stdint.h>

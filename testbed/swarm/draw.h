@@ -1,6 +1,6 @@
-/* testbed/story/draw.h — stories drawn from seeds, and made small when they go wrong. */
-#ifndef COALMINE_STORY_DRAW_H
-#define COALMINE_STORY_DRAW_H
+/* testbed/swarm/draw.h — stories drawn from seeds, and made small when they go wrong. */
+#ifndef COALMINE_SWARM_DRAW_H
+#define COALMINE_SWARM_DRAW_H
 
 #include <stdint.h>
 

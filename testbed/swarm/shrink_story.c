@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "adapters/base/arena.h"
-#include "testbed/story/draw.h"
 #include "testbed/story/story.h"
+#include "testbed/swarm/draw.h"
 
 enum { WRONG_MAX = 200 };
 

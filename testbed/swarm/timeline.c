@@ -1,4 +1,4 @@
-#include "adapters/cli/swarm_timeline.h"
+#include "testbed/swarm/timeline.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,10 +6,10 @@
 
 #include "adapters/args/profile.h"
 #include "adapters/base/quote.h"
-#include "adapters/cli/swarm_run.h"
 #include "adapters/scenario/show.h"
 #include "adapters/scenario/timeline.h"
 #include "testbed/story/story.h"
+#include "testbed/swarm/run.h"
 
 #define BLOCK_MS 1000 /* what a Canary does within this time is one block */
 
