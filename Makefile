@@ -1,6 +1,6 @@
 # The one door: make, make check, make demo, make bench, make fuzz, make install.
 # Every .c file of a folder below belongs to the program; nothing is listed by name. Objects go to $(BUILD).
-#   tests/tests.mk    make check, and the same tests under other eyes: sanitize, valgrind, same, plants
+#   tests/tests.mk    make quick, make check, and the same tests under other eyes: sanitize, valgrind, same, plants
 #   tests/fuzz.mk     make fuzz
 #   tests/cluster.mk  make cluster-check: against a real control plane
 #   scripts/package.mk  make install, packages, images, a release

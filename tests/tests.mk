@@ -88,12 +88,25 @@ CHECK_SCRIPTS := \
 	tests/web/login.sh \
 	tests/web/page.sh \
 	tests/web/ui.sh
+SLOW_SUITES := $(addprefix $(BUILD)/tests/test_,failing_reads operator_groups old_copies)
+WAITING_SUITES := $(addprefix $(BUILD)/tests/test_,silent_connections traffic_live)
 # These start first, or the last of them would run alone
-LONGEST := tests/web/ui.sh tests/simkube/chart.sh tests/simkube/monitoring.sh $(BUILD)/tests/test_silent_connections \
-	tests/proofs/check.sh tests/claims/check.sh tests/web/login.sh tests/docs/shell.sh
-.PHONY: check crash-everywhere lint poison same sanitize valgrind
+LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/web/login.sh tests/docs/shell.sh $(SLOW_SUITES)
+# These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
+WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh \
+	$(patsubst %,tests/simkube/%.sh,advice back chart migrate monitoring ui ui_apart wait)
+.PHONY: check crash-everywhere lint poison quick same sanitize valgrind
 check: all $(UNIT_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(BUILD)/attack $(BUILD)/proofs $(BUILD)/plants-proved $(BUILD)/plants | $(BUILD)/.deps-web $(BUILD)/.deps-sources
-	@BUILD=$(BUILD) tests/run $(LONGEST) $(UNIT_BINS) $(CHECK_SCRIPTS)
+	@BUILD=$(BUILD) tests/run $(LONGEST) $(UNIT_BINS) $(CHECK_SCRIPTS) --waiting $(WAITING)
+# An answer in about a minute: the suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger
+quick: all $(UNIT_BINS) $(filter-out %/calls,$(RECORDED_BINS))
+	@BUILD=$(BUILD) SLOWEST=3 tests/run $(SLOW_SUITES) $(UNIT_BINS) tests/golden/scenarios.sh tests/swarm/check.sh \
+	    $(sort $(wildcard tests/conformance/*.sh)) --waiting $(WAITING_SUITES)
+# Most of that time would go into linking the suites again, so it takes a faster linker where there is one.
+ifneq ($(filter quick,$(MAKECMDGOALS)),)
+FAST_LINKER := $(firstword $(foreach linker,mold lld gold,$(shell $(CC) -fuse-ld=$(linker) -Wl,--version >/dev/null 2>&1 && echo -fuse-ld=$(linker))))
+$(UNIT_BINS): LINK += $(FAST_LINKER)
+endif
 # Chromium opens a page in one test, which is skipped without it
 $(BUILD)/.deps-web: scripts/deps.sh
 	@mkdir -p $(@D)

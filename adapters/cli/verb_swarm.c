@@ -3,12 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/types.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "adapters/base/file_write.h"
 #include "adapters/cli/verbs.h"
 #include "testbed/story/story.h"
 #include "testbed/swarm/run.h"
@@ -17,50 +15,24 @@
 #define SHRINK_LIVES 400
 #define FILE_BYTES_MAX (1u << 20)
 
-void swarm_print_line(void *ctx, const char *line)
-{
-    fprintf(ctx, "%s\n", line);
-}
-
-int swarm_print_file(const struct swarm_run *run, const char *name, uint64_t seed,
-                     const struct strbuf *text)
-{
-    char path[1024];
-
-    for (const char *line = strbuf_str(text); *line;) {
-        size_t len = strcspn(line, "\n");
-
-        printf("    %.*s\n", (int)len, line);
-        line += len + (line[len] == '\n');
-    }
-    if (run->keep == NULL)
-        return EXIT_NO;
-    snprintf(path, sizeof(path), "%s/%s-%llu.yaml", run->keep, name, (unsigned long long)seed);
-    if ((mkdir(run->keep, 0777) != 0 && errno != EEXIST) || !file_write(path, text)) {
-        fprintf(stderr, "coalmine swarm: %s: %s\n", path, strerror(errno));
-        return EXIT_WORLD;
-    }
-    printf("  again: coalmine swarm %s --trace\n", path);
-    return EXIT_NO;
-}
-
 /* A seed that failed: what broke, the line that repeats it, and the smallest plan that still
  * does. */
 static int report(const struct swarm_run *run, uint64_t seed, const struct swarm_plan *plan,
-                  const struct swarm_result *result)
+                  const struct story_result *result)
 {
     struct swarm_plan small = *plan;
-    struct swarm_result r = *result;
+    struct story_result r = *result;
     struct strbuf text = STRBUF_INIT;
     int code;
 
-    printf("FAILED seed=%llu: %s: %s\n  again: coalmine swarm --seeds 1 --seed %llu --trace\n",
-           (unsigned long long)seed, r.rule, r.text, (unsigned long long)seed);
+    printf("FAILED seed=%llu: %s\n  again: coalmine swarm --seeds 1 --seed %llu --trace\n",
+           (unsigned long long)seed, r.wrongs[0].text, (unsigned long long)seed);
     if (run->whole) {
         fflush(stdout);
         return EXIT_NO;
     }
-    printf("  shrunk in %u lives: %s\n", swarm_shrink(run->from, &small, &r, SHRINK_LIVES), r.text);
+    printf("  shrunk in %u lives: %s\n", swarm_shrink(run->from, &small, &r, SHRINK_LIVES),
+           r.wrongs[0].text);
     swarm_plan_write(&small, &text);
     code = swarm_print_file(run, "swarm", seed, &text);
     strbuf_release(&text);
@@ -69,7 +41,7 @@ static int report(const struct swarm_run *run, uint64_t seed, const struct swarm
 }
 
 static int live(const struct swarm_run *run, const struct swarm_plan *plan,
-                struct swarm_result *ret_result)
+                struct story_result *ret_result)
 {
     if (swarm_live(run->from, plan, run->trace ? swarm_print_line : NULL, stdout, ret_result) != 0)
         return EXIT_WORLD;
@@ -81,12 +53,12 @@ static int live(const struct swarm_run *run, const struct swarm_plan *plan,
 static int live_plan(const struct swarm_run *run, uint64_t seed)
 {
     struct swarm_plan plan;
-    struct swarm_result result;
+    struct story_result result;
     int code;
 
     swarm_plan_draw(&plan, seed);
     code = live(run, &plan, &result);
-    return code == EXIT_YES && result.failed ? report(run, seed, &plan, &result) : code;
+    return code == EXIT_YES && result.wrong_count > 0 ? report(run, seed, &plan, &result) : code;
 }
 
 /* Every `stride`-th seed from `first`. Returns an exit code. */
@@ -147,19 +119,11 @@ static int run_seeds(const struct swarm_run *run, int64_t seeds, int64_t first, 
 
 /* ---- files ---- */
 
-void swarm_print_findings(const struct swarm_text *text, struct diags *diags)
-{
-    diags_sort(diags);
-    for (size_t i = 0; i < diags->count; i++)
-        diag_print(stderr, &diags->items[i], text->source, text->len, false);
-    diags_release(diags);
-}
-
 /* A plan that a seed drew. */
 static int run_plan(const struct swarm_run *run, struct arena *arena, const struct swarm_text *text)
 {
     struct swarm_plan plan;
-    struct swarm_result result;
+    struct story_result result;
     struct diags diags;
     int code;
 
@@ -170,11 +134,11 @@ static int run_plan(const struct swarm_run *run, struct arena *arena, const stru
         code = live(run, &plan, &result);
     if (code != EXIT_YES)
         return code;
-    if (result.failed)
-        printf("FAILED %s: %s: %s\n", text->path, result.rule, result.text);
+    if (result.wrong_count > 0)
+        printf("FAILED %s: %s\n", text->path, result.wrongs[0].text);
     else
         printf("%s: no rule was broken: %s\n", text->path, result.end);
-    return result.failed ? EXIT_NO : EXIT_YES;
+    return result.wrong_count > 0 ? EXIT_NO : EXIT_YES;
 }
 
 static int run_file(const struct swarm_run *run, const char *path)

@@ -4,10 +4,49 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "sim/rng.h"
 #include "testbed/story/watch.h"
 
 #define ANSWER_MS 5
+#define LATE_MS 45000 /* of a webhook that is late by chance */
 #define MANY_REQUESTS 10000
+
+/* ---- what goes wrong by chance ---- */
+
+enum { FAULT_STREAM = 7, SILENCE_STREAM = 8 }; /* of the seed's randomness */
+
+static bool by_chance(const struct stage *s, uint64_t call, int64_t permille, uint32_t stream)
+{
+    struct rng r;
+
+    if (s->healed || permille == 0)
+        return false;
+    r = rng_init((uint64_t)s->story->seed, 0, stream);
+    r.next = call;
+    return rng_chance(&r, (uint32_t)permille * 1000);
+}
+
+/* The caller's patience ends the request. */
+static int time_out(const struct stage *s, const struct http_request *req,
+                    struct http_response *response)
+{
+    task_sleep(s->tasks, req->timeout_ms);
+    snprintf(response->error, sizeof(response->error), "context deadline exceeded");
+    return -ETIMEDOUT;
+}
+
+/* Nobody hears the request, nor says so. */
+static bool is_silent(const struct stage *s, const struct http_request *req, uint64_t call)
+{
+    return req->timeout_ms > 0 && by_chance(s, call, s->story->faults.api.silence, SILENCE_STREAM);
+}
+
+bool answers_twice(void *stage, enum ask_kind kind)
+{
+    struct stage *s = stage;
+
+    return kind == ASK_HOOK && by_chance(s, ++s->calls, s->story->faults.hook_twice, FAULT_STREAM);
+}
 
 /* ---- requests that are turned away ---- */
 
@@ -131,6 +170,15 @@ static const char *metric_of(const struct stage *s, const char *query)
                                                                  : "request-success-rate";
 }
 
+static bool has_config(const struct stage *s, const char *version)
+{
+    cJSON *config = facts_config(s, s->story->target, false);
+    bool has = strcmp(json_text(config, "version"), version) == 0;
+
+    json_free(config);
+    return has;
+}
+
 /* The newest reading of the metric that fits the version; all is well without one. */
 struct story_reading answers_reading(const struct stage *s, const char *metric,
                                      const char *version)
@@ -143,8 +191,9 @@ struct story_reading answers_reading(const struct stage *s, const char *metric,
         for (size_t k = 0; e->deed == DEED_METRICS && k < e->count; k++) {
             const struct story_reading *r = &e->readings[k];
 
-            if (strcmp(r->metric, metric) == 0 &&
-                (r->version ? strcmp(r->version, version) == 0 : found == NULL))
+            if (strcmp(r->metric, metric) == 0 && (r->version  ? strcmp(r->version, version) == 0
+                                                   : r->config ? has_config(s, r->config)
+                                                               : found == NULL))
                 found = r;
         }
     }
@@ -162,17 +211,22 @@ static double count_of(const struct story_reading *r, const char *query)
     return strstr(query, "5..") || strstr(query, "5.*") ? all - good : all;
 }
 
-static int metric(struct stage *s, const struct http_request *req, struct http_response *response)
+static int metric(struct stage *s, uint64_t call, const struct http_request *req,
+                  struct http_response *response)
 {
     struct strbuf query = STRBUF_INIT, body = STRBUF_INIT;
     struct canary_search c = {0};
     struct story_reading r;
     int code;
 
+    if (is_silent(s, req, call))
+        return time_out(s, req, response);
+    if (by_chance(s, call, s->story->faults.metric_error, FAULT_STREAM))
+        return simworld_respond(response, 500, "text/plain", "overloaded", strlen("overloaded"));
     add_query(&query, req->url);
     c.query = strbuf_str(&query);
     simkube_each(s->k, "flagger.app", "canaries", STORY_NS, is_asked_about, &c);
-    r = answers_reading(s, metric_of(s, c.query), stage_version(s, stage_target(c.canary)));
+    r = answers_reading(s, metric_of(s, c.query), stage_version(s, stage_subject(s, c.canary)));
     if (strstr(c.query, "vector(1)"))
         r = (struct story_reading){.value = 1}; /* is the server there? */
     else
@@ -194,18 +248,20 @@ static int metric(struct stage *s, const struct http_request *req, struct http_r
 /* ---- webhooks ---- */
 
 struct hook_search {
-    const char *url, *name;
+    const char *url, *name, *type;
 };
 
-static bool has_hook(void *ctx, const cJSON *canary)
+static bool find_hook(void *ctx, const cJSON *canary)
 {
     struct hook_search *h = ctx;
     const cJSON *hook;
 
     cJSON_ArrayForEach(hook, json_at(canary, "spec", "analysis", "webhooks", NULL))
     {
-        if (h->name == NULL && strcmp(json_text(hook, "url"), h->url) == 0)
+        if (h->name == NULL && strcmp(json_text(hook, "url"), h->url) == 0) {
             h->name = json_text(hook, "name");
+            h->type = json_str_or(hook, "type", "rollout");
+        }
     }
     return h->name == NULL;
 }
@@ -226,19 +282,20 @@ struct story_answer answers_hook(const struct stage *s, const char *name)
     return (struct story_answer){name, 200, "ok", 0};
 }
 
-static bool is_due(struct awaited *a, const char *hook)
+static bool is_due(struct awaited *a, const char *hook, bool to_api)
 {
     if (a->event->during)
         return hook && strcmp(a->event->during, hook) == 0;
-    return hook == NULL && ++a->requests == a->event->request;
+    return hook == NULL && (to_api || a->event->forced) && ++a->requests == a->event->request;
 }
 
-void answers_await(struct stage *s, const char *hook)
+/* What was to happen while this webhook is asked does; NULL = with a request. */
+static void await(struct stage *s, const char *hook, bool to_api)
 {
     size_t left = 0;
 
     for (size_t i = 0; i < s->awaited_count; i++) {
-        if (is_due(&s->awaited[i], hook))
+        if (is_due(&s->awaited[i], hook, to_api))
             deeds_do(s, s->awaited[i].event);
         else
             s->awaited[left++] = s->awaited[i];
@@ -246,35 +303,79 @@ void answers_await(struct stage *s, const char *hook)
     s->awaited_count = left;
 }
 
-static int hook(struct stage *s, const char *name, const struct http_request *req,
-                struct http_response *response)
+void answers_await_request(struct stage *s, bool to_api)
 {
-    struct story_answer a;
+    await(s, NULL, to_api);
+}
 
+static void note_hook(struct stage *s, const char *type, const struct http_request *req)
+{
+    cJSON *body;
+    char text[80];
+
+    if (!s->story->heals || strcmp(type, "event") == 0)
+        return;
+    body = json_parse(req->body, req->body_len, NULL);
+    snprintf(text, sizeof(text), "%s %s", type, json_text(body, "phase"));
+    stage_told(s, "hook ", text);
+    json_free(body);
+}
+
+/* The texts of `h` are the cluster's, and last only until the next write. */
+static int hook(struct stage *s, uint64_t call, const struct hook_search *h,
+                const struct http_request *req, struct http_response *response)
+{
+    const struct story_faults *f = &s->story->faults;
+    bool fails = by_chance(s, call, f->hook_error, FAULT_STREAM);
+    struct story_answer a;
+    char name[200];
+
+    call = ++s->calls;
+    snprintf(name, sizeof(name), "%s", h->name);
     stage_tell(s, "webhook %s", name);
-    answers_await(s, name);
+    watch_hook(s, req->url, false);
+    if (is_silent(s, req, call))
+        return time_out(s, req, response);
+    if (fails)
+        return simworld_respond(response, 503, "text/plain", "busy", strlen("busy"));
+    note_hook(s, h->type, req);
+    await(s, name, false);
     a = answers_hook(s, name);
-    if (req->timeout_ms > 0 && a.takes_ms >= req->timeout_ms) {
-        task_sleep(s->tasks, req->timeout_ms);
-        snprintf(response->error, sizeof(response->error), "context deadline exceeded");
-        return -ETIMEDOUT;
-    }
+    /* A yes that comes when nobody listens any more is no yes. */
+    if (req->timeout_ms > 0 &&
+        (a.takes_ms >= req->timeout_ms ||
+         (req->timeout_ms < LATE_MS && by_chance(s, call, f->hook_late, FAULT_STREAM))))
+        return time_out(s, req, response);
+    if (a.status < 300)
+        watch_hook(s, req->url, true);
     task_sleep(s->tasks, a.takes_ms);
     return simworld_respond(response, a.status, "text/plain", a.body, strlen(a.body));
+}
+
+static int chat(struct stage *s, const struct http_request *req, struct http_response *response)
+{
+    char text[400], *why;
+
+    strbuf_addf(&s->alerts, "%.*s\n", (int)req->body_len, req->body ? req->body : "");
+    snprintf(text, sizeof(text), "%.*s", (int)req->body_len, req->body ? req->body : "");
+    why = strstr(text, "{\"title\":\"Why\"");
+    if (why)
+        *why = '\0'; /* left out, as in Events: each process explains what it has seen itself */
+    if (s->story->heals)
+        stage_told(s, "chat ", text);
+    return simworld_respond(response, 200, "text/plain", "ok", 2);
 }
 
 int answers_web(void *stage, const struct http_request *req, struct http_response *response)
 {
     struct stage *s = stage;
-    struct hook_search h = {req->url, NULL};
+    struct hook_search h = {.url = req->url};
+    uint64_t call = ++s->calls;
 
     memset(response, 0, sizeof(*response));
     task_sleep(s->tasks, ANSWER_MS);
-    simkube_each(s->k, "flagger.app", "canaries", STORY_NS, has_hook, &h);
+    simkube_each(s->k, "flagger.app", "canaries", STORY_NS, find_hook, &h);
     if (h.name)
-        return hook(s, h.name, req, response);
-    if (strstr(req->url, "query="))
-        return metric(s, req, response);
-    strbuf_addf(&s->alerts, "%.*s\n", (int)req->body_len, req->body ? req->body : "");
-    return simworld_respond(response, 200, "text/plain", "ok", 2);
+        return hook(s, call, &h, req, response);
+    return strstr(req->url, "query=") ? metric(s, call, req, response) : chat(s, req, response);
 }

@@ -9,6 +9,8 @@
 #include "testbed/story/watch.h"
 
 #define MERGE "application/merge-patch+json"
+#define DAEMONSETS "/apis/apps/v1/namespaces/" STORY_NS "/daemonsets"
+#define GOES_WITHIN_MS 120000 /* or nobody waits for a Canary that was deleted */
 #define DEPLOYMENTS "/apis/apps/v1/namespaces/" STORY_NS "/deployments"
 
 /* ---- objects ---- */
@@ -25,7 +27,7 @@ static void path_of(const struct resource *r, const char *name, struct strbuf *o
 }
 
 /* As `kubectl apply` for who wrote it: created, or merged into what stands there. */
-static void apply(struct stage *s, const cJSON *object)
+static void apply(struct stage *s, const cJSON *object, bool if_there)
 {
     const struct resource *r =
         resource_find(json_text(object, "apiVersion"), json_text(object, "kind"));
@@ -35,18 +37,18 @@ static void apply(struct stage *s, const cJSON *object)
     if (simkube_get(s->k, r->group, r->plural, r->cluster_scoped ? NULL : STORY_NS, name)) {
         path_of(r, name, &path);
         stage_ask(s, "PATCH", strbuf_str(&path), MERGE, object);
-    } else {
+    } else if (!if_there) {
         path_of(r, NULL, &path);
         stage_ask(s, "POST", strbuf_str(&path), NULL, object);
     }
     strbuf_release(&path);
 }
 
-static void apply_node(struct stage *s, const struct node *n)
+static void apply_node(struct stage *s, const struct node *n, bool if_there)
 {
     cJSON *object = node_to_json(n);
 
-    apply(s, object);
+    apply(s, object, if_there);
     json_free(object);
 }
 
@@ -114,12 +116,12 @@ void deeds_install(struct stage *s)
 
     for (int i = 0; story->own_canary && i < 2; i++) {
         own[i] = i ? canary(story) : workload(story);
-        apply(s, own[i]);
+        apply(s, own[i], false);
         json_free(own[i]);
     }
     for (size_t i = 0; i < story->object_count; i++) {
         s->line = story->objects[i]->line;
-        apply_node(s, story->objects[i]);
+        apply_node(s, story->objects[i], false);
     }
 }
 
@@ -165,7 +167,7 @@ static int64_t room_of(const struct stage *s, const char *name, enum story_side 
     for (size_t i = s->past_count; i-- > 0;) {
         const struct story_event *e = s->past[i].event;
 
-        if (e->deed == DEED_PODS && e->sides[side] >= 0 &&
+        if (e->deed == DEED_PODS && !e->if_there && e->sides[side] >= 0 &&
             strcmp(stage_canary_name(s, e->canary), name) == 0)
             return e->sides[side];
     }
@@ -205,30 +207,63 @@ static void set_pods(struct stage *s, const char *target, enum story_side side, 
 
 /* ---- people ---- */
 
-/* A release: another version of the first image. */
-static void deploy(struct stage *s, const char *target, const char *version)
+/* A release: another version of the first image, or another ConfigMap for it; NULL = as it is. */
+static void deploy(struct stage *s, const char *target, const char *version, const char *config)
 {
-    const cJSON *d = simkube_get(s->k, "apps", "deployments", STORY_NS, target);
-    cJSON *containers = build_copy(json_at(d, "spec", "template", "spec", "containers", NULL)),
-          *first = cJSON_GetArrayItem(containers, 0);
+    const cJSON *workload = stage_workload(s, target);
+    cJSON *containers =
+              build_copy(json_at(workload, "spec", "template", "spec", "containers", NULL)),
+          *first = cJSON_GetArrayItem(containers, 0),
+          *ref = json_get(cJSON_GetArrayItem(json_get(first, "envFrom"), 0), "configMapRef");
     const char *image = json_text(first, "image");
 
-    build_set(first, "image", build_strf("%.*s:%s", (int)strcspn(image, ":"), image, version));
-    patch(s, DEPLOYMENTS, target,
-          build_object("spec",
-                       build_object("template",
-                                    build_object("spec", build_object("containers", containers, NULL),
-                                                 NULL),
-                                    NULL),
-                       NULL));
+    if (first && version)
+        build_set(first, "image", build_strf("%.*s:%s", (int)strcspn(image, ":"), image, version));
+    if (ref && config)
+        build_set(ref, "name", build_str(config));
+    patch(s, strcmp(json_text(workload, "kind"), "DaemonSet") == 0 ? DAEMONSETS : DEPLOYMENTS,
+          target,
+          build_object(
+              "spec",
+              build_object("template",
+                           build_object("spec", build_object("containers", containers, NULL), NULL),
+                           NULL),
+              NULL));
+}
+
+/* The primary's image, and then its ConfigMap under the name of which it is the copy. */
+static void revert(struct stage *s, const char *target)
+{
+    const cJSON *primary = stage_side(s, target, SIDE_PRIMARY);
+    const char *copy = stage_config_name(json_at(primary, "spec", "template", "spec", NULL)),
+               *end = strstr(copy, "-primary");
+    cJSON *data = build_copy(json_get(simkube_get(s->k, "", "configmaps", STORY_NS, copy), "data"));
+    char version[24], name[200];
+
+    snprintf(version, sizeof(version), "%s", stage_side_version(s, target, SIDE_PRIMARY));
+    snprintf(name, sizeof(name), "%.*s", end ? (int)(end - copy) : 0, copy);
+    if (*version)
+        deploy(s, target, version, NULL);
+    if (*name && data) {
+        cJSON *config = build_object("apiVersion", build_str("v1"), "kind", build_str("ConfigMap"),
+                                     "metadata", metadata(name), "data", build_copy(data), NULL);
+
+        apply(s, config, false);
+        json_free(config);
+        deploy(s, target, NULL, name);
+    }
+    json_free(data);
 }
 
 static void scale(struct stage *s, const char *target, const struct story_event *e)
 {
+    bool rests =
+        e->if_there && json_int(json_get(stage_workload(s, target), "spec"), "replicas", 0) == 0;
+
     for (int i = 0; i < SIDES; i++) {
         struct strbuf name = STRBUF_INIT;
 
-        strbuf_addf(&name, "%s%s", target, i == SIDE_PRIMARY ? "-primary" : "");
+        strbuf_addf(&name, "%s%s", target, i == SIDE_PRIMARY || rests ? "-primary" : "");
         if (e->sides[i] >= 0)
             patch(s, DEPLOYMENTS, strbuf_str(&name),
                   build_object("spec", build_object("replicas", build_int(e->sides[i]), NULL), NULL));
@@ -291,6 +326,34 @@ static void delete(struct stage *s, const char *name, const char *what)
     strbuf_release(&path);
 }
 
+/* As `kubectl replace --force` does it. With a finalizer the Canary may take so long to go that it
+ * is only deleted. */
+static void recreate(struct stage *s, const struct story_event *e)
+{
+    ms_t until_ms = stage_now(s) + GOES_WITHIN_MS;
+    const cJSON *canary = stage_canary(s, e->canary);
+
+    if (canary == NULL || json_at(canary, "metadata", "deletionTimestamp", NULL))
+        return;
+    delete (s, stage_canary_name(s, e->canary), NULL);
+    while (stage_canary(s, e->canary) && stage_now(s) < until_ms && s->result->wrong_count == 0)
+        task_sleep(s->tasks, 1000);
+    if (stage_canary(s, e->canary) == NULL)
+        apply_node(s, e->object, false);
+}
+
+/* As `kubectl annotate --overwrite` gives a command. */
+static void annotate(struct stage *s, const char *name, const char *command)
+{
+    cJSON *value = build_strf("{\"command\":\"%s\",\"who\":\"ann\",\"why\":\"swarm\"}", command);
+
+    patch(s, STAGE_CANARIES, name,
+          build_object(
+              "metadata",
+              build_object("annotations", build_object(COMMAND_ANNOTATION, value, NULL), NULL),
+              NULL));
+}
+
 struct order {
     struct stage *stage;
     const struct story_event *event;
@@ -302,7 +365,7 @@ static const char *release_seen(const struct stage *s, const char *version)
     for (size_t i = s->past_count; version && i-- > 0;) {
         const struct happened *h = &s->past[i];
 
-        if (h->event->deed == DEED_DEPLOY && strcmp(h->event->text, version) == 0)
+        if (h->event->deed == DEED_DEPLOY && h->event->text && strcmp(h->event->text, version) == 0)
             break;
         if (h->event->deed == DEED_DEPLOY && strcmp(h->version, version) == 0)
             return *h->release ? h->release : version;
@@ -350,8 +413,7 @@ static void restart(struct stage *s, const struct story_options *o)
         s->options.flagger = o->flagger;
     if (o->config_tracking >= 0)
         s->options.config_tracking = o->config_tracking;
-    if (s->op)
-        operator_stop(s->op, 1000);
+    processes_stop(s, 1000);
 }
 
 static cJSON *spec_patch(const char *name, cJSON *value)
@@ -363,7 +425,7 @@ void deeds_do(struct stage *s, const struct story_event *e)
 {
     const char *name = stage_canary_name(s, e->canary);
     const cJSON *canary = stage_canary(s, name);
-    const char *target = stage_target(canary);
+    const char *target = stage_subject(s, canary);
     struct happened now = {.event = e, .at_ms = stage_now(s)};
 
     snprintf(now.version, sizeof(now.version), "%s", stage_version(s, target));
@@ -374,13 +436,16 @@ void deeds_do(struct stage *s, const struct story_event *e)
     s->past[s->past_count++] = now;
     switch (e->deed) {
     case DEED_DEPLOY:
-        deploy(s, target, e->text);
+        deploy(s, target, e->text, e->config);
+        break;
+    case DEED_REVERT:
+        revert(s, target);
         break;
     case DEED_EDIT:
         patch(s, STAGE_CANARIES, name, spec_patch(NULL, node_to_json(e->object)));
         break;
     case DEED_APPLY:
-        apply_node(s, e->object);
+        apply_node(s, e->object, e->if_there);
         break;
     case DEED_SUSPEND:
         patch(s, STAGE_CANARIES, name, spec_patch("suspend", build_bool(e->flag)));
@@ -395,7 +460,10 @@ void deeds_do(struct stage *s, const struct story_event *e)
         scale(s, target, e);
         break;
     case DEED_COMMAND:
-        spawn_command(s, e);
+        if (e->forced)
+            annotate(s, name, e->text);
+        else
+            spawn_command(s, e);
         break;
     case DEED_ROUTES:
         lead(s, canary, e);
@@ -404,7 +472,18 @@ void deeds_do(struct stage *s, const struct story_event *e)
         delete(s, name, e->text);
         break;
     case DEED_REPLACE:
-        replace(s, name);
+        if (e->forced)
+            recreate(s, e);
+        else
+            replace(s, name);
+        break;
+    case DEED_CLOCK:
+        simworld_jump_clock(s->world, e->jump_ms);
+        break;
+    case DEED_HEAL:
+        simkube_set_faults(s->k, NULL);
+        s->healed = true;
+        s->awaited_count = 0;
         break;
     case DEED_RESTART:
         restart(s, &e->options);

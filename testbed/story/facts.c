@@ -35,8 +35,7 @@ static void add_config(const struct stage *s, const char *name, bool copies, cJS
 
 cJSON *facts_config(const struct stage *s, const char *workload, bool copies)
 {
-    const cJSON *pod = json_at(simkube_get(s->k, "apps", "deployments", STORY_NS, workload), "spec",
-                               "template", "spec", NULL),
+    const cJSON *pod = json_at(stage_workload(s, workload), "spec", "template", "spec", NULL),
                 *container, *from;
     cJSON *data = cJSON_CreateObject();
 

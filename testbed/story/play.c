@@ -5,13 +5,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
-#include "testbed/story/watch.h"
+#include "engine/hash.h"
 #include "testbed/simkube/controllers.h"
-#include "testbed/swarm/life.h"
+#include "testbed/story/watch.h"
 
-#define RESTART_MS 2000 /* from the end of a process to the next */
-#define GRACE_MS 1000   /* in which a process that is told to stop ends its ticks */
+#define HEALS_WITHIN_MS                                                                            \
+    86400000             /* a life that heals takes minutes; one that lasts a day never ends */
+#define STOP_MS 1000     /* in which a process that is told to stop ends its ticks */
 #define CROWDED_MS 10000 /* until a pod that finds no room looks again */
 
 ms_t stage_now(const struct stage *s)
@@ -36,23 +38,42 @@ void stage_tell(struct stage *s, const char *format, ...)
     strbuf_release(&line);
 }
 
-int stage_ask(struct stage *s, const char *method, const char *path, const char *type,
-              const cJSON *body)
+static void admin_call(struct simkube *k, const char *method, const char *path, const char *type,
+                       const char *text, struct simkube_reply *ret_reply)
 {
-    char *text = body ? json_print(body) : NULL;
     struct simkube_request req = {.user = "admin",
                                   .method = method,
                                   .target = path,
                                   .content_type = type,
                                   .body = text,
                                   .body_len = text ? strlen(text) : 0};
+
+    simkube_call(k, simkube_now(k), &req, ret_reply);
+}
+
+int admin_ask(struct simkube *k, const char *method, const char *path, const char *type,
+              const char *body)
+{
+    struct simkube_reply reply;
+    int status;
+
+    admin_call(k, method, path, type, body, &reply);
+    status = reply.status;
+    simkube_reply_release(&reply);
+    return status;
+}
+
+int stage_ask(struct stage *s, const char *method, const char *path, const char *type,
+              const cJSON *body)
+{
+    char *text = body ? json_print(body) : NULL;
     struct simkube_reply reply;
     cJSON *answer;
     int status;
 
-    simkube_call(s->k, simkube_now(s->k), &req, &reply);
+    admin_call(s->k, method, path, type, text, &reply);
     status = reply.status;
-    if (status >= 300) {
+    if (status >= 300 && !s->story->heals) {
         answer = json_parse(strbuf_str(&reply.body), reply.body.len, NULL);
         facts_wrong(s, s->line, "the API server refuses this: %s", json_str_or(answer, "message", "?"));
         json_free(answer);
@@ -62,11 +83,29 @@ int stage_ask(struct stage *s, const char *method, const char *path, const char 
     return status;
 }
 
+void stage_told(struct stage *s, const char *what, const char *text)
+{
+    struct story_result *r = s->result;
+    uint64_t hash = fnv1a_64_text(fnv1a_64_text(FNV1A_64_INIT, what), text);
+
+    for (size_t i = 0; i < r->told_count; i++) {
+        if (r->told[i].hash == hash)
+            return;
+    }
+    if (r->told_count == STORY_TOLD_MAX)
+        return;
+    r->told[r->told_count].hash = hash;
+    snprintf(r->told[r->told_count].text, sizeof(r->told[0].text), "%s%.60s", what, text);
+    r->told_count++;
+}
+
 /* ---- what the cluster holds ---- */
 
 const char *stage_canary_name(const struct stage *s, const char *name)
 {
-    return name ? name : s->story->own_canary ? STORY_NAME : s->watched[0].name;
+    return name                                            ? name
+           : s->story->own_canary || s->watched_count == 0 ? STORY_NAME
+                                                           : s->watched[0].name;
 }
 
 const cJSON *stage_canary(const struct stage *s, const char *name)
@@ -79,119 +118,60 @@ const char *stage_target(const cJSON *canary)
     return json_str_or(json_at(canary, "spec", "targetRef", NULL), "name", "");
 }
 
+const char *stage_subject(const struct stage *s, const cJSON *canary)
+{
+    return s->story->target ? s->story->target : stage_target(canary);
+}
+
+const cJSON *stage_workload(const struct stage *s, const char *name)
+{
+    const cJSON *deployment = simkube_get(s->k, "apps", "deployments", STORY_NS, name);
+
+    return deployment ? deployment : simkube_get(s->k, "apps", "daemonsets", STORY_NS, name);
+}
+
+const cJSON *stage_side(const struct stage *s, const char *target, enum story_side side)
+{
+    char name[300];
+
+    snprintf(name, sizeof(name), "%s%s", target, side == SIDE_PRIMARY ? "-primary" : "");
+    return stage_workload(s, name);
+}
+
+static const char *version_of(const cJSON *workload)
+{
+    const cJSON *list = json_at(workload, "spec", "template", "spec", "containers", NULL);
+    const char *colon = strrchr(json_str_or(cJSON_GetArrayItem(list, 0), "image", ""), ':');
+
+    return colon ? colon + 1 : "";
+}
+
 const char *stage_version(const struct stage *s, const char *workload)
 {
-    static const char *const kinds[] = {"deployments", "daemonsets"};
-
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
-        const cJSON *list = json_at(simkube_get(s->k, "apps", kinds[i], STORY_NS, workload), "spec",
-                                    "template", "spec", "containers", NULL);
-        const char *colon = strrchr(json_str_or(cJSON_GetArrayItem(list, 0), "image", ""), ':');
-
-        if (colon)
-            return colon + 1;
-    }
-    return "";
+    return version_of(stage_workload(s, workload));
 }
 
-/* ---- the operator ---- */
-
-static int perform(void *self, const struct http_request *req, struct http_response *response)
+const char *stage_side_version(const struct stage *s, const char *target, enum story_side side)
 {
-    struct stage *s = self;
-    int code = 0;
-
-    if (strncmp(req->url, SIMWORLD_API, strlen(SIMWORLD_API)) == 0) {
-        answers_await(s, NULL);
-        if (answers_api(s, req, response, &code))
-            return code;
-    }
-    return s->inner->perform(s->inner->self, req, response);
+    return version_of(stage_side(s, target, side));
 }
 
-static int stream(void *self, const struct http_request *req, http_on_data *on_data, void *ctx,
-                  struct http_response *response)
+const cJSON *stage_scaler(const struct stage *s, const char *canary, enum story_side side)
 {
-    struct stage *s = self;
+    char name[300];
 
-    return s->inner->stream(s->inner->self, req, on_data, ctx, response);
+    snprintf(name, sizeof(name), "%s%s",
+             json_text(json_at(stage_canary(s, canary), "spec", "autoscalerRef", NULL), "name"),
+             side == SIDE_PRIMARY ? "-primary" : "");
+    return simkube_get(s->k, "autoscaling", "horizontalpodautoscalers", STORY_NS, name);
 }
 
-/* What the operator says, without what is around it; the same again and again is told once. */
-static void write_log(void *ctx, const char *line, size_t len)
+const char *stage_config_name(const cJSON *pod_spec)
 {
-    struct stage *s = ctx;
-    cJSON *entry = json_parse(line, len, NULL);
-    const char *message = json_str_or(entry, "msg", "");
+    const cJSON *container = cJSON_GetArrayItem(json_get(pod_spec, "containers"), 0),
+                *from = cJSON_GetArrayItem(json_get(container, "envFrom"), 0);
 
-    watch_said(s, json_str_or(entry, "canary", ""), message);
-    if (strcmp(strbuf_str(&s->said), message) != 0) {
-        strbuf_clear(&s->said);
-        strbuf_adds(&s->said, message);
-        stage_tell(s, "    \"%s\" %s", message, json_str_or(entry, "canary", ""));
-    }
-    json_free(entry);
-}
-
-static void on_ended(void *ctx)
-{
-    struct stage *s = ctx;
-
-    cond_notify(s->tasks, &s->ended);
-}
-
-struct deviations story_deviations(const struct story_options *o)
-{
-    return deviations_change(o->flagger ? PROFILE_FLAGGER_1_44 : PROFILE_DEFAULT, o->deviate,
-                             o->comply);
-}
-
-static void run_process(struct stage *s)
-{
-    const struct clock *clock = simworld_clock(s->world);
-    struct kube_client_options client = {.qps = 1000, .burst = 1000};
-    struct kube_config *config = kube_config_plain(SIMWORLD_API, NULL);
-    struct kube_client *kube = kube_client_new(config, &s->http, clock, &client);
-    struct operator_options options = {.tasks = s->tasks,
-                                       .clock = clock,
-                                       .kube = kube,
-                                       .config = config,
-                                       .web = &s->http,
-                                       .write_log = write_log,
-                                       .log_ctx = s,
-                                       .deviations = story_deviations(&s->options),
-                                       .mesh_provider = s->options.mesh_provider,
-                                       .no_config_tracking = !s->options.config_tracking,
-                                       .metrics_server = "http://prometheus",
-                                       .ticks_max = 16,
-                                       .on_ended = on_ended,
-                                       .on_ctx = s};
-
-    s->op = operator_new(&options);
-    operator_start(s->op);
-    while (!operator_has_ended(s->op))
-        (void)cond_wait(s->tasks, &s->ended, INT64_MAX);
-    operator_free(s->op);
-    s->op = NULL;
-    kube_client_free(kube);
-    kube_config_free(config);
-}
-
-static void run_operator(void *arg)
-{
-    struct stage *s = arg;
-    char user[32];
-
-    while (!s->over) {
-        snprintf(user, sizeof(user), "coalmine-%d", ++s->processes);
-        s->inner = simworld_client(s->world, user);
-        s->http = (struct http_client){s, perform, stream};
-        if (s->inner == NULL)
-            return;
-        run_process(s);
-        if (!s->over)
-            task_sleep(s->tasks, RESTART_MS);
-    }
+    return json_text(json_get(from, "configMapRef"), "name");
 }
 
 /* ---- the timeline ---- */
@@ -223,7 +203,7 @@ static void run_timeline(void *arg)
     const struct story *story = s->story;
     ms_t look = next_look(story, -1);
 
-    for (size_t i = 0; i <= story->event_count; i++) {
+    for (size_t i = 0; i <= story->event_count && !(story->heals && s->result->wrong_count); i++) {
         ms_t at = i < story->event_count ? story->events[i].at_ms : story->until_ms;
 
         for (; look <= at && look != MS_NEVER; look = next_look(story, look)) {
@@ -238,11 +218,12 @@ static void run_timeline(void *arg)
         else
             deeds_do(s, &story->events[i]);
     }
+    if (story->heals)
+        rest_await(s);
     facts_look(s, MS_NEVER);
     watch_stop(s);
     s->over = true;
-    if (s->op)
-        operator_stop(s->op, GRACE_MS);
+    processes_stop(s, story->heals ? 0 : STOP_MS);
 }
 
 /* ---- the world ---- */
@@ -261,41 +242,75 @@ static int64_t pod_start_ms(void *ctx, const cJSON *pod, int64_t otherwise)
     return simkube_now(s->k) - born_ms + CROWDED_MS;
 }
 
-static int play(struct stage *s)
+static int64_t utilisation(void *ctx, const char *ns, const cJSON *hpa, const char *metric)
 {
-    const struct simkube_world nature = {s, pod_start_ms, NULL, NULL};
+    const struct stage *s = ctx;
 
-    simkube_set_world(s->k, &nature);
-    deeds_install(s);
-    watch_start(s);
-    task_spawn(s->tasks, run_timeline, s);
-    task_spawn(s->tasks, run_operator, s);
-    return simworld_run(s->world);
+    (void)ns;
+    (void)hpa;
+    (void)metric;
+    return s->story->utilisation;
 }
 
-/* What a life holds beside its cluster and its world. */
-static struct stage *stage_new(const struct story *story)
+static bool make_world(struct stage *s)
+{
+    const struct story *story = s->story;
+    const struct simkube_world nature = {s, pod_start_ms, story->utilisation ? utilisation : NULL,
+                                         NULL};
+    struct simworld_options options = {.kube =
+                                           simkube_fork(s->from->cluster, (uint64_t)story->seed),
+                                       .seed = (uint64_t)story->seed,
+                                       .latency_ms = story->latency_ms,
+                                       .limit_ms = story->heals ? HEALS_WITHIN_MS : 0,
+                                       .elsewhere = answers_web,
+                                       .ctx = s,
+                                       .stacks = s->from->stacks};
+
+    s->k = options.kube;
+    s->world = s->k ? simworld_new(&options) : NULL;
+    if (s->world == NULL)
+        return false;
+    s->tasks = simworld_tasks(s->world);
+    s->began_ms = simkube_now(s->k);
+    simkube_set_world(s->k, &nature);
+    simkube_set_faults(s->k, story->faults.hits_api ? &story->faults.api : NULL);
+    if (story->collector_ms > 0)
+        simkube_delay_collector(s->k, story->collector_ms);
+    return true;
+}
+
+struct stage *stage_open(struct swarm *from, const struct story *story, struct audience audience,
+                         struct story_result *ret_result)
 {
     struct stage *s = calloc(1, sizeof(*s));
 
+    memset(ret_result, 0, sizeof(*ret_result));
     if (s == NULL)
         return NULL;
+    s->from = from;
     s->story = story;
+    s->result = ret_result;
+    s->audience = audience;
     s->options = story->options;
     s->past = calloc(story->event_count + 1, sizeof(*s->past));
     s->awaited = calloc(story->event_count + 1, sizeof(*s->awaited));
     s->broken = calloc(story->expectation_count + 1, sizeof(*s->broken));
+    if (!s->past || !s->awaited || !s->broken || !make_world(s)) {
+        stage_close(s);
+        return NULL;
+    }
+    deeds_install(s);
+    watch_start(s);
     return s;
 }
 
-static void stage_free(struct stage *s)
+void stage_close(struct stage *s)
 {
-    if (s == NULL)
-        return;
     simworld_free(s->world);
     simkube_free(s->k);
     strbuf_release(&s->alerts);
     strbuf_release(&s->said);
+    strbuf_release(&s->configs);
     free(s->watched);
     free(s->awaited);
     free(s->broken);
@@ -306,39 +321,27 @@ static void stage_free(struct stage *s)
 static int play_to(struct audience audience, struct swarm *from, const struct story *story,
                    struct story_result *ret_result)
 {
-    struct stage *s = stage_new(story);
-    struct simworld_options options = {
-        .seed = (uint64_t)story->seed, .elsewhere = answers_web, .ctx = s, .stacks = from->stacks};
+    struct stage *s = stage_open(from, story, audience, ret_result);
     int code;
 
-    memset(ret_result, 0, sizeof(*ret_result));
-    if (s && s->past && s->awaited && s->broken)
-        s->k = simkube_fork(from->cluster, (uint64_t)story->seed);
-    if (s == NULL || s->k == NULL) {
-        stage_free(s);
+    if (s == NULL)
         return -ENOMEM;
+    task_spawn(s->tasks, run_timeline, s);
+    processes_start(s);
+    code = simworld_run(s->world);
+    if (code != 0) { /* whichever rules the life is held to */
+        if (ret_result->broken_rule == NULL)
+            ret_result->broken_rule = story_rule_name(RULE_STOPS);
+        facts_wrong(s, 0, "%s: %s", story_rule_name(RULE_STOPS), strerror(-code));
     }
-    options.kube = s->k;
-    s->world = simworld_new(&options);
-    if (s->world == NULL) {
-        stage_free(s);
-        return -ENOMEM;
-    }
-    s->tasks = simworld_tasks(s->world);
-    s->began_ms = simkube_now(s->k);
-    s->result = ret_result;
-    s->audience = audience;
-    code = play(s);
-    if (code != 0)
-        facts_wrong(s, 0, "the operator's process does not end: %s", strerror(-code));
+    ret_result->requests = simworld_requests(s->world);
     if (tasks_live(s->tasks) > 0) /* tasks hang: what they hold cannot be freed */
         return swarm_new_stacks(from) ? 0 : -ENOMEM;
-    stage_free(s);
+    stage_close(s);
     return 0;
 }
 
-int story_play(struct swarm *from, const struct story *story,
-               void (*tell)(void *ctx, const char *line), void *ctx,
+int story_play(struct swarm *from, const struct story *story, story_tell *tell, void *ctx,
                struct story_result *ret_result)
 {
     return play_to((struct audience){.tell = tell, .ctx = ctx}, from, story, ret_result);

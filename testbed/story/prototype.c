@@ -7,7 +7,7 @@
 #include "adapters/base/diag.h"
 #include "adapters/check/embedded.h"
 #include "adapters/yaml/node.h"
-#include "testbed/swarm/life.h"
+#include "testbed/story/stage.h"
 
 #define START_MS 1767225600000
 #define STACKS_KEPT 64 /* a life takes a dozen or two */
@@ -83,7 +83,7 @@ static struct simkube *prototype(void)
     good =
         good &&
         admin_ask(k, "POST", "/api/v1/namespaces", NULL,
-                  "{\"apiVersion\":\"v1\",\"kind\":\"Namespace\",\"metadata\":{\"name\":\"" SWARM_NS
+                  "{\"apiVersion\":\"v1\",\"kind\":\"Namespace\",\"metadata\":{\"name\":\"" STORY_NS
                   "\"}}") < 300 &&
         admin_ask(k, "POST", RBAC "clusterroles", NULL,
                   RBAC_HEAD

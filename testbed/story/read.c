@@ -14,6 +14,9 @@ const char *story_deed_name(enum story_deed deed)
 #define NAME(id, name) [DEED_##id] = name,
         STORY_DEEDS(NAME)
 #undef NAME
+            [DEED_REVERT] = "revert",
+        [DEED_CLOCK] = "clock",
+        [DEED_HEAL] = "heal",
     };
     return names[deed];
 }
@@ -370,6 +373,8 @@ int story_read(struct arena *arena, struct diags *diags, const char *file, const
                           .title = file,
                           .seed = 1,
                           .replicas = 2,
+                          .operators = 1,
+                          .ticks_max = 16,
                           .startup_ms = 1000,
                           .options = {.mesh_provider = "istio", .config_tracking = true}};
     struct story_reader s = {.r = {.arena = arena, .diags = diags, .file = file}, .story = &story};
@@ -386,6 +391,7 @@ int story_read(struct arena *arena, struct diags *diags, const char *file, const
         return -ENOMEM;
     if (diags->errors > 0)
         return -EINVAL;
+    story.traits = story_traits(&story);
     *ret_story = story;
     return 0;
 }

@@ -225,6 +225,9 @@ static void read_deed(struct story_reader *s, const struct node *entry, const st
             read_true(s, n);
         break;
     case DEED_COUNT:
+    case DEED_REVERT:
+    case DEED_CLOCK:
+    case DEED_HEAL:
         break;
     }
 }

@@ -1,5 +1,8 @@
 #include "testbed/story/rules.h"
 
+#include <stdarg.h>
+#include <stdio.h>
+
 #include "testbed/story/rules_parts.h"
 
 static const char *const names[] = {
@@ -23,12 +26,19 @@ const char *story_rule_switch(enum story_rule rule)
     return switches[rule];
 }
 
-void rule_broken(struct stage *s, enum story_rule rule, const struct watched *w, const char *text)
+void rule_broken(struct stage *s, enum story_rule rule, const struct watched *w, const char *format,
+                 ...)
 {
+    char text[320];
+    va_list args;
+
     if (!(s->story->rules & ~s->broken_rules & RULE_BIT(rule)))
         return;
     s->broken_rules |= RULE_BIT(rule);
     if (s->result->broken_rule == NULL)
         s->result->broken_rule = names[rule];
+    va_start(args, format);
+    vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
     facts_wrong(s, 0, "%s: %s: %s", names[rule], w->name, text);
 }

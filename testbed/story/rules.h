@@ -1,6 +1,7 @@
 /*
- * testbed/story/rules.h — what is true of every life, whatever happens in it: the rules of
- * docs/engine/deviations.md, held against the cluster after each write and over the time between.
+ * testbed/story/rules.h — what is true of every life, drawn or written: the rules of
+ * docs/design/simulated-cluster.md, held against the cluster after each write, over the time
+ * between writes, and at the end.
  *
  * All of them hold, unless the file of a story names some, or the operator keeps to profile
  * flagger-1.44.
@@ -11,16 +12,48 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* X(enumerator, its name in one word, its name) */
+/* X(enumerator, the word for the troubles that try it or NULL, its name) */
 /* clang-format off */
 #define STORY_RULES(X) \
-    X(JUDGED,   "judged",   "judged or ended") \
-    X(NOWHERE,  "nowhere",  "no users on pods that do not exist") \
-    X(WAY_BACK, "way-back", "the way back is always open") \
-    X(ENOUGH,   "enough",   "never less than serves now") \
-    X(WORD,     "word",     "a person's word is kept") \
-    X(SHARING,  "sharing",  "sharing is safe or announced") \
-    X(RELEASES, "releases", "options, upgrades and edits release nothing")
+    /* what is done in time */ \
+    X(JUDGED,      "judged",   "judged or ended") \
+    X(NOWHERE,     "nowhere",  "no users on pods that do not exist") \
+    X(WAY_BACK,    "way-back", "the way back is always open") \
+    X(ENOUGH,      "enough",   "never less than serves now") \
+    X(WORD,        "word",     "a person's word is kept") \
+    X(SHARING,     "sharing",  "sharing is safe or announced") \
+    X(RELEASES,    "releases", "options, upgrades and edits release nothing") \
+    /* routes */ \
+    X(SUM,         NULL, "weights sum to 100") \
+    X(STEPS,       NULL, "weights stay in the step table") \
+    X(READY,       NULL, "no traffic to a side without ready pods") \
+    X(STATUS,      NULL, "the status says what the routes do") \
+    X(COOKIES,     NULL, "cookies are saved before they are used") \
+    X(SCALED_DOWN, NULL, "a side with traffic is not scaled to zero") \
+    X(SERVICE,     NULL, "no Service loses its pods") \
+    /* releases and commands */ \
+    X(BEGINS,      NULL, "a rollout begins with a release") \
+    X(CHECKED,     NULL, "promoted only after its checks passed") \
+    X(ABORTED,     NULL, "an aborted release is not promoted") \
+    X(ANSWERED,    NULL, "a command is obeyed or refused") \
+    X(ONCE,        NULL, "a command is done once") \
+    /* objects */ \
+    X(FOREIGN,     NULL, "no foreign object is touched") \
+    X(OWNED,       NULL, "what is made belongs to the Canary") \
+    X(INSTALLED,   NULL, "an installed Canary has a primary") \
+    X(READ_STAYS,  NULL, "what pods read stays") \
+    X(OLDER,       NULL, "an older write never lands over a newer one") \
+    X(DEPOSED,     NULL, "a deposed leader changes nothing after its successor") \
+    /* the end */ \
+    X(RESTS,       NULL, "every rollout ends once the faults stop") \
+    X(VERDICT,     NULL, "a rollout ends as its checks say") \
+    X(RUNS,        NULL, "the primary runs what was promoted") \
+    X(SCALER,      NULL, "the primary is scaled as the user says") \
+    X(AT_REST,     NULL, "at rest all traffic goes to the primary") \
+    X(TOLD,        NULL, "the end of a rollout is told") \
+    X(LEFT,        NULL, "what is made goes with the Canary") \
+    X(GIVEN_BACK,  NULL, "a deleted Canary gives its target back") \
+    X(STOPS,       NULL, "every process ends when it is asked to")
 /* clang-format on */
 
 enum story_rule {
@@ -31,9 +64,11 @@ enum story_rule {
 };
 
 /* Sets of rules: a bit for each. */
-#define RULE_BIT(rule) (1u << (rule))
+#define RULE_BIT(rule) (UINT64_C(1) << (rule))
 #define RULES_ALL (RULE_BIT(RULE_COUNT) - 1)
+/* Those that give the operator a time for something. */
+#define RULES_TIMED (RULE_BIT(RULE_SUM) - 1)
 const char *story_rule_name(enum story_rule rule);
-const char *story_rule_switch(enum story_rule rule);
+const char *story_rule_switch(enum story_rule rule); /* NULL = it has no troubles of its own */
 
 #endif

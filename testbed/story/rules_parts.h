@@ -1,9 +1,14 @@
 /*
- * testbed/story/rules_parts.h — what the three files that hold a life to its rules share:
+ * testbed/story/rules_parts.h — what the files that hold a life to its rules share.
  *
- *     rules_time.c    how long something has been so
- *     rules_write.c   what one write has changed
- *     rules_people.c  what people and metrics have said
+ * The timed rules follow a release, and give the operator a time for each thing:
+ *     rules_time.c      how long something has been so
+ *     rules_write.c     what one write has changed
+ *     rules_people.c    what people and metrics have said
+ * The others hold however late the operator is:
+ *     rules_objects.c   whose object it writes, and in which order; hands each write on to
+ *     rules_routes.c, rules_release.c and rules_commands.c
+ *     rules_end.c       how it leaves things
  */
 #ifndef COALMINE_STORY_RULES_PARTS_H
 #define COALMINE_STORY_RULES_PARTS_H
@@ -17,17 +22,22 @@
 #define UNREAD_MS 600000  /* the least time that metrics may be unread */
 #define UPDATE_MS 600000  /* a rolling update has the deadline of its Deployment */
 #define PATIENCE_MS 60000 /* for pods before users come back, for a write that was refused */
+#define GRACE_MS 180000   /* how long after a pod went down a write may still not know of it */
 
 /* Report that a rule is broken, once in a life. */
-void rule_broken(struct stage *s, enum story_rule rule, const struct watched *w, const char *text);
+void rule_broken(struct stage *s, enum story_rule rule, const struct watched *w, const char *format,
+                 ...) __attribute__((format(printf, 4, 5)));
 
 /* ---- what the Canary asks for: rules_spec.c ---- */
 
 struct asked {
     ms_t interval_ms, deadline_ms;
     int64_t threshold;
-    int64_t step;         /* 0 = it has no equal steps */
-    int64_t weight_max;   /* the last step may overshoot maxWeight */
+    int64_t step;       /* 0 = it has no equal steps */
+    int64_t weight_max; /* the last step may overshoot maxWeight */
+    bool has_steps;     /* weights, and no iterations */
+    int64_t last_step, promotion_step;
+    const cJSON *step_weights;
     unsigned checks;      /* at least, before a promotion */
     unsigned more_checks; /* that a long first step and a watch add */
     bool watches, at_once;
@@ -42,6 +52,8 @@ const char *asked_metric_name(const cJSON *metric);
 bool is_only_observed(const struct stage *s, const struct watched *w, const cJSON *metric);
 /* Does a metric that can be read say that this version fails? */
 bool is_failing(const struct stage *s, const struct watched *w, const struct asked *a);
+bool asked_no_mesh(const struct stage *s, const cJSON *canary);
+bool asked_has_hook(const struct asked *a, const char *type);
 /* What the newest answer of the gates of this type is: open or not. */
 bool has_gate(const struct stage *s, const struct asked *a, const char *type, bool open);
 
@@ -84,5 +96,32 @@ size_t checked_index(struct watched *w, uint64_t revision);
 /* The checks of the target, as it was seen last, count for this revision too. */
 void checks_carry_over(struct watched *w, uint64_t revision);
 ms_t longer_ms(ms_t a, ms_t b);
+
+/* ---- the rules about single writes ---- */
+
+bool write_is_workload(const struct simkube_write *write);
+bool write_is_status(const struct simkube_write *write); /* of a Canary */
+bool name_is_joined(const char *name, const char *begin, const char *end);
+bool has_other_owner(const cJSON *object, const cJSON *canary);
+/* A DaemonSet's way to no pods is a selector without nodes. */
+int64_t pods_asked_of(const cJSON *workload);
+/* These are of the target that the Canary had at the beginning. */
+uint64_t side_revision(const struct stage *s, const struct watched *w, enum story_side side);
+bool sides_run_alike(const struct stage *s, const struct watched *w);
+/* Percent of the traffic that goes to the canary at most; -1 = there are no routes. */
+int canary_weight_seen(const struct stage *s, const struct watched *w);
+
+/* Anybody has written a pod, the primary or the target; a person does something. */
+void rules_note_ready(const struct stage *s, struct watched *w);
+void release_note_primary(const struct stage *s, struct watched *w, const cJSON *primary);
+void commands_note_target(const struct stage *s, struct watched *w);
+void commands_event(const struct stage *s, struct watched *w, const struct story_event *e);
+/* The operator has written something of this Canary. */
+void rules_of_routes(struct stage *s, struct watched *w, const struct simkube_write *write);
+void rules_of_release(struct stage *s, struct watched *w, const struct simkube_write *write);
+void rules_of_commands(struct stage *s, struct watched *w, const struct simkube_write *write);
+void rules_of_event(struct stage *s, struct watched *w, const cJSON *event);
+/* An answer that the server had put off has come. */
+void commands_at_end(struct stage *s, struct watched *w);
 
 #endif

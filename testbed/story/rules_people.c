@@ -157,6 +157,9 @@ static void adopt(const struct stage *s, struct watched *w, bool tracked)
 
 void rules_event(struct stage *s, struct watched *w, const struct story_event *e)
 {
+    commands_event(s, w, e);
+    if (s->story->has_delays)
+        return;
     if (e->deed == DEED_RESTART && e->options.config_tracking >= 0)
         adopt(s, w, e->options.config_tracking);
     if (e->deed == DEED_RESTART)
@@ -175,6 +178,24 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
         w->aborted[0] = '\0';
     if (e->deed == DEED_EDIT)
         w->edited_ms = stage_now(s);
+}
+
+void rules_hook(const struct stage *s, struct watched *w, const char *url, bool says_yes)
+{
+    const cJSON *hook;
+
+    cJSON_ArrayForEach(hook,
+                       json_at(stage_canary(s, w->name), "spec", "analysis", "webhooks", NULL))
+    {
+        const char *type = json_text(hook, "type");
+
+        if (strcmp(json_text(hook, "url"), url) != 0)
+            continue;
+        if (strcmp(type, "post-rollout") == 0)
+            w->written.told_ms = stage_now(s);
+        if (says_yes && strcmp(type, "confirm-promotion") == 0)
+            w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].confirmed = true;
+    }
 }
 
 static bool waits_for_requests(const struct stage *s, const struct watched *w, const char *metric)

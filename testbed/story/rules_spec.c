@@ -38,6 +38,13 @@ static void add_annotations(const cJSON *annotations, struct asked *a)
     a->more_checks = checks_in(watch_ms, a) + checks_in(step_ms, a) - 1;
 }
 
+bool asked_no_mesh(const struct stage *s, const cJSON *canary)
+{
+    const char *provider = json_text(json_get(canary, "spec"), "provider");
+
+    return strcmp(*provider ? provider : s->options.mesh_provider, "kubernetes") == 0;
+}
+
 struct asked asked_by(const struct stage *s, const struct watched *w)
 {
     const cJSON *spec = json_get(stage_canary(s, w->name), "spec"),
@@ -53,6 +60,15 @@ struct asked asked_by(const struct stage *s, const struct watched *w)
                       .webhooks = json_get(analysis, "webhooks"),
                       .skips = json_bool(spec, "skipAnalysis", false)};
 
+    a.has_steps = a.checks == 0 && (steps || step > 0) && !w->has_no_mesh;
+    a.step_weights = steps;
+    a.promotion_step = json_int(analysis, "stepWeightPromotion", 0);
+    if (json_count(steps) > 0)
+        a.last_step = cJSON_GetArrayItem(steps, (int)json_count(steps) - 1)->valueint;
+    else if (step > 0)
+        a.last_step = step < most ? (most + step - 1) / step * step : most;
+    if (a.last_step > 100)
+        a.last_step = 100;
     if (a.checks == 0)
         a.checks = steps                     ? (unsigned)json_count(steps)
                    : step > 0 && step < most ? (unsigned)((most + step - 1) / step)
@@ -100,6 +116,18 @@ bool is_failing(const struct stage *s, const struct watched *w, const struct ask
             answers_reading(s, asked_metric_name(metric), w->seen.version[SIDE_CANARY]);
 
         if (r.requests < 0 && reading_is_bad(&r, metric) && !is_only_observed(s, w, metric))
+            return true;
+    }
+    return false;
+}
+
+bool asked_has_hook(const struct asked *a, const char *type)
+{
+    const cJSON *hook;
+
+    cJSON_ArrayForEach(hook, a->webhooks)
+    {
+        if (strcmp(json_str_or(hook, "type", "rollout"), type) == 0)
             return true;
     }
     return false;

@@ -4,6 +4,8 @@
 #include "adapters/base/json_build.h"
 #include "testbed/story/rules_parts.h"
 
+#define SLOW_MS 200 /* of a request; with more, a tick takes longer than SLACK_MS */
+
 static void count(ms_t *clock, bool runs, bool stands, ms_t ms)
 {
     if (runs)
@@ -188,18 +190,28 @@ static void judge_primary(struct stage *s, struct watched *w, const struct asked
                     w, "what runs as the primary has not passed its checks");
 }
 
+/* A life with delays of chance has time limits once they are over, unless it has left the operator
+ * with a slow server, a wrong clock, or the objects of another spec. */
+static bool clocks_run(const struct stage *s)
+{
+    return is_prompt(s) ||
+           (s->settled && (s->story->rules & RULES_TIMED) && s->story->latency_ms <= SLOW_MS &&
+            !story_has(s, CLOCK_JUMPS | OTHER_TARGET | OTHER_PROVIDER));
+}
+
 void rules_time(struct stage *s, struct watched *w, ms_t ms)
 {
     struct asked a;
 
-    if (s->story->rules == 0 || !w->seen.there)
+    if (!clocks_run(s) || !w->seen.there)
         return;
     a = asked_by(s, w);
     judge_serving(s, w, &a, ms);
     judge_way_back(s, w, &a, ms);
     judge_waiting(s, w, &a, ms);
     judge_nowhere(s, w, &a, ms);
-    judge_primary(s, w, &a, ms);
+    if (is_prompt(s))
+        judge_primary(s, w, &a, ms);
     count(&w->ahead_ms, is_ahead(s, w, &a) && !has_left_mesh(s), false, ms);
     count(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);
     count(&w->awaited_ms, w->grown || w->seen.wanted[SIDE_PRIMARY] >= (int64_t)w->served, false,

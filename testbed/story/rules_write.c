@@ -251,7 +251,7 @@ static void note_release(const struct stage *s, struct watched *w, const struct 
 void rules_change(struct stage *s, struct watched *w, const struct seen *now,
                   const struct simkube_write *write)
 {
-    if (s->story->rules == 0 || !now->there)
+    if (!is_prompt(s) || !now->there)
         return;
     judge_pods(s, w, write);
     judge_return(s, w, now, is_foreign(write));

@@ -2,30 +2,63 @@
 #ifndef COALMINE_STORY_STAGE_H
 #define COALMINE_STORY_STAGE_H
 
+#include "adapters/http/fiber.h"
 #include "adapters/operator/operator.h"
 #include "adapters/operator/stored.h"
 #include "testbed/simkube/simworld.h"
+#include "testbed/story/rules.h"
 #include "testbed/story/story.h"
 #include "testbed/story/users.h"
 
 #define STAGE_CANARIES "/apis/flagger.app/v1beta1/namespaces/" STORY_NS "/canaries"
 
+#define OPERATOR_USER "coalmine-" /* and the number of the process */
+
+struct swarm {
+    struct simkube *cluster;
+    struct fiber_pool *stacks;
+};
+/* Begin with new ones, when fibers that hang keep the old ones. False when memory is out. */
+bool swarm_new_stacks(struct swarm *s);
+
 /* An event that has happened. */
 struct happened {
     const struct story_event *event;
     ms_t at_ms;
-    int64_t met; /* requests that met this fault */
+    int64_t met;                                  /* requests that met this fault */
     char version[24], release[RELEASE_NAME_SIZE]; /* of the target and its Canary just before */
 };
 
+/* A place where an operator runs: a process, and after its end the next. */
+struct process {
+    struct stage *stage;
+    struct http_client http, *inner; /* the first one counts, refuses and dies */
+    struct controller *op;
+    struct cond ended;
+    struct story_end end;
+    int64_t requests;
+    bool dead, cut_off; /* from its Lease */
+    char user[32];
+};
+
+/* Of one object, by the operator. */
+struct last_write {
+    char key[160];
+    int writer;         /* the number of the process */
+    uint64_t succeeded; /* a bit for each process that wrote before another */
+    uint64_t request;   /* the youngest that took effect */
+};
+enum { WRITTEN_OBJECTS_MAX = 64 };
+
 struct stage {
+    struct swarm *from;
     const struct story *story;
     struct simkube *k;
     struct simworld *world;
     struct tasks *tasks;
     struct story_result *result;
     struct audience {
-        void (*tell)(void *ctx, const char *line);
+        story_tell *tell;
         void (*on_moment)(void *ctx, const struct story_moment *m);
         void *ctx;
     } audience;
@@ -36,36 +69,76 @@ struct stage {
     struct awaited {
         const struct story_event *event;
         int64_t requests; /* so many before */
-    } *awaited;
+    } * awaited;
     size_t awaited_count;
     uint32_t line; /* of what happens now */
-    /* the operator's process */
+    /* the operator's processes */
     struct story_options options;
-    struct http_client http, *inner;
-    struct controller *op;
-    struct cond ended;
-    struct strbuf said; /* the last line of its log */
-    int processes;
+    struct process running[OPERATORS_MAX];
+    int processes;      /* started so far */
+    struct strbuf said; /* the last line of their log */
+    uint64_t calls;     /* of webhooks and metric servers: chance goes by this number */
+    bool healed;
+    bool settled; /* nothing of the faults is under way any more */
     bool over;
     /* for expectations */
-    struct strbuf alerts; /* what the chat was told */
-    bool *broken;         /* by expectation: what must never be was, and has been told */
-    uint32_t broken_rules; /* those that have been told */
+    struct strbuf alerts;  /* what the chat was told */
+    bool *broken;          /* by expectation: what must never be was, and has been told */
+    uint64_t broken_rules; /* those that have been told */
+    struct last_write writes[WRITTEN_OBJECTS_MAX];
+    size_t write_count;
+    struct strbuf configs; /* what pod templates of people have referred to, a blank behind each */
     struct watched *watched; /* the Canaries: watch.h */
     size_t watched_count;
 };
 
+/* The cluster with what is there before the operator, watched. NULL when memory is out. */
+struct stage *stage_open(struct swarm *from, const struct story *story, struct audience audience,
+                         struct story_result *ret_result);
+void stage_close(struct stage *s);
+
+static inline bool story_has(const struct stage *s, unsigned traits)
+{
+    return (s->story->traits & traits) != 0;
+}
+/* Can the timed rules say when the operator should have acted? */
+static inline bool is_prompt(const struct stage *s)
+{
+    return !s->story->has_delays && (s->story->rules & RULES_TIMED) != 0;
+}
 ms_t stage_now(const struct stage *s);
 void stage_tell(struct stage *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* A request of the administrator: the status. One that is refused is a mistake in the story. */
+/* A request of the administrator: the status. */
+int admin_ask(struct simkube *k, const char *method, const char *path, const char *type,
+              const char *body);
+/* The same in a life. One that is refused is a mistake in the story. */
 int stage_ask(struct stage *s, const char *method, const char *path, const char *type,
               const cJSON *body);
 /* The Canary of an event or expectation; NULL when it is gone. */
 const cJSON *stage_canary(const struct stage *s, const char *name);
 const char *stage_canary_name(const struct stage *s, const char *name);
 const char *stage_target(const cJSON *canary);
+/* The workload that deeds and metrics mean. */
+const char *stage_subject(const struct stage *s, const cJSON *canary);
+/* The Deployment or DaemonSet of that name; a target, or its primary. NULL = there is none. */
+const cJSON *stage_workload(const struct stage *s, const char *name);
+const cJSON *stage_side(const struct stage *s, const char *target, enum story_side side);
+const char *stage_side_version(const struct stage *s, const char *target, enum story_side side);
+/* The HPA that a Canary names, or its copy for the primary. */
+const cJSON *stage_scaler(const struct stage *s, const char *canary, enum story_side side);
+/* The first ConfigMap of the first container's envFrom; "" = none. */
+const char *stage_config_name(const cJSON *pod_spec);
+/* A hook, a chat or an Event was told this. */
+void stage_told(struct stage *s, const char *what, const char *text);
 /* The version a workload runs: what stands behind the colon of its first image; "" = none. */
 const char *stage_version(const struct stage *s, const char *workload);
+
+/* process.c */
+void processes_start(struct stage *s);
+void processes_stop(struct stage *s, ms_t grace_ms);
+
+/* rest.c: after the last deed of a life that heals. */
+void rest_await(struct stage *s);
 
 /* deeds.c: what is there before the operator; an event happens. */
 void deeds_install(struct stage *s);
@@ -79,8 +152,10 @@ struct story_answer answers_hook(const struct stage *s, const char *name);
 struct story_reading answers_reading(const struct stage *s, const char *metric,
                                      const char *version);
 int answers_web(void *stage, const struct http_request *req, struct http_response *response);
-/* What was to happen with this request, or while this webhook is asked (NULL = a request). */
-void answers_await(struct stage *s, const char *hook);
+/* What was to happen with this request does. */
+void answers_await_request(struct stage *s, bool to_api);
+/* Is this ask answered twice? For operator_options.answers_twice. */
+bool answers_twice(void *stage, enum ask_kind kind);
 /* False: nothing is wrong with this request. Else `response` is filled, or *ret_code set. */
 bool answers_api(struct stage *s, const struct http_request *req, struct http_response *response,
                  int *ret_code);
@@ -90,8 +165,8 @@ bool answers_api(struct stage *s, const struct http_request *req, struct http_re
 void facts_look(struct stage *s, ms_t at_ms);
 /* After a write: what must never be. */
 void facts_look_at_nevers(struct stage *s);
-/* The values that the next pod of this workload gets from its ConfigMaps, or from copies alone that a
- * promotion makes; the caller's. */
+/* The values that the next pod of this workload gets from its ConfigMaps, or from copies alone that
+ * a promotion makes; the caller's. */
 cJSON *facts_config(const struct stage *s, const char *workload, bool copies);
 void facts_wrong(struct stage *s, uint32_t line, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

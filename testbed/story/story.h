@@ -1,8 +1,8 @@
 /*
- * testbed/story/story.h — a life of the operator that a person wrote down: a cluster, what happens
- * when, and what must hold. docs/reference/swarm.md describes the file, which uses the words of
- * scenario files. It is played by the whole operator in the simulated cluster, in virtual time: the
- * same file gives the same life.
+ * testbed/story/story.h — a life of the operator: a cluster, what happens when, and what must hold.
+ * A person writes it as a file (docs/reference/swarm.md), or a seed draws it (testbed/swarm). It is
+ * played by the whole operator in the simulated cluster, in virtual time, and held to the rules of
+ * rules.h. The same story gives the same life.
  */
 #ifndef COALMINE_STORY_STORY_H
 #define COALMINE_STORY_STORY_H
@@ -14,6 +14,8 @@
 #include "adapters/yaml/node.h"
 #include "engine/deviation.h"
 #include "engine/units.h"
+#include "testbed/simkube/api.h"
+#include "testbed/simkube/faults.h"
 
 #define STORY_NS "test" /* the namespace of everything */
 #define STORY_NAME "podinfo"
@@ -42,7 +44,10 @@ enum story_deed {
 #define STORY_DEED(id, name) DEED_##id,
     STORY_DEEDS(STORY_DEED)
 #undef STORY_DEED
-        DEED_COUNT
+        DEED_COUNT, /* of those that a file can say; the others come from plans */
+    DEED_REVERT,    /* the target becomes what the primary runs */
+    DEED_CLOCK,     /* the operator's clock jumps */
+    DEED_HEAL       /* the faults of chance stop, and no process dies any more */
 };
 const char *story_deed_name(enum story_deed deed);
 
@@ -60,6 +65,7 @@ struct story_answer {
 struct story_reading {
     const char *metric;
     const char *version; /* while the canary runs this one; NULL = any other */
+    const char *config;  /* or: while `version` in its ConfigMap says this; NULL = whatever */
     enum { READING_VALUE, READING_NONE, READING_FAULT } kind;
     double value;
     int64_t requests;  /* in a window; -1 = many */
@@ -100,6 +106,15 @@ struct story_event {
     const char *seen;          /* command: the version its sender saw; NULL = what runs then */
     int64_t sides[SIDES];      /* pods, scale, routes; -1 = as before */
     bool flag;                 /* suspend */
+    /* Only plans say these. */
+    const char *config; /* deploy: the ConfigMap that the pods read from now on; NULL = as before */
+    ms_t jump_ms;       /* clock */
+    /* apply: nothing is created; pods: later ones are not meant; scale: the primary where the
+     * target has no pods */
+    bool if_there;
+    /* command: over another one that stands there, and `request` counts those to any server;
+     * replace: delete the Canary, and create `object` */
+    bool forced;
     const struct story_answer *answers;
     const struct story_reading *readings;
     size_t count; /* of answers or readings */
@@ -143,11 +158,45 @@ struct story_expectation {
     const struct node *n; /* as it was written */
 };
 
+/* What happens at some time of a life, where a rule has to allow for it: a bit for each. */
+enum story_trait {
+    PODS_FALL = 1 << 0,
+    COMMANDS = 1 << 1, /* that begin or end a release */
+    PROMOTES = 1 << 2,
+    CALLS_BACK = 1 << 3, /* an abort, or a rollback webhook */
+    REVERTS = 1 << 4,
+    OTHER_TARGET = 1 << 5,
+    OTHER_PROVIDER = 1 << 6,
+    CLOCK_JUMPS = 1 << 7,
+    ANSWERS_VARY = 1 << 8, /* what metrics and webhooks say does not follow from the version */
+    EVENTS_REFUSED = 1 << 9,
+    MORE_CANARIES = 1 << 10, /* one that was not there at the beginning */
+    /* People change the spec, the operator's options, or objects that it manages. What is right
+     * then depends on when they did, which only the timed rules follow. */
+    BY_HAND = 1 << 11,
+};
+
+/* What goes wrong by chance until the life heals, in permille. */
+struct story_faults {
+    struct simkube_faults api; /* its `silence` is of all servers */
+    bool hits_api;
+    int64_t hook_error, hook_late, hook_twice, metric_error;
+};
+
+/* A process dies before or after the effect of its n-th request, or loses its Lease there. */
+enum process_end { END_BEFORE, END_AFTER, END_DEPOSED, END_COUNT };
+struct story_end {
+    int64_t request; /* from 1; 0 = never */
+    enum process_end how;
+};
+enum { STORY_ENDS_MAX = 4, OPERATORS_MAX = 2 };
+
 struct story {
     const char *file, *title;
     ms_t until_ms;
     struct story_options options;
-    uint32_t rules; /* that it is held to: a bit for each (rules.h) */
+    uint64_t rules;  /* that it is held to: a bit for each (rules.h) */
+    unsigned traits; /* enum story_trait */
     int64_t seed, replicas;
     ms_t startup_ms;           /* of a pod */
     /* The Deployment and the Canary podinfo are there: where nothing is said of them, unless there
@@ -162,6 +211,19 @@ struct story {
     struct story_expectation *expectations;
     size_t expectation_count;
     struct arena *arena; /* where it lives */
+    /* No file says these. Plans do. */
+    int64_t operators;                     /* that run at one time */
+    size_t ticks_max, specs_max;           /* as in struct operator_options */
+    struct story_end ends[STORY_ENDS_MAX]; /* of the first processes */
+    size_t end_count;
+    struct story_faults faults;
+    ms_t latency_ms, collector_ms; /* of the API server and the garbage collector; 0 = as usual */
+    int64_t utilisation;           /* that autoscalers see; 0 = none */
+    const char *target; /* that deeds and metrics mean, whatever targetRef says; NULL = that one */
+    bool has_delays;    /* nobody can say when the operator should have acted, until it heals */
+    /* It has a DEED_HEAL, goes on until the Canary rests, and ends at the first broken rule. A deed
+     * that the API server refuses is no mistake. */
+    bool heals;
 };
 
 struct resource;
@@ -177,20 +239,36 @@ bool story_is_one(const char *source, size_t len);
 int story_read(struct arena *arena, struct diags *diags, const char *file, const char *source,
                size_t len, struct story *ret_story);
 
+/* What lives have in common: a cluster that has the CRDs, which each of them forks, and stacks. */
 struct swarm;
-enum { STORY_WRONGS_MAX = 16 };
+struct swarm *swarm_new(void); /* NULL when memory is out */
+void swarm_free(struct swarm *s);
+/* The cluster, borrowed. */
+struct simkube *swarm_cluster(const struct swarm *s);
+
+enum { STORY_WRONGS_MAX = 16, STORY_TOLD_MAX = 64 };
 struct story_result {
     const char *broken_rule; /* the first, or NULL */
     size_t wrong_count;      /* expectations and rules that did not hold; the first of them are: */
     struct {
         uint32_t line;
-        char text[300];
+        char text[400];
     } wrongs[STORY_WRONGS_MAX];
-    char end[300]; /* how things stand at the end */
+    char end[300];             /* how things stand at the end */
+    char phase[24];            /* of the first Canary then */
+    uint64_t requests, writes; /* of the operator */
+    int crashes, losses;       /* processes that died, and that lost their Lease */
+    /* In a life that heals: what hooks, chats and the API's Events were told, each once. */
+    struct {
+        uint64_t hash;
+        char text[80]; /* its beginning */
+    } told[STORY_TOLD_MAX];
+    size_t told_count;
 };
+/* Where a life tells what happens. */
+typedef void story_tell(void *ctx, const char *line);
 /* Play it in a fork of the swarm's cluster. `tell` may be NULL. 0 or -ENOMEM. */
-int story_play(struct swarm *from, const struct story *story,
-               void (*tell)(void *ctx, const char *line), void *ctx,
+int story_play(struct swarm *from, const struct story *story, story_tell *tell, void *ctx,
                struct story_result *ret_result);
 
 /* Something that belongs into the timeline of a Canary. It is borrowed for the call. */

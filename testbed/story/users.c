@@ -37,10 +37,10 @@ static const char *host_of(const cJSON *backend)
 
 /* ---- meshes: lists of backends with weights, wherever they stand ---- */
 
-static void add_backends(const cJSON *list, const char *service, struct users *u)
+static void add_backends(const cJSON *list, const char *service, struct route_shares *r)
 {
     int64_t otherwise = cJSON_GetArraySize(list) > 1 ? 0 : 100;
-    int share[SIDES] = {0};
+    int share[SIDES + 1] = {0}, sum;
     bool any = false;
     const cJSON *b;
 
@@ -48,30 +48,99 @@ static void add_backends(const cJSON *list, const char *service, struct users *u
     {
         enum story_side side = side_of(host_of(b), service);
 
-        if (side == SIDES)
-            continue;
-        any = true;
+        any = any || side != SIDES;
         share[side] += (int)json_int(b, "weight", otherwise);
     }
-    u->known = u->known || any;
+    if (!any)
+        return;
+    sum = share[SIDE_PRIMARY] + share[SIDE_CANARY] + share[SIDES];
+    if (sum != 100)
+        r->bad_sum = sum ? sum : -1;
+    r->known = true;
+    r->weight = share[SIDE_CANARY];
     for (int i = 0; i < SIDES; i++)
-        u->share[i] = share[i] > u->share[i] ? share[i] : u->share[i];
+        r->share[i] = share[i] > r->share[i] ? share[i] : r->share[i];
 }
 
 /* Every list below `v` whose items are backends. */
-static void add_lists(const cJSON *v, const char *service, struct users *u)
+static void add_lists(const cJSON *v, const char *service, struct route_shares *r)
 {
     const cJSON *m;
 
     if (cJSON_IsArray(v) && v->child && *host_of(v->child))
-        add_backends(v, service, u);
+        add_backends(v, service, r);
     if (!cJSON_IsArray(v) && !cJSON_IsObject(v))
         return;
     cJSON_ArrayForEach(m, v)
     {
         if (m->string == NULL || strcmp(m->string, "mirror") != 0)
-            add_lists(m, service, u);
+            add_lists(m, service, r);
     }
+}
+
+static const struct {
+    const char *group, *plural;
+} meshes[] = {{"networking.istio.io", "virtualservices"},
+              {"gateway.networking.k8s.io", "httproutes"},
+              {"projectcontour.io", "httpproxies"},
+              {"traefik.io", "traefikservices"}};
+enum { MESH_COUNT = sizeof(meshes) / sizeof(meshes[0]) };
+
+bool users_are_routed_by(const char *plural)
+{
+    for (size_t i = 0; i < MESH_COUNT; i++) {
+        if (strcmp(plural, meshes[i].plural) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* A Service leads all users to one side. */
+static struct route_shares routes_by_selector(const cJSON *selector)
+{
+    enum story_side side = SIDE_CANARY;
+    struct route_shares r = {.known = true};
+    const cJSON *label;
+
+    cJSON_ArrayForEach(label, selector)
+    {
+        if (cJSON_IsString(label) && strstr(label->valuestring, "-primary"))
+            side = SIDE_PRIMARY;
+    }
+    r.share[side] = 100;
+    r.weight = r.share[SIDE_CANARY];
+    return r;
+}
+
+struct route_shares users_in_object(const cJSON *object, const char *service)
+{
+    const cJSON *spec = json_get(object, "spec");
+    struct route_shares r = {0};
+
+    if (json_get(spec, "selector"))
+        return routes_by_selector(json_get(spec, "selector"));
+    add_lists(spec, service, &r);
+    return r;
+}
+
+static struct route_shares routes_of_mesh(const struct simkube *k, const char *service, size_t mesh)
+{
+    return users_in_object(
+        simkube_get(k, meshes[mesh].group, meshes[mesh].plural, STORY_NS, service), service);
+}
+
+struct route_shares users_in_routes(const struct simkube *k, const char *service, bool with_service)
+{
+    struct route_shares most = users_in_object(
+        with_service ? simkube_get(k, "", "services", STORY_NS, service) : NULL, service);
+
+    for (size_t i = 0; i < MESH_COUNT; i++) {
+        struct route_shares r = routes_of_mesh(k, service, i);
+
+        if (!most.known || r.share[SIDE_CANARY] > most.share[SIDE_CANARY])
+            most = r;
+    }
+    return most;
 }
 
 /* ---- Ingresses: one for all users, another that takes a share of them ---- */
@@ -146,17 +215,15 @@ static bool add_ingress(void *ctx, const cJSON *ingress)
 
 static void add_routes(const struct simkube *k, const char *service, struct users *u)
 {
-    static const struct {
-        const char *group, *plural;
-    } kinds[] = {{"networking.istio.io", "virtualservices"},
-                 {"gateway.networking.k8s.io", "httproutes"},
-                 {"projectcontour.io", "httpproxies"},
-                 {"traefik.io", "traefikservices"}};
     struct ingresses ingresses = {service, u};
 
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
-        add_lists(json_get(simkube_get(k, kinds[i].group, kinds[i].plural, STORY_NS, service), "spec"),
-                  service, u);
+    for (size_t mesh = 0; mesh < MESH_COUNT; mesh++) {
+        struct route_shares r = routes_of_mesh(k, service, mesh);
+
+        u->known = u->known || r.known;
+        for (int i = 0; i < SIDES; i++)
+            u->share[i] = r.share[i] > u->share[i] ? r.share[i] : u->share[i];
+    }
     simkube_each(k, "networking.k8s.io", "ingresses", STORY_NS, add_ingress, &ingresses);
 }
 

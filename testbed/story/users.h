@@ -20,6 +20,21 @@ struct users {
     size_t ready[SIDES];
 };
 
+/* Percent to each side, as objects of a mesh say it, or a Service that is used without one. */
+struct route_shares {
+    bool known;
+    int share[SIDES]; /* the most that any rule sends there */
+    int weight;       /* what the last rule sends to the canary: those before it match requests */
+    int bad_sum;      /* of a rule whose weights do not make 100, -1 for 0; or 0 */
+};
+/* Do objects of this resource hold a mesh's routes? */
+bool users_are_routed_by(const char *plural);
+/* `object` may be NULL. */
+struct route_shares users_in_object(const cJSON *object, const char *service);
+/* Where several providers have routes, those that give the canary most. */
+struct route_shares users_in_routes(const struct simkube *k, const char *service,
+                                    bool with_service);
+
 /* `canary`: the object; sides as in enum story_side. */
 struct users users_of(const struct simkube *k, const cJSON *canary);
 /* Is some share led to a side without a ready pod? */

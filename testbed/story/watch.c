@@ -7,6 +7,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/stored.h"
 #include "engine/hash.h"
+#include "testbed/story/rules_parts.h"
 
 uint64_t watch_revision(const struct stage *s, const char *workload, bool with_configs)
 {
@@ -60,7 +61,7 @@ static bool read_the_same(const struct stage *s, const char *target, const char 
 static struct seen see(const struct stage *s, const char *name)
 {
     const cJSON *canary = stage_canary(s, name);
-    const char *target = stage_target(canary);
+    const char *target = stage_subject(s, canary);
     struct seen now = {.there = canary != NULL};
     char primary[200];
 
@@ -150,16 +151,35 @@ static void tell_write(struct stage *s, const struct simkube_write *write)
                    write->name, write->subresource);
 }
 
+/* Does anything ask where the users are? Else it is enough to follow phases and revisions. */
+static bool follows_users(const struct stage *s)
+{
+    return !s->story->heals || is_prompt(s) || (s->settled && (s->story->rules & RULES_TIMED));
+}
+
+static bool may_be_release(const struct simkube_write *write)
+{
+    if (write_is_status(write))
+        return !json_equal(json_at(write->before, "status", "phase", NULL),
+                           json_at(write->after, "status", "phase", NULL));
+    return *write->subresource == '\0' &&
+           (write_is_workload(write) || strcmp(write->resource, "configmaps") == 0 ||
+            (strcmp(write->resource, "canaries") == 0 && write->verb != SIMKUBE_UPDATED));
+}
+
 static void on_write(void *ctx, const struct simkube_write *write)
 {
     static const char *const others[] = {"events", "leases", "replicasets"};
     struct stage *s = ctx;
 
+    rules_write(s, write);
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
         if (strcmp(write->resource, others[i]) == 0)
             return;
     }
     tell_write(s, write);
+    if (!follows_users(s) && !may_be_release(write))
+        return;
     for (size_t i = 0; i < s->watched_count; i++) {
         struct watched *w = &s->watched[i];
         struct seen now = see(s, w->name);
@@ -214,6 +234,12 @@ void watch_heard(struct stage *s, const char *canary, const struct story_reading
     }
 }
 
+void watch_hook(struct stage *s, const char *url, bool says_yes)
+{
+    for (size_t i = 0; i < s->watched_count; i++)
+        rules_hook(s, &s->watched[i], url, says_yes);
+}
+
 ms_t watch_outage_ms(const struct stage *s, const char *canary)
 {
     for (size_t i = 0; i < s->watched_count; i++) {
@@ -228,36 +254,64 @@ ms_t watch_outage_ms(const struct stage *s, const char *canary)
 static bool add_canary(void *ctx, const cJSON *canary)
 {
     struct stage *s = ctx;
-    struct watched *more = realloc(s->watched, (s->watched_count + 1) * sizeof(*more));
+    struct watched *more = realloc(s->watched, (s->watched_count + 1) * sizeof(*more)), *w;
 
     if (more == NULL)
         return false;
     s->watched = more;
-    more[s->watched_count] = (struct watched){.paused_ms = MS_NEVER,
-                                              .abort_due_ms = LONG_AGO,
-                                              .annotated_ms = LONG_AGO,
-                                              .tracked_ms = LONG_AGO,
-                                              .restarted_ms = LONG_AGO};
-    snprintf(more[s->watched_count++].name, sizeof(more->name), "%s",
-             json_text(json_get(canary, "metadata"), "name"));
+    w = &more[s->watched_count++];
+    *w = (struct watched){.has_no_mesh = asked_no_mesh(s, canary),
+                          .reverts = json_bool(json_get(canary, "spec"), "revertOnDeletion", false),
+                          .written = {.ready_ms = {LONG_AGO, LONG_AGO},
+                                      .whole_ms = MS_NEVER,
+                                      .ended_ms = LONG_AGO,
+                                      .told_ms = LONG_AGO},
+                          .paused_ms = MS_NEVER,
+                          .abort_due_ms = LONG_AGO,
+                          .annotated_ms = LONG_AGO,
+                          .tracked_ms = LONG_AGO,
+                          .restarted_ms = LONG_AGO};
+    snprintf(w->name, sizeof(w->name), "%s", json_text(json_get(canary, "metadata"), "name"));
+    snprintf(w->target, sizeof(w->target), "%s", stage_target(canary));
+    snprintf(w->service, sizeof(w->service), "%s", users_service(canary));
     return true;
 }
 
 void watch_start(struct stage *s)
 {
     simkube_each(s->k, "flagger.app", "canaries", STORY_NS, add_canary, s);
+    rules_start(s);
     simkube_observe(s->k, on_write, s);
+}
+
+void watch_settle(struct stage *s)
+{
+    for (size_t i = 0; i < s->watched_count; i++) {
+        pass(s, &s->watched[i]);
+        s->watched[i].seen = see(s, s->watched[i].name);
+    }
+    s->settled = true;
 }
 
 void watch_stop(struct stage *s)
 {
     struct seen now = see(s, stage_canary_name(s, NULL));
+    struct strbuf end = STRBUF_INIT;
 
-    for (size_t i = 0; i < s->watched_count; i++)
+    for (size_t i = 0; i < s->watched_count; i++) {
         pass(s, &s->watched[i]);
-    snprintf(s->result->end, sizeof(s->result->end),
-             "phase %s, %d %% of the users on the canary, the primary runs %s, the target %s",
-             now.phase, now.users.share[SIDE_CANARY], now.version[SIDE_PRIMARY],
-             now.version[SIDE_CANARY]);
+        if (!s->story->heals || s->result->wrong_count == 0)
+            rules_end(s, &s->watched[i]);
+    }
+    if (s->story->heals && s->watched_count > 0)
+        rules_describe(s, &s->watched[0], &end);
+    else
+        strbuf_addf(
+            &end, "phase %s, %d %% of the users on the canary, the primary runs %s, the target %s",
+            now.phase, now.users.share[SIDE_CANARY], now.version[SIDE_PRIMARY],
+            now.version[SIDE_CANARY]);
+    snprintf(s->result->end, sizeof(s->result->end), "%s", strbuf_str(&end));
+    memcpy(s->result->phase, now.phase, sizeof(now.phase));
+    strbuf_release(&end);
     simkube_unobserve(s->k, on_write, s);
 }

@@ -5,7 +5,7 @@
 #ifndef COALMINE_STORY_WATCH_H
 #define COALMINE_STORY_WATCH_H
 
-#include "testbed/story/rules.h"
+#include "adapters/workload/workload.h"
 #include "testbed/story/stage.h"
 
 enum { CHECKED_MAX = 32 };
@@ -36,8 +36,37 @@ struct steering {
     bool taken, wiped_out; /* by the operator; by a manifest */
 };
 
+/* What the rules about single writes remember. */
+struct written {
+    bool gone;            /* somebody has deleted the Canary ... */
+    int known_to;         /* ... when so many processes had begun */
+    uint64_t installed;   /* the revision that the primary was made of */
+    ms_t ready_ms[SIDES]; /* when a pod was ready last */
+    ms_t whole_ms; /* since when all pods of the primary are there; MS_NEVER = they are not */
+    bool held;     /* this rollout began while the canary held all traffic */
+    struct named_version {
+        char version[24], hash[WORKLOAD_HASH_SIZE]; /* what the status calls it */
+        bool aborted;                               /* and not wanted since */
+    } versions[CHECKED_MAX];
+    size_t version_count;
+    /* The primary's version when the status first named the present release. */
+    const struct named_version *ran_before;
+    ms_t ended_ms;    /* when the status last said that a rollout has ended ... */
+    ms_t told_ms;     /* ... and when a post-rollout hook was called */
+    ms_t asked_ms;    /* when a person gave the last promote, abort or retry */
+    bool obeyed;      /* the phase has changed as that command asks; it may change again */
+    bool put_off;     /* the last command may have been removed before its Events were sent */
+    const char *owed; /* a command that was removed before its answer was sent; NULL = none */
+    int owed_ends;    /* of processes until then: a later one may lose the answer */
+};
+
 struct watched {
     char name[64];
+    /* As the Canary was at the beginning: */
+    char target[64], service[64];
+    bool has_no_mesh, reverts;
+    char other_target[64]; /* that it has named since; "" = none */
+    struct written written;
     struct seen seen;
     ms_t seen_ms;   /* up to then all time has been counted */
     ms_t outage_ms; /* users were somewhere without a ready pod */
@@ -60,6 +89,7 @@ struct watched {
         uint64_t revision;
         unsigned good; /* checks */
         bool vouched;
+        bool confirmed; /* a confirm-promotion webhook has said yes */
         bool by_hand; /* a person has promoted it */
     } checked[CHECKED_MAX];
     size_t checked_count;
@@ -101,6 +131,9 @@ struct watched {
 };
 
 void watch_start(struct stage *s);
+/* The faults are over: from now on the clocks of the timed rules run. */
+void watch_settle(struct stage *s);
+/* The rules of the end are applied, and the result gets its description. */
 void watch_stop(struct stage *s);
 /* Something is about to happen. */
 void watch_event(struct stage *s, const struct story_event *e);
@@ -108,11 +141,18 @@ void watch_event(struct stage *s, const struct story_event *e);
 void watch_said(struct stage *s, const char *canary, const char *text);
 /* A metric of this Canary was read. */
 void watch_heard(struct stage *s, const char *canary, const struct story_reading *r);
+/* A webhook is called, or says yes. */
+void watch_hook(struct stage *s, const char *url, bool says_yes);
 /* What a workload is made of: a hash of its version and, if they count, its configs. */
 uint64_t watch_revision(const struct stage *s, const char *workload, bool with_configs);
 ms_t watch_outage_ms(const struct stage *s, const char *canary);
 
 /* rules_parts.h: what was so for `ms`; what has changed with this write; who may be the primary. */
+void rules_start(struct stage *s);
+void rules_write(struct stage *s, const struct simkube_write *write);
+void rules_end(struct stage *s, struct watched *w);
+void rules_describe(const struct stage *s, const struct watched *w, struct strbuf *out);
+void rules_hook(const struct stage *s, struct watched *w, const char *url, bool says_yes);
 void rules_time(struct stage *s, struct watched *w, ms_t ms);
 void rules_change(struct stage *s, struct watched *w, const struct seen *now,
                   const struct simkube_write *write);

@@ -77,7 +77,8 @@ static void draw_canary(struct draft *d)
     d->replicas = draft_between(d, 1, 4);
     d->release_s = draft_between(d, 3 * d->interval_s, 4 * d->interval_s);
     if (strcmp(d->provider, "gatewayapi:v1") == 0)
-        draft_item(&d->spec, "service: {port: 80, gatewayRefs: [{name: gateway, namespace: mesh}]}");
+        draft_item(&d->spec,
+                   "service: {port: 80, gatewayRefs: [{name: gateway, namespace: mesh}]}");
     d->service = d->spec.len > 0;
     d->deadline_s = draft_between(d, 1, 10) * 60;
     draft_item(&d->analysis, "interval: %ds, threshold: %d", (int)d->interval_s, (int)d->threshold);
@@ -130,10 +131,9 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
     if (d->webhooks.len > 0)
         draft_item(&d->analysis, "webhooks: [%s]", strbuf_str(&d->webhooks));
     draft_item(&d->spec, "provider: %s, progressDeadlineSeconds: %d, analysis: {%s}", d->provider,
-         (int)d->deadline_s, strbuf_str(&d->analysis));
+               (int)d->deadline_s, strbuf_str(&d->analysis));
     write_flow(out, "canary", &d->spec);
-    strbuf_addf(out, "world: {replicas: %d, startup: %ds}\n", (int)d->replicas,
-                (int)startup);
+    strbuf_addf(out, "world: {replicas: %d, startup: %ds}\n", (int)d->replicas, (int)startup);
     if (d->untracked)
         strbuf_adds(out, "operator: {enable-config-tracking: false}\n");
     write_flow(out, "metrics", &d->metrics);
@@ -151,11 +151,11 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
             out, "expect: {promoted: v2, canaryWeight: 0, states: [{at: %llds, promoted: v1}]}\n",
             (long long)(d->opens_s > d->release_s ? d->opens_s : d->release_s));
     if (d->config)
-        strbuf_adds(out,
-                    "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: "
-                    "red}}\n--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, "
-                    "spec: {template: {spec: {containers: [{name: podinfo, image: \"podinfo:v1\", "
-                    "envFrom: [{configMapRef: {name: settings}}]}]}}}}\n");
+        strbuf_adds(
+            out, "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: "
+                 "red}}\n--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, "
+                 "spec: {template: {spec: {containers: [{name: podinfo, image: \"podinfo:v1\", "
+                 "envFrom: [{configMapRef: {name: settings}}]}]}}}}\n");
     strbuf_adds(out, strbuf_str(&d->documents));
     if (d->annotations.len > 0)
         strbuf_addf(out,

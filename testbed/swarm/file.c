@@ -175,7 +175,7 @@ static void read_end(struct field_reader *r, const struct node *n, struct swarm_
         !field_choice(r, need(r, n, "end"), ends, "end", &end))
         return;
     plan->ends[plan->end_count].request = request;
-    plan->ends[plan->end_count++].end = (enum swarm_end)end;
+    plan->ends[plan->end_count++].end = (enum process_end)end;
 }
 
 static void read_list(struct field_reader *r, const struct node *root, const char *name, size_t max,

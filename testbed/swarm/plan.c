@@ -49,7 +49,7 @@ const char *swarm_act_name(enum swarm_act act)
     return names[act];
 }
 
-const char *swarm_end_name(enum swarm_end end)
+const char *swarm_end_name(enum process_end end)
 {
     static const char *const names[] = {"before", "after", "deposed"};
 

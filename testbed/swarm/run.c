@@ -2,8 +2,10 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "adapters/args/args.h"
+#include "adapters/base/file_write.h"
 #include "testbed/story/rules.h"
 #include "testbed/story/story.h"
 #include "testbed/swarm/draw.h"
@@ -11,6 +13,41 @@
 #include "testbed/swarm/troubles.h"
 
 #define SHRINK_LIVES 400
+
+void swarm_print_line(void *ctx, const char *line)
+{
+    fprintf(ctx, "%s\n", line);
+}
+
+int swarm_print_file(const struct swarm_run *run, const char *name, uint64_t seed,
+                     const struct strbuf *text)
+{
+    char path[1024];
+
+    for (const char *line = strbuf_str(text); *line;) {
+        size_t len = strcspn(line, "\n");
+
+        printf("    %.*s\n", (int)len, line);
+        line += len + (line[len] == '\n');
+    }
+    if (run->keep == NULL)
+        return EXIT_NO;
+    snprintf(path, sizeof(path), "%s/%s-%llu.yaml", run->keep, name, (unsigned long long)seed);
+    if ((mkdir(run->keep, 0777) != 0 && errno != EEXIST) || !file_write(path, text)) {
+        fprintf(stderr, "coalmine swarm: %s: %s\n", path, strerror(errno));
+        return EXIT_WORLD;
+    }
+    printf("  again: coalmine swarm %s --trace\n", path);
+    return EXIT_NO;
+}
+
+void swarm_print_findings(const struct swarm_text *text, struct diags *diags)
+{
+    diags_sort(diags);
+    for (size_t i = 0; i < diags->count; i++)
+        diag_print(stderr, &diags->items[i], text->source, text->len, false);
+    diags_release(diags);
+}
 
 int swarm_exit_of(int code)
 {
@@ -29,7 +66,7 @@ bool swarm_read_troubles(const char *list, uint64_t *ret_set)
         if (found == 0) {
             fprintf(stderr, "coalmine swarm: --troubles: unknown trouble \"%.*s\"; there are all",
                     (int)len, at);
-            for (int i = 0; i < RULE_COUNT; i++)
+            for (int i = 0; i < RULE_COUNT && story_rule_switch((enum story_rule)i); i++)
                 fprintf(stderr, ", %s", story_rule_switch((enum story_rule)i));
             for (size_t i = 0; (name = troubles_name(i)) != NULL; i++)
                 fprintf(stderr, ", %s", name);
@@ -48,8 +85,7 @@ int swarm_read_story(struct arena *arena, const struct swarm_text *text, struct 
     int code;
 
     diags_init(&diags, arena);
-    code = swarm_exit_of(
-        story_read(arena, &diags, text->path, text->source, text->len, ret_story));
+    code = swarm_exit_of(story_read(arena, &diags, text->path, text->source, text->len, ret_story));
     swarm_print_findings(text, &diags);
     return code;
 }

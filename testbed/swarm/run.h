@@ -26,7 +26,7 @@ int swarm_print_file(const struct swarm_run *run, const char *name, uint64_t see
 /* Of what a reader returns. */
 int swarm_exit_of(int code);
 
-/* run.c: names with commas; NULL = those that are on. False after saying what is wrong. */
+/* Names with commas; NULL = those that are on. False after saying what is wrong. */
 bool swarm_read_troubles(const char *list, uint64_t *ret_set);
 /* Read a story, and print its mistakes. An exit code. */
 int swarm_read_story(struct arena *arena, const struct swarm_text *text, struct story *ret_story);

@@ -6,7 +6,7 @@
 struct shrinking {
     struct swarm *from;
     struct swarm_plan *plan;     /* the smallest that fails */
-    struct swarm_result *result; /* of it */
+    struct story_result *result; /* of it */
     unsigned lives, lives_max;
 };
 
@@ -17,7 +17,7 @@ struct shrinking {
 static bool still_fails(struct shrinking *s, const struct swarm_plan *smaller)
 {
     const char *texts[SWARM_CONFLICTS_MAX];
-    struct swarm_result r;
+    struct story_result r;
 
     /* A difference in padding alone costs one life more.
      * NOLINTNEXTLINE(bugprone-suspicious-memory-comparison) */
@@ -25,8 +25,8 @@ static bool still_fails(struct shrinking *s, const struct swarm_plan *smaller)
         swarm_plan_conflicts(smaller, texts) > 0)
         return false;
     s->lives++;
-    if (swarm_live(s->from, smaller, NULL, NULL, &r) != 0 || !r.failed ||
-        strcmp(r.rule, s->result->rule) != 0)
+    if (swarm_live(s->from, smaller, NULL, NULL, &r) != 0 ||
+        r.broken_rule != s->result->broken_rule)
         return false;
     *s->plan = *smaller;
     *s->result = r;
@@ -130,11 +130,11 @@ static bool shorten(struct shrinking *s)
     return still_fails(s, &p);
 }
 
-unsigned swarm_shrink(struct swarm *from, struct swarm_plan *plan, struct swarm_result *result,
+unsigned swarm_shrink(struct swarm *from, struct swarm_plan *plan, struct story_result *result,
                       unsigned lives_max)
 {
     struct shrinking s = {from, plan, result, 0, lives_max};
-    bool smaller = result->failed;
+    bool smaller = result->broken_rule != NULL;
 
     while (smaller && s.lives < lives_max) {
         smaller = drop_acts(&s);

@@ -3,9 +3,9 @@
  *
  * One seed draws a Canary, a cluster, what people do, and faults: refused, lost, late and repeated
  * calls, broken watches, crashes, lost leadership, jumping clocks, failing pods and hooks, two
- * operators at once. A life has a faulty phase and then a healed one. Every write is judged when it
- * takes effect (judge.c); the end is judged when the cluster rests. The same plan gives the same
- * life. A plan that fails is made small (shrink_story.c) and kept as a file (file.c).
+ * operators at once. A life has a faulty phase and then a healed one. It is played as a story
+ * (testbed/story), so the same plan gives the same life, under the same rules as a written one.
+ * A plan that fails is made small (shrink.c) and kept as a file (file.c).
  */
 #ifndef COALMINE_SWARM_SWARM_H
 #define COALMINE_SWARM_SWARM_H
@@ -17,8 +17,7 @@
 #include "adapters/base/arena.h"
 #include "adapters/base/diag.h"
 #include "adapters/base/strbuf.h"
-#include "testbed/simkube/api.h"
-#include "testbed/simkube/faults.h"
+#include "testbed/story/story.h"
 
 enum swarm_strategy { SWARM_CANARY, SWARM_AB, SWARM_BLUE_GREEN };
 enum swarm_provider { SWARM_KUBERNETES, SWARM_ISTIO, SWARM_GATEWAY, SWARM_CONTOUR, SWARM_TRAEFIK };
@@ -112,10 +111,7 @@ enum swarm_act {
         ACT_COUNT
 };
 
-/* A process dies before or after the effect of its n-th request, or loses its Lease there. */
-enum swarm_end { END_BEFORE, END_AFTER, END_DEPOSED, END_COUNT };
-
-enum { SWARM_ACTS_MAX = 16, SWARM_ENDS_MAX = 4, SWARM_VERSIONS_MAX = SWARM_ACTS_MAX + 2 };
+enum { SWARM_ACTS_MAX = 16, SWARM_ENDS_MAX = STORY_ENDS_MAX };
 
 struct swarm_plan {
     uint64_t seed;
@@ -130,7 +126,7 @@ struct swarm_plan {
     size_t act_count;
     struct {
         int64_t request; /* of the process started last, from 1 */
-        enum swarm_end end;
+        enum process_end end;
     } ends[SWARM_ENDS_MAX];
     size_t end_count;
 };
@@ -138,39 +134,13 @@ struct swarm_plan {
 /* The bits of `hooks`, in the order of enum hook_type of the engine (HOOK_ROLLOUT is bit 0). */
 #define SWARM_HOOK(type) (1 << (type))
 
-enum { SWARM_TOLD_MAX = 64 };
+/* The story that a plan stands for, in the arena. 0 or -ENOMEM. */
+int swarm_plan_story(struct arena *arena, const struct swarm_plan *plan, struct story *ret_story);
+/* Play that story. `tell` may be NULL. 0 or -ENOMEM. */
+int swarm_live(struct swarm *from, const struct swarm_plan *plan, story_tell *tell, void *ctx,
+               struct story_result *ret_result);
 
-struct swarm_result {
-    bool failed;
-    char rule[64];  /* the rule that was broken */
-    char text[400]; /* what was seen */
-    char phase[24]; /* of the Canary at the end */
-    char end[240];  /* status, routes and workloads at the end, to compare lives by */
-    uint64_t requests, writes;
-    int crashes, losses; /* processes that died, and that lost their Lease */
-    int64_t virtual_ms;
-    /* What hooks, chats and the API's Events were told, each once. */
-    struct {
-        uint64_t hash;
-        char text[80]; /* its begin */
-    } told[SWARM_TOLD_MAX];
-    size_t told_count;
-};
-
-/* Where a life tells what happens; NULL = nowhere. */
-typedef void swarm_tell(void *ctx, const char *line);
-
-/* What lives have in common: a cluster that has the CRDs, which each of them forks, and stacks. */
-struct swarm;
-struct swarm *swarm_new(void); /* NULL when memory is out */
-void swarm_free(struct swarm *s);
-/* The cluster, borrowed. */
-struct simkube *swarm_cluster(const struct swarm *s);
-/* Live a plan. 0, or -ENOMEM. */
-int swarm_live(struct swarm *from, const struct swarm_plan *plan, swarm_tell *tell, void *ctx,
-               struct swarm_result *ret_result);
-
-/* ---- plans: plan.c, file.c, shrink_story.c ---- */
+/* ---- plans: plan.c, file.c, shrink.c ---- */
 
 void swarm_plan_draw(struct swarm_plan *plan, uint64_t seed);
 /* One calm canary: no faults, nobody does anything. */
@@ -188,7 +158,7 @@ size_t swarm_plan_conflicts(const struct swarm_plan *plan,
 /* To which edit-provider goes. */
 enum swarm_provider swarm_other_provider(const struct swarm_plan *plan);
 const char *swarm_act_name(enum swarm_act act);
-const char *swarm_end_name(enum swarm_end end);
+const char *swarm_end_name(enum process_end end);
 
 enum swarm_kind { KIND_INT, KIND_MS, KIND_FLAG, KIND_STRATEGY, KIND_PROVIDER, KIND_COMMAND };
 struct swarm_field {
@@ -217,7 +187,7 @@ int swarm_plan_read(struct arena *arena, struct diags *diags, const char *file, 
  * Make a failing plan smaller while the same rule stays broken, in at most `lives_max` lives.
  * `result` is that of the plan, and in the end that of the smaller one. Returns the lives lived.
  */
-unsigned swarm_shrink(struct swarm *from, struct swarm_plan *plan, struct swarm_result *result,
+unsigned swarm_shrink(struct swarm *from, struct swarm_plan *plan, struct story_result *result,
                       unsigned lives_max);
 
 #endif

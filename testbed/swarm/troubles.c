@@ -47,8 +47,8 @@ static void spec_that_cannot_be_run(struct draft *d)
 {
     d->calm = false;
     draft_happen(d, draft_under_way(d),
-           "apply: {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, "
-           "annotations: {coalmine.dev/metric-error-budget: ten minutes}}}");
+                 "apply: {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, "
+                 "annotations: {coalmine.dev/metric-error-budget: ten minutes}}}");
     if (draft_chance(d, 70))
         fail_later(d, draft_under_way(d));
 }
@@ -63,7 +63,8 @@ static void few_requests(struct draft *d)
         return;
     d->judged = true;
     d->calm = d->good = false;
-    draft_item(&d->annotations, "coalmine.dev/judge.request-success-rate: threshold min-samples=100");
+    draft_item(&d->annotations,
+               "coalmine.dev/judge.request-success-rate: threshold min-samples=100");
     draft_happen(d, at, "metrics: {request-success-rate: {value: %d, requests: %d}}",
                  requests % 2 ? 0 : 100, requests);
 }
@@ -146,9 +147,10 @@ static void other_hands_on_routes(struct draft *d)
         return; /* the routes of the provider before are nobody's any more */
     d->other_hands = true;
     if (strcmp(d->provider, "kubernetes") == 0)
-        draft_happen(d, at,
-               "apply: {apiVersion: v1, kind: Service, metadata: {name: podinfo}, spec: {selector: "
-               "{app: podinfo}}}");
+        draft_happen(
+            d, at,
+            "apply: {apiVersion: v1, kind: Service, metadata: {name: podinfo}, spec: {selector: "
+            "{app: podinfo}}}");
     else
         draft_happen(d, at, "routes: {primary: %d, canary: %d}", 100 - canary, canary);
 }
@@ -179,7 +181,8 @@ static void told_to_come_later(struct draft *d)
     const char *kind = draft_chance(d, 50) ? "VirtualService" : "Deployment";
     int minutes = draft_number(d, 1, 120), times = draft_number(d, 1, 3);
 
-    draft_happen(d, at, "fail: update %s, status: 429, retryAfter: %dm, times: %d", kind, minutes, times);
+    draft_happen(d, at, "fail: update %s, status: 429, retryAfter: %dm, times: %d", kind, minutes,
+                 times);
     if (draft_chance(d, 60))
         fail_later(d, at);
 }
@@ -311,9 +314,10 @@ static void aborted_then_configured(struct draft *d)
     d->good = d->calm = false;
     d->config = true;
     draft_happen(d, at, "command: abort");
-    draft_happen(d, at + draft_between(d, 60000, 300000),
-           "apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: "
-           "blue}}");
+    draft_happen(
+        d, at + draft_between(d, 60000, 300000),
+        "apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: "
+        "blue}}");
 }
 
 /* The Canary names no provider, and the operator has another default since. */
@@ -354,10 +358,12 @@ static void config_during_a_hook(struct draft *d)
     d->config = true;
     d->calm = d->good = false;
     add_webhook(d, "asked", draft_chance(d, 60) ? "confirm-promotion" : "rollout");
-    draft_happen(d, draft_under_way(d),
-           "during: asked, apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, "
-           "data: {color: blue}}");
-    draft_happen(d, d->lines[d->line_count - 1].at_ms, "during: asked, metrics: {request-success-rate: 10}");
+    draft_happen(
+        d, draft_under_way(d),
+        "during: asked, apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, "
+        "data: {color: blue}}");
+    draft_happen(d, d->lines[d->line_count - 1].at_ms,
+                 "during: asked, metrics: {request-success-rate: 10}");
 }
 
 /* Another app with a Canary of its own, whose versions are w1, w2, …. */
@@ -369,12 +375,13 @@ static void add_other(struct draft *d, const char *container, const char *spec)
                 "{selector: {matchLabels: {app: other}}, template: {metadata: {labels: {app: "
                 "other}}, spec: {containers: [{name: c, image: \"other:w1\"%s}]}}}}\n",
                 container);
-    strbuf_addf(&d->documents,
-                "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: other}, spec: "
-                "{%s, targetRef: {apiVersion: apps/v1, kind: Deployment, name: other}, service: "
-                "{port: 80}, analysis: {interval: 10s, threshold: 2, maxWeight: 20, stepWeight: 10, "
-                "metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}}}\n",
-                spec);
+    strbuf_addf(
+        &d->documents,
+        "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: other}, spec: "
+        "{%s, targetRef: {apiVersion: apps/v1, kind: Deployment, name: other}, service: "
+        "{port: 80}, analysis: {interval: 10s, threshold: 2, maxWeight: 20, stepWeight: 10, "
+        "metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}}}\n",
+        spec);
 }
 
 /* Both read it; the other one fails with what is written there. */
@@ -386,13 +393,15 @@ static void shared_config(struct draft *d)
     d->calm = false;
     add_other(d, ", envFrom: [{configMapRef: {name: settings}}]", "provider: istio");
     draft_happen(d, at, "metrics: {request-success-rate: {versions: {w1: 10}}}");
-    draft_happen(d, at,
-           "apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: "
-           "blue}}");
+    draft_happen(
+        d, at,
+        "apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: "
+        "blue}}");
 }
 
 #define PATH(name)                                                                                 \
-    "{path: /" name ", pathType: Prefix, backend: {service: {name: " name ", port: {number: 80}}}}"
+    "{path: /" name ", pathType: Prefix, backend: {service: {name: " name ", port: {number: "      \
+                                                                          "80}}}}"
 #define INGRESS "ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: web}"
 
 static void shared_ingress(struct draft *d)
@@ -404,8 +413,9 @@ static void shared_ingress(struct draft *d)
     strbuf_adds(&d->documents, "--- {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: "
                                "{name: web}, spec: {rules: [{host: a.example.com, http: {paths: "
                                "[" PATH("podinfo") ", " PATH("other") "]}}]}}\n");
-    add_other(d, "", strcmp(d->provider, "nginx") == 0 ? "provider: nginx, " INGRESS
-                                                       : "provider: skipper, " INGRESS);
+    add_other(d, "",
+              strcmp(d->provider, "nginx") == 0 ? "provider: nginx, " INGRESS
+                                                : "provider: skipper, " INGRESS);
     draft_happen(d, 900000 + draft_under_way(d), "canary: other, deploy: w2");
 }
 
@@ -417,10 +427,11 @@ static void config_with_a_request(struct draft *d)
 
     d->config = true;
     d->calm = d->good = false;
-    draft_happen(d, at,
-           "request: %d, apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: "
-           "{color: blue}}",
-           request);
+    draft_happen(
+        d, at,
+        "request: %d, apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: "
+        "{color: blue}}",
+        request);
     draft_happen(d, at, "request: %d, metrics: {request-success-rate: 10}", request);
 }
 

@@ -44,7 +44,7 @@ static const struct known {
     [PLANT_TIMEOUT_APPROVES] = {.seed = 135},
     [PLANT_COOKIES_AFTER_USE] = {.seed = 6},
     [PLANT_SCALE_BEFORE_ROUTE] = {.seed = 1},
-    [PLANT_FORGET_END] = {.seed = 131},
+    [PLANT_FORGET_END] = {.seed = 110},
     [PLANT_WEIGHT_IS_TOO_HIGH] = {.seed = 4},
     [PLANT_FORGET_COMMAND] = {.seed = 30},
     [PLANT_ABORT_TOO_LATE] = {.trouble = "aborted-at-the-end"},
@@ -55,7 +55,7 @@ static const struct known {
     [PLANT_EDIT_AT_ONCE] = {.trouble = "other-provider"},
     [PLANT_SELECT_AT_ONCE] = {.seed = 21},
     [PLANT_DROP_USED_COPIES] = {.seed = 22},
-    [PLANT_KEEP_SCALER] = {.seed = 98},
+    [PLANT_KEEP_SCALER] = {.seed = 258},
     [PLANT_TRUST_THE_DOOMED] = {.seed = 52},
     [PLANT_PROMOTE_UNSEEN] = {.trouble = "promoted-as-seen"},
     [PLANT_ONE_COPY_FOR_ALL] = {.trouble = "shared-config"},
@@ -81,13 +81,13 @@ struct finding {
 static bool plan_breaks(struct swarm *from, uint64_t seed, struct finding *f)
 {
     struct swarm_plan plan;
-    struct swarm_result r;
+    struct story_result r;
 
     swarm_plan_draw(&plan, seed);
     if (swarm_live(from, &plan, NULL, NULL, &r) != 0)
         exit(4);
-    snprintf(f->text, sizeof(f->text), "%s: %s", r.rule, r.text);
-    return r.failed;
+    snprintf(f->text, sizeof(f->text), "%s", r.wrongs[0].text);
+    return r.wrong_count > 0;
 }
 
 static bool goes_wrong(struct swarm *from, struct arena *arena, const char *text, size_t len,

@@ -7,7 +7,8 @@
 
 #include "adapters/yaml/node.h"
 #include "testbed/story/story.h"
-#include "testbed/swarm/invariants.h"
+#include "testbed/story/rules_parts.h"
+#include "testbed/swarm/swarm.h"
 #include "engine/hash.h"
 #include "engine/spec.h"
 #include "tests/support/suite.h"
@@ -33,11 +34,11 @@ START_TEST(no_rule_is_broken_under_faults)
 
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         struct swarm_plan plan;
-        struct swarm_result r;
+        struct story_result r;
 
         swarm_plan_draw(&plan, seed);
         ck_assert_int_eq(swarm_live(from, &plan, NULL, NULL, &r), 0);
-        ck_assert_msg(!r.failed, "seed %d: %s: %s", (int)seed, r.rule, r.text);
+        ck_assert_msg(r.wrong_count == 0, "seed %d: %s", (int)seed, r.wrongs[0].text);
         written += r.writes > 10;
     }
     ck_assert_int_gt(written, SEEDS * 9 / 10); /* some Canaries are deleted at once */
@@ -50,11 +51,11 @@ enum { SEED_THAT_HUNG = 51613 };
 START_TEST(a_process_ends_whatever_it_began_to_watch)
 {
     struct swarm_plan plan;
-    struct swarm_result r;
+    struct story_result r;
 
     swarm_plan_draw(&plan, SEED_THAT_HUNG);
     ck_assert_int_eq(swarm_live(from, &plan, NULL, NULL, &r), 0);
-    ck_assert_msg(!r.failed, "%s: %s", r.rule, r.text);
+    ck_assert_msg(r.wrong_count == 0, "%s", r.wrongs[0].text);
 }
 END_TEST
 
@@ -70,7 +71,7 @@ START_TEST(a_seed_always_lives_the_same_life)
     for (uint64_t seed = 1; seed <= 8; seed++) {
         uint64_t hash[2] = {1, 1};
         struct swarm_plan plan;
-        struct swarm_result r[2];
+        struct story_result r[2];
 
         swarm_plan_draw(&plan, seed);
         for (int i = 0; i < 2; i++)
@@ -164,7 +165,7 @@ START_TEST(plans_that_once_failed_do_not_any_more)
     while ((e = readdir(dir)) != NULL) {
         struct arena *arena = arena_new(0);
         struct swarm_plan plan;
-        struct swarm_result r;
+        struct story_result r;
         const char *source;
         char path[400], error[300];
         size_t len;
@@ -178,7 +179,7 @@ START_TEST(plans_that_once_failed_do_not_any_more)
             }
             ck_assert_msg(read_text(source, &plan, error, sizeof(error)) == 0, "%s", error);
             ck_assert_int_eq(swarm_live(from, &plan, NULL, NULL, &r), 0);
-            ck_assert_msg(!r.failed, "%s: %s: %s", e->d_name, r.rule, r.text);
+            ck_assert_msg(r.wrong_count == 0, "%s: %s", e->d_name, r.wrongs[0].text);
             count++;
         }
         arena_free(arena);
@@ -209,7 +210,7 @@ static void calm_plan(struct swarm_plan *p, int kind)
     swarm_plan_add(p, 60000, kind == 3 ? ACT_BAD_RELEASE : ACT_RELEASE, 0);
 }
 
-static bool was_told(const struct swarm_result *r, uint64_t what)
+static bool was_told(const struct story_result *r, uint64_t what)
 {
     for (size_t i = 0; i < r->told_count; i++) {
         if (r->told[i].hash == what)
@@ -224,12 +225,12 @@ START_TEST(crashed_at_any_call_a_rollout_ends_as_if_nothing_had_happened)
     bool everywhere = getenv("COALMINE_CRASH_EVERYWHERE") != NULL;
     int64_t step = everywhere ? 1 : EVERY;
     struct swarm_plan plan;
-    struct swarm_result calm, r = {.crashes = 1};
+    struct story_result calm, r = {.crashes = 1};
     int crashes = 0;
 
     calm_plan(&plan, _i / 2);
     ck_assert_int_eq(swarm_live(from, &plan, NULL, NULL, &calm), 0);
-    ck_assert_msg(!calm.failed, "%s: %s", calm.rule, calm.text);
+    ck_assert_msg(calm.wrong_count == 0, "%s", calm.wrongs[0].text);
     ck_assert_str_eq(calm.phase, _i / 2 == 3 ? "Failed" : "Succeeded");
     ck_assert_uint_gt(calm.told_count, 10);
     plan.end_count = 1;
@@ -237,7 +238,7 @@ START_TEST(crashed_at_any_call_a_rollout_ends_as_if_nothing_had_happened)
     for (int64_t n = 1 + _i % step; r.crashes == 1; n += step) {
         plan.ends[0].request = n;
         ck_assert_int_eq(swarm_live(from, &plan, NULL, NULL, &r), 0);
-        ck_assert_msg(!r.failed, "killed at call %d: %s: %s", (int)n, r.rule, r.text);
+        ck_assert_msg(r.wrong_count == 0, "killed at call %d: %s", (int)n, r.wrongs[0].text);
         ck_assert_msg(strcmp(r.end, calm.end) == 0, "killed at call %d: %s, else %s", (int)n, r.end,
                       calm.end);
         for (size_t i = 0; i < calm.told_count; i++)
@@ -255,7 +256,7 @@ END_TEST
 START_TEST(a_leader_may_lose_its_lease_at_any_call)
 {
     struct swarm_plan plan;
-    struct swarm_result r = {.losses = 1};
+    struct story_result r = {.losses = 1};
     int losses = 0;
 
     calm_plan(&plan, _i);
@@ -265,7 +266,7 @@ START_TEST(a_leader_may_lose_its_lease_at_any_call)
     for (int64_t n = 3; r.losses == 1 && losses < 12; n += EVERY) {
         plan.ends[0].request = n;
         ck_assert_int_eq(swarm_live(from, &plan, NULL, NULL, &r), 0);
-        ck_assert_msg(!r.failed, "deposed at call %d: %s: %s", (int)n, r.rule, r.text);
+        ck_assert_msg(r.wrong_count == 0, "deposed at call %d: %s", (int)n, r.wrongs[0].text);
         losses += r.losses;
     }
     ck_assert_int_ge(losses, 4);
@@ -274,11 +275,13 @@ END_TEST
 
 /* ---- the judge can fail ---- */
 
-/* A cluster with a Canary and its judge, and requests of operators that do not exist. */
+/* A life without an operator, and requests of operators that do not exist. */
 struct court {
-    struct swarm_plan plan;
-    struct swarm_result result;
-    struct judge judge;
+    struct arena *arena;
+    struct story story;
+    struct story_result result;
+    struct stage *stage;
+    struct watched *canary;
     struct simkube *k;
     uint64_t requests;
 };
@@ -337,21 +340,23 @@ static void install_canary(struct court *c)
                          "{\"name\":\"podinfo\"},\"spec\":{\"targetRef\":{\"apiVersion\":"
                          "\"apps/v1\",\"kind\":\"Deployment\",\"name\":\"podinfo\"},\"service\":{"
                          "\"port\":80},\"analysis\":{\"interval\":\"10s\",\"threshold\":1,"
-                         "\"iterations\":1}}}"),
+                         "\"maxWeight\":40,\"stepWeight\":20}}}"),
                      201);
 }
 
 static void court_opens(struct court *c)
 {
+    struct swarm_plan plan;
+
     memset(c, 0, sizeof(*c));
-    swarm_plan_calm(&c->plan);
-    c->k = simkube_fork(swarm_cluster(from), 1);
-    c->judge.plan = &c->plan;
-    c->judge.k = c->k;
-    c->judge.result = &c->result;
-    judge_start(&c->judge);
-    ck_assert_int_eq(say(c, "admin", "POST", APPS, WORKLOAD("podinfo", "podinfo:1", "")), 201);
-    install_canary(c);
+    swarm_plan_calm(&plan);
+    c->arena = arena_new(0);
+    ck_assert_int_eq(swarm_plan_story(c->arena, &plan, &c->story), 0);
+    c->story.has_delays = true; /* so the timed rules say nothing */
+    c->stage = stage_open(from, &c->story, (struct audience){0}, &c->result);
+    ck_assert_ptr_nonnull(c->stage);
+    c->k = c->stage->k;
+    c->canary = &c->stage->watched[0];
     ck_assert_int_eq(
         say(c, "coalmine-1", "POST", APPS, WORKLOAD("podinfo-primary", "podinfo:1", "," OWNER)),
         201);
@@ -361,13 +366,35 @@ static void court_opens(struct court *c)
                          "}," SPLIT(100, 0) "}"),
                      201);
     simkube_advance(c->k, simkube_now(c->k) + 10000);
-    ck_assert_msg(!c->result.failed, "%s: %s", c->result.rule, c->result.text);
+    ck_assert_msg(c->result.wrong_count == 0, "%s", c->result.wrongs[0].text);
 }
 
 static void court_closes(struct court *c)
 {
-    judge_stop(&c->judge);
-    simkube_free(c->k);
+    stage_close(c->stage);
+    arena_free(c->arena);
+}
+
+#define ANALYSIS(members) "{\"spec\":{\"analysis\":{" members "}}}"
+#define WEBHOOK(type)                                                                              \
+    ANALYSIS("\"webhooks\":[{\"name\":\"h\",\"type\":\"" type "\",\"url\":\"http://h/\"}]")
+
+static void edit(struct court *c, const char *patch)
+{
+    ck_assert_int_eq(say(c, "admin", "PATCH", CANARY "/podinfo", patch), 200);
+}
+
+/* Version 2 is pushed, and the metric says this about it so many times. It needs two good checks.
+ */
+static void push_and_check(struct court *c, int times, double value)
+{
+    const struct story_reading r = {
+        .metric = "request-success-rate", .value = value, .requests = -1};
+
+    ck_assert_int_eq(say(c, "admin", "PUT", APPS "/podinfo", WORKLOAD("podinfo", "podinfo:2", "")),
+                     200);
+    while (times-- > 0)
+        watch_heard(c->stage, "podinfo", &r);
 }
 
 static void promote(struct court *c)
@@ -388,7 +415,7 @@ static void break_table(struct court *c)
 
 static void break_maximum(struct court *c)
 {
-    c->plan.max = 20;
+    edit(c, ANALYSIS("\"maxWeight\":20"));
     say(c, "coalmine-1", "PATCH", ROUTES "/podinfo", "{" SPLIT(60, 40) "}");
 }
 
@@ -413,22 +440,20 @@ static void break_status(struct court *c)
 
 static void break_checks(struct court *c)
 {
-    say(c, "admin", "PUT", APPS "/podinfo", WORKLOAD("podinfo", "podinfo:2", ""));
-    c->judge.checks[2][0] = 1; /* of two */
+    push_and_check(c, 1, 100);
     promote(c);
 }
 
 static void break_bad(struct court *c)
 {
-    c->judge.bad_image[2] = true;
-    c->judge.checks[2][0] = 9;
+    push_and_check(c, 9, 50);
     promote(c);
 }
 
 static void break_gate(struct court *c)
 {
-    c->plan.hooks = SWARM_HOOK(HOOK_CONFIRM_PROMOTION);
-    c->judge.checks[2][0] = 9;
+    edit(c, WEBHOOK("confirm-promotion"));
+    push_and_check(c, 9, 100);
     promote(c);
 }
 
@@ -439,15 +464,15 @@ static void break_hold(struct court *c)
     simkube_advance(c->k, simkube_now(c->k) + 200000);
     say(c, "coalmine-1", "PATCH", CANARY "/podinfo/status",
         "{\"status\":{\"phase\":\"Progressing\",\"canaryWeight\":100}}");
-    say(c, "admin", "PUT", APPS "/podinfo", WORKLOAD("podinfo", "podinfo:2", ""));
-    c->judge.checks[2][0] = 1; /* of two */
+    push_and_check(c, 1, 100);
     promote(c);
 }
 
 static void break_foreign(struct court *c)
 {
     say(c, "coalmine-1", "POST", "/api/v1/namespaces/test/configmaps",
-        "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"podinfo\"}}");
+        "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"podinfo-primary\"}"
+        "}");
 }
 
 static void break_deletion(struct court *c)
@@ -457,6 +482,9 @@ static void break_deletion(struct court *c)
 
 static void break_copy(struct court *c)
 {
+    say(c, "admin", "PATCH", APPS "/podinfo",
+        "{\"spec\":{\"template\":{\"spec\":{\"volumes\":[{\"name\":\"v\",\"configMap\":{\"name\":"
+        "\"settings-1\"}}]}}}}");
     say(c, "admin", "POST", "/api/v1/namespaces/test/configmaps",
         "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"settings-1-primary\"}}");
     say(c, "admin", "POST", "/api/v1/namespaces/test/pods",
@@ -475,7 +503,7 @@ static void break_owner(struct court *c)
 
 static void break_order(struct court *c)
 {
-    c->requests = 1;
+    c->requests = 0;
     say(c, "coalmine-1", "PATCH", ROUTES "/podinfo", "{" SPLIT(80, 20) "}");
 }
 
@@ -487,7 +515,7 @@ static void break_succession(struct court *c)
 
 static void break_cookies(struct court *c)
 {
-    c->plan.affinity = 1;
+    edit(c, ANALYSIS("\"sessionAffinity\":{\"cookieName\":\"c\"}"));
     say(c, "coalmine-1", "PATCH", ROUTES "/podinfo",
         "{\"metadata\":{\"annotations\":{\"a\":\"b\"}},\"spec\":{\"x\":\"Set-Cookie: c=v; "
         "Max-Age=86400\"}}");
@@ -496,7 +524,7 @@ static void break_cookies(struct court *c)
 static void end_in(struct court *c, const char *status)
 {
     say(c, "admin", "PATCH", CANARY "/podinfo/status", status);
-    judge_end(&c->judge);
+    watch_stop(c->stage);
 }
 
 static void break_end(struct court *c)
@@ -522,28 +550,26 @@ static void break_rest(struct court *c)
 
 static void break_telling(struct court *c)
 {
-    c->plan.hooks = SWARM_HOOK(HOOK_POST_ROLLOUT);
-    c->judge.ended_ms = 1;
+    edit(c, WEBHOOK("post-rollout"));
+    c->canary->written.ended_ms = 1;
     say(c, "admin", "PATCH", APPS "/podinfo", "{\"spec\":{\"replicas\":0}}");
     end_in(c, "{\"status\":{\"phase\":\"Succeeded\"}}");
 }
 
 static void break_leftovers(struct court *c)
 {
-    c->judge.gone = true;
     say(c, "admin", "DELETE", CANARY "/podinfo", "");
-    judge_end(&c->judge);
+    watch_stop(c->stage);
 }
 
 static void break_reversion(struct court *c)
 {
-    c->judge.gone = true;
-    c->plan.revert = 1;
+    c->canary->reverts = true;
     say(c, "admin", "DELETE", CANARY "/podinfo", "");
     say(c, "admin", "DELETE", APPS "/podinfo-primary", "");
     say(c, "admin", "PATCH", APPS "/podinfo", "{\"spec\":{\"replicas\":0}}");
     simkube_advance(c->k, simkube_now(c->k) + 10000);
-    judge_end(&c->judge);
+    watch_stop(c->stage);
 }
 
 static void break_command(struct court *c)
@@ -557,8 +583,9 @@ static void break_command(struct court *c)
 
 static void break_abort(struct court *c)
 {
-    c->judge.aborted[2] = true;
-    c->plan.skip = 1; /* no checks that could be missing */
+    push_and_check(c, 9, 100);
+    ck_assert_uint_eq(c->canary->written.version_count, 2);
+    c->canary->written.versions[1].aborted = true;
     say(c, "coalmine-1", "PUT", APPS "/podinfo-primary",
         WORKLOAD("podinfo-primary", "podinfo:2", ""));
 }
@@ -579,6 +606,22 @@ static void break_successor(struct court *c)
     install_canary(c);
     say(c, "coalmine-1", "PATCH", CANARY "/podinfo/status",
         "{\"status\":{\"phase\":\"Initialized\"}}");
+}
+
+static void break_beginning(struct court *c)
+{
+    say(c, "coalmine-1", "PATCH", CANARY "/podinfo/status",
+        "{\"status\":{\"phase\":\"Initialized\"}}");
+    say(c, "coalmine-1", "PATCH", CANARY "/podinfo/status",
+        "{\"status\":{\"phase\":\"Progressing\"}}");
+}
+
+static void break_once(struct court *c)
+{
+    say(c, "coalmine-1", "POST", "/api/v1/namespaces/test/events",
+        "{\"apiVersion\":\"v1\",\"kind\":\"Event\",\"metadata\":{\"name\":\"e\"},\"message\":"
+        "\"abort asked for by "
+        "ann\",\"involvedObject\":{\"namespace\":\"test\",\"uid\":\"THE-UID\"}}");
 }
 
 static const struct crime {
@@ -612,6 +655,8 @@ static const struct crime {
     {break_reversion, "a deleted Canary gives its target back"},
     {break_command, "a command is obeyed or refused"},
     {break_abort, "an aborted release is not promoted"},
+    {break_beginning, "a rollout begins with a release"},
+    {break_once, "a command is done once"},
     {break_successor, "an installed Canary has a primary"},
 };
 
@@ -621,8 +666,9 @@ START_TEST(a_broken_rule_is_seen)
 
     court_opens(&c);
     crimes[_i].commit(&c);
-    ck_assert_msg(c.result.failed, "nobody saw that \"%s\" was broken", crimes[_i].rule);
-    ck_assert_str_eq(c.result.rule, crimes[_i].rule);
+    ck_assert_msg(c.result.broken_rule != NULL, "nobody saw that \"%s\" was broken",
+                  crimes[_i].rule);
+    ck_assert_str_eq(c.result.broken_rule, crimes[_i].rule);
     court_closes(&c);
 }
 END_TEST

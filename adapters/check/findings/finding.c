@@ -176,6 +176,13 @@ static void add_node(struct check *c, enum severity severity, enum rule_id rule,
     strbuf_release(&what);
 }
 
+bool check_is_asked(const struct check *c, enum rule_id rule)
+{
+    if (rule == CM707)
+        return c->options.cross_refs_blocked || c->severities[rule] != check_rules[rule].severity;
+    return true;
+}
+
 void check_find(struct check *c, enum rule_id rule, const struct node *where, const char *path,
                 const char *hint, const char *format, ...)
 {

@@ -8,13 +8,6 @@ const struct check_options *check_options(const struct check *c)
     return &c->options;
 }
 
-bool check_is_asked(const struct check *c, enum rule_id rule)
-{
-    if (rule == CM707)
-        return c->options.cross_refs_blocked || c->severities[rule] != check_rules[rule].severity;
-    return true;
-}
-
 struct ladder_cache *check_ladders(struct check *c)
 {
     return c->ladders;

@@ -1,0 +1,182 @@
+/* The operator's processes in a life: each runs until it is stopped or dies, and the next follows.
+ */
+#include <assert.h>
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "testbed/story/watch.h"
+
+#define RESTART_MS 2000  /* from the end of a process to the next */
+#define STALL_MS 30000   /* of the request at which a process loses its Lease */
+#define PROCESSES_MAX 63 /* as many as the rules tell apart */
+
+static void die(struct process *p)
+{
+    p->dead = true;
+    p->stage->result->crashes++;
+    simworld_kill_client(p->inner);
+    operator_stop(p->op, 0);
+}
+
+static bool ends_now(struct process *p)
+{
+    if (p->dead || p->end.request == 0 || p->stage->healed)
+        return false;
+    return ++p->requests == p->end.request;
+}
+
+static int refuse_lease(const struct stage *s, struct http_response *response)
+{
+    task_sleep(s->tasks, s->story->latency_ms);
+    memset(response, 0, sizeof(*response));
+    snprintf(response->error, sizeof(response->error), "read: connection reset by peer");
+    return -ECONNRESET;
+}
+
+static int perform(void *self, const struct http_request *req, struct http_response *response)
+{
+    struct process *p = self;
+    struct stage *s = p->stage;
+    bool ends = ends_now(p), to_api = strncmp(req->url, SIMWORLD_API, strlen(SIMWORLD_API)) == 0;
+    int code = 0;
+
+    answers_await_request(s, to_api);
+    if (to_api && answers_api(s, req, response, &code))
+        return code;
+    if (p->cut_off && !s->healed && strstr(req->url, "/leases"))
+        return refuse_lease(s, response);
+    if (ends && p->end.how == END_BEFORE)
+        die(p);
+    code = p->inner->perform(p->inner->self, req, response);
+    if (ends && p->end.how == END_DEPOSED) {
+        p->cut_off = true;
+        s->result->losses++;
+        task_sleep(s->tasks, STALL_MS);
+    } else if (ends && !p->dead) {
+        if (code == 0)
+            http_response_release(response);
+        memset(response, 0, sizeof(*response));
+        die(p);
+        code = -ECANCELED;
+    }
+    return code;
+}
+
+static int stream(void *self, const struct http_request *req, http_on_data *on_data, void *ctx,
+                  struct http_response *response)
+{
+    struct process *p = self;
+
+    if (ends_now(p) && p->end.how != END_DEPOSED)
+        die(p);
+    return p->inner->stream(p->inner->self, req, on_data, ctx, response);
+}
+
+/* What the operator says, without what is around it; the same again and again is told once. */
+static void write_log(void *ctx, const char *line, size_t len)
+{
+    struct stage *s = ctx;
+    cJSON *entry = json_parse(line, len, NULL);
+    const char *message = json_str_or(entry, "msg", "");
+
+    watch_said(s, json_str_or(entry, "canary", ""), message);
+    if (strcmp(strbuf_str(&s->said), message) != 0) {
+        strbuf_clear(&s->said);
+        strbuf_adds(&s->said, message);
+        stage_tell(s, "    \"%s\" %s", message, json_str_or(entry, "canary", ""));
+    }
+    json_free(entry);
+}
+
+static void on_ended(void *ctx)
+{
+    struct process *p = ctx;
+
+    cond_notify(p->stage->tasks, &p->ended);
+}
+
+struct deviations story_deviations(const struct story_options *o)
+{
+    return deviations_change(o->flagger ? PROFILE_FLAGGER_1_44 : PROFILE_DEFAULT, o->deviate,
+                             o->comply);
+}
+
+static void run_process(struct process *p)
+{
+    struct stage *s = p->stage;
+    const struct clock *clock = simworld_clock(s->world);
+    bool is_heard = s->audience.tell || s->audience.on_moment || is_prompt(s);
+    struct kube_client_options client = {.qps = 1000, .burst = 1000};
+    struct kube_config *config = kube_config_plain(SIMWORLD_API, NULL);
+    struct kube_client *kube = kube_client_new(config, &p->http, clock, &client);
+    struct operator_options options = {.tasks = s->tasks,
+                                       .clock = clock,
+                                       .kube = kube,
+                                       .config = config,
+                                       .web = &p->http,
+                                       .write_log = is_heard ? write_log : NULL,
+                                       .log_ctx = s,
+                                       .deviations = story_deviations(&s->options),
+                                       .mesh_provider = s->options.mesh_provider,
+                                       .no_config_tracking = !s->options.config_tracking,
+                                       .metrics_server = "http://prometheus",
+                                       .ticks_max = s->story->ticks_max,
+                                       .specs_max = s->story->specs_max,
+                                       .leader_election = s->story->operators > 1,
+                                       .lease_ns = STORY_NS,
+                                       .identity = p->user,
+                                       .answers_twice = answers_twice,
+                                       .answers_ctx = s,
+                                       .on_ended = on_ended,
+                                       .on_ctx = p};
+
+    p->op = operator_new(&options);
+    operator_start(p->op);
+    while (!operator_has_ended(p->op))
+        (void)cond_wait(s->tasks, &p->ended, INT64_MAX);
+    operator_free(p->op);
+    p->op = NULL;
+    kube_client_free(kube);
+    kube_config_free(config);
+}
+
+static void run_one_after_another(void *arg)
+{
+    struct process *p = arg;
+    struct stage *s = p->stage;
+
+    while (!s->over && (s->processes < PROCESSES_MAX || !s->story->heals)) {
+        size_t index = (size_t)s->processes++;
+
+        *p = (struct process){.stage = s, .http = {p, perform, stream}};
+        snprintf(p->user, sizeof(p->user), OPERATOR_USER "%d", s->processes);
+        if (index < s->story->end_count)
+            p->end = s->story->ends[index];
+        p->inner = simworld_client(s->world, p->user);
+        if (p->inner == NULL)
+            return;
+        run_process(p);
+        if (p->dead)
+            stage_tell(s, "%s has crashed", p->user);
+        if (!s->over)
+            task_sleep(s->tasks, RESTART_MS);
+    }
+}
+
+void processes_start(struct stage *s)
+{
+    assert(s->story->operators >= 1 && s->story->operators <= OPERATORS_MAX);
+    for (int64_t i = 0; i < s->story->operators; i++) {
+        s->running[i].stage = s;
+        task_spawn(s->tasks, run_one_after_another, &s->running[i]);
+    }
+}
+
+void processes_stop(struct stage *s, ms_t grace_ms)
+{
+    for (int i = 0; i < OPERATORS_MAX; i++) {
+        if (s->running[i].op)
+            operator_stop(s->running[i].op, grace_ms);
+    }
+}

@@ -1,0 +1,212 @@
+/* The rules of the end: how a Canary stands that has come to rest, or has been deleted. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "engine/rollout.h"
+#include "testbed/story/rules_parts.h"
+
+#define OUTAGE_PERMILLE 500 /* of queries that fail: a release may then never be judged */
+
+int64_t pods_asked_of(const cJSON *workload)
+{
+    const cJSON *selector = json_at(workload, "spec", "template", "spec", "nodeSelector", NULL);
+
+    if (json_get(selector, "flagger.app/scale-to-zero"))
+        return 0;
+    return json_int(json_get(workload, "spec"), "replicas", 1);
+}
+
+/* ---- deleted ---- */
+
+/* Does a process lead that never heard of the Canary? */
+static bool is_led_by_stranger(const struct stage *s, const struct watched *w)
+{
+    const cJSON *lease =
+        simkube_get(s->k, "coordination.k8s.io", "leases", STORY_NS, "flagger-leader-election");
+    const char *holder = json_text(json_get(lease, "spec"), "holderIdentity");
+    size_t len = strlen(OPERATOR_USER);
+
+    return strncmp(holder, OPERATOR_USER, len) == 0 &&
+           strtol(holder + len, NULL, 10) > w->written.known_to;
+}
+
+/*
+ * Without a finalizer nobody may be there when the Canary goes, or none of those who saw it go may
+ * get to its target: that may stay without pods.
+ */
+static bool may_be_alone(const struct stage *s, const struct watched *w)
+{
+    const struct story *story = s->story;
+    bool alone = is_led_by_stranger(s, w) || story->end_count >= (size_t)story->operators ||
+                 has_happened(s, DEED_RESTART);
+
+    for (size_t i = 0; i < story->end_count; i++)
+        alone = alone || story->ends[i].how != END_DEPOSED;
+    return alone && !w->reverts;
+}
+
+static void judge_deleted(struct stage *s, const struct watched *w)
+{
+    if (stage_canary(s, w->name))
+        rule_broken(s, RULE_RESTS, w, "the Canary is not deleted");
+    else if (stage_side(s, w->target, SIDE_PRIMARY))
+        rule_broken(s, RULE_LEFT, w, "%s-primary is left", w->target);
+    else if (pods_asked_of(stage_workload(s, w->target)) == 0 && !may_be_alone(s, w) &&
+             !story_has(s, OTHER_TARGET))
+        rule_broken(s, RULE_GIVEN_BACK, w, "%s has no pods", w->target);
+}
+
+/* ---- at rest ---- */
+
+/* Whether a release is promoted is then not its checks' alone to say. */
+static bool others_decide(const struct stage *s, const struct watched *w, const struct asked *a)
+{
+    const struct story_faults *f = &s->story->faults;
+
+    if (a->skips || *group_of(s, w) ||
+        story_has(s, PROMOTES | CALLS_BACK | REVERTS | CLOCK_JUMPS | PODS_FALL | ANSWERS_VARY))
+        return true;
+    /* a hook that fails is a failed check */
+    if ((asked_has_hook(a, "rollout") || asked_has_hook(a, "pre-rollout")) &&
+        (f->hook_error > 0 || f->hook_late > 0 || f->api.silence > 0))
+        return true;
+    /* a query that fails says nothing, unless they all do until the deadline */
+    return f->metric_error + f->api.silence >= OUTAGE_PERMILLE;
+}
+
+/* Did the primary fail? Then the canary's pods are kept, with the traffic if it can be moved. */
+static bool primary_is_lost(const struct stage *s, const struct watched *w)
+{
+    const char *text = json_text(annotations_of(s, w), "coalmine.dev/state");
+    cJSON *state = json_parse(text, strlen(text), NULL);
+    bool lost = json_int(state, "memory", 0) & MEMORY_PRIMARY_LOST;
+
+    json_free(state);
+    return lost;
+}
+
+/* Does the primary's autoscaler say what the user's does, but for whom it scales? */
+static bool is_scaled_alike(const struct stage *s, const struct watched *w)
+{
+    cJSON *specs[SIDES];
+    bool alike;
+
+    for (int i = 0; i < SIDES; i++) {
+        specs[i] = json_copy(json_get(stage_scaler(s, w->name, (enum story_side)i), "spec"));
+        json_remove(specs[i], "scaleTargetRef");
+    }
+    alike = specs[SIDE_CANARY] == NULL || cJSON_Compare(specs[0], specs[1], true);
+    json_free(specs[0]);
+    json_free(specs[1]);
+    return alike;
+}
+
+static bool is_back_on_primary(const struct stage *s, const struct watched *w, const cJSON *status)
+{
+    int64_t said = json_int(status, "canaryWeight", 0);
+    int weight = canary_weight_seen(s, w);
+    bool has_left, as_routed;
+
+    if (weight < 0 && w->seen.users.known && !w->seen.users.fixed) /* by an Ingress */
+        weight = w->seen.users.share[SIDE_CANARY];
+    if (weight == 0 && said == 0 && pods_asked_of(stage_workload(s, w->target)) == 0)
+        return true;
+    /* After a failed promotion the canary's pods stay, even if its users had to leave them. */
+    has_left = weight == 0 && sides_run_alike(s, w) && story_has(s, PODS_FALL);
+    as_routed =
+        weight == (w->has_no_mesh ? 0 : 100) || (weight % 100 == 0 && story_has(s, OTHER_PROVIDER));
+    return strcmp(json_text(status, "phase"), "Failed") == 0 && primary_is_lost(s, w) &&
+           weight == said && (as_routed || has_left) && story_has(s, PODS_FALL | CLOCK_JUMPS);
+}
+
+static void judge_rest(struct stage *s, struct watched *w, const char *end)
+{
+    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+    const char *phase = json_text(status, "phase");
+    struct asked a = asked_by(s, w);
+    bool failed = strcmp(phase, "Failed") == 0, same = sides_run_alike(s, w),
+         fails = is_failing(s, w, &a),
+         bad = fails && side_revision(s, w, SIDE_CANARY) != w->written.installed;
+    /* A bad release that was there from the beginning is checked when the target comes back. */
+    bool either = others_decide(s, w, &a) || (fails && !bad && story_has(s, OTHER_TARGET));
+
+    if (!is_rest(phase))
+        rule_broken(s, RULE_RESTS, w, "%s", end);
+    else if (!either && bad != failed)
+        rule_broken(s, RULE_VERDICT, w, "%s", end);
+    else if (failed ? same && !either : !same)
+        rule_broken(s, RULE_RUNS, w, "%s", end);
+    else if (!failed && !story_has(s, REVERTS | OTHER_TARGET) && !is_scaled_alike(s, w))
+        rule_broken(s, RULE_SCALER, w, "%s", end);
+    else if (!is_back_on_primary(s, w, status))
+        rule_broken(s, RULE_AT_REST, w, "%s", end);
+    else if (asked_has_hook(&a, "post-rollout") && w->written.told_ms < w->written.ended_ms &&
+             !story_has(s, REVERTS))
+        rule_broken(s, RULE_TOLD, w, "phase %s, no post-rollout hook", phase);
+}
+
+static void add_side(const struct stage *s, const struct watched *w, enum story_side side,
+                     struct strbuf *out)
+{
+    const cJSON *workload = stage_side(s, w->target, side);
+    cJSON *config = facts_config(s, json_text(json_get(workload, "metadata"), "name"), false);
+
+    strbuf_addf(out, "%s %s ", side == SIDE_PRIMARY ? "primary" : "target",
+                stage_side_version(s, w->target, side));
+    if (!json_is_empty(config)) {
+        json_add_to(out, config);
+        strbuf_addc(out, ' ');
+    }
+    strbuf_addf(out, "x%lld", (long long)pods_asked_of(workload));
+    json_free(config);
+}
+
+void rules_describe(const struct stage *s, const struct watched *w, struct strbuf *out)
+{
+    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+
+    if (w->written.gone) {
+        strbuf_addf(out, "deleted, target x%lld",
+                    (long long)pods_asked_of(stage_workload(s, w->target)));
+        return;
+    }
+    strbuf_addf(out, "phase %s, weight %lld, routes %d, ", json_text(status, "phase"),
+                (long long)json_int(status, "canaryWeight", 0), canary_weight_seen(s, w));
+    add_side(s, w, SIDE_CANARY, out);
+    strbuf_adds(out, ", ");
+    add_side(s, w, SIDE_PRIMARY, out);
+}
+
+/*
+ * A life that does not heal ends at a time of its writer's choice. Its Canary is judged if it has
+ * rested for long, and nothing that lasts is in its way.
+ */
+static bool has_come_to_rest(const struct stage *s, const struct watched *w)
+{
+    ms_t last_ms = s->past_count > 0 ? s->past[s->past_count - 1].at_ms : 0;
+
+    if (s->story->heals)
+        return true;
+    return (w->written.gone || is_rest(w->seen.phase)) && !is_halted(s, w) && !was_refused(s) &&
+           !story_has(s, BY_HAND | PODS_FALL) && s->watched_count == 1 &&
+           stage_now(s) >
+               longer_ms(last_ms, w->written.ended_ms) + 2 * asked_by(s, w).interval_ms + GRACE_MS;
+}
+
+void rules_end(struct stage *s, struct watched *w)
+{
+    struct strbuf end = STRBUF_INIT;
+
+    if (!(s->story->rules & ~RULES_TIMED) || !has_come_to_rest(s, w))
+        return;
+    if (w->written.gone) {
+        judge_deleted(s, w);
+        return;
+    }
+    rules_describe(s, w, &end);
+    judge_rest(s, w, strbuf_str(&end));
+    commands_at_end(s, w);
+    strbuf_release(&end);
+}

@@ -1,0 +1,285 @@
+/* Each write of the operator: whose object it is, and in which order writes land. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "testbed/story/rules_parts.h"
+
+bool write_is_workload(const struct simkube_write *write)
+{
+    return strcmp(write->resource, "deployments") == 0 ||
+           strcmp(write->resource, "daemonsets") == 0;
+}
+
+bool write_is_status(const struct simkube_write *write)
+{
+    return strcmp(write->resource, "canaries") == 0 && strcmp(write->subresource, "status") == 0;
+}
+
+bool name_is_joined(const char *name, const char *begin, const char *end)
+{
+    size_t len = strlen(begin);
+
+    return len > 0 && strncmp(name, begin, len) == 0 && strcmp(name + len, end) == 0;
+}
+
+static const cJSON *owner_of(const cJSON *object)
+{
+    return cJSON_GetArrayItem(json_at(object, "metadata", "ownerReferences", NULL), 0);
+}
+
+bool has_other_owner(const cJSON *object, const cJSON *canary)
+{
+    return owner_of(object) && strcmp(json_text(owner_of(object), "uid"),
+                                      json_text(json_get(canary, "metadata"), "uid")) != 0;
+}
+
+/* ---- whose object it is ---- */
+
+static bool is_made_of(const char *name, const char *original)
+{
+    return name_is_joined(name, original, "") || name_is_joined(name, original, "-primary") ||
+           name_is_joined(name, original, "-canary");
+}
+
+/* A copy of a ConfigMap or Secret that a pod template has referred to, which may carry its reader's
+ * name. */
+static bool is_copy(const struct stage *s, const struct simkube_write *write)
+{
+    const char *known = strbuf_str(&s->configs);
+    size_t len = strlen(write->name), end = strlen("-primary");
+
+    if (len <= end || strcmp(write->name + len - end, "-primary") != 0)
+        return false;
+    for (size_t n; (n = strcspn(known, " ")) > 0; known += n + 1) {
+        if (strncmp(write->name, known, n) == 0 && (write->name[n] == '-' || write->name[n] == '.'))
+            return true;
+    }
+    return false;
+}
+
+static bool is_config(const struct simkube_write *write)
+{
+    return strcmp(write->resource, "configmaps") == 0 || strcmp(write->resource, "secrets") == 0;
+}
+
+static const char *referred(const cJSON *canary, const char *member)
+{
+    return json_text(json_at(canary, "spec", member, NULL), "name");
+}
+
+static bool is_of(const struct stage *s, const struct watched *w, const struct simkube_write *write)
+{
+    const cJSON *canary = stage_canary(s, w->name);
+    const char *ingress = referred(canary, "ingressRef"), *name = write->name;
+
+    if (strcmp(write->resource, "canaries") == 0)
+        return strcmp(name, w->name) == 0;
+    if (strcmp(write->resource, "ingresses") == 0)
+        return *ingress && strncmp(name, ingress, strlen(ingress)) == 0;
+    if (strcmp(write->resource, "horizontalpodautoscalers") == 0)
+        return is_made_of(name, referred(canary, "autoscalerRef")) || is_made_of(name, w->target);
+    if (!write_is_workload(write) && !users_are_routed_by(write->resource) &&
+        strcmp(write->resource, "services") != 0 &&
+        strcmp(write->resource, "destinationrules") != 0)
+        return false;
+    return is_made_of(name, w->target) || is_made_of(name, w->other_target) ||
+           is_made_of(name, w->service) || is_made_of(name, users_service(canary));
+}
+
+/* The operator deletes nothing but copies, unless an edit has left an object without use. */
+static struct watched *watched_of(struct stage *s, const struct simkube_write *write)
+{
+    if (strcmp(write->namespace_name, STORY_NS) != 0)
+        return NULL;
+    if (is_config(write))
+        return is_copy(s, write) ? &s->watched[0] : NULL;
+    if (write->verb == SIMKUBE_DELETED && strcmp(write->resource, "canaries") != 0 &&
+        !story_has(s, BY_HAND))
+        return NULL;
+    for (size_t i = 0; i < s->watched_count; i++) {
+        if (is_of(s, &s->watched[i], write))
+            return &s->watched[i];
+    }
+    return NULL;
+}
+
+struct reader {
+    const char *config;
+    const char *pod; /* the pod that reads `config` */
+};
+
+static bool see_reader(void *ctx, const cJSON *pod)
+{
+    struct reader *r = ctx;
+    const cJSON *metadata = json_get(pod, "metadata");
+
+    if (strcmp(stage_config_name(json_get(pod, "spec")), r->config) == 0 &&
+        json_get(metadata, "deletionTimestamp") == NULL)
+        r->pod = json_text(metadata, "name");
+    return r->pod == NULL;
+}
+
+static void judge_deleted_copy(struct stage *s, const struct watched *w, const char *name)
+{
+    struct reader r = {name, NULL};
+
+    simkube_each(s->k, "", "pods", STORY_NS, see_reader, &r);
+    if (r.pod)
+        rule_broken(s, RULE_READ_STAYS, w, "%s is deleted, and %s reads it", name, r.pod);
+}
+
+/* What the operator makes goes when the Canary goes. Copies and Ingresses may be shared. */
+static void judge_owner(struct stage *s, const struct watched *w, const struct simkube_write *write)
+{
+    const cJSON *owner = owner_of(write->after);
+
+    if (strcmp(json_text(owner, "kind"), "Canary") != 0 ||
+        (s->watched_count == 1 && !story_has(s, MORE_CANARIES) &&
+         strcmp(json_text(owner, "name"), w->name) != 0))
+        rule_broken(s, RULE_OWNED, w, "%s/%s has %s owner", write->resource, write->name,
+                    owner ? "another" : "no");
+}
+
+/* ---- order ---- */
+
+/* NULL when there are too many. */
+static struct last_write *last_write_of(struct stage *s, const struct simkube_write *write)
+{
+    char key[sizeof(s->writes[0].key)];
+    size_t i = 0;
+
+    snprintf(key, sizeof(key), "%s/%s", write->resource, write->name);
+    while (i < s->write_count && strcmp(s->writes[i].key, key) != 0)
+        i++;
+    if (i == WRITTEN_OBJECTS_MAX)
+        return NULL;
+    if (i == s->write_count)
+        memcpy(s->writes[s->write_count++].key, key, sizeof(key));
+    return &s->writes[i];
+}
+
+/* Who was succeeded as the writer of an object writes it no more, and no older request lands. */
+static void judge_order(struct stage *s, const struct watched *w, const struct simkube_write *write)
+{
+    long writer = strtol(write->user + strlen(OPERATOR_USER), NULL, 10);
+    struct last_write *last = last_write_of(s, write);
+
+    if (last == NULL || writer < 1 || writer > 63)
+        return;
+    if (last->succeeded >> writer & 1)
+        rule_broken(s, RULE_DEPOSED, w, "process %d wrote %s after process %d had succeeded it",
+                    (int)writer, last->key, last->writer);
+    else if (last->writer && last->writer != writer)
+        last->succeeded |= UINT64_C(1) << last->writer;
+    last->writer = (int)writer;
+    if (write->request < last->request)
+        rule_broken(s, RULE_OLDER, w, "%s: request %llu took effect after request %llu", last->key,
+                    (unsigned long long)write->request, (unsigned long long)last->request);
+    else
+        last->request = write->request;
+}
+
+/* ---- every write ---- */
+
+static bool any_is_gone(const struct stage *s)
+{
+    for (size_t i = 0; i < s->watched_count; i++) {
+        if (s->watched[i].written.gone)
+            return true;
+    }
+    return false;
+}
+
+static void judge_write(struct stage *s, const struct simkube_write *write)
+{
+    struct watched *w = watched_of(s, write);
+
+    if (w == NULL) {
+        if (!story_has(s, MORE_CANARIES) && !any_is_gone(s))
+            rule_broken(s, RULE_FOREIGN, &s->watched[0], "%s/%s in %s", write->resource,
+                        write->name, write->namespace_name);
+        return;
+    }
+    if (w->written.gone)
+        return;
+    if (write->verb == SIMKUBE_DELETED) {
+        if (is_config(write))
+            judge_deleted_copy(s, w, write->name);
+        return;
+    }
+    if (write->verb == SIMKUBE_CREATED)
+        judge_owner(s, w, write);
+    judge_order(s, w, write);
+    rules_of_routes(s, w, write);
+    rules_of_release(s, w, write);
+    rules_of_commands(s, w, write);
+}
+
+/* What anybody's write tells about a Canary. */
+static void note_write(struct stage *s, struct watched *w, const struct simkube_write *write)
+{
+    const char *target = stage_target(write->after);
+
+    if (strcmp(write->resource, "pods") == 0 && story_has(s, PODS_FALL))
+        rules_note_ready(s, w);
+    if (write_is_workload(write) && name_is_joined(write->name, w->target, "-primary"))
+        release_note_primary(s, w, write->after);
+    if (write_is_workload(write) && name_is_joined(write->name, w->target, ""))
+        commands_note_target(s, w);
+    if (strcmp(write->resource, "canaries") != 0 || strcmp(write->name, w->name) != 0)
+        return;
+    if (*target && strcmp(target, w->target) != 0)
+        snprintf(w->other_target, sizeof(w->other_target), "%s", target);
+    if (write->verb == SIMKUBE_CREATED) {
+        w->written.gone = false;
+    } else if (!w->written.gone &&
+               (!write->after || json_at(write->after, "metadata", "deletionTimestamp", NULL))) {
+        w->written.gone = true;
+        w->written.known_to = s->processes;
+    }
+}
+
+static bool note_configs(void *stage, const cJSON *v)
+{
+    struct stage *s = stage;
+    const char *name = cJSON_IsObject(v) ? json_str_or(v, "secretName", json_text(v, "name")) : "";
+    const cJSON *member;
+
+    if (*name && v->string &&
+        (strncmp(v->string, "configMap", strlen("configMap")) == 0 ||
+         strncmp(v->string, "secret", strlen("secret")) == 0))
+        strbuf_addf(&s->configs, "%s ", name);
+    cJSON_ArrayForEach(member, v)
+    {
+        if (cJSON_IsObject(member) || cJSON_IsArray(member))
+            note_configs(s, member);
+    }
+    return true;
+}
+
+void rules_start(struct stage *s)
+{
+    simkube_each(s->k, "apps", "deployments", STORY_NS, note_configs, s);
+    simkube_each(s->k, "apps", "daemonsets", STORY_NS, note_configs, s);
+}
+
+void rules_write(struct stage *s, const struct simkube_write *write)
+{
+    bool is_operator = strncmp(write->user, OPERATOR_USER, strlen(OPERATOR_USER)) == 0,
+         is_event = strcmp(write->resource, "events") == 0;
+
+    s->result->writes += is_operator;
+    if (!(s->story->rules & ~RULES_TIMED) || s->watched_count == 0)
+        return;
+    if (strcmp(write->user, "admin") == 0 && write_is_workload(write))
+        note_configs(s, write->after);
+    for (size_t i = 0; i < s->watched_count; i++) {
+        note_write(s, &s->watched[i], write);
+        if (is_operator && is_event && !s->watched[i].written.gone)
+            rules_of_event(s, &s->watched[i], write->after);
+    }
+    if (is_operator && !is_event && strcmp(write->resource, "leases") != 0)
+        judge_write(s, write);
+}

@@ -1,0 +1,99 @@
+/* Rules for the writes with which the operator begins a release and promotes it. */
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "testbed/story/rules_parts.h"
+
+uint64_t side_revision(const struct stage *s, const struct watched *w, enum story_side side)
+{
+    return watch_revision(s,
+                          json_text(json_get(stage_side(s, w->target, side), "metadata"), "name"),
+                          s->options.config_tracking);
+}
+
+bool sides_run_alike(const struct stage *s, const struct watched *w)
+{
+    return side_revision(s, w, SIDE_CANARY) == side_revision(s, w, SIDE_PRIMARY);
+}
+
+void release_note_primary(const struct stage *s, struct watched *w, const cJSON *primary)
+{
+    const cJSON *status = json_get(primary, "status");
+    bool daemons = strcmp(json_text(primary, "kind"), "DaemonSet") == 0;
+    int64_t all = daemons ? json_int(status, "desiredNumberScheduled", 0)
+                          : json_int(json_get(primary, "spec"), "replicas", 1),
+            updated = json_int(status, daemons ? "updatedNumberScheduled" : "updatedReplicas", 0),
+            there = json_int(status, daemons ? "numberAvailable" : "availableReplicas", 0);
+
+    if (all == 0 || updated < all || there < all)
+        w->written.whole_ms = MS_NEVER;
+    else if (w->written.whole_ms == MS_NEVER)
+        w->written.whole_ms = stage_now(s);
+}
+
+static void judge_promotion(struct stage *s, struct watched *w)
+{
+    struct asked a = asked_by(s, w);
+    uint64_t revision = side_revision(s, w, SIDE_PRIMARY);
+    size_t i = checked_index(w, revision);
+    unsigned needed = a.has_steps && w->written.held ? 1 : a.checks;
+    const char *version = stage_side_version(s, w->target, SIDE_PRIMARY);
+
+    if (a.skips || story_has(s, PROMOTES) || story_has(s, BY_HAND) ||
+        revision == w->written.installed)
+        return;
+    if (a.metrics && w->checked[i].good < needed)
+        rule_broken(s, RULE_CHECKED, w, "version %s, after %u good checks of %u", version,
+                    w->checked[i].good, needed);
+    else if (asked_has_hook(&a, "confirm-promotion") && !w->checked[i].confirmed)
+        rule_broken(s, RULE_CHECKED, w, "version %s, which confirm-promotion never allowed",
+                    version);
+}
+
+static const char *id_of(const cJSON *workload)
+{
+    return json_text(json_at(workload, "spec", "template", "metadata", "annotations", NULL),
+                     "flagger-id");
+}
+
+static bool is_end(const char *phase)
+{
+    return strcmp(phase, "Succeeded") == 0 || strcmp(phase, "Failed") == 0;
+}
+
+static void judge_phase(struct stage *s, struct watched *w, const struct simkube_write *write)
+{
+    const char *now = json_text(json_get(write->after, "status"), "phase"),
+               *was = json_text(json_get(write->before, "status"), "phase");
+    struct written *written = &w->written;
+
+    if (*was == '\0') /* a Canary made again: nobody tells how the one before it ended */
+        written->ended_ms = LONG_AGO;
+    if (is_end(now) && strcmp(now, was) != 0)
+        written->ended_ms = stage_now(s);
+    /* The garbage collector takes what a Canary before this one has left. */
+    if (strcmp(now, "Initialized") == 0 && !story_has(s, BY_HAND) &&
+        has_other_owner(stage_side(s, w->target, SIDE_PRIMARY), write->after))
+        rule_broken(s, RULE_INSTALLED, w, "it belongs to a Canary that is gone");
+    if (strcmp(now, "Progressing") != 0 || strcmp(now, was) == 0)
+        return;
+    /* What starts a rollout is a release: something that the primary does not run yet. */
+    if (is_rest(was) && (sides_run_alike(s, w) || w->seen.alike) &&
+        !story_has(s, REVERTS | COMMANDS | OTHER_TARGET | BY_HAND))
+        rule_broken(s, RULE_BEGINS, w, "%s -> Progressing, and the primary runs it", was);
+    /* A canary that holds the traffic may go on holding it only while the primary is broken. */
+    written->held = canary_weight_seen(s, w) == 100 &&
+                    (written->whole_ms == MS_NEVER || written->whole_ms + GRACE_MS > stage_now(s));
+}
+
+void rules_of_release(struct stage *s, struct watched *w, const struct simkube_write *write)
+{
+    if (write_is_status(write))
+        judge_phase(s, w, write);
+    if (!write_is_workload(write) || !name_is_joined(write->name, w->target, "-primary"))
+        return;
+    if (write->before == NULL)
+        w->written.installed = side_revision(s, w, SIDE_PRIMARY);
+    else if (strcmp(id_of(write->before), id_of(write->after)) != 0)
+        judge_promotion(s, w);
+}

@@ -1,0 +1,207 @@
+/* Rules for the operator's writes of routes, and of what must agree with them. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "testbed/story/rules_parts.h"
+
+static size_t ready_pods(const struct stage *s, const char *target, enum story_side side)
+{
+    const cJSON *labels =
+        json_at(stage_side(s, target, side), "spec", "selector", "matchLabels", NULL);
+
+    return labels ? simkube_ready_pods(s->k, STORY_NS, labels) : 0;
+}
+
+static const cJSON *service_selector(const struct stage *s, const char *service, const char *end)
+{
+    char name[300];
+
+    snprintf(name, sizeof(name), "%s%s", service, end);
+    return json_at(simkube_get(s->k, "", "services", STORY_NS, name), "spec", "selector", NULL);
+}
+
+/* Another target has pods of its own while no Service selects them. They are no canary then. */
+static size_t ready_on(const struct stage *s, const struct watched *w, enum story_side side)
+{
+    size_t count = ready_pods(s, w->target, side);
+    const cJSON *other;
+
+    if (!*w->other_target)
+        return count;
+    other = json_at(stage_side(s, w->other_target, SIDE_CANARY), "spec", "selector", "matchLabels",
+                    NULL);
+    if (side == SIDE_PRIMARY || json_equal(service_selector(s, w->service, "-canary"), other))
+        count += ready_pods(s, w->other_target, side);
+    return count;
+}
+
+static struct route_shares routes_now(const struct stage *s, const struct watched *w)
+{
+    return users_in_routes(s->k, w->service, w->has_no_mesh);
+}
+
+int canary_weight_seen(const struct stage *s, const struct watched *w)
+{
+    struct route_shares r = routes_now(s, w);
+
+    return !r.known ? -1 : asked_by(s, w).has_steps ? r.weight : r.share[SIDE_CANARY];
+}
+
+void rules_note_ready(const struct stage *s, struct watched *w)
+{
+    for (int i = 0; i < SIDES; i++) {
+        if (ready_on(s, w, (enum story_side)i) > 0)
+            w->written.ready_ms[i] = stage_now(s);
+    }
+}
+
+/* A side that is sent more traffic has ready pods, or had some when the write was decided. */
+static void judge_sides(struct stage *s, const struct watched *w, const struct route_shares *was,
+                        const struct route_shares *now)
+{
+    const size_t ready[SIDES] = {ready_on(s, w, SIDE_PRIMARY), ready_on(s, w, SIDE_CANARY)};
+
+    for (int i = 0; i < SIDES; i++) {
+        bool had_pods = story_has(s, PODS_FALL) && w->written.ready_ms[i] + GRACE_MS > stage_now(s);
+
+        if (now->share[i] > was->share[i] && ready[i] == 0 && ready[1 - i] > 0 && !had_pods)
+            rule_broken(s, RULE_READY, w,
+                        "%s weight %d -> %d, and only the other side has ready pods",
+                        i == SIDE_PRIMARY ? "primary" : "canary", was->share[i], now->share[i]);
+    }
+}
+
+static bool is_step(const struct asked *a, int weight)
+{
+    const cJSON *step;
+
+    cJSON_ArrayForEach(step, a->step_weights)
+    {
+        if (weight == step->valueint)
+            return true;
+    }
+    return weight == 0 || (a->step > 0 && weight <= a->last_step &&
+                           (weight % a->step == 0 || weight == a->last_step));
+}
+
+/*
+ * After a promotion the primary may turn out broken, and its pods may be down at any time: then the
+ * canary serves alone. Traffic may go back to the primary in steps, also while the next version is
+ * pushed.
+ */
+static void judge_steps(struct stage *s, const struct watched *w, int was, int now)
+{
+    struct asked a = asked_by(s, w);
+
+    if (!a.has_steps || is_step(&a, now) || story_has(s, BY_HAND))
+        return;
+    if (now == 100 && (a.watches || sides_run_alike(s, w) || story_has(s, PODS_FALL) ||
+                       ready_on(s, w, SIDE_PRIMARY) == 0))
+        return;
+    if (now <= was && a.promotion_step > 0 &&
+        (now <= a.last_step || sides_run_alike(s, w) || was - now == a.promotion_step))
+        return;
+    rule_broken(s, RULE_STEPS, w, "canary weight %d -> %d, the last step is %d", was, now,
+                (int)a.last_step);
+}
+
+/* A cookie that users are given is in the status already: a crash would lose their session. */
+static void judge_cookies(struct stage *s, const struct watched *w, const cJSON *routes)
+{
+    const cJSON *canary = stage_canary(s, w->name);
+    const char *cookie = json_str(json_get(canary, "status"), "sessionAffinityCookie");
+    char *text;
+
+    if (json_at(canary, "spec", "analysis", "sessionAffinity", NULL) == NULL)
+        return;
+    text = json_print(json_get(routes, "spec"));
+    if (text && strstr(text, "Max-Age=86400") && (cookie == NULL || strstr(text, cookie) == NULL))
+        rule_broken(s, RULE_COOKIES, w, "status has %s", cookie ? cookie : "no cookie");
+    free(text);
+}
+
+static void judge_routes(struct stage *s, struct watched *w, const struct simkube_write *write)
+{
+    struct route_shares was = users_in_object(write->before, w->service),
+                        now = users_in_object(write->after, w->service);
+
+    if (!now.known)
+        return;
+    if (now.bad_sum && !(was.bad_sum && story_has(s, BY_HAND)))
+        rule_broken(s, RULE_SUM, w, "a rule of the routes sums to %d", now.bad_sum);
+    judge_steps(s, w, was.weight, now.weight);
+    if (now.weight < 100)
+        w->written.held = false;
+    /* A late write may land on an object of a deleted Canary, just before Kubernetes removes it. */
+    if (has_other_owner(write->after, stage_canary(s, w->name)))
+        return;
+    judge_sides(s, w, &was, &now);
+    judge_cookies(s, w, write->after);
+}
+
+static size_t ready_behind(const struct stage *s, const cJSON *service)
+{
+    const cJSON *selector = json_at(service, "spec", "selector", NULL);
+
+    return selector ? simkube_ready_pods(s->k, STORY_NS, selector) : 0;
+}
+
+/* The canary's Service has no pods between two rollouts. */
+static void judge_service(struct stage *s, const struct watched *w,
+                          const struct simkube_write *write)
+{
+    if (!strstr(write->name, "-canary") && !story_has(s, PODS_FALL) &&
+        ready_behind(s, write->before) > 0 && ready_behind(s, write->after) == 0)
+        rule_broken(s, RULE_SERVICE, w, "%s selects no ready pod any more", write->name);
+}
+
+static void judge_scaling(struct stage *s, const struct watched *w,
+                          const struct simkube_write *write)
+{
+    enum story_side side = strstr(write->name, "-primary") ? SIDE_PRIMARY : SIDE_CANARY;
+    int share;
+
+    if (!write->before || pods_asked_of(write->before) == 0 || pods_asked_of(write->after) > 0)
+        return;
+    share = routes_now(s, w).share[side];
+    if (share > 0)
+        rule_broken(s, RULE_SCALED_DOWN, w, "%s has weight %d", write->name, share);
+}
+
+static void judge_status(struct stage *s, const struct watched *w,
+                         const struct simkube_write *write)
+{
+    const cJSON *before = json_get(write->before, "status"),
+                *after = json_get(write->after, "status");
+    int64_t was = json_int(before, "canaryWeight", 0), now = json_int(after, "canaryWeight", 0);
+    /* Cookies are saved before the routes are written, whatever those say until then. */
+    bool saves_cookie = strcmp(json_text(before, "sessionAffinityCookie"),
+                               json_text(after, "sessionAffinityCookie")) != 0;
+    int routes = canary_weight_seen(s, w);
+    struct asked a;
+
+    if (routes < 0 || now == routes || (was == now && (!s->settled || saves_cookie)))
+        return;
+    a = asked_by(s, w);
+    /* A watch is stored before it gets all users, so that a crash cannot leave them unwatched. */
+    if (a.has_steps && !(a.watches && now == 100) && !story_has(s, BY_HAND))
+        rule_broken(s, RULE_STATUS, w, "status %d -> %d, routes %d (phase %s)", (int)was, (int)now,
+                    routes, json_text(after, "phase"));
+}
+
+void rules_of_routes(struct stage *s, struct watched *w, const struct simkube_write *write)
+{
+    bool is_service = strcmp(write->resource, "services") == 0;
+
+    if (is_service)
+        judge_service(s, w, write);
+    if (write_is_workload(write))
+        judge_scaling(s, w, write);
+    if (write_is_status(write))
+        judge_status(s, w, write);
+    if (strcmp(write->name, w->service) == 0 &&
+        (is_service ? w->has_no_mesh : users_are_routed_by(write->resource)))
+        judge_routes(s, w, write);
+}

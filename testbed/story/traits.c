@@ -1,0 +1,91 @@
+/* What happens in a written life that a rule has to allow for. */
+#include <string.h>
+
+#include "testbed/story/read.h"
+
+static unsigned of_command(const char *command)
+{
+    return strcmp(command, "promote") == 0 ? COMMANDS | PROMOTES
+           : strcmp(command, "abort") == 0 ? COMMANDS | CALLS_BACK
+           : strcmp(command, "retry") == 0 ? COMMANDS
+                                           : 0;
+}
+
+/* A new value in a ConfigMap of one's own is a release like any other. */
+static unsigned of_object(const struct node *object)
+{
+    const char *name = node_str(node_at(object, "metadata", "name", NULL));
+
+    if (node_is(node_get(object, "kind"), "ConfigMap") && strstr(name, "-primary") == NULL)
+        return REVERTS; /* it may be a value that was there before */
+    if (node_is(node_get(object, "kind"), "Canary") && node_at(object, "spec", "targetRef", NULL))
+        return BY_HAND | MORE_CANARIES;
+    return BY_HAND;
+}
+
+static bool was_deployed(const struct story *story, const struct story_event *e)
+{
+    for (const struct story_event *before = story->events; before < e; before++) {
+        if (before->deed == DEED_DEPLOY && strcmp(before->text, e->text) == 0)
+            return true;
+    }
+    return strcmp(e->text, "v1") == 0;
+}
+
+static bool are_values_by_version(const struct story_event *e)
+{
+    for (size_t i = 0; i < e->count; i++) {
+        if (e->readings[i].kind != READING_VALUE || e->readings[i].requests >= 0)
+            return false;
+    }
+    return e->at_ms == 0 && !e->during && !e->request;
+}
+
+static unsigned of_event(const struct story *story, const struct story_event *e)
+{
+    switch (e->deed) {
+    case DEED_DEPLOY:
+        return was_deployed(story, e) ? REVERTS : 0;
+    case DEED_APPLY:
+        return of_object(e->object);
+    case DEED_PODS:
+        return PODS_FALL;
+    case DEED_SCALE:
+        return e->sides[SIDE_PRIMARY] == 0 || e->sides[SIDE_CANARY] == 0 ? PODS_FALL : 0;
+    case DEED_COMMAND:
+        return of_command(e->text);
+    case DEED_METRICS:
+        return are_values_by_version(e) ? 0 : ANSWERS_VARY;
+    case DEED_OPEN:
+    case DEED_CLOSE:
+    case DEED_HOOK:
+        return ANSWERS_VARY;
+    case DEED_FAIL:
+        return strcmp(e->fault.plural, "events") == 0 ? EVENTS_REFUSED : 0;
+    case DEED_RESTART:
+        return e->value->kind == NODE_MAP ? BY_HAND : 0;
+    case DEED_DELETE:
+        return e->text ? BY_HAND : 0;
+    case DEED_EDIT:
+    case DEED_ROUTES:
+    case DEED_REPLACE:
+        return BY_HAND;
+    case DEED_SUSPEND:
+    case DEED_NOTE:
+    case DEED_COUNT:
+    case DEED_REVERT:
+    case DEED_CLOCK:
+    case DEED_HEAL:
+        break;
+    }
+    return 0;
+}
+
+unsigned story_traits(const struct story *story)
+{
+    unsigned traits = 0;
+
+    for (size_t i = 0; i < story->event_count; i++)
+        traits |= of_event(story, &story->events[i]);
+    return traits;
+}
