@@ -164,8 +164,11 @@ bool git_find_release(struct git *g, struct git_release *r)
                         NULL};
     int64_t at_ms = INT64_MAX;
     size_t after;
-    bool ok = h.commits ? read_back_to(g, &h, r->began_ms, &at_ms) : git_fail(g, NULL);
+    bool ok;
 
+    if (h.commits == NULL)
+        return git_fail(g, NULL);
+    ok = read_back_to(g, &h, r->began_ms, &at_ms);
     after = h.count - 1;
     ok = ok && read_back_to(g, &h, r->primary_ms, &at_ms);
     json_free(h.page);
