@@ -358,15 +358,18 @@ static int store(struct kube_cache *c, cJSON *object, bool listed)
     bool found;
     size_t at = find(c, ns, name, &found);
     uint32_t list = listed ? c->list : found ? c->items[at]->list : 0;
+    bool kept;
 
+    /* Trim even an object that is known, because the caller goes on using it. */
+    json_remove(json_get(object, "metadata"), "managedFields");
+    kept = !c->options.keep || c->options.keep(c->options.ctx, object);
     if (found) {
         int order = kube_version_compare(version, c->items[at]->entry.resource_version);
         c->items[at]->list = list;
         if (order <= 0 && !c->back)
             return 0; /* known, or older than a write of ours */
     }
-    json_remove(json_get(object, "metadata"), "managedFields");
-    if (c->options.keep && !c->options.keep(c->options.ctx, object)) {
+    if (!kept) {
         if (found)
             remove_at(c, at);
         return 0;

@@ -15,6 +15,9 @@
 /* Retry-After is obeyed for so long in one call. Further tries come each second. */
 #define PATIENCE_MS 50000
 #define PAGE_SIZE_DEFAULT 100
+/* A page is held as text and as a tree, where each value takes about 80 bytes. */
+#define PAGE_BYTES_MAX (4u << 20)
+#define PAGE_VALUES_MAX 200000
 #define TOO_LARGE "the server's answer is too large"
 #define ACCEPT_METADATA                                                                            \
     "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json"
@@ -55,6 +58,7 @@ struct api_call {
     char *body;               /* NULL = none */
     bool writes;
     bool dry_run;
+    bool is_divisible; /* a page of a list, which can be asked for in smaller parts */
 };
 
 static const char *const verb_names[KUBE_VERB_COUNT] = {"get",    "list",  "watch", "create",
@@ -270,6 +274,7 @@ static int wire_prepare(struct kube_client *c, const struct api_call *call, stru
     w->req.body = call->body;
     w->req.body_len = call->body ? strlen(call->body) : 0;
     w->req.timeout_ms = c->options.timeout_ms;
+    w->req.body_max = call->is_divisible ? PAGE_BYTES_MAX : 0;
     w->req.tls = kube_config_tls(c->config);
     w->req.proxy_url = kube_config_proxy_url(c->config);
     w->req.no_proxy = kube_config_is_in_cluster(c->config);
@@ -387,16 +392,25 @@ static bool answers(const struct api_call *call, const char *kind)
     return strcmp(kind, call->resource->kind) == 0;
 }
 
+/* Commas in texts count, too; that only makes some pages smaller. */
+static bool has_too_many_values(const struct http_response *resp)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < resp->body_len; i++)
+        count += resp->body[i] == ',' || resp->body[i] == '{' || resp->body[i] == '[';
+    return count > PAGE_VALUES_MAX;
+}
+
 static int parse_object(const struct api_call *call, const struct http_response *resp,
                         cJSON **ret_object, struct kube_error *reterr)
 {
-    bool changed;
+    bool changed, too_large = resp->truncated || (call->is_divisible && has_too_many_values(resp));
     /* One odd object must not make a list unreadable, and with it all others. */
-    cJSON *object =
-        resp->truncated ? NULL : json_parse_tolerant(resp->body, resp->body_len, &changed);
+    cJSON *object = too_large ? NULL : json_parse_tolerant(resp->body, resp->body_len, &changed);
     const char *wrong = NULL;
 
-    if (resp->truncated)
+    if (too_large)
         wrong = TOO_LARGE;
     else if (!cJSON_IsObject(object))
         wrong = "the server's answer is not a JSON object";
@@ -530,6 +544,7 @@ static int list_page(struct kube_client *c, const struct resource *r, const char
     for (;; o->page_size = (o->page_size + 3) / 4) {
         struct strbuf path = STRBUF_INIT;
 
+        call.is_divisible = o->page_size > 1;
         list_path(&path, r, ns, o, continue_token);
         code = run(c, &call, &path, ret_page, reterr);
         if (code == 0 || o->page_size == 1 || strcmp(reterr->message, TOO_LARGE) != 0)
@@ -545,12 +560,12 @@ int kube_list(struct kube_client *c, const struct resource *r, const char *ns,
               char **ret_resource_version, struct kube_error *reterr)
 {
     struct kube_list_options own = options ? *options : (struct kube_list_options){0}, *o = &own;
+    const int64_t full_size = o->page_size > 0 ? o->page_size : PAGE_SIZE_DEFAULT;
     char *token = NULL;
     bool more = true;
     int result = 0;
 
-    if (o->page_size <= 0)
-        o->page_size = PAGE_SIZE_DEFAULT;
+    o->page_size = full_size;
     while (more) {
         cJSON *page = NULL, *meta;
         const char *next, *version;
@@ -559,6 +574,7 @@ int kube_list(struct kube_client *c, const struct resource *r, const char *ns,
         token = NULL;
         if (result != 0)
             return result;
+        o->page_size = o->page_size < full_size / 2 ? o->page_size * 2 : full_size;
         meta = json_get(page, "metadata");
         next = json_str_or(meta, "continue", "");
         version = json_str_or(meta, "resourceVersion", "");

@@ -120,3 +120,62 @@ int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *dia
         canary->objects = objects; /* keep the objects of the whole spec */
     return code;
 }
+
+/* ---- Canaries that are too large ---- */
+
+#define BYTES_MAX (256u << 10)
+#define VALUE_BYTES 32 /* what each value counts, beside its text and its name */
+#define CUT_MARK "coalmine.dev/too-large"
+
+static size_t size_of(const cJSON *v)
+{
+    size_t size = VALUE_BYTES;
+
+    if (v == NULL)
+        return 0;
+    size += (v->string ? strlen(v->string) : 0) + (cJSON_IsString(v) ? strlen(v->valuestring) : 0);
+    for (const cJSON *c = v->child; c && size <= BYTES_MAX; c = c->next)
+        size += size_of(c);
+    return size;
+}
+
+/* Annotations do not count, because the API server limits them and kubectl copies the spec there.
+ */
+static bool is_too_large(const cJSON *object)
+{
+    const cJSON *metadata = json_get(object, "metadata");
+
+    return size_of(json_get(object, "spec")) + size_of(json_get(metadata, "labels")) +
+               size_of(json_get(metadata, "ownerReferences")) >
+           BYTES_MAX;
+}
+
+/* Remove the members that are large themselves, from the inside out. */
+static void drop_large(cJSON *map)
+{
+    for (cJSON *m = map && cJSON_IsObject(map) ? map->child : NULL, *next; m; m = next) {
+        next = m->next;
+        drop_large(m);
+        if (size_of(m) > BYTES_MAX / 8)
+            json_free(cJSON_DetachItemViaPointer(map, m));
+    }
+}
+
+void canary_cut_down(cJSON *object)
+{
+    cJSON *metadata = json_get(object, "metadata");
+
+    if (!is_too_large(object))
+        return;
+    json_remove(metadata, "labels");
+    json_remove(metadata, "ownerReferences");
+    drop_large(json_get(object, "spec"));
+    if (!canary_too_large(object))
+        build_set(build_child(object, "spec"), CUT_MARK, build_bool(true));
+}
+
+const char *canary_too_large(const cJSON *object)
+{
+    return json_at(object, "spec", CUT_MARK, NULL) ? INVALID_SPEC "it is larger than 256 KiB"
+                                                   : NULL;
+}

@@ -23,4 +23,12 @@ int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *dia
                    const cJSON *object, const struct canary_options *options, struct canary *canary,
                    bool *ret_lacks_checks);
 
+/*
+ * The operator serves all namespaces with one memory, so it keeps no Canary beyond a limit of size.
+ * This cuts one down, in place, to what is needed to end its release. Others stay as they are.
+ */
+void canary_cut_down(cJSON *object);
+/* Why a Canary that was cut down cannot be run, in the form above; NULL for all others. */
+const char *canary_too_large(const cJSON *object);
+
 #endif

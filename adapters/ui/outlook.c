@@ -223,6 +223,8 @@ static int decode(struct outlook *o, const struct canary_options *options)
     } else if (rc == 0) {
         o->invalid = canary_contradiction(o->arena, &o->canary);
     }
+    if (canary_too_large(o->object))
+        o->invalid = canary_too_large(o->object);
     diags_release(&diags);
     o->readable = rc == 0;
     return rc == -ENOMEM ? rc : 0;

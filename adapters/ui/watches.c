@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/manifest/salvage.h"
 #include "adapters/ui/internal.h"
 
 #define PAUSE_MS 3000 /* between tries to reach an API server that is away: somebody waits */
@@ -72,6 +73,16 @@ static void on_recovery(void *ctx)
     stream_renew(ui);
 }
 
+/* The operator's page shares the memory of its pod. */
+static bool keep_canary(void *ctx, cJSON *canary)
+{
+    const struct ui *ui = ctx;
+
+    if (!deviations_decide_alike(ui->o.canary.deviations, PROFILE_FLAGGER_1_44))
+        canary_cut_down(canary);
+    return true;
+}
+
 static struct kube_cache *canary_cache_new(struct ui *ui)
 {
     struct kube_cache_options o = {
@@ -79,6 +90,7 @@ static struct kube_cache *canary_cache_new(struct ui *ui)
                   .ns = ui->o.ns,
                   .page_size = 500,
                   .pause_ms_max = PAUSE_MS},
+        .keep = keep_canary,
         .on_change = on_canary,
         .on_synced = on_synced,
         .on_failure = on_failure,

@@ -26,7 +26,7 @@ static int to_api(void *self, const struct http_request *req, struct http_respon
 
     if (!strstr(req->url, "/events"))
         strbuf_addf(&asked, "%s %s\n", req->method, req->url);
-    ret->truncated = code == 0 && ret->body_len > 3000000; /* a small stand-in for 32 MiB */
+    ret->truncated = code == 0 && req->body_max > 0 && ret->body_len > req->body_max;
     return code;
 }
 
@@ -167,20 +167,52 @@ END_TEST
 
 /* ---- room ---- */
 
+/* Each is large by a long text, or by many small values. */
 START_TEST(large_canaries_do_not_blind_the_operator)
 {
+    struct strbuf more = STRBUF_INIT;
+
     begin();
     opworld_install(&w, "istio", OPWORLD_STEPS);
+    strbuf_adds(&more, _i ? "stepWeights: [1" : "webhooks: [{name: h, url: 'http://hook/");
+    for (int i = 0; i < 30000; i++)
+        strbuf_adds(&more, _i ? ",1" : "xxxxxxxxxxxxxxxxxxxx");
     for (int i = 0; i < 8; i++)
         apply(build_text("{apiVersion: flagger.app/v1beta1, kind: Canary,\n"
-                         " metadata: {name: large-%d, namespace: a}, spec: {suspend: true,\n"
+                         " metadata: {name: large-%d, namespace: a}, spec: {service: {port: 80},\n"
                          "  targetRef: {apiVersion: apps/v1, kind: Deployment, name: none},\n"
-                         "  service: {port: 80}, analysis: {" STEPS ", webhooks: [{name: h,\n"
-                         "   url: 'http://hook/', metadata: {script: x%0400000d}}]}}}",
-                         i, 0));
+                         "  analysis: {interval: 1m, threshold: 1, %s%s]}}}",
+                         i, strbuf_str(&more),
+                         _i ? "" : "', timeout: 1s}], iterations: 1, alerts: ["));
     opworld_run_for(&w, 30000);
-    ck_assert(was(&asked, "canaries?limit=7&continue="));
+    ck_assert(was(&asked, "canaries?limit=2\n"));
+    ck_assert(opworld_said(&w, "it is larger than 256 KiB"));
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Initialized");
+    strbuf_release(&more);
+    end();
+}
+END_TEST
+
+START_TEST(a_release_that_grows_too_large_is_never_promoted_and_keeps_its_spec)
+{
+    char *patch =
+        build_text("{\"spec\":{\"analysis\":{\"metrics\":[{\"name\":\"m\",\"threshold\":1,"
+                   "\"query\":\"x%0300000d\"}]}}}",
+                   0);
+    const cJSON *spec;
+
+    begin();
+    add_shop("", "revertOnDeletion: true,", STEPS);
+    release_shop(25000);
+    opworld_patch(&w, SHOP, patch);
+    opworld_run_for(&w, 300000);
+    ck_assert_str_eq(shop_phase(), "Failed");
+    spec = json_get(simkube_get(w.k, "flagger.app", "canaries", "a", "shop"), "spec");
+    ck_assert_uint_eq(json_count(json_at(spec, "analysis", "metrics", NULL)), 1);
+    opworld_delete(&w, SHOP);
+    opworld_run_for(&w, 60000);
+    ck_assert_ptr_null(simkube_get(w.k, "flagger.app", "canaries", "a", "shop"));
+    free(patch);
     end();
 }
 END_TEST
@@ -454,7 +486,8 @@ static const struct test tests[] = {
     GROUP("teams", .timeout_s = 120),
     TEST_EACH(a_stuck_release_gives_up_its_turn, mishaps),
     TEST(a_slow_release_keeps_its_turn_but_only_its_share),
-    TEST(large_canaries_do_not_blind_the_operator),
+    TEST_TIMES(large_canaries_do_not_blind_the_operator, 2),
+    TEST(a_release_that_grows_too_large_is_never_promoted_and_keeps_its_spec),
     TEST_TIMES(a_hanging_chat_or_hook_loses_no_message_of_others, 2),
     TEST_EACH(references_work_until_they_are_forbidden, references),
     TEST_TIMES(a_query_may_always_name_its_own_namespace, 2),

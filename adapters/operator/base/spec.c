@@ -101,17 +101,19 @@ static int read_anew(struct tick *t, struct job_spec *s)
 {
     struct arena *arena = s->arena;
     struct canary *ret_said = &s->canary;
+    const char *too_large = canary_too_large(t->canary);
     struct diags diags;
     int code;
 
     diags_init(&diags, t->arena);
     code = read_object(t, arena, &diags, t->canary, ret_said);
-    if (code == -EINVAL) {
+    if (code == -EINVAL || (code == 0 && too_large)) {
         const struct canary_options options = options_of(t);
 
-        t->refused = canary_first_mistake(t->arena, &diags);
+        t->refused = too_large ? too_large : canary_first_mistake(t->arena, &diags);
         code = canary_salvage(t->arena, arena, &diags, t->canary, &options, ret_said,
                               &s->lacks_checks);
+        s->lacks_checks |= too_large != NULL;
         if (code == 0 && canary_is_deleted(t->canary))
             t->refused = NULL; /* a deleted Canary is only reverted */
         code = code == -EINVAL ? 0 : code;

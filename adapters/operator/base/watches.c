@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/manifest/salvage.h"
 #include "adapters/operator/base/log.h"
 #include "adapters/operator/base/tick.h"
 #include "engine/hash.h"
@@ -98,6 +99,9 @@ static bool keep_object(void *ctx, cJSON *object)
         json_remove(metadata, "annotations");
         json_remove(metadata, "ownerReferences");
     }
+    if (strcmp(f->resource->kind, "Canary") == 0 &&
+        !deviations_decide_alike(f->op->o.deviations, PROFILE_FLAGGER_1_44))
+        canary_cut_down(object);
     return true;
 }
 
