@@ -535,16 +535,16 @@ static int list_page(struct kube_client *c, const struct resource *r, const char
                      struct kube_list_options *o, const char *continue_token, cJSON **ret_page,
                      struct kube_error *reterr)
 {
-    struct api_call call = {.verb = KUBE_LIST,
-                            .resource = r,
-                            .method = "GET",
-                            .accept = o->metadata_only ? ACCEPT_METADATA_LIST : NULL};
     int code;
 
     for (;; o->page_size = (o->page_size + 3) / 4) {
+        struct api_call call = {.verb = KUBE_LIST,
+                                .resource = r,
+                                .method = "GET",
+                                .accept = o->metadata_only ? ACCEPT_METADATA_LIST : NULL,
+                                .is_divisible = o->page_size > 1};
         struct strbuf path = STRBUF_INIT;
 
-        call.is_divisible = o->page_size > 1;
         list_path(&path, r, ns, o, continue_token);
         code = run(c, &call, &path, ret_page, reterr);
         if (code == 0 || o->page_size == 1 || strcmp(reterr->message, TOO_LARGE) != 0)

@@ -26,7 +26,7 @@ os.environ['DJANGO_SETTINGS_MODULE'] = 'settings_of_test'
 path = os.environ['HOME'] + '/whisper/shop/errors.wsp'
 whisper.create(path, [(10, 360)])
 now = int(time.time())
-whisper.update_many(path, [(now - 80, 10), (now - 60, 75), (now - 40, 62.5)])
+whisper.update_many(path, [(now - 120, 10), (now - 60, 75), (now - 40, 50)])
 from graphite.wsgi import application
 make_server('127.0.0.1', int(sys.argv[1]), application).serve_forever()
 P
@@ -35,7 +35,7 @@ server=$!
 until_true curl -fs "$address/render?target=shop.errors&format=json"
 
 template 'type: graphite' 'target=shop.errors&from=-5min'
-expect 'the newest point counts' 0 62.5
+expect 'the mean of the newest minute counts' 0 62.5
 template 'type: graphite' 'target=scale(shop.errors, 0.1)&from=-5min'
 expect 'functions with spaces and commas arrive' 1 6.25
 template 'type: graphite' 'target=shop.nothing&from=-5min'
