@@ -76,7 +76,7 @@ rooms() { # rooms FOLDER LOWEST...HIGHEST: each of its folders stands on those b
     [ -z "$strange" ] || { echo "$strange" | sed "s|\$|   is for $folder/ alone|"; failed=1; }
 }
 rooms adapters/operator base tell keep ask turn
-rooms adapters/check read findings rules cross run
+rooms adapters/check read findings rules cross argo run
 
 strange=$(grep -HnE '^#include "sim/(prove|models)/' sim/*.[ch])
 [ -z "$strange" ] || { echo "$strange" | sed 's|$|   stands on the simulator, and is no part of it|'; failed=1; }

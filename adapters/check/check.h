@@ -27,6 +27,7 @@ struct check_options {
     int64_t scrape_ms; /* scrape interval of the metrics server; 0 = 15 s */
     bool cross_refs_blocked; /* the operator runs with -no-cross-namespace-refs */
     bool whole_cluster; /* everything there is has been given: a missing reference is an error */
+    bool argo;          /* check the objects of Argo Rollouts, too */
     bool objects_only;  /* leave scenarios alone: the caller reads them himself */
 };
 
@@ -128,6 +129,8 @@ void check_as_stored(struct check *c, struct node *root);
 size_t check_document_count(const struct check *c);
 /* In alphabetical order, checked kinds first. */
 size_t check_kinds(const struct check *c, const struct kind_count **ret_kinds);
+/* How many of them are Rollouts or AnalysisTemplates, checked or not. */
+size_t check_argo_count(const struct check *c);
 /* Bytes kept for cross checks. */
 size_t check_kept_bytes(const struct check *c);
 

@@ -239,6 +239,13 @@ void rules_series(struct check *c, const struct node *query, const char *path,
                   const struct promql_tree *t);
 /* A good PromQL query, `text` with something in the place of each `{{ … }}`. */
 void rules_promql(struct check *c, const struct node *query, const char *path, const char *text);
+/* The rules that hold for PromQL in any program. `needs_data`: no answer counts as a failure. */
+void rules_foreign_promql(struct check *c, const struct node *query, const char *path,
+                          const char *text, const char *address, bool needs_data);
+void rules_promql_meaning(struct check *c, const struct node *query, const char *path,
+                          const struct promql_tree *t, bool needs_data);
+/* Does a query have a value when no series has? *ret_value is NaN if it cannot be computed. */
+bool query_answers_without_data(const struct promql_tree *t, double *ret_value);
 /* Does the load tester answer this address always the same? 1: yes to everybody, -1: no, 0: it
  * depends. */
 int check_fixed_answer(const char *url);

@@ -177,7 +177,21 @@ enum finding_group {
     X(CM801, WARNING, POLICY, "alert without severity")                                            \
     X(CM802, ERROR, POLICY, "alert address is not a URL")                                          \
     X(CM803, WARNING, POLICY, "chat webhook address in plain text")                                \
-    X(CM804, WARNING, POLICY, "connector of Teams, which Microsoft has retired")
+    X(CM804, WARNING, POLICY, "connector of Teams, which Microsoft has retired")                   \
+    X(CM901, ERROR, SCHEMA, "Rollout or template that Argo refuses")                               \
+    X(CM902, WARNING, SCHEMA, "field that Argo Rollouts does not have")                            \
+    X(CM903, ERROR, POLICY, "condition that cannot be evaluated")                                  \
+    X(CM904, ERROR, POLICY, "argument without a value or a declaration")                           \
+    X(CM905, WARNING, POLICY, "analysis that does not single out the new version")                 \
+    X(CM906, WARNING, POLICY, "analysis that passes without data")                                 \
+    X(CM907, WARNING, POLICY, "background analysis that ends before the release")                  \
+    X(CM908, WARNING, POLICY, "Argo metric that cannot fail")                                      \
+    X(CM909, WARNING, POLICY, "first step with twice the share that it names")                     \
+    X(CM910, WARNING, POLICY, "stableService without a router")                                    \
+    X(CM911, WARNING, POLICY, "AnalysisTemplate not among the given files")                        \
+    X(CM912, INFO, POLICY, "Rollout in which nothing decides")                                     \
+    X(CM913, INFO, POLICY, "replicas beside an autoscaler")                                        \
+    X(CM914, INFO, POLICY, "condition that is not understood")
 
 enum rule_id {
 #define CHECK_RULE_ID(id, severity, group, title) id,

@@ -67,11 +67,14 @@ struct check {
     uint32_t scenario_line, scenario_end; /* its lines of the file */
     size_t scenarios;                     /* in all files */
 
-    size_t documents;
-    size_t kind_counts[KIND_COUNT];
+    struct argo_object *argo; /* with the option: Argo's objects and their autoscalers */
+    size_t argo_count, argo_cap;
+
+    size_t documents, argo_documents;
+    size_t kind_counts[KIND_COUNT], argo_counts[3];
     struct kind_count *others; /* kinds that are not ours, by name */
     size_t other_count, other_cap;
-    struct kind_count kinds[KIND_COUNT + 65];
+    struct kind_count kinds[KIND_COUNT + 68];
     size_t kind_count;
 };
 
@@ -108,6 +111,11 @@ bool check_is_scenario(const struct check *c, const struct node *root);
 int check_scenario(struct check *c, const char *bytes, size_t len);
 /* How many documents of which kind there were, into c->kinds. */
 void check_list_kinds(struct check *c);
+
+/* argo/objects.c: check and keep an object of Argo; keep an autoscaler; check what was kept. */
+void check_argo_object(struct check *c, const struct node *root);
+void check_argo_keep(struct check *c, const struct node *root);
+void check_argo_finish(struct check *c);
 
 /* variables.c */
 bool variables_may_be_in(const char *bytes, size_t len);

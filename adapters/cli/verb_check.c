@@ -150,6 +150,12 @@ static bool read_options(const struct args *args, struct check_options *o)
         return false;
     o->provider = args_get(args, "provider", NULL);
     o->whole_cluster = from_cluster(args) && args_get(args, "namespace", NULL) == NULL;
+    o->argo = args_has(args, "argo");
+    if (o->argo && from_cluster(args)) {
+        usage_error(args, "--argo reads files: pipe in 'kubectl get rollouts,analysistemplates,"
+                          "clusteranalysistemplates,hpa -A -o yaml'");
+        return false;
+    }
     o->cross_refs_blocked = args_has(args, "no-cross-namespace-refs");
     if (rps && (!num_parse(rps, strlen(rps), &o->rps) || !(o->rps > 0))) {
         usage_error(args, "--rps takes a number above 0, not '%s'", rps);
@@ -246,6 +252,7 @@ const struct verb verb_check = {
              .fallback = "error",
              .group = "Verdict"},
             {.name = "baseline", .value = "FILE", .group = "Verdict"},
+            {.name = "argo", .group = "Input"},
             {.name = "exclude", .value = "GLOB", .group = "Input", .repeats = true},
             {.name = "config",
              .value = "FILE",

@@ -33,3 +33,33 @@ spec:
   scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}
   minReplicas: 2
   maxReplicas: 4
+---
+apiVersion: argoproj.io/v1alpha1
+kind: Rollout
+metadata: {name: shop, namespace: test}
+spec:
+  replicas: 10
+  selector:
+    matchLabels: {app: shop}
+  template:
+    metadata:
+      labels: {app: shop}
+    spec:
+      containers: [{name: app, image: "example.com/shop:1"}]
+  strategy:
+    canary:
+      steps: [{setWeight: 20}, {pause: {}}]
+---
+apiVersion: argoproj.io/v1alpha1
+kind: AnalysisTemplate
+metadata: {name: requests, namespace: test}
+spec:
+  args: [{name: hash}]
+  metrics:
+    - name: requests
+      interval: 1m
+      successCondition: result[0] >= 10
+      provider:
+        prometheus:
+          address: http://prometheus:9090
+          query: sum(rate(http_requests_total{rollouts_pod_template_hash="{{args.hash}}"}[1m]))

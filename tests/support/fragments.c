@@ -149,6 +149,7 @@ struct check *check_fragment(const char *text, const char *info)
 
     options.rps = rps ? atof(rps + 4) : 0;
     options.cross_refs_blocked = strstr(info, "no-cross-namespace-refs") != NULL;
+    options.argo = strstr(info, "argo") != NULL;
     c = check_new(&options);
     ck_assert(c != NULL);
     ck_assert_int_eq(check_add(c, "page.yaml", text, strlen(text)), 0);

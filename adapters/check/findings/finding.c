@@ -180,7 +180,7 @@ bool check_is_asked(const struct check *c, enum rule_id rule)
 {
     if (rule == CM707)
         return c->options.cross_refs_blocked || c->severities[rule] != check_rules[rule].severity;
-    return true;
+    return rule < CM901 || c->options.argo;
 }
 
 void check_find(struct check *c, enum rule_id rule, const struct node *where, const char *path,

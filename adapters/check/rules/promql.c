@@ -1,4 +1,5 @@
 /* What a query answers, where its text alone tells: CM404, CM409, CM410, CM415. */
+#include <math.h>
 #include <string.h>
 
 #include "adapters/check/internal.h"
@@ -11,15 +12,25 @@ static bool is(const struct promql_tree *t, const char *name)
 
 /* ---- an answer without data ---- */
 
+/* `a` is the first argument, `b` the last of several. */
+static double value_of_call(const struct promql_tree *t, double a, double b)
+{
+    if (is(t, "clamp_min") || is(t, "clamp_max"))
+        return isnan(a) || (a > b) == is(t, "clamp_min") ? a : b;
+    if (is(t, "vector") || is(t, "sum") || is(t, "avg") || is(t, "min") || is(t, "max"))
+        return a;
+    return a == 0 && !t->first->next && !is(t, "exp") && !is(t, "cos") ? 0 : (double)NAN;
+}
+
 /*
- * Does the query have a value when no series has? *ret_value is that value, as far as 0 matters.
+ * Does the query have a value when no series has? *ret_value is that value, or NaN = some value.
  * `none`: a series that is taken for 0, as if it stood in (… or vector(0)); or NULL.
  */
 static bool answers(const struct promql_tree *t, const struct promql_tree *none, double *ret_value)
 {
-    double a = 1, b = 1;
+    double a = (double)NAN, b = (double)NAN;
 
-    *ret_value = t && t == none ? 0 : 1;
+    *ret_value = t && t == none ? 0 : (double)NAN;
     if (t && t == none)
         return true;
     if (t == NULL || t->kind == PROMQL_SERIES || is(t, "scalar") || is(t, "absent") ||
@@ -31,9 +42,9 @@ static bool answers(const struct promql_tree *t, const struct promql_tree *none,
     }
     if (t->kind == PROMQL_CALL) {
         for (const struct promql_tree *arg = t->first; arg; arg = arg->next)
-            if (!answers(arg, none, &a))
+            if (!answers(arg, none, arg == t->first ? &a : &b))
                 return false;
-        *ret_value = t->first && t->first->next == NULL && !is(t, "exp") && !is(t, "cos") ? a : 1;
+        *ret_value = value_of_call(t, a, b);
         return true;
     }
     if (is(t, "or"))
@@ -43,11 +54,16 @@ static bool answers(const struct promql_tree *t, const struct promql_tree *none,
     if (!answers(t->first, none, &a) || !answers(t->first->next, none, &b))
         return false;
     if (is(t, "/") || is(t, "%")) {
-        *ret_value = a;
+        *ret_value = a == 0 ? 0 : is(t, "/") && b != 0 ? a / b : (double)NAN;
         return b != 0; /* 0/0 is no number, and no answer */
     }
-    *ret_value = is(t, "*") ? a * b : is(t, "+") ? a + b : is(t, "-") ? a - b : 1;
+    *ret_value = is(t, "*") ? a * b : is(t, "+") ? a + b : is(t, "-") ? a - b : (double)NAN;
     return true;
+}
+
+bool query_answers_without_data(const struct promql_tree *t, double *ret_value)
+{
+    return answers(t, NULL, ret_value);
 }
 
 /* ---- series that a good release does not have ---- */
@@ -262,28 +278,14 @@ static const char *way_out(const struct promql_tree *t, const struct promql_tree
                                         : "write (sum(…) or vector(0)) around the failures";
 }
 
-void rules_promql(struct check *c, const struct node *query, const char *path, const char *text)
+void rules_promql_meaning(struct check *c, const struct node *query, const char *path,
+                          const struct promql_tree *t, bool needs_data)
 {
-    const struct promql_tree *t = promql_tree(check_scratch(c), text, strlen(text)), *part;
+    const struct promql_tree *part = needs_data ? needed_failures(t) : NULL;
     const char *label = NULL;
     struct node place;
-    double value;
 
-    if (t == NULL)
-        return;
     patterns_as_texts(c, query, path, t);
-    if (answers(t, NULL, &value)) {
-        if (strstr(text, "vector("))
-            check_find(c, CM404, query, path,
-                       counts_failures(t) ? OF_ALL
-                                          : "leave the vector(…) out: a check without data fails",
-                       "with vector(…) the query has an answer even when there is no data");
-        else
-            check_find(c, CM404, query, path, "write a query about the service",
-                       "the query is a constant");
-        return;
-    }
-    part = needed_failures(t);
     if (part) {
         place = check_in_query(c, query, part->offset);
         check_find(c, CM409, &place, path, way_out(t, part),
@@ -299,4 +301,26 @@ void rules_promql(struct check *c, const struct node *query, const char *path, c
                    label);
     }
     rules_series(c, query, path, t);
+}
+
+void rules_promql(struct check *c, const struct node *query, const char *path, const char *text)
+{
+    const struct promql_tree *t = promql_tree(check_scratch(c), text, strlen(text));
+    double value;
+
+    if (t == NULL)
+        return;
+    if (!answers(t, NULL, &value)) {
+        rules_promql_meaning(c, query, path, t, true);
+        return;
+    }
+    patterns_as_texts(c, query, path, t);
+    if (strstr(text, "vector("))
+        check_find(c, CM404, query, path,
+                   counts_failures(t) ? OF_ALL
+                                      : "leave the vector(…) out: a check without data fails",
+                   "with vector(…) the query has an answer even when there is no data");
+    else
+        check_find(c, CM404, query, path, "write a query about the service",
+                   "the query is a constant");
 }

@@ -4,6 +4,7 @@
 
 #include "adapters/check/internal.h"
 #include "adapters/metrics/promql_lint.h"
+#include "adapters/metrics/promql_tree.h"
 #include "adapters/metrics/template.h"
 #include "adapters/metrics/types.h"
 
@@ -274,6 +275,17 @@ static void judge_promql(struct check *c, const struct node *query, const char *
     if (text && fill_in(text, query->text_len) &&
         promql_lint(check_scratch(c), text, query->text_len, promql_problem, &j))
         rules_promql(c, query, path, text);
+}
+
+void rules_foreign_promql(struct check *c, const struct node *query, const char *path,
+                          const char *text, const char *address, bool needs_data)
+{
+    struct judged j = {c, query, path, is_victoria(address), false};
+    const struct promql_tree *t;
+
+    if (promql_lint(check_scratch(c), text, strlen(text), promql_problem, &j) &&
+        (t = promql_tree(check_scratch(c), text, strlen(text))) != NULL)
+        rules_promql_meaning(c, query, path, t, needs_data);
 }
 
 const char *rules_filled(struct check *c, const struct node *query)

@@ -171,7 +171,8 @@ void rules_series(struct check *c, const struct node *query, const char *path,
     if (s.raw) {
         place = check_in_query(c, query, s.raw->offset);
         check_find(c, CM414, &place, path,
-                   check_text(c, "write increase(%.80s[{{ interval }}])", s.raw->name),
+                   check_text(c, "write increase(%.80s[%s])", s.raw->name,
+                              strstr(path, ".provider.prometheus.") ? "1m" : "{{ interval }}"),
                    "%.80s grows for as long as the pods live, so no bound fits it", s.raw->name);
     }
 }

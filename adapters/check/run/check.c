@@ -63,6 +63,7 @@ void check_free(struct check *c)
     free(c->item_files);
     free(c->baseline);
     free(c->others);
+    free(c->argo);
     free(c);
 }
 
@@ -180,6 +181,12 @@ static bool may_be_ours(const char *bytes, size_t len)
     return false;
 }
 
+static bool may_be_argos(const char *bytes, size_t len)
+{
+    return has_word(bytes, len, "argoproj.io") &&
+           (has_word(bytes, len, "Rollout") || has_word(bytes, len, "AnalysisTemplate"));
+}
+
 static int add_piece(struct check *c, const char *bytes, size_t len, uint32_t line_base)
 {
     struct diags diags;
@@ -192,7 +199,8 @@ static int add_piece(struct check *c, const char *bytes, size_t len, uint32_t li
     rc =
         node_parse(c->doc, &diags, c->files[check_file_index(c)], bytes, len, NULL, on_document, c);
     arena_clear(c->doc);
-    c->foreign = diags.errors > 0 && c->by_chance && !may_be_ours(bytes, len);
+    c->foreign = diags.errors > 0 && c->by_chance && !may_be_ours(bytes, len) &&
+                 !(c->options.argo && may_be_argos(bytes, len));
     if (c->foreign)
         leave_alone(c, "unreadable");
     else

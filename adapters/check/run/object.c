@@ -3,6 +3,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "adapters/argo/objects.h"
 #include "adapters/base/resource.h"
 #include "adapters/check/state.h"
 #include "adapters/manifest/defaults.h"
@@ -393,6 +394,24 @@ static void check_ours(struct check *c, struct node *root, enum object_kind k)
     variables_forgive(c, root, first);
 }
 
+/* True if it is an object of Argo Rollouts, and has been checked. */
+static bool is_argos(struct check *c, const struct node *root, enum object_kind k)
+{
+    const size_t first = c->count;
+    const enum argo_kind kind = k == KIND_OTHER ? argo_kind_of(root) : ARGO_NONE;
+
+    c->argo_documents += kind != ARGO_NONE;
+    if (c->options.argo && (k == KIND_HPA || k == KIND_SCALED_OBJECT))
+        check_argo_keep(c, root);
+    if (!c->options.argo || kind == ARGO_NONE)
+        return false;
+    c->argo_counts[kind - ARGO_ROLLOUT]++;
+    check_name(c, root);
+    check_argo_object(c, root);
+    variables_forgive(c, root, first);
+    return true;
+}
+
 void check_object(struct check *c, struct node *root, unsigned depth)
 {
     const char *api = check_str(node_get(root, "apiVersion"));
@@ -426,6 +445,8 @@ void check_object(struct check *c, struct node *root, unsigned depth)
         flagger_group(c, root, api, kind);
     else
         misspelt_group(c, root, api, kind);
+    if (is_argos(c, root, k))
+        return;
     if (k == KIND_OTHER) {
         cross_add_other(c->cross, c, kind, root, c->line_base);
         check_count_other(c, strncmp(kind, "ENC[", 4) == 0 ? "encrypted" /* by SOPS */
@@ -476,6 +497,11 @@ static void list_kind(struct check *c, const char *kind, size_t count, bool chec
 
 void check_list_kinds(struct check *c)
 {
+    static const char *const argos[] = {"Rollout", "AnalysisTemplate", "ClusterAnalysisTemplate"};
+
+    for (size_t i = 0; i < sizeof argos / sizeof *argos; i++)
+        if (c->argo_counts[i])
+            list_kind(c, argos[i], c->argo_counts[i], true);
     for (size_t i = 1; i < KIND_COUNT; i++)
         if (c->kind_counts[i])
             list_kind(c, known_kinds[i].name, c->kind_counts[i], known_kinds[i].checked);

@@ -249,6 +249,7 @@ static void tally(struct check *c)
 void check_finish(struct check *c)
 {
     cross_finish(c->cross, c);
+    check_argo_finish(c);
     suppress(c);
     suppressions_report(c->suppressions, c);
     sort_findings(c);
@@ -311,6 +312,11 @@ size_t check_kinds(const struct check *c, const struct kind_count **ret_kinds)
 {
     *ret_kinds = c->kinds;
     return c->kind_count;
+}
+
+size_t check_argo_count(const struct check *c)
+{
+    return c->argo_documents;
 }
 
 size_t check_kept_bytes(const struct check *c)

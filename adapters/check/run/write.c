@@ -392,4 +392,6 @@ void check_summary(const struct check *c, struct strbuf *out)
         strbuf_addf(out, "; %zu suppressed", r->suppressed);
     if (r->dropped)
         strbuf_addf(out, "; %zu more not shown", r->dropped);
+    if (check_argo_count(c) && !check_options(c)->argo)
+        strbuf_adds(out, "; add --argo to check Argo Rollouts");
 }
