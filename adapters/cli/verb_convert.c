@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/argo/convert.h"
 #include "adapters/base/resource.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/convert/convert.h"
@@ -133,6 +134,28 @@ static int convert_all(struct conversion *c, const struct args *args, const stru
     return c->losses > 0 ? EXIT_NO : EXIT_YES;
 }
 
+/* With --provider, files that have a Canary are converted for that provider, as ever. */
+static bool is_about_rollouts(const struct conversion *c)
+{
+    for (size_t i = 0; c->provider && i < c->files->count; i++)
+        if (is_canary(c->files->items[i].root))
+            return false;
+    return argo_has_rollout(c->files->items, c->files->count);
+}
+
+static int convert_rollouts(const struct conversion *c, struct arena *arena)
+{
+    struct argo_conversion a = {.provider = c->provider, .gateway = c->gateway};
+    int code = argo_convert(arena, c->files->items, c->files->count, &a);
+
+    if (code == 0)
+        fputs(strbuf_str(&a.out), stdout);
+    fputs(code == -ENOMEM ? "coalmine convert: out of memory\n" : strbuf_str(&a.talk), stderr);
+    strbuf_release(&a.out);
+    strbuf_release(&a.talk);
+    return code == -ENOMEM ? EXIT_WORLD : code ? EXIT_INPUT : a.losses ? EXIT_NO : EXIT_YES;
+}
+
 static int run(const struct args *args)
 {
     struct file *files = calloc(args->value_count, sizeof *files);
@@ -148,14 +171,18 @@ static int run(const struct args *args)
 
     if (files == NULL || arena == NULL)
         abort();
-    if (c.provider == NULL)
-        rc = usage_error(args, "--provider=P is missing: the new provider");
-    else if (!provider_option_read(args, "provider"))
+    if (!provider_option_read(args, "provider"))
         rc = EXIT_USAGE;
     if (rc == EXIT_YES)
         rc = read_files(args, arena, files, &all, &beside.count);
     beside.items = all;
-    if (rc == EXIT_YES) {
+    if (rc == EXIT_YES && is_about_rollouts(&c)) {
+        rc = c.provider && strcmp(c.provider, "knative") == 0
+                 ? usage_error(args, "a Rollout becomes a Deployment, which Knative cannot release")
+                 : convert_rollouts(&c, arena);
+    } else if (rc == EXIT_YES && c.provider == NULL) {
+        rc = usage_error(args, "--provider=P is missing: the new provider");
+    } else if (rc == EXIT_YES) {
         c.before = manifests_provider(args, arena);
         rc = convert_all(&c, args, files, all);
     }
@@ -169,7 +196,7 @@ static int run(const struct args *args)
 
 const struct verb verb_convert = {
     .name = "convert",
-    .usage = "--provider P [OPTION]... FILE|-...",
+    .usage = "[--provider P] [OPTION]... FILE|-...",
     .options =
         (const struct option_spec[]){
             {.name = "provider", .value = "P"},

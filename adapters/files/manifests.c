@@ -341,6 +341,12 @@ void manifests_read(struct manifests *m, const struct args *args, const char *co
         judge(&r, c);
         judge_named(&r);
         gather(&r, c);
+        if (check_argo_count(c) > 0 && !manifests_canary(m, NULL, 0))
+            fprintf(
+                stderr,
+                "coalmine %s: these files are for Argo Rollouts: 'coalmine convert' makes Canaries "
+                "of them, and 'coalmine check --argo' checks them as they are\n",
+                args->verb->name);
         for (size_t i = 0; i < r.count; i++)
             diags_release(&r.sources[i].diags);
     }

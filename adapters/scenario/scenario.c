@@ -1,3 +1,4 @@
+#include "adapters/argo/objects.h"
 #include "adapters/scenario/scenario.h"
 
 #include <errno.h>
@@ -547,15 +548,22 @@ const char *const scenario_keys[] = {
     "faults",      "expect",  "runs",     "clock",   "maxRollouts", "maxRolloutsPerNamespace",
     NULL};
 
-static void read_scenario(struct loader *l)
+static const char *hint_without_canary(const struct documents *docs)
+{
+    for (size_t i = 0; i < docs->count; i++)
+        if (argo_kind_of(docs->items[i].root) == ARGO_ROLLOUT)
+            return "'coalmine convert' makes a Canary of an Argo Rollout";
+    return "add `canary:`, `manifests:` or a document of kind Canary";
+}
+
+static void read_scenario(struct loader *l, const struct documents *docs)
 {
     if (l->root && !field_map(&l->r, l->root, scenario_keys))
         return;
     read_head(l, l->root);
     read_own_canaries(l);
     if (l->canaries.count == 0) {
-        field_error(&l->r, l->root, "add `canary:`, `manifests:` or a document of kind Canary",
-                    "there is no Canary");
+        field_error(&l->r, l->root, hint_without_canary(docs), "there is no Canary");
         return;
     }
     if (l->options->canary) {
@@ -614,7 +622,7 @@ int scenario_load(struct arena *arena, struct diags *diags, const char *file, co
     if (rc == 0) {
         read_documents(&l, &docs);
         l.scenario->manifest_only = !l.root;
-        read_scenario(&l);
+        read_scenario(&l, &docs);
     }
     l.scenario->regexes = l.regexes.items;
     l.scenario->regex_count = (uint32_t)l.regexes.count;

@@ -1,0 +1,101 @@
+#!/usr/bin/env bash
+# Argo Rollouts: `check --argo`, `convert`, and what the other verbs say. Most cases are one edit of the example.
+set -u
+program=$(realpath "${BUILD:-build}")/coalmine
+example=$PWD/docs/operations/rollout.yaml
+here=$PWD/tests/golden/argo
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work" || exit 1
+failed=0
+fail() { echo "FAILED: $*"; failed=1; }
+has() { grep -qF -- "$1" "${2:-out}" || fail "no '$1' in: $(cat "${2:-out}")"; }
+lacks() { ! grep -qF -- "$1" "${2:-out}" || fail "'$1' in: $(cat "${2:-out}")"; }
+run() { # STATUS ARGUMENT...
+    local want=$1
+    shift
+    "$program" "$@" >out 2>err </dev/null
+    local rc=$?
+    [ $rc = "$want" ] || fail "$*: exit $rc, not $want: $(cat err)"
+}
+found() { "$program" check --argo -q -o json "$@" </dev/null | jq -r '[.findings[] | "\(.id):\(.line)"] | join(" ")'; }
+finds() { # 'RULE:LINE...' EDIT
+    sed "$2" "$example" >case.yaml
+    [ "$(found case.yaml)" = "$1" ] || fail "$2: found '$(found case.yaml)', not '$1'"
+}
+no_router='/trafficRouting/,/nginx:/s/.*/#/'
+
+finds '' ''
+finds CM901:6 's/replicas: 4/replicas: four/'
+finds '' "s/replicas: 4/replicas: \${replicas}/"
+finds CM901:9 's/matchLabels: {app: shop}/matchLabels: {app: cart}/'
+finds CM901:24 's/canaryService.*/#/; s/shop-canary/canary/'
+finds CM901:26 's/setWeight: 10/setWeight: 110/; s/startingStep: 1/startingStep: 2/'
+finds CM901:27 's/duration: 5m/duration: 5 min/'
+finds CM901:27 's/pause: {duration: 5m}/pause:/'
+finds CM901:43 's/failureLimit: 2/failureLimit: -1/'
+finds CM902:43 's/failureLimit/failureLimt/'
+finds CM903:44 's/result\[0\]/result/'
+finds '' 's/result\[0\]/result/; s/^            sum/            scalar(sum/; s/^              \/ sum.*/&)/'
+finds CM903:44 's/^            sum/            scalar(sum/; s/^              \/ sum.*/&)/'
+finds CM904:33 's/{name: service, value/{name: svc, value/'
+finds CM904:48 's/^  args: .*/#/'
+finds CM905:48 's/value: shop-canary/value: shop/'
+finds CM906:44 's/successCondition: result\[0\] >= 0.99/failureCondition: result[0] < 0.99/'
+finds CM906:48 's/^              \/ sum.*/& or vector(1)/'
+finds '' 's/^              \/ sum.*/& or vector(0)/'
+finds CM907:43 's/failureLimit: 2/count: 5/'
+finds CM908:41 's/successCondition.*/#/'
+finds CM908:43 's/failureLimit: 2/failureLimit: 15/'
+finds CM908:44 's/>= 0.99/>= 0/'
+finds CM305:44 's/>= 0.99/>= 99/'
+finds CM415:49 's/code!~/code!=/'
+finds 'CM910:21 CM909:26' "$no_router"
+finds CM911:32 's/^kind: AnalysisTemplate/kind: ClusterAnalysisTemplate/'
+finds CM914:44 's/result\[0\] >= 0.99/all(result, {# >= 0.99})/'
+finds '' 's/result\[0\] >= 0.99/result >= 0.99 # coalmine: ignore CM903 to see it abort/'
+run 0 check --fail-on info case.yaml # that comment is no unused one without the option
+has 'add --argo to check'
+# a template in a folder of its own, behind more than one piece of a stream
+mkdir -p repo/app repo/analysis
+sed '/^---/,$d' "$example" >repo/app/rollout.yaml
+{ for i in $(seq 1000); do printf 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c%s}\n---\n' "$i"; done; sed -n '35,50{s/result\[0\]/result/;p}' "$example"; } >repo/analysis/all.yaml
+[ "$(found repo)" = CM903:4010 ] || fail "a template in another folder: $(found repo)"
+run 1 check --argo repo
+has 'successCondition: result >= 0.99'
+run 0 check repo
+for verb in explain simulate sweep prove render; do
+    run 3 $verb "$example"
+    has "'coalmine convert'" err
+done
+
+# each case has its result beside it, with what stderr says as comments at the end
+for case in "$example" "$here"/*.in.yaml; do
+    name=$(basename "${case%.yaml}" .in)
+    cp "$case" in.yaml
+    "$program" convert in.yaml >out.yaml 2>err
+    sed 's/^/# /' err | cat out.yaml - >got
+    [ -z "${UPDATE:-}" ] || cp got "$here/$name.out.yaml"
+    diff -u "$here/$name.out.yaml" got || fail "convert $name"
+    run 0 check out.yaml
+    run 0 explain out.yaml
+    lacks CM221
+done
+sed '/rollbackWindow/d' "$example" >plain.yaml
+run 0 convert plain.yaml
+mv out plain.out
+{ printf '\xef\xbb\xbf'; sed 's/$/\r/' plain.yaml; } >windows.yaml
+run 0 convert windows.yaml
+cmp -s out plain.out || fail 'a file from Windows gives another result'
+run 1 convert --provider gatewayapi:v1 --gateway infra/public plain.yaml
+has 'namespace: infra'
+has 'coalmine.dev/step-lengths: 10=5m, 50=10m'
+run 1 convert --provider istio "$here/blue-green.in.yaml"
+has 'coalmine.dev/watch: 5m'
+sed '/^  template:/,/lifecycle/d' "$example" >patch.yaml
+run 3 convert patch.yaml
+[ ! -s out ] || fail 'half a result'
+run 2 convert plain.out
+has '--provider=P is missing' err
+[ $failed = 0 ] && echo "Argo Rollouts: checked and converted"
+exit $failed

@@ -1,0 +1,110 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: cart
+  namespace: prod
+spec:
+  selector:
+    matchLabels:
+      app: cart
+      component: cart
+  template:
+    metadata:
+      labels:
+        app: cart
+        component: cart
+    spec:
+      containers:
+      - image: example.com/cart:1
+        name: app
+        ports:
+        - containerPort: 8080
+---
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  annotations:
+    coalmine.dev/observe-only: queue-length
+    coalmine.dev/rollback: at-once
+  name: cart
+  namespace: prod
+spec:
+  analysis:
+    interval: 30s
+    iterations: 4
+    metrics:
+    - interval: 1m
+      name: restarts
+      templateRef:
+        name: cart-restarts
+      thresholdRange:
+        max: 0.999999
+    - interval: 1m
+      name: queue-length
+      templateRef:
+        name: cart-queue-length
+      thresholdRange:
+        max: 100
+    threshold: 1
+    webhooks:
+    - name: confirm-promotion
+      type: confirm-promotion
+      url: http://loadtester.prod/gate/check
+  autoscalerRef:
+    apiVersion: autoscaling/v2
+    kind: HorizontalPodAutoscaler
+    name: cart
+  provider: kubernetes
+  service:
+    name: cart-active
+    port: 8080
+  targetRef:
+    apiVersion: apps/v1
+    kind: Deployment
+    name: cart
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata:
+  name: cart-restarts
+  namespace: prod
+spec:
+  provider:
+    address: http://prometheus:9090
+    type: prometheus
+  query: sum(restarts{service="{{ service }}-canary"})
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata:
+  name: cart-queue-length
+  namespace: prod
+spec:
+  provider:
+    address: http://prometheus:9090
+    type: prometheus
+  query: sum(queue_length)
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: cart, namespace: prod}
+spec:
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: cart} # this changes
+  minReplicas: 2
+  maxReplicas: 4
+# in.yaml:6:13: note: .spec.selector: the selector gains the label app, which tells the versions apart
+# in.yaml:8:5: missing: .spec.template: Service cart-active is not among the files, so its port 8080 is a guess
+# hint: name the file of the Service, too, or correct spec.service of the Canary
+# in.yaml:12:22: lost: .spec.strategy.blueGreen.activeService: without a router users move by a rolling update, and not all at once
+# hint: --provider keeps the switch
+# in.yaml:13:23: note: .spec.strategy.blueGreen.previewService: the new version's Service is now cart-active-canary
+# in.yaml:14:29: lost: .spec.strategy.blueGreen.autoPromotionEnabled: waiting for a person now needs a server for the gate confirm-promotion
+# hint: install the load tester, and open its gate (docs/operations/load-tests.md)
+# in.yaml:15:30: lost: .spec.strategy.blueGreen.scaleDownDelaySeconds: without a router the old pods do not stand by
+# in.yaml:20:9: lost: .spec.strategy.blueGreen.postPromotionAnalysis: without a router nothing is checked after the promotion
+# in.yaml:33:25: lost: .spec.metrics[0].successCondition: a check without data now fails
+# hint: a load test gives a quiet service some requests
+# in.yaml:36:25: lost: .spec.metrics[1].failureCondition: a check without data now fails
+# hint: a load test gives a quiet service some requests
+# in.yaml:38:7: lost: .spec.metrics[2]: metric ping is left out: a metric of a Canary is a number from a metrics server
+# hint: run the test as a webhook (docs/operations/load-tests.md)

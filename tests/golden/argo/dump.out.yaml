@@ -1,0 +1,102 @@
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  annotations:
+    coalmine.dev/rollback: at-once
+    coalmine.dev/step-lengths: 25=150s
+  name: pay-rollout
+  namespace: prod
+spec:
+  analysis:
+    interval: 30s
+    metrics:
+    - interval: 1m
+      name: request-duration-2
+      templateRef:
+        name: pay-rollout-request-duration-2
+      thresholdRange:
+        max: 0.5
+    stepWeights:
+    - 5
+    - 25
+    threshold: 2
+    webhooks:
+    - name: confirm-traffic-increase
+      type: confirm-traffic-increase
+      url: http://loadtester.prod/gate/check
+  provider: istio
+  service:
+    gateways:
+    - istio-system/public
+    hosts:
+    - pay.example.com
+    port: 80
+    targetPort: 8080
+  targetRef:
+    apiVersion: apps/v1
+    kind: Deployment
+    name: pay
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata:
+  name: pay-rollout-request-duration-2
+  namespace: prod
+spec:
+  provider:
+    address: http://prometheus:9090
+    type: prometheus
+  query: histogram_quantile(0.99, sum(rate(http_seconds_bucket{pod=~"{{ target }}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)"}[1m])) by (le))
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: pay
+  namespace: prod
+spec:
+  replicas: 3
+  selector:
+    matchLabels:
+      app: pay
+  template:
+    metadata:
+      labels:
+        app: pay
+    spec:
+      containers:
+      - image: example.com/pay:1
+        name: app
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: pay
+  namespace: prod
+spec:
+  ports:
+  - port: 80
+    targetPort: 8080
+  selector:
+    app: pay
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  name: pay
+  namespace: prod
+spec:
+  gateways:
+  - istio-system/public
+  hosts:
+  - pay.example.com
+# in.yaml:15:27: missing: .spec.strategy.canary.trafficRouting: the Canary writes its own VirtualService: of pay, only hosts and gateways are carried over
+# hint: compare it with 'coalmine render', and then take it out of your files
+# in.yaml:18:15: lost: .spec.strategy.canary.steps[1]: waiting for a person now needs a server for the gate confirm-traffic-increase, which is asked before every step
+# hint: install the load tester, and open its gate (docs/operations/load-tests.md)
+# in.yaml:22:17: lost: .spec.strategy.canary.steps[4].analysis: a Canary checks every metric at every step: request-duration-2 now decides at 5 %, too
+# in.yaml:24:15: lost: .spec.strategy.canary.steps[5]: the weight of a Canary only grows: it stays at 25 %
+# in.yaml:38:29: lost: .spec.metrics[0].failureCondition: a value between the two conditions now fails its check, and waits for nobody
+# in.yaml:42:22: note: .spec.metrics[0].provider.prometheus.query: the query now picks the version by the label pod, and not by rollouts_pod_template_hash
+# hint: 'coalmine metric' shows whether the series have that label
+# in.yaml:50:5: note: the Canary takes over Service pay
+# hint: a sync would set its selector back: take it out of Git (docs/operations/gitops.md)

@@ -1,0 +1,68 @@
+# Weights without a router, and a plain rolling update.
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec: {containers: [{name: app, image: "example.com/web:1"}]}
+  strategy:
+    rollingUpdate: {maxSurge: 1}
+---
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  name: web
+spec:
+  analysis:
+    interval: 30s
+    iterations: 5
+    threshold: 1
+  provider: kubernetes
+  service:
+    name: frontend
+    port: 80
+    targetPort: 3000
+  targetRef:
+    apiVersion: apps/v1
+    kind: Deployment
+    name: web
+---
+apiVersion: v1
+kind: Service
+metadata: {name: frontend}
+spec: {selector: {app: web}, ports: [{port: 80, targetPort: 3000}]}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: docs}
+spec:
+  selector: {matchLabels: {app: docs}}
+  template:
+    metadata: {labels: {app: docs}}
+    spec: {containers: [{name: app, image: "example.com/docs:1", ports: [{containerPort: 8000}]}]}
+---
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  name: docs
+spec:
+  analysis:
+    interval: 1m
+    iterations: 1
+    threshold: 1
+  provider: kubernetes
+  service:
+    port: 8000
+  skipAnalysis: true
+  targetRef:
+    apiVersion: apps/v1
+    kind: Deployment
+    name: docs
+# in.yaml:13:15: lost: .spec.strategy.canary.steps[0]: without a router a Canary has no weights: the new version runs for as long as the steps last, and gets no users before its promotion
+# hint: --provider keeps the weights; without one, metrics need a load test
+# in.yaml:15:1: note: the Canary takes over Service frontend
+# hint: a sync would set its selector back: take it out of Git (docs/operations/gitops.md)
+# in.yaml:26:5: missing: .spec.template: Service docs is not among the files, so its port 8000 is a guess
+# hint: name the file of the Service, too, or correct spec.service of the Canary
