@@ -84,6 +84,7 @@ enum finding_group {
     X(CM313, WARNING, POLICY, "success rate that sees no failed gRPC call")                        \
     X(CM314, INFO, POLICY, "latency bound between two buckets")                                    \
     X(CM315, WARNING, POLICY, "tolerance that reaches beyond the bound")                           \
+    X(CM316, INFO, POLICY, "built-in metric that the application must export")                     \
     X(CM401, ERROR, POLICY, "query template that cannot be read")                                  \
     X(CM402, ERROR, POLICY, "unknown function or variable in a query template")                    \
     X(CM403, ERROR, POLICY, "query that is not PromQL")                                            \

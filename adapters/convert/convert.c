@@ -316,7 +316,8 @@ static int name_losses(struct rewriting *r)
         for (size_t i = 0; i < found->count; i++) {
             const struct finding *f = &found->items[i];
 
-            if (f->rule == CM622 || was_said(check_findings(before), f))
+            /* queries.c says more than CM316 */
+            if (f->rule == CM622 || f->rule == CM316 || was_said(check_findings(before), f))
                 continue;
             convert_say_at(r, f->rule == CM608 || f->rule == CM609 ? MISSING : LOST,
                            canary_place(r->root, f->path), f->path, f->what,

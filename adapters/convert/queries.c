@@ -5,7 +5,6 @@
 #include "adapters/manifest/defaults.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/model.h"
-#include "adapters/metrics/promql_tree.h"
 
 /* Words in the series of each family of providers, also as Datadog and others name them. */
 static const struct {
@@ -41,29 +40,6 @@ static void say(const struct rewriting *r, const char *kind, uint32_t index, con
 
 /* ---- built-in metrics ---- */
 
-static const struct promql_tree *first_series(const struct promql_tree *t)
-{
-    for (; t; t = t->next) {
-        const struct promql_tree *found = t->kind == PROMQL_SERIES ? t : first_series(t->first);
-
-        if (found)
-            return found;
-    }
-    return NULL;
-}
-
-/* "NAME{LABEL, LABEL}" of the series that a built-in metric reads. */
-static const char *series_of(const struct rewriting *r, const char *query)
-{
-    const struct promql_tree *s = first_series(promql_tree(r->arena, query, strlen(query)));
-    const char *text = s ? s->name : "other series";
-
-    for (const struct promql_matcher *m = s ? s->matchers : NULL; m && text; m = m->next)
-        text = arena_printf(r->arena, "%s%s%s%s", text, m == s->matchers ? "{" : ", ", m->label,
-                            m->next ? "" : "}");
-    return text ? text : "";
-}
-
 static const char *builtin_query(const struct rewriting *r, const struct spec *spec, uint32_t index)
 {
     const struct metric_spec *m = &spec->analysis.metrics[index];
@@ -77,16 +53,19 @@ static const char *builtin_query(const struct rewriting *r, const struct spec *s
 
 static void compare_builtin(const struct rewriting *r, uint32_t index)
 {
-    const char *before = builtin_query(r, &r->before.spec, index);
-    const char *after = builtin_query(r, &r->after.spec, index);
+    const struct spec *before = &r->before.spec, *after = &r->after.spec;
 
-    if (strcmp(before, after) != 0)
+    if (strcmp(builtin_query(r, before, index), builtin_query(r, after, index)) != 0)
         say(r, CHANGED, index,
             arena_printf(r->arena, "%s read %s, and now reads %s",
-                         r->before.spec.analysis.metrics[index].name, series_of(r, before),
-                         series_of(r, after)),
-            "see that Prometheus has that series, or use a MetricTemplate; without values every "
-            "release fails");
+                         before->analysis.metrics[index].name,
+                         builtin_series(r->arena, before, &before->analysis.metrics[index]),
+                         builtin_series(r->arena, after, &after->analysis.metrics[index])),
+            r->new->gateway_refs
+                ? "your application must export that series, or every release fails; else use a "
+                  "MetricTemplate: " GATEWAY_TEMPLATES
+                : "see that Prometheus has that series, or use a MetricTemplate; without values "
+                  "every release fails");
 }
 
 /* ---- the user's own queries ---- */

@@ -221,6 +221,8 @@ static void add_other(struct explaining *e, const struct note *n, const char *wa
     struct why_check c = of_metric(e, n->index);
     const char *text = without_preamble(words(e->arena, n->text, n->text_len));
 
+    if (text && strncmp(text, "no values found; ", strlen("no values found; ")) == 0)
+        text += strlen("no values found; ");
     c.was = text && strcmp(text, "no values found") != 0
                 ? arena_printf(e->arena, "%s: %s", was, text)
                 : was;

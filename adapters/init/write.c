@@ -107,9 +107,9 @@ static void add_service(const struct app *app, struct strbuf *out)
 #define OF_WORKLOAD                                                                                \
     "destination_workload_namespace=\"{{ namespace }}\", destination_workload=\"{{ target }}\""
 #define ISTIO_SUCCESS_RATE(reporter)                                                               \
-    "    100 * sum(rate(istio_requests_total{" reporter ", " OF_WORKLOAD ",\n"                     \
+    "    100 * (sum(rate(istio_requests_total{" reporter ", " OF_WORKLOAD ",\n"                    \
     "      response_code!~\"5..|0\", grpc_response_status!~\"2|4|12|13|14|15\"}[{{ interval "      \
-    "}}]))\n"                                                                                      \
+    "}}])) or vector(0))\n"                                                                        \
     "    / sum(rate(istio_requests_total{" reporter ", " OF_WORKLOAD "}[{{ interval }}]))\n"
 #define LINKERD_INBOUND                                                                            \
     "namespace=\"{{ namespace }}\", deployment=\"{{ target }}\", direction=\"inbound\""
@@ -132,8 +132,8 @@ static const struct template_text {
     [SERIES_LINKERD] =
         {"success-rate", "{min: 99}  # percent",
          "The percentage of requests that succeed, as the pods' Linkerd proxies count them.",
-         "    100 * sum(rate(response_total{" LINKERD_INBOUND
-         ", classification=\"success\"}[{{ interval }}]))\n"
+         "    100 * (sum(rate(response_total{" LINKERD_INBOUND
+         ", classification=\"success\"}[{{ interval }}])) or vector(0))\n"
          "    / sum(rate(response_total{" LINKERD_INBOUND "}[{{ interval }}]))\n"},
     [SERIES_KUBELET] =
         {"restarts", "{max: 0}",

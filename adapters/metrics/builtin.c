@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/metrics/model.h"
+#include "adapters/metrics/promql_tree.h"
 #include "adapters/metrics/template.h"
 
 struct builtin {
@@ -107,6 +109,11 @@ static const struct builtin builtins[] = {
  * UNIMPLEMENTED, INTERNAL, UNAVAILABLE and DATA_LOSS.
  */
 #define GRPC_FAILURES "2|4|12|13|14|15"
+/* As RATE. Until a request succeeds there is no series of good ones, which means 0 %. */
+#define SHARE(metric, all, good)                                                                   \
+    " ( sum( rate( " metric "{ " all good                                                          \
+    " }[{{ interval }}] ) ) or vector(0) ) / sum( rate( " metric "{ " all                          \
+    " }[{{ interval }}] ) ) * 100"
 /* In Istio's ambient mode there are no sidecars: a waypoint reports the requests. */
 #define ISTIO_CURRENT                                                                              \
     "reporter=~\"destination|waypoint\", destination_workload_namespace=\"{{ namespace }}\", "     \
@@ -122,20 +129,43 @@ static const struct builtin builtins[] = {
     "kuma_io_services=~\".*,{{ service }}-canary_{{ namespace }}_svc_[0-9a-zA-Z-]+,.*\","
 #define APISIX_CURRENT "route=~\"{{ namespace }}_{{ route }}-{{ service }}-canary_.+\""
 
+#define SKIPPER_SHARE                                                                              \
+    SHARE("skipper_response_duration_seconds_bucket", "route=~\"{{ $route }}\", le=\"+Inf\"",      \
+          ", code!~\"5..\"")
+
 static const struct builtin current[] = {
+    {"appmesh", false, false, false, SHARE("envoy_cluster_upstream_rq", PODS, ", " ENVOY_GOOD),
+     P99("envoy_cluster_upstream_rq_time_bucket", PODS)},
+    {"linkerd", false, false, false,
+     SHARE("response_total", LINKERD "direction=\"inbound\"", ", classification!=\"failure\""),
+     P99("response_latency_ms_bucket", LINKERD "direction=\"inbound\"")},
+    {"contour", false, false, false, SHARE("envoy_cluster_upstream_rq", CONTOUR, " " ENVOY_GOOD),
+     P99("envoy_cluster_upstream_rq_time_bucket", CONTOUR)},
+    {"nginx", false, false, false,
+     SHARE("nginx_ingress_controller_requests", NGINX, ", status!~\"5.*\""),
+     MEAN("nginx_ingress_controller_response_duration_seconds", NGINX)},
+    {"http", true, true, false,
+     SHARE("http_request_duration_seconds_count", PODS, ", status!~\"5.*\""),
+     P99("http_request_duration_seconds_bucket", PODS)},
+    {"skipper", false, false, true, SKIPPER_ROUTE("") SKIPPER_SHARE,
+     SKIPPER_ROUTE("") SKIPPER_MEAN},
+    {"osm", false, false, false, SHARE("osm_request_total", OSM, ", response_code!~\"5.*\""),
+     P99("osm_request_duration_ms_bucket", OSM)},
+    {"knative", false, false, false, SHARE("envoy_cluster_upstream_rq", KNATIVE, " " ENVOY_GOOD),
+     P99("envoy_cluster_upstream_rq_time_bucket", KNATIVE)},
     {"istio", false, false, false,
-     RATE("istio_requests_total", ISTIO_CURRENT,
-          ", response_code!~\"5.*\", grpc_response_status!~\"" GRPC_FAILURES "\""),
+     SHARE("istio_requests_total", ISTIO_CURRENT,
+           ", response_code!~\"5.*\", grpc_response_status!~\"" GRPC_FAILURES "\""),
      P99("istio_request_duration_milliseconds_bucket", ISTIO_CURRENT)},
-    {"gloo", false, false, false, RATE_COMMA("envoy_cluster_upstream_rq", GLOO_CURRENT, ENVOY_GOOD),
+    {"gloo", false, false, false, SHARE("envoy_cluster_upstream_rq", GLOO_CURRENT, " " ENVOY_GOOD),
      P99("envoy_cluster_upstream_rq_time_bucket", GLOO_CURRENT)},
     {"traefik", false, false, false,
-     RATE("traefik_service_request_duration_seconds_count", TRAEFIK_CURRENT,
-          ", code!~\"5..|" GRPC_FAILURES "\""),
+     SHARE("traefik_service_request_duration_seconds_count", TRAEFIK_CURRENT,
+           ", code!~\"5..|" GRPC_FAILURES "\""),
      P99("traefik_service_request_duration_seconds_bucket", TRAEFIK_CURRENT) " * 1000"},
-    {"kuma", false, false, false, RATE_COMMA("envoy_cluster_upstream_rq", KUMA_CURRENT, ENVOY_GOOD),
+    {"kuma", false, false, false, SHARE("envoy_cluster_upstream_rq", KUMA_CURRENT, " " ENVOY_GOOD),
      P99("envoy_cluster_upstream_rq_time_bucket", KUMA_CURRENT)},
-    {"apisix", false, false, false, RATE("apisix_http_status", APISIX_CURRENT, ", code!~\"5..\""),
+    {"apisix", false, false, false, SHARE("apisix_http_status", APISIX_CURRENT, ", code!~\"5..\""),
      P99("apisix_http_latency_bucket", "type=~\"request\", " APISIX_CURRENT)},
 };
 
@@ -145,13 +175,14 @@ static const struct builtin current[] = {
 #define LINKERD_NODES "namespace=\"{{ namespace }}\", daemonset=~\"{{ target }}\", "
 
 static const struct builtin of_daemonsets[] = {
-    {"appmesh", false, false, false, RATE("envoy_cluster_upstream_rq", NODE_PODS, ", " ENVOY_GOOD),
+    {"appmesh", false, false, false, SHARE("envoy_cluster_upstream_rq", NODE_PODS, ", " ENVOY_GOOD),
      P99("envoy_cluster_upstream_rq_time_bucket", NODE_PODS)},
     {"linkerd", false, false, false,
-     RATE("response_total", LINKERD_NODES "direction=\"inbound\"", ", classification!=\"failure\""),
+     SHARE("response_total", LINKERD_NODES "direction=\"inbound\"",
+           ", classification!=\"failure\""),
      P99("response_latency_ms_bucket", LINKERD_NODES "direction=\"inbound\"")},
     {"http", true, true, false,
-     RATE("http_request_duration_seconds_count", NODE_PODS, ", status!~\"5.*\""),
+     SHARE("http_request_duration_seconds_count", NODE_PODS, ", status!~\"5.*\""),
      P99("http_request_duration_seconds_bucket", NODE_PODS)},
 };
 
@@ -164,9 +195,9 @@ static const struct builtin of_daemonsets[] = {
 
 static const struct builtin of_shared_ingresses[] = {
     {"nginx", false, false, false,
-     RATE("nginx_ingress_controller_requests", NGINX_OWN, ", status!~\"5.*\""),
+     SHARE("nginx_ingress_controller_requests", NGINX_OWN, ", status!~\"5.*\""),
      MEAN("nginx_ingress_controller_response_duration_seconds", NGINX_OWN)},
-    {"skipper", false, false, true, SKIPPER_ROUTE("(_.+)?") SKIPPER_RATE,
+    {"skipper", false, false, true, SKIPPER_ROUTE("(_.+)?") SKIPPER_SHARE,
      SKIPPER_ROUTE("(_.+)?") SKIPPER_MEAN},
 };
 
@@ -288,6 +319,41 @@ int builtin_render(const struct builtin *b, bool duration, const struct metric_m
 {
     return render(b, duration || !b->bare_rate, duration ? b->duration : b->rate, model, arena,
                   ret_query, reterr);
+}
+
+/* ---- what they need ---- */
+
+bool builtin_reads_application(const struct builtin *b)
+{
+    return strcmp(b->name, "http") == 0;
+}
+
+static const struct promql_tree *first_series(const struct promql_tree *t)
+{
+    for (; t; t = t->next) {
+        const struct promql_tree *found = t->kind == PROMQL_SERIES ? t : first_series(t->first);
+
+        if (found)
+            return found;
+    }
+    return NULL;
+}
+
+const char *builtin_series(struct arena *arena, const struct spec *spec,
+                           const struct metric_spec *metric)
+{
+    struct metric_model model = metric_model_of(arena, spec, metric);
+    const struct promql_tree *s;
+    const char *query = "", *unused, *text;
+
+    (void)builtin_render(builtin_of(spec), metric_is_duration(metric), &model, arena, &query,
+                         &unused);
+    s = first_series(promql_tree(arena, query, strlen(query)));
+    text = s ? s->name : "other series";
+    for (const struct promql_matcher *m = s ? s->matchers : NULL; m && text; m = m->next)
+        text = arena_printf(arena, "%s%s%s%s", text, m == s->matchers ? "{" : ", ", m->label,
+                            m->next ? "" : "}");
+    return text ? text : "";
 }
 
 /* ---- for judges ---- */

@@ -29,6 +29,14 @@ const char *builtin_name(const struct builtin *b);
 /* Render for a canary. Returns 0; -EINVAL with *reterr ("rendering query failed: ..."); -ENOMEM. */
 int builtin_render(const struct builtin *b, bool duration, const struct metric_model *model,
                    struct arena *arena, const char **ret_query, const char **reterr);
+/* Must the application itself export the series? No proxy does for these providers. */
+bool builtin_reads_application(const struct builtin *b);
+/* "NAME{LABEL, LABEL}" of the series that a built-in metric reads. */
+const char *builtin_series(struct arena *arena, const struct spec *spec,
+                           const struct metric_spec *metric);
+/* Where the templates are for gateways that count the two versions apart. */
+#define GATEWAY_TEMPLATES                                                                          \
+    "docs/guides/gateway-metrics has one each for Contour, Istio, Linkerd and Traefik"
 /*
  * For judges: how many requests a side served in the window, and how many of them succeeded, out of
  * the parts of the rate's query; and both checks' queries of the primary. -ENOTSUP where the

@@ -170,9 +170,9 @@ static bool must_stay(const struct fitting *f, const cJSON *port, const cJSON *h
         return true;
     }
     /* Nothing is declared. If the two Services disagree, somebody has changed one by hand. */
-    return new == NULL &&
-           f->pods->primary !=
-               NULL &&json_equal(had, target_of(counterpart(f->c, f->apex, port))) &&
+    if (new != NULL || f->pods->primary == NULL)
+        return false;
+    return json_equal(had, target_of(counterpart(f->c, f->apex, port))) &&
            f->pods->differ(f->pods->self);
 }
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/metrics/builtin.h"
 #include "adapters/scenario/show.h"
 #include "engine/text.h"
 
@@ -72,6 +73,21 @@ static const char *strategy_words(const struct spec *spec)
     return "canary";
 }
 
+/* No proxy reports the built-in metrics of these providers. */
+static void explain_series(struct strbuf *out, const struct spec *spec)
+{
+    struct arena *arena = builtin_reads_application(builtin_of(spec)) ? arena_new(0) : NULL;
+
+    for (uint32_t i = 0; arena && i < spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+
+        if (!m->template_name && (metric_is_success_rate(m) || metric_is_duration(m)))
+            strbuf_addf(out, "%s needs the application's own series %s\n", m->name,
+                        builtin_series(arena, spec, m));
+    }
+    arena_free(arena);
+}
+
 void explain_head(struct strbuf *out, const struct spec *spec)
 {
     const struct analysis_spec *an = &spec->analysis;
@@ -86,6 +102,7 @@ void explain_head(struct strbuf *out, const struct spec *spec)
     for (uint32_t i = 0; i < an->metric_count; i++)
         if (an->metrics[i].observe_only)
             strbuf_addf(out, "metric %s is only observed: it never decides\n", an->metrics[i].name);
+    explain_series(out, spec);
     if (spec->suspend)
         strbuf_adds(out, "suspended: nothing below happens until spec.suspend is removed\n");
 }

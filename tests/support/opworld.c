@@ -305,7 +305,7 @@ static double answer_of(const struct opworld *w, const char *url)
 {
     const double *side = w->counts[strstr(url, "-primary") != NULL];
 
-    if (strstr(url, "vector"))
+    if (strstr(url, "query=vector"))
         return 1;
     if (!strstr(url, "increase"))
         return w->metric;
@@ -381,6 +381,9 @@ static int web_perform(void *self, const struct http_request *req,
     }
     if (strstr(req->url, "://nulls") != NULL) /* Datadog, without data */
         add_points(req->url, "null", "null", &body);
+    else if (strstr(req->url, "://empty") && !strstr(req->url, "query=vector")) /* no series */
+        strbuf_adds(&body,
+                    "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\",\"result\":[]}}");
     else if (strstr(req->url, "://rising") != NULL) /* Datadog, where errors have just begun */
         add_points(req->url, "0", "40", &body);
     else if (strstr(req->url, "://parts") != NULL) /* a cluster without one of its stores */

@@ -12,6 +12,7 @@
 
 #include "adapters/base/json.h"
 #include "adapters/metrics/builtin.h"
+#include "adapters/metrics/model.h"
 #include "adapters/yaml/node.h"
 #include "tests/support/prometheus.h"
 #include "tests/support/suite.h"
@@ -100,6 +101,29 @@ static const struct series {
 /* clang-format on */
 enum { CASE_COUNT = sizeof cases / sizeof *cases };
 
+/* For the templates in docs/guides/gateway-metrics; `provider` names the file. */
+/* clang-format off */
+static const struct series gateways[] = {
+    {"Contour", "contour", TARGET_DEPLOYMENT, "v", "shop-v", "envoy_cluster_upstream_rq", "envoy_cluster_upstream_rq_time", BUCKETS_MS,
+     "envoy_cluster_name=\"prod_shop-v-canary_80\"", "envoy_cluster_name=\"prod_shop-v-primary_80\"",
+     "envoy_response_code=\"200\"", "envoy_response_code=\"503\""},
+    {"a gateway of Istio", "istio", TARGET_DEPLOYMENT, "w", "shop-w", "istio_requests_total", "istio_request_duration_milliseconds", BUCKETS_MS,
+     "reporter=\"source\",destination_service_namespace=\"prod\",destination_service_name=\"shop-w-canary\"",
+     "reporter=\"source\",destination_service_namespace=\"prod\",destination_service_name=\"shop-w-primary\"",
+     "response_code=\"200\"", "response_code=\"503\""},
+    {"Linkerd", "linkerd", TARGET_DEPLOYMENT, "x", "shop-x", "response_total", "response_latency_ms", BUCKETS_MS,
+     "namespace=\"prod\",deployment=\"x\",direction=\"inbound\"", "namespace=\"prod\",deployment=\"x-primary\",direction=\"inbound\"",
+     "classification=\"success\"", "classification=\"failure\""},
+    {"Traefik", "traefik", TARGET_DEPLOYMENT, "y", "shop-y", "traefik_service_request_duration_seconds_count", "traefik_service_request_duration_seconds", BUCKETS_S,
+     "service=\"prod-shop-y-canary-http-80@kubernetesgateway\"", "service=\"prod-shop-y-primary-http-80@kubernetesgateway\"",
+     "code=\"200\"", "code=\"502\""},
+    {"Traefik, where it names the route too", "traefik", TARGET_DEPLOYMENT, "z", "z", "traefik_service_request_duration_seconds_count", "traefik_service_request_duration_seconds", BUCKETS_S,
+     "service=\"httproute-prod-z-gw-infra-web-ep-web-0-c64af9e9-svc-prod-z-canary-1@kubernetesgateway\"",
+     "service=\"httproute-prod-z-gw-infra-web-ep-web-0-c64af9e9-svc-prod-z-primary-0@kubernetesgateway\"",
+     "code=\"200\"", "code=\"502\""},
+};
+/* clang-format on */
+
 /* ---- ten minutes of them, up to now ---- */
 
 static int64_t written_ms;
@@ -133,7 +157,8 @@ static void write_side(FILE *f, const struct series *s, const char *labels, doub
     for (int i = 0; i <= 120; i++) {
         long long at = now - 600 + (long long)i * 5;
 
-        write_sample(f, s->counter, "", labels, s->good, good * i, at);
+        if (good > 0) /* no proxy has a series for a code that it has never seen */
+            write_sample(f, s->counter, "", labels, s->good, good * i, at);
         write_sample(f, s->counter, "", labels, s->bad, bad * i, at);
         write_times(f, s, labels, (good + bad) * i, at);
     }
@@ -167,6 +192,10 @@ static void write_history(FILE *f)
         write_side(f, &cases[i], cases[i].primary, 0, 1000);
         write_pod(f, &cases[i], "", 1);
         write_pod(f, &cases[i], "-primary", 2);
+    }
+    for (size_t i = 0; i < COUNT(gateways); i++) {
+        write_side(f, &gateways[i], gateways[i].canary, 97, 3);
+        write_side(f, &gateways[i], gateways[i].primary, 0, 1000);
     }
 }
 
@@ -213,6 +242,8 @@ START_TEST(each_builtin_query_sees_the_canary_and_nobody_else)
     /* 99 of 100 are below 497.5 ms where buckets say so; else it is the mean */
     ck_assert_msg(fabs(duration - (s->times == MEAN_S ? 375 : 497)) < 2, "%s: %g ms: %s", s->what,
                   duration, query);
+    if (builtin_render_part(b, BUILTIN_RATE, true, &m, arena, &query, &why) == 0)
+        ck_assert_msg(ask(p, s, b, query) == 0, "%s: all requests fail: %s", s->what, query);
     http_client_curl_free(http);
     arena_free(arena);
 }
@@ -288,6 +319,53 @@ START_TEST(the_dashboard_tells_primary_from_canary)
 }
 END_TEST
 
+static double ask_template(struct metric_provider *p, const struct series *s, const char *side,
+                           const struct node *object)
+{
+    struct metric_model m = {s->target, "prod", s->target, s->service, "", "", "1m", NULL, 0};
+    const char *why = "", *query;
+    struct metric_answer a;
+    char text[2000], *at;
+
+    snprintf(text, sizeof text, "%s", node_str(node_at(object, "spec", "query", NULL)));
+    while (side != NULL && (at = strstr(text, "-canary")) != NULL) {
+        memmove(at + 1, at, strlen(at) + 1);
+        memcpy(at, side, strlen(side));
+    }
+    if (side != NULL)
+        m.target = arena_printf(arena, "%s%s", s->target, side);
+    query = metric_render(arena, text, &m, &why);
+    ck_assert_msg(query != NULL, "%s: %s", s->what, why);
+    metric_provider_query(p, http, clock_real(), query, arena, &a);
+    ck_assert_msg(a.outcome == ANSWER_VALUE, "%s: %s: %s", s->what, query, a.text);
+    return a.value;
+}
+
+START_TEST(each_gateway_template_sees_the_canary_and_nobody_else)
+{
+    const struct series *s = &gateways[_i];
+    struct metric_provider *p;
+    struct documents docs;
+    struct diags diags;
+    const char *path, *text;
+    size_t len;
+
+    arena = arena_new(0);
+    path = arena_printf(arena, "docs/guides/gateway-metrics/%s.yaml", s->provider);
+    ck_assert_int_eq(file_read(arena, path, 0, &text, &len), 0);
+    http = http_client_curl_new();
+    diags_init(&diags, arena);
+    ck_assert_int_eq(node_parse_all(arena, &diags, path, text, len, NULL, &docs), 0);
+    p = prometheus_wait(arena, http);
+    ck_assert_double_eq_tol(ask_template(p, s, NULL, docs.items[0].root), 97, 0.01);
+    ck_assert_double_eq_tol(ask_template(p, s, NULL, docs.items[1].root), 497.5, 2);
+    ck_assert_double_eq(ask_template(p, s, "-primary", docs.items[0].root), 0);
+    diags_release(&diags);
+    http_client_curl_free(http);
+    arena_free(arena);
+}
+END_TEST
+
 static void setup(void)
 {
     prometheus_start(write_history);
@@ -297,6 +375,7 @@ static const struct test tests[] = {
     GROUP("prometheus", .missing = prometheus_missing, .setup_all = setup,
           .teardown_all = prometheus_stop),
     TEST_TIMES(each_builtin_query_sees_the_canary_and_nobody_else, CASE_COUNT),
+    TEST_EACH(each_gateway_template_sees_the_canary_and_nobody_else, gateways),
     TEST_TIMES(the_dashboard_tells_primary_from_canary, CASE_COUNT),
 };
 

@@ -538,7 +538,7 @@ START_TEST(a_gateway_gives_the_provider_away)
                        "request-success-rate, thresholdRange: {min: 99}}]}\n";
     struct check *c = run(text);
 
-    expect_none(c);
+    ck_assert_int_eq(only(c)->rule, CM316);
     check_free(c);
     c = run_with(&told, text);
     ck_assert_int_eq(only(c)->rule, CM611);

@@ -614,6 +614,23 @@ START_TEST(deleting_a_canary_with_a_rejected_version_alerts_once)
 }
 END_TEST
 
+START_TEST(a_builtin_metric_without_values_names_its_series)
+{
+    deploy(1, "");
+    apply("{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, namespace: "
+          "test}, spec: {provider: kubernetes, metricsServer: 'http://empty', targetRef: "
+          "{apiVersion: apps/v1, kind: Deployment, name: podinfo}, service: {port: 80}, analysis: "
+          "{interval: 10s, threshold: 2, iterations: 2, metrics: [{name: %s, thresholdRange: {max: "
+          "100}}]}}}",
+          _i ? "request-duration" : "request-success-rate");
+    run_until("Initialized");
+    deploy(2, "");
+    run_until("Failed");
+    ck_assert_int_gt(opworld_said(&w, "needs the series http_request_duration_seconds"), 0);
+    ck_assert_int_gt(opworld_said(&w, "which the application must export"), 0);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("ports", .setup = setup, .teardown = teardown),
     TEST_EACH(a_moved_port_that_is_rolled_back_never_reaches_the_primary, moves),
@@ -636,6 +653,8 @@ static const struct test tests[] = {
     TEST(an_autoscaler_that_may_not_be_deleted_stops_no_release),
     TEST_TIMES(a_hand_made_autoscaler_stays_as_it_is_and_alone, 2),
     TEST(the_primarys_autoscaler_follows_the_annotations_of_its_source),
+    GROUP("metrics", .setup = setup, .teardown = teardown),
+    TEST_TIMES(a_builtin_metric_without_values_names_its_series, 2),
     GROUP("deletion", .setup = setup, .teardown = teardown),
     TEST_TIMES(deleting_a_canary_with_a_rejected_version_alerts_once, 4),
 };

@@ -260,6 +260,28 @@ static void blind_to_grpc(struct check *c, const struct canary_view *v, const st
                    v->provider);
 }
 
+/* One finding for a Canary is enough, because both metrics read one histogram. */
+static void application_series(struct check *c, const struct canary_view *v)
+{
+    const struct spec *spec = &v->said.spec;
+
+    for (size_t i = 0; i < spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+
+        if (m->template_name || (!metric_is_success_rate(m) && !metric_is_duration(m)) ||
+            !builtin_reads_application(builtin_of(spec)))
+            continue;
+        check_find(c, CM316, node_get(v->metrics->u.list.items[i], "name"),
+                   check_text(c, ".spec.analysis.metrics[%zu].name", i),
+                   v->features && v->features->gateway_refs
+                       ? "if it does not, use a MetricTemplate: " GATEWAY_TEMPLATES
+                       : "if it does not, use a MetricTemplate",
+                   "with provider %s, the application itself must export %s", v->provider,
+                   builtin_series(check_scratch(c), spec, m));
+        return;
+    }
+}
+
 static void inline_query(struct check *c, const struct metric *m, size_t i)
 {
     const struct node *query = m->query;
@@ -312,6 +334,7 @@ void rules_metrics(struct check *c, const struct canary_view *v)
         return;
     nothing_measured(c, v);
     blind_inline_queries(c, v);
+    application_series(c, v);
     for (size_t i = 0; i < v->said.spec.analysis.metric_count; i++) {
         struct metric metric, *m = &metric;
         struct bounds b;
