@@ -108,6 +108,17 @@ record=$(mktemp --suffix .db)
 gzip -dc tests/golden/stored/flight-1.db.gz >"$record"
 for name in web web.default "web -n default"; do same "why $record $name" "why $record default/web"; done
 expect 3 "$record: error: no tick of prod/web" replay "$record" web -n prod
+# In a cluster, a Canary's own name may have a dot, too.
+sed '1,/^---/d; s/^metadata: {name: shop}/metadata: {name: shop.eu}/' docs/tutorial/playground.yaml >"$record.yaml"
+"$coalmine" cluster --port 0 --apply crds/ --apply docs/tutorial/playground.yaml --apply "$record.yaml" --write-kubeconfig "$record.config" >"$record.url" &
+cluster=$!
+while kill -0 $cluster && [ ! -s "$record.url" ]; do sleep 0.1; done
+status="status --kubeconfig $record.config"
+same "$status shop.default" "$status default/shop"
+same "$status shop.eu" "$status default/shop.eu"
+same "$status shop.eu.default" "$status default/shop.eu"
+same "$status -A -n other -o name" "$status -o name"
+kill $cluster
 rm -f "$record"*
 expect 2 "coalmine check: --provider: there is no provider 'ngnix'; did you mean nginx?" check $demo --provider ngnix
 expect 2 "coalmine metric: --metrics-server: 'localhost:9090' is not an address such as http://localhost:9090" \

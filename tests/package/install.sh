@@ -19,6 +19,20 @@ done >>"$work/texts"
 "$coalmine" simulate --comply=zzzzzzzzzzzz x.yaml 2>>"$work/texts"
 sed 's/\\-/-/g' "$prefix/share/man/man1/coalmine.1" >>"$work/texts"
 
+# The examples of --help run as printed, also outside a checkout.
+for verb in init explain render simulate prove ui cluster; do
+    example=$("$coalmine" "$verb" --help | sed -n '/^Example:/ { n; s/^  coalmine //p; }')
+    # shellcheck disable=SC2086 # a server has found its files once it prints its address
+    case $verb in
+    ui | cluster)
+        (cd "$work" && exec "$coalmine" $example --port 0) >"$work/$verb.out" 2>&1 &
+        while kill -0 $! 2>/dev/null && ! grep -qs http:// "$work/$verb.out"; do sleep 0.1; done
+        kill $!
+        ;;
+    *) (cd "$work" && "$coalmine" $example) >"$work/$verb.out" 2>&1 ;;
+    esac || fail "the example of $verb: $(tail -n 2 "$work/$verb.out")"
+done
+
 grep -nE '(^|[^A-Za-z0-9./_-])(docs|scenarios|crds|reports)/' "$work/texts" && fail "a text names a file that is not installed"
 grep -oE "$prefix/share/[A-Za-z0-9./_-]*[A-Za-z0-9/_-]" "$work/texts" | sort -u >"$work/paths"
 [ "$(wc -l <"$work/paths")" -ge 10 ] || fail "the texts name only $(wc -l <"$work/paths") files"

@@ -12,7 +12,7 @@ make_checkout() {
 }
 make_files() {
     mkdir deploy
-    for name in canary.yaml podinfo-canary.yaml deploy/podinfo.yaml; do cp "$own/podinfo.yaml" $name; done
+    for name in canary.yaml deploy/podinfo.yaml; do cp "$own/podinfo.yaml" $name; done
     cp "$own"/{error-rate,ingress,slack}.yaml "$ROOT/docs/ci/wait.sh" .
     echo secret >token
     ! mentions flight.db || "$BUILD/tests/test_flight" --write flight.db
