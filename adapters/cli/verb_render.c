@@ -245,7 +245,7 @@ static int render_chosen(const struct args *args, struct render_request *request
     for (size_t i = 0; i < shelf->files.count; i++) {
         cJSON *o = shelf->objects[i];
 
-        if (!is_canary(o) || (only != NULL && strcmp(name_of(o), only) != 0))
+        if (!is_canary(o) || (only != NULL && !document_is_named(&shelf->files.items[i], only)))
             continue;
         found++;
         put_provider(o, args_get(args, "provider", NULL));

@@ -48,7 +48,8 @@ static int choose_canary(struct report *r, const char *run, const char *canary, 
         "SELECT runs.run, canary, runs.name || ': ' || namespace || '/' || canaries.name "
         "FROM canaries JOIN runs USING (run) "
         "WHERE (?1 IS NULL OR runs.name = ?1 OR CAST(runs.run AS TEXT) = ?1) "
-        "AND (?2 IS NULL OR namespace || '/' || canaries.name = ?2 OR canaries.name = ?2) "
+        "AND (?2 IS NULL OR ?2 IN (canaries.name, namespace || '/' || canaries.name, "
+        "canaries.name || '.' || namespace)) "
         "ORDER BY runs.run, canary",
         -1, &st, NULL);
     sqlite3_bind_text(st, 1, run, -1, SQLITE_STATIC);

@@ -61,7 +61,7 @@ static bool concerns(const struct reading *r, const struct source *s, const stru
 
         if (strcmp(doc->file, s->path) != 0 || !within(doc, f->line))
             continue;
-        if (strcmp(document_name(doc), r->want->name) == 0)
+        if (document_is_named(doc, r->want->name))
             return true;
         elsewhere = true;
     }
@@ -432,7 +432,7 @@ const struct document *manifests_canary(const struct manifests *m, const char *n
 {
     for (size_t i = 0; i < m->count; i++)
         if (document_is(&m->items[i], "Canary") &&
-            (name == NULL || strcmp(document_name(&m->items[i]), name) == 0) && n-- == 0)
+            (name == NULL || document_is_named(&m->items[i], name)) && n-- == 0)
             return &m->items[i];
     return NULL;
 }

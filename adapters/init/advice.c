@@ -50,7 +50,7 @@ static void advise_deployment(struct advice *a)
         drains = drains || node_at(list_item(containers, i), "lifecycle", "preStop", NULL);
     if (!drains)
         advise(a, LATER, d, list_item(containers, 0),
-               "add `lifecycle: {preStop: {sleep: {seconds: 5}}}`, so that stopping pods lose no "
+               "add `lifecycle: {preStop: {sleep: {seconds: 10}}}`, so that stopping pods lose no "
                "request");
 }
 

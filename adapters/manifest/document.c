@@ -37,6 +37,22 @@ const char *document_namespace(const struct document *doc)
     return canary_namespace(node_str(node_at(doc->root, "metadata", "namespace", NULL)));
 }
 
+static bool is_joined(const char *text, const char *first, char between, const char *second)
+{
+    const size_t len = strlen(first);
+
+    return strncmp(text, first, len) == 0 && text[len] == between &&
+           strcmp(text + len + 1, second) == 0;
+}
+
+bool document_is_named(const struct document *doc, const char *typed)
+{
+    const char *name = document_name(doc), *ns = document_namespace(doc);
+
+    return strcmp(typed, name) == 0 || is_joined(typed, ns, '/', name) ||
+           is_joined(typed, name, '.', ns);
+}
+
 static const struct document *from_json(struct arena *arena, struct arena *texts, const char *file,
                                         const cJSON *object)
 {

@@ -14,6 +14,8 @@ bool document_is(const struct document *doc, const char *kind);
 const char *document_name(const struct document *doc);
 /* metadata.namespace, "default" when absent. */
 const char *document_namespace(const struct document *doc);
+/* Does the user mean this object by NAME, NAMESPACE/NAME or NAME.NAMESPACE? */
+bool document_is_named(const struct document *doc, const char *typed);
 
 /* An API object, which is borrowed for the call, as a document: findings in it have a path and no
  * line. NULL when the arena is full. */

@@ -28,7 +28,7 @@ static int choose_canary(const struct args *args, struct arena *arena, struct fl
 {
     static const char sql[] =
         "SELECT DISTINCT namespace || '/' || name FROM ticks WHERE ?1 IS NULL "
-        "OR ?1 IN (name, namespace || '/' || name) ORDER BY 1";
+        "OR ?1 IN (name, namespace || '/' || name, name || '.' || namespace) ORDER BY 1";
     const char *wanted = args_get(args, "canary", NULL), *name = NULL;
     sqlite3_stmt *s = NULL;
     size_t count = 0;

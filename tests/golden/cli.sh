@@ -103,6 +103,10 @@ same "explain docs/whatif/docs.yaml --provider linkerd" "explain docs/whatif/doc
 expect 2 "coalmine check: --provider: there is no provider 'ngnix'; did you mean nginx?" check $demo --mesh-provider ngnix
 same "sweep docs/whatif/gloo.yaml --runs 20 --rps 5 --error-rate 0.7%,5% -o json" "sweep docs/whatif/gloo.yaml --runs 20 --rps 5 --error-rate 0.007,0.05 -o json"
 same "render docs/tutorial/playground.yaml --provider istio --weight 30%" "render docs/tutorial/playground.yaml --provider istio --weight 30"
+for name in test/gloo gloo.test; do
+    same "render docs/whatif/gloo.yaml --name $name" "render docs/whatif/gloo.yaml --name gloo"
+    same "sweep docs/whatif/gloo.yaml --runs 5 --name $name -o json" "sweep docs/whatif/gloo.yaml --runs 5 --name gloo -o json"
+done
 expect 2 "coalmine sweep: --runs=20%: not a whole number" sweep docs/whatif/gloo.yaml --runs 20%
 record=$(mktemp --suffix .db)
 gzip -dc tests/golden/stored/flight-1.db.gz >"$record"

@@ -17,7 +17,7 @@ spec:
           image: ghcr.io/stefanprodan/podinfo:6.1.3
           ports: [{name: http, containerPort: 9898}]
           readinessProbe: {httpGet: {path: /readyz, port: http}}
-          lifecycle: {preStop: {exec: {command: [sleep, "5"]}}}
+          lifecycle: {preStop: {exec: {command: [sleep, "10"]}}}
 ---
 apiVersion: v1
 kind: Service
