@@ -103,7 +103,7 @@ export interface Rollout extends Row {
   iterations?: { done: number; of: number };
   stay?: { watch: boolean; done: number; of: number };
   /** The other members of its group that the user may see. */
-  members?: (Row&{goesBack : boolean})[];
+  members?: (Row & { goesBack: boolean })[];
   why: string | null;
   checks: Check[];
   holder: { kind: string; name: string | null; answer: string | null; since: string | null } | null;
@@ -113,8 +113,7 @@ export interface Rollout extends Row {
   steps: Step[];
   past: Past[];
   actions: Action[];
-  explanation:
-      {changes: {path: string; from : string; to?: string; would : string; group?: string}[]}|null;
+  explanation: { changes: { path: string; from: string; to?: string; would: string; group?: string }[] } | null;
   recordProblem: string | null;
   yaml: string;
 }

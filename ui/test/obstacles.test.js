@@ -1,69 +1,69 @@
 // A group, an invalid spec and an unanswered abort, in headless Chromium. No operator runs; the
 // test writes the statuses.
 import assert from "node:assert/strict";
-import {after, before, test} from "node:test";
-import {barriers, open, tab} from "./browser.js";
-import {application} from "./objects.js";
-import {start} from "./world.js";
+import { after, before, test } from "node:test";
+import { barriers, open, tab } from "./browser.js";
+import { application } from "./objects.js";
+import { start } from "./world.js";
 
 const annotations = {
-    web : {"coalmine.dev/group" : "checkout"},
-    pay : {"coalmine.dev/group" : "checkout"},
-    typo : {"coalmine.dev/watch" : "10"},
+  web: { "coalmine.dev/group": "checkout" },
+  pay: { "coalmine.dev/group": "checkout" },
+  typo: { "coalmine.dev/watch": "10" },
 };
 const path = (name) => `apis/flagger.app/v1beta1/namespaces/prod/canaries/${name}`;
 const limit = {
-    timeout : 120_000
+  timeout: 120_000,
 };
 let world, browser;
 
-const setPhase = (name, phase) => world.patch(`${path(name)}/status`, {
-    status : {
-        phase,
-        canaryWeight : 20,
-        failedChecks : 0,
-        iterations : 0,
-        lastTransitionTime : new Date().toISOString()
+const setPhase = (name, phase) =>
+  world.patch(`${path(name)}/status`, {
+    status: {
+      phase,
+      canaryWeight: 20,
+      failedChecks: 0,
+      iterations: 0,
+      lastTransitionTime: new Date().toISOString(),
     },
-});
+  });
 
 before(async () => {
-    world = await start(
-        {objects : Object.keys(annotations).flatMap((name) => application(name)), operate : false});
-    browser = await open();
-    for (const name of Object.keys(annotations)) {
-        await world.patch(path(name), {metadata : {annotations : annotations[name]}});
-        await setPhase(name, "Progressing");
-    }
+  world = await start({ objects: Object.keys(annotations).flatMap((name) => application(name)), operate: false });
+  browser = await open();
+  for (const name of Object.keys(annotations)) {
+    await world.patch(path(name), { metadata: { annotations: annotations[name] } });
+    await setPhase(name, "Progressing");
+  }
 });
 after(async () => {
-    await browser?.close();
-    await world?.stop();
+  await browser?.close();
+  await world?.stop();
 });
 
 test("an invalid spec is the top row, and its release can be aborted", limit, async () => {
-    const page = await tab(browser);
-    await page.goto(world.page);
-    await page.getByRole("row").nth(1).getByText("'10' is not a length of time").waitFor();
-    await page.getByRole("link", {name : "typo", exact : true}).click();
-    await page.getByRole("button", {name : /^Abort/}).click();
-    await page.getByLabel("Reason").fill("a typo");
-    await page.keyboard.press("Enter");
-    await page.getByText("Abort is waiting: no operator has answered").waitFor();
-    assert.deepEqual([...page.faults, ...(await barriers(page)) ], []);
+  const page = await tab(browser);
+  await page.goto(world.page);
+  await page.getByRole("row").nth(1).getByText("'10' is not a length of time").waitFor();
+  await page.getByRole("link", { name: "typo", exact: true }).click();
+  await page.getByRole("button", { name: /^Abort/ }).click();
+  await page.getByLabel("Reason").fill("a typo");
+  await page.keyboard.press("Enter");
+  await page.getByText("Abort is waiting: no operator has answered").waitFor();
+  assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
 test("a member links the others, and Abort names those that it takes back", limit, async () => {
-    const page = await tab(browser);
-    await page.goto(world.page);
-    await page.getByRole("searchbox").fill("checkout");
-    await page.getByRole("link", {name : "typo", exact : true}).waitFor({state : "detached"});
-    await page.getByRole("link", {name : "web", exact : true}).click();
-    const takesBack = page.getByRole("button", {name : /^Abort.*also takes back prod\/pay/});
-    await takesBack.waitFor();
-    assert.deepEqual([...page.faults, ...(await barriers(page)) ], []);
-    await setPhase("pay", "Succeeded");
-    await takesBack.waitFor({state : "detached"});
-    await page.getByRole("link", {name : "prod/pay"}).click();
-    await page.getByRole("link", {name : "prod/web"}).waitFor();
+  const page = await tab(browser);
+  await page.goto(world.page);
+  await page.getByRole("searchbox").fill("checkout");
+  await page.getByRole("link", { name: "typo", exact: true }).waitFor({ state: "detached" });
+  await page.getByRole("link", { name: "web", exact: true }).click();
+  const takesBack = page.getByRole("button", { name: /^Abort.*also takes back prod\/pay/ });
+  await takesBack.waitFor();
+  assert.deepEqual([...page.faults, ...(await barriers(page))], []);
+  await setPhase("pay", "Succeeded");
+  await takesBack.waitFor({ state: "detached" });
+  await page.getByRole("link", { name: "prod/pay" }).click();
+  await page.getByRole("link", { name: "prod/web" }).waitFor();
 });
