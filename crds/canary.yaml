@@ -944,7 +944,7 @@ spec:
                   type: string
                   format: date-time
                 conditions:
-                  description: "`Promoted` is True after a promotion, False after a rollback, and Unknown during a release. The operator keeps its own notes in the other conditions."
+                  description: "`Promoted` is True after a promotion, False after a rollback, and Unknown during a release. `Routed` appears while something is wrong with the route. The operator keeps its own notes in the other conditions."
                   type: array
                   items:
                     type: object

@@ -167,6 +167,21 @@ static int choose_deployment(const struct init *in, const struct object **ret_de
     return rc;
 }
 
+/* Is the finding about the new Canary, which `named` names, and has no advice covered it? */
+static bool is_ours(const struct finding *f, const struct app *app, const char *named)
+{
+    const struct object *route = app->route.object;
+
+    if (f->severity == SEVERITY_INFO && f->rule != CM622)
+        return false;
+    if (f->rule == CM722)
+        return route && text_is(f->file, route->file);
+    /* The route that the Canary replaces must stay until the new one serves. */
+    if (f->rule == CM723 && app_replaces_route(app) && strstr(f->what, route->name))
+        return false;
+    return text_is(f->file, RESULT) || strstr(f->what, named);
+}
+
 /* Add what `check` says about the new Canary, or because of it. True if any of it is a warning or
  * worse. */
 static bool add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
@@ -183,9 +198,7 @@ static bool add_findings(struct init *in, const struct app *app, const struct st
     for (size_t i = 0; i < found->count; i++) {
         struct finding f = found->items[i];
 
-        if (!text_is(f.file, RESULT) && !strstr(f.what, named))
-            continue;
-        if (f.severity == SEVERITY_INFO && f.rule != CM622)
+        if (!is_ours(&f, app, named))
             continue;
         check_write_finding(&f, false, out);
         urgent = urgent || f.severity != SEVERITY_INFO;

@@ -84,29 +84,18 @@ static void advise_service(struct advice *a)
                    o->kind, o->name, service->name);
 }
 
-/* Between releases the Deployment has no pods, so whatever selects them by name finds none. */
-static void advise_selectors(struct advice *a)
+/* `check` reports the Services, budgets and policies that select the pods by that label. */
+static void advise_monitors(struct advice *a)
 {
     const struct object *d = a->app->deployment;
     const char *key = renamed_label(d);
 
     for (const struct object *o = a->app->all->first; key && o; o = o->next) {
-        const bool is_service = object_is(o, "", "Service");
-        const struct node *selector = node_get(o->spec, "selector");
+        const struct node *selector = node_at(o->spec, "selector", "matchLabels", NULL);
 
-        if (object_is(o, "monitoring.coreos.com", "PodMonitor"))
-            selector = node_get(selector, "matchLabels");
-        else if (!is_service)
-            continue;
-        if (o == a->app->service || !same_namespace(o->ns, a->app->ns) || !text_of(selector, key) ||
-            !selects(selector, pod_labels(d)))
-            continue;
-        if (is_service)
-            advise(a, FIRST, o, selector,
-                   "Service %s would lose all its pods; select them by another label for now, and "
-                   "by `%s: %s-primary` once the Canary is Initialized",
-                   o->name, key, text_of(selector, key));
-        else
+        if (object_is(o, "monitoring.coreos.com", "PodMonitor") &&
+            same_namespace(o->ns, a->app->ns) && text_of(selector, key) &&
+            selects(selector, pod_labels(d)))
             advise(a, LATER, o, selector,
                    "PodMonitor %s will miss the pods that serve; also select `%s: %s-primary`",
                    o->name, key, text_of(selector, key));
@@ -117,8 +106,6 @@ static void advise_replaced_route(struct advice *a)
 {
     const struct route *r = &a->app->route;
     const struct object *o = r->object;
-    const bool taken_over =
-        text_is(o->name, a->app->service_name) && same_namespace(o->ns, a->app->ns);
     struct strbuf lost = STRBUF_INIT;
 
     json_free(route_as_service(r, a->app->ns, &lost));
@@ -126,19 +113,9 @@ static void advise_replaced_route(struct advice *a)
         advise(a, FIRST, o, r->rules[0],
                "the Canary lacks this route's %s; write what you need into its spec.service",
                strbuf_str(&lost));
-    if (taken_over && r->shared)
-        advise(a, FIRST, o, NULL,
-               "the operator overwrites %s %s; first move the rules for other backends to a route "
-               "of another name",
-               o->kind, o->name);
-    if (taken_over)
-        advise(a, LATER, o, NULL,
-               "the operator takes %s %s over; take it out of your manifests without deleting it",
-               o->kind, o->name);
-    else
-        advise(a, LATER, o, r->rules[0],
-               "once the Canary is Initialized, delete %s%s %s; it would hide the operator's route",
-               r->shared ? "this Service's rules from " : "", o->kind, o->name);
+    advise(a, LATER, o, r->rules[0],
+           "once the Canary is Initialized, delete %s%s %s; it would hide the operator's route",
+           r->shared ? "this Service's rules from " : "", o->kind, o->name);
     strbuf_release(&lost);
 }
 
@@ -147,23 +124,21 @@ static void advise_route(struct advice *a, const struct route *r)
     const struct app *app = a->app;
     const struct object *o = r->object;
 
-    if (o == app->route.object && app_replaces_route(app))
+    if (o == app->route.object && app_takes_route_over(app)) /* `check` says what would be lost */
+        advise(a, LATER, o, NULL,
+               "the operator takes %s %s over; take it out of your manifests without deleting it",
+               o->kind, o->name);
+    else if (o == app->route.object && app_replaces_route(app))
         advise_replaced_route(a);
     else if (r->kind == ROUTE_TRAEFIK && text_is(app->provider, "traefik"))
         advise(a, LATER, o, r->backend,
                "once the Canary is Initialized, add `kind: TraefikService` here; until then the "
                "new version gets no users");
-    else if (r->kind == ROUTE_CONTOUR && text_is(app->provider, "contour") &&
-             !text_is(o->name, app->service_name))
+    else if (r->kind == ROUTE_CONTOUR && text_is(app->provider, "contour"))
         advise(a, LATER, o, r->backend,
                "once the Canary is Initialized, replace this route with `includes: [{name: %s}]`; "
                "until then the new version gets no users",
                app->service_name);
-    else if (r->kind == ROUTE_CONTOUR && text_is(app->provider, "contour"))
-        advise(a, FIRST, o, NULL,
-               "the operator writes an HTTPProxy named %s; rename this one, and replace its route "
-               "with `includes: [{name: %s}]`",
-               o->name, o->name);
     else if (r->kind == ROUTE_INGRESS && !r->provider && !app_has_weights(app))
         advise(a, LATER, o, NULL,
                "Coalmine cannot split the traffic of Ingress %s; for steps, use an HTTPRoute, or "
@@ -183,7 +158,7 @@ bool app_advise(const struct app *app, struct strbuf *out)
     advise_deployment(&a);
     if (app->service)
         advise_service(&a);
-    advise_selectors(&a);
+    advise_monitors(&a);
     for (const struct object *o = app->all->first; app->service && o; o = o->next)
         if (route_read(o, app->service, &route))
             advise_route(&a, &route);
@@ -214,9 +189,9 @@ void app_summary(const struct app *app, struct strbuf *out)
     strbuf_addf(out, "  provider    %s, %s\n", app->provider,
                 app_has_weights(app) ? "which moves the traffic in steps"
                                      : "blue/green: users move once the checks have passed");
-    strbuf_addf(out, "  checks      %s\n",
-                app->series == SERIES_KUBELET
-                    ? "only restarts, because nothing found counts its requests"
-                : app->series == SERIES_BUILT_IN ? "the provider's built-in metrics"
-                                                 : "the success rate that the mesh reports");
+    strbuf_addf(
+        out, "  checks      %s\n",
+        app->series == SERIES_KUBELET ? "only restarts, because nothing found counts its requests"
+        : app->series == SERIES_BUILT_IN ? "the provider's built-in metrics"
+                                         : "the success rate that the mesh or gateway reports");
 }

@@ -15,6 +15,8 @@ enum series {
     SERIES_ISTIO_SIDECAR, /* reported by the application's own sidecar */
     SERIES_ISTIO_CALLER,  /* reported by the gateway, waypoint or sidecar that calls it */
     SERIES_LINKERD,
+    SERIES_CONTOUR_GATEWAY,
+    SERIES_TRAEFIK_GATEWAY,
     SERIES_KUBELET /* nothing counts its requests: only the kubelet knows its containers */
 };
 
@@ -44,6 +46,8 @@ const char *app_find(struct app *ret_app, const struct objects *all,
                      const struct object *deployment, const struct app_wishes *wishes);
 /* Will the operator write a route in the place of app->route? */
 bool app_replaces_route(const struct app *app);
+/* Has that route the name of the one that the operator writes? */
+bool app_takes_route_over(const struct app *app);
 /* Does the provider move traffic in steps? */
 bool app_has_weights(const struct app *app);
 

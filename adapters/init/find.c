@@ -191,12 +191,22 @@ bool app_replaces_route(const struct app *app)
     return text_starts(app->provider, app->route.kind == ROUTE_ISTIO ? "istio" : "gatewayapi");
 }
 
+bool app_takes_route_over(const struct app *app)
+{
+    const struct object *o = app->route.object;
+
+    return o && text_is(o->name, app->service_name) && same_namespace(o->ns, app->ns) &&
+           (app_replaces_route(app) ||
+            (app->route.kind == ROUTE_CONTOUR && text_is(app->provider, "contour")));
+}
+
 bool app_has_weights(const struct app *app)
 {
     return provider_features_find(app->provider)->weights;
 }
 
-static bool behind_istio_gateway(const struct app *app)
+/* Only some gateways count the two versions separately. Their classes usually have their names. */
+static enum series series_of_gateway(const struct app *app)
 {
     const struct node *parent = app_replaces_route(app)
                                     ? list_item(node_get(app->route.object->spec, "parentRefs"), 0)
@@ -204,8 +214,13 @@ static bool behind_istio_gateway(const struct app *app)
     const char *ns = text_of(parent, "namespace");
     const struct object *gateway = objects_find(app->all, "gateway.networking.k8s.io", "Gateway",
                                                 ns ? ns : app->ns, text_of(parent, "name"));
+    const char *name = gateway ? text_of(gateway->spec, "gatewayClassName") : NULL;
 
-    return gateway && text_starts(text_of(gateway->spec, "gatewayClassName"), "istio");
+    if (text_starts(name, "istio"))
+        return SERIES_ISTIO_CALLER;
+    if (text_starts(name, "contour"))
+        return SERIES_CONTOUR_GATEWAY;
+    return text_starts(name, "traefik") ? SERIES_TRAEFIK_GATEWAY : SERIES_KUBELET;
 }
 
 static enum series choose_series(const struct app *app)
@@ -222,7 +237,7 @@ static enum series choose_series(const struct app *app)
         return SERIES_ISTIO_SIDECAR;
     if (app->mesh == MESH_LINKERD)
         return SERIES_LINKERD;
-    return behind_istio_gateway(app) ? SERIES_ISTIO_CALLER : SERIES_KUBELET;
+    return series_of_gateway(app);
 }
 
 /* The --metrics-server of an operator among the objects, or NULL. */
@@ -250,11 +265,14 @@ static void choose_metrics_server(struct app *app, const char *given)
 {
     app->metrics_server = given ? given : operator_metrics_server(app->all);
     app->metrics_server_guessed = app->metrics_server == NULL;
-    if (app->metrics_server_guessed)
-        app->metrics_server = app->series == SERIES_KUBELET ? CHART_PROMETHEUS
-                              : app->series == SERIES_LINKERD
-                                  ? "http://prometheus.linkerd-viz:9090"
-                                  : "http://prometheus.istio-system:9090";
+    if (!app->metrics_server_guessed)
+        return;
+    if (app->series == SERIES_ISTIO_SIDECAR || app->series == SERIES_ISTIO_CALLER)
+        app->metrics_server = "http://prometheus.istio-system:9090";
+    else if (app->series == SERIES_LINKERD)
+        app->metrics_server = "http://prometheus.linkerd-viz:9090";
+    else
+        app->metrics_server = CHART_PROMETHEUS;
 }
 
 static const char *what_provider_lacks(const struct app *app)

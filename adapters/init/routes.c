@@ -295,3 +295,17 @@ cJSON *route_as_service(const struct route *r, const char *canary_ns, struct str
     add_settings(service, r, ret_lost);
     return service;
 }
+
+void route_add_prefix(cJSON *service, const struct route *r)
+{
+    const char *prefix = text_of(list_item(node_get(r->rules[0], "conditions"), 0), "prefix");
+    cJSON *entries, *entry;
+
+    if (!prefix || text_is(prefix, "/"))
+        return;
+    entries = cJSON_CreateArray();
+    entry = cJSON_CreateObject();
+    json_set(entry, "uri", condition("prefix", prefix));
+    cJSON_AddItemToArray(entries, entry);
+    json_set(service, "match", entries);
+}

@@ -38,5 +38,7 @@ const char *ingress_class(const struct object *ingress);
  *   ret_lost  gets the names of the rules' settings that were not carried over
  */
 cJSON *route_as_service(const struct route *r, const char *canary_ns, struct strbuf *ret_lost);
+/* Give spec.service the path prefix of this HTTPProxy, if it has one. */
+void route_add_prefix(cJSON *service, const struct route *r);
 
 #endif

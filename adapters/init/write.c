@@ -72,6 +72,8 @@ static void add_route(const struct app *app, struct strbuf *out)
     if (provider_features_find(app->provider)->needs_gateway_refs &&
         (app->gateway || !json_get(service, "gatewayRefs")))
         set_parent(app, service);
+    if (app->route.kind == ROUTE_CONTOUR && app_takes_route_over(app))
+        route_add_prefix(service, &app->route);
     if (app->gateway && !json_get(service, "hosts"))
         strbuf_adds(out,
                     "    # hosts: [app.example.com]  # without it, the route takes every host\n");
@@ -113,6 +115,15 @@ static void add_service(const struct app *app, struct strbuf *out)
     "    / sum(rate(istio_requests_total{" reporter ", " OF_WORKLOAD "}[{{ interval }}]))\n"
 #define LINKERD_INBOUND                                                                            \
     "namespace=\"{{ namespace }}\", deployment=\"{{ target }}\", direction=\"inbound\""
+#define CONTOUR_REQUESTS                                                                           \
+    "envoy_cluster_upstream_rq{envoy_cluster_name=~\"{{ namespace }}_{{ service "                  \
+    "}}-canary_[0-9a-zA-Z-]+\""
+#define TRAEFIK_REQUESTS                                                                           \
+    "traefik_service_request_duration_seconds_count{service=~\"(.*-svc-)?{{ namespace }}-{{ "      \
+    "service }}-canary-[0-9a-z-]+@kubernetesgateway\""
+#define SUCCESS_RATE(requests, good)                                                               \
+    "    100 * (sum(rate(" requests ",\n      " good "}[{{ interval }}])) or vector(0))\n"         \
+    "    / sum(rate(" requests "}[{{ interval }}]))\n"
 #define CONTAINERS                                                                                 \
     "last_over_time(container_memory_working_set_bytes{namespace=\"{{ namespace }}\",\n"           \
     "      pod=~\"{{ target }}-[0-9a-z]+-[0-9a-z]+\", container!~\"|POD\", id!=\"\"}[{{ interval " \
@@ -135,6 +146,13 @@ static const struct template_text {
          "    100 * (sum(rate(response_total{" LINKERD_INBOUND
          ", classification=\"success\"}[{{ interval }}])) or vector(0))\n"
          "    / sum(rate(response_total{" LINKERD_INBOUND "}[{{ interval }}]))\n"},
+    [SERIES_CONTOUR_GATEWAY] =
+        {"success-rate", "{min: 99}  # percent",
+         "The percentage of requests that succeed, as Contour's Envoy counts them.",
+         SUCCESS_RATE(CONTOUR_REQUESTS, "envoy_response_code!~\"5..\"")},
+    [SERIES_TRAEFIK_GATEWAY] = {"success-rate", "{min: 99}  # percent",
+                                "The percentage of requests that succeed, as Traefik counts them.",
+                                SUCCESS_RATE(TRAEFIK_REQUESTS, "code!~\"5..|2|4|12|13|14|15\"")},
     [SERIES_KUBELET] =
         {"restarts", "{max: 0}",
          "How often the new pods' containers restarted. The kubelet gives each start a new id.",

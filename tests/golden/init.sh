@@ -22,6 +22,11 @@ for app in *.yaml; do
     "$coalmine" render "$work/$name.yaml" "$app" >/dev/null 2>"$work/said" || fail "$name: $(head -n 3 "$work/said")"
 done
 { printf '\xef\xbb\xbf' && sed 's/$/\r/' gateway.yaml; } | "$coalmine" init - 2>/dev/null | cmp -s - "$work/gateway.yaml" || fail "a BOM and CRLF change the Canary"
+for class in contour traefik; do # the template counts the series of the gateway's class
+    sed "s/gatewayClassName: istio/gatewayClassName: $class/" gateway.yaml | "$coalmine" init - >"$work/class.yaml" 2>/dev/null
+    grep -qF "$(grep -om 1 '[a-z_]*=~"[^"]*-canary[^"]*"' "../../../docs/guides/gateway-metrics/$class.yaml")" "$work/class.yaml" || fail "$class: another query than the manual's"
+    "$coalmine" check --fail-on warning "$work/class.yaml" >"$work/checked" || fail "$class: $(head -n 3 "$work/checked")"
+done
 
 expect() { # EXIT TEXT WORDS...
     local want=$1 text=$2 got

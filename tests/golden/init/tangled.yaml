@@ -35,7 +35,7 @@ spec: {selector: {app: web}, ports: [{name: http, port: 80, targetPort: http}]}
 apiVersion: v1
 kind: Service
 metadata: {name: web-public}
-spec: {selector: {app: web}, ports: [{name: http, port: 80, targetPort: http}]}
+spec: {selector: {app: web, version: new}, ports: [{name: http, port: 80, targetPort: http}]}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
