@@ -19,7 +19,8 @@ static double value_of_call(const struct promql_tree *t, double a, double b)
         return isnan(a) || (a > b) == is(t, "clamp_min") ? a : b;
     if (is(t, "vector") || is(t, "sum") || is(t, "avg") || is(t, "min") || is(t, "max"))
         return a;
-    return a == 0 && !t->first->next && !is(t, "exp") && !is(t, "cos") ? 0 : (double)NAN;
+    return a == 0 && t->first && !t->first->next && !is(t, "exp") && !is(t, "cos") ? 0
+                                                                                   : (double)NAN;
 }
 
 /*
