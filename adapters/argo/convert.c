@@ -136,13 +136,18 @@ static void remove_live_parts(cJSON *object)
         json_remove(metadata, "annotations");
 }
 
-/* A Canary tells the versions apart by one of these labels. A new Deployment can gain one. */
+bool convert_version_label(const struct node *labels)
+{
+    return node_get(labels, "app") || node_get(labels, "name") ||
+           node_get(labels, "app.kubernetes.io/name");
+}
+
+/* A selector cannot be changed, but that of a new Deployment is ours to write. */
 static void add_selector_label(struct converting *v, cJSON *spec)
 {
     cJSON *labels = build_child(build_child(spec, "selector"), "matchLabels"), *own;
 
-    if (json_get(labels, "app") || json_get(labels, "name") ||
-        json_get(labels, "app.kubernetes.io/name"))
+    if (convert_version_label(node_at(v->r.spec, "selector", "matchLabels", NULL)))
         return;
     own = build_child(build_child(build_child(spec, "template"), "metadata"), "labels");
     if (!json_str(own, "app"))
@@ -287,6 +292,8 @@ static void change_others(struct converting *v, struct files *f)
         json_remove(json_at(service, "spec", "selector", NULL), HASH_LABEL);
         remove_live_parts(service);
     }
+    if (v->retired)
+        leave_out(result_of(f, v->retired));
     for (const struct argo_analysis *a = v->r.analyses; a; a = a->next)
         for (const struct argo_metric *m = a->metrics; m; m = m->next)
             leave_out(result_of(f, m->at.object));

@@ -69,21 +69,38 @@ static const char *apex_of(const struct converting *v)
     return *found ? found : *v->r.stable_service ? v->r.stable_service : v->target;
 }
 
-/* Between releases the target has no pods, and so has every Service that still selects it. */
+static bool loses_its_pods(const struct converting *v, const struct argo_object *o)
+{
+    const struct node *selector = node_at(o->root, "spec", "selector", NULL);
+
+    return (is_other_service(v, o) || o == find(v, "Service", v->r.stable_service)) &&
+           strcmp(o->name, v->apex) != 0 && convert_version_label(selector);
+}
+
+/* Between releases the target has no pods, and neither has a Service that still selects it. */
 static void name_other_services(struct converting *v)
 {
+    const char *own = arena_printf(v->arena, "%s-canary", v->apex);
+    const struct node *named = v->r.canary ? node_get(v->r.canary, "canaryService")
+                                           : node_get(v->r.blue_green, "previewService");
+
     for (size_t i = 0; i < v->all->count; i++) {
         const struct argo_object *o = &v->all->items[i];
 
-        if (strcmp(o->name, v->apex) != 0 &&
-            (is_other_service(v, o) || o == find(v, "Service", v->r.stable_service)))
-            convert_tell(v, MISSING, (struct argo_at){o, o->root},
-                         arena_printf(v->arena,
-                                      "add -primary to the app in its selector, or send its "
-                                      "users to %s",
-                                      v->apex),
-                         "Service %.80s will have no pods between releases", o->name);
+        if (strcmp(o->kind, "Service") == 0 && loses_its_pods(v, o))
+            convert_tell(
+                v, MISSING, (struct argo_at){o, o->root},
+                "let it select a label that both versions have, or delete it",
+                "Service %.80s would have no pods between releases, so the Canary does not start",
+                o->name);
     }
+    if (!own || !*v->r.new_service || strcmp(v->r.new_service, own) == 0)
+        return;
+    v->retired = find(v, "Service", v->r.new_service);
+    convert_tell(v, MISSING, convert_at(v, named),
+                 arena_printf(v->arena, "delete Service %s: the Canary does not start beside it",
+                              v->r.new_service),
+                 "the new version's Service is now %.80s", own);
 }
 
 static int64_t container_port(const struct converting *v)
@@ -169,12 +186,79 @@ static const char *provider_of(struct converting *v)
     return "kubernetes";
 }
 
-static void replaced_by_canary(struct converting *v, const char *kind, const char *name)
+static void replaced_by_canary(struct converting *v, const struct argo_object *route)
 {
-    convert_tell(v, MISSING, at_router(v),
-                 "compare it with 'coalmine render', and then take it out of your files",
-                 "the Canary writes its own %s: of %.80s, only hosts and gateways are carried over",
-                 kind, name);
+    convert_tell(
+        v, MISSING, (struct argo_at){route, route->root},
+        strcmp(route->name, v->apex) == 0
+            ? "compare it with 'coalmine render', and take it out of Git"
+            : "compare it with 'coalmine render', and delete it once the Canary is installed",
+        "the Canary writes its own %s %.80s, with the hosts, gateways and paths of this one",
+        route->kind, v->apex);
+}
+
+/* The rule whose weights Argo shifts: the first with two backends. The others are lost. */
+static const struct node *weighted_rule(struct converting *v, const struct argo_object *route,
+                                        const char *rules, const char *backends)
+{
+    const struct node *list = node_at(route->root, "spec", rules, NULL), *rule, *found = NULL;
+
+    for (size_t i = 0; !found && (rule = argo_item(list, i)) != NULL; i++)
+        found = argo_count(node_get(rule, backends)) > 1 ? rule : NULL;
+    found = found ? found : argo_item(list, 0);
+    for (size_t i = 0; (rule = argo_item(list, i)) != NULL; i++)
+        if (rule != found)
+            convert_tell(v, LOST, (struct argo_at){route, rule}, "move it into a route of its own",
+                         "the route of a Canary has one rule");
+    return found;
+}
+
+static void carry_istio_rule(struct converting *v, const struct argo_object *route, cJSON *service)
+{
+    static const char *const same[] = {"match",      "rewrite", "headers",
+                                       "corsPolicy", "timeout", "retries"};
+    const struct node *rule = weighted_rule(v, route, "http", "route");
+
+    for (size_t i = 0; i < sizeof same / sizeof *same; i++)
+        if (argo_get(rule, same[i]))
+            build_set(service, same[i], node_to_json(argo_get(rule, same[i])));
+    for (size_t i = 0; rule && rule->kind == NODE_MAP && i < rule->u.map.count; i++)
+        if (!json_get(service, rule->u.map.members[i].key) &&
+            !argo_find_word("name route", rule->u.map.members[i].key))
+            convert_tell(v, LOST, (struct argo_at){route, rule->u.map.members[i].value}, NULL,
+                         "this part of the route is not converted");
+}
+
+static void carry_gateway_rule(struct converting *v, const struct argo_object *route,
+                               cJSON *service)
+{
+    const struct node *rule = weighted_rule(v, route, "rules", "backendRefs"), *match;
+    const struct node *filters = argo_get(rule, "filters");
+
+    for (size_t i = 0; (match = argo_item(node_get(rule, "matches"), i)) != NULL; i++) {
+        const struct node *path = argo_get(match, "path"), *type = node_get(path, "type");
+        const char *how = node_is(type, "Exact")               ? "exact"
+                          : node_is(type, "RegularExpression") ? "regex"
+                                                               : "prefix";
+
+        if (match->kind != NODE_MAP || match->u.map.count > (path != NULL))
+            convert_tell(v, LOST, (struct argo_at){route, match},
+                         "add the rest to spec.service.match",
+                         "only the path of a match is converted");
+        if (!*argo_text(node_get(path, "value")))
+            continue;
+        if (!json_get(service, "match"))
+            build_set(service, "match", build_list(NULL));
+        build_append(
+            json_get(service, "match"),
+            build_object("uri",
+                         build_object(how, build_str(argo_text(node_get(path, "value"))), NULL),
+                         NULL));
+    }
+    if (filters)
+        convert_tell(v, LOST, (struct argo_at){route, filters},
+                     "write them as rewrite and headers of spec.service",
+                     "filters are not converted");
 }
 
 static void istio(struct converting *v, cJSON *service)
@@ -187,12 +271,14 @@ static void istio(struct converting *v, cJSON *service)
 
     build_set(service, "hosts", copy_of(routes, "hosts"));
     build_set(service, "gateways", copy_of(routes, "gateways"));
-    if (routes)
-        replaced_by_canary(v, "VirtualService", name);
-    else
+    if (routes) {
+        carry_istio_rule(v, routes, service);
+        replaced_by_canary(v, routes);
+    } else {
         convert_tell(v, MISSING, at_router(v), "name its file, too, or add them to spec.service",
                      "the Canary needs the hosts and gateways of VirtualService %.80s",
                      *name ? name : v->apex);
+    }
     if (argo_item(several, 1))
         convert_tell(v, LOST, convert_at(v, argo_item(several, 1)), NULL,
                      "a Canary shifts the weights of one VirtualService");
@@ -229,11 +315,13 @@ static void gateway_api(struct converting *v, cJSON *service)
 
     build_set(service, "gatewayRefs", parents ? parents : build_list(gateway_reference(v), NULL));
     build_set(service, "hosts", copy_of(route, "hostnames"));
-    if (route)
-        replaced_by_canary(v, "HTTPRoute", name);
-    else
+    if (route) {
+        carry_gateway_rule(v, route, service);
+        replaced_by_canary(v, route);
+    } else {
         convert_tell(v, MISSING, at_router(v), "add them as spec.service.hosts",
                      "the Canary's HTTPRoute needs the host names of the service");
+    }
 }
 
 /* The Canary names an object of the user, and writes a second one beside it. */
@@ -282,12 +370,6 @@ void convert_routing(struct converting *v)
     build_set(v->spec, "provider", build_str(v->provider));
     build_set(v->spec, "service", service);
     name_other_services(v);
-    if (*v->r.new_service &&
-        !argo_find_word(v->r.new_service, arena_printf(v->arena, "%s-canary", v->apex)))
-        convert_tell(v, NOTE,
-                     convert_at(v, v->r.canary ? node_get(v->r.canary, "canaryService")
-                                               : node_get(v->r.blue_green, "previewService")),
-                     NULL, "the new version's Service is now %.80s-canary", v->apex);
     if (is(v, "istio"))
         istio(v, service);
     else if (is(v, "gatewayapi"))

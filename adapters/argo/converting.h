@@ -25,6 +25,7 @@ struct converting {
     struct argo_rollout r;
     const char *target, *apex; /* the names of the Deployment and of the Service that users call */
     const struct node *pods;   /* the pod template, or NULL if it is in none of the files */
+    const struct argo_object *retired; /* the Service of the new version, if its name changes */
     const char *provider;
     cJSON *annotations, *spec, *analysis; /* of the Canary */
     cJSON *templates;                     /* a list of MetricTemplates */
@@ -43,6 +44,8 @@ static inline struct argo_at convert_at(const struct converting *v, const struct
 {
     return (struct argo_at){v->r.object, n};
 }
+/* Is one of these the label by which a Canary tells the versions apart? */
+bool convert_version_label(const struct node *labels);
 /* Metadata in the namespace of the Rollout. */
 cJSON *convert_metadata(const struct converting *v, const char *name);
 

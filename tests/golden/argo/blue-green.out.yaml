@@ -97,7 +97,8 @@ spec:
 # hint: name the file of the Service, too, or correct spec.service of the Canary
 # in.yaml:12:22: lost: .spec.strategy.blueGreen.activeService: without a router users move by a rolling update, and not all at once
 # hint: --provider keeps the switch
-# in.yaml:13:23: note: .spec.strategy.blueGreen.previewService: the new version's Service is now cart-active-canary
+# in.yaml:13:23: missing: .spec.strategy.blueGreen.previewService: the new version's Service is now cart-active-canary
+# hint: delete Service cart-preview: the Canary does not start beside it
 # in.yaml:14:29: lost: .spec.strategy.blueGreen.autoPromotionEnabled: waiting for a person now needs a server for the gate confirm-promotion
 # hint: install the load tester, and open its gate (docs/operations/load-tests.md)
 # in.yaml:15:30: lost: .spec.strategy.blueGreen.scaleDownDelaySeconds: without a router the old pods do not stand by

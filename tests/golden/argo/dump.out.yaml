@@ -30,8 +30,12 @@ spec:
     - istio-system/public
     hosts:
     - pay.example.com
+    match:
+    - uri:
+        prefix: /api
     port: 80
     targetPort: 8080
+    timeout: 5s
   targetRef:
     apiVersion: apps/v1
     kind: Deployment
@@ -89,8 +93,18 @@ spec:
   - istio-system/public
   hosts:
   - pay.example.com
-# in.yaml:15:27: missing: .spec.strategy.canary.trafficRouting: the Canary writes its own VirtualService: of pay, only hosts and gateways are carried over
-# hint: compare it with 'coalmine render', and then take it out of your files
+  http:
+  - match:
+    - uri:
+        prefix: /api
+    route:
+    - destination:
+        host: pay
+      weight: 100
+    - destination:
+        host: pay-canary
+      weight: 0
+    timeout: 5s
 # in.yaml:18:15: lost: .spec.strategy.canary.steps[1]: waiting for a person now needs a server for the gate confirm-traffic-increase, which is asked before every step
 # hint: install the load tester, and open its gate (docs/operations/load-tests.md)
 # in.yaml:22:17: lost: .spec.strategy.canary.steps[4].analysis: a Canary checks every metric at every step: request-duration-2 now decides at 5 %, too
@@ -100,3 +114,5 @@ spec:
 # hint: 'coalmine metric' shows whether the series have that label
 # in.yaml:50:5: note: the Canary takes over Service pay
 # hint: a sync would set its selector back: take it out of Git (docs/operations/gitops.md)
+# in.yaml:54:5: missing: the Canary writes its own VirtualService pay, with the hosts, gateways and paths of this one
+# hint: compare it with 'coalmine render', and take it out of Git

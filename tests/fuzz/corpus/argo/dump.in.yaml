@@ -54,4 +54,10 @@ items:
   - apiVersion: networking.istio.io/v1
     kind: VirtualService
     metadata: {name: pay, namespace: prod}
-    spec: {hosts: [pay.example.com], gateways: [istio-system/public]}
+    spec:
+      hosts: [pay.example.com]
+      gateways: [istio-system/public]
+      http:
+        - match: [{uri: {prefix: /api}}]
+          timeout: 5s
+          route: [{destination: {host: pay}, weight: 100}, {destination: {host: pay-canary}, weight: 0}]
