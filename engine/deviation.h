@@ -69,6 +69,11 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
     X(ONLY_FORWARD,                  IN_DECISIONS, "only-forward",                  "Q82", "once the primary has the new version, a release only goes forward") \
     X(OWN_DEADLINE,                  IN_DECISIONS, "own-deadline",                  "Q83", "a version that replaces broken pods has the whole progress deadline") \
     X(BOUNDS_ALWAYS,                 IN_DECISIONS, "bounds-always",                 "-", "a value out of bounds also fails under a judge that compares the two versions") \
+    X(RELEASE_RECORD,                IN_DECISIONS, "release-record",                "Q84", "the status says which versions a release has, its stage, and what it waits for") \
+    X(WAITS_END,                     IN_DECISIONS, "waits-end",                     "Q85", "every wait has a deadline, and a primary that can serve holds up no release") \
+    X(REACT_AT_ONCE,                 IN_DECISIONS, "react-at-once",                 "Q86", "a crash fails a check, and users leave crashed or replaced pods between two ticks") \
+    X(UNKNOWN_CHECKS,                IN_DECISIONS, "unknown-checks",                "Q87", "a check without enough requests is neither good nor bad") \
+    X(EMERGENCIES_FIRST,             IN_DECISIONS, "emergencies-first",             "Q88", "reverts and repairs pass windows and limits, and a pause holds no due rollback") \
     /* Services and the routes of meshes, gateways and ingresses */ \
     X(KEEP_WEIGHTS,              IN_ROUTES, "reset-weights",          "Editing `spec.service` during a rollout resets the weights.", \
           "the routes are updated with the weights they have") \

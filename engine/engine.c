@@ -9,6 +9,12 @@ void rollout_init(struct rollout *r)
     memset(r, 0, sizeof *r);
 }
 
+static void leave_procedures(struct rollout *r)
+{
+    memset(&r->calls, 0, sizeof r->calls);
+    r->move = 0;
+}
+
 void rollout_load(struct rollout *r, const struct status *status, uint32_t memory)
 {
     r->stored = *status;
@@ -19,6 +25,8 @@ void rollout_load(struct rollout *r, const struct status *status, uint32_t memor
                     ? routed_share(WEIGHT_TOTAL, false)
                     : routed_share(status->canary_weight, memory & MEMORY_MIRROR_TRIED);
     r->ask_kind = ASK_NONE;
+    r->pods_failed = r->forgave = false;
+    leave_procedures(r);
 }
 
 void rollout_command(struct rollout *r, enum command command)
@@ -38,6 +46,12 @@ void rollout_refuse(struct rollout *r, struct step *out)
 
     clear_step(out);
     refuse_command(&t, REFUSED_CHANGED);
+}
+
+bool rollout_reacts(const struct status *status, const struct spec *spec)
+{
+    return deviates(spec, REACT_AT_ONCE) && deviates(spec, USERS_FOLLOW_PODS) &&
+           status->phase >= PHASE_PROGRESSING && status->phase <= PHASE_FINALISING;
 }
 
 /* ---- the open ask ---- */
@@ -99,17 +113,16 @@ bool rollout_carries(const struct rollout *r)
 
 /* ---- running ---- */
 
-static void leave_procedures(struct rollout *r)
-{
-    memset(&r->calls, 0, sizeof r->calls);
-    r->move = 0;
-}
-
 static void end_tick(struct tick *t)
 {
     if (t->r->observed)
         add_note(t, NOTE_GAUGE, GAUGE_DURATION);
     company_end_tick(t);
+    record_wait(t);
+    if (!has(t, F_MEND | F_COMMAND_ONLY))
+        t->r->pods_failed = false; /* a new interval begins */
+    t->r->waits = t->r->stage = 0;
+    t->r->canary_overdue = false;
     leave_procedures(t->r);
     t->r->ask_kind = ASK_NONE;
     t->out->ask.kind = ASK_DONE;
@@ -143,6 +156,9 @@ void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kin
     r->primary_ready = r->primary_late = r->primary_is_new = false;
     r->primary_pods = PODS_UNKNOWN;
     r->duties = r->gaps = 0;
+    r->waits = FOR_UNSEEN;
+    r->stage = RELEASE_UNKNOWN;
+    r->canary_overdue = false;
     r->primary = WEIGHT_TOTAL;
     r->canary = 0;
     r->cursor = 0;
@@ -161,6 +177,7 @@ static void end_unread(struct tick *t)
         return;
     }
     tick_does_not_count(t);
+    t->r->waits = FOR_UNSEEN;
     if (has(t, F_FINALIZER))
         log_error(t, LOG_FINALIZE_FAILED);
     else
@@ -188,6 +205,7 @@ void engine_answer(struct rollout *r, const struct spec *spec, const struct answ
     }
     if (answer->outcome == OUTCOME_GIVEN_UP && rollout_yields(r)) {
         tick_does_not_count(&t);
+        r->waits = FOR_UNSEEN;
         end_tick(&t);
         return;
     }

@@ -90,7 +90,7 @@ struct ask {
     uint8_t phase;  /* ASK_HOOK: payload phase */
     uint8_t metric; /* ASK_METRIC: enum metric_ask */
     bool flag; /* ASK_SCALER_PRIMARY: initialising; ASK_ROUTES_SET: mirror; ASK_PRIMARY_INIT: must
-                  be ready; ASK_PRIMARY_READY: for an abort */
+                  be ready; ASK_PRIMARY_READY: for an abort; ASK_METRIC: before a new try */
     uint16_t index;          /* ASK_HOOK, ASK_METRIC */
     int16_t primary, canary; /* ASK_ROUTES_SET */
     int32_t wait_ms;         /* perform it this much later (finalizer retries); 0 = at once */
@@ -137,6 +137,17 @@ struct answer {
     /* ASK_PRIMARY_READY, ASK_CANARY_READY: enum ready_pods, for every outcome. */
     uint8_t ready_pods;
     uint8_t lack;   /* ASK_CANARY_READY, not ready: enum pods_lack */
+    /*
+     * ASK_PRIMARY_READY, not ready: all of its pods have its present template, at least half of
+     * them are ready, and its update is over or past its deadline.
+     */
+    bool can_serve;
+    uint8_t crashes; /* ASK_CANARY_READY: enum crashes; `subject` names the cause */
+    /*
+     * ASK_METRIC with NO_VALUE: the primary has no values either. With ask.flag: the primary has
+     * too few requests for a new try (pace_has_traffic).
+     */
+    bool primary_is_quiet;
     bool forbidden; /* OUTCOME_UNREAD or a failed ASK_SAVE: the API server answered, and refused */
     int32_t primary, canary;
     double value; /* metric: rate in percent, duration in milliseconds, else as queried */
@@ -174,10 +185,11 @@ struct step {
  * is under way and nothing else can be done. Begin none while the API server is unreachable,
  * because that time does not count.
  *
- * Three kinds run between those ticks, and do not move the analysis on:
+ * Four kinds run between those ticks, and do not move the analysis on:
  *   TICK_COMMAND  carries out a person's command.
  *   TICK_GROUP    follows the rollout's group.
  *   TICK_MEND     repairs a Service or a route that somebody else has changed.
+ *   TICK_REACT    looks after the users when the target is pushed or loses pods during a release.
  *
  * TICK_FINALIZE runs the finalizer of a deleted Canary (revertOnDeletion).
  */
@@ -187,7 +199,8 @@ enum tick_kind {
     TICK_COMMAND,
     TICK_UNCHECKED,
     TICK_MEND,
-    TICK_GROUP
+    TICK_GROUP,
+    TICK_REACT
 };
 const char *tick_kind_name(enum tick_kind kind); /* "analysis" */
 bool tick_kind_find(const char *name, enum tick_kind *ret_kind);
@@ -208,6 +221,8 @@ void rollout_command(struct rollout *r, enum command command);
 void rollout_refuse(struct rollout *r, struct step *out);
 /* A release that replaces a waiting one cannot be promoted by hand for this long. */
 #define UNSEEN_MS 5000
+/* Must the driver begin a TICK_REACT when the target is pushed or loses pods? */
+bool rollout_reacts(const struct status *status, const struct spec *spec);
 /* May the driver give up the open ask? Not if the tick has begun something that it must finish. */
 bool rollout_yields(const struct rollout *r);
 /* Does the open ask move users away from harm? Then the driver must let nothing slow delay it. */

@@ -25,6 +25,8 @@ uint32_t tick_facts(enum tick_kind kind)
         return F_UNCHECKED;
     case TICK_MEND:
         return F_MEND;
+    case TICK_REACT:
+        return F_MEND | F_REACT;
     case TICK_FINALIZE:
         return F_FINALIZER;
     case TICK_ANALYSIS:

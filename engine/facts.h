@@ -23,6 +23,7 @@ enum fact {
     F_UNCHECKED = 1 << 16,    /* TICK_UNCHECKED: the tick ends before the cluster is touched */
     F_COMMAND_ONLY = 1 << 17, /* TICK_COMMAND, TICK_GROUP: the analysis is not moved on */
     F_MEND = 1 << 18,         /* TICK_MEND: only repair routes and Services */
+    F_REACT = 1 << 20,        /* TICK_REACT, which is also F_MEND: it repairs nothing */
     F_FINALIZER = 1 << 19,    /* TICK_FINALIZE */
 
     /* How far the tick has got. */

@@ -137,6 +137,10 @@ enum outcome turn_answer(struct fleet *f, struct fleet_member *m, bool revert, s
 
 bool member_waits_for_person(const struct fleet_member *m)
 {
+    uint8_t wait = m->rollout->waiting.what;
+
+    if (wait == FOR_SPEC || wait == FOR_TARGET || m->rollout->waiting.alerted)
+        return true;
     return m->stuck || member_remembers(m, MEMORY_PAUSED | MEMORY_WAITS_WINDOW) ||
            (m->rollout->facts & F_SUSPEND) != 0 || m->rollout->company.at_gate ||
            (member_is(m, F_WAITING) && !m->wants_turn);

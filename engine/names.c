@@ -145,7 +145,8 @@ bool deviations_decide_alike(struct deviations a, struct deviations b)
 
 static const char *const tick_kinds[] = {
     [TICK_ANALYSIS] = "analysis", [TICK_FINALIZE] = "finalize",   [TICK_GROUP] = "group",
-    [TICK_COMMAND] = "command",   [TICK_UNCHECKED] = "unchecked", [TICK_MEND] = "mend"};
+    [TICK_COMMAND] = "command",   [TICK_UNCHECKED] = "unchecked", [TICK_MEND] = "mend",
+    [TICK_REACT] = "react"};
 
 const char *tick_kind_name(enum tick_kind kind)
 {
@@ -208,6 +209,7 @@ static const struct {
     [ALERT_CONFIRM_PROMOTION] = {"CP", ALERT_WARN, false},
     [ALERT_DEADLINE] = {"DEADLINE", ALERT_ERROR, false},
     [ALERT_ABORTED] = {"ABORTED", ALERT_WARN, false},
+    [ALERT_WAIT_LATE] = {"WAIT_LATE", ALERT_ERROR, false},
     [ALERT_GROUP] = {"GROUP", ALERT_WARN, false},
     [ALERT_UNREAD] = {"UNREAD", ALERT_ERROR, false},
     [ALERT_UNJUDGED] = {"UNJUDGED", ALERT_ERROR, false},

@@ -111,7 +111,12 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(RB_GROUP, W) \
     X(GIT_REVERT, N) \
     X(GROUP_AHEAD, N) \
-    X(TOO_LATE, W)
+    X(TOO_LATE, W) \
+    X(CRASHED, W) \
+    X(CRASH_FORGIVEN, W) \
+    X(M_QUIET, N) \
+    X(WATCH_LOST, N) \
+    X(WAIT_LATE, W) /* a: enum release_wait; x: how long it has waited */
 /* clang-format on */
 
 enum event_id {
@@ -145,6 +150,7 @@ enum alert_id {
     ALERT_REFUSED,
     ALERT_WATCH,
     ALERT_GROUP,
+    ALERT_WAIT_LATE,
     ALERT_ID_COUNT
 };
 const char *alert_severity_name(enum alert_severity s); /* "info", "warn", "error" */

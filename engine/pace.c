@@ -1,5 +1,7 @@
 #include "engine/pace.h"
 
+#include "engine/judge.h"
+
 /* Provider kubernetes makes this many iterations where the Canary names none. */
 #define FALLBACK_ITERATIONS 10
 
@@ -53,8 +55,12 @@ int32_t pace_watch_start(const struct spec *s)
 
 bool pace_is_watching(const struct spec *s, const struct status *status)
 {
-    return s->watch_ms > 0 && status->phase == PHASE_PROGRESSING &&
-           status->canary_weight == WEIGHT_TOTAL && status->iterations >= pace_watch_start(s);
+    if (s->watch_ms <= 0 || status->phase != PHASE_PROGRESSING)
+        return false;
+    if (status->stage != RELEASE_UNKNOWN)
+        return status->stage == RELEASE_WATCH_DUE || status->stage == RELEASE_WATCH;
+    /* Without a stored stage, as in a release that 0.4.1 began, the count has to tell. */
+    return status->canary_weight == WEIGHT_TOTAL && status->iterations >= pace_watch_start(s);
 }
 
 /* Ticks from the first step to the promotion, and the weight that the canary has by then. */
@@ -86,4 +92,14 @@ ms_t pace_release_ms(const struct spec *s)
         ticks += back > 0 ? (weight - 1) / back + 1 : 1; /* users return to the primary */
     }
     return s->analysis.interval_ms < MS_NEVER / ticks ? ticks * s->analysis.interval_ms : MS_NEVER;
+}
+
+bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_t primary_requests)
+{
+    int32_t weight = pace_has_weights(s) ? pace_next_weight(s, 0) : WEIGHT_TOTAL;
+    bool adds_up = pace_step_checks(s, weight) > 1 && !judge_compares(&m->judge);
+    double windows = adds_up ? spec_unjudged_checks(s) : 1;
+
+    return (double)primary_requests * weight / WEIGHT_TOTAL * windows >=
+           (double)m->judge.min_samples;
 }

@@ -39,6 +39,11 @@ int64_t pace_long_checks(const struct spec *s);
 /* What status.iterations says when the watch begins. */
 int32_t pace_watch_start(const struct spec *s);
 bool pace_is_watching(const struct spec *s, const struct status *status);
+/*
+ * Would the first step of a new release get min-samples, if the primary has this many requests in
+ * the metric's window?
+ */
+bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_t primary_requests);
 /* The time from the tick that finds a release to phase Succeeded, if nothing delays it. */
 ms_t pace_release_ms(const struct spec *s);
 

@@ -110,6 +110,12 @@ static const char *const event_texts[EVENT_COUNT] = {
     [EVENT_M_OBSERVED_NONE] = "Observed metric %m of %N has no value: %e",
     [EVENT_M_OBSERVED_FEW] = "Observed metric %m of %N would have waited for more requests",
     [EVENT_WINDOW_WAIT] = "Release of %N takes %d and waits for its window on %w %z",
+    [EVENT_CRASHED] = "Halt %N advancement a pod of the new version has failed: %s",
+    [EVENT_CRASH_FORGIVEN] = "The watch of %N forgives one restart: %s",
+    [EVENT_M_QUIET] =
+        "Wait for traffic before judging %m of %N: no values found, nor for the primary",
+    [EVENT_WATCH_LOST] = "The watch of %N has lost its users, starting again at the first step",
+    [EVENT_WAIT_LATE] = "Canary %N has waited %d for %e: %s",
     [EVENT_WINDOW_NONE] = "Release of %N takes %d and fits none of its windows",
 };
 
@@ -130,6 +136,7 @@ static const char *const alert_texts[ALERT_ID_COUNT] = {
     [ALERT_UNREAD] = "Metrics could not be read in %a checks: %e",
     [ALERT_UNJUDGED] = "Users were on a version that nobody judged for %d: %e",
     [ALERT_REFUSED] = "Rolling back because %e",
+    [ALERT_WAIT_LATE] = "The Canary has waited %d for %e: %s",
     [ALERT_WATCH] = "A check failed during the watch",
 };
 

@@ -5,7 +5,7 @@
 #ifndef COALMINE_ENGINE_ROLLOUT_H
 #define COALMINE_ENGINE_ROLLOUT_H
 
-#include "engine/units.h"
+#include "engine/release.h"
 
 enum phase {
     PHASE_NONE, /* "" : object just created */
@@ -43,7 +43,7 @@ struct status {
     uint8_t phase;            /* enum phase */
     uint8_t condition;        /* enum condition_status */
     uint8_t condition_reason; /* enum phase: the reason is a phase name */
-    uint8_t reserved;
+    uint8_t stage;            /* enum release_stage */
     revision_t applied;  /* lastAppliedSpec */
     revision_t promoted; /* lastPromotedSpec */
     revision_t configs;  /* trackedConfigs; 0 = absent or empty, which compare alike */
@@ -72,6 +72,7 @@ struct save {
     uint8_t op;     /* enum save_op */
     uint8_t phase;  /* SYNC, PHASE */
     uint8_t record; /* SYNC: enum save_record */
+    uint8_t stage;  /* all but MEMORY: enum release_stage; UNKNOWN = as the other fields imply */
     /*
      * SYNC writes all three. PHASE writes iterations (WaitingPromotion), and weight if it is not 0.
      * The other ops write the field that they name.
@@ -152,26 +153,24 @@ enum pods_lack {
     LACK_ROLLING,  /* unknown, or a rolling update, which has its own deadline */
     LACK_STANDING, /* the pods are lost or unschedulable, or the workload is paused */
     LACK_GROWING,  /* no pod is lost, but added pods have been missing for GROWTH_WAIT_MS */
+    LACK_HELD,     /* the release takes no step for now, and no deadline runs */
 };
 /* Pods that an autoscaler adds usually come soon, so a release waits this long for them. */
 #define GROWTH_WAIT_MS 600000
+
+/* Have pods of the new version crashed since the driver last answered? */
+enum crashes {
+    CRASHES_UNKNOWN, /* then losing all ready pods counts as a crash, if they had users */
+    CRASHES_NONE,    /* any missing pods were evicted, scaled away, or have not started yet */
+    CRASHES_ONE,     /* one container has restarted once */
+    CRASHES_MANY,
+};
 
 /* What a tick still has to do if it ends early (engine/tick/guard.c). Each is a bit. */
 enum duty { DUTY_USERS = 1 << 0, DUTY_SWITCH = 1 << 1, DUTY_MEMORY = 1 << 2 };
 
 /* Why this tick's check is incomplete although no metric has failed. Each is a bit. */
 enum check_gap { GAP_UNREAD = 1 << 0, GAP_FEW_REQUESTS = 1 << 1 };
-
-/* What kept a tick from making its check. It explains a rollback for lack of checks. */
-enum obstacle {
-    OBSTACLE_OTHER,
-    OBSTACLE_OBJECTS,
-    OBSTACLE_ROUTES,
-    OBSTACLE_PRIMARY,
-    OBSTACLE_CANARY,
-    OBSTACLE_METRICS,
-    OBSTACLE_WATCH_USERS, /* the tick had to give the watch its users back */
-};
 
 /* Why routes are written. The driver may give up a step or a return, and must hurry the last two.
  */
@@ -198,7 +197,10 @@ struct judge_state {
     uint32_t run;     /* CONSECUTIVE: failures in a row */
     uint32_t looks;
     uint64_t canary_errors, canary_requests, primary_errors, primary_requests;
-    double log_e; /* ANYTIME: log of the e-value so far */
+    union {
+        double log_e;     /* ANYTIME: log of the e-value so far */
+        double value_sum; /* other judges: the values of canary_requests, if those were too few */
+    };
 };
 
 /* A version that the primary runs, or ran (engine/tick/revert.c). */
@@ -246,13 +248,18 @@ struct rollout {
      */
     uint16_t unjudged, unjudged_kept;
     uint8_t command;        /* enum command waiting for the next tick */
-    uint8_t obstacle;       /* enum obstacle, of the last counted tick */
+    uint8_t obstacle;       /* enum release_wait: what kept the last counted tick from its check */
+    bool pods_failed;       /* since the last regular tick; the next one takes no step */
+    bool forgave;           /* the watch has forgiven a restart */
     int32_t failed_unsaved; /* the failed checks, if their last save was lost; else 0 */
     struct company company;
+    struct waiting waiting; /* the driver stores it after the tick */
 
     /* The tick under way. */
     struct calls calls;
     uint8_t move;            /* enum user_move, while routes are written */
+    uint8_t waits;           /* enum release_wait, if the tick ends now */
+    uint8_t stage;           /* enum release_stage for the next save; UNKNOWN = no change */
     uint8_t duties;          /* enum duty */
     uint8_t gaps;            /* enum check_gap */
     uint8_t ask_kind;        /* of the open ask, ASK_NONE = idle */
@@ -273,6 +280,7 @@ struct rollout {
     bool reverted;        /* the target went back to the promoted revision */
     bool match;           /* analysis.match counts in this tick */
     bool canary_short;    /* only some of the canary's pods serve, so it takes no step */
+    bool canary_overdue;  /* and the deadline runs for the missing ones */
     bool confirmed;       /* confirm-promotion said yes in the previous tick */
     bool next_mirrored;
     uint8_t routed; /* the last share that was announced, see routed_share (tell-first) */

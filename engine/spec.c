@@ -208,3 +208,12 @@ uint8_t metric_checks_of(const struct metric_spec *m)
     checks |= m->template_name ? 1u << 3 : 0;
     return (uint8_t)checks;
 }
+
+bool spec_has_hooks(const struct spec *s, enum hook_type type)
+{
+    for (uint32_t i = 0; i < s->analysis.hook_count; i++) {
+        if (s->analysis.hooks[i].type == type)
+            return true;
+    }
+    return false;
+}

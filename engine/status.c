@@ -74,6 +74,25 @@ static void apply_count(struct status *status, const struct save *save)
         status->iterations = 0;
 }
 
+static bool is_watch(unsigned stage)
+{
+    return stage == RELEASE_WATCH_DUE || stage == RELEASE_WATCH;
+}
+
+static void apply_stage(struct status *status, const struct save *save)
+{
+    bool analysing = status->phase == PHASE_PROGRESSING || status->phase == PHASE_WAITING_PROMOTION;
+
+    if (save->op == SAVE_MEMORY)
+        return;
+    if (save->stage != RELEASE_UNKNOWN)
+        status->stage = save->stage;
+    if (is_watch(status->stage) && status->canary_weight != WEIGHT_TOTAL)
+        status->stage = RELEASE_STEPS; /* a share that is lost is earned again by steps */
+    if (!analysing && !(status->phase == PHASE_FAILED && status->stage == RELEASE_LACKS_REQUESTS))
+        status->stage = RELEASE_UNKNOWN;
+}
+
 void status_apply(struct status *status, const struct save *save, const struct spec *spec,
                   revision_t target, revision_t configs, ms_t now_ms)
 {
@@ -114,6 +133,8 @@ void status_apply(struct status *status, const struct save *save, const struct s
         (pace_has_weights(spec) && deviates(spec, USERS_FOLLOW_PODS) &&
          (status->iterations > 0 || save->iterations > 0)))
         apply_count(status, save);
+    if (deviates(spec, RELEASE_RECORD))
+        apply_stage(status, save);
     status->transition_ms = now_ms;
 }
 

@@ -121,13 +121,15 @@ enum change_kind {
 };
 
 enum side_state {
-    SIDE_AUTO,    /* pods start and are ready in time */
-    SIDE_DOWN,    /* no pod is ready */
-    SIDE_LOST,    /* no pod is ready, and the progress deadline has passed */
+    SIDE_AUTO,       /* pods start and are ready in time */
+    SIDE_DOWN,       /* no pod is ready */
+    SIDE_LOST,       /* no pod is ready, and the progress deadline has passed */
+    SIDE_EVICTED,    /* no pod is ready, and none has crashed */
     SIDE_RESTARTING, /* no pod is ready, and no deadline passes */
-    SIDE_SHORT,   /* one pod serves, and the others are not ready */
-    SIDE_STUCK,   /* likewise, and the progress deadline has passed */
-    SIDE_GROWING, /* one pod serves as before, and more have long been wanted */
+    SIDE_SHORT,      /* one pod serves, and the others are not ready */
+    SIDE_STUCK,      /* likewise, and the progress deadline has passed */
+    SIDE_GROWING,    /* one pod serves as before, and more have long been wanted */
+    SIDE_RESTARTED,  /* only as a change: one container has restarted, and all pods are ready */
 };
 
 struct change_plan {

@@ -114,6 +114,21 @@ static void restart_operator(struct sim *s, struct actor *a)
     actor_arm(s, a, s->now_ms);
 }
 
+static void mend_soon(struct sim *s, struct actor *a)
+{
+    a->mend_due = true;
+    push(s, s->now_ms + MEND_MS, EV_MEND, index_of(s, a), 0);
+}
+
+static bool is_news_of_target(const struct change_plan *change)
+{
+    bool loses_all = change->state != SIDE_AUTO && change->state < SIDE_SHORT;
+
+    if (change->kind == CHANGE_CANARY)
+        return loses_all || change->state == SIDE_RESTARTED;
+    return change->kind == CHANGE_DEPLOY || (change->kind == CHANGE_SCALE && change->replicas == 0);
+}
+
 static void apply_change(struct sim *s, struct actor *a, const struct change_plan *change)
 {
     struct row row;
@@ -143,8 +158,22 @@ static void apply_change(struct sim *s, struct actor *a, const struct change_pla
     else if (change->kind == CHANGE_SPEC)
         follow_interval(s, a);
     else if (change->kind == CHANGE_ROUTES && deviates(a->world.spec, USERS_FOLLOW_PODS))
-        push(s, s->now_ms + MEND_MS, EV_MEND, index_of(s, a), 0);
+        mend_soon(s, a);
+    else if (is_news_of_target(change))
+        push(s, s->now_ms + MEND_MS, EV_REACT, index_of(s, a), a->tick);
     actor_follow_outage(s, a);
+}
+
+/* `tick` was the last one to begin before the change. A later one has seen the change itself. */
+static void on_react(struct sim *s, struct actor *a, uint64_t tick)
+{
+    if (!a->born || a->deleting || a->world.gone || a->tick != tick || a->mend_due ||
+        !rollout_reacts(&a->world.stored, a->world.spec))
+        return;
+    if (a->ticking)
+        push(s, s->now_ms + MEND_MS, EV_REACT, index_of(s, a), tick);
+    else
+        actor_begin_tick(s, a, TICK_REACT);
 }
 
 static void on_change(struct sim *s, const struct change_plan *change)
@@ -182,10 +211,14 @@ static void dispatch(struct sim *s, const struct sim_event *event)
         actor_on_tick(s, a, event->tag);
         break;
     case EV_MEND:
+        a->mend_due = false;
         if (a->ticking)
-            push(s, s->now_ms + MEND_MS, EV_MEND, event->index, 0);
+            mend_soon(s, a);
         else if (a->born && !a->deleting && !a->world.gone)
             actor_begin_tick(s, a, TICK_MEND);
+        break;
+    case EV_REACT:
+        on_react(s, a, event->tag);
         break;
     case EV_WAITED:
     case EV_ANSWER:

@@ -19,6 +19,7 @@ enum {
     EV_PASS,     /* Flagger's scheduler looks at the interval */
     EV_FINALIZE, /* the finalizer runs (again) */
     EV_PODS,     /* pods may have become ready */
+    EV_REACT,    /* the operator sees that the target was pushed or has lost pods */
     EV_CALL,     /* its group wants something of it, or its turn has come */
 };
 
@@ -37,6 +38,7 @@ struct actor {
     bool finalize_due; /* the finalizer came due then */
     bool command_due;  /* a person's command came then */
     bool call_due;     /* the others called it then */
+    bool mend_due;     /* a TICK_MEND is coming, which looks at the target too */
     uint8_t tick_kind;
     uint8_t phase_before, phase_seen;
     bool open;      /* a rollout is open */

@@ -132,7 +132,8 @@ static const struct note *verdict_note(const struct step *step, uint16_t index)
         if (n->kind == NOTE_EVENT && n->index == index &&
             ((n->id >= EVENT_M_RATE_LOW && n->id <= EVENT_M_KNATIVE) ||
              (n->id >= EVENT_M_OBSERVED && n->id <= EVENT_M_OBSERVED_FEW) ||
-             n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED || n->id == EVENT_M_WAIT))
+             n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED || n->id == EVENT_M_WAIT ||
+             n->id == EVENT_M_QUIET))
             return n;
     }
     return NULL;

@@ -91,7 +91,8 @@ static void finish_tick(struct sim *s, struct actor *a)
     note_waiting(s, a);
     actor_take_edit(a);
     a->quiet = s->changes_left == 0 && a->tick_kind != TICK_GROUP && a->tick_kind != TICK_MEND &&
-               idle_phase(a) && !a->open && (!a->eventful || a->world.spec->suspend) &&
+               a->tick_kind != TICK_REACT && idle_phase(a) && !a->open &&
+               (!a->eventful || a->world.spec->suspend) &&
                a->phase_before == a->world.stored.phase && a->rollout.command == COMMAND_NONE;
     actor_update_others(s, a);
     if (a->call_due)

@@ -441,6 +441,16 @@ ms_t world_answer(struct world *w, const struct ask *ask, struct answer *out)
     return answer_fact(w, ask, out);
 }
 
+static void note_crashes(struct world *w, enum side_state next)
+{
+    if (!side_up(w, &w->canary))
+        return;
+    if (next == SIDE_RESTARTED)
+        w->crashes = w->crashes == CRASHES_UNKNOWN ? CRASHES_ONE : CRASHES_MANY;
+    if (next == SIDE_DOWN) /* SIDE_RESTARTING shows a crash for as long as it lasts */
+        w->crashes = CRASHES_MANY;
+}
+
 void world_change(struct world *w, const struct change_plan *change)
 {
     struct side *side = change->kind == CHANGE_PRIMARY ? &w->primary : &w->canary;
@@ -448,6 +458,7 @@ void world_change(struct world *w, const struct change_plan *change)
     switch ((enum change_kind)change->kind) {
     case CHANGE_DEPLOY:
         w->target = change->revision;
+        w->crashes = CRASHES_UNKNOWN;
         w->canary.state = SIDE_AUTO; /* a fault of the pods before is no fault of these */
         if (w->canary.exists && w->canary.desired > 0) /* a running target is rolled at once */
             side_set(w, &w->canary, w->target, w->canary.desired);
@@ -462,7 +473,9 @@ void world_change(struct world *w, const struct change_plan *change)
         break;
     case CHANGE_PRIMARY:
     case CHANGE_CANARY:
-        side->state = change->state;
+        if (change->kind == CHANGE_CANARY)
+            note_crashes(w, change->state);
+        side->state = change->state == SIDE_RESTARTED ? SIDE_AUTO : change->state;
         side->state_ms = w->now_ms;
         break;
     case CHANGE_ROUTES:

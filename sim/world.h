@@ -57,6 +57,7 @@ struct world {
     double canary_requests, canary_errors;
     struct scaler scaler; /* the primary's autoscaler, in use once `scaled` is true */
     bool scaled;
+    uint8_t crashes;    /* enum crashes: of the canary, since the engine last asked */
     int32_t served_all; /* how many of its pods last served all users */
 
     /* Of the last answer. */

@@ -1,4 +1,5 @@
 /* Who answers from outside the cluster: webhooks and metric servers. */
+#include "engine/pace.h"
 #include "sim/world_parts.h"
 
 /* ---- webhooks ---- */
@@ -149,6 +150,22 @@ static void add_samples(struct world *w, const struct metric_source *source,
     out->primary_samples = w->samples[1];
 }
 
+/* Only a model of the traffic knows the primary's requests. A script's count holds for both sides.
+ */
+static bool primary_is_quiet(const struct world *w, const struct metric_query *query,
+                             const struct answer *a)
+{
+    const struct metric_spec *metric = &w->spec->analysis.metrics[query->index];
+    ms_t next_ms = MS_NEVER;
+    double requests;
+
+    if (!w->plan->users)
+        return a->outcome == OUTCOME_OK && a->canary_requests < metric->judge.min_samples;
+    requests = traffic_rate(w->plan->users, w->now_ms - w->epoch_ms - 1, &next_ms) *
+               (double)query->window_ms / 1000;
+    return requests < 1 || (!w->rolling && !pace_has_traffic(w->spec, metric, (uint64_t)requests));
+}
+
 void world_answer_metric(struct world *w, const struct ask *ask, struct answer *out)
 {
     const struct analysis_spec *an = &w->spec->analysis;
@@ -187,5 +204,7 @@ void world_answer_metric(struct world *w, const struct ask *ask, struct answer *
         out->value = healthy_value(metric, ask);
     if (source && out->outcome == OUTCOME_OK && (judge_food(&metric->judge) & FOOD_SAMPLES) != 0)
         add_samples(w, source, &query, out);
+    if (source && (ask->flag || out->outcome == OUTCOME_NO_VALUE))
+        out->primary_is_quiet = primary_is_quiet(w, &query, out);
     world_prefix_builtin(w, ask, out);
 }

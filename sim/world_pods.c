@@ -163,7 +163,7 @@ static struct pods pods_of(const struct world *w, const struct side *s)
         p.updated = 1;
         p.growing = s->state == SIDE_GROWING;
     }
-    if (s->state >= SIDE_RESTARTING && s->desired > 0) {
+    if (s->state >= SIDE_EVICTED && s->desired > 0) {
         p.in_time = true;
         p.unavailable_ms = MS_NEVER;
     }
@@ -313,6 +313,18 @@ static void answer_knative(struct world *w, const struct pods *p, struct answer 
     text_end(w, &t, out);
 }
 
+static void answer_crashes(struct world *w, struct answer *out)
+{
+    out->crashes = w->canary.state == SIDE_RESTARTING ? CRASHES_MANY : w->crashes;
+    if (out->no_pods || w->canary.state == SIDE_EVICTED || !has_pods(w))
+        out->crashes = CRASHES_NONE;
+    if (w->canary.state == SIDE_EVICTED && deviates(w->spec, REACT_AT_ONCE))
+        out->lack = LACK_STANDING; /* Kubernetes has no deadline for them */
+    if (out->crashes >= CRASHES_ONE)
+        out->subject = out->crashes == CRASHES_ONE ? "a container restarted" : "CrashLoopBackOff";
+    w->crashes = CRASHES_UNKNOWN;
+}
+
 void world_answer_ready(struct world *w, bool primary, struct answer *out)
 {
     const struct side *s = primary ? &w->primary : &w->canary;
@@ -326,6 +338,10 @@ void world_answer_ready(struct world *w, bool primary, struct answer *out)
         primary && s->revision == w->stored.applied && w->primary_configs == w->stored.configs;
     if (s->state == SIDE_GROWING || (p.growing && w->now_ms - s->since_ms >= GROWTH_WAIT_MS))
         out->lack = LACK_GROWING;
+    out->can_serve =
+        primary && (s->state == SIDE_GROWING || (p.growing && 2 * p.available >= p.desired));
+    if (!primary)
+        answer_crashes(w, out);
     if (!an->present)
         threshold = 100;
     switch (w->spec->target_kind) {

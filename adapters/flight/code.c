@@ -81,7 +81,7 @@ static const struct field status_fields[] = {
     FIELD(struct status, iterations),
     FIELD(struct status, condition),
     NAMED(struct status, condition_reason, phase_text),
-    FIELD(struct status, reserved),
+    FIELD(struct status, stage),
     FIELD(struct status, applied),
     FIELD(struct status, promoted),
     FIELD(struct status, configs),
@@ -90,9 +90,13 @@ static const struct field status_fields[] = {
     FIELD(struct status, condition_transition_ms),
 };
 static const struct field save_fields[] = {
-    NAMED(struct save, op, save_text), NAMED(struct save, phase, phase_text),
-    FIELD(struct save, weight),        FIELD(struct save, failed_checks),
-    FIELD(struct save, iterations),    FIELD(struct save, memory),
+    FIELD(struct save, stage),
+    NAMED(struct save, op, save_text),
+    NAMED(struct save, phase, phase_text),
+    FIELD(struct save, weight),
+    FIELD(struct save, failed_checks),
+    FIELD(struct save, iterations),
+    FIELD(struct save, memory),
 };
 static const struct field judge_fields[] = {
     FIELD(struct judge_state, history),
@@ -124,7 +128,7 @@ static const struct list rollout_lists[] = {
      version_fields, COUNT(version_fields)},
 };
 
-/* All but the place in the code at which a tick has stopped: calls, move, facts and cursor. */
+/* All but what only a tick under way needs, such as the lines at which it has stopped. */
 static const struct field rollout_fields[] = {
     FIELD(struct rollout, memory),         NAMED(struct rollout, command, command_text),
     FIELD(struct rollout, unjudged),       FIELD(struct rollout, unjudged_kept),
@@ -142,6 +146,7 @@ static const struct field rollout_fields[] = {
     FIELD(struct rollout, iterations),     FIELD(struct rollout, now_ms),
     FIELD(struct rollout, began_ms),       FIELD(struct rollout, target),
     FIELD(struct rollout, configs_now),    FIELD(struct rollout, ticks),
+    FIELD(struct rollout, pods_failed),    FIELD(struct rollout, forgave),
 };
 static const struct field company_fields[] = {
     FIELD(struct company, in_group),   FIELD(struct company, takes_turns),
@@ -150,6 +155,11 @@ static const struct field company_fields[] = {
     FIELD(struct company, weight),     FIELD(struct company, counted),
     FIELD(struct company, climbs),     FIELD(struct company, steps_least),
     FIELD(struct company, steps_most),
+};
+static const struct field waiting_fields[] = {
+    FIELD(struct waiting, what),     FIELD(struct waiting, hook),
+    FIELD(struct waiting, since_ms), FIELD(struct waiting, until_ms),
+    FIELD(struct waiting, alerted),
 };
 static const struct field ask_fields[] = {
     NAMED(struct ask, kind, kind_text),
@@ -171,6 +181,9 @@ static const struct field answer_fields[] = {
     FIELD(struct answer, promoted),
     FIELD(struct answer, ready_pods),
     FIELD(struct answer, lack),
+    FIELD(struct answer, can_serve),
+    FIELD(struct answer, crashes),
+    FIELD(struct answer, primary_is_quiet),
     FIELD(struct answer, forbidden),
     FIELD(struct answer, primary),
     FIELD(struct answer, canary),
@@ -353,6 +366,7 @@ void code_rollout(struct strbuf *out, const struct rollout *r)
     add_nested(out, "stored", &r->stored, status_fields, COUNT(status_fields));
     add_fields(out, r, rollout_fields, COUNT(rollout_fields));
     add_nested(out, "company", &r->company, company_fields, COUNT(company_fields));
+    add_nested(out, "waiting", &r->waiting, waiting_fields, COUNT(waiting_fields));
     add_nested(out, "status", &r->status, status_fields, COUNT(status_fields));
     add_nested(out, "saving", &r->saving, save_fields, COUNT(save_fields));
     for (size_t i = 0; i < COUNT(rollout_lists); i++)
@@ -656,8 +670,8 @@ static const char *read_list(struct arena *arena, const cJSON *object, const str
 
 const char *decode_rollout(struct arena *arena, const char *text, struct rollout *ret)
 {
-    static const char *const apart[] = {"stored", "status",   "saving", "company",
-                                        "judges", "versions", NULL};
+    static const char *const apart[] = {"stored", "status",   "saving",  "company",
+                                        "judges", "versions", "waiting", NULL};
     cJSON *object = parse(text);
     const char *why;
 
@@ -673,6 +687,9 @@ const char *decode_rollout(struct arena *arena, const char *text, struct rollout
     if (!why)
         why = read_nested(arena, object, "company", company_fields, COUNT(company_fields),
                           &ret->company);
+    if (!why)
+        why = read_nested(arena, object, "waiting", waiting_fields, COUNT(waiting_fields),
+                          &ret->waiting);
     if (!why)
         why = read_nested(arena, object, "saving", save_fields, COUNT(save_fields), &ret->saving);
     for (size_t i = 0; !why && i < COUNT(rollout_lists); i++)

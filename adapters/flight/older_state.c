@@ -7,11 +7,10 @@ static const char *const dropped[] = {"gate", "stopped_at", "after", "facts", "c
 
 /* What each row of the table stood for. These numbers are frozen. */
 static const uint8_t obstacle_of_row[] = {
-    [4] = OBSTACLE_OBJECTS,  [6] = OBSTACLE_OBJECTS,  [7] = OBSTACLE_OBJECTS,
-    [8] = OBSTACLE_OBJECTS,  [10] = OBSTACLE_OBJECTS, [12] = OBSTACLE_OBJECTS,
-    [19] = OBSTACLE_PRIMARY, [20] = OBSTACLE_ROUTES,  [33] = OBSTACLE_PRIMARY,
-    [36] = OBSTACLE_CANARY,  [41] = OBSTACLE_OBJECTS, [47] = OBSTACLE_OBJECTS,
-    [60] = OBSTACLE_METRICS, [61] = OBSTACLE_METRICS, [139] = OBSTACLE_WATCH_USERS,
+    [4] = FOR_OBJECTS,  [6] = FOR_OBJECTS,  [7] = FOR_OBJECTS,       [8] = FOR_OBJECTS,
+    [10] = FOR_OBJECTS, [12] = FOR_OBJECTS, [19] = FOR_PRIMARY,      [20] = FOR_ROUTES,
+    [33] = FOR_PRIMARY, [36] = FOR_CANARY,  [41] = FOR_OBJECTS,      [47] = FOR_OBJECTS,
+    [60] = FOR_METRICS, [61] = FOR_METRICS, [139] = FOR_WATCH_USERS,
 };
 
 bool older_state_is(const char *text)

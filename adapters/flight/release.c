@@ -164,7 +164,7 @@ static bool is_known(const struct release *r, const struct ask *ask, const struc
     return was && answer->outcome == OUTCOME_OK && was->outcome == OUTCOME_OK &&
            was->target == answer->target && was->configs == answer->configs &&
            was->no_pods == answer->no_pods && was->promoted == answer->promoted &&
-           was->ready_pods == answer->ready_pods;
+           was->ready_pods == answer->ready_pods && was->crashes == answer->crashes;
 }
 
 void release_hear(struct release *r, const struct ask *ask, const struct answer *answer,

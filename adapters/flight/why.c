@@ -319,6 +319,7 @@ static const struct {
     [EVENT_CP_HALT] = {TELLS_HELD, 0, "it waits for the approval of webhook "},
     [EVENT_NO_STEPS] = {TELLS_HELD, 0, "stepWeight, stepWeights or iterations is needed"},
     [EVENT_M_WAIT] = {TELLS_HELD, 0, "it waits for more requests to judge by"},
+    [EVENT_M_QUIET] = {TELLS_HELD, 0, "it waits for traffic to judge by"},
     [EVENT_M_HELD] = {TELLS_HELD, 0, "it waits until its metrics can be read"},
     [EVENT_WINDOW_WAIT] = {TELLS_HELD, 0, "it waits for its window"},
     [EVENT_WINDOW_NONE] = {TELLS_HELD, 0, "it fits none of its windows"},
@@ -371,6 +372,10 @@ static void hear_event(struct explaining *e, const struct note *n, ms_t at_ms)
     if (n->id >= EVENT_COUNT)
         return;
     e->in_watch = e->in_watch || n->id == EVENT_WATCH || n->id == EVENT_RB_WATCH;
+    if (n->id == EVENT_CRASHED) {
+        e->crashes++;
+        e->crash_cause = arena_strdup(e->arena, n->subject ? n->subject : "");
+    }
     e->quick_revert = e->quick_revert || n->id == EVENT_QUICK_REVERT;
     if (e->held_tick != e->tick)
         e->held = NULL; /* a new tick has begun: the rollout is held only by what is told again */
@@ -524,6 +529,11 @@ static void say_checks(struct explaining *e, struct strbuf *out)
         strbuf_adds(out, said++ ? "; " : "");
         say_check(e, &e->why->checks[i], out);
         unseen -= (int32_t)e->why->checks[i].count;
+    }
+    if (e->crashes > 0) {
+        strbuf_addf(out, "%sits pods failed %s (%s)", said++ ? "; " : "",
+                    times(e->arena, e->crashes), e->crash_cause ? e->crash_cause : "");
+        unseen -= (int32_t)e->crashes;
     }
     if (said == 0)
         strbuf_addf(out, "%d check%s failed", unseen, unseen == 1 ? "" : "s");

@@ -23,6 +23,8 @@ struct explaining {
     int32_t weight;
     const char *held; /* under way: what was said last to hold it, or NULL */
     const struct release_tick *held_tick;
+    uint32_t crashes;        /* checks that crashed pods have failed */
+    const char *crash_cause; /* of the last one */
     uint32_t rollback_hook; /* WHY_HOOK: its index */
     bool in_watch, quick_revert; /* the watch has begun; the analysis was left out */
 };

@@ -70,8 +70,9 @@ static void add_cause(struct writing *w, const struct prove_scene *scene)
 static void add_timeline(struct writing *w)
 {
     static const char *const states[REPLY_KIND_COUNT] = {
-        [REPLY_YES] = "up",          [REPLY_SOME] = "short", [REPLY_SOME_LATE] = "stuck",
-        [REPLY_GROWING] = "growing", [REPLY_NONE] = "restarting",  [REPLY_NONE_LATE] = "lost"};
+        [REPLY_YES] = "up",          [REPLY_SOME] = "short",      [REPLY_SOME_LATE] = "stuck",
+        [REPLY_GROWING] = "growing", [REPLY_NONE] = "restarting", [REPLY_NONE_LATE] = "lost",
+        [REPLY_EVICTED] = "evicted"};
     uint8_t told[2] = {REPLY_YES, REPLY_YES};
 
     strbuf_adds(w->out, "timeline:\n  - {at: 0s, deploy: v2}\n");
@@ -81,7 +82,7 @@ static void add_timeline(struct writing *w)
         for (int side = ON_PRIMARY; side <= ON_CANARY; side++) {
             uint8_t pods = scene->pods[side];
 
-            if (pods != told[side]) {
+            if (pods != told[side] || (side == ON_CANARY && scene->cause == BY_LOST_PODS)) {
                 begin_change(w, scene);
                 strbuf_addf(w->out, ", pods: {%s: %s}}\n",
                             side == ON_PRIMARY ? "primary" : "canary", states[pods]);

@@ -163,14 +163,17 @@ static void on_suspend(struct loader *l, const struct entry *e, const struct nod
 static void on_pods(struct loader *l, const struct entry *e, const struct node *n)
 {
     static const char *const names[] = {"primary", "canary", NULL};
-    static const char *const states[] = {"up", "down", "lost", "restarting", "short", "stuck", "growing", NULL};
+    static const char *const states[] = {"up",    "down",  "lost",    "evicted",   "restarting",
+                                         "short", "stuck", "growing", "restarted", NULL};
     static const char *const texts[] = {"pods are ready again",
                                         "no pod is ready",
                                         "the progress deadline has passed",
+                                        "all pods are evicted",
                                         "no pod is ready yet",
                                         "some pods are not ready",
                                         "some pods are not ready, past the progress deadline",
-                                        "more pods are wanted"};
+                                        "more pods are wanted",
+                                        "one container has restarted"};
 
     if (!field_map(&l->r, n, names))
         return;

@@ -73,6 +73,7 @@ bool show_row(struct strbuf *out, const struct record *record, const struct row 
                     row->u.tick.kind == TICK_FINALIZE  ? "finalizer"
                     : row->u.tick.kind == TICK_COMMAND ? "command"
                     : row->u.tick.kind == TICK_MEND    ? "mend"
+                    : row->u.tick.kind == TICK_REACT   ? "react"
                     : row->u.tick.kind == TICK_GROUP   ? "group"
                                                        : "tick",
                     row->tick, part_phase(row->u.tick.phase));

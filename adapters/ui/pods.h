@@ -11,7 +11,5 @@
  * said.
  */
 void pods_find_holder(struct outlook *o, struct kube_client *kube);
-/* Why a pod is not ready: "ImagePullBackOff: Back-off pulling image …"; NULL = it is ready. */
-const char *pod_trouble(struct arena *arena, const cJSON *pod);
 
 #endif

@@ -209,6 +209,22 @@ static enum pods_lack canary_lack_of(const struct workload *p, const cJSON *obje
     return served > 0 && available >= served ? LACK_GROWING : LACK_STANDING;
 }
 
+/* Has the update of a workload that is not ready gone as far as it will, and can its pods serve? */
+static bool can_serve(const struct workload *p, const cJSON *object, const struct finding *f)
+{
+    const cJSON *status = json_get(object, "status");
+    const char *progress = json_text(condition_find(status, "Progressing"), "reason");
+    int64_t updated = json_int(status, p->traits->updated, 0);
+    int64_t all = json_int(status, p->traits->desired, 0);
+    int64_t wanted = json_int(json_get(object, "spec"), "replicas", all);
+    bool is_over = f->state == WORKLOAD_FAILED || strcmp(progress, "NewReplicaSetAvailable") == 0;
+
+    /* A quota may keep pods from being created, so only count that no old one is left. */
+    return json_int(json_get(object, "metadata"), "generation", 0) <=
+               json_int(status, "observedGeneration", 0) &&
+           is_over && updated >= all && f->available > 0 && 2 * f->available >= wanted;
+}
+
 static void wrap(const struct workload *p, bool canary, const struct finding *f, struct strbuf *out)
 {
     const char *text = strbuf_str(&f->text);
@@ -264,6 +280,7 @@ static void pods_ready(struct workload *p, bool canary, look_at_status *look,
     if (out->available > f.available)
         out->available = f.available;
     out->ready_pods = ready_pods_of(p, object, canary, f.available);
+    out->can_serve = !canary && f.state != WORKLOAD_READY && can_serve(p, object, &f);
     if (canary && f.state != WORKLOAD_READY)
         out->lack = canary_lack_of(p, object, f.available);
     if (f.state == WORKLOAD_READY && p->q->served && (canary || !out->no_pods))

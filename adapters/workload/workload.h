@@ -102,6 +102,7 @@ struct workload_readiness {
     bool no_pods;               /* none are wanted, or there is no such workload */
     enum ready_pods ready_pods; /* whether the workload is ready as a whole or not */
     enum pods_lack lack;
+    bool can_serve;    /* see struct answer */
     int64_t available; /* pods that are ready, and are not about to go */
     struct strbuf text;
 };

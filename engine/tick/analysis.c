@@ -21,6 +21,7 @@ flow_t fail_check(struct tick *t)
     RESUMABLE(t) {
         if (PLANTED(TIRED_OF_CHECKS) && t->r->canary >= 70)
             RETURN(advance(t));
+        note_wait(t, FOR_NOTHING);
         reset_unjudged(t);
         if (deviates(t->s, JUDGED_OR_ENDED))
             t->r->memory %= MEMORY_UNREAD_ONE; /* a verdict resets the count of unread checks */
@@ -89,14 +90,22 @@ static bool has_taken_a_step(const struct tick *t)
 static flow_t check_before_first_step(struct tick *t)
 {
     RESUMABLE(t) {
+        note_wait(t, FOR_NOTHING);
+        if (t->r->pods_failed)
+            return END;
         if (deviates(t->s, REFUSE_NO_STEPS) && pace_has_weights(t->s) &&
             spec_next_step(t->s, 0) <= 0) {
             event(t, EVENT_NO_STEPS);
+            note_wait(t, FOR_SPEC);
             return END;
         }
         CALL(wait_for_window_to_step(t));
         event(t, EVENT_START);
+        if (t->r->company.in_group && t->r->status.stage == RELEASE_STEPS)
+            return NEXT; /* the member has passed its hooks, and has waited for the others */
         CALL(call_pre_rollout_hooks(t));
+        enter_stage(t, RELEASE_STEPS);
+        CALL(store_passed_hooks(t));
     }
     return NEXT;
 }

@@ -46,7 +46,7 @@ static flow_t pause_or_resume(struct tick *t)
             return after_command(t);
         r->memory ^= MEMORY_PAUSED;
         event(t, pause ? EVENT_PAUSED : EVENT_RESUMED);
-        note_obstacle(t, OBSTACLE_OTHER);
+        note_obstacle(t, FOR_NOTHING);
         prepare_save(t, SAVE_MEMORY);
         ASK(ASK_SAVE);
         if (failed(t)) {

@@ -144,6 +144,7 @@ flow_t find_new_revision(struct tick *t)
     const struct status *st = &r->status;
 
     RESUMABLE(t) {
+        note_wait(t, FOR_NOTHING);
         if (has(t, F_FAILED) && !deviates(t->s, KEEP_REVISION)) {
             prepare_sync(t, PHASE_FAILED, st->canary_weight, st->failed_checks, st->iterations);
             MUST(ASK_SAVE);

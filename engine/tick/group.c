@@ -201,6 +201,7 @@ flow_t wait_for_group_to_start(struct tick *t)
         ASK(ASK_OTHERS);
         if (!failed(t))
             return NEXT;
+        note_wait(t, FOR_GROUP);
         with_text(t, event(t, EVENT_GROUP_WAIT));
     }
     return END;
@@ -228,6 +229,18 @@ void rejoin_group(struct tick *t)
 }
 
 /* ---- forward together ---- */
+
+flow_t store_passed_hooks(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!t->r->company.in_group || t->r->stage != RELEASE_STEPS ||
+            !spec_has_hooks(t->s, HOOK_PRE_ROLLOUT))
+            return NEXT;
+        prepare_iterations(t, t->r->status.iterations);
+        MUST(ASK_SAVE);
+    }
+    return NEXT;
+}
 
 /* The step that the member leaves with this advance. */
 static uint16_t step_before(const struct tick *t, enum advance advance)
@@ -267,6 +280,7 @@ static flow_t wait_for_group(struct tick *t, enum advance advance)
             c->stage = STAGE_MOVING;
             return NEXT;
         }
+        note_wait(t, FOR_GROUP);
         /* All but the last member wait briefly. Only a wait of a whole interval gets an Event. */
         if (has_waited)
             with_text(t, event(t, EVENT_GROUP_WAIT));
@@ -279,13 +293,14 @@ flow_t wait_for_turn(struct tick *t)
     struct company *c = &t->r->company;
 
     RESUMABLE(t) {
-        if (!c->takes_turns || c->has_turn || person_promotes(t))
+        if (!c->takes_turns || c->has_turn || person_promotes(t) || is_emergency(t))
             return NEXT;
         prepare_question(t, QUESTION_TURN)->flag = returns_to_earlier_version(t);
         ASK(ASK_OTHERS);
         c->has_turn = !failed(t);
         if (c->has_turn)
             return NEXT;
+        note_wait(t, FOR_TURN);
         if (!has(t, F_STARTING) || !waits_for(t, MEMORY_WAITS_OTHERS))
             with_text(t, event(t, EVENT_TURN_WAIT));
         if (has(t, F_STARTING))

@@ -10,15 +10,6 @@
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
 
-static bool has_rollback_hooks(const struct analysis_spec *an)
-{
-    for (uint32_t i = 0; i < an->hook_count; i++) {
-        if (an->hooks[i].type == HOOK_ROLLBACK)
-            return true;
-    }
-    return false;
-}
-
 void take_duties(struct tick *t)
 {
     /* Before a release starts, nobody is on a new version, so `suspend` stops the guard too. */
@@ -31,7 +22,7 @@ void take_duties(struct tick *t)
     if (deviates(t->s, USERS_FOLLOW_PODS) && !idle)
         t->r->duties |= DUTY_USERS;
     if (deviates(t->s, WAY_BACK) && can_roll_back && !has(t, F_SUSPEND | F_MEND) &&
-        has_rollback_hooks(&t->s->analysis) && !PLANTED(SWITCH_BEHIND_PODS))
+        spec_has_hooks(t->s, HOOK_ROLLBACK) && !PLANTED(SWITCH_BEHIND_PODS))
         t->r->duties |= DUTY_SWITCH;
 }
 

@@ -1,6 +1,7 @@
 /* Query the metrics, and judge each value against its bounds: gate G27. */
 #include "engine/judge.h"
 #include "engine/num.h"
+#include "engine/pace.h"
 #include "engine/tick/tick.h"
 
 _Static_assert(METRIC_RATE == 0 && METRIC_DURATION == 1 && METRIC_INLINE == 2 &&
@@ -19,7 +20,7 @@ static void prepare_query_at_cursor(struct tick *t)
 {
     struct ask *q = prepare(t, ASK_METRIC);
 
-    note_obstacle(t, OBSTACLE_METRICS);
+    note_obstacle(t, FOR_METRICS);
     q->index = (uint16_t)(t->r->cursor / QUERY_KINDS);
     q->metric = (uint8_t)query_at_cursor(t);
 }
@@ -145,10 +146,25 @@ static enum event_id broken_bound(const struct metric_spec *m, enum metric_ask w
 
 /* ---- verdicts: all but a pass come with an Event ---- */
 
-static enum verdict judge_value(struct tick *t, double value)
+static struct judge_state *judge_at_cursor(const struct tick *t)
+{
+    uint32_t index = t->r->cursor / QUERY_KINDS;
+
+    return index < JUDGED_METRICS_MAX ? &t->r->judges[index] : NULL;
+}
+
+/* Do windows with too few requests add up? They do in a step that lasts several checks. */
+static bool adds_windows_up(const struct tick *t)
+{
+    const struct judge_spec *judge = &metric_at_cursor(t)->judge;
+
+    return judge->min_samples > 0 && deviates(t->s, UNKNOWN_CHECKS) && !judge_compares(judge) &&
+           judge_at_cursor(t) && (pace_step_checks(t->s, t->r->canary) > 1 || is_watching(t));
+}
+
+static enum verdict judge_value(struct tick *t, const struct answer *a, double value)
 {
     const struct metric_spec *m = metric_at_cursor(t);
-    uint32_t index = t->r->cursor / QUERY_KINDS;
     double bound = 0;
     enum event_id broken = broken_bound(m, query_at_cursor(t), value, &bound);
     bool outside = broken != EVENT_COUNT;
@@ -156,10 +172,9 @@ static enum verdict judge_value(struct tick *t, double value)
 
     if (m->judge.kind == JUDGE_THRESHOLD && m->judge.min_samples == 0 && !outside)
         return VERDICT_PASS;
-    verdict = judge_look(index < JUDGED_METRICS_MAX ? &t->r->judges[index] : NULL, &m->judge,
-                         outside, t->a);
+    verdict = judge_look(judge_at_cursor(t), &m->judge, outside, a);
     if (verdict == VERDICT_WAIT)
-        metric_event(t, EVENT_M_WAIT)->x = (double)t->a->canary_requests;
+        metric_event(t, EVENT_M_WAIT)->x = (double)a->canary_requests;
     if (verdict == VERDICT_FAIL) {
         struct note *n =
             metric_event(t, outside && judge_uses_bounds(&m->judge) ? broken : EVENT_M_JUDGED);
@@ -168,6 +183,54 @@ static enum verdict judge_value(struct tick *t, double value)
         n->bound = bound;
     }
     return verdict;
+}
+
+/* Judge the mean of this window and of those before it that had no verdict, by their requests. */
+static enum verdict judge_windows_together(struct tick *t, double value)
+{
+    const struct metric_spec *m = metric_at_cursor(t);
+    struct judge_state *sums = judge_at_cursor(t);
+    ms_t window_ms = metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
+    struct answer all = *t->a;
+    enum verdict verdict;
+
+    /* Windows that are longer than the interval overlap, and no request may count twice. */
+    if (sums->canary_requests > 0 && window_ms > t->s->analysis.interval_ms)
+        all.canary_requests = (uint64_t)((double)all.canary_requests *
+                                         (double)t->s->analysis.interval_ms / (double)window_ms);
+    if (t->a->canary_requests < m->judge.min_samples && all.canary_requests > 0) {
+        sums->value_sum += value * (double)all.canary_requests;
+        sums->canary_requests += all.canary_requests;
+        all.canary_requests = sums->canary_requests;
+        all.value = sums->value_sum / (double)sums->canary_requests;
+        verdict = judge_value(t, &all, all.value);
+    } else {
+        verdict = judge_value(t, t->a, value);
+    }
+    if (verdict != VERDICT_WAIT) {
+        sums->canary_requests = 0;
+        sums->value_sum = 0;
+    }
+    return verdict;
+}
+
+/* An empty answer is unknown while the primary has no values either. Otherwise it is a bad value.
+ */
+static enum verdict judge_empty_answer(struct tick *t)
+{
+    const struct judge_spec *judge = &metric_at_cursor(t)->judge;
+    const struct answer enough = {.canary_requests = judge->min_samples};
+    bool forgives = judge->kind == JUDGE_CONSECUTIVE || judge->kind == JUDGE_K_OF_N;
+
+    if (deviates(t->s, UNKNOWN_CHECKS) && t->a->primary_is_quiet) {
+        metric_event(t, EVENT_M_QUIET);
+        return VERDICT_WAIT;
+    }
+    if (deviates(t->s, UNKNOWN_CHECKS) && forgives &&
+        judge_look(judge_at_cursor(t), judge, true, &enough) == VERDICT_PASS)
+        return VERDICT_PASS;
+    metric_event(t, no_value_event(query_at_cursor(t)));
+    return VERDICT_FAIL;
 }
 
 /* Convert as Go's Duration.Seconds does: add whole seconds and the rest as two floats. */
@@ -193,7 +256,7 @@ static enum verdict judge_answer(struct tick *t)
     n = add_note(t, NOTE_GAUGE, GAUGE_ANALYSIS);
     n->index = (uint16_t)(t->r->cursor / QUERY_KINDS);
     n->x = duration ? seconds(value) : value;
-    return judge_value(t, value);
+    return adds_windows_up(t) ? judge_windows_together(t, value) : judge_value(t, t->a, value);
 }
 
 /* A metric that is only observed gets its verdict like any other. The verdict is only reported. */
@@ -225,15 +288,11 @@ static flow_t check_metric(struct tick *t)
             observe_answer(t);
             return NEXT;
         }
-        if (t->a->outcome == OUTCOME_NO_VALUE) {
-            metric_event(t, no_value_event(query_at_cursor(t)));
-            RETURN(fail_check(t));
-        }
-        if (failed(t)) {
+        if (failed(t) && t->a->outcome != OUTCOME_NO_VALUE) {
             metric_event(t, error_event(query_at_cursor(t), t->a->cause));
             CALL(source_is_unread(t));
         } else {
-            const enum verdict verdict = judge_answer(t);
+            const enum verdict verdict = failed(t) ? judge_empty_answer(t) : judge_answer(t);
 
             if (verdict == VERDICT_PASS)
                 return NEXT;
@@ -259,7 +318,7 @@ flow_t check_metrics(struct tick *t)
 
     RESUMABLE(t) {
         if (spec_has_own_metrics_server(t->s)) {
-            note_obstacle(t, OBSTACLE_OTHER);
+            note_obstacle(t, FOR_NOTHING);
             ASK(ASK_METRICS_OPEN);
             if (failed(t)) {
                 with_text(

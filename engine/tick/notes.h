@@ -122,6 +122,8 @@ static inline struct note *report_error(struct tick *t)
 static inline flow_t end_with_error(struct tick *t)
 {
     report_error(t);
+    if (t->r->waits == FOR_NOTHING)
+        t->r->waits = FOR_OBJECTS;
     return END;
 }
 

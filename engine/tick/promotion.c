@@ -19,7 +19,7 @@ static flow_t copy_to_primary(struct tick *t)
             MUST(ASK_SAVE);
         }
         event(t, EVENT_COPY);
-        note_obstacle(t, OBSTACLE_OTHER);
+        note_obstacle(t, FOR_NOTHING);
         MUST(ASK_PROMOTE);
     }
     return NEXT;
@@ -40,7 +40,7 @@ flow_t store_promotion(struct tick *t)
     RESUMABLE(t) {
         if (deviates(t->s, ONLY_FORWARD)) /* a rollback that had begun is called off */
             forget(t, MEMORY_ROLLING_BACK | MEMORY_THRESHOLD_ALERTED | MEMORY_GROUP_FAILED);
-        note_obstacle(t, OBSTACLE_OTHER);
+        note_obstacle(t, FOR_NOTHING);
         prepare_phase_and_weight(t, PHASE_PROMOTING);
         end_pause(t);
         MUST(ASK_SAVE);
@@ -168,10 +168,10 @@ static flow_t succeed_unanalysed(struct tick *t)
 {
     RESUMABLE(t) {
         if (t->s->has_autoscaler) {
-            note_obstacle(t, OBSTACLE_OBJECTS);
+            note_obstacle(t, FOR_OBJECTS);
             MUST(ASK_SCALER_PRIMARY);
         }
-        note_obstacle(t, OBSTACLE_OTHER);
+        note_obstacle(t, FOR_NOTHING);
         CALL(succeed(t));
     }
     return END;
@@ -194,7 +194,7 @@ static flow_t promote_unanalysed(struct tick *t)
 static flow_t finish_unanalysed(struct tick *t)
 {
     RESUMABLE(t) {
-        note_obstacle(t, OBSTACLE_OTHER);
+        note_obstacle(t, FOR_NOTHING);
         CALL(move_users(t, USERS_RETURN, 0));
         if (skips_blindly(t))
             RETURN(promote_unanalysed(t));
@@ -221,6 +221,7 @@ flow_t finish_promotion(struct tick *t)
 {
     RESUMABLE(t) {
         assert(has(t, F_PROMOTING | F_FINALISING));
+        note_wait(t, FOR_NOTHING);
         if (t->s->skip_analysis)
             RETURN(finish_unanalysed(t));
         if (has(t, F_PROMOTING))

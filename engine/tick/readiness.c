@@ -13,12 +13,18 @@ static bool can_be_judged(const struct tick *t)
 
 /* ---- the primary ---- */
 
+/* A primary that has the new version and can serve need not have all of its pods. */
+static bool can_end_promotion(const struct tick *t)
+{
+    return t->a->can_serve && deviates(t->s, WAITS_END) && has(t, F_PROMOTING | F_FINALISING);
+}
+
 void note_primary(struct tick *t)
 {
     const struct answer *a = t->a;
     struct rollout *r = t->r;
 
-    r->primary_ready = !failed(t) || can_be_judged(t);
+    r->primary_ready = !failed(t) || can_be_judged(t) || can_end_promotion(t);
     if (deviates(t->s, USERS_FOLLOW_PODS) || deviates(t->s, ONLY_FORWARD))
         r->primary_is_new = a->promoted;
     if (a->promoted || (failed(t) && a->ready_pods == PODS_UNKNOWN))
@@ -39,15 +45,16 @@ static bool goes_on_without_primary(const struct tick *t)
 
     if (!deviates(t->s, USERS_FOLLOW_PODS) || a->ready_pods == PODS_UNKNOWN)
         return false;
-    if (has(t, F_STARTING)) /* a release waits while the primary may still recover */
-        return a->ready_pods == PODS_NONE || a->outcome == OUTCOME_FAILED;
+    if (has(t, F_STARTING)) /* a new revision does not wait for the pods that it will replace */
+        return deviates(t->s, WAITS_END) || a->ready_pods == PODS_NONE ||
+               a->outcome == OUTCOME_FAILED;
     return has(t, F_ANALYSING) || a->outcome == OUTCOME_RETRY;
 }
 
 flow_t wait_for_primary(struct tick *t)
 {
     RESUMABLE(t) {
-        note_obstacle(t, OBSTACLE_PRIMARY);
+        note_obstacle(t, FOR_PRIMARY);
         ASK(ASK_PRIMARY_READY);
         note_primary(t);
         if (!failed(t) || (t->s->skip_analysis && !has(t, F_PROMOTING | F_FINALISING)))
@@ -103,6 +110,8 @@ flow_t canary_lacks_pods(struct tick *t)
     RESUMABLE(t) {
         if (t->a->outcome == OUTCOME_RETRY && used && can_be_judged(t)) {
             r->canary_short = step_needs_pods(t, (enum pods_lack)t->a->lack);
+            r->canary_overdue = r->canary_short && deviates(t->s, WAITS_END) &&
+                                (t->a->lack == LACK_STANDING || t->a->lack == LACK_GROWING);
             return NEXT;
         }
         if (pods_may_still_come(t))
@@ -138,6 +147,7 @@ static bool promotion_needs_no_canary(const struct tick *t)
 static flow_t wait_for_target(struct tick *t)
 {
     RESUMABLE(t) {
+        note_wait(t, FOR_TARGET);
         if (has_routes(t) && t->r->canary > 0 && t->r->primary_ready)
             CALL(return_users_to_primary(t));
     }
@@ -157,7 +167,7 @@ static flow_t scale_up_again(struct tick *t)
 flow_t wait_for_canary(struct tick *t)
 {
     RESUMABLE(t) {
-        note_obstacle(t, OBSTACLE_CANARY);
+        note_obstacle(t, FOR_CANARY);
         ASK(ASK_CANARY_READY);
         if (rollback_is_due(t))
             RETURN(roll_back(t));

@@ -19,14 +19,32 @@ static void prepare_restart(struct tick *t)
     keep_until_stored(t, before & MEMORY_PROMOTION_DUE);
 }
 
+/*
+ * Kubernetes replaces the canary's pods at once, and the new version has earned no users. The next
+ * regular tick begins its release, so that all objects of one push have time to arrive.
+ */
+static flow_t take_users_from_pushed_version(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!has_routes(t) || t->r->canary == 0 || !primary_may_serve(t))
+            return END;
+        event(t, EVENT_TO_PRIMARY);
+        CALL(move_users(t, USERS_FLEE, 0));
+        CALL(store_start_over(t));
+    }
+    return END;
+}
+
 static flow_t restart(struct tick *t)
 {
     RESUMABLE(t) {
         lose_place_in_group(t);
         if (restart_waits_for_primary(t))
             return END;
+        if (has(t, F_REACT))
+            RETURN(take_users_from_pushed_version(t));
         event(t, EVENT_RESTART);
-        note_obstacle(t, OBSTACLE_OTHER);
+        note_obstacle(t, FOR_NOTHING);
         if (primary_may_serve(t)) {
             CALL(try_routes(t, USERS_RETURN, WEIGHT_TOTAL, 0, false));
             if (failed(t))
@@ -69,7 +87,7 @@ flow_t restart_if_pushed(struct tick *t)
 flow_t cancel_release(struct tick *t)
 {
     RESUMABLE(t) {
-        note_obstacle(t, OBSTACLE_PRIMARY);
+        note_obstacle(t, FOR_PRIMARY);
         prepare(t, ASK_PRIMARY_READY)->flag = true;
         ASK(ASK_PRIMARY_READY);
         if (t->a->promoted) /* the version was copied to the primary, and only the save was lost */

@@ -44,6 +44,12 @@ bool starts_revert(const struct tick *t)
     return has(t, F_STARTING) ? ran_lately(t, r->target, r->configs_now) : is_quick_revert(t);
 }
 
+bool is_emergency(const struct tick *t)
+{
+    return deviates(t->s, EMERGENCIES_FIRST) &&
+           (starts_revert(t) || t->r->primary_pods == PODS_NONE);
+}
+
 bool returns_to_earlier_version(const struct tick *t)
 {
     const struct rollout *r = t->r;

@@ -10,8 +10,10 @@ bool rollback_is_due(const struct tick *t)
         return false;
     if (remembers(t, MEMORY_ROLLING_BACK))
         return true; /* an earlier tick began it, and may have removed the pods */
+    if (is_paused(t) && !deviates(t->s, EMERGENCIES_FIRST))
+        return false;
     return deviates(t->s, WAY_BACK) && !t->s->skip_analysis && !t->r->reverted &&
-           !stands_still(t) && t->r->command == COMMAND_NONE && threshold_is_reached(t);
+           t->r->command == COMMAND_NONE && threshold_is_reached(t);
 }
 
 flow_t ask_rollback_hooks(struct tick *t)
@@ -45,9 +47,13 @@ bool rollout_wants_git_revert(const struct rollout *r, const struct spec *spec)
 /* Record the analysed revision as failed. A newer target is then still detected as a release. */
 static void prepare_failure(struct tick *t, int32_t weight, uint32_t kept)
 {
-    struct save *save = prepare_end(t, PHASE_FAILED, weight, kept);
+    bool tries_again = deserves_another_try(t);
+    struct save *save;
 
-    if (deserves_another_try(t))
+    if (tries_again && lacks_requests(t))
+        enter_stage(t, RELEASE_LACKS_REQUESTS);
+    save = prepare_end(t, PHASE_FAILED, weight, kept);
+    if (tries_again)
         save->memory |= MEMORY_UNMEASURED;
     if (t->r->command == COMMAND_ABORT && deviates(t->s, KEEP_WORD))
         save->memory |= MEMORY_ABORTED;
@@ -159,6 +165,7 @@ static flow_t spare_users_a_broken_primary(struct tick *t)
 flow_t roll_back(struct tick *t)
 {
     RESUMABLE(t) {
+        note_wait(t, FOR_NOTHING);
         CALL(call_off_if_promoted(t));
         if (deviates(t->s, FINISH_ROLLBACK))
             remember(t, MEMORY_ROLLING_BACK);

@@ -54,7 +54,7 @@ static flow_t route_is_refused(struct tick *t)
 flow_t read_routes(struct tick *t)
 {
     RESUMABLE(t) {
-        note_obstacle(t, OBSTACLE_ROUTES);
+        note_obstacle(t, FOR_ROUTES);
         ASK(ASK_ROUTES_GET);
         if (failed(t) && t->a->outcome != OUTCOME_FAILED)
             return end_with_error(t);

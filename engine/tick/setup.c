@@ -123,7 +123,7 @@ flow_t set_up(struct tick *t)
     const bool first_time = has(t, F_INITIALISING);
 
     RESUMABLE(t) {
-        note_obstacle(t, OBSTACLE_OBJECTS);
+        note_obstacle(t, FOR_OBJECTS);
         ASK(ASK_SERVICES);
         if (failed(t))
             return release_has_lost_target(t) ? NEXT : end_with_error(t);
@@ -165,7 +165,7 @@ flow_t set_up(struct tick *t)
 flow_t mend(struct tick *t)
 {
     RESUMABLE(t) {
-        if (has(t, F_INITIALISING | F_SUSPEND))
+        if (has(t, F_INITIALISING | F_SUSPEND | F_REACT))
             return END;
         MUST(ASK_SERVICES);
         MUST(ASK_APEX);

@@ -17,6 +17,8 @@ void forget_release(struct tick *t)
         kept |= MEMORY_CARRIES;
     r->memory &= kept;
     r->failed_unsaved = 0;
+    r->forgave = false;
+    enter_stage(t, RELEASE_STARTING);
     reset_unjudged(t);
     memset(r->judges, 0, sizeof r->judges);
 }
@@ -26,6 +28,7 @@ void forget_release(struct tick *t)
 static flow_t wait_at_rollout_gate(struct tick *t)
 {
     RESUMABLE(t) {
+        note_closed_gate(t);
         if (t->r->stored.phase == PHASE_WAITING && !remembers(t, MEMORY_WAITS))
             return END;
         forget(t, MEMORY_WAITS); /* now it waits for this approval */
@@ -101,6 +104,7 @@ static flow_t begin_release(struct tick *t)
     const bool stores_first = deviates(t->s, SCALE_UP_AGAIN);
 
     RESUMABLE(t) {
+        note_wait(t, FOR_NOTHING);
         event_in(t, EVENT_NEWREV, PHASE_PROGRESSING);
         alert(t, ALERT_NEW_REVISION);
         lose_place_in_group(t);
@@ -118,6 +122,7 @@ static flow_t begin_release(struct tick *t)
             return end_with_log(t, LOG_SAVE_FAILED);
         finish_command(t, COMMAND_RETRY);
         gauge_status(t, PHASE_PROGRESSING);
+        t->r->pods_failed = false;
         if (stores_first)
             CALL(scale_canary_up(t));
     }

@@ -86,11 +86,29 @@ static inline bool primary_may_serve(const struct tick *t)
     return t->r->primary_ready || t->r->canary == 0 || !deviates(t->s, SAFE_ROLLBACK);
 }
 
-/* Name what this tick asks next. If the tick ends there, that has prevented its check. */
-static inline void note_obstacle(struct tick *t, enum obstacle obstacle)
+/* Name what the release waits for, if the tick ends before it names something else. */
+static inline void note_wait(struct tick *t, enum release_wait wait)
 {
-    if (has(t, F_COUNTED))
-        t->r->obstacle = (uint8_t)obstacle;
+    if (!has(t, F_ENDED))
+        t->r->waits = (uint8_t)wait;
+}
+
+/* The same for what comes before the check, and so prevents it. */
+static inline void note_obstacle(struct tick *t, enum release_wait wait)
+{
+    /* A rollback for lack of requests keeps its reason, even if it needs several ticks. */
+    bool settled = t->r->obstacle == FOR_REQUESTS && remembers(t, MEMORY_ROLLING_BACK);
+
+    note_wait(t, wait);
+    if (has(t, F_COUNTED) && !settled)
+        t->r->obstacle = (uint8_t)wait;
+}
+
+/* The next save of the status stores this stage. */
+static inline void enter_stage(struct tick *t, enum release_stage stage)
+{
+    if (deviates(t->s, RELEASE_RECORD))
+        t->r->stage = (uint8_t)stage;
 }
 
 /* ---- asks ---- */
@@ -113,7 +131,7 @@ static inline bool prepare_hook(struct tick *t, enum hook_type type, enum phase 
     if (t->r->cursor >= an->hook_count)
         return false;
     if (!has(t, F_ENDED))
-        note_obstacle(t, OBSTACLE_OTHER);
+        note_obstacle(t, FOR_NOTHING);
     q = prepare(t, ASK_HOOK);
     q->index = (uint16_t)t->r->cursor;
     q->phase = (uint8_t)payload;
@@ -133,6 +151,7 @@ static inline struct save *prepare_save(struct tick *t, enum save_op op)
     memset(save, 0, sizeof *save);
     save->op = (uint8_t)op;
     save->memory = t->r->memory;
+    save->stage = t->r->stage;
     return save;
 }
 

@@ -8,9 +8,11 @@
 static flow_t wait_at_promotion_gate(struct tick *t)
 {
     RESUMABLE(t) {
+        note_closed_gate(t);
+        if (deviates(t->s, EMERGENCIES_FIRST) || !pace_is_watching(t->s, &t->r->status))
+            note_gate(t, true);
         if (pace_is_watching(t->s, &t->r->status))
             RETURN(watch_at_gate(t));
-        note_gate(t, true);
         if (t->r->status.phase == PHASE_WAITING_PROMOTION) {
             prepare_iterations(t, t->r->iterations - 1);
             MUST(ASK_SAVE);
@@ -41,6 +43,8 @@ static flow_t confirm_promotion(struct tick *t)
                 hook_event(t, EVENT_CP_OK);
             }
         }
+        if (deviates(t->s, EMERGENCIES_FIRST))
+            note_gate(t, false);
         if (once && !deviates(t->s, KEEP_WORD))
             remember(t, MEMORY_PROMOTION_CONFIRMED);
     }
@@ -106,6 +110,7 @@ static flow_t confirm_traffic_increase(struct tick *t)
             note_gate(t, true);
             ASK(ASK_HOOK);
             if (failed(t)) {
+                note_closed_gate(t);
                 tell_closed_gate(t, EVENT_CTI_HALT, ALERT_CONFIRM_TRAFFIC);
                 return END;
             }
@@ -228,10 +233,18 @@ flow_t advance(struct tick *t)
     RESUMABLE(t) {
         if (!has_routes(t))
             fall_back_to_blue_green(t);
-        reset_unjudged(t);
+        note_wait(t, FOR_NOTHING);
+        if (t->r->canary_overdue)
+            note_obstacle(t, FOR_MISSING_PODS); /* passed checks do not extend this deadline */
+        else
+            reset_unjudged(t);
         if (!PLANTED(ADD_UNREAD_UP))
             forget_unread_checks(t);
-        if (!may_advance(t))
+        if (!may_advance(t)) {
+            note_wait(t, t->r->canary_short ? FOR_MISSING_PODS : FOR_PRIMARY);
+            return END;
+        }
+        if (t->r->pods_failed) /* an interval with a crash has not passed */
             return END;
         if (stays_for_more_checks(t))
             RETURN(stay_at_step(t));

@@ -44,6 +44,8 @@ flow_t run_tick(struct tick *t)
             CALL(obey_command(t));
         if (has(t, F_SUSPEND)) /* G02 */
             event(t, EVENT_SUSPEND);
+        if (has(t, F_UNCHECKED))
+            note_wait(t, FOR_SPEC);
         if (has(t, F_SUSPEND | F_UNCHECKED))
             return END;
 
@@ -58,7 +60,7 @@ flow_t run_tick(struct tick *t)
 
         gauge_status(t, (enum phase)t->r->status.phase);
         if (has(t, F_ANALYSING)) { /* G19 */
-            note_obstacle(t, OBSTACLE_OTHER);
+            note_obstacle(t, FOR_NOTHING);
             CALL(restart_if_pushed(t));
             CALL(t->r->reverted ? cancel_release(t) : restart_if_lowered(t));
         }

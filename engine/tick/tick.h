@@ -65,7 +65,9 @@ flow_t read_version(struct tick *t);
 bool is_quick_revert(const struct tick *t);
 /* Is the starting release a revert? Then nothing should make it wait. */
 bool starts_revert(const struct tick *t);
-/* The same, however long ago the primary ran that version. */
+/* Is the release a revert, or the repair of a primary without ready pods? */
+bool is_emergency(const struct tick *t);
+/* Like starts_revert(), however long ago the primary ran that version. */
 bool returns_to_earlier_version(const struct tick *t);
 /* Renew the time limit of a quick revert, so that approval and pods do not use it up. */
 void note_revert(struct tick *t);
@@ -125,6 +127,22 @@ bool skips_steps(const struct tick *t);
 /* May a release that has passed its check take its next step? */
 bool may_advance(const struct tick *t);
 
+/* ---- crashes.c: t->a answers ASK_CANARY_READY ---- */
+
+/* Does the loss of all ready pods fail a check? */
+bool loss_fails_check(const struct tick *t);
+/* Fail a check if pods of the new version have crashed. */
+flow_t judge_crashes(struct tick *t);
+/* Pods have crashed or were lost. If that was between two ticks, the next one takes no step. */
+void note_failed_pods(struct tick *t);
+
+/* ---- waits.c: what a release waits for ---- */
+
+/* The tick ends at the gate that it has just asked. */
+void note_closed_gate(struct tick *t);
+/* As the tick ends: update rollout.waiting, and alert if its deadline has passed. */
+void record_wait(struct tick *t);
+
 /* ---- unjudged.c: the count of ticks without a complete check ---- */
 
 /* Count this tick, or roll back if users have been on an unchecked version for too long. */
@@ -133,6 +151,8 @@ flow_t end_if_unjudged(struct tick *t);
 void reset_unjudged(struct tick *t);
 /* Take this tick off the count again. */
 void tick_does_not_count(struct tick *t);
+/* Is the time up because the last checks had too few requests? */
+bool lacks_requests(const struct tick *t);
 /* Must this tick store the count before it ends? */
 bool count_is_to_be_stored(const struct tick *t);
 
@@ -188,6 +208,8 @@ flow_t begin_watch(struct tick *t);
 flow_t give_watch_its_users(struct tick *t);
 /* Is the watch stored, although the routes do not send all users to the canary? */
 bool watch_lacks_users(const struct tick *t);
+/* Has somebody taken users from a watch that had them all? */
+bool watch_has_lost_users(const struct tick *t);
 /* Does one more failed check reach the threshold? */
 bool uses_up_threshold(const struct tick *t);
 /* Begin the rollback if a check has failed during the watch. */
@@ -263,6 +285,8 @@ enum advance { ADVANCE_STEP, ADVANCE_WATCH_USERS, ADVANCE_PROMOTION };
 
 /* As a tick begins: go back with the group, start over if too far ahead, or go on. */
 flow_t follow_group(struct tick *t);
+/* Store that the pre-rollout hooks have passed, because the member may now wait for long. */
+flow_t store_passed_hooks(struct tick *t);
 /* Each goes on only if the others allow it. */
 flow_t wait_for_group_to_start(struct tick *t);
 flow_t wait_for_turn(struct tick *t);

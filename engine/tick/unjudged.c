@@ -25,7 +25,7 @@ static void count_tick(struct tick *t)
 void reset_unjudged(struct tick *t)
 {
     t->r->unjudged = 0;
-    t->r->obstacle = OBSTACLE_OTHER;
+    t->r->obstacle = FOR_NOTHING;
     t->r->facts &= ~(uint32_t)F_COUNTED;
 }
 
@@ -55,7 +55,7 @@ bool count_is_to_be_stored(const struct tick *t)
 /* A tick that gives the watch its users back makes no check, so one more tick may follow it. */
 static bool time_is_up(const struct tick *t)
 {
-    bool one_more = t->r->obstacle == OBSTACLE_WATCH_USERS;
+    bool one_more = t->r->obstacle == FOR_WATCH_USERS;
 
     return t->r->unjudged >= spec_unjudged_checks(t->s) + one_more && !PLANTED(FORGET_UNJUDGED);
 }
@@ -73,11 +73,12 @@ static bool is_decided_otherwise(const struct tick *t)
 static const char *obstacle_text(const struct tick *t)
 {
     static const char *const texts[] = {
-        [OBSTACLE_OBJECTS] = "its objects could not be written",
-        [OBSTACLE_ROUTES] = "its routes were not ready",
-        [OBSTACLE_PRIMARY] = "the primary's pods were not ready",
-        [OBSTACLE_CANARY] = "the canary's pods were not ready",
-        [OBSTACLE_METRICS] = "its metrics did not say enough",
+        [FOR_OBJECTS] = "its objects could not be written",
+        [FOR_ROUTES] = "its routes were not ready",
+        [FOR_PRIMARY] = "the primary's pods were not ready",
+        [FOR_CANARY] = "the canary's pods were not ready",
+        [FOR_METRICS] = "its metrics did not say enough",
+        [FOR_REQUESTS] = "its metrics did not say enough",
     };
     uint8_t obstacle = t->r->obstacle;
 
@@ -88,11 +89,33 @@ static const char *obstacle_text(const struct tick *t)
     return "earlier Events say what was missing";
 }
 
-static void tell_unjudged(const struct tick *t, struct note *n)
+static void fill_unjudged(const struct tick *t, struct note *n)
 {
     n->x = (double)(t->r->unjudged * t->s->analysis.interval_ms);
     n->text = obstacle_text(t);
     n->text_len = (uint32_t)strlen(n->text);
+}
+
+static void fill_missing_pods(struct note *n)
+{
+    n->text = "while the canary lacked some of its pods";
+    n->text_len = (uint32_t)strlen(n->text);
+}
+
+static void tell_time_is_up(struct tick *t)
+{
+    if (t->r->obstacle == FOR_MISSING_PODS) {
+        fill_missing_pods(event(t, EVENT_RB_DEADLINE));
+        fill_missing_pods(alert(t, ALERT_DEADLINE));
+    } else {
+        fill_unjudged(t, event(t, EVENT_RB_UNJUDGED));
+        fill_unjudged(t, alert(t, ALERT_UNJUDGED));
+    }
+}
+
+bool lacks_requests(const struct tick *t)
+{
+    return t->r->obstacle == FOR_REQUESTS && time_is_up(t);
 }
 
 /* This comes early in a tick, so that nothing which keeps failing can delay it. */
@@ -105,8 +128,7 @@ flow_t end_if_unjudged(struct tick *t)
             ASK(ASK_ROUTES_GET);
             /* A canary without users is left to the deadline of its pods. */
             if (failed(t) ? may_have_users(t->r) : t->a->canary > 0) {
-                tell_unjudged(t, event(t, EVENT_RB_UNJUDGED));
-                tell_unjudged(t, alert(t, ALERT_UNJUDGED));
+                tell_time_is_up(t);
                 RETURN(roll_back(t));
             }
         }

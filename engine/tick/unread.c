@@ -1,7 +1,7 @@
 /*
  * Handle metric sources that cannot be read. The release stays where it is, without a failed check,
  * until they answer or its time is up. A release that ended this way gets one more try when they
- * are back.
+ * are back. So does one that had too few requests, when the primary has enough.
  */
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
@@ -34,6 +34,9 @@ flow_t end_incomplete_check(struct tick *t)
         /* Without a gap the check has passed, and ending the tick would hold a good release. */
         assert(t->r->gaps != 0);
         t->r->gaps = 0;
+        note_wait(t, unread ? FOR_METRICS : FOR_REQUESTS);
+        if (!unread && deviates(t->s, UNKNOWN_CHECKS))
+            note_obstacle(t, FOR_REQUESTS);
         if (!unread)
             return END;
         if (memory_unread_checks(t->r->memory) == 0)
@@ -64,7 +67,7 @@ bool deserves_another_try(const struct tick *t)
 {
     return deviates(t->s, JUDGED_OR_ENDED) && !remembers(t, MEMORY_UNMEASURED) &&
            t->r->command != COMMAND_ABORT &&
-           memory_unread_checks(t->r->memory) >= spec_unread_checks(t->s);
+           (memory_unread_checks(t->r->memory) >= spec_unread_checks(t->s) || lacks_requests(t));
 }
 
 /* Move the cursor to the next query that can fail a check, and prepare it. */
@@ -80,17 +83,25 @@ static bool prepare_deciding_query(struct tick *t)
 
 flow_t retry_if_sources_answer(struct tick *t)
 {
+    const bool needs_requests = t->r->status.stage == RELEASE_LACKS_REQUESTS;
+
     RESUMABLE(t) {
+        note_wait(t, FOR_METRICS);
         if (spec_has_own_metrics_server(t->s)) {
             ASK(ASK_METRICS_OPEN);
             if (failed(t))
                 return END;
         }
         for (t->r->cursor = 0; prepare_deciding_query(t); t->r->cursor++) {
+            prepare(t, ASK_METRIC)->flag = needs_requests;
             ASK(ASK_METRIC);
             /* The canary has no pods now, so "no values" is a good answer. */
             if (failed(t) && t->a->outcome != OUTCOME_NO_VALUE)
                 return END;
+            if (needs_requests && t->a->primary_is_quiet) {
+                note_wait(t, FOR_REQUESTS);
+                return END;
+            }
         }
         if (!remembers(t, MEMORY_RETRYING))
             event(t, EVENT_RETRIED);

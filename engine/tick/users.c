@@ -65,35 +65,48 @@ static bool users_moved_in_promotion(struct tick *t)
     return true;
 }
 
-/* Losing all pods during the analysis counts as a failed check. */
-static void prepare_evacuated(struct tick *t)
+static void prepare_evacuated(struct tick *t, bool fails_check)
 {
     const struct status *st = &t->r->status;
     uint32_t carried = t->r->memory & MEMORY_CARRIES;
+    /* A watch that has lost its users without a verdict begins at the first iteration. */
+    bool keeps_count = st->iterations > 0 && (fails_check || carried || !is_watching(t));
 
     forget(t, MEMORY_CARRIES);
     if (has(t, F_PROMOTING | F_FINALISING)) {
         prepare_weight(t, 0);
         return;
     }
-    reset_unjudged(t);
-    if (!carried)
+    if (fails_check || carried) /* after an eviction the deadline runs on */
+        reset_unjudged(t);
+    if (fails_check)
         fail_watch(t);
-    prepare_sync(t, PHASE_PROGRESSING, 0, st->failed_checks + !carried,
-                 st->iterations > 0 ? st->iterations : 0)
+    prepare_sync(t, PHASE_PROGRESSING, 0, st->failed_checks + fails_check,
+                 keeps_count ? st->iterations : 0)
         ->record = RECORD_APPLIED;
     keep_until_stored(t, carried);
 }
 
-flow_t evacuate_canary(struct tick *t)
+/* Losing all pods during the analysis fails a check, unless the version is not to blame. */
+static flow_t evacuate(struct tick *t, bool fails_check)
 {
     RESUMABLE(t) {
         event(t, EVENT_TO_PRIMARY);
         CALL(move_users(t, USERS_FLEE, 0));
         if (users_moved_in_promotion(t))
             RETURN(store_promotion(t));
-        prepare_evacuated(t);
+        if (has(t, F_ANALYSING))
+            note_failed_pods(t);
+        prepare_evacuated(t, fails_check && !remembers(t, MEMORY_CARRIES));
         MUST(ASK_SAVE);
+    }
+    return END;
+}
+
+flow_t evacuate_canary(struct tick *t)
+{
+    RESUMABLE(t) {
+        CALL(evacuate(t, false));
     }
     return END;
 }
@@ -218,12 +231,28 @@ static bool share_was_raised(const struct tick *t)
 static flow_t leave_empty_side(struct tick *t)
 {
     RESUMABLE(t) {
-        if (primary_can_take(t) && canary_pods(t) == PODS_NONE)
-            RETURN(evacuate_canary(t));
+        if (primary_can_take(t) && canary_pods(t) == PODS_NONE) {
+            if (!has(t, F_ANALYSING) || !loss_fails_check(t))
+                RETURN(evacuate(t, false));
+            if (t->a->crashes >= CRASHES_ONE && deviates(t->s, REACT_AT_ONCE))
+                event(t, EVENT_CRASHED)->subject = t->a->subject;
+            RETURN(evacuate(t, true));
+        }
         if (canary_must_carry(t))
             RETURN(carry(t));
     }
     return NEXT;
+}
+
+/* Somebody has taken users from the canary. It earns them again by steps. */
+static flow_t start_watch_over(struct tick *t)
+{
+    RESUMABLE(t) {
+        event(t, EVENT_WATCH_LOST);
+        CALL(move_users(t, USERS_LEAVE, 0));
+        CALL(store_start_over(t));
+    }
+    return END;
 }
 
 static flow_t follow_pods_in_analysis(struct tick *t)
@@ -245,6 +274,9 @@ static flow_t follow_pods_in_analysis(struct tick *t)
         CALL(leave_empty_side(t));
         if (remembers(t, MEMORY_CARRIES) && r->primary_ready)
             RETURN(evacuate_canary(t)); /* the primary is back: begin at the first step */
+        if (watch_has_lost_users(t) && r->primary_pods == PODS_SOME)
+            RETURN(start_watch_over(t));
+        CALL(judge_crashes(t));
         if (has(t, F_GUARDING) && r->canary < r->status.canary_weight && !watch_lacks_users(t))
             RETURN(accept_routes(t)); /* somebody has moved users to the primary */
         if (r->reverted && !failed(t))
@@ -313,6 +345,7 @@ static flow_t follow_pods_forward(struct tick *t)
         if (primary_can_take(t) && has(t, F_MEND) && r->canary > r->status.canary_weight &&
             (has(t, F_FINALISING) || r->iterations <= 0))
             RETURN(correct_routes(t));
+        note_wait(t, FOR_PRIMARY);
         if (primary_can_take(t))
             CALL(keep_users_unless_pushed(t));
     }
@@ -358,7 +391,7 @@ flow_t follow_pods(struct tick *t)
 {
     RESUMABLE(t) {
         if (!deviates(t->s, USERS_FOLLOW_PODS))
-            return NEXT;
+            RETURN(judge_crashes(t));
         if (has(t, F_STARTING))
             RETURN(follow_pods_at_rest(t));
         if (has(t, F_ANALYSING))

@@ -51,6 +51,7 @@ flow_t stay_at_step(struct tick *t)
 {
     RESUMABLE(t) {
         if (is_watching(t)) {
+            enter_stage(t, RELEASE_WATCH); /* in case that its own save was lost */
             event(t, EVENT_WATCH)->a = pace_watch_checks(t->s);
         } else {
             struct note *n = event(t, EVENT_STAY);
@@ -81,6 +82,7 @@ flow_t begin_watch(struct tick *t)
     RESUMABLE(t) {
         CALL(wait_for_others(t, ADVANCE_STEP));
         event(t, EVENT_WATCH)->a = pace_watch_checks(t->s);
+        enter_stage(t, RELEASE_WATCH_DUE);
         prepare_sync(t, PHASE_PROGRESSING, WEIGHT_TOTAL, t->r->status.failed_checks,
                      pace_watch_start(t->s))
             ->record = RECORD_APPLIED;
@@ -92,7 +94,13 @@ flow_t begin_watch(struct tick *t)
 
 bool watch_lacks_users(const struct tick *t)
 {
-    return is_watching(t) && t->r->canary < WEIGHT_TOTAL && may_advance(t);
+    return is_watching(t) && t->r->canary < WEIGHT_TOTAL && may_advance(t) &&
+           t->r->status.stage != RELEASE_WATCH;
+}
+
+bool watch_has_lost_users(const struct tick *t)
+{
+    return is_watching(t) && t->r->canary < WEIGHT_TOTAL && t->r->status.stage == RELEASE_WATCH;
 }
 
 /* A member of a group that was starting over must not jump ahead of the others. */
@@ -110,7 +118,13 @@ flow_t give_watch_its_users(struct tick *t)
         if (pace_is_watching(t->s, &t->r->status)) /* an earlier tick has stored the watch */
             CALL(wait_for_others(t, ADVANCE_WATCH_USERS));
         CALL(move_all_to_canary(t, USERS_WATCH));
-        note_obstacle(t, OBSTACLE_WATCH_USERS);
+        note_obstacle(t, FOR_WATCH_USERS);
+        note_wait(t, FOR_NOTHING);
+        if (t->r->stored.stage == RELEASE_WATCH_DUE) {
+            enter_stage(t, RELEASE_WATCH);
+            prepare_iterations(t, t->r->stored.iterations);
+            MUST(ASK_SAVE);
+        }
     }
     return END;
 }

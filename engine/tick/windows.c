@@ -35,12 +35,15 @@ static bool fits_window(struct tick *t, ms_t done_ms)
 {
     ms_t length_ms, start_ms;
 
-    if (!t->s->calendar || person_promotes(t) || starts_revert(t))
+    if (!t->s->calendar || person_promotes(t) || starts_revert(t) || is_emergency(t))
         return true;
     length_ms = pace_release_ms(t->s);
     start_ms = calendar_next_start(t->s->calendar, t->r->now_ms, length_ms - done_ms);
     if (start_ms == t->r->now_ms)
         return true;
+    note_wait(t, start_ms == MS_NEVER ? FOR_SPEC : FOR_WINDOW);
+    if (deviates(t->s, RELEASE_RECORD) && start_ms != MS_NEVER)
+        t->r->waiting.until_ms = start_ms;
     if (!waits_for(t, MEMORY_WAITS_WINDOW)) {
         struct note *n = event(t, start_ms == MS_NEVER ? EVENT_WINDOW_NONE : EVENT_WINDOW_WAIT);
 

@@ -20,5 +20,5 @@ runs:
     expect: {outage: 10m50s}
   - profile: default
     expect:
-      outage: 50s
+      outage: 500ms
       events: [Routing all traffic to primary, /Canary failed/]

@@ -12,4 +12,4 @@ timeline:
   - {at: 0s, deploy: v2}
   - {at: 6m30s, pods: {canary: down}}
   - {at: 7m30s, pods: {canary: up}}
-expect: {phase: Failed, weights: [10, 50, 100, 0], finished: 8m}
+expect: {phase: Failed, weights: [10, 50, 100, 0], finished: 7m}

@@ -10,7 +10,7 @@ timeline:
   - {at: 3m30s, pods: {canary: up}}
 expect:
   phase: Succeeded
-  outage: 30s
+  outage: 500ms
   weights: [25, 0, 25, 50, 0]
   never: {failedChecks: {above: 1}}
-  events: [{text: /canary deployment podinfo.test not ready/, count: 2}]
+  events: [{text: /canary deployment podinfo.test not ready/, count: 3}]

@@ -47,6 +47,8 @@ static void forget_tick(struct rollout *r)
     r->now_ms = r->began_ms = 0;
     r->target = r->configs_now = 0;
     r->ticks = 0;
+    r->waits = r->stage = 0;
+    r->canary_overdue = false;
 }
 
 /* This only changes what Events, alerts and conditions say. */
@@ -67,6 +69,7 @@ static void forget_words(struct prove_state *s)
     s->world.memory &= ~told;
     s->rollout.memory &= ~told;
     prove_forget_obstacle(&s->rollout);
+    memset(&s->rollout.waiting, 0, sizeof s->rollout.waiting);
 }
 
 /* The next analysis begins with fresh counts. */
@@ -241,6 +244,6 @@ bool key_holds_time(const uint64_t *key, size_t len, size_t size)
 
 void prove_forget_obstacle(struct rollout *r)
 {
-    if (r->obstacle != OBSTACLE_WATCH_USERS)
-        r->obstacle = OBSTACLE_OTHER;
+    if (r->obstacle != FOR_WATCH_USERS && r->obstacle != FOR_REQUESTS)
+        r->obstacle = FOR_NOTHING;
 }

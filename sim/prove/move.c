@@ -117,6 +117,8 @@ static bool wants_no_pods(const struct move *m)
 
 static uint32_t pod_replies(const struct move *m)
 {
+    bool promoting = phase_facts[m->now.world.stored.phase] & (F_PROMOTING | F_FINALISING);
+
     if (m->spec->target_kind == TARGET_SERVICE || wants_no_pods(m))
         return REPLY(YES);
     if (m->pods[side_asked(m)] != 0)
@@ -124,7 +126,8 @@ static uint32_t pod_replies(const struct move *m)
     if (m->spec->target_kind == TARGET_KNATIVE)
         return REPLY(YES) | REPLY(NONE);
     return REPLY(YES) | REPLY(SOME) | REPLY(NONE) | REPLY(SOME_LATE) | REPLY(NONE_LATE) |
-           (side_asked(m) == ON_CANARY ? REPLY(GROWING) : 0);
+           (side_asked(m) == ON_CANARY || promoting ? REPLY(GROWING) : 0) |
+           (side_asked(m) == ON_CANARY && deviates(m->spec, REACT_AT_ONCE) ? REPLY(EVICTED) : 0);
 }
 
 static enum wanted_verdict wanted_by(enum reply_kind kind)
@@ -248,14 +251,21 @@ static void perform(struct move *m, struct answer *out)
 
 static void answer_pods(struct move *m, enum reply_kind kind, struct answer *out)
 {
-    bool none = kind == REPLY_NONE || kind == REPLY_NONE_LATE;
+    bool none = 1u << kind & REPLIES_NO_POD;
     bool late = kind == REPLY_SOME_LATE || kind == REPLY_NONE_LATE;
     bool enough = kind == REPLY_YES || (kind == REPLY_SOME && m->ask.flag);
 
     out->no_pods = wants_no_pods(m);
     out->ready_pods = none || out->no_pods ? PODS_NONE : PODS_SOME;
     out->outcome = enough ? OUTCOME_OK : late ? OUTCOME_FAILED : OUTCOME_RETRY;
-    out->lack = kind == REPLY_GROWING ? LACK_GROWING : LACK_ROLLING;
+    out->lack = kind == REPLY_GROWING   ? LACK_GROWING
+                : kind == REPLY_EVICTED ? LACK_STANDING
+                                        : LACK_ROLLING;
+    out->can_serve = side_asked(m) == ON_PRIMARY && kind == REPLY_GROWING;
+    if (side_asked(m) == ON_CANARY)
+        out->crashes = out->no_pods || kind == REPLY_EVICTED ? CRASHES_NONE
+                       : kind == REPLY_NONE                  ? CRASHES_MANY
+                                                             : CRASHES_UNKNOWN;
     out->promoted = side_asked(m) == ON_PRIMARY && prove_is_taken_over(&m->now.world);
     if (!out->no_pods)
         m->pods[side_asked(m)] = 1u << kind;
@@ -298,6 +308,7 @@ static void answer_metric(struct move *m, const struct prove_reply *reply, struc
 
         out->value = reply->value;
         verdict_feed(metric, wanted_by(kind), out);
+        out->primary_is_quiet = m->ask.flag && kind == REPLY_TOO_FEW;
         if (metric->observe_only)
             return;
         m->measured = true;
@@ -333,7 +344,7 @@ static void answer_mishap(struct move *m, enum reply_kind kind, struct answer *o
 static uint64_t fact_of_event(unsigned id)
 {
     if ((id >= EVENT_M_RATE_LOW && id <= EVENT_M_TPL_NONE) || id == EVENT_M_JUDGED ||
-        id == EVENT_M_NOTHING || id == EVENT_RO_FAIL || id == EVENT_PRE_FAIL)
+        id == EVENT_M_NOTHING || id == EVENT_RO_FAIL || id == EVENT_PRE_FAIL || id == EVENT_CRASHED)
         return MOVE_FAILED;
     if (id == EVENT_START || id == EVENT_NO_STEPS)
         return MOVE_STARTED;
@@ -491,6 +502,21 @@ static bool is_tick(enum move_cause cause)
     return cause == BY_TICK || cause == BY_LATE_TICK;
 }
 
+/* The operator reacts at once. The reply about the canary's pods says how they were lost. */
+static bool lose_pods(struct move *m, ms_t now_ms)
+{
+    struct step step;
+
+    if (!rollout_reacts(&m->now.world.stored, m->spec) || !m->now.world.scaled_up ||
+        m->spec->target_kind == TARGET_SERVICE)
+        return false;
+    m->pods[ON_CANARY] = m->spec->target_kind == TARGET_KNATIVE ? REPLY(NONE) : REPLIES_NO_POD;
+    m->facts |= MOVE_PODS_LACK;
+    engine_begin(&m->now.rollout, m->spec, TICK_REACT, now_ms, &step);
+    take_step(m, &step, false);
+    return true;
+}
+
 static bool begin(struct move *m, const struct spec *spec, const struct prove_state *before,
                   enum move_cause cause, revision_t fresh, enum tick_kind kind)
 {
@@ -507,11 +533,17 @@ static bool begin(struct move *m, const struct spec *spec, const struct prove_st
     m->cause = (uint8_t)cause;
     m->facts = facts_before(before, spec);
     m->mishaps = move_is_mishap(before, cause);
+    if (cause == BY_LOST_PODS)
+        return lose_pods(m, now_ms);
     if (cause >= BY_DEPLOY) {
         bool changed = change_world(m, fresh);
 
         if ((m->facts & MOVE_OTHER_HAND) && deviates(spec, USERS_FOLLOW_PODS)) {
             engine_begin(r, spec, TICK_MEND, now_ms, &step);
+            take_step(m, &step, false);
+        } else if (changed && cause != BY_CONFIG && (m->facts & MOVE_NEW_VERSION) &&
+                   rollout_reacts(&before->world.stored, spec)) {
+            engine_begin(r, spec, TICK_REACT, now_ms, &step);
             take_step(m, &step, false);
         } else {
             end_move(m, false);
@@ -543,5 +575,6 @@ void move_begin_tick(struct move *m, const struct spec *spec, const struct prove
 
 bool move_is_mishap(const struct prove_state *before, enum move_cause cause)
 {
-    return !is_tick(cause) && !(cause == BY_RESUME && (before->rollout.memory & MEMORY_PAUSED));
+    return !is_tick(cause) && cause != BY_LOST_PODS &&
+           !(cause == BY_RESUME && (before->rollout.memory & MEMORY_PAUSED));
 }

@@ -46,6 +46,7 @@ enum move_cause {
     BY_PAUSE = COMMAND_PAUSE,
     BY_RESUME = COMMAND_RESUME,
     BY_LATE_TICK, /* outside the windows for releases */
+    BY_LOST_PODS, /* the canary loses all of them between two ticks */
     BY_DEPLOY,
     BY_CONFIG,
     BY_REVERT,
@@ -68,6 +69,7 @@ enum reply_kind {
     REPLY_GROWING,
     REPLY_SOME,
     REPLY_SOME_LATE,
+    REPLY_EVICTED, /* no pod is ready, and none has crashed */
     REPLY_NONE,
     REPLY_NONE_LATE,
     /* mishaps */
@@ -80,7 +82,7 @@ enum reply_kind {
     REPLY_KIND_COUNT
 };
 #define REPLY(kind) (1u << REPLY_##kind)
-#define REPLIES_NO_POD (REPLY(NONE) | REPLY(NONE_LATE))
+#define REPLIES_NO_POD (REPLY(EVICTED) | REPLY(NONE) | REPLY(NONE_LATE))
 #define REPLIES_MISHAP (REPLY(KIND_COUNT) - REPLY(REFUSED))
 
 /* The first kind of a set that is not empty. */
@@ -190,7 +192,7 @@ bool prove_has_checks(const struct analysis_spec *an);
 /* Does the primary run what the status says is being released? */
 bool prove_is_taken_over(const struct prove_world *w);
 
-/* Everything is, except a tick and the end of a pause. */
+/* Everything is, except a tick, lost pods and the end of a pause. */
 bool move_is_mishap(const struct prove_state *before, enum move_cause cause);
 /* False = this cannot happen now. A deploy makes `fresh` the revision; `before` is borrowed. */
 bool move_begin(struct move *m, const struct spec *spec, const struct prove_state *before,

@@ -201,6 +201,9 @@ static bool draw_move(struct rng *rng, const struct spec *spec, struct prove_sta
     /* For the prover a recent version stays recent. For the simulator it must outlast the walk. */
     if (cause == BY_QUICK_REVERT && spec->quick_revert_ms < WALK_MOVES * spec->analysis.interval_ms)
         return false;
+    /* Before the first tick a scenario has no time in which the operator could react. */
+    if (story->ticks == 0 && cause >= BY_LOST_PODS && rollout_reacts(&state->world.stored, spec))
+        return false;
     if (!move_begin(&m, spec, state, cause, PROVE_REVISION(3 + story->scene_count)))
         return false;
     while (!move_is_over(&m)) {

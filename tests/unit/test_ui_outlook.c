@@ -12,6 +12,7 @@
 #include "adapters/ui/detail.h"
 #include "adapters/ui/members.h"
 #include "adapters/ui/pods.h"
+#include "adapters/workload/pod_status.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
 

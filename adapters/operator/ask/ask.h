@@ -27,7 +27,23 @@ struct ask_op {
     int64_t kuma_until_ms;               /* that result is valid until this time */
 };
 
+/* What was last seen of the canary's pods in this release (crashes.c). Times are wall times. */
+struct pods_seen {
+    revision_t revision;
+    uint32_t version;   /* a hash of the target's resourceVersion when its pods were listed */
+    int32_t available;  /* ready pods, as the target counts them */
+    int64_t ready_ms;   /* when it last had some; 0 = never, or their loss is reported */
+    int64_t crashed_ms; /* crashes until then are reported */
+    bool unreadable;    /* the operator may not list them, or the list lacks them */
+};
+
+/* Was the target pushed, or has it lost ready pods, since the last look? */
+bool target_has_news(struct tick *t);
+/* During a release, have changes of the target wake the Canary (turn/mend.c). */
+void target_follow(struct tick *t, const struct status *status);
+
 struct ask_job {
+    struct pods_seen pods;
     struct claim *claims;
     struct fleet_member *member; /* NULL = it has no group and no limit */
     int64_t served[2];           /* how many pods served; see struct workload_request */

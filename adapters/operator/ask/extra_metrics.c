@@ -18,10 +18,10 @@
 
 static bool ends_checks(const struct note *n)
 {
-    return n->kind == NOTE_EVENT &&
-           (n->id == EVENT_RO_FAIL || n->id == EVENT_RB_THRESHOLD ||
-            (n->id >= EVENT_M_RATE_LOW && n->id <= EVENT_M_KNATIVE) ||
-            n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED || n->id == EVENT_M_WAIT);
+    return n->kind == NOTE_EVENT && (n->id == EVENT_RO_FAIL || n->id == EVENT_RB_THRESHOLD ||
+                                     (n->id >= EVENT_M_RATE_LOW && n->id <= EVENT_M_KNATIVE) ||
+                                     n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED ||
+                                     n->id == EVENT_M_WAIT || n->id == EVENT_M_QUIET);
 }
 
 void extra_metrics_note(struct tick *t, const struct step *step)

@@ -8,6 +8,7 @@
 
 #include "adapters/metrics/model.h"
 #include "adapters/operator/ask/perform.h"
+#include "engine/pace.h"
 
 #define SAMPLES_MAX 64
 
@@ -196,10 +197,51 @@ static bool feed_samples(struct tick *t, const struct measure *m, struct answer 
     return true;
 }
 
+/* ---- has the primary any traffic? ---- */
+
+/* A query that does not name the side is the same for the primary, and so is its empty answer. */
+static bool primary_has_no_values(struct tick *t, const struct measure *m)
+{
+    const char *why = "", *own = value_query(t, m, false, &why);
+    const char *query = value_query(t, m, true, &why);
+    struct metric_answer got;
+
+    if (!own || !query)
+        return false;
+    if (strcmp(own, query) == 0)
+        return true;
+    metric_provider_query(m->provider, &t->web, t->op->o.clock, query, t->arena, &got);
+    return got.outcome == ANSWER_NONE;
+}
+
+static bool primary_has_few_requests(struct tick *t, const struct measure *m)
+{
+    const char *why = "";
+    const char *query = count_query(t, m, m->spec->judge_requests, BUILTIN_REQUESTS, true, &why);
+    uint64_t requests;
+
+    return !query || !ask_count(t, m, query, &requests, &why) ||
+           !pace_has_traffic(t->spec, m->spec, requests);
+}
+
+static bool primary_is_quiet(struct tick *t, const struct measure *m, const struct answer *answer)
+{
+    /* The release has ended for lack of requests, and the engine asks whether to try it again. */
+    bool before_retry = t->job->rollout->stored.stage == RELEASE_LACKS_REQUESTS &&
+                        t->job->rollout->stored.phase == PHASE_FAILED;
+
+    if (!deviates(t->spec, UNKNOWN_CHECKS) || answer->outcome == OUTCOME_FAILED)
+        return false;
+    if (before_retry && m->spec->judge.min_samples > 0)
+        return primary_has_few_requests(t, m);
+    return answer->outcome == OUTCOME_NO_VALUE && primary_has_no_values(t, m);
+}
+
 void judge_feed(struct tick *t, const struct measure *m, struct answer *answer)
 {
     unsigned food = judge_food(&m->spec->judge);
 
+    answer->primary_is_quiet = primary_is_quiet(t, m, answer);
     if (answer->outcome != OUTCOME_OK || food == 0)
         return;
     if ((food & (FOOD_REQUESTS | FOOD_COUNTS)) != 0 &&

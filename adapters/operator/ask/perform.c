@@ -95,6 +95,8 @@ static void perform_others(struct tick *t, const struct ask *ask, struct answer 
     text_init(&why, room, sizeof(room));
     answer->outcome = (uint8_t)(m ? fleet_answer(&t->op->ask->fleet, m, ask, &why) : OUTCOME_RETRY);
     strbuf_adds(&t->text, room);
+    if (answer->outcome != OUTCOME_OK && *room)
+        t->keep->others = arena_strdup(t->arena, room);
 }
 
 static perform_one *const performers[ASK_KIND_COUNT] = {

@@ -190,4 +190,11 @@ bool shared_service_has_others(const struct job *j, const char *service);
 
 void extra_metrics_note(struct tick *t, const struct step *step);
 
+/* ---- crashes.c ---- */
+
+/* Add to an answer about the canary's readiness whether its pods have crashed, and why they lack.
+ */
+void answer_crashes(struct tick *t, const struct workload_readiness *readiness,
+                    struct answer *answer);
+
 #endif

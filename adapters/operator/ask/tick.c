@@ -93,6 +93,8 @@ int tick_load(struct tick *t)
         j->keep->seen = seen_recall(t->canary);
         j->ask->pods_due_ms = pods_due_recall(t);
     }
+    if (deviates(t->spec, RELEASE_RECORD))
+        release_recall(t, j->rollout);
     j->loaded = t->uid;
     job_forget_answered(j);
     return 0;
@@ -148,7 +150,7 @@ static void hear(struct tick *t, const struct ask *ask, const struct answer *ans
     explain_heard(t, ask, answer);
     if (ask->kind == ASK_TARGET && answer->outcome == OUTCOME_OK)
         t->ask->target = answer->target;
-    if (answer->outcome != OUTCOME_OK)
+    if (answer->outcome != OUTCOME_OK || answer->primary_is_quiet)
         t->restless = true;
 }
 

@@ -63,7 +63,7 @@ static enum pods_lack lack_by_now(struct tick *t, enum pods_lack lack)
     }
     if (*due_ms == 0)
         *due_ms = t->began_ms + GROWTH_WAIT_MS;
-    return t->began_ms < *due_ms ? LACK_STANDING : LACK_GROWING;
+    return t->began_ms < *due_ms ? LACK_HELD : LACK_GROWING;
 }
 
 static void answer_readiness(struct tick *t, bool canary, struct answer *answer)
@@ -80,6 +80,9 @@ static void answer_readiness(struct tick *t, bool canary, struct answer *answer)
     answer->ready_pods = (uint8_t)readiness.ready_pods;
     if (canary)
         answer->lack = (uint8_t)lack_by_now(t, readiness.lack);
+    answer->can_serve = readiness.can_serve;
+    if (canary)
+        answer_crashes(t, &readiness, answer);
     answer->no_pods = readiness.no_pods && !PLANTED(NO_SCALE_UP);
     if (!canary && primary_has_all(t) && deviates(t->spec, ENOUGH_PODS))
         t->job->keep->served_all = readiness.available;
@@ -126,7 +129,7 @@ static void stay_here(struct tick *t, struct answer *answer)
     enum phase phase = t->job->rollout->stored.phase;
 
     if (answer->lack == LACK_GROWING)
-        answer->lack = LACK_STANDING;
+        answer->lack = LACK_HELD;
     if (answer->outcome != OUTCOME_OK || answer->no_pods ||
         (phase != PHASE_PROGRESSING && phase != PHASE_WAITING_PROMOTION))
         return;
@@ -164,8 +167,9 @@ void perform_ready(struct tick *t, const struct ask *ask, struct answer *answer)
     if (!ask->flag && ask->kind == ASK_PRIMARY_READY) {
         answer->promoted = primary_is_new(t);
         if (answer->no_pods && is_under_way(&t->status) && !t->spec->suspend &&
-            deviates(t->spec, USERS_FOLLOW_PODS))
-            (void)wakes_primary(t, answer);
+            deviates(t->spec, USERS_FOLLOW_PODS) && wakes_primary(t, answer) &&
+            t->kind == TICK_REACT) /* the engine reports readiness only in regular ticks */
+            tell_event(t, LEVEL_WARNING, "", strbuf_str(&t->text));
     }
     if (t->refused && ask->kind == ASK_CANARY_READY)
         stay_here(t, answer);

@@ -55,6 +55,7 @@ struct foreign_changes {
 
 struct cluster {
     struct foreign_changes foreign;
+    struct foreign_changes workloads; /* likewise for Deployments and DaemonSets, by anybody */
     struct feed *feeds;
     struct feed *canaries, *templates, *providers;
     uint32_t *changes;         /* one counter for each of CHANGE_PLACES */
@@ -105,6 +106,10 @@ void foreign_change_was_ours(const struct feed *f, const char *ns, const char *n
 bool foreign_changes_concern(const struct job *j);
 /* Call `found` for each Canary that has read a changed object, and forget the changes. */
 void foreign_changes_take(struct controller *o, void (*found)(struct job *j));
+/* Have changes of this workload wake the Canary. `kind` NULL = of none. */
+void workload_changes_follow(struct job *j, const struct resource *kind, const char *name);
+/* Call `found` for each Canary whose workload has changed, and forget the changes. */
+void workload_changes_take(struct controller *o, void (*found)(struct job *j));
 
 /* ---- Services and routes by what they claim: neighbours.c ---- */
 
@@ -145,6 +150,7 @@ struct job_reads {
     uint64_t *answered; /* hashes of objects that were read directly from the API server */
     uint32_t count, answered_count;
     uint32_t routing[12]; /* hashes of the Services and routes that it has read, the newest first */
+    uint32_t target;      /* the hash of its target during a release; else 0 */
     const struct resource *missing; /* a kind of its mesh that the API server did not know */
 };
 

@@ -1,4 +1,4 @@
-/* Finds the Canaries whose Services or routes somebody else has changed. */
+/* Finds the Canaries whose Services or routes somebody else has changed, or whose target. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -39,20 +39,36 @@ void foreign_note_read(struct job *j, const struct feed *f, const char *ns, cons
     read[0] = hash;
 }
 
-void foreign_change_add(const struct feed *f, const char *ns, const char *name)
+static uint32_t workload_hash(const struct resource *kind, const char *ns, const char *name)
 {
-    struct controller *o = f->op;
-    struct foreign_changes *t = &o->cluster.foreign;
-    uint32_t hash = hash_of(f, ns, name);
+    uint64_t hash =
+        (text_revision(kind->plural) * 31 + text_revision(ns)) * 31 + text_revision(name);
 
-    if (hash == 0 || !deviates(&o->o, USERS_FOLLOW_PODS) || !kube_cache_has_synced(f->cache) ||
-        t->count == HASHES_IN(t->objects) || index_of(t->objects, t->count, hash) < t->count)
+    return (uint32_t)(hash ^ hash >> 32) | 1;
+}
+
+static void add_change(struct controller *o, struct foreign_changes *t, uint32_t hash)
+{
+    if (t->count == HASHES_IN(t->objects) || index_of(t->objects, t->count, hash) < t->count)
         return;
     t->objects[t->count++] = hash;
     if (t->count > 1)
         return;
     t->since_ms = op_now_ms(o);
     cond_notify(o->o.tasks, &o->wake);
+}
+
+void foreign_change_add(const struct feed *f, const char *ns, const char *name)
+{
+    struct controller *o = f->op;
+    uint32_t hash = hash_of(f, ns, name);
+
+    if (!deviates(&o->o, USERS_FOLLOW_PODS) || !kube_cache_has_synced(f->cache))
+        return;
+    if (hash != 0)
+        add_change(o, &o->cluster.foreign, hash);
+    else if (strcmp(f->resource->group, "apps") == 0 && deviates(&o->o, REACT_AT_ONCE))
+        add_change(o, &o->cluster.workloads, workload_hash(f->resource, ns, name));
 }
 
 void foreign_change_was_ours(const struct feed *f, const char *ns, const char *name)
@@ -99,6 +115,27 @@ void foreign_changes_take(struct controller *o, void (*found)(struct job *j))
     for (size_t i = 0; i < o->jobs.count; i++) {
         if (has_read_one(o->jobs.items[i], t))
             found(o->jobs.items[i]);
+    }
+    t->count = 0;
+}
+
+void workload_changes_follow(struct job *j, const struct resource *kind, const char *name)
+{
+    j->reads.target = kind ? workload_hash(kind, j->ns, name) : 0;
+}
+
+void workload_changes_take(struct controller *o, void (*found)(struct job *j))
+{
+    struct foreign_changes *t = &o->cluster.workloads;
+    bool overflowed = t->count == HASHES_IN(t->objects);
+
+    qsort(t->objects, t->count, sizeof(uint32_t), by_value);
+    for (size_t i = 0; i < o->jobs.count; i++) {
+        struct job *j = o->jobs.items[i];
+
+        if (j->reads.target != 0 && (overflowed || bsearch(&j->reads.target, t->objects, t->count,
+                                                           sizeof(uint32_t), by_value)))
+            found(j);
     }
     t->count = 0;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/release_record.h"
 #include "adapters/base/time.h"
 #include "engine/checksum.h"
 #include "adapters/workload/workload.h"
@@ -60,6 +61,7 @@ void status_read(const cJSON *canary, struct status *ret_status)
         if (strcmp(json_text(c, "status"), names[i]) == 0)
             ret_status->condition = i;
     }
+    ret_status->stage = (uint8_t)release_record_stage(s);
     ret_status->condition_reason = phase_of(json_text(c, "reason"));
     ret_status->condition_update_ms = time_of(c, "lastUpdateTime");
     ret_status->condition_transition_ms = time_of(c, "lastTransitionTime");
@@ -109,8 +111,11 @@ uint32_t memory_read(const cJSON *canary)
     const char *reason =
         json_str(condition_find(json_get(canary, "status"), STEERED_TYPE), "reason");
     cJSON *state = state_parse(canary);
-    uint32_t memory = memory_of(state);
+    uint32_t memory;
 
+    if (state == NULL) /* a manifest may have replaced the annotation */
+        state = release_record_parse(json_get(canary, "status"));
+    memory = memory_of(state);
     json_free(state);
     if (reason == NULL)
         return memory;

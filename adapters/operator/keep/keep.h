@@ -44,6 +44,7 @@ struct keep_job {
 struct keep_tick {
     cJSON *latest;          /* the Canary as our last write left it, or NULL */
     cJSON *state;           /* the parsed annotation */
+    const char *others;     /* whom the release waits for in its group or queue, or NULL */
     const char *state_text; /* the text that `state` was parsed from */
 };
 
@@ -72,6 +73,13 @@ int annotations_write(struct tick *t, const char *key, cJSON *value, struct kube
 int finalizer_set(struct tick *t, bool wanted, struct strbuf *reterr_text);
 /* A request to the builders of workloads. The caller's `world` must live as long as the request. */
 struct workload_request request_of(struct tick *t, struct object_reader *world);
+
+/* ---- the condition Release: release.c ---- */
+
+/* After a tick: write the record again if it is out of date. */
+void release_keep(struct tick *t);
+/* Give a rollout that was just loaded what only the record knows. */
+void release_recall(struct tick *t, struct rollout *r);
 
 /* ---- the condition LastCheck: last_check.c ---- */
 

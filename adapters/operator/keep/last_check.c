@@ -85,6 +85,7 @@ void last_check_keep(struct tick *t)
         return;
     object = build_copy(newest(t));
     last_check_put(t, build_child(object, "status"));
+    release_put_stored(t, json_get(object, "status")); /* one write serves both */
     (void)put_status(t, object, &unused); /* if this fails, the next tick writes its own check */
     json_free(object);
 }

@@ -21,6 +21,13 @@ int put_status(struct tick *t, const cJSON *object, struct kube_error *reterr);
 void status_begin(const struct tick *t, cJSON *canary);
 cJSON *status_time(ms_t ms);
 
+/* ---- release.c ---- */
+
+/* Put the record into a status that is about to be written, and that says `now`. */
+void release_put(struct tick *t, cJSON *status, const struct status *now, uint32_t memory);
+/* The same for a status whose phase and counts are as they are stored. */
+void release_put_stored(struct tick *t, cJSON *status);
+
 /* ---- adopt.c ---- */
 
 /* Are these the checksums of the target's configs, as Flagger makes them? */

@@ -227,6 +227,7 @@ static cJSON *saved_object(struct tick *t, const struct save *save, const struct
     last_check_put(t, s);
     (void)steered_put(t, s, save->memory, false);
     hold_put(t, s, &now);
+    release_put(t, s, &now, save->memory);
     return object;
 }
 

@@ -2,6 +2,8 @@
  * When somebody else changes a Service or a route, an extra tick repairs it at once. If another
  * controller keeps changing it, the pauses between corrections double. Regular ticks always correct
  * it, so users never wait longer than an interval.
+ *
+ * An extra tick also follows when the target of a release is pushed or loses pods.
  */
 #include "adapters/operator/turn/turn.h"
 
@@ -21,13 +23,32 @@ static void mend_soon(struct job *j)
     job_place(j);
 }
 
+static void react_soon(struct job *j)
+{
+    j->turn->mend.reacts = true;
+    job_place(j);
+}
+
+static int64_t gathered_ms(const struct foreign_changes *changes)
+{
+    return changes->count > 0 ? changes->since_ms + GATHER_MS : INT64_MAX;
+}
+
 int64_t mend_look(struct controller *o, int64_t now)
 {
-    const struct foreign_changes *changes = &o->cluster.foreign;
-
-    if (changes->count > 0 && changes->since_ms + GATHER_MS <= now)
+    if (gathered_ms(&o->cluster.foreign) <= now)
         foreign_changes_take(o, mend_soon);
-    return changes->count > 0 ? changes->since_ms + GATHER_MS : INT64_MAX;
+    if (gathered_ms(&o->cluster.workloads) <= now)
+        workload_changes_take(o, react_soon);
+    return earlier(gathered_ms(&o->cluster.foreign), gathered_ms(&o->cluster.workloads));
+}
+
+void react_run(struct job *j, bool before_tick)
+{
+    j->turn->mend.reacts = false;
+    if (!before_tick && !j->gone && j->turn->state != JOB_CHANGED &&
+        j->turn->finalize_ms == INT64_MAX)
+        (void)job_tick(j, TICK_REACT);
 }
 
 /*
@@ -103,6 +124,7 @@ void mend_until_first_tick(struct tick *t)
         !deviates(&j->op->o, USERS_FOLLOW_PODS))
         return;
     routes_watch(t);
+    target_follow(t, &t->status);
     look_at_service(t, 0);
     j->turn->mend.watches = true;
 }
@@ -176,6 +198,19 @@ static void count_correction(struct mending *m, int64_t now)
         m->pause_until_ms += (int64_t)PAUSE_MS_MIN << (m->corrections - FREE_CORRECTIONS);
 }
 
+/* Most changes of a target are pods that become ready, and need no tick. */
+static void react(struct tick *t)
+{
+    if (!target_has_news(t))
+        return;
+    steps_run(t);
+    if (tick_is_orphan(t))
+        return;
+    others_update(t->job);
+    tell_rest(t);
+    command_note_events(t);
+}
+
 /* During a pause the tick still runs, so that status, gauges and an Event tell the truth. */
 void mend_tick(struct tick *t)
 {
@@ -183,6 +218,10 @@ void mend_tick(struct tick *t)
 
     if (t->job->keep->end != END_NONE || t->job->reads.missing || canary_is_deleted(t->canary))
         return;
+    if (t->kind == TICK_REACT) {
+        react(t);
+        return;
+    }
     if (m->first_look)
         take_first_look(t);
     t->ask->backs_off = t->began_ms < m->pause_until_ms;

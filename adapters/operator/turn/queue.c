@@ -44,6 +44,8 @@ static int64_t due_of(const struct job *j)
         return j->turn->last ? j->turn->finalize_ms : INT64_MAX;
     if (j->turn->state == JOB_CHANGED)
         return earlier(j->turn->sync_ms, j->turn->finalize_ms);
+    if (j->turn->mend.reacts)
+        return INT64_MIN;
     if (command_stands(j))
         return earlier(j->turn->wish_ms, earlier(j->turn->finalize_ms, j->turn->mend.due_ms));
     if (j->turn->called)

@@ -178,6 +178,8 @@ static void run_job(void *arg)
             (void)job_tick(j, TICK_COMMAND);
         if (!j->gone && mend_is_due(j, now, tick_is_due(j, now)))
             mend_run(j);
+        if (j->turn->mend.reacts)
+            react_run(j, tick_is_due(j, now) && !command_stands(j));
         if (j->turn->called && job_has_ticks(j) && !command_stands(j))
             others_follow_call(j);
         if (!j->gone && tick_is_due(j, now) && !command_stands(j))

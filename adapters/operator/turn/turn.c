@@ -87,7 +87,7 @@ static void run_tick(struct tick *t, enum tick_kind kind)
 
     assert(j->loaded == t->uid); /* the rollout belongs to this Canary */
     t->kind = kind;
-    if (kind == TICK_MEND) {
+    if (kind == TICK_MEND || kind == TICK_REACT) {
         mend_tick(t);
         return;
     }
@@ -113,6 +113,7 @@ static void run_tick(struct tick *t, enum tick_kind kind)
     tell_rest(t);
     close_end(t);
     last_check_keep(t);
+    release_keep(t);
     if (kind == TICK_ANALYSIS) {
         belongings_update(t);
         (void)steered_keep(t);
@@ -214,7 +215,7 @@ bool job_tick(struct job *j, enum tick_kind kind)
     code = open_tick(&whole, j);
     if (code == 0 && j->ask->member)
         fleet_tick_begins(j->ask->member, kind);
-    if (code == 0 && t->refused && kind != TICK_MEND && kind != TICK_GROUP &&
+    if (code == 0 && t->refused && kind != TICK_MEND && kind != TICK_REACT && kind != TICK_GROUP &&
         !release_needs_end(t)) {
         end_refused(t, kind);
     } else if (kind == TICK_FINALIZE && deviates(&j->op->o, WHOLE_SELECTOR) &&
@@ -225,7 +226,9 @@ bool job_tick(struct job *j, enum tick_kind kind)
     } else {
         run_tick(t, kind);
         j->turn->left_overs = t->reads.met_left_over ? count_up(j->turn->left_overs) : 0;
-        count_tick(t);
+        target_follow(t, &j->rollout->stored);
+        if (kind != TICK_REACT)
+            count_tick(t);
     }
     if (code == 0)
         others_set_patience(t);

@@ -41,6 +41,7 @@ struct mending {
     int64_t due_ms; /* the next TICK_MEND; INT64_MAX = never */
     int64_t pause_until_ms;
     uint8_t corrections; /* in a row */
+    bool reacts;         /* its target has changed during a release */
     bool first_look;     /* a first look at a Canary without ticks is due */
     bool watches;        /* its routes were read before its first tick */
     bool edited;         /* the spec has changed since the last tick of the analysis */
@@ -185,6 +186,8 @@ void mend_without_ticks(struct tick *t);
 void mend_what_was_skipped(struct tick *t, enum phase before);
 /* mend_run begins the TICK_MEND that is due, and mend_tick is the body of that tick. */
 void mend_run(struct job *j);
+/* Run a TICK_REACT, unless a regular tick follows at once. */
+void react_run(struct job *j, bool before_tick);
 void mend_tick(struct tick *t);
 
 /* ---- groups and limits: others.c ---- */

@@ -1,0 +1,99 @@
+#include "adapters/base/release_record.h"
+
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
+
+static const cJSON *current_condition(const cJSON *status)
+{
+    const cJSON *c = condition_find(status, RELEASE_TYPE);
+
+    return c && strcmp(json_text(c, "lastUpdateTime"), json_text(status, "lastTransitionTime")) == 0
+               ? c
+               : NULL;
+}
+
+bool release_record_is_current(const cJSON *status)
+{
+    return current_condition(status) != NULL;
+}
+
+enum release_stage release_record_stage(const cJSON *status)
+{
+    const char *reason = json_str(current_condition(status), "reason");
+
+    for (enum release_stage stage = 0; reason && stage < RELEASE_STAGE_COUNT; stage++) {
+        if (strcmp(reason, release_stage_name(stage)) == 0)
+            return stage;
+    }
+    return RELEASE_UNKNOWN;
+}
+
+cJSON *release_record_parse(const cJSON *status)
+{
+    const char *line = strrchr(json_text(current_condition(status), "message"), '\n');
+    cJSON *record = line ? json_parse(line + 1, strlen(line + 1), NULL) : NULL;
+
+    if (cJSON_IsObject(record))
+        return record;
+    json_free(record);
+    return NULL;
+}
+
+static int64_t time_at(const cJSON *object, const char *name)
+{
+    int64_t ms;
+
+    return kube_time_parse(json_text(object, name), &ms) ? ms : 0;
+}
+
+struct waiting release_record_waiting(const cJSON *record)
+{
+    const cJSON *waits = json_get(record, "waits");
+
+    for (enum release_wait wait = FOR_NOTHING + 1; waits && wait < FOR_COUNT; wait++) {
+        if (strcmp(json_text(waits, "for"), release_wait_name(wait)) == 0)
+            return (struct waiting){.what = (uint8_t)wait,
+                                    .since_ms = time_at(waits, "since"),
+                                    .until_ms = time_at(waits, "until"),
+                                    .alerted = json_bool(waits, "alerted", false)};
+    }
+    return (struct waiting){0};
+}
+
+void release_record_add_change(struct strbuf *out, const cJSON *record)
+{
+    const cJSON *before = json_get(record, "before"), *item;
+    size_t start = out->len;
+
+    for (item = build_members(json_get(record, "after")); item; item = item->next) {
+        const char *old = json_text(before, item->string);
+
+        if (cJSON_IsString(item) && strcmp(old, item->valuestring) != 0)
+            strbuf_addf(out, "%s%s%s%s", out->len > start ? ", " : "", old, *old ? " → " : "",
+                        item->valuestring);
+    }
+    cJSON_ArrayForEach(item, json_get(record, "configs"))
+    {
+        if (cJSON_IsString(item))
+            strbuf_addf(out, "%s%s changed", out->len > start ? ", " : "", item->valuestring);
+    }
+    if (out->len == start)
+        strbuf_adds(out, json_get(record, "after") ? "the pod template changed" : "a new revision");
+}
+
+bool release_record_add_wait(struct strbuf *out, const cJSON *record)
+{
+    enum release_wait wait = (enum release_wait)release_record_waiting(record).what;
+    const char *name = json_text(json_get(record, "waits"), "name");
+
+    if (wait == FOR_NOTHING)
+        return false;
+    strbuf_addf(out, "waits for %s", release_wait_text(wait));
+    if (*name)
+        strbuf_addf(out, " (%s)", name);
+    if (*release_wait_advice(wait))
+        strbuf_addf(out, ": %s", release_wait_advice(wait));
+    return true;
+}

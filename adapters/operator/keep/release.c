@@ -1,0 +1,285 @@
+/* Writes the record of the release, the condition Release: adapters/base/release_record.h. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/release_record.h"
+#include "adapters/operator/keep/state.h"
+
+#define EARLIER_MAX 5
+
+/* ---- the two versions ---- */
+
+/* {"CONTAINER": "IMAGE"}; NULL if the workload has no pods of its own, or cannot be read. */
+static cJSON *images_of(struct tick *t, const char *suffix)
+{
+    const struct target_traits *kind = target_traits(t->spec->target_kind);
+    const char *name = arena_printf(t->arena, "%s%s", t->spec->target_name, suffix);
+    struct strbuf unused = STRBUF_INIT;
+    cJSON *workload = NULL, *images = NULL;
+    const cJSON *container;
+
+    if (kind->has_template && name && !cluster_is_unread(t))
+        (void)cluster_get(t, kind->resource, t->job->ns, name, &workload, &unused);
+    cJSON_ArrayForEach(container, json_at(workload, "spec", "template", "spec", "containers", NULL))
+    {
+        images = images ? images : build_object(NULL);
+        build_set(images, json_text(container, "name"), build_str(json_text(container, "image")));
+    }
+    json_free(workload);
+    strbuf_release(&unused);
+    strbuf_clear(&t->reads.failed); /* the images only inform, and must not hold up a save */
+    return images;
+}
+
+static bool list_has(const cJSON *list, const char *text)
+{
+    const cJSON *item;
+
+    cJSON_ArrayForEach(item, list)
+    {
+        if (cJSON_IsString(item) && strcmp(item->valuestring, text) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* The configs that differ from the last status, and those that a replaced release had changed. */
+static cJSON *changed_configs(const cJSON *before, const cJSON *now, const cJSON *replaced)
+{
+    cJSON *names = NULL;
+
+    for (const cJSON *c = build_members(json_get(now, "trackedConfigs")); c; c = c->next) {
+        if (json_equal(c, json_get(json_get(before, "trackedConfigs"), c->string)) &&
+            !list_has(json_get(replaced, "configs"), c->string))
+            continue;
+        names = names ? names : build_list(NULL);
+        build_append(names, build_str(c->string));
+    }
+    return names;
+}
+
+/* The last releases, newest first. `last` is the record that a new one replaces. */
+static cJSON *earlier_releases(const cJSON *last)
+{
+    static const char *const kept[] = {"began", "before", "after", "configs", "result"};
+    cJSON *list, *entry;
+    const cJSON *older;
+
+    if (!json_get(last, "began"))
+        return build_copy(json_get(last, "earlier"));
+    entry = build_object(NULL);
+    for (size_t i = 0; i < sizeof kept / sizeof *kept; i++)
+        build_set(entry, kept[i], build_copy(json_get(last, kept[i])));
+    list = build_list(entry, NULL);
+    cJSON_ArrayForEach(older, json_get(last, "earlier"))
+    {
+        if (json_count(list) < EARLIER_MAX)
+            build_append(list, build_copy(older));
+    }
+    return list;
+}
+
+static bool phase_is(const cJSON *status, enum phase phase)
+{
+    return strcmp(json_text(status, "phase"), phase_name(phase)) == 0;
+}
+
+/* Takes over `last`. A release that has only waited so far keeps its beginning. */
+static cJSON *begin_record(struct tick *t, cJSON *last, const cJSON *before, const cJSON *status)
+{
+    const struct clock *clock = t->op->o.clock;
+    bool waited = phase_is(before, PHASE_WAITING) && json_get(last, "began");
+    cJSON *record = build_object("v", build_int(1), "began",
+                                 waited ? build_copy(json_get(last, "began"))
+                                        : status_time(clock->wall_ms(clock->self)),
+                                 NULL);
+
+    build_set(record, "before", images_of(t, "-primary"));
+    build_set(record, "after", images_of(t, ""));
+    build_set(record, "configs",
+              changed_configs(before, status, phase_is(before, PHASE_SUCCEEDED) ? NULL : last));
+    build_set(record, "earlier",
+              waited ? build_copy(json_get(last, "earlier")) : earlier_releases(last));
+    json_free(last);
+    return record;
+}
+
+/* ---- the wait ---- */
+
+static const char *name_of_wait(const struct tick *t, const cJSON *stored)
+{
+    const struct waiting *w = &t->job->rollout->waiting;
+    const struct analysis_spec *an = &t->spec->analysis;
+
+    if (w->what == FOR_GATE && t->kind == TICK_ANALYSIS && w->hook < an->hook_count)
+        return an->hooks[w->hook].name;
+    if ((w->what == FOR_TURN || w->what == FOR_GROUP) && t->keep->others)
+        return t->keep->others;
+    if (w->what == FOR_SPEC && t->refused)
+        return t->refused;
+    if (strcmp(json_text(stored, "for"), release_wait_name((enum release_wait)w->what)) == 0)
+        return json_text(stored, "name");
+    return "";
+}
+
+/* A save in the middle of a tick that has got past its wait no longer names that wait. */
+static cJSON *wait_json(const struct tick *t, const cJSON *stored)
+{
+    const struct rollout *r = t->job->rollout;
+    const struct waiting *w = &r->waiting;
+    cJSON *waits;
+
+    if (w->what == FOR_NOTHING ||
+        (r->ask_kind == ASK_SAVE && r->waits != w->what && r->waits != FOR_UNSEEN))
+        return NULL;
+    waits = build_object("for", build_str(release_wait_name((enum release_wait)w->what)), NULL);
+    build_set(waits, "name", build_given(name_of_wait(t, stored)));
+    build_set(waits, "since", status_time(w->since_ms));
+    if (w->until_ms > 0)
+        build_set(waits, "until", status_time(w->until_ms));
+    if (w->alerted)
+        build_set(waits, "alerted", build_bool(true));
+    return waits;
+}
+
+/* ---- the condition ---- */
+
+/* Takes over `value`. NULL removes the member. */
+static void replace(cJSON *object, const char *name, cJSON *value)
+{
+    json_remove(object, name);
+    build_set(object, name, value);
+}
+
+static cJSON *message_of(const cJSON *record)
+{
+    struct strbuf text = STRBUF_INIT;
+    char *json = json_print(record);
+    cJSON *message;
+
+    if (json_get(record, "began"))
+        release_record_add_change(&text, record);
+    else
+        strbuf_adds(&text, "The Canary");
+    if (json_get(record, "waits")) {
+        strbuf_addc(&text, ' ');
+        (void)release_record_add_wait(&text, record);
+    }
+    strbuf_addf(&text, "\n%s", json ? json : "{}");
+    message = build_str(strbuf_str(&text));
+    strbuf_release(&text);
+    free(json);
+    return message;
+}
+
+static void put_condition(cJSON *status, const struct status *now, const cJSON *record)
+{
+    const char *truth = is_under_way(now) ? "True" : "False";
+    cJSON *c = condition_find(status, RELEASE_TYPE);
+
+    if (c == NULL) {
+        c = build_object("type", build_str(RELEASE_TYPE), NULL);
+        build_append(json_get(status, "conditions"), c);
+    }
+    if (strcmp(json_text(c, "status"), truth) != 0)
+        build_set(c, "lastTransitionTime", build_copy(json_get(status, "lastTransitionTime")));
+    build_set(c, "status", build_str(truth));
+    build_set(c, "reason",
+              build_str(now->stage != RELEASE_UNKNOWN
+                            ? release_stage_name((enum release_stage)now->stage)
+                            : phase_name((enum phase)now->phase)));
+    build_set(c, "message", message_of(record));
+    build_set(c, "lastUpdateTime", build_copy(json_get(status, "lastTransitionTime")));
+}
+
+/* Does the record have to name other versions than it does? */
+static bool begins_release(struct tick *t, const cJSON *record, const cJSON *before,
+                           const cJSON *status, const struct status *now)
+{
+    cJSON *images;
+    bool pushed;
+
+    if (!is_under_way(now))
+        return false;
+    if (!json_get(record, "began") || json_get(record, "result"))
+        return true;
+    if (now->phase != PHASE_WAITING)
+        return phase_is(before, PHASE_WAITING) ||
+               !json_equal(json_get(before, "lastAppliedSpec"),
+                           json_get(status, "lastAppliedSpec")) ||
+               !maps_equal(json_get(before, "trackedConfigs"), json_get(status, "trackedConfigs"));
+    images = images_of(t, "");
+    pushed = images && !json_equal(images, json_get(record, "after"));
+    json_free(images);
+    return pushed;
+}
+
+void release_put(struct tick *t, cJSON *status, const struct status *now, uint32_t memory)
+{
+    const cJSON *before = json_get(newest(t), "status");
+    cJSON *record, *waits;
+
+    /* The first condition is Promoted. Without it, nothing has begun. */
+    if (!deviates(t->spec, RELEASE_RECORD) || json_count(json_get(status, "conditions")) == 0)
+        return;
+    record = release_record_parse(before);
+    if (begins_release(t, record, before, status, now))
+        record = begin_record(t, record, before, status);
+    waits = wait_json(t, json_get(record, "waits"));
+    if (record == NULL && waits == NULL)
+        return;
+    record = record ? record : build_object("v", build_int(1), NULL);
+    if (phase_is_at_rest(now->phase) && json_get(record, "began") && !json_get(record, "result"))
+        build_set(record, "result", build_str(phase_name((enum phase)now->phase)));
+    memory = memory % MEMORY_UNREAD_ONE & ~MEMORY_STEERED;
+    replace(record, "waits", waits);
+    replace(record, "memory", memory ? build_int(memory) : NULL);
+    replace(record, "versions", versions_json(t->job->rollout->versions));
+    put_condition(status, now, record);
+    json_free(record);
+}
+
+void release_put_stored(struct tick *t, cJSON *status)
+{
+    cJSON *state = state_now(t);
+    struct status now;
+
+    status_read(newest(t), &now);
+    release_put(t, status, &now, state ? memory_of(state) : t->job->rollout->memory);
+    json_free(state);
+}
+
+/* Only a wait, and a memory that was saved alone, can differ from what the last save has put. */
+void release_keep(struct tick *t)
+{
+    const struct rollout *r = t->job->rollout;
+    const cJSON *stored = json_get(newest(t), "status");
+    struct kube_error unused;
+    cJSON *status, *object;
+
+    /* A repeated end works with the status from before it, which must not be written. */
+    if (!deviates(t->spec, RELEASE_RECORD) || t->op->o.dry_run || t->job->keep->end != END_NONE ||
+        (r->waiting.what == FOR_NOTHING && !condition_find(stored, RELEASE_TYPE)))
+        return;
+    status = build_copy(stored);
+    release_put_stored(t, status);
+    if (json_equal(condition_find(status, RELEASE_TYPE), condition_find(stored, RELEASE_TYPE))) {
+        json_free(status);
+        return;
+    }
+    object = build_copy(newest(t));
+    build_set(object, "status", status);
+    (void)put_status(t, object, &unused); /* if this fails, the next tick writes it */
+    json_free(object);
+}
+
+void release_recall(struct tick *t, struct rollout *r)
+{
+    cJSON *record = release_record_parse(json_get(t->canary, "status"));
+
+    r->waiting = release_record_waiting(record);
+    if (r->versions[0].target == 0) /* a manifest may have replaced the annotation */
+        versions_read(record, r->versions);
+    json_free(record);
+}

@@ -1,0 +1,40 @@
+#include "engine/release.h"
+
+const char *release_stage_name(enum release_stage stage)
+{
+    static const char *const names[RELEASE_STAGE_COUNT] = {
+        [RELEASE_UNKNOWN] = "",    [RELEASE_STARTING] = "Starting",
+        [RELEASE_STEPS] = "Steps", [RELEASE_WATCH_DUE] = "WatchDue",
+        [RELEASE_WATCH] = "Watch", [RELEASE_LACKS_REQUESTS] = "LacksRequests",
+    };
+
+    return stage < RELEASE_STAGE_COUNT ? names[stage] : "";
+}
+
+static const struct wait_words {
+    const char *name, *what, *advice;
+} wait_words[FOR_COUNT] = {
+#define WAIT_WORDS(id, name, what, advice) [FOR_##id] = {name, what, advice},
+    WAITS(WAIT_WORDS)
+#undef WAIT_WORDS
+};
+
+static const struct wait_words *words_of(enum release_wait wait)
+{
+    return &wait_words[wait < FOR_COUNT ? wait : FOR_NOTHING];
+}
+
+const char *release_wait_name(enum release_wait wait)
+{
+    return words_of(wait)->name;
+}
+
+const char *release_wait_text(enum release_wait wait)
+{
+    return words_of(wait)->what;
+}
+
+const char *release_wait_advice(enum release_wait wait)
+{
+    return words_of(wait)->advice;
+}

@@ -1,0 +1,53 @@
+/*
+ * A crash of the new version is a failed check, whatever its weight. At most one crash counts
+ * in each interval, and such an interval earns no step.
+ */
+#include "engine/tick/tick.h"
+
+static enum crashes crashes_of(const struct tick *t)
+{
+    return deviates(t->s, REACT_AT_ONCE) ? (enum crashes)t->a->crashes : CRASHES_UNKNOWN;
+}
+
+void note_failed_pods(struct tick *t)
+{
+    if (has(t, F_MEND) && deviates(t->s, REACT_AT_ONCE))
+        t->r->pods_failed = true;
+}
+
+bool loss_fails_check(const struct tick *t)
+{
+    return crashes_of(t) != CRASHES_NONE && !t->r->pods_failed;
+}
+
+/* Pods that are past their deadline end the release anyway, and a person's promote overrules. */
+static bool crash_counts(const struct tick *t)
+{
+    return has(t, F_ANALYSING) && crashes_of(t) >= CRASHES_ONE && t->a->outcome != OUTCOME_FAILED &&
+           !t->r->pods_failed && !t->r->reverted && !t->s->skip_analysis && !t->s->suspend &&
+           !person_promotes(t) && !threshold_is_reached(t);
+}
+
+/* One failed check ends a watch, and any pod of a large service restarts now and then. */
+static bool watch_forgives(const struct tick *t)
+{
+    return is_watching(t) && crashes_of(t) == CRASHES_ONE && t->a->ready_pods == PODS_SOME &&
+           !t->r->forgave;
+}
+
+flow_t judge_crashes(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!crash_counts(t))
+            return NEXT;
+        if (watch_forgives(t)) {
+            t->r->forgave = true;
+            event(t, EVENT_CRASH_FORGIVEN)->subject = t->a->subject;
+            return NEXT;
+        }
+        event(t, EVENT_CRASHED)->subject = t->a->subject;
+        note_failed_pods(t);
+        CALL(fail_check(t));
+    }
+    return END;
+}

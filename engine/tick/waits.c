@@ -1,0 +1,91 @@
+/* Record what a release waits for, and alert when that has lasted longer than its deadline. */
+#include "engine/tick/tick.h"
+
+void note_closed_gate(struct tick *t)
+{
+    note_wait(t, FOR_GATE);
+    if (deviates(t->s, RELEASE_RECORD))
+        t->r->waiting.hook = (uint16_t)t->r->cursor;
+}
+
+/* Some ticks, such as a correction of routes, say nothing about the wait. Then it stays. */
+static enum release_wait wait_after_tick(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+    bool in_progress =
+        r->stored.phase < PHASE_COUNT && (phase_facts[r->stored.phase] & F_IN_PROGRESS);
+    bool was_held = r->waiting.what == FOR_RESUME || r->waiting.what == FOR_UNSUSPEND;
+
+    if (r->stored.phase <= PHASE_INITIALIZING)
+        return FOR_NOTHING; /* the installation has an alert of its own */
+    if (t->s->suspend)
+        return in_progress ? FOR_UNSUSPEND : FOR_NOTHING;
+    if (remembers(t, MEMORY_PAUSED))
+        return in_progress ? FOR_RESUME : FOR_NOTHING;
+    if (!in_progress && has(t, F_IN_PROGRESS))
+        return FOR_NOTHING; /* the release has just ended */
+    if (r->waits != FOR_UNSEEN)
+        return (enum release_wait)r->waits;
+    return was_held || r->stored.phase != r->status.phase ? FOR_NOTHING
+                                                          : (enum release_wait)r->waiting.what;
+}
+
+static void tell_late(const struct tick *t, struct note *n)
+{
+    const struct waiting *w = &t->r->waiting;
+
+    n->a = w->what;
+    n->x = (double)((t->r->now_ms - w->since_ms) / 1000 * 1000);
+    n->text = release_wait_text((enum release_wait)w->what);
+    n->text_len = (uint32_t)strlen(n->text);
+    n->subject = release_wait_advice((enum release_wait)w->what);
+}
+
+/* During the analysis the deadline rolls back, up to two ticks later. That has its own alert. */
+static bool is_late(const struct tick *t)
+{
+    const struct waiting *w = &t->r->waiting;
+    ms_t grace_ms = has(t, F_ANALYSING) ? 2 * t->s->analysis.interval_ms : 0;
+
+    return release_wait_has_deadline(w->what) && w->until_ms > 0 &&
+           t->r->now_ms > w->until_ms + grace_ms;
+}
+
+/* A release with users gets at least the time to reach its threshold. */
+static ms_t patience_ms(const struct tick *t, enum release_wait wait)
+{
+    ms_t interval_ms = t->s->analysis.interval_ms;
+
+    if (!has(t, F_ANALYSING))
+        return (ms_t)t->s->progress_deadline_s * 1000;
+    return interval_ms *
+           (wait == FOR_METRICS ? spec_unread_checks(t->s) - 1 : spec_unjudged_checks(t->s));
+}
+
+void record_wait(struct tick *t)
+{
+    struct waiting *w = &t->r->waiting;
+    enum release_wait wait;
+
+    if (!deviates(t->s, RELEASE_RECORD) || has(t, F_FINALIZER))
+        return;
+    wait = wait_after_tick(t);
+    /* A release that waits for a new try has already alerted. */
+    if (wait != w->what) {
+        bool limited =
+            release_wait_has_deadline(wait) && !(has(t, F_FAILED) && wait >= FOR_METRICS);
+
+        w->what = (uint8_t)wait;
+        w->since_ms = wait == FOR_NOTHING ? 0 : t->r->now_ms;
+        w->alerted = false;
+        if (wait != FOR_WINDOW)
+            w->until_ms = limited ? t->r->now_ms + patience_ms(t, wait) : 0;
+    }
+    if (wait != FOR_GATE)
+        w->hook = 0;
+    if (deviates(t->s, WAITS_END) && !w->alerted && is_late(t)) {
+        w->alerted = true;
+        tell_late(t, event(t, EVENT_WAIT_LATE));
+        tell_late(t, alert(t, ALERT_WAIT_LATE));
+    }
+}
