@@ -41,5 +41,8 @@ void simkube_wake_world(struct simkube *k, int64_t at_ms);
 /* Set a pod's readiness by hand (a container failing or recovering). Returns 0 or -ENOENT. */
 int simkube_set_pod_ready(struct simkube *k, const char *namespace_name, const char *name,
                           bool ready);
+/* The containers of a ready pod exit, and wait in CrashLoopBackOff until the pod is set ready.
+ * Returns 0, or -ENOENT where there is no such ready pod. */
+int simkube_crash_pod(struct simkube *k, const char *namespace_name, const char *name);
 
 #endif

@@ -177,7 +177,27 @@ static void schedule(struct simkube *k, struct sk_object *o)
     sk_update(k, "system:kube-scheduler", o, tree, true);
 }
 
-static void set_ready(struct simkube *k, struct sk_object *o, bool ready)
+/* `was`: the container's status until now, or NULL. */
+static void set_container_state(cJSON *status, const cJSON *was, bool crashes, const char *now)
+{
+    cJSON *state, *end;
+
+    json_set_int(status, "restartCount", json_int(was, "restartCount", 0) + crashes);
+    state = json_child_object(status, "state");
+    if (!crashes) {
+        json_set_str(json_child_object(state, "running"), "startedAt", now);
+        if (json_get(was, "lastState"))
+            json_set(status, "lastState", json_copy(json_get(was, "lastState")));
+        return;
+    }
+    json_set_str(json_child_object(state, "waiting"), "reason", "CrashLoopBackOff");
+    end = json_child_object(json_child_object(status, "lastState"), "terminated");
+    json_set_int(end, "exitCode", 1);
+    json_set_str(end, "reason", "Error");
+    json_set_str(end, "finishedAt", now);
+}
+
+static void set_ready(struct simkube *k, struct sk_object *o, bool ready, bool crashes)
 {
     static const char *const types[] = {"Initialized", "ContainersReady", "Ready"};
     cJSON *tree = sk_edit_status(o), *status = json_child_object(tree, "status"),
@@ -209,8 +229,10 @@ static void set_ready(struct simkube *k, struct sk_object *o, bool ready)
         json_set_str(s, "name", json_str_or(c, "name", ""));
         json_set_str(s, "image", json_str_or(c, "image", ""));
         json_set_bool(s, "ready", ready);
-        json_set_int(s, "restartCount", 0);
-        json_set_str(json_child_object(json_child_object(s, "state"), "running"), "startedAt", now);
+        set_container_state(s,
+                            cJSON_GetArrayItem(json_get(status, "containerStatuses"),
+                                               cJSON_GetArraySize(containers)),
+                            crashes, now);
         cJSON_AddItemToArray(containers, s);
     }
     json_set(status, "containerStatuses", containers);
@@ -251,7 +273,7 @@ void sk_pod_sync(struct simkube *k, const char *key)
     if (due > k->now_ms)
         sk_task_add(k, due, SK_TASK_POD, k->pods, key, NULL);
     else
-        set_ready(k, o, true);
+        set_ready(k, o, true, false);
 }
 
 int simkube_set_pod_ready(struct simkube *k, const char *namespace_name, const char *name,
@@ -265,7 +287,20 @@ int simkube_set_pod_ready(struct simkube *k, const char *namespace_name, const c
         schedule(k, o); /* a scheduler that came later would make the pod unready again */
         o = sk_find_name(k->pods, namespace_name, name);
     }
-    set_ready(k, o, ready);
+    set_ready(k, o, ready, false);
+    return 0;
+}
+
+int simkube_crash_pod(struct simkube *k, const char *namespace_name, const char *name)
+{
+    struct sk_object *o = sk_find_name(k->pods, namespace_name, name);
+    const cJSON *first =
+        o ? cJSON_GetArrayItem(json_at(o->tree, "status", "containerStatuses", (char *)NULL), 0)
+          : NULL;
+
+    if (!json_bool(first, "ready", false))
+        return -ENOENT;
+    set_ready(k, o, false, true);
     return 0;
 }
 

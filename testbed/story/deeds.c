@@ -9,6 +9,7 @@
 #include "testbed/story/watch.h"
 
 #define MERGE "application/merge-patch+json"
+#define BACK_OFF_MS 10000
 #define DAEMONSETS "/apis/apps/v1/namespaces/" STORY_NS "/daemonsets"
 #define GOES_WITHIN_MS 120000 /* or nobody waits for a Canary that was deleted */
 #define DEPLOYMENTS "/apis/apps/v1/namespaces/" STORY_NS "/deployments"
@@ -203,6 +204,41 @@ static void set_pods(struct stage *s, const char *target, enum story_side side, 
         if (room == PODS_ALL || (int64_t)i >= room)
             (void)simkube_set_pod_ready(s->k, STORY_NS, list.names[i], room == PODS_ALL);
     }
+}
+
+struct crashed {
+    struct stage *stage;
+    struct pod_list pods;
+};
+
+static void restart_pods(void *arg)
+{
+    struct crashed *c = arg;
+
+    task_sleep(c->stage->tasks, BACK_OFF_MS);
+    for (size_t i = 0; i < c->pods.count; i++) {
+        if (deeds_has_room(c->stage, c->pods.names[i]))
+            (void)simkube_set_pod_ready(c->stage->k, STORY_NS, c->pods.names[i], true);
+    }
+    free(c);
+}
+
+/* Containers that run exit, and are ready again after the kubelet's first back-off. */
+static void crash(struct stage *s, const char *target, enum story_side side, bool all)
+{
+    struct pod_list list = {.target = target, .side = side};
+    struct crashed *c = calloc(1, sizeof(*c));
+
+    if (c == NULL)
+        return;
+    c->stage = s;
+    simkube_each(s->k, "", "pods", STORY_NS, add_pod, &list);
+    for (size_t i = 0; i < list.count && (all || c->pods.count == 0); i++) {
+        if (simkube_crash_pod(s->k, STORY_NS, list.names[i]) == 0)
+            memcpy(c->pods.names[c->pods.count++], list.names[i], sizeof(list.names[i]));
+    }
+    if (task_spawn(s->tasks, restart_pods, c) == 0)
+        free(c);
 }
 
 /* ---- people ---- */
@@ -409,6 +445,8 @@ static void restart(struct stage *s, const struct story_options *o)
 {
     if (o->mesh_provider)
         s->options.mesh_provider = o->mesh_provider;
+    if (o->max_rollouts >= 0)
+        s->options.max_rollouts = o->max_rollouts;
     if (o->flagger >= 0)
         s->options.flagger = o->flagger;
     if (o->config_tracking >= 0)
@@ -454,6 +492,8 @@ void deeds_do(struct stage *s, const struct story_event *e)
         for (int i = 0; i < SIDES; i++) {
             if (e->sides[i] >= 0)
                 set_pods(s, target, (enum story_side)i, e->sides[i]);
+            else if (e->sides[i] == PODS_CRASH || e->sides[i] == PODS_CRASH_ONE)
+                crash(s, target, (enum story_side)i, e->sides[i] == PODS_CRASH);
         }
         break;
     case DEED_SCALE:

@@ -242,21 +242,35 @@ static int64_t pod_start_ms(void *ctx, const cJSON *pod, int64_t otherwise)
     return simkube_now(s->k) - born_ms + CROWDED_MS;
 }
 
+/* The ready pods of a side share its part of the load. A pod is at most twice as busy as it asks
+ * for. */
 static int64_t utilisation(void *ctx, const char *ns, const cJSON *hpa, const char *metric)
 {
     const struct stage *s = ctx;
+    const char *scaled = json_text(json_at(hpa, "spec", "scaleTargetRef", NULL), "name");
+    enum story_side side = strstr(scaled, "-primary") ? SIDE_PRIMARY : SIDE_CANARY;
 
     (void)ns;
-    (void)hpa;
     (void)metric;
-    return s->story->utilisation;
+    if (s->story->load == 0)
+        return s->story->utilisation;
+    for (size_t i = 0; i < s->watched_count; i++) {
+        const struct watched *w = &s->watched[i];
+        /* Pods that are not ready yet count as idle, as they do for a real autoscaler. */
+        int64_t pods = w->seen.wanted[side], all = s->story->load * w->seen.users.share[side],
+                most = 200 * (int64_t)w->seen.users.ready[side];
+
+        if (strncmp(scaled, w->target, strlen(w->target)) == 0 && pods > 0 && most > 0)
+            return (all < most ? all : most) / pods;
+    }
+    return -1;
 }
 
 static bool make_world(struct stage *s)
 {
     const struct story *story = s->story;
-    const struct simkube_world nature = {s, pod_start_ms, story->utilisation ? utilisation : NULL,
-                                         NULL};
+    const struct simkube_world nature = {
+        s, pod_start_ms, story->utilisation || story->load ? utilisation : NULL, NULL};
     struct simworld_options options = {.kube =
                                            simkube_fork(s->from->cluster, (uint64_t)story->seed),
                                        .seed = (uint64_t)story->seed,

@@ -121,6 +121,7 @@ static void run_process(struct process *p)
                                        .mesh_provider = s->options.mesh_provider,
                                        .no_config_tracking = !s->options.config_tracking,
                                        .metrics_server = "http://prometheus",
+                                       .limits = {.all = (uint32_t)s->options.max_rollouts},
                                        .ticks_max = s->story->ticks_max,
                                        .specs_max = s->story->specs_max,
                                        .leader_election = s->story->operators > 1,

@@ -230,7 +230,8 @@ void story_read_readings(struct story_reader *s, const struct node *n, struct st
 
 void story_read_options(struct story_reader *s, const struct node *n, struct story_options *o)
 {
-    static const char *const names[] = {"mesh-provider", "enable-config-tracking", "profile", NULL};
+    static const char *const names[] = {"mesh-provider", "enable-config-tracking", "profile",
+                                        "max-rollouts", NULL};
     static const char *const profiles[] = {"default", "flagger-1.44", NULL};
     uint32_t profile;
     bool yes;
@@ -242,11 +243,12 @@ void story_read_options(struct story_reader *s, const struct node *n, struct sto
         o->config_tracking = yes;
     if (field_choice(&s->r, node_get(n, "profile"), profiles, "profile", &profile))
         o->flagger = profile == 1;
+    field_int(&s->r, node_get(n, "max-rollouts"), 0, 1000, &o->max_rollouts);
 }
 
 static void read_world(struct story_reader *s, const struct node *n)
 {
-    static const char *const names[] = {"replicas", "startup", NULL};
+    static const char *const names[] = {"replicas", "startup", "load", NULL};
 
     if (n == NULL)
         return;
@@ -254,6 +256,9 @@ static void read_world(struct story_reader *s, const struct node *n)
     if (field_map(&s->r, n, names)) {
         field_enter(&s->r, "replicas");
         field_int(&s->r, node_get(n, "replicas"), 1, 50, &s->story->replicas);
+        field_leave(&s->r);
+        field_enter(&s->r, "load");
+        field_int(&s->r, node_get(n, "load"), 1, 50, &s->story->load);
         field_leave(&s->r);
         field_enter(&s->r, "startup");
         field_duration(&s->r, node_get(n, "startup"), &s->story->startup_ms);
@@ -277,7 +282,9 @@ static void read_rules(struct story_reader *s, const struct node *n)
     s->story->rules = node_is(n, "all") ? RULES_ALL : 0;
     if (!node_is(n, "all") && field_is_list(&s->r, n)) {
         for (size_t i = 0; i < n->u.list.count; i++) {
-            if (field_choice(&s->r, n->u.list.items[i], names, "rule", &index))
+            if (node_is(n->u.list.items[i], "all"))
+                s->story->rules |= RULES_ALL;
+            else if (field_choice(&s->r, n->u.list.items[i], names, "rule", &index))
                 s->story->rules |= RULE_BIT(index);
         }
     }

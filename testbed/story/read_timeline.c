@@ -121,8 +121,13 @@ static void read_sides(struct story_reader *s, const struct node *n, int64_t mos
             e->sides[i] = 0;
         else if (words && node_is(side, "up"))
             e->sides[i] = PODS_ALL;
+        else if (words && node_is(side, "crash"))
+            e->sides[i] = PODS_CRASH;
+        else if (words && node_is(side, "crash-one"))
+            e->sides[i] = PODS_CRASH_ONE;
         else if (words && side && side->kind != NODE_INT)
-            field_error(&s->r, side, "write down, up, or how many of them get ready",
+            field_error(&s->r, side,
+                        "write down, up, crash, crash-one, or how many of them get ready",
                         "unknown state of pods \"%s\"",
                         side->text ? side->text : node_kind_name(side->kind));
         else
@@ -295,7 +300,7 @@ static void read_entry(struct story_reader *s, const struct node *entry, struct 
         return;
     e->line = entry->line;
     e->sides[SIDE_PRIMARY] = e->sides[SIDE_CANARY] = -1;
-    e->options = (struct story_options){.flagger = -1, .config_tracking = -1};
+    e->options = (struct story_options){.flagger = -1, .config_tracking = -1, .max_rollouts = -1};
     check_members(s, entry, e->deed);
     if (node_get(entry, "at") == NULL)
         field_error(&s->r, entry, "add `at: 5m`", "the entry has no time");

@@ -23,6 +23,12 @@
     X(WORD,        "word",     "a person's word is kept") \
     X(SHARING,     "sharing",  "sharing is safe or announced") \
     X(RELEASES,    "releases", "options, upgrades and edits release nothing") \
+    X(ENDS,        "ends",      "every release starts and ends") \
+    X(LOAD,        "load",      "no side gets more load than it has pods for") \
+    X(SHARE,       "share",     "a share belongs to one revision") \
+    X(EVIDENCE,    "evidence",  "a release ends as the evidence says") \
+    X(EMERGENCY,   "emergency", "emergencies do not queue") \
+    X(TOGETHER,    "together",  "a group is released together") \
     /* routes */ \
     X(SUM,         NULL, "weights sum to 100") \
     X(STEPS,       NULL, "weights stay in the step table") \
@@ -65,7 +71,10 @@ enum story_rule {
 
 /* Sets of rules: a bit for each. */
 #define RULE_BIT(rule) (UINT64_C(1) << (rule))
-#define RULES_ALL (RULE_BIT(RULE_COUNT) - 1)
+/* The operator does not keep these in every life. One is held to them only where its file names
+ * them. */
+extern const uint64_t rules_on_request;
+#define RULES_ALL ((RULE_BIT(RULE_COUNT) - 1) & ~rules_on_request)
 /* Those that give the operator a time for something. */
 #define RULES_TIMED (RULE_BIT(RULE_SUM) - 1)
 const char *story_rule_name(enum story_rule rule);

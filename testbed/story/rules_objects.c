@@ -1,4 +1,5 @@
 /* Each write of the operator: whose object it is, and in which order writes land. */
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -194,8 +195,10 @@ static bool any_is_gone(const struct stage *s)
 
 static void judge_write(struct stage *s, const struct simkube_write *write)
 {
-    struct watched *w = watched_of(s, write);
+    struct watched *w;
 
+    assert(s->watched != NULL);
+    w = watched_of(s, write);
     if (w == NULL) {
         if (!story_has(s, MORE_CANARIES) && !any_is_gone(s))
             rule_broken(s, RULE_FOREIGN, &s->watched[0], "%s/%s in %s", write->resource,

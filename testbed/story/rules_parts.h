@@ -5,9 +5,9 @@
  *     rules_time.c      how long something has been so
  *     rules_write.c     what one write has changed
  *     rules_people.c    what people and metrics have said
- * The others hold however late the operator is:
- *     rules_objects.c   whose object it writes, and in which order; hands each write on to
- *     rules_routes.c, rules_release.c and rules_commands.c
+ *     rules_progress.c, rules_load.c, rules_group.c   releases end, pods suffice, groups keep
+ * together The others hold however late the operator is: rules_objects.c   whose object it writes,
+ * and in which order; hands each write on to rules_routes.c, rules_release.c and rules_commands.c
  *     rules_end.c       how it leaves things
  */
 #ifndef COALMINE_STORY_RULES_PARTS_H
@@ -41,6 +41,7 @@ struct asked {
     unsigned checks;      /* at least, before a promotion */
     unsigned more_checks; /* that a long first step and a watch add */
     bool watches, at_once;
+    ms_t quick_revert_ms;
     const cJSON *metrics, *webhooks;
     bool skips;
 };
@@ -53,6 +54,7 @@ bool is_only_observed(const struct stage *s, const struct watched *w, const cJSO
 /* Does a metric that can be read say that this version fails? */
 bool is_failing(const struct stage *s, const struct watched *w, const struct asked *a);
 bool asked_no_mesh(const struct stage *s, const cJSON *canary);
+unsigned asked_count_hooks(const struct stage *s, const struct watched *w, const char *type);
 bool asked_has_hook(const struct asked *a, const char *type);
 /* What the newest answer of the gates of this type is: open or not. */
 bool has_gate(const struct stage *s, const struct asked *a, const char *type, bool open);
@@ -96,6 +98,20 @@ size_t checked_index(struct watched *w, uint64_t revision);
 /* The checks of the target, as it was seen last, count for this revision too. */
 void checks_carry_over(struct watched *w, uint64_t revision);
 ms_t longer_ms(ms_t a, ms_t b);
+/* A clock runs, stands, or else goes back to 0. */
+void count_time(ms_t *clock, bool runs, bool stands, ms_t ms);
+/* Does the API server turn away some request for as long as a fault lasts? */
+bool is_refusing(const struct stage *s);
+
+/* ---- for rules_time, rules_change, rules_event and rules_hook ---- */
+
+void progress_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
+void progress_change(struct stage *s, struct watched *w, const struct seen *now);
+void progress_event(const struct stage *s, struct watched *w, const struct story_event *e);
+void load_time(struct stage *s, struct watched *w, ms_t ms);
+void load_change(struct stage *s, struct watched *w, const struct seen *now, bool foreign);
+void group_change(struct stage *s, struct watched *w, const struct seen *now);
+void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes);
 
 /* ---- the rules about single writes ---- */
 

@@ -188,3 +188,23 @@ void checks_carry_over(struct watched *w, uint64_t revision)
     w->checked[now] = w->checked[was];
     w->checked[now].revision = revision;
 }
+
+void count_time(ms_t *clock, bool runs, bool stands, ms_t ms)
+{
+    if (runs)
+        *clock += ms;
+    else if (!stands)
+        *clock = 0;
+}
+
+bool is_refusing(const struct stage *s)
+{
+    for (size_t i = 0; i < s->past_count; i++) {
+        const struct story_fault *f = &s->past[i].event->fault;
+
+        if (is_of_routes(f) && f->times < 0 &&
+            (f->for_ms == MS_NEVER || stage_now(s) < s->past[i].at_ms + f->for_ms))
+            return true;
+    }
+    return false;
+}

@@ -160,6 +160,7 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
     commands_event(s, w, e);
     if (s->story->has_delays)
         return;
+    progress_event(s, w, e);
     if (e->deed == DEED_RESTART && e->options.config_tracking >= 0)
         adopt(s, w, e->options.config_tracking);
     if (e->deed == DEED_RESTART)
@@ -180,7 +181,7 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
         w->edited_ms = stage_now(s);
 }
 
-void rules_hook(const struct stage *s, struct watched *w, const char *url, bool says_yes)
+void rules_hook(struct stage *s, struct watched *w, const char *url, bool says_yes)
 {
     const cJSON *hook;
 
@@ -191,6 +192,8 @@ void rules_hook(const struct stage *s, struct watched *w, const char *url, bool 
 
         if (strcmp(json_text(hook, "url"), url) != 0)
             continue;
+        if (strcmp(type, "pre-rollout") == 0 && is_prompt(s))
+            group_pre_rollout(s, w, says_yes);
         if (strcmp(type, "post-rollout") == 0)
             w->written.told_ms = stage_now(s);
         if (says_yes && strcmp(type, "confirm-promotion") == 0)
@@ -224,6 +227,7 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
             bad = reading_is_bad(r, metric);
         }
     }
+    w->progress.was_bad |= bad || r->kind == READING_NONE;
     if (r->kind == READING_FAULT)
         w->unread = true;
     if (bad && stage_now(s) >= w->failed_ms + a.interval_ms / 2) { /* a check may ask twice */

@@ -34,6 +34,7 @@ static void add_annotations(const cJSON *annotations, struct asked *a)
          step_ms = duration_of(step ? step + 1 : "", a->interval_ms);
 
     a->watches = watch_ms > 0;
+    a->quick_revert_ms = duration_of(json_text(annotations, "coalmine.dev/quick-revert"), watch_ms);
     a->at_once = strcmp(json_text(annotations, "coalmine.dev/rollback"), "at-once") == 0;
     a->more_checks = checks_in(watch_ms, a) + checks_in(step_ms, a) - 1;
 }
@@ -119,6 +120,16 @@ bool is_failing(const struct stage *s, const struct watched *w, const struct ask
             return true;
     }
     return false;
+}
+
+unsigned asked_count_hooks(const struct stage *s, const struct watched *w, const char *type)
+{
+    const cJSON *hook;
+    unsigned count = 0;
+
+    cJSON_ArrayForEach(hook, asked_by(s, w).webhooks) count +=
+        strcmp(json_text(hook, "type"), type) == 0;
+    return count;
 }
 
 bool asked_has_hook(const struct asked *a, const char *type)

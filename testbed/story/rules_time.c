@@ -6,14 +6,6 @@
 
 #define SLOW_MS 200 /* of a request; with more, a tick takes longer than SLACK_MS */
 
-static void count(ms_t *clock, bool runs, bool stands, ms_t ms)
-{
-    if (runs)
-        *clock += ms;
-    else if (!stands)
-        *clock = 0;
-}
-
 /* For how long users may be on a version that fails: until `threshold` checks have, or one check
  * during the watch. */
 static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const struct asked *a)
@@ -42,11 +34,11 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
     bool is_short = pods < w->served || pods < w->began_with ||
                     (w->began_with == 0 && (int64_t)pods < w->seen.wanted[SIDE_PRIMARY]);
 
-    count(&w->short_ms, new &&is_short, new || !is_rest(w->seen.phase), ms);
-    count(&w->unjudged_ms, new && !stands, stands, ms);
-    count(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
-    count(&w->failing_ms, new && !stands &&is_failing(s, w, a), stands, ms);
-    count(&w->unseen_ms, new && w->unseen && !is_blocked(s), false, ms);
+    count_time(&w->short_ms, new &&is_short, new || !is_rest(w->seen.phase), ms);
+    count_time(&w->unjudged_ms, new && !stands, stands, ms);
+    count_time(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
+    count_time(&w->failing_ms, new && !stands &&is_failing(s, w, a), stands, ms);
+    count_time(&w->unseen_ms, new && w->unseen && !is_blocked(s), false, ms);
     if (w->unread) /* that has a limit of its own, and the other one goes on after it */
         most += longer_ms(most, UNREAD_MS);
     if (a->metrics &&
@@ -70,7 +62,7 @@ static void judge_way_back(struct stage *s, struct watched *w, const struct aske
      * may pods that fall during the watch. */
     int64_t ticks = serves_new(&w->seen) ? 1 : 1 + lost_ticks(s) + (a->watches && is_disturbed(s));
 
-    count(&w->unwanted_ms, (called || switched) && !is_blocked(s), called || switched, ms);
+    count_time(&w->unwanted_ms, (called || switched) && !is_blocked(s), called || switched, ms);
     if (w->unwanted_ms > ticks * a->interval_ms + excused_ms(s, w))
         rule_broken(s, RULE_WAY_BACK, w, "a release goes on that was called back");
 }
@@ -94,7 +86,7 @@ static void judge_waiting(struct stage *s, struct watched *w, const struct asked
 
     w->rolled = w->rolled || w->seen.updates[SIDE_CANARY];
     deadline_ms = longer_ms(a->deadline_ms, w->rolled ? UPDATE_MS : 0);
-    count(&w->waiting_ms, waits && !stands, stands, ms);
+    count_time(&w->waiting_ms, waits && !stands, stands, ms);
     if (w->waiting_ms > longer_ms(deadline_ms, a->threshold * a->interval_ms) + 2 * a->interval_ms +
                             excused_ms(s, w))
         rule_broken(s, RULE_JUDGED, w, "a release waits for pods for ever");
@@ -134,7 +126,7 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
             !(i == SIDE_PRIMARY && (unreleased || u->fixed || unmatched)))
             lost = true;
     }
-    count(&w->nowhere_ms, lost && !is_blocked(s), lost, ms);
+    count_time(&w->nowhere_ms, lost && !is_blocked(s), lost, ms);
     w->misled = w->misled && lost;
     /* No watch tells of routes that were changed between two processes. */
     at_once = w->misled && !restart_hid(s, w, DEED_ROUTES);
@@ -210,10 +202,13 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms)
     judge_way_back(s, w, &a, ms);
     judge_waiting(s, w, &a, ms);
     judge_nowhere(s, w, &a, ms);
-    if (is_prompt(s))
+    if (is_prompt(s)) {
         judge_primary(s, w, &a, ms);
-    count(&w->ahead_ms, is_ahead(s, w, &a) && !has_left_mesh(s), false, ms);
-    count(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);
-    count(&w->awaited_ms, w->grown || w->seen.wanted[SIDE_PRIMARY] >= (int64_t)w->served, false,
-          ms);
+        progress_time(s, w, &a, ms);
+        load_time(s, w, ms);
+    }
+    count_time(&w->ahead_ms, is_ahead(s, w, &a) && !has_left_mesh(s), false, ms);
+    count_time(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);
+    count_time(&w->awaited_ms, w->grown || w->seen.wanted[SIDE_PRIMARY] >= (int64_t)w->served,
+               false, ms);
 }

@@ -162,7 +162,9 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     bool starts = is_rest(w->seen.phase) &&
                   (strcmp(now->phase, "Progressing") == 0 || strcmp(now->phase, "Waiting") == 0);
 
-    if (!is_rest(w->seen.phase) && strcmp(now->phase, "Initialized") == 0)
+    /* What is pushed while the primary first starts is a release. */
+    if (!is_rest(w->seen.phase) && strcmp(now->phase, "Initialized") == 0 &&
+        strcmp(now->version[SIDE_PRIMARY], now->version[SIDE_CANARY]) == 0)
         w->begun = now->whole;
     if (!is_rest(w->seen.phase) && strcmp(now->phase, "Failed") == 0 && w->unread)
         w->again = true; /* it is tried again when its metrics are back */
@@ -253,6 +255,9 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
 {
     if (!is_prompt(s) || !now->there)
         return;
+    progress_change(s, w, now);
+    load_change(s, w, now, is_foreign(write));
+    group_change(s, w, now);
     judge_pods(s, w, write);
     judge_return(s, w, now, is_foreign(write));
     judge_word(s, w, now, is_foreign(write));

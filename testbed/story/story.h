@@ -87,11 +87,14 @@ struct story_options {
     const char *mesh_provider;
     int flagger; /* profile flagger-1.44 */
     int config_tracking;
+    int64_t max_rollouts;              /* 0 = no limit */
     struct deviations deviate, comply; /* on top of the profile; no file can say these */
 };
 struct deviations story_deviations(const struct story_options *o);
 
 #define PODS_ALL INT64_MAX /* each pod gets ready */
+#define PODS_CRASH (-2)    /* all of them crash, and come back */
+#define PODS_CRASH_ONE (-3)
 
 struct story_event {
     ms_t at_ms;
@@ -198,6 +201,7 @@ struct story {
     uint64_t rules;  /* that it is held to: a bit for each (rules.h) */
     unsigned traits; /* enum story_trait */
     int64_t seed, replicas;
+    int64_t load; /* pods that all users keep fully busy; autoscalers follow it. 0 = unknown */
     ms_t startup_ms;           /* of a pod */
     /* The Deployment and the Canary podinfo are there: where nothing is said of them, unless there
      * is another Canary ... */

@@ -60,6 +60,28 @@ struct written {
     int owed_ends;    /* of processes until then: a later one may lose the answer */
 };
 
+/* What the rules about progress, load and groups remember. */
+struct progress {
+    /* For how long, without interruption: */
+    ms_t standing_ms;            /* a release that waits for nobody has not moved */
+    ms_t repair_ms;              /* what was pushed to a primary without pods has not started */
+    ms_t untried_ms;             /* metrics have been there for a release that ended without them */
+    ms_t inherited_ms;           /* users have had a version that was pushed over theirs */
+    ms_t kept_ms;                /* users who are called back have not gone where there is room */
+    ms_t began_ms, under_way_ms; /* when the last analysis began, and was seen last */
+    bool pushed_while_down, inherited;
+    /* Of the target's revision: */
+    bool was_bad;     /* a metric has said so, or had no value */
+    int64_t failures; /* rollbacks */
+    int64_t crashes;  /* in different intervals */
+    ms_t crashed_ms;
+    unsigned prepared; /* pre-rollout webhooks that have said yes */
+    /* Of the primary: */
+    uint64_t ran_before; /* its last revision, until ... */
+    ms_t replaced_ms, succeeded_ms;
+    unsigned promotions;
+};
+
 struct watched {
     char name[64];
     /* As the Canary was at the beginning: */
@@ -67,6 +89,7 @@ struct watched {
     bool has_no_mesh, reverts;
     char other_target[64]; /* that it has named since; "" = none */
     struct written written;
+    struct progress progress;
     struct seen seen;
     ms_t seen_ms;   /* up to then all time has been counted */
     ms_t outage_ms; /* users were somewhere without a ready pod */
@@ -152,7 +175,7 @@ void rules_start(struct stage *s);
 void rules_write(struct stage *s, const struct simkube_write *write);
 void rules_end(struct stage *s, struct watched *w);
 void rules_describe(const struct stage *s, const struct watched *w, struct strbuf *out);
-void rules_hook(const struct stage *s, struct watched *w, const char *url, bool says_yes);
+void rules_hook(struct stage *s, struct watched *w, const char *url, bool says_yes);
 void rules_time(struct stage *s, struct watched *w, ms_t ms);
 void rules_change(struct stage *s, struct watched *w, const struct seen *now,
                   const struct simkube_write *write);

@@ -38,6 +38,9 @@ struct draft {
     bool watches, long_step;
     bool config;     /* the pods read the ConfigMap settings ... */
     bool untracked;  /* ... which the operator does not track at first */
+    int64_t startup_s, load; /* of the world; 0 = as usual */
+    bool takes_turns, grouped;
+    uint64_t asked_rules; /* that hold only on request, and that its troubles try */
     int64_t opens_s; /* when the window for releases opens; 0 = there is none */
 };
 
@@ -52,5 +55,17 @@ void draft_happen(struct draft *d, int64_t at_ms, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* `{a, b}`: the next item of a flow. */
 void draft_item(struct strbuf *b, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Another app with a Canary of its own: more members of its container, and of its Canary's spec. */
+void draft_other(struct draft *d, const char *container, const char *spec);
+
+/* troubles_production.c */
+void trouble_slow_pods(struct draft *d);
+void trouble_autoscaled(struct draft *d);
+void trouble_one_pod_never_comes(struct draft *d);
+void trouble_taking_turns(struct draft *d);
+void trouble_crashing(struct draft *d);
+void trouble_pushed_at_any_moment(struct draft *d);
+void trouble_repaired_at_night(struct draft *d);
+void trouble_partner_fails_first(struct draft *d);
 
 #endif

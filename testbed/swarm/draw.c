@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "testbed/story/rules.h"
 #include "testbed/swarm/draft.h"
 
 #define REST_S 1500 /* after the last thing that happens */
@@ -122,6 +123,30 @@ static int by_time(const void *a, const void *b)
     return x->order < y->order ? -1 : 1;
 }
 
+static void write_operator(const struct draft *d, struct strbuf *out)
+{
+    struct strbuf options = STRBUF_INIT;
+
+    if (d->untracked)
+        draft_item(&options, "enable-config-tracking: false");
+    if (d->takes_turns)
+        draft_item(&options, "max-rollouts: 1");
+    write_flow(out, "operator", &options);
+    strbuf_release(&options);
+}
+
+static void write_rules(const struct draft *d, struct strbuf *out)
+{
+    if (d->asked_rules == 0)
+        return;
+    strbuf_adds(out, "rules: [all");
+    for (int i = 0; i < RULE_COUNT; i++) {
+        if (d->asked_rules & RULE_BIT(i))
+            strbuf_addf(out, ", \"%s\"", story_rule_name((enum story_rule)i));
+    }
+    strbuf_adds(out, "]\n");
+}
+
 static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
 {
     int64_t last = d->release_s * 1000, startup = draft_between(d, 1, 15);
@@ -133,9 +158,13 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
     draft_item(&d->spec, "provider: %s, progressDeadlineSeconds: %d, analysis: {%s}", d->provider,
                (int)d->deadline_s, strbuf_str(&d->analysis));
     write_flow(out, "canary", &d->spec);
-    strbuf_addf(out, "world: {replicas: %d, startup: %ds}\n", (int)d->replicas, (int)startup);
-    if (d->untracked)
-        strbuf_adds(out, "operator: {enable-config-tracking: false}\n");
+    strbuf_addf(out, "world: {replicas: %d, startup: %ds", (int)d->replicas,
+                (int)(d->startup_s > 0 ? d->startup_s : startup));
+    if (d->load > 0)
+        strbuf_addf(out, ", load: %d", (int)d->load);
+    strbuf_adds(out, "}\n");
+    write_operator(d, out);
+    write_rules(d, out);
     write_flow(out, "metrics", &d->metrics);
     write_flow(out, "hooks", &d->hooks);
     strbuf_adds(out, "timeline:\n");

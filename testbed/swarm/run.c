@@ -58,7 +58,7 @@ bool swarm_read_troubles(const char *list, uint64_t *ret_set)
 {
     const char *name;
 
-    *ret_set = list ? 0 : troubles_all;
+    *ret_set = list ? 0 : troubles_all();
     for (const char *at = list ? list : ""; *at;) {
         size_t len = strcspn(at, ",");
         uint64_t found = troubles_find(at, len);

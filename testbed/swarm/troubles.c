@@ -367,7 +367,7 @@ static void config_during_a_hook(struct draft *d)
 }
 
 /* Another app with a Canary of its own, whose versions are w1, w2, …. */
-static void add_other(struct draft *d, const char *container, const char *spec)
+void draft_other(struct draft *d, const char *container, const char *spec)
 {
     d->other = true;
     strbuf_addf(&d->documents,
@@ -391,7 +391,7 @@ static void shared_config(struct draft *d)
 
     d->config = true;
     d->calm = false;
-    add_other(d, ", envFrom: [{configMapRef: {name: settings}}]", "provider: istio");
+    draft_other(d, ", envFrom: [{configMapRef: {name: settings}}]", "provider: istio");
     draft_happen(d, at, "metrics: {request-success-rate: {versions: {w1: 10}}}");
     draft_happen(
         d, at,
@@ -413,9 +413,9 @@ static void shared_ingress(struct draft *d)
     strbuf_adds(&d->documents, "--- {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: "
                                "{name: web}, spec: {rules: [{host: a.example.com, http: {paths: "
                                "[" PATH("podinfo") ", " PATH("other") "]}}]}}\n");
-    add_other(d, "",
-              strcmp(d->provider, "nginx") == 0 ? "provider: nginx, " INGRESS
-                                                : "provider: skipper, " INGRESS);
+    draft_other(d, "",
+                strcmp(d->provider, "nginx") == 0 ? "provider: nginx, " INGRESS
+                                                  : "provider: skipper, " INGRESS);
     draft_happen(d, 900000 + draft_under_way(d), "canary: other, deploy: w2");
 }
 
@@ -481,6 +481,8 @@ static void before_its_window(struct draft *d)
 {
     int64_t minute = draft_under_way(d) / 60000 + 1;
 
+    if (d->opens_s > 0)
+        return;
     d->opens_s = minute * 60;
     draft_item(&d->annotations, "coalmine.dev/window: 'Thu 0:%02d-23'", (int)minute);
 }
@@ -490,8 +492,11 @@ static void in_a_group(struct draft *d)
 {
     int64_t at = d->release_s * 1000 + draft_between(d, 0, 3 * d->interval_s * 1000);
 
+    if (d->grouped)
+        return;
+    d->grouped = true;
     if (!d->other)
-        add_other(d, "", "provider: istio");
+        draft_other(d, "", "provider: istio");
     draft_item(&d->annotations, "coalmine.dev/group: shop");
     strbuf_adds(&d->documents, "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: "
                                "{name: other, annotations: {coalmine.dev/group: shop}}}\n");
@@ -516,7 +521,16 @@ static const struct trouble {
 };
 enum { TROUBLE_COUNT = sizeof(troubles) / sizeof(troubles[0]) };
 
-const uint64_t troubles_all = (UINT64_C(1) << TROUBLE_COUNT) - 1;
+uint64_t troubles_all(void)
+{
+    uint64_t set = 0;
+
+    for (size_t i = 0; i < TROUBLE_COUNT; i++) {
+        if (RULES_ALL & RULE_BIT(troubles[i].rule))
+            set |= UINT64_C(1) << i;
+    }
+    return set;
+}
 
 static bool is_called(const char *name, const char *text, size_t len)
 {
@@ -525,7 +539,7 @@ static bool is_called(const char *name, const char *text, size_t len)
 
 uint64_t troubles_find(const char *text, size_t len)
 {
-    uint64_t set = is_called("all", text, len) ? troubles_all : 0;
+    uint64_t set = is_called("all", text, len) ? troubles_all() : 0;
 
     for (size_t i = 0; i < TROUBLE_COUNT; i++) {
         if (is_called(troubles[i].name, text, len) ||
@@ -554,6 +568,7 @@ void troubles_draw(struct draft *d, uint64_t set)
         size_t i = (size_t)draft_between(d, 0, (int64_t)count - 1);
 
         left[i]->draw(d);
+        d->asked_rules |= RULE_BIT(left[i]->rule) & rules_on_request;
         left[i] = left[--count];
     }
 }

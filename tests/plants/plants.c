@@ -127,7 +127,7 @@ static bool breaks(struct swarm *from, enum plant plant, uint64_t seed, const ch
     plant_now = plant;
     if (trouble)
         return story_breaks(from, seed, troubles_find(trouble, strlen(trouble)), f);
-    return plan_breaks(from, seed, f) || story_breaks(from, seed, troubles_all, f);
+    return plan_breaks(from, seed, f) || story_breaks(from, seed, troubles_all(), f);
 }
 
 static bool look_for(struct swarm *from, enum plant plant, const char *trouble, uint64_t first,

@@ -45,6 +45,9 @@ static struct story_result play(const char *text)
 }
 
 #define FLAGGER "life: v1\nrules: all\noperator: {profile: flagger-1.44}\nuntil: 1h\n"
+#define FLAGGER_AND(rule)                                                                          \
+    "life: v1\nrules: [" rule "]\noperator: {profile: flagger-1.44}\nuntil: 2h\n"
+#define SLOWLY "canary: {analysis: {interval: 1m}}\ntimeline:\n- {at: 5m, deploy: v2}\n"
 #define DEPLOY "timeline:\n- {at: 55s, deploy: v2}\n"
 #define SETTINGS(color)                                                                            \
     "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: " color "}}"
@@ -57,6 +60,9 @@ static struct story_result play(const char *text)
 #define OVERWRITE(version)                                                                         \
     "- {at: 5m, apply: {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo-primary}, " \
     "spec: {template: {spec: {containers: [{name: podinfo, image: \"podinfo:" version "\"}]}}}}}\n"
+#define ANNOTATED(annotations)                                                                     \
+    "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: "  \
+    "{" annotations "}}}\n"
 #define GATE(type) "canary: {analysis: {webhooks: [{name: gate, type: " type ", url: \"http://gate/\"}]}}\n"
 
 static const struct breach {
@@ -114,6 +120,34 @@ static const struct breach {
     {FLAGGER "canary: {analysis: {maxWeight: 80, stepWeight: 10}}\n" DEPLOY
              "- {at: 95s, edit: {analysis: {maxWeight: 10}}}\n",
      RULE_RELEASES, "podinfo: an edit of the Canary promotes"},
+    {FLAGGER_AND("every release starts and ends") "world: {replicas: 10}\n" SLOWLY
+                                                  "- {at: 6m30s, pods: {canary: 9}}\n",
+     RULE_ENDS, "podinfo: a release never ends"},
+    {FLAGGER_AND("every release starts and ends") "world: {replicas: 10}\n" SLOWLY
+                                                  "- {at: 4m, pods: {primary: 8}}\n",
+     RULE_ENDS, "podinfo: a release never starts"},
+    {FLAGGER_AND(
+         "no side gets more load than it has pods for") "canary: {analysis: {iterations: "
+                                                        "3}}\n" DEPLOY
+                                                        "- {at: 30s, scale: {primary: 20}}\n- {at: "
+                                                        "61s, scale: 2}\n" ANNOTATED(
+                                                            "coalmine.dev/watch: 1m"),
+     RULE_LOAD, "podinfo: all users go to a canary that has not the pods for them"},
+    {FLAGGER_AND("a share belongs to one revision") SLOWLY "- {at: 6m30s, deploy: v3}\n",
+     RULE_SHARE, "podinfo: users stay on a version that was pushed over the one that had them"},
+    {FLAGGER_AND("a release ends as the evidence says") "canary: {analysis: {interval: 1m, "
+                                                        "stepWeight: 10}}\n"
+                                                        "timeline:\n- {at: 5m, deploy: v2}\n- {at: "
+                                                        "6m10s, pods: {canary: crash}}\n"
+                                                        "- {at: 7m10s, pods: {canary: crash}}\n- "
+                                                        "{at: 8m10s, pods: {canary: crash}}\n",
+     RULE_EVIDENCE, "podinfo: a version is promoted that keeps crashing"},
+    {FLAGGER_AND("a release ends as the evidence says") SLOWLY
+     "- {at: 6m10s, metrics: {request-success-rate: {error: starting}}}\n"
+     "- {at: 20m, metrics: {request-success-rate: 100}}\n",
+     RULE_EVIDENCE, "podinfo: a release that ended for lack of evidence is not tried again"},
+    {FLAGGER_AND("emergencies do not queue") SLOWLY "- {at: 4m, pods: {primary: down}}\n",
+     RULE_EMERGENCY, "podinfo: the primary has no ready pod, and its repair waits"},
 };
 
 START_TEST(a_rule_that_is_broken_is_seen)
@@ -133,6 +167,66 @@ START_TEST(a_rule_that_is_broken_is_seen)
 }
 END_TEST
 
+/* The partner has a release that nobody checks, and somebody promotes the other member. */
+START_TEST(a_member_that_is_promoted_alone_is_seen)
+{
+    struct story_result r = play(FLAGGER_AND(
+        "a group is released together") "canary: {suspend: false}\n" DEPLOY
+                                        "- {at: 50s, canary: other, suspend: true}\n- {at: 51s, "
+                                        "canary: other, deploy: w2}\n" OVERWRITE("v2") ANNOTATED(
+                                            "coalmine.dev/group: shop") "--- {apiVersion: apps/v1, "
+                                                                        "kind: Deployment, "
+                                                                        "metadata: {name: other}, "
+                                                                        "spec: {selector: "
+                                                                        "{matchLabels: {app: "
+                                                                        "other}}, template: "
+                                                                        "{metadata: {labels: {app: "
+                                                                        "other}}, spec: "
+                                                                        "{containers: [{name: c, "
+                                                                        "image: 'other:w1'}]}}}}\n"
+                                                                        "--- {apiVersion: "
+                                                                        "flagger.app/v1beta1, "
+                                                                        "kind: Canary, metadata: "
+                                                                        "{name: other, "
+                                                                        "annotations: "
+                                                                        "{coalmine.dev/group: "
+                                                                        "shop}}, spec: {targetRef: "
+                                                                        "{apiVersion: apps/v1, "
+                                                                        "kind: Deployment, "
+                                                                        "name: other}, service: "
+                                                                        "{port: 80}, analysis: "
+                                                                        "{interval: 10s, "
+                                                                        "threshold: 2, stepWeight: "
+                                                                        "50, "
+                                                                        "metrics: [{name: "
+                                                                        "request-success-rate, "
+                                                                        "interval: 1m, "
+                                                                        "thresholdRange: {min: "
+                                                                        "99}}]}}}\n");
+
+    ck_assert_str_eq(r.wrongs[0].text, "a group is released together: podinfo: it is promoted, and "
+                                       "the release of other has passed no check");
+}
+END_TEST
+
+/* Ten pods at 70 % carry a load of seven. Pods that crash come back by themselves. */
+START_TEST(autoscalers_follow_the_load_and_crashes_pass)
+{
+    struct story_result r = play(
+        "life: v1\nworld: {load: 7}\ncanary: {autoscalerRef: {apiVersion: autoscaling/v2, kind: "
+        "HorizontalPodAutoscaler, name: podinfo}}\ntimeline: [{at: 10m, pods: {primary: crash}}]\n"
+        "expect: {primaryPods: 10, outage: 10s}\n"
+        "--- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: "
+        "podinfo}, "
+        "spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}, "
+        "maxReplicas: "
+        "30, metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, "
+        "averageUtilization: 70}}}]}}\n");
+
+    ck_assert_msg(r.wrong_count == 0, "%s", r.wrongs[0].text);
+}
+END_TEST
+
 /* Releases good and bad, with troubles. */
 START_TEST(no_rule_is_broken_in_lives_of_chance)
 {
@@ -140,7 +234,7 @@ START_TEST(no_rule_is_broken_in_lives_of_chance)
         struct strbuf text = STRBUF_INIT;
         struct story_result r;
 
-        story_draw(seed, troubles_all, &text);
+        story_draw(seed, troubles_all(), &text);
         r = play(strbuf_str(&text));
         ck_assert_msg(r.wrong_count == 0, "seed %d: %s\n%s", (int)seed, r.wrongs[0].text,
                       strbuf_str(&text));
@@ -165,6 +259,8 @@ END_TEST
 static const struct test tests[] = {
     GROUP("rules", .setup_all = setup, .teardown_all = teardown, .timeout_s = 600),
     TEST_EACH(a_rule_that_is_broken_is_seen, breaches),
+    TEST(a_member_that_is_promoted_alone_is_seen),
+    TEST(autoscalers_follow_the_load_and_crashes_pass),
     TEST(no_rule_is_broken_in_lives_of_chance),
     TEST(a_life_that_goes_wrong_is_made_small),
 };

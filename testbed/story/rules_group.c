@@ -1,0 +1,49 @@
+/* A group promotes only what was checked together, and a member that waits repeats nothing. */
+#include "testbed/story/rules_parts.h"
+
+/* Has this member a revision that was pushed in time for the other's release, and lacks checks? */
+static bool is_left_out(const struct stage *s, const struct watched *w, struct watched *other)
+{
+    size_t i = checked_index(other, other->seen.revision[SIDE_CANARY]);
+    struct asked a = asked_by(s, other);
+
+    return other->seen.there && !other->seen.alike &&
+           other->pushed_ms < w->progress.began_ms + TICK_MS && a.metrics && !a.skips &&
+           !a.quick_revert_ms && !other->checked[i].vouched && other->checked[i].good == 0;
+}
+
+void group_change(struct stage *s, struct watched *w, const struct seen *now)
+{
+    struct asked a;
+
+    if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY] || is_rest(now->phase) ||
+        now->users.share[SIDE_CANARY] < w->seen.users.share[SIDE_CANARY])
+        w->progress.prepared = 0;
+    if (!is_analysing(&w->seen) && is_analysing(now))
+        w->progress.began_ms = stage_now(s);
+    if (!*group_of(s, w) || !w->seen.revision[SIDE_PRIMARY] ||
+        now->revision[SIDE_PRIMARY] == w->seen.revision[SIDE_PRIMARY])
+        return;
+    a = asked_by(s, w);
+    if (a.skips || a.quick_revert_ms ||
+        w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched)
+        return;
+    for (size_t i = 0; i < s->watched_count; i++) {
+        if (is_partner(s, w, &s->watched[i]) && is_left_out(s, w, &s->watched[i]))
+            rule_broken(s, RULE_TOGETHER, w,
+                        "it is promoted, and the release of %s has passed no check",
+                        s->watched[i].name);
+    }
+}
+
+/* A process that dies or is refused may not have stored the yes, and a failed check ends the tick.
+ */
+void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes)
+{
+    if (!says_yes && w->progress.prepared > 0 && *group_of(s, w) && s->processes == 1 &&
+        !was_refused(s) && !story_has(s, COMMANDS | BY_HAND) && w->failed == 0 &&
+        w->progress.prepared >= asked_count_hooks(s, w, "pre-rollout"))
+        rule_broken(s, RULE_TOGETHER, w,
+                    "a pre-rollout webhook is called again while the group waits");
+    w->progress.prepared += says_yes;
+}

@@ -1,0 +1,93 @@
+/* No side gets more load than it has pods for, and a share belongs to the revision that earned it.
+ */
+#include <string.h>
+
+#include "testbed/story/rules_parts.h"
+
+/* Pods for a share of the users, by those with which one side served them all. */
+static size_t pods_for(const struct watched *w, int share)
+{
+    return (w->served * (size_t)share + 99) / 100;
+}
+
+/* Half of the pods are too few for any service, and one missing pod may be its rounding. */
+static bool is_overloaded(const struct watched *w, const struct users *u, enum story_side side)
+{
+    size_t needed = pods_for(w, u->share[side]);
+
+    return u->ready[side] * 2 < needed && u->ready[side] + 1 < needed;
+}
+
+static bool is_promoting(const struct seen *seen)
+{
+    return strcmp(seen->phase, "Promoting") == 0 || strcmp(seen->phase, "Finalising") == 0;
+}
+
+/*
+ * All users go to a side with too few pods, from one that could have kept them. On its steps the
+ * canary has as many as its manifest or its autoscaler says. Its last one takes the primary's load
+ * only for a moment, unless a watch follows. Users who flee a bad version wait a minute at most.
+ */
+static void judge_move(struct stage *s, const struct watched *w, const struct seen *seen,
+                       const struct asked *a)
+{
+    const struct users *was = &w->seen.users, *now = &seen->users;
+
+    if (now->share[SIDE_CANARY] == 100 && now->share[SIDE_PRIMARY] == 0 &&
+        was->share[SIDE_PRIMARY] > 0 &&
+        (a->watches || is_promoting(seen) || is_rest(seen->phase)) &&
+        is_overloaded(w, now, SIDE_CANARY) &&
+        now->ready[SIDE_PRIMARY] > 2 * now->ready[SIDE_CANARY])
+        rule_broken(s, RULE_LOAD, w, "all users go to a canary that has not the pods for them");
+    if (now->share[SIDE_PRIMARY] > was->share[SIDE_PRIMARY] && is_promoting(seen) &&
+        is_overloaded(w, now, SIDE_PRIMARY) &&
+        now->ready[SIDE_CANARY] > 2 * now->ready[SIDE_PRIMARY] &&
+        (size_t)seen->wanted[SIDE_PRIMARY] >= pods_for(w, now->share[SIDE_PRIMARY]) &&
+        w->promoted_ms < a->deadline_ms && stage_now(s) > w->pushed_ms + a->deadline_ms)
+        rule_broken(s, RULE_LOAD, w, "a promotion does not wait for the pods of the primary");
+}
+
+void load_change(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
+{
+    int was = w->seen.users.share[SIDE_CANARY], share = now->users.share[SIDE_CANARY];
+    struct asked a;
+
+    if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY])
+        w->progress.inherited =
+            share > 0 && !now->alike &&
+            strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0;
+    if (share == 0 || now->alike)
+        w->progress.inherited = false;
+    if (foreign || !w->seen.users.known || now->users.fixed || w->led_astray ||
+        (share == was && now->users.share[SIDE_PRIMARY] == w->seen.users.share[SIDE_PRIMARY]))
+        return;
+    a = asked_by(s, w);
+    if (!was_refused(s))
+        judge_move(s, w, now, &a);
+    if (was == 0 && share == 100 && now->users.share[SIDE_PRIMARY] == 0 && a.has_steps &&
+        a.last_step < 100 && !now->alike &&
+        (int64_t)now->users.ready[SIDE_PRIMARY] >= now->wanted[SIDE_PRIMARY] &&
+        now->wanted[SIDE_PRIMARY] > 0 && !story_has(s, PODS_FALL))
+        rule_broken(s, RULE_SHARE, w, "a version gets all users back without its steps");
+}
+
+void load_time(struct stage *s, struct watched *w, ms_t ms)
+{
+    const struct users *u = &w->seen.users;
+    int fitting = u->share[SIDE_PRIMARY] + u->share[SIDE_CANARY] / 2;
+    bool has_room = u->ready[SIDE_PRIMARY] > 0 && fitting <= 100 &&
+                    u->ready[SIDE_PRIMARY] >= pods_for(w, fitting),
+         can_move = serves_new(&w->seen) && !was_refused(s) && !u->fixed && !w->cannot_run;
+    ms_t most = SLACK_MS + (s->processes > 1 ? asked_by(s, w).interval_ms : 0);
+
+    count_time(&w->progress.inherited_ms,
+               w->progress.inherited && can_move && has_room && !is_halted(s, w), false, ms);
+    count_time(&w->progress.kept_ms, w->called_back && can_move && has_room && !is_halted(s, w),
+               false, ms);
+    if (w->progress.inherited_ms > most)
+        rule_broken(s, RULE_SHARE, w,
+                    "users stay on a version that was pushed over the one that had them");
+    if (w->progress.kept_ms > most)
+        rule_broken(s, RULE_EMERGENCY, w,
+                    "users who are called back wait, though the primary has room for half of them");
+}

@@ -1,0 +1,191 @@
+/* Every release starts and ends, and it ends for good only when its version is bad. */
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "testbed/story/rules_parts.h"
+
+static bool is_in(const struct seen *seen, const char *phase)
+{
+    return strcmp(seen->phase, phase) == 0;
+}
+
+static bool has_annotation(const struct stage *s, const struct watched *w, const char *name)
+{
+    return json_get(annotations_of(s, w), name) != NULL;
+}
+
+/* A person must act, or the API server lets nobody. */
+static bool waits_for_somebody(const struct stage *s, const struct watched *w,
+                               const struct asked *a)
+{
+    return is_halted(s, w) || w->cannot_run || is_refusing(s) ||
+           strcmp(w->aborted, w->seen.version[SIDE_CANARY]) == 0 ||
+           has_gate(s, a, "confirm-rollout", false) ||
+           has_gate(s, a, "confirm-traffic-increase", false) ||
+           has_gate(s, a, "confirm-promotion", false);
+}
+
+/* For a window, a turn or its group. The one that it waits for has a clock of its own. */
+static bool waits_in_line(const struct stage *s, const struct watched *w)
+{
+    bool not_begun = is_rest(w->seen.phase) || is_in(&w->seen, "Waiting");
+
+    for (size_t i = 0; i < s->watched_count; i++) {
+        const struct watched *other = &s->watched[i];
+
+        if (other != w && (!is_rest(other->seen.phase) || !other->seen.alike) &&
+            (is_partner(s, w, other) || (not_begun && s->options.max_rollouts > 0)))
+            return true;
+    }
+    return has_annotation(s, w, "coalmine.dev/window") && w->seen.users.share[SIDE_CANARY] == 0 &&
+           (not_begun || is_in(&w->seen, "Progressing"));
+}
+
+/* Has the target something that the status does not name yet, or that has not left Waiting? */
+static bool is_unstarted(const struct watched *w)
+{
+    return !w->seen.alike && w->seen.revision[SIDE_PRIMARY] && w->seen.revision[SIDE_CANARY] &&
+           (is_in(&w->seen, "Waiting") ||
+            (is_rest(w->seen.phase) && w->pushed_ms > w->progress.under_way_ms));
+}
+
+/* A primary that lacks a quarter of its pods or less can serve. */
+static bool can_serve(const struct seen *seen)
+{
+    return (int64_t)seen->users.ready[SIDE_PRIMARY] * 4 >= seen->wanted[SIDE_PRIMARY] * 3 &&
+           seen->wanted[SIDE_PRIMARY] > 0;
+}
+
+static void judge_standstill(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+{
+    bool unstarted = is_unstarted(w),
+         ends = is_in(&w->seen, "Promoting") || is_in(&w->seen, "Finalising"),
+         due = unstarted || is_analysing(&w->seen) || (ends && can_serve(&w->seen));
+    /* Pods have their deadline, metrics that cannot be read theirs, and each check its interval. */
+    ms_t most = 2 * longer_ms(a->deadline_ms, UPDATE_MS) +
+                s->story->startup_ms * w->seen.wanted[SIDE_PRIMARY] +
+                (a->checks + a->more_checks + a->threshold + 2 + lost_ticks(s)) * a->interval_ms;
+
+    count_time(&w->progress.standing_ms,
+               due && !waits_for_somebody(s, w, a) && !waits_in_line(s, w), false, ms);
+    if (w->progress.standing_ms > most)
+        rule_broken(s, RULE_ENDS, w, unstarted ? "a release never starts" : "a release never ends");
+}
+
+static void judge_repair(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+{
+    bool is_down = w->seen.users.ready[SIDE_PRIMARY] == 0 && w->seen.wanted[SIDE_PRIMARY] > 0;
+
+    count_time(&w->progress.repair_ms,
+               is_down && is_unstarted(w) && w->progress.pushed_while_down &&
+                   !waits_for_somebody(s, w, a) && !*group_of(s, w),
+               false, ms);
+    if (w->progress.repair_ms > a->deadline_ms + (2 + lost_ticks(s)) * a->interval_ms + SLACK_MS)
+        rule_broken(s, RULE_EMERGENCY, w, "the primary has no ready pod, and its repair waits");
+}
+
+static bool has_good_answers(const struct stage *s, const struct watched *w, const struct asked *a)
+{
+    const cJSON *metric;
+
+    cJSON_ArrayForEach(metric, a->metrics)
+    {
+        struct story_reading r =
+            answers_reading(s, asked_metric_name(metric), w->seen.version[SIDE_CANARY]);
+
+        if (r.kind != READING_VALUE || r.requests >= 0 || reading_is_bad(&r, metric))
+            return false;
+    }
+    return a->metrics != NULL;
+}
+
+/* Could nothing but its metrics have ended a release? */
+static bool only_metrics_decide(const struct stage *s, const struct watched *w,
+                                const struct asked *a)
+{
+    return !story_has(s, PODS_FALL | COMMANDS | BY_HAND) && !was_refused(s) && !*group_of(s, w) &&
+           !asked_has_hook(a, "rollout") && !asked_has_hook(a, "pre-rollout") &&
+           !asked_has_hook(a, "rollback") && s->story->startup_ms < a->deadline_ms;
+}
+
+static void judge_second_try(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+{
+    bool owed = is_in(&w->seen, "Failed") && !w->seen.alike && w->progress.failures == 1 &&
+                !w->progress.was_bad && only_metrics_decide(s, w, a);
+
+    count_time(&w->progress.untried_ms,
+               owed && has_good_answers(s, w, a) && !is_halted(s, w) && !waits_in_line(s, w), false,
+               ms);
+    if (w->progress.untried_ms > 2 * longer_ms(a->deadline_ms, UNREAD_MS) + 2 * a->interval_ms)
+        rule_broken(s, RULE_EVIDENCE, w,
+                    "a release that ended for lack of evidence is not tried again");
+}
+
+void progress_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+{
+    judge_standstill(s, w, a, ms);
+    judge_repair(s, w, a, ms);
+    judge_second_try(s, w, a, ms);
+}
+
+/* The version that the primary ran last needs no checks within the time of a quick revert. */
+static void judge_revert(struct stage *s, const struct watched *w, const struct asked *a)
+{
+    const struct progress *p = &w->progress;
+
+    if (w->failed > 0 && p->ran_before == w->seen.revision[SIDE_CANARY] && p->promotions == 1 &&
+        w->pushed_ms + PATIENCE_MS < p->replaced_ms + a->quick_revert_ms &&
+        w->pushed_ms > p->succeeded_ms + TICK_MS && p->succeeded_ms > p->replaced_ms &&
+        !restart_hid(s, w, DEED_REPLACE) && !story_has(s, PODS_FALL | COMMANDS))
+        rule_broken(s, RULE_EMERGENCY, w, "a quick revert is analysed, and rolled back");
+}
+
+void progress_change(struct stage *s, struct watched *w, const struct seen *now)
+{
+    struct progress *p = &w->progress;
+    bool pushed = now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY],
+         promoted = w->seen.revision[SIDE_PRIMARY] &&
+                    now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY],
+         moved_on = strcmp(now->phase, w->seen.phase) != 0;
+    struct asked a = asked_by(s, w);
+
+    if (pushed || promoted || moved_on ||
+        now->users.share[SIDE_CANARY] != w->seen.users.share[SIDE_CANARY])
+        p->standing_ms = 0;
+    if (is_in(now, "Progressing") || is_in(now, "WaitingPromotion"))
+        p->under_way_ms = stage_now(s);
+    if (moved_on && is_in(now, "Succeeded"))
+        p->succeeded_ms = stage_now(s);
+    if (moved_on && is_in(now, "Failed")) {
+        p->failures++;
+        judge_revert(s, w, &a);
+    }
+    if (promoted && !w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].vouched &&
+        !a.skips && !a.quick_revert_ms && p->crashes > a.threshold)
+        rule_broken(s, RULE_EVIDENCE, w, "a version is promoted that keeps crashing");
+    if (promoted) {
+        p->ran_before = w->seen.revision[SIDE_PRIMARY];
+        p->replaced_ms = stage_now(s);
+        p->promotions++;
+    }
+    if (pushed) {
+        p->pushed_while_down = now->users.ready[SIDE_PRIMARY] == 0;
+        p->failures = p->crashes = 0;
+        p->was_bad = false;
+    }
+}
+
+/* A crash counts as one failed check in each interval. */
+void progress_event(const struct stage *s, struct watched *w, const struct story_event *e)
+{
+    struct progress *p = &w->progress;
+
+    if (e->deed == DEED_RESTART || e->deed == DEED_COMMAND)
+        p->standing_ms = 0;
+    if (e->deed != DEED_PODS || e->sides[SIDE_CANARY] != PODS_CRASH || !is_analysing(&w->seen) ||
+        w->seen.users.ready[SIDE_CANARY] == 0 || is_halted(s, w) ||
+        (p->crashes > 0 && stage_now(s) < p->crashed_ms + asked_by(s, w).interval_ms))
+        return;
+    p->crashes++;
+    p->crashed_ms = stage_now(s);
+}
