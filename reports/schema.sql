@@ -334,3 +334,48 @@ CREATE TABLE IF NOT EXISTS sweep_weights (
     runs INTEGER NOT NULL,
     PRIMARY KEY (sweep, cell, tick, weight)
 ) WITHOUT ROWID;
+
+-- What `coalmine audit` has fetched: the past of each Canary's primary, in slots of step_ms.
+CREATE TABLE IF NOT EXISTS histories (
+    canary TEXT NOT NULL,
+    queries TEXT NOT NULL,
+    metrics TEXT NOT NULL,
+    start_ms INTEGER NOT NULL,
+    step_ms INTEGER NOT NULL,
+    scrape_ms INTEGER NOT NULL,
+    slots INTEGER NOT NULL,
+    bounds_ms TEXT NOT NULL,
+    counts BLOB NOT NULL,
+    UNIQUE (canary, queries)
+);
+
+-- The last `coalmine audit --db`: one row, one for each Canary, and one for each of its hours with data.
+CREATE TABLE IF NOT EXISTS audits (
+    title TEXT NOT NULL,
+    summary TEXT NOT NULL,
+    version TEXT NOT NULL,
+    seed INTEGER NOT NULL
+);
+
+CREATE TABLE IF NOT EXISTS audit_canaries (
+    canary INTEGER PRIMARY KEY,
+    rank INTEGER NOT NULL,
+    name TEXT NOT NULL,
+    fine INTEGER,
+    false_rollbacks REAL,
+    stops TEXT,
+    misses TEXT,
+    change TEXT,
+    details TEXT NOT NULL,
+    json TEXT NOT NULL
+);
+
+CREATE TABLE IF NOT EXISTS audit_hours (
+    canary INTEGER NOT NULL,
+    at_ms INTEGER NOT NULL,
+    rps REAL NOT NULL,
+    error_rate REAL NOT NULL,
+    releases INTEGER NOT NULL,
+    rolled_back INTEGER NOT NULL,
+    PRIMARY KEY (canary, at_ms)
+) WITHOUT ROWID;

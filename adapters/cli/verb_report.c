@@ -7,6 +7,7 @@
 #include "adapters/base/diag.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/replay/report_flight.h"
+#include "adapters/report/audit.h"
 #include "adapters/report/fonts.h"
 #include "adapters/report/gnuplot.h"
 #include "adapters/report/page.h"
@@ -14,7 +15,7 @@
 
 #define PATH_BYTES 4096
 
-enum picture_name { TIMELINE, CURVE, HEATMAP, PARETO, FAN, FLEET, PICTURE_NAMES };
+enum picture_name { TIMELINE, CURVE, HEATMAP, PARETO, FAN, FLEET, MONTH, PICTURE_NAMES };
 static const char *const picture_names[] = {"timeline", "curve", "heatmap", "pareto",
                                             "fan",      "fleet", NULL};
 
@@ -31,6 +32,8 @@ struct report {
     bool of_sweep;
     struct sweep_data sweep;
     struct sweep_choice choice;
+    /* or an audit */
+    bool of_audit;
     char error[512];
 };
 
@@ -237,6 +240,8 @@ static enum picture_name picture_of(const struct report *r)
     for (int i = 0; wanted && picture_names[i]; i++)
         if (strcmp(wanted, picture_names[i]) == 0)
             return (enum picture_name)i;
+    if (r->of_audit)
+        return MONTH;
     for (size_t i = 0; r->of_sweep && i < r->sweep.rps_axis; i++)
         varied += r->sweep.axes[i].count > 1 && r->choice.only[i] == SWEEP_NONE;
     return !r->of_sweep ? TIMELINE : varied >= 2 ? HEATMAP : CURVE;
@@ -258,6 +263,9 @@ static int make(struct report *r, enum picture_name name, const struct picture_s
         return picture_run_fan(r->db, r->run, r->canary, style, p, r->error, sizeof r->error);
     case FLEET:
         return picture_fleet(r->db, r->run, style, p, r->error, sizeof r->error);
+    case MONTH:
+        return picture_month(r->db, args_get(r->args, "canary", NULL), style, p, r->error,
+                             sizeof r->error);
     case TIMELINE:
     case PICTURE_NAMES:
     default:
@@ -326,7 +334,9 @@ static int write_page(struct report *r)
     struct page_artist artist = {.draw = draw_svg, .output = gnuplot_output(PICTURE_SVG)};
     struct strbuf page = STRBUF_INIT;
     int rc =
-        r->of_sweep
+        r->of_audit ? page_audit(&page, r->db, args_get(r->args, "canary", NULL), &artist, r->error,
+                                 sizeof r->error)
+        : r->of_sweep
             ? page_sweep(&page, r->db, &r->sweep, &r->choice, &artist, r->error, sizeof r->error)
             : page_run(&page, r->db, r->run, r->canary, &artist, r->error, sizeof r->error);
 
@@ -381,6 +391,9 @@ static int choose(struct report *r)
 
     for (size_t i = 0; i < sizeof of_sweeps / sizeof *of_sweeps; i++)
         wants_sweep = wants_sweep || args_has(r->args, of_sweeps[i]);
+    r->of_audit = !*picture && !wants_sweep && !args_has(r->args, "run") && report_has_audit(r->db);
+    if (r->of_audit)
+        return 0;
     if (wants_run && wants_sweep)
         return usage_error(r->args, "either a run or a sweep: --run, --canary and a timeline "
                                     "cannot be used with a sweep's options");

@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/audit/past.h"
+#include "adapters/audit/tune_past.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/compare/tune.h"
 #include "adapters/whatif/faults.h"
@@ -12,18 +14,6 @@
 
 /* ---- the objective ---- */
 
-/* 1%, 0.01 */
-static bool share(const char *s, size_t len, double *ret_share)
-{
-    bool percent = len > 0 && s[len - 1] == '%';
-    double v;
-
-    if (!num_parse(s, len - percent, &v) || !(v >= 0) || v > (percent ? 100 : 1))
-        return false;
-    *ret_share = percent ? v / 100 : v;
-    return true;
-}
-
 /* 2%@95%, latency x3@95% */
 static bool read_catch(const char *text, struct objective *o)
 {
@@ -31,10 +21,13 @@ static bool read_catch(const char *text, struct objective *o)
     const char *at = strchr(text, '@');
     size_t len = sizeof slower - 1;
 
-    if (!at || !share(at + 1, strlen(at + 1), &o->catch_share))
+    o->catch_share = 0.95;
+    if (!at)
+        at = text + strlen(text);
+    else if (!whatif_share(at + 1, strlen(at + 1), &o->catch_share))
         return false;
     if (strncmp(text, slower, len) != 0)
-        return share(text, (size_t)(at - text), &o->catch_errors);
+        return whatif_share(text, (size_t)(at - text), &o->catch_errors);
     return num_parse(text + len, (size_t)(at - text) - len, &o->catch_slowdown) &&
            o->catch_slowdown > 1 && o->catch_slowdown <= 1e6;
 }
@@ -47,7 +40,7 @@ static bool read_objective(const struct args *args, struct objective *o)
     size_t unit_len;
     int64_t ns;
 
-    if (!share(text, strlen(text), &o->false_rollback)) {
+    if (!whatif_share(text, strlen(text), &o->false_rollback)) {
         usage_error(args, "--max-false-rollback=%s: must be a share such as 1%%", text);
         return false;
     }
@@ -74,7 +67,7 @@ static bool read_objective(const struct args *args, struct objective *o)
         usage_error(args, "--min-capacity: needs --pods and --pod-rps, the primary's autoscaler");
         return false;
     }
-    if (text && !share(text, strlen(text), &o->capacity)) {
+    if (text && !whatif_share(text, strlen(text), &o->capacity)) {
         usage_error(args, "--min-capacity=%s: must be a share such as 90%%", text);
         return false;
     }
@@ -129,6 +122,25 @@ static int answer(struct tuning *t, const struct args *args)
     return t->found ? EXIT_YES : EXIT_NO;
 }
 
+static int tune_on_history(struct whatif_setup *s, const struct args *args, const struct tuning *t)
+{
+    const struct objective *o = &t->objective;
+    const struct budget budget = {o->false_rollback, o->catch_errors, o->catch_share, o->duration_s,
+                                  t->given_up};
+    static const char *const refused[] = {"error-rate", "slowdown", "min-capacity"};
+    int rc;
+
+    for (size_t i = 0; i < sizeof refused / sizeof *refused; i++)
+        if (args_has(args, refused[i]))
+            return usage_error(args, "--%s cannot be used with a history", refused[i]);
+    rc = whatif_check(&s->plan, s->arena, &s->diags, NULL);
+    for (size_t i = 0; rc != 0 && i < s->diags.count; i++)
+        diag_print(stderr, &s->diags.items[i], NULL, 0, color_wanted(stderr));
+    if (rc != 0)
+        return rc == -ENOMEM ? EXIT_WORLD : EXIT_USAGE;
+    return tune_past(s, args, &budget);
+}
+
 static int tune(struct whatif_setup *s, const struct args *args)
 {
     bool own_grid = !args_has(args, "set"), *invalid = NULL;
@@ -139,6 +151,10 @@ static int tune(struct whatif_setup *s, const struct args *args)
     if (!read_objective(args, &t.objective) || !read_given_up(args, &t.given_up) ||
         !whatif_read_axes(s, args))
         return EXIT_USAGE;
+    if (args_has(args, "prometheus") || args_has(args, "history"))
+        return tune_on_history(s, args, &t);
+    if (args_has(args, "write") || args_has(args, "since") || args_has(args, "until"))
+        return usage_error(args, "--write, --since and --until need --prometheus or --history");
     if (own_grid && tune_make_grid(&t) != 0)
         return whatif_failed("tune", -ENOMEM);
     take_slowdown(args, &s->plan.model, &t.objective);
@@ -170,7 +186,7 @@ static int tune(struct whatif_setup *s, const struct args *args)
 
 static int run(const struct args *args)
 {
-    const struct whatif_usual usual = {.rps = "5", .errors = "0.001"};
+    const struct whatif_usual usual = {.rps = "5", .errors = "0.001", .reads_history = true};
 
     return whatif_setup_run(args, &usual, tune);
 }
@@ -189,6 +205,8 @@ const struct verb verb_tune = {
             {.name = "rps", .value = "LIST", .fallback = "5"},
             {.name = "error-rate", .value = "E", .fallback = "0.001"},
             OUTPUT_OPTION("text|json"),
+            {.name = "write"},
+            PAST_OPTIONS,
             WHATIF_OPTIONS,
             PROFILE_OPTIONS,
             {.name = NULL},

@@ -17,6 +17,7 @@
     X(simulate) \
     X(test) \
     X(prove) \
+    X(audit) \
     X(sweep) \
     X(tune) \
     X(mutate) \

@@ -132,7 +132,7 @@ static struct metric_provider *open_template(struct asking *a, const struct metr
     (void)metric_template_decode(a->arena, &diags, d, &t); /* check has found it sound */
     diags_release(&diags);
     ret->source = spec.type = t.provider_type;
-    spec.address = t.address ? t.address : "";
+    spec.address = a->one_server ? a->metrics_server : t.address ? t.address : "";
     ret->address = shown(a->arena, spec.address);
     *ret_query = t.query;
     spec.region = t.region;
@@ -145,6 +145,19 @@ static struct metric_provider *open_template(struct asking *a, const struct metr
     ret->verdict = ASKED_FAILED;
     *reterr = find_cluster(a, &spec);
     return *reterr ? NULL : metric_provider_new(a->arena, &spec, reterr);
+}
+
+struct metric_provider *metric_source_of(struct asking *a, const struct metric_spec *m,
+                                         const char **reterr)
+{
+    struct metric_provider_spec server = {.type = "prometheus", .address = a->metrics_server};
+    struct asked unused;
+    const char *query;
+
+    if (m->template_name && !metric_is_success_rate(m) && !metric_is_duration(m))
+        return open_template(a, m, &query, &unused, reterr);
+    metric_reading(&server, &a->spec->deviations);
+    return metric_provider_new(a->arena, &server, reterr);
 }
 
 /* ---- the question ---- */

@@ -17,6 +17,7 @@ struct asking {
     const struct manifests *files; /* where templates and their Secrets are found */
     const struct spec *spec;       /* of the Canary */
     const char *metrics_server;    /* for metrics without a template */
+    bool one_server;               /* ... and for templates, too */
     struct http_client *http;
     const struct clock *clock;
     struct token_store *tokens;
@@ -51,6 +52,9 @@ struct asked {
 
 /* A check of this metric. The way to the cluster is looked for when its provider needs one. */
 void metric_ask(struct asking *a, const struct metric_spec *m, struct asked *ret);
+/* The source of a metric with its credentials, in the arena; NULL with `*reterr`. */
+struct metric_provider *metric_source_of(struct asking *a, const struct metric_spec *m,
+                                         const char **reterr);
 /* The MetricTemplate that a metric names, among the files; NULL = it is not there. */
 const struct document *metric_template_of(const struct manifests *files,
                                           const struct metric_spec *m);

@@ -42,6 +42,11 @@ static bool number(const struct args *a, const char *name, double min, double ma
     return false;
 }
 
+bool whatif_share(const char *s, size_t len, double *ret_share)
+{
+    return number_at(s, len, 0, 1, ret_share);
+}
+
 static bool time_at(const char *s, size_t len, ms_t *ret_ms)
 {
     const char *unit;
@@ -451,13 +456,19 @@ int whatif_setup_read(struct whatif_setup *s, const struct args *args, const cha
     if (!profile_of(args, PROFILE_DEFAULT, &deviations, NULL) || !read_plan(s, args) ||
         !whatif_numbers(s, args, "rps", args_has(args, "trace") ? "1" : usual->rps, 0, 1e7,
                         &s->grid.rps, &s->grid.rps_count) ||
-        !whatif_numbers(s, args, "error-rate", usual->errors, 0, 1, &s->grid.errors,
-                        &s->grid.error_count))
+        !whatif_numbers(s, args, "error-rate", args_has(args, "history") ? "0,0.05" : usual->errors,
+                        0, 1, &s->grid.errors, &s->grid.error_count))
         return EXIT_USAGE;
     rc = read_trace(s, args, &s->plan.model);
     if (rc == 0)
         rc = read_histogram(s, args, &s->plan.model);
-    return rc != 0 ? rc : read_canary(s, args, words, count, deviations, usual);
+    if (rc == 0)
+        rc = whatif_check_history_options(args);
+    if (rc == 0)
+        rc = read_canary(s, args, words, count, deviations, usual);
+    if (rc == 0 && args_has(args, "history") && !usual->reads_history)
+        rc = whatif_read_history(s, args);
+    return rc;
 }
 
 void whatif_setup_release(struct whatif_setup *s)
@@ -465,6 +476,7 @@ void whatif_setup_release(struct whatif_setup *s)
     for (size_t i = 0; i < s->grid.axis_count; i++)
         whatif_axis_release(&s->grid.axes[i]);
     whatif_source_release(&s->source);
+    history_release(&s->history);
     manifests_release(&s->manifests);
     diags_release(&s->diags);
     arena_free(s->arena);

@@ -33,6 +33,7 @@
     {.name = "burst", .value = "CHANCE,F", .group = "Model"}, \
     {.name = "blip", .value = "CHANCE,E", .group = "Model"}, \
     {.name = "trace", .value = "FILE.csv", .group = "Model"}, \
+    {.name = "history", .value = "FILE", .group = "Model"}, \
     {.name = "load-rps", .value = "R", .group = "Model"}, \
     {.name = "pods", .value = "MIN..MAX", .group = "Capacity"}, \
     {.name = "pod-rps", .value = "R", .group = "Capacity"}, \
@@ -59,12 +60,16 @@ struct whatif_setup {
     struct whatif_metrics metrics;
     struct whatif_plan plan;
     double other_errors;
+    struct history history; /* the model's, if it was read for this setup */
+    double mean_rps;
+    bool is_generated;     /* ... and is not of a real service */
     bool load_unknown;     /* the Canary has a load test, and nothing tells its rate */
     const char **warnings; /* by setting, after whatif_judge(): a new warning of check, or NULL */
 };
 /* What differs between the verbs. */
 struct whatif_usual {
     const char *rps, *errors;      /* when --rps and --error-rate do not say otherwise */
+    bool reads_history;            /* the verb gets the history by itself */
     const char *provider;          /* of Canaries that name none, unless --mesh-provider says it */
     const struct document *canary; /* this one, whatever the words say; NULL = read them */
     const struct manifests *files; /* with `canary`: where the rest of its group is */
@@ -79,6 +84,21 @@ void whatif_setup_release(struct whatif_setup *s);
 /* Read the setup from all words of the command line, and `play` it. Returns an exit code. */
 int whatif_setup_run(const struct args *args, const struct whatif_usual *usual,
                      int (*play)(struct whatif_setup *s, const struct args *args));
+/* ---- on a history (whatif_history.c) ---- */
+
+/* Let a metric of the Canary pass every check, and have the result say why. */
+void whatif_leave_out(struct whatif_setup *s, const char *metric, const char *why);
+/* `metrics`: the names of those that it holds the series of, as JSON; "" = all. */
+void whatif_use_history(struct whatif_setup *s, const struct history *h, const char *metrics);
+/* Refuse the options that a history replaces. Returns 0 or EXIT_USAGE. */
+int whatif_check_history_options(const struct args *args);
+/* Read the Canary's from the file of --history. Returns 0 or an exit code, after telling why. */
+int whatif_read_history(struct whatif_setup *s, const struct args *args);
+
+/* ---- options ---- */
+
+/* "1%" or "0.01" */
+bool whatif_share(const char *s, size_t len, double *ret_share);
 /* Each --set becomes an axis of the grid; false after a usage error. */
 bool whatif_read_axes(struct whatif_setup *s, const struct args *args);
 /* A list of numbers "1,5,20"; false after a usage error. */

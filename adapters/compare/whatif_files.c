@@ -136,9 +136,10 @@ static void read_member(const struct whatif_files *f, const struct whatif_source
         name = arena_printf(f->arena, "metric %s%s%s", m->name, is_other ? " of " : "",
                             is_other ? spec->name : "");
         found.why_not = recognise(f, s, m, &found);
+        found.note =
+            whatif_note(f->notes, f->arena, found.why_not ? name : describe(f->arena, name, &found),
+                        found.why_not);
         whatif_add_metric(f->metrics, f->arena, &found);
-        whatif_note(f->notes, f->arena, found.why_not ? name : describe(f->arena, name, &found),
-                    found.why_not);
     }
 }
 

@@ -115,6 +115,15 @@ void metric_provider_range(const struct metric_provider *p, const struct http_cl
                            const struct clock *clock, const char *query,
                            const struct metric_range *range, struct arena *arena,
                            struct metric_values *ret_values);
+/*
+ * The same request for ranges too long for that, with the answer as it came. Returns NULL, or why
+ * there is none; release the response in any case.
+ */
+const char *metric_provider_range_response(const struct metric_provider *p,
+                                           const struct http_client *http,
+                                           const struct clock *clock, const char *query,
+                                           const struct metric_range *range, int64_t timeout_ms,
+                                           struct arena *arena, struct http_response *ret_response);
 /* NULL = online, else why not. */
 const char *metric_provider_online(const struct metric_provider *p, const struct http_client *http,
                                    const struct clock *clock, struct arena *arena);

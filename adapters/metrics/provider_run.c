@@ -230,6 +230,24 @@ void metric_provider_range(const struct metric_provider *p, const struct http_cl
     arena_free(own);
 }
 
+const char *metric_provider_range_response(const struct metric_provider *p,
+                                           const struct http_client *http,
+                                           const struct clock *clock, const char *query,
+                                           const struct metric_range *range, int64_t timeout_ms,
+                                           struct arena *arena, struct http_response *ret_response)
+{
+    struct metric_provider known;
+    struct http_request req;
+    const char *why = authorize(p, http, clock, arena, &known);
+
+    memset(ret_response, 0, sizeof *ret_response);
+    if (why || p->ops->range_request(&known, query, range, arena, &req) != 0)
+        return why ? why : "out of memory";
+    req.timeout_ms = timeout_ms;
+    req.body_max = 0; /* the client's own limit */
+    return provider_perform(http, &req, arena, ret_response);
+}
+
 const char *metric_provider_online(const struct metric_provider *p, const struct http_client *http,
                                    const struct clock *clock, struct arena *arena)
 {

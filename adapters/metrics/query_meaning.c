@@ -153,6 +153,7 @@ static struct value value_of_summary(const struct promql_tree *series, struct qu
         if (strcmp(q->label, "quantile") == 0 && strcmp(q->op, "=") == 0 && !m->all &&
             num_parse(q->value, strlen(q->value), &m->quantile)) {
             m->all = series;
+            m->is_summary = true;
             return (struct value){VALUE_LATENCY, 1, 1};
         }
     return other;
@@ -291,7 +292,8 @@ struct query_meaning query_meaning(const struct promql_tree *t)
         if (m.all && is_about_time(m.all->name) && is_same_traffic(m.all, m.sum) &&
             (m.sum || (m.quantile > 0 && m.quantile < 1))) {
             m.kind = m.sum ? QUERY_MEAN : QUERY_QUANTILE;
-            m.unit_ms = unit_of(m.all->name) / v.good;
+            m.series_unit_ms = unit_of(m.all->name);
+            m.unit_ms = m.series_unit_ms / v.good;
         }
     }
     return m.kind == QUERY_OTHER ? (struct query_meaning){0} : m;

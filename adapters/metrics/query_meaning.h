@@ -21,7 +21,9 @@ struct query_meaning {
     enum query_kind kind;
     double full;     /* rates: 100 for percent, 1 for a share */
     double unit_ms;  /* latency: 1000 if the answer is in seconds; 0 = the names tell no unit */
+    double series_unit_ms; /* the same of its series, before the query multiplies them */
     double quantile; /* 0.99 */
+    bool is_summary; /* the quantile comes ready from the application */
     bool is_instant; /* irate: only the last two scrapes count, however long the range is */
     /*
      * The series that the query reads; NULL = it reads no such series. A rate has at least two of

@@ -4,13 +4,23 @@
 #include "adapters/base/quote.h"
 #include "adapters/whatif/whatif.h"
 
-void whatif_note(struct whatif_note **list, struct arena *arena, const char *what, const char *why)
+struct whatif_note *whatif_note(struct whatif_note **list, struct arena *arena, const char *what,
+                                const char *why)
 {
     while (*list)
         list = &(*list)->next;
     *list = what ? arena_alloc(arena, sizeof **list) : NULL;
     if (*list)
         **list = (struct whatif_note){what, why, NULL};
+    return *list;
+}
+
+void whatif_say_note(struct strbuf *out, const struct whatif_note *n)
+{
+    if (n->why)
+        strbuf_addf(out, "Left out: %s is not modelled, because %s.", n->what, n->why);
+    else
+        strbuf_addf(out, "Modelled: %s.", n->what);
 }
 
 static void add_line(struct strbuf *out, const char *prefix, bool markdown, struct strbuf *text)
@@ -31,10 +41,7 @@ void whatif_write_notes(struct strbuf *out, const struct whatif_note *notes, con
     struct strbuf text = STRBUF_INIT;
 
     for (const struct whatif_note *n = notes; n; n = n->next) {
-        if (n->why)
-            strbuf_addf(&text, "Left out: %s is not modelled, because %s.", n->what, n->why);
-        else
-            strbuf_addf(&text, "Modelled: %s.", n->what);
+        whatif_say_note(&text, n);
         add_line(out, prefix, markdown, &text);
     }
 }

@@ -75,6 +75,7 @@ struct whatif_metric {
     ms_t window_ms;      /* 0 = the metric's interval */
     const char *query;   /* filled in; NULL = not known */
     const char *why_not; /* it cannot be modelled, and passes; or NULL */
+    struct whatif_note *note; /* what the result says about it, or NULL */
     struct whatif_metric *next;
 };
 struct whatif_metrics {
@@ -103,7 +104,9 @@ struct whatif_note {
     const char *why;  /* it is not modelled; NULL = it is, as `what` says */
     struct whatif_note *next;
 };
-void whatif_note(struct whatif_note **list, struct arena *arena, const char *what, const char *why);
+struct whatif_note *whatif_note(struct whatif_note **list, struct arena *arena, const char *what,
+                                const char *why);
+void whatif_say_note(struct strbuf *out, const struct whatif_note *note);
 /* A sentence for each; without Markdown, on lines that begin with `prefix`. */
 void whatif_write_notes(struct strbuf *out, const struct whatif_note *notes, const char *prefix,
                         bool markdown);

@@ -15,6 +15,7 @@ enum whatif_cause {
     FAILED_IN_SLOW_MINUTES,
     FAILED_ALWAYS_ERRORS, /* the service breaks the bound even when it is as usual */
     FAILED_ALWAYS_SLOW,
+    FAILED_SHORT_WINDOW, /* it holds fewer than the two scrapes that a rate needs */
     FAILED_CAUSES
 };
 

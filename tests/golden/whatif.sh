@@ -39,7 +39,7 @@ step=$(sed -n 's/^    stepWeight: //p' "$work/patch.yaml") window=$(sed -n 's/^ 
 few=(tune docs/whatif/gloo.yaml --runs 400 --max-false-rollback 2% --set analysis.threshold=2,3 --set analysis.interval=1m)
 expect 1 'requests per second one does' "${few[@]}" --rps 0.05
 expect 1 'more traffic does not help' "${few[@]}" --rps 30000 --max-duration 1s
-expect 2 'ERRORS@CHANCE' "${few[@]}" --catch 5%
+expect 2 'ERRORS@CHANCE' "${few[@]}" --catch 5%@often
 # the primary must hold when traffic returns: a smaller maxWeight, not another threshold, is the answer
 hold=(tune docs/whatif/istio.yaml --rps 100 --runs 400 --set analysis.maxWeight=20,50 --pods 3..30 --pod-rps 10 --pod-load 1 --scale-down-after 0s --pod-start 2m)
 expect 0 'maxWeight: 20' "${hold[@]}" --min-capacity 80%

@@ -1,0 +1,176 @@
+#include "adapters/store/history.h"
+
+#include <errno.h>
+#include <sqlite3.h>
+#include <stdlib.h>
+#include <string.h>
+#include <zstd.h>
+
+#include "adapters/base/json.h"
+#include "adapters/base/strbuf.h"
+
+#define DAY_MS INT64_C(86400000)
+#define TIME_MAX_MS (DAY_MS * 366 * 8000)
+
+static size_t value_count(const struct history *h)
+{
+    return (size_t)h->count * history_column_count(h);
+}
+
+/* The lowest bytes of all values come first: that is the same on every machine, and packs well. */
+static void *pack(const struct history *h, size_t *ret_len)
+{
+    size_t count = value_count(h), room = ZSTD_compressBound(4 * count);
+    unsigned char *bytes = malloc(4 * count + 1);
+    void *packed = bytes ? malloc(room) : NULL;
+
+    for (size_t byte = 0; packed && byte < 4; byte++)
+        for (size_t i = 0; i < count; i++)
+            bytes[byte * count + i] = (unsigned char)(h->values[i] >> 8 * byte);
+    *ret_len = packed ? ZSTD_compress(packed, room, bytes, 4 * count, 1) : 0;
+    free(bytes);
+    if (!ZSTD_isError(*ret_len))
+        return packed;
+    free(packed);
+    return NULL;
+}
+
+/* No slot has more failures than requests, or more slow requests above a higher bound. */
+static bool is_consistent(const struct history *h)
+{
+    for (uint32_t column = HISTORY_FAILED; column < history_column_count(h); column++) {
+        const uint32_t *part = history_column(h, column), *whole = history_column(h, column - 1);
+
+        for (uint32_t i = 0; column != HISTORY_TIMED && i < h->count; i++)
+            if (part[i] > whole[i])
+                return false;
+    }
+    return true;
+}
+
+static int unpack(struct history *h, const void *packed, size_t len)
+{
+    size_t count = value_count(h);
+    unsigned char *bytes = malloc(4 * count + 1);
+    int rc = bytes ? history_allocate(h) : -ENOMEM;
+
+    if (rc == 0 && ZSTD_decompress(bytes, 4 * count, packed, len) != 4 * count)
+        rc = -EINVAL;
+    for (size_t i = 0; rc == 0 && i < count; i++)
+        h->values[i] = bytes[i] | (uint32_t)bytes[count + i] << 8 |
+                       (uint32_t)bytes[2 * count + i] << 16 | (uint32_t)bytes[3 * count + i] << 24;
+    free(bytes);
+    if (rc == 0 && !is_consistent(h))
+        rc = -EINVAL;
+    if (rc != 0)
+        history_release(h);
+    return rc;
+}
+
+int history_put(sqlite3 *db, const struct history_label *label, const struct history *h)
+{
+    struct strbuf bounds = STRBUF_INIT;
+    sqlite3_stmt *st = NULL;
+    size_t len;
+    void *packed = pack(h, &len);
+    int rc = -ENOMEM;
+
+    strbuf_addc(&bounds, '[');
+    for (uint32_t b = 0; b < h->bound_count; b++)
+        strbuf_addf(&bounds, "%s%.17g", b ? "," : "", h->bounds_ms[b]);
+    strbuf_addc(&bounds, ']');
+    if (packed && !bounds.failed) {
+        sqlite3_prepare_v2(db, "REPLACE INTO histories VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", -1, &st,
+                           NULL);
+        sqlite3_bind_text(st, 1, label->canary, -1, SQLITE_STATIC);
+        sqlite3_bind_text(st, 2, label->queries, -1, SQLITE_STATIC);
+        sqlite3_bind_text(st, 3, label->metrics, -1, SQLITE_STATIC);
+        sqlite3_bind_int64(st, 4, h->start_ms);
+        sqlite3_bind_int64(st, 5, h->step_ms);
+        sqlite3_bind_int64(st, 6, h->scrape_ms);
+        sqlite3_bind_int64(st, 7, h->count);
+        sqlite3_bind_text(st, 8, strbuf_str(&bounds), -1, SQLITE_STATIC);
+        sqlite3_bind_blob64(st, 9, packed, len, SQLITE_STATIC);
+        rc = sqlite3_step(st) == SQLITE_DONE ? 0 : -EIO;
+        sqlite3_finalize(st);
+    }
+    free(packed);
+    strbuf_release(&bounds);
+    return rc;
+}
+
+static const char *text_of(sqlite3_stmt *st, int column)
+{
+    const char *text = (const char *)sqlite3_column_text(st, column);
+
+    return text ? text : "";
+}
+
+static bool read_bounds(struct history *h, const char *text)
+{
+    cJSON *list = json_parse(text, strlen(text), NULL);
+    bool ok = cJSON_IsArray(list) && cJSON_GetArraySize(list) <= HISTORY_BOUNDS_MAX;
+
+    for (const cJSON *b = ok ? list->child : NULL; ok && b; b = b->next) {
+        ok = cJSON_IsNumber(b) &&
+             b->valuedouble > (h->bound_count > 0 ? h->bounds_ms[h->bound_count - 1] : 0);
+        h->bounds_ms[h->bound_count++] = b->valuedouble;
+    }
+    json_free(list);
+    return ok;
+}
+
+static int read_row(sqlite3_stmt *st, bool values, struct history *ret_history)
+{
+    int64_t count = sqlite3_column_int64(st, 5);
+    struct history h = {.start_ms = sqlite3_column_int64(st, 2),
+                        .step_ms = sqlite3_column_int64(st, 3),
+                        .scrape_ms = sqlite3_column_int64(st, 4),
+                        .count = (uint32_t)count};
+    int rc = 0;
+
+    if (count < 1 || count > HISTORY_SLOTS_MAX || h.start_ms < 0 || h.start_ms > TIME_MAX_MS ||
+        h.step_ms < 1000 || h.step_ms > DAY_MS || h.scrape_ms < 0 || h.scrape_ms > DAY_MS ||
+        !read_bounds(&h, text_of(st, 6)))
+        return -EINVAL;
+    if (values) {
+        const void *packed = sqlite3_column_blob(st, 7);
+
+        rc = unpack(&h, packed, (size_t)sqlite3_column_bytes(st, 7));
+    }
+    if (rc == 0)
+        *ret_history = h;
+    return rc;
+}
+
+int history_get(sqlite3 *db, struct arena *arena, struct history_label *label, bool values,
+                struct history *ret_history)
+{
+    sqlite3_stmt *st = NULL;
+    int rc = -ENOENT;
+
+    sqlite3_prepare_v2(db,
+                       "SELECT queries, metrics, start_ms, step_ms, scrape_ms, slots, bounds_ms, "
+                       "counts FROM histories WHERE canary = ?1 AND (?2 IS NULL OR queries IN (?2, "
+                       "'')) ORDER BY rowid DESC LIMIT 1",
+                       -1, &st, NULL);
+    sqlite3_bind_text(st, 1, label->canary, -1, SQLITE_STATIC);
+    sqlite3_bind_text(st, 2, label->queries, -1, SQLITE_STATIC);
+    if (st && sqlite3_step(st) == SQLITE_ROW) {
+        label->queries = arena_strdup(arena, text_of(st, 0));
+        label->metrics = arena_strdup(arena, text_of(st, 1));
+        rc = label->queries && label->metrics ? read_row(st, values, ret_history) : -ENOMEM;
+    }
+    sqlite3_finalize(st);
+    return rc;
+}
+
+bool history_any(sqlite3 *db)
+{
+    sqlite3_stmt *st = NULL;
+    bool any = sqlite3_prepare_v2(db, "SELECT 1 FROM histories", -1, &st, NULL) == SQLITE_OK &&
+               sqlite3_step(st) == SQLITE_ROW;
+
+    sqlite3_finalize(st);
+    return any;
+}

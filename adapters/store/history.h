@@ -1,0 +1,28 @@
+/* adapters/store/history.h — the past of services, kept in a database (table `histories`). */
+#ifndef COALMINE_STORE_HISTORY_H
+#define COALMINE_STORE_HISTORY_H
+
+#include "adapters/base/arena.h"
+#include "sim/models/history.h"
+
+struct sqlite3;
+
+/* What is known about a history beside its numbers. */
+struct history_label {
+    const char *canary;  /* NAMESPACE/NAME */
+    const char *queries; /* the series that were asked for; "" = the history is generated */
+    const char *metrics; /* JSON: the names of the metrics that it holds the series of */
+};
+
+/* It replaces the one of the same Canary and queries. Returns 0, -ENOMEM or -EIO. */
+int history_put(struct sqlite3 *db, const struct history_label *label, const struct history *h);
+/*
+ * The newest history of label->canary. If label->queries is set, it must be of those or generated.
+ * Fills in the label, in the arena, and with `values` the numbers too; release those. Returns 0,
+ * -ENOENT, -EINVAL (damaged) or -ENOMEM.
+ */
+int history_get(struct sqlite3 *db, struct arena *arena, struct history_label *label, bool values,
+                struct history *ret_history);
+bool history_any(struct sqlite3 *db);
+
+#endif

@@ -1,0 +1,94 @@
+#!/usr/bin/env bash
+# coalmine audit, and tune on a history, without a server: tests/sources/audit.sh has those.
+set -u
+coalmine=$(realpath "${BUILD:-build}")/coalmine
+work=$(mktemp -d) || exit 1
+crds=$PWD/crds cluster=''
+trap '[ -z "$cluster" ] || kill "$cluster"; wait; rm -rf "$work"' EXIT
+. tests/support/until.sh
+cp -r docs/whatif/shop "$work" && cd "$work" || exit 1
+failed=0
+fail() { echo "FAILED: $*"; failed=1; }
+expect() { # EXIT TEXT WORDS...
+    got=$("$coalmine" "${@:3}" 2>&1)
+    rc=$?
+    if [ $rc -ne "$1" ] || [[ $got != *"$2"* ]]; then fail "${*:3}: exit $rc, said: $got"; fi
+}
+holds() { jq -e "$1" "$2" >/dev/null || fail "not $1: $(cat "$2")"; }
+
+"$coalmine" audit shop --generate --since 7d --db a.db --runs 1000 -o json >first.json || fail "audit: exit $?"
+holds '.past == "generated" and (.canaries | length) == 6 and .notModelled == 1' first.json
+holds '.canaries[-1] | .canary == "prod/mailer" and .falseRollbacks == null and .notModelled[0].what == "metric queue"' first.json
+holds '.canaries[0] | .canary == "prod/search" and .caught < 0.5 and (.flaw | contains("primary too"))' first.json
+"$coalmine" audit shop --db a.db --runs 1000 --threads 1 -o json | cmp -s - first.json || fail 'a second run on one thread differs'
+[ "$(sqlite3 a.db "SELECT sum(releases) || ' ' || sum(rolled_back) FROM audit_hours JOIN audit_canaries USING (canary) WHERE name = 'prod/checkout'")" = \
+    "1000 $(jq '.canaries[] | select(.canary == "prod/checkout") | .falseRollbacks.byHour | add' first.json)" ] || fail 'the hours do not add up'
+[ -e history.db ] && fail 'a second file'
+
+# a budget makes it a check
+one=(audit shop/checkout.yaml --history a.db --runs 1000)
+expect 0 'prod/checkout' "${one[@]}"
+expect 1 '0 are fine' "${one[@]}" --max-false-rollbacks 2%
+expect 0 '1 is fine' "${one[@]}" --max-false-rollbacks 20% --catch 5%
+expect 1 '0 are fine' "${one[@]}" --max-false-rollbacks 20% --catch 0.2%
+expect 3 'not modelled' audit shop/mailer.yaml --catch 5% --since 1d
+
+# what it stands on is said, and what it cannot use is refused
+expect 0 'This is not your traffic' audit shop/cart.yaml --since 2d --runs 100
+sed '/metrics:/,$d' shop/cart.yaml >blind.yaml
+expect 0 'never                everything  add a metric that sees errors' audit blind.yaml --history a.db --runs 100
+sed 's/stepWeight: 10/iterations: 5/; /maxWeight/d' shop/cart.yaml >green.yaml
+expect 0 'add a load test' audit green.yaml --history a.db --runs 100
+sed 's/cart/other/' shop/cart.yaml >other.yaml
+expect 3 'a.db has no history of its queries' audit other.yaml --history a.db -o wide
+sed 's/stepWeight: 10/stepWeight: 110/' other.yaml >wrong.yaml
+expect 3 'prod/cart' audit wrong.yaml shop/cart.yaml --history a.db --runs 100
+expect 3 'none.db: No such file' audit shop --history none.db
+expect 4 'is not a Coalmine database' audit shop --generate --history other.yaml
+expect 2 'from 1h to 366d' audit shop --since 30
+expect 2 'is not an address' audit shop --prometheus localhost
+expect 2 'a history has its own traffic' sweep shop/cart.yaml --history a.db --rps 5
+cp a.db damaged.db
+sqlite3 damaged.db 'UPDATE histories SET slots = slots + 1'
+expect 3 'is damaged' audit shop/cart.yaml --history damaged.db -o wide
+
+# tune's diff applies, --write makes the same file, and the audit of it agrees
+tune=(--history a.db --runs 2000 --max-false-rollback 2%)
+cp shop/checkout.yaml mine.yaml
+"$coalmine" tune mine.yaml "${tune[@]}" >change.diff || fail "tune: exit $?: $(cat change.diff)"
+git apply -p0 change.diff || fail "the diff does not apply: $(cat change.diff)"
+grep -q '# we are careful with money' mine.yaml || fail 'the comment is gone'
+"$coalmine" audit mine.yaml --history a.db --runs 2000 --max-false-rollbacks 2% >out || fail "the advice does not hold: $(cat out)"
+saved() { printf '\357\273\277'; sed 's/$/\r/' "$1"; } # with a BOM and CRLF
+saved shop/checkout.yaml >saved.yaml
+chmod 600 saved.yaml
+expect 0 'saved.yaml is changed' tune saved.yaml "${tune[@]}" --write
+saved mine.yaml | cmp -s - saved.yaml || fail "--write: $(cat saved.yaml)"
+[ -n "$(find saved.yaml -perm 600)" ] || fail '--write changes the permissions'
+caught() { "$coalmine" mutate "$1" --history a.db --runs 1600 -o json | jq -c '[.faults[] | select(.caught) | .fault]'; }
+jq -ne "$(caught shop/checkout.yaml) - $(caught mine.yaml) == []" >/dev/null || fail 'the advice loses a fault'
+# a field that is new is added, and a value that an anchor shares is left alone
+sed 's/^  name: checkout/&\n  annotations:\n    coalmine.dev\/watch: 10m/' shop/checkout.yaml >watch.yaml
+"$coalmine" tune watch.yaml "${tune[@]}" --set 'judge.request-success-rate=consecutive k=2' --give-up flapping-errors >change.diff
+{ git apply -p0 change.diff && grep -q '^    coalmine.dev/judge.request-success-rate: "consecutive k=2"' watch.yaml; } || fail "a new annotation: $(cat change.diff)"
+sed 's/threshold: 2/threshold: \&n 2/; s/{port: 80}/{port: *n}/; /^  service:/{h;d}; $G' shop/checkout.yaml >anchor.yaml
+cp anchor.yaml anchor.before
+expect 3 'Make the change by hand' tune anchor.yaml "${tune[@]}" --set analysis.threshold=5 --write
+cmp -s anchor.yaml anchor.before || fail 'a shared value was changed'
+
+# a cluster gives the same answer as its files
+echo '{apiVersion: v1, kind: Namespace, metadata: {name: prod}}' >prod.yaml
+"$coalmine" cluster --port 0 --apply "$crds/canary.yaml" --apply "$crds/metrictemplate.yaml" --apply prod.yaml --apply shop/search.yaml --apply shop/checkout.yaml \
+    --write-kubeconfig kubeconfig >url 2>err &
+cluster=$!
+until_true test -s url || fail "no cluster: $(cat err)"
+"$coalmine" audit --kubeconfig kubeconfig -n prod --history a.db --runs 1000 >of-cluster 2>&1
+"$coalmine" audit shop/search.yaml shop/checkout.yaml --history a.db --runs 1000 | diff - of-cluster || fail 'the cluster differs from its files'
+
+if command -v gnuplot >/dev/null; then
+    expect 0 '' report a.db --html -o a.html
+    [ "$(grep -c '<figure>' a.html)" = 5 ] || fail 'not a picture for each Canary with a past'
+    grep -q 'metric queue is not modelled' a.html || fail 'the page hides what is not modelled'
+    expect 3 'no Canary nobody' report a.db --canary nobody -o a.png
+fi
+exit $failed

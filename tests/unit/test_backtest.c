@@ -1,0 +1,187 @@
+/* Releases in a history: held to plain cases, and to the week that follows. */
+#include <check.h>
+#include <errno.h>
+#include <math.h>
+#include <stdio.h>
+
+#include "adapters/audit/backtest.h"
+#include "tests/support/services.h"
+#include "tests/support/suite.h"
+
+#define DAY 1440u
+
+static struct whatif_setup setup;
+
+/* The policy of tests/support/services.h, on setup.history. */
+static void read_canary(int threshold, const char *annotations)
+{
+    struct canary_options options = {.deviations = PROFILE_DEFAULT};
+    struct documents docs;
+    const char *text;
+
+    setup.arena = arena_new(0);
+    text = arena_printf(
+        setup.arena,
+        "{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: a, annotations: {%s}}, "
+        "spec: {targetRef: {apiVersion: apps/v1, kind: Deployment, name: a}, service: {port: 80}, "
+        "analysis: {interval: 1m, threshold: %d, stepWeight: 10, maxWeight: 50, metrics: ["
+        "{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}, "
+        "{name: request-duration, interval: 1m, thresholdRange: {max: 500}}]}}}",
+        annotations, threshold);
+    diags_init(&setup.diags, setup.arena);
+    ck_assert_int_eq(node_parse_all(setup.arena, &setup.diags, "", text, strlen(text), NULL, &docs),
+                     0);
+    ck_assert_int_eq(
+        whatif_source_make(&setup.source, setup.arena, &setup.diags, docs.items, &options), 0);
+    setup.plan = (struct whatif_plan){.source = &setup.source,
+                                      .grid = &setup.grid,
+                                      .metrics = &setup.metrics,
+                                      .model = whatif_model_default(),
+                                      .seed = 1,
+                                      .runs = 4000,
+                                      .threads = 1};
+    whatif_use_history(&setup, &setup.history, "");
+}
+
+static void release(void)
+{
+    whatif_setup_release(&setup);
+    setup = (struct whatif_setup){0};
+}
+
+/* Two days of 6,000 fast requests a minute, none of which fails. */
+static void make_calm_days(void)
+{
+    setup.history = (struct history){SERVICE_START_MS, 60000, 0, 2 * DAY, 2, {500, 1000}, NULL};
+    ck_assert_int_eq(history_allocate(&setup.history), 0);
+    for (uint32_t i = 0; i < 2 * DAY; i++)
+        history_column(&setup.history, HISTORY_REQUESTS)[i] =
+            history_column(&setup.history, HISTORY_TIMED)[i] = 6000;
+}
+
+static void fill(uint32_t column, uint32_t first, uint32_t count, uint32_t value)
+{
+    while (count-- > 0)
+        history_column(&setup.history, column)[first++] = value;
+}
+
+static struct backtest run(void)
+{
+    struct backtest b;
+
+    ck_assert_int_eq(backtest_run(&setup, &(struct budget){0.02, 0.05, 0.95, 1800, 0}, &b), 0);
+    return b;
+}
+
+static const struct {
+    uint32_t column, value;
+    enum whatif_cause cause;
+} bad_hours[] = {{HISTORY_FAILED, 3000, FAILED_IN_ERROR_BURSTS},
+                 {HISTORY_SLOWER, 3000, FAILED_IN_SLOW_MINUTES},
+                 {HISTORY_REQUESTS, 0, FAILED_WITHOUT_REQUESTS}};
+
+/* A release is judged on the minutes 1 to 5 after its start, and on one more after a failed check.
+ */
+START_TEST(exactly_the_releases_that_meet_a_bad_hour_are_stopped)
+{
+    struct backtest b;
+
+    make_calm_days();
+    fill(bad_hours[_i].column, 600, 60, bad_hours[_i].value);
+    read_canary(2, "");
+    b = run();
+    for (uint32_t i = 0; i < b.runs; i++)
+        ck_assert_msg(b.ends[i].promoted == (b.ends[i].slot < 595 || b.ends[i].slot > 657),
+                      "slot %u", b.ends[i].slot);
+    ck_assert_double_eq_tol(b.figures.false_rollbacks, 63.0 / (2 * DAY), 0.001);
+    ck_assert_int_eq(b.cause, bad_hours[_i].cause);
+}
+END_TEST
+
+START_TEST(no_release_starts_outside_its_window_or_without_data)
+{
+    struct backtest b;
+
+    make_calm_days();
+    fill(HISTORY_REQUESTS, 600, 60, HISTORY_GAP);
+    read_canary(2, "coalmine.dev/window: Mon 9-17");
+    b = run();
+    ck_assert_double_eq(b.figures.false_rollbacks, 0);
+    for (uint32_t i = 0; i < b.runs; i++) {
+        ck_assert(b.ends[i].slot >= 9 * 60 && b.ends[i].slot <= 17 * 60 - 8);
+        ck_assert(b.ends[i].slot < 600 - 8 || b.ends[i].slot >= 660);
+    }
+}
+END_TEST
+
+START_TEST(a_history_without_room_for_a_release_gives_no_figure)
+{
+    struct whatif_result r;
+
+    make_calm_days();
+    read_canary(2, "coalmine.dev/window: Fri");
+    ck_assert_int_eq(backtest_play(&setup.plan, 10, 0, 1, &r), -ENODATA);
+}
+END_TEST
+
+START_TEST(faults_come_on_top_of_the_recorded_errors)
+{
+    make_calm_days();
+    fill(HISTORY_REQUESTS, 0, 2 * DAY, 6000000);
+    read_canary(2, "");
+    ck_assert_double_eq(run().least_errors, 0.015);
+    fill(HISTORY_FAILED, 0, 2 * DAY, 42000); /* 0.7 % */
+    ck_assert_double_eq(run().least_errors, 0.005);
+}
+END_TEST
+
+START_TEST(a_window_of_one_scrape_has_no_values)
+{
+    make_calm_days();
+    setup.history.scrape_ms = 60000;
+    read_canary(2, "");
+    ck_assert_double_eq(run().figures.false_rollbacks, 1);
+    ck_assert_int_eq(run().cause, FAILED_SHORT_WINDOW);
+}
+END_TEST
+
+START_TEST(three_weeks_foretell_the_fourth)
+{
+    int held = 0;
+
+    for (int i = 0; i < COUNT(service_seeds); i++) {
+        uint64_t seed = service_seeds[i];
+        struct service_traits traits = service_random(seed);
+        struct history *h = &setup.history;
+        struct whatif_result r;
+        double foretold, seen;
+
+        ck_assert_int_eq(service_history(h, &traits, seed, 28), 0);
+        seen = service_rollbacks(h, service_threshold(seed), 3 * SERVICE_WEEK, SERVICE_WEEK, 1);
+        fill(HISTORY_REQUESTS, 3 * SERVICE_WEEK, SERVICE_WEEK, HISTORY_GAP);
+        read_canary(service_threshold(seed), "");
+        ck_assert_int_eq(backtest_play(&setup.plan, 4000, 0, 1, &r), 0);
+        foretold = 1 - (double)r.promoted / (double)r.runs;
+        held += fabs(seen - foretold) <= 0.01 || (seen <= 1.5 * foretold && foretold <= 1.5 * seen);
+        release();
+    }
+    printf("the forecast holds for %d of %d services\n", held, COUNT(service_seeds));
+    ck_assert_int_ge(held, 90);
+}
+END_TEST
+
+static const struct test tests[] = {
+    GROUP("plain", .teardown = release),
+    TEST_EACH(exactly_the_releases_that_meet_a_bad_hour_are_stopped, bad_hours),
+    TEST(no_release_starts_outside_its_window_or_without_data),
+    TEST(a_history_without_room_for_a_release_gives_no_figure),
+    TEST(faults_come_on_top_of_the_recorded_errors),
+    TEST(a_window_of_one_scrape_has_no_values),
+    GROUP("forecast", .timeout_s = 600),
+    TEST(three_weeks_foretell_the_fourth),
+};
+
+int main(void)
+{
+    return suite_run("backtest", tests, COUNT(tests));
+}
