@@ -309,7 +309,7 @@ START_TEST(no_value_is_none)
             "interval: 1m}]\n");
     opworld_run_for(&w, 30000);
     opworld_set_image(&w, "podinfo", "podinfo:2");
-    opworld_run_for(&w, 700000); /* without any value, the release waits until its deadline */
+    opworld_run_for(&w, 100000);
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), _i == 0 ? "Failed" : "Succeeded");
     ck_assert_int_eq(opworld_said(&w, "no values found"), _i == 0);
 }

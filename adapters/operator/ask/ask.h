@@ -30,7 +30,7 @@ struct ask_op {
 /* What was last seen of the canary's pods in this release (crashes.c). Times are wall times. */
 struct pods_seen {
     revision_t revision;
-    uint32_t version;   /* a hash of the target's resourceVersion when its pods were listed */
+    uint32_t version;   /* a hash of the target's resourceVersion at the last look; 0 = none yet */
     int32_t available;  /* ready pods, as the target counts them */
     int64_t ready_ms;   /* when it last had some; 0 = never, or their loss is reported */
     int64_t crashed_ms; /* crashes until then are reported */

@@ -109,7 +109,10 @@ static bool survey_pods(struct tick *t, const cJSON *target, struct listing *l)
     return has_pods;
 }
 
-/* A quick restart may leave no trace in the target's status, so the last step looks in any case. */
+/*
+ * A quick restart may leave no trace in the target's status, and so may one before the first look.
+ * So the last step lists the pods in any case.
+ */
 static bool is_at_last_step(const struct tick *t)
 {
     const struct status *s = &t->job->rollout->stored;
@@ -117,15 +120,7 @@ static bool is_at_last_step(const struct tick *t)
     if (s->phase != PHASE_PROGRESSING)
         return false;
     return pace_has_weights(t->spec) ? s->canary_weight >= spec_max_weight(t->spec)
-                                     : s->iterations >= pace_iterations(t->spec);
-}
-
-/* Many releases may begin at once, so ready pods are first listed with the first check. */
-static bool is_before_first_step(const struct tick *t)
-{
-    const struct status *s = &t->job->rollout->stored;
-
-    return s->canary_weight == 0 && s->iterations == 0;
+                                     : s->iterations == pace_iterations(t->spec);
 }
 
 static void answer_from_pods(struct tick *t, const struct pod_survey *survey, struct answer *answer)
@@ -147,13 +142,13 @@ static void look_at_pods(struct tick *t, const cJSON *target, bool lost_all, str
     const char *resource_version = json_text(json_get(target, "metadata"), "resourceVersion");
     uint32_t version = (uint32_t)text_revision(resource_version);
     struct pods_seen *seen = seen_of(t);
+    bool is_calm = seen->version == 0 || seen->version == version;
     struct listing l = {t->arena,
                         {.since_ms = seen->crashed_ms, .ready_ms = lost_all ? seen->ready_ms : 0}};
 
-    if (answer->outcome == OUTCOME_OK && !is_at_last_step(t) &&
-        (version == seen->version || is_before_first_step(t)))
-        return;
     seen->version = version;
+    if (is_calm && answer->outcome == OUTCOME_OK && !is_at_last_step(t))
+        return;
     if (!seen->unreadable && survey_pods(t, target, &l)) {
         answer_from_pods(t, &l.survey, answer);
     } else if (lost_all) {

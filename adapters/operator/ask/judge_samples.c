@@ -199,17 +199,15 @@ static bool feed_samples(struct tick *t, const struct measure *m, struct answer 
 
 /* ---- has the primary any traffic? ---- */
 
-/* A query that does not name the side is the same for the primary, and so is its empty answer. */
+/* A query that does not name the side cannot be asked about the primary, so nothing is known. */
 static bool primary_has_no_values(struct tick *t, const struct measure *m)
 {
     const char *why = "", *own = value_query(t, m, false, &why);
     const char *query = value_query(t, m, true, &why);
     struct metric_answer got;
 
-    if (!own || !query)
+    if (!own || !query || strcmp(own, query) == 0)
         return false;
-    if (strcmp(own, query) == 0)
-        return true;
     metric_provider_query(m->provider, &t->web, t->op->o.clock, query, t->arena, &got);
     return got.outcome == ANSWER_NONE;
 }

@@ -95,7 +95,9 @@ static cJSON *begin_record(struct tick *t, cJSON *last, const cJSON *before, con
                                         : status_time(clock->wall_ms(clock->self)),
                                  NULL);
 
-    build_set(record, "before", images_of(t, "-primary"));
+    /* A release that an older version began may get its record only after the copy. */
+    if (!phase_is(status, PHASE_PROMOTING) && !phase_is(status, PHASE_FINALISING))
+        build_set(record, "before", images_of(t, "-primary"));
     build_set(record, "after", images_of(t, ""));
     build_set(record, "configs",
               changed_configs(before, status, phase_is(before, PHASE_SUCCEEDED) ? NULL : last));
