@@ -251,6 +251,10 @@ static void update_metadata(const struct call *c, const struct wanted_service *w
 
     keep_unmanaged(c, e->live, "annotations", annotations);
     keep_unmanaged(c, e->live, "labels", labels);
+    json_remove(annotations, WAITING_ANNOTATION);
+    build_set(annotations, WAITING_ANNOTATION,
+              build_copy(json_at(e->object ? e->object : e->live, "metadata", "annotations",
+                                 WAITING_ANNOTATION, NULL)));
     replace_map(e, "annotations", annotations);
     replace_map(e, "labels", labels);
 }

@@ -87,7 +87,7 @@ static cJSON *counterpart(const struct call *c, const cJSON *ports, const cJSON 
     return same || !is_main(c, port) ? same : port_with(ports, "name", port);
 }
 
-/* ---- an adopted Service, whose own targetPort has to wait ---- */
+/* ---- a targetPort that has to wait ---- */
 
 static void key_of(const cJSON *port, char out[24])
 {
@@ -99,12 +99,18 @@ static bool is_declared(const struct service_pods *pods, const cJSON *target)
     return declared(pods->target, target) || declared(pods->primary, target);
 }
 
+static cJSON *note_of(const cJSON *service)
+{
+    const char *text =
+        json_text(json_at(service, "metadata", "annotations", NULL), WAITING_ANNOTATION);
+
+    return *text ? json_parse(text, strlen(text), NULL) : NULL;
+}
+
 cJSON *service_ports_meant(const struct call *c, const cJSON *service)
 {
     const struct service_pods *pods = c->options->pods;
-    const char *text =
-        json_text(json_at(service, "metadata", "annotations", NULL), WAITING_ANNOTATION);
-    cJSON *ports = ports_of(service), *note = *text ? json_parse(text, strlen(text), NULL) : NULL;
+    cJSON *ports = ports_of(service), *note = note_of(service);
 
     for (cJSON *p = ports && note ? ports->child : NULL; p != NULL; p = p->next) {
         const cJSON *waiting;
@@ -145,7 +151,7 @@ struct fitting {
     const cJSON *serving; /* the pod spec that users are served by */
     cJSON *before, *apex; /* the ports of the primary's Service and of the apex Service */
     bool adopted;
-    cJSON *note;
+    cJSON *waited, *note; /* what waited in the primary's Service, and what waits in this one */
 };
 
 /* Does the wanted port have another purpose in the primary, as when 9090 was for metrics? */
@@ -211,24 +217,46 @@ static const cJSON *bridge(const struct fitting *f, const cJSON *had, const cJSO
     return both ? both : had;
 }
 
+static void keep_port(const struct fitting *f, cJSON *port, const cJSON *waiting, const cJSON *now)
+{
+    char key[24];
+
+    key_of(port, key);
+    build_set(f->note, key, build_list(build_copy(waiting), build_copy(now), NULL));
+    build_set(port, "targetPort", build_copy(now));
+}
+
+/* The port has moved again, or back, while the primary's pods move to the one that waited. */
+static bool follow_promoted(const struct fitting *f, cJSON *port, const cJSON *had)
+{
+    const cJSON *promoted;
+    bool stays = f->pods->old == OLD_PODS_MOST;
+    char key[24];
+
+    key_of(port, key);
+    promoted = cJSON_GetArrayItem(json_get(f->waited, key), 0);
+    if (!declared(f->serving, promoted) || declared(f->serving, had) ||
+        declared(f->serving, target_of(port)))
+        return false;
+    f->pods->moves |= stays;
+    keep_port(f, port, f->adopted ? target_of(port) : promoted, stays ? had : promoted);
+    return true;
+}
+
 static void fit_port(struct fitting *f, cJSON *port)
 {
     const cJSON *had = target_of(counterpart(f->c, f->before, port)), *wanted = target_of(port);
-    const cJSON *now = had;
-    char key[24];
 
-    if (had == NULL || json_equal(had, wanted) || !must_stay(f, port, had))
+    if (had == NULL || follow_promoted(f, port, had) || json_equal(had, wanted) ||
+        !must_stay(f, port, had))
         return;
     /* The note would not count, so the owner's own value would be lost. */
     if (f->adopted && !is_declared(f->pods, wanted) &&
         !(is_main(f->c, port) && service_names_target_port(f->c)))
         return;
     say_kept(f, port, had);
-    if (f->pods->promotes)
-        now = bridge(f, had, declared(f->pods->target, wanted));
-    key_of(port, key);
-    build_set(f->note, key, build_list(build_copy(wanted), build_copy(now), NULL));
-    build_set(port, "targetPort", build_copy(now));
+    keep_port(f, port, wanted,
+              f->pods->promotes ? bridge(f, had, declared(f->pods->target, wanted)) : had);
 }
 
 /* A discovered port that the next version has under another number. */
@@ -293,31 +321,37 @@ static void fit_list(struct fitting *f, cJSON *ports)
         bridge_discovered(f, p);
 }
 
-static cJSON *ports_of_named(const struct call *c, const char *name)
+static cJSON *ports_of_named(const struct call *c, const char *name, cJSON **ret_note)
 {
     cJSON *service = NULL, *ports;
 
     (void)plan_get(c->plan, &RESOURCE_SERVICE, name, &service);
     ports = service ? ports_of(service) : NULL;
+    if (ret_note != NULL)
+        *ret_note = note_of(service);
     json_free(service);
     return ports;
+}
+
+static bool is_settled(const cJSON *ports, const cJSON *live)
+{
+    cJSON *before = live ? ports_of(live) : NULL;
+    bool settled = service_ports_equal(ports, before) &&
+                   !json_at(live, "metadata", "annotations", WAITING_ANNOTATION, NULL);
+
+    json_free(before);
+    return settled;
 }
 
 cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live, bool adopted)
 {
     struct fitting f = {.c = c, .pods = c->options->pods, .adopted = adopted};
-    bool settled;
 
-    if (f.pods == NULL)
-        return NULL;
-    f.before = live ? ports_of(live) : NULL;
-    settled = !adopted && !f.pods->promotes && service_ports_equal(ports, f.before);
-    json_free(f.before);
-    if (settled)
+    if (f.pods == NULL || (!adopted && !f.pods->promotes && is_settled(ports, live)))
         return NULL;
     f.serving = f.pods->primary ? f.pods->primary : f.pods->target;
-    f.apex = ports_of_named(c, c->names.apex);
-    f.before = ports_of_named(c, c->names.primary);
+    f.apex = ports_of_named(c, c->names.apex, NULL);
+    f.before = ports_of_named(c, c->names.primary, &f.waited);
     if (f.before == NULL)
         f.before = build_copy(f.apex);
     f.note = build_object(NULL);
@@ -325,7 +359,8 @@ cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live
         fit_list(&f, ports);
     json_free(f.before);
     json_free(f.apex);
-    if (adopted && !json_is_empty(f.note))
+    json_free(f.waited);
+    if (!json_is_empty(f.note))
         return f.note;
     json_free(f.note);
     return NULL;

@@ -34,13 +34,12 @@ struct service_pods {
  */
 void service_fit_canary(const struct call *c, cJSON *ports, const cJSON *live);
 /*
- * The same for the primary's Service or the apex Service. Returns the value of WAITING_ANNOTATION
- * for an adopted Service, or NULL; the caller's.
+ * The same for the primary's Service or the apex Service. Returns the value of
+ * WAITING_ANNOTATION, or NULL; the caller's.
  */
 cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live, bool adopted);
 
-/* On an adopted Service: {"80": [9090, 8080]}, the targetPort that waits and the one that is kept.
- */
+/* {"80": [9090, 8080]}: the targetPort that waits, and the one that is kept. */
 #define WAITING_ANNOTATION "coalmine.dev/waiting-ports"
 /* The ports of a Service as its owner wants them, in normal form; the caller's. */
 cJSON *service_ports_meant(const struct call *c, const cJSON *service);
