@@ -37,6 +37,7 @@
     X(COOKIES,     NULL, "cookies are saved before they are used") \
     X(SCALED_DOWN, NULL, "a side with traffic is not scaled to zero") \
     X(SERVICE,     NULL, "no Service loses its pods") \
+    X(SERVES,      "serves", "what served before still serves") \
     /* releases and commands */ \
     X(BEGINS,      NULL, "a rollout begins with a release") \
     X(CHECKED,     NULL, "promoted only after its checks passed") \

@@ -199,6 +199,7 @@ void rules_end(struct stage *s, struct watched *w)
 {
     struct strbuf end = STRBUF_INIT;
 
+    serving_at_end(s, w);
     if (!(s->story->rules & ~RULES_TIMED) || !has_come_to_rest(s, w))
         return;
     if (w->written.gone) {

@@ -280,6 +280,7 @@ void rules_write(struct stage *s, const struct simkube_write *write)
         note_configs(s, write->after);
     for (size_t i = 0; i < s->watched_count; i++) {
         note_write(s, &s->watched[i], write);
+        serving_write(s, &s->watched[i], write, is_operator);
         if (is_operator && is_event && !s->watched[i].written.gone)
             rules_of_event(s, &s->watched[i], write->after);
     }

@@ -5,9 +5,11 @@
  *     rules_time.c      how long something has been so
  *     rules_write.c     what one write has changed
  *     rules_people.c    what people and metrics have said
- *     rules_progress.c, rules_load.c, rules_group.c   releases end, pods suffice, groups keep
- * together The others hold however late the operator is: rules_objects.c   whose object it writes,
- * and in which order; hands each write on to rules_routes.c, rules_release.c and rules_commands.c
+ *     rules_progress.c, rules_load.c, rules_group.c   ends, enough pods, groups
+ * The others hold however late the operator is:
+ *     rules_objects.c   whose object it writes, and in which order; hands each write on to
+ *     rules_routes.c, rules_release.c and rules_commands.c
+ *     rules_serving.c   ports, hosts, Services and autoscalers that served before it came
  *     rules_end.c       how it leaves things
  */
 #ifndef COALMINE_STORY_RULES_PARTS_H
@@ -137,6 +139,10 @@ void rules_of_routes(struct stage *s, struct watched *w, const struct simkube_wr
 void rules_of_release(struct stage *s, struct watched *w, const struct simkube_write *write);
 void rules_of_commands(struct stage *s, struct watched *w, const struct simkube_write *write);
 void rules_of_event(struct stage *s, struct watched *w, const cJSON *event);
+/* Anybody has written anything; the life ends. */
+void serving_write(struct stage *s, struct watched *w, const struct simkube_write *write,
+                   bool is_operator);
+void serving_at_end(struct stage *s, const struct watched *w);
 /* An answer that the server had put off has come. */
 void commands_at_end(struct stage *s, struct watched *w);
 

@@ -264,6 +264,7 @@ static bool add_canary(void *ctx, const cJSON *canary)
                           .reverts = json_bool(json_get(canary, "spec"), "revertOnDeletion", false),
                           .written = {.ready_ms = {LONG_AGO, LONG_AGO},
                                       .whole_ms = MS_NEVER,
+                                      .deaf_ms = MS_NEVER,
                                       .ended_ms = LONG_AGO,
                                       .told_ms = LONG_AGO},
                           .paused_ms = MS_NEVER,

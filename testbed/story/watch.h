@@ -43,6 +43,7 @@ struct written {
     uint64_t installed;   /* the revision that the primary was made of */
     ms_t ready_ms[SIDES]; /* when a pod was ready last */
     ms_t whole_ms; /* since when all pods of the primary are there; MS_NEVER = they are not */
+    ms_t deaf_ms;  /* since when a Service leads to a port that its pods lack; or MS_NEVER */
     bool held;     /* this rollout began while the canary held all traffic */
     struct named_version {
         char version[24], hash[WORKLOAD_HASH_SIZE]; /* what the status calls it */

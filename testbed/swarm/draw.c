@@ -147,6 +147,78 @@ static void write_rules(const struct draft *d, struct strbuf *out)
     strbuf_adds(out, "]\n");
 }
 
+/* Version vN listens on port 8080 + N. */
+static void write_deployment(const struct draft *d, int version, struct strbuf *out)
+{
+    strbuf_addf(out,
+                "{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: "
+                "{template: {spec: {containers: [{name: podinfo, image: \"podinfo:v%d\"",
+                version);
+    if (d->config)
+        strbuf_adds(out, ", envFrom: [{configMapRef: {name: settings}}]");
+    if (d->port != PORT_NONE)
+        strbuf_addf(out, ", ports: [{%scontainerPort: %d}]",
+                    d->port == PORT_NAMED ? "name: web, " : "", 8080 + version);
+    strbuf_adds(out, "}]}}}}");
+}
+
+/* Where ports move, the commit of a release changes the Deployment's and the Canary's too. */
+static void write_line(const struct draft *d, const struct draft_line *l, struct strbuf *out)
+{
+    static const char deploy[] = "deploy: v";
+    const char *deed = d->port != PORT_NONE ? strstr(l->text, deploy) : NULL;
+    int version = deed ? (int)strtol(deed + strlen(deploy), NULL, 10) : 0;
+
+    strbuf_addf(out, "- {at: %lldms, %s}\n", (long long)l->at_ms, l->text);
+    if (deed == NULL)
+        return;
+    strbuf_addf(out, "- {at: %lldms, %.*sapply: ", (long long)l->at_ms, (int)(deed - l->text),
+                l->text);
+    write_deployment(d, version, out);
+    strbuf_addf(out, "}\n- {at: %lldms, %.*sedit: {service: {targetPort: %d}}}\n",
+                (long long)l->at_ms, (int)(deed - l->text), l->text, 8080 + version);
+}
+
+#define CANARY "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo"
+
+/* The Service and the route by which the app is reached before the Canary comes. */
+static void write_old_routes(const struct draft *d, struct strbuf *out)
+{
+    strbuf_addf(out,
+                "--- {apiVersion: v1, kind: Service, metadata: {name: podinfo}, spec: {selector: "
+                "{app: podinfo}, ports: [{name: http, port: 80, targetPort: %d}]}}\n",
+                d->port != PORT_NONE ? 8081 : 80);
+    if (strcmp(d->provider, "contour") == 0)
+        strbuf_adds(out, "--- {apiVersion: projectcontour.io/v1, kind: HTTPProxy, metadata: {name: "
+                         "podinfo}, spec: {virtualhost: {fqdn: a.example.com}, routes: [{services: "
+                         "[{name: podinfo, port: 80}]}]}}\n");
+    else if (strcmp(d->provider, "istio") == 0)
+        strbuf_adds(out,
+                    "--- {apiVersion: networking.istio.io/v1beta1, kind: VirtualService, metadata: "
+                    "{name: podinfo}, spec: {hosts: [a.example.com], gateways: [public], http: "
+                    "[{route: [{destination: {host: podinfo}}]}]}}\n" CANARY
+                    "}, spec: {service: {hosts: [a.example.com], gateways: [public]}}}\n");
+}
+
+static void write_documents(const struct draft *d, struct strbuf *out)
+{
+    if (d->config)
+        strbuf_adds(out, "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: "
+                         "{color: red}}\n");
+    if (d->config || d->port != PORT_NONE) {
+        strbuf_adds(out, "--- ");
+        write_deployment(d, 1, out);
+        strbuf_addc(out, '\n');
+    }
+    if (d->port != PORT_NONE)
+        strbuf_adds(out, CANARY "}, spec: {service: {targetPort: 8081}}}\n");
+    if (d->taken_over)
+        write_old_routes(d, out);
+    strbuf_adds(out, strbuf_str(&d->documents));
+    if (d->annotations.len > 0)
+        strbuf_addf(out, CANARY ", annotations: {%s}}}\n", strbuf_str(&d->annotations));
+}
+
 static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
 {
     int64_t last = d->release_s * 1000, startup = draft_between(d, 1, 15);
@@ -170,7 +242,7 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
     strbuf_adds(out, "timeline:\n");
     qsort(d->lines, d->line_count, sizeof(d->lines[0]), by_time);
     for (size_t i = 0; i < d->line_count; i++) {
-        strbuf_addf(out, "- {at: %lldms, %s}\n", (long long)d->lines[i].at_ms, d->lines[i].text);
+        write_line(d, &d->lines[i], out);
         last = d->lines[i].at_ms > last ? d->lines[i].at_ms : last;
     }
     last = last / 1000 + REST_S;
@@ -179,18 +251,7 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
         strbuf_addf(
             out, "expect: {promoted: v2, canaryWeight: 0, states: [{at: %llds, promoted: v1}]}\n",
             (long long)(d->opens_s > d->release_s ? d->opens_s : d->release_s));
-    if (d->config)
-        strbuf_adds(
-            out, "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: "
-                 "red}}\n--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, "
-                 "spec: {template: {spec: {containers: [{name: podinfo, image: \"podinfo:v1\", "
-                 "envFrom: [{configMapRef: {name: settings}}]}]}}}}\n");
-    strbuf_adds(out, strbuf_str(&d->documents));
-    if (d->annotations.len > 0)
-        strbuf_addf(out,
-                    "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, "
-                    "annotations: {%s}}}\n",
-                    strbuf_str(&d->annotations));
+    write_documents(d, out);
 }
 
 void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)

@@ -508,6 +508,56 @@ static void in_a_group(struct draft *d)
     }
 }
 
+/* ---- what served before ---- */
+
+static void port_that_moves(struct draft *d)
+{
+    d->port = draft_chance(d, 50) ? PORT_NAMED : PORT_UNNAMED;
+}
+
+/* Another trouble may still change the provider, so the objects are written last. */
+static void taken_over(struct draft *d)
+{
+    d->taken_over = true;
+}
+
+#define SECOND_SERVICE(selector)                                                                   \
+    "{apiVersion: v1, kind: Service, metadata: {name: admin}, spec: {selector: {app: " selector    \
+    "}, ports: [{port: 81}]}}"
+
+/* The Canary waits until the Service's owner has changed its selector. */
+static void second_service(struct draft *d)
+{
+    d->calm = false;
+    strbuf_adds(&d->documents, "--- " SECOND_SERVICE("podinfo") "\n");
+    draft_happen(d, draft_between(d, 1000, d->interval_s * 1000),
+                 "apply: " SECOND_SERVICE("podinfo-primary"));
+}
+
+#define HPA_KIND "apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler"
+#define HPA(name)                                                                                  \
+    "{" HPA_KIND ", metadata: {name: " name "}, spec: {scaleTargetRef: {apiVersion: apps/v1, "     \
+    "kind: Deployment, name: podinfo}, maxReplicas: 30}}"
+
+/* Before the release or during it, the Canary names another autoscaler, or none. */
+static void other_autoscaler(struct draft *d)
+{
+    int64_t at = draft_chance(d, 50) ? draft_under_way(d) : d->release_s * 1000 - 500;
+
+    if (d->autoscaled)
+        return;
+    d->autoscaled = true;
+    draft_item(&d->spec, "autoscalerRef: {" HPA_KIND ", name: podinfo}");
+    strbuf_adds(&d->documents, "--- " HPA("podinfo") "\n");
+    if (draft_chance(d, 50)) {
+        draft_happen(d, at, "apply: " HPA("second"));
+        draft_happen(d, at, "edit: {autoscalerRef: {name: second}}");
+    } else {
+        draft_happen(d, at, "edit: {autoscalerRef: null}");
+    }
+    draft_happen(d, at, "delete: HorizontalPodAutoscaler/podinfo");
+}
+
 /* ---- all of them ---- */
 
 static const struct trouble {

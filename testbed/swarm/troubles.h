@@ -56,7 +56,11 @@
     X(trouble_crashing,             "crashing",                EVIDENCE) \
     X(trouble_pushed_at_any_moment, "pushed-at-any-moment",    SHARE) \
     X(trouble_repaired_at_night,    "repaired-at-night",       EMERGENCY) \
-    X(trouble_partner_fails_first,  "partner-fails-first",     TOGETHER)
+    X(trouble_partner_fails_first,  "partner-fails-first",     TOGETHER) \
+    X(port_that_moves,              "port-that-moves",         SERVES) \
+    X(taken_over,                   "taken-over",              SERVES) \
+    X(second_service,               "second-service",          SERVES) \
+    X(other_autoscaler,             "other-autoscaler",        SERVES)
 /* clang-format on */
 
 /* Sets of them have a bit for each, in this order. All but those of rules_on_request (rules.h): */

@@ -11,6 +11,9 @@ void trouble_slow_pods(struct draft *d)
 /* The release comes while the autoscaler may still be adding pods. */
 void trouble_autoscaled(struct draft *d)
 {
+    if (d->autoscaled)
+        return;
+    d->autoscaled = true;
     d->calm = false;
     d->load = draft_between(d, 3, 14);
     draft_item(&d->spec, "autoscalerRef: {apiVersion: autoscaling/v2, kind: "

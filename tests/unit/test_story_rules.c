@@ -65,6 +65,19 @@ static struct story_result play(const char *text)
     "{" annotations "}}}\n"
 #define GATE(type) "canary: {analysis: {webhooks: [{name: gate, type: " type ", url: \"http://gate/\"}]}}\n"
 
+#define LISTENS(version, port)                                                                     \
+    "{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {template: {spec: "  \
+    "{containers: [{name: podinfo, image: \"podinfo:" version "\", ports: [{containerPort: " port  \
+    "}]}]}}}}"
+#define SCALER(name, target, max)                                                                  \
+    "--- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: " name "}, " \
+    "spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: " target "}, "           \
+    "maxReplicas: " max "}}\n"
+#define HAND_MADE SCALER("podinfo-primary", "podinfo-primary", "4")
+#define SCALED                                                                                     \
+    "canary: {autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: "   \
+    "podinfo}}\n"
+
 static const struct breach {
     const char *text;
     enum story_rule rule;
@@ -148,6 +161,21 @@ static const struct breach {
      RULE_EVIDENCE, "podinfo: a release that ended for lack of evidence is not tried again"},
     {FLAGGER_AND("emergencies do not queue") SLOWLY "- {at: 4m, pods: {primary: down}}\n",
      RULE_EMERGENCY, "podinfo: the primary has no ready pod, and its repair waits"},
+    {FLAGGER "timeline:\n- {at: 55s, edit: {service: {targetPort: 90}}}\n--- " LISTENS("v1", "80"),
+     RULE_SERVES, "podinfo: port 80 of podinfo-primary is led to where no pod listens"},
+    {FLAGGER "timeline:\n- {at: 55s, apply: " LISTENS("v2", "90") "}\n", RULE_SERVES,
+     "podinfo: the pods listen on another port than their Service says"},
+    {FLAGGER "--- {apiVersion: v1, kind: Service, metadata: {name: admin}, spec: {selector: {app: "
+             "podinfo}, ports: [{port: 81}]}}\n",
+     RULE_SERVES, "podinfo: the takeover leaves Service admin without pods"},
+    {FLAGGER "canary: {provider: contour}\n--- {apiVersion: projectcontour.io/v1, kind: HTTPProxy, "
+             "metadata: {name: podinfo}, spec: {virtualhost: {fqdn: a.example.com}}}\n",
+     RULE_SERVES, "podinfo: the takeover of httpproxies loses a.example.com"},
+    {FLAGGER SCALED DEPLOY
+     "- {at: 40s, edit: {autoscalerRef: null}}\n" SCALER("podinfo", "podinfo", "4"),
+     RULE_SERVES, "podinfo: podinfo-primary still scales the primary after a promotion"},
+    {FLAGGER SCALED DEPLOY SCALER("podinfo", "podinfo", "9") HAND_MADE, RULE_SERVES,
+     "podinfo: podinfo-primary is overwritten, and no Canary made it"},
 };
 
 START_TEST(a_rule_that_is_broken_is_seen)

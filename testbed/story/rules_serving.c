@@ -1,0 +1,282 @@
+/* What served before still serves: ports, other people's Services, hosts and autoscalers. */
+#include <stdio.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "testbed/story/rules_parts.h"
+
+static const char *name_of(const cJSON *object)
+{
+    return json_text(json_get(object, "metadata"), "name");
+}
+
+static bool is_made_by_canary(const cJSON *object)
+{
+    const cJSON *owners = json_at(object, "metadata", "ownerReferences", NULL);
+
+    return strcmp(json_text(cJSON_GetArrayItem(owners, 0), "kind"), "Canary") == 0;
+}
+
+/* `pod` may be a template. */
+static bool selects(const cJSON *service, const cJSON *pod)
+{
+    const cJSON *selector = json_at(service, "spec", "selector", NULL), *label;
+
+    cJSON_ArrayForEach(label, selector)
+    {
+        if (!json_equal(label, json_at(pod, "metadata", "labels", label->string, NULL)))
+            return false;
+    }
+    return selector != NULL && pod != NULL;
+}
+
+/* ---- ports ---- */
+
+/* A pod listens on the ports that it lists. If it lists none, any number will do. */
+static bool listens(const cJSON *pod, const cJSON *target)
+{
+    static const char *const lists[] = {"containers", "initContainers"};
+    const char *member = cJSON_IsString(target) ? "name" : "containerPort";
+    const cJSON *container, *port;
+    bool lists_any = false;
+
+    for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
+        cJSON_ArrayForEach(container, json_at(pod, "spec", lists[i], NULL))
+        {
+            cJSON_ArrayForEach(port, json_get(container, "ports"))
+            {
+                if (json_equal(json_get(port, member), target))
+                    return true;
+                lists_any = true;
+            }
+        }
+    }
+    return !lists_any;
+}
+
+struct listeners {
+    const cJSON *service, *target;
+    size_t ready, listening;
+};
+
+static bool add_listener(void *ctx, const cJSON *pod)
+{
+    struct listeners *l = ctx;
+    const cJSON *ready = condition_find(json_get(pod, "status"), "Ready");
+
+    if (strcmp(json_text(ready, "status"), "True") == 0 && selects(l->service, pod) &&
+        json_at(pod, "metadata", "deletionTimestamp", NULL) == NULL) {
+        l->ready++;
+        l->listening += listens(pod, l->target);
+    }
+    return true;
+}
+
+/* The number of a port on which none of the Service's ready pods listens; 0 = there is none. */
+static int deaf_port(const struct stage *s, const cJSON *service)
+{
+    const cJSON *port;
+
+    cJSON_ArrayForEach(port, json_at(service, "spec", "ports", NULL))
+    {
+        const cJSON *target = json_get(port, "targetPort");
+        struct listeners l = {service, target ? target : json_get(port, "port"), 0, 0};
+
+        simkube_each(s->k, "", "pods", STORY_NS, add_listener, &l);
+        if (l.ready > 0 && l.listening == 0)
+            return (int)json_int(port, "port", 0);
+    }
+    return 0;
+}
+
+static int deaf_port_of(const struct stage *s, const struct watched *w, const char *end)
+{
+    char name[100];
+
+    snprintf(name, sizeof(name), "%s%s", w->service, end);
+    return deaf_port(s, simkube_get(s->k, "", "services", STORY_NS, name));
+}
+
+static void judge_service(struct stage *s, const struct watched *w,
+                          const struct simkube_write *write)
+{
+    int port;
+
+    if (!write->before || (!name_is_joined(write->name, w->service, "") &&
+                           !name_is_joined(write->name, w->service, "-primary")))
+        return;
+    port = deaf_port(s, write->after);
+    if (port != 0 && deaf_port(s, write->before) == 0)
+        rule_broken(s, RULE_SERVES, w, "port %d of %s is led to where no pod listens", port,
+                    write->name);
+}
+
+/* When the pods move to another port, their Services have a moment to follow. */
+static void judge_deaf_time(struct stage *s, const struct watched *w)
+{
+    ms_t since_ms = w->written.deaf_ms;
+
+    if (since_ms != MS_NEVER && is_prompt(s) && !was_refused(s) &&
+        stage_now(s) - since_ms > SLACK_MS + lost_ticks(s) * asked_by(s, w).interval_ms)
+        rule_broken(s, RULE_SERVES, w, "the pods listen on another port than their Service says");
+}
+
+static void note_deaf(struct stage *s, struct watched *w)
+{
+    judge_deaf_time(s, w);
+    if (deaf_port_of(s, w, "") == 0 && deaf_port_of(s, w, "-primary") == 0)
+        w->written.deaf_ms = MS_NEVER;
+    else if (w->written.deaf_ms == MS_NEVER)
+        w->written.deaf_ms = stage_now(s);
+}
+
+/* ---- a takeover ---- */
+
+struct bystanders {
+    const struct watched *w;
+    const cJSON *templates[SIDES];
+    const char *emptied;
+};
+
+static bool see_bystander(void *ctx, const cJSON *service)
+{
+    struct bystanders *b = ctx;
+
+    if (!is_made_by_canary(service) && strcmp(name_of(service), b->w->service) != 0 &&
+        selects(service, b->templates[SIDE_CANARY]) &&
+        !selects(service, b->templates[SIDE_PRIMARY]))
+        b->emptied = name_of(service);
+    return b->emptied == NULL;
+}
+
+static void judge_scaling(struct stage *s, const struct watched *w,
+                          const struct simkube_write *write)
+{
+    struct bystanders b = {.w = w};
+
+    if (strcmp(write->name, w->target) != 0 || pods_asked_of(write->before) == 0 ||
+        pods_asked_of(write->after) > 0)
+        return;
+    for (int i = 0; i < SIDES; i++)
+        b.templates[i] =
+            json_at(stage_side(s, w->target, (enum story_side)i), "spec", "template", NULL);
+    simkube_each(s->k, "", "services", STORY_NS, see_bystander, &b);
+    if (b.emptied)
+        rule_broken(s, RULE_SERVES, w, "the takeover leaves Service %s without pods", b.emptied);
+}
+
+static bool has_item(const cJSON *list, const cJSON *wanted)
+{
+    const cJSON *item;
+
+    cJSON_ArrayForEach(item, list)
+    {
+        if (json_equal(item, wanted))
+            return true;
+    }
+    return false;
+}
+
+static void judge_hosts(struct stage *s, const struct watched *w, const struct simkube_write *write)
+{
+    static const char *const lists[] = {"hosts", "hostnames", "gateways"};
+    const cJSON *was = json_get(write->before, "spec"), *now = json_get(write->after, "spec");
+    const cJSON *item, *root = json_get(was, "virtualhost");
+    const char *lost = NULL;
+
+    if (strcmp(write->name, w->service) != 0 || is_made_by_canary(write->before))
+        return;
+    if (root && !json_equal(root, json_get(now, "virtualhost")))
+        lost = json_text(root, "fqdn");
+    for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
+        cJSON_ArrayForEach(item, json_get(was, lists[i]))
+        {
+            if (json_get(now, lists[i]) == NULL || !has_item(json_get(now, lists[i]), item))
+                lost = item->valuestring;
+        }
+    }
+    if (lost)
+        rule_broken(s, RULE_SERVES, w, "the takeover of %s loses %s", write->resource, lost);
+}
+
+static bool is_taking_over(const struct watched *w)
+{
+    return *w->seen.phase == '\0' || strcmp(w->seen.phase, "Initializing") == 0;
+}
+
+/* ---- autoscalers ---- */
+
+static bool scales_primary(const struct watched *w, const cJSON *scaler)
+{
+    return name_is_joined(json_text(json_at(scaler, "spec", "scaleTargetRef", NULL), "name"),
+                          w->target, "-primary");
+}
+
+struct scalers {
+    const struct watched *w;
+    const char *named; /* by the Canary */
+    const char *stale;
+};
+
+static bool see_scaler(void *ctx, const cJSON *scaler)
+{
+    struct scalers *c = ctx;
+
+    if (scales_primary(c->w, scaler) && is_made_by_canary(scaler) &&
+        !name_is_joined(name_of(scaler), c->named, "-primary"))
+        c->stale = name_of(scaler);
+    return c->stale == NULL;
+}
+
+/* An edit during the release may have come too late for its promotion. */
+static void judge_promotion(struct stage *s, const struct watched *w,
+                            const struct simkube_write *write)
+{
+    const cJSON *was = json_get(write->before, "status"), *now = json_get(write->after, "status");
+    struct scalers c = {w, json_text(json_at(write->after, "spec", "autoscalerRef", NULL), "name"),
+                        NULL};
+
+    if (strcmp(write->name, w->name) != 0 || strcmp(json_text(was, "phase"), "Finalising") != 0 ||
+        strcmp(json_text(now, "phase"), "Succeeded") != 0 || w->edited_ms >= w->started_ms)
+        return;
+    simkube_each(s->k, "autoscaling", "horizontalpodautoscalers", STORY_NS, see_scaler, &c);
+    if (c.stale)
+        rule_broken(s, RULE_SERVES, w, "%s still scales the primary after a promotion", c.stale);
+}
+
+/* ---- every write ---- */
+
+static void judge_operator(struct stage *s, const struct watched *w,
+                           const struct simkube_write *write)
+{
+    if (strcmp(write->resource, "services") == 0)
+        judge_service(s, w, write);
+    else if (write_is_status(write))
+        judge_promotion(s, w, write);
+    else if (strcmp(write->resource, "horizontalpodautoscalers") == 0 &&
+             scales_primary(w, write->before) && !is_made_by_canary(write->before))
+        rule_broken(s, RULE_SERVES, w, "%s is overwritten, and no Canary made it", write->name);
+    else if (is_taking_over(w) && write_is_workload(write))
+        judge_scaling(s, w, write);
+    else if (is_taking_over(w) && users_are_routed_by(write->resource) && write->after)
+        judge_hosts(s, w, write);
+}
+
+void serving_write(struct stage *s, struct watched *w, const struct simkube_write *write,
+                   bool is_operator)
+{
+    if (w->written.gone)
+        return;
+    if (is_operator)
+        judge_operator(s, w, write);
+    /* Only people move ports, and counting pods takes time. */
+    if (story_has(s, BY_HAND) && is_prompt(s) &&
+        (strcmp(write->resource, "services") == 0 || strcmp(write->resource, "pods") == 0))
+        note_deaf(s, w);
+}
+
+void serving_at_end(struct stage *s, const struct watched *w)
+{
+    if (!w->written.gone)
+        judge_deaf_time(s, w);
+}
