@@ -82,6 +82,7 @@ CHECK_SCRIPTS := \
 	tests/docs/mistakes.sh \
 	tests/docs/shell.sh \
 	tests/fuzz/replay.sh \
+	tests/mesh/verdicts.sh \
 	tests/plants/check.sh \
 	tests/proofs/check.sh \
 	tests/swarm/check.sh \

@@ -82,19 +82,25 @@ static bool is_one_of(const char *words, const char *word, size_t len)
     return false;
 }
 
-/* A text that is no duration at all has a finding of its own. */
 static void duration(const struct istio *s, struct at at, int64_t unit_ns)
 {
     const char *text = text_of(at), *unit;
     size_t unit_len;
     int64_t ns;
+    /* these have a finding of their own if they are no duration at all */
+    bool checked = strcmp(at.key, "timeout") == 0 || strcmp(at.key, "perTryTimeout") == 0;
 
-    if (duration_parse(text, strlen(text), &ns, &unit, &unit_len) == DURATION_OK &&
-        (ns < unit_ns || ns % unit_ns != 0))
+    if (*text == '\0')
+        return;
+    if (duration_parse(text, strlen(text), &ns, &unit, &unit_len) != DURATION_OK) {
+        if (!checked)
+            refuse_text(s, at, "write a number and a unit, such as 60s", "a duration");
+    } else if (ns < unit_ns || ns % unit_ns != 0) {
         refuse_text(s, at,
                     unit_ns == NS_PER_S ? "use whole seconds, at least 1s, or leave it out"
                                         : "use whole milliseconds, at least 1ms, or leave it out",
                     "a duration");
+    }
 }
 
 /* ---- hosts and gateways ---- */
@@ -208,6 +214,8 @@ static void matches(const struct istio *s, struct at list)
         named_matchers(s, member(&m, "queryParams"), false);
         matcher(s, member(&m, "uri"), true);
         gateways(s, member(&m, "gateways"));
+        if (json_int(m.value, "port", 0) > 65535)
+            refuse(s, member(&m, "port"), "use 1 to 65535", "this port");
         if (*text_of(ns) != '\0' && !is_label(text_of(ns), strlen(text_of(ns))))
             refuse_text(s, ns, "name one namespace", "a namespace");
         for (struct at l = first(&labels); l.value != NULL; l = next(l)) {
@@ -257,23 +265,32 @@ static void retries(const struct istio *s, struct at policy)
 }
 
 /* Envoy reads %NAME% as a variable, and %% as the sign itself. */
+static void header_value(const struct istio *s, struct at value)
+{
+    size_t signs = 0;
+
+    for (const char *at = text_of(value); *at != '\0'; at++)
+        signs += *at == '%';
+    if (strpbrk(text_of(value), "\r\n") != NULL)
+        refuse(s, value, "write it on one line", "a line break in the value of a header");
+    else if (signs % 2 == 1)
+        refuse_text(s, value, "write %% for a percent sign", "the value of a header");
+}
+
 static void changed_headers(const struct istio *s, struct at side, bool request)
 {
     for (struct at op = first(&side); op.value != NULL && op.key != NULL; op = next(op)) {
         for (struct at h = first(&op); h.value != NULL; h = next(h)) {
             const char *name = h.key ? h.key : text_of(h);
             bool host = strcasecmp(name, "host") == 0 || strcasecmp(name, ":authority") == 0;
-            size_t signs = 0;
 
-            for (const char *at = h.key ? text_of(h) : ""; *at != '\0'; at++)
-                signs += *at == '%';
             if (host ? !request || h.key == NULL : *name == ':' || *name == '\0')
                 refuse(s, h, "leave it out",
                        check_text(s->c, "to change the header '%.80s' here", name));
             else if (host && json_str(s->v->said.objects.service.rewrite, "authority"))
                 refuse(s, h, "keep one of them", "a Host header beside rewrite.authority");
-            else if (signs % 2 == 1)
-                refuse_text(s, h, "write %% for a percent sign", "the value of a header");
+            else if (h.key != NULL)
+                header_value(s, h);
         }
     }
 }
@@ -382,6 +399,7 @@ static void traffic_policy(const struct istio *s, struct at policy)
 static void http_route(const struct istio *s, const struct at *service, const struct at *analysis)
 {
     struct at headers = member(service, "headers"), rewrite = member(service, "rewrite");
+    struct at affinity = member(analysis, "sessionAffinity");
     int64_t percent = json_int(analysis->value, "mirrorWeight", 0);
 
     matches(s, member(service, "match"));
@@ -391,6 +409,8 @@ static void http_route(const struct istio *s, const struct at *service, const st
     cors(s, member(service, "corsPolicy"));
     changed_headers(s, member(&headers, "request"), true);
     changed_headers(s, member(&headers, "response"), false);
+    for (struct at part = first(&affinity); part.value != NULL; part = next(part))
+        header_value(s, part); /* of Set-Cookie */
     if (rewrite.value && !*json_text(rewrite.value, "uri") &&
         !*json_text(rewrite.value, "authority"))
         refuse(s, rewrite, "add uri or authority, or leave it out",
@@ -403,6 +423,7 @@ static void http_route(const struct istio *s, const struct at *service, const st
 void rules_istio(struct check *c, const struct canary_view *v)
 {
     const struct istio s = {c, v};
+    const struct node *affinity = node_at(v->root, "spec", "analysis", "sessionAffinity", NULL);
     cJSON *given, *split;
     struct at service, analysis;
 
@@ -412,6 +433,8 @@ void rules_istio(struct check *c, const struct canary_view *v)
     split = build_object("match", v->match ? node_to_json(v->match) : NULL, "mirror",
                          build_bool(v->said.objects.analysis.mirror), "mirrorWeight",
                          build_int(v->said.objects.analysis.mirror_weight), NULL);
+    if (affinity != NULL)
+        build_set(split, "sessionAffinity", node_to_json(affinity));
     service = (struct at){given, NULL, "service", 0};
     analysis = (struct at){split, NULL, "analysis", 0};
     hosts(&s, member(&service, "hosts"));
