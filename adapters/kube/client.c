@@ -712,6 +712,14 @@ int kube_update(struct kube_client *c, const struct resource *r, const cJSON *ob
     return write_object(c, call, NULL, object, ret_object, reterr);
 }
 
+int kube_try_create(struct kube_client *c, const struct resource *r, const cJSON *object,
+                    struct kube_error *reterr)
+{
+    struct api_call call = {.verb = KUBE_CREATE, .resource = r, .dry_run = true};
+
+    return write_object(c, call, NULL, object, NULL, reterr);
+}
+
 int kube_try_update(struct kube_client *c, const struct resource *r, const cJSON *object,
                     struct kube_error *reterr)
 {

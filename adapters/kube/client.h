@@ -154,7 +154,9 @@ int kube_update(struct kube_client *c, const struct resource *r, const cJSON *ob
                 cJSON **ret_object, struct kube_error *reterr);
 int kube_update_status(struct kube_client *c, const struct resource *r, const cJSON *object,
                        cJSON **ret_object, struct kube_error *reterr);
-/* Would the server take this update? Nothing is stored. */
+/* Would the server take this write? Nothing is stored. */
+int kube_try_create(struct kube_client *c, const struct resource *r, const cJSON *object,
+                    struct kube_error *reterr);
 int kube_try_update(struct kube_client *c, const struct resource *r, const cJSON *object,
                     struct kube_error *reterr);
 

@@ -255,6 +255,32 @@ START_TEST(autoscalers_follow_the_load_and_crashes_pass)
 }
 END_TEST
 
+/* A freeze begins with each request in turn, so once between the dry run and the write. */
+START_TEST(a_refused_promotion_takes_its_configs_back)
+{
+    int failed = 0, promoted = 0;
+
+    for (int request = 1; request <= 40; request++) {
+        struct strbuf text = STRBUF_INIT;
+        struct story_result r;
+
+        strbuf_adds(&text, "life: v1\ntimeline:\n- {at: 55s, apply: " SETTINGS("blue") "}\n");
+        strbuf_addf(&text,
+                    "- {at: 85s, request: %d, fail: update Deployment/podinfo-primary, status: "
+                    "403}\n- {at: 3m, command: abort}\n",
+                    request);
+        strbuf_adds(&text, "expect: {config: {color: red}}\n" READS_SETTINGS);
+        r = play(strbuf_str(&text));
+        promoted += strcmp(r.phase, "Succeeded") == 0;
+        failed += strcmp(r.phase, "Failed") == 0;
+        ck_assert_msg(r.wrong_count == 0 || strcmp(r.phase, "Succeeded") == 0, "request %d: %s",
+                      request, r.wrongs[0].text);
+        strbuf_release(&text);
+    }
+    ck_assert(failed > 0 && promoted > 0);
+}
+END_TEST
+
 /* Releases good and bad, with troubles. */
 START_TEST(no_rule_is_broken_in_lives_of_chance)
 {
@@ -289,6 +315,7 @@ static const struct test tests[] = {
     TEST_EACH(a_rule_that_is_broken_is_seen, breaches),
     TEST(a_member_that_is_promoted_alone_is_seen),
     TEST(autoscalers_follow_the_load_and_crashes_pass),
+    TEST(a_refused_promotion_takes_its_configs_back),
     TEST(no_rule_is_broken_in_lives_of_chance),
     TEST(a_life_that_goes_wrong_is_made_small),
 };

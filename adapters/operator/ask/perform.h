@@ -134,6 +134,13 @@ bool is_promoted(struct tick *t, const struct workload_request *q);
 /* Fails with -ECANCELED when the target has changed since this rollout analysed it. */
 void plan_promotion(struct tick *t, struct requests *r, struct object_plan *ret_plan);
 
+/* ---- take_back.c ---- */
+
+/* Note what a promotion's plan will overwrite in *before, which is NULL at first; the caller's. */
+void take_back_prepare(struct tick *t, const struct object_plan *plan, cJSON **before);
+/* The promotion has ended with `code`. If it has not reached the primary, restore the copies. */
+void take_back_copies(struct tick *t, const cJSON *before, int code);
+
 /* ---- hooks.c ---- */
 
 perform_one perform_hook;

@@ -49,24 +49,33 @@ static bool target_is_analysed(struct tick *t, const struct workload_request *q,
     return same;
 }
 
-/*
- * Try the write of the primary as a dry run. The copies of configs are written first, and the
- * primary's pods already read them. If a change freeze then refused the primary, half of the
- * release would be in production.
- */
-static int try_primary(struct tick *t, const struct object_plan *plan, struct strbuf *reterr)
+static int try_write(struct tick *t, const struct object_write *w, struct kube_error *reterr)
 {
-    const struct object_write *primary;
+    if (w->verb == WRITE_PUT)
+        return kube_try_update(t->op->o.kube, w->resource, w->object, reterr);
+    /* A copy that is made anew still exists, because its deletion is not tried. */
+    if (w->verb != WRITE_POST ||
+        kube_try_create(t->op->o.kube, w->resource, w->object, reterr) == 0)
+        return 0;
+    return reterr->reason == KUBE_ALREADY_EXISTS ? 0 : kube_reason_errno(reterr->reason);
+}
+
+/*
+ * Try each write but the first as a dry run. The copies of configs are written first, and the
+ * primary's pods already read them. If a policy then refused another copy or the primary, half of
+ * the release would be in production.
+ */
+static int try_writes(struct tick *t, const struct object_plan *plan, struct strbuf *reterr)
+{
     struct kube_error error;
 
-    if (plan->count < 2 || !deviates(&t->op->o, PROMOTE_CHECKED))
-        return 0;
-    primary = &plan->writes[plan->count - 1];
-    if (primary->verb != WRITE_PUT ||
-        kube_try_update(t->op->o.kube, primary->resource, primary->object, &error) == 0)
-        return 0;
-    write_error(primary, error.message, reterr);
-    return error.reason == KUBE_CONFLICT ? -EAGAIN : -ECANCELED;
+    for (size_t i = 1; i < plan->count && deviates(&t->op->o, PROMOTE_CHECKED); i++) {
+        if (try_write(t, &plan->writes[i], &error) != 0) {
+            write_error(&plan->writes[i], error.message, reterr);
+            return error.reason == KUBE_CONFLICT ? -EAGAIN : -ECANCELED;
+        }
+    }
+    return 0;
 }
 
 void plan_promotion(struct tick *t, struct requests *r, struct object_plan *ret_plan)
@@ -76,7 +85,7 @@ void plan_promotion(struct tick *t, struct requests *r, struct object_plan *ret_
 
     if (code != 0)
         return;
-    code = try_primary(t, ret_plan, &why);
+    code = try_writes(t, ret_plan, &why);
     if (code == 0 && !target_is_analysed(t, &r->workload, &why))
         code = -ECANCELED;
     if (code == 0) /* both come first, because nothing repeats a promotion that has landed */

@@ -255,12 +255,17 @@ static void plan_workload(struct tick *t, enum ask_kind kind, struct object_plan
 
 static void write_workload(struct tick *t, enum ask_kind kind, struct answer *answer)
 {
+    cJSON *before = NULL;
     struct change c;
 
     change_begin(t, &c);
-    do
+    do {
         plan_workload(t, kind, &c.plan);
-    while (change_write(t, &c, answer));
+        if (kind == ASK_PROMOTE)
+            take_back_prepare(t, &c.plan, &before);
+    } while (change_write(t, &c, answer));
+    take_back_copies(t, before, c.code);
+    json_free(before);
 }
 
 void perform_workload(struct tick *t, const struct ask *ask, struct answer *answer)
