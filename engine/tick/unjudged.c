@@ -118,6 +118,17 @@ bool lacks_requests(const struct tick *t)
     return t->r->obstacle == FOR_REQUESTS && time_is_up(t);
 }
 
+/*
+ * t->a tells the routes. A canary without users is left to the deadline of its pods. But blue/green
+ * checks a canary without users, and must not wait for requests or missing pods for ever.
+ */
+static bool ends_by_this_deadline(const struct tick *t)
+{
+    if (t->r->obstacle == FOR_REQUESTS || t->r->obstacle == FOR_MISSING_PODS)
+        return true;
+    return failed(t) ? may_have_users(t->r) : t->a->canary > 0;
+}
+
 /* This comes early in a tick, so that nothing which keeps failing can delay it. */
 flow_t end_if_unjudged(struct tick *t)
 {
@@ -126,8 +137,7 @@ flow_t end_if_unjudged(struct tick *t)
             return NEXT;
         if (time_is_up(t) && !is_decided_otherwise(t)) {
             ASK(ASK_ROUTES_GET);
-            /* A canary without users is left to the deadline of its pods. */
-            if (failed(t) ? may_have_users(t->r) : t->a->canary > 0) {
+            if (ends_by_this_deadline(t)) {
                 tell_time_is_up(t);
                 RETURN(roll_back(t));
             }

@@ -244,6 +244,7 @@ bool key_holds_time(const uint64_t *key, size_t len, size_t size)
 
 void prove_forget_obstacle(struct rollout *r)
 {
-    if (r->obstacle != FOR_WATCH_USERS && r->obstacle != FOR_REQUESTS)
+    if (r->obstacle != FOR_WATCH_USERS && r->obstacle != FOR_REQUESTS &&
+        r->obstacle != FOR_MISSING_PODS)
         r->obstacle = FOR_NOTHING;
 }

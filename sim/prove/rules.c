@@ -95,6 +95,31 @@ static bool jumps(const struct move *m)
            weight_after(m) > next_weight(&m->spec->analysis, weight_before(m));
 }
 
+/* ---- waits ---- */
+
+static bool stands_still(const struct move *m)
+{
+    const struct prove_world *was = &m->before->world, *is = &m->now.world;
+
+    return was->stored.phase == is->stored.phase && was->stored.applied == is->stored.applied &&
+           was->stored.configs == is->stored.configs && was->stored.stage == is->stored.stage &&
+           was->stored.canary_weight == is->stored.canary_weight &&
+           was->stored.iterations == is->stored.iterations &&
+           was->stored.failed_checks == is->stored.failed_checks &&
+           was->canary_weight == is->canary_weight && was->mirrored == is->mirrored &&
+           was->scaled_up == is->scaled_up;
+}
+
+/* The interval after a crash earns no step, which is no wait. */
+static bool waits_without_end(const struct move *m)
+{
+    const struct waiting *w = &m->now.rollout.waiting;
+
+    if (!deviates(m->spec, RELEASE_RECORD) || !stands_still(m) || m->before->rollout.pods_failed)
+        return false;
+    return w->what == FOR_NOTHING || (release_wait_has_deadline(w->what) && w->until_ms == 0);
+}
+
 /* ---- pods ---- */
 
 /* In an A/B test, those who do not match have nowhere to go. */
@@ -189,6 +214,9 @@ const struct prove_rule prove_rules[] = {
     {"revert-works", 0, 0, loses_track_of_primary,
      "a revert repairs a primary that is left with a version that was not promoted",
      "the primary can be left with a version that was not promoted, and ignore a revert"},
+    {"waits-end", MOVE_TICK | MOVE_WAS_UNDER_WAY, MOVE_CALL_FAILED | MOVE_FAILED, waits_without_end,
+     "a release that stands still names its wait, which has a deadline or is for a person, a window or other releases",
+     "a release can stand still without a deadline, and without saying what it waits for"},
     {"users-follow-pods", MOVE_TICK | MOVE_WAS_ANALYSED, MOVE_MISHAP | MOVE_WAS_PAUSED, leaves_users_without_pods,
      "users leave a side without ready pods at the next tick",
      "users can stay on a side without ready pods while the other side has some"},
