@@ -16,15 +16,9 @@ static void prepare_failed_check(struct tick *t)
         save->weight = r->canary;
 }
 
-flow_t fail_check(struct tick *t)
+flow_t count_failed_check(struct tick *t)
 {
     RESUMABLE(t) {
-        if (PLANTED(TIRED_OF_CHECKS) && t->r->canary >= 70)
-            RETURN(advance(t));
-        note_wait(t, FOR_NOTHING);
-        reset_unjudged(t);
-        if (deviates(t->s, JUDGED_OR_ENDED))
-            t->r->memory %= MEMORY_UNREAD_ONE; /* a verdict resets the count of unread checks */
         fail_watch(t);
         prepare_failed_check(t);
         ASK(ASK_SAVE);
@@ -35,6 +29,20 @@ flow_t fail_check(struct tick *t)
             t->r->status.failed_checks++;
             CALL(roll_back(t));
         }
+    }
+    return END;
+}
+
+flow_t fail_check(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (PLANTED(TIRED_OF_CHECKS) && t->r->canary >= 70)
+            RETURN(advance(t));
+        note_wait(t, FOR_NOTHING);
+        reset_unjudged(t);
+        if (deviates(t->s, JUDGED_OR_ENDED))
+            t->r->memory %= MEMORY_UNREAD_ONE; /* a verdict resets the count of unread checks */
+        CALL(count_failed_check(t));
     }
     return END;
 }

@@ -47,7 +47,7 @@ flow_t judge_crashes(struct tick *t)
         }
         event(t, EVENT_CRASHED)->subject = t->a->subject;
         note_failed_pods(t);
-        CALL(fail_check(t));
+        CALL(count_failed_check(t)); /* the deadline for missing pods runs on */
     }
     return END;
 }

@@ -163,7 +163,8 @@ flow_t run_check(struct tick *t);
 /* Query and judge each metric. Goes on unless one fails; rollout.gaps says if some had no verdict.
  */
 flow_t check_metrics(struct tick *t);
-/* Count a failed check. Ends the tick. */
+/* Each counts a failed check, and ends the tick. Only a verdict also resets the deadlines. */
+flow_t count_failed_check(struct tick *t);
 flow_t fail_check(struct tick *t);
 /* Has a release that begins with mirroring taken that step? */
 bool mirror_step_is_done(const struct tick *t);
