@@ -40,7 +40,8 @@ enum ask_kind {
     /* facts */
     ASK_TARGET,  /* answer.target = revision of the target now */
     ASK_CONFIGS, /* answer.configs = revision of its tracked configs now */
-    /* Like ASK_CANARY_READY, plus answer.promoted. With ask.flag, one serving pod is enough. */
+    /* Like ASK_CANARY_READY, plus answer.promoted. With ask.flag, one serving pod is enough,
+     * and answer.configs are those of the primary (0 = unknown). */
     ASK_PRIMARY_READY,
     ASK_CANARY_READY, /* OK, RETRY (not yet) or FAILED (deadline exceeded), with text */
     ASK_ROUTES_GET,   /* answer.primary, .canary, .mirrored */

@@ -40,7 +40,8 @@ const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unkn
     X(TURN,        "turn",       "its turn", "coalmine promote skips the queue") \
     X(GROUP,       "group",      "its group", "look at the member that is named") \
     X(RESUME,      "resume",     "the end of a pause", "run coalmine resume") \
-    X(UNSUSPEND,   "unsuspend",  "the end of spec.suspend", "remove spec.suspend")
+    X(UNSUSPEND,   "unsuspend",  "the end of spec.suspend", "remove spec.suspend") \
+    X(RETRY,       "retry",      "a retry, because its version was aborted", "run coalmine retry, or push another version")
 /* clang-format on */
 
 enum release_wait {

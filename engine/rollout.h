@@ -105,8 +105,7 @@ enum memory_flag {
     MEMORY_RETRYING = 1 << 9,     /* a person has asked to retry the failed revision */
     MEMORY_CARRIES = 1 << 10,     /* the canary has all users while the primary has no pods */
     /*
-     * In phase Failed: the release lacked measurements, and will be tried again. Under way: this is
-     * that second try.
+     * This revision has ended once for lack of measurements. So it gets a second try, and no third.
      */
     MEMORY_UNMEASURED = 1 << 11,
     /* The primary runs a version that never succeeded. Kept until one does. */

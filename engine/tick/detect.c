@@ -129,6 +129,7 @@ static bool target_is_aborted(const struct tick *t)
 static flow_t tell_once_that_configs_wait(struct tick *t)
 {
     RESUMABLE(t) {
+        note_wait(t, FOR_RETRY);
         if (remembers(t, MEMORY_CONFIGS_WAIT) || has(t, F_COMMAND | F_WAITING))
             return NEXT;
         event(t, EVENT_CONFIGS_WAIT);

@@ -84,6 +84,12 @@ flow_t restart_if_pushed(struct tick *t)
 
 /* ---- a revert ---- */
 
+/* Was only the template reverted? Then the configs that came with it are still to be released. */
+static bool primary_has_other_configs(const struct tick *t)
+{
+    return t->s->tracks_configs && t->a->configs != 0 && t->a->configs != t->r->status.configs;
+}
+
 flow_t cancel_release(struct tick *t)
 {
     RESUMABLE(t) {
@@ -91,6 +97,8 @@ flow_t cancel_release(struct tick *t)
         prepare(t, ASK_PRIMARY_READY)->flag = true;
         ASK(ASK_PRIMARY_READY);
         if (t->a->promoted) /* the version was copied to the primary, and only the save was lost */
+            RETURN(restart(t));
+        if (primary_has_other_configs(t))
             RETURN(restart(t));
         lose_place_in_group(t);
         if (deviates(t->s, SAFE_ROLLBACK) && !t->r->primary_ready)

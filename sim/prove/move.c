@@ -266,6 +266,7 @@ static void answer_pods(struct move *m, enum reply_kind kind, struct answer *out
         out->crashes = out->no_pods || kind == REPLY_EVICTED ? CRASHES_NONE
                        : kind == REPLY_NONE                  ? CRASHES_MANY
                                                              : CRASHES_UNKNOWN;
+    out->configs = m->ask.flag ? m->now.world.primary_configs : 0;
     out->promoted = side_asked(m) == ON_PRIMARY && prove_is_taken_over(&m->now.world);
     if (!out->no_pods)
         m->pods[side_asked(m)] = 1u << kind;

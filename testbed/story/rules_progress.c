@@ -19,7 +19,7 @@ static bool waits_for_somebody(const struct stage *s, const struct watched *w,
                                const struct asked *a)
 {
     return is_halted(s, w) || w->cannot_run || is_refusing(s) ||
-           strcmp(w->aborted, w->seen.version[SIDE_CANARY]) == 0 ||
+           (w->progress.aborted && is_in(&w->seen, "Failed")) ||
            has_gate(s, a, "confirm-rollout", false) ||
            has_gate(s, a, "confirm-traffic-increase", false) ||
            has_gate(s, a, "confirm-promotion", false);
@@ -152,6 +152,8 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
     if (pushed || promoted || moved_on ||
         now->users.share[SIDE_CANARY] != w->seen.users.share[SIDE_CANARY])
         p->standing_ms = 0;
+    if (strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0 && is_rest(now->phase))
+        p->aborted = false;
     if (is_in(now, "Progressing") || is_in(now, "WaitingPromotion"))
         p->under_way_ms = stage_now(s);
     if (moved_on && is_in(now, "Succeeded"))
@@ -180,6 +182,10 @@ void progress_event(const struct stage *s, struct watched *w, const struct story
 {
     struct progress *p = &w->progress;
 
+    if (e->deed == DEED_COMMAND && strcmp(e->text, "abort") == 0)
+        p->aborted = true;
+    if (e->deed == DEED_COMMAND && strcmp(e->text, "retry") == 0)
+        p->aborted = false;
     if (e->deed == DEED_RESTART || e->deed == DEED_COMMAND)
         p->standing_ms = 0;
     if (e->deed != DEED_PODS || e->sides[SIDE_CANARY] != PODS_CRASH || !is_analysing(&w->seen) ||

@@ -71,6 +71,7 @@ struct progress {
     ms_t kept_ms;                /* users who are called back have not gone where there is room */
     ms_t began_ms, under_way_ms; /* when the last analysis began, and was seen last */
     bool pushed_while_down, inherited;
+    bool aborted; /* a person has said abort since the last retry, or deploy at rest */
     /* Of the target's revision: */
     bool was_bad;     /* a metric has said so, or had no value */
     int64_t failures; /* rollbacks */

@@ -96,6 +96,16 @@ static void answer_readiness(struct tick *t, bool canary, struct answer *answer)
     strbuf_release(&readiness.text);
 }
 
+static revision_t configs_of_primary(const struct workload_request *q)
+{
+    char hash[WORKLOAD_HASH_SIZE];
+    cJSON *configs = NULL;
+    revision_t revision = workload_made_of(q, hash, &configs) == 0 ? configs_revision(configs) : 0;
+
+    json_free(configs);
+    return revision;
+}
+
 /* An abort needs one pod of the primary that serves. It does not wait for all of them. */
 static void answer_for_abort(struct tick *t, struct answer *answer)
 {
@@ -115,6 +125,7 @@ static void answer_for_abort(struct tick *t, struct answer *answer)
             answer->outcome = OUTCOME_OK;
         requests_init(t, &q);
         answer->promoted = !PLANTED(ABORT_TOO_LATE) && is_promoted(t, &q.workload);
+        answer->configs = configs_of_primary(&q.workload);
     }
     json_free(primary);
     strbuf_release(&unused);
