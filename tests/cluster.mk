@@ -19,3 +19,9 @@ cluster-check: $(BUILD)/calls $(BUILD)/coalmine $(CLUSTER_BINS)
 # What the operator costs beside Flagger 1.44, on the same control plane
 cluster-measure: $(BUILD)/cluster/bare $(BUILD)/cluster/world $(BUILD)/coalmine
 	@BUILD=$(BUILD) tests/cluster/measure || [ $$? -eq 77 ]
+
+# The image and the charts on a real kubelet, under load (tests/node/README.md): PLAYS="crash abrupt" FLAGGER=1
+# The same through Istio and Contour (tests/mesh/README.md): ISTIOD=PATH CONTOUR=PATH ENVOY=PATH
+.PHONY: node-check mesh-check
+node-check mesh-check: %-check:
+	+@BUILD=$(BUILD) tests/$*/check $(PLAYS) || [ $$? -eq 77 ]

@@ -1,0 +1,25 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034 # for the scripts that source this
+# Sourced by the scripts of tests/node and tests/mesh, in the root of the checkout. `check` exports:
+#   SUITE   the folder with `plays` and `gateways.sh`
+#   NODE    the folder of this run: state, logs and results
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/coalmine/node
+node_ip=10.200.0.1
+name_of_suite=$(basename "${SUITE:-tests/node}")-check
+
+skip() { echo "$name_of_suite: SKIPPED: $*"; exit 77; }
+await() { # SECONDS COMMAND...
+    local end=$((SECONDS + $1))
+    shift
+    until "$@" >/dev/null 2>&1; do
+        [ $SECONDS -lt $end ] || return 1
+        sleep 1
+    done
+}
+# A server that ends with the node.
+start() { "${@:2}" >"$NODE/$1.log" 2>&1 </dev/null & } # NAME COMMAND...
+
+# The lines of the suite's table that are named, or else those of the usual run.
+plays() { # [PLAY]...
+    awk -v named=" $* " '!/^#/ && NF && (named == "  " ? $2 == "always" : named == " all " || index(named, " " $1 " "))' "$SUITE/plays"
+}
