@@ -231,6 +231,28 @@ int advice_find(const struct whatif_setup *setup, const struct budget *budget,
     return rc;
 }
 
+int advice_find_load(const struct whatif_setup *s, const struct budget *budget, double *ret_rps)
+{
+    static const double rates[] = {5, 20};
+    struct whatif_plan plan = s->plan;
+    struct whatif_result good, bad;
+    int rc = 0;
+
+    *ret_rps = 0;
+    plan.model.load_ms = 0;
+    for (size_t i = 0; rc == 0 && *ret_rps <= 0 && i < sizeof rates / sizeof *rates; i++) {
+        plan.model.load_rps = s->plan.model.load_rps + rates[i];
+        rc = backtest_play(&plan, plan.runs, 0, 1, &good);
+        if (rc == 0)
+            rc = backtest_play(&plan, plan.runs / 2, budget->catch_errors, 1, &bad);
+        if (rc == 0 &&
+            (double)(good.runs - good.promoted) <= budget->false_rollbacks * (double)good.runs &&
+            (double)bad.rolled_back >= budget->catch_share * (double)bad.runs)
+            *ret_rps = plan.model.load_rps;
+    }
+    return rc;
+}
+
 /* ---- in words ---- */
 
 void advice_add_changes(struct strbuf *out, const struct advice *a)

@@ -17,6 +17,7 @@ struct advice {
     struct change changes[ADVICE_CHANGES_MAX];
     size_t count;           /* 0 = nothing helps */
     struct figures figures; /* with all of them */
+    double load_rps;        /* without changes: a load test of this rate meets the budget; or 0 */
     unsigned loses;         /* faults that are caught today and no longer: bit n for faults[n] */
 };
 
@@ -36,6 +37,8 @@ bool change_apply(const struct change *c, struct arena *arena, cJSON *canary);
 int advice_find(const struct whatif_setup *s, const struct budget *budget,
                 const struct backtest *today, size_t most, struct advice *ret_safe,
                 struct advice *ret_bold);
+/* Would a load test meet the budget? Its rate is then in `*ret_rps`, and else that is 0. */
+int advice_find_load(const struct whatif_setup *s, const struct budget *budget, double *ret_rps);
 /* "min: 99 → 98.5, threshold: 2 → 3" */
 void advice_add_changes(struct strbuf *out, const struct advice *a);
 /* `{"changes":[…],"falseRollbacks":…}`, or null without changes */

@@ -18,19 +18,36 @@ static int out_of_memory(void)
     return whatif_failed("audit", -ENOMEM);
 }
 
+static bool is_canary(const struct document *doc, const char *name)
+{
+    return document_is(doc, "Canary") && (!name || strcmp(document_name(doc), name) == 0);
+}
+
+static bool has_namesake(const struct manifests *files, const struct document *doc)
+{
+    const char *name = document_name(doc), *ns = document_namespace(doc);
+
+    for (const struct document *other = files->items; other < files->items + files->count; other++)
+        if (other != doc && strcmp(document_name(other), name) == 0 && is_canary(other, NULL) &&
+            strcmp(document_namespace(other), ns) == 0)
+            return true;
+    return false;
+}
+
 int audit_list(struct audit *a, const char *name)
 {
     a->entries = calloc(a->files->count + 1, sizeof *a->entries);
     for (size_t i = 0; a->entries && i < a->files->count; i++) {
         const struct document *doc = &a->files->items[i];
+        struct audit_entry *e = &a->entries[a->count];
 
-        if (!document_is(doc, "Canary") || (name && strcmp(document_name(doc), name) != 0))
+        if (!is_canary(doc, name))
             continue;
-        a->entries[a->count] = (struct audit_entry){
-            .doc = doc,
-            .number = a->count + 1,
-            .name = build_text("%s/%s", document_namespace(doc), document_name(doc))};
-        a->count++;
+        e->doc = doc;
+        e->number = ++a->count;
+        e->name = build_text("%s/%s", document_namespace(doc), document_name(doc));
+        e->label = has_namesake(a->files, doc) ? build_text("%s (%s)", e->name, doc->file)
+                                               : build_dup(e->name);
     }
     if (!a->entries)
         return out_of_memory();
@@ -60,6 +77,7 @@ static const char *read_canary(const struct audit *a, const struct audit_entry *
 {
     struct whatif_files files;
 
+    *ret_series = (struct primary_series){.key = ""};
     *s = (struct whatif_setup){.arena = arena_new(0)};
     if (!s->arena)
         return "out of memory";
@@ -88,7 +106,6 @@ static const char *read_canary(const struct audit *a, const struct audit_entry *
     if (s->source.canary.spec.group)
         whatif_note(&s->plan.notes, s->arena, "the rest of its group",
                     "each member is played alone");
-    *ret_series = (struct primary_series){.key = ""};
     if (a->past.kind != PAST_TYPICAL)
         *ret_series = series_of_primary(s);
     return arena_failed(s->arena) ? "out of memory" : find_blindness(s);
@@ -173,8 +190,11 @@ static int play(const struct audit *a, const struct whatif_setup *s, struct back
 {
     int rc = backtest_run(s, &a->budget, b);
 
-    if (rc == 0 && !audit_flaw(s, &a->budget, b))
-        rc = advice_find(s, &a->budget, b, CHANGES_IN_A_LINE, safe, bold);
+    if (rc != 0 || budget_excess(&a->budget, &b->figures) <= 0 || audit_flaw(s, &a->budget, b))
+        return rc;
+    rc = advice_find(s, &a->budget, b, CHANGES_IN_A_LINE, safe, bold);
+    if (rc == 0 && safe->count == 0)
+        rc = advice_find_load(s, &a->budget, &safe->load_rps);
     return rc;
 }
 
@@ -198,7 +218,7 @@ static void judge(void *ctx, size_t worker, size_t piece)
         why = whatif_why(rc);
     if (why && !e->why_not)
         e->why_not = build_dup(why);
-    has_past = !e->why_not && (a->past.kind == PAST_TYPICAL || *series.key);
+    has_past = !e->why_not && s.plan.model.history && (a->past.kind == PAST_TYPICAL || *series.key);
     if (has_past) {
         const struct history *h = s.plan.model.history;
 
@@ -252,7 +272,8 @@ int audit_judge(struct audit *a, size_t threads)
 void audit_release(struct audit *a)
 {
     for (struct audit_entry *e = a->entries; e && e < a->entries + a->count; e++) {
-        char *texts[] = {e->name, e->why_not, e->stops, e->misses, e->change, e->details, e->json};
+        char *texts[] = {e->name,   e->label,  e->why_not, e->stops,
+                         e->misses, e->change, e->details, e->json};
 
         for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
             free(texts[i]);

@@ -10,6 +10,7 @@ struct audit_entry {
     const struct document *doc;
     size_t number; /* in the order of the files */
     char *name;    /* NAMESPACE/NAME */
+    char *label;   /* the same, with its file if another Canary has that name */
     char *why_not; /* it could not be modelled; or NULL */
     bool leaves_out, is_generated;
     double excess, false_rollbacks;

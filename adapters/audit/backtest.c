@@ -173,6 +173,7 @@ int backtest_run(const struct whatif_setup *s, const struct budget *budget, stru
 static const struct {
     const char *name, *words;
 } causes[FAILED_CAUSES] = {
+    [FAILED_NO_CHECK] = {"noEnd", "they never end"},
     [FAILED_BY_CHANCE] = {"chance", "by chance"},
     [FAILED_WITHOUT_REQUESTS] = {"noRequests", "too few requests"},
     [FAILED_IN_ERROR_BURSTS] = {"errorBursts", "in error bursts"},

@@ -47,6 +47,8 @@ static void add_change(struct strbuf *out, const struct audit_entry *e, const ch
         strbuf_adds(out, flaw);
     } else if (safe->count > 0) {
         advice_add_changes(out, safe);
+    } else if (safe->load_rps > 0) {
+        strbuf_addf(out, "a load test of %g requests a second", safe->load_rps);
     } else if (bold->count > 0) {
         advice_add_changes(out, bold);
         strbuf_adds(out, " (catches less)");
@@ -206,6 +208,7 @@ bool audit_describe(struct audit_entry *e, const struct whatif_setup *s,
         add_text(&json, "flaw", flaw);
         strbuf_adds(&json, ",\"advice\":");
         advice_add_json(&json, safe);
+        add_number(&json, ",", "advisedLoadRps", safe->load_rps > 0 ? safe->load_rps : (double)NAN);
         strbuf_adds(&json, ",\"bolderAdvice\":");
         advice_add_json(&json, bold);
     } else {

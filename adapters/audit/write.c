@@ -114,7 +114,7 @@ void audit_write_text(struct strbuf *out, const struct audit *a, bool wide)
     for (int i = 0; i < 4; i++)
         widths[i] = width_of(head[i]);
     for (const struct audit_entry *e = a->entries; e < a->entries + a->count; e++) {
-        const char *const cells[] = {e->name, e->stops, e->misses, e->change};
+        const char *const cells[] = {e->label, e->stops, e->misses, e->change};
 
         for (int i = 0; i < 4; i++)
             widths[i] = width_of(cells[i]) > widths[i] ? width_of(cells[i]) : widths[i];
@@ -123,7 +123,7 @@ void audit_write_text(struct strbuf *out, const struct audit *a, bool wide)
     strbuf_adds(out, "\n\n");
     add_row(out, head, widths);
     for (const struct audit_entry *e = a->entries; e < a->entries + a->count; e++) {
-        add_row(out, (const char *const[]){e->name, e->stops, e->misses, e->change}, widths);
+        add_row(out, (const char *const[]){e->label, e->stops, e->misses, e->change}, widths);
         if (wide)
             add_details(out, e->details);
     }

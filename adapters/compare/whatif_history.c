@@ -46,8 +46,11 @@ void whatif_use_history(struct whatif_setup *s, const struct history *h, const c
     s->plan.model.history = h;
     s->plan.model.latency = h->bound_count > 0;
     s->plan.model.old_errors = 0;
-    if (sum.slots > 0) /* to a tenth, since people read it */
-        s->mean_rps = (double)(sum.requests * 10000 / (uint64_t)(sum.slots * h->step_ms)) / 10;
+    if (sum.slots > 0) { /* to a tenth, since people read it */
+        uint64_t tenths = sum.requests * 10000 / (uint64_t)(sum.slots * h->step_ms);
+
+        s->mean_rps = (double)tenths / 10;
+    }
     s->grid.rps = &s->mean_rps;
     s->grid.rps_count = 1;
 }

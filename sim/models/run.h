@@ -9,6 +9,7 @@
 
 /* Why most of the failed checks of a run on a history have failed. */
 enum whatif_cause {
+    FAILED_NO_CHECK, /* none has: the release never ends */
     FAILED_BY_CHANCE, /* the service was as usual, but the canary's few requests were not */
     FAILED_WITHOUT_REQUESTS,
     FAILED_IN_ERROR_BURSTS,

@@ -6,7 +6,8 @@ work=$(mktemp -d) || exit 1
 crds=$PWD/crds cluster=''
 trap '[ -z "$cluster" ] || kill "$cluster"; wait; rm -rf "$work"' EXIT
 . tests/support/until.sh
-cp -r docs/whatif/shop "$work" && cd "$work" || exit 1
+istio=$PWD/docs/whatif/istio.yaml
+cp "$istio" "$work/twin.yaml" && cp -r docs/whatif/shop "$work" && cd "$work" || exit 1
 failed=0
 fail() { echo "FAILED: $*"; failed=1; }
 expect() { # EXIT TEXT WORDS...
@@ -39,6 +40,8 @@ sed '/metrics:/,$d' shop/cart.yaml >blind.yaml
 expect 0 'never                everything  add a metric that sees errors' audit blind.yaml --history a.db --runs 100
 sed 's/stepWeight: 10/iterations: 5/; /maxWeight/d' shop/cart.yaml >green.yaml
 expect 0 'add a load test' audit green.yaml --history a.db --runs 100
+expect 0 'test/istio (twin.yaml)' audit "$istio" twin.yaml --since 1d --runs 100
+expect 0 'a load test of' audit "$istio" --rps 0.02 --since 2d --runs 400
 sed 's/cart/other/' shop/cart.yaml >other.yaml
 expect 3 'a.db has no history of its queries' audit other.yaml --history a.db -o wide
 sed 's/stepWeight: 10/stepWeight: 110/' other.yaml >wrong.yaml
