@@ -1,3 +1,4 @@
+#include "adapters/manifest/salvage.h"
 #include "adapters/flight/ticks.h"
 
 #include <errno.h>
@@ -219,6 +220,20 @@ static int read_canary(struct recording *r, int64_t spec, cJSON **ret)
     return 0;
 }
 
+/* An operator that has never seen a valid spec decides with the parts of it that are right. */
+static int read_as_operator(struct recording *r, const struct recorded_spec *s, struct diags *diags,
+                            struct canary *ret_canary)
+{
+    struct arena *arena = r->specs_arena;
+    bool lacks_checks;
+    int rc =
+        canary_read(arena, diags, document_of_json(arena, "", s->canary), &s->options, ret_canary);
+
+    if (rc == -EINVAL)
+        rc = canary_salvage(arena, arena, diags, s->canary, &s->options, ret_canary, &lacks_checks);
+    return rc;
+}
+
 static int decode(struct recording *r, struct recorded_spec *s)
 {
     struct canary *canary = arena_alloc(r->specs_arena, sizeof(*canary));
@@ -230,9 +245,7 @@ static int decode(struct recording *r, struct recorded_spec *s)
     if (rc != 0)
         return rc;
     diags_init(&diags, r->specs_arena);
-    if (canary == NULL ||
-        canary_read(r->specs_arena, &diags, document_of_json(r->specs_arena, "", s->canary),
-                    &s->options, canary) != 0) {
+    if (canary == NULL || read_as_operator(r, s, &diags, canary) != 0) {
         rc = bad_row(r, "spec", s->spec,
                      diags.count && diags.items[0].what ? diags.items[0].what : "cannot be read");
         json_free(s->canary);

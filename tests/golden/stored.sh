@@ -3,6 +3,9 @@
 #   run-1.db     coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --db
 #   sweep-1.db   coalmine sweep docs/whatif/istio.yaml --rps 1,20 --error-rate 0.001,0.05 --runs 200 --db
 #   flight-1.db  coalmine operator --record: a release promoted, one rolled back, one paused, resumed and aborted
+# And two flight records of 0.4.1 (commit 1de2768c), whose states name the rows of its engine:
+#   flight-unjudged.db     the life tests/swarm/refused-route.yaml
+#   flight-broken-spec.db  the life tests/swarm/restarted-with-a-broken-spec.yaml
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 coalmine=${BUILD:-build}/coalmine
@@ -10,7 +13,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in run-1 sweep-1 flight-1; do
+for name in run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -36,4 +39,8 @@ sqlite3 "$work/run-1.db" "DROP VIEW summary; CREATE VIEW summary AS SELECT 'left
 grep -q 'webhook gate said no: Forbidden, twice' "$work/why" || fail "why: $(head -n 2 "$work/why")"
 "$coalmine" replay "$work/flight-1.db" --verify >"$work/verify" 2>&1 || fail "a file without seals is refused"
 grep -q '21 ticks have no seals' "$work/verify" || fail "seals: $(cat "$work/verify")"
+for name in flight-unjudged flight-broken-spec; do
+    "$coalmine" replay "$work/$name.db" >"$work/$name" 2>&1 || fail "$name: $(tail -n 3 "$work/$name")"
+done
+grep -q 'no check was completed in 10m0s: its objects could not be written' "$work/flight-unjudged" || fail "the reason of an old rollback is lost"
 [ $failures -eq 0 ]

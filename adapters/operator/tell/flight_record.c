@@ -144,7 +144,11 @@ void record_begin(struct tick *t, enum tick_kind kind, ms_t now_ms)
         return;
     code_rollout(&before, t->job->rollout);
     head.before = strbuf_str(&before);
-    head.spec_hash = spec_hash(t, &text);
+    /* After an invalid edit the last good spec decides, so a replay needs that one. */
+    if (t->refused && flight_knows_spec(f, t->job->tell->flight_hash))
+        head.spec_hash = t->job->tell->flight_hash;
+    else
+        head.spec_hash = spec_hash(t, &text);
     if (!flight_knows_spec(f, head.spec_hash)) {
         if (text == NULL)
             text = kept_canary(tick_secrets(t), t->canary);
