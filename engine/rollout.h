@@ -86,24 +86,17 @@ struct save {
  * coalmine.dev/state and written with the status. All zero in profile flagger-1.44.
  */
 enum memory_flag {
-    MEMORY_THRESHOLD_ALERTED = 1 << 0,
-    MEMORY_PROMOTION_ALERTED = 1 << 1,
-    /*
-     * With only-forward, this bit says that the copy to the primary may have been made
-     * (engine/tick/forward.c). The promotion's alert then uses MEMORY_THRESHOLD_ALERTED.
-     */
-    MEMORY_PROMOTION_DUE = MEMORY_PROMOTION_ALERTED,
+    MEMORY_FAILURE_ALERTED = 1 << 0, /* the threshold, or a promotion that has failed */
+    MEMORY_PROMOTION_DUE = 1 << 1,   /* the copy may have been made (engine/tick/forward.c) */
     MEMORY_DEADLINE_ALERTED = 1 << 2,
     MEMORY_PROMOTION_CONFIRMED = 1 << 3, /* confirm-promotion has passed for this promotion */
     MEMORY_MIRROR_TRIED = 1 << 4,        /* the mirror step was made, whatever the router reports */
     MEMORY_PRIMARY_LOST = 1 << 5,        /* a promotion failed, so the canary holds the traffic */
     MEMORY_PAUSED = 1 << 6,              /* by a person */
     MEMORY_ABORTED = 1 << 7,             /* a person has ended the last rollout */
-    /* An Event has said that edited configs wait. Set only at rest, where the alert bit is free. */
-    MEMORY_CONFIGS_WAIT = MEMORY_THRESHOLD_ALERTED,
-    MEMORY_ROLLING_BACK = 1 << 8, /* a rollback has begun and is not yet stored */
-    MEMORY_RETRYING = 1 << 9,     /* a person has asked to retry the failed revision */
-    MEMORY_CARRIES = 1 << 10,     /* the canary has all users while the primary has no pods */
+    MEMORY_ROLLING_BACK = 1 << 8,        /* a rollback has begun and is not yet stored */
+    MEMORY_RETRYING = 1 << 9,            /* a person has asked to retry the failed revision */
+    MEMORY_CARRIES = 1 << 10, /* the canary has all users while the primary has no pods */
     /*
      * This revision has ended once for lack of measurements. So it gets a second try, and no third.
      */

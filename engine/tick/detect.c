@@ -125,18 +125,32 @@ static bool target_is_aborted(const struct tick *t)
            (r->target != r->status.promoted || remembers(t, MEMORY_PRIMARY_AHEAD));
 }
 
+/* Without the record, as in flight records of 0.4.1, an unused bit says that the Event was sent. */
+static flow_t mark_that_configs_wait(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (remembers(t, MEMORY_FAILURE_ALERTED))
+            return NEXT;
+        event(t, EVENT_CONFIGS_WAIT);
+        prepare_save(t, SAVE_MEMORY)->memory |= MEMORY_FAILURE_ALERTED;
+        MUST(ASK_SAVE);
+    }
+    return END;
+}
+
 /* Do not record the configs, so that they still count as new when the target is reverted. */
 static flow_t tell_once_that_configs_wait(struct tick *t)
 {
     RESUMABLE(t) {
-        note_wait(t, FOR_RETRY);
-        if (remembers(t, MEMORY_CONFIGS_WAIT) || has(t, F_COMMAND | F_WAITING))
+        if (has(t, F_COMMAND | F_WAITING))
             return NEXT;
-        event(t, EVENT_CONFIGS_WAIT);
-        prepare_save(t, SAVE_MEMORY)->memory |= MEMORY_CONFIGS_WAIT;
-        MUST(ASK_SAVE);
+        if (!deviates(t->s, RELEASE_RECORD))
+            RETURN(mark_that_configs_wait(t));
+        if (t->r->waiting.what != FOR_RETRY)
+            event(t, EVENT_CONFIGS_WAIT);
+        note_wait(t, FOR_RETRY);
     }
-    return END;
+    return NEXT;
 }
 
 flow_t find_new_revision(struct tick *t)

@@ -39,7 +39,7 @@ flow_t store_promotion(struct tick *t)
 {
     RESUMABLE(t) {
         if (deviates(t->s, ONLY_FORWARD)) /* a rollback that had begun is called off */
-            forget(t, MEMORY_ROLLING_BACK | MEMORY_THRESHOLD_ALERTED | MEMORY_GROUP_FAILED);
+            forget(t, MEMORY_ROLLING_BACK | MEMORY_FAILURE_ALERTED | MEMORY_GROUP_FAILED);
         note_obstacle(t, FOR_NOTHING);
         prepare_phase_and_weight(t, PHASE_PROMOTING);
         end_pause(t);

@@ -171,7 +171,7 @@ flow_t roll_back(struct tick *t)
             remember(t, MEMORY_ROLLING_BACK);
         if (threshold_is_reached(t)) {
             event(t, EVENT_RB_THRESHOLD)->a = t->r->status.failed_checks;
-            if (alert_is_due(t, MEMORY_THRESHOLD_ALERTED))
+            if (alert_is_due(t, MEMORY_FAILURE_ALERTED))
                 alert(t, ALERT_THRESHOLD);
         }
         if (deviates(t->s, SAFE_ROLLBACK) && !t->r->primary_ready)
@@ -190,8 +190,7 @@ flow_t fail_promotion(struct tick *t)
 
     RESUMABLE(t) {
         with_text(t, event(t, EVENT_PROMO_FAILED));
-        if (alert_is_due(t, deviates(t->s, ONLY_FORWARD) ? MEMORY_THRESHOLD_ALERTED
-                                                         : MEMORY_PROMOTION_ALERTED))
+        if (alert_is_due(t, MEMORY_FAILURE_ALERTED))
             with_text(t, alert(t, ALERT_PROMOTION_FAILED));
         if (!deviates(t->s, SAFE_ROLLBACK))
             RETURN(fail_to_canary(t));

@@ -57,12 +57,12 @@ static void forget_words(struct prove_state *s)
     struct status *st = &s->world.stored;
     uint32_t told = MEMORY_DEADLINE_ALERTED;
 
-    if (!(phase_facts[st->phase] & F_ANALYSING)) /* there, the bit is MEMORY_PROMOTION_DUE */
-        told |= MEMORY_PROMOTION_ALERTED;
-    /* After an abort, the bit is MEMORY_CONFIGS_WAIT. */
+    if (!(phase_facts[st->phase] & F_ANALYSING)) /* only an analysis reads it */
+        told |= MEMORY_PROMOTION_DUE;
+    /* After an abort the bit may prevent a save: see mark_that_configs_wait(). */
     if (!(phase_facts[st->phase] & F_STARTING) ||
         !((s->world.memory | s->rollout.memory) & MEMORY_ABORTED))
-        told |= MEMORY_THRESHOLD_ALERTED;
+        told |= MEMORY_FAILURE_ALERTED;
 
     st->condition = st->condition_reason = 0;
     st->transition_ms = st->condition_update_ms = st->condition_transition_ms = 0;
