@@ -204,9 +204,11 @@ static void note_treatment(cJSON *like, const cJSON *treatment, const char *need
     free(text);
 }
 
-static cJSON *rule_like(const cJSON *backends)
+/* Without its timeout, a rule gets the proxy's, which may cut long requests off. */
+static cJSON *rule_like(const cJSON *backends, const cJSON *timeout)
 {
-    return build_object("to", backends ? NULL : build_str(""), NULL);
+    return build_object("to", backends ? NULL : build_str(""), "needs",
+                        timeout ? build_object("timeout", build_bool(true), NULL) : NULL, NULL);
 }
 
 static void read_istio_rules(cJSON *reach, const cJSON *spec, const char *section)
@@ -214,7 +216,7 @@ static void read_istio_rules(cJSON *reach, const cJSON *spec, const char *sectio
     static const char *const treatments[] = {"rewrite", "corsPolicy", "headers", NULL};
 
     for (const cJSON *r = first_of(spec, section); r != NULL; r = r->next) {
-        cJSON *like = rule_like(first_of(r, "route"));
+        cJSON *like = rule_like(first_of(r, "route"), NULL); /* Istio has no limit of its own */
 
         for (const cJSON *t = first_of(r, "route"); t != NULL; t = t->next) {
             const cJSON *to = json_get(t, "destination");
@@ -267,7 +269,8 @@ static const char *field_of_filter(const char *type)
 static void read_gateway_rules(cJSON *reach, const cJSON *spec)
 {
     for (const cJSON *r = first_of(spec, "rules"); r != NULL; r = r->next) {
-        cJSON *like = rule_like(first_of(r, "backendRefs"));
+        cJSON *like =
+            rule_like(first_of(r, "backendRefs"), json_at(r, "timeouts", "request", NULL));
 
         for (const cJSON *b = first_of(r, "backendRefs"); b != NULL; b = b->next) {
             char *host = build_text("%s%s%s", json_text(b, "name"),
@@ -292,7 +295,8 @@ static void read_gateway_rules(cJSON *reach, const cJSON *spec)
 static void read_contour_rules(cJSON *reach, const cJSON *spec)
 {
     for (const cJSON *r = first_of(spec, "routes"); r != NULL; r = r->next) {
-        cJSON *like = rule_like(first_of(r, "services"));
+        cJSON *like =
+            rule_like(first_of(r, "services"), json_at(r, "timeoutPolicy", "response", NULL));
         const cJSON *path = NULL;
         bool when = false;
 
@@ -345,6 +349,7 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
     build_set(says, "rewrite", s->rewrite ? build_bool(true) : NULL);
     build_set(says, "corsPolicy", s->cors_policy ? build_bool(true) : NULL);
     build_set(says, "headers", s->headers ? build_bool(true) : NULL);
+    build_set(says, "timeout", *s->timeout ? build_bool(true) : NULL);
     build_set(says, "hosts", json_is_empty(s->hosts) ? NULL : build_bool(true));
     build_set(says, "delegation", s->delegation ? build_bool(true) : NULL);
     if (r == &RESOURCE_CONTOUR_HTTPPROXY) {
