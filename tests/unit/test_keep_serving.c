@@ -259,6 +259,13 @@ static const struct takeover {
      "is attached to test/web", "gateways: [web, mesh]"},
     {"istio", ISTIO OWN "{hosts: [podinfo], http: [{rewrite: {uri: /v1}, " TO_APP "}]}}", "",
      "repeat that in spec.service.rewrite", "rewrite: {uri: /v1}"},
+    {"gatewayapi:v1",
+     GATEWAY OWN "{parentRefs: [{name: web}], rules: [{timeouts: {request: 5m}, " BACKEND "}]}}",
+     AT_WEB, "applies timeout to /", AT_WEB ", timeout: 5m"},
+    {"contour",
+     CONTOUR OWN
+     "{routes: [{timeoutPolicy: {response: 5m}, services: [{name: podinfo, port: 80}]}]}}",
+     "", "applies timeout to /", "timeout: 5m"},
     {"istio", ISTIO OWN "{hosts: [podinfo], tcp: [{" TO_APP "}]}}", "", "serves TCP",
      "appProtocol: TCP"},
     {"istio",
@@ -625,7 +632,7 @@ START_TEST(a_builtin_metric_without_values_names_its_series)
           _i ? "request-duration" : "request-success-rate");
     run_until("Initialized");
     deploy(2, "");
-    run_until("Failed");
+    run_until("Progressing"); /* the primary has no values either, so it waits for traffic */
     ck_assert_int_gt(opworld_said(&w, "needs the series http_request_duration_seconds"), 0);
     ck_assert_int_gt(opworld_said(&w, "which the application must export"), 0);
 }

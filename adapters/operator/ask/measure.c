@@ -97,8 +97,11 @@ static int builtin_query(struct tick *t, uint16_t index, const struct builtin *b
     return code;
 }
 
-/* A series that does not exist looks like a version without requests, so name the series. */
-static void name_series(struct tick *t, const struct metric_spec *m, bool duration)
+/*
+ * A series that does not exist looks like a version without requests, so name the series. Where the
+ * engine's message quotes no answer, that takes an Event of its own.
+ */
+static void name_series(struct tick *t, const struct metric_spec *m, bool quoted)
 {
     const char *text = arena_printf(
         t->arena, "%s needs the series %s%s", m->name, builtin_series(t->arena, t->spec, m),
@@ -107,9 +110,9 @@ static void name_series(struct tick *t, const struct metric_spec *m, bool durati
 
     if (text == NULL)
         return;
-    if (!duration)
+    if (quoted)
         strbuf_addf(&t->text, "; %s", text);
-    else if (t->status.failed_checks == 0) /* Flagger's message for it quotes no answer */
+    else if (t->status.failed_checks == 0)
         tell_event_for(t, "NoValues", LEVEL_WARNING, "", text);
 }
 
@@ -136,11 +139,11 @@ static void measure_builtin(struct tick *t, const struct metric_spec *m, uint16_
     if (got.outcome != ANSWER_VALUE)
         got.text = builtin_error(b, duration, t->arena, got.text);
     set_answer(t, &got, answer);
-    if (got.outcome == ANSWER_NONE && deviates(t->spec, CURRENT_SERIES))
-        name_series(t, m, duration);
     if (got.outcome == ANSWER_VALUE && duration)
         answer->value = (double)builtin_duration_ms(b, got.value);
     judge_feed(t, &(struct measure){m, index, p, b, duration, NULL, model}, answer);
+    if (got.outcome == ANSWER_NONE && deviates(t->spec, CURRENT_SERIES))
+        name_series(t, m, !duration && !answer->primary_is_quiet);
 }
 
 static void measure_inline(struct tick *t, const struct metric_spec *m, uint16_t index,
