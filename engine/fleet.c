@@ -5,6 +5,7 @@
 void fleet_add(struct fleet *f, struct fleet_member *m)
 {
     f->unknown += m->space != NULL;
+    m->id = m->name ? fleet_member_id(m) : 0;
 }
 
 void fleet_remove(struct fleet *f, struct fleet_member *m)
@@ -27,6 +28,7 @@ void fleet_set_group(struct fleet *f, struct fleet_member *m, struct fleet_group
         if (m->next)
             m->next->previous = m->previous;
         before->member_count--;
+        m->set.count = 0;
         group_update(f, before);
     }
     m->group = group;
@@ -59,8 +61,12 @@ enum outcome fleet_answer(struct fleet *f, struct fleet_member *m, const struct 
 {
     if (ask->index == QUESTION_TURN)
         return m->space ? turn_answer(f, m, ask->flag, why) : OUTCOME_OK;
-    if (m->group)
+    if (m->group) {
+        if (ask->index == QUESTION_START || ask->index == QUESTION_REJOIN)
+            fleet_saw_target(m, m->rollout->target, m->rollout->configs_now);
+        set_update(m);
         return group_answer(m, (enum fleet_question)ask->index, why);
+    }
     return OUTCOME_RETRY; /* the member left its group in this tick; the next tick does not ask */
 }
 
@@ -71,8 +77,10 @@ void fleet_update(struct fleet *f, struct fleet_member *m)
     else if (m->space)
         turn_load(f, m);
     m->known = true;
-    if (m->group)
+    if (m->group) {
+        set_update(m);
         group_update(f, m->group);
+    }
     turns_hand_out(f, NULL);
 }
 
@@ -108,4 +116,13 @@ bool fleet_call_stands(const struct fleet_member *m, bool *ret_restarts)
     if (m->call == TICK_ANALYSIS)
         return member_is(m, F_STARTING);
     return m->group && m->errand != ERRAND_NONE;
+}
+
+/* A member without users is left to finish, because a pre-rollout hook may be a migration. */
+bool fleet_call_is_urgent(const struct fleet_member *m)
+{
+    const struct rollout *r = m->rollout;
+
+    return m->group && m->errand == ERRAND_GO_BACK && r->command == COMMAND_NONE &&
+           r->company.weight > 0 && r->ask_kind != ASK_PROMOTE;
 }

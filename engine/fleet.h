@@ -2,8 +2,9 @@
  * engine/fleet.h — what rollouts decide together: groups, and turns under a limit.
  *
  * A rollout knows only itself. Where others matter, it asks ASK_OTHERS (tick/group.c), and the
- * driver passes that to fleet_answer(). The fleet stores nothing: after a restart it follows from
- * the rollouts as they are loaded. All memory is the driver's, and begins as zeros.
+ * driver passes that to fleet_answer(). After a restart the fleet follows from the rollouts as they
+ * are loaded, and from each member's `set`, which the driver stores.
+ * All memory is the driver's, and begins as zeros.
  *
  *     fleet_tick_begins(&fleet, member, kind);
  *     ... the tick, with fleet_answer() for each ASK_OTHERS ...
@@ -34,6 +35,19 @@ struct fleet_namespace {
     uint32_t turns;            /* how many of its members have a turn */
 };
 
+/* A member's part of a group's release. If only its configs change, both revisions are the same. */
+struct set_entry {
+    uint64_t member;     /* fleet_member_id() */
+    revision_t from, to; /* what its primary runs, and what is released */
+};
+
+/* The revisions that are released together (engine/fleet_set.c). */
+struct release_set {
+    struct set_entry *entries; /* the driver's memory, with room for every member of the group */
+    uint32_t count, capacity;
+};
+const struct set_entry *set_find(const struct release_set *set, uint64_t member);
+
 enum fleet_turn { TURN_NONE, TURN_QUEUED, TURN_HELD };
 
 /* One Canary. The driver fills the first block before fleet_add(). */
@@ -44,7 +58,11 @@ struct fleet_member {
     struct fleet_namespace *space; /* NULL = no limit applies */
     void *owner;                   /* the driver's own */
     bool stuck; /* the driver's finding: the release has stopped, and a person must repair it */
+    struct release_set set; /* the driver stores it with the status, and loads it with the status */
 
+    uint64_t id;
+    revision_t target;         /* as the driver last saw it; 0 = unknown */
+    bool has_new_configs;      /* its configs then differed from those in its status */
     struct fleet_group *group; /* NULL = none */
     struct fleet_member *next, *previous;
     bool known;      /* its rollout has been loaded */
@@ -72,6 +90,14 @@ void fleet_remove(struct fleet *f, struct fleet_member *m);
 /* Move the member to another group; NULL = to none. */
 void fleet_set_group(struct fleet *f, struct fleet_member *m, struct fleet_group *group);
 
+/* A hash of "NAMESPACE/NAME". */
+uint64_t fleet_member_id(const struct fleet_member *m);
+/*
+ * Say what a member's target is now. Do so before each fleet_update() and at each call, even if the
+ * member has no tick. Otherwise its group takes a new revision that waits there for none.
+ */
+void fleet_saw_target(struct fleet_member *m, revision_t target, revision_t configs);
+
 /* How far has a member got? A member that has passed may move once no other has a lower number. */
 #define FLEET_PROGRESS_DONE INT32_MAX /* it has nothing to release, or is being promoted */
 int32_t fleet_progress(const struct fleet_member *m);
@@ -91,5 +117,7 @@ struct fleet_member *fleet_next_called(struct fleet *f);
  * Is the called tick still wanted? `ret_restarts` says whether it restarts the member's interval.
  */
 bool fleet_call_stands(const struct fleet_member *m, bool *ret_restarts);
+/* Must the member go back with its group now? Then give up a check that its tick waits for. */
+bool fleet_call_is_urgent(const struct fleet_member *m);
 
 #endif

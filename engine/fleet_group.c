@@ -14,13 +14,6 @@
 #define PROGRESS_BEHIND (-1) /* it has not started, or is paused */
 enum { AT_STEP, AT_STEP_RECHECKING, AT_STEP_PASSED, PROGRESS_PER_STEP };
 
-/* Has a member at rest seen a new revision that it could not start yet? */
-static bool is_about_to_start(const struct rollout *r)
-{
-    return phase_is_at_rest(r->stored.phase) && r->target != 0 && r->target != r->stored.applied &&
-           r->target != r->stored.promoted;
-}
-
 int32_t fleet_progress(const struct fleet_member *m)
 {
     const struct company *c = &m->rollout->company;
@@ -29,18 +22,9 @@ int32_t fleet_progress(const struct fleet_member *m)
                                                                         : AT_STEP;
 
     if (!m->known || member_is(m, F_WAITING) || member_remembers(m, MEMORY_PAUSED) ||
-        is_about_to_start(m->rollout))
+        member_is_expected(m))
         return PROGRESS_BEHIND;
     return member_is(m, F_ANALYSING) ? c->step * PROGRESS_PER_STEP + part : FLEET_PROGRESS_DONE;
-}
-
-/* Did the member fail by its own fault, and does its target still have that revision? */
-static bool is_still_broken(const struct fleet_member *m)
-{
-    const struct rollout *r = m->rollout;
-
-    return member_is(m, F_FAILED) && !member_remembers(m, MEMORY_WAITS_OTHERS | MEMORY_RETRYING) &&
-           r->stored.applied != r->stored.promoted;
 }
 
 /*
@@ -58,7 +42,8 @@ static int32_t steps_of_climber(const struct fleet_member *m)
 
 /* A summary of a group. Each pointer names one member in that state, or is NULL. */
 struct survey {
-    const struct fleet_member *slowest, *failed, *under_way, *unknown, *broken;
+    const struct fleet_member *slowest, *failed, *under_way, *unknown;
+    const struct fleet_member *next;   /* it is being promoted, and has the next revision already */
     const struct fleet_member *lowest; /* of the members with steps left, the one with the fewest */
     int32_t progress;                  /* of the slowest */
     int32_t step;                      /* of the fastest */
@@ -85,8 +70,8 @@ static struct survey survey_of(const struct fleet_group *group)
             s.under_way = m;
         if (steps_of_climber(m) < (s.lowest ? steps_of_climber(s.lowest) : INT32_MAX))
             s.lowest = m;
-        if (is_still_broken(m))
-            s.broken = m;
+        if (member_is(m, F_PROMOTING | F_FINALISING) && member_has_news(m))
+            s.next = m;
         if (m->rollout->company.step > s.step)
             s.step = m->rollout->company.step;
     }
@@ -98,14 +83,20 @@ static bool all_are_back(const struct survey *s)
     return !s->under_way && !s->unknown;
 }
 
-static bool tries_again(const struct survey *s)
-{
-    return s->under_way && !s->failed && !s->broken && !s->unknown;
-}
-
 static bool is_ahead(const struct fleet_member *m, const struct survey *s)
 {
     return s->lowest && m->rollout->company.steps_most - 1 > steps_of_climber(s->lowest);
+}
+
+/*
+ * Whom does a member that has passed wait for? NULL = for nobody. A member that is being promoted
+ * holds up no promotion, which may belong to its own release.
+ */
+static const struct fleet_member *awaited_by(const struct fleet_member *m, const struct survey *s)
+{
+    if (s->progress < fleet_progress(m))
+        return s->slowest;
+    return m->rollout->company.step != STEP_PROMOTION ? s->next : NULL;
 }
 
 /* ---- answers ---- */
@@ -122,15 +113,39 @@ static enum outcome because_of(enum outcome outcome, const struct fleet_member *
 
 static enum outcome may_move(const struct fleet_member *m, const struct survey *s, struct text *why)
 {
-    int32_t own = fleet_progress(m);
+    const struct fleet_member *awaited = awaited_by(m, s);
+    bool rechecks = s->progress == fleet_progress(m) - 1;
 
     if (s->failed)
         return because_of(OUTCOME_FAILED, s->failed, why);
     if (m->rollout->company.stage == STAGE_AHEAD && is_ahead(m, s))
         return because_of(OUTCOME_RETRY, s->lowest, why);
-    if (m->rollout->company.stage != STAGE_PASSED || s->progress >= own)
+    if (m->rollout->company.stage != STAGE_PASSED || awaited == NULL)
         return OUTCOME_OK;
-    return because_of(s->progress == own - 1 ? OUTCOME_NO_VALUE : OUTCOME_RETRY, s->slowest, why);
+    return because_of(rechecks ? OUTCOME_NO_VALUE : OUTCOME_RETRY, awaited, why);
+}
+
+static enum outcome may_start(const struct fleet_member *m, const struct survey *s,
+                              struct text *why)
+{
+    struct set_hold hold = set_hold_of(m);
+
+    if (s->failed) {
+        text_adds(why, "the rollback of ");
+        return because_of(OUTCOME_RETRY, s->under_way ? s->under_way : s->failed, why);
+    }
+    if (s->unknown)
+        return because_of(OUTCOME_RETRY, s->unknown, why);
+    if (hold.by == NULL || may_leave_set(m))
+        return OUTCOME_OK;
+    (void)because_of(OUTCOME_RETRY, hold.by, why);
+    text_adds(why, hold.why);
+    return OUTCOME_RETRY;
+}
+
+static bool may_rejoin(const struct fleet_member *m, const struct survey *s)
+{
+    return !s->failed && !s->unknown && set_is_under_way(m) && set_hold_of(m).by == NULL;
 }
 
 static enum outcome refuse_large_group(const struct fleet_group *group, struct text *why)
@@ -156,14 +171,11 @@ enum outcome group_answer(const struct fleet_member *m, enum fleet_question ques
     case QUESTION_MOVE:
         return may_move(m, &s, why);
     case QUESTION_START:
-        if (!s.failed)
-            return s.unknown ? because_of(OUTCOME_RETRY, s.unknown, why) : OUTCOME_OK;
-        text_adds(why, "the rollback of ");
-        return because_of(OUTCOME_RETRY, s.under_way ? s.under_way : s.failed, why);
+        return may_start(m, &s, why);
     case QUESTION_ALL_BACK:
         return all_are_back(&s) ? OUTCOME_OK : OUTCOME_RETRY;
     case QUESTION_REJOIN:
-        return tries_again(&s) ? OUTCOME_OK : OUTCOME_RETRY;
+        return may_rejoin(m, &s) ? OUTCOME_OK : OUTCOME_RETRY;
     case QUESTION_TURN:
         break;
     }
@@ -187,11 +199,13 @@ static int32_t errand_of(const struct fleet_member *m, const struct survey *s)
         return ERRAND_RECALL;
     if (!m->rollout->company.counted && member_is(m, F_WAITING | F_ANALYSING))
         return ERRAND_COUNT_STEPS;
-    if (m->rollout->company.stage == STAGE_PASSED && s->progress >= fleet_progress(m))
+    if (m->rollout->company.stage == STAGE_PASSED && awaited_by(m, s) == NULL)
         return ERRAND_MOVE;
     if (phase_is_at_rest(m->rollout->stored.phase) && !s->unknown &&
-        (s->under_way || is_about_to_start(m->rollout)))
+        (s->under_way || (member_has_news(m) && set_hold_of(m).by == NULL)))
         return ERRAND_LOOK + s->step;
+    if (member_is(m, F_PROMOTING | F_FINALISING) && s->under_way)
+        return ERRAND_LOOK + s->step; /* only the driver looks: see fleet_call_stands() */
     return ERRAND_NONE;
 }
 
@@ -207,14 +221,20 @@ void group_update(struct fleet *f, struct fleet_group *group)
 
     if (!group->first || group->member_count > GROUP_MEMBERS_MAX)
         return;
+    for (struct fleet_member *m = group->first; m; m = m->next) {
+        if (!member_is(m, F_IN_PROGRESS))
+            set_update(m);
+    }
     s = survey_of(group);
     for (struct fleet_member *m = group->first; m; m = m->next) {
+        const struct fleet_member *awaited = awaited_by(m, &s);
         int32_t errand = errand_of(m, &s);
 
         if (errand != m->errand && errand != ERRAND_NONE)
             fleet_call(f, m, errand >= ERRAND_LOOK ? TICK_ANALYSIS : TICK_GROUP);
         m->errand = errand;
-        if (m->rollout->company.stage == STAGE_PASSED && member_waits_for_person(s.slowest))
+        if (m->rollout->company.stage == STAGE_PASSED && awaited &&
+            member_waits_for_person(awaited))
             turn_give_up(f, m);
     }
 }

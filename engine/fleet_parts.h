@@ -51,6 +51,28 @@ void group_update(struct fleet *f, struct fleet_group *group);
  */
 void group_remind(struct fleet_member *m);
 
+/* ---- fleet_set.c ---- */
+
+/* Does the member have a revision that it has not begun to release? */
+bool member_has_news(const struct fleet_member *m);
+/* Is a member at rest about to start, so that the others have to wait for it? */
+bool member_is_expected(const struct fleet_member *m);
+
+/* Which member keeps this one's set from being released, and why? `by` is NULL if none does. */
+struct set_hold {
+    const struct fleet_member *by;
+    const char *why;
+};
+struct set_hold set_hold_of(const struct fleet_member *m);
+/* Is a member of this one's set under way? */
+bool set_is_under_way(const struct fleet_member *m);
+/*
+ * May the member start without its set? A person's retry may, and so may a return to an earlier
+ * version and the repair of a broken primary.
+ */
+bool may_leave_set(const struct fleet_member *m);
+void set_update(struct fleet_member *m);
+
 /* ---- fleet_turns.c ---- */
 
 enum outcome turn_answer(struct fleet *f, struct fleet_member *m, bool revert, struct text *why);

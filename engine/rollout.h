@@ -212,6 +212,8 @@ enum group_stage {
     STAGE_AHEAD,      /* another member is more than one step behind it */
 };
 
+#define STEP_PROMOTION UINT16_MAX /* company.step of a member that is ready to be promoted */
+
 /* A rollout's state in its group or queue (engine/tick/group.c). All zero if it has neither. */
 struct company {
     bool in_group, takes_turns; /* set by fleet_tick_begins() */

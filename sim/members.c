@@ -22,6 +22,11 @@ static bool depend_on_each_other(const struct sim_plan *plan)
     return any && plan->canary_count > 1;
 }
 
+static uint32_t set_capacity(const struct sim_plan *plan)
+{
+    return plan->canary_count < GROUP_MEMBERS_MAX ? plan->canary_count : GROUP_MEMBERS_MAX;
+}
+
 int members_begin(struct members *all, const struct sim_plan *plan)
 {
     members_release(all);
@@ -30,12 +35,14 @@ int members_begin(struct members *all, const struct sim_plan *plan)
         return 0;
     all->slot_count = 3 * (size_t)plan->canary_count; /* each may need two */
     all->slots = calloc(all->slot_count, sizeof *all->slots);
-    return all->slots ? 0 : -ENOMEM;
+    all->entries = calloc(plan->canary_count, set_capacity(plan) * sizeof *all->entries);
+    return all->slots && all->entries ? 0 : -ENOMEM;
 }
 
 void members_release(struct members *all)
 {
     free(all->slots);
+    free(all->entries);
 }
 
 static struct members_slot *slot_of(struct members *all, const char *key)
@@ -49,7 +56,7 @@ static struct members_slot *slot_of(struct members *all, const char *key)
 }
 
 void members_add(struct members *all, struct fleet_member *m, const struct spec *spec,
-                 struct rollout *rollout, void *owner)
+                 struct rollout *rollout, void *owner, size_t index)
 {
     *m = (struct fleet_member){
         .name = spec->name, .ns = spec->ns, .rollout = rollout, .owner = owner};
@@ -62,6 +69,8 @@ void members_add(struct members *all, struct fleet_member *m, const struct spec 
         struct fleet_group *group = &slot_of(all, spec->group_key)->group;
 
         group->name = spec->group;
+        m->set.capacity = set_capacity(all->plan);
+        m->set.entries = all->entries + index * m->set.capacity;
         fleet_set_group(&all->fleet, m, group);
     }
 }

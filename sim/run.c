@@ -77,7 +77,7 @@ static void on_born(struct sim *s, struct actor *a)
     if (a->world.plan->world.standing)
         memcpy(a->rollout.versions, a->world.plan->world.standing->versions,
                sizeof a->rollout.versions);
-    members_add(&s->members, &a->member, a->world.spec, &a->rollout, a);
+    members_add(&s->members, &a->member, a->world.spec, &a->rollout, a, index_of(s, a));
     actor_update_others(s, a);
     actor_follow_outage(s, a);
     actor_arm(s, a, s->now_ms);

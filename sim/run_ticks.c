@@ -21,10 +21,14 @@ void actor_update_others(struct sim *s, struct actor *a)
 {
     if (!s->members.slots || !a->born)
         return;
-    if (a->world.gone || a->deleting)
+    if (a->world.gone || a->deleting) {
         fleet_remove(&s->members.fleet, &a->member);
-    else
+    } else {
+        fleet_saw_target(&a->member, a->world.target,
+                         a->world.spec->tracks_configs ? a->world.configs
+                                                       : a->world.stored.configs);
         fleet_update(&s->members.fleet, &a->member);
+    }
     queue_called(s);
 }
 
@@ -248,11 +252,20 @@ static bool refuse_unseen(struct sim *s, struct actor *a)
     return true;
 }
 
+static void give_up_tick(struct sim *s, struct actor *a)
+{
+    const struct answer given_up = {.id = a->step.ask.id, .outcome = OUTCOME_GIVEN_UP};
+
+    a->serial++; /* the answer on its way is not heard any more */
+    a->tick_missed = true;
+    engine_answer(&a->rollout, a->world.spec, &given_up, &a->step);
+    actor_put_notes(s, a);
+    finish_tick(s, a);
+}
+
 /* As in the operator: at once, and before what the tick under way can ask again. */
 void actor_on_command(struct sim *s, struct actor *a, enum command command)
 {
-    struct answer given_up;
-
     rollout_command(&a->rollout, command);
     if (command == COMMAND_PROMOTE && refuse_unseen(s, a))
         return;
@@ -261,16 +274,8 @@ void actor_on_command(struct sim *s, struct actor *a, enum command command)
         return;
     }
     a->command_due = true;
-    if (!rollout_yields(&a->rollout))
-        return;
-    memset(&given_up, 0, sizeof given_up);
-    given_up.id = a->step.ask.id;
-    given_up.outcome = OUTCOME_GIVEN_UP;
-    a->serial++; /* the answer on its way is not heard any more */
-    a->tick_missed = true;
-    engine_answer(&a->rollout, a->world.spec, &given_up, &a->step);
-    actor_put_notes(s, a);
-    finish_tick(s, a);
+    if (rollout_yields(&a->rollout))
+        give_up_tick(s, a);
 }
 
 void actor_on_call(struct sim *s, struct actor *a)
@@ -278,8 +283,16 @@ void actor_on_call(struct sim *s, struct actor *a)
     bool restarts;
 
     a->call_due = a->ticking;
-    if (a->ticking || a->world.gone || !fleet_call_stands(&a->member, &restarts))
+    if (a->ticking && fleet_call_is_urgent(&a->member) && rollout_yields(&a->rollout)) {
+        give_up_tick(s, a);
         return;
+    }
+    if (a->ticking || a->world.gone)
+        return;
+    if (!fleet_call_stands(&a->member, &restarts)) {
+        actor_update_others(s, a);
+        return;
+    }
     if (restarts) {
         a->job_ms = s->now_ms;
         actor_arm(s, a, s->now_ms + a->armed_ms);

@@ -310,7 +310,6 @@ uint32_t group_marks(const struct tick *t);
 
 /* ---- group_steps.c: how far a member has got, for engine/fleet.h ---- */
 
-#define STEP_PROMOTION UINT16_MAX
 /* How many steps has a release taken when it has this status and weight? */
 uint16_t steps_taken(const struct tick *t, const struct status *status, int32_t weight);
 void company_load(struct rollout *r);

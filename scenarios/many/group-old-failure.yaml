@@ -1,4 +1,4 @@
-title: an old failure neither stops a later release nor is tried again
+title: a member that was taken back does not go alone with a later push
 canary:
   - name: web
     annotations: {coalmine.dev/group: checkout}
@@ -19,8 +19,9 @@ timeline:
   - {at: 10m, deploy: v3, canary: web}
 canaries:
   pay: {metrics: {request-success-rate: 96}}
+until: 1h
 expect:
   canaries:
-    web: {phase: Succeeded, promoted: v3}
+    web: {phase: Failed, promoted: v1, rollouts: 1}
     cart: {phase: Failed, rollouts: 1}
     pay: {phase: Failed, rollouts: 1}

@@ -179,6 +179,8 @@ static void add_state(struct search *s)
         m->called = false;
         m->errand = m->errand == ERRAND_START_OVER ? m->errand : 0;
         m->call = 0;
+        m->target = 0;
+        m->has_new_configs = false;
     }
     if (word_set_add(&s->keys, key, key_pack(c, sizeof *c, key)) == SET_NONE)
         s->incomplete = PROVE_NO_MEMORY;

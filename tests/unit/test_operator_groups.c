@@ -327,7 +327,6 @@ START_TEST(the_record_of_a_group_replays_and_says_why)
     expect_all_the_same();
     ck_assert(opworld_events_hold(&w, "pay.test of group checkout failed"));
     ck_assert(opworld_events_hold(&w, "request-success-rate was"));
-    ck_assert(opworld_events_hold(&w, "the other members of group checkout were not replayed"));
     recorded_teardown();
 }
 END_TEST

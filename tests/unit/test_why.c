@@ -527,6 +527,21 @@ START_TEST(what_an_observed_metric_would_have_done_is_told)
 }
 END_TEST
 
+START_TEST(a_member_of_a_group_is_replayed_alone_and_says_so)
+{
+    const struct world w = {
+        .canary = "{\"metadata\":{\"name\":\"shop\",\"annotations\":"
+                  "{\"coalmine.dev/group\":\"checkout\"}},"
+                  "\"spec\":{\"targetRef\":{\"kind\":\"Deployment\",\"name\":\"shop\"},"
+                  "\"analysis\":{\"threshold\":2,\"stepWeight\":10,\"maxWeight\":60,\"metrics\":"
+                  "[{\"name\":\"request-duration\",\"thresholdRange\":{\"max\":500}}]}}}",
+        .duration = {400, 700}};
+
+    ck_assert_ptr_nonnull(strstr(explain(&w, 0, 0, 0)->sentence,
+                                 "the other members of group checkout were not replayed"));
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("why", .setup = setup, .teardown = teardown),
     TEST_EACH(an_error_is_told_from_its_cause_on, roots),
@@ -540,6 +555,7 @@ static const struct test tests[] = {
     TEST(metrics_of_one_name_are_told_apart),
     TEST(what_was_bad_as_well_is_told_apart),
     TEST_EACH(what_an_observed_metric_would_have_done_is_told, observed),
+    TEST(a_member_of_a_group_is_replayed_alone_and_says_so),
     TEST(texts_of_users_stay_text_on_every_page),
 };
 

@@ -70,7 +70,7 @@ void wait_begin(struct tick *t, enum job_wait what)
     j->wait_until_ms = t->until_ms ? t->until_ms : INT64_MAX;
     if (what == WAIT_TO_TELL && t->kind == TICK_COMMAND)
         j->wait_until_ms = op_now_ms(t->op) + TELL_MS;
-    if (command_waiting(j) || j->wait_until_ms != INT64_MAX)
+    if (command_waiting(j) || j->wait_until_ms != INT64_MAX || j->rollout->company.in_group)
         wait_hurry(j);
 }
 

@@ -39,6 +39,7 @@ struct keep_job {
     bool compared; /* this process has checked how the checksums of the configs were made */
     char *place;   /* the values that the rollout began with (hold_edits.c), or NULL */
     struct target_seen seen;
+    struct fleet_member *member; /* only if it has a group; its set is stored in the record */
 };
 
 struct keep_tick {
@@ -80,6 +81,8 @@ struct workload_request request_of(struct tick *t, struct object_reader *world);
 void release_keep(struct tick *t);
 /* Give a rollout that was just loaded what only the record knows. */
 void release_recall(struct tick *t, struct rollout *r);
+/* Tell the group what the target is now, even if this Canary cannot release it yet. */
+void group_saw_target(struct tick *t);
 
 /* ---- the condition LastCheck: last_check.c ---- */
 

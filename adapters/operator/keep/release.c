@@ -5,6 +5,8 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
 #include "adapters/operator/keep/state.h"
+#include "engine/facts.h"
+#include "engine/fleet.h"
 
 #define EARLIER_MAX 5
 
@@ -145,6 +147,64 @@ static cJSON *wait_json(const struct tick *t, const cJSON *stored)
     return waits;
 }
 
+/* ---- the group's release ---- */
+
+/* {"NAMESPACE/NAME": "FROM TO"}, with the revisions in hex. NULL = it belongs to no set. */
+static cJSON *set_json(const struct fleet_member *m)
+{
+    cJSON *set = NULL;
+
+    for (const struct fleet_member *o = m ? m->group->first : NULL; o; o = o->next) {
+        const struct set_entry *e = set_find(&m->set, o->id);
+        char *name = e ? build_text("%s/%s", o->ns, o->name) : NULL;
+
+        if (name == NULL)
+            continue;
+        set = set ? set : build_object(NULL);
+        build_set(set, name,
+                  build_strf("%llx %llx", (unsigned long long)e->from, (unsigned long long)e->to));
+        free(name);
+    }
+    return set;
+}
+
+static void set_read(const cJSON *record, struct release_set *set)
+{
+    const cJSON *item = build_members(json_get(record, "group"));
+
+    for (set->count = 0; item && set->count < set->capacity; item = item->next) {
+        struct set_entry *e = &set->entries[set->count];
+        char *rest;
+
+        if (!cJSON_IsString(item))
+            continue;
+        e->member = text_revision(item->string);
+        e->from = strtoull(item->valuestring, &rest, 16);
+        e->to = strtoull(rest, NULL, 16);
+        set->count++;
+    }
+}
+
+void group_saw_target(struct tick *t)
+{
+    struct fleet_member *m = t->job->keep->member;
+    const char *applied = json_text(json_get(newest(t), "status"), "lastAppliedSpec");
+    struct sync_facts f = {0};
+
+    if (m == NULL)
+        return;
+    /* The analysis looks by itself. Flagger's hash of a revision cannot be compared with ours. */
+    if ((phase_facts[m->rollout->stored.phase] & F_ANALYSING) ||
+        !workload_revision_is_ours(applied))
+        fleet_saw_target(m, 0, m->rollout->stored.configs);
+    else if (sync_facts_read(t, &f) == 0)
+        fleet_saw_target(m, text_revision(f.applied),
+                         t->spec->tracks_configs ? configs_revision(f.configs)
+                                                 : m->rollout->stored.configs);
+    json_free(f.configs);
+    strbuf_clear(&t->reads.failed);
+}
+
 /* ---- the condition ---- */
 
 /* Takes over `value`. NULL removes the member. */
@@ -236,6 +296,8 @@ void release_put(struct tick *t, cJSON *status, const struct status *now, uint32
         build_set(record, "result", build_str(phase_name((enum phase)now->phase)));
     memory = memory % MEMORY_UNREAD_ONE & ~MEMORY_STEERED;
     replace(record, "waits", waits);
+    replace(record, "group",
+            now->phase == PHASE_SUCCEEDED && !waits ? NULL : set_json(t->job->keep->member));
     replace(record, "memory", memory ? build_int(memory) : NULL);
     replace(record, "versions", versions_json(t->job->rollout->versions));
     put_condition(status, now, record);
@@ -281,6 +343,8 @@ void release_recall(struct tick *t, struct rollout *r)
     cJSON *record = release_record_parse(json_get(t->canary, "status"));
 
     r->waiting = release_record_waiting(record);
+    if (t->job->keep->member)
+        set_read(record, &t->job->keep->member->set);
     if (r->versions[0].target == 0) /* a manifest may have replaced the annotation */
         versions_read(record, r->versions);
     json_free(record);

@@ -474,6 +474,9 @@ static int64_t cut_due(const struct job *j)
         return INT64_MAX;
     if (j->turn->last && j->waits == WAIT_TO_KNOW)
         return j->turn->finalize_ms;
+    if (j->waits == WAIT_TO_KNOW && rollout_yields(j->rollout) && j->ask->member &&
+        fleet_call_is_urgent(j->ask->member))
+        return INT64_MIN;
     if (w == NULL)
         return j->wait_until_ms;
     if (j->waits == WAIT_TO_KNOW && rollout_yields(j->rollout))

@@ -20,6 +20,7 @@ struct timed_member {
     ms_t written_ms;       /* lastTransitionTime of its status, as last seen */
     int64_t moved_ms;      /* when that changed, or the member last had no turn */
     int64_t patience_ms;   /* the member is stuck if it does not move for this long */
+    bool refused;          /* its spec cannot be run */
 };
 
 /* ---- groups and namespaces, by name ---- */
@@ -93,6 +94,8 @@ static void queue_called(struct controller *o)
 
         job_rouse(j, op_now_ms(o));
         j->turn->called = true;
+        if (fleet_call_is_urgent(m))
+            wait_hurry(j);
         job_place(j);
         cond_notify(o->o.tasks, &o->wake);
     }
@@ -129,6 +132,17 @@ static struct fleet_group *group_take(struct controller *o, const cJSON *canary)
     return group;
 }
 
+static void make_room_for_set(struct job *j)
+{
+    struct fleet_member *m = j->ask->member;
+
+    j->keep->member = m->group ? m : NULL;
+    if (m->group == NULL || m->set.entries)
+        return;
+    m->set.entries = or_abort(calloc(GROUP_MEMBERS_MAX, sizeof(*m->set.entries)));
+    m->set.capacity = GROUP_MEMBERS_MAX;
+}
+
 void others_seen(struct job *j, const cJSON *canary)
 {
     struct controller *o = j->op;
@@ -146,6 +160,7 @@ void others_seen(struct job *j, const cJSON *canary)
     before = j->ask->member->group;
     fleet_set_group(&o->ask->fleet, j->ask->member, group);
     shared_drop(o, before);
+    make_room_for_set(j);
     queue_called(o);
 }
 
@@ -157,8 +172,9 @@ void others_release(struct job *j)
         return;
     shared_drop(j->op, m->group);
     shared_drop(j->op, m->space);
+    free(m->set.entries);
     free(m);
-    j->ask->member = NULL;
+    j->ask->member = j->keep->member = NULL;
 }
 
 void others_leave(struct job *j)
@@ -190,6 +206,7 @@ void others_set_patience(const struct tick *t)
     if (own == NULL)
         return;
     deadline_ms = earlier((int64_t)t->spec->progress_deadline_s * 1000, DEADLINE_MAX_MS);
+    own->refused = t->refused != NULL;
     own->patience_ms = (t->refused ? 0 : deadline_ms) + 2 * t->spec->analysis.interval_ms;
 }
 
@@ -207,6 +224,8 @@ static void note_progress(struct timed_member *own, int64_t now_ms)
         own->moved_ms = now_ms;
     }
     m->stuck = now_ms - own->moved_ms > own->patience_ms && !waits_for_hook;
+    if (own->refused && phase_is_at_rest(m->rollout->stored.phase))
+        m->stuck = true; /* its group may be waiting for its new revision */
 }
 
 /* Waiting members look for stuck ones, because the tick of a stuck member may never end. */
@@ -262,8 +281,11 @@ void others_follow_call(struct job *j)
     bool restarts;
 
     j->turn->called = false;
-    if (!fleet_call_stands(j->ask->member, &restarts))
+    if (!fleet_call_stands(j->ask->member, &restarts)) {
+        if (j->ask->member->group && job_load(j) == 0)
+            others_update(j);
         return;
+    }
     (void)job_tick(j, kind);
     if (restarts && j->turn->next_ms != INT64_MAX)
         j->turn->next_ms = began_ms + j->turn->interval_ms;

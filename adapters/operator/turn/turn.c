@@ -95,6 +95,7 @@ static void run_tick(struct tick *t, enum tick_kind kind)
         if (!release_needs_end(t)) {
             j->turn->looked = j->turn->looked == LOOKED_STARTS ? LOOKED_STARTS : LOOKED_QUIET;
             mend_what_was_skipped(t, (enum phase)before.phase);
+            group_saw_target(t);
             return;
         }
         t->kind = kind = TICK_UNCHECKED;
@@ -109,6 +110,7 @@ static void run_tick(struct tick *t, enum tick_kind kind)
     if (kind == TICK_ANALYSIS && j->turn->looked != LOOKED_STARTS)
         survey_note(t, &before);
     mend_what_was_skipped(t, (enum phase)before.phase);
+    group_saw_target(t);
     others_update(j); /* other members need not wait for chats */
     tell_rest(t);
     close_end(t);
@@ -170,6 +172,8 @@ int job_load(struct job *j)
     struct whole_tick whole;
     int code = open_tick(&whole, j);
 
+    if (code == 0)
+        group_saw_target(&whole.t);
     tick_close(&whole.t);
     return code;
 }
@@ -218,6 +222,7 @@ bool job_tick(struct job *j, enum tick_kind kind)
     if (code == 0 && t->refused && kind != TICK_MEND && kind != TICK_REACT && kind != TICK_GROUP &&
         !release_needs_end(t)) {
         end_refused(t, kind);
+        group_saw_target(t);
     } else if (kind == TICK_FINALIZE && deviates(&j->op->o, WHOLE_SELECTOR) &&
                shared_target_owner(t)) {
         end_without_target(t);
