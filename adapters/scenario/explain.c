@@ -306,8 +306,9 @@ static void add_annotated(struct strbuf *out, const struct spec *spec)
                     "and all go back if one fails; the times here are for this member alone\n",
                     spec->group_key);
     if (spec->git_secret)
-        strbuf_addf(out, "after a rollback, a pull request reverts the last commit to %s\n",
-                    spec->git_path);
+        strbuf_addf(
+            out, "after a rollback by a failed check, a pull request reverts the release in %s\n",
+            spec->git_path);
 }
 
 static void add_times(struct strbuf *out, const struct spec *spec, const struct forecast *f)

@@ -36,12 +36,19 @@ flow_t ask_rollback_hooks(struct tick *t)
 
 /* ---- phase Failed ---- */
 
+/* A deadline, an abort or a rollback webhook alone does not show that the commit is at fault. */
+static bool has_shown_a_fault(const struct rollout *r, const struct spec *spec)
+{
+    return r->stored.failed_checks > 0 || r->status.failed_checks > 0 ||
+           !deviates(spec, UNKNOWN_CHECKS);
+}
+
 /* Revert only a version that ran and failed by its own fault. */
 bool rollout_wants_git_revert(const struct rollout *r, const struct spec *spec)
 {
     return spec->git_secret && r->ask_kind == ASK_SAVE && r->saving.phase == PHASE_FAILED &&
            (r->facts & F_STARTING) == 0 && !was_taken_back(r->saving.memory) &&
-           !(r->saving.memory & MEMORY_UNMEASURED);
+           !(r->saving.memory & MEMORY_UNMEASURED) && has_shown_a_fault(r, spec);
 }
 
 /* Record the analysed revision as failed. A newer target is then still detected as a release. */

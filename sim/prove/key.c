@@ -16,7 +16,8 @@ void count_ranges(const struct spec *spec, bool exact, struct count_range ret_ra
     bool looks_ahead = spec->rolls_back_at_once || spec->watch_ms > 0;
 
     ret_ranges[TALLY_FAILED] =
-        (struct count_range){0, spec->analysis.threshold - (looks_ahead ? 2 : 1)};
+        (struct count_range){spec->git_secret != NULL, /* a revert needs a failed check */
+                             spec->analysis.threshold - (looks_ahead ? 2 : 1)};
     ret_ranges[TALLY_UNREAD] = (struct count_range){0, spec_unread_checks(spec) - 2};
     ret_ranges[TALLY_UNJUDGED] = (struct count_range){1, spec_unjudged_checks(spec) - 1};
     /* At 0 or 1, a count that stays could not be told from one that starts again. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/operator/stored.h"
 #include "tests/support/git_host.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
@@ -246,6 +247,7 @@ START_TEST(an_abort_without_a_bad_check_reverts_nothing)
     opworld_command(&w, "abort");
     opworld_run_for(&w, 60000);
     assert_no_request("No revert is requested: the release ended without a bad check");
+    ck_assert(!opworld_said(&w, "Asking for a revert"));
     w.metric = 50;
     opworld_command(&w, "retry");
     opworld_run_for(&w, 90000);
@@ -262,6 +264,36 @@ START_TEST(a_release_whose_beginning_is_unknown_reverts_nothing)
     opworld_annotate(&w, "state", "{\\\"v\\\":1,\\\"memory\\\":0}");
     opworld_run_for(&w, 90000);
     assert_no_request("it is not known when the primary's version was released");
+    end();
+}
+END_TEST
+
+/* This is the annotation as 0.4.1 wrote it while the host was down. It has no `began`. */
+START_TEST(a_pending_revert_of_0_4_1_is_closed_with_a_reason)
+{
+    char release[RELEASE_NAME_SIZE], *state;
+
+    begin("github");
+    host.refuses = 503;
+    opworld_run_for(&w, 90000);
+    release_read(simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo"), release);
+    state = build_text("{\\\"v\\\":1,\\\"memory\\\":0,\\\"revert\\\":{\\\"release\\\":\\\"%s\\\","
+                       "\\\"at\\\":1767225670000,\\\"why\\\":\\\"podinfo was rolled back\\\","
+                       "\\\"commit\\\":\\\"%s\\\"}}",
+                       release, git_host_run(&host, "git rev-parse trunk~"));
+    opworld_annotate(&w, "state", state);
+    free(state);
+    host.refuses = host.calls = 0;
+    opworld_run_for(&w, 60000);
+    assert_no_request("it is not known when the primary's version was released");
+    ck_assert_int_eq(host.calls, 0);
+    deploy("3");
+    w.metric = 100;
+    opworld_run_for(&w, 90000);
+    w.metric = 50;
+    deploy("4");
+    opworld_run_for(&w, 90000);
+    assert_requests(1, FILES("3"));
     end();
 }
 END_TEST
@@ -333,6 +365,7 @@ static const struct test tests[] = {
     TEST(a_release_that_git_did_not_start_reverts_nothing),
     TEST(an_abort_without_a_bad_check_reverts_nothing),
     TEST(a_release_whose_beginning_is_unknown_reverts_nothing),
+    TEST(a_pending_revert_of_0_4_1_is_closed_with_a_reason),
     TEST_EACH(each_failed_revision_gets_one_request, providers),
     TEST_EACH(a_host_that_is_down_delays_only_the_request, providers),
     TEST_EACH(a_fix_that_came_after_the_rollback_is_not_reverted, providers),

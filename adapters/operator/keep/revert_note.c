@@ -37,15 +37,6 @@ static cJSON *follow(const struct tick *t, cJSON *note, const cJSON *canary)
     return note;
 }
 
-/* A deadline, an abort or a rollback webhook alone does not show that the commit is at fault. */
-static bool fails_by_a_check(const struct tick *t)
-{
-    const struct rollout *r = t->job->rollout;
-
-    return rollout_wants_git_revert(r, t->spec) &&
-           (r->stored.failed_checks > 0 || r->status.failed_checks > 0);
-}
-
 cJSON *revert_note(struct tick *t)
 {
     char loaded[RELEASE_NAME_SIZE];
@@ -61,7 +52,7 @@ cJSON *revert_note(struct tick *t)
     if (note == NULL || strcmp(json_text(note, "release"), loaded) == 0)
         note = follow(t, note, t->canary);
     note = follow(t, note, newest(t));
-    if (note && !json_get(note, "at") && fails_by_a_check(t)) {
+    if (note && !json_get(note, "at") && rollout_wants_git_revert(t->job->rollout, t->spec)) {
         build_set(note, "at", build_int(t->job->rollout->now_ms));
         build_set(note, "why", build_str(t->tell->why));
     }
