@@ -66,7 +66,8 @@ const char *strategy_name(enum strategy s)
 
 const char *command_name(enum command c)
 {
-    static const char *const names[] = {"", "promote", "abort", "retry", "pause", "resume"};
+    static const char *const names[] = {"",      "promote", "abort",  "retry",
+                                        "pause", "resume",  "approve"};
 
     return (unsigned)c < sizeof names / sizeof names[0] ? names[c] : "?";
 }
@@ -210,6 +211,7 @@ static const struct {
     [ALERT_DEADLINE] = {"DEADLINE", ALERT_ERROR, false},
     [ALERT_ABORTED] = {"ABORTED", ALERT_WARN, false},
     [ALERT_WAIT_LATE] = {"WAIT_LATE", ALERT_ERROR, false},
+    [ALERT_MANUAL_STEP] = {"MANUAL_STEP", ALERT_WARN, false},
     [ALERT_GROUP] = {"GROUP", ALERT_WARN, false},
     [ALERT_UNREAD] = {"UNREAD", ALERT_ERROR, false},
     [ALERT_UNJUDGED] = {"UNJUDGED", ALERT_ERROR, false},

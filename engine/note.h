@@ -116,7 +116,9 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(CRASH_FORGIVEN, W) \
     X(M_QUIET, N) \
     X(WATCH_LOST, N) \
-    X(WAIT_LATE, W) /* a: enum release_wait; x: how long it has waited */
+    X(WAIT_LATE, W) /* a: enum release_wait; x: how long it has waited */ \
+    X(MANUAL_STEP, W) \
+    X(APPROVED, N)
 /* clang-format on */
 
 enum event_id {
@@ -151,6 +153,7 @@ enum alert_id {
     ALERT_WATCH,
     ALERT_GROUP,
     ALERT_WAIT_LATE,
+    ALERT_MANUAL_STEP,
     ALERT_ID_COUNT
 };
 const char *alert_severity_name(enum alert_severity s); /* "info", "warn", "error" */
@@ -182,6 +185,7 @@ enum refusal {
     REFUSED_PROMOTED,   /* the primary is the new revision already */
     REFUSED_CHANGED,    /* the target has changed since the command was given */
     REFUSED_AT_REST,    /* no rollout begins while it is paused */
+    REFUSED_NO_MANUAL_STEP,
 };
 
 /* EVENT_RAW: note.detail says which words stand before the error. */

@@ -63,6 +63,15 @@ bool pace_is_watching(const struct spec *s, const struct status *status)
     return status->canary_weight == WEIGHT_TOTAL && status->iterations >= pace_watch_start(s);
 }
 
+bool pace_is_at_manual_step(const struct spec *s, const struct status *status)
+{
+    if (!spec_has_manual_steps(s) || pace_is_watching(s, status))
+        return false;
+    if (pace_has_weights(s))
+        return status->canary_weight > 0 && spec_step_is_manual(s, status->canary_weight);
+    return status->iterations >= pace_iterations(s) && spec_step_is_manual(s, MANUAL_PROMOTION);
+}
+
 /* Ticks from the first step to the promotion, and the weight that the canary has by then. */
 static int64_t analysis_ticks(const struct spec *s, int32_t *ret_weight)
 {

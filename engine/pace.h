@@ -39,6 +39,8 @@ int64_t pace_long_checks(const struct spec *s);
 /* What status.iterations says when the watch begins. */
 int32_t pace_watch_start(const struct spec *s);
 bool pace_is_watching(const struct spec *s, const struct status *status);
+/* Is an analysis with this status at a manual step, approved or not? */
+bool pace_is_at_manual_step(const struct spec *s, const struct status *status);
 /*
  * Would the first step of a new release get min-samples, if the primary has this many requests in
  * the metric's window?

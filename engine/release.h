@@ -16,6 +16,8 @@ enum release_stage {
     RELEASE_WATCH_DUE, /* the watch is granted, and the canary is about to get all users */
     RELEASE_WATCH,     /* it has got them */
     RELEASE_LACKS_REQUESTS, /* phase Failed: it is tried again when the primary has requests */
+    RELEASE_MANUAL,         /* a manual step has had its checks, and waits for a person */
+    RELEASE_APPROVED,       /* a person has approved the present step */
     RELEASE_STAGE_COUNT
 };
 const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unknown */
@@ -41,7 +43,8 @@ const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unkn
     X(GROUP,       "group",      "its group", "look at the member that is named") \
     X(RESUME,      "resume",     "the end of a pause", "run coalmine resume") \
     X(UNSUSPEND,   "unsuspend",  "the end of spec.suspend", "remove spec.suspend") \
-    X(RETRY,       "retry",      "a retry, because its version was aborted", "run coalmine retry, or push another version")
+    X(RETRY,       "retry",      "a retry, because its version was aborted", "run coalmine retry, or push another version") \
+    X(APPROVAL,    "approval",   "an approval of its step", "run coalmine approve")
 /* clang-format on */
 
 enum release_wait {

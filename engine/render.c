@@ -116,6 +116,8 @@ static const char *const event_texts[EVENT_COUNT] = {
         "Wait for traffic before judging %m of %N: no values found, nor for the primary",
     [EVENT_WATCH_LOST] = "The watch of %N has lost its users, starting again at the first step",
     [EVENT_WAIT_LATE] = "Canary %N has waited %d for %e: %s",
+    [EVENT_MANUAL_STEP] = "Halt %N advancement at a manual step until it is approved",
+    [EVENT_APPROVED] = "The step of %N is approved by a person",
     [EVENT_WINDOW_NONE] = "Release of %N takes %d and fits none of its windows",
 };
 
@@ -137,6 +139,7 @@ static const char *const alert_texts[ALERT_ID_COUNT] = {
     [ALERT_UNJUDGED] = "Users were on a version that nobody judged for %d: %e",
     [ALERT_REFUSED] = "Rolling back because %e",
     [ALERT_WAIT_LATE] = "The Canary has waited %d for %e: %s",
+    [ALERT_MANUAL_STEP] = "Canary is waiting for approval at a manual step.",
     [ALERT_WATCH] = "A check failed during the watch",
 };
 
@@ -267,6 +270,7 @@ static const char *const refusal_texts[] = {
     [REFUSED_PROMOTED] = "Too late to %c %N: the new revision has been promoted",
     [REFUSED_CHANGED] = "Did not %c %N: its target has changed since",
     [REFUSED_AT_REST] = "Nothing to %c: %N is paused, and no rollout begins before it is resumed",
+    [REFUSED_NO_MANUAL_STEP] = "Nothing to %c: %N does not wait at a manual step",
 };
 
 static const char sync_failed[] = "failed to sync canary %N status: %e";
@@ -276,7 +280,7 @@ static const char *event_text(const struct note *n)
 {
     if (n->id >= EVENT_COUNT)
         return "";
-    if (n->id == EVENT_COMMAND_REFUSED && n->detail <= REFUSED_AT_REST)
+    if (n->id == EVENT_COMMAND_REFUSED && n->detail <= REFUSED_NO_MANUAL_STEP)
         return refusal_texts[n->detail];
     if (n->id == EVENT_RAW && n->detail == RAW_SYNC_FAILED)
         return sync_failed;

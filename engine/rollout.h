@@ -133,8 +133,10 @@ enum command {
     COMMAND_ABORT,
     COMMAND_RETRY,
     COMMAND_PAUSE,
-    COMMAND_RESUME
+    COMMAND_RESUME,
+    COMMAND_APPROVE
 };
+#define COMMAND_LAST COMMAND_APPROVE
 const char *command_name(enum command c);
 
 /* Does a side have pods that take requests? PODS_UNKNOWN is never a reason to move users. */

@@ -167,11 +167,23 @@ struct spec {
     bool rolls_back_at_once;
     const struct step_length *step_lengths;
     uint32_t step_length_count;
+    uint64_t manual_steps[2]; /* a bit for each weight; see spec_step_is_manual() */
     ms_t watch_ms, quick_revert_ms;
     const struct calendar *calendar;   /* when releases may run */
     const char *group, *group_key;     /* members of one group have the same key */
     const char *git_secret, *git_path; /* where a failed release is reverted */
 };
+
+/* A release without weights has one step that can be manual: the one before its promotion. */
+#define MANUAL_PROMOTION 0
+static inline bool spec_step_is_manual(const struct spec *s, int32_t weight)
+{
+    return weight >= 0 && weight < 128 && (s->manual_steps[weight / 64] >> weight % 64 & 1);
+}
+static inline bool spec_has_manual_steps(const struct spec *s)
+{
+    return (s->manual_steps[0] | s->manual_steps[1]) != 0;
+}
 
 /* Can traffic be split? Otherwise the Service selects the primary, and the canary has no users. */
 static inline bool spec_has_routes(const struct spec *s)

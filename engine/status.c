@@ -79,12 +79,15 @@ static bool is_watch(unsigned stage)
     return stage == RELEASE_WATCH_DUE || stage == RELEASE_WATCH;
 }
 
-static void apply_stage(struct status *status, const struct save *save)
+static void apply_stage(struct status *status, const struct save *save, int32_t weight_before)
 {
     bool analysing = status->phase == PHASE_PROGRESSING || status->phase == PHASE_WAITING_PROMOTION;
 
     if (save->op == SAVE_MEMORY)
         return;
+    if ((status->stage == RELEASE_MANUAL || status->stage == RELEASE_APPROVED) &&
+        (status->canary_weight != weight_before || save->op == SAVE_SYNC))
+        status->stage = RELEASE_STEPS; /* an approval is for one step of one attempt */
     if (save->stage != RELEASE_UNKNOWN)
         status->stage = save->stage;
     if (is_watch(status->stage) && status->canary_weight != WEIGHT_TOTAL)
@@ -96,6 +99,8 @@ static void apply_stage(struct status *status, const struct save *save)
 void status_apply(struct status *status, const struct save *save, const struct spec *spec,
                   revision_t target, revision_t configs, ms_t now_ms)
 {
+    const int32_t weight_before = status->canary_weight;
+
     switch ((enum save_op)save->op) {
     case SAVE_SYNC:
         status->phase = save->phase;
@@ -134,7 +139,7 @@ void status_apply(struct status *status, const struct save *save, const struct s
          (status->iterations > 0 || save->iterations > 0)))
         apply_count(status, save);
     if (deviates(spec, RELEASE_RECORD))
-        apply_stage(status, save);
+        apply_stage(status, save, weight_before);
     status->transition_ms = now_ms;
 }
 

@@ -328,6 +328,7 @@ static int make(struct forecast *ret_forecast, const struct spec *spec, const st
     if (sim && f.played) {
         *f.played = *spec;
         f.played->calendar = NULL;
+        memset(f.played->manual_steps, 0, sizeof f.played->manual_steps);
         rc = make_good(sim, f.played, now, &f);
     }
     f.can_fail = can_fail(spec) && !spec->skip_analysis;

@@ -251,30 +251,16 @@ static void write_weights(struct converting *v, const struct ladder *l)
         if (checks > 1)
             strbuf_addf(&lengths, "%s%d=%s", lengths.len ? ", " : "", (int)l->rungs[i].weight,
                         convert_time_text(v, checks * l->interval_ms));
+        if (l->rungs[i].waiting || (i == 1 && l->rungs[0].waiting))
+            strbuf_addf(&lengths, "%s%d=manual", lengths.len ? ", " : "", (int)l->rungs[i].weight);
     }
+    if (l->rungs[0].waiting)
+        convert_tell(v, LOST, convert_at(v, l->rungs[0].waiting),
+                     "a confirm-rollout webhook can hold the release before it starts",
+                     "the Canary waits for a person at its first weight, and not before it");
     build_set(v->analysis, "stepWeights", weights);
     build_set(v->annotations, ANNOTATION_PREFIX "step-lengths", build_given(strbuf_str(&lengths)));
     strbuf_release(&lengths);
-}
-
-static void add_gate(struct converting *v, const char *type, const struct node *waiting,
-                     const char *difference)
-{
-    const char *ns = v->r.object->ns;
-    cJSON *hooks = json_get(v->analysis, "webhooks");
-
-    convert_tell(v, LOST, convert_at(v, waiting),
-                 "install the load tester, and open its gate (docs/operations/load-tests.md)",
-                 "waiting for a person now needs a server for the gate %s%s", type, difference);
-    for (const cJSON *hook = hooks ? hooks->child : NULL; hook; hook = hook->next)
-        if (strcmp(json_text(hook, "type"), type) == 0)
-            return;
-    if (hooks == NULL)
-        build_set(v->analysis, "webhooks", hooks = build_list(NULL));
-    build_append(hooks,
-                 build_object("name", build_str(type), "type", build_str(type), "url",
-                              build_strf("http://loadtester%s%s/gate/check", *ns ? "." : "", ns),
-                              NULL));
 }
 
 bool convert_can_watch(const struct converting *v)
@@ -284,8 +270,8 @@ bool convert_can_watch(const struct converting *v)
 
 /*
  * The one place that knows what the engine cannot do yet: give the new version a share of the pods,
- * switch a Service between two sets of pods, and wait for a person without a server. It writes the
- * nearest thing that works, and names the difference.
+ * and switch a Service between two sets of pods. It writes the nearest thing that works, and names
+ * the difference.
  */
 static void write_what_works(struct converting *v, const struct ladder *l)
 {
@@ -312,15 +298,10 @@ static void write_what_works(struct converting *v, const struct ladder *l)
     if (after->pause && !convert_can_watch(v))
         convert_tell(v, LOST, convert_at(v, after->pause), NULL,
                      "without a router the old pods do not stand by");
-    for (size_t i = 0; i < l->count; i++) {
-        if (!l->rungs[i].waiting)
-            continue;
-        if (!has_weights || i + 1 == l->count)
-            add_gate(v, "confirm-promotion", l->rungs[i].waiting, "");
-        else
-            add_gate(v, "confirm-traffic-increase", l->rungs[i].waiting,
-                     ", which is asked before every step");
-    }
+    for (size_t i = 0; i < l->count && !has_weights; i++)
+        if (l->rungs[i].waiting)
+            build_set(v->annotations, ANNOTATION_PREFIX "step-lengths",
+                      build_str("promotion=manual"));
 }
 
 static void write_watch(struct converting *v, const struct ladder *l)

@@ -1,4 +1,4 @@
-/* promote, abort, retry, pause, resume: a person's word in a rollout. */
+/* promote, abort, retry, pause, resume, approve: a person's word in a rollout. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -201,5 +201,6 @@ static const struct option_spec options[] = {
 COMMAND(promote, false);
 COMMAND(abort, false);
 COMMAND(retry, false);
+COMMAND(approve, false);
 COMMAND(pause, true);
 COMMAND(resume, true);

@@ -36,6 +36,7 @@
     HEADING("Watch and steer rollouts") \
     X(status) \
     X(ui) \
+    X(approve) \
     X(promote) \
     X(abort) \
     X(retry) \

@@ -71,7 +71,7 @@ static const char *save_text(unsigned v)
 
 static const char *command_text(unsigned v)
 {
-    return v <= COMMAND_RESUME ? command_name((enum command)v) : NULL;
+    return v <= COMMAND_LAST ? command_name((enum command)v) : NULL;
 }
 
 static const struct field status_fields[] = {

@@ -317,6 +317,7 @@ static const struct {
     [EVENT_CR_HALT] = {TELLS_HELD, 0, "it waits for the approval of webhook "},
     [EVENT_CTI_HALT] = {TELLS_HELD, 0, "it waits for the approval of webhook "},
     [EVENT_CP_HALT] = {TELLS_HELD, 0, "it waits for the approval of webhook "},
+    [EVENT_MANUAL_STEP] = {TELLS_HELD, 0, "it waits for an approval of its step"},
     [EVENT_NO_STEPS] = {TELLS_HELD, 0, "stepWeight, stepWeights or iterations is needed"},
     [EVENT_M_WAIT] = {TELLS_HELD, 0, "it waits for more requests to judge by"},
     [EVENT_M_QUIET] = {TELLS_HELD, 0, "it waits for traffic to judge by"},

@@ -1,5 +1,7 @@
 /* The annotations that say how long an analysis takes, and what ends it. */
+#include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/spelling.h"
@@ -91,18 +93,63 @@ static bool is_step(const struct annotation *a, const struct spec *s, int64_t we
     return found;
 }
 
-/* "10=5m" or "10%=5m" */
-static bool read_step(const struct annotation *a, const struct spec *s, const char *entry,
+static void make_manual(const struct annotation *a, struct spec *s, int32_t weight)
+{
+    if (deviates(s, RELEASE_RECORD))
+        s->manual_steps[weight / 64] |= UINT64_C(1) << weight % 64;
+    else
+        annotation_wrong(a, "an approval is stored in the condition Release",
+                         "a manual step needs the deviation release-record");
+}
+
+/* "promotion=manual" means the last step, whatever the strategy is. */
+static bool read_manual_promotion(const struct annotation *a, struct spec *s, const char *entry)
+{
+    const char *equals = entry + strlen("promotion");
+    int32_t last = MANUAL_PROMOTION;
+
+    if (strncasecmp(entry, "promotion", strlen("promotion")) != 0)
+        return false;
+    equals += strspn(equals, " ");
+    while (pace_has_weights(s) && pace_next_weight(s, last) > 0)
+        last = pace_next_weight(s, last);
+    if (*equals == '=' && spelling_is(equals + 1 + strspn(equals + 1, " "), "manual"))
+        make_manual(a, s, last);
+    else
+        annotation_wrong(a, "write promotion=manual", "'%.60s' is not a manual step", entry);
+    return true;
+}
+
+static bool has_steps(const struct annotation *a, const struct spec *s)
+{
+    return (pace_has_weights(s) && pace_next_weight(s, 0) > 0) ||
+           annotation_wrong(a,
+                            "it needs stepWeight or stepWeights, and a provider that shifts "
+                            "traffic; promotion=manual needs neither",
+                            "this analysis has no weights");
+}
+
+/* "10=5m", "10%=5m" or "10=manual". True if the entry has given the step a length. */
+static bool read_step(const struct annotation *a, struct spec *s, const char *entry,
                       struct step_length *ret_step)
 {
     size_t digits = strspn(entry, "0123456789");
-    const char *equals = entry + digits + strspn(entry + digits, " %");
+    const char *equals = entry + digits + strspn(entry + digits, " %"), *length;
     int64_t weight;
 
     if (*equals != '=' || !num_parse_int(entry, digits, &weight))
         return annotation_wrong(a, STEPS_HINT, "'%.60s' is not WEIGHT=LENGTH", entry);
-    if (!is_step(a, s, weight) ||
-        !read_length(a, equals + 1 + strspn(equals + 1, " "), &ret_step->length_ms))
+    if (!is_step(a, s, weight))
+        return false;
+    length = equals + 1 + strspn(equals + 1, " ");
+    if (spelling_is(length, "manual")) {
+        make_manual(a, s, (int32_t)weight);
+        return false;
+    }
+    if (isalpha((unsigned char)*length))
+        return annotation_wrong(a, "write a length such as 5m, or manual",
+                                "'%.60s' is not the length of a step", length);
+    if (!read_length(a, length, &ret_step->length_ms))
         return false;
     for (uint32_t i = 0; i < s->step_length_count; i++)
         if (s->step_lengths[i].weight == weight)
@@ -119,16 +166,15 @@ void annotation_read_step_lengths(const struct annotation *a, struct spec *s)
         arena_alloc(a->reader->arena, (strlen(a->text) / 3 + 1) * sizeof *steps);
     const char *rest = plain_text(a), *entry;
 
-    if (!pace_has_weights(s) || pace_next_weight(s, 0) == 0) {
-        annotation_wrong(a,
-                         "it needs stepWeight or stepWeights, and a provider that shifts traffic",
-                         "this analysis has no weights");
-        return;
-    }
     s->step_lengths = steps;
-    while (steps && (entry = annotation_next(a, &rest, ",;\n")) != NULL)
+    while (steps && (entry = annotation_next(a, &rest, ",;\n")) != NULL) {
+        if (read_manual_promotion(a, s, entry))
+            continue;
+        if (!has_steps(a, s))
+            return;
         if (read_step(a, s, entry, &steps[s->step_length_count]))
             s->step_length_count++;
+    }
     if (!checks_fit(a, s))
         s->step_length_count = 0;
 }

@@ -53,10 +53,11 @@ static void add_cause(struct writing *w, const struct prove_scene *scene)
     const struct prove_world *now = &scene->world;
     int32_t weight = prove_weight_by_hand(w->spec, (enum move_cause)scene->cause);
 
-    if (!(scene->facts & (MOVE_COMMAND | MOVE_NEW_VERSION | MOVE_OTHER_HAND)))
+    if (!(scene->facts & (MOVE_COMMAND | MOVE_NEW_VERSION | MOVE_OTHER_HAND)) &&
+        scene->cause != BY_APPROVE)
         return;
     begin_change(w, scene);
-    if (scene->facts & MOVE_COMMAND)
+    if ((scene->facts & MOVE_COMMAND) || scene->cause == BY_APPROVE)
         strbuf_addf(w->out, ", command: %s}\n", command_name((enum command)scene->cause));
     else if (scene->facts & MOVE_OTHER_HAND)
         strbuf_addf(w->out, ", routes: {primary: %d, canary: %d}}\n", WEIGHT_TOTAL - weight,

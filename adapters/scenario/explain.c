@@ -288,11 +288,24 @@ static int64_t mean_permille(int64_t exposed, ms_t over_ms)
     return over_ms > 0 ? (exposed * 10 + over_ms / 2) / over_ms : 0;
 }
 
+static void add_manual_steps(struct strbuf *out, const struct spec *spec)
+{
+    if (!spec_has_manual_steps(spec) || spec->skip_analysis)
+        return;
+    if (spec_step_is_manual(spec, MANUAL_PROMOTION))
+        strbuf_adds(out, "before the promotion, the release waits for coalmine approve\n");
+    for (int32_t weight = 1; weight <= WEIGHT_TOTAL; weight++)
+        if (spec_step_is_manual(spec, weight))
+            strbuf_addf(out, "at %d %%, the release waits for coalmine approve\n", (int)weight);
+    strbuf_adds(out, "checks go on meanwhile; the times here assume an approval at once\n");
+}
+
 /* What annotations say, as far as the ladder does not show it. */
 static void add_annotated(struct strbuf *out, const struct spec *spec)
 {
     char length[32];
 
+    add_manual_steps(out, spec);
     if (spec->watch_ms > 0 && !spec->skip_analysis)
         strbuf_adds(out, "during the watch the first failed check rolls back\n");
     if (spec->quick_revert_ms > 0)

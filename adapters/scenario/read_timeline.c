@@ -241,7 +241,8 @@ static void on_hook(struct loader *l, const struct entry *e, const struct node *
 
 static void on_command(struct loader *l, const struct entry *e, const struct node *n)
 {
-    static const char *const names[] = {"", "promote", "abort", "retry", "pause", "resume", NULL};
+    static const char *const names[] = {"",      "promote", "abort",   "retry",
+                                        "pause", "resume",  "approve", NULL};
     uint32_t command;
 
     if (field_choice(&l->r, n, names, "command", &command))

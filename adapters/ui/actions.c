@@ -5,11 +5,12 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/stored.h"
+#include "engine/pace.h"
 
 /* ---- which ---- */
 
-static const char *const names[ACTION_COUNT] = {"promote", "abort", "retry", "pause",
-                                                "resume",  "open",  "close"};
+static const char *const names[ACTION_COUNT] = {"promote", "abort",   "retry", "pause",
+                                                "resume",  "approve", "open",  "close"};
 
 const char *action_name(enum action a)
 {
@@ -47,6 +48,11 @@ bool action_fits(const struct outlook *o, enum action a, uint32_t gate)
                phase != PHASE_TERMINATING && (o->memory & MEMORY_ROLLING_BACK) == 0;
     case ACTION_RESUME:
         return paused;
+    case ACTION_APPROVE:
+        return (phase == PHASE_PROGRESSING || phase == PHASE_WAITING_PROMOTION) &&
+               o->status.stage != RELEASE_APPROVED &&
+               (o->status.stage == RELEASE_MANUAL ||
+                pace_is_at_manual_step(&o->canary.spec, &o->status));
     case ACTION_OPEN:
     case ACTION_CLOSE:
         return gate < o->canary.spec.analysis.hook_count &&
@@ -126,6 +132,16 @@ static const char *pause_effect(const struct outlook *o)
                         o->weight);
 }
 
+static const char *approve_effect(const struct outlook *o)
+{
+    const struct spec *spec = &o->canary.spec;
+    int32_t next = pace_has_weights(spec) ? pace_next_weight(spec, o->status.canary_weight) : 0;
+
+    if (next == 0)
+        return "goes on to the promotion after the next passed check";
+    return arena_printf(o->arena, "goes on to %d %% after the next passed check", (int)next);
+}
+
 static const char *gate_effect(const struct outlook *o, uint32_t gate, bool open)
 {
     const struct hook_spec *hook = &o->canary.spec.analysis.hooks[gate];
@@ -155,6 +171,8 @@ const char *action_effect(const struct outlook *o, enum action a, uint32_t gate)
         return o->is_matched
                    ? "goes on with the next check"
                    : arena_printf(o->arena, "goes on from %d %% with the next check", o->weight);
+    case ACTION_APPROVE:
+        return approve_effect(o);
     case ACTION_OPEN:
     case ACTION_CLOSE:
         return gate_effect(o, gate, a == ACTION_OPEN);

@@ -14,7 +14,8 @@ enum action {
     ACTION_RETRY,
     ACTION_PAUSE,
     ACTION_RESUME,
-    ACTION_OPEN, /* a gate */
+    ACTION_APPROVE, /* a manual step */
+    ACTION_OPEN,    /* a gate */
     ACTION_CLOSE,
     ACTION_COUNT
 };

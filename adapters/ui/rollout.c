@@ -221,7 +221,7 @@ static const char *read_wish(struct asked *a, struct wish *wish, int *ret_status
     if (!cJSON_IsObject(question))
         wrong = "the body must be a JSON object";
     else if (!action_find(a->verb, &wish->action))
-        wrong = "the action must be promote, abort, retry, pause, resume, open or close";
+        wrong = "the action must be promote, abort, retry, pause, resume, approve, open or close";
     else if (wish->action >= ACTION_OPEN && wish->gate == an->hook_count)
         wrong = "`gate` must name a webhook of this Canary";
     else if (strlen(reason) > REASON_BYTES_MAX)

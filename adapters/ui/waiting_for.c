@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/release_record.h"
 #include "adapters/base/time.h"
 #include "adapters/flight/why.h"
 #include "adapters/ui/outlook.h"
@@ -457,6 +458,15 @@ static struct holder by_route(const struct outlook *o)
     return h;
 }
 
+static struct waiting waiting_of(const struct outlook *o)
+{
+    cJSON *record = release_record_parse(json_get(o->object, "status"));
+    struct waiting waiting = release_record_waiting(record);
+
+    json_free(record);
+    return waiting;
+}
+
 static struct holder by_release(const struct outlook *o, int64_t now_ms)
 {
     int64_t silence_ms = 3 * o->canary.spec.analysis.interval_ms, heard_ms;
@@ -479,6 +489,11 @@ static struct holder by_release(const struct outlook *o, int64_t now_ms)
         return (struct holder){.kind = HOLDER_TURN,
                                .since_ms = o->status.transition_ms,
                                .sentence = "it waits for its turn"};
+    if (o->status.stage == RELEASE_MANUAL && waiting_of(o).what == FOR_APPROVAL)
+        return (struct holder){.kind = HOLDER_PERSON,
+                               .needs_person = true,
+                               .since_ms = waiting_of(o).since_ms,
+                               .sentence = "it waits for an approval of its step"};
     if (o->status.phase == PHASE_NONE && !last)
         return (struct holder){.kind = HOLDER_PERSON,
                                .sentence = "no operator has taken it up yet"};

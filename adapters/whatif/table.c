@@ -372,6 +372,10 @@ void whatif_write_text(struct strbuf *out, const struct whatif_plan *plan,
     if (wide)
         write_reasons(out, results, count);
     write_misread(out, plan);
+    if (spec_has_manual_steps(&plan->source->canary.spec))
+        strbuf_adds(
+            out, "\nThese figures assume that each manual step is approved at once. Checks go on\n"
+                 "while a step waits, so give it a length to see the false alarms of that time.\n");
     if (plan->source->canary.spec.group)
         write_group(out, plan->source, results, count);
     if (plan->notes)

@@ -132,6 +132,10 @@ flow_t obey_command(struct tick *t)
     RESUMABLE(t) {
         if (r->command == COMMAND_PAUSE || r->command == COMMAND_RESUME)
             RETURN(pause_or_resume(t));
+        if (r->command == COMMAND_APPROVE) {
+            CALL(obey_approve(t));
+            return after_command(t);
+        }
         if (r->command == COMMAND_NONE)
             return remembers(t, MEMORY_PAUSED) ? END : NEXT;
         if (has(t, F_SUSPEND))

@@ -248,6 +248,8 @@ flow_t advance(struct tick *t)
             return END;
         if (stays_for_more_checks(t))
             RETURN(stay_at_step(t));
+        if (spec_has_manual_steps(t->s))
+            CALL(wait_for_approval(t));
         if (has_weights(t))
             RETURN(advance_by_weight(t));
         CALL(advance_by_iteration(t));

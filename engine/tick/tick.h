@@ -216,6 +216,12 @@ bool uses_up_threshold(const struct tick *t);
 /* Begin the rollback if a check has failed during the watch. */
 void fail_watch(struct tick *t);
 
+/* ---- approval.c: manual steps ---- */
+
+/* Goes on only if the release is at no manual step, or a person has approved it there. */
+flow_t wait_for_approval(struct tick *t);
+flow_t obey_approve(struct tick *t);
+
 /* ---- promotion.c: each procedure ends the tick ---- */
 
 /* Copy the new version to the primary. */

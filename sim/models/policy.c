@@ -456,6 +456,7 @@ int policy_make(struct policy *ret_policy, const struct spec *spec,
     if (p.compares)
         stand_in(&table, metrics, &p);
     table.calendar = NULL; /* a run begins when the release may */
+    memset(table.manual_steps, 0, sizeof table.manual_steps); /* approved at once */
     p.spec = &table;
     policy_walker_init(&b.walker);
     b.walker.rollout.company.in_group = options->in_group;

@@ -242,6 +242,12 @@ void prove_against(const struct spec *new_spec, const struct spec *old_spec,
     *ret_verdict = (struct policy_verdict){.claim = {.id = "against", .budgeted = true}};
     text_init(&c.text, c.claim->text, sizeof c.claim->text);
     specs[0].suspend = specs[1].suspend = false;
+    /* At worst, the new policy's manual steps are approved at once, and the old one's others never.
+     */
+    for (size_t i = 0; i < sizeof specs[0].manual_steps / sizeof specs[0].manual_steps[0]; i++) {
+        specs[1].manual_steps[i] &= ~specs[0].manual_steps[i];
+        specs[0].manual_steps[i] = 0;
+    }
     r.incomplete = prove_refusal(new_spec) ? prove_refusal(new_spec) : prove_refusal(old_spec);
     lead = find_lead(&r);
     ret_verdict->states = r.keys.count;

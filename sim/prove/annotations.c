@@ -1,5 +1,6 @@
 #include "sim/prove/annotations.h"
 
+#include "engine/facts.h"
 #include "engine/pace.h"
 #include "sim/prove/claims.h"
 
@@ -28,6 +29,21 @@ static bool trusts_a_stranger(const struct move *m)
     return false;
 }
 
+bool prove_lacks_approval(const struct prove_state *s, const struct spec *spec)
+{
+    const struct status *st = &s->world.stored;
+
+    return spec_has_manual_steps(spec) && (phase_facts[st->phase] & F_ANALYSING) &&
+           st->stage != RELEASE_APPROVED && s->rollout.command == COMMAND_NONE &&
+           (st->stage == RELEASE_MANUAL || pace_is_at_manual_step(spec, st));
+}
+
+static bool gives_more(const struct move *m)
+{
+    return (m->facts & MOVE_PROMOTED) ||
+           prove_weight(&m->now.world, m->spec) > prove_weight(&m->before->world, m->spec);
+}
+
 uint64_t annotation_facts(const struct move *m)
 {
     const struct status *was = &m->before->world.stored;
@@ -43,6 +59,16 @@ uint64_t annotation_facts(const struct move *m)
         facts |= MOVE_REVERTING;
     if (was->applied == was->promoted && (m->before->world.memory & MEMORY_PRIMARY_AHEAD))
         facts |= MOVE_REPAIRING;
+    if (m->spec->git_secret && (was->failed_checks > 0 || m->before->rollout.failed_unsaved > 0 ||
+                                (m->facts & MOVE_FAILED)))
+        facts |= MOVE_HAS_FAILED;
+    if (m->cause == BY_APPROVE && m->now.world.stored.stage != RELEASE_APPROVED)
+        facts |= MOVE_COMMAND; /* it was refused or not stored, and opens nothing */
+    if ((m->facts & MOVE_TICK) && m->now.rollout.waiting.what == FOR_APPROVAL)
+        facts |= MOVE_GATE_CLOSED;
+    if (prove_lacks_approval(m->before, m->spec) && gives_more(m) &&
+        (!pace_has_weights(m->spec) || m->before->world.canary_weight == was->canary_weight))
+        facts |= MOVE_UNAPPROVED;
     return facts | (trusts_a_stranger(m) ? MOVE_TRUSTS_STRANGER : 0);
 }
 
@@ -132,6 +158,15 @@ void claim_step_lengths(struct claiming *c)
         claim_say(c, "; slow webhooks can take %t off that", c->claim->value);
 }
 
+void claim_manual_steps(struct claiming *c)
+{
+    const struct question q = {.without = MOVE_OVERRULED, .move.need = MOVE_UNAPPROVED};
+
+    if (spec_has_manual_steps(c->spec) && !c->spec->skip_analysis &&
+        never(c, q, "a version can leave a manual step without an approval"))
+        claim_say(c, "a version leaves a manual step only after a person has approved it there");
+}
+
 /* The replies of an observed metric are no trouble, so healthy lives have all of them. */
 void claim_observe_only(struct claiming *c)
 {
@@ -203,11 +238,14 @@ void claim_git_revert(struct claiming *c)
 {
     const struct question missing = {
         .without = MOVE_UNREAD,
-        .move = {.need = MOVE_ROLLED_BACK | MOVE_WAS_ANALYSED, .never = MOVE_ASKS_GIT}};
+        .move = {.need = MOVE_ROLLED_BACK | MOVE_WAS_ANALYSED | MOVE_HAS_FAILED,
+                 .never = MOVE_ASKS_GIT}};
+    const struct question unfair = {.move = {.need = MOVE_ASKS_GIT, .never = MOVE_HAS_FAILED}};
     const struct question needless = {.move = {.need = MOVE_ASKS_GIT, .never = MOVE_ROLLED_BACK}};
 
     if (c->spec->git_secret && never(c, missing, "a failed version can stay in Git unnoticed") &&
-        never(c, needless, "a revert in Git can be asked for without a rollback"))
-        claim_say(
-            c, "a revert in Git is asked for with each version that fails, and at no other time");
+        never(c, needless, "a revert in Git can be asked for without a rollback") &&
+        never(c, unfair, "a revert in Git can be asked for although no check has failed"))
+        claim_say(c, "a revert in Git is asked for with each rollback after a failed check, and at "
+                     "no other time");
 }

@@ -431,6 +431,8 @@ static void claim_gates(struct claiming *c)
     if (gate)
         claim_say(c, ": %w, for as long as %s \"%s\" says no", weight, hook_type_name(gate->type),
                   gate->name);
+    else if (c->text.len > 0 && spec_has_manual_steps(c->spec))
+        claim_say(c, ": %w, until a person approves its manual step", weight);
 }
 
 /* ---- judged or ended ---- */
@@ -492,6 +494,7 @@ const struct claim_maker prove_claims[] = {
     {"gates",           claim_gates,       UNIT_MS,      FIGURE_COUNT},
     {"at-once",         claim_at_once,     UNIT_NONE,    FIGURE_COUNT},
     {"step-lengths",    claim_step_lengths, UNIT_NONE,    FIGURE_COUNT},
+    {"manual-steps",    claim_manual_steps, UNIT_NONE,    FIGURE_COUNT},
     {"observe-only",    claim_observe_only, UNIT_NONE,    FIGURE_COUNT},
     {"watch",           claim_watch,       UNIT_MS,      FIGURE_COUNT},
     {"quick-revert",    claim_quick_revert, UNIT_NONE,    FIGURE_COUNT},

@@ -16,6 +16,8 @@ static uint32_t impossible_for(const struct spec *spec)
 {
     uint32_t set = EXCEPT(GATE) | EXCEPT(FEW_REQUESTS);
 
+    if (spec_has_manual_steps(spec))
+        set &= ~EXCEPT(GATE);
     for (uint32_t i = 0; i < spec->analysis.hook_count; i++)
         if (hook_is_gate(&spec->analysis.hooks[i]))
             set &= ~EXCEPT(GATE);

@@ -525,7 +525,7 @@ static bool begin(struct move *m, const struct spec *spec, const struct prove_st
     ms_t now_ms = time_for(spec, cause);
     struct step step;
 
-    if (now_ms == MS_NEVER)
+    if (now_ms == MS_NEVER || (cause == BY_APPROVE && !prove_lacks_approval(before, spec)))
         return false;
     memset(m, 0, offsetof(struct move, now));
     memcpy(&m->now, before, sizeof m->now);
@@ -553,7 +553,9 @@ static bool begin(struct move *m, const struct spec *spec, const struct prove_st
     }
     if (!is_tick(cause))
         rollout_command(r, (enum command)cause);
-    m->facts |= (is_tick(cause) ? MOVE_TICK : MOVE_COMMAND) |
+    m->facts |= (is_tick(cause)        ? MOVE_TICK
+                 : cause == BY_APPROVE ? 0
+                                       : MOVE_COMMAND) |
                 (is_forced(&m->now) ? MOVE_FORCED : 0) |
                 (cause == BY_LATE_TICK ? MOVE_OUT_OF_HOURS : 0);
     r->now_ms = 0;
@@ -576,6 +578,6 @@ void move_begin_tick(struct move *m, const struct spec *spec, const struct prove
 
 bool move_is_mishap(const struct prove_state *before, enum move_cause cause)
 {
-    return !is_tick(cause) && cause != BY_LOST_PODS &&
+    return !is_tick(cause) && cause != BY_LOST_PODS && cause != BY_APPROVE &&
            !(cause == BY_RESUME && (before->rollout.memory & MEMORY_PAUSED));
 }

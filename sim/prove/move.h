@@ -45,8 +45,9 @@ enum move_cause {
     BY_RETRY = COMMAND_RETRY,
     BY_PAUSE = COMMAND_PAUSE,
     BY_RESUME = COMMAND_RESUME,
-    BY_LATE_TICK, /* outside the windows for releases */
-    BY_LOST_PODS, /* the canary loses all of them between two ticks */
+    BY_APPROVE = COMMAND_APPROVE, /* no mishap: it is like a gate that opens */
+    BY_LATE_TICK,                 /* outside the windows for releases */
+    BY_LOST_PODS,                 /* the canary loses all of them between two ticks */
     BY_DEPLOY,
     BY_CONFIG,
     BY_REVERT,
@@ -146,6 +147,8 @@ struct prove_reply {
 #define MOVE_TRUSTS_STRANGER MOVE_FACT(44) /* a version that the primary does not run becomes a recent one */
 #define MOVE_REPAIRING       MOVE_FACT(45) /* the release is of the promoted revision, which the primary has lost */
 #define MOVE_ASKS_GIT        MOVE_FACT(50) /* the wish for a revert in Git is stored */
+#define MOVE_HAS_FAILED      MOVE_FACT(51) /* a check of this release has failed, in this move or earlier */
+#define MOVE_UNAPPROVED      MOVE_FACT(52) /* the version gets past a manual step that nobody has approved */
 /* clang-format on */
 #define MOVE_MISHAP                                                                                \
     (MOVE_COMMAND | MOVE_NEW_VERSION | MOVE_OTHER_HAND | MOVE_OBJECT_REFUSED | MOVE_CALL_FAILED)
@@ -192,7 +195,7 @@ bool prove_has_checks(const struct analysis_spec *an);
 /* Does the primary run what the status says is being released? */
 bool prove_is_taken_over(const struct prove_world *w);
 
-/* Everything is, except a tick, lost pods and the end of a pause. */
+/* Everything is, except a tick, lost pods, an approval and the end of a pause. */
 bool move_is_mishap(const struct prove_state *before, enum move_cause cause);
 /* False = this cannot happen now. A deploy makes `fresh` the revision; `before` is borrowed. */
 bool move_begin(struct move *m, const struct spec *spec, const struct prove_state *before,

@@ -180,6 +180,9 @@ static bool drops_command(const struct move *m)
         return false;
     if (command == COMMAND_PAUSE || command == COMMAND_RESUME)
         return ((w->memory & MEMORY_PAUSED) != 0) != (command == COMMAND_PAUSE);
+    if (command == COMMAND_APPROVE) /* its save had failed, so this tick may use it up at once */
+        return w->stored.stage != RELEASE_APPROVED && !(m->facts & MOVE_TICK) &&
+               !(m->facts & (MOVE_NEW_VERSION | MOVE_OTHER_HAND | MOVE_PODS_LACK));
     if (command == COMMAND_PROMOTE)
         return !prove_is_taken_over(w);
     return phase_is_at_rest(w->stored.phase) != (command == COMMAND_ABORT);

@@ -141,10 +141,10 @@ static void read_sides(struct story_reader *s, const struct node *n, int64_t mos
 static void read_command(struct story_reader *s, const struct node *entry, const struct node *n,
                          struct story_event *e)
 {
-    const char *names[COMMAND_RESUME + 1] = {NULL};
+    const char *names[COMMAND_LAST + 1] = {NULL};
     uint32_t index;
 
-    for (unsigned i = COMMAND_PROMOTE; i <= COMMAND_RESUME; i++)
+    for (unsigned i = COMMAND_PROMOTE; i <= COMMAND_LAST; i++)
         names[i - COMMAND_PROMOTE] = command_name((enum command)i);
     if (field_choice(&s->r, n, names, "command", &index))
         e->text = names[index];

@@ -12,6 +12,7 @@ const verbs: Record<string, string> = {
   retry: "Retry",
   pause: "Pause",
   resume: "Resume",
+  approve: "Approve",
   open: "Open gate",
   close: "Close gate",
 };
@@ -43,6 +44,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
   // What lets go on whoever waits comes first; of a release that fails, its end.
   const helps = (a: Action) =>
     a.action === "resume" ||
+    a.action === "approve" ||
     (a.action === "open" && a.gate === (rollout.holder?.name ?? "")) ||
     (a.action === "abort" && rollout.trouble > 0);
   const possible = rollout.actions.filter((a) => a.allowed).sort((a, b) => Number(helps(b)) - Number(helps(a)));

@@ -212,7 +212,10 @@ static size_t links_of(struct tick *t, enum alert_id id, struct notify_link *lin
     if (waits)
         links[count++] =
             (struct notify_link){"Approve", arena_printf(t->arena, "%s?do=promote", rollout)};
-    if (waits || id == ALERT_CONFIRM_TRAFFIC || id == ALERT_NEW_REVISION)
+    if (id == ALERT_MANUAL_STEP)
+        links[count++] =
+            (struct notify_link){"Approve", arena_printf(t->arena, "%s?do=approve", rollout)};
+    if (waits || id == ALERT_MANUAL_STEP || id == ALERT_CONFIRM_TRAFFIC || id == ALERT_NEW_REVISION)
         links[count++] =
             (struct notify_link){"Abort", arena_printf(t->arena, "%s?do=abort", rollout)};
     return count;

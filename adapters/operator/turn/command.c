@@ -16,7 +16,7 @@ static enum command command_of(const cJSON *wish)
 {
     const char *name = json_text(wish, "command");
 
-    for (unsigned i = COMMAND_PROMOTE; i <= COMMAND_RESUME; i++) {
+    for (unsigned i = COMMAND_PROMOTE; i <= COMMAND_LAST; i++) {
         if (strcmp(name, command_name((enum command)i)) == 0)
             return (enum command)i;
     }
@@ -67,14 +67,20 @@ static bool was_replaced(const struct job *j, const cJSON *canary)
            json_at(canary, "metadata", "annotations", STATE_ANNOTATION, NULL) == NULL;
 }
 
-/* A promote may wait behind another command, so bind it now to the release under way. */
+/* These hold only for the very revision that the person saw, with its configs. */
+static bool lets_release_go_on(enum command command)
+{
+    return command == COMMAND_PROMOTE || command == COMMAND_APPROVE;
+}
+
+/* Such a command may wait behind another command, so bind it now to the release under way. */
 static void bind_promote(struct wish *w, const cJSON *canary)
 {
     cJSON *wish = json_parse(w->text, strlen(w->text), NULL);
     struct status s;
 
     status_read(canary, &s);
-    if (command_of(wish) == COMMAND_PROMOTE && is_under_way(&s))
+    if (lets_release_go_on(command_of(wish)) && is_under_way(&s))
         release_read(canary, w->release);
     json_free(wish);
 }
@@ -147,8 +153,8 @@ static void tell_asked(struct tick *t, enum command command, const cJSON *wish)
 
     if (command == COMMAND_NONE)
         strbuf_addf(&message,
-                    "unknown command in annotation %s: use promote, abort, retry, pause "
-                    "or resume",
+                    "unknown command in annotation %s: use promote, abort, retry, pause, "
+                    "resume or approve",
                     COMMAND_ANNOTATION);
     else
         strbuf_addf(&message, "%s asked for by %s%s%s", command_name(command),
@@ -229,7 +235,7 @@ static bool is_outdated(struct tick *t, struct wish *w, enum command command)
     status_read(t->canary, &s);
     started = s.phase == PHASE_PROGRESSING || s.phase == PHASE_WAITING_PROMOTION;
     release_read(t->canary, shown);
-    if (command != COMMAND_PROMOTE) /* changed configs must not block an abort or a retry */
+    if (!lets_release_go_on(command)) /* changed configs must not block an abort or a retry */
         w->release[strcspn(w->release, ".")] = '\0';
     if (command == COMMAND_RETRY)
         return s.phase == PHASE_FAILED && !fits(w->release, shown);
@@ -303,7 +309,7 @@ void command_take(struct tick *t)
     }
     if (w && w->state == WISH_WAITS)
         take_new(t, w);
-    else if (w && w->state == WISH_TAKEN && j->rollout->command == COMMAND_PROMOTE)
+    else if (w && w->state == WISH_TAKEN && lets_release_go_on(j->rollout->command))
         refuse_if_outdated(t, w); /* the target may change while its pods start */
 }
 

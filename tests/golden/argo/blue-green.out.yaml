@@ -26,6 +26,7 @@ metadata:
   annotations:
     coalmine.dev/observe-only: queue-length
     coalmine.dev/rollback: at-once
+    coalmine.dev/step-lengths: promotion=manual
   name: cart
   namespace: prod
 spec:
@@ -46,10 +47,6 @@ spec:
       thresholdRange:
         max: 100
     threshold: 1
-    webhooks:
-    - name: confirm-promotion
-      type: confirm-promotion
-      url: http://loadtester.prod/gate/check
   autoscalerRef:
     apiVersion: autoscaling/v2
     kind: HorizontalPodAutoscaler
@@ -99,8 +96,6 @@ spec:
 # hint: --provider keeps the switch
 # in.yaml:13:23: missing: .spec.strategy.blueGreen.previewService: the new version's Service is now cart-active-canary
 # hint: delete Service cart-preview: the Canary does not start beside it
-# in.yaml:14:29: lost: .spec.strategy.blueGreen.autoPromotionEnabled: waiting for a person now needs a server for the gate confirm-promotion
-# hint: install the load tester, and open its gate (docs/operations/load-tests.md)
 # in.yaml:15:30: lost: .spec.strategy.blueGreen.scaleDownDelaySeconds: without a router the old pods do not stand by
 # in.yaml:20:9: lost: .spec.strategy.blueGreen.postPromotionAnalysis: without a router nothing is checked after the promotion
 # in.yaml:33:25: lost: .spec.metrics[0].successCondition: a check without data now fails

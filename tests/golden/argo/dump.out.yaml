@@ -3,7 +3,7 @@ kind: Canary
 metadata:
   annotations:
     coalmine.dev/rollback: at-once
-    coalmine.dev/step-lengths: 25=150s
+    coalmine.dev/step-lengths: 5=manual, 25=150s
   name: pay-rollout
   namespace: prod
 spec:
@@ -20,10 +20,6 @@ spec:
     - 5
     - 25
     threshold: 2
-    webhooks:
-    - name: confirm-traffic-increase
-      type: confirm-traffic-increase
-      url: http://loadtester.prod/gate/check
   provider: istio
   service:
     gateways:
@@ -105,8 +101,6 @@ spec:
         host: pay-canary
       weight: 0
     timeout: 5s
-# in.yaml:18:15: lost: .spec.strategy.canary.steps[1]: waiting for a person now needs a server for the gate confirm-traffic-increase, which is asked before every step
-# hint: install the load tester, and open its gate (docs/operations/load-tests.md)
 # in.yaml:22:17: lost: .spec.strategy.canary.steps[4].analysis: a Canary checks every metric at every step: request-duration-2 now decides at 5 %, too
 # in.yaml:24:15: lost: .spec.strategy.canary.steps[5]: the weight of a Canary only grows: it stays at 25 %
 # in.yaml:38:29: lost: .spec.metrics[0].failureCondition: a value between the two conditions now fails its check, and waits for nobody

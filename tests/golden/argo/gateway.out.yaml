@@ -11,6 +11,8 @@ spec:
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata:
+  annotations:
+    coalmine.dev/step-lengths: 30=manual
   name: api
   namespace: prod
 spec:
@@ -19,10 +21,6 @@ spec:
     stepWeights:
     - 30
     threshold: 1
-    webhooks:
-    - name: confirm-promotion
-      type: confirm-promotion
-      url: http://loadtester.prod/gate/check
   provider: gatewayapi:v1
   service:
     gatewayRefs:
@@ -63,8 +61,6 @@ spec:
       backendRefs: [{name: api-stable, port: 80}, {name: api-next, port: 80}]
 # in.yaml:13:22: missing: .spec.strategy.canary.canaryService: the new version's Service is now api-stable-canary
 # hint: delete Service api-next: the Canary does not start beside it
-# in.yaml:15:32: lost: .spec.strategy.canary.steps[1]: waiting for a person now needs a server for the gate confirm-promotion
-# hint: install the load tester, and open its gate (docs/operations/load-tests.md)
 # in.yaml:17:1: note: the Canary takes over Service api-stable
 # hint: a sync would set its selector back: take it out of Git (docs/operations/gitops.md)
 # in.yaml:27:1: missing: Service api-admin would have no pods between releases, so the Canary does not start
