@@ -52,9 +52,12 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
     int was = w->seen.users.share[SIDE_CANARY], share = now->users.share[SIDE_CANARY];
     struct asked a;
 
+    /* A canary that stands in for the primary keeps its users: they have nowhere else to go.
+     * The primary's own image is nothing new to them. */
     if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY])
         w->progress.inherited =
-            share > 0 && !now->alike &&
+            share > 0 && primary_can_serve(now) &&
+            strcmp(now->version[SIDE_CANARY], now->version[SIDE_PRIMARY]) != 0 &&
             strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0;
     if (share == 0 || now->alike)
         w->progress.inherited = false;

@@ -64,6 +64,8 @@ bool has_gate(const struct stage *s, const struct asked *a, const char *type, bo
 /* ---- what is so, and what has happened: rules_past.c ---- */
 
 bool is_rest(const char *phase);
+/* Does it lack a quarter of its pods at most? */
+bool primary_can_serve(const struct seen *seen);
 /* Users are on a version that is not the primary's. */
 bool serves_new(const struct seen *seen);
 /* Has a request been refused that users may depend on? */

@@ -208,3 +208,9 @@ bool is_refusing(const struct stage *s)
     }
     return false;
 }
+
+bool primary_can_serve(const struct seen *seen)
+{
+    return (int64_t)seen->users.ready[SIDE_PRIMARY] * 4 >= seen->wanted[SIDE_PRIMARY] * 3 &&
+           seen->wanted[SIDE_PRIMARY] > 0;
+}

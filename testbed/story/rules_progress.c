@@ -49,18 +49,11 @@ static bool is_unstarted(const struct watched *w)
             (is_rest(w->seen.phase) && w->pushed_ms > w->progress.under_way_ms));
 }
 
-/* A primary that lacks a quarter of its pods or less can serve. */
-static bool can_serve(const struct seen *seen)
-{
-    return (int64_t)seen->users.ready[SIDE_PRIMARY] * 4 >= seen->wanted[SIDE_PRIMARY] * 3 &&
-           seen->wanted[SIDE_PRIMARY] > 0;
-}
-
 static void judge_standstill(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     bool unstarted = is_unstarted(w),
          ends = is_in(&w->seen, "Promoting") || is_in(&w->seen, "Finalising"),
-         due = unstarted || is_analysing(&w->seen) || (ends && can_serve(&w->seen));
+         due = unstarted || is_analysing(&w->seen) || (ends && primary_can_serve(&w->seen));
     /* Pods have their deadline, metrics that cannot be read theirs, and each check its interval. */
     ms_t most = 2 * longer_ms(a->deadline_ms, UPDATE_MS) +
                 s->story->startup_ms * w->seen.wanted[SIDE_PRIMARY] +
