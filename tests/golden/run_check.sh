@@ -8,7 +8,7 @@ cd "$work" || exit 2
 failed=0
 program() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod +x "$1"; }
 says() { # says EXIT PATTERN ARGUMENT...
-    JOBS=1 timeout 100 "$run" "${@:3}" >out 2>&1
+    JOBS=1 SLOWEST=10 timeout 100 "$run" "${@:3}" >out 2>&1
     { [ $? = "$1" ] && grep -qE -- "$2" out; } || { echo "FAILED - tests/run ${*:3}: no $2"; cat out; failed=1; }
 }
 
