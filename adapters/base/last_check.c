@@ -113,11 +113,24 @@ static void add_values(cJSON *course, const cJSON *values, size_t points)
         while (json_count(list) < points)
             build_append(list, cJSON_CreateNull());
     }
-    for (cJSON *list = all->child; list; list = list->next) {
+    for (cJSON *list = all->child; list; list = list->next)
         build_append(list, build_value(json_get(values, list->string)));
-        while (json_count(list) > COURSE_POINTS_MAX)
-            cJSON_DeleteItemFromArray(list, 0);
-    }
+}
+
+/* A long wait drops its own oldest point, so that it does not push out the steps before it. */
+static void drop_point(cJSON *course)
+{
+    cJSON *weights = json_get(course, "weight");
+    int count = (int)json_count(weights), place = count - COURSE_POINTS_MAX / 2;
+    const cJSON *same = cJSON_GetArrayItem(weights, place - 1);
+
+    while (same->next && json_equal(same, same->next))
+        same = same->next;
+    place = same->next ? 0 : place;
+    cJSON_DeleteItemFromArray(weights, place);
+    cJSON_DeleteItemFromArray(json_get(course, "seconds"), place);
+    for (cJSON *list = json_get(course, "values")->child; list; list = list->next)
+        cJSON_DeleteItemFromArray(list, place);
 }
 
 static cJSON *course_after(const cJSON *condition, const struct tick_news *news,
@@ -133,26 +146,44 @@ static cJSON *course_after(const cJSON *condition, const struct tick_news *news,
     weights = list_of(course, "weight");
     points = json_count(seconds);
     last = points > 0 ? cJSON_GetArrayItem(weights, (int)points - 1) : NULL;
-    build_append(weights, news->weight >= 0 ? build_int(news->weight)
-                          : last            ? build_copy(last)
-                                            : build_int(0));
+    build_append(weights, news->message && news->weight >= 0 ? build_int(news->weight)
+                          : last                             ? build_copy(last)
+                                                             : build_int(0));
     build_append(seconds, build_int((now_ms - time_of(course, "began")) / 1000));
     add_values(course, values, points);
-    while (json_count(seconds) > COURSE_POINTS_MAX) {
-        cJSON_DeleteItemFromArray(seconds, 0);
-        cJSON_DeleteItemFromArray(weights, 0);
-    }
+    if (json_count(seconds) > COURSE_POINTS_MAX && json_get(course, "values"))
+        drop_point(course);
     return course;
+}
+
+/* The message and its times stay, because the tick has said nothing. */
+static cJSON *with_values(const cJSON *before, const cJSON *values, int64_t now_ms)
+{
+    const char *message = json_text(before, "message");
+    cJSON *course = course_after(before, &(struct tick_news){0}, values, now_ms);
+    cJSON *condition = build_copy(before);
+    char *text = json_print(course);
+
+    build_set(condition, "message",
+              build_strf("%.*s%s", (int)(last_line(message) - message), message, text ? text : ""));
+    free(text);
+    json_free(course);
+    return condition;
 }
 
 cJSON *last_check_build(const cJSON *canary, const struct tick_news *news, const cJSON *values,
                         int64_t now_ms)
 {
     const cJSON *before = condition_find(json_get(canary, "status"), LAST_CHECK_TYPE);
-    bool same = !news->begins && last_check_says(canary, news->message);
-    cJSON *course = course_after(before, news, values, now_ms), *condition;
-    char *text = json_print(course);
+    cJSON *course, *condition;
+    char *text;
+    bool same;
 
+    if (news->message == NULL)
+        return before ? with_values(before, values, now_ms) : NULL;
+    same = !news->begins && last_check_says(canary, news->message);
+    course = course_after(before, news, values, now_ms);
+    text = json_print(course);
     condition = build_object(
         "type", build_str(LAST_CHECK_TYPE), "status", build_str(news->warning ? "False" : "True"),
         "reason", build_str(news->warning ? "Halted" : "Advanced"), "message",

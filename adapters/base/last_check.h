@@ -33,7 +33,7 @@ struct tick_news {
 void tick_news_add(struct tick_news *n, const struct spec *spec, const char *message, bool warning);
 
 /*
- * The condition after a tick.
+ * The condition after a tick. A tick without a message only adds its values to the course.
  *   canary   as it was before the tick
  *   values   what the tick measured: a JSON object of numbers by metric, or NULL
  */

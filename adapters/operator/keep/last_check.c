@@ -29,6 +29,13 @@ static bool begins_release(const struct tick *t, const cJSON *status)
     return phase_is_at_rest(was) && !phase_is_at_rest(is);
 }
 
+/* A check at a closed gate says nothing new, but the approver must see what it has measured. */
+static bool has_values(const struct tick *t)
+{
+    return t->tell->values.len > 0 && deviates(&t->op->o, LAST_CHECK) &&
+           !phase_is_at_rest(t->job->rollout->stored.phase);
+}
+
 void last_check_put(struct tick *t, cJSON *status)
 {
     /* The first condition is Promoted. Without it, nothing has begun. */
@@ -40,7 +47,7 @@ void last_check_put(struct tick *t, cJSON *status)
 
     if (!deviates(&t->op->o, LAST_CHECK))
         put_condition(status, NULL); /* remove what another profile wrote */
-    if (!begun || !t->tell->news.message)
+    if (!begun || (!t->tell->news.message && !has_values(t)))
         return;
     t->tell->news.begins = t->tell->news.begins || begins_release(t, status);
     if (t->tell->values.len > 0) {
@@ -74,14 +81,25 @@ static bool may_write_again(struct tick *t)
     return phase == PHASE_FAILED || (phase == PHASE_SUCCEEDED && halted);
 }
 
+/* Does the status lack what this tick has said or measured? */
+static bool is_outdated(struct tick *t)
+{
+    const cJSON *before = condition_find(json_get(t->canary, "status"), LAST_CHECK_TYPE);
+
+    if (t->tell->news.message && !last_check_says(newest(t), t->tell->news.message))
+        return true;
+    return has_values(t) && before &&
+           json_equal(before, condition_find(json_get(newest(t), "status"), LAST_CHECK_TYPE));
+}
+
 void last_check_keep(struct tick *t)
 {
     struct kube_error unused;
     cJSON *object;
 
     /* A repeated end works with the status from before it, which must not be written. */
-    if (!t->tell->news.message || t->op->o.dry_run || t->job->keep->end == END_REPEATED ||
-        !may_write_again(t) || last_check_says(newest(t), t->tell->news.message))
+    if (t->op->o.dry_run || t->job->keep->end == END_REPEATED || !is_outdated(t) ||
+        !may_write_again(t))
         return;
     object = build_copy(newest(t));
     last_check_put(t, build_child(object, "status"));
