@@ -83,6 +83,19 @@ void release_record_add_change(struct strbuf *out, const cJSON *record)
         strbuf_adds(out, json_get(record, "after") ? "the pod template changed" : "a new revision");
 }
 
+const char *release_record_change(struct arena *arena, const cJSON *record)
+{
+    struct strbuf text = STRBUF_INIT;
+    const char *copy;
+
+    if (!json_get(record, "began"))
+        return NULL;
+    release_record_add_change(&text, record);
+    copy = arena_strdup(arena, strbuf_str(&text));
+    strbuf_release(&text);
+    return copy;
+}
+
 bool release_record_add_wait(struct strbuf *out, const cJSON *record)
 {
     enum release_wait wait = (enum release_wait)release_record_waiting(record).what;

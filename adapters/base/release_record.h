@@ -6,6 +6,7 @@
 #ifndef COALMINE_BASE_RELEASE_RECORD_H
 #define COALMINE_BASE_RELEASE_RECORD_H
 
+#include "adapters/base/arena.h"
 #include "adapters/base/json.h"
 #include "adapters/base/strbuf.h"
 #include "engine/release.h"
@@ -29,6 +30,8 @@ struct waiting release_record_waiting(const cJSON *record);
 /* Add what changes: "app:1 → app:2", "configmap/settings changed", or "the pod template changed".
  */
 void release_record_add_change(struct strbuf *out, const cJSON *record);
+/* The same in an arena. NULL if the record names no release. */
+const char *release_record_change(struct arena *arena, const cJSON *record);
 /* Add "waits for an approval (approve): open the gate, or …". False if it waits for nothing. */
 bool release_record_add_wait(struct strbuf *out, const cJSON *record);
 

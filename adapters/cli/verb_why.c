@@ -49,7 +49,8 @@ static struct why *explain(struct job *j, const struct recorded_release *r)
                               .name = r->name,
                               .ending = r->ending,
                               .began_ms = r->began_ms,
-                              .is_whole = r->is_whole};
+                              .is_whole = r->is_whole,
+                              .change = r->change};
 
     return why_explain(r->ticks, &about, j->arena);
 }
@@ -196,6 +197,11 @@ static bool keep_last(void *ctx, const struct recorded_release *r)
         kube_time_format(at, r->began_ms);
         strbuf_addf(&j->out, "%s  ", at);
         quote_line(&j->out, j->why->sentence);
+        if (r->change) {
+            strbuf_adds(&j->out, " [");
+            quote_line(&j->out, r->change);
+            strbuf_addc(&j->out, ']');
+        }
         strbuf_addc(&j->out, '\n');
     }
     return true;

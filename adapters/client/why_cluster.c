@@ -7,13 +7,36 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/last_check.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/release_record.h"
 #include "adapters/client/rollout_find.h"
 #include "adapters/kube/client.h"
+
+static void add_line(struct strbuf *out, const char *label, const char *text)
+{
+    if (text == NULL)
+        return;
+    strbuf_addf(out, "\n%s", label);
+    quote_line(out, text);
+}
+
+/* The two versions, and what the release waits for; NULL where its record does not say. */
+static void read_record(struct arena *arena, const cJSON *canary, const char **ret_change,
+                        const char **ret_wait)
+{
+    cJSON *record = release_record_parse(json_get(canary, "status"));
+    struct strbuf wait = STRBUF_INIT;
+
+    *ret_change = release_record_change(arena, record);
+    *ret_wait =
+        release_record_add_wait(&wait, record) ? arena_strdup(arena, strbuf_str(&wait)) : NULL;
+    strbuf_release(&wait);
+    json_free(record);
+}
 
 static int print(const struct args *args, struct arena *arena, const cJSON *canary,
                  const struct rollout_name *c)
 {
-    const char *phase = json_text(json_get(canary, "status"), "phase");
+    const char *phase = json_text(json_get(canary, "status"), "phase"), *change, *wait;
     struct strbuf out = STRBUF_INIT;
     struct last_check last;
     cJSON *answer;
@@ -26,14 +49,18 @@ static int print(const struct args *args, struct arena *arena, const cJSON *cana
                 c->ns, c->name);
         return EXIT_INPUT;
     }
+    read_record(arena, canary, &change, &wait);
     if (strcmp(args_get(args, "output", "text"), "json") == 0) {
         answer = build_object("namespace", build_str(c->ns), "name", build_str(c->name), "phase",
-                              build_str(phase), "why", build_str(last.message), NULL);
+                              build_str(phase), "why", build_str(last.message), "change",
+                              build_str(change), "waits", build_str(wait), NULL);
         json_add_to(&out, answer);
         json_free(answer);
     } else {
         strbuf_addf(&out, "%s/%s is %s: ", c->ns, c->name, phase);
         quote_line(&out, last.message);
+        add_line(&out, "It ", wait);
+        add_line(&out, "Change: ", change);
     }
     puts(strbuf_str(&out));
     fputs("hint: 'coalmine operator --record' keeps what 'why' needs to explain each check\n",

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/release_record.h"
 #include "adapters/flight/code.h"
 #include "adapters/flight/upgrade.h"
 
@@ -16,6 +17,7 @@ struct reader {
     releases_on_release *on_release;
     void *ctx;
     struct strbuf said;
+    struct strbuf change, next_change; /* of this release, and of one that the tick has begun */
     bool reverted, go_on;
     struct status before; /* the status at the start of the tick */
 };
@@ -59,6 +61,25 @@ static int hear(struct reader *r, const struct recorded_tick *t)
     return 0;
 }
 
+static void hear_change(struct reader *r, const char *answer)
+{
+    cJSON *record = answer ? json_parse(answer, strlen(answer), NULL) : NULL;
+
+    strbuf_clear(&r->next_change);
+    if (cJSON_IsObject(record))
+        release_record_add_change(&r->next_change, record);
+    json_free(record);
+}
+
+static void take_change(struct reader *r)
+{
+    if (r->next_change.len == 0)
+        return;
+    strbuf_clear(&r->change);
+    strbuf_adds(&r->change, strbuf_str(&r->next_change));
+    strbuf_clear(&r->next_change);
+}
+
 /* What was asked for information after the tick. */
 static int hear_asides(struct reader *r, const struct recorded_tick *t)
 {
@@ -74,8 +95,13 @@ static int hear_asides(struct reader *r, const struct recorded_tick *t)
     while (sqlite3_step(r->asides) == SQLITE_ROW) {
         const unsigned char *asked = sqlite3_column_text(r->asides, 0),
                             *answered = sqlite3_column_text(r->asides, 1);
-        const char *why = decode_ask(r->record.arena, (const char *)asked, &ask);
+        const char *why;
 
+        if (asked && strcmp((const char *)asked, CHANGE_ASK) == 0) {
+            hear_change(r, (const char *)answered);
+            continue;
+        }
+        why = decode_ask(r->record.arena, (const char *)asked, &ask);
         if (!why)
             why = decode_answer(r->record.arena, (const char *)answered, &answer);
         if (why)
@@ -118,6 +144,9 @@ static void begin(struct reader *r, const struct recorded_tick *t, const struct 
     release_begin(r->release, before);
     r->reverted = false;
     r->out.began_ms = t->at_ms;
+    r->out.waited_ms = 0;
+    strbuf_clear(&r->change);
+    take_change(r);
     r->out.is_whole = phase_is_at_rest(phase) || phase == PHASE_NONE || replaces;
     r->out.is_release = false;
 }
@@ -131,6 +160,7 @@ static void finish(struct reader *r)
     if (r->release->tick_count > 0 && (r->out.is_release || said_any)) {
         r->out.ticks = r->release;
         r->out.record = &r->record;
+        r->out.change = r->change.len > 0 ? strbuf_str(&r->change) : NULL;
         r->go_on = r->on_release(r->ctx, &r->out);
     }
     r->release->tick_count = 0;
@@ -163,6 +193,8 @@ static int add_tick(struct reader *r, const struct recorded_tick *t, const struc
     r->out.at_ms = t->at_ms;
     r->out.end = after->stored;
     r->out.ending = ending_of(&before->stored, &after->stored, r->reverted);
+    if (r->out.ending != ENDING_REPLACED) /* else the versions are those of the next release */
+        take_change(r);
     r->out.is_release = r->out.is_release ||
                         (t->kind != TICK_FINALIZE && before->stored.phase != PHASE_NONE &&
                          before->stored.phase != PHASE_INITIALIZING &&
@@ -203,6 +235,9 @@ static int take(struct reader *r, const struct recorded_tick *t)
         return recording_bad(&r->record, t->tick, -1, "after", why);
     if (t->after == NULL)
         *after = *before;
+    if (r->release->tick_count > 0 &&
+        (before->waiting.what != FOR_NOTHING || (before->memory & (MEMORY_WAITS | MEMORY_PAUSED))))
+        r->out.waited_ms += t->at_ms - r->out.at_ms;
     if (prolongs_wait(r, t, before, after))
         return 0;
     rc = add_tick(r, t, before, after);
@@ -233,6 +268,7 @@ static int read_canary(struct reader *r, struct sqlite3 *db, const struct replay
     one.ns = r->out.ns = ns;
     one.name = r->out.name = name;
     r->out.ending = ENDING_NONE;
+    strbuf_clear(&r->next_change);
     r->release->tick_count = 0;
     rc = recording_open(&r->record, db, &one, reterr, reterr_size);
     while (rc == 0 && r->go_on) {
@@ -285,6 +321,8 @@ int releases_read(struct sqlite3 *db, const struct replay_choice *choice,
     sqlite3_finalize(names);
     sqlite3_finalize(r.asides);
     strbuf_release(&r.said);
+    strbuf_release(&r.change);
+    strbuf_release(&r.next_change);
     release_free(r.release);
     return rc;
 }

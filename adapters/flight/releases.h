@@ -8,6 +8,9 @@
 #include "adapters/flight/release.h"
 #include "adapters/flight/ticks.h"
 
+/* The aside that names the versions of a release. Its answer is a part of the release record. */
+#define CHANGE_ASK "{\"kind\":\"change\"}"
+
 /* Borrowed for the call. */
 struct recorded_release {
     const char *ns, *name;
@@ -16,6 +19,8 @@ struct recorded_release {
     enum ending ending;
     struct status end;    /* after its last tick */
     ms_t began_ms, at_ms; /* its first and its last tick */
+    ms_t waited_ms;       /* between them, by the waits that the engine has stored */
+    const char *change;   /* "app:1 → app:2"; NULL = not recorded */
     bool is_whole;        /* its beginning is in the record */
     bool is_release;      /* else an installation, a removal, or something said at rest */
 };

@@ -784,6 +784,7 @@ struct why *why_explain(const struct release *release, const struct why_about *a
         return NULL;
     *w = (struct why){.ns = arena_strdup(arena, about->ns),
                       .name = arena_strdup(arena, about->name),
+                      .change = about->change ? arena_strdup(arena, about->change) : NULL,
                       .ending = about->ending,
                       .cause = WHY_NOTHING,
                       .began_ms = about->began_ms,

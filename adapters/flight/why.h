@@ -78,6 +78,7 @@ struct why {
     int32_t weight_max;   /* the canary's largest share */
     int32_t failed, threshold;
     const char *detail;   /* a server's or webhook's own words, or NULL */
+    const char *change;   /* "app:1 → app:2", or NULL */
     const char *sentence; /* one line without its end */
     struct why_check *checks;
     size_t check_count;
@@ -100,6 +101,7 @@ struct why_about {
     enum ending ending;
     int64_t began_ms;
     bool is_whole;
+    const char *change;               /* "app:1 → app:2", or NULL */
     const struct why_failed *earlier; /* before the first tick; or NULL */
     size_t earlier_count;
     bool cause_only; /* the sentence names no looser bound, which in an alert reads like advice */

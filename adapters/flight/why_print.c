@@ -129,6 +129,11 @@ static void print_head(struct page *p, const struct why *w)
     paragraph(p, strbuf_str(&line));
     strbuf_adds(p->out, p->form == WHY_TEXT ? "\n" : "");
     strbuf_clear(&line);
+    if (w->change) {
+        strbuf_addf(&line, "Change: %s", w->change);
+        paragraph(p, strbuf_str(&line));
+        strbuf_clear(&line);
+    }
     kube_time_format(day, w->began_ms);
     strbuf_addf(&line, "It began on %.10s at %.8s UTC%s and %s ", day, day + 11,
                 w->is_whole ? "" : " or earlier, before this record,",
@@ -317,13 +322,14 @@ static void print_json(const struct why *w, struct strbuf *out)
                                   "canaryWeight", goes_on ? build_int(c->goes_on_at) : NULL,
                                   "group", build_str(c->group), NULL));
     }
-    page = build_object("namespace", build_str(w->ns), "name", build_str(w->name), "sentence",
-                        build_str(w->sentence), "ending", build_str(ending_name(w->ending)),
-                        "cause", build_str(causes[w->cause]), "detail", build_str(w->detail),
-                        "began", time_json(w->began_ms), "at", time_json(w->at_ms),
-                        "canaryWeightMax", build_int(w->weight_max), "failedChecks",
-                        build_int(w->failed), "threshold", build_int(w->threshold), "whole",
-                        build_bool(w->is_whole), "checks", checks, "changes", changes, NULL);
+    page =
+        build_object("namespace", build_str(w->ns), "name", build_str(w->name), "sentence",
+                     build_str(w->sentence), "ending", build_str(ending_name(w->ending)), "cause",
+                     build_str(causes[w->cause]), "detail", build_str(w->detail), "began",
+                     time_json(w->began_ms), "at", time_json(w->at_ms), "canaryWeightMax",
+                     build_int(w->weight_max), "failedChecks", build_int(w->failed), "threshold",
+                     build_int(w->threshold), "whole", build_bool(w->is_whole), "checks", checks,
+                     "changes", changes, "change", build_str(w->change), NULL);
     json_add_to(out, page);
     strbuf_addc(out, '\n');
     json_free(page);

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/release_record.h"
+#include "adapters/base/time.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/provider.h"
 #include "adapters/metrics/refusal.h"
@@ -255,21 +257,19 @@ static bool source_object(struct tick *t, const struct metric_spec *m, struct so
 }
 
 /*
- * A time before which this release had no traffic; 0 = unknown. Until the first check has a result,
- * the last write of the status is the first step. After that, the start of the release is enough,
- * because later checks see no older windows than the first one did.
+ * A time before which this release had no traffic; 0 = unknown. If the record does not have it, the
+ * start of the release serves.
  */
 static int64_t traffic_began_ms(const struct tick *t)
 {
     const struct status *s = &t->job->rollout->stored;
-    bool at_first_step =
-        pace_has_weights(t->spec)
-            ? s->iterations == 0 && s->canary_weight <= pace_next_weight(t->spec, 0)
-            : s->iterations <= 1;
+    cJSON *record = release_record_parse(json_get(t->canary, "status"));
+    int64_t since_ms = 0;
 
-    if (s->phase != PHASE_PROGRESSING)
-        return 0;
-    return at_first_step && s->failed_checks == 0 ? s->transition_ms : s->condition_transition_ms;
+    if (!kube_time_parse(json_text(record, "trafficSince"), &since_ms))
+        since_ms = s->phase == PHASE_PROGRESSING ? s->condition_transition_ms : 0;
+    json_free(record);
+    return since_ms;
 }
 
 static void source_open(struct tick *t, const struct metric_spec *m, struct source *s)

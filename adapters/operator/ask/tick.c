@@ -131,7 +131,8 @@ static void perform_or_give_way(struct tick *t, const struct ask *ask, struct an
         t->ask->gave_way = true;
 }
 
-/* Pass on the engine's notes. If it rolls back, find the reason first. */
+/* Pass on the engine's notes. First find what its alerts need: a rollback's reason, and the
+ * versions. */
 static void tell_step(struct tick *t, const struct step *step)
 {
     if (explain_is_due(step)) {
@@ -139,6 +140,13 @@ static void tell_step(struct tick *t, const struct step *step)
         size_t count = failures_earlier(t, &earlier);
 
         explain_rollback(t, earlier, count);
+    }
+    for (uint32_t i = 0; i < step->note_count; i++) {
+        const struct note *n = &step->notes[i];
+
+        if (n->kind == NOTE_ALERT && n->id != ALERT_INITIALIZED)
+            t->tell->change =
+                release_change(t, n->id == ALERT_NEW_REVISION || n->id == ALERT_CONFIRM_ROLLOUT);
     }
     tell_notes(t, step);
 }

@@ -79,6 +79,11 @@ struct workload_request request_of(struct tick *t, struct object_reader *world);
 
 /* After a tick: write the record again if it is out of date. */
 void release_keep(struct tick *t);
+/*
+ * "app:1 → app:2", in the tick's arena; NULL = not known. With `begins` it is read from the
+ * workloads, because a release is announced before its record is written.
+ */
+const char *release_change(struct tick *t, bool begins);
 /* Give a rollout that was just loaded what only the record knows. */
 void release_recall(struct tick *t, struct rollout *r);
 /* Tell the group what the target is now, even if this Canary cannot release it yet. */

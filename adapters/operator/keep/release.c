@@ -46,18 +46,36 @@ static bool list_has(const cJSON *list, const char *text)
     return false;
 }
 
-/* The configs that differ from the last status, and those that a replaced release had changed. */
-static cJSON *changed_configs(const cJSON *before, const cJSON *now, const cJSON *replaced)
+/* The configs that differ from those of the last status, and those that a replaced release had
+ * changed. */
+static cJSON *changed_configs(const cJSON *before, const cJSON *configs, const cJSON *replaced)
 {
     cJSON *names = NULL;
 
-    for (const cJSON *c = build_members(json_get(now, "trackedConfigs")); c; c = c->next) {
+    for (const cJSON *c = build_members(configs); c; c = c->next) {
         if (json_equal(c, json_get(json_get(before, "trackedConfigs"), c->string)) &&
             !list_has(json_get(replaced, "configs"), c->string))
             continue;
         names = names ? names : build_list(NULL);
         build_append(names, build_str(c->string));
     }
+    return names;
+}
+
+/* The same before the release starts, when the status still has the old configs. */
+static cJSON *waiting_configs(struct tick *t, const cJSON *before, const cJSON *replaced)
+{
+    struct strbuf error = t->text;
+    struct sync_facts f = {0};
+    cJSON *names = NULL;
+
+    t->text = (struct strbuf)STRBUF_INIT; /* the caller may still need the text of an answer */
+    if (!cluster_is_unread(t) && sync_facts_read(t, &f) == 0)
+        names = changed_configs(before, f.configs, replaced);
+    json_free(f.configs);
+    strbuf_clear(&t->reads.failed);
+    strbuf_release(&t->text);
+    t->text = error;
     return names;
 }
 
@@ -87,6 +105,12 @@ static bool phase_is(const cJSON *status, enum phase phase)
     return strcmp(json_text(status, "phase"), phase_name(phase)) == 0;
 }
 
+/* The release whose changed configs the next one includes. NULL if it was promoted. */
+static const cJSON *unpromoted(const cJSON *last)
+{
+    return strcmp(json_text(last, "result"), phase_name(PHASE_SUCCEEDED)) == 0 ? NULL : last;
+}
+
 /* Takes over `last`. A release that has only waited so far keeps its beginning. */
 static cJSON *begin_record(struct tick *t, cJSON *last, const cJSON *before, const cJSON *status)
 {
@@ -102,11 +126,59 @@ static cJSON *begin_record(struct tick *t, cJSON *last, const cJSON *before, con
         build_set(record, "before", images_of(t, "-primary"));
     build_set(record, "after", images_of(t, ""));
     build_set(record, "configs",
-              changed_configs(before, status, phase_is(before, PHASE_SUCCEEDED) ? NULL : last));
+              phase_is(status, PHASE_WAITING)
+                  ? waiting_configs(t, before, unpromoted(last))
+                  : changed_configs(before, json_get(status, "trackedConfigs"), unpromoted(last)));
+    record_change(t, record);
     build_set(record, "earlier",
               waited ? build_copy(json_get(last, "earlier")) : earlier_releases(last));
     json_free(last);
     return record;
+}
+
+const char *release_change(struct tick *t, bool begins)
+{
+    const cJSON *status = json_get(newest(t), "status");
+    cJSON *last, *next;
+    const char *change;
+
+    if (!deviates(t->spec, RELEASE_RECORD))
+        return NULL;
+    last = release_record_parse(status);
+    if (!begins) {
+        change = release_record_change(t->arena, last);
+        json_free(last);
+        return change;
+    }
+    next = build_object("began", build_bool(true), "before", images_of(t, "-primary"), NULL);
+    build_set(next, "after", images_of(t, ""));
+    build_set(next, "configs", waiting_configs(t, status, unpromoted(last)));
+    change = release_record_change(t->arena, next);
+    json_free(next);
+    json_free(last);
+    return change;
+}
+
+/* ---- when the new version got its users ---- */
+
+static bool has_traffic(const struct status *s, uint32_t memory)
+{
+    return is_under_way(s) &&
+           (s->canary_weight > 0 || s->iterations > 0 || (memory & MEMORY_MIRROR_TRIED) != 0);
+}
+
+/* A record that first sees a release in its middle does not know the time. */
+static void note_traffic(struct tick *t, cJSON *record, const cJSON *status,
+                         const struct status *now, uint32_t memory)
+{
+    struct status before;
+
+    status_read(newest(t), &before);
+    if (!has_traffic(now, memory))
+        json_remove(record, "trafficSince");
+    else if (!json_get(record, "trafficSince") && before.canary_weight == 0 &&
+             before.iterations == 0)
+        build_set(record, "trafficSince", build_copy(json_get(status, "lastTransitionTime")));
 }
 
 /* ---- the wait ---- */
@@ -294,6 +366,7 @@ void release_put(struct tick *t, cJSON *status, const struct status *now, uint32
     record = record ? record : build_object("v", build_int(1), NULL);
     if (phase_is_at_rest(now->phase) && json_get(record, "began") && !json_get(record, "result"))
         build_set(record, "result", build_str(phase_name((enum phase)now->phase)));
+    note_traffic(t, record, status, now, memory);
     memory = memory % MEMORY_UNREAD_ONE & ~MEMORY_STEERED;
     replace(record, "waits", waits);
     replace(record, "group",

@@ -10,6 +10,7 @@
 #include "adapters/flight/code.h"
 #include "adapters/http/url_text.h"
 #include "adapters/flight/flight.h"
+#include "adapters/flight/releases.h"
 
 /* ---- the Canary as it is kept ---- */
 
@@ -158,6 +159,28 @@ void record_begin(struct tick *t, enum tick_kind kind, ms_t now_ms)
     t->tell->flight_at_ms = now_ms;
     free(text);
     strbuf_release(&before);
+}
+
+void record_change(struct tick *t, const cJSON *record)
+{
+    cJSON *change;
+    char *text;
+
+    if (t->op->o.flight == NULL || t->tell->flight_at_ms == 0)
+        return;
+    change = build_object("began", build_copy(json_get(record, "began")), "before",
+                          build_copy(json_get(record, "before")), "after",
+                          build_copy(json_get(record, "after")), "configs",
+                          build_copy(json_get(record, "configs")), NULL);
+    text = json_print(change);
+    if (text)
+        flight_aside(t->op->o.flight, &(struct flight_note){.ns = t->job->ns,
+                                                            .name = t->job->name,
+                                                            .at_ms = t->tell->flight_at_ms,
+                                                            .ask = CHANGE_ASK,
+                                                            .answer = text});
+    free(text);
+    json_free(change);
 }
 
 void record_asked(struct tick *t, const struct step *step)

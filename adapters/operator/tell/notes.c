@@ -151,7 +151,7 @@ static char *message_of(struct tick *t, const struct note *n)
 
 /* ---- alerts ---- */
 
-#define FIELDS_MAX 6
+#define FIELDS_MAX 7
 
 static bool begins_rollback(enum alert_id id)
 {
@@ -176,7 +176,7 @@ static size_t fields_of(struct tick *t, const struct note *n, struct notify_fiel
 {
     size_t count = 0;
 
-    while (count < FIELDS_MAX - 1) {
+    while (count < FIELDS_MAX - 2) {
         char *value = arena_alloc(t->arena, 512);
         struct text text;
 
@@ -188,6 +188,8 @@ static size_t fields_of(struct tick *t, const struct note *n, struct notify_fiel
             break;
         fields[count++].value = value;
     }
+    if (t->tell->change)
+        fields[count++] = (struct notify_field){"Change", t->tell->change};
     if (begins_rollback((enum alert_id)n->id) && t->tell->why)
         fields[count++] = (struct notify_field){"Why", t->tell->why};
     return count;

@@ -54,6 +54,7 @@ struct tell_tick {
     struct tick_news news;       /* the last Event, for the status */
     struct strbuf values;        /* what metrics answered in this tick, as `"METRIC":99.9,` each */
     const char *why; /* why it rolls back, in a sentence without secrets; NULL = unknown */
+    const char *change;         /* "app:1 → app:2", for alerts; NULL = unknown */
     struct flight_tick *flight; /* NULL = not recorded */
     ms_t flight_at_ms;          /* when this tick began, by the record */
     struct strbuf flight_notes, flight_ask;
@@ -111,6 +112,8 @@ void explain_forget(struct job *j);
 /* ---- the flight record: flight_record.c. These do nothing without a record. ---- */
 
 void record_begin(struct tick *t, enum tick_kind kind, ms_t now_ms);
+/* Note the versions of the release that this tick begins, from its record. */
+void record_change(struct tick *t, const cJSON *record);
 void record_asked(struct tick *t, const struct step *step);
 void record_answered(struct tick *t, const struct answer *answer); /* NULL = nothing was asked */
 void record_end(struct tick *t, bool whole);
