@@ -107,6 +107,9 @@ static bool place_matches(const struct reading *r, const char *template, const c
     size_t max = strlen(text);
     bool name = *template == 'h' || *template == 'm';
 
+    /* A subject at the end may be a sentence, such as the cause of a crash. */
+    if (template[1] == '\0' && *template == 's' && r->heard->text_len == 0)
+        return fits(r, 'e', text, max);
     if (template[1] == '\0') /* the last place takes all that is left */
         return fits(r, *template, text, max);
     for (size_t i = 0; i <= max; i++) {

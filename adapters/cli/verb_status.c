@@ -15,6 +15,7 @@
 #include "adapters/client/rollout_find.h"
 #include "adapters/client/status_print.h"
 #include "adapters/ui/detail.h"
+#include "adapters/ui/members.h"
 
 #define GATHER_MS 200 /* a tick changes a Canary several times */
 #define DRAW_MS 1000  /* on a terminal times are counted down */
@@ -148,8 +149,11 @@ static cJSON *read_rollout(struct view *v, const struct kube_entry *entry, int64
     struct outlook o = {0};
     cJSON *built = NULL;
 
-    if (canary && outlook_read(&o, &options, canary, v->events) == 0)
+    if (canary && outlook_read(&o, &options, canary, v->events) == 0) {
+        if (whole)
+            members_name_ahead(&o, &(struct members_source){.canaries = v->canaries});
         built = whole ? detail_build(&o, NULL, NULL) : build_row(&o);
+    }
     outlook_release(&o);
     return built;
 }

@@ -14,6 +14,7 @@
 #define STATE_COLUMNS_MIN 40u /* with less room, what holds a rollout gets lines of its own */
 #define MARGIN 4u
 #define STEPS_SHOWN 12u
+#define LATE_MS 30000 /* a step may ask its webhooks and metrics for so long */
 
 static const char red[] = "\033[31m", yellow[] = "\033[33m", plain[] = "\033[0m";
 
@@ -37,7 +38,7 @@ static void add_duration(struct strbuf *out, int64_t ms)
 /* An A/B test gives the new version a share of the requests that match, not of all. */
 static const char *of_matches(const cJSON *row)
 {
-    return json_bool(row, "matched", false) ? "of matches " : "";
+    return json_bool(row, "matched", false) ? " of matches" : "";
 }
 
 /* "gates a, b are open for every release"; nothing if none is. */
@@ -67,13 +68,15 @@ static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
     if (waits) {
         quote_line(out, waits);
     } else if (kube_time_parse(json_text(next, "at"), &at_ms)) {
-        strbuf_addf(out, "%d %% %s", (int)json_int(next, "weight", 0), of_matches(row));
+        strbuf_addf(out, "next: %d %%%s, ", (int)json_int(next, "weight", 0), of_matches(row));
         strbuf_adds(out, at_ms > now_ms ? "in " : "due for ");
         add_duration(out, at_ms - now_ms);
-        strbuf_adds(out, *json_text(next, "what") ? ": " : "");
-        quote_line(out, json_text(next, "what"));
     }
     add_open_gates(out, row, out->len > before ? "; " : "");
+    if (json_str(row, "change")) {
+        strbuf_adds(out, out->len > before ? "; " : "");
+        quote_line(out, json_text(row, "change"));
+    }
 }
 
 static double trouble_of(const cJSON *row)
@@ -231,6 +234,7 @@ static void add_checks(struct strbuf *out, const cJSON *checks, const struct sta
         bool old = is_old_pass(c, checks);
         const char *verdict = old ? "" : json_text(c, "verdict");
         struct strbuf line = STRBUF_INIT;
+        int64_t at_ms;
 
         strbuf_addf(&line, "  %-5s  ", *verdict ? verdict : "-");
         quote_line(&line, json_text(c, "metric"));
@@ -239,6 +243,13 @@ static void add_checks(struct strbuf *out, const cJSON *checks, const struct sta
         add_number(&line,
                    cJSON_IsNumber(json_get(c, "min")) ? " and at most " : ", must be at most ",
                    json_get(c, "max"));
+        if (kube_time_parse(json_text(c, "at"), &at_ms) && form->now_ms > at_ms) {
+            strbuf_adds(&line, " (");
+            add_duration(&line, form->now_ms - at_ms);
+            strbuf_adds(&line, " ago)");
+        }
+        if (json_bool(c, "observeOnly", false))
+            strbuf_adds(&line, "; only observed, it decides nothing");
         add_line(out, &line, form->color && *verdict && strcmp(verdict, "pass") != 0 ? red : "",
                  form);
         strbuf_release(&line);
@@ -302,10 +313,79 @@ static void add_steps(struct strbuf *out, const cJSON *steps, const struct statu
         strbuf_adds(out, "  …\n");
 }
 
+/* "for 3m, deadline in 7m; find out why they are not ready" */
+static void add_wait(struct strbuf *line, const cJSON *holder, int64_t now_ms)
+{
+    bool window = strcmp(json_text(holder, "kind"), "window") == 0;
+    int64_t at_ms;
+
+    if (kube_time_parse(json_text(holder, "since"), &at_ms) && at_ms <= now_ms) {
+        strbuf_adds(line, "for ");
+        add_duration(line, now_ms - at_ms);
+    }
+    if (kube_time_parse(json_text(holder, "until"), &at_ms)) {
+        strbuf_addf(line, "%s%s %s", line->len ? ", " : "", window ? "opens" : "deadline",
+                    at_ms > now_ms ? "in " : "passed ");
+        add_duration(line, at_ms - now_ms);
+        strbuf_adds(line, at_ms > now_ms ? "" : " ago");
+    }
+    if (json_str(holder, "advice"))
+        strbuf_addf(line, "%s%s", line->len ? "; " : "", json_text(holder, "advice"));
+}
+
+/* What holds it. That nothing does is said only while its steps come on time. */
+static void add_holder(struct strbuf *out, const cJSON *detail, const struct status_form *form)
+{
+    const cJSON *stay = json_get(detail, "stay");
+    struct strbuf line = STRBUF_INIT;
+    int64_t next_ms;
+
+    if (json_str(detail, "waits")) {
+        quote_line(&line, json_text(detail, "waits"));
+        add_wrapped(out, &line, "", form, 0);
+        strbuf_clear(&line);
+        add_wait(&line, json_get(detail, "holder"), form->now_ms);
+    } else if (kube_time_parse(json_text(json_get(detail, "next"), "at"), &next_ms) &&
+               form->now_ms - next_ms > LATE_MS) {
+        strbuf_adds(&line, "its next step is late; check that the operator runs");
+    } else if (json_bool(stay, "watch", false)) {
+        strbuf_addf(&line, "the old version stands by until the watch ends: %d of %d checks passed",
+                    (int)json_int(stay, "done", 0), (int)json_int(stay, "of", 0));
+    } else if (json_count(json_get(detail, "steps")) > 0) {
+        strbuf_adds(&line, "nothing holds it");
+    }
+    if (line.len > 0)
+        add_wrapped(out, &line, "", form, 0);
+    strbuf_release(&line);
+}
+
+static void add_earlier(struct strbuf *out, const cJSON *earlier, const struct status_form *form)
+{
+    const cJSON *release;
+
+    if (json_count(earlier) > 0)
+        strbuf_adds(out, "\nEarlier releases\n");
+    cJSON_ArrayForEach(release, earlier)
+    {
+        struct strbuf line = STRBUF_INIT, when = STRBUF_INIT;
+        int64_t began_ms = form->now_ms;
+
+        (void)kube_time_parse(json_text(release, "began"), &began_ms);
+        add_duration(&when, form->now_ms - began_ms);
+        strbuf_adds(&when, " ago");
+        strbuf_addf(&line, "  %-8s  ", strbuf_str(&when));
+        quote_line(&line, json_text(release, "change"));
+        strbuf_adds(&line, ": ");
+        quote_line(&line, json_str_or(release, "result", "replaced"));
+        add_line(out, &line, "", form);
+        strbuf_release(&when);
+        strbuf_release(&line);
+    }
+}
+
 void status_print_one(struct strbuf *out, const cJSON *detail, const struct status_form *form)
 {
     int64_t failed = json_int(detail, "failedChecks", 0);
-    const char *waits = json_str(detail, "waits");
     const cJSON *rounds = json_get(detail, "iterations");
     struct strbuf line = STRBUF_INIT;
 
@@ -324,13 +404,12 @@ void status_print_one(struct strbuf *out, const cJSON *detail, const struct stat
         strbuf_addf(&line, ", %d of %d checks unread", (int)json_int(detail, "unreadChecks", 0),
                     (int)json_int(detail, "unreadThreshold", 0));
     add_line(out, &line, color_of(detail, form), form);
-    if (waits) {
+    if (json_str(detail, "change")) {
         strbuf_clear(&line);
-        quote_line(&line, waits);
-        add_wrapped(out, &line, "", form, 0);
-    } else if (json_count(json_get(detail, "steps")) > 0) {
-        strbuf_adds(out, "nothing holds it\n");
+        quote_line(&line, json_text(detail, "change"));
+        add_line(out, &line, "", form);
     }
+    add_holder(out, detail, form);
     strbuf_clear(&line);
     add_open_gates(&line, detail, "");
     if (line.len > 0)
@@ -341,5 +420,6 @@ void status_print_one(struct strbuf *out, const cJSON *detail, const struct stat
     add_course(out, json_get(detail, "course"), form);
     add_checks(out, json_get(detail, "checks"), form);
     add_steps(out, json_get(detail, "steps"), form);
+    add_earlier(out, json_get(detail, "earlier"), form);
     strbuf_release(&line);
 }

@@ -89,6 +89,13 @@ static const char *promote_effect(const struct outlook *o)
     unsigned checks = checks_left(o);
     const char *share = share_of(o);
 
+    if (o->weight == WEIGHT_TOTAL && !o->is_matched && !fails)
+        return checks == 0
+                   ? "replaces the old version now"
+                   : arena_printf(o->arena, "skips %u check%s, and replaces the old version",
+                                  checks, checks == 1 ? "" : "s");
+    if (fails && o->weight == WEIGHT_TOTAL && !o->is_matched)
+        return "replaces the old version although its checks fail";
     if (fails)
         return arena_printf(o->arena, "promotes it although its checks fail: %s → 100 %%", share);
     if (checks == 0)

@@ -59,7 +59,7 @@ static struct metric_check newest_check(const struct telling *tell, uint32_t ind
 {
     const struct outlook *o = tell->o;
     const struct metric_spec *m = &o->canary.spec.analysis.metrics[index];
-    struct metric_check c = {0};
+    struct metric_check c = {0}, in_course = check_in_course(o, index);
 
     for (size_t i = o->events.count; i > 0; i--) {
         const struct canary_event *t = &o->events.items[i - 1];
@@ -80,7 +80,8 @@ static struct metric_check newest_check(const struct telling *tell, uint32_t ind
         if (event_text_is_start(r) || t->at_ms < o->last_check.began_ms)
             break;
     }
-    return c.at_ms > 0 ? c : check_in_course(o, index);
+    /* Checks at a closed gate have no Event of their own. */
+    return c.at_ms > 0 && c.at_ms + TOGETHER_MS >= in_course.at_ms ? c : in_course;
 }
 
 static cJSON *number_or_null(bool known, double value)

@@ -9,16 +9,18 @@
 #include "adapters/kube/events.h"
 #include "adapters/scenario/show.h"
 #include "adapters/ui/canary_events.h"
+#include "adapters/ui/demo_status.h"
 #include "engine/text.h"
 
-#define TICK_MS 10000       /* an interval takes that long, the shortest there is */
+#define TICK_MS 10000       /* the shortest interval takes that long, the least there is */
 #define HEAD_START_MS 25000 /* the first viewer finds a rollout that began so long ago */
 #define PAUSE_MS 60000      /* between the end and the next beginning */
 
 /* Something that happens: a new status, or an Event. */
 struct moment {
     int64_t at_ms; /* since the beginning, as it is told */
-    cJSON *status, *event;
+    const struct demo_state *state;
+    cJSON *event;
     size_t canary, order;
 };
 
@@ -27,7 +29,8 @@ struct demo {
     struct kube_config *config; /* of nobody: a cache wants a client, for the clock */
     struct kube_client *client;
     struct kube_cache *canaries, *events;
-    cJSON **objects; /* the Canaries, without their status */
+    struct arena *arena; /* of the states */
+    cJSON **objects;     /* the Canaries, as they were told last */
     size_t object_count;
     struct moment *moments; /* by time, once it is started */
     size_t moment_count, moment_cap;
@@ -59,11 +62,12 @@ struct demo *demo_new(struct loop *l)
     if (!t)
         return NULL;
     t->loop = l;
+    t->arena = arena_new(0);
     t->config = kube_config_plain("http://127.0.0.1:0", NULL);
     t->client = t->config ? kube_client_new(t->config, NULL, loop_clock(l), NULL) : NULL;
     t->canaries = t->client ? kube_cache_new(t->client, &canaries) : NULL;
     t->events = t->client ? kube_cache_new(t->client, &events) : NULL;
-    if (t->canaries && t->events)
+    if (t->arena && t->canaries && t->events)
         return t;
     demo_free(t);
     return NULL;
@@ -73,14 +77,13 @@ void demo_free(struct demo *t)
 {
     if (!t)
         return;
-    for (size_t i = 0; i < t->moment_count; i++) {
-        json_free(t->moments[i].status);
+    for (size_t i = 0; i < t->moment_count; i++)
         json_free(t->moments[i].event);
-    }
     for (size_t i = 0; i < t->object_count; i++)
         json_free(t->objects[i]);
     free(t->moments);
     free(t->objects);
+    arena_free(t->arena);
     kube_cache_free(t->canaries);
     kube_cache_free(t->events);
     kube_client_free(t->client);
@@ -100,18 +103,28 @@ struct kube_cache *demo_events(const struct demo *t)
 
 /* ---- recording ---- */
 
+/* One Canary of a run. */
+struct player {
+    size_t object;
+    const char *name, *ns;    /* as the page and the texts call it */
+    struct demo_state now;    /* filled during a tick */
+    struct demo_state stored; /* after the last tick that changed something */
+    struct strbuf values;     /* measured in this tick */
+};
+
 /* A run while it is written down. */
 struct recording {
     struct demo *demo;
-    size_t canary;
-    const char *name;
-    int64_t epoch_ms;
-    int64_t slower;       /* how many times slower than the demo the rollout was */
-    struct strbuf values; /* measured in this tick */
+    const struct sim_plan *plan;
+    struct demo_clock clock;
+    struct player *players, *last; /* `last` has the newest row */
+    const struct spec *spec;       /* of that row, and its time */
+    int64_t at_ms;
     int rc;
 };
 
-static void add_moment(struct recording *r, int64_t at_ms, cJSON *status, cJSON *event)
+/* Takes over `event`. */
+static void add_moment(struct recording *r, const struct demo_state *state, cJSON *event)
 {
     struct demo *t = r->demo;
 
@@ -120,7 +133,6 @@ static void add_moment(struct recording *r, int64_t at_ms, cJSON *status, cJSON 
         struct moment *more = realloc(t->moments, cap * sizeof *more);
 
         if (!more) {
-            json_free(status);
             json_free(event);
             r->rc = -ENOMEM;
             return;
@@ -128,96 +140,173 @@ static void add_moment(struct recording *r, int64_t at_ms, cJSON *status, cJSON 
         t->moments = more;
         t->moment_cap = cap;
     }
-    t->moments[t->moment_count] = (struct moment){(at_ms - r->epoch_ms) / r->slower, status, event,
-                                                  r->canary, t->moment_count};
+    t->moments[t->moment_count] = (struct moment){demo_time_ms(&r->clock, r->at_ms), state, event,
+                                                  r->last->object, t->moment_count};
     t->moment_count++;
 }
 
-static cJSON *build_status(const struct status *s)
+static struct spec spec_of(const struct player *p, const struct spec *written)
 {
-    return build_object("phase", build_str(phase_name((enum phase)s->phase)), "failedChecks",
-                        build_int(s->failed_checks), "canaryWeight", build_int(s->canary_weight),
-                        "iterations", build_int(s->iterations), "lastAppliedSpec",
-                        build_strf("%llx", (unsigned long long)s->applied), "lastPromotedSpec",
-                        build_strf("%llx", (unsigned long long)s->promoted), NULL);
+    struct spec spec = *written;
+
+    spec.name = p->name;
+    spec.ns = p->ns;
+    return spec;
 }
 
-/* The Canary has the file's name here, and so it is called in the texts. */
-static cJSON *build_event(const struct recording *r, const struct row *row)
+static const char *values_of(const struct recording *r, const struct player *p)
 {
-    struct strbuf message = STRBUF_INIT;
-    struct spec spec = *row->spec;
-    struct row named = *row;
-    cJSON *event, *values = NULL;
+    return p->values.len > 0 ? arena_printf(r->demo->arena, "%s}", strbuf_str(&p->values)) : NULL;
+}
 
-    spec.name = r->name;
+static void add_event(struct recording *r, struct player *p, const struct row *row)
+{
+    const char *type = event_type((enum event_id)row->u.note.id), *values = values_of(r, p), *kept;
+    struct strbuf message = STRBUF_INIT;
+    struct spec spec = spec_of(p, row->spec);
+    struct row named = *row;
+
     named.spec = &spec;
     show_message(&message, &named);
-    if (r->values.len > 0)
-        values = build_object(EVENT_VALUES, build_strf("%s}", strbuf_str(&r->values)), NULL);
-    event = build_object("metadata", build_object("annotations", values, NULL), "reason",
-                         build_str("Synced"), "message", build_str(strbuf_str(&message)), "type",
-                         build_str(event_type((enum event_id)row->u.note.id)), "count",
-                         build_int(1), NULL);
+    kept = arena_strdup(r->demo->arena, strbuf_str(&message));
     strbuf_release(&message);
-    return event;
+    if (kept == NULL)
+        return;
+    tick_news_add(&p->now.news, &spec, kept, strcmp(type, "Warning") == 0);
+    if ((row->u.note.id == EVENT_GROUP_WAIT || row->u.note.id == EVENT_TURN_WAIT) && row->text)
+        p->now.wait_name = arena_strndup(r->demo->arena, row->text, row->text_len);
+    add_moment(
+        r, NULL,
+        build_object(
+            "metadata",
+            build_object("annotations",
+                         values ? build_object(EVENT_VALUES, build_str(values), NULL) : NULL, NULL),
+            "reason", build_str("Synced"), "message", build_str(kept), "type", build_str(type),
+            "count", build_int(1), NULL));
+}
+
+static const char *version_name(const struct recording *r, const struct row *row,
+                                revision_t revision)
+{
+    const struct canary_plan *c = &r->plan->canaries[row->canary];
+
+    for (uint32_t i = 0; i < c->world.revision_count; i++) {
+        if (c->world.revisions[i].revision == revision)
+            return arena_strdup(r->demo->arena, c->world.revisions[i].name);
+    }
+    return NULL;
+}
+
+static void begin_release(const struct recording *r, struct demo_state *s, const struct row *row)
+{
+    s->before = version_name(r, row, row->u.rollout.from);
+    s->after = version_name(r, row, row->u.rollout.to);
+    s->began_ms = row->at_ms;
 }
 
 static void put_row(void *self, const struct row *row)
 {
     struct recording *r = self;
+    struct player *p = r->last = &r->players[row->canary];
 
-    if (row->canary != 0)
-        return;
-    if (row->kind == ROW_TICK)
-        strbuf_clear(&r->values);
-    else if (row->kind == ROW_CHECK && row->u.check.has_value)
-        event_add_value(&r->values, row->spec->analysis.metrics[row->u.check.index].name,
+    r->spec = row->spec;
+    r->at_ms = row->at_ms;
+    if (row->kind == ROW_CHECK && row->u.check.has_value)
+        event_add_value(&p->values, row->spec->analysis.metrics[row->u.check.index].name,
                         row->u.check.value);
-    else if (row->kind == ROW_STATUS && row->u.status.outcome == OUTCOME_OK)
-        add_moment(r, row->at_ms, build_status(&row->u.status.after), NULL);
+    else if (row->kind == ROW_ROLLOUT)
+        begin_release(r, &p->now, row);
     else if (row->kind == ROW_EVENT)
-        add_moment(r, row->at_ms, NULL, build_event(r, row));
+        add_event(r, p, row);
 }
 
-static int add_object(struct demo *t, const char *name, const struct spec *spec,
-                      const cJSON *canary)
+/* It follows the row that ends the tick. */
+static void after_tick(void *ctx, const struct rollout *rollout, const struct world *world)
 {
-    cJSON **objects = realloc(t->objects, (t->object_count + 1) * sizeof *objects), *analysis;
+    struct recording *r = ctx;
+    struct player *p = r->last;
+    struct demo_state *s = &p->now, *kept;
+
+    (void)world;
+    s->status = rollout->stored;
+    s->waiting = rollout->waiting;
+    s->memory = rollout->memory;
+    s->values = values_of(r, p);
+    if (s->waiting.what == FOR_GATE && s->waiting.hook < r->spec->analysis.hook_count)
+        s->wait_name = arena_strdup(r->demo->arena, r->spec->analysis.hooks[s->waiting.hook].name);
+    else if (s->waiting.what != FOR_GROUP && s->waiting.what != FOR_TURN)
+        s->wait_name = NULL;
+    if (s->news.message || s->values || s->memory != p->stored.memory ||
+        s->waiting.what != p->stored.waiting.what ||
+        s->status.transition_ms != p->stored.status.transition_ms) {
+        kept = arena_alloc(r->demo->arena, sizeof *kept);
+        p->stored = *s;
+        if (kept) {
+            *kept = *s;
+            add_moment(r, kept, NULL);
+        }
+    }
+    s->news = (struct tick_news){0};
+    strbuf_clear(&p->values);
+}
+
+static int add_player(struct recording *r, const struct scenario *s, uint32_t index)
+{
+    const struct spec *written = s->runs[0].plan.canaries[index].specs[0];
+    struct demo *t = r->demo;
+    struct player *p = &r->players[index];
+    cJSON **objects = realloc(t->objects, (t->object_count + 1) * sizeof *objects), *canary;
+    struct spec spec;
 
     if (!objects)
         return -ENOMEM;
     t->objects = objects;
-    objects[t->object_count] = build_object(
-        "apiVersion", build_str("flagger.app/v1beta1"), "kind", build_str("Canary"), "metadata",
-        build_object("name", build_str(name), "namespace", build_str(spec->ns), "uid",
-                     build_str(name), NULL),
-        "spec", build_copy(json_get(canary, "spec")), DEMO_SPEC,
-        build_copy(json_get(canary, "spec")), NULL);
-    analysis = json_at(objects[t->object_count++], "spec", "analysis", NULL);
-    build_set(analysis, "interval", build_strf("%ds", TICK_MS / 1000));
+    p->object = t->object_count++;
+    p->name = s->canary_count == 1 ? s->name : written->name;
+    p->ns = s->canary_count == 1 ? written->ns : s->name;
+    p->now.clock = r->clock;
+    p->now.has_record = deviates(written, RELEASE_RECORD);
+    spec = spec_of(p, written);
+    canary = node_to_json(s->canaries[index].object);
+    objects[p->object] = demo_object_build(canary, &spec, r->clock.slower);
+    json_free(canary);
     return 0;
 }
 
-int demo_add(struct demo *t, const struct scenario *s, const cJSON *canary)
+static int64_t times_slower(const struct sim_plan *plan)
+{
+    int64_t shortest_ms = INT64_MAX;
+
+    for (uint32_t i = 0; i < plan->canary_count; i++) {
+        if (plan->canaries[i].specs[0]->analysis.interval_ms < shortest_ms)
+            shortest_ms = plan->canaries[i].specs[0]->analysis.interval_ms;
+    }
+    return shortest_ms > TICK_MS ? shortest_ms / TICK_MS : 1;
+}
+
+int demo_add(struct demo *t, const struct scenario *s)
 {
     const struct scenario_run *run = &s->runs[0];
-    const struct spec *spec = run->plan.canaries[0].specs[0];
     struct recording r = {.demo = t,
-                          .canary = t->object_count,
-                          .name = s->name,
-                          .epoch_ms = run->plan.info.epoch_ms,
-                          .slower = spec->analysis.interval_ms / TICK_MS};
+                          .plan = &run->plan,
+                          .clock = {run->plan.info.epoch_ms, times_slower(&run->plan)},
+                          .players = calloc(s->canary_count, sizeof *r.players)};
     struct sink sink = {.self = &r, .put = put_row};
+    struct sim_options options = run->options;
     struct sim *sim = sim_new();
-    int rc = sim ? add_object(t, s->name, spec, canary) : -ENOMEM;
+    int rc = sim && r.players ? 0 : -ENOMEM;
 
-    r.slower = r.slower > 0 ? r.slower : 1;
+    options.after_tick = after_tick;
+    options.ctx = &r;
+    for (uint32_t i = 0; rc == 0 && i < s->canary_count; i++)
+        rc = add_player(&r, s, i);
     if (rc == 0)
-        rc = sim_run(sim, &run->plan, &run->options, &sink, NULL, NULL);
-    strbuf_release(&r.values);
+        rc = sim_run(sim, &run->plan, &options, &sink, NULL, NULL);
+    for (uint32_t i = 0; r.players && i < s->canary_count; i++)
+        strbuf_release(&r.players[i].values);
+    free(r.players);
     sim_free(sim);
-    return rc != 0 ? rc : r.rc;
+    return rc != 0 ? rc : arena_failed(t->arena) ? -ENOMEM : r.rc;
 }
 
 /* ---- telling ---- */
@@ -236,15 +325,15 @@ static void stamp(struct demo *t, cJSON *metadata)
     build_set(metadata, "resourceVersion", build_strf("%llu", (unsigned long long)++t->version));
 }
 
-static void tell_status(struct demo *t, size_t canary, const cJSON *status, int64_t at_ms)
+static void tell_status(struct demo *t, size_t canary, const struct demo_state *state,
+                        int64_t start_ms, int64_t at_ms)
 {
     const struct watch_sink *sink = kube_cache_sink(t->canaries);
-    cJSON *object = json_copy(t->objects[canary]);
-    char at[KUBE_TIME_MAX];
+    cJSON *object;
 
-    kube_time_format(at, at_ms);
-    build_set(object, "status", build_copy(status));
-    build_set(json_get(object, "status"), "lastTransitionTime", build_str(at));
+    build_set(t->objects[canary], "status",
+              demo_status_build(t->objects[canary], state, start_ms, at_ms));
+    object = json_copy(t->objects[canary]);
     stamp(t, json_get(object, "metadata"));
     sink->changed(sink->ctx, WATCH_MODIFIED, object);
 }
@@ -275,8 +364,8 @@ static void tell_event(struct demo *t, size_t canary, const cJSON *event, int64_
 static void begin(struct demo *t, int64_t now_ms)
 {
     const struct watch_sink *sinks[] = {kube_cache_sink(t->canaries), kube_cache_sink(t->events)};
-    const struct status rest = {.phase = PHASE_INITIALIZED, .applied = 1, .promoted = 1};
-    cJSON *status = build_status(&rest);
+    const struct demo_state rest = {
+        .status = {.phase = PHASE_INITIALIZED, .applied = 1, .promoted = 1}};
 
     for (int i = 0; i < 2; i++) {
         char version[24];
@@ -288,8 +377,7 @@ static void begin(struct demo *t, int64_t now_ms)
         sinks[i]->list_end(sinks[i]->ctx, version);
     }
     for (size_t i = 0; i < t->object_count; i++)
-        tell_status(t, i, status, now_ms);
-    json_free(status);
+        tell_status(t, i, &rest, now_ms, now_ms);
 }
 
 static int64_t now_of(const struct demo *t)
@@ -313,8 +401,8 @@ static void run(void *arg)
 
             if (left_ms > 0)
                 rc = task_sleep(loop_tasks(t->loop), left_ms);
-            if (rc == 0 && m->status)
-                tell_status(t, m->canary, m->status, at_ms);
+            if (rc == 0 && m->state)
+                tell_status(t, m->canary, m->state, start_ms, at_ms);
             else if (rc == 0)
                 tell_event(t, m->canary, m->event, at_ms);
         }

@@ -10,17 +10,19 @@
 #include "adapters/kube/cache.h"
 #include "adapters/scenario/scenario.h"
 
-/* A member of its Canaries: their spec as it was written, where `spec` has a shorter interval. */
-#define DEMO_SPEC "written"
+/* A member of its Canaries: the Canary as it was written, before its times were shortened. */
+#define DEMO_WRITTEN "written"
 
 struct demo;
 /* NULL when memory is out. */
 struct demo *demo_new(struct loop *l);
 /* Its task must have ended. NULL is fine. */
 void demo_free(struct demo *t);
-/* Play the first way of a scenario; its first Canary is `canary`, and is named after the file. 0 or
- * -ENOMEM. */
-int demo_add(struct demo *t, const struct scenario *s, const cJSON *canary);
+/*
+ * Play the first way of a scenario. A single Canary is named after the file. Several keep their
+ * names, in a namespace that is named after the file. 0 or -ENOMEM.
+ */
+int demo_add(struct demo *t, const struct scenario *s);
 /* Spawn the task that tells it; `on_change` hears of each Canary that has moved. */
 void demo_start(struct demo *t, void (*on_change)(void *ctx, const char *ns, const char *name),
                 void *ctx);

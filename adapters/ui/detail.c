@@ -19,7 +19,35 @@ static cJSON *build_holder(const struct holder *h)
         return cJSON_CreateNull();
     return build_object("kind", build_str(holder_kind_name(h->kind)), "name",
                         build_text_or_null(h->name), "answer", build_text_or_null(h->answer),
-                        "since", build_time(h->since_ms), NULL);
+                        "since", build_time(h->since_ms), "until", build_time(h->until_ms),
+                        "advice", build_text_or_null(h->advice), NULL);
+}
+
+/* The versions of a release, from its record or from an entry of the record's list "earlier". */
+static cJSON *build_release(const struct outlook *o, const cJSON *record)
+{
+    const char *change = release_record_change(o->arena, record);
+
+    if (change == NULL)
+        return NULL;
+    return build_object("began", build_copy(json_get(record, "began")), "change", build_str(change),
+                        "before", build_copy(json_get(record, "before")), "after",
+                        build_copy(json_get(record, "after")), "configs",
+                        build_copy(json_get(record, "configs")), "result",
+                        build_text_or_null(json_str(record, "result")), NULL);
+}
+
+static void add_releases(cJSON *row, const struct outlook *o)
+{
+    cJSON *release = build_release(o, o->record), *earlier = build_list(NULL);
+    const cJSON *entry;
+
+    cJSON_ArrayForEach(entry, json_get(o->record, "earlier"))
+    {
+        build_append(earlier, build_release(o, entry));
+    }
+    build_set(row, "release", release ? release : cJSON_CreateNull());
+    build_set(row, "earlier", earlier);
 }
 
 static cJSON *build_timeline(const struct telling *tell)
@@ -126,8 +154,10 @@ static cJSON *build_actions(const struct outlook *o, const struct actor *who)
 /* As somebody would write it: without what the cluster and its tools add. */
 static const char *yaml_of(const struct outlook *o)
 {
-    const cJSON *metadata = json_get(o->object, "metadata"), *spec = json_get(o->object, DEMO_SPEC);
-    cJSON *annotations = build_copy(json_get(metadata, "annotations")), *bare;
+    const cJSON *metadata = json_get(o->object, "metadata");
+    const cJSON *written =
+        json_get(o->object, DEMO_WRITTEN) ? json_get(o->object, DEMO_WRITTEN) : o->object;
+    cJSON *annotations = build_copy(json_at(written, "metadata", "annotations", NULL)), *bare;
     struct strbuf text = STRBUF_INIT;
     const char *copy;
 
@@ -142,7 +172,7 @@ static const char *yaml_of(const struct outlook *o)
         "apiVersion", build_str("flagger.app/v1beta1"), "kind", build_str("Canary"), "metadata",
         build_object("name", build_copy(json_get(metadata, "name")), "namespace",
                      build_copy(json_get(metadata, "namespace")), "annotations", annotations, NULL),
-        "spec", build_copy(spec ? spec : json_get(o->object, "spec")), NULL);
+        "spec", build_copy(json_get(written, "spec")), NULL);
     yaml_write(&text, bare);
     copy = arena_strdup(o->arena, strbuf_str(&text));
     strbuf_release(&text);
@@ -212,6 +242,7 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
     cJSON *row = build_row(o);
 
     build_set(row, "version", build_str(detail_version(o)));
+    add_releases(row, o);
     if (!o->readable || !understand(&tell)) {
         build_set(row, "checks", build_list(NULL));
         build_set(row, "holder", build_holder(&o->holder));

@@ -71,3 +71,53 @@ cJSON *members_build(struct outlook *o, const struct outlook_options *options,
     strbuf_release(&names);
     return rows;
 }
+
+/* ---- turns ---- */
+
+#define AHEAD_NAMES_MAX 5
+
+/* Does this release have a turn? One that waits for a person has given its turn up. */
+static bool has_turn(struct kube_cache *canaries, const struct kube_entry *entry)
+{
+    char *text = kube_cache_text(canaries, entry);
+    bool at_rest = text == NULL || !strstr(text, "\"Unknown\""); /* the condition Promoted */
+    cJSON *canary = at_rest ? NULL : json_parse(text, strlen(text), NULL);
+    cJSON *record = release_record_parse(json_get(canary, "status"));
+    struct waiting w = release_record_waiting(record);
+    bool has = json_get(record, "began") && !json_get(record, "result") && !w.alerted &&
+               w.what != FOR_SPEC && w.what != FOR_TARGET &&
+               (w.what == FOR_NOTHING || w.what == FOR_GROUP || release_wait_has_deadline(w.what));
+
+    json_free(record);
+    json_free(canary);
+    free(text);
+    return has;
+}
+
+void members_name_ahead(struct outlook *o, const struct members_source *source)
+{
+    const char *ns = json_text(json_get(o->object, "metadata"), "namespace");
+    const char *limit = json_text(json_get(o->record, "waits"), "name");
+    bool own_namespace = strncmp(limit, "its namespace", strlen("its namespace")) == 0;
+    struct strbuf names = STRBUF_INIT;
+    size_t count = 0;
+
+    if (o->holder.kind != HOLDER_TURN || o->waiting.what != FOR_TURN)
+        return;
+    for (size_t i = 0; i < kube_cache_count(source->canaries); i++) {
+        const struct kube_entry *entry = kube_cache_at(source->canaries, i);
+
+        if ((own_namespace && strcmp(entry->ns, ns) != 0) ||
+            (source->is_visible && !source->is_visible(source->ctx, entry->ns)) ||
+            !has_turn(source->canaries, entry))
+            continue;
+        if (++count <= AHEAD_NAMES_MAX)
+            strbuf_addf(&names, "%s%s/%s", count > 1 ? ", " : "", entry->ns, entry->name);
+    }
+    if (count > AHEAD_NAMES_MAX)
+        strbuf_addf(&names, " and %zu more", count - AHEAD_NAMES_MAX);
+    if (count > 0)
+        o->holder.sentence = arena_printf(o->arena, "it waits for its turn, behind %s%s%s",
+                                          strbuf_str(&names), *limit ? ": " : "", limit);
+    strbuf_release(&names);
+}

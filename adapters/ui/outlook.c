@@ -37,12 +37,12 @@ bool spec_is_playable(const struct spec *spec)
 /* ---- what comes next ---- */
 
 /* Ticks go on while a release waits. 0 = no window comes. */
-static int64_t first_tick_in_window(const struct outlook *o, int64_t now_ms)
+static int64_t first_tick_in_window(const struct outlook *o)
 {
     int64_t interval = o->canary.spec.analysis.interval_ms, last = o->status.transition_ms;
-    int64_t opens = outlook_window_ms(o, now_ms - LATE_MS > last ? now_ms - LATE_MS : now_ms);
+    int64_t opens = o->holder.until_ms;
 
-    return opens == MS_NEVER ? 0 : last + (opens - last + interval - 1) / interval * interval;
+    return opens == 0 ? 0 : last + (opens - last + interval - 1) / interval * interval;
 }
 
 /* Ticks come an interval apart, and each leaves a trace: a status or an Event. One that is due is
@@ -56,9 +56,11 @@ static int64_t next_tick(const struct outlook *o, int64_t now_ms)
     if (o->holder.kind == HOLDER_GROUP || o->holder.kind == HOLDER_TURN)
         return 0; /* that depends on other rollouts */
     if (o->holder.kind == HOLDER_WINDOW)
-        return first_tick_in_window(o, now_ms);
+        return first_tick_in_window(o);
     if (told && told->at_ms > last)
         last = told->at_ms;
+    if (o->waiting.since_ms > last)
+        last = o->waiting.since_ms;
     if (last > now_ms || interval <= 0)
         return last;
     passed = o->holder.kind == HOLDER_NONE ? 0 : now_ms - last - LATE_MS;
@@ -155,18 +157,21 @@ int64_t outlook_promotion_ms(const struct outlook *o)
 
 /* ---- the last check ---- */
 
-/* What the last point of the course has measured, as Events carry it; NULL = nothing. */
+/* What the check with the last message has measured, as Events carry it; NULL = nothing. */
 static const char *last_values(const struct outlook *o)
 {
     const struct analysis_spec *a = &o->canary.spec.analysis;
     const struct last_check *c = &o->last_check;
     struct strbuf values = STRBUF_INIT;
+    uint32_t points = c->point_count;
     const char *copy = NULL;
 
-    for (uint32_t i = 0; c->point_count > 0 && i < a->metric_count; i++) {
+    while (points > 0 && c->points[points - 1].at_ms > c->at_ms + 1000)
+        points--; /* later checks had nothing to say */
+    for (uint32_t i = 0; points > 0 && i < a->metric_count; i++) {
         double value;
 
-        if (last_check_value(c, a->metrics[i].name, c->point_count - 1, &value))
+        if (last_check_value(c, a->metrics[i].name, points - 1, &value))
             event_add_value(&values, a->metrics[i].name, value);
     }
     if (values.len > 0)
@@ -241,6 +246,13 @@ static void find_open_gates(struct outlook *o, struct open_gates *gates)
             o->open_gates |= UINT64_C(1) << i;
 }
 
+static void read_record(struct outlook *o)
+{
+    o->record = release_record_parse(json_get(o->object, "status"));
+    o->waiting = release_record_waiting(o->record);
+    o->change = release_record_change(o->arena, o->record);
+}
+
 int outlook_read(struct outlook *o, const struct outlook_options *options, const cJSON *canary,
                  struct kube_cache *events)
 {
@@ -256,6 +268,7 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
     o->weight = o->status.canary_weight;
     o->memory = memory_read(canary);
     release_read(canary, o->release);
+    read_record(o);
     rc = decode(o, &options->canary);
     if (rc != 0)
         return rc;
@@ -285,6 +298,7 @@ void outlook_release(struct outlook *o)
 {
     forecast_release(&o->forecast);
     last_check_release(&o->last_check);
+    json_free(o->record);
     arena_free(o->arena);
     memset(o, 0, sizeof *o);
 }

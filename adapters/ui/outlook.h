@@ -1,6 +1,6 @@
 /*
- * adapters/ui/outlook.h — how one rollout stands: what holds it, what comes next and when. Out of
- * the Canary and its Events alone, so that it is true of any operator that speaks this API.
+ * adapters/ui/outlook.h — how one rollout stands: what holds it, what comes next and when. It is
+ * read from the record of the release. Flagger writes no record, so there it is read from Events.
  */
 #ifndef COALMINE_UI_OUTLOOK_H
 #define COALMINE_UI_OUTLOOK_H
@@ -9,6 +9,7 @@
 #include "adapters/operator/stored.h"
 #include "adapters/base/event_text.h"
 #include "adapters/base/last_check.h"
+#include "adapters/base/release_record.h"
 #include "adapters/ui/canary_events.h"
 #include "adapters/ui/open_gates.h"
 #include "sim/forecast.h"
@@ -35,6 +36,10 @@ struct holder {
     const char *sentence; /* what is waited for, without a full stop; NULL = nothing */
     bool needs_person;    /* it goes on only when somebody does something */
     int64_t since_ms;     /* 0 = not known */
+    int64_t until_ms;     /* its deadline, or when its window opens; 0 = it has neither */
+    const char *advice;   /* what a person can do; NULL */
+    bool failed_check;    /* it counts towards the rollback */
+    bool is_stuck;        /* it does not go away by itself */
 };
 
 struct outlook {
@@ -48,6 +53,9 @@ struct outlook {
     const char *failure;    /* why it was rolled back, in phase Failed */
     int64_t changes_ms;     /* the holder changes then, unless the Canary does before; 0 = never */
     struct status status;
+    cJSON *record;          /* of the release; NULL = its operator writes none */
+    struct waiting waiting; /* from the record */
+    const char *change;     /* "app:1 → app:2"; NULL = not known */
     uint32_t memory; /* enum memory_flag */
     char release[RELEASE_NAME_SIZE];
     int32_t weight;  /* percent of the traffic that the new version gets; in an A/B test of ... */
@@ -80,6 +88,14 @@ bool spec_is_playable(const struct spec *spec);
 bool phase_moves(enum phase phase);
 /* waiting_for.c: who holds it. */
 struct holder holder_find(const struct outlook *o, int64_t now_ms);
+/* The holder that this Event or last check names. */
+struct holder holder_of_event(const struct outlook *o, const struct event_text *text);
+/* recorded_wait.c: who holds a release that has a record. */
+struct holder holder_of_record(const struct outlook *o);
+/* The reason of a rollback, and what the Canary waits for after it. */
+const char *failure_with_wait(const struct outlook *o, const char *failure);
+/* The time after which a running operator writes the status again; 0 = it need not. */
+int64_t record_due_ms(const struct outlook *o);
 /* obstacles.c: put an invalid spec or an open command in the place of o->holder. */
 void obstacles_find(struct outlook *o, int64_t now_ms);
 /* How near a release that fails is to its rollback: the share of its failed checks, up to 1. 1 also
@@ -94,7 +110,5 @@ int64_t outlook_promotion_ms(const struct outlook *o);
 enum holder_kind event_holder(const struct event_text *r);
 const char *event_sentence(struct arena *arena, const struct spec *spec,
                            const struct event_text *h);
-/* When a release with windows may start; MS_NEVER if it fits none. */
-int64_t outlook_window_ms(const struct outlook *o, int64_t now_ms);
 
 #endif

@@ -37,6 +37,7 @@ static bool waited(const struct release *r, const struct release_tick *t)
     return false;
 }
 
+/* For profiles and older records in which the engine stores no waits. */
 static int64_t waiting_ms(const struct release *r)
 {
     int64_t sum = 0;
@@ -50,7 +51,7 @@ static int64_t waiting_ms(const struct release *r)
 static void add_entry(struct strbuf *out, const struct recorded_release *r, const struct why *why)
 {
     char began[KUBE_TIME_MAX], ended[KUBE_TIME_MAX];
-    int64_t waits = waiting_ms(r->ticks);
+    int64_t waits = r->waited_ms > 0 ? r->waited_ms : waiting_ms(r->ticks);
 
     kube_time_format(began, r->began_ms);
     kube_time_format(ended, r->at_ms);
@@ -61,6 +62,9 @@ static void add_entry(struct strbuf *out, const struct recorded_release *r, cons
         (long long)r->began_ms, began, ended, ending_name(r->ending), why->weight_max,
         (long long)(r->at_ms - r->began_ms - waits), (long long)waits);
     strbuf_add_json(out, why->sentence, strlen(why->sentence));
+    strbuf_adds(out, r->change ? ",\"change\":" : ",\"change\":null");
+    if (r->change)
+        strbuf_add_json(out, r->change, strlen(r->change));
     strbuf_addc(out, '}');
 }
 
@@ -71,7 +75,8 @@ static bool on_release(void *ctx, const struct recorded_release *r)
                               .name = r->name,
                               .ending = r->ending,
                               .began_ms = r->began_ms,
-                              .is_whole = r->is_whole};
+                              .is_whole = r->is_whole,
+                              .change = r->change};
     struct strbuf *entry = &p->entries[p->count % PAST_MAX];
     const struct why *why;
 

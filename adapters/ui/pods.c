@@ -26,7 +26,8 @@ static const char *selector_of(const struct outlook *o, struct kube_client *kube
 {
     const struct spec *spec = &o->canary.spec;
     const char *primary = arena_printf(o->arena, "%s-primary", spec->target_name);
-    bool is_primary = primary && strstr(o->holder.sentence, primary);
+    bool is_primary = primary && (o->record ? o->waiting.what == FOR_PRIMARY
+                                            : strstr(o->holder.sentence, primary) != NULL);
     const struct resource *kind = target_traits(spec->target_kind)->resource;
     struct kube_error error;
     cJSON *workload = NULL;
@@ -46,7 +47,8 @@ void pods_find_holder(struct outlook *o, struct kube_client *kube)
     struct kube_list_options options = {0};
     struct kube_error error;
 
-    if (!kube || o->holder.kind != HOLDER_PODS || !o->holder.sentence ||
+    if (!kube || o->holder.kind != HOLDER_PODS || !o->holder.sentence || o->holder.failed_check ||
+        o->waiting.what == FOR_OBJECTS || o->waiting.what == FOR_ROUTES ||
         !target_traits(o->canary.spec.target_kind)->has_template)
         return;
     options.label_selector = selector_of(o, kube);

@@ -164,6 +164,7 @@ static cJSON *find_members(struct asked *a)
     const struct members_source source = {a->ui->canaries, a->ui->events, a->ui->o.ns, sees,
                                           a->user};
 
+    members_name_ahead(&a->outlook, &source);
     return members_build(&a->outlook, &options, &source);
 }
 

@@ -88,7 +88,7 @@ cJSON *build_row(const struct outlook *o)
         build_time(o->status.transition_ms), "next",
         o->next_ms > 0 && o->forecast.tick_count > 0 ? build_step(o, 0) : cJSON_CreateNull(),
         "promotionAt", build_time(outlook_promotion_ms(o)), "openGates", build_open_gates(o),
-        "group", build_str(o->group), NULL);
+        "change", build_text_or_null(o->change), "group", build_str(o->group), NULL);
 }
 
 struct outlook_options ui_outlook_options(const struct ui *ui)

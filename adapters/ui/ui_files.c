@@ -54,7 +54,7 @@ static int read_scenario(struct arena *arena, const char *path,
         ret_file->yaml = arena_strdup(arena, strbuf_str(&yaml));
         if (play_scenario(&run, file.scenario) == 0)
             ret_file->run = arena_strdup(arena, strbuf_str(&run));
-        if (!ret_file->run || demo_add(demo, file.scenario, canary) != 0)
+        if (!ret_file->run || demo_add(demo, file.scenario) != 0)
             rc = EXIT_WORLD;
     }
     json_free(canary);

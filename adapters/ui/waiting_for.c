@@ -1,13 +1,10 @@
-/* Who holds a rollout: read from the last thing that was said of it. */
+/* Who holds a rollout. Without a record of the release, the last Event has to say it. */
 #include <string.h>
 
 #include "adapters/base/json_build.h"
-#include "adapters/base/release_record.h"
 #include "adapters/base/time.h"
 #include "adapters/flight/why.h"
 #include "adapters/ui/outlook.h"
-#include "engine/calendar.h"
-#include "engine/pace.h"
 #include "engine/text.h"
 
 #define PERSON_ASKED "a person asked for it" /* as adapters/flight/why.c says it of an abort */
@@ -63,10 +60,9 @@ static const struct meaning meanings[EVENT_COUNT] = {
     [EVENT_M_JUDGED] = {HOLDER_METRIC, "%m failed its judge at %x"},
     [EVENT_M_HELD] = {HOLDER_METRIC, "its metrics cannot be read"},
     [EVENT_M_WAIT] = {HOLDER_METRIC, "%m waits for more requests"},
-    [EVENT_GROUP_WAIT] = {HOLDER_GROUP, "it waits for %e"},
-    [EVENT_GROUP_AHEAD] = {HOLDER_GROUP, "it starts again to stay level with %e"},
     [EVENT_RB_GROUP] = {HOLDER_GROUP, "%e failed"},
-    [EVENT_TURN_WAIT] = {HOLDER_TURN, "it waits for its turn: %e"},
+    [EVENT_CRASHED] = {HOLDER_PODS, "a pod of the new version has failed: %e"},
+    [EVENT_WINDOW_NONE] = {HOLDER_PERSON, "it fits none of its windows"},
     [EVENT_NO_STEPS] = {HOLDER_PERSON, "its analysis has no steps: stepWeight, stepWeights or iterations is needed"},
     [EVENT_HELD_ON_CANARY] = {HOLDER_PODS, "the primary is not ready, and the canary keeps the traffic"},
 };
@@ -229,7 +225,7 @@ const char *event_sentence(struct arena *arena, const struct spec *spec, const s
 
 /* ---- who it is ---- */
 
-static struct holder by_event(const struct outlook *o, const struct event_text *h)
+struct holder holder_of_event(const struct outlook *o, const struct event_text *h)
 {
     enum holder_kind kind = meanings[h->id].kind;
     bool hook = kind == HOLDER_GATE || kind == HOLDER_HOOK;
@@ -240,7 +236,9 @@ static struct holder by_event(const struct outlook *o, const struct event_text *
                                          ? arena_strndup(o->arena, h->text, h->text_len)
                                          : NULL,
                            .sentence = event_sentence(o->arena, &o->canary.spec, h),
-                           .needs_person = kind == HOLDER_GATE || kind == HOLDER_PERSON};
+                           .needs_person = kind == HOLDER_GATE || kind == HOLDER_PERSON,
+                           .failed_check = kind == HOLDER_METRIC || kind == HOLDER_HOOK ||
+                                           h->id == EVENT_CRASHED};
 }
 
 const struct canary_event *outlook_last_told(const struct outlook *o)
@@ -255,7 +253,10 @@ const struct canary_event *outlook_last_told(const struct outlook *o)
 static struct holder by_person(const struct outlook *o)
 {
     static const char asked[] = "pause asked for by ";
-    struct holder h = {.kind = HOLDER_PERSON, .needs_person = true, .sentence = "paused"};
+    struct holder h = {.kind = HOLDER_PERSON,
+                       .needs_person = true,
+                       .since_ms = o->waiting.since_ms,
+                       .sentence = "paused"};
 
     for (size_t i = o->events.count; i > 0; i--) {
         const struct canary_event *t = &o->events.items[i - 1];
@@ -380,32 +381,6 @@ static struct holder not_told(const struct outlook *o)
                                             failed, failed == 1 ? " has" : "s have")};
 }
 
-int64_t outlook_window_ms(const struct outlook *o, int64_t now_ms)
-{
-    const struct spec *spec = &o->canary.spec;
-
-    return calendar_next_start(spec->calendar, now_ms, pace_release_ms(spec));
-}
-
-/* A wait may last days, and Events are kept for an hour. So the spec says when it ends. */
-static struct holder by_window(const struct outlook *o, int64_t now_ms)
-{
-    const struct calendar *calendar = o->canary.spec.calendar;
-    ms_t start_ms = outlook_window_ms(o, now_ms);
-    char start[16];
-    struct text t;
-
-    if (start_ms == MS_NEVER)
-        return (struct holder){
-            .kind = HOLDER_PERSON, .needs_person = true, .sentence = "it fits none of its windows"};
-    text_init(&t, start, sizeof start);
-    calendar_add_time(&t, calendar, start_ms);
-    return (struct holder){.kind = HOLDER_WINDOW,
-                           .since_ms = o->status.transition_ms,
-                           .sentence = arena_printf(o->arena, "it waits for its window on %s %s",
-                                                    start, calendar->zone.name)};
-}
-
 static uint32_t next_hook(const struct analysis_spec *a, enum hook_type type, uint32_t from)
 {
     while (from < a->hook_count && a->hooks[from].type != type)
@@ -426,7 +401,7 @@ static struct holder by_gate(const struct outlook *o)
     uint32_t gate = next_hook(a, type, 0);
     struct holder h;
 
-    if ((!starts && o->status.phase != PHASE_WAITING_PROMOTION) || (o->memory & MEMORY_WAITS) != 0)
+    if (!starts && o->status.phase != PHASE_WAITING_PROMOTION)
         return (struct holder){0};
     for (size_t i = 0; i < o->events.count; i++) {
         struct event_text r = event_text_read(&o->canary.spec, o->events.items[i].message);
@@ -439,7 +414,7 @@ static struct holder by_gate(const struct outlook *o)
     if (gate >= a->hook_count)
         return (struct holder){0};
     halt.index = (uint16_t)gate;
-    h = by_event(o, &halt);
+    h = holder_of_event(o, &halt);
     h.since_ms = o->status.condition_update_ms;
     return h;
 }
@@ -458,66 +433,80 @@ static struct holder by_route(const struct outlook *o)
     return h;
 }
 
-static struct waiting waiting_of(const struct outlook *o)
+/* `h`, unless the operator should have said something after `due_ms`, and has not. */
+static struct holder unless_silent(const struct outlook *o, struct holder h, int64_t due_ms,
+                                   int64_t now_ms)
 {
-    cJSON *record = release_record_parse(json_get(o->object, "status"));
-    struct waiting waiting = release_record_waiting(record);
+    int64_t silence_ms = 3 * o->canary.spec.analysis.interval_ms;
 
-    json_free(record);
-    return waiting;
+    if (due_ms == 0 || now_ms - due_ms <= (silence_ms > SILENCE_MS ? silence_ms : SILENCE_MS))
+        return h;
+    return (struct holder){.kind = HOLDER_PERSON,
+                           .needs_person = true,
+                           .since_ms = due_ms,
+                           .sentence = "its operator has gone silent"};
 }
 
-static struct holder by_release(const struct outlook *o, int64_t now_ms)
+/* Something that does not go away by itself, and not a pod that takes its time. */
+static bool is_refusal(const struct holder *h)
 {
-    int64_t silence_ms = 3 * o->canary.spec.analysis.interval_ms, heard_ms;
+    return h->kind == HOLDER_PODS && h->sentence && !h->failed_check &&
+           strstr(h->sentence, "not ready") == NULL && strstr(h->sentence, "replicas") == NULL;
+}
+
+/* For Canaries without a record: those of Flagger and its profile, and a first installation. */
+static struct holder by_events(const struct outlook *o, int64_t now_ms)
+{
     const struct canary_event *last = outlook_last_told(o), *telling;
     struct event_text heard;
     struct holder h = {0};
 
-    if (o->status.phase == PHASE_FAILED) /* paused or not, this is to be known */
-        return of_failure(o);
-    if ((o->memory & MEMORY_PAUSED) != 0)
-        return by_person(o);
-    if (o->canary.spec.suspend)
-        return (struct holder){.kind = HOLDER_PERSON,
-                               .needs_person = phase_moves(o->status.phase),
-                               .sentence = "its spec says suspend"};
-    if ((o->memory & MEMORY_WAITS_WINDOW) != 0 && o->canary.spec.calendar &&
-        phase_moves(o->status.phase))
-        return by_window(o, now_ms);
-    if ((o->memory & MEMORY_WAITS_OTHERS) != 0 && o->status.phase == PHASE_WAITING)
-        return (struct holder){.kind = HOLDER_TURN,
-                               .since_ms = o->status.transition_ms,
-                               .sentence = "it waits for its turn"};
-    if (o->status.stage == RELEASE_MANUAL && waiting_of(o).what == FOR_APPROVAL)
-        return (struct holder){.kind = HOLDER_PERSON,
-                               .needs_person = true,
-                               .since_ms = waiting_of(o).since_ms,
-                               .sentence = "it waits for an approval of its step"};
     if (o->status.phase == PHASE_NONE && !last)
         return (struct holder){.kind = HOLDER_PERSON,
                                .sentence = "no operator has taken it up yet"};
+    if ((o->memory & MEMORY_WAITS) != 0 && o->status.phase == PHASE_WAITING)
+        return (struct holder){.kind = HOLDER_TURN,
+                               .since_ms = o->status.transition_ms,
+                               .sentence = "it waits for a window or for other releases"};
     if ((!phase_moves(o->status.phase) && o->status.phase != PHASE_INITIALIZING) || !last)
         return by_gate(o);
     telling = telling_event(o, &heard);
     if (telling)
-        h = by_event(o, &heard);
+        h = holder_of_event(o, &heard);
     if (telling && h.kind != HOLDER_GATE && o->status.transition_ms > telling->at_ms + TOGETHER_MS)
         h = (struct holder){0}; /* the status has changed since, and nothing was said of why */
     h.since_ms = h.sentence ? said_since(o, telling, heard) : 0;
+    h.is_stuck = is_refusal(&h);
     if (!h.sentence)
         h = by_gate(o);
     if (!h.sentence && o->status.failed_checks > 0 &&
         last->at_ms + TOGETHER_MS < o->status.transition_ms)
         h = not_told(o);
-    heard_ms = last->at_ms > o->status.transition_ms ? last->at_ms : o->status.transition_ms;
-    silence_ms = silence_ms > SILENCE_MS ? silence_ms : SILENCE_MS;
-    if (h.kind != HOLDER_GATE && now_ms - heard_ms > silence_ms)
+    if (h.kind == HOLDER_GATE)
+        return h;
+    return unless_silent(
+        o, h, last->at_ms > o->status.transition_ms ? last->at_ms : o->status.transition_ms,
+        now_ms);
+}
+
+static struct holder by_release(const struct outlook *o, int64_t now_ms)
+{
+    if (o->status.phase == PHASE_FAILED) { /* paused or not, this is to be known */
+        struct holder h = of_failure(o);
+
+        h.sentence = failure_with_wait(o, h.sentence);
+        return h;
+    }
+    if ((o->memory & MEMORY_PAUSED) != 0)
+        return by_person(o);
+    if (o->canary.spec.suspend)
         return (struct holder){.kind = HOLDER_PERSON,
-                               .needs_person = true,
-                               .since_ms = heard_ms,
-                               .sentence = "its operator has gone silent"};
-    return h;
+                               .needs_person = phase_moves(o->status.phase),
+                               .since_ms = o->waiting.since_ms,
+                               .sentence = "its spec says suspend"};
+    if (o->record)
+        return unless_silent(o, holder_of_record(o), record_due_ms(o), now_ms);
+    return by_events(o, now_ms);
 }
 
 struct holder holder_find(const struct outlook *o, int64_t now_ms)
@@ -531,13 +520,6 @@ struct holder holder_find(const struct outlook *o, int64_t now_ms)
     return h;
 }
 
-/* Something that does not go away by itself, and not a pod that takes its time. */
-static bool is_refused(const struct outlook *o)
-{
-    return o->holder.kind == HOLDER_PODS && strstr(o->holder.sentence, "not ready") == NULL &&
-           strstr(o->holder.sentence, "replicas") == NULL;
-}
-
 static double share_used(int32_t count, int32_t limit)
 {
     return count <= 0 ? 0 : count >= limit ? 1 : (double)count / limit;
@@ -545,10 +527,12 @@ static double share_used(int32_t count, int32_t limit)
 
 double outlook_trouble(const struct outlook *o)
 {
-    bool fails = o->holder.kind == HOLDER_METRIC || o->holder.kind == HOLDER_HOOK;
+    /* A version that crashes loses its pods, and the release then waits for them. */
+    bool fails =
+        o->holder.failed_check || o->holder.kind == HOLDER_METRIC || o->waiting.what == FOR_CANARY;
     double failed, unread;
 
-    if (is_refused(o) || o->invalid ||
+    if (o->holder.is_stuck || o->invalid ||
         (o->holder.kind == HOLDER_COMMAND && strcmp(o->holder.name, "abort") == 0))
         return 1;
     if (!phase_moves(o->status.phase) || !fails)

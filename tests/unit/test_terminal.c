@@ -68,11 +68,11 @@ static const struct {
 } tables[] = {
     {60, "ROLLOUT    PHASE               NEW  FAILED\n"
          "prod/shop  Progressing       100 %  1 of 3\n"
-         "    100 % of matches in 5s: 1 metric; gates a, b are open\n"
-         "    for every release\n"
+         "    next: 100 % of matches, in 5s; gates a, b are open for\n"
+         "    every release\n"
          "prod/cart  Initialized         0 %  -\n"},
     {100, "ROLLOUT    PHASE               NEW  FAILED     HELD BY, OR NEXT\n"
-          "prod/shop  Progressing       100 %  1 of 3     100 % of matches in 5s: 1 metric; gates "
+          "prod/shop  Progressing       100 %  1 of 3     next: 100 % of matches, in 5s; gates "
           "a, b are open\n"
           "                                               for every release\n"
           "prod/cart  Initialized         0 %  -          \n"},
