@@ -128,6 +128,11 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
             <h2 id="act-name">
               {nameOf(chosen)}: <bdi>{rollout.name}</bdi>
             </h2>
+            {rollout.change && (
+              <p class="change">
+                <bdi>{rollout.change}</bdi>
+              </p>
+            )}
             <p>
               {present ? sentence(present.effect) : `${nameOf(chosen)} no longer applies: the rollout is now ${rollout.phase}.`}
             </p>

@@ -65,7 +65,7 @@ function runsOf(points: Point[], until: number) {
 
 function Traffic({ p, x, width, top }: { p: Props; x: (at: number) => number; width: number; top: number }) {
   const y = (weight: number) => top + TRAFFIC * (1 - weight / 100);
-  const known = p.foreseen?.length ? (p.now ?? p.to) : p.to;
+  const known = p.foreseen?.length ? Math.max(p.from, p.now ?? p.to) : p.to;
   const runs = runsOf(p.weights, known).map((run) => ({ from: run.points[0].at, line: stairs(run.points, run.until, x, y) }));
   const last = p.weights.findLast(({ weight }) => weight !== null)?.weight ?? 0;
   const coming = p.foreseen?.length ? stairs([{ at: known, weight: last }, ...(p.foreseen as Known[])], p.to, x, y) : "";
@@ -185,7 +185,7 @@ export function Chart(p: Props) {
               {p.time(at)}
             </text>
           ))}
-          {p.now !== undefined && p.now < p.to && (
+          {p.now !== undefined && p.now >= p.from && p.now < p.to && (
             <>
               <line class="now" x1={x(p.now)} x2={x(p.now)} y1={top - 4} y2={bottom} />
               <text class="now" x={x(p.now)} y={top - 7} text-anchor="middle">

@@ -1,7 +1,7 @@
 // The newest release as a picture, with the steps that come. What nobody has told is left out, and the picture says so.
 import type { Happening, Rollout } from "./api";
 import { Chart, type Point, type Series } from "./chart";
-import { clock, isPromoted, percent } from "./words";
+import { isPromoted, percent, when } from "./words";
 
 /** What stands before the text of the newest of Events that are kept as one, with one value for all of them. */
 const combined = "(combined from similar events): ";
@@ -81,19 +81,22 @@ export function Course({ r, now }: { r: Rollout; now: number }) {
   if (isPromoted(r.phase)) promote(r, weights);
   const foreseen = r.steps.map((s) => ({ at: Math.max(Date.parse(s.at), now), weight: s.weight }));
   const end = Math.max(weights.at(-1)!.at, ...metrics.flatMap((m) => m.points.map(({ at }) => at)));
+  // A wait of days for a window would leave no room for the steps.
+  const opens = r.holder?.kind === "window" && r.weight === 0 && foreseen.length > 0 && foreseen[0].at - (r.intervalMs ?? 60_000);
+  const later = opens && opens > now ? opens : undefined;
   const gaps = weights.some(({ weight }) => weight === null);
   return (
     <>
       <Chart
         label={`The new version gets ${percent(r.weight)} of the ${r.matched ? "matching requests" : "traffic"}.${gaps ? " Some of the steps before are not known." : ""}`}
         matched={r.matched}
-        from={weights[0].at}
+        from={later ?? weights[0].at}
         to={(foreseen.length ? Math.max(foreseen.at(-1)!.at, now) : end) + (r.intervalMs ?? 60_000) / 2}
         now={foreseen.length ? now : undefined}
-        weights={weights}
+        weights={later ? [] : weights}
         foreseen={foreseen}
-        metrics={metrics.filter((m) => m.points.length > 0)}
-        time={clock}
+        metrics={later ? [] : metrics.filter((m) => m.points.length > 0)}
+        time={(at) => when(at, now)}
       />
       {gaps && <p class="soft">Where the picture is hatched, the cluster has not kept the steps.</p>}
     </>

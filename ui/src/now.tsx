@@ -4,7 +4,7 @@ import { address, replaceAddress } from "./address";
 import { keyIsTold, type Row } from "./api";
 import { idOf, useClock, useLive } from "./live";
 import { hasRelease, Phase, sentence, Share, told, Unheard } from "./parts";
-import { ago, atRest, byNumbers, clock, earliest, isUnderWay, openGates, percent, until } from "./words";
+import { ago, atRest, byNumbers, earliest, isUnderWay, openGates, percent, shortChange, until, when } from "./words";
 
 const groups: [string, string, (row: Row) => boolean][] = [
   ["", "All", () => true],
@@ -49,7 +49,9 @@ function choose(rows: Iterable<Row>, query: URLSearchParams): Row[] {
   const sign = sort.startsWith("-") ? -1 : 1;
   return [...rows]
     .filter(
-      (row) => inGroup(row) && words.every((word) => `${idOf(row)} ${row.phase} ${row.group ?? ""}`.toLowerCase().includes(word)),
+      (row) =>
+        inGroup(row) &&
+        words.every((word) => `${idOf(row)} ${row.phase} ${row.group ?? ""} ${row.change ?? ""}`.toLowerCase().includes(word)),
     )
     .sort((a, b) => sign * order(a, b) || byName(a, b));
 }
@@ -100,10 +102,9 @@ function State({ row, now }: { row: Row; now: number }) {
     );
   if (row.next)
     return (
-      <span class="state soft">
-        {percent(row.next.weight)} {row.matched && "of matches "}
-        {until(row.next.at, now)}
-        {row.next.what && `: ${row.next.what}`}
+      <span class="state soft" title={row.next.what}>
+        Next: {percent(row.next.weight)}
+        {row.matched && " of matches"}, {until(row.next.at, now)}
       </span>
     );
   return <span class="state soft">{row.needsPerson ? "Needs you" : atRest(row.phase)}</span>;
@@ -131,6 +132,12 @@ function Line({ row, index, now }: { row: Row; index: number; now: number }) {
         <small>
           <bdi>{row.namespace}</bdi>
           {row.group && ` · group ${row.group}`}
+          {row.change && (
+            <bdi title={row.change}>
+              {" · "}
+              {shortChange(row.change)}
+            </bdi>
+          )}
           {row.openGates.length > 0 && row.waits && (
             <span class="gates" title={openGates(row.openGates)}>
               {" "}
@@ -157,7 +164,7 @@ function Line({ row, index, now }: { row: Row; index: number; now: number }) {
       <td class="c-promotion number">
         {promotionAt && (
           <>
-            {clock(promotionAt)}
+            {when(promotionAt, now)}
             <small>{until(promotionAt, now)}</small>
           </>
         )}
@@ -224,8 +231,8 @@ export function Now({ query }: { query: URLSearchParams }) {
         </div>
         <input
           type="search"
-          aria-label="Find by name, namespace, group or phase"
-          placeholder="Name, namespace, group or phase"
+          aria-label="Find by name, namespace, group, image or phase"
+          placeholder="Name, namespace, group, image, phase"
           aria-keyshortcuts="/"
           value={query.get("q") ?? ""}
           onInput={(event) => filter("q", event.currentTarget.value)}

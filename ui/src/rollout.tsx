@@ -2,7 +2,18 @@
 import { useEffect, useState } from "preact/hooks";
 import { Act, ReadOnly } from "./act";
 import { address } from "./address";
-import { get, Refusal, rolloutPath, type Check, type Rollout as One, type Row, type Step } from "./api";
+import {
+  get,
+  Refusal,
+  rolloutPath,
+  type Check,
+  type Holder,
+  type Past,
+  type Release,
+  type Rollout as One,
+  type Row,
+  type Step,
+} from "./api";
 import { Course, isCombined, plain } from "./course";
 import { idOf, setServerNow, useClock, useLive } from "./live";
 import { Ending, Fact, gist, Gist, hasRelease, Icon, Phase, sentence, Share, Unheard, Warning } from "./parts";
@@ -11,7 +22,6 @@ import {
   ago,
   atRest,
   bounds,
-  clock,
   day,
   duration,
   earliest,
@@ -22,6 +32,7 @@ import {
   percent,
   unitOf,
   until,
+  when,
 } from "./words";
 
 /** The answer of the server, asked again whenever the stream tells of a change. */
@@ -105,12 +116,12 @@ function Facts({ r, now }: { r: Shown; now: number }) {
       )}
       {r.next && (
         <Fact name={r.trouble > 0 ? "Next step, if it recovers" : "Next step"} note={r.next.what}>
-          {percent(r.next.weight)} {r.holder?.kind === "gate" ? "once it is approved" : until(r.next.at, now)}
+          {percent(r.next.weight)}, {r.holder?.kind === "gate" ? "once it is approved" : until(r.next.at, now)}
         </Fact>
       )}
       {promotionAt && (
         <Fact name="Promoted at the earliest" note={until(promotionAt, now)}>
-          {clock(promotionAt)}
+          {when(promotionAt, now)}
         </Fact>
       )}
       {!r.next && r.since && (
@@ -255,7 +266,7 @@ function gatherSteps(steps: Step[]): Step[][] {
   return runs;
 }
 
-function Lists({ r }: { r: One }) {
+function Lists({ r, now }: { r: One; now: number }) {
   const coming = gatherSteps(r.steps);
   const happened = gather(r.timeline, (h) => `${h.weight} ${gist(plain(h.message)).replace(/\d+/g, "")}`);
   return (
@@ -266,10 +277,10 @@ function Lists({ r }: { r: One }) {
           <ol class="course coming">
             {coming.map((run) => {
               const last = run.at(-1)!;
-              const times = run.length > 1 && `${run.length} steps, until ${clock(last.at)}`;
+              const times = run.length > 1 && `${run.length} steps, until ${when(last.at, now)}`;
               return (
                 <li>
-                  <time dateTime={run[0].at}>{clock(run[0].at)}</time>
+                  <time dateTime={run[0].at}>{when(run[0].at, now)}</time>
                   <b>{percent(run[0].weight)}</b>
                   <span>
                     {afterwards(run[0].phase, run[0].what)}{" "}
@@ -295,13 +306,13 @@ function Lists({ r }: { r: One }) {
             const alike = run.every(({ message }) => message === h.message) && !isCombined(h);
             return (
               <li key={`${run[0].first}${run[0].message}`} class={h.type === "Warning" ? "warning" : ""}>
-                <time dateTime={h.at}>{clock(h.at)}</time>
+                <time dateTime={h.at}>{when(h.at, now)}</time>
                 <b>{h.weight != null && percent(h.event === "TO_PRIMARY" ? 100 : h.weight)}</b>
                 <div>
                   <Gist text={plain(h.message)}>{h.type === "Warning" && <Warning />}</Gist>{" "}
                   {times > 1 && (
                     <small>
-                      {alike ? `${times} times` : `the last of ${times}`} since {clock(run[0].first)}
+                      {alike ? `${times} times` : `the last of ${times}`} since {when(run[0].first, now)}
                     </small>
                   )}
                 </div>
@@ -314,39 +325,61 @@ function Lists({ r }: { r: One }) {
   );
 }
 
+const results: Record<string, string> = { Succeeded: "promoted", Failed: "rolled back" };
+/** Without a flight record, the status still knows the last few releases. */
+const pastOf = (release: Release): Past => ({
+  id: release.began,
+  began: release.began,
+  ended: null,
+  result: results[release.result ?? ""] ?? "replaced",
+  weight: null,
+  workMs: null,
+  waitMs: null,
+  why: null,
+  change: release.change,
+});
+
 function Before({ r }: { r: One }) {
   const changes = r.explanation?.changes.filter((c) => c.to && ["promoted", "go on"].includes(c.would)) ?? [];
   if (r.recordProblem) return <p class="problem">{sentence(`the flight record cannot be read: ${r.recordProblem}`)}</p>;
-  if (r.past.length === 0) return null;
+  const recorded = r.past.length > 0;
+  const past = recorded ? r.past : r.earlier.map(pastOf);
+  if (past.length === 0) return null;
   return (
     <section>
-      <h2>Releases on record</h2>
+      <h2>{recorded ? "Releases on record" : "Earlier releases"}</h2>
       <table class="plain cards">
         <thead>
           <tr>
             <th scope="col">began</th>
+            <th scope="col">change</th>
             <th scope="col">ended</th>
-            <th scope="col">worked</th>
-            <th scope="col">waited</th>
-            <th scope="col">why</th>
+            {recorded && ["worked", "waited", "why"].map((name) => <th scope="col">{name}</th>)}
           </tr>
         </thead>
         <tbody>
-          {r.past.map((p) => (
+          {past.map((p) => (
             <tr key={p.id}>
               <th scope="row" class="short">
                 {day(p.began)}
               </th>
+              <td data-label="change" class="change">
+                <bdi>{p.change ?? "–"}</bdi>
+              </td>
               <td data-label="ended">
                 <Ending words={p.result} />
               </td>
-              <td data-label="worked" class="short">
-                {p.workMs == null ? "–" : duration(p.workMs)}
-              </td>
-              <td data-label="waited" class="short">
-                {p.waitMs == null ? "–" : duration(p.waitMs)}
-              </td>
-              <td data-label="why">{p.why ? <Gist text={p.why} /> : "–"}</td>
+              {recorded && (
+                <>
+                  <td data-label="worked" class="short">
+                    {p.workMs == null ? "–" : duration(p.workMs)}
+                  </td>
+                  <td data-label="waited" class="short">
+                    {p.waitMs == null ? "–" : duration(p.waitMs)}
+                  </td>
+                  <td data-label="why">{p.why ? <Gist text={p.why} /> : "–"}</td>
+                </>
+              )}
             </tr>
           ))}
         </tbody>
@@ -361,6 +394,18 @@ function Before({ r }: { r: One }) {
   );
 }
 
+/** When the wait ends, and what a person can do about it. */
+function Wait({ holder, now }: { holder: Holder; now: number }) {
+  const end = (at: string) => {
+    if (holder.kind === "window") return `It opens ${until(at, now)}.`;
+    return Date.parse(at) > now ? `Its deadline is ${until(at, now)}.` : `Its deadline passed ${ago(at, now)}.`;
+  };
+  // Gates and windows have their buttons right below.
+  const advice = holder.advice && !["gate", "window", "turn"].includes(holder.kind) && sentence(holder.advice);
+  const words = [holder.since && `For ${duration(now - Date.parse(holder.since))}.`, holder.until && end(holder.until), advice];
+  return <small>{words.filter(Boolean).join(" ")}</small>;
+}
+
 /** What holds it, or that nothing does. The time stands beside what a screen reader repeats when it changes. */
 function Why({ r, now }: { r: Shown; now: number }) {
   const { unheard, problem, state } = useLive();
@@ -368,7 +413,8 @@ function Why({ r, now }: { r: Shown; now: number }) {
   const nothing = () => {
     if (unheard) return "";
     if (problem || state === "lost") return "Nothing held it when it was last seen.";
-    return isLate(r.next!.at, now) ? "Its next step is late, for no known reason." : "Nothing holds it.";
+    if (isLate(r.next!.at, now)) return "Its next step is late. Check that the operator runs.";
+    return r.stay?.watch ? "All users are on the new version. The old one stands by until the watch ends." : "Nothing holds it.";
   };
   const answer = r.holder?.answer;
   return (
@@ -382,7 +428,7 @@ function Why({ r, now }: { r: Shown; now: number }) {
           </small>
         )}
       </span>{" "}
-      {r.holder?.since && !r.why && <small>For {duration(now - Date.parse(r.holder.since))}.</small>}
+      {r.holder && !r.why && <Wait holder={r.holder} now={now} />}
     </p>
   );
 }
@@ -404,6 +450,11 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
       <h1>
         <bdi>{name}</bdi> {shown && <Phase phase={shown.phase} paused={shown.paused} fails={shown.trouble > 0} />}
       </h1>
+      {shown?.change && (
+        <p class="change">
+          <bdi>{shown.change}</bdi> {r?.release && <small>since {when(r.release.began, now)}</small>}
+        </p>
+      )}
       <Unheard />
       {problem && (
         <p class="problem" role="alert">
@@ -427,7 +478,7 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
           <Members r={r} />
           <Course r={r} now={now} />
           <Checks checks={r.checks} now={now} />
-          <Lists r={r} />
+          <Lists r={r} now={now} />
           <Before r={r} />
         </>
       )}

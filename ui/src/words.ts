@@ -30,6 +30,17 @@ const clockFormat = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: 
 const dayFormat = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", hour: "2-digit", minute: "2-digit" });
 export const clock = (at: string | number) => clockFormat.format(new Date(at));
 export const day = (at: string) => dayFormat.format(new Date(at));
+const weekdayFormat =
+    new Intl.DateTimeFormat("en-GB", {weekday : "short", hour : "2-digit", minute : "2-digit"});
+const WEEK_MS = 6.5 * 86_400_000;
+/** The time of day, with its day unless that is today. */
+export function when(at: string|number, now: number): string
+{
+    const time = new Date(at);
+    if (time.toDateString() === new Date(now).toDateString())
+        return clock(at);
+    return (Math.abs(time.getTime() - now) < WEEK_MS ? weekdayFormat : dayFormat).format(time);
+}
 /** A time within a simulation. */
 export function virtual(ms: number): string {
   const s = Math.round(ms / 1000);
@@ -68,7 +79,15 @@ const resting: Record<string, string> = {
   Succeeded: "Its last release was promoted",
   Terminating: "Is being deleted",
 };
-export const atRest = (phase: string) => resting[phase] ?? "Nothing to do";
+/** For a rollout that has neither a holder nor a next step. */
+export const atRest = (phase: string) =>
+    resting[phase] ??
+    (phase === "Initializing" ? "Is being set up" : "What comes next is not known");
+
+/** Without registries and long digests, so that the tags fit into a row. */
+export const shortChange = (change: string) =>
+    change.replace(/[^\s,]+\/(?=[^\s/,]+[:@])/g, "")
+        .replace(/(@sha256:[0-9a-f]{7})[0-9a-f]+/g, "$1");
 
 const nameList = new Intl.ListFormat("en-GB");
 export const openGates = (names: string[]) =>
