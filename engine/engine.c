@@ -58,7 +58,8 @@ bool rollout_reacts(const struct status *status, const struct spec *spec)
 
 static bool asks_for_routes(const struct rollout *r)
 {
-    return r->ask_kind == ASK_ROUTES_SET || r->ask_kind == ASK_COOKIES;
+    return r->ask_kind == ASK_ROUTES_SET || r->ask_kind == ASK_COOKIES ||
+           r->ask_kind == ASK_CAPACITY;
 }
 
 void open_ask(struct tick *t, enum ask_kind kind)
@@ -122,7 +123,7 @@ static void end_tick(struct tick *t)
     if (!has(t, F_MEND | F_COMMAND_ONLY))
         t->r->pods_failed = false; /* a new interval begins */
     t->r->waits = t->r->stage = 0;
-    t->r->canary_overdue = false;
+    t->r->canary_overdue = t->r->recreates = false;
     leave_procedures(t->r);
     t->r->ask_kind = ASK_NONE;
     t->out->ask.kind = ASK_DONE;
@@ -158,7 +159,7 @@ void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kin
     r->duties = r->gaps = 0;
     r->waits = FOR_UNSEEN;
     r->stage = RELEASE_UNKNOWN;
-    r->canary_overdue = false;
+    r->canary_overdue = r->recreates = false;
     r->primary = WEIGHT_TOTAL;
     r->canary = 0;
     r->cursor = 0;

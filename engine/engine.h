@@ -52,7 +52,7 @@ enum ask_kind {
     /* effects */
     /*
      * Write ask.primary, .canary and .flag (mirror). This may renew session cookies, which the next
-     * save stores. Returning users first wait for the primary's pods (engine/enough_pods.h).
+     * save stores. An ask that stops pods waits until PODS_DRAIN_MS after users were last moved.
      */
     ASK_ROUTES_SET,
     ASK_SCALE_UP,
@@ -68,6 +68,11 @@ enum ask_kind {
      */
     ASK_COOKIES,
     ASK_OTHERS, /* ask.index: enum fleet_question; only if rollout.company has others */
+    /*
+     * Does the side that gains users by the routes ask.primary and .canary have the pods for them?
+     * The driver requests what is missing. See engine/enough_pods.h.
+     */
+    ASK_CAPACITY,
     ASK_KIND_COUNT
 };
 const char *ask_kind_name(enum ask_kind kind);
@@ -143,6 +148,7 @@ struct answer {
      * them are ready, and its update is over or past its deadline.
      */
     bool can_serve;
+    bool recreates;  /* ASK_CANARY_READY: a promotion stops all pods of the primary at once */
     uint8_t crashes; /* ASK_CANARY_READY: enum crashes; `subject` names the cause */
     /*
      * ASK_METRIC with NO_VALUE: the primary has no values either. With ask.flag: the primary has

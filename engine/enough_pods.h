@@ -1,24 +1,59 @@
 /*
- * engine/enough_pods.h — users return to the primary only when it has the pods for them.
+ * engine/enough_pods.h — a side gets more users only when it has the pods for them.
  *
- * While the canary has the users, an autoscaler removes the primary's idle pods. So before an
- * ASK_ROUTES_SET gives the primary a larger share, every driver requests the pods for that share
- * and waits for them. It does not wait if the canary has no ready pod. The driver waits, not the
- * engine, because the wait is shorter than most intervals.
+ * An autoscaler gives each side pods for the users it has, not for those it is about to get. So the
+ * engine asks ASK_CAPACITY before it writes routes (engine/tick/routes.c). Every driver then
+ * requests the missing pods, and answers by the rules of this header. Waits that are shorter than
+ * most intervals are the driver's, and longer ones are the engine's.
  */
 #ifndef COALMINE_ENGINE_ENOUGH_PODS_H
 #define COALMINE_ENGINE_ENOUGH_PODS_H
 
-#include "engine/units.h"
+#include "engine/engine.h"
 
+/* Within a tick, users wait this long at most, and only once if the pods do not come. */
 #define PODS_WAIT_MS_MAX 60000
 /* The autoscaler must keep those pods during the wait, and until it has measured their load. */
 #define PODS_RAISED_MS 120000
+/* Proxies get this long to follow a route, before the pods that its users have left are stopped. */
+#define PODS_DRAIN_MS 5000
+
+/* ask.index of ASK_CAPACITY. */
+enum pods_patience {
+    PODS_LOOK,    /* answer at once */
+    PODS_WAIT,    /* wait for the pods first, up to PODS_WAIT_MS_MAX */
+    PODS_OVERDUE, /* the deadline has passed: half of the pods are enough, and fewer are FAILED */
+};
+
+/* A move of users, as the side that gains them sees it. All zero = nothing has to be compared. */
+struct pods_move {
+    bool to_canary;
+    int32_t from, to;  /* its share of the users */
+    int32_t threshold; /* its ready threshold, in percent */
+    int64_t all;       /* how many pods serve all users */
+    int64_t needed;    /* for the share `to` */
+    int64_t ready, other_ready;
+};
 
 /* How many pods a share of the traffic needs, if `all` pods serve all of it. */
 static inline int64_t pods_for_share(int64_t all, int32_t weight)
 {
     return (all * weight + WEIGHT_TOTAL - 1) / WEIGHT_TOTAL;
 }
+
+/* Set the direction, shares and threshold of a move between two weights of the canary. */
+struct pods_move pods_move_of(const struct spec *s, int32_t canary_now, int32_t canary_next);
+/* Nine in ten of the needed pods suffice. So do fewer, if the users are worse off where they are.
+ */
+bool pods_suffice(const struct pods_move *m);
+/* Answer ASK_CAPACITY. Unless that is OK, answer.primary and .canary are the routes that fit. */
+void pods_answer(const struct pods_move *m, const struct ask *ask, struct answer *out);
+/*
+ * The largest share that the canary may have after the step that follows this weight. Drivers
+ * request its pods a step ahead, so that they start while the present step is judged.
+ */
+int32_t pods_next_share(const struct spec *s, int32_t weight);
+/* Must the idle primary keep the pods for all users? It must from a watch until they are back. */
+bool pods_stand_by(const struct spec *s, const struct status *status);
 
 #endif

@@ -104,6 +104,7 @@ const char *ask_kind_name(enum ask_kind kind)
         [ASK_FINALIZER_REMOVE] = "finalizer-remove",
         [ASK_COOKIES] = "cookies",
         [ASK_OTHERS] = "others",
+        [ASK_CAPACITY] = "capacity",
     };
 
     return (unsigned)kind < ASK_KIND_COUNT ? names[kind] : "?";

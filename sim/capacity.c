@@ -120,6 +120,12 @@ static void become_ready(struct scaler *s)
         s->starting[i] = s->starting[i + n];
 }
 
+int32_t scaler_ready(struct scaler *s)
+{
+    become_ready(s);
+    return s->ready;
+}
+
 /* What a stretch of time without any change comes to. */
 static void pass(struct scaler *s, ms_t to_ms, double rps)
 {

@@ -44,6 +44,8 @@ struct scaler {
 void scaler_init(struct scaler *s, const struct capacity_model *model, double rps);
 /* Somebody raises it to so many pods. Returns how long it takes until they are ready. */
 ms_t scaler_grow(struct scaler *s, int32_t pods);
+/* How many pods are ready now. */
+int32_t scaler_ready(struct scaler *s);
 /* During a watch the primary keeps so many pods, although it has no users. */
 void scaler_stand_by(struct scaler *s, int32_t pods, ms_t until_ms);
 /* The load is `rps` until `to_ms`. */

@@ -50,7 +50,7 @@ static void count_capacity(struct world *w, const struct exposure_step *last, ms
             w->scaler.now_ms = w->scaler.look_ms = at_ms;
             w->scaled = true;
         }
-        if (pace_is_watching(w->spec, &w->stored) && deviates(w->spec, ENOUGH_PODS))
+        if (pods_stand_by(w->spec, &w->stored))
             scaler_stand_by(&w->scaler, w->served_all, next);
         scaler_run(&w->scaler, next, rps);
         if (last->primary_weight == WEIGHT_TOTAL)
@@ -219,19 +219,6 @@ static int32_t replicas_for_canary(const struct world *w)
     return 1;
 }
 
-ms_t world_wait_for_pods(struct world *w, const struct ask *ask)
-{
-    ms_t wait_ms;
-
-    if (ask->kind != ASK_ROUTES_SET || !w->scaled || ask->primary <= w->primary_weight ||
-        !deviates(w->spec, ENOUGH_PODS))
-        return 0;
-    wait_ms = scaler_grow(&w->scaler, (int32_t)pods_for_share(w->served_all, ask->primary));
-    if (!side_up(w, &w->canary))
-        return 0;
-    return wait_ms < PODS_WAIT_MS_MAX ? wait_ms : PODS_WAIT_MS_MAX;
-}
-
 bool world_is_changed_by(enum ask_kind kind)
 {
     static const bool changes[ASK_KIND_COUNT] = {
@@ -261,11 +248,14 @@ static void perform(struct world *w, const struct ask *ask, struct answer *out)
         w->primary_weight = ask->primary;
         w->canary_weight = ask->canary;
         w->mirrored = ask->flag;
+        world_grow_ahead(w);
         break;
     case ASK_SCALE_UP:
         side_set(w, &w->canary, w->target, replicas_for_canary(w));
+        world_grow_ahead(w);
         break;
     case ASK_SCALE_ZERO:
+        w->grown = (struct grown_pods){0};
         side_set(w, &w->canary, w->target, 0);
         break;
     case ASK_PROMOTE:
@@ -309,6 +299,7 @@ static void perform(struct world *w, const struct ask *ask, struct answer *out)
     case ASK_METRICS_OPEN:
     case ASK_METRIC:
     case ASK_OTHERS:
+    case ASK_CAPACITY:
     case ASK_KIND_COUNT:
         break;
     }
@@ -381,6 +372,9 @@ static ms_t answer_fact(struct world *w, const struct ask *ask, struct answer *o
     case ASK_ROUTES_GET:
         answer_routes(w, out);
         break;
+    case ASK_CAPACITY:
+        world_answer_capacity(w, ask, out);
+        break;
     case ASK_HOOK:
         return world_answer_hook(w, ask, out);
     case ASK_METRIC:
@@ -433,6 +427,10 @@ ms_t world_answer(struct world *w, const struct ask *ask, struct answer *out)
     if (fault) {
         if (ask->kind == ASK_ROUTES_GET) /* routes that a gateway rejects can still be read */
             answer_routes(w, out);
+        if (ask->kind == ASK_CAPACITY) { /* half of the users who move would fit */
+            out->canary = (w->canary_weight + ask->canary) / 2;
+            out->primary = WEIGHT_TOTAL - out->canary;
+        }
         out->outcome = !w->crashed ? fault->outcome : fault->lands ? OUTCOME_OK : OUTCOME_RETRY;
         out->forbidden = ask->kind == ASK_SAVE && out->outcome == OUTCOME_FAILED;
         answer_text(out, fault->text);

@@ -28,6 +28,12 @@ struct side {
     int32_t surge;   /* how many pods start at one time, 0 = all */
 };
 
+/* The pods that were requested for the canary's steps, if the world has an autoscaler. */
+struct grown_pods {
+    int32_t ready, asked;
+    ms_t ready_ms; /* when all that were asked for are ready */
+};
+
 struct world {
     const struct canary_plan *plan;
     const struct spec *spec;   /* the spec in force: a tick keeps the one that it began with */
@@ -58,6 +64,8 @@ struct world {
     struct scaler scaler; /* the primary's autoscaler, in use once `scaled` is true */
     bool scaled;
     uint8_t crashes;    /* enum crashes: of the canary, since the engine last asked */
+    struct grown_pods grown;
+    ms_t pods_due_ms;   /* when the pods come for which users have waited a minute in vain */
     int32_t served_all; /* how many of its pods last served all users */
 
     /* Of the last answer. */
@@ -79,7 +87,7 @@ void world_advance(struct world *w, ms_t now_ms);
  * answer. Returns how long the answer takes, in ms.
  */
 ms_t world_answer(struct world *w, const struct ask *ask, struct answer *out);
-/* Before the answer: how long the ask waits for pods of the primary (engine/enough_pods.h). */
+/* Before the answer: how long the ask waits for pods (engine/enough_pods.h). */
 ms_t world_wait_for_pods(struct world *w, const struct ask *ask);
 /* Does an ask of this kind have an effect? The others only read. */
 bool world_is_changed_by(enum ask_kind kind);

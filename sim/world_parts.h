@@ -44,6 +44,12 @@ bool side_up(const struct world *w, const struct side *s);
 /* ASK_PRIMARY_READY or ASK_CANARY_READY. */
 void world_answer_ready(struct world *w, bool primary, struct answer *out);
 
+/* ---- world_capacity.c ---- */
+
+/* Request the pods for the canary's next step. */
+void world_grow_ahead(struct world *w);
+void world_answer_capacity(struct world *w, const struct ask *ask, struct answer *out);
+
 /* ---- world_outside.c ---- */
 
 /* Call a webhook: the answer, and how long it takes. */

@@ -182,6 +182,7 @@ static const struct field answer_fields[] = {
     FIELD(struct answer, ready_pods),
     FIELD(struct answer, lack),
     FIELD(struct answer, can_serve),
+    FIELD(struct answer, recreates),
     FIELD(struct answer, crashes),
     FIELD(struct answer, primary_is_quiet),
     FIELD(struct answer, forbidden),

@@ -104,7 +104,7 @@ uint64_t release_key(const struct spec *spec, const struct ask *ask)
         name = spec->analysis.metrics[ask->index].name;
         key = fnv1a_64(key, (const char *)&ask->metric, 1);
     }
-    if (ask->kind == ASK_OTHERS)
+    if (ask->kind == ASK_OTHERS || ask->kind == ASK_CAPACITY)
         key += ask->index;
     return name ? fnv1a_64_text(key, name) : key;
 }
@@ -135,13 +135,15 @@ static void keep_texts(struct release *r, struct answer *a)
     r->failed = r->failed || arena_failed(r->arena);
 }
 
-/* ASK_OTHERS is one of them: a play takes it for granted, unless the record says no. */
+/* ASK_OTHERS and ASK_CAPACITY are among them: a play takes a yes for granted, unless the record
+ * says no. */
 #define EFFECTS                                                                                    \
     (1u << ASK_SERVICES | 1u << ASK_PRIMARY_INIT | 1u << ASK_SCALER_PRIMARY |                      \
      1u << ASK_SCALER_PAUSE | 1u << ASK_SCALER_RESUME | 1u << ASK_APEX |                           \
      1u << ASK_ROUTES_RECONCILE | 1u << ASK_ROUTES_SET | 1u << ASK_SCALE_UP |                      \
      1u << ASK_SCALE_ZERO | 1u << ASK_PROMOTE | 1u << ASK_SAVE | 1u << ASK_REVERT_TARGET |         \
-     1u << ASK_REVERT_ROUTER | 1u << ASK_FINALIZER_REMOVE | 1u << ASK_COOKIES | 1u << ASK_OTHERS)
+     1u << ASK_REVERT_ROUTER | 1u << ASK_FINALIZER_REMOVE | 1u << ASK_COOKIES | 1u << ASK_OTHERS | \
+     1u << ASK_CAPACITY)
 
 bool ask_is_effect(enum ask_kind k)
 {
@@ -164,7 +166,8 @@ static bool is_known(const struct release *r, const struct ask *ask, const struc
     return was && answer->outcome == OUTCOME_OK && was->outcome == OUTCOME_OK &&
            was->target == answer->target && was->configs == answer->configs &&
            was->no_pods == answer->no_pods && was->promoted == answer->promoted &&
-           was->ready_pods == answer->ready_pods && was->crashes == answer->crashes;
+           was->ready_pods == answer->ready_pods && was->recreates == answer->recreates &&
+           was->crashes == answer->crashes;
 }
 
 void release_hear(struct release *r, const struct ask *ask, const struct answer *answer,

@@ -223,6 +223,7 @@ const char *part_effect(const struct workload_row *w)
     case ASK_ROUTES_SET:
     case ASK_SAVE:
     case ASK_OTHERS:
+    case ASK_CAPACITY:
     case ASK_KIND_COUNT:
         break;
     }

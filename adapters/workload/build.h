@@ -102,6 +102,10 @@ bool scaler_is_hand_made(struct workload *p, const cJSON *live);
  * Fewer replicas count only if nobody has scaled it since the last promotion.
  */
 void replicas_settle(const struct workload *p, const cJSON *live, cJSON *spec, cJSON *annotations);
+/* The target's autoscaler without the minimum that a release has raised. Takes over `scaler`. */
+cJSON *scaler_as_written(const struct workload *p, cJSON *scaler);
+/* The primary's autoscaler `live` gets a new spec and annotations. A raised minimum stays. */
+void scaler_keep_raised(const struct workload *p, const cJSON *live, cJSON *spec, cJSON *ret_notes);
 
 /* ---- restored.c ---- */
 /* Make the Canary the owner of a primary that has none, and of what was made with it. */

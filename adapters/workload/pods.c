@@ -450,8 +450,10 @@ int64_t scaler_minimum(struct workload *p)
     int64_t minimum = 1;
 
     if (plan_get(p->plan, keda ? &RESOURCE_SCALED_OBJECT : &RESOURCE_HPA, p->spec->scaler.name,
-                 &scaler) == 0)
+                 &scaler) == 0) {
+        scaler = scaler_as_written(p, scaler);
         minimum = json_int(json_get(scaler, "spec"), keda ? "minReplicaCount" : "minReplicas", 1);
+    }
     json_free(scaler);
     return minimum > 1 ? minimum : 1;
 }

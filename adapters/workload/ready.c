@@ -280,6 +280,8 @@ static void pods_ready(struct workload *p, bool canary, look_at_status *look,
     if (out->available > f.available)
         out->available = f.available;
     out->ready_pods = ready_pods_of(p, object, canary, f.available);
+    out->recreates =
+        strcmp(json_text(json_at(object, "spec", "strategy", NULL), "type"), "Recreate") == 0;
     out->can_serve = !canary && f.state != WORKLOAD_READY && can_serve(p, object, &f);
     if (canary && f.state != WORKLOAD_READY)
         out->lack = canary_lack_of(p, object, f.available);

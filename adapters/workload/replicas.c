@@ -1,4 +1,4 @@
-/* How many pods the primary Deployment has after a promotion, and when users return to it. */
+/* How many pods a Deployment has after a promotion, and when it is about to get users. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,7 +7,10 @@
 
 /* On the primary: "GIVEN HAD", its replicas after and before the last promotion. */
 #define REPLICAS_ANNOTATION "coalmine.dev/replicas"
-/* On its autoscaler, while the minimum is raised: "MINIMUM UNTIL", to be put back at that time. */
+/*
+ * On an autoscaler, while its minimum is raised: "OWN UNTIL RAISED". The primary's gets its own
+ * minimum back at that time, and the target's when its users have left.
+ */
 #define RAISED_ANNOTATION "coalmine.dev/raised-from"
 
 /* An annotation of two numbers. False when the object has none. */
@@ -68,39 +71,71 @@ void replicas_settle(const struct workload *p, const cJSON *live, cJSON *spec, c
     build_set(annotations, REPLICAS_ANNOTATION, pair_json(wanted, repeated ? had : has));
 }
 
-/* ---- the primary's autoscaler ---- */
+/* ---- the minimum of an autoscaler ---- */
 
-struct primary_scaler {
+struct side_scaler {
     const struct resource *resource;
     const char *min, *max; /* members of its spec */
     int64_t min_default;
     cJSON *object; /* NULL = there is none */
 };
 
-static struct primary_scaler primary_scaler_get(struct workload *p)
+static struct side_scaler scaler_of_kind(const struct workload *p, cJSON *object)
 {
-    struct primary_scaler s = {&RESOURCE_HPA, "minReplicas", "maxReplicas", 1, NULL};
+    if (p->spec->scaler_kind == SCALER_KEDA)
+        return (struct side_scaler){&RESOURCE_SCALED_OBJECT, "minReplicaCount", "maxReplicaCount",
+                                    0, object};
+    return (struct side_scaler){&RESOURCE_HPA, "minReplicas", "maxReplicas", 1, object};
+}
+
+static struct side_scaler side_scaler_get(struct workload *p, bool canary)
+{
+    struct side_scaler s = scaler_of_kind(p, NULL);
     char *name;
 
     if (p->spec->scaler_kind == SCALER_NONE)
         return s;
-    if (p->spec->scaler_kind == SCALER_KEDA)
-        s = (struct primary_scaler){&RESOURCE_SCALED_OBJECT, "minReplicaCount", "maxReplicaCount",
-                                    0, NULL};
-    name = build_join(p->spec->scaler.name, "-primary");
+    name = build_join(p->spec->scaler.name, canary ? "" : "-primary");
     (void)plan_get(p->plan, s.resource, name, &s.object);
     free(name);
-    if (strcmp(json_text(json_at(s.object, "spec", "scaleTargetRef", NULL), "name"), p->primary) !=
-        0) {
+    if (strcmp(json_text(json_at(s.object, "spec", "scaleTargetRef", NULL), "name"),
+               canary ? p->target : p->primary) != 0) {
         json_free(s.object);
         s.object = NULL;
     }
     return s;
 }
 
+struct minimum {
+    bool noted; /* the object has the annotation */
+    int64_t now, own, until_ms;
+};
+
+/* If somebody has set another minimum since it was raised, that is now the autoscaler's own. */
+static struct minimum minimum_of(const struct side_scaler *s)
+{
+    const char *text =
+        json_text(json_at(s->object, "metadata", "annotations", NULL), RAISED_ANNOTATION);
+    struct minimum m = {.now = json_int(json_get(s->object, "spec"), s->min, s->min_default)};
+    int64_t raised;
+    char *end;
+
+    m.own = strtoll(text, &end, 10);
+    m.noted = end != text;
+    m.until_ms = strtoll(end, &end, 10);
+    raised = strtoll(end, NULL, 10); /* 0 in a note of version 0.4.1 */
+    if (!m.noted || (raised != 0 && raised != m.now))
+        m.own = m.now;
+    return m;
+}
+
+static cJSON *raised_note(int64_t own, int64_t until_ms, int64_t raised)
+{
+    return build_strf("%lld %lld %lld", (long long)own, (long long)until_ms, (long long)raised);
+}
+
 /* Takes over `note`. */
-static void set_minimum(struct workload *p, const struct primary_scaler *s, int64_t pods,
-                        cJSON *note)
+static void set_minimum(struct workload *p, const struct side_scaler *s, int64_t pods, cJSON *note)
 {
     cJSON *patch = patch_of(s->object, "spec", build_object(s->min, build_int(pods), NULL));
 
@@ -110,38 +145,83 @@ static void set_minimum(struct workload *p, const struct primary_scaler *s, int6
 }
 
 /* Without this, it would take the new pods away again, since they are idle until users come. */
-static void raise_minimum(struct workload *p, int64_t pods)
+static void raise_minimum(struct workload *p, bool canary, int64_t pods)
 {
-    struct primary_scaler s = primary_scaler_get(p);
-    int64_t min = json_int(json_get(s.object, "spec"), s.min, s.min_default), own, until_ms;
-    bool raised = read_pair(s.object, RAISED_ANNOTATION, &own, &until_ms);
-    bool runs_out = raised && own < pods && until_ms < p->q->now_ms + PODS_RAISED_MS / 2;
+    struct side_scaler s = side_scaler_get(p, canary);
+    struct minimum m = minimum_of(&s);
+    bool runs_out =
+        !canary && m.noted && m.own < pods && m.until_ms < p->q->now_ms + PODS_RAISED_MS / 2;
 
-    if (!raised)
-        own = min;
-    if (s.object != NULL && (min < pods || runs_out) && !scaler_is_hand_made(p, s.object))
-        set_minimum(p, &s, pods, pair_json(own, p->q->now_ms + PODS_RAISED_MS));
+    if (s.object != NULL && (m.now < pods || runs_out) &&
+        (canary || !scaler_is_hand_made(p, s.object)))
+        set_minimum(p, &s, pods,
+                    raised_note(m.own, canary ? 0 : p->q->now_ms + PODS_RAISED_MS, pods));
     json_free(s.object);
 }
 
-bool scaler_lower(const struct workload_request *q, bool at_once, struct object_plan *ret_plan)
+bool scaler_lower(const struct workload_request *q, bool canary, bool at_once,
+                  struct object_plan *ret_plan)
 {
-    struct primary_scaler s;
+    struct side_scaler s;
     struct workload p;
-    int64_t own, until_ms;
-    bool raised;
+    struct minimum m;
 
     workload_open(&p, q, ret_plan);
-    s = primary_scaler_get(&p);
-    raised = read_pair(s.object, RAISED_ANNOTATION, &own, &until_ms);
-    if (raised && (at_once || until_ms <= q->now_ms || until_ms > q->now_ms + PODS_RAISED_MS))
-        set_minimum(&p, &s, own, cJSON_CreateNull());
+    s = side_scaler_get(&p, canary);
+    m = minimum_of(&s);
+    if (m.noted && (at_once || m.until_ms <= q->now_ms || m.until_ms > q->now_ms + PODS_RAISED_MS))
+        set_minimum(&p, &s, m.own, cJSON_CreateNull());
     json_free(s.object);
     (void)workload_close(&p);
-    return raised;
+    return m.noted;
 }
 
-/* ---- users return ---- */
+cJSON *scaler_as_written(const struct workload *p, cJSON *scaler)
+{
+    struct side_scaler s = scaler_of_kind(p, scaler);
+    struct minimum m = minimum_of(&s);
+
+    if (!m.noted)
+        return scaler;
+    scaler = build_own(scaler);
+    build_set(build_child(scaler, "spec"), s.min, build_int(m.own));
+    json_remove(json_at(scaler, "metadata", "annotations", NULL), RAISED_ANNOTATION);
+    return scaler;
+}
+
+void scaler_keep_raised(const struct workload *p, const cJSON *live, cJSON *spec, cJSON *ret_notes)
+{
+    struct side_scaler s = scaler_of_kind(p, build_copy(live));
+    struct minimum m = minimum_of(&s);
+    int64_t own = json_int(spec, s.min, s.min_default), most = json_int(spec, s.max, INT32_MAX);
+    int64_t raised = m.now < most ? m.now : most;
+
+    if (m.own < m.now && own < raised) {
+        build_set(spec, s.min, build_int(raised));
+        build_set(ret_notes, RAISED_ANNOTATION, raised_note(own, m.until_ms, raised));
+    } else {
+        json_remove(ret_notes, RAISED_ANNOTATION);
+    }
+    json_free(s.object);
+}
+
+/* ---- before users move ---- */
+
+static struct side_pods count_side(struct workload *p, bool canary, const cJSON *deployment)
+{
+    struct side_scaler s = side_scaler_get(p, canary);
+    struct side_pods n = {serving_of(deployment), replicas_of(deployment),
+                          json_int(json_get(s.object, "spec"), s.max, INT32_MAX)};
+    int64_t given, had;
+
+    if (canary && s.object == NULL)
+        n.most = n.wanted; /* a promotion would copy any more to the primary */
+    if (!canary && workload_is_promoting(p) &&
+        read_pair(deployment, REPLICAS_ANNOTATION, &given, &had) && given > 0 && given < had)
+        n.most = given;
+    json_free(s.object);
+    return n;
+}
 
 bool workload_count_pods(const struct workload_request *q, struct pod_counts *ret_counts)
 {
@@ -155,17 +235,8 @@ bool workload_count_pods(const struct workload_request *q, struct pod_counts *re
             plan_get(p.plan, p.traits->resource, p.primary, &primary) == 0 &&
             plan_get(p.plan, p.traits->resource, p.target, &target) == 0;
     if (found) {
-        struct primary_scaler s = primary_scaler_get(&p);
-        int64_t most = json_int(json_get(s.object, "spec"), s.max, INT32_MAX), given, had;
-
-        if (workload_is_promoting(&p) && read_pair(primary, REPLICAS_ANNOTATION, &given, &had) &&
-            given > 0 && given < had)
-            most = given;
-        *ret_counts = (struct pod_counts){.primary = serving_of(primary),
-                                          .canary = serving_of(target),
-                                          .primary_wanted = replicas_of(primary),
-                                          .primary_max = most};
-        json_free(s.object);
+        ret_counts->primary = count_side(&p, false, primary);
+        ret_counts->canary = count_side(&p, true, target);
     }
     json_free(primary);
     json_free(target);
@@ -174,25 +245,27 @@ bool workload_count_pods(const struct workload_request *q, struct pod_counts *re
     return found;
 }
 
-int workload_grow_primary(const struct workload_request *q, int64_t pods,
-                          struct object_plan *ret_plan)
+int workload_grow(const struct workload_request *q, bool canary, int64_t pods,
+                  struct object_plan *ret_plan)
 {
-    cJSON *primary = NULL;
+    cJSON *side = NULL;
     struct workload p;
+    const char *name;
     int code;
 
     workload_open(&p, q, ret_plan);
-    code = plan_get(p.plan, p.traits->resource, p.primary, &primary);
+    name = canary ? p.target : p.primary;
+    code = plan_get(p.plan, p.traits->resource, name, &side);
     if (code != 0) {
-        plan_fail(p.plan, code, "%s %s.%s get query error: %s", p.traits->noun, p.primary, p.ns,
+        plan_fail(p.plan, code, "%s %s.%s get query error: %s", p.traits->noun, name, p.ns,
                   plan_api_error(p.plan));
-    } else if (replicas_of(primary) < pods) {
-        plan_write(p.plan, WRITE_PATCH, p.traits->resource, p.primary,
-                   patch_of(primary, "spec", build_object("replicas", build_int(pods), NULL)),
-                   "scaling up %s.%s to %lld failed: ", p.primary, p.ns, (long long)pods);
+    } else if (replicas_of(side) < pods) {
+        plan_write(p.plan, WRITE_PATCH, p.traits->resource, name,
+                   patch_of(side, "spec", build_object("replicas", build_int(pods), NULL)),
+                   "scaling up %s.%s to %lld failed: ", name, p.ns, (long long)pods);
     }
-    if (code == 0 && deviates(p.o, ENOUGH_PODS))
-        raise_minimum(&p, pods);
-    json_free(primary);
+    if (code == 0 && (canary || deviates(p.o, ENOUGH_PODS)))
+        raise_minimum(&p, canary, pods);
+    json_free(side);
     return workload_close(&p);
 }

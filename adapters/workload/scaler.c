@@ -28,6 +28,8 @@ static int get_scaler(struct workload *p, enum scaler_kind kind, cJSON **ret_sca
     int code = plan_get(p->plan, kind == SCALER_HPA ? &RESOURCE_HPA : &RESOURCE_SCALED_OBJECT, name,
                         ret_scaler);
 
+    if (code == 0)
+        *ret_scaler = scaler_as_written(p, *ret_scaler);
     if (code == -ENOENT && deviates(p->o, MISSING_TARGET) && is_under_way(p))
         return code;
     if (code != 0)
@@ -182,6 +184,9 @@ static cJSON *promoted(struct workload *p, const cJSON *source, const cJSON *liv
 {
     cJSON *object = with_spec(live, spec, known);
 
+    if (object && json_at(object, "metadata", "annotations", NULL))
+        scaler_keep_raised(p, live, json_get(object, "spec"),
+                           json_at(object, "metadata", "annotations", NULL));
     if (scaler_is_hand_made(p, live)) {
         if (object != NULL)
             plan_log(p->plan, "%s.%s was not made by the Canary, and stays as it is",

@@ -90,9 +90,9 @@ int workload_initialize(const struct workload_request *q, struct object_plan *re
 int workload_promote(const struct workload_request *q, struct object_plan *ret_plan);
 int workload_scale_up(const struct workload_request *q, struct object_plan *ret_plan);
 int workload_scale_zero(const struct workload_request *q, struct object_plan *ret_plan);
-/* A Deployment's primary gets at least so many pods, and its autoscaler keeps them for a while. */
-int workload_grow_primary(const struct workload_request *q, int64_t pods,
-                          struct object_plan *ret_plan);
+/* A Deployment gets at least so many pods, and its autoscaler keeps them until scaler_lower(). */
+int workload_grow(const struct workload_request *q, bool canary, int64_t pods,
+                  struct object_plan *ret_plan);
 /* revertOnDeletion: the target serves again. */
 int workload_revert(const struct workload_request *q, struct object_plan *ret_plan);
 
@@ -103,6 +103,7 @@ struct workload_readiness {
     enum ready_pods ready_pods; /* whether the workload is ready as a whole or not */
     enum pods_lack lack;
     bool can_serve;    /* see struct answer */
+    bool recreates;    /* likewise */
     int64_t available; /* pods that are ready, and are not about to go */
     struct strbuf text;
 };
@@ -110,10 +111,13 @@ struct workload_readiness {
 void workload_ready(const struct workload_request *q, bool canary,
                     struct workload_readiness *ret_readiness);
 
+struct side_pods {
+    int64_t ready; /* and not about to go */
+    int64_t wanted;
+    int64_t most; /* by its autoscaler or its manifest */
+};
 struct pod_counts {
-    int64_t primary, canary; /* that serve */
-    int64_t primary_wanted;
-    int64_t primary_max; /* by its autoscaler, or by the manifest that is being promoted */
+    struct side_pods primary, canary;
 };
 /* False unless both sides are Deployments that can be read. */
 bool workload_count_pods(const struct workload_request *q, struct pod_counts *ret_counts);
@@ -164,8 +168,9 @@ int workload_drop_copies(const struct workload_request *q, struct object_plan *r
 int scaler_reconcile(const struct workload_request *q, bool init, struct object_plan *ret_plan);
 int scaler_pause(const struct workload_request *q, struct object_plan *ret_plan);
 int scaler_resume(const struct workload_request *q, struct object_plan *ret_plan);
-/* Has workload_grow_primary raised the minimum? It is put back when its time is over. */
-bool scaler_lower(const struct workload_request *q, bool at_once, struct object_plan *ret_plan);
+/* Has workload_grow raised the minimum? It is put back at once, or when its time is over. */
+bool scaler_lower(const struct workload_request *q, bool canary, bool at_once,
+                  struct object_plan *ret_plan);
 /* Take the pause off a ScaledObject that the Canary does not name any more. */
 int scaler_leave(const struct workload_request *q, const char *name, struct object_plan *ret_plan);
 

@@ -10,17 +10,37 @@ static void end_pause(struct tick *t)
 
 /* ---- the copy ---- */
 
+/* With strategy Recreate, the copy stops all pods of the primary. An A/B route has no weight for
+ * all users. */
+static bool users_must_leave_primary(const struct tick *t)
+{
+    return t->r->recreates && deviates(t->s, CAPACITY_FIRST) && has_routes(t) && !t->r->match &&
+           t->r->canary < WEIGHT_TOTAL && !t->r->primary_is_new;
+}
+
 static flow_t copy_to_primary(struct tick *t)
 {
+    struct rollout *r = t->r;
+
     RESUMABLE(t) {
         keep_promotion_due(t);
         if (promotion_needs_mark(t)) {
             prepare_save(t, SAVE_MEMORY)->memory |= MEMORY_PROMOTION_DUE;
             MUST(ASK_SAVE);
         }
+        if (users_must_leave_primary(t))
+            CALL(move_all_to_canary(t, USERS_STEP));
         event(t, EVENT_COPY);
         note_obstacle(t, FOR_NOTHING);
-        MUST(ASK_PROMOTE);
+        ASK(ASK_PROMOTE);
+        if (failed(t)) {
+            (void)end_with_error(t);
+            if (users_must_leave_primary(t)) /* the canary has not earned them */
+                CALL(move_users(t, USERS_LEAVE, r->canary));
+            return END;
+        }
+        if (users_must_leave_primary(t))
+            r->canary = WEIGHT_TOTAL;
     }
     return NEXT;
 }
@@ -184,7 +204,7 @@ static flow_t promote_unanalysed(struct tick *t)
         CALL(copy_to_primary(t));
         if (skips_blindly(t))
             RETURN(succeed_unanalysed(t));
-        prepare_phase(t, PHASE_PROMOTING);
+        prepare_phase(t, PHASE_PROMOTING)->weight = t->r->recreates ? t->r->canary : 0;
         end_pause(t);
         MUST(ASK_SAVE);
     }

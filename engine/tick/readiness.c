@@ -169,6 +169,7 @@ flow_t wait_for_canary(struct tick *t)
     RESUMABLE(t) {
         note_obstacle(t, FOR_CANARY);
         ASK(ASK_CANARY_READY);
+        t->r->recreates = t->a->recreates;
         if (rollback_is_due(t))
             RETURN(roll_back(t));
         CALL(follow_pods(t)); /* it asks nothing if it goes on, so t->a is still the readiness */

@@ -1,4 +1,5 @@
 /* Read where the users are (gate G17), and move them. Every write of routes is made here. */
+#include "engine/enough_pods.h"
 #include "engine/tick/tick.h"
 
 /* ---- reading ---- */
@@ -69,25 +70,149 @@ flow_t read_routes(struct tick *t)
 
 /* ---- writing ---- */
 
-flow_t try_routes(struct tick *t, enum user_move why, int32_t primary, int32_t canary, bool mirror)
+static void prepare_routes(struct tick *t, int32_t primary, int32_t canary, bool mirror)
 {
-    struct rollout *r = t->r;
+    t->r->next_primary = primary;
+    t->r->next_canary = canary;
+    t->r->next_mirrored = mirror;
+}
 
+static flow_t write_routes(struct tick *t)
+{
     RESUMABLE(t) {
-        if (why != USERS_STEP && why != USERS_WATCH)
-            lose_place_in_group(t);
-        r->move = (uint8_t)why;
-        r->next_primary = primary;
-        r->next_canary = canary;
-        r->next_mirrored = mirror;
         if (t->s->analysis.has_session_affinity && deviates(t->s, COOKIES_FIRST)) {
             ASK(ASK_COOKIES);
             /* Routes back to the primary need no cookies. */
-            if (failed(t) && !(r->next_canary == 0 && deviates(t->s, WAY_BACK)))
+            if (failed(t) && !(t->r->next_canary == 0 && deviates(t->s, WAY_BACK)))
                 return end_with_error(t);
         }
         ASK(ASK_ROUTES_SET);
+    }
+    return NEXT;
+}
+
+/* ---- does the side that gains users have the pods for them? ---- */
+
+static bool compares_capacity(const struct tick *t)
+{
+    return deviates(t->s, CAPACITY_FIRST) && has_routes(t) &&
+           t->s->target_kind == TARGET_DEPLOYMENT;
+}
+
+/* During a promotion both sides run a version that has passed, so users are well where they are. */
+static bool is_planned(const struct tick *t, enum user_move why, int32_t canary)
+{
+    if (why == USERS_STEP || why == USERS_WATCH)
+        return true;
+    return has(t, F_PROMOTING | F_FINALISING) &&
+           (why == USERS_RETURN || (why == USERS_FLEE && canary == WEIGHT_TOTAL));
+}
+
+static enum release_wait wait_of_move(const struct tick *t)
+{
+    return t->r->next_canary > t->r->canary ? FOR_MISSING_PODS : FOR_PRIMARY;
+}
+
+static enum pods_patience patience_of_move(const struct tick *t)
+{
+    const struct waiting *w = &t->r->waiting;
+
+    if (w->what == wait_of_move(t) && w->until_ms > 0 && t->r->now_ms >= w->until_ms)
+        return PODS_OVERDUE;
+    return wait_of_move(t) == FOR_PRIMARY ? PODS_WAIT : PODS_LOOK; /* a step's pods come ahead */
+}
+
+/* The tick ends here, and a later one tries the move again. */
+static flow_t put_move_off(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    report_error(t);
+    note_wait(t, wait_of_move(t));
+    if (t->a->outcome == OUTCOME_FAILED && has(t, F_ANALYSING) && !person_promotes(t)) {
+        with_text(t, event(t, EVENT_RB_DEADLINE));
+        with_text(t, alert(t, ALERT_DEADLINE));
+        remember(t, MEMORY_ROLLING_BACK);
+        r->duties |= DUTY_MEMORY;
+    }
+    return END;
+}
+
+/* Goes on if the side has its pods, or if a push has made the canary an unjudged version. */
+static flow_t wait_for_capacity(struct tick *t)
+{
+    struct rollout *r = t->r;
+    const bool returns = r->move == USERS_RETURN;
+
+    RESUMABLE(t) {
+        prepare(t, ASK_CAPACITY)->index = (uint16_t)patience_of_move(t);
+        ASK(ASK_CAPACITY);
+        if (!failed(t))
+            return NEXT;
+        (void)put_move_off(t);
+        if (returns) {
+            ASK(ASK_TARGET);
+            if (!failed(t) && t->a->target != r->status.applied)
+                return NEXT;
+        }
+        prepare_routes(t, r->primary, r->canary, r->mirrored); /* no step was asked for */
         r->move = 0;
+    }
+    return END;
+}
+
+flow_t wait_for_pods_of_watch(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!compares_capacity(t))
+            return NEXT;
+        t->r->move = USERS_STEP;
+        prepare_routes(t, 0, WEIGHT_TOTAL, false);
+        CALL(wait_for_capacity(t));
+        prepare_routes(t, t->r->primary, t->r->canary, t->r->mirrored);
+        t->r->move = 0;
+    }
+    return NEXT;
+}
+
+/* Move the users who fit at once, and give the pods for the others a minute. */
+static flow_t make_room(struct tick *t, int32_t primary, int32_t canary, bool mirror)
+{
+    RESUMABLE(t) {
+        prepare(t, ASK_CAPACITY)->index = PODS_LOOK;
+        ASK(ASK_CAPACITY);
+        if (!failed(t))
+            return NEXT;
+        if (t->a->primary > 0 && t->a->canary > 0 && t->a->canary == WEIGHT_TOTAL - t->a->primary &&
+            !t->r->match) {
+            prepare_routes(t, t->a->primary, t->a->canary, false);
+            TRY(write_routes(t));
+            if (!failed(t))
+                gauge_weights(t, t->r->next_primary, t->r->next_canary);
+            prepare_routes(t, primary, canary, mirror);
+        }
+        prepare(t, ASK_CAPACITY)->index = PODS_WAIT;
+        ASK(ASK_CAPACITY);
+        if (t->a->outcome == OUTCOME_GIVEN_UP) /* that side has lost its last pod meanwhile */
+            return end_with_error(t);
+    }
+    return NEXT;
+}
+
+/* ---- the one way to move users ---- */
+
+flow_t try_routes(struct tick *t, enum user_move why, int32_t primary, int32_t canary, bool mirror)
+{
+    RESUMABLE(t) {
+        if (why != USERS_STEP && why != USERS_WATCH)
+            lose_place_in_group(t);
+        t->r->move = (uint8_t)why;
+        prepare_routes(t, primary, canary, mirror);
+        if (compares_capacity(t))
+            CALL(is_planned(t, why, canary) ? wait_for_capacity(t)
+                                            : make_room(t, primary, canary, mirror));
+        CALL(write_routes(t));
+        t->r->move = 0;
     }
     return NEXT;
 }

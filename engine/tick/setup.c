@@ -117,10 +117,23 @@ static flow_t store_initialised(struct tick *t)
     return NEXT;
 }
 
+static flow_t stop_target(struct tick *t)
+{
+    RESUMABLE(t) {
+        ASK(ASK_SCALE_ZERO);
+        if (failed(t)) {
+            with_text(t, event(t, EVENT_SCALE0_ERR));
+            return END;
+        }
+    }
+    return NEXT;
+}
+
 flow_t set_up(struct tick *t)
 {
     const struct spec *s = t->s;
     const bool first_time = has(t, F_INITIALISING);
+    const bool users_first = deviates(s, CAPACITY_FIRST); /* they leave before the target stops */
 
     RESUMABLE(t) {
         note_obstacle(t, FOR_OBJECTS);
@@ -144,18 +157,17 @@ flow_t set_up(struct tick *t)
             prepare(t, ASK_SCALER_PRIMARY)->flag = true;
             MUST(ASK_SCALER_PRIMARY);
         }
-        if (first_time && s->has_autoscaler)
+        if (first_time && !users_first && s->has_autoscaler)
             MUST(ASK_SCALER_PAUSE);
         MUST(ASK_APEX);
-        if (first_time) {
-            ASK(ASK_SCALE_ZERO);
-            if (failed(t)) {
-                with_text(t, event(t, EVENT_SCALE0_ERR));
-                return END;
-            }
-        }
+        if (first_time && !users_first)
+            CALL(stop_target(t));
         if (!s->provider_is_appmesh)
             MUST(ASK_ROUTES_RECONCILE);
+        if (first_time && users_first && s->has_autoscaler)
+            MUST(ASK_SCALER_PAUSE);
+        if (first_time && users_first)
+            CALL(stop_target(t));
         if (first_time)
             CALL(store_initialised(t));
     }

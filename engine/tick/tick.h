@@ -100,8 +100,13 @@ flow_t canary_lacks_pods(struct tick *t);
 flow_t read_routes(struct tick *t);
 /* Note the answer to ASK_ROUTES_GET for the rest of this tick. */
 void note_routes(struct tick *t);
-/* Write routes. It goes on even if the write fails, and t->a says whether it did. */
+/*
+ * Write routes, once the side that gains users has the pods for them. A planned move ends the tick
+ * until then. It goes on even if the write fails, and t->a says whether it did.
+ */
 flow_t try_routes(struct tick *t, enum user_move why, int32_t primary, int32_t canary, bool mirror);
+/* Goes on only if the canary has the pods for all users. */
+flow_t wait_for_pods_of_watch(struct tick *t);
 /* Give the canary this share of the users, and the primary the rest. */
 flow_t move_users(struct tick *t, enum user_move why, int32_t canary);
 /* Give all users to the primary and store that, while the release goes on. Ends the tick. */

@@ -81,6 +81,7 @@ flow_t begin_watch(struct tick *t)
 {
     RESUMABLE(t) {
         CALL(wait_for_others(t, ADVANCE_STEP));
+        CALL(wait_for_pods_of_watch(t));
         event(t, EVENT_WATCH)->a = pace_watch_checks(t->s);
         enter_stage(t, RELEASE_WATCH_DUE);
         prepare_sync(t, PHASE_PROGRESSING, WEIGHT_TOTAL, t->r->status.failed_checks,

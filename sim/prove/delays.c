@@ -77,6 +77,10 @@ struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms)
     if (s->has_autoscaler && deviates(s, ENOUGH_PODS) &&
         prove_weight(&m->now.world, s) < prove_weight(&m->before->world, s))
         d.pods_ms = PODS_WAIT_MS_MAX;
+    /* After that wait the next tick may come at once, and then waits before it stops the canary. */
+    if (d.pods_ms > 0 && deviates(s, CAPACITY_FIRST) &&
+        m->now.world.stored.phase == PHASE_FINALISING)
+        d.after_ms = delay_sum(d.after_ms, PODS_DRAIN_MS);
     return d;
 }
 

@@ -55,6 +55,7 @@ enum ask_role {
     ROLE_READ,
     ROLE_WRITE,
     ROLE_PODS,
+    ROLE_CAPACITY,
     ROLE_HOOK,
     ROLE_METRIC
 };
@@ -87,6 +88,8 @@ static enum ask_role role_of(enum ask_kind kind)
     case ASK_PRIMARY_READY:
     case ASK_CANARY_READY:
         return ROLE_PODS;
+    case ASK_CAPACITY:
+        return ROLE_CAPACITY;
     case ASK_HOOK:
         return ROLE_HOOK;
     case ASK_METRICS_OPEN:
@@ -165,6 +168,8 @@ static uint32_t mishap_replies(const struct move *m, enum ask_role role)
 
     if (role == ROLE_HOOK || role == ROLE_METRIC)
         return kinds;
+    if (role == ROLE_CAPACITY) /* too few pods, before and after the deadline */
+        return kinds | REPLY(REFUSED) | REPLY(REJECTED);
     return kinds | REPLY(REFUSED) | REPLY(BLIND) | (role == ROLE_PODS ? 0 : REPLY(REJECTED)) |
            (role == ROLE_WRITE ? REPLY(LOST) | REPLY(CRASH) : 0);
 }
@@ -229,6 +234,8 @@ static void perform(struct move *m, struct answer *out)
         out->status = &w->stored;
     } else if (q->kind == ASK_ROUTES_GET) {
         read_routes(m, out);
+    } else if (q->kind == ASK_CAPACITY) {
+        m->facts |= MOVE_HAD_ROOM;
     } else if (q->kind == ASK_ROUTES_SET) {
         w->primary_weight = q->primary;
         w->canary_weight = q->canary;
@@ -274,6 +281,16 @@ static void answer_pods(struct move *m, enum reply_kind kind, struct answer *out
         m->facts |= MOVE_PODS_LACK;
     if (side_asked(m) == ON_PRIMARY && (none || late))
         m->facts |= MOVE_PRIMARY_DOWN;
+}
+
+/* A mishap like any other, but no rule is excused by it. Half of the users would fit. */
+static void answer_too_few(struct move *m, enum reply_kind kind, struct answer *out)
+{
+    out->outcome = kind == REPLY_REFUSED ? OUTCOME_RETRY : OUTCOME_FAILED;
+    out->canary = (m->now.world.canary_weight + m->ask.canary) / 2;
+    out->primary = WEIGHT_TOTAL - out->canary;
+    m->facts = (m->facts & ~MOVE_HAD_ROOM) | MOVE_PODS_LACK | MOVE_LACKED_ROOM;
+    m->mishaps++;
 }
 
 static void answer_hook(struct move *m, bool yes, struct answer *out)
@@ -385,7 +402,9 @@ void move_reply(struct move *m, const struct prove_reply *reply)
 
     answer.id = m->ask.id;
     m->asks++;
-    if (1u << kind & REPLIES_MISHAP)
+    if (role == ROLE_CAPACITY && (kind == REPLY_REFUSED || kind == REPLY_REJECTED))
+        answer_too_few(m, kind, &answer);
+    else if (1u << kind & REPLIES_MISHAP)
         answer_mishap(m, kind, &answer);
     else if (role == ROLE_PODS)
         answer_pods(m, kind, &answer);

@@ -139,6 +139,8 @@ struct prove_reply {
 #define MOVE_HAS_USERS       MOVE_FACT(26) /* afterwards */
 #define MOVE_OUT_OF_HOURS    MOVE_FACT(27) /* BY_LATE_TICK */
 #define MOVE_WAS_REVERTED    MOVE_FACT(28) /* before it, the canary ran the promoted version again */
+#define MOVE_HAD_ROOM        MOVE_FACT(35) /* the last answer about capacity was yes */
+#define MOVE_LACKED_ROOM     MOVE_FACT(36) /* some answer about capacity was no */
 /* for the claims of sim/prove/annotations.h */
 #define MOVE_LAST_CHANCE     MOVE_FACT(40) /* a failed check would use up the threshold */
 #define MOVE_WATCHED         MOVE_FACT(41) /* the watch had all users */

@@ -146,6 +146,21 @@ static bool sends_users_to_no_pods(const struct move *m)
     return weight_after(m) > 0 && m->before->world.scaled_up && !m->now.world.scaled_up;
 }
 
+/* Only users in danger move to a side that lacks pods, and only after they were requested. */
+static bool moves_without_room(const struct move *m)
+{
+    const struct prove_world *w = &m->before->world;
+    bool promoting = phase_facts[w->stored.phase] & (F_PROMOTING | F_FINALISING);
+    bool in_danger = weight_after(m) > weight_before(m)
+                         ? m->facts & MOVE_PRIMARY_DOWN
+                         : !promoting || w->target != w->stored.applied ||
+                               w->configs != w->stored.configs || has_no_pods(m, ON_CANARY);
+
+    if (weight_after(m) == weight_before(m) || m->spec->target_kind != TARGET_DEPLOYMENT)
+        return false;
+    return !(m->facts & MOVE_HAD_ROOM) && !(in_danger && (m->facts & MOVE_LACKED_ROOM));
+}
+
 /* ---- the way back, and a person's word ---- */
 
 static bool stays_when_called_back(const struct move *m)
@@ -226,6 +241,9 @@ const struct prove_rule prove_rules[] = {
     {"pods-first", 0, BY_OTHERS | MOVE_CALL_FAILED, sends_users_to_no_pods,
      "a side has pods before it gets users, and keeps them while it has users",
      "users can be sent from a side that serves to one without ready pods"},
+    {"capacity-first", 0, BY_OTHERS | MOVE_CALL_FAILED | MOVE_OBJECT_REFUSED, moves_without_room,
+     "a planned move of users waits until their new side has the pods for them",
+     "users can be moved to a side with too few pods without need"},
     {"way-back", STAYS, BY_OTHERS | MOVE_CALL_FAILED | MOVE_PRIMARY_DOWN, stays_when_called_back,
      "an abort or a rollback webhook takes users back at once",
      "users can stay on the new version after an abort or a rollback webhook"},

@@ -6,7 +6,7 @@
 #include "testbed/story/rules_parts.h"
 
 const uint64_t rules_on_request =
-    RULE_BIT(RULE_LOAD) | RULE_BIT(RULE_EMERGENCY) | RULE_BIT(RULE_TOGETHER);
+    RULE_BIT(RULE_EMERGENCY) | RULE_BIT(RULE_TOGETHER);
 
 static const char *const names[] = {
 #define NAME(id, key, name) [RULE_##id] = name,

@@ -86,6 +86,14 @@ static bool is_step(const struct asked *a, int weight)
                            (weight % a->step == 0 || weight == a->last_step));
 }
 
+static bool recreates_pods(const struct stage *s, const struct watched *w)
+{
+    const cJSON *strategy =
+        json_at(stage_side(s, w->target, SIDE_CANARY), "spec", "strategy", NULL);
+
+    return strcmp(json_text(strategy, "type"), "Recreate") == 0;
+}
+
 /*
  * After a promotion the primary may turn out broken, and its pods may be down at any time: then the
  * canary serves alone. Traffic may go back to the primary in steps, also while the next version is
@@ -100,6 +108,10 @@ static void judge_steps(struct stage *s, const struct watched *w, int was, int n
     if (now == 100 && (a.watches || sides_run_alike(s, w) || story_has(s, PODS_FALL) ||
                        ready_on(s, w, SIDE_PRIMARY) == 0))
         return;
+    if (now == 100 && recreates_pods(s, w))
+        return; /* the promotion stops all pods of the primary */
+    if (now < was && ready_on(s, w, SIDE_PRIMARY) < w->served)
+        return; /* only the users who fit go back at once */
     if (now <= was && a.promotion_step > 0 &&
         (now <= a.last_step || sides_run_alike(s, w) || was - now == a.promotion_step))
         return;

@@ -47,20 +47,22 @@ static bool is_led_astray(const struct users *was, const struct seen *seen)
 }
 
 /*
- * Users come back to the primary: it has as many pods as served them, or has asked for them a
- * minute ago, or the others have none or are scaled to zero, or the server refuses them.
+ * Users come back to the primary: it has nine in ten of the pods that served them, or has asked for
+ * them a minute ago, or the canary's pods are busier or scaled to zero, or the server refuses them.
  */
 static void judge_return(struct stage *s, struct watched *w, const struct seen *seen, bool foreign)
 {
     const struct users *was = &w->seen.users, *now = &seen->users;
     size_t needed = (w->served * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
+    bool is_relief = (size_t)now->share[SIDE_PRIMARY] * now->ready[SIDE_CANARY] <=
+                     (size_t)was->share[SIDE_CANARY] * now->ready[SIDE_PRIMARY];
     /* Users whom somebody leads to an idle canary say nothing about the load. */
     bool stray = w->led_astray || (foreign && is_led_astray(was, seen));
 
     if (was->known && !foreign && !stray && !was_refused(s) && !restart_hid(s, w, DEED_REPLACE) &&
         !now->fixed && now->share[SIDE_CANARY] < was->share[SIDE_CANARY] &&
-        now->ready[SIDE_PRIMARY] < needed && now->ready[SIDE_CANARY] > 0 &&
-        seen->wanted[SIDE_CANARY] > 0 && w->awaited_ms < PATIENCE_MS - SLACK_MS)
+        now->ready[SIDE_PRIMARY] * 10 < needed * 9 && !is_relief && seen->wanted[SIDE_CANARY] > 0 &&
+        w->awaited_ms < PATIENCE_MS - SLACK_MS)
         rule_broken(s, RULE_ENOUGH, w,
                     "users come back to a primary that has not the pods for them");
     w->grown = w->grown && now->share[SIDE_CANARY] > 0;

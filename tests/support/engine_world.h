@@ -66,7 +66,9 @@ static inline void log_effect(struct world *w)
     else if (q->kind == ASK_SAVE)
         snprintf(text, sizeof text, "save %s", phase_name((enum phase)q->save.phase));
     else if (q->kind == ASK_PROMOTE || q->kind == ASK_SCALE_ZERO || q->kind == ASK_SCALE_UP ||
-             q->kind >= ASK_REVERT_TARGET || (q->kind == ASK_CANARY_READY && q->wait_ms > 0))
+             (q->kind >= ASK_REVERT_TARGET && q->kind != ASK_CAPACITY) ||
+             (q->kind == ASK_CAPACITY && w->outcomes[ASK_CAPACITY] != OUTCOME_OK) ||
+             (q->kind == ASK_CANARY_READY && q->wait_ms > 0))
         snprintf(text, sizeof text, "%s", ask_kind_name((enum ask_kind)q->kind));
     else
         return;

@@ -10,4 +10,5 @@ until: 30m
 expect:
   states:
     - {at: 84s, canaryWeight: 20}
-    - {at: 87s, canaryWeight: 0, phase: Failed}
+    - {at: 87s, canaryWeight: 0}
+    - {at: 92s, phase: Failed}

@@ -13,4 +13,5 @@ until: 30m
 expect:
   states:
     - {at: 150s, canaryWeight: {above: 0}, primaryPods: 6}
-    - {at: 161s, canaryWeight: 0, phase: Failed}
+    - {at: 161s, canaryWeight: 0}
+    - {at: 166s, phase: Failed}

@@ -9,4 +9,4 @@ timeline:
   - {at: 110s, restart: true}
   - {at: 150s, restart: true}
 expect:
-  states: [{at: 135s, canaryWeight: 20}, {at: 141s, canaryWeight: 0, phase: Failed}]
+  states: [{at: 135s, canaryWeight: 20}, {at: 141s, canaryWeight: 0}, {at: 146s, phase: Failed}]

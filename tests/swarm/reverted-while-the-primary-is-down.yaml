@@ -7,5 +7,5 @@ timeline:
   - {at: 65s, deploy: v1}
   - {at: 5m, pods: {primary: up}}
 expect:
-  states: [{at: 299s, canaryWeight: 100}, {at: 315s, phase: Succeeded, canaryWeight: 0}]
+  states: [{at: 299s, canaryWeight: 100}, {at: 315s, canaryWeight: 0}, {at: 320s, phase: Succeeded}]
   never: {phase: Failed}

@@ -6,5 +6,5 @@ timeline:
   - {at: 55s, edit: {service: {timeout: 15 s}}}
   - {at: 85s, deploy: v1}
 expect:
-  states: [{at: 84s, canaryWeight: 20}, {at: 95s, phase: Succeeded, canaryWeight: 0, canaryPods: 0}]
+  states: [{at: 84s, canaryWeight: 20}, {at: 95s, canaryWeight: 0}, {at: 100s, phase: Succeeded, canaryPods: 0}]
   promoted: v1

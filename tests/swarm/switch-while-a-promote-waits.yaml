@@ -8,5 +8,5 @@ timeline:
   - {at: 55s, command: promote}
   - {at: 95s, open: switch}
 expect:
-  states: [{at: 94s, canaryWeight: 20}, {at: 105s, phase: Failed, canaryWeight: 0}]
+  states: [{at: 94s, canaryWeight: 20}, {at: 105s, canaryWeight: 0}, {at: 110s, phase: Failed}]
   promoted: v1

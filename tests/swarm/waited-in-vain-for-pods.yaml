@@ -8,4 +8,4 @@ timeline:
   - {at: 55s, pods: {primary: 2}}
   - {at: 56s, routes: {primary: 30, canary: 70}}
 expect:
-  states: [{at: 110s, canaryWeight: 70}, {at: 140s, phase: Failed, canaryWeight: 0}]
+  states: [{at: 110s, canaryWeight: 34}, {at: 140s, canaryWeight: 0}, {at: 145s, phase: Failed}]

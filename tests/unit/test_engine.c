@@ -71,6 +71,21 @@ START_TEST(a_pause_holds_until_it_is_resumed)
 }
 END_TEST
 
+START_TEST(a_step_waits_for_its_pods_and_an_abort_does_not)
+{
+    to_first_step(&world);
+    world.outcomes[ASK_CAPACITY] = OUTCOME_RETRY;
+    tick(&world);
+    ck_assert_str_eq(world.log, "capacity; RAW; ");
+    ck_assert_int_eq(world.canary, 20);
+    ck_assert_int_eq(world.rollout.waiting.what, FOR_MISSING_PODS);
+    rollout_command(&world.rollout, COMMAND_ABORT);
+    tick(&world);
+    ck_assert_int_eq(world.canary, 0);
+    ck_assert_int_eq(phase_of(&world), PHASE_FAILED);
+}
+END_TEST
+
 START_TEST(an_abort_rolls_back_at_once)
 {
     to_first_step(&world);
@@ -646,6 +661,7 @@ static const struct test tests[] = {
     TEST(late_and_repeated_answers_change_nothing),
     TEST(a_copy_of_the_state_is_a_fork_of_the_world),
     TEST(a_pause_holds_until_it_is_resumed),
+    TEST(a_step_waits_for_its_pods_and_an_abort_does_not),
     TEST(an_abort_rolls_back_at_once),
     TEST(a_retry_starts_the_failed_revision_again),
     TEST(a_person_may_promote_without_the_rest_of_the_analysis),

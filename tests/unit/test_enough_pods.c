@@ -76,6 +76,49 @@ START_TEST(the_minimum_is_raised_for_a_while)
 }
 END_TEST
 
+static int64_t minimum_of(const struct scaler *s, const char *name)
+{
+    const struct resource *r = s->resource;
+
+    return json_int(json_get(simkube_get(w.k, r->group, r->plural, "test", name), "spec"), s->min,
+                    0);
+}
+
+/* Raise the target's minimum for the steps of a release, beside a primary with eight pods. */
+static void begin_large_release(const struct scaler *s)
+{
+    install(s);
+    opworld_patch(&w, PRIMARY, "{\"spec\":{\"replicas\":8}}");
+    opworld_run_for(&w, 30000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    for (int i = 0; i < 10 && minimum_of(s, "podinfo") == 2; i++)
+        opworld_run_for(&w, 5000);
+    ck_assert_int_gt(minimum_of(s, "podinfo"), 2);
+}
+
+START_TEST(the_minimum_of_the_target_is_taken_back_and_not_promoted)
+{
+    const struct scaler *s = &scalers[_i];
+
+    begin_large_release(s);
+    opworld_run_for(&w, 300000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+    ck_assert_int_eq(minimum_of(s, "podinfo"), 2);
+    ck_assert_int_eq(minimum_of(s, "podinfo-primary"), 2);
+}
+END_TEST
+
+START_TEST(a_minimum_that_is_edited_meanwhile_stays)
+{
+    begin_large_release(&scalers[0]);
+    opworld_patch(&w, "/apis/autoscaling/v2/namespaces/test/horizontalpodautoscalers/podinfo",
+                  "{\"spec\":{\"minReplicas\":7}}");
+    opworld_run_for(&w, 300000);
+    ck_assert_int_eq(minimum_of(&scalers[0], "podinfo"), 7);
+    ck_assert_int_eq(minimum_of(&scalers[0], "podinfo-primary"), 7);
+}
+END_TEST
+
 /* Flagger has left the target's pause on the primary's ScaledObject. */
 START_TEST(a_release_does_not_end_on_a_primary_that_is_paused_at_zero)
 {
@@ -95,6 +138,8 @@ END_TEST
 static const struct test tests[] = {
     GROUP("autoscalers", .setup = setup, .teardown = teardown),
     TEST_TIMES(the_minimum_is_raised_for_a_while, 2),
+    TEST_TIMES(the_minimum_of_the_target_is_taken_back_and_not_promoted, 2),
+    TEST(a_minimum_that_is_edited_meanwhile_stays),
     TEST(a_release_does_not_end_on_a_primary_that_is_paused_at_zero),
 };
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "engine/enough_pods.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
 
@@ -152,7 +153,7 @@ START_TEST(an_abort_survives_the_process)
     release(&w);
     opworld_run_for(&w, 25000);
     ask_abort(&w); /* nobody is there to hear it */
-    opworld_run_for(&w, 1000);
+    opworld_run_for(&w, 1000 + PODS_DRAIN_MS);
     ck_assert_str_eq(phase(), "Failed");
     ck_assert(!command_waits());
 }
@@ -282,7 +283,7 @@ START_TEST(two_commands_in_a_row_are_both_answered)
     ask_resume(&w);
     opworld_run_for(&w, 1000);
     ask_abort(&w);
-    opworld_run_for(&w, 1000);
+    opworld_run_for(&w, 1000 + PODS_DRAIN_MS);
     ck_assert(opworld_events_hold(&w, "Nothing to resume: podinfo.test is not paused"));
     ck_assert_str_eq(phase(), "Failed");
 }

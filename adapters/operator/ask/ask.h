@@ -50,6 +50,7 @@ struct ask_job {
     /* steps wait until then for the canary's missing pods; 0 = none are missing */
     int64_t growth_due_ms;
     int64_t pods_due_ms; /* returning users wait until then for the primary's pods; 0 = no wait */
+    int64_t drained_ms;  /* by then, all proxies have followed the last move of users */
     bool emptied;        /* this process has scaled its target to zero */
     bool told_unchecked; /* it has warned that the deleted Canary's target was not promoted */
     /* since then no gateway has answered for its route; 0 = one has */
@@ -80,6 +81,7 @@ struct ask_tick {
     /* another controller keeps undoing our writes, so this tick writes no objects */
     bool backs_off;
     bool had_writes;   /* the tick has written an object, or would have */
+    bool had_update;   /* the open ask has changed an object that was there before */
     bool brings_back;  /* the tick restores what a deleted Canary left behind */
     bool checks_ended; /* a check failed before all checks were made */
     uint8_t checks_asked[EXTRA_METRICS_MAX]; /* for each metric, a bit for each enum metric_ask */

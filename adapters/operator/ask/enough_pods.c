@@ -1,13 +1,12 @@
-/* Gives the primary its pods before users return to it. See engine/enough_pods.h. */
+/* Gives a side its pods before it gets users, and keeps them until the users have left. */
 #include "engine/enough_pods.h"
 
 #include "adapters/operator/ask/perform.h"
-#include "engine/pace.h"
 #include "engine/plant.h"
 
 #define LOOK_AGAIN_MS 1000
 
-static void grow_primary(struct tick *t, int64_t pods, struct answer *answer)
+static void grow(struct tick *t, bool canary, int64_t pods, struct answer *answer)
 {
     struct requests r;
     struct change c;
@@ -15,7 +14,7 @@ static void grow_primary(struct tick *t, int64_t pods, struct answer *answer)
     change_begin(t, &c);
     do {
         requests_init(t, &r);
-        (void)workload_grow_primary(&r.workload, pods, &c.plan);
+        (void)workload_grow(&r.workload, canary, pods, &c.plan);
     } while (change_write(t, &c, answer));
 }
 
@@ -38,7 +37,7 @@ bool wakes_primary(struct tick *t, struct answer *answer)
     strbuf_release(&primary.text);
     if (primary.state != WORKLOAD_READY || !primary.no_pods)
         return false;
-    grow_primary(t, *pods, answer);
+    grow(t, false, *pods, answer);
     if (answer->outcome != OUTCOME_OK)
         return true;
     strbuf_addf(&t->text,
@@ -72,82 +71,163 @@ void note_canary_pods(struct tick *t, int32_t weight)
     struct pod_counts n;
 
     if (deviates(t->spec, ENOUGH_PODS) && is_under_way(&t->status) && canary_has_all(t, weight) &&
-        count_pods(t, &n) && n.canary > *all)
-        *all = n.canary;
+        count_pods(t, &n) && n.canary.ready > *all)
+        *all = n.canary.ready;
 }
 
-/* How many pods does the primary need for this weight? 0 = it gets no more users than it has. */
-static int64_t pods_needed(struct tick *t, const struct pod_counts *n, int32_t weight)
+/* ---- how many pods a move needs ---- */
+
+static int64_t least(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static int64_t canary_needs(const struct tick *t, const struct pod_counts *n, int32_t share)
+{
+    if (n->canary.wanted == 0)
+        return 0;
+    return least(pods_for_share(t->job->keep->served_all, share), n->canary.most);
+}
+
+static void count_ready(struct pods_move *m, const struct pod_counts *n)
+{
+    m->ready = m->to_canary ? n->canary.ready : n->primary.ready;
+    m->other_ready = m->to_canary ? n->primary.ready : n->canary.ready;
+}
+
+/* An abort does not read the routes, so they are read here. */
+static struct pods_move move_of(struct tick *t, const struct pod_counts *n, int32_t weight)
 {
     int64_t *all = &t->job->keep->served_all;
     struct answer routes = {0};
+    struct pods_move m;
 
-    if ((n->primary >= *all && n->primary >= n->canary) ||
-        (n->primary_wanted == 0 && t->status.phase != PHASE_PROMOTING))
-        return 0;
     perform_routes_get(t, NULL, &routes);
-    if (routes.outcome != OUTCOME_OK || routes.canary <= WEIGHT_TOTAL - weight)
-        return 0;
-    if (n->canary > *all && (canary_has_all(t, routes.canary) || t->spec->has_autoscaler))
-        *all = n->canary; /* the load has grown since the release began */
-    return pods_for_share(*all < n->primary_max ? *all : n->primary_max, weight);
+    if (routes.outcome != OUTCOME_OK || routes.canary == weight)
+        return (struct pods_move){0};
+    m = pods_move_of(t->spec, routes.canary, weight);
+    count_ready(&m, n);
+    if (m.to_canary) {
+        m.all = *all;
+        if (spec_strategy(t->spec) != STRATEGY_AB || canary_has_all(t, weight))
+            m.needed = canary_needs(t, n, weight);
+    } else if (n->primary.wanted > 0 || t->status.phase == PHASE_PROMOTING) {
+        if (n->canary.ready > *all && n->canary.ready > n->primary.ready &&
+            (canary_has_all(t, routes.canary) || t->spec->has_autoscaler))
+            *all = n->canary.ready; /* the load has grown since the release began */
+        m.all = least(*all, n->primary.most);
+        m.needed = pods_for_share(m.all, m.to);
+    }
+    return m;
 }
 
-static bool is_worth_waiting(const struct tick *t, const struct pod_counts *n, int64_t needed)
+static void say_what_lacks(struct tick *t, const struct pods_move *m)
 {
-    int32_t percent = t->spec->analysis.present ? t->spec->analysis.primary_ready_threshold : 100;
-
-    return n->canary > 0 && n->primary < needed * percent / 100 &&
-           op_now_ms(t->op) < t->job->ask->pods_due_ms;
+    strbuf_clear(&t->text);
+    strbuf_addf(&t->text, "%s%s.%s has %lld ready pods, and needs %lld for ", t->spec->target_name,
+                m->to_canary ? "" : "-primary", t->job->ns, (long long)m->ready,
+                (long long)m->needed);
+    if (m->to_canary)
+        strbuf_addf(&t->text, "%d%% of the users", (int)m->to);
+    else
+        strbuf_adds(&t->text, "the users who return");
 }
 
-static void begin_wait(struct tick *t, const struct pod_counts *n, int64_t needed)
-{
-    const char *text = arena_printf(
-        t->arena, "%s-primary.%s has %lld ready pods, and needs %lld for the users who return",
-        t->spec->target_name, t->job->ns, (long long)n->primary, (long long)needed);
+/* ---- the wait within a tick ---- */
 
-    t->job->ask->pods_due_ms = op_now_ms(t->op) + PODS_WAIT_MS_MAX - LOOK_AGAIN_MS;
-    tell_event(t, LEVEL_NORMAL, "", text ? text : "");
+static bool is_worth_waiting(const struct tick *t, const struct pods_move *m)
+{
+    return !pods_suffice(m) && op_now_ms(t->op) < t->job->ask->pods_due_ms;
+}
+
+static void begin_wait(struct tick *t, const struct pods_move *m)
+{
+    int64_t left_ms = PODS_WAIT_MS_MAX - LOOK_AGAIN_MS;
+
+    t->job->ask->pods_due_ms = op_now_ms(t->op) + left_ms;
+    say_what_lacks(t, m);
+    tell_event(t, LEVEL_NORMAL, "", strbuf_str(&t->text));
+    pods_due_keep(t, left_ms);
+}
+
+static void sleep_in_tick(struct tick *t, int64_t ms)
+{
+    const struct clock *clock = t->op->o.clock;
+
+    tick_waits(t);
+    clock->sleep_ms(clock->self, ms);
+    tick_goes_on(t);
+}
+
+/* False if a command has come, the side has lost its pods, or the process ends. */
+static bool wait_for_pods(struct tick *t, struct pods_move *m, struct answer *grown)
+{
+    const struct job *j = t->job;
+    bool had_pods = m->ready > 0;
+    struct pod_counts n;
+
+    if (j->ask->pods_due_ms == 0 && !pods_suffice(m))
+        begin_wait(t, m);
+    while (count_pods(t, &n)) {
+        bool asked = (m->to_canary ? n.canary.wanted : n.primary.wanted) >= m->needed;
+
+        count_ready(m, &n);
+        if (!is_worth_waiting(t, m))
+            break;
+        if (task_is_cancelled(t->op->o.tasks) || (command_waiting(j) && rollout_yields(j->rollout)))
+            return false;
+        if (had_pods && m->ready == 0)
+            return false; /* the engine has to decide again */
+        if (!asked && grown->outcome != OUTCOME_OK)
+            break; /* no pods are coming */
+        if (!asked)
+            grow(t, m->to_canary, m->needed, grown);
+        sleep_in_tick(t, LOOK_AGAIN_MS);
+    }
+    return true;
 }
 
 /* A failed read or write here must not keep users from going back. */
-bool wait_for_pods(struct tick *t, const struct ask *ask)
+void perform_capacity(struct tick *t, const struct ask *ask, struct answer *answer)
 {
-    const struct clock *clock = t->op->o.clock;
     struct answer grown = {0};
-    struct job *j = t->job;
+    struct pods_move m = {0};
     struct pod_counts n;
-    int64_t needed;
-    bool had_pods, begins;
+    bool waited = true;
 
-    if (!deviates(t->spec, ENOUGH_PODS) || t->spec->provider_is_kubernetes || t->op->o.dry_run ||
-        ask->canary > j->rollout->canary || PLANTED(RETURN_AT_ONCE) || !count_pods(t, &n))
-        return true;
-    needed = pods_needed(t, &n, ask->primary);
-    if (n.primary >= needed)
-        return true;
-    had_pods = n.primary > 0;
-    begins = j->ask->pods_due_ms == 0;
-    if (begins)
-        begin_wait(t, &n, needed);
-    grow_primary(t, needed, &grown);
-    if (begins && is_worth_waiting(t, &n, needed))
-        pods_due_keep(t, j->ask->pods_due_ms - op_now_ms(t->op));
-    while (count_pods(t, &n) && is_worth_waiting(t, &n, needed)) {
-        if (task_is_cancelled(t->op->o.tasks) || (command_waiting(j) && rollout_yields(j->rollout)))
-            return false;
-        if (had_pods && n.primary == 0)
-            return false; /* the engine has to decide again */
-        if (n.primary_wanted < needed && grown.outcome != OUTCOME_OK)
-            break; /* no pods are coming */
-        if (n.primary_wanted < needed)
-            grow_primary(t, needed, &grown);
-        tick_waits(t);
-        clock->sleep_ms(clock->self, LOOK_AGAIN_MS);
-        tick_goes_on(t);
+    if (!t->op->o.dry_run && !PLANTED(RETURN_AT_ONCE) && count_pods(t, &n))
+        m = move_of(t, &n, ask->canary);
+    if (m.to_canary ? ask->kind != ASK_CAPACITY : !deviates(t->spec, ENOUGH_PODS))
+        m = (struct pods_move){0};
+    if (m.ready < m.needed) {
+        grow(t, m.to_canary, m.needed, &grown);
+        waited = ask->index != PODS_WAIT || wait_for_pods(t, &m, &grown);
     }
-    return true;
+    pods_answer(&m, ask, answer);
+    strbuf_clear(&t->reads.failed);
+    strbuf_clear(&t->text);
+    if (!waited) {
+        answer->outcome = OUTCOME_GIVEN_UP;
+        strbuf_addf(&t->text, "the wait for the pods of the %s was given up",
+                    m.to_canary ? "canary" : "primary");
+    } else if (answer->outcome != OUTCOME_OK) {
+        say_what_lacks(t, &m);
+    }
+}
+
+bool gives_up_return(struct tick *t, const struct ask *routes, struct answer *answer)
+{
+    struct ask ask = *routes;
+    struct answer pods = {0};
+
+    if (deviates(t->spec, CAPACITY_FIRST) || !deviates(t->spec, ENOUGH_PODS) ||
+        !spec_has_routes(t->spec))
+        return false;
+    ask.index = PODS_WAIT;
+    perform_capacity(t, &ask, &pods);
+    if (pods.outcome == OUTCOME_GIVEN_UP)
+        answer->outcome = OUTCOME_GIVEN_UP;
+    return pods.outcome == OUTCOME_GIVEN_UP;
 }
 
 /* Pods that did not come within the minute are not waited for again in this release. */
@@ -160,27 +240,62 @@ void end_wait_for_pods(struct tick *t)
     t->job->keep->pods_late = *due_ms != 0;
 }
 
+/* ---- pods that are kept for users who may come ---- */
+
+/* The next tick tries again, and so does the move itself. */
+static void try_to_grow(struct tick *t, bool canary, int64_t pods)
+{
+    struct answer unused = {0};
+
+    grow(t, canary, pods, &unused);
+    strbuf_clear(&t->reads.failed);
+    strbuf_clear(&t->text);
+}
+
+void canary_grows_ahead(struct tick *t, int32_t weight)
+{
+    enum phase phase = t->job->rollout->stored.phase;
+    struct pod_counts n;
+    int64_t pods;
+
+    if (!deviates(t->spec, CAPACITY_FIRST) || !t->spec->has_autoscaler ||
+        (phase != PHASE_PROGRESSING && phase != PHASE_WAITING_PROMOTION) ||
+        (t->job->rollout->memory & MEMORY_ROLLING_BACK))
+        return;
+    pods = count_pods(t, &n) ? canary_needs(t, &n, pods_next_share(t->spec, weight)) : 0;
+    if (pods > 1)
+        try_to_grow(t, true, pods);
+    strbuf_clear(&t->reads.failed);
+}
+
 bool primary_stands_by(struct tick *t)
 {
     int64_t pods = t->job->keep->served_all;
-    struct answer unused = {0}; /* the next tick tries again, and so does the rollback */
     struct pod_counts n;
 
-    if (!pace_is_watching(t->spec, &t->status) || !count_pods(t, &n))
+    if (!pods_stand_by(t->spec, &t->status) || !count_pods(t, &n))
         return false;
-    pods = n.canary > pods ? n.canary : pods;
-    grow_primary(t, pods < n.primary_max ? pods : n.primary_max, &unused);
-    strbuf_clear(&t->text);
+    try_to_grow(t, false, least(n.canary.ready > pods ? n.canary.ready : pods, n.primary.most));
     return true;
 }
 
-void lower_minimum(struct tick *t, bool at_once)
+void lower_minimum(struct tick *t, bool canary, bool at_once)
 {
     struct object_plan plan;
     struct requests r;
 
     requests_init(t, &r);
-    if (scaler_lower(&r.workload, at_once, &plan))
+    if (scaler_lower(&r.workload, canary, at_once, &plan))
         t->restless = true;
     (void)write_apart(t, &plan);
+}
+
+/* ---- pods that users have left ---- */
+
+void wait_for_drain(struct tick *t)
+{
+    int64_t left_ms = t->job->ask->drained_ms - op_now_ms(t->op);
+
+    if (left_ms > 0 && deviates(t->spec, CAPACITY_FIRST) && !t->op->o.dry_run)
+        sleep_in_tick(t, left_ms);
 }

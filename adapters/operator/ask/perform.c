@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/operator/ask/perform.h"
+#include "engine/enough_pods.h"
 
 bool ask_open(struct controller *o)
 {
@@ -127,6 +128,7 @@ static perform_one *const performers[ASK_KIND_COUNT] = {
     [ASK_REVERT_ROUTER] = perform_revert_router,
     [ASK_FINALIZER_REMOVE] = perform_finalizer_remove,
     [ASK_COOKIES] = perform_cookies,
+    [ASK_CAPACITY] = perform_capacity,
 };
 
 /* These asks go to servers outside of the cluster. A person's command may cut them short. */
@@ -152,6 +154,16 @@ static void perform_outside(struct tick *t, const struct ask *ask, struct answer
     strbuf_adds(&t->text, cut ? "ended for a person's command" : "out of memory or descriptors");
 }
 
+/* At the installation, the users of the target leave it when its Service or its route changes. */
+static bool has_moved_users(const struct tick *t, const struct ask *ask)
+{
+    bool installs = t->status.phase <= PHASE_INITIALIZING;
+
+    return t->ask->had_update &&
+           (ask->kind == ASK_ROUTES_SET ||
+            (installs && (ask->kind == ASK_APEX || ask->kind == ASK_ROUTES_RECONCILE)));
+}
+
 void perform(struct tick *t, const struct ask *ask, struct answer *answer)
 {
     const struct clock *clock = t->op->o.clock;
@@ -164,10 +176,13 @@ void perform(struct tick *t, const struct ask *ask, struct answer *answer)
     t->op->tell->figures.asks[ask->kind]++;
     if (ask->wait_ms > 0)
         clock->sleep_ms(clock->self, ask->wait_ms);
+    t->ask->had_update = false;
     if (OUTSIDE >> ask->kind & 1)
         perform_outside(t, ask, answer);
     else if (performers[ask->kind])
         performers[ask->kind](t, ask, answer);
+    if (has_moved_users(t, ask))
+        t->job->ask->drained_ms = op_now_ms(t->op) + PODS_DRAIN_MS;
     if (cluster_is_unread(t)) {
         answer->outcome = OUTCOME_UNREAD;
         answer->forbidden = t->reads.forbidden;

@@ -104,19 +104,21 @@ perform_one perform_revert_router;
 
 /* Was the primary scaled to zero? Then scale it up and say so in `answer`. The routes stay. */
 bool wakes_primary(struct tick *t, struct answer *answer);
-/*
- * Wait before ASK_ROUTES_SET. False if a command has come, the primary has lost its pods, or the
- * process ends.
- */
-bool wait_for_pods(struct tick *t, const struct ask *ask);
+perform_one perform_capacity;
+/* Without capacity-first, returning users wait within ASK_ROUTES_SET. True if that is given up. */
+bool gives_up_return(struct tick *t, const struct ask *routes, struct answer *answer);
 /* End the wait, because the users have moved or no release is under way. */
 void end_wait_for_pods(struct tick *t);
 /* The canary has this weight. If that is all users, remember how many pods serve them. */
 void note_canary_pods(struct tick *t, int32_t weight);
-/* During a watch, keep the idle primary large enough for all users. False at other times. */
+/* The canary has this weight. Request the pods for its next step. */
+void canary_grows_ahead(struct tick *t, int32_t weight);
+/* From a watch until its users are back, keep the primary large enough for all. Else false. */
 bool primary_stands_by(struct tick *t);
-/* Restore the minimum of the primary's autoscaler, when its time has come or at once. */
-void lower_minimum(struct tick *t, bool at_once);
+/* Restore the minimum of a side's autoscaler, when its time has come or at once. */
+void lower_minimum(struct tick *t, bool canary, bool at_once);
+/* Call it before pods are stopped. It returns at once unless users have just been moved. */
+void wait_for_drain(struct tick *t);
 
 /* ---- workloads.c ---- */
 

@@ -91,12 +91,8 @@ void perform_routes(struct tick *t, const struct ask *ask, struct answer *answer
         tell_settle_hooks(t);
     if (ask->kind == ASK_ROUTES_SET && ask->canary == 0 && wakes_primary(t, answer))
         return;
-    if (ask->kind == ASK_ROUTES_SET && !wait_for_pods(t, ask)) {
-        answer->outcome = OUTCOME_GIVEN_UP;
-        strbuf_clear(&t->text);
-        strbuf_adds(&t->text, "the wait for the pods of the primary was given up");
+    if (ask->kind == ASK_ROUTES_SET && gives_up_return(t, ask, answer))
         return;
-    }
     if (t->refused && !is_under_way(&t->status)) { /* no route is built from such a spec */
         strbuf_adds(&t->text, t->refused);
         if (ask->kind == ASK_ROUTES_SET)
@@ -112,8 +108,11 @@ void perform_routes(struct tick *t, const struct ask *ask, struct answer *answer
         (ask->canary == 0 || rollout_is_urgent(t->job->rollout)) && deviates(&t->op->o, LEAD_BACK))
         write_weights_only(t, ask, answer);
     if (ask->kind == ASK_ROUTES_SET && answer->outcome == OUTCOME_OK) {
-        end_wait_for_pods(t);
+        if (ask->canary == 0 || !(t->job->rollout->memory & MEMORY_ROLLING_BACK))
+            end_wait_for_pods(t); /* a rollback's first write may move only some users */
         note_canary_pods(t, ask->canary);
+        if (t->job->rollout->move == USERS_STEP)
+            canary_grows_ahead(t, ask->canary);
     }
 }
 

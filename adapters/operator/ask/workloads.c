@@ -81,10 +81,12 @@ static void answer_readiness(struct tick *t, bool canary, struct answer *answer)
     if (canary)
         answer->lack = (uint8_t)lack_by_now(t, readiness.lack);
     answer->can_serve = readiness.can_serve;
+    answer->recreates = canary && readiness.recreates && deviates(t->spec, CAPACITY_FIRST);
     if (canary)
         answer_crashes(t, &readiness, answer);
     answer->no_pods = readiness.no_pods && !PLANTED(NO_SCALE_UP);
-    if (!canary && primary_has_all(t) && deviates(t->spec, ENOUGH_PODS))
+    if (!canary && primary_has_all(t) &&
+        (deviates(t->spec, ENOUGH_PODS) || deviates(t->spec, CAPACITY_FIRST)))
         t->job->keep->served_all = readiness.available;
     if (canary && readiness.state == WORKLOAD_READY)
         note_canary_pods(t, t->job->rollout->canary);
@@ -234,7 +236,13 @@ void perform_scaler(struct tick *t, const struct ask *ask, struct answer *answer
 
     t->reads.past_caches += copies;
     if (ask->kind == ASK_SCALER_PRIMARY && deviates(t->spec, ENOUGH_PODS) && !primary_stands_by(t))
-        lower_minimum(t, !ask->flag); /* a promotion sets its own minimum */
+        lower_minimum(t, false, false);
+    if (ask->kind == ASK_SCALER_PAUSE)
+        wait_for_drain(t); /* KEDA stops the pods */
+    if (ask->kind == ASK_SCALER_PAUSE ||
+        (ask->kind == ASK_SCALER_PRIMARY && phase_is_at_rest(t->status.phase) &&
+         deviates(t->spec, CAPACITY_FIRST)))
+        lower_minimum(t, true, true);
     change_begin(t, &c);
     do {
         requests_init(t, &r);
@@ -288,6 +296,8 @@ void perform_workload(struct tick *t, const struct ask *ask, struct answer *answ
         return;
     if (PLANTED(PROMOTE_UNCHECKED) && ask->kind == ASK_SCALE_UP)
         write_workload(t, ASK_PROMOTE, answer);
+    if (ask->kind == ASK_SCALE_ZERO || (ask->kind == ASK_PROMOTE && t->job->rollout->recreates))
+        wait_for_drain(t);
     if (ask->kind == ASK_SCALE_ZERO)
         t->job->ask->served[1] = 0; /* the next release does not grow from these pods */
     t->job->ask->emptied |= ask->kind == ASK_SCALE_ZERO;
@@ -295,7 +305,10 @@ void perform_workload(struct tick *t, const struct ask *ask, struct answer *answ
     if (for_good) {
         belongings_warn(t);
         belongings_give_back(t);
+        lower_minimum(t, true, true);
     }
     write_workload(t, (enum ask_kind)ask->kind, answer);
+    if (ask->kind == ASK_SCALE_UP && answer->outcome == OUTCOME_OK)
+        canary_grows_ahead(t, 0);
     t->reads.past_caches -= for_good;
 }

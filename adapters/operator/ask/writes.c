@@ -174,6 +174,7 @@ static int write_object(struct tick *t, const struct object_write *w, struct str
     code = send(f, w, &object, &error);
     if (code == 0) {
         note_scaled(t, w, object);
+        t->ask->had_update |= w->verb != WRITE_POST;
         if (object != NULL && is_mesh_resource(w->resource))
             code = mesh_see_dropped(t, w, object, reterr_text);
         if (object != NULL)

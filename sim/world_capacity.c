@@ -1,0 +1,98 @@
+/* Does a side have the pods for more users? Only a world with an autoscaler can lack them. */
+#include "engine/enough_pods.h"
+#include "sim/world_parts.h"
+
+static bool counts_pods(const struct world *w, bool canary)
+{
+    return w->scaled &&
+           (canary ? deviates(w->spec, CAPACITY_FIRST) : deviates(w->spec, ENOUGH_PODS));
+}
+
+static int32_t canary_ready(struct world *w)
+{
+    if (w->now_ms >= w->grown.ready_ms)
+        w->grown.ready = w->grown.asked;
+    return side_up(w, &w->canary) ? w->grown.ready : 0;
+}
+
+/* Returns how long it takes until so many pods are ready. */
+static ms_t grow(struct world *w, bool canary, int64_t pods)
+{
+    if (!canary)
+        return scaler_grow(&w->scaler, (int32_t)pods);
+    if (canary_ready(w) >= pods)
+        return 0;
+    if (w->grown.asked < pods) {
+        w->grown.asked = (int32_t)pods;
+        w->grown.ready_ms = w->now_ms + w->scaler.model->start_ms;
+    }
+    return w->grown.ready_ms > w->now_ms ? w->grown.ready_ms - w->now_ms : 0;
+}
+
+void world_grow_ahead(struct world *w)
+{
+    if (!counts_pods(w, true) || w->canary.desired == 0)
+        return;
+    if (w->grown.asked == 0) /* the engine waits for these as for any canary */
+        w->grown.ready = w->grown.asked = w->scaler.model->min_replicas;
+    (void)grow(w, true, pods_for_share(w->served_all, pods_next_share(w->spec, w->canary_weight)));
+}
+
+static struct pods_move move_of(struct world *w, const struct ask *ask)
+{
+    struct pods_move m = pods_move_of(w->spec, w->canary_weight, ask->canary);
+    int32_t primary = side_up(w, &w->primary) ? scaler_ready(&w->scaler) : 0;
+
+    if (!counts_pods(w, m.to_canary) || m.from == m.to ||
+        (m.to_canary && spec_strategy(w->spec) == STRATEGY_AB))
+        return (struct pods_move){0};
+    m.all = w->served_all;
+    m.needed = pods_for_share(m.all, m.to);
+    m.ready = m.to_canary ? canary_ready(w) : scaler_ready(&w->scaler);
+    m.other_ready = m.to_canary ? primary : canary_ready(w);
+    if (!m.to_canary && side_up(w, &w->canary) && m.other_ready < m.all)
+        m.other_ready = m.all; /* the canary's own autoscaler is not modelled */
+    return m;
+}
+
+ms_t world_wait_for_pods(struct world *w, const struct ask *ask)
+{
+    bool waits = deviates(w->spec, CAPACITY_FIRST) && w->spec->target_kind == TARGET_DEPLOYMENT
+                     ? ask->kind == ASK_CAPACITY && ask->index == PODS_WAIT
+                     : ask->kind == ASK_ROUTES_SET && ask->primary > w->primary_weight;
+    struct pods_move m;
+    ms_t wait_ms;
+
+    if (!waits)
+        return 0;
+    m = move_of(w, ask);
+    if (m.needed == 0)
+        return 0;
+    wait_ms = grow(w, m.to_canary, m.needed);
+    if (pods_suffice(&m) || w->now_ms + wait_ms == w->pods_due_ms)
+        return 0;
+    if (wait_ms <= PODS_WAIT_MS_MAX)
+        return wait_ms;
+    w->pods_due_ms = w->now_ms + wait_ms;
+    return PODS_WAIT_MS_MAX;
+}
+
+void world_answer_capacity(struct world *w, const struct ask *ask, struct answer *out)
+{
+    struct pods_move m = move_of(w, ask);
+    struct text t = text_begin(w);
+
+    if (m.needed > 0)
+        (void)grow(w, m.to_canary, m.needed);
+    pods_answer(&m, ask, out);
+    if (out->outcome == OUTCOME_OK)
+        return;
+    text_adds(&t, w->spec->target_name);
+    text_adds(&t, m.to_canary ? "." : "-primary.");
+    text_adds(&t, w->spec->ns);
+    text_adds(&t, " has ");
+    text_add_int(&t, m.ready);
+    text_adds(&t, " ready pods, and needs ");
+    text_add_int(&t, m.needed);
+    text_end(w, &t, out);
+}
