@@ -740,7 +740,7 @@ spec:
                             type: object
                             additionalProperties: {type: string}
                     metrics:
-                      description: What each check measures. One metric that is out of bounds or has no value fails the check.
+                      description: What each check measures. One metric that is out of bounds fails the check, and none passes without a value.
                       type: array
                       items:
                         type: object

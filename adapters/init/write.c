@@ -236,7 +236,7 @@ static void add_analysis(const struct app *app, struct strbuf *out)
     strbuf_adds(out, "    metrics:\n");
     if (app->series != SERIES_KUBELET)
         strbuf_adds(
-            out, "      # A check without requests fails. With little traffic, add a load test.\n");
+            out, "      # No check passes without requests. With little traffic, add a load test.\n");
     if (app->series == SERIES_BUILT_IN)
         add_built_in_metrics(app, out);
     else

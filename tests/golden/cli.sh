@@ -31,7 +31,7 @@ command -v man >/dev/null && {
     [ -z "$warnings" ] || fail "man page: $warnings"
 }
 words() { # what bash offers behind these words
-    bash -c "$("$coalmine" help --completion bash 2>/dev/null)"'
+    "$coalmine" help --completion bash | bash -c '. /dev/stdin
         COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _coalmine; printf "%s\n" "${COMPREPLY[@]}"' - "$@"
 }
 words coalmine hel | grep -qx help || fail "bash does not complete a verb"
