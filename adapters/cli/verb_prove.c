@@ -259,7 +259,7 @@ const struct verb verb_prove = {
             {.name = "mishaps", .value = "N", .fallback = "1", .group = "Depth"},
             {.name = "turns", .group = "Depth"},
             {.name = "exact", .group = "Depth"},
-            {.name = "max-states", .value = "N", .fallback = "250000", .group = "Depth"},
+            {.name = "max-states", .value = "N", .fallback = "600000", .group = "Depth"},
             PROFILE_OPTIONS,
             {.name = NULL},
         },

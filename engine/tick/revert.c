@@ -38,8 +38,9 @@ bool is_quick_revert(const struct tick *t)
 bool starts_revert(const struct tick *t)
 {
     const struct rollout *r = t->r;
+    revision_t revision = has(t, F_STARTING) ? r->target : r->status.applied;
 
-    if (remembers(t, MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD) && r->target == r->status.promoted)
+    if (remembers(t, MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD) && revision == r->status.promoted)
         return true; /* it repairs a promotion that failed */
     return has(t, F_STARTING) ? ran_lately(t, r->target, r->configs_now) : is_quick_revert(t);
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "engine/facts.h"
+#include "engine/pace.h"
 
 #define REVISIONS_MAX 64
 #define STALE_REVISION PROVE_REVISION(2000)
@@ -83,6 +84,25 @@ static void forget_old_counts(struct prove_state *s)
     memset(s->rollout.judges, 0, sizeof s->rollout.judges);
 }
 
+/* A release that has used up its threshold makes no more checks. */
+static void forget_checks(struct prove_state *s, const struct spec *spec)
+{
+    struct status *st = &s->world.stored;
+
+    memset(s->rollout.judges, 0, sizeof s->rollout.judges);
+    if (pace_has_weights(spec) && st->stage != RELEASE_UNKNOWN && st->iterations > 1)
+        st->iterations = 1;
+}
+
+static void forget_what_groups_read(struct prove_state *s)
+{
+    if (s->rollout.company.in_group)
+        return;
+    s->rollout.company.weight = 0;
+    if (s->world.stored.stage == RELEASE_STARTING)
+        s->world.stored.stage = RELEASE_STEPS;
+}
+
 /* Can the target or the status ever name this revision again? */
 static bool can_come_back(const struct prove_state *s, revision_t revision)
 {
@@ -151,8 +171,9 @@ void key_forget(struct prove_state *s, const struct spec *spec)
     forget_words(s);
     forget_old_counts(s);
     forget_stale_primary(s);
-    if (!s->rollout.company.in_group) /* only a group reads it */
-        s->rollout.company.weight = 0;
+    forget_what_groups_read(s);
+    if (s->world.stored.failed_checks >= an->threshold)
+        forget_checks(s, spec);
     for (uint32_t i = 0; i < an->metric_count && i < JUDGED_METRICS_MAX; i++)
         key_forget_evidence(s, spec, i);
     for (int i = 0; i < VERSIONS_MAX; i++) /* one that is no longer recent is like a new one */

@@ -553,6 +553,7 @@ static bool begin(struct move *m, const struct spec *spec, const struct prove_st
     m->cause = (uint8_t)cause;
     m->facts = facts_before(before, spec);
     m->mishaps = move_is_mishap(before, cause);
+    r->now_ms = 0; /* the prover's time may go back, which the engine's never does */
     if (cause == BY_LOST_PODS)
         return lose_pods(m, now_ms);
     if (cause >= BY_DEPLOY) {
@@ -577,7 +578,6 @@ static bool begin(struct move *m, const struct spec *spec, const struct prove_st
                                        : MOVE_COMMAND) |
                 (is_forced(&m->now) ? MOVE_FORCED : 0) |
                 (cause == BY_LATE_TICK ? MOVE_OUT_OF_HOURS : 0);
-    r->now_ms = 0;
     engine_begin(r, spec, kind, now_ms, &step);
     take_step(m, &step, false);
     return true;

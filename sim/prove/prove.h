@@ -22,7 +22,7 @@
 #include "sim/prove/story.h"
 
 #define PROVE_MISHAPS 1
-#define PROVE_STATES_MAX 250000
+#define PROVE_STATES_MAX 600000
 #define PROVE_ENDLESS INT64_MAX
 
 /* The numbers that a budget can limit. */
