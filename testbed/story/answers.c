@@ -163,7 +163,7 @@ static const char *metric_of(const struct stage *s, const char *query)
 {
     struct template_search t = {query, NULL};
 
-    simkube_each(s->k, "flagger.app", "metrictemplates", STORY_NS, is_template, &t);
+    simkube_each(s->k, "flagger.app", "metrictemplates", NULL, is_template, &t);
     if (t.name)
         return t.name;
     return strstr(query, "quantile") || strstr(query, "latency") ? "request-duration"
@@ -225,7 +225,7 @@ static int metric(struct stage *s, uint64_t call, const struct http_request *req
         return simworld_respond(response, 500, "text/plain", "overloaded", strlen("overloaded"));
     add_query(&query, req->url);
     c.query = strbuf_str(&query);
-    simkube_each(s->k, "flagger.app", "canaries", STORY_NS, is_asked_about, &c);
+    simkube_each(s->k, "flagger.app", "canaries", NULL, is_asked_about, &c);
     r = answers_reading(s, metric_of(s, c.query), stage_version(s, stage_subject(s, c.canary)));
     if (strstr(c.query, "vector(1)"))
         r = (struct story_reading){.value = 1}; /* is the server there? */
@@ -374,7 +374,9 @@ int answers_web(void *stage, const struct http_request *req, struct http_respons
 
     memset(response, 0, sizeof(*response));
     task_sleep(s->tasks, ANSWER_MS);
-    simkube_each(s->k, "flagger.app", "canaries", STORY_NS, find_hook, &h);
+    if (git_is_asked(req))
+        return git_answer(s, req, response);
+    simkube_each(s->k, "flagger.app", "canaries", NULL, find_hook, &h);
     if (h.name)
         return hook(s, call, &h, req, response);
     return strstr(req->url, "query=") ? metric(s, call, req, response) : chat(s, req, response);

@@ -10,21 +10,36 @@
 
 #define MERGE "application/merge-patch+json"
 #define BACK_OFF_MS 10000
-#define DAEMONSETS "/apis/apps/v1/namespaces/" STORY_NS "/daemonsets"
 #define GOES_WITHIN_MS 120000 /* or nobody waits for a Canary that was deleted */
-#define DEPLOYMENTS "/apis/apps/v1/namespaces/" STORY_NS "/deployments"
 
 /* ---- objects ---- */
 
-static void path_of(const struct resource *r, const char *name, struct strbuf *out)
+static void folder_of(const struct resource *r, const char *ns, struct strbuf *out)
 {
     strbuf_adds(out, *r->group ? "/apis/" : "/api/");
     resource_api_version(r, out);
     if (!r->cluster_scoped)
-        strbuf_adds(out, "/namespaces/" STORY_NS);
+        strbuf_addf(out, "/namespaces/%s", ns);
     strbuf_addf(out, "/%s", r->plural);
-    if (name)
-        strbuf_addf(out, "/%s", name);
+}
+
+static void path_of(const struct stage *s, const struct resource *r, const char *name,
+                    struct strbuf *out)
+{
+    folder_of(r, story_namespace_of(s->k, r->group, r->plural, name), out);
+    strbuf_addf(out, "/%s", name);
+}
+
+static void add_namespace(struct stage *s, const char *ns)
+{
+    cJSON *object;
+
+    if (simkube_get(s->k, "", "namespaces", NULL, ns) || !story_has_namespace(ns))
+        return;
+    object = build_object("apiVersion", build_str("v1"), "kind", build_str("Namespace"), "metadata",
+                          build_object("name", build_str(ns), NULL), NULL);
+    stage_ask(s, "POST", "/api/v1/namespaces", NULL, object);
+    json_free(object);
 }
 
 /* As `kubectl apply` for who wrote it: created, or merged into what stands there. */
@@ -33,13 +48,16 @@ static void apply(struct stage *s, const cJSON *object, bool if_there)
     const struct resource *r =
         resource_find(json_text(object, "apiVersion"), json_text(object, "kind"));
     const char *name = json_text(json_get(object, "metadata"), "name");
+    const char *ns = json_str_or(json_get(object, "metadata"), "namespace", STORY_NS);
     struct strbuf path = STRBUF_INIT;
 
-    if (simkube_get(s->k, r->group, r->plural, r->cluster_scoped ? NULL : STORY_NS, name)) {
-        path_of(r, name, &path);
+    if (r->cluster_scoped ? simkube_get(s->k, r->group, r->plural, NULL, name)
+                          : story_get(s->k, r->group, r->plural, name)) {
+        path_of(s, r, name, &path);
         stage_ask(s, "PATCH", strbuf_str(&path), MERGE, object);
     } else if (!if_there) {
-        path_of(r, NULL, &path);
+        add_namespace(s, ns);
+        folder_of(r, ns, &path);
         stage_ask(s, "POST", strbuf_str(&path), NULL, object);
     }
     strbuf_release(&path);
@@ -54,11 +72,11 @@ static void apply_node(struct stage *s, const struct node *n, bool if_there)
 }
 
 /* `patch` is taken over. */
-static void patch(struct stage *s, const char *folder, const char *name, cJSON *patch)
+static void patch(struct stage *s, const struct resource *r, const char *name, cJSON *patch)
 {
     struct strbuf path = STRBUF_INIT;
 
-    strbuf_addf(&path, "%s/%s", folder, name);
+    path_of(s, r, name, &path);
     stage_ask(s, "PATCH", strbuf_str(&path), MERGE, patch);
     strbuf_release(&path);
     json_free(patch);
@@ -188,7 +206,7 @@ bool deeds_has_room(const struct stage *s, const char *pod)
         room = room_of(s, name, list.side);
         if (room == PODS_ALL)
             return true;
-        simkube_each(s->k, "", "pods", STORY_NS, add_pod, &list);
+        simkube_each(s->k, "", "pods", NULL, add_pod, &list);
         return (int64_t)list.ready < room;
     }
     return true;
@@ -199,10 +217,11 @@ static void set_pods(struct stage *s, const char *target, enum story_side side, 
 {
     struct pod_list list = {.target = target, .side = side};
 
-    simkube_each(s->k, "", "pods", STORY_NS, add_pod, &list);
+    simkube_each(s->k, "", "pods", NULL, add_pod, &list);
     for (size_t i = 0; i < list.count; i++) {
         if (room == PODS_ALL || (int64_t)i >= room)
-            (void)simkube_set_pod_ready(s->k, STORY_NS, list.names[i], room == PODS_ALL);
+            (void)simkube_set_pod_ready(s->k, story_namespace_of(s->k, "", "pods", list.names[i]),
+                                        list.names[i], room == PODS_ALL);
     }
 }
 
@@ -218,7 +237,9 @@ static void restart_pods(void *arg)
     task_sleep(c->stage->tasks, BACK_OFF_MS);
     for (size_t i = 0; i < c->pods.count; i++) {
         if (deeds_has_room(c->stage, c->pods.names[i]))
-            (void)simkube_set_pod_ready(c->stage->k, STORY_NS, c->pods.names[i], true);
+            (void)simkube_set_pod_ready(
+                c->stage->k, story_namespace_of(c->stage->k, "", "pods", c->pods.names[i]),
+                c->pods.names[i], true);
     }
     free(c);
 }
@@ -232,9 +253,10 @@ static void crash(struct stage *s, const char *target, enum story_side side, boo
     if (c == NULL)
         return;
     c->stage = s;
-    simkube_each(s->k, "", "pods", STORY_NS, add_pod, &list);
+    simkube_each(s->k, "", "pods", NULL, add_pod, &list);
     for (size_t i = 0; i < list.count && (all || c->pods.count == 0); i++) {
-        if (simkube_crash_pod(s->k, STORY_NS, list.names[i]) == 0)
+        if (simkube_crash_pod(s->k, story_namespace_of(s->k, "", "pods", list.names[i]),
+                              list.names[i]) == 0)
             memcpy(c->pods.names[c->pods.count++], list.names[i], sizeof(list.names[i]));
     }
     if (task_spawn(s->tasks, restart_pods, c) == 0)
@@ -257,7 +279,9 @@ static void deploy(struct stage *s, const char *target, const char *version, con
         build_set(first, "image", build_strf("%.*s:%s", (int)strcspn(image, ":"), image, version));
     if (ref && config)
         build_set(ref, "name", build_str(config));
-    patch(s, strcmp(json_text(workload, "kind"), "DaemonSet") == 0 ? DAEMONSETS : DEPLOYMENTS,
+    patch(s,
+          strcmp(json_text(workload, "kind"), "DaemonSet") == 0 ? &RESOURCE_DAEMONSET
+                                                                : &RESOURCE_DEPLOYMENT,
           target,
           build_object(
               "spec",
@@ -273,7 +297,7 @@ static void revert(struct stage *s, const char *target)
     const cJSON *primary = stage_side(s, target, SIDE_PRIMARY);
     const char *copy = stage_config_name(json_at(primary, "spec", "template", "spec", NULL)),
                *end = strstr(copy, "-primary");
-    cJSON *data = build_copy(json_get(simkube_get(s->k, "", "configmaps", STORY_NS, copy), "data"));
+    cJSON *data = build_copy(json_get(story_get(s->k, "", "configmaps", copy), "data"));
     char version[24], name[200];
 
     snprintf(version, sizeof(version), "%s", stage_side_version(s, target, SIDE_PRIMARY));
@@ -301,8 +325,9 @@ static void scale(struct stage *s, const char *target, const struct story_event 
 
         strbuf_addf(&name, "%s%s", target, i == SIDE_PRIMARY || rests ? "-primary" : "");
         if (e->sides[i] >= 0)
-            patch(s, DEPLOYMENTS, strbuf_str(&name),
-                  build_object("spec", build_object("replicas", build_int(e->sides[i]), NULL), NULL));
+            patch(
+                s, &RESOURCE_DEPLOYMENT, strbuf_str(&name),
+                build_object("spec", build_object("replicas", build_int(e->sides[i]), NULL), NULL));
         strbuf_release(&name);
     }
 }
@@ -317,11 +342,10 @@ static void lead(struct stage *s, const cJSON *canary, const struct story_event 
     const int share[SIDES] = {(int)e->sides[SIDE_PRIMARY], (int)e->sides[SIDE_CANARY]};
 
     for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
-        cJSON *routes =
-            build_copy(simkube_get(s->k, kinds[i]->group, kinds[i]->plural, STORY_NS, service));
+        cJSON *routes = build_copy(story_get(s->k, kinds[i]->group, kinds[i]->plural, service));
         struct strbuf path = STRBUF_INIT;
 
-        path_of(kinds[i], service, &path);
+        path_of(s, kinds[i], service, &path);
         if (routes && users_lead(routes, service, share))
             stage_ask(s, "PUT", strbuf_str(&path), NULL, routes);
         strbuf_release(&path);
@@ -340,7 +364,7 @@ static void replace(struct stage *s, const char *name)
     json_remove(meta, "finalizers");
     json_remove(annotations, "coalmine.dev/state");
     json_remove(annotations, "coalmine.dev/command");
-    strbuf_addf(&path, STAGE_CANARIES "/%s", name);
+    path_of(s, &RESOURCE_CANARY, name, &path);
     stage_ask(s, "PUT", strbuf_str(&path), NULL, canary);
     strbuf_release(&path);
     json_free(canary);
@@ -352,11 +376,11 @@ static void delete(struct stage *s, const char *name, const char *what)
     struct strbuf path = STRBUF_INIT;
 
     if (slash == NULL) {
-        strbuf_addf(&path, STAGE_CANARIES "/%s", name);
+        path_of(s, &RESOURCE_CANARY, name, &path);
     } else {
         const struct resource *r = story_kind(what, (size_t)(slash - what));
 
-        path_of(r, slash + 1, &path);
+        path_of(s, r, slash + 1, &path);
     }
     stage_ask(s, "DELETE", strbuf_str(&path), NULL, NULL);
     strbuf_release(&path);
@@ -383,7 +407,7 @@ static void annotate(struct stage *s, const char *name, const char *command)
 {
     cJSON *value = build_strf("{\"command\":\"%s\",\"who\":\"ann\",\"why\":\"swarm\"}", command);
 
-    patch(s, STAGE_CANARIES, name,
+    patch(s, &RESOURCE_CANARY, name,
           build_object(
               "metadata",
               build_object("annotations", build_object(COMMAND_ANNOTATION, value, NULL), NULL),
@@ -421,9 +445,11 @@ static void give_command(void *arg)
         kube_client_new(config, simworld_client(s->world, "ann"), clock, &options);
     struct command_order order = {c->event->text, "ann", "a story", release_seen(s, c->event->seen),
                                   clock->wall_ms(clock->self)};
+    const char *name = stage_canary_name(s, c->event->canary);
     struct kube_error error = {0};
 
-    if (operator_command(kube, STORY_NS, stage_canary_name(s, c->event->canary), &order, &error))
+    if (operator_command(kube, story_namespace_of(s->k, "flagger.app", "canaries", name), name,
+                         &order, &error))
         stage_tell(s, "%s: %s", c->event->text, error.message);
     kube_client_free(kube);
     kube_config_free(config);
@@ -480,13 +506,13 @@ void deeds_do(struct stage *s, const struct story_event *e)
         revert(s, target);
         break;
     case DEED_EDIT:
-        patch(s, STAGE_CANARIES, name, spec_patch(NULL, node_to_json(e->object)));
+        patch(s, &RESOURCE_CANARY, name, spec_patch(NULL, node_to_json(e->object)));
         break;
     case DEED_APPLY:
         apply_node(s, e->object, e->if_there);
         break;
     case DEED_SUSPEND:
-        patch(s, STAGE_CANARIES, name, spec_patch("suspend", build_bool(e->flag)));
+        patch(s, &RESOURCE_CANARY, name, spec_patch("suspend", build_bool(e->flag)));
         break;
     case DEED_PODS:
         for (int i = 0; i < SIDES; i++) {

@@ -26,7 +26,7 @@ void facts_wrong(struct stage *s, uint32_t line, const char *format, ...)
 static void add_config(const struct stage *s, const char *name, bool copies, cJSON **data)
 {
     static const char end[] = "-primary";
-    const cJSON *map = simkube_get(s->k, "", "configmaps", STORY_NS, name);
+    const cJSON *map = story_get(s->k, "", "configmaps", name);
     size_t len = strlen(name), end_len = sizeof(end) - 1;
 
     if (map && (!copies || (len > end_len && strcmp(name + len - end_len, end) == 0)))
@@ -79,8 +79,8 @@ static bool event_holds(void *ctx, const cJSON *event)
 
 static int64_t replicas_of(const struct stage *s, const char *workload)
 {
-    return json_int(json_get(simkube_get(s->k, "apps", "deployments", STORY_NS, workload), "spec"),
-                    "replicas", 0);
+    return json_int(json_get(story_get(s->k, "apps", "deployments", workload), "spec"), "replicas",
+                    0);
 }
 
 static int64_t number_of(const struct stage *s, const struct story_expectation *x,
@@ -142,7 +142,7 @@ static bool look(const struct stage *s, const struct story_expectation *x, struc
         json_free(data);
         json_free(wanted);
     } else if (x->fact == FACT_EVENT) {
-        simkube_each(s->k, "", "events", STORY_NS, event_holds, &search);
+        simkube_each(s->k, "", "events", NULL, event_holds, &search);
         right = search.found;
         strbuf_adds(is, right ? "one" : "none");
     } else if (x->fact == FACT_ALERT) {

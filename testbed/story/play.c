@@ -110,7 +110,7 @@ const char *stage_canary_name(const struct stage *s, const char *name)
 
 const cJSON *stage_canary(const struct stage *s, const char *name)
 {
-    return simkube_get(s->k, "flagger.app", "canaries", STORY_NS, stage_canary_name(s, name));
+    return story_get(s->k, "flagger.app", "canaries", stage_canary_name(s, name));
 }
 
 const char *stage_target(const cJSON *canary)
@@ -125,9 +125,9 @@ const char *stage_subject(const struct stage *s, const cJSON *canary)
 
 const cJSON *stage_workload(const struct stage *s, const char *name)
 {
-    const cJSON *deployment = simkube_get(s->k, "apps", "deployments", STORY_NS, name);
+    const cJSON *deployment = story_get(s->k, "apps", "deployments", name);
 
-    return deployment ? deployment : simkube_get(s->k, "apps", "daemonsets", STORY_NS, name);
+    return deployment ? deployment : story_get(s->k, "apps", "daemonsets", name);
 }
 
 const cJSON *stage_side(const struct stage *s, const char *target, enum story_side side)
@@ -163,7 +163,7 @@ const cJSON *stage_scaler(const struct stage *s, const char *canary, enum story_
     snprintf(name, sizeof(name), "%s%s",
              json_text(json_at(stage_canary(s, canary), "spec", "autoscalerRef", NULL), "name"),
              side == SIDE_PRIMARY ? "-primary" : "");
-    return simkube_get(s->k, "autoscaling", "horizontalpodautoscalers", STORY_NS, name);
+    return story_get(s->k, "autoscaling", "horizontalpodautoscalers", name);
 }
 
 const char *stage_config_name(const cJSON *pod_spec)

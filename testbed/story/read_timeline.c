@@ -3,6 +3,7 @@
 
 #include "adapters/base/resource.h"
 #include "engine/rollout.h"
+#include "testbed/story/namespaces.h"
 #include "testbed/story/read.h"
 
 /* ---- objects and requests ---- */
@@ -47,10 +48,15 @@ bool story_is_object(struct story_reader *s, const struct node *n)
 {
     const char *version = node_str(node_get(n, "apiVersion")), *kind = node_str(node_get(n, "kind")),
                *name;
+    const struct node *ns = node_at(n, "metadata", "namespace", NULL);
 
     if (version == NULL || kind == NULL || node_str(node_at(n, "metadata", "name", NULL)) == NULL) {
         field_error(&s->r, n, "an object has apiVersion, kind and metadata.name",
                     "this is no object of the Kubernetes API");
+        return false;
+    }
+    if (node_str(ns) && !story_has_namespace(node_str(ns))) {
+        field_error(&s->r, ns, "use test, team-b or team-c", "a life has no such namespace");
         return false;
     }
     if (resource_find(version, kind))

@@ -74,5 +74,5 @@ void rest_await(struct stage *s)
     watch_settle(s);
     for (size_t i = 0; i < s->watched_count; i++)
         wait_for_rest(s, &s->watched[i]);
-    simkube_each(s->k, "", "events", STORY_NS, add_event, s);
+    simkube_each(s->k, "", "events", NULL, add_event, s);
 }

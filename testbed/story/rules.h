@@ -29,6 +29,8 @@
     X(EVIDENCE,    "evidence",  "a release ends as the evidence says") \
     X(EMERGENCY,   "emergency", "emergencies do not queue") \
     X(TOGETHER,    "together",  "a group is released together") \
+    X(TURNS,       "turns",     "nobody holds a turn for ever") \
+    X(REVERT,      "revert",    "a revert undoes the failed release, and only that") \
     /* routes */ \
     X(SUM,         NULL, "weights sum to 100") \
     X(STEPS,       NULL, "weights stay in the step table") \

@@ -171,7 +171,7 @@ static bool was_answered(const struct stage *s, const char *command)
 {
     struct answer_search search = {command, false};
 
-    simkube_each(s->k, "", "events", STORY_NS, is_answer, &search);
+    simkube_each(s->k, "", "events", NULL, is_answer, &search);
     return search.found;
 }
 

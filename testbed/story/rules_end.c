@@ -24,7 +24,7 @@ int64_t pods_asked_of(const cJSON *workload)
 static bool is_led_by_stranger(const struct stage *s, const struct watched *w)
 {
     const cJSON *lease =
-        simkube_get(s->k, "coordination.k8s.io", "leases", STORY_NS, "flagger-leader-election");
+        story_get(s->k, "coordination.k8s.io", "leases", "flagger-leader-election");
     const char *holder = json_text(json_get(lease, "spec"), "holderIdentity");
     size_t len = strlen(OPERATOR_USER);
 

@@ -7,6 +7,11 @@ static bool is_left_out(const struct stage *s, const struct watched *w, struct w
     size_t i = checked_index(other, other->seen.revision[SIDE_CANARY]);
     struct asked a = asked_by(s, other);
 
+    /* rules_fleet.c judges what may follow a failure. */
+    if (strcmp(other->seen.phase, "Failed") == 0 &&
+        other->pushed_ms < other->progress.under_way_ms &&
+        other->progress.under_way_ms < w->progress.began_ms)
+        return false;
     return other->seen.there && !other->seen.alike &&
            other->pushed_ms < w->progress.began_ms + TICK_MS && a.metrics && !a.skips &&
            !a.quick_revert_ms && !other->checked[i].vouched && other->checked[i].good == 0;

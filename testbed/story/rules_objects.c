@@ -92,7 +92,7 @@ static bool is_of(const struct stage *s, const struct watched *w, const struct s
 /* The operator deletes nothing but copies, unless an edit has left an object without use. */
 static struct watched *watched_of(struct stage *s, const struct simkube_write *write)
 {
-    if (strcmp(write->namespace_name, STORY_NS) != 0)
+    if (!story_has_namespace(write->namespace_name))
         return NULL;
     if (is_config(write))
         return is_copy(s, write) ? &s->watched[0] : NULL;
@@ -126,7 +126,7 @@ static void judge_deleted_copy(struct stage *s, const struct watched *w, const c
 {
     struct reader r = {name, NULL};
 
-    simkube_each(s->k, "", "pods", STORY_NS, see_reader, &r);
+    simkube_each(s->k, "", "pods", NULL, see_reader, &r);
     if (r.pod)
         rule_broken(s, RULE_READ_STAYS, w, "%s is deleted, and %s reads it", name, r.pod);
 }
@@ -264,8 +264,8 @@ static bool note_configs(void *stage, const cJSON *v)
 
 void rules_start(struct stage *s)
 {
-    simkube_each(s->k, "apps", "deployments", STORY_NS, note_configs, s);
-    simkube_each(s->k, "apps", "daemonsets", STORY_NS, note_configs, s);
+    simkube_each(s->k, "apps", "deployments", NULL, note_configs, s);
+    simkube_each(s->k, "apps", "daemonsets", NULL, note_configs, s);
 }
 
 void rules_write(struct stage *s, const struct simkube_write *write)

@@ -6,6 +6,7 @@
  *     rules_write.c     what one write has changed
  *     rules_people.c    what people and metrics have said
  *     rules_progress.c, rules_load.c, rules_group.c   ends, enough pods, groups
+ *     rules_fleet.c, git_host.c   the set of a group, turns, reverts in Git
  * The others hold however late the operator is:
  *     rules_objects.c   whose object it writes, and in which order; hands each write on to
  *     rules_routes.c, rules_release.c and rules_commands.c
@@ -115,6 +116,8 @@ void progress_event(const struct stage *s, struct watched *w, const struct story
 void load_time(struct stage *s, struct watched *w, ms_t ms);
 void load_change(struct stage *s, struct watched *w, const struct seen *now, bool foreign);
 void group_change(struct stage *s, struct watched *w, const struct seen *now);
+void fleet_change(struct stage *s, struct watched *w, const struct seen *now);
+void fleet_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
 void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes);
 
 /* ---- the rules about single writes ---- */

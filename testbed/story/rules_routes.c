@@ -11,7 +11,7 @@ static size_t ready_pods(const struct stage *s, const char *target, enum story_s
     const cJSON *labels =
         json_at(stage_side(s, target, side), "spec", "selector", "matchLabels", NULL);
 
-    return labels ? simkube_ready_pods(s->k, STORY_NS, labels) : 0;
+    return labels ? story_ready_pods(s->k, labels) : 0;
 }
 
 static const cJSON *service_selector(const struct stage *s, const char *service, const char *end)
@@ -19,7 +19,7 @@ static const cJSON *service_selector(const struct stage *s, const char *service,
     char name[300];
 
     snprintf(name, sizeof(name), "%s%s", service, end);
-    return json_at(simkube_get(s->k, "", "services", STORY_NS, name), "spec", "selector", NULL);
+    return json_at(story_get(s->k, "", "services", name), "spec", "selector", NULL);
 }
 
 /* Another target has pods of its own while no Service selects them. They are no canary then. */
@@ -157,7 +157,7 @@ static size_t ready_behind(const struct stage *s, const cJSON *service)
 {
     const cJSON *selector = json_at(service, "spec", "selector", NULL);
 
-    return selector ? simkube_ready_pods(s->k, STORY_NS, selector) : 0;
+    return selector ? story_ready_pods(s->k, selector) : 0;
 }
 
 /* The canary's Service has no pods between two rollouts. */

@@ -82,7 +82,7 @@ static int deaf_port(const struct stage *s, const cJSON *service)
         const cJSON *target = json_get(port, "targetPort");
         struct listeners l = {service, target ? target : json_get(port, "port"), 0, 0};
 
-        simkube_each(s->k, "", "pods", STORY_NS, add_listener, &l);
+        simkube_each(s->k, "", "pods", NULL, add_listener, &l);
         if (l.ready > 0 && l.listening == 0)
             return (int)json_int(port, "port", 0);
     }
@@ -94,7 +94,7 @@ static int deaf_port_of(const struct stage *s, const struct watched *w, const ch
     char name[100];
 
     snprintf(name, sizeof(name), "%s%s", w->service, end);
-    return deaf_port(s, simkube_get(s->k, "", "services", STORY_NS, name));
+    return deaf_port(s, story_get(s->k, "", "services", name));
 }
 
 static void judge_service(struct stage *s, const struct watched *w,
@@ -160,7 +160,7 @@ static void judge_scaling(struct stage *s, const struct watched *w,
     for (int i = 0; i < SIDES; i++)
         b.templates[i] =
             json_at(stage_side(s, w->target, (enum story_side)i), "spec", "template", NULL);
-    simkube_each(s->k, "", "services", STORY_NS, see_bystander, &b);
+    simkube_each(s->k, "", "services", NULL, see_bystander, &b);
     if (b.emptied)
         rule_broken(s, RULE_SERVES, w, "the takeover leaves Service %s without pods", b.emptied);
 }
@@ -239,7 +239,7 @@ static void judge_promotion(struct stage *s, const struct watched *w,
     if (strcmp(write->name, w->name) != 0 || strcmp(json_text(was, "phase"), "Finalising") != 0 ||
         strcmp(json_text(now, "phase"), "Succeeded") != 0 || w->edited_ms >= w->started_ms)
         return;
-    simkube_each(s->k, "autoscaling", "horizontalpodautoscalers", STORY_NS, see_scaler, &c);
+    simkube_each(s->k, "autoscaling", "horizontalpodautoscalers", NULL, see_scaler, &c);
     if (c.stale)
         rule_broken(s, RULE_SERVES, w, "%s still scales the primary after a promotion", c.stale);
 }

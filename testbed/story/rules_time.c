@@ -206,6 +206,7 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms)
         judge_primary(s, w, &a, ms);
         progress_time(s, w, &a, ms);
         load_time(s, w, ms);
+        fleet_time(s, w, &a, ms);
     }
     count_time(&w->ahead_ms, is_ahead(s, w, &a) && !has_left_mesh(s), false, ms);
     count_time(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);

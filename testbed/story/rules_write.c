@@ -260,6 +260,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
     progress_change(s, w, now);
     load_change(s, w, now, is_foreign(write));
     group_change(s, w, now);
+    fleet_change(s, w, now);
     judge_pods(s, w, write);
     judge_return(s, w, now, is_foreign(write));
     judge_word(s, w, now, is_foreign(write));

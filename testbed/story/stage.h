@@ -10,8 +10,6 @@
 #include "testbed/story/story.h"
 #include "testbed/story/users.h"
 
-#define STAGE_CANARIES "/apis/flagger.app/v1beta1/namespaces/" STORY_NS "/canaries"
-
 #define OPERATOR_USER "coalmine-" /* and the number of the process */
 
 struct swarm {
@@ -159,6 +157,10 @@ bool answers_twice(void *stage, enum ask_kind kind);
 /* False: nothing is wrong with this request. Else `response` is filled, or *ret_code set. */
 bool answers_api(struct stage *s, const struct http_request *req, struct http_response *response,
                  int *ret_code);
+
+/* git_host.c */
+bool git_is_asked(const struct http_request *req);
+int git_answer(struct stage *s, const struct http_request *req, struct http_response *response);
 
 /* facts.c */
 /* Those of a time are looked at; MS_NEVER = those of the end. */

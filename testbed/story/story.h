@@ -17,7 +17,7 @@
 #include "testbed/simkube/api.h"
 #include "testbed/simkube/faults.h"
 
-#define STORY_NS "test" /* the namespace of everything */
+#define STORY_NS "test" /* the namespace of every object that names no other (namespaces.h) */
 #define STORY_NAME "podinfo"
 
 /* What happens: X(enumerator, its word in the file). */

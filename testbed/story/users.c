@@ -125,14 +125,13 @@ struct route_shares users_in_object(const cJSON *object, const char *service)
 
 static struct route_shares routes_of_mesh(const struct simkube *k, const char *service, size_t mesh)
 {
-    return users_in_object(
-        simkube_get(k, meshes[mesh].group, meshes[mesh].plural, STORY_NS, service), service);
+    return users_in_object(story_get(k, meshes[mesh].group, meshes[mesh].plural, service), service);
 }
 
 struct route_shares users_in_routes(const struct simkube *k, const char *service, bool with_service)
 {
-    struct route_shares most = users_in_object(
-        with_service ? simkube_get(k, "", "services", STORY_NS, service) : NULL, service);
+    struct route_shares most =
+        users_in_object(with_service ? story_get(k, "", "services", service) : NULL, service);
 
     for (size_t i = 0; i < MESH_COUNT; i++) {
         struct route_shares r = routes_of_mesh(k, service, i);
@@ -224,7 +223,7 @@ static void add_routes(const struct simkube *k, const char *service, struct user
         for (int i = 0; i < SIDES; i++)
             u->share[i] = r.share[i] > u->share[i] ? r.share[i] : u->share[i];
     }
-    simkube_each(k, "networking.k8s.io", "ingresses", STORY_NS, add_ingress, &ingresses);
+    simkube_each(k, "networking.k8s.io", "ingresses", NULL, add_ingress, &ingresses);
 }
 
 static const cJSON *selector_of(const struct simkube *k, const char *service, const char *end)
@@ -232,7 +231,7 @@ static const cJSON *selector_of(const struct simkube *k, const char *service, co
     char name[300];
 
     snprintf(name, sizeof(name), "%s%s", service, end);
-    return json_at(simkube_get(k, "", "services", STORY_NS, name), "spec", "selector", NULL);
+    return json_at(story_get(k, "", "services", name), "spec", "selector", NULL);
 }
 
 struct users users_of(const struct simkube *k, const cJSON *canary)
@@ -245,7 +244,7 @@ struct users users_of(const struct simkube *k, const cJSON *canary)
 
     add_routes(k, service, &u);
     for (int i = 0; i < SIDES; i++) {
-        u.ready[i] = sides[i] ? simkube_ready_pods(k, STORY_NS, sides[i]) : 0;
+        u.ready[i] = sides[i] ? story_ready_pods(k, sides[i]) : 0;
         if (!u.known && apex && sides[i] && json_equal(apex, sides[i]))
             u.share[i] = 100; /* no routes: the Service itself leads there */
     }

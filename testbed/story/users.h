@@ -10,7 +10,7 @@
 
 #include "adapters/base/json.h"
 #include "testbed/simkube/api.h"
-#include "testbed/story/story.h"
+#include "testbed/story/namespaces.h"
 
 /* Percent of the users that each side gets, and the pods that may answer them there. */
 struct users {

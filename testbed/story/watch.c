@@ -75,7 +75,7 @@ static struct seen see(const struct stage *s, const char *name)
         snprintf(workload, sizeof(workload), "%s%s", target, i == SIDE_PRIMARY ? "-primary" : "");
         snprintf(now.version[i], sizeof(now.version[i]), "%s", stage_version(s, workload));
         now.revision[i] = watch_revision(s, workload, s->options.config_tracking);
-        deployment = simkube_get(s->k, "apps", "deployments", STORY_NS, workload);
+        deployment = story_get(s->k, "apps", "deployments", workload);
         now.updates[i] = updates(deployment);
         now.stalled[i] = is_stalled(deployment);
         now.wanted[i] = json_int(json_get(deployment, "spec"), "replicas", 0);
@@ -85,7 +85,7 @@ static struct seen see(const struct stage *s, const char *name)
     now.alike = now.revision[SIDE_PRIMARY] == now.revision[SIDE_CANARY] ||
                 (strcmp(now.version[SIDE_PRIMARY], now.version[SIDE_CANARY]) == 0 &&
                  read_the_same(s, target, primary));
-    now.lacks_pods = lacks_pods(simkube_get(s->k, "apps", "deployments", STORY_NS, target));
+    now.lacks_pods = lacks_pods(story_get(s->k, "apps", "deployments", target));
     snprintf(now.phase, sizeof(now.phase), "%s", json_text(json_get(canary, "status"), "phase"));
     return now;
 }
@@ -216,7 +216,7 @@ void watch_said(struct stage *s, const char *canary, const char *text)
         struct watched *w = &s->watched[i];
         size_t len = strlen(w->name);
 
-        if (strncmp(canary, w->name, len) != 0 || strcmp(canary + len, "." STORY_NS) != 0)
+        if (strncmp(canary, w->name, len) != 0 || canary[len] != '.')
             continue;
         pass(s, w);
         rules_said(w, text);
@@ -280,7 +280,7 @@ static bool add_canary(void *ctx, const cJSON *canary)
 
 void watch_start(struct stage *s)
 {
-    simkube_each(s->k, "flagger.app", "canaries", STORY_NS, add_canary, s);
+    simkube_each(s->k, "flagger.app", "canaries", NULL, add_canary, s);
     rules_start(s);
     simkube_observe(s->k, on_write, s);
 }
@@ -303,6 +303,7 @@ void watch_stop(struct stage *s)
         pass(s, &s->watched[i]);
         if (!s->story->heals || s->result->wrong_count == 0)
             rules_end(s, &s->watched[i]);
+        git_at_end(s, &s->watched[i]);
     }
     if (s->story->heals && s->watched_count > 0)
         rules_describe(s, &s->watched[0], &end);

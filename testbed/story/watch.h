@@ -78,6 +78,10 @@ struct progress {
     int64_t crashes;  /* in different intervals */
     ms_t crashed_ms;
     unsigned prepared; /* pre-rollout webhooks that have said yes */
+    ms_t moved_ms;     /* when its phase or its share changed last */
+    ms_t queued_ms;    /* for how long it has waited for a turn */
+    uint64_t tied;     /* a bit for each Canary with which it was rolled back */
+    size_t reverted;   /* the commit that a request reverts; 0 = none (git_host.c) */
     /* Of the primary: */
     uint64_t ran_before; /* its last revision, until ... */
     ms_t replaced_ms, succeeded_ms;
@@ -176,6 +180,7 @@ ms_t watch_outage_ms(const struct stage *s, const char *canary);
 void rules_start(struct stage *s);
 void rules_write(struct stage *s, const struct simkube_write *write);
 void rules_end(struct stage *s, struct watched *w);
+void git_at_end(struct stage *s, const struct watched *w);
 void rules_describe(const struct stage *s, const struct watched *w, struct strbuf *out);
 void rules_hook(struct stage *s, struct watched *w, const char *url, bool says_yes);
 void rules_time(struct stage *s, struct watched *w, ms_t ms);

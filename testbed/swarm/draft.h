@@ -39,6 +39,7 @@ struct draft {
     bool config;     /* the pods read the ConfigMap settings ... */
     bool untracked;  /* ... which the operator does not track at first */
     int64_t startup_s, load; /* of the world; 0 = as usual */
+    bool has_neighbours;     /* troubles_fleet.c has added Canaries */
     bool takes_turns, grouped, autoscaled;
     uint64_t asked_rules; /* that hold only on request, and that its troubles try */
     enum { PORT_NONE, PORT_UNNAMED, PORT_NAMED } port; /* each version listens on its own */
@@ -69,5 +70,10 @@ void trouble_crashing(struct draft *d);
 void trouble_pushed_at_any_moment(struct draft *d);
 void trouble_repaired_at_night(struct draft *d);
 void trouble_partner_fails_first(struct draft *d);
+
+/* troubles_fleet.c */
+void trouble_large_group(struct draft *d);
+void trouble_neighbour_stuck(struct draft *d);
+void trouble_reverted_in_git(struct draft *d);
 
 #endif

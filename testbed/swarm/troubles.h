@@ -57,6 +57,9 @@
     X(trouble_pushed_at_any_moment, "pushed-at-any-moment",    SHARE) \
     X(trouble_repaired_at_night,    "repaired-at-night",       EMERGENCY) \
     X(trouble_partner_fails_first,  "partner-fails-first",     TOGETHER) \
+    X(trouble_large_group,          "large-group",             TOGETHER) \
+    X(trouble_neighbour_stuck,      "neighbour-stuck",         TURNS) \
+    X(trouble_reverted_in_git,      "reverted-in-git",         REVERT) \
     X(port_that_moves,              "port-that-moves",         SERVES) \
     X(taken_over,                   "taken-over",              SERVES) \
     X(second_service,               "second-service",          SERVES) \

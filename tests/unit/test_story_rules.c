@@ -237,6 +237,58 @@ START_TEST(a_member_that_is_promoted_alone_is_seen)
 }
 END_TEST
 
+/* clang-format off */
+#define MEMBER(name, ns, annotations) \
+    "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: " name ", namespace: " ns "}, " \
+    "spec: {selector: {matchLabels: {app: " name "}}, template: {metadata: {labels: {app: " name \
+    "}}, spec: {containers: [{name: c, image: 'app:n1'}]}}}}\n" \
+    "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: " name ", namespace: " ns \
+    ", annotations: {" annotations "}}, spec: {targetRef: {apiVersion: apps/v1, kind: Deployment, " \
+    "name: " name "}, service: {port: 80}, analysis: {interval: 10s, threshold: 2, stepWeight: 10, " \
+    "metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}}}\n"
+#define BAD_FAILS "metrics: {request-success-rate: {versions: {bad: 10}}}\n"
+#define IN_SHOP "coalmine.dev/group: shop, coalmine.dev/group-namespaces: 'team-b, team-c'"
+#define IN_GIT(token) MEMBER("pay", "team-b", "coalmine.dev/git-path: app, coalmine.dev/git-secret: git") \
+    "--- {apiVersion: v1, kind: Secret, metadata: {name: git, namespace: team-b}, stringData: " \
+    "{token: '" token "', provider: github, repository: 'https://git.test/acme/pay'}}\n"
+
+static const struct {
+    const char *life, *wrong; /* NULL = all is right */
+} fleets[] = {
+    {FLAGGER_AND("a group is released together")
+     "timeline: [{at: 1m, canary: cart, deploy: n2}, {at: 1m, canary: pay, deploy: bad},"
+     " {at: 105s, metrics: {request-success-rate: {versions: {bad: 10}}}}]\n"
+     MEMBER("cart", "team-b", IN_SHOP) MEMBER("pay", "team-c", IN_SHOP),
+     "pay, with which it was rolled back, is not"},
+    {"life: v1\n" BAD_FAILS "timeline: [{at: 1m, deploy: n2}, {at: 9m, deploy: bad}]\n"
+     "expect: {event: Revert requested}\n" IN_GIT("t"),
+     NULL},
+    {"life: v1\n" BAD_FAILS "timeline: [{at: 1m, deploy: bad}]\n" IN_GIT(""),
+     "no revert is requested"},
+    /* The primary's version has not come through Git. */
+    {"life: v1\n" BAD_FAILS "timeline: [{at: 1m, deploy: n2}, {at: 9m, apply: {apiVersion: apps/v1, "
+     "kind: Deployment, metadata: {name: pay}, spec: {template: {spec: {containers: [{name: c, "
+     "image: 'app:n3'}]}}}}}, {at: 19m, deploy: bad}]\n" IN_GIT("t"),
+     "the revert restores n2, and the primary runs n3"},
+    {"life: v1\noperator: {max-rollouts: 1}\n"
+     "timeline: [{at: 1m, canary: cart, deploy: n2}, {at: 90s, canary: cart, pods: {primary: down}},"
+     " {at: 2m, canary: pay, deploy: n2}]\nuntil: 1h\nexpect: {canaries: {pay: {promoted: n2}}}\n"
+     MEMBER("cart", "team-b", "") MEMBER("pay", "team-c", ""),
+     NULL},
+};
+/* clang-format on */
+
+START_TEST(groups_turns_and_reverts_are_judged_in_all_namespaces)
+{
+    struct story_result r = play(fleets[_i].life);
+
+    if (fleets[_i].wrong)
+        ck_assert_msg(strstr(r.wrongs[0].text, fleets[_i].wrong), "it says: %s", r.wrongs[0].text);
+    else
+        ck_assert_msg(r.wrong_count == 0, "%s", r.wrongs[0].text);
+}
+END_TEST
+
 /* Ten pods at 70 % carry a load of seven. Pods that crash come back by themselves. */
 START_TEST(autoscalers_follow_the_load_and_crashes_pass)
 {
@@ -314,6 +366,7 @@ static const struct test tests[] = {
     GROUP("rules", .setup_all = setup, .teardown_all = teardown, .timeout_s = 600),
     TEST_EACH(a_rule_that_is_broken_is_seen, breaches),
     TEST(a_member_that_is_promoted_alone_is_seen),
+    TEST_EACH(groups_turns_and_reverts_are_judged_in_all_namespaces, fleets),
     TEST(autoscalers_follow_the_load_and_crashes_pass),
     TEST(a_refused_promotion_takes_its_configs_back),
     TEST(no_rule_is_broken_in_lives_of_chance),
