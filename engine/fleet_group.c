@@ -21,7 +21,8 @@ int32_t fleet_progress(const struct fleet_member *m)
                    : c->stage == STAGE_RECHECKING                       ? AT_STEP_RECHECKING
                                                                         : AT_STEP;
 
-    if (!m->known || member_is(m, F_WAITING) || member_remembers(m, MEMORY_PAUSED) ||
+    if (!m->known || member_is(m, F_WAITING) ||
+        (member_is(m, F_IN_PROGRESS) && member_remembers(m, MEMORY_PAUSED)) ||
         member_is_expected(m))
         return PROGRESS_BEHIND;
     return member_is(m, F_ANALYSING) ? c->step * PROGRESS_PER_STEP + part : FLEET_PROGRESS_DONE;
@@ -125,8 +126,7 @@ static enum outcome may_move(const struct fleet_member *m, const struct survey *
     return because_of(rechecks ? OUTCOME_NO_VALUE : OUTCOME_RETRY, awaited, why);
 }
 
-static enum outcome may_start(const struct fleet_member *m, const struct survey *s,
-                              struct text *why)
+static enum outcome may_start(struct fleet_member *m, const struct survey *s, struct text *why)
 {
     struct set_hold hold = set_hold_of(m);
 
@@ -136,8 +136,12 @@ static enum outcome may_start(const struct fleet_member *m, const struct survey 
     }
     if (s->unknown)
         return because_of(OUTCOME_RETRY, s->unknown, why);
-    if (hold.by == NULL || may_leave_set(m))
+    if (hold.by == NULL)
         return OUTCOME_OK;
+    if (may_leave_set(m)) {
+        m->set.count = 0;
+        return OUTCOME_OK;
+    }
     (void)because_of(OUTCOME_RETRY, hold.by, why);
     text_adds(why, hold.why);
     return OUTCOME_RETRY;
@@ -158,8 +162,7 @@ static enum outcome refuse_large_group(const struct fleet_group *group, struct t
     return OUTCOME_RETRY;
 }
 
-enum outcome group_answer(const struct fleet_member *m, enum fleet_question question,
-                          struct text *why)
+enum outcome group_answer(struct fleet_member *m, enum fleet_question question, struct text *why)
 {
     struct survey s;
 

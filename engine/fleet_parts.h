@@ -41,8 +41,7 @@ enum errand {
     ERRAND_LOOK /* + step */
 };
 
-enum outcome group_answer(const struct fleet_member *m, enum fleet_question question,
-                          struct text *why);
+enum outcome group_answer(struct fleet_member *m, enum fleet_question question, struct text *why);
 /* Call the members that have something new to do. */
 void group_update(struct fleet *f, struct fleet_group *group);
 /*

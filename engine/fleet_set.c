@@ -132,13 +132,24 @@ bool may_leave_set(const struct fleet_member *m)
             member_remembers(m, MEMORY_PRIMARY_LOST | MEMORY_PRIMARY_AHEAD));
 }
 
-/* If a set is under way although it is held, a person has started a part of it on purpose. */
+static bool is_counted_on(const struct fleet_member *m)
+{
+    for (const struct fleet_member *o = m->group->first; o; o = o->next) {
+        if (o->known && is_under_way(o) && set_find(&o->set, m->id))
+            return true;
+    }
+    return false;
+}
+
+/* A member that has left its set on purpose does not wait for those that the set still holds. */
 bool member_is_expected(const struct fleet_member *m)
 {
     if (!is_at_rest(m))
         return false;
     if (!set_is_under_way(m))
         return member_has_news(m);
+    if (waits_to_rejoin(m) && !member_has_news(m) && is_counted_on(m))
+        return true;
     return (member_has_news(m) || waits_to_rejoin(m)) && set_hold_of(m).by == NULL;
 }
 

@@ -196,8 +196,9 @@ static void judge_group(struct stage *s, struct watched *w, const struct seen *n
     for (size_t i = 0; fails && i < s->watched_count; i++) {
         struct watched *other = &s->watched[i];
 
-        /* a person's promote goes before the group */
+        /* a person's promote goes before the group, and so does spec.suspend */
         if (is_partner(s, w, other) && is_analysing(&other->seen) &&
+            !json_bool(json_get(stage_canary(s, other->name), "spec"), "suspend", false) &&
             !other->checked[checked_index(other, other->seen.revision[SIDE_CANARY])].vouched)
             other->called_back = true;
     }
