@@ -287,6 +287,25 @@ static void write_workload(struct tick *t, enum ask_kind kind, struct answer *an
     json_free(before);
 }
 
+/* Somebody may send users back to the canary while its pods drain. Then they must not stop yet. */
+static bool drains_undisturbed(struct tick *t)
+{
+    const bool drains = t->job->ask->drained_ms > op_now_ms(t->op);
+    const struct ask read = {.kind = ASK_ROUTES_GET};
+    struct answer routes = {0};
+
+    wait_for_drain(t);
+    if (!drains || !deviates(t->spec, CAPACITY_FIRST) || !spec_has_routes(t->spec))
+        return true;
+    perform_routes_get(t, &read, &routes);
+    strbuf_clear(&t->text);
+    strbuf_clear(&t->reads.failed);
+    if (routes.outcome != OUTCOME_OK || routes.canary == 0)
+        return true;
+    strbuf_adds(&t->text, "the routes were changed while the canary's pods drained");
+    return false;
+}
+
 void perform_workload(struct tick *t, const struct ask *ask, struct answer *answer)
 {
     /* no later tick repeats this, so skip the caches */
@@ -296,7 +315,11 @@ void perform_workload(struct tick *t, const struct ask *ask, struct answer *answ
         return;
     if (PLANTED(PROMOTE_UNCHECKED) && ask->kind == ASK_SCALE_UP)
         write_workload(t, ASK_PROMOTE, answer);
-    if (ask->kind == ASK_SCALE_ZERO || (ask->kind == ASK_PROMOTE && t->job->rollout->recreates))
+    if (ask->kind == ASK_SCALE_ZERO && !drains_undisturbed(t)) {
+        answer->outcome = OUTCOME_RETRY;
+        return;
+    }
+    if (ask->kind == ASK_PROMOTE && t->job->rollout->recreates)
         wait_for_drain(t);
     if (ask->kind == ASK_SCALE_ZERO)
         t->job->ask->served[1] = 0; /* the next release does not grow from these pods */
