@@ -151,6 +151,18 @@ static void tell_step(struct tick *t, const struct step *step)
     tell_notes(t, step);
 }
 
+/* The others go back as soon as this member's users have left, while its pods still drain. */
+static void call_group_back(struct tick *t, const struct ask *ask)
+{
+    struct fleet_member *m = t->job->ask->member;
+
+    if (m == NULL || m->group == NULL || ask->kind != ASK_ROUTES_SET ||
+        !(m->rollout->memory & MEMORY_ROLLING_BACK))
+        return;
+    fleet_update(&t->op->ask->fleet, m);
+    cond_notify(t->op->o.tasks, &t->op->wake);
+}
+
 static void hear(struct tick *t, const struct ask *ask, const struct answer *answer)
 {
     record_answered(t, answer);
@@ -190,6 +202,7 @@ void steps_run(struct tick *t)
         perform_or_give_way(t, &ask, &answer);
         hear(t, &ask, &answer);
         engine_answer(r, t->spec, &answer, step);
+        call_group_back(t, &ask);
         if (t->op->o.answers_twice &&
             t->op->o.answers_twice(t->op->o.answers_ctx, (enum ask_kind)ask.kind))
             repeat_answer(t, &answer, step);

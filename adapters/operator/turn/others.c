@@ -85,7 +85,7 @@ static void shared_drop(struct controller *o, void *group_or_space)
 
 /* ---- coming and going ---- */
 
-static void queue_called(struct controller *o)
+void others_queue_called(struct controller *o)
 {
     const struct fleet_member *m;
 
@@ -161,7 +161,7 @@ void others_seen(struct job *j, const cJSON *canary)
     fleet_set_group(&o->ask->fleet, j->ask->member, group);
     shared_drop(o, before);
     make_room_for_set(j);
-    queue_called(o);
+    others_queue_called(o);
 }
 
 void others_release(struct job *j)
@@ -185,7 +185,7 @@ void others_leave(struct job *j)
         return;
     before = *m;
     fleet_remove(&j->op->ask->fleet, m);
-    queue_called(j->op);
+    others_queue_called(j->op);
     shared_drop(j->op, before.group);
     shared_drop(j->op, before.space);
     others_release(j);
@@ -260,7 +260,7 @@ void others_update(struct job *j)
     fleet_update(&j->op->ask->fleet, m);
     if (m->turn == TURN_QUEUED)
         take_stuck_turns(j->op);
-    queue_called(j->op);
+    others_queue_called(j->op);
 }
 
 void others_meet(struct job *j)

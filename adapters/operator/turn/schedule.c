@@ -323,6 +323,7 @@ void run_schedule(void *arg)
                 o->cluster.stirred = false;
                 queue_stir(o, o->cluster.stirred_ms);
             }
+            others_queue_called(o);
             due = mend_look(o, now);
             start_due(o, now);
             due = earlier(due, earlier(next_due(o), waits_cut(o, now)));

@@ -200,6 +200,8 @@ void others_meet(struct job *j);
 void others_set_patience(const struct tick *t);
 /* Call this after a tick, because other members may now have something to do. */
 void others_update(struct job *j);
+/* Schedule the Canaries that the fleet has called. */
+void others_queue_called(struct controller *o);
 /* Run the tick for which the fleet has called this Canary. */
 void others_follow_call(struct job *j);
 /* Call this when the Canary is deleted. */
