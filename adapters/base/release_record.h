@@ -12,6 +12,8 @@
 #include "engine/release.h"
 
 #define RELEASE_TYPE "Release"
+/* The result of a release whose target went back. Its phase may be Succeeded all the same. */
+#define RELEASE_CANCELLED "Cancelled"
 
 /*
  * Was the record written together with this status? If not, Flagger or an older version has written

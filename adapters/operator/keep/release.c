@@ -105,10 +105,12 @@ static bool phase_is(const cJSON *status, enum phase phase)
     return strcmp(json_text(status, "phase"), phase_name(phase)) == 0;
 }
 
-/* The release whose changed configs the next one includes. NULL if it was promoted. */
+/* The release whose changed configs the next one includes. NULL if it was promoted or cancelled. */
 static const cJSON *unpromoted(const cJSON *last)
 {
-    return strcmp(json_text(last, "result"), phase_name(PHASE_SUCCEEDED)) == 0 ? NULL : last;
+    const char *result = json_str(last, "result");
+
+    return result == NULL || strcmp(result, phase_name(PHASE_FAILED)) == 0 ? last : NULL;
 }
 
 /* Takes over `last`. A release that has only waited so far keeps its beginning. */
@@ -331,7 +333,7 @@ static void put_condition(cJSON *status, const struct status *now, const cJSON *
 static bool begins_release(struct tick *t, const cJSON *record, const cJSON *before,
                            const cJSON *status, const struct status *now)
 {
-    cJSON *images;
+    cJSON *images, *configs;
     bool pushed;
 
     if (!is_under_way(now))
@@ -344,7 +346,10 @@ static bool begins_release(struct tick *t, const cJSON *record, const cJSON *bef
                            json_get(status, "lastAppliedSpec")) ||
                !maps_equal(json_get(before, "trackedConfigs"), json_get(status, "trackedConfigs"));
     images = images_of(t, "");
-    pushed = images && !json_equal(images, json_get(record, "after"));
+    configs = waiting_configs(t, before, record);
+    pushed = (images && !json_equal(images, json_get(record, "after"))) ||
+             json_count(configs) > json_count(json_get(record, "configs"));
+    json_free(configs);
     json_free(images);
     return pushed;
 }
@@ -365,7 +370,9 @@ void release_put(struct tick *t, cJSON *status, const struct status *now, uint32
         return;
     record = record ? record : build_object("v", build_int(1), NULL);
     if (phase_is_at_rest(now->phase) && json_get(record, "began") && !json_get(record, "result"))
-        build_set(record, "result", build_str(phase_name((enum phase)now->phase)));
+        build_set(
+            record, "result",
+            build_str(t->tell->cancels ? RELEASE_CANCELLED : phase_name((enum phase)now->phase)));
     note_traffic(t, record, status, now, memory);
     memory = memory % MEMORY_UNREAD_ONE & ~MEMORY_STEERED;
     replace(record, "waits", waits);

@@ -354,6 +354,7 @@ void tell_notes(struct tick *t, const struct step *step)
 
         switch ((enum note_kind)n->kind) {
         case NOTE_EVENT:
+            t->tell->cancels = t->tell->cancels || n->id == EVENT_REVERTED;
             message = message_of(t, n);
             if (message)
                 tell_event_for(t, reason_for(n), event_level((enum event_id)n->id),

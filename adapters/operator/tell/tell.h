@@ -55,6 +55,7 @@ struct tell_tick {
     struct strbuf values;        /* what metrics answered in this tick, as `"METRIC":99.9,` each */
     const char *why; /* why it rolls back, in a sentence without secrets; NULL = unknown */
     const char *change;         /* "app:1 → app:2", for alerts; NULL = unknown */
+    bool cancels;               /* it has said that the target went back */
     struct flight_tick *flight; /* NULL = not recorded */
     ms_t flight_at_ms;          /* when this tick began, by the record */
     struct strbuf flight_notes, flight_ask;
