@@ -57,6 +57,26 @@ static void add_open_gates(struct strbuf *out, const cJSON *row, const char *bef
     strbuf_addf(out, " %s open for every release", one ? "is" : "are");
 }
 
+/* Without the images' registries, so that their tags fit into a row. */
+static void add_short_change(struct strbuf *out, const char *change)
+{
+    struct strbuf text = STRBUF_INIT;
+
+    while (*change) {
+        size_t len = strcspn(change, " "), name = len;
+
+        while (name > 0 && change[name - 1] != '/')
+            name--;
+        if (name + strcspn(change + name, ":@") >= len)
+            name = 0; /* a config, or an image without a tag */
+        len += change[len] == ' ';
+        strbuf_add(&text, change + name, len - name);
+        change += len;
+    }
+    quote_line(out, strbuf_str(&text));
+    strbuf_release(&text);
+}
+
 /* What holds it, or what comes next. */
 static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
 {
@@ -68,14 +88,18 @@ static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
     if (waits) {
         quote_line(out, waits);
     } else if (kube_time_parse(json_text(next, "at"), &at_ms)) {
-        strbuf_addf(out, "next: %d %%%s, ", (int)json_int(next, "weight", 0), of_matches(row));
+        if (json_int(next, "weight", 0) == json_int(row, "weight", 0) && !*of_matches(row))
+            strbuf_adds(out, "next step ");
+        else
+            strbuf_addf(out, "next: %d %%%s, ", (int)json_int(next, "weight", 0), of_matches(row));
         strbuf_adds(out, at_ms > now_ms ? "in " : "due for ");
         add_duration(out, at_ms - now_ms);
     }
     add_open_gates(out, row, out->len > before ? "; " : "");
     if (json_str(row, "change")) {
         strbuf_adds(out, out->len > before ? "; " : "");
-        quote_line(out, json_text(row, "change"));
+        add_short_change(out, json_text(row, "change"));
+        strbuf_adds(out, json_bool(row, "cancelled", false) ? " was cancelled" : "");
     }
 }
 
@@ -376,7 +400,7 @@ static void add_earlier(struct strbuf *out, const cJSON *earlier, const struct s
         strbuf_addf(&line, "  %-8s  ", strbuf_str(&when));
         quote_line(&line, json_text(release, "change"));
         strbuf_adds(&line, ": ");
-        quote_line(&line, json_str_or(release, "result", "replaced"));
+        quote_line(&line, json_str_or(release, "result", "Replaced"));
         add_line(out, &line, "", form);
         strbuf_release(&when);
         strbuf_release(&line);
@@ -407,6 +431,8 @@ void status_print_one(struct strbuf *out, const cJSON *detail, const struct stat
     if (json_str(detail, "change")) {
         strbuf_clear(&line);
         quote_line(&line, json_text(detail, "change"));
+        if (json_bool(detail, "cancelled", false))
+            strbuf_adds(&line, " was cancelled, because the target went back");
         add_line(out, &line, "", form);
     }
     add_holder(out, detail, form);

@@ -10,7 +10,10 @@
 #include "adapters/scenario/show.h"
 #include "adapters/ui/canary_events.h"
 #include "adapters/ui/demo_status.h"
+#include "adapters/ui/outlook.h"
+#include "engine/calendar.h"
 #include "engine/text.h"
+#include "sim/world.h"
 
 #define TICK_MS 10000       /* the shortest interval takes that long, the least there is */
 #define HEAD_START_MS 25000 /* the first viewer finds a rollout that began so long ago */
@@ -106,6 +109,7 @@ struct kube_cache *demo_events(const struct demo *t)
 /* One Canary of a run. */
 struct player {
     size_t object;
+    revision_t target;        /* of its newest release */
     const char *name, *ns;    /* as the page and the texts call it */
     struct demo_state now;    /* filled during a tick */
     struct demo_state stored; /* after the last tick that changed something */
@@ -115,7 +119,6 @@ struct player {
 /* A run while it is written down. */
 struct recording {
     struct demo *demo;
-    const struct sim_plan *plan;
     struct demo_clock clock;
     struct player *players, *last; /* `last` has the newest row */
     const struct spec *spec;       /* of that row, and its time */
@@ -172,6 +175,7 @@ static void add_event(struct recording *r, struct player *p, const struct row *r
     strbuf_release(&message);
     if (kept == NULL)
         return;
+    p->now.cancelled = p->now.cancelled || row->u.note.id == EVENT_REVERTED;
     tick_news_add(&p->now.news, &spec, kept, strcmp(type, "Warning") == 0);
     if ((row->u.note.id == EVENT_GROUP_WAIT || row->u.note.id == EVENT_TURN_WAIT) && row->text)
         p->now.wait_name = arena_strndup(r->demo->arena, row->text, row->text_len);
@@ -185,23 +189,49 @@ static void add_event(struct recording *r, struct player *p, const struct row *r
             "count", build_int(1), NULL));
 }
 
-static const char *version_name(const struct recording *r, const struct row *row,
+static const char *version_name(const struct recording *r, const struct world *world,
                                 revision_t revision)
 {
-    const struct canary_plan *c = &r->plan->canaries[row->canary];
+    const struct world_plan *plan = &world->plan->world;
 
-    for (uint32_t i = 0; i < c->world.revision_count; i++) {
-        if (c->world.revisions[i].revision == revision)
-            return arena_strdup(r->demo->arena, c->world.revisions[i].name);
+    for (uint32_t i = 0; i < plan->revision_count; i++) {
+        if (plan->revisions[i].revision == revision)
+            return arena_strdup(r->demo->arena, plan->revisions[i].name);
     }
     return NULL;
 }
 
-static void begin_release(const struct recording *r, struct demo_state *s, const struct row *row)
+/* A release begins when the Canary leaves its rest, and again when its target changes. */
+static void note_versions(const struct recording *r, struct player *p, const struct world *world)
 {
-    s->before = version_name(r, row, row->u.rollout.from);
-    s->after = version_name(r, row, row->u.rollout.to);
-    s->began_ms = row->at_ms;
+    struct demo_state *s = &p->now;
+
+    if (!phase_moves((enum phase)s->status.phase) ||
+        (phase_moves((enum phase)p->stored.status.phase) && p->target == world->target))
+        return;
+    p->target = world->target;
+    s->before = version_name(r, world, s->status.promoted);
+    s->after = version_name(r, world, world->target);
+    s->config_changed = world->configs != world->primary_configs;
+    s->cancelled = false;
+    s->began_ms = r->at_ms;
+}
+
+/* The window is named as the scenario has it, although it comes sooner here. */
+static const char *wait_name(const struct recording *r, const struct demo_state *s)
+{
+    const struct analysis_spec *a = &r->spec->analysis;
+    const struct waiting *w = &s->waiting;
+    char start[16];
+    struct text text;
+
+    if (w->what == FOR_GATE && w->hook < a->hook_count)
+        return arena_strdup(r->demo->arena, a->hooks[w->hook].name);
+    if (w->what != FOR_WINDOW || r->spec->calendar == NULL)
+        return w->what == FOR_GROUP || w->what == FOR_TURN ? s->wait_name : NULL;
+    text_init(&text, start, sizeof start);
+    calendar_add_time(&text, r->spec->calendar, w->until_ms);
+    return arena_strdup(r->demo->arena, start);
 }
 
 static void put_row(void *self, const struct row *row)
@@ -214,8 +244,6 @@ static void put_row(void *self, const struct row *row)
     if (row->kind == ROW_CHECK && row->u.check.has_value)
         event_add_value(&p->values, row->spec->analysis.metrics[row->u.check.index].name,
                         row->u.check.value);
-    else if (row->kind == ROW_ROLLOUT)
-        begin_release(r, &p->now, row);
     else if (row->kind == ROW_EVENT)
         add_event(r, p, row);
 }
@@ -227,18 +255,15 @@ static void after_tick(void *ctx, const struct rollout *rollout, const struct wo
     struct player *p = r->last;
     struct demo_state *s = &p->now, *kept;
 
-    (void)world;
     s->status = rollout->stored;
     s->waiting = rollout->waiting;
     s->memory = rollout->memory;
     s->values = values_of(r, p);
-    if (s->waiting.what == FOR_GATE && s->waiting.hook < r->spec->analysis.hook_count)
-        s->wait_name = arena_strdup(r->demo->arena, r->spec->analysis.hooks[s->waiting.hook].name);
-    else if (s->waiting.what != FOR_GROUP && s->waiting.what != FOR_TURN)
-        s->wait_name = NULL;
+    note_versions(r, p, world);
     if (s->news.message || s->values || s->memory != p->stored.memory ||
         s->waiting.what != p->stored.waiting.what ||
         s->status.transition_ms != p->stored.status.transition_ms) {
+        s->wait_name = wait_name(r, s);
         kept = arena_alloc(r->demo->arena, sizeof *kept);
         p->stored = *s;
         if (kept) {
@@ -288,7 +313,6 @@ int demo_add(struct demo *t, const struct scenario *s)
 {
     const struct scenario_run *run = &s->runs[0];
     struct recording r = {.demo = t,
-                          .plan = &run->plan,
                           .clock = {run->plan.info.epoch_ms, times_slower(&run->plan)},
                           .players = calloc(s->canary_count, sizeof *r.players)};
     struct sink sink = {.self = &r, .put = put_row};

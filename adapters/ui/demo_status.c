@@ -92,8 +92,12 @@ static cJSON *build_record(const struct demo_state *s, int64_t start_ms)
         build_object("began", time_of(s, start_ms, s->began_ms), "before", version_of(s->before),
                      "after", version_of(s->after), "memory", build_int(s->memory), NULL);
 
+    if (s->config_changed)
+        build_set(record, "configs", build_list(build_str("a config"), NULL));
     if (s->began_ms > 0 && phase_is_at_rest(s->status.phase))
-        build_set(record, "result", build_str(phase_name((enum phase)s->status.phase)));
+        build_set(
+            record, "result",
+            build_str(s->cancelled ? RELEASE_CANCELLED : phase_name((enum phase)s->status.phase)));
     if (w->what != FOR_NOTHING)
         build_set(record, "waits",
                   build_object(

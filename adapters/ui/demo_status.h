@@ -24,7 +24,8 @@ struct demo_state {
     bool has_record;            /* and the last check; by its profile */
     int64_t began_ms;           /* of the release; 0 = there was none */
     const char *before, *after; /* the names of its versions; NULL = not known */
-    const char *wait_name;      /* or NULL */
+    bool config_changed, cancelled;
+    const char *wait_name; /* or NULL */
     struct tick_news news;
     const char *values; /* JSON; NULL = the tick measured nothing */
 };

@@ -250,6 +250,7 @@ static void read_record(struct outlook *o)
 {
     o->record = release_record_parse(json_get(o->object, "status"));
     o->waiting = release_record_waiting(o->record);
+    o->cancelled = strcmp(json_text(o->record, "result"), RELEASE_CANCELLED) == 0;
     o->change = release_record_change(o->arena, o->record);
 }
 

@@ -56,6 +56,7 @@ struct outlook {
     cJSON *record;          /* of the release; NULL = its operator writes none */
     struct waiting waiting; /* from the record */
     const char *change;     /* "app:1 → app:2"; NULL = not known */
+    bool cancelled;         /* the target of its newest release went back */
     uint32_t memory; /* enum memory_flag */
     char release[RELEASE_NAME_SIZE];
     int32_t weight;  /* percent of the traffic that the new version gets; in an A/B test of ... */

@@ -79,7 +79,8 @@ static struct holder before_window(const struct outlook *o)
     calendar_add_time(&t, calendar, o->waiting.until_ms);
     return (struct holder){.kind = HOLDER_WINDOW,
                            .sentence = arena_printf(o->arena, "it waits for its window on %s %s",
-                                                    start, calendar->zone.name)};
+                                                    *wait_name(o) ? wait_name(o) : start,
+                                                    calendar->zone.name)};
 }
 
 static struct holder by_wait(const struct outlook *o)

@@ -78,8 +78,8 @@ cJSON *build_row(const struct outlook *o)
         "namespace", build_str(json_text(metadata, "namespace")), "name",
         build_str(json_text(metadata, "name")), "phase",
         build_str(phase_name((enum phase)o->status.phase)), "weight",
-        build_int(share_of(o->status.phase, o->weight)), "matched", build_bool(o->is_matched),
-        "failedChecks", build_int(o->status.failed_checks), "threshold",
+        build_int(o->cancelled ? o->weight : share_of(o->status.phase, o->weight)), "matched",
+        build_bool(o->is_matched), "failedChecks", build_int(o->status.failed_checks), "threshold",
         build_int(o->canary.spec.analysis.threshold), "unreadChecks",
         build_int(memory_unread_checks(o->memory)), "unreadThreshold",
         build_int(spec_unread_checks(&o->canary.spec)), "paused", build_bool(paused), "waits",
@@ -88,7 +88,8 @@ cJSON *build_row(const struct outlook *o)
         build_time(o->status.transition_ms), "next",
         o->next_ms > 0 && o->forecast.tick_count > 0 ? build_step(o, 0) : cJSON_CreateNull(),
         "promotionAt", build_time(outlook_promotion_ms(o)), "openGates", build_open_gates(o),
-        "change", build_text_or_null(o->change), "group", build_str(o->group), NULL);
+        "change", build_text_or_null(o->change), "cancelled",
+        o->cancelled ? build_bool(true) : NULL, "group", build_str(o->group), NULL);
 }
 
 struct outlook_options ui_outlook_options(const struct ui *ui)

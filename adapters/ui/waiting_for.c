@@ -504,7 +504,7 @@ static struct holder by_release(const struct outlook *o, int64_t now_ms)
                                .needs_person = phase_moves(o->status.phase),
                                .since_ms = o->waiting.since_ms,
                                .sentence = "its spec says suspend"};
-    if (o->record)
+    if (o->record && (o->last_check.message || o->waiting.what != FOR_NOTHING))
         return unless_silent(o, holder_of_record(o), record_due_ms(o), now_ms);
     return by_events(o, now_ms);
 }

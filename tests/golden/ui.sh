@@ -193,6 +193,12 @@ is_told=$(curl -s -H "Coalmine-Key: $key" "$url/api/v1/rollouts/test/bad" | jq -
 interval=$(curl -s -H "Coalmine-Key: $key" "$url/api/v1/rollouts/test/bad" | jq -r .yaml | grep -m1 interval:)
 [ "$interval" = '    interval: 1m' ] && ok 'its Canary is played as it was written' || fail "the Canary has another interval: $interval"
 refused 403 'not even by asking' "$(status -H 'Content-Type: application/json' -d '{}' "$url/api/v1/rollouts/test/bad/abort")"
+start scenarios/many/group-good.yaml scenarios/whole-release/window-weekend.yaml
+rows() { curl -s -H "Coalmine-Key: $key" "$url/api/v1/rollouts" | jq -c '[.rollouts[] | [.name, .change, .group // .waits]]'; }
+want='[["cart","v1 → v2","checkout"],["pay","v1 → v2","checkout"],["web","v1 → v2","checkout"],'
+want+='["window-weekend","v1 → v2","it waits for its window on Mon 09:00 Europe/Berlin"]]'
+for _ in $(seq 50); do [ "$(rows)" = "$want" ] && break; sleep 0.1; done
+if [ "$(rows)" = "$want" ]; then ok 'scenarios keep their groups and windows'; else fail "groups and windows: $(rows)"; fi
 "$coalmine" ui "$dir/nothing.yaml" 2>/dev/null
 [ $? = 3 ] || fail 'a file that is not there'
 kill "$server"

@@ -95,6 +95,22 @@ START_TEST(the_table_fits_its_terminal)
 }
 END_TEST
 
+START_TEST(the_table_shows_images_without_their_registry)
+{
+    static const char json[] =
+        "[{\"change\":\"r.example:5000/a/shop:1 → r.example:5000/a/shop@sha256:ab, "
+        "configmap/settings changed\"}]";
+    cJSON *rows = json_parse(json, strlen(json), NULL);
+    struct strbuf out = STRBUF_INIT;
+
+    status_print_all(&out, rows, &(struct status_form){0});
+    ck_assert_pstr_eq(strstr(strbuf_str(&out), "  shop:1"),
+                      "  shop:1 → shop@sha256:ab, configmap/settings changed\n");
+    strbuf_release(&out);
+    json_free(rows);
+}
+END_TEST
+
 START_TEST(a_metric_that_was_not_asked_again_has_no_verdict)
 {
     static const char json[] =
@@ -119,6 +135,7 @@ static const struct test tests[] = {
     TEST_EACH(long_lines_break_between_words, wraps),
     TEST(a_screen_keeps_the_first_lines),
     TEST_EACH(the_table_fits_its_terminal, tables),
+    TEST(the_table_shows_images_without_their_registry),
     TEST(a_metric_that_was_not_asked_again_has_no_verdict),
     TEST(one_rollout_shows_its_past_and_folds_equal_steps),
 };

@@ -215,11 +215,30 @@ START_TEST(a_changed_config_is_named_before_the_release_starts)
 {
     settle(STEPS);
     w.hooks_allow = false;
+    if (_i == 1)
+        release("podinfo:2", 30000);
     opworld_patch(&w, "/api/v1/namespaces/test/configmaps/settings", "{\"data\":{\"a\":\"new\"}}");
     opworld_run_for(&w, 30000);
     look();
     ck_assert_str_eq(json_text(detail, "phase"), "Waiting");
-    ck_assert_str_eq(json_text(detail, "change"), "configmap/settings changed");
+    ck_assert_str_eq(json_text(detail, "change"),
+                     _i == 1 ? "podinfo:1 → podinfo:2, configmap/settings changed"
+                             : "configmap/settings changed");
+}
+END_TEST
+
+/* The target returns to the old image, during the steps or while a gate holds the start. */
+START_TEST(a_release_that_was_taken_back_is_not_called_promoted)
+{
+    settle(STEPS);
+    w.hooks_allow = _i == 0;
+    release("podinfo:2", 25000);
+    release("podinfo:1", MINUTE_MS);
+    look();
+    expect_text("Succeeded, the new version gets 0 %\npodinfo:1 → podinfo:2 was cancelled");
+    release("podinfo:3", 25000);
+    look();
+    expect_text("podinfo:1 → podinfo:2: Cancelled\n");
 }
 END_TEST
 
@@ -240,7 +259,7 @@ START_TEST(past_releases_name_their_versions_and_book_their_waits)
     release("podinfo:4", 2 * MINUTE_MS);
     stop_recording();
     look();
-    expect_text("podinfo:2 → podinfo:3: replaced\n");
+    expect_text("podinfo:2 → podinfo:3: Replaced\n");
     expect_text("podinfo:1 → podinfo:2: Succeeded\n");
     ck_assert_int_eq(past_read(path, "test", "podinfo", &list, &why), 0);
     past = json_parse(list.data, list.len, NULL);
@@ -336,7 +355,8 @@ static const struct test tests[] = {
     TEST(a_window_is_named_with_its_day),
     TEST(a_late_step_is_not_called_fine),
     TEST_TIMES(a_turn_says_behind_whom_to_those_who_may_see, 2),
-    TEST(a_changed_config_is_named_before_the_release_starts),
+    TEST_TIMES(a_changed_config_is_named_before_the_release_starts, 2),
+    TEST_TIMES(a_release_that_was_taken_back_is_not_called_promoted, 2),
     TEST(past_releases_name_their_versions_and_book_their_waits),
     TEST_TIMES(alerts_name_the_versions_unless_the_profile_is_flaggers, 2),
     TEST(the_time_of_the_first_users_outlasts_a_failed_check),

@@ -30,7 +30,9 @@ export interface Row {
   /** Gates that are known to let every release through. */
   openGates: string[];
   /** What its newest release changes: "app:1 → app:2". */
-  change: string|null;
+  change: string | null;
+  /** Its target went back. The phase may be Succeeded all the same. */
+  cancelled?: boolean;
   group?: string;
 }
 export interface List {
@@ -83,22 +85,22 @@ export interface Past {
   workMs: number | null;
   waitMs: number | null;
   why: string | null;
-  change: string|null;
+  change: string | null;
 }
 /** A release as the Canary's status has it. */
 export interface Release {
-    began: string;
-    change: string;
-    result: string|null;
+  began: string;
+  change: string;
+  result: string | null;
 }
 export interface Holder {
-    kind: string;
-    name: string|null;
-    answer: string|null;
-    since: string|null;
-    /** Its deadline, or when its window opens. */
-    until: string|null;
-    advice: string|null;
+  kind: string;
+  name: string | null;
+  answer: string | null;
+  since: string | null;
+  /** Its deadline, or when its window opens. */
+  until: string | null;
+  advice: string | null;
 }
 export interface Action {
   action: string;
@@ -124,8 +126,8 @@ export interface Rollout extends Row {
   members?: (Row & { goesBack: boolean })[];
   why: string | null;
   checks: Check[];
-  holder: Holder|null;
-  release: Release|null;
+  holder: Holder | null;
+  release: Release | null;
   earlier: Release[];
   timeline: Happening[];
   /** All steps of the release; null where the operator does not keep them. */

@@ -1,12 +1,14 @@
 // The newest release as a picture, with the steps that come. What nobody has told is left out, and the picture says so.
 import type { Happening, Rollout } from "./api";
 import { Chart, type Point, type Series } from "./chart";
-import { isPromoted, percent, when } from "./words";
+import { clock, isPromoted, percent, when } from "./words";
 
 /** What stands before the text of the newest of Events that are kept as one, with one value for all of them. */
 const combined = "(combined from similar events): ";
 export const isCombined = (h: Happening) => h.message.startsWith(combined);
 export const plain = (message: string) => message.replace(combined, "");
+
+const HALF_A_DAY_MS = 43_200_000;
 
 interface Known {
   weights: Point[];
@@ -78,25 +80,29 @@ function promote(r: Rollout, weights: Point[]) {
 export function Course({ r, now }: { r: Rollout; now: number }) {
   const { weights, metrics } = r.course ? fromStatus(r) : fromEvents(r);
   if (weights.length === 0 || r.phase === "Initialized" || r.phase === "Initializing") return null;
-  if (isPromoted(r.phase)) promote(r, weights);
+  if (r.phase === "Waiting" && r.steps.length === 0) return null; // nothing has happened, and nothing is foreseen
+  if (r.cancelled) weights.push({ at: Date.parse(r.since ?? r.now), weight: r.weight });
+  else if (isPromoted(r.phase)) promote(r, weights);
   const foreseen = r.steps.map((s) => ({ at: Math.max(Date.parse(s.at), now), weight: s.weight }));
   const end = Math.max(weights.at(-1)!.at, ...metrics.flatMap((m) => m.points.map(({ at }) => at)));
   // A wait of days for a window would leave no room for the steps.
   const opens = r.holder?.kind === "window" && r.weight === 0 && foreseen.length > 0 && foreseen[0].at - (r.intervalMs ?? 60_000);
   const later = opens && opens > now ? opens : undefined;
+  const from = later ?? weights[0].at;
+  const to = (foreseen.length ? Math.max(foreseen.at(-1)!.at, now) : end) + (r.intervalMs ?? 60_000) / 2;
   const gaps = weights.some(({ weight }) => weight === null);
   return (
     <>
       <Chart
         label={`The new version gets ${percent(r.weight)} of the ${r.matched ? "matching requests" : "traffic"}.${gaps ? " Some of the steps before are not known." : ""}`}
         matched={r.matched}
-        from={later ?? weights[0].at}
-        to={(foreseen.length ? Math.max(foreseen.at(-1)!.at, now) : end) + (r.intervalMs ?? 60_000) / 2}
+        from={from}
+        to={to}
         now={foreseen.length ? now : undefined}
         weights={later ? [] : weights}
         foreseen={foreseen}
         metrics={later ? [] : metrics.filter((m) => m.points.length > 0)}
-        time={(at) => when(at, now)}
+        time={to - from < HALF_A_DAY_MS ? clock : (at) => when(at, now)}
       />
       {gaps && <p class="soft">Where the picture is hatched, the cluster has not kept the steps.</p>}
     </>

@@ -103,11 +103,11 @@ function State({ row, now }: { row: Row; now: number }) {
   if (row.next)
     return (
       <span class="state soft" title={row.next.what}>
-        Next: {percent(row.next.weight)}
-        {row.matched && " of matches"}, {until(row.next.at, now)}
+        {row.next.weight === row.weight ? "Next step" : `Next: ${percent(row.next.weight)}${row.matched ? " of matches" : ""},`}{" "}
+        {until(row.next.at, now)}
       </span>
     );
-  return <span class="state soft">{row.needsPerson ? "Needs you" : atRest(row.phase)}</span>;
+  return <span class="state soft">{row.needsPerson ? "Needs you" : atRest(row)}</span>;
 }
 
 function Failed({ row }: { row: Row }) {
@@ -232,7 +232,7 @@ export function Now({ query }: { query: URLSearchParams }) {
         <input
           type="search"
           aria-label="Find by name, namespace, group, image or phase"
-          placeholder="Name, namespace, group, image, phase"
+          placeholder="Name, namespace, group or image"
           aria-keyshortcuts="/"
           value={query.get("q") ?? ""}
           onInput={(event) => filter("q", event.currentTarget.value)}

@@ -30,6 +30,7 @@ import {
   number,
   openGates,
   percent,
+  shortChange,
   unitOf,
   until,
   when,
@@ -76,6 +77,9 @@ function useRollout(namespace: string, name: string) {
 /** The row of the table stands here until the whole answer has come. */
 type Shown = Row & Partial<One>;
 
+/** The next step has no time while these hold the release. */
+const conditions: Record<string, string> = { gate: "once approved", pods: "once this is resolved" };
+
 function Facts({ r, now }: { r: Shown; now: number }) {
   const left = Math.max(0, r.threshold - r.failedChecks);
   const promotionAt = r.promotionAt && earliest({ ...r, promotionAt: r.promotionAt }, now);
@@ -116,7 +120,7 @@ function Facts({ r, now }: { r: Shown; now: number }) {
       )}
       {r.next && (
         <Fact name={r.trouble > 0 ? "Next step, if it recovers" : "Next step"} note={r.next.what}>
-          {percent(r.next.weight)}, {r.holder?.kind === "gate" ? "once it is approved" : until(r.next.at, now)}
+          {percent(r.next.weight)}, {conditions[r.holder?.kind ?? ""] ?? until(r.next.at, now)}
         </Fact>
       )}
       {promotionAt && (
@@ -325,7 +329,7 @@ function Lists({ r, now }: { r: One; now: number }) {
   );
 }
 
-const results: Record<string, string> = { Succeeded: "promoted", Failed: "rolled back" };
+const results: Record<string, string> = { Succeeded: "promoted", Failed: "rolled back", Cancelled: "cancelled" };
 /** Without a flight record, the status still knows the last few releases. */
 const pastOf = (release: Release): Past => ({
   id: release.began,
@@ -364,7 +368,7 @@ function Before({ r }: { r: One }) {
                 {day(p.began)}
               </th>
               <td data-label="change" class="change">
-                <bdi>{p.change ?? "–"}</bdi>
+                <bdi title={p.change ?? undefined}>{shortChange(p.change ?? "–")}</bdi>
               </td>
               <td data-label="ended">
                 <Ending words={p.result} />
@@ -400,8 +404,9 @@ function Wait({ holder, now }: { holder: Holder; now: number }) {
     if (holder.kind === "window") return `It opens ${until(at, now)}.`;
     return Date.parse(at) > now ? `Its deadline is ${until(at, now)}.` : `Its deadline passed ${ago(at, now)}.`;
   };
-  // Gates and windows have their buttons right below.
-  const advice = holder.advice && !["gate", "window", "turn"].includes(holder.kind) && sentence(holder.advice);
+  // The buttons below serve a gate, a window and a turn. A pod that is named says why itself.
+  const needless = ["gate", "window", "turn"].includes(holder.kind) || (holder.kind === "pods" && holder.name);
+  const advice = holder.advice && !needless && sentence(holder.advice);
   const words = [holder.since && `For ${duration(now - Date.parse(holder.since))}.`, holder.until && end(holder.until), advice];
   return <small>{words.filter(Boolean).join(" ")}</small>;
 }
@@ -420,7 +425,7 @@ function Why({ r, now }: { r: Shown; now: number }) {
   return (
     <p class={`why${r.phase === "Failed" || r.trouble > 0 ? " bad" : r.needsPerson ? " person" : ""}`}>
       <span aria-live="polite">
-        {why ? <bdi>{sentence(why)}</bdi> : r.next ? nothing() : `${atRest(r.phase)}.`}
+        {why ? <bdi>{sentence(why)}</bdi> : r.next ? nothing() : `${atRest(r)}.`}
         {answer && !why?.includes(answer) && (
           <small>
             {" "}
@@ -452,7 +457,7 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
       </h1>
       {shown?.change && (
         <p class="change">
-          <bdi>{shown.change}</bdi> {r?.release && <small>since {when(r.release.began, now)}</small>}
+          <bdi>{shown.change}</bdi> {r?.release && <small>began {when(r.release.began, now)}</small>}
         </p>
       )}
       <Unheard />

@@ -6,7 +6,7 @@ export function duration(ms: number): string {
   if (s < 3600) return s % 60 && s < 600 ? `${Math.floor(s / 60)} min ${s % 60} s` : `${Math.round(s / 60)} min`;
   if (s < 86_400)
     return s % 3600 >= 60 ? `${Math.floor(s / 3600)} h ${Math.floor((s % 3600) / 60)} min` : `${Math.floor(s / 3600)} h`;
-  return s < 172_800 ? "1 day" : `${Math.floor(s / 86_400)} days`;
+  return s < 172_800 ? `${Math.floor(s / 3600)} h` : `${Math.round(s / 86_400)} days`;
 }
 /** A step may ask its webhooks and metrics for a while. */
 export const isLate = (at: string, now: number) => now - Date.parse(at) > 30_000;
@@ -30,16 +30,13 @@ const clockFormat = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: 
 const dayFormat = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", hour: "2-digit", minute: "2-digit" });
 export const clock = (at: string | number) => clockFormat.format(new Date(at));
 export const day = (at: string) => dayFormat.format(new Date(at));
-const weekdayFormat =
-    new Intl.DateTimeFormat("en-GB", {weekday : "short", hour : "2-digit", minute : "2-digit"});
+const weekdayFormat = new Intl.DateTimeFormat("en-GB", { weekday: "short", hour: "2-digit", minute: "2-digit" });
 const WEEK_MS = 6.5 * 86_400_000;
 /** The time of day, with its day unless that is today. */
-export function when(at: string|number, now: number): string
-{
-    const time = new Date(at);
-    if (time.toDateString() === new Date(now).toDateString())
-        return clock(at);
-    return (Math.abs(time.getTime() - now) < WEEK_MS ? weekdayFormat : dayFormat).format(time);
+export function when(at: string | number, now: number): string {
+  const time = new Date(at);
+  if (time.toDateString() === new Date(now).toDateString()) return clock(at);
+  return (Math.abs(time.getTime() - now) < WEEK_MS ? weekdayFormat : dayFormat).format(time);
 }
 /** A time within a simulation. */
 export function virtual(ms: number): string {
@@ -75,19 +72,20 @@ export const afterwards = (phase: string, what: string) =>
   isPromoted(phase) ? what.replace("all traffic to the primary", "all traffic to the primary, which has the new version") : what;
 
 const resting: Record<string, string> = {
+  Initializing: "Is being set up",
   Initialized: "Ready for a release",
   Succeeded: "Its last release was promoted",
   Terminating: "Is being deleted",
 };
 /** For a rollout that has neither a holder nor a next step. */
-export const atRest = (phase: string) =>
-    resting[phase] ??
-    (phase === "Initializing" ? "Is being set up" : "What comes next is not known");
+export function atRest({ phase, cancelled }: { phase: string; cancelled?: boolean }): string {
+  if (cancelled && phase === "Succeeded") return "Its last release was cancelled, because the target went back";
+  return resting[phase] ?? "What comes next is not known";
+}
 
 /** Without registries and long digests, so that the tags fit into a row. */
 export const shortChange = (change: string) =>
-    change.replace(/[^\s,]+\/(?=[^\s/,]+[:@])/g, "")
-        .replace(/(@sha256:[0-9a-f]{7})[0-9a-f]+/g, "$1");
+  change.replace(/[^\s,]+\/(?=[^\s/,]+[:@])/g, "").replace(/(@sha256:[0-9a-f]{7})[0-9a-f]+/g, "$1");
 
 const nameList = new Intl.ListFormat("en-GB");
 export const openGates = (names: string[]) =>
