@@ -286,10 +286,11 @@ START_TEST(a_release_begins_though_production_is_down)
     ck_assert_int_eq(w->canary, _i == 0 ? 100 : 20);
     setup();
     tick(w);
-    w->target = 2; /* some of its pods are still to come: it waits for them */
+    w->target = 2; /* some of its pods are still to come: it serves, so the release begins */
     lose(w, ASK_PRIMARY_READY, OUTCOME_RETRY, PODS_SOME);
     ticks(w, 2);
-    ck_assert_int_eq(phase_of(w), PHASE_INITIALIZED);
+    ck_assert_int_eq(phase_of(w), PHASE_PROGRESSING);
+    ck_assert_int_eq(w->canary, 20);
 }
 END_TEST
 

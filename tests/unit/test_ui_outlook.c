@@ -13,6 +13,7 @@
 #include "adapters/ui/members.h"
 #include "adapters/ui/pods.h"
 #include "adapters/workload/pod_status.h"
+#include "engine/enough_pods.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
 
@@ -122,7 +123,10 @@ static size_t compare_with_what_came(enum phase phase)
     size_t foreseen = 0;
 
     for (size_t i = 0; i < told; i++) {
-        const struct second *s = &story[i], *then = s->next_ms ? stood(s->next_ms) : NULL;
+        const struct second *s = &story[i];
+        /* A rollback stores its phase when the users have left the canary. */
+        int64_t drain_ms = s->next_phase == PHASE_FAILED ? PODS_DRAIN_MS : 0;
+        const struct second *then = s->next_ms ? stood(s->next_ms + drain_ms) : NULL;
 
         if (!then || (phase != PHASE_NONE && s->next_phase != phase))
             continue;

@@ -100,11 +100,14 @@ void extra_target_note(struct tick *t)
 void extra_metrics_ask(struct tick *t)
 {
     const struct analysis_spec *an = &t->spec->analysis;
-    ms_t interval = an->interval_ms / 2;
+    ms_t interval = an->interval_ms / 2, from_ms = t->began_ms;
 
     if (!t->ask->checks_ended)
         return;
-    t->until_ms = t->began_ms + (interval < EXTRA_MS ? interval : EXTRA_MS);
+    /* A rollback has waited for its users to leave, which must not use this time up. */
+    if (t->job->ask->drained_ms > from_ms && t->job->ask->drained_ms <= op_now_ms(t->op))
+        from_ms = t->job->ask->drained_ms;
+    t->until_ms = from_ms + (interval < EXTRA_MS ? interval : EXTRA_MS);
     tick_waits(t);
     for (uint32_t i = 0; i < an->metric_count && i < EXTRA_METRICS_MAX; i++) {
         unsigned left =

@@ -5,11 +5,12 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "engine/enough_pods.h"
 
 #define SENDERS 32
 #define QUEUES 3
-#define TRIES 10
 #define AGAIN_MS 300
+#define TRIES (10 + PODS_DRAIN_MS / AGAIN_MS) /* a rollback that is under way can end meanwhile */
 
 /* What this file needs to know of one Canary. */
 struct item {
