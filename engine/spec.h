@@ -139,6 +139,12 @@ struct step_length {
     ms_t length_ms;
 };
 
+/* Weight by pods: what the target's manifest says. The engine does not read it. */
+struct pod_total {
+    int32_t replicas; /* with an autoscaler, its minimum; 0 = unknown */
+    bool no_surge;    /* maxSurge: 0 */
+};
+
 struct calendar;
 
 struct spec {
@@ -157,6 +163,7 @@ struct spec {
     bool skip_analysis; /* effective: also when there is no analysis */
     bool suspend;
     bool revert_on_deletion;
+    bool lacks_service;  /* spec.service is absent or empty */
     bool has_autoscaler; /* an autoscalerRef of kind HorizontalPodAutoscaler or ScaledObject */
     bool tracks_configs; /* Deployment or DaemonSet with config tracking on */
     int32_t progress_deadline_s;
@@ -165,6 +172,9 @@ struct spec {
 
     /* From annotations (docs/reference/annotations.md); all zero without them. */
     bool rolls_back_at_once;
+    bool weight_by_pods; /* a weight is a share of the pods (engine/pod_split.h) */
+    bool is_worker;      /* and there is no Service: every running pod works */
+    struct pod_total pods;
     const struct step_length *step_lengths;
     uint32_t step_length_count;
     uint64_t manual_steps[2]; /* a bit for each weight; see spec_step_is_manual() */
@@ -188,7 +198,7 @@ static inline bool spec_has_manual_steps(const struct spec *s)
 /* Can traffic be split? Otherwise the Service selects the primary, and the canary has no users. */
 static inline bool spec_has_routes(const struct spec *s)
 {
-    return !s->provider_is_kubernetes;
+    return !s->provider_is_kubernetes || s->weight_by_pods;
 }
 /* With spec.metricsServer or Knative, each check opens a client of its own. */
 static inline bool spec_has_own_metrics_server(const struct spec *s)

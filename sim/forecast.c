@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "engine/pace.h"
+#include "engine/pod_split.h"
 #include "sim/run.h"
 
 #define TICKS_BESIDE_STEPS 420 /* 100 weights up, 100 down, gates, and room to see a standstill */
@@ -71,7 +72,9 @@ static void plan_world(struct world_parts *p, const struct spec *spec, ms_t bad_
     p->canary.specs = p->specs;
     p->canary.spec_count = 1;
     p->canary.world = (struct world_plan){
-        .replicas = 1,
+        .replicas = spec_knows_pods(spec)  ? spec->pods.replicas
+                    : spec->weight_by_pods ? WEIGHT_TOTAL /* then weights stand for shares */
+                                           : 1,
         .deployment_deadline_s = 600,
         .revisions = p->revisions,
         .revision_count = 2,
@@ -163,6 +166,15 @@ static size_t read_tick(const struct record *r, size_t i, ms_t zero_ms, struct f
     return tick->end_row;
 }
 
+/* A worker has the pods of its first step from its start to its end, and they all work. */
+static int16_t share_after(const struct spec *spec, const struct forecast_tick *tick)
+{
+    bool runs = tick->phase_after >= PHASE_PROGRESSING && tick->phase_after <= PHASE_FINALISING;
+    bool works_early = spec->is_worker && runs && tick->canary == 0;
+
+    return (int16_t)spec_share(spec, works_early ? pace_next_weight(spec, 0) : tick->canary);
+}
+
 /* The ticks from that in which a row of this kind stands first. `tick` is how things are before. */
 static int read_ticks(struct forecast *f, enum row_kind kind, struct forecast_tick tick)
 {
@@ -183,6 +195,7 @@ static int read_ticks(struct forecast *f, enum row_kind kind, struct forecast_ti
             continue;
         }
         i = read_tick(r, i, zero_ms, &tick);
+        tick.share = share_after(r->rows[tick.first_row].spec, &tick);
         rc = add_tick(f, &cap, tick);
         f->ended = tick.phase_after == PHASE_SUCCEEDED;
     }
@@ -199,7 +212,7 @@ static int64_t exposed_between(const struct forecast_tick *ticks, size_t count, 
         ms_t begin = ticks[i].at_ms > from_ms ? ticks[i].at_ms : from_ms;
         ms_t end = i + 1 < count && ticks[i + 1].at_ms < to_ms ? ticks[i + 1].at_ms : to_ms;
         if (end > begin)
-            sum += ticks[i].canary * (end - begin);
+            sum += ticks[i].share * (end - begin);
     }
     return sum;
 }

@@ -18,6 +18,7 @@ struct forecast_tick {
     uint8_t phase_before, phase_after;
     bool routed;             /* the weights below were set in this tick */
     int16_t primary, canary; /* in force when it ended, percent */
+    int16_t share;           /* of the new version: `canary`, unless pods make it coarser */
     bool mirror;
     uint32_t checks;           /* metrics evaluated and rollout webhooks called */
     size_t first_row, end_row; /* its rows in forecast.record, half open */

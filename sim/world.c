@@ -6,6 +6,7 @@
 #include "engine/hash.h"
 #include "engine/num.h"
 #include "engine/pace.h"
+#include "engine/pod_split.h"
 #include "sim/world_parts.h"
 
 revision_t revision_of(const char *name)
@@ -24,7 +25,12 @@ static void world_shares(const struct world *w, int32_t *primary, int32_t *canar
     if (!w->apex_on_primary) {
         *primary = 0;
         *canary = WEIGHT_TOTAL;
-    } else if (!w->spec->provider_is_kubernetes) {
+    } else if (w->spec->weight_by_pods) {
+        int32_t pods = w->scaled ? w->scaler.ready : w->plan->world.replicas;
+
+        *canary = pod_split_percent(pod_split_of(pods, spec_split_mode(w->spec), w->canary_weight));
+        *primary = WEIGHT_TOTAL - *canary;
+    } else if (spec_has_routes(w->spec)) {
         *primary = w->primary_weight;
         *canary = w->canary_weight;
         if (spec_strategy(w->spec) == STRATEGY_AB && *canary > 0 && !(w->memory & MEMORY_CARRIES)) {
@@ -308,7 +314,7 @@ static void perform(struct world *w, const struct ask *ask, struct answer *out)
 /* The plain provider has no weights: they follow from the iterations. */
 static void answer_routes(const struct world *w, struct answer *out)
 {
-    if (w->spec->provider_is_kubernetes) {
+    if (!spec_has_routes(w->spec)) {
         out->primary = w->stored.iterations > 0 ? 0 : WEIGHT_TOTAL;
         out->canary = WEIGHT_TOTAL - out->primary;
         return;

@@ -361,8 +361,6 @@ void convert_metrics(struct converting *v)
                 v, MISSING, a->missing ? a->missing->reference : a->at,
                 "name the one file of each template, too",
                 "the metrics of a template are left out: it is not among the files, or twice");
-        if (a->when == WHEN_AFTER_SWITCH && !convert_can_watch(v))
-            continue; /* convert_steps names the loss */
         for (const struct argo_metric *m = a->metrics; m; m = m->next)
             carry(v, a, m);
     }

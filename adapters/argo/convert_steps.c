@@ -263,41 +263,17 @@ static void write_weights(struct converting *v, const struct ladder *l)
     strbuf_release(&lengths);
 }
 
-bool convert_can_watch(const struct converting *v)
+/* Without a router, steps and the switch are made of pods. */
+static void write_strategy(struct converting *v, const struct ladder *l)
 {
-    return convert_has_router(v);
-}
+    const bool has_weights = l->count > 1;
 
-/*
- * The one place that knows what the engine cannot do yet: give the new version a share of the pods,
- * and switch a Service between two sets of pods. It writes the nearest thing that works, and names
- * the difference.
- */
-static void write_what_works(struct converting *v, const struct ladder *l)
-{
-    const bool has_weights = l->count > 1 && convert_has_router(v);
-    const struct rung *after = &l->after_switch;
-
+    if (!convert_has_router(v) && (has_weights || (v->r.blue_green && !v->r.canary)))
+        build_set(v->annotations, ANNOTATION_PREFIX "weight-by", build_str("pods"));
     if (has_weights)
         write_weights(v, l);
     else
-        build_set(v->analysis, "iterations", build_int(total_checks(l, l->count > 1)));
-    if (l->count > 1 && !has_weights)
-        convert_tell(
-            v, LOST, convert_at(v, l->rungs[1].first),
-            "--provider keeps the weights; without one, metrics need a load test",
-            "without a router a Canary has no weights: the new version runs for as long as "
-            "the steps last, and gets no users before its promotion");
-    if (v->r.blue_green && !v->r.canary && !convert_can_watch(v))
-        convert_tell(v, LOST, argo_member(convert_at(v, v->r.blue_green), "activeService"),
-                     "--provider keeps the switch",
-                     "without a router users move by a rolling update, and not all at once");
-    if (after->first && !convert_can_watch(v))
-        convert_tell(v, LOST, convert_at(v, after->first), NULL,
-                     "without a router nothing is checked after the promotion");
-    if (after->pause && !convert_can_watch(v))
-        convert_tell(v, LOST, convert_at(v, after->pause), NULL,
-                     "without a router the old pods do not stand by");
+        build_set(v->analysis, "iterations", build_int(checks_of(l, &l->rungs[0])));
     for (size_t i = 0; i < l->count && !has_weights; i++)
         if (l->rungs[i].waiting)
             build_set(v->annotations, ANNOTATION_PREFIX "step-lengths",
@@ -308,7 +284,7 @@ static void write_watch(struct converting *v, const struct ladder *l)
 {
     const struct rung *after = &l->after_switch;
 
-    if (!convert_can_watch(v) || (!after->first && !after->pause))
+    if (!after->first && !after->pause)
         return;
     build_set(v->annotations, ANNOTATION_PREFIX "watch",
               build_str(convert_time_text(v, checks_of(l, after) * l->interval_ms)));
@@ -339,6 +315,6 @@ void convert_steps(struct converting *v)
         convert_tell(v, LOST, v->r.steps[0].at, "a pre-rollout webhook can test the new pods",
                      "a Canary spends no time before its first weight");
     name_longer_steps(v, &l);
-    write_what_works(v, &l);
+    write_strategy(v, &l);
     write_watch(v, &l);
 }

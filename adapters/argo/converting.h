@@ -56,8 +56,6 @@ void convert_steps(struct converting *v);   /* the rest of the analysis */
 
 /* "90s", "5m" */
 const char *convert_time_text(struct converting *v, ms_t ms);
-/* Can all users be on the new version while the old pods stand by? */
-bool convert_can_watch(const struct converting *v);
 static inline bool convert_has_router(const struct converting *v)
 {
     return strcmp(v->provider, "kubernetes") != 0;

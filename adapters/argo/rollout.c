@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "engine/num.h"
+#include "engine/pod_split.h"
 
 bool argo_pause_ms(const struct node *duration, ms_t *ret_ms)
 {
@@ -124,28 +125,14 @@ bool argo_is_zero(const struct node *amount)
     return strcmp(argo_text(amount), "0") == 0 || strcmp(argo_text(amount), "0%") == 0;
 }
 
-/* The distances to the weight are compared as fractions, so that ties are exact. */
-static bool is_nearer(struct argo_pods a, struct argo_pods b, int32_t weight)
-{
-    const int64_t a_total = a.new + a.stable, b_total = b.new + b.stable;
-
-    return llabs(a.new * 100 - weight *a_total) * b_total <
-           llabs(b.new * 100 - weight *b_total) * a_total;
-}
-
 struct argo_pods argo_pods_for(int64_t replicas, int32_t weight, bool may_surge)
 {
-    const int64_t down = replicas * weight / 100, up = (replicas * weight + 99) / 100;
-    struct argo_pods best = {0, replicas};
+    struct pod_split pods;
 
     assert(weight > 0 && weight < 100);
     assert(replicas >= 0 && replicas <= ARGO_REPLICAS_MAX);
-    for (int64_t total = replicas; total <= replicas + may_surge; total++)
-        for (int64_t count = up; count >= down; count--) {
-            const struct argo_pods pods = {count, total - count};
-
-            if (pods.new > 0 && pods.stable > 0 && (best.new == 0 || is_nearer(pods, best, weight)))
-                best = pods;
-        }
-    return best;
+    if (replicas + may_surge < 2)
+        return (struct argo_pods){0, replicas};
+    pods = pod_split_of(replicas, may_surge ? SPLIT_SURGE : SPLIT_NO_SURGE, weight);
+    return (struct argo_pods){pods.canary, pods.primary};
 }

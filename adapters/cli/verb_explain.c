@@ -13,6 +13,7 @@
 struct explaining {
     const struct args *args;
     const char *provider; /* of Canaries that name none */
+    struct pod_total pods; /* of the Canary that is being explained */
     bool json, markdown, color;
     struct strbuf out;
     size_t canaries;
@@ -28,7 +29,8 @@ static int out_of_memory(void)
 static int explain_in(struct explaining *e, struct arena *arena, const struct document *doc,
                       struct deviations deviations, struct strbuf *out, struct canary *ret_canary)
 {
-    struct canary_options options = {.mesh_provider = e->provider, .deviations = deviations};
+    struct canary_options options = {
+        .mesh_provider = e->provider, .deviations = deviations, .pods = e->pods};
     struct forecast forecast;
     int rc = manifests_canary_read(arena, doc, &options, ret_canary);
 
@@ -117,9 +119,12 @@ static int explain_all(struct explaining *e, const struct manifests *m)
     int worst = m->code;
 
     for (size_t i = 0; i < m->count; i++) {
-        int rc =
-            document_is(&m->items[i], "Canary") ? explain_canary(e, m->arena, &m->items[i]) : 0;
+        int rc;
 
+        if (!document_is(&m->items[i], "Canary"))
+            continue;
+        e->pods = manifests_pods(m, &m->items[i]);
+        rc = explain_canary(e, m->arena, &m->items[i]);
         if (rc == -ENOMEM)
             return out_of_memory();
         if (rc != 0 && worst == EXIT_YES)

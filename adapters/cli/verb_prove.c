@@ -40,7 +40,8 @@ static bool read_subject(struct proving *p, const struct manifests *files,
                          const struct document *doc, struct subject *s)
 {
     const struct canary_options options = {.mesh_provider = p->manifests.provider,
-                                           .deviations = p->deviations};
+                                           .deviations = p->deviations,
+                                           .pods = manifests_pods(files, doc)};
 
     s->object = manifests_canary_read(p->manifests.arena, doc, &options, &s->canary) == 0
                     ? node_to_json(doc->root)

@@ -11,6 +11,7 @@
 #include "adapters/whatif/histogram.h"
 #include "adapters/whatif/trace.h"
 #include "engine/num.h"
+#include "engine/pod_split.h"
 
 /* ---- single values ---- */
 
@@ -396,6 +397,13 @@ static int read_files(struct whatif_setup *s, const struct args *args, const str
     const struct whatif_files files = {s->arena, all, &s->metrics, &s->plan.model, &s->plan.notes};
 
     whatif_files_metrics(&files, &s->source);
+    if (s->source.canary.spec.weight_by_pods)
+        whatif_note(&s->plan.notes, s->arena,
+                    spec_knows_pods(&s->source.canary.spec)
+                        ? "requests spread evenly over the pods of each step; long connections "
+                          "would give the canary fewer"
+                        : "weights as shares, because the files do not say how many pods there are",
+                    NULL);
     if (!args_has(args, "load-rps"))
         s->load_unknown = !whatif_files_load(&files, &s->source.canary.spec);
     if (!args_has(args, "sticky"))
@@ -431,6 +439,7 @@ static int read_canary(struct whatif_setup *s, const struct args *args, const ch
                 args->verb->name, want.name ? " " : "", want.name ? want.name : "");
         return EXIT_INPUT;
     }
+    options.pods = manifests_pods(files, doc);
     rc = add_canary(s, args, doc, &options);
     for (size_t i = 0; rc == 0 && (other = manifests_canary(files, NULL, i)) != NULL; i++)
         rc = other == doc ? 0 : add_canary(s, args, other, NULL);

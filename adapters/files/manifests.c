@@ -7,6 +7,7 @@
 
 #include "adapters/files/inputs.h"
 #include "adapters/manifest/place.h"
+#include "adapters/manifest/pod_total.h"
 #include "adapters/router/router.h"
 #include "adapters/scenario/objects.h"
 
@@ -426,6 +427,42 @@ cJSON *manifests_templates(const struct manifests *m, const struct document *can
     }
     json_free(object);
     return templates;
+}
+
+/* The object that spec.FIELD of a Canary names, which the caller frees; or NULL. */
+static cJSON *referred_to(const struct manifests *m, const struct document *canary,
+                          const cJSON *spec, const char *field)
+{
+    const cJSON *ref = json_get(spec, field);
+    struct manifests near = *m;
+    const struct document *doc;
+
+    near.from = canary;
+    doc = manifests_find(&near, json_text(ref, "kind"), document_namespace(canary),
+                         json_text(ref, "name"));
+    return ref && doc ? node_to_json(doc->root) : NULL;
+}
+
+struct pod_total manifests_pods(const struct manifests *m, const struct document *canary)
+{
+    cJSON *object = node_to_json(canary->root);
+    const cJSON *spec = json_get(object, "spec");
+    cJSON *target = referred_to(m, canary, spec, "targetRef"),
+          *scaler = referred_to(m, canary, spec, "autoscalerRef");
+    struct pod_total pods = pod_total_of(target);
+
+    if (json_get(spec, "autoscalerRef")) { /* the fewest pods give the coarsest shares */
+        const cJSON *own = json_get(scaler, "spec");
+        int64_t least =
+            json_int(json_at(spec, "autoscalerRef", "primaryScalerReplicas", NULL), "minReplicas",
+                     json_int(own, "minReplicas", json_int(own, "minReplicaCount", 1)));
+
+        pods.replicas = !scaler || least > INT32_MAX ? 0 : least < 1 ? 1 : (int32_t)least;
+    }
+    json_free(scaler);
+    json_free(target);
+    json_free(object);
+    return pods;
 }
 
 const struct document *manifests_canary(const struct manifests *m, const char *name, size_t n)

@@ -49,6 +49,8 @@ const struct document *manifests_canary(const struct manifests *m, const char *n
  * that the files lack. The caller frees it.
  */
 cJSON *manifests_templates(const struct manifests *m, const struct document *canary);
+/* What the files say of the pods of this Canary of `m`: its Deployment, and its autoscaler. */
+struct pod_total manifests_pods(const struct manifests *m, const struct document *canary);
 /* As canary_read(), with its errors on stderr. */
 int manifests_canary_read(struct arena *arena, const struct document *doc,
                           const struct canary_options *options, struct canary *ret_canary);

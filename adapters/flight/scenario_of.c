@@ -418,7 +418,7 @@ static cJSON *expect(struct writing *w)
         by_hand = by_hand || w->ticks->ticks[i].kind == TICK_COMMAND;
     all = build_object(
         "phase", build_str(phase_name((enum phase)w->r->end.phase)), "phases", w->phases, "weights",
-        w->spec->provider_is_kubernetes ? NULL : build_copy(w->weights), "finished",
+        !spec_has_routes(w->spec) ? NULL : build_copy(w->weights), "finished",
         by_hand || w->r->ending == ENDING_NONE ? NULL : scenario_time(w->finished_ms), NULL);
     json_free(w->weights);
     return all;

@@ -181,10 +181,17 @@ void annotation_read_step_lengths(const struct annotation *a, struct spec *s)
 
 static bool can_route_everybody(const struct annotation *a, const struct spec *s)
 {
-    return (!s->provider_is_kubernetes && spec_strategy(s) != STRATEGY_AB) ||
-           annotation_wrong(a, "use more iterations instead",
-                            "a watch sends all users to the canary, and %s cannot do that",
-                            s->provider_is_kubernetes ? "provider kubernetes" : "an A/B test");
+    const char *who = !spec_has_routes(s)               ? "provider kubernetes"
+                      : s->is_worker                    ? "a Canary without a Service"
+                      : spec_strategy(s) == STRATEGY_AB ? "an A/B test"
+                                                        : NULL;
+    const char *hint = !spec_has_routes(s) ? "add " ANNOTATION_PREFIX "weight-by: pods"
+                       : s->is_worker      ? "give the last step a length instead"
+                                           : "use more iterations instead";
+
+    return !who ||
+           annotation_wrong(a, hint, "a watch sends all users to the canary, and %s cannot do that",
+                            who);
 }
 
 void annotation_read_watch(const struct annotation *a, struct spec *s)

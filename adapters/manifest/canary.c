@@ -382,6 +382,7 @@ int canary_read(struct arena *arena, struct diags *diags, const struct document 
     static const char *const names[] = {"apiVersion", "kind", "metadata", "spec", "status", NULL};
     struct reader r;
     struct canary *c = ret_canary;
+    const struct node *service;
 
     memset(c, 0, sizeof *c);
     if (!doc)
@@ -398,7 +399,11 @@ int canary_read(struct arena *arena, struct diags *diags, const struct document 
     read_spec(&r, node_get(doc->root, "spec"), &c->spec, &c->objects);
     derive_from_objects(&c->objects, &c->spec);
     derive(&r, options, &c->spec);
+    service = node_at(doc->root, "spec", "service", NULL);
+    c->spec.lacks_service = !service || service->kind != NODE_MAP || service->u.map.count == 0;
     annotations_read(&r, doc->root, &c->spec);
+    if (c->spec.weight_by_pods)
+        c->spec.pods = options->pods;
     return reader_result(&r);
 }
 

@@ -18,6 +18,7 @@ struct canary_options {
     const char *cluster_name;     /* -cluster-name; NULL = none */
     bool no_config_tracking;      /* -enable-config-tracking=false */
     struct deviations deviations; /* the profile */
+    struct pod_total pods;        /* of the target, if its manifest is at hand */
     bool lenient; /* API objects: unknown fields are no error, bad durations default */
 };
 

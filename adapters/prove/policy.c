@@ -54,7 +54,7 @@ static const cJSON *match_of(const struct proved_canary *c)
 {
     const cJSON *match = json_at(c->object, "spec", "analysis", "match", NULL);
 
-    if (spec_strategy(c->spec) != STRATEGY_AB || c->spec->provider_is_kubernetes)
+    if (spec_strategy(c->spec) != STRATEGY_AB || !spec_has_routes(c->spec))
         return NULL;
     return match ? match : json_at(c->object, "spec", "canaryAnalysis", "match", NULL);
 }

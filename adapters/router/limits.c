@@ -10,6 +10,7 @@
 #include "adapters/router/istio_ports.h"
 
 struct search {
+    bool by_pods;
     const char *provider;
     const struct provider_features *features;
     const struct analysis_spec *analysis;
@@ -45,10 +46,10 @@ static void strategy(const struct search *s)
     const struct provider_features *f = s->features;
     bool step = s->analysis->step_weight != 0, steps = s->analysis->step_weight_count > 0;
 
-    if (f->forced_blue_green && (step || steps))
+    if (f->forced_blue_green && (step || steps) && !s->by_pods)
         say(s, LIMIT_SPLIT, false,
             step ? ".spec.analysis.stepWeight" : ".spec.analysis.stepWeights",
-            "use iterations, or a provider that splits traffic",
+            "add the annotation coalmine.dev/weight-by: pods, or use iterations",
             "provider %s cannot split traffic: this becomes blue/green with 10 iterations",
             s->provider);
     if (f->forced_blue_green && s->match)
@@ -311,6 +312,7 @@ static struct search search_of(const struct canary *canary, bool opaque, limit_f
     const cJSON *match = canary->objects.analysis.match;
     struct search s = {.provider = provider,
                        .features = provider_features_find(provider),
+                       .by_pods = canary->spec.weight_by_pods,
                        .analysis = &canary->spec.analysis,
                        .service = &canary->objects.service,
                        .match = json_is_empty(match) ? NULL : match,

@@ -43,7 +43,7 @@ static int weighted_step(const struct spec *s, int64_t step, struct routing *ret
 
 int render_step(const struct spec *s, int64_t step, struct routing *ret_routing, int64_t *ret_last)
 {
-    bool no_mesh = s->provider_is_kubernetes, ab = !no_mesh && s->analysis.match_count > 0;
+    bool no_mesh = !spec_has_routes(s), ab = !no_mesh && s->analysis.match_count > 0;
     int64_t iterations = s->analysis.iterations;
 
     if (no_mesh && iterations < 1)
@@ -342,7 +342,8 @@ static bool has_port(const struct rendering *r)
 {
     const struct object_spec *spec = &r->canary.objects;
 
-    if (target_traits(spec->target_kind)->is_service || spec->service.port != 0)
+    if (target_traits(spec->target_kind)->is_service || spec->service.port != 0 ||
+        r->canary.spec.is_worker)
         return true;
     strbuf_adds(r->error, "there is no spec.service.port: the Services would have port 0, which no "
                           "server takes");

@@ -26,7 +26,7 @@ static const char *value_of(const struct call *c)
 
 static bool has_services(const struct call *c)
 {
-    return !target_traits(c->spec->target_kind)->is_service;
+    return !target_traits(c->spec->target_kind)->is_service && !c->request->canary->spec.is_worker;
 }
 
 /* ---- metadata ---- */
@@ -112,6 +112,16 @@ static cJSON *make_selector(const struct call *c, bool to_primary)
                          : service_selector(NULL, label_of(c), value_of(c), to_primary);
 }
 
+static bool is_split(const struct call *c, const struct wanted_service *w)
+{
+    return w->to_primary && c->options->apex_selector && strcmp(w->name, c->names.apex) == 0;
+}
+
+static cJSON *wanted_selector(const struct call *c, const struct wanted_service *w)
+{
+    return is_split(c, w) ? build_copy(c->options->apex_selector) : make_selector(c, w->to_primary);
+}
+
 static cJSON *wanted_ports(const struct call *c, const struct wanted_service *w)
 {
     const struct service_pods *pods = c->options->pods;
@@ -139,11 +149,10 @@ static cJSON *fit_ports(const struct call *c, const struct wanted_service *w, cJ
 static void create_service(struct call *c, const struct wanted_service *w)
 {
     cJSON *ports = wanted_ports(c, w);
-    cJSON *spec =
-        build_object("type", build_str("ClusterIP"), "clusterIP",
-                     c->service->headless ? build_str("None") : NULL, "selector",
-                     make_selector(c, w->to_primary), "ports", ports, "trafficDistribution",
-                     build_given(c->service->traffic_distribution), NULL);
+    cJSON *spec = build_object("type", build_str("ClusterIP"), "clusterIP",
+                               c->service->headless ? build_str("None") : NULL, "selector",
+                               wanted_selector(c, w), "ports", ports, "trafficDistribution",
+                               build_given(c->service->traffic_distribution), NULL);
     cJSON *object =
         call_new_object(c, &RESOURCE_SERVICE, w->name, wanted_labels(c, w->marks, w->name),
                         wanted_annotations(w->marks, w->found), spec);
@@ -197,13 +206,13 @@ static void note_waiting(struct edit *e, cJSON *note)
 
 static void update_spec(const struct call *c, const struct wanted_service *w, struct edit *e)
 {
-    cJSON *selector = make_selector(c, w->to_primary), *ports = wanted_ports(c, w);
+    cJSON *selector = wanted_selector(c, w), *ports = wanted_ports(c, w);
     const cJSON *spec = json_get(e->live, "spec");
     cJSON *live_ports = shape_decode(&SHAPE_OF_SERVICE_PORTS, json_get(spec, "ports"));
     const char *distribution = c->service->traffic_distribution;
     bool same_ports, same_selector = json_equal(selector, json_get(spec, "selector"));
 
-    if (!same_selector && w->to_primary && c->options->keep_selectors) {
+    if (!same_selector && w->to_primary && c->options->keep_selectors && !is_split(c, w)) {
         json_free(selector);
         selector = build_copy(json_get(spec, "selector"));
         same_selector = true;

@@ -5,6 +5,8 @@
 #include "adapters/base/quote.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/scenario/show.h"
+#include "engine/pace.h"
+#include "engine/pod_split.h"
 #include "engine/text.h"
 
 #define BAR_CELLS 20
@@ -88,6 +90,37 @@ static void explain_series(struct strbuf *out, const struct spec *spec)
     arena_free(arena);
 }
 
+static void explain_pods(struct strbuf *out, const struct spec *spec)
+{
+    const char *before = ", the canary's + the primary's: ";
+
+    strbuf_adds(out, spec->is_worker ? "no Service: every pod works, from its start on"
+                                     : "one Service selects the pods that get users");
+    if (!pace_has_weights(spec)) {
+        strbuf_addc(out, '\n');
+        return;
+    }
+    if (!spec_knows_pods(spec)) {
+        strbuf_addf(out,
+                    "\nthe files do not say how many pods %s has, so weights stand for shares; "
+                    "few pods give coarser ones\n",
+                    spec->target_name);
+        return;
+    }
+    strbuf_addf(out, "\nweights are shares of %s%d pod%s", spec->has_autoscaler ? "at least " : "",
+                (int)spec->pods.replicas, plural((uint64_t)spec->pods.replicas));
+    for (int32_t w = pace_next_weight(spec, 0); w > 0 && w < WEIGHT_TOTAL;
+         w = pace_next_weight(spec, w)) {
+        struct pod_split pods = spec_pod_split(spec, w);
+
+        strbuf_addf(out, "%s%lld + %lld", before, (long long)pods.canary, (long long)pods.primary);
+        before = ", ";
+    }
+    strbuf_addc(out, '\n');
+    if (spec->pods.no_surge && !spec->is_worker && !spec->has_autoscaler)
+        strbuf_adds(out, "maxSurge is 0: each later step waits one more tick for its pods\n");
+}
+
 void explain_head(struct strbuf *out, const struct spec *spec)
 {
     const struct analysis_spec *an = &spec->analysis;
@@ -103,6 +136,8 @@ void explain_head(struct strbuf *out, const struct spec *spec)
         if (an->metrics[i].observe_only)
             strbuf_addf(out, "metric %s is only observed: it never decides\n", an->metrics[i].name);
     explain_series(out, spec);
+    if (spec->weight_by_pods)
+        explain_pods(out, spec);
     if (spec->suspend)
         strbuf_adds(out, "suspended: nothing below happens until spec.suspend is removed\n");
 }
@@ -224,8 +259,8 @@ static void add_rung(struct strbuf *out, const struct forecast *f, size_t n, con
     const struct forecast_tick *tick = &f->ticks[n];
     char at[32];
 
-    strbuf_addf(out, "  %8s  %3d %%  ", clock_text(at, tick->at_ms), tick->canary);
-    add_bar(out, tick->canary, color);
+    strbuf_addf(out, "  %8s  %3d %%  ", clock_text(at, tick->at_ms), tick->share);
+    add_bar(out, tick->share, color);
     strbuf_adds(out, *what ? "  " : "");
     quote_line(out, what);
     strbuf_addc(out, '\n');
@@ -234,7 +269,7 @@ static void add_rung(struct strbuf *out, const struct forecast *f, size_t n, con
 static bool same_rung(const struct forecast *f, size_t a, size_t b, const char *what_a,
                       const char *what_b)
 {
-    return f->ticks[a].canary == f->ticks[b].canary &&
+    return f->ticks[a].share == f->ticks[b].share &&
            f->ticks[a].phase_after == f->ticks[b].phase_after && strcmp(what_a, what_b) == 0;
 }
 
@@ -330,7 +365,7 @@ static void add_times(struct strbuf *out, const struct spec *spec, const struct 
 
     if (!f->ended) {
         strbuf_addf(out, "\nnever promoted: stands still at %d %% in phase %s from %s on\n",
-                    f->ticks[f->tick_count - 1].canary,
+                    f->ticks[f->tick_count - 1].share,
                     phase_name((enum phase)f->ticks[f->tick_count - 1].phase_after),
                     clock_text(a, f->still_ms));
         return;
@@ -344,11 +379,11 @@ static void add_times(struct strbuf *out, const struct spec *spec, const struct 
                 (long long)(mean / 10), (long long)(mean % 10), exposed_text(a, f->exposed));
     if (spec_strategy(spec) == STRATEGY_AB)
         strbuf_adds(out, "(of the requests that match; all others stay on the primary)\n");
-    else if (spec->provider_is_kubernetes && spec->analysis.iterations <= 0)
+    else if (!spec_has_routes(spec) && spec->analysis.iterations <= 0)
         strbuf_adds(
             out,
             "(plain Kubernetes shifts no traffic: ten iterations take the place of weights)\n");
-    else if (spec->provider_is_kubernetes)
+    else if (!spec_has_routes(spec))
         strbuf_adds(out, "(no live traffic before the promotion: plain Kubernetes shifts none)\n");
     add_annotated(out, spec);
 }
@@ -360,7 +395,7 @@ static void add_bad(struct strbuf *out, const struct forecast *f, const struct f
     const struct forecast_tick *tick = &f->ticks[bad->from_tick];
     char at[32], failed[32], back[32], took[32], exposed[32];
 
-    strbuf_addf(out, "  %8s  %3d %%  ", clock_text(at, tick->at_ms), tick->canary);
+    strbuf_addf(out, "  %8s  %3d %%  ", clock_text(at, tick->at_ms), tick->share);
     if (!bad->caught) {
         strbuf_addf(out, "%12s  not caught: promoted\n",
                     bad->first_failed_ms == MS_NEVER ? "never"
@@ -477,7 +512,7 @@ static void markdown_ladder(struct strbuf *out, const struct forecast *f)
         rung_text(what, f, i);
         while (end < f->tick_count && same_rung(f, i, end, what, rung_text(next, f, end)))
             end++;
-        strbuf_addf(out, "| %s | %d %% | ", clock_text(at, f->ticks[i].at_ms), f->ticks[i].canary);
+        strbuf_addf(out, "| %s | %d %% | ", clock_text(at, f->ticks[i].at_ms), f->ticks[i].share);
         quote_markdown(out, what);
         if (end == f->tick_count && !f->ended)
             strbuf_adds(out, " (and so on without end)");
@@ -499,7 +534,7 @@ static void markdown_bads(struct strbuf *out, const struct forecast *f)
     for (size_t i = 0; i < f->bad_count; i++) {
         const struct forecast_bad *b = &f->bads[i];
         strbuf_addf(out, "| %s | %d %% | ", clock_text(at, f->ticks[b->from_tick].at_ms),
-                    f->ticks[b->from_tick].canary);
+                    f->ticks[b->from_tick].share);
         if (b->caught)
             strbuf_addf(out, "%s | %s | %s | %s |\n", clock_text(failed, b->first_failed_ms),
                         clock_text(back, b->back_ms),
@@ -562,6 +597,8 @@ static void json_ticks(struct strbuf *out, const struct forecast *f)
                     "\"checks\":%u,",
                     i ? "," : "", (long long)t->at_ms, t->primary, t->canary,
                     t->mirror ? "true" : "false", t->checks);
+        if (t->share != t->canary)
+            strbuf_addf(out, "\"canaryShare\":%d,", t->share);
         add_string(out, "phase", phase_name((enum phase)t->phase_after));
         strbuf_addc(out, ',');
         add_string(out, "what", rung_text(what, f, i));

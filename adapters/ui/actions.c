@@ -6,6 +6,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/stored.h"
 #include "engine/pace.h"
+#include "engine/pod_split.h"
 
 /* ---- which ---- */
 
@@ -79,7 +80,8 @@ static unsigned checks_left(const struct outlook *o)
 /* What the new version gets now, as a sentence's beginning. */
 static const char *share_of(const struct outlook *o)
 {
-    return o->is_matched ? "matching requests" : arena_printf(o->arena, "%d %%", o->weight);
+    return o->is_matched ? "matching requests"
+                         : arena_printf(o->arena, "%d %%", spec_share(&o->canary.spec, o->weight));
 }
 
 static const char *promote_effect(const struct outlook *o)
@@ -136,7 +138,7 @@ static const char *pause_effect(const struct outlook *o)
     if (o->is_matched)
         return "traffic stays as it is, and nothing is judged until it is resumed";
     return arena_printf(o->arena, "stays at %d %%, and nothing is judged until it is resumed",
-                        o->weight);
+                        spec_share(&o->canary.spec, o->weight));
 }
 
 static const char *approve_effect(const struct outlook *o)
@@ -175,9 +177,9 @@ const char *action_effect(const struct outlook *o, enum action a, uint32_t gate)
     case ACTION_RESUME:
         if (!phase_moves(o->status.phase))
             return "new rollouts begin again";
-        return o->is_matched
-                   ? "goes on with the next check"
-                   : arena_printf(o->arena, "goes on from %d %% with the next check", o->weight);
+        return o->is_matched ? "goes on with the next check"
+                             : arena_printf(o->arena, "goes on from %d %% with the next check",
+                                            spec_share(&o->canary.spec, o->weight));
     case ACTION_APPROVE:
         return approve_effect(o);
     case ACTION_OPEN:

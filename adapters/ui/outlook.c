@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/base/release_record.h"
 #include "adapters/base/json_build.h"
 #include "adapters/kube/events.h"
 #include "adapters/manifest/group.h"
@@ -89,7 +90,7 @@ static bool has_switched(const struct outlook *o)
     enum phase phase = o->status.phase;
     int32_t begun = strategy == STRATEGY_AB ? 0 : spec->analysis.iterations;
 
-    if (spec->provider_is_kubernetes)
+    if (!spec_has_routes(spec))
         return false;
     if ((o->memory & MEMORY_PRIMARY_LOST) != 0)
         return true;
@@ -98,6 +99,18 @@ static bool has_switched(const struct outlook *o)
     return (phase == PHASE_PROGRESSING && o->status.iterations > begun) ||
            (phase == PHASE_WAITING_PROMOTION && strategy == STRATEGY_AB) ||
            (phase == PHASE_PROMOTING && was_switched(o));
+}
+
+/* With weight by pods, the record says how many there are, so that true shares can be shown. */
+static void read_pods(struct outlook *o)
+{
+    cJSON *record = release_record_parse(json_get(o->object, "status"));
+    int64_t pods = json_int(record, "pods", 0);
+
+    if (pods > 0 && pods <= INT32_MAX)
+        o->canary.spec.pods =
+            (struct pod_total){(int32_t)pods, json_bool(record, "noSurge", false)};
+    json_free(record);
 }
 
 static void read_weight(struct outlook *o)
@@ -283,6 +296,7 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
     o->events = canary_events_read(events, o->arena, json_text(metadata, "namespace"),
                                    json_text(metadata, "name"), json_text(metadata, "uid"));
     hear_last_check(o);
+    read_pods(o);
     read_weight(o);
     find_open_gates(o, options->gates);
     o->holder = holder_find(o, options->now_ms);

@@ -6,6 +6,7 @@
 #include "adapters/base/time.h"
 #include "adapters/scenario/explain.h"
 #include "adapters/ui/internal.h"
+#include "engine/pod_split.h"
 
 int64_t ui_mono_ms(const struct ui *ui)
 {
@@ -52,7 +53,7 @@ cJSON *build_step(const struct outlook *o, size_t n)
 
     explain_tick(&what, &o->forecast, n);
     step = build_object("at", build_time(o->next_ms + tick->at_ms), "weight",
-                        build_int(share_of(tick->phase_after, tick->canary)), "phase",
+                        build_int(share_of(tick->phase_after, tick->share)), "phase",
                         build_str(phase_name((enum phase)tick->phase_after)), "what",
                         build_str(strbuf_str(&what)), NULL);
     strbuf_release(&what);
@@ -73,12 +74,13 @@ cJSON *build_row(const struct outlook *o)
 {
     const cJSON *metadata = json_get(o->object, "metadata");
     bool paused = (o->memory & MEMORY_PAUSED) != 0;
+    int32_t share = spec_share(&o->canary.spec, o->weight);
 
     return build_object(
         "namespace", build_str(json_text(metadata, "namespace")), "name",
         build_str(json_text(metadata, "name")), "phase",
         build_str(phase_name((enum phase)o->status.phase)), "weight",
-        build_int(o->cancelled ? o->weight : share_of(o->status.phase, o->weight)), "matched",
+        build_int(o->cancelled ? share : share_of(o->status.phase, share)), "matched",
         build_bool(o->is_matched), "failedChecks", build_int(o->status.failed_checks), "threshold",
         build_int(o->canary.spec.analysis.threshold), "unreadChecks",
         build_int(memory_unread_checks(o->memory)), "unreadThreshold",

@@ -66,7 +66,7 @@ int whatif_source_join(struct whatif_source *s, struct arena *arena, struct diag
 static bool have_same_steps(const struct spec *a, const struct spec *b)
 {
     return spec_strategy(a) == spec_strategy(b) && spec_max_weight(a) == spec_max_weight(b) &&
-           a->provider_is_kubernetes == b->provider_is_kubernetes &&
+           spec_has_routes(a) == spec_has_routes(b) &&
            a->analysis.step_weight == b->analysis.step_weight &&
            a->analysis.step_weight_count == b->analysis.step_weight_count &&
            a->analysis.iterations == b->analysis.iterations &&

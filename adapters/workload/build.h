@@ -106,6 +106,18 @@ void replicas_settle(const struct workload *p, const cJSON *live, cJSON *spec, c
 cJSON *scaler_as_written(const struct workload *p, cJSON *scaler);
 /* The primary's autoscaler `live` gets a new spec and annotations. A raised minimum stays. */
 void scaler_keep_raised(const struct workload *p, const cJSON *live, cJSON *spec, cJSON *ret_notes);
+/*
+ * Have the target's autoscaler keep at least so many pods, or `exactly` so many, until
+ * scaler_lower(). Returns `pods`, or the autoscaler's maximum if that is less.
+ */
+int64_t scaler_hold_canary(struct workload *p, int64_t pods, bool exactly);
+
+/* ---- split.c ---- */
+/* The replicas that the primary has without a release. */
+int64_t split_total(const struct workload *p, const cJSON *primary);
+/* Like replicas_settle(), if a release has split the pods. False if none has. */
+bool split_promote(const struct workload *p, const cJSON *target, const cJSON *live, cJSON *spec,
+                   cJSON *annotations);
 
 /* ---- restored.c ---- */
 /* Make the Canary the owner of a primary that has none, and of what was made with it. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/workload/build.h"
+#include "adapters/workload/split.h"
 #include "engine/hash.h"
 #include "engine/plant.h"
 
@@ -133,6 +134,8 @@ static cJSON *primary_template(const struct workload *p, const cJSON *target, co
 
     for (const cJSON *l = build_members(p->to_primary); l; l = l->next)
         build_set(labels, l->string, build_copy(l));
+    if (p->told->weight_by_pods && !p->told->is_worker)
+        build_set(labels, SERVES_LABEL, build_str(p->spec->apex));
     json_remove(annotations, "flagger-id");
     build_set(annotations, "flagger-id", flagger_id(p, template, refs));
     configs_rewrite(p, pod_spec);
@@ -184,7 +187,7 @@ static cJSON *made_of(const struct workload *p, const cJSON *target, const cJSON
 static int64_t replicas_lost(const struct workload *p, const cJSON *target)
 {
     if (p->q->served == NULL || !deviates(p->o, REVERT_TO_ONE) ||
-        json_int(json_get(target, "spec"), "replicas", 1) > 0)
+        (json_int(json_get(target, "spec"), "replicas", 1) > 0 && !p->told->weight_by_pods))
         return 0;
     return p->q->served[0];
 }
@@ -344,7 +347,8 @@ static cJSON *promoted_object(const struct workload *p, const cJSON *target, con
     annotations = promoted_annotations(p, json_get(from_metadata, "annotations"));
     if (deviates(p->o, MADE_OF))
         build_set(annotations, MADE_OF_ANNOTATION, made_of(p, target, refs));
-    replicas_settle(p, live, spec, annotations);
+    if (!split_promote(p, target, live, spec, annotations))
+        replicas_settle(p, live, spec, annotations);
     build_set(annotations, OLD_COPIES_ANNOTATION,
               copies_note(p, live, json_at(spec, "template", "spec", NULL)));
     set_or_remove(metadata, "annotations", annotations);
@@ -539,7 +543,7 @@ int pods_revert(struct workload *p)
                   plan_api_error(p->plan));
     } else {
         if (replicas == 0)
-            replicas = json_int(json_get(primary, "spec"), "replicas", 1);
+            replicas = split_total(p, primary);
         if (replicas < 1 && deviates(p->o, REVERT_TO_ONE))
             replicas = 1;
         what = build_text("scale failed: scaling %s.%s to %lld failed: ", p->target, p->ns,

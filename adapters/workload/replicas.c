@@ -9,7 +9,8 @@
 #define REPLICAS_ANNOTATION "coalmine.dev/replicas"
 /*
  * On an autoscaler, while its minimum is raised: "OWN UNTIL RAISED". The primary's gets its own
- * minimum back at that time, and the target's when its users have left.
+ * minimum back at that time, and the target's when its users have left. A fourth
+ * number is its own maximum, while that is lowered to the same value.
  */
 #define RAISED_ANNOTATION "coalmine.dev/raised-from"
 
@@ -109,6 +110,7 @@ static struct side_scaler side_scaler_get(struct workload *p, bool canary)
 struct minimum {
     bool noted; /* the object has the annotation */
     int64_t now, own, until_ms;
+    int64_t own_max; /* 0 = the maximum is untouched */
 };
 
 /* If somebody has set another minimum since it was raised, that is now the autoscaler's own. */
@@ -123,7 +125,9 @@ static struct minimum minimum_of(const struct side_scaler *s)
     m.own = strtoll(text, &end, 10);
     m.noted = end != text;
     m.until_ms = strtoll(end, &end, 10);
-    raised = strtoll(end, NULL, 10); /* 0 in a note of version 0.4.1 */
+    raised = strtoll(end, &end, 10); /* 0 in a note of version 0.4.1 */
+    if (json_int(json_get(s->object, "spec"), s->max, 0) == raised)
+        m.own_max = strtoll(end, NULL, 10);
     if (!m.noted || (raised != 0 && raised != m.now))
         m.own = m.now;
     return m;
@@ -134,10 +138,13 @@ static cJSON *raised_note(int64_t own, int64_t until_ms, int64_t raised)
     return build_strf("%lld %lld %lld", (long long)own, (long long)until_ms, (long long)raised);
 }
 
-/* Takes over `note`. */
-static void set_minimum(struct workload *p, const struct side_scaler *s, int64_t pods, cJSON *note)
+/* Takes over `note`. With `most` 0, the maximum stays. */
+static void set_bounds(struct workload *p, const struct side_scaler *s, int64_t pods, int64_t most,
+                       cJSON *note)
 {
-    cJSON *patch = patch_of(s->object, "spec", build_object(s->min, build_int(pods), NULL));
+    cJSON *patch = patch_of(
+        s->object, "spec",
+        build_object(s->min, build_int(pods), s->max, most > 0 ? build_int(most) : NULL, NULL));
 
     build_set(build_child(patch, "metadata"), "annotations",
               build_object(RAISED_ANNOTATION, note, NULL));
@@ -154,9 +161,29 @@ static void raise_minimum(struct workload *p, bool canary, int64_t pods)
 
     if (s.object != NULL && (m.now < pods || runs_out) &&
         (canary || !scaler_is_hand_made(p, s.object)))
-        set_minimum(p, &s, pods,
-                    raised_note(m.own, canary ? 0 : p->q->now_ms + PODS_RAISED_MS, pods));
+        set_bounds(p, &s, pods, 0,
+                   raised_note(m.own, canary ? 0 : p->q->now_ms + PODS_RAISED_MS, pods));
     json_free(s.object);
+}
+
+int64_t scaler_hold_canary(struct workload *p, int64_t pods, bool exactly)
+{
+    enum { KEDA_MAX_DEFAULT = 100 };
+    struct side_scaler s = side_scaler_get(p, true);
+    struct minimum m = minimum_of(&s);
+    int64_t max = json_int(json_get(s.object, "spec"), s.max, KEDA_MAX_DEFAULT);
+    int64_t own_max = m.own_max > 0 ? m.own_max : max;
+
+    if (s.object && pods > own_max)
+        pods = own_max;
+    if (!exactly)
+        raise_minimum(p, true, pods);
+    else if (s.object && (m.now != pods || max != pods))
+        set_bounds(
+            p, &s, pods, pods,
+            build_strf("%lld 0 %lld %lld", (long long)m.own, (long long)pods, (long long)own_max));
+    json_free(s.object);
+    return pods;
 }
 
 bool scaler_lower(const struct workload_request *q, bool canary, bool at_once,
@@ -170,7 +197,7 @@ bool scaler_lower(const struct workload_request *q, bool canary, bool at_once,
     s = side_scaler_get(&p, canary);
     m = minimum_of(&s);
     if (m.noted && (at_once || m.until_ms <= q->now_ms || m.until_ms > q->now_ms + PODS_RAISED_MS))
-        set_minimum(&p, &s, m.own, cJSON_CreateNull());
+        set_bounds(&p, &s, m.own, m.own_max, cJSON_CreateNull());
     json_free(s.object);
     (void)workload_close(&p);
     return m.noted;
@@ -185,6 +212,8 @@ cJSON *scaler_as_written(const struct workload *p, cJSON *scaler)
         return scaler;
     scaler = build_own(scaler);
     build_set(build_child(scaler, "spec"), s.min, build_int(m.own));
+    if (m.own_max > 0)
+        build_set(build_child(scaler, "spec"), s.max, build_int(m.own_max));
     json_remove(json_at(scaler, "metadata", "annotations", NULL), RAISED_ANNOTATION);
     return scaler;
 }

@@ -44,6 +44,8 @@ configTracking:
 dropCopies: true
 # Read pods, to see why a new version fails: a crash, too little memory, an image that cannot be pulled.
 readPods: true
+# With readPods, also label pods. Only Canaries with steps and the annotation coalmine.dev/weight-by: pods need this.
+labelPods: true
 # Refuse references to metric templates, alert providers and upstreams of other namespaces.
 noCrossNamespaceRefs: false
 # The API server runs the admission plugin OwnerReferencesPermissionEnforcement (OpenShift does): the owner of a copied ConfigMap or

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "engine/enough_pods.h"
+#include "engine/pod_split.h"
 #include "sim/models/group.h"
 
 /* ---- tallies ---- */
@@ -110,7 +111,7 @@ double metric_bound_ms(const struct policy_metric *m)
 
 double run_share(const struct whatif_case *c, int32_t weight)
 {
-    double share = weight / 100.0;
+    double share = spec_share(c->policy->spec, weight) / 100.0;
 
     if (spec_strategy(c->policy->spec) == STRATEGY_AB)
         share *= c->model.match_percent / 100.0;

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "engine/pod_split.h"
 #include "sim/prove/annotations.h"
 #include "sim/prove/fleet.h"
 
@@ -40,8 +41,9 @@ static struct timing measure(struct claiming *c, const struct question *q, enum 
         return t;
     if (c->spec->analysis.hook_count > 0)
         t.with_hooks_ms = paths_slowest(c->graph, q, waits);
-    t.all_ms = t.with_pods_ms =
-        c->spec->has_autoscaler ? paths_slowest(c->graph, q, waits | WAITS_PODS) : t.with_hooks_ms;
+    t.all_ms = t.with_pods_ms = c->spec->has_autoscaler || c->spec->weight_by_pods
+                                    ? paths_slowest(c->graph, q, waits | WAITS_PODS)
+                                    : t.with_hooks_ms;
     window_ms = from == FROM_RELEASE ? delay_of_windows(c->spec) : 0;
     /* A release can begin, miss the window before its first step, and begin again in the next. */
     if (window_ms > 0)
@@ -202,6 +204,11 @@ static void doubt_weight(struct claiming *c, int64_t weight)
                      "these weights");
         claim_doubt(c);
     }
+    if (c->spec->weight_by_pods && !spec_knows_pods(c->spec) && weight > 0 &&
+        weight < WEIGHT_TOTAL) {
+        claim_say(c, "; few pods give it more, and the files do not say how many there are");
+        claim_doubt(c);
+    }
     if (c->spec->quick_revert_ms > 0 && c->claim->verdict != CLAIM_BROKEN) {
         claim_say(c, "; a quick revert gets all users unchecked");
         claim_doubt(c);
@@ -211,22 +218,24 @@ static void doubt_weight(struct claiming *c, int64_t weight)
 static void claim_max_weight(struct claiming *c)
 {
     struct question q = {.without = MOVE_OVERRULED, .move.need = MOVE_FAILED}, bad = always_bad(c);
-    int64_t weight, at_once;
+    int64_t weight, at_once, heaviest;
 
     if (bad_version_is_promoted(
             c, WEIGHT_TOTAL,
             "a version that is bad from the start can get all traffic: no check stops it"))
         return;
-    weight = paths_heaviest(c->graph, &q);
+    heaviest = paths_heaviest(c->graph, &q);
     at_once = paths_heaviest(c->graph, &bad);
-    if (weight == PATHS_NONE)
+    if (heaviest == PATHS_NONE)
         return;
+    weight = spec_share(c->spec, (int32_t)heaviest);
+    at_once = at_once >= 0 ? spec_share(c->spec, (int32_t)at_once) : at_once;
     /* Until the operator sees a push, the newer version has the users of the one before it. */
     c->graph->left_out |= MOVE_NEW_VERSION;
     c->claim->value = weight;
     c->claim->percent_if_bad = at_once >= 0 ? at_once : weight;
     if (weight > c->most) {
-        q.move.weight = (int32_t)c->most + 1;
+        q.move.weight = (int32_t)(weight == heaviest ? c->most + 1 : heaviest);
         claim_refute(c, &q, 0);
         claim_say(c, "a version that fails its checks can get %w, more than %n %%", weight,
                   c->most);
@@ -244,7 +253,7 @@ static void claim_max_weight(struct claiming *c)
     if (at_once >= 0 && at_once < weight)
         claim_say(c, ", and %s%n %% if it is bad from the start",
                   weight == WEIGHT_TOTAL && at_once > 0 ? "at most " : "", at_once);
-    if (c->spec->analysis.mirror && !c->spec->provider_is_kubernetes)
+    if (c->spec->analysis.mirror && spec_has_routes(c->spec))
         claim_say(c, ", beside mirrored requests");
     say_forgiven(c);
     doubt_weight(c, weight);
@@ -429,7 +438,8 @@ static void claim_gates(struct claiming *c)
                             "a closed gate can hold users on the new version without limit"});
     gate = last_closed_gate(c);
     if (gate)
-        claim_say(c, ": %w, for as long as %s \"%s\" says no", weight, hook_type_name(gate->type),
+        claim_say(c, ": %w, for as long as %s \"%s\" says no",
+                  (int64_t)spec_share(c->spec, (int32_t)weight), hook_type_name(gate->type),
                   gate->name);
     else if (c->text.len > 0 && spec_has_manual_steps(c->spec))
         claim_say(c, ": %w, until a person approves its manual step", weight);

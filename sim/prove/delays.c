@@ -74,7 +74,7 @@ struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms)
             *sum = delay_sum(*sum, hooks_ms[i]);
     }
     d.after_ms = delay_sum(d.after_ms, lost_tick(m, hooks_ms, d.hooks_ms));
-    if (s->has_autoscaler && deviates(s, ENOUGH_PODS) &&
+    if ((s->has_autoscaler || (s->weight_by_pods && !s->is_worker)) && deviates(s, ENOUGH_PODS) &&
         prove_weight(&m->now.world, s) < prove_weight(&m->before->world, s))
         d.pods_ms = PODS_WAIT_MS_MAX;
     /* After that wait the next tick may come at once, and then waits before it stops the canary. */

@@ -25,7 +25,7 @@ static uint32_t impossible_for(const struct spec *spec)
         if (judge_food(&spec->analysis.metrics[i].judge) != 0)
             set &= ~EXCEPT(FEW_REQUESTS);
     return set | (spec->quick_revert_ms > 0 ? 0 : EXCEPT(QUICK_REVERT)) |
-           (spec->provider_is_kubernetes ? EXCEPT(ROUTES) : 0) |
+           (!spec_has_routes(spec) ? EXCEPT(ROUTES) : 0) |
            (spec->analysis.metric_count > 0 ? 0 : EXCEPT(METRICS));
 }
 

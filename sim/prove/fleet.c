@@ -345,7 +345,7 @@ static struct spec shortened(const struct spec *spec)
     s.step_length_count = 0;
     memset(s.manual_steps, 0, sizeof s.manual_steps);
     s.watch_ms = s.watch_ms > 0 ? an->interval_ms : 0;
-    if (an->iterations > STEPS_MAX || (s.provider_is_kubernetes && an->iterations <= 0))
+    if (an->iterations > STEPS_MAX || (!spec_has_routes(&s) && an->iterations <= 0))
         an->iterations = STEPS_MAX;
     if (an->step_weight_count > STEPS_MAX)
         an->step_weight_count = STEPS_MAX;

@@ -213,7 +213,7 @@ static void read_routes(const struct move *m, struct answer *out)
 {
     const struct prove_world *w = &m->now.world;
 
-    if (m->spec->provider_is_kubernetes) { /* it has no weights: they follow from the iterations */
+    if (!spec_has_routes(m->spec)) { /* it has no weights: they follow from the iterations */
         out->canary = w->stored.iterations > 0 ? WEIGHT_TOTAL : 0;
         out->primary = WEIGHT_TOTAL - out->canary;
         return;
@@ -469,7 +469,7 @@ static bool change_routes(struct move *m, int32_t weight)
 {
     struct prove_world *w = &m->now.world;
 
-    if (m->spec->provider_is_kubernetes || weight == w->canary_weight ||
+    if (!spec_has_routes(m->spec) || weight == w->canary_weight ||
         w->stored.phase == PHASE_INITIALIZED)
         return false;
     w->canary_weight = (int16_t)weight;

@@ -188,7 +188,7 @@ void prove_state_init(struct prove_state *s, const struct spec *spec);
  */
 static inline int32_t prove_weight(const struct prove_world *w, const struct spec *spec)
 {
-    return spec->provider_is_kubernetes ? 0 : w->canary_weight;
+    return !spec_has_routes(spec) ? 0 : w->canary_weight;
 }
 /* What somebody else sets it to. */
 int32_t prove_weight_by_hand(const struct spec *spec, enum move_cause cause);

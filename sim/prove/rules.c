@@ -125,7 +125,7 @@ static bool waits_without_end(const struct move *m)
 /* In an A/B test, those who do not match have nowhere to go. */
 static bool leaves_users_without_pods(const struct move *m)
 {
-    if (m->spec->provider_is_kubernetes)
+    if (!spec_has_routes(m->spec))
         return false;
     if (has_no_pods(m, ON_CANARY))
         return !has_no_pods(m, ON_PRIMARY) && weight_after(m) > 0;

@@ -111,6 +111,8 @@ static bool is_back_on_primary(const struct stage *s, const struct watched *w, c
 
     if (weight < 0 && w->seen.users.known && !w->seen.users.fixed) /* by an Ingress */
         weight = w->seen.users.share[SIDE_CANARY];
+    if (json_at(stage_canary(s, w->name), "spec", "service", NULL) == NULL)
+        weight = 0; /* a worker has no route: its work goes to the pods that run */
     if (weight == 0 && said == 0 && pods_asked_of(stage_workload(s, w->target)) == 0)
         return true;
     /* After a failed promotion the canary's pods stay, even if its users had to leave them. */

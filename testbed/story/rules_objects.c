@@ -193,6 +193,24 @@ static bool any_is_gone(const struct stage *s)
     return false;
 }
 
+/* Weight by pods sets one label on the pods of its two sides, and changes nothing else. */
+static bool labels_own_pod(const struct stage *s, const struct simkube_write *write)
+{
+    const cJSON *labels = json_at(write->after, "metadata", "labels", NULL);
+
+    if (strcmp(write->resource, "pods") != 0 ||
+        !json_equal(json_get(write->before, "spec"), json_get(write->after, "spec")))
+        return false;
+    for (size_t i = 0; i < s->watched_count; i++) {
+        const char *app = json_text(labels, "app"), *target = s->watched[i].target;
+
+        if (s->watched[i].has_no_mesh &&
+            (name_is_joined(app, target, "") || name_is_joined(app, target, "-primary")))
+            return true;
+    }
+    return false;
+}
+
 static void judge_write(struct stage *s, const struct simkube_write *write)
 {
     struct watched *w;
@@ -200,7 +218,7 @@ static void judge_write(struct stage *s, const struct simkube_write *write)
     assert(s->watched != NULL);
     w = watched_of(s, write);
     if (w == NULL) {
-        if (!story_has(s, MORE_CANARIES) && !any_is_gone(s))
+        if (!story_has(s, MORE_CANARIES) && !any_is_gone(s) && !labels_own_pod(s, write))
             rule_broken(s, RULE_FOREIGN, &s->watched[0], "%s/%s in %s", write->resource,
                         write->name, write->namespace_name);
         return;

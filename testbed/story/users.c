@@ -3,7 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "engine/num.h"
+
+#define SERVES_LABEL "coalmine.dev/serves"
 
 const char *users_service(const cJSON *canary)
 {
@@ -102,6 +105,8 @@ static struct route_shares routes_by_selector(const cJSON *selector)
     struct route_shares r = {.known = true};
     const cJSON *label;
 
+    if (json_get(selector, SERVES_LABEL))
+        return (struct route_shares){0}; /* only the pods can tell */
     cJSON_ArrayForEach(label, selector)
     {
         if (cJSON_IsString(label) && strstr(label->valuestring, "-primary"))
@@ -234,6 +239,23 @@ static const cJSON *selector_of(const struct simkube *k, const char *service, co
     return json_at(story_get(k, "", "services", name), "spec", "selector", NULL);
 }
 
+/* A Service that selects pods of both sides spreads its users evenly over the ready ones. */
+static void add_pods(const struct simkube *k, const cJSON *apex, const cJSON *const sides[SIDES],
+                     struct users *u)
+{
+    size_t serving[SIDES], all = 0;
+
+    for (int i = 0; i < SIDES; i++) {
+        cJSON *both = build_own(build_copy(sides[i]));
+
+        build_set(both, SERVES_LABEL, build_copy(json_get(apex, SERVES_LABEL)));
+        all += serving[i] = simkube_ready_pods(k, STORY_NS, both);
+        json_free(both);
+    }
+    u->share[SIDE_CANARY] = all > 0 ? (int)((200 * serving[SIDE_CANARY] + all) / (2 * all)) : 0;
+    u->share[SIDE_PRIMARY] = 100 - u->share[SIDE_CANARY];
+}
+
 struct users users_of(const struct simkube *k, const cJSON *canary)
 {
     const char *service = users_service(canary);
@@ -248,6 +270,8 @@ struct users users_of(const struct simkube *k, const cJSON *canary)
         if (!u.known && apex && sides[i] && json_equal(apex, sides[i]))
             u.share[i] = 100; /* no routes: the Service itself leads there */
     }
+    if (json_get(apex, SERVES_LABEL) && sides[SIDE_PRIMARY] && sides[SIDE_CANARY])
+        add_pods(k, apex, sides, &u);
     u.fixed = !u.known;
     u.known = u.known || u.share[SIDE_PRIMARY] + u.share[SIDE_CANARY] > 0;
     return u;

@@ -8,7 +8,7 @@ timeline:
 until: 20m
 expect:
   canaries:
-    front: {phase: Failed, states: [{at: 7m59s, canaryWeight: 20}, {at: 8m3s, canaryWeight: 0}]}
+    front: {phase: Failed, states: [{at: 7m59s, canaryWeight: 20}, {at: 8m8s, canaryWeight: 0}]}
     back: {phase: Failed}
 ---
 apiVersion: apps/v1

@@ -45,6 +45,28 @@ static void check_scaler(struct pass *p, const struct canary_record *cd, const s
             "the primary has shrunk during the rollout and gets all its traffic back at once");
 }
 
+static void check_split(struct pass *p, const struct canary_record *cd, const struct ref *r,
+                        const struct object *o)
+{
+    const char *name = cross_text(p->x, r->name);
+
+    if (cd->splits_pods && (o->flags & FLAG_SINGLE))
+        check_find_at(p->c, SEVERITY_ERROR, CM751, cd->seat.file, r->line, r->col,
+                      ".spec.targetRef.name", "raise its replicas or its maxSurge",
+                      check_text(p->c,
+                                 "Deployment %s has one pod and maxSurge: 0, so its pods cannot be "
+                                 "split between two versions",
+                                 name));
+    else if (cd->is_worker && (o->flags & FLAG_REPLICAS))
+        check_find_at(p->c, check_rules[CM751].severity, CM751, cd->seat.file, r->line, r->col,
+                      ".spec.targetRef.name",
+                      "remove replicas from the file once the Canary is installed",
+                      check_text(p->c,
+                                 "Deployment %s sets replicas: each sync starts that many "
+                                 "unchecked workers, until the next tick",
+                                 name));
+}
+
 static void check_target(struct pass *p, const struct canary_record *cd, const struct ref *r)
 {
     const struct object *o = meant(p, cd, r, cd->target_kind);
@@ -79,6 +101,7 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                                  "%s %s has no preStop hook: if it stops at once at SIGTERM, "
                                  "each release loses requests",
                                  cross_kind_word(o->kind), cross_text(p->x, r->name)));
+    check_split(p, cd, r, o);
     if (cd->deadline < o->a && cd->deadline > 0)
         check_find_at(
             p->c, check_rules[CM211].severity, CM211, cd->seat.file, r->line, r->col,

@@ -39,6 +39,8 @@ enum {
     FLAG_LABELLED = 2,
     FLAG_LONG_LABEL = 4,   /* no room for -primary behind the value of the selector label */
     FLAG_NO_PRE_STOP = 64, /* Deployment, DaemonSet */
+    FLAG_REPLICAS = 8,     /* Deployment: its file sets replicas above 0 */
+    FLAG_SINGLE = 16,      /* Deployment: one pod, and maxSurge: 0 */
     FLAG_MIN_ONE = 8,
     FLAG_WIDE = 16,
     FLAG_DURATION = 32,
@@ -76,6 +78,7 @@ struct canary_record {
     uint32_t reach; /* as in struct route_record; 0 = its route is of no kind that is compared */
     uint8_t target_kind; /* enum object_kind */
     uint8_t flags;       /* CANARY_… */
+    bool splits_pods, is_worker;
 };
 enum {
     CANARY_ROUTED = 1, /* requests go to -primary and -canary, past the Service itself */

@@ -106,6 +106,9 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
                               : 0) |
                          (v->said.objects.service.port_discovery ? CANARY_DISCOVERY : 0));
     cd.flags |= strcmp(v->provider, "kubernetes") != 0 ? CANARY_ROUTED : 0;
+    cd.splits_pods = v->said.spec.weight_by_pods && v->said.spec.analysis.iterations <= 0 &&
+                     !v->said.spec.has_autoscaler;
+    cd.is_worker = v->said.spec.is_worker;
     cd.flags |= node_get(v->service, "trafficPolicy") ? CANARY_TRAFFIC_POLICY : 0;
     cd.flags |= check_templates_decide(c, v) ? CANARY_TEMPLATES_DECIDE : 0;
     add_ref(x, &cd, REF_TARGET, node_get(v->target, "name"), "", 0, line_base);
@@ -205,6 +208,16 @@ static bool lacks_pre_stop(const struct node *root)
         serves = true;
     }
     return serves;
+}
+
+static uint8_t replica_flags(const struct node *root)
+{
+    const struct node *surge = node_at(root, "spec", "strategy", "rollingUpdate", "maxSurge", NULL);
+    int64_t replicas = check_int(node_at(root, "spec", "replicas", NULL), 0);
+    bool no_surge = check_int(surge, 1) == 0 || node_is(surge, "0%");
+
+    return (uint8_t)((replicas > 0 ? FLAG_REPLICAS : 0) |
+                     (replicas == 1 && no_surge ? FLAG_SINGLE : 0));
 }
 
 /* Of init containers, only sidecars count. */
@@ -433,6 +446,7 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
         o.flags = read_selector(x, root, &o.words);
         if (lacks_pre_stop(root))
             o.flags |= FLAG_NO_PRE_STOP;
+        o.flags |= replica_flags(root);
         o.a = (uint32_t)probe_seconds(root);
         o.b = port_names(x, root);
         o.labels = label_words(x, node_at(root, "spec", "template", "metadata", "labels", NULL));

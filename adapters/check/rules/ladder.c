@@ -192,7 +192,7 @@ static bool read_parameters(const struct canary_view *v, struct parameters *p)
         p->iterations = 500; /* long enough to see that it ends */
     p->match_count = a->match_count > 0;
     p->mirror = a->mirror;
-    p->kubernetes = v->said.spec.provider_is_kubernetes;
+    p->kubernetes = !spec_has_routes(&v->said.spec);
     p->mirror_reported =
         v->features && (v->features->mirror == MIRROR_FULL ||
                         (v->features->mirror == MIRROR_ITERATIONS_ONLY && p->iterations > 0));

@@ -187,7 +187,7 @@ void rules_objects(struct check *c, const struct canary_view *v)
     if (v->features == NULL || *v->target_name == 0)
         return;
     if (v->service == NULL) {
-        if (!target_traits(v->workload)->is_service)
+        if (!target_traits(v->workload)->is_service && !v->said.spec.is_worker)
             no_port(c, v);
         return;
     }

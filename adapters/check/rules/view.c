@@ -67,7 +67,7 @@ static void effective_values(struct check *c, struct canary_view *v)
     v->interval_ms = a->interval_ms;
     v->fail_threshold = a->threshold;
     v->iteration_count = a->iterations;
-    if (v->features && v->features->forced_blue_green) {
+    if (v->features && v->features->forced_blue_green && !v->said.spec.weight_by_pods) {
         matches = false;
         if (v->iteration_count < 1) {
             v->iteration_count = 10;

@@ -76,6 +76,7 @@ struct ask_tick {
     struct service_pods pods;          /* of both; unknown while its `target` is NULL */
     bool has_services;                 /* the tick has brought all three Services up to date */
     cJSON *apex_metadata;
+    cJSON *apex_selector; /* see struct router_options */
     revision_t target; /* the target's revision that this tick read; 0 = none */
     bool gave_way;     /* the tick stopped for a person's command and must run again at once */
     /* another controller keeps undoing our writes, so this tick writes no objects */

@@ -118,7 +118,18 @@ static struct pods_move move_of(struct tick *t, const struct pod_counts *n, int3
         m.all = least(*all, n->primary.most);
         m.needed = pods_for_share(m.all, m.to);
     }
+    if (t->spec->weight_by_pods) {
+        if (by_pods_count(t, &m) && m.to_canary && t->spec->has_autoscaler)
+            m.needed = least(m.needed, n->canary.most);
+        m.all = 0; /* the Service already spreads the users over the pods that there are */
+    }
     return m;
+}
+
+static void request_pods(struct tick *t, const struct pods_move *m, struct answer *answer)
+{
+    if (!t->spec->weight_by_pods || !by_pods_grow(t, m, answer))
+        grow(t, m->to_canary, m->needed, answer);
 }
 
 static void say_what_lacks(struct tick *t, const struct pods_move *m)
@@ -181,7 +192,7 @@ static bool wait_for_pods(struct tick *t, struct pods_move *m, struct answer *gr
         if (!asked && grown->outcome != OUTCOME_OK)
             break; /* no pods are coming */
         if (!asked)
-            grow(t, m->to_canary, m->needed, grown);
+            request_pods(t, m, grown);
         sleep_in_tick(t, LOOK_AGAIN_MS);
     }
     return true;
@@ -200,7 +211,7 @@ void perform_capacity(struct tick *t, const struct ask *ask, struct answer *answ
     if (m.to_canary ? ask->kind != ASK_CAPACITY : !deviates(t->spec, ENOUGH_PODS))
         m = (struct pods_move){0};
     if (m.ready < m.needed) {
-        grow(t, m.to_canary, m.needed, &grown);
+        request_pods(t, &m, &grown);
         waited = ask->index != PODS_WAIT || wait_for_pods(t, &m, &grown);
     }
     pods_answer(&m, ask, answer);
@@ -258,7 +269,7 @@ void canary_grows_ahead(struct tick *t, int32_t weight)
     struct pod_counts n;
     int64_t pods;
 
-    if (!deviates(t->spec, CAPACITY_FIRST) || !t->spec->has_autoscaler ||
+    if (!deviates(t->spec, CAPACITY_FIRST) || !t->spec->has_autoscaler || t->spec->weight_by_pods ||
         (phase != PHASE_PROGRESSING && phase != PHASE_WAITING_PROMOTION) ||
         (t->job->rollout->memory & MEMORY_ROLLING_BACK))
         return;

@@ -159,7 +159,7 @@ static bool has_moved_users(const struct tick *t, const struct ask *ask)
 {
     bool installs = t->status.phase <= PHASE_INITIALIZING;
 
-    return t->ask->had_update &&
+    return t->ask->had_update && !t->spec->is_worker &&
            (ask->kind == ASK_ROUTES_SET ||
             (installs && (ask->kind == ASK_APEX || ask->kind == ASK_ROUTES_RECONCILE)));
 }

@@ -17,6 +17,7 @@
 #include "adapters/metrics/provider.h"
 #include "adapters/operator/ask/ask.h"
 #include "adapters/router/router.h"
+#include "engine/enough_pods.h"
 
 typedef void perform_one(struct tick *t, const struct ask *ask, struct answer *answer);
 
@@ -119,6 +120,28 @@ bool primary_stands_by(struct tick *t);
 void lower_minimum(struct tick *t, bool canary, bool at_once);
 /* Call it before pods are stopped. It returns at once unless users have just been moved. */
 void wait_for_drain(struct tick *t);
+
+/* ---- by_pods.c: the asks of a Canary whose weights are shares of its pods ---- */
+
+void by_pods_get(struct tick *t, struct answer *answer);
+void by_pods_set(struct tick *t, int32_t weight, struct answer *answer);
+void by_pods_reconcile(struct tick *t, struct answer *answer);
+void by_pods_scale_up(struct tick *t, struct answer *answer);
+/* After the target has lost its pods. */
+void by_pods_end(struct tick *t, struct answer *answer);
+/* Set t->ask->apex_selector by the stored weight. */
+void by_pods_read_selector(struct tick *t);
+/* Set how many pods a move needs, and request them. False if the usual rules apply. */
+bool by_pods_count(struct tick *t, struct pods_move *m);
+bool by_pods_grow(struct tick *t, const struct pods_move *m, struct answer *answer);
+
+/* ---- pod_labels.c ---- */
+
+/*
+ * Label all pods of the primary, and so many of the canary's, as far as they are ready and of the
+ * judged revision. 0, or -Exxx with t->text.
+ */
+int pod_labels_set(struct tick *t, int64_t canary_pods, int64_t *ret_serving);
 
 /* ---- workloads.c ---- */
 

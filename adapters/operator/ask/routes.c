@@ -73,6 +73,17 @@ static void write_weights_only(struct tick *t, const struct ask *ask, struct ans
     strbuf_release(&why);
 }
 
+static void perform_by_pods(struct tick *t, const struct ask *ask, struct answer *answer)
+{
+    if (ask->kind != ASK_ROUTES_SET) {
+        by_pods_reconcile(t, answer);
+        return;
+    }
+    by_pods_set(t, ask->canary, answer);
+    if (answer->outcome == OUTCOME_OK)
+        end_wait_for_pods(t);
+}
+
 void perform_routes(struct tick *t, const struct ask *ask, struct answer *answer)
 {
     struct ask more = *ask;
@@ -93,6 +104,10 @@ void perform_routes(struct tick *t, const struct ask *ask, struct answer *answer
         return;
     if (ask->kind == ASK_ROUTES_SET && gives_up_return(t, ask, answer))
         return;
+    if (t->spec->weight_by_pods) {
+        perform_by_pods(t, ask, answer);
+        return;
+    }
     if (t->refused && !is_under_way(&t->status)) { /* no route is built from such a spec */
         strbuf_adds(&t->text, t->refused);
         if (ask->kind == ASK_ROUTES_SET)
@@ -123,6 +138,10 @@ static void read_routes(struct tick *t, struct answer *answer)
     struct requests r;
     int code;
 
+    if (t->spec->weight_by_pods) {
+        by_pods_get(t, answer);
+        return;
+    }
     requests_init(t, &r);
     r.router_options.just_written =
         r.workload.now_ms - t->status.transition_ms < t->spec->analysis.interval_ms;

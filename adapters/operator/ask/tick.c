@@ -46,6 +46,7 @@ void tick_close(struct tick *t)
 {
     json_free(t->canary);
     json_free(t->ask->apex_metadata);
+    json_free(t->ask->apex_selector);
     json_free(t->ask->ports);
     json_free(t->ask->primary);
     strbuf_release(&t->ask->pods.kept);

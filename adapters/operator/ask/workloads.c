@@ -81,7 +81,8 @@ static void answer_readiness(struct tick *t, bool canary, struct answer *answer)
     if (canary)
         answer->lack = (uint8_t)lack_by_now(t, readiness.lack);
     answer->can_serve = readiness.can_serve;
-    answer->recreates = canary && readiness.recreates && deviates(t->spec, CAPACITY_FIRST);
+    answer->recreates =
+        canary && readiness.recreates && !t->spec->is_worker && deviates(t->spec, CAPACITY_FIRST);
     if (canary)
         answer_crashes(t, &readiness, answer);
     answer->no_pods = readiness.no_pods && !PLANTED(NO_SCALE_UP);
@@ -241,6 +242,7 @@ void perform_scaler(struct tick *t, const struct ask *ask, struct answer *answer
         wait_for_drain(t); /* KEDA stops the pods */
     if (ask->kind == ASK_SCALER_PAUSE ||
         (ask->kind == ASK_SCALER_PRIMARY && phase_is_at_rest(t->status.phase) &&
+         !(t->spec->weight_by_pods && t->status.canary_weight > 0) &&
          deviates(t->spec, CAPACITY_FIRST)))
         lower_minimum(t, true, true);
     change_begin(t, &c);
@@ -330,7 +332,12 @@ void perform_workload(struct tick *t, const struct ask *ask, struct answer *answ
         belongings_give_back(t);
         lower_minimum(t, true, true);
     }
-    write_workload(t, (enum ask_kind)ask->kind, answer);
+    if (ask->kind == ASK_SCALE_UP && t->spec->weight_by_pods)
+        by_pods_scale_up(t, answer);
+    else
+        write_workload(t, (enum ask_kind)ask->kind, answer);
+    if (ask->kind == ASK_SCALE_ZERO && t->spec->weight_by_pods && answer->outcome == OUTCOME_OK)
+        by_pods_end(t, answer);
     if (ask->kind == ASK_SCALE_UP && answer->outcome == OUTCOME_OK)
         canary_grows_ahead(t, 0);
     t->reads.past_caches -= for_good;

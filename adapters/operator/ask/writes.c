@@ -34,6 +34,7 @@ void requests_init(struct tick *t, struct requests *r)
         .to_canary = t->ask->metadata.to_canary,
         .to_primary = t->ask->metadata.to_primary,
         .apex_metadata = t->ask->apex_metadata,
+        .apex_selector = t->ask->apex_selector,
         .ignore_match = spec_strategy(t->spec) == STRATEGY_AB && rollout_carries(t->job->rollout),
         .old_kuma = mesh_is_old_kuma(t),
         .deviations = o->deviations,

@@ -15,6 +15,8 @@
 #include "adapters/operator/keep/state.h"
 #include "engine/plant.h"
 
+#define WEIGHT_BY "coalmine.dev/weight-by"
+
 static const char *const members[] = {"provider", "targetRef",   "ingressRef",
                                       "routeRef", "upstreamRef", NULL};
 
@@ -35,8 +37,8 @@ static cJSON *test_of(const cJSON *canary)
 }
 
 /*
- * The place as text: the members above, the name of the Services, and the A/B test. The caller
- * frees it.
+ * The place as text: the members above, the name of the Services, the A/B test and weight-by. The
+ * caller frees it.
  */
 static char *place_of(const struct tick *t)
 {
@@ -50,6 +52,8 @@ static char *place_of(const struct tick *t)
     if (*json_text(spec, "provider") == '\0') /* the next process may have another default */
         build_set(place, "provider", build_str(t->op->o.mesh_provider));
     build_set(place, "test", test_of(canary));
+    build_set(place, "weightBy",
+              build_copy(json_at(canary, "metadata", "annotations", WEIGHT_BY, NULL)));
     text = json_print_sorted(place);
     json_free(place);
     if (text == NULL)
@@ -142,6 +146,8 @@ void hold_apply(struct tick *t)
     for (const char *const *m = members; *m; m++)
         replace(spec, *m, json_get(place, *m));
     replace(build_child(spec, "service"), "name", json_get(place, "name"));
+    replace(build_child(build_child(t->canary, "metadata"), "annotations"), WEIGHT_BY,
+            json_get(place, "weightBy"));
     test = json_get(place, "test");
     if (test) {
         canary_normalise(spec);

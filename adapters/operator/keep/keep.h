@@ -32,6 +32,7 @@ enum job_end {
 
 struct keep_job {
     int64_t served_all;              /* how many pods last served all users; 0 = unknown */
+    struct pod_total pods;           /* weight by pods: as last read, for the record */
     bool pods_late;                  /* users have waited in vain for pods in this release */
     uint32_t answered[UNSTORED_MAX]; /* hashes of answered commands that are not stored yet */
     enum job_end end;

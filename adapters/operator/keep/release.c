@@ -380,6 +380,10 @@ void release_put(struct tick *t, cJSON *status, const struct status *now, uint32
             now->phase == PHASE_SUCCEEDED && !waits ? NULL : set_json(t->job->keep->member));
     replace(record, "memory", memory ? build_int(memory) : NULL);
     replace(record, "versions", versions_json(t->job->rollout->versions));
+    if (t->spec->weight_by_pods && t->job->keep->pods.replicas > 0) {
+        replace(record, "pods", build_int(t->job->keep->pods.replicas));
+        replace(record, "noSurge", t->job->keep->pods.no_surge ? build_bool(true) : NULL);
+    }
     put_condition(status, now, record);
     json_free(record);
 }

@@ -22,7 +22,7 @@
 {{- if .Values.readPods }}
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch]
+  verbs: [get, list, watch{{ if .Values.labelPods }}, patch{{ end }}]
 {{- end }}
 - apiGroups: [""]
   resources: [events]

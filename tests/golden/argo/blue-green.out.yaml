@@ -27,6 +27,8 @@ metadata:
     coalmine.dev/observe-only: queue-length
     coalmine.dev/rollback: at-once
     coalmine.dev/step-lengths: promotion=manual
+    coalmine.dev/watch: 5m
+    coalmine.dev/weight-by: pods
   name: cart
   namespace: prod
 spec:
@@ -92,12 +94,9 @@ spec:
 # in.yaml:6:13: note: .spec.selector: the selector gains the label app, which tells the versions apart
 # in.yaml:8:5: missing: .spec.template: Service cart-active is not among the files, so its port 8080 is a guess
 # hint: name the file of the Service, too, or correct spec.service of the Canary
-# in.yaml:12:22: lost: .spec.strategy.blueGreen.activeService: without a router users move by a rolling update, and not all at once
-# hint: --provider keeps the switch
 # in.yaml:13:23: missing: .spec.strategy.blueGreen.previewService: the new version's Service is now cart-active-canary
 # hint: delete Service cart-preview: the Canary does not start beside it
-# in.yaml:15:30: lost: .spec.strategy.blueGreen.scaleDownDelaySeconds: without a router the old pods do not stand by
-# in.yaml:20:9: lost: .spec.strategy.blueGreen.postPromotionAnalysis: without a router nothing is checked after the promotion
+# in.yaml:20:9: lost: .spec.strategy.blueGreen.postPromotionAnalysis: all metrics are checked before and after the switch, and after it the first failed check rolls back
 # in.yaml:33:25: lost: .spec.metrics[0].successCondition: a check without data now fails
 # hint: a load test gives a quiet service some requests
 # in.yaml:36:25: lost: .spec.metrics[1].failureCondition: a check without data now fails

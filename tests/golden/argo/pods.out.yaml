@@ -13,11 +13,16 @@ spec:
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata:
+  annotations:
+    coalmine.dev/step-lengths: 20=2m
+    coalmine.dev/weight-by: pods
   name: web
 spec:
   analysis:
     interval: 30s
-    iterations: 5
+    stepWeights:
+    - 20
+    - 50
     threshold: 1
   provider: kubernetes
   service:
@@ -60,8 +65,6 @@ spec:
     apiVersion: apps/v1
     kind: Deployment
     name: docs
-# in.yaml:13:15: lost: .spec.strategy.canary.steps[0]: without a router a Canary has no weights: the new version runs for as long as the steps last, and gets no users before its promotion
-# hint: --provider keeps the weights; without one, metrics need a load test
 # in.yaml:15:1: note: the Canary takes over Service frontend
 # hint: a sync would set its selector back: take it out of Git (docs/operations/gitops.md)
 # in.yaml:26:5: missing: .spec.template: Service docs is not among the files, so its port 8000 is a guess

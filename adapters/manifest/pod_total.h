@@ -1,0 +1,11 @@
+/* adapters/manifest/pod_total.h — what weight by pods needs to know of the target's manifest. */
+#ifndef COALMINE_MANIFEST_POD_TOTAL_H
+#define COALMINE_MANIFEST_POD_TOTAL_H
+
+#include "adapters/base/json.h"
+#include "engine/spec.h"
+
+/* `deployment` may be NULL. Its replicas are 0 if it does not say any. */
+struct pod_total pod_total_of(const cJSON *deployment);
+
+#endif

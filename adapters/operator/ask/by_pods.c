@@ -1,0 +1,258 @@
+/*
+ * Weight by pods: performs the asks about routes without a router. The weight is stored with the
+ * primary (adapters/workload/split.h). From it follow the labels of pods, the selector of the
+ * Service, and the replicas of both sides. docs/design/weight-by-pods.md has the reasons.
+ */
+#include "adapters/base/json_build.h"
+#include "adapters/operator/ask/perform.h"
+#include "adapters/workload/split.h"
+#include "engine/enough_pods.h"
+
+/* ---- reading ---- */
+
+static bool read_split(struct tick *t, struct split *ret_split, struct answer *answer)
+{
+    struct requests r;
+
+    requests_init(t, &r);
+    answer->outcome = split_read(&r.workload, ret_split, &t->text) ? OUTCOME_RETRY : OUTCOME_OK;
+    if (answer->outcome == OUTCOME_OK && ret_split->total <= INT32_MAX)
+        t->job->keep->pods =
+            (struct pod_total){(int32_t)ret_split->total, ret_split->mode == SPLIT_NO_SURGE};
+    return answer->outcome == OUTCOME_OK;
+}
+
+void by_pods_get(struct tick *t, struct answer *answer)
+{
+    struct split split;
+
+    if (read_split(t, &split, answer)) {
+        answer->canary = split.weight;
+        answer->primary = WEIGHT_TOTAL - split.weight;
+    }
+}
+
+/* ---- the Service ---- */
+
+static bool needs_labels(const struct tick *t, int32_t weight)
+{
+    return !t->spec->is_worker && weight > 0 && weight < WEIGHT_TOTAL;
+}
+
+/* At 100 the Service selects all pods of the target, so lost ones are replaced without labels. */
+static void choose_selector(struct tick *t, int32_t weight)
+{
+    json_free(t->ask->apex_selector);
+    t->ask->apex_selector = NULL;
+    if (needs_labels(t, weight))
+        t->ask->apex_selector =
+            build_object(SERVES_LABEL, build_str(t->decoded->objects.apex), NULL);
+    else if (weight == WEIGHT_TOTAL)
+        t->ask->apex_selector = build_copy(t->ask->metadata.to_canary);
+}
+
+void by_pods_read_selector(struct tick *t)
+{
+    struct answer routes = {0};
+
+    if (t->ask->metadata.has_primary)
+        by_pods_get(t, &routes);
+    choose_selector(t, routes.canary);
+}
+
+static bool select_pods(struct tick *t, int32_t weight, struct answer *answer)
+{
+    if (t->spec->is_worker)
+        return true;
+    if (t->ask->metadata.label == NULL) { /* an abort comes without the set-up */
+        struct object_plan unused;
+
+        (void)read_metadata(t, &unused);
+        plan_release(&unused);
+    }
+    choose_selector(t, weight);
+    perform_apex(t, NULL, answer);
+    return answer->outcome == OUTCOME_OK;
+}
+
+/* ---- each of these returns true if it has worked ---- */
+
+static bool note(struct tick *t, int32_t weight, int32_t prepared, struct answer *answer)
+{
+    struct requests r;
+    struct change c;
+
+    change_begin(t, &c);
+    do {
+        requests_init(t, &r);
+        (void)split_note(&r.workload, weight, prepared, &c.plan);
+    } while (change_write(t, &c, answer));
+    return answer->outcome == OUTCOME_OK;
+}
+
+static bool scale(struct tick *t, int64_t serving, bool trims, struct answer *answer)
+{
+    struct requests r;
+    struct change c;
+
+    change_begin(t, &c);
+    do {
+        requests_init(t, &r);
+        (void)split_scale(&r.workload, serving, trims, &c.plan);
+    } while (change_write(t, &c, answer));
+    return answer->outcome == OUTCOME_OK;
+}
+
+static bool write_plan(struct tick *t,
+                       int (*plan)(const struct workload_request *, struct object_plan *),
+                       struct answer *answer)
+{
+    struct requests r;
+    struct change c;
+
+    change_begin(t, &c);
+    do {
+        requests_init(t, &r);
+        (void)plan(&r.workload, &c.plan);
+    } while (change_write(t, &c, answer));
+    return answer->outcome == OUTCOME_OK;
+}
+
+static struct pod_counts counts_of(struct tick *t)
+{
+    struct pod_counts n = {0};
+    struct requests r;
+
+    requests_init(t, &r);
+    (void)workload_count_pods(&r.workload, &n);
+    return n;
+}
+
+/* Let as many pods of the canary serve as the weight allows. */
+static bool admit(struct tick *t, const struct split *split, int32_t weight, int64_t *ret_serving,
+                  struct answer *answer)
+{
+    int64_t wanted = pod_split_of(split->total, split->mode, weight).canary;
+
+    if (!needs_labels(t, weight)) {
+        int64_t ready = counts_of(t).canary.ready;
+
+        *ret_serving = ready < wanted ? ready : wanted;
+        return true;
+    }
+    answer->outcome = pod_labels_set(t, wanted, ret_serving) == 0 ? OUTCOME_OK : OUTCOME_RETRY;
+    return answer->outcome == OUTCOME_OK;
+}
+
+/* ---- the asks ---- */
+
+/* Pods for the next step would already work in a worker, and would exceed maxSurge: 0. */
+static int32_t weight_to_prepare(const struct tick *t, const struct split *split, int32_t weight)
+{
+    if (weight > 0 &&
+        (t->spec->is_worker || split->mode == SPLIT_NO_SURGE || t->status.phase >= PHASE_PROMOTING))
+        return weight;
+    return pods_next_share(t->spec, weight);
+}
+
+static void tell_split(struct tick *t, const struct split *split, int32_t weight)
+{
+    struct pod_split pods = pod_split_of(split->total, split->mode, weight);
+    const char *text =
+        arena_printf(t->arena, "Weight %d gives %s.%s %lld of %lld pods: a share of %d%%",
+                     (int)weight, t->spec->target_name, t->job->ns, (long long)pods.canary,
+                     (long long)(pods.canary + pods.primary), (int)pod_split_percent(pods));
+
+    if (text && pod_split_percent(pods) != weight && t->job->rollout->move == USERS_STEP)
+        tell_event(t, LEVEL_NORMAL, "", text);
+}
+
+/* Users leave the canary with the first write, and reach it only after all pods are labelled. */
+void by_pods_set(struct tick *t, int32_t weight, struct answer *answer)
+{
+    struct split split;
+    int64_t serving = 0;
+    int32_t prepared;
+
+    if (!read_split(t, &split, answer))
+        return;
+    prepared = weight_to_prepare(t, &split, weight);
+    if (weight == 0) {
+        /* Pods that users have just left are trimmed by a later ask. */
+        if (select_pods(t, 0, answer) && split.noted && note(t, 0, prepared, answer) &&
+            t->spec->is_worker)
+            (void)scale(t, 0, true, answer);
+        return;
+    }
+    if (admit(t, &split, weight, &serving, answer) && note(t, weight, prepared, answer) &&
+        select_pods(t, weight, answer) && scale(t, serving, false, answer))
+        tell_split(t, &split, weight);
+}
+
+void by_pods_reconcile(struct tick *t, struct answer *answer)
+{
+    struct split split;
+    int64_t serving = 0;
+
+    if (t->status.phase <= PHASE_INITIALIZING || !read_split(t, &split, answer))
+        return;
+    if (!split.noted && t->spec->is_worker)
+        (void)write_plan(t, split_hold_worker, answer);
+    else if (split.noted && admit(t, &split, split.weight, &serving, answer))
+        (void)scale(t, serving, false, answer);
+}
+
+void by_pods_scale_up(struct tick *t, struct answer *answer)
+{
+    struct split split;
+
+    if (!read_split(t, &split, answer))
+        return;
+    if (split.mode == SPLIT_NO_SURGE && split.total <= 1 && t->spec->analysis.iterations <= 0) {
+        strbuf_addf(&t->text,
+                    "%s.%s has one pod and maxSurge: 0, so its pods cannot be split: raise either",
+                    t->spec->target_name, t->job->ns);
+        answer->outcome = OUTCOME_RETRY;
+    } else if (note(t, split.weight, weight_to_prepare(t, &split, split.weight), answer)) {
+        (void)scale(t, 0, split.weight == 0, answer);
+    }
+}
+
+void by_pods_end(struct tick *t, struct answer *answer)
+{
+    (void)write_plan(t, split_end, answer);
+}
+
+/* ---- capacity ---- */
+
+bool by_pods_count(struct tick *t, struct pods_move *m)
+{
+    struct answer unused = {0};
+    struct split split;
+
+    if (!read_split(t, &split, &unused))
+        return false;
+    if (t->spec->is_worker || (!m->to_canary && split.mode == SPLIT_NO_SURGE)) {
+        m->needed = 0; /* the move itself trades the pods of one side for those of the other */
+    } else if (m->to_canary) {
+        m->needed = pod_split_of(split.total, split.mode, m->to).canary;
+    } else if (split.mode == SPLIT_AUTOSCALED) {
+        return false;
+    } else {
+        m->needed = pod_split_of(split.total, split.mode, WEIGHT_TOTAL - m->to).primary;
+    }
+    return true;
+}
+
+bool by_pods_grow(struct tick *t, const struct pods_move *m, struct answer *answer)
+{
+    struct split split;
+    int64_t serving;
+
+    if (!read_split(t, &split, answer) || (!m->to_canary && split.mode == SPLIT_AUTOSCALED))
+        return false;
+    serving = m->to_canary ? split.total - counts_of(t).primary.wanted : 0;
+    if (!m->to_canary || note(t, split.weight, m->to, answer))
+        (void)scale(t, serving, false, answer);
+    return true;
+}

@@ -1,0 +1,130 @@
+/* Weight by pods: the rounding, and what the operator leaves behind. tests/swarm/pods-* has lives.
+ */
+#include <check.h>
+
+#include "adapters/base/json_build.h"
+#include "engine/pod_split.h"
+#include "tests/support/opworld.h"
+#include "tests/support/suite.h"
+
+#define CANARY "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo"
+#define TARGET "/apis/apps/v1/namespaces/test/deployments/podinfo"
+#define PRIMARY TARGET "-primary"
+#define WEIGHT_BY(value) "{\"metadata\":{\"annotations\":{\"coalmine.dev/weight-by\":" value "}}}"
+
+static const struct split_case {
+    int total, weight;
+    int pods[3][2]; /* by enum split_mode */
+    int percent;    /* with surge */
+} split_cases[] = {
+    {1, 10, {{1, 1}, {1, 1}, {1, 1}}, 50},   {2, 20, {{1, 2}, {1, 1}, {1, 2}}, 33},
+    {2, 80, {{2, 1}, {1, 1}, {2, 2}}, 67},   {3, 50, {{2, 2}, {2, 1}, {3, 3}}, 50},
+    {10, 1, {{1, 10}, {1, 9}, {1, 10}}, 9},  {10, 25, {{3, 8}, {3, 7}, {3, 10}}, 27},
+    {20, 5, {{1, 19}, {1, 19}, {1, 20}}, 5}, {20, 50, {{10, 10}, {10, 10}, {20, 20}}, 50},
+    {20, 0, {{0, 20}, {0, 20}, {0, 20}}, 0}, {20, 100, {{20, 0}, {20, 0}, {20, 0}}, 100},
+};
+
+START_TEST(a_weight_is_rounded_to_the_nearest_share)
+{
+    const struct split_case *c = &split_cases[_i];
+
+    for (enum split_mode mode = SPLIT_SURGE; mode <= SPLIT_AUTOSCALED; mode++) {
+        struct pod_split pods = pod_split_of(c->total, mode, c->weight);
+
+        ck_assert_int_eq(pods.canary, c->pods[mode][0]);
+        ck_assert_int_eq(pods.primary, c->pods[mode][1]);
+    }
+    ck_assert_int_eq(pod_split_percent(pod_split_of(c->total, SPLIT_SURGE, c->weight)), c->percent);
+}
+END_TEST
+
+static struct opworld w;
+
+static const cJSON *deployment(const char *name, const char *member)
+{
+    return json_get(simkube_get(w.k, "apps", "deployments", "test", name), member);
+}
+
+static int64_t replicas(const char *name)
+{
+    return json_int(deployment(name, "spec"), "replicas", -1);
+}
+
+static const cJSON *selector(void)
+{
+    return json_at(simkube_get(w.k, "", "services", "test", "podinfo"), "spec", "selector", NULL);
+}
+
+/* Ten pods are installed without the annotation. Then it is added, and a release reaches 20 %. */
+static void setup(void)
+{
+    opworld_init(&w, 1);
+    opworld_install(&w, "kubernetes", OPWORLD_STEPS);
+    opworld_run_for(&w, 60000);
+    opworld_patch(&w, PRIMARY, "{\"spec\":{\"replicas\":10}}");
+    opworld_patch(&w, CANARY, WEIGHT_BY("\"pods\""));
+    opworld_run_for(&w, 30000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 15000);
+    ck_assert_int_eq(replicas("podinfo-primary"), 8);
+}
+
+static void teardown(void)
+{
+    opworld_release(&w);
+}
+
+START_TEST(turning_it_on_restarts_no_pod)
+{
+    const cJSON *annotations = json_get(deployment("podinfo-primary", "metadata"), "annotations");
+
+    ck_assert_str_eq(json_text(annotations, "deployment.kubernetes.io/revision"), "1");
+    ck_assert_str_eq(json_text(selector(), "coalmine.dev/serves"), "podinfo");
+    ck_assert_uint_ge(simkube_ready_pods(w.k, "test", selector()), 10);
+}
+END_TEST
+
+START_TEST(turning_it_off_waits_for_the_end_of_the_release)
+{
+    opworld_patch(&w, CANARY, WEIGHT_BY("null"));
+    opworld_run_for(&w, 300000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+    ck_assert_int_eq(replicas("podinfo-primary"), 10);
+    ck_assert_str_eq(json_text(selector(), "app"), "podinfo-primary");
+    ck_assert_ptr_null(json_at(deployment("podinfo-primary", "metadata"), "annotations",
+                               "coalmine.dev/split", NULL));
+}
+END_TEST
+
+START_TEST(pods_that_a_person_adds_to_the_primary_stay)
+{
+    opworld_patch(&w, PRIMARY, "{\"spec\":{\"replicas\":12}}");
+    opworld_run_for(&w, 300000);
+    ck_assert_int_eq(replicas("podinfo-primary"), 14);
+}
+END_TEST
+
+START_TEST(the_replicas_of_the_manifest_are_promoted)
+{
+    opworld_run_for(&w, 300000);
+    opworld_patch(&w, TARGET, "{\"spec\":{\"replicas\":16}}");
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    opworld_run_for(&w, 300000);
+    ck_assert_int_eq(replicas("podinfo-primary"), 16);
+    ck_assert_int_eq(replicas("podinfo"), 0);
+}
+END_TEST
+
+static const struct test tests[] = {
+    TEST_EACH(a_weight_is_rounded_to_the_nearest_share, split_cases),
+    GROUP("operator", .setup = setup, .teardown = teardown),
+    TEST(turning_it_on_restarts_no_pod),
+    TEST(turning_it_off_waits_for_the_end_of_the_release),
+    TEST(pods_that_a_person_adds_to_the_primary_stay),
+    TEST(the_replicas_of_the_manifest_are_promoted),
+};
+
+int main(void)
+{
+    return suite_run("by pods", tests, COUNT(tests));
+}
