@@ -8,6 +8,7 @@ fetch_gateways() {
     tests/cluster/crds istio gateway contour >"$NODE/crds" || skip "the CRDs' Go modules are not to be had"
 }
 start_istiod() {
+    must kubectl create namespace istio-system
     # Plain Envoy lacks Istio's own filters (metadata exchange, ALPN, statistics), so istiod is told not to send them.
     printf 'enableAutoMtls: false\nenablePrometheusMerge: false\ndefaultProviders: {metrics: []}\n' >"$NODE/mesh.yaml"
     start istiod env -C "$NODE" CLOUD_PLATFORM=none POD_NAMESPACE=istio-system INJECT_ENABLED=false VALIDATION_WEBHOOK_CONFIG_NAME= \
@@ -27,22 +28,23 @@ webhooks:
   admissionReviewVersions: [v1]
   sideEffects: None
 END
+    must kubectl apply -f tests/mesh/istio.yaml
 }
 start_contour() {
+    must kubectl create namespace projectcontour
     start contour "$CONTOUR" serve --kubeconfig "$KUBECONFIG" --insecure --disable-leader-election --xds-address "$node_ip" --xds-port 8001 \
         --http-address 127.0.0.1 --health-address 127.0.0.1 --envoy-http-access-log /dev/null
     must "$CONTOUR" bootstrap "$NODE/envoy.json" --xds-address "$node_ip" --xds-port 8001
     must kubectl -n projectcontour create configmap contour --from-file "$NODE/envoy.json"
+    must kubectl apply -f tests/mesh/contour.yaml
 }
 start_gateways() {
-    for home in istio-system projectcontour; do must kubectl create namespace $home; done
-    start_contour
-    start_istiod
-    must kubectl apply -f tests/mesh/gateways.yaml
+    [ -z "${CONTOUR:-}" ] || start_contour
+    [ -z "${ISTIOD:-}" ] || start_istiod
 }
 await_gateways() {
-    for home in istio-system projectcontour; do must kubectl -n $home wait --for=condition=Ready pod/gateway --timeout=5m; done
-    tests/mesh/ask-istiod "https://$node_ip:15017/validate" "$NODE/ca.crt" >"$NODE/results/more"
+    must kubectl wait --all-namespaces --for=condition=Ready pod -l app=gateway --timeout=5m
+    [ -z "${ISTIOD:-}" ] || tests/mesh/ask-istiod "https://$node_ip:15017/validate" "$NODE/ca.crt" >"$NODE/results/more"
 }
 
 # Istio's built-in metrics need a filter that plain Envoy lacks, so a template asks for the application's own series.

@@ -21,5 +21,6 @@ start() { "${@:2}" >"$NODE/$1.log" 2>&1 </dev/null & } # NAME COMMAND...
 
 # The lines of the suite's table that are named, or else those of the usual run.
 plays() { # [PLAY]...
-    awk -v named=" $* " '!/^#/ && NF && (named == "  " ? $2 == "always" : named == " all " || index(named, " " $1 " "))' "$SUITE/plays"
+    awk -v named=" $* " -v left_out="^${WAYS_LEFT_OUT:-$}" '
+        !/^#/ && NF && $3 !~ left_out && (named == "  " ? $2 == "always" : named == " all " || index(named, " " $1 " "))' "$SUITE/plays"
 }

@@ -1,5 +1,4 @@
-# Two Envoys as pods. Istio's serves a Gateway of Istio at 10.96.0.81:8080 and one of the Gateway API at 8081; Contour's serves 10.96.0.82.
-# istiod and Contour run on the node itself, 10.200.0.1.
+# Envoy as Istio's gateway: 10.96.0.81:8080 for a Gateway of Istio, 8081 for one of the Gateway API. istiod runs on the node itself.
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: istio, namespace: istio-system}
@@ -55,23 +54,3 @@ spec:
   gatewayClassName: istio
   addresses: [{type: Hostname, value: gateway.istio-system.svc.cluster.local}]
   listeners: [{name: http, port: 8081, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}]
----
-apiVersion: v1
-kind: Pod
-metadata:
-  name: gateway
-  namespace: projectcontour
-  labels: {app: gateway}
-  annotations: {prometheus.io/scrape: "true", prometheus.io/port: "8002", prometheus.io/path: /stats/prometheus}
-spec:
-  containers:
-  - name: proxy
-    image: local.test/envoy:1
-    args: [-c, /etc/envoy/envoy.json, --concurrency, "1", --disable-hot-restart, --log-level, warn, --service-cluster, contour, --service-node, envoy]
-    volumeMounts: [{name: config, mountPath: /etc/envoy}, {name: admin, mountPath: /admin}]
-  volumes: [{name: config, configMap: {name: contour}}, {name: admin, emptyDir: {}}]
----
-apiVersion: v1
-kind: Service
-metadata: {name: gateway, namespace: projectcontour}
-spec: {clusterIP: 10.96.0.82, selector: {app: gateway}, ports: [{port: 80, targetPort: 8080}]}
