@@ -1,0 +1,41 @@
+#!/usr/bin/env bash
+# The commands of the release workflow's job `build`, in a bare Debian 12 like its container, make every file of a release.
+# The job's actions are replaced: scripts/fresh clones, and this machine's Go is copied in.
+# For a quick run: ARCHES=amd64 HOOK_TOOLS=hey tests/package/workflow.sh
+set -u
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+command -v go >/dev/null || { echo "no Go, which the workflow gets from an action"; exit 77; }
+version=$(sed -n 's/^VERSION := //p' Makefile)
+
+commands() { # of each `run:`, on one line or as a block
+    sed -n '/^  build:/,/^$/p' .github/workflows/release.yml | awk '
+        block && /^          / { sub(/^ */, ""); print; next }
+        { block = 0 }
+        sub(/^ *(- )?run: /, "") { if ($0 == "|") block = 1; else print }'
+}
+commands | grep -q '^make release' || { echo "the job build of the workflow has no make release"; exit 1; }
+{
+    cat <<END
+export PATH=/opt/$(basename "$(go env GOROOT)")/bin:\$PATH DEBIAN_FRONTEND=noninteractive ${ARCHES:+ARCHES="'$ARCHES'"} ${HOOK_TOOLS:+HOOK_TOOLS="'$HOOK_TOOLS'"}
+export GITHUB_WORKSPACE=\$PWD GITHUB_REPOSITORY_OWNER=Example GITHUB_OUTPUT=/tmp/output GITHUB_ENV=/tmp/environment
+git tag -f v$version
+touch \$GITHUB_ENV
+END
+    # Each step sees what earlier steps wrote to GITHUB_ENV.
+    # shellcheck disable=SC2016 # for the shell in the root
+    commands | sed -e 's/\${{ steps\.tag\.outputs\.tag }}/$(sed -n "s,^tag=,,p" $GITHUB_OUTPUT)/' -e 's/^make /set -a; . $GITHUB_ENV; set +a; &/'
+    cat <<END
+cd build/release
+sha256sum --check SHA256SUMS
+ls coalmine-$version.tar.xz coalmine_${version}_*.deb coalmine-$version.tgz loadtester-$version.tgz coalmine-manifests-$version.tar \\
+    coalmine-image-$version.tar coalmine-image-$version.spdx.json coalmine-loadtester-image-$version.tar
+tar -xOf coalmine-$version.tgz coalmine/values.yaml | grep -F 'repository: ghcr.io/example/coalmine'
+tar -xOf coalmine-image-$version.tar --wildcards '*index.json' | grep -F '"ghcr.io/example/coalmine:$version"'
+END
+} >"$work/job"
+tar -ch -C "$work" job -C "$(dirname "$(go env GOROOT)")" "$(basename "$(go env GOROOT)")" |
+    scripts/fresh sh -ec 'tar -x -C /opt; sh -ex /opt/job </dev/null' >"$work/log" 2>&1
+status=$?
+if [ $status = 0 ]; then echo "the workflow's commands make a release"; else tail -n 20 "$work/log"; fi
+exit $status
