@@ -8,7 +8,7 @@ metadata:
     app: loadtester
     app.kubernetes.io/instance: loadtester
     app.kubernetes.io/name: loadtester
-    app.kubernetes.io/version: "0.4.1"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   podSelector:
     matchLabels:
@@ -32,7 +32,7 @@ metadata:
     app: loadtester
     app.kubernetes.io/instance: loadtester
     app.kubernetes.io/name: loadtester
-    app.kubernetes.io/version: "0.4.1"
+    app.kubernetes.io/version: "0.5.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -44,7 +44,7 @@ metadata:
     app: loadtester
     app.kubernetes.io/instance: loadtester
     app.kubernetes.io/name: loadtester
-    app.kubernetes.io/version: "0.4.1"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   type: ClusterIP
   selector:
@@ -61,7 +61,7 @@ metadata:
     app: loadtester
     app.kubernetes.io/instance: loadtester
     app.kubernetes.io/name: loadtester
-    app.kubernetes.io/version: "0.4.1"
+    app.kubernetes.io/version: "0.5.0"
 spec:
   replicas: 1
   selector:
@@ -83,7 +83,7 @@ spec:
       automountServiceAccountToken: false
       containers:
       - name: loadtester
-        image: ghcr.io/coalmine-dev/coalmine-loadtester:0.4.1
+        image: ghcr.io/coalmine-dev/coalmine-loadtester:0.5.0
         imagePullPolicy: IfNotPresent
         command: [coalmine, loadtester]
         args:
