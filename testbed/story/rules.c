@@ -5,8 +5,6 @@
 
 #include "testbed/story/rules_parts.h"
 
-const uint64_t rules_on_request = RULE_BIT(RULE_EMERGENCY);
-
 static const char *const names[] = {
 #define NAME(id, key, name) [RULE_##id] = name,
     STORY_RULES(NAME)

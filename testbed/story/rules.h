@@ -74,10 +74,7 @@ enum story_rule {
 
 /* Sets of rules: a bit for each. */
 #define RULE_BIT(rule) (UINT64_C(1) << (rule))
-/* The operator does not keep these in every life. One is held to them only where its file names
- * them. */
-extern const uint64_t rules_on_request;
-#define RULES_ALL ((RULE_BIT(RULE_COUNT) - 1) & ~rules_on_request)
+#define RULES_ALL (RULE_BIT(RULE_COUNT) - 1)
 /* Those that give the operator a time for something. */
 #define RULES_TIMED (RULE_BIT(RULE_SUM) - 1)
 const char *story_rule_name(enum story_rule rule);

@@ -30,7 +30,8 @@ void group_change(struct stage *s, struct watched *w, const struct seen *now)
         now->revision[SIDE_PRIMARY] == w->seen.revision[SIDE_PRIMARY])
         return;
     a = asked_by(s, w);
-    if (a.skips || a.quick_revert_ms ||
+    /* A member whose primary has no pods is repaired without the others. */
+    if (a.skips || a.quick_revert_ms || w->seen.users.ready[SIDE_PRIMARY] == 0 ||
         w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched)
         return;
     for (size_t i = 0; i < s->watched_count; i++) {

@@ -164,9 +164,8 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     bool starts = is_rest(w->seen.phase) &&
                   (strcmp(now->phase, "Progressing") == 0 || strcmp(now->phase, "Waiting") == 0);
 
-    /* What is pushed while the primary first starts is a release. */
-    if (!is_rest(w->seen.phase) && strcmp(now->phase, "Initialized") == 0 &&
-        strcmp(now->version[SIDE_PRIMARY], now->version[SIDE_CANARY]) == 0)
+    /* A version or config that is pushed while the primary first starts is a release. */
+    if (!is_rest(w->seen.phase) && strcmp(now->phase, "Initialized") == 0 && now->alike)
         w->begun = now->whole;
     if (!is_rest(w->seen.phase) && strcmp(now->phase, "Failed") == 0 && w->unread)
         w->again = true; /* it is tried again when its metrics are back */

@@ -41,7 +41,6 @@ struct draft {
     int64_t startup_s, load; /* of the world; 0 = as usual */
     bool has_neighbours;     /* troubles_fleet.c has added Canaries */
     bool takes_turns, grouped, autoscaled;
-    uint64_t asked_rules; /* that hold only on request, and that its troubles try */
     enum { PORT_NONE, PORT_UNNAMED, PORT_NAMED } port; /* each version listens on its own */
     bool taken_over; /* the app has a Service and a route before the Canary comes */
     int64_t opens_s; /* when the window for releases opens; 0 = there is none */

@@ -135,18 +135,6 @@ static void write_operator(const struct draft *d, struct strbuf *out)
     strbuf_release(&options);
 }
 
-static void write_rules(const struct draft *d, struct strbuf *out)
-{
-    if (d->asked_rules == 0)
-        return;
-    strbuf_adds(out, "rules: [all");
-    for (int i = 0; i < RULE_COUNT; i++) {
-        if (d->asked_rules & RULE_BIT(i))
-            strbuf_addf(out, ", \"%s\"", story_rule_name((enum story_rule)i));
-    }
-    strbuf_adds(out, "]\n");
-}
-
 /* Version vN listens on port 8080 + N. */
 static void write_deployment(const struct draft *d, int version, struct strbuf *out)
 {
@@ -236,7 +224,6 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
         strbuf_addf(out, ", load: %d", (int)d->load);
     strbuf_adds(out, "}\n");
     write_operator(d, out);
-    write_rules(d, out);
     write_flow(out, "metrics", &d->metrics);
     write_flow(out, "hooks", &d->hooks);
     strbuf_adds(out, "timeline:\n");

@@ -573,13 +573,8 @@ enum { TROUBLE_COUNT = sizeof(troubles) / sizeof(troubles[0]) };
 
 uint64_t troubles_all(void)
 {
-    uint64_t set = 0;
-
-    for (size_t i = 0; i < TROUBLE_COUNT; i++) {
-        if (RULES_ALL & RULE_BIT(troubles[i].rule))
-            set |= UINT64_C(1) << i;
-    }
-    return set;
+    _Static_assert(TROUBLE_COUNT < 64, "a set has a bit for each");
+    return (UINT64_C(1) << TROUBLE_COUNT) - 1;
 }
 
 static bool is_called(const char *name, const char *text, size_t len)
@@ -618,7 +613,6 @@ void troubles_draw(struct draft *d, uint64_t set)
         size_t i = (size_t)draft_between(d, 0, (int64_t)count - 1);
 
         left[i]->draw(d);
-        d->asked_rules |= RULE_BIT(left[i]->rule) & rules_on_request;
         left[i] = left[--count];
     }
 }

@@ -66,7 +66,7 @@
     X(other_autoscaler,             "other-autoscaler",        SERVES)
 /* clang-format on */
 
-/* Sets of them have a bit for each, in this order. All but those of rules_on_request (rules.h): */
+/* Sets of them have a bit for each, in this order. */
 uint64_t troubles_all(void);
 /* `all`, one by its name, or those of a rule by its switch; 0 = there is none. */
 uint64_t troubles_find(const char *text, size_t len);
