@@ -39,9 +39,12 @@ static bool is_pointless(const struct args *args, const char *ns, const char *na
         outlook_read(&o, &options, canary, NULL) == 0 && !o.invalid)
         pointless = !action_fits(&o, action, 0);
     if (pointless)
-        fprintf(stderr, "coalmine: %s/%s: %s %s: %s\n", ns, name,
+        fprintf(stderr, "coalmine: %s/%s: %s %s: %s%s\n", ns, name,
                 o.canary.spec.suspend ? "cannot" : "there is nothing to", args->verb->name,
-                action_why_not(&o));
+                action_why_not(&o),
+                action == ACTION_APPROVE && phase_moves(o.status.phase) && !o.canary.spec.suspend
+                    ? ", and does not wait at a manual step"
+                    : "");
     outlook_release(&o);
     json_free(canary);
     return pointless;

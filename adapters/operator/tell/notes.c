@@ -335,7 +335,7 @@ static void tell_log(struct tick *t, const struct note *n)
  */
 static bool answers_command(const struct note *n)
 {
-    return n->id >= EVENT_PAUSED && n->id <= EVENT_COMMAND_REFUSED;
+    return (n->id >= EVENT_PAUSED && n->id <= EVENT_COMMAND_REFUSED) || n->id == EVENT_APPROVED;
 }
 
 static const char *reason_for(const struct note *n)
