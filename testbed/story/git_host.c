@@ -103,12 +103,14 @@ static void judge_commit(struct stage *s, struct watched *w, const cJSON *commit
         rule_broken(s, RULE_REVERT, w, "a version is reverted that has failed no check");
 }
 
+/* A member that is taken back gives up the check that it is in, which may have been its last. */
 void git_at_end(struct stage *s, const struct watched *w)
 {
     const char *secret = json_str(annotations_of(s, w), "coalmine.dev/git-secret");
     bool is_owed = secret && story_get(s->k, "", "secrets", secret) &&
                    strcmp(w->seen.phase, "Failed") == 0 && head_of(s, w) > 0 &&
                    w->pushed_ms < w->progress.began_ms &&
+                   w->progress.taken_back_ms < w->progress.began_ms &&
                    strcmp(w->seen.version[SIDE_CANARY], w->seen.version[SIDE_PRIMARY]) != 0 &&
                    w->failed >= asked_by(s, w).threshold;
 

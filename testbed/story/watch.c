@@ -220,6 +220,9 @@ void watch_said(struct stage *s, const char *canary, const char *text)
             continue;
         pass(s, w);
         rules_said(w, text);
+        if (strncmp(text, "Rolling back ", strlen("Rolling back ")) == 0 &&
+            strstr(text, " together with "))
+            w->progress.taken_back_ms = stage_now(s);
         report(s, w, (struct story_moment){.kind = MOMENT_SAID, .text = text});
     }
 }

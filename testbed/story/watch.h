@@ -81,6 +81,7 @@ struct progress {
     ms_t moved_ms;     /* when its phase or its share changed last */
     ms_t queued_ms;    /* for how long it has waited for a turn */
     uint64_t tied;     /* a bit for each Canary with which it was rolled back */
+    ms_t taken_back_ms; /* when it last went back for another member */
     size_t reverted;   /* the commit that a request reverts; 0 = none (git_host.c) */
     /* Of the primary: */
     uint64_t ran_before; /* its last revision, until ... */
