@@ -174,6 +174,8 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
 
     if (f->severity == SEVERITY_INFO && f->rule != CM622)
         return false;
+    if (f->rule == CM751 && f->severity == SEVERITY_WARNING) /* the advice on `replicas` */
+        return false;
     if (f->rule == CM722)
         return route && text_is(f->file, route->file);
     /* The route that the Canary replaces must stay until the new one serves. */

@@ -48,7 +48,11 @@ static void advise_deployment(struct advice *a)
                "allows that");
     for (size_t i = 0; i < list_count(containers); i++)
         drains = drains || node_at(list_item(containers, i), "lifecycle", "preStop", NULL);
-    if (!drains)
+    if (!a->app->port)
+        advise(a, LATER, d, NULL,
+               "it has no port, so it is released as a worker; if it serves requests, give init "
+               "its Service too");
+    else if (!drains)
         advise(a, LATER, d, list_item(containers, 0),
                "add `lifecycle: {preStop: {sleep: {seconds: 10}}}`, so that stopping pods lose no "
                "request");
@@ -139,11 +143,6 @@ static void advise_route(struct advice *a, const struct route *r)
                "once the Canary is Initialized, replace this route with `includes: [{name: %s}]`; "
                "until then the new version gets no users",
                app->service_name);
-    else if (r->kind == ROUTE_INGRESS && !r->provider && !app_has_weights(app))
-        advise(a, LATER, o, NULL,
-               "Coalmine cannot split the traffic of Ingress %s; for steps, use an HTTPRoute, or "
-               "--provider nginx if ingress-nginx serves it",
-               o->name);
     else if (app_has_weights(app) &&
              !(o == app->route.object && text_is(app->route.provider, app->provider)))
         advise(a, LATER, o, r->backend,
@@ -181,14 +180,18 @@ void app_summary(const struct app *app, struct strbuf *out)
                                          [MESH_KUMA] = "Kuma"};
 
     strbuf_addf(out, "A Canary for Deployment %s:\n", app->deployment->name);
-    strbuf_addf(out, "  port        %s of %s %s\n", app->port,
-                app->service ? "Service" : "the new Service", app->service_name);
+    if (app->port)
+        strbuf_addf(out, "  port        %s of %s %s\n", app->port,
+                    app->service ? "Service" : "the new Service", app->service_name);
+    else
+        add_found(out, "port", NULL);
     add_found(out, "autoscaler", app->autoscaler);
     add_found(out, "route", app->route.object);
     strbuf_addf(out, "  sidecars    %s\n", meshes[app->mesh]);
     strbuf_addf(out, "  provider    %s, %s\n", app->provider,
-                app_has_weights(app) ? "which moves the traffic in steps"
-                                     : "blue/green: users move once the checks have passed");
+                app->by_pods           ? "where each step is a share of the pods"
+                : app_has_weights(app) ? "which moves the traffic in steps"
+                                       : "blue/green: users move once the checks have passed");
     strbuf_addf(
         out, "  checks      %s\n",
         app->series == SERIES_KUBELET ? "only restarts, because nothing found counts its requests"

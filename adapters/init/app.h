@@ -31,11 +31,13 @@ struct app {
     const struct object *service, *autoscaler; /* or NULL */
     const char *ns;                            /* or NULL */
     const char *service_name;
-    const char *port, *target_port, *port_name, *app_protocol; /* all but `port` may be NULL */
+    const char *port, *target_port, *port_name,
+        *app_protocol; /* NULL for a worker; all but `port` for others too */
     bool more_ports, grpc, not_http;
     struct route route; /* .object is NULL if there is none */
     enum mesh mesh;
     const char *provider, *gateway;
+    bool by_pods; /* each step is a share of the pods */
     enum series series;
     const char *metrics_server;
     bool metrics_server_guessed;

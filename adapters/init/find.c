@@ -181,7 +181,7 @@ static const char *choose_provider(const struct app *app)
     if (app->route.object && app->route.provider)
         return app->route.provider;
     /* A mesh splits only the requests of callers inside it. */
-    return app->not_http || app->route.object ? "kubernetes" : of_mesh[app->mesh];
+    return !app->port || app->not_http || app->route.object ? "kubernetes" : of_mesh[app->mesh];
 }
 
 bool app_replaces_route(const struct app *app)
@@ -227,7 +227,7 @@ static enum series choose_series(const struct app *app)
 {
     const bool has_own = app_has_weights(app) && !text_starts(app->provider, "gatewayapi");
 
-    if (app->not_http || !app_has_weights(app)) /* blue/green sends the canary no requests */
+    if (app->not_http || !app_has_weights(app)) /* no proxy counts its requests */
         return SERIES_KUBELET;
     if (text_is(app->provider, "istio"))
         return app->mesh == MESH_ISTIO ? SERIES_BUILT_IN : SERIES_ISTIO_CALLER;
@@ -292,6 +292,17 @@ static const char *what_provider_lacks(const struct app *app)
     return f->gone ? f->end : NULL;
 }
 
+/* Two versions of a database must not share its clients, and a step needs a pod to spare. */
+static bool can_share_pods(const struct app *app)
+{
+    const struct node *spec = app->deployment->spec;
+    const char *surge = text_of(node_at(spec, "strategy", "rollingUpdate", NULL), "maxSurge");
+    const char *replicas = text_of(spec, "replicas");
+
+    return !app->not_http && !((text_is(surge, "0") || text_is(surge, "0%")) &&
+                               (!replicas || text_is(replicas, "1")));
+}
+
 static const char *existing_canary(const struct app *app)
 {
     for (const struct object *o = app->all->first; o; o = o->next) {
@@ -321,11 +332,12 @@ const char *app_find(struct app *ret_app, const struct objects *all,
         return refusal;
     find_service(app, wishes->provider);
     find_port(app);
-    if (app->port == NULL)
-        return "it has no port, and a Canary needs one; add its Service, or a containerPort";
     find_autoscaler(app);
     app->mesh = find_mesh(app);
     app->provider = wishes->provider ? wishes->provider : choose_provider(app);
+    if (app->port == NULL && !text_is(app->provider, "kubernetes"))
+        return "it has no port, and this provider needs one; add its Service, or a containerPort";
+    app->by_pods = !app_has_weights(app) && (!app->port || can_share_pods(app));
     app->series = choose_series(app);
     choose_metrics_server(app, wishes->metrics_server);
     return what_provider_lacks(app);

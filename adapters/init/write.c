@@ -223,7 +223,11 @@ static void add_analysis(const struct app *app, struct strbuf *out)
     strbuf_adds(out, "  analysis:\n"
                      "    interval: 1m  # between two checks\n"
                      "    threshold: 3  # this many failed checks roll the release back\n");
-    if (app_has_weights(app))
+    if (app->by_pods)
+        strbuf_adds(
+            out,
+            "    stepWeights: [10, 25, 50]  # percent of the pods, rounded; then it is promoted\n");
+    else if (app_has_weights(app))
         strbuf_adds(
             out, "    stepWeights: [10, 25, 50]  # percent of the traffic; then it is promoted\n");
     else
@@ -236,7 +240,8 @@ static void add_analysis(const struct app *app, struct strbuf *out)
     strbuf_adds(out, "    metrics:\n");
     if (app->series != SERIES_KUBELET)
         strbuf_adds(
-            out, "      # No check passes without requests. With little traffic, add a load test.\n");
+            out,
+            "      # No check passes without requests. With little traffic, add a load test.\n");
     if (app->series == SERIES_BUILT_IN)
         add_built_in_metrics(app, out);
     else
@@ -250,6 +255,9 @@ void app_write(const struct app *app, struct strbuf *out)
     add_head(out, "Canary", app->deployment->name, app->ns);
     if (app_replaces_route(app) && app->route.kind == ROUTE_GRPC)
         strbuf_adds(out, "  annotations:\n    coalmine.dev/route-kind: GRPCRoute\n");
+    if (app->by_pods)
+        strbuf_adds(out, "  annotations:\n    coalmine.dev/weight-by: pods  # steps without a mesh "
+                         "or gateway\n");
     strbuf_adds(out, "spec:\n");
     add_field(out, "  provider: ", app->provider);
     if (app->series == SERIES_BUILT_IN && !app->metrics_server_guessed)
@@ -266,7 +274,8 @@ void app_write(const struct app *app, struct strbuf *out)
         add_reference(out, "routeRef", "apisix.apache.org/v2", app->route.object);
     strbuf_adds(out, "  revertOnDeletion: true  # deleting this Canary hands the users back to the "
                      "Deployment\n");
-    add_service(app, out);
+    if (app->port)
+        add_service(app, out);
     add_analysis(app, out);
     if (app->series != SERIES_BUILT_IN)
         add_template(app, out);

@@ -46,7 +46,9 @@ expect 2 'is not [NAMESPACE/]NAME' plain.yaml --gateway infra/
 expect 0 'address: http://thanos:9090' plain.yaml --metrics-server http://thanos:9090
 expect 2 'is not an address' plain.yaml --metrics-server thanos:9090
 grep -v containerPort plain.yaml | sed '/^kind: Service/,$d' >"$work/worker.yaml"
-expect 3 'it has no port' "$work/worker.yaml"
+expect 3 'it has no port' "$work/worker.yaml" --provider istio
+sed 's/replicas: 3/strategy: {rollingUpdate: {maxSurge: 0}}/' plain.yaml >"$work/single.yaml"
+expect 0 'iterations: 5' "$work/single.yaml"
 printf 'apiVersion: v1\nkind: [\n' >"$work/broken.yaml"
 expect 3 'broken.yaml:' plain.yaml "$work/broken.yaml"
 
