@@ -279,12 +279,19 @@ void canary_grows_ahead(struct tick *t, int32_t weight)
     strbuf_clear(&t->reads.failed);
 }
 
+/* A slow update uses up the deadline of the return, so the pods for it are requested meanwhile. */
+static bool return_is_waiting(const struct tick *t)
+{
+    return deviates(t->spec, CAPACITY_FIRST) && spec_has_routes(t->spec) &&
+           t->status.phase == PHASE_PROMOTING && t->job->rollout->waiting.what == FOR_PRIMARY;
+}
+
 bool primary_stands_by(struct tick *t)
 {
     int64_t pods = t->job->keep->served_all;
     struct pod_counts n;
 
-    if (!pods_stand_by(t->spec, &t->status) || !count_pods(t, &n))
+    if (!(pods_stand_by(t->spec, &t->status) || return_is_waiting(t)) || !count_pods(t, &n))
         return false;
     try_to_grow(t, false, least(n.canary.ready > pods ? n.canary.ready : pods, n.primary.most));
     return true;

@@ -114,7 +114,7 @@ void end_wait_for_pods(struct tick *t);
 void note_canary_pods(struct tick *t, int32_t weight);
 /* The canary has this weight. Request the pods for its next step. */
 void canary_grows_ahead(struct tick *t, int32_t weight);
-/* From a watch until its users are back, keep the primary large enough for all. Else false. */
+/* In a watch, and while users wait to return, keep the primary large enough for all. Else false. */
 bool primary_stands_by(struct tick *t);
 /* Restore the minimum of a side's autoscaler, when its time has come or at once. */
 void lower_minimum(struct tick *t, bool canary, bool at_once);
