@@ -113,8 +113,6 @@ void scaler_keep_raised(const struct workload *p, const cJSON *live, cJSON *spec
 int64_t scaler_hold_canary(struct workload *p, int64_t pods, bool exactly);
 
 /* ---- split.c ---- */
-/* The replicas that the primary has without a release. */
-int64_t split_total(const struct workload *p, const cJSON *primary);
 /* Like replicas_settle(), if a release has split the pods. False if none has. */
 bool split_promote(const struct workload *p, const cJSON *target, const cJSON *live, cJSON *spec,
                    cJSON *annotations);

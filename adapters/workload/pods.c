@@ -543,7 +543,7 @@ int pods_revert(struct workload *p)
                   plan_api_error(p->plan));
     } else {
         if (replicas == 0)
-            replicas = split_total(p, primary);
+            replicas = split_whole_replicas(primary);
         if (replicas < 1 && deviates(p->o, REVERT_TO_ONE))
             replicas = 1;
         what = build_text("scale failed: scaling %s.%s to %lld failed: ", p->target, p->ns,

@@ -5,6 +5,7 @@
 
 #include "adapters/base/time.h"
 #include "adapters/workload/build.h"
+#include "adapters/workload/split.h"
 #include "engine/plant.h"
 
 /* What was found, before it is wrapped. */
@@ -287,7 +288,7 @@ static void pods_ready(struct workload *p, bool canary, look_at_status *look,
         out->lack = canary_lack_of(p, object, f.available);
     if (f.state == WORKLOAD_READY && p->q->served && (canary || !out->no_pods))
         p->q->served[canary] =
-            !canary && p->told->weight_by_pods ? split_total(p, object) : f.available;
+            !canary && p->told->weight_by_pods ? split_whole_replicas(object) : f.available;
     if (f.state != WORKLOAD_READY)
         wrap(p, canary, &f, &out->text);
     strbuf_release(&f.text);

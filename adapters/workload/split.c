@@ -38,21 +38,35 @@ static int64_t next_number(char **rest, int64_t most)
 }
 
 /* If somebody scales the primary during the release, the total changes by as much. */
-static struct split split_of(const struct workload *p, const cJSON *primary, const cJSON *target)
+static struct split note_read(const cJSON *primary)
 {
     char *text = build_dup(annotation_of(primary, SPLIT_ANNOTATION)), *rest = text;
     int64_t has = replicas_of(primary), total = next_number(&rest, INT32_MAX),
             given = next_number(&rest, INT32_MAX);
-    struct split s = {.noted = *text != '\0', .total = has, .mode = SPLIT_AUTOSCALED};
+    struct split s = {.noted = *text != '\0', .total = has};
 
     s.weight = (int32_t)next_number(&rest, WEIGHT_TOTAL);
     s.prepared = (int32_t)next_number(&rest, WEIGHT_TOTAL);
     free(text);
-    if (p->told->has_autoscaler)
-        return s;
-    s.mode = pod_total_of(target ? target : primary).no_surge ? SPLIT_NO_SURGE : SPLIT_SURGE;
     if (s.noted)
         s.total = has > 0 && total + has > given ? total + has - given : total;
+    return s;
+}
+
+int64_t split_whole_replicas(const cJSON *primary)
+{
+    return note_read(primary).total;
+}
+
+static struct split split_of(const struct workload *p, const cJSON *primary, const cJSON *target)
+{
+    struct split s = note_read(primary);
+
+    s.mode = pod_total_of(target ? target : primary).no_surge ? SPLIT_NO_SURGE : SPLIT_SURGE;
+    if (p->told->has_autoscaler) {
+        s.mode = SPLIT_AUTOSCALED;
+        s.total = replicas_of(primary);
+    }
     return s;
 }
 
@@ -96,11 +110,6 @@ int split_read(const struct workload_request *q, struct split *ret_split, struct
     strbuf_adds(reterr, strbuf_str(&plan.error));
     plan_release(&plan);
     return code;
-}
-
-int64_t split_total(const struct workload *p, const cJSON *primary)
-{
-    return split_of(p, primary, NULL).total;
 }
 
 /* ---- writing ---- */

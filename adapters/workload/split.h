@@ -22,6 +22,8 @@ struct split {
     enum split_mode mode;
 };
 
+/* The replicas that the primary would have without a release. */
+int64_t split_whole_replicas(const cJSON *primary);
 /* 0, or -Exxx with a text. */
 int split_read(const struct workload_request *q, struct split *ret_split, struct strbuf *reterr);
 

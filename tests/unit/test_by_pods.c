@@ -115,12 +115,25 @@ START_TEST(the_replicas_of_the_manifest_are_promoted)
 }
 END_TEST
 
+START_TEST(a_deleted_canary_leaves_its_target_all_pods)
+{
+    opworld_patch(&w, CANARY,
+                  _i ? "{\"spec\":{\"revertOnDeletion\":true}}"
+                     : "{\"spec\":{\"revertOnDeletion\":false}}");
+    opworld_run_for(&w, 2000);
+    opworld_delete_later(&w, CANARY, 2000);
+    opworld_run_for(&w, 120000);
+    ck_assert_int_eq(replicas("podinfo"), 10);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_EACH(a_weight_is_rounded_to_the_nearest_share, split_cases),
     GROUP("operator", .setup = setup, .teardown = teardown),
     TEST(turning_it_on_restarts_no_pod),
     TEST(turning_it_off_waits_for_the_end_of_the_release),
     TEST(pods_that_a_person_adds_to_the_primary_stay),
+    TEST_TIMES(a_deleted_canary_leaves_its_target_all_pods, 2),
     TEST(the_replicas_of_the_manifest_are_promoted),
 };
 

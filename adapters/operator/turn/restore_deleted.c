@@ -11,6 +11,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/turn/turn.h"
+#include "adapters/workload/split.h"
 
 #define PAUSE_MS 1000    /* if the target is deleted together with its Canary, it is gone by then */
 #define PAUSES_DOUBLED 6 /* the pause doubles this often, up to a minute */
@@ -66,7 +67,7 @@ static bool note_served(struct job *j, const cJSON *canary)
     had_primary =
         primary || j->ask->emptied || (*phase && (!sees || strcmp(phase, "Initializing") != 0));
     if (primary != NULL)
-        j->ask->served[0] = json_int(json_get(primary, "spec"), "replicas", 1);
+        j->ask->served[0] = split_whole_replicas(primary);
     if (j->ask->served[0] < 1)
         j->ask->served[0] = 1;
     json_free(primary);
