@@ -11,16 +11,7 @@ const world = await start({
   ],
 });
 await until("cart is initialized", async () => (await world.phase("cart")) === "Initialized");
-await world.patch("apis/apps/v1/namespaces/prod/deployments/cart", {
-    spec : {
-        template : {
-            spec : {
-                containers :
-                    [ {name : "c", image : "example/app:2", ports : [ {containerPort : 8080} ]} ]
-            }
-        }
-    },
-});
+await world.release("cart", "2");
 const browser = await open();
 const page = await tab(browser, { viewport: { width: 1200, height: 780 } });
 await page.goto(world.page);

@@ -1,5 +1,5 @@
-// A group, an invalid spec and an unanswered abort, in headless Chromium. No operator runs; the
-// test writes the statuses.
+// A group, an invalid spec, an unanswered abort and a cancelled release, in headless Chromium. No
+// operator runs; the test writes the statuses.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { barriers, open, tab } from "./browser.js";
@@ -66,4 +66,34 @@ test("a member links the others, and Abort names those that it takes back", limi
   await takesBack.waitFor({ state: "detached" });
   await page.getByRole("link", { name: "prod/pay" }).click();
   await page.getByRole("link", { name: "prod/web" }).waitFor();
+});
+
+test("a cancelled release is not called promoted, and earlier ones need no flight record", limit, async () => {
+  const at = "2026-05-01T10:00:00Z";
+  const release = (from, to, result) => ({
+    began: at,
+    before: { c: `shop/app:${from}` },
+    after: { c: `shop/app:${to}` },
+    result,
+  });
+  const record = { ...release(2, 4, "Cancelled"), earlier: [release(2, 3, "Failed"), release(1, 2, "Succeeded")] };
+  const condition = {
+    type: "Release",
+    status: "False",
+    reason: "Succeeded",
+    lastUpdateTime: at,
+    message: `\n${JSON.stringify(record)}`,
+  };
+  await world.patch(`${path("pay")}/status`, {
+    status: { phase: "Succeeded", canaryWeight: 0, lastTransitionTime: at, conditions: [condition] },
+  });
+  const page = await tab(browser);
+  await page.goto(world.page);
+  await page.getByRole("searchbox").fill("app:4");
+  await page.getByRole("link", { name: "web", exact: true }).waitFor({ state: "detached" });
+  await page.getByRole("link", { name: "pay", exact: true }).click();
+  await page.getByText("Its last release was cancelled").waitFor();
+  await page.getByRole("row", { name: /app:2 → app:3.*rolled back/ }).waitFor();
+  await page.getByRole("row", { name: /app:1 → app:2.*promoted/ }).waitFor();
+  assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });

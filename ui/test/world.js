@@ -105,7 +105,9 @@ export async function start({ objects = [], operate = true, uiOptions = [], oper
     /** A new version of an application. */
     release: (name, version, namespace = "prod") =>
       patch(`apis/apps/v1/namespaces/${namespace}/deployments/${name}`, {
-        spec: { template: { metadata: { annotations: { version } } } },
+        spec: {
+          template: { spec: { containers: [{ name: "c", image: `example/app:${version}`, ports: [{ containerPort: 8080 }] }] } },
+        },
       }),
     phase: async (name, namespace = "prod") =>
       (await (await fetch(`${api}/apis/flagger.app/v1beta1/namespaces/${namespace}/canaries/${name}`)).json()).status?.phase,
