@@ -298,11 +298,13 @@ static struct counts *count_checks(const struct canvas *c)
     for (size_t i = 0; counts && i < record->count; i++) {
         const struct row *row = &record->rows[i];
         struct counts *own = &counts[row->canary];
+        bool crashed = row->kind == ROW_EVENT && row->u.note.id == EVENT_CRASHED;
 
-        if (row->kind == ROW_CHECK && !is_observed(row)) {
+        if (crashed || (row->kind == ROW_CHECK && !is_observed(row))) {
             own->checks += own->checks == 0 || row->tick != own->checked;
             own->checked = row->tick;
-            if (row->u.check.verdict != VERDICT_PASS && row->u.check.verdict != VERDICT_WAIT) {
+            if (crashed ||
+                (row->u.check.verdict != VERDICT_PASS && row->u.check.verdict != VERDICT_WAIT)) {
                 own->failed += own->failed == 0 || row->tick != own->failed_in;
                 own->failed_in = row->tick;
             }

@@ -9,6 +9,11 @@ static enum crashes crashes_of(const struct tick *t)
     return deviates(t->s, REACT_AT_ONCE) ? (enum crashes)t->a->crashes : CRASHES_UNKNOWN;
 }
 
+bool reacts_to_crash(const struct tick *t)
+{
+    return has(t, F_MEND) && crashes_of(t) >= CRASHES_ONE;
+}
+
 void note_failed_pods(struct tick *t)
 {
     if (has(t, F_MEND) && deviates(t->s, REACT_AT_ONCE))

@@ -136,6 +136,7 @@ bool may_advance(const struct tick *t);
 
 /* Does the loss of all ready pods fail a check? */
 bool loss_fails_check(const struct tick *t);
+bool reacts_to_crash(const struct tick *t); /* between two ticks */
 /* Fail a check if pods of the new version have crashed. */
 flow_t judge_crashes(struct tick *t);
 /* Pods have crashed or were lost. If that was between two ticks, the next one takes no step. */

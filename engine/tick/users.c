@@ -269,7 +269,8 @@ static flow_t follow_pods_in_analysis(struct tick *t)
         if (primary_can_take(t) && share_was_raised(t) &&
             (canary_pods(t) != PODS_NONE || r->status.canary_weight == 0))
             RETURN(correct_routes(t));
-        if (primary_can_take(t) && canary_pods(t) == PODS_NONE && failed(t))
+        if (primary_can_take(t) && canary_pods(t) == PODS_NONE && failed(t) &&
+            !reacts_to_crash(t)) /* the Event of a crash says more */
             report_error(t);
         CALL(leave_empty_side(t));
         if (remembers(t, MEMORY_CARRIES) && r->primary_ready)
@@ -391,7 +392,7 @@ flow_t follow_pods(struct tick *t)
 {
     RESUMABLE(t) {
         if (!deviates(t->s, USERS_FOLLOW_PODS))
-            RETURN(judge_crashes(t));
+            return NEXT;
         if (has(t, F_STARTING))
             RETURN(follow_pods_at_rest(t));
         if (has(t, F_ANALYSING))

@@ -13,4 +13,4 @@ expect:
   outage: 500ms
   weights: [25, 0, 25, 50, 0]
   never: {failedChecks: {above: 1}}
-  events: [{text: /canary deployment podinfo.test not ready/, count: 3}]
+  events: [{text: /canary deployment podinfo.test not ready/, count: 2}]
