@@ -161,7 +161,7 @@ static void tell_split(struct tick *t, const struct split *split, int32_t weight
     const char *text =
         arena_printf(t->arena, "Weight %d gives %s.%s %lld of %lld pods: a share of %d%%",
                      (int)weight, t->spec->target_name, t->job->ns, (long long)pods.canary,
-                     (long long)(pods.canary + pods.primary), (int)pod_split_percent(pods));
+                     (long long)pods.canary + pods.primary, (int)pod_split_percent(pods));
 
     if (text && pod_split_percent(pods) != weight && t->job->rollout->move == USERS_STEP)
         tell_event(t, LEVEL_NORMAL, "", text);
