@@ -154,13 +154,22 @@ static void perform_outside(struct tick *t, const struct ask *ask, struct answer
     strbuf_adds(&t->text, cut ? "ended for a person's command" : "out of memory or descriptors");
 }
 
+/* A router may rewrite its route although the canary had no users and gets none. */
+static bool canary_had_or_gets_users(const struct tick *t, const struct ask *ask)
+{
+    const struct rollout *r = t->job->rollout;
+
+    return ask->canary > 0 || r->canary > 0 || r->routed > 0 || r->stored.canary_weight > 0 ||
+           r->stored.iterations > 0;
+}
+
 /* At the installation, the users of the target leave it when its Service or its route changes. */
 static bool has_moved_users(const struct tick *t, const struct ask *ask)
 {
     bool installs = t->status.phase <= PHASE_INITIALIZING;
 
     return t->ask->had_update && !t->spec->is_worker &&
-           (ask->kind == ASK_ROUTES_SET ||
+           ((ask->kind == ASK_ROUTES_SET && canary_had_or_gets_users(t, ask)) ||
             (installs && (ask->kind == ASK_APEX || ask->kind == ASK_ROUTES_RECONCILE)));
 }
 
