@@ -297,7 +297,8 @@ static bool drains_undisturbed(struct tick *t)
     struct answer routes = {0};
 
     wait_for_drain(t);
-    if (!drains || !deviates(t->spec, CAPACITY_FIRST) || !spec_has_routes(t->spec))
+    if (!drains || !deviates(t->spec, CAPACITY_FIRST) || !spec_has_routes(t->spec) ||
+        t->status.phase <= PHASE_INITIALIZING) /* no route has led to the canary yet */
         return true;
     perform_routes_get(t, &read, &routes);
     strbuf_clear(&t->text);
