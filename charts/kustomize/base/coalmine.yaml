@@ -38,13 +38,13 @@ rules:
   verbs: [get, list, watch, create, update]
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch]
+  verbs: [get, list, watch, patch]
 - apiGroups: [""]
   resources: [events]
   verbs: [create, patch]
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
-  verbs: [get, list, watch, create, update]
+  verbs: [get, list, watch, create, update, delete]
 - apiGroups: [""]
   resources: [configmaps, secrets]
   verbs: [get, list, watch, create, update, delete]
@@ -67,6 +67,7 @@ subjects:
 - kind: ServiceAccount
   name: coalmine
   namespace: coalmine-system
+
 ---
 apiVersion: apps/v1
 kind: Deployment

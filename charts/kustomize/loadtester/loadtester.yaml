@@ -22,6 +22,7 @@ spec:
         matchExpressions:
         - {key: app.kubernetes.io/name, operator: In, values: ["coalmine","flagger"]}
       namespaceSelector: {}
+
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -34,6 +35,7 @@ metadata:
     app.kubernetes.io/name: loadtester
     app.kubernetes.io/version: "0.5.0"
 automountServiceAccountToken: false
+
 ---
 apiVersion: v1
 kind: Service
@@ -51,6 +53,7 @@ spec:
     app: loadtester
     app.kubernetes.io/instance: loadtester
   ports: [{name: http, port: 80, targetPort: http}]
+
 ---
 apiVersion: apps/v1
 kind: Deployment

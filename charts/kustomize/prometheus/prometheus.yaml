@@ -99,3 +99,4 @@ spec:
       volumes:
       - {name: config, configMap: {name: coalmine-prometheus}}
       - {name: data, emptyDir: {}}
+
