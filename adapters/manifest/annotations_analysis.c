@@ -1,5 +1,4 @@
 /* The annotations that say how long an analysis takes, and what ends it. */
-#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -146,7 +145,7 @@ static bool read_step(const struct annotation *a, struct spec *s, const char *en
         make_manual(a, s, (int32_t)weight);
         return false;
     }
-    if (isalpha((unsigned char)*length))
+    if ((*length >= 'a' && *length <= 'z') || (*length >= 'A' && *length <= 'Z'))
         return annotation_wrong(a, "write a length such as 5m, or manual",
                                 "'%.60s' is not the length of a step", length);
     if (!read_length(a, length, &ret_step->length_ms))

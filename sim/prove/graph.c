@@ -51,6 +51,7 @@ static bool give_up(struct graph *g, const char *why)
 
 static void fold_counts(const struct graph *g, struct prove_state *s)
 {
+    key_forget_checks(s, g->spec);
     for (enum count_kind kind = 0; kind < TALLY_KINDS; kind++)
         count_fold(s, kind, g->ranges[kind], g->ranges[kind].high);
 }

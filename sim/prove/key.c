@@ -84,11 +84,12 @@ static void forget_old_counts(struct prove_state *s)
     memset(s->rollout.judges, 0, sizeof s->rollout.judges);
 }
 
-/* A release that has used up its threshold makes no more checks. */
-static void forget_checks(struct prove_state *s, const struct spec *spec)
+void key_forget_checks(struct prove_state *s, const struct spec *spec)
 {
     struct status *st = &s->world.stored;
 
+    if (st->failed_checks < spec->analysis.threshold)
+        return;
     memset(s->rollout.judges, 0, sizeof s->rollout.judges);
     if (pace_has_weights(spec) && st->stage != RELEASE_UNKNOWN && st->iterations > 1)
         st->iterations = 1;
@@ -172,8 +173,6 @@ void key_forget(struct prove_state *s, const struct spec *spec)
     forget_old_counts(s);
     forget_stale_primary(s);
     forget_what_groups_read(s);
-    if (s->world.stored.failed_checks >= an->threshold)
-        forget_checks(s, spec);
     for (uint32_t i = 0; i < an->metric_count && i < JUDGED_METRICS_MAX; i++)
         key_forget_evidence(s, spec, i);
     for (int i = 0; i < VERSIONS_MAX; i++) /* one that is no longer recent is like a new one */

@@ -63,7 +63,12 @@ static inline void count_fold(struct prove_state *s, enum count_kind kind, struc
 
 /* Clear what no later tick decides by. */
 void key_forget(struct prove_state *s, const struct spec *spec);
-/* Two parts of that can be cleared within a tick: the sums of a metric's judge once it has looked,
+/*
+ * A release that has used up its threshold makes no more checks. Call this only when the count is
+ * final: a move that uses up a folded count also stands for one that does not.
+ */
+void key_forget_checks(struct prove_state *s, const struct spec *spec);
+/* Two parts of key_forget() can be cleared within a tick: the sums of a metric's judge once it has looked,
  * and whether the primary is past its deadline once it has been asked. */
 void key_forget_evidence(struct prove_state *s, const struct spec *spec, uint32_t metric);
 void key_forget_deadline(struct prove_state *s);

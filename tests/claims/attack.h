@@ -78,6 +78,7 @@ void plot_draw(const struct target *t, const struct proof *proof, struct rng *rn
     X(UNREAD, "unread")                                                                            \
     X(AT_ONCE, "at-once")                                                                          \
     X(LENGTHS, "step-lengths")                                                                     \
+    X(MANUAL, "manual-steps")                                                                      \
     X(OBSERVED, "observe-only")                                                                    \
     X(WATCH, "watch")                                                                              \
     X(REVERT, "quick-revert")                                                                      \

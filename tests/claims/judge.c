@@ -251,6 +251,9 @@ static void share_changed(struct judge *j, int share)
 
     if (share > j->share)
         left_step(j);
+    if (share > j->share && j->analysing) /* nobody approves in these lives */
+        hold(j, ATTACK_MANUAL, j->share == 0 || !spec_step_is_manual(j->spec, j->share),
+             "a manual step is left for", share);
     j->share = share;
     j->release.step_ms = j->now_ms;
     if (weight && j->release.fails_from_ms == 0 && !j->push_is_unseen)
@@ -373,7 +376,7 @@ int judge_life(struct swarm *from, const struct story *story, const struct spec 
     struct judge j = {.spec = spec,
                       .plot = plot,
                       .outcome = ret,
-                      .happened = plot->closed_gate ? EXCEPT(GATE) : 0,
+                      .happened = plot->closed_gate || spec_has_manual_steps(spec) ? EXCEPT(GATE) : 0,
                       .succeeded_ms = NOT_YET,
                       .partner_failed_ms = NOT_YET,
                       .release = {.fails_from_ms = NOT_YET, .started_ms = NOT_YET}};

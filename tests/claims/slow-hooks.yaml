@@ -19,6 +19,20 @@ canary:
       - {name: rollout, type: rollout, url: "http://hooks.test/", timeout: 25s}
 - apiVersion: flagger.app/v1beta1
   kind: Canary
+  metadata: {name: manual, annotations: {coalmine.dev/step-lengths: 20=manual}}
+  spec:
+    provider: istio
+    targetRef: {apiVersion: apps/v1, kind: Deployment, name: manual}
+    service: {port: 80}
+    progressDeadlineSeconds: 180
+    analysis:
+      interval: 1m
+      threshold: 2
+      stepWeight: 20
+      maxWeight: 40
+      metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
+- apiVersion: flagger.app/v1beta1
+  kind: Canary
   metadata: {name: watched, annotations: {coalmine.dev/watch: 3m, coalmine.dev/quick-revert: 24h}}
   spec:
     provider: istio

@@ -90,7 +90,7 @@ once --once
 "$coalmine" operator --kubeconfig "$dir/kubeconfig" --port 0 --record "$dir/none/flight.db" 2>"$dir/err"
 [ $? -eq 4 ] && grep -q 'coalmine operator: --record: .*none/flight.db: unable to open' "$dir/err" &&
     ok "a place that cannot be written is refused" || { fail "no directory"; cat "$dir/err"; }
-for case in "$dir/none:3" "$dir/flight.db x:2" "$dir/flight.db default/nobody:3" "$dir/flight.db --since now:2" \
+for case in "$dir/none:3" "$dir/flight.db x:3" "$dir/flight.db default/nobody:3" "$dir/flight.db --since now:2" \
     "$dir/flight.db --set threshold:2" "$dir/flight.db --set analysis.treshold=1:3" "$dir/all.yaml:3"; do
     # shellcheck disable=SC2086
     "$coalmine" replay ${case%:*} >"$dir/out" 2>"$dir/err"

@@ -68,6 +68,7 @@ static const struct {
     {CANARY(METRIC "iterations: 3", ""), "max-weight", CLAIM_BROKEN, 100}, /* one check comes after the switch */
     {CANARY(METRIC "iterations: 3", "provider: kubernetes"), "max-weight", CLAIM_HOLDS, 0},
     {CANARY(STEPS, ""), "max-weight", CLAIM_BROKEN, 100},
+    {ANNOTATED("judge.request-success-rate: consecutive k=2"), "gone-within", CLAIM_HOLDS, MINUTES(3)}, /* three failed checks, and the rollback */
     {CANARY(STEPS METRIC, "skipAnalysis: true"), "max-weight", CLAIM_BROKEN, 100},
     {ANNOTATED("judge.request-success-rate: consecutive k=4"), "max-weight", CLAIM_BROKEN, 100}, /* in 3 checks */
     {ANNOTATED("observe-only: request-success-rate"), "promotion", CLAIM_BROKEN, 0},

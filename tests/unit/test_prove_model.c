@@ -220,8 +220,10 @@ static int first_difference(const struct spec *spec, const struct prove_state st
     struct prove_state s[2];
     const unsigned char *bytes = memcpy(s, states, sizeof s);
 
-    key_forget(&s[0], spec);
-    key_forget(&s[1], spec);
+    for (int i = 0; i < 2; i++) {
+        key_forget(&s[i], spec);
+        key_forget_checks(&s[i], spec);
+    }
     for (size_t i = 0; i < sizeof *s; i++)
         if (bytes[i] != bytes[sizeof *s + i])
             return (int)i;
@@ -243,6 +245,7 @@ START_TEST(what_the_key_leaves_out_decides_nothing)
             states[0].rollout.judges[0].canary_errors = 0;
             memcpy(&states[1], &states[0], sizeof *states);
             key_forget(&states[1], p.canary.spec);
+            key_forget_checks(&states[1], p.canary.spec);
             for (int i = 0; i < 2; i++) {
                 struct rng rng = rng_init((uint64_t)seed, n, 2);
 
