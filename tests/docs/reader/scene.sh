@@ -36,6 +36,11 @@ set_phase() { # NAME PHASE [STATUS]: as an operator would, which also takes the 
     patch_canary "$1/status" \
         "{\"status\": {\"phase\": \"$2\", \"conditions\": [{\"type\": \"Promoted\", \"status\": \"${3:-Unknown}\", \"reason\": \"$2\"}]}}"
 }
+hold_at_manual_step() { # NAME
+    set_phase "$1" Progressing
+    patch_canary "$1" '{"metadata": {"annotations": {"coalmine.dev/step-lengths": "10=manual"}}}'
+    patch_canary "$1/status" '{"status": {"canaryWeight": 10}}'
+}
 another() { sed "s/podinfo/$1/g; s/namespace: prod/namespace: ${2:-prod}/" canary.yaml | kubectl apply -f -; }
 run_operator() { start operator 'listening on port' coalmine operator --port 0 --mesh-provider kubernetes; }
 
