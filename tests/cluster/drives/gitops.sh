@@ -145,7 +145,7 @@ await 120 "Flux undoes kubectl annotate" is '' get canary flux-fresh '{.metadata
 flagger_in_git 0
 has_pods flagger 0
 stop "$program"
-coalmine_in_git
+coalmine_in_git --set replicas=1 # as the example says, now that Flagger's pod is gone
 has_pods coalmine 1
 coalmine
 takes_over Coalmine there "$before"
