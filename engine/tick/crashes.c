@@ -50,6 +50,8 @@ flow_t judge_crashes(struct tick *t)
             event(t, EVENT_CRASH_FORGIVEN)->subject = t->a->subject;
             return NEXT;
         }
+        if (failed(t) && !deviates(t->s, USERS_FOLLOW_PODS))
+            report_error(t); /* Flagger's Event about pods that are not ready */
         event(t, EVENT_CRASHED)->subject = t->a->subject;
         note_failed_pods(t);
         CALL(count_failed_check(t)); /* the deadline for missing pods runs on */

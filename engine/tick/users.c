@@ -392,7 +392,7 @@ flow_t follow_pods(struct tick *t)
 {
     RESUMABLE(t) {
         if (!deviates(t->s, USERS_FOLLOW_PODS))
-            return NEXT;
+            RETURN(judge_crashes(t));
         if (has(t, F_STARTING))
             RETURN(follow_pods_at_rest(t));
         if (has(t, F_ANALYSING))
