@@ -126,10 +126,13 @@ static void run_tick(struct tick *t, enum tick_kind kind)
     command_close(t);
     extra_target_note(t);
     if (kind == TICK_ANALYSIS && !j->wishes && !t->restless && j->turn->state == JOB_TICKING &&
-        phase_is_at_rest(j->rollout->stored.phase))
+        phase_is_at_rest(j->rollout->stored.phase)) {
+        target_follow(t, &j->rollout->stored);
+        others_set_patience(t);
         settle(j, t);
-    else
+    } else {
         extra_metrics_ask(t);
+    }
     end_refused_release(t);
 }
 
@@ -231,11 +234,12 @@ bool job_tick(struct job *j, enum tick_kind kind)
     } else {
         run_tick(t, kind);
         j->turn->left_overs = t->reads.met_left_over ? count_up(j->turn->left_overs) : 0;
-        target_follow(t, &j->rollout->stored);
+        if (j->spec) /* a Canary that has settled has given its spec up */
+            target_follow(t, &j->rollout->stored);
         if (kind != TICK_REACT)
             count_tick(t);
     }
-    if (code == 0)
+    if (code == 0 && j->spec)
         others_set_patience(t);
     tick_close(t);
     others_update(j);
