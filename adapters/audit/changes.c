@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/audit/advice.h"
+#include "engine/duration.h"
 #include "engine/pace.h"
 
 #define THRESHOLD_MAX 10 /* CM205 */
@@ -44,8 +45,7 @@ static const char *number(struct listing *l, double value)
 
 static const char *duration(struct listing *l, ms_t ms)
 {
-    return ms % 60000 == 0 ? arena_printf(l->arena, "%lldm", (long long)ms / 60000)
-                           : arena_printf(l->arena, "%gs", (double)ms / 1000);
+    return arena_printf(l->arena, "%s", duration_text(ms).text);
 }
 
 static bool follows_interval(const struct listing *l, uint32_t metric)

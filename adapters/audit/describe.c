@@ -5,6 +5,7 @@
 #include "adapters/audit/audit.h"
 #include "adapters/base/time.h"
 #include "adapters/whatif/faults.h"
+#include "engine/duration.h"
 
 const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget,
                        const struct backtest *b)
@@ -77,7 +78,7 @@ static void add_history(struct strbuf *out, const struct history *h)
     strbuf_addf(out, "The service had %.*f requests a second and %.2f%% errors",
                 mean_rps(h, &sum) < 10 ? 1 : 0, mean_rps(h, &sum), 100 * mean_errors(&sum));
     if (h->scrape_ms > 0)
-        strbuf_addf(out, ", scraped every %llds", (long long)h->scrape_ms / 1000);
+        strbuf_addf(out, ", scraped every %s", duration_text(h->scrape_ms).text);
     if (sum.gaps > 0)
         strbuf_addf(out, "; %s without data were left out",
                     whatif_duration(word, sizeof word, (double)(sum.gaps * h->step_ms) / 1000));

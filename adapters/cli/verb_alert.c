@@ -6,6 +6,7 @@
 #include "adapters/files/file_secret.h"
 #include "adapters/manifest/templates.h"
 #include "adapters/notify/notify.h"
+#include "engine/duration.h"
 
 struct alert_job {
     const struct args *args;
@@ -81,8 +82,7 @@ static int send_one(struct alert_job *j, const struct document *d)
         fprintf(stderr, "coalmine alert: %s.%s: %s\n", document_name(d), document_namespace(d),
                 why);
         if (pause_ms > 0)
-            fprintf(stderr, "hint: it may take the message in %lld s\n",
-                    (long long)(pause_ms / 1000));
+            fprintf(stderr, "hint: it may take the message in %s\n", duration_text(pause_ms).text);
         return code;
     }
     printf("%s.%s has taken the message: %s %s\n", document_name(d), document_namespace(d),

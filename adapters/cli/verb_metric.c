@@ -12,6 +12,7 @@
 #include "adapters/base/time.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/client/metric_ask.h"
+#include "engine/duration.h"
 #include "engine/num.h"
 #include "engine/text.h"
 
@@ -268,18 +269,15 @@ static bool is_shorter(const struct asked *q)
 /* What was measured: the time that the value covers, and which of the source's values it is. */
 static void print_window(const struct asked *q)
 {
-    char from[KUBE_TIME_MAX], to[KUBE_TIME_MAX], length[40];
-    struct text t;
+    char from[KUBE_TIME_MAX], to[KUBE_TIME_MAX];
 
     kube_time_format(from, q->from_ms);
     kube_time_format(to, q->to_ms);
-    text_init(&t, length, sizeof length);
-    text_add_duration(&t, (q->to_ms - q->from_ms) * NS_PER_MS);
     if (q->to_ms == q->from_ms)
         printf("window   the moment of %s\n", to);
     else
-        printf("window   %s, from %s until %s%s\n", length, from, to,
-               is_shorter(q) ? ", which is shorter than the metric's interval" : "");
+        printf("window   %s, from %s until %s%s\n", duration_text(q->to_ms - q->from_ms).text, from,
+               to, is_shorter(q) ? ", which is shorter than the metric's interval" : "");
     if (q->points == 1)
         printf("points   1\n");
     else

@@ -8,6 +8,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/base/terminal.h"
 #include "adapters/base/time.h"
+#include "engine/duration.h"
 #include "engine/text.h"
 
 #define NAME_COLUMNS 40u
@@ -20,17 +21,14 @@ static const char red[] = "\033[31m", yellow[] = "\033[33m", plain[] = "\033[0m"
 
 /* ---- words ---- */
 
-/* "12s", "3m": rounded down, as kubectl shows an age. */
+/* Rounded down to what a glance needs, and in days from two days on, as kubectl shows an age. */
 static void add_duration(struct strbuf *out, int64_t ms)
 {
-    int64_t s = (ms < 0 ? -ms : ms) / 1000;
+    const int64_t s = (ms < 0 ? -ms : ms) / 1000;
+    const int64_t unit_s = s < 120 ? 1 : s < 7200 ? 60 : 3600;
 
-    if (s < 120)
-        strbuf_addf(out, "%ds", (int)s);
-    else if (s < 7200)
-        strbuf_addf(out, "%dm", (int)(s / 60));
-    else if (s < 172800)
-        strbuf_addf(out, "%dh", (int)(s / 3600));
+    if (s < 172800)
+        strbuf_adds(out, duration_text(s / unit_s * unit_s * 1000).text);
     else
         strbuf_addf(out, "%dd", (int)(s / 86400));
 }

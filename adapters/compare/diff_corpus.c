@@ -9,6 +9,7 @@
 #include "adapters/files/scenario_walk.h"
 #include "adapters/scenario/show.h"
 #include "adapters/whatif/whatif.h"
+#include "engine/duration.h"
 
 /* ---- playing ---- */
 
@@ -269,7 +270,7 @@ static const char *end_name(const struct corpus_end *e)
 /* Percent times ms as time of the whole traffic. */
 static void add_exposed(struct strbuf *out, int64_t exposed)
 {
-    show_clock(out, (exposed / 100 + 500) / 1000 * 1000);
+    strbuf_adds(out, duration_text((exposed / 100 + 500) / 1000 * 1000).text);
 }
 
 enum column { COLUMN_END, COLUMN_AT, COLUMN_FAILED, COLUMN_HIGHEST, COLUMN_EXPOSED, COLUMN_BAD };
@@ -286,7 +287,7 @@ static void add_column(struct strbuf *out, const struct corpus_end *e, int colum
             strbuf_addf(out, " (%u promoted, %u not)", e->succeeded, e->failed);
         break;
     case COLUMN_AT:
-        show_clock(out, e->settled_ms);
+        strbuf_adds(out, duration_text(e->settled_ms).text);
         break;
     case COLUMN_FAILED:
         strbuf_addf(out, "%u of %u", e->failed_checks, e->checks);
@@ -306,7 +307,7 @@ static void add_column(struct strbuf *out, const struct corpus_end *e, int colum
     }
 }
 
-/* "9m00s → **6m00s**", or one value where both are the same. */
+/* "9m → **6m**", or one value where both are the same. */
 static void add_change(struct strbuf *out, const struct corpus_row *r, int column, const char *open,
                        const char *close)
 {
@@ -452,7 +453,7 @@ void corpus_write_markdown(struct strbuf *out, const struct corpus *c, size_t ro
             add_name(&piece, &c->rows[i], quote_markdown_code);
             strbuf_addc(&piece, ' ');
             strbuf_addf(&piece, "%s at ", end_name(&c->rows[i].a));
-            show_clock(&piece, c->rows[i].a.settled_ms);
+            strbuf_adds(&piece, duration_text(c->rows[i].a.settled_ms).text);
             strbuf_addc(&piece, '\n');
             add_if(out, &piece, &room, &left_out);
         }

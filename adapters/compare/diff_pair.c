@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "engine/duration.h"
 #include "engine/num.h"
 
 static void add_percent(struct strbuf *out, uint64_t k, uint64_t n)
@@ -16,7 +17,7 @@ static void add_seconds(struct strbuf *out, double seconds)
     if (!num_is_finite(seconds))
         strbuf_adds(out, "–");
     else
-        strbuf_addf(out, "%lldm%02llds", (long long)seconds / 60, (long long)seconds % 60);
+        strbuf_adds(out, duration_text((ms_t)seconds * 1000).text);
 }
 
 /* `1.0 % → **20.0 %**`, or one value where both are the same text. */

@@ -7,6 +7,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/base/time.h"
 #include "adapters/flight/why.h"
+#include "engine/duration.h"
 #include "engine/text.h"
 
 #define WIDTH 100u
@@ -108,16 +109,6 @@ static void add_clock(struct strbuf *out, ms_t at_ms)
     strbuf_addf(out, "%.8s", text + 11);
 }
 
-static void add_duration(struct strbuf *out, ms_t ms)
-{
-    char data[40];
-    struct text t;
-
-    text_init(&t, data, sizeof(data));
-    text_add_duration(&t, ms / 1000 * 1000000000);
-    strbuf_adds(out, data);
-}
-
 /* ---- the parts ---- */
 
 static void print_head(struct page *p, const struct why *w)
@@ -138,7 +129,7 @@ static void print_head(struct page *p, const struct why *w)
     strbuf_addf(&line, "It began on %.10s at %.8s UTC%s and %s ", day, day + 11,
                 w->is_whole ? "" : " or earlier, before this record,",
                 w->ending == ENDING_NONE ? "was last checked" : "ended");
-    add_duration(&line, (w->at_ms / 1000 - w->began_ms / 1000) * 1000);
+    strbuf_adds(&line, duration_text((w->at_ms / 1000 - w->began_ms / 1000) * 1000).text);
     strbuf_adds(&line, " later, at ");
     add_clock(&line, w->at_ms);
     if (w->weight_max > 0)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/manifest/annotations.h"
+#include "engine/duration.h"
 #include "engine/judge.h"
 #include "engine/num.h"
 #include "engine/real.h"
@@ -152,21 +153,6 @@ static void read_judge(struct judging *j, const char *text, struct judge_spec *r
 
 /* ---- what a judge can be fed with ---- */
 
-/* "30s" and the like, in the arena. */
-static const char *duration(struct arena *arena, ms_t ms)
-{
-    char buffer[40];
-    struct text t;
-    size_t len;
-
-    text_init(&t, buffer, sizeof buffer);
-    text_add_duration(&t, ms * NS_PER_MS);
-    len = strlen(buffer); /* 1m0s reads better as 1m */
-    if (len > 3 && strcmp(buffer + len - 3, "m0s") == 0)
-        buffer[len - 2] = 0;
-    return arena_printf(arena, "%s", buffer);
-}
-
 /*
  * The evidence of the anytime test is a product over errors, each counted once. A window that is
  * longer than the interval shows the same error to several checks: the product is then no
@@ -176,23 +162,23 @@ static void check_window(struct judging *j, const struct analysis_spec *analysis
                          const struct metric_spec *metric)
 {
     ms_t window = metric_window_ms(metric);
-    const char *longer, *shorter;
+    struct duration_text longer, shorter;
 
     window = window > 0 ? window : METRIC_WINDOW_DEFAULT_MS;
     if (window <= analysis->interval_ms)
         return;
-    longer = duration(j->r->arena, window);
-    shorter = duration(j->r->arena, analysis->interval_ms);
+    longer = duration_text(window);
+    shorter = duration_text(analysis->interval_ms);
     wrong(j,
           arena_printf(j->r->arena,
                        "anytime with a window of %s, longer than the interval of %s: windows "
                        "overlap, one error is counted by several checks, and alpha no longer "
                        "bounds the false alarms",
-                       longer, shorter),
+                       longer.text, shorter.text),
           arena_printf(j->r->arena,
                        "set the metric's interval to %s or less, or analysis.interval to %s or "
                        "more",
-                       shorter, longer));
+                       shorter.text, longer.text));
 }
 
 static void missing_query(struct judging *j, const struct metric_spec *m, const char *what)

@@ -4,18 +4,14 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/manifest/annotations.h"
+#include "engine/duration.h"
 #include "sim/prove/claims.h"
 
 #define SHORT_STORY_MAX 600 /* bytes */
 
 void strbuf_add_time(struct strbuf *out, ms_t time_ms)
 {
-    char bytes[48];
-    struct text t;
-
-    text_init(&t, bytes, sizeof bytes);
-    text_add_time(&t, time_ms);
-    strbuf_adds(out, bytes);
+    strbuf_adds(out, duration_text(time_ms).text);
 }
 
 void strbuf_add_exceptions(struct strbuf *out, uint32_t exceptions)

@@ -13,6 +13,7 @@
 #include "adapters/files/inputs.h"
 #include "adapters/whatif/whatif.h"
 #include "adapters/yaml/node.h"
+#include "engine/duration.h"
 
 #define ERROR_MAX 600
 #define SETS_MAX 16
@@ -183,7 +184,7 @@ static void on_outcome(void *ctx, const struct replay_outcome *o)
     printf("answers: %llu as recorded, %llu from a tick before", (unsigned long long)o->as_recorded,
            (unsigned long long)o->carried);
     if (o->oldest_ms)
-        printf(" (hooks and metrics up to %lld s old)", (long long)(o->oldest_ms / 1000));
+        printf(" (hooks and metrics up to %s old)", duration_text(o->oldest_ms).text);
     printf(", %llu effects taken for done\n", (unsigned long long)o->taken_for_done);
 }
 

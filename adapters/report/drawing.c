@@ -8,6 +8,7 @@
 #include "adapters/base/quote.h"
 #include "engine/num.h"
 #include "adapters/report/page_parts.h"
+#include "engine/duration.h"
 #include "engine/text.h"
 
 /* ---- queries ---- */
@@ -160,16 +161,9 @@ void drawing_add_data_string(struct strbuf *b, const char *text, size_t len)
 
 void drawing_add_duration_text(struct strbuf *b, double seconds)
 {
-    char text[64];
-    struct text t;
+    const ms_t ms = seconds >= 60 ? (ms_t)seconds * 1000 : (ms_t)(seconds * 1000);
 
-    if (seconds >= 60) {
-        page_add_clock(b, seconds);
-        return;
-    }
-    text_init(&t, text, sizeof text);
-    text_add_duration(&t, (int64_t)(seconds * 1000) * 1000000);
-    strbuf_adds(b, text);
+    strbuf_adds(b, duration_text(ms).text);
 }
 
 void drawing_add_promotions(struct drawing *d, struct strbuf *b, double end_s, double label_s)

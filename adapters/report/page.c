@@ -224,17 +224,6 @@ void page_fact(struct strbuf *out, const char *name, const char *value)
     strbuf_adds(out, "</dd></div>\n");
 }
 
-void page_add_clock(struct strbuf *out, double seconds)
-{
-    int64_t s = (int64_t)seconds;
-
-    if (s >= 3600)
-        strbuf_addf(out, "%lldh%02dm%02ds", (long long)(s / 3600), (int)(s / 60 % 60),
-                    (int)(s % 60));
-    else
-        strbuf_addf(out, "%dm%02ds", (int)(s / 60), (int)(s % 60));
-}
-
 static void add_value(struct page *p, struct strbuf *b, sqlite3_stmt *st, int i,
                       enum page_kind kind)
 {
@@ -245,9 +234,6 @@ static void add_value(struct page *p, struct strbuf *b, sqlite3_stmt *st, int i,
         return;
     }
     switch (kind) {
-    case PAGE_CLOCK:
-        page_add_clock(b, value);
-        break;
     case PAGE_DURATION:
         drawing_add_duration_text(b, value);
         break;
@@ -270,7 +256,6 @@ static void add_value(struct page *p, struct strbuf *b, sqlite3_stmt *st, int i,
 static const char *class_of(enum page_kind kind)
 {
     switch (kind) {
-    case PAGE_CLOCK:
     case PAGE_WORD:
         return " class=\"clock\"";
     case PAGE_DURATION:

@@ -38,12 +38,10 @@ void page_figure(struct page *p, struct strbuf *out, page_drawing *drawing, cons
 
 /* Below, texts are plain: they are escaped here. */
 void page_fact(struct strbuf *out, const char *name, const char *value);
-void page_add_clock(struct strbuf *out, double seconds); /* 9m00s */
 
 enum page_kind {
     PAGE_TEXT,
     PAGE_WORD,     /* a text that is not broken over lines */
-    PAGE_CLOCK,    /* seconds as 9m00s */
     PAGE_DURATION, /* seconds as 1m30s */
     PAGE_PERCENT,  /* a share */
     PAGE_NUMBER,

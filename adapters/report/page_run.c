@@ -92,7 +92,7 @@ static void add_failed_metric(struct strbuf *out, sqlite3_stmt *st)
         strbuf_addf(&text, "%s is required: %d of %d checks failed", unit, count, of);
     }
     strbuf_adds(&text, ", the first at ");
-    page_add_clock(&text, sqlite3_column_double(st, 4));
+    drawing_add_duration_text(&text, sqlite3_column_double(st, 4));
     strbuf_addf(&text, " with %d %% of the traffic on the new version.", sqlite3_column_int(st, 8));
     strbuf_adds(out, "<p>");
     html_add(out, strbuf_str(&text));
@@ -249,15 +249,15 @@ static void add_tables(struct page *p)
     static const struct page_column metrics[] = {{"metric", PAGE_TEXT},   {"bound", PAGE_TEXT},
                                                  {"checks", PAGE_NUMBER}, {"failed", PAGE_NUMBER},
                                                  {"lowest", PAGE_NUMBER}, {"highest", PAGE_NUMBER}};
-    static const struct page_column checks[] = {{"time", PAGE_CLOCK},   {"metric", PAGE_TEXT},
-                                                {"weight", PAGE_TEXT},  {"value", PAGE_NUMBER},
-                                                {"bound", PAGE_NUMBER}, {"verdict", PAGE_TEXT}};
+    static const struct page_column checks[] = {{"time", PAGE_DURATION}, {"metric", PAGE_TEXT},
+                                                {"weight", PAGE_TEXT},   {"value", PAGE_NUMBER},
+                                                {"bound", PAGE_NUMBER},  {"verdict", PAGE_TEXT}};
     static const struct page_column hooks[] = {{"webhook", PAGE_TEXT},    {"type", PAGE_TEXT},
                                                {"calls", PAGE_NUMBER},    {"agreed", PAGE_NUMBER},
-                                               {"first", PAGE_CLOCK},     {"last", PAGE_CLOCK},
+                                               {"first", PAGE_DURATION},  {"last", PAGE_DURATION},
                                                {"last answer", PAGE_TEXT}};
     static const struct page_column events[] = {
-        {"time", PAGE_CLOCK}, {"what", PAGE_WORD}, {"message", PAGE_TEXT}};
+        {"time", PAGE_DURATION}, {"what", PAGE_WORD}, {"message", PAGE_TEXT}};
     static const struct page_column rollouts[] = {
         {"run", PAGE_TEXT},      {"Canary", PAGE_TEXT},     {"release", PAGE_TEXT},
         {"result", PAGE_TEXT},   {"took", PAGE_DURATION},   {"checks", PAGE_NUMBER},

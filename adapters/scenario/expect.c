@@ -5,6 +5,7 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/scenario/scenario.h"
 #include "adapters/scenario/show.h"
+#include "engine/duration.h"
 
 /* One expectation being judged. */
 struct judging {
@@ -53,14 +54,6 @@ static bool matched(const struct matcher *m, const char *text)
     if (m->is_regex)
         return regexec(m->regex, text, 0, NULL, 0) == 0;
     return strcmp(m->text, text) == 0;
-}
-
-static const char *clock_text(struct judging *j, ms_t ms)
-{
-    struct strbuf b = STRBUF_INIT;
-
-    show_clock(&b, ms);
-    return keep(j, &b);
 }
 
 static const char *phase_or_none(uint8_t phase)
@@ -157,7 +150,7 @@ static void judge_state(struct judging *j)
     int want = 0;
 
     if (!end)
-        when = arena_printf(j->out->arena, "at %s ", clock_text(j, j->e->at_ms));
+        when = arena_printf(j->out->arena, "at %s ", duration_text(j->e->at_ms).text);
     while (phases > 1) {
         phases >>= 1;
         want++;
@@ -306,7 +299,7 @@ static const char *text_diff(struct judging *j, const struct event_want *missing
         }
         message_of(&message, row);
         strbuf_adds(&b, "    ");
-        show_clock(&b, row->at_ms - j->epoch_ms);
+        strbuf_adds(&b, duration_text(row->at_ms - j->epoch_ms).text);
         add_line(&b, "  ", strbuf_str(&message));
         if (++shown > 60) {
             strbuf_adds(&b, "    …\n");
@@ -366,7 +359,7 @@ static void judge_texts(struct judging *j)
             mismatch(j, w->line,
                      w->has_at
                          ? arena_printf(j->out->arena, "\"%s\" did not come at %s", w->matcher.text,
-                                        clock_text(j, w->at_ms))
+                                        duration_text(w->at_ms).text)
                          : arena_printf(j->out->arena, "\"%s\" did not come", w->matcher.text),
                      text_diff(j, w, from));
             at = from;
@@ -485,18 +478,18 @@ static void judge_finished(struct judging *j)
 
     if (j->e->before_ms == MS_NEVER && at != j->e->at_ms)
         mismatch(j, j->e->line,
-                 arena_printf(j->out->arena, "finished at %s, expected %s", clock_text(j, at),
-                              clock_text(j, j->e->at_ms)),
+                 arena_printf(j->out->arena, "finished at %s, expected %s", duration_text(at).text,
+                              duration_text(j->e->at_ms).text),
                  NULL);
     else if (j->e->before_ms != MS_NEVER && at > j->e->before_ms)
         mismatch(j, j->e->line,
                  arena_printf(j->out->arena, "finished at %s, expected no later than %s",
-                              clock_text(j, at), clock_text(j, j->e->before_ms)),
+                              duration_text(at).text, duration_text(j->e->before_ms).text),
                  NULL);
     else if (j->e->before_ms != MS_NEVER && at < j->e->at_ms)
         mismatch(j, j->e->line,
                  arena_printf(j->out->arena, "finished at %s, expected no sooner than %s",
-                              clock_text(j, at), clock_text(j, j->e->at_ms)),
+                              duration_text(at).text, duration_text(j->e->at_ms).text),
                  NULL);
 }
 
@@ -505,7 +498,8 @@ static void judge_outage(struct judging *j)
     if (j->result->outage_ms != j->e->outage_ms)
         mismatch(j, j->e->line,
                  arena_printf(j->out->arena, "requests met no ready pod for %s, expected %s",
-                              clock_text(j, j->result->outage_ms), clock_text(j, j->e->outage_ms)),
+                              duration_text(j->result->outage_ms).text,
+                              duration_text(j->e->outage_ms).text),
                  NULL);
 }
 
@@ -604,7 +598,7 @@ static void judge_never(struct judging *j)
             continue;
         mismatch(j, j->e->line,
                  arena_printf(j->out->arena, "at %s, never expected: %s",
-                              clock_text(j, row->at_ms - j->epoch_ms), strbuf_str(&value)),
+                              duration_text(row->at_ms - j->epoch_ms).text, strbuf_str(&value)),
                  NULL);
         break; /* the first time says enough */
     }

@@ -5,6 +5,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/scenario/show.h"
+#include "engine/duration.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
 #include "engine/text.h"
@@ -16,33 +17,10 @@
 
 /* ---- small texts ---- */
 
-/* "8m00s", as in a timeline; `text` holds 32 bytes. */
-static const char *clock_text(char *text, ms_t ms)
-{
-    struct strbuf shown = STRBUF_INIT;
-
-    show_clock(&shown, ms);
-    snprintf(text, 32, "%s", strbuf_str(&shown));
-    strbuf_release(&shown);
-    return text;
-}
-
-/* The same, but "36s" below a minute. */
-static const char *duration(char *text, ms_t ms)
-{
-    struct text t;
-
-    if (ms >= 60000)
-        return clock_text(text, ms);
-    text_init(&t, text, 32);
-    text_add_duration(&t, ms * 1000000);
-    return text;
-}
-
 /* Percent times ms as seconds of the whole traffic, rounded: "2m30s". */
-static const char *exposed_text(char *text, int64_t exposed)
+static struct duration_text exposed_text(int64_t exposed)
 {
-    return duration(text, (exposed / 100 + 500) / 1000 * 1000);
+    return duration_text((exposed / 100 + 500) / 1000 * 1000);
 }
 
 static const char *plural(uint64_t n)
@@ -124,13 +102,12 @@ static void explain_pods(struct strbuf *out, const struct spec *spec)
 void explain_head(struct strbuf *out, const struct spec *spec)
 {
     const struct analysis_spec *an = &spec->analysis;
-    char interval[32];
 
     strbuf_addf(out, "%s.%s: %s on %s, %s %s\n", spec->name, spec->ns, strategy_words(spec),
                 spec->provider, spec->target_kind_name, spec->target_name);
     strbuf_addf(out,
                 "a tick every %s; rolled back after %d failed check%s; %u metric%s, %u webhook%s\n",
-                duration(interval, an->interval_ms), an->threshold, plural((uint64_t)an->threshold),
+                duration_text(an->interval_ms).text, an->threshold, plural((uint64_t)an->threshold),
                 an->metric_count, plural(an->metric_count), an->hook_count, plural(an->hook_count));
     for (uint32_t i = 0; i < an->metric_count; i++)
         if (an->metrics[i].observe_only)
@@ -257,9 +234,8 @@ static void add_rung(struct strbuf *out, const struct forecast *f, size_t n, con
                      bool color)
 {
     const struct forecast_tick *tick = &f->ticks[n];
-    char at[32];
 
-    strbuf_addf(out, "  %8s  %3d %%  ", clock_text(at, tick->at_ms), tick->share);
+    strbuf_addf(out, "  %8s  %3d %%  ", duration_text(tick->at_ms).text, tick->share);
     add_bar(out, tick->share, color);
     strbuf_adds(out, *what ? "  " : "");
     quote_line(out, what);
@@ -338,14 +314,12 @@ static void add_manual_steps(struct strbuf *out, const struct spec *spec)
 /* What annotations say, as far as the ladder does not show it. */
 static void add_annotated(struct strbuf *out, const struct spec *spec)
 {
-    char length[32];
-
     add_manual_steps(out, spec);
     if (spec->watch_ms > 0 && !spec->skip_analysis)
         strbuf_adds(out, "during the watch the first failed check rolls back\n");
     if (spec->quick_revert_ms > 0)
         strbuf_addf(out, "a revert within %s of the promotion needs no analysis\n",
-                    duration(length, spec->quick_revert_ms));
+                    duration_text(spec->quick_revert_ms).text);
     if (spec->calendar)
         explain_window(out, spec);
     if (spec->group_key)
@@ -361,22 +335,21 @@ static void add_annotated(struct strbuf *out, const struct spec *spec)
 
 static void add_times(struct strbuf *out, const struct spec *spec, const struct forecast *f)
 {
-    char a[32], b[32];
-
     if (!f->ended) {
         strbuf_addf(out, "\nnever promoted: stands still at %d %% in phase %s from %s on\n",
                     f->ticks[f->tick_count - 1].share,
                     phase_name((enum phase)f->ticks[f->tick_count - 1].phase_after),
-                    clock_text(a, f->still_ms));
+                    duration_text(f->still_ms).text);
         return;
     }
     strbuf_addf(
         out,
         "\nshortest time to promote: %s, %zu ticks; the first comes up to %s after the deploy\n",
-        duration(a, f->took_ms), f->tick_count, duration(b, spec->analysis.interval_ms));
+        duration_text(f->took_ms).text, f->tick_count,
+        duration_text(spec->analysis.interval_ms).text);
     int64_t mean = mean_permille(f->exposed, f->took_ms);
     strbuf_addf(out, "traffic on the canary meanwhile: %lld.%lld %%, as much as all of it for %s\n",
-                (long long)(mean / 10), (long long)(mean % 10), exposed_text(a, f->exposed));
+                (long long)(mean / 10), (long long)(mean % 10), exposed_text(f->exposed).text);
     if (spec_strategy(spec) == STRATEGY_AB)
         strbuf_adds(out, "(of the requests that match; all others stay on the primary)\n");
     else if (!spec_has_routes(spec) && spec->analysis.iterations <= 0)
@@ -393,18 +366,18 @@ static void add_times(struct strbuf *out, const struct spec *spec, const struct 
 static void add_bad(struct strbuf *out, const struct forecast *f, const struct forecast_bad *bad)
 {
     const struct forecast_tick *tick = &f->ticks[bad->from_tick];
-    char at[32], failed[32], back[32], took[32], exposed[32];
 
-    strbuf_addf(out, "  %8s  %3d %%  ", clock_text(at, tick->at_ms), tick->share);
+    strbuf_addf(out, "  %8s  %3d %%  ", duration_text(tick->at_ms).text, tick->share);
     if (!bad->caught) {
         strbuf_addf(out, "%12s  not caught: promoted\n",
                     bad->first_failed_ms == MS_NEVER ? "never"
-                                                     : clock_text(failed, bad->first_failed_ms));
+                                                     : duration_text(bad->first_failed_ms).text);
         return;
     }
-    strbuf_addf(out, "%12s  %11s  %9s  %11s\n", clock_text(failed, bad->first_failed_ms),
-                clock_text(back, bad->back_ms), duration(took, bad->back_ms - bad->first_failed_ms),
-                exposed_text(exposed, bad->exposed));
+    strbuf_addf(out, "%12s  %11s  %9s  %11s\n", duration_text(bad->first_failed_ms).text,
+                duration_text(bad->back_ms).text,
+                duration_text(bad->back_ms - bad->first_failed_ms).text,
+                exposed_text(bad->exposed).text);
 }
 
 static void add_bads(struct strbuf *out, const struct spec *spec, const struct forecast *f)
@@ -469,7 +442,6 @@ static void add_webhooks(struct strbuf *out, const struct spec *spec, const stru
     for (uint32_t i = 0; i < an->hook_count; i++) {
         const struct hook_spec *hook = &an->hooks[i];
         struct hook_calls calls = calls_of(f, i);
-        char first[32], last[32];
         strbuf_adds(out, "  ");
         quote_line(out, hook->name);
         strbuf_addf(out, "%*s  %-24s  ", width - (int)strlen(hook->name), "",
@@ -479,12 +451,12 @@ static void add_webhooks(struct strbuf *out, const struct spec *spec, const stru
         else if (calls.count == 0)
             strbuf_adds(out, "never\n");
         else if (calls.count == 1)
-            strbuf_addf(out, "once, at %s\n", clock_text(first, calls.first_ms));
+            strbuf_addf(out, "once, at %s\n", duration_text(calls.first_ms).text);
         else if (!f->ended && calls.last_ms == f->ticks[f->tick_count - 1].at_ms)
-            strbuf_addf(out, "from %s on, without end\n", clock_text(first, calls.first_ms));
+            strbuf_addf(out, "from %s on, without end\n", duration_text(calls.first_ms).text);
         else
-            strbuf_addf(out, "%u times, %s to %s\n", calls.count, clock_text(first, calls.first_ms),
-                        clock_text(last, calls.last_ms));
+            strbuf_addf(out, "%u times, %s to %s\n", calls.count,
+                        duration_text(calls.first_ms).text, duration_text(calls.last_ms).text);
     }
 }
 
@@ -504,7 +476,7 @@ void explain_text(struct strbuf *out, const struct spec *spec, const struct fore
 
 static void markdown_ladder(struct strbuf *out, const struct forecast *f)
 {
-    char what[WHAT_BYTES], next[WHAT_BYTES], at[32];
+    char what[WHAT_BYTES], next[WHAT_BYTES];
 
     strbuf_adds(out, "\n| Time | Canary | What happens |\n| ---: | ---: | --- |\n");
     for (size_t i = 0; i < f->tick_count;) {
@@ -512,13 +484,14 @@ static void markdown_ladder(struct strbuf *out, const struct forecast *f)
         rung_text(what, f, i);
         while (end < f->tick_count && same_rung(f, i, end, what, rung_text(next, f, end)))
             end++;
-        strbuf_addf(out, "| %s | %d %% | ", clock_text(at, f->ticks[i].at_ms), f->ticks[i].share);
+        strbuf_addf(out, "| %s | %d %% | ", duration_text(f->ticks[i].at_ms).text,
+                    f->ticks[i].share);
         quote_markdown(out, what);
         if (end == f->tick_count && !f->ended)
             strbuf_adds(out, " (and so on without end)");
         else if (end - i > 1)
             strbuf_addf(out, " (%zu times, until %s)", end - i,
-                        clock_text(at, f->ticks[end - 1].at_ms));
+                        duration_text(f->ticks[end - 1].at_ms).text);
         strbuf_adds(out, " |\n");
         i = end;
     }
@@ -526,20 +499,18 @@ static void markdown_ladder(struct strbuf *out, const struct forecast *f)
 
 static void markdown_bads(struct strbuf *out, const struct forecast *f)
 {
-    char at[32], failed[32], back[32], took[32], exposed[32];
-
     strbuf_adds(
         out, "\n| Turns bad at | Canary | First failed check | Rolled back | After | Exposure |\n"
              "| ---: | ---: | ---: | ---: | ---: | ---: |\n");
     for (size_t i = 0; i < f->bad_count; i++) {
         const struct forecast_bad *b = &f->bads[i];
-        strbuf_addf(out, "| %s | %d %% | ", clock_text(at, f->ticks[b->from_tick].at_ms),
+        strbuf_addf(out, "| %s | %d %% | ", duration_text(f->ticks[b->from_tick].at_ms).text,
                     f->ticks[b->from_tick].share);
         if (b->caught)
-            strbuf_addf(out, "%s | %s | %s | %s |\n", clock_text(failed, b->first_failed_ms),
-                        clock_text(back, b->back_ms),
-                        duration(took, b->back_ms - b->first_failed_ms),
-                        exposed_text(exposed, b->exposed));
+            strbuf_addf(out, "%s | %s | %s | %s |\n", duration_text(b->first_failed_ms).text,
+                        duration_text(b->back_ms).text,
+                        duration_text(b->back_ms - b->first_failed_ms).text,
+                        exposed_text(b->exposed).text);
         else
             strbuf_adds(out, "| never | | |\n");
     }

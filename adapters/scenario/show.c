@@ -1,6 +1,7 @@
 /* A run as lines, one for each row: what golden traces hold. */
 #include "adapters/base/quote.h"
 #include "adapters/scenario/show_parts.h"
+#include "engine/text.h"
 
 static void add_check(struct strbuf *out, const struct row *row)
 {
@@ -43,6 +44,39 @@ static void add_hook(struct strbuf *out, const struct row *row)
         part_text(out, ": ", row);
 }
 
+static void text_add_two(struct text *t, int64_t n)
+{
+    text_addc(t, (char)('0' + n / 10 % 10));
+    text_addc(t, (char)('0' + n % 10));
+}
+
+/* 1m00s, 1h02m00s, 0m00.250s: users keep traces, so this spelling never changes. */
+static void add_clock(struct strbuf *out, ms_t ms)
+{
+    long long s = (long long)(ms / 1000), rest = (long long)(ms % 1000);
+
+    char bytes[64];
+    struct text t;
+
+    text_init(&t, bytes, sizeof bytes);
+    if (s >= 3600) {
+        text_add_int(&t, s / 3600);
+        text_addc(&t, 'h');
+        text_add_two(&t, s / 60 % 60);
+    } else {
+        text_add_int(&t, s / 60);
+    }
+    text_addc(&t, 'm');
+    text_add_two(&t, s % 60);
+    if (rest != 0) {
+        text_addc(&t, '.');
+        text_addc(&t, (char)('0' + rest / 100));
+        text_add_two(&t, rest % 100);
+    }
+    text_addc(&t, 's');
+    strbuf_adds(out, bytes);
+}
+
 bool show_row(struct strbuf *out, const struct record *record, const struct row *row, bool named)
 {
     size_t start = out->len;
@@ -50,7 +84,7 @@ bool show_row(struct strbuf *out, const struct record *record, const struct row 
     if (row->kind == ROW_TICK_END || row->kind == ROW_GAUGE || row->kind == ROW_LOG ||
         row->kind == ROW_ASK)
         return false;
-    show_clock(out, row->at_ms - record->info.epoch_ms);
+    add_clock(out, row->at_ms - record->info.epoch_ms);
     for (size_t width = out->len - start; width < 9; width++)
         strbuf_addc(out, ' ');
     if (named)

@@ -10,8 +10,6 @@
 
 /* The message of an event or alert row; other rows add nothing. */
 void show_message(struct strbuf *out, const struct row *row);
-/* A virtual time: 1m00s, 1h02m00s, 0.250s. */
-void show_clock(struct strbuf *out, ms_t ms);
 /*
  * One row as a line without its end: `   1m00s  event Normal Starting canary analysis for
  * podinfo.test`. With several Canaries in the run each line names its own. Returns false, and adds

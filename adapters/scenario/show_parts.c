@@ -19,12 +19,6 @@ void show_message(struct strbuf *out, const struct row *row)
     strbuf_adds(out, bytes);
 }
 
-static void text_add_two(struct text *t, int64_t n)
-{
-    text_addc(t, (char)('0' + n / 10 % 10));
-    text_addc(t, (char)('0' + n % 10));
-}
-
 void part_padded(struct strbuf *out, const char *s, size_t width, bool right)
 {
     static const char blanks[] = "                                                            ";
@@ -49,32 +43,6 @@ void part_int(struct strbuf *out, int64_t value, size_t width)
     part_padded(out, bytes, width, true);
 }
 
-void show_clock(struct strbuf *out, ms_t ms)
-{
-    long long s = (long long)(ms / 1000), rest = (long long)(ms % 1000);
-
-    char bytes[64];
-    struct text t;
-
-    text_init(&t, bytes, sizeof bytes);
-    if (s >= 3600) {
-        text_add_int(&t, s / 3600);
-        text_addc(&t, 'h');
-        text_add_two(&t, s / 60 % 60);
-    } else {
-        text_add_int(&t, s / 60);
-    }
-    text_addc(&t, 'm');
-    text_add_two(&t, s % 60);
-    if (rest != 0) {
-        text_addc(&t, '.');
-        text_addc(&t, (char)('0' + rest / 100));
-        text_add_two(&t, rest % 100);
-    }
-    text_addc(&t, 's');
-    strbuf_adds(out, bytes);
-}
-
 static void add_float(struct strbuf *out, double value)
 {
     char bytes[64];
@@ -95,7 +63,8 @@ static void add_fixed2(struct strbuf *out, double value)
     strbuf_adds(out, bytes);
 }
 
-void part_duration(struct strbuf *out, double ms)
+/* A latency, as the Events spell it. */
+static void add_latency(struct strbuf *out, double ms)
 {
     char bytes[64];
     struct text t;
@@ -108,7 +77,7 @@ void part_duration(struct strbuf *out, double ms)
 void part_value(struct strbuf *out, const struct check_row *c, double value, bool exact)
 {
     if (c->metric == METRIC_DURATION && value > -9e12 && value < 9e12) {
-        part_duration(out, value);
+        add_latency(out, value);
     } else {
         if (exact)
             add_float(out, value);

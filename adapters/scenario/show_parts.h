@@ -10,7 +10,6 @@
 /* `s` and blanks up to `width`; blanks first when `right`. */
 void part_padded(struct strbuf *out, const char *s, size_t width, bool right);
 void part_int(struct strbuf *out, int64_t value, size_t width);
-void part_duration(struct strbuf *out, double ms);
 /* A value or bound in the unit of its metric. */
 void part_value(struct strbuf *out, const struct check_row *c, double value, bool exact);
 /* `before`, and the row's own text as a piece of a line. */

@@ -5,6 +5,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/scenario/show_parts.h"
 #include "adapters/scenario/timeline.h"
+#include "engine/duration.h"
 #include "engine/render.h"
 
 struct canvas {
@@ -73,7 +74,7 @@ static void line_hook(struct canvas *c, struct strbuf *out, const struct row *ro
         strbuf_adds(out, " did not answer");
     if (row->u.hook.took_ms > 0) {
         strbuf_adds(out, " after ");
-        part_duration(out, (double)row->u.hook.took_ms);
+        strbuf_adds(out, duration_text(row->u.hook.took_ms).text);
     }
     ink(c, out, INK_NONE);
 }
@@ -331,7 +332,7 @@ static void add_summary(struct canvas *c, uint16_t canary, const struct canary_r
                 n->checks == 1 ? "check" : "checks", n->failed, n->highest);
     if (r->outage_ms > 0) {
         strbuf_adds(out, "; for ");
-        show_clock(out, r->outage_ms);
+        strbuf_adds(out, duration_text(r->outage_ms).text);
         strbuf_adds(out, " requests met no ready pod");
     }
     if (r->has_capacity)
@@ -339,7 +340,7 @@ static void add_summary(struct canvas *c, uint16_t canary, const struct canary_r
                     100 * r->capacity_least);
     if (r->has_capacity && r->capacity_short_ms > 0) {
         strbuf_adds(out, ", too little for ");
-        show_clock(out, r->capacity_short_ms);
+        strbuf_adds(out, duration_text(r->capacity_short_ms).text);
     }
     strbuf_addc(out, '\n');
 }

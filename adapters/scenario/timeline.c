@@ -4,6 +4,7 @@
 
 #include "adapters/base/quote.h"
 #include "adapters/scenario/show_parts.h"
+#include "engine/duration.h"
 
 #define TIME_WIDTH 9
 #define BAR_CELLS 10
@@ -96,7 +97,7 @@ static void add_repeats(struct timeline *t)
     timeline_ink(t, t->out, INK_DIM);
     strbuf_addf(t->out, "%12s  … the same %s, until ", "",
                 t->repeats == 1 ? "once more" : "again and again");
-    show_clock(t->out, t->repeat_until_ms);
+    strbuf_adds(t->out, duration_text(t->repeat_until_ms).text);
     if (t->repeats > 1)
         strbuf_addf(t->out, " (%u times)", t->repeats);
     timeline_ink(t, t->out, INK_NONE);
@@ -106,8 +107,6 @@ static void add_repeats(struct timeline *t)
 
 static void add_block(struct timeline *t, const struct timeline_block *b)
 {
-    struct strbuf clock = STRBUF_INIT;
-
     add_repeats(t);
     if (b->name && t->canary != b->canary) {
         timeline_ink(t, t->out, INK_BOLD);
@@ -115,13 +114,11 @@ static void add_block(struct timeline *t, const struct timeline_block *b)
         timeline_ink(t, t->out, INK_NONE);
     }
     t->canary = b->canary;
-    show_clock(&clock, b->at_ms);
-    part_padded(t->out, strbuf_str(&clock), TIME_WIDTH, true);
+    part_padded(t->out, duration_text(b->at_ms).text, TIME_WIDTH, true);
     strbuf_add(t->out, t->block.data, t->block.len);
     strbuf_addc(t->out, '\n');
     strbuf_clear(&t->last);
     strbuf_add(&t->last, t->block.data, t->block.len);
-    strbuf_release(&clock);
 }
 
 void timeline_block_end(struct timeline *t, const struct timeline_block *b)
@@ -158,5 +155,5 @@ void timeline_verdict(const struct timeline *t, const struct timeline_block *end
                 end->name, end->ns, deleted ? "deleted" : end->phase);
     timeline_ink(t, t->out, INK_NONE);
     strbuf_adds(t->out, " at ");
-    show_clock(t->out, end->at_ms);
+    strbuf_adds(t->out, duration_text(end->at_ms).text);
 }

@@ -2,8 +2,8 @@
  * adapters/scenario/timeline.h — the layout of the timeline that `coalmine simulate` prints:
  *
  *        time  canary traffic    phase          what happened
- *       0m00s                                   ▶ deploy v2
- *       1m00s  █░░░░░░░░░  10%   Progressing    Starting canary analysis for podinfo.test
+ *          0s                                   ▶ deploy v2
+ *          1m  █░░░░░░░░░  10%   Progressing    Starting canary analysis for podinfo.test
  *                                               Advance podinfo.test canary weight 10
  *
  * The lines of one moment are a block. A block that repeats the one before it is only counted.
@@ -50,7 +50,7 @@ struct strbuf *timeline_line(struct timeline *t, const struct timeline_block *b)
 void timeline_block_end(struct timeline *t, const struct timeline_block *b);
 /* Print what was counted and an empty line, and release the buffers. */
 void timeline_end(struct timeline *t);
-/* Begin a closing line from name, last phase and time: `✗ podinfo.test: Failed at 9m00s`. */
+/* Begin a closing line from name, last phase and time: `✗ podinfo.test: Failed at 9m`. */
 void timeline_verdict(const struct timeline *t, const struct timeline_block *end, bool deleted);
 /* Change the colour of what follows in `out`, if the timeline has colours. */
 void timeline_ink(const struct timeline *t, struct strbuf *out, enum ink which);

@@ -8,6 +8,7 @@
 
 #include "adapters/base/quote.h"
 #include "adapters/whatif/whatif.h"
+#include "engine/duration.h"
 #include "engine/num.h"
 
 /* ---- which setting is best ---- */
@@ -43,11 +44,8 @@ const char *whatif_duration(char *out, size_t cap, double seconds)
     }
     s = (int64_t)(seconds + 0.5);
     if (s >= 3600)
-        snprintf(out, cap, "%lldh%02lldm", (long long)(s / 3600), (long long)(s % 3600 / 60));
-    else if (s >= 60)
-        snprintf(out, cap, "%lldm%02llds", (long long)(s / 60), (long long)(s % 60));
-    else
-        snprintf(out, cap, "%llds", (long long)s);
+        s -= s % 60;
+    snprintf(out, cap, "%s", duration_text(s * 1000).text);
     return out;
 }
 

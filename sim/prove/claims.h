@@ -34,7 +34,5 @@ void claim_say(struct claiming *c, const char *format, ...);
 void claim_refute(struct claiming *c, const struct question *q, int64_t run);
 /* The Canary declares something that the prover lacks, so a claim that holds is not decided. */
 void claim_doubt(struct claiming *c);
-/* "1h30m", "2m10s" */
-void text_add_time(struct text *t, ms_t time_ms);
 
 #endif

@@ -4,26 +4,9 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "engine/duration.h"
 #include "sim/prove/claims.h"
 #include "sim/prove/rules.h"
-
-void text_add_time(struct text *t, ms_t time_ms)
-{
-    static const struct {
-        ms_t ms;
-        const char *name;
-    } units[] = {{3600000, "h"}, {60000, "m"}, {1000, "s"}, {1, "ms"}};
-
-    if (time_ms == 0)
-        text_adds(t, "0s");
-    for (size_t i = 0; i < sizeof units / sizeof *units; i++) {
-        if (time_ms < units[i].ms)
-            continue;
-        text_add_int(t, time_ms / units[i].ms);
-        text_adds(t, units[i].name);
-        time_ms %= units[i].ms;
-    }
-}
 
 static void say_weight(struct claiming *c, int64_t weight)
 {
@@ -43,7 +26,7 @@ void claim_say(struct claiming *c, const char *format, ...)
         else if (*++at == 's')
             text_adds(&c->text, va_arg(args, const char *));
         else if (*at == 't')
-            text_add_time(&c->text, va_arg(args, int64_t));
+            text_adds(&c->text, duration_text(va_arg(args, int64_t)).text);
         else if (*at == 'w')
             say_weight(c, va_arg(args, int64_t));
         else if (*at == 'n')

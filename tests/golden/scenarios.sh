@@ -43,14 +43,14 @@ printf '%s\nexpect: {phase: Failed, weights: [50, 10, 0], finished: 9m}\n' "$bas
 expect 1 'wrong.yaml:2: expect: phase is Succeeded, expected Failed' "$coalmine" test "$work/wrong.yaml"
 expect 1 '  expected  50, 10, 0' "$coalmine" test "$work/wrong.yaml"
 expect 1 '  actual    50, \[0\]' "$coalmine" test "$work/wrong.yaml"
-expect 1 'finished at 4m00s, expected 9m00s' "$coalmine" test "$work/wrong.yaml"
+expect 1 'finished at 4m, expected 9m' "$coalmine" test "$work/wrong.yaml"
 expect 1 'Advance podinfo.test canary weight 50' "$coalmine" test "$work/wrong.yaml"
 expect 1 '^not ok 1 - ' "$coalmine" test -o tap "$work/wrong.yaml"
 expect 1 '<failure message="3 expectations were not met">' "$coalmine" test -o junit "$work/wrong.yaml"
 expect 1 '"outcome":"failed"' "$coalmine" test -o json "$work/wrong.yaml"
 
 printf '%s\nexpect:\n  never:\n    canaryWeight: {above: 40}\n    event: /Advance/\n' "$base" >"$work/never.yaml"
-expect 1 'never.yaml:4: expect.never: at 1m00s, never expected: canary weight was 50' "$coalmine" test "$work/never.yaml"
+expect 1 'never.yaml:4: expect.never: at 1m, never expected: canary weight was 50' "$coalmine" test "$work/never.yaml"
 expect 1 'never expected: Advance podinfo.test canary weight 50' "$coalmine" test "$work/never.yaml"
 
 # a run lasts as long as the file says, and sees the hooks that open late

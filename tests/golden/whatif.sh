@@ -81,7 +81,7 @@ jq -ne "$day > 15 * $night and $any > 5 * $night and $any < 0.7 * $day" >/dev/nu
 expect 2 'needs --diurnal or --trace' sweep "$two" --start 6h
 
 "$coalmine" diff docs/whatif/gloo.yaml docs/whatif/nginx.yaml --runs 2000 >"$work/diff.md" || fail "diff: exit $?"
-grep -q '^| 20 | 5 % | bad | 100.0 % | 0.0 % | 1m10s → \*\*2m00s\*\* |' "$work/diff.md" || fail "diff: $(cat "$work/diff.md")"
+grep -q '^| 20 | 5 % | bad | 100.0 % | 0.0 % | 1m10s → \*\*2m\*\* |' "$work/diff.md" || fail "diff: $(cat "$work/diff.md")"
 "$coalmine" diff docs/whatif/gloo.yaml docs/whatif/gloo.yaml --runs 500 | grep -q '→ \*\*' && fail 'diff of one with itself'
 
 # diff over a corpus: what the releases in it come to under either policy

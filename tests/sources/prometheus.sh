@@ -43,7 +43,7 @@ ask() {
     failed=1
 }
 ask 'a built-in check that the Canary does not have' 0 'value    97%' request-success-rate
-ask 'what was measured is told with its window' 0 'window   1m0s, from 20' request-success-rate
+ask 'what was measured is told with its window' 0 'window   1m, from 20' request-success-rate
 ask 'a built-in check without series' 1 'no values found' request-duration
 ask 'a name that is nearly one' 2 "did you mean errors?" erors
 ask 'a watch counts what a rollback counts' 1 'failed   1 of 5 checks that roll back' --checks 1 --watch request-duration

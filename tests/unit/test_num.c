@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json.h"
+#include "engine/duration.h"
 #include "engine/num.h"
 #include "engine/text.h"
 #include "tests/support/suite.h"
@@ -161,11 +162,31 @@ START_TEST(text_is_cut_at_the_end_of_its_buffer)
 }
 END_TEST
 
+START_TEST(a_duration_for_people_has_no_part_that_is_zero)
+{
+    static const struct {
+        ms_t ms;
+        const char *text;
+    } cases[] = {{0, "0s"},         {230, "230ms"},
+                 {1500, "1.5s"},    {60250, "1m250ms"},
+                 {90000, "1m30s"},  {540000, "9m"},
+                 {7205000, "2h5s"}, {259200000, "72h"},
+                 {-61000, "-1m1s"}, {INT64_MIN, "-2562047788015h12m55.808s"}};
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct duration_text spelled = duration_text(cases[i].ms);
+
+        ck_assert_str_eq(spelled.text, cases[i].text);
+    }
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST(every_recorded_format_is_reproduced),
     TEST(shortest_digits_read_back_and_no_shorter_ones_do),
     TEST(bytes_beyond_ascii_are_numbers_in_the_error_of_a_duration),
     TEST(text_is_cut_at_the_end_of_its_buffer),
+    TEST(a_duration_for_people_has_no_part_that_is_zero),
 };
 
 int main(void)

@@ -124,8 +124,7 @@ START_TEST(data_are_the_figures_of_the_run)
                      "# seconds min max\nNaN NaN NaN\n0 99 1e+99\n360 99 1e+99\n");
     ck_assert_str_eq(file_of(&p, "phases.dat"),
                      "# from to color label\n-1e+09 -1e+09 0 \"\"\n300 360 0xf5b8b3 \"Failed\"\n");
-    ck_assert_ptr_nonnull(
-        strstr(file_of(&p, "picture.gp"), "verdict = 'rolled back after 5m00s'\n"));
+    ck_assert_ptr_nonnull(strstr(file_of(&p, "picture.gp"), "verdict = 'rolled back after 5m'\n"));
     picture_release(&p);
     sqlite3_close(db);
 }
@@ -275,10 +274,9 @@ START_TEST(a_page_tells_the_verdict_and_why)
     const char *html = strbuf_str(&page);
     ck_assert_int_eq(drawn.count, 2); /* wide, and for a phone */
     ck_assert_ptr_nonnull(strstr(
-        html,
-        "<h1 class=\"bad\">v2 was caught and rolled back after 5m00s, at 10 % of the traffic"));
+        html, "<h1 class=\"bad\">v2 was caught and rolled back after 5m, at 10 % of the traffic"));
     ck_assert_ptr_nonnull(strstr(html, "<p>it&#39;s `touch x`\n fell to 97.12 where at least 99 is "
-                                       "required: 3 of 4 checks failed, the first at 3m00s with "
+                                       "required: 3 of 4 checks failed, the first at 3m with "
                                        "0 % of the traffic"));
     ck_assert_ptr_nonnull(strstr(html, ">deploy &quot;v2&quot; `touch z`</span>"));
     ck_assert_ptr_nonnull(strstr(html, "<span>no values</span>"));

@@ -29,7 +29,7 @@ page run.db hostile --run 2
 page sweep.db sweep
 page one.db one # a single cell: no curve, no map, no front
 grep -q "{{" "$work/good.html" "$work/sweep.html" && fail "a slot of the template is not filled"
-for words in 'v2 was promoted after 8m00s' 'All 5 checks of 2 metrics passed.' 'at most 500 ms'; do
+for words in 'v2 was promoted after 8m' 'All 5 checks of 2 metrics passed.' 'at most 500 ms'; do
     grep -q "$words" "$work/good.html" || fail "good: does not say $words"
 done
 grep -q '<h2>Which releases\|<h2>What is worth\|<h2>Two settings' "$work/one.html" && fail 'one cell: parts without a picture'
@@ -49,7 +49,7 @@ for fault in 'px wide on a screen' 'does not load' 'has no words' 'asks for http
     [[ $seen == *"$fault"* ]] || fail "the checker does not see: $fault"
 done
 
-perl tests/web/look.pl --text 'v2<i> was caught and rolled back after 8m00s, at 30 % of the traffic' \
+perl tests/web/look.pl --text 'v2<i> was caught and rolled back after 8m, at 30 % of the traffic' \
     --text '<script>document.title = "taken"</script> & "it'"'"'s" {{main}} </title>' \
     --text '<img src=x onerror=alert(1)> fell to 97.00 where at least 99 is required' \
     --text '</td></table><h1>gone</h1> a-word-of' --text '"><svg onload=alert(2)>' "$work/hostile.html" || fail "hostile: exit $?"

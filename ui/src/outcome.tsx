@@ -2,7 +2,7 @@
 import { Chart, type Point, type Series } from "./chart";
 import type { Finding } from "./editor";
 import { Fact, Icon, sentence, Warning } from "./parts";
-import { afterwards, duration, isPromoted, number, percent, share, virtual } from "./words";
+import { afterwards, duration, exactDuration, isPromoted, number, percent, share } from "./words";
 
 interface RunRow {
   atMs: number;
@@ -116,7 +116,7 @@ export function Course({ run }: { run: Run }) {
       to={run.endMs}
       weights={weights}
       metrics={[...metrics.values()]}
-      time={virtual}
+      time={exactDuration}
     />
   );
 }
@@ -130,7 +130,7 @@ export function Ladder({ explain }: { explain: NonNullable<Answer["explain"]> })
       <ol class="course">
         {explain.ticks.map((tick) => (
           <li>
-            <time>{virtual(tick.atMs)}</time>
+            <time>{exactDuration(tick.atMs)}</time>
             <b>{percent(isPromoted(tick.phase) ? 100 : tick.canaryWeight)}</b>
             <span>
               {afterwards(tick.phase, tick.what)}
@@ -154,7 +154,7 @@ export function Happened({ run }: { run: Run }) {
           .filter((row) => row.kind === "event")
           .map((row) => (
             <li class={row.type === "Warning" ? "warning" : ""}>
-              <time>{virtual(row.atMs)}</time>
+              <time>{exactDuration(row.atMs)}</time>
               <b />
               <span>
                 {row.type === "Warning" && <Warning />}

@@ -1,12 +1,21 @@
 // Times, shares and phases as people say them.
 
+/**
+ * As a manifest and the command line spell it (engine/duration.h), to the second: 9m, 1m30s, 2h5m.
+ */
+export function exactDuration(ms: number): string
+{
+    const s = Math.round(Math.abs(ms) / 1000);
+    const part = (count: number, unit: string) => (count >= 1 ? `${Math.floor(count)}${unit}` : "");
+    return part(s / 3600, "h") + part((s % 3600) / 60, "m") + part(s % 60, "s") || "0s";
+}
+/** The same, but the longer it is, the less exact. */
 export function duration(ms: number): string {
   const s = Math.round(Math.abs(ms) / 1000);
-  if (s < 60) return `${s} s`;
-  if (s < 3600) return s % 60 && s < 600 ? `${Math.floor(s / 60)} min ${s % 60} s` : `${Math.round(s / 60)} min`;
-  if (s < 86_400)
-    return s % 3600 >= 60 ? `${Math.floor(s / 3600)} h ${Math.floor((s % 3600) / 60)} min` : `${Math.floor(s / 3600)} h`;
-  return s < 172_800 ? `${Math.floor(s / 3600)} h` : `${Math.round(s / 86_400)} days`;
+  if (s >= 172_800)
+      return `${Math.floor(s / 86_400)}d`;
+  const unit = s < 600 ? 1 : s < 86_400 ? 60 : 3600;
+  return exactDuration(Math.floor(s / unit) * unit * 1000);
 }
 /** A step may ask its webhooks and metrics for a while. */
 export const isLate = (at: string, now: number) => now - Date.parse(at) > 30_000;
@@ -37,12 +46,6 @@ export function when(at: string | number, now: number): string {
   const time = new Date(at);
   if (time.toDateString() === new Date(now).toDateString()) return clock(at);
   return (Math.abs(time.getTime() - now) < WEEK_MS ? weekdayFormat : dayFormat).format(time);
-}
-/** A time within a simulation. */
-export function virtual(ms: number): string {
-  const s = Math.round(ms / 1000);
-  const rest = `${String(Math.floor(s / 60) % 60).padStart(2, "0")}:${String(s % 60).padStart(2, "0")}`;
-  return s >= 3600 ? `${Math.floor(s / 3600)}:${rest}` : rest;
 }
 
 export const number = (value: number) => String(Math.round(value * 100) / 100);

@@ -13,8 +13,6 @@
 /* Once, however many Rollouts share the template. A value that is still a variable gets none. */
 void argo_find_at(struct check *c, enum rule_id rule, struct argo_at at, const char *hint,
                   const char *format, ...) __attribute__((format(printf, 5, 6)));
-/* "2m30s" */
-const char *argo_time_text(struct check *c, ms_t ms);
 
 /* refused.c: what Argo does not accept. */
 void argo_refused_rollout(struct check *c, const struct argo_rollout *r);

@@ -6,15 +6,6 @@
 #include "adapters/check/argo/argo.h"
 #include "adapters/check/state.h"
 
-const char *argo_time_text(struct check *c, ms_t ms)
-{
-    const long long s = ms / 1000;
-
-    return s < 60   ? check_text(c, "%llds", s)
-           : s % 60 ? check_text(c, "%lldm%llds", s / 60, s % 60)
-                    : check_text(c, "%lldm", s / 60);
-}
-
 static bool was_found(const struct check *c, enum rule_id rule, struct argo_at at, const char *what)
 {
     for (size_t i = 0; i < c->count; i++)

@@ -1,5 +1,6 @@
 /* What the steps and analyses of a Rollout do together: CM905, CM907 to CM910, CM912 and CM913. */
 #include "adapters/check/argo/argo.h"
+#include "engine/duration.h"
 
 /* ---- whose requests are counted ---- */
 
@@ -121,9 +122,9 @@ static void ends_early(struct check *c, const struct argo_analysis *a, const str
                                       : "give it an interval and no count",
                  "the last measurement is after %s, and the steps of %.80s %s: nothing watches the "
                  "rest",
-                 argo_time_text(c, ms), a->at.object->name,
+                 duration_text(ms).text, a->at.object->name,
                  rest.waits ? "wait for a person"
-                            : check_text(c, "last %s", argo_time_text(c, rest.ms)));
+                            : check_text(c, "last %s", duration_text(rest.ms).text));
 }
 
 static void too_short(struct check *c, const struct argo_analysis *a, const struct argo_metric *m,
@@ -140,7 +141,7 @@ static void too_short(struct check *c, const struct argo_analysis *a, const stru
             "lengthen the pauses, or add the analysis as a step",
             "this metric needs %s to fail, and the steps of %.80s last %s: nobody waits for "
             "an analysis in the background",
-            argo_time_text(c, needed_ms), a->at.object->name, argo_time_text(c, rest.ms));
+            duration_text(needed_ms).text, a->at.object->name, duration_text(rest.ms).text);
 }
 
 static void background(struct check *c, const struct argo_rollout *r, const struct argo_analysis *a)

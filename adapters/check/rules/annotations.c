@@ -4,6 +4,7 @@
 #include "adapters/check/internal.h"
 #include "adapters/manifest/annotations.h"
 #include "engine/calendar.h"
+#include "engine/duration.h"
 #include "engine/pace.h"
 
 static const char *path_of(struct check *c, const struct member *m)
@@ -140,8 +141,8 @@ static void short_window(struct check *c, const struct spec *s, const struct mem
 
     if (calendar_next_start(s->calendar, 0, length_ms) == MS_NEVER)
         check_find(c, CM220, m->value, path_of(c, m), "widen a window, or shorten the release",
-                   "a release takes %lld minutes and fits none of these windows, so none starts",
-                   (long long)((length_ms - 1) / CALENDAR_MINUTE_MS) + 1);
+                   "a release takes %s and fits none of these windows, so none starts",
+                   duration_text(length_ms).text);
 }
 
 void rules_annotations(struct check *c, const struct canary_view *v)

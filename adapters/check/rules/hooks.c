@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/check/internal.h"
+#include "engine/duration.h"
 
 struct hook {
     const struct hook_spec *said;
@@ -54,8 +55,8 @@ static void timeout(struct check *c, const struct canary_view *v, const struct h
     else if (ms > v->interval_ms && holds_checks_up(h) && !check_answers_at_once(h->node))
         check_find(c, CM504, h->timeout ? h->timeout : h->node, HOOK_PATH(".timeout"),
                    "keep the timeout below spec.analysis.interval",
-                   "the hook may take %s, but a check is due every %llds: checks are left out",
-                   h->timeout ? h->timeout->text : "10s", (long long)(v->interval_ms / 1000));
+                   "the hook may take %s, but a check is due every %s: checks are left out",
+                   h->timeout ? h->timeout->text : "10s", duration_text(v->interval_ms).text);
     if (h->said->retries < 0)
         check_find(c, CM510, node_get(h->node, "retries"), HOOK_PATH(".retries"), "remove it",
                    "a negative number of retries counts as 0");

@@ -2,25 +2,8 @@
 #include <string.h>
 
 #include "adapters/check/internal.h"
+#include "engine/duration.h"
 #include "engine/pace.h"
-#include "engine/text.h"
-
-static const char *duration_text(struct check *c, int64_t ms)
-{
-    char buffer[40];
-    struct text t;
-    size_t len;
-
-    text_init(&t, buffer, sizeof buffer);
-    text_add_duration(&t, ms * 1000000);
-    len = strlen(buffer); /* 1m0s reads better as 1m */
-    if (len > 3 && strcmp(buffer + len - 3, "m0s") == 0)
-        buffer[len - 2] = 0;
-    len = strlen(buffer);
-    if (len > 3 && strcmp(buffer + len - 3, "h0m") == 0)
-        buffer[len - 2] = 0;
-    return check_text(c, "%s", buffer);
-}
 
 static bool builtin(const struct metric_spec *m)
 {
@@ -129,10 +112,10 @@ static void multiplicity(struct check *c, const struct canary_view *v, const str
     check_find(c, CM204, node_get(metric, "interval") ? node_get(metric, "interval") : metric,
                check_text(c, ".spec.analysis.metrics[%zu].interval", b->metric),
                check_text(c, "raise threshold above %lld, or check less often than every %s",
-                          (long long)b->checks, duration_text(c, v->interval_ms)),
+                          (long long)b->checks, duration_text(v->interval_ms).text),
                "one burst of errors stays in the window of %s for %lld checks, and %lld failed "
                "check%s back",
-               duration_text(c, b->window_ms), (long long)b->checks, (long long)v->fail_threshold,
+               duration_text(b->window_ms).text, (long long)b->checks, (long long)v->fail_threshold,
                v->fail_threshold == 1 ? " rolls" : "s roll");
 }
 
@@ -155,9 +138,9 @@ static void window(struct check *c, const struct canary_view *v, const struct no
             c, CM208, n, WINDOW_PATH,
             check_text(c,
                        "use at least %s, or give the real scrape interval with --scrape-interval",
-                       duration_text(c, 2 * scrape)),
+                       duration_text(2 * scrape).text),
             "a rate over %s needs two samples, but the server scrapes every %s", n->text,
-            duration_text(c, scrape));
+            duration_text(scrape).text);
 }
 
 /* How many requests a bound needs so that a single bad one does not break it; 0 = no such bound. */
@@ -193,7 +176,7 @@ static void traffic(struct check *c, const struct canary_view *v, const struct n
                "at the first weight of %lld %% the window of %s sees about %lld requests, but the "
                "bound needs %lld: "
                "one bad request fails the check",
-               (long long)weight, duration_text(c, ms), (long long)expected, (long long)needed);
+               (long long)weight, duration_text(ms).text, (long long)expected, (long long)needed);
 }
 
 static void deadline(struct check *c, const struct canary_view *v)
@@ -238,7 +221,7 @@ static void hook_time(struct check *c, const struct canary_view *v)
         check_find(c, CM212, last, ".spec.analysis.webhooks",
                    "shorten the timeouts, or check less often",
                    "the %zu rollout hooks may take %s together, longer than the interval of %s",
-                   hooks, duration_text(c, sum), duration_text(c, v->interval_ms));
+                   hooks, duration_text(sum).text, duration_text(v->interval_ms).text);
 }
 
 void rules_timing(struct check *c, const struct canary_view *v)
