@@ -22,7 +22,11 @@ commands() { # OPERATOR HEADING APP TEXT: the text shows that the primary has th
     else
         page_commands $page Start
     fi
-    page_commands $page "$2"
+    if [ "$1" = flagger ]; then # it stores no last check, and `why` must say so
+        page_commands $page "$2" | sed 's/^coalmine why .*/& 2>\&1 | grep "does not hold its last check"/'
+    else
+        page_commands $page "$2"
+    fi
     echo "kubectl get deployment $3-primary -o json | jq -e '.spec.template | tostring | contains(\"$4\") and (contains(\"test/error-rate\") | not)'"
     echo "kubectl get events -o json | jq -e '[.items[].message] | any(test(\"$3.default advancement success rate .* < 99%\"))'"
     # Flagger sends its copy as protocol buffers, and no field may get lost.
