@@ -139,10 +139,11 @@ struct step_length {
     ms_t length_ms;
 };
 
-/* Weight by pods: what the target's manifest says. The engine does not read it. */
+/* What the target's manifest says about its pods. The engine does not read it. */
 struct pod_total {
-    int32_t replicas; /* with an autoscaler, its minimum; 0 = unknown */
-    bool no_surge;    /* maxSurge: 0 */
+    int32_t replicas; /* with weight by pods; an autoscaler's minimum; 0 = unknown */
+    bool no_surge;    /* with weight by pods: maxSurge is 0 */
+    bool recreates;   /* strategy Recreate */
 };
 
 struct calendar;
@@ -154,6 +155,11 @@ struct spec {
     const char *service_name, *ingress_name, *route_name;
     const char *target_kind_name; /* spec.targetRef.kind as written: it is printed */
     enum target_kind target_kind;
+    /* From the kind's row in adapters/manifest/targets.c; all false for a Deployment. */
+    bool lacks_pods;      /* it is always ready */
+    bool lacks_replicas;  /* nobody can ask it for a number of pods */
+    bool keeps_revisions; /* a revision is ready or not, and has no deadline */
+    bool runs_per_node;
     const char *provider; /* effective: spec.provider or the process default */
     const char
         *metrics_provider; /* label printed in "no values found" (docs/engine/semantics.md §7.2) */

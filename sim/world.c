@@ -216,7 +216,7 @@ static int32_t replicas_for_canary(const struct world *w)
 
     if (w->canary.desired > 0)
         return w->canary.desired;
-    if (w->spec->target_kind == TARGET_DAEMONSET)
+    if (w->spec->runs_per_node)
         return p->replicas;
     if (!w->spec->has_autoscaler && w->primary.exists && w->primary.desired > 0)
         return w->primary.desired;

@@ -57,7 +57,7 @@ static struct pods_move move_of(struct world *w, const struct ask *ask)
 
 ms_t world_wait_for_pods(struct world *w, const struct ask *ask)
 {
-    bool waits = deviates(w->spec, CAPACITY_FIRST) && w->spec->target_kind == TARGET_DEPLOYMENT
+    bool waits = deviates(w->spec, CAPACITY_FIRST) && !w->spec->lacks_replicas
                      ? ask->kind == ASK_CAPACITY && ask->index == PODS_WAIT
                      : ask->kind == ASK_ROUTES_SET && ask->primary > w->primary_weight;
     struct pods_move m;

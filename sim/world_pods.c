@@ -110,7 +110,7 @@ static ms_t side_next_ready(const struct side *s, ms_t now)
 
 static bool has_pods(const struct world *w)
 {
-    return w->spec->target_kind != TARGET_SERVICE;
+    return !w->spec->lacks_pods;
 }
 
 bool side_up(const struct world *w, const struct side *s)

@@ -36,7 +36,7 @@ static bool can_split_pods(const struct annotation *a, const struct spec *s)
     if (!s->provider_is_kubernetes)
         return annotation_wrong(a, "set spec.provider to kubernetes, or remove the annotation",
                                 "provider %.60s splits requests, not pods", s->provider);
-    if (s->target_kind != TARGET_DEPLOYMENT)
+    if (s->lacks_replicas)
         return annotation_wrong(a, NULL, "only the pods of a Deployment can be split, not a %.60s",
                                 s->target_kind_name);
     return !field || annotation_wrong(a, "remove it, or use a mesh or gateway",

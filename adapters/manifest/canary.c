@@ -314,7 +314,7 @@ static void derive_from_objects(struct object_spec *o, struct spec *s)
     s->provider = o->provider;
     s->target_name = o->target.name;
     s->target_kind_name = o->target.kind;
-    s->target_kind = o->target_kind;
+    target_describe(o->target_kind, s);
     s->has_autoscaler = o->scaler_kind != SCALER_NONE;
     s->service_name = o->apex;
     s->ingress_name = canary_named_or_target(o->ingress.name, o->target.name);
@@ -335,7 +335,7 @@ static const char *metrics_provider(struct reader *r, const struct spec *s, cons
 
     if (own)
         base = strstr(mesh, "linkerd") ? "linkerd" : s->provider;
-    label = s->target_kind == TARGET_SERVICE ? arena_printf(r->arena, "%s:service", base) : base;
+    label = s->lacks_pods ? arena_printf(r->arena, "%s:service", base) : base;
     return label ? label : "";
 }
 

@@ -6,6 +6,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/defaults.h"
+#include "adapters/manifest/targets.h"
 #include "engine/num.h"
 
 /* ---- what is wrong ---- */
@@ -23,7 +24,7 @@ const char *canary_contradiction(struct arena *arena, const struct canary *canar
 {
     const struct object_spec *objects = &canary->objects;
     const struct affinity_spec *a = &objects->analysis.affinity;
-    bool knative_target = objects->target_kind == TARGET_KNATIVE,
+    bool knative_target = target_traits(objects->target_kind)->has_revisions,
          knative = strcmp(objects->provider, "knative") == 0;
 
     if (knative_target && !knative)

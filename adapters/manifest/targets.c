@@ -7,6 +7,7 @@
 static const struct target_traits targets[] = {
     [TARGET_DEPLOYMENT] = {.resource = &RESOURCE_DEPLOYMENT,
                            .noun = "deployment",
+                           .has_pods = true,
                            .has_template = true,
                            .has_replicas = true,
                            .has_progress = true,
@@ -14,18 +15,26 @@ static const struct target_traits targets[] = {
                                (const char *const[]){"progressDeadlineSeconds", "minReadySeconds",
                                                      "revisionHistoryLimit", "strategy", NULL},
                            .updated = "updatedReplicas",
-                           .desired = "replicas"},
+                           .desired = "replicas",
+                           .current = "replicas",
+                           .available = "availableReplicas"},
     [TARGET_DAEMONSET] = {.resource = &RESOURCE_DAEMONSET,
                           .noun = "daemonset",
+                          .has_pods = true,
                           .has_update_strategy = true,
                           .has_template = true,
                           .copied = (const char *const[]){"minReadySeconds", "revisionHistoryLimit",
                                                           "updateStrategy", NULL},
                           .updated = "updatedNumberScheduled",
-                          .desired = "desiredNumberScheduled"},
+                          .desired = "desiredNumberScheduled",
+                          .current = "currentNumberScheduled",
+                          .available = "numberAvailable",
+                          .runs_per_node = true,
+                          .has_typos = true},
     [TARGET_SERVICE] = {.resource = &RESOURCE_SERVICE, .noun = "service", .is_service = true},
     [TARGET_KNATIVE] = {.resource = &RESOURCE_KNATIVE_SERVICE,
                         .noun = "Knative Service",
+                        .has_pods = true,
                         .has_revisions = true,
                         .is_service = true},
 };
@@ -35,6 +44,17 @@ const struct target_traits *target_traits(enum target_kind kind)
 {
     assert((size_t)kind < TARGET_KIND_COUNT);
     return &targets[kind];
+}
+
+void target_describe(enum target_kind kind, struct spec *spec)
+{
+    const struct target_traits *row = target_traits(kind);
+
+    spec->target_kind = kind;
+    spec->lacks_pods = !row->has_pods;
+    spec->lacks_replicas = !row->has_replicas;
+    spec->keeps_revisions = row->has_revisions;
+    spec->runs_per_node = row->runs_per_node;
 }
 
 static bool is_api_version(const struct resource *r, const char *api_version)

@@ -13,6 +13,7 @@ enum { TARGET_KIND_COUNT = TARGET_KNATIVE + 1 };
 struct target_traits {
     const struct resource *resource;
     const char *noun;  /* in Flagger's messages: "deployment" */
+    bool has_pods;     /* of its own; a Service only selects somebody else's */
     bool has_template; /* spec.template and spec.selector: the primary is a copy with own pods */
     bool has_replicas; /* spec.replicas; without it, a node selector takes the pods away */
     bool has_progress; /* the condition Progressing tells whether a rollout has ended */
@@ -21,10 +22,15 @@ struct target_traits {
     bool is_service; /* it is reached by its own name, and gets no Services that select pods */
     /* With has_template: */
     const char *const *copied; /* members of the spec that the primary takes over; ends with NULL */
-    const char *updated, *desired; /* members of the status that count the pods of a rollout */
+    /* Members of the status that count pods. */
+    const char *updated, *desired, *current, *available;
+    bool runs_per_node; /* one pod on each node, whose name has no hash of the template */
+    bool has_typos; /* Flagger words some messages about it oddly, and its profile copies that */
 };
 
 const struct target_traits *target_traits(enum target_kind kind);
+/* Give a spec its kind, and what the engine and the simulator must know of the row. */
+void target_describe(enum target_kind kind, struct spec *spec);
 
 /* A kind that is none of ours counts as a Deployment, as in Flagger. */
 enum target_kind canary_target_kind(const char *kind, const char *api_version);

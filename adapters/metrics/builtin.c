@@ -255,7 +255,7 @@ const struct builtin *builtin_of(const struct spec *spec)
         better = FIND_IN(of_shared_ingresses, b->name, strlen(b->name));
     if (better || !deviates(spec, CURRENT_SERIES))
         return better ? better : b;
-    if (spec->target_kind == TARGET_DAEMONSET)
+    if (spec->runs_per_node)
         better = FIND_IN(of_daemonsets, b->name, strlen(b->name));
     if (better == NULL)
         better = FIND_IN(current, b->name, strlen(b->name));

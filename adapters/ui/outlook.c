@@ -108,8 +108,8 @@ static void read_pods(struct outlook *o)
     int64_t pods = json_int(record, "pods", 0);
 
     if (pods > 0 && pods <= INT32_MAX)
-        o->canary.spec.pods =
-            (struct pod_total){(int32_t)pods, json_bool(record, "noSurge", false)};
+        o->canary.spec.pods = (struct pod_total){.replicas = (int32_t)pods,
+                                                 .no_surge = json_bool(record, "noSurge", false)};
     json_free(record);
 }
 

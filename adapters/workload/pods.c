@@ -361,7 +361,7 @@ static cJSON *promoted_object(const struct workload *p, const cJSON *target, con
 int pods_promote(struct workload *p)
 {
     const char *word = p->traits->noun;
-    bool misspelt = p->kind == TARGET_DAEMONSET && !deviates(p->o, PLAIN_TEXTS);
+    bool misspelt = p->traits->has_typos && !deviates(p->o, PLAIN_TEXTS);
     cJSON *target = NULL, *live = NULL, *refs = NULL;
     int code;
 

@@ -230,15 +230,14 @@ static void wrap(const struct workload *p, bool canary, const struct finding *f,
 {
     const char *text = strbuf_str(&f->text);
 
-    if (p->kind == TARGET_DAEMONSET && canary && !deviates(p->o, PLAIN_TEXTS))
+    if (p->traits->has_typos && canary && !deviates(p->o, PLAIN_TEXTS))
         strbuf_addf(out, "canary damonset %s.%s not ready with retryable %s: %s", p->target, p->ns,
                     f->state == WORKLOAD_FAILED ? "false" : "true", text);
     else if (canary)
         strbuf_addf(out, "canary %s %s.%s not ready: %s", p->traits->noun, p->target, p->ns, text);
     else
-        strbuf_addf(out, "%s%s.%s not ready: %s",
-                    p->kind == TARGET_DAEMONSET ? "primary daemonset " : "", p->primary, p->ns,
-                    text);
+        strbuf_addf(out, "%s%s.%s not ready: %s", p->traits->has_typos ? "primary daemonset " : "",
+                    p->primary, p->ns, text);
 }
 
 /* Nobody waits for the target of a deleted Canary that went before it. */

@@ -50,7 +50,7 @@ static int choose_label(struct workload *p, const cJSON *target)
     for (l = selector_labels(p); *l; l++)
         strbuf_addf(&p->plan->api_error, "%s%s", l == selector_labels(p) ? "" : " ", *l);
     strbuf_adds(&p->plan->api_error,
-                p->kind == TARGET_DAEMONSET && !deviates(p->o, PLAIN_TEXTS) ? "]'" : "]");
+                p->traits->has_typos && !deviates(p->o, PLAIN_TEXTS) ? "]'" : "]");
     return -EINVAL;
 }
 

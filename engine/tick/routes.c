@@ -95,8 +95,7 @@ static flow_t write_routes(struct tick *t)
 
 static bool compares_capacity(const struct tick *t)
 {
-    return deviates(t->s, CAPACITY_FIRST) && has_routes(t) &&
-           t->s->target_kind == TARGET_DEPLOYMENT;
+    return deviates(t->s, CAPACITY_FIRST) && has_routes(t) && !t->s->lacks_replicas;
 }
 
 /* During a promotion both sides run a version that has passed, so users are well where they are. */

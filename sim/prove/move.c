@@ -114,19 +114,18 @@ static enum prove_side side_asked(const struct move *m)
 
 static bool wants_no_pods(const struct move *m)
 {
-    return side_asked(m) == ON_CANARY && !m->now.world.scaled_up &&
-           m->spec->target_kind != TARGET_SERVICE;
+    return side_asked(m) == ON_CANARY && !m->now.world.scaled_up && !m->spec->lacks_pods;
 }
 
 static uint32_t pod_replies(const struct move *m)
 {
     bool promoting = phase_facts[m->now.world.stored.phase] & (F_PROMOTING | F_FINALISING);
 
-    if (m->spec->target_kind == TARGET_SERVICE || wants_no_pods(m))
+    if (m->spec->lacks_pods || wants_no_pods(m))
         return REPLY(YES);
     if (m->pods[side_asked(m)] != 0)
         return m->pods[side_asked(m)];
-    if (m->spec->target_kind == TARGET_KNATIVE)
+    if (m->spec->keeps_revisions)
         return REPLY(YES) | REPLY(NONE);
     return REPLY(YES) | REPLY(SOME) | REPLY(NONE) | REPLY(SOME_LATE) | REPLY(NONE_LATE) |
            (side_asked(m) == ON_CANARY || promoting ? REPLY(GROWING) : 0) |
@@ -528,9 +527,9 @@ static bool lose_pods(struct move *m, ms_t now_ms)
     struct step step;
 
     if (!rollout_reacts(&m->now.world.stored, m->spec) || !m->now.world.scaled_up ||
-        m->spec->target_kind == TARGET_SERVICE)
+        m->spec->lacks_pods)
         return false;
-    m->pods[ON_CANARY] = m->spec->target_kind == TARGET_KNATIVE ? REPLY(NONE) : REPLIES_NO_POD;
+    m->pods[ON_CANARY] = m->spec->keeps_revisions ? REPLY(NONE) : REPLIES_NO_POD;
     m->facts |= MOVE_PODS_LACK;
     engine_begin(&m->now.rollout, m->spec, TICK_REACT, now_ms, &step);
     take_step(m, &step, false);

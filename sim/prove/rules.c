@@ -22,14 +22,14 @@ static bool advances(const struct move *m)
 static bool has_no_pods(const struct move *m, enum prove_side side)
 {
     if (side == ON_CANARY && m->pods[side] == 0 && !m->before->world.scaled_up)
-        return m->spec->target_kind != TARGET_SERVICE;
+        return !m->spec->lacks_pods;
     return m->pods[side] & REPLIES_NO_POD;
 }
 
 /* Pods that the engine did not ask for may be in any state, so the worst one counts. */
 static bool may_have_no_pods(const struct move *m, enum prove_side side)
 {
-    return has_no_pods(m, side) || (m->pods[side] == 0 && m->spec->target_kind != TARGET_SERVICE);
+    return has_no_pods(m, side) || (m->pods[side] == 0 && !m->spec->lacks_pods);
 }
 
 static enum command command_of(const struct move *m)
@@ -156,7 +156,7 @@ static bool moves_without_room(const struct move *m)
                          : !promoting || w->target != w->stored.applied ||
                                w->configs != w->stored.configs || has_no_pods(m, ON_CANARY);
 
-    if (weight_after(m) == weight_before(m) || m->spec->target_kind != TARGET_DEPLOYMENT)
+    if (weight_after(m) == weight_before(m) || m->spec->lacks_replicas)
         return false;
     return !(m->facts & MOVE_HAD_ROOM) && !(in_danger && (m->facts & MOVE_LACKED_ROOM));
 }

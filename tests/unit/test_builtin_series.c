@@ -220,7 +220,7 @@ START_TEST(each_builtin_query_sees_the_canary_and_nobody_else)
     const struct series *s = &cases[_i];
     struct metric_provider *p;
     struct spec spec = {.metrics_provider = s->provider,
-                        .target_kind = s->kind,
+                        .runs_per_node = s->kind == TARGET_DAEMONSET,
                         .deviations = PROFILE_DEFAULT};
     char ingress[16];
     struct metric_model m = {s->target, "prod", s->target, s->service, ingress, "rt", "1m", NULL,

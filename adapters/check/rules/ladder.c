@@ -85,7 +85,6 @@ static void fill_spec(struct spec *s, const struct parameters *p, const struct m
     s->name = s->target_name = "app";
     s->ns = "default";
     s->target_kind_name = "Deployment";
-    s->target_kind = TARGET_DEPLOYMENT;
     s->provider = s->metrics_provider = p->kubernetes ? "kubernetes" : "istio";
     s->provider_is_kubernetes = p->kubernetes;
     s->progress_deadline_s = 600;

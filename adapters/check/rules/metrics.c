@@ -232,7 +232,7 @@ static void wrong_observer(struct check *c, const struct canary_view *v, const s
 {
     const char *p = v->provider;
 
-    if ((!m->rate && !m->duration) || v->workload != TARGET_SERVICE)
+    if ((!m->rate && !m->duration) || target_traits(v->workload)->has_pods)
         return;
     if (strncmp(p, "appmesh", 7) == 0 || strncmp(p, "gloo", 4) == 0 ||
         strncmp(p, "gatewayapi", 10) == 0 || strcmp(p, "istio") == 0 || strncmp(p, "smi:", 4) == 0)

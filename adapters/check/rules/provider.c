@@ -304,7 +304,7 @@ static void affinity(struct check *c, const struct canary_view *v)
 
 static void knative(struct check *c, const struct canary_view *v)
 {
-    bool target = v->workload == TARGET_KNATIVE;
+    bool target = target_traits(v->workload)->has_revisions;
     const struct node *provider = node_get(v->spec, "provider");
 
     if (target && !(provider && node_is(provider, "knative")))

@@ -17,8 +17,8 @@ static bool read_split(struct tick *t, struct split *ret_split, struct answer *a
     requests_init(t, &r);
     answer->outcome = split_read(&r.workload, ret_split, &t->text) ? OUTCOME_RETRY : OUTCOME_OK;
     if (answer->outcome == OUTCOME_OK && ret_split->total <= INT32_MAX)
-        t->job->keep->pods =
-            (struct pod_total){(int32_t)ret_split->total, ret_split->mode == SPLIT_NO_SURGE};
+        t->job->keep->pods = (struct pod_total){.replicas = (int32_t)ret_split->total,
+                                                .no_surge = ret_split->mode == SPLIT_NO_SURGE};
     return answer->outcome == OUTCOME_OK;
 }
 

@@ -109,7 +109,7 @@ int old_scalers_delete(struct tick *t, const char **ret_others, struct strbuf *r
     struct scalers s = {.t = t};
     int code;
 
-    if (!deviates(&t->op->o, WHOLE_PROMOTION) || said->target_kind != TARGET_DEPLOYMENT)
+    if (!deviates(&t->op->o, WHOLE_PROMOTION) || !target_traits(said->target_kind)->has_replicas)
         return 0;
     s.primary = build_join(said->target.name, "-primary");
     s.named = said->scaler.given ? build_join(said->scaler.name, "-primary") : NULL;

@@ -47,15 +47,15 @@ static bool versions_differ(void *t)
 
 /* The status does not say which of the available pods are old. They go last, so count them first.
  */
-static enum old_pods count_old_pods(const cJSON *primary, bool nodes)
+static enum old_pods count_old_pods(const cJSON *primary, const struct target_traits *kind)
 {
     const cJSON *status = json_get(primary, "status");
-    int64_t available = json_int(status, nodes ? "numberAvailable" : "availableReplicas", 0);
-    int64_t old = json_int(status, nodes ? "currentNumberScheduled" : "replicas", 0);
+    int64_t available = json_int(status, kind->available, 0);
+    int64_t old = json_int(status, kind->current, 0);
 
     if (json_int(status, "observedGeneration", 0) >=
         json_int(json_get(primary, "metadata"), "generation", 0))
-        old -= json_int(status, nodes ? "updatedNumberScheduled" : "updatedReplicas", 0);
+        old -= json_int(status, kind->updated, 0);
     if (old <= 0)
         return OLD_PODS_NONE;
     return available > 0 && 2 * old > available ? OLD_PODS_MOST : OLD_PODS_FEW;
@@ -77,7 +77,7 @@ static void read_pods(struct tick *t)
     a->pods = (struct service_pods){
         .target = a->metadata.pod_spec,
         .primary = json_at(a->primary, "spec", "template", "spec", NULL),
-        .old = count_old_pods(a->primary, t->spec->target_kind == TARGET_DAEMONSET),
+        .old = count_old_pods(a->primary, target_traits(t->spec->target_kind)),
         .differ = versions_differ,
         .self = t};
     strbuf_release(&unused);

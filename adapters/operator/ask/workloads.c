@@ -123,8 +123,7 @@ static void answer_for_abort(struct tick *t, struct answer *answer)
     if (r && name && cluster_get(t, r, t->job->ns, name, &primary, &unused) == 0) {
         const cJSON *status = json_get(primary, "status");
 
-        if (answer->outcome == OUTCOME_RETRY && (json_int(status, "availableReplicas", 0) > 0 ||
-                                                 json_int(status, "numberAvailable", 0) > 0))
+        if (answer->outcome == OUTCOME_RETRY && json_int(status, kind->available, 0) > 0)
             answer->outcome = OUTCOME_OK;
         requests_init(t, &q);
         answer->promoted = !PLANTED(ABORT_TOO_LATE) && is_promoted(t, &q.workload);

@@ -108,7 +108,7 @@ static void look_at_service(struct tick *t, int64_t delay_ms)
         return;
     apex = service_get(t, "");
     primary = service_get(t, "-primary");
-    if (apex && primary && t->spec->target_kind != TARGET_SERVICE &&
+    if (apex && primary && !t->spec->lacks_pods &&
         !json_equal(json_at(apex, "spec", "selector", NULL),
                     json_at(primary, "spec", "selector", NULL)))
         m->due_ms = earlier(m->due_ms, op_now_ms(t->op) + delay_ms);
