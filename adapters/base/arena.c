@@ -176,17 +176,15 @@ char *arena_strdup(struct arena *a, const char *s)
     return arena_strndup(a, s, strlen(s));
 }
 
-char *arena_printf(struct arena *a, const char *format, ...)
+char *arena_vprintf(struct arena *a, const char *format, va_list args)
 {
     char near[256]; /* most texts fit, and are formatted once */
-    va_list args, again;
+    va_list again;
     char *text;
     int len;
 
-    va_start(args, format);
     va_copy(again, args);
     len = vsnprintf(near, sizeof(near), format, args);
-    va_end(args);
     text = len < 0 ? NULL : arena_take(a, (size_t)len + 1);
     if (text && (size_t)len < sizeof(near))
         memcpy(text, near, (size_t)len + 1);
@@ -195,6 +193,17 @@ char *arena_printf(struct arena *a, const char *format, ...)
     va_end(again);
     if (!text)
         a->failed = 1;
+    return text;
+}
+
+char *arena_printf(struct arena *a, const char *format, ...)
+{
+    va_list args;
+    char *text;
+
+    va_start(args, format);
+    text = arena_vprintf(a, format, args);
+    va_end(args);
     return text;
 }
 

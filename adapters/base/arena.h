@@ -9,6 +9,7 @@
 #define COALMINE_BASE_ARENA_H
 
 #include <stdbool.h>
+#include <stdarg.h>
 #include <stddef.h>
 
 struct arena;
@@ -33,6 +34,8 @@ char *arena_strndup(struct arena *a, const char *s, size_t len);
 char *arena_strdup(struct arena *a, const char *s);
 /* printf into the arena. NULL as for arena_alloc. */
 char *arena_printf(struct arena *a, const char *format, ...) __attribute__((format(printf, 2, 3)));
+char *arena_vprintf(struct arena *a, const char *format, va_list args)
+    __attribute__((format(printf, 2, 0)));
 /*
  * Hand over something that has memory of its own: `release` is called with it when the arena is
  * cleared or dropped. False when the limit or memory is reached; then it is released at once.

@@ -35,13 +35,6 @@ static const char *last_line(const char *message)
     return end ? end + 1 : message + strlen(message);
 }
 
-static int64_t time_of(const cJSON *object, const char *name)
-{
-    int64_t ms;
-
-    return kube_time_parse(json_text(object, name), &ms) ? ms : 0;
-}
-
 /* A list of whole numbers from 0 to `most`. */
 static bool holds_numbers(const cJSON *list, int64_t most)
 {
@@ -61,7 +54,7 @@ static cJSON *course_of(const cJSON *condition)
     cJSON *course = json_parse(line, strlen(line), NULL);
     const cJSON *seconds = json_get(course, "seconds"), *weights = json_get(course, "weight");
 
-    if (time_of(course, "began") > 0 && holds_numbers(seconds, INT32_MAX) &&
+    if (json_time(course, "began") > 0 && holds_numbers(seconds, INT32_MAX) &&
         holds_numbers(weights, WEIGHT_TOTAL) && json_count(seconds) == json_count(weights) &&
         json_count(seconds) <= COURSE_POINTS_MAX)
         return course;
@@ -149,7 +142,7 @@ static cJSON *course_after(const cJSON *condition, const struct tick_news *news,
     build_append(weights, news->message && news->weight >= 0 ? build_int(news->weight)
                           : last                             ? build_copy(last)
                                                              : build_int(0));
-    build_append(seconds, build_int((now_ms - time_of(course, "began")) / 1000));
+    build_append(seconds, build_int((now_ms - json_time(course, "began")) / 1000));
     add_values(course, values, points);
     if (json_count(seconds) > COURSE_POINTS_MAX && json_get(course, "values"))
         drop_point(course);
@@ -248,10 +241,10 @@ void last_check_read(struct last_check *c, struct arena *arena, const cJSON *can
         return;
     c->message = arena_strndup(arena, message, (size_t)(line - message - 1));
     c->warning = strcmp(json_text(condition, "status"), "False") == 0;
-    c->at_ms = time_of(condition, "lastUpdateTime");
-    c->since_ms = time_of(condition, "lastTransitionTime");
+    c->at_ms = json_time(condition, "lastUpdateTime");
+    c->since_ms = json_time(condition, "lastTransitionTime");
     c->course = course_of(condition);
-    c->began_ms = time_of(c->course, "began");
+    c->began_ms = json_time(c->course, "began");
     c->values = json_get(c->course, "values");
     read_points(c, arena);
 }

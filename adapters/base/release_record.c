@@ -41,13 +41,6 @@ cJSON *release_record_parse(const cJSON *status)
     return NULL;
 }
 
-static int64_t time_at(const cJSON *object, const char *name)
-{
-    int64_t ms;
-
-    return kube_time_parse(json_text(object, name), &ms) ? ms : 0;
-}
-
 struct waiting release_record_waiting(const cJSON *record)
 {
     const cJSON *waits = json_get(record, "waits");
@@ -55,8 +48,8 @@ struct waiting release_record_waiting(const cJSON *record)
     for (enum release_wait wait = FOR_NOTHING + 1; waits && wait < FOR_COUNT; wait++) {
         if (strcmp(json_text(waits, "for"), release_wait_name(wait)) == 0)
             return (struct waiting){.what = (uint8_t)wait,
-                                    .since_ms = time_at(waits, "since"),
-                                    .until_ms = time_at(waits, "until"),
+                                    .since_ms = json_time(waits, "since"),
+                                    .until_ms = json_time(waits, "until"),
                                     .alerted = json_bool(waits, "alerted", false)};
     }
     return (struct waiting){0};

@@ -147,3 +147,10 @@ void kube_micro_time_format(char *out, int64_t wall_ms)
 {
     format(out, wall_ms, true);
 }
+
+int64_t json_time(const cJSON *object, const char *name)
+{
+    int64_t ms;
+
+    return kube_time_parse(json_str_or(object, name, ""), &ms) ? ms : 0;
+}

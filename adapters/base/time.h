@@ -7,6 +7,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "adapters/base/json.h"
+
 /* Days since 1970-01-01 of a date of the Gregorian calendar. */
 int64_t days_from_date(int64_t year, int64_t month, int64_t day);
 
@@ -20,6 +22,8 @@ int64_t days_from_date(int64_t year, int64_t month, int64_t day);
  *     2026-01-02T04:04:05+01:00
  */
 bool kube_time_parse(const char *text, int64_t *ret_ms);
+/* The time that a member of an object holds, or 0. */
+int64_t json_time(const cJSON *object, const char *name);
 /* metav1.Time: "2026-01-02T03:04:05Z". `out` holds KUBE_TIME_MAX bytes. */
 void kube_time_format(char *out, int64_t wall_ms);
 /* metav1.MicroTime: "2026-01-02T03:04:05.678000Z". */

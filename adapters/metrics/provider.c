@@ -40,15 +40,12 @@ bool metric_secret_is_public(const char *type, const char *key)
 
 const char *provider_text(struct arena *arena, const char *format, ...)
 {
-    struct strbuf b = STRBUF_INIT;
     const char *text;
     va_list args;
 
     va_start(args, format);
-    strbuf_addv(&b, format, args);
+    text = arena_vprintf(arena, format, args);
     va_end(args);
-    text = b.failed ? NULL : arena_strdup(arena, strbuf_str(&b));
-    strbuf_release(&b);
     return text ? text : "out of memory";
 }
 

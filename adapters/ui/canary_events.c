@@ -37,19 +37,12 @@ size_t canary_events_name_length(const char *event_name)
 
 /* ---- reading one ---- */
 
-static int64_t time_of(const cJSON *event, const char *name)
-{
-    int64_t ms;
-
-    return kube_time_parse(json_text(event, name), &ms) ? ms : 0;
-}
-
 static struct canary_event read_one(struct arena *arena, const cJSON *event)
 {
     const cJSON *metadata = json_get(event, "metadata");
     const char *values = json_str(json_get(metadata, "annotations"), EVENT_VALUES);
-    struct canary_event t = {.at_ms = time_of(event, "lastTimestamp"),
-                             .first_ms = time_of(event, "firstTimestamp"),
+    struct canary_event t = {.at_ms = json_time(event, "lastTimestamp"),
+                             .first_ms = json_time(event, "firstTimestamp"),
                              .count = json_int(event, "count", 1),
                              .warning = strcmp(json_text(event, "type"), "Warning") == 0,
                              .reason = arena_strdup(arena, json_text(event, "reason")),

@@ -67,13 +67,6 @@ const char *pod_trouble(struct arena *arena, const cJSON *pod)
 
 /* ---- crashes ---- */
 
-static int64_t time_at(const cJSON *object, const char *name)
-{
-    int64_t ms;
-
-    return kube_time_parse(json_text(object, name), &ms) ? ms : 0;
-}
-
 /* Has Kubernetes taken the pod away? Then the version is not to blame for its end. */
 static bool is_disrupted(const cJSON *pod)
 {
@@ -113,9 +106,9 @@ static void add_container(struct pod_survey *s, struct arena *arena, const cJSON
     const cJSON *metadata = json_get(pod, "metadata"), *ended = last_crash(container, is_init);
     const char *waits = json_text(json_at(container, "state", "waiting", NULL), "reason");
     bool loops = ended && strcmp(waits, "CrashLoopBackOff") == 0;
-    int64_t ended_ms = time_at(ended, "finishedAt");
+    int64_t ended_ms = json_time(ended, "finishedAt");
     /* It served until a moment ago, and still runs. On a lost node its status would say ready. */
-    bool hangs = !is_init && time_at(metadata, "creationTimestamp") < s->ready_ms &&
+    bool hangs = !is_init && json_time(metadata, "creationTimestamp") < s->ready_ms &&
                  json_at(container, "state", "running", NULL) &&
                  !json_bool(container, "ready", true) && s->crashes == 0;
     const char *cause;
@@ -137,7 +130,7 @@ static bool is_of_newest_template(struct pod_survey *s, struct arena *arena, con
 {
     const cJSON *metadata = json_get(pod, "metadata"), *labels = json_get(metadata, "labels");
     const char *hash = json_str(labels, "pod-template-hash");
-    int64_t created_ms = time_at(metadata, "creationTimestamp");
+    int64_t created_ms = json_time(metadata, "creationTimestamp");
 
     hash = hash ? hash : json_text(labels, "controller-revision-hash");
     if (s->template_hash && strcmp(s->template_hash, hash) != 0 && created_ms <= s->newest_ms)

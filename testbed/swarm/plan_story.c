@@ -32,22 +32,19 @@ struct teller {
 __attribute__((format(printf, 2, 3))) static const struct node *tree(struct teller *t,
                                                                      const char *format, ...)
 {
-    struct strbuf text = STRBUF_INIT;
     struct documents docs = {0};
     struct diags diags;
     const char *kept;
     va_list args;
 
     va_start(args, format);
-    strbuf_addv(&text, format, args);
+    kept = arena_vprintf(t->arena, format, args);
     va_end(args);
-    kept = arena_strdup(t->arena, strbuf_str(&text));
     diags_init(&diags, t->arena);
     if (kept)
-        (void)node_parse_all(t->arena, &diags, "plan", kept, text.len, NULL, &docs);
+        (void)node_parse_all(t->arena, &diags, "plan", kept, strlen(kept), NULL, &docs);
     assert(diags.errors == 0 || arena_failed(t->arena));
     diags_release(&diags);
-    strbuf_release(&text);
     return docs.count > 0 ? docs.items[0].root : NULL;
 }
 

@@ -35,15 +35,12 @@ const struct check_home *check_home_of(const struct check *c)
 
 const char *check_text(struct check *c, const char *format, ...)
 {
-    struct strbuf b = STRBUF_INIT;
     const char *text;
     va_list args;
 
     va_start(args, format);
-    strbuf_addv(&b, format, args);
+    text = arena_vprintf(c->keep, format, args);
     va_end(args);
-    text = arena_strdup(c->keep, strbuf_str(&b));
-    strbuf_release(&b);
     if (text == NULL)
         c->no_memory = true;
     return text ? text : "";

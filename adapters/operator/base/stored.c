@@ -20,13 +20,6 @@ revision_t configs_revision(const cJSON *configs)
     return r;
 }
 
-static ms_t time_of(const cJSON *object, const char *name)
-{
-    int64_t ms;
-
-    return kube_time_parse(json_text(object, name), &ms) ? ms : 0;
-}
-
 static uint8_t phase_of(const char *name)
 {
     enum phase phase = PHASE_NONE;
@@ -56,15 +49,15 @@ void status_read(const cJSON *canary, struct status *ret_status)
     ret_status->applied = text_revision(json_str(s, "lastAppliedSpec"));
     ret_status->promoted = text_revision(json_str(s, "lastPromotedSpec"));
     ret_status->configs = configs_revision(json_get(s, "trackedConfigs"));
-    ret_status->transition_ms = time_of(s, "lastTransitionTime");
+    ret_status->transition_ms = json_time(s, "lastTransitionTime");
     for (uint8_t i = 1; c && i < 4; i++) {
         if (strcmp(json_text(c, "status"), names[i]) == 0)
             ret_status->condition = i;
     }
     ret_status->stage = (uint8_t)release_record_stage(s);
     ret_status->condition_reason = phase_of(json_text(c, "reason"));
-    ret_status->condition_update_ms = time_of(c, "lastUpdateTime");
-    ret_status->condition_transition_ms = time_of(c, "lastTransitionTime");
+    ret_status->condition_update_ms = json_time(c, "lastUpdateTime");
+    ret_status->condition_transition_ms = json_time(c, "lastTransitionTime");
 }
 
 void checksum_read(const cJSON *canary, char out[16])
