@@ -80,23 +80,25 @@ static void end_refused_release(struct tick *t)
     mend_without_ticks(t);
 }
 
-static void run_tick(struct tick *t, enum tick_kind kind)
+/* Returns whether the Canary is at rest with nothing left to do. */
+static bool run_tick(struct tick *t, enum tick_kind kind)
 {
     struct job *j = t->job;
     const struct status before = j->rollout->stored;
+    bool rests;
 
     assert(j->loaded == t->uid); /* the rollout belongs to this Canary */
     t->kind = kind;
     if (kind == TICK_MEND || kind == TICK_REACT) {
         mend_tick(t);
-        return;
+        return false;
     }
     if (cannot_check(t)) {
         if (!release_needs_end(t)) {
             j->turn->looked = j->turn->looked == LOOKED_STARTS ? LOOKED_STARTS : LOOKED_QUIET;
             mend_what_was_skipped(t, (enum phase)before.phase);
             group_saw_target(t);
-            return;
+            return false;
         }
         t->kind = kind = TICK_UNCHECKED;
     }
@@ -106,7 +108,7 @@ static void run_tick(struct tick *t, enum tick_kind kind)
     if (kind != TICK_COMMAND || j->rollout->command != COMMAND_NONE)
         steps_run(t);
     if (tick_is_orphan(t))
-        return;
+        return false;
     if (kind == TICK_ANALYSIS && j->turn->looked != LOOKED_STARTS)
         survey_note(t, &before);
     mend_what_was_skipped(t, (enum phase)before.phase);
@@ -125,15 +127,12 @@ static void run_tick(struct tick *t, enum tick_kind kind)
     git_revert_request(t);
     command_close(t);
     extra_target_note(t);
-    if (kind == TICK_ANALYSIS && !j->wishes && !t->restless && j->turn->state == JOB_TICKING &&
-        phase_is_at_rest(j->rollout->stored.phase)) {
-        target_follow(t, &j->rollout->stored);
-        others_set_patience(t);
-        settle(j, t);
-    } else {
+    rests = kind == TICK_ANALYSIS && !j->wishes && !t->restless && j->turn->state == JOB_TICKING &&
+            phase_is_at_rest(j->rollout->stored.phase);
+    if (!rests)
         extra_metrics_ask(t);
-    }
     end_refused_release(t);
+    return rests;
 }
 
 /* The rollout belongs to an earlier Canary with the same name. Forget it. */
@@ -215,6 +214,7 @@ bool job_tick(struct job *j, enum tick_kind kind)
 {
     struct whole_tick whole;
     struct tick *t = &whole.t;
+    bool rests = false;
     int code;
 
     if (j->turn->state > JOB_REFUSED)
@@ -232,15 +232,16 @@ bool job_tick(struct job *j, enum tick_kind kind)
     } else if (code != 0) {
         end_unread(j);
     } else {
-        run_tick(t, kind);
+        rests = run_tick(t, kind);
         j->turn->left_overs = t->reads.met_left_over ? count_up(j->turn->left_overs) : 0;
-        if (j->spec) /* a Canary that has settled has given its spec up */
-            target_follow(t, &j->rollout->stored);
+        target_follow(t, &j->rollout->stored);
         if (kind != TICK_REACT)
             count_tick(t);
     }
-    if (code == 0 && j->spec)
+    if (code == 0)
         others_set_patience(t);
+    if (rests)
+        settle(j, t); /* it gives the spec up, so it comes last */
     tick_close(t);
     others_update(j);
     return !t->ask->gave_way;
