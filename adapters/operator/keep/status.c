@@ -306,6 +306,9 @@ int status_save_cookies(struct tick *t, struct strbuf *reterr_text)
     struct kube_error error = {0};
     int code = -EAGAIN;
 
+    /* While an end is repeated, t->canary has the status from before it, which is not stored. */
+    if (t->job->keep->end == END_REPEATED && t->keep->latest == NULL)
+        t->keep->latest = kube_cache_read(t->op->cluster.canaries->cache, t->job->ns, t->job->name);
     for (int attempt = 0; attempt < 4; attempt++) {
         cJSON *object = build_copy(newest(t));
 
