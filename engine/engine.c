@@ -50,8 +50,11 @@ void rollout_refuse(struct rollout *r, struct step *out)
 
 bool rollout_reacts(const struct status *status, const struct spec *spec)
 {
+    bool under_way = status->phase >= PHASE_PROGRESSING && status->phase <= PHASE_FINALISING;
+
+    /* After a failed promotion, the canary keeps its users although the release has ended. */
     return deviates(spec, REACT_AT_ONCE) && deviates(spec, USERS_FOLLOW_PODS) &&
-           status->phase >= PHASE_PROGRESSING && status->phase <= PHASE_FINALISING;
+           (under_way || status->canary_weight > 0);
 }
 
 /* ---- the open ask ---- */
@@ -91,8 +94,10 @@ bool rollout_yields(const struct rollout *r)
     if ((r->memory & MEMORY_ROLLING_BACK) || (r->facts & F_POST_ROLLOUT))
         return false;
     if (asks_for_routes(r))
-        return r->move == USERS_STEP || r->move == USERS_RETURN;
-    return r->ask_kind == ASK_PROVIDERS || r->ask_kind == ASK_HOOK || r->ask_kind == ASK_PROMOTE;
+        return r->move == USERS_STEP || r->move == USERS_RETURN || r->move == USERS_MAKE_WAY;
+    if (r->ask_kind == ASK_PROMOTE)
+        return !r->recreates; /* its users have already left the primary */
+    return r->ask_kind == ASK_PROVIDERS || r->ask_kind == ASK_HOOK;
 }
 
 bool rollout_is_urgent(const struct rollout *r)
@@ -108,7 +113,8 @@ bool rollout_carries(const struct rollout *r)
     bool sets = r->ask_kind == ASK_ROUTES_SET;
     int32_t weight = sets ? r->next_canary : r->stored.canary_weight;
 
-    return (sets && r->move == USERS_CARRIED) ||
+    return (asks_for_routes(r) && r->move == USERS_MAKE_WAY) ||
+           (sets && r->move == USERS_CARRIED) ||
            ((r->memory & MEMORY_CARRIES) && weight == WEIGHT_TOTAL);
 }
 

@@ -63,7 +63,7 @@ bool member_has_news(const struct fleet_member *m)
 
 static bool waits_to_rejoin(const struct fleet_member *m)
 {
-    return member_is(m, F_FAILED) && member_remembers(m, MEMORY_WAITS_OTHERS | MEMORY_RETRYING);
+    return member_is(m, F_FAILED) && member_remembers(m, MEMORY_WAITS_GROUP | MEMORY_RETRYING);
 }
 
 /* Has the member failed by its own fault, and has nothing changed since? */

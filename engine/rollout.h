@@ -103,16 +103,12 @@ enum memory_flag {
     MEMORY_UNMEASURED = 1 << 11,
     /* The primary runs a version that never succeeded. Kept until one does. */
     MEMORY_PRIMARY_AHEAD = 1 << 12,
-    /* The reasons why a release may not start yet. MEMORY_WAITS has all of them. */
-    MEMORY_WAITS_WINDOW = 1 << 15,
-    /*
-     * In phase Waiting the release waits for its turn. In later phases it waits for its group, to
-     * be promoted or to be tried again.
-     */
-    MEMORY_WAITS_OTHERS = 1 << 14,
-    MEMORY_WAITS = MEMORY_WAITS_WINDOW | MEMORY_WAITS_OTHERS,
     MEMORY_GROUP_FAILED = 1 << 13, /* kept until all members of its group are back */
-    MEMORY_TAKEN_BACK = MEMORY_GROUP_FAILED | MEMORY_WAITS_OTHERS, /* by another member's fault */
+    /* Nothing is wrong with this version, and it goes on when the rest of its group does. */
+    MEMORY_WAITS_GROUP = 1 << 14,
+    MEMORY_WAITS_WINDOW = 1 << 15,
+    MEMORY_WAITS = MEMORY_WAITS_WINDOW | MEMORY_WAITS_GROUP,
+    MEMORY_TAKEN_BACK = MEMORY_GROUP_FAILED | MEMORY_WAITS_GROUP, /* by another member's fault */
     /* The upper half counts the checks in a row that could not read a metric source. */
     MEMORY_UNREAD_ONE = 1 << 16,
 };
@@ -166,8 +162,7 @@ enum duty { DUTY_USERS = 1 << 0, DUTY_SWITCH = 1 << 1, DUTY_MEMORY = 1 << 2 };
 /* Why this tick's check is incomplete although no metric has failed. Each is a bit. */
 enum check_gap { GAP_UNREAD = 1 << 0, GAP_FEW_REQUESTS = 1 << 1 };
 
-/* Why routes are written. The driver may give up a step or a return, and must hurry the last two.
- */
+/* Why routes are written. rollout_yields() and rollout_is_urgent() tell the driver what follows. */
 enum user_move {
     USERS_STEP = 1, /* the release takes a step */
     USERS_WATCH,    /* the watch gets all users */
@@ -175,6 +170,7 @@ enum user_move {
     USERS_LEAVE,    /* the release ends or starts over */
     USERS_FLEE,     /* users are on a side without pods, or where no step has sent them */
     USERS_CARRIED,  /* the canary serves in place of a primary without pods */
+    USERS_MAKE_WAY, /* they leave a primary whose promotion will stop all of its pods */
 };
 
 /* Where the procedures of a tick have stopped, innermost first (engine/tick/procedure.h). */

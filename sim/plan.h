@@ -33,6 +33,7 @@ struct standing {
 struct world_plan {
     int32_t replicas;              /* of the target, and of the primary copied from it */
     int32_t surge;                 /* pods replaced at a time; 0 = all at once */
+    bool recreates;                /* the old pods stop before the new ones start */
     ms_t startup_ms;               /* of revisions not named */
     int32_t deployment_deadline_s; /* the Deployment's own progressDeadlineSeconds; 600 */
     const struct revision_plan *revisions;

@@ -78,6 +78,8 @@ void side_set(struct world *w, struct side *s, revision_t revision, int32_t desi
         s->state = SIDE_AUTO;
         ready = 0;
     }
+    if (s->revision != revision && w->plan->world.recreates)
+        ready = 0;
     s->old = s->exists && !complete ? (ready < desired ? ready : desired) : 0;
     s->kept = complete ? kept : 0;
     s->complete = complete;
@@ -86,7 +88,8 @@ void side_set(struct world *w, struct side *s, revision_t revision, int32_t desi
     s->desired = desired;
     s->since_ms = w->now_ms;
     s->startup_ms = startup_of(w, revision);
-    s->surge = complete ? 0 : w->plan->world.surge; /* 0 = all pods start at one time */
+    s->surge =
+        complete || w->plan->world.recreates ? 0 : w->plan->world.surge; /* 0 = all at once */
 }
 
 void side_settle(struct world *w, struct side *s, revision_t revision, int32_t desired)
@@ -340,6 +343,7 @@ void world_answer_ready(struct world *w, bool primary, struct answer *out)
         out->lack = LACK_GROWING;
     out->can_serve =
         primary && (s->state == SIDE_GROWING || (p.growing && 2 * p.available >= p.desired));
+    out->recreates = !primary && w->spec->pods.recreates;
     if (!primary)
         answer_crashes(w, out);
     if (!an->present)

@@ -176,6 +176,7 @@ enum finding_group {
     X(CM741, WARNING, POLICY, "members of a group with different steps")                           \
     X(CM750, INFO, POLICY, "pods that stop while requests still arrive")                           \
     X(CM751, WARNING, POLICY, "Deployment that does not fit weight by pods")                       \
+    X(CM752, WARNING, POLICY, "promotion that stops every pod that has users")                     \
     X(CM801, WARNING, POLICY, "alert without severity")                                            \
     X(CM802, ERROR, POLICY, "alert address is not a URL")                                          \
     X(CM803, WARNING, POLICY, "chat webhook address in plain text")                                \

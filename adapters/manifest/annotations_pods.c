@@ -22,7 +22,8 @@ struct pod_total pod_total_of(const cJSON *deployment)
 
     return (struct pod_total){
         .replicas = replicas < 0 || replicas > INT32_MAX ? 0 : (int32_t)replicas,
-        .no_surge = is_zero(json_at(spec, "strategy", "rollingUpdate", "maxSurge", NULL))};
+        .no_surge = is_zero(json_at(spec, "strategy", "rollingUpdate", "maxSurge", NULL)),
+        .recreates = strcmp(json_str_or(json_get(spec, "strategy"), "type", ""), "Recreate") == 0};
 }
 
 static bool can_split_pods(const struct annotation *a, const struct spec *s)

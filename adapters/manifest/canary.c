@@ -404,6 +404,7 @@ int canary_read(struct arena *arena, struct diags *diags, const struct document 
     annotations_read(&r, doc->root, &c->spec);
     if (c->spec.weight_by_pods)
         c->spec.pods = options->pods;
+    c->spec.pods.recreates = options->pods.recreates && !c->spec.is_worker;
     return reader_result(&r);
 }
 

@@ -260,7 +260,8 @@ void story_as_scenario(struct strbuf *out, const struct proved_canary *canary, c
     yaml_write_text(out, title);
     strbuf_addc(out, '\n');
     add_profile(&w);
-    strbuf_adds(out, "world: {replicas: 4, startup: 0s}\n");
+    strbuf_addf(out, "world: {replicas: 4, startup: 0s%s}\n",
+                w.spec->pods.recreates ? ", deployment: {strategy: Recreate}" : "");
     add_timeline(&w);
     w.heading = "metrics:\n";
     add_all_calls(&w, ASK_METRIC, w.spec->analysis.metric_count, json_get(analysis, "metrics"));

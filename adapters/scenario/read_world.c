@@ -79,15 +79,31 @@ static void read_autoscaler(struct loader *l, struct canary_draft *c, const stru
     field_leave(&l->r);
 }
 
+static void read_deployment(struct loader *l, struct world_plan *w, const struct node *n)
+{
+    static const char *const names[] = {"progressDeadlineSeconds", "strategy", NULL};
+    static const char *const strategies[] = {"RollingUpdate", "Recreate", NULL};
+    uint32_t strategy;
+
+    field_enter(&l->r, "deployment");
+    if (n && field_map(&l->r, n, names)) {
+        field_int32(&l->r, node_get(n, "progressDeadlineSeconds"), 1, 1000000000,
+                    &w->deployment_deadline_s);
+        field_enter(&l->r, "strategy");
+        if (field_choice(&l->r, node_get(n, "strategy"), strategies, "strategy", &strategy))
+            w->recreates = strategy == 1;
+        field_leave(&l->r);
+    }
+    field_leave(&l->r);
+}
+
 void read_world(struct loader *l, struct canary_draft *c, const struct node *n)
 {
     static const char *const names[] = {"start",    "revision",   "replicas",  "startup",
                                         "surge",    "revisions",  "configs",   "autoscaler",
                                         "matching", "deployment", "canMirror", NULL};
     static const char *const starts[] = {"initialized", "new", NULL};
-    static const char *const deployment_names[] = {"progressDeadlineSeconds", NULL};
     struct world_plan *w = &c->world;
-    const struct node *d;
     const char *text;
     uint32_t start;
     double share;
@@ -118,12 +134,7 @@ void read_world(struct loader *l, struct canary_draft *c, const struct node *n)
         if (field_bool(&l->r, node_get(n, "canMirror"), &can_mirror))
             w->mirror_unreported = !can_mirror;
         field_leave(&l->r);
-        field_enter(&l->r, "deployment");
-        d = node_get(n, "deployment");
-        if (d && field_map(&l->r, d, deployment_names))
-            field_int32(&l->r, node_get(d, "progressDeadlineSeconds"), 1, 1000000000,
-                        &w->deployment_deadline_s);
-        field_leave(&l->r);
+        read_deployment(l, w, node_get(n, "deployment"));
         if (field_text(&l->r, node_get(n, "revision"), &text))
             w->first = draft_revision(l, c, text);
         if (field_text(&l->r, node_get(n, "configs"), &text))

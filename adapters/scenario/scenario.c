@@ -97,8 +97,10 @@ static const struct spec *make_spec(struct loader *l, const struct canary_draft 
 {
     struct document *doc = arena_alloc(l->arena, sizeof *doc);
     struct canary *canary = arena_alloc(l->arena, sizeof *canary);
-    struct canary_options options = {
-        .mesh_provider = provider, .cluster_name = l->cluster_name, .deviations = deviations};
+    struct canary_options options = {.mesh_provider = provider,
+                                     .cluster_name = l->cluster_name,
+                                     .deviations = deviations,
+                                     .pods.recreates = c->world.recreates};
     struct diags said; /* what is wrong with a Canary is said once, not for each run */
     struct node *root;
 

@@ -25,7 +25,7 @@ static void forget_pass(struct tick *t, enum group_stage stage)
 {
     t->r->company.stage = (uint8_t)stage;
     if (has(t, F_ANALYSING) && !was_taken_back(t->r->memory))
-        forget(t, MEMORY_WAITS_OTHERS);
+        forget(t, MEMORY_WAITS_GROUP);
 }
 
 void lose_place_in_group(struct tick *t)
@@ -47,7 +47,7 @@ bool has_kept_its_place(const struct tick *t)
 
     if (watch_lacks_users(t))
         return false;
-    if (remembers(t, MEMORY_WAITS_OTHERS)) /* it was ready for the promotion */
+    if (remembers(t, MEMORY_WAITS_GROUP)) /* it was ready for the promotion */
         return r->canary >= (pace_has_weights(t->s) ? spec_max_weight(t->s) : 0);
     return steps_taken(t, &r->status, r->canary) == r->company.step;
 }
@@ -212,10 +212,10 @@ bool prepare_rejoin(struct tick *t)
     if (!obeys_group(t))
         return false;
     if (!has(t, F_FAILED) || t->r->target != t->r->status.applied) {
-        forget(t, MEMORY_WAITS_OTHERS); /* the revision that was taken back is gone */
+        forget(t, MEMORY_WAITS_GROUP); /* the revision that was taken back is gone */
         return false;
     }
-    if (!remembers(t, MEMORY_WAITS_OTHERS | MEMORY_RETRYING) || t->r->command != COMMAND_NONE)
+    if (!remembers(t, MEMORY_WAITS_GROUP | MEMORY_RETRYING) || t->r->command != COMMAND_NONE)
         return false;
     prepare_question(t, QUESTION_REJOIN);
     return true;
@@ -224,7 +224,7 @@ bool prepare_rejoin(struct tick *t)
 void rejoin_group(struct tick *t)
 {
     event(t, EVENT_GROUP_REJOIN);
-    forget(t, MEMORY_WAITS_OTHERS);
+    forget(t, MEMORY_WAITS_GROUP);
     remember(t, MEMORY_RETRYING);
 }
 
@@ -262,10 +262,10 @@ static flow_t wait_for_group(struct tick *t, enum advance advance)
         if (c->stage == STAGE_MOVING && c->step == step_before(t, advance))
             return NEXT;
         if (advance != ADVANCE_PROMOTION) {
-            forget(t, MEMORY_WAITS_OTHERS);
-        } else if (!remembers(t, MEMORY_WAITS_OTHERS)) {
+            forget(t, MEMORY_WAITS_GROUP);
+        } else if (!remembers(t, MEMORY_WAITS_GROUP)) {
             /* Once all have stored this, all are promoted, even if the process dies in between. */
-            prepare_save(t, SAVE_MEMORY)->memory |= MEMORY_WAITS_OTHERS;
+            prepare_save(t, SAVE_MEMORY)->memory |= MEMORY_WAITS_GROUP;
             MUST(ASK_SAVE);
         }
         c->step = step_before(t, advance);
@@ -301,10 +301,10 @@ flow_t wait_for_turn(struct tick *t)
         if (c->has_turn)
             return NEXT;
         note_wait(t, FOR_TURN);
-        if (!has(t, F_STARTING) || !waits_for(t, MEMORY_WAITS_OTHERS))
+        if (!has(t, F_STARTING) || !waits_for(t, FOR_TURN))
             with_text(t, event(t, EVENT_TURN_WAIT));
         if (has(t, F_STARTING))
-            CALL(hold_release(t, MEMORY_WAITS_OTHERS));
+            CALL(hold_release(t, FOR_TURN));
     }
     return END;
 }

@@ -28,7 +28,7 @@ uint16_t steps_taken(const struct tick *t, const struct status *status, int32_t 
 void company_load(struct rollout *r)
 {
     bool ready =
-        (r->memory & MEMORY_WAITS_OTHERS) != 0 &&
+        (r->memory & MEMORY_WAITS_GROUP) != 0 &&
         (r->stored.phase == PHASE_PROGRESSING || r->stored.phase == PHASE_WAITING_PROMOTION);
 
     r->company.stage = ready ? STAGE_RECALLED : STAGE_CHECKING;
@@ -95,7 +95,7 @@ void company_end_tick(struct tick *t)
         (c->stage == STAGE_PASSED || (has(t, F_MEND) && c->stage != STAGE_CHECKING)))
         return; /* a correction that moved users has already reset the stage */
     if (analysing && c->in_group)
-        step = remembers(t, MEMORY_WAITS_OTHERS) ? STEP_PROMOTION : steps_taken(t, stored, weight);
+        step = remembers(t, MEMORY_WAITS_GROUP) ? STEP_PROMOTION : steps_taken(t, stored, weight);
     if (c->stage != STAGE_MOVING && step > c->step)
         step = c->step; /* after a crash the routes may have less than the status says */
     if (!analysing || c->stage != STAGE_MOVING || step != c->step)

@@ -10,12 +10,16 @@ static void end_pause(struct tick *t)
 
 /* ---- the copy ---- */
 
-/* With strategy Recreate, the copy stops all pods of the primary. An A/B route has no weight for
- * all users. */
+/*
+ * With strategy Recreate, the copy stops all pods of the primary. In an A/B test it has the users
+ * who do not match, whatever the weight.
+ */
 static bool users_must_leave_primary(const struct tick *t)
 {
-    return t->r->recreates && deviates(t->s, CAPACITY_FIRST) && has_routes(t) && !t->r->match &&
-           t->r->canary < WEIGHT_TOTAL && !t->r->primary_is_new;
+    const struct rollout *r = t->r;
+
+    return r->recreates && deviates(t->s, CAPACITY_FIRST) && has_routes(t) && !r->primary_is_new &&
+           (r->canary < WEIGHT_TOTAL || (r->match && !remembers(t, MEMORY_CARRIES)));
 }
 
 static flow_t copy_to_primary(struct tick *t)
@@ -29,7 +33,7 @@ static flow_t copy_to_primary(struct tick *t)
             MUST(ASK_SAVE);
         }
         if (users_must_leave_primary(t))
-            CALL(move_all_to_canary(t, USERS_STEP));
+            CALL(move_all_to_canary(t, USERS_MAKE_WAY));
         event(t, EVENT_COPY);
         note_obstacle(t, FOR_NOTHING);
         ASK(ASK_PROMOTE);
@@ -39,8 +43,11 @@ static flow_t copy_to_primary(struct tick *t)
                 CALL(move_users(t, USERS_LEAVE, r->canary));
             return END;
         }
-        if (users_must_leave_primary(t))
+        if (users_must_leave_primary(t)) {
             r->canary = WEIGHT_TOTAL;
+            if (r->match) /* so that the route keeps taking those who do not match */
+                remember(t, MEMORY_CARRIES);
+        }
     }
     return NEXT;
 }
@@ -50,8 +57,9 @@ struct save *prepare_phase_and_weight(struct tick *t, enum phase phase)
 {
     const struct rollout *r = t->r;
     struct save *save = prepare_phase(t, phase);
+    bool stands_in = r->recreates && remembers(t, MEMORY_CARRIES);
 
-    save->weight = has_weights(t) && !r->match ? r->canary : r->status.canary_weight;
+    save->weight = (has_weights(t) && !r->match) || stands_in ? r->canary : r->status.canary_weight;
     return save;
 }
 

@@ -98,10 +98,15 @@ static bool compares_capacity(const struct tick *t)
     return deviates(t->s, CAPACITY_FIRST) && has_routes(t) && !t->s->lacks_replicas;
 }
 
+static bool goes_forward(enum user_move why)
+{
+    return why == USERS_STEP || why == USERS_WATCH || why == USERS_MAKE_WAY;
+}
+
 /* During a promotion both sides run a version that has passed, so users are well where they are. */
 static bool is_planned(const struct tick *t, enum user_move why, int32_t canary)
 {
-    if (why == USERS_STEP || why == USERS_WATCH)
+    if (goes_forward(why))
         return true;
     return has(t, F_PROMOTING | F_FINALISING) &&
            (why == USERS_RETURN || (why == USERS_FLEE && canary == WEIGHT_TOTAL));
@@ -109,7 +114,8 @@ static bool is_planned(const struct tick *t, enum user_move why, int32_t canary)
 
 static enum release_wait wait_of_move(const struct tick *t)
 {
-    return t->r->next_canary > t->r->canary ? FOR_MISSING_PODS : FOR_PRIMARY;
+    return t->r->next_canary > t->r->canary || t->r->move == USERS_MAKE_WAY ? FOR_MISSING_PODS
+                                                                            : FOR_PRIMARY;
 }
 
 static enum pods_patience patience_of_move(const struct tick *t)
@@ -203,7 +209,7 @@ static flow_t make_room(struct tick *t, int32_t primary, int32_t canary, bool mi
 flow_t try_routes(struct tick *t, enum user_move why, int32_t primary, int32_t canary, bool mirror)
 {
     RESUMABLE(t) {
-        if (why != USERS_STEP && why != USERS_WATCH)
+        if (!goes_forward(why))
             lose_place_in_group(t);
         t->r->move = (uint8_t)why;
         prepare_routes(t, primary, canary, mirror);

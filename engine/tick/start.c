@@ -29,7 +29,8 @@ static flow_t wait_at_rollout_gate(struct tick *t)
 {
     RESUMABLE(t) {
         note_closed_gate(t);
-        if (t->r->stored.phase == PHASE_WAITING && !remembers(t, MEMORY_WAITS))
+        if (t->r->stored.phase == PHASE_WAITING && !remembers(t, MEMORY_WAITS) &&
+            t->r->waiting.what != FOR_TURN)
             return END;
         forget(t, MEMORY_WAITS); /* now it waits for this approval */
         if (tells_first(t))
@@ -62,14 +63,14 @@ static flow_t confirm_rollout(struct tick *t)
 /* ---- the start ---- */
 
 /*
- * After a failed promotion the canary may hold the traffic. If the primary is back, it takes the
- * traffic, so that the new revision goes step by step. Otherwise the canary keeps it.
+ * After a failed promotion the canary may hold the traffic. The new revision has not earned it, so
+ * a primary with ready pods takes it, even halfway through its update.
  */
 static bool primary_takes_users_back(const struct tick *t)
 {
     const struct rollout *r = t->r;
-    /* Leave the canary no partial share, which would count as steps of the new revision. */
-    bool can = r->primary_ready || (r->primary_pods == PODS_SOME && r->canary < WEIGHT_TOTAL);
+    bool must = r->canary < WEIGHT_TOTAL || deviates(t->s, REACT_AT_ONCE);
+    bool can = r->primary_ready || (r->primary_pods == PODS_SOME && must);
 
     return remembers(t, MEMORY_PRIMARY_LOST) && deviates(t->s, SAFE_ROLLBACK) && can &&
            r->canary != 0 && has_routes(t);

@@ -49,10 +49,10 @@ void forget_release(struct tick *t);
 
 /* ---- windows.c ---- */
 
-/* Is this reason to wait, a bit of MEMORY_WAITS, already stored and announced? */
-bool waits_for(const struct tick *t, uint32_t reason);
+/* Is this reason to wait, FOR_WINDOW or FOR_TURN, already stored and announced? */
+bool waits_for(const struct tick *t, enum release_wait reason);
 /* Hold the release. One that has not started gets phase Waiting. Ends the tick. */
-flow_t hold_release(struct tick *t, uint32_t reason);
+flow_t hold_release(struct tick *t, enum release_wait reason);
 /* Each goes on only if the release fits into the window that is open. */
 flow_t wait_for_window_to_start(struct tick *t);
 flow_t wait_for_window_to_step(struct tick *t);

@@ -3,18 +3,29 @@
 #include "engine/pace.h"
 #include "engine/tick/tick.h"
 
-bool waits_for(const struct tick *t, uint32_t reason)
+/* The record says that a release waits for its turn. Flight records of 0.4.1 borrow a bit. */
+static uint32_t flag_of(const struct tick *t, enum release_wait reason)
 {
-    return has(t, F_IN_PROGRESS) && remembers(t, reason);
+    assert(reason == FOR_WINDOW || reason == FOR_TURN);
+    if (reason == FOR_WINDOW)
+        return MEMORY_WAITS_WINDOW;
+    return deviates(t->s, RELEASE_RECORD) ? 0 : MEMORY_WAITS_GROUP;
 }
 
-flow_t hold_release(struct tick *t, uint32_t reason)
+bool waits_for(const struct tick *t, enum release_wait reason)
+{
+    uint32_t flag = flag_of(t, reason);
+
+    return has(t, F_IN_PROGRESS) && (flag ? remembers(t, flag) : t->r->waiting.what == reason);
+}
+
+flow_t hold_release(struct tick *t, enum release_wait reason)
 {
     RESUMABLE(t) {
         if (waits_for(t, reason))
             return END;
         forget(t, MEMORY_WAITS);
-        remember(t, reason);
+        remember(t, flag_of(t, reason));
         if (has(t, F_STARTING))
             prepare_phase(t, PHASE_WAITING);
         else
@@ -44,7 +55,7 @@ static bool fits_window(struct tick *t, ms_t done_ms)
     note_wait(t, start_ms == MS_NEVER ? FOR_SPEC : FOR_WINDOW);
     if (deviates(t->s, RELEASE_RECORD) && start_ms != MS_NEVER)
         t->r->waiting.until_ms = start_ms;
-    if (!waits_for(t, MEMORY_WAITS_WINDOW)) {
+    if (!waits_for(t, FOR_WINDOW)) {
         struct note *n = event(t, start_ms == MS_NEVER ? EVENT_WINDOW_NONE : EVENT_WINDOW_WAIT);
 
         n->x = (double)length_ms;
@@ -57,7 +68,7 @@ flow_t wait_for_window_to_start(struct tick *t)
 {
     RESUMABLE(t) {
         if (!fits_window(t, 0))
-            CALL(hold_release(t, MEMORY_WAITS_WINDOW));
+            CALL(hold_release(t, FOR_WINDOW));
     }
     return NEXT;
 }
@@ -68,7 +79,7 @@ flow_t wait_for_window_to_step(struct tick *t)
     RESUMABLE(t) {
         if (!fits_window(t, t->s->analysis.interval_ms)) {
             reset_unjudged(t); /* nobody is on the new version */
-            RETURN(hold_release(t, MEMORY_WAITS_WINDOW));
+            RETURN(hold_release(t, FOR_WINDOW));
         }
         forget(t, MEMORY_WAITS_WINDOW);
     }

@@ -74,7 +74,7 @@ static const char *breach_of_group(const struct move *m, const struct prove_worl
     if (is_late(other))
         return NULL;
     if ((m->facts & MOVE_PROMOTED) &&
-        (ahead || !is(other, F_ANALYSING) || !(other->memory & MEMORY_WAITS_OTHERS)))
+        (ahead || !is(other, F_ANALYSING) || !(other->memory & MEMORY_WAITS_GROUP)))
         return "a member can be promoted before the others of its group have passed";
     if (advances(m) && (ahead || !is(other, F_ANALYSING)))
         return "a member can get more than one step ahead of its group";

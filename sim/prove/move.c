@@ -239,10 +239,13 @@ static void perform(struct move *m, struct answer *out)
         w->primary_weight = q->primary;
         w->canary_weight = q->canary;
         w->mirrored = q->flag;
+        m->facts |= m->now.rollout.move == USERS_MAKE_WAY ? MOVE_MADE_WAY : 0;
     } else if (q->kind == ASK_SCALE_UP || q->kind == ASK_SCALE_ZERO) {
         w->scaled_up = q->kind == ASK_SCALE_UP;
     } else if (q->kind == ASK_PROMOTE) {
         m->facts |= primary_runs_target(w) ? 0 : MOVE_PROMOTED;
+        if (m->spec->pods.recreates && !primary_runs_target(w) && w->canary_weight < WEIGHT_TOTAL)
+            m->facts |= MOVE_STOPS_SERVING;
         w->copied |= !primary_runs_target(w) && w->target == w->stored.applied &&
                      w->configs == w->stored.configs;
         w->primary = w->target;
@@ -267,6 +270,7 @@ static void answer_pods(struct move *m, enum reply_kind kind, struct answer *out
     out->lack = kind == REPLY_GROWING   ? LACK_GROWING
                 : kind == REPLY_EVICTED ? LACK_STANDING
                                         : LACK_ROLLING;
+    out->recreates = side_asked(m) == ON_CANARY && m->spec->pods.recreates;
     out->can_serve = side_asked(m) == ON_PRIMARY && kind == REPLY_GROWING;
     if (side_asked(m) == ON_CANARY)
         out->crashes = out->no_pods || kind == REPLY_EVICTED ? CRASHES_NONE

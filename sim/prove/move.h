@@ -141,6 +141,8 @@ struct prove_reply {
 #define MOVE_WAS_REVERTED    MOVE_FACT(28) /* before it, the canary ran the promoted version again */
 #define MOVE_HAD_ROOM        MOVE_FACT(35) /* the last answer about capacity was yes */
 #define MOVE_LACKED_ROOM     MOVE_FACT(36) /* some answer about capacity was no */
+#define MOVE_STOPS_SERVING   MOVE_FACT(37) /* strategy Recreate stops the pods of a primary that has users */
+#define MOVE_MADE_WAY        MOVE_FACT(38) /* all users leave such a primary, which is part of its promotion */
 /* for the claims of sim/prove/annotations.h */
 #define MOVE_LAST_CHANCE     MOVE_FACT(40) /* a failed check would use up the threshold */
 #define MOVE_WATCHED         MOVE_FACT(41) /* the watch had all users */

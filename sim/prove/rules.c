@@ -16,7 +16,7 @@ static int32_t weight_after(const struct move *m)
 
 static bool advances(const struct move *m)
 {
-    return weight_after(m) > weight_before(m) || (m->facts & MOVE_PROMOTED);
+    return weight_after(m) > weight_before(m) || (m->facts & (MOVE_PROMOTED | MOVE_MADE_WAY));
 }
 
 static bool has_no_pods(const struct move *m, enum prove_side side)
@@ -139,6 +139,8 @@ static bool sends_users_to_no_pods(const struct move *m)
 {
     bool canary_served = m->before->world.scaled_up && !has_no_pods(m, ON_CANARY);
 
+    if ((m->facts & MOVE_STOPS_SERVING) && spec_has_routes(m->spec))
+        return true;
     if (weight_after(m) > weight_before(m))
         return may_have_no_pods(m, ON_CANARY);
     if (weight_after(m) < weight_before(m))
@@ -223,7 +225,7 @@ const struct prove_rule prove_rules[] = {
     {"checked-steps", 0, BY_OTHERS | MOVE_PASSED | MOVE_FORCED | MOVE_PRIMARY_DOWN, advances_unchecked,
      "after its first step, a release only advances on a passed check",
      "a release can advance without a passed check"},
-    {"step-by-step", 0, BY_OTHERS | MOVE_PRIMARY_DOWN, jumps,
+    {"step-by-step", 0, BY_OTHERS | MOVE_PRIMARY_DOWN | MOVE_MADE_WAY, jumps,
      "the traffic never jumps past the next step",
      "the traffic can jump past the next step"},
     {"only-forward", MOVE_WAS_UNDER_WAY, 0, fails_what_serves,

@@ -47,13 +47,6 @@ static void judge_move(struct stage *s, const struct watched *w, const struct se
         rule_broken(s, RULE_LOAD, w, "a promotion does not wait for the pods of the primary");
 }
 
-/* The promotion has failed halfway: the primary has two versions, and Kubernetes has given up. */
-static bool stands_in_after_failure(const struct seen *now)
-{
-    return now->users.share[SIDE_CANARY] == 100 && now->stalled[SIDE_PRIMARY] &&
-           now->updates[SIDE_PRIMARY];
-}
-
 void load_change(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
 {
     int was = w->seen.users.share[SIDE_CANARY], share = now->users.share[SIDE_CANARY];
@@ -63,7 +56,7 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
      * The primary's own image is nothing new to them. */
     if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY])
         w->progress.inherited =
-            share > 0 && primary_can_serve(now) && !stands_in_after_failure(now) &&
+            share > 0 && primary_can_serve(now) &&
             strcmp(now->version[SIDE_CANARY], now->version[SIDE_PRIMARY]) != 0 &&
             strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0;
     if (share == 0 || now->alike)

@@ -11,4 +11,7 @@ timeline:
   - {at: 79s, command: promote}
   - {at: 123s, deploy: v3}
 expect:
-  states: [{at: 123s, phase: Failed, canaryWeight: 100}, {at: 135s, phase: Progressing}]
+  states:
+    - {at: 123s, phase: Failed, canaryWeight: 100}
+    - {at: 125s, canaryWeight: 0}
+    - {at: 3m5s, phase: Progressing}

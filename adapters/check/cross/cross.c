@@ -101,6 +101,14 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                                  "%s %s has no preStop hook: if it stops at once at SIGTERM, "
                                  "each release loses requests",
                                  cross_kind_word(o->kind), cross_text(p->x, r->name)));
+    if ((o->flags & FLAG_RECREATES) && !cd->moves_users)
+        check_find_at(p->c, check_rules[CM752].severity, CM752, cd->seat.file, r->line, r->col,
+                      ".spec.targetRef.name",
+                      "use RollingUpdate, or annotate the Canary with coalmine.dev/weight-by: pods",
+                      check_text(p->c,
+                                 "Deployment %s has strategy Recreate, and its users have nowhere "
+                                 "to go while the primary restarts",
+                                 cross_text(p->x, r->name)));
     check_split(p, cd, r, o);
     if (cd->deadline < o->a && cd->deadline > 0)
         check_find_at(

@@ -41,6 +41,7 @@ enum {
     FLAG_NO_PRE_STOP = 64, /* Deployment, DaemonSet */
     FLAG_REPLICAS = 8,     /* Deployment: its file sets replicas above 0 */
     FLAG_SINGLE = 16,      /* Deployment: one pod, and maxSurge: 0 */
+    FLAG_RECREATES = 32,   /* Deployment */
     FLAG_MIN_ONE = 8,
     FLAG_WIDE = 16,
     FLAG_DURATION = 32,
@@ -78,7 +79,7 @@ struct canary_record {
     uint32_t reach; /* as in struct route_record; 0 = its route is of no kind that is compared */
     uint8_t target_kind; /* enum object_kind */
     uint8_t flags;       /* CANARY_… */
-    bool splits_pods, is_worker;
+    bool splits_pods, is_worker, moves_users;
 };
 enum {
     CANARY_ROUTED = 1, /* requests go to -primary and -canary, past the Service itself */

@@ -60,8 +60,10 @@ static bool count_pods(struct tick *t, struct pod_counts *ret_counts)
 /* In an A/B test, the whole weight is only of the requests that match. */
 static bool canary_has_all(const struct tick *t, int32_t weight)
 {
-    return weight == WEIGHT_TOTAL &&
-           (spec_strategy(t->spec) != STRATEGY_AB || (t->job->rollout->memory & MEMORY_CARRIES));
+    const struct rollout *r = t->job->rollout;
+
+    return weight == WEIGHT_TOTAL && (spec_strategy(t->spec) != STRATEGY_AB ||
+                                      (r->memory & MEMORY_CARRIES) || r->move == USERS_MAKE_WAY);
 }
 
 /* When users return, a push may be replacing the canary's pods, and fewer of them are ready. */
@@ -103,6 +105,8 @@ static struct pods_move move_of(struct tick *t, const struct pod_counts *n, int3
     struct pods_move m;
 
     perform_routes_get(t, NULL, &routes);
+    if (t->job->rollout->move == USERS_MAKE_WAY && spec_strategy(t->spec) == STRATEGY_AB)
+        routes.canary = 0; /* its weight is only of the requests that match */
     if (routes.outcome != OUTCOME_OK || routes.canary == weight)
         return (struct pods_move){0};
     m = pods_move_of(t->spec, routes.canary, weight);
