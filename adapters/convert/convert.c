@@ -119,15 +119,18 @@ static void name_settings(const struct rewriting *r, const struct document *ingr
                     "certificates belong to the listener of a Gateway", "name the Secret there");
 }
 
-static void take_from_ingress(struct rewriting *r)
+static void take_hosts_and_paths(struct rewriting *r)
 {
     const struct document *ingress =
         convert_find(r, "Ingress", convert_namespace(r),
                      convert_text(node_at(r->spec, "ingressRef", "name", NULL)));
+    bool has_hosts = r->new->hosts && !r->new->hosts_first_only;
 
+    if (!r->old->needs_ingress_ref && has_hosts)
+        ways_take_from(r, NULL);
     if (ingress == NULL || !r->old->needs_ingress_ref || r->new->needs_ingress_ref)
         return;
-    if (r->new->hosts && !r->new->hosts_first_only)
+    if (has_hosts)
         ways_take_from(r, ingress);
     name_settings(r, ingress);
 }
@@ -403,7 +406,7 @@ static int rewrite(struct rewriting *r, struct strbuf *out)
     if (code != 0)
         return code;
     set_provider(r);
-    take_from_ingress(r);
+    take_hosts_and_paths(r);
     attach(r);
     drop_references(r);
     spell_cookies(r);

@@ -40,7 +40,8 @@ const struct document *convert_find(const struct rewriting *r, const char *kind,
 /* The Canary's namespace as written; "" = none. */
 const char *convert_namespace(const struct rewriting *r);
 
-/* ways.c: give the Canary the hosts and paths of its Ingress, as far as one route can hold them. */
+/* ways.c: give the Canary the hosts and paths of its Ingress, as far as one route can hold them.
+ * NULL = those in the objects of its gateway. */
 void ways_take_from(struct rewriting *r, const struct document *ingress);
 /* Does this Canary split the calls to its Service inside a mesh? */
 bool ways_has_mesh(const struct canary *canary, const struct provider_features *f);

@@ -5,17 +5,30 @@
 
 #include "adapters/base/json_build.h"
 
-static void add(struct ways *w, struct way way)
+static const char *own_port(const struct rewriting *r)
 {
+    return convert_text(node_get(r->service, "port"));
+}
+
+void ways_add(const struct rewriting *r, struct ways *w, struct way way)
+{
+    if (strcmp(way.service, r->before.objects.apex) == 0 &&
+        strcmp(way.port, r->before.objects.port_name) == 0)
+        way.port = own_port(r);
     if (w->count == WAYS_MAX)
         w->too_many = true;
     else
         w->items[w->count++] = way;
 }
 
-static const char *own_port(const struct rewriting *r)
+void ways_end_source(const struct rewriting *r, struct ways *w, size_t first)
 {
-    return convert_text(node_get(r->service, "port"));
+    bool concerns_canary = false;
+
+    for (size_t i = first; i < w->count; i++)
+        concerns_canary |= strcmp(w->items[i].service, r->before.objects.apex) == 0;
+    for (size_t i = first; i < w->count; i++)
+        w->items[i].concerns_canary = concerns_canary;
 }
 
 bool way_is_own(const struct rewriting *r, const struct way *way)
@@ -24,11 +37,6 @@ bool way_is_own(const struct rewriting *r, const struct way *way)
 }
 
 /* ---- Ingresses ---- */
-
-static size_t length_of(const struct node *list)
-{
-    return list && list->kind == NODE_LIST ? list->u.list.count : 0;
-}
 
 static enum way_form form_of(const char *type, const char *path)
 {
@@ -46,19 +54,16 @@ static void add_backend(const struct rewriting *r, const struct node *backend, s
 
     way.service = convert_text(node_get(service ? service : node_get(backend, "resource"), "name"));
     way.port = convert_text(node_get(port, node_get(port, "name") ? "name" : "number"));
-    if (strcmp(way.service, r->before.objects.apex) == 0 &&
-        strcmp(way.port, r->before.objects.port_name) == 0)
-        way.port = own_port(r);
-    add(w, way);
+    ways_add(r, w, way);
 }
 
-void ways_add_ingress(const struct rewriting *r, const struct document *ingress, struct ways *w)
+static void add_ingress(const struct rewriting *r, const struct document *ingress, struct ways *w)
 {
     const struct node *spec = node_get(ingress->root, "spec"), *rules = node_get(spec, "rules");
     const struct node *fallback = node_get(spec, "defaultBackend");
-    struct way way = {.host = "", .form = WAY_PREFIX, .path = "/", .ingress = ingress};
+    struct way way = {
+        .host = "", .form = WAY_PREFIX, .path = "/", .source = ingress, .field = ".spec.rules"};
     size_t first = w->count;
-    bool concerns_canary = false;
 
     for (size_t i = 0; i < length_of(rules); i++) {
         const struct node *paths = node_at(rules->u.list.items[i], "http", "paths", NULL);
@@ -76,14 +81,15 @@ void ways_add_ingress(const struct rewriting *r, const struct document *ingress,
     for (size_t i = 0; fallback && (i == 0 || i < length_of(rules)); i++) {
         const struct node *rule = i < length_of(rules) ? rules->u.list.items[i] : NULL;
 
-        way = (struct way){convert_text(node_get(rule, "host")), .form = WAY_PREFIX, .path = "/",
-                           .ingress = ingress, .place = fallback};
+        way = (struct way){convert_text(node_get(rule, "host")),
+                           .form = WAY_PREFIX,
+                           .path = "/",
+                           .source = ingress,
+                           .field = ".spec.rules",
+                           .place = fallback};
         add_backend(r, fallback, way, w);
     }
-    for (size_t i = first; i < w->count; i++)
-        concerns_canary |= strcmp(w->items[i].service, r->before.objects.apex) == 0;
-    for (size_t i = first; i < w->count; i++)
-        w->items[i].concerns_canary = concerns_canary;
+    ways_end_source(r, w, first);
 }
 
 /* The Canary's Ingress and the others of its namespace, except the twin that the operator makes. */
@@ -94,7 +100,7 @@ static void add_ingresses(const struct rewriting *r, const char *name, struct wa
 
     w->unknown = own == NULL;
     if (own)
-        ways_add_ingress(r, own, w);
+        add_ingress(r, own, w);
     for (size_t i = 0; own && i < r->c->files->count; i++) {
         const struct document *d = &r->c->files->items[i];
         const char *other = convert_text(node_at(d->root, "metadata", "name", NULL));
@@ -102,7 +108,7 @@ static void add_ingresses(const struct rewriting *r, const char *name, struct wa
             strncmp(other, name, len) == 0 && (!other[len] || strcmp(other + len, "-canary") == 0);
 
         if (!is_own && convert_is(d, "Ingress", convert_namespace(r)))
-            ways_add_ingress(r, d, w);
+            add_ingress(r, d, w);
     }
 }
 
@@ -164,7 +170,7 @@ static void add_host(const struct rewriting *r, const struct canary *canary,
             way.form = json_str(uri, "regex") ? WAY_REGEX : WAY_EXACT;
             way.path = json_str_or(uri, "regex", json_text(uri, "exact"));
         }
-        add(w, way);
+        ways_add(r, w, way);
     } while (entry && f->service_match && (entry = entry->next) != NULL);
 }
 
@@ -191,8 +197,11 @@ struct ways *ways_of(const struct rewriting *r, const struct canary *canary,
         add_ingresses(r, canary->objects.ingress.given ? canary->objects.ingress.name : "", w);
         return w;
     }
-    w->unknown = (!has_parents && !mesh && !f->forced_blue_green) ||
-                 (f == &features_istio && canary->objects.service.delegation);
+    if (!has_parents && !mesh && !f->forced_blue_green) {
+        ways_add_gateway(r, canary, f, w);
+        return w;
+    }
+    w->unknown = f == &features_istio && canary->objects.service.delegation;
     if (w->unknown)
         return w;
     if (mesh)
@@ -210,7 +219,7 @@ struct ways *ways_of(const struct rewriting *r, const struct canary *canary,
     return w;
 }
 
-/* ---- from an Ingress into the Canary ---- */
+/* ---- from an Ingress or a gateway's objects into the Canary ---- */
 
 static void add_once(cJSON *list, cJSON *item)
 {
@@ -223,7 +232,7 @@ static void add_once(cJSON *list, cJSON *item)
     build_append(list, item);
 }
 
-/* ingress-nginx matches an expression with the beginning of a path, and gateways with all of it. */
+/* ingress-nginx and Traefik match an expression with the beginning of a path, others with all. */
 static cJSON *uri_of(const struct way *way)
 {
     size_t len = strlen(way->path);
@@ -233,18 +242,29 @@ static cJSON *uri_of(const struct way *way)
     if (way->form != WAY_REGEX)
         return build_object(way->form == WAY_EXACT ? "exact" : "prefix", build_str(way->path),
                             NULL);
+    is_open |=
+        !convert_is(way->source, "Ingress", "") && !convert_is(way->source, "IngressRoute", "");
     return build_object(
         "regex", build_strf("%s%s", way->path, is_open || way->path[len - 1] == '$' ? "" : ".*"),
         NULL);
 }
 
+/*
+ * Only one object gives its ways, because another may belong to a private listener. Ways with more
+ * conditions become wider, so they are taken only if there are no others.
+ */
+static bool is_taken(const struct rewriting *r, const struct way *way, const struct way *first)
+{
+    return way_is_own(r, way) && way->when == first->when && way->source == first->source;
+}
+
 /* The paths of one host that lead to the Canary, as spec.service.match; empty = all of them. */
-static cJSON *matches_of(const struct rewriting *r, const struct ways *w, const char *host)
+static cJSON *matches_of(const struct rewriting *r, const struct ways *w, const struct way *like)
 {
     cJSON *matches = build_list(NULL);
 
     for (const struct way *way = w->items; way < w->items + w->count; way++) {
-        if (strcmp(way->host, host) != 0 || !way_is_own(r, way))
+        if (strcmp(way->host, like->host) != 0 || !is_taken(r, way, like))
             continue;
         if (way->form >= WAY_PREFIX && strcmp(way->path, "/") == 0) {
             json_free(matches);
@@ -271,17 +291,18 @@ static bool has_same_items(const cJSON *a, const cJSON *b)
  * A route serves each of its paths on each of its hosts. So take only the hosts that have the same
  * paths as the first: a host that is left out is reported, and no path becomes public.
  */
-void ways_take_from(struct rewriting *r, const struct document *ingress)
+static void take_ways(struct rewriting *r, const struct ways *w)
 {
-    struct ways *w = arena_alloc(r->arena, sizeof *w);
     cJSON *hosts = build_list(NULL), *matches = NULL;
+    const struct way *first = NULL;
     bool any_host = false;
 
-    if (w)
-        ways_add_ingress(r, ingress, w);
-    for (size_t i = 0; w && i < w->count; i++) {
-        const struct way *way = &w->items[i];
-        cJSON *own = way_is_own(r, way) ? matches_of(r, w, way->host) : NULL;
+    for (const struct way *way = w->items; way < w->items + w->count; way++) {
+        if (way_is_own(r, way) && (first == NULL || (first->when && !way->when)))
+            first = way;
+    }
+    for (const struct way *way = first; way && way < w->items + w->count; way++) {
+        cJSON *own = is_taken(r, way, first) ? matches_of(r, w, way) : NULL;
 
         if (own && matches == NULL)
             matches = build_copy(own);
@@ -291,10 +312,28 @@ void ways_take_from(struct rewriting *r, const struct document *ingress)
         }
         json_free(own);
     }
-    if (matches && matches->child && node_get(r->service, "match") == NULL)
+    /* Contour's includes put their prefixes before the Canary's. */
+    if (matches && matches->child &&
+        (node_get(r->service, "match") == NULL ||
+         (r->old == &features_contour && !json_equal(matches, r->before.objects.service.match)))) {
+        yaml_remove(&r->edits, r->service, "match");
         yaml_insert(&r->edits, r->service, "match", matches);
+    }
     if (hosts->child && !(any_host && r->new->gateway_refs) && !node_get(r->service, "hosts"))
         yaml_insert(&r->edits, r->service, "hosts", hosts);
     json_free(hosts);
     json_free(matches);
+}
+
+void ways_take_from(struct rewriting *r, const struct document *ingress)
+{
+    struct ways *w = arena_alloc(r->arena, sizeof *w);
+
+    if (w == NULL)
+        return;
+    if (ingress != NULL)
+        add_ingress(r, ingress, w);
+    else
+        ways_add_gateway(r, &r->before, r->old, w);
+    take_ways(r, w);
 }

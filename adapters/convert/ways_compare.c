@@ -34,6 +34,15 @@ static bool takes_path(const struct way *way, const struct way *request)
             request->path[len] == '/');
 }
 
+bool way_takes(const struct way *way, const struct way *request)
+{
+    bool host =
+        way->in_mesh ? strcmp(way->host, request->host) == 0 : takes_host(way->host, request->host);
+
+    return way->in_mesh == request->in_mesh && host && takes_path(way, request) &&
+           (!way->when || request->when);
+}
+
 /* The most specific host wins, then an exact path, then the longest one. */
 static size_t rank_of(const struct way *way)
 {
@@ -47,11 +56,9 @@ static const struct way *look_up(const struct ways *w, const struct way *request
     const struct way *best = NULL;
 
     for (const struct way *way = w->items; way < w->items + w->count; way++) {
-        bool host = way->in_mesh ? strcmp(way->host, request->host) == 0
-                                 : takes_host(way->host, request->host);
-
-        if (way->in_mesh == request->in_mesh && host && takes_path(way, request) &&
-            (best == NULL || rank_of(way) > rank_of(best)))
+        if (way == request && way->when)
+            return way;
+        if (way_takes(way, request) && (best == NULL || rank_of(way) > rank_of(best)))
             best = way;
     }
     return best;
@@ -67,14 +74,16 @@ static void add_request(struct strbuf *out, const struct way *request)
         strbuf_addf(out, "%s of any host", request->path);
     else
         strbuf_addf(out, "%s%s", request->host, request->path);
+    if (request->when)
+        strbuf_adds(out, ", under its conditions,");
 }
 
 static void say_about(const struct rewriting *r, const char *kind, const struct way *way,
                       const char *what, const char *hint)
 {
-    if (way && way->ingress)
-        convert_say(r->c, kind, way->ingress->file, way->place->line, way->place->col,
-                    ".spec.rules", what, hint);
+    if (way && way->source)
+        convert_say(r->c, kind, way->source->file, way->place->line, way->place->col, way->field,
+                    what, hint);
     else
         convert_say_at(r, kind, r->service, ".spec.service", what, hint);
 }
@@ -96,18 +105,22 @@ static bool compare_request(const struct rewriting *r, const struct ways *before
 {
     const struct way *was = look_up(before, request), *is = look_up(after, request);
     struct strbuf what = STRBUF_INIT;
+    struct way narrower = *request;
 
+    narrower.when = true;
     if (was && is ? strcmp(was->service, is->service) == 0 && strcmp(was->port, is->port) == 0
         : was     ? !was->concerns_canary
                   : is == NULL || is->in_mesh || !is->concerns_canary)
         return false;
     add_request(&what, request);
     if (was)
-        strbuf_addf(&what, " led to %s:%s", was->service, was->port);
+        strbuf_addf(&what, " led to %s%s%s", was->service, *was->port ? ":" : "", was->port);
     else
-        strbuf_adds(&what, " led nowhere");
+        strbuf_adds(&what, look_up(before, &narrower) ? " was served only under conditions"
+                                                      : " led nowhere");
     if (is)
-        strbuf_addf(&what, ", and now leads to %s:%s", is->service, is->port);
+        strbuf_addf(&what, ", and now leads to %s%s%s", is->service, *is->port ? ":" : "",
+                    is->port);
     else
         strbuf_adds(&what, ", and has no route now");
     say_about(r, is ? CHANGED : LOST, was, strbuf_str(&what),
@@ -120,7 +133,7 @@ static bool compare_request(const struct rewriting *r, const struct ways *before
 
 static bool is_same_request(const struct way *a, const struct way *b)
 {
-    return a->in_mesh == b->in_mesh && strcmp(a->host, b->host) == 0 &&
+    return a->in_mesh == b->in_mesh && a->when == b->when && strcmp(a->host, b->host) == 0 &&
            strcmp(a->path, b->path) == 0 && (a->form == WAY_EXACT) == (b->form == WAY_EXACT);
 }
 
@@ -140,7 +153,14 @@ static void compare_way(const struct rewriting *r, const struct ways *before,
 
     if (compare_request(r, before, after, way) || !way_is_own(r, way))
         return;
-    if (way->form == WAY_REGEX && way->ingress && is && is->form == WAY_REGEX && !is->ingress)
+    longer.when = false;
+    if (way->when) { /* also try the same request without what the conditions ask for */
+        if (!is_among(&longer, before->items, before->items + before->count) &&
+            !is_among(&longer, after->items, after->items + after->count))
+            (void)compare_request(r, before, after, &longer);
+        return;
+    }
+    if (way->form == WAY_REGEX && way->source && is && is->form == WAY_REGEX && !is->source)
         say_about(r, CHANGED, way,
                   arena_printf(r->arena, "the expression %s is now %s", way->path, is->path),
                   "try it: gateways differ in their expressions, and most do not ignore case");
@@ -160,6 +180,10 @@ static void say_unknown(const struct rewriting *r, const struct ways *after)
     if (r->old->needs_ingress_ref && ref)
         convert_say_at(r, MISSING, ref, ".spec.ingressRef", "its hosts and paths are not known",
                        "give the file of the Ingress as well");
+    else if (ways_gateway_kind(r->old) != NULL)
+        convert_say_at(r, MISSING, r->service, ".spec.service", "its hosts and paths are not known",
+                       arena_printf(r->arena, "give the file of the %s that leads to %s as well",
+                                    ways_gateway_kind(r->old), r->before.objects.apex));
     else
         convert_say_at(r, MISSING, r->service, ".spec.service",
                        arena_printf(r->arena,
@@ -179,16 +203,21 @@ void ways_compare(const struct rewriting *r)
     if (!before || !after || r->old == r->new ||
         (r->old->needs_ingress_ref && r->new->needs_ingress_ref))
         return;
-    if (before->unknown) {
+    if (before->unknown && !before->too_many) {
         say_unknown(r, after);
         return;
     }
     if (before->too_many || after->too_many) {
         convert_say_at(r, MISSING, r->service, ".spec.service",
                        "there are more than 500 hosts and paths, and they were not compared",
-                       "give only the Ingresses that lead to this Service");
+                       "give only the routes that lead to this Service");
         return;
     }
+    for (const struct setting *s = before->settings; s < before->settings + before->setting_count;
+         s++)
+        convert_say(r->c, LOST, s->source->file, s->member->line, s->member->col, s->name,
+                    arena_printf(r->arena, "only %s reads it", r->from),
+                    "see whether spec.service or the new provider has a setting for it");
     for (const struct way *way = before->items; way < before->items + before->count; way++) {
         if (!is_among(way, before->items, way))
             compare_way(r, before, after, way);

@@ -81,7 +81,7 @@ compares "$web" 'hosts: [old.test]' 'lost: a.test/ led to shop:80, and has no ro
     'changed: old.test/ led nowhere, and now leads to shop:80' < <(canary nginx 'hosts: [old.test]' && echo "$all")
 compares "$web" 'kind: Service' < <(canary istio 'gateways: [public, mesh], hosts: [a.test]')
 compares "$web" 'name: web' 'changed: / of any host led nowhere, and now leads to shop:80' < <(canary linkerd)
-compares "$web" 'name: web' 'missing: with provider traefik, hosts and paths stand in other objects, and were not compared' < <(canary traefik)
+compares "$web" 'name: web' 'missing: its hosts and paths are not known' < <(canary traefik)
 compares '--provider istio' 'provider: istio' 'lost: a.test/ led to shop:80, and has no route now' \
     < <(canary gatewayapi:v1 'gatewayRefs: [{name: web}], hosts: [a.test]')
 compares '--provider istio --gateway infra/web' 'gateways: [infra/web]' < <(canary gatewayapi:v1 'gatewayRefs: [{name: web}], hosts: [a.test]')
@@ -94,4 +94,47 @@ compares "$web" 'name: web' 'changed: in the query of m, {{ ingress }} or {{ rou
     < <(canary nginx '' 'templateRef: {name: t}' && echo "$all" && template prod 'sum(errors{via="{{ ingress }}"})')
 compares "$web" 'name: web' 'missing: the query of m is not known, and may read series of nginx' \
     < <(canary nginx '' 'templateRef: {name: t}' && echo "$all")
+
+# Gateways with objects of their own. Their prefixes end anywhere in a word, as Istio's do.
+object() { echo "--- {apiVersion: $1, kind: $2, metadata: {name: ${3#*/}, namespace: ${3%/*}}, spec: {$4}}"; }
+proxy() { object projectcontour.io/v1 HTTPProxy "$@"; }
+traefik() { object traefik.io/v1alpha1 IngressRoute "$1" "routes: [$2]"; }
+gloo() { object gateway.solo.io/v1 VirtualService infra/web "virtualHost: {domains: [a.test], routes: [$1]}"; }
+apisix() { object apisix.apache.org/v2 ApisixRoute prod/shop "http: [$1]"; }
+istio='--provider istio --gateway infra/web'
+root='virtualhost: {fqdn: a.test}'
+compares "$web" 'hosts: [a.test]' < <(canary contour && proxy infra/root "$root, includes: [{name: shop, namespace: prod}]")
+compares "$web" 'name: web' 'missing: its hosts and paths are not known' < <(canary contour && proxy infra/root "$root, includes: [{name: shop}]")
+compares "$istio" 'prefix: "/shop/api"' < <(canary contour 'match: [{uri: {prefix: /api}}]' &&
+    proxy prod/root "$root, includes: [{name: team, conditions: [{prefix: /shop/}]}]" && proxy prod/team 'includes: [{name: shop}]')
+compares "$web" 'hosts: [a.test]' 'lost: only contour reads it' 'lost: only contour reads it' \
+    'changed: a.test/blog led to HTTPProxy blog, and now leads to shop:80' < <(canary contour && proxy prod/shop \
+    'virtualhost: {fqdn: a.test, tls: {}}, includes: [{name: blog, conditions: [{prefix: /blog}]}], routes: [{ipAllowPolicy: [{}]}]')
+compares "$web" 'name: web' 'missing: its hosts and paths are not known' < <(canary contour && proxy prod/root "$root, includes: [{name: root}]")
+split='services: [{name: shop, kind: TraefikService}]'
+# shellcheck disable=SC2016 # Traefik quotes with backticks
+{
+    compares "$istio" 'match: [{uri: {prefix: "/api"}}, {uri: {exact: "/up"}}]' \
+        < <(canary traefik && traefik prod/web "{match: '"'(Host(`a.test`) || Host(`b.test`)) && (PathPrefix(`/api`) || Path(`/up`))'"', $split}")
+    compares "$web" 'hosts: [a.test]' 'lost: only traefik reads it' 'lost: b.test/ led to shop:80, and has no route now' \
+        < <(canary traefik && traefik prod/web "{match: 'Host(\"a.test\")', middlewares: [{name: login}], $split}" &&
+            traefik prod/private "{match: 'Host(\"b.test\")', $split}")
+    compares "$istio" 'match: [{uri: {prefix: "/api"}}]' 'lost: a.test/admin, under its conditions, led to shop:80, and has no route now' \
+        < <(canary traefik && traefik prod/web "{match: '"'Host(`a.test`) && PathPrefix(`/admin`) && ClientIP(`10.0.0.0/8`)'"', $split},
+            {match: '"'Host(`a.test`) && PathPrefix(`/api`)'"', $split}")
+    compares "$web" 'hosts: [a.test]' 'changed: a.test/ was served only under conditions, and now leads to shop:80' \
+        < <(canary traefik && traefik prod/web "{match: '"'Host(`a.test`) && !PathPrefix(`/admin`)'"', $split}")
+    compares '--provider contour' 'provider: contour' 'lost: a.test/ led to shop:80, and has no route now' \
+        'changed: b.test/ led nowhere, and now leads to shop:80' < <(canary traefik && traefik prod/web "{match: 'Host(\"a.test\")', $split}" &&
+            proxy prod/root 'virtualhost: {fqdn: b.test}, includes: [{name: shop}]')
+}
+table='delegateAction: {ref: {name: shop, namespace: prod}}'
+compares "$web" 'hosts: [a.test]' < <(canary gloo && gloo "{matchers: [{prefix: /}], $table}, {matchers: [{prefix: /never}], redirectAction: {}}")
+compares "$web" 'hosts: [a.test]' 'lost: only gloo reads it' 'changed: a.test/cdn led to cdn.infra:80, and now leads to shop:80' \
+    < <(canary gloo 'apex: {labels: {team: a}}' && gloo "{matchers: [{prefix: /cdn}], routeAction: {single: {kube: {ref: {name: cdn}, port: 80}}}},
+        {options: {extauth: {}}, delegateAction: {selector: {namespaces: ['*'], labels: {team: a}}}}")
+backend='backends: [{serviceName: shop, servicePort: 80}]'
+compares "$web" 'hosts: [a.test]' < <(canary apisix && apisix "{match: {hosts: [a.test], paths: ['/*']}, $backend, plugins: [{name: prometheus}]}")
+compares "$istio" 'exact: "/up"' 'lost: only apisix reads it' 'changed: a.test/up was served only under conditions, and now leads to shop:80' \
+    < <(canary apisix && apisix "{match: {hosts: [a.test], paths: [/up], methods: [GET]}, $backend, plugins: [{name: key-auth}]}")
 exit $failed
