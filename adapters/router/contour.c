@@ -98,6 +98,8 @@ static int look_at_proxy(struct call *c)
     if (deviates(c->options, KEEP_SERVING) &&
         plan_get(c->plan, &RESOURCE_CONTOUR_HTTPPROXY, c->names.apex, &live) == 0)
         c->found_proxy = build_copy(json_get(live, "spec"));
+    c->kept = found_settings(c, live, "routes", &route_shape,
+                             (const char *const[]){"timeoutPolicy", "retryPolicy", NULL});
     json_free(live);
     return deviates(c->options, WRITE_SCHEME) ? service_look_at_ports(c) : 0;
 }
@@ -196,7 +198,7 @@ static cJSON *make_timeout(const struct call *c)
     const char *timeout = c->service->timeout;
 
     if (timeout[0] == '\0')
-        return NULL;
+        return build_copy(json_get(c->kept, "timeoutPolicy"));
     return build_object("response", build_str(timeout), "idle", build_str("5m"), NULL);
 }
 
@@ -207,7 +209,7 @@ static cJSON *make_retry(const struct call *c)
     int64_t count = json_int(retries, "attempts", 0);
 
     if (retries == NULL)
-        return NULL;
+        return build_copy(json_get(c->kept, "retryPolicy"));
     if (named || !deviates(c->options, OMIT_RETRY_ON))
         events = retry_events(retries, "");
     if (deviates(c->options, SPELL_RETRIES) && count == 0)

@@ -229,6 +229,35 @@ static cJSON *original_spec(const cJSON *live)
     return spec != NULL ? spec : annotation_read(live, ISTIO_ANNOTATION);
 }
 
+static cJSON *last_rule(const cJSON *spec, const char *list, const struct shape *shape)
+{
+    const cJSON *rules = json_get(spec, list);
+    const cJSON *last = cJSON_GetArrayItem(rules, (int)json_count(rules) - 1);
+
+    return last ? shape_decode(shape, last) : NULL;
+}
+
+cJSON *found_settings(const struct call *c, const cJSON *live, const char *list,
+                      const struct shape *rule, const char *const *names)
+{
+    cJSON *now, *original, *before, *kept;
+
+    if (live == NULL || !deviates(c->options, KEEP_SERVING) || object_has_canary(live))
+        return NULL;
+    now = last_rule(json_get(live, "spec"), list, rule);
+    original = original_spec(live);
+    before = found_is_untouched(c, live) ? build_copy(now) : last_rule(original, list, rule);
+    kept = build_object(NULL);
+    for (; *names != NULL; names++) {
+        if (json_equal(json_get(now, *names), json_get(before, *names)))
+            build_set(kept, *names, build_copy(json_get(now, *names)));
+    }
+    json_free(now);
+    json_free(original);
+    json_free(before);
+    return kept;
+}
+
 /* `podinfo`, or Kuma's `podinfo_test_svc_80`. */
 static bool names(const cJSON *v, const char *service)
 {

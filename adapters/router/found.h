@@ -40,6 +40,13 @@ cJSON *found_restore(cJSON *live, cJSON *spec, bool merges);
 /* What the note on an object says about its spec, the caller's; NULL where there is none. */
 cJSON *found_spec(const cJSON *live);
 
+/*
+ * The settings `names` of the last rule in `list` of the live spec, in the normal form of `rule`,
+ * as far as they are still those from before the Canary. The caller's; may be NULL.
+ */
+cJSON *found_settings(const struct call *c, const cJSON *live, const char *list,
+                      const struct shape *rule, const char *const *names);
+
 /* The finalize of a router with one object that may have been there before. */
 int found_give_back(struct call *c, const struct resource *r, const char *name);
 

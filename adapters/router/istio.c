@@ -12,7 +12,6 @@
 #include "adapters/router/build.h"
 #include "adapters/router/found.h"
 #include "adapters/router/istio_ports.h"
-#include "adapters/router/service_found.h"
 #include "adapters/router/string_match.h"
 
 #define KUBECTL_ANNOTATION "kubectl.kubernetes.io/last-applied-configuration"
@@ -196,6 +195,13 @@ static cJSON *both_targets(const struct call *c, int64_t primary, int64_t canary
                       make_target(c, c->names.canary, canary), NULL);
 }
 
+/* A route that was there before keeps its timeout and retries, unless the Canary has some. */
+static void look_at_route(struct call *c, const cJSON *live)
+{
+    c->kept = found_settings(c, live, "http", &http_shape,
+                             (const char *const[]){"timeout", "retries", NULL});
+}
+
 /* An HTTP route with everything that spec.service says. Takes over match and route. */
 static cJSON *make_http(const struct call *c, cJSON *match, cJSON *route)
 {
@@ -203,11 +209,14 @@ static cJSON *make_http(const struct call *c, cJSON *match, cJSON *route)
 
     if (deviates(c->options, SPELL_SUFFIX))
         string_match_spell_suffixes(match);
-    return build_object("match", match, "route", route, "rewrite",
-                        rewrite == NULL ? NULL : shape_decode(&uri_authority_shape, rewrite),
-                        "timeout", build_given(c->service->timeout), "retries", call_retries(c),
-                        "corsPolicy", build_copy(c->service->cors_policy), "headers",
-                        build_copy(c->service->headers), NULL);
+    return build_object(
+        "match", match, "route", route, "rewrite",
+        rewrite == NULL ? NULL : shape_decode(&uri_authority_shape, rewrite), "timeout",
+        *c->service->timeout ? build_str(c->service->timeout)
+                             : build_copy(json_get(c->kept, "timeout")),
+        "retries", c->service->retries ? call_retries(c) : build_copy(json_get(c->kept, "retries")),
+        "corsPolicy", build_copy(c->service->cors_policy), "headers",
+        build_copy(c->service->headers), NULL);
 }
 
 static cJSON *service_match(const struct call *c)
@@ -271,19 +280,17 @@ static cJSON *tcp_route(const struct call *c, int64_t primary, int64_t canary)
  */
 static cJSON *tcp_beside_http(const struct call *c, int64_t primary, int64_t canary)
 {
-    cJSON *route, *targets;
+    cJSON *route;
 
     if (!c->is_opaque || !deviates(c->options, ROUTE_OWN_PORT) || is_delegate(c) ||
         c->match != NULL || !istio_serves(c->service->gateways, true))
         return NULL;
-    targets = both_targets(c, primary, canary);
-    strip_path(targets, (const char *const[]){"destination", "port", NULL});
-    route = build_object("route", targets, NULL);
+    route = build_object("route", both_targets(c, primary, canary), NULL);
     if (istio_serves(c->service->gateways, false))
         build_set(
             route, "match",
             build_list(build_object("gateways", build_list(build_str("mesh"), NULL), NULL), NULL));
-    return build_list(route, NULL);
+    return istio_part_routes(c, build_list(route, NULL));
 }
 
 /* Put routes into a spec; takes over `https`. */
@@ -721,6 +728,7 @@ static int reconcile_virtual_service(struct call *c)
     if (code != 0 && code != -ENOENT)
         return plan_fail(c->plan, code, "VirtualService %s.%s get query error %s", apex, c->ns,
                          plan_api_error(c->plan));
+    look_at_route(c, live);
     spec = make_spec_at_rest(c);
     if (code == -ENOENT) {
         shape_encode(&virtual_service_shape, spec);
@@ -743,7 +751,7 @@ static int istio_reconcile(struct call *c)
     if (code == 0)
         code = reconcile_destination_rule(c, c->names.primary);
     if (code == 0)
-        code = service_look_at_ports(c);
+        code = istio_look_at_ports(c);
     if (code == 0)
         code = reconcile_virtual_service(c);
     return code;
@@ -780,11 +788,12 @@ static int istio_set(struct call *c, const struct routing *routing)
     if (code != 0)
         return plan_fail(c->plan, code, "VirtualService %s.%s get query error %s", apex, c->ns,
                          plan_api_error(c->plan));
-    code = service_look_at_ports(c);
+    code = istio_look_at_ports(c);
     if (code != 0) {
         json_free(live);
         return code;
     }
+    look_at_route(c, live);
     spec = shape_decode(&virtual_service_shape, json_get(live, "spec"));
     if (is_tcp(c)) {
         build_set(spec, "tcp", tcp_route(c, routing->primary, routing->canary));

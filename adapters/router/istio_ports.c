@@ -1,7 +1,11 @@
 #include "adapters/router/istio_ports.h"
 
+#include <assert.h>
+#include <errno.h>
 #include <string.h>
 #include <strings.h>
+
+#include "adapters/router/service_found.h"
 
 bool istio_is_opaque(const char *app_protocol, const char *port_name)
 {
@@ -21,28 +25,13 @@ static bool is_mesh(const cJSON *gateway)
     return cJSON_IsString(gateway) && strcmp(gateway->valuestring, "mesh") == 0;
 }
 
-/* The gateways of a list that are the mesh, or those that are not; NULL when there is none. */
-static cJSON *pick(const cJSON *gateways, bool mesh)
-{
-    cJSON *picked = build_list(NULL);
-
-    for (const cJSON *g = gateways ? gateways->child : NULL; g != NULL; g = g->next) {
-        if (is_mesh(g) == mesh)
-            build_append(picked, build_copy(g));
-    }
-    if (picked->child != NULL)
-        return picked;
-    json_free(picked);
-    return NULL;
-}
-
 bool istio_serves(const cJSON *gateways, bool mesh)
 {
-    cJSON *picked = pick(gateways, mesh);
-    bool found = picked != NULL || (mesh && json_is_empty(gateways));
-
-    json_free(picked);
-    return found;
+    for (const cJSON *g = gateways ? gateways->child : NULL; g != NULL; g = g->next) {
+        if (is_mesh(g) == mesh)
+            return true;
+    }
+    return mesh && json_is_empty(gateways);
 }
 
 bool istio_names_port(const struct call *c)
@@ -56,45 +45,75 @@ bool istio_names_port(const struct call *c)
            (c->service->delegation || (first != NULL && !is_mesh(first)));
 }
 
-/* The conditions of a route for the mesh alone, or for the gateways alone; NULL when none of them
- * counts there. */
-static cJSON *match_for(const struct call *c, const cJSON *match, bool mesh)
+/* ---- the other ports of the Service ---- */
+
+int istio_look_at_ports(struct call *c)
 {
-    cJSON *all = pick(c->service->gateways, mesh), *list = build_list(NULL);
+    cJSON *apex = NULL;
+    const cJSON *ports;
+    int code = service_look_at_ports(c);
 
-    if (json_is_empty(match))
-        build_append(list, build_object("gateways", build_copy(all), NULL));
-    for (const cJSON *m = match ? match->child : NULL; m != NULL; m = m->next) {
-        const cJSON *own = json_get(m, "gateways");
-        cJSON *gateways = json_is_empty(own) ? build_copy(all) : pick(own, mesh), *entry;
-
-        if (gateways == NULL)
-            continue;
-        entry = build_copy(m);
-        build_set(entry, "gateways", gateways);
-        build_append(list, entry);
+    /* A delegate has no gateways, and its root may serve the mesh. */
+    if (code != 0 || !deviates(c->options, NAME_PORTS) || !istio_names_port(c) ||
+        !istio_serves(c->service->gateways, true))
+        return code;
+    code = plan_get(c->plan, &RESOURCE_SERVICE, c->names.apex, &apex);
+    if (code != 0 && code != -ENOENT)
+        return plan_fail(c->plan, code, "service %s.%s get query error: %s", c->names.apex, c->ns,
+                         plan_api_error(c->plan));
+    ports = json_at(apex, "spec", "ports", NULL);
+    assert(c->other_ports == NULL);
+    c->other_ports = build_list(NULL);
+    for (const cJSON *p = ports ? ports->child : NULL; p != NULL; p = p->next) {
+        if (json_int(p, "port", 0) != c->port &&
+            strcmp(json_str_or(p, "protocol", "TCP"), "TCP") == 0)
+            build_append(c->other_ports, build_copy(json_get(p, "port")));
     }
-    json_free(all);
-    if (list->child != NULL)
-        return list;
-    json_free(list);
-    return NULL;
+    json_free(apex);
+    return 0;
 }
 
-static cJSON *route_for(const struct call *c, const cJSON *route, bool mesh)
+/* One entry of a match, or NULL for none, narrowed to calls to this port in the mesh. NULL if it
+ * takes no such calls. */
+static cJSON *entry_for(const cJSON *entry, const cJSON *port)
 {
-    cJSON *match = match_for(c, json_get(route, "match"), mesh), *copy, *targets;
+    const cJSON *gateways = json_get(entry, "gateways"), *own_port = json_get(entry, "port");
+    bool by_source = json_get(entry, "sourceLabels") || json_get(entry, "sourceNamespace");
+    cJSON *copy;
 
-    if (match == NULL)
+    if (!istio_serves(gateways, true) || (own_port && !json_equal(own_port, port)))
         return NULL;
+    copy = entry ? build_copy(entry) : build_object(NULL);
+    build_set(copy, "port", build_copy(port));
+    /* Istio ignores the source of an entry that names gateways. */
+    if (!by_source || !json_is_empty(gateways))
+        build_set(copy, "gateways", build_list(build_str("mesh"), NULL));
+    return copy;
+}
+
+static void set_port(cJSON *destination, const cJSON *port)
+{
+    if (destination != NULL)
+        build_set(destination, "port", build_object("number", build_copy(port), NULL));
+}
+
+static cJSON *route_for(const cJSON *route, const cJSON *port)
+{
+    const cJSON *entry = cJSON_GetArrayItem(json_get(route, "match"), 0);
+    cJSON *match = build_list(NULL), *copy;
+
+    do
+        build_append(match, entry_for(entry, port));
+    while (entry != NULL && (entry = entry->next) != NULL);
+    if (match->child == NULL) {
+        json_free(match);
+        return NULL;
+    }
     copy = build_copy(route);
     build_set(copy, "match", match);
-    if (!mesh)
-        return copy;
-    targets = json_get(copy, "route");
-    for (cJSON *t = targets ? targets->child : NULL; t != NULL; t = t->next)
-        json_remove(json_get(t, "destination"), "port");
-    json_remove(json_get(copy, "mirror"), "port");
+    for (cJSON *t = json_get(copy, "route")->child; t != NULL; t = t->next)
+        set_port(json_get(t, "destination"), port);
+    set_port(json_get(copy, "mirror"), port);
     return copy;
 }
 
@@ -102,13 +121,13 @@ cJSON *istio_part_routes(const struct call *c, cJSON *routes)
 {
     cJSON *parted;
 
-    if (!deviates(c->options, NAME_PORTS) || c->service->delegation || !istio_names_port(c) ||
-        !istio_serves(c->service->gateways, true))
+    if (json_is_empty(c->other_ports))
         return routes;
     parted = build_list(NULL);
     for (const cJSON *r = routes->child; r != NULL; r = r->next) {
-        build_append(parted, route_for(c, r, false));
-        build_append(parted, route_for(c, r, true));
+        for (const cJSON *port = c->other_ports->child; port != NULL; port = port->next)
+            build_append(parted, route_for(r, port));
+        build_append(parted, build_copy(r));
     }
     json_free(routes);
     return parted;

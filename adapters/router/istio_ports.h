@@ -16,10 +16,12 @@
 bool istio_is_opaque(const char *app_protocol, const char *port_name);
 /* Is the route for the mesh, or else for some gateway? `gateways` is spec.service.gateways. */
 bool istio_serves(const cJSON *gateways, bool mesh);
-/* Do destinations name the Canary's port? service_look_at_ports() has been called. */
+/* service_look_at_ports(), and the ports that need routes of their own. Once for each call. */
+int istio_look_at_ports(struct call *c);
+/* Do destinations name the Canary's port? istio_look_at_ports() has been called. */
 bool istio_names_port(const struct call *c);
-/* Where the same routes serve gateways and the mesh, give each a copy of its own: the mesh's copy
- * names no port. Takes over `routes`. */
+/* A route that names the Canary's port would take the mesh's calls to all ports. So put a copy for
+ * each other port before it. Takes over `routes`. */
 cJSON *istio_part_routes(const struct call *c, cJSON *routes);
 
 #endif

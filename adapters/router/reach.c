@@ -6,7 +6,8 @@
  * `form` is prefix, exact, regex or tcp. `when` marks a rule with more conditions than its path.
  * `to` is a Service of another app, or "" if the rule leads nowhere. `needs` is a field of
  * spec.service that must repeat what the rule does, and `how` a hash of all that it does.
- * `written` marks a route that leads to a primary already.
+ * `lacks` names a setting that no Canary can repeat. `written` marks a route that leads to a
+ * primary already.
  */
 #include "adapters/router/reach.h"
 
@@ -40,20 +41,32 @@ const struct resource *reach_resource(const struct canary *canary, const cJSON *
         return gateway_route_kind(canary->spec.provider, object);
     return router == &router_istio     ? &RESOURCE_ISTIO_VIRTUAL_SERVICE
            : router == &router_contour ? &RESOURCE_CONTOUR_HTTPPROXY
+           : router == &router_traefik ? &RESOURCE_TRAEFIK_SERVICE
+           : router == &router_gloo    ? &RESOURCE_GLOO_ROUTE_TABLE
                                        : NULL;
 }
 
 bool reach_knows(const char *api_version, const char *kind)
 {
-    static const struct resource *const kinds[] = {
-        &RESOURCE_ISTIO_VIRTUAL_SERVICE, &RESOURCE_GATEWAY_V1_HTTPROUTE,
-        &RESOURCE_GATEWAY_V1_GRPCROUTE, &RESOURCE_CONTOUR_HTTPPROXY, NULL};
+    static const struct resource *const kinds[] = {&RESOURCE_ISTIO_VIRTUAL_SERVICE,
+                                                   &RESOURCE_GATEWAY_V1_HTTPROUTE,
+                                                   &RESOURCE_GATEWAY_V1_GRPCROUTE,
+                                                   &RESOURCE_CONTOUR_HTTPPROXY,
+                                                   &RESOURCE_TRAEFIK_SERVICE,
+                                                   &RESOURCE_GLOO_ROUTE_TABLE,
+                                                   NULL};
 
     for (const struct resource *const *r = kinds; *r != NULL; r++) {
         if (is((*r)->kind, kind) && resource_in_group(api_version, (*r)->group))
             return true;
     }
     return false;
+}
+
+bool reach_has_hosts(const struct resource *r)
+{
+    return r != NULL && r != &RESOURCE_CONTOUR_HTTPPROXY && r != &RESOURCE_TRAEFIK_SERVICE &&
+           r != &RESOURCE_GLOO_ROUTE_TABLE;
 }
 
 static cJSON *reach_new(const char *kind, const char *ns)
@@ -204,11 +217,33 @@ static void note_treatment(cJSON *like, const cJSON *treatment, const char *need
     free(text);
 }
 
-/* Without its timeout, a rule gets the proxy's, which may cut long requests off. */
-static cJSON *rule_like(const cJSON *backends, const cJSON *timeout)
+/* The routers keep `timeout` and `retries`, but only one of each for all rules. */
+static cJSON *rule_like(const cJSON *backends, const cJSON *timeout, const cJSON *retries)
 {
-    return build_object("to", backends ? NULL : build_str(""), "needs",
-                        timeout ? build_object("timeout", build_bool(true), NULL) : NULL, NULL);
+    cJSON *like = build_object("to", backends ? NULL : build_str(""), NULL);
+
+    if (timeout != NULL)
+        note_treatment(like, timeout, NULL);
+    if (retries != NULL)
+        note_treatment(like, retries, NULL);
+    return like;
+}
+
+static void note_lacks(cJSON *like, const cJSON *object, const char *const *settings)
+{
+    for (; *settings != NULL; settings++) {
+        if (json_get(object, *settings) != NULL)
+            build_set(like, "lacks", build_str(*settings));
+    }
+}
+
+static void note_backend_in(cJSON *reach, cJSON *like, const cJSON *ref, int64_t port)
+{
+    char *host = build_text("%s%s%s", json_text(ref, "name"), json_str(ref, "namespace") ? "." : "",
+                            json_text(ref, "namespace"));
+
+    note_backend(reach, like, host, port);
+    free(host);
 }
 
 static void read_istio_rules(cJSON *reach, const cJSON *spec, const char *section)
@@ -216,7 +251,8 @@ static void read_istio_rules(cJSON *reach, const cJSON *spec, const char *sectio
     static const char *const treatments[] = {"rewrite", "corsPolicy", "headers", NULL};
 
     for (const cJSON *r = first_of(spec, section); r != NULL; r = r->next) {
-        cJSON *like = rule_like(first_of(r, "route"), NULL); /* Istio has no limit of its own */
+        cJSON *like =
+            rule_like(first_of(r, "route"), json_get(r, "timeout"), json_get(r, "retries"));
 
         for (const cJSON *t = first_of(r, "route"); t != NULL; t = t->next) {
             const cJSON *to = json_get(t, "destination");
@@ -269,16 +305,13 @@ static const char *field_of_filter(const char *type)
 static void read_gateway_rules(cJSON *reach, const cJSON *spec)
 {
     for (const cJSON *r = first_of(spec, "rules"); r != NULL; r = r->next) {
-        cJSON *like =
-            rule_like(first_of(r, "backendRefs"), json_at(r, "timeouts", "request", NULL));
+        cJSON *like = rule_like(first_of(r, "backendRefs"), NULL, NULL);
 
-        for (const cJSON *b = first_of(r, "backendRefs"); b != NULL; b = b->next) {
-            char *host = build_text("%s%s%s", json_text(b, "name"),
-                                    json_str(b, "namespace") ? "." : "", json_text(b, "namespace"));
-
-            note_backend(reach, like, host, json_int(b, "port", 0));
-            free(host);
-        }
+        if (json_at(r, "timeouts", "request", NULL) != NULL)
+            note_treatment(like, json_at(r, "timeouts", "request", NULL), "timeout");
+        note_lacks(like, r, (const char *const[]){"retry", "sessionPersistence", NULL});
+        for (const cJSON *b = first_of(r, "backendRefs"); b != NULL; b = b->next)
+            note_backend_in(reach, like, b, json_int(b, "port", 0));
         for (const cJSON *f = first_of(r, "filters"); f != NULL; f = f->next) {
             if (!is(json_text(f, "type"), "RequestMirror"))
                 note_treatment(like, f, field_of_filter(json_text(f, "type")));
@@ -295,8 +328,8 @@ static void read_gateway_rules(cJSON *reach, const cJSON *spec)
 static void read_contour_rules(cJSON *reach, const cJSON *spec)
 {
     for (const cJSON *r = first_of(spec, "routes"); r != NULL; r = r->next) {
-        cJSON *like =
-            rule_like(first_of(r, "services"), json_at(r, "timeoutPolicy", "response", NULL));
+        cJSON *like = rule_like(first_of(r, "services"), json_get(r, "timeoutPolicy"),
+                                json_get(r, "retryPolicy"));
         const cJSON *path = NULL;
         bool when = false;
 
@@ -316,6 +349,65 @@ static void read_contour_rules(cJSON *reach, const cJSON *spec)
     }
 }
 
+/* traefik.c keeps the settings of `weighted` and of its services. */
+static void read_traefik_rules(cJSON *reach, const cJSON *spec)
+{
+    const cJSON *first = first_of(json_get(spec, "weighted"), "services");
+    cJSON *like = build_object(NULL);
+
+    note_lacks(like, spec,
+               (const char *const[]){"mirroring", "highestRandomWeight", "failover", NULL});
+    for (const cJSON *s = first; s != NULL; s = s->next)
+        note_backend_in(reach, like, s, json_int(s, "port", 0));
+    add_rule(reach, like, "prefix", "/", false);
+    json_free(like);
+}
+
+/* Gloo's discovery calls the Upstream of a Service NAMESPACE-NAME-PORT. */
+static void note_upstream(cJSON *reach, cJSON *like, const char *name)
+{
+    char *own = build_text("%s-%s-", json_text(reach, "ns"), json_text(reach, "name"));
+    const char *rest = strncmp(name, own, strlen(own)) == 0 ? name + strlen(own) : "";
+
+    if (strncmp(rest, "primaryupstream-", strlen("primaryupstream-")) == 0)
+        build_set(reach, "written", build_bool(true));
+    else if (*rest != '\0' && rest[strspn(rest, "0123456789")] == '\0')
+        build_set(like, "port", build_int(strtol(rest, NULL, 10)));
+    else
+        build_set(like, json_get(like, "upstream") ? "to" : "upstream", build_str(name));
+    free(own);
+}
+
+static void note_gloo_destination(cJSON *reach, cJSON *like, const cJSON *to)
+{
+    const cJSON *kube = json_get(to, "kube");
+
+    if (kube != NULL)
+        note_backend_in(reach, like, json_get(kube, "ref"), json_int(kube, "port", 0));
+    else if (to != NULL)
+        note_upstream(reach, like, json_text(json_get(to, "upstream"), "name"));
+}
+
+static void read_gloo_rules(cJSON *reach, const cJSON *spec)
+{
+    for (const cJSON *r = first_of(spec, "routes"); r != NULL; r = r->next) {
+        const cJSON *action = json_get(r, "routeAction"), *m = first_of(r, "matchers");
+        cJSON *like = rule_like(action, NULL, NULL);
+
+        note_lacks(like, r, (const char *const[]){"options", "optionsConfigRefs", NULL});
+        note_lacks(like, action, (const char *const[]){"upstreamGroup", "clusterHeader", NULL});
+        note_gloo_destination(reach, like, json_get(action, "single"));
+        for (const cJSON *d = first_of(json_get(action, "multi"), "destinations"); d; d = d->next)
+            note_gloo_destination(reach, like, json_get(d, "destination"));
+        do
+            add_rule(reach, like, form_of(m), json_text(m, form_of(m)),
+                     first_of(m, "headers") || first_of(m, "queryParameters") ||
+                         first_of(m, "methods"));
+        while (m != NULL && (m = m->next) != NULL);
+        json_free(like);
+    }
+}
+
 cJSON *reach_of_route(const cJSON *route, const char *kind, const char *ns)
 {
     const cJSON *spec = json_get(route, "spec");
@@ -328,6 +420,10 @@ cJSON *reach_of_route(const cJSON *route, const char *kind, const char *ns)
         read_istio_rules(reach, spec, "tcp");
     } else if (is(kind, "HTTPProxy")) {
         read_contour_rules(reach, spec);
+    } else if (is(kind, "TraefikService")) {
+        read_traefik_rules(reach, spec);
+    } else if (is(kind, "RouteTable")) {
+        read_gloo_rules(reach, spec);
     } else {
         add_gateway_places(reach, json_get(spec, "hostnames"), json_get(spec, "parentRefs"));
         read_gateway_rules(reach, spec);
@@ -345,6 +441,12 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
     cJSON *reach = reach_new(r->kind, ns), *says = build_child(reach, "says");
 
     build_set(reach, "port", build_int(s->port));
+    if (r == &RESOURCE_TRAEFIK_SERVICE || r == &RESOURCE_GLOO_ROUTE_TABLE) {
+        if (canary->objects.upstream.given)
+            build_set(reach, "upstream", build_str(canary->objects.upstream.name));
+        add_rule(reach, NULL, "prefix", "/", false);
+        return reach;
+    }
     build_set(says, "match", first ? build_bool(true) : NULL);
     build_set(says, "rewrite", s->rewrite ? build_bool(true) : NULL);
     build_set(says, "corsPolicy", s->cors_policy ? build_bool(true) : NULL);

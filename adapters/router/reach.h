@@ -1,8 +1,9 @@
 /*
  * adapters/router/reach.h — which requests a route takes, and where it leads them.
  *
- * A reach says that in one form for VirtualServices, HTTPRoutes, GRPCRoutes and HTTPProxies, and
- * for the route that a Canary asks for. It is JSON, so that `check` can keep it as text.
+ * A reach says that in one form for VirtualServices, HTTPRoutes, GRPCRoutes, HTTPProxies,
+ * TraefikServices and RouteTables, and for the route that a Canary asks for. It is JSON, so that
+ * `check` can keep it as text.
  */
 #ifndef COALMINE_ROUTER_REACH_H
 #define COALMINE_ROUTER_REACH_H
@@ -12,9 +13,11 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/manifest/canary.h"
 
-/* The kind of a Canary's route; NULL where it is none of the four. `object` has its annotations. */
+/* The kind of a Canary's route; NULL where it is none of these. `object` has its annotations. */
 const struct resource *reach_resource(const struct canary *canary, const cJSON *object);
-/* Is this one of the four kinds? */
+/* Does a Canary give hosts to a route of this kind, which may be NULL? */
+bool reach_has_hosts(const struct resource *r);
+/* Is this one of these kinds? */
 bool reach_knows(const char *api_version, const char *kind);
 
 /* These make a reach, which the caller frees. `ns` is the namespace of the route or the Canary. */

@@ -137,6 +137,18 @@ static bool loses_rule(const struct loss *l, const cJSON *rule)
     if (to != NULL) {
         strbuf_addf(l->what, *to ? "leads %s to %s" : "answers %s without a Service%s", path, to);
         strbuf_adds(l->instead, SPLIT_IT);
+    } else if (json_str(rule, "upstream") &&
+               !is(l->canary, "upstream", json_text(rule, "upstream"))) {
+        strbuf_addf(l->what, "leads %s to Upstream %s", path, json_text(rule, "upstream"));
+        strbuf_adds(l->instead, "name it in spec.upstreamRef if it is this app's, or " SPLIT_IT);
+    } else if (json_str(rule, "lacks")) {
+        strbuf_addf(l->what, "applies %s to %s", json_text(rule, "lacks"), path);
+        strbuf_adds(l->instead,
+                    is(l->found, "kind", "TraefikService")
+                        ? "give it another name, and let it lead to the Canary's"
+                    : is(l->found, "kind", "RouteTable")
+                        ? "move that to the route that delegates to the table"
+                        : "a Canary has no such setting, so use a policy of the gateway");
     } else if (port != own_port) {
         strbuf_addf(l->what, "leads %s to port %lld", path, (long long)port);
         strbuf_adds(l->instead, "set spec.service.port to that, or " SPLIT_IT);
@@ -172,7 +184,9 @@ static bool loses_limit(const struct loss *l)
     }
     strbuf_addf(l->what, "is limited to %s%s", is_conditional(first) ? "some requests for " : "",
                 json_text(first, "path"));
-    strbuf_adds(l->instead, "repeat that in spec.service.match");
+    strbuf_adds(l->instead, is(l->found, "kind", "RouteTable")
+                                ? "move that limit to the route that delegates to the table"
+                                : "repeat that in spec.service.match");
     return true;
 }
 

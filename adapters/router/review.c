@@ -87,7 +87,8 @@ int router_review(const struct router_request *q, struct object_plan *ret_plan)
     struct call c;
 
     call_begin(&c, q, ret_plan);
-    if (call_refuse_faults(&c, true) == 0 && r != NULL && r != &RESOURCE_ISTIO_VIRTUAL_SERVICE &&
+    if (call_refuse_faults(&c, true) == 0 &&
+        (c.router == &router_contour || c.router == &router_gateway) &&
         plan_get(c.plan, r, c.names.apex, &live) == 0) {
         if (r == &RESOURCE_CONTOUR_HTTPPROXY)
             (void)route_status_of_proxy(&c, live, true);

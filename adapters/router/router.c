@@ -49,6 +49,8 @@ int call_end(struct call *c)
     free(c->found_port_name);
     free(c->found_scheme);
     json_free(c->found_proxy);
+    json_free(c->other_ports);
+    json_free(c->kept);
     strbuf_release(&c->label);
     return c->plan->code;
 }

@@ -204,8 +204,8 @@ static void say_kept(const struct fitting *f, const cJSON *port, const cJSON *ha
     if (new == NULL)
         strbuf_adds(b, ", which the target does not list as a containerPort");
     else if (shared_target(declared(f->serving, had), new) == NULL)
-        strbuf_adds(b, "; the promotion loses requests unless the containerPort has the same name "
-                       "in both versions");
+        strbuf_adds(b, "; callers that no weighted route reaches lose requests in the promotion, "
+                       "unless the containerPort has the same name in both versions");
 }
 
 /* Old and new pods will serve side by side. A port's name can lead to both. */
@@ -255,6 +255,8 @@ static void fit_port(struct fitting *f, cJSON *port)
         !(is_main(f->c, port) && service_names_target_port(f->c)))
         return;
     say_kept(f, port, had);
+    f->pods->cuts |= !declared(f->pods->target, had) &&
+                     !shared_target(declared(f->serving, had), declared(f->pods->target, wanted));
     keep_port(f, port, wanted,
               f->pods->promotes ? bridge(f, had, declared(f->pods->target, wanted)) : had);
 }

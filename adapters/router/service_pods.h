@@ -25,6 +25,7 @@ struct service_pods {
 
     /* Results. */
     struct strbuf kept; /* which port the primary keeps and why; the caller releases it */
+    bool cuts;          /* no targetPort of a kept port fits both the old and the new pods */
     bool moves; /* a port fits either the old or the new pods, so it must follow them closely */
 };
 

@@ -146,6 +146,33 @@ static int look_at_scheme(struct call *c, const cJSON *live)
     return deviates(c->options, WRITE_SCHEME) ? service_look_at_ports(c) : 0;
 }
 
+/* The entry of a live object that leads to this side, else to the primary, else to the apex. */
+static const cJSON *found_service(const struct call *c, const cJSON *live, const char *name)
+{
+    const cJSON *services = json_at(live, "spec", "weighted", "services", NULL);
+    const char *const names[] = {name, c->names.primary, c->names.apex, c->names.canary};
+
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        for (const cJSON *s = services ? services->child : NULL; s != NULL; s = s->next) {
+            if (strcmp(json_text(s, "name"), names[i]) == 0)
+                return s;
+        }
+    }
+    return NULL;
+}
+
+/* A side that is new in the list gets the settings of the other, such as serversTransport. */
+static void keep_settings(const struct call *c, const cJSON *live)
+{
+    cJSON *services;
+
+    if (c->plan->count == 0 || live == NULL || !deviates(c->options, KEEP_NESTED))
+        return;
+    services = json_at(c->plan->writes[0].object, "spec", "weighted", "services", NULL);
+    for (cJSON *s = services->child; s != NULL; s = s->next)
+        shape_keep_unknown(&service_shape, s, found_service(c, live, json_text(s, "name")));
+}
+
 static int traefik_reconcile(struct call *c)
 {
     struct simple_route route = route_of(c);
@@ -165,8 +192,10 @@ static int traefik_reconcile(struct call *c)
             route.make =
                 r.primary == 0 && deviates(c->options, OMIT_IDLE) ? make_canary_alone : make_two;
     }
+    code = reconcile_simple(c, &route, NULL);
+    keep_settings(c, live);
     json_free(live);
-    return reconcile_simple(c, &route, NULL);
+    return code;
 }
 
 static int traefik_get(struct call *c, struct routing *ret_routing)
@@ -193,8 +222,11 @@ static int traefik_set(struct call *c, const struct routing *routing)
 
     if (code == 0)
         code = look_at_scheme(c, live);
+    if (c->plan->code == 0)
+        code = set_simple(c, &route, routing);
+    keep_settings(c, live);
     json_free(live);
-    return c->plan->code != 0 ? code : set_simple(c, &route, routing);
+    return code;
 }
 
 static int traefik_finalize(struct call *c)

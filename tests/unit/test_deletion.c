@@ -541,12 +541,12 @@ START_TEST(the_next_canary_of_a_target_serves_at_once)
 }
 END_TEST
 
-/* Routes that the user had before the Canary: their timeout tells them. */
+/* Routes that the user had before the Canary: their name tells them. */
 #define OWN_ROUTES                                                                                 \
     "apiVersion: networking.istio.io/v1beta1\n"                                                    \
     "kind: VirtualService\n"                                                                       \
     "metadata: {name: podinfo, namespace: test}\n"                                                 \
-    "spec: {hosts: [podinfo], http: [{timeout: 7s, route: [{destination: {host: podinfo}}]}]}\n"
+    "spec: {hosts: [podinfo], http: [{name: own, route: [{destination: {host: podinfo}}]}]}\n"
 
 static void leave_istio(struct opworld *v)
 {
@@ -577,7 +577,7 @@ START_TEST(routes_of_a_provider_that_is_left_are_given_back)
     opworld_run_for(&w, 60000);
     http = json_at(simkube_get(w.k, "networking.istio.io", "virtualservices", "test", "podinfo"),
                    "spec", "http", NULL);
-    ck_assert_str_eq(json_str_or(cJSON_GetArrayItem(http, 0), "timeout", ""), "7s");
+    ck_assert_str_eq(json_str_or(cJSON_GetArrayItem(http, 0), "name", ""), "own");
     opworld_release(&w);
 }
 END_TEST
@@ -634,8 +634,8 @@ START_TEST(a_service_that_was_left_is_given_back_at_the_end)
                                                            "virtualservices", "test", "podinfo"),
                                                "spec", "http", NULL),
                                        0),
-                    "timeout", ""),
-        "7s");
+                    "name", ""),
+        "own");
     opworld_release(&w);
 }
 END_TEST

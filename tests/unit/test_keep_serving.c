@@ -21,6 +21,9 @@ static void setup(void)
     opworld_init(&w, 11);
     opworld_add_kind(&w, &RESOURCE_CONTOUR_HTTPPROXY);
     opworld_add_kind(&w, &RESOURCE_GATEWAY_V1_HTTPROUTE);
+    opworld_add_kind(&w, &RESOURCE_TRAEFIK_SERVICE);
+    opworld_add_kind(&w, &RESOURCE_GLOO_ROUTE_TABLE);
+    opworld_add_kind(&w, &RESOURCE_GLOO_UPSTREAM);
     opworld_add_kind(&w, &RESOURCE_SCALED_OBJECT);
 }
 
@@ -77,6 +80,14 @@ static void run_until(const char *phase)
 static const cJSON *get(const struct resource *r, const char *name)
 {
     return simkube_get(w.k, r->group, r->plural, "test", name);
+}
+
+static void expect_no_writes(void)
+{
+    uint64_t version = simkube_version(w.k);
+
+    opworld_run_for(&w, MINUTE);
+    ck_assert_uint_eq(simkube_version(w.k), version);
 }
 
 static const cJSON *routed(void)
@@ -194,6 +205,94 @@ START_TEST(a_moved_port_follows_the_promotion)
 }
 END_TEST
 
+static int64_t primary_weight(void)
+{
+    const cJSON *http =
+        json_at(get(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo"), "spec", "http", NULL);
+
+    return json_int(json_get(http->child, "route")->child, "weight", 0);
+}
+
+static int64_t weight_while_mixed; /* the most that the primary had with old and new pods */
+
+static void watch_primary(struct opworld *v)
+{
+    for (int i = 0; i < 1700; i++) {
+        const cJSON *status = json_get(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"), "status");
+
+        if (json_int(status, "updatedReplicas", 0) < json_int(status, "replicas", 0) &&
+            primary_weight() > weight_while_mixed)
+            weight_while_mixed = primary_weight();
+        v->clock.sleep_ms(v->clock.self, 100);
+    }
+}
+
+/* The first move has a name that fits old and new pods; the next two have none. */
+START_TEST(users_leave_a_primary_whose_pods_share_no_port)
+{
+    push_move(&moves[_i]);
+    opworld_patch(
+        &w, CANARY,
+        "{\"spec\":{\"analysis\":{\"iterations\":null,\"stepWeight\":20,\"maxWeight\":40}}}");
+    weight_while_mixed = -1;
+    w.later = watch_primary;
+    w.later_ms = 1;
+    run_until("Succeeded");
+    ck_assert_int_eq(weight_while_mixed, _i == 0 ? 60 : 0);
+    ck_assert_int_eq(primary_weight(), 100);
+}
+END_TEST
+
+/* Each route as "gateway:port>port of its destinations", with * for any; borrowed. */
+static const char *istio_ports(void)
+{
+    static char text[200];
+    const cJSON *http =
+        json_at(get(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo"), "spec", "http", NULL);
+    size_t len = 0;
+
+    for (const cJSON *r = http->child; r != NULL; r = r->next) {
+        const cJSON *match = cJSON_GetArrayItem(json_get(r, "match"), 0);
+        const cJSON *gateway = cJSON_GetArrayItem(json_get(match, "gateways"), 0);
+        const cJSON *port = json_at(json_get(r, "route")->child, "destination", "port", NULL);
+
+        len += (size_t)snprintf(text + len, sizeof text - len, "%s:%d>%d ",
+                                gateway ? gateway->valuestring : "*",
+                                (int)json_int(match, "port", 0), (int)json_int(port, "number", 0));
+    }
+    return text;
+}
+
+static const struct parting {
+    const char *service, *match, *want;
+} partings[] = {
+    {"delegation: true", "null", "mesh:9000>9000 *:0>80 "},
+    {"gateways: [web, mesh], hosts: [a.test]", "null", "mesh:9000>9000 *:0>80 "},
+    {"gateways: [web], hosts: [a.test]", "null", "*:0>80 "},
+    {"gateways: [mesh]", "null", "*:0>0 "},
+    /* With gateways in the same entry, Istio would take everybody for a tester. */
+    {"gateways: [web, mesh], hosts: [a.test]", "[{\"sourceLabels\":{\"app\":\"tester\"}}]",
+     "*:9000>9000 *:0>80 mesh:9000>9000 *:0>80 "},
+};
+
+START_TEST(calls_in_the_mesh_stay_on_their_port)
+{
+    char text[200];
+
+    deploy(1, HTTP(80) ", " GRPC(9000));
+    snprintf(text, sizeof text, "portDiscovery: true, %s", partings[_i].service);
+    canary("istio", text, "");
+    snprintf(text, sizeof text, "{\"spec\":{\"analysis\":{\"match\":%s}}}", partings[_i].match);
+    opworld_patch(&w, CANARY, text);
+    run_until("Initialized");
+    ck_assert_str_eq(istio_ports(), partings[_i].want);
+    deploy(2, HTTP(80) ", " GRPC(9000));
+    run_until("Succeeded");
+    ck_assert_str_eq(istio_ports(), partings[_i].want);
+    expect_no_writes();
+}
+END_TEST
+
 START_TEST(a_correction_that_fits_the_pods_applies_at_once)
 {
     deploy(1, _i == 0 ? HTTP(8080) : "");
@@ -243,6 +342,9 @@ END_TEST
 #define ISTIO "{apiVersion: networking.istio.io/v1beta1, kind: VirtualService, "
 #define GATEWAY "{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, "
 #define CONTOUR "{apiVersion: projectcontour.io/v1, kind: HTTPProxy, "
+#define TRAEFIK "{apiVersion: traefik.io/v1alpha1, kind: TraefikService, "
+#define GLOO "{apiVersion: gateway.solo.io/v1, kind: RouteTable, "
+#define UPSTREAM(name) "routeAction: {single: {upstream: {name: " name "}}}"
 #define NAMED(name) "metadata: {name: " name ", namespace: test}, spec: "
 #define TO_APP "route: [{destination: {host: podinfo}}]"
 #define BACKEND "backendRefs: [{name: podinfo, port: 80}]"
@@ -262,10 +364,26 @@ static const struct takeover {
     {"gatewayapi:v1",
      GATEWAY OWN "{parentRefs: [{name: web}], rules: [{timeouts: {request: 5m}, " BACKEND "}]}}",
      AT_WEB, "applies timeout to /", AT_WEB ", timeout: 5m"},
-    {"contour",
-     CONTOUR OWN
-     "{routes: [{timeoutPolicy: {response: 5m}, services: [{name: podinfo, port: 80}]}]}}",
-     "", "applies timeout to /", "timeout: 5m"},
+    {"istio",
+     ISTIO OWN "{hosts: [podinfo], http: [{match: [{uri: {prefix: /slow}}], timeout: 5m, " TO_APP
+               "}, {" TO_APP "}]}}",
+     "", "treats / differently from /slow", NULL},
+    {"gatewayapi:v1",
+     GATEWAY OWN "{parentRefs: [{name: web}], rules: [{retry: {attempts: 2}, " BACKEND "}]}}",
+     AT_WEB, "applies retry to /", NULL},
+    {"traefik",
+     TRAEFIK OWN "{weighted: {services: [{name: podinfo, port: 80}, {name: old, port: 80}]}}}", "",
+     "leads / to old", NULL},
+    {"traefik", TRAEFIK OWN "{weighted: {services: [{name: podinfo, port: 81}]}}}", "",
+     "leads / to port 81", NULL},
+    {"traefik", TRAEFIK OWN "{mirroring: {name: podinfo, port: 80}}}", "", "applies mirroring",
+     NULL},
+    {"gloo", GLOO OWN "{routes: [{" UPSTREAM("test-podinfo-api-80") "}]}}", "",
+     "leads / to Upstream test-podinfo-api-80", NULL},
+    {"gloo", GLOO OWN "{routes: [{options: {prefixRewrite: /}, " UPSTREAM("test-podinfo-80") "}]}}",
+     "", "applies options to /", NULL},
+    {"gloo", GLOO OWN "{routes: [{matchers: [{prefix: /api}], " UPSTREAM("test-podinfo-80") "}]}}",
+     "", "is limited to /api", NULL},
     {"istio", ISTIO OWN "{hosts: [podinfo], tcp: [{" TO_APP "}]}}", "", "serves TCP",
      "appProtocol: TCP"},
     {"istio",
@@ -322,12 +440,100 @@ START_TEST(a_service_that_keeps_some_pods_stops_nothing)
 }
 END_TEST
 
+START_TEST(a_route_table_that_only_leads_to_the_app_is_taken_over)
+{
+    static const char *const actions[] = {
+        UPSTREAM("test-podinfo-80"), UPSTREAM("own"),
+        "routeAction: {single: {kube: {ref: {name: podinfo, namespace: test}, port: 80}}}"};
+
+    deploy(1, HTTP(80));
+    apply("{apiVersion: gloo.solo.io/v1, kind: Upstream, " NAMED("own") "{useHttp2: true}}");
+    apply(GLOO OWN "{routes: [{matchers: [{prefix: /}], %s}]}}", actions[_i]);
+    canary("gloo", "", "upstreamRef: {apiVersion: gloo.solo.io/v1, kind: Upstream, name: own},");
+    run_until("Initialized");
+}
+END_TEST
+
+static const struct patience {
+    const char *provider, *object, *list, *timeout, *retries, *want_timeout, *want_retries;
+    const struct resource *kind;
+} patiences[] = {
+    {"istio",
+     ISTIO OWN "{hosts: [podinfo], http: [{timeout: 7s, retries: {attempts: 4}, " TO_APP "}]}}",
+     "http", "timeout", "retries", "\"7s\"", "{\"attempts\":4}", &RESOURCE_ISTIO_VIRTUAL_SERVICE},
+    {"contour",
+     CONTOUR OWN "{routes: [{timeoutPolicy: {idle: 1h, response: 7s}, retryPolicy: {count: 4}, "
+                 "services: [{name: podinfo, port: 80}]}]}}",
+     "routes", "timeoutPolicy", "retryPolicy", "{\"idle\":\"1h\",\"response\":\"7s\"}",
+     "{\"count\":4}", &RESOURCE_CONTOUR_HTTPPROXY},
+};
+
+static const char *setting_of(const struct patience *p, const char *name)
+{
+    return shown(json_get(json_at(get(p->kind, "podinfo"), "spec", p->list, NULL)->child, name));
+}
+
+START_TEST(a_route_keeps_its_timeout_and_retries_until_the_canary_has_some)
+{
+    const struct patience *p = &patiences[_i];
+
+    deploy(1, HTTP(80));
+    opworld_apply(&w, p->object);
+    canary(p->provider, "", "");
+    run_until("Initialized");
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    ck_assert_str_eq(setting_of(p, p->timeout), p->want_timeout);
+    canary(p->provider, "timeout: 9s", "");
+    run_until("Succeeded");
+    ck_assert_ptr_nonnull(strstr(setting_of(p, p->timeout), "9s"));
+    opworld_patch(&w, CANARY, "{\"spec\":{\"service\":{\"timeout\":null}}}");
+    run_until("Succeeded");
+    ck_assert_str_eq(setting_of(p, p->timeout), "");
+    ck_assert_str_eq(setting_of(p, p->retries), p->want_retries);
+    expect_no_writes();
+}
+END_TEST
+
+static int sides_with_transport;
+
+static void count_transports(struct opworld *v)
+{
+    for (int i = 0; i < 170; i++) {
+        const cJSON *services = json_at(get(&RESOURCE_TRAEFIK_SERVICE, "podinfo"), "spec",
+                                        "weighted", "services", NULL);
+
+        for (const cJSON *s = services->child; s != NULL; s = s->next) {
+            ck_assert_str_eq(json_text(s, "serversTransport"), "mtls");
+            sides_with_transport |= strstr(json_text(s, "name"), "canary") ? 2 : 1;
+        }
+        v->clock.sleep_ms(v->clock.self, 1000);
+    }
+}
+
+START_TEST(both_sides_get_the_settings_of_a_traefik_service)
+{
+    deploy(1, HTTP(80));
+    apply(TRAEFIK OWN
+          "{weighted: {sticky: {cookie: {name: side}}, services: [{name: podinfo, port: "
+          "80, serversTransport: mtls}]}}}");
+    canary("traefik", "", "");
+    run_until("Initialized");
+    deploy(2, HTTP(80));
+    w.later = count_transports;
+    w.later_ms = 1;
+    run_until("Succeeded");
+    ck_assert_int_eq(sides_with_transport, 3);
+    ck_assert_ptr_nonnull(
+        json_at(get(&RESOURCE_TRAEFIK_SERVICE, "podinfo"), "spec", "weighted", "sticky", NULL));
+}
+END_TEST
+
 START_TEST(a_root_proxy_keeps_its_host_protocol_and_policies)
 {
     static const char *const kept[] = {"shop.example.com", "\"secretName\":\"tls\"",
                                        "\"h2c\"",          "enableWebsockets",
                                        "10.0.0.0/8",       "x-from"};
-    uint64_t version;
 
     deploy(1, HTTP(80));
     apply(CONTOUR OWN "{virtualhost: {fqdn: shop.example.com, tls: {secretName: tls}}, routes: "
@@ -342,9 +548,7 @@ START_TEST(a_root_proxy_keeps_its_host_protocol_and_policies)
         ck_assert_msg(
             strstr(shown(json_get(get(&RESOURCE_CONTOUR_HTTPPROXY, "podinfo"), "spec")), kept[i]),
             "%s is lost", kept[i]);
-    version = simkube_version(w.k);
-    opworld_run_for(&w, MINUTE);
-    ck_assert_uint_eq(simkube_version(w.k), version);
+    expect_no_writes();
 }
 END_TEST
 
@@ -642,12 +846,17 @@ static const struct test tests[] = {
     GROUP("ports", .setup = setup, .teardown = teardown),
     TEST_EACH(a_moved_port_that_is_rolled_back_never_reaches_the_primary, moves),
     TEST_EACH(a_moved_port_follows_the_promotion, moves),
+    TEST_TIMES(users_leave_a_primary_whose_pods_share_no_port, 3),
+    TEST_EACH(calls_in_the_mesh_stay_on_their_port, partings),
     TEST_TIMES(a_correction_that_fits_the_pods_applies_at_once, 2),
     TEST(a_port_that_no_pod_has_waits_and_is_reported),
     TEST_TIMES(a_port_moved_in_an_adopted_service_waits_too, 2),
     GROUP("takeovers", .setup = setup, .teardown = teardown),
     TEST_EACH(a_takeover_that_would_lose_users_stops_before_its_first_write, takeovers),
     TEST(a_service_that_keeps_some_pods_stops_nothing),
+    TEST_TIMES(a_route_table_that_only_leads_to_the_app_is_taken_over, 3),
+    TEST(both_sides_get_the_settings_of_a_traefik_service),
+    TEST_EACH(a_route_keeps_its_timeout_and_retries_until_the_canary_has_some, patiences),
     TEST(a_root_proxy_keeps_its_host_protocol_and_policies),
     GROUP("routes", .setup = setup, .teardown = teardown),
     TEST(a_canary_that_runs_is_warned_of_a_new_service_and_goes_on),

@@ -102,7 +102,7 @@ static void review_rivals(struct review *v)
     struct strbuf what = STRBUF_INIT, text = STRBUF_INIT;
     cJSON *route = NULL, *own;
 
-    if (s.kind == NULL || s.kind == &RESOURCE_CONTOUR_HTTPPROXY ||
+    if (!reach_has_hosts(s.kind) ||
         cluster_peek(t, s.kind, t->job->ns, t->decoded->objects.apex, &route, NULL) != 0)
         return;
     s.found = build_object(NULL);
