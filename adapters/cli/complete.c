@@ -73,7 +73,7 @@ static void add_words(FILE *out, const struct option_spec *o)
 
 static void add_verbs(FILE *out)
 {
-    for (size_t i = 0; verbs[i]; i++)
+    for (size_t i = 0; verbs[i] && verb_is_listed(verbs[i]); i++)
         fprintf(out, "%s%s", i > 0 ? " " : "", verbs[i]->name);
 }
 
@@ -114,9 +114,8 @@ void complete_bash(FILE *out)
           "    if [ \"$COMP_CWORD\" -eq 1 ]; then\n"
           "        mapfile -t COMPREPLY < <(compgen -W '",
           out);
-    for (size_t i = 0; verbs[i]; i++)
-        fprintf(out, "%s ", verbs[i]->name);
-    fputs("--help --version' -- \"$cur\")\n        return\n    fi\n"
+    add_verbs(out);
+    fputs(" --help --version' -- \"$cur\")\n        return\n    fi\n"
           "    case ${COMP_WORDS[1]} in\n",
           out);
     for (size_t i = 0; verbs[i]; i++) {
@@ -191,7 +190,7 @@ void complete_zsh(FILE *out)
         "#compdef coalmine\n# made by `coalmine help --completion zsh`\n"
         "_coalmine() {\n    if (( CURRENT == 2 )); then\n        local -a verbs\n        verbs=(\n",
         out);
-    for (size_t i = 0; verbs[i]; i++) {
+    for (size_t i = 0; verbs[i] && verb_is_listed(verbs[i]); i++) {
         fprintf(out, "            '%s:", verbs[i]->name);
         shell_text(out, help_text(verbs[i]->name, "purpose").text, ":\\");
         fputs("'\n", out);
@@ -222,7 +221,7 @@ void complete_zsh(FILE *out)
 void complete_fish(FILE *out)
 {
     fputs("# fish completion of coalmine, made by `coalmine help --completion fish`\n", out);
-    for (size_t i = 0; verbs[i]; i++) {
+    for (size_t i = 0; verbs[i] && verb_is_listed(verbs[i]); i++) {
         fprintf(out, "complete -c coalmine -n __fish_use_subcommand -f -a %s -d '", verbs[i]->name);
         shell_text(out, help_text(verbs[i]->name, "purpose").text, "");
         fputs("'\n", out);

@@ -3,6 +3,14 @@
 
 #include "adapters/base/diag.h"
 #include "adapters/cli/frame.h"
+#include "adapters/cli/verbs.h"
+
+bool verb_is_listed(const struct verb *verb)
+{
+#define IS_NOT(other) &&verb != &verb_##other
+    return true UNLISTED_VERBS(IS_NOT);
+#undef IS_NOT
+}
 
 const struct verb *verb_find(const char *name)
 {

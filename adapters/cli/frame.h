@@ -7,9 +7,11 @@
 
 #include "adapters/args/args.h"
 
-/* Every verb, in the order of --help; ends with NULL (adapters/cli/main.c). */
+/* Every verb, in the order of --help, then the unlisted ones; ends with NULL (adapters/cli/main.c).
+ */
 extern const struct verb *const verbs[];
 
+bool verb_is_listed(const struct verb *verb);
 const struct verb *verb_find(const char *name);
 /* The verb's name nearest to a misspelt one, or NULL. */
 const char *verb_nearest(const char *name);

@@ -7,12 +7,8 @@
 #include "adapters/cli/verbs.h"
 #include "adapters/http/poller.h"
 
-const struct verb *const verbs[] = {
-#define VERB_LISTED(name) &verb_##name,
-    VERBS(VERB_LISTED, NO_HEADING)
-#undef VERB_LISTED
-        NULL,
-};
+#define VERB_ROW(name) &verb_##name,
+const struct verb *const verbs[] = {VERBS(VERB_ROW, NO_HEADING) UNLISTED_VERBS(VERB_ROW) NULL};
 
 static bool runs_here(const struct verb *verb)
 {

@@ -112,11 +112,23 @@ static int sweep(struct whatif_setup *s, const struct args *args)
     return rc;
 }
 
+static int merge(const struct args *args)
+{
+    for (size_t i = 0; i < args->option_count; i++) {
+        const char *name = args->options[i].option->name;
+
+        if (strcmp(name, "merge") != 0 && strcmp(name, "db") != 0)
+            return usage_error(args, "--%s does not go with --merge, which only joins shards",
+                               name);
+    }
+    return verb_merge.run(args);
+}
+
 static int run(const struct args *args)
 {
     const struct whatif_usual usual = {.rps = "1,5,20,100", .errors = "0.001,0.05"};
 
-    return whatif_setup_run(args, &usual, sweep);
+    return args_has(args, "merge") ? merge(args) : whatif_setup_run(args, &usual, sweep);
 }
 
 const struct verb verb_sweep = {
@@ -131,6 +143,7 @@ const struct verb verb_sweep = {
             {.name = "db", .value = "FILE"},
             {.name = "fan"},
             {.name = "shard", .value = "I/N"},
+            {.name = "merge"},
             WHATIF_OPTIONS,
             PROFILE_OPTIONS,
             {.name = NULL},

@@ -22,11 +22,11 @@
     X(tune) \
     X(mutate) \
     X(diff) \
-    X(merge) \
     X(render) \
     X(convert) \
     X(report) \
     X(schema) \
+    X(cluster) \
     HEADING("In a cluster") \
     X(operator) \
     X(admission) \
@@ -46,16 +46,17 @@
     X(why) \
     X(scenario) \
     X(replay) \
-    HEADING("Experiments") \
-    X(cluster) \
-    X(swarm) \
     HEADING("Help") \
     X(help)
+/* The manual has these too, but --help and completion do not offer them: `merge` is the old name
+ * of `sweep --merge`, and `swarm` is for those who develop Coalmine. */
+#define UNLISTED_VERBS(X) X(merge) X(swarm)
 /* clang-format on */
 #define NO_HEADING(text)
 
 #define VERB_DECLARED(name) extern const struct verb verb_##name;
 VERBS(VERB_DECLARED, NO_HEADING)
+UNLISTED_VERBS(VERB_DECLARED)
 #undef VERB_DECLARED
 
 #endif

@@ -1,6 +1,6 @@
 # A sweep in 20 shards of whole cells, one pod each. The Canary comes from a ConfigMap (kubectl create configmap
 # canary --from-file=canary.yaml), the parts go to a shared volume, a claim of yours; then, on any machine that sees
-# it: coalmine merge shard-*.json >sweep.json, or --db sweep.db for coalmine report
+# it: coalmine sweep --merge shard-*.json >sweep.json, or --db sweep.db for coalmine report
 apiVersion: batch/v1
 kind: Job
 metadata:

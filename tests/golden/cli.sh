@@ -16,7 +16,10 @@ narrow --help
 verbs=$("$coalmine" help --markdown | sed -n 's/^| \[`\([a-z]*\)`\](#.*/\1/p')
 [ "$(wc -w <<<"$verbs")" -gt 20 ] || fail "the page has no table of verbs"
 for verb in $verbs; do
-    "$coalmine" --help | grep -q "^  $verb  *[a-z]" || fail "coalmine --help: no $verb"
+    case $verb in
+    merge | swarm) ! "$coalmine" --help | grep -q "^  $verb " || fail "coalmine --help lists $verb" ;;
+    *) "$coalmine" --help | grep -q "^  $verb  *[a-z]" || fail "coalmine --help: no $verb" ;;
+    esac
     narrow "$verb" --help
     "$coalmine" "$verb" --help >/dev/null || fail "coalmine $verb --help: exit $?"
     "$coalmine" "$verb" --help | grep -q "^Usage: coalmine $verb " || fail "coalmine $verb --help: no usage"
@@ -35,6 +38,7 @@ words() { # what bash offers behind these words
         COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _coalmine; printf "%s\n" "${COMPREPLY[@]}"' - "$@"
 }
 words coalmine hel | grep -qx help || fail "bash does not complete a verb"
+[ "$(words coalmine sw)" = sweep ] || fail "bash offers an unlisted verb"
 words coalmine help --comp | grep -qx -- --completion || fail "bash does not complete an option"
 words coalmine help --completion z | grep -qx zsh || fail "bash does not complete a choice"
 words coalmine help sim | grep -qx simulate || fail "bash does not complete the verb to be explained"

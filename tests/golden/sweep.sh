@@ -47,6 +47,9 @@ done
 jq -e '.cells[0].runs | . < 60000 and . > 10000' "$work/p1" >/dev/null || fail "precision: $(jq .cells[0].runs "$work/p1") runs"
 for i in 0 1 2 3 4; do "$coalmine" sweep "${grid[@]}" --shard $i/5 >"$work/s$i"; done
 "$coalmine" merge "$work"/s3 "$work"/s[01] "$work"/s4 "$work"/s2 | cmp - "$work/one" || fail 'merge: other bytes'
+"$coalmine" sweep --merge "$work"/s[0-4] | cmp - "$work/one" || fail 'sweep --merge: other bytes'
+got=$("$coalmine" sweep --merge "$work"/s[0-4] --runs 5 2>&1)
+[ $? -eq 2 ] && [[ $got == *'--runs does not go with --merge'* ]] || fail "sweep --merge --runs: $got"
 "$coalmine" merge "$work/one" | cmp - "$work/one" || fail 'merge of one whole: other bytes'
 
 expect() { # EXIT TEXT WORDS...

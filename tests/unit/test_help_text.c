@@ -9,7 +9,7 @@
 #include "tests/support/suite.h"
 
 #define LISTED(name) &verb_##name,
-const struct verb *const verbs[] = {VERBS(LISTED, NO_HEADING) NULL};
+const struct verb *const verbs[] = {VERBS(LISTED, NO_HEADING) UNLISTED_VERBS(LISTED) NULL};
 
 /* ---- what must hold of help files ---- */
 
