@@ -15,7 +15,7 @@
 #include "adapters/client/rollout_find.h"
 #include "adapters/client/status_print.h"
 #include "adapters/ui/detail.h"
-#include "adapters/ui/members.h"
+#include "adapters/ui/turns.h"
 
 #define GATHER_MS 200 /* a tick changes a Canary several times */
 #define DRAW_MS 1000  /* on a terminal times are counted down */
@@ -151,7 +151,7 @@ static cJSON *read_rollout(struct view *v, const struct kube_entry *entry, int64
 
     if (canary && outlook_read(&o, &options, canary, v->events) == 0) {
         if (whole)
-            members_name_ahead(&o, &(struct members_source){.canaries = v->canaries});
+            turns_name_ahead(&o, &(struct members_source){.canaries = v->canaries});
         built = whole ? detail_build(&o, NULL, NULL) : build_row(&o);
     }
     outlook_release(&o);
@@ -200,6 +200,7 @@ static cJSON *read_answer(struct view *v, int64_t now_ms)
     rows = build_list(NULL);
     for (size_t i = 0; (entry = kube_cache_at(v->canaries, i)) != NULL; i++)
         build_append(rows, read_rollout(v, entry, now_ms, false));
+    turns_name_ahead_in_rows(rows);
     return rows;
 }
 

@@ -18,7 +18,5 @@ struct members_source {
  */
 cJSON *members_build(struct outlook *o, const struct outlook_options *options,
                      const struct members_source *source);
-/* If the release waits for its turn, let o->holder name the visible releases that have a turn. */
-void members_name_ahead(struct outlook *o, const struct members_source *source);
 
 #endif

@@ -11,6 +11,7 @@
 #include "adapters/ui/members.h"
 #include "adapters/ui/past.h"
 #include "adapters/ui/pods.h"
+#include "adapters/ui/turns.h"
 
 #define REASON_BYTES_MAX 900 /* an Event has room for 1024, with who it was */
 
@@ -164,7 +165,7 @@ static cJSON *find_members(struct asked *a)
     const struct members_source source = {a->ui->canaries, a->ui->events, a->ui->o.ns, sees,
                                           a->user};
 
-    members_name_ahead(&a->outlook, &source);
+    turns_name_ahead(&a->outlook, &source);
     return members_build(&a->outlook, &options, &source);
 }
 

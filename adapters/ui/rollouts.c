@@ -6,6 +6,7 @@
 #include "adapters/base/time.h"
 #include "adapters/scenario/explain.h"
 #include "adapters/ui/internal.h"
+#include "adapters/ui/turns.h"
 #include "engine/pod_split.h"
 
 int64_t ui_mono_ms(const struct ui *ui)
@@ -91,7 +92,9 @@ cJSON *build_row(const struct outlook *o)
         o->next_ms > 0 && o->forecast.tick_count > 0 ? build_step(o, 0) : cJSON_CreateNull(),
         "promotionAt", build_time(outlook_promotion_ms(o)), "openGates", build_open_gates(o),
         "change", build_text_or_null(o->change), "cancelled",
-        o->cancelled ? build_bool(true) : NULL, "group", build_str(o->group), NULL);
+        o->cancelled ? build_bool(true) : NULL, "group", build_str(o->group), "hasTurn",
+        turns_has_turn(o->record) ? build_bool(true) : NULL, "queue", build_str(turns_queue(o)),
+        NULL);
 }
 
 struct outlook_options ui_outlook_options(const struct ui *ui)

@@ -7,7 +7,7 @@
 #include "adapters/base/time.h"
 #include "adapters/client/status_print.h"
 #include "adapters/ui/detail.h"
-#include "adapters/ui/members.h"
+#include "adapters/ui/turns.h"
 #include "adapters/ui/past.h"
 #include "tests/support/recorded_release.h"
 #include "tests/support/suite.h"
@@ -197,7 +197,9 @@ START_TEST(a_turn_says_behind_whom_to_those_who_may_see)
     simkube_each(w.k, "flagger.app", "canaries", "test", add_canary, &sink);
     sink.list_end(sink.ctx, "1");
     ck_assert_int_eq(outlook_read(&o, &options, canary(), NULL), 0);
-    members_name_ahead(&o, &source);
+    ck_assert_pstr_eq(turns_queue(&o), "cluster");
+    ck_assert(!turns_has_turn(o.record));
+    turns_name_ahead(&o, &source);
     ck_assert_pstr_eq(o.holder.sentence,
                       _i ? "it waits for its turn: the operator limits rollouts under way to 1"
                          : "it waits for its turn, behind test/other: the operator limits "
@@ -206,6 +208,28 @@ START_TEST(a_turn_says_behind_whom_to_those_who_may_see)
     kube_cache_free(source.canaries);
     kube_client_free(kube);
     kube_config_free(config);
+}
+END_TEST
+
+/* The table of `coalmine status`. Seven releases have a turn, and one of them is in `shop`. */
+START_TEST(the_table_says_behind_whom)
+{
+    static const char table[] =
+        "[{\"namespace\":\"shop\",\"queue\":\"cluster\",\"waits\":\"it waits for its turn: L\"},"
+        "{\"namespace\":\"shop\",\"queue\":\"namespace\",\"waits\":\"it waits for its turn: L\"},"
+        "{\"namespace\":\"pay\",\"queue\":\"namespace\",\"waits\":\"it waits for its turn\"}]";
+    cJSON *rows = json_parse(table, strlen(table), NULL);
+    const cJSON *first = rows->child;
+
+    for (int i = 1; i <= 7; i++)
+        build_append(rows, build_object("namespace", build_str(i == 7 ? "shop" : "a"), "name",
+                                        build_strf("%d", i), "hasTurn", build_bool(true), NULL));
+    turns_name_ahead_in_rows(rows);
+    ck_assert_str_eq(json_text(first, "waits"),
+                     "it waits for its turn, behind a/1, a/2, a/3, a/4, a/5 and 2 more: L");
+    ck_assert_str_eq(json_text(first->next, "waits"), "it waits for its turn, behind shop/7: L");
+    ck_assert_str_eq(json_text(first->next->next, "waits"), "it waits for its turn");
+    json_free(rows);
 }
 END_TEST
 
@@ -355,6 +379,7 @@ static const struct test tests[] = {
     TEST(a_window_is_named_with_its_day),
     TEST(a_late_step_is_not_called_fine),
     TEST_TIMES(a_turn_says_behind_whom_to_those_who_may_see, 2),
+    TEST(the_table_says_behind_whom),
     TEST_TIMES(a_changed_config_is_named_before_the_release_starts, 2),
     TEST_TIMES(a_release_that_was_taken_back_is_not_called_promoted, 2),
     TEST(past_releases_name_their_versions_and_book_their_waits),

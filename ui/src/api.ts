@@ -34,6 +34,10 @@ export interface Row {
   /** Its target went back. The phase may be Succeeded all the same. */
   cancelled?: boolean;
   group?: string;
+  /** Its release counts against the limits on rollouts. */
+  hasTurn?: boolean;
+  /** It waits for its turn, at this limit. */
+  queue?: "namespace"|"cluster";
 }
 export interface List {
   now: string;

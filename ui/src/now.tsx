@@ -4,6 +4,7 @@ import { address, replaceAddress } from "./address";
 import { keyIsTold, type Row } from "./api";
 import { idOf, useClock, useLive } from "./live";
 import { hasRelease, Phase, sentence, Share, told, Unheard } from "./parts";
+import { withAhead } from "./turns";
 import { ago, atRest, byNumbers, earliest, isUnderWay, openGates, percent, shortChange, until, when } from "./words";
 
 const groups: [string, string, (row: Row) => boolean][] = [
@@ -198,6 +199,7 @@ export function Now({ query }: { query: URLSearchParams }) {
   const now = useClock();
   const counts = useMemo(() => groups.map(([, , belongs]) => [...live.rows.values()].filter(belongs).length), [live.version]);
   const rows = useMemo(() => choose(live.rows.values(), query), [live.version, query]);
+  const running = useMemo(() => [...live.rows.values()].filter((row) => row.hasTurn), [live.version]);
   const { body, from, to, height } = useWindow(rows.length);
   const sort = query.get("sort") ?? "state";
   const filter = (name: string, value: string) => {
@@ -260,7 +262,7 @@ export function Now({ query }: { query: URLSearchParams }) {
         <tbody ref={body}>
           <Gap height={from * height} />
           {rows.slice(from, to).map((row, i) => (
-            <Line key={idOf(row)} row={row} index={from + i} now={now} />
+            <Line key={idOf(row)} row={withAhead(row, running)} index={from + i} now={now} />
           ))}
           <Gap height={(rows.length - to) * height} />
         </tbody>

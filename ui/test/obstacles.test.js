@@ -97,3 +97,28 @@ test("a cancelled release is not called promoted, and earlier ones need no fligh
   await page.getByRole("row", { name: /app:1 → app:2.*promoted/ }).waitFor();
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
+
+test("a queued release names the one ahead of it, until that one ends", limit, async () => {
+    const at = new Date().toISOString();
+    const setRecord = (name, phase, record) => world.patch(`${path(name)}/status`, {
+        status : {
+            phase,
+            lastTransitionTime : at,
+            conditions : [
+                {
+                    type : "Release",
+                    status : "True",
+                    reason : phase,
+                    message : `\n${JSON.stringify(record)}`,
+                },
+            ],
+        },
+    });
+    await setRecord("web", "Progressing", {began : at});
+    await setRecord("pay", "Waiting", {began : at, waits : {for : "turn", since : at}});
+    const page = await tab(browser);
+    await page.goto(world.page);
+    await page.getByText("It waits for its turn, behind prod/web").waitFor();
+    await setRecord("web", "Succeeded", {began : at, result : "Succeeded"});
+    await page.getByText(/^It waits for its turn\.?$/).waitFor();
+});
