@@ -5,10 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/workers.h"
 #include "adapters/compare/whatif_files.h"
+#include "adapters/store/history.h"
+#include "engine/pod_split.h"
 #include "sim/models/service.h"
 
 #define CHANGES_IN_A_LINE 2
@@ -18,44 +19,13 @@ static int out_of_memory(void)
     return whatif_failed("audit", -ENOMEM);
 }
 
-static bool is_canary(const struct document *doc, const char *name)
+int audit_check_spool(const struct audit *a)
 {
-    return document_is(doc, "Canary") && (!name || strcmp(document_name(doc), name) == 0);
-}
-
-static bool has_namesake(const struct manifests *files, const struct document *doc)
-{
-    const char *name = document_name(doc), *ns = document_namespace(doc);
-
-    for (const struct document *other = files->items; other < files->items + files->count; other++)
-        if (other != doc && strcmp(document_name(other), name) == 0 && is_canary(other, NULL) &&
-            strcmp(document_namespace(other), ns) == 0)
-            return true;
-    return false;
-}
-
-int audit_list(struct audit *a, const char *name)
-{
-    a->entries = calloc(a->files->count + 1, sizeof *a->entries);
-    for (size_t i = 0; a->entries && i < a->files->count; i++) {
-        const struct document *doc = &a->files->items[i];
-        struct audit_entry *e = &a->entries[a->count];
-
-        if (!is_canary(doc, name))
-            continue;
-        e->doc = doc;
-        e->number = ++a->count;
-        e->name = build_text("%s/%s", document_namespace(doc), document_name(doc));
-        e->label = has_namesake(a->files, doc) ? build_text("%s (%s)", e->name, doc->file)
-                                               : build_dup(e->name);
-    }
-    if (!a->entries)
-        return out_of_memory();
-    if (a->count > 0)
+    if (!spool_error(a->spool))
         return 0;
-    fprintf(stderr, "coalmine audit: no Canary%s%s (flagger.app/v1beta1) was found\n",
-            name ? " " : "", name ? name : "");
-    return EXIT_INPUT;
+    fprintf(stderr, "coalmine audit: %s\nhint: TMPDIR names the folder for it\n",
+            spool_error(a->spool));
+    return EXIT_WORLD;
 }
 
 /* ---- one Canary ---- */
@@ -71,16 +41,24 @@ static const char *find_blindness(const struct whatif_setup *s)
                  : "only a load test of unknown rate reaches the canary";
 }
 
-/* Read a Canary as `sweep` would, but without its group. Returns NULL, or why it cannot be. */
-static const char *read_canary(const struct audit *a, const struct audit_entry *e,
-                               struct whatif_setup *s, struct primary_series *ret_series)
+/*
+ * Read the Canary of this number as `sweep` would, but without its group. Returns NULL, or why it
+ * cannot be modelled. The entry has no name if it could not even be loaded.
+ */
+static const char *read_canary(const struct audit *a, struct audit_entry *e, struct whatif_setup *s,
+                               struct primary_series *ret_series)
 {
+    struct canary_options options = a->options;
+    const struct document *doc;
     struct whatif_files files;
 
     *ret_series = (struct primary_series){.key = ""};
     *s = (struct whatif_setup){.arena = arena_new(0)};
-    if (!s->arena)
+    if (!s->arena || !spool_load(a->spool, e->number, &s->manifests, &e->canary))
         return "out of memory";
+    doc = e->canary.doc;
+    e->name = arena_printf(s->arena, "%s/%s", document_namespace(doc), document_name(doc));
+    options.pods = manifests_pods(&s->manifests, doc);
     diags_init(&s->diags, s->arena);
     s->plan = (struct whatif_plan){.source = &s->source,
                                    .grid = &s->grid,
@@ -91,7 +69,7 @@ static const char *read_canary(const struct audit *a, const struct audit_entry *
                                    .threads = 1,
                                    .slo = 1,
                                    .shard_count = 1};
-    if (whatif_source_make(&s->source, s->arena, &s->diags, e->doc, &a->options) != 0)
+    if (whatif_source_make(&s->source, s->arena, &s->diags, doc, &options) != 0)
         return s->diags.count > 0
                    ? arena_printf(s->arena, "it is not valid: %s: %s",
                                   s->diags.items[0].path ? s->diags.items[0].path : "",
@@ -99,10 +77,14 @@ static const char *read_canary(const struct audit *a, const struct audit_entry *
                    : "out of memory";
     if (s->source.canary.spec.analysis.metric_count > POLICY_METRICS_MAX)
         return "it has more than six metrics";
-    files = (struct whatif_files){s->arena, a->files, &s->metrics, &s->plan.model, &s->plan.notes};
+    files =
+        (struct whatif_files){s->arena, &s->manifests, &s->metrics, &s->plan.model, &s->plan.notes};
     whatif_files_metrics(&files, &s->source);
     s->load_unknown = !whatif_files_load(&files, &s->source.canary.spec);
     whatif_files_cookie(&files, &s->source.canary);
+    if (s->source.canary.spec.weight_by_pods && !spec_knows_pods(&s->source.canary.spec))
+        whatif_note(&s->plan.notes, s->arena, "the number of its pods",
+                    "nothing tells it, so each weight is taken as the canary's share");
     if (s->source.canary.spec.group)
         whatif_note(&s->plan.notes, s->arena, "the rest of its group",
                     "each member is played alone");
@@ -147,21 +129,21 @@ int audit_fetch(struct audit *a)
     int rc = 0;
 
     for (size_t i = 0; p->store && i < a->count && rc == 0; i++) {
-        struct audit_entry *e = &a->entries[i];
+        struct audit_entry e = {.number = i + 1};
         struct primary_series series;
         struct whatif_setup s;
         const char *why = NULL;
         int code = 0;
 
         show_progress(p->kind == PAST_FETCHED ? "fetching" : "generating", i, a->count);
-        if (!read_canary(a, e, &s, &series))
-            code = past_add(p, &s, &series, a->files, &why);
+        if (!read_canary(a, &e, &s, &series))
+            code = past_add(p, &s, &series, &why);
         if (code != 0)
-            e->why_not = build_dup(why);
+            spool_give_up(a->spool, e.number, why);
         if (code == EXIT_WORLD) {
             struct strbuf line = STRBUF_INIT;
 
-            quote_line(&line, e->name);
+            quote_line(&line, e.name);
             strbuf_adds(&line, ": ");
             quote_line(&line, why);
             fprintf(stderr, "%scoalmine audit: %s\n", color_wanted(stderr) ? "\r\033[K" : "",
@@ -172,6 +154,9 @@ int audit_fetch(struct audit *a)
         }
         whatif_setup_release(&s);
     }
+    if (rc != 0 && p->kind == PAST_FETCHED && history_any(store_database(p->store)))
+        fprintf(stderr, "hint: %s keeps what was fetched; --history alone needs no server\n",
+                p->path);
     if (p->store && rc == 0)
         show_progress("fetched", a->count, a->count);
     return rc != 0 ? rc : past_end_adding(p);
@@ -198,56 +183,61 @@ static int play(const struct audit *a, const struct whatif_setup *s, struct back
     return rc;
 }
 
+static void count(struct audit *a, const struct audit_entry *e, const struct whatif_setup *s,
+                  const struct backtest *b)
+{
+    const struct history *h = s->plan.model.history;
+    struct audit_totals *t = &a->totals;
+    bool leaves_out = false;
+
+    for (const struct whatif_note *n = s->plan.notes; n; n = n->next)
+        leaves_out = leaves_out || n->why;
+    t->partly += b && leaves_out;
+    if (!b)
+        t->unmodelled++;
+    else if (budget_excess(&a->budget, &b->figures) > 0)
+        t->over++;
+    else
+        t->fine++;
+    if (e->has_past) {
+        ms_t length_ms = h->count * h->step_ms;
+
+        t->generated += s->is_generated;
+        t->longest_ms = length_ms > t->longest_ms ? length_ms : t->longest_ms;
+        t->all_ms += length_ms;
+        t->gap_ms += history_sum(h, 0, h->count).gaps * h->step_ms;
+    }
+}
+
 static void judge(void *ctx, size_t worker, size_t piece)
 {
     struct judging *j = ctx;
     struct audit *a = j->audit;
-    struct audit_entry *e = &a->entries[piece];
+    struct audit_entry e = {.number = piece + 1};
     struct advice safe = {.count = 0}, bold = {.count = 0};
     struct primary_series series;
     struct whatif_setup s;
     struct backtest b;
-    const char *why = read_canary(a, e, &s, &series);
-    bool described, has_past;
+    const char *why = read_canary(a, &e, &s, &series);
+    bool described;
     int rc = 0;
 
     (void)worker;
-    if (!why && !e->why_not)
-        why = load_history(a, &s, &series);
-    if (!why && !e->why_not && (rc = play(a, &s, &b, &safe, &bold)) != 0)
+    why = why ? why : e.canary.why_not;
+    why = why ? why : load_history(a, &s, &series);
+    if (!why && (rc = play(a, &s, &b, &safe, &bold)) != 0)
         why = whatif_why(rc);
-    if (why && !e->why_not)
-        e->why_not = build_dup(why);
-    has_past = !e->why_not && s.plan.model.history && (a->past.kind == PAST_TYPICAL || *series.key);
-    if (has_past) {
-        const struct history *h = s.plan.model.history;
-
-        e->slots = h->count;
-        e->gaps = history_sum(h, 0, h->count).gaps;
-        e->step_ms = h->step_ms;
-        e->is_generated = s.is_generated;
-    }
-    described = audit_describe(e, &s, &a->budget, e->why_not ? NULL : &b, &safe, &bold);
+    e.canary.why_not = why;
+    e.has_past = !why && s.plan.model.history && (a->past.kind == PAST_TYPICAL || *series.key);
+    described = e.name && audit_describe(a, &e, &s, why ? NULL : &b, &safe, &bold);
     pthread_mutex_lock(&a->past.lock);
+    count(a, &e, &s, why ? NULL : &b);
     j->out_of_memory = j->out_of_memory || !described || rc == -ENOMEM;
-    if (a->store && has_past && !j->db_failed)
-        j->db_failed = !audit_db_add_hours(store_database(a->store), e, s.plan.model.history, &b);
+    if (a->store && e.has_past && !j->db_failed)
+        j->db_failed = !audit_db_add_hours(store_database(a->store), &e, s.plan.model.history, &b);
     show_progress("judging", ++j->done, a->count);
     pthread_mutex_unlock(&a->past.lock);
     whatif_setup_release(&s);
-}
-
-static int by_rank(const void *a, const void *b)
-{
-    const struct audit_entry *x = a, *y = b;
-
-    if (!x->why_not != !y->why_not)
-        return x->why_not ? 1 : -1;
-    if (x->excess > y->excess || x->excess < y->excess)
-        return x->excess > y->excess ? -1 : 1;
-    if (x->false_rollbacks > y->false_rollbacks || x->false_rollbacks < y->false_rollbacks)
-        return x->false_rollbacks > y->false_rollbacks ? -1 : 1;
-    return x->number < y->number ? -1 : 1;
 }
 
 int audit_judge(struct audit *a, size_t threads)
@@ -259,9 +249,8 @@ int audit_judge(struct audit *a, size_t threads)
     if (rc != 0)
         return rc;
     workers_run(workers_count(a->count, threads), a->count, judge, &j);
-    if (j.out_of_memory)
-        return out_of_memory();
-    qsort(a->entries, a->count, sizeof *a->entries, by_rank);
+    if ((rc = audit_check_spool(a)) != 0 || j.out_of_memory)
+        return rc != 0 ? rc : out_of_memory();
     if (!db || (!j.db_failed && audit_db_finish(db, a) && store_commit(a->store) == 0))
         return 0;
     fprintf(stderr, "coalmine audit: %s: %s\n", sqlite3_db_filename(db, "main"),
@@ -271,14 +260,8 @@ int audit_judge(struct audit *a, size_t threads)
 
 void audit_release(struct audit *a)
 {
-    for (struct audit_entry *e = a->entries; e && e < a->entries + a->count; e++) {
-        char *texts[] = {e->name,   e->label,  e->why_not, e->stops,
-                         e->misses, e->change, e->details, e->json};
-
-        for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
-            free(texts[i]);
-    }
-    free(a->entries);
     past_release(&a->past);
     store_close(a->store);
+    spool_free(a->spool);
+    arena_free(a->arena);
 }

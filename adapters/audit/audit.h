@@ -4,53 +4,52 @@
 
 #include "adapters/audit/advice.h"
 #include "adapters/audit/past.h"
+#include "adapters/audit/spool.h"
 
-/* What is kept of one Canary: its history is dropped as soon as it is judged. */
+/* What is known of the Canary that is being judged, beside its backtest. */
 struct audit_entry {
-    const struct document *doc;
-    size_t number; /* in the order of the files */
-    char *name;    /* NAMESPACE/NAME */
-    char *label;   /* the same, with its file if another Canary has that name */
-    char *why_not; /* it could not be modelled; or NULL */
-    bool leaves_out, is_generated;
-    double excess, false_rollbacks;
-    uint32_t slots, gaps;
-    ms_t step_ms;
-    char *stops, *misses, *change; /* the columns of its line */
-    char *details;                 /* sentences, one on each line */
-    char *json;                    /* the members of its object, without braces */
+    size_t number; /* in the order of the files, from 1 */
+    struct spooled_canary canary;
+    const char *name; /* NAMESPACE/NAME */
+    bool has_past;
+};
+
+struct audit_totals {
+    size_t fine, over, unmodelled, partly, generated;
+    ms_t longest_ms, all_ms, gap_ms;
 };
 
 struct audit {
-    const struct manifests *files;
+    struct arena *arena;
+    struct spool *spool;
     struct canary_options options;
     struct budget budget;
     uint32_t runs;
     uint64_t seed;
     struct past past;
     struct store *store; /* of --db, or NULL; it is used under past.lock */
-    struct audit_entry *entries;
-    size_t count;
+    size_t count;        /* of Canaries */
+    struct audit_totals totals;
     int code; /* the exit code for what has gone wrong with single Canaries, or 0 */
 };
 
 /* All that return an exit code have told stderr what is wrong. */
 
-/* The Canaries and MetricTemplates of a cluster, and the Secrets that those name (cluster.c). */
-int audit_read_cluster(struct manifests *ret, const struct args *args);
-/* Make an entry for each Canary of the files, or for those of this name. */
-int audit_list(struct audit *a, const char *name);
+/* Spool and count the Canaries of a cluster, and spool what they refer to (cluster.c). */
+int audit_read_cluster(struct audit *a, const struct args *args);
+/* Has the spool failed? */
+int audit_check_spool(const struct audit *a);
 /* Fetch or generate what the file of histories lacks. */
 int audit_fetch(struct audit *a);
-/* Judge all entries, and sort them: the worst first. */
+/* Judge all Canaries, and spool the results. */
 int audit_judge(struct audit *a, size_t threads);
 void audit_release(struct audit *a);
 
 /* ---- what is said (describe.c, write.c) ---- */
 
-/* Fill in the texts of an entry; `b` is NULL if it could not be modelled. False: memory is out. */
-bool audit_describe(struct audit_entry *e, const struct whatif_setup *s,
-                    const struct budget *budget, const struct backtest *b,
+/* Spool the result of an entry; `b` is NULL if it could not be modelled. False: memory is out. */
+bool audit_describe(const struct audit *a, const struct audit_entry *e,
+                    const struct whatif_setup *s, const struct backtest *b,
                     const struct advice *safe, const struct advice *bold);
 /* What is wrong with the Canary that no number mends, in a few words; or NULL. */
 const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget,
@@ -59,8 +58,9 @@ const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget
 void audit_add_figures(struct strbuf *out, const struct budget *budget, const struct figures *f);
 void audit_add_title(struct strbuf *out, const struct audit *a);
 void audit_add_summary(struct strbuf *out, const struct audit *a);
-void audit_write_text(struct strbuf *out, const struct audit *a, bool wide);
-void audit_write_json(struct strbuf *out, const struct audit *a);
+/* False: memory is out. */
+bool audit_write_text(FILE *out, const struct audit *a, bool wide);
+void audit_write_json(FILE *out, const struct audit *a);
 
 /* ---- the database (database.c); each returns false after an error of SQLite ---- */
 

@@ -1,126 +1,124 @@
 /* The objects of a cluster that an audit needs, in the form that files give them. */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/args/process.h"
 #include "adapters/audit/audit.h"
 
 struct reading {
-    struct manifests *out;
+    const struct audit *audit;
+    const struct args *args;
     struct kube_client *client;
-    const struct resource *resource;
-    size_t room;
+    size_t count;
+    bool by_pods; /* the Canary whose references are followed splits pods */
+    bool out_of_memory;
 };
 
-static bool grow(struct reading *r)
-{
-    struct manifests *m = r->out;
-    size_t room = r->room ? 2 * r->room : 64;
-    struct document *items = arena_alloc(m->arena, room * sizeof *items);
-    const char **places = arena_alloc(m->arena, room * sizeof *places);
+static void get(void *ctx, const struct reference *to);
 
-    if (!items || !places)
-        return false;
-    for (size_t i = 0; i < room; i++)
-        places[i] = "";
-    if (m->count > 0)
-        memcpy(items, m->items, m->count * sizeof *items);
-    m->items = items;
-    m->places = places;
-    r->room = room;
-    return true;
-}
-
-static bool on_item(void *ctx, cJSON *item)
+/* It takes `object`. */
+static void add(struct reading *r, const struct resource *resource, cJSON *object)
 {
-    struct reading *r = ctx;
-    struct manifests *m = r->out;
-    cJSON *metadata = json_get(item, "metadata");
-    const char *file = arena_printf(m->arena, "%s/%s/%s", json_str_or(metadata, "namespace", "-"),
-                                    r->resource->plural, json_str_or(metadata, "name", "-"));
-    struct node *root;
+    struct manifests_sink sink = spool_sink(r->audit->spool);
+    cJSON *metadata = json_get(object, "metadata");
+    struct arena *arena = arena_new(0);
+    const struct document *doc = NULL;
 
     json_remove(metadata, "managedFields");
-    json_remove(item, "status");
-    root = node_from_json(m->arena, m->arena, item);
-    json_free(item);
-    if (!file || !root || (m->count == r->room && !grow(r)))
-        return false;
-    m->items[m->count++] = (struct document){.file = file, .source = "", .root = root};
+    json_remove(object, "status");
+    if (arena)
+        doc = document_of_json(arena,
+                               arena_printf(arena, "%s/%s/%s",
+                                            json_str_or(metadata, "namespace", "-"),
+                                            resource->plural, json_str_or(metadata, "name", "-")),
+                               object);
+    if (doc && doc->file)
+        sink.add(sink.ctx, r->count++, doc, "");
+    else
+        r->out_of_memory = true;
+    if (doc && resource == &RESOURCE_METRIC_TEMPLATE && args_has(r->args, "prometheus"))
+        spool_each_reference(doc, get, r);
+    json_free(object);
+    arena_free(arena);
+}
+
+static bool on_canary(void *ctx, cJSON *item)
+{
+    add(ctx, &RESOURCE_CANARY, item);
     return true;
 }
 
-/* What is missing or forbidden is left out: the Canaries that need it will say so. */
-static void get(struct reading *r, const struct resource *resource, const char *kind,
-                const char *ns, const char *name)
+/*
+ * What is missing or forbidden is left out: the Canaries that need it will say so. Between releases
+ * a target has no pods, so its primary stands in for it.
+ */
+static void get(void *ctx, const struct reference *to)
 {
+    struct reading *r = ctx;
+    const struct resource *resource = strcmp(to->kind, RESOURCE_HPA.kind) == 0 ? &RESOURCE_HPA
+                                      : to->api_version ? resource_find(to->api_version, to->kind)
+                                                        : NULL;
+    bool of_metric = resource == &RESOURCE_METRIC_TEMPLATE || resource == &RESOURCE_SECRET;
+    struct strbuf name = STRBUF_INIT;
     struct kube_error error;
     cJSON *object = NULL;
 
-    r->resource = resource;
-    if (name && !manifests_find(r->out, kind, ns, name) &&
-        kube_get(r->client, resource, ns, name, &object, &error) == 0)
-        on_item(r, object);
-}
-
-static void get_references(struct reading *r, const struct document *canary, bool secrets)
-{
-    const struct node *metrics = node_at(canary->root, "spec", "analysis", "metrics", NULL);
-
-    for (size_t i = 0; metrics && metrics->kind == NODE_LIST && i < metrics->u.list.count; i++) {
-        const struct node *ref = node_get(metrics->u.list.items[i], "templateRef");
-        const char *name = node_str(node_get(ref, "name")),
-                   *ns = node_str(node_get(ref, "namespace"));
-        const struct document *template;
-        const struct node *provider;
-
-        ns = ns && *ns ? ns : document_namespace(canary);
-        get(r, &RESOURCE_METRIC_TEMPLATE, "MetricTemplate", ns, name);
-        template = name ? manifests_find(r->out, "MetricTemplate", ns, name) : NULL;
-        provider = template ? node_at(template->root, "spec", "provider", NULL) : NULL;
-        if (secrets && node_is(node_get(provider, "type"), "prometheus"))
-            get(r, &RESOURCE_SECRET, "Secret", ns,
-                node_str(node_at(provider, "secretRef", "name", NULL)));
+    if (!resource || resource == &RESOURCE_CANARY || !(of_metric || r->by_pods) ||
+        spool_has(r->audit->spool, to->kind, to->ns, to->name))
+        return;
+    strbuf_addf(&name, "%s%s", to->name, resource == &RESOURCE_DEPLOYMENT ? "-primary" : "");
+    if (kube_get(r->client, resource, to->ns, strbuf_str(&name), &object, &error) == 0) {
+        json_set_str(json_get(object, "metadata"), "name", to->name);
+        add(r, resource, object);
     }
+    strbuf_release(&name);
 }
 
-static int read_objects(struct reading *r, const struct args *args)
+static void get_references(struct reading *r, size_t number)
+{
+    struct spooled_canary spooled;
+    struct manifests files;
+    struct canary canary;
+    struct diags diags;
+
+    if (spool_load(r->audit->spool, number, &files, &spooled)) {
+        diags_init(&diags, files.arena);
+        r->by_pods =
+            canary_read(files.arena, &diags, spooled.doc, &r->audit->options, &canary) == 0 &&
+            canary.spec.weight_by_pods;
+        diags_release(&diags);
+        spool_each_reference(spooled.doc, get, r);
+    }
+    manifests_release(&files);
+}
+
+static int read_objects(struct reading *r, size_t *ret_count)
 {
     struct kube_error error;
-    size_t canaries;
 
-    r->resource = &RESOURCE_CANARY;
-    if (kube_list(r->client, r->resource, args_get(args, "namespace", NULL),
-                  &(struct kube_list_options){0}, on_item, r, NULL, &error) != 0) {
+    if (kube_list(r->client, &RESOURCE_CANARY, args_get(r->args, "namespace", NULL),
+                  &(struct kube_list_options){0}, on_canary, r, NULL, &error) != 0) {
         fprintf(stderr, "coalmine audit: canaries: %s\n", error.message);
         return EXIT_WORLD;
     }
-    canaries = r->out->count;
-    for (size_t i = 0; i < canaries; i++) {
-        struct document canary = r->out->items[i]; /* the list may move */
-
-        get_references(r, &canary, args_has(args, "prometheus"));
-    }
-    return arena_failed(r->out->arena) ? whatif_failed("audit", -ENOMEM) : 0;
+    *ret_count = spool_number_canaries(r->audit->spool);
+    for (size_t number = 1; number <= *ret_count; number++)
+        get_references(r, number);
+    return r->out_of_memory ? whatif_failed("audit", -ENOMEM) : 0;
 }
 
-int audit_read_cluster(struct manifests *ret, const struct args *args)
+int audit_read_cluster(struct audit *a, const struct args *args)
 {
     struct http_options proxies = proxies_of_environment();
     struct http_client *http = http_client_curl_new_with(&proxies);
-    struct reading r = {.out = ret};
-    struct kube_config *config = NULL;
+    struct reading r = {.audit = a, .args = args};
+    struct kube_config *config = http ? config_of_environment(args, a->arena, &proxies) : NULL;
     int rc = EXIT_WORLD;
 
-    *ret = (struct manifests){.arena = arena_new(0),
-                              .provider = args_get(args, "mesh-provider", NULL)};
-    if (ret->arena && http)
-        config = config_of_environment(args, ret->arena, &proxies);
     if (config)
         r.client = kube_client_new(config, http, clock_real(), NULL);
     if (r.client)
-        rc = read_objects(&r, args);
+        rc = read_objects(&r, &a->count);
     kube_client_free(r.client);
     kube_config_free(config);
     if (http)

@@ -83,33 +83,41 @@ static bool add_audit(sqlite3 *db, const struct audit *a)
     return ok;
 }
 
+struct adding {
+    sqlite3_stmt *st;
+    bool ok;
+};
+
+static void add_result(void *ctx, size_t rank, const struct audit_result *r)
+{
+    struct adding *adding = ctx;
+    sqlite3_stmt *st = adding->st;
+
+    sqlite3_clear_bindings(st);
+    sqlite3_bind_int64(st, 1, (int64_t)r->number);
+    sqlite3_bind_int64(st, 2, (int64_t)rank);
+    sqlite3_bind_text(st, 3, r->name, -1, SQLITE_STATIC);
+    if (r->is_modelled) {
+        sqlite3_bind_int(st, 4, r->excess <= 0);
+        sqlite3_bind_double(st, 5, r->false_rollbacks);
+        sqlite3_bind_text(st, 6, r->stops, -1, SQLITE_STATIC);
+        sqlite3_bind_text(st, 7, r->misses, -1, SQLITE_STATIC);
+        sqlite3_bind_text(st, 8, r->change, -1, SQLITE_STATIC);
+    }
+    sqlite3_bind_text(st, 9, r->details, -1, SQLITE_STATIC);
+    sqlite3_bind_text(st, 10, r->json, -1, SQLITE_STATIC);
+    adding->ok = adding->ok && run(st);
+}
+
 bool audit_db_finish(sqlite3 *db, const struct audit *a)
 {
-    sqlite3_stmt *st = NULL;
-    bool ok = add_audit(db, a) &&
-              sqlite3_prepare_v2(db,
-                                 "INSERT INTO audit_canaries VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, "
-                                 "'{' || ? || '}')",
-                                 -1, &st, NULL) == SQLITE_OK;
+    static const char insert[] =
+        "INSERT INTO audit_canaries VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, '{' || ? || '}')";
+    struct adding adding = {NULL, true};
 
-    for (size_t i = 0; ok && i < a->count; i++) {
-        const struct audit_entry *e = &a->entries[i];
-
-        sqlite3_clear_bindings(st);
-        sqlite3_bind_int64(st, 1, (int64_t)e->number);
-        sqlite3_bind_int64(st, 2, (int64_t)i + 1);
-        sqlite3_bind_text(st, 3, e->name, -1, SQLITE_STATIC);
-        if (!e->why_not) {
-            sqlite3_bind_int(st, 4, e->excess <= 0);
-            sqlite3_bind_double(st, 5, e->false_rollbacks);
-            sqlite3_bind_text(st, 6, e->stops, -1, SQLITE_STATIC);
-            sqlite3_bind_text(st, 7, e->misses, -1, SQLITE_STATIC);
-            sqlite3_bind_text(st, 8, e->change, -1, SQLITE_STATIC);
-        }
-        sqlite3_bind_text(st, 9, e->details, -1, SQLITE_STATIC);
-        sqlite3_bind_text(st, 10, e->json, -1, SQLITE_STATIC);
-        ok = run(st);
-    }
-    sqlite3_finalize(st);
-    return ok;
+    if (!add_audit(db, a) || sqlite3_prepare_v2(db, insert, -1, &adding.st, NULL) != SQLITE_OK)
+        return false;
+    spool_each_result(a->spool, add_result, &adding);
+    sqlite3_finalize(adding.st);
+    return adding.ok && !spool_error(a->spool);
 }

@@ -39,10 +39,10 @@ void audit_add_figures(struct strbuf *out, const struct budget *budget, const st
                 whatif_percent(bad, sizeof bad, f->caught), 100 * budget->catch_errors);
 }
 
-static void add_change(struct strbuf *out, const struct audit_entry *e, const char *flaw,
+static void add_change(struct strbuf *out, double excess, const char *flaw,
                        const struct advice *safe, const struct advice *bold)
 {
-    if (e->excess <= 0) {
+    if (excess <= 0) {
         strbuf_adds(out, "none needed");
     } else if (flaw) {
         strbuf_adds(out, flaw);
@@ -119,12 +119,11 @@ static void add_sentences(struct strbuf *out, const struct whatif_setup *s,
         strbuf_adds(out, "It catches no slow release.\n");
 }
 
-static void add_notes(struct strbuf *out, struct audit_entry *e, const struct whatif_note *notes)
+static void add_notes(struct strbuf *out, const struct whatif_note *notes)
 {
     for (const struct whatif_note *n = notes; n; n = n->next) {
         whatif_say_note(out, n);
         strbuf_addc(out, '\n');
-        e->leaves_out = e->leaves_out || n->why;
     }
 }
 
@@ -180,31 +179,41 @@ static void add_backtest_json(struct strbuf *out, const struct backtest *b)
     add_number(out, ",", "promotedSeconds", b->figures.duration_s);
 }
 
-bool audit_describe(struct audit_entry *e, const struct whatif_setup *s,
-                    const struct budget *budget, const struct backtest *b,
+static const char *take_text(struct arena *arena, struct strbuf *text)
+{
+    const char *copy = text->failed ? NULL : arena_strdup(arena, strbuf_str(text));
+
+    strbuf_release(text);
+    return copy;
+}
+
+bool audit_describe(const struct audit *a, const struct audit_entry *e,
+                    const struct whatif_setup *s, const struct backtest *b,
                     const struct advice *safe, const struct advice *bold)
 {
     struct strbuf stops = STRBUF_INIT, misses = STRBUF_INIT, change = STRBUF_INIT;
     struct strbuf details = STRBUF_INIT, json = STRBUF_INIT;
-    const char *flaw = b ? audit_flaw(s, budget, b) : NULL;
+    const struct budget *budget = &a->budget;
+    const char *flaw = b ? audit_flaw(s, budget, b) : NULL, *file = e->canary.doc->file;
+    struct audit_result r = {.number = e->number, .is_modelled = b != NULL, .name = e->name};
 
     add_text(&json, "canary", e->name);
-    add_text(&json, "file", e->doc->file);
-    add_text(&json, "whyNot", e->why_not);
+    add_text(&json, "file", file);
+    add_text(&json, "whyNot", e->canary.why_not);
     if (b) {
-        e->excess = budget_excess(budget, &b->figures);
-        e->false_rollbacks = b->figures.false_rollbacks;
+        r.excess = budget_excess(budget, &b->figures);
+        r.false_rollbacks = b->figures.false_rollbacks;
         backtest_add_stops(&stops, b);
         backtest_add_misses(&misses, b);
-        add_change(&change, e, flaw, safe, bold);
-        if (e->slots > 0) {
+        add_change(&change, r.excess, flaw, safe, bold);
+        if (e->has_past) {
             add_history(&details, s->plan.model.history);
             add_history_json(&json, s->plan.model.history);
         }
         add_sentences(&details, s, budget, b);
         add_advice(&details, budget, safe);
         add_advice(&details, budget, bold);
-        strbuf_addf(&json, ",\"fine\":%s", e->excess > 0 ? "false" : "true");
+        strbuf_addf(&json, ",\"fine\":%s", r.excess > 0 ? "false" : "true");
         add_backtest_json(&json, b);
         add_text(&json, "flaw", flaw);
         strbuf_adds(&json, ",\"advice\":");
@@ -214,14 +223,18 @@ bool audit_describe(struct audit_entry *e, const struct whatif_setup *s,
         advice_add_json(&json, bold);
     } else {
         strbuf_adds(&stops, "not modelled");
-        strbuf_addf(&details, "No figures: %s.\n", e->why_not);
+        strbuf_addf(&details, "No figures: %s.\n", e->canary.why_not);
     }
-    add_notes(&details, e, s->plan.notes);
+    add_notes(&details, s->plan.notes);
     whatif_write_notes_json(&json, s->plan.notes);
-    e->stops = strbuf_detach(&stops);
-    e->misses = strbuf_detach(&misses);
-    e->change = strbuf_detach(&change);
-    e->details = strbuf_detach(&details);
-    e->json = strbuf_detach(&json);
-    return e->stops && e->misses && e->change && e->details && e->json;
+    r.label = e->canary.has_namesake ? arena_printf(s->arena, "%s (%s)", e->name, file) : e->name;
+    r.stops = take_text(s->arena, &stops);
+    r.misses = take_text(s->arena, &misses);
+    r.change = take_text(s->arena, &change);
+    r.details = take_text(s->arena, &details);
+    r.json = take_text(s->arena, &json);
+    if (!r.label || !r.stops || !r.misses || !r.change || !r.details || !r.json)
+        return false;
+    spool_add_result(a->spool, &r);
+    return true;
 }

@@ -168,11 +168,11 @@ static const char *metrics_of(struct whatif_setup *s, const struct primary_serie
 }
 
 static int fetch(struct past *p, struct whatif_setup *s, const struct primary_series *series,
-                 const struct manifests *all, struct history *ret_history, const char **reterr)
+                 struct history *ret_history, const char **reterr)
 {
     const struct metric_spec *metrics[] = {series->of_errors, series->of_latency};
     const struct metric_provider *providers[] = {NULL, NULL};
-    struct manifests files = *all;
+    struct manifests files = s->manifests;
     int rc = 0;
 
     files.from = s->source.doc;
@@ -190,7 +190,7 @@ static int fetch(struct past *p, struct whatif_setup *s, const struct primary_se
 }
 
 int past_add(struct past *p, struct whatif_setup *s, const struct primary_series *series,
-             const struct manifests *files, const char **reterr)
+             const char **reterr)
 {
     struct history_label label = label_of(s, series);
     struct history h = {0};
@@ -208,7 +208,7 @@ int past_add(struct past *p, struct whatif_setup *s, const struct primary_series
         p->reused++;
         return 0;
     } else if (rc == 0) {
-        rc = fetch(p, s, series, files, &h, reterr);
+        rc = fetch(p, s, series, &h, reterr);
         label.metrics = metrics_of(s, series, &h);
     }
     if (rc == 0 &&

@@ -48,7 +48,7 @@ int past_open(struct past *p, const struct args *args, struct arena *arena, cons
  * or EXIT_WORLD, both with `*reterr` in the setup's arena.
  */
 int past_add(struct past *p, struct whatif_setup *s, const struct primary_series *series,
-             const struct manifests *files, const char **reterr);
+             const char **reterr);
 int past_end_adding(struct past *p);
 /* `shared` is an open database that may be the same file, or NULL. */
 int past_begin_reading(struct past *p, struct sqlite3 *shared);

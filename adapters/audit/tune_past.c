@@ -43,7 +43,7 @@ static int get_history(struct whatif_setup *s, const struct args *args)
         return tell(EXIT_NO, "no metric of this Canary sees errors");
     rc = past_open(&past, args, s->arena, NULL);
     if (rc == 0)
-        rc = past_add(&past, s, &series, &s->manifests, &why);
+        rc = past_add(&past, s, &series, &why);
     if (rc != 0 && why)
         rc = tell(rc == EXIT_NO ? EXIT_INPUT : rc, why);
     if (rc == 0)

@@ -7,33 +7,9 @@
 
 #define WRAP 100
 
-struct counts {
-    size_t fine, over, unmodelled, partly, generated;
-    ms_t longest_ms, all_ms, gap_ms;
-};
-
-static struct counts count(const struct audit *a)
-{
-    struct counts c = {0};
-
-    for (const struct audit_entry *e = a->entries; e < a->entries + a->count; e++) {
-        ms_t length_ms = e->slots * e->step_ms;
-
-        c.unmodelled += e->why_not != NULL;
-        c.over += !e->why_not && e->excess > 0;
-        c.partly += !e->why_not && e->leaves_out;
-        c.generated += e->is_generated;
-        c.longest_ms = length_ms > c.longest_ms ? length_ms : c.longest_ms;
-        c.all_ms += length_ms;
-        c.gap_ms += e->gaps * e->step_ms;
-    }
-    c.fine = a->count - c.unmodelled - c.over;
-    return c;
-}
-
 void audit_add_title(struct strbuf *out, const struct audit *a)
 {
-    struct counts c = count(a);
+    const struct audit_totals c = a->totals;
     ms_t length_ms = c.longest_ms > 0 ? c.longest_ms : a->past.server.since_ms;
     long long hours = (length_ms + 1800000) / 3600000, days = (hours + 12) / 24;
 
@@ -47,7 +23,7 @@ void audit_add_title(struct strbuf *out, const struct audit *a)
 
 void audit_add_summary(struct strbuf *out, const struct audit *a)
 {
-    struct counts c = count(a);
+    const struct audit_totals c = a->totals;
     char share[16];
 
     strbuf_addf(out, "%zu %s fine: at most %g %% false rollbacks, and %g %% errors are caught.",
@@ -104,57 +80,86 @@ static void add_details(struct strbuf *out, const char *details)
     }
 }
 
-void audit_write_text(struct strbuf *out, const struct audit *a, bool wide)
+struct table {
+    FILE *out;
+    bool wide;
+    size_t widths[4];
+    struct strbuf text; /* what is yet to be written */
+};
+
+static void measure_result(void *ctx, size_t rank, const struct audit_result *r)
+{
+    const char *const cells[] = {r->label, r->stops, r->misses, r->change};
+    size_t *widths = ((struct table *)ctx)->widths;
+
+    (void)rank;
+    for (int i = 0; i < 4; i++)
+        widths[i] = width_of(cells[i]) > widths[i] ? width_of(cells[i]) : widths[i];
+}
+
+static void write_result(void *ctx, size_t rank, const struct audit_result *r)
+{
+    struct table *t = ctx;
+
+    (void)rank;
+    add_row(&t->text, (const char *const[]){r->label, r->stops, r->misses, r->change}, t->widths);
+    if (t->wide)
+        add_details(&t->text, r->details);
+    if (t->text.failed)
+        return;
+    fputs(strbuf_str(&t->text), t->out);
+    strbuf_clear(&t->text);
+}
+
+bool audit_write_text(FILE *out, const struct audit *a, bool wide)
 {
     const char *const head[] = {"", "stops good releases", "misses", "one change that helps"};
-    struct counts c = count(a);
+    struct table t = {.out = out, .wide = wide};
     struct strbuf summary = STRBUF_INIT;
-    size_t widths[4];
+    bool ok;
 
     for (int i = 0; i < 4; i++)
-        widths[i] = width_of(head[i]);
-    for (const struct audit_entry *e = a->entries; e < a->entries + a->count; e++) {
-        const char *const cells[] = {e->label, e->stops, e->misses, e->change};
-
-        for (int i = 0; i < 4; i++)
-            widths[i] = width_of(cells[i]) > widths[i] ? width_of(cells[i]) : widths[i];
-    }
-    audit_add_title(out, a);
-    strbuf_adds(out, "\n\n");
-    add_row(out, head, widths);
-    for (const struct audit_entry *e = a->entries; e < a->entries + a->count; e++) {
-        add_row(out, (const char *const[]){e->label, e->stops, e->misses, e->change}, widths);
-        if (wide)
-            add_details(out, e->details);
-    }
+        t.widths[i] = width_of(head[i]);
+    spool_each_result(a->spool, measure_result, &t);
+    audit_add_title(&t.text, a);
+    strbuf_adds(&t.text, "\n\n");
+    add_row(&t.text, head, t.widths);
+    spool_each_result(a->spool, write_result, &t);
     audit_add_summary(&summary, a);
-    if (!wide && c.unmodelled + c.partly > 0)
+    if (!wide && a->totals.unmodelled + a->totals.partly > 0)
         strbuf_adds(&summary, " -o wide says what is missing.");
-    strbuf_addc(out, '\n');
-    quote_wrapped(out, "", strbuf_str(&summary), WRAP);
-    strbuf_addc(out, '\n');
+    strbuf_addc(&t.text, '\n');
+    quote_wrapped(&t.text, "", strbuf_str(&summary), WRAP);
+    fprintf(out, "%s\n", strbuf_str(&t.text));
+    ok = !t.text.failed && !summary.failed;
+    strbuf_release(&t.text);
     strbuf_release(&summary);
+    return ok;
 }
 
 /* ---- JSON ---- */
 
-void audit_write_json(struct strbuf *out, const struct audit *a)
+static void write_result_json(void *out, size_t rank, const struct audit_result *r)
 {
-    struct counts c = count(a);
+    fprintf(out, "%s{%s}", rank > 1 ? ",\n" : "", r->json);
+}
 
-    strbuf_addf(out, "{\"version\":\"%s\",\"seed\":%llu,\"runs\":%u,\"past\":\"%s\"",
-                COALMINE_VERSION, (unsigned long long)a->seed, a->runs,
-                a->past.kind == PAST_TYPICAL ? "model"
-                : c.generated > 0            ? "generated"
-                                             : "recorded");
+void audit_write_json(FILE *out, const struct audit *a)
+{
+    const struct audit_totals c = a->totals;
+
+    fprintf(out, "{\"version\":\"%s\",\"seed\":%llu,\"runs\":%u,\"past\":\"%s\"", COALMINE_VERSION,
+            (unsigned long long)a->seed, a->runs,
+            a->past.kind == PAST_TYPICAL ? "model"
+            : c.generated > 0            ? "generated"
+                                         : "recorded");
     if (a->past.kind == PAST_TYPICAL)
-        strbuf_addf(out, ",\"model\":\"%s\"", a->past.typical_text);
-    strbuf_addf(out,
-                ",\"budget\":{\"falseRollbacks\":%g,\"catchErrors\":%g,\"catchShare\":%g},"
-                "\"fine\":%zu,\"overBudget\":%zu,\"notModelled\":%zu,\"canaries\":[\n",
-                a->budget.false_rollbacks, a->budget.catch_errors, a->budget.catch_share, c.fine,
-                c.over, c.unmodelled);
-    for (size_t i = 0; i < a->count; i++)
-        strbuf_addf(out, "{%s}%s\n", a->entries[i].json, i + 1 < a->count ? "," : "");
-    strbuf_adds(out, "]}\n");
+        fprintf(out, ",\"model\":\"%s\"", a->past.typical_text);
+    fprintf(out,
+            ",\"budget\":{\"falseRollbacks\":%g,\"catchErrors\":%g,\"catchShare\":%g},"
+            "\"fine\":%zu,\"overBudget\":%zu,\"notModelled\":%zu,\"canaries\":[\n",
+            a->budget.false_rollbacks, a->budget.catch_errors, a->budget.catch_share, c.fine,
+            c.over, c.unmodelled);
+    spool_each_result(a->spool, write_result_json, out);
+    fputs("\n]}\n", out);
 }

@@ -23,13 +23,28 @@ static bool read_budget(const struct args *args, struct budget *b)
     return true;
 }
 
-static int read_canaries(struct manifests *files, const struct args *args, struct audit *a)
+/* A Canary with an error is told and left out, and the others are still worth an answer. */
+static int read_files(struct audit *a, const struct args *args)
 {
-    const struct manifests_want want = {.provider = args_get(args, "mesh-provider", NULL),
-                                        .name = args_get(args, "name", NULL)};
+    const struct manifests_sink sink = spool_sink(a->spool);
+    const struct manifests_want want = {
+        .provider = a->options.mesh_provider, .name = args_get(args, "name", NULL), .sink = &sink};
+    struct manifests files;
+
+    manifests_read(&files, args, args->values, args->value_count, &want);
+    a->code = files.code;
+    a->options.mesh_provider = files.provider ? arena_strdup(a->arena, files.provider) : NULL;
+    manifests_release(&files);
+    a->count = spool_number_canaries(a->spool);
+    return a->code == EXIT_INPUT && a->count > 0 ? 0 : a->code;
+}
+
+static int read_canaries(struct audit *a, const struct args *args)
+{
+    const char *name = args_get(args, "name", NULL);
     bool of_cluster =
         args_has(args, "cluster") || args_has(args, "kubeconfig") || args_has(args, "context");
-    int rc = 0;
+    int rc;
 
     if (of_cluster == (args->value_count > 0))
         return usage_error(args, "name files or folders, or give --cluster%s",
@@ -38,19 +53,19 @@ static int read_canaries(struct manifests *files, const struct args *args, struc
         return usage_error(args, "--namespace: needs --cluster");
     if (!provider_option_read(args, "mesh-provider"))
         return EXIT_USAGE;
-    if (of_cluster)
-        rc = audit_read_cluster(files, args);
-    else
-        manifests_read(files, args, args->values, args->value_count, &want);
-    /* A Canary with an error is told and left out, and the others are still worth an answer. */
-    a->code = files->code;
-    if (rc != 0 ||
-        (a->code != 0 && (a->code != EXIT_INPUT || !manifests_canary(files, want.name, 0))))
-        return rc != 0 ? rc : a->code;
-    a->files = files;
-    a->options.mesh_provider = files->provider;
+    a->options.mesh_provider = args_get(args, "mesh-provider", NULL);
     a->options.lenient = of_cluster;
-    return audit_list(a, want.name);
+    a->arena = arena_new(0);
+    a->spool = spool_new(name);
+    if (!a->arena || !a->spool)
+        return whatif_failed("audit", -ENOMEM);
+    rc = of_cluster ? audit_read_cluster(a, args) : read_files(a, args);
+    rc = rc != 0 ? rc : audit_check_spool(a);
+    if (rc != 0 || a->count > 0)
+        return rc;
+    fprintf(stderr, "coalmine audit: no Canary%s%s (flagger.app/v1beta1) was found\n",
+            name ? " " : "", name ? name : "");
+    return EXIT_INPUT;
 }
 
 static int open_db(struct audit *a, const char *path)
@@ -67,28 +82,22 @@ static int answer(const struct audit *a, const struct args *args)
 {
     const char *form = args_get(args, "output", "text");
     bool has_budget = args_has(args, "max-false-rollbacks") || args_has(args, "catch");
-    struct strbuf out = STRBUF_INIT;
-    int rc = a->code;
 
     if (strcmp(form, "json") == 0)
-        audit_write_json(&out, a);
-    else
-        audit_write_text(&out, a, strcmp(form, "wide") == 0);
-    if (out.failed)
-        rc = whatif_failed("audit", -ENOMEM);
-    else
-        fputs(strbuf_str(&out), stdout);
-    strbuf_release(&out);
-    if (rc != 0)
-        return rc;
-    if (a->entries[0].why_not) /* they come last, so no Canary has figures */
+        audit_write_json(stdout, a);
+    else if (!audit_write_text(stdout, a, strcmp(form, "wide") == 0))
+        return whatif_failed("audit", -ENOMEM);
+    if (audit_check_spool(a) != 0)
+        return EXIT_WORLD;
+    if (a->code != 0)
+        return a->code;
+    if (a->totals.unmodelled == a->count)
         return EXIT_INPUT;
-    return has_budget && a->entries[0].excess > 0 ? EXIT_NO : EXIT_YES;
+    return has_budget && a->totals.over > 0 ? EXIT_NO : EXIT_YES;
 }
 
 static int run(const struct args *args)
 {
-    struct manifests files = {0};
     struct audit a = {0};
     int64_t runs, seed, threads;
     int rc;
@@ -100,9 +109,9 @@ static int run(const struct args *args)
         return EXIT_USAGE;
     a.runs = (uint32_t)runs;
     a.seed = (uint64_t)seed;
-    rc = read_canaries(&files, args, &a);
+    rc = read_canaries(&a, args);
     if (rc == 0)
-        rc = past_open(&a.past, args, files.arena, args_get(args, "db", NULL));
+        rc = past_open(&a.past, args, a.arena, args_get(args, "db", NULL));
     if (rc == 0)
         rc = audit_fetch(&a);
     if (rc == 0)
@@ -112,7 +121,6 @@ static int run(const struct args *args)
     if (rc == 0)
         rc = answer(&a, args);
     audit_release(&a);
-    manifests_release(&files);
     return rc;
 }
 

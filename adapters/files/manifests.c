@@ -11,15 +11,23 @@
 #include "adapters/router/router.h"
 #include "adapters/scenario/objects.h"
 
+/* What is kept of an object to tell which findings are about it. */
+struct extent {
+    const char *file;
+    uint32_t line, end_line;
+    bool is_canary, is_wanted; /* by its name */
+    bool left;                 /* it is refused alone */
+};
+
 /* One file while it is judged. */
 struct source {
     const char *path, *bytes;
     size_t len;
-    struct documents objects;
+    struct documents objects; /* empty with a sink */
+    size_t first, count;      /* its extents */
     struct diags diags; /* of reading it here; check says the same, and more */
     struct check_home home;
     bool refused; /* as a whole */
-    bool *left;   /* objects that are refused alone */
     bool told;    /* check has said what is wrong */
 };
 
@@ -30,6 +38,8 @@ struct reading {
     struct inputs *in; /* NULL for files that a scenario names */
     struct source *sources;
     size_t count;
+    struct extent *extents; /* of all sources; the index is the id that a sink gets */
+    size_t extent_count, extent_room;
 };
 
 /* ---- what check says ---- */
@@ -47,9 +57,9 @@ static struct check *new_check(const struct args *args, const char *provider, bo
     return c;
 }
 
-static bool within(const struct document *doc, uint32_t line)
+static bool within(const struct source *s, const struct extent *e, uint32_t line)
 {
-    return line >= doc->root->line && line <= doc->root->end_line;
+    return strcmp(e->file, s->path) == 0 && line >= e->line && line <= e->end_line;
 }
 
 /* With --name, what is wrong with other Canaries is nobody's business. */
@@ -57,12 +67,10 @@ static bool concerns(const struct reading *r, const struct source *s, const stru
 {
     bool elsewhere = false;
 
-    for (size_t i = 0; r->want->name != NULL && i < s->objects.count; i++) {
-        const struct document *doc = &s->objects.items[i];
-
-        if (strcmp(doc->file, s->path) != 0 || !within(doc, f->line))
+    for (size_t i = s->first; r->want->name != NULL && i < s->first + s->count; i++) {
+        if (!within(s, &r->extents[i], f->line))
             continue;
-        if (document_is_named(doc, r->want->name))
+        if (r->extents[i].is_wanted)
             return true;
         elsewhere = true;
     }
@@ -88,11 +96,11 @@ static bool is_limit(const struct finding *f)
 }
 
 /* One object that is wrong silences no other of its file. */
-static void leave_out(struct source *s, uint32_t line)
+static void leave_out(struct reading *r, struct source *s, uint32_t line)
 {
-    for (size_t i = 0; s->left && i < s->objects.count; i++)
-        if (strcmp(s->objects.items[i].file, s->path) == 0 && within(&s->objects.items[i], line)) {
-            s->left[i] = true;
+    for (size_t i = s->first; i < s->first + s->count; i++)
+        if (within(s, &r->extents[i], line)) {
+            r->extents[i].left = true;
             return;
         }
     s->refused = true;
@@ -117,7 +125,7 @@ static void refuse(struct reading *r, struct check *c)
                 continue;
             s->told = s->told || stops(f);
             if (stops(f))
-                leave_out(s, f->line);
+                leave_out(r, s, f->line);
         }
         check_write_finding(f, color_wanted(stderr), &talk);
         if (stops(f))
@@ -129,17 +137,139 @@ static void refuse(struct reading *r, struct check *c)
 
 /* ---- reading ---- */
 
-static void read_source(struct reading *r, struct check *c, struct source *s)
+/* The namespace that a kustomization gives, where the object would be in another one. */
+static void put_namespace(struct arena *arena, struct node *root, const char *ns)
+{
+    struct node *metadata = node_get(root, "metadata"), *text = arena_alloc(arena, sizeof *text);
+    struct member *members;
+    size_t count;
+
+    if (metadata == NULL || metadata->kind != NODE_MAP || text == NULL)
+        return;
+    *text = *metadata;
+    text->kind = NODE_STRING;
+    text->text = ns;
+    text->text_len = strlen(ns);
+    count = metadata->u.map.count;
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(metadata->u.map.members[i].key, "namespace") == 0) {
+            metadata->u.map.members[i].value = text;
+            return;
+        }
+    members = arena_alloc(arena, (count + 1) * sizeof *members);
+    if (members == NULL)
+        return;
+    memcpy(members, metadata->u.map.members, count * sizeof *members);
+    members[count] = (struct member){"namespace", 9, metadata->line, metadata->col, text};
+    metadata->u.map.members = members;
+    metadata->u.map.count = count + 1;
+}
+
+/* Make an object what a cluster would have. Where mistakes are let through, they stay. */
+static void store(const struct reading *r, struct check *c, const struct source *s,
+                  struct arena *arena, struct node *root)
+{
+    if (s->home.ns && *s->home.ns)
+        put_namespace(arena, root, s->home.ns);
+    if (!r->want->lenient || r->want->pruned)
+        check_as_stored(c, root);
+}
+
+static bool add_extent(struct reading *r, struct source *s, const struct document *doc)
+{
+    const char *file =
+        strcmp(doc->file, s->path) == 0 ? s->path : arena_strdup(r->out->arena, doc->file);
+
+    if (r->extent_count == r->extent_room) {
+        size_t room = r->extent_room ? 2 * r->extent_room : 64;
+        struct extent *grown = realloc(r->extents, room * sizeof *grown);
+
+        if (!grown)
+            return false;
+        r->extents = grown;
+        r->extent_room = room;
+    }
+    if (!file)
+        return false;
+    r->extents[r->extent_count++] =
+        (struct extent){.file = file,
+                        .line = doc->root->line,
+                        .end_line = doc->root->end_line,
+                        .is_canary = document_is(doc, "Canary"),
+                        .is_wanted = r->want->name && document_is_named(doc, r->want->name)};
+    s->count++;
+    return true;
+}
+
+static bool keep_objects(struct reading *r, struct source *s)
 {
     struct arena *arena = r->out->arena;
     struct documents docs = {NULL, 0};
+    bool ok = node_parse_all(arena, &s->diags, s->path, s->bytes, s->len, NULL, &docs) != -ENOMEM &&
+              scenario_objects(arena, &s->diags, s->path, &docs, &s->objects) != -ENOMEM;
 
-    diags_init(&s->diags, arena);
-    if (!inputs_read(r->args, arena, s->path, &s->bytes, &s->len)) {
-        s->refused = true;
-        r->out->code = EXIT_INPUT;
-        return;
+    for (size_t i = 0; ok && i < s->objects.count; i++)
+        ok = add_extent(r, s, &s->objects.items[i]);
+    return ok;
+}
+
+struct passing {
+    struct reading *reading;
+    struct check *check;
+    struct source *source;
+    struct arena *arena;
+    bool ok;
+};
+
+static bool pass_document(void *ctx, const struct document *doc)
+{
+    struct passing *p = ctx;
+    struct reading *r = p->reading;
+    struct source *s = p->source;
+    struct document own = *doc;
+    struct documents objects;
+
+    p->ok = scenario_objects(p->arena, &s->diags, s->path, &(struct documents){&own, 1},
+                             &objects) != -ENOMEM;
+    for (size_t i = 0; p->ok && i < objects.count; i++) {
+        p->ok = add_extent(r, s, &objects.items[i]);
+        store(r, p->check, s, p->arena, objects.items[i].root);
+        r->want->sink->add(r->want->sink->ctx, r->extent_count - 1, &objects.items[i],
+                           s->home.place);
     }
+    if (s->diags.count == 0) /* their texts may be in this arena */
+        arena_clear(p->arena);
+    return p->ok;
+}
+
+static void free_arena(void *arena)
+{
+    arena_free(arena);
+}
+
+/* Free an arena of one file, or with `keep` leave that to the end. */
+static void let_go(struct reading *r, struct arena *arena, bool keep)
+{
+    if (keep)
+        arena_adopt(r->out->arena, arena, free_arena);
+    else
+        arena_free(arena);
+}
+
+static bool pass_objects(struct reading *r, struct check *c, struct source *s)
+{
+    struct passing p = {r, c, s, arena_new(0), true};
+    bool ok = p.arena && node_parse(p.arena, &s->diags, s->path, s->bytes, s->len, NULL,
+                                    pass_document, &p) != -ENOMEM;
+
+    let_go(r, p.arena, s->diags.count > 0);
+    return ok && p.ok;
+}
+
+static void read_text(struct reading *r, struct check *c, struct source *s)
+{
+    struct arena *arena = r->out->arena;
+
     s->home = r->in ? inputs_tell_file(r->in, c, s->path) : (struct check_home){.place = ""};
     s->home.place = arena_strdup(arena, s->home.place);
     s->home.ns = s->home.ns ? arena_strdup(arena, s->home.ns) : NULL;
@@ -147,10 +277,27 @@ static void read_source(struct reading *r, struct check *c, struct source *s)
         r->out->code = EXIT_WORLD;
     if (check_was_foreign(c))
         return; /* another program reads it */
-    if (node_parse_all(arena, &s->diags, s->path, s->bytes, s->len, NULL, &docs) == -ENOMEM ||
-        scenario_objects(arena, &s->diags, s->path, &docs, &s->objects) == -ENOMEM)
+    if (!(r->want->sink ? pass_objects(r, c, s) : keep_objects(r, s))) {
+        s->refused = true;
         r->out->code = EXIT_WORLD;
-    s->left = arena_alloc(arena, (s->objects.count + 1) * sizeof *s->left);
+    }
+}
+
+/* With a sink, a file's text is kept only if it may have to be quoted. */
+static void read_source(struct reading *r, struct check *c, struct source *s)
+{
+    struct arena *text = r->want->sink ? arena_new(0) : r->out->arena;
+
+    diags_init(&s->diags, r->out->arena);
+    s->first = r->extent_count;
+    if (inputs_read(r->args, text, s->path, &s->bytes, &s->len)) {
+        read_text(r, c, s);
+    } else {
+        s->refused = true;
+        r->out->code = EXIT_INPUT;
+    }
+    if (r->want->sink)
+        let_go(r, text, s->diags.count > 0 || strcmp(s->path, "-") == 0);
 }
 
 /* Where a comment has silenced check. */
@@ -206,20 +353,20 @@ static bool is_known(const struct reading *r, const char *path)
 static void judge_named(struct reading *r)
 {
     struct check_config config = {0};
-    struct reading named = *r;
+    struct manifests_want want = *r->want;
+    struct reading named = {.out = r->out, .args = r->args, .want = &want};
     size_t room = 0;
 
+    want.sink = NULL;
     for (size_t i = 0; i < r->count; i++)
-        room += r->sources[i].objects.count;
+        for (size_t k = 0; k < r->sources[i].count; k++)
+            room += r->extents[r->sources[i].first + k].file != r->sources[i].path;
     named.sources = arena_alloc(r->out->arena, (room + 1) * sizeof *named.sources);
-    named.count = 0;
-    named.in = NULL;
     for (size_t i = 0; named.sources != NULL && i < r->count; i++)
-        for (size_t k = 0; !r->sources[i].refused && k < r->sources[i].objects.count; k++) {
-            const char *path = r->sources[i].objects.items[k].file;
+        for (size_t k = 0; !r->sources[i].refused && k < r->sources[i].count; k++) {
+            const char *path = r->extents[r->sources[i].first + k].file;
 
-            if (strcmp(path, r->sources[i].path) != 0 && !is_known(r, path) &&
-                !is_known(&named, path))
+            if (path != r->sources[i].path && !is_known(r, path) && !is_known(&named, path))
                 named.sources[named.count++].path = path;
         }
     if (named.count > 0) {
@@ -232,69 +379,41 @@ static void judge_named(struct reading *r)
     for (size_t i = 0; i < named.count; i++)
         diags_release(&named.sources[i].diags);
     for (size_t i = 0; i < r->count; i++) /* a scenario stands and falls with what it names */
-        for (size_t k = 0; k < r->sources[i].objects.count; k++)
+        for (size_t k = 0; k < r->sources[i].count; k++)
             for (size_t n = 0; n < named.count; n++)
                 if (named.sources[n].refused &&
-                    strcmp(named.sources[n].path, r->sources[i].objects.items[k].file) == 0)
+                    strcmp(named.sources[n].path, r->extents[r->sources[i].first + k].file) == 0)
                     r->sources[i].refused = true;
+    free(named.extents);
 }
 
 /* ---- all of it ---- */
 
-/* The namespace that a kustomization gives, where the object would be in another one. */
-static void put_namespace(struct arena *arena, struct node *root, const char *ns)
-{
-    struct node *metadata = node_get(root, "metadata"), *text = arena_alloc(arena, sizeof *text);
-    struct member *members;
-    size_t count;
-
-    if (metadata == NULL || metadata->kind != NODE_MAP || text == NULL)
-        return;
-    *text = *metadata;
-    text->kind = NODE_STRING;
-    text->text = ns;
-    text->text_len = strlen(ns);
-    count = metadata->u.map.count;
-    for (size_t i = 0; i < count; i++)
-        if (strcmp(metadata->u.map.members[i].key, "namespace") == 0) {
-            metadata->u.map.members[i].value = text;
-            return;
-        }
-    members = arena_alloc(arena, (count + 1) * sizeof *members);
-    if (members == NULL)
-        return;
-    memcpy(members, metadata->u.map.members, count * sizeof *members);
-    members[count] = (struct member){"namespace", 9, metadata->line, metadata->col, text};
-    metadata->u.map.members = members;
-    metadata->u.map.count = count + 1;
-}
-
-/* The objects that nothing is wrong with, as a cluster has them. Where mistakes are let through,
- * they stay. */
-static void gather(struct reading *r, struct check *c)
+/* Leave the objects that nothing is wrong with. Returns whether a Canary is among them. */
+static bool gather(struct reading *r, struct check *c)
 {
     struct manifests *m = r->out;
-    size_t room = 0;
+    const struct manifests_sink *sink = r->want->sink;
+    size_t room = sink ? 1 : r->extent_count + 1;
+    bool has_canary = false;
 
-    for (size_t i = 0; i < r->count; i++)
-        room += r->sources[i].objects.count;
-    m->items = arena_alloc(m->arena, (room + 1) * sizeof *m->items);
-    m->places = arena_alloc(m->arena, (room + 1) * sizeof *m->places);
+    m->items = arena_alloc(m->arena, room * sizeof *m->items);
+    m->places = arena_alloc(m->arena, room * sizeof *m->places);
     for (size_t i = 0; m->items != NULL && m->places != NULL && i < r->count; i++)
-        for (size_t k = 0; !r->sources[i].refused && k < r->sources[i].objects.count; k++) {
-            const struct check_home *home = &r->sources[i].home;
-            struct node *root = r->sources[i].objects.items[k].root;
+        for (size_t k = 0; k < r->sources[i].count; k++) {
+            const struct source *s = &r->sources[i];
+            bool is_sound = !s->refused && !r->extents[s->first + k].left;
 
-            if (r->sources[i].left && r->sources[i].left[k])
+            has_canary = has_canary || (is_sound && r->extents[s->first + k].is_canary);
+            if (sink && !is_sound)
+                sink->drop(sink->ctx, s->first + k);
+            if (sink || !is_sound)
                 continue;
-            m->items[m->count] = r->sources[i].objects.items[k];
-            m->places[m->count] = home->place;
-            if (home->ns && *home->ns)
-                put_namespace(m->arena, root, home->ns);
-            if (!r->want->lenient || r->want->pruned)
-                check_as_stored(c, root);
-            m->count++;
+            store(r, c, s, m->arena, s->objects.items[k].root);
+            m->items[m->count] = s->objects.items[k];
+            m->places[m->count++] = s->home.place;
         }
+    return has_canary;
 }
 
 bool provider_option_read(const struct args *args, const char *name)
@@ -341,8 +460,7 @@ void manifests_read(struct manifests *m, const struct args *args, const char *co
     if (r.sources != NULL) {
         judge(&r, c);
         judge_named(&r);
-        gather(&r, c);
-        if (check_argo_count(c) > 0 && !manifests_canary(m, NULL, 0))
+        if (!gather(&r, c) && check_argo_count(c) > 0)
             fprintf(
                 stderr,
                 "coalmine %s: these files are for Argo Rollouts: 'coalmine convert' makes Canaries "
@@ -351,6 +469,7 @@ void manifests_read(struct manifests *m, const struct args *args, const char *co
         for (size_t i = 0; i < r.count; i++)
             diags_release(&r.sources[i].diags);
     }
+    free(r.extents);
     inputs_release(&in);
     check_free(c);
     if (arena_failed(m->arena)) {

@@ -19,6 +19,15 @@ struct manifests {
     int code;      /* 0, or the exit code for what had to be refused, which stderr tells */
 };
 
+/* Takes the objects one at a time, for a verb that must not hold them all in memory. */
+struct manifests_sink {
+    void *ctx;
+    /* The document is as `items` would have it, and lasts until the call returns. */
+    void (*add)(void *ctx, size_t id, const struct document *doc, const char *place);
+    /* Errors are known only after the last file. This object had one. */
+    void (*drop)(void *ctx, size_t id);
+};
+
 /* What is known beyond the words. */
 struct manifests_want {
     const char *provider; /* of Canaries that name none; NULL = as check guesses */
@@ -26,6 +35,7 @@ struct manifests_want {
     bool limits;          /* say also what the provider cannot do, without refusing it */
     bool lenient; /* refuse only what cannot be read: what is wrong may be what was mended */
     bool pruned;  /* with `lenient`: drop the fields that a cluster drops, as is done without it */
+    const struct manifests_sink *sink; /* it gets the objects, and `items` stays empty; or NULL */
 };
 
 /*
