@@ -1,10 +1,14 @@
 /*
- * What `coalmine audit` costs for a fleet with 30 days each, and how that grows from a tenth of it.
+ * What `coalmine audit` costs for a fleet with 30 days each, and how that grows with the fleet.
  *
- *     build/bench/bench_audit [CANARIES]      300
+ *     build/bench/bench_audit [CANARIES]      300; a multiple of 30
+ *
+ * A Canary that needs advice costs several times as much as one that is fine. So a fleet is made of
+ * the same 30 generated services again and again, and fleets of all sizes have the same mix.
  */
 #define _DEFAULT_SOURCE /* wait4 */ /* NOLINT(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) \
                                      */
+#include <sqlite3.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -16,6 +20,7 @@
 #include "bench/figure.h"
 
 #define FLEET 300
+#define SERVICES 30
 #define MINUTES 43200
 #define SERIES 22 /* Istio's 20 buckets, and two counters */
 
@@ -23,8 +28,16 @@ struct cost {
     double cpu_s, wall_s, megabytes;
 };
 
-/* While it only generates, a budget that always holds spares it the search for advice. */
-static struct cost run(const char *program, const char *file, const char *db, bool generates)
+static char file[] = "/tmp/coalmine-bench-XXXXXX", db[sizeof file + 3];
+
+static void remove_files(void)
+{
+    unlink(file);
+    unlink(db);
+}
+
+/* `more` may be NULL. With `brief`, a budget that always holds spares it the search for advice. */
+static struct cost run(const char *program, bool brief, const char *more, const char *since)
 {
     double began_s = wall_s();
     struct rusage usage;
@@ -34,8 +47,8 @@ static struct cost run(const char *program, const char *file, const char *db, bo
     if (child == 0) {
         if (freopen("/dev/null", "w", stdout) && freopen("/dev/null", "w", stderr))
             execl(program, program, "audit", file, "--threads=2", "--history", db,
-                  generates ? "--generate" : NULL, "--runs=100", "--max-false-rollbacks=100%",
-                  "--catch=100%@0%", NULL);
+                  brief ? "--runs=100" : NULL, "--max-false-rollbacks=100%", "--catch=100%@0%",
+                  more, since, NULL);
         _exit(127);
     }
     if (child < 0 || wait4(child, &status, 0, &usage) != child || status != 0) {
@@ -47,29 +60,53 @@ static struct cost run(const char *program, const char *file, const char *db, bo
                          wall_s() - began_s, (double)usage.ru_maxrss / 1024};
 }
 
-static struct cost audit(const char *program, long count)
+/* Namespace default has the first 30 Canaries, copy1 the next 30, and so on. */
+static void write_canaries(long count)
 {
-    char file[] = "/tmp/coalmine-bench-XXXXXX", db[sizeof file + 3];
-    int fd = mkstemp(file);
-    struct cost cost;
+    FILE *f = fopen(file, "w");
 
-    for (long i = 0; fd >= 0 && i < count; i++)
-        dprintf(
-            fd,
-            "---\n{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: s%ld}, spec: "
-            "{targetRef: {apiVersion: apps/v1, kind: Deployment, name: s%ld}, service: {port: "
-            "80}, analysis: {interval: 1m, threshold: %ld, stepWeight: 10, maxWeight: 50, "
-            "metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}, "
-            "{name: request-duration, interval: 1m, thresholdRange: {max: 500}}]}}}\n",
-            i, i, 2 + i % 4);
-    if (fd < 0 || close(fd) != 0)
+    for (long i = 0; f && i < count; i++)
+        fprintf(f,
+                "---\n{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: s%ld, "
+                "namespace: %s%.0ld}, spec: {targetRef: {apiVersion: apps/v1, kind: Deployment, "
+                "name: s%ld}, service: {port: 80}, analysis: {interval: 1m, threshold: %ld, "
+                "stepWeight: 10, maxWeight: 50, metrics: [{name: request-success-rate, interval: "
+                "1m, thresholdRange: {min: 99}}, {name: request-duration, interval: 1m, "
+                "thresholdRange: {max: 500}}]}}}\n",
+                i % SERVICES, i < SERVICES ? "default" : "copy", i / SERVICES, i % SERVICES,
+                2 + i % SERVICES % 4);
+    if (!f || fclose(f) != 0)
         exit(1);
-    snprintf(db, sizeof db, "%s.db", file);
-    run(program, file, db, true);
-    cost = run(program, file, db, false);
-    unlink(file);
+}
+
+static void copy_histories(long count)
+{
+    sqlite3 *handle = NULL;
+    char *sql = sqlite3_mprintf(
+        "WITH RECURSIVE copies (n) AS (SELECT 1 UNION SELECT n + 1 FROM copies WHERE n + 1 < %ld) "
+        "INSERT INTO histories SELECT replace(canary, 'default', 'copy' || n), queries, metrics, "
+        "start_ms, step_ms, scrape_ms, slots, bounds_ms, counts, server FROM copies, histories",
+        count / SERVICES);
+
+    if (sqlite3_open(db, &handle) != SQLITE_OK ||
+        sqlite3_exec(handle, sql, NULL, NULL, NULL) != SQLITE_OK)
+        exit(1);
+    sqlite3_free(sql);
+    sqlite3_close(handle);
+}
+
+/* Generate the past of a fleet; then audit `few` of its Canaries, and `many`. */
+static void audit(const char *program, const char *since, bool brief, long few, long many,
+                  struct cost *ret_few, struct cost *ret_many)
+{
     unlink(db);
-    return cost;
+    write_canaries(SERVICES);
+    run(program, true, "--generate", since);
+    copy_histories(many);
+    write_canaries(few);
+    *ret_few = run(program, brief, NULL, NULL);
+    write_canaries(many);
+    *ret_many = run(program, brief, NULL, NULL);
 }
 
 static void add_sample(void *ctx, double le, int64_t at_ms, double value)
@@ -79,7 +116,7 @@ static void add_sample(void *ctx, double le, int64_t at_ms, double value)
     *(double *)ctx += value;
 }
 
-/* Our share of fetching one Canary: reading the server's answers. */
+/* Our share of fetching one Canary: reading the server's answers, with every digit. */
 static double reading_s(void)
 {
     struct strbuf answer = STRBUF_INIT;
@@ -103,22 +140,34 @@ int main(int argc, char **argv)
     long count = argc > 1 ? strtol(argv[1], NULL, 10) : FLEET;
     struct strbuf program = STRBUF_INIT;
     const char *slash = strrchr(argv[0], '/');
-    struct cost tenth, all;
-    double read_s = reading_s() * (double)count;
+    struct cost tenth, all, few, many;
+    double read_s;
+    int fd;
 
-    if (count < 10)
+    if (count < SERVICES || count % SERVICES != 0)
         return 2;
+    if ((fd = mkstemp(file)) < 0 || close(fd) != 0 || atexit(remove_files) != 0)
+        return 1;
+    snprintf(db, sizeof db, "%s.db", file);
     strbuf_addf(&program, "%.*s../coalmine", slash ? (int)(slash + 1 - argv[0]) : 0, argv[0]);
-    tenth = audit(strbuf_str(&program), count / 10);
-    all = audit(strbuf_str(&program), count);
+    audit(strbuf_str(&program), "--since=30d", false, SERVICES, count, &tenth, &all);
+    read_s = reading_s() * (double)count;
     figure("audit-canaries", (double)count, "count", NO_LIMIT);
     figure("audit-judging-cpu", all.cpu_s, "s", NO_LIMIT);
+    figure("audit-judging-wall", all.wall_s, "s", NO_LIMIT);
     figure("audit-reading-answers-cpu", read_s, "s", NO_LIMIT);
-    figure("audit-on-two-threads", all.wall_s + read_s, "s", NO_LIMIT);
+    /* Answers are read by one thread. Unlike the wall, this holds on a busy machine too. */
+    figure("audit-on-two-cores", all.cpu_s / 2 + read_s, "s", NO_LIMIT);
     figure_at_most("audit-memory", all.megabytes, "MB", NO_LIMIT, 500);
-    figure_at_most("audit-ten-times-cpu", all.cpu_s / tenth.cpu_s, "times", NO_LIMIT, 12);
-    figure_at_most("audit-ten-times-memory", all.megabytes / tenth.megabytes, "times", NO_LIMIT,
-                   1.5);
+    figure_at_most("audit-cpu-over-that-of-30", all.cpu_s / tenth.cpu_s, "times", NO_LIMIT,
+                   1.2 * (double)count / SERVICES);
+    figure_at_most("audit-memory-over-that-of-30", all.megabytes / tenth.megabytes, "times",
+                   NO_LIMIT, 1.2);
+    /* With one day and 100 releases, little hides what grows with the number of Canaries. */
+    audit(strbuf_str(&program), "--since=1d", true, count, 10 * count, &few, &many);
+    figure_at_most("audit-brief-ten-times-cpu", many.cpu_s / few.cpu_s, "times", NO_LIMIT, 12);
+    figure_at_most("audit-brief-ten-times-memory", many.megabytes / few.megabytes, "times",
+                   NO_LIMIT, 1.2);
     strbuf_release(&program);
     return 0;
 }
