@@ -90,6 +90,8 @@ static const char *read_canary(const struct audit *a, struct audit_entry *e, str
                     "each member is played alone");
     if (a->past.kind != PAST_TYPICAL)
         *ret_series = series_of_primary(s);
+    else
+        series_leave_out_means(s);
     return arena_failed(s->arena) ? "out of memory" : find_blindness(s);
 }
 

@@ -6,6 +6,8 @@
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/query_meaning.h"
 
+#define WHY_NOT_MEAN "a mean does not tell how long the canary's few requests would have taken"
+
 /* ---- one selector ---- */
 
 /* The first of `ends` from `s` on that is not in a string, or the end of the text. */
@@ -91,6 +93,24 @@ static bool is_same(const char *a, const char *b)
     return a && b ? strcmp(a, b) == 0 : a == b;
 }
 
+/*
+ * APISIX counts by route, so its query has the whole service as it is. Knative counts by revision,
+ * and all revisions together are the service.
+ */
+static int render_builtin(struct arena *arena, const struct spec *spec, const struct metric_spec *m,
+                          const char **ret_query, const char **reterr)
+{
+    const struct builtin *b = builtin_of(spec);
+    struct metric_model model = metric_model_of(arena, spec, m);
+    bool by_revision = strcmp(builtin_name(b), "knative") == 0;
+
+    if (by_revision)
+        model.route = arena_printf(arena, "%s-[0-9]+", spec->target_name);
+    return builtin_render_part(b, metric_is_duration(m) ? BUILTIN_DURATION : BUILTIN_RATE,
+                               !by_revision && !builtin_counts_both(b), &model, arena, ret_query,
+                               reterr);
+}
+
 /* Returns NULL, or why its past cannot be had. */
 static const char *add_metric(struct primary_series *all, struct whatif_setup *s, uint32_t index)
 {
@@ -102,12 +122,8 @@ static const char *add_metric(struct primary_series *all, struct whatif_setup *s
     struct query_meaning q;
 
     if (metric_is_success_rate(m) || metric_is_duration(m)) {
-        struct metric_model model = metric_model_of(s->arena, spec, m);
-
         turn = NULL;
-        if (builtin_render_part(builtin_of(spec),
-                                metric_is_duration(m) ? BUILTIN_DURATION : BUILTIN_RATE, true,
-                                &model, s->arena, &query, &why) != 0)
+        if (render_builtin(s->arena, spec, m, &query, &why) != 0)
             return why;
     }
     if (!query)
@@ -124,7 +140,8 @@ static const char *add_metric(struct primary_series *all, struct whatif_setup *s
         return NULL;
     }
     if (q.kind != QUERY_SUCCESS_RATE && q.kind != QUERY_ERROR_RATE)
-        return "its query reads no histogram, so the canary's share cannot be drawn from it";
+        return q.kind == QUERY_MEAN ? WHY_NOT_MEAN
+                                    : "a summary does not tell how many requests were slow";
     succeeded = q.all && q.failed ? NULL : selector_of(s->arena, turn, query, q.succeeded);
     failed = selector_of(s->arena, turn, query, q.failed);
     if (all->of_errors && !(is_same(all->all, requests) && is_same(all->succeeded, succeeded) &&
@@ -158,4 +175,19 @@ struct primary_series series_of_primary(struct whatif_setup *s)
                                  all.failed ? all.failed : "", all.buckets ? all.buckets : "");
     all.key = all.key ? all.key : "";
     return all;
+}
+
+void series_leave_out_means(struct whatif_setup *s)
+{
+    const struct spec *spec = &s->source.canary.spec;
+
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+        const char *query, *unused;
+
+        if (metric_is_duration(m) && !m->observe_only &&
+            render_builtin(s->arena, spec, m, &query, &unused) == 0 &&
+            query_meaning(promql_tree(s->arena, query, strlen(query))).kind == QUERY_MEAN)
+            whatif_leave_out(s, m->name, WHY_NOT_MEAN);
+    }
 }

@@ -18,5 +18,7 @@ struct primary_series {
 
 /* Metrics whose past cannot be asked for are left out of the setup's model, with the reason. */
 struct primary_series series_of_primary(struct whatif_setup *s);
+/* For a made-up service: leave out only the built-in durations that are a mean. */
+void series_leave_out_means(struct whatif_setup *s);
 
 #endif

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/manifest/templates.h"
+#include "adapters/metrics/builtin.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/query_meaning.h"
 #include "adapters/metrics/query_window.h"
@@ -128,14 +129,21 @@ static void read_member(const struct whatif_files *f, const struct whatif_source
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
         struct whatif_metric found = {.name = m->name, .canary = spec->name, .ns = spec->ns};
+        bool is_builtin = metric_is_success_rate(m) || metric_is_duration(m);
         const char *name;
 
-        if (m->observe_only || metric_is_success_rate(m) || metric_is_duration(m) ||
+        if (m->observe_only || (is_builtin && !builtin_counts_both(builtin_of(spec))) ||
             whatif_find_metric(f->metrics, spec, m->name))
             continue;
         name = arena_printf(f->arena, "metric %s%s%s", m->name, is_other ? " of " : "",
                             is_other ? spec->name : "");
-        found.why_not = recognise(f, s, m, &found);
+        if (is_builtin) {
+            found.kind = metric_is_duration(m) ? POLICY_LATENCY : POLICY_SUCCESS_RATE;
+            found.quantile = 0.99;
+            found.diluted = true;
+        } else {
+            found.why_not = recognise(f, s, m, &found);
+        }
         found.note =
             whatif_note(f->notes, f->arena, found.why_not ? name : describe(f->arena, name, &found),
                         found.why_not);

@@ -328,6 +328,11 @@ bool builtin_reads_application(const struct builtin *b)
     return strcmp(b->name, "http") == 0;
 }
 
+bool builtin_counts_both(const struct builtin *b)
+{
+    return strcmp(b->name, "apisix") == 0;
+}
+
 static const struct promql_tree *first_series(const struct promql_tree *t)
 {
     for (; t; t = t->next) {
