@@ -346,6 +346,7 @@ CREATE TABLE IF NOT EXISTS histories (
     slots INTEGER NOT NULL,
     bounds_ms TEXT NOT NULL,
     counts BLOB NOT NULL,
+    server TEXT NOT NULL,
     UNIQUE (canary, queries)
 );
 

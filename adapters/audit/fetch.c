@@ -14,9 +14,10 @@
 #define PROBES 200      /* at so many moments */
 #define PIECE_POINTS 10000u /* Prometheus answers 11,000 at most */
 #define PIECE_BUCKETS 2880u /* a histogram has many series */
-#define PIECE_MIN 60u
+#define PIECE_MIN_MS 3600000
 #define RETRIES 3
 #define RETRY_MS 1000
+#define RETRY_AFTER_MAX_S 60
 #define TIMEOUT_MS 60000
 #define COUNT_MAX 4e9
 
@@ -34,7 +35,8 @@ struct fetching {
         float *values;
     } rows[HISTORY_BOUNDS_MAX + 1];
     uint32_t row_count, last_row;
-    uint32_t from, to; /* the piece that is being read */
+    uint32_t from, to;   /* the piece that is being read */
+    ms_t retry_after_ms; /* as the last answer has asked; or 0 */
     int rc;
 };
 
@@ -103,6 +105,25 @@ static const char *refusal_of(struct arena *arena, const struct http_response *r
 
 enum piece_end { PIECE_READ, PIECE_TOO_LARGE, PIECE_LATER, PIECE_FAILED };
 
+/* Prometheus answers 503 both while it starts and when a query has taken too long. */
+static enum piece_end end_of_refusal(int status, const char *text)
+{
+    if (status == 429 || status == 502 || (status == 503 && !strstr(text, "time")))
+        return PIECE_LATER;
+    return status == 400 || status == 413 || status == 422 || status >= 500 ? PIECE_TOO_LARGE
+                                                                            : PIECE_FAILED;
+}
+
+static ms_t retry_after_ms(const struct http_response *r)
+{
+    const char *text = http_response_header(r, "Retry-After");
+    double seconds;
+
+    if (!text || !num_parse(text, strlen(text), &seconds) || !(seconds > 0))
+        return 0;
+    return (ms_t)(1000 * (seconds < RETRY_AFTER_MAX_S ? seconds : RETRY_AFTER_MAX_S));
+}
+
 /* After each request the server is left alone for half of the time that it took. */
 static enum piece_end ask_piece(struct fetching *f, const char *query)
 {
@@ -118,6 +139,7 @@ static enum piece_end ask_piece(struct fetching *f, const char *query)
     took_ms = clock->mono_ms(clock->self) - began_ms;
     f->server->answered = f->server->answered || !f->error;
     f->server->is_down = f->error != NULL;
+    f->retry_after_ms = 0;
     if (f->error) {
         end = !f->server->answered    ? PIECE_FAILED
               : took_ms >= TIMEOUT_MS ? PIECE_TOO_LARGE
@@ -127,10 +149,9 @@ static enum piece_end ask_piece(struct fetching *f, const char *query)
         end = PIECE_TOO_LARGE;
     } else if (r.status >= 400) {
         f->error = refusal_of(f->arena, &r);
-        if (r.status == 429 || r.status == 502)
-            end = PIECE_LATER;
-        else if (r.status == 400 || r.status == 413 || r.status == 422 || r.status >= 500)
-            end = PIECE_TOO_LARGE;
+        end = end_of_refusal(r.status, r.body);
+        f->server->is_down = end == PIECE_LATER;
+        f->retry_after_ms = retry_after_ms(&r);
     } else {
         f->error = matrix_read(r.body, r.body_len, on_sample, f);
         end = f->error ? PIECE_FAILED : PIECE_READ;
@@ -140,12 +161,19 @@ static enum piece_end ask_piece(struct fetching *f, const char *query)
     return end;
 }
 
-/* Fill the rows with the answer at every moment. Pieces shrink until the server accepts them. */
-static int ask(struct fetching *f, const char *query, uint32_t piece)
+/*
+ * Fill the rows with the answer at every moment. Pieces shrink until the server accepts them. The
+ * next query of the kind begins with twice that size, since it may have fewer series.
+ */
+static int ask(struct fetching *f, const char *query, enum fetch_query kind)
 {
     const struct clock *clock = f->server->clock;
+    uint32_t *accepted = &f->server->accepted[kind];
+    uint32_t piece = kind == FETCH_BUCKETS ? PIECE_BUCKETS : PIECE_POINTS;
     int retries = 0;
 
+    if (*accepted > 0 && 2 * *accepted < piece)
+        piece = *accepted *= 2;
     drop_rows(f);
     if (!query)
         return -ENOMEM;
@@ -157,10 +185,13 @@ static int ask(struct fetching *f, const char *query, uint32_t piece)
         if (end == PIECE_READ) {
             f->from = f->to;
             retries = 0;
-        } else if (end == PIECE_TOO_LARGE && f->to - f->from > PIECE_MIN) {
-            piece = (f->to - f->from) / 2;
+        } else if (end == PIECE_TOO_LARGE && f->to - f->from > 1 &&
+                   (f->to - f->from) * f->step_ms > PIECE_MIN_MS) {
+            piece = *accepted = (f->to - f->from) / 2;
         } else if (end == PIECE_LATER && retries < RETRIES) {
-            clock->sleep_ms(clock->self, (int64_t)RETRY_MS << retries++);
+            ms_t wait_ms = (ms_t)RETRY_MS << retries++;
+
+            clock->sleep_ms(clock->self, wait_ms > f->retry_after_ms ? wait_ms : f->retry_after_ms);
         } else {
             return -EIO;
         }
@@ -200,7 +231,7 @@ static int find_scrape(struct fetching *f, const char *selector, ms_t *ret_scrap
     f->count = (uint32_t)(f->server->since_ms / f->step_ms);
     f->first_ms = f->server->until_ms - (f->count - 1) * f->step_ms;
     rc = ask(f, arena_printf(f->arena, "max(count_over_time(%s[%ds]))", selector, PROBE_MS / 1000),
-             PIECE_POINTS);
+             FETCH_PROBE);
     for (uint32_t i = 0; rc == 0 && f->row_count > 0 && i < f->count; i++)
         if (f->rows[0].values[i] > 0)
             f->rows[0].values[known++] = f->rows[0].values[i];
@@ -220,7 +251,7 @@ static void find_kind(struct fetching *f)
 {
     f->count = 1;
     if (f->server->kind == SERVER_UNKNOWN)
-        f->server->kind = ask(f, "vector(1) default 0", 1) == 0 && f->row_count > 0
+        f->server->kind = ask(f, "vector(1) default 0", FETCH_PROBE) == 0 && f->row_count > 0
                               ? SERVER_VICTORIA
                               : SERVER_PROMETHEUS;
 }
@@ -239,7 +270,7 @@ static int ask_counts(struct fetching *f, const char *selector, ms_t scrape_ms, 
                    ? arena_printf(f->arena, "%s (increase(%s[%llds]))", sum, selector, step_s)
                    : arena_printf(f->arena, "%s (rate(%s[%llds])) * %lld", sum, selector,
                                   step_s + scrape_ms / 1000, step_s),
-               by_bucket ? PIECE_BUCKETS : PIECE_POINTS);
+               by_bucket ? FETCH_BUCKETS : FETCH_COUNTER);
 }
 
 /* ---- the history ---- */

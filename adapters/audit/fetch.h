@@ -5,13 +5,16 @@
 #include "adapters/audit/series.h"
 #include "adapters/metrics/provider.h"
 
+enum fetch_query { FETCH_PROBE, FETCH_COUNTER, FETCH_BUCKETS, FETCH_QUERIES };
+
 struct fetch_server {
     const struct http_client *http;
     const struct clock *clock;
     ms_t since_ms, until_ms; /* how long a time, and its end since 1970 */
     bool answered;           /* some request has got an answer, whatever it was */
-    bool is_down;            /* the last request has got none */
+    bool is_down;            /* the last request has got none, or was told to wait */
     enum { SERVER_UNKNOWN, SERVER_PROMETHEUS, SERVER_VICTORIA } kind;
+    uint32_t accepted[FETCH_QUERIES]; /* points in a piece, once it has refused more; or 0 */
 };
 
 /*

@@ -7,6 +7,7 @@
 
 #include "adapters/args/flight_args.h"
 #include "adapters/args/process.h"
+#include "adapters/http/url_text.h"
 #include "adapters/metrics/query_window.h"
 #include "adapters/store/history.h"
 #include "engine/calendar.h"
@@ -54,6 +55,20 @@ static bool read_span(struct past *p)
     return true;
 }
 
+/* A path may name a tenant, but also hold a token, so only a hash of it is kept. */
+static const char *name_server(struct arena *arena, const char *url)
+{
+    const char *host = strstr(url, "://"), *path = host ? strchr(host + 3, '/') : NULL, *name;
+    struct strbuf text = STRBUF_INIT;
+
+    url_text_add(&text, url, path ? (size_t)(path - url) : strlen(url));
+    if (path && path[1])
+        strbuf_addf(&text, "/#%08x", (uint32_t)fnv1a_64(FNV1A_64_INIT, path, strlen(path)));
+    name = arena_strdup(arena, strbuf_str(&text));
+    strbuf_release(&text);
+    return name;
+}
+
 static int open_server(struct past *p, struct arena *arena)
 {
     p->http_options = proxies_of_environment();
@@ -61,11 +76,12 @@ static int open_server(struct past *p, struct arena *arena)
     p->asking.metrics_server = asking_address(p->args, "prometheus", "", arena);
     if (!p->asking.metrics_server)
         return EXIT_USAGE;
+    p->address = name_server(arena, p->asking.metrics_server);
     p->http_options.reach =
         args_has(p->args, "allow-link-local") ? HTTP_REACH_ANYWHERE : HTTP_REACH_NO_LINK_LOCAL;
     p->server.http = p->asking.http = http_client_curl_new_with(&p->http_options);
     p->asking.tokens = tokens_new();
-    return p->asking.http ? 0 : fail(p, EXIT_WORLD, "out of memory");
+    return p->asking.http && p->address ? 0 : fail(p, EXIT_WORLD, "out of memory");
 }
 
 static int make_typical(struct past *p, struct arena *arena)
@@ -102,7 +118,7 @@ int past_open(struct past *p, const struct args *args, struct arena *arena, cons
     char error[512];
     int rc;
 
-    *p = (struct past){.args = args, .lock = PTHREAD_MUTEX_INITIALIZER};
+    *p = (struct past){.args = args, .address = "", .lock = PTHREAD_MUTEX_INITIALIZER};
     p->path = args_get(args, "history", otherwise ? otherwise : PAST_FILE);
     p->kind = fetches                                                 ? PAST_FETCHED
               : generates                                             ? PAST_GENERATED
@@ -132,7 +148,7 @@ static struct history_label label_of(struct whatif_setup *s, const struct primar
     const struct spec *spec = &s->source.canary.spec;
 
     return (struct history_label){arena_printf(s->arena, "%s/%s", spec->ns, spec->name),
-                                  series->key, ""};
+                                  series->key, "", ""};
 }
 
 static bool is_kept(const struct past *p, struct whatif_setup *s, struct history_label label)
@@ -142,7 +158,8 @@ static bool is_kept(const struct past *p, struct whatif_setup *s, struct history
     ms_t length_ms, age_ms;
 
     if (args_has(p->args, "refresh") ||
-        history_get(store_database(p->store), s->arena, &label, false, &h) != 0 || !*label.queries)
+        history_get(store_database(p->store), s->arena, &label, false, &h) != 0 ||
+        strcmp(label.server, p->address) != 0)
         return false;
     length_ms = h.count * h.step_ms;
     age_ms = want->until_ms - h.start_ms - length_ms;
@@ -210,6 +227,7 @@ int past_add(struct past *p, struct whatif_setup *s, const struct primary_series
     } else if (rc == 0) {
         rc = fetch(p, s, series, &h, reterr);
         label.metrics = metrics_of(s, series, &h);
+        label.server = p->address;
     }
     if (rc == 0 &&
         (history_put(store_database(p->store), &label, &h) != 0 || store_commit(p->store) != 0)) {

@@ -33,6 +33,7 @@ struct past {
     struct http_options http_options; /* the client borrows them */
     struct asking asking;
     struct fetch_server server;
+    const char *address;    /* of the server, without credentials; "" = there is none */
     struct history typical; /* PAST_TYPICAL */
     const char *typical_text;
     size_t added, reused;

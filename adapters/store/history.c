@@ -80,8 +80,8 @@ int history_put(sqlite3 *db, const struct history_label *label, const struct his
         strbuf_addf(&bounds, "%s%.17g", b ? "," : "", h->bounds_ms[b]);
     strbuf_addc(&bounds, ']');
     if (packed && !bounds.failed) {
-        sqlite3_prepare_v2(db, "REPLACE INTO histories VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", -1, &st,
-                           NULL);
+        sqlite3_prepare_v2(db, "REPLACE INTO histories VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", -1,
+                           &st, NULL);
         sqlite3_bind_text(st, 1, label->canary, -1, SQLITE_STATIC);
         sqlite3_bind_text(st, 2, label->queries, -1, SQLITE_STATIC);
         sqlite3_bind_text(st, 3, label->metrics, -1, SQLITE_STATIC);
@@ -91,6 +91,7 @@ int history_put(sqlite3 *db, const struct history_label *label, const struct his
         sqlite3_bind_int64(st, 7, h->count);
         sqlite3_bind_text(st, 8, strbuf_str(&bounds), -1, SQLITE_STATIC);
         sqlite3_bind_blob64(st, 9, packed, len, SQLITE_STATIC);
+        sqlite3_bind_text(st, 10, label->server, -1, SQLITE_STATIC);
         rc = sqlite3_step(st) == SQLITE_DONE ? 0 : -EIO;
         sqlite3_finalize(st);
     }
@@ -151,15 +152,17 @@ int history_get(sqlite3 *db, struct arena *arena, struct history_label *label, b
 
     sqlite3_prepare_v2(db,
                        "SELECT queries, metrics, start_ms, step_ms, scrape_ms, slots, bounds_ms, "
-                       "counts FROM histories WHERE canary = ?1 AND (?2 IS NULL OR queries IN (?2, "
-                       "'')) ORDER BY rowid DESC LIMIT 1",
+                       "counts, server FROM histories WHERE canary = ?1 AND (?2 IS NULL OR queries "
+                       "IN (?2, '')) ORDER BY rowid DESC LIMIT 1",
                        -1, &st, NULL);
     sqlite3_bind_text(st, 1, label->canary, -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 2, label->queries, -1, SQLITE_STATIC);
     if (st && sqlite3_step(st) == SQLITE_ROW) {
         label->queries = arena_strdup(arena, text_of(st, 0));
         label->metrics = arena_strdup(arena, text_of(st, 1));
-        rc = label->queries && label->metrics ? read_row(st, values, ret_history) : -ENOMEM;
+        label->server = arena_strdup(arena, text_of(st, 8));
+        rc = label->queries && label->metrics && label->server ? read_row(st, values, ret_history)
+                                                               : -ENOMEM;
     }
     sqlite3_finalize(st);
     return rc;

@@ -12,6 +12,7 @@ struct history_label {
     const char *canary;  /* NAMESPACE/NAME */
     const char *queries; /* the series that were asked for; "" = the history is generated */
     const char *metrics; /* JSON: the names of the metrics that it holds the series of */
+    const char *server;  /* its address without credentials; "" = the history is generated */
 };
 
 /* It replaces the one of the same Canary and queries. Returns 0, -ENOMEM or -EIO. */
