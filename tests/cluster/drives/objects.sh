@@ -18,7 +18,8 @@ all() {
     jq -c '[.items[] | select(.kind != "Service" or (.metadata.name | test("-(primary|canary)$") | not))] as $all | range(4) as $part
         | {apiVersion: "v1", kind: "List", items: [$all | to_entries[] | select(.key % 4 == $part) | .value]}' "$1" | split -l 1 - "$dir/part."
     for part in "$dir"/part.*; do
-        k apply --server-side --dry-run=server --validate=strict -f "$part" >/dev/null 2>"$part.refused" &
+        # For a List, kubectl fetches the whole OpenAPI document, which a busy server does not build within the default 32 s.
+        k apply --request-timeout=5m --server-side --dry-run=server --validate=strict -f "$part" >/dev/null 2>"$part.refused" &
     done
     wait
     cat "$dir"/part.*.refused >"$dir/server.log"
