@@ -118,7 +118,8 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(WATCH_LOST, N) \
     X(WAIT_LATE, W) /* a: enum release_wait; x: how long it has waited */ \
     X(MANUAL_STEP, W) \
-    X(APPROVED, N)
+    X(APPROVED, N) \
+    X(PROMO_RESUMED, N)
 /* clang-format on */
 
 enum event_id {

@@ -3,10 +3,15 @@
 const char *release_stage_name(enum release_stage stage)
 {
     static const char *const names[RELEASE_STAGE_COUNT] = {
-        [RELEASE_UNKNOWN] = "",          [RELEASE_STARTING] = "Starting",
-        [RELEASE_STEPS] = "Steps",       [RELEASE_WATCH_DUE] = "WatchDue",
-        [RELEASE_WATCH] = "Watch",       [RELEASE_LACKS_REQUESTS] = "LacksRequests",
-        [RELEASE_MANUAL] = "ManualStep", [RELEASE_APPROVED] = "Approved",
+        [RELEASE_UNKNOWN] = "",
+        [RELEASE_STARTING] = "Starting",
+        [RELEASE_STEPS] = "Steps",
+        [RELEASE_WATCH_DUE] = "WatchDue",
+        [RELEASE_WATCH] = "Watch",
+        [RELEASE_LACKS_REQUESTS] = "LacksRequests",
+        [RELEASE_MANUAL] = "ManualStep",
+        [RELEASE_APPROVED] = "Approved",
+        [RELEASE_PROMOTION_LATE] = "PromotionLate",
     };
 
     return stage < RELEASE_STAGE_COUNT ? names[stage] : "";

@@ -18,6 +18,7 @@ enum release_stage {
     RELEASE_LACKS_REQUESTS, /* phase Failed: it is tried again when the primary has requests */
     RELEASE_MANUAL,         /* a manual step has had its checks, and waits for a person */
     RELEASE_APPROVED,       /* a person has approved the present step */
+    RELEASE_PROMOTION_LATE, /* phase Failed: the promotion goes on when the primary is ready */
     RELEASE_STAGE_COUNT
 };
 const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unknown */

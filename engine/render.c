@@ -118,6 +118,7 @@ static const char *const event_texts[EVENT_COUNT] = {
     [EVENT_WAIT_LATE] = "Canary %N has waited %d for %e: %s",
     [EVENT_MANUAL_STEP] = "Halt %N advancement at a manual step until it is approved",
     [EVENT_APPROVED] = "The step of %N is approved by a person",
+    [EVENT_PROMO_RESUMED] = "The primary of %N is ready now, so its promotion goes on",
     [EVENT_WINDOW_NONE] = "Release of %N takes %d and fits none of its windows",
 };
 

@@ -79,6 +79,12 @@ static bool is_watch(unsigned stage)
     return stage == RELEASE_WATCH_DUE || stage == RELEASE_WATCH;
 }
 
+/* Stages of a release that has failed, but not for good. */
+static bool may_go_on(unsigned stage)
+{
+    return stage == RELEASE_LACKS_REQUESTS || stage == RELEASE_PROMOTION_LATE;
+}
+
 static void apply_stage(struct status *status, const struct save *save, int32_t weight_before)
 {
     bool analysing = status->phase == PHASE_PROGRESSING || status->phase == PHASE_WAITING_PROMOTION;
@@ -92,7 +98,7 @@ static void apply_stage(struct status *status, const struct save *save, int32_t 
         status->stage = save->stage;
     if (is_watch(status->stage) && status->canary_weight != WEIGHT_TOTAL)
         status->stage = RELEASE_STEPS; /* a share that is lost is earned again by steps */
-    if (!analysing && !(status->phase == PHASE_FAILED && status->stage == RELEASE_LACKS_REQUESTS))
+    if (!analysing && !(status->phase == PHASE_FAILED && may_go_on(status->stage)))
         status->stage = RELEASE_UNKNOWN;
 }
 

@@ -91,6 +91,8 @@ static flow_t rest(struct tick *t)
         gauge_status(t, (enum phase)st->phase);
         if (r->duties & DUTY_USERS)
             r->facts |= F_UNCHANGED;
+        if (st->stage == RELEASE_PROMOTION_LATE && !has(t, F_COMMAND_ONLY))
+            RETURN(resume_promotion(t));
         if (unmeasured && !has(t, F_COMMAND_ONLY))
             RETURN(retry_if_sources_answer(t));
     }

@@ -91,6 +91,30 @@ flow_t promote(struct tick *t)
     return END;
 }
 
+/*
+ * The version has passed its checks and the primary has it, so a deadline does not undo that. Pods
+ * that keep crashing are often ready for a moment, so the primary must be ready at two ticks.
+ */
+flow_t resume_promotion(struct tick *t)
+{
+    const uint32_t of_failure = MEMORY_PRIMARY_LOST | MEMORY_TAKEN_BACK;
+
+    RESUMABLE(t) {
+        note_wait(t, FOR_PRIMARY);
+        ASK(ASK_PRIMARY_READY);
+        if ((failed(t) && !t->a->can_serve) || t->a->no_pods || !t->a->promoted)
+            return END;
+        note_wait(t, FOR_NOTHING);
+        if (t->r->waiting.what != FOR_NOTHING)
+            return END;
+        event_in(t, EVENT_PROMO_RESUMED, PHASE_PROMOTING);
+        prepare_phase(t, PHASE_PROMOTING)->memory &= ~of_failure;
+        MUST(ASK_SAVE);
+        gauge_status(t, PHASE_PROMOTING);
+    }
+    return END;
+}
+
 /* ---- the end ---- */
 
 static flow_t succeed(struct tick *t)

@@ -59,6 +59,8 @@ static void prepare_failure(struct tick *t, int32_t weight, uint32_t kept)
 
     if (tries_again && lacks_requests(t))
         enter_stage(t, RELEASE_LACKS_REQUESTS);
+    if (has(t, F_PROMOTING | F_FINALISING) && deviates(t->s, WAITS_END))
+        enter_stage(t, RELEASE_PROMOTION_LATE);
     save = prepare_end(t, PHASE_FAILED, weight, kept);
     if (tries_again)
         save->memory |= MEMORY_UNMEASURED;

@@ -234,6 +234,8 @@ flow_t obey_approve(struct tick *t);
 flow_t promote(struct tick *t);
 /* Store phase Promoting, after the copy. */
 flow_t store_promotion(struct tick *t);
+/* At rest after a promotion that missed its deadline: go on with it if the primary is ready. */
+flow_t resume_promotion(struct tick *t);
 /* The primary is ready with the new version: return the users, then stop the canary. */
 flow_t finish_promotion(struct tick *t);
 flow_t skip_analysis(struct tick *t);

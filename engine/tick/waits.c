@@ -22,8 +22,8 @@ static enum release_wait wait_after_tick(const struct tick *t)
         return in_progress ? FOR_UNSUSPEND : FOR_NOTHING;
     if (remembers(t, MEMORY_PAUSED))
         return in_progress ? FOR_RESUME : FOR_NOTHING;
-    if (!in_progress && has(t, F_IN_PROGRESS))
-        return FOR_NOTHING; /* the release has just ended */
+    if (!in_progress && has(t, F_IN_PROGRESS)) /* the release has just ended */
+        return r->stored.stage == RELEASE_PROMOTION_LATE ? FOR_PRIMARY : FOR_NOTHING;
     if (r->waits != FOR_UNSEEN)
         return (enum release_wait)r->waits;
     return was_held || r->stored.phase != r->status.phase ? FOR_NOTHING
@@ -82,6 +82,8 @@ void record_wait(struct tick *t)
         if (wait != FOR_WINDOW)
             w->until_ms = limited ? t->r->now_ms + patience_ms(t, wait) : 0;
     }
+    if (t->r->stored.stage == RELEASE_PROMOTION_LATE)
+        w->until_ms = 0; /* it has missed its deadline, and has alerted */
     if (wait != FOR_GATE)
         w->hook = 0;
     if (deviates(t->s, WAITS_END) && !w->alerted && is_late(t)) {

@@ -208,10 +208,12 @@ static bool drops_command(const struct move *m)
 static bool starts_by_itself(const struct move *m)
 {
     const struct prove_world *w = &m->before->world;
+    bool resumes = w->stored.stage == RELEASE_PROMOTION_LATE && prove_is_taken_over(w) &&
+                   m->now.world.stored.phase == PHASE_PROMOTING;
 
     return !phase_is_at_rest(m->now.world.stored.phase) && w->target == w->stored.applied &&
            w->configs == w->stored.configs && command_of(m) != COMMAND_RETRY &&
-           !(m->before->rollout.memory & MEMORY_UNMEASURED);
+           !(m->before->rollout.memory & MEMORY_UNMEASURED) && !resumes;
 }
 
 #define BY_OTHERS (MOVE_OTHER_HAND | MOVE_NEW_VERSION)
@@ -262,7 +264,7 @@ const struct prove_rule prove_rules[] = {
      "every command is obeyed, or refused with a reason",
      "a command can be dropped without a word"},
     {"rest", 0, MOVE_WAS_UNDER_WAY, starts_by_itself,
-     "no release starts without a change or a retry, unless it had failed for lack of measurements",
+     "no release starts without a change or a retry, unless it had failed for lack of measurements or its promotion was late",
      "a release can start although nothing has changed"},
 };
 /* clang-format on */

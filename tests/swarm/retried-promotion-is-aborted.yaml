@@ -5,7 +5,7 @@ canary: {progressDeadlineSeconds: 60, analysis: {stepWeight: 10}}
 timeline:
   - {at: 35s, deploy: v2}
   - {at: 91s, pods: {primary: down}}
-  - {at: 5m, pods: {primary: up}}
+  - {at: 5m55s, pods: {primary: up}}
   - {at: 6m, command: retry}
   - {at: 6m25s, command: abort}
 expect:

@@ -363,6 +363,8 @@ void release_put(struct tick *t, cJSON *status, const struct status *now, uint32
     if (!deviates(t->spec, RELEASE_RECORD) || json_count(json_get(status, "conditions")) == 0)
         return;
     record = release_record_parse(before);
+    if (now->phase == PHASE_PROMOTING && phase_is(before, PHASE_FAILED))
+        json_remove(record, "result"); /* a late promotion goes on */
     if (begins_release(t, record, before, status, now))
         record = begin_record(t, record, before, status);
     waits = wait_json(t, json_get(record, "waits"));
