@@ -65,7 +65,7 @@ static bool others_decide(const struct stage *s, const struct watched *w, const 
 {
     const struct story_faults *f = &s->story->faults;
 
-    if (a->skips || *group_of(s, w) ||
+    if (a->skips || *group_of(s, w) || s->story->startup_ms > a->deadline_ms ||
         story_has(s, PROMOTES | CALLS_BACK | REVERTS | CLOCK_JUMPS | PODS_FALL | ANSWERS_VARY))
         return true;
     /* a hook that fails is a failed check */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "engine/enough_pods.h"
 #include "testbed/story/rules_parts.h"
 
 /* A promotion is no reason to take pods from production. */
@@ -118,6 +119,8 @@ static bool may_fail(const struct stage *s, const struct watched *w)
     bool budget = json_get(annotations_of(s, w), "coalmine.dev/metric-error-budget") != NULL;
     ms_t least_ms = longer_ms(a.threshold * a.interval_ms, budget ? 0 : a.deadline_ms);
 
+    if (s->story->startup_ms > a.deadline_ms)
+        least_ms = a.deadline_ms; /* its pods cannot start in time */
     return w->failed > 0 || w->unchecked_ms + TICK_MS >= least_ms;
 }
 
@@ -183,6 +186,15 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     w->began_with = now->users.ready[SIDE_PRIMARY];
 }
 
+/* A check that the group's rollback cuts short has no verdict, whatever its source answers. */
+static bool failed_by_itself(const struct stage *s, const struct watched *w)
+{
+    struct asked a = asked_by(s, w);
+    bool cut_short = !a.at_once && stage_now(s) < w->failed_ms + PODS_DRAIN_MS + SAVE_MS;
+
+    return w->failed >= a.threshold + cut_short;
+}
+
 /* Members take each step together, and go back together. */
 static void judge_group(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
 {
@@ -203,7 +215,7 @@ static void judge_group(struct stage *s, struct watched *w, const struct seen *n
     }
     /* A member that went back for another one's fault is tried again with the group. */
     if (*group_of(s, w) && !is_rest(w->seen.phase) && strcmp(now->phase, "Failed") == 0 &&
-        w->failed < asked_by(s, w).threshold)
+        !failed_by_itself(s, w))
         w->again = true;
 }
 
