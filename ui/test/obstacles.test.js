@@ -99,7 +99,7 @@ test("a cancelled release is not called promoted, and earlier ones need no fligh
 });
 
 test("a queued release names the one ahead of it, until that one ends", limit, async () => {
-    const at = new Date().toISOString();
+    const at = new Date().toISOString().replace(/\.\d+/, "");
     const setRecord = (name, phase, record) => world.patch(`${path(name)}/status`, {
         status : {
             phase,
@@ -109,6 +109,7 @@ test("a queued release names the one ahead of it, until that one ends", limit, a
                     type : "Release",
                     status : "True",
                     reason : phase,
+                    lastUpdateTime : at,
                     message : `\n${JSON.stringify(record)}`,
                 },
             ],
