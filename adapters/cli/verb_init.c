@@ -149,6 +149,27 @@ static size_t list_deployments(const struct init *in, const char *name, struct s
     return count;
 }
 
+static void say_none_found(const struct init *in)
+{
+    const char *ns = in->wanted.ns;
+
+    fprintf(stderr, "coalmine init: no Deployment in %s%s\n", ns ? "namespace " : "the files",
+            ns ? ns : "");
+    for (const struct object *o = in->all.first; o; o = o->next) {
+        const char *hint = object_is(o, "apps", "DaemonSet")
+                               ? "write its Canary by hand, with targetRef.kind: DaemonSet"
+                           : object_is(o, "apps", "StatefulSet") ? "a Canary cannot release one"
+                           : object_is(o, "argoproj.io", "Rollout")
+                               ? "coalmine convert makes a Canary of it"
+                               : NULL;
+
+        if (hint && same_namespace(o->ns, ns)) {
+            fprintf(stderr, "hint: %s is a %s; %s\n", o->name, o->kind, hint);
+            return;
+        }
+    }
+}
+
 static int choose_deployment(const struct init *in, const struct object **ret_deployment)
 {
     struct strbuf names = STRBUF_INIT;
@@ -161,8 +182,7 @@ static int choose_deployment(const struct init *in, const struct object **ret_de
         fprintf(stderr, "coalmine init: no Deployment %s; there are: %s\n", in->wanted.name,
                 strbuf_str(&names));
     else if (count == 0)
-        fprintf(stderr, "coalmine init: no Deployment in %s%s\n",
-                in->wanted.ns ? "namespace " : "the files", in->wanted.ns ? in->wanted.ns : "");
+        say_none_found(in);
     strbuf_release(&names);
     return rc;
 }
@@ -297,7 +317,7 @@ static int run(const struct args *args)
 
 const struct verb verb_init = {
     .name = "init",
-    .usage = "[OPTION]... FILE|DIRECTORY|-... | --cluster DEPLOYMENT",
+    .usage = "[OPTION]... FILE|FOLDER|-... | --cluster DEPLOYMENT",
     .options =
         (const struct option_spec[]){
             {.name = "name", .value = "[NAMESPACE/]NAME"},

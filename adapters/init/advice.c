@@ -46,6 +46,9 @@ static void advise_deployment(struct advice *a)
         advise(a, LATER, d, strategy,
                "two versions will run at once, despite Recreate; make sure that the application "
                "allows that");
+    if (text_is(text_of(d->spec, "paused"), "true"))
+        advise(a, FIRST, d, node_get(d->spec, "paused"),
+               "remove `paused`; a paused Deployment starts no pods of a new version");
     for (size_t i = 0; i < list_count(containers); i++)
         drains = drains || node_at(list_item(containers, i), "lifecycle", "preStop", NULL);
     if (!a->app->port)
@@ -58,6 +61,52 @@ static void advise_deployment(struct advice *a)
                "request");
 }
 
+static bool list_has(const struct node *list, const char *text)
+{
+    for (size_t i = 0; i < list_count(list); i++)
+        if (node_is(list_item(list, i), text))
+            return true;
+    return false;
+}
+
+/* The primary is a copy of the Deployment, so both versions mount the same claims. */
+static void advise_volumes(struct advice *a)
+{
+    const struct object *d = a->app->deployment;
+    const struct node *volumes = node_at(d->spec, "template", "spec", "volumes", NULL);
+
+    for (size_t i = 0; i < list_count(volumes); i++) {
+        const struct node *mount = node_get(list_item(volumes, i), "persistentVolumeClaim");
+        const char *name = text_of(mount, "claimName");
+        const struct object *claim =
+            name ? objects_find(a->app->all, "", "PersistentVolumeClaim", a->app->ns, name) : NULL;
+        const struct node *modes = claim ? node_get(claim->spec, "accessModes") : NULL;
+
+        if (name == NULL || list_has(modes, "ReadWriteMany") || list_has(modes, "ReadOnlyMany"))
+            continue;
+        advise(a, claim ? FIRST : LATER, d, mount,
+               "both versions will mount the claim %s at once; %s", name,
+               claim ? "it cannot be shared between nodes, so new pods may never start"
+                     : "it needs the access mode ReadWriteMany or ReadOnlyMany");
+    }
+}
+
+static void advise_host_ports(struct advice *a)
+{
+    const struct object *d = a->app->deployment;
+    const struct node *containers = node_at(d->spec, "template", "spec", "containers", NULL);
+
+    for (size_t i = 0; i < list_count(containers); i++) {
+        const struct node *ports = node_get(list_item(containers, i), "ports");
+
+        for (size_t p = 0; p < list_count(ports); p++)
+            if (text_of(list_item(ports, p), "hostPort"))
+                advise(a, LATER, d, list_item(ports, p),
+                       "two pods with this hostPort cannot share a node, so a release needs spare "
+                       "nodes; its callers reach the new version whatever the weight is");
+    }
+}
+
 /* The label that the primary's pods have with another value, or NULL. */
 static const char *renamed_label(const struct object *deployment)
 {
@@ -67,6 +116,18 @@ static const char *renamed_label(const struct object *deployment)
         if (text_of(node_at(deployment->spec, "selector", "matchLabels", NULL), keys[i]))
             return keys[i];
     return NULL;
+}
+
+/* A selector cannot be changed, so the operator's setting is the easier way out. */
+static void advise_selector(struct advice *a)
+{
+    const struct object *d = a->app->deployment;
+    const struct node *labels = node_at(d->spec, "selector", "matchLabels", NULL);
+
+    if (labels && !renamed_label(d))
+        advise(a, FIRST, d, labels,
+               "the operator knows none of these labels; name one in the chart's value "
+               "`selectorLabels`, or create the Deployment anew with `app` in its selector");
 }
 
 static void advise_service(struct advice *a)
@@ -155,6 +216,9 @@ bool app_advise(const struct app *app, struct strbuf *out)
     struct route route;
 
     advise_deployment(&a);
+    advise_selector(&a);
+    advise_volumes(&a);
+    advise_host_ports(&a);
     if (app->service)
         advise_service(&a);
     advise_monitors(&a);

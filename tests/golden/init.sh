@@ -49,6 +49,22 @@ grep -v containerPort plain.yaml | sed '/^kind: Service/,$d' >"$work/worker.yaml
 expect 3 'it has no port' "$work/worker.yaml" --provider istio
 sed 's/replicas: 3/strategy: {rollingUpdate: {maxSurge: 0}}/' plain.yaml >"$work/single.yaml"
 expect 0 'iterations: 5' "$work/single.yaml"
+odd() { # KIND, more of its spec, more of its pods' spec, more of its port
+    echo "{apiVersion: apps/v1, kind: $1, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}}, ${2:-}
+      template: {metadata: {labels: {app: web}}, spec: {${3:-} containers: [{name: a, image: a, ports: [{${4:-} containerPort: 80}]}]}}}}" >"$work/odd.yaml"
+}
+odd StatefulSet && expect 3 'web is a StatefulSet; a Canary cannot' "$work/odd.yaml"
+odd DaemonSet && expect 3 'targetRef.kind: DaemonSet' "$work/odd.yaml"
+expect 3 'coalmine convert' ../../../docs/operations/rollout.yaml
+odd Deployment 'paused: true,' && expect 1 'a paused Deployment starts no pods' "$work/odd.yaml"
+odd Deployment '' '' 'hostPort: 80,' && expect 0 'cannot share a node' "$work/odd.yaml"
+odd Deployment && sed -i 's/app: web/run: web/' "$work/odd.yaml" && expect 1 selectorLabels "$work/odd.yaml"
+odd Deployment '' 'volumes: [{name: v, persistentVolumeClaim: {claimName: data}}],'
+expect 0 'it needs the access mode ReadWriteMany' "$work/odd.yaml"
+claim() { echo "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: [$1]}}" >"$work/claim.yaml"; }
+claim ReadWriteOnce && expect 1 'cannot be shared between nodes' "$work/odd.yaml" "$work/claim.yaml"
+claim ReadWriteMany
+! "$coalmine" init "$work/odd.yaml" "$work/claim.yaml" 2>&1 | grep 'claim data' || fail 'advice about a claim that can be shared'
 printf 'apiVersion: v1\nkind: [\n' >"$work/broken.yaml"
 expect 3 'broken.yaml:' plain.yaml "$work/broken.yaml"
 
