@@ -231,7 +231,7 @@ static int run(const struct args *args)
 
 const struct verb verb_check = {
     .name = "check",
-    .usage = "[OPTION]... [FILE|DIRECTORY|GLOB|-]...",
+    .usage = "[OPTION]... [FILE|FOLDER|GLOB|-]...",
     .options =
         (const struct option_spec[]){
             {.name = "output",

@@ -196,10 +196,10 @@ static int run(const struct args *args)
 
 const struct verb verb_convert = {
     .name = "convert",
-    .usage = "[--provider P] [OPTION]... FILE|-...",
+    .usage = "[--provider NAME] [OPTION]... FILE|-...",
     .options =
         (const struct option_spec[]){
-            {.name = "provider", .value = "P"},
+            {.name = "provider", .value = "NAME"},
             {.name = "gateway", .value = "[NAMESPACE/]NAME"},
             {.name = NULL},
         },

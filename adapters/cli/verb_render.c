@@ -315,7 +315,7 @@ const struct verb verb_render = {
         (const struct option_spec[]){
             {.name = "weight", .value = "PERCENT"},
             {.name = "step", .value = "K"},
-            {.name = "provider", .value = "P"},
+            {.name = "provider", .value = "NAME"},
             {.name = "name", .value = "NAME"},
             {.name = "ingress-class", .value = "CLASS"},
             {.name = "output",

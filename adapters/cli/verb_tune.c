@@ -34,14 +34,14 @@ static bool read_catch(const char *text, struct objective *o)
 
 static bool read_objective(const struct args *args, struct objective *o)
 {
-    const char *text = args_get(args, "max-false-rollback", "1%"), *unit;
+    const char *text = args_get(args, "max-false-rollbacks", "1%"), *unit;
     const char *catch = args_get(args, "catch", "5%@95%");
     const char *duration = args_get(args, "max-duration", "30m");
     size_t unit_len;
     int64_t ns;
 
     if (!whatif_share(text, strlen(text), &o->false_rollback)) {
-        usage_error(args, "--max-false-rollback=%s: must be a share such as 1%%", text);
+        usage_error(args, "--max-false-rollbacks=%s: must be a share such as 1%%", text);
         return false;
     }
     if (!read_catch(catch, o)) {
@@ -196,7 +196,12 @@ const struct verb verb_tune = {
     .usage = "[OPTION]... FILE|FOLDER|GLOB|-...",
     .options =
         (const struct option_spec[]){
-            {.name = "max-false-rollback", .value = "SHARE", .fallback = "1%"},
+            {.name = "max-false-rollbacks", .value = "SHARE", .fallback = "1%"},
+            {.name = "max-false-rollback",
+             .value = "SHARE",
+             .fallback = "1%",
+             .same_as = "max-false-rollbacks",
+             .hidden = true},
             {.name = "catch", .value = "ERRORS@CHANCE", .fallback = "5%@95%"},
             {.name = "max-duration", .value = "TIME", .fallback = "30m"},
             {.name = "min-capacity", .value = "SHARE"},
