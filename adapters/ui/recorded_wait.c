@@ -147,6 +147,8 @@ const char *failure_with_wait(const struct outlook *o, const char *failure)
 {
     unsigned wait = o->waiting.what;
 
+    if (o->status.stage == RELEASE_PROMOTION_LATE)
+        return "its promotion missed the deadline, and goes on once the primary's pods are ready";
     if (wait == FOR_METRICS || wait == FOR_REQUESTS)
         return arena_printf(o->arena, "%s; it is tried again when %s", failure,
                             wait == FOR_METRICS ? "its metrics can be read"

@@ -134,6 +134,22 @@ START_TEST(a_wait_for_pods_has_a_deadline_and_advice)
 }
 END_TEST
 
+START_TEST(a_late_promotion_is_not_called_a_rollback)
+{
+    settle(STEPS);
+    release("podinfo:2", 1000);
+    while (strcmp(json_text(json_get(canary(), "status"), "phase"), "Promoting") != 0)
+        opworld_run_for(&w, 1000);
+    opworld_patch(
+        &w, "/apis/apps/v1/namespaces/test/deployments/podinfo-primary",
+        "{\"spec\":{\"template\":{\"metadata\":{\"labels\":{\"test/ready\":\"never\"}}}}}");
+    opworld_run_for(&w, 30 * MINUTE_MS);
+    look();
+    expect_text("its promotion missed the deadline, and goes on once the primary's pods are ready");
+    ck_assert(json_bool(detail, "needsPerson", false));
+}
+END_TEST
+
 /* The world begins on a Thursday, at midnight. */
 START_TEST(a_window_is_named_with_its_day)
 {
@@ -376,6 +392,7 @@ static const struct test tests[] = {
     TEST_EACH(a_gate_is_named_however_long_it_holds, gates),
     TEST_TIMES(the_approver_sees_the_newest_value, 2),
     TEST(a_wait_for_pods_has_a_deadline_and_advice),
+    TEST(a_late_promotion_is_not_called_a_rollback),
     TEST(a_window_is_named_with_its_day),
     TEST(a_late_step_is_not_called_fine),
     TEST_TIMES(a_turn_says_behind_whom_to_those_who_may_see, 2),
