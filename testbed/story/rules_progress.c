@@ -33,6 +33,8 @@ static bool waits_in_line(const struct stage *s, const struct watched *w)
     for (size_t i = 0; i < s->watched_count; i++) {
         const struct watched *other = &s->watched[i];
 
+        if (is_partner(s, w, other) && other->cannot_run)
+            return true; /* a person must correct that Canary */
         if (other != w && (!is_rest(other->seen.phase) || !other->seen.alike) &&
             (is_partner(s, w, other) || (not_begun && s->options.max_rollouts > 0)))
             return true;

@@ -97,6 +97,14 @@ static void count_ready(struct pods_move *m, const struct pod_counts *n)
     m->other_ready = m->to_canary ? n->primary.ready : n->canary.ready;
 }
 
+/* Both autoscalers have a minimum, so only more pods than the primary asks for show a load. */
+static bool load_has_grown(const struct tick *t, const struct pod_counts *n, int32_t weight)
+{
+    if (canary_has_all(t, weight))
+        return n->canary.ready > n->primary.ready;
+    return t->spec->has_autoscaler && n->canary.ready > n->primary.wanted;
+}
+
 /* An abort does not read the routes, so they are read here. */
 static struct pods_move move_of(struct tick *t, const struct pod_counts *n, int32_t weight)
 {
@@ -116,9 +124,8 @@ static struct pods_move move_of(struct tick *t, const struct pod_counts *n, int3
         if (spec_strategy(t->spec) != STRATEGY_AB || canary_has_all(t, weight))
             m.needed = canary_needs(t, n, weight);
     } else if (n->primary.wanted > 0 || t->status.phase == PHASE_PROMOTING) {
-        if (n->canary.ready > *all && n->canary.ready > n->primary.ready &&
-            (canary_has_all(t, routes.canary) || t->spec->has_autoscaler))
-            *all = n->canary.ready; /* the load has grown since the release began */
+        if (n->canary.ready > *all && load_has_grown(t, n, routes.canary))
+            *all = n->canary.ready;
         m.all = least(*all, n->primary.most);
         m.needed = pods_for_share(m.all, m.to);
     }
