@@ -464,6 +464,23 @@ static void wake_owner(struct simkube *k, const struct sk_object *o)
         wake(k, SK_TASK_DAEMONSET, owner->kind, owner->key);
 }
 
+static const struct sk_object *owner_of(struct simkube *k, const struct sk_object *o)
+{
+    const struct sk_uid *owner = o && o->controller_uid ? sk_uid_entry(k, o->controller_uid) : NULL;
+
+    return owner && owner->kind ? sk_find(owner->kind, owner->key) : NULL;
+}
+
+/* With strategy Recreate, a Deployment waits until its last old pod is gone. */
+static void wake_recreating(struct simkube *k, const struct sk_object *pod)
+{
+    const struct sk_object *set = owner_of(k, pod), *deployment = owner_of(k, set);
+    const cJSON *spec = deployment ? json_get(deployment->tree, "spec") : NULL;
+
+    if (strcmp(json_str_or(json_get(spec, "strategy"), "type", ""), "Recreate") == 0)
+        wake_owner(k, set);
+}
+
 void sk_controllers_notice(struct simkube *k, const struct sk_event *e)
 {
     const struct sk_object *o = e->after;
@@ -478,6 +495,8 @@ void sk_controllers_notice(struct simkube *k, const struct sk_event *e)
     if (o->kind == k->pods) {
         if (!removed)
             wake(k, SK_TASK_POD, k->pods, o->key);
+        else
+            wake_recreating(k, o);
         wake_owner(k, o);
     } else if (o->kind == k->replicasets) {
         if (!removed && !echo)
