@@ -151,6 +151,7 @@ struct fitting {
     const cJSON *serving; /* the pod spec that users are served by */
     cJSON *before, *apex; /* the ports of the primary's Service and of the apex Service */
     bool adopted;
+    const cJSON *split;   /* weight by pods: the selector of this Service, if it is the apex */
     cJSON *waited, *note; /* what waited in the primary's Service, and what waits in this one */
 };
 
@@ -217,10 +218,25 @@ static const cJSON *bridge(const struct fitting *f, const cJSON *had, const cJSO
     return both ? both : had;
 }
 
+/* With weight by pods, the apex Service leads to the target's pods too, or only to them. */
+static const cJSON *reach_target(const struct fitting *f, const cJSON *wanted, const cJSON *kept)
+{
+    const cJSON *old = declared(f->serving, kept), *new = declared(f->pods->target, wanted), *both;
+
+    if (new == NULL || (old == NULL && f->pods->old == OLD_PODS_NONE))
+        return kept;
+    if (json_equal(f->split, f->c->options->to_canary))
+        return wanted;
+    both = shared_target(old, new);
+    return both ? both : kept;
+}
+
 static void keep_port(const struct fitting *f, cJSON *port, const cJSON *waiting, const cJSON *now)
 {
     char key[24];
 
+    if (f->split)
+        now = reach_target(f, target_of(port), now);
     key_of(port, key);
     build_set(f->note, key, build_list(build_copy(waiting), build_copy(now), NULL));
     build_set(port, "targetPort", build_copy(now));
@@ -351,6 +367,8 @@ cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live
 
     if (f.pods == NULL || (!adopted && !f.pods->promotes && is_settled(ports, live)))
         return NULL;
+    if (strcmp(json_text(json_get(live, "metadata"), "name"), c->names.apex) == 0)
+        f.split = c->options->apex_selector;
     f.serving = f.pods->primary ? f.pods->primary : f.pods->target;
     f.apex = ports_of_named(c, c->names.apex, NULL);
     f.before = ports_of_named(c, c->names.primary, &f.waited);

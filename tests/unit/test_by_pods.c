@@ -1,6 +1,7 @@
 /* Weight by pods: the rounding, and what the operator leaves behind. tests/swarm/pods-* has lives.
  */
 #include <check.h>
+#include <stdio.h>
 
 #include "adapters/base/json_build.h"
 #include "engine/pod_split.h"
@@ -127,8 +128,97 @@ START_TEST(a_deleted_canary_leaves_its_target_all_pods)
 }
 END_TEST
 
+/* ---- KEDA ---- */
+
+static const cJSON *scaled_object(const char *name)
+{
+    return simkube_get(w.k, "keda.sh", "scaledobjects", "test", name);
+}
+
+static int64_t bound(const char *name, const char *member)
+{
+    return json_int(json_get(scaled_object(name), "spec"), member, -1);
+}
+
+static bool is_paused(const char *name)
+{
+    return json_at(scaled_object(name), "metadata", "annotations",
+                   "autoscaling.keda.sh/paused-replicas", NULL) != NULL;
+}
+
+/* Stands in for KEDA with an idle canary: it gets its minimum, or no pod while it is paused. */
+static void run_with_keda(int seconds)
+{
+    for (int i = 0; i < seconds; i++) {
+        int64_t pods;
+        char patch[64];
+
+        opworld_run_for(&w, 1000);
+        pods = is_paused("podinfo") ? 0 : bound("podinfo", "minReplicaCount");
+        snprintf(patch, sizeof patch, "{\"spec\":{\"replicas\":%d}}", (int)pods);
+        if (pods != replicas("podinfo"))
+            opworld_patch(&w, TARGET, patch);
+    }
+}
+
+static void run_to_weight(int weight)
+{
+    const cJSON *status = NULL;
+
+    for (int i = 0; i < 120 && json_int(status, "canaryWeight", 0) != weight; i++) {
+        run_with_keda(1);
+        status = json_get(simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo"), "status");
+    }
+    ck_assert_int_eq(json_int(status, "canaryWeight", 0), weight);
+    run_with_keda(5);
+}
+
+/* KEDA has given the primary 12 pods. Index 1 is a worker. */
+START_TEST(keda_keeps_the_pods_of_each_step)
+{
+    opworld_init(&w, 1);
+    opworld_add_kind(&w, &RESOURCE_SCALED_OBJECT);
+    opworld_apply(&w, "apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\n"
+                      "metadata: {name: podinfo, namespace: test}\n"
+                      "spec: {scaleTargetRef: {name: podinfo}, minReplicaCount: 1, "
+                      "maxReplicaCount: 30}\n");
+    opworld_install(&w, "kubernetes", OPWORLD_STEPS);
+    opworld_patch(&w, CANARY, WEIGHT_BY("\"pods\""));
+    opworld_patch(&w, CANARY,
+                  "{\"spec\":{\"autoscalerRef\":{\"apiVersion\":\"keda.sh/v1alpha1\","
+                  "\"kind\":\"ScaledObject\",\"name\":\"podinfo\"}}}");
+    if (_i)
+        opworld_patch(&w, CANARY, "{\"spec\":{\"service\":null}}");
+    opworld_run_for(&w, 60000);
+    opworld_patch(&w, PRIMARY, "{\"spec\":{\"replicas\":12}}");
+    run_with_keda(20);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    for (int weight = 20; weight <= 40; weight += 20) {
+        int pods = 12 * weight / (100 - weight);
+
+        run_to_weight(weight);
+        ck_assert_int_eq(replicas("podinfo-primary"), 12);
+        if (_i) {
+            ck_assert_int_eq(replicas("podinfo"), pods);
+            ck_assert_int_eq(bound("podinfo", "maxReplicaCount"), pods);
+        } else {
+            ck_assert_uint_eq(simkube_ready_pods(w.k, "test", selector()), (size_t)(12 + pods));
+        }
+    }
+    run_with_keda(120);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+    ck_assert(is_paused("podinfo") && !is_paused("podinfo-primary"));
+    ck_assert_int_eq(replicas("podinfo-primary"), 12);
+    ck_assert_int_eq(bound("podinfo", "minReplicaCount"), 1);
+    ck_assert_int_eq(bound("podinfo", "maxReplicaCount"), 30);
+    ck_assert_int_eq(bound("podinfo-primary", "maxReplicaCount"), 30);
+    opworld_release(&w);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_EACH(a_weight_is_rounded_to_the_nearest_share, split_cases),
+    TEST_TIMES(keda_keeps_the_pods_of_each_step, 2),
     GROUP("operator", .setup = setup, .teardown = teardown),
     TEST(turning_it_on_restarts_no_pod),
     TEST(turning_it_off_waits_for_the_end_of_the_release),

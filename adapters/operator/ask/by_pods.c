@@ -202,6 +202,19 @@ void by_pods_reconcile(struct tick *t, struct answer *answer)
         (void)scale(t, serving, false, answer);
 }
 
+/* If this fails, the next tick does it. */
+void by_pods_follow(struct tick *t)
+{
+    const struct status *stored = &t->job->rollout->stored;
+    struct answer unused = {0};
+
+    if (!t->spec->is_worker || t->spec->suspend || stored->phase != PHASE_PROGRESSING ||
+        stored->canary_weight == 0)
+        return;
+    status_read(t->canary, &t->status);
+    by_pods_reconcile(t, &unused);
+}
+
 void by_pods_scale_up(struct tick *t, struct answer *answer)
 {
     struct split split;
@@ -224,6 +237,20 @@ void by_pods_end(struct tick *t, struct answer *answer)
 }
 
 /* ---- capacity ---- */
+
+/* One Service has one targetPort for the pods of both sides. */
+bool by_pods_unreachable(struct tick *t, const struct ask *ask, struct answer *answer)
+{
+    if (!t->spec->weight_by_pods || !t->ask->pods.cuts || !needs_labels(t, ask->canary) ||
+        t->job->rollout->move != USERS_STEP)
+        return false;
+    strbuf_addf(&t->text,
+                "%s.%s listens on another port than its primary, so one Service cannot reach both: "
+                "first release a name for the containerPort, and keep it when the number changes",
+                t->spec->target_name, t->job->ns);
+    answer->outcome = ask->index == PODS_OVERDUE ? OUTCOME_FAILED : OUTCOME_RETRY;
+    return true;
+}
 
 bool by_pods_count(struct tick *t, struct pods_move *m)
 {

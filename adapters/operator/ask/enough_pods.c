@@ -217,6 +217,8 @@ void perform_capacity(struct tick *t, const struct ask *ask, struct answer *answ
     struct pod_counts n;
     bool waited = true;
 
+    if (by_pods_unreachable(t, ask, answer))
+        return;
     if (!t->op->o.dry_run && !PLANTED(RETURN_AT_ONCE) && count_pods(t, &n))
         m = move_of(t, &n, ask->canary);
     if (m.to_canary ? ask->kind != ASK_CAPACITY : !deviates(t->spec, ENOUGH_PODS))

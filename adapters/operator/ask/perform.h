@@ -134,6 +134,8 @@ void by_pods_read_selector(struct tick *t);
 /* Set how many pods a move needs, and request them. False if the usual rules apply. */
 bool by_pods_count(struct tick *t, struct pods_move *m);
 bool by_pods_grow(struct tick *t, const struct pods_move *m, struct answer *answer);
+/* Answers an ask for capacity if the Service could not reach the canary's pods at that step. */
+bool by_pods_unreachable(struct tick *t, const struct ask *ask, struct answer *answer);
 
 /* ---- pod_labels.c ---- */
 

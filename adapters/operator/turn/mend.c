@@ -201,8 +201,10 @@ static void count_correction(struct mending *m, int64_t now)
 /* Most changes of a target are pods that become ready, and need no tick. */
 static void react(struct tick *t)
 {
-    if (!target_has_news(t))
+    if (!target_has_news(t)) {
+        by_pods_follow(t);
         return;
+    }
     steps_run(t);
     if (tick_is_orphan(t))
         return;
