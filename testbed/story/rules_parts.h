@@ -44,6 +44,7 @@ struct asked {
     unsigned checks;      /* at least, before a promotion */
     unsigned more_checks; /* that a long first step and a watch add */
     bool watches, at_once;
+    int64_t manual_weight; /* the step that waits for a person; 100 = the promotion, 0 = none */
     ms_t quick_revert_ms;
     const cJSON *metrics, *webhooks;
     bool skips;

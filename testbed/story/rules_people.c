@@ -28,11 +28,10 @@ static void hear_command(struct watched *w, const struct story_event *e, ms_t no
                                           .called_back = w->called_back,
                                           .abort_due_ms = w->abort_due_ms};
     w->paused_on = seen->revision[SIDE_CANARY];
-    w->pause_may_last = false;
-    if (strcmp(e->text, "pause") == 0)
-        w->paused_ms = now_ms;
-    else
-        w->paused_ms = MS_NEVER;
+    if (strcmp(e->text, "approve") != 0) { /* an approval ends no pause */
+        w->pause_may_last = false;
+        w->paused_ms = strcmp(e->text, "pause") == 0 ? now_ms : MS_NEVER;
+    }
     w->called_back = strcmp(e->text, "abort") == 0 && serves_new(seen);
     w->abort_due_ms = LONG_AGO;
     if (strcmp(e->text, "abort") == 0) /* at rest it may be refused, and the release fail later */

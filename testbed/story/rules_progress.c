@@ -14,11 +14,26 @@ static bool has_annotation(const struct stage *s, const struct watched *w, const
     return json_get(annotations_of(s, w), name) != NULL;
 }
 
+static bool is_at_manual_step(const struct stage *s, const struct watched *w, const struct asked *a)
+{
+    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+    int64_t weight = json_int(status, "canaryWeight", 0);
+
+    if (a->manual_weight == 0 || !is_analysing(&w->seen))
+        return false;
+    /* A canary that stands in for the primary has no steps, and is approved once. */
+    if (a->manual_weight < 100 || weight == 100)
+        return weight == a->manual_weight || weight == 100;
+    return a->last_step > 0 ? weight >= a->last_step
+                            : json_int(status, "iterations", 0) >= a->checks;
+}
+
 /* A person must act, or the API server lets nobody. */
 static bool waits_for_somebody(const struct stage *s, const struct watched *w,
                                const struct asked *a)
 {
     return is_halted(s, w) || w->cannot_run || is_refusing(s) ||
+           (is_at_manual_step(s, w, a) && !w->progress.approved) ||
            (w->progress.aborted && is_in(&w->seen, "Failed")) ||
            has_gate(s, a, "confirm-rollout", false) ||
            has_gate(s, a, "confirm-traffic-increase", false) ||
@@ -135,6 +150,17 @@ static void judge_revert(struct stage *s, const struct watched *w, const struct 
         rule_broken(s, RULE_EMERGENCY, w, "a quick revert is analysed, and rolled back");
 }
 
+static void judge_approval(struct stage *s, struct watched *w, const struct seen *now,
+                           const struct asked *a)
+{
+    size_t i = checked_index(w, now->revision[SIDE_PRIMARY]);
+
+    if (!w->checked[i].approved && !w->checked[i].vouched && !a->skips && !a->quick_revert_ms &&
+        strcmp(now->version[SIDE_PRIMARY], w->seen.version[SIDE_PRIMARY]) != 0 &&
+        !story_has(s, BY_HAND))
+        rule_broken(s, RULE_WORD, w, "a version is promoted that nobody has approved");
+}
+
 void progress_change(struct stage *s, struct watched *w, const struct seen *now)
 {
     struct progress *p = &w->progress;
@@ -147,6 +173,9 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
     if (pushed || promoted || moved_on ||
         now->users.share[SIDE_CANARY] != w->seen.users.share[SIDE_CANARY])
         p->standing_ms = 0;
+    if (pushed || now->users.share[SIDE_CANARY] < w->seen.users.share[SIDE_CANARY] ||
+        is_rest(now->phase))
+        p->approved = false;
     if (strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0 && is_rest(now->phase))
         p->aborted = false;
     if (is_in(now, "Progressing") || is_in(now, "WaitingPromotion"))
@@ -160,6 +189,8 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
     if (promoted && !w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].vouched &&
         !a.skips && !a.quick_revert_ms && p->crashes > a.threshold)
         rule_broken(s, RULE_EVIDENCE, w, "a version is promoted that keeps crashing");
+    if (promoted && a.manual_weight > 0)
+        judge_approval(s, w, now, &a);
     if (promoted) {
         p->ran_before = w->seen.revision[SIDE_PRIMARY];
         p->replaced_ms = stage_now(s);
@@ -181,6 +212,12 @@ void progress_event(const struct stage *s, struct watched *w, const struct story
         p->aborted = true;
     if (e->deed == DEED_COMMAND && strcmp(e->text, "retry") == 0)
         p->aborted = false;
+    if (e->deed == DEED_COMMAND && strcmp(e->text, "approve") == 0) {
+        struct asked a = asked_by(s, w);
+
+        p->approved = p->approved || is_at_manual_step(s, w, &a);
+        w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].approved = true;
+    }
     if (e->deed == DEED_RESTART || e->deed == DEED_COMMAND)
         p->standing_ms = 0;
     if (e->deed != DEED_PODS || e->sides[SIDE_CANARY] != PODS_CRASH || !is_analysing(&w->seen) ||

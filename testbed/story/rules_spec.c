@@ -1,4 +1,5 @@
 /* What a Canary asks for. It is read from the cluster, without the operator's own reader. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -29,10 +30,13 @@ static unsigned checks_in(ms_t length_ms, const struct asked *a)
 
 static void add_annotations(const cJSON *annotations, struct asked *a)
 {
-    const char *step = strchr(json_text(annotations, "coalmine.dev/step-lengths"), '=');
+    const char *lengths = json_text(annotations, "coalmine.dev/step-lengths"),
+               *step = strchr(lengths, '=');
     ms_t watch_ms = duration_of(json_text(annotations, "coalmine.dev/watch"), 0),
          step_ms = duration_of(step ? step + 1 : "", a->interval_ms);
 
+    if (step && strcmp(step, "=manual") == 0)
+        a->manual_weight = *lengths == 'p' ? 100 : strtol(lengths, NULL, 10);
     a->watches = watch_ms > 0;
     a->quick_revert_ms = duration_of(json_text(annotations, "coalmine.dev/quick-revert"), watch_ms);
     a->at_once = strcmp(json_text(annotations, "coalmine.dev/rollback"), "at-once") == 0;

@@ -140,19 +140,27 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
 
 /* ---- groups ---- */
 
+/* Pods give a share that differs from the weight of the step. */
+static int64_t weight_reached(const struct stage *s, const struct watched *w)
+{
+    return w->has_no_mesh
+               ? json_int(json_get(stage_canary(s, w->name), "status"), "canaryWeight", 0)
+               : w->seen.users.share[SIDE_CANARY];
+}
+
 /* Has another member of its group taken fewer steps, though it has more to take? */
 static bool is_ahead(const struct stage *s, const struct watched *w, const struct asked *a)
 {
     for (size_t i = 0; a->step > 0 && i < s->watched_count; i++) {
         const struct watched *other = &s->watched[i];
-        int share = other->seen.users.share[SIDE_CANARY];
+        int64_t share = weight_reached(s, other);
         struct asked b;
 
         if (!is_partner(s, w, other) || !is_analysing(&other->seen))
             continue;
         b = asked_by(s, other);
         if (b.step > 0 && share + b.step <= b.weight_max &&
-            share / b.step < w->seen.users.share[SIDE_CANARY] / a->step)
+            share / b.step < weight_reached(s, w) / a->step)
             return true;
     }
     return false;

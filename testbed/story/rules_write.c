@@ -1,18 +1,29 @@
 /* Rules that one write can break. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "engine/enough_pods.h"
 #include "testbed/story/rules_parts.h"
 
+/* Steps by pods lend some to the canary. The primary's note says: "WHOLE KEPT ...". */
+static int64_t pods_with_lent(const cJSON *primary)
+{
+    const char *note =
+        json_text(json_at(primary, "metadata", "annotations", NULL), "coalmine.dev/split");
+    char *rest;
+    int64_t whole = strtoll(note, &rest, 10), kept = strtoll(rest, NULL, 10);
+
+    return json_int(json_get(primary, "spec"), "replicas", 0) + whole - kept;
+}
+
 /* A promotion is no reason to take pods from production. */
 static void judge_pods(struct stage *s, struct watched *w, const struct simkube_write *write)
 {
     const char *target = stage_target(stage_canary(s, w->name));
     size_t len = strlen(target);
-    int64_t was = json_int(json_get(write->before, "spec"), "replicas", 0),
-            now = json_int(json_get(write->after, "spec"), "replicas", 0);
+    int64_t was = pods_with_lent(write->before), now = pods_with_lent(write->after);
 
     if (strcmp(write->resource, "deployments") != 0 || strncmp(write->name, target, len) != 0 ||
         strcmp(write->name + len, "-primary") != 0 ||
@@ -82,6 +93,13 @@ static ms_t yes_lasts_ms(const struct watched *w, const struct asked *a)
     return TICK_MS + (u->fixed || u->share[SIDE_PRIMARY] == 0 ? a->interval_ms : 0);
 }
 
+/* Without a mesh, a share also grows when the primary loses a pod, or a worker's becomes ready. */
+static bool follows_pods(const struct watched *w, const struct seen *now)
+{
+    return now->users.work ||
+           (now->users.fixed && now->users.ready[SIDE_PRIMARY] < w->seen.users.ready[SIDE_PRIMARY]);
+}
+
 static void judge_word(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
 {
     struct asked a = asked_by(s, w);
@@ -93,7 +111,7 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
     /* Users leave a primary without pods also during a pause. The server may put that off. */
     bool late = share == 100 && met_refusal(s) && has_happened(s, DEED_PODS);
     bool advanced = share > w->seen.users.share[SIDE_CANARY] && !foreign && !late &&
-                    now->users.ready[SIDE_PRIMARY] > 0;
+                    now->users.ready[SIDE_PRIMARY] > 0 && !follows_pods(w, now);
 
     if (share != w->seen.users.share[SIDE_CANARY] || stage_now(s) == w->edited_ms)
         w->lowered = stage_now(s) == w->edited_ms && share > a.weight_max && share < 100 &&
@@ -200,7 +218,7 @@ static void judge_group(struct stage *s, struct watched *w, const struct seen *n
 {
     bool fails = is_analysing(&w->seen) && strcmp(now->phase, "Failed") == 0,
          advances = now->users.share[SIDE_CANARY] > w->seen.users.share[SIDE_CANARY] && !foreign &&
-                    now->users.ready[SIDE_PRIMARY] > 0 && !now->alike;
+                    now->users.ready[SIDE_PRIMARY] > 0 && !now->alike && !follows_pods(w, now);
 
     if (advances && w->ahead_ms > TICK_MS + (met_refusal(s) ? PATIENCE_MS : 0))
         rule_broken(s, RULE_SHARING, w, "a member of a group leaves another one behind");

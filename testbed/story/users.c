@@ -239,24 +239,49 @@ static const cJSON *selector_of(const struct simkube *k, const char *service, co
     return json_at(story_get(k, "", "services", name), "spec", "selector", NULL);
 }
 
+static void spread(struct users *u, const size_t pods[SIDES])
+{
+    size_t all = pods[SIDE_PRIMARY] + pods[SIDE_CANARY];
+
+    u->share[SIDE_CANARY] = all > 0 ? (int)((200 * pods[SIDE_CANARY] + all) / (2 * all)) : 0;
+    u->share[SIDE_PRIMARY] = 100 - u->share[SIDE_CANARY];
+}
+
 /* A Service that selects pods of both sides spreads its users evenly over the ready ones. */
 static void add_pods(const struct simkube *k, const cJSON *apex, const cJSON *const sides[SIDES],
                      struct users *u)
 {
-    size_t serving[SIDES], all = 0;
+    size_t serving[SIDES];
 
     for (int i = 0; i < SIDES; i++) {
         cJSON *both = build_own(build_copy(sides[i]));
 
         build_set(both, SERVES_LABEL, build_copy(json_get(apex, SERVES_LABEL)));
-        all += serving[i] = simkube_ready_pods(k, STORY_NS, both);
+        serving[i] = simkube_ready_pods(k, STORY_NS, both);
         json_free(both);
     }
-    u->share[SIDE_CANARY] = all > 0 ? (int)((200 * serving[SIDE_CANARY] + all) / (2 * all)) : 0;
-    u->share[SIDE_PRIMARY] = 100 - u->share[SIDE_CANARY];
+    spread(u, serving);
 }
 
-struct users users_of(const struct simkube *k, const cJSON *canary)
+/* A worker has no Service: every ready pod takes its part of the work. */
+static struct users work_of(const struct simkube *k, const char *target)
+{
+    struct users u = {.known = true, .fixed = true, .work = true};
+
+    for (int i = 0; i < SIDES; i++) {
+        const cJSON *labels;
+        char name[300];
+
+        snprintf(name, sizeof(name), "%s%s", target, i == SIDE_PRIMARY ? "-primary" : "");
+        labels = json_at(story_get(k, "apps", "deployments", name), "spec", "selector",
+                         "matchLabels", NULL);
+        u.ready[i] = labels ? story_ready_pods(k, labels) : 0;
+    }
+    spread(&u, u.ready);
+    return u;
+}
+
+static struct users users_of_service(const struct simkube *k, const cJSON *canary)
 {
     const char *service = users_service(canary);
     const cJSON *sides[SIDES] = {selector_of(k, service, "-primary"),
@@ -275,6 +300,16 @@ struct users users_of(const struct simkube *k, const cJSON *canary)
     u.fixed = !u.known;
     u.known = u.known || u.share[SIDE_PRIMARY] + u.share[SIDE_CANARY] > 0;
     return u;
+}
+
+struct users users_of(const struct simkube *k, const cJSON *canary)
+{
+    const cJSON *spec = json_get(canary, "spec");
+    const char *phase = json_text(json_get(canary, "status"), "phase");
+
+    if (!json_get(spec, "service") && *phase && strcmp(phase, "Initializing") != 0)
+        return work_of(k, users_service(canary));
+    return users_of_service(k, canary);
 }
 
 bool users_are_lost(const struct users *u)

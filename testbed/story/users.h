@@ -16,6 +16,7 @@
 struct users {
     bool known; /* something routes them */
     bool fixed; /* by one Service alone, which knows no shares: they stay at the primary */
+    bool work;  /* a worker: the share follows the ready pods, whoever has started them */
     int share[SIDES];
     size_t ready[SIDES];
 };

@@ -71,6 +71,7 @@ struct progress {
     ms_t kept_ms;                /* users who are called back have not gone where there is room */
     ms_t began_ms, under_way_ms; /* when the last analysis began, and was seen last */
     bool pushed_while_down, inherited;
+    bool approved; /* a person has approved the step that the release is at */
     bool aborted; /* a person has said abort since the last retry, or deploy at rest */
     /* Of the target's revision: */
     bool was_bad;     /* a metric has said so, or had no value */
@@ -121,6 +122,7 @@ struct watched {
         bool vouched;
         bool confirmed; /* a confirm-promotion webhook has said yes */
         bool by_hand; /* a person has promoted it */
+        bool approved; /* a person has said approve while it was the target */
     } checked[CHECKED_MAX];
     size_t checked_count;
     unsigned needed;  /* good checks when the primary was overwritten */

@@ -36,6 +36,9 @@ struct draft {
     bool other;         /* there is a second Canary */
     bool judged;        /* the metric has a judge */
     bool watches, long_step;
+    bool by_pods, worker, no_surge; /* weights are shares of the pods; it has no Service */
+    bool recreates;                 /* the strategy of its Deployment */
+    bool manual;                    /* a step waits for a person */
     bool config;     /* the pods read the ConfigMap settings ... */
     bool untracked;  /* ... which the operator does not track at first */
     int64_t startup_s, load; /* of the world; 0 = as usual */

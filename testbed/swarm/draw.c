@@ -61,7 +61,43 @@ void draft_item(struct strbuf *b, const char *format, ...)
 
 /* ---- the Canary and its releases ---- */
 
-static void draw_canary(struct draft *d)
+/* One in five has no mesh and takes its steps by pods; one in ten waits for a person. */
+static void draw_kind_of_steps(struct draft *d, struct rng *r)
+{
+    bool by_pods = rng_chance(r, 300000), worker = rng_chance(r, 300000),
+         no_surge = rng_chance(r, 300000), manual = rng_chance(r, 100000);
+    int64_t replicas = 2 + (int64_t)rng_below(r, 11);
+
+    d->manual = manual;
+    d->by_pods = by_pods && d->strategy != MATCHES;
+    d->recreates = rng_chance(r, 60000) && !(d->by_pods && no_surge);
+    if (!d->by_pods)
+        return;
+    d->provider = "kubernetes";
+    d->worker = worker && d->strategy == STEPS;
+    d->no_surge = no_surge;
+    d->replicas = replicas;
+    draft_item(&d->annotations, "coalmine.dev/weight-by: pods");
+    if (d->worker)
+        draft_item(&d->spec, "service: null");
+}
+
+/* The person looks every few minutes, and approves whatever waits. */
+static void draw_approvals(struct draft *d, struct rng *r)
+{
+    bool at_step = rng_chance(r, 700000) && d->strategy == STEPS;
+    int64_t at = d->release_s * 1000;
+
+    d->calm = false;
+    draft_item(&d->annotations, "coalmine.dev/step-lengths: %s=manual",
+               at_step ? "10" : "promotion");
+    for (int i = 0; i < 4; i++) {
+        at += 1000 + (int64_t)rng_below(r, 300000);
+        draft_happen(d, at, "command: approve");
+    }
+}
+
+static void draw_canary(struct draft *d, struct rng *steps)
 {
     static const char *const meshes[] = {"istio", "istio", "gatewayapi:v1", "contour", "traefik"};
     static const int64_t intervals[] = {10, 10, 20, 60};
@@ -77,6 +113,7 @@ static void draw_canary(struct draft *d)
     d->steps = draft_between(d, 1, 4);
     d->replicas = draft_between(d, 1, 4);
     d->release_s = draft_between(d, 3 * d->interval_s, 4 * d->interval_s);
+    draw_kind_of_steps(d, steps);
     if (strcmp(d->provider, "gatewayapi:v1") == 0)
         draft_item(&d->spec,
                    "service: {port: 80, gatewayRefs: [{name: gateway, namespace: mesh}]}");
@@ -198,6 +235,12 @@ static void write_documents(const struct draft *d, struct strbuf *out)
         write_deployment(d, 1, out);
         strbuf_addc(out, '\n');
     }
+    if (d->no_surge)
+        strbuf_adds(out, "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, "
+                         "spec: {strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}}}\n");
+    if (d->recreates)
+        strbuf_adds(out, "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, "
+                         "spec: {strategy: {type: Recreate, rollingUpdate: null}}}\n");
     if (d->port != PORT_NONE)
         strbuf_adds(out, CANARY "}, spec: {service: {targetPort: 8081}}}\n");
     if (d->taken_over)
@@ -244,13 +287,16 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
 void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
 {
     struct draft *d = calloc(1, sizeof(*d));
+    struct rng steps = rng_init(seed, 0, 8);
 
     if (d == NULL)
         return;
     d->r = rng_init(seed, 0, 1);
     d->good = d->calm = true;
-    draw_canary(d);
+    draw_canary(d, &steps);
     draw_releases(d);
+    if (d->manual)
+        draw_approvals(d, &steps);
     troubles_draw(d, troubles);
     write_draft(d, seed, out);
     strbuf_release(&d->spec);

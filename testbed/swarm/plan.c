@@ -89,13 +89,28 @@ enum swarm_provider swarm_other_provider(const struct swarm_plan *plan)
     return plan->provider == SWARM_ISTIO ? SWARM_GATEWAY : SWARM_ISTIO;
 }
 
+static bool can_split_pods(const struct swarm_plan *p)
+{
+    return p->strategy != SWARM_AB && !p->daemonset && !p->mirror && !p->affinity &&
+           !swarm_plan_has(p, ACT_EDIT_PROVIDER);
+}
+
 size_t swarm_plan_conflicts(const struct swarm_plan *plan,
                             const char *ret_texts[SWARM_CONFLICTS_MAX])
 {
     size_t n = 0;
 
-    if (plan->provider == SWARM_KUBERNETES && plan->strategy != SWARM_BLUE_GREEN)
+    if (plan->provider == SWARM_KUBERNETES && plan->strategy != SWARM_BLUE_GREEN && !plan->by_pods)
         ret_texts[n++] = "provider kubernetes has no weights: its strategy is blue-green";
+    if (plan->by_pods && (plan->provider != SWARM_KUBERNETES || !can_split_pods(plan)))
+        ret_texts[n++] = "by_pods needs provider kubernetes, and goes with none of ab, daemonset, "
+                         "mirror, affinity and edit-provider";
+    if (plan->worker && (!plan->by_pods || plan->strategy != SWARM_CANARY || plan->max == 100))
+        ret_texts[n++] = "a worker needs by_pods, and steps below 100";
+    if (plan->no_surge && (plan->daemonset || plan->replicas < 2))
+        ret_texts[n++] = "no_surge needs two replicas of a Deployment";
+    if (plan->watch && (!plan->by_pods || plan->worker))
+        ret_texts[n++] = "a watch needs by_pods, and no worker";
     if (plan->provider == SWARM_TRAEFIK && plan->strategy == SWARM_AB)
         ret_texts[n++] = "provider traefik has no strategy ab";
     if (plan->daemonset && plan->autoscaler)
@@ -296,12 +311,26 @@ static void draw_edits(struct rng *r, struct swarm_plan *p)
         draw_pair(r, p, ACT_EDIT_TARGET, 1, ACT_EDIT_TARGET);
 }
 
+/* Without a mesh: steps by pods, the switch, or a worker. */
+static void draw_by_pods(struct rng *r, struct swarm_plan *p)
+{
+    if (!rng_chance(r, 300000) || !can_split_pods(p))
+        return;
+    p->by_pods = true;
+    p->provider = SWARM_KUBERNETES;
+    p->replicas = between(r, 1, 5);
+    p->no_surge = rng_chance(r, 300000) && p->replicas > 1;
+    p->worker =
+        rng_chance(r, 300000) && p->strategy == SWARM_CANARY && !swarm_plan_has(p, ACT_EDIT_TARGET);
+    p->watch = rng_chance(r, 400000) && !p->worker;
+}
+
 void swarm_plan_draw(struct swarm_plan *plan, uint64_t seed)
 {
     struct rng r = rng_init(seed, 0, 1), commands = rng_init(seed, 0, 2),
                absences = rng_init(seed, 0, 3), silence = rng_init(seed, 0, 4),
                edits = rng_init(seed, 0, 5), names = rng_init(seed, 0, 6),
-               replaced = rng_init(seed, 0, 7);
+               replaced = rng_init(seed, 0, 7), pods = rng_init(seed, 0, 8);
 
     swarm_plan_calm(plan);
     plan->seed = seed;
@@ -325,4 +354,5 @@ void swarm_plan_draw(struct swarm_plan *plan, uint64_t seed)
         swarm_plan_add(plan, between(&replaced, 5000, plan->faulty), ACT_REPLACE, 0);
     }
     plan->renamed = plan->configs && rng_chance(&names, 500000);
+    draw_by_pods(&pods, plan);
 }

@@ -79,12 +79,13 @@ static const struct node *workload(struct teller *t, const char *name, int64_t r
     const struct swarm_plan *p = t->plan;
 
     return tree(t,
-                "{apiVersion: apps/v1, kind: %s, metadata: {name: %s}, spec: {%sselector: "
+                "{apiVersion: apps/v1, kind: %s, metadata: {name: %s}, spec: {%s%sselector: "
                 "{matchLabels: {app: %s}}, template: {metadata: {labels: {app: %s}}, spec: "
                 "{containers: [{name: podinfo, image: '%s:1'%s}]}}}}",
                 kind_of(p), name,
-                p->daemonset ? "" : arena_printf(t->arena, "replicas: %d, ", (int)replicas), name,
-                name, name,
+                p->daemonset ? "" : arena_printf(t->arena, "replicas: %d, ", (int)replicas),
+                p->no_surge ? "strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}, " : "",
+                name, name, name,
                 configs ? arena_printf(t->arena, ", envFrom: [{configMapRef: {name: %s%s}}]",
                                        config_name(t), p->optional ? ", optional: true" : "")
                         : "");
@@ -133,6 +134,14 @@ static void add_hooks(const struct swarm_plan *p, struct strbuf *b)
         strbuf_addc(b, ']');
 }
 
+static void add_service(const struct swarm_plan *p, struct strbuf *b)
+{
+    strbuf_adds(b, ", service: {port: 80");
+    if (p->provider == SWARM_GATEWAY || swarm_plan_has(p, ACT_EDIT_PROVIDER))
+        strbuf_adds(b, ", gatewayRefs: [{name: gateway, namespace: mesh}]");
+    strbuf_adds(b, swarm_plan_has(p, ACT_EDIT_TARGET) ? ", name: podinfo}" : "}");
+}
+
 static const struct node *canary(struct teller *t)
 {
     const struct swarm_plan *p = t->plan;
@@ -141,10 +150,8 @@ static const struct node *canary(struct teller *t)
 
     strbuf_addf(&b, "provider: '%s', targetRef: {apiVersion: apps/v1, kind: %s, name: podinfo}",
                 swarm_kind_names(KIND_PROVIDER)[p->provider], kind_of(p));
-    strbuf_adds(&b, ", service: {port: 80");
-    if (p->provider == SWARM_GATEWAY || swarm_plan_has(p, ACT_EDIT_PROVIDER))
-        strbuf_adds(&b, ", gatewayRefs: [{name: gateway, namespace: mesh}]");
-    strbuf_adds(&b, swarm_plan_has(p, ACT_EDIT_TARGET) ? ", name: podinfo}" : "}");
+    if (!p->worker)
+        add_service(p, &b);
     if (p->skip)
         strbuf_adds(&b, ", skipAnalysis: true");
     if (p->revert)
@@ -159,7 +166,11 @@ static const struct node *canary(struct teller *t)
     add_hooks(p, &b);
     if (p->alerts)
         strbuf_adds(&b, ", alerts: [{name: chat, severity: info, providerRef: {name: chat}}]");
-    n = tree(t, CANARY "}, spec: {%s}}}", strbuf_str(&b));
+    n = tree(t, CANARY "%s}, spec: {%s}}}",
+             p->watch     ? ", annotations: {coalmine.dev/weight-by: pods, coalmine.dev/watch: 20s}"
+             : p->by_pods ? ", annotations: {coalmine.dev/weight-by: pods}"
+                          : "",
+             strbuf_str(&b));
     strbuf_release(&b);
     return n;
 }

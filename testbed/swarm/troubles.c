@@ -143,7 +143,7 @@ static void other_hands_on_routes(struct draft *d)
     int64_t at = draft_under_way(d) + (draft_chance(d, 50) ? 0 : 600000);
     int canary = draft_number(d, 1, 10) * 10;
 
-    if (d->other_default)
+    if (d->other_default || d->worker)
         return; /* the routes of the provider before are nobody's any more */
     d->other_hands = true;
     if (strcmp(d->provider, "kubernetes") == 0)
@@ -165,6 +165,8 @@ static void refused_part(struct draft *d)
 {
     int64_t at = draft_under_way(d);
 
+    if (d->worker)
+        return;
     d->calm = false;
     draft_happen(d, at, "fail: update VirtualService, holds: 15 s, status: 422");
     draft_happen(d, at, "edit: {service: {timeout: 15 s}}");
@@ -326,7 +328,8 @@ static void other_provider(struct draft *d)
     int64_t at = draft_under_way(d) + (draft_chance(d, 50) ? 0 : 600000);
     const char *provider = draft_chance(d, 50) ? "kubernetes" : "contour";
 
-    if (strcmp(d->provider, "istio") != 0 || d->other_hands || d->watches || d->long_step)
+    if (strcmp(d->provider, "istio") != 0 || d->other_hands || d->watches || d->long_step ||
+        d->manual)
         return;
     d->other_default = true;
     d->provider = "null";
@@ -406,7 +409,7 @@ static void shared_config(struct draft *d)
 
 static void shared_ingress(struct draft *d)
 {
-    if (d->strategy != STEPS || d->service)
+    if (d->strategy != STEPS || d->service || d->by_pods)
         return;
     d->provider = draft_chance(d, 70) ? "nginx" : "skipper";
     draft_item(&d->spec, INGRESS);
@@ -440,8 +443,9 @@ static void config_with_a_request(struct draft *d)
 static void with_a_watch(struct draft *d)
 {
     int64_t checks = draft_between(d, 1, 4);
+    bool can_switch = d->by_pods ? !d->worker : strcmp(d->provider, "kubernetes") != 0;
 
-    if (d->strategy == MATCHES || strcmp(d->provider, "kubernetes") == 0 || d->other_default)
+    if (d->strategy == MATCHES || !can_switch || d->other_default)
         return;
     d->watches = true;
     draft_item(&d->annotations, "coalmine.dev/watch: %ds", (int)(checks * d->interval_s));
@@ -460,7 +464,7 @@ static void with_a_long_step(struct draft *d)
 {
     int64_t checks = draft_between(d, 2, 4);
 
-    if (d->strategy != STEPS || d->other_default)
+    if (d->strategy != STEPS || d->other_default || d->manual)
         return;
     d->long_step = true;
     draft_item(&d->annotations, "coalmine.dev/step-lengths: 10=%ds", (int)(checks * d->interval_s));
@@ -512,13 +516,17 @@ static void in_a_group(struct draft *d)
 
 static void port_that_moves(struct draft *d)
 {
+    if (d->worker)
+        return;
     d->port = draft_chance(d, 50) ? PORT_NAMED : PORT_UNNAMED;
+    if (d->by_pods && d->strategy == STEPS && d->port == PORT_UNNAMED)
+        d->good = d->calm = false; /* one Service cannot reach both versions */
 }
 
 /* Another trouble may still change the provider, so the objects are written last. */
 static void taken_over(struct draft *d)
 {
-    d->taken_over = true;
+    d->taken_over = !d->worker;
 }
 
 #define SECOND_SERVICE(selector)                                                                   \

@@ -34,9 +34,9 @@ static const struct known {
     uint64_t seed;
 } known[PLANT_COUNT] = {
     [PLANT_STATUS_BEFORE_ROUTES] = {.seed = 4},
-    [PLANT_NO_FENCE] = {.seed = 120},
+    [PLANT_NO_FENCE] = {.seed = 134},
     [PLANT_NO_OWNER] = {.seed = 1},
-    [PLANT_CONFLICT_IS_SUCCESS] = {.seed = 24},
+    [PLANT_CONFLICT_IS_SUCCESS] = {.seed = 43},
     [PLANT_NO_VERSION] = {.seed = 1},
     [PLANT_PROMOTE_UNCHECKED] = {.trouble = "scaled-to-zero"},
     [PLANT_IGNORE_LOST_LEASE] = {.seed = 11},
@@ -48,7 +48,7 @@ static const struct known {
     [PLANT_WEIGHT_IS_TOO_HIGH] = {.seed = 4},
     [PLANT_FORGET_COMMAND] = {.seed = 30},
     [PLANT_ABORT_TOO_LATE] = {.trouble = "aborted-at-the-end"},
-    [PLANT_ERROR_IS_ABSENCE] = {.seed = 88},
+    [PLANT_ERROR_IS_ABSENCE] = {.seed = 102},
     [PLANT_WAIT_FOR_TARGET] = {.seed = 14},
     [PLANT_BELIEVE_SILENCE] = {.seed = 119},
     [PLANT_COUNT_UNREAD] = {.trouble = "unread-now-and-then"},
