@@ -116,7 +116,19 @@ static int64_t container_port(const struct converting *v)
         port = argo_int(node_at(probe, "httpGet", "port", NULL),
                         argo_int(node_at(probe, "tcpSocket", "port", NULL), 0));
     }
-    return port > 0 ? port : 80;
+    return port;
+}
+
+/* Nothing says that it gets requests: it names no Service or router, and its pods have no port. */
+static bool is_worker(const struct converting *v)
+{
+    if (!v->r.canary || !v->pods || v->r.routing || convert_has_router(v) || *v->r.stable_service ||
+        *v->r.new_service || container_port(v) > 0)
+        return false;
+    for (size_t i = 0; i < v->all->count; i++)
+        if (is_other_service(v, &v->all->items[i]))
+            return false;
+    return find(v, "Service", v->apex) == NULL;
 }
 
 static cJSON *service_spec(struct converting *v)
@@ -132,11 +144,13 @@ static cJSON *service_spec(struct converting *v)
         build_object("name", strcmp(v->apex, v->target) ? build_str(v->apex) : NULL, NULL);
 
     if (!service || argo_int(node_get(first, "port"), 0) <= 0) {
-        build_set(spec, "port", build_int(container_port(v)));
+        const int64_t guess = container_port(v) > 0 ? container_port(v) : 80;
+
+        build_set(spec, "port", build_int(guess));
         convert_tell(v, MISSING, argo_member(convert_at(v, v->r.spec), "template"),
                      "name the file of the Service, too, or correct spec.service of the Canary",
                      "Service %.80s is not among the files, so its port %lld is a guess", v->apex,
-                     (long long)container_port(v));
+                     (long long)guess);
         return spec;
     }
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
@@ -366,8 +380,14 @@ void convert_routing(struct converting *v)
 
     v->provider = v->c->provider ? v->c->provider : own;
     v->apex = apex_of(v);
-    service = service_spec(v);
     build_set(v->spec, "provider", build_str(v->provider));
+    if (is_worker(v) && convert_stays_partial(v)) {
+        convert_tell(v, NOTE, argo_member(convert_at(v, v->r.spec), "template"),
+                     "if it gets requests, name the file of its Service, too",
+                     "these pods have no port and no Service, so the Canary releases a worker");
+        return;
+    }
+    service = service_spec(v);
     build_set(v->spec, "service", service);
     name_other_services(v);
     if (is(v, "istio"))

@@ -75,6 +75,20 @@ static void read_canary(struct converting *v, struct ladder *l)
     }
 }
 
+bool convert_stays_partial(const struct converting *v)
+{
+    bool partial = false;
+
+    for (size_t i = 0; i < v->r.step_count; i++) {
+        const struct argo_step *s = &v->r.steps[i];
+
+        if (s->weight == 100 && (s->length_ms > 0 || s->analysis || s->waits))
+            return false;
+        partial = partial || (s->weight > 0 && s->weight < 100);
+    }
+    return partial;
+}
+
 static void read_blue_green(struct converting *v, struct ladder *l)
 {
     const struct node *wait = node_get(v->r.blue_green, "autoPromotionSeconds"),

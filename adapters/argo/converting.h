@@ -54,6 +54,9 @@ void convert_routing(struct converting *v); /* apex, provider, spec.service */
 void convert_metrics(struct converting *v); /* metrics, templates */
 void convert_steps(struct converting *v);   /* the rest of the analysis */
 
+/* Does the Rollout have steps, and all of them below 100 %? Only those can release a worker. */
+bool convert_stays_partial(const struct converting *v);
+
 /* "90s", "5m" */
 const char *convert_time_text(struct converting *v, ms_t ms);
 static inline bool convert_has_router(const struct converting *v)
