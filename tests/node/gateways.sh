@@ -41,7 +41,3 @@ way_service() {
     metadata: {cmd: 'hey -z 1m -q 10 -c 1 -disable-keepalive http://$name-canary.$ns/'}}]"
     [ "$ns" = coalmine ] || steps=${steps/loadtester.test/$(kubectl -n test get service loadtester -o 'jsonpath={.spec.clusterIP}')} # Flagger is no pod
 }
-way_pods() {
-    provider=kubernetes url=http://$(k get service "$name" -o 'jsonpath={.spec.clusterIP}')/ fresh=fresh
-    annotations='coalmine.dev/weight-by: pods' steps='stepWeights: [5, 25, 50]'
-}

@@ -1,7 +1,10 @@
 // The application under release, its users, and the first process of each pod.
 //
 //	shop serve                        set by VERSION, ERRORS (percent), START (delay) and CRASH (after); stops at once at SIGTERM
+//	                                  With SPARES, requests to a host with that text never fail. With QUEUE, it takes jobs from there.
 //	shop users URL HOST RATE [fresh]  one line for each request: when it left (ms), status, and who answered or what went wrong
+//	shop clients URL COUNT LIFETIME   the same from clients that keep their connection for so long, or with 0 until the pod closes it
+//	shop queue ADDRESS RATE           the same for jobs, which workers fetch
 //	shop pause
 package main
 
@@ -9,6 +12,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math/rand"
 	"net/http"
 	"os"
 	"os/signal"
@@ -25,27 +29,51 @@ func duration(name string) time.Duration {
 	return d
 }
 
+var all, good, bad atomic.Int64
+
+// Answers one request or job.
+func work(mayFail bool) (int, string) {
+	percent, _ := strconv.ParseInt(os.Getenv("ERRORS"), 10, 64)
+	time.Sleep(5 * time.Millisecond)
+	if all.Add(1)*percent%100 < percent && mayFail {
+		bad.Add(1)
+		return http.StatusInternalServerError, "shop " + os.Getenv("VERSION")
+	}
+	good.Add(1)
+	return http.StatusOK, "shop " + os.Getenv("VERSION")
+}
+
+// A worker finishes the job that it has taken before it stops.
+func consume(stopped context.Context, queue string) {
+	time.Sleep(duration("START"))
+	for stopped.Err() == nil {
+		if status, job := ask(http.DefaultClient, queue+"job", ""); status == http.StatusOK {
+			status, text := work(true)
+			ask(http.DefaultClient, fmt.Sprintf("%sdone?job=%s&result=%d+%s", queue, job, status, strings.ReplaceAll(text, " ", "+")), "")
+		} else if status == 0 {
+			time.Sleep(time.Second)
+		}
+	}
+}
+
 func serve() {
 	time.Sleep(duration("START"))
 	if after := duration("CRASH"); after > 0 {
 		time.AfterFunc(after, func() { os.Exit(1) })
 	}
-	percent, _ := strconv.ParseInt(os.Getenv("ERRORS"), 10, 64)
-	var all, good, bad atomic.Int64
-	http.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
-		time.Sleep(5 * time.Millisecond)
-		if all.Add(1)*percent%100 < percent {
-			bad.Add(1)
-			w.WriteHeader(http.StatusInternalServerError)
-		} else {
-			good.Add(1)
-		}
-		fmt.Fprintln(w, "shop", os.Getenv("VERSION"))
+	started, spared := time.Now().UnixNano(), os.Getenv("SPARES")
+	pod, _ := os.Hostname()
+	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		status, text := work(spared == "" || !strings.Contains(r.Host, spared))
+		w.WriteHeader(status)
+		fmt.Fprintln(w, text)
 	})
 	http.HandleFunc("/readyz", func(http.ResponseWriter, *http.Request) {})
 	http.HandleFunc("/metrics", func(w http.ResponseWriter, _ *http.Request) {
 		const series = "http_request_duration_seconds_count{status=\"%d\"} %d\n"
 		fmt.Fprintf(w, series+series, 200, good.Load(), 500, bad.Load())
+		// A stand-in for the kubelet, which has no series of containers without cgroups.
+		fmt.Fprintf(w, "container_memory_working_set_bytes{namespace=%q,pod=%q,container=\"shop\",id=\"/%d\"} 1\n", os.Getenv("NAMESPACE"), pod, started)
 	})
 	panic(http.ListenAndServe(":9898", nil))
 }
@@ -66,8 +94,7 @@ func ask(client *http.Client, url, host string) (int, string) {
 }
 
 // Requests leave at a fixed rate, whether or not earlier ones were answered, for an hour at most.
-func users(stopped context.Context, url, host string, rate int, fresh bool) {
-	client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{DisableKeepAlives: fresh, MaxIdleConnsPerHost: rate}}
+func send(stopped context.Context, rate int, request func() (int, string)) {
 	tick := time.NewTicker(time.Second / time.Duration(rate))
 	var open sync.WaitGroup
 	for end := time.Now().Add(time.Hour); (<-tick.C).Before(end) && stopped.Err() == nil; {
@@ -75,11 +102,79 @@ func users(stopped context.Context, url, host string, rate int, fresh bool) {
 		go func() {
 			defer open.Done()
 			left := time.Now().UnixMilli()
-			status, text := ask(client, url, host)
+			status, text := request()
 			fmt.Println(left, status, text)
 		}()
 	}
 	open.Wait()
+}
+
+func users(stopped context.Context, url, host string, rate int, fresh bool) {
+	client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{DisableKeepAlives: fresh, MaxIdleConnsPerHost: rate}}
+	send(stopped, rate, func() (int, string) { return ask(client, url, host) })
+}
+
+// The clients take turns, so that each asks every five seconds. Their connections are of all ages.
+func clients(stopped context.Context, url string, count int, lifetime time.Duration) {
+	type client struct {
+		sync.Mutex
+		http.Client
+		renewal time.Time
+	}
+	each := make([]client, count)
+	for i := range each {
+		each[i].Client = http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{}}
+		each[i].renewal = time.Now().Add(time.Duration(rand.Float64() * float64(lifetime)))
+	}
+	var turn atomic.Int64
+	send(stopped, count/5, func() (int, string) {
+		c := &each[int(turn.Add(1))%count]
+		c.Lock()
+		defer c.Unlock()
+		if lifetime > 0 && time.Now().After(c.renewal) {
+			c.CloseIdleConnections()
+			c.renewal = c.renewal.Add(lifetime)
+		}
+		return ask(&c.Client, url, "")
+	})
+}
+
+// The worker that has waited longest gets the next job. A job is lost unless it is done within ten seconds; none is given out twice.
+func queue(stopped context.Context, address string, rate int) {
+	waiting := make(chan string)
+	var results sync.Map
+	var last atomic.Int64
+	http.HandleFunc("/job", func(w http.ResponseWriter, r *http.Request) {
+		select {
+		case job := <-waiting:
+			fmt.Fprint(w, job)
+		case <-r.Context().Done():
+		case <-time.After(2 * time.Second):
+			w.WriteHeader(http.StatusNoContent)
+		}
+	})
+	http.HandleFunc("/done", func(_ http.ResponseWriter, r *http.Request) {
+		if result, open := results.LoadAndDelete(r.FormValue("job")); open {
+			result.(chan string) <- r.FormValue("result")
+		}
+	})
+	go func() { panic(http.ListenAndServe(address, nil)) }()
+	send(stopped, rate, func() (status int, text string) {
+		job, result, late := fmt.Sprint(last.Add(1)), make(chan string, 1), time.After(10*time.Second)
+		results.Store(job, result)
+		select {
+		case waiting <- job:
+		case <-late:
+			return 0, "no worker took the job"
+		}
+		select {
+		case text = <-result:
+			status, _ = strconv.Atoi(text[:3])
+			return status, text[4:]
+		case <-late:
+			return 0, "the worker did not finish the job"
+		}
+	})
 }
 
 func main() {
@@ -87,11 +182,21 @@ func main() {
 	switch os.Args[1] {
 	case "serve":
 		go serve()
+		if queue := os.Getenv("QUEUE"); queue != "" {
+			consume(stopped, queue)
+		}
 		<-stopped.Done()
 	case "pause":
 		<-stopped.Done()
 	case "users":
 		rate, _ := strconv.Atoi(os.Args[4])
 		users(stopped, os.Args[2], os.Args[3], rate, len(os.Args) > 5)
+	case "clients":
+		count, _ := strconv.Atoi(os.Args[3])
+		lifetime, _ := time.ParseDuration(os.Args[4])
+		clients(stopped, os.Args[2], count, lifetime)
+	case "queue":
+		rate, _ := strconv.Atoi(os.Args[3])
+		queue(stopped, os.Args[2], rate)
 	}
 }
