@@ -51,6 +51,22 @@ expect 0 keys.yaml
 sed 's/name: request-success-rate/name: nonsense/' "$base" >worded.yaml
 "$program" check -q -o json worded.yaml | sed 's/is not a built-in/is no built-in/' >worded.json
 { grep -q 'is no built-in' worded.json && "$program" check -q --baseline worded.json worded.yaml >out; } || { echo "FAILED: an older wording"; failed=1; }
+cat >timed.yaml <<'END'
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: web, annotations: {coalmine.dev/window: "Mon 9:00-9:05"}}
+spec:
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
+  service: {port: 80}
+  analysis: {interval: 1m, threshold: 2, maxWeight: 50, stepWeight: 10, webhooks: [{name: test, url: "http://tests/", timeout: 2m}]}
+END
+"$program" check -q -o json timed.yaml >timed-now.json
+for old in '0 60s' '1 61s'; do # the same interval in its older spelling, and another interval
+    sed "s/takes 8m and/takes 8 minutes and/; s/due every 1m/due every ${old#* }/" timed-now.json >timed.json
+    "$program" check -q --fail-on warning --baseline timed.json timed.yaml >out
+    [ $? = "${old% *}" ] && grep -q '8 minutes' timed.json && grep -q "${old#* }" timed.json || { echo "FAILED: a baseline with $old"; failed=1; }
+done
+rm timed.yaml timed.json timed-now.json
 rm worded.yaml worded.json
 
 # no number of warnings hides an error behind them

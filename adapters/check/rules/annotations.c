@@ -140,9 +140,10 @@ static void short_window(struct check *c, const struct spec *s, const struct mem
     ms_t length_ms = pace_release_ms(s);
 
     if (calendar_next_start(s->calendar, 0, length_ms) == MS_NEVER)
-        check_find(c, CM220, m->value, path_of(c, m), "widen a window, or shorten the release",
-                   "a release takes %s and fits none of these windows, so none starts",
-                   duration_text(length_ms).text);
+        check_find(
+            c, CM220, m->value, path_of(c, m), "widen a window, or shorten the release",
+            "a release takes %s and fits none of these windows, so none starts",
+            duration_text(((length_ms - 1) / CALENDAR_MINUTE_MS + 1) * CALENDAR_MINUTE_MS).text);
 }
 
 void rules_annotations(struct check *c, const struct canary_view *v)

@@ -56,7 +56,8 @@ static void timeout(struct check *c, const struct canary_view *v, const struct h
         check_find(c, CM504, h->timeout ? h->timeout : h->node, HOOK_PATH(".timeout"),
                    "keep the timeout below spec.analysis.interval",
                    "the hook may take %s, but a check is due every %s: checks are left out",
-                   h->timeout ? h->timeout->text : "10s", duration_text(v->interval_ms).text);
+                   h->timeout ? h->timeout->text : "10s",
+                   duration_text(v->interval_ms / 1000 * 1000).text);
     if (h->said->retries < 0)
         check_find(c, CM510, node_get(h->node, "retries"), HOOK_PATH(".retries"), "remove it",
                    "a negative number of retries counts as 0");

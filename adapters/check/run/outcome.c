@@ -6,6 +6,8 @@
 
 #include "adapters/base/json.h"
 #include "adapters/check/state.h"
+#include "adapters/manifest/spelling.h"
+#include "engine/duration.h"
 #include "engine/hash.h"
 
 static uint64_t mix(uint64_t h, const char *s)
@@ -13,17 +15,39 @@ static uint64_t mix(uint64_t h, const char *s)
     return fnv1a_64(fnv1a_64_text(h, s), "\xff", 1);
 }
 
+/* How many bytes at `s` are a length of time, such as "90s", "1m30s" or "30 minutes"; or 0. */
+static size_t length_at(const char *s, ms_t *ret_ms)
+{
+    static const char minutes[] = " minutes";
+    size_t len = *s >= '0' && *s <= '9' ? strspn(s, "0123456789.hms") : 0;
+    char word[40];
+
+    if (len > 0 && strncmp(s + len, minutes, sizeof minutes - 1) == 0)
+        len += sizeof minutes - 1;
+    if (len == 0 || len >= sizeof word)
+        return 0;
+    memcpy(word, s, len);
+    word[len] = '\0';
+    return spelling_length(word, ret_ms) ? len : 0;
+}
+
 /*
  * Texts have said more, or less, than they do: "default/" before names without a namespace, no name
  * of the Canary, and where a reference leads. Without these they are the same in a baseline of any
- * age.
+ * age. A length of time counts by its value, because its spelling has changed too.
  */
 static uint64_t mix_words(uint64_t h, const char *s)
 {
     static const char ns[] = "default/", of[] = " of Canary ", from[] = " from namespace ";
 
     while (*s) {
-        if (strncmp(s, ns, sizeof ns - 1) == 0) {
+        ms_t ms = 0;
+        const size_t len = length_at(s, &ms);
+
+        if (len > 0) {
+            h = fnv1a_64_text(h, duration_text(ms).text);
+            s += len;
+        } else if (strncmp(s, ns, sizeof ns - 1) == 0) {
             s += sizeof ns - 1;
         } else if (strncmp(s, of, sizeof of - 1) == 0) {
             s += sizeof of - 1;
