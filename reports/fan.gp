@@ -5,7 +5,7 @@
 #   title, subtitle                   texts
 #   panels, name[], outcome[]         fan1.dat, ...: seconds, p10, p25, median, p75, p90
 #   shade[]                           0 = blue, 1 = orange
-#   x1, x_step, x_format, x_words     time axis, in seconds from the start of the rollout
+#   x1, x_marks                       time axis, in seconds from the start of the rollout
 #   top, plot_height                  pixels
 #   narrow                            1 = for a phone
 
@@ -16,8 +16,8 @@ set grid xtics ytics lt 1 lw 1 lc rgb "#e6e9ed"
 set xrange [0:x1]
 set yrange [0:104]
 set ytics 25 nomirror scale 0.5 format "%g %%" textcolor rgb "#57606a"
-set xtics x_step nomirror scale 0.5 format x_format textcolor rgb "#57606a"
-set xtics time
+set xtics nomirror scale 0.5 textcolor rgb "#57606a"
+eval "set xtics (".x_marks.")"
 unset mxtics
 unset key
 set lmargin at screen (narrow ? 62 : 92) / width
@@ -41,7 +41,7 @@ do for [i = 1:panels] {
         set label 11 outcome[i] at graph 0, graph 1 left offset 0,0.8 font font_small textcolor rgb "#57606a"
     }
     if (i == panels) {
-        set label 12 "time since the rollout began (".x_words.")" at graph 1, screen 1 - (y + plot_height + 44) / height right font font_small textcolor rgb "#57606a"
+        set label 12 "time since the rollout began" at graph 1, screen 1 - (y + plot_height + 44) / height right font font_small textcolor rgb "#57606a"
         set key at screen (narrow ? 10 : 92) / width, screen (narrow ? 44 : 40) / height left center horizontal maxrows 1 samplen 2 width (narrow ? -3 : 0) Left reverse
     }
     file = sprintf("fan%d.dat", i)

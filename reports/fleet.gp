@@ -1,7 +1,7 @@
 # The Canaries of one run, one below the other: the share of the traffic that each new version has.
 #
 # `coalmine report` writes the variables used here in front of this file, and the .dat files beside it:
-#   title, x1, x_step, y1           header; the axes end at x1 seconds and y1 percent
+#   title, x1, x_step, x_marks, y1  header; the axes end at x1 seconds and y1 percent
 #   rows, top, row_height           one panel for each Canary, in pixels from the upper edge
 #   name[], verdict[], color[]      what stands above each panel
 
@@ -25,7 +25,7 @@ do for [i = 1:rows] {
     set bmargin at screen at(y + row_height)
     set label 2 name[i] at graph 0, screen at(y + 26) font font_bold textcolor rgb "#1f2328"
     set label 3 verdict[i] at graph 1, screen at(y + 26) right textcolor rgb color[i]
-    if (i == rows) { set xtics time format "%tH:%tM:%tS" }
+    if (i == rows) { set xtics format "%g"; eval "set xtics (".x_marks.")" }
     plot "promoted.dat" index i - 1 using 1:(0):1:2:(0):(y1) with boxxyerror fs solid 1.0 noborder lc rgb "#8fd3a1", \
          "" index i - 1 using (($1 + $2) / 2):(y1 / 2.0):3 with labels textcolor rgb "#0b4f2a", \
          "weights.dat" index i - 1 with fillsteps fs solid 1.0 noborder lc rgb "#f7c325", \

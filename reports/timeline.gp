@@ -2,7 +2,7 @@
 #
 # `coalmine report` writes the variables used here in front of this file, and the .dat files beside it:
 #   title, subtitle, verdict, verdict_color   header
-#   x0, x1, x_step, x_format                  time axis, in seconds since the run began
+#   x0, x1, x_step, x_marks                   time axis, in seconds since the run began
 #   left, right                               margins, in pixels
 #   height, top_traffic, bottom_traffic, ...  where the panels stand, in pixels from the upper edge
 #   metrics, name[], unit[], y0[], y1[], ...  one panel per metric
@@ -103,9 +103,8 @@ set bmargin at screen at(bottom_lanes)
 set yrange [0.4:3.6]
 set ytics ("webhooks" 3, "warnings" 2, "alerts" 1) nomirror scale 0 textcolor rgb "#57606a"
 set grid xtics noytics
-set xtics x_step format x_format
-set xtics time
-set label 10 x_words at screen margin / width, screen at(bottom_lanes + 18) textcolor rgb "#8c959f"
+set xtics format "%g"
+eval "set xtics (".x_marks.")"
 plot "marks.dat" using 1:(0.4):(0):(3.2):2 with vectors nohead lw 1.5 lc rgb variable, \
      "lanes.dat" using 1:2:3 with points pt 7 ps 1.3 * mark lc rgb variable
 unset multiplot

@@ -190,7 +190,7 @@ void drawing_add_promotions(struct drawing *d, struct strbuf *b, double end_s, d
     sqlite3_finalize(st);
 }
 
-int drawing_time_step(double span_s, int marks)
+static int time_step(double span_s, int marks)
 {
     static const int steps[] = {1,   2,   5,    10,   15,   30,    60,    120,   300,
                                 600, 900, 1800, 3600, 7200, 14400, 21600, 43200, 86400};
@@ -200,6 +200,26 @@ int drawing_time_step(double span_s, int marks)
         if (span_s / steps[i] <= marks)
             step = steps[i];
     return step;
+}
+
+/* A database may hold any number. */
+static int64_t whole_seconds(double seconds)
+{
+    return seconds > 0 && seconds < 1e12 ? (int64_t)seconds : 0;
+}
+
+void drawing_add_time_marks(struct strbuf *b, double from_s, double to_s, int marks)
+{
+    const int64_t step = time_step(to_s - from_s, marks),
+                  first = (whole_seconds(from_s) + step - 1) / step;
+    const int64_t last = whole_seconds(to_s) / step,
+                  stride = last > first && marks > 0 ? (last - first) / (marks + 1) + 1 : last + 1;
+
+    strbuf_adds(b, "x_marks = '");
+    for (int64_t i = first; i == first || i <= last; i += stride)
+        strbuf_addf(b, "%s\"%s\" %lld.0", i > first ? ", " : "",
+                    duration_text(i * step * 1000).text, (long long)(i * step));
+    strbuf_addf(b, "'\nx_step = %lld\n", (long long)(step * stride));
 }
 
 double drawing_tick_step(double span)

@@ -66,8 +66,8 @@ void drawing_add_number_variable(struct strbuf *b, const char *name, double valu
 /* A string of a data file: gnuplot knows no escape there. */
 void drawing_add_data_string(struct strbuf *b, const char *text, size_t len);
 void drawing_add_duration_text(struct strbuf *b, double seconds);
-/* Seconds between two marks of a time axis of `span_s`, at most `marks` of them. */
-int drawing_time_step(double span_s, int marks);
+/* About `marks` marks for a time axis: `x_step` seconds apart, and `x_marks` with their labels. */
+void drawing_add_time_marks(struct strbuf *b, double from_s, double to_s, int marks);
 /* 1, 2 or 5 times a power of ten, about `span` / 4. */
 double drawing_tick_step(double span);
 

@@ -108,7 +108,6 @@ static int end(struct fan *f, const char *title, const char *subtitle)
     struct strbuf *b = &f->d.script;
     int plot = f->narrow ? 180 : 240, top = f->d.style.bare ? (f->narrow ? 52 : 36) : 126;
     double to_s = f->to_s > 0 ? f->to_s * 1.04 : 60;
-    int step = drawing_time_step(to_s, (f->d.style.width - 130) / 70);
 
     for (int i = 0; i < f->panels && f->files[i]; i++)
         add_quantiles(f->files[i], to_s, f->last[i]);
@@ -116,8 +115,7 @@ static int end(struct fan *f, const char *title, const char *subtitle)
     drawing_add_text_variable(b, "title", f->d.style.bare ? "" : title);
     drawing_add_text_variable(b, "subtitle", subtitle);
     drawing_add_number_variable(b, "x1", to_s);
-    strbuf_addf(b, "x_step = %d\nx_format = '%s'\nx_words = '%s'\n", step,
-                step < 60 ? "%tH:%tM:%tS" : "%tH:%tM", step < 60 ? "h:mm:ss" : "h:mm");
+    drawing_add_time_marks(b, 0, to_s, (f->d.style.width - 130) / 70);
     strbuf_addf(b, "panels = %d\nnarrow = %d\ntop = %d.0\nplot_height = %d.0\n", f->panels,
                 f->narrow, top, plot);
     return drawing_end(

@@ -87,7 +87,7 @@ int picture_fleet(sqlite3 *db, int64_t run, const struct picture_style *style,
         &d.script, "y1",
         drawing_number(&d, "SELECT max(1, max(canary_weight)) FROM weights WHERE run = ?1", 100));
     rows = add_rows(&d, end_s);
-    strbuf_addf(&d.script, "x_step = %d\nrows = %d\ntop = %d\nrow_height = %d\n",
-                drawing_time_step(end_s, d.style.width / 120), rows, TOP, ROW_HEIGHT);
+    drawing_add_time_marks(&d.script, 0, end_s, d.style.width / 120);
+    strbuf_addf(&d.script, "rows = %d\ntop = %d\nrow_height = %d\n", rows, TOP, ROW_HEIGHT);
     return drawing_end(&d, TOP + rows * ROW_HEIGHT + 50, fleet_gp);
 }

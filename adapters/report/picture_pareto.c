@@ -19,9 +19,9 @@ static const struct {
     [FIGURE_BAD_REQUESTS] = {"bad_requests", "failed requests before the verdict on a bad release",
                              "failed requests before the verdict", "failed requests", ""},
     [FIGURE_DETECTION] = {"detection_s", "minutes until a bad release is rolled back (median)",
-                          "minutes until rolled back", "rolled back after", " min"},
+                          "minutes until rolled back", "rolled back after", "m"},
     [FIGURE_DURATION] = {"duration_s", "minutes until a healthy release is promoted (median)",
-                         "minutes until promoted", "promoted after", " min"},
+                         "minutes until promoted", "promoted after", "m"},
 };
 
 struct policy_point {

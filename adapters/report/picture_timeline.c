@@ -62,12 +62,9 @@ static void choose_span(struct timeline *t)
 
 static void add_time_axis(struct timeline *t)
 {
-    int step = drawing_time_step(t->to_s - t->from_s, t->plot_width / 100);
-
     drawing_add_number_variable(&t->d.script, "x0", t->from_s);
     drawing_add_number_variable(&t->d.script, "x1", t->to_s);
-    strbuf_addf(&t->d.script, "x_step = %d\nx_format = '%s'\nx_words = '%s'\n", step,
-                step < 60 ? "%tH:%tM:%tS" : "%tH:%tM", step < 60 ? "h:mm:ss" : "h:mm");
+    drawing_add_time_marks(&t->d.script, t->from_s, t->to_s, t->plot_width / 100);
     strbuf_addf(&t->d.script, "left = %d.0\nright = %d.0\n", t->left, t->right);
 }
 
