@@ -1,19 +1,15 @@
 #include "adapters/args/prove_args.h"
 
-#include <string.h>
-
-#include "engine/num.h"
+#include "adapters/manifest/spelling.h"
 
 bool duration_option(const struct args *a, const char *name, const char *otherwise, ms_t *ret_ms)
 {
     const char *text = args_get(a, name, otherwise);
-    int64_t ns;
 
-    if (duration_parse(text, strlen(text), &ns, NULL, NULL) != DURATION_OK || ns < 0) {
+    if (!spelling_length(text, ret_ms)) {
         usage_error(a, "--%s takes a duration such as 90s or 5m, not \"%s\"", name, text);
         return false;
     }
-    *ret_ms = ns / NS_PER_MS;
     return true;
 }
 

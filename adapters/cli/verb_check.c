@@ -8,6 +8,7 @@
 #include "adapters/client/check_cluster.h"
 #include "adapters/files/inputs.h"
 #include "adapters/files/manifests.h"
+#include "adapters/manifest/spelling.h"
 #include "engine/num.h"
 
 static void on_patch(void *ctx, const char *text)
@@ -144,7 +145,6 @@ static bool read_options(const struct args *args, struct check_options *o)
 {
     const char *rps = args_get(args, "rps", NULL),
                *scrape = args_get(args, "scrape-interval", NULL);
-    int64_t ns;
 
     if (!provider_option_read(args, "provider"))
         return false;
@@ -161,13 +161,10 @@ static bool read_options(const struct args *args, struct check_options *o)
         usage_error(args, "--rps takes a number above 0, not '%s'", rps);
         return false;
     }
-    if (scrape && (duration_parse(scrape, strlen(scrape), &ns, NULL, NULL) != DURATION_OK ||
-                   ns < NS_PER_MS)) {
+    if (scrape && (!spelling_length(scrape, &o->scrape_ms) || o->scrape_ms == 0)) {
         usage_error(args, "--scrape-interval takes a duration such as 15s, not '%s'", scrape);
         return false;
     }
-    if (scrape)
-        o->scrape_ms = ns / NS_PER_MS;
     return true;
 }
 

@@ -116,22 +116,25 @@ static int explain_canary(struct explaining *e, struct arena *arena, const struc
 
 static int explain_all(struct explaining *e, const struct manifests *m)
 {
+    const char *only = args_get(e->args, "name", NULL);
     int worst = m->code;
 
     for (size_t i = 0; i < m->count; i++) {
+        const struct document *doc = &m->items[i];
         int rc;
 
-        if (!document_is(&m->items[i], "Canary"))
+        if (!document_is(doc, "Canary") || (only && !document_is_named(doc, only)))
             continue;
-        e->pods = manifests_pods(m, &m->items[i]);
-        rc = explain_canary(e, m->arena, &m->items[i]);
+        e->pods = manifests_pods(m, doc);
+        rc = explain_canary(e, m->arena, doc);
         if (rc == -ENOMEM)
             return out_of_memory();
         if (rc != 0 && worst == EXIT_YES)
             worst = EXIT_INPUT;
     }
     if (e->canaries == 0 && worst == EXIT_YES) {
-        fputs("coalmine explain: no Canary (flagger.app/v1beta1) in the files\n", stderr);
+        fprintf(stderr, "coalmine explain: no Canary (flagger.app/v1beta1)%s%s in the files\n",
+                only ? " named " : "", only ? only : "");
         return EXIT_INPUT;
     }
     return worst;
@@ -141,6 +144,7 @@ static int run(const struct args *args)
 {
     struct explaining e = {.args = args, .out = STRBUF_INIT};
     const struct manifests_want want = {.provider = args_get(args, "mesh-provider", NULL),
+                                        .name = args_get(args, "name", NULL),
                                         .limits = true};
     struct deviations deviations;
     struct manifests manifests;
@@ -171,6 +175,7 @@ const struct verb verb_explain = {
     .options =
         (const struct option_spec[]){
             OUTPUT_OPTION("text|markdown|json"),
+            {.name = "name", .value = "NAME"},
             MESH_PROVIDER_OPTION,
             PROFILE_OPTIONS,
             {.name = NULL},

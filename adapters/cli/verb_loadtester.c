@@ -11,6 +11,7 @@
 #include "adapters/base/time.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/loadtester/loadtester.h"
+#include "adapters/manifest/spelling.h"
 #include "engine/num.h"
 
 extern char **environ;
@@ -71,16 +72,15 @@ static bool read_options(const struct args *args, struct loadtester_options *o,
                          struct server_options *listen)
 {
     const char *timeout = args_get(args, "timeout", "1h"), *token = getenv("LOADTESTER_TOKEN");
-    int64_t port, ns, tasks;
+    int64_t port, tasks;
 
     if (!args_int(args, "port", 0, 65535, 9090, &port) ||
         !args_int(args, "tasks", 1, 30000, LOADTESTER_TASKS_DEFAULT, &tasks))
         return false;
-    if (duration_parse(timeout, strlen(timeout), &ns, NULL, NULL) != DURATION_OK || ns <= 0) {
+    if (!spelling_length(timeout, &o->timeout_ms) || o->timeout_ms == 0) {
         usage_error(args, "--timeout %s is not a duration such as 30s or 1h", timeout);
         return false;
     }
-    o->timeout_ms = ns / NS_PER_MS;
     o->tasks_max = (unsigned)tasks;
     o->token = args_get(args, "token", token);
     listen->address = args_get(args, "address", NULL);

@@ -21,6 +21,7 @@
 #include "adapters/http/loop.h"
 #include "adapters/http/server.h"
 #include "adapters/kube/config.h"
+#include "adapters/manifest/spelling.h"
 #include "adapters/metrics/provider.h"
 #include "adapters/operator/operator.h"
 #include "adapters/router/router.h"
@@ -104,13 +105,11 @@ static bool duration_option(const struct args *a, const char *name, const char *
                             int64_t *ret_ms)
 {
     const char *text = args_get(a, name, otherwise);
-    int64_t ns;
 
-    if (duration_parse(text, strlen(text), &ns, NULL, NULL) != DURATION_OK || ns <= 0) {
+    if (!spelling_length(text, ret_ms) || *ret_ms == 0) {
         usage_error(a, "--%s: '%s' is not a duration such as 10s", name, text);
         return false;
     }
-    *ret_ms = ns / NS_PER_MS;
     return true;
 }
 

@@ -7,6 +7,7 @@
 #include "adapters/audit/tune_past.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/compare/tune.h"
+#include "adapters/manifest/spelling.h"
 #include "adapters/whatif/faults.h"
 #include "engine/num.h"
 
@@ -34,11 +35,10 @@ static bool read_catch(const char *text, struct objective *o)
 
 static bool read_objective(const struct args *args, struct objective *o)
 {
-    const char *text = args_get(args, "max-false-rollbacks", "1%"), *unit;
+    const char *text = args_get(args, "max-false-rollbacks", "1%");
     const char *catch = args_get(args, "catch", "5%@95%");
     const char *duration = args_get(args, "max-duration", "30m");
-    size_t unit_len;
-    int64_t ns;
+    ms_t duration_ms;
 
     if (!whatif_share(text, strlen(text), &o->false_rollback)) {
         usage_error(args, "--max-false-rollbacks=%s: must be a share such as 1%%", text);
@@ -56,12 +56,11 @@ static bool read_objective(const struct args *args, struct objective *o)
         usage_error(args, "--catch=%s: needs --latency, that of a healthy release", catch);
         return false;
     }
-    if (duration_parse(duration, strlen(duration), &ns, &unit, &unit_len) != DURATION_OK ||
-        ns <= 0) {
+    if (!spelling_length(duration, &duration_ms) || duration_ms == 0) {
         usage_error(args, "--max-duration=%s: must be a time such as 30m", duration);
         return false;
     }
-    o->duration_s = (double)ns / 1e9;
+    o->duration_s = (double)duration_ms / 1000;
     text = args_get(args, "min-capacity", NULL);
     if (text && !args_has(args, "pods")) {
         usage_error(args, "--min-capacity: needs --pods and --pod-rps, the primary's autoscaler");

@@ -8,6 +8,7 @@
 #include "adapters/base/decode.h"
 #include "adapters/base/quote.h"
 #include "adapters/compare/whatif_files.h"
+#include "adapters/manifest/spelling.h"
 #include "adapters/whatif/histogram.h"
 #include "adapters/whatif/trace.h"
 #include "engine/num.h"
@@ -50,14 +51,13 @@ bool whatif_share(const char *s, size_t len, double *ret_share)
 
 static bool time_at(const char *s, size_t len, ms_t *ret_ms)
 {
-    const char *unit;
-    size_t unit_len;
-    int64_t ns;
+    char text[64];
 
-    if (duration_parse(s, len, &ns, &unit, &unit_len) != DURATION_OK || ns < 0)
+    if (len >= sizeof text)
         return false;
-    *ret_ms = ns / NS_PER_MS;
-    return true;
+    memcpy(text, s, len);
+    text[len] = '\0';
+    return spelling_length(text, ret_ms);
 }
 
 static bool time_of(const struct args *a, const char *name, ms_t *ret_ms)

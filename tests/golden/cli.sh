@@ -39,6 +39,11 @@ words() { # what bash offers behind these words
 }
 words coalmine hel | grep -qx help || fail "bash does not complete a verb"
 [ "$(words coalmine sw)" = sweep ] || fail "bash offers an unlisted verb"
+for time in 1d '90 min' 1h30m; do # options take a length of time as annotations do
+    "$coalmine" check --scrape-interval "$time" --fail-on error docs/whatif/gloo.yaml >/dev/null 2>&1
+    [ $? -ne 2 ] || fail "--scrape-interval $time is wrong usage"
+done
+[ "$("$coalmine" explain docs/whatif/shop --name prod/cart | grep -o '^[a-z]*\.prod:')" = cart.prod: ] || fail "explain --name"
 words coalmine help --comp | grep -qx -- --completion || fail "bash does not complete an option"
 words coalmine help --completion z | grep -qx zsh || fail "bash does not complete a choice"
 words coalmine help sim | grep -qx simulate || fail "bash does not complete the verb to be explained"
