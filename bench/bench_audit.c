@@ -8,30 +8,35 @@
  */
 #define _DEFAULT_SOURCE /* wait4 */ /* NOLINT(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) \
                                      */
+#include <netinet/in.h>
+#include <signal.h>
 #include <sqlite3.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "adapters/audit/matrix.h"
 #include "adapters/base/strbuf.h"
 #include "bench/figure.h"
 
 #define FLEET 300
 #define SERVICES 30
-#define MINUTES 43200
-#define SERIES 22 /* Istio's 20 buckets, and two counters */
+#define FETCHED 6  /* Canaries whose month is really fetched */
+#define BUCKETS 20 /* as Istio has */
 
 struct cost {
     double cpu_s, wall_s, megabytes;
 };
 
 static char file[] = "/tmp/coalmine-bench-XXXXXX", db[sizeof file + 3];
+static pid_t server;
 
-static void remove_files(void)
+static void clean_up(void)
 {
+    if (server > 0)
+        kill(server, SIGTERM);
     unlink(file);
     unlink(db);
 }
@@ -109,30 +114,76 @@ static void audit(const char *program, const char *since, bool brief, long few, 
     *ret_many = run(program, brief, NULL, NULL);
 }
 
-static void add_sample(void *ctx, double le, int64_t at_ms, double value)
+/* ---- fetching ---- */
+
+static double parameter(const char *request, const char *name)
 {
-    (void)le;
-    (void)at_ms;
-    *(double *)ctx += value;
+    const char *at = strstr(request, name);
+
+    return at ? strtod(at + strlen(name), NULL) : 1;
 }
 
-/* Our share of fetching one Canary: reading the server's answers, with every digit. */
-static double reading_s(void)
+/* As Prometheus answers: each value has all of its digits, and the scrapes are 15 s apart. */
+static void answer(FILE *out, const char *request)
 {
-    struct strbuf answer = STRBUF_INIT;
-    double began_s, sum = 0;
+    long start = (long)parameter(request, "&start="), end = (long)parameter(request, "&end=");
+    long step = (long)parameter(request, "&step=");
+    bool counts_samples = strstr(request, "count_over_time") != NULL;
+    int series = strstr(request, "_bucket") ? BUCKETS : strstr(request, "vector") ? 0 : 1;
 
-    strbuf_adds(&answer,
-                "{\"data\":{\"resultType\":\"matrix\",\"result\":[{\"metric\":{},\"values\":[");
-    for (int i = 0; i < MINUTES; i++)
-        strbuf_addf(&answer, "%s[%d,\"%.17g\"]", i ? "," : "", 1767571200 + 60 * i, i / 7.0);
-    strbuf_adds(&answer, "]}]}}");
-    began_s = cpu_s();
-    for (int i = 0; i < SERIES; i++)
-        if (matrix_read(strbuf_str(&answer), answer.len, add_sample, &sum) != NULL)
-            exit(1);
-    strbuf_release(&answer);
-    return cpu_s() - began_s;
+    fputs("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n"
+          "{\"data\":{\"resultType\":\"matrix\",\"result\":[",
+          out);
+    for (int i = 1; i <= series; i++) {
+        fprintf(out, "%s{\"metric\":{\"le\":\"%s%.0d\"},\"values\":[", i > 1 ? "," : "",
+                i == BUCKETS ? "+Inf" : "", i == BUCKETS ? 0 : 50 * i);
+        for (long at = start; at <= end; at += step) {
+            long count = counts_samples ? 40 : 600 + at % 997 + (long)i * (at % 7);
+
+            fprintf(out, "%s[%ld,\"%ld.0714285714286\"]", at > start ? "," : "", at, count);
+        }
+        fputs("]}", out);
+    }
+    fputs("]}}", out);
+}
+
+static void serve(int listener)
+{
+    for (int fd; (fd = accept(listener, NULL, NULL)) >= 0;) {
+        char request[4096] = "";
+        FILE *out = fdopen(fd, "w");
+
+        if (!out || read(fd, request, sizeof request - 1) <= 0)
+            break;
+        answer(out, request);
+        fclose(out);
+    }
+}
+
+/* What a run with a server costs more than a run without one, for each Canary. */
+static struct cost fetch(const char *program)
+{
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    int listener = socket(AF_INET, SOCK_STREAM, 0);
+    socklen_t len = sizeof address;
+    struct cost cost;
+    char option[64];
+
+    if (listener < 0 || bind(listener, (struct sockaddr *)&address, len) != 0 ||
+        listen(listener, 1) != 0 || getsockname(listener, (struct sockaddr *)&address, &len) != 0 ||
+        (server = fork()) < 0)
+        exit(1);
+    if (server == 0) {
+        serve(listener);
+        _exit(1);
+    }
+    close(listener);
+    snprintf(option, sizeof option, "--prometheus=http://127.0.0.1:%d", ntohs(address.sin_port));
+    unlink(db);
+    write_canaries(FETCHED);
+    cost = run(program, true, option, NULL);
+    cost.cpu_s = (cost.cpu_s - run(program, true, NULL, NULL).cpu_s) / FETCHED;
+    return cost;
 }
 
 int main(int argc, char **argv)
@@ -140,25 +191,25 @@ int main(int argc, char **argv)
     long count = argc > 1 ? strtol(argv[1], NULL, 10) : FLEET;
     struct strbuf program = STRBUF_INIT;
     const char *slash = strrchr(argv[0], '/');
-    struct cost tenth, all, few, many;
-    double read_s;
+    struct cost tenth, all, few, many, fetching;
     int fd;
 
     if (count < SERVICES || count % SERVICES != 0)
         return 2;
-    if ((fd = mkstemp(file)) < 0 || close(fd) != 0 || atexit(remove_files) != 0)
+    if ((fd = mkstemp(file)) < 0 || close(fd) != 0 || atexit(clean_up) != 0)
         return 1;
     snprintf(db, sizeof db, "%s.db", file);
     strbuf_addf(&program, "%.*s../coalmine", slash ? (int)(slash + 1 - argv[0]) : 0, argv[0]);
     audit(strbuf_str(&program), "--since=30d", false, SERVICES, count, &tenth, &all);
-    read_s = reading_s() * (double)count;
+    fetching = fetch(strbuf_str(&program));
     figure("audit-canaries", (double)count, "count", NO_LIMIT);
     figure("audit-judging-cpu", all.cpu_s, "s", NO_LIMIT);
     figure("audit-judging-wall", all.wall_s, "s", NO_LIMIT);
-    figure("audit-reading-answers-cpu", read_s, "s", NO_LIMIT);
-    /* Answers are read by one thread. Unlike the wall, this holds on a busy machine too. */
-    figure("audit-on-two-cores", all.cpu_s / 2 + read_s, "s", NO_LIMIT);
-    figure_at_most("audit-memory", all.megabytes, "MB", NO_LIMIT, 500);
+    figure("audit-fetching-cpu-for-each", fetching.cpu_s, "s", NO_LIMIT);
+    /* One thread fetches, and two judge. Unlike the wall, this sum holds on a busy machine too. */
+    figure("audit-on-two-cores", fetching.cpu_s * (double)count + all.cpu_s / 2, "s", NO_LIMIT);
+    figure_at_most("audit-fetching-memory", fetching.megabytes, "MB", NO_LIMIT, 500);
+    figure_at_most("audit-judging-memory", all.megabytes, "MB", NO_LIMIT, 500);
     figure_at_most("audit-cpu-over-that-of-30", all.cpu_s / tenth.cpu_s, "times", NO_LIMIT,
                    1.2 * (double)count / SERVICES);
     figure_at_most("audit-memory-over-that-of-30", all.megabytes / tenth.megabytes, "times",
