@@ -69,8 +69,11 @@ static int find_night(const struct history *h)
 
 static void explain(struct backtest *b, const struct history *h)
 {
-    uint32_t stopped = 0, nightly = 0;
+    uint32_t stopped = 0, nightly = 0, runs_by_hour[24] = {0};
+    double night_runs = 0;
 
+    for (uint32_t i = 0; i < b->runs; i++)
+        runs_by_hour[hour_of(h, b->ends[i].slot)]++;
     for (uint32_t i = 0; i < b->runs; i++)
         if (!b->ends[i].promoted) {
             stopped++;
@@ -81,9 +84,13 @@ static void explain(struct backtest *b, const struct history *h)
         if (b->causes[cause] > b->causes[b->cause])
             b->cause = (enum whatif_cause)cause;
     b->quiet_hour = find_night(h);
-    for (int i = 0; b->quiet_hour >= 0 && i < QUIET_HOURS; i++)
+    for (int i = 0; b->quiet_hour >= 0 && i < QUIET_HOURS; i++) {
         nightly += b->by_hour[(b->quiet_hour + i) % 24];
-    b->at_night = stopped >= 10 && nightly > 0.6 * stopped;
+        night_runs += runs_by_hour[(b->quiet_hour + i) % 24];
+    }
+    /* A window may put most releases into the night, so they must also fare worse than by day. */
+    b->at_night = stopped >= 10 && nightly > 0.6 * stopped &&
+                  nightly * (b->runs - night_runs) > 2 * (stopped - nightly) * night_runs;
 }
 
 /* ---- bad releases ---- */

@@ -157,6 +157,7 @@ void file_change_diff(struct strbuf *out, struct arena *arena, const struct docu
 {
     struct lines a = lines_of(arena, canary->source, canary->source_len);
     struct lines b = lines_of(arena, after, strlen(after));
+    struct strbuf added = STRBUF_INIT; /* they follow all removed lines of their change */
     size_t head = 0, tail = 0;
 
     while (is_same(&a, head, &b, head))
@@ -172,12 +173,17 @@ void file_change_diff(struct strbuf *out, struct arena *arena, const struct docu
                 head + 1, a.count - head, head + 1, b.count - head);
     for (size_t i = head, k = head; i < a.count || k < b.count; k++) {
         if (is_same(&a, i, &b, k)) {
+            strbuf_adds(out, strbuf_str(&added));
+            strbuf_clear(&added);
             add_line(out, ' ', &a, i++);
             continue;
         }
         if (i < a.count && !comes_later(&a, i, &b, k))
             add_line(out, '-', &a, i++);
         if (k < b.count)
-            add_line(out, '+', &b, k);
+            add_line(&added, '+', &b, k);
     }
+    strbuf_adds(out, strbuf_str(&added));
+    out->failed = out->failed || added.failed;
+    strbuf_release(&added);
 }

@@ -41,6 +41,12 @@ expect 0 'never                everything  add a metric that sees errors' audit 
 sed 's/stepWeight: 10/iterations: 5/; /maxWeight/d' shop/cart.yaml >green.yaml
 expect 0 'add a load test' audit green.yaml --history a.db --runs 100
 expect 0 'test/istio (twin.yaml)' audit "$istio" twin.yaml --since 1d --runs 100
+expect 0 'prod/cart' audit shop --name prod/cart --history a.db --runs 100
+sed 's/provider: istio/provider: nginx\n  ingressRef: {apiVersion: networking.k8s.io\/v1, kind: Ingress, name: cart}/; s/max: 500/max: 100/' shop/cart.yaml >mean.yaml
+expect 0 'request-duration is not modelled, because a mean' audit mean.yaml --since 1d --runs 100 -o wide
+# a window that lies in the night is not the reason for what happens at any hour
+sed 's/max: 500/max: 10/; s/^  name: cart/&\n  annotations: {coalmine.dev\/window: 9-13 Asia\/Tokyo}/' shop/cart.yaml >nightly.yaml
+expect 0 'always, on its usual latency' audit nightly.yaml --history a.db --runs 100
 expect 0 'a load test of' audit "$istio" --rps 0.02 --since 2d --runs 400
 sed 's/cart/other/' shop/cart.yaml >other.yaml
 expect 3 'a.db has no history of its queries' audit other.yaml --history a.db -o wide
@@ -55,8 +61,23 @@ cp a.db damaged.db
 sqlite3 damaged.db 'UPDATE histories SET slots = slots + 1'
 expect 3 'is damaged' audit shop/cart.yaml --history damaged.db -o wide
 
+# with weight by pods, the Deployment in another file sets the canary's share, as in a sweep
+sed 's/provider: istio/provider: kubernetes/; s/^  name: cart/&\n  annotations: {coalmine.dev\/weight-by: pods}/' shop/cart.yaml >pods.yaml
+stops_with() { # REPLICAS
+    echo "{apiVersion: apps/v1, kind: Deployment, metadata: {name: cart, namespace: prod}, spec: {replicas: $1, selector: {matchLabels: {app: cart}},
+        template: {metadata: {labels: {app: cart}}, spec: {containers: [{name: cart, image: cart}]}}}}" >deployment.yaml
+    "$coalmine" audit pods.yaml deployment.yaml --rps 0.1 --since 1d --runs 200 --max-false-rollbacks 100% --catch 100%@0% -o json | jq '.canaries[0].falseRollbacks.p'
+}
+jq -ne "$(stops_with 2) < 0.75 * $(stops_with 50)" >/dev/null || fail 'the number of pods does not count'
+
+# more Canaries than the cache of the temporary database holds, and a wrong one among them
+for i in $(seq 200); do echo ---; sed "s/cart/s$i/; $([ "$i" != 150 ] || echo 's/stepWeight: 10/stepWeight: 110/')" shop/cart.yaml; done >many.yaml
+"$coalmine" audit many.yaml --since 1h --runs 100 --max-false-rollbacks 100% --catch 100%@0% -o json >many.json 2>err
+holds '[.canaries[].canary[6:] | tonumber] | sort == [range(1; 201)] - [150]' many.json
+holds '[.canaries[].falseRollbacks.p] | . == (sort | reverse)' many.json
+
 # tune's diff applies, --write makes the same file, and the audit of it agrees
-tune=(--history a.db --runs 2000 --max-false-rollback 2%)
+tune=(--history a.db --runs 2000 --max-false-rollbacks 2%)
 cp shop/checkout.yaml mine.yaml
 "$coalmine" tune mine.yaml "${tune[@]}" >change.diff || fail "tune: exit $?: $(cat change.diff)"
 git apply -p0 change.diff || fail "the diff does not apply: $(cat change.diff)"
