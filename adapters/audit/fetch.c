@@ -101,6 +101,14 @@ static const char *refusal_of(struct arena *arena, const struct http_response *r
     return text;
 }
 
+/* The client quotes the whole address, in which the encoded query hides the cause. */
+static const char *without_query(struct arena *arena, const char *error)
+{
+    const char *query = strstr(error, "?query="), *end = query ? strchr(query, '"') : NULL;
+
+    return end ? arena_printf(arena, "%.*s%s", (int)(query - error), error, end) : error;
+}
+
 /* ---- requests ---- */
 
 enum piece_end { PIECE_READ, PIECE_TOO_LARGE, PIECE_LATER, PIECE_FAILED };
@@ -141,6 +149,7 @@ static enum piece_end ask_piece(struct fetching *f, const char *query)
     f->server->is_down = f->error != NULL;
     f->retry_after_ms = 0;
     if (f->error) {
+        f->error = without_query(f->arena, f->error);
         end = !f->server->answered    ? PIECE_FAILED
               : took_ms >= TIMEOUT_MS ? PIECE_TOO_LARGE
                                       : PIECE_LATER;
@@ -154,6 +163,8 @@ static enum piece_end ask_piece(struct fetching *f, const char *query)
         f->retry_after_ms = retry_after_ms(&r);
     } else {
         f->error = matrix_read(r.body, r.body_len, on_sample, f);
+        if (f->error && http_response_is_page(&r))
+            f->error = HTTP_PAGE_WORDS;
         end = f->error ? PIECE_FAILED : PIECE_READ;
     }
     http_response_release(&r);
@@ -172,7 +183,7 @@ static int ask(struct fetching *f, const char *query, enum fetch_query kind)
     uint32_t piece = kind == FETCH_BUCKETS ? PIECE_BUCKETS : PIECE_POINTS;
     int retries = 0;
 
-    if (*accepted > 0 && 2 * *accepted < piece)
+    if (*accepted > 0 && *accepted < f->count && 2 * *accepted < piece)
         piece = *accepted *= 2;
     drop_rows(f);
     if (!query)
@@ -213,7 +224,8 @@ static int by_size(const void *a, const void *b)
 /* The usual interval that is nearest to a measured one. */
 static ms_t round_scrape(double ms)
 {
-    static const ms_t usual_s[] = {1, 2, 3, 5, 10, 15, 20, 25, 30, 45, 60, 90, 120, 180, 300, 600};
+    static const ms_t usual_s[] = {1,  2,  3,  4,  5,  6,  10,  12,  15,  20,
+                                   25, 30, 40, 45, 60, 90, 120, 180, 300, 600};
     size_t i = 0;
 
     while (i + 1 < sizeof usual_s / sizeof *usual_s &&

@@ -138,6 +138,9 @@ int past_open(struct past *p, const struct args *args, struct arena *arena, cons
     rc = fetches ? open_server(p, arena) : 0;
     if (rc == 0 && store_open(p->path, STORE_APPEND, &p->store, error, sizeof error) != 0)
         return fail(p, EXIT_WORLD, error);
+    /* From now on the file is whole, and free for others, whenever the fetch is interrupted. */
+    if (rc == 0 && store_commit(p->store) != 0)
+        return fail(p, EXIT_WORLD, store_error(p->store));
     return rc;
 }
 

@@ -32,7 +32,17 @@ awk -v end=$end 'BEGIN {
         }
     }
     print "# EOF"
-}' >samples
+}' >istio
+# The same as APISIX and Knative report it. After the restart, Knative has another revision.
+{
+    grep -v '^#' istio
+    sed -n 's/istio_requests_total{.*,response_code/apisix_http_status{route="shop_web-apisix-canary_all",code/p
+        s/istio_request_duration_milliseconds_bucket{.*,le=/apisix_http_latency_bucket{type="request",route="shop_web-apisix-canary_all",le=/p' istio
+    sed -n 's/istio_requests_total{.*,response_code/envoy_cluster_upstream_rq{envoy_cluster_name="shop\/knative-REV",envoy_response_code/p
+        s/istio_request_duration_milliseconds_bucket{.*,le=/envoy_cluster_upstream_rq_time_bucket{envoy_cluster_name="shop\/knative-REV",le=/p' istio |
+        awk -v end=$end '{ sub(/REV/, $3 < end - 5400 ? "00001" : "00002"); print }'
+    echo '# EOF'
+} >samples
 
 canary() { # NAME METRICS
     cat <<Y
@@ -49,6 +59,8 @@ Y
 }
 built_in='{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}, {name: request-duration, interval: 1m, thresholdRange: {max: 500}}'
 { canary shop "$built_in"; canary unknown "$built_in"; } >built-in.yaml
+canary apisix "$built_in" | sed 's,provider: istio,provider: apisix\n  routeRef: {apiVersion: apisix.apache.org/v2\, kind: ApisixRoute\, name: web},' >apisix.yaml
+canary knative "$built_in" | sed 's/provider: istio/provider: knative/; s,apps/v1,serving.knative.dev/v1,; s/Deployment/Service/' >knative.yaml
 {
     canary shop '{name: errors, templateRef: {name: errors}, interval: 1m, thresholdRange: {max: 0.01}}'
     cat <<'Y'
@@ -97,6 +109,9 @@ holds 'Prometheus, in pieces that it accepts' "($counts) and ($both) and .canari
 cp out first.json
 jq -e '.canaries[1].whyNot | contains("has no series") and contains("unknown-primary")' out >/dev/null || { echo "FAILED a Canary without series"; failed=1; }
 holds 'a template is turned to the primary' "$counts" template.yaml --prometheus "$address" "${past[@]}"
+holds 'APISIX counts both versions' "($counts) and (.canaries[0].modelled | tostring | contains(\"primary too\"))" apisix.yaml --prometheus "$address" "${past[@]}"
+holds "Knative's revisions add up" "($counts) and ($both)" knative.yaml --prometheus "$address" "${past[@]}"
+says 'the past of one server is not taken for that of another' 4 'answers 404' audit template.yaml --prometheus "$address/other" "${past[@]}"
 kill "$server"
 wait
 holds 'a second run needs no server' ". == $(jq -c '.canaries |= .[:1] | .notModelled = 0' first.json)" built-in.yaml --name shop --prometheus "$address" "${past[@]}"

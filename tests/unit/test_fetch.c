@@ -1,0 +1,200 @@
+/* The past, asked of servers that limit, postpone or refuse. Real ones: tests/sources/audit.sh. */
+#include <check.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/audit/fetch.h"
+#include "tests/support/suite.h"
+
+#define DAY_MS INT64_C(86400000)
+
+static struct {
+    long span_max_s;         /* longer ranges are refused; 0 = none is */
+    int bad_from, bad_count; /* these requests get `status`, `body` and `retry_after` */
+    int status;
+    const char *body, *retry_after;
+    int samples; /* in ten minutes */
+    int requests, refusals;
+    int64_t slept_ms;
+} fake;
+
+static long parameter(const char *url, const char *name)
+{
+    return strtol(strstr(url, name) + strlen(name), NULL, 10);
+}
+
+static int refuse(struct http_response *r, int status, const char *body)
+{
+    const struct http_header header = {"Retry-After", fake.retry_after};
+
+    fake.refusals++;
+    return http_response_fill(r, status, &header, fake.retry_after ? 1 : 0, body, strlen(body));
+}
+
+/* Each slot has 600 requests, of which 6 fail. */
+static int perform(void *self, const struct http_request *req, struct http_response *r)
+{
+    long start = parameter(req->url, "&start="), end = parameter(req->url, "&end=");
+    int value = strstr(req->url, "count_over") ? fake.samples : strstr(req->url, "bad") ? 6 : 600;
+    struct strbuf body = STRBUF_INIT;
+    int rc;
+
+    (void)self;
+    if (++fake.requests >= fake.bad_from && fake.requests < fake.bad_from + fake.bad_count)
+        return refuse(r, fake.status, fake.body);
+    if (fake.span_max_s > 0 && end - start > fake.span_max_s)
+        return refuse(r, 400, "{\"error\":\"the range exceeds the limit\"}");
+    strbuf_adds(&body, "{\"data\":{\"resultType\":\"matrix\",\"result\":[{\"values\":[");
+    for (long at = start; at <= end && !strstr(req->url, "vector");
+         at += parameter(req->url, "&step="))
+        strbuf_addf(&body, "%s[%ld,\"%d\"]", at > start ? "," : "", at, value);
+    strbuf_adds(&body, "]}]}}");
+    rc = http_response_fill(r, 200, NULL, 0, strbuf_str(&body), body.len);
+    strbuf_release(&body);
+    return rc;
+}
+
+static int64_t now_ms(void *self)
+{
+    (void)self;
+    return fake.slept_ms;
+}
+
+static void sleep_ms(void *self, int64_t ms)
+{
+    (void)self;
+    fake.slept_ms += ms;
+}
+
+static const struct http_client http = {.perform = perform};
+static const struct clock fake_clock = {.wall_ms = now_ms, .mono_ms = now_ms, .sleep_ms = sleep_ms};
+static struct fetch_server server;
+static struct arena *arena;
+static const char *error;
+static ms_t scrape_ms;
+
+static void start(void)
+{
+    memset(&fake, 0, sizeof fake);
+    fake.samples = 40;
+    server = (struct fetch_server){
+        .http = &http, .clock = &fake_clock, .since_ms = 7 * DAY_MS, .until_ms = 20000 * DAY_MS};
+    arena = arena_new(0);
+}
+
+static void stop(void)
+{
+    arena_free(arena);
+}
+
+/* If it succeeds, every slot is there, and was counted once. */
+static int fetch(void)
+{
+    const struct metric_provider *p = metric_provider_new(
+        arena, &(struct metric_provider_spec){.type = "prometheus", .address = "http://p.invalid"},
+        &error);
+    struct history h;
+    int rc = fetch_history(&server, &(struct primary_series){.all = "all", .failed = "bad"}, p,
+                           NULL, arena, &h, &error);
+
+    if (rc == 0) {
+        struct history_sum sum = history_sum(&h, 0, h.count);
+
+        ck_assert_int_eq(sum.slots, 7 * DAY_MS / h.step_ms);
+        ck_assert_uint_eq(sum.requests, (uint64_t)sum.slots * 600);
+        ck_assert_uint_eq(sum.failed, (uint64_t)sum.slots * 6);
+        scrape_ms = h.scrape_ms;
+        history_release(&h);
+    }
+    return rc;
+}
+
+static void refuse_from_the_third(int count, int status, const char *body)
+{
+    fake.bad_from = 3;
+    fake.bad_count = count;
+    fake.status = status;
+    fake.body = body;
+}
+
+START_TEST(a_limit_of_six_hours_is_found_and_remembered)
+{
+    fake.span_max_s = 6L * 3600;
+    ck_assert_int_eq(fetch(), 0);
+    fake.refusals = 0;
+    ck_assert_int_eq(fetch(), 0);
+    ck_assert_int_le(fake.refusals, 3); /* one for each query */
+}
+END_TEST
+
+START_TEST(a_server_that_starts_is_waited_for)
+{
+    refuse_from_the_third(2, 503, "Service Unavailable");
+    ck_assert_int_eq(fetch(), 0);
+    ck_assert_int_eq(fake.slept_ms, 1000 + 2000);
+    ck_assert_uint_eq(server.accepted[FETCH_COUNTER], 0);
+}
+END_TEST
+
+START_TEST(a_query_that_times_out_is_halved)
+{
+    refuse_from_the_third(1, 503, "{\"errorType\":\"timeout\",\"error\":\"query timed out\"}");
+    ck_assert_int_eq(fetch(), 0);
+    ck_assert_int_eq(fake.slept_ms, 0);
+    ck_assert_uint_eq(server.accepted[FETCH_COUNTER], 5000);
+}
+END_TEST
+
+START_TEST(retry_after_is_obeyed_for_a_minute_at_most)
+{
+    refuse_from_the_third(1, 429, "");
+    fake.retry_after = "3600";
+    ck_assert_int_eq(fetch(), 0);
+    ck_assert_int_eq(fake.slept_ms, 60000);
+}
+END_TEST
+
+START_TEST(a_server_that_stays_busy_counts_as_down)
+{
+    refuse_from_the_third(100, 429, "slow down");
+    ck_assert_int_eq(fetch(), -EIO);
+    ck_assert_str_eq(error, "the server answers 429: slow down");
+    ck_assert(server.is_down);
+    ck_assert_int_eq(fake.refusals, 4);
+}
+END_TEST
+
+START_TEST(a_login_page_is_named)
+{
+    refuse_from_the_third(1, 200, "<!DOCTYPE html><html><body>Sign in</body></html>");
+    ck_assert_int_eq(fetch(), -EIO);
+    ck_assert_str_eq(error, HTTP_PAGE_WORDS);
+}
+END_TEST
+
+static const int scrapes_s[] = {5, 10, 12, 15, 20, 30, 40, 60, 120};
+
+START_TEST(the_scrape_interval_is_found)
+{
+    fake.samples = 600 / scrapes_s[_i];
+    ck_assert_int_eq(fetch(), 0);
+    ck_assert_int_eq(scrape_ms, (ms_t)scrapes_s[_i] * 1000);
+}
+END_TEST
+
+static const struct test tests[] = {
+    GROUP("fetch", .setup = start, .teardown = stop),
+    TEST(a_limit_of_six_hours_is_found_and_remembered),
+    TEST(a_server_that_starts_is_waited_for),
+    TEST(a_query_that_times_out_is_halved),
+    TEST(retry_after_is_obeyed_for_a_minute_at_most),
+    TEST(a_server_that_stays_busy_counts_as_down),
+    TEST(a_login_page_is_named),
+    TEST_EACH(the_scrape_interval_is_found, scrapes_s),
+};
+
+int main(void)
+{
+    return suite_run("fetch", tests, COUNT(tests));
+}
