@@ -164,6 +164,9 @@ static bool is_fine(const struct canary_view *v)
 {
     const struct object_spec *said = &v->said.objects;
 
+    /* A GRPCRoute takes fewer fields than an HTTPRoute. */
+    if (node_at(v->metadata, "annotations", "coalmine.dev/route-kind", NULL) != NULL)
+        return false;
     return render_is_sure(&v->said) && !holds(said->service.hosts, "*") &&
            label_problem(said->apex) == NULL && strlen(said->apex) <= LABEL_MAX - SUFFIX_MAX;
 }
