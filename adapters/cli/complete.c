@@ -22,9 +22,11 @@ static bool takes_files(const struct verb *v)
     return !takes_rollout(v) || strstr(v->usage, "FLIGHT.db");
 }
 
-static bool takes_verb(const struct verb *v)
+/* Is its argument a verb, or one of the words that its usage lists as "a|b|c"? */
+static bool takes_word(const struct verb *v)
 {
-    return strstr(v->usage, "[VERB]") != NULL;
+    return strstr(v->usage, "[VERB]") ||
+           v->usage[strspn(v->usage, "abcdefghijklmnopqrstuvwxyz|")] == '\0';
 }
 
 static bool takes_deviation(const struct option_spec *o)
@@ -61,20 +63,44 @@ static bool has_words(const struct option_spec *o)
     return o->choices || takes_deviation(o) || takes_provider(o);
 }
 
-static void add_words(FILE *out, const struct option_spec *o)
+/* A help text inside single quotes; `special` are escaped by a backslash as well. */
+static void shell_text(FILE *out, const char *text, const char *special)
+{
+    for (const char *p = text; *p; p++) {
+        if (*p == '\'')
+            fputs("'\\''", out);
+        else if (strchr(special, *p))
+            fprintf(out, "\\%c", *p);
+        else
+            putc(*p, out);
+    }
+}
+
+/* `special` are the characters that the shell wants escaped. */
+static void add_words(FILE *out, const struct option_spec *o, const char *special)
 {
     for (const char *c = o->choices ? o->choices : ""; *c; c++)
         putc(*c == '|' ? ' ' : *c, out);
     for (int d = 0; takes_deviation(o) && d < DEVIATION_COUNT; d++)
         fprintf(out, "%s%s", d > 0 ? " " : "", deviation_name((enum deviation)d));
-    for (size_t i = 0; takes_provider(o) && provider_rows[i].provider; i++)
-        fprintf(out, "%s%s", i > 0 ? " " : "", provider_rows[i].provider);
+    for (size_t i = 0; takes_provider(o) && provider_rows[i].provider; i++) {
+        fputs(i > 0 ? " " : "", out);
+        shell_text(out, provider_rows[i].provider, special);
+    }
 }
 
 static void add_verbs(FILE *out)
 {
     for (size_t i = 0; verbs[i] && verb_is_listed(verbs[i]); i++)
         fprintf(out, "%s%s", i > 0 ? " " : "", verbs[i]->name);
+}
+
+static void add_arguments(FILE *out, const struct verb *v)
+{
+    if (strstr(v->usage, "[VERB]"))
+        add_verbs(out);
+    else
+        add_words(out, &(struct option_spec){.name = "", .choices = v->usage}, "");
 }
 
 static const struct option_spec *lists_of(const struct verb *v, size_t i)
@@ -93,7 +119,7 @@ static void bash_value(FILE *out, const struct verb *verb, const struct option_s
     fputs(") ", out);
     if (has_words(o)) {
         fputs("mapfile -t COMPREPLY < <(compgen -W '", out);
-        add_words(out, o);
+        add_words(out, o, "");
         fputs("' -- \"$cur\")", out);
     } else if (lister_of(o)) {
         fprintf(out, "mapfile -t COMPREPLY < <(compgen -W \"$(%s)\" -- \"$cur\")", lister_of(o));
@@ -129,16 +155,17 @@ void complete_bash(FILE *out)
             out);
         for (size_t l = 0; l < 2; l++)
             for (const struct option_spec *o = lists_of(verbs[i], l); o && o->name; o++)
-                fprintf(out, "%s%s ", l == 0 ? dashes : "--", o->name);
+                if (!o->hidden)
+                    fprintf(out, "%s%s ", l == 0 ? dashes : "--", o->name);
         fputs("' -- \"$cur\"); return ;;\n        esac\n", out);
         if (takes_rollout(verbs[i]))
             fprintf(out,
                     "        mapfile -t COMPREPLY < <(compgen%s -W \"$(" ROLLOUTS
                     ")\" -- \"$cur\"); return\n",
                     takes_files(verbs[i]) ? " -f" : "");
-        if (takes_verb(verbs[i])) {
+        if (takes_word(verbs[i])) {
             fputs("        mapfile -t COMPREPLY < <(compgen -W '", out);
-            add_verbs(out);
+            add_arguments(out, verbs[i]);
             fputs("' -- \"$cur\"); return\n", out);
         }
         fputs("        ;;\n", out);
@@ -146,19 +173,6 @@ void complete_bash(FILE *out)
     fputs("    esac\n    mapfile -t COMPREPLY < <(compgen -f -- \"$cur\")\n}\n"
           "complete -o filenames -F _coalmine coalmine\n",
           out);
-}
-
-/* A help text inside single quotes; `special` are escaped by a backslash as well. */
-static void shell_text(FILE *out, const char *text, const char *special)
-{
-    for (const char *p = text; *p; p++) {
-        if (*p == '\'')
-            fputs("'\\''", out);
-        else if (strchr(special, *p))
-            fprintf(out, "\\%c", *p);
-        else
-            putc(*p, out);
-    }
 }
 
 static void zsh_option(FILE *out, const struct verb *verb, const struct option_spec *o, size_t list)
@@ -174,7 +188,7 @@ static void zsh_option(FILE *out, const struct verb *verb, const struct option_s
     putc(']', out);
     if (has_words(o)) {
         fprintf(out, ":%s:(", o->name);
-        add_words(out, o);
+        add_words(out, o, ":");
         putc(')', out);
     } else if (lister_of(o)) {
         fprintf(out, ":%s:{compadd -- ${(f)\"$(%s)\"}}", o->name, lister_of(o));
@@ -203,13 +217,14 @@ void complete_zsh(FILE *out)
         fprintf(out, "    %s)\n        _arguments \\\n", verbs[i]->name);
         for (size_t l = 0; l < 2; l++)
             for (const struct option_spec *o = lists_of(verbs[i], l); o && o->name; o++)
-                zsh_option(out, verbs[i], o, l);
+                if (!o->hidden)
+                    zsh_option(out, verbs[i], o, l);
         if (takes_rollout(verbs[i])) {
             fprintf(out, "            '*:rollout:{compadd -- ${(f)\"$(" ROLLOUTS ")\"}%s}' ;;\n",
                     takes_files(verbs[i]) ? "; _files" : "");
-        } else if (takes_verb(verbs[i])) {
-            fputs("            '*:verb:(", out);
-            add_verbs(out);
+        } else if (takes_word(verbs[i])) {
+            fputs("            '*:word:(", out);
+            add_arguments(out, verbs[i]);
             fputs(")' ;;\n", out);
         } else {
             fputs("            '*:file:_files' ;;\n", out);
@@ -227,17 +242,19 @@ void complete_fish(FILE *out)
         fputs("'\n", out);
     }
     for (size_t i = 0; verbs[i]; i++) {
-        if (takes_rollout(verbs[i]) || takes_verb(verbs[i])) {
+        if (takes_rollout(verbs[i]) || takes_word(verbs[i])) {
             fprintf(out, "complete -c coalmine -n '__fish_seen_subcommand_from %s'%s -a '",
                     verbs[i]->name, takes_rollout(verbs[i]) && takes_files(verbs[i]) ? "" : " -f");
-            if (takes_verb(verbs[i]))
-                add_verbs(out);
+            if (takes_word(verbs[i]))
+                add_arguments(out, verbs[i]);
             else
                 fputs("(" ROLLOUTS ")", out);
             fputs("'\n", out);
         }
         for (size_t l = 0; l < 2; l++) {
             for (const struct option_spec *o = lists_of(verbs[i], l); o && o->name; o++) {
+                if (o->hidden)
+                    continue;
                 fprintf(out, "complete -c coalmine -n '__fish_seen_subcommand_from %s' -%c %s",
                         verbs[i]->name, verbs[i]->single_dash && l == 0 ? 'o' : 'l', o->name);
                 if (o->letter)
@@ -248,7 +265,7 @@ void complete_fish(FILE *out)
                     fprintf(out, " -a '(%s)'", lister_of(o));
                 if (has_words(o)) {
                     fputs(" -a '", out);
-                    add_words(out, o);
+                    add_words(out, o, "");
                     putc('\'', out);
                 }
                 fputs(" -d '", out);

@@ -44,6 +44,9 @@ for time in 1d '90 min' 1h30m; do # options take a length of time as annotations
     [ $? -ne 2 ] || fail "--scrape-interval $time is wrong usage"
 done
 [ "$("$coalmine" explain docs/whatif/shop --name prod/cart | grep -o '^[a-z]*\.prod:')" = cart.prod: ] || fail "explain --name"
+[ "$(words coalmine schema m)" = metrictemplate ] || fail "bash does not complete the name of a schema"
+[ "$(words coalmine tune --max-f)" = --max-false-rollbacks ] || fail "bash offers the old name of an option"
+"$coalmine" help --completion zsh | grep -q ':provider:(.*gatewayapi\\:v1' || fail "zsh: a bare colon ends the list of providers"
 words coalmine help --comp | grep -qx -- --completion || fail "bash does not complete an option"
 words coalmine help --completion z | grep -qx zsh || fail "bash does not complete a choice"
 words coalmine help sim | grep -qx simulate || fail "bash does not complete the verb to be explained"
