@@ -37,7 +37,7 @@ export interface Row {
   /** Its release counts against the limits on rollouts. */
   hasTurn?: boolean;
   /** It waits for its turn, at this limit. */
-  queue?: "namespace"|"cluster";
+  queue?: "namespace" | "cluster";
 }
 export interface List {
   now: string;

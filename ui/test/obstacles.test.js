@@ -99,27 +99,28 @@ test("a cancelled release is not called promoted, and earlier ones need no fligh
 });
 
 test("a queued release names the one ahead of it, until that one ends", limit, async () => {
-    const at = new Date().toISOString().replace(/\.\d+/, "");
-    const setRecord = (name, phase, record) => world.patch(`${path(name)}/status`, {
-        status : {
-            phase,
-            lastTransitionTime : at,
-            conditions : [
-                {
-                    type : "Release",
-                    status : "True",
-                    reason : phase,
-                    lastUpdateTime : at,
-                    message : `\n${JSON.stringify(record)}`,
-                },
-            ],
-        },
+  const at = new Date().toISOString().replace(/\.\d+/, "");
+  const setRecord = (name, phase, record) =>
+    world.patch(`${path(name)}/status`, {
+      status: {
+        phase,
+        lastTransitionTime: at,
+        conditions: [
+          {
+            type: "Release",
+            status: "True",
+            reason: phase,
+            lastUpdateTime: at,
+            message: `\n${JSON.stringify(record)}`,
+          },
+        ],
+      },
     });
-    await setRecord("web", "Progressing", {began : at});
-    await setRecord("pay", "Waiting", {began : at, waits : {for : "turn", since : at}});
-    const page = await tab(browser);
-    await page.goto(world.page);
-    await page.getByText("It waits for its turn, behind prod/web").waitFor();
-    await setRecord("web", "Succeeded", {began : at, result : "Succeeded"});
-    await page.getByText(/^It waits for its turn\.?$/).waitFor();
+  await setRecord("web", "Progressing", { began: at });
+  await setRecord("pay", "Waiting", { began: at, waits: { for: "turn", since: at } });
+  const page = await tab(browser);
+  await page.goto(world.page);
+  await page.getByText("It waits for its turn, behind prod/web").waitFor();
+  await setRecord("web", "Succeeded", { began: at, result: "Succeeded" });
+  await page.getByText(/^It waits for its turn\.?$/).waitFor();
 });

@@ -57,13 +57,14 @@ test("watch a release fail, and read why", async () => {
 async function textOf(page) {
   await page.getByRole("heading", { name: "Releases on record" }).waitFor();
   const text = (await page.locator("main").innerText()).replaceAll("\u00a0", " ");
-  return text.replace(/(New revision detected! Scaling up .*)[^]*?(?=\nReleases on record)/, "$1")
-      .replace(/\d\d? [A-Z][a-z]{2}, \d\d:\d\d/g, "DAY")
-      .replace(/\d\d:\d\d:\d\d/g, "TIME")
-      .replace(/\b(\d+m(\d+s)?|\d+s)\b/g, "LONG")
-      .replace(/\nnow(?=\n)/g, "\nLONG ago")
-      .replace(/(\nTIME){2,}\n/g, "\nTIMES\n")
-      .replace(/\s*[\t\n]\s*/g, "\n");
+  return text
+    .replace(/(New revision detected! Scaling up .*)[^]*?(?=\nReleases on record)/, "$1")
+    .replace(/\d\d? [A-Z][a-z]{2}, \d\d:\d\d/g, "DAY")
+    .replace(/\d\d:\d\d:\d\d/g, "TIME")
+    .replace(/\b(\d+m(\d+s)?|\d+s)\b/g, "LONG")
+    .replace(/\nnow(?=\n)/g, "\nLONG ago")
+    .replace(/(\nTIME){2,}\n/g, "\nTIMES\n")
+    .replace(/\s*[\t\n]\s*/g, "\n");
 }
 
 test("read a failed release word by word", async () => {
