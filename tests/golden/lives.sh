@@ -12,7 +12,7 @@ shows() { # shows CODE PATTERN ARGUMENT...
 }
 
 shows 0 '1m20s  ████░░░░░░  40%   Progressing    Advance shop.test canary weight 40' tests/swarm/one-ingress.yaml
-shows 0 'pay.test: Initialized at 0m10s; the canary got at most 0%' tests/swarm/one-ingress.yaml
+shows 0 'pay.test: Initialized at 10s; the canary got at most 0%' tests/swarm/one-ingress.yaml
 shows 0 '1m25s  *▶ restart {"mesh-provider":"kubernetes"}' tests/swarm/another-mesh-provider.yaml
 shows 0 'podinfo.test: Initialized at 1m15s' tests/swarm/another-target.yaml
 # Flagger releases when its options change. The timeline shows that, and does not judge it.
