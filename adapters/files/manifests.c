@@ -357,6 +357,8 @@ static void judge_named(struct reading *r)
     struct reading named = {.out = r->out, .args = r->args, .want = &want};
     size_t room = 0;
 
+    if (!r->extents)
+        return;
     want.sink = NULL;
     for (size_t i = 0; i < r->count; i++)
         for (size_t k = 0; k < r->sources[i].count; k++)
@@ -399,7 +401,7 @@ static bool gather(struct reading *r, struct check *c)
 
     m->items = arena_alloc(m->arena, room * sizeof *m->items);
     m->places = arena_alloc(m->arena, room * sizeof *m->places);
-    for (size_t i = 0; m->items != NULL && m->places != NULL && i < r->count; i++)
+    for (size_t i = 0; m->items && m->places && r->extents && i < r->count; i++)
         for (size_t k = 0; k < r->sources[i].count; k++) {
             const struct source *s = &r->sources[i];
             bool is_sound = !s->refused && !r->extents[s->first + k].left;
