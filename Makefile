@@ -153,6 +153,7 @@ demo:
 	@$(BUILD)/coalmine report $(BUILD)/demo.db --run bad --html -o $(BUILD)/demo-bad.html
 	@echo; echo "pictures: $(BUILD)/demo-good.png $(BUILD)/demo-bad.png   page: $(BUILD)/demo-bad.html   database: $(BUILD)/demo.db"
 	@echo "next:     $(BUILD)/coalmine explain YOUR-CANARY.yaml"
+	@echo "          $(BUILD)/coalmine audit docs/whatif/shop --generate     six policies against a generated month"
 	@echo "          $$([ -f $(PAGE) ] || echo 'make ui && ')$(BUILD)/coalmine ui scenarios/demo/good.yaml scenarios/demo/bad.yaml     the same in a browser"
 
 include scripts/package.mk
