@@ -38,6 +38,19 @@ export function application(name, analysis = {}, namespace = "prod") {
   ];
 }
 
+/** Ten pods without a mesh, whose two steps both wait for a person. */
+export function byPods(name) {
+  const [deployment, canary] = application(name, { stepWeight: undefined, maxWeight: undefined, stepWeights: [5, 25] });
+  deployment.spec.replicas = 10;
+  canary.spec.provider = "kubernetes";
+  canary.spec.analysis.metrics.pop(); // the stand-in answers durations in milliseconds, as Istio does
+  canary.metadata.annotations = {
+    "coalmine.dev/weight-by": "pods",
+    "coalmine.dev/step-lengths": "5=manual, 25=manual",
+  };
+  return [deployment, canary];
+}
+
 /** A gate that is closed until somebody opens it. */
 export const gate = (name, type = "confirm-promotion") => ({ name, type, url: "http://loadtester.prod/gate/check" });
 

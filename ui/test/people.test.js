@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, test as unlimited } from "node:test";
 import { barriers, open, tab } from "./browser.js";
-import { application, gate } from "./objects.js";
+import { application, byPods, gate } from "./objects.js";
 import { start, until } from "./world.js";
 
 const hostile = '<img src=x onerror="document.title=1">';
@@ -17,13 +17,13 @@ let world, browser;
 
 before(async () => {
   const objects = Object.entries(applications).flatMap(([name, analysis]) => application(name, analysis));
-  world = await start({ objects });
+  world = await start({ objects: [...objects, ...byPods("search")] });
   browser = await open();
-  const ready = async () =>
-    (await Promise.all(Object.keys(applications).map((name) => world.phase(name)))).every((phase) => phase === "Initialized");
+  const names = [...Object.keys(applications), "search"];
+  const ready = async () => (await Promise.all(names.map((name) => world.phase(name)))).every((phase) => phase === "Initialized");
   await until("every application is initialized", ready);
   world.values.cart = 96.5;
-  for (const name of Object.keys(applications)) await world.release(name, "2");
+  for (const name of names) await world.release(name, "2");
 });
 after(async () => {
   await browser?.close();
@@ -50,6 +50,21 @@ test("watch a release fail, and read why", async () => {
     .waitFor();
   const metric = page.getByRole("row", { name: /^request-success-rate/ });
   assert.match(await metric.innerText(), /96\.5\s%[^]*at least 99\s%[^]*beyond its bound/);
+  assert.deepEqual([...page.faults, ...(await barriers(page))], []);
+});
+
+test("see the true share of a step by pods, and approve it", async () => {
+  const page = await tab(browser);
+  await page.goto(world.page);
+  await row(page, "search")
+    .getByText(/^9\s%$/)
+    .waitFor(); // one of eleven pods
+  await page.getByRole("link", { name: "search", exact: true }).click();
+  await page.getByText(/goes on to 27\s%/).waitFor();
+  await page.getByRole("button", { name: "Approve" }).click();
+  await page.getByRole("textbox", { name: /Reason/ }).fill("the dashboards look good");
+  await page.getByRole("dialog").getByRole("button", { name: "Approve" }).click();
+  await page.getByText("Approve asked for; the operator acts").waitFor();
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
@@ -139,6 +154,19 @@ test("open the gate that holds a release", async () => {
     .click();
   await page.getByRole("heading", { name: /checkout.*Succeeded/ }).waitFor();
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
+});
+
+test("approve the next step on the command line", async () => {
+  const status = async () => (await world.verb("status", "prod/search")).said;
+  await until("the button has let it reach three of eleven pods", async () =>
+    /gets 27 %\n[^]*Steps so far: 0, 9, 27 %/.test(await status()),
+  );
+  assert.equal((await world.verb("approve", "prod/cart")).code, 1, "a release that has ended has nothing to approve");
+  assert.equal((await world.verb("resume", "prod/search")).code, 1, "resume approves nothing");
+  assert.equal(await world.phase("search"), "Progressing");
+  const approved = await world.verb("approve", "prod/search", "--wait");
+  assert.equal(approved.code, 0, approved.said);
+  assert.match(approved.said, /approve was carried out/);
 });
 
 test("find a gate that was left open, and close it", async () => {

@@ -26,7 +26,9 @@ function run(env, ...args) {
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (bytes) => (program.said += bytes));
   program.ended = new Promise((resolve) => child.on("exit", (code, signal) => resolve(signal ?? code)));
   // A test that fails leaves nothing behind.
-  process.on("exit", () => child.kill("SIGKILL"));
+  const kill = () => child.kill("SIGKILL");
+  process.on("exit", kill);
+  child.on("exit", () => process.off("exit", kill));
   program.find = (words) => until(`${args[0]} says ${words}: ${program.said}`, () => words.exec(program.said)?.[0], 20_000);
   program.stop = async () => {
     child.kill("SIGTERM");
@@ -100,6 +102,12 @@ export async function start({ objects = [], operate = true, uiOptions = [], oper
     create: (path, body) =>
       fetch(`${api}/${path}`, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) }),
     silence: around.silence,
+    /** A verb of the command line: its exit code and its words. */
+    async verb(...args) {
+      const program = run(env, ...args);
+      await new Promise((resolve) => program.child.on("close", resolve));
+      return { code: await program.ended, said: program.said };
+    },
     page: await ui.find(/http:\S+/),
     get: async (path) => (await fetch(`${api}/${path}`)).json(),
     /** A new version of an application. */
