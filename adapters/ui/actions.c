@@ -148,7 +148,8 @@ static const char *approve_effect(const struct outlook *o)
 
     if (next == 0)
         return "goes on to the promotion after the next passed check";
-    return arena_printf(o->arena, "goes on to %d %% after the next passed check", (int)next);
+    return arena_printf(o->arena, "goes on to %d %% after the next passed check",
+                        spec_share(spec, next));
 }
 
 static const char *gate_effect(const struct outlook *o, uint32_t gate, bool open)

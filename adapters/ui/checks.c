@@ -4,6 +4,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/flight/why.h"
+#include "engine/pod_split.h"
 
 /* What is known of the last look at one metric. */
 struct metric_check {
@@ -155,8 +156,8 @@ static cJSON *build_point(const struct outlook *o, uint32_t point)
             build_append(failed, build_str(m->name));
     }
     return build_object("at", build_time(c->points[point].at_ms), "weight",
-                        build_int(c->points[point].weight), "values", values, "failed", failed,
-                        NULL);
+                        build_int(spec_share(&o->canary.spec, c->points[point].weight)), "values",
+                        values, "failed", failed, NULL);
 }
 
 cJSON *build_course(const struct outlook *o)

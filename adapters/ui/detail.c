@@ -10,6 +10,7 @@
 #include "adapters/ui/detail.h"
 #include "adapters/ui/demo.h"
 #include "engine/pace.h"
+#include "engine/pod_split.h"
 
 /* ---- what was, and what comes ---- */
 
@@ -71,8 +72,9 @@ static cJSON *build_timeline(const struct telling *tell)
                                build_str(t->reason), "event",
                                build_text_or_null(plain ? NULL : event_name((enum event_id)r.id)),
                                "count", build_int(t->count), "weight",
-                               weight >= 0 ? build_int(weight) : cJSON_CreateNull(), "message",
-                               build_str(t->message), "metric",
+                               weight >= 0 ? build_int(spec_share(&o->canary.spec, weight))
+                                           : cJSON_CreateNull(),
+                               "message", build_str(t->message), "metric",
                                failed ? build_str(o->canary.spec.analysis.metrics[r.index].name)
                                       : cJSON_CreateNull(),
                                "values", values ? values : cJSON_CreateNull(), NULL));
