@@ -8,8 +8,6 @@
 #include "adapters/base/time.h"
 #include "engine/num.h"
 
-#define PAUSE_MAX_MS 30000
-
 /* ---- payloads ---- */
 
 static void add_member(struct strbuf *out, const char *before, const char *key, const char *value)
@@ -128,7 +126,7 @@ static bool read_http_date(const char *s, int64_t *ret_ms)
 
 int64_t hook_pause_ms(unsigned attempt, int status, const char *retry_after, int64_t now_ms)
 {
-    int64_t pause = attempt < 5 ? (int64_t)1000 << attempt : PAUSE_MAX_MS, wanted;
+    int64_t pause = hook_backoff_ms(attempt), wanted;
 
     if ((status != 429 && status != 503) || !retry_after)
         return pause;

@@ -17,10 +17,10 @@
 #include "adapters/base/clock.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/http/http.h"
+#include "engine/hook_time.h"
 
 #define HOOK_BODY_MAX (64u * 1024u) /* of an answer; more is cut and marked */
 #define HOOK_CUT_MARK " [cut at 64 KiB]"
-#define HOOK_TIMEOUT_DEFAULT "10s" /* of each attempt */
 
 struct hook_pair {
     const char *key, *value;

@@ -4,14 +4,10 @@
 
 #include "engine/calendar.h"
 #include "engine/enough_pods.h"
+#include "engine/hook_time.h"
 #include "engine/num.h"
 #include "engine/pace.h"
-
-/* The same as in adapters/hook, which sim/ cannot include. tests/unit/test_prove.c compares them.
- */
-#define ATTEMPT_DEFAULT_MS 10000
-#define PAUSE_FIRST_MS 1000
-#define PAUSE_MAX_MS 30000
+#include "engine/pod_split.h"
 
 #define YEAR_MS (53 * CALENDAR_WEEK_MS)
 #define STORY_SPARE_MS 1000
@@ -19,12 +15,11 @@
 
 ms_t delay_of_attempt(const struct hook_spec *hook)
 {
-    size_t len = hook->timeout ? strlen(hook->timeout) : 0;
+    const char *text =
+        hook->timeout && strlen(hook->timeout) > 1 ? hook->timeout : HOOK_TIMEOUT_DEFAULT;
     int64_t ns;
 
-    if (len < 2)
-        return ATTEMPT_DEFAULT_MS;
-    if (duration_parse(hook->timeout, len, &ns, NULL, NULL) != DURATION_OK)
+    if (duration_parse(text, strlen(text), &ns, NULL, NULL) != DURATION_OK)
         return 0; /* the call fails at once */
     return ns <= 0 ? PROVE_ENDLESS : (ns - 1) / NS_PER_MS + 1;
 }
@@ -34,11 +29,11 @@ ms_t delay_of_hook(const struct hook_spec *hook)
     ms_t attempt_ms = delay_of_attempt(hook), sum_ms = attempt_ms, retry_ms;
     int64_t left = attempt_ms > 0 ? hook->retries : 0;
 
-    for (ms_t pause_ms = PAUSE_FIRST_MS; left > 0 && pause_ms < PAUSE_MAX_MS; pause_ms *= 2, left--)
-        sum_ms = delay_sum(sum_ms, delay_sum(pause_ms, attempt_ms));
+    for (unsigned i = 0; left > 0 && hook_backoff_ms(i) < HOOK_PAUSE_MAX_MS; i++, left--)
+        sum_ms = delay_sum(sum_ms, delay_sum(hook_backoff_ms(i), attempt_ms));
     if (left <= 0)
         return sum_ms;
-    retry_ms = delay_sum(PAUSE_MAX_MS, attempt_ms);
+    retry_ms = delay_sum(HOOK_PAUSE_MAX_MS, attempt_ms);
     return retry_ms >= PROVE_ENDLESS / left ? PROVE_ENDLESS : delay_sum(sum_ms, left * retry_ms);
 }
 
