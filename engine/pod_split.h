@@ -29,6 +29,11 @@ static inline bool spec_knows_pods(const struct spec *s)
     return s->weight_by_pods && s->pods.replicas > 0;
 }
 enum split_mode spec_split_mode(const struct spec *s);
+/* Does a later step take a second tick, because `maxSurge: 0` starts its pods no earlier? */
+static inline bool spec_repeats_steps(const struct spec *s)
+{
+    return s->weight_by_pods && !s->is_worker && spec_split_mode(s) == SPLIT_NO_SURGE;
+}
 struct pod_split spec_pod_split(const struct spec *s, int32_t weight);
 /* The share of the new version at a weight, in percent: the weight, unless spec_knows_pods(). */
 int32_t spec_share(const struct spec *s, int32_t weight);

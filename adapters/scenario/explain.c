@@ -95,7 +95,7 @@ static void explain_pods(struct strbuf *out, const struct spec *spec)
         before = ", ";
     }
     strbuf_addc(out, '\n');
-    if (spec->pods.no_surge && !spec->is_worker && !spec->has_autoscaler)
+    if (spec_repeats_steps(spec))
         strbuf_adds(out, "maxSurge is 0: each later step waits one more tick for its pods\n");
 }
 

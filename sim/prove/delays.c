@@ -56,10 +56,39 @@ static ms_t lost_tick(const struct move *m, const ms_t *hooks_ms, ms_t busy_ms)
                      tick_ms > an->interval_ms ? tick_ms : an->interval_ms);
 }
 
+static bool can_have_slow_ticks(const struct analysis_spec *an, const ms_t *hooks_ms)
+{
+    ms_t sum_ms = 0;
+
+    for (uint32_t i = 0; i < an->hook_count; i++)
+        if (an->hooks[i].type != HOOK_POST_ROLLOUT && an->hooks[i].type != HOOK_EVENT)
+            sum_ms = delay_sum(sum_ms, hooks_ms[i]);
+    return sum_ms > an->interval_ms / 2;
+}
+
+/*
+ * With weight by pods, a later step needs pods that an earlier tick has requested. Without a surge
+ * that is a tick of its own, and so is the one that gives the primary its pods back. After a slow
+ * tick, the next one comes before those pods are ready.
+ */
+static int64_t ticks_for_pods(const struct move *m, const ms_t *hooks_ms)
+{
+    const struct spec *s = m->spec;
+    int32_t from = prove_weight(&m->before->world, s), to = prove_weight(&m->now.world, s);
+
+    if (!s->weight_by_pods || s->is_worker || from == 0)
+        return 0;
+    if (to == 0)
+        return spec_repeats_steps(s) && m->now.world.stored.phase == PHASE_FINALISING;
+    if (to <= from || (spec_knows_pods(s) && spec_pod_split(s, to).canary <= spec_pod_split(s, from).canary))
+        return 0;
+    return spec_repeats_steps(s) + can_have_slow_ticks(&s->analysis, hooks_ms);
+}
+
 struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms)
 {
     const struct spec *s = m->spec;
-    struct move_delay d = {0};
+    struct move_delay d = {.repeats = ticks_for_pods(m, hooks_ms)};
     uint32_t i = 0;
 
     for (uint64_t asked = m->asked; asked != 0; asked >>= 1, i++) {

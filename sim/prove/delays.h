@@ -9,6 +9,7 @@ struct move_delay {
     ms_t hooks_ms; /* for the webhooks that it asks before it decides */
     ms_t after_ms; /* after it has decided: this only delays the next tick that counts */
     ms_t pods_ms;  /* for the primary to scale up before users return to it */
+    int64_t repeats; /* more ticks like it, which find that pods are still missing */
 };
 
 static inline ms_t delay_sum(ms_t a_ms, ms_t b_ms)

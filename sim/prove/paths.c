@@ -221,10 +221,15 @@ static ms_t time_from(const struct graph *g, struct move_delay d, unsigned waits
 
 static int64_t length_with(const struct runs *r, uint32_t edge, int64_t rest)
 {
+    const struct move_delay *d = &label_of(r->g, edge)->delay;
+    ms_t interval_ms = r->g->spec->analysis.interval_ms, length_ms;
+
     if (r->waits == 0 || rest == PROVE_ENDLESS)
         return delay_sum(rest, 1);
-    return delay_sum(time_from(r->g, label_of(r->g, edge)->delay, r->waits, rest),
-                     r->g->spec->analysis.interval_ms);
+    length_ms = delay_sum(time_from(r->g, *d, r->waits, rest), interval_ms);
+    for (int64_t i = 0; i < d->repeats && (r->waits & WAITS_PODS); i++)
+        length_ms = delay_sum(length_ms, d->hooks_ms > interval_ms ? d->hooks_ms : interval_ms);
+    return length_ms;
 }
 
 /* Depth first, with a stack of its own: a run may be as long as a deadline has ticks. */
