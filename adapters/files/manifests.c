@@ -489,11 +489,12 @@ void manifests_release(struct manifests *m)
 /* 0 in the same file, then by the folders between them. */
 static size_t distance(const struct manifests *m, size_t from, size_t to)
 {
-    size_t far = place_distance(m->places[from], m->places[to]);
+    size_t far;
 
-    return strcmp(m->items[from].file, m->items[to].file) == 0 ? 0
-           : far == PLACE_NONE                                 ? far
-                                                               : far + 1;
+    if (strcmp(m->items[from].file, m->items[to].file) == 0)
+        return 0;
+    far = place_distance(m->places[from], m->places[to]);
+    return far == PLACE_NONE ? far : far + 1;
 }
 
 const struct document *manifests_find(const struct manifests *m, const char *kind, const char *ns,

@@ -11,7 +11,7 @@
 struct manifests {
     struct arena *arena;
     struct document *items; /* the sound objects of all files, Lists opened, in order */
-    const char **places;    /* of each of them (adapters/manifest/place.h) */
+    const char **places;    /* of each of them (adapters/manifest/place.h); one file needs none */
     size_t count;
     const struct document *from; /* whose references are followed; NULL = nobody's */
     const char

@@ -5,12 +5,14 @@
 #include <string.h>
 
 #include "adapters/check/check.h"
+#include "adapters/compare/whatif_files.h"
 #include "adapters/manifest/canary.h"
 #include "adapters/scenario/explain.h"
 #include "adapters/scenario/show.h"
 #include "adapters/ui/answer.h"
 #include "adapters/ui/outlook.h"
 #include "adapters/ui/play_parts.h"
+#include "adapters/whatif/load_test.h"
 
 #define ARENA_BYTES (64u << 20)
 #define NODES_MAX 50000 /* aliases make much of little */
@@ -72,48 +74,79 @@ static void add_findings(struct strbuf *out, const struct playing *p)
     check_free(check);
 }
 
-int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
-               const struct document **ret_canary)
+static int parse_all(struct arena *arena, struct diags *diags, const char *yaml,
+                     struct manifests *ret_all)
 {
     const struct node_limits limits = {.nodes_max = NODES_MAX};
     struct documents docs = {0};
     int rc = node_parse_all(arena, diags, PLAY_FILE, yaml, strlen(yaml), &limits, &docs);
 
-    *ret_canary = NULL;
-    for (size_t i = 0; i < docs.count && !*ret_canary; i++)
-        if (document_is(&docs.items[i], "Canary"))
-            *ret_canary = &docs.items[i];
+    *ret_all = (struct manifests){.arena = arena, .items = docs.items, .count = docs.count};
     return rc;
 }
 
-/* Does a webhook have the load tester send requests while the release is judged? Without them a
- * release that no user meets before its promotion would find no values. */
-static bool has_load_test(const struct analysis_spec *a, const cJSON *object)
+int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
+               const struct document **ret_canary)
 {
-    const cJSON *hooks = json_get(json_get(json_get(object, "spec"), "analysis"), "webhooks");
+    struct manifests all;
+    int rc = parse_all(arena, diags, yaml, &all);
 
-    for (uint32_t i = 0; i < a->hook_count; i++) {
-        const cJSON *metadata = json_get(cJSON_GetArrayItem(hooks, (int)i), "metadata");
+    *ret_canary = manifests_canary(&all, NULL, 0);
+    return rc;
+}
 
-        if (a->hooks[i].type == HOOK_ROLLOUT && json_str(metadata, "cmd") &&
-            strcmp(json_str_or(metadata, "type", "cmd"), "cmd") == 0)
-            return true;
+/* Without a load test, a release that no user meets before its promotion would find no values. */
+static void read_load(struct playing *p)
+{
+    const struct spec *spec = &p->canary.spec;
+
+    for (uint32_t i = 0; i < spec->analysis.hook_count; i++) {
+        const struct hook_spec *hook = &spec->analysis.hooks[i];
+        struct load_test load = load_test_of(spec, hook);
+
+        if (load.kind == LOAD_NONE || hook->type != HOOK_ROLLOUT)
+            continue;
+        p->model.load_rps += load.kind == LOAD_UNKNOWN ? PLAY_LOAD : load.kind == LOAD_CANARY ? load.rps : 0;
+        p->model.routed_load_rps += load.kind == LOAD_ROUTED ? load.rps : 0;
+        if (load.kind == LOAD_UNKNOWN)
+            whatif_note(&p->notes, p->arena,
+                        arena_printf(p->arena, "the true load of webhook %s", hook->name),
+                        arena_printf(p->arena,
+                                     "its command sets no rate; %.0f requests a second are assumed",
+                                     PLAY_LOAD));
     }
-    return false;
+}
+
+/* As `coalmine sweep` reads its files. */
+static void read_model(struct playing *p, const struct manifests *all, const struct document *doc)
+{
+    const struct whatif_files files = {p->arena, all, &p->metrics, &p->model, &p->notes, NULL};
+    const struct whatif_source source = {.doc = doc, .canary = p->canary};
+
+    p->model = whatif_model_default();
+    whatif_files_metrics(&files, &source);
+    read_load(p);
+    whatif_files_pods(&files, &p->canary.spec);
+    whatif_files_cookie(&files, &p->canary);
+    if (p->canary.spec.group)
+        whatif_note(&p->notes, p->arena, "the rest of its group", "only one Canary is played here");
 }
 
 static int read_canary(struct playing *p, struct diags *diags)
 {
     struct canary_options options = {.deviations = p->deviations};
     const struct document *doc;
-    int rc = play_parse(p->arena, diags, p->yaml, &doc);
+    struct manifests all;
+    int rc = parse_all(p->arena, diags, p->yaml, &all);
 
     if (rc != 0)
         return rc;
+    doc = manifests_canary(&all, NULL, 0);
     if (!doc) {
         p->why = "there is no Canary of flagger.app/v1beta1 in the text";
         return -ENOENT;
     }
+    options.pods = p->pods = manifests_pods(&all, doc);
     rc = canary_read(p->arena, diags, doc, &options, &p->canary);
     if (rc == 0)
         p->object = node_to_json(doc->root);
@@ -123,8 +156,8 @@ static int read_canary(struct playing *p, struct diags *diags)
                  "200,000 of them in one release";
         return -E2BIG;
     }
-    if (rc == 0 && has_load_test(&p->canary.spec.analysis, p->object))
-        p->load = PLAY_LOAD;
+    if (rc == 0)
+        read_model(p, &all, doc);
     return rc != 0 ? rc : p->object ? 0 : -ENOMEM;
 }
 
@@ -152,6 +185,7 @@ static void add_all(struct strbuf *out, struct playing *p)
         play_release(out, p);
         play_patch(out, p);
         play_chances(out, p);
+        whatif_write_notes_json(out, p->notes);
     } else if (!p->why) {
         p->why = rc == -ENOMEM ? "it is too large to be played" : "fix its errors to play it";
     }

@@ -24,15 +24,14 @@ static uint32_t runs_of(const struct playing *p)
 static int play_many(const struct playing *p, const struct release *release,
                      struct whatif_result *ret)
 {
-    struct whatif_metrics metrics = {0};
     struct whatif_source source = {
-        .file = PLAY_FILE, .object = p->object, .options = {.deviations = p->deviations}};
+        .file = PLAY_FILE, .object = p->object, .options = {.deviations = p->deviations, .pods = p->pods}};
     struct whatif_grid grid = {
         .rps = &p->requests, .rps_count = 1, .errors = &release->errors, .error_count = 1};
     struct whatif_plan plan = {.source = &source,
                                .grid = &grid,
-                               .metrics = &metrics,
-                               .model = whatif_model_default(),
+                               .metrics = &p->metrics,
+                               .model = p->model,
                                .seed = SEED,
                                .runs = runs_of(p),
                                .runs_alone = true,
@@ -48,7 +47,6 @@ static int play_many(const struct playing *p, const struct release *release,
     plan.model.median_ms = release->p99_ms * PLAY_MEDIAN_SHARE;
     plan.model.p99_ms = release->p99_ms;
     plan.model.old_errors = PLAY_GOOD_ERRORS;
-    plan.model.load_rps = p->load;
     rc = whatif_run(&plan, &results, &count);
     if (rc != 0)
         return rc;
@@ -80,8 +78,13 @@ void play_chances(struct strbuf *out, struct playing *p)
 {
     struct release played = {p->errors, p->p99_ms}, other = {PLAY_GOOD_ERRORS, PLAY_GOOD_P99_MS};
     struct whatif_result played_result, other_result;
-    int rc = play_many(p, &played, &played_result);
+    int rc;
 
+    if (whatif_lacks_metric(&p->canary.spec, &p->metrics, false)) {
+        p->why = p->why ? p->why : "chances are not known: they depend on a metric that is not modelled";
+        return;
+    }
+    rc = play_many(p, &played, &played_result);
     if (rc == 0 && !played_result.bad)
         other.errors = PLAY_BAD_ERRORS;
     if (rc == 0)

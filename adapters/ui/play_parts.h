@@ -2,14 +2,14 @@
 #ifndef COALMINE_UI_PLAY_PARTS_H
 #define COALMINE_UI_PLAY_PARTS_H
 
-#include "adapters/manifest/canary.h"
+#include "adapters/whatif/whatif.h"
 
 #define PLAY_FILE "canary.yaml" /* how findings name the text */
 #define PLAY_GOOD_ERRORS 0.001  /* of the old version, and of a release without a fault */
 #define PLAY_BAD_ERRORS 0.05    /* of a release that must not pass */
 #define PLAY_GOOD_P99_MS 250.0
 #define PLAY_MEDIAN_SHARE 0.4 /* of the 99th percentile */
-#define PLAY_LOAD 10.0        /* requests per second of a load test */
+#define PLAY_LOAD 10.0        /* requests per second of a load test that sets no rate */
 
 struct playing {
     struct arena *arena;
@@ -17,7 +17,10 @@ struct playing {
     const char *base; /* the Canary before it was edited; NULL */
     struct deviations deviations;
     double requests, errors, p99_ms; /* requests per second; of the new version */
-    double load;                     /* per second, of a load test that a webhook starts; or 0 */
+    struct whatif_model model;       /* with the load test and the cookie of the Canary */
+    struct whatif_metrics metrics;   /* what their queries mean */
+    struct whatif_note *notes;
+    struct pod_total pods;
     struct canary canary;
     cJSON *object;   /* the Canary */
     size_t ticks;    /* of a good release */

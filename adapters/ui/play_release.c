@@ -53,8 +53,25 @@ static double value_within(const struct metric_spec *m)
                                   : 1;
 }
 
-static cJSON *other_metrics(const struct analysis_spec *a)
+/* A scenario's model gives percent and milliseconds of one version. Other metrics pass. */
+static cJSON *source_of(struct playing *p, const struct metric_spec *m)
 {
+    const struct whatif_metric *known = whatif_find_metric(&p->metrics, &p->canary.spec, m->name);
+    enum policy_metric_kind kind = known && !known->diluted ? known->kind : POLICY_PASSES;
+
+    if (kind == POLICY_SUCCESS_RATE || kind == POLICY_ERROR_RATE)
+        return build_object("model", build_str(kind == POLICY_ERROR_RATE ? "error-rate" : "success-rate"), NULL);
+    if (kind == POLICY_LATENCY)
+        return build_object("model", build_str("latency"), "quantile", cJSON_CreateNumber(known->quantile), NULL);
+    if (known && !known->why_not)
+        whatif_note(&p->notes, p->arena, arena_printf(p->arena, "metric %s in the single release", m->name),
+                    "only the chances follow its query");
+    return cJSON_CreateNumber(value_within(m));
+}
+
+static cJSON *other_metrics(struct playing *p)
+{
+    const struct analysis_spec *a = &p->canary.spec.analysis;
     cJSON *metrics = NULL;
 
     for (uint32_t i = 0; i < a->metric_count; i++) {
@@ -63,7 +80,7 @@ static cJSON *other_metrics(const struct analysis_spec *a)
         if (metric_is_success_rate(m) || metric_is_duration(m))
             continue;
         metrics = metrics ? metrics : build_object(NULL);
-        build_set(metrics, m->name, cJSON_CreateNumber(value_within(m)));
+        build_set(metrics, m->name, source_of(p, m));
     }
     return metrics;
 }
@@ -82,15 +99,15 @@ static cJSON *rollback_hooks(const struct analysis_spec *a)
     return hooks;
 }
 
-static void write_scenario(struct strbuf *out, const struct playing *p)
+static void write_scenario(struct strbuf *out, struct playing *p)
 {
     cJSON *versions = build_object("default", version_of(PLAY_GOOD_ERRORS, PLAY_GOOD_P99_MS), "v2",
                                    version_of(p->errors, p->p99_ms), NULL);
     cJSON *scenario = build_object(
         "profile", build_str(p->profile), "canary", bare_canary(p->object), "model",
         build_object("requests", cJSON_CreateNumber(p->requests), "load",
-                     p->load > 0 ? cJSON_CreateNumber(p->load) : NULL, "versions", versions, NULL),
-        "metrics", other_metrics(&p->canary.spec.analysis), "hooks",
+                     p->model.load_rps > 0 ? cJSON_CreateNumber(p->model.load_rps) : NULL, "versions", versions, NULL),
+        "metrics", other_metrics(p), "hooks",
         rollback_hooks(&p->canary.spec.analysis), "timeline",
         build_list(build_object("at", build_str("0s"), "deploy", build_str("v2"), NULL), NULL),
         NULL);

@@ -42,6 +42,7 @@ export interface Answer {
   scenario?: string | null;
   patch?: string | null;
   chances?: { runs: number; falseRollback: Chance; missedFault: Chance } | null;
+  notModelled?: { what: string; why: string }[];
   why?: string | null;
 }
 

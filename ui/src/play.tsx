@@ -182,6 +182,11 @@ export function Play({ about }: { about: About | null }) {
               </div>
               {run && <Course run={run} />}
               {shown.chances && <Chances chances={shown.chances} />}
+              {shown.notModelled?.map(({ what, why }) => (
+                <p class="soft">
+                  Left out: {what} is not modelled, because {why}.
+                </p>
+              ))}
               {shown.explain && <Ladder explain={shown.explain} />}
               {run && <Happened run={run} />}
             </div>
