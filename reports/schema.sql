@@ -279,6 +279,12 @@ CREATE TABLE IF NOT EXISTS sweeps (
     cells INTEGER NOT NULL
 );
 
+CREATE TABLE IF NOT EXISTS sweep_notes (
+    sweep INTEGER NOT NULL,
+    what TEXT NOT NULL,
+    why TEXT
+);
+
 CREATE TABLE IF NOT EXISTS sweep_cells (
     sweep INTEGER NOT NULL,
     cell INTEGER NOT NULL,

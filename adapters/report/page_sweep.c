@@ -214,6 +214,28 @@ static void add_facts(struct sweep_page *s)
     strbuf_release(&text);
 }
 
+/* Files of version 0.4 lack the table. */
+static void add_notes(struct sweep_page *s)
+{
+    static const char has_table[] = "SELECT count(*) FROM sqlite_schema WHERE name = 'sweep_notes'";
+    struct strbuf *out = page_slot(&s->p, "notes");
+    sqlite3_stmt *st;
+
+    if (drawing_number(&s->p.d, has_table, 0) < 1)
+        return;
+    st = drawing_query(&s->p.d, "SELECT what, why FROM sweep_notes WHERE sweep = ?1 ORDER BY rowid");
+    while (drawing_next(&s->p.d, st)) {
+        const char *why = drawing_column_text(st, 1);
+
+        strbuf_adds(out, *why ? "<li><strong>Left out:</strong> " : "<li>Modelled: ");
+        html_add(out, drawing_column_text(st, 0));
+        strbuf_adds(out, *why ? " is not modelled, because " : "");
+        html_add(out, why);
+        strbuf_adds(out, ".</li>\n");
+    }
+    sqlite3_finalize(st);
+}
+
 static void add_names(struct sweep_page *s)
 {
     struct strbuf *title = page_slot(&s->p, "title"), *kicker = page_slot(&s->p, "kicker");
@@ -339,6 +361,7 @@ int page_sweep(struct strbuf *out, sqlite3 *db, const struct sweep_data *sweep,
     add_names(&s);
     add_headline(&s);
     add_facts(&s);
+    add_notes(&s);
     add_pair(&s);
     add_tables(&s);
     add_pictures(&s);

@@ -10,7 +10,7 @@
 
 struct writer {
     sqlite3 *db;
-    sqlite3_stmt *cell, *weight, *curve;
+    sqlite3_stmt *cell, *weight, *curve, *note;
     int64_t sweep;
 };
 
@@ -155,6 +155,25 @@ static int put_cell(struct writer *w, const cJSON *cell)
     return rc == 0 ? put_fan(w, number, json_get(cell, "fan")) : rc;
 }
 
+/* A note is a text, or says what was left out and why. */
+static int put_notes(struct writer *w, const cJSON *notes)
+{
+    const cJSON *note;
+    int rc = 0;
+
+    cJSON_ArrayForEach(note, notes)
+    {
+        sqlite3_bind_int64(w->note, 1, w->sweep);
+        if (rc == 0)
+            rc = bind(w->note, 2, cJSON_IsString(note) ? note : json_get(note, "what"));
+        if (rc == 0)
+            rc = bind(w->note, 3, json_get(note, "why"));
+        if (rc == 0)
+            rc = put(w->note);
+    }
+    return rc;
+}
+
 static int put_sweep(struct writer *w, const cJSON *head)
 {
     static const char *const members[] = {"canary", "version", "seed", "cellCount"};
@@ -171,7 +190,9 @@ static int put_sweep(struct writer *w, const cJSON *head)
         rc = put(st);
     w->sweep = sqlite3_last_insert_rowid(w->db);
     sqlite3_finalize(st);
-    return rc;
+    if (rc == 0)
+        rc = put_notes(w, json_get(head, "notModelled"));
+    return rc == 0 ? put_notes(w, json_get(head, "modelled")) : rc;
 }
 
 static int prepare(struct writer *w)
@@ -187,7 +208,9 @@ static int prepare(struct writer *w)
         sqlite3_prepare_v2(w->db, "INSERT INTO sweep_weights VALUES (?, ?, ?, ?, ?, ?)", -1,
                            &w->weight, NULL) != SQLITE_OK ||
         sqlite3_prepare_v2(w->db, "INSERT INTO sweep_curve VALUES (?, ?, ?, ?, ?, ?, ?)", -1,
-                           &w->curve, NULL) != SQLITE_OK)
+                           &w->curve, NULL) != SQLITE_OK ||
+        sqlite3_prepare_v2(w->db, "INSERT INTO sweep_notes VALUES (?, ?, ?)", -1, &w->note, NULL) !=
+            SQLITE_OK)
         rc = -EIO;
     strbuf_release(&sql);
     return rc;
@@ -250,6 +273,7 @@ int whatif_write_db(const char *path, const char *json, struct strbuf *reterr)
     sqlite3_finalize(w.cell);
     sqlite3_finalize(w.weight);
     sqlite3_finalize(w.curve);
+    sqlite3_finalize(w.note);
     if (rc == 0 && (rc = store_commit(store)) != 0)
         strbuf_addf(reterr, "%s: %s", path, store_error(store));
     store_close(store);
