@@ -77,8 +77,8 @@ static const char *read_canary(const struct audit *a, struct audit_entry *e, str
                    : "out of memory";
     if (s->source.canary.spec.analysis.metric_count > POLICY_METRICS_MAX)
         return "it has more than six metrics";
-    files =
-        (struct whatif_files){s->arena, &s->manifests, &s->metrics, &s->plan.model, &s->plan.notes};
+    files = (struct whatif_files){s->arena,       &s->manifests,  &s->metrics,
+                                  &s->plan.model, &s->plan.notes, NULL};
     whatif_files_metrics(&files, &s->source);
     s->load_unknown = !whatif_files_load(&files, &s->source.canary.spec);
     whatif_files_cookie(&files, &s->source.canary);

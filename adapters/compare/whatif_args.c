@@ -378,8 +378,9 @@ static bool read_plan(struct whatif_setup *s, const struct args *args)
 static int add_canary(struct whatif_setup *s, const struct args *args, const struct document *doc,
                       const struct canary_options *options)
 {
-    int rc = options ? whatif_source_make(&s->source, s->arena, &s->diags, doc, options)
-                     : whatif_source_join(&s->source, s->arena, &s->diags, doc);
+    int rc = s->source.object
+                 ? whatif_source_join(&s->source, s->arena, &s->diags, doc, options->pods)
+                 : whatif_source_make(&s->source, s->arena, &s->diags, doc, options);
 
     diags_sort(&s->diags);
     for (size_t i = 0; i < s->diags.count; i++)
@@ -391,23 +392,42 @@ static int add_canary(struct whatif_setup *s, const struct args *args, const str
     return rc == 0 ? 0 : rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
 }
 
+/* Returns false if the rate of a load test is not known. */
+static bool read_traffic(const struct whatif_files *files, const struct args *args,
+                         const struct canary *canary)
+{
+    bool known;
+
+    whatif_files_pods(files, &canary->spec);
+    known = args_has(args, "load-rps") || whatif_files_load(files, &canary->spec);
+    if (!args_has(args, "sticky"))
+        whatif_files_cookie(files, canary);
+    return known;
+}
+
+/* `model` has what the options say. */
+static void read_other_traffic(struct whatif_files files, const struct args *args,
+                               struct whatif_model model, struct whatif_source *other)
+{
+    bool known;
+
+    files.model = &model;
+    files.whose = arena_printf(files.arena, " of %s", other->canary.spec.name);
+    known = read_traffic(&files, args, &other->canary);
+    other->traffic = (struct whatif_traffic){model.load_rps, model.routed_load_rps, model.load_ms,
+                                             model.sticky, !known};
+}
+
 /* What the options leave open, the files decide. */
 static int read_files(struct whatif_setup *s, const struct args *args, const struct manifests *all)
 {
-    const struct whatif_files files = {s->arena, all, &s->metrics, &s->plan.model, &s->plan.notes};
+    const struct whatif_model of_options = s->plan.model;
+    const struct whatif_files files = {s->arena, all, &s->metrics, &s->plan.model, &s->plan.notes, NULL};
 
     whatif_files_metrics(&files, &s->source);
-    if (s->source.canary.spec.weight_by_pods)
-        whatif_note(&s->plan.notes, s->arena,
-                    spec_knows_pods(&s->source.canary.spec)
-                        ? "requests spread evenly over the pods of each step; long connections "
-                          "would give the canary fewer"
-                        : "weights as shares, because the files do not say how many pods there are",
-                    NULL);
-    if (!args_has(args, "load-rps"))
-        s->load_unknown = !whatif_files_load(&files, &s->source.canary.spec);
-    if (!args_has(args, "sticky"))
-        whatif_files_cookie(&files, &s->source.canary);
+    s->load_unknown = !read_traffic(&files, args, &s->source.canary);
+    for (size_t i = 0; i < s->source.other_count; i++)
+        read_other_traffic(files, args, of_options, &s->source.others[i]);
     if (s->plan.model.trace && args_has(args, "rps") &&
         (s->grid.rps[0] > 1 || s->grid.rps_count > 1))
         whatif_note(&s->plan.notes, s->arena, "the trace, multiplied by each value of --rps", NULL);
@@ -441,8 +461,12 @@ static int read_canary(struct whatif_setup *s, const struct args *args, const ch
     }
     options.pods = manifests_pods(files, doc);
     rc = add_canary(s, args, doc, &options);
-    for (size_t i = 0; rc == 0 && (other = manifests_canary(files, NULL, i)) != NULL; i++)
-        rc = other == doc ? 0 : add_canary(s, args, other, NULL);
+    for (size_t i = 0; rc == 0 && (other = manifests_canary(files, NULL, i)) != NULL; i++) {
+        if (other == doc || !s->source.canary.spec.group)
+            continue;
+        options.pods = manifests_pods(files, other);
+        rc = add_canary(s, args, other, &options);
+    }
     if (rc == 0 && s->plan.other_errors && s->source.other_count == 0)
         return usage_error(args, "--group-error-rate: the files hold no other member of a group");
     if (!want.name && manifests_canary(&s->manifests, NULL, 1 + s->source.other_count))
@@ -539,6 +563,13 @@ static void tell_unknown(const struct whatif_setup *s, const struct analysis_spe
     }
 }
 
+/* Do users bring the canary no requests, although metrics judge it? */
+static bool needs_load(const struct spec *spec, bool has_steps)
+{
+    return !has_steps && spec->analysis.match_count == 0 && !spec->analysis.mirror &&
+           spec->analysis.metric_count > 0;
+}
+
 bool whatif_is_silent(const struct whatif_setup *s)
 {
     const struct spec *spec = &s->source.canary.spec;
@@ -555,8 +586,14 @@ bool whatif_is_silent(const struct whatif_setup *s)
         else if (strncmp(a->path, "analysis.stepWeight", strlen("analysis.stepWeight")) == 0)
             has_steps = true;
     }
-    return !has_steps && spec->analysis.match_count == 0 && !spec->analysis.mirror &&
-           spec->analysis.metric_count > 0 && s->plan.model.load_rps <= 0;
+    return needs_load(spec, has_steps) && s->plan.model.load_rps <= 0;
+}
+
+static bool is_other_silent(const struct whatif_source *other)
+{
+    const struct spec *spec = &other->canary.spec;
+
+    return needs_load(spec, spec_strategy(spec) == STRATEGY_CANARY) && other->traffic.load_rps <= 0;
 }
 
 void whatif_tell_metrics(const struct whatif_setup *s, const struct args *args)
@@ -569,10 +606,19 @@ void whatif_tell_metrics(const struct whatif_setup *s, const struct args *args)
                 "coalmine %s: no traffic reaches this canary before its promotion: without "
                 "--load-rps every check finds no values\n",
                 verb);
+    for (size_t i = 0; i < s->source.other_count; i++)
+        if (is_other_silent(&s->source.others[i]) && !s->source.others[i].traffic.load_unknown)
+            fprintf(stderr,
+                    "coalmine %s: no traffic reaches the canary of %s before its promotion: "
+                    "without --load-rps it takes the group back\n",
+                    verb, s->source.others[i].canary.spec.name);
 }
 
 bool whatif_is_blind(const struct whatif_setup *s, bool latency)
 {
+    for (size_t i = 0; i < s->source.other_count; i++)
+        if (is_other_silent(&s->source.others[i]) && s->source.others[i].traffic.load_unknown)
+            return true;
     return whatif_lacks_metric(&s->source.canary.spec, &s->metrics, latency) ||
            (s->load_unknown && whatif_is_silent(s));
 }

@@ -9,6 +9,7 @@
 #include "adapters/metrics/query_window.h"
 #include "adapters/router/features.h"
 #include "adapters/whatif/load_test.h"
+#include "engine/pod_split.h"
 
 #define USUAL_SCRAPE_MS 15000
 
@@ -167,7 +168,7 @@ bool whatif_files_load(const struct whatif_files *f, const struct spec *spec)
     for (uint32_t i = 0; i < spec->analysis.hook_count; i++) {
         const struct hook_spec *hook = &spec->analysis.hooks[i];
         struct load_test load = load_test_of(spec, hook);
-        const char *name = arena_printf(f->arena, "the load test of webhook %s", hook->name);
+        const char *name = arena_printf(f->arena, "the load test of webhook %s%s", hook->name, f->whose ? f->whose : "");
 
         if (load.kind == LOAD_UNKNOWN && hook->type == HOOK_ROLLOUT) {
             known = false;
@@ -199,7 +200,29 @@ void whatif_files_cookie(const struct whatif_files *f, const struct canary *cana
     f->model->sticky = both ? STICKY_BOTH : STICKY_CANARY;
     whatif_note(f->notes, f->arena,
                 arena_printf(f->arena,
-                             "the session cookie, which keeps users on %s (--user-rpm %.4g)",
+                             "the session cookie%s, which keeps users on %s (--user-rpm %.4g)",
+                             f->whose ? f->whose : "",
                              both ? "either version" : "the canary", f->model->user_rps * 60),
                 NULL);
+}
+
+void whatif_files_pods(const struct whatif_files *f, const struct spec *spec)
+{
+    const char *whose = f->whose ? f->whose : "";
+
+    if (!spec->weight_by_pods)
+        return;
+    whatif_note(f->notes, f->arena,
+                arena_printf(f->arena,
+                             spec_knows_pods(spec)
+                                 ? "requests spread evenly over the pods of each step%s; long "
+                                   "connections would give the canary fewer"
+                                 : "weights%s as shares, because the files do not say how many "
+                                   "pods there are",
+                             whose),
+                NULL);
+    if (spec_repeats_steps(spec))
+        whatif_note(f->notes, f->arena,
+                    arena_printf(f->arena, "the second tick of each later step%s", whose),
+                    "pods start at once here, also with maxSurge: 0");
 }

@@ -15,6 +15,7 @@ struct whatif_files {
     struct whatif_metrics *metrics; /* those that are there already are the user's word */
     struct whatif_model *model;
     struct whatif_note **notes;
+    const char *whose; /* " of NAME" for another member of the group, or NULL */
 };
 
 /* Of the Canary and the other members of its group. */
@@ -22,5 +23,7 @@ void whatif_files_metrics(const struct whatif_files *f, const struct whatif_sour
 /* Returns false if there is a load test whose rate is not known. */
 bool whatif_files_load(const struct whatif_files *f, const struct spec *spec);
 void whatif_files_cookie(const struct whatif_files *f, const struct canary *canary);
+/* Only notes: the shares of weight by pods come with the spec. */
+void whatif_files_pods(const struct whatif_files *f, const struct spec *spec);
 
 #endif

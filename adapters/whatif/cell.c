@@ -135,7 +135,7 @@ static int decode_member(const struct whatif_plan *plan, size_t member, size_t c
                                         .what = what});
     if (rc == 0)
         rc = canary_read(arena, diags, document_of_json(arena, file, object),
-                         &plan->source->options, ret_canary);
+                         &whatif_member(plan->source, member)->options, ret_canary);
     json_free(object);
     if (rc == -EINVAL)
         blame_axes(plan, arena, axes, diags, before);
@@ -159,8 +159,10 @@ static int decode_cell(const struct whatif_plan *plan, size_t cell, struct arena
         struct canary *other = arena_alloc(arena, sizeof *other);
 
         rc = other ? decode_member(plan, i, cell, arena, diags, other) : -ENOMEM;
-        if (rc == 0 && are_together(r->specs[0], &other->spec))
+        if (rc == 0 && are_together(r->specs[0], &other->spec)) {
+            r->traffic[r->member_count] = &whatif_member(plan->source, i)->traffic;
             r->specs[r->member_count++] = &other->spec;
+        }
     }
     return rc;
 }
@@ -238,12 +240,17 @@ static int take_table(const struct whatif_plan *plan, size_t cell, struct last_t
     return rc;
 }
 
-/* The fault that is swept is in one member alone. The others have the same traffic. */
-static struct whatif_model model_of_others(const struct whatif_plan *plan,
-                                           const struct whatif_model *own)
+/* The fault that is swept is in one member alone. The others have as many users. */
+static struct whatif_model model_of_other(const struct whatif_plan *plan,
+                                          const struct whatif_model *own,
+                                          const struct whatif_traffic *traffic)
 {
     struct whatif_model m = *own;
 
+    m.load_rps = traffic->load_rps;
+    m.routed_load_rps = traffic->routed_load_rps;
+    m.load_ms = traffic->load_ms;
+    m.sticky = traffic->sticky;
     m.errors = m.errors_before = plan->other_errors ? *plan->other_errors : own->old_errors;
     m.onset_ms = m.ramp_ms = m.onset_weight = 0;
     m.slowdown = 1;
@@ -280,9 +287,12 @@ int cell_make_ready(const struct whatif_plan *plan, size_t cell, struct last_tab
         r->model.old_errors = errors_before(plan, r);
     if (model_is_stationary(&r->model) && r->model.onset_weight == 0)
         r->model.errors_before = r->model.errors;
-    r->of_others = model_of_others(plan, &r->model);
+    r->of_others = arena_alloc(r->arena, (r->member_count + 1) * sizeof *r->of_others);
+    rc = rc == 0 && !r->of_others ? -ENOMEM : rc;
+    for (uint32_t i = 1; rc == 0 && i < r->member_count; i++)
+        r->of_others[i - 1] = model_of_other(plan, &r->model, r->traffic[i]);
     if (rc == 0)
-        rc = whatif_group_new(&r->cases, r->policy, r->member_count, &r->model, &r->of_others);
+        rc = whatif_group_new(&r->cases, r->policy, r->member_count, &r->model, r->of_others);
     if (rc != 0)
         cell_release(r);
     return rc;

@@ -11,9 +11,10 @@ struct ready {
     struct canary canary;
     struct policy_options options;
     const struct spec *specs[GROUP_MEMBERS_MAX]; /* its own, then those of its group */
+    const struct whatif_traffic *traffic[GROUP_MEMBERS_MAX]; /* likewise; its own is NULL */
     uint32_t member_count;
     const struct policy *policy; /* one for each spec */
-    struct whatif_model model, of_others;
+    struct whatif_model model, *of_others;
     struct whatif_case *cases;
 };
 

@@ -86,7 +86,7 @@ static bool is_other_bad(const struct whatif_plan *plan, const struct ready *r)
         struct policy_options options;
 
         whatif_choose_metrics(r->specs[i], plan->metrics, &options);
-        if (is_bad(&r->policy[i], &r->of_others, whatif_allowed_errors(r->specs[i], &options)))
+        if (is_bad(&r->policy[i], &r->of_others[i - 1], whatif_allowed_errors(r->specs[i], &options)))
             return true;
     }
     return false;
@@ -135,7 +135,7 @@ static int conclude(const struct whatif_plan *plan, size_t cell, const struct re
     out->bad = is_bad(r->policy, &r->model, out->allowed_errors) || is_other_bad(plan, r);
     out->wait = window_wait_of(r->specs, r->member_count);
     out->others = r->member_count - 1;
-    out->other_errors = r->of_others.errors;
+    out->other_errors = r->member_count > 1 ? r->of_others->errors : 0;
     out->interval_s = (double)interval / 1000;
     out->best_s = best_seconds(r);
     extra = out->bad_mean;

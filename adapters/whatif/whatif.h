@@ -15,6 +15,14 @@
 
 /* ---- where specs come from ---- */
 
+/* What a Canary adds to the traffic of a model (sim/models/models.h). */
+struct whatif_traffic {
+    double load_rps, routed_load_rps;
+    ms_t load_ms;
+    enum model_sticky sticky;
+    bool load_unknown; /* a load test sets no rate */
+};
+
 struct whatif_source {
     const char *file; /* as the user typed it */
     const struct document *doc; /* borrowed */
@@ -23,6 +31,7 @@ struct whatif_source {
     struct canary canary;         /* what it says, read with these */
     struct whatif_source *others; /* the other members of its group */
     size_t other_count;
+    struct whatif_traffic traffic; /* of such another member; the first has the plan's model */
 };
 /* Member 0 is the Canary itself. */
 static inline const struct whatif_source *whatif_member(const struct whatif_source *s, size_t n)
@@ -37,7 +46,7 @@ int whatif_source_make(struct whatif_source *ret_source, struct arena *arena, st
                        const struct document *doc, const struct canary_options *options);
 /* Add this Canary if it is another member of the group. As above, or -E2BIG. */
 int whatif_source_join(struct whatif_source *s, struct arena *arena, struct diags *diags,
-                       const struct document *doc);
+                       const struct document *doc, struct pod_total pods);
 void whatif_source_release(struct whatif_source *s);
 
 /* One axis: `analysis.threshold=1..10`, `analysis.interval=10s,1m`,

@@ -222,7 +222,7 @@ int whatif_group_new(struct whatif_case **ret_case, const struct policy *policie
     for (uint32_t i = 0; i < count; i++)
         tick_ms = common_divisor(tick_ms, policies[i].spec->analysis.interval_ms);
     for (uint32_t i = count; rc == 0 && i-- > 0;)
-        rc = add_member(&list, &policies[i], i == 0 ? model : of_others, tick_ms);
+        rc = add_member(&list, &policies[i], i == 0 ? model : &of_others[i - 1], tick_ms);
     if (rc != 0)
         whatif_case_free(list);
     else

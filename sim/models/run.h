@@ -60,7 +60,8 @@ int whatif_case_new(struct whatif_case **ret_case, const struct policy *policy,
                     const struct whatif_model *model);
 /*
  * The same for the first of `count` members, whose tables are made for a group. The others serve
- * traffic of their own. They count only by holding the first one up and by taking it back.
+ * traffic of their own, with one model each in `of_others`. They count only by holding the first
+ * one up and by taking it back.
  */
 int whatif_group_new(struct whatif_case **ret_case, const struct policy *policies, uint32_t count,
                      const struct whatif_model *model, const struct whatif_model *of_others);

@@ -219,7 +219,8 @@ START_TEST(false_alarms_of_the_members_are_independent)
     ck_assert_int_eq(whatif_sum(c, &exact), 0);
     whatif_case_free(c);
     make_tables(tables);
-    ck_assert_int_eq(whatif_group_new(&c, tables, MEMBERS, &model, &model), 0);
+    ck_assert_int_eq(
+        whatif_group_new(&c, tables, MEMBERS, &model, (struct whatif_model[]){model, model}), 0);
     ck_assert_int_eq(whatif_tally_init(&tally, whatif_ticks_max(c), false), 0);
     whatif_play(c, 1, 0, 40000, &tally);
     ck_assert(exact.promote > 0.6 && exact.promote < 0.9);
