@@ -59,8 +59,9 @@ uint64_t annotation_facts(const struct move *m)
         facts |= MOVE_REVERTING;
     if (was->applied == was->promoted && (m->before->world.memory & MEMORY_PRIMARY_AHEAD))
         facts |= MOVE_REPAIRING;
+    /* A rollback webhook ends its tick before a crash of that tick is counted. */
     if (m->spec->git_secret && (was->failed_checks > 0 || m->before->rollout.failed_unsaved > 0 ||
-                                (m->facts & MOVE_FAILED)))
+                                (m->facts & (MOVE_FAILED | MOVE_CALLED_BACK)) == MOVE_FAILED))
         facts |= MOVE_HAS_FAILED;
     if (m->cause == BY_APPROVE && m->now.world.stored.stage != RELEASE_APPROVED)
         facts |= MOVE_COMMAND; /* it was refused or not stored, and opens nothing */

@@ -11,7 +11,7 @@
 /* A time, with more and more of what the Canary can wait for. */
 struct timing {
     int64_t ticks;
-    ms_t plain_ms, with_hooks_ms, with_pods_ms, all_ms;
+    ms_t plain_ms, with_hooks_ms, with_pods_ms, with_samples_ms, all_ms;
 };
 
 static bool has_retries(const struct analysis_spec *an)
@@ -29,6 +29,16 @@ enum time_start {
     FROM_RELEASE, /* the tick that finds it, which may be outside the windows */
 };
 
+static ms_t wait_for_samples(const struct claiming *c)
+{
+    int64_t checks = delay_checks_for_samples(c->spec);
+    ms_t tick_ms = graph_longest_delay(c->graph).hooks_ms;
+
+    if (tick_ms < c->spec->analysis.interval_ms)
+        tick_ms = c->spec->analysis.interval_ms;
+    return checks > 0 && tick_ms >= PROVE_ENDLESS / checks ? PROVE_ENDLESS : checks * tick_ms;
+}
+
 static struct timing measure(struct claiming *c, const struct question *q, enum time_start from)
 {
     ms_t interval_ms = c->spec->analysis.interval_ms, window_ms;
@@ -36,7 +46,7 @@ static struct timing measure(struct claiming *c, const struct question *q, enum 
     struct timing t = {.ticks = paths_longest(c->graph, q)};
 
     t.plain_ms = t.ticks >= PROVE_ENDLESS / interval_ms ? PROVE_ENDLESS : t.ticks * interval_ms;
-    t.all_ms = t.with_pods_ms = t.with_hooks_ms = t.plain_ms;
+    t.all_ms = t.with_samples_ms = t.with_pods_ms = t.with_hooks_ms = t.plain_ms;
     if (t.ticks == PATHS_NONE || t.plain_ms == PROVE_ENDLESS)
         return t;
     if (c->spec->analysis.hook_count > 0)
@@ -44,6 +54,7 @@ static struct timing measure(struct claiming *c, const struct question *q, enum 
     t.all_ms = t.with_pods_ms = c->spec->has_autoscaler || c->spec->weight_by_pods
                                     ? paths_slowest(c->graph, q, waits | WAITS_PODS)
                                     : t.with_hooks_ms;
+    t.all_ms = t.with_samples_ms = delay_sum(t.all_ms, from == FROM_RELEASE ? wait_for_samples(c) : 0);
     window_ms = from == FROM_RELEASE ? delay_of_windows(c->spec) : 0;
     /* A release can begin, miss the window before its first step, and begin again in the next. */
     if (window_ms > 0)
@@ -83,7 +94,11 @@ static void say_waits(struct claiming *c, const struct timing *t)
                   c->spec->weight_by_pods ? "pods to start" : "the primary to scale up");
         before = " and ";
     }
-    if (t->all_ms > t->with_pods_ms)
+    if (t->with_samples_ms > t->with_pods_ms) {
+        claim_say(c, "%s%t for a judge's first samples", before, t->with_samples_ms - t->with_pods_ms);
+        before = " and ";
+    }
+    if (t->all_ms > t->with_samples_ms)
         claim_say(c, "%sthe wait for a window", before);
     if (t->all_ms > t->plain_ms)
         claim_say(c, "; %t without)", t->plain_ms);
@@ -230,7 +245,7 @@ static void claim_max_weight(struct claiming *c)
         return;
     weight = spec_share(c->spec, (int32_t)heaviest);
     at_once = at_once >= 0 ? spec_share(c->spec, (int32_t)at_once) : at_once;
-    /* Until the operator sees a push, the newer version has the users of the one before it. */
+    /* A newer config keeps the users until the next tick, and a newer image while they wait for pods. */
     c->graph->left_out |= MOVE_NEW_VERSION;
     c->claim->value = weight;
     c->claim->percent_if_bad = at_once >= 0 ? at_once : weight;
@@ -393,6 +408,11 @@ static void claim_healthy(struct claiming *c)
         (struct time_words){"a healthy release is done within %t of its first tick",
                             "a healthy release takes %t",
                             "a healthy release comes to a standstill, and is never done"});
+    if (c->claim->verdict == CLAIM_HOLDS && c->text.len > 0 &&
+        delay_checks_for_samples(c->spec) >= spec_unjudged_checks(c->spec)) {
+        claim_say(c, "; the progress deadline may end it before a judge has two samples");
+        claim_doubt(c);
+    }
 }
 
 static void claim_ends(struct claiming *c)

@@ -108,6 +108,23 @@ struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms)
     return d;
 }
 
+/* A Mann-Whitney judge needs two samples, and gets one for each window since the first check. */
+int64_t delay_checks_for_samples(const struct spec *spec)
+{
+    const struct analysis_spec *an = &spec->analysis;
+    int64_t most = 0;
+
+    for (uint32_t i = 0; i < an->metric_count && !spec->skip_analysis; i++) {
+        const struct metric_spec *m = &an->metrics[i];
+        ms_t window_ms = metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
+        int64_t checks = spec_checks_until(window_ms, an->interval_ms) - 1;
+
+        if (m->judge.kind == JUDGE_MANN_WHITNEY && !m->observe_only && checks > most)
+            most = checks;
+    }
+    return most;
+}
+
 /* The longest wait begins just after the last moment at which a release fits into a window. */
 ms_t delay_of_windows(const struct spec *spec)
 {

@@ -1,4 +1,4 @@
-/* sim/prove/delays.h — the waits that a Canary declares: webhooks, its autoscaler, its windows. */
+/* sim/prove/delays.h — the waits that a Canary declares: webhooks, pods, judges, windows. */
 #ifndef COALMINE_SIM_PROVE_DELAYS_H
 #define COALMINE_SIM_PROVE_DELAYS_H
 
@@ -23,6 +23,8 @@ ms_t delay_of_attempt(const struct hook_spec *hook);
 ms_t delay_of_hook(const struct hook_spec *hook);
 /* `hooks_ms` has delay_of_hook() for each webhook of the Canary. */
 struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms);
+/* How many checks of every analysis wait, because a judge has too few samples yet. */
+int64_t delay_checks_for_samples(const struct spec *spec);
 /* The longest wait for a window in a year, changes of the clock included. */
 ms_t delay_of_windows(const struct spec *spec);
 

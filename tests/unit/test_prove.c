@@ -26,6 +26,9 @@
 #define SCALED                                                                                     \
     CANARY(STEPS METRIC, "autoscalerRef: {apiVersion: autoscaling/v2, kind: "                      \
                          "HorizontalPodAutoscaler, name: podinfo}")
+#define SAMPLED(window) \
+    CANARY(STEPS "metrics: [{name: request-success-rate, interval: " window ", thresholdRange: {min: 99}}]", \
+           "annotations: {coalmine.dev/judge.request-success-rate: mann-whitney}")
 #define STICKY CANARY(STEPS METRIC "sessionAffinity: {cookieName: c}", "")
 #define FLAGGER "profile: flagger-1.44\n"
 
@@ -87,6 +90,11 @@ static const struct {
     {CANARY(STEPS METRIC "webhooks: [" HOOK("rollout") "]", "annotations: {coalmine.dev/rollback: at-once}"), "gone-within", CLAIM_HOLDS, MINUTES(2) + 10000},
     {TIMED("post-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(6)},
     {TIMED("confirm-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(10 + 1 + 5)}, /* the next tick comes before the pods */
+    /* The first check has one sample. With a window of 5m, the sixth has two. */
+    {ANNOTATED("judge.request-success-rate: mann-whitney"), "done-within", CLAIM_HOLDS, MINUTES(6 + 1)},
+    {SAMPLED("5m"), "done-within", CLAIM_HOLDS, MINUTES(6 + 5)},
+    {SAMPLED("15m"), "done-within", CLAIM_UNDECIDED, MINUTES(6 + 15)},
+    {CANARY(STEPS METRIC "webhooks: [" HOOK("rollback") "]", "annotations: {coalmine.dev/git-path: app, coalmine.dev/git-secret: git}"), "git-revert", CLAIM_HOLDS, 0},
     {SCALED, "gone-within", CLAIM_HOLDS, MINUTES(4)},
     /* From 23:54 until 0:00 six days later, with the hour that the autumn adds; a tick; two releases. */
     {ANNOTATED("window: Mon Europe/Berlin"), "done-within", CLAIM_HOLDS, MINUTES(6 + (6 * 24 + 1) * 60 + 1 + 2 * 6)},
@@ -115,6 +123,23 @@ START_TEST(claims_have_the_numbers_of_the_policy)
 
     ck_assert_msg(c->verdict == numbers[_i].verdict && c->value == numbers[_i].value, "%s",
                   c->text);
+}
+END_TEST
+
+START_TEST(without_a_surge_each_later_step_and_the_end_take_a_tick_more)
+{
+    struct spec spec;
+    ms_t with_surge_ms;
+
+    policy_open(&policy, "canary.yaml", CANARY(STEPS METRIC, "provider: kubernetes, annotations: {coalmine.dev/weight-by: pods}"));
+    spec = *policy.canary.spec;
+    spec.pods = (struct pod_total){.replicas = 10};
+    prove(&spec, &options, &proof);
+    with_surge_ms = proof_claim(&proof, "done-within")->value;
+    proof_release(&proof);
+    spec.pods.no_surge = true;
+    prove(&spec, &options, &proof);
+    ck_assert_int_eq(proof_claim(&proof, "done-within")->value, with_surge_ms + MINUTES(2 + 1));
 }
 END_TEST
 
@@ -342,6 +367,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("claims", .setup = setup, .teardown = teardown),
     TEST_EACH(claims_have_the_numbers_of_the_policy, numbers),
+    TEST(without_a_surge_each_later_step_and_the_end_take_a_tick_more),
     TEST(a_webhook_without_a_timeout_can_hold_users_for_good),
     TEST(the_story_of_a_slow_webhook_takes_its_time),
     TEST_TIMES(the_time_of_a_webhook_is_what_the_operator_allows_it, 9),
