@@ -357,6 +357,10 @@ static void derive(struct reader *r, const struct canary_options *o, struct spec
     s->analysis.threshold = canary_threshold(s->analysis.threshold);
     if (!s->analysis.present)
         s->skip_analysis = true;
+    /* An A/B test of ingress-nginx has no weights, so a promotion by steps would never end. */
+    if (strcmp(s->provider, "nginx") == 0 && spec_strategy(s) == STRATEGY_AB &&
+        s->analysis.step_weight_promotion > 0 && deviates(s, FINISH_PROMOTION))
+        s->analysis.step_weight_promotion = 0;
 }
 
 static void read_spec(struct reader *r, const struct node *map, struct spec *s,
