@@ -44,6 +44,13 @@ static bool gives_more(const struct move *m)
            prove_weight(&m->now.world, m->spec) > prove_weight(&m->before->world, m->spec);
 }
 
+/* A rollback webhook can end a tick before its crash is counted. One that was counted is saved. */
+static bool has_failed_a_check(const struct move *m)
+{
+    return m->before->world.stored.failed_checks > 0 || m->before->rollout.failed_unsaved > 0 ||
+           (m->facts & (MOVE_FAILED | MOVE_CALLED_BACK)) == MOVE_FAILED;
+}
+
 uint64_t annotation_facts(const struct move *m)
 {
     const struct status *was = &m->before->world.stored;
@@ -59,9 +66,7 @@ uint64_t annotation_facts(const struct move *m)
         facts |= MOVE_REVERTING;
     if (was->applied == was->promoted && (m->before->world.memory & MEMORY_PRIMARY_AHEAD))
         facts |= MOVE_REPAIRING;
-    /* A rollback webhook ends its tick before a crash of that tick is counted. */
-    if (m->spec->git_secret && (was->failed_checks > 0 || m->before->rollout.failed_unsaved > 0 ||
-                                (m->facts & (MOVE_FAILED | MOVE_CALLED_BACK)) == MOVE_FAILED))
+    if (m->spec->git_secret && has_failed_a_check(m))
         facts |= MOVE_HAS_FAILED;
     if (m->cause == BY_APPROVE && m->now.world.stored.stage != RELEASE_APPROVED)
         facts |= MOVE_COMMAND; /* it was refused or not stored, and opens nothing */
@@ -235,16 +240,30 @@ void claim_window(struct claiming *c)
         claim_say(c, "no release takes its first step outside its windows");
 }
 
+static bool has_rollback_hook(const struct analysis_spec *an)
+{
+    for (uint32_t i = 0; i < an->hook_count; i++)
+        if (an->hooks[i].type == HOOK_ROLLBACK)
+            return true;
+    return false;
+}
+
 void claim_git_revert(struct claiming *c)
 {
     const struct question missing = {
         .without = MOVE_UNREAD,
         .move = {.need = MOVE_ROLLED_BACK | MOVE_WAS_ANALYSED | MOVE_HAS_FAILED,
-                 .never = MOVE_ASKS_GIT}};
+                 .never = MOVE_ASKS_GIT | MOVE_CALLED_BACK}};
+    /* A rollback webhook does not wait for a failed check whose save was lost. */
+    const struct question called_back = {
+        .without = MOVE_UNREAD | MOVE_CALL_FAILED,
+        .move = {.need = missing.move.need | MOVE_CALLED_BACK, .never = MOVE_ASKS_GIT}};
+    const char *unnoticed = "a failed version can stay in Git unnoticed";
     const struct question unfair = {.move = {.need = MOVE_ASKS_GIT, .never = MOVE_HAS_FAILED}};
     const struct question needless = {.move = {.need = MOVE_ASKS_GIT, .never = MOVE_ROLLED_BACK}};
 
-    if (c->spec->git_secret && never(c, missing, "a failed version can stay in Git unnoticed") &&
+    if (c->spec->git_secret && never(c, missing, unnoticed) &&
+        (!has_rollback_hook(&c->spec->analysis) || never(c, called_back, unnoticed)) &&
         never(c, needless, "a revert in Git can be asked for without a rollback") &&
         never(c, unfair, "a revert in Git can be asked for although no check has failed"))
         claim_say(c, "a revert in Git is asked for with each rollback after a failed check, and at "

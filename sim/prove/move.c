@@ -253,6 +253,7 @@ static void perform(struct move *m, struct answer *out)
     } else if (q->kind == ASK_SAVE) {
         status_apply(&w->stored, &q->save, m->spec, w->target, w->configs, PROVE_NOW_MS);
         w->memory = q->save.memory;
+        m->facts |= m->spec->git_secret && w->stored.failed_checks > 0 ? MOVE_HAS_FAILED : 0;
         w->copied &= prove_is_taken_over(w) && (phase_facts[w->stored.phase] & F_ANALYSING);
         m->facts |= rollout_wants_git_revert(&m->now.rollout, m->spec) ? MOVE_ASKS_GIT : 0;
     }

@@ -28,7 +28,7 @@
                          "HorizontalPodAutoscaler, name: podinfo}")
 #define SAMPLED(window) \
     CANARY(STEPS "metrics: [{name: request-success-rate, interval: " window ", thresholdRange: {min: 99}}]", \
-           "annotations: {coalmine.dev/judge.request-success-rate: mann-whitney}")
+           "annotations: {coalmine.dev/judge.request-success-rate: mann-whitney}") "metrics: {request-success-rate: good}\n"
 #define STICKY CANARY(STEPS METRIC "sessionAffinity: {cookieName: c}", "")
 #define FLAGGER "profile: flagger-1.44\n"
 
@@ -91,7 +91,7 @@ static const struct {
     {TIMED("post-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(6)},
     {TIMED("confirm-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(10 + 1 + 5)}, /* the next tick comes before the pods */
     /* The first check has one sample. With a window of 5m, the sixth has two. */
-    {ANNOTATED("judge.request-success-rate: mann-whitney"), "done-within", CLAIM_HOLDS, MINUTES(6 + 1)},
+    {SAMPLED("1m"), "done-within", CLAIM_HOLDS, MINUTES(6 + 1)},
     {SAMPLED("5m"), "done-within", CLAIM_HOLDS, MINUTES(6 + 5)},
     {SAMPLED("15m"), "done-within", CLAIM_UNDECIDED, MINUTES(6 + 15)},
     {CANARY(STEPS METRIC "webhooks: [" HOOK("rollback") "]", "annotations: {coalmine.dev/git-path: app, coalmine.dev/git-secret: git}"), "git-revert", CLAIM_HOLDS, 0},
