@@ -213,4 +213,35 @@ got=$("$coalmine" merge "$work"/t0 "$work"/s[12] 2>&1)
 echo text >"$work/foreign.db"
 got=$("$coalmine" merge "$work"/s[012] --db "$work/foreign.db" 2>&1)
 [ $? -eq 4 ] && [ "$(cat "$work/foreign.db")" = text ] || fail "merge into another file: $got"
+
+# ---- each member of a group has its own load test, and the page says what was left out ----
+member() { # NAME COMMAND
+    cat <<EOF
+---
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: $1, annotations: {coalmine.dev/group: shop}}
+spec:
+  provider: istio
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: $1}
+  service: {port: 80}
+  analysis:
+    interval: 1m
+    threshold: 2
+    iterations: 3
+    metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}, {name: depth, query: 'sum(depth{app="$1"})', thresholdRange: {max: 5}}]
+    webhooks: [{name: load, url: "http://loadtester.test/", metadata: {cmd: "$2 http://$1-canary/"}}]
+EOF
+}
+group() { # THE OTHER'S COMMAND, OPTION...
+    { member web 'hey -z 1m -q 10 -c 2' && member pay "$1"; } >"$work/group.yaml"
+    "$coalmine" sweep "$work/group.yaml" --rps 5 --error-rate 0 --runs 100 -o json "${@:2}" 2>/dev/null
+}
+same 'a member with load' "$(group 'hey -z 1m -q 5 -c 1' --db "$work/notes.db" | jq '.cells[0].rollback.count')" 0
+same 'a member without' "$(group echo | jq '.cells[0].rollback.count')" 100
+same 'a member with unknown load' "$(group 'hey -z 1m' | jq 'has("cells")')" false
+if command -v gnuplot >/dev/null; then
+    "$coalmine" report "$work/notes.db" -o "$work/notes.html" || fail "a page with notes: exit $?"
+    grep -q 'Left out:</strong> metric depth of pay is not modelled' "$work/notes.html" || fail 'the page hides what was left out'
+fi
 exit $failed

@@ -119,6 +119,33 @@ question '{}' "$dir/silent.yaml"
 post "$url/api/v1/play" >/dev/null
 [ "$(jq -r .run.canaries[0].phase "$dir/body")" = Failed ] && ok 'without one there are none' || fail "no load test: $(jq -c .run.canaries "$dir/body")"
 
+# A MetricTemplate of the text counts. One that is not understood gives no chances.
+templated() { # QUERY
+    cat >"$dir/templated.yaml" <<EOF
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: shop}
+spec:
+  provider: istio
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}
+  service: {port: 80}
+  analysis: {interval: 1m, threshold: 2, stepWeight: 10, maxWeight: 50, metrics: [{name: own, interval: 1m, templateRef: {name: own}, thresholdRange: {max: 1}}]}
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: own}
+spec: {provider: {type: prometheus, address: "http://prometheus.test"}, query: '$1'}
+EOF
+    question '{errors: 0.05}' "$dir/templated.yaml"
+    post "$url/api/v1/play" >/dev/null
+}
+templated '100 * sum(rate(calls{app="shop",code=~"5.."}[1m])) / sum(rate(calls{app="shop"}[1m]))'
+[ "$(jq '.run.canaries[0].phase == "Failed" and .chances.missedFault.p < 0.05' "$dir/body")" = true ] && ok 'an error rate of a template sees errors' ||
+    fail "a template: $(jq -c '[.why, .run.canaries, .chances]' "$dir/body")"
+templated 'sum(queue_depth{app="shop"})'
+[ "$(jq '(has("chances") | not) and .notModelled[0].what == "metric own"' "$dir/body")" = true ] && ok 'what is not modelled gets no figure' ||
+    fail "an unknown query: $(jq -c '[.why, .notModelled, .chances]' "$dir/body")"
+
 question '{errors: 0.05, profile: "flagger-1.44"}' docs/whatif/istio.yaml
 post "$url/api/v1/play" >/dev/null
 [ "$(jq -r '[.run.profile, .run.canaries[0].phase] | join(" ")' "$dir/body")" = 'flagger-1.44 Failed' ] && ok 'a bad release is rolled back' ||
