@@ -31,8 +31,13 @@ static bool has_member(const struct whatif_source *s, const struct spec *spec)
 static bool is_in_group(struct arena *arena, const struct document *doc, const char *key)
 {
     cJSON *object = node_to_json(doc->root);
-    const char *own = object ? group_key_of(arena, object) : NULL;
+    cJSON *metadata = json_get(object, "metadata");
+    const char *own = NULL;
 
+    if (metadata) { /* a file may leave the namespace out */
+        json_set(metadata, "namespace", cJSON_CreateString(document_namespace(doc)));
+        own = group_key_of(arena, object);
+    }
     json_free(object);
     return own && strcmp(own, key) == 0;
 }
