@@ -1,4 +1,5 @@
-/* engine/hook_time.h — how long a webhook may take. The operator waits so long, and the prover counts it. */
+/* engine/hook_time.h — how long a webhook may take. The operator waits so long, and the prover
+ * counts it. */
 #ifndef COALMINE_ENGINE_HOOK_TIME_H
 #define COALMINE_ENGINE_HOOK_TIME_H
 

@@ -46,7 +46,7 @@ plants: $(BUILD)/plants
 	@$(BUILD)/plants
 
 # ---- the rules of the engine, proved for every Canary of scenarios/ and for random ones ------------------------
-$(BUILD)/proofs: $(call obj,tests/proofs/proofs.c tests/support/policies.c) $(LIBS)
+$(BUILD)/proofs: $(call obj,$(wildcard tests/proofs/*.c) tests/support/policies.c) $(LIBS)
 	$(LINK) $^ $(LDLIBS_ALL)
 # 10,000 of them, and one small Canary of each kind with two mishaps: about 15 minutes of one core, which make -j shares out
 PROOF_PARTS := $(addprefix proofs-,0 1 2 3 4 5 6 7 8 9)
@@ -56,7 +56,7 @@ proofs: proofs-small $(PROOF_PARTS) ; @$(BUILD)/proofs 1 1 0 $$(find scenarios -
 $(PROOF_PARTS): proofs-%: $(BUILD)/proofs ; @$< 1 $*000 $*999
 
 # ---- the claims of the prover, attacked by the real operator -------------------------------------------------
-$(BUILD)/attack: $(call obj,$(wildcard tests/claims/*.c) tests/support/policies.c) $(LIBS)
+$(BUILD)/attack: $(call obj,$(wildcard tests/claims/*.c) tests/proofs/sound.c tests/support/policies.c) $(LIBS)
 	$(LINK) $^ $(LDLIBS_ALL)
 # 1,000 random Canaries with ten lives each, which make -j shares out
 ATTACK_PARTS := $(addprefix attack-,0 1 2 3 4 5 6 7 8 9)

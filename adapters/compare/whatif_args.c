@@ -422,7 +422,8 @@ static void read_other_traffic(struct whatif_files files, const struct args *arg
 static int read_files(struct whatif_setup *s, const struct args *args, const struct manifests *all)
 {
     const struct whatif_model of_options = s->plan.model;
-    const struct whatif_files files = {s->arena, all, &s->metrics, &s->plan.model, &s->plan.notes, NULL};
+    const struct whatif_files files = {s->arena,       all, &s->metrics, &s->plan.model,
+                                       &s->plan.notes, NULL};
 
     whatif_files_metrics(&files, &s->source);
     s->load_unknown = !read_traffic(&files, args, &s->source.canary);

@@ -168,7 +168,8 @@ bool whatif_files_load(const struct whatif_files *f, const struct spec *spec)
     for (uint32_t i = 0; i < spec->analysis.hook_count; i++) {
         const struct hook_spec *hook = &spec->analysis.hooks[i];
         struct load_test load = load_test_of(spec, hook);
-        const char *name = arena_printf(f->arena, "the load test of webhook %s%s", hook->name, f->whose ? f->whose : "");
+        const char *name = arena_printf(f->arena, "the load test of webhook %s%s", hook->name,
+                                        f->whose ? f->whose : "");
 
         if (load.kind == LOAD_UNKNOWN && hook->type == HOOK_ROLLOUT) {
             known = false;
@@ -201,8 +202,8 @@ void whatif_files_cookie(const struct whatif_files *f, const struct canary *cana
     whatif_note(f->notes, f->arena,
                 arena_printf(f->arena,
                              "the session cookie%s, which keeps users on %s (--user-rpm %.4g)",
-                             f->whose ? f->whose : "",
-                             both ? "either version" : "the canary", f->model->user_rps * 60),
+                             f->whose ? f->whose : "", both ? "either version" : "the canary",
+                             f->model->user_rps * 60),
                 NULL);
 }
 

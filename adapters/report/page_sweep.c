@@ -223,7 +223,8 @@ static void add_notes(struct sweep_page *s)
 
     if (drawing_number(&s->p.d, has_table, 0) < 1)
         return;
-    st = drawing_query(&s->p.d, "SELECT what, why FROM sweep_notes WHERE sweep = ?1 ORDER BY rowid");
+    st =
+        drawing_query(&s->p.d, "SELECT what, why FROM sweep_notes WHERE sweep = ?1 ORDER BY rowid");
     while (drawing_next(&s->p.d, st)) {
         const char *why = drawing_column_text(st, 1);
 

@@ -106,7 +106,9 @@ static void read_load(struct playing *p)
 
         if (load.kind == LOAD_NONE || hook->type != HOOK_ROLLOUT)
             continue;
-        p->model.load_rps += load.kind == LOAD_UNKNOWN ? PLAY_LOAD : load.kind == LOAD_CANARY ? load.rps : 0;
+        p->model.load_rps += load.kind == LOAD_UNKNOWN  ? PLAY_LOAD
+                             : load.kind == LOAD_CANARY ? load.rps
+                                                        : 0;
         p->model.routed_load_rps += load.kind == LOAD_ROUTED ? load.rps : 0;
         if (load.kind == LOAD_UNKNOWN)
             whatif_note(&p->notes, p->arena,

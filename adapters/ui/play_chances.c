@@ -24,8 +24,9 @@ static uint32_t runs_of(const struct playing *p)
 static int play_many(const struct playing *p, const struct release *release,
                      struct whatif_result *ret)
 {
-    struct whatif_source source = {
-        .file = PLAY_FILE, .object = p->object, .options = {.deviations = p->deviations, .pods = p->pods}};
+    struct whatif_source source = {.file = PLAY_FILE,
+                                   .object = p->object,
+                                   .options = {.deviations = p->deviations, .pods = p->pods}};
     struct whatif_grid grid = {
         .rps = &p->requests, .rps_count = 1, .errors = &release->errors, .error_count = 1};
     struct whatif_plan plan = {.source = &source,
@@ -81,7 +82,8 @@ void play_chances(struct strbuf *out, struct playing *p)
     int rc;
 
     if (whatif_lacks_metric(&p->canary.spec, &p->metrics, false)) {
-        p->why = p->why ? p->why : "chances are not known: they depend on a metric that is not modelled";
+        p->why =
+            p->why ? p->why : "chances are not known: they depend on a metric that is not modelled";
         return;
     }
     rc = play_many(p, &played, &played_result);

@@ -60,11 +60,14 @@ static cJSON *source_of(struct playing *p, const struct metric_spec *m)
     enum policy_metric_kind kind = known && !known->diluted ? known->kind : POLICY_PASSES;
 
     if (kind == POLICY_SUCCESS_RATE || kind == POLICY_ERROR_RATE)
-        return build_object("model", build_str(kind == POLICY_ERROR_RATE ? "error-rate" : "success-rate"), NULL);
+        return build_object(
+            "model", build_str(kind == POLICY_ERROR_RATE ? "error-rate" : "success-rate"), NULL);
     if (kind == POLICY_LATENCY)
-        return build_object("model", build_str("latency"), "quantile", cJSON_CreateNumber(known->quantile), NULL);
+        return build_object("model", build_str("latency"), "quantile",
+                            cJSON_CreateNumber(known->quantile), NULL);
     if (known && !known->why_not)
-        whatif_note(&p->notes, p->arena, arena_printf(p->arena, "metric %s in the single release", m->name),
+        whatif_note(&p->notes, p->arena,
+                    arena_printf(p->arena, "metric %s in the single release", m->name),
                     "only the chances follow its query");
     return cJSON_CreateNumber(value_within(m));
 }
@@ -106,9 +109,9 @@ static void write_scenario(struct strbuf *out, struct playing *p)
     cJSON *scenario = build_object(
         "profile", build_str(p->profile), "canary", bare_canary(p->object), "model",
         build_object("requests", cJSON_CreateNumber(p->requests), "load",
-                     p->model.load_rps > 0 ? cJSON_CreateNumber(p->model.load_rps) : NULL, "versions", versions, NULL),
-        "metrics", other_metrics(p), "hooks",
-        rollback_hooks(&p->canary.spec.analysis), "timeline",
+                     p->model.load_rps > 0 ? cJSON_CreateNumber(p->model.load_rps) : NULL,
+                     "versions", versions, NULL),
+        "metrics", other_metrics(p), "hooks", rollback_hooks(&p->canary.spec.analysis), "timeline",
         build_list(build_object("at", build_str("0s"), "deploy", build_str("v2"), NULL), NULL),
         NULL);
 

@@ -86,7 +86,8 @@ static bool is_other_bad(const struct whatif_plan *plan, const struct ready *r)
         struct policy_options options;
 
         whatif_choose_metrics(r->specs[i], plan->metrics, &options);
-        if (is_bad(&r->policy[i], &r->of_others[i - 1], whatif_allowed_errors(r->specs[i], &options)))
+        if (is_bad(&r->policy[i], &r->of_others[i - 1],
+                   whatif_allowed_errors(r->specs[i], &options)))
             return true;
     }
     return false;

@@ -54,7 +54,8 @@ static struct timing measure(struct claiming *c, const struct question *q, enum 
     t.all_ms = t.with_pods_ms = c->spec->has_autoscaler || c->spec->weight_by_pods
                                     ? paths_slowest(c->graph, q, waits | WAITS_PODS)
                                     : t.with_hooks_ms;
-    t.all_ms = t.with_samples_ms = delay_sum(t.all_ms, from == FROM_RELEASE ? wait_for_samples(c) : 0);
+    t.all_ms = t.with_samples_ms =
+        delay_sum(t.all_ms, from == FROM_RELEASE ? wait_for_samples(c) : 0);
     window_ms = from == FROM_RELEASE ? delay_of_windows(c->spec) : 0;
     /* A release can begin, miss the window before its first step, and begin again in the next. */
     if (window_ms > 0)
@@ -95,7 +96,8 @@ static void say_waits(struct claiming *c, const struct timing *t)
         before = " and ";
     }
     if (t->with_samples_ms > t->with_pods_ms) {
-        claim_say(c, "%s%t for a judge's first samples", before, t->with_samples_ms - t->with_pods_ms);
+        claim_say(c, "%s%t for a judge's first samples", before,
+                  t->with_samples_ms - t->with_pods_ms);
         before = " and ";
     }
     if (t->all_ms > t->with_samples_ms)
@@ -245,7 +247,8 @@ static void claim_max_weight(struct claiming *c)
         return;
     weight = spec_share(c->spec, (int32_t)heaviest);
     at_once = at_once >= 0 ? spec_share(c->spec, (int32_t)at_once) : at_once;
-    /* A newer config keeps the users until the next tick, and a newer image while they wait for pods. */
+    /* A newer config keeps the users until the next tick, and a newer image while they wait for
+     * pods. */
     c->graph->left_out |= MOVE_NEW_VERSION;
     c->claim->value = weight;
     c->claim->percent_if_bad = at_once >= 0 ? at_once : weight;

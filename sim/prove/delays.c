@@ -80,7 +80,8 @@ static int64_t ticks_for_pods(const struct move *m, const ms_t *hooks_ms)
         return 0;
     if (to == 0)
         return spec_repeats_steps(s) && m->now.world.stored.phase == PHASE_FINALISING;
-    if (to <= from || (spec_knows_pods(s) && spec_pod_split(s, to).canary <= spec_pod_split(s, from).canary))
+    if (to <= from ||
+        (spec_knows_pods(s) && spec_pod_split(s, to).canary <= spec_pod_split(s, from).canary))
         return 0;
     return spec_repeats_steps(s) + can_have_slow_ticks(&s->analysis, hooks_ms);
 }

@@ -1,6 +1,7 @@
 /* The servers around the operator: metrics, webhooks, chat, and an API server that refuses. */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -166,8 +167,9 @@ static const char *metric_of(const struct stage *s, const char *query)
     simkube_each(s->k, "flagger.app", "metrictemplates", NULL, is_template, &t);
     if (t.name)
         return t.name;
-    return strstr(query, "quantile") || strstr(query, "latency") ? "request-duration"
-                                                                 : "request-success-rate";
+    return strstr(query, "quantile") || strstr(query, "latency") || strstr(query, "seconds_sum")
+               ? "request-duration"
+               : "request-success-rate";
 }
 
 static bool has_config(const struct stage *s, const char *version)
@@ -211,6 +213,39 @@ static double count_of(const struct story_reading *r, const char *query)
     return strstr(query, "5..") || strstr(query, "5.*") ? all - good : all;
 }
 
+static long long seconds_in(const char *url, const char *parameter)
+{
+    const char *at = strstr(url, parameter);
+
+    return at ? strtoll(at + strlen(parameter), NULL, 10) : 0;
+}
+
+/* The samples of a judge: each has the present value of the version that its side runs. */
+static int samples(struct stage *s, const char *url, struct strbuf *query, const cJSON *canary,
+                   struct http_response *response)
+{
+    char *primary = strstr(query->data, "-primary");
+    const char *version =
+        stage_side_version(s, stage_subject(s, canary), primary ? SIDE_PRIMARY : SIDE_CANARY);
+    long long start = seconds_in(url, "&start="), step = seconds_in(url, "&step=");
+    struct strbuf body = STRBUF_INIT;
+    struct story_reading r;
+    int code;
+
+    if (primary && primary[strlen("-primary")] == '\0')
+        *primary = '\0'; /* the query of a template, with the side behind it */
+    r = answers_reading(s, metric_of(s, query->data), version);
+    strbuf_adds(&body, "{\"status\":\"success\",\"data\":{\"resultType\":\"matrix\",\"result\":[{"
+                       "\"metric\":{},\"values\":[");
+    for (long long at = start;
+         r.kind == READING_VALUE && step > 0 && at <= seconds_in(url, "&end="); at += step)
+        strbuf_addf(&body, "%s[%lld,\"%.3f\"]", at > start ? "," : "", at, r.value);
+    strbuf_adds(&body, "]}]}}");
+    code = simworld_respond(response, 200, "application/json", strbuf_str(&body), body.len);
+    strbuf_release(&body);
+    return code;
+}
+
 static int metric(struct stage *s, uint64_t call, const struct http_request *req,
                   struct http_response *response)
 {
@@ -226,6 +261,11 @@ static int metric(struct stage *s, uint64_t call, const struct http_request *req
     add_query(&query, req->url);
     c.query = strbuf_str(&query);
     simkube_each(s->k, "flagger.app", "canaries", NULL, is_asked_about, &c);
+    if (query.len > 0 && strstr(req->url, "/query_range")) {
+        code = samples(s, req->url, &query, c.canary, response);
+        strbuf_release(&query);
+        return code;
+    }
     r = answers_reading(s, metric_of(s, c.query), stage_version(s, stage_subject(s, c.canary)));
     if (strstr(c.query, "vector(1)"))
         r = (struct story_reading){.value = 1}; /* is the server there? */

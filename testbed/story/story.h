@@ -277,17 +277,22 @@ int story_play(struct swarm *from, const struct story *story, story_tell *tell, 
 
 /* Something that belongs into the timeline of a Canary. It is borrowed for the call. */
 struct story_moment {
-    enum { MOMENT_DEED, MOMENT_SAID, MOMENT_STATE } kind;
+    enum { MOMENT_DEED, MOMENT_SAID, MOMENT_STATE, MOMENT_HOOK } kind;
     ms_t at_ms;
     size_t canary; /* counted from 0 ... */
     const char *name;
     size_t canary_count;             /* ... among so many */
     const struct story_event *event; /* MOMENT_DEED */
-    const char *text;                /* MOMENT_SAID: what the operator logs about it */
+    const char *
+        text; /* MOMENT_SAID: what the operator logs about it; MOMENT_HOOK: the URL that it calls */
     /* How things stand. MOMENT_STATE says that one of these has changed. */
     const char *phase;
     int share; /* percent of the users on the canary */
     bool lost; /* some users meet no ready pod */
+    /* These may change without a moment. */
+    size_t ready[SIDES]; /* pods */
+    const char *primary_version;
+    const cJSON *object; /* the Canary; NULL = it is gone */
 };
 /* Like story_play, but it reports moments instead of the lines of a trace. */
 int story_follow(struct swarm *from, const struct story *story,

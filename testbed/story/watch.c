@@ -127,6 +127,9 @@ static void report(const struct stage *s, const struct watched *w, struct story_
     m.phase = w->seen.phase;
     m.share = w->seen.users.share[SIDE_CANARY];
     m.lost = is_lost(&w->seen);
+    memcpy(m.ready, w->seen.users.ready, sizeof m.ready);
+    m.primary_version = w->seen.version[SIDE_PRIMARY];
+    m.object = stage_canary(s, w->name);
     s->audience.on_moment(s->audience.ctx, &m);
 }
 
@@ -239,8 +242,11 @@ void watch_heard(struct stage *s, const char *canary, const struct story_reading
 
 void watch_hook(struct stage *s, const char *url, bool says_yes)
 {
-    for (size_t i = 0; i < s->watched_count; i++)
+    for (size_t i = 0; i < s->watched_count; i++) {
         rules_hook(s, &s->watched[i], url, says_yes);
+        if (!says_yes)
+            report(s, &s->watched[i], (struct story_moment){.kind = MOMENT_HOOK, .text = url});
+    }
 }
 
 ms_t watch_outage_ms(const struct stage *s, const char *canary)

@@ -110,6 +110,8 @@ static void on_moment(void *ctx, const struct story_moment *m)
     struct follower *f = ctx;
     struct track *t;
 
+    if (m->kind == MOMENT_HOOK)
+        return;
     if (f->tracks == NULL)
         f->tracks = calloc(m->canary_count, sizeof *f->tracks);
     if (f->tracks == NULL) {

@@ -4,9 +4,12 @@
  *   attack [--overclaim] LIVES FIRST LAST [SCENARIO]...
  *
  * takes the Canaries that the seeds from FIRST to LAST draw, and those of the scenarios. It proves
- * each, and plays LIVES lives with it. The first life that breaks each claim is printed, and
- * `coalmine simulate` plays it again; ATTACK_ALL=1 in the environment prints every life. With
- * --overclaim, the claims promise more than was proved, so that the rules have something to find.
+ * each, and plays LIVES lives with it. The proofs of the scenarios must also be sound, as `proofs`
+ * demands. The first life that breaks each claim is printed, and `coalmine simulate` plays it
+ * again; ATTACK_ALL=1 in the environment prints every life.
+ *
+ * --overclaim tests the rules themselves. Each life is also held to claims that promise more than
+ * was proved, and some are played again in profile flagger-1.44. The summary says what was noticed.
  */
 #include "tests/claims/attack.h"
 
@@ -15,13 +18,19 @@
 
 #include "adapters/base/json_build.h"
 #include "engine/hash.h"
-#include "testbed/swarm/swarm.h"
-#include "tests/support/policies.h"
+#include "tests/proofs/sound.h"
+
+#define LIVES_PER_FLAGGER 4
 
 static struct swarm *cluster;
+static struct prove_options options;
 static bool overclaims;
-static unsigned long lives_each, canaries, refused, lives, wrong;
-static unsigned long tested[ATTACK_COUNT], broken[ATTACK_COUNT];
+static cJSON *attacked_canaries, *lives_by_provider;
+static unsigned long lives_each, canaries, refused, lives, compared, wrong;
+static struct {
+    unsigned long tested, broken, noticed;
+    uint32_t excused_by;
+} counts[ATTACK_COUNT];
 
 /* Without exceptions, and with numbers that are a little better. */
 static void overclaim(const struct spec *spec, struct proof *proof)
@@ -46,85 +55,113 @@ static bool read_life(struct arena *arena, const struct strbuf *text, struct sto
     for (size_t i = 0; i < diags.count; i++)
         diag_print(stdout, &diags.items[i], text->data, text->len, false);
     diags_release(&diags);
-    ret_story->rules = 0; /* the swarm's own rules assume metrics, and webhooks that are quick */
     return code == 0;
 }
 
-static void tell(const char *name, const struct proof *proof, const struct outcome_of_life *o,
+static void tell(const char *name, const struct trial *trial, const struct story_result *result,
                  const char *life)
 {
     static bool told_rule;
     bool is_first = false;
 
+    compared += trial->has_compared;
     for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++) {
-        tested[claim] += o->tested[claim];
-        if (!*o->broken[claim])
+        counts[claim].tested += trial->tested[claim];
+        counts[claim].excused_by |= trial->excused_by[claim];
+        if (!*trial->broken[claim])
             continue;
-        is_first |= broken[claim]++ == 0;
+        is_first |= counts[claim].broken++ == 0;
         wrong++;
-        printf("FAILED %s: %s: %s\n  ✓ %s\n", name, attacked_ids[claim], o->broken[claim],
-               proof_claim(proof, attacked_ids[claim])->text);
+        printf("FAILED %s: %s: %s\n  ✓ %s\n", name, attacked_ids[claim], trial->broken[claim],
+               proof_claim(trial->proof, attacked_ids[claim])->text);
     }
-    if (o->result.wrong_count > 0) {
-        printf("FAILED %s: %s\n", name, o->result.wrongs[0].text);
+    if (result->wrong_count > 0) {
+        printf("FAILED %s: %s\n", name, result->wrongs[0].text);
         is_first |= !told_rule;
         told_rule = true;
         wrong++;
     }
-    if ((is_first && !overclaims) || getenv("ATTACK_ALL"))
+    if (is_first || getenv("ATTACK_ALL"))
         printf("%s", life);
+}
+
+static void count_noticed(const struct trial *trial)
+{
+    for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++)
+        counts[claim].noticed += *trial->broken[claim] != '\0';
 }
 
 static void live(const char *name, const struct target *t, const struct proof *proof,
                  struct rng *rng)
 {
-    struct arena *arena = arena_new(0);
+    const struct spec *spec = &t->canary.spec;
+    struct proof too_good = *proof;
+    struct trial trials[TRIALS_MAX] = {{.proof = proof}, {.proof = &too_good}};
     struct strbuf text = STRBUF_INIT;
-    struct outcome_of_life outcome;
+    struct story_result result;
     struct story story;
     struct plot plot;
 
+    overclaim(spec, &too_good);
     plot_draw(t, proof, rng, &plot, &text);
-    if (!read_life(arena, &text, &story) ||
-        judge_life(cluster, &story, &t->canary.spec, proof, &plot, &outcome) != 0) {
+    if (!read_life(t->arena, &text, &story) ||
+        judge_life(cluster, &story, spec, &plot, trials, overclaims ? 2 : 1, &result) != 0) {
         printf("FAILED %s: this life cannot be played\n%s", name, strbuf_str(&text));
         exit(3);
     }
-    lives++;
-    tell(name, proof, &outcome, strbuf_str(&text));
+    tell(name, &trials[0], &result, strbuf_str(&text));
+    count_noticed(&trials[1]);
+    if (++lives % LIVES_PER_FLAGGER == 0 && overclaims) {
+        struct trial of_flagger = {.proof = proof};
+
+        story.options.flagger = 1;
+        if (judge_life(cluster, &story, spec, &plot, &of_flagger, 1, &result) != 0)
+            exit(4);
+        count_noticed(&of_flagger);
+    }
     strbuf_release(&text);
-    arena_free(arena);
 }
 
-/* The rules of the engine stand in one line of `prove`. The swarm attacks those. */
-static bool has_rule(const struct claim *c)
+static void demand_rules(const char *name, const struct proof *proof)
 {
-    for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++)
-        if (strcmp(attacked_ids[claim], c->id) == 0)
-            return true;
-    return c->is_rule && c->unit == UNIT_NONE;
-}
+    for (const struct claim *c = proof->claims; c < proof->claims + proof->claim_count; c++) {
+        enum attacked claim = 0;
 
-static void attack(const char *name, const struct target *t, uint64_t seed)
-{
-    const struct prove_options options = PROVE_DEFAULTS;
-    struct proof proof;
-
-    prove(&t->canary.spec, &options, &proof);
-    canaries++;
-    for (uint32_t i = 0; i < proof.claim_count; i++)
-        if (proof.claims[i].verdict == CLAIM_HOLDS && !has_rule(&proof.claims[i])) {
-            printf("FAILED %s: no rule attacks the claim %s\n", name, proof.claims[i].id);
+        while (claim < ATTACK_COUNT && strcmp(attacked_ids[claim], c->id) != 0)
+            claim++;
+        if (c->verdict == CLAIM_HOLDS && claim == ATTACK_COUNT) {
+            printf("FAILED %s: no rule attacks the claim %s\n", name, c->id);
             wrong++;
         }
-    if (overclaims)
-        overclaim(&t->canary.spec, &proof);
-    for (unsigned long life = 0; life < lives_each; life++) {
-        struct rng rng = rng_init(seed, (uint32_t)life, 2);
-
-        live(arena_printf(t->arena, "%s, life %lu", name, life), t, &proof, &rng);
     }
-    proof_release(&proof);
+}
+
+static void count_provider(const struct spec *s)
+{
+    const char *name = s->weight_by_pods ? "weight-by-pods" : s->provider;
+
+    build_set(lives_by_provider, name, build_int(json_int(lives_by_provider, name, 0) + 1));
+}
+
+/* The first life has the Canary as it is. The others move it to another provider, if that can run
+ * it. */
+static void attack(const char *name, const struct target *own, uint64_t seed)
+{
+    canaries++;
+    for (unsigned long life = 0; life < lives_each; life++) {
+        struct rng rng = rng_init(seed, (uint32_t)life, 2),
+                   place = rng_init(seed, (uint32_t)life, 3);
+        struct target moved;
+        const struct target *t = target_move(&moved, own, &place) && life > 0 ? &moved : own;
+        const struct proof *proof =
+            proof_of(&(struct proved_canary){t->object, &t->canary.spec, NULL}, &options);
+
+        if (life == 0)
+            demand_rules(name, proof);
+        count_provider(&t->canary.spec);
+        live(arena_printf(t->arena, "%s, life %lu", name, life), t, proof, &rng);
+        target_close(&moved);
+    }
     fflush(stdout);
 }
 
@@ -141,41 +178,51 @@ static void attack_seed(unsigned long seed)
         refused++;
     target_close(&t);
     policy_close(&p);
+    proofs_forget();
 }
 
-/* Many scenarios share a Canary. */
-static void attack_scenario(const char *file, cJSON *seen)
+/* Canaries that differ may be the same in a life. */
+static void attack_scenario_canary(const char *file, const struct proved_canary *canary)
 {
-    struct arena *arena = arena_new(0);
-    struct test_policy p;
-    const char *text;
-    size_t len;
+    struct target t;
+    bool runs = target_open(&t, canary->object, NULL);
+    char *key = json_print_sorted(t.object);
 
-    if (file_read(arena, file, 1 << 20, &text, &len) != 0)
-        exit(3);
-    policy_open(&p, file, text);
-    for (uint32_t i = 0; i < p.scenario->canary_count; i++) {
-        cJSON *object = node_to_json(p.scenario->canaries[i].object);
-        struct target t;
-        bool runs = target_open(&t, object, NULL);
-        char *key = json_print_sorted(t.object);
+    wrong += proof_count_faults(file, canary, proof_of(canary, &options));
+    if (runs && !json_get(attacked_canaries, key))
+        attack(file, &t, fnv1a_64_text(FNV1A_64_INIT, key));
+    refused += !runs && !json_get(attacked_canaries, key);
+    build_set(attacked_canaries, key, build_bool(true));
+    free(key);
+    target_close(&t);
+}
 
-        if (runs && !json_get(seen, key))
-            attack(file, &t, fnv1a_64_text(FNV1A_64_INIT, key));
-        refused += !runs && !json_get(seen, key);
-        build_set(seen, key, build_bool(true));
-        free(key);
-        target_close(&t);
-        json_free(object);
+static void print_summary(void)
+{
+    for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++) {
+        const char *before = "; excused by ";
+
+        printf("%-17s tested in %lu lives, broken in %lu", attacked_ids[claim],
+               counts[claim].tested, counts[claim].broken);
+        if (overclaims)
+            printf(", noticed in %lu", counts[claim].noticed);
+        for (unsigned i = 0; i < EXCEPTION_COUNT; i++)
+            if (counts[claim].excused_by >> i & 1) {
+                printf("%s%s", before, exception_texts[i].id);
+                before = ", ";
+            }
+        printf("\n");
     }
-    policy_close(&p);
-    arena_free(arena);
+    printf("%-17s tested in %lu lives\n", "a failed comparison", compared);
+    for (const cJSON *p = build_members(lives_by_provider); p; p = p->next)
+        printf("%-17s tested in %lld lives\n", p->string,
+               (long long)json_int(lives_by_provider, p->string, 0));
+    printf("%lu Canaries (%lu more that check refuses), %lu lives, %lu failed\n", canaries, refused,
+           lives, wrong);
 }
 
 int main(int argc, char **argv)
 {
-    cJSON *seen;
-
     overclaims = argc > 1 && strcmp(argv[1], "--overclaim") == 0;
     argc -= overclaims;
     argv += overclaims;
@@ -184,19 +231,19 @@ int main(int argc, char **argv)
     cluster = swarm_new();
     if (!cluster)
         return 4;
-    seen = build_object(NULL);
+    options = PROVE_DEFAULTS;
+    options.turns = true;
+    attacked_canaries = build_object(NULL);
+    lives_by_provider = build_object(NULL);
     lives_each = strtoul(argv[1], NULL, 10);
     for (unsigned long seed = strtoul(argv[2], NULL, 10); seed <= strtoul(argv[3], NULL, 10);
          seed++)
         attack_seed(seed);
-    for (int i = 4; i < argc; i++)
-        attack_scenario(argv[i], seen);
-    for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++)
-        printf("%-16s tested in %lu lives, broken in %lu\n", attacked_ids[claim], tested[claim],
-               broken[claim]);
-    printf("%lu Canaries (%lu more that check refuses), %lu lives, %lu failed\n", canaries, refused,
-           lives, wrong);
-    json_free(seen);
+    each_scenario_canary(argv + 4, argc - 4, attack_scenario_canary);
+    print_summary();
+    proofs_forget();
+    json_free(attacked_canaries);
+    json_free(lives_by_provider);
     swarm_free(cluster);
     return wrong > 0;
 }

@@ -3,7 +3,7 @@
  *
  *   target.c   a Canary as a life can run it
  *   plot.c     what happens in a life, drawn from a seed and written as a life file
- *   judge.c    each claim that holds, as a rule for such a life
+ *   judge*.c   each claim that holds, as a rule for such a life
  *   attack.c   the program
  */
 #ifndef COALMINE_TEST_CLAIMS_ATTACK_H
@@ -16,6 +16,8 @@
 
 #define TARGET_NAME "shop"
 #define PARTNER_NAME "partner"
+#define MESH_PODS 2  /* of the Deployment */
+#define SPLIT_PODS 5 /* the same with weight by pods */
 
 static inline bool one_in(struct rng *rng, unsigned n)
 {
@@ -28,17 +30,21 @@ struct target {
     struct arena *arena;
     cJSON *object;
     struct canary canary;
+    bool no_surge;
 };
 
 /*
  * Take over the policy of `original` for the Deployment TARGET_NAME. With `vary`, webhooks get
- * other timeouts, and the Canary may get a judge or a group. False = `prove` would refuse it. Close
- * it in any case.
+ * other timeouts, and the Canary may get a judge, a group, reverts in Git or weight by pods.
+ * False = `prove` would refuse it. Close it in any case.
  */
 bool target_open(struct target *t, const cJSON *original, struct rng *vary);
+/* The same policy with another provider, or with or without a surge of pods. As above. */
+bool target_move(struct target *t, const struct target *from, struct rng *rng);
 void target_close(struct target *t);
 /* The documents that follow a life: the Canary, and all that it needs. */
-void target_write(const struct target *t, bool partner_is_slower, struct strbuf *out);
+struct plot;
+void target_write(const struct target *t, const struct plot *plot, struct strbuf *out);
 
 /* ---- plot.c ---- */
 
@@ -49,6 +55,9 @@ enum fault {
     FAULT_FLICKERS, /* bad for a while */
     FAULT_STARVES,  /* too few requests, from fault_ms on */
     FAULT_UNREAD,   /* unreadable metrics, from fault_ms on */
+    FAULT_BLINKS,   /* those two by turns */
+    FAULT_WORSE,    /* within its bounds, but worse than the primary */
+    FAULT_RECALLED, /* a rollback webhook says yes, from fault_ms on */
     FAULT_GATE,     /* one gate never opens */
     FAULT_COUNT
 };
@@ -56,10 +65,13 @@ enum fault {
 struct plot {
     enum fault fault;
     ms_t deploy_ms, fault_ms, until_ms;
-    const struct hook_spec *closed_gate;
+    const struct hook_spec *closed_gate, *rollback_hook;
+    ms_t takes_ms[PROVE_CALLS_MAX]; /* each attempt of a webhook */
+    ms_t hooks_ms;                  /* all of them together, with their retries */
     bool hooks_are_slow;
     bool v3_is_bad;
     bool partner_is_bad, partner_is_slower;
+    bool has_rival; /* the partner is in no group, and both share one turn */
 };
 
 void plot_draw(const struct target *t, const struct proof *proof, struct rng *rng,
@@ -83,7 +95,24 @@ void plot_draw(const struct target *t, const struct proof *proof, struct rng *rn
     X(WATCH, "watch")                                                                              \
     X(REVERT, "quick-revert")                                                                      \
     X(WINDOW, "window")                                                                            \
-    X(GROUP, "group")
+    X(GROUP, "group")                                                                              \
+    X(TURNS, "turns")                                                                              \
+    X(GIT, "git-revert")                                                                           \
+    X(CLOCK, "clock-runs")                                                                         \
+    X(CHECKED, "checked-steps")                                                                    \
+    X(STEPS, "step-by-step")                                                                       \
+    X(FORWARD, "only-forward")                                                                     \
+    X(REPAIR, "revert-works")                                                                      \
+    X(WAITS, "waits-end")                                                                          \
+    X(FOLLOW, "users-follow-pods")                                                                 \
+    X(PODS_FIRST, "pods-first")                                                                    \
+    X(CAPACITY, "capacity-first")                                                                  \
+    X(WAY_BACK, "way-back")                                                                        \
+    X(SWITCH, "rollback-switch")                                                                   \
+    X(GATE, "gate-kept")                                                                           \
+    X(PAUSE, "pause-kept")                                                                         \
+    X(COMMAND, "command-kept")                                                                     \
+    X(REST, "rest")
 
 enum attacked {
 #define ATTACKED_ID(name, id) ATTACK_##name,
@@ -93,14 +122,19 @@ enum attacked {
 };
 extern const char *const attacked_ids[ATTACK_COUNT];
 
-struct outcome_of_life {
-    bool tested[ATTACK_COUNT];      /* the life came to a point where the claim had to hold */
-    char broken[ATTACK_COUNT][160]; /* how; "" = it was not */
-    struct story_result result;
+/* One life against the claims of a proof that have a ✓. */
+struct trial {
+    const struct proof *proof;
+    bool tested[ATTACK_COUNT];         /* the life came to a point where the claim had to hold */
+    char broken[ATTACK_COUNT][160];    /* how; "" = it was not */
+    uint32_t excused_by[ATTACK_COUNT]; /* exceptions that had happened when it did not hold */
+    bool has_compared;                 /* a judge that compares the sides has failed a check */
 };
+#define TRIALS_MAX 2
 
-/* Play a life, and hold it to the claims of `proof` that have a ✓. 0 or -ENOMEM. */
+/* Play a life, and fill in the trials. 0 or -ENOMEM. */
 int judge_life(struct swarm *from, const struct story *story, const struct spec *spec,
-               const struct proof *proof, const struct plot *plot, struct outcome_of_life *ret);
+               const struct plot *plot, struct trial *trials, size_t count,
+               struct story_result *ret_result);
 
 #endif

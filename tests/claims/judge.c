@@ -5,11 +5,10 @@
 #include "engine/calendar.h"
 #include "engine/enough_pods.h"
 #include "engine/pace.h"
-#include "tests/claims/attack.h"
+#include "engine/pod_split.h"
+#include "tests/claims/judge.h"
 
-#define SLACK_MS 2000                /* for the API calls of the ticks */
 #define LIFE_BEGINS_MS 1767225601000 /* by the clock of the simulated cluster */
-#define NOT_YET MS_NEVER
 
 const char *const attacked_ids[ATTACK_COUNT] = {
 #define ATTACKED_TEXT(name, id) id,
@@ -17,60 +16,49 @@ const char *const attacked_ids[ATTACK_COUNT] = {
 #undef ATTACKED_TEXT
 };
 
-/* What is known of the release of one version. */
-struct release {
-    ms_t fails_from_ms; /* from then on every check of it fails */
-    ms_t started_ms;    /* its analysis */
-    ms_t step_ms;       /* since when it has had its share */
-    int32_t failed;     /* checks */
-    bool is_first;      /* v2 */
-    bool must_be_quick; /* a quick revert */
-    bool was_copied;
-};
-
-struct judge {
-    const struct spec *spec;
-    const struct plot *plot;
-    const struct claim *claims[ATTACK_COUNT]; /* those with a ✓ */
-    struct outcome_of_life *outcome;
-    ms_t now_ms;
-    uint32_t happened; /* a bit for each enum claim_exception */
-    int share;
-    bool under_way, analysing;
-    ms_t succeeded_ms, partner_failed_ms;
-    struct release release, pushed;
-    bool push_is_unseen;
-    struct timer {
-        ms_t since_ms, limit_ms;
-    } timers[ATTACK_COUNT];
-};
-
-static bool applies(const struct judge *j, enum attacked claim)
+bool text_begins(const char *text, const char *start)
 {
-    return j->claims[claim] && !(j->claims[claim]->exceptions & j->happened);
+    return strncmp(text, start, strlen(start)) == 0;
 }
 
-static void hold(struct judge *j, enum attacked claim, bool holds, const char *what, int64_t seen)
+bool phase_is_under_way(const char *phase)
 {
-    char *broken = j->outcome->broken[claim];
+    return *phase && strcmp(phase, "Failed") != 0 && strcmp(phase, "Succeeded") != 0 &&
+           !text_begins(phase, "Initializ");
+}
 
-    if (!applies(j, claim))
+int judge_weight(const struct spec *spec, int share)
+{
+    if (!spec->weight_by_pods || share == 0)
+        return share;
+    for (int32_t w = pace_next_weight(spec, 0); w > 0; w = pace_next_weight(spec, w))
+        if (spec_share(spec, w) >= share)
+            return w;
+    return WEIGHT_TOTAL;
+}
+
+void judge_hold(struct judge *j, enum attacked claim, bool holds, const char *what, int64_t seen)
+{
+    char *broken = j->trial->broken[claim];
+    uint32_t excuses = j->claims[claim] ? j->claims[claim]->exceptions & j->happened : 0;
+
+    j->trial->excused_by[claim] |= holds || j->trial->excused_by[claim] ? 0 : excuses;
+    if (!j->claims[claim] || excuses != 0)
         return;
-    j->outcome->tested[claim] = true;
+    j->trial->tested[claim] = true;
     if (!holds && !*broken)
-        snprintf(broken, sizeof j->outcome->broken[claim], "at %llds: %s %lld",
+        snprintf(broken, sizeof j->trial->broken[claim], "at %llds: %s %lld",
                  (long long)(j->now_ms / 1000), what, (long long)seen);
 }
 
-static int64_t value_of(const struct judge *j, enum attacked claim)
+int64_t judge_value(const struct judge *j, enum attacked claim)
 {
     return j->claims[claim] ? j->claims[claim]->value : 0;
 }
 
 /* ---- times ---- */
 
-/* A timer that runs keeps its start. */
-static void start(struct judge *j, enum attacked claim, ms_t since_ms, ms_t limit_ms)
+void judge_start(struct judge *j, enum attacked claim, ms_t since_ms, ms_t limit_ms)
 {
     if (since_ms < j->timers[claim].since_ms)
         j->timers[claim] = (struct timer){since_ms, limit_ms};
@@ -78,10 +66,10 @@ static void start(struct judge *j, enum attacked claim, ms_t since_ms, ms_t limi
 
 static void start_now(struct judge *j, enum attacked claim)
 {
-    start(j, claim, j->now_ms, value_of(j, claim));
+    judge_start(j, claim, j->now_ms, judge_value(j, claim));
 }
 
-static void stop(struct judge *j, enum attacked claim)
+void judge_stop(struct judge *j, enum attacked claim)
 {
     j->timers[claim].since_ms = NOT_YET;
 }
@@ -93,16 +81,21 @@ static void pass_time(struct judge *j, ms_t now_ms)
         const struct timer *t = &j->timers[claim];
 
         if (t->since_ms <= now_ms)
-            hold(j, claim, now_ms - t->since_ms <= delay_sum(t->limit_ms, SLACK_MS),
-                 "seconds so far:", (now_ms - t->since_ms) / 1000);
+            judge_hold(j, claim, now_ms - t->since_ms <= delay_sum(t->limit_ms, SLACK_MS),
+                       "seconds so far:", (now_ms - t->since_ms) / 1000);
     }
+}
+
+ms_t judge_pods_wait(const struct judge *j)
+{
+    return j->spec->has_autoscaler || j->spec->weight_by_pods ? PODS_WAIT_MS_MAX : 0;
 }
 
 /* Users must be gone in this tick, which may wait for the primary's pods. */
 static void expect_no_users(struct judge *j, enum attacked claim)
 {
     if (j->share > 0)
-        start(j, claim, j->now_ms, j->spec->has_autoscaler ? PODS_WAIT_MS_MAX : 0);
+        judge_start(j, claim, j->now_ms, judge_pods_wait(j));
 }
 
 /* Users are on a version that gets no verdict. */
@@ -116,21 +109,17 @@ static void watch_waiting_users(struct judge *j)
     if (claim == ATTACK_COUNT)
         return;
     if (j->share > 0 && j->analysing && j->release.is_first && !j->release.was_copied)
-        start(j, claim, j->now_ms > p->fault_ms ? j->now_ms : p->fault_ms, value_of(j, claim));
+        judge_start(j, claim, j->now_ms > p->fault_ms ? j->now_ms : p->fault_ms,
+                    judge_value(j, claim));
     else
-        stop(j, claim);
+        judge_stop(j, claim);
 }
 
 /* ---- what the operator says ---- */
 
-static bool begins(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
 static bool is_failed_check(const char *text)
 {
-    return begins(text, "Halt ") && !strstr(text, "advancement waiting for") &&
+    return text_begins(text, "Halt ") && !strstr(text, "advancement waiting for") &&
            !strstr(text, "advancement until") && !strstr(text, "advancement:");
 }
 
@@ -148,7 +137,10 @@ static bool is_watched(const struct judge *j)
 
 static void check_failed(struct judge *j)
 {
-    hold(j, ATTACK_WEIGHT, j->share <= value_of(j, ATTACK_WEIGHT), "a check fails at", j->share);
+    j->trial->has_compared |=
+        j->plot->fault == FAULT_WORSE && j->release.is_first && !(j->happened & EXCEPT(PODS));
+    judge_hold(j, ATTACK_WEIGHT, j->share <= judge_value(j, ATTACK_WEIGHT), "a check fails at",
+               j->share);
     if (j->share > 0 && j->release.fails_from_ms <= j->now_ms)
         start_now(j, ATTACK_GONE);
     if (++j->release.failed >= j->spec->analysis.threshold)
@@ -174,23 +166,25 @@ static void promoted(struct judge *j)
     int64_t checks = (analysed_ms + SLACK_MS) / interval_ms + j->plot->hooks_are_slow;
 
     if (!(j->happened & EXCEPT(CALLS))) { /* a restart makes a tick come early, or repeats one */
-        hold(j, ATTACK_PROMOTION, checks >= value_of(j, ATTACK_PROMOTION),
-             "promoted; checks that had time:", checks);
-        hold(j, ATTACK_WEIGHT, r->failed < j->spec->analysis.threshold,
-             "promoted; failed checks:", r->failed);
+        judge_hold(j, ATTACK_PROMOTION, checks >= judge_value(j, ATTACK_PROMOTION),
+                   "promoted; checks that had time:", checks);
+        judge_hold(j, ATTACK_WEIGHT, r->failed < j->spec->analysis.threshold,
+                   "promoted; failed checks:", r->failed);
     }
     if (r->is_first)
-        hold(j, ATTACK_PROMOTION, !needs_gate(j->claims[ATTACK_PROMOTION], j->plot->closed_gate),
-             "promoted past a closed gate; share:", j->share);
-    hold(j, ATTACK_WATCH,
-         j->share == WEIGHT_TOTAL && j->now_ms - r->step_ms + SLACK_MS >= value_of(j, ATTACK_WATCH),
-         "promoted; seconds of the watch:", (j->now_ms - r->step_ms) / 1000);
+        judge_hold(j, ATTACK_PROMOTION,
+                   !needs_gate(j->claims[ATTACK_PROMOTION], j->plot->closed_gate),
+                   "promoted past a closed gate; share:", j->share);
+    judge_hold(j, ATTACK_WATCH,
+               j->share == WEIGHT_TOTAL &&
+                   j->now_ms - r->step_ms + SLACK_MS >= judge_value(j, ATTACK_WATCH),
+               "promoted; seconds of the watch:", (j->now_ms - r->step_ms) / 1000);
     if (r->is_first && !j->spec->skip_analysis)
-        hold(j, ATTACK_GROUP, !j->plot->partner_is_bad,
-             "promoted beside a bad member; share:", j->share);
+        judge_hold(j, ATTACK_GROUP, !j->plot->partner_is_bad,
+                   "promoted beside a bad member; share:", j->share);
     if (r->must_be_quick)
-        hold(j, ATTACK_REVERT, r->started_ms == NOT_YET,
-             "a revert was analysed; seconds:", analysed_ms / 1000);
+        judge_hold(j, ATTACK_REVERT, r->started_ms == NOT_YET,
+                   "a revert was analysed; seconds:", analysed_ms / 1000);
     j->release.was_copied = true;
 }
 
@@ -201,8 +195,8 @@ static void analysis_started(struct judge *j)
     if (j->release.started_ms == NOT_YET)
         j->release.started_ms = j->now_ms;
     if (j->spec->calendar)
-        hold(j, ATTACK_WINDOW, calendar_closes(j->spec->calendar, wall_ms) > wall_ms,
-             "a first step outside the windows; share:", j->share);
+        judge_hold(j, ATTACK_WINDOW, calendar_closes(j->spec->calendar, wall_ms) > wall_ms,
+                   "a first step outside the windows; share:", j->share);
 }
 
 /* Once the operator has seen a push, the claims hold for the newer version. */
@@ -215,7 +209,7 @@ static void revision_seen(struct judge *j)
     if (j->release.is_first)
         return;
     for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++)
-        stop(j, claim);
+        judge_stop(j, claim);
     start_now(j, ATTACK_ENDS);
 }
 
@@ -223,11 +217,11 @@ static void said(struct judge *j, const char *text)
 {
     if (is_failed_check(text))
         check_failed(j);
-    else if (begins(text, "Copying ") && !j->release.was_copied)
+    else if (text_begins(text, "Copying ") && !j->release.was_copied)
         promoted(j);
-    else if (begins(text, "Starting canary analysis"))
+    else if (text_begins(text, "Starting canary analysis"))
         analysis_started(j);
-    else if (begins(text, "New revision detected"))
+    else if (text_begins(text, "New revision detected"))
         revision_seen(j);
 }
 
@@ -238,33 +232,36 @@ static void left_step(struct judge *j)
     ms_t stayed_ms = j->now_ms - j->release.step_ms;
 
     for (uint32_t i = 0; i < j->spec->step_length_count; i++)
-        if (j->spec->step_lengths[i].weight == j->share)
-            hold(j, ATTACK_LENGTHS,
-                 stayed_ms + value_of(j, ATTACK_LENGTHS) + SLACK_MS >=
-                     j->spec->step_lengths[i].length_ms,
-                 "a step is left after seconds:", stayed_ms / 1000);
+        if (j->spec->step_lengths[i].weight == j->weight)
+            judge_hold(j, ATTACK_LENGTHS,
+                       stayed_ms + judge_value(j, ATTACK_LENGTHS) + SLACK_MS >=
+                           j->spec->step_lengths[i].length_ms,
+                       "a step is left after seconds:", stayed_ms / 1000);
 }
 
 static void share_changed(struct judge *j, int share)
 {
     const struct claim *weight = j->claims[ATTACK_WEIGHT];
+    int step = judge_weight(j->spec, share);
 
-    if (share > j->share)
+    if (step > j->weight && !j->release.was_copied)
         left_step(j);
-    if (share > j->share && j->analysing) /* nobody approves in these lives */
-        hold(j, ATTACK_MANUAL, j->share == 0 || !spec_step_is_manual(j->spec, j->share),
-             "a manual step is left for", share);
+    if (step > j->weight && j->analysing) /* nobody approves in these lives */
+        judge_hold(j, ATTACK_MANUAL, j->share == 0 || !spec_step_is_manual(j->spec, j->weight),
+                   "a manual step is left for", share);
     j->share = share;
-    j->release.step_ms = j->now_ms;
+    j->release.step_ms = step != j->weight ? j->now_ms : j->release.step_ms;
+    j->weight = step;
     if (weight && j->release.fails_from_ms == 0 && !j->push_is_unseen)
-        hold(j, ATTACK_WEIGHT, share <= weight->percent_if_bad,
-             "a version that is bad from the start gets", share);
+        judge_hold(j, ATTACK_WEIGHT, share <= weight->percent_if_bad,
+                   "a version that is bad from the start gets", share);
     if (share > 0)
         return;
-    stop(j, ATTACK_GONE);
-    stop(j, ATTACK_AT_ONCE);
-    stop(j, ATTACK_WATCH);
-    stop(j, ATTACK_GROUP);
+    judge_stop(j, ATTACK_WEIGHT);
+    judge_stop(j, ATTACK_GONE);
+    judge_stop(j, ATTACK_AT_ONCE);
+    judge_stop(j, ATTACK_WATCH);
+    judge_stop(j, ATTACK_GROUP);
 }
 
 static bool is_healthy(const struct judge *j)
@@ -275,8 +272,7 @@ static bool is_healthy(const struct judge *j)
 
 static void phase_seen(struct judge *j, const char *phase)
 {
-    bool failed = strcmp(phase, "Failed") == 0, succeeded = strcmp(phase, "Succeeded") == 0;
-    bool under_way = *phase && !failed && !succeeded && !begins(phase, "Initializ");
+    bool succeeded = strcmp(phase, "Succeeded") == 0, under_way = phase_is_under_way(phase);
 
     j->analysing = strcmp(phase, "Progressing") == 0 || strcmp(phase, "WaitingPromotion") == 0;
     if (under_way && !j->under_way) {
@@ -284,11 +280,12 @@ static void phase_seen(struct judge *j, const char *phase)
         if (j->timers[ATTACK_DONE].since_ms != NOT_YET)
             start_now(j, ATTACK_DONE);
     } else if (!under_way && j->under_way) {
-        stop(j, ATTACK_ENDS);
+        judge_stop(j, ATTACK_ENDS);
         if (is_healthy(j) && !j->plot->partner_is_slower)
-            hold(j, ATTACK_OBSERVED, succeeded, "rolled back; failed checks:", j->release.failed);
+            judge_hold(j, ATTACK_OBSERVED, succeeded,
+                       "rolled back; failed checks:", j->release.failed);
         if (succeeded) {
-            stop(j, ATTACK_DONE);
+            judge_stop(j, ATTACK_DONE);
             j->succeeded_ms = j->now_ms;
         }
     }
@@ -313,12 +310,15 @@ static void deployed(struct judge *j, const char *version)
         .must_be_quick = reverts && j->succeeded_ms != NOT_YET &&
                          first_tick_ms - j->release.step_ms < j->spec->quick_revert_ms / 2};
     if (first) {
-        start(j, ATTACK_ENDS, first_tick_ms, value_of(j, ATTACK_ENDS));
+        judge_start(j, ATTACK_ENDS, first_tick_ms, judge_value(j, ATTACK_ENDS));
         if (p->fault == FAULT_NONE)
-            start(j, ATTACK_DONE, first_tick_ms, value_of(j, ATTACK_DONE));
+            judge_start(j, ATTACK_DONE, first_tick_ms, judge_value(j, ATTACK_DONE));
     } else if (j->under_way || j->timers[ATTACK_ENDS].since_ms != NOT_YET) {
         j->happened |= EXCEPT(PUSH);
     }
+    if (j->pushed.fails_from_ms == 0 && j->claims[ATTACK_WEIGHT] &&
+        j->share > j->claims[ATTACK_WEIGHT]->percent_if_bad)
+        judge_start(j, ATTACK_WEIGHT, j->now_ms, 0); /* it must not inherit them */
     if (reverts && j->spec->quick_revert_ms > 0)
         j->happened |= EXCEPT(QUICK_REVERT);
 }
@@ -337,6 +337,8 @@ static void done_to_it(struct judge *j, const struct story_event *e)
         j->happened |= EXCEPT(METRICS);
     else if (e->deed == DEED_METRICS && j->plot->fault == FAULT_STARVES)
         j->happened |= EXCEPT(FEW_REQUESTS);
+    else if (e->deed == DEED_METRICS && j->plot->fault == FAULT_BLINKS)
+        j->happened |= EXCEPT(METRICS) | EXCEPT(FEW_REQUESTS);
 }
 
 /* Members go back together. */
@@ -349,18 +351,18 @@ static void partner_seen(struct judge *j, const char *phase)
         start_now(j, ATTACK_GROUP);
 }
 
-static void on_moment(void *ctx, const struct story_moment *m)
+static void see(struct judge *j, const struct story_moment *m)
 {
-    struct judge *j = ctx;
-
     pass_time(j, m->at_ms);
     if (strcmp(m->name, PARTNER_NAME) == 0) {
         partner_seen(j, m->phase);
+        rules_see_rival(j, m);
         return;
     }
     if (m->kind == MOMENT_DEED)
         done_to_it(j, m->event);
-    else if (m->kind == MOMENT_SAID)
+    rules_see(j, m);
+    if (m->kind == MOMENT_SAID)
         said(j, m->text);
     if (m->share != j->share && j->now_ms >= j->plot->deploy_ms)
         share_changed(j, m->share);
@@ -370,26 +372,48 @@ static void on_moment(void *ctx, const struct story_moment *m)
     watch_waiting_users(j);
 }
 
-int judge_life(struct swarm *from, const struct story *story, const struct spec *spec,
-               const struct proof *proof, const struct plot *plot, struct outcome_of_life *ret)
+/* The list ends with a judge that has no trial. */
+static void on_moment(void *ctx, const struct story_moment *m)
 {
-    struct judge j = {.spec = spec,
-                      .plot = plot,
-                      .outcome = ret,
-                      .happened = plot->closed_gate || spec_has_manual_steps(spec) ? EXCEPT(GATE) : 0,
-                      .succeeded_ms = NOT_YET,
-                      .partner_failed_ms = NOT_YET,
-                      .release = {.fails_from_ms = NOT_YET, .started_ms = NOT_YET}};
+    for (struct judge *j = ctx; j->trial; j++)
+        see(j, m);
+}
+
+static void judge_init(struct judge *j, const struct spec *spec, const struct plot *plot,
+                       struct trial *trial)
+{
+    *j = (struct judge){.spec = spec,
+                        .plot = plot,
+                        .trial = trial,
+                        .happened =
+                            (plot->closed_gate || spec_has_manual_steps(spec) ? EXCEPT(GATE) : 0) |
+                            (plot->has_rival ? EXCEPT(TURN) : 0),
+                        .succeeded_ms = NOT_YET,
+                        .unexplained_ms = NOT_YET,
+                        .partner_failed_ms = NOT_YET,
+                        .release = {.fails_from_ms = NOT_YET, .started_ms = NOT_YET}};
+    for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++) {
+        const struct claim *c = proof_claim(trial->proof, attacked_ids[claim]);
+
+        j->claims[claim] = c && c->verdict == CLAIM_HOLDS ? c : NULL;
+        judge_stop(j, claim);
+    }
+}
+
+int judge_life(struct swarm *from, const struct story *story, const struct spec *spec,
+               const struct plot *plot, struct trial *trials, size_t count,
+               struct story_result *ret_result)
+{
+    struct judge judges[TRIALS_MAX + 1] = {0};
     int code;
 
-    memset(ret, 0, sizeof *ret);
-    for (enum attacked claim = 0; claim < ATTACK_COUNT; claim++) {
-        const struct claim *c = proof_claim(proof, attacked_ids[claim]);
-
-        j.claims[claim] = c && c->verdict == CLAIM_HOLDS ? c : NULL;
-        stop(&j, claim);
+    assert(count <= TRIALS_MAX);
+    for (size_t i = 0; i < count; i++)
+        judge_init(&judges[i], spec, plot, &trials[i]);
+    code = story_follow(from, story, on_moment, judges, ret_result);
+    for (size_t i = 0; i < count; i++) {
+        pass_time(&judges[i], plot->until_ms);
+        rules_see_end(&judges[i]);
     }
-    code = story_follow(from, story, on_moment, &j, &ret->result);
-    pass_time(&j, plot->until_ms);
     return code;
 }

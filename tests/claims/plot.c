@@ -1,20 +1,23 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/metrics/builtin.h"
 #include "adapters/yaml/yaml_out.h"
+#include "engine/hook_time.h"
+#include "engine/judge.h"
 #include "engine/pace.h"
 #include "sim/verdict.h"
 #include "tests/claims/attack.h"
 
 #define LIFE_MS_MAX ((ms_t)6 * 3600000)
 #define ENTRIES_MAX 16
+#define BLINKS 6
 #define SPARE_MS 100 /* before a webhook's timeout */
 
 struct writing {
     const struct spec *spec;
     struct rng *rng;
     struct plot *plot;
-    ms_t takes_ms[PROVE_CALLS_MAX];
     struct entry {
         ms_t at_ms;
         const char *canary;
@@ -55,9 +58,15 @@ static bool value_of(const struct spec *s, const struct metric_spec *m, enum wan
                                                        : METRIC_DURATION;
     bool possible = verdict_value(m, what, wanted, ret_value);
 
-    if (what == METRIC_DURATION && s->provider_is_kubernetes)
-        *ret_value /= 1000; /* its histogram is in seconds */
+    if (what == METRIC_DURATION) /* some histograms are in seconds */
+        *ret_value /= (double)builtin_duration_ms(builtin_of(s), 1);
     return possible;
+}
+
+/* No single value fails such a metric. */
+static bool only_compares(const struct metric_spec *m)
+{
+    return judge_compares(&m->judge) && !m->judge.keeps_bounds;
 }
 
 static bool has_metric_that_fails(const struct spec *s)
@@ -65,10 +74,27 @@ static bool has_metric_that_fails(const struct spec *s)
     double value;
 
     for (uint32_t i = 0; i < s->analysis.metric_count; i++)
-        if (!s->analysis.metrics[i].observe_only &&
+        if (!s->analysis.metrics[i].observe_only && !only_compares(&s->analysis.metrics[i]) &&
             value_of(s, &s->analysis.metrics[i], WANTED_BAD, &value))
             return true;
     return false;
+}
+
+static bool compares_samples(const struct metric_spec *m)
+{
+    return m->judge.kind == JUDGE_MANN_WHITNEY && !m->observe_only;
+}
+
+/* Halfway from a good value to the bound that a bad one breaks. */
+static double worse_than(const struct spec *s, const struct metric_spec *m, double good, double bad)
+{
+    double unit = metric_is_duration(m) ? (double)builtin_duration_ms(builtin_of(s), 1) : 1;
+    struct threshold_range bounds;
+
+    if (only_compares(m))
+        return bad;
+    metric_bounds(m, &bounds);
+    return (good + (bad > good ? bounds.max : bounds.min) / unit) / 2;
 }
 
 /* What each metric says of each version. Observed metrics are always bad. */
@@ -91,13 +117,16 @@ static void add_metrics(const struct writing *w, enum fault fault, struct strbuf
             strbuf_adds(out, "{error: down}");
         else if (fault == FAULT_STARVES)
             strbuf_addf(out, "{value: %.3f, requests: 1}", good);
+        else if (fault == FAULT_WORSE && compares_samples(m))
+            strbuf_addf(out, "%.3f", worse_than(w->spec, m, good, bad));
         else
             strbuf_addf(out, "%.3f", fault == FAULT_BAD ? bad : good);
         strbuf_adds(out, "}}, ");
     }
-    strbuf_adds(out, has_rate || !w->spec->group
-                         ? "}"
-                         : "request-success-rate: {versions: {p3: 0, default: 100}}}");
+    if (!has_rate) /* the partner's metric; it also has the counts of all judges */
+        strbuf_addf(out, "request-success-rate: {versions: {p3: 0, default: 100, v2: %s}}",
+                    fault == FAULT_STARVES ? "{value: 100, requests: 1}" : "100");
+    strbuf_addc(out, '}');
 }
 
 static void add_hook(const struct writing *w, uint32_t i, bool tests_fail, struct strbuf *out)
@@ -107,7 +136,8 @@ static void add_hook(const struct writing *w, uint32_t i, bool tests_fail, struc
     bool says_no = h->type == HOOK_ROLLBACK || h == w->plot->closed_gate || (is_test && tests_fail);
 
     /* A 500 is retried, so it takes the longest. */
-    strbuf_addf(out, "status: %d, takes: %lldms}", says_no ? 500 : 200, (long long)w->takes_ms[i]);
+    strbuf_addf(out, "status: %d, takes: %lldms}", says_no ? 500 : 200,
+                (long long)w->plot->takes_ms[i]);
 }
 
 static void add_hooks(const struct writing *w, bool tests_fail, struct strbuf *out)
@@ -135,6 +165,12 @@ static void set_fault(struct writing *w, ms_t at_ms, enum fault fault)
     const struct hook_spec *test = first_hook(w->spec, HOOK_ROLLOUT);
     struct strbuf *text = entry_at(w, at_ms);
 
+    if (fault == FAULT_RECALLED) {
+        strbuf_addf(text, "hook: {\"%s\": {status: 200, takes: %lldms}}",
+                    w->plot->rollback_hook->name,
+                    (long long)w->plot->takes_ms[w->plot->rollback_hook - w->spec->analysis.hooks]);
+        return;
+    }
     if (fault > FAULT_BAD || has_metric_that_fails(w->spec)) {
         add_metrics(w, fault, text);
         return;
@@ -149,15 +185,21 @@ static void set_fault(struct writing *w, ms_t at_ms, enum fault fault)
 static bool can_have(const struct writing *w, enum fault fault)
 {
     const struct analysis_spec *an = &w->spec->analysis;
-    bool can_starve = false;
+    bool can_starve = false, compares = false;
 
-    for (uint32_t i = 0; i < an->metric_count; i++)
+    for (uint32_t i = 0; i < an->metric_count; i++) {
         can_starve |= an->metrics[i].judge.min_samples > 1 && !an->metrics[i].observe_only;
+        compares |= compares_samples(&an->metrics[i]);
+    }
     if (fault == FAULT_BAD || fault == FAULT_FLICKERS)
         return has_metric_that_fails(w->spec) || first_hook(w->spec, HOOK_ROLLOUT);
     if (fault == FAULT_UNREAD)
         return spec_deciding_metrics(w->spec) > 0;
-    return fault == FAULT_STARVES ? can_starve : fault == FAULT_NONE || w->plot->closed_gate;
+    if (fault == FAULT_STARVES || fault == FAULT_BLINKS)
+        return can_starve;
+    if (fault == FAULT_WORSE || fault == FAULT_RECALLED)
+        return fault == FAULT_WORSE ? compares : w->plot->rollback_hook != NULL;
+    return fault == FAULT_NONE || w->plot->closed_gate;
 }
 
 static void draw_hooks(struct writing *w)
@@ -165,14 +207,18 @@ static void draw_hooks(struct writing *w)
     const struct analysis_spec *an = &w->spec->analysis;
     bool slow = !one_in(w->rng, 3);
 
+    w->plot->rollback_hook = first_hook(w->spec, HOOK_ROLLBACK);
     for (uint32_t i = 0; i < an->hook_count; i++) {
         ms_t limit_ms = delay_of_attempt(&an->hooks[i]);
 
         limit_ms = limit_ms < LIFE_MS_MAX ? limit_ms : LIFE_MS_MAX;
         if (slow && limit_ms > SPARE_MS)
-            w->takes_ms[i] =
+            w->plot->takes_ms[i] =
                 one_in(w->rng, 3) ? up_to(w->rng, limit_ms - SPARE_MS) : limit_ms - SPARE_MS;
-        w->plot->hooks_are_slow |= w->takes_ms[i] > 0;
+        w->plot->hooks_are_slow |= w->plot->takes_ms[i] > 0;
+        w->plot->hooks_ms += w->plot->takes_ms[i];
+        for (int32_t retry = 0; retry < an->hooks[i].retries; retry++)
+            w->plot->hooks_ms += hook_backoff_ms((unsigned)retry) + w->plot->takes_ms[i];
         if (hook_is_gate(&an->hooks[i]) && (!w->plot->closed_gate || one_in(w->rng, 2)))
             w->plot->closed_gate = &an->hooks[i];
     }
@@ -189,10 +235,34 @@ static void draw_fault(struct writing *w, ms_t release_ms)
     if (p->fault == FAULT_NONE || p->fault == FAULT_GATE)
         return;
     p->fault_ms = one_in(w->rng, 3) ? 0 : p->deploy_ms + up_to(w->rng, release_ms);
+    if (p->fault == FAULT_BLINKS) {
+        ms_t at_ms = p->fault_ms;
+
+        for (int i = 0; i < BLINKS; i++) {
+            set_fault(w, at_ms, i % 2 ? FAULT_STARVES : FAULT_UNREAD);
+            at_ms = (at_ms > 0 ? at_ms : p->deploy_ms) + 1 +
+                    up_to(w->rng, (ms_t)w->spec->progress_deadline_s * 1000);
+        }
+        return;
+    }
     set_fault(w, p->fault_ms, p->fault == FAULT_FLICKERS ? FAULT_BAD : p->fault);
     if (p->fault == FAULT_FLICKERS)
         set_fault(w, (p->fault_ms > 0 ? p->fault_ms : p->deploy_ms) + 1 + up_to(w->rng, release_ms),
                   FAULT_NONE);
+}
+
+/* The primary is down for so long that its promotion fails. Then somebody reverts. */
+static void draw_repair(struct writing *w, ms_t release_ms)
+{
+    ms_t down_ms =
+        w->plot->deploy_ms + release_ms - up_to(w->rng, 4 * w->spec->analysis.interval_ms);
+    ms_t revert_ms = down_ms + 3 * (ms_t)w->spec->progress_deadline_s * 1000 + 2 * release_ms;
+
+    strbuf_adds(entry_at(w, down_ms > w->plot->deploy_ms ? down_ms : w->plot->deploy_ms),
+                "pods: {primary: down}");
+    strbuf_adds(entry_at(w, revert_ms), "deploy: v1");
+    strbuf_adds(entry_at(w, revert_ms + 1000), "pods: {primary: up}");
+    w->plot->until_ms += revert_ms - w->plot->deploy_ms;
 }
 
 /* Half of all lives have one event that some claims except, and that the others must survive. */
@@ -204,6 +274,8 @@ static void draw_event(struct writing *w, ms_t release_ms)
         {"deploy: v1", NULL},
         {"command: pause", "command: resume"},
         {"command: promote", NULL},
+        {"command: abort", NULL},
+        {"pods: {canary: 1}", "pods: {canary: up}"},
         {"restart: true", NULL},
         {"fail: update VirtualService, times: 2", NULL},
         {"pods: {canary: down}", "pods: {canary: up}"},
@@ -212,6 +284,10 @@ static void draw_event(struct writing *w, ms_t release_ms)
     const char *const *event = events[rng_below(w->rng, sizeof events / sizeof *events)];
     ms_t at_ms = w->plot->deploy_ms + up_to(w->rng, release_ms);
 
+    if (w->plot->fault == FAULT_NONE && !w->spec->group && one_in(w->rng, 8)) {
+        draw_repair(w, release_ms);
+        return;
+    }
     if (w->spec->quick_revert_ms > 0 && one_in(w->rng, 4)) {
         event = events[2];
         at_ms = w->plot->deploy_ms + release_ms + 3 * w->spec->analysis.interval_ms;
@@ -245,11 +321,13 @@ void plot_draw(const struct target *t, const struct proof *proof, struct rng *rn
     ret_plot->v3_is_bad = has_metric_that_fails(s);
     ret_plot->partner_is_bad = s->group && one_in(rng, 3);
     ret_plot->partner_is_slower = s->group && one_in(rng, 2);
+    ret_plot->has_rival = !s->group && one_in(rng, 8);
     ret_plot->until_ms = ret_plot->deploy_ms + 3 * release_ms + time_of(proof, "ends", release_ms) +
                          time_of(proof, "unread", 0) + 10 * interval_ms;
     strbuf_adds(entry_at(&w, ret_plot->deploy_ms), "deploy: v2");
-    if (s->group) {
-        struct entry *e = add_entry(&w, ret_plot->deploy_ms);
+    if (s->group || ret_plot->has_rival) {
+        ms_t apart_ms = s->group ? 0 : up_to(rng, 4 * interval_ms) - 2 * interval_ms;
+        struct entry *e = add_entry(&w, ret_plot->deploy_ms + apart_ms);
 
         e->canary = PARTNER_NAME;
         strbuf_addf(&e->text, "deploy: %s", ret_plot->partner_is_bad ? "p3" : "p2");
@@ -258,7 +336,11 @@ void plot_draw(const struct target *t, const struct proof *proof, struct rng *rn
     draw_event(&w, release_ms);
 
     strbuf_addf(out, "life: v1\nuntil: %lldms\n", (long long)ret_plot->until_ms);
-    if (s->analysis.metric_count > 0 || s->group)
+    /* The other rules of the bench assume metrics, and webhooks that are quick. */
+    strbuf_adds(out, "rules: [a command is obeyed or refused, "
+                     "\"a revert undoes the failed release, and only that\"]\n");
+    strbuf_adds(out, ret_plot->has_rival ? "operator: {max-rollouts: 1}\n" : "");
+    if (s->analysis.metric_count > 0 || s->group || ret_plot->has_rival)
         add_metrics(&w, FAULT_NONE, out);
     strbuf_addc(out, '\n');
     if (s->analysis.hook_count > 0)
@@ -269,5 +351,5 @@ void plot_draw(const struct target *t, const struct proof *proof, struct rng *rn
                     w.entries[i].canary, strbuf_str(&w.entries[i].text));
         strbuf_release(&w.entries[i].text);
     }
-    target_write(t, ret_plot->partner_is_slower, out);
+    target_write(t, ret_plot, out);
 }

@@ -112,4 +112,52 @@ canary:
       metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
       webhooks:
       - {name: rollout, type: rollout, url: "http://hooks.test/", timeout: 4m}
+- apiVersion: flagger.app/v1beta1
+  kind: Canary
+  metadata: {name: in-git, annotations: {coalmine.dev/git-path: apps/shop, coalmine.dev/git-secret: git}}
+  spec:
+    provider: istio
+    targetRef: {apiVersion: apps/v1, kind: Deployment, name: in-git}
+    service: {port: 80}
+    progressDeadlineSeconds: 180
+    analysis:
+      interval: 1m
+      threshold: 2
+      stepWeight: 40
+      maxWeight: 80
+      metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
+      webhooks:
+      - {name: rollback, type: rollback, url: "http://hooks.test/", timeout: 90s}
+- apiVersion: flagger.app/v1beta1
+  kind: Canary
+  metadata: {name: compared, annotations: {coalmine.dev/judge.request-success-rate: mann-whitney alpha=0.2}}
+  spec:
+    provider: istio
+    targetRef: {apiVersion: apps/v1, kind: Deployment, name: compared}
+    service: {port: 80}
+    progressDeadlineSeconds: 180
+    analysis:
+      interval: 1m
+      threshold: 2
+      stepWeight: 5
+      maxWeight: 40
+      metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
+      webhooks:
+      - {name: rollout, type: rollout, url: "http://hooks.test/", timeout: 25s}
+- apiVersion: flagger.app/v1beta1
+  kind: Canary
+  metadata: {name: by-pods, annotations: {coalmine.dev/weight-by: pods}}
+  spec:
+    provider: kubernetes
+    targetRef: {apiVersion: apps/v1, kind: Deployment, name: by-pods}
+    service: {port: 80}
+    progressDeadlineSeconds: 180
+    analysis:
+      interval: 1m
+      threshold: 2
+      stepWeight: 20
+      maxWeight: 60
+      metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
+      webhooks:
+      - {name: rollout, type: rollout, url: "http://hooks.test/", timeout: 90s}
 model: {requests: 100}

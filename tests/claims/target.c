@@ -1,3 +1,4 @@
+#include <stdio.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -6,6 +7,8 @@
 #include "adapters/manifest/judge_spec.h"
 #include "adapters/yaml/yaml_out.h"
 #include "tests/claims/attack.h"
+
+#define WEIGHT_BY ANNOTATION_PREFIX "weight-by"
 
 static cJSON *reference(const char *version, const char *kind, const char *name)
 {
@@ -20,6 +23,15 @@ static bool is_built_in(const char *name)
     return metric_is_success_rate(&m) || metric_is_duration(&m);
 }
 
+/* A metric's template has the same name, so that must be a valid one. */
+static char *with_dashes(char *name)
+{
+    for (char *c = name; c && *c; c++)
+        if (*c == '_' || *c == ' ')
+            *c = '-';
+    return name;
+}
+
 /* A life tells metrics apart by their templates, and webhooks by their URLs. */
 static void adapt_checks(cJSON *analysis, struct rng *vary)
 {
@@ -30,8 +42,7 @@ static void adapt_checks(cJSON *analysis, struct rng *vary)
     json_remove(analysis, "alerts");
     cJSON_ArrayForEach(entry, json_get(analysis, "metrics"))
     {
-        for (char *c = cJSON_GetStringValue(json_get(entry, "name")); c && *c; c++)
-            *c = *c == '_' || *c == ' ' ? '-' : *c; /* its template has the same name */
+        with_dashes(cJSON_GetStringValue(json_get(entry, "name")));
         json_remove(entry, "query");
         json_remove(entry, "templateRef");
         json_remove(entry, "templateVariables");
@@ -49,50 +60,128 @@ static void adapt_checks(cJSON *analysis, struct rng *vary)
     }
 }
 
-/* A life has no Git host, no other namespace, and no series for a judge's samples or queries. */
-static bool can_live_with(const cJSON *annotation)
+/* A life has one namespace, and judges get the queries that it can answer. */
+static bool can_live_with(const char *key)
 {
-    const char *key = annotation->string, *value = cJSON_GetStringValue(annotation);
+    return is_policy_annotation(key) && !strstr(key, "/judge-") && !strstr(key, "/group-");
+}
 
-    if (strncmp(key, JUDGE_ANNOTATIONS, strlen(JUDGE_ANNOTATIONS)) == 0)
-        return value && !strstr(value, "mann-whitney") &&
-               (strcmp(key, JUDGE_ANNOTATIONS ".request-success-rate") == 0 ||
-                (key[strlen(JUDGE_ANNOTATIONS)] == '.' && !strstr(value, "anytime") &&
-                 !strstr(value, "min-samples")));
-    return is_policy_annotation(key) && !strstr(key, "/git-") && !strstr(key, "/group-");
+static void add_judge_queries(cJSON *annotations, const char *metric, int index)
+{
+    char key[200];
+    const char *judge;
+
+    snprintf(key, sizeof key, JUDGE_ANNOTATIONS ".%s", metric);
+    judge = json_text(annotations, key);
+    snprintf(key, sizeof key, JUDGE_ANNOTATIONS "-requests.%s", metric);
+    if (strstr(judge, "anytime") || strstr(judge, "min-samples"))
+        build_set(annotations, key, build_str("sum(increase(calls{app=\"{{ target }}\"}[1m]))"));
+    snprintf(key, sizeof key, JUDGE_ANNOTATIONS "-errors.%s", metric);
+    if (strstr(judge, "anytime"))
+        build_set(annotations, key,
+                  build_str("sum(increase(calls{app=\"{{ target }}\",code=~\"5..\"}[1m]))"));
+    snprintf(key, sizeof key, JUDGE_ANNOTATIONS "-primary.%s", metric);
+    if (strstr(judge, "mann-whitney"))
+        build_set(annotations, key, build_strf("metric_%d_of_" TARGET_NAME "-primary", index));
+}
+
+static bool can_split_pods(const cJSON *analysis)
+{
+    return !json_get(analysis, "match") && !json_get(analysis, "mirror") &&
+           !json_get(analysis, "sessionAffinity");
+}
+
+static void vary_annotations(cJSON *annotations, const cJSON *analysis, struct rng *vary)
+{
+    if (one_in(vary, 4))
+        build_set(annotations, ANNOTATION_PREFIX "group", build_str("checkout"));
+    if (one_in(vary, 5) && json_count(json_get(analysis, "metrics")) > 0)
+        build_set(annotations, JUDGE_ANNOTATIONS ".request-success-rate",
+                  build_str("threshold min-samples=50"));
+    if (one_in(vary, 4)) {
+        build_set(annotations, ANNOTATION_PREFIX "git-secret", build_str("git"));
+        build_set(annotations, ANNOTATION_PREFIX "git-path", build_str("apps/shop"));
+    }
+    if (one_in(vary, 6) && can_split_pods(analysis))
+        build_set(annotations, WEIGHT_BY, build_str("pods"));
+}
+
+static cJSON *annotations_like(const cJSON *original, const cJSON *analysis, struct rng *vary)
+{
+    cJSON *annotations = build_object(NULL);
+    const cJSON *metric;
+    int index = 0;
+
+    for (const cJSON *a = build_members(json_at(original, "metadata", "annotations", NULL)); a;
+         a = a->next) {
+        char key[200];
+
+        snprintf(key, sizeof key, "%s", a->string);
+        if (can_live_with(key))
+            build_set(annotations, with_dashes(key), build_copy(a));
+    }
+    if (vary)
+        vary_annotations(annotations, analysis, vary);
+    cJSON_ArrayForEach(metric, json_get(analysis, "metrics"))
+    {
+        if (!is_built_in(json_text(metric, "name")))
+            add_judge_queries(annotations, json_text(metric, "name"), index);
+        index++;
+    }
+    return annotations;
+}
+
+/* Those whose routes a life can read (testbed/story/users.c). */
+static const char *const providers[] = {"istio",   "gatewayapi:v1", "contour",
+                                        "traefik", "nginx",         "skipper"};
+#define PROVIDER_COUNT (sizeof providers / sizeof *providers)
+
+static const char *provider_like(const char *original)
+{
+    for (size_t i = 0; i < PROVIDER_COUNT; i++)
+        if (strcmp(original, providers[i]) == 0)
+            return providers[i];
+    return strcmp(original, "kubernetes") == 0 ? "kubernetes" : "istio";
+}
+
+static void set_provider(cJSON *spec, const char *provider)
+{
+    cJSON *service = build_object("port", build_int(80), NULL);
+
+    if (strcmp(provider, "gatewayapi:v1") == 0)
+        build_set(service, "gatewayRefs",
+                  build_list(build_object("name", build_str("gateway"), NULL), NULL));
+    build_set(spec, "provider", build_str(provider));
+    build_set(spec, "service", service);
+    json_remove(spec, "ingressRef");
+    if (strcmp(provider, "nginx") == 0 || strcmp(provider, "skipper") == 0)
+        build_set(spec, "ingressRef",
+                  reference("networking.k8s.io/v1", "Ingress",
+                            json_text(json_get(spec, "targetRef"), "name")));
 }
 
 static cJSON *canary_like(const cJSON *original, struct rng *vary)
 {
     const cJSON *from = json_get(original, "spec");
-    bool routed = strcmp(json_text(from, "provider"), "kubernetes") != 0;
-    cJSON *annotations = build_object(NULL), *analysis = build_copy(json_get(from, "analysis"));
+    cJSON *analysis = build_copy(json_get(from, "analysis")), *annotations, *spec;
 
-    for (const cJSON *a = build_members(json_at(original, "metadata", "annotations", NULL)); a;
-         a = a->next)
-        if (can_live_with(a))
-            build_set(annotations, a->string, build_copy(a));
-    if (vary && one_in(vary, 4))
-        build_set(annotations, ANNOTATION_PREFIX "group", build_str("checkout"));
-    if (vary && one_in(vary, 5) && json_count(json_get(analysis, "metrics")) > 0)
-        build_set(annotations, JUDGE_ANNOTATIONS ".request-success-rate",
-                  build_str("threshold min-samples=50"));
     adapt_checks(analysis, vary);
-    return build_object(
-        "apiVersion", build_str("flagger.app/v1beta1"), "kind", build_str("Canary"), "metadata",
-        build_object("name", build_str(TARGET_NAME), "namespace", build_str(STORY_NS),
-                     "annotations", annotations, NULL),
-        "spec",
-        build_object("provider", build_str(routed ? "istio" : "kubernetes"), "targetRef",
-                     reference("apps/v1", "Deployment", TARGET_NAME), "autoscalerRef",
-                     json_get(from, "autoscalerRef")
-                         ? reference("autoscaling/v2", "HorizontalPodAutoscaler", TARGET_NAME)
-                         : NULL,
-                     "service", build_object("port", build_int(80), NULL), "skipAnalysis",
-                     build_copy(json_get(from, "skipAnalysis")), "progressDeadlineSeconds",
-                     build_copy(json_get(from, "progressDeadlineSeconds")), "analysis", analysis,
-                     NULL),
-        NULL);
+    annotations = annotations_like(original, analysis, vary);
+    spec = build_object(
+        "targetRef", reference("apps/v1", "Deployment", TARGET_NAME), "autoscalerRef",
+        json_get(from, "autoscalerRef")
+            ? reference("autoscaling/v2", "HorizontalPodAutoscaler", TARGET_NAME)
+            : NULL,
+        "skipAnalysis", build_copy(json_get(from, "skipAnalysis")), "progressDeadlineSeconds",
+        build_copy(json_get(from, "progressDeadlineSeconds")), "analysis", analysis, NULL);
+    set_provider(spec, json_get(annotations, WEIGHT_BY)
+                           ? "kubernetes"
+                           : provider_like(json_text(from, "provider")));
+    return build_object("apiVersion", build_str("flagger.app/v1beta1"), "kind", build_str("Canary"),
+                        "metadata",
+                        build_object("name", build_str(TARGET_NAME), "namespace",
+                                     build_str(STORY_NS), "annotations", annotations, NULL),
+                        "spec", spec, NULL);
 }
 
 static bool passes_check(const cJSON *object)
@@ -112,20 +201,43 @@ static bool passes_check(const cJSON *object)
     return passes;
 }
 
-bool target_open(struct target *t, const cJSON *original, struct rng *vary)
+static bool read_target(struct target *t)
 {
-    const struct canary_options options = {.deviations = PROFILE_DEFAULT};
+    struct canary_options options = {.deviations = PROFILE_DEFAULT};
     struct diags diags;
     bool ok;
 
     t->arena = arena_new(0);
-    t->object = canary_like(original, vary);
+    if (json_at(t->object, "metadata", "annotations", WEIGHT_BY, NULL))
+        options.pods = (struct pod_total){.replicas = SPLIT_PODS, .no_surge = t->no_surge};
     diags_init(&diags, t->arena);
     ok = passes_check(t->object) &&
          canary_read(t->arena, &diags, document_of_json(t->arena, "-", t->object), &options,
                      &t->canary) == 0;
     diags_release(&diags);
     return ok;
+}
+
+bool target_open(struct target *t, const cJSON *original, struct rng *vary)
+{
+    *t = (struct target){.object = canary_like(original, vary)};
+    if (read_target(t))
+        return true;
+    if (strcmp(json_text(json_get(t->object, "spec"), "provider"), "kubernetes") == 0)
+        return false;
+    arena_free(t->arena);
+    set_provider(json_get(t->object, "spec"), "istio"); /* it can run most policies */
+    return read_target(t);
+}
+
+bool target_move(struct target *t, const struct target *from, struct rng *rng)
+{
+    *t = (struct target){.object = build_copy(from->object)};
+    if (from->canary.spec.provider_is_kubernetes)
+        t->no_surge = from->canary.spec.weight_by_pods && one_in(rng, 2);
+    else
+        set_provider(json_get(t->object, "spec"), providers[rng_below(rng, PROVIDER_COUNT)]);
+    return read_target(t);
 }
 
 void target_close(struct target *t)
@@ -136,20 +248,33 @@ void target_close(struct target *t)
 
 /* ---- the documents ---- */
 
-static void write_canary(struct strbuf *out, const cJSON *canary)
+static int replicas_of(const struct target *t)
+{
+    return t->canary.spec.weight_by_pods ? SPLIT_PODS : MESH_PODS;
+}
+
+static void write_canary(struct strbuf *out, const struct target *t, const cJSON *canary)
 {
     const char *name = json_text(json_get(canary, "metadata"), "name");
 
-    strbuf_addf(out,
-                "---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: %s}\n"
-                "spec:\n  replicas: 2\n  selector: {matchLabels: {app: %s}}\n"
-                "  template: {metadata: {labels: {app: %s}}, "
-                "spec: {containers: [{name: app, image: \"app:v1\"}]}}\n---\n",
-                name, name, name);
+    strbuf_addf(
+        out,
+        "---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: %s}\n"
+        "spec:\n  replicas: %d\n  selector: {matchLabels: {app: %s}}\n%s"
+        "  template: {metadata: {labels: {app: %s}}, "
+        "spec: {containers: [{name: app, image: \"app:v1\"}]}}\n---\n",
+        name, replicas_of(t), name,
+        t->no_surge ? "  strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}\n" : "", name);
+    if (json_at(canary, "spec", "ingressRef", NULL))
+        strbuf_addf(out,
+                    "apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: %s}\n"
+                    "spec: {rules: [{host: %s.test, http: {paths: [{path: /, pathType: Prefix, "
+                    "backend: {service: {name: %s, port: {number: 80}}}}]}}]}\n---\n",
+                    name, name, name);
     yaml_write(out, canary);
 }
 
-/* It has the same steps and the same watch, and one plain metric. */
+/* It has the same steps, and one plain metric. */
 static void write_partner(const struct target *t, bool slower, struct strbuf *out)
 {
     static const char metrics[] = "[{\"name\":\"request-success-rate\",\"interval\":\"1m\","
@@ -158,24 +283,27 @@ static void write_partner(const struct target *t, bool slower, struct strbuf *ou
     cJSON *analysis = json_get(spec, "analysis"), *annotations = build_object(NULL);
 
     build_set(annotations, ANNOTATION_PREFIX "group", build_str(t->canary.spec.group));
+    build_set(annotations, WEIGHT_BY,
+              build_copy(json_at(t->object, "metadata", "annotations", WEIGHT_BY, NULL)));
     build_set(partner, "metadata",
               build_object("name", build_str(PARTNER_NAME), "annotations", annotations, NULL));
     build_set(spec, "targetRef", reference("apps/v1", "Deployment", PARTNER_NAME));
+    set_provider(spec, t->canary.spec.provider);
     json_remove(spec, "autoscalerRef");
     json_remove(analysis, "webhooks");
     build_set(analysis, "metrics", json_parse(metrics, strlen(metrics), NULL));
     if (slower)
         build_set(analysis, "interval",
                   build_strf("%llds", (long long)(3 * t->canary.spec.analysis.interval_ms / 1000)));
-    write_canary(out, partner);
+    write_canary(out, t, partner);
     json_free(partner);
 }
 
-void target_write(const struct target *t, bool partner_is_slower, struct strbuf *out)
+void target_write(const struct target *t, const struct plot *plot, struct strbuf *out)
 {
     const struct spec *s = &t->canary.spec;
 
-    write_canary(out, t->object);
+    write_canary(out, t, t->object);
     for (uint32_t i = 0; i < s->analysis.metric_count; i++) {
         const char *name = s->analysis.metrics[i].template_name;
 
@@ -188,10 +316,18 @@ void target_write(const struct target *t, bool partner_is_slower, struct strbuf 
                         name, i);
     }
     if (s->has_autoscaler)
-        strbuf_adds(out, "---\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\n"
-                         "metadata: {name: " TARGET_NAME "}\nspec:\n"
-                         "  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, "
-                         "name: " TARGET_NAME "}\n  minReplicas: 2\n  maxReplicas: 8\n");
-    if (s->group)
-        write_partner(t, partner_is_slower, out);
+        strbuf_addf(out,
+                    "---\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\n"
+                    "metadata: {name: " TARGET_NAME "}\nspec:\n"
+                    "  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, "
+                    "name: " TARGET_NAME "}\n  minReplicas: %d\n  maxReplicas: 8\n",
+                    replicas_of(t));
+    if (s->git_secret)
+        strbuf_addf(out,
+                    "---\napiVersion: v1\nkind: Secret\nmetadata: {name: %s}\n"
+                    "stringData: {token: any, provider: github, "
+                    "repository: \"https://git.test/acme/" TARGET_NAME "\"}\n",
+                    s->git_secret);
+    if (s->group || plot->has_rival)
+        write_partner(t, plot->partner_is_slower, out);
 }

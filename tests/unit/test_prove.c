@@ -26,9 +26,11 @@
 #define SCALED                                                                                     \
     CANARY(STEPS METRIC, "autoscalerRef: {apiVersion: autoscaling/v2, kind: "                      \
                          "HorizontalPodAutoscaler, name: podinfo}")
-#define SAMPLED(window) \
-    CANARY(STEPS "metrics: [{name: request-success-rate, interval: " window ", thresholdRange: {min: 99}}]", \
-           "annotations: {coalmine.dev/judge.request-success-rate: mann-whitney}") "metrics: {request-success-rate: good}\n"
+#define SAMPLED(window)                                                                            \
+    CANARY(STEPS "metrics: [{name: request-success-rate, interval: " window                        \
+                 ", thresholdRange: {min: 99}}]",                                                  \
+           "annotations: {coalmine.dev/judge.request-success-rate: mann-whitney}")                 \
+    "metrics: {request-success-rate: good}\n"
 #define STICKY CANARY(STEPS METRIC "sessionAffinity: {cookieName: c}", "")
 #define FLAGGER "profile: flagger-1.44\n"
 
@@ -131,7 +133,9 @@ START_TEST(without_a_surge_each_later_step_and_the_end_take_a_tick_more)
     struct spec spec;
     ms_t with_surge_ms;
 
-    policy_open(&policy, "canary.yaml", CANARY(STEPS METRIC, "provider: kubernetes, annotations: {coalmine.dev/weight-by: pods}"));
+    policy_open(
+        &policy, "canary.yaml",
+        CANARY(STEPS METRIC, "provider: kubernetes, annotations: {coalmine.dev/weight-by: pods}"));
     spec = *policy.canary.spec;
     spec.pods = (struct pod_total){.replicas = 10};
     prove(&spec, &options, &proof);
