@@ -47,7 +47,10 @@ static bool gives_more(const struct move *m)
 /* A rollback webhook can end a tick before its crash is counted. One that was counted is saved. */
 static bool has_failed_a_check(const struct move *m)
 {
-    return m->before->world.stored.failed_checks > 0 || m->before->rollout.failed_unsaved > 0 ||
+    const struct status *was = &m->before->world.stored, *is = &m->now.world.stored;
+    bool is_same_release = was->applied == is->applied && was->configs == is->configs;
+
+    return (is_same_release && (was->failed_checks > 0 || m->before->rollout.failed_unsaved > 0)) ||
            (m->facts & (MOVE_FAILED | MOVE_CALLED_BACK)) == MOVE_FAILED;
 }
 
