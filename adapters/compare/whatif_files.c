@@ -123,6 +123,19 @@ static const char *describe(struct arena *arena, const char *name, const struct 
                         m->diluted ? "; its query counts the primary too" : "");
 }
 
+/* Some ingress controllers have no histogram, so their request-duration is no quantile. */
+static bool is_builtin_mean(const struct whatif_files *f, const struct spec *spec,
+                            const struct metric_spec *m)
+{
+    struct metric_model model = metric_model_of(f->arena, spec, m);
+    const char *query, *unused;
+
+    model.interval = "1m";
+    return metric_is_duration(m) &&
+           builtin_render(builtin_of(spec), true, &model, f->arena, &query, &unused) == 0 &&
+           query_meaning(promql_tree(f->arena, query, strlen(query))).kind == QUERY_MEAN;
+}
+
 static void read_member(const struct whatif_files *f, const struct whatif_source *s, bool is_other)
 {
     const struct spec *spec = &s->canary.spec;
@@ -131,14 +144,17 @@ static void read_member(const struct whatif_files *f, const struct whatif_source
         const struct metric_spec *m = &spec->analysis.metrics[i];
         struct whatif_metric found = {.name = m->name, .canary = spec->name, .ns = spec->ns};
         bool is_builtin = metric_is_success_rate(m) || metric_is_duration(m);
+        bool is_mean = is_builtin_mean(f, spec, m);
         const char *name;
 
-        if (m->observe_only || (is_builtin && !builtin_counts_both(builtin_of(spec))) ||
+        if (m->observe_only || (is_builtin && !is_mean && !builtin_counts_both(builtin_of(spec))) ||
             whatif_find_metric(f->metrics, spec, m->name))
             continue;
         name = arena_printf(f->arena, "metric %s%s%s", m->name, is_other ? " of " : "",
                             is_other ? spec->name : "");
-        if (is_builtin) {
+        if (is_mean) {
+            found.why_not = "this provider measures a mean, and the model knows only quantiles";
+        } else if (is_builtin) {
             found.kind = metric_is_duration(m) ? POLICY_LATENCY : POLICY_SUCCESS_RATE;
             found.quantile = 0.99;
             found.diluted = true;
