@@ -132,7 +132,7 @@ static void advanced(struct judge *j, bool is_first_step)
     if (!is_first_step)
         judge_hold(j, ATTACK_CHECKED, can_pass(j), "it advances without a check from", j->share);
     if (j->plot->closed_gate)
-        judge_hold(j, ATTACK_GATE, !j->release.met_closed_gate, "it passes a closed gate from",
+        judge_hold(j, ATTACK_GATE, !j->release.is_at_closed_gate, "it passes a closed gate from",
                    j->share);
     judge_hold(j, ATTACK_PAUSE, !j->paused, "it advances during a pause from", j->share);
 }
@@ -172,6 +172,7 @@ static void users_move(struct judge *j, const struct story_moment *m)
 {
     int weight = judge_weight(j->spec, m->share);
 
+    j->release.is_at_closed_gate &= m->share > 0; /* it may earn the steps before it again */
     if (m->share > j->share)
         judge_hold(j, ATTACK_PODS_FIRST, m->ready[SIDE_CANARY] > 0, "a canary without pods gets",
                    m->share);
@@ -216,6 +217,7 @@ static void hook_called(struct judge *j, const char *url)
     const struct hook_spec *hook = &j->spec->analysis.hooks[index];
 
     j->release.met_closed_gate |= hook == j->plot->closed_gate;
+    j->release.is_at_closed_gate |= hook == j->plot->closed_gate;
     if (hook->type != HOOK_ROLLBACK)
         return;
     judge_stop(j, ATTACK_SWITCH);
