@@ -58,6 +58,7 @@ static void forget_words(struct prove_state *s)
 {
     struct status *st = &s->world.stored;
     uint32_t told = MEMORY_DEADLINE_ALERTED;
+    uint8_t waits_for = s->rollout.waiting.what;
 
     if (!(phase_facts[st->phase] & F_ANALYSING)) /* only an analysis reads it */
         told |= MEMORY_PROMOTION_DUE;
@@ -72,6 +73,9 @@ static void forget_words(struct prove_state *s)
     s->rollout.memory &= ~told;
     prove_forget_obstacle(&s->rollout);
     memset(&s->rollout.waiting, 0, sizeof s->rollout.waiting);
+    if (st->stage ==
+        RELEASE_PROMOTION_LATE) /* it goes on at the second tick with a ready primary */
+        s->rollout.waiting.what = waits_for;
 }
 
 /* The next analysis begins with fresh counts. */
