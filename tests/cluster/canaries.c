@@ -54,20 +54,29 @@ static cJSON *headers(void)
 
 static cJSON *matches(bool with_uri)
 {
-    static const char *const paths[] = {"/shop", "/sh.*"};
+    /* Each with an expression. `check` refuses some, and the Canary is then drawn again. */
+    static const char *const paths[][2] = {{"/shop", "/sh.*"},
+                                           {"/shop", "/sh.*"},
+                                           {"/", ".*"},
+                                           {"/shop.Cart", "/shop\\.Cart/.*"},
+                                           {"/shop.Cart/Add", "/shop.Cart/(Add|Get)"},
+                                           {"/shop.", "/api(/|$)(.*)"},
+                                           {"/api(/|$)(.*)", "^/a$"},
+                                           {"/a//b", "/a b"},
+                                           {"/a/../b", "shop"},
+                                           {"/a%2Fb", "/[a-z]+"}};
     static const char *const methods[] = {"GET", "POST"};
     cJSON *list = build_list(NULL);
 
     for (size_t i = 1 + below(3); i > 0; i--) {
         bool by_path = with_uri && maybe(70);
 
-        build_append(list,
-                     build_object("uri", by_path ? matcher(paths) : NULL, "headers",
-                                  !by_path || maybe(30) ? headers() : NULL, "method",
-                                  with_uri && maybe(20)
-                                      ? build_object("exact", build_str(PICK(methods)), NULL)
-                                      : NULL,
-                                  NULL));
+        build_append(list, build_object("uri", by_path ? matcher(PICK(paths)) : NULL, "headers",
+                                        !by_path || maybe(30) ? headers() : NULL, "method",
+                                        with_uri && maybe(20)
+                                            ? build_object("exact", build_str(PICK(methods)), NULL)
+                                            : NULL,
+                                        NULL));
     }
     return list;
 }
@@ -151,16 +160,18 @@ static cJSON *make_canary(const char *provider, const char *name)
     cJSON *spec = build_object("provider", build_str(provider), "targetRef",
                                reference("apps/v1", "Deployment", name), "service",
                                make_service(provider, name), "analysis", make_analysis(), NULL);
+    cJSON *metadata =
+        build_object("name", build_str(name), "namespace", build_str("default"), NULL);
 
     if (strcmp(provider, "nginx") == 0 || strcmp(provider, "skipper") == 0)
         build_set(spec, "ingressRef", reference("networking.k8s.io/v1", "Ingress", name));
     if (strcmp(provider, "apisix") == 0)
         build_set(spec, "routeRef", reference("apisix.apache.org/v2", "ApisixRoute", name));
+    if (strcmp(provider, "gatewayapi:v1") == 0)
+        add(metadata, 40, "annotations",
+            build_object("coalmine.dev/route-kind", build_str("GRPCRoute"), NULL));
     return build_object("apiVersion", build_str("flagger.app/v1beta1"), "kind", build_str("Canary"),
-                        "metadata",
-                        build_object("name", build_str(name), "namespace", build_str("default"),
-                                     NULL),
-                        "spec", spec, NULL);
+                        "metadata", metadata, "spec", spec, NULL);
 }
 
 /* ---- what a provider starts from ---- */
