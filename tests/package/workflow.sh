@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The commands of the release workflow's job `build`, in a bare Debian 12 like its container, make every file of a release.
 # The job's actions are replaced: scripts/fresh clones, and this machine's Go is copied in.
-# For a quick run: ARCHES=amd64 HOOK_TOOLS=hey tests/package/workflow.sh
+# For a quick run: ARCHES=amd64 HOOK_TOOLS=hey OPT=-O0 tests/package/workflow.sh
 set -u
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -18,6 +18,7 @@ commands | grep -q '^make release' || { echo "the job build of the workflow has 
 {
     cat <<END
 export PATH=/opt/$(basename "$(go env GOROOT)")/bin:\$PATH DEBIAN_FRONTEND=noninteractive ${ARCHES:+ARCHES="'$ARCHES'"} ${HOOK_TOOLS:+HOOK_TOOLS="'$HOOK_TOOLS'"}
+${OPT:+export MAKEFLAGS="'CFLAGS=$OPT PACK_CFLAGS=$OPT'"}
 export GITHUB_WORKSPACE=\$PWD GITHUB_REPOSITORY_OWNER=Example GITHUB_OUTPUT=/tmp/output GITHUB_ENV=/tmp/environment
 git tag -f v$version
 touch \$GITHUB_ENV
