@@ -18,3 +18,14 @@ apiVersion: v1
 kind: Service
 metadata: {name: gateway, namespace: projectcontour}
 spec: {clusterIP: 10.96.0.82, selector: {app: gateway}, ports: [{port: 80, targetPort: 8080}]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: contour}
+spec: {controllerName: projectcontour.io/gateway-controller}
+---
+# Contour has Envoy listen on 8080 for port 80. HTTPProxies use the same listener.
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: public, namespace: projectcontour}
+spec: {gatewayClassName: contour, listeners: [{name: http, protocol: HTTP, port: 80, allowedRoutes: {namespaces: {from: All}}}]}

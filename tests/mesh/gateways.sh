@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables of tests/node/run and tests/node/play
 # Istio and Contour as gateways, and the ways by which users reach an application through them.
+# shellcheck source=tests/node/templates.sh
+. tests/node/templates.sh
 providers='istio, gatewayapi, contour'
 
 fetch_gateways() {
@@ -32,7 +34,9 @@ END
 }
 start_contour() {
     must kubectl create namespace projectcontour
-    start contour "$CONTOUR" serve --kubeconfig "$KUBECONFIG" --insecure --disable-leader-election --xds-address "$node_ip" --xds-port 8001 \
+    echo 'gateway: {gatewayRef: {namespace: projectcontour, name: public}}' >"$NODE/contour.yaml"
+    start contour "$CONTOUR" serve --config-path "$NODE/contour.yaml" --disable-feature tlsroutes --disable-feature tcproutes \
+        --disable-feature backendtlspolicies --kubeconfig "$KUBECONFIG" --insecure --disable-leader-election --xds-address "$node_ip" --xds-port 8001 \
         --http-address 127.0.0.1 --health-address 127.0.0.1 --envoy-http-access-log /dev/null
     must "$CONTOUR" bootstrap "$NODE/envoy.json" --xds-address "$node_ip" --xds-port 8001
     must kubectl -n projectcontour create configmap contour --from-file "$NODE/envoy.json"
@@ -91,6 +95,16 @@ kind: HTTPProxy
 metadata: {name: $name-root}
 spec: {virtualhost: {fqdn: $host}, includes: [{name: $name, conditions: [{prefix: /}]}]}
 END
+}
+way_contour_api() {
+    provider=gatewayapi:v1 url=http://10.96.0.82/ service="hosts: [$host], gatewayRefs: [{name: public, namespace: projectcontour}]"
+    cat <<END
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: $name}
+spec: {parentRefs: [{name: public, namespace: projectcontour}], hostnames: [$host], rules: [{backendRefs: [{name: $name, port: 80}]}]}
+END
+    judge_by_templates contour
 }
 # The HTTPProxy that the Canary takes over has the host itself.
 way_contour_root() {

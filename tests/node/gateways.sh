@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables of `run` and `play`
 # Traefik as the gateway, and the ways by which users reach an application.
+# shellcheck source=tests/node/templates.sh
+. tests/node/templates.sh
 providers='gatewayapi, traefik'
 
 fetch_gateways() {
@@ -20,6 +22,7 @@ metadata: {name: $name}
 spec: {parentRefs: [{name: public, namespace: traefik}], hostnames: [$host], rules: [{backendRefs: [{name: $name, port: 80}]}]}
 END
 }
+way_templates() { way_gateway && judge_by_templates traefik; }
 way_traefik() {
     provider=traefik url=http://10.96.0.80/
     cat <<END

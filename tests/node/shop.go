@@ -75,7 +75,11 @@ func serve() {
 		// A stand-in for the kubelet, which has no series of containers without cgroups.
 		fmt.Fprintf(w, "container_memory_working_set_bytes{namespace=%q,pod=%q,container=\"shop\",id=\"/%d\"} 1\n", os.Getenv("NAMESPACE"), pod, started)
 	})
-	panic(http.ListenAndServe(":9898", nil))
+	port := os.Getenv("PORT")
+	if port == "" {
+		port = "9898"
+	}
+	panic(http.ListenAndServe(":"+port, nil))
 }
 
 func ask(client *http.Client, url, host string) (int, string) {
