@@ -43,12 +43,13 @@ static bool has_shown_a_fault(const struct rollout *r, const struct spec *spec)
            !deviates(spec, UNKNOWN_CHECKS);
 }
 
-/* Revert only a version that ran and failed by its own fault. */
+/* Revert only a version that ran and failed by its own fault, and that will not go on. */
 bool rollout_wants_git_revert(const struct rollout *r, const struct spec *spec)
 {
     return spec->git_secret && r->ask_kind == ASK_SAVE && r->saving.phase == PHASE_FAILED &&
            (r->facts & F_STARTING) == 0 && !was_taken_back(r->saving.memory) &&
-           !(r->saving.memory & MEMORY_UNMEASURED) && has_shown_a_fault(r, spec);
+           !(r->saving.memory & MEMORY_UNMEASURED) && r->saving.stage != RELEASE_PROMOTION_LATE &&
+           has_shown_a_fault(r, spec);
 }
 
 /* Record the analysed revision as failed. A newer target is then still detected as a release. */

@@ -73,8 +73,8 @@ static void forget_words(struct prove_state *s)
     s->rollout.memory &= ~told;
     prove_forget_obstacle(&s->rollout);
     memset(&s->rollout.waiting, 0, sizeof s->rollout.waiting);
-    if (st->stage ==
-        RELEASE_PROMOTION_LATE) /* it goes on at the second tick with a ready primary */
+    /* A late promotion goes on at the second tick with a ready primary. */
+    if (st->stage == RELEASE_PROMOTION_LATE)
         s->rollout.waiting.what = waits_for;
 }
 
