@@ -10,7 +10,8 @@
 /* A canary that serves for a broken primary skips the steps, but must be approved once. */
 static bool needs_approval(const struct tick *t, const struct status *at)
 {
-    if (skips_steps(t) && pace_has_weights(t->s) && !pace_is_watching(t->s, at))
+    if (skips_steps_at(t, at->canary_weight) && pace_has_weights(t->s) &&
+        !pace_is_watching(t->s, at))
         return spec_has_manual_steps(t->s);
     return pace_is_at_manual_step(t->s, at);
 }
@@ -54,7 +55,7 @@ flow_t obey_approve(struct tick *t)
         else if (remembers(t, MEMORY_ROLLING_BACK))
             refuse_command(t, REFUSED_ROLLBACK);
         else if (!has(t, F_ANALYSING) || st->stage == RELEASE_APPROVED ||
-                 !(st->stage == RELEASE_MANUAL || pace_is_at_manual_step(t->s, st)))
+                 !(st->stage == RELEASE_MANUAL || needs_approval(t, st)))
             refuse_command(t, REFUSED_NO_MANUAL_STEP);
         if (t->r->command == COMMAND_NONE)
             return NEXT;

@@ -129,6 +129,7 @@ flow_t keep_users_unless_pushed(struct tick *t);
  * hooks, and one check for each of its steps.
  */
 bool skips_steps(const struct tick *t);
+bool skips_steps_at(const struct tick *t, int32_t weight); /* before the routes are read */
 /* May a release that has passed its check take its next step? */
 bool may_advance(const struct tick *t);
 

@@ -43,7 +43,12 @@ bool may_advance(const struct tick *t)
 
 bool skips_steps(const struct tick *t)
 {
-    return deviates(t->s, USERS_FOLLOW_PODS) && t->r->canary == WEIGHT_TOTAL &&
+    return skips_steps_at(t, t->r->canary);
+}
+
+bool skips_steps_at(const struct tick *t, int32_t weight)
+{
+    return deviates(t->s, USERS_FOLLOW_PODS) && weight == WEIGHT_TOTAL &&
            t->r->status.phase == PHASE_PROGRESSING &&
            remembers(t, MEMORY_CARRIES | MEMORY_PRIMARY_LOST);
 }
