@@ -51,6 +51,14 @@ static const char *pods_id(const cJSON *spec)
     return json_text(json_at(spec, "template", "metadata", "annotations", NULL), "flagger-id");
 }
 
+/* May somebody have scaled the primary since the last promotion? Then the next one keeps that. */
+static bool may_be_scaled(const cJSON *primary)
+{
+    int64_t given, had;
+
+    return !read_pair(primary, REPLICAS_ANNOTATION, &given, &had) || given != replicas_of(primary);
+}
+
 void replicas_settle(const struct workload *p, const cJSON *live, cJSON *spec, cJSON *annotations)
 {
     int64_t wanted = json_int(spec, "replicas", 1), has = live ? replicas_of(live) : wanted;
@@ -61,7 +69,7 @@ void replicas_settle(const struct workload *p, const cJSON *live, cJSON *spec, c
     if (!p->traits->has_replicas || p->spec->scaler.given || p->q->served == NULL ||
         !deviates(p->o, ENOUGH_PODS))
         return;
-    if (wanted < has && (!known || given != has || repeated)) {
+    if (wanted < has && (may_be_scaled(live) || repeated)) {
         strbuf_addf(&p->plan->log,
                     "%s.%s keeps its %lld pods: it may have been scaled since the last promotion. "
                     "The next release sets the replicas of %s, now %lld",
@@ -266,6 +274,8 @@ bool workload_count_pods(const struct workload_request *q, struct pod_counts *re
     if (found) {
         ret_counts->primary = count_side(&p, false, primary);
         ret_counts->canary = count_side(&p, true, target);
+        ret_counts->kept =
+            !p.spec->scaler.given && may_be_scaled(primary) ? replicas_of(primary) : 0;
     }
     json_free(primary);
     json_free(target);

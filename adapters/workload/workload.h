@@ -118,6 +118,8 @@ struct side_pods {
 };
 struct pod_counts {
     struct side_pods primary, canary;
+    /* Without an autoscaler: the primary's replicas if a promotion would keep them, else 0. */
+    int64_t kept;
 };
 /* False unless both sides are Deployments that can be read. */
 bool workload_count_pods(const struct workload_request *q, struct pod_counts *ret_counts);

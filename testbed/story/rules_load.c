@@ -23,14 +23,6 @@ static bool is_promoting(const struct seen *seen)
     return strcmp(seen->phase, "Promoting") == 0 || strcmp(seen->phase, "Finalising") == 0;
 }
 
-/* Without an autoscaler, the replicas that a person gives the target are the new version's size. */
-static bool has_replicas_by_hand(const struct stage *s, const struct watched *w,
-                                 const struct seen *seen)
-{
-    return has_happened(s, DEED_SCALE) && stage_scaler(s, w->name, SIDE_CANARY) == NULL &&
-           (int64_t)seen->users.ready[SIDE_CANARY] >= seen->wanted[SIDE_CANARY];
-}
-
 /*
  * All users go to a side with too few pods, from one that could have kept them. On its steps the
  * canary has as many as its manifest or its autoscaler says. Its last one takes the primary's load
@@ -44,7 +36,7 @@ static void judge_move(struct stage *s, const struct watched *w, const struct se
     if (now->share[SIDE_CANARY] == 100 && now->share[SIDE_PRIMARY] == 0 &&
         was->share[SIDE_PRIMARY] > 0 &&
         (a->watches || is_promoting(seen) || is_rest(seen->phase)) &&
-        is_overloaded(w, now, SIDE_CANARY) && !has_replicas_by_hand(s, w, seen) &&
+        is_overloaded(w, now, SIDE_CANARY) &&
         now->ready[SIDE_PRIMARY] > 2 * now->ready[SIDE_CANARY])
         rule_broken(s, RULE_LOAD, w, "all users go to a canary that has not the pods for them");
     if (now->share[SIDE_PRIMARY] > was->share[SIDE_PRIMARY] && is_promoting(seen) &&

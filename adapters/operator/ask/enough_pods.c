@@ -86,9 +86,12 @@ static int64_t least(int64_t a, int64_t b)
 
 static int64_t canary_needs(const struct tick *t, const struct pod_counts *n, int32_t share)
 {
+    /* For all users the canary may grow to the size that its version will have on the primary. */
+    int64_t most = share == WEIGHT_TOTAL && n->kept > n->canary.most ? n->kept : n->canary.most;
+
     if (n->canary.wanted == 0)
         return 0;
-    return least(pods_for_share(t->job->keep->served_all, share), n->canary.most);
+    return least(pods_for_share(t->job->keep->served_all, share), most);
 }
 
 static void count_ready(struct pods_move *m, const struct pod_counts *n)
