@@ -98,6 +98,7 @@ START_TEST(a_long_release_keeps_its_newest_steps)
 {
     struct last_check c;
     double value;
+    char *text;
 
     tick(BEGAN_MS, "New revision detected! Scaling up shop.prod", false, 0);
     for (int i = 1; i <= 3 * COURSE_POINTS_MAX; i++)
@@ -110,7 +111,9 @@ START_TEST(a_long_release_keeps_its_newest_steps)
     ck_assert(last_check_value(&c, "request-success-rate", COURSE_POINTS_MAX - 1, &value));
     ck_assert_double_eq(value, 90 + 3 * COURSE_POINTS_MAX % 7);
     last_check_release(&c);
-    ck_assert_uint_lt(strlen(json_print(canary)), 4096);
+    text = json_print(canary);
+    ck_assert_uint_lt(strlen(text), 4096);
+    free(text);
 }
 END_TEST
 
