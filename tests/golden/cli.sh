@@ -107,9 +107,11 @@ expect 2 "coalmine operator: --address=localhost: not an IP address such as 127.
 for verb in explain sweep tune mutate ui; do
     expect 2 "coalmine $verb: --provider: there is no provider 'ngnix'; did you mean nginx?" "$verb" $demo --provider ngnix
 done
+own() { echo "$1" | sed '/WARNING: ASan .* makecontext/d'; } # AddressSanitizer warns of every program that runs tasks
 same() { # WORDS OTHER-WORDS: two spellings give one result
     # shellcheck disable=SC2086
-    one=$("$coalmine" $1 2>&1) && other=$("$coalmine" $2 2>&1) && [ "$one" = "$other" ] || fail "coalmine $1 and coalmine $2 differ: $one"
+    one=$("$coalmine" $1 2>&1) && other=$("$coalmine" $2 2>&1) && [ "$(own "$one")" = "$(own "$other")" ] ||
+        fail "coalmine $1 and coalmine $2 differ: $one"
 }
 same "explain docs/whatif/docs.yaml --provider linkerd" "explain docs/whatif/docs.yaml --mesh-provider linkerd"
 expect 2 "coalmine check: --provider: there is no provider 'ngnix'; did you mean nginx?" check $demo --mesh-provider ngnix
