@@ -71,7 +71,8 @@ static int find_cases(struct suite *s)
         if (rc != 0)
             return rc;
     }
-    qsort(s->cases, s->count, sizeof *s->cases, by_path);
+    if (s->count > 0)
+        qsort(s->cases, s->count, sizeof *s->cases, by_path);
     if (wanted) {
         if (pattern_compile(&pattern, wanted, why) != NULL)
             return usage_error(s->args, "--run=%s: not a regular expression", wanted);
