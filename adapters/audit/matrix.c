@@ -8,7 +8,6 @@
 
 #define DEPTH_MAX 32
 #define SECONDS_MAX 1e12
-#define DIGITS_MAX 19 /* that fit into 64 bits */
 
 struct reader {
     struct json_scanner s;
@@ -48,23 +47,22 @@ static bool skip(struct reader *r, int depth, struct json_token *ret)
 /* Counts need no correct rounding, and plain decimals are nearly all that comes. */
 static bool number_of(const struct json_token *t, double *ret_value)
 {
-    static const double tens[DIGITS_MAX] = {1e0,  1e1,  1e2,  1e3,  1e4,  1e5,  1e6,
-                                            1e7,  1e8,  1e9,  1e10, 1e11, 1e12, 1e13,
-                                            1e14, 1e15, 1e16, 1e17, 1e18};
-    size_t point = t->len;
-    uint64_t whole = 0;
+    double whole = 0, scale = 1;
+    bool in_fraction = false;
 
     for (size_t i = 0; i < t->len; i++) {
-        unsigned digit = (unsigned)(unsigned char)t->text[i] - '0';
+        char c = t->text[i];
 
-        if (digit <= 9 && i < DIGITS_MAX)
-            whole = whole * 10 + digit;
-        else if (t->text[i] == '.' && point == t->len && i < DIGITS_MAX)
-            point = i;
-        else
+        if (c == '.' && !in_fraction) {
+            in_fraction = true;
+            continue;
+        }
+        if (c < '0' || c > '9' || i > 40)
             return num_parse(t->text, t->len, ret_value) && num_is_finite(*ret_value);
+        whole = whole * 10 + (c - '0');
+        scale *= in_fraction ? 10 : 1;
     }
-    *ret_value = (double)whole / tens[point < t->len ? t->len - 1 - point : 0];
+    *ret_value = whole / scale;
     return t->len > 0;
 }
 
