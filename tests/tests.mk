@@ -99,7 +99,7 @@ WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh \
 .PHONY: check crash-everywhere lint poison quick same sanitize valgrind
 check: all $(UNIT_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(BUILD)/attack $(BUILD)/proofs $(BUILD)/plants-proved $(BUILD)/plants | $(BUILD)/.deps-web $(BUILD)/.deps-sources
 	@BUILD=$(BUILD) tests/run $(LONGEST) $(UNIT_BINS) $(CHECK_SCRIPTS) --waiting $(WAITING)
-# An answer in about a minute: the suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger
+# An answer in under two minutes: the suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger
 quick: all $(UNIT_BINS) $(filter-out %/calls,$(RECORDED_BINS))
 	@BUILD=$(BUILD) SLOWEST=3 tests/run $(SLOW_SUITES) $(UNIT_BINS) tests/golden/scenarios.sh tests/swarm/check.sh \
 	    $(sort $(wildcard tests/conformance/*.sh)) --waiting $(WAITING_SUITES)
