@@ -135,10 +135,7 @@ server=$(grep -o 'http://[0-9.:]*' "$dir/kubeconfig")
 is 'the cluster refuses foreign host names' 403 "$(curl -s -o /dev/null -w '%{http_code}' -H 'Host: other.example' "$server/api")"
 
 # ---- the same in a terminal ----------------------------------------------------------------------------------
-status() { # AddressSanitizer warns of every program that runs tasks
-    "$coalmine" status --kubeconfig "$dir/kubeconfig" "$@" 2>&1 | sed '/WARNING: ASan .* makecontext/d'
-    return "${PIPESTATUS[0]}"
-}
+status() { "$coalmine" status --kubeconfig "$dir/kubeconfig" "$@" 2>&1; }
 status | grep -qE '^shop/web +Initialized +0 % +- +paused by ann: lunch; gates release, finish are open for every release$' && ok 'status has the table' || fail "status: $(status)"
 is 'and the names alone' shop/web "$(status -o name)"
 is 'one rollout as JSON' '["web","Initialized"]' "$(status web -n shop -o json | jq -c '[.name, .phase]')"
