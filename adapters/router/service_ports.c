@@ -1,6 +1,7 @@
 /* The ports of the Services of a Canary. */
 #include "adapters/router/service_ports.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -198,10 +199,23 @@ void service_ports_keep_nodes(cJSON *ports, const cJSON *live_ports)
     }
 }
 
+static bool is_same_protocol(const cJSON *a, const cJSON *b)
+{
+    return strcmp(json_str_or(a, "protocol", "TCP"), json_str_or(b, "protocol", "TCP")) == 0;
+}
+
 static bool is_same_port(const cJSON *a, const cJSON *b)
 {
-    return json_int(a, "port", 0) == json_int(b, "port", 0) &&
-           strcmp(json_str_or(a, "protocol", "TCP"), json_str_or(b, "protocol", "TCP")) == 0;
+    return json_int(a, "port", 0) == json_int(b, "port", 0) && is_same_protocol(a, b);
+}
+
+/* The ports of a Service need different names. */
+static void name_port(cJSON *all, cJSON *port, const char *name)
+{
+    char numbered[32];
+
+    snprintf(numbered, sizeof numbered, "port-%lld", (long long)json_int(port, "port", 0));
+    build_set(port, "name", build_str(find_port(all, "name", name, 0) ? numbered : name));
 }
 
 /* What the Canary says of a port that a user's Service has already. */
@@ -230,13 +244,15 @@ cJSON *service_ports_join(const struct call *c, cJSON *wanted, const cJSON *live
             adjust_port(c, same, w, w == wanted->child, ports);
             continue;
         }
-        if (named != NULL)
+        if (named != NULL && is_same_protocol(named, w))
             json_free(cJSON_DetachItemViaPointer(ports, named));
-        build_append(ports, build_copy(w));
+        same = build_copy(w);
+        name_port(ports, same, json_text(w, "name"));
+        build_append(ports, same);
     }
     for (cJSON *p = ports->child; p != NULL && json_count(ports) > 1; p = p->next) {
         if (*json_text(p, "name") == '\0')
-            build_set(p, "name", build_copy(json_get(wanted->child, "name")));
+            name_port(ports, p, json_text(wanted->child, "name"));
     }
     json_free(wanted);
     return ports;

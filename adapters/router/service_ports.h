@@ -16,8 +16,8 @@ cJSON *service_ports_discover(const struct call *c, const cJSON *pod_spec);
 cJSON *service_ports_make(const struct call *c, const cJSON *discovered);
 /*
  * The ports of a Service that others made: theirs, with those that the Canary needs. One of another
- * number under a name that the Canary uses gives way, and one without a name gets one where there
- * are several. Takes over `wanted`.
+ * number under a name that the Canary uses gives way, unless its protocol differs too. One without
+ * a name gets one where there are several. Takes over `wanted`.
  */
 cJSON *service_ports_join(const struct call *c, cJSON *wanted, const cJSON *live);
 /* Equal whatever the order. */

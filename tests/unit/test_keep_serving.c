@@ -133,6 +133,35 @@ static void expect_ports(const char *primary, const char *of_canary)
     ck_assert_str_eq(ports_of("podinfo-canary"), of_canary);
 }
 
+/* The Canary's own port is TCP 80. */
+static const struct {
+    const char *found, *of_canary, *protocol, *kept_name, *added_name;
+} other_ports[] = {
+    {"{port: 80, protocol: UDP}", "", "UDP", "port-80", "http"},
+    {"{port: 80, protocol: UDP, name: dns}", "portName: dns", "UDP", "dns", "port-80"},
+    {"{port: 81}", "", "TCP", "port-81", "http"},
+};
+
+START_TEST(a_takeover_keeps_a_port_that_is_not_the_canarys)
+{
+    static const char *const names[] = {"podinfo", "podinfo-primary", "podinfo-canary"};
+
+    deploy(1, "{containerPort: 80, protocol: UDP}");
+    service("podinfo", "app: podinfo", other_ports[_i].found);
+    canary("kubernetes", other_ports[_i].of_canary, "");
+    run_until("Initialized");
+    for (size_t i = 0; i < COUNT(names); i++) {
+        const cJSON *ports = json_at(get(&RESOURCE_SERVICE, names[i]), "spec", "ports", NULL);
+
+        ck_assert_uint_eq(json_count(ports), 2);
+        ck_assert_str_eq(json_text(ports->child, "name"), other_ports[_i].kept_name);
+        ck_assert_str_eq(json_text(ports->child, "protocol"), other_ports[_i].protocol);
+        ck_assert_str_eq(json_text(ports->child->next, "name"), other_ports[_i].added_name);
+    }
+    expect_no_writes();
+}
+END_TEST
+
 static struct strbuf course; /* each value that the ports of the apex Service had, with commas */
 
 static void watch_ports(struct opworld *v)
@@ -854,6 +883,7 @@ static const struct test tests[] = {
     GROUP("takeovers", .setup = setup, .teardown = teardown),
     TEST_EACH(a_takeover_that_would_lose_users_stops_before_its_first_write, takeovers),
     TEST(a_service_that_keeps_some_pods_stops_nothing),
+    TEST_EACH(a_takeover_keeps_a_port_that_is_not_the_canarys, other_ports),
     TEST_TIMES(a_route_table_that_only_leads_to_the_app_is_taken_over, 3),
     TEST(both_sides_get_the_settings_of_a_traefik_service),
     TEST_EACH(a_route_keeps_its_timeout_and_retries_until_the_canary_has_some, patiences),
