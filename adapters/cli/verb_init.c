@@ -43,6 +43,18 @@ static void place_together(struct init *in, const char *ns)
                   &(struct check_home){.place = "", .ns = ns, .applied = true, .open = true});
 }
 
+/* A name without a namespace means NAME.NAMESPACE, unless a Deployment has that very name. */
+static bool split_dotted_name(struct init *in)
+{
+    const char *name = in->wanted.name, *dot = name && !in->wanted.ns ? strrchr(name, '.') : NULL;
+
+    if (!dot || dot == name || !dot[1] || objects_find(&in->all, "apps", "Deployment", NULL, name))
+        return false;
+    in->wanted.name = arena_strndup(in->all.arena, name, (size_t)(dot - name));
+    in->wanted.ns = dot + 1;
+    return true;
+}
+
 static int read_files(struct init *in)
 {
     struct inputs files = {.args = in->args};
@@ -59,6 +71,7 @@ static int read_files(struct init *in)
     }
     const bool failed = files.failed;
     inputs_release(&files);
+    (void)split_dotted_name(in);
     return failed ? EXIT_INPUT : EXIT_YES;
 }
 
@@ -109,9 +122,14 @@ static int read_cluster(struct init *in)
         ok ? arena_strdup(in->all.arena, rollout_namespace(&in->wanted, reader.config)) : NULL;
 
     in->all.from_cluster = true;
+    ok = ok && list(&reader, &RESOURCE_DEPLOYMENT, ns, every);
+    if (ns && split_dotted_name(in)) {
+        ok = text_is(ns, in->wanted.ns) ? ok
+                                        : list(&reader, &RESOURCE_DEPLOYMENT, in->wanted.ns, every);
+        ns = in->wanted.ns;
+    }
     in->wanted.ns = ns;
-    ok = ok && list(&reader, &RESOURCE_DEPLOYMENT, ns, every) &&
-         list(&reader, &RESOURCE_SERVICE, ns, every);
+    ok = ok && list(&reader, &RESOURCE_SERVICE, ns, every);
     for (size_t i = 0; ok && i < sizeof optional_kinds / sizeof *optional_kinds; i++)
         (void)list(&reader, optional_kinds[i], ns, every);
     if (ok) { /* the namespace's sidecars, the Gateways' classes, and the operator's Prometheus */

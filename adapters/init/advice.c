@@ -107,6 +107,25 @@ static void advise_host_ports(struct advice *a)
     }
 }
 
+/* spec.service.port is always TCP. The operator keeps the other ports of a Service that it finds.
+ */
+static void advise_protocol(struct advice *a)
+{
+    const struct app *app = a->app;
+    const char *protocol = text_of(app->not_tcp, "protocol");
+    bool balanced = app->service && text_is(text_of(app->service->spec, "type"), "LoadBalancer");
+
+    if (app->service)
+        advise(a, balanced ? FIRST : LATER, app->service, app->not_tcp,
+               "the operator keeps this %s port, and adds an unused TCP port with its number%s",
+               protocol, balanced ? "; make sure that your load balancer allows both" : "");
+    else
+        advise(a, FIRST, app->deployment, app->not_tcp,
+               "create a Service %s for this %s port first; one that the operator creates carries "
+               "only TCP",
+               app->service_name, protocol);
+}
+
 /* The label that the primary's pods have with another value, or NULL. */
 static const char *renamed_label(const struct object *deployment)
 {
@@ -219,6 +238,8 @@ bool app_advise(const struct app *app, struct strbuf *out)
     advise_selector(&a);
     advise_volumes(&a);
     advise_host_ports(&a);
+    if (app->not_tcp)
+        advise_protocol(&a);
     if (app->service)
         advise_service(&a);
     advise_monitors(&a);

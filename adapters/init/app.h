@@ -34,6 +34,7 @@ struct app {
     const char *port, *target_port, *port_name,
         *app_protocol; /* NULL for a worker; all but `port` for others too */
     bool more_ports, grpc, not_http;
+    const struct node *not_tcp; /* the chosen port if it is UDP or SCTP, or NULL */
     struct route route; /* .object is NULL if there is none */
     enum mesh mesh;
     const char *provider, *gateway;

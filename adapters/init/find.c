@@ -68,15 +68,20 @@ static bool starts_with_any(const char *text, const char *const *prefixes)
     return *prefixes != NULL;
 }
 
+static bool is_tcp(const struct node *port)
+{
+    return !text_of(port, "protocol") || text_is(text_of(port, "protocol"), "TCP");
+}
+
 static int port_rank(const struct app *app, const struct node *port)
 {
     static const char *const web[] = {"http", "grpc", "web", NULL};
     const char *name = text_of(port, "name"), *routed = app->route.object ? app->route.port : NULL;
 
+    if (!is_tcp(port))
+        return 0;
     if (text_is(routed, name) || text_is(routed, text_of(port, "port")))
         return 5;
-    if (text_is(text_of(port, "protocol"), "UDP"))
-        return 0;
     if (name && (strstr(name, "metrics") || strstr(name, "prom") || strstr(name, "admin")))
         return 1;
     return text_is(name, "http") ? 4 : starts_with_any(name, web) ? 3 : 2;
@@ -113,7 +118,8 @@ static void find_port(struct app *app)
     protocol = app->app_protocol ? app->app_protocol : app->port_name;
     app->grpc =
         text_starts(protocol, "grpc") || (app->route.object && app->route.kind == ROUTE_GRPC);
-    app->not_http = !app->route.object && starts_with_any(protocol, not_http);
+    app->not_tcp = is_tcp(port) ? NULL : port;
+    app->not_http = !app->route.object && (app->not_tcp || starts_with_any(protocol, not_http));
 }
 
 /* ---- the autoscaler and the mesh ---- */

@@ -58,6 +58,10 @@ odd DaemonSet && expect 3 'targetRef.kind: DaemonSet' "$work/odd.yaml"
 expect 3 'coalmine convert' ../../../docs/operations/rollout.yaml
 odd Deployment 'paused: true,' && expect 1 'a paused Deployment starts no pods' "$work/odd.yaml"
 odd Deployment '' '' 'hostPort: 80,' && expect 0 'cannot share a node' "$work/odd.yaml"
+odd Deployment '' '' 'protocol: UDP,' && expect 1 'create a Service web for this UDP port first' "$work/odd.yaml"
+udp() { echo "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {type: $1, selector: {app: web}, ports: [{port: 80, protocol: UDP}]}}" >"$work/udp.yaml"; }
+udp ClusterIP && expect 0 'keeps this UDP port, and adds an unused TCP port' "$work/odd.yaml" "$work/udp.yaml"
+udp LoadBalancer && expect 1 'your load balancer allows both' "$work/odd.yaml" "$work/udp.yaml"
 odd Deployment && sed -i 's/app: web/run: web/' "$work/odd.yaml" && expect 1 selectorLabels "$work/odd.yaml"
 odd Deployment '' 'volumes: [{name: v, persistentVolumeClaim: {claimName: data}}],'
 expect 0 'it needs the access mode ReadWriteMany' "$work/odd.yaml"
@@ -74,6 +78,8 @@ echo '{apiVersion: v1, kind: Namespace, metadata: {name: prod}}' >"$work/namespa
 cluster=$!
 while kill -0 $cluster && [ ! -s "$work/url" ]; do sleep 0.1; done
 KUBECONFIG=$work/kubeconfig "$coalmine" init --cluster prod/web 2>"$work/said" | diff -u "$work/plain.yaml" - || fail "from a cluster: $(cat "$work/said")"
+KUBECONFIG=$work/kubeconfig "$coalmine" init --cluster web.prod 2>"$work/said" | diff -u "$work/plain.yaml" - || fail "web.prod: $(cat "$work/said")"
+expect 0 'A Canary for Deployment web:' plain.yaml --name web.prod
 expect 3 'no Deployment in namespace default' --kubeconfig "$work/kubeconfig" web
 
 # Prometheus itself evaluates the template: one container of the canary restarts, and so does one of the primary.
