@@ -218,6 +218,26 @@ static int parse_word(struct args *a, const char **values, int argc, const char 
     return parse_letters(a, word + 1, argc, argv, i);
 }
 
+/* Make `--name web -n prod` the same as `--name prod/web`. a->joined has `size` bytes. */
+static int qualify_name(struct args *a, size_t size)
+{
+    const struct option_spec *o = option_by_name(a->verb, "namespace", strlen("namespace"));
+    const char *ns = o && o->qualifies ? args_get(a, o->name, NULL) : NULL;
+    const char *name = ns ? args_get(a, o->qualifies, NULL) : NULL;
+
+    if (name == NULL)
+        return ns && !o->also_alone ? usage_error(a, "--namespace: needs --%s", o->qualifies) : 0;
+    snprintf(a->joined, size, "%s/%s", ns, name);
+    if (strchr(name, '/'))
+        return strncmp(name, a->joined, strlen(ns) + 1) == 0
+                   ? 0
+                   : usage_error(a, "'%s' is not in the namespace of --namespace=%s", name, ns);
+    for (size_t i = 0; i < a->option_count; i++)
+        if (a->options[i].value == name)
+            a->options[i].value = a->joined;
+    return 0;
+}
+
 int args_parse(const struct verb *verb, int argc, const char *const *argv, struct args *ret_args)
 {
     size_t room = (size_t)argc + 1;
@@ -229,7 +249,8 @@ int args_parse(const struct verb *verb, int argc, const char *const *argv, struc
     const char **values = calloc(room, sizeof *values);
     struct args a = {.verb = verb, .values = values};
     a.options = calloc(room + letters, sizeof *a.options);
-    if (!values || !a.options) {
+    a.joined = calloc(letters + 2, 1);
+    if (!values || !a.options || !a.joined) {
         fputs("coalmine: out of memory\n", stderr);
         exit(EXIT_WORLD);
     }
@@ -248,6 +269,8 @@ int args_parse(const struct verb *verb, int argc, const char *const *argv, struc
             rc = usage_error(&a, "too few arguments: coalmine %s %s", verb->name, verb->usage);
         else if (a.value_count > verb->values_max)
             rc = usage_error(&a, "unexpected argument '%s'", values[verb->values_max]);
+        else
+            rc = qualify_name(&a, letters + 2);
     }
     if (rc != 0)
         args_release(&a);
@@ -260,6 +283,7 @@ void args_release(struct args *a)
 {
     free((void *)(uintptr_t)a->values);
     free(a->options);
+    free(a->joined);
     *a = (struct args){.verb = a->verb};
 }
 
@@ -310,9 +334,9 @@ bool args_int(const struct args *a, const char *name, int64_t min, int64_t max, 
     }
     errno = 0;
     long long value = strtoll(text, &end, 10);
-    if (end > text && strcmp(end, "%") == 0 &&
+    if (end > text && strcmp(end + (*end == ' '), "%") == 0 &&
         strcmp(option_by_name(a->verb, name, strlen(name))->value, "PERCENT") == 0)
-        end++;
+        end += strlen(end);
     if (*text == 0 || *end != 0 || *text == ' ') {
         usage_error(a, "--%s=%s: not a whole number", name, text);
         return false;

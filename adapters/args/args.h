@@ -21,6 +21,8 @@ struct option_spec {
     const char *fallback; /* default as text for --help, or NULL */
     const char *group;    /* heading in --help, NULL = "Options" */
     const char *same_as;  /* another option of the verb, for which this one is a second name */
+    const char *qualifies; /* of a namespace: the option whose NAME it turns into NAMESPACE/NAME */
+    bool also_alone;       /* it has a meaning without that option, too */
     bool repeats;
     bool hidden; /* kept for old scripts: only the manual lists it */
 };
@@ -29,6 +31,9 @@ struct option_spec {
 /* clang-format off */
 #define OUTPUT_OPTION(forms) \
     {.name = "output", .letter = 'o', .value = "FORM", .choices = (forms), .fallback = "text"}
+#define NAME_OPTIONS \
+    {.name = "name", .value = "NAME"}, \
+    {.name = "namespace", .letter = 'n', .value = "NAME", .qualifies = "name"}
 #define MESH_PROVIDER_OPTION \
     {.name = "provider", .value = "NAME", .fallback = "istio"}, \
     {.name = "mesh-provider", .value = "NAME", .fallback = "istio", .same_as = "provider", .hidden = true}
@@ -44,6 +49,7 @@ struct args {
         const char *value; /* NULL for a switch */
     } *options;
     size_t option_count;
+    char *joined; /* holds the value of an option that a namespace qualifies */
 };
 
 struct verb {

@@ -49,8 +49,8 @@ static int read_canaries(struct audit *a, const struct args *args)
     if (of_cluster == (args->value_count > 0))
         return usage_error(args, "name files or folders, or give --cluster%s",
                            of_cluster ? ", but not both" : "");
-    if (!of_cluster && args_has(args, "namespace"))
-        return usage_error(args, "--namespace: needs --cluster");
+    if (!of_cluster && !name && args_has(args, "namespace"))
+        return usage_error(args, "--namespace: needs --cluster or --name");
     if (!provider_option_read(args, "mesh-provider"))
         return EXIT_USAGE;
     a->options.mesh_provider = args_get(args, "mesh-provider", NULL);
@@ -145,7 +145,12 @@ const struct verb verb_audit = {
             {.name = "cluster", .group = "Cluster"},
             {.name = "kubeconfig", .value = "FILE", .group = "Cluster"},
             {.name = "context", .value = "NAME", .group = "Cluster"},
-            {.name = "namespace", .letter = 'n', .value = "NAME", .group = "Cluster"},
+            {.name = "namespace",
+             .letter = 'n',
+             .value = "NAME",
+             .group = "Cluster",
+             .qualifies = "name",
+             .also_alone = true},
             PROFILE_OPTIONS,
             {.name = NULL},
         },

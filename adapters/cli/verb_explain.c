@@ -175,7 +175,7 @@ const struct verb verb_explain = {
     .options =
         (const struct option_spec[]){
             OUTPUT_OPTION("text|markdown|json"),
-            {.name = "name", .value = "NAME"},
+            NAME_OPTIONS,
             MESH_PROVIDER_OPTION,
             PROFILE_OPTIONS,
             {.name = NULL},

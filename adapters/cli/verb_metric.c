@@ -460,7 +460,7 @@ const struct verb verb_metric = {
     .options =
         (const struct option_spec[]){
             {.name = "canary", .value = "FILE"},
-            {.name = "name", .value = "NAME"},
+            NAME_OPTIONS,
             {.name = "at", .value = "TIME"},
             {.name = "watch"},
             {.name = "checks", .value = "N"},

@@ -682,7 +682,7 @@ const struct verb verb_operator = {
             {.name = "kubeconfig-burst", .value = "N", .fallback = "250"},
             {.name = "kube-api-qps", .value = "N"},
             {.name = "kube-api-burst", .value = "N"},
-            {.name = "namespace", .value = "NAME"},
+            {.name = "namespace", .letter = 'n', .value = "NAME"},
             MESH_PROVIDER_OPTION,
             {.name = "metrics-server", .value = "URL", .fallback = "http://prometheus:9090"},
             {.name = "control-loop-interval", .value = "DURATION", .fallback = "10s"},

@@ -253,7 +253,7 @@ const struct verb verb_prove = {
             {.name = "no-stories"},
             {.name = "rules"},
             OUTPUT_OPTION("text|json"),
-            {.name = "name", .value = "NAME"},
+            NAME_OPTIONS,
             MESH_PROVIDER_OPTION,
             BUDGET_OPTIONS,
             {.name = "strict", .group = "Budget"},

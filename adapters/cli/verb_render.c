@@ -316,7 +316,7 @@ const struct verb verb_render = {
             {.name = "weight", .value = "PERCENT"},
             {.name = "step", .value = "K"},
             {.name = "provider", .value = "NAME"},
-            {.name = "name", .value = "NAME"},
+            NAME_OPTIONS,
             {.name = "ingress-class", .value = "CLASS"},
             {.name = "output",
              .letter = 'o',

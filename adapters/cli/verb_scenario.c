@@ -76,7 +76,11 @@ const struct verb verb_scenario = {
     .usage = "[OPTION]... [FLIGHT.db] [NAMESPACE/]NAME",
     .options =
         (const struct option_spec[]){
-            {.name = "namespace", .letter = 'n', .value = "NAME"},
+            {.name = "namespace",
+             .letter = 'n',
+             .value = "NAME",
+             .qualifies = "name",
+             .also_alone = true},
             {.name = "at", .value = "TIME"},
             {.name = "anonymous"},
             {.name = "out", .letter = 'o', .value = "FILE", .fallback = "-"},

@@ -23,7 +23,8 @@ static bool number_at(const char *s, size_t len, double min, double max, double 
     double v;
 
     if (percent) { /* dividing by 100 would not always give the same bits as the decimal */
-        len = (size_t)snprintf(shifted, sizeof shifted, "%.*se-2", (int)len - 1, s);
+        len -= len > 1 && s[len - 2] == ' ' ? 2 : 1; /* results are printed as "5 %" too */
+        len = (size_t)snprintf(shifted, sizeof shifted, "%.*se-2", (int)len, s);
         s = shifted;
     }
     if ((percent && len >= sizeof shifted) || !num_parse(s, len, &v) || !num_is_finite(v) ||

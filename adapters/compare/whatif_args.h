@@ -14,7 +14,7 @@
     {.name = "threads", .value = "N"}, \
     {.name = "precision", .value = "P"}, \
     {.name = "slo", .value = "SHARE", .fallback = "0.999"}, \
-    {.name = "name", .value = "NAME"}, \
+    NAME_OPTIONS, \
     MESH_PROVIDER_OPTION, \
     {.name = "metric", .value = "NAME=KIND", .repeats = true, .group = "Model"}, \
     {.name = "latency", .value = "MEDIAN,P99", .group = "Model"}, \

@@ -107,20 +107,24 @@ expect 2 "coalmine operator: --address=localhost: not an IP address such as 127.
 for verb in explain sweep tune mutate ui; do
     expect 2 "coalmine $verb: --provider: there is no provider 'ngnix'; did you mean nginx?" "$verb" $demo --provider ngnix
 done
-own() { echo "$1" | sed '/WARNING: ASan .* makecontext/d'; } # AddressSanitizer warns of every program that runs tasks
 same() { # WORDS OTHER-WORDS: two spellings give one result
     # shellcheck disable=SC2086
-    one=$("$coalmine" $1 2>&1) && other=$("$coalmine" $2 2>&1) && [ "$(own "$one")" = "$(own "$other")" ] ||
+    one=$("$coalmine" $1 2>&1) && other=$("$coalmine" $2 2>&1) && [ "$one" = "$other" ] ||
         fail "coalmine $1 and coalmine $2 differ: $one"
 }
 same "explain docs/whatif/docs.yaml --provider linkerd" "explain docs/whatif/docs.yaml --mesh-provider linkerd"
 expect 2 "coalmine check: --provider: there is no provider 'ngnix'; did you mean nginx?" check $demo --mesh-provider ngnix
 same "sweep docs/whatif/gloo.yaml --runs 20 --rps 5 --error-rate 0.7%,5% -o json" "sweep docs/whatif/gloo.yaml --runs 20 --rps 5 --error-rate 0.007,0.05 -o json"
 same "render docs/tutorial/playground.yaml --provider istio --weight 30%" "render docs/tutorial/playground.yaml --provider istio --weight 30"
-for name in test/gloo gloo.test; do
+for name in test/gloo gloo.test "gloo -n test" "test/gloo -n test"; do
     same "render docs/whatif/gloo.yaml --name $name" "render docs/whatif/gloo.yaml --name gloo"
     same "sweep docs/whatif/gloo.yaml --runs 5 --name $name -o json" "sweep docs/whatif/gloo.yaml --runs 5 --name gloo -o json"
 done
+expect 2 "coalmine explain: --namespace: needs --name" explain docs/whatif/gloo.yaml -n test
+expect 2 "coalmine prove: 'test/gloo' is not in the namespace of --namespace=tes" prove docs/whatif/gloo.yaml --name test/gloo -n tes
+"$coalmine" render docs/whatif/gloo.yaml --name gloo -n prod >/dev/null 2>&1 && fail "render finds test/gloo in the namespace prod"
+[ "$("$coalmine" sweep docs/whatif/gloo.yaml --runs 5 --error-rate '5 %' --onset-weight '10 %')" = \
+    "$("$coalmine" sweep docs/whatif/gloo.yaml --runs 5 --error-rate 0.05 --onset-weight 10)" ] || fail "'5 %' is not 0.05"
 expect 2 "coalmine sweep: --runs=20%: not a whole number" sweep docs/whatif/gloo.yaml --runs 20%
 record=$(mktemp --suffix .db)
 gzip -dc tests/golden/stored/flight-1.db.gz >"$record"
