@@ -82,6 +82,13 @@ while ($flight_schema =~ /CREATE TABLE (\w+) \((.*?)\n\)/sg) {
 fail('docs/reference/flight.md: schema version')
     unless slurp('adapters/flight/flight.h') =~ /FLIGHT_SCHEMA_VERSION (\d+)/ && $flight_page =~ /now \*\*$1\*\*/;
 
+# ---- the list of rules has each one with its title
+my $rules = slurp('docs/checks/rules.md');
+for my $page (glob 'docs/checks/CM*.md') {
+    my ($id, $title) = slurp($page) =~ /^# (CM\d+): (.*)/;
+    fail("docs/checks/rules.md lacks the line: - [$id]($id.md): $title") unless $rules =~ /^- \Q[$id]($id.md): $title\E$/m;
+}
+
 # ---- figures
 my @pages = grep { $_ ne 'CHANGELOG.md' } pages();
 for my $file (@pages) {
