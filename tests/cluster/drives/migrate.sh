@@ -83,7 +83,7 @@ want "what --once names" 12 grep -c . "$dir/foretold"
 
 stop "$program"
 phases_interrupt there
-follow There
+follow 'Switch to Coalmine'
 follow 'With Flux or Argo CD'
 coalmine
 each_held there let_go
