@@ -662,9 +662,10 @@ static const char *sentence(struct explaining *e, bool cause_only)
     struct strbuf out = STRBUF_INIT;
     const char *text;
 
-    strbuf_addf(&out, "%s.%s %s", w->name, w->ns, endings[w->ending]);
+    strbuf_addf(&out, "%s.%s %s", w->name, w->ns,
+                w->is_late ? "missed the deadline of its promotion" : endings[w->ending]);
     if (e->weight > 0 && (w->ending == ENDING_ROLLED_BACK || w->ending == ENDING_NONE) && e->spec &&
-        spec_strategy(e->spec) == STRATEGY_CANARY)
+        spec_strategy(e->spec) == STRATEGY_CANARY && !w->is_late)
         strbuf_addf(&out, " at %d%% of the traffic", e->weight);
     if (e->in_watch && (w->ending == ENDING_ROLLED_BACK || w->ending == ENDING_NONE))
         strbuf_adds(&out, ", during its watch");
@@ -801,6 +802,7 @@ struct why *why_explain(const struct release *release, const struct why_about *a
         w->weight_max = played.weight_max;
     if (w->failed == 0)
         w->failed = played.status.failed_checks;
+    w->is_late = w->ending == ENDING_ROLLED_BACK && played.status.stage == RELEASE_PROMOTION_LATE;
     add_earlier(&e, about);
     settle_cause(&e);
     say_values(&e);

@@ -85,7 +85,13 @@ struct why {
     const struct why_change *changes;
     size_t change_count;
     bool is_whole; /* its beginning is known */
+    bool is_late;  /* it is in phase Failed only until the primary is ready with the new version */
 };
+
+static inline const char *why_ending_name(const struct why *w)
+{
+    return w->is_late ? "promotion was late" : ending_name(w->ending);
+}
 
 /* How often a check has failed, in one of the ways that are told apart. */
 struct why_failed {

@@ -236,7 +236,7 @@ static void print_page(struct page *p, const struct why *w, const char *next)
         add(p, w->ns);
         strbuf_addc(p->out, '/');
         add(p, w->name);
-        strbuf_addf(p->out, ": %s%s\n", ending_name(w->ending), p->form == WHY_HTML ? "</h2>" : "");
+        strbuf_addf(p->out, ": %s%s\n", why_ending_name(w), p->form == WHY_HTML ? "</h2>" : "");
     }
     print_head(p, w);
     print_checks(p, w, false,

@@ -59,7 +59,7 @@ static void add_entry(struct strbuf *out, const struct recorded_release *r, cons
         out,
         "{\"id\":\"%lld\",\"began\":\"%s\",\"ended\":\"%s\",\"result\":\"%s\",\"weight\":%d,"
         "\"workMs\":%lld,\"waitMs\":%lld,\"why\":",
-        (long long)r->began_ms, began, ended, ending_name(r->ending), why->weight_max,
+        (long long)r->began_ms, began, ended, why_ending_name(why), why->weight_max,
         (long long)(r->at_ms - r->began_ms - waits), (long long)waits);
     strbuf_add_json(out, why->sentence, strlen(why->sentence));
     strbuf_adds(out, r->change ? ",\"change\":" : ",\"change\":null");

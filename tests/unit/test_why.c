@@ -22,6 +22,7 @@ struct world {
     const char *hook_text;                       /* what is heard of it; NULL = that tests failed */
     int unread_from;      /* the metric server is away from that check on; 0 = never */
     int never_ready;      /* 1: the canary misses its deadline */
+    bool primary_is_late; /* the primary misses its deadline with the new version */
     enum command command; /* at the third tick */
     bool extras;          /* what the engine does not ask is asked for information */
 };
@@ -75,6 +76,7 @@ static double metric(const struct world *w, uint32_t index, int check)
 
 struct routes {
     int32_t primary, canary;
+    bool promoted;
 };
 
 static void answer(const struct world *w, const struct ask *ask, int check, struct routes *routes,
@@ -84,7 +86,8 @@ static void answer(const struct world *w, const struct ask *ask, int check, stru
     if (ask->kind == ASK_TARGET || (ask->kind == ASK_SAVE && ask->save.op == SAVE_SYNC))
         a->target = 2;
     if (ask->kind == ASK_ROUTES_SET)
-        *routes = (struct routes){ask->primary, ask->canary};
+        *routes = (struct routes){ask->primary, ask->canary, routes->promoted};
+    routes->promoted = routes->promoted || ask->kind == ASK_PROMOTE;
     a->primary = routes->primary;
     a->canary = routes->canary;
     if (ask->kind == ASK_METRIC)
@@ -93,7 +96,8 @@ static void answer(const struct world *w, const struct ask *ask, int check, stru
         a->outcome = OUTCOME_FAILED;
         a->text = "connection refused";
     }
-    if (ask->kind == ASK_CANARY_READY && w->never_ready) {
+    if ((ask->kind == ASK_CANARY_READY && w->never_ready) ||
+        (ask->kind == ASK_PRIMARY_READY && w->primary_is_late && routes->promoted)) {
         a->outcome = OUTCOME_FAILED;
         a->text = "exceeded its progressDeadlineSeconds";
     }
@@ -123,7 +127,7 @@ static void ask_extra(const struct world *w, struct release *r, int check, unsig
 static enum phase fly(const struct world *w, struct release *r)
 {
     struct rollout rollout;
-    struct routes routes = {100, 0};
+    struct routes routes = {100, 0, false};
     struct step step;
     int check = 0;
 
@@ -241,6 +245,9 @@ static const struct told {
      "measured it"},
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120}},
      "shop.prod was promoted: no check failed"},
+    {{.canary = CANARY(""), .rate = {99.9}, .duration = {120}, .primary_is_late = true},
+     "shop.prod missed the deadline of its promotion: the primary did not become ready with it: "
+     "exceeded its progressDeadlineSeconds"},
     {{.canary = CANARY(""), .rate = {99.9, 97, 99.9}, .duration = {120}},
      "shop.prod was promoted, though request-success-rate was 97% where at least 99% is required, "
      "once"},
