@@ -65,7 +65,7 @@ static bool others_decide(const struct stage *s, const struct watched *w, const 
 {
     const struct story_faults *f = &s->story->faults;
 
-    if (a->skips || *group_of(s, w) || s->story->startup_ms > a->deadline_ms ||
+    if (a->skips || *group_of(s, w) ||
         story_has(s, PROMOTES | CALLS_BACK | REVERTS | CLOCK_JUMPS | PODS_FALL | ANSWERS_VARY))
         return true;
     /* a hook that fails is a failed check */
@@ -134,6 +134,8 @@ static void judge_rest(struct stage *s, struct watched *w, const char *end)
     /* A bad release that was there from the beginning is checked when the target comes back. */
     bool either = others_decide(s, w, &a) || (fails && !bad && story_has(s, OTHER_TARGET));
 
+    /* Pods that start too slowly may fail a good release, but never promote a bad one. */
+    either = either || (failed && s->story->startup_ms > a.deadline_ms);
     if (!is_rest(phase))
         rule_broken(s, RULE_RESTS, w, "%s", end);
     else if (!either && bad != failed)

@@ -77,12 +77,12 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
 void load_time(struct stage *s, struct watched *w, ms_t ms)
 {
     const struct users *u = &w->seen.users;
-    bool all_or_none = json_at(stage_canary(s, w->name), "spec", "analysis", "match", NULL) != NULL;
-    int fitting = all_or_none ? 100 : u->share[SIDE_PRIMARY] + u->share[SIDE_CANARY] / 2;
+    const struct asked a = asked_by(s, w);
+    int fitting = a.matches ? 100 : u->share[SIDE_PRIMARY] + u->share[SIDE_CANARY] / 2;
     bool has_room = u->ready[SIDE_PRIMARY] > 0 && fitting <= 100 &&
                     u->ready[SIDE_PRIMARY] >= pods_for(w, fitting),
          can_move = serves_new(&w->seen) && !was_refused(s) && !u->fixed && !w->cannot_run;
-    ms_t most = SLACK_MS + (s->processes > 1 ? asked_by(s, w).interval_ms : 0);
+    ms_t most = SLACK_MS + (s->processes > 1 ? a.interval_ms : 0);
 
     count_time(&w->progress.inherited_ms,
                w->progress.inherited && can_move && has_room && !is_halted(s, w), false, ms);

@@ -39,6 +39,7 @@ struct asked {
     int64_t step;       /* 0 = it has no equal steps */
     int64_t weight_max; /* the last step may overshoot maxWeight */
     bool has_steps;     /* weights, and no iterations */
+    bool matches;       /* an A/B test: any share of the users may match */
     int64_t last_step, promotion_step;
     const cJSON *step_weights;
     unsigned checks;      /* at least, before a promotion */

@@ -66,6 +66,7 @@ struct asked asked_by(const struct stage *s, const struct watched *w)
                       .skips = json_bool(spec, "skipAnalysis", false)};
 
     a.has_steps = a.checks == 0 && (steps || step > 0) && !w->has_no_mesh;
+    a.matches = json_get(analysis, "match") != NULL;
     a.step_weights = steps;
     a.promotion_step = json_int(analysis, "stepWeightPromotion", 0);
     if (json_count(steps) > 0)
