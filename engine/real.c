@@ -74,10 +74,12 @@ double real_exp(double x)
 /* log of (1 + s) / (1 - s) without its first term, for small s. */
 static double log_rest(double s)
 {
+    static const double series[] = {2.0 / 3,  2.0 / 5,  2.0 / 7,  2.0 / 9,  2.0 / 11, 2.0 / 13,
+                                    2.0 / 15, 2.0 / 17, 2.0 / 19, 2.0 / 21, 2.0 / 23};
     double z = s * s, sum = 0;
 
-    for (int k = 23; k >= 3; k -= 2)
-        sum = sum * z + 2.0 / k;
+    for (int i = 10; i >= 0; i--)
+        sum = sum * z + series[i];
     return s * z * sum;
 }
 

@@ -264,10 +264,13 @@ uint64_t stat_poisson(struct rng *r, double mean)
 
 static uint64_t binomial_small(struct rng *r, uint64_t n, double p)
 {
-    double odds = p / (1 - p), u = rng_unit(r);
-    double f = real_exp((double)n * real_log1p(-p));
+    double odds = p / (1 - p), u = rng_unit(r), f;
     uint64_t k = 0;
 
+    /* 1 - np is below the chance of no hit, so most draws of a rare event need no logarithm. */
+    if (u < 1 - (double)n * p - 1e-9)
+        return 0;
+    f = real_exp((double)n * real_log1p(-p));
     while (u >= f && k < n) {
         u -= f;
         k++;
