@@ -8,6 +8,7 @@
 
 #define DEPTH_MAX 32
 #define SECONDS_MAX 1e12
+#define DIGITS_MAX 19 /* so many fit 64 bits */
 
 struct reader {
     struct json_scanner s;
@@ -44,26 +45,30 @@ static bool skip(struct reader *r, int depth, struct json_token *ret)
     return !r->s.failed;
 }
 
+/* Append the digits at `at` to a number. Returns their end. */
+static const char *add_digits(const char *at, const char *end, uint64_t *number)
+{
+    for (; at < end && *at >= '0' && *at <= '9'; at++)
+        *number = *number * 10 + (uint64_t)(*at - '0');
+    return at;
+}
+
 /* Counts need no correct rounding, and plain decimals are nearly all that comes. */
 static bool number_of(const struct json_token *t, double *ret_value)
 {
-    double whole = 0, scale = 1;
-    bool in_fraction = false;
+    static const double tens[DIGITS_MAX] = {1e0,  1e1,  1e2,  1e3,  1e4,  1e5,  1e6,
+                                            1e7,  1e8,  1e9,  1e10, 1e11, 1e12, 1e13,
+                                            1e14, 1e15, 1e16, 1e17, 1e18};
+    const char *end = t->text + t->len, *cut = t->len > DIGITS_MAX ? t->text + DIGITS_MAX : end;
+    uint64_t digits = 0, dropped = 0;
+    const char *point = add_digits(t->text, cut, &digits);
+    const char *fraction = point < cut && *point == '.' ? point + 1 : point;
 
-    for (size_t i = 0; i < t->len; i++) {
-        char c = t->text[i];
-
-        if (c == '.' && !in_fraction) {
-            in_fraction = true;
-            continue;
-        }
-        if (c < '0' || c > '9' || i > 40)
-            return num_parse(t->text, t->len, ret_value) && num_is_finite(*ret_value);
-        whole = whole * 10 + (c - '0');
-        scale *= in_fraction ? 10 : 1;
-    }
-    *ret_value = whole / scale;
-    return t->len > 0;
+    if (point == t->text || (point == cut && cut < end) ||
+        add_digits(fraction, cut, &digits) != cut || add_digits(cut, end, &dropped) != end)
+        return num_parse(t->text, t->len, ret_value) && num_is_finite(*ret_value);
+    *ret_value = (double)digits / tens[cut - fraction];
+    return true;
 }
 
 static bool read_labels(struct reader *r, double *ret_le)

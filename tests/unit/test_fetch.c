@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/audit/fetch.h"
+#include "adapters/audit/matrix.h"
 #include "tests/support/suite.h"
 
 #define DAY_MS INT64_C(86400000)
@@ -183,7 +184,46 @@ START_TEST(the_scrape_interval_is_found)
 }
 END_TEST
 
+static const struct {
+    const char *text;
+    double value; /* -1 = no sample */
+} counts[] = {
+    {"0", 0},
+    {"612.0714285714286", 612.0714285714286},
+    {"0.008333333333333333", 1.0 / 120},
+    {"2.50000000000000000000000001", 2.5},
+    {"9999999999999999999", 1e19},
+    {"100000000000000000000.5", 1e20},
+    {"1.2500000000000000000e+06", 1.25e6},
+    {"1.00000000000000000000x", -1},
+    {"1.2.3", -1},
+    {"NaN", -1},
+    {"", -1},
+};
+
+static void keep_value(void *ctx, double le, int64_t at_ms, double value)
+{
+    (void)le;
+    ck_assert_int_eq(at_ms, 1700000060500);
+    *(double *)ctx = value;
+}
+
+START_TEST(a_count_is_read_with_any_number_of_digits)
+{
+    char text[200];
+    double value = -1;
+
+    snprintf(
+        text, sizeof text,
+        "{\"data\":{\"resultType\":\"matrix\",\"result\":[{\"values\":[[1700000060.5,\"%s\"]]}]}}",
+        counts[_i].text);
+    ck_assert_ptr_null(matrix_read(text, strlen(text), keep_value, &value));
+    ck_assert_double_eq_tol(value, counts[_i].value, 1e-14 * (counts[_i].value + 2));
+}
+END_TEST
+
 static const struct test tests[] = {
+    TEST_EACH(a_count_is_read_with_any_number_of_digits, counts),
     GROUP("fetch", .setup = start, .teardown = stop),
     TEST(a_limit_of_six_hours_is_found_and_remembered),
     TEST(a_server_that_starts_is_waited_for),
