@@ -89,7 +89,7 @@ CHECK_SCRIPTS := \
 	tests/web/login.sh \
 	tests/web/page.sh \
 	tests/web/ui.sh
-SLOW_SUITES := $(addprefix $(BUILD)/tests/test_,failing_reads operator_groups old_copies)
+SLOW_SUITES := $(addprefix $(BUILD)/tests/test_,git git_revert failing_reads operator_groups old_copies prove_model)
 WAITING_SUITES := $(addprefix $(BUILD)/tests/test_,silent_connections traffic_live)
 # These start first, or the last of them would run alone
 LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/web/login.sh tests/docs/shell.sh $(SLOW_SUITES)
@@ -99,9 +99,10 @@ WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh \
 .PHONY: check crash-everywhere lint poison quick same sanitize valgrind
 check: all $(UNIT_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(BUILD)/attack $(BUILD)/proofs $(BUILD)/plants-proved $(BUILD)/plants | $(BUILD)/.deps-web $(BUILD)/.deps-sources
 	@BUILD=$(BUILD) tests/run $(LONGEST) $(UNIT_BINS) $(CHECK_SCRIPTS) --waiting $(WAITING)
-# An answer in under two minutes: the suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger
+# An answer in about a minute: the suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.
+# Tests that try every call or seed take every seventh here.
 quick: all $(UNIT_BINS) $(filter-out %/calls,$(RECORDED_BINS))
-	@BUILD=$(BUILD) SLOWEST=3 tests/run $(SLOW_SUITES) $(UNIT_BINS) tests/golden/scenarios.sh tests/swarm/check.sh \
+	@BUILD=$(BUILD) SLOWEST=3 SAMPLE_STEP=7 tests/run $(SLOW_SUITES) $(UNIT_BINS) tests/golden/scenarios.sh tests/swarm/check.sh \
 	    $(sort $(wildcard tests/conformance/*.sh)) --waiting $(WAITING_SUITES)
 # Most of that time would go into linking the suites again, so it takes a faster linker where there is one.
 ifneq ($(filter quick,$(MAKECMDGOALS)),)

@@ -16,8 +16,9 @@
     "set -e; cd %s; unset GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE\n"                                  \
     "export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1 GIT_AUTHOR_NAME=team "               \
     "GIT_COMMITTER_NAME=team EMAIL=team@git.test\n"                                                \
+    "export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=maintenance.auto GIT_CONFIG_VALUE_0=false\n"       \
     "at() { export GIT_COMMITTER_DATE=\"$((%d + $1)) +0000\"; }\n"                                 \
-    "put() { mkdir -p \"$(dirname \"$1\")\"; echo \"$2\" >\"$1\"; git add -A; "                    \
+    "put() { [ -e \"$1\" ] || mkdir -p \"$(dirname \"$1\")\"; echo \"$2\" >\"$1\"; git add -A; "   \
     "git commit -qm \"$2\"; }\n"
 #define OWN_INDEX "export GIT_INDEX_FILE=$PWD/.git/other-index; "
 

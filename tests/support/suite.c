@@ -4,6 +4,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+unsigned suite_step(void)
+{
+    const char *text = getenv("SAMPLE_STEP");
+    unsigned long step = text ? strtoul(text, NULL, 10) : 1;
+
+    ck_assert_msg(step >= 1 && step <= 10, "SAMPLE_STEP=%s: must be from 1 to 10", text);
+    return (unsigned)step;
+}
+
 /* NULL when this machine lacks what the group needs. */
 static TCase *begin_group(Suite *suite, const struct test *head)
 {

@@ -50,6 +50,12 @@ struct test {
         .group = __VA_ARGS__                                                                       \
     }
 
+/*
+ * The step of a loop that tries every call, or every seed: 1, or what SAMPLE_STEP says. `make
+ * quick` sets it, and `make check` does not.
+ */
+unsigned suite_step(void);
+
 /* Run them and print what failed. Returns what main() returns: 0, 1, or 77 when this machine lacks
  * something for every test. */
 int suite_run(const char *name, const struct test *tests, int count);

@@ -147,9 +147,9 @@ END_TEST
 
 START_TEST(three_weeks_foretell_the_fourth)
 {
-    int held = 0;
+    int held = 0, tried = 0;
 
-    for (int i = 0; i < COUNT(service_seeds); i++) {
+    for (int i = 0; i < COUNT(service_seeds); i += (int)suite_step(), tried++) {
         uint64_t seed = service_seeds[i];
         struct service_traits traits = service_random(seed);
         struct history *h = &setup.history;
@@ -165,8 +165,8 @@ START_TEST(three_weeks_foretell_the_fourth)
         held += fabs(seen - foretold) <= 0.01 || (seen <= 1.5 * foretold && foretold <= 1.5 * seen);
         release();
     }
-    printf("the forecast holds for %d of %d services\n", held, COUNT(service_seeds));
-    ck_assert_int_ge(held, 90);
+    printf("the forecast holds for %d of %d services\n", held, tried);
+    ck_assert_int_ge(10 * (intmax_t)held, 9 * (intmax_t)tried);
 }
 END_TEST
 

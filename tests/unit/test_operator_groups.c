@@ -194,7 +194,7 @@ static void kill_at_each_write(const char *annotations, void (*play)(void))
 
     do {
         install_members(annotations);
-        life.kill_at_write = ++write;
+        life.kill_at_write = write += (int)suite_step();
         play();
         recorded_teardown();
     } while (life.writes >= write);
