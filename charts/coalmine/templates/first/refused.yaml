@@ -54,7 +54,9 @@ kind, and the few of Flagger's that cannot be followed.
 {{- /* ---- values of Flagger that cannot be followed ---- */}}
 {{- $repository := .Values.image.repository }}
 {{- if and (ne $repository "ghcr.io/fluxcd/flagger") (hasSuffix "/flagger" $repository) }}
-{{- $wrong = append $wrong (printf "image.repository: %s holds Flagger; write where your registry has Coalmine, or leave image.repository and image.tag out" $repository) }}
+{{- $wrong = append $wrong (printf "image.repository: %s holds Flagger; write where your registry has Coalmine" $repository) }}
+{{- else if hasPrefix "/" $repository }}
+{{- $wrong = append $wrong (printf "image.repository: %s names no registry; is $REGISTRY set in this shell?" $repository) }}
 {{- else if and (eq $repository "ghcr.io/coalmine-dev/coalmine") (hasPrefix "0." .Chart.AppVersion) (hasPrefix "1." (toString .Values.image.tag)) }}
 {{- $wrong = append $wrong (printf "image.tag: %v is a version of Flagger; leave it out, or write one of Coalmine, such as %s" .Values.image.tag .Chart.AppVersion) }}
 {{- end }}

@@ -14,7 +14,9 @@
 {{- end }}
 {{- $repository := .Values.image.repository }}
 {{- if and (ne $repository "ghcr.io/fluxcd/flagger-loadtester") (hasSuffix "/flagger-loadtester" $repository) }}
-{{- $wrong = append $wrong (printf "image.repository: %s holds Flagger's load tester; write where your registry has Coalmine's, or leave image.repository and image.tag out" $repository) }}
+{{- $wrong = append $wrong (printf "image.repository: %s holds Flagger's load tester; write where your registry has Coalmine's" $repository) }}
+{{- else if hasPrefix "/" $repository }}
+{{- $wrong = append $wrong (printf "image.repository: %s names no registry; is $REGISTRY set in this shell?" $repository) }}
 {{- end }}
 {{- if and .Values.meshName .Values.appmesh.enabled }}
 {{- $wrong = append $wrong "meshName is for App Mesh's API v1beta1, appmesh.enabled for v1beta2: keep one of them" }}
