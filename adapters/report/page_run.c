@@ -161,7 +161,7 @@ static void add_why(struct page *p)
         p, out,
         "SELECT message FROM events WHERE run = ?1 AND canary = ?2 AND rollout = " LAST_ROLLOUT
         " ORDER BY seq DESC LIMIT 1",
-        "The last word: ");
+        "The last Event: ");
 }
 
 /* ---- facts ---- */
@@ -202,11 +202,11 @@ static void add_facts(struct page *p)
     if (drawing_next(&p->d, st)) {
         page_fact(out, "Canary", drawing_column_text(st, 0));
         page_fact(out, "strategy", drawing_column_text(st, 1));
-        add_fact_time(out, "looks every", st, 2);
-        add_fact_number(out, "most traffic on it", st, 4, " %");
+        add_fact_time(out, "a check every", st, 2);
+        add_fact_number(out, "highest weight", st, 4, " %");
         add_fact_time(out, "first failed check after", st, 5);
         add_fact_time(out, "from there to the end", st, 6);
-        add_fact_time(out, "as if all traffic for", st, 7);
+        add_fact_time(out, "equal to all traffic for", st, 7);
         page_fact(out, "profile", drawing_column_text(st, 8));
         struct strbuf *threshold = page_slot(p, "threshold");
         strbuf_addf(threshold, "%d", sqlite3_column_int(st, 3));
