@@ -333,6 +333,12 @@ static bool read_proxy(const struct call *c, const cJSON *spec, struct routing *
     *ret_routing = (struct routing){0, 0, false};
     if (json_count(services) < 2)
         return false;
+    /* In a stage of a takeover, the primary's weight of 0 does not mean 100 for the canary. */
+    for (const cJSON *s = services->child; s != NULL; s = s->next) {
+        if (deviates(c->options, KEEP_SERVING) && json_int(s, "weight", 0) > 0 &&
+            strcmp(json_text(s, "name"), c->names.apex) == 0)
+            return false;
+    }
     for (const cJSON *s = services->child; s != NULL; s = s->next) {
         if (strcmp(json_text(s, "name"), c->names.primary) == 0) {
             ret_routing->primary = json_int(s, "weight", 0);

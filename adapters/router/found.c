@@ -229,6 +229,21 @@ static cJSON *original_spec(const cJSON *live)
     return spec != NULL ? spec : annotation_read(live, ISTIO_ANNOTATION);
 }
 
+void found_ensure_original(cJSON *object)
+{
+    cJSON *original = original_spec(object), *found;
+
+    if (original == NULL) {
+        found = annotation_read(object, FOUND_ANNOTATION);
+        if (found == NULL)
+            found = build_object(NULL);
+        build_set(found, "spec", build_copy(json_get(object, "spec")));
+        annotation_write(build_child(build_child(object, "metadata"), "annotations"),
+                         FOUND_ANNOTATION, found);
+    }
+    json_free(original);
+}
+
 static cJSON *last_rule(const cJSON *spec, const char *list, const struct shape *shape)
 {
     const cJSON *rules = json_get(spec, list);

@@ -39,6 +39,8 @@ void found_note_alone(const struct call *c, const cJSON *live, cJSON *object);
 cJSON *found_restore(cJSON *live, cJSON *spec, bool merges);
 /* What the note on an object says about its spec, the caller's; NULL where there is none. */
 cJSON *found_spec(const cJSON *live);
+/* If nothing on `object` says which spec it had before the Canary, note its present one. */
+void found_ensure_original(cJSON *object);
 
 /*
  * The settings `names` of the last rule in `list` of the live spec, in the normal form of `rule`,

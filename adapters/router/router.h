@@ -96,6 +96,13 @@ int router_set(const struct router_request *q, const struct routing *routing,
 /* Give the canary this weight, and change nothing else of what is there: lead_back.c. */
 int router_set_weight(const struct router_request *q, int64_t canary, struct object_plan *ret_plan);
 int router_finalize(const struct router_request *q, struct object_plan *ret_plan);
+/*
+ * If the plan of router_reconcile() or router_finalize() moves users to another Service, turn it
+ * into the next stage of that move (stages.c) and return true. Then write it, give the proxies time
+ * to follow, and plan again. At most ROUTER_STAGES come before the last write.
+ */
+bool router_stage(const struct router_request *q, struct object_plan *plan);
+#define ROUTER_STAGES 2
 
 /* These two make no writes (review.c). */
 /* May a new Canary begin? Not if its route cannot work, or would replace one that does more. */

@@ -1,9 +1,11 @@
 /* Performs the asks about routes: how much traffic goes to the primary and to the canary. */
 #include <errno.h>
+#include <stdlib.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/service.h"
+#include "engine/enough_pods.h"
 #include "engine/plant.h"
 
 /* Read what a tick's set-up would have read. An abort changes the routes without the set-up. */
@@ -24,13 +26,46 @@ static void plan_routes(struct tick *t, const struct ask *ask, struct object_pla
     struct routing routing = {ask->primary, ask->canary, ask->flag};
     struct requests r;
 
-    if (t->ask->metadata.label == NULL)
+    if (t->ask->metadata.label == NULL && ask->kind != ASK_REVERT_ROUTER)
         read_for_routes(t);
     requests_init(t, &r);
     if (ask->kind == ASK_ROUTES_SET)
         (void)router_set(&r.router, &routing, ret_plan);
+    else if (ask->kind == ASK_REVERT_ROUTER)
+        (void)router_finalize(&r.router, ret_plan);
     else
         (void)router_reconcile(&r.router, ret_plan);
+}
+
+static void let_proxies_follow(struct tick *t)
+{
+    t->job->ask->drained_ms = op_now_ms(t->op) + PODS_DRAIN_MS;
+    wait_for_drain(t);
+}
+
+/* Take a route over, or give it back. Its users may need several writes to change their Service. */
+static void write_in_stages(struct tick *t, const struct ask *ask, bool hurry,
+                            struct answer *answer)
+{
+    const bool may_wait = !hurry && deviates(t->spec, CAPACITY_FIRST) && !t->op->o.dry_run;
+    struct requests r;
+    struct change c;
+    int stages = 0;
+    bool staged;
+
+    for (;; stages++) {
+        change_begin(t, &c);
+        do {
+            plan_routes(t, ask, &c.plan);
+            requests_init(t, &r);
+            staged = may_wait && stages < ROUTER_STAGES && router_stage(&r.router, &c.plan);
+        } while (change_write(t, &c, answer));
+        if (!staged || c.code != 0)
+            break;
+        let_proxies_follow(t);
+    }
+    if (stages == ROUTER_STAGES)
+        t->ask->had_update = false; /* the users have moved, and the proxies have followed */
 }
 
 /* Planted bugs: do before the routes what must come after them. */
@@ -114,6 +149,10 @@ void perform_routes(struct tick *t, const struct ask *ask, struct answer *answer
             write_weights_only(t, ask, answer);
         return;
     }
+    if (ask->kind == ASK_ROUTES_RECONCILE && t->status.phase <= PHASE_INITIALIZING) {
+        write_in_stages(t, ask, false, answer);
+        return;
+    }
     change_begin(t, &c);
     do
         plan_routes(t, ask, &c.plan);
@@ -195,13 +234,27 @@ void perform_cookies(struct tick *t, const struct ask *ask, struct answer *answe
         json_free(before);
 }
 
+/* Without a finalizer, or in a foreground deletion, the primary goes before its users have left. */
+static bool primary_is_lost(struct tick *t)
+{
+    const struct workload_metadata *m = &t->ask->metadata;
+    char *name = build_join(t->decoded->objects.apex, "-primary");
+    cJSON *service = NULL;
+    bool lost = t->ask->brings_back || (m->pod_spec != NULL && !m->primary_serves) ||
+                cluster_peek(t, &RESOURCE_SERVICE, t->job->ns, name, &service, NULL) != 0 ||
+                json_at(service, "metadata", "deletionTimestamp", NULL) != NULL;
+
+    json_free(service);
+    free(name);
+    return lost;
+}
+
 void perform_revert_router(struct tick *t, const struct ask *ask, struct answer *answer)
 {
     struct strbuf why = STRBUF_INIT;
-    struct requests r;
     struct change c;
+    bool hurry = false;
 
-    (void)ask;
     t->reads.past_caches++;
     change_begin(t, &c);
     do
@@ -210,17 +263,16 @@ void perform_revert_router(struct tick *t, const struct ask *ask, struct answer 
     if (answer->outcome != OUTCOME_OK) {
         strbuf_addf(&why, "failed revert router: %s", strbuf_str(&t->text));
     } else {
-        change_begin(t, &c);
-        do {
-            requests_init(t, &r);
-            (void)router_finalize(&r.router, &c.plan);
-        } while (change_write(t, &c, answer));
+        hurry = primary_is_lost(t);
+        write_in_stages(t, ask, hurry, answer);
         if (answer->outcome != OUTCOME_OK)
             strbuf_addf(&why, "failed to revert mesh: meshRouter.Finlize failed: %s",
                         strbuf_str(&t->text));
     }
     belongings_give_back_services(t);
     t->reads.past_caches--;
+    if (why.len == 0 && !hurry && t->ask->had_update)
+        let_proxies_follow(t); /* the primary goes with the finalizer */
     if (why.len > 0) {
         strbuf_clear(&t->text);
         strbuf_adds(&t->text, strbuf_str(&why));
