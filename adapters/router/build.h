@@ -38,6 +38,8 @@ struct call {
     bool many_ports;       /* primary and canary have more than the Canary's port */
     bool speaks_h2c;       /* the Canary's port takes gRPC, or other HTTP/2 without TLS */
     bool is_opaque;        /* Istio's sidecars do not read the requests to that port */
+    bool is_tls;           /* nor do they follow its TCP routes */
+    bool is_headless;      /* the Service that was there before the Canary */
     bool contour_misses_h2c; /* its appProtocol says h2c in a word that Contour does not know */
     cJSON *found_proxy;      /* Contour: the spec of the HTTPProxy that is there, or NULL */
     cJSON *kept;             /* Istio, Contour: the found_settings() of that route */

@@ -7,9 +7,8 @@
 
 #include "adapters/router/service_found.h"
 
-bool istio_is_opaque(const char *app_protocol, const char *port_name)
+static bool speaks(const char *const *names, const char *app_protocol, const char *port_name)
 {
-    static const char *const names[] = {"tcp", "tls", "https", "mongo", "mysql", "redis", NULL};
     const char *said = *app_protocol ? app_protocol : port_name;
     size_t len = strcspn(said, "-");
 
@@ -18,6 +17,20 @@ bool istio_is_opaque(const char *app_protocol, const char *port_name)
             return true;
     }
     return false;
+}
+
+bool istio_is_opaque(const char *app_protocol, const char *port_name)
+{
+    static const char *const names[] = {"tcp", "tls", "https", "mongo", "mysql", "redis", NULL};
+
+    return speaks(names, app_protocol, port_name);
+}
+
+bool istio_is_tls(const char *app_protocol, const char *port_name)
+{
+    static const char *const names[] = {"tls", "https", NULL};
+
+    return speaks(names, app_protocol, port_name);
 }
 
 static bool is_mesh(const cJSON *gateway)

@@ -14,6 +14,9 @@
 /* Do sidecars pass the bytes of such a port on, without reading requests? Then only TCP routes
  * count. */
 bool istio_is_opaque(const char *app_protocol, const char *port_name);
+/* On such a port they follow only TLS routes. None is written, because it would cut off callers
+ * that use a server name which it does not list. */
+bool istio_is_tls(const char *app_protocol, const char *port_name);
 /* Is the route for the mesh, or else for some gateway? `gateways` is spec.service.gateways. */
 bool istio_serves(const cJSON *gateways, bool mesh);
 /* service_look_at_ports(), and the ports that need routes of their own. Once for each call. */

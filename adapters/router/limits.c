@@ -76,13 +76,18 @@ static void impossible_strategy(const struct search *s)
             "TCP traffic cannot be mirrored: the new version would get no copy");
 }
 
-static void bypassed(const struct search *s)
+static void bypassed(const struct search *s, bool tls, bool headless)
 {
-    if (s->features->tcp && s->service->headless && istio_serves(s->service->gateways, true))
-        say(s, LIMIT_BYPASSED, false, ".spec.service.headless",
-            "remove it, or take mesh out of spec.service.gateways",
-            "a sidecar sends calls for a headless Service to the pod that the caller chose, "
-            "whatever the weights");
+    const struct service_spec *v = s->service;
+
+    if (s->features->tcp && (tls || istio_is_tls(v->app_protocol, v->port_name)) &&
+        !v->delegation && istio_serves(v->gateways, true))
+        say(s, LIMIT_BYPASSED, false,
+            *v->app_protocol ? ".spec.service.appProtocol" : ".spec.service.portName",
+            LIMIT_TLS_INSTEAD, LIMIT_TLS_WHAT);
+    if (s->features->tcp && (headless || v->headless) && istio_serves(v->gateways, true))
+        say(s, LIMIT_BYPASSED, false, ".spec.service.headless", LIMIT_HEADLESS_INSTEAD,
+            LIMIT_HEADLESS_WHAT);
 }
 
 static void mirroring(const struct search *s)
@@ -337,6 +342,15 @@ void provider_faults(const struct canary *canary, bool opaque, limit_found *foun
     impossible_strategy(&s);
 }
 
+void provider_bypasses(const struct canary *canary, bool tls, bool headless, limit_found *found,
+                       void *ctx)
+{
+    struct search s = search_of(canary, false, found, ctx);
+
+    if (s.features != NULL)
+        bypassed(&s, tls, headless);
+}
+
 void provider_limits(const struct canary *canary, limit_found *found, void *ctx)
 {
     struct search s = search_of(canary, false, found, ctx);
@@ -344,7 +358,7 @@ void provider_limits(const struct canary *canary, limit_found *found, void *ctx)
     if (s.features == NULL || !s.analysis->present)
         return;
     provider_faults(canary, false, found, ctx);
-    bypassed(&s);
+    bypassed(&s, false, false);
     strategy(&s);
     matches(&s);
     mirroring(&s);

@@ -40,5 +40,16 @@ void provider_limits(const struct canary *canary, limit_found *found, void *ctx)
  * that the Service makes the port one without requests, whatever the Canary calls it.
  */
 void provider_faults(const struct canary *canary, bool opaque, limit_found *found, void *ctx);
+/* Only LIMIT_BYPASSED. `tls` and `headless` say what the Service is, whatever the Canary says. */
+void provider_bypasses(const struct canary *canary, bool tls, bool headless, limit_found *found,
+                       void *ctx);
+
+#define LIMIT_TLS_WHAT                                                                             \
+    "sidecars send all calls for a port called https or tls to the primary, whatever the weights"
+#define LIMIT_TLS_INSTEAD "call the port tcp, or take mesh out of spec.service.gateways"
+#define LIMIT_HEADLESS_WHAT                                                                        \
+    "a sidecar sends calls for a headless Service to the pod that the caller chose, whatever the " \
+    "weights"
+#define LIMIT_HEADLESS_INSTEAD "give it an address, or take mesh out of spec.service.gateways"
 
 #endif

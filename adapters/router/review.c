@@ -80,6 +80,14 @@ int router_may_take_over(const struct router_request *q, struct object_plan *ret
     return call_end(&c);
 }
 
+static void refuse_bypass(void *ctx, const struct limit *bypass)
+{
+    struct call *c = ctx;
+
+    if (c->plan->code == 0)
+        (void)plan_fail(c->plan, ROUTER_BYPASSED, "%s; %s", bypass->what, bypass->instead);
+}
+
 int router_review(const struct router_request *q, struct object_plan *ret_plan)
 {
     const struct resource *r = reach_resource(q->canary, q->object);
@@ -95,6 +103,8 @@ int router_review(const struct router_request *q, struct object_plan *ret_plan)
         else
             (void)route_status_of_parents(&c, live, r->kind, true);
     }
+    if (c.plan->code == 0 && c.router == &router_istio && service_look_at_ports(&c) == 0)
+        provider_bypasses(q->canary, c.is_tls, c.is_headless, refuse_bypass, &c);
     json_free(live);
     return call_end(&c);
 }

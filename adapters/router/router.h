@@ -82,6 +82,8 @@ struct router_request {
 #define ROUTER_REFUSED (-ENOEXEC)
 /* The code of router_review() when no gateway has said that it serves the route. */
 #define ROUTER_UNANSWERED (-ENOMSG)
+/* The code of router_review() when callers in the mesh do not follow the route. */
+#define ROUTER_BYPASSED (-ENOLINK)
 
 /*
  * The calls of the contract. Each clears `ret_plan`, which the caller releases, and returns
@@ -107,7 +109,7 @@ bool router_stage(const struct router_request *q, struct object_plan *plan);
 /* These two make no writes (review.c). */
 /* May a new Canary begin? Not if its route cannot work, or would replace one that does more. */
 int router_may_take_over(const struct router_request *q, struct object_plan *ret_plan);
-/* Is the route in use? -EINVAL if it cannot be written, ROUTER_REFUSED or ROUTER_UNANSWERED. */
+/* Is the route in use? -EINVAL if it cannot be written, or one of the three codes above. */
 int router_review(const struct router_request *q, struct object_plan *ret_plan);
 
 #endif

@@ -122,9 +122,11 @@ int service_look_at_ports(struct call *c)
     c->many_ports = c->service->port_discovery;
     c->speaks_h2c = names_h2c(c->service->app_protocol, c->service->port_name);
     c->is_opaque = istio_is_opaque(c->service->app_protocol, c->service->port_name);
+    c->is_tls = istio_is_tls(c->service->app_protocol, c->service->port_name);
     c->contour_misses_h2c = contour_misses_h2c(c, found, c->service->app_protocol);
     if (code != 0 || found == NULL)
         return code;
+    c->is_headless = strcmp(json_text(json_get(found, "spec"), "clusterIP"), "None") == 0;
     ports = service_found_ports(c, NULL, found);
     c->many_ports |= json_count(ports) > 1;
     for (const cJSON *p = ports->child; p != NULL; p = p->next) {
@@ -137,6 +139,7 @@ int service_look_at_ports(struct call *c)
             continue;
         c->found_port_name = build_dup(name);
         c->is_opaque = istio_is_opaque(protocol, name);
+        c->is_tls = istio_is_tls(protocol, name);
         c->contour_misses_h2c = contour_misses_h2c(c, found, protocol);
     }
     json_free(ports);

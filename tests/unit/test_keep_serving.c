@@ -700,6 +700,36 @@ START_TEST(an_ab_test_on_a_tcp_port_never_starts)
 }
 END_TEST
 
+static const struct bypass {
+    const char *port, *service; /* NULL = the Service has no address */
+    bool bypassed;
+} bypasses[] = {
+    {"name: https", "", true},
+    {"name: api, appProtocol: tls", "gateways: [public, mesh], hosts: [shop.test]", true},
+    {"name: web", "appProtocol: https", true},
+    {NULL, "headless: true", true},
+    {NULL, "", true},
+    {"name: https", "gateways: [public], hosts: [shop.test]", false},
+    {"name: https", "portName: tcp", false},
+    {"name: https, appProtocol: http", "", false},
+};
+
+START_TEST(sidecars_that_bypass_the_route_show_in_the_status)
+{
+    const struct bypass *b = &bypasses[_i];
+
+    deploy(1, HTTP(80));
+    apply("{apiVersion: v1, kind: Service, " OWN
+          "{%sselector: {app: podinfo}, ports: [{%s, port: 80}]}}",
+          b->port ? "" : "clusterIP: None, ", b->port ? b->port : "name: web");
+    canary("istio", b->service, "");
+    run_until("Initialized");
+    ck_assert_str_eq(json_text(routed(), "reason"), b->bypassed ? "RouteBypassed" : "");
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+}
+END_TEST
+
 /* ---- autoscalers ---- */
 
 #define BY_HPA(name)                                                                               \
@@ -894,6 +924,7 @@ static const struct test tests[] = {
     TEST(what_a_gateway_says_shows_in_the_status_at_rest),
     TEST_TIMES(a_bad_pattern_is_never_written, 2),
     TEST(an_ab_test_on_a_tcp_port_never_starts),
+    TEST_EACH(sidecars_that_bypass_the_route_show_in_the_status, bypasses),
     GROUP("autoscalers", .setup = setup, .teardown = teardown),
     TEST_EACH(an_autoscaler_that_is_no_longer_named_goes, rescalings),
     TEST(an_autoscaler_that_may_not_be_deleted_stops_no_release),

@@ -23,7 +23,8 @@ struct object {
     struct seat seat;
     uint32_t line;
     uint32_t a, b; /* HPA, ScaledObject: kind and name of the target; Deployment, DaemonSet: seconds
-                      its probes take, names of its ports; ours: Secret and its line */
+                      its probes take, names of its ports; ours: Secret and its line;
+                      Service: its opaque ports */
     uint32_t words;  /* " a b ": MetricTemplate: its variables; Ingress: its Services; Deployment,
                         DaemonSet: its selector, the label of the rollout first */
     uint32_t labels; /* Deployment, DaemonSet: " a=b ", those of its pods; MetricTemplate: its
@@ -80,6 +81,9 @@ struct canary_record {
     uint8_t target_kind; /* enum object_kind */
     uint8_t flags;       /* CANARY_… */
     bool splits_pods, is_worker, moves_users;
+    bool needs_requests; /* its strategy fails if sidecars read none on mesh_port */
+    bool names_protocol; /* of mesh_port, so that what its Service says does not count */
+    uint16_t mesh_port;  /* the port that Istio's sidecars call; 0 = none */
 };
 enum {
     CANARY_ROUTED = 1, /* requests go to -primary and -canary, past the Service itself */
@@ -238,6 +242,11 @@ uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t
 /* Keeps routes and Gateways, and no other kind. `r` has the seat and the namespace. */
 void cross_read_route(struct cross *x, const char *kind, const struct node *root,
                       struct route_record r, uint32_t line_base);
+/* Sets mesh_port and what belongs to it. */
+void cross_read_mesh_port(const struct canary_view *v, struct canary_record *cd);
+/* Where sidecars read no requests to a Service, as " headless 443=tls 5432=tcp "; 0 = nowhere. */
+uint32_t cross_read_opaque_ports(struct cross *x, const struct node *root);
+void cross_check_mesh_port(struct pass *p, const struct canary_record *cd);
 void cross_check_routes(struct pass *p);
 void cross_free_routes(struct cross *x);
 

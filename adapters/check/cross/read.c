@@ -132,6 +132,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     }
     cross_read_hosts(x, v, line_base);
     cd.reach = cross_read_reach(x, v, cd.ns);
+    cross_read_mesh_port(v, &cd);
     cross_read_group(x, v, cd.seat.home, line_base);
     cross_push(x, &x->canaries, &cd);
     return x->failed ? -ENOMEM : 0;
@@ -456,6 +457,7 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
         o.claims = claim_names(x, root);
     } else if (kind == KIND_BUDGET || kind == KIND_POLICY || kind == KIND_SERVICE) {
         cross_read_selectors(x, kind, root, &o, line_base);
+        o.a = kind == KIND_SERVICE ? cross_read_opaque_ports(x, root) : 0;
     } else if (kind == KIND_VOLUME_CLAIM) {
         o.flags = access_of(root);
     } else if (kind == KIND_INGRESS) {

@@ -281,6 +281,8 @@ void cross_check_routes(struct pass *p)
 
         if (cd->reach == 0 || cd->name == 0)
             continue;
+        if (p->have[KIND_SERVICE] && cd->mesh_port != 0)
+            cross_check_mesh_port(p, cd);
         if (cd->ns && p->x->gateways.count > 0)
             check_gateways(p, &r);
         if (with_others || reach_text_may_hide(text_of(p->x, &r)))

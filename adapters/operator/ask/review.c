@@ -63,6 +63,8 @@ static void review_route(struct review *v)
         add_problem(v, "RouteInvalid", &verdict.error);
     else if (code == ROUTER_REFUSED)
         add_problem(v, "RouteRefused", &verdict.error);
+    else if (code == ROUTER_BYPASSED)
+        add_problem(v, "RouteBypassed", &verdict.error);
     else if (code == ROUTER_UNANSWERED && has_waited(v->t, strbuf_str(&verdict.error)))
         add_problem(v, "RouteUnanswered", &verdict.error);
     plan_release(&verdict);
