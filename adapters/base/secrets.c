@@ -278,7 +278,7 @@ static void add_packed(struct secrets *s, const char *bytes, size_t len, size_t 
             size_t at = b - before * 8;
 
             value <<= 1;
-            value |= b < end ? (unsigned char)bytes[at / 8] >> (7 - at % 8) & 1u : 0;
+            value |= b < end ? (uint32_t)(unsigned char)bytes[at / 8] >> (7 - at % 8) & 1u : 0;
         }
         out[n++] = digits64[value];
     }

@@ -45,7 +45,7 @@ const char *whatif_duration(char *out, size_t cap, double seconds)
     s = (int64_t)(seconds + 0.5);
     if (s >= 3600)
         s -= s % 60;
-    snprintf(out, cap, "%s", duration_text(s * 1000).text);
+    snprintf(out, cap, "%.*s", (int)cap - 1, duration_text(s * 1000).text);
     return out;
 }
 
