@@ -38,6 +38,8 @@ bool reach_is_lost(const cJSON *found, const cJSON *canary, struct strbuf *what,
 /* Does `other` take requests that `own` is meant for, if it is the older one? `what` says which. */
 bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what);
 bool reach_has_same_paths(const cJSON *a, const cJSON *b);
+/* Is its only path `/`, as without a match? Any two such reaches have the same paths. */
+bool reach_has_only_root(const cJSON *reach);
 /* Of a Canary's reach as json_print() gives it: can it hide a Canary with other paths, or be
  * hidden? */
 bool reach_text_may_hide(const char *text);

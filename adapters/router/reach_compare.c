@@ -236,6 +236,14 @@ bool reach_has_same_paths(const cJSON *a, const cJSON *b)
     return (x == NULL || is_conditional(x)) && (y == NULL || is_conditional(y));
 }
 
+bool reach_has_only_root(const cJSON *reach)
+{
+    const cJSON *rule = first_of(reach, "rules");
+
+    return rule != NULL && has_all_paths(rule) && !is_conditional(rule) &&
+           (rule->next == NULL || is_conditional(rule->next));
+}
+
 bool reach_text_may_hide(const char *text)
 {
     return strstr(text, "\"hosts\":true") != NULL;

@@ -690,6 +690,42 @@ START_TEST(globs_match_as_in_gitignore)
 }
 END_TEST
 
+#define AT_SHOP(name, ns, more)                                                                    \
+    "---\napiVersion: flagger.app/v1beta1\nkind: Canary\n"                                         \
+    "metadata: {name: " name ", namespace: " ns "}\n"                                              \
+    "spec:\n  provider: istio\n"                                                                   \
+    "  targetRef: {apiVersion: apps/v1, kind: Deployment, name: " name "}\n"                       \
+    "  service: {port: 80, hosts: [shop.example.com], gateways: [infra/web]" more "}\n"            \
+    "  analysis: {interval: 1m, threshold: 5, stepWeight: 10, maxWeight: 50}\n"
+#define PREFIX(path) ", match: [{uri: {prefix: " path "}}]"
+
+/* The names of the Canaries and their namespaces occur in hosts, gateways and paths. */
+static const struct hiding {
+    const char *text, *what;
+} hidings[] = {
+    {AT_SHOP("shop", "infra", PREFIX("/shop")) AT_SHOP("shop-v2", "web", PREFIX("/shop-v2")),
+     "if Canary infra/shop is older, it takes the requests for shop.example.com/shop-v2 at "
+     "infra/web, whatever the weights of Canary shop-v2"},
+    {AT_SHOP("e", "t", PREFIX("/e")) AT_SHOP("s", "t", PREFIX("/es")),
+     "if Canary t/e is older, it takes the requests for shop.example.com/es at infra/web, "
+     "whatever the weights of Canary s"},
+    {AT_SHOP("shop", "t", PREFIX("/shop")) AT_SHOP("cart", "t", PREFIX("/cart")), ""},
+    {AT_SHOP("shop", "t", "") AT_SHOP("cart", "t", ""), ""}, /* that is CM719 */
+};
+
+START_TEST(a_canary_hides_another_only_by_its_paths)
+{
+    struct check *c = run(hidings[_i].text);
+    const struct findings *r = check_findings(c);
+    const char *what = "";
+
+    for (size_t i = 0; i < r->count; i++)
+        what = r->items[i].rule == CM723 ? r->items[i].what : what;
+    ck_assert_str_eq(what, hidings[_i].what);
+    check_free(c);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST(finding_names_file_line_column_path_and_source),
     TEST(all_findings_of_all_documents_come_in_one_run),
@@ -718,6 +754,7 @@ static const struct test tests[] = {
     TEST(an_ingress_must_lead_to_the_service_of_the_canary),
     TEST(a_service_named_like_a_generated_one_is_found),
     TEST(a_gateway_gives_the_provider_away),
+    TEST_EACH(a_canary_hides_another_only_by_its_paths, hidings),
     TEST(json_carries_every_field),
     TEST(sarif_has_a_rule_and_a_region_for_each_result),
     TEST(junit_escapes_and_counts),

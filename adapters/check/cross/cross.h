@@ -1,7 +1,7 @@
 /*
  * adapters/check/cross/cross.h — what is kept of every document for the checks across documents.
  *
- * Names are interned; a record is a few numbers. A Canary with two references takes about 100
+ * Names are interned; a record is a few numbers. A Canary with two references takes about 160
  * bytes. Private to cross.c and the files cross_*.c.
  *
  * What a reference means is asked of near.c alone. Two things are never mistakes: an object
@@ -153,6 +153,7 @@ struct cross {
     size_t text_len, text_cap;
     uint32_t *table; /* offsets by hash; 0 = free */
     size_t table_size, table_count;
+    bool paths_may_differ; /* of some routes; without that, no Canary hides another */
     bool failed;
 };
 
@@ -238,7 +239,7 @@ void cross_check_hosts(struct pass *p);
 /* ---- routes.c ---- */
 
 /* The value of canary_record.reach. */
-uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t ns);
+uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t ns, uint32_t apex);
 /* Keeps routes and Gateways, and no other kind. `r` has the seat and the namespace. */
 void cross_read_route(struct cross *x, const char *kind, const struct node *root,
                       struct route_record r, uint32_t line_base);

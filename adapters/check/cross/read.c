@@ -131,7 +131,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
                 line_base);
     }
     cross_read_hosts(x, v, line_base);
-    cd.reach = cross_read_reach(x, v, cd.ns);
+    cd.reach = cross_read_reach(x, v, cd.ns, cd.apex);
     cross_read_mesh_port(v, &cd);
     cross_read_group(x, v, cd.seat.home, line_base);
     cross_push(x, &x->canaries, &cd);

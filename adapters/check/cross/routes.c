@@ -13,14 +13,37 @@
 
 enum { NAME_BYTES_MAX = 1000, RIVALS_MAX = 32 };
 
+/*
+ * The reaches of most apps differ only in their name and namespace. A reach is kept with these
+ * marks in their place, so that those apps share one text. Printed JSON has no control characters.
+ */
+enum { NAME_MARK = '\1', NAMESPACE_MARK = '\2' };
+
+static void put_marks(char *text, const char *word, char mark)
+{
+    const size_t len = strlen(word);
+
+    if (len == 0 || strchr(word, NAME_MARK) != NULL)
+        return;
+    for (char *at = text; (at = strstr(at, word)) != NULL; at++) {
+        *at = mark;
+        memmove(at + 1, at + len, strlen(at + len) + 1);
+    }
+}
+
 /* ---- reading ---- */
 
-/* Takes over `reach`. Most Canaries have the same one, so it is kept as a name. */
-static uint32_t keep_reach(struct cross *x, cJSON *reach)
+/* Takes over `reach`. `ns` and `name` are those of its route. */
+static uint32_t keep_reach(struct cross *x, cJSON *reach, uint32_t ns, uint32_t name)
 {
     char *text = json_print(reach);
     uint32_t kept = 0;
 
+    if (text != NULL) {
+        put_marks(text, cross_text(x, name), NAME_MARK);
+        put_marks(text, cross_text(x, ns), NAMESPACE_MARK);
+    }
+    x->paths_may_differ |= !reach_has_only_root(reach);
     x->failed |= text == NULL;
     if (text != NULL && strlen(text) <= NAME_BYTES_MAX) {
         kept = cross_name(x, text);
@@ -38,7 +61,7 @@ static const char *namespace_text(const struct cross *x, uint32_t ns)
     return ns ? cross_text(x, ns) : "default";
 }
 
-uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t ns)
+uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t ns, uint32_t apex)
 {
     const struct node *annotations = node_get(v->metadata, "annotations");
     cJSON *object =
@@ -49,7 +72,7 @@ uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t
     const struct resource *r = v->features ? reach_resource(&v->said, object) : NULL;
 
     json_free(object);
-    return r ? keep_reach(x, reach_of_canary(&v->said, r, namespace_text(x, ns))) : 0;
+    return r ? keep_reach(x, reach_of_canary(&v->said, r, namespace_text(x, ns)), ns, apex) : 0;
 }
 
 void cross_read_route(struct cross *x, const char *kind, const struct node *root,
@@ -71,7 +94,7 @@ void cross_read_route(struct cross *x, const char *kind, const struct node *root
         return;
     }
     object = node_to_json(root);
-    r.reach = keep_reach(x, reach_of_route(object, kind, namespace_text(x, r.ns)));
+    r.reach = keep_reach(x, reach_of_route(object, kind, namespace_text(x, r.ns)), r.ns, r.name);
     cross_push(x, &x->routes, &r);
     json_free(object);
 }
@@ -87,18 +110,41 @@ void cross_free_routes(struct cross *x)
     free(x->gateways.items);
 }
 
-static const char *text_of(const struct cross *x, const struct route_record *r)
+/* Add the reach as it was printed, without marks. */
+static void add_text(struct strbuf *out, const struct cross *x, const struct route_record *r)
 {
+    static const char marks[] = {NAME_MARK, NAMESPACE_MARK, '\0'};
     char *const *texts = x->long_reaches.items;
+    const char *at =
+        r->reach & LONG_REACH ? texts[r->reach & ~LONG_REACH] : cross_text(x, r->reach);
 
-    return r->reach & LONG_REACH ? texts[r->reach & ~LONG_REACH] : cross_text(x, r->reach);
+    for (const char *mark; (mark = strpbrk(at, marks)) != NULL; at = mark + 1) {
+        strbuf_add(out, at, (size_t)(mark - at));
+        strbuf_adds(out, cross_text(x, *mark == NAME_MARK ? r->name : r->ns));
+    }
+    strbuf_adds(out, at);
+}
+
+static bool may_hide(const struct cross *x, const struct route_record *r)
+{
+    struct strbuf text = STRBUF_INIT;
+    bool may;
+
+    add_text(&text, x, r);
+    may = reach_text_may_hide(strbuf_str(&text));
+    strbuf_release(&text);
+    return may;
 }
 
 /* The caller frees it. */
 static cJSON *reach_of(const struct cross *x, const struct route_record *r)
 {
-    cJSON *reach = json_parse(text_of(x, r), strlen(text_of(x, r)), NULL);
+    struct strbuf text = STRBUF_INIT;
+    cJSON *reach;
 
+    add_text(&text, x, r);
+    reach = json_parse(strbuf_str(&text), text.len, NULL);
+    strbuf_release(&text);
     if (reach != NULL && r->canary)
         reach_name(reach, cross_text(x, r->name));
     return reach;
@@ -285,7 +331,7 @@ void cross_check_routes(struct pass *p)
             cross_check_mesh_port(p, cd);
         if (cd->ns && p->x->gateways.count > 0)
             check_gateways(p, &r);
-        if (with_others || reach_text_may_hide(text_of(p->x, &r)))
+        if (with_others || (p->x->paths_may_differ && may_hide(p->x, &r)))
             cross_push(p->x, &p->x->routes, &r);
     }
     check_pairs(p, with_others);
