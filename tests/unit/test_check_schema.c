@@ -201,6 +201,33 @@ START_TEST(our_own_schemas_compile)
 }
 END_TEST
 
+static void remove_descriptions(cJSON *v)
+{
+    if (json_str(v, "description"))
+        json_remove(v, "description");
+    for (cJSON *child = v->child; child; child = child->next)
+        remove_descriptions(child);
+}
+
+/* This fails for a CRD that is not written as schema_text_of() needs it. */
+START_TEST(our_own_schemas_lose_nothing_but_their_descriptions)
+{
+    for (const struct embedded_file *f = embedded_crds; f->name; f++) {
+        const char *text = (const char *)f->bytes;
+        const struct node *version =
+            node_at(parse(text), "spec", "versions", NULL)->u.list.items[0];
+        cJSON *want = node_to_json(node_at(version, "schema", "openAPIV3Schema", NULL));
+        cJSON *got = node_to_json(parse(schema_text_of(arena, text)));
+
+        ck_assert_msg(!json_equal(got, want), "%s has no descriptions", f->name);
+        remove_descriptions(want);
+        ck_assert_msg(json_equal(got, want), "%s", f->name);
+        json_free(want);
+        json_free(got);
+    }
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("schema", .setup = setup, .teardown = teardown),
     TEST_TIMES(each_keyword_accepts_the_good, CASES),
@@ -209,6 +236,7 @@ static const struct test tests[] = {
     TEST(a_keyword_we_do_not_know_is_refused),
     TEST(a_remembered_text_does_not_vouch_for_another),
     TEST(our_own_schemas_compile),
+    TEST(our_own_schemas_lose_nothing_but_their_descriptions),
 };
 
 int main(void)

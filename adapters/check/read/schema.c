@@ -256,6 +256,28 @@ void schema_explain(const struct schema *s, const struct node *value, schema_on_
 
 /* ---- our own schemas ---- */
 
+const char *schema_text_of(struct arena *arena, const char *crd)
+{
+    static const char start[] = "openAPIV3Schema:\n", description[] = "description: ";
+    const char *line = strstr(crd, start), *next;
+    char *text = line ? arena_alloc(arena, strlen(line)) : NULL, *end = text;
+    size_t margin;
+
+    if (text == NULL)
+        return NULL;
+    line += strlen(start);
+    margin = strspn(line, " ");
+    for (; (next = strchr(line, '\n')) != NULL; line = next + 1) {
+        size_t indent = strspn(line, " "), len = (size_t)(next + 1 - line);
+
+        if (indent >= margin && strncmp(line + indent, description, strlen(description)) != 0) {
+            memcpy(end, line + margin, len - margin);
+            end += len - margin;
+        }
+    }
+    return text;
+}
+
 static void release_source(void *source)
 {
     json_free(source);

@@ -30,6 +30,13 @@ typedef void schema_on_finding(void *ctx, const struct schema_finding *finding);
 int schema_read(struct arena *arena, const struct node *root, struct schema **ret_schema,
                 const char **reterr_what);
 
+/*
+ * The schema in the text of one of our CRDs, without its margin and its descriptions, which double
+ * the time to parse it. The schema must end the file, and each description must stand on one line.
+ * NULL when there is no schema or the arena is full.
+ */
+const char *schema_text_of(struct arena *arena, const char *crd);
+
 /* Report everything that is wrong with `value`. */
 void schema_explain(const struct schema *s, const struct node *value, schema_on_finding *on_finding,
                     void *ctx);

@@ -180,27 +180,16 @@ struct schema *check_crd_schema(struct check *c, size_t index)
     const struct embedded_file *file = embedded_find(embedded_crds, crd->name);
     struct documents docs;
     struct diags diags;
-    const char *text = file ? (const char *)file->bytes : object_meta;
-    const char *what = "unreadable";
-    const struct node *root;
+    const char *text, *what = "unreadable";
 
     if (crd->schema || crd->failed)
         return crd->schema;
     crd->failed = true;
+    text = file ? schema_text_of(c->keep, (const char *)file->bytes) : object_meta;
     diags_init(&diags, c->keep);
-    if (node_parse_all(c->keep, &diags, crd->name, text, strlen(text), NULL, &docs) == 0 &&
-        docs.count == 1) {
-        root = docs.items[0].root;
-        if (file) {
-            const struct node *versions = node_at(root, "spec", "versions", NULL);
-
-            root = versions && versions->kind == NODE_LIST && versions->u.list.count
-                       ? node_at(versions->u.list.items[0], "schema", "openAPIV3Schema", NULL)
-                       : NULL;
-        }
-        if (root && schema_read(c->keep, root, &crd->schema, &what) == 0)
-            crd->failed = false;
-    }
+    if (text && node_parse_all(c->keep, &diags, crd->name, text, strlen(text), NULL, &docs) == 0 &&
+        docs.count == 1 && schema_read(c->keep, docs.items[0].root, &crd->schema, &what) == 0)
+        crd->failed = false;
     diags_release(&diags);
     if (crd->failed)
         check_find(c, CM001, NULL, "", NULL, "the built-in schema of %s cannot be used: %s",
