@@ -300,13 +300,22 @@ bool json_as_int(const cJSON *v, int64_t *ret_value)
     return true;
 }
 
+static cJSON *new_number(double value)
+{
+    cJSON *v = json_node_new(cJSON_Number);
+
+    if (v)
+        cJSON_SetNumberHelper(v, value);
+    return v;
+}
+
 cJSON *json_new_int(int64_t value)
 {
     char digits[24];
     struct text t;
 
     if (value > -(int64_t)INTEGER_EXACT_MAX && value < (int64_t)INTEGER_EXACT_MAX)
-        return cJSON_CreateNumber((double)value);
+        return new_number((double)value);
     text_init(&t, digits, sizeof digits);
     text_add_int(&t, value);
     return cJSON_CreateRaw(digits);
@@ -373,7 +382,7 @@ cJSON *json_child_object(cJSON *obj, const char *name)
 
     if (type_of(child) == cJSON_Object)
         return child;
-    child = cJSON_CreateObject();
+    child = json_node_new(cJSON_Object);
     return json_set(obj, name, child) ? NULL : child;
 }
 

@@ -77,7 +77,7 @@ cJSON *build_int(int64_t value)
 
 cJSON *build_bool(bool value)
 {
-    return must(cJSON_CreateBool(value));
+    return must(json_node_new(value ? cJSON_True : cJSON_False));
 }
 
 cJSON *build_copy(const cJSON *v)
@@ -129,7 +129,7 @@ void build_append(cJSON *list, cJSON *item)
 
 cJSON *build_object(const char *name, ...)
 {
-    cJSON *object = must(cJSON_CreateObject());
+    cJSON *object = must(json_node_new(cJSON_Object));
     va_list args;
 
     va_start(args, name);
@@ -141,7 +141,7 @@ cJSON *build_object(const char *name, ...)
 
 cJSON *build_list(cJSON *first, ...)
 {
-    cJSON *list = must(cJSON_CreateArray());
+    cJSON *list = must(json_node_new(cJSON_Array));
     va_list args;
 
     va_start(args, first);

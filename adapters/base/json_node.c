@@ -3,19 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_spare.h"
 #include "engine/hash.h"
 
 /* Printing a tree with each share is slow: only builds with AddressSanitizer do. */
-#if defined(__SANITIZE_ADDRESS__)
-#define JSON_SHARES_CHECKED 1
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer)
-#define JSON_SHARES_CHECKED 1
-#endif
-#endif
-#ifndef JSON_SHARES_CHECKED
-#define JSON_SHARES_CHECKED 0
-#endif
+#define JSON_SHARES_CHECKED JSON_SANITIZED
 
 /* ---- names ---- */
 
@@ -240,6 +232,10 @@ static const char *const names[] = {
     "details",
     "causes",
     "field",
+    "ns", /* this and the rest: adapters/router/reach.h */
+    "parents",
+    "form",
+    "says",
 };
 
 #define NAME_COUNT (sizeof(names) / sizeof(names[0]))
@@ -263,8 +259,10 @@ static const char *name_find(const char *s, size_t len)
     if (len == 0)
         return names[0];
     for (size_t i = name_hash(s, len); slots[i] != 0; i = (i + 1) & (SLOTS - 1)) {
-        if (name_lengths[slots[i]] == len && memcmp(names[slots[i]], s, len) == 0)
-            return names[slots[i]];
+        const char *name = names[slots[i]];
+
+        if (name_lengths[slots[i]] == len && (name == s || memcmp(name, s, len) == 0))
+            return name;
     }
     return NULL;
 }
@@ -286,7 +284,7 @@ __attribute__((constructor)) static void json_node_init(void)
 
 cJSON *json_node_new(int type)
 {
-    cJSON *v = malloc(sizeof(cJSON));
+    cJSON *v = json_spare_take(0);
 
     if (v)
         *v = (cJSON){.type = type};
@@ -328,10 +326,23 @@ bool json_node_rename(cJSON *v, const char *name, size_t len)
     return named;
 }
 
+/* These bits of a node's type say how many bytes were asked for behind it; all set = many. */
+enum { ROOM_SHIFT = 17, ROOM_MANY = 127, ROOM_BITS = ROOM_MANY << ROOM_SHIFT };
+
+/* For json_spare_put(). A copy that cJSON made has the bits too, but no room. */
+static size_t room_of(const cJSON *v)
+{
+    size_t room = (size_t)(v->type & ROOM_BITS) >> ROOM_SHIFT;
+    bool has_text = v->type & cJSON_IsReference && v->valuestring == (const char *)(v + 1);
+
+    return has_text || room > JSON_SPARE_ROOM_MAX ? room : 0;
+}
+
 cJSON *json_node_with_room(int type, size_t len)
 {
-    cJSON *v = malloc(sizeof(cJSON) + len + 1);
+    cJSON *v = json_spare_take(len + 1);
 
+    type |= (len < ROOM_MANY ? (int)len + 1 : ROOM_MANY) << ROOM_SHIFT;
     if (v)
         *v = (cJSON){.type = type | cJSON_IsReference, .valuestring = (char *)(v + 1)};
     return v;
@@ -486,7 +497,7 @@ static void free_from(cJSON *v)
         }
         if (!(v->type & cJSON_StringIsConst) && v->string)
             free(v->string);
-        free(v);
+        json_spare_put(v, room_of(v));
     }
 }
 
@@ -499,7 +510,7 @@ void json_free(cJSON *v)
 /* A copy of `v` with its name, but without what is in it. */
 static inline cJSON *copy_node(const cJSON *v)
 {
-    int type = v->type & ~(cJSON_IsReference | SHARED);
+    int type = v->type & ~(cJSON_IsReference | SHARED | ROOM_BITS);
     cJSON *copy = v->valuestring ? text_node(type, v->valuestring, strlen(v->valuestring))
                                  : json_node_new(type);
 

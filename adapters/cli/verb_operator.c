@@ -14,6 +14,7 @@
 #include "adapters/args/profile.h"
 #include "adapters/base/arena.h"
 #include "adapters/base/json.h"
+#include "adapters/base/json_spare.h"
 #include "adapters/base/secrets.h"
 #include "adapters/cli/verbs.h"
 #include "adapters/client/operator_checks.h"
@@ -156,6 +157,7 @@ static const char *identity_of(struct process *p)
 /* The first lists and rollouts need more than what comes after them. */
 static void give_memory_back(void)
 {
+    json_spares_release();
 #ifdef __GLIBC__
     (void)malloc_trim(0);
 #endif

@@ -193,9 +193,13 @@ struct sk_object *sk_find(const struct sk_kind *kind, const char *key)
 struct sk_object *sk_find_name(const struct sk_kind *kind, const char *ns, const char *name)
 {
     char key[640];
-    size_t ns_len = strlen(ns), name_len = strlen(name);
+    size_t ns_len, name_len;
 
-    if (!kind || ns_len + name_len + 2 > sizeof(key))
+    if (!kind || kind->count == 0)
+        return NULL;
+    ns_len = strlen(ns);
+    name_len = strlen(name);
+    if (ns_len + name_len + 2 > sizeof(key))
         return NULL;
     memcpy(key, ns, ns_len);
     key[ns_len] = '/';
