@@ -38,12 +38,22 @@ static void add_hosts(struct routes *r, const char *ns, const char *name, const 
     const struct node *hosts = node_get(r->service, "hosts");
     struct strbuf gateway = STRBUF_INIT;
 
-    strbuf_addf(&gateway, "%s%s%s", ns, *ns ? "/" : "", name);
+    strbuf_adds(&gateway, ns);
+    strbuf_adds(&gateway, *ns ? "/" : "");
+    strbuf_adds(&gateway, name);
     for (size_t i = 0; hosts && hosts->kind == NODE_LIST && i < hosts->u.list.count; i++)
         add_claim(r, strbuf_str(&gateway), text_of(hosts->u.list.items[i]), hosts->u.list.items[i]);
     if (ref && (!hosts || hosts->kind != NODE_LIST || hosts->u.list.count == 0))
         add_claim(r, strbuf_str(&gateway), "*", ref);
     strbuf_release(&gateway);
+}
+
+/* As many of the `len` bytes as fit, and a NUL. */
+static void copy_part(char *out, size_t cap, const char *text, size_t len)
+{
+    len = len < cap ? len : cap - 1;
+    memcpy(out, text, len);
+    out[len] = '\0';
 }
 
 /* public, istio-system/public, or public.istio-system.svc.cluster.local. */
@@ -55,14 +65,14 @@ static void add_gateway(struct routes *r, const char *name)
     if (strcmp(name, "mesh") == 0 || *name == 0)
         return;
     if (slash) {
-        snprintf(ns, sizeof ns, "%.*s", (int)(slash - name), name);
-        snprintf(bare, sizeof bare, "%.*s", (int)strcspn(slash + 1, "."), slash + 1);
+        copy_part(ns, sizeof ns, name, (size_t)(slash - name));
+        copy_part(bare, sizeof bare, slash + 1, strcspn(slash + 1, "."));
     } else if (point) {
-        snprintf(ns, sizeof ns, "%.*s", (int)strcspn(point + 1, "."), point + 1);
-        snprintf(bare, sizeof bare, "%.*s", (int)(point - name), name);
+        copy_part(ns, sizeof ns, point + 1, strcspn(point + 1, "."));
+        copy_part(bare, sizeof bare, name, (size_t)(point - name));
     } else {
-        snprintf(ns, sizeof ns, "%s", r->ns);
-        snprintf(bare, sizeof bare, "%s", name);
+        copy_part(ns, sizeof ns, r->ns, strlen(r->ns));
+        copy_part(bare, sizeof bare, name, strlen(name));
     }
     add_hosts(r, ns, bare, NULL);
 }

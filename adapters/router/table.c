@@ -20,8 +20,11 @@ static const struct provider_row *row_of(const char *provider)
     size_t best_len = 0;
 
     for (const struct provider_row *r = provider_rows; r->provider; r++) {
-        size_t len = strlen(r->provider);
+        size_t len;
 
+        if (r->provider[0] != provider[0])
+            continue;
+        len = strlen(r->provider);
         if (strcmp(r->provider, provider) == 0)
             return r;
         if (r->match == PROVIDER_PREFIX && len > best_len &&

@@ -28,7 +28,7 @@ static void drop(const struct schema *s, struct node *value, bool unknown)
     value->u.map.count = left;
 }
 
-static bool holds_null(const struct node *value)
+static inline bool holds_null(const struct node *value)
 {
     bool found = value->kind == NODE_NULL;
 

@@ -15,14 +15,11 @@
 
 const struct member *node_find(const struct node *map, const char *name, size_t len)
 {
-    if (!map || map->kind != NODE_MAP)
+    if (!map || map->kind != NODE_MAP || map->u.map.count == 0)
         return NULL;
-    for (size_t i = 0; i < map->u.map.count; i++) {
-        const struct member *m = &map->u.map.members[i];
-
+    for (const struct member *m = map->u.map.members, *end = m + map->u.map.count; m < end; m++)
         if (m->key_len == len && m->key[0] == name[0] && memcmp(m->key, name, len) == 0)
             return m;
-    }
     return NULL;
 }
 

@@ -18,29 +18,41 @@ static const unsigned char hints[256] = {
     ['7'] = HINT_NUMBER, ['8'] = HINT_NUMBER, ['9'] = HINT_NUMBER, ['.'] = HINT_DOT,
 };
 
+/* clang-format off */
 static const struct word {
-    const char *text;
+    size_t len;
+    const char *spellings[3];
     enum node_kind kind;
     bool value;
 } words[] = {
-    {"y", NODE_BOOL, true},      {"Y", NODE_BOOL, true},      {"yes", NODE_BOOL, true},
-    {"Yes", NODE_BOOL, true},    {"YES", NODE_BOOL, true},    {"true", NODE_BOOL, true},
-    {"True", NODE_BOOL, true},   {"TRUE", NODE_BOOL, true},   {"on", NODE_BOOL, true},
-    {"On", NODE_BOOL, true},     {"ON", NODE_BOOL, true},     {"n", NODE_BOOL, false},
-    {"N", NODE_BOOL, false},     {"no", NODE_BOOL, false},    {"No", NODE_BOOL, false},
-    {"NO", NODE_BOOL, false},    {"false", NODE_BOOL, false}, {"False", NODE_BOOL, false},
-    {"FALSE", NODE_BOOL, false}, {"off", NODE_BOOL, false},   {"Off", NODE_BOOL, false},
-    {"OFF", NODE_BOOL, false},   {"~", NODE_NULL, false},     {"null", NODE_NULL, false},
-    {"Null", NODE_NULL, false},  {"NULL", NODE_NULL, false},
+    {1, {"y", "Y"},                  NODE_BOOL, true},
+    {3, {"yes", "Yes", "YES"},       NODE_BOOL, true},
+    {4, {"true", "True", "TRUE"},    NODE_BOOL, true},
+    {2, {"on", "On", "ON"},          NODE_BOOL, true},
+    {1, {"n", "N"},                  NODE_BOOL, false},
+    {2, {"no", "No", "NO"},          NODE_BOOL, false},
+    {5, {"false", "False", "FALSE"}, NODE_BOOL, false},
+    {3, {"off", "Off", "OFF"},       NODE_BOOL, false},
+    {1, {"~"},                       NODE_NULL, false},
+    {4, {"null", "Null", "NULL"},    NODE_NULL, false},
 };
+/* clang-format on */
 #define WORD_BYTES_MAX 5u
+
+static bool is_spelling(const struct word *w, const char *text)
+{
+    for (size_t i = 0; i < 3 && w->spellings[i]; i++)
+        if (w->spellings[i][0] == text[0] && strcmp(w->spellings[i], text) == 0)
+            return true;
+    return false;
+}
 
 static void resolve_word(struct node *n)
 {
     if (n->text_len > WORD_BYTES_MAX)
         return;
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        if (words[i].text[0] == n->text[0] && strcmp(words[i].text, n->text) == 0) {
+        if (words[i].len == n->text_len && is_spelling(&words[i], n->text)) {
             n->kind = words[i].kind;
             n->u.boolean = words[i].value;
             return;

@@ -5,7 +5,6 @@
  * content and everything indented deeper below it. `ignore-document` covers the document it stands
  * in.
  */
-#define _GNU_SOURCE /* memmem */
 #include <stdlib.h>
 #include <string.h>
 
@@ -250,23 +249,21 @@ void suppressions_scan(struct suppressions *s, struct check *c, uint32_t file, c
 {
     static const char word[] = "coalmine:";
     struct scan scan = {source, len, 0, 1};
-    size_t from = 0;
-    const char *hit;
+    const char *hit, *next;
 
-    while (from < len && (hit = memmem(source + from, len - from, word, sizeof word - 1)) != NULL) {
-        size_t at = (size_t)(hit - source), hash = at;
-        const char *next;
+    for (size_t at = 0; at < len && (hit = memchr(source + at, '#', len - at)) != NULL;) {
+        const size_t hash = (size_t)(hit - source);
 
+        for (at = hash + 1; at < len && (source[at] == ' ' || source[at] == '\t');)
+            at++;
+        if (len - at < sizeof word - 1 || memcmp(source + at, word, sizeof word - 1) != 0)
+            continue;
         while ((next = memchr(source + scan.at, '\n', at - scan.at)) != NULL) {
             scan.at = (size_t)(next - source) + 1;
             scan.line++;
         }
-        while (hash > scan.at && (source[hash - 1] == ' ' || source[hash - 1] == '\t'))
-            hash--;
-        if (hash > scan.at && source[hash - 1] == '#' &&
-            (hash - 1 == scan.at || source[hash - 2] == ' ' || source[hash - 2] == '\t'))
-            comment_found(s, c, file, &scan, hash - 1, at + sizeof word - 1, line_base);
-        from = at + sizeof word - 1;
+        if (hash == scan.at || source[hash - 1] == ' ' || source[hash - 1] == '\t')
+            comment_found(s, c, file, &scan, hash, at + sizeof word - 1, line_base);
     }
 }
 

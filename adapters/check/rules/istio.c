@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/json_build.h"
 #include "adapters/check/internal.h"
 #include "engine/num.h"
@@ -76,7 +77,7 @@ static void refuse_text(const struct istio *s, struct at at, const char *hint, c
 static bool is_one_of(const char *words, const char *word, size_t len)
 {
     for (const char *w = words; (w = strchr(w, ' ')) != NULL && len > 0; w++) {
-        if (strncmp(w + 1, word, len) == 0 && w[1 + len] == ' ')
+        if (w[1] == *word && strncmp(w + 1, word, len) == 0 && w[1 + len] == ' ')
             return true;
     }
     return false;
@@ -107,8 +108,11 @@ static void duration(const struct istio *s, struct at at, int64_t unit_ns)
 
 static bool is_label(const char *text, size_t len)
 {
-    return len > 0 && len <= 63 && strspn(text, ALNUM "-") >= len && text[0] != '-' &&
-           text[len - 1] != '-';
+    for (size_t i = 0; i < len; i++) {
+        if (!is_digit(text[i]) && (lower(text[i]) < 'a' || lower(text[i]) > 'z') && text[i] != '-')
+            return false;
+    }
+    return len > 0 && len <= 63 && text[0] != '-' && text[len - 1] != '-';
 }
 
 static bool is_domain(const char *name)

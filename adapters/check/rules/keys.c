@@ -34,7 +34,8 @@ static bool is_setting(const char *key)
 /* Also coalmine.io/watch and Coalmine.dev/watch. */
 static bool is_meant_for_us(const char *key)
 {
-    return strncasecmp(key, "coalmine", strlen("coalmine")) == 0 && strchr(key, '/') != NULL;
+    return (*key == 'c' || *key == 'C') && strncasecmp(key, "coalmine", strlen("coalmine")) == 0 &&
+           strchr(key, '/') != NULL;
 }
 
 static const char *hint_for(struct check *c, const char *key)
