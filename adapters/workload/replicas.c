@@ -14,23 +14,6 @@
  */
 #define RAISED_ANNOTATION "coalmine.dev/raised-from"
 
-/* An annotation of two numbers. False when the object has none. */
-static bool read_pair(const cJSON *object, const char *name, int64_t *ret_first,
-                      int64_t *ret_second)
-{
-    const char *text = json_text(json_at(object, "metadata", "annotations", NULL), name);
-    char *end;
-
-    *ret_first = strtoll(text, &end, 10);
-    *ret_second = strtoll(end, NULL, 10);
-    return end != text;
-}
-
-static cJSON *pair_json(int64_t first, int64_t second)
-{
-    return build_strf("%lld %lld", (long long)first, (long long)second);
-}
-
 static int64_t replicas_of(const cJSON *deployment)
 {
     return json_int(json_get(deployment, "spec"), "replicas", 1);
@@ -51,25 +34,37 @@ static const char *pods_id(const cJSON *spec)
     return json_text(json_at(spec, "template", "metadata", "annotations", NULL), "flagger-id");
 }
 
-/* May somebody have scaled the primary since the last promotion? Then the next one keeps that. */
-static bool may_be_scaled(const cJSON *primary)
-{
+/* What the last promotion has noted on the primary. */
+struct promoted_replicas {
+    bool known;
     int64_t given, had;
+    bool may_be_scaled; /* by somebody else since then; the next promotion keeps that */
+};
 
-    return !read_pair(primary, REPLICAS_ANNOTATION, &given, &had) || given != replicas_of(primary);
+static struct promoted_replicas promoted_replicas_of(const cJSON *primary)
+{
+    const char *text =
+        json_text(json_at(primary, "metadata", "annotations", NULL), REPLICAS_ANNOTATION);
+    struct promoted_replicas last;
+    char *end;
+
+    last.given = strtoll(text, &end, 10);
+    last.had = strtoll(end, NULL, 10);
+    last.known = end != text;
+    last.may_be_scaled = !last.known || last.given != replicas_of(primary);
+    return last;
 }
 
 void replicas_settle(const struct workload *p, const cJSON *live, cJSON *spec, cJSON *annotations)
 {
     int64_t wanted = json_int(spec, "replicas", 1), has = live ? replicas_of(live) : wanted;
-    int64_t given, had;
-    bool known = read_pair(live, REPLICAS_ANNOTATION, &given, &had);
-    bool repeated = known && strcmp(pods_id(spec), pods_id(json_get(live, "spec"))) == 0;
+    struct promoted_replicas last = promoted_replicas_of(live);
+    bool repeated = last.known && strcmp(pods_id(spec), pods_id(json_get(live, "spec"))) == 0;
 
     if (!p->traits->has_replicas || p->spec->scaler.given || p->q->served == NULL ||
         !deviates(p->o, ENOUGH_PODS))
         return;
-    if (wanted < has && (may_be_scaled(live) || repeated)) {
+    if (wanted < has && (last.may_be_scaled || repeated)) {
         strbuf_addf(&p->plan->log,
                     "%s.%s keeps its %lld pods: it may have been scaled since the last promotion. "
                     "The next release sets the replicas of %s, now %lld",
@@ -77,7 +72,8 @@ void replicas_settle(const struct workload *p, const cJSON *live, cJSON *spec, c
         wanted = has;
         build_set(spec, "replicas", build_int(has));
     }
-    build_set(annotations, REPLICAS_ANNOTATION, pair_json(wanted, repeated ? had : has));
+    build_set(annotations, REPLICAS_ANNOTATION,
+              build_strf("%lld %lld", (long long)wanted, (long long)(repeated ? last.had : has)));
 }
 
 /* ---- the minimum of an autoscaler ---- */
@@ -249,13 +245,12 @@ static struct side_pods count_side(struct workload *p, bool canary, const cJSON 
     struct side_scaler s = side_scaler_get(p, canary);
     struct side_pods n = {serving_of(deployment), replicas_of(deployment),
                           json_int(json_get(s.object, "spec"), s.max, INT32_MAX)};
-    int64_t given, had;
+    struct promoted_replicas last = promoted_replicas_of(deployment);
 
     if (canary && s.object == NULL)
         n.most = n.wanted; /* a promotion would copy any more to the primary */
-    if (!canary && workload_is_promoting(p) &&
-        read_pair(deployment, REPLICAS_ANNOTATION, &given, &had) && given > 0 && given < had)
-        n.most = given;
+    if (!canary && workload_is_promoting(p) && last.given > 0 && last.given < last.had)
+        n.most = last.given;
     json_free(s.object);
     return n;
 }
@@ -274,8 +269,9 @@ bool workload_count_pods(const struct workload_request *q, struct pod_counts *re
     if (found) {
         ret_counts->primary = count_side(&p, false, primary);
         ret_counts->canary = count_side(&p, true, target);
-        ret_counts->kept =
-            !p.spec->scaler.given && may_be_scaled(primary) ? replicas_of(primary) : 0;
+        ret_counts->kept = !p.spec->scaler.given && promoted_replicas_of(primary).may_be_scaled
+                               ? replicas_of(primary)
+                               : 0;
     }
     json_free(primary);
     json_free(target);
