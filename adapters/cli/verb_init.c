@@ -210,7 +210,7 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
 {
     const struct object *route = app->route.object;
 
-    if (f->severity == SEVERITY_INFO && f->rule != CM622)
+    if (f->severity == SEVERITY_INFO && f->rule != CM622 && f->rule != CM629)
         return false;
     if (f->rule == CM751 && f->severity == SEVERITY_WARNING) /* the advice on `replicas` */
         return false;

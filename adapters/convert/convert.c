@@ -320,7 +320,8 @@ static int name_losses(struct rewriting *r)
             const struct finding *f = &found->items[i];
 
             /* queries.c says more than CM316 */
-            if (f->rule == CM622 || f->rule == CM316 || was_said(check_findings(before), f))
+            if (f->rule == CM622 || f->rule == CM629 || f->rule == CM316 ||
+                was_said(check_findings(before), f))
                 continue;
             convert_say_at(r, f->rule == CM608 || f->rule == CM609 ? MISSING : LOST,
                            canary_place(r->root, f->path), f->path, f->what,

@@ -152,4 +152,8 @@ const struct provider_features features_smi_v1alpha1 = SMI_FEATURES(true, SMI_EN
 const struct provider_features features_smi_v1alpha2 = SMI_FEATURES(true, SMI_END);
 const struct provider_features features_smi_v1alpha3 = SMI_FEATURES(true, SMI_END);
 const struct provider_features features_traefik = {
-    .weights = true, .apex_metadata = true, .object_kinds = "TraefikService"};
+    .weights = true,
+    .apex_metadata = true,
+    .object_kinds = "TraefikService",
+    .proxy_setting = "Traefik needs providers.kubernetesCRD.allowEmptyServices: true, or it "
+                     "answers 404 to everybody while the new version has users and no ready pod"};

@@ -95,6 +95,8 @@ struct provider_features {
     bool object_outlives;     /* the object is not removed with the Canary */
     const char *object_kinds; /* kinds written, for people */
 
+    const char *proxy_setting; /* what its proxy needs and has not by default, as a sentence */
+
     /* Its project has ended, or will: what happened, and what to write instead. NULL = neither. */
     const char *end, *instead;
     bool gone; /* it cannot be used any more */

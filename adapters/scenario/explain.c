@@ -5,6 +5,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/scenario/show.h"
+#include "adapters/router/features.h"
 #include "engine/duration.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
@@ -101,6 +102,7 @@ static void explain_pods(struct strbuf *out, const struct spec *spec)
 
 void explain_head(struct strbuf *out, const struct spec *spec)
 {
+    const struct provider_features *features = provider_features_find(spec->provider);
     const struct analysis_spec *an = &spec->analysis;
 
     strbuf_addf(out, "%s.%s: %s on %s, %s %s\n", spec->name, spec->ns, strategy_words(spec),
@@ -113,6 +115,8 @@ void explain_head(struct strbuf *out, const struct spec *spec)
         if (an->metrics[i].observe_only)
             strbuf_addf(out, "metric %s is only observed: it never decides\n", an->metrics[i].name);
     explain_series(out, spec);
+    if (features && features->proxy_setting)
+        strbuf_addf(out, "%s\n", features->proxy_setting);
     if (spec->weight_by_pods)
         explain_pods(out, spec);
     if (spec->suspend)

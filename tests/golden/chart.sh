@@ -87,8 +87,8 @@ for provider in '' istio gatewayapi:v1 nginx skipper contour traefik kubernetes;
     helm template demo charts/demo --set canary.provider=$provider "${more[@]}" --set canary.loadtester=http://loadtester/ --set hpa.enabled=true >"$dir/all.yaml" 2>"$dir/err" ||
         fail "demo: $(cat "$dir/err")"
     apply --dry-run=server -f "$dir/all.yaml"
-    # It is no fault of the chart that the project of a provider ends, or that a built-in metric needs a series.
-    "$build/coalmine" check --fail-on info "$dir/all.yaml" >"$dir/check" 2>&1 || [[ $(grep -o '\[CM[0-9]*]$' "$dir/check" | sort -u | tr -d '\n') =~ ^(\[CM316]|\[CM622])+$ ]] ||
+    # It is no fault of the chart that the project of a provider ends, that its proxy needs a setting, or that a built-in metric needs a series.
+    "$build/coalmine" check --fail-on info "$dir/all.yaml" >"$dir/check" 2>&1 || [[ $(grep -o '\[CM[0-9]*]$' "$dir/check" | sort -u | tr -d '\n') =~ ^(\[CM316]|\[CM622]|\[CM629])+$ ]] ||
         fail "demo on ${provider:-the default provider}: $(cat "$dir/check")"
 done
 [ $failed = 0 ] && echo "the chart renders; $count providers have rights of their own"

@@ -368,12 +368,22 @@ static void end_of_life(struct check *c, const struct canary_view *v)
                   ".spec.provider", f->instead, "%s", f->end);
 }
 
+static void proxy_setting(struct check *c, const struct canary_view *v)
+{
+    const struct node *given = node_get(v->spec, "provider");
+
+    if (v->features->proxy_setting)
+        check_find(c, CM629, given ? given : v->spec, ".spec.provider", NULL, "%s",
+                   v->features->proxy_setting);
+}
+
 void rules_provider(struct check *c, const struct canary_view *v)
 {
     references(c, v);
     if (v->features == NULL)
         return; /* the schema has named the unknown provider */
     end_of_life(c, v);
+    proxy_setting(c, v);
     needs(c, v);
     idle_refs(c, v);
     service_fields(c, v);

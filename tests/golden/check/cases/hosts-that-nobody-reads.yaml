@@ -1,4 +1,4 @@
-# says: CM611:11 CM611:12
+# says: CM629:8 CM611:11 CM611:12
 # Traefik's IngressRoute says which hosts and gateways there are; these lines are read by nobody.
 apiVersion: flagger.app/v1beta1
 kind: Canary
