@@ -144,6 +144,40 @@ static bool admit(struct tick *t, const struct split *split, int32_t weight, int
     return answer->outcome == OUTCOME_OK;
 }
 
+/* ---- a worker whose primary cannot be written ---- */
+
+/* Its first pods already work, and no check begins before the primary has stored the first step. */
+static bool cannot_begin(struct tick *t, const struct split *split)
+{
+    const char *name;
+    struct kube_error error;
+    cJSON *primary = NULL;
+    bool refused;
+
+    if (!t->spec->is_worker || split->weight > 0)
+        return false;
+    name = arena_printf(t->arena, "%s-primary", t->spec->target_name);
+    refused = name && cluster_get(t, pods_kind(t), t->job->ns, name, &primary, &t->text) == 0 &&
+              kube_try_update(t->op->o.kube, pods_kind(t), primary, &error) != 0 &&
+              error.reason != KUBE_CONFLICT;
+    if (refused)
+        strbuf_addf(&t->text, "%s.%s gets no pods while %s cannot be written: %s",
+                    t->spec->target_name, t->job->ns, name, error.message);
+    json_free(primary);
+    return refused;
+}
+
+/* If this fails, the next tick does it. */
+static void stop_worker(struct tick *t)
+{
+    struct object_plan plan;
+    struct requests r;
+
+    requests_init(t, &r);
+    (void)workload_scale_zero(&r.workload, &plan);
+    (void)write_apart(t, &plan);
+}
+
 /* ---- the asks ---- */
 
 /* Pods for the next step would already work in a worker, and would exceed maxSurge: 0. */
@@ -182,6 +216,9 @@ void by_pods_set(struct tick *t, int32_t weight, struct answer *answer)
         if (select_pods(t, 0, answer) && split.noted && note(t, 0, prepared, answer) &&
             t->spec->is_worker)
             (void)scale(t, 0, true, answer);
+        if (answer->outcome != OUTCOME_OK && t->spec->is_worker &&
+            t->job->rollout->move == USERS_LEAVE)
+            stop_worker(t);
         return;
     }
     if (admit(t, &split, weight, &serving, answer) && note(t, weight, prepared, answer) &&
@@ -196,7 +233,10 @@ void by_pods_reconcile(struct tick *t, struct answer *answer)
 
     if (t->status.phase <= PHASE_INITIALIZING || !read_split(t, &split, answer))
         return;
-    if (!split.noted && t->spec->is_worker)
+    if (t->spec->is_worker && (split.noted || counts_of(t).canary.wanted > 0) &&
+        cannot_begin(t, &split))
+        stop_worker(t);
+    else if (!split.noted && t->spec->is_worker)
         (void)write_plan(t, split_hold_worker, answer);
     else if (split.noted && admit(t, &split, split.weight, &serving, answer))
         (void)scale(t, serving, false, answer);
@@ -225,6 +265,8 @@ void by_pods_scale_up(struct tick *t, struct answer *answer)
         strbuf_addf(&t->text,
                     "%s.%s has one pod and maxSurge: 0, so its pods cannot be split: raise either",
                     t->spec->target_name, t->job->ns);
+        answer->outcome = OUTCOME_RETRY;
+    } else if (cannot_begin(t, &split)) {
         answer->outcome = OUTCOME_RETRY;
     } else if (note(t, split.weight, weight_to_prepare(t, &split, split.weight), answer)) {
         (void)scale(t, 0, split.weight == 0, answer);
