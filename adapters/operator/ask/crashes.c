@@ -139,6 +139,7 @@ static void answer_from_pods(struct tick *t, const struct pod_survey *survey, st
 
 static void look_at_pods(struct tick *t, const cJSON *target, bool lost_all, struct answer *answer)
 {
+    const bool rolls = answer->lack == LACK_ROLLING; /* the lost pods may be the last version's */
     const char *resource_version = json_text(json_get(target, "metadata"), "resourceVersion");
     uint32_t version = (uint32_t)text_revision(resource_version);
     struct pods_seen *seen = seen_of(t);
@@ -151,7 +152,7 @@ static void look_at_pods(struct tick *t, const cJSON *target, bool lost_all, str
         return;
     if (!seen->unreadable && survey_pods(t, target, &l)) {
         answer_from_pods(t, &l.survey, answer);
-    } else if (lost_all) {
+    } else if (lost_all && !rolls) {
         answer->crashes = CRASHES_MANY;
         answer->subject = "all of its pods have stopped being ready";
     }
