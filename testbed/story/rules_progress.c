@@ -174,7 +174,7 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
         now->users.share[SIDE_CANARY] != w->seen.users.share[SIDE_CANARY])
         p->standing_ms = 0;
     if (pushed || now->users.share[SIDE_CANARY] < w->seen.users.share[SIDE_CANARY] ||
-        is_rest(now->phase))
+        !is_at_manual_step(s, w, &a)) /* an approval ends with the analysis that it was given in */
         p->approved = false;
     if (strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0 && is_rest(now->phase))
         p->aborted = false;
