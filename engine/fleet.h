@@ -95,6 +95,7 @@ uint64_t fleet_member_id(const struct fleet_member *m);
 /*
  * Say what a member's target is now. Do so before each fleet_update() and at each call, even if the
  * member has no tick. Otherwise its group takes a new revision that waits there for none.
+ * While the member is being installed, pass 0 unless its target differs from its primary.
  */
 void fleet_saw_target(struct fleet_member *m, revision_t target, revision_t configs);
 

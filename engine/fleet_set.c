@@ -144,6 +144,8 @@ static bool is_counted_on(const struct fleet_member *m)
 /* A member that has left its set on purpose does not wait for those that the set still holds. */
 bool member_is_expected(const struct fleet_member *m)
 {
+    if (member_is(m, F_INITIALISING))
+        return m->target != 0; /* see fleet_saw_target() */
     if (!is_at_rest(m))
         return false;
     if (!set_is_under_way(m))

@@ -141,6 +141,8 @@ bool member_waits_for_person(const struct fleet_member *m)
 
     if (wait == FOR_SPEC || wait == FOR_TARGET || m->rollout->waiting.alerted)
         return true;
+    if (member_is(m, F_INITIALISING)) /* an installation may never end */
+        return true;
     if (wait == FOR_GROUP && !member_is(m, F_IN_PROGRESS) && m->group && set_hold_of(m).by)
         return true;
     return m->stuck || member_remembers(m, MEMORY_PAUSED | MEMORY_WAITS_WINDOW) ||

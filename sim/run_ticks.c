@@ -24,9 +24,9 @@ void actor_update_others(struct sim *s, struct actor *a)
     if (a->world.gone || a->deleting) {
         fleet_remove(&s->members.fleet, &a->member);
     } else {
-        fleet_saw_target(&a->member, a->world.target,
-                         a->world.spec->tracks_configs ? a->world.configs
-                                                       : a->world.stored.configs);
+        fleet_saw_target(
+            &a->member, a->world.stored.phase <= PHASE_INITIALIZING ? 0 : a->world.target,
+            a->world.spec->tracks_configs ? a->world.configs : a->world.stored.configs);
         fleet_update(&s->members.fleet, &a->member);
     }
     queue_called(s);

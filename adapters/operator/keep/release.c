@@ -259,6 +259,23 @@ static void set_read(const cJSON *record, struct release_set *set)
     }
 }
 
+/* The target's revision if it was pushed after the primary was made; else 0. */
+static revision_t pushed_during_installation(struct tick *t)
+{
+    char installed[WORKLOAD_HASH_SIZE];
+    struct object_reader world;
+    struct workload_request q = request_of(t, &world);
+    struct sync_facts f = {0};
+    cJSON *configs = NULL;
+    bool pushed = workload_made_of(&q, installed, &configs) == 0 && sync_facts_read(t, &f) == 0 &&
+                  (strcmp(f.applied, installed) != 0 ||
+                   (t->spec->tracks_configs && configs && !maps_equal(configs, f.configs)));
+
+    json_free(configs);
+    json_free(f.configs);
+    return pushed ? text_revision(f.applied) : 0;
+}
+
 void group_saw_target(struct tick *t)
 {
     struct fleet_member *m = t->job->keep->member;
@@ -267,9 +284,11 @@ void group_saw_target(struct tick *t)
 
     if (m == NULL)
         return;
+    if (m->rollout->stored.phase == PHASE_INITIALIZING)
+        fleet_saw_target(m, pushed_during_installation(t), m->rollout->stored.configs);
     /* The analysis looks by itself. Flagger's hash of a revision cannot be compared with ours. */
-    if ((phase_facts[m->rollout->stored.phase] & F_ANALYSING) ||
-        !workload_revision_is_ours(applied))
+    else if ((phase_facts[m->rollout->stored.phase] & F_ANALYSING) ||
+             !workload_revision_is_ours(applied))
         fleet_saw_target(m, 0, m->rollout->stored.configs);
     else if (sync_facts_read(t, &f) == 0)
         fleet_saw_target(m, text_revision(f.applied),
