@@ -143,6 +143,8 @@ static cJSON *fit_ports(const struct call *c, const struct wanted_service *w, cJ
         return service_fit_primary(
             c, ports, live, live && !has_canary_owner(live) && strcmp(w->name, c->names.apex) == 0);
     service_fit_canary(c, ports, live);
+    if (strcmp(w->name, c->names.canary) == 0)
+        service_follow_push(c, ports, live);
     return NULL;
 }
 

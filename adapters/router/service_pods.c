@@ -4,36 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/router/service.h"
+#include "adapters/router/build.h"
+#include "adapters/router/pod_ports.h"
 #include "adapters/router/service_ports.h"
-
-/* ---- what pods declare ---- */
-
-static const cJSON *declared_in(const cJSON *containers, bool init, const cJSON *target)
-{
-    int64_t number = 0;
-
-    if (!cJSON_IsString(target) && !json_as_int(target, &number))
-        return NULL;
-    for (const cJSON *k = containers ? containers->child : NULL; k != NULL; k = k->next) {
-        const cJSON *ports = init && !container_is_sidecar(k) ? NULL : json_get(k, "ports");
-
-        for (const cJSON *p = ports ? ports->child : NULL; p != NULL; p = p->next) {
-            if (cJSON_IsString(target) ? json_equal(json_get(p, "name"), target)
-                                       : json_int(p, "containerPort", 0) == number)
-                return p;
-        }
-    }
-    return NULL;
-}
-
-/* The container port that a targetPort means in these pods, or NULL. */
-static const cJSON *declared(const cJSON *pods, const cJSON *target)
-{
-    const cJSON *port = declared_in(json_get(pods, "containers"), false, target);
-
-    return port ? port : declared_in(json_get(pods, "initContainers"), true, target);
-}
 
 /* A targetPort that means `old` in the primary's pods and `new` in the target's, or NULL. */
 static const cJSON *shared_target(const cJSON *old, const cJSON *new)
@@ -96,7 +69,7 @@ static void key_of(const cJSON *port, char out[24])
 
 static bool is_declared(const struct service_pods *pods, const cJSON *target)
 {
-    return declared(pods->target, target) || declared(pods->primary, target);
+    return pod_port_find(pods->target, target) || pod_port_find(pods->primary, target);
 }
 
 static cJSON *note_of(const cJSON *service)
@@ -129,6 +102,28 @@ cJSON *service_ports_meant(const struct call *c, const cJSON *service)
 
 /* ---- the canary ---- */
 
+/*
+ * A push replaces the target's pods, which may have users if the primary has no pods. The template
+ * is the user's, so only a name that it has itself can lead to both the old and the new pods.
+ */
+void service_follow_push(const struct call *c, cJSON *ports, const cJSON *live)
+{
+    struct service_pods *pods = c->options->pods;
+    cJSON *before = pods && pods->old_in_target != OLD_PODS_NONE ? ports_of(live) : NULL;
+
+    for (cJSON *p = before ? ports->child : NULL; p != NULL; p = p->next) {
+        const cJSON *had = target_of(counterpart(c, before, p));
+        const cJSON *name = json_get(pod_port_find(pods->target, target_of(p)), "name");
+
+        if (had == NULL || json_equal(had, target_of(p)))
+            continue;
+        pods->moves |= name == NULL;
+        if (name != NULL || pods->old_in_target == OLD_PODS_MOST)
+            build_set(p, "targetPort", build_copy(name ? name : had));
+    }
+    json_free(before);
+}
+
 void service_fit_canary(const struct call *c, cJSON *ports, const cJSON *live)
 {
     const struct service_pods *pods = c->options->pods;
@@ -137,7 +132,7 @@ void service_fit_canary(const struct call *c, cJSON *ports, const cJSON *live)
     for (cJSON *p = before ? ports->child : NULL; p != NULL; p = p->next) {
         const cJSON *had = target_of(counterpart(c, before, p));
 
-        if (!declared(pods->target, target_of(p)) && declared(pods->target, had))
+        if (!pod_port_find(pods->target, target_of(p)) && pod_port_find(pods->target, had))
             build_set(p, "targetPort", build_copy(had));
     }
     json_free(before);
@@ -150,6 +145,7 @@ struct fitting {
     struct service_pods *pods;
     const cJSON *serving; /* the pod spec that users are served by */
     cJSON *before, *apex; /* the ports of the primary's Service and of the apex Service */
+    cJSON *canary;        /* and those of the canary's, if this Service has the same pods */
     bool adopted;
     const cJSON *split;   /* weight by pods: the selector of this Service, if it is the apex */
     cJSON *waited, *note; /* what waited in the primary's Service, and what waits in this one */
@@ -158,16 +154,17 @@ struct fitting {
 /* Does the wanted port have another purpose in the primary, as when 9090 was for metrics? */
 static bool is_swapped(const struct fitting *f, const cJSON *had, const cJSON *wanted)
 {
-    const cJSON *name = json_get(declared(f->pods->target, wanted), "name");
+    const cJSON *name = json_get(pod_port_find(f->pods->target, wanted), "name");
 
-    return name != NULL && declared(f->serving, name) == declared(f->serving, had) &&
-           declared(f->serving, name) != declared(f->serving, wanted);
+    return name != NULL && pod_port_find(f->serving, name) == pod_port_find(f->serving, had) &&
+           pod_port_find(f->serving, name) != pod_port_find(f->serving, wanted);
 }
 
 /* Should a port that leads to `had` go on doing so, although another targetPort is wanted? */
 static bool must_stay(const struct fitting *f, const cJSON *port, const cJSON *had)
 {
-    const cJSON *old = declared(f->serving, had), *new = declared(f->serving, target_of(port));
+    const cJSON *old = pod_port_find(f->serving, had),
+                *new = pod_port_find(f->serving, target_of(port));
 
     if (old != NULL)
         return new == NULL || is_swapped(f, had, target_of(port)) ||
@@ -193,7 +190,7 @@ static void add_target(struct strbuf *b, const cJSON *target)
 
 static void say_kept(const struct fitting *f, const cJSON *port, const cJSON *had)
 {
-    const cJSON *new = declared(f->pods->target, target_of(port));
+    const cJSON *new = pod_port_find(f->pods->target, target_of(port));
     struct strbuf *b = &f->pods->kept;
 
     if (b->len > 0 || f->pods->old != OLD_PODS_NONE)
@@ -204,29 +201,109 @@ static void say_kept(const struct fitting *f, const cJSON *port, const cJSON *ha
     add_target(b, target_of(port));
     if (new == NULL)
         strbuf_adds(b, ", which the target does not list as a containerPort");
-    else if (shared_target(declared(f->serving, had), new) == NULL)
-        strbuf_adds(b, "; callers that no weighted route reaches lose requests in the promotion, "
-                       "unless the containerPort has the same name in both versions");
 }
 
-/* Old and new pods will serve side by side. A port's name can lead to both. */
-static const cJSON *bridge(const struct fitting *f, const cJSON *had, const cJSON *new)
+/* ---- the promotion ---- */
+
+/* One port of a Service, as the old and the new pods of the primary have it. */
+struct move {
+    struct pod_port from, to;
+};
+
+static int64_t number_in(const cJSON *pods, const cJSON *target)
 {
-    const cJSON *both = shared_target(declared(f->serving, had), new);
+    int64_t number = 0;
 
-    f->pods->moves |= both == NULL;
-    return both ? both : had;
+    (void)json_as_int(
+        cJSON_IsString(target) ? json_get(pod_port_find(pods, target), "containerPort") : target,
+        &number);
+    return number;
 }
+
+/* A wanted port that the target does not list counts only if it does not list the old one. */
+static struct move move_of(const struct fitting *f, const cJSON *port, const cJSON *had)
+{
+    const cJSON *target = f->pods->target, *wanted = target_of(port);
+    const cJSON *old = json_get(pod_port_find(f->serving, had), "containerPort");
+    const char *protocol = json_str_or(port, "protocol", "TCP");
+    struct move m = {{number_in(f->serving, had), protocol}, {0, protocol}};
+
+    if (!pod_port_find(target, wanted) && pod_port_find(target, had))
+        wanted = had;
+    else if (!pod_port_find(target, wanted) && pod_port_find(target, old))
+        wanted = old;
+    m.to.number = number_in(target, wanted) ? number_in(target, wanted) : m.from.number;
+    return m;
+}
+
+/* A name that both templates have or can get, or NULL. Their own names come first. The caller's. */
+static char *name_for(const struct fitting *f, const cJSON *port, const cJSON *had, struct move m)
+{
+    char *own = build_text("port-%lld%s", (long long)json_int(port, "port", 0),
+                           strcmp(m.from.protocol, "UDP") == 0 ? "-udp" : "");
+    const char *names[] = {cJSON_IsString(had) ? had->valuestring : "",
+                           json_text(pod_port_find(f->serving, had), "name"),
+                           json_text(pod_port_find(f->pods->target, target_of(port)), "name"), own};
+    char *name = NULL;
+
+    for (size_t i = 0; i < sizeof names / sizeof *names && name == NULL; i++) {
+        if (pod_port_takes_name(f->pods->named, m.from, names[i]) &&
+            pod_port_takes_name(f->pods->promoted, m.to, names[i]))
+            name = build_dup(names[i]);
+    }
+    free(own);
+    return name;
+}
+
+/*
+ * Old and new pods will serve side by side, and only a name leads each to its own port. So both
+ * templates of the primary get one. Returns the targetPort for that time; the caller's.
+ */
+static cJSON *bridge(const struct fitting *f, const cJSON *port, const cJSON *had)
+{
+    struct service_pods *pods = f->pods;
+    const struct move m = move_of(f, port, had);
+    const bool all_alike = pods->old == OLD_PODS_NONE;
+    char *name;
+    cJSON *both = NULL;
+
+    if (m.from.number == 0)
+        return build_copy(had);
+    if (m.from.number == m.to.number && (all_alike || !cJSON_IsString(had)))
+        return build_int(m.to.number);
+    name = name_for(f, port, had, m);
+    if (name && pod_port_has_name(f->serving, m.from, name) &&
+        (all_alike || (cJSON_IsString(had) && strcmp(had->valuestring, name) == 0))) {
+        pod_port_add_name(pods->promoted, m.to, name);
+        both = build_str(name);
+    } else if (name && pods->can_roll) {
+        if (all_alike)
+            pod_port_add_name(pods->named, m.from, name);
+        pods->needs_name = true;
+    } else {
+        pods->moves = true;
+    }
+    free(name);
+    return both ? both : build_copy(had);
+}
+
+/* ---- all ports of the primary ---- */
 
 /* With weight by pods, the apex Service leads to the target's pods too, or only to them. */
-static const cJSON *reach_target(const struct fitting *f, const cJSON *wanted, const cJSON *kept)
+static const cJSON *reach_target(const struct fitting *f, const cJSON *port, const cJSON *kept)
 {
-    const cJSON *old = declared(f->serving, kept), *new = declared(f->pods->target, wanted), *both;
+    const cJSON *wanted = target_of(port), *of_canary = counterpart(f->c, f->canary, port);
+    const cJSON *old = pod_port_find(f->serving, kept),
+                *new = pod_port_find(f->pods->target, wanted), *both;
 
+    if (of_canary != NULL && f->pods->old_in_target != OLD_PODS_NONE)
+        return target_of(of_canary);
     if (new == NULL || (old == NULL && f->pods->old == OLD_PODS_NONE))
         return kept;
     if (json_equal(f->split, f->c->options->to_canary))
         return wanted;
+    if (cJSON_IsString(kept) && pod_port_find(f->pods->target, kept) == new)
+        return kept;
     both = shared_target(old, new);
     return both ? both : kept;
 }
@@ -236,7 +313,8 @@ static void keep_port(const struct fitting *f, cJSON *port, const cJSON *waiting
     char key[24];
 
     if (f->split)
-        now = reach_target(f, target_of(port), now);
+        now = reach_target(f, port, now);
+    f->pods->keeps = true;
     key_of(port, key);
     build_set(f->note, key, build_list(build_copy(waiting), build_copy(now), NULL));
     build_set(port, "targetPort", build_copy(now));
@@ -251,8 +329,8 @@ static bool follow_promoted(const struct fitting *f, cJSON *port, const cJSON *h
 
     key_of(port, key);
     promoted = cJSON_GetArrayItem(json_get(f->waited, key), 0);
-    if (!declared(f->serving, promoted) || declared(f->serving, had) ||
-        declared(f->serving, target_of(port)))
+    if (!pod_port_find(f->serving, promoted) || pod_port_find(f->serving, had) ||
+        pod_port_find(f->serving, target_of(port)))
         return false;
     f->pods->moves |= stays;
     keep_port(f, port, f->adopted ? target_of(port) : promoted, stays ? had : promoted);
@@ -262,6 +340,7 @@ static bool follow_promoted(const struct fitting *f, cJSON *port, const cJSON *h
 static void fit_port(struct fitting *f, cJSON *port)
 {
     const cJSON *had = target_of(counterpart(f->c, f->before, port)), *wanted = target_of(port);
+    cJSON *now;
 
     if (had == NULL || follow_promoted(f, port, had) || json_equal(had, wanted) ||
         !must_stay(f, port, had))
@@ -271,19 +350,21 @@ static void fit_port(struct fitting *f, cJSON *port)
         !(is_main(f->c, port) && service_names_target_port(f->c)))
         return;
     say_kept(f, port, had);
-    f->pods->cuts |= !declared(f->pods->target, had) &&
-                     !shared_target(declared(f->serving, had), declared(f->pods->target, wanted));
-    keep_port(f, port, wanted,
-              f->pods->promotes ? bridge(f, had, declared(f->pods->target, wanted)) : had);
+    f->pods->cuts |=
+        !pod_port_find(f->pods->target, had) &&
+        !shared_target(pod_port_find(f->serving, had), pod_port_find(f->pods->target, wanted));
+    now = f->pods->promoted ? bridge(f, port, had) : build_copy(had);
+    keep_port(f, port, wanted, now);
+    json_free(now);
 }
 
 /* A discovered port that the next version has under another number. */
 static void bridge_discovered(const struct fitting *f, cJSON *port)
 {
-    const cJSON *old = declared(f->serving, target_of(port)), *name = json_get(old, "name");
+    const cJSON *old = pod_port_find(f->serving, target_of(port)), *name = json_get(old, "name");
 
-    if (!is_main(f->c, port) && declared(f->pods->target, name) &&
-        !declared(f->pods->target, target_of(port)))
+    if (!is_main(f->c, port) && pod_port_find(f->pods->target, name) &&
+        !pod_port_find(f->pods->target, target_of(port)))
         build_set(port, "targetPort", build_copy(name));
 }
 
@@ -306,10 +387,10 @@ static void keep_others(const struct fitting *f, cJSON *ports, const cJSON *main
 /* Discovery takes the port that the Canary used to name for one more. */
 static void drop_twin(const struct fitting *f, cJSON *ports, const cJSON *main)
 {
-    const cJSON *old = declared(f->serving, target_of(main));
+    const cJSON *old = pod_port_find(f->serving, target_of(main));
 
     for (cJSON *p = ports->child; p != NULL && old != NULL; p = p->next) {
-        if (p != main && declared(f->serving, target_of(p)) == old &&
+        if (p != main && pod_port_find(f->serving, target_of(p)) == old &&
             !(port_with(f->before, "port", p) && port_with(f->before, "name", p))) {
             json_free(cJSON_DetachItemViaPointer(ports, p));
             return;
@@ -335,7 +416,7 @@ static void fit_list(struct fitting *f, cJSON *ports)
         return;
     if (json_get(f->note, key) || f->pods->old != OLD_PODS_NONE)
         keep_others(f, ports, counterpart(f->c, f->before, main));
-    for (cJSON *p = ports->child; p != NULL && f->pods->promotes; p = p->next)
+    for (cJSON *p = ports->child; p != NULL && f->pods->promoted; p = p->next)
         bridge_discovered(f, p);
 }
 
@@ -365,10 +446,12 @@ cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live
 {
     struct fitting f = {.c = c, .pods = c->options->pods, .adopted = adopted};
 
-    if (f.pods == NULL || (!adopted && !f.pods->promotes && is_settled(ports, live)))
+    if (f.pods == NULL || (!adopted && !f.pods->promoted && is_settled(ports, live)))
         return NULL;
     if (strcmp(json_text(json_get(live, "metadata"), "name"), c->names.apex) == 0)
         f.split = c->options->apex_selector;
+    if (f.split && json_equal(f.split, c->options->to_canary))
+        f.canary = ports_of_named(c, c->names.canary, NULL);
     f.serving = f.pods->primary ? f.pods->primary : f.pods->target;
     f.apex = ports_of_named(c, c->names.apex, NULL);
     f.before = ports_of_named(c, c->names.primary, &f.waited);
@@ -379,6 +462,7 @@ cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live
         fit_list(&f, ports);
     json_free(f.before);
     json_free(f.apex);
+    json_free(f.canary);
     json_free(f.waited);
     if (!json_is_empty(f.note))
         return f.note;

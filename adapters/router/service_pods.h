@@ -12,20 +12,27 @@
 
 struct call;
 
-/* Pods of the primary that an earlier template made. */
+/* Pods that an earlier template made. */
 enum old_pods { OLD_PODS_NONE, OLD_PODS_FEW, OLD_PODS_MOST };
 
 struct service_pods {
     const cJSON *target, *primary; /* pod specs; NULL = there is no primary yet */
-    enum old_pods old;
-    bool promotes; /* the primary is about to get the target's template */
+    enum old_pods old, old_in_target;
+    /*
+     * Only just before a promotion: the pod spec that the primary is about to get, and a copy of
+     * the one that it has. A port that moves gets the same name in both.
+     */
+    cJSON *promoted, *named;
+    bool can_roll; /* the primary can first replace its pods with those of `named` */
     /* Is the target another version than the primary? Asked only if no declared port decides. */
     bool (*differ)(void *self);
     void *self;
 
     /* Results. */
     struct strbuf kept; /* which port the primary keeps and why; the caller releases it */
-    bool cuts;          /* no targetPort of a kept port fits both the old and the new pods */
+    bool keeps;         /* a port differs from the wanted one */
+    bool cuts;          /* no targetPort of a kept port fits both the primary and the target */
+    bool needs_name;    /* the promotion must wait until all pods are those of `named` */
     bool moves; /* a port fits either the old or the new pods, so it must follow them closely */
 };
 
@@ -34,6 +41,8 @@ struct service_pods {
 /* Make the ports that are wanted for the canary's Service `live`, or NULL, fit the target's pods.
  */
 void service_fit_canary(const struct call *c, cJSON *ports, const cJSON *live);
+/* Then keep them fitting while a push replaces those pods. */
+void service_follow_push(const struct call *c, cJSON *ports, const cJSON *live);
 /*
  * The same for the primary's Service or the apex Service. Returns the value of
  * WAITING_ANNOTATION, or NULL; the caller's.

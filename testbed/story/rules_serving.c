@@ -89,6 +89,46 @@ static int deaf_port(const struct stage *s, const cJSON *service)
     return 0;
 }
 
+/* The same if only some of them listen. Kubernetes leaves out the pods that lack a named port. */
+static int half_deaf_port(const struct stage *s, const cJSON *service)
+{
+    const cJSON *port;
+
+    cJSON_ArrayForEach(port, json_at(service, "spec", "ports", NULL))
+    {
+        const cJSON *target = json_get(port, "targetPort");
+        struct listeners l = {service, target ? target : json_get(port, "port"), 0, 0};
+
+        simkube_each(s->k, "", "pods", NULL, add_listener, &l);
+        if (!cJSON_IsString(target) && l.listening > 0 && l.listening < l.ready)
+            return (int)json_int(port, "port", 0);
+    }
+    return 0;
+}
+
+/* Old and new pods serve side by side, and no moment is allowed in which one kind is cut off. */
+static void judge_each_pod(struct stage *s, const struct watched *w)
+{
+    static const char *const ends[] = {"", "-primary"};
+
+    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+        const cJSON *service;
+        char name[100];
+        int port;
+
+        snprintf(name, sizeof(name), "%s%s", w->service, ends[i]);
+        service = story_get(s->k, "", "services", name);
+        /* Without a mesh, a switch selects the target alone. Its template is the user's to name. */
+        port = selects(service,
+                       json_at(stage_side(s, w->target, SIDE_CANARY), "spec", "template", NULL))
+                   ? 0
+                   : half_deaf_port(s, service);
+        if (port != 0)
+            rule_broken(s, RULE_SERVES, w, "port %d of %s leads to pods that listen on another one",
+                        port, name);
+    }
+}
+
 static int deaf_port_of(const struct stage *s, const struct watched *w, const char *end)
 {
     char name[100];
@@ -270,8 +310,12 @@ void serving_write(struct stage *s, struct watched *w, const struct simkube_writ
     if (is_operator)
         judge_operator(s, w, write);
     /* Only people move ports, and counting pods takes time. */
-    if (story_has(s, BY_HAND) && is_prompt(s) &&
-        (strcmp(write->resource, "services") == 0 || strcmp(write->resource, "pods") == 0))
+    if (!story_has(s, BY_HAND) ||
+        (strcmp(write->resource, "services") != 0 && strcmp(write->resource, "pods") != 0))
+        return;
+    if (!is_taking_over(w)) /* until then, the Service is its owner's */
+        judge_each_pod(s, w);
+    if (is_prompt(s))
         note_deaf(s, w);
 }
 

@@ -187,13 +187,24 @@ static const struct move {
     {"named", HTTP(8080), "targetPort: 8080", HTTP(9090), "targetPort: 9090", "80>8080", "80>9090",
      "80>8080, 80>http, 80>9090"},
     {"unnamed", "{containerPort: 8080}", "targetPort: 8080", "{containerPort: 9090}",
-     "targetPort: 9090", "80>8080", "80>9090", "80>8080, 80>9090"},
+     "targetPort: 9090", "80>8080", "80>9090", "80>8080, 80>port-80, 80>9090"},
     {"not listed", "", "targetPort: 8080", "", "targetPort: 9090", "80>8080", "80>9090",
-     "80>8080, 80>9090"},
-    {"renamed", HTTP(8080), "targetPort: http", "{name: web, containerPort: 8080}",
-     "targetPort: web", "80>http", "80>web", "80>http, 80>8080, 80>web"},
+     "80>8080, 80>port-80, 80>9090"},
+    {"name removed", HTTP(8080), "targetPort: 8080", "{containerPort: 9090}", "targetPort: 9090",
+     "80>8080", "80>9090", "80>8080, 80>http, 80>9090"},
+    {"name added", "{containerPort: 8080}", "targetPort: 8080", HTTP(9090), "targetPort: http",
+     "80>8080", "80>http", "80>8080, 80>http"},
+    {"another name", HTTP(8080), "targetPort: http", "{name: web, containerPort: 9090}",
+     "targetPort: web", "80>http", "80>web", "80>http, 80>web"},
+    {"name taken", HTTP(8080), "targetPort: 8080", HTTP(8081) ", {containerPort: 9090}",
+     "targetPort: 9090", "80>8080", "80>9090", "80>8080, 80>port-80, 80>9090"},
+    {"old port stays", "{containerPort: 8080}", "targetPort: 8080",
+     "{containerPort: 8080}, {containerPort: 9090}", "targetPort: 9090", "80>8080", "80>9090",
+     "80>8080, 80>port-80, 80>9090"},
     {"swapped", HTTP(8080) ", " GRPC(9090), "targetPort: 8080", HTTP(9090) ", " GRPC(8080),
      "targetPort: 9090", "80>8080", "80>9090", "80>8080, 80>http, 80>9090"},
+    {"renamed", HTTP(8080), "targetPort: http", "{name: web, containerPort: 8080}",
+     "targetPort: web", "80>http", "80>web", "80>http, 80>8080, 80>web"},
     {"discovered", HTTP(8080) ", " GRPC(9000), "targetPort: 8080, portDiscovery: true",
      HTTP(8080) ", " GRPC(9001), "targetPort: 8080, portDiscovery: true", "80>8080 9000>9000",
      "80>8080 9001>9001", "80>8080 9000>9000, 80>8080 9000>grpc, 80>8080 9001>9001"},
@@ -234,41 +245,78 @@ START_TEST(a_moved_port_follows_the_promotion)
 }
 END_TEST
 
-static int64_t primary_weight(void)
-{
-    const cJSON *http =
-        json_at(get(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo"), "spec", "http", NULL);
+static int pods_cut_off; /* looks at a ready pod that the apex Service did not lead to its port */
 
-    return json_int(json_get(http->child, "route")->child, "weight", 0);
+/* Version 1 listens on 8080, and version 2 on 9090, whatever they list. */
+static bool look_at_pod(void *target, const cJSON *pod)
+{
+    const cJSON *app = json_at(pod, "spec", "containers", NULL)->child, *port;
+    int64_t number = 0, listens = strcmp(json_text(app, "image"), "podinfo:1") == 0 ? 8080 : 9090;
+
+    if (strcmp(json_text(json_at(pod, "metadata", "labels", NULL), "app"), "podinfo-primary") !=
+            0 ||
+        json_at(pod, "metadata", "deletionTimestamp", NULL))
+        return true;
+    (void)json_as_int(target, &number);
+    cJSON_ArrayForEach(port, json_get(app, "ports"))
+    {
+        if (json_equal(json_get(port, "name"), target))
+            number = json_int(port, "containerPort", 0);
+    }
+    pods_cut_off += number != listens;
+    return true;
 }
 
-static int64_t weight_while_mixed; /* the most that the primary had with old and new pods */
-
-static void watch_primary(struct opworld *v)
+static void watch_pods(struct opworld *v)
 {
     for (int i = 0; i < 1700; i++) {
-        const cJSON *status = json_get(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"), "status");
+        const cJSON *ports = json_at(get(&RESOURCE_SERVICE, "podinfo"), "spec", "ports", NULL);
 
-        if (json_int(status, "updatedReplicas", 0) < json_int(status, "replicas", 0) &&
-            primary_weight() > weight_while_mixed)
-            weight_while_mixed = primary_weight();
+        simkube_each(v->k, "", "pods", NULL, look_at_pod, json_get(ports->child, "targetPort"));
         v->clock.sleep_ms(v->clock.self, 100);
     }
 }
 
-/* The first move has a name that fits old and new pods; the next two have none. */
-START_TEST(users_leave_a_primary_whose_pods_share_no_port)
+#define MOVES_TO_9090 9 /* the first ones of `moves` */
+
+START_TEST(the_service_reaches_every_pod_of_the_primary_while_its_port_moves)
 {
-    push_move(&moves[_i]);
-    opworld_patch(
-        &w, CANARY,
-        "{\"spec\":{\"analysis\":{\"iterations\":null,\"stepWeight\":20,\"maxWeight\":40}}}");
-    weight_while_mixed = -1;
-    w.later = watch_primary;
+    const struct move *m = &moves[_i % MOVES_TO_9090];
+    const char *provider = _i < MOVES_TO_9090 ? "kubernetes" : "istio";
+
+    deploy(1, m->old_ports);
+    canary(provider, m->old_service, "");
+    run_until("Initialized");
+    deploy(2, m->new_ports);
+    canary(provider, m->new_service, "");
+    if (_i >= MOVES_TO_9090)
+        opworld_patch(
+            &w, CANARY,
+            "{\"spec\":{\"analysis\":{\"match\":[{\"headers\":{\"x\":{\"exact\":\"y\"}}}]}}}");
+    pods_cut_off = 0;
+    w.later = watch_pods;
     w.later_ms = 1;
     run_until("Succeeded");
-    ck_assert_int_eq(weight_while_mixed, _i == 0 ? 60 : 0);
-    ck_assert_int_eq(primary_weight(), 100);
+    ck_assert_msg(pods_cut_off == 0, "%s: %d", m->name, pods_cut_off);
+    expect_no_writes();
+}
+END_TEST
+
+START_TEST(a_port_moves_again_without_a_second_roll_of_the_primary)
+{
+    int64_t generation;
+
+    push_move(&moves[1]);
+    run_until("Succeeded");
+    generation = json_int(json_get(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"), "metadata"),
+                          "generation", 0);
+    deploy(3, "{containerPort: 7070}");
+    canary("istio", "targetPort: 7070", "");
+    run_until("Succeeded");
+    expect_ports("80>7070", "80>7070");
+    ck_assert_int_eq(json_int(json_get(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"), "metadata"),
+                              "generation", 0),
+                     generation + 1);
 }
 END_TEST
 
@@ -905,7 +953,9 @@ static const struct test tests[] = {
     GROUP("ports", .setup = setup, .teardown = teardown),
     TEST_EACH(a_moved_port_that_is_rolled_back_never_reaches_the_primary, moves),
     TEST_EACH(a_moved_port_follows_the_promotion, moves),
-    TEST_TIMES(users_leave_a_primary_whose_pods_share_no_port, 3),
+    TEST_TIMES(the_service_reaches_every_pod_of_the_primary_while_its_port_moves,
+               2 * MOVES_TO_9090),
+    TEST(a_port_moves_again_without_a_second_roll_of_the_primary),
     TEST_EACH(calls_in_the_mesh_stay_on_their_port, partings),
     TEST_TIMES(a_correction_that_fits_the_pods_applies_at_once, 2),
     TEST(a_port_that_no_pod_has_waits_and_is_reported),

@@ -69,6 +69,9 @@ static struct story_result play(const char *text)
     "{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {template: {spec: "  \
     "{containers: [{name: podinfo, image: \"podinfo:" version "\", ports: [{containerPort: " port  \
     "}]}]}}}}"
+#define RECREATES                                                                                  \
+    "{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {strategy: {type: "  \
+    "Recreate, rollingUpdate: null}}}"
 #define SCALER(name, target, max)                                                                  \
     "--- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: " name "}, " \
     "spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: " target "}, "           \
@@ -163,8 +166,10 @@ static const struct breach {
      RULE_EMERGENCY, "podinfo: the primary has no ready pod, and its repair waits"},
     {FLAGGER "timeline:\n- {at: 55s, edit: {service: {targetPort: 90}}}\n--- " LISTENS("v1", "80"),
      RULE_SERVES, "podinfo: port 80 of podinfo-primary is led to where no pod listens"},
-    {FLAGGER "timeline:\n- {at: 55s, apply: " LISTENS("v2", "90") "}\n", RULE_SERVES,
+    {FLAGGER "timeline:\n- {at: 55s, apply: " LISTENS("v2", "90") "}\n--- " RECREATES, RULE_SERVES,
      "podinfo: the pods listen on another port than their Service says"},
+    {FLAGGER "timeline:\n- {at: 55s, apply: " LISTENS("v2", "90") "}\n", RULE_SERVES,
+     "podinfo: port 80 of podinfo leads to pods that listen on another one"},
     {FLAGGER "--- {apiVersion: v1, kind: Service, metadata: {name: admin}, spec: {selector: {app: "
              "podinfo}, ports: [{port: 81}]}}\n",
      RULE_SERVES, "podinfo: the takeover leaves Service admin without pods"},

@@ -64,8 +64,11 @@ void plan_service_finalize(struct tick *t, struct object_plan *ret_plan);
 const struct resource *pods_kind(const struct tick *t);
 /* Is the target another version than the one that was last promoted? */
 bool target_is_unpromoted(struct tick *t);
-/* Before a promotion, make the Services fit both the old and the new pods. 0 or -Exxx. */
-int services_bridge(struct tick *t, struct strbuf *reterr_text);
+/*
+ * Before the primary becomes `promoted`, make the Services fit both its old and its new pods. This
+ * may name ports in `promoted`. 0 or -Exxx; -EINPROGRESS while the old pods get those names.
+ */
+int services_bridge(struct tick *t, cJSON *promoted, struct strbuf *reterr_text);
 perform_one perform_services;
 perform_one perform_apex;
 

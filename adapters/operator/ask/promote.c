@@ -88,8 +88,9 @@ void plan_promotion(struct tick *t, struct requests *r, struct object_plan *ret_
     code = try_writes(t, ret_plan, &why);
     if (code == 0 && !target_is_analysed(t, &r->workload, &why))
         code = -ECANCELED;
-    if (code == 0) /* both come first, because nothing repeats a promotion that has landed */
-        code = services_bridge(t, &why);
+    /* Both come first, because nothing repeats a promotion that has landed. */
+    if (code == 0 && ret_plan->count > 0)
+        code = services_bridge(t, ret_plan->writes[ret_plan->count - 1].object, &why);
     if (code == 0)
         code = old_scalers_delete(t, NULL, &why);
     if (code == 0) {

@@ -47,39 +47,59 @@ static bool versions_differ(void *t)
 
 /* The status does not say which of the available pods are old. They go last, so count them first.
  */
-static enum old_pods count_old_pods(const cJSON *primary, const struct target_traits *kind)
+static enum old_pods count_old_pods(const cJSON *workload, const struct target_traits *kind)
 {
-    const cJSON *status = json_get(primary, "status");
+    const cJSON *status = json_get(workload, "status");
     int64_t available = json_int(status, kind->available, 0);
     int64_t old = json_int(status, kind->current, 0);
 
     if (json_int(status, "observedGeneration", 0) >=
-        json_int(json_get(primary, "metadata"), "generation", 0))
+        json_int(json_get(workload, "metadata"), "generation", 0))
         old -= json_int(status, kind->updated, 0);
     if (old <= 0)
         return OLD_PODS_NONE;
     return available > 0 && 2 * old > available ? OLD_PODS_MOST : OLD_PODS_FEW;
 }
 
+static cJSON *pod_spec_of(const cJSON *workload)
+{
+    return json_at(workload, "spec", "template", "spec", NULL);
+}
+
+/* Keeps the primary that was read before if it cannot be read now. */
+static int read_primary(struct tick *t, struct strbuf *reterr_text)
+{
+    struct ask_tick *a = t->ask;
+    char *name = build_join(t->spec->target_name, "-primary");
+    cJSON *primary = NULL;
+    int code = cluster_get(t, pods_kind(t), t->job->ns, name, &primary, reterr_text);
+
+    free(name);
+    if (code != 0)
+        return code;
+    json_free(a->primary);
+    a->primary = primary;
+    a->pods.primary = pod_spec_of(primary);
+    a->pods.old = count_old_pods(primary, target_traits(t->spec->target_kind));
+    return 0;
+}
+
 static void read_pods(struct tick *t)
 {
     struct ask_tick *a = t->ask;
     struct strbuf unused = STRBUF_INIT;
+    cJSON *target = NULL;
 
     if (a->metadata.pod_spec == NULL || !deviates(&t->op->o, KEEP_SERVING))
         return;
-    if (a->metadata.has_primary) {
-        char *name = build_join(t->spec->target_name, "-primary");
-
-        (void)cluster_get(t, pods_kind(t), t->job->ns, name, &a->primary, &unused);
-        free(name);
-    }
-    a->pods = (struct service_pods){
-        .target = a->metadata.pod_spec,
-        .primary = json_at(a->primary, "spec", "template", "spec", NULL),
-        .old = count_old_pods(a->primary, target_traits(t->spec->target_kind)),
-        .differ = versions_differ,
-        .self = t};
+    a->pods =
+        (struct service_pods){.target = a->metadata.pod_spec, .differ = versions_differ, .self = t};
+    if (a->metadata.has_primary)
+        (void)read_primary(t, &unused);
+    if ((is_under_way(&t->status) || t->status.canary_weight > 0) &&
+        cluster_get(t, pods_kind(t), t->job->ns, t->spec->target_name, &target, &unused) == 0)
+        a->pods.old_in_target = count_old_pods(target, target_traits(t->spec->target_kind));
+    json_free(target);
     strbuf_release(&unused);
 }
 
@@ -160,32 +180,90 @@ void perform_apex(struct tick *t, const struct ask *ask, struct answer *answer)
     t->ask->apex_metadata = service_apex_metadata(&r.router);
 }
 
+/* ---- before a promotion ---- */
+
 /* Write the Services of the primary and the canary, or else the apex Service. */
 static int write_services(struct tick *t, bool apex, struct strbuf *reterr_text)
 {
     struct object_plan plan;
     struct requests r;
-    int code;
+    int code = 0;
 
     requests_for_services(t, &r);
     (void)(apex ? service_reconcile : service_initialize)(&r.router, t->ask->ports, &plan);
-    code = cluster_is_unread(t) ? -EIO : plan_perform(t, &plan, reterr_text);
+    if (cluster_is_unread(t))
+        code = -EIO;
+    else if (!t->ask->pods.needs_name)
+        code = plan_perform(t, &plan, reterr_text);
     plan_release(&plan);
     return code;
 }
 
-int services_bridge(struct tick *t, struct strbuf *reterr_text)
+static bool recreates_pods(const cJSON *workload)
+{
+    return strcmp(json_text(json_at(workload, "spec", "strategy", NULL), "type"), "Recreate") == 0;
+}
+
+/* A broken primary must not hold up its repair. With Recreate, old and new pods never meet. */
+static bool primary_can_roll(struct tick *t, const cJSON *promoted)
+{
+    struct workload_readiness primary;
+    struct requests r;
+
+    requests_init(t, &r);
+    workload_ready(&r.workload, false, &primary);
+    strbuf_release(&primary.text);
+    return primary.state != WORKLOAD_FAILED && primary.available > 0 && !recreates_pods(promoted) &&
+           !recreates_pods(t->ask->primary) &&
+           !json_bool(json_get(t->ask->primary, "spec"), "paused", false);
+}
+
+/* The ports of a running pod cannot be changed, so the primary replaces its pods once more. */
+static int wait_for_names(struct tick *t, const cJSON *named, struct strbuf *reterr_text)
+{
+    struct object_plan plan = {.ns = t->job->ns};
+    int code = 0;
+
+    if (!json_equal(named, t->ask->primary)) {
+        plan_write(&plan, WRITE_PUT, pods_kind(t), json_text(json_get(named, "metadata"), "name"),
+                   build_copy(named),
+                   "naming a port of %s-primary.%s failed: ", t->spec->target_name, t->job->ns);
+        code = plan_perform(t, &plan, reterr_text);
+        plan_release(&plan);
+    }
+    if (code != 0)
+        return code;
+    strbuf_addf(
+        reterr_text,
+        "The promotion moves a port, and waits until the pods of %s-primary.%s are replaced "
+        "by ones that have a name for it",
+        t->spec->target_name, t->job->ns);
+    return -EINPROGRESS;
+}
+
+int services_bridge(struct tick *t, cJSON *promoted, struct strbuf *reterr_text)
 {
     struct service_pods *pods = &t->ask->pods;
+    cJSON *named;
     int code;
 
-    if (pods->primary == NULL || (pods->kept.len == 0 && t->ask->ports == NULL))
+    if (pods->primary == NULL || (!pods->keeps && t->ask->ports == NULL))
         return 0;
-    pods->promotes = true;
+    code = read_primary(t, reterr_text); /* it may have changed since the tick began */
+    if (code != 0)
+        return code;
+    named = build_copy(t->ask->primary);
+    pods->promoted = pod_spec_of(promoted);
+    pods->named = pod_spec_of(named);
+    pods->can_roll = primary_can_roll(t, promoted);
     code = write_services(t, false, reterr_text);
     if (code == 0)
         code = write_services(t, true, reterr_text);
-    pods->promotes = false;
+    if (code == 0 && pods->needs_name)
+        code = wait_for_names(t, named, reterr_text);
+    pods->promoted = pods->named = NULL;
+    pods->needs_name = false;
+    json_free(named);
     return code;
 }
 

@@ -81,9 +81,8 @@ static void answer_readiness(struct tick *t, bool canary, struct answer *answer)
     if (canary)
         answer->lack = (uint8_t)lack_by_now(t, readiness.lack);
     answer->can_serve = readiness.can_serve;
-    /* A port that moves without a name cuts off some pods of the primary, so users leave it too. */
-    answer->recreates = canary && (readiness.recreates || t->ask->pods.cuts) &&
-                        !t->spec->is_worker && deviates(t->spec, CAPACITY_FIRST);
+    answer->recreates =
+        canary && readiness.recreates && !t->spec->is_worker && deviates(t->spec, CAPACITY_FIRST);
     if (canary)
         answer_crashes(t, &readiness, answer);
     answer->no_pods = readiness.no_pods && !PLANTED(NO_SCALE_UP);

@@ -146,7 +146,7 @@ static void follow_moving_port(struct tick *t)
 {
     struct mending *m = &t->job->turn->mend;
 
-    if (t->ask->pods.moves && t->job->rollout->stored.phase == PHASE_PROMOTING)
+    if (t->ask->pods.moves && is_under_way(&t->job->rollout->stored))
         m->due_ms = earlier(m->due_ms, op_now_ms(t->op) + FOLLOW_MS);
 }
 

@@ -1,0 +1,28 @@
+/*
+ * adapters/router/pod_ports.h — the container ports that a pod spec lists, and their names.
+ * Private to adapters/router.
+ */
+#ifndef COALMINE_ROUTER_POD_PORTS_H
+#define COALMINE_ROUTER_POD_PORTS_H
+
+#include "adapters/base/json.h"
+
+/*
+ * The container port that a targetPort means in these pods, or NULL. A port that is listed twice
+ * gives its first entry, by either name.
+ */
+const cJSON *pod_port_find(const cJSON *pod_spec, const cJSON *target_port);
+
+struct pod_port {
+    int64_t number;
+    const char *protocol;
+};
+
+/* Does the port have this name? */
+bool pod_port_has_name(const cJSON *pod_spec, struct pod_port port, const char *name);
+/* Has it, or can pod_port_add_name() give it? */
+bool pod_port_takes_name(const cJSON *pod_spec, struct pod_port port, const char *name);
+/* A port that has another name, or is not listed, gets a new entry. Probes may use the old name. */
+void pod_port_add_name(cJSON *pod_spec, struct pod_port port, const char *name);
+
+#endif
