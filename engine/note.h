@@ -119,7 +119,8 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(WAIT_LATE, W) /* a: enum release_wait; x: how long it has waited */ \
     X(MANUAL_STEP, W) \
     X(APPROVED, N) \
-    X(PROMO_RESUMED, N)
+    X(PROMO_RESUMED, N) \
+    X(OLD_ERRORS, N)
 /* clang-format on */
 
 enum event_id {

@@ -1,5 +1,6 @@
 #include "engine/pace.h"
 
+#include "engine/enough_pods.h"
 #include "engine/judge.h"
 
 /* Provider kubernetes makes this many iterations where the Canary names none. */
@@ -111,4 +112,19 @@ bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_
 
     return (double)primary_requests * weight / WEIGHT_TOTAL * windows >=
            (double)m->judge.min_samples;
+}
+
+bool pace_sees_old_errors(const struct spec *s, const struct status *status, ms_t ago_ms)
+{
+    /* A release that starts over keeps its failed checks, and the errors are its own. */
+    if (!deviates(s, UNKNOWN_CHECKS) || s->is_worker || status->failed_checks > 0 || ago_ms < 0)
+        return false;
+    for (uint32_t i = 0; i < s->analysis.metric_count; i++) {
+        const struct metric_spec *m = &s->analysis.metrics[i];
+        ms_t window_ms = metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
+
+        if (!m->observe_only && ago_ms + s->analysis.interval_ms < window_ms + PODS_DRAIN_MS)
+            return true;
+    }
+    return false;
 }

@@ -46,6 +46,11 @@ bool pace_is_at_manual_step(const struct spec *s, const struct status *status);
  * the metric's window?
  */
 bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_t primary_requests);
+/*
+ * A version that had failed a check lost its traffic `ago_ms` ago. If this release took its first
+ * step now, would the first check still see that traffic? A worker cannot wait: its pods work.
+ */
+bool pace_sees_old_errors(const struct spec *s, const struct status *status, ms_t ago_ms);
 /* The time from the tick that finds a release to phase Succeeded, if nothing delays it. */
 ms_t pace_release_ms(const struct spec *s);
 

@@ -45,7 +45,8 @@ const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unkn
     X(RESUME,      "resume",     "the end of a pause", "run coalmine resume") \
     X(UNSUSPEND,   "unsuspend",  "the end of spec.suspend", "remove spec.suspend") \
     X(RETRY,       "retry",      "a retry, because its version was aborted", "run coalmine retry, or push another version") \
-    X(APPROVAL,    "approval",   "an approval of its step", "run coalmine approve")
+    X(APPROVAL,    "approval",   "an approval of its step", "run coalmine approve") \
+    X(OLD_ERRORS,  "old-errors", "the last version's errors to leave the window of its metrics", "coalmine promote skips the analysis")
 /* clang-format on */
 
 enum release_wait {

@@ -238,6 +238,23 @@ bool world_is_changed_by(enum ask_kind kind)
     return (unsigned)kind < ASK_KIND_COUNT && changes[kind];
 }
 
+static bool has_traffic(const struct status *s)
+{
+    return (s->phase == PHASE_PROGRESSING || s->phase == PHASE_WAITING_PROMOTION) &&
+           (s->canary_weight > 0 || s->iterations > 0);
+}
+
+static void store_status(struct world *w, const struct save *save)
+{
+    bool had_errors = has_traffic(&w->stored) && w->stored.failed_checks > 0;
+
+    status_apply(&w->stored, save, w->spec, w->target, w->configs, w->now_ms);
+    if (has_traffic(&w->stored))
+        w->errors_until_ms = 0;
+    else if (had_errors && w->stored.phase != PHASE_PROMOTING)
+        w->errors_until_ms = w->now_ms;
+}
+
 static void perform(struct world *w, const struct ask *ask, struct answer *out)
 {
     const struct save *save = &ask->save;
@@ -271,7 +288,7 @@ static void perform(struct world *w, const struct ask *ask, struct answer *out)
     case ASK_SAVE:
         out->target = w->target;
         out->configs = w->configs;
-        status_apply(&w->stored, save, w->spec, w->target, w->configs, w->now_ms);
+        store_status(w, save);
         w->memory = save->memory;
         w->rolling =
             w->stored.phase == PHASE_PROGRESSING || w->stored.phase == PHASE_WAITING_PROMOTION;

@@ -66,6 +66,7 @@ struct world {
     uint8_t crashes;    /* enum crashes: of the canary, since the engine last asked */
     struct grown_pods grown;
     ms_t pods_due_ms;   /* when the pods come for which users have waited a minute in vain */
+    ms_t errors_until_ms; /* when a version with a failed check lost its traffic; 0 = none did */
     int32_t served_all; /* how many of its pods last served all users */
 
     /* Of the last answer. */

@@ -1,4 +1,5 @@
 /* The pods of a side: how many are ready when, and what the cluster says about them. */
+#include "engine/pace.h"
 #include "sim/world_parts.h"
 
 #define MS_PER_S 1000
@@ -344,6 +345,9 @@ void world_answer_ready(struct world *w, bool primary, struct answer *out)
     out->can_serve =
         primary && (s->state == SIDE_GROWING || (p.growing && 2 * p.available >= p.desired));
     out->recreates = !primary && w->spec->pods.recreates;
+    /* Only the model of traffic has windows. Values that a scenario dictates have none. */
+    out->old_errors = !primary && w->plan->users && w->errors_until_ms > 0 &&
+                      pace_sees_old_errors(w->spec, &w->stored, w->now_ms - w->errors_until_ms);
     if (!primary)
         answer_crashes(w, out);
     if (!an->present)

@@ -167,7 +167,7 @@ static bool is_known(const struct release *r, const struct ask *ask, const struc
            was->target == answer->target && was->configs == answer->configs &&
            was->no_pods == answer->no_pods && was->promoted == answer->promoted &&
            was->ready_pods == answer->ready_pods && was->recreates == answer->recreates &&
-           was->crashes == answer->crashes;
+           was->crashes == answer->crashes && was->old_errors == answer->old_errors;
 }
 
 void release_hear(struct release *r, const struct ask *ask, const struct answer *answer,

@@ -321,6 +321,8 @@ static const struct {
     [EVENT_NO_STEPS] = {TELLS_HELD, 0, "stepWeight, stepWeights or iterations is needed"},
     [EVENT_M_WAIT] = {TELLS_HELD, 0, "it waits for more requests to judge by"},
     [EVENT_M_QUIET] = {TELLS_HELD, 0, "it waits for traffic to judge by"},
+    [EVENT_OLD_ERRORS] = {TELLS_HELD, 0,
+                          "it waits until its metrics no longer see the last version"},
     [EVENT_M_HELD] = {TELLS_HELD, 0, "it waits until its metrics can be read"},
     [EVENT_WINDOW_WAIT] = {TELLS_HELD, 0, "it waits for its window"},
     [EVENT_WINDOW_NONE] = {TELLS_HELD, 0, "it fits none of its windows"},

@@ -102,6 +102,8 @@ static struct holder by_wait(const struct outlook *o)
             .sentence = arena_printf(o->arena, "it waits for %s", *name ? name : "its group")};
     if (wait == FOR_METRICS || wait == FOR_REQUESTS)
         return with_details(o, HOLDER_METRIC);
+    if (wait == FOR_OLD_ERRORS)
+        return in_plain_words(o, HOLDER_METRIC);
     if (wait == FOR_SPEC)
         return with_details(o, HOLDER_PERSON);
     return release_wait_has_deadline(wait) ? with_details(o, HOLDER_PODS)

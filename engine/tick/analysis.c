@@ -94,6 +94,15 @@ static bool has_taken_a_step(const struct tick *t)
     return t->r->canary != 0 || iterated || mirror_step_is_done(t);
 }
 
+/* Otherwise a repair would fail for the errors that it repairs. */
+static flow_t wait_for_old_errors(struct tick *t)
+{
+    event(t, EVENT_OLD_ERRORS);
+    note_wait(t, FOR_OLD_ERRORS);
+    reset_unjudged(t); /* nobody is on the new version */
+    return END;
+}
+
 /* Before the first step there are no users, so only the pre-rollout hooks can judge. */
 static flow_t check_before_first_step(struct tick *t)
 {
@@ -108,6 +117,8 @@ static flow_t check_before_first_step(struct tick *t)
             return END;
         }
         CALL(wait_for_window_to_step(t));
+        if (t->r->old_errors && !is_emergency(t))
+            return wait_for_old_errors(t);
         event(t, EVENT_START);
         if (t->r->company.in_group && t->r->status.stage == RELEASE_STEPS)
             return NEXT; /* the member has passed its hooks, and has waited for the others */

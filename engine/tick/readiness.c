@@ -170,6 +170,7 @@ flow_t wait_for_canary(struct tick *t)
         note_obstacle(t, FOR_CANARY);
         ASK(ASK_CANARY_READY);
         t->r->recreates = t->a->recreates;
+        t->r->old_errors = t->a->old_errors;
         if (rollback_is_due(t))
             RETURN(roll_back(t));
         CALL(follow_pods(t)); /* it asks nothing if it goes on, so t->a is still the readiness */

@@ -272,6 +272,23 @@ static int64_t traffic_began_ms(const struct tick *t)
     return since_ms;
 }
 
+bool measure_sees_old_errors(const struct tick *t)
+{
+    const struct clock *clock = t->op->o.clock;
+    const struct status *s = &t->job->rollout->stored;
+    cJSON *record;
+    int64_t until_ms;
+    bool sees;
+
+    if (s->phase != PHASE_PROGRESSING || s->canary_weight > 0 || s->iterations > 0)
+        return false;
+    record = release_record_parse(json_get(t->canary, "status"));
+    sees = kube_time_parse(json_text(record, "errorsUntil"), &until_ms) &&
+           pace_sees_old_errors(t->spec, s, clock->wall_ms(clock->self) - until_ms);
+    json_free(record);
+    return sees;
+}
+
 static void source_open(struct tick *t, const struct metric_spec *m, struct source *s)
 {
     struct metric_provider_spec spec = {.interval = m->interval};

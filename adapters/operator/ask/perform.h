@@ -188,6 +188,8 @@ struct measure {
     struct metric_model model;
 };
 perform_one measure_metric;
+/* Would the first check of this release still see a version that has failed? */
+bool measure_sees_old_errors(const struct tick *t);
 void measure_open(struct tick *t, struct answer *answer);
 void measure_available(struct tick *t, struct answer *answer);
 /* Add counts and samples to an answer that has a value. If they cannot be had, the check fails. */

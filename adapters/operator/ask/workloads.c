@@ -83,6 +83,7 @@ static void answer_readiness(struct tick *t, bool canary, struct answer *answer)
     answer->can_serve = readiness.can_serve;
     answer->recreates =
         canary && readiness.recreates && !t->spec->is_worker && deviates(t->spec, CAPACITY_FIRST);
+    answer->old_errors = canary && measure_sees_old_errors(t);
     if (canary)
         answer_crashes(t, &readiness, answer);
     answer->no_pods = readiness.no_pods && !PLANTED(NO_SCALE_UP);

@@ -132,6 +132,7 @@ static cJSON *begin_record(struct tick *t, cJSON *last, const cJSON *before, con
                   ? waiting_configs(t, before, unpromoted(last))
                   : changed_configs(before, json_get(status, "trackedConfigs"), unpromoted(last)));
     record_change(t, record);
+    build_set(record, "errorsUntil", build_copy(json_get(last, "errorsUntil")));
     build_set(record, "earlier",
               waited ? build_copy(json_get(last, "earlier")) : earlier_releases(last));
     json_free(last);
@@ -176,6 +177,12 @@ static void note_traffic(struct tick *t, cJSON *record, const cJSON *status,
     struct status before;
 
     status_read(newest(t), &before);
+    if (has_traffic(now, memory))
+        json_remove(record, "errorsUntil");
+    else if (before.failed_checks > 0 && (phase_facts[before.phase] & F_ANALYSING) &&
+             now->phase != PHASE_PROMOTING &&
+             (has_traffic(&before, 0) || json_get(record, "trafficSince")))
+        build_set(record, "errorsUntil", build_copy(json_get(status, "lastTransitionTime")));
     if (!has_traffic(now, memory))
         json_remove(record, "trafficSince");
     else if (!json_get(record, "trafficSince") && before.canary_weight == 0 &&
