@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/json_spare.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
 
@@ -381,6 +382,7 @@ static void next_day(struct opworld *v)
     simkube_compact(v->k); /* the server's own memory of the past */
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
         simkube_each(v->k, kinds[i][0], kinds[i][1], "test", count_one, &objects[day]);
+    json_spares_release();
     allocated[day] = mallinfo2().uordblks;
     use_configs(v, "podinfo", ++day);
 }
