@@ -530,7 +530,7 @@ END_TEST
 
 START_TEST(a_gateway_gives_the_provider_away)
 {
-    struct check_options told = {.provider = "traefik"};
+    struct check_options told = {.provider = "contour"};
     const char *text = "apiVersion: flagger.app/v1beta1\nkind: Canary\nmetadata: {name: a}\nspec:\n"
                        "  targetRef: {apiVersion: apps/v1, kind: Deployment, name: a}\n"
                        "  service: {port: 80, gatewayRefs: [{name: gateway}]}\n"
