@@ -183,7 +183,10 @@ static cJSON *made_of(const struct workload *p, const cJSON *target, const cJSON
     return out;
 }
 
-/* The pods of a primary that is gone, for a target that has none; 0 = it has, or nobody knows. */
+/*
+ * The pods of a primary that is gone, for a target that has none, or only those of a step.
+ * 0 = the target has its own number, or nobody knows.
+ */
 static int64_t replicas_lost(const struct workload *p, const cJSON *target)
 {
     if (p->q->served == NULL || !deviates(p->o, REVERT_TO_ONE) ||
@@ -205,7 +208,7 @@ static cJSON *primary_object(const struct workload *p, const cJSON *target, cons
     if (p->traits->has_replicas) {
         int64_t replicas = json_int(spec, "replicas", 1);
 
-        if (replicas < 1)
+        if (replicas < replicas_lost(p, target))
             replicas = replicas_lost(p, target);
         build_set(new_spec, "replicas", build_int(replicas > 0 ? replicas : 1));
     }

@@ -1,3 +1,4 @@
+# A rolling update removed the last version's pods while pods could not be listed, and that counted as a crash.
 swarm: v1
 seed: 700424
 canary:
