@@ -75,6 +75,12 @@ static bool note_served(struct job *j, const cJSON *canary)
     return had_primary;
 }
 
+static void inherit_served(struct job *j, const struct job *from)
+{
+    if (from->gone && shares_target(from, j) && j->ask->served[0] == 0)
+        j->ask->served[0] = from->ask->served[0];
+}
+
 void served_hand_on(struct job *j)
 {
     const struct jobs *jobs = &j->op->jobs;
@@ -84,10 +90,10 @@ void served_hand_on(struct job *j)
         if (shares_target(jobs->items[i], j) && jobs->items[i]->ask->served[0] == 0)
             jobs->items[i]->ask->served[0] = j->ask->served[0];
     }
-    for (size_t i = 1; i <= q->count; i++) {
-        if (q->heap[i]->gone && shares_target(q->heap[i], j) && j->ask->served[0] == 0)
-            j->ask->served[0] = q->heap[i]->ask->served[0];
-    }
+    for (size_t i = 1; i <= q->count; i++)
+        inherit_served(j, q->heap[i]);
+    for (const struct job *busy = q->running; busy; busy = busy->turn->running_next)
+        inherit_served(j, busy);
 }
 
 void restore_begin(struct job *j, const cJSON *canary, bool leads)
