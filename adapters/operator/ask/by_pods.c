@@ -144,7 +144,15 @@ static bool admit(struct tick *t, const struct split *split, int32_t weight, int
     return answer->outcome == OUTCOME_OK;
 }
 
-/* ---- a worker whose primary cannot be written ---- */
+/* ---- a worker that nobody would judge ---- */
+
+/* A pause before the first step, or a push during a pause, leaves pods that have passed no check.
+ */
+static bool is_paused_worker(const struct tick *t, int32_t weight)
+{
+    return t->spec->is_worker && weight == 0 && (t->job->rollout->memory & MEMORY_PAUSED) &&
+           t->status.phase == PHASE_PROGRESSING;
+}
 
 /* Its first pods already work, and no check begins before the primary has stored the first step. */
 static bool cannot_begin(struct tick *t, const struct split *split)
@@ -216,8 +224,8 @@ void by_pods_set(struct tick *t, int32_t weight, struct answer *answer)
         if (select_pods(t, 0, answer) && split.noted && note(t, 0, prepared, answer) &&
             t->spec->is_worker)
             (void)scale(t, 0, true, answer);
-        if (answer->outcome != OUTCOME_OK && t->spec->is_worker &&
-            t->job->rollout->move == USERS_LEAVE)
+        if (is_paused_worker(t, 0) || (answer->outcome != OUTCOME_OK && t->spec->is_worker &&
+                                       t->job->rollout->move == USERS_LEAVE))
             stop_worker(t);
         return;
     }
@@ -233,8 +241,9 @@ void by_pods_reconcile(struct tick *t, struct answer *answer)
 
     if (t->status.phase <= PHASE_INITIALIZING || !read_split(t, &split, answer))
         return;
-    if (t->spec->is_worker && (split.noted || counts_of(t).canary.wanted > 0) &&
-        cannot_begin(t, &split))
+    if (is_paused_worker(t, split.weight) ||
+        (t->spec->is_worker && (split.noted || counts_of(t).canary.wanted > 0) &&
+         cannot_begin(t, &split)))
         stop_worker(t);
     else if (!split.noted && t->spec->is_worker)
         (void)write_plan(t, split_hold_worker, answer);
