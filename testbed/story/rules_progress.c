@@ -178,7 +178,8 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
         p->approved = false;
     if (strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0 && is_rest(now->phase))
         p->aborted = false;
-    if (is_in(now, "Progressing") || is_in(now, "WaitingPromotion"))
+    if (is_in(now, "Progressing") || is_in(now, "WaitingPromotion") ||
+        (is_in(&w->seen, "Waiting") && is_in(now, "Failed"))) /* rolled back while it waited */
         p->under_way_ms = stage_now(s);
     if (moved_on && is_in(now, "Succeeded"))
         p->succeeded_ms = stage_now(s);

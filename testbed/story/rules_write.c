@@ -108,13 +108,17 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
          by_hand = promoted && (w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched ||
                                 w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].by_hand);
     int share = now->users.share[SIDE_CANARY];
+    /* Few pods round a share up, so it may exceed a maxWeight that nobody has lowered. */
+    int64_t weight = now->users.fixed || now->users.work
+                         ? json_int(json_get(stage_canary(s, w->name), "status"), "canaryWeight", 0)
+                         : share;
     /* Users leave a primary without pods also during a pause. The server may put that off. */
     bool late = share == 100 && met_refusal(s) && has_happened(s, DEED_PODS);
     bool advanced = share > w->seen.users.share[SIDE_CANARY] && !foreign && !late &&
                     now->users.ready[SIDE_PRIMARY] > 0 && !follows_pods(w, now);
 
     if (share != w->seen.users.share[SIDE_CANARY] || stage_now(s) == w->edited_ms)
-        w->lowered = stage_now(s) == w->edited_ms && share > a.weight_max && share < 100 &&
+        w->lowered = stage_now(s) == w->edited_ms && weight > a.weight_max && share < 100 &&
                      now->users.share[SIDE_PRIMARY] > 0;
 
     if (w->paused_ms != MS_NEVER && stage_now(s) > w->paused_ms + PATIENCE_MS &&
