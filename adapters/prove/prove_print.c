@@ -6,6 +6,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/prove/policy.h"
 #include "sim/prove/graph.h"
+#include "engine/pace.h"
 
 static void add_thousands(struct strbuf *out, uint32_t number)
 {
@@ -69,6 +70,14 @@ static void add_exceptions(struct strbuf *out, const struct proof *proof)
     add_exception_line(out, "Not covered by times and rules", all & ~common);
 }
 
+/* The search has no windows. A first step comes an interval after the last version has left. */
+static void add_old_errors(struct strbuf *out, const struct spec *spec)
+{
+    if (pace_sees_old_errors(spec, &(struct status){0}, spec->analysis.interval_ms))
+        strbuf_adds(out, "  Not covered by times: after a version has failed a check, the next one "
+                         "first waits up to a metric's window.\n");
+}
+
 /* "Complete" holds up to a depth, so the report ends with what lies beyond it. */
 static void add_depth(struct strbuf *out, uint32_t mishaps)
 {
@@ -111,6 +120,7 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, bool all
         strbuf_addc(out, '\n');
     }
     add_exceptions(out, &r->proof);
+    add_old_errors(out, r->spec);
     if (!r->proof.incomplete && !r->ended_at_story)
         add_depth(out, r->mishaps);
 }

@@ -115,6 +115,9 @@ void explain_head(struct strbuf *out, const struct spec *spec)
         if (an->metrics[i].observe_only)
             strbuf_addf(out, "metric %s is only observed: it never decides\n", an->metrics[i].name);
     explain_series(out, spec);
+    if (pace_sees_old_errors(spec, &(struct status){0}, an->interval_ms))
+        strbuf_adds(out, "after a version has failed a check, the next one first waits up to a "
+                         "metric's window; the times below leave that out\n");
     if (features && features->proxy_setting)
         strbuf_addf(out, "%s\n", features->proxy_setting);
     if (spec->weight_by_pods)

@@ -36,6 +36,8 @@ sticky=$(sed '/^  analysis:/{i\  provider: traefik
 a\    sessionAffinity: {cookieName: c}
 }' linear.yaml)
 expect 0 'provider traefik has no session affinity: users change versions' - <<<"$sticky"
+expect 0 'allowEmptyServices: true' - <<<"$sticky"
+expect 0 "waits up to a metric's window" - < <(sed '0,/interval: 1m/s//interval: 10s/' ../../../docs/checks/base.yaml)
 got=$("$coalmine" simulate - <<<"$sticky" 2>&1)
 [[ $? -eq 0 && $got == *'provider traefik has no session affinity'* ]] || { echo "simulate: $got"; failed=1; }
 expect 0 'never promoted' --profile flagger-1.44 falling-steps.yaml
