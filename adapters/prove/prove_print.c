@@ -5,8 +5,8 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/prove/policy.h"
-#include "sim/prove/graph.h"
 #include "engine/pace.h"
+#include "sim/prove/graph.h"
 
 static void add_thousands(struct strbuf *out, uint32_t number)
 {

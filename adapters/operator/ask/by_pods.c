@@ -146,8 +146,7 @@ static bool admit(struct tick *t, const struct split *split, int32_t weight, int
 
 /* ---- a worker that nobody would judge ---- */
 
-/* A pause before the first step, or a push during a pause, leaves pods that have passed no check.
- */
+/* After a pause before the first step, or a push during a pause, the pods have passed no check. */
 static bool is_paused_worker(const struct tick *t, int32_t weight)
 {
     return t->spec->is_worker && weight == 0 && (t->job->rollout->memory & MEMORY_PAUSED) &&
