@@ -69,6 +69,7 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
         judge_move(s, w, now, &a);
     if (was == 0 && share == 100 && now->users.share[SIDE_PRIMARY] == 0 && a.has_steps &&
         a.last_step < 100 && !now->alike &&
+        !w->checked[checked_index(w, now->revision[SIDE_CANARY])].by_hand &&
         (int64_t)now->users.ready[SIDE_PRIMARY] >= now->wanted[SIDE_PRIMARY] &&
         now->wanted[SIDE_PRIMARY] > 0 && !story_has(s, PODS_FALL))
         rule_broken(s, RULE_SHARE, w, "a version gets all users back without its steps");
