@@ -8,7 +8,7 @@
 
 #define DEPTH_MAX 32
 #define SECONDS_MAX 1e12
-#define DIGITS_MAX 19 /* so many fit 64 bits */
+#define PLACES_MAX 15 /* a double holds so many digits exactly */
 
 struct reader {
     struct json_scanner s;
@@ -56,18 +56,17 @@ static const char *add_digits(const char *at, const char *end, uint64_t *number)
 /* Counts need no correct rounding, and plain decimals are nearly all that comes. */
 static bool number_of(const struct json_token *t, double *ret_value)
 {
-    static const double tens[DIGITS_MAX] = {1e0,  1e1,  1e2,  1e3,  1e4,  1e5,  1e6,
-                                            1e7,  1e8,  1e9,  1e10, 1e11, 1e12, 1e13,
-                                            1e14, 1e15, 1e16, 1e17, 1e18};
-    const char *end = t->text + t->len, *cut = t->len > DIGITS_MAX ? t->text + DIGITS_MAX : end;
-    uint64_t digits = 0, dropped = 0;
-    const char *point = add_digits(t->text, cut, &digits);
-    const char *fraction = point < cut && *point == '.' ? point + 1 : point;
+    static const double tens[PLACES_MAX + 1] = {1e0, 1e1, 1e2,  1e3,  1e4,  1e5,  1e6,  1e7,
+                                                1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15};
+    uint64_t whole = 0, part = 0, dropped = 0;
+    const char *end = t->text + t->len, *point = add_digits(t->text, end, &whole);
+    const char *fraction = point < end && *point == '.' ? point + 1 : point;
+    size_t left = (size_t)(end - fraction), places = left < PLACES_MAX ? left : PLACES_MAX;
 
-    if (point == t->text || (point == cut && cut < end) ||
-        add_digits(fraction, cut, &digits) != cut || add_digits(cut, end, &dropped) != end)
+    if (point == t->text || point - t->text > PLACES_MAX ||
+        add_digits(add_digits(fraction, fraction + places, &part), end, &dropped) != end)
         return num_parse(t->text, t->len, ret_value) && num_is_finite(*ret_value);
-    *ret_value = (double)digits / tens[cut - fraction];
+    *ret_value = (double)whole + (double)part / tens[places];
     return true;
 }
 
