@@ -147,13 +147,17 @@ static void answer(FILE *out, const char *request)
     fputs("]}}", out);
 }
 
+/* Prometheus encodes an answer first, and then writes it all at once. */
 static void serve(int listener)
 {
+    static char whole[4 << 20];
+
     for (int fd; (fd = accept(listener, NULL, NULL)) >= 0;) {
         char request[4096] = "";
         FILE *out = fdopen(fd, "w");
 
-        if (!out || read(fd, request, sizeof request - 1) <= 0)
+        if (!out || setvbuf(out, whole, _IOFBF, sizeof whole) != 0 ||
+            read(fd, request, sizeof request - 1) <= 0)
             break;
         answer(out, request);
         fclose(out);

@@ -33,6 +33,7 @@ start() { # start COUNT INTERVAL [FLAG]...: a cluster, a metric server and an op
     "$build/cluster/world" /dev/null "$hook_port" "$metric_port" & world=$!
     until grep -q '^http' "$dir/cluster.log"; do kill -0 "$cluster" || { cat "$dir/cluster.log"; exit 4; }; sleep 0.2; done
     api=$(grep -m1 '^http' "$dir/cluster.log")
+    : >"$dir/operator.log" # it is read before the operator may have started
     "$build/coalmine" operator --kubeconfig "$dir/config" --mesh-provider kubernetes --metrics-server "http://127.0.0.1:$metric_port" \
         --kube-api-qps 20000 --kube-api-burst 20000 --port "$own_port" "${@:3}" 2>"$dir/operator.log" & operator=$!
     until [ "$(grep -c 'Initialization done' "$dir/operator.log")" -ge "$1" ]; do
