@@ -19,7 +19,7 @@ void rollout_load(struct rollout *r, const struct status *status, struct release
 {
     r->stored = *status;
     r->release.memory = memory;
-    company_load(r);
+    membership_load(r);
     /* A/B and blue/green store no weight: their promotion begins with all traffic on the canary. */
     r->routed = status->phase == PHASE_PROMOTING && status->canary_weight == 0
                     ? routed_share(WEIGHT_TOTAL, false)
@@ -105,17 +105,17 @@ bool rollout_is_urgent(const struct rollout *r)
     if (r->ask_kind == ASK_NONE)
         return false;
     return r->release.memory.rolling_back ||
-           (asks_for_routes(r) && (r->move == USERS_FLEE || r->move == USERS_CARRIED));
+           (asks_for_routes(r) && (r->move == USERS_FLEE || r->move == USERS_STAND_IN));
 }
 
-bool rollout_carries(const struct rollout *r)
+bool rollout_stands_in(const struct rollout *r)
 {
     bool sets = r->ask_kind == ASK_ROUTES_SET;
     int32_t weight = sets ? r->next_canary : r->stored.canary_weight;
 
     return (asks_for_routes(r) && r->move == USERS_MAKE_WAY) ||
-           (sets && r->move == USERS_CARRIED) ||
-           (r->release.memory.carries && weight == WEIGHT_TOTAL);
+           (sets && r->move == USERS_STAND_IN) ||
+           (r->release.memory.stands_in && weight == WEIGHT_TOTAL);
 }
 
 /* ---- running ---- */
@@ -124,7 +124,7 @@ static void end_tick(struct tick *t)
 {
     if (t->r->observed)
         add_note(t, NOTE_GAUGE, GAUGE_DURATION);
-    company_end_tick(t);
+    membership_end_tick(t);
     record_wait(t);
     if (!has(t, F_MEND | F_COMMAND_ONLY))
         t->r->pods_failed = false; /* a new interval begins */
@@ -143,7 +143,7 @@ static void run(struct tick *t)
             return;
         t->r->facts |= F_ENDED;
     }
-    if (guard(t) != ASKED)
+    if (wrap_up(t) != ASKED)
         end_tick(t);
 }
 
@@ -158,11 +158,11 @@ void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kin
         r->now_ms = now_ms;
     r->began_ms = r->now_ms;
     r->ticks++;
-    r->company.has_turn = false;
+    r->membership.has_turn = false;
     r->mirrored = r->observed = r->reverted = r->canary_short = false;
     r->primary_ready = r->primary_late = r->primary_is_new = false;
     r->primary_pods = PODS_UNKNOWN;
-    r->duties = r->gaps = 0;
+    r->pending = r->gaps = 0;
     r->waits = FOR_UNSEEN;
     r->stage = RELEASE_UNKNOWN;
     r->canary_overdue = r->recreates = r->old_errors = false;
@@ -220,8 +220,8 @@ void engine_answer(struct rollout *r, const struct spec *spec, const struct answ
         rollout_saved(r, spec, answer);
     if (r->ask_kind == ASK_ROUTES_SET && answer->outcome == OUTCOME_OK)
         rollout_routed(r, spec);
-    if (r->company.in_group)
-        company_follow_routes(r, answer);
-    update_duties(&t);
+    if (r->membership.in_group)
+        membership_follow_routes(r, answer);
+    update_pending_work(&t);
     run(&t);
 }

@@ -67,7 +67,7 @@ enum ask_kind {
      * .flag). Store them in the status first, so that a crash loses no user's session.
      */
     ASK_COOKIES,
-    ASK_OTHERS, /* ask.index: enum fleet_question; only if rollout.company has others */
+    ASK_OTHERS, /* ask.index: enum fleet_question; only if rollout.membership has others */
     /*
      * Does the side that gains users by the routes ask.primary and .canary have the pods for them?
      * The driver requests what is missing. See engine/enough_pods.h.
@@ -248,7 +248,7 @@ bool rollout_yields(const struct rollout *r);
 /* Does the open ask move users away from harm? Then the driver must let nothing slow delay it. */
 bool rollout_is_urgent(const struct rollout *r);
 /* Does the canary serve in place of a primary without pods? Then an A/B route takes all users. */
-bool rollout_carries(const struct rollout *r);
+bool rollout_stands_in(const struct rollout *r);
 
 /*
  * Begin a tick. If `now_ms` is earlier than the last one, no time has passed. A tick under way is

@@ -22,7 +22,7 @@ static struct pods_move move_between(const struct spec *s, int32_t canary_now, i
 bool pods_canary_has_all(const struct spec *s, const struct pods_facts *f, int32_t weight)
 {
     return weight == WEIGHT_TOTAL &&
-           (spec_strategy(s) != STRATEGY_AB || f->carries || f->move == USERS_MAKE_WAY);
+           (spec_strategy(s) != STRATEGY_AB || f->stands_in || f->move == USERS_MAKE_WAY);
 }
 
 bool pods_are_handed_back(const struct pods_facts *f)

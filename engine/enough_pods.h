@@ -57,7 +57,7 @@ struct pods_facts {
     int64_t served_all; /* how many pods last served all users; 0 = unknown */
     enum phase phase;
     enum user_move move;
-    bool carries;              /* the canary stands in for a primary without pods */
+    bool stands_in;            /* the canary stands in for a primary without pods */
     const struct split *split; /* with weight by pods (engine/pod_split.h), or NULL */
 };
 

@@ -32,8 +32,8 @@ enum fact {
     F_KEEP_COUNT = 1 << 25,   /* store rollout.release.unjudged at the end, if it has changed */
     F_UNCHANGED = 1 << 26,    /* at rest, and this tick has found no new revision */
     F_POST_ROLLOUT = 1 << 27, /* the end is stored, and the post-rollout hooks are called */
-    F_ENDED = 1 << 28,        /* only the guard is left */
-    F_GUARDING = 1 << 29,     /* the guard looks after the users, because the tick has not */
+    F_ENDED = 1 << 28,        /* only the wrap-up is left */
+    F_WRAPPING_UP = 1 << 29,  /* the wrap-up looks after the users, because the tick has not */
 };
 
 /* The facts that belong to the tick itself, whatever the status says. */

@@ -44,7 +44,7 @@ void fleet_set_group(struct fleet *f, struct fleet_member *m, struct fleet_group
 
 void fleet_tick_begins(struct fleet_member *m, enum tick_kind kind)
 {
-    struct company *c = &m->rollout->company;
+    struct membership *c = &m->rollout->membership;
 
     c->in_group = m->group != NULL;
     c->takes_turns = m->space != NULL;
@@ -52,8 +52,8 @@ void fleet_tick_begins(struct fleet_member *m, enum tick_kind kind)
         m->wants_turn = c->at_gate = false;
         group_remind(m);
     }
-    if (m->group && m->errand == ERRAND_START_OVER)
-        c->stage = STAGE_AHEAD;
+    if (m->group && m->request == REQUEST_START_OVER)
+        c->state = MEMBER_AHEAD;
 }
 
 enum outcome fleet_answer(struct fleet *f, struct fleet_member *m, const struct ask *ask,
@@ -112,10 +112,10 @@ struct fleet_member *fleet_next_called(struct fleet *f)
  */
 bool fleet_call_stands(const struct fleet_member *m, bool *ret_restarts)
 {
-    *ret_restarts = m->call == TICK_ANALYSIS || m->errand == ERRAND_MOVE;
+    *ret_restarts = m->call == TICK_ANALYSIS || m->request == REQUEST_MOVE;
     if (m->call == TICK_ANALYSIS)
         return member_is(m, F_STARTING);
-    return m->group && m->errand != ERRAND_NONE;
+    return m->group && m->request != REQUEST_NONE;
 }
 
 /* A member without users is left to finish, because a pre-rollout hook may be a migration. */
@@ -123,6 +123,6 @@ bool fleet_call_is_urgent(const struct fleet_member *m)
 {
     const struct rollout *r = m->rollout;
 
-    return m->group && m->errand == ERRAND_GO_BACK && r->command == COMMAND_NONE &&
-           r->company.weight > 0 && r->ask_kind != ASK_PROMOTE;
+    return m->group && m->request == REQUEST_GO_BACK && r->command == COMMAND_NONE &&
+           r->membership.weight > 0 && r->ask_kind != ASK_PROMOTE;
 }

@@ -68,7 +68,7 @@ struct fleet_member {
     bool known;      /* its rollout has been loaded */
     bool wants_turn; /* its last tick was refused a turn */
     uint8_t turn;    /* enum fleet_turn */
-    int32_t errand;  /* what its group last wanted of it: enum errand */
+    int32_t request; /* what its group last wanted of it: enum group_request */
     bool called;     /* it is in fleet.called ... */
     uint8_t call;    /* ... for this enum tick_kind */
     struct fleet_member *next_called;

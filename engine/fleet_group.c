@@ -5,9 +5,9 @@
  * step and of whether it has passed there. A member can also fall behind, if it starts late, gets a
  * new revision or loses its pods. Members that are then more than one step ahead start over.
  *
- * A mark decides when the group goes back. A member stores `group_failed` with its own
- * rollback. While any member has the mark, members under way roll back and none starts. They drop
- * the mark when all are back. So no clock has to say which release a failure belongs to.
+ * A stored flag decides when the group goes back. A member stores `group_failed` with its own
+ * rollback. While any member has the flag, members under way roll back and none starts. They drop
+ * the flag when all are back. So no clock has to say which release a failure belongs to.
  */
 #include "engine/fleet_parts.h"
 
@@ -16,10 +16,10 @@ enum { AT_STEP, AT_STEP_RECHECKING, AT_STEP_PASSED, PROGRESS_PER_STEP };
 
 int32_t fleet_progress(const struct fleet_member *m)
 {
-    const struct company *c = &m->rollout->company;
-    int32_t part = c->stage == STAGE_PASSED || c->stage == STAGE_MOVING ? AT_STEP_PASSED
-                   : c->stage == STAGE_RECHECKING                       ? AT_STEP_RECHECKING
-                                                                        : AT_STEP;
+    const struct membership *c = &m->rollout->membership;
+    int32_t part = c->state == MEMBER_PASSED || c->state == MEMBER_MOVING ? AT_STEP_PASSED
+                   : c->state == MEMBER_RECHECKING                        ? AT_STEP_RECHECKING
+                                                                          : AT_STEP;
 
     if (!m->known || member_is(m, F_WAITING) ||
         (member_is(m, F_IN_PROGRESS) && memory_of_member(m)->paused) || member_is_expected(m))
@@ -33,11 +33,11 @@ int32_t fleet_progress(const struct fleet_member *m)
  */
 static int32_t steps_of_climber(const struct fleet_member *m)
 {
-    const struct company *c = &m->rollout->company;
+    const struct membership *c = &m->rollout->membership;
 
     if (!m->known || !c->climbs)
         return INT32_MAX;
-    return c->steps_least + (c->stage != STAGE_CHECKING && c->step == c->steps_least + 1);
+    return c->steps_least + (c->state != MEMBER_CHECKING && c->step == c->steps_least + 1);
 }
 
 /* A summary of a group. Each pointer names one member in that state, or is NULL. */
@@ -72,8 +72,8 @@ static struct survey survey_of(const struct fleet_group *group)
             s.lowest = m;
         if (member_is(m, F_PROMOTING | F_FINALISING) && member_has_news(m))
             s.next = m;
-        if (m->rollout->company.step > s.step)
-            s.step = m->rollout->company.step;
+        if (m->rollout->membership.step > s.step)
+            s.step = m->rollout->membership.step;
     }
     return s;
 }
@@ -85,7 +85,7 @@ static bool all_are_back(const struct survey *s)
 
 static bool is_ahead(const struct fleet_member *m, const struct survey *s)
 {
-    return s->lowest && m->rollout->company.steps_most - 1 > steps_of_climber(s->lowest);
+    return s->lowest && m->rollout->membership.steps_most - 1 > steps_of_climber(s->lowest);
 }
 
 /*
@@ -96,7 +96,7 @@ static const struct fleet_member *awaited_by(const struct fleet_member *m, const
 {
     if (s->progress < fleet_progress(m))
         return s->slowest;
-    return m->rollout->company.step != STEP_PROMOTION ? s->next : NULL;
+    return m->rollout->membership.step != STEP_PROMOTION ? s->next : NULL;
 }
 
 /* ---- answers ---- */
@@ -118,9 +118,9 @@ static enum outcome may_move(const struct fleet_member *m, const struct survey *
 
     if (s->failed)
         return because_of(OUTCOME_FAILED, s->failed, why);
-    if (m->rollout->company.stage == STAGE_AHEAD && is_ahead(m, s))
+    if (m->rollout->membership.state == MEMBER_AHEAD && is_ahead(m, s))
         return because_of(OUTCOME_RETRY, s->lowest, why);
-    if (m->rollout->company.stage != STAGE_PASSED || awaited == NULL)
+    if (m->rollout->membership.state != MEMBER_PASSED || awaited == NULL)
         return OUTCOME_OK;
     return because_of(rechecks ? OUTCOME_NO_VALUE : OUTCOME_RETRY, awaited, why);
 }
@@ -186,34 +186,35 @@ enum outcome group_answer(struct fleet_member *m, enum fleet_question question, 
 
 /* ---- calls ---- */
 
-static int32_t errand_of(const struct fleet_member *m, const struct survey *s)
+static int32_t request_of(const struct fleet_member *m, const struct survey *s)
 {
     if (!m->known)
-        return ERRAND_NONE;
+        return REQUEST_NONE;
     if (s->failed && member_is(m, F_WAITING | F_ANALYSING))
-        return ERRAND_GO_BACK;
+        return REQUEST_GO_BACK;
     if (s->failed)
-        return fails_group(memory_of_member(m)) && all_are_back(s) ? ERRAND_DROP_MARK : ERRAND_NONE;
+        return fails_group(memory_of_member(m)) && all_are_back(s) ? REQUEST_CLEAR_FAILURE
+                                                                   : REQUEST_NONE;
     if (is_ahead(m, s))
-        return ERRAND_START_OVER;
-    if (m->rollout->company.stage == STAGE_RECALLED)
-        return ERRAND_RECALL;
-    if (!m->rollout->company.counted && member_is(m, F_WAITING | F_ANALYSING))
-        return ERRAND_COUNT_STEPS;
-    if (m->rollout->company.stage == STAGE_PASSED && awaited_by(m, s) == NULL)
-        return ERRAND_MOVE;
+        return REQUEST_START_OVER;
+    if (m->rollout->membership.state == MEMBER_RECALLED)
+        return REQUEST_RECALL;
+    if (!m->rollout->membership.counted && member_is(m, F_WAITING | F_ANALYSING))
+        return REQUEST_COUNT_STEPS;
+    if (m->rollout->membership.state == MEMBER_PASSED && awaited_by(m, s) == NULL)
+        return REQUEST_MOVE;
     if (phase_is_at_rest(m->rollout->stored.phase) && !s->unknown &&
         (s->under_way || (member_has_news(m) && set_hold_of(m).by == NULL)))
-        return ERRAND_LOOK + s->step;
+        return REQUEST_LOOK + s->step;
     if (member_is(m, F_PROMOTING | F_FINALISING) && s->under_way)
-        return ERRAND_LOOK + s->step; /* only the driver looks: see fleet_call_stands() */
-    return ERRAND_NONE;
+        return REQUEST_LOOK + s->step; /* only the driver looks: see fleet_call_stands() */
+    return REQUEST_NONE;
 }
 
 void group_remind(struct fleet_member *m)
 {
-    if (m->errand == ERRAND_GO_BACK || m->errand == ERRAND_DROP_MARK)
-        m->errand = ERRAND_NONE;
+    if (m->request == REQUEST_GO_BACK || m->request == REQUEST_CLEAR_FAILURE)
+        m->request = REQUEST_NONE;
 }
 
 void group_update(struct fleet *f, struct fleet_group *group)
@@ -229,12 +230,12 @@ void group_update(struct fleet *f, struct fleet_group *group)
     s = survey_of(group);
     for (struct fleet_member *m = group->first; m; m = m->next) {
         const struct fleet_member *awaited = awaited_by(m, &s);
-        int32_t errand = errand_of(m, &s);
+        int32_t request = request_of(m, &s);
 
-        if (errand != m->errand && errand != ERRAND_NONE)
-            fleet_call(f, m, errand >= ERRAND_LOOK ? TICK_ANALYSIS : TICK_GROUP);
-        m->errand = errand;
-        if (m->rollout->company.stage == STAGE_PASSED && awaited &&
+        if (request != m->request && request != REQUEST_NONE)
+            fleet_call(f, m, request >= REQUEST_LOOK ? TICK_ANALYSIS : TICK_GROUP);
+        m->request = request;
+        if (m->rollout->membership.state == MEMBER_PASSED && awaited &&
             member_waits_for_person(awaited))
             turn_give_up(f, m);
     }

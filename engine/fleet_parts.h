@@ -23,27 +23,27 @@ void fleet_call(struct fleet *f, struct fleet_member *m, enum tick_kind kind);
 /* ---- fleet_group.c ---- */
 
 /*
- * What the group wants of a member. A member is called once for each new errand, so calls cannot
+ * What the group wants of a member. A member is called once for each new request, so calls cannot
  * loop. A member at rest looks at its target at each step of the others, because its own interval
  * may be much longer.
  */
-enum errand {
-    ERRAND_NONE,
-    ERRAND_GO_BACK,
-    ERRAND_DROP_MARK,
-    ERRAND_START_OVER,
-    ERRAND_RECALL,
-    ERRAND_COUNT_STEPS, /* the member has just been loaded */
-    ERRAND_MOVE,
-    ERRAND_LOOK /* + step */
+enum group_request {
+    REQUEST_NONE,
+    REQUEST_GO_BACK,
+    REQUEST_CLEAR_FAILURE,
+    REQUEST_START_OVER,
+    REQUEST_RECALL,
+    REQUEST_COUNT_STEPS, /* the member has just been loaded */
+    REQUEST_MOVE,
+    REQUEST_LOOK /* + step */
 };
 
 enum outcome group_answer(struct fleet_member *m, enum fleet_question question, struct text *why);
 /* Call the members that have something new to do. */
 void group_update(struct fleet *f, struct fleet_group *group);
 /*
- * At the start of a regular tick, forget the member's errand in a rollback. It is then called again
- * if the errand is still open.
+ * At the start of a regular tick, forget the member's request in a rollback. It is then called
+ * again if the request is still open.
  */
 void group_remind(struct fleet_member *m);
 

@@ -146,7 +146,7 @@ bool member_waits_for_person(const struct fleet_member *m)
     if (wait == FOR_GROUP && !member_is(m, F_IN_PROGRESS) && m->group && set_hold_of(m).by)
         return true;
     return m->stuck || (memory_of_member(m)->paused || memory_of_member(m)->waits_window) ||
-           (m->rollout->facts & F_SUSPEND) != 0 || m->rollout->company.at_gate ||
+           (m->rollout->facts & F_SUSPEND) != 0 || m->rollout->membership.at_gate ||
            (member_is(m, F_WAITING) && !m->wants_turn);
 }
 

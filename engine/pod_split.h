@@ -62,7 +62,7 @@ struct split {
     struct pod_total pods; /* for the budget */
 };
 
-enum split_stage {
+enum split_activity {
     SPLIT_STEPS,     /* the analysis */
     SPLIT_FLIGHT,    /* users leave the canary, and cannot wait for a trade of pods */
     SPLIT_UPDATE,    /* the promotion: the primary replaces the pods that it has */
@@ -70,7 +70,7 @@ enum split_stage {
 };
 
 struct split_now {
-    enum split_stage stage;
+    enum split_activity activity;
     struct pod_split has;  /* the replicas that were last asked for */
     int64_t serving;       /* pods of the canary that are ready and have users */
     int64_t primary_ready; /* and those of the primary */

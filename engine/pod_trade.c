@@ -145,9 +145,9 @@ static struct pod_split towards_switch(const struct trade *t)
     const struct split_now *now = t->now;
     struct pod_split next = {t->total, t->total};
 
-    if (now->stage == SPLIT_UPDATE)
+    if (now->activity == SPLIT_UPDATE)
         next.primary = now->has.primary;
-    else if (now->stage == SPLIT_STEPS && t->split->weight < WEIGHT_TOTAL && t->budget.surge > 0)
+    else if (now->activity == SPLIT_STEPS && t->split->weight < WEIGHT_TOTAL && t->budget.surge > 0)
         next.primary = most(t->step.primary, t->total - now->serving);
     return next;
 }
@@ -186,13 +186,13 @@ static struct pod_split next_move(const struct split *s, const struct split_now 
                       .total = most(s->total, 1),
                       .budget = pod_budget_of(&s->pods, s->total),
                       .step = pod_split_of(s->total, s->mode, s->weight)};
-    const bool prepares_switch = s->prepared == WEIGHT_TOTAL && now->stage == SPLIT_STEPS;
+    const bool prepares_switch = s->prepared == WEIGHT_TOTAL && now->activity == SPLIT_STEPS;
 
     assert(s->mode != SPLIT_AUTOSCALED);
     t.limit = t.total + t.budget.surge;
     if (s->weight == WEIGHT_TOTAL || prepares_switch)
         return towards_switch(&t);
-    switch (now->stage) {
+    switch (now->activity) {
     case SPLIT_STEPS:
         if (must_make_room(&t))
             return (struct pod_split){0, t.total};

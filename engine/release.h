@@ -132,7 +132,7 @@ enum release_steps {
     /* The failed revision is to be tried again. */ \
     X(bool, retrying,              NULL, 1u << 9) \
     /* The canary has all users while the primary has no pods. */ \
-    X(bool, carries,               NULL, 1u << 10) \
+    X(bool, stands_in,             NULL, 1u << 10) \
     /* This revision has ended once for lack of measurements. It gets a second try, and no third. */ \
     X(bool, unmeasured,            NULL, 1u << 11) \
     /* The primary runs a version that never succeeded. Kept until one does. */ \

@@ -62,17 +62,17 @@ enum save_op {
 };
 
 /*
- * What SYNC records as lastAppliedSpec and trackedConfigs. RECORD_TARGET takes the target as it is
- * at the save. The other two keep a known revision, so that a push during the tick is still
+ * What SYNC records as lastAppliedSpec and trackedConfigs. REVISION_TARGET takes the target as it
+ * is at the save. The other two keep a known revision, so that a push during the tick is still
  * detected as a new release.
  */
-enum save_record { RECORD_TARGET, RECORD_APPLIED, RECORD_PROMOTED };
+enum saved_revision { REVISION_TARGET, REVISION_APPLIED, REVISION_PROMOTED };
 
 /* A status write. The same value can be applied again to a re-read status after a conflict. */
 struct save {
     uint8_t op;     /* enum save_op */
     uint8_t phase;  /* SYNC, PHASE */
-    uint8_t record; /* SYNC: enum save_record */
+    uint8_t revision; /* SYNC: enum saved_revision */
     uint8_t stage;  /* all but MEMORY: enum release_stage; UNKNOWN = as the other fields imply */
     /*
      * SYNC writes all three. PHASE writes iterations (WaitingPromotion), and weight if it is not 0.
@@ -117,8 +117,13 @@ enum crashes {
     CRASHES_MANY,
 };
 
-/* What a tick still has to do if it ends early (engine/tick/guard.c). Each is a bit. */
-enum duty { DUTY_USERS = 1 << 0, DUTY_SWITCH = 1 << 1, DUTY_MEMORY = 1 << 2, DUTY_WORKER = 1 << 3 };
+/* What a tick still has to do if it ends early (engine/tick/wrap_up.c). Each is a bit. */
+enum pending_work {
+    PENDING_USERS = 1 << 0,
+    PENDING_SWITCH = 1 << 1,
+    PENDING_MEMORY = 1 << 2,
+    PENDING_WORKER = 1 << 3
+};
 
 /* Why this tick's check is incomplete although no metric has failed. Each is a bit. */
 enum check_gap { GAP_UNREAD = 1 << 0, GAP_FEW_REQUESTS = 1 << 1, GAP_SILENT = 1 << 2 };
@@ -130,7 +135,7 @@ enum user_move {
     USERS_RETURN,   /* users return to the primary as planned */
     USERS_LEAVE,    /* the release ends or starts over */
     USERS_FLEE,     /* users are on a side without pods, or where no step has sent them */
-    USERS_CARRIED,  /* the canary serves in place of a primary without pods */
+    USERS_STAND_IN, /* the canary serves in place of a primary without pods */
     USERS_MAKE_WAY, /* they leave a primary whose promotion will stop all of its pods */
 };
 
@@ -142,22 +147,22 @@ struct calls {
 };
 
 /* Where a member of a group is within its step. */
-enum group_stage {
-    STAGE_CHECKING,
-    STAGE_PASSED,     /* it waits for the others */
-    STAGE_RECHECKING, /* it had passed, and this tick checks it again */
-    STAGE_MOVING,     /* the group has allowed its next step */
-    STAGE_RECALLED,   /* it was ready for the promotion when the last process ended */
-    STAGE_AHEAD,      /* another member is more than one step behind it */
+enum member_state {
+    MEMBER_CHECKING,
+    MEMBER_PASSED,     /* it waits for the others */
+    MEMBER_RECHECKING, /* it had passed, and this tick checks it again */
+    MEMBER_MOVING,     /* the group has allowed its next step */
+    MEMBER_RECALLED,   /* it was ready for the promotion when the last process ended */
+    MEMBER_AHEAD,      /* another member is more than one step behind it */
 };
 
-#define STEP_PROMOTION UINT16_MAX /* company.step of a member that is ready to be promoted */
+#define STEP_PROMOTION UINT16_MAX /* membership.step of a member that is ready to be promoted */
 
 /* A rollout's state in its group or queue (engine/tick/group.c). All zero if it has neither. */
-struct company {
+struct membership {
     bool in_group, takes_turns; /* set by fleet_tick_begins() */
     bool at_gate;               /* its last tick ended at a closed gate */
-    uint8_t stage;              /* enum group_stage */
+    uint8_t state;              /* enum member_state */
     uint16_t step;              /* how many steps it has taken */
     /* The tick under way. */
     bool has_turn;   /* it has asked for its turn, and got it */
@@ -174,18 +179,18 @@ struct rollout {
     struct status stored;   /* as last saved, or as last loaded */
     uint16_t unjudged_kept; /* release.unjudged as last saved */
     uint8_t command;        /* enum command waiting for the next tick */
-    uint8_t obstacle;       /* enum release_wait: what kept the last counted tick from its check */
+    uint8_t blocker;        /* enum release_wait: what kept the last counted tick from its check */
     bool pods_failed;       /* since the last regular tick; the next one takes no step */
     bool forgave;           /* the watch has forgiven a restart */
     int32_t failed_unsaved; /* the failed checks, if their last save was lost; else 0 */
-    struct company company;
+    struct membership membership;
 
     /* The tick under way. */
     struct calls calls;
     uint8_t move;            /* enum user_move, while routes are written */
     uint8_t waits;           /* enum release_wait, if the tick ends now */
     uint8_t stage;           /* enum release_stage for the next save; UNKNOWN = no change */
-    uint8_t duties;          /* enum duty */
+    uint8_t pending;         /* enum pending_work */
     uint8_t gaps;            /* enum check_gap */
     uint8_t ask_kind;        /* of the open ask, ASK_NONE = idle */
     uint32_t ask_id;         /* of the open ask; counts up from 1, never reused */

@@ -187,15 +187,15 @@ ms_t metric_window_ms(const struct metric_spec *m)
     return ns / NS_PER_MS;
 }
 
-unsigned judge_food(const struct judge_spec *j)
+unsigned judge_inputs(const struct judge_spec *j)
 {
-    unsigned food = j->min_samples > 0 ? FOOD_REQUESTS : 0;
+    unsigned inputs = j->min_samples > 0 ? INPUT_REQUESTS : 0;
 
     if (j->kind == JUDGE_ANYTIME)
-        food |= FOOD_REQUESTS | FOOD_COUNTS;
+        inputs |= INPUT_REQUESTS | INPUT_COUNTS;
     if (j->kind == JUDGE_MANN_WHITNEY)
-        food |= FOOD_SAMPLES;
-    return food;
+        inputs |= INPUT_SAMPLES;
+    return inputs;
 }
 
 uint8_t metric_checks_of(const struct metric_spec *m)

@@ -274,12 +274,12 @@ bool spec_alert_wanted(const struct spec *s, uint32_t alert_index, enum alert_se
 #define METRIC_CHECKS 0x0fu
 #define METRIC_CHECKS_KNOWN 0x80u
 /* What a judge must be given besides the metric's value. */
-enum judge_food {
-    FOOD_REQUESTS = 1 << 0, /* of the canary */
-    FOOD_COUNTS = 1 << 1,   /* requests and errors of both sides */
-    FOOD_SAMPLES = 1 << 2,  /* the metric of both sides, one value for each window */
+enum judge_inputs {
+    INPUT_REQUESTS = 1 << 0, /* of the canary */
+    INPUT_COUNTS = 1 << 1,   /* requests and errors of both sides */
+    INPUT_SAMPLES = 1 << 2,  /* the metric of both sides, one value for each window */
 };
-unsigned judge_food(const struct judge_spec *j);
+unsigned judge_inputs(const struct judge_spec *j);
 uint8_t metric_checks_of(const struct metric_spec *m);
 static inline unsigned metric_checks(const struct metric_spec *m)
 {

@@ -130,11 +130,11 @@ void status_apply(struct status *status, const struct save *save, const struct s
         status->canary_weight = save->weight;
         status->failed_checks = save->failed_checks;
         status->iterations = save->iterations;
-        if (save->record == RECORD_TARGET)
+        if (save->revision == REVISION_TARGET)
             status->applied = target;
-        else if (save->record == RECORD_PROMOTED)
+        else if (save->revision == REVISION_PROMOTED)
             status->applied = status->promoted;
-        if (spec->tracks_configs && save->record == RECORD_TARGET)
+        if (spec->tracks_configs && save->revision == REVISION_TARGET)
             status->configs = configs;
         if (save->phase == PHASE_INITIALIZED)
             status->promoted = target;

@@ -86,7 +86,7 @@ rooms() { # rooms FOLDER LOWEST...HIGHEST: each of its folders stands on those b
     strange=$(grep -rHnE --include='*.[ch]' "^#include \"$folder/[a-z]+/" adapters tools testbed | grep -v "^$folder/")
     [ -z "$strange" ] || { echo "$strange" | sed "s|\$|   is for $folder/ alone|"; failed=1; }
 }
-rooms adapters/operator base tell keep ask turn
+rooms adapters/operator base tell keep ask loop
 rooms tools/check read findings rules cross argo run
 
 strange=$(grep -rHnE --include='*.[ch]' 'spec->(weight_by_pods|is_worker)|/by_pods\.h"' adapters/operator |

@@ -63,14 +63,14 @@ void verdict_feed(const struct metric_spec *m, enum wanted_verdict wanted, struc
 {
     static const double usual[] = {ALL_SAMPLES(1)}, high[] = {ALL_SAMPLES(1e9)},
                         low[] = {ALL_SAMPLES(-1e9)};
-    unsigned food = judge_food(&m->judge);
+    unsigned inputs = judge_inputs(&m->judge);
 
-    if ((food & FOOD_REQUESTS) && wanted != WANTED_TOO_FEW) {
+    if ((inputs & INPUT_REQUESTS) && wanted != WANTED_TOO_FEW) {
         out->canary_requests = m->judge.min_samples + REQUESTS;
         out->primary_requests = out->canary_requests * REQUESTS;
         out->canary_errors = wanted == WANTED_BAD ? ERRORS : 0;
     }
-    if (food & FOOD_SAMPLES) {
+    if (inputs & INPUT_SAMPLES) {
         out->primary_samples = usual;
         out->canary_samples = wanted == WANTED_GOOD ? usual : m->judge.low_is_bad ? low : high;
         out->canary_sample_count = out->primary_sample_count =

@@ -41,7 +41,7 @@ static void world_shares(const struct world *w, int32_t *primary, int32_t *canar
     } else if (spec_has_routes(w->spec)) {
         *primary = w->primary_weight;
         *canary = w->canary_weight;
-        if (spec_strategy(w->spec) == STRATEGY_AB && *canary > 0 && !w->memory.carries) {
+        if (spec_strategy(w->spec) == STRATEGY_AB && *canary > 0 && !w->memory.stands_in) {
             *canary = w->plan->world.match_percent;
             *primary = WEIGHT_TOTAL - *canary;
         }
@@ -262,7 +262,7 @@ static void store_status(struct world *w, const struct save *save)
 /* As the operator decides it (adapters/operator/ask/stale_pods.c). */
 static bool save_outdates_pods(const struct world *w, const struct save *save)
 {
-    return save->op == SAVE_SYNC && save->record == RECORD_TARGET &&
+    return save->op == SAVE_SYNC && save->revision == REVISION_TARGET &&
            save->phase == PHASE_PROGRESSING && w->configs != w->stored.configs &&
            w->canary.desired > 0 && deviates(w->spec, PROMOTE_CHECKED);
 }

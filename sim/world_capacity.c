@@ -40,7 +40,7 @@ static struct pods_facts facts_of(struct world *w, struct split *split)
                                           .canary = {canary_ready(w), w->canary.desired, most}},
                                .served_all = w->served_all,
                                .phase = (enum phase)w->stored.phase,
-                               .carries = w->memory.carries,
+                               .stands_in = w->memory.stands_in,
                                .split = w->spec->weight_by_pods ? split : NULL};
 }
 

@@ -202,7 +202,7 @@ void world_answer_metric(struct world *w, const struct ask *ask, struct answer *
         source->evaluate(source, &query, out);
     else
         out->value = healthy_value(metric, ask);
-    if (source && out->outcome == OUTCOME_OK && (judge_food(&metric->judge) & FOOD_SAMPLES) != 0)
+    if (source && out->outcome == OUTCOME_OK && (judge_inputs(&metric->judge) & INPUT_SAMPLES) != 0)
         add_samples(w, source, &query, out);
     if (source && (ask->flag || out->outcome == OUTCOME_NO_VALUE))
         out->primary_is_quiet = primary_is_quiet(w, &query, out);

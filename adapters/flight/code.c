@@ -46,10 +46,11 @@ struct field {
              : IS_I64, uint64_t                                                                    \
              : IS_U64, double                                                                      \
              : IS_DOUBLE)
-#define FIELD(struct_type, member)                                                                 \
+#define STORED_AS(key, struct_type, member)                                                        \
     {                                                                                              \
-#member, offsetof(struct_type, member), TYPE_OF(struct_type, member), NULL                 \
+        key, offsetof(struct_type, member), TYPE_OF(struct_type, member), NULL                     \
     }
+#define FIELD(struct_type, member) STORED_AS(#member, struct_type, member)
 #define NAMED(struct_type, member, names)                                                          \
     {                                                                                              \
 #member, offsetof(struct_type, member), TYPE_OF(struct_type, member), names                \
@@ -164,7 +165,7 @@ static const struct field rollout_fields[] = {
     NAMED(struct rollout, command, command_text),
     KEPT(unjudged),
     FIELD(struct rollout, unjudged_kept),
-    FIELD(struct rollout, obstacle),
+    STORED_AS("obstacle", struct rollout, blocker),
     NAMED(struct rollout, ask_kind, kind_text),
     FIELD(struct rollout, ask_id),
     FIELD(struct rollout, primary),
@@ -179,7 +180,7 @@ static const struct field rollout_fields[] = {
     FIELD(struct rollout, primary_pods),
     FIELD(struct rollout, primary_late),
     FIELD(struct rollout, primary_is_new),
-    FIELD(struct rollout, duties),
+    STORED_AS("duties", struct rollout, pending),
     FIELD(struct rollout, gaps),
     FIELD(struct rollout, failed_unsaved),
     FIELD(struct rollout, confirmed),
@@ -195,13 +196,13 @@ static const struct field rollout_fields[] = {
     FIELD(struct rollout, pods_failed),
     FIELD(struct rollout, forgave),
 };
-static const struct field company_fields[] = {
-    FIELD(struct company, in_group),   FIELD(struct company, takes_turns),
-    FIELD(struct company, at_gate),    FIELD(struct company, stage),
-    FIELD(struct company, step),       FIELD(struct company, has_waited),
-    FIELD(struct company, weight),     FIELD(struct company, counted),
-    FIELD(struct company, climbs),     FIELD(struct company, steps_least),
-    FIELD(struct company, steps_most),
+static const struct field membership_fields[] = {
+    FIELD(struct membership, in_group),   FIELD(struct membership, takes_turns),
+    FIELD(struct membership, at_gate),    STORED_AS("stage", struct membership, state),
+    FIELD(struct membership, step),       FIELD(struct membership, has_waited),
+    FIELD(struct membership, weight),     FIELD(struct membership, counted),
+    FIELD(struct membership, climbs),     FIELD(struct membership, steps_least),
+    FIELD(struct membership, steps_most),
 };
 static const struct field waiting_fields[] = {
     FIELD(struct waiting, what),     FIELD(struct waiting, hook),
@@ -423,7 +424,7 @@ void code_rollout(struct strbuf *out, const struct rollout *r)
     add_nested(out, "stored", &r->stored, status_fields, COUNT(status_fields));
     add_fields(out, r, rollout_fields, COUNT(rollout_fields));
     add_nested(out, "remembers", &r->release.memory, memory_fields, COUNT(memory_fields));
-    add_nested(out, "company", &r->company, company_fields, COUNT(company_fields));
+    add_nested(out, "company", &r->membership, membership_fields, COUNT(membership_fields));
     add_nested(out, "waiting", &r->release.waiting, waiting_fields, COUNT(waiting_fields));
     add_nested(out, "status", &r->status, status_fields, COUNT(status_fields));
     add_nested(out, "saving", &r->saving, save_fields, COUNT(save_fields));
@@ -753,8 +754,8 @@ const char *decode_rollout(struct arena *arena, const char *text, struct rollout
         why =
             read_nested(arena, object, "status", status_fields, COUNT(status_fields), &ret->status);
     if (!why)
-        why = read_nested(arena, object, "company", company_fields, COUNT(company_fields),
-                          &ret->company);
+        why = read_nested(arena, object, "company", membership_fields, COUNT(membership_fields),
+                          &ret->membership);
     if (!why)
         why = read_nested(arena, object, "waiting", waiting_fields, COUNT(waiting_fields),
                           &ret->release.waiting);

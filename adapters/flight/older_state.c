@@ -32,13 +32,13 @@ bool older_state_lacks_steps(const char *text)
 void older_state_upgrade(cJSON *state, struct rollout *r)
 {
     const cJSON *row = json_get(state, "stopped_at");
-    cJSON *company = json_get(state, "company");
+    cJSON *membership = json_get(state, "company");
 
     if (cJSON_IsNumber(row) && row->valuedouble >= 0 &&
         row->valuedouble < (double)sizeof obstacle_of_row)
-        r->obstacle = obstacle_of_row[(size_t)row->valuedouble];
+        r->blocker = obstacle_of_row[(size_t)row->valuedouble];
     for (size_t i = 0; i < DROPPED_COUNT; i++)
         json_remove(state, dropped[i]);
-    json_remove(company, "asked");
-    json_remove(company, "resume");
+    json_remove(membership, "asked");
+    json_remove(membership, "resume");
 }

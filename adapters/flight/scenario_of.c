@@ -546,7 +546,7 @@ static const char *why_not(const struct writing *w)
     if (was_quick_revert(w))
         return "it was a quick revert, so it had no analysis to test";
     for (uint32_t i = 0; i < an->metric_count; i++) {
-        if (judge_food(&an->metrics[i].judge) != 0)
+        if (judge_inputs(&an->metrics[i].judge) != 0)
             return arena_printf(
                 w->arena,
                 "metric %s has a judge that counts requests, which a scenario takes "

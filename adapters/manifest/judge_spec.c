@@ -197,26 +197,26 @@ static void missing_query(struct judging *j, const struct metric_spec *m, const 
 /* Said here, not in production: a judge without counts or samples would never speak up. */
 static void check_food(struct judging *j, const struct spec *spec, const struct metric_spec *m)
 {
-    unsigned food = judge_food(&m->judge);
+    unsigned inputs = judge_inputs(&m->judge);
     bool rate = metric_is_success_rate(m), builtin = rate || metric_is_duration(m);
 
-    if ((food & (FOOD_COUNTS | FOOD_SAMPLES)) != 0 && builtin && !m->judge_errors &&
+    if ((inputs & (INPUT_COUNTS | INPUT_SAMPLES)) != 0 && builtin && !m->judge_errors &&
         !m->judge_primary && strcmp(spec->provider, "apisix") == 0)
         wrong(j,
               "this judge compares the canary with the primary, and APISIX counts the requests "
               "of both as those of one route",
               "threshold, consecutive and k-of-n work, or a metric of your own");
-    else if ((food & (FOOD_COUNTS | FOOD_SAMPLES)) != 0 && spec->provider_is_knative)
+    else if ((inputs & (INPUT_COUNTS | INPUT_SAMPLES)) != 0 && spec->provider_is_knative)
         wrong(j,
               "this judge compares the canary with the primary, and with Knative both are "
               "revisions of one service that no query can tell apart",
               "threshold, consecutive and k-of-n work");
-    else if ((food & FOOD_REQUESTS) != 0 && !m->judge_requests && !builtin)
+    else if ((inputs & INPUT_REQUESTS) != 0 && !m->judge_requests && !builtin)
         missing_query(j, m, "requests");
-    else if ((food & FOOD_COUNTS) != 0 && !m->judge_errors && !rate)
+    else if ((inputs & INPUT_COUNTS) != 0 && !m->judge_errors && !rate)
         missing_query(j, m, "errors");
-    else if ((food & FOOD_SAMPLES) != 0 && !m->judge_primary && !builtin && m->query && *m->query &&
-             !strstr(m->query, "target"))
+    else if ((inputs & INPUT_SAMPLES) != 0 && !m->judge_primary && !builtin && m->query &&
+             *m->query && !strstr(m->query, "target"))
         wrong(j,
               "this judge compares the canary with the primary, and the query does not name "
               "{{ target }}: it would answer the same for both",
@@ -261,7 +261,7 @@ static void make_strict(struct spec *spec)
     for (uint32_t i = 0; i < analysis->metric_count; i++) {
         struct judge_spec *j = &metrics[i].judge;
 
-        if (judge_food(j) != 0)
+        if (judge_inputs(j) != 0)
             set_bound(spec, &metrics[i]);
         if (!judge_compares(j))
             continue;

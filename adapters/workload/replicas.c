@@ -72,7 +72,7 @@ void replicas_create(const struct workload *p, const cJSON *target, int64_t lost
 
 /* ---- the number in the target ---- */
 
-/* The API server sets 1 when a tool removes the field, so that number may be nobody's wish. */
+/* The API server sets 1 when a tool removes the field, so that number may not be meant. */
 static bool is_default_number(const struct workload *p, int64_t asked, int64_t has)
 {
     return asked == 1 && has > 1 && protects_pods(p);

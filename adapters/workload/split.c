@@ -182,7 +182,7 @@ int split_note(const struct workload_request *q, int32_t weight, int32_t prepare
 
 /* ---- scaling ---- */
 
-static enum split_stage stage_of(const struct sides *s, const struct split_moment *moment)
+static enum split_activity activity_of(const struct sides *s, const struct split_moment *moment)
 {
     if (moment->users_flee)
         return SPLIT_FLIGHT;
@@ -220,7 +220,7 @@ static bool may_trim(const struct workload *p, const struct sides *s,
         return true;
     if (split->weight == WEIGHT_TOTAL || (split->weight == 0 && moment->users_drain))
         return false;
-    if (now->stage == SPLIT_UPDATE || now->stage == SPLIT_HAND_BACK ||
+    if (now->activity == SPLIT_UPDATE || now->activity == SPLIT_HAND_BACK ||
         split->mode == SPLIT_NO_SURGE)
         return true;
     if (split->weight == 0)
@@ -242,7 +242,7 @@ static void scale_within_budget(struct workload *p, struct sides *s,
 {
     const int64_t running = replicas_of(s->target);
     const struct split_now now = {
-        .stage = stage_of(s, moment),
+        .activity = activity_of(s, moment),
         .has = {s->notes.asked.known ? s->notes.asked.pods : running, replicas_of(s->primary)},
         .serving = moment->serving,
         .primary_ready = replicas_serving(s->primary),
@@ -252,7 +252,7 @@ static void scale_within_budget(struct workload *p, struct sides *s,
     struct pod_split next = pod_split_next(&s->notes.split, &now);
     bool trims;
 
-    if (now.stage == SPLIT_HAND_BACK) /* our own scaling makes the primary's status look old */
+    if (now.activity == SPLIT_HAND_BACK) /* our own scaling makes the primary's status look old */
         s->notes.promotion = PROMOTION_UPDATED;
     /* The note comes first, or the next process would take this number for the manifest's. */
     if (!s->notes.asked.known || next.canary != s->notes.asked.pods)

@@ -130,7 +130,7 @@ static flow_t check_before_first_step(struct tick *t)
         if (t->r->canary_short && worker_awaits_first_step(t))
             return NEXT; /* the hooks wait for all pods */
         event(t, EVENT_START);
-        if (t->r->company.in_group && t->r->status.stage == RELEASE_STEPS)
+        if (t->r->membership.in_group && t->r->status.stage == RELEASE_STEPS)
             return NEXT; /* the member has passed its hooks, and has waited for the others */
         CALL(call_pre_rollout_hooks(t));
         enter_stage(t, RELEASE_STEPS);

@@ -46,7 +46,7 @@ static flow_t pause_or_resume(struct tick *t)
             return after_command(t);
         memory(t)->paused = pause;
         event(t, pause ? EVENT_PAUSED : EVENT_RESUMED);
-        note_obstacle(t, FOR_NOTHING);
+        note_blocker(t, FOR_NOTHING);
         prepare_save(t, SAVE_MEMORY);
         ASK(ASK_SAVE);
         if (failed(t)) {

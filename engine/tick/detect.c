@@ -26,8 +26,8 @@ static flow_t store_rest(struct tick *t, enum phase phase, int32_t weight, int32
     struct rollout *r = t->r;
 
     RESUMABLE(t) {
-        prepare_sync(t, phase, weight, failed_checks, iterations)->record =
-            r->target == r->status.applied ? RECORD_APPLIED : RECORD_PROMOTED;
+        prepare_sync(t, phase, weight, failed_checks, iterations)->revision =
+            r->target == r->status.applied ? REVISION_APPLIED : REVISION_PROMOTED;
         MUST(ASK_SAVE);
         gauge_status(t, (enum phase)r->stored.phase);
     }
@@ -91,7 +91,7 @@ static flow_t rest(struct tick *t)
                 store_rest(t, PHASE_FAILED, st->canary_weight, st->failed_checks, st->iterations));
         }
         gauge_status(t, (enum phase)st->phase);
-        if (r->duties & DUTY_USERS)
+        if (r->pending & PENDING_USERS)
             r->facts |= F_UNCHANGED;
         if (st->stage == RELEASE_PROMOTION_LATE && !has(t, F_COMMAND_ONLY))
             RETURN(resume_promotion(t));

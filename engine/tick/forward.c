@@ -14,7 +14,7 @@ static bool status_shows_promotion_due(const struct tick *t)
 {
     const struct status *st = &t->r->status;
 
-    if (memory(t)->primary_lost || memory(t)->carries)
+    if (memory(t)->primary_lost || memory(t)->stands_in)
         return false;
     if (t->s->skip_analysis)
         return true;
@@ -51,7 +51,7 @@ void keep_promotion_due(struct tick *t)
 void keep_carrying_until_stored(struct tick *t, bool carried)
 {
     if (carried && goes_only_forward(t))
-        memory(t)->carries = true;
+        memory(t)->stands_in = true;
 }
 
 void keep_due_until_stored(struct tick *t, bool was_due)
@@ -60,8 +60,8 @@ void keep_due_until_stored(struct tick *t, bool was_due)
         memory(t)->promotion_due = true;
 }
 
-/* The mark in this process does not prove that it is stored: the answer of a save can be lost. */
-bool promotion_needs_mark(const struct tick *t)
+/* The flag in this process does not prove that it is stored: the answer of a save can be lost. */
+bool must_store_promotion_due(const struct tick *t)
 {
     return goes_only_forward(t) && !status_shows_promotion_due(t);
 }
@@ -84,7 +84,7 @@ bool promotion_has_begun(const struct tick *t)
         return r->status.iterations >= r->iterations;
     return (r->canary >= spec_max_weight(t->s) ||
             r->status.canary_weight >= spec_max_weight(t->s)) &&
-           !memory(t)->carries;
+           !memory(t)->stands_in;
 }
 
 bool restart_waits_for_primary(const struct tick *t)

@@ -8,7 +8,7 @@
 
 bool obeys_group(const struct tick *t)
 {
-    return t->r->company.in_group && !person_promotes(t);
+    return t->r->membership.in_group && !person_promotes(t);
 }
 
 static struct ask *prepare_question(struct tick *t, enum fleet_question question)
@@ -21,9 +21,9 @@ static struct ask *prepare_question(struct tick *t, enum fleet_question question
 
 /* ---- a member's place ---- */
 
-static void forget_pass(struct tick *t, enum group_stage stage)
+static void forget_pass(struct tick *t, enum member_state stage)
 {
-    t->r->company.stage = (uint8_t)stage;
+    t->r->membership.state = (uint8_t)stage;
     if (has(t, F_ANALYSING))
         memory(t)->ready_with_group = false;
 }
@@ -31,14 +31,14 @@ static void forget_pass(struct tick *t, enum group_stage stage)
 void lose_place_in_group(struct tick *t)
 {
     if (obeys_group(t))
-        forget_pass(t, STAGE_CHECKING);
+        forget_pass(t, MEMBER_CHECKING);
 }
 
 bool has_passed_in_group(const struct tick *t)
 {
-    enum group_stage stage = t->r->company.stage;
+    enum member_state stage = t->r->membership.state;
 
-    return obeys_group(t) && (stage == STAGE_MOVING || stage == STAGE_RECALLED);
+    return obeys_group(t) && (stage == MEMBER_MOVING || stage == MEMBER_RECALLED);
 }
 
 bool has_kept_its_place(const struct tick *t)
@@ -49,12 +49,12 @@ bool has_kept_its_place(const struct tick *t)
         return false;
     if (memory(t)->ready_with_group)
         return r->canary >= (pace_has_weights(t->s) ? spec_max_weight(t->s) : 0);
-    return steps_taken(t, &r->status, r->canary) == r->company.step;
+    return steps_taken(t, &r->status, r->canary) == r->membership.step;
 }
 
 void note_gate(struct tick *t, bool at_gate)
 {
-    struct company *c = &t->r->company;
+    struct membership *c = &t->r->membership;
 
     if (c->in_group || c->takes_turns)
         c->at_gate = at_gate;
@@ -65,7 +65,7 @@ void note_gate(struct tick *t, bool at_gate)
 static flow_t go_back_with_group(struct tick *t)
 {
     RESUMABLE(t) {
-        t->r->company.stage = STAGE_CHECKING;
+        t->r->membership.state = MEMBER_CHECKING;
         /* A member that has a verdict of its own fails by its own fault. */
         if (!fails_group(memory(t)) && !(has(t, F_ANALYSING) && threshold_is_reached(t))) {
             with_text(t, event(t, EVENT_RB_GROUP));
@@ -80,13 +80,13 @@ static flow_t go_back_with_group(struct tick *t)
 
 void mark_group_failed(const struct tick *t, struct save *end)
 {
-    if (!t->r->company.in_group)
+    if (!t->r->membership.in_group)
         return;
     end->memory.group_failed = true;
     end->memory.taken_back = was_taken_back(memory(t)) && !person_aborts(t);
 }
 
-static flow_t drop_mark_if_all_are_back(struct tick *t)
+static flow_t clear_failure_if_all_are_back(struct tick *t)
 {
     RESUMABLE(t) {
         prepare_question(t, QUESTION_ALL_BACK);
@@ -134,14 +134,14 @@ static bool is_free_to_follow(const struct tick *t)
 /* The group neither fails nor holds the member back. Does this tick check it, move it, or end? */
 static flow_t take_place_in_group(struct tick *t)
 {
-    struct company *c = &t->r->company;
+    struct membership *c = &t->r->membership;
     bool runs = is_free_to_follow(t) && !memory(t)->paused;
-    bool passed = runs && c->stage == STAGE_PASSED;
+    bool passed = runs && c->state == MEMBER_PASSED;
 
-    if (runs && c->stage == STAGE_RECALLED)
+    if (runs && c->state == MEMBER_RECALLED)
         return NEXT;
     if (passed && !failed(t)) {
-        c->stage = STAGE_MOVING;
+        c->state = MEMBER_MOVING;
         return NEXT;
     }
     /*
@@ -150,28 +150,29 @@ static flow_t take_place_in_group(struct tick *t)
      */
     if (is_for_group_only(t) || (passed && t->a->outcome == OUTCOME_NO_VALUE))
         return END;
-    forget_pass(t, passed ? STAGE_RECHECKING : STAGE_CHECKING); /* a waiting member is judged too */
+    forget_pass(t,
+                passed ? MEMBER_RECHECKING : MEMBER_CHECKING); /* a waiting member is judged too */
     return NEXT;
 }
 
 static flow_t follow_group_under_way(struct tick *t)
 {
-    const struct company *c = &t->r->company;
+    const struct membership *c = &t->r->membership;
 
     RESUMABLE(t) {
-        if (c->stage == STAGE_AHEAD) {
+        if (c->state == MEMBER_AHEAD) {
             ASK(ASK_PRIMARY_READY);
             /* Do not start over if the promotion has begun, or the primary cannot take the users.
              */
             if (t->a->promoted || (failed(t) && t->a->ready_pods != PODS_SOME))
-                forget_pass(t, STAGE_CHECKING);
+                forget_pass(t, MEMBER_CHECKING);
         }
         prepare_question(t, QUESTION_NEWS);
         ASK(ASK_OTHERS);
         if (t->a->outcome == OUTCOME_FAILED && is_free_to_follow(t) &&
             !(has(t, F_ANALYSING) && starts_revert(t)))
             RETURN(go_back_with_group(t));
-        if (t->a->outcome == OUTCOME_RETRY && is_free_to_follow(t) && c->stage == STAGE_AHEAD)
+        if (t->a->outcome == OUTCOME_RETRY && is_free_to_follow(t) && c->state == MEMBER_AHEAD)
             RETURN(start_over_with_group(t));
     }
     return take_place_in_group(t);
@@ -183,7 +184,7 @@ flow_t follow_group(struct tick *t)
         if (has(t, F_WAITING | F_ANALYSING))
             RETURN(follow_group_under_way(t));
         if (has(t, F_STARTING) && fails_group(memory(t)))
-            CALL(drop_mark_if_all_are_back(t));
+            CALL(clear_failure_if_all_are_back(t));
     }
     return is_for_group_only(t) ? END : NEXT;
 }
@@ -235,7 +236,7 @@ void rejoin_group(struct tick *t)
 flow_t store_passed_hooks(struct tick *t)
 {
     RESUMABLE(t) {
-        if (!t->r->company.in_group || t->r->stage != RELEASE_STEPS ||
+        if (!t->r->membership.in_group || t->r->stage != RELEASE_STEPS ||
             !spec_has_hooks(t->s, HOOK_PRE_ROLLOUT))
             return NEXT;
         prepare_iterations(t, t->r->status.iterations);
@@ -257,11 +258,11 @@ static uint16_t step_before(const struct tick *t, enum advance advance)
 
 static flow_t wait_for_group(struct tick *t, enum advance advance)
 {
-    struct company *c = &t->r->company;
+    struct membership *c = &t->r->membership;
     const bool has_waited = c->has_waited;
 
     RESUMABLE(t) {
-        if (c->stage == STAGE_MOVING && c->step == step_before(t, advance))
+        if (c->state == MEMBER_MOVING && c->step == step_before(t, advance))
             return NEXT;
         if (advance != ADVANCE_PROMOTION) {
             memory(t)->ready_with_group = false;
@@ -271,15 +272,15 @@ static flow_t wait_for_group(struct tick *t, enum advance advance)
             MUST(ASK_SAVE);
         }
         c->step = step_before(t, advance);
-        c->has_waited = c->stage == STAGE_RECHECKING;
-        c->stage = STAGE_PASSED;
+        c->has_waited = c->state == MEMBER_RECHECKING;
+        c->state = MEMBER_PASSED;
         prepare_question(t, QUESTION_MOVE);
         ASK(ASK_OTHERS);
         c->has_waited = false;
         if (t->a->outcome == OUTCOME_FAILED)
             RETURN(go_back_with_group(t));
         if (!failed(t)) {
-            c->stage = STAGE_MOVING;
+            c->state = MEMBER_MOVING;
             return NEXT;
         }
         note_wait(t, FOR_GROUP);
@@ -292,7 +293,7 @@ static flow_t wait_for_group(struct tick *t, enum advance advance)
 
 flow_t wait_for_turn(struct tick *t)
 {
-    struct company *c = &t->r->company;
+    struct membership *c = &t->r->membership;
 
     RESUMABLE(t) {
         if (!c->takes_turns || c->has_turn || person_promotes(t) || is_emergency(t))
@@ -316,7 +317,7 @@ flow_t wait_for_others(struct tick *t, enum advance advance)
     RESUMABLE(t) {
         if (obeys_group(t) && !starts_revert(t) && !is_emergency(t))
             CALL(wait_for_group(t, advance));
-        if (t->r->company.takes_turns)
+        if (t->r->membership.takes_turns)
             CALL(wait_for_turn(t));
     }
     return NEXT;

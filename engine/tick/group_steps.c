@@ -6,7 +6,7 @@ uint16_t steps_taken(const struct tick *t, const struct status *status, int32_t 
 {
     int32_t steps = pace_is_watching(t->s, status);
 
-    if (memory(t)->carries)
+    if (memory(t)->stands_in)
         return 0; /* it has users only because the primary is down */
     if (pace_has_weights(t->s)) {
         for (int32_t at = pace_next_weight(t->s, 0); at > 0 && at <= weight;
@@ -25,23 +25,23 @@ uint16_t steps_taken(const struct tick *t, const struct status *status, int32_t 
  * Only the readiness for promotion survives a restart. It counts again once the member has seen
  * that it still has its pods and users. Before any other step, the check is repeated.
  */
-void company_load(struct rollout *r)
+void membership_load(struct rollout *r)
 {
     bool ready = r->release.memory.ready_with_group && (r->stored.phase == PHASE_PROGRESSING ||
                                                         r->stored.phase == PHASE_WAITING_PROMOTION);
 
-    r->company.stage = ready ? STAGE_RECALLED : STAGE_CHECKING;
-    r->company.step = r->company.steps_least = r->company.steps_most = 0;
-    r->company.counted = r->company.climbs = false;
-    r->company.weight = weight_clamp(r->stored.canary_weight);
+    r->membership.state = ready ? MEMBER_RECALLED : MEMBER_CHECKING;
+    r->membership.step = r->membership.steps_least = r->membership.steps_most = 0;
+    r->membership.counted = r->membership.climbs = false;
+    r->membership.weight = weight_clamp(r->stored.canary_weight);
 }
 
-void company_follow_routes(struct rollout *r, const struct answer *a)
+void membership_follow_routes(struct rollout *r, const struct answer *a)
 {
     if (a->outcome == OUTCOME_OK && r->ask_kind == ASK_ROUTES_GET)
-        r->company.weight = weight_clamp(a->canary);
+        r->membership.weight = weight_clamp(a->canary);
     if (a->outcome == OUTCOME_OK && r->ask_kind == ASK_ROUTES_SET)
-        r->company.weight = weight_clamp(r->next_canary);
+        r->membership.weight = weight_clamp(r->next_canary);
 }
 
 /* Does the release go step by step, with a primary that users can go back to? */
@@ -49,8 +49,8 @@ static bool goes_by_steps(const struct tick *t)
 {
     return (phase_facts[t->r->stored.phase] & (F_WAITING | F_ANALYSING)) && !t->s->skip_analysis &&
            t->r->command != COMMAND_PROMOTE && !starts_revert(t) &&
-           !(t->r->company.weight == WEIGHT_TOTAL &&
-             (memory(t)->carries || memory(t)->primary_lost));
+           !(t->r->membership.weight == WEIGHT_TOTAL &&
+             (memory(t)->stands_in || memory(t)->primary_lost));
 }
 
 /*
@@ -60,7 +60,7 @@ static bool goes_by_steps(const struct tick *t)
 static void note_steps(struct tick *t)
 {
     const struct status *stored = &t->r->stored;
-    struct company *c = &t->r->company;
+    struct membership *c = &t->r->membership;
     bool by_steps = stored->phase < PHASE_COUNT && goes_by_steps(t);
     int32_t weight = c->weight;
 
@@ -79,10 +79,10 @@ static void note_steps(struct tick *t)
 }
 
 /* A member that was allowed to move but is still at its step, as after mirroring, delays nobody. */
-void company_end_tick(struct tick *t)
+void membership_end_tick(struct tick *t)
 {
     const struct status *stored = &t->r->stored;
-    struct company *c = &t->r->company;
+    struct membership *c = &t->r->membership;
     bool analysing = stored->phase == PHASE_PROGRESSING || stored->phase == PHASE_WAITING_PROMOTION;
     int32_t weight = deviates(t->s, TELL_FIRST) ? t->r->routed / 2 : stored->canary_weight;
     uint16_t step = 0;
@@ -91,13 +91,13 @@ void company_end_tick(struct tick *t)
     if (c->in_group)
         note_steps(t);
     if (analysing && c->in_group &&
-        (c->stage == STAGE_PASSED || (has(t, F_MEND) && c->stage != STAGE_CHECKING)))
+        (c->state == MEMBER_PASSED || (has(t, F_MEND) && c->state != MEMBER_CHECKING)))
         return; /* a correction that moved users has already reset the stage */
     if (analysing && c->in_group)
         step = memory(t)->ready_with_group ? STEP_PROMOTION : steps_taken(t, stored, weight);
-    if (c->stage != STAGE_MOVING && step > c->step)
+    if (c->state != MEMBER_MOVING && step > c->step)
         step = c->step; /* after a crash the routes may have less than the status says */
-    if (!analysing || c->stage != STAGE_MOVING || step != c->step)
-        c->stage = STAGE_CHECKING;
+    if (!analysing || c->state != MEMBER_MOVING || step != c->step)
+        c->state = MEMBER_CHECKING;
     c->step = step;
 }

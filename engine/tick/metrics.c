@@ -20,7 +20,7 @@ static void prepare_query_at_cursor(struct tick *t)
 {
     struct ask *q = prepare(t, ASK_METRIC);
 
-    note_obstacle(t, FOR_METRICS);
+    note_blocker(t, FOR_METRICS);
     q->index = (uint16_t)(t->r->cursor / QUERY_KINDS);
     q->metric = (uint8_t)query_at_cursor(t);
 }
@@ -320,7 +320,7 @@ flow_t check_metrics(struct tick *t)
 
     RESUMABLE(t) {
         if (spec_has_own_metrics_server(t->s)) {
-            note_obstacle(t, FOR_NOTHING);
+            note_blocker(t, FOR_NOTHING);
             ASK(ASK_METRICS_OPEN);
             if (failed(t)) {
                 with_text(

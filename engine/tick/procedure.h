@@ -29,7 +29,7 @@
 typedef int flow_t;
 enum {
     NEXT,  /* it is done, and the tick goes on */
-    END,   /* the tick ends here; only the guard follows */
+    END,   /* the tick ends here; only the wrap-up follows */
     ASKED, /* it waits for an answer */
 };
 

@@ -19,7 +19,7 @@ static bool users_must_leave_primary(const struct tick *t)
     const struct rollout *r = t->r;
 
     return r->recreates && deviates(t->s, CAPACITY_FIRST) && has_routes(t) && !r->primary_is_new &&
-           (r->canary < WEIGHT_TOTAL || (r->match && !memory(t)->carries));
+           (r->canary < WEIGHT_TOTAL || (r->match && !memory(t)->stands_in));
 }
 
 static flow_t copy_to_primary(struct tick *t)
@@ -28,14 +28,14 @@ static flow_t copy_to_primary(struct tick *t)
 
     RESUMABLE(t) {
         keep_promotion_due(t);
-        if (promotion_needs_mark(t)) {
+        if (must_store_promotion_due(t)) {
             prepare_save(t, SAVE_MEMORY)->memory.promotion_due = true;
             MUST(ASK_SAVE);
         }
         if (users_must_leave_primary(t))
             CALL(move_all_to_canary(t, USERS_MAKE_WAY));
         event(t, EVENT_COPY);
-        note_obstacle(t, FOR_NOTHING);
+        note_blocker(t, FOR_NOTHING);
         ASK(ASK_PROMOTE);
         if (failed(t)) {
             (void)end_with_error(t);
@@ -46,7 +46,7 @@ static flow_t copy_to_primary(struct tick *t)
         if (users_must_leave_primary(t)) {
             r->canary = WEIGHT_TOTAL;
             if (r->match) /* so that the route keeps taking those who do not match */
-                memory(t)->carries = true;
+                memory(t)->stands_in = true;
         }
     }
     return NEXT;
@@ -57,7 +57,7 @@ struct save *prepare_phase_and_weight(struct tick *t, enum phase phase)
 {
     const struct rollout *r = t->r;
     struct save *save = prepare_phase(t, phase);
-    bool stands_in = r->recreates && memory(t)->carries;
+    bool stands_in = r->recreates && memory(t)->stands_in;
 
     save->weight = (has_weights(t) && !r->match) || stands_in ? r->canary : r->status.canary_weight;
     return save;
@@ -68,7 +68,7 @@ flow_t store_promotion(struct tick *t)
     RESUMABLE(t) {
         if (deviates(t->s, ONLY_FORWARD)) /* a rollback that had begun is called off */
             memory(t)->rolling_back = memory(t)->failure_alerted = memory(t)->group_failed = false;
-        note_obstacle(t, FOR_NOTHING);
+        note_blocker(t, FOR_NOTHING);
         prepare_phase_and_weight(t, PHASE_PROMOTING);
         end_pause(t);
         MUST(ASK_SAVE);
@@ -83,7 +83,7 @@ flow_t promote(struct tick *t)
 {
     RESUMABLE(t) {
         CALL(wait_for_others(t, ADVANCE_PROMOTION));
-        if (t->s->skip_analysis && promotion_needs_mark(t))
+        if (t->s->skip_analysis && must_store_promotion_due(t))
             RETURN(promote_unanalysed(t));
         CALL(copy_to_primary(t));
         CALL(store_promotion(t));
@@ -166,7 +166,7 @@ static flow_t route_promotion_step(struct tick *t)
         if (failed(t)) {
             report_error(t);
             /* If the set-up was refused too, only the way back to the primary is left. */
-            if (has(t, F_GUARDING) && r->next_canary > 0)
+            if (has(t, F_WRAPPING_UP) && r->next_canary > 0)
                 CALL(evacuate_canary(t));
             return END;
         }
@@ -222,10 +222,10 @@ static flow_t succeed_unanalysed(struct tick *t)
 {
     RESUMABLE(t) {
         if (t->s->has_autoscaler) {
-            note_obstacle(t, FOR_OBJECTS);
+            note_blocker(t, FOR_OBJECTS);
             MUST(ASK_SCALER_PRIMARY);
         }
-        note_obstacle(t, FOR_NOTHING);
+        note_blocker(t, FOR_NOTHING);
         CALL(succeed(t));
     }
     return END;
@@ -248,7 +248,7 @@ static flow_t promote_unanalysed(struct tick *t)
 static flow_t finish_unanalysed(struct tick *t)
 {
     RESUMABLE(t) {
-        note_obstacle(t, FOR_NOTHING);
+        note_blocker(t, FOR_NOTHING);
         CALL(move_users(t, USERS_RETURN, 0));
         if (skips_blindly(t))
             RETURN(promote_unanalysed(t));

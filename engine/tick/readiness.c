@@ -56,7 +56,7 @@ static bool goes_on_without_primary(const struct tick *t)
 flow_t wait_for_primary(struct tick *t)
 {
     RESUMABLE(t) {
-        note_obstacle(t, FOR_PRIMARY);
+        note_blocker(t, FOR_PRIMARY);
         ASK(ASK_PRIMARY_READY);
         note_primary(t);
         if (!failed(t) || (t->s->skip_analysis && !has(t, F_PROMOTING | F_FINALISING)))
@@ -172,7 +172,7 @@ static flow_t scale_up_again(struct tick *t)
 flow_t wait_for_canary(struct tick *t)
 {
     RESUMABLE(t) {
-        note_obstacle(t, FOR_CANARY);
+        note_blocker(t, FOR_CANARY);
         ASK(ASK_CANARY_READY);
         t->r->recreates = t->a->recreates;
         t->r->old_errors = t->a->old_errors;

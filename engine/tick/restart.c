@@ -14,7 +14,7 @@ static void prepare_restart(struct tick *t)
         forget_release(t);
     /* The new revision has not earned this share, so it starts over when the primary is back. */
     if (!primary_may_serve(t) && pace_has_weights(t->s) && deviates(t->s, USERS_FOLLOW_PODS))
-        memory(t)->carries = true;
+        memory(t)->stands_in = true;
     prepare_sync(t, PHASE_PROGRESSING, primary_may_serve(t) ? 0 : t->r->canary, 0, 0)->begins =
         true;
     keep_due_until_stored(t, was_due);
@@ -46,7 +46,7 @@ static flow_t restart(struct tick *t)
         if (has(t, F_REACT))
             RETURN(take_users_from_pushed_version(t));
         event(t, EVENT_RESTART);
-        note_obstacle(t, FOR_NOTHING);
+        note_blocker(t, FOR_NOTHING);
         if (primary_may_serve(t)) {
             CALL(try_routes(t, USERS_RETURN, WEIGHT_TOTAL, 0, false));
             if (failed(t))
@@ -56,7 +56,7 @@ static flow_t restart(struct tick *t)
         MUST(ASK_SAVE);
         t->r->primary_is_new = false;        /* the primary was compared with the old revision */
         if (t->r->primary_pods == PODS_NONE) /* its users cannot wait for the next tick */
-            RETURN(carry_if_canary_serves(t));
+            RETURN(stand_in_if_canary_serves(t));
         CALL(replace_stale_pods(t));
     }
     return END;
@@ -100,7 +100,7 @@ static bool primary_has_other_configs(const struct tick *t)
 flow_t cancel_release(struct tick *t)
 {
     RESUMABLE(t) {
-        note_obstacle(t, FOR_PRIMARY);
+        note_blocker(t, FOR_PRIMARY);
         prepare(t, ASK_PRIMARY_READY)->flag = true;
         ASK(ASK_PRIMARY_READY);
         if (t->a->promoted) /* the version was copied to the primary, and only the save was lost */
@@ -113,7 +113,7 @@ flow_t cancel_release(struct tick *t)
         event(t, EVENT_REVERTED);
         CALL(move_users(t, USERS_LEAVE, 0));
         CALL(stop_canary(t));
-        prepare_end(t, PHASE_SUCCEEDED, 0)->record = RECORD_PROMOTED;
+        prepare_end(t, PHASE_SUCCEEDED, 0)->revision = REVISION_PROMOTED;
         MUST(ASK_SAVE);
         end_command(t);
         gauge_status(t, PHASE_SUCCEEDED);
@@ -139,7 +139,7 @@ static bool weight_was_lowered(const struct tick *t)
 {
     const struct rollout *r = t->r;
     bool by_steps = has_weights(t) && !t->s->skip_analysis && !pace_is_watching(t->s, &r->status);
-    bool stands_in = !r->primary_ready || (memory(t)->carries || memory(t)->primary_lost);
+    bool stands_in = !r->primary_ready || (memory(t)->stands_in || memory(t)->primary_lost);
 
     return deviates(t->s, EDITS_RELEASE_NOTHING) && !PLANTED(PROMOTE_LOWERED) && by_steps &&
            !has(t, F_COMMAND) && !stands_in && r->canary > 0 && !is_reachable(t->s, r->canary) &&
@@ -151,8 +151,8 @@ flow_t store_start_over(struct tick *t)
 {
     RESUMABLE(t) {
         reset_unjudged(t);
-        prepare_sync(t, PHASE_PROGRESSING, 0, t->r->status.failed_checks, 0)->record =
-            RECORD_APPLIED;
+        prepare_sync(t, PHASE_PROGRESSING, 0, t->r->status.failed_checks, 0)->revision =
+            REVISION_APPLIED;
         MUST(ASK_SAVE);
     }
     return END;

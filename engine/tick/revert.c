@@ -10,7 +10,7 @@
 /* A limit on rollouts needs the versions too, because a revert gets the first turn. */
 static bool keeps_versions(const struct tick *t)
 {
-    return t->s->quick_revert_ms > 0 || t->r->company.takes_turns;
+    return t->s->quick_revert_ms > 0 || t->r->membership.takes_turns;
 }
 
 /* The version's place in the stack, or VERSIONS_MAX. */

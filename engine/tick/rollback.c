@@ -21,7 +21,7 @@ flow_t ask_rollback_hooks(struct tick *t)
     RESUMABLE(t) {
         EACH_HOOK(HOOK_ROLLBACK, t->r->status.phase) {
             ASK(ASK_HOOK);
-            t->r->duties &= (uint8_t)~DUTY_SWITCH;
+            t->r->pending &= (uint8_t)~PENDING_SWITCH;
             if (!failed(t)) {
                 hook_event(t, EVENT_RBH_YES);
                 event(t, EVENT_RB_MANUAL);
@@ -64,12 +64,12 @@ static void prepare_failure(struct tick *t, int32_t weight, bool primary_is_lost
         enter_stage(t, RELEASE_PROMOTION_LATE);
     save = prepare_end(t, PHASE_FAILED, weight);
     save->memory.primary_lost = primary_is_lost && memory(t)->primary_lost;
-    save->memory.carries = primary_is_lost && memory(t)->carries;
+    save->memory.stands_in = primary_is_lost && memory(t)->stands_in;
     save->memory.unmeasured = tries_again;
     save->memory.aborted = person_aborts(t) && deviates(t->s, KEEP_WORD);
     mark_group_failed(t, save);
     if (deviates(t->s, KEEP_REVISION) && has(t, F_ANALYSING | F_PROMOTING | F_FINALISING))
-        save->record = RECORD_APPLIED;
+        save->revision = REVISION_APPLIED;
 }
 
 static flow_t store_failure(struct tick *t, int32_t weight, bool primary_is_lost)
@@ -128,7 +128,7 @@ flow_t fail_to_canary(struct tick *t)
                 RETURN(fail_to_primary(t));
         }
         if (takes_over && t->r->primary_pods == PODS_NONE)
-            memory(t)->carries = true;
+            memory(t)->stands_in = true;
         if (takes_over && !primary_keeps_users(t))
             CALL(move_users(t, USERS_FLEE, WEIGHT_TOTAL));
         if (remembers_lost_primary(t))

@@ -55,7 +55,7 @@ static flow_t route_is_refused(struct tick *t)
 flow_t read_routes(struct tick *t)
 {
     RESUMABLE(t) {
-        note_obstacle(t, FOR_ROUTES);
+        note_blocker(t, FOR_ROUTES);
         ASK(ASK_ROUTES_GET);
         if (failed(t) && t->a->outcome != OUTCOME_FAILED)
             return end_with_error(t);
@@ -139,7 +139,7 @@ static flow_t put_move_off(struct tick *t)
         with_text(t, event(t, EVENT_RB_DEADLINE));
         with_text(t, alert(t, ALERT_DEADLINE));
         memory(t)->rolling_back = true;
-        r->duties |= DUTY_MEMORY;
+        r->pending |= PENDING_MEMORY;
     }
     return END;
 }

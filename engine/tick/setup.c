@@ -136,7 +136,7 @@ flow_t set_up(struct tick *t)
     const bool users_first = deviates(s, CAPACITY_FIRST); /* they leave before the target stops */
 
     RESUMABLE(t) {
-        note_obstacle(t, FOR_OBJECTS);
+        note_blocker(t, FOR_OBJECTS);
         ASK(ASK_SERVICES);
         if (failed(t))
             return release_has_lost_target(t) ? NEXT : end_with_error(t);

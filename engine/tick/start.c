@@ -18,7 +18,7 @@ void forget_release(struct tick *t)
         .retrying = m->retrying,
         .stale_pods = m->stale_pods && has(t, F_ANALYSING),
         .unmeasured = m->unmeasured && m->retrying && r->target == r->status.applied,
-        .carries = m->carries && r->canary > 0 && !r->primary_ready,
+        .stands_in = m->stands_in && r->canary > 0 && !r->primary_ready,
     };
     r->failed_unsaved = 0;
     r->forgave = false;
@@ -97,7 +97,7 @@ static flow_t scale_canary_up(struct tick *t)
 static void prepare_start(struct tick *t)
 {
     bool keeps_users = (deviates(t->s, SAFE_ROLLBACK) && memory(t)->primary_lost) ||
-                       (memory(t)->carries && !t->r->primary_ready);
+                       (memory(t)->stands_in && !t->r->primary_ready);
 
     forget_release(t);
     prepare_sync(t, PHASE_PROGRESSING, keeps_users ? t->r->canary : 0, 0, 0)->begins = true;

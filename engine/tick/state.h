@@ -92,14 +92,14 @@ static inline void note_wait(struct tick *t, enum release_wait wait)
 }
 
 /* The same for what comes before the check, and so prevents it. */
-static inline void note_obstacle(struct tick *t, enum release_wait wait)
+static inline void note_blocker(struct tick *t, enum release_wait wait)
 {
     /* A rollback for lack of requests keeps its reason, even if it needs several ticks. */
-    bool settled = t->r->obstacle == FOR_REQUESTS && memory(t)->rolling_back;
+    bool settled = t->r->blocker == FOR_REQUESTS && memory(t)->rolling_back;
 
     note_wait(t, wait);
     if (has(t, F_COUNTED) && !settled)
-        t->r->obstacle = (uint8_t)wait;
+        t->r->blocker = (uint8_t)wait;
 }
 
 /* The next save of the status stores this stage. */
@@ -129,7 +129,7 @@ static inline bool prepare_hook(struct tick *t, enum hook_type type, enum phase 
     if (t->r->cursor >= an->hook_count)
         return false;
     if (!has(t, F_ENDED))
-        note_obstacle(t, FOR_NOTHING);
+        note_blocker(t, FOR_NOTHING);
     q = prepare(t, ASK_HOOK);
     q->index = (uint16_t)t->r->cursor;
     q->phase = (uint8_t)payload;

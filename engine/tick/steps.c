@@ -235,7 +235,7 @@ flow_t advance(struct tick *t)
             fall_back_to_blue_green(t);
         note_wait(t, FOR_NOTHING);
         if (t->r->canary_overdue)
-            note_obstacle(t, FOR_MISSING_PODS); /* passed checks do not extend this deadline */
+            note_blocker(t, FOR_MISSING_PODS); /* passed checks do not extend this deadline */
         else
             reset_unjudged(t);
         if (!PLANTED(ADD_UNREAD_UP))

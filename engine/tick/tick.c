@@ -1,6 +1,6 @@
 /*
- * One tick, from top to bottom. Each call may end it. The guard follows however it ends (guard.c).
- * docs/engine/semantics.md has the exact rules, and the comments name its gates.
+ * One tick, from top to bottom. Each call may end it. The wrap-up follows however it ends
+ * (wrap_up.c). docs/engine/semantics.md has the exact rules, and the comments name its gates.
  */
 #include "engine/tick/tick.h"
 
@@ -15,7 +15,7 @@ static flow_t analyse(struct tick *t)
 {
     RESUMABLE(t) {
         /* A promote that has had to wait for a regular tick asks the rollback hooks first. */
-        if (!person_promotes(t) || (t->r->duties & DUTY_SWITCH))
+        if (!person_promotes(t) || (t->r->pending & PENDING_SWITCH))
             CALL(ask_rollback_hooks(t)); /* G22 */
         if (person_promotes(t)) {
             event(t, EVENT_PROMOTED_NOW);
@@ -33,11 +33,11 @@ flow_t run_tick(struct tick *t)
 {
     RESUMABLE(t) {
         CALL(load_status(t)); /* G01 */
-        take_duties(t);
+        set_pending_work(t);
         keep_wait_in_place(t);
         if (has(t, F_MEND))
             RETURN(mend(t));
-        if (t->r->company.in_group)
+        if (t->r->membership.in_group)
             CALL(follow_group(t)); /* G30 */
         if (has(t, F_ANALYSING))
             CALL(end_if_unjudged(t));
@@ -61,7 +61,7 @@ flow_t run_tick(struct tick *t)
 
         gauge_status(t, (enum phase)t->r->status.phase);
         if (has(t, F_ANALYSING)) { /* G19 */
-            note_obstacle(t, FOR_NOTHING);
+            note_blocker(t, FOR_NOTHING);
             CALL(restart_if_pushed(t));
             CALL(t->r->reverted ? cancel_release(t) : restart_if_lowered(t));
         }

@@ -139,7 +139,7 @@ flow_t return_users_to_primary(struct tick *t);
 /* Move users if the pods require it. t->a answers ASK_CANARY_READY. */
 flow_t follow_pods(struct tick *t);
 /* Give all users to the canary, if it has pods and the primary has none. Ends the tick. */
-flow_t carry_if_canary_serves(struct tick *t);
+flow_t stand_in_if_canary_serves(struct tick *t);
 /* Give all users to the canary. */
 flow_t move_all_to_canary(struct tick *t, enum user_move why);
 /* Take all users from a canary that cannot serve them. Ends the tick. */
@@ -271,7 +271,7 @@ struct save *prepare_phase_and_weight(struct tick *t, enum phase phase);
 /* ---- forward.c: once the primary has the version, there is no way back ---- */
 
 /* Does the status fail to show that the promotion is due? Then a save must say so first. */
-bool promotion_needs_mark(const struct tick *t);
+bool must_store_promotion_due(const struct tick *t);
 /* Was the version copied to the primary after its last check, with only the save lost? */
 bool promotion_has_begun(const struct tick *t);
 /* Has this tick seen that the copy was made, although the status does not say so? */
@@ -311,14 +311,14 @@ void end_command(struct tick *t);
 /* `result` is PHASE_SUCCEEDED or PHASE_FAILED. */
 flow_t call_post_rollout_hooks(struct tick *t, enum phase result);
 
-/* ---- guard.c: what a tick must do even if it ends early ---- */
+/* ---- wrap_up.c: what a tick must do even if it ends early ---- */
 
-/* Set the duties of this tick, once the status is read. */
-void take_duties(struct tick *t);
-/* Drop the duties that the last answer has fulfilled or made unsafe. */
-void update_duties(struct tick *t);
-/* Do the duties that are still open. */
-flow_t guard(struct tick *t);
+/* Set the pending work of this tick, once the status is read. */
+void set_pending_work(struct tick *t);
+/* Drop the work that the last answer has done or made unsafe. */
+void update_pending_work(struct tick *t);
+/* Do the work that is still pending. */
+flow_t wrap_up(struct tick *t);
 
 /* ---- group.c: groups and turns ---- */
 
@@ -353,10 +353,10 @@ void mark_group_failed(const struct tick *t, struct save *end);
 
 /* How many steps has a release taken when it has this status and weight? */
 uint16_t steps_taken(const struct tick *t, const struct status *status, int32_t weight);
-void company_load(struct rollout *r);
+void membership_load(struct rollout *r);
 /* Note a member's weight from an answer about its routes. */
-void company_follow_routes(struct rollout *r, const struct answer *a);
-void company_end_tick(struct tick *t);
+void membership_follow_routes(struct rollout *r, const struct answer *a);
+void membership_end_tick(struct tick *t);
 
 /* ---- finalizer.c ---- */
 

@@ -25,7 +25,7 @@ static void count_tick(struct tick *t)
 void reset_unjudged(struct tick *t)
 {
     t->r->release.unjudged = 0;
-    t->r->obstacle = FOR_NOTHING;
+    t->r->blocker = FOR_NOTHING;
     t->r->facts &= ~(uint32_t)F_COUNTED;
 }
 
@@ -55,7 +55,7 @@ bool count_is_to_be_stored(const struct tick *t)
 /* A tick that gives the watch its users back makes no check, so one more tick may follow it. */
 static bool time_is_up(const struct tick *t)
 {
-    bool one_more = t->r->obstacle == FOR_WATCH_USERS;
+    bool one_more = t->r->blocker == FOR_WATCH_USERS;
 
     return t->r->release.unjudged >= spec_unjudged_checks(t->s) + one_more &&
            !PLANTED(FORGET_UNJUDGED);
@@ -71,7 +71,7 @@ static bool is_decided_otherwise(const struct tick *t)
            memory(t)->rolling_back || has(t, F_COMMAND_ONLY);
 }
 
-static const char *obstacle_text(const struct tick *t)
+static const char *blocker_text(const struct tick *t)
 {
     static const char *const texts[] = {
         [FOR_OBJECTS] = "its objects could not be written",
@@ -81,19 +81,19 @@ static const char *obstacle_text(const struct tick *t)
         [FOR_METRICS] = "its metrics did not say enough",
         [FOR_REQUESTS] = "its metrics did not say enough",
     };
-    uint8_t obstacle = t->r->obstacle;
+    uint8_t blocker = t->r->blocker;
 
     if (has(t, F_UNCHECKED))
         return "its spec could not be run";
-    if (obstacle < sizeof texts / sizeof *texts && texts[obstacle])
-        return texts[obstacle];
+    if (blocker < sizeof texts / sizeof *texts && texts[blocker])
+        return texts[blocker];
     return "earlier Events say what was missing";
 }
 
 static void fill_unjudged(const struct tick *t, struct note *n)
 {
     n->x = (double)(t->r->release.unjudged * t->s->analysis.interval_ms);
-    n->text = obstacle_text(t);
+    n->text = blocker_text(t);
     n->text_len = (uint32_t)strlen(n->text);
 }
 
@@ -105,7 +105,7 @@ static void fill_missing_pods(struct note *n)
 
 static void tell_time_is_up(struct tick *t)
 {
-    if (t->r->obstacle == FOR_MISSING_PODS) {
+    if (t->r->blocker == FOR_MISSING_PODS) {
         fill_missing_pods(event(t, EVENT_RB_DEADLINE));
         fill_missing_pods(alert(t, ALERT_DEADLINE));
     } else {
@@ -116,7 +116,7 @@ static void tell_time_is_up(struct tick *t)
 
 bool lacks_requests(const struct tick *t)
 {
-    return t->r->obstacle == FOR_REQUESTS && time_is_up(t);
+    return t->r->blocker == FOR_REQUESTS && time_is_up(t);
 }
 
 /*
@@ -125,7 +125,7 @@ bool lacks_requests(const struct tick *t)
  */
 static bool ends_by_this_deadline(const struct tick *t)
 {
-    if (t->r->obstacle == FOR_REQUESTS || t->r->obstacle == FOR_MISSING_PODS)
+    if (t->r->blocker == FOR_REQUESTS || t->r->blocker == FOR_MISSING_PODS)
         return true;
     if (t->s->in_place && memory(t)->worker_waits) /* its pods have users at weight 0 */
         return true;

@@ -30,7 +30,7 @@ flow_t source_is_unread(struct tick *t)
 static bool has_fallen_silent(const struct tick *t)
 {
     return (t->r->gaps & GAP_SILENT) && t->r->release.unjudged >= 2 && t->r->primary_ready &&
-           !memory(t)->carries;
+           !memory(t)->stands_in;
 }
 
 /*
@@ -64,7 +64,7 @@ flow_t end_incomplete_check(struct tick *t)
         t->r->gaps = 0;
         note_wait(t, unread ? FOR_METRICS : FOR_REQUESTS);
         if (!unread && deviates(t->s, UNKNOWN_CHECKS))
-            note_obstacle(t, FOR_REQUESTS);
+            note_blocker(t, FOR_REQUESTS);
         if (!unread)
             return END;
         if (memory(t)->unread_checks == 0)
@@ -81,7 +81,7 @@ flow_t end_incomplete_check(struct tick *t)
 void forget_unread_checks(struct tick *t)
 {
     if (memory(t)->unread_checks > 0 && has(t, F_KEEP_COUNT))
-        t->r->duties |= DUTY_MEMORY;
+        t->r->pending |= PENDING_MEMORY;
     memory(t)->unread_checks = 0;
 }
 

@@ -25,13 +25,13 @@ static bool primary_can_take(const struct tick *t)
  * Must all users move to the canary because the primary has no pods? Weight 100 does not show that
  * they have, because an A/B test gives that weight to matching requests only.
  */
-static bool canary_must_carry(const struct tick *t)
+static bool canary_must_stand_in(const struct tick *t)
 {
     if (t->s->in_place)
         return false; /* its pods are in the Service, so they have those users already */
     return has_routes(t) && canary_pods(t) == PODS_SOME && t->r->primary_pods == PODS_NONE &&
            (t->r->canary < WEIGHT_TOTAL ||
-            (!rollout_carries(t->r) && (t->r->match || has(t, F_ANALYSING))));
+            (!rollout_stands_in(t->r) && (t->r->match || has(t, F_ANALYSING))));
 }
 
 /*
@@ -40,7 +40,7 @@ static bool canary_must_carry(const struct tick *t)
  */
 bool may_advance(const struct tick *t)
 {
-    return !t->r->canary_short && !(memory(t)->carries && !t->r->primary_late);
+    return !t->r->canary_short && !(memory(t)->stands_in && !t->r->primary_late);
 }
 
 bool skips_steps(const struct tick *t)
@@ -52,7 +52,7 @@ bool skips_steps_at(const struct tick *t, int32_t weight)
 {
     return deviates(t->s, USERS_FOLLOW_PODS) && weight == WEIGHT_TOTAL &&
            t->r->status.phase == PHASE_PROGRESSING &&
-           (memory(t)->carries || memory(t)->primary_lost);
+           (memory(t)->stands_in || memory(t)->primary_lost);
 }
 
 /* After a failed promotion both sides run the same version, and only the canary has worked. */
@@ -75,11 +75,11 @@ static bool users_moved_in_promotion(struct tick *t)
 static void prepare_evacuated(struct tick *t, bool fails_check)
 {
     const struct status *st = &t->r->status;
-    bool carried = memory(t)->carries;
+    bool carried = memory(t)->stands_in;
     /* A watch that has lost its users without a verdict begins at the first iteration. */
     bool keeps_count = st->iterations > 0 && (fails_check || carried || !is_watching(t));
 
-    memory(t)->carries = false;
+    memory(t)->stands_in = false;
     if (has(t, F_PROMOTING | F_FINALISING)) {
         prepare_weight(t, 0);
         return;
@@ -90,7 +90,7 @@ static void prepare_evacuated(struct tick *t, bool fails_check)
         fail_watch(t);
     prepare_sync(t, PHASE_PROGRESSING, 0, st->failed_checks + fails_check,
                  keeps_count ? st->iterations : 0)
-        ->record = RECORD_APPLIED;
+        ->revision = REVISION_APPLIED;
     keep_carrying_until_stored(t, carried);
 }
 
@@ -104,7 +104,7 @@ static flow_t evacuate(struct tick *t, bool fails_check)
             RETURN(store_promotion(t));
         if (has(t, F_ANALYSING))
             note_failed_pods(t);
-        prepare_evacuated(t, fails_check && !memory(t)->carries);
+        prepare_evacuated(t, fails_check && !memory(t)->stands_in);
         MUST(ASK_SAVE);
     }
     return END;
@@ -133,25 +133,25 @@ flow_t move_all_to_canary(struct tick *t, enum user_move why)
 }
 
 /* Let the canary serve in place of a primary that has no pods. */
-static flow_t carry(struct tick *t)
+static flow_t stand_in(struct tick *t)
 {
     RESUMABLE(t) {
-        CALL(move_all_to_canary(t, USERS_CARRIED));
+        CALL(move_all_to_canary(t, USERS_STAND_IN));
         if (users_moved_in_promotion(t))
             RETURN(store_promotion(t));
-        memory(t)->carries = true;
+        memory(t)->stands_in = true;
         prepare_weight(t, WEIGHT_TOTAL);
         MUST(ASK_SAVE);
     }
     return END;
 }
 
-flow_t carry_if_canary_serves(struct tick *t)
+flow_t stand_in_if_canary_serves(struct tick *t)
 {
     RESUMABLE(t) {
         ASK(ASK_CANARY_READY);
-        if (canary_must_carry(t))
-            CALL(carry(t));
+        if (canary_must_stand_in(t))
+            CALL(stand_in(t));
     }
     return END;
 }
@@ -167,12 +167,12 @@ static bool primary_has_relieved_canary(const struct tick *t)
 static flow_t accept_routes(struct tick *t)
 {
     struct rollout *r = t->r;
-    const bool carried = memory(t)->carries;
+    const bool carried = memory(t)->stands_in;
 
     RESUMABLE(t) {
         if (r->canary == r->status.canary_weight)
             return END;
-        memory(t)->carries = false;
+        memory(t)->stands_in = false;
         if (!primary_has_relieved_canary(t)) {
             prepare_weight(t, r->canary);
             keep_carrying_until_stored(t, carried);
@@ -228,7 +228,7 @@ static bool share_was_raised(const struct tick *t)
     if (r->status.phase == PHASE_WAITING_PROMOTION && stored == 0)
         return false; /* Flagger's status has no weight in this phase */
     if (r->iterations > 0 && r->match)
-        return r->status.iterations == 0 && (has(t, F_GUARDING) || r->canary < WEIGHT_TOTAL);
+        return r->status.iterations == 0 && (has(t, F_WRAPPING_UP) || r->canary < WEIGHT_TOTAL);
     if (r->iterations > 0)
         return r->status.iterations < r->iterations;
     return has(t, F_MEND) || r->canary > stored + spec_next_step(t->s, stored);
@@ -245,8 +245,8 @@ static flow_t leave_empty_side(struct tick *t)
                 event(t, EVENT_CRASHED)->subject = t->a->subject;
             RETURN(evacuate(t, true));
         }
-        if (canary_must_carry(t))
-            RETURN(carry(t));
+        if (canary_must_stand_in(t))
+            RETURN(stand_in(t));
     }
     return NEXT;
 }
@@ -280,12 +280,12 @@ static flow_t follow_pods_in_analysis(struct tick *t)
             !reacts_to_crash(t)) /* the Event of a crash says more */
             report_error(t);
         CALL(leave_empty_side(t));
-        if (memory(t)->carries && r->primary_ready)
+        if (memory(t)->stands_in && r->primary_ready)
             RETURN(evacuate_canary(t)); /* the primary is back: begin at the first step */
         if (watch_has_lost_users(t) && r->primary_pods == PODS_SOME)
             RETURN(start_watch_over(t));
         CALL(judge_crashes(t));
-        if (has(t, F_GUARDING) && r->canary < r->status.canary_weight && !watch_lacks_users(t))
+        if (has(t, F_WRAPPING_UP) && r->canary < r->status.canary_weight && !watch_lacks_users(t))
             RETURN(accept_routes(t)); /* somebody has moved users to the primary */
         if (r->reverted && !failed(t))
             reset_unjudged(t); /* all pods of the canary run the promoted version again */
@@ -301,14 +301,14 @@ static flow_t keep_users_unless(struct tick *t, bool pushed)
         if (has(t, F_STARTING) && t->r->primary_pods == PODS_NONE) {
             if (pushed)
                 RETURN(accept_routes(t));
-            RETURN(carry(t));
+            RETURN(stand_in(t));
         }
         if (has(t, F_STARTING)) {
             if (pushed)
                 RETURN(correct_routes(t));
             RETURN(accept_routes(t));
         }
-        if (t->r->primary_late && !has(t, F_GUARDING)) {
+        if (t->r->primary_late && !has(t, F_WRAPPING_UP)) {
             if (pushed)
                 RETURN(fail_to_primary(t));
             RETURN(fail_to_canary(t));
@@ -384,11 +384,11 @@ static flow_t follow_pods_at_rest(struct tick *t)
         /* If neither side serves, only the primary will get pods again. */
         if (r->canary > 0 && canary_pods(t) == PODS_NONE && !memory(t)->primary_lost)
             RETURN(correct_routes(t));
-        if (canary_must_carry(t) &&
+        if (canary_must_stand_in(t) &&
             (r->status.canary_weight == WEIGHT_TOTAL || (has(t, F_UNCHANGED) && !has(t, F_FAILED))))
-            RETURN(carry(t));
+            RETURN(stand_in(t));
         /* The tick may not have compared the target, as during a pause. */
-        if (canary_must_carry(t) && !has(t, F_UNCHANGED) && status_names_promoted(t))
+        if (canary_must_stand_in(t) && !has(t, F_UNCHANGED) && status_names_promoted(t))
             RETURN(keep_users_unless_pushed(t));
         CALL(accept_routes(t));
     }

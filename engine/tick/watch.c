@@ -5,7 +5,7 @@
 /* A canary that stands in for the primary has all users too, but nowhere to send them back to. */
 bool is_watching(const struct tick *t)
 {
-    bool stands_in = memory(t)->carries || (memory(t)->primary_lost && !t->r->primary_ready);
+    bool stands_in = memory(t)->stands_in || (memory(t)->primary_lost && !t->r->primary_ready);
 
     return pace_is_watching(t->s, &t->r->status) && !stands_in;
 }
@@ -85,7 +85,7 @@ flow_t begin_watch(struct tick *t)
         enter_stage(t, RELEASE_WATCH_DUE);
         prepare_sync(t, PHASE_PROGRESSING, WEIGHT_TOTAL, t->r->status.failed_checks,
                      pace_watch_start(t->s))
-            ->record = RECORD_APPLIED;
+            ->revision = REVISION_APPLIED;
         MUST(ASK_SAVE);
         CALL(give_watch_its_users(t));
     }
@@ -118,7 +118,7 @@ flow_t give_watch_its_users(struct tick *t)
         if (pace_is_watching(t->s, &t->r->status)) /* an earlier tick has stored the watch */
             CALL(wait_for_others(t, ADVANCE_WATCH_USERS));
         CALL(move_all_to_canary(t, USERS_WATCH));
-        note_obstacle(t, FOR_WATCH_USERS);
+        note_blocker(t, FOR_WATCH_USERS);
         note_wait(t, FOR_NOTHING);
         if (t->r->stored.stage == RELEASE_WATCH_DUE) {
             enter_stage(t, RELEASE_WATCH);

@@ -55,7 +55,7 @@ static struct answer answer_to(const struct policy_walker *w, const struct spec 
 /* The others are always a little behind, and call a member when they have caught up. */
 static bool is_held(const struct rollout *r, const struct ask *ask, enum tick_kind kind)
 {
-    if (ask->kind != ASK_OTHERS || r->company.stage != STAGE_PASSED)
+    if (ask->kind != ASK_OTHERS || r->membership.state != MEMBER_PASSED)
         return false;
     return ask->index == QUESTION_MOVE || kind != TICK_GROUP;
 }
@@ -89,7 +89,7 @@ static void walk_tick(struct policy_walker *w, const struct spec *spec, enum tic
         .phase = status->phase,
         .failed_checks = status->failed_checks,
         .iterations = status->iterations,
-        .passed = w->rollout.company.stage == STAGE_PASSED,
+        .passed = w->rollout.membership.state == MEMBER_PASSED,
         .progress = fleet_progress(&member),
     };
     if (!starting && status->phase == PHASE_SUCCEEDED)
@@ -180,8 +180,8 @@ static void make_key(struct key *k, const struct policy_walker *w)
     k->canary = w->canary;
     k->memory = w->rollout.release.memory;
     k->unjudged = w->rollout.release.unjudged;
-    k->stage = w->rollout.company.stage;
-    k->step = w->rollout.company.step;
+    k->stage = w->rollout.membership.state;
+    k->step = w->rollout.membership.step;
     k->phase = s->phase;
     k->mirrored = w->mirrored;
     k->applied = s->applied;
@@ -398,7 +398,7 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
             metric->window_ms = 60000;
         metric_bounds(m, &metric->bounds);
         metric->can_be_out = metric->bounds.has_min || metric->bounds.has_max;
-        metric->judged = (judge_food(&m->judge) & (FOOD_COUNTS | FOOD_SAMPLES)) != 0;
+        metric->judged = (judge_inputs(&m->judge) & (INPUT_COUNTS | INPUT_SAMPLES)) != 0;
         metric->can_be_out = metric->can_be_out || metric->judged;
         p->compares = p->compares || metric->judged;
         few = few || m->judge.min_samples > 0 || m->judge.kind == JUDGE_MANN_WHITNEY;
@@ -474,7 +474,7 @@ int policy_make(struct policy *ret_policy, const struct spec *spec,
     memset(table.manual_steps, 0, sizeof table.manual_steps); /* approved at once */
     p.spec = &table;
     policy_walker_init(&b.walker);
-    b.walker.rollout.company.in_group = options->in_group;
+    b.walker.rollout.membership.in_group = options->in_group;
     rc = grow(&b);
     if (rc == 0)
         rc = intern(&b, &b.walker, &(struct policy_state){.phase = PHASE_INITIALIZED}, &index);

@@ -22,7 +22,7 @@ static uint32_t impossible_for(const struct spec *spec)
         if (hook_is_gate(&spec->analysis.hooks[i]))
             set &= ~EXCEPT(GATE);
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
-        if (judge_food(&spec->analysis.metrics[i].judge) != 0)
+        if (judge_inputs(&spec->analysis.metrics[i].judge) != 0)
             set &= ~EXCEPT(FEW_REQUESTS);
     return set | (spec->quick_revert_ms > 0 ? 0 : EXCEPT(QUICK_REVERT)) |
            (!spec_has_routes(spec) || spec->in_place ? EXCEPT(ROUTES) : 0) |

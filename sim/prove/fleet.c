@@ -106,7 +106,7 @@ static const char *breach_of_distance(const struct search *s, int who, bool was_
 {
     for (int i = 0; i < 2; i++)
         if (is_far_ahead(s, i) &&
-            (s->now.members[i].errand == ERRAND_NONE || (i == who && was_far_ahead)))
+            (s->now.members[i].request == REQUEST_NONE || (i == who && was_far_ahead)))
             return "a member can stay more than one step ahead of one that has fallen behind";
     return NULL;
 }
@@ -139,7 +139,7 @@ static void start_operator(struct search *s)
         struct prove_state *state = &c->states[i];
 
         rollout_load(&state->rollout, &state->world.stored, state->world.memory);
-        state->rollout.company.at_gate = false;
+        state->rollout.membership.at_gate = false;
         c->members[i].rollout = &state->rollout;
         c->members[i].space = s->grouped ? NULL : &c->space;
         fleet_add(&c->fleet, &c->members[i]);
@@ -178,7 +178,7 @@ static void add_state(struct search *s)
         memset(&m->node.key, 0, sizeof m->node.key);
         m->next_called = NULL;
         m->called = false;
-        m->errand = m->errand == ERRAND_START_OVER ? m->errand : 0;
+        m->request = m->request == REQUEST_START_OVER ? m->request : 0;
         m->call = 0;
         m->target = 0;
         m->has_new_configs = false;

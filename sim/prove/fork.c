@@ -15,7 +15,7 @@ static uint32_t quick_hash(const struct move *m)
 
     hash = hash_with(hash, (uint64_t)r->facts << 32 ^ release_memory_hash(&r->release.memory));
     hash = hash_with(hash, (uint64_t)r->cursor << 40 | (uint64_t)r->calls.lines[0] << 24 |
-                               (uint64_t)m->cause << 16 | (uint64_t)r->duties << 8 | m->mishaps);
+                               (uint64_t)m->cause << 16 | (uint64_t)r->pending << 8 | m->mishaps);
     for (uint32_t i = 0; i < m->spec->analysis.metric_count && i < JUDGED_METRICS_MAX; i++)
         hash = hash_with(hash, r->release.judges[i].history + r->release.judges[i].run);
     return hash_end(hash_with(hash, m->approved));

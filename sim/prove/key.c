@@ -42,7 +42,7 @@ static void forget_tick(struct rollout *r)
     memset(&r->stored, 0, sizeof r->stored);
     memset(&r->status, 0, sizeof r->status);
     memset(&r->saving, 0, sizeof r->saving);
-    r->ask_kind = r->primary_pods = r->duties = r->gaps = 0;
+    r->ask_kind = r->primary_pods = r->pending = r->gaps = 0;
     r->ask_id = r->facts = r->cursor = 0;
     r->iterations = r->primary = r->canary = r->next_primary = 0;
     r->mirrored = r->next_mirrored = r->observed = r->match = r->reverted = r->confirmed = false;
@@ -106,9 +106,9 @@ void key_forget_checks(struct prove_state *s, const struct spec *spec)
 
 static void forget_what_groups_read(struct prove_state *s)
 {
-    if (s->rollout.company.in_group)
+    if (s->rollout.membership.in_group)
         return;
-    s->rollout.company.weight = 0;
+    s->rollout.membership.weight = 0;
     if (s->world.stored.stage == RELEASE_STARTING)
         s->world.stored.stage = RELEASE_STEPS;
 }
@@ -169,7 +169,7 @@ void key_forget_evidence(struct prove_state *s, const struct spec *spec, uint32_
 /* An analysis only minds the primary's deadline while the canary serves in its place. */
 void key_forget_deadline(struct prove_state *s)
 {
-    if ((s->rollout.facts & F_ANALYSING) && !s->rollout.release.memory.carries)
+    if ((s->rollout.facts & F_ANALYSING) && !s->rollout.release.memory.stands_in)
         s->rollout.primary_late = false;
 }
 
@@ -274,7 +274,7 @@ bool key_holds_time(const uint64_t *key, size_t len, size_t size)
 
 void prove_forget_obstacle(struct rollout *r)
 {
-    if (r->obstacle != FOR_WATCH_USERS && r->obstacle != FOR_REQUESTS &&
-        r->obstacle != FOR_MISSING_PODS)
-        r->obstacle = FOR_NOTHING;
+    if (r->blocker != FOR_WATCH_USERS && r->blocker != FOR_REQUESTS &&
+        r->blocker != FOR_MISSING_PODS)
+        r->blocker = FOR_NOTHING;
 }

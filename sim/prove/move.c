@@ -256,7 +256,7 @@ static bool save_outdates_pods(const struct move *m)
     const struct prove_world *w = &m->now.world;
     const struct save *save = &m->ask.save;
 
-    return save->op == SAVE_SYNC && save->record == RECORD_TARGET &&
+    return save->op == SAVE_SYNC && save->revision == REVISION_TARGET &&
            save->phase == PHASE_PROGRESSING && w->configs != w->stored.configs && w->scaled_up &&
            !m->spec->lacks_pods && deviates(m->spec, PROMOTE_CHECKED);
 }

@@ -4,7 +4,7 @@ set -u
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failed=0
-rooms=$(echo adapters/operator/{base,tell,keep,ask,turn} tools/check/{read,findings,rules,cross,argo,run})
+rooms=$(echo adapters/operator/{base,tell,keep,ask,loop} tools/check/{read,findings,rules,cross,argo,run})
 also='' # FILE:TEXT, one more file of the tree
 try() { # EXIT TEXT SIM BASE [OTHER [TELL]]: what stands in sim/s.c, adapters/base/b.c, adapters/other/o.h and adapters/operator/tell/r.c
     rm -rf "${work:?}"/*
@@ -52,7 +52,7 @@ try 1 'adapters/base calls other' "$sim" 'int other(void);\nint base(void) { ret
 try 1 'adapters/base calls sim' "$sim" 'int sim(void);\nint base(void) { return sim(); }'
 try 0 '' "$sim" "$base" '' '#include "adapters/operator/base/r.h"\nint tell(void);\nint tell(void) { return base_operator(); }'
 try 1 'is above adapters/operator/tell/' "$sim" "$base" '' '#include "adapters/operator/ask/r.h"\nint tell(void);\nint tell(void) { return 1; }'
-try 1 'adapters/operator/tell calls turn_operator, which is above it' "$sim" "$base" '' 'int tell(void);\nint turn_operator(void);\nint tell(void) { return turn_operator(); }'
+try 1 'adapters/operator/tell calls loop_operator, which is above it' "$sim" "$base" '' 'int tell(void);\nint loop_operator(void);\nint tell(void) { return loop_operator(); }'
 try 1 'is for adapters/operator/ alone' "$sim" "$base" '#include "adapters/operator/tell/r.h"'
 also='tools/check/rules/r.c:int cross_check(void);\nint rule(void) { return cross_check(); }'
 try 1 'tools/check/rules calls cross_check, which is above it' "$sim" "$base"
@@ -64,7 +64,7 @@ also='tools/cli/tune.c:'
 try 1 'tools/cli/tune.c is neither a verb nor their frame' "$sim" "$base"
 also='sim/s.h:#include "sim/prove/prove.h"'
 try 1 'stands on the simulator' "$sim" "$base"
-also='adapters/operator/turn/r.h:#define WORKS(t) (t->spec->is_worker)'
+also='adapters/operator/loop/r.h:#define WORKS(t) (t->spec->is_worker)'
 try 1 'is for steps by pods alone' "$sim" "$base"
 also=''
 try 1 'is for tools/cli/ alone' "$sim" "$base" '#include "tools/cli/frame.h"'

@@ -101,14 +101,14 @@ START_TEST(each_step_and_the_promotion_are_reached_within_the_budget)
 
     for (int32_t weight = 1; weight < WEIGHT_TOTAL; weight++) {
         struct split split = split_of_case(c);
-        struct split_now now = {.stage = SPLIT_STEPS, .has = {0, c->total}};
+        struct split_now now = {.activity = SPLIT_STEPS, .has = {0, c->total}};
         const struct pod_split step = pod_split_of(c->total, split.mode, weight);
 
         split.weight = split.prepared = weight;
         trade(c, &split, &now);
         ck_assert_int_eq(now.has.canary, step.canary);
         ck_assert_int_eq(now.has.primary, step.primary);
-        now.stage = SPLIT_HAND_BACK;
+        now.activity = SPLIT_HAND_BACK;
         trade(c, &split, &now);
         ck_assert_int_eq(now.has.canary, 1);
         ck_assert_int_eq(now.has.primary, c->total - (c->budget.surge == 0));

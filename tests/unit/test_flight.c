@@ -622,7 +622,7 @@ START_TEST(all_of_the_state_is_recorded)
         strbuf_release(&one);
     }
     missing -= MEMBER_SIZE(calls) + MEMBER_SIZE(move) + MEMBER_SIZE(facts) + MEMBER_SIZE(cursor) +
-               MEMBER_SIZE(company.has_turn) + MEMBER_SIZE(waits) + MEMBER_SIZE(stage) +
+               MEMBER_SIZE(membership.has_turn) + MEMBER_SIZE(waits) + MEMBER_SIZE(stage) +
                MEMBER_SIZE(canary_overdue) + MEMBER_SIZE(saving.begins) +
                MEMBER_SIZE(saving.memory.stale_pods) + MEMBER_SIZE(saving.memory.worker_waits) +
                MEMBER_SIZE(saving.memory.fell_silent);

@@ -132,7 +132,7 @@ START_TEST(the_released_bits_stay)
         {{.aborted = true}, 128},
         {{.rolling_back = true}, 256},
         {{.retrying = true}, 512},
-        {{.carries = true}, 1024},
+        {{.stands_in = true}, 1024},
         {{.unmeasured = true}, 2048},
         {{.primary_ahead = true}, 4096},
         {{.group_failed = true}, 8192},

@@ -20,7 +20,7 @@ static bool has_error_bound(const struct spec *spec, const struct policy_options
 {
     for (uint32_t i = 0; i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++)
         if (o->kinds[i] != POLICY_PASSES && o->kinds[i] < POLICY_LATENCY &&
-            (judge_food(&spec->analysis.metrics[i].judge) & (FOOD_COUNTS | FOOD_SAMPLES)) == 0)
+            (judge_inputs(&spec->analysis.metrics[i].judge) & (INPUT_COUNTS | INPUT_SAMPLES)) == 0)
             return true;
     return false;
 }

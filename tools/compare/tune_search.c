@@ -68,7 +68,7 @@ int tune_make_grid(struct tuning *t)
              add_variants(t, "analysis.maxWeight", most, weights, sizeof weights / sizeof *weights,
                           most);
     for (uint32_t i = 0; i < a->metric_count; i++)
-        if (judge_food(&a->metrics[i].judge) & (FOOD_COUNTS | FOOD_SAMPLES))
+        if (judge_inputs(&a->metrics[i].judge) & (INPUT_COUNTS | INPUT_SAMPLES))
             alpha = a->metrics[i].judge.alpha;
     if (ok && alpha > 0)
         ok = add_variants(t, "alpha", alpha, alphas, sizeof alphas / sizeof *alphas, 1);

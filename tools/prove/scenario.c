@@ -128,7 +128,7 @@ static void add_reply(struct writing *w, const struct prove_reply *r)
     text_add_float(&number, r->value);
     if (r->ask == ASK_HOOK)
         add_hook_reply(w, r);
-    else if (r->kind > REPLY_NO || judge_food(&w->spec->analysis.metrics[r->index].judge) != 0)
+    else if (r->kind > REPLY_NO || judge_inputs(&w->spec->analysis.metrics[r->index].judge) != 0)
         strbuf_adds(w->out, words[r->kind]);
     else
         strbuf_adds(w->out, bytes);

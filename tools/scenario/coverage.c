@@ -53,7 +53,7 @@ static void add_metrics(struct listing *l, const struct analysis_spec *a)
         struct threshold_range bounds;
 
         add(l, COVER_METRIC, at, i, m->name, 0);
-        if (judge_food(&m->judge) & (FOOD_COUNTS | FOOD_SAMPLES))
+        if (judge_inputs(&m->judge) & (INPUT_COUNTS | INPUT_SAMPLES))
             continue; /* a judge that compares does not look at the bounds */
         metric_bounds(m, &bounds);
         if (bounds.has_min)

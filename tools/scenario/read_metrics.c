@@ -468,16 +468,16 @@ static void check_judge(struct loader *l, const struct canary_draft *c, const st
     const struct metric_source *source = bound(c, m->name);
     const struct node *metrics = node_get(l->root, "metrics");
     const struct node *at = node_get(metrics, m->name);
-    unsigned food = judge_food(&m->judge);
+    unsigned inputs = judge_inputs(&m->judge);
 
     at = at ? at : metrics ? metrics : l->root;
-    if ((food & (FOOD_REQUESTS | FOOD_COUNTS)) != 0 && !(source && source->counts))
+    if ((inputs & (INPUT_REQUESTS | INPUT_COUNTS)) != 0 && !(source && source->counts))
         field_error(&l->r, at,
                     "give the metric values from a `model:`, such as {model: success-rate}",
                     "the judge of metric %s needs counts of requests and errors, which this source "
                     "of values does not give",
                     m->name);
-    else if ((food & FOOD_SAMPLES) != 0 && !(source && source->sides))
+    else if ((inputs & INPUT_SAMPLES) != 0 && !(source && source->sides))
         field_error(&l->r, at, "{canary: SOURCE, primary: SOURCE}, or a source of `model:`",
                     "the judge of metric %s compares the canary with the primary, whose values "
                     "this source does not give",

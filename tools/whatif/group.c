@@ -116,7 +116,7 @@ static const char *metric_path(const struct spec *own, const struct spec *other,
 static bool has_alpha(const struct spec *spec)
 {
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
-        if (judge_food(&spec->analysis.metrics[i].judge) & (FOOD_COUNTS | FOOD_SAMPLES))
+        if (judge_inputs(&spec->analysis.metrics[i].judge) & (INPUT_COUNTS | INPUT_SAMPLES))
             return true;
     return false;
 }

@@ -22,7 +22,7 @@
 
 struct ask_op {
     struct claim *claims[CLAIM_BUCKETS]; /* see claims.c */
-    struct fleet fleet;                  /* groups and turns; see turn/others.c */
+    struct fleet fleet;                  /* groups and turns; see loop/others.c */
     int64_t stuck_look_ms;               /* when to look for stuck releases again */
     struct token_store *tokens;          /* tokens that clouds gave to metric providers */
     bool old_kuma;                       /* the last result of mesh_is_old_kuma() */
@@ -61,7 +61,7 @@ bool target_has_news(struct op_tick *t);
 /* Have changes of the target wake the Canary, and those of what belongs to it (follow.c). */
 void target_follow(struct op_tick *t, const struct status *status);
 
-/* When a release in place needs a turn that no watch would bring; 0 = it does not. */
+/* When a release in place needs a run that no watch would bring; 0 = it does not. */
 struct alarms {
     int64_t tick_ms; /* the next TICK_ANALYSIS, before its interval is over */
     int64_t mend_ms;
@@ -170,7 +170,7 @@ void routes_watch(struct op_tick *t);
 
 /* give_back.c: Give back what the Canary had before an edit, and note in the annotation what it has
  * now. */
-void belongings_update(struct op_tick *t);
+void managed_objects_update(struct op_tick *t);
 /* review.c: Report what keeps users from getting what the status says. */
 void routes_review(struct op_tick *t);
 /* git_revert.c: Open the pull request that reverts a failed release, if one is due. */

@@ -40,7 +40,7 @@ static int set_label(struct op_tick *t, cJSON *pod, bool wanted)
                           NULL, KUBE_PATCH_MERGE, patch, &written, &error);
 
     json_free(patch);
-    t->restless = true;
+    t->needs_tick = true;
     if (code != 0) {
         bool changed = error.reason == KUBE_CONFLICT || error.reason == KUBE_NOT_FOUND;
 

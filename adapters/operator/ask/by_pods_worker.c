@@ -11,7 +11,7 @@ static bool worker_is_held(const struct op_tick *t)
     const struct release_memory *memory = &r->release.memory;
 
     if (t->job->loaded != t->uid || canary_is_deleted(t->canary) || r->stored.canary_weight > 0 ||
-        memory->primary_lost || memory->carries)
+        memory->primary_lost || memory->stands_in)
         return false;
     return r->stored.phase == PHASE_FAILED ||
            (memory->paused && !t->spec->suspend &&

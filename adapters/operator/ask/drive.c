@@ -165,7 +165,7 @@ static void hear(struct op_tick *t, const struct ask *ask, const struct answer *
     if (ask->kind == ASK_TARGET && answer->outcome == OUTCOME_OK)
         t->ask->target = answer->target;
     if (answer->outcome != OUTCOME_OK || answer->primary_is_quiet)
-        t->restless = true;
+        t->needs_tick = true;
 }
 
 void steps_run(struct op_tick *t)

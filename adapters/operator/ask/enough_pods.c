@@ -66,7 +66,7 @@ struct pods_facts pods_facts_of(const struct op_tick *t)
     return (struct pods_facts){.served_all = t->job->keep->served_all,
                                .phase = (enum phase)t->status.phase,
                                .move = (enum user_move)r->move,
-                               .carries = r->release.memory.carries};
+                               .stands_in = r->release.memory.stands_in};
 }
 
 /* When users return, a push may be replacing the canary's pods, and fewer of them are ready. */
@@ -298,7 +298,7 @@ void lower_minimum(struct op_tick *t, bool canary, bool at_once)
 
     requests_init(t, &r);
     if (scaler_lower(&r.workload, canary, at_once, &plan))
-        t->restless = true;
+        t->needs_tick = true;
     (void)write_apart(t, &plan);
 }
 

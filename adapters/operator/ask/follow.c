@@ -1,4 +1,4 @@
-/* Which objects wake a Canary between two ticks, for a TICK_REACT (turn/mend.c). */
+/* Which objects wake a Canary between two ticks, for a TICK_REACT (loop/mend.c). */
 #include <string.h>
 
 #include "adapters/base/json_build.h"

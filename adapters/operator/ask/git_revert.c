@@ -143,7 +143,7 @@ void git_revert_request(struct op_tick *t)
     if (j->rollout->stored.phase != PHASE_FAILED || json_get(note, "done")) {
         j->ask->git_again_ms = 0;
     } else if (json_get(note, "at")) {
-        t->restless = true;
+        t->needs_tick = true;
         if (t->kind == TICK_ANALYSIS && op_now_ms(t->op) >= j->ask->git_again_ms)
             try_now(t, note);
     } else if (is_under_way(&t->status)) {

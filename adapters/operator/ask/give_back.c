@@ -20,7 +20,7 @@ static int give_back_scaler(struct op_tick *t, const char *name)
     requests_init(t, &r);
     (void)scaler_leave(&r.workload, name, &plan);
     code = write_apart(t, &plan);
-    t->restless |= code != 0;
+    t->needs_tick |= code != 0;
     return code;
 }
 
@@ -66,7 +66,7 @@ static int give_back_service(struct op_tick *t, const char *name)
 
 /* ---- after an edit or a deletion ---- */
 
-void belongings_update(struct op_tick *t)
+void managed_objects_update(struct op_tick *t)
 {
     struct left_behind left;
     bool scaler, provider;
@@ -81,7 +81,7 @@ void belongings_update(struct op_tick *t)
     state_keep(t, scaler, provider);
 }
 
-void belongings_warn(struct op_tick *t)
+void managed_objects_warn(struct op_tick *t)
 {
     const char *text;
     bool unpromoted;
@@ -101,7 +101,7 @@ void belongings_warn(struct op_tick *t)
     tell_warning(t, text);
 }
 
-void belongings_give_back(struct op_tick *t)
+void managed_objects_give_back(struct op_tick *t)
 {
     struct left_behind left;
 
@@ -113,7 +113,7 @@ void belongings_give_back(struct op_tick *t)
     left_behind_release(&left);
 }
 
-void belongings_give_back_services(struct op_tick *t)
+void managed_objects_give_back_services(struct op_tick *t)
 {
     struct left_behind left;
 

@@ -19,7 +19,7 @@ void perform_hook(struct op_tick *t, const struct ask *ask, struct answer *answe
     struct hook_answer got;
     struct hook_call call;
 
-    t->restless = true;
+    t->needs_tick = true;
     if (ask->index >= t->spec->analysis.hook_count || t->op->o.dry_run)
         return;
     h = &t->spec->analysis.hooks[ask->index];

@@ -61,7 +61,7 @@ static void perform_service(struct op_tick *t, const struct ask *ask, struct ans
     (void)ask;
     if (s == NULL) {
         answer->outcome = OUTCOME_RETRY;
-        answer->no_pods = !cluster_is_unread(t);
+        answer->no_pods = !read_has_failed(t);
         return;
     }
     in_place_saw(t, s);
@@ -93,7 +93,7 @@ static bool take_over(struct op_tick *t)
     s = in_place_look(t);
     if (s == NULL || (may_begin(t, s) && (in_place_refuses(t, s) || !in_place_is_guarded(t, s))))
         return false;
-    if (is_new && (cluster_is_unread(t) || finalizer_set(t, true, &t->text) != 0 ||
+    if (is_new && (read_has_failed(t) || finalizer_set(t, true, &t->text) != 0 ||
                    !in_place_note_stable(t) || !in_place_settle(t)))
         return false;
     s = in_place_look(t);
@@ -167,7 +167,7 @@ static bool stop_trial(struct op_tick *t)
     const revision_t target = s ? s->target : 0;
 
     if (s == NULL || !in_place_change(t, plan_stop))
-        return s == NULL && !cluster_is_unread(t);
+        return s == NULL && !read_has_failed(t);
     while (in_place_settle(t) && (s = in_place_look(t)) != NULL) {
         if (s->pods.has.pods[SET_LEAVING] == 0 || s->pods.leaving_overdue || s->target != target ||
             t->ask->in_place->guard == GUARD_GONE || t->op->o.dry_run)

@@ -14,7 +14,7 @@
 /* What a process remembers of such a Canary. Losing it repeats an Event or restarts a wait. */
 struct in_place_job {
     struct alarms alarms;
-    int failures;           /* turns in a row in which a request has failed */
+    int failures;           /* runs in a row in which a request has failed */
     bool was_rolled_out;    /* at the last look before the takeover */
     uint64_t news;          /* a hash of what the last tick has seen, or was called for */
     int64_t leaving_due_ms; /* leaving pods stop then; 0 = there are none */
@@ -90,7 +90,7 @@ const char *in_place_query_refusal(struct op_tick *t, const struct metric_spec *
 bool in_place_settle(struct op_tick *t);
 /* Keep the stable template in its PodTemplate. False with t->text. */
 bool in_place_note_stable(struct op_tick *t);
-/* Both, after a turn. It also writes the Deployment's condition, and sets the alarms. */
+/* Both, after a run. It also writes the Deployment's condition, and sets the alarms. */
 void in_place_follow(struct op_tick *t);
 /* A regular tick sees this, so it needs no tick of its own. */
 void in_place_saw(struct op_tick *t, const struct replica_sets *s);

@@ -12,7 +12,7 @@ static void set_alarm(struct op_tick *t, int64_t *alarm_ms, int64_t in_ms)
     *alarm_ms = *alarm_ms ? earlier(*alarm_ms, at_ms) : at_ms;
 }
 
-/* The pause doubles with each turn in a row that has failed. */
+/* The pause doubles with each run in a row that has failed. */
 static void plan_retry(struct op_tick *t, bool has_failed)
 {
     struct in_place_job *j = in_place_job(t);
@@ -193,7 +193,7 @@ void in_place_follow(struct op_tick *t)
         return;
     strbuf_clear(&t->reads.failed);
     s = in_place_look(t);
-    is_done = !cluster_is_unread(t);
+    is_done = !read_has_failed(t);
     if (s && !canary_is_installed(newest(t))) {
         hurry_takeover(t, s);
     } else if (s) {

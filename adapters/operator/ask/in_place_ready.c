@@ -26,7 +26,7 @@ void in_place_canary_ready(struct op_tick *t, struct workload_readiness *ret_rea
     const struct replica_sets *s = in_place_look(t);
     struct workload_readiness *out = ret_readiness;
 
-    *out = (struct workload_readiness){.no_pods = !cluster_is_unread(t)};
+    *out = (struct workload_readiness){.no_pods = !read_has_failed(t)};
     if (s == NULL) {
         out->state = WORKLOAD_NOT_YET;
         strbuf_adds(&out->text, strbuf_str(&t->text));
@@ -65,7 +65,7 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
         *most_ready = r.available - 1; /* so does the next step: its tick may follow at once */
     else if (t->kind == TICK_ANALYSIS && (r.no_pods || r.available > *most_ready))
         *most_ready = r.available;
-    if (!cluster_is_unread(t))
+    if (!read_has_failed(t))
         answer_crashes(t, &r, answer);
     if (t->refused)
         answer_stays_here(t, answer);

@@ -73,15 +73,15 @@ static bool read_deployment(struct op_tick *t, struct replica_sets *s)
 /* The Deployment is read last, so no size is computed from replicas that Kubernetes has left. */
 static bool read_sets(struct op_tick *t, struct replica_sets *s)
 {
-    bool was_restless, is_read;
+    bool needed_tick, is_read;
 
     if (!read_deployment(t, s) || !list_sets(t, s))
         return false;
-    was_restless = t->restless; /* the watch covers this read, so the Canary may still sleep */
+    needed_tick = t->needs_tick; /* the watch covers this read, so the Canary may still sleep */
     t->reads.past_caches++;
     is_read = read_deployment(t, s);
     t->reads.past_caches--;
-    t->restless = was_restless;
+    t->needs_tick = needed_tick;
     return is_read;
 }
 
@@ -245,7 +245,7 @@ static int write_set(void *self, const struct object_write *w, struct strbuf *re
         strbuf_adds(reterr_text, "the Canary has gone meanwhile");
         return -ECANCELED;
     }
-    t->restless = true;
+    t->needs_tick = true;
     in_place_forget(t);
     if (in_place_send(t->op->o.kube, w, &error) == 0)
         return 0;

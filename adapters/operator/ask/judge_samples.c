@@ -235,15 +235,15 @@ static bool canary_has_all_users(const struct op_tick *t)
 
 void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answer)
 {
-    unsigned food = judge_food(&m->spec->judge);
+    unsigned inputs = judge_inputs(&m->spec->judge);
 
     answer->primary_is_quiet = primary_is_quiet(t, m, answer);
     answer->primary_is_idle = answer->primary_is_quiet && canary_has_all_users(t);
-    if (answer->outcome != OUTCOME_OK || food == 0)
+    if (answer->outcome != OUTCOME_OK || inputs == 0)
         return;
-    if ((food & (FOOD_REQUESTS | FOOD_COUNTS)) != 0 &&
-        !feed_counts(t, m, (food & FOOD_COUNTS) != 0, answer))
+    if ((inputs & (INPUT_REQUESTS | INPUT_COUNTS)) != 0 &&
+        !feed_counts(t, m, (inputs & INPUT_COUNTS) != 0, answer))
         return;
-    if ((food & FOOD_SAMPLES) != 0)
+    if ((inputs & INPUT_SAMPLES) != 0)
         feed_samples(t, m, answer);
 }

@@ -63,13 +63,13 @@ static void perform_providers(struct op_tick *t, const struct ask *ask, struct a
 static void perform_metrics_open(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     (void)ask;
-    t->restless = true;
+    t->needs_tick = true;
     measure_open(t, answer);
 }
 
 static void perform_save(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
-    const bool records = save_records_configs(t, &ask->save);
+    const bool records = save_stores_configs(t, &ask->save);
     struct save save = ask->save;
     struct answer now = {0};
     int code;
@@ -208,7 +208,7 @@ void perform(struct op_tick *t, const struct ask *ask, struct answer *answer)
         performers[ask->kind](t, ask, answer);
     if (has_moved_users(t, ask))
         t->job->ask->drained_ms = op_now_ms(t->op) + PODS_DRAIN_MS;
-    if (cluster_is_unread(t)) {
+    if (read_has_failed(t)) {
         answer->outcome = OUTCOME_UNREAD;
         answer->forbidden = t->reads.forbidden;
         if (t->text.len == 0)

@@ -204,7 +204,7 @@ void pod_list_forget(struct op_tick *t);
 /* ---- stale_pods.c ---- */
 
 /* Does this save take the target's present configs as those of a release? */
-bool save_records_configs(const struct op_tick *t, const struct save *save);
+bool save_stores_configs(const struct op_tick *t, const struct save *save);
 /* Has the target pods that started with other configs than these? */
 bool configs_outdate_pods(struct op_tick *t, revision_t configs);
 perform_one perform_replace_pods;
@@ -280,11 +280,11 @@ int mesh_see_dropped(struct op_tick *t, const struct object_write *w, const cJSO
 
 /* Give back what would keep the target at zero pods or lead its users to the primary. Call it
  * before the target is reverted. */
-void belongings_give_back(struct op_tick *t);
+void managed_objects_give_back(struct op_tick *t);
 /* Warn once if the deletion gives all users a version that was not promoted. */
-void belongings_warn(struct op_tick *t);
+void managed_objects_warn(struct op_tick *t);
 /* Give back the Services that the Canary had under other names. Call it with the routes. */
-void belongings_give_back_services(struct op_tick *t);
+void managed_objects_give_back_services(struct op_tick *t);
 
 /* ---- shared_target.c ---- */
 

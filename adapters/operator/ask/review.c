@@ -44,7 +44,7 @@ static bool has_waited(struct op_tick *t, const char *text)
         *since_ms = t->began_ms + 1;
     if (t->began_ms + 1 - *since_ms >= ANSWER_MS || strstr(routed_message(t), text) != NULL)
         return true;
-    t->restless = true;
+    t->needs_tick = true;
     return false;
 }
 

@@ -191,7 +191,7 @@ static int write_services(struct op_tick *t, bool apex, struct strbuf *reterr_te
 
     requests_for_services(t, &r);
     (void)(apex ? service_reconcile : service_initialize)(&r.router, t->ask->ports, &plan);
-    if (cluster_is_unread(t))
+    if (read_has_failed(t))
         code = -EIO;
     else if (!t->ask->pods.needs_name)
         code = plan_perform(t, &plan, reterr_text);

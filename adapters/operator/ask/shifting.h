@@ -67,7 +67,7 @@ struct shifting {
     void (*follow)(struct op_tick *t);
     /* In any phase, stop the pods that a sync or a freed autoscaler has added. */
     void (*trim)(struct op_tick *t);
-    /* After a turn of any kind: stop a rejected or paused worker, or size the ReplicaSets. */
+    /* After a run of any kind: stop a rejected or paused worker, or size the ReplicaSets. */
     void (*hold)(struct op_tick *t);
 };
 

@@ -44,9 +44,9 @@ static cJSON *fresh_target(struct op_tick *t)
 
 /* ---- when do pods become stale? ---- */
 
-bool save_records_configs(const struct op_tick *t, const struct save *save)
+bool save_stores_configs(const struct op_tick *t, const struct save *save)
 {
-    return save->op == SAVE_SYNC && save->record == RECORD_TARGET &&
+    return save->op == SAVE_SYNC && save->revision == REVISION_TARGET &&
            save->phase == PHASE_PROGRESSING && t->spec->tracks_configs &&
            deviates(t->spec, PROMOTE_CHECKED);
 }

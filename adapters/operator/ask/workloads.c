@@ -79,7 +79,7 @@ static bool primary_stays_down(struct op_tick *t, const struct workload_readines
     int64_t *due_ms = &t->job->ask->primary_due_ms;
 
     if (primary->state == WORKLOAD_READY || primary->ready_pods != PODS_NONE ||
-        !r->release.memory.carries || r->stored.phase >= PHASE_PROMOTING) {
+        !r->release.memory.stands_in || r->stored.phase >= PHASE_PROMOTING) {
         *due_ms = 0;
         return false;
     }
@@ -371,8 +371,8 @@ void perform_workload(struct op_tick *t, const struct ask *ask, struct answer *a
     t->job->ask->emptied |= ask->kind == ASK_SCALE_ZERO;
     t->reads.past_caches += for_good;
     if (for_good) {
-        belongings_warn(t);
-        belongings_give_back(t);
+        managed_objects_warn(t);
+        managed_objects_give_back(t);
         lower_minimum(t, true, true);
     }
     if (ask->kind == ASK_SCALE_UP)

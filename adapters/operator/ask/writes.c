@@ -35,7 +35,7 @@ void requests_init(struct op_tick *t, struct requests *r)
         .to_primary = t->ask->metadata.to_primary,
         .apex_metadata = t->ask->apex_metadata,
         .apex_selector = t->ask->apex_selector,
-        .ignore_match = spec_strategy(t->spec) == STRATEGY_AB && rollout_carries(t->job->rollout),
+        .ignore_match = spec_strategy(t->spec) == STRATEGY_AB && rollout_stands_in(t->job->rollout),
         .old_kuma = mesh_is_old_kuma(t),
         .deviations = o->deviations,
         .random = draw,
@@ -195,7 +195,7 @@ static int write_object(struct op_tick *t, const struct object_write *w, struct 
         return -ECANCELED;
     }
     live = field_of_write(t, w) != FIELD_NONE ? kube_cache_read(f->cache, w->ns, w->name) : NULL;
-    t->restless = true;
+    t->needs_tick = true;
     waits = can_wait(t, w, live);
     t->ask->had_writes |= waits;
     waits &= t->ask->backs_off;
@@ -289,7 +289,7 @@ static int write_plan(struct op_tick *t, struct object_plan *plan)
 {
     int code;
 
-    if (cluster_is_unread(t)) {
+    if (read_has_failed(t)) {
         strbuf_adds(&t->text, strbuf_str(&plan->error));
         code = -EIO;
     } else {

@@ -177,7 +177,7 @@ int secret_value(struct op_tick *t, const char *ns, const char *name, cJSON **re
                  struct strbuf *reterr_text);
 /* Did a read fail although the object may exist? Then the tick decides nothing (deviation
  * read-errors). */
-bool cluster_is_unread(const struct op_tick *t);
+bool read_has_failed(const struct op_tick *t);
 /* Is a rollout or the first installation under way? Then what is read decides where users go. */
 bool decides_a_rollout(const struct op_tick *t);
 /* Start the watches that every tick of this Canary needs, all at once rather than one after the

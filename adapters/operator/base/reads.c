@@ -20,7 +20,7 @@ void cluster_depend(struct op_tick *t, const struct feed *f, const char *ns, con
         struct read *reads = arena_alloc(t->arena, cap * sizeof(*reads));
 
         if (reads == NULL) {
-            t->restless = true;
+            t->needs_tick = true;
             return;
         }
         if (t->reads.count > 0)
@@ -68,7 +68,7 @@ static int read_code(struct op_tick *t, int code, const struct kube_error *error
     return code;
 }
 
-bool cluster_is_unread(const struct op_tick *t)
+bool read_has_failed(const struct op_tick *t)
 {
     return t->reads.failed.len > 0 && deviates(&t->op->o, ERRORS_END_TICK);
 }
@@ -213,11 +213,11 @@ static int get(struct op_tick *t, const struct resource *r, const char *ns, cons
     /* a complete list proves that the kind exists */
     none = f->outgrown && !kube_cache_has_synced(f->cache);
     if (!none && (t->reads.past_caches || config || !feed_is_usable(f))) {
-        t->restless = true;
+        t->needs_tick = true;
         return get_fresh(t, f, ns, name, ret_object, reterr_text);
     }
     if (!none && is_doubtful(t, f, where, name)) {
-        t->restless = true;
+        t->needs_tick = true;
         code = get_fresh(t, f, ns, name, ret_object, reterr_text);
         /* if the cache still shows an object that is gone, wait until the watch says so */
         if (code == 0 || (code == -ENOENT && kube_cache_get(f->cache, where, name) == NULL))
@@ -242,7 +242,7 @@ int cluster_get(void *self, const struct resource *r, const char *ns, const char
         return code;
     json_free(*ret_object);
     *ret_object = NULL;
-    t->restless = t->reads.met_left_over = true;
+    t->needs_tick = t->reads.met_left_over = true;
     strbuf_addf(reterr_text, "%s %s still goes with the Canary that it belonged to", r->kind, name);
     if (t->reads.failed.len == 0)
         strbuf_adds(&t->reads.failed, strbuf_str(reterr_text));

@@ -2,7 +2,7 @@
  * adapters/operator/base/tick.h — what all rooms of the operator share: the operator itself, one of
  * its Canaries, and the tick under way.
  *
- * Each room adds its own part (`tell`, `keep`, `ask`, `turn`). That part's struct is in the room's
+ * Each room adds its own part (`tell`, `keep`, `ask`, `loop`). That part's struct is in the room's
  * header, so only this room and the rooms above it can look inside.
  */
 #ifndef COALMINE_OPERATOR_BASE_TICK_H
@@ -41,7 +41,7 @@ struct controller {
     size_t waiting; /* how many Canaries wait for a webhook or a chat */
     struct tell_op *tell;
     struct ask_op *ask;
-    struct turn_op *turn;
+    struct loop_op *loop;
 };
 
 /* The time now, by the monotonic clock. */
@@ -71,12 +71,12 @@ struct job_spec {
  * is TAKEN. If the process dies while a command is TAKEN, the next process finds it in the
  * annotation.
  */
-enum wish_state { WISH_WAITS, WISH_TAKEN, WISH_DONE };
-struct wish {
-    struct wish *next; /* the command that came after this one */
+enum command_state { QUEUED_WAITS, QUEUED_TAKEN, QUEUED_DONE };
+struct queued_command {
+    struct queued_command *next; /* the command that came after this one */
     revision_t uid;    /* of the Canary that had the annotation */
     int64_t seen_ms;
-    enum wish_state state;
+    enum command_state state;
     char release[RELEASE_NAME_SIZE]; /* the release that it is meant for; "" = not known yet */
     uint64_t said;                   /* the number of the last Event that answers it */
     int64_t said_ms;                 /* when the first one was queued */
@@ -100,7 +100,7 @@ struct job {
     bool gone;         /* the Canary is deleted, but a task still has work to do on it */
     struct rollout *rollout; /* as the last tick left it */
     struct job_spec *spec;   /* NULL at rest */
-    struct wish *wishes;     /* commands, in the order in which they came */
+    struct queued_command *commands; /* commands, in the order in which they came */
     enum job_wait waits;
     bool cut;              /* the wait was ended early, for a command */
     int64_t wait_until_ms; /* the wait ends at this time at the latest */
@@ -108,7 +108,7 @@ struct job {
     struct tell_job *tell;
     struct keep_job *keep;
     struct ask_job *ask;
-    struct turn_job *turn;
+    struct loop_job *loop;
 };
 
 /* NULL when there is none. */
@@ -122,7 +122,7 @@ void job_name(const struct job *j, struct strbuf *out);
 /* Free the decoded spec. */
 void job_forget_spec(struct job *j);
 /* The oldest command that no tick has taken yet, or NULL. */
-const struct wish *command_waiting(const struct job *j);
+const struct queued_command *command_waiting(const struct job *j);
 
 /* The smaller of two times; INT64_MAX = never. */
 static inline int64_t earlier(int64_t a, int64_t b)
@@ -153,7 +153,7 @@ struct op_tick {
      * Another tick must follow, because this one wrote, reported, failed or read what no watch
      * covers.
      */
-    bool restless;
+    bool needs_tick;
     struct tick_reads reads;
     struct http_client web; /* hooks, metrics, chat */
     bool lacked;            /* a request by `web` failed for lack of memory or descriptors */

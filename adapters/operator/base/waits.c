@@ -41,11 +41,11 @@ void tick_goes_on(struct op_tick *t)
 
 /* ---- a person's command comes first ---- */
 
-const struct wish *command_waiting(const struct job *j)
+const struct queued_command *command_waiting(const struct job *j)
 {
-    const struct wish *w = j->wishes;
+    const struct queued_command *w = j->commands;
 
-    while (w && w->state != WISH_WAITS)
+    while (w && w->state != QUEUED_WAITS)
         w = w->next;
     return w;
 }
@@ -70,7 +70,7 @@ void wait_begin(struct op_tick *t, enum job_wait what)
     j->wait_until_ms = t->until_ms ? t->until_ms : INT64_MAX;
     if (what == WAIT_TO_TELL && t->kind == TICK_COMMAND)
         j->wait_until_ms = op_now_ms(t->op) + TELL_MS;
-    if (command_waiting(j) || j->wait_until_ms != INT64_MAX || j->rollout->company.in_group)
+    if (command_waiting(j) || j->wait_until_ms != INT64_MAX || j->rollout->membership.in_group)
         wait_hurry(j);
 }
 

@@ -49,7 +49,7 @@ int finalizer_set(struct op_tick *t, bool wanted, struct strbuf *reterr_text)
             NULL);
         code = kube_patch(t->op->o.kube, &RESOURCE_CANARY, t->job->ns, t->job->name, NULL,
                           KUBE_PATCH_MERGE, patch, &object, &error);
-        t->restless = true;
+        t->needs_tick = true;
         json_free(patch);
         if (code == 0) {
             if (canary_is_deleted(object))

@@ -45,7 +45,7 @@ static int follow_tracking(struct op_tick *t)
     if (f.configs && !json_equal(f.configs, recorded) &&
         (recorded == NULL || configs_are_unchanged(t, recorded)))
         code = store(t, put_configs, f.configs);
-    t->job->keep->compared = code == 0 && !cluster_is_unread(t);
+    t->job->keep->compared = code == 0 && !read_has_failed(t);
     json_free(f.configs);
     return code;
 }
@@ -109,7 +109,7 @@ static int follow_target(struct op_tick *t)
     t->reads.past_caches++; /* the list may be old */
     another = target_is_another(t, &s);
     t->reads.past_caches--;
-    if (!another || cluster_is_unread(t))
+    if (!another || read_has_failed(t))
         return 0;
     return store(t, put_beginning, NULL);
 }

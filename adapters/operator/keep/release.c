@@ -25,7 +25,7 @@ static cJSON *images_of(struct op_tick *t, bool of_primary)
     cJSON *workload = NULL, *images = NULL;
     const cJSON *container, *template;
 
-    if (kind->has_template && name && !cluster_is_unread(t))
+    if (kind->has_template && name && !read_has_failed(t))
         (void)cluster_get(t, is_noted ? &RESOURCE_POD_TEMPLATE : kind->resource, t->job->ns, name,
                           &workload, &unused);
     template = json_get(is_noted ? workload : json_get(workload, "spec"), "template");
@@ -78,7 +78,7 @@ static cJSON *changed_configs(struct op_tick *t, const cJSON *before, const cJSO
     cJSON *names = NULL, *of_primary = NULL;
 
     t->text = (struct strbuf)STRBUF_INIT; /* the caller may still need the text of an answer */
-    if (!cluster_is_unread(t) && sync_facts_read(t, &f) == 0) {
+    if (!read_has_failed(t) && sync_facts_read(t, &f) == 0) {
         names = build_list(NULL);
         (void)workload_made_of(&q, unused, &of_primary);
     }

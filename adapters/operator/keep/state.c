@@ -150,8 +150,8 @@ static void note_text(cJSON *state, const char *name, const char *text)
 }
 
 /* Note what the Canary has now. What it had before stays noted until it has been given back. */
-static void note_belongings(struct op_tick *t, cJSON *state, const cJSON *before, bool left_scaler,
-                            bool left_provider)
+static void note_managed_objects(struct op_tick *t, cJSON *state, const cJSON *before,
+                                 bool left_scaler, bool left_provider)
 {
     const char *scaler = left_scaler ? "" : json_text(before, "scaler"),
                *provider = left_provider ? "" : json_text(before, "provider");
@@ -213,7 +213,7 @@ cJSON *state_build(struct op_tick *t, const struct release_memory *memory)
 {
     cJSON *state = release_json(t, memory), *before = state_now(t);
 
-    note_belongings(t, state, before, false, false);
+    note_managed_objects(t, state, before, false, false);
     if (t->job->rollout->stored.phase == PHASE_WAITING)
         build_set(state, "waits", build_copy(json_get(before, "waits")));
     json_free(before);
@@ -405,7 +405,7 @@ void state_keep(struct op_tick *t, bool scaler_is_back, bool provider_is_back)
         build_set(state, "failed", failed);
         json_remove(state, "waits");
         build_set(state, "waits", waits);
-        note_belongings(t, state, before, scaler_is_back, provider_is_back);
+        note_managed_objects(t, state, before, scaler_is_back, provider_is_back);
         (void)state_store(t, state); /* if this fails, the next tick writes it */
     }
     json_free(before);

@@ -126,9 +126,9 @@ static void take_installed(struct op_tick *t, struct sync_facts *f)
 static void apply_texts(cJSON *s, const struct save *save, const struct spec *spec,
                         const struct sync_facts *f)
 {
-    if (save->op == SAVE_SYNC && save->record == RECORD_PROMOTED)
+    if (save->op == SAVE_SYNC && save->revision == REVISION_PROMOTED)
         build_set(s, "lastAppliedSpec", build_copy(json_get(s, "lastPromotedSpec")));
-    if (save->op == SAVE_SYNC && save->record == RECORD_TARGET) {
+    if (save->op == SAVE_SYNC && save->revision == REVISION_TARGET) {
         build_set(s, "lastAppliedSpec", build_str(f->applied));
         if (save->phase == PHASE_INITIALIZED)
             build_set(s, "lastPromotedSpec", build_str(f->applied));
@@ -201,7 +201,7 @@ int status_save(struct op_tick *t, const struct save *save, struct answer *answe
 {
     struct sync_facts f = {0};
     struct kube_error error = {0};
-    bool records = save->op == SAVE_SYNC && save->record == RECORD_TARGET;
+    bool records = save->op == SAVE_SYNC && save->revision == REVISION_TARGET;
     int code = records ? sync_facts_read(t, &f) : 0;
 
     if (code != 0) {
@@ -210,7 +210,7 @@ int status_save(struct op_tick *t, const struct save *save, struct answer *answe
     }
     if (records && save->phase == PHASE_INITIALIZED)
         take_installed(t, &f);
-    if (cluster_is_unread(t)) {
+    if (read_has_failed(t)) {
         json_free(f.configs);
         return -EIO;
     }

@@ -89,7 +89,7 @@ int annotations_write(struct op_tick *t, const char *key, cJSON *value, struct k
                           KUBE_PATCH_MERGE, patch, &object, reterr);
 
     json_free(patch);
-    t->restless = true;
+    t->needs_tick = true;
     if (code == 0)
         take_answer(t, object);
     return code;
@@ -143,7 +143,7 @@ static int status_send(struct op_tick *t, const struct canary_change *c, cJSON *
     if (c->is_save)
         in_sync_put(t, object);
     code = kube_update_status(t->op->o.kube, &RESOURCE_CANARY, object, &answer, reterr);
-    t->restless = true;
+    t->needs_tick = true;
     if (code == 0)
         take_answer(t, answer);
     if (code == 0 && t->op->o.dry_run && c->counts_in_dry_run) {

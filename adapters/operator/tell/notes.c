@@ -148,7 +148,7 @@ void tell_event_for(struct op_tick *t, const char *reason, enum event_level leve
     const char *type = level == LEVEL_NORMAL ? "Normal" : "Warning";
     struct strbuf name = STRBUF_INIT, clean = STRBUF_INIT;
 
-    t->restless = true;
+    t->needs_tick = true;
     job_name(t->job, &name);
     strbuf_adds(&clean, message);
     secrets_hide(tick_secrets(t), &clean);
@@ -256,7 +256,7 @@ static void tell_alert(struct op_tick *t, const struct note *n)
     struct notify_field *fields = arena_alloc(t->arena, FIELDS_MAX * sizeof(*fields));
     struct notify_link *links = arena_alloc(t->arena, LINKS_MAX * sizeof(*links));
 
-    t->restless = true;
+    t->needs_tick = true;
     if (t->op->o.dry_run || m == NULL || fields == NULL || links == NULL)
         return;
     *m = (struct notify_message){.workload = t->job->name,

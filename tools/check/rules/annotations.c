@@ -48,11 +48,11 @@ static bool feeds_no_judge(const struct analysis_spec *a, const char *text)
 {
     for (uint32_t i = 0; i < a->metric_count; i++) {
         const struct metric_spec *m = &a->metrics[i];
-        const unsigned food = judge_food(&m->judge);
+        const unsigned inputs = judge_inputs(&m->judge);
 
-        if ((text == m->judge_requests && !(food & FOOD_REQUESTS)) ||
-            (text == m->judge_errors && !(food & FOOD_COUNTS)) ||
-            (text == m->judge_primary && !(food & FOOD_SAMPLES)))
+        if ((text == m->judge_requests && !(inputs & INPUT_REQUESTS)) ||
+            (text == m->judge_errors && !(inputs & INPUT_COUNTS)) ||
+            (text == m->judge_primary && !(inputs & INPUT_SAMPLES)))
             return true;
     }
     return false;

@@ -126,7 +126,7 @@ static struct bounds bounds_of(const struct metric *m)
 static void no_bound(struct check *c, const struct metric *m, const struct bounds *b, size_t i)
 {
     if (b->has_min || b->has_max || m->threshold ||
-        (judge_food(&m->said->judge) & (FOOD_COUNTS | FOOD_SAMPLES))) /* it compares instead */
+        (judge_inputs(&m->said->judge) & (INPUT_COUNTS | INPUT_SAMPLES))) /* it compares instead */
         return;
     check_find(c, CM303, b->range ? b->range : m->node,
                check_text(c, ".spec.analysis.metrics[%zu].thresholdRange", i),

@@ -5,7 +5,7 @@
  *
  * An extra tick also follows when a target is pushed, or loses pods during a release.
  */
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 
 #define GATHER_MS 500      /* one sync changes several objects */
 #define FREE_CORRECTIONS 3 /* in a row, without a pause */
@@ -19,7 +19,7 @@ static void mend_soon(struct job *j)
     int64_t now = op_now_ms(j->op);
 
     job_rouse(j, now);
-    j->turn->mend.due_ms = now;
+    j->loop->mend.due_ms = now;
     job_place(j);
     selector_guard_wake(j);
 }
@@ -27,7 +27,7 @@ static void mend_soon(struct job *j)
 static void react_soon(struct job *j)
 {
     job_rouse(j, op_now_ms(j->op));
-    j->turn->mend.reacts = true;
+    j->loop->mend.reacts = true;
     job_place(j);
     replicas_guard_wake(j);
 }
@@ -48,9 +48,9 @@ int64_t mend_look(struct controller *o, int64_t now)
 
 void react_run(struct job *j, bool before_tick)
 {
-    j->turn->mend.reacts = false;
-    if (!before_tick && !j->gone && j->turn->state != JOB_CHANGED &&
-        j->turn->finalize_ms == INT64_MAX)
+    j->loop->mend.reacts = false;
+    if (!before_tick && !j->gone && j->loop->state != JOB_CHANGED &&
+        j->loop->finalize_ms == INT64_MAX)
         (void)job_tick(j, TICK_REACT);
 }
 
@@ -61,7 +61,7 @@ void react_run(struct job *j, bool before_tick)
  */
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
 {
-    return j->turn->mend.due_ms <= now ||
+    return j->loop->mend.due_ms <= now ||
            (before_tick && (foreign_changes_concern(j) ||
                             (command_stands(j) && deviates(&j->op->o, USERS_FOLLOW_PODS))));
 }
@@ -69,7 +69,7 @@ bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
 /* Do its regular ticks end before they write Services? */
 static bool ticks_end_early(const struct job *j)
 {
-    return j->rollout->release.memory.paused || j->turn->held;
+    return j->rollout->release.memory.paused || j->loop->held;
 }
 
 /*
@@ -78,7 +78,7 @@ static bool ticks_end_early(const struct job *j)
  */
 void mend_after_tick(struct job *j)
 {
-    struct mending *m = &j->turn->mend;
+    struct mending *m = &j->loop->mend;
 
     if (m->edited && j->loaded && deviates(&j->op->o, USERS_FOLLOW_PODS) && ticks_end_early(j))
         m->due_ms = op_now_ms(j->op);
@@ -103,7 +103,7 @@ static cJSON *service_get(struct op_tick *t, const char *suffix)
  */
 static void look_at_service(struct op_tick *t, int64_t delay_ms)
 {
-    struct mending *m = &t->job->turn->mend;
+    struct mending *m = &t->job->loop->mend;
     cJSON *apex, *primary;
 
     if (!canary_is_installed(t->canary) || t->spec->suspend ||
@@ -123,14 +123,14 @@ void mend_until_first_tick(struct op_tick *t)
 {
     struct job *j = t->job;
 
-    if (j->loaded || j->turn->next_ms <= op_now_ms(j->op) || !canary_is_installed(t->canary) ||
+    if (j->loaded || j->loop->next_ms <= op_now_ms(j->op) || !canary_is_installed(t->canary) ||
         !deviates(&j->op->o, USERS_FOLLOW_PODS))
         return;
     routes_watch(t);
     target_follow(t, &t->status);
     look_at_service(t, 0);
-    j->turn->mend.watches = true;
-    j->turn->mend.reacts |= t->spec->in_place; /* its pods may have been waiting for a move */
+    j->loop->mend.watches = true;
+    j->loop->mend.reacts |= t->spec->in_place; /* its pods may have been waiting for a move */
 }
 
 void mend_without_ticks(struct op_tick *t)
@@ -140,15 +140,15 @@ void mend_without_ticks(struct op_tick *t)
     if (j->loaded) {
         look_at_service(t, 0);
     } else if (canary_is_installed(t->canary) && deviates(&j->op->o, USERS_FOLLOW_PODS)) {
-        j->turn->mend.first_look = true;
-        j->turn->mend.due_ms = op_now_ms(j->op);
+        j->loop->mend.first_look = true;
+        j->loop->mend.due_ms = op_now_ms(j->op);
     }
 }
 
 /* A port that fits only the old or only the new pods has to move when most of them are new. */
 static void follow_moving_port(struct op_tick *t)
 {
-    struct mending *m = &t->job->turn->mend;
+    struct mending *m = &t->job->loop->mend;
 
     if (t->ask->pods.moves && is_under_way(&t->job->rollout->stored))
         m->due_ms = earlier(m->due_ms, op_now_ms(t->op) + FOLLOW_MS);
@@ -164,7 +164,7 @@ void mend_what_was_skipped(struct op_tick *t, enum phase before)
     /* A revert has ended the wait, and nobody has looked at the pods. */
     if (before == PHASE_WAITING && j->rollout->stored.phase == PHASE_SUCCEEDED &&
         deviates(&j->op->o, USERS_FOLLOW_PODS))
-        j->turn->mend.due_ms = op_now_ms(j->op);
+        j->loop->mend.due_ms = op_now_ms(j->op);
 }
 
 /*
@@ -173,20 +173,20 @@ void mend_what_was_skipped(struct op_tick *t, enum phase before)
  */
 static void take_first_look(struct op_tick *t)
 {
-    t->job->turn->mend.first_look = false;
+    t->job->loop->mend.first_look = false;
     t->kind = TICK_UNCHECKED;
     look_at_service(t, 0);
 }
 
 void mend_run(struct job *j)
 {
-    j->turn->mend.due_ms = INT64_MAX;
-    if (j->turn->state == JOB_CHANGED || j->turn->finalize_ms != INT64_MAX ||
-        (!j->loaded && !j->turn->mend.first_look && !j->turn->mend.watches))
+    j->loop->mend.due_ms = INT64_MAX;
+    if (j->loop->state == JOB_CHANGED || j->loop->finalize_ms != INT64_MAX ||
+        (!j->loaded && !j->loop->mend.first_look && !j->loop->mend.watches))
         return;
-    if (j->turn->mend.edited && j->turn->next_ms != INT64_MAX && !command_stands(j) &&
+    if (j->loop->mend.edited && j->loop->next_ms != INT64_MAX && !command_stands(j) &&
         phase_is_at_rest(j->rollout->stored.phase))
-        j->turn->next_ms = op_now_ms(j->op); /* only a whole tick can install what an edit wants */
+        j->loop->next_ms = op_now_ms(j->op); /* only a whole tick can install what an edit wants */
     else
         (void)job_tick(j, TICK_MEND);
 }
@@ -224,7 +224,7 @@ static void react(struct op_tick *t)
 /* During a pause the tick still runs, so that status, gauges and an Event tell the truth. */
 void mend_tick(struct op_tick *t)
 {
-    struct mending *m = &t->job->turn->mend;
+    struct mending *m = &t->job->loop->mend;
 
     if (t->job->keep->end != END_NONE || t->job->reads.missing || canary_is_deleted(t->canary))
         return;

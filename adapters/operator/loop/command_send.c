@@ -7,8 +7,8 @@
 #include "adapters/operator/pause_all.h"
 #include "adapters/operator/stored.h"
 
-#define TURN_MS 100
-#define TURNS_MAX 5
+#define RETRY_MS 100
+#define TRIES_MAX 5
 
 /*
  * Hash the command in the annotation; 0 = there is none. If it has replaced another one, return that
@@ -35,12 +35,12 @@ static uint32_t wait_for_turn(struct kube_client *kube, const char *ns, const ch
     const struct clock *clock = kube_client_clock(kube);
     uint32_t stands = 1;
 
-    for (int i = 0; stands && i < TURNS_MAX; i++) {
+    for (int i = 0; stands && i < TRIES_MAX; i++) {
         struct kube_error error;
         cJSON *canary = NULL;
 
         if (i > 0)
-            clock->sleep_ms(clock->self, TURN_MS);
+            clock->sleep_ms(clock->self, RETRY_MS);
         stands = kube_get(kube, &RESOURCE_CANARY, ns, name, &canary, &error) == 0
                      ? oldest_command(canary)
                      : 0;

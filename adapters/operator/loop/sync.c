@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "adapters/manifest/in_place.h"
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 
 /* ---- sync: the spec is new or was edited ---- */
 
@@ -37,13 +37,13 @@ static void plan_ticks(struct op_tick *t, int64_t interval_ms)
     int64_t now = op_now_ms(o);
     bool by_passes = !deviates(&o->o, FIRST_TICK_AT_ONCE);
 
-    if (j->turn->next_ms == INT64_MAX)
-        j->turn->next_ms = by_passes ? o->turn->next_pass_ms : first_tick_ms(t, now);
-    else if (j->turn->interval_ms != interval_ms && by_passes)
-        j->turn->next_ms = o->turn->next_pass_ms;
-    else if (j->turn->interval_ms != interval_ms && j->turn->next_ms > now + interval_ms)
-        j->turn->next_ms = now + interval_ms;
-    j->turn->interval_ms = interval_ms;
+    if (j->loop->next_ms == INT64_MAX)
+        j->loop->next_ms = by_passes ? o->loop->next_pass_ms : first_tick_ms(t, now);
+    else if (j->loop->interval_ms != interval_ms && by_passes)
+        j->loop->next_ms = o->loop->next_pass_ms;
+    else if (j->loop->interval_ms != interval_ms && j->loop->next_ms > now + interval_ms)
+        j->loop->next_ms = now + interval_ms;
+    j->loop->interval_ms = interval_ms;
 }
 
 bool release_needs_end(const struct op_tick *t)
@@ -66,13 +66,13 @@ void spec_refuse(struct op_tick *t)
            strbuf_str(&t->text));
     if (deviates(&t->op->o, REFUSAL_EVENT) || canary_asks_in_place(t->canary))
         tell_event(t, LEVEL_WARNING, "", strbuf_str(&t->text));
-    if (j->turn->state != JOB_CHANGED) /* if it was edited meanwhile, look at it again */
-        j->turn->state = JOB_REFUSED;
+    if (j->loop->state != JOB_CHANGED) /* if it was edited meanwhile, look at it again */
+        j->loop->state = JOB_REFUSED;
     if (release_needs_end(t)) {
         plan_ticks(t, t->spec->analysis.interval_ms);
         mend_until_first_tick(t);
     } else {
-        j->turn->next_ms = INT64_MAX;
+        j->loop->next_ms = INT64_MAX;
         shifting_of(t)->hold(t);
         mend_without_ticks(t);
     }
@@ -83,12 +83,12 @@ static void note_service_name(struct op_tick *t)
     const char *name = t->decoded->objects.service.name;
     struct job *j = t->job;
 
-    if (j->turn->service_name && *j->turn->service_name && strcmp(j->turn->service_name, name) != 0)
+    if (j->loop->service_name && *j->loop->service_name && strcmp(j->loop->service_name, name) != 0)
         op_log(t->op, LEVEL_WARN, HERE, NULL,
                "The service name changed to %s, remove %s objects to avoid routing conflicts", name,
-               j->turn->service_name);
-    free(j->turn->service_name);
-    j->turn->service_name = strdup(name);
+               j->loop->service_name);
+    free(j->loop->service_name);
+    j->loop->service_name = strdup(name);
 }
 
 static int begin_canary(struct op_tick *t)
@@ -111,7 +111,7 @@ static int begin_canary(struct op_tick *t)
 
 static void sync_again(struct job *j)
 {
-    if (j->turn->state != JOB_CHANGED) /* if it was edited meanwhile, look at it at once */
+    if (j->loop->state != JOB_CHANGED) /* if it was edited meanwhile, look at it at once */
         job_look_again(j, op_now_ms(j->op) + SYNC_AGAIN_MS);
 }
 
@@ -121,13 +121,13 @@ void job_sync(struct job *j)
     struct op_tick *t = &whole.t;
     int code;
 
-    j->turn->state = JOB_TICKING; /* this may change below, or by an edit meanwhile */
+    j->loop->state = JOB_TICKING; /* this may change below, or by an edit meanwhile */
     code = tick_open(&whole, j, kube_cache_read(j->op->cluster.canaries->cache, j->ns, j->name));
     if (code != 0) {
         sync_again(j);
     } else if (canary_is_deleted(t->canary)) {
-        if (j->turn->interval_ms == 0)
-            j->turn->interval_ms = t->spec->analysis.interval_ms;
+        if (j->loop->interval_ms == 0)
+            j->loop->interval_ms = t->spec->analysis.interval_ms;
     } else if (t->refused) {
         spec_refuse(t);
     } else if (begin_canary(t) != 0) {
@@ -135,7 +135,7 @@ void job_sync(struct job *j)
     } else {
         note_service_name(t);
         if (j->keep->moved)
-            belongings_update(t);
+            managed_objects_update(t);
         hold_tell(t);
         provider_limits_tell(t);
         claims_note(t);
@@ -144,6 +144,6 @@ void job_sync(struct job *j)
         mend_until_first_tick(t);
         op_log(j->op, LEVEL_INFO, HERE, NULL, "Synced %s/%s", j->ns, j->name);
     }
-    j->turn->mend.edited = true;
+    j->loop->mend.edited = true;
     tick_close(t);
 }

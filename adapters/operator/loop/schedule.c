@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 
 #define WAITING_MAX 2048  /* ticks under way, including those that wait for a hook or a chat */
 #define RESYNC_MS 30000   /* the pause before a failed finalization is tried again */
@@ -16,7 +16,7 @@
 
 bool may_work(const struct controller *o)
 {
-    return o->cluster.synced && !o->stopping && (!o->o.leader_election || o->turn->leading);
+    return o->cluster.synced && !o->stopping && (!o->o.leader_election || o->loop->leading);
 }
 
 static bool has_finalizer(const cJSON *canary)
@@ -47,16 +47,16 @@ static bool spec_changed(struct job *j, const cJSON *canary)
     int64_t generation = json_int(metadata, "generation", 0);
     revision_t uid = canary_uid(canary), revision;
     uint64_t judges = canary_judges(canary);
-    bool changed = uid != j->uid || judges != j->turn->judges;
+    bool changed = uid != j->uid || judges != j->loop->judges;
 
-    if (generation > 0 && generation == j->turn->generation && !changed)
+    if (generation > 0 && generation == j->loop->generation && !changed)
         return false;
     revision = spec_revision(canary);
-    changed = changed || revision == 0 || revision != j->turn->spec_revision;
-    j->turn->generation = generation;
+    changed = changed || revision == 0 || revision != j->loop->spec_revision;
+    j->loop->generation = generation;
     j->uid = uid;
-    j->turn->judges = judges;
-    j->turn->spec_revision = revision;
+    j->loop->judges = judges;
+    j->loop->spec_revision = revision;
     return changed;
 }
 
@@ -68,12 +68,12 @@ static void job_changed(struct job *j, const cJSON *canary)
     if (spec_changed(j, canary) || (!deleting && revert && !has_finalizer(canary)))
         job_look_again(j, INT64_MIN);
     if (deleting) {
-        j->turn->next_ms = INT64_MAX;
-        if (has_finalizer(canary) && j->turn->finalize_ms == INT64_MAX)
-            j->turn->finalize_ms = op_now_ms(j->op);
+        j->loop->next_ms = INT64_MAX;
+        if (has_finalizer(canary) && j->loop->finalize_ms == INT64_MAX)
+            j->loop->finalize_ms = op_now_ms(j->op);
     }
     if (deviates(&j->op->o, RELEASE_RECORD) && version_is_unseen(canary))
-        j->turn->mend.reacts = true;
+        j->loop->mend.reacts = true;
     shared_mark(j, canary);
     command_seen(j, canary);
     others_seen(j, canary);
@@ -105,7 +105,7 @@ void on_canary_change(void *ctx, enum watch_event type, const struct kube_entry 
             j = job_add(o, entry->ns, entry->name);
         if (j) {
             job_changed(j, canary);
-            if (comes && o->turn->queue.leaving > 0)
+            if (comes && o->loop->queue.leaving > 0)
                 served_hand_on(j);
             job_place(j);
         }
@@ -118,7 +118,7 @@ void on_canary_change(void *ctx, enum watch_event type, const struct kube_entry 
 /* A tick that is nearly due may begin together with another one. */
 static bool tick_is_due(const struct job *j, int64_t now)
 {
-    return !j->gone && job_has_ticks(j) && j->turn->next_ms - job_slack_ms(j) <= now;
+    return !j->gone && job_has_ticks(j) && j->loop->next_ms - job_slack_ms(j) <= now;
 }
 
 /*
@@ -127,20 +127,20 @@ static bool tick_is_due(const struct job *j, int64_t now)
  */
 static void keep_pace(struct job *j, int64_t now)
 {
-    if (now - j->turn->next_ms > LATE_MS)
-        j->turn->next_ms = now;
+    if (now - j->loop->next_ms > LATE_MS)
+        j->loop->next_ms = now;
 }
 
 static void finalize(struct job *j)
 {
     cJSON *canary;
 
-    j->turn->finalize_ms = INT64_MAX;
+    j->loop->finalize_ms = INT64_MAX;
     canary = kube_cache_read(j->op->cluster.canaries->cache, j->ns, j->name);
     if (canary && canary_is_deleted(canary) && has_finalizer(canary)) {
         (void)job_tick(j, TICK_FINALIZE);
         if (!j->gone)
-            j->turn->finalize_ms = op_now_ms(j->op) + RESYNC_MS;
+            j->loop->finalize_ms = op_now_ms(j->op) + RESYNC_MS;
     }
     json_free(canary);
 }
@@ -151,16 +151,16 @@ static void finalize(struct job *j)
 
 static void run_due_tick(struct job *j, int64_t now)
 {
-    int64_t late_ms = now - j->turn->next_ms;
+    int64_t late_ms = now - j->loop->next_ms;
 
     histogram_add(&j->op->tell->figures.tick_delay, late_ms > 0 ? (double)late_ms / 1000 : 0);
     keep_pace(j, now);
     if (job_tick(j, TICK_ANALYSIS)) /* if not, it comes again after the command */
         job_move_on(j, op_now_ms(j->op));
     mend_after_tick(j);
-    if (j->turn->left_overs > 0 && j->turn->left_overs < COLLECTED_TRIES &&
-        j->turn->next_ms != INT64_MAX)
-        j->turn->next_ms = earlier(j->turn->next_ms, op_now_ms(j->op) + COLLECTED_MS);
+    if (j->loop->left_overs > 0 && j->loop->left_overs < COLLECTED_TRIES &&
+        j->loop->next_ms != INT64_MAX)
+        j->loop->next_ms = earlier(j->loop->next_ms, op_now_ms(j->op) + COLLECTED_MS);
 }
 
 static void follow_alarms(struct job *j)
@@ -168,12 +168,12 @@ static void follow_alarms(struct job *j)
     const struct alarms alarms = alarms_take(j);
 
     if (alarms.mend_ms != 0)
-        j->turn->mend.due_ms = earlier(j->turn->mend.due_ms, alarms.mend_ms);
-    if (alarms.tick_ms == 0 || j->turn->next_ms == INT64_MAX)
+        j->loop->mend.due_ms = earlier(j->loop->mend.due_ms, alarms.mend_ms);
+    if (alarms.tick_ms == 0 || j->loop->next_ms == INT64_MAX)
         return;
-    j->turn->next_ms = earlier(j->turn->next_ms, alarms.tick_ms);
-    if (j->turn->state == JOB_QUIET)
-        j->turn->state = JOB_TICKING;
+    j->loop->next_ms = earlier(j->loop->next_ms, alarms.tick_ms);
+    if (j->loop->state == JOB_QUIET)
+        j->loop->state = JOB_TICKING;
 }
 
 static void run_job(void *arg)
@@ -185,18 +185,18 @@ static void run_job(void *arg)
     if (j->gone && !task_is_cancelled(o->o.tasks)) {
         restore_run(j);
     } else if (!task_is_cancelled(o->o.tasks)) {
-        if (j->turn->state == JOB_CHANGED && j->turn->sync_ms <= now)
+        if (j->loop->state == JOB_CHANGED && j->loop->sync_ms <= now)
             job_sync(j);
         others_meet(j);
-        if (!j->gone && j->turn->finalize_ms <= now)
+        if (!j->gone && j->loop->finalize_ms <= now)
             finalize(j);
-        if (!j->gone && j->wishes && j->turn->wish_ms <= now && j->turn->state != JOB_CHANGED)
+        if (!j->gone && j->commands && j->loop->command_ms <= now && j->loop->state != JOB_CHANGED)
             (void)job_tick(j, TICK_COMMAND);
         if (!j->gone && mend_is_due(j, now, tick_is_due(j, now)))
             mend_run(j);
-        if (j->turn->mend.reacts)
+        if (j->loop->mend.reacts)
             react_run(j, tick_is_due(j, now) && !command_stands(j));
-        if (j->turn->called && job_has_ticks(j) && !command_stands(j))
+        if (j->loop->called && job_has_ticks(j) && !command_stands(j))
             others_follow_call(j);
         follow_alarms(j); /* a tick that is due anyway serves them */
         if (!j->gone && tick_is_due(j, now) && !command_stands(j))
@@ -209,14 +209,14 @@ static void run_job(void *arg)
 
 static bool has_room(const struct controller *o)
 {
-    return o->turn->queue.running_count - o->waiting < o->o.ticks_max &&
-           o->turn->queue.running_count < WAITING_MAX;
+    return o->loop->queue.running_count - o->waiting < o->o.ticks_max &&
+           o->loop->queue.running_count < WAITING_MAX;
 }
 
 /* Is it due now, or soon enough to begin together with another one? */
 static bool may_begin(const struct job *j, int64_t now, unsigned begun)
 {
-    return j->turn->due_ms <= now || (begun > 0 && begun < TOGETHER_MAX && tick_is_due(j, now));
+    return j->loop->due_ms <= now || (begun > 0 && begun < TOGETHER_MAX && tick_is_due(j, now));
 }
 
 static void start_due(struct controller *o, int64_t now)
@@ -227,8 +227,8 @@ static void start_due(struct controller *o, int64_t now)
     while (has_room(o) && (j = queue_first(o)) != NULL && may_begin(j, now, begun)) {
         begun++;
         job_began(j);
-        j->turn->task = task_spawn(o->o.tasks, run_job, j);
-        if (j->turn->task == 0) {
+        j->loop->task = task_spawn(o->o.tasks, run_job, j);
+        if (j->loop->task == 0) {
             job_ended(j);
             return;
         }
@@ -244,8 +244,8 @@ static int64_t stir_due(const struct controller *o)
 /* A pass has nothing to do if there were no ticks and no changes. */
 static int64_t pass_due(const struct controller *o)
 {
-    return o->turn->warm || o->cluster.news || o->tell->figures.ticks != o->turn->pass_ticks
-               ? o->turn->next_pass_ms
+    return o->loop->warm || o->cluster.news || o->tell->figures.ticks != o->loop->pass_ticks
+               ? o->loop->next_pass_ms
                : INT64_MAX;
 }
 
@@ -253,27 +253,27 @@ static int64_t next_due(const struct controller *o)
 {
     const struct job *j = has_room(o) ? queue_first(o) : NULL;
 
-    return earlier(j ? j->turn->due_ms : INT64_MAX, earlier(stir_due(o), pass_due(o)));
+    return earlier(j ? j->loop->due_ms : INT64_MAX, earlier(stir_due(o), pass_due(o)));
 }
 
 /* Free what ticks have left in memory. If no tick ran in a whole pass, free all of it. Otherwise
  * keep trees for a few passes, because many are read again at the next step of a rollout. */
 static void begin_pass(struct controller *o, int64_t now)
 {
-    bool rested = o->tell->figures.ticks == o->turn->pass_ticks;
+    bool rested = o->tell->figures.ticks == o->loop->pass_ticks;
 
-    while (o->turn->next_pass_ms <= now)
-        o->turn->next_pass_ms += o->o.control_loop_ms;
+    while (o->loop->next_pass_ms <= now)
+        o->loop->next_pass_ms += o->o.control_loop_ms;
     if (!rested)
-        o->turn->warm = true;
-    if (rested || ++o->turn->passes % REST_PASSES == 0) {
+        o->loop->warm = true;
+    if (rested || ++o->loop->passes % REST_PASSES == 0) {
         cluster_rest(o, rested);
-        if (o->turn->warm && o->o.give_memory_back)
+        if (o->loop->warm && o->o.give_memory_back)
             o->o.give_memory_back();
-        if (rested && o->turn->queue.running_count == 0)
-            o->turn->warm = false;
+        if (rested && o->loop->queue.running_count == 0)
+            o->loop->warm = false;
     }
-    o->turn->pass_ticks = o->tell->figures.ticks;
+    o->loop->pass_ticks = o->tell->figures.ticks;
     o->cluster.news = false;
 }
 
@@ -285,7 +285,7 @@ static void look_around(struct controller *o, int64_t now)
         o->cluster.synced = true;
         op_log(o, LEVEL_INFO, HERE, NULL, "Started operator workers");
     }
-    if (o->turn->next_pass_ms <= now)
+    if (o->loop->next_pass_ms <= now)
         begin_pass(o, now);
 }
 
@@ -294,8 +294,8 @@ static void look_around(struct controller *o, int64_t now)
 /* Cancel only our own tasks, because others may share the scheduler. */
 static void cancel_work(struct controller *o)
 {
-    for (const struct job *j = o->turn->queue.running; j; j = j->turn->running_next)
-        task_cancel(o->o.tasks, j->turn->task);
+    for (const struct job *j = o->loop->queue.running; j; j = j->loop->running_next)
+        task_cancel(o->o.tasks, j->loop->task);
     event_queue_cancel(o);
     alert_queue_cancel(o);
 }
@@ -303,15 +303,15 @@ static void cancel_work(struct controller *o)
 static void wind_up(struct controller *o)
 {
     op_log(o, LEVEL_INFO, HERE, NULL, "Shutting down operator workers");
-    while (o->turn->queue.running_count > 0 && op_now_ms(o) < o->turn->stop_by_ms)
-        cond_wait(o->o.tasks, &o->wake, o->turn->stop_by_ms - op_now_ms(o));
-    while (alert_queue_is_busy(o) && op_now_ms(o) < o->turn->stop_by_ms)
-        cond_wait(o->o.tasks, &o->wake, o->turn->stop_by_ms - op_now_ms(o));
+    while (o->loop->queue.running_count > 0 && op_now_ms(o) < o->loop->stop_by_ms)
+        cond_wait(o->o.tasks, &o->wake, o->loop->stop_by_ms - op_now_ms(o));
+    while (alert_queue_is_busy(o) && op_now_ms(o) < o->loop->stop_by_ms)
+        cond_wait(o->o.tasks, &o->wake, o->loop->stop_by_ms - op_now_ms(o));
     event_queue_flush(o);
     election_end(o);
     cancel_work(o);
     feeds_stop(o);
-    while (o->turn->queue.running_count > 0 || !feeds_ended(o) || event_queue_is_busy(o) ||
+    while (o->loop->queue.running_count > 0 || !feeds_ended(o) || event_queue_is_busy(o) ||
            alert_queue_is_busy(o) || o->ask->guards > 0) {
         if (cond_wait(o->o.tasks, &o->wake, 1000) == -ECANCELED)
             break;
@@ -319,7 +319,7 @@ static void wind_up(struct controller *o)
         if (tell_is_put_off(o)) /* a cancelled tick may have queued another Event */
             event_queue_cancel(o);
     }
-    o->turn->ended = true;
+    o->loop->ended = true;
     if (o->o.on_ended)
         o->o.on_ended(o->o.on_ctx);
 }
@@ -332,7 +332,7 @@ void run_schedule(void *arg)
         int64_t now = op_now_ms(o), due, wait = 1000;
 
         look_around(o, now);
-        if (o->cluster.trimmable && o->turn->queue.leaving == 0) {
+        if (o->cluster.trimmable && o->loop->queue.leaving == 0) {
             o->cluster.trimmable = false;
             feeds_trim(o);
         }
@@ -346,7 +346,7 @@ void run_schedule(void *arg)
             start_due(o, now);
             due = earlier(due, earlier(next_due(o), waits_cut(o, now)));
             wait = due > now + 60000 ? 60000 : due > now ? due - now : 1;
-        } else if (o->turn->queue.leaving > 0) {
+        } else if (o->loop->queue.leaving > 0) {
             queue_forget_gone(o, now - INHERIT_MS);
         }
         if (cond_wait(o->o.tasks, &o->wake, wait) == -ECANCELED)

@@ -1,7 +1,7 @@
 /*
- * The guard. A tick may end before it looks at pods or asks the rollback hooks: nothing is
+ * The wrap-up. A tick may end before it looks at pods or asks the rollback hooks: nothing is
  * released, the Canary is paused, an object is refused, or the spec cannot be run. Every tick has
- * four duties, and the guard does those that are still open:
+ * four things to do, and the wrap-up does those that are still open:
  *
  *   1.  Check that users are where they belong (users.c).
  *   2.  Ask the rollback hooks, also called the rollback switch.
@@ -11,9 +11,9 @@
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
 
-void take_duties(struct tick *t)
+void set_pending_work(struct tick *t)
 {
-    /* Before a release starts, nobody is on a new version, so `suspend` stops the guard too. */
+    /* Before a release starts, nobody is on a new version, so `suspend` stops the wrap-up too. */
     bool idle = has(t, F_STARTING) && (has(t, F_SUSPEND) || !has_routes(t));
     bool can_roll_back =
         has(t, F_ANALYSING) || (has(t, F_WAITING) && deviates(t->s, ROLLBACK_WHILE_WAITING));
@@ -21,29 +21,29 @@ void take_duties(struct tick *t)
     if (has(t, F_COMMAND_ONLY) || !(has(t, F_IN_PROGRESS) || phase_is_at_rest(t->r->status.phase)))
         return;
     if (deviates(t->s, USERS_FOLLOW_PODS) && !idle)
-        t->r->duties |= DUTY_USERS;
+        t->r->pending |= PENDING_USERS;
     if (deviates(t->s, WAY_BACK) && can_roll_back && !has(t, F_SUSPEND | F_MEND) &&
         spec_has_hooks(t->s, HOOK_ROLLBACK) && !PLANTED(SWITCH_BEHIND_PODS))
-        t->r->duties |= DUTY_SWITCH;
+        t->r->pending |= PENDING_SWITCH;
 }
 
-void update_duties(struct tick *t)
+void update_pending_work(struct tick *t)
 {
     struct rollout *r = t->r;
 
     if (r->ask_kind == ASK_CANARY_READY || r->ask_kind == ASK_ROUTES_SET ||
         (r->ask_kind == ASK_SAVE && r->saving.op != SAVE_MEMORY))
-        r->duties &= (uint8_t)~DUTY_USERS;
+        r->pending &= (uint8_t)~PENDING_USERS;
     if (r->ask_kind == ASK_CANARY_READY && spec_pods_work_at_once(t->s) && !t->a->no_pods)
-        r->duties |= DUTY_WORKER;
+        r->pending |= PENDING_WORKER;
     if (r->ask_kind == ASK_PROMOTE || r->stored.phase != r->status.phase)
-        r->duties &= (uint8_t)~DUTY_SWITCH;
+        r->pending &= (uint8_t)~PENDING_SWITCH;
     if (r->ask_kind == ASK_SAVE)
-        r->duties &= (uint8_t)~DUTY_MEMORY; /* every save stores the memory */
+        r->pending &= (uint8_t)~PENDING_MEMORY; /* every save stores the memory */
     if (r->ask_kind == ASK_SERVICES && failed(t) && has(t, F_STARTING))
-        r->duties = 0; /* Services and routes of this name may belong to somebody else */
+        r->pending = 0; /* Services and routes of this name may belong to somebody else */
     if (r->ask_kind == ASK_SAVE && failed(t)) { /* it may have landed, so do not write over it */
-        r->duties = 0;
+        r->pending = 0;
         r->facts &= ~(uint32_t)F_KEEP_COUNT;
     }
 }
@@ -88,7 +88,7 @@ static bool cancel_is_due(const struct tick *t)
 static flow_t look_after_users(struct tick *t)
 {
     RESUMABLE(t) {
-        t->r->facts |= F_GUARDING;
+        t->r->facts |= F_WRAPPING_UP;
         CALL(find_users(t));
         ASK(ASK_PRIMARY_READY);
         note_primary(t);
@@ -128,32 +128,32 @@ static flow_t store_counts(struct tick *t)
     return failed(t) ? end_with_error(t) : END;
 }
 
-/* ---- the duties ---- */
+/* ---- the pending work ---- */
 
-static bool take_up(struct rollout *r, enum duty duty)
+static bool take_up(struct rollout *r, enum pending_work work)
 {
-    bool open = r->duties & duty;
+    bool open = r->pending & work;
 
-    r->duties &= (uint8_t)~duty;
+    r->pending &= (uint8_t)~work;
     return open;
 }
 
-/* However one duty ends, the next one is done. */
-flow_t guard(struct tick *t)
+/* However one part ends, the next one is done. */
+flow_t wrap_up(struct tick *t)
 {
     struct rollout *r = t->r;
 
     RESUMABLE(t) {
-        if (take_up(r, DUTY_USERS))
+        if (take_up(r, PENDING_USERS))
             TRY(look_after_users(t));
-        if (take_up(r, DUTY_SWITCH) && (r->command == COMMAND_NONE || person_promotes(t)) &&
+        if (take_up(r, PENDING_SWITCH) && (r->command == COMMAND_NONE || person_promotes(t)) &&
             !memory(t)->rolling_back) {
             r->status = r->stored; /* the tick may have started over with a new revision */
             TRY(ask_rollback_hooks(t));
         }
-        if (take_up(r, DUTY_WORKER) && worker_must_stop(t))
+        if (take_up(r, PENDING_WORKER) && worker_must_stop(t))
             TRY(stop_waiting_worker(t));
-        if (take_up(r, DUTY_MEMORY) || count_is_to_be_stored(t))
+        if (take_up(r, PENDING_MEMORY) || count_is_to_be_stored(t))
             TRY(store_counts(t));
     }
     return END;

@@ -8,7 +8,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/manifest/group.h"
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 
 #define LOAD_AGAIN_MS 5000
 #define MEET_MS 1000 /* a member's first tick waits this long for the others to be loaded */
@@ -55,7 +55,7 @@ static void *or_abort(void *memory)
 static struct shared *shared_take(struct controller *o, const char *key, const char *group_name)
 {
     const struct shared wanted = {.key = key};
-    struct shared *const *found = tfind(&wanted, &o->turn->shared, by_key), *s;
+    struct shared *const *found = tfind(&wanted, &o->loop->shared, by_key), *s;
     size_t key_size = strlen(key) + 1, name_size = group_name ? strlen(group_name) + 1 : 0;
 
     if (found) {
@@ -69,7 +69,7 @@ static struct shared *shared_take(struct controller *o, const char *key, const c
         s->u.group.name = memcpy(s->texts + key_size, group_name, name_size);
     else
         (void)limit_of_namespace(&o->o.limits, key, &s->u.space.limit);
-    (void)or_abort(tsearch(s, &o->turn->shared, by_key));
+    (void)or_abort(tsearch(s, &o->loop->shared, by_key));
     return s;
 }
 
@@ -78,7 +78,7 @@ static void shared_drop(struct controller *o, void *group_or_space)
     struct shared *s = group_or_space;
 
     if (s && --s->users == 0) {
-        tdelete(s, &o->turn->shared, by_key);
+        tdelete(s, &o->loop->shared, by_key);
         free(s);
     }
 }
@@ -93,7 +93,7 @@ void others_queue_called(struct controller *o)
         struct job *j = m->owner;
 
         job_rouse(j, op_now_ms(o));
-        j->turn->called = true;
+        j->loop->called = true;
         if (fleet_call_is_urgent(m))
             wait_hurry(j);
         job_place(j);
@@ -189,7 +189,7 @@ void others_leave(struct job *j)
     shared_drop(j->op, before.group);
     shared_drop(j->op, before.space);
     others_release(j);
-    j->turn->called = false;
+    j->loop->called = false;
 }
 
 /* ---- releases that are stuck ---- */
@@ -216,7 +216,7 @@ static void note_progress(struct timed_member *own, int64_t now_ms)
     const struct job *j = m->owner;
     ms_t written_ms = m->rollout->stored.transition_ms;
     bool waits_for_others =
-        m->wants_turn || (m->group && m->rollout->company.stage == STAGE_PASSED);
+        m->wants_turn || (m->group && m->rollout->membership.state == MEMBER_PASSED);
     bool waits_for_hook = j->waits == WAIT_TO_KNOW && now_ms - own->moved_ms <= DEADLINE_MAX_MS;
 
     if (written_ms != own->written_ms || waits_for_others || (m->turn != TURN_HELD && !m->stuck)) {
@@ -267,10 +267,10 @@ void others_meet(struct job *j)
 {
     if (j->ask->member == NULL || j->ask->member->known)
         return;
-    if (job_load(j) != 0 && j->turn->state != JOB_CHANGED)
+    if (job_load(j) != 0 && j->loop->state != JOB_CHANGED)
         job_look_again(j, op_now_ms(j->op) + LOAD_AGAIN_MS);
-    if (j->turn->next_ms < op_now_ms(j->op) + MEET_MS)
-        j->turn->next_ms = op_now_ms(j->op) + MEET_MS;
+    if (j->loop->next_ms < op_now_ms(j->op) + MEET_MS)
+        j->loop->next_ms = op_now_ms(j->op) + MEET_MS;
     others_update(j);
 }
 
@@ -280,13 +280,13 @@ void others_follow_call(struct job *j)
     int64_t began_ms = op_now_ms(j->op);
     bool restarts;
 
-    j->turn->called = false;
+    j->loop->called = false;
     if (!fleet_call_stands(j->ask->member, &restarts)) {
         if (j->ask->member->group && job_load(j) == 0)
             others_update(j);
         return;
     }
     (void)job_tick(j, kind);
-    if (restarts && j->turn->next_ms != INT64_MAX)
-        j->turn->next_ms = began_ms + j->turn->interval_ms;
+    if (restarts && j->loop->next_ms != INT64_MAX)
+        j->loop->next_ms = began_ms + j->loop->interval_ms;
 }

@@ -1,7 +1,7 @@
 /* Starts and stops the operator; see operator.h. */
 #include <stdlib.h>
 
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 
 #define SPECS_MAX 1024 /* decoded specs in memory, of 8 KiB or more each */
 
@@ -61,8 +61,8 @@ struct controller *operator_new(const struct operator_options *options)
                                             .random_self = o,
                                             .config = cluster_config};
     know_own_secrets(o);
-    o->turn = calloc(1, sizeof(*o->turn));
-    if (!cluster_open(o) || !tell_open(o) || !ask_open(o) || o->turn == NULL) {
+    o->loop = calloc(1, sizeof(*o->loop));
+    if (!cluster_open(o) || !tell_open(o) || !ask_open(o) || o->loop == NULL) {
         operator_free(o);
         return NULL;
     }
@@ -74,21 +74,21 @@ void operator_free(struct controller *o)
     if (o == NULL)
         return;
     cluster_close(o);
-    if (o->turn) {
-        lease_free(o->turn->lease);
-        kube_client_free(o->turn->lease_kube);
+    if (o->loop) {
+        lease_free(o->loop->lease);
+        kube_client_free(o->loop->lease_kube);
         queue_free(o);
     }
     tell_close(o);
     ask_close(o);
     secrets_free(o->secrets);
-    free(o->turn);
+    free(o->loop);
     free(o);
 }
 
 void operator_start(struct controller *o)
 {
-    o->turn->next_pass_ms = op_now_ms(o) + o->o.control_loop_ms;
+    o->loop->next_pass_ms = op_now_ms(o) + o->o.control_loop_ms;
     o->cluster.canaries = feed_start(o, &RESOURCE_CANARY, false, on_canary_change);
     o->cluster.templates = feed_start(o, &RESOURCE_METRIC_TEMPLATE, false, NULL);
     o->cluster.providers = feed_start(o, &RESOURCE_ALERT_PROVIDER, false, NULL);
@@ -97,7 +97,7 @@ void operator_start(struct controller *o)
     if (o->o.leader_election && !election_begin(o))
         abort();
     op_log(o, LEVEL_INFO, HERE, NULL, "Starting operator");
-    o->turn->schedule_task = task_spawn(o->o.tasks, run_schedule, o);
+    o->loop->schedule_task = task_spawn(o->o.tasks, run_schedule, o);
 }
 
 void operator_stop(struct controller *o, int64_t grace_ms)
@@ -105,24 +105,24 @@ void operator_stop(struct controller *o, int64_t grace_ms)
     if (o->stopping)
         return;
     o->stopping = true;
-    o->turn->stop_by_ms = op_now_ms(o) + grace_ms;
+    o->loop->stop_by_ms = op_now_ms(o) + grace_ms;
     cond_notify(o->o.tasks, &o->wake);
 }
 
 bool operator_was_deposed(const struct controller *o)
 {
-    return o->turn->deposed;
+    return o->loop->deposed;
 }
 
 bool operator_has_ended(const struct controller *o)
 {
-    return o->turn->ended;
+    return o->loop->ended;
 }
 
 bool operator_is_ready(const struct controller *o)
 {
     return o->cluster.synced && !o->stopping && !operator_is_blind(o) &&
-           (o->turn->lease == NULL || o->turn->leading || *lease_holder(o->turn->lease) != '\0');
+           (o->loop->lease == NULL || o->loop->leading || *lease_holder(o->loop->lease) != '\0');
 }
 
 /* ---- /metrics ---- */

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 #include "adapters/workload/split.h"
 
 #define PAUSE_MS 1000    /* if the target is deleted together with its Canary, it is gone by then */
@@ -84,7 +84,7 @@ static void inherit_served(struct job *j, const struct job *from)
 void served_hand_on(struct job *j)
 {
     const struct jobs *jobs = &j->op->jobs;
-    const struct queue *q = &j->op->turn->queue;
+    const struct queue *q = &j->op->loop->queue;
 
     for (size_t i = 0; i < jobs->count; i++) {
         if (shares_target(jobs->items[i], j) && jobs->items[i]->ask->served[0] == 0)
@@ -92,7 +92,7 @@ void served_hand_on(struct job *j)
     }
     for (size_t i = 1; i <= q->count; i++)
         inherit_served(j, q->heap[i]);
-    for (const struct job *busy = q->running; busy; busy = busy->turn->running_next)
+    for (const struct job *busy = q->running; busy; busy = busy->loop->running_next)
         inherit_served(j, busy);
 }
 
@@ -102,13 +102,13 @@ void restore_begin(struct job *j, const cJSON *canary, bool leads)
         !note_served(j, canary))
         return;
     served_hand_on(j);
-    j->turn->last = build_copy(canary);
+    j->loop->last = build_copy(canary);
     /* The server sets this only if a finalizer is left, but the rest of the code relies on it. */
     if (!canary_is_deleted(canary))
-        build_set(build_child(j->turn->last, "metadata"), "deletionTimestamp",
+        build_set(build_child(j->loop->last, "metadata"), "deletionTimestamp",
                   build_str("1970-01-01T00:00:00Z"));
-    j->turn->inherited = !leads;
-    j->turn->finalize_ms = op_now_ms(j->op) + PAUSE_MS;
+    j->loop->inherited = !leads;
+    j->loop->finalize_ms = op_now_ms(j->op) + PAUSE_MS;
     wait_hurry(j);
 }
 
@@ -136,7 +136,7 @@ static bool is_done(const struct job *j, const cJSON *target)
 {
     const cJSON *nodes = json_at(target, "spec", "template", "spec", "nodeSelector", NULL);
 
-    return j->turn->inherited && j->turn->steps_done == 0 && !in_place_target(j->turn->last) &&
+    return j->loop->inherited && j->loop->steps_done == 0 && !in_place_target(j->loop->last) &&
            json_int(json_get(target, "spec"), "replicas", 1) > 0 &&
            json_get(nodes, "flagger.app/scale-to-zero") == NULL;
 }
@@ -180,7 +180,7 @@ static bool bring_back(struct op_tick *t)
         struct answer answer;
         int wanted;
 
-        if (j->turn->steps_done >> i & 1)
+        if (j->loop->steps_done >> i & 1)
             continue;
         wanted = is_wanted(t);
         if (wanted <= 0) {
@@ -189,14 +189,14 @@ static bool bring_back(struct op_tick *t)
         }
         perform(t, &ask, &answer);
         if (answer.outcome == OUTCOME_OK)
-            j->turn->steps_done |= (uint8_t)(1u << i);
+            j->loop->steps_done |= (uint8_t)(1u << i);
         else
             strbuf_addf(&why, "%s%s", why.len ? "; " : "", strbuf_str(&t->text));
     }
     strbuf_clear(&t->text);
     strbuf_adds(&t->text, strbuf_str(&why));
     strbuf_release(&why);
-    if (j->turn->steps_done != ALL_STEPS)
+    if (j->loop->steps_done != ALL_STEPS)
         return false;
     op_log(t->op, LEVEL_INFO, HERE, NULL, "Canary %s.%s is gone: %s serves again", j->name, j->ns,
            t->spec->target_name);
@@ -211,7 +211,7 @@ void restore_run(struct job *j)
 {
     struct whole_tick whole;
     struct op_tick *t = &whole.t;
-    int code = tick_open(&whole, j, build_copy(j->turn->last));
+    int code = tick_open(&whole, j, build_copy(j->loop->last));
     bool done, again;
 
     t->ask->brings_back = true;
@@ -220,21 +220,21 @@ void restore_run(struct job *j)
     done = code == 0 && !t->refused && bring_back(t);
     again = !done && !t->refused;
     if (again) {
-        j->turn->tries++;
-        again = j->turn->tries < TRIES_MAX;
+        j->loop->tries++;
+        again = j->loop->tries < TRIES_MAX;
     }
-    if (!done && (!again || j->turn->tries == TRIES_QUIET))
+    if (!done && (!again || j->loop->tries == TRIES_QUIET))
         op_log(j->op, LEVEL_FAULT, HERE, NULL,
                "Canary %s.%s is gone, and its target could not be brought back: %s%s", j->name,
                j->ns, strbuf_str(&t->text), again ? " (it is tried again every minute)" : "");
     if (again) {
-        j->turn->finalize_ms =
+        j->loop->finalize_ms =
             op_now_ms(j->op) +
-            ((int64_t)PAUSE_MS << (j->turn->tries < PAUSES_DOUBLED ? j->turn->tries
+            ((int64_t)PAUSE_MS << (j->loop->tries < PAUSES_DOUBLED ? j->loop->tries
                                                                    : PAUSES_DOUBLED));
     } else {
-        json_free(j->turn->last);
-        j->turn->last = NULL;
+        json_free(j->loop->last);
+        j->loop->last = NULL;
     }
     tick_close(t);
 }

@@ -1,11 +1,11 @@
 /*
- * adapters/operator/turn/turn.h — whose turn it is.
+ * adapters/operator/loop/loop.h — which Canary runs when.
  *
  * The watch calls on_canary_change() (schedule.c), which puts the Canary into the queue. When it is
  * due, a task takes it up: job_sync() looks at a new spec, and job_tick() runs a tick.
  */
-#ifndef COALMINE_OPERATOR_TURN_TURN_H
-#define COALMINE_OPERATOR_TURN_TURN_H
+#ifndef COALMINE_OPERATOR_LOOP_LOOP_H
+#define COALMINE_OPERATOR_LOOP_LOOP_H
 
 #include "adapters/kube/lease.h"
 #include "adapters/operator/ask/ask.h"
@@ -47,7 +47,7 @@ struct mending {
     bool edited;         /* the spec has changed since the last tick of the analysis */
 };
 
-struct turn_job {
+struct loop_job {
     struct mending mend;
     enum job_state state;
     enum job_look looked;
@@ -59,9 +59,9 @@ struct turn_job {
     int64_t next_ms;       /* a tick of the analysis */
     int64_t finalize_ms;   /* another try to finalize the deleted Canary */
     int64_t sync_ms;       /* a check of its spec, in state JOB_CHANGED */
-    int64_t wish_ms;       /* a tick for its commands */
-    int64_t wish_pause_ms; /* the pause before the next try of a command */
-    revision_t wish_seen;  /* a hash of the last command in the annotation; 0 = none */
+    int64_t command_ms;    /* a tick for its commands */
+    int64_t command_pause_ms; /* the pause before the next try of a command */
+    revision_t command_seen;  /* a hash of the last command in the annotation; 0 = none */
     revision_t held; /* a hash of the reported reason why metrics cannot be asked; 0 = they can */
     uint8_t left_overs; /* how many ticks in a row met objects of a deleted Canary */
     /* The Canary as the watch showed it last. A difference means that it is new or was edited. */
@@ -127,7 +127,7 @@ void queue_free(struct controller *o);
 
 /* ---- the operator ---- */
 
-struct turn_op {
+struct loop_op {
     struct queue queue;
     void *shared; /* groups and namespaces, as a tree of tsearch(); see others.c */
     struct lease *lease;
@@ -154,7 +154,7 @@ bool may_work(const struct controller *o);
 bool election_begin(struct controller *o);
 void election_end(struct controller *o);
 
-/* ---- a turn ---- */
+/* ---- one run of a Canary ---- */
 
 /* sync.c: Check a spec that is new or was edited. */
 void job_sync(struct job *j);
@@ -163,7 +163,7 @@ void job_sync(struct job *j);
 void spec_refuse(struct op_tick *t);
 /* Is a release under way that has to end, although nothing about it can be checked? */
 bool release_needs_end(const struct op_tick *t);
-/* turn.c: Run a tick. False when it stopped for a person's command and must run again. */
+/* run.c: Run a tick. False when it stopped for a person's command and must run again. */
 bool job_tick(struct job *j, enum tick_kind kind);
 /* Read what is stored of its rollout, without a tick. 0 or -Exxx. */
 int job_load(struct job *j);
@@ -239,7 +239,7 @@ int64_t waits_cut(struct controller *o, int64_t now_ms);
  * does not lead may later finish what the leader leaves undone.
  */
 void restore_begin(struct job *j, const cJSON *canary, bool leads);
-/* Try to restore the target. j->turn->last is NULL after the last try. */
+/* Try to restore the target. j->loop->last is NULL after the last try. */
 void restore_run(struct job *j);
 /* Canaries that share a target share the number of pods that served. Call this when one comes or
  * goes. */

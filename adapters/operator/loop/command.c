@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 #include "engine/plant.h"
 
 static const char *canary_command(const cJSON *canary)
@@ -12,9 +12,9 @@ static const char *canary_command(const cJSON *canary)
     return json_text(json_at(canary, "metadata", "annotations", NULL), COMMAND_ANNOTATION);
 }
 
-static enum command command_of(const cJSON *wish)
+static enum command command_of(const cJSON *parsed)
 {
-    const char *name = json_text(wish, "command");
+    const char *name = json_text(parsed, "command");
 
     for (unsigned i = COMMAND_PROMOTE; i <= COMMAND_LAST; i++) {
         if (strcmp(name, command_name((enum command)i)) == 0)
@@ -27,15 +27,15 @@ static enum command command_of(const cJSON *wish)
 
 static void drop_first(struct job *j)
 {
-    struct wish *w = j->wishes;
+    struct queued_command *w = j->commands;
 
-    j->wishes = w->next;
+    j->commands = w->next;
     free(w);
 }
 
 void commands_free(struct job *j)
 {
-    while (j->wishes)
+    while (j->commands)
         drop_first(j);
 }
 
@@ -45,12 +45,12 @@ void commands_free(struct job *j)
  */
 static void forget_waiting(struct job *j)
 {
-    struct wish **at = &j->wishes;
+    struct queued_command **at = &j->commands;
 
     while (*at) {
-        struct wish *w = *at;
+        struct queued_command *w = *at;
 
-        if (w->state != WISH_WAITS) {
+        if (w->state != QUEUED_WAITS) {
             at = &w->next;
             continue;
         }
@@ -73,15 +73,15 @@ static bool lets_release_go_on(enum command command)
 }
 
 /* Such a command may wait behind another command, so bind it now to the release under way. */
-static void bind_promote(struct wish *w, const cJSON *canary)
+static void bind_promote(struct queued_command *w, const cJSON *canary)
 {
-    cJSON *wish = json_parse(w->text, strlen(w->text), NULL);
+    cJSON *parsed = json_parse(w->text, strlen(w->text), NULL);
     struct status s;
 
     status_read(canary, &s);
-    if (lets_release_go_on(command_of(wish)) && is_under_way(&s))
+    if (lets_release_go_on(command_of(parsed)) && is_under_way(&s))
         release_read(canary, w->release);
-    json_free(wish);
+    json_free(parsed);
 }
 
 void command_seen(struct job *j, const cJSON *canary)
@@ -89,9 +89,9 @@ void command_seen(struct job *j, const cJSON *canary)
     const char *text = canary_command(canary);
     revision_t seen = text_revision(text);
     size_t size = strlen(text) + 1;
-    struct wish **end = &j->wishes, *w;
+    struct queued_command **end = &j->commands, *w;
 
-    if (seen == j->turn->wish_seen)
+    if (seen == j->loop->command_seen)
         return;
     if (seen != 0) {
         w = calloc(1, sizeof(*w) + size);
@@ -104,25 +104,25 @@ void command_seen(struct job *j, const cJSON *canary)
         while (*end)
             end = &(*end)->next;
         *end = w;
-        j->turn->wish_ms = w->seen_ms;
+        j->loop->command_ms = w->seen_ms;
         wait_hurry(j);
         tell_hurry(j);
     } else if (!was_replaced(j, canary)) {
         forget_waiting(j);
     }
-    j->turn->wish_seen = seen;
+    j->loop->command_seen = seen;
 }
 
 void command_only(struct job *j, const cJSON *canary)
 {
     commands_free(j);
-    j->turn->wish_seen = 0;
+    j->loop->command_seen = 0;
     command_seen(j, canary);
 }
 
 static bool first_is_done(const struct job *j)
 {
-    return j->wishes && j->wishes->state == WISH_DONE;
+    return j->commands && j->commands->state == QUEUED_DONE;
 }
 
 /* Users may be on a new version, so their ticks wait only until the retries are this far apart. */
@@ -133,7 +133,7 @@ bool command_stands(const struct job *j)
     const struct status *s = &j->rollout->stored;
     bool may_have_users = s->canary_weight > 0 || (is_under_way(s) && s->phase != PHASE_WAITING);
 
-    return first_is_done(j) && (!may_have_users || j->turn->wish_pause_ms < STANDS_MS);
+    return first_is_done(j) && (!may_have_users || j->loop->command_pause_ms < STANDS_MS);
 }
 
 /* ---- in a tick ---- */
@@ -145,9 +145,9 @@ static void tell(struct op_tick *t, bool warning, const char *message)
                    json_text(json_get(t->canary, "status"), "phase"), message);
 }
 
-static void tell_asked(struct op_tick *t, enum command command, const cJSON *wish)
+static void tell_asked(struct op_tick *t, enum command command, const cJSON *parsed)
 {
-    const char *who = json_text(wish, "who"), *why = json_text(wish, "why");
+    const char *who = json_text(parsed, "who"), *why = json_text(parsed, "why");
     struct strbuf message = STRBUF_INIT;
 
     if (command == COMMAND_NONE)
@@ -162,15 +162,15 @@ static void tell_asked(struct op_tick *t, enum command command, const cJSON *wis
     strbuf_release(&message);
 }
 
-static void tell_refused(struct op_tick *t, const struct wish *w, const char *why)
+static void tell_refused(struct op_tick *t, const struct queued_command *w, const char *why)
 {
     struct strbuf message = STRBUF_INIT;
-    cJSON *wish = json_parse(w->text, strlen(w->text), NULL);
+    cJSON *parsed = json_parse(w->text, strlen(w->text), NULL);
 
-    strbuf_addf(&message, "cannot %s: %s", json_text(wish, "command"), why);
+    strbuf_addf(&message, "cannot %s: %s", json_text(parsed, "command"), why);
     tell(t, true, strbuf_str(&message));
     strbuf_release(&message);
-    json_free(wish);
+    json_free(parsed);
 }
 
 /* Give up an unfinished command, because a newer one has come. */
@@ -193,20 +193,20 @@ static void give_way(struct op_tick *t)
  * May this text be obeyed only once? Yes if it has a time, or comes from a manifest, which is
  * applied again and again. A person may well type any other text twice.
  */
-static bool counts_once(const struct op_tick *t, const struct wish *w)
+static bool counts_once(const struct op_tick *t, const struct queued_command *w)
 {
     const char *applied = json_text(json_at(t->canary, "metadata", "annotations", NULL),
                                     "kubectl.kubernetes.io/last-applied-configuration");
-    cJSON *wish = json_parse(w->text, strlen(w->text), NULL),
+    cJSON *parsed = json_parse(w->text, strlen(w->text), NULL),
           *manifest = json_parse(applied, strlen(applied), NULL);
-    bool once = json_get(wish, "at") || strcmp(canary_command(manifest), w->text) == 0;
+    bool once = json_get(parsed, "at") || strcmp(canary_command(manifest), w->text) == 0;
 
-    json_free(wish);
+    json_free(parsed);
     json_free(manifest);
     return once && deviates(t->spec, KEEP_WORD);
 }
 
-static void note_answered(const struct op_tick *t, const struct wish *w)
+static void note_answered(const struct op_tick *t, const struct queued_command *w)
 {
     if (counts_once(t, w))
         steered_answer(t->job, command_hash(w->text));
@@ -225,7 +225,7 @@ static bool fits(const char *meant, const char *release)
  * Would the command hit a different release than it is meant for? A command that names none is
  * bound here to the release under way, or at rest to the one that came with it.
  */
-static bool is_outdated(struct op_tick *t, struct wish *w, enum command command)
+static bool is_outdated(struct op_tick *t, struct queued_command *w, enum command command)
 {
     char shown[RELEASE_NAME_SIZE], target[RELEASE_NAME_SIZE] = "";
     struct status s;
@@ -252,7 +252,7 @@ static bool is_outdated(struct op_tick *t, struct wish *w, enum command command)
 }
 
 /* Pause and resume apply to the Canary, whatever it releases. */
-static void refuse_if_outdated(struct op_tick *t, struct wish *w)
+static void refuse_if_outdated(struct op_tick *t, struct queued_command *w)
 {
     enum command command = t->job->rollout->command;
     struct step step;
@@ -262,60 +262,60 @@ static void refuse_if_outdated(struct op_tick *t, struct wish *w)
         return;
     rollout_refuse(t->job->rollout, &step);
     tell_notes(t, &step);
-    w->state = WISH_DONE;
+    w->state = QUEUED_DONE;
 }
 
 /* ---- taken, and done ---- */
 
-static void take_new(struct op_tick *t, struct wish *w)
+static void take_new(struct op_tick *t, struct queued_command *w)
 {
-    cJSON *wish = json_parse(w->text, strlen(w->text), NULL);
-    enum command command = command_of(wish);
+    cJSON *parsed = json_parse(w->text, strlen(w->text), NULL);
+    enum command command = command_of(parsed);
     const char *refused =
         command == COMMAND_PROMOTE || command == COMMAND_RETRY ? t->refused : NULL;
 
-    w->state = WISH_TAKEN;
-    if (*json_text(wish, "revision"))
-        snprintf(w->release, sizeof(w->release), "%s", json_text(wish, "revision"));
-    if (json_get(wish, "replaces")) /* perhaps no process has finished that one */
-        steered_answer(t->job, (uint32_t)json_int(wish, "replaces", 0));
+    w->state = QUEUED_TAKEN;
+    if (*json_text(parsed, "revision"))
+        snprintf(w->release, sizeof(w->release), "%s", json_text(parsed, "revision"));
+    if (json_get(parsed, "replaces")) /* perhaps no process has finished that one */
+        steered_answer(t->job, (uint32_t)json_int(parsed, "replaces", 0));
     if (counts_once(t, w) && steered_has_answered(t, w->text))
         refused = "this command was answered before; take it out of the manifest, or give it "
                   "another \"at\"";
-    tell_asked(t, command, wish);
+    tell_asked(t, command, parsed);
     if (refused)
         tell_refused(t, w, refused);
     if (refused || command == COMMAND_NONE)
-        w->state = WISH_DONE;
+        w->state = QUEUED_DONE;
     rollout_command(t->job->rollout, refused ? COMMAND_NONE : command);
-    json_free(wish);
+    json_free(parsed);
     refuse_if_outdated(t, w);
 }
 
 void command_take(struct op_tick *t)
 {
     struct job *j = t->job;
-    struct wish *w = j->wishes;
+    struct queued_command *w = j->commands;
 
     while (w && w->uid != t->uid) { /* the command was meant for an earlier Canary with this name */
         drop_first(j);
-        w = j->wishes;
+        w = j->commands;
     }
-    if (w && w->state == WISH_TAKEN && w->next) {
+    if (w && w->state == QUEUED_TAKEN && w->next) {
         note_answered(t, w);
         give_way(t);
-        w = j->wishes;
+        w = j->commands;
     }
-    if (w && w->state == WISH_WAITS)
+    if (w && w->state == QUEUED_WAITS)
         take_new(t, w);
-    else if (w && w->state == WISH_TAKEN && lets_release_go_on(j->rollout->command))
+    else if (w && w->state == QUEUED_TAKEN && lets_release_go_on(j->rollout->command))
         refuse_if_outdated(t, w); /* the target may change while its pods start */
 }
 
 /* Remove the annotation, but only if it still has the command that was obeyed. 0 or -Exxx. */
 static int remove_first(struct op_tick *t)
 {
-    const char *text = t->job->wishes->text; /* newer commands come after it */
+    const char *text = t->job->commands->text; /* newer commands come after it */
     struct kube_error error = {0};
     int code = 0;
 
@@ -338,29 +338,29 @@ static int remove_first(struct op_tick *t)
 
 void command_put_off(struct job *j)
 {
-    int64_t pause_ms = j->turn->wish_pause_ms ? j->turn->wish_pause_ms : AGAIN_MS;
+    int64_t pause_ms = j->loop->command_pause_ms ? j->loop->command_pause_ms : AGAIN_MS;
 
-    j->turn->wish_ms = op_now_ms(j->op) + pause_ms;
-    if (j->turn->interval_ms > 0 && command_stands(j)) /* each try also looks after the users */
-        j->turn->wish_ms = earlier(j->turn->wish_ms, op_now_ms(j->op) + j->turn->interval_ms);
-    j->turn->wish_pause_ms = pause_ms * 2 < AGAIN_MAX_MS ? pause_ms * 2 : AGAIN_MAX_MS;
+    j->loop->command_ms = op_now_ms(j->op) + pause_ms;
+    if (j->loop->interval_ms > 0 && command_stands(j)) /* each try also looks after the users */
+        j->loop->command_ms = earlier(j->loop->command_ms, op_now_ms(j->op) + j->loop->interval_ms);
+    j->loop->command_pause_ms = pause_ms * 2 < AGAIN_MAX_MS ? pause_ms * 2 : AGAIN_MAX_MS;
 }
 
 static void come_back(struct job *j)
 {
-    if (j->wishes && (first_is_done(j) || !command_waiting(j))) {
+    if (j->commands && (first_is_done(j) || !command_waiting(j))) {
         command_put_off(j);
     } else {
-        j->turn->wish_ms = j->wishes ? op_now_ms(j->op) : INT64_MAX;
-        j->turn->wish_pause_ms = 0;
+        j->loop->command_ms = j->commands ? op_now_ms(j->op) : INT64_MAX;
+        j->loop->command_pause_ms = 0;
     }
 }
 
 void command_note_events(struct op_tick *t)
 {
-    struct wish *w = t->job->wishes;
+    struct queued_command *w = t->job->commands;
 
-    if (w == NULL || w->state == WISH_WAITS || t->tell->said == 0)
+    if (w == NULL || w->state == QUEUED_WAITS || t->tell->said == 0)
         return;
     w->said = t->tell->said;
     if (w->said_ms == 0)
@@ -373,7 +373,7 @@ void command_note_events(struct op_tick *t)
  * Has the person been answered? The command stays in its annotation until its Events are sent, or
  * for a minute if the server puts them off.
  */
-static bool is_answered(struct op_tick *t, const struct wish *w)
+static bool is_answered(struct op_tick *t, const struct queued_command *w)
 {
     tell_settle(t);
     return !deviates(t->spec, TELL_FIRST) || tell_is_sent(t->job, w->said) ||
@@ -383,7 +383,7 @@ static bool is_answered(struct op_tick *t, const struct wish *w)
 /*
  * Is nothing left to do for this command? If another one followed, the annotation belongs to that.
  */
-static bool is_settled(struct op_tick *t, struct wish *w)
+static bool is_settled(struct op_tick *t, struct queued_command *w)
 {
     command_note_events(t);
     note_answered(t, w);
@@ -396,9 +396,9 @@ static bool is_settled(struct op_tick *t, struct wish *w)
  * release, drop the command after a while. It must not hit the next release, which nobody has
  * looked at.
  */
-static bool is_overdue(const struct job *j, const struct wish *w)
+static bool is_overdue(const struct job *j, const struct queued_command *w)
 {
-    return w->state == WISH_TAKEN && w->next == NULL &&
+    return w->state == QUEUED_TAKEN && w->next == NULL &&
            (j->rollout->command == COMMAND_PROMOTE || j->rollout->command == COMMAND_ABORT) &&
            phase_is_at_rest(j->rollout->stored.phase) &&
            op_now_ms(j->op) - w->seen_ms >= OVERDUE_MS;
@@ -408,7 +408,7 @@ static bool is_overdue(const struct job *j, const struct wish *w)
  * Mark a command as answered if a manifest has removed it while it waits. Only this process still
  * knows it, and after a restart the same text must not count as new for a later release.
  */
-static void note_wiped_out(struct op_tick *t, const struct wish *w)
+static void note_wiped_out(struct op_tick *t, const struct queued_command *w)
 {
     if (*canary_command(newest(t)) != '\0')
         return;
@@ -419,7 +419,7 @@ static void note_wiped_out(struct op_tick *t, const struct wish *w)
 void command_close(struct op_tick *t)
 {
     struct job *j = t->job;
-    struct wish *w = j->wishes;
+    struct queued_command *w = j->commands;
 
     if (w == NULL || task_is_cancelled(j->op->o.tasks))
         return;
@@ -430,12 +430,12 @@ void command_close(struct op_tick *t)
     }
     if (PLANTED(FORGET_COMMAND))
         rollout_command(j->rollout, COMMAND_NONE);
-    if (w->state == WISH_TAKEN && j->rollout->command == COMMAND_NONE)
-        w->state = WISH_DONE;
-    if (w->state == WISH_TAKEN) {
+    if (w->state == QUEUED_TAKEN && j->rollout->command == COMMAND_NONE)
+        w->state = QUEUED_DONE;
+    if (w->state == QUEUED_TAKEN) {
         command_note_events(t); /* a later tick may finish the command without another Event */
         note_wiped_out(t, w);
-    } else if (w->state == WISH_DONE && is_settled(t, w)) {
+    } else if (w->state == QUEUED_DONE && is_settled(t, w)) {
         drop_first(j);
     }
     come_back(j);
@@ -445,15 +445,15 @@ void command_refuse(struct op_tick *t, const char *why)
 {
     struct job *j = t->job;
 
-    while (j->wishes && j->wishes->state != WISH_DONE) {
-        tell_refused(t, j->wishes, why);
-        j->wishes->state = WISH_DONE;
-        if (j->wishes->next == NULL)
+    while (j->commands && j->commands->state != QUEUED_DONE) {
+        tell_refused(t, j->commands, why);
+        j->commands->state = QUEUED_DONE;
+        if (j->commands->next == NULL)
             break;
-        note_answered(t, j->wishes);
+        note_answered(t, j->commands);
         drop_first(j); /* the annotation only has the last one */
     }
-    if (j->wishes && is_settled(t, j->wishes))
+    if (j->commands && is_settled(t, j->commands))
         drop_first(j);
     come_back(j);
 }
@@ -466,19 +466,19 @@ void command_refuse(struct op_tick *t, const char *why)
 static void cut(struct job *j)
 {
     j->cut = true;
-    task_interrupt(j->op->o.tasks, j->turn->task);
+    task_interrupt(j->op->o.tasks, j->loop->task);
 }
 
 /* When to end the current wait for a command. INT64_MAX = do not end it. */
 static int64_t cut_due(const struct job *j)
 {
-    const struct wish *w = command_waiting(j);
+    const struct queued_command *w = command_waiting(j);
     int64_t due_ms;
 
     if (j->waits == WAIT_NONE || j->cut)
         return INT64_MAX;
-    if (j->turn->last && j->waits == WAIT_TO_KNOW)
-        return j->turn->finalize_ms;
+    if (j->loop->last && j->waits == WAIT_TO_KNOW)
+        return j->loop->finalize_ms;
     if (j->waits == WAIT_TO_KNOW && rollout_yields(j->rollout) && j->ask->member &&
         fleet_call_is_urgent(j->ask->member))
         return INT64_MIN;
@@ -494,7 +494,7 @@ int64_t waits_cut(struct controller *o, int64_t now_ms)
 {
     int64_t next = INT64_MAX;
 
-    for (struct job *j = o->turn->queue.running; o->hurried && j; j = j->turn->running_next) {
+    for (struct job *j = o->loop->queue.running; o->hurried && j; j = j->loop->running_next) {
         int64_t due = cut_due(j);
 
         if (due <= now_ms)

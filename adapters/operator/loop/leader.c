@@ -1,7 +1,7 @@
 /* Elects a leader. Of several operators only the one that holds the Lease works. */
 #include <string.h>
 
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 #include "engine/plant.h"
 
 #define LEASE_SILENCE_MS 300000
@@ -12,7 +12,7 @@ static void on_lead(void *ctx)
     struct controller *o = ctx;
 
     op_log(o, LEVEL_INFO, HERE, NULL, "Acting as elected leader");
-    o->turn->leading = true;
+    o->loop->leading = true;
     for (size_t i = 0; i < o->jobs.count; i++) {
         struct job *j = o->jobs.items[i];
         cJSON *canary = kube_cache_read(o->cluster.canaries->cache, j->ns, j->name);
@@ -35,10 +35,10 @@ static void on_lost(void *ctx)
         return;
     if (!o->stopping) {
         op_log(o, LEVEL_INFO, HERE, NULL, "Leadership lost");
-        o->turn->deposed = true;
+        o->loop->deposed = true;
         operator_stop(o, 0);
     }
-    o->turn->leading = false;
+    o->loop->leading = false;
 }
 
 static void on_leader(void *ctx, const char *identity)
@@ -57,11 +57,11 @@ static void on_lease_failure(void *ctx, const struct kube_error *error)
     revision_t text = text_revision(error->message);
 
     if (error->reason == KUBE_CONFLICT || error->reason == KUBE_ALREADY_EXISTS ||
-        (text == o->turn->lease_trouble &&
-         op_now_ms(o) < o->turn->lease_trouble_ms + LEASE_SILENCE_MS))
+        (text == o->loop->lease_trouble &&
+         op_now_ms(o) < o->loop->lease_trouble_ms + LEASE_SILENCE_MS))
         return;
-    o->turn->lease_trouble = text;
-    o->turn->lease_trouble_ms = op_now_ms(o);
+    o->loop->lease_trouble = text;
+    o->loop->lease_trouble_ms = op_now_ms(o);
     op_log(o, LEVEL_FAULT, HERE, NULL, "leader election: lease %s/flagger-leader-election: %s",
            o->o.lease_ns ? o->o.lease_ns : "kube-system", error->message);
 }
@@ -70,14 +70,14 @@ static bool may_write(void *ctx)
 {
     const struct controller *o = ctx;
 
-    return o->turn->lease == NULL || lease_is_held(o->turn->lease) || PLANTED(IGNORE_LOST_LEASE);
+    return o->loop->lease == NULL || lease_is_held(o->loop->lease) || PLANTED(IGNORE_LOST_LEASE);
 }
 
 static void run_lease(void *arg)
 {
     struct controller *o = arg;
 
-    lease_run(o->turn->lease);
+    lease_run(o->loop->lease);
     cond_notify(o->o.tasks, &o->wake);
 }
 
@@ -92,27 +92,27 @@ bool election_begin(struct controller *o)
                                     .on_failure = on_lease_failure,
                                     .ctx = o};
 
-    o->turn->lease_kube = kube_client_hurried(o->o.kube, LEASE_TIMEOUT_MS);
-    o->turn->lease = o->turn->lease_kube ? lease_new(o->turn->lease_kube, &options) : NULL;
-    if (o->turn->lease == NULL)
+    o->loop->lease_kube = kube_client_hurried(o->o.kube, LEASE_TIMEOUT_MS);
+    o->loop->lease = o->loop->lease_kube ? lease_new(o->loop->lease_kube, &options) : NULL;
+    if (o->loop->lease == NULL)
         return false;
     kube_client_guard(o->o.kube, may_write, o);
     op_log(o, LEVEL_INFO, HERE, NULL,
            "Starting leader election id: %s configmap: flagger-leader-election namespace: %s",
            o->o.identity, options.ns);
-    o->turn->lease_task = task_spawn(o->o.tasks, run_lease, o);
-    return o->turn->lease_task != 0;
+    o->loop->lease_task = task_spawn(o->o.tasks, run_lease, o);
+    return o->loop->lease_task != 0;
 }
 
 void election_end(struct controller *o)
 {
     struct kube_error error;
 
-    if (o->turn->lease == NULL)
+    if (o->loop->lease == NULL)
         return;
-    lease_stop(o->turn->lease);
-    task_cancel(o->o.tasks, o->turn->lease_task);
-    task_join(o->o.tasks, o->turn->lease_task, 3000);
-    if (lease_is_held(o->turn->lease))
-        lease_release(o->turn->lease, &error);
+    lease_stop(o->loop->lease);
+    task_cancel(o->o.tasks, o->loop->lease_task);
+    task_join(o->o.tasks, o->loop->lease_task, 3000);
+    if (lease_is_held(o->loop->lease))
+        lease_release(o->loop->lease, &error);
 }

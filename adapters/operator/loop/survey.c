@@ -1,14 +1,14 @@
 /* Would this operator start a rollout of any Canary? See operator_survey. */
 #include <string.h>
 
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 
 void survey_note(struct op_tick *t, const struct status *before)
 {
     const struct status *after = &t->job->rollout->stored;
     bool installed = before->phase != PHASE_NONE && before->phase != PHASE_INITIALIZING;
 
-    t->job->turn->looked =
+    t->job->loop->looked =
         installed && !is_under_way(before) && is_under_way(after) ? LOOKED_STARTS : LOOKED_QUIET;
 }
 
@@ -52,17 +52,17 @@ bool operator_survey(const struct controller *o, operator_on_start *on_start, vo
         const struct job *j = o->jobs.items[i];
 
         ret_survey->canaries++;
-        if (j->turn->looked == LOOKED_STARTS) {
+        if (j->loop->looked == LOOKED_STARTS) {
             ret_survey->starts++;
             if (on_start)
                 on_start(ctx, j->ns, j->name, false);
-        } else if (j->turn->state == JOB_REFUSED) {
+        } else if (j->loop->state == JOB_REFUSED) {
             ret_survey->refused++;
         } else if (begins_again(j)) {
             ret_survey->restarts++;
             if (on_start)
                 on_start(ctx, j->ns, j->name, true);
-        } else if (j->turn->looked == LOOKED_NOT && !goes_on(j)) {
+        } else if (j->loop->looked == LOOKED_NOT && !goes_on(j)) {
             ret_survey->unseen++;
         }
     }

@@ -1,9 +1,9 @@
-/* One turn of a Canary: check whether it may have a tick, obey a person's command, run the tick,
+/* One run of a Canary: check whether it may have a tick, obey a person's command, run the tick,
  * and do what remains. */
 #include <assert.h>
 #include <errno.h>
 
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 
 /* Let the Canary sleep until something changes that this tick has read. */
 static void settle(struct job *j, const struct op_tick *t)
@@ -12,7 +12,7 @@ static void settle(struct job *j, const struct op_tick *t)
     if (!hold_is_wanted(t))
         hold_forget(j);
     if (job_keep_reads(j, t))
-        j->turn->state = JOB_QUIET;
+        j->loop->state = JOB_QUIET;
 }
 
 /* Once the end of a rollout is announced, remove its note. */
@@ -38,19 +38,19 @@ static bool is_held(struct op_tick *t)
 {
     struct job *j = t->job;
     enum phase phase = j->rollout->stored.phase;
-    revision_t told = j->turn->held;
+    revision_t told = j->loop->held;
 
-    if (t->kind != TICK_ANALYSIS || j->wishes || !deviates(&j->op->o, HOLD_UNASKABLE) ||
+    if (t->kind != TICK_ANALYSIS || j->commands || !deviates(&j->op->o, HOLD_UNASKABLE) ||
         (phase >= PHASE_PROGRESSING && phase <= PHASE_FINALISING) || phase == PHASE_TERMINATING)
         return false;
-    j->turn->held = measure_is_refused(t) ? text_revision(strbuf_str(&t->text)) : 0;
-    if (j->turn->held && j->turn->held != told) {
+    j->loop->held = measure_is_refused(t) ? text_revision(strbuf_str(&t->text)) : 0;
+    if (j->loop->held && j->loop->held != told) {
         clean_text(t, &t->text);
         op_log(t->op, LEVEL_FAULT, HERE, NULL, "%s.%s is held, %s", j->name, j->ns,
                strbuf_str(&t->text));
         tell_event(t, LEVEL_WARNING, "", strbuf_str(&t->text));
     }
-    return j->turn->held != 0;
+    return j->loop->held != 0;
 }
 
 /*
@@ -68,7 +68,7 @@ static bool cannot_check(struct op_tick *t)
     if (t->refused)
         return !is_under_way(&j->rollout->stored) || phase == PHASE_WAITING ||
                (j->spec->lacks_checks && phase != PHASE_PROMOTING && phase != PHASE_FINALISING);
-    return is_held(t) || (!j->wishes && mesh_is_missing(t));
+    return is_held(t) || (!j->commands && mesh_is_missing(t));
 }
 
 /* A spec that cannot be run gets no more ticks once its release has ended, only corrections. */
@@ -76,12 +76,12 @@ static void end_refused_release(struct op_tick *t)
 {
     if (!t->refused || release_needs_end(t))
         return;
-    t->job->turn->next_ms = INT64_MAX;
+    t->job->loop->next_ms = INT64_MAX;
     mend_without_ticks(t);
 }
 
 /* Returns whether the Canary is at rest with nothing left to do. */
-static bool take_turn(struct op_tick *t, enum tick_kind kind)
+static bool run_once(struct op_tick *t, enum tick_kind kind)
 {
     struct job *j = t->job;
     const struct status before = j->rollout->stored;
@@ -95,21 +95,21 @@ static bool take_turn(struct op_tick *t, enum tick_kind kind)
     }
     if (cannot_check(t)) {
         if (!release_needs_end(t)) {
-            j->turn->looked = j->turn->looked == LOOKED_STARTS ? LOOKED_STARTS : LOOKED_QUIET;
+            j->loop->looked = j->loop->looked == LOOKED_STARTS ? LOOKED_STARTS : LOOKED_QUIET;
             mend_what_was_skipped(t, (enum phase)before.phase);
             group_saw_target(t);
             return false;
         }
         t->kind = kind = TICK_UNCHECKED;
     }
-    if (j->wishes && canary_is_deleted(t->canary))
+    if (j->commands && canary_is_deleted(t->canary))
         command_refuse(t, "the Canary is being deleted");
     command_take(t);
     if (kind != TICK_COMMAND || j->rollout->command != COMMAND_NONE)
         steps_run(t);
     if (tick_is_orphan(t))
         return false;
-    if (kind == TICK_ANALYSIS && j->turn->looked != LOOKED_STARTS)
+    if (kind == TICK_ANALYSIS && j->loop->looked != LOOKED_STARTS)
         survey_note(t, &before);
     mend_what_was_skipped(t, (enum phase)before.phase);
     group_saw_target(t);
@@ -119,7 +119,7 @@ static bool take_turn(struct op_tick *t, enum tick_kind kind)
     last_check_keep(t);
     release_keep(t);
     if (kind == TICK_ANALYSIS) {
-        belongings_update(t);
+        managed_objects_update(t);
         (void)steered_keep(t);
         old_copies_drop(t);
         routes_review(t);
@@ -127,8 +127,8 @@ static bool take_turn(struct op_tick *t, enum tick_kind kind)
     git_revert_request(t);
     command_close(t);
     extra_target_note(t);
-    rests = kind == TICK_ANALYSIS && !j->wishes && !t->restless && j->turn->state == JOB_TICKING &&
-            phase_is_at_rest(j->rollout->stored.phase);
+    rests = kind == TICK_ANALYSIS && !j->commands && !t->needs_tick &&
+            j->loop->state == JOB_TICKING && phase_is_at_rest(j->rollout->stored.phase);
     if (!rests)
         extra_metrics_ask(t);
     end_refused_release(t);
@@ -186,7 +186,7 @@ static void end_refused(struct op_tick *t, enum tick_kind kind)
     struct job *j = t->job;
 
     spec_refuse(t);
-    if (j->wishes)
+    if (j->commands)
         command_refuse(t, t->refused);
     if (kind == TICK_FINALIZE && deviates(&j->op->o, MISSING_TARGET))
         (void)finalizer_set(t, false, &t->text); /* without a spec, nothing can ever be restored */
@@ -196,7 +196,7 @@ static void end_refused(struct op_tick *t, enum tick_kind kind)
 static void end_unread(struct job *j)
 {
     op_log(j->op, LEVEL_FAULT, HERE, NULL, "Canary %s.%s could not be read", j->name, j->ns);
-    if (j->wishes)
+    if (j->commands)
         command_put_off(j);
 }
 
@@ -217,8 +217,8 @@ bool job_tick(struct job *j, enum tick_kind kind)
     bool rests = false;
     int code;
 
-    if (j->turn->state > JOB_REFUSED)
-        j->turn->state = JOB_TICKING;
+    if (j->loop->state > JOB_REFUSED)
+        j->loop->state = JOB_TICKING;
     code = open_tick(&whole, j);
     if (code == 0 && j->ask->member)
         fleet_tick_begins(j->ask->member, kind);
@@ -232,10 +232,10 @@ bool job_tick(struct job *j, enum tick_kind kind)
     } else if (code != 0) {
         end_unread(j);
     } else {
-        rests = take_turn(t, kind);
+        rests = run_once(t, kind);
         in_sync_keep(t);
-        rests &= !t->restless;
-        j->turn->left_overs = t->reads.met_left_over ? count_up(j->turn->left_overs) : 0;
+        rests &= !t->needs_tick;
+        j->loop->left_overs = t->reads.met_left_over ? count_up(j->loop->left_overs) : 0;
         shifting_of(t)->hold(t);
         target_follow(t, &j->rollout->stored);
         if (kind != TICK_REACT)

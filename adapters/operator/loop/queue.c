@@ -6,16 +6,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/operator/turn/turn.h"
+#include "adapters/operator/loop/loop.h"
 
 static struct queue *queue_of(const struct job *j)
 {
-    return &j->op->turn->queue;
+    return &j->op->loop->queue;
 }
 
 static int64_t interval_of(const struct job *j)
 {
-    return j->turn->interval_ms > 0 ? j->turn->interval_ms : 60000;
+    return j->loop->interval_ms > 0 ? j->loop->interval_ms : 60000;
 }
 
 int64_t job_slack_ms(const struct job *j)
@@ -27,40 +27,40 @@ int64_t job_slack_ms(const struct job *j)
 
 bool job_has_ticks(const struct job *j)
 {
-    return j->turn->state != JOB_CHANGED;
+    return j->loop->state != JOB_CHANGED;
 }
 
 void job_look_again(struct job *j, int64_t at_ms)
 {
-    assert(j->turn->state != JOB_ASLEEP); /* job_rouse counts the sleepers */
-    j->turn->state = JOB_CHANGED;
-    j->turn->sync_ms = at_ms;
+    assert(j->loop->state != JOB_ASLEEP); /* job_rouse counts the sleepers */
+    j->loop->state = JOB_CHANGED;
+    j->loop->sync_ms = at_ms;
 }
 
 /* INT64_MIN = at once, INT64_MAX = never */
 static int64_t due_of(const struct job *j)
 {
     if (j->gone)
-        return j->turn->last ? j->turn->finalize_ms : INT64_MAX;
-    if (j->turn->state == JOB_CHANGED)
-        return earlier(j->turn->sync_ms, j->turn->finalize_ms);
-    if (j->turn->mend.reacts)
+        return j->loop->last ? j->loop->finalize_ms : INT64_MAX;
+    if (j->loop->state == JOB_CHANGED)
+        return earlier(j->loop->sync_ms, j->loop->finalize_ms);
+    if (j->loop->mend.reacts)
         return INT64_MIN;
     if (command_stands(j))
-        return earlier(j->turn->wish_ms, earlier(j->turn->finalize_ms, j->turn->mend.due_ms));
-    if (j->turn->called)
+        return earlier(j->loop->command_ms, earlier(j->loop->finalize_ms, j->loop->mend.due_ms));
+    if (j->loop->called)
         return INT64_MIN;
-    return earlier(earlier(j->turn->next_ms, j->wishes ? j->turn->wish_ms : INT64_MAX),
-                   earlier(j->turn->finalize_ms, j->turn->mend.due_ms));
+    return earlier(earlier(j->loop->next_ms, j->commands ? j->loop->command_ms : INT64_MAX),
+                   earlier(j->loop->finalize_ms, j->loop->mend.due_ms));
 }
 
 /* If nothing has changed since the last tick, and that tick changed nothing, the next one would do
  * nothing either. */
 static bool may_sleep(const struct job *j)
 {
-    return j->turn->state == JOB_QUIET && !j->turn->called && j->wishes == NULL &&
-           j->turn->finalize_ms == INT64_MAX && j->turn->next_ms != INT64_MAX &&
-           j->turn->mend.due_ms == INT64_MAX && job_is_settled(j);
+    return j->loop->state == JOB_QUIET && !j->loop->called && j->commands == NULL &&
+           j->loop->finalize_ms == INT64_MAX && j->loop->next_ms != INT64_MAX &&
+           j->loop->mend.due_ms == INT64_MAX && job_is_settled(j);
 }
 
 /* How many ticks a sleeping Canary has skipped by `now`. */
@@ -68,29 +68,29 @@ static int64_t ticks_slept(const struct job *j, int64_t now)
 {
     int64_t interval = interval_of(j);
 
-    return now > j->turn->next_ms ? (now - j->turn->next_ms + interval - 1) / interval : 0;
+    return now > j->loop->next_ms ? (now - j->loop->next_ms + interval - 1) / interval : 0;
 }
 
 void job_move_on(struct job *j, int64_t now)
 {
     int64_t interval = interval_of(j);
 
-    if (j->turn->next_ms == INT64_MAX)
+    if (j->loop->next_ms == INT64_MAX)
         return;
-    j->turn->next_ms += interval;
-    if (j->turn->next_ms + interval <= now)
-        j->turn->next_ms += (now - j->turn->next_ms) / interval * interval;
+    j->loop->next_ms += interval;
+    if (j->loop->next_ms + interval <= now)
+        j->loop->next_ms += (now - j->loop->next_ms) / interval * interval;
 }
 
 static bool comes_before(const struct job *a, const struct job *b)
 {
-    return a->turn->due_ms != b->turn->due_ms ? a->turn->due_ms < b->turn->due_ms : a->seq < b->seq;
+    return a->loop->due_ms != b->loop->due_ms ? a->loop->due_ms < b->loop->due_ms : a->seq < b->seq;
 }
 
 static void put(struct queue *q, size_t at, struct job *j)
 {
     q->heap[at] = j;
-    j->turn->heap_at = at;
+    j->loop->heap_at = at;
 }
 
 static void rise(struct queue *q, size_t at)
@@ -118,30 +118,30 @@ static void sink(struct queue *q, size_t at)
 
 static void heap_leave(struct queue *q, struct job *j)
 {
-    size_t at = j->turn->heap_at;
+    size_t at = j->loop->heap_at;
     struct job *last;
 
     if (at == 0)
         return;
     last = q->heap[q->count--];
-    j->turn->heap_at = 0;
+    j->loop->heap_at = 0;
     if (last == j)
         return;
     put(q, at, last);
     rise(q, at);
-    sink(q, last->turn->heap_at);
+    sink(q, last->loop->heap_at);
 }
 
 void job_rouse(struct job *j, int64_t now)
 {
     int64_t slept;
 
-    if (j->turn->state != JOB_ASLEEP)
+    if (j->loop->state != JOB_ASLEEP)
         return;
     slept = ticks_slept(j, now);
     queue_of(j)->slept += (uint64_t)slept;
-    j->turn->next_ms += slept * interval_of(j);
-    j->turn->state = JOB_QUIET;
+    j->loop->next_ms += slept * interval_of(j);
+    j->loop->state = JOB_QUIET;
     j->op->cluster.sleepers--;
 }
 
@@ -149,13 +149,13 @@ void job_place(struct job *j)
 {
     struct queue *q = queue_of(j);
 
-    assert(j->turn->state != JOB_ASLEEP);
+    assert(j->loop->state != JOB_ASLEEP);
     heap_leave(q, j);
-    j->turn->due_ms = due_of(j);
-    if (j->turn->running || j->turn->due_ms == INT64_MAX)
+    j->loop->due_ms = due_of(j);
+    if (j->loop->running || j->loop->due_ms == INT64_MAX)
         return;
     if (may_sleep(j)) {
-        j->turn->state = JOB_ASLEEP;
+        j->loop->state = JOB_ASLEEP;
         j->op->cluster.sleepers++;
         return;
     }
@@ -169,7 +169,7 @@ void queue_stir(struct controller *o, int64_t since)
     for (size_t i = 0; i < o->jobs.count; i++) {
         struct job *j = o->jobs.items[i];
 
-        if (j->turn->state == JOB_ASLEEP && !job_is_settled(j)) {
+        if (j->loop->state == JOB_ASLEEP && !job_is_settled(j)) {
             job_rouse(j, since);
             job_place(j);
         }
@@ -178,10 +178,10 @@ void queue_stir(struct controller *o, int64_t since)
 
 uint64_t queue_slept(const struct controller *o, int64_t now)
 {
-    uint64_t count = o->turn->queue.slept;
+    uint64_t count = o->loop->queue.slept;
 
     for (size_t i = 0; i < o->jobs.count; i++) {
-        if (o->jobs.items[i]->turn->state == JOB_ASLEEP)
+        if (o->jobs.items[i]->loop->state == JOB_ASLEEP)
             count += (uint64_t)ticks_slept(o->jobs.items[i], now);
     }
     return count;
@@ -189,7 +189,7 @@ uint64_t queue_slept(const struct controller *o, int64_t now)
 
 struct job *queue_first(const struct controller *o)
 {
-    return o->turn->queue.count > 0 ? o->turn->queue.heap[1] : NULL;
+    return o->loop->queue.count > 0 ? o->loop->queue.heap[1] : NULL;
 }
 
 /* ---- coming and going ---- */
@@ -201,7 +201,7 @@ struct whole_job {
     struct tell_job tell;
     struct keep_job keep;
     struct ask_job ask;
-    struct turn_job turn;
+    struct loop_job loop;
 };
 
 static void job_free(struct job *j)
@@ -210,8 +210,8 @@ static void job_free(struct job *j)
     others_release(j);
     free(j->ns);
     free(j->name);
-    free(j->turn->service_name);
-    json_free(j->turn->last);
+    free(j->loop->service_name);
+    json_free(j->loop->last);
     keep_job_release(j);
     claims_forget(j);
     undone_forget(j);
@@ -241,7 +241,7 @@ static bool reserve(struct queue *q, size_t jobs)
 
 struct job *job_add(struct controller *o, const char *ns, const char *name)
 {
-    struct queue *q = &o->turn->queue;
+    struct queue *q = &o->loop->queue;
     struct whole_job *w = reserve(q, o->jobs.count) ? calloc(1, sizeof(*w)) : NULL;
     struct job *j;
 
@@ -254,12 +254,12 @@ struct job *job_add(struct controller *o, const char *ns, const char *name)
     j->tell = &w->tell;
     j->keep = &w->keep;
     j->ask = &w->ask;
-    j->turn = &w->turn;
+    j->loop = &w->loop;
     j->ns = strdup(ns);
     j->name = strdup(name);
-    j->turn->next_ms = j->turn->finalize_ms = j->turn->wish_ms = INT64_MAX;
-    j->turn->mend.due_ms = INT64_MAX;
-    j->turn->sync_ms = INT64_MIN;
+    j->loop->next_ms = j->loop->finalize_ms = j->loop->command_ms = INT64_MAX;
+    j->loop->mend.due_ms = INT64_MAX;
+    j->loop->sync_ms = INT64_MIN;
     j->seq = q->next_seq++;
     if (j->ns == NULL || j->name == NULL || !jobs_insert(&o->jobs, j)) {
         job_free(j);
@@ -272,13 +272,13 @@ void job_remove(struct job *j)
 {
     struct queue *q = queue_of(j);
 
-    assert(j->turn->state != JOB_ASLEEP);
+    assert(j->loop->state != JOB_ASLEEP);
     others_leave(j);
     jobs_take_out(&j->op->jobs, j);
     heap_leave(q, j);
     j->gone = true;
     j->op->cluster.trimmable = true;
-    if (j->turn->running || j->turn->last) {
+    if (j->loop->running || j->loop->last) {
         q->leaving++;
         job_place(j);
     } else {
@@ -288,7 +288,7 @@ void job_remove(struct job *j)
 
 void queue_forget_gone(struct controller *o, int64_t since)
 {
-    struct queue *q = &o->turn->queue;
+    struct queue *q = &o->loop->queue;
     size_t at = q->count;
 
     /*
@@ -298,7 +298,7 @@ void queue_forget_gone(struct controller *o, int64_t since)
     for (; at > 0; at--) {
         struct job *j = at <= q->count ? q->heap[at] : NULL;
 
-        if (j == NULL || !j->gone || j->turn->due_ms >= since)
+        if (j == NULL || !j->gone || j->loop->due_ms >= since)
             continue;
         heap_leave(q, j);
         q->leaving--;
@@ -310,13 +310,13 @@ void job_began(struct job *j)
 {
     struct queue *q = queue_of(j);
 
-    assert(!j->turn->running); /* one task at a time works on a Canary */
-    j->turn->running = true;
+    assert(!j->loop->running); /* one task at a time works on a Canary */
+    j->loop->running = true;
     heap_leave(q, j);
-    j->turn->running_next = q->running;
-    j->turn->running_prev = NULL;
+    j->loop->running_next = q->running;
+    j->loop->running_prev = NULL;
     if (q->running)
-        q->running->turn->running_prev = j;
+        q->running->loop->running_prev = j;
     q->running = j;
     q->running_count++;
 }
@@ -324,14 +324,14 @@ void job_began(struct job *j)
 void job_ended(struct job *j)
 {
     struct queue *q = queue_of(j);
-    struct job *prev = j->turn->running_prev, *next = j->turn->running_next;
+    struct job *prev = j->loop->running_prev, *next = j->loop->running_next;
 
-    *(prev ? &prev->turn->running_next : &q->running) = next;
+    *(prev ? &prev->loop->running_next : &q->running) = next;
     if (next)
-        next->turn->running_prev = prev;
-    j->turn->running = false;
+        next->loop->running_prev = prev;
+    j->loop->running = false;
     q->running_count--;
-    if (j->gone && j->turn->last == NULL) {
+    if (j->gone && j->loop->last == NULL) {
         q->leaving--;
         job_free(j);
     } else {
@@ -341,7 +341,7 @@ void job_ended(struct job *j)
 
 void queue_free(struct controller *o)
 {
-    struct queue *q = &o->turn->queue;
+    struct queue *q = &o->loop->queue;
 
     for (size_t i = 1; i <= q->count; i++) {
         if (q->heap[i]->gone)
