@@ -398,7 +398,10 @@ static void hear_event(struct explaining *e, const struct note *n, ms_t at_ms)
     }
     if (n->id >= EVENT_COUNT)
         return;
-    e->in_watch = e->in_watch || n->id == EVENT_WATCH || n->id == EVENT_RB_WATCH;
+    if (n->id == EVENT_WATCH || n->id == EVENT_RB_WATCH)
+        e->in_watch = true;
+    else if (n->id == EVENT_WATCH_LOST || n->id == EVENT_SILENT) /* the steps begin again */
+        e->in_watch = false;
     if (n->id == EVENT_CRASHED) {
         e->crashes++;
         e->crash_cause = arena_strdup(e->arena, n->subject ? n->subject : "");
