@@ -57,14 +57,21 @@ void requests_init(struct op_tick *t, struct requests *r)
                                   .primary_has_scaler = shifting_of(t)->primary_has_scaler(t)};
 }
 
+/* A switch must end on a primary that is meant to have no pods, or its next ones get no users. */
+static bool primary_sleeps(const struct op_tick *t)
+{
+    return shifting_of(t)->moves_selector && phase_is_at_rest(t->status.phase) &&
+           json_int(json_get(t->ask->primary, "spec"), "replicas", 1) == 0;
+}
+
 void requests_for_services(struct op_tick *t, struct requests *r)
 {
     requests_init(t, r);
     r->router_options.set_owner_references = true;
     r->router_options.pods = t->ask->pods.target ? &t->ask->pods : NULL;
-    r->router_options.keep_selectors = deviates(&t->op->o, KEEP_SELECTOR) &&
-                                       t->ask->metadata.label && *t->ask->metadata.label &&
-                                       !t->ask->metadata.primary_serves && !PLANTED(SELECT_AT_ONCE);
+    r->router_options.keep_selectors =
+        deviates(&t->op->o, KEEP_SELECTOR) && t->ask->metadata.label && *t->ask->metadata.label &&
+        !t->ask->metadata.primary_serves && !primary_sleeps(t) && !PLANTED(SELECT_AT_ONCE);
 }
 
 static void set_cookie(cJSON *status, const char *name, const char *value)
