@@ -6,6 +6,7 @@
 
 #include "adapters/router/build.h"
 #include "adapters/router/found.h"
+#include "adapters/router/port_history.h"
 #include "adapters/router/service_found.h"
 #include "adapters/router/service_pods.h"
 #include "adapters/router/service_ports.h"
@@ -191,17 +192,17 @@ static void note_as_found(const struct call *c, struct edit *e, bool other_ports
     found_note(c, e->live, was, false, build_child(changed_child(e, "metadata"), "annotations"));
 }
 
-/* Takes over `note`; NULL = no port waits. */
-static void note_waiting(struct edit *e, cJSON *note)
+/* Takes over `note`; NULL removes the annotation. */
+static void set_note(struct edit *e, const char *key, cJSON *note)
 {
     char *text = note ? json_print_sorted(note) : NULL;
     const cJSON *annotations = json_at(e->live, "metadata", "annotations", NULL);
 
-    if (strcmp(text ? text : "", json_text(annotations, WAITING_ANNOTATION)) != 0) {
+    if (strcmp(text ? text : "", json_text(annotations, key)) != 0) {
         cJSON *changed = build_child(changed_child(e, "metadata"), "annotations");
 
-        json_remove(changed, WAITING_ANNOTATION);
-        build_set(changed, WAITING_ANNOTATION, build_str(text));
+        json_remove(changed, key);
+        build_set(changed, key, build_str(text));
     }
     free(text);
     json_free(note);
@@ -228,7 +229,10 @@ static void update_spec(const struct call *c, const struct wanted_service *w, st
         ports = service_ports_join(c, ports, meant);
         json_free(meant);
     }
-    note_waiting(e, fit_ports(c, w, ports, e->live));
+    set_note(e, WAITING_ANNOTATION, fit_ports(c, w, ports, e->live));
+    if (c->options->pods && strcmp(w->name, c->names.primary) == 0)
+        set_note(e, PORT_HISTORY_ANNOTATION,
+                 port_history_next(e->live, ports, c->options->pods->primary));
     same_ports = service_ports_equal(ports, live_ports);
     if (!same_ports || !same_selector) {
         if (!same_selector && w->to_primary && !has_canary_owner(e->live))
@@ -255,6 +259,14 @@ static void replace_map(struct edit *e, const char *name, cJSON *map)
         build_set(changed_child(e, "metadata"), name, map);
 }
 
+static void keep_note(const struct edit *e, const char *key, cJSON *annotations)
+{
+    const cJSON *now = e->object ? e->object : e->live;
+
+    json_remove(annotations, key);
+    build_set(annotations, key, build_copy(json_at(now, "metadata", "annotations", key, NULL)));
+}
+
 /* Labels and annotations of a Service that is the Canary's own. */
 static void update_metadata(const struct call *c, const struct wanted_service *w, struct edit *e)
 {
@@ -263,10 +275,8 @@ static void update_metadata(const struct call *c, const struct wanted_service *w
 
     keep_unmanaged(c, e->live, "annotations", annotations);
     keep_unmanaged(c, e->live, "labels", labels);
-    json_remove(annotations, WAITING_ANNOTATION);
-    build_set(annotations, WAITING_ANNOTATION,
-              build_copy(json_at(e->object ? e->object : e->live, "metadata", "annotations",
-                                 WAITING_ANNOTATION, NULL)));
+    keep_note(e, WAITING_ANNOTATION, annotations);
+    keep_note(e, PORT_HISTORY_ANNOTATION, annotations);
     replace_map(e, "annotations", annotations);
     replace_map(e, "labels", labels);
 }

@@ -6,6 +6,7 @@
 
 #include "adapters/router/build.h"
 #include "adapters/router/pod_ports.h"
+#include "adapters/router/port_history.h"
 #include "adapters/router/service_ports.h"
 
 /* A targetPort that means `old` in the primary's pods and `new` in the target's, or NULL. */
@@ -144,6 +145,7 @@ struct fitting {
     const struct call *c;
     struct service_pods *pods;
     const cJSON *serving; /* the pod spec that users are served by */
+    cJSON *of_primary;    /* the primary's Service, or NULL */
     cJSON *before, *apex; /* the ports of the primary's Service and of the apex Service */
     cJSON *canary;        /* and those of the canary's, if this Service has the same pods */
     bool adopted;
@@ -337,13 +339,33 @@ static bool follow_promoted(const struct fitting *f, cJSON *port, const cJSON *h
     return true;
 }
 
+/* Somebody has given the primary an earlier template, as `kubectl rollout undo` does. */
+static bool follow_undone(const struct fitting *f, cJSON *port, const cJSON *had)
+{
+    bool fits_both = false;
+    cJSON *earlier =
+        port_history_find(f->of_primary, json_int(port, "port", 0), f->pods->primary, &fits_both);
+    const bool is_wanted =
+        !pod_port_find(f->serving, had) && pod_port_find(f->serving, target_of(port));
+    const bool follows = earlier && (is_wanted ? fits_both : f->pods->differ(f->pods->self));
+
+    if (follows) {
+        const bool stays = !fits_both && f->pods->old == OLD_PODS_MOST;
+
+        f->pods->moves |= stays;
+        keep_port(f, port, target_of(port), stays ? had : earlier);
+    }
+    json_free(earlier);
+    return follows;
+}
+
 static void fit_port(struct fitting *f, cJSON *port)
 {
     const cJSON *had = target_of(counterpart(f->c, f->before, port)), *wanted = target_of(port);
     cJSON *now;
 
-    if (had == NULL || follow_promoted(f, port, had) || json_equal(had, wanted) ||
-        !must_stay(f, port, had))
+    if (had == NULL || follow_promoted(f, port, had) || follow_undone(f, port, had) ||
+        json_equal(had, wanted) || !must_stay(f, port, had))
         return;
     /* The note would not count, so the owner's own value would be lost. */
     if (f->adopted && !is_declared(f->pods, wanted) &&
@@ -420,22 +442,22 @@ static void fit_list(struct fitting *f, cJSON *ports)
         bridge_discovered(f, p);
 }
 
-static cJSON *ports_of_named(const struct call *c, const char *name, cJSON **ret_note)
+static cJSON *ports_of_named(const struct call *c, const char *name)
 {
     cJSON *service = NULL, *ports;
 
     (void)plan_get(c->plan, &RESOURCE_SERVICE, name, &service);
     ports = service ? ports_of(service) : NULL;
-    if (ret_note != NULL)
-        *ret_note = note_of(service);
     json_free(service);
     return ports;
 }
 
-static bool is_settled(const cJSON *ports, const cJSON *live)
+/* The primary's Service is planned first. If it keeps a port, the apex Service must do so too. */
+static bool is_settled(const struct service_pods *pods, const cJSON *ports, const cJSON *live)
 {
     cJSON *before = live ? ports_of(live) : NULL;
-    bool settled = service_ports_equal(ports, before) &&
+    bool settled = !pods->promoted && !pods->keeps && service_ports_equal(ports, before) &&
+                   !port_history_is_needed(live, pods->primary) &&
                    !json_at(live, "metadata", "annotations", WAITING_ANNOTATION, NULL);
 
     json_free(before);
@@ -446,20 +468,23 @@ cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live
 {
     struct fitting f = {.c = c, .pods = c->options->pods, .adopted = adopted};
 
-    if (f.pods == NULL || (!adopted && !f.pods->promoted && is_settled(ports, live)))
+    if (f.pods == NULL || (!adopted && is_settled(f.pods, ports, live)))
         return NULL;
     if (strcmp(json_text(json_get(live, "metadata"), "name"), c->names.apex) == 0)
         f.split = c->options->apex_selector;
     if (f.split && json_equal(f.split, c->options->to_canary))
-        f.canary = ports_of_named(c, c->names.canary, NULL);
+        f.canary = ports_of_named(c, c->names.canary);
     f.serving = f.pods->primary ? f.pods->primary : f.pods->target;
-    f.apex = ports_of_named(c, c->names.apex, NULL);
-    f.before = ports_of_named(c, c->names.primary, &f.waited);
+    f.apex = ports_of_named(c, c->names.apex);
+    (void)plan_get(c->plan, &RESOURCE_SERVICE, c->names.primary, &f.of_primary);
+    f.waited = note_of(f.of_primary);
+    f.before = f.of_primary ? ports_of(f.of_primary) : NULL;
     if (f.before == NULL)
         f.before = build_copy(f.apex);
     f.note = build_object(NULL);
     if (f.before != NULL)
         fit_list(&f, ports);
+    json_free(f.of_primary);
     json_free(f.before);
     json_free(f.apex);
     json_free(f.canary);

@@ -23,7 +23,9 @@ void target_follow(struct op_tick *t, const struct status *status)
     const bool reacts =
         rollout_reacts(status, t->spec) && target_traits(t->spec->target_kind)->has_template;
     const bool expects_push = phase_is_at_rest(status->phase) && deviates(t->spec, RELEASE_RECORD);
-    const bool watches = reacts || expects_push || shifting_of(t)->watches_target(t, status);
+    const bool may_be_undone = status->phase == PHASE_WAITING && deviates(t->spec, KEEP_SERVING);
+    const bool watches =
+        reacts || expects_push || may_be_undone || shifting_of(t)->watches_target(t, status);
 
     if (!reacts)
         pods_seen_forget(t->job);

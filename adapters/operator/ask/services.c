@@ -40,9 +40,13 @@ bool target_is_unpromoted(struct op_tick *t)
     return other;
 }
 
+/* An undo of a DaemonSet leaves the note of what it was made of, so the images count too. */
 static bool versions_differ(void *t)
 {
-    return target_is_unpromoted(t);
+    struct requests r;
+
+    requests_init(t, &r);
+    return target_is_unpromoted(t) || !workload_runs_same_images(&r.workload);
 }
 
 /* The status does not say which of the available pods are old. They go last, so count them first.

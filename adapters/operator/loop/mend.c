@@ -6,6 +6,7 @@
  * An extra tick also follows when a target is pushed, or loses pods during a release.
  */
 #include "adapters/operator/loop/loop.h"
+#include "adapters/router/port_history.h"
 
 #define GATHER_MS 500      /* one sync changes several objects */
 #define FREE_CORRECTIONS 3 /* in a row, without a pause */
@@ -202,6 +203,25 @@ static void count_correction(struct mending *m, int64_t now)
         m->pause_until_ms += (int64_t)PAUSE_MS_MIN << (m->corrections - FREE_CORRECTIONS);
 }
 
+/* After an undo, the primary's next pods may listen on an earlier port. */
+static void look_at_ports(struct op_tick *t)
+{
+    const char *name = arena_printf(t->arena, "%s-primary", t->spec->target_name);
+    cJSON *service, *primary = NULL;
+
+    if (!shifting_of(t)->has_service || t->spec->in_place || name == NULL)
+        return;
+    service = service_get(t, "-primary");
+    if (json_at(service, "metadata", "annotations", PORT_HISTORY_ANNOTATION, NULL))
+        (void)cluster_get(t, target_traits(t->spec->target_kind)->resource, t->job->ns, name,
+                          &primary, &t->text);
+    strbuf_clear(&t->text);
+    if (port_history_is_needed(service, json_at(primary, "spec", "template", "spec", NULL)))
+        t->job->loop->mend.due_ms = op_now_ms(t->op);
+    json_free(service);
+    json_free(primary);
+}
+
 /* Most changes of a target are pods that become ready, and need no tick. */
 static void react(struct op_tick *t)
 {
@@ -230,6 +250,8 @@ void mend_tick(struct op_tick *t)
         return;
     if (t->kind == TICK_REACT) {
         react(t);
+        if (!tick_is_orphan(t))
+            look_at_ports(t);
         return;
     }
     if (m->first_look)

@@ -1,0 +1,31 @@
+/*
+ * adapters/router/port_history.h — the targetPorts that the primary's Service has had.
+ *
+ * `kubectl rollout undo` gives the primary a template whose port neither the Canary nor the target
+ * names any more. Its list of ports does not say which one served, so the Service remembers that.
+ */
+#ifndef COALMINE_ROUTER_PORT_HISTORY_H
+#define COALMINE_ROUTER_PORT_HISTORY_H
+
+#include "adapters/base/json.h"
+
+/*
+ * {"80": ["web", 8080]}, newest first. The first entry still leads to the pods that the Service's
+ * targetPort leads to. A port that has never moved has no list.
+ */
+#define PORT_HISTORY_ANNOTATION "coalmine.dev/earlier-ports"
+
+/* The history of `service` once it has `ports`, or NULL if there is none; the caller's. */
+cJSON *port_history_next(const cJSON *service, const cJSON *ports, const cJSON *pod_spec);
+
+/*
+ * The earlier targetPort that pods of `pod_spec` need for this port of the Service; the caller's.
+ * NULL if the present one fits, or none does. `ret_fits_both`: it also leads to the present pods.
+ */
+cJSON *port_history_find(const cJSON *service, int64_t port, const cJSON *pod_spec,
+                         bool *ret_fits_both);
+
+/* Does port_history_find() have an answer for any port? */
+bool port_history_is_needed(const cJSON *service, const cJSON *pod_spec);
+
+#endif
