@@ -111,8 +111,12 @@ int64_t replicas_settle(const struct workload *p, const cJSON *live, int64_t has
 /* The same for a release that has not split the pods. It also sets the replicas. */
 void replicas_promote(const struct workload *p, const cJSON *target, const cJSON *live,
                       cJSON *promoted);
-/* The target is about to be scaled to zero. Note a higher number that came after the copy. */
+/* The target is being scaled to zero. Note a number that is meant for the next release. */
 void replicas_keep_next(struct workload *p, const cJSON *target);
+/* Is it a version whose release has not begun? `target` may be NULL. */
+bool target_is_pushed(const struct workload *p, const cJSON *target);
+/* Has an undo gone back behind a promotion that changed the replicas? */
+bool replicas_note_is_undone(const cJSON *primary);
 /* The pods that the canary starts with, in a release without an autoscaler. */
 int64_t replicas_of_canary(const struct workload *p, const cJSON *target, const cJSON *primary);
 

@@ -6,6 +6,7 @@
 
 #include "adapters/workload/build.h"
 #include "adapters/workload/split.h"
+#include "adapters/workload/undo.h"
 #include "engine/hash.h"
 #include "engine/plant.h"
 
@@ -324,6 +325,18 @@ static cJSON *promoted_annotations(const struct workload *p, const cJSON *given)
     return annotations;
 }
 
+/* After an undo, the primary may have this very template, with pods that read other configs. */
+static void roll_for_configs(const struct workload *p, const cJSON *live, const cJSON *refs,
+                             cJSON *template)
+{
+    const cJSON *id = json_at(pod_template_of(live), "metadata", "annotations", "flagger-id", NULL);
+    cJSON *annotations = json_at(template, "metadata", "annotations", NULL);
+
+    if (deviates(p->o, STABLE_ID) && json_equal(id, json_get(annotations, "flagger-id")) &&
+        copies_differ(p->q, live, refs))
+        build_set(annotations, "flagger-id", flagger_id(p, template, refs));
+}
+
 /* The live primary with what the target is now. */
 static cJSON *promoted_object(const struct workload *p, const cJSON *target, const cJSON *live,
                               const cJSON *refs)
@@ -340,6 +353,7 @@ static cJSON *promoted_object(const struct workload *p, const cJSON *target, con
             json_remove(spec, *m);
     }
     build_set(spec, "template", primary_template(p, target, refs, false));
+    roll_for_configs(p, live, refs, json_get(spec, "template"));
     annotations = promoted_annotations(p, json_get(from_metadata, "annotations"));
     if (deviates(p->o, MADE_OF))
         build_set(annotations, MADE_OF_ANNOTATION, made_of(p, target, refs));
@@ -436,8 +450,11 @@ int pods_scale_zero(struct workload *p)
         set_unschedulable(p, target, true, what);
     } else {
         what = build_text("%s %s.%s patch query error: ", p->traits->noun, p->target, p->ns);
-        replicas_keep_next(p, target);
+        if (workload_is_promoting(p))
+            replicas_keep_next(p, target);
         set_replicas(p, target, 0, what);
+        if (!workload_is_promoting(p)) /* a refused note must not keep rejected pods running */
+            replicas_keep_next(p, target);
     }
     free(what);
     json_free(target);

@@ -4,6 +4,7 @@
 #include "adapters/workload/build.h"
 #include "adapters/workload/notes.h"
 #include "adapters/workload/split.h"
+#include "adapters/workload/split_notes.h"
 
 /*
  * "GIVEN HAD": the primary's replicas after and before the last promotion. A third number says that
@@ -12,6 +13,8 @@
 #define PROMOTED_NOTE "coalmine.dev/replicas"
 /* The number that the Canary's annotation last gave the primary. */
 #define DECLARED_NOTE "coalmine.dev/scaled-to"
+/* The target's replicas at the last promotion, if the primary has kept more pods. */
+#define NOT_COPIED_NOTE "coalmine.dev/not-copied"
 
 int64_t replicas_of(const cJSON *deployment)
 {
@@ -91,8 +94,9 @@ int64_t replicas_of_canary(const struct workload *p, const cJSON *target, const 
 {
     int64_t own = replicas_of(target), has = primary ? replicas_of(primary) : p->told->replicas;
     const int64_t next = note_in_label(primary, NEXT_NOTE).at[0];
+    const bool has_next = next > has || (next > 1 && !p->told->weight_by_pods);
 
-    if (own == 0 && next > has && !p->told->declares_replicas && protects_pods(p))
+    if (own == 0 && has_next && !p->told->declares_replicas && protects_pods(p))
         return next;
     if (own == 0 || p->told->declares_replicas)
         return has > 0 ? has : 1;
@@ -126,6 +130,14 @@ static struct promoted_replicas promoted_replicas_of(const cJSON *primary)
     return (struct promoted_replicas){n.count >= 2, n.at[0], n.at[1], n.count > 2};
 }
 
+bool replicas_note_is_undone(const cJSON *primary)
+{
+    const struct numbers now = note_in_label(primary, PROMOTED_NOTE);
+    const struct numbers then = note_in_annotation(primary, PROMOTED_NOTE);
+
+    return now.count > 0 && then.count > 0 && now.at[0] != then.at[0];
+}
+
 /* Has somebody scaled production since the last promotion? The next one then keeps those pods. */
 static bool may_be_scaled(const struct promoted_replicas *last, int64_t has)
 {
@@ -136,7 +148,8 @@ static bool may_be_scaled(const struct promoted_replicas *last, int64_t has)
 static bool is_repeated(const struct promoted_replicas *last, const cJSON *live,
                         const cJSON *promoted)
 {
-    return last->known && strcmp(pods_id(promoted), pods_id(live)) == 0;
+    return last->known && strcmp(pods_id(promoted), pods_id(live)) == 0 &&
+           !replicas_note_is_undone(live);
 }
 
 /* The manifest asks for fewer pods than production has. */
@@ -187,6 +200,8 @@ void replicas_promote(const struct workload *p, const cJSON *target, const cJSON
     int64_t has = replicas_of(live), asked = json_int(json_get(target, "spec"), "replicas", 0);
     int64_t pods = replicas_settle(p, live, has, asked, promoted);
 
+    if (asked < pods && protects_pods(p) && !p->told->declares_replicas)
+        note_set_label(promoted, NOT_COPIED_NOTE, (struct numbers){1, {asked}});
     if (pods > has && has > 0 && protects_pods(p))
         note_set_both(promoted, PROMOTED_NOTE, (struct numbers){3, {pods, has, 1}});
     else if (pods != has)
@@ -206,19 +221,76 @@ static void patch_primary(struct workload *p, cJSON *patch)
                "scaling %s.%s failed: ", p->primary, p->ns);
 }
 
+/* `member` is a revision in the Canary's status. */
+static bool has_revision(const struct workload *p, const cJSON *target, const char *member)
+{
+    char revision[WORKLOAD_HASH_SIZE];
+
+    revision_name(p, target, revision);
+    return strcmp(revision, json_text(json_get(p->q->object, "status"), member)) == 0;
+}
+
+bool target_is_pushed(const struct workload *p, const cJSON *target)
+{
+    return target != NULL && !has_revision(p, target, "lastAppliedSpec") &&
+           !has_revision(p, target, "lastPromotedSpec");
+}
+
+/* Has somebody else written the target's replicas since they were copied to the primary? */
+static bool is_new_number(const struct workload *p, const cJSON *target, const cJSON *primary)
+{
+    const struct promoted_replicas last = promoted_replicas_of(primary);
+    const struct numbers not_copied = note_in_label(primary, NOT_COPIED_NOTE);
+    const int64_t pods = replicas_of(target);
+    const int64_t was = not_copied.count > 0 ? not_copied.at[0] : last.given;
+
+    if (pods >= last.given)
+        return pods > last.given && pods > replicas_of(primary);
+    /* The operator only adds pods to a canary, or starts it with as many as the primary had. */
+    if (pods < was && pods < last.had)
+        return true;
+    return pods != was && !has_revision(p, target, "lastAppliedSpec");
+}
+
+/* Does the target's number belong to the next release, although another one is ending? */
+static bool is_for_next_release(const struct workload *p, const cJSON *target, const cJSON *primary)
+{
+    if (replicas_of(target) == 1) /* the field may have been removed */
+        return false;
+    if (workload_is_promoting(p))
+        return is_new_number(p, target, primary);
+    return !p->told->weight_by_pods && replicas_of(target) != replicas_of(primary) &&
+           target_is_pushed(p, target);
+}
+
+/* 0 = there is none. Steps by pods know their own numbers, and remove the note themselves. */
+static int64_t next_replicas(const struct workload *p, const cJSON *target, const cJSON *primary)
+{
+    struct split_notes notes = split_notes_read(p->q->object, primary);
+
+    if (notes.split.noted) {
+        if (!p->q->primary_has_scaler && (workload_is_promoting(p) || target_is_pushed(p, target)))
+            split_notes_see_target(&notes, target);
+        return notes.next;
+    }
+    if (is_for_next_release(p, target, primary))
+        return replicas_of(target);
+    return p->told->weight_by_pods ? notes.next : 0;
+}
+
 void replicas_keep_next(struct workload *p, const cJSON *target)
 {
-    const int64_t pods = replicas_of(target);
     cJSON *primary = NULL, *patch;
+    int64_t next;
 
-    if (!protects_pods(p) || !workload_is_promoting(p) || p->told->declares_replicas ||
+    if (!protects_pods(p) || p->told->declares_replicas || replicas_of(target) == 0 ||
+        !canary_is_installed(p->q->object) ||
         plan_get(p->plan, p->traits->resource, p->primary, &primary) != 0)
         return;
-    /* A split has its own note of that number. */
-    if (!split_of_primary(p->q->object, primary).noted && pods > replicas_of(primary) &&
-        pods > promoted_replicas_of(primary).given) {
+    next = next_replicas(p, target, primary);
+    if (next != note_in_label(primary, NEXT_NOTE).at[0]) {
         patch = empty_patch(primary);
-        note_set_label(patch, NEXT_NOTE, (struct numbers){1, {pods}});
+        note_set_label(patch, NEXT_NOTE, (struct numbers){next > 0 ? 1 : 0, {next}});
         patch_primary(p, patch);
     }
     json_free(primary);

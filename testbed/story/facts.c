@@ -119,6 +119,7 @@ static int64_t number_of(const struct stage *s, const struct story_expectation *
         return watch_outage_ms(s, stage_canary_name(s, x->canary));
     case FACT_PHASE:
     case FACT_ROLLOUT:
+    case FACT_IN_SYNC:
     case FACT_APPLIED:
     case FACT_PROMOTED:
     case FACT_CONFIG:
@@ -162,6 +163,9 @@ static bool look(const struct stage *s, const struct story_expectation *x, struc
         strbuf_adds(is, right ? "one" : "none");
     } else if (x->fact == FACT_ROLLOUT) {
         strbuf_adds(is, story_rollout_status(stage_workload(s, target)));
+        right = strcmp(strbuf_str(is), x->text) == 0;
+    } else if (x->fact == FACT_IN_SYNC) {
+        strbuf_adds(is, json_text(condition_find(json_get(canary, "status"), "InSync"), "reason"));
         right = strcmp(strbuf_str(is), x->text) == 0;
     } else if (x->fact == FACT_ALERT) {
         right = strstr(strbuf_str(&s->alerts), x->text) != NULL;

@@ -40,6 +40,16 @@ static void read_rollout(struct story_reader *s, const struct node *n, const cha
         *ret_text = names[index];
 }
 
+static void read_in_sync(struct story_reader *s, const struct node *n, const char **ret_text)
+{
+    static const char *const names[] = {"Promoted", "Reverted", "Pending", "Releasing",
+                                        "Rejected", "Diverged", NULL};
+    uint32_t index;
+
+    if (field_choice(&s->r, n, names, "reason of InSync", &index))
+        *ret_text = names[index];
+}
+
 static bool read_phase(struct story_reader *s, const struct node *n, const char **ret_text)
 {
     const char *names[PHASE_COUNT + 1] = {NULL};
@@ -102,6 +112,8 @@ static void add_fact(const struct expecting *e, enum story_fact fact, const stru
         read_phase(e->s, n, &x->text);
     else if (fact == FACT_ROLLOUT)
         read_rollout(e->s, n, &x->text);
+    else if (fact == FACT_IN_SYNC)
+        read_in_sync(e->s, n, &x->text);
     else if (fact == FACT_CONFIG)
         field_is_map(&e->s->r, n);
     else

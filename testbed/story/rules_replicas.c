@@ -216,7 +216,7 @@ static void hear_other_writer(struct watched *w, const struct seen *now, enum st
     if (side == SIDE_PRIMARY) {
         r->owed = 0;
         r->restored = r->whole == 0 || pods == r->whole ? pods : 0;
-        r->scaled = true;
+        r->scaled = r->was_resized = true;
         return;
     }
     r->has_extra = true;
@@ -270,17 +270,24 @@ static void follow_release(struct stage *s, struct watched *w, const struct seen
 
     if (now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY] && is_progressing(now)) {
         r->owed = declared_pods(s, w) < 0 && !is_autoscaled(s, w) ? r->manifest : 0;
+        r->most = r->owed > 1 && !r->was_resized ? r->owed : 0;
         r->manifest = 0;
     }
     if (strcmp(now->phase, "Succeeded") == 0 && is_promoting(&w->seen) && r->restored > 0 &&
         !r->has_extra && now->wanted[SIDE_PRIMARY] != r->restored && splits_pods(s, w) &&
         declared_pods(s, w) < 0 && !is_autoscaled(s, w))
         rule_broken(s, RULE_REPLICAS, w, "production misses the number that a tool has restored");
+    if (strcmp(now->phase, "Succeeded") == 0 && is_promoting(&w->seen) && r->most > 0 &&
+        now->wanted[SIDE_PRIMARY] > r->most && !r->was_resized &&
+        !story_has(s, PODS_FALL | BY_HAND))
+        rule_broken(s, RULE_REPLICAS, w, "production keeps more pods than the manifest asks for");
     if (is_rest(now->phase) && !is_rest(w->seen.phase)) {
         const bool succeeded = strcmp(now->phase, "Succeeded") == 0;
         const bool is_pushed = is_promoting(&w->seen) && r->manifest > 0; /* for the next release */
 
         *r = (struct replica_facts){.lower_numbers = r->lower_numbers,
+                                    .was_resized = r->was_resized,
+                                    .manifest = is_pushed && succeeded ? r->manifest : 0,
                                     .owed = succeeded ? r->owed : 0,
                                     .has_extra = now->wanted[SIDE_CANARY] > 0 || is_pushed};
     }

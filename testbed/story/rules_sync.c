@@ -45,6 +45,20 @@ static void judge_takeover(struct stage *s, const struct watched *w, const struc
                     ready[SIDE_CANARY], ready[SIDE_PRIMARY]);
 }
 
+static const char *reason_in(const cJSON *canary)
+{
+    return json_text(condition_find(json_get(canary, "status"), "InSync"), "reason");
+}
+
+/* This reason turns a deploy tool red, so it must not appear even for a moment without a cause. */
+static void judge_diverged(struct stage *s, const struct watched *w,
+                           const struct simkube_write *write)
+{
+    if (write_is_status(write) && strcmp(write->name, w->name) == 0 &&
+        strcmp(reason_in(write->after), "Diverged") == 0 && !story_has(s, BY_HAND))
+        rule_broken(s, RULE_IN_SYNC, w, "InSync says Diverged, and nobody has changed the primary");
+}
+
 void sync_change(struct stage *s, struct watched *w, const struct seen *now,
                  const struct simkube_write *write)
 {
@@ -53,6 +67,7 @@ void sync_change(struct stage *s, struct watched *w, const struct seen *now,
 
     if (!is_installed(now) && is_by_operator(write))
         judge_takeover(s, w, now);
+    judge_diverged(s, w, write);
     if (!has_happened(s, DEED_SYNC) || !is_installed(now))
         return;
     if (changes(write, "services", w->service, "selector"))
@@ -86,12 +101,14 @@ void sync_time(struct stage *s, struct watched *w, ms_t ms)
 void sync_at_rest(struct stage *s, const struct watched *w)
 {
     const cJSON *status = json_get(stage_canary(s, w->name), "status");
-    const char *reason = json_text(condition_find(status, "InSync"), "reason");
+    const char *reason = reason_in(stage_canary(s, w->name));
     bool failed = strcmp(json_text(status, "phase"), "Failed") == 0, alike = sides_run_alike(s, w);
-    bool is_right = strcmp(reason, "Promoted") == 0;
+    bool is_right = strcmp(reason, "Promoted") == 0 && (alike || !has_happened(s, DEED_UNDO));
     struct deviations deviations = story_deviations(&s->options);
 
-    if (failed && strcmp(reason, "Reverted") == 0)
+    if (strcmp(reason, "Diverged") == 0)
+        is_right = !alike;
+    else if (failed && strcmp(reason, "Reverted") == 0)
         is_right = alike;
     else if (failed)
         is_right = strcmp(reason, "Rejected") == 0 &&

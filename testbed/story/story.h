@@ -158,6 +158,7 @@ struct story_event {
     X(PODS, "pods", true)                                                                          \
     X(STARTS, "starts", true)                                                                      \
     X(ROLLOUT, "rollout", false)                                                                   \
+    X(IN_SYNC, "inSync", false)                                                                    \
     X(OUTAGE, "outage", true)                                                                      \
     X(CONFIG, "config", false)                                                                     \
     X(EVENT, "event", false)                                                                       \

@@ -109,7 +109,9 @@ struct replica_facts {
     int64_t owed;           /* that number, from the promotion until the primary has it */
     int64_t step_pods[2];   /* the target's replicas before and after the operator's last write */
     uint64_t lower_numbers; /* a bit for each number above 1 that a manifest has had */
+    bool was_resized;       /* somebody else has ever scaled the primary */
     /* In this release: */
+    int64_t most;     /* the manifest's number at the promotion, if production must shrink to it */
     int64_t restored; /* somebody has set the primary to its whole number, or woken it to this */
     bool disturbed; /* somebody else has written a Deployment, or users have gone back */
     bool scaled;    /* somebody else has scaled the primary */

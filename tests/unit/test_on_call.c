@@ -329,6 +329,23 @@ START_TEST(after_the_revert_nothing_is_pending)
 }
 END_TEST
 
+START_TEST(a_primary_that_was_changed_by_hand_is_no_success)
+{
+    settle(false);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 5 * MINUTE_MS);
+    opworld_set_image(&w, "podinfo-primary", "podinfo:1");
+    opworld_run_for(&w, MINUTE_MS);
+    ask(status);
+    expect_text("Succeeded, the new version gets 0");
+    expect_text("the primary was changed without a release");
+    expect_text("another version serves now: podinfo:1, in Deployment podinfo-primary\n");
+    expect_text("Deployment podinfo still names podinfo:2");
+    refuse_text("safe to delete");
+    ck_assert(json_bool(detail, "needsPerson", false));
+}
+END_TEST
+
 START_TEST(a_config_that_was_reverted_is_not_named_again)
 {
     static const char settings[] = "/api/v1/namespaces/test/configmaps/settings";
@@ -577,6 +594,7 @@ static const struct test tests[] = {
     TEST_TIMES(after_a_rollback_both_versions_are_named, 2),
     TEST(the_value_that_rolls_back_at_once_is_no_pass),
     TEST(after_the_revert_nothing_is_pending),
+    TEST(a_primary_that_was_changed_by_hand_is_no_success),
     TEST_TIMES(a_config_that_was_reverted_is_not_named_again, 2),
     TEST(in_place_the_first_pods_have_users_at_weight_0),
     TEST(in_place_the_versions_are_one_row_without_the_right_to_list_pods),

@@ -1,4 +1,7 @@
-/* What stands above everything else that holds a rollout: an open command, and an invalid spec. */
+/*
+ * What stands above everything else that holds a rollout: an open command, an invalid spec, and a
+ * primary that somebody has changed.
+ */
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -55,6 +58,11 @@ static void find_command(struct outlook *o, int64_t now_ms)
 
 void obstacles_find(struct outlook *o, int64_t now_ms)
 {
+    if (o->has_diverged)
+        o->holder = (struct holder){.kind = HOLDER_PERSON,
+                                    .needs_person = true,
+                                    .sentence = "the primary was changed without a release, and "
+                                                "does not run the promoted version"};
     if (o->invalid)
         o->holder = (struct holder){
             .kind = HOLDER_SPEC,

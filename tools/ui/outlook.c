@@ -288,6 +288,7 @@ static void read_sync(struct outlook *o)
 
     o->in_sync = strcmp(json_text(condition, "status"), "True") == 0;
     o->is_rejected = strcmp(json_text(condition, "reason"), "Rejected") == 0;
+    o->has_diverged = strcmp(json_text(condition, "reason"), "Diverged") == 0;
 }
 
 int outlook_read(struct outlook *o, const struct outlook_options *options, const cJSON *canary,

@@ -59,6 +59,7 @@ struct outlook {
     bool cancelled;         /* the target of its newest release went back */
     bool in_sync;           /* target and primary agree, and nothing is pending */
     bool is_rejected;       /* the target is known to have the version that failed */
+    bool has_diverged;      /* the primary was changed without a release */
     struct release_memory memory;
     char release[RELEASE_NAME_SIZE];
     int32_t weight;  /* percent of the traffic that the new version gets; in an A/B test of ... */
@@ -99,7 +100,8 @@ struct holder holder_of_record(const struct outlook *o);
 const char *failure_with_wait(const struct outlook *o, const char *failure);
 /* The time after which a running operator writes the status again; 0 = it need not. */
 int64_t record_due_ms(const struct outlook *o);
-/* obstacles.c: put an invalid spec or an open command in the place of o->holder. */
+/* obstacles.c: put a changed primary, an invalid spec or an open command in the place of o->holder.
+ */
 void obstacles_find(struct outlook *o, int64_t now_ms);
 /* How near a release that fails is to its rollback: the share of its failed checks, up to 1. 1 also
  * where the cluster refuses what the Canary needs, the spec is invalid, or an abort is unanswered.

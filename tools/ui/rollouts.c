@@ -96,14 +96,14 @@ static cJSON *build_open_gates(const struct outlook *o)
 cJSON *build_row(const struct outlook *o)
 {
     const cJSON *metadata = json_get(o->object, "metadata");
-    bool paused = o->memory.paused;
+    bool paused = o->memory.paused, is_gone = o->cancelled || o->has_diverged;
     int32_t weight = outlook_working_weight(o), share = spec_share(&o->canary.spec, weight);
 
     return build_object(
         "namespace", build_str(json_text(metadata, "namespace")), "name",
         build_str(json_text(metadata, "name")), "phase",
         build_str(phase_name((enum phase)o->status.phase)), "weight",
-        build_int(o->cancelled ? share : share_of(o->status.phase, share)), "matched",
+        build_int(is_gone ? share : share_of(o->status.phase, share)), "matched",
         build_bool(o->is_matched), "failedChecks", build_int(o->status.failed_checks), "threshold",
         build_int(o->canary.spec.analysis.threshold), "unreadChecks",
         build_int(o->memory.unread_checks), "unreadThreshold",

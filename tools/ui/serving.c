@@ -47,7 +47,7 @@ static struct versions versions_of(const struct outlook *o, const cJSON *pods)
         named = json_get(pods, "images");
         served = o->in_sync ? named : NULL;
     }
-    if (served == NULL)
+    if (served == NULL && !o->has_diverged)
         served = primary_has_new_version(o) ? after : json_get(o->record, "before");
     if (named == NULL)
         named = o->in_sync ? served : after;
@@ -125,6 +125,16 @@ static void say_rolled_back(cJSON *list, const struct versions *v)
                         "that was rolled back"));
 }
 
+static void say_diverged(cJSON *list, const struct versions *v)
+{
+    say_what_serves(list, v, "another version");
+    build_append(list, build_strf("%s still names %s, and a change of its configs would "
+                                  "release that again",
+                                  v->target, v->differ ? v->named : "the promoted version"));
+    build_append(list, build_str("deploy a fix, or revert your manifest; do so before you delete "
+                                 "the Canary"));
+}
+
 static void say_failed(cJSON *list, const struct versions *v)
 {
     if (v->o->weight > 0) {
@@ -189,7 +199,9 @@ cJSON *serving_build(const struct outlook *o, const cJSON *pods)
     v = versions_of(o, pods);
     if (v.target == NULL || v.primary == NULL)
         return list;
-    if (o->status.phase == PHASE_FAILED)
+    if (o->has_diverged)
+        say_diverged(list, &v);
+    else if (o->status.phase == PHASE_FAILED)
         say_failed(list, &v);
     else if (o->in_sync && !v.differ)
         say_in_sync(list, &v);

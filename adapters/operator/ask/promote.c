@@ -5,7 +5,22 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
+#include "adapters/workload/undo.h"
 #include "engine/plant.h"
+
+/* A release of the version that an undo has brought back must still make its copy. */
+static bool lacks_copy(struct op_tick *t, const struct workload_request *q, const cJSON *configs)
+{
+    bool lacks;
+
+    if ((t->status.phase != PHASE_PROGRESSING && t->status.phase != PHASE_WAITING_PROMOTION) ||
+        !workload_is_half_undone(q, configs))
+        return false;
+    t->reads.past_caches++; /* the watch of the configs may be behind that of the primary */
+    lacks = workload_is_half_undone(q, configs);
+    t->reads.past_caches--;
+    return lacks;
+}
 
 bool is_promoted(struct op_tick *t, const struct workload_request *q)
 {
@@ -13,7 +28,8 @@ bool is_promoted(struct op_tick *t, const struct workload_request *q)
     char hash[WORKLOAD_HASH_SIZE];
     cJSON *configs = NULL;
     bool same = workload_made_of(q, hash, &configs) == 0 && strcmp(hash, applied) == 0 &&
-                (!t->spec->tracks_configs || configs_revision(configs) == t->status.configs);
+                (!t->spec->tracks_configs || configs_revision(configs) == t->status.configs) &&
+                !lacks_copy(t, q, configs);
 
     json_free(configs);
     return same;

@@ -8,6 +8,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/keep/state.h"
+#include "adapters/workload/undo.h"
 
 #define IN_SYNC_TYPE "InSync"
 #define VERSION_SEEN_TYPE "VersionSeen"
@@ -18,7 +19,8 @@ enum sync_state {
     SYNC_REVERTED,
     SYNC_PENDING,
     SYNC_RELEASING,
-    SYNC_REJECTED
+    SYNC_REJECTED,
+    SYNC_DIVERGED
 };
 
 /* clang-format off */
@@ -30,8 +32,17 @@ static const struct sync_text {
     [SYNC_PENDING]   = {"False", "Pending",   "The target has changed, and its release has not begun yet."},
     [SYNC_RELEASING] = {"False", "Releasing", "A release is under way."},
     [SYNC_REJECTED]  = {"False", "Rejected",  "The release of the target's version has failed. Push a fix, or revert it."},
+    [SYNC_DIVERGED]  = {"False", "Diverged",  "The primary was changed without a release, and does not run the target's version. Push a fix, or revert the target."},
+}, texts_in_place[] = {
+    [SYNC_PROMOTED]  = {"True",  "Promoted",  "The Deployment runs its promoted version, and nothing is pending."},
+    [SYNC_REVERTED]  = {"True",  "Reverted",  "The Deployment is back at its promoted version, and nothing is pending."},
 };
 /* clang-format on */
+
+static const struct sync_text *text_of(const struct op_tick *t, enum sync_state state)
+{
+    return t->spec->in_place && state <= SYNC_REVERTED ? &texts_in_place[state] : &texts[state];
+}
 
 /* ---- which state it is ---- */
 
@@ -64,10 +75,30 @@ static bool primary_agrees(const struct comparison *c)
         return text_revision(c->hash) == c->status.promoted &&
                workload_runs_same_images(&c->request) &&
                (json_is_empty(c->configs) || revert_was_seen(c));
-    agrees = strcmp(hash, c->hash) == 0 &&
-             (configs == NULL || c->configs == NULL || json_equal(configs, c->configs));
+    /* After an undo the note has old checksums, so the copies themselves are compared. */
+    agrees = strcmp(hash, c->hash) == 0 && (configs == NULL || c->configs == NULL ||
+                                            (json_count(configs) == json_count(c->configs) &&
+                                             !workload_copies_differ(&c->request, c->configs)));
     json_free(configs);
     return agrees;
+}
+
+/*
+ * Has the primary another template than the target gave it? An undo of a Deployment brings an old
+ * note back, but no old configs. Other edits leave the note alone, and show only in the images.
+ */
+static bool primary_was_changed(const struct comparison *c)
+{
+    char hash[WORKLOAD_HASH_SIZE];
+    cJSON *unused = NULL;
+    bool is_undone;
+
+    if (c->t->spec->in_place || text_revision(c->hash) != c->status.promoted ||
+        c->t->job->rollout->release.memory.primary_ahead)
+        return false;
+    is_undone = workload_made_of(&c->request, hash, &unused) == 0 && strcmp(hash, c->hash) != 0;
+    json_free(unused);
+    return is_undone || !workload_runs_same_images(&c->request);
 }
 
 /* After a failed promotion both sides have the same version, which is no success. */
@@ -85,6 +116,8 @@ static enum sync_state state_at_rest(const struct comparison *c)
     const bool has_new_configs =
         c->t->spec->tracks_configs && configs_revision(c->configs) != s->configs;
 
+    if (!has_new_configs && !primary_has_failed(c) && primary_was_changed(c))
+        return SYNC_DIVERGED;
     if (s->phase != PHASE_FAILED)
         return is_new || has_new_configs ? SYNC_PENDING : SYNC_PROMOTED;
     if (!is_new && !has_new_configs && !primary_has_failed(c) && primary_agrees(c))
@@ -195,7 +228,7 @@ void in_sync_put(struct op_tick *t, cJSON *canary)
         (void)remove_condition(status, IN_SYNC_TYPE);
         (void)remove_condition(status, VERSION_SEEN_TYPE);
     } else if ((state = state_of(t, canary)) != SYNC_UNKNOWN) {
-        set_condition(t, status, IN_SYNC_TYPE, &texts[state]);
+        set_condition(t, status, IN_SYNC_TYPE, text_of(t, state));
     }
 }
 
@@ -234,11 +267,12 @@ void in_sync_keep(struct op_tick *t)
         return;
     state = state_after_push(t, is_pushed);
     if (state == SYNC_UNKNOWN ||
-        (!is_pushed && says(json_get(newest(t), "status"), IN_SYNC_TYPE, &texts[state])))
+        (!is_pushed && says(json_get(newest(t), "status"), IN_SYNC_TYPE, text_of(t, state))))
         return;
     /* When hundreds are pushed at once, running releases come first. The next tick says it. */
     if (t->kind == TICK_REACT && kube_client_is_throttled(t->op->o.kube))
         return;
     /* If this fails, the next tick does it. */
-    (void)canary_store(t, &(struct canary_change){.edit = put_both, .ctx = &texts[state]}, NULL);
+    (void)canary_store(t, &(struct canary_change){.edit = put_both, .ctx = text_of(t, state)},
+                       NULL);
 }

@@ -14,7 +14,8 @@ static const char *const settings[] = {POLICY_ANNOTATIONS(NAME) "command", "rout
 static const char *const operators[] = {
     "state",         "found",     "given",         "copied", "copy-of",    "made-of",   "scaled-to",
     "raised-from",   "split",     "next-replicas", "serves", "old-copies", "too-large", "values",
-    "waiting-ports", "protected", "asked",         "side",   "stable",     NULL};
+    "waiting-ports", "protected", "asked",         "side",   "stable",     "not-copied",
+    "earlier-ports", NULL};
 
 static bool is_among(const char *key, const char *const *names)
 {

@@ -1,0 +1,69 @@
+#include "adapters/workload/undo.h"
+
+#include <stdlib.h>
+
+#include "adapters/workload/build.h"
+
+/* A copy is called NAME-primary, or NAME.TARGET-primary if it is not shared. */
+static const cJSON *checksum_of_copy(const struct workload *p, const cJSON *copies, const char *key)
+{
+    char *shared = build_join(key, "-primary"), *own = build_text("%s.%s", key, p->primary);
+    const cJSON *checksum = json_get(copies, json_get(copies, own) ? own : shared);
+
+    free(shared);
+    free(own);
+    return checksum;
+}
+
+bool copies_differ(const struct workload_request *q, const cJSON *primary, const cJSON *configs)
+{
+    struct object_plan unused;
+    struct workload p;
+    cJSON *copies = NULL;
+    bool differ = false;
+
+    if (json_is_empty(configs) || primary == NULL)
+        return false;
+    workload_open(&p, q, &unused);
+    (void)configs_find(&p, json_at(primary, "spec", "template", "spec", NULL), &copies);
+    for (const cJSON *c = copies ? build_members(configs) : NULL; c != NULL; c = c->next)
+        differ |= !json_equal(c, checksum_of_copy(&p, copies, c->string));
+    json_free(copies);
+    (void)workload_close(&p);
+    plan_release(&unused);
+    return differ;
+}
+
+/* NULL if there is none; the caller's. */
+static cJSON *primary_of(const struct workload_request *q)
+{
+    struct object_plan unused;
+    struct workload p;
+    cJSON *primary = NULL;
+
+    workload_open(&p, q, &unused);
+    if (p.traits->has_template && !p.told->in_place)
+        (void)plan_get(p.plan, p.traits->resource, p.primary, &primary);
+    (void)workload_close(&p);
+    plan_release(&unused);
+    return primary;
+}
+
+bool workload_copies_differ(const struct workload_request *q, const cJSON *configs)
+{
+    cJSON *primary = primary_of(q);
+    const bool differ = copies_differ(q, primary, configs);
+
+    json_free(primary);
+    return differ;
+}
+
+bool workload_is_half_undone(const struct workload_request *q, const cJSON *configs)
+{
+    cJSON *primary = primary_of(q);
+    const bool is_half_undone =
+        replicas_note_is_undone(primary) || copies_differ(q, primary, configs);
+
+    json_free(primary);
+    return is_half_undone;
+}

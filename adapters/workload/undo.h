@@ -1,0 +1,23 @@
+/*
+ * adapters/workload/undo.h — what `kubectl rollout undo` of the primary does not bring back.
+ *
+ * It restores the template and the annotations, so the primary claims to be made of an earlier
+ * version. But its replicas and the copies of its configs are still those of the later one.
+ */
+#ifndef COALMINE_WORKLOAD_UNDO_H
+#define COALMINE_WORKLOAD_UNDO_H
+
+#include "adapters/workload/workload.h"
+
+/* Each answers false if it cannot read what it needs. `configs` are checksums, or NULL. */
+
+/* Does one of the copies that the primary reads have other values than `configs`? */
+bool workload_copies_differ(const struct workload_request *q, const cJSON *configs);
+/* Does the primary need a promotion to be what its note says, with these `configs`? */
+bool workload_is_half_undone(const struct workload_request *q, const cJSON *configs);
+
+/* ---- private to adapters/workload ---- */
+
+bool copies_differ(const struct workload_request *q, const cJSON *primary, const cJSON *configs);
+
+#endif
