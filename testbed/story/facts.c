@@ -84,19 +84,20 @@ static int64_t replicas_of(const struct stage *s, const char *target, enum story
     return json_int(json_get(stage_side(s, target, side), "spec"), "replicas", 0);
 }
 
-static int64_t starts_of(const struct stage *s, const char *canary)
+static const struct watched *watched_of(const struct stage *s, const char *canary)
 {
     for (size_t i = 0; i < s->watched_count; i++) {
-        if (strcmp(s->watched[i].name, canary) == 0)
-            return s->watched[i].starts;
+        if (strcmp(s->watched[i].name, stage_canary_name(s, canary)) == 0)
+            return &s->watched[i];
     }
-    return 0;
+    return NULL;
 }
 
 static int64_t number_of(const struct stage *s, const struct story_expectation *x,
                          const cJSON *canary, const char *target)
 {
     const cJSON *status = json_get(canary, "status");
+    const struct watched *w = watched_of(s, x->canary);
 
     switch (x->fact) {
     case FACT_CANARY_WEIGHT:
@@ -114,7 +115,7 @@ static int64_t number_of(const struct stage *s, const struct story_expectation *
     case FACT_PODS:
         return replicas_of(s, target, SIDE_PRIMARY) + replicas_of(s, target, SIDE_CANARY);
     case FACT_STARTS:
-        return starts_of(s, stage_canary_name(s, x->canary));
+        return w ? w->starts : 0;
     case FACT_OUTAGE:
         return watch_outage_ms(s, stage_canary_name(s, x->canary));
     case FACT_PHASE:
@@ -135,7 +136,8 @@ static int64_t number_of(const struct stage *s, const struct story_expectation *
 static bool look(const struct stage *s, const struct story_expectation *x, struct strbuf *is)
 {
     const cJSON *canary = stage_canary(s, x->canary);
-    const char *target = stage_subject(s, canary);
+    const struct watched *deleted = canary ? NULL : watched_of(s, x->canary);
+    const char *target = deleted ? deleted->target : stage_subject(s, canary);
     struct strbuf primary = STRBUF_INIT;
     struct event_search search = {x->text, false};
     cJSON *data, *wanted;

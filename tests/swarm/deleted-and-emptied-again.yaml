@@ -10,5 +10,5 @@ until: 3m
 expect:
   states:
     - {at: 75s, canaryPods: 4, primaryPods: 4}
-    - {at: 170s, phase: ""}
+    - {at: 170s, phase: "", canaryPods: 4, primaryPods: 0}
 --- {apiVersion: v1, kind: Service, metadata: {name: podinfo}, spec: {selector: {app: podinfo}, ports: [{name: http, port: 80}]}}
