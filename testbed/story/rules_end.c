@@ -64,11 +64,11 @@ static void judge_deleted(struct stage *s, struct watched *w)
 /* ---- at rest ---- */
 
 /* Whether a release is promoted is then not its checks' alone to say. */
-static bool others_decide(const struct stage *s, const struct watched *w, const struct asked *a)
+static bool others_decide(const struct stage *s, struct watched *w, const struct asked *a)
 {
     const struct story_faults *f = &s->story->faults;
 
-    if (a->skips || *group_of(s, w) || w->in_place.was_opened ||
+    if (a->skips || *group_of(s, w) || in_place_was_let_through(w, stage_workload(s, w->target)) ||
         story_has(s, PROMOTES | CALLS_BACK | REVERTS | CLOCK_JUMPS | PODS_FALL | ANSWERS_VARY))
         return true;
     /* a hook that fails is a failed check */

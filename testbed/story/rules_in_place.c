@@ -52,6 +52,11 @@ bool in_place_is_on_trial(struct watched *w, const cJSON *set)
     return (w->in_place.on_trial & bit_of(w, set)) != 0;
 }
 
+bool in_place_was_let_through(struct watched *w, const cJSON *workload)
+{
+    return w->is_in_place && (w->in_place.let_through & bit_of(w, workload)) != 0;
+}
+
 /* The weight in the status, or -1 if no version is being judged. */
 static int64_t weight_of(const struct stage *s, const struct watched *w)
 {
@@ -81,6 +86,8 @@ static void note_trials(const struct stage *s, struct watched *w, const struct o
         size_t i = in_place_version_index(w, o->deployment);
 
         f->unjudged |= bit_of(w, o->deployment);
+        if (f->was_opened && strcmp(stage_version_of(o->deployment), f->stable_version) != 0)
+            f->let_through |= bit_of(w, o->deployment);
         f->on_trial = 0;
         w->unseen = false;
         w->checked[i].vouched = w->checked[i].by_hand = true;

@@ -44,6 +44,7 @@ struct in_place_facts {
     struct recent replicas, weight, config_changed, leaving_pods;
     ms_t leaving_ms; /* since when rejected or replaced versions have had pods */
     /* By the index of a version in `checked`: */
+    uint64_t let_through; /* the Deployment named it while the guard was gone or bypassed */
     uint64_t on_trial; /* it has got pods, and no promotion since */
     uint64_t unjudged; /* it was the template while the Deployment was open */
     bool lapses[LAPSE_COUNT];
@@ -67,6 +68,7 @@ bool in_place_is_at_rest(const struct stage *s, const struct watched *w);
 ms_t in_place_lag_ms(const struct stage *s);
 struct recent recent_of(const struct stage *s, struct recent r);
 size_t in_place_version_index(struct watched *w, const cJSON *workload);
+bool in_place_was_let_through(struct watched *w, const cJSON *workload);
 bool in_place_is_on_trial(struct watched *w, const cJSON *set);
 bool in_place_is_leaving(const struct stage *s, struct watched *w, const struct owned_sets *o,
                          const cJSON *set);

@@ -80,6 +80,8 @@ static const struct breach {
     {"does not report a success", {WRITE(SET(1), "{'metadata':{'annotations':{'deployment.kubernetes.io/desired-replicas':'9'}}}"),
                                    WRITE(DEPLOYMENT "/status", "{'status':{'conditions':[{'type':'Progressing','reason':"
                                                                "'ProgressDeadlineExceeded'}]}}"), WAIT(4)}},
+    {"ends as its checks say", {{PERSON, 0, "PATCH", DEPLOYMENT, MARK("'off'")}, WRITE(DEPLOYMENT, MARK("'$1'")),
+                                FIRST_STEP, PHASE("Failed", 0), SIZE(2, 0), WAIT(300)}},
     {"a release never ends", {FIRST_STEP, WAIT(3600)}},
     {"an annotation or a label is left", {DELETED, WRITE(DEPLOYMENT, MARK("null")), WAIT(300)}},
     {"PodTemplate or the canary's Service is left", {DELETED, UNMARKED, WAIT(300)}},
