@@ -53,11 +53,14 @@ void sets_plan_leave(const struct replica_sets *s, struct object_plan *plan);
 /* Remove the marks of the ReplicaSets, once the Deployment has none or says "off". */
 void sets_plan_unmark(const struct replica_sets *s, struct object_plan *plan);
 
-/* ---- stable_template.c: the PodTemplate that outlives the stable ReplicaSet ---- */
+/* ---- stable_template.c: the PodTemplates that outlive the stable ReplicaSet ---- */
 
 /* Store the stable template and the checksums of its configs. An ordinary plan, which is opened. */
 int stable_note(const struct workload_request *q, const struct replica_sets *s,
                 struct object_plan *ret_plan);
+/* The same for the newest template, before sets_plan_stable() replaces a stable version by it. */
+int stable_note_next(const struct workload_request *q, const struct replica_sets *s,
+                     struct object_plan *ret_plan);
 /* Create the stable ReplicaSet again. */
 void stable_plan_restore(const struct workload_request *q, const struct replica_sets *s,
                          struct object_plan *plan);

@@ -1,6 +1,9 @@
 /*
  * After a push, the stable version is written only in its ReplicaSet, and that may be deleted. So a
  * PodTemplate keeps it too, with the checksums that its configs had when it became stable.
+ *
+ * That PodTemplate and the Deployment's mark cannot change in one write. So a second PodTemplate
+ * gets a version before the mark names it, and one of the two always has the marked version.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -9,13 +12,21 @@
 #include "adapters/workload/build.h"
 #include "adapters/workload/replica_sets.h"
 
-int stable_note_get(const struct workload_request *q, struct object_plan *plan, cJSON **ret_note)
+#define NEXT_SUFFIX STABLE_SUFFIX "-next"
+
+static int note_get(const struct workload_request *q, const char *suffix, struct object_plan *plan,
+                    cJSON **ret_note)
 {
-    char *name = build_join(q->canary->spec.target_name, STABLE_SUFFIX);
+    char *name = build_join(q->canary->spec.target_name, suffix);
     int code = plan_get(plan, &RESOURCE_POD_TEMPLATE, name, ret_note);
 
     free(name);
     return code;
+}
+
+int stable_note_get(const struct workload_request *q, struct object_plan *plan, cJSON **ret_note)
+{
+    return note_get(q, STABLE_SUFFIX, plan, ret_note);
 }
 
 static bool has_hash(const cJSON *note, const char *hash)
@@ -23,11 +34,12 @@ static bool has_hash(const cJSON *note, const char *hash)
     return strcmp(set_hash(json_get(note, "template")), hash) == 0;
 }
 
-/* The stable ReplicaSet, or the one that is about to be taken over; or NULL. */
-static const cJSON *set_to_note(const struct replica_sets *s)
-{
-    return s->stable_hash == NULL && sets_are_rolled_out(s) ? s->newest : s->stable;
-}
+struct note_of_set {
+    const char *suffix;
+    const cJSON *set; /* NULL = there is nothing to note */
+    const char *revision;
+    bool has_checksums;
+};
 
 /* `key` is "configmap/NAME". The checksum of a missing config is "". */
 static int checksum_of(const struct workload_request *q, const char *key,
@@ -44,16 +56,15 @@ static int checksum_of(const struct workload_request *q, const char *key,
 }
 
 /* The caller frees the text. If a config cannot be read, the plan fails. */
-static char *made_of(const struct workload_request *q, const struct replica_sets *s,
+static char *made_of(const struct workload_request *q, const struct note_of_set *n,
                      struct object_plan *plan)
 {
-    cJSON *named = configs_named(json_at(set_to_note(s), "spec", "template", "spec", NULL));
-    cJSON *value = build_object(
-        "revision", build_str(s->stable ? s->stable_revision : s->target_revision), NULL);
+    cJSON *named = configs_named(json_at(n->set, "spec", "template", "spec", NULL));
+    cJSON *value = build_object("revision", build_str(n->revision), NULL);
     char *text;
 
-    for (const cJSON *c = q->options->no_config_tracking ? NULL : build_members(named);
-         c && plan->code == 0; c = c->next) {
+    for (const cJSON *c = n->has_checksums ? build_members(named) : NULL; c && plan->code == 0;
+         c = c->next) {
         struct config_facts facts;
         int code = checksum_of(q, c->string, &facts, &plan->api_error);
 
@@ -69,11 +80,10 @@ static char *made_of(const struct workload_request *q, const struct replica_sets
     return text;
 }
 
-static void plan_note(const struct workload_request *q, const struct replica_sets *s,
+static void plan_note(const struct workload_request *q, const struct note_of_set *n,
                       const cJSON *live, struct object_plan *plan)
 {
-    char *name = build_join(q->canary->spec.target_name, STABLE_SUFFIX),
-         *text = made_of(q, s, plan);
+    char *name = build_join(q->canary->spec.target_name, n->suffix), *text = made_of(q, n, plan);
     cJSON *metadata =
         build_object("name", build_str(name), "namespace", build_str(plan->ns), "resourceVersion",
                      build_copy(json_at(live, "metadata", "resourceVersion", NULL)),
@@ -81,7 +91,7 @@ static void plan_note(const struct workload_request *q, const struct replica_set
                      build_object(MADE_OF_ANNOTATION, build_str(text), NULL), NULL);
     cJSON *note = build_object("apiVersion", build_str("v1"), "kind", build_str("PodTemplate"),
                                "metadata", metadata, "template",
-                               build_copy(json_at(set_to_note(s), "spec", "template", NULL)), NULL);
+                               build_copy(json_at(n->set, "spec", "template", NULL)), NULL);
 
     if (plan->code == 0)
         plan_write(plan, live ? WRITE_PUT : WRITE_POST, &RESOURCE_POD_TEMPLATE, name, note,
@@ -92,25 +102,62 @@ static void plan_note(const struct workload_request *q, const struct replica_set
     free(name);
 }
 
-int stable_note(const struct workload_request *q, const struct replica_sets *s,
-                struct object_plan *ret_plan)
+static int keep_note(const struct workload_request *q, const struct note_of_set *n,
+                     struct object_plan *ret_plan)
 {
     cJSON *live = NULL;
     int code;
 
     plan_open(ret_plan, q->world, q->canary->spec.ns);
-    if (set_to_note(s) == NULL)
+    if (n->set == NULL)
         return 0;
-    code = stable_note_get(q, ret_plan, &live);
+    code = note_get(q, n->suffix, ret_plan, &live);
     if (code != 0 && code != -ENOENT)
         plan_fail(ret_plan, code, "reading a PodTemplate failed: %s", plan_api_error(ret_plan));
     else if (live && !object_has_canary(live) &&
              !json_at(live, "metadata", "annotations", MADE_OF_ANNOTATION, NULL))
         plan_leave(ret_plan, &RESOURCE_POD_TEMPLATE, set_name(live));
-    else if (!has_hash(live, set_hash(set_to_note(s))))
-        plan_note(q, s, live, ret_plan);
+    else if (!has_hash(live, set_hash(n->set)))
+        plan_note(q, n, live, ret_plan);
     json_free(live);
     return ret_plan->code;
+}
+
+int stable_note(const struct workload_request *q, const struct replica_sets *s,
+                struct object_plan *ret_plan)
+{
+    struct note_of_set n = {STABLE_SUFFIX, s->stable, s->stable_revision,
+                            !q->options->no_config_tracking};
+
+    if (s->stable_hash == NULL && sets_are_rolled_out(s)) { /* it is about to be taken over */
+        n.set = s->newest;
+        n.revision = s->target_revision;
+    }
+    return keep_note(q, &n, ret_plan);
+}
+
+int stable_note_next(const struct workload_request *q, const struct replica_sets *s,
+                     struct object_plan *ret_plan)
+{
+    const struct note_of_set n = {NEXT_SUFFIX, s->newest, s->target_revision, false};
+
+    return keep_note(q, &n, ret_plan);
+}
+
+/* The PodTemplate that has this version, or NULL; the caller frees it. */
+static cJSON *find_note(const struct workload_request *q, const char *hash,
+                        struct object_plan *plan)
+{
+    static const char *const suffixes[] = {STABLE_SUFFIX, NEXT_SUFFIX};
+
+    for (size_t i = 0; i < sizeof suffixes / sizeof *suffixes; i++) {
+        cJSON *note = NULL;
+
+        if (note_get(q, suffixes[i], plan, &note) == 0 && has_hash(note, hash))
+            return note;
+        json_free(note);
+    }
+    return NULL;
 }
 
 /* As Kubernetes would make it, but without pods: the next plan sizes it. */
@@ -141,10 +188,10 @@ static cJSON *set_of(const struct replica_sets *s, const cJSON *template, const 
 void stable_plan_restore(const struct workload_request *q, const struct replica_sets *s,
                          struct object_plan *plan)
 {
-    cJSON *note = NULL;
+    const bool is_missing = s->stable == NULL && s->pods.total.replicas > 0;
+    cJSON *note = is_missing ? find_note(q, s->stable_hash, plan) : NULL;
 
-    if (s->stable == NULL && s->pods.total.replicas > 0 && stable_note_get(q, plan, &note) == 0 &&
-        has_hash(note, s->stable_hash)) {
+    if (note) {
         cJSON *set = set_of(s, json_get(note, "template"), plan->ns);
 
         plan_write(plan, WRITE_POST, &RESOURCE_REPLICASET, set_name(set), set,

@@ -195,6 +195,7 @@ bool in_place_may_write(const struct watched *w, const struct simkube_write *wri
 {
     return is_of(write, "deployments", w->target, "") || is_of_own_set(w, write) ||
            is_of(write, "podtemplates", w->target, "-stable") ||
+           is_of(write, "podtemplates", w->target, "-stable-next") ||
            is_of(write, "services", w->service, "-canary");
 }
 

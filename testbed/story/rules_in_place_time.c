@@ -149,6 +149,7 @@ void in_place_rules_deleted(struct stage *s, struct watched *w)
     if (has_marks)
         rule_broken(s, RULE_LEFT, w, "an annotation or a label is left");
     if (object_of(s, "podtemplates", w->target, "-stable") ||
+        object_of(s, "podtemplates", w->target, "-stable-next") ||
         object_of(s, "services", w->service, "-canary"))
         rule_broken(s, RULE_LEFT, w, "the PodTemplate or the canary's Service is left");
     if (o.wanted[SIDE_PRIMARY] + o.wanted[SIDE_CANARY] < o.replicas && !was_used_since)

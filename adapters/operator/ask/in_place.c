@@ -195,8 +195,11 @@ static void plan_promote(struct op_tick *t, const struct replica_sets *s, struct
 
 static void perform_promote(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
+    const struct replica_sets *s = in_place_look(t);
+    const bool is_noted = s && (s->canary == NULL || in_place_note_next(t, s));
+
     (void)ask;
-    answer_with(answer, in_place_change(t, plan_promote));
+    answer_with(answer, is_noted && in_place_change(t, plan_promote));
 }
 
 /* ---- the Canary is deleted ---- */

@@ -92,6 +92,8 @@ bool in_place_settle(struct op_tick *t);
 bool in_place_note_stable(struct op_tick *t);
 /* Both, after a run. It also writes the Deployment's condition, and sets the alarms. */
 void in_place_follow(struct op_tick *t);
+/* Keep the newest template, which is about to become the stable one. False with t->text. */
+bool in_place_note_next(struct op_tick *t, const struct replica_sets *s);
 /* A regular tick sees this, so it needs no tick of its own. */
 void in_place_saw(struct op_tick *t, const struct replica_sets *s);
 

@@ -33,6 +33,36 @@ struct alarms alarms_take(struct job *j)
     return alarms;
 }
 
+/* ---- the PodTemplates ---- */
+
+static bool write_note(struct op_tick *t, const struct replica_sets *s,
+                       int (*plan)(const struct workload_request *, const struct replica_sets *,
+                                   struct object_plan *))
+{
+    struct answer answer = {0};
+    struct requests r;
+    struct change c;
+
+    change_begin(t, &c);
+    do {
+        requests_init(t, &r);
+        (void)plan(&r.workload, s, &c.plan);
+    } while (change_write(t, &c, &answer));
+    return answer.outcome == OUTCOME_OK;
+}
+
+bool in_place_note_stable(struct op_tick *t)
+{
+    const struct replica_sets *s = in_place_look(t);
+
+    return s && write_note(t, s, stable_note);
+}
+
+bool in_place_note_next(struct op_tick *t, const struct replica_sets *s)
+{
+    return write_note(t, s, stable_note_next);
+}
+
 /* ---- the pods ---- */
 
 static bool guard_is_gone(struct op_tick *t, const struct replica_sets *s)
@@ -52,6 +82,9 @@ static void plan_takeover(struct op_tick *t, const struct replica_sets *s, struc
     /* The one pod of a trial may be all that is left of a Deployment with one replica. */
     if (!guard_is_gone(t, s) && s->stable_hash && set_is_on_trial(s->newest))
         return;
+    /* A note that cannot be written must not leave the Deployment open to every push. */
+    if (canary_is_installed(t->canary) && !in_place_note_next(t, s))
+        strbuf_clear(&t->text);
     sets_plan_stable(s, plan);
     if (canary_is_installed(t->canary) && t->kind != TICK_ANALYSIS)
         set_alarm(t, &in_place_job(t)->alarms.tick_ms, 0);
@@ -91,23 +124,6 @@ bool in_place_settle(struct op_tick *t)
         t->ask->in_place->lacks_stable = true;
     }
     return in_place_change(t, plan_sizes);
-}
-
-bool in_place_note_stable(struct op_tick *t)
-{
-    const struct replica_sets *s = in_place_look(t);
-    struct answer answer = {0};
-    struct requests r;
-    struct change c;
-
-    if (s == NULL)
-        return false;
-    change_begin(t, &c);
-    do {
-        requests_init(t, &r);
-        (void)stable_note(&r.workload, s, &c.plan);
-    } while (change_write(t, &c, &answer));
-    return answer.outcome == OUTCOME_OK;
 }
 
 /* ---- the Deployment's condition ---- */
