@@ -72,6 +72,8 @@ static bool release_has_lost_target(const struct tick *t)
 static flow_t primary_is_not_set_up(struct tick *t)
 {
     RESUMABLE(t) {
+        if (t->s->in_place && t->a->no_pods) /* a new Deployment starts, and nothing is wrong */
+            return END;
         report_error(t);
         if (t->a->outcome == OUTCOME_RETRY)
             return END;

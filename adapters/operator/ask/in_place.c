@@ -82,8 +82,27 @@ static bool may_begin(const struct op_tick *t, const struct replica_sets *s)
                                                r->stored.phase != PHASE_PROMOTING && !is_rejected);
 }
 
+/* Is the Deployment starting its first version, and still within its deadline? */
+static bool is_fresh_install(const struct op_tick *t, const struct replica_sets *s)
+{
+    return !canary_is_installed(t->canary) && json_count(s->all) <= 1 &&
+           progress_is_running(s->deployment);
+}
+
+/* Returns false. With `no_pods`, the engine makes no Warning of the text. */
+static bool wait_for_rollout(struct op_tick *t, const struct replica_sets *s, struct answer *answer)
+{
+    answer->no_pods = is_fresh_install(t, s);
+    strbuf_addf(&t->text, "%s.%s %s, and is taken over when that is complete", t->spec->target_name,
+                t->job->ns,
+                answer->no_pods ? "starts its first pods" : "rolls out without a verdict");
+    if (answer->no_pods)
+        tell_event_for(t, "InPlace", LEVEL_NORMAL, "", strbuf_str(&t->text));
+    return false;
+}
+
 /* The mark holds every push, so the finalizer and the note of the old version come before it. */
-static bool take_over(struct op_tick *t)
+static bool take_over(struct op_tick *t, struct answer *answer)
 {
     const bool is_new = !canary_is_installed(t->canary);
     const struct replica_sets *s;
@@ -91,23 +110,25 @@ static bool take_over(struct op_tick *t)
     if (!is_new && !in_place_settle(t))
         return false;
     s = in_place_look(t);
-    if (s == NULL || (may_begin(t, s) && (in_place_refuses(t, s) || !in_place_is_guarded(t, s))))
+    if (s == NULL || (may_begin(t, s) && in_place_refuses(t, s)))
+        return false;
+    if (is_fresh_install(t, s) && s->all->child == NULL) /* the guard's test needs a ReplicaSet */
+        return wait_for_rollout(t, s, answer);
+    if (may_begin(t, s) && !in_place_is_guarded(t, s))
         return false;
     if (is_new && (read_has_failed(t) || finalizer_set(t, true, &t->text) != 0 ||
                    !in_place_note_stable(t) || !in_place_settle(t)))
         return false;
     s = in_place_look(t);
     if (s && s->stable_hash == NULL)
-        strbuf_addf(&t->text,
-                    "%s.%s rolls out without a verdict, and is taken over when that is complete",
-                    t->spec->target_name, t->job->ns);
-    return s && s->stable_hash && in_place_note_stable(t);
+        return wait_for_rollout(t, s, answer);
+    return s && in_place_note_stable(t);
 }
 
 static void perform_take_over(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     (void)ask;
-    answer_with(answer, take_over(t));
+    answer_with(answer, take_over(t, answer));
 }
 
 /* ---- facts ---- */
