@@ -134,6 +134,9 @@ sed 's/name: pages/&-3fa9c1d2/' app.yaml >hashed.yaml && run 0 check good.yaml h
 about_the_copy='primary|[Rr]emove|ignoreDifferences|coalmine.dev/replicas|revertOnDeletion|selectorLabels|before the first user'
 run 0 init --in-place app.yaml && names_configs && says 'in-place: "true"' 'stepWeights: \[10, 25, 50\]' inPlace.enabled && never_says "$about_the_copy"
 run 0 init --in-place tier.yaml
+echo '{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web}, spec: {minReplicas: 2, maxReplicas: 10,
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}}' >scaler.yaml
+run 0 init --in-place app.yaml scaler.yaml && says 'stepWeights: \[10, 25, 50\]' 'with 2 pods, the smallest step gives the new version 50 %'
 for name in plain worker istio gateway nginx linkerd; do
     run 0 init --in-place "$apps/$name.yaml" && says 'provider: kubernetes' && never_says "$about_the_copy"
     "$coalmine" init --in-place "$apps/$name.yaml" >canary.yaml 2>/dev/null

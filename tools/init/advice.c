@@ -62,6 +62,7 @@ static void advise_pods(struct advice *a)
     const struct app *app = a->app;
     const struct object *d = app->deployment;
     const struct pod_split first = pod_split_of(app->pods, app->split, app->steps[0]);
+    const bool is_coarse = app->wishes->in_place && pod_split_percent(first) >= 2 * app->steps[0];
 
     if (app->wishes->is_patched)
         advise(a, LATER, d, NULL,
@@ -72,7 +73,7 @@ static void advise_pods(struct advice *a)
         advise(a, LATER, d, NULL,
                "the files give no number of pods; write yours into the Canary's annotation "
                "coalmine.dev/replicas, or a fresh install has one pod");
-    if (app->by_pods && app->pods > 0 && app->step_count < APP_STEPS_MAX)
+    if (app->by_pods && app->pods > 0 && (app->step_count < APP_STEPS_MAX || is_coarse))
         advise(a, LATER, d, node_get(d->spec, "replicas"),
                "with %d pod%s, the smallest step gives the new version %d %% of the %s",
                (int)app->pods, app->pods == 1 ? "" : "s", (int)pod_split_percent(first),

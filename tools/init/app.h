@@ -59,6 +59,7 @@ struct app {
     const char *provider, *gateway;
     bool by_pods; /* each step is a share of the pods */
     int32_t pods; /* at least so many serve; 0 = unknown */
+    int32_t pods_max; /* of the autoscaler; 0 = there is none */
     enum split_mode split;
     int32_t steps[APP_STEPS_MAX];
     size_t step_count;

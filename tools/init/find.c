@@ -395,6 +395,9 @@ static void count_pods(struct app *app)
 
         app->split = SPLIT_AUTOSCALED;
         app->pods = least > 1 ? least : 1;
+        app->pods_max = pods_in(app->autoscaler->spec, is_keda ? "maxReplicaCount" : "maxReplicas");
+        if (is_keda && app->pods_max == 0)
+            app->pods_max = 100; /* KEDA's default */
     }
     if (app->wishes->in_place) {
         app->by_pods = true;
@@ -409,9 +412,13 @@ bool app_holds_replicas(const struct app *app)
     return app->pods > 0 && !app->autoscaler && !app->wishes->in_place;
 }
 
+/* In place, steps for an autoscaler's fewest pods would begin with half of the users at its peak.
+ */
 static int32_t share_at(const struct app *app, int32_t weight)
 {
-    return pod_split_percent(pod_split_of(app->pods, app->split, weight));
+    const bool grows = app->wishes->in_place && app->pods_max > app->pods;
+
+    return pod_split_percent(pod_split_of(grows ? app->pods_max : app->pods, app->split, weight));
 }
 
 /* Of two weights that give the new version the same pods, the higher one is nearer the truth. */
