@@ -410,31 +410,11 @@ static void claim_promotion(struct claiming *c)
 
 /* ---- how long it takes ---- */
 
-/* Can the webhooks of a step leave its pods no time before the next tick? */
-static bool hooks_fill_interval(const struct analysis_spec *an)
-{
-    ms_t sum_ms = 0;
-
-    for (uint32_t i = 0; i < an->hook_count; i++) {
-        const enum hook_type type = an->hooks[i].type;
-
-        if (type == HOOK_ROLLOUT || type == HOOK_ROLLBACK || type == HOOK_CONFIRM_TRAFFIC_INCREASE)
-            sum_ms = delay_sum(sum_ms, delay_of_hook(&an->hooks[i]));
-    }
-    return sum_ms >= an->interval_ms;
-}
-
 static void claim_release_time(struct claiming *c, const struct question *q,
                                struct time_words words)
 {
     claim_time(c, q, FROM_RELEASE, words);
     c->claim->exceptions |= EXCEPT(TURN);
-    if (c->spec->in_place && hooks_fill_interval(&c->spec->analysis) && c->text.len > 0 &&
-        c->claim->verdict == CLAIM_HOLDS) {
-        claim_say(c, "; webhooks that fill an interval can delay the pods of a step further, even "
-                     "past the progress deadline");
-        claim_doubt(c);
-    }
     if (c->spec->group && c->text.len > 0 && c->claim->verdict == CLAIM_HOLDS) {
         claim_say(c,
                   " if it is alone; the other members of group \"%s\" can delay it, and this "

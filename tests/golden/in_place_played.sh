@@ -58,7 +58,7 @@ says 'and 20 % if it is bad from the start'
 
 sed 's/type: pre-rollout/type: rollout, timeout: 1m/' app.yaml >busy.yaml
 run 0 prove --mishaps 0 busy.yaml
-says '? a healthy release .* webhooks that fill an interval'
+says '✓ a healthy release '
 
 # With the copy, such a gate holds a release before it has users.
 sed 's/type: pre-rollout/type: confirm-traffic-increase/' app.yaml >gate.yaml
