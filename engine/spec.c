@@ -1,14 +1,10 @@
 #include "engine/spec.h"
 
+#include "engine/least.h"
 #include "engine/num.h"
 #include "engine/rollout.h"
 
 #include <string.h>
-
-static int32_t least(int32_t a, int32_t b)
-{
-    return a < b ? a : b;
-}
 
 enum strategy spec_strategy(const struct spec *s)
 {
@@ -46,7 +42,7 @@ static int32_t next_greater(const struct analysis_spec *a, int32_t weight)
     int32_t best = 0;
 
     for (uint32_t i = 0; i < a->step_weight_count; i++) {
-        int32_t w = least(a->step_weights[i], WEIGHT_TOTAL);
+        int32_t w = (int32_t)least(a->step_weights[i], WEIGHT_TOTAL);
         if (w > weight && (best == 0 || w < best))
             best = w;
     }
@@ -59,7 +55,7 @@ static int32_t next_growing(const struct analysis_spec *a, int32_t weight)
     int32_t top = 0;
 
     for (uint32_t i = 0; i < a->step_weight_count; i++) {
-        int32_t w = least(a->step_weights[i], WEIGHT_TOTAL);
+        int32_t w = (int32_t)least(a->step_weights[i], WEIGHT_TOTAL);
         if (w <= top)
             continue;
         top = w;
@@ -75,7 +71,7 @@ static bool is_growing(const struct analysis_spec *a, int32_t weight)
     int32_t top = 0;
 
     for (uint32_t i = 0; i < a->step_weight_count && top < weight; i++) {
-        int32_t w = least(a->step_weights[i], WEIGHT_TOTAL);
+        int32_t w = (int32_t)least(a->step_weights[i], WEIGHT_TOTAL);
         if (w > top)
             top = w;
     }
@@ -90,7 +86,7 @@ static int32_t greatest_step(const struct analysis_spec *a)
         if (a->step_weights[i] > top)
             top = a->step_weights[i];
     }
-    return least(top, WEIGHT_TOTAL);
+    return (int32_t)least(top, WEIGHT_TOTAL);
 }
 
 int32_t spec_last_listed_weight(const struct spec *s)
@@ -100,7 +96,7 @@ int32_t spec_last_listed_weight(const struct spec *s)
     assert(a->step_weight_count > 0); /* spec_max_weight() handles a Canary without the list */
     if (deviates(s, INCREASING_STEPS))
         return greatest_step(a);
-    return least(a->step_weights[a->step_weight_count - 1], WEIGHT_TOTAL);
+    return (int32_t)least(a->step_weights[a->step_weight_count - 1], WEIGHT_TOTAL);
 }
 
 static bool in_list(const struct analysis_spec *a, int32_t weight, uint32_t *ret_index)
@@ -132,9 +128,9 @@ int32_t spec_next_listed_step(const struct spec *s, int32_t weight)
         return greatest_step(a) > 0 ? WEIGHT_TOTAL - weight : 0;
     }
     if (weight == 0)
-        return least(WEIGHT_TOTAL, a->step_weights[0]);
+        return (int32_t)least(WEIGHT_TOTAL, a->step_weights[0]);
     if (in_list(a, weight, &i))
-        return least(WEIGHT_TOTAL - weight, a->step_weights[i + 1] - weight);
+        return (int32_t)least(WEIGHT_TOTAL - weight, a->step_weights[i + 1] - weight);
     last = a->step_weights[a->step_weight_count - 1] == weight;
     if (!last && deviates(s, NEXT_GREATER_STEP)) {
         int32_t next = next_greater(a, weight);

@@ -163,6 +163,18 @@ cJSON *owner_references(const cJSON *canary)
                       NULL);
 }
 
+const cJSON *controller_of(const cJSON *object)
+{
+    const cJSON *owner;
+
+    cJSON_ArrayForEach(owner, json_at(object, "metadata", "ownerReferences", NULL))
+    {
+        if (json_bool(owner, "controller", false))
+            return owner;
+    }
+    return NULL;
+}
+
 bool canary_is_installed(const cJSON *canary)
 {
     const char *phase = json_text(json_get(canary, "status"), "phase");

@@ -94,6 +94,8 @@ void plan_log(struct object_plan *p, const char *format, ...) __attribute__((for
 
 /* The reference that makes the Canary the controller of an object. */
 cJSON *owner_references(const cJSON *canary);
+/* The reference to the controller of an object, or NULL. */
+const cJSON *controller_of(const cJSON *object);
 
 /* Does its status say that it has a primary and Services? */
 bool canary_is_installed(const cJSON *canary);

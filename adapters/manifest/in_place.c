@@ -142,9 +142,9 @@ bool config_name_is_generated(const char *name)
 
 bool config_annotation_keeps(const char *key, const char *value)
 {
-    if (strcmp(key, "argocd.argoproj.io/sync-options") == 0)
-        return strstr(value, "Prune=false") != NULL;
-    if (strcmp(key, "kustomize.toolkit.fluxcd.io/prune") == 0)
-        return strcmp(value, "disabled") == 0;
-    return strcmp(key, "helm.sh/resource-policy") == 0 && strcmp(value, "keep") == 0;
+    if (strcmp(key, ARGO_OPTIONS) == 0)
+        return strstr(value, ARGO_KEEPS) != NULL;
+    if (strcmp(key, FLUX_PRUNE) == 0)
+        return strcmp(value, FLUX_KEEPS) == 0;
+    return strcmp(key, HELM_POLICY) == 0 && strcmp(value, HELM_KEEPS) == 0;
 }

@@ -3,6 +3,7 @@
 #define COALMINE_MANIFEST_IN_PLACE_H
 
 #include "adapters/base/json.h"
+#include "adapters/manifest/deploy_tools.h"
 #include "engine/spec.h"
 
 #define IN_PLACE_ANNOTATION "coalmine.dev/in-place"
@@ -30,7 +31,7 @@ bool config_name_is_generated(const char *name);
 /* Does this annotation of a config keep a deploy tool from deleting it? */
 bool config_annotation_keeps(const char *key, const char *value);
 #define KEEP_CONFIG_HINT                                                                           \
-    "annotate it with helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: "            \
-    "Prune=false or kustomize.toolkit.fluxcd.io/prune: disabled"
+    "annotate it with " HELM_POLICY ": " HELM_KEEPS ", " ARGO_OPTIONS ": " ARGO_KEEPS              \
+    " or " FLUX_PRUNE ": " FLUX_KEEPS
 
 #endif

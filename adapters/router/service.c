@@ -34,17 +34,6 @@ static bool has_services(const struct call *c)
 /* ---- metadata ---- */
 
 /* The controller of an object, or NULL. */
-static const cJSON *controller_of(const cJSON *object)
-{
-    const cJSON *owners = json_at(object, "metadata", "ownerReferences", NULL);
-
-    for (const cJSON *o = owners == NULL ? NULL : owners->child; o != NULL; o = o->next) {
-        if (json_bool(o, "controller", false))
-            return o;
-    }
-    return NULL;
-}
-
 static bool has_canary_owner(const cJSON *object)
 {
     return strcmp(json_text(controller_of(object), "kind"), "Canary") == 0;

@@ -4,13 +4,8 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/manifest/deploy_tools.h"
 
-#define HELM_POLICY "helm.sh/resource-policy"
-#define HELM_RELEASE "meta.helm.sh/release-name"
-#define FLUX_PRUNE "kustomize.toolkit.fluxcd.io/prune"
-#define FLUX_NAME "kustomize.toolkit.fluxcd.io/name"
-#define ARGO_OPTIONS "argocd.argoproj.io/sync-options"
-#define ARGO_TRACKING "argocd.argoproj.io/tracking-id"
 #define KUBECTL_ANNOTATION "kubectl.kubernetes.io/last-applied-configuration"
 
 /* clang-format off */
@@ -18,9 +13,9 @@ static const struct mark {
     const char *key, *value;
     const char *option; /* in a list, the user has decided if an item begins so; NULL = no list */
 } marks[] = {
-    {HELM_POLICY,                          "keep",             NULL},
-    {FLUX_PRUNE,                           "disabled",         NULL},
-    {ARGO_OPTIONS,                         "Prune=false",      "Prune="},
+    {HELM_POLICY,                          HELM_KEEPS,         NULL},
+    {FLUX_PRUNE,                           FLUX_KEEPS,         NULL},
+    {ARGO_OPTIONS,                         ARGO_KEEPS,         "Prune="},
     {"argocd.argoproj.io/compare-options", "IgnoreExtraneous", "IgnoreExtraneous"},
 };
 /* clang-format on */
@@ -160,6 +155,6 @@ bool service_goes_with_application(const cJSON *service)
                        item_find(json_text(annotations, ARGO_OPTIONS), "Prune=") != NULL);
 
     return json_get(annotations, PROTECTED_ANNOTATION) && is_deployed_by_tool(metadata) &&
-           !argo_keeps && !user_keeps(metadata, HELM_POLICY, "keep") &&
-           !user_keeps(metadata, FLUX_PRUNE, "disabled");
+           !argo_keeps && !user_keeps(metadata, HELM_POLICY, HELM_KEEPS) &&
+           !user_keeps(metadata, FLUX_PRUNE, FLUX_KEEPS);
 }

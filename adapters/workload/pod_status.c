@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object_plan.h"
 
 const char *pod_selector(struct arena *arena, const cJSON *workload)
 {
@@ -42,18 +43,6 @@ const char *pod_selector_of_both(struct arena *arena, const cJSON *a, const cJSO
 }
 
 /* ---- whose pod it is ---- */
-
-static const cJSON *controller_of(const cJSON *pod)
-{
-    const cJSON *owner;
-
-    cJSON_ArrayForEach(owner, json_at(pod, "metadata", "ownerReferences", NULL))
-    {
-        if (json_bool(owner, "controller", false))
-            return owner;
-    }
-    return NULL;
-}
 
 /*
  * Kubernetes names a ReplicaSet "DEPLOYMENT-HASH", and labels its pods with the hash. So the name

@@ -47,24 +47,14 @@ static cJSON *bare_of(const cJSON *object)
 
 /* ---- which is which ---- */
 
-static bool belongs_to(const cJSON *set, const cJSON *deployment)
-{
-    const char *uid = json_text(json_get(deployment, "metadata"), "uid");
-    const cJSON *owner;
-
-    cJSON_ArrayForEach(owner, json_at(set, "metadata", "ownerReferences", NULL))
-    {
-        if (json_bool(owner, "controller", false))
-            return strcmp(json_text(owner, "uid"), uid) == 0;
-    }
-    return false;
-}
-
 static void drop_foreign(struct replica_sets *s)
 {
+    const char *uid = json_text(json_get(s->deployment, "metadata"), "uid");
+
     for (cJSON *set = s->all->child, *next; set; set = next) {
         next = set->next;
-        if (!belongs_to(set, s->deployment) || json_at(set, "metadata", "deletionTimestamp", NULL))
+        if (strcmp(json_text(controller_of(set), "uid"), uid) != 0 ||
+            json_at(set, "metadata", "deletionTimestamp", NULL))
             json_free(cJSON_DetachItemViaPointer(s->all, set));
     }
 }

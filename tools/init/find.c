@@ -169,7 +169,7 @@ static enum mesh find_mesh(const struct app *app)
 
         if (!value && ns)
             value = mark(node_get(ns->root, "metadata"), marks[i].on_namespace);
-        if (value && !text_is(value, "false") && !text_is(value, "disabled"))
+        if (value && !text_is(value, "false") && !text_is(value, FLUX_KEEPS))
             return marks[i].mesh;
     }
     return MESH_NONE;
@@ -442,14 +442,12 @@ static enum tool find_tool(const struct app *app)
 {
     const struct node *metadata = node_get(app->deployment->root, "metadata");
 
-    if (mark(metadata, "argocd.argoproj.io/tracking-id") ||
-        mark(metadata, "argocd.argoproj.io/instance"))
+    if (mark(metadata, ARGO_TRACKING) || mark(metadata, "argocd.argoproj.io/instance"))
         return TOOL_ARGO_CD;
     if (app->wishes->overlay)
         return TOOL_KUSTOMIZE;
-    return app->deployment->template_file || mark(metadata, "meta.helm.sh/release-name")
-               ? TOOL_HELM
-               : TOOL_UNKNOWN;
+    return app->deployment->template_file || mark(metadata, HELM_RELEASE) ? TOOL_HELM
+                                                                          : TOOL_UNKNOWN;
 }
 
 /* A namePrefix or nameSuffix changes the name, but not the labels. */

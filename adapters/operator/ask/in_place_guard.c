@@ -83,9 +83,9 @@ bool in_place_is_guarded(struct op_tick *t, const struct replica_sets *s)
 /* Argo CD and Flux mark what they apply, and obey only annotations with their own prefix. */
 static const char *prefix_of_tool(const cJSON *config)
 {
-    if (json_at(config, "metadata", "annotations", "argocd.argoproj.io/tracking-id", NULL))
+    if (json_at(config, "metadata", "annotations", ARGO_TRACKING, NULL))
         return "argocd.argoproj.io/";
-    if (json_at(config, "metadata", "labels", "kustomize.toolkit.fluxcd.io/name", NULL))
+    if (json_at(config, "metadata", "labels", FLUX_NAME, NULL))
         return "kustomize.toolkit.fluxcd.io/";
     return "";
 }

@@ -181,20 +181,14 @@ static int get_fresh(struct op_tick *t, struct feed *f, const char *ns, const ch
  * in a moment, so nothing may be built on it. */
 static bool is_left_over(const struct op_tick *t, const cJSON *object)
 {
-    const cJSON *owners = json_at(object, "metadata", "ownerReferences", NULL);
+    const cJSON *o = controller_of(object);
+    const revision_t uid = text_revision(json_text(o, "uid"));
+    const struct job *owner;
 
-    for (const cJSON *o = owners ? owners->child : NULL; o && !PLANTED(TRUST_THE_DOOMED);
-         o = o->next) {
-        revision_t uid = text_revision(json_text(o, "uid"));
-        const struct job *owner;
-
-        if (!json_bool(o, "controller", false) || strcmp(json_text(o, "kind"), "Canary") != 0 ||
-            uid == t->uid)
-            continue;
-        owner = jobs_find(&t->op->jobs, t->job->ns, json_text(o, "name"));
-        return owner == NULL || owner->uid != uid;
-    }
-    return false;
+    if (PLANTED(TRUST_THE_DOOMED) || strcmp(json_text(o, "kind"), "Canary") != 0 || uid == t->uid)
+        return false;
+    owner = jobs_find(&t->op->jobs, t->job->ns, json_text(o, "name"));
+    return owner == NULL || owner->uid != uid;
 }
 
 static int get(struct op_tick *t, const struct resource *r, const char *ns, const char *name,
