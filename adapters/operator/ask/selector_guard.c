@@ -131,7 +131,7 @@ static bool knows_selectors(struct op_tick *t)
 
 void selector_guard_before_wait(struct op_tick *t)
 {
-    if (t->spec->in_place)
+    if (shifting_of(t)->selects_hash)
         return; /* the Service is the user's, even if a copy was left behind */
     if (t->ask->guarded != NULL || !is_under_way(&t->status) || t->spec->suspend ||
         canary_is_deleted(t->canary) || !deviates(&t->op->o, USERS_FOLLOW_PODS) ||

@@ -126,10 +126,10 @@ static const struct shifting worker = {
 };
 
 #define IN_PLACE                                                                                   \
-    .asks = in_place_asks, .sizes_sides = true, .side = in_place_side,                             \
-    .canary_ready = in_place_canary_ready, .get = in_place_get, .read_selector = nothing,          \
-    .primary_has_scaler = no_scaler, .watches_target = always_watch, .watch_more = nothing,        \
-    .follow = nothing, .trim = nothing, .hold = in_place_follow
+    .asks = in_place_asks, .sizes_sides = true, .selects_hash = true, .holds_pushes = true,        \
+    .side = in_place_side, .canary_ready = in_place_canary_ready, .get = in_place_get,             \
+    .read_selector = nothing, .primary_has_scaler = no_scaler, .watches_target = always_watch,     \
+    .watch_more = nothing, .follow = nothing, .trim = nothing, .hold = in_place_follow
 
 static const struct shifting in_place = {IN_PLACE, .has_service = true};
 static const struct shifting worker_in_place = {IN_PLACE};

@@ -21,6 +21,8 @@ struct shifting {
     bool moves_selector; /* a release writes the selector of the Service, if there is one */
     bool sizes_sides;    /* the steps decide how many pods each side has */
     bool caps_scaler;    /* a release holds both bounds of the autoscaler, and never gives up */
+    bool selects_hash;   /* the main Service is the user's, and the canary's follows each push */
+    bool holds_pushes;   /* a push has no pod until `hold` or a tick has run */
 
     /* ---- the two sides ---- */
 

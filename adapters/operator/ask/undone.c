@@ -219,8 +219,8 @@ static bool is_undone(const struct op_tick *t, const struct rewrite *r, const cJ
     const struct written *last = written_find(t->job, r->object);
     const bool moves_selector = shifting_of(t)->moves_selector && is_under_way(&t->status);
 
-    if (last == NULL) /* in place, each push gives the canary's Service another selector */
-        return r->field == FIELD_SELECTOR && !moves_selector && !t->spec->in_place;
+    if (last == NULL)
+        return r->field == FIELD_SELECTOR && !moves_selector && !shifting_of(t)->selects_hash;
     /* An autoscaler changes the replicas too, but it leaves a target without pods alone. */
     if (r->field == FIELD_REPLICAS && t->spec->has_autoscaler &&
         last->value != text_revision("0") * 31)

@@ -131,7 +131,7 @@ void mend_until_first_tick(struct op_tick *t)
     target_follow(t, &t->status);
     look_at_service(t, 0);
     j->loop->mend.watches = true;
-    j->loop->mend.reacts |= t->spec->in_place; /* its pods may have been waiting for a move */
+    j->loop->mend.reacts |= shifting_of(t)->holds_pushes; /* one may have been waiting */
 }
 
 void mend_without_ticks(struct op_tick *t)
