@@ -133,9 +133,11 @@ void sets_sort(const struct workload_request *q, const struct status *status,
         status->phase == PHASE_PROGRESSING || status->phase == PHASE_WAITING_PROMOTION;
     const char *mark = mark_of(s->deployment);
 
-    drop_foreign(s);
+    if (s->newest == NULL) { /* a second sort of the same objects need not compare templates */
+        drop_foreign(s);
+        s->newest = find_newest(s);
+    }
     s->stable_hash = *mark && strcmp(mark, "off") != 0 ? mark : NULL;
-    s->newest = find_newest(s);
     s->stable = s->canary = NULL;
     for (const cJSON *set = s->all->child; set && s->stable_hash; set = set->next) {
         if (strcmp(set_hash(set), mark) == 0)
