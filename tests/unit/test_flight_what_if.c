@@ -527,6 +527,43 @@ START_TEST(a_release_in_place_becomes_a_scenario_that_plays)
 }
 END_TEST
 
+START_TEST(a_scenario_without_names_keeps_a_manual_step)
+{
+    struct flight_args record = {.file = path, .choice = {.ns = "test", .name = "podinfo"}};
+    const struct recorded_want want = {.flight = &record, .anonymous = true};
+    struct arena *arena = arena_new(0);
+    struct strbuf text = STRBUF_INIT;
+    char error[600];
+
+    start_recording((struct flight_options){0});
+    opworld_apply(&w, opworld_podinfo);
+    opworld_apply(
+        &w,
+        arena_printf(arena,
+                     "{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, "
+                     "namespace: test, annotations: {coalmine.dev/%s, coalmine.dev/step-lengths: "
+                     "20=manual}}, spec: {provider: kubernetes, targetRef: {apiVersion: apps/v1, "
+                     "kind: Deployment, name: podinfo}, service: {port: 80}, analysis: {interval: "
+                     "30s, threshold: 2, stepWeights: [20, 50]}}}",
+                     _i ? "in-place: 'true'" : "weight-by: pods"));
+    opworld_run_for(&w, 70000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 200000);
+    opworld_command(&w, "approve");
+    opworld_run_for(&w, 200000);
+    stop_recording();
+    ck_assert_int_eq(flight_open_read(path, &record.db, error, sizeof error), 0);
+    ck_assert_int_eq(recorded_scenario(&want, arena, &text), 0);
+    ck_assert_ptr_nonnull(strstr(strbuf_str(&text), "20=manual"));
+    ck_assert_ptr_nonnull(strstr(strbuf_str(&text), "command: approve"));
+    ck_assert_ptr_nonnull(strstr(strbuf_str(&text), "phase: Succeeded"));
+    ck_assert_msg(recorded_plays("podinfo", &text, arena, NULL), "%s", strbuf_str(&text));
+    sqlite3_close(record.db);
+    strbuf_release(&text);
+    arena_free(arena);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("flights", .setup = recorded_setup, .teardown = recorded_teardown),
     TEST_TIMES(with_nothing_changed_both_stories_are_one, 4),
@@ -546,6 +583,7 @@ static const struct test tests[] = {
     TEST(a_canary_without_names_judges_as_before),
     TEST(a_promotion_in_place_answers_nothing_for_a_longer_analysis),
     TEST_TIMES(a_release_in_place_becomes_a_scenario_that_plays, 4),
+    TEST_TIMES(a_scenario_without_names_keeps_a_manual_step, 2),
 };
 
 int main(void)
