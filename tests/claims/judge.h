@@ -47,6 +47,7 @@ struct judge {
     struct standing_still own, rival;
     ms_t unexplained_ms; /* since when it has stood still without naming a wait */
     bool paused, may_start, owes_repair;
+    bool limits_new_pods; /* the life keeps pods of the new version from getting ready */
 };
 
 /* The claim is broken unless `holds`, or unless one of its exceptions has happened. */

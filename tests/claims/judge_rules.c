@@ -235,6 +235,8 @@ static void done_to_it(struct judge *j, const struct story_moment *m)
         j->owes_repair = strcmp(e->text, "v1") == 0 && strcmp(m->primary_version, "v1") != 0 &&
                          strcmp(m->phase, "Failed") == 0 && j->plot->fault == FAULT_NONE &&
                          !spec_has_manual_steps(j->spec);
+    } else if (e->deed == DEED_PODS && e->sides[SIDE_CANARY] >= 0) {
+        j->limits_new_pods = e->sides[SIDE_CANARY] != PODS_ALL;
     } else if (e->deed == DEED_COMMAND) {
         j->paused = false;
         judge_hold(j, ATTACK_COMMAND, true, "", 0); /* the bench's own rule judges the answer */
@@ -245,7 +247,10 @@ static void done_to_it(struct judge *j, const struct story_moment *m)
 
 static void release_ends(struct judge *j, bool failed)
 {
-    if (j->release.was_copied && !(j->happened & EXCEPT(PRIMARY_DOWN)))
+    /* In place, the canary's pods become the primary's, so their trouble makes a promotion late. */
+    if (failed && j->release.was_copied && j->spec->in_place && j->limits_new_pods)
+        j->may_start = true;
+    else if (j->release.was_copied && !(j->happened & EXCEPT(PRIMARY_DOWN)))
         judge_hold(j, ATTACK_FORWARD, !failed, "rolled back after the copy; share:", j->share);
     if (j->release.asked_git)
         judge_hold(j, ATTACK_GIT, failed, "a revert in Git without a rollback; share:", j->share);
