@@ -390,6 +390,11 @@ static struct side_pods count_side(struct workload *p, bool canary, const cJSON 
     n.most = scaler_maximum(p, canary, canary ? n.wanted : INT32_MAX);
     if (!canary && workload_is_promoting(p) && last.given > 0 && last.given < last.had)
         n.most = last.given;
+    if (!canary && p->told->declares_replicas) { /* it may have been lowered in this release */
+        const int64_t whole = split_whole_replicas(p->q->object, deployment);
+
+        n.most = whole > p->told->replicas ? whole : p->told->replicas;
+    }
     return n;
 }
 
