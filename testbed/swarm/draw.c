@@ -194,17 +194,19 @@ static void write_deployment(const struct draft *d, int version, struct strbuf *
 static void write_line(const struct draft *d, const struct draft_line *l, struct strbuf *out)
 {
     static const char deploy[] = "deploy: v";
-    const char *deed = d->port != PORT_NONE ? strstr(l->text, deploy) : NULL;
+    /* An undo of the target alone would leave the Canary with a port that it does not have. */
+    const bool reverts = d->port != PORT_NONE && strcmp(l->text, "undo: canary") == 0;
+    const char *text = reverts ? "deploy: v1" : l->text;
+    const char *deed = d->port != PORT_NONE ? strstr(text, deploy) : NULL;
     int version = deed ? (int)strtol(deed + strlen(deploy), NULL, 10) : 0;
 
-    strbuf_addf(out, "- {at: %lldms, %s}\n", (long long)l->at_ms, l->text);
+    strbuf_addf(out, "- {at: %lldms, %s}\n", (long long)l->at_ms, text);
     if (deed == NULL)
         return;
-    strbuf_addf(out, "- {at: %lldms, %.*sapply: ", (long long)l->at_ms, (int)(deed - l->text),
-                l->text);
+    strbuf_addf(out, "- {at: %lldms, %.*sapply: ", (long long)l->at_ms, (int)(deed - text), text);
     write_deployment(d, version, out);
     strbuf_addf(out, "}\n- {at: %lldms, %.*sedit: {service: {targetPort: %d}}}\n",
-                (long long)l->at_ms, (int)(deed - l->text), l->text, 8080 + version);
+                (long long)l->at_ms, (int)(deed - text), text, 8080 + version);
 }
 
 #define CANARY "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo"
