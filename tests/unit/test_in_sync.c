@@ -143,6 +143,30 @@ START_TEST(a_rejected_config_is_not_in_sync)
 }
 END_TEST
 
+static uint64_t calls_before;
+
+static void note_calls(struct opworld *world)
+{
+    calls_before = world->calls;
+}
+
+static void change_primary(struct opworld *world)
+{
+    opworld_set_image(world, "podinfo-primary", "podinfo:0");
+}
+
+START_TEST(a_changed_primary_is_told_once_and_then_costs_no_request)
+{
+    install();
+    run_after(change_primary, 1000);
+    ck_assert_str_eq(reason(), "Diverged");
+    run_after(note_calls, RELEASE_MS);
+    ck_assert_uint_eq(w.calls, calls_before);
+    ck_assert_str_eq(strbuf_str(&history), "Initialized/False/Diverged ");
+    end();
+}
+END_TEST
+
 START_TEST(the_version_is_repeated_together_with_its_state)
 {
     install();
@@ -183,6 +207,7 @@ static const struct test tests[] = {
     TEST_TIMES(it_is_true_again_with_the_promotion, 2),
     TEST(a_revert_turns_it_true_and_leaves_the_verdict),
     TEST(a_rejected_config_is_not_in_sync),
+    TEST(a_changed_primary_is_told_once_and_then_costs_no_request),
     TEST(the_version_is_repeated_together_with_its_state),
     TEST(a_version_alone_releases_nothing),
     TEST(the_flagger_profile_removes_it_with_its_next_status),
