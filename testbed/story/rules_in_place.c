@@ -104,6 +104,26 @@ static void note_trials(const struct stage *s, struct watched *w, const struct o
     note(s, &f->leaving_pods, leaving);
 }
 
+bool in_place_stays_rejected(const struct watched *w)
+{
+    const struct in_place_facts *f = &w->in_place;
+
+    return *f->rejected_version && strcmp(f->rejected_version, f->pushed_version) == 0 &&
+           f->replaced_ms < LOOK_MS;
+}
+
+static void note_rejection(struct watched *w)
+{
+    struct in_place_facts *f = &w->in_place;
+
+    if (strcmp(w->seen.phase, "Failed") != 0) {
+        *f->rejected_version = '\0';
+        f->replaced_ms = 0;
+    } else if (!*f->rejected_version && f->pushed_ms < w->progress.under_way_ms) {
+        memcpy(f->rejected_version, f->pushed_version, sizeof f->rejected_version);
+    }
+}
+
 static void note_push(const struct stage *s, struct watched *w, const struct owned_sets *o)
 {
     struct in_place_facts *f = &w->in_place;
@@ -113,7 +133,7 @@ static void note_push(const struct stage *s, struct watched *w, const struct own
         (void)snprintf(f->pushed_version, sizeof f->pushed_version, "%s", version);
         f->pushed_ms = stage_now(s);
         w->begun = 0; /* after a revert, the same version is a release again */
-        f->awaits_first_pod = is_rest(w->seen.phase) &&
+        f->awaits_first_pod = is_rest(w->seen.phase) && !in_place_stays_rejected(w) &&
                               (int64_t)w->seen.users.ready[SIDE_PRIMARY] == o->replicas &&
                               in_place_is_at_rest(s, w);
     }
@@ -134,6 +154,7 @@ static void look(const struct stage *s, struct watched *w, const struct owned_se
     note(s, &f->replicas, o->replicas);
     note(s, &f->weight, weight_of(s, w));
     note_trials(s, w, o);
+    note_rejection(w);
     note_push(s, w, o);
     in_place_note_lapses(s, w, o);
 }

@@ -39,6 +39,8 @@ struct in_place_facts {
     bool was_opened;   /* since it was first held */
     bool stands_still; /* it is open, paused, or has no replicas */
     bool awaits_first_pod;
+    char rejected_version[24]; /* in phase Failed */
+    ms_t replaced_ms; /* for how long the Deployment has named another since, outside a pause */
     char config_reader[16], config_name[64]; /* the hash of a version, and its ConfigMap ... */
     uint64_t config;                         /* ... as it was when that version became stable */
     struct recent replicas, weight, config_changed, leaving_pods;
@@ -68,6 +70,8 @@ bool in_place_is_at_rest(const struct stage *s, const struct watched *w);
 ms_t in_place_lag_ms(const struct stage *s);
 struct recent recent_of(const struct stage *s, struct recent r);
 size_t in_place_version_index(struct watched *w, const cJSON *workload);
+/* Is the rejected version back before the operator had to act on another? That is no release. */
+bool in_place_stays_rejected(const struct watched *w);
 bool in_place_was_let_through(struct watched *w, const cJSON *workload);
 bool in_place_is_on_trial(struct watched *w, const cJSON *set);
 bool in_place_is_leaving(const struct stage *s, struct watched *w, const struct owned_sets *o,

@@ -116,6 +116,9 @@ void in_place_rules_time(struct stage *s, struct watched *w, ms_t ms)
     const ms_t excused_ms = (met_refusal(s) ? PATIENCE_MS * lost_ticks(s) + TICK_MS : 0) +
                             (is_prompt(s) ? 0 : SLACK_MS);
 
+    if (*f->rejected_version && strcmp(f->rejected_version, f->pushed_version) != 0 &&
+        !is_halted(s, w))
+        f->replaced_ms += ms;
     if (w->cannot_run)
         f->awaits_first_pod = f->lapses[LAPSE_NO_FIRST_POD] = f->lapses[LAPSE_EARLY_VERDICT] =
             false;

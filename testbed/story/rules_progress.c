@@ -78,7 +78,8 @@ static bool is_unstarted(const struct watched *w)
 {
     return !w->seen.alike && w->seen.revision[SIDE_PRIMARY] && w->seen.revision[SIDE_CANARY] &&
            (is_in(&w->seen, "Waiting") ||
-            (is_rest(w->seen.phase) && w->pushed_ms > w->progress.under_way_ms));
+            (is_rest(w->seen.phase) && w->pushed_ms > w->progress.under_way_ms &&
+             !in_place_stays_rejected(w)));
 }
 
 static void judge_standstill(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
