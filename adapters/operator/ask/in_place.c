@@ -116,6 +116,9 @@ static bool take_over(struct op_tick *t, struct answer *answer)
         return wait_for_rollout(t, s, answer);
     if (may_begin(t, s) && !in_place_is_guarded(t, s))
         return false;
+    /* The deadline may have passed without an operator, and this tick may take minutes. */
+    if (!is_new && !progress_is_running(s->deployment) && !in_place_report(t))
+        strbuf_clear(&t->text);
     if (is_new && (read_has_failed(t) || finalizer_set(t, true, &t->text) != 0 ||
                    !in_place_note_stable(t) || !in_place_settle(t)))
         return false;

@@ -90,7 +90,9 @@ const char *in_place_query_refusal(struct op_tick *t, const struct metric_spec *
 bool in_place_settle(struct op_tick *t);
 /* Keep the stable template in its PodTemplate. False with t->text. */
 bool in_place_note_stable(struct op_tick *t);
-/* Both, after a run. It also writes the Deployment's condition, and sets the alarms. */
+/* Write the Deployment's condition. False with t->text. */
+bool in_place_report(struct op_tick *t);
+/* All three, after a run. It also sets the alarms. */
 void in_place_follow(struct op_tick *t);
 /* Keep the newest template, which is about to become the stable one. False with t->text. */
 bool in_place_note_next(struct op_tick *t, const struct replica_sets *s);

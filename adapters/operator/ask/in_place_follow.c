@@ -155,6 +155,11 @@ static void plan_progress(struct op_tick *t, const struct replica_sets *s, struc
     strbuf_release(&why);
 }
 
+bool in_place_report(struct op_tick *t)
+{
+    return in_place_change(t, plan_progress);
+}
+
 /* ---- ticks that must not wait ---- */
 
 /* Returns what is new since the last call. */
@@ -215,7 +220,7 @@ void in_place_follow(struct op_tick *t)
     } else if (s) {
         set_alarms(t, s);
         is_done = in_place_settle(t);
-        is_done &= in_place_change(t, plan_progress);
+        is_done &= in_place_report(t);
         is_done &= in_place_note_stable(t);
     }
     plan_retry(t, !is_done || t->ask->in_place->lacks_stable);
