@@ -2,7 +2,7 @@
 #include "adapters/operator/ask/in_place.h"
 
 #define AGAIN_MS 1000 /* after a request has failed */
-#define DOUBLINGS_MAX 3
+#define DOUBLINGS_MAX 2     /* after a scale from zero, nothing serves until the write succeeds */
 #define GUARD_AGAIN_MS 5000 /* no watch tells when the policies are back */
 
 static void set_alarm(struct op_tick *t, int64_t *alarm_ms, int64_t in_ms)
