@@ -80,7 +80,7 @@ bool in_place_is_leaving(const struct stage *s, struct watched *w, const struct 
 static void note_trials(const struct stage *s, struct watched *w, const struct owned_sets *o)
 {
     struct in_place_facts *f = &w->in_place;
-    int64_t leaving = 0;
+    int64_t leaving = 0, others_ready = 0;
 
     if (f->is_open && !w->written.gone) {
         size_t i = in_place_version_index(w, o->deployment);
@@ -98,7 +98,10 @@ static void note_trials(const struct stage *s, struct watched *w, const struct o
             f->on_trial |= bit_of(w, o->all[i]); /* a trial may begin with pods that are there */
         if (owned_set_size(o->all[i]) > 0 && in_place_is_leaving(s, w, o, o->all[i]))
             leaving += owned_set_size(o->all[i]);
+        else
+            others_ready += owned_set_serving(s->k, o->all[i]);
     }
+    f->only_leaving_serve = leaving > 0 && others_ready == 0;
     if (leaving > 0 && f->leaving_pods.now == 0)
         f->leaving_ms = stage_now(s);
     note(s, &f->leaving_pods, leaving);

@@ -39,6 +39,7 @@ struct in_place_facts {
     bool was_opened;   /* since it was first held */
     bool stands_still; /* it is open, paused, or has no replicas */
     bool awaits_first_pod;
+    bool only_leaving_serve;   /* each ready pod has a rejected or replaced version */
     char rejected_version[24]; /* in phase Failed */
     ms_t replaced_ms; /* for how long the Deployment has named another since, outside a pause */
     char config_reader[16], config_name[64]; /* the hash of a version, and its ConfigMap ... */

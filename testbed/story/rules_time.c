@@ -48,7 +48,8 @@ static ms_t excused_ms(const struct stage *s, const struct watched *w)
 /* Users on the new version, while the primary could take them. */
 static void judge_serving(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
-    bool new = serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0,
+    bool new = serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0 &&
+               !w->in_place.only_leaving_serve,
          stands = new && (is_halted(s, w) || is_blocked(s)), refused = was_refused(s);
     ms_t most = longer_ms(a->deadline_ms, a->threshold * a->interval_ms);
     size_t pods = w->seen.users.ready[SIDE_PRIMARY];
