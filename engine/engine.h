@@ -169,6 +169,10 @@ struct answer {
     bool stale_pods;
     bool forbidden; /* OUTCOME_UNREAD or a failed ASK_SAVE: the API server answered, and refused */
     uint8_t drift;  /* ASK_TARGET: enum drift */
+    /* ASK_TARGET, ASK_CONFIGS in a promotion by pods: no pod that has users has got the change. */
+    bool spares_users;
+    /* ASK_CANARY_READY in a promotion by pods: the canary holds the room that the primary needs. */
+    bool blocks_primary;
     int32_t primary, canary;
     double value; /* metric: rate in percent, duration in milliseconds, else as queried */
     /*

@@ -74,9 +74,12 @@ struct split_now {
     struct pod_split has;  /* the replicas that were last asked for */
     int64_t serving;       /* pods of the canary that are ready and have users */
     int64_t primary_ready; /* and those of the primary */
+    struct pod_total primary_pods; /* for the budget that its update has now */
     bool is_worker;
+    bool is_outdated; /* in a promotion: an edit takes the judged version from the canary */
+    bool is_replaced; /* and none of its judged pods is left */
     bool users_drain; /* they have just left the canary, so its pods must not stop yet */
-    bool is_stuck;    /* the target was pushed, and its update has not been able to create a pod */
+    bool is_stuck;    /* the target was pushed, and its update cannot create a pod */
 };
 
 /* The weight whose pods may start while the release is at `weight`. */
@@ -88,8 +91,10 @@ bool spec_step_starts_pods(const struct spec *s, int32_t from, int32_t to);
 bool spec_step_waits_for_pods(const struct spec *s, int32_t from, int32_t to);
 /* The canary's pods for the weight and for what is prepared, whatever the budget. At least 1. */
 int64_t pod_split_ahead(const struct split *s);
-/* Without a surge: how many pods the primary has given up for pods of the canary without users. */
-int64_t pod_split_idle_room(const struct split *s, int64_t primary);
+/* The budget of the primary's update; all zero = the Deployment's own. `has.canary` are ready. */
+struct pod_budget pod_split_update(const struct split *s, struct pod_split has, bool is_worker);
+/* A larger one if the canary is outdated, because the primary grows only after its update. */
+struct pod_budget pod_split_hurry(const struct split *s, const struct split_now *now);
 /* The replicas of both sides after the next move. Not for SPLIT_AUTOSCALED. */
 struct pod_split pod_split_next(const struct split *s, const struct split_now *now);
 /* Set how many pods a move of users waits for. False if the rules of a mesh apply. */

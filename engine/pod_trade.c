@@ -96,11 +96,46 @@ int64_t pod_split_ahead(const struct split *s)
     return pod_split_of(s->total, s->mode, (int32_t)most(most(s->weight, s->prepared), 1)).canary;
 }
 
-int64_t pod_split_idle_room(const struct split *s, int64_t primary)
+/* ---- the budget of the primary's update ---- */
+
+/* A push takes the canary's pods at any time, so the update must leave the primary a ready one. */
+static struct pod_budget keep_a_pod(const struct pod_total *pods, int64_t primary)
 {
-    if (s->mode != SPLIT_NO_SURGE || s->weight == WEIGHT_TOTAL)
-        return 0;
-    return most(s->total - primary - pod_split_of(s->total, s->mode, s->weight).canary, 0);
+    const int64_t surge = surge_of(pods, primary);
+    const int64_t unavailable = most(pods_of(pods->unavailable, primary, false), surge == 0);
+
+    if (pods->recreates || primary == 0 || unavailable < primary)
+        return (struct pod_budget){0};
+    return (struct pod_budget){.surge = most(surge, primary == 1), .unavailable = primary - 1};
+}
+
+struct pod_budget pod_split_update(const struct split *s, struct pod_split has, bool is_worker)
+{
+    const int64_t step = pod_split_of(s->total, s->mode, s->weight).canary;
+    const int64_t serving = is_worker ? has.canary : least(has.canary, step);
+    const int64_t idle = s->total - has.primary - serving;
+    const int64_t left = pod_budget_of(&s->pods, s->total).unavailable - idle;
+
+    if (s->mode == SPLIT_AUTOSCALED || s->weight == WEIGHT_TOTAL || has.primary >= s->total)
+        return (struct pod_budget){0};
+    if (s->mode != SPLIT_NO_SURGE || idle <= 0)
+        return keep_a_pod(&s->pods, has.primary);
+    /* Pods that do not serve have used up maxUnavailable. They go, and the update gets their room.
+     */
+    return (struct pod_budget){.surge = idle, .unavailable = most(least(left, has.primary - 1), 0)};
+}
+
+struct pod_budget pod_split_hurry(const struct split *s, const struct split_now *now)
+{
+    const struct pod_budget budget = pod_budget_of(&s->pods, s->total);
+    const struct pod_split has = now->has;
+
+    if (!now->is_outdated || now->activity != SPLIT_UPDATE || s->weight == WEIGHT_TOTAL)
+        return (struct pod_budget){0};
+    if (budget.surge > 0 && has.canary > 0) /* as in a flight, the budget gives way */
+        return (struct pod_budget){.surge = has.primary};
+    return (struct pod_budget){.surge =
+                                   most(s->total + budget.surge - has.primary - has.canary, 0)};
 }
 
 /* ---- the next move ---- */
@@ -156,10 +191,10 @@ static struct pod_split towards_switch(const struct trade *t)
 static struct pod_split beside_update(const struct trade *t)
 {
     const struct pod_split has = t->now->has;
-    const int64_t room = t->limit - has.primary - surge_of(&t->split->pods, has.primary);
+    const bool is_lent = t->split->mode == SPLIT_NO_SURGE;
+    const struct pod_total *update = is_lent ? &t->now->primary_pods : &t->split->pods;
+    const int64_t room = t->limit - has.primary - surge_of(update, has.primary);
 
-    if (pod_split_idle_room(t->split, has.primary) > 0 && !t->now->is_worker)
-        return (struct pod_split){least(has.canary, t->step.canary), has.primary};
     return (struct pod_split){least(has.canary, most(room, 0)), has.primary};
 }
 
@@ -177,6 +212,30 @@ static struct pod_split handing_back(const struct trade *t)
     else if (now->has.primary < t->total && !now->users_drain)
         canary = least(canary, t->budget.surge);
     return (struct pod_split){canary, least(t->total, most(t->limit - canary, now->has.primary))};
+}
+
+/* An outdated canary only takes up room once it has no judged pods that serve. */
+static bool canary_is_spent(const struct trade *t)
+{
+    const struct split_now *now = t->now;
+
+    if (!now->is_outdated || now->primary_ready == 0)
+        return false;
+    if (now->is_worker)
+        return true; /* the pods that replace them would work unjudged */
+    return t->split->weight == 0 ? !now->users_drain : now->is_replaced;
+}
+
+static struct pod_split promoting(const struct trade *t)
+{
+    const bool updates = t->now->activity == SPLIT_UPDATE;
+    struct pod_split next = updates ? beside_update(t) : handing_back(t);
+
+    if (canary_is_spent(t))
+        next.canary = 0;
+    if (!updates && t->now->is_outdated && (next.canary == 0 || t->budget.surge > 0))
+        next.primary = t->total;
+    return next;
 }
 
 static struct pod_split next_move(const struct split *s, const struct split_now *now)
@@ -198,9 +257,8 @@ static struct pod_split next_move(const struct split *s, const struct split_now 
             return (struct pod_split){0, t.total};
         return towards_step(&t, now->serving);
     case SPLIT_UPDATE:
-        return beside_update(&t);
     case SPLIT_HAND_BACK:
-        return handing_back(&t);
+        return promoting(&t);
     case SPLIT_FLIGHT:
         break;
     }

@@ -228,6 +228,8 @@ static const struct field answer_fields[] = {
     FIELD(struct answer, no_pods),
     FIELD(struct answer, promoted),
     FIELD(struct answer, drift),
+    FIELD(struct answer, spares_users),
+    FIELD(struct answer, blocks_primary),
     FIELD(struct answer, ready_pods),
     FIELD(struct answer, lack),
     FIELD(struct answer, can_serve),

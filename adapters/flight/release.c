@@ -167,7 +167,9 @@ static bool is_known(const struct release *r, const struct ask *ask, const struc
            was->target == answer->target && was->configs == answer->configs &&
            was->no_pods == answer->no_pods && was->promoted == answer->promoted &&
            was->ready_pods == answer->ready_pods && was->recreates == answer->recreates &&
-           was->crashes == answer->crashes && was->old_errors == answer->old_errors;
+           was->crashes == answer->crashes && was->old_errors == answer->old_errors &&
+           was->spares_users == answer->spares_users &&
+           was->blocks_primary == answer->blocks_primary;
 }
 
 void release_hear(struct release *r, const struct ask *ask, const struct answer *answer,

@@ -141,9 +141,6 @@ int64_t scaler_hold_canary(struct workload *p, int64_t pods, bool exactly);
 /* Like replicas_promote(), if a release has split the pods. False if none has. */
 bool split_promote(const struct workload *p, const cJSON *target, const cJSON *live,
                    cJSON *promoted);
-/* Does the canary serve in a promotion whose maxUnavailable covers all pods of the shrunk primary?
- */
-bool split_spares_primary(struct workload *p, const cJSON *primary);
 /* Change `patch` so that it gives the primary `live` so many pods without the release. */
 void split_set_total(const struct workload *p, const cJSON *live, int64_t total, cJSON *patch);
 

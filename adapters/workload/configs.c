@@ -124,6 +124,34 @@ static void visit_configs(cJSON *pod_spec, on_config *f, void *ctx)
     visit_containers(json_get(pod_spec, "initContainers"), f, ctx);
 }
 
+struct mount_search {
+    const cJSON *before, *now;
+    bool has_changed;
+};
+
+static void compare_mounted(void *ctx, bool secret, cJSON *holder, const char *member)
+{
+    struct mount_search *search = ctx;
+    char *mounted = build_join(secret ? "secret/" : "configmap/", json_text(holder, member));
+
+    for (const cJSON *c = build_members(search->now); c != NULL; c = c->next) {
+        char *copy = build_join(c->string, "-primary");
+
+        if (strcmp(mounted, copy) == 0 || strcmp(mounted, c->string) == 0)
+            search->has_changed |= !json_equal(c, json_get(search->before, c->string));
+        free(copy);
+    }
+    free(mounted);
+}
+
+bool workload_mounts_changed(const cJSON *primary, const cJSON *before, const cJSON *now)
+{
+    struct mount_search search = {before, now, false};
+
+    visit_volumes(json_at(primary, "spec", "template", "spec", NULL), compare_mounted, &search);
+    return search.has_changed;
+}
+
 /* ---- finding ---- */
 
 struct finding {

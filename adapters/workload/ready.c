@@ -280,10 +280,6 @@ static void pods_ready(struct workload *p, bool canary, look_at_status *look,
     if (out->available > f.available)
         out->available = f.available;
     out->ready_pods = ready_pods_of(p, object, canary, f.available);
-    /* Giving the canary all users would double the pods, although nobody lacks any. */
-    if (!canary && f.available == 0 && f.state == WORKLOAD_NOT_YET &&
-        split_spares_primary(p, object))
-        out->ready_pods = PODS_UNKNOWN;
     out->recreates =
         strcmp(json_text(json_at(object, "spec", "strategy", NULL), "type"), "Recreate") == 0;
     out->can_serve = !canary && f.state != WORKLOAD_READY && can_serve(p, object, &f);

@@ -12,6 +12,7 @@
 struct sides {
     cJSON *primary, *target; /* a deleted target is NULL */
     struct split_notes notes;
+    struct pod_budget lent; /* for the primary's update; no surge = none */
 };
 
 static struct split_notes notes_of(const struct workload *p, const cJSON *primary,
@@ -82,27 +83,6 @@ int split_read(const struct workload_request *q, struct split *ret_split, struct
     return code;
 }
 
-bool split_spares_primary(struct workload *p, const cJSON *primary)
-{
-    const cJSON *status;
-    cJSON *target = NULL;
-    struct split_notes n;
-    struct pod_split step;
-    bool serves;
-
-    if (!p->told->weight_by_pods || plan_get(p->plan, p->traits->resource, p->target, &target) != 0)
-        return false;
-    n = notes_of(p, primary, target);
-    status = json_get(target, "status");
-    serves = n.split.weight > 0 && n.split.weight < WEIGHT_TOTAL && replicas_serving(target) > 0 &&
-             json_int(status, "updatedReplicas", 0) >= json_int(status, "replicas", 0);
-    json_free(target);
-    if (!serves || n.promotion == PROMOTION_NONE)
-        return false;
-    step = pod_split_of(n.split.total, n.split.mode, n.split.weight);
-    return step.primary <= pod_budget_of(&n.split.pods, n.split.total).unavailable;
-}
-
 /* ---- writing ---- */
 
 static bool changes_map(const cJSON *live, const cJSON *patch, const char *map)
@@ -118,14 +98,34 @@ static bool changes_map(const cJSON *live, const cJSON *patch, const char *map)
     return false;
 }
 
-/* Has the primary still the surge that lend_idle_room() gave it, although its update is over? */
-static bool keeps_lent_surge(const struct sides *s)
+static cJSON *rolling_update_of(const cJSON *deployment)
+{
+    return json_at(deployment, "spec", "strategy", "rollingUpdate", NULL);
+}
+
+static cJSON *rolling_update_with(struct pod_budget budget)
+{
+    return build_object("maxSurge", build_int(budget.surge), "maxUnavailable",
+                        build_int(budget.unavailable), NULL);
+}
+
+/* The primary may have a budget of its own until its update is over. NULL = it keeps what it has.
+ */
+static cJSON *next_rolling_update(const struct sides *s)
 {
     const bool is_over = s->notes.promotion == PROMOTION_UPDATED ||
                          (s->notes.promotion == PROMOTION_COPIED && !s->notes.split.noted);
+    const cJSON *has = rolling_update_of(s->primary), *own = rolling_update_of(s->target);
+    cJSON *next = NULL;
 
-    return is_over && s->target && s->notes.split.pods.no_surge &&
-           !pod_total_of(s->primary).no_surge;
+    if (has && s->lent.surge > 0)
+        next = rolling_update_with(s->lent);
+    else if (has && own && is_over)
+        next = build_copy(own);
+    if (next && !json_equal(next, has))
+        return next;
+    json_free(next);
+    return NULL;
 }
 
 /* Writes the notes with the replicas, or nothing if all of that is so already. */
@@ -133,13 +133,14 @@ static void patch_primary(struct workload *p, const struct sides *s, int64_t rep
 {
     cJSON *patch =
         patch_of(s->primary, "spec", build_object("replicas", build_int(replicas), NULL));
+    cJSON *rolling = next_rolling_update(s);
 
     split_notes_patch(&s->notes, replicas, patch);
-    if (keeps_lent_surge(s))
+    if (rolling)
         build_set(json_get(patch, "spec"), "strategy",
-                  build_copy(json_at(s->target, "spec", "strategy", NULL)));
-    if (replicas != replicas_of(s->primary) || changes_map(s->primary, patch, "labels") ||
-        changes_map(s->primary, patch, "annotations"))
+                  build_object("rollingUpdate", rolling, NULL));
+    if (rolling || replicas != replicas_of(s->primary) ||
+        changes_map(s->primary, patch, "labels") || changes_map(s->primary, patch, "annotations"))
         plan_write(p->plan, WRITE_PATCH, p->traits->resource, p->primary, patch,
                    "scaling %s.%s to %lld failed: ", p->primary, p->ns, (long long)replicas);
     else
@@ -184,10 +185,14 @@ int split_note(const struct workload_request *q, int32_t weight, int32_t prepare
 
 static enum split_activity activity_of(const struct sides *s, const struct split_moment *moment)
 {
-    if (moment->users_flee)
+    const bool promotes = phase_facts[moment->phase] & (F_PROMOTING | F_FINALISING);
+    /* Pods of the old version may start only if something speaks against the new one. */
+    const bool goes_on =
+        promotes && !moment->is_ending && (moment->is_outdated || replicas_of(s->target) == 0);
+
+    if (moment->users_flee && !goes_on)
         return SPLIT_FLIGHT;
-    if (s->notes.promotion == PROMOTION_NONE &&
-        !(phase_facts[moment->phase] & (F_PROMOTING | F_FINALISING)))
+    if (s->notes.promotion == PROMOTION_NONE && !promotes)
         return SPLIT_STEPS;
     if (s->notes.promotion == PROMOTION_UPDATED || replicas_are_updated(s->primary))
         return SPLIT_HAND_BACK;
@@ -228,13 +233,34 @@ static bool may_trim(const struct workload *p, const struct sides *s,
     return replicas_of(s->target) == now->has.canary;
 }
 
+static int64_t status_count(const cJSON *deployment, const char *name)
+{
+    return json_int(json_get(deployment, "status"), name, 0);
+}
+
+static bool no_pod_starts(const cJSON *deployment)
+{
+    return status_count(deployment, "availableReplicas") >= status_count(deployment, "replicas");
+}
+
+bool split_primary_lacks_room(const cJSON *primary)
+{
+    return replicas_serving(primary) > 0 && no_pod_starts(primary) &&
+           status_count(primary, "updatedReplicas") < replicas_of(primary);
+}
+
+/* This stays true while the target is scaled to zero, until its old pods are gone. */
 static bool update_is_stuck(const cJSON *target)
 {
-    const cJSON *status = json_get(target, "status");
+    const int64_t updated = status_count(target, "updatedReplicas");
 
     if (json_bool(json_get(target, "spec"), "paused", false))
         return false; /* room would not help */
-    return json_int(status, "replicas", 0) > 0 && json_int(status, "updatedReplicas", 0) == 0;
+    if (updated >= status_count(target, "replicas"))
+        return false;
+    if (updated == 0 || replicas_of(target) == 0)
+        return true;
+    return updated < replicas_of(target) && no_pod_starts(target);
 }
 
 static void scale_within_budget(struct workload *p, struct sides *s,
@@ -246,7 +272,10 @@ static void scale_within_budget(struct workload *p, struct sides *s,
         .has = {s->notes.asked.known ? s->notes.asked.pods : running, replicas_of(s->primary)},
         .serving = moment->serving,
         .primary_ready = replicas_serving(s->primary),
+        .primary_pods = pod_total_of(s->primary),
         .is_worker = p->told->is_worker,
+        .is_outdated = moment->is_outdated,
+        .is_replaced = moment->is_pushed && replicas_are_updated(s->target),
         .users_drain = moment->users_drain,
         .is_stuck = update_is_stuck(s->target)};
     struct pod_split next = pod_split_next(&s->notes.split, &now);
@@ -260,6 +289,8 @@ static void scale_within_budget(struct workload *p, struct sides *s,
     trims = next.canary < running && may_trim(p, s, moment, &now);
     if (trims && next.primary > now.has.primary)
         next.primary = now.has.primary; /* pods go before others come, in the next move */
+    if (!trims)
+        s->lent = pod_split_hurry(&s->notes.split, &now);
     patch_primary(p, s, next.primary);
     if (next.canary > running || trims)
         scale_target(p, s, next.canary);
@@ -293,7 +324,8 @@ int split_end(const struct workload_request *q, struct object_plan *ret_plan)
         ret_plan->code = 0; /* the notes went with the primary */
     } else if (s.notes.split.noted) {
         s.notes.split.noted = false;
-        if (s.notes.promotion == PROMOTION_NONE) /* otherwise the number came with a later push */
+        /* A number that came with a later push is kept for its release. */
+        if (s.notes.promotion == PROMOTION_NONE && !target_is_pushed(&p, s.target))
             s.notes.next = 0;
         patch_primary(&p, &s, s.notes.split.total);
     }
@@ -323,19 +355,14 @@ int split_rest(const struct workload_request *q, struct object_plan *ret_plan)
 
 /* ---- other writes of the primary ---- */
 
-/*
- * A promotion may come while idle pods of the canary use up maxUnavailable, and the primary's
- * update would take as many again. So those pods go, and the update surges into their room.
- */
-static void lend_idle_room(const struct split *split, int64_t given, cJSON *promoted)
+static void set_budget_of_update(const struct workload *p, const struct split *split,
+                                 struct pod_split has, cJSON *promoted)
 {
-    const int64_t room = pod_split_idle_room(split, given);
-    const int64_t left = pod_budget_of(&split->pods, split->total).unavailable - room;
+    const struct pod_budget lent = pod_split_update(split, has, p->told->is_worker);
 
-    if (room > 0)
+    if (lent.surge + lent.unavailable > 0 && rolling_update_of(promoted))
         build_set(json_at(promoted, "spec", "strategy", NULL), "rollingUpdate",
-                  build_object("maxSurge", build_int(room), "maxUnavailable",
-                               build_int(left > 0 ? left : 0), NULL));
+                  rolling_update_with(lent));
 }
 
 /* Kubernetes scales before it rolls, so the primary gets no more pods in this write. */
@@ -347,8 +374,8 @@ bool split_promote(const struct workload *p, const cJSON *target, const cJSON *l
 
     if (!n.split.noted)
         return false;
-    if (!p->told->is_worker)
-        lend_idle_room(&n.split, given, promoted);
+    set_budget_of_update(p, &n.split, (struct pod_split){replicas_serving(target), given},
+                         promoted);
     if (n.split.mode != SPLIT_AUTOSCALED) {
         n.split.total = replicas_settle(p, live, n.split.total, n.next, promoted);
         if (n.split.total > 0 && given > n.split.total)

@@ -19,6 +19,8 @@
 struct split split_of_primary(const cJSON *canary, const cJSON *primary);
 /* The replicas that the primary would have without a release. */
 int64_t split_whole_replicas(const cJSON *canary, const cJSON *primary);
+/* Does it need new pods although none is starting? That is how a full quota looks. */
+bool split_primary_lacks_room(const cJSON *primary);
 /* 0, or -Exxx with a text. */
 int split_read(const struct workload_request *q, struct split *ret_split, struct strbuf *reterr);
 
@@ -33,6 +35,9 @@ struct split_moment {
     enum phase phase;
     int64_t serving;  /* pods of the canary that are ready and have users */
     bool users_flee;  /* they go back to the primary, and cannot wait for a trade of pods */
+    bool is_ending;   /* they do so because the release has failed */
+    bool is_outdated; /* in a promotion: an edit takes the judged version from the canary */
+    bool is_pushed;   /* that edit replaces its pods */
     bool users_drain; /* they have just left the canary, so its pods must not stop yet */
     bool pods_start;  /* the release begins, and the target's replicas are still the manifest's */
 };

@@ -152,6 +152,8 @@ bool workload_runs_same_images(const struct workload_request *q);
  */
 int workload_configs(const struct workload_request *q, cJSON **ret_configs,
                      struct strbuf *reterr_text);
+/* Do two such values differ in a config that the primary's version mounts as a volume? */
+bool workload_mounts_changed(const cJSON *primary, const cJSON *before, const cJSON *now);
 
 /*
  * What the primary was made of, as the two functions above found it at that moment: its annotation

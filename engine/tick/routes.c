@@ -158,7 +158,7 @@ static flow_t wait_for_capacity(struct tick *t)
         (void)put_move_off(t);
         if (returns) {
             ASK(ASK_TARGET);
-            if (!failed(t) && t->a->target != r->status.applied)
+            if (!failed(t) && t->a->target != r->status.applied && !t->a->spares_users)
                 return NEXT;
         }
         prepare_routes(t, r->primary, r->canary, r->mirrored); /* no step was asked for */

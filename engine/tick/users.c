@@ -330,14 +330,27 @@ flow_t keep_users_unless_pushed(struct tick *t)
 
     RESUMABLE(t) {
         ASK(ASK_TARGET);
-        if (!failed(t) && t->a->target != st->applied)
+        if (!failed(t) && t->a->target != st->applied && !t->a->spares_users)
             RETURN(keep_users_unless(t, true));
         if (t->s->tracks_configs) {
             ASK(ASK_CONFIGS);
-            if (!failed(t) && t->a->configs != st->configs)
+            if (!failed(t) && t->a->configs != st->configs && !t->a->spares_users)
                 RETURN(keep_users_unless(t, true));
         }
         CALL(keep_users_unless(t, false));
+    }
+    return END;
+}
+
+/* Below weight 100 both sides are in the Service, so their pods can be traded. */
+static flow_t share_with_primary(struct tick *t)
+{
+    RESUMABLE(t) {
+        event(t, EVENT_ADV_PW)->a = 1;
+        CALL(move_users(t, USERS_RETURN, WEIGHT_TOTAL - 1));
+        memory(t)->stands_in = false;
+        prepare_weight(t, WEIGHT_TOTAL - 1);
+        MUST(ASK_SAVE);
     }
     return END;
 }
@@ -348,6 +361,8 @@ static flow_t follow_pods_forward(struct tick *t)
 
     RESUMABLE(t) {
         CALL(leave_empty_side(t));
+        if (t->a->blocks_primary && memory(t)->stands_in && !stands_still(t))
+            RETURN(share_with_primary(t));
         if (r->primary_ready && !stands_still(t))
             RETURN(finish_promotion(t));
         if (primary_can_take(t) && has(t, F_MEND) && r->canary > r->status.canary_weight &&

@@ -114,6 +114,8 @@ static int64_t number_of(const struct stage *s, const struct story_expectation *
         return replicas_of(s, target, SIDE_PRIMARY);
     case FACT_PODS:
         return replicas_of(s, target, SIDE_PRIMARY) + replicas_of(s, target, SIDE_CANARY);
+    case FACT_SERVING:
+        return w ? serving_pods(s, w, &w->seen) : 0;
     case FACT_STARTS:
         return w ? w->starts : 0;
     case FACT_OUTAGE:

@@ -112,7 +112,7 @@ static int64_t running_pods(const struct stage *s, const struct watched *w)
     return count.pods;
 }
 
-static int64_t serving_pods(const struct stage *s, const struct watched *w, const struct seen *now)
+int64_t serving_pods(const struct stage *s, const struct watched *w, const struct seen *now)
 {
     const cJSON *service = story_get(s->k, "", "services", w->service);
 
@@ -199,7 +199,7 @@ static void judge_pods_of_release(struct stage *s, struct watched *w, const stru
     if (is_pod && write->verb == SIMKUBE_CREATED)
         judge_new_pod(s, w, now, write->after);
     /* A process that ends after the copy leaves the canary's last pod beside the surge. */
-    if (has_budget(s, w) && !w->replicas.has_extra && lost_ticks(s) == 0)
+    if (has_budget(s, w) && !w->replicas.has_extra && !w->replicas.is_edited && lost_ticks(s) == 0)
         judge_budget(s, w, now);
 }
 
@@ -210,7 +210,10 @@ static void hear_other_writer(struct watched *w, const struct seen *now, enum st
     struct replica_facts *r = &w->replicas;
     const int64_t pods = now->wanted[side];
 
-    r->disturbed |= is_progressing(now) || is_promoting(now);
+    if (is_promoting(now) && side == SIDE_CANARY && pods > 0)
+        r->is_edited = true;
+    else
+        r->disturbed |= is_progressing(now) || is_promoting(now);
     if (pods == w->seen.wanted[side])
         return;
     if (side == SIDE_PRIMARY) {
@@ -225,6 +228,22 @@ static void hear_other_writer(struct watched *w, const struct seen *now, enum st
     /* The operator cannot tell a manifest's number from one that it has just written itself. */
     if (pods > 0)
         r->manifest = pods == r->step_pods[0] || pods == r->step_pods[1] ? 0 : pods;
+}
+
+/* Such an edit reaches the canary's running pods, so its users have to leave. */
+static bool edits_mounted_config(const struct stage *s, const struct watched *w,
+                                 const struct simkube_write *write)
+{
+    const cJSON *volumes =
+        json_at(stage_workload(s, w->target), "spec", "template", "spec", "volumes", NULL);
+
+    if (strcmp(write->resource, "configmaps") != 0)
+        return false;
+    for (const cJSON *v = volumes ? volumes->child : NULL; v != NULL; v = v->next) {
+        if (strcmp(json_text(json_get(v, "configMap"), "name"), write->name) == 0)
+            return true;
+    }
+    return false;
 }
 
 bool replicas_were_asked_for(const struct stage *s, const struct watched *w, int64_t pods)
@@ -283,7 +302,8 @@ static void follow_release(struct stage *s, struct watched *w, const struct seen
         rule_broken(s, RULE_REPLICAS, w, "production keeps more pods than the manifest asks for");
     if (is_rest(now->phase) && !is_rest(w->seen.phase)) {
         const bool succeeded = strcmp(now->phase, "Succeeded") == 0;
-        const bool is_pushed = is_promoting(&w->seen) && r->manifest > 0; /* for the next release */
+        const bool is_pushed = /* with a number for the next release */
+            r->manifest > 0 && (is_promoting(&w->seen) || r->disturbed);
 
         *r = (struct replica_facts){.lower_numbers = r->lower_numbers,
                                     .was_resized = r->was_resized,
@@ -314,6 +334,8 @@ void replicas_change(struct stage *s, struct watched *w, const struct seen *now,
         return;
     if (side != SIDES && !is_by_operator(write) && write->before != NULL)
         hear_other_writer(w, now, side);
+    if (is_promoting(now) && edits_mounted_config(s, w, write))
+        w->replicas.is_edited = true;
     if (!is_prompt(s))
         return;
     if (side != SIDES && is_by_operator(write))

@@ -156,6 +156,7 @@ struct story_event {
     X(CANARY_PODS, "canaryPods", true)                                                             \
     X(PRIMARY_PODS, "primaryPods", true)                                                           \
     X(PODS, "pods", true)                                                                          \
+    X(SERVING, "serving", true)                                                                    \
     X(STARTS, "starts", true)                                                                      \
     X(ROLLOUT, "rollout", false)                                                                   \
     X(IN_SYNC, "inSync", false)                                                                    \

@@ -114,6 +114,7 @@ struct replica_facts {
     int64_t most;     /* the manifest's number at the promotion, if production must shrink to it */
     int64_t restored; /* somebody has set the primary to its whole number, or woken it to this */
     bool disturbed; /* somebody else has written a Deployment, or users have gone back */
+    bool is_edited; /* in the promotion, somebody has changed what the canary's pods run */
     bool scaled;    /* somebody else has scaled the primary */
     bool has_extra; /* the target has had pods that the operator did not start */
     bool has_too_many; /* pods, for its budget */
@@ -243,5 +244,8 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
 void rules_event(struct stage *s, struct watched *w, const struct story_event *e);
 void rules_said(struct watched *w, const char *text);
 void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r);
+
+/* rules_replicas.c: The ready pods that the Service selects, or all those of a worker. */
+int64_t serving_pods(const struct stage *s, const struct watched *w, const struct seen *now);
 
 #endif

@@ -122,9 +122,13 @@ static bool move_once(struct op_tick *t, const struct split_moment *moment, bool
 /* The first move may only make the room for the second. */
 static bool scale(struct op_tick *t, struct split_moment moment, struct answer *answer)
 {
+    const enum promotion_edit edit = by_pods_promotion_edit(t);
     bool wrote;
 
     moment.phase = stored_phase(t);
+    moment.is_ending = t->job->rollout->move == USERS_LEAVE;
+    moment.is_outdated = edit >= EDIT_TEMPLATE;
+    moment.is_pushed = edit == EDIT_TEMPLATE;
     moment.users_drain = op_now_ms(t->op) < t->job->ask->drained_ms;
     return move_once(t, &moment, &wrote, answer) &&
            (!wrote || move_once(t, &moment, &wrote, answer));
@@ -292,13 +296,8 @@ static bool is_left_over(const struct op_tick *t, const struct split *split)
 /* Kubernetes replaces the canary's pods by some without a label, whatever the engine waits for. */
 static bool is_losing_its_pods(struct op_tick *t, const struct split *split)
 {
-    const struct status *stored = &t->job->rollout->stored;
-    struct answer target = {0};
-
-    if (!needs_labels(t, split->weight) || stored->phase >= PHASE_PROMOTING)
-        return false;
-    perform_target(t, NULL, &target);
-    return target.outcome == OUTCOME_OK && target.target != stored->applied;
+    return needs_labels(t, split->weight) && stored_phase(t) < PHASE_PROMOTING &&
+           by_pods_is_pushed(t);
 }
 
 void by_pods_reconcile(struct op_tick *t, struct answer *answer)

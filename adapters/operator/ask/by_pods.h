@@ -27,6 +27,20 @@ void by_pods_follow(struct op_tick *t);
 /* Take the labels and the replicas towards the stored weight. */
 void by_pods_reconcile(struct op_tick *t, struct answer *answer);
 
+/* ---- by_pods_promotion.c ---- */
+
+/* What has changed since the running promotion began. If several apply, the last one counts. */
+enum promotion_edit {
+    EDIT_NONE,
+    EDIT_ENVIRONMENT, /* a config that a pod reads only when it starts */
+    EDIT_TEMPLATE,    /* Kubernetes replaces the canary's pods */
+    EDIT_FILES,       /* a mounted config, which reaches running pods */
+};
+enum promotion_edit by_pods_promotion_edit(struct op_tick *t);
+/* Has the target another template than its release? */
+bool by_pods_is_pushed(struct op_tick *t);
+extern perform_one *const by_pods_asks[ASK_KIND_COUNT];
+
 /* ---- by_pods_labels.c ---- */
 
 /*

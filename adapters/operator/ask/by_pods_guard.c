@@ -95,7 +95,8 @@ void replicas_guard_wake(struct job *j)
 
         if (split.weight == WEIGHT_TOTAL)
             grow_side(t, target, split.total);
-        else if (split.weight > 0 && template_of(target) != t->ask->guarded_template)
+        else if (split.weight > 0 && j->rollout->stored.phase != PHASE_PROMOTING &&
+                 template_of(target) != t->ask->guarded_template)
             grow_side(t, primary, split.total);
     }
     json_free(primary);

@@ -104,7 +104,8 @@ static bool are_judged(struct op_tick *t, const cJSON *pods)
     t->reads.past_caches--;
     perform_target(t, NULL, &target); /* the cache has learnt what was read */
     judged = has_finished_update(object) && have_one_template(pods) &&
-             target.outcome == OUTCOME_OK && target.target == t->job->rollout->stored.applied;
+             target.outcome == OUTCOME_OK && target.target == t->job->rollout->stored.applied &&
+             by_pods_promotion_edit(t) == EDIT_NONE;
     json_free(object);
     return judged;
 }

@@ -167,7 +167,7 @@ static bool wait_for_pods(struct op_tick *t, struct pods_move *m, struct answer 
             return false; /* the engine has to decide again */
         if (!asked && grown->outcome != OUTCOME_OK)
             break; /* no pods are coming */
-        if (!asked)
+        if (!asked || (shifting_of(t)->sizes_sides && t->status.phase == PHASE_PROMOTING))
             request_pods(t, m, grown);
         sleep_in_tick(t, LOOK_AGAIN_MS);
     }

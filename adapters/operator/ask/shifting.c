@@ -78,6 +78,7 @@ static const struct shifting by_routes = {
 };
 
 static const struct shifting by_pods = {
+    .asks = by_pods_asks,
     .has_service = true,
     .moves_selector = true,
     .sizes_sides = true,
@@ -102,6 +103,7 @@ static const struct shifting by_pods = {
 };
 
 static const struct shifting worker = {
+    .asks = by_pods_asks,
     .moves_selector = true,
     .sizes_sides = true,
     .caps_scaler = true,
