@@ -103,6 +103,9 @@ void commands_event(const struct stage *s, struct watched *w, const struct story
         w->written.versions[i].aborted = false;
     if (e->deed == DEED_DEPLOY && e->text && (pushed = version_called(w, e->text)) != NULL)
         pushed->aborted = false;
+    if (e->deed == DEED_UNDO && (w->is_in_place || e->sides[SIDE_CANARY] == 1) &&
+        (pushed = version_called(w, undo_version(s, w->target))) != NULL)
+        pushed->aborted = false;
 }
 
 static bool reads_configs(const struct stage *s, const struct watched *w)
@@ -132,6 +135,8 @@ static void judge_abort(struct stage *s, struct watched *w, const struct simkube
         strcmp(was, "Failed") == 0 || strcmp(was, "Promoting") == 0 ||
         strstr(command_of(write->after), "abort") == NULL || reads_configs(s, w))
         return;
+    if (applied == runs && in_place_was_let_through(w, stage_side(s, w->target, SIDE_PRIMARY)))
+        return; /* Kubernetes has rolled it out, and no abort could stop that */
     applied->aborted = true;
     /* A revert may release again what the primary got in a promotion that was never stored. */
     if (applied == runs && applied != w->written.ran_before &&

@@ -151,6 +151,8 @@ void deeds_path(const struct stage *s, const struct resource *r, const char *nam
 void sync_begin(struct stage *s, const struct story_event *e);
 /* undo.c: as `kubectl rollout undo` of this side. */
 void undo_rollout(struct stage *s, const char *target, enum story_side side);
+/* The version that an undo of the target would bring back; "" = none. */
+const char *undo_version(const struct stage *s, const char *target);
 /* A pod of the Deployment NAME is called NAME-….-…; SIDES = it is another's. */
 enum story_side side_of_pod_name(const char *pod, const char *target);
 /* May one more pod of this one's side get ready? */

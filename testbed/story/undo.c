@@ -43,6 +43,15 @@ static void copy_annotations(cJSON *to, const cJSON *from, bool of_controller)
     }
 }
 
+const char *undo_version(const struct stage *s, const char *target)
+{
+    struct history h = {.deployment = stage_workload(s, target)};
+
+    if (h.deployment)
+        simkube_each(s->k, "apps", "replicasets", NULL, see_replica_set, &h);
+    return stage_version_of(h.previous);
+}
+
 /* Besides the template, kubectl restores the annotations that the ReplicaSet has inherited. */
 void undo_rollout(struct stage *s, const char *target, enum story_side side)
 {
