@@ -12,13 +12,18 @@ int32_t in_place_weight(const struct spec *s, const struct status *status)
     return (int32_t)least(most(weight, 1), WEIGHT_TOTAL - 1);
 }
 
-static struct pod_budget budget_of(const struct in_place_pods *p)
+static struct pod_budget own_budget(const struct in_place_pods *p)
 {
     struct pod_total total = p->total;
-    struct pod_budget b;
 
     total.recreates = false; /* a push may set it, and is then refused */
-    b = pod_budget_of(&total, total.replicas);
+    return pod_budget_of(&total, total.replicas);
+}
+
+static struct pod_budget budget_of(const struct in_place_pods *p)
+{
+    struct pod_budget b = own_budget(p);
+
     if (p->keeps_stable)
         b.surge = p->scales_by_memory ? 1 : most(b.surge, 1);
     if (b.surge > 0) /* then no pod has to be missing */
@@ -81,8 +86,10 @@ struct set_sizes in_place_next(const struct in_place_pods *p)
     room = total + b.surge - next[SET_RETIRING] - next[SET_LEAVING];
     /* Pods of a promotion that is stuck must not keep its repair from starting. */
     taken = least(stable, next[SET_RETIRING] > 0 ? ready[SET_STABLE] : has[SET_STABLE]);
+    if (b.surge == 0 && next[SET_LEAVING] > 0 && ready[SET_STABLE] == 0)
+        taken = least(taken, 1); /* nor must a stable version that is down */
     next[SET_CANARY] = next_canary(p, room - taken, lacking - ready[SET_RETIRING]);
-    if (b.surge > 0) /* a rollback cannot wait for a trade of pods */
+    if (own_budget(p).surge > 0) /* a rollback cannot wait for a trade of pods */
         room += next[SET_LEAVING];
     stable = least(stable, most(room - next[SET_CANARY], most(taken, 1)));
     next[SET_STABLE] = p->is_paused ? most(stable, has[SET_STABLE]) : stable;
