@@ -139,11 +139,18 @@ static bool is_held(const cJSON *deployment)
            (pods == 0 && json_int(json_get(deployment, "spec"), "replicas", 1) > 0);
 }
 
+static bool is_too_early(const cJSON *old, const cJSON *deployment, const cJSON *condition)
+{
+    return has_reason(condition, "NewReplicaSetAvailable") && !is_held(deployment) &&
+           json_int(json_get(deployment, "status"), "updatedReplicas", 0) > 0 &&
+           !strstr(json_text(condition, "message"), json_text(annotations(old), STABLE_ANNOTATION));
+}
+
 static void correct_clock(const cJSON *old, cJSON *deployment)
 {
     const cJSON *was = sk_condition(old, "Progressing");
     cJSON *list = json_at(deployment, "status", "conditions", NULL), *is;
-    bool held = is_held(deployment);
+    bool held = is_held(deployment), keeps;
     bool pushed = strcmp(json_str_or(annotations(deployment), REVISION, "none"),
                          json_text(annotations(old), REVISION)) != 0;
 
@@ -154,7 +161,13 @@ static void correct_clock(const cJSON *old, cJSON *deployment)
     }
     if (is == NULL)
         return;
-    if (held && !pushed && strncmp(json_text(was, "message"), REJECTION, strlen(REJECTION)) == 0)
+    keeps = strncmp(json_text(was, "message"), REJECTION, strlen(REJECTION)) == 0;
+    if (is_too_early(old, deployment, is)) {
+        json_remove(json_get(deployment, "status"), "updatedReplicas");
+        held = true;
+        keeps = was && !has_reason(was, "NewReplicaSetAvailable");
+    }
+    if (held && !pushed && keeps)
         cJSON_ReplaceItemViaPointer(list, is, json_copy(was));
     else if ((held && has_reason(is, "NewReplicaSetAvailable")) ||
              (pushed && has_reason(is, TIMED_OUT)))

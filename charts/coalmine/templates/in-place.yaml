@@ -74,6 +74,7 @@ None has a paramKind, because the API server can lose sight of parameters when a
 {{- /*
 The condition Progressing speaks of the present template. A rejection stays while pods come and go, and ends with the next push.
 A held Deployment loses NewReplicaSetAvailable, with which the controller would spin once the deadline has passed.
+With one replica, the pod of a trial completes the Deployment once the stable ReplicaSet is deleted. kubectl reads only the counts, so that pod is not counted as updated.
 */}}
 {{ include "coalmine.policy" (list . "clock" "deployments/status" "UPDATE" "Ignore") }}
   - name: guarded
@@ -93,11 +94,22 @@ A held Deployment loses NewReplicaSetAvailable, with which the controller would 
     expression: "'/status/conditions/' + string(variables.at)"
   - name: reason
     expression: object.status.conditions[variables.at].?reason.orValue('')
+  # Only the message tells which ReplicaSet is complete.
+  - name: too_early
+    expression: >-
+      variables.at >= 0 && variables.reason == 'NewReplicaSetAvailable' && !variables.held && object.status.?updatedReplicas.orValue(0) > 0 &&
+      !object.status.conditions[variables.at].?message.orValue('').contains(oldObject.{{ $stable }}.value())
+  - name: unfinished
+    expression: oldObject.status.?conditions.orValue([]).filter(c, c.type == 'Progressing' && c.?reason.orValue('') != 'NewReplicaSetAvailable')
   mutations:
   - patchType: JSONPatch
     jsonPatch:
       expression: >-
         variables.at < 0 ? [] :
+        variables.too_early && !variables.pushed && size(variables.unfinished) > 0 ?
+        [JSONPatch{op: 'remove', path: '/status/updatedReplicas'}, JSONPatch{op: 'replace', path: variables.path, value: variables.unfinished[0]}] :
+        variables.too_early ?
+        [JSONPatch{op: 'remove', path: '/status/updatedReplicas'}, JSONPatch{op: 'remove', path: variables.path}] :
         variables.held && !variables.pushed && size(variables.rejections) > 0 ?
         [JSONPatch{op: 'replace', path: variables.path, value: variables.rejections[0]}] :
         (variables.held && variables.reason == 'NewReplicaSetAvailable') || (variables.pushed && variables.reason == 'ProgressDeadlineExceeded') ?
