@@ -4,9 +4,11 @@
  */
 #include "adapters/operator/ask/by_pods.h"
 
+/* A config that cannot be read counts as unchanged, and does not hold up the trade of pods. */
 static enum promotion_edit edit_of_configs(struct op_tick *t)
 {
     const cJSON *judged = json_at(newest(t), "status", "trackedConfigs", NULL);
+    const bool had_failed = t->reads.failed.len > 0;
     enum promotion_edit edit = EDIT_NONE;
     struct strbuf unused = STRBUF_INIT;
     cJSON *configs = NULL;
@@ -21,6 +23,8 @@ static enum promotion_edit edit_of_configs(struct op_tick *t)
         edit = reaches_pods ? EDIT_FILES : EDIT_ENVIRONMENT;
         json_free(primary);
     }
+    if (!had_failed)
+        strbuf_clear(&t->reads.failed);
     json_free(configs);
     strbuf_release(&unused);
     return edit;
