@@ -80,6 +80,8 @@ struct operator_options {
     struct flight *flight; /* records every tick; NULL = no record */
     /* Called when the operator has ended. It may be NULL, and must not wait. */
     void (*on_ended)(void *ctx);
+    /* Called by the task that begins a tick, of any kind. It may be NULL, and must not wait. */
+    void (*on_tick)(void *ctx);
     void *on_ctx;
     /* For the simulated cluster: should the engine get the answer of this ask twice? */
     bool (*answers_twice)(void *ctx, enum ask_kind kind);

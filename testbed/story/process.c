@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "testbed/story/watch.h"
+#include "testbed/story/rules_parts.h"
 
 #define RESTART_MS 2000  /* from the end of a process to the next */
 #define STALL_MS 30000   /* of the request at which a process loses its Lease */
@@ -53,16 +53,36 @@ static void do_deeds_of_cut(struct stage *s)
     }
 }
 
+static uint64_t *lister_of(struct process *p)
+{
+    return &p->listers[task_self(p->stage->tasks) % (sizeof p->listers / sizeof *p->listers)];
+}
+
+static void on_tick(void *ctx)
+{
+    *lister_of(ctx) = 0;
+}
+
+/* The client repeats a request that has failed, so only answered ones count. */
+static void count_pod_list(struct process *p, const char *url)
+{
+    struct stage *s = p->stage;
+
+    if (*lister_of(p) == task_self(s->tasks) && !strstr(url, "continue="))
+        rule_broken(s, RULE_ONE_LIST, s->watched, "a second request for %s", url);
+    *lister_of(p) = task_self(s->tasks);
+}
+
 static int perform(void *self, const struct http_request *req, struct http_response *response)
 {
     struct process *p = self;
     struct stage *s = p->stage;
     bool ends = ends_now(p), to_api = strncmp(req->url, SIMWORLD_API, strlen(SIMWORLD_API)) == 0;
-    bool is_cut;
+    bool lists_pods = to_api && strstr(req->url, "/pods?") && req->body == NULL, is_cut;
     int code = 0;
 
     s->result->api_requests += to_api;
-    s->result->pod_lists += to_api && strstr(req->url, "/pods?") && req->body == NULL;
+    s->result->pod_lists += lists_pods;
     answers_await_request(s, to_api);
     if (to_api && answers_api(s, req, response, &code))
         return code;
@@ -71,6 +91,8 @@ static int perform(void *self, const struct http_request *req, struct http_respo
     if (ends && p->end.how == END_BEFORE)
         die(p);
     code = p->inner->perform(p->inner->self, req, response);
+    if (lists_pods && code == 0 && response->status == 200)
+        count_pod_list(p, req->url);
     is_cut = to_api && code == 0 && is_change(req, response) &&
              ++s->result->changes == s->story->cut.change && !s->over;
     if (ends && p->end.how == END_DEPOSED) {
@@ -156,6 +178,7 @@ static void run_process(struct process *p)
                                        .answers_twice = answers_twice,
                                        .answers_ctx = s,
                                        .on_ended = on_ended,
+                                       .on_tick = on_tick,
                                        .on_ctx = p};
 
     p->op = operator_new(&options);

@@ -58,6 +58,7 @@
     X(READ_STAYS,  NULL, "what pods read stays") \
     X(OLDER,       NULL, "an older write never lands over a newer one") \
     X(DEPOSED,     NULL, "a deposed leader changes nothing after its successor") \
+    X(ONE_LIST,    NULL, "a tick lists pods at most once") \
     /* in place */ \
     X(OWN_SPEC,    NULL, "no spec of the user's is written") \
     X(HELD,        NULL, "a version has only the pods of its step") \

@@ -37,6 +37,7 @@ struct process {
     int64_t requests;
     bool dead, cut_off; /* from its Lease */
     char user[32];
+    uint64_t listers[64]; /* tasks whose tick has listed pods, each at its id modulo 64 */
 };
 
 /* Of one object, by the operator. */

@@ -37,6 +37,7 @@ struct pods_seen {
     int32_t available; /* ready pods, as the target counts them */
     int64_t ready_ms;  /* when it last had some; 0 = never, or their loss is reported */
     bool unreadable;   /* the operator may not list them, or the list lacks them */
+    uint8_t repeated;  /* the check that was last repeated, see check_must_be_repeated() */
     struct pod_history history;
 };
 void pods_seen_forget(struct job *j);
@@ -52,8 +53,17 @@ struct labels_seen {
 struct pod_list {
     cJSON *canary, *primary; /* arrays; NULL = this tick has not listed them */
     int64_t available;       /* as the target counted them at that time */
+    uint32_t version;        /* of the target, at that time */
+    bool is_outdated;        /* it was used after that count had changed, so a TICK_REACT follows */
+    bool write_failed;       /* so a pod may have other labels than the list says */
     int code;                /* 0, or -Exxx with `error` */
     const char *error;
+};
+
+/* The target, when this tick looked for crashes (crashes.c). */
+struct crash_look {
+    uint32_t version; /* 0 = it has not looked */
+    int64_t generation, available;
 };
 
 /* Was the target pushed, or has it lost ready pods, since the last look? */
@@ -111,6 +121,7 @@ struct ask_tick {
     cJSON *primary;                    /* the primary's Deployment or DaemonSet, or NULL */
     struct service_pods pods;          /* of both; unknown while its `target` is NULL */
     struct pod_list pod_list;
+    struct crash_look crash_look;
     revision_t guarded_template;       /* the target's, when replicas_guard_begin() saw it */
     uint64_t replicas_guard;           /* its task */
     bool knows_scalers, has_scaler;    /* see by_pods_primary_has_scaler() */
@@ -118,7 +129,7 @@ struct ask_tick {
     cJSON *apex_metadata;
     cJSON *apex_selector; /* see struct router_options */
     revision_t target;    /* the target's revision that this tick read; 0 = none */
-    bool gave_way;        /* the tick stopped for a person's command and must run again at once */
+    bool gave_way;        /* the tick stopped for a command or a crash; it runs again at once */
     cJSON *guarded;       /* the selector that the Service must keep during this tick, or NULL */
     uint64_t guard;       /* the last task that restored it */
     bool backs_off;       /* another controller keeps undoing writes that can wait, so they do */

@@ -1,6 +1,6 @@
 /*
  * Weight by pods: gives the side that is left with the users its pods, while a tick is busy. A tick
- * may wait a minute for a webhook, and Kubernetes replaces the pods of a pushed target meanwhile.
+ * may wait a minute for a webhook, and meanwhile the target may be pushed or lose all of its pods.
  *
  * The guard is a second task with a single write, which the tick cancels when it ends. The
  * resourceVersion keeps it from overwriting the tick's writes.
@@ -96,7 +96,8 @@ void replicas_guard_wake(struct job *j)
         if (split.weight == WEIGHT_TOTAL)
             grow_side(t, target, split.total);
         else if (split.weight > 0 && j->rollout->stored.phase != PHASE_PROMOTING &&
-                 template_of(target) != t->ask->guarded_template)
+                 (side_available(t, target) == 0 ||
+                  template_of(target) != t->ask->guarded_template))
             grow_side(t, primary, split.total);
     }
     json_free(primary);

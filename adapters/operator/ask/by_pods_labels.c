@@ -24,7 +24,10 @@ static int fail(struct op_tick *t, int code, const char *what, const char *messa
     return code;
 }
 
-/* The version keeps a late write from landing after a newer one. -EAGAIN if the pod has changed. */
+/*
+ * The version keeps a late write from landing after a newer one. -EAGAIN if the pod had changed,
+ * and the list now has its new state.
+ */
 static int set_label(struct op_tick *t, cJSON *pod, bool wanted)
 {
     const cJSON *metadata = json_get(pod, "metadata");
@@ -41,10 +44,16 @@ static int set_label(struct op_tick *t, cJSON *pod, bool wanted)
 
     json_free(patch);
     t->needs_tick = true;
-    if (code != 0) {
-        bool changed = error.reason == KUBE_CONFLICT || error.reason == KUBE_NOT_FOUND;
+    if (code != 0 && (error.reason == KUBE_CONFLICT || error.reason == KUBE_NOT_FOUND)) {
+        struct kube_error unread;
 
-        return fail(t, changed ? -EAGAIN : code, "label a pod", error.message);
+        code = pod_list_refresh(t, pod, &unread);
+        return code == 0 ? fail(t, -EAGAIN, "label a pod", error.message)
+                         : fail(t, code, "read a pod", unread.message);
+    }
+    if (code != 0) {
+        t->ask->pod_list.write_failed = true;
+        return fail(t, code, "label a pod", error.message);
     }
     if (json_get(written, "metadata"))
         build_set(pod, "metadata", build_copy(json_get(written, "metadata")));
@@ -152,20 +161,32 @@ static int label_canary(struct op_tick *t, const cJSON *pods, int64_t wanted)
     return code != 0 ? code : relabel(t, pods, more > 0, true, more > 0 ? more : -more);
 }
 
-static int label_both(struct op_tick *t, const cJSON *target, int64_t wanted, int64_t *ret_serving)
+static int label_both(struct op_tick *t, const struct pod_list *list, int64_t wanted)
 {
-    const struct pod_list *list = pod_list_get(t, target);
+    enum { SPARE_TRIES = 4 }; /* beyond one for each pod, which may have changed since the list */
+    size_t tries = json_count(list->canary) + json_count(list->primary) + SPARE_TRIES;
     int code;
 
     if (list->code != 0)
         return fail(t, list->code, "list pods", list->error);
-    code = label_primary(t, list->primary);
-    if (code == 0)
-        code = label_canary(t, list->canary, wanted);
-    *ret_serving = count_pods(t, list->canary, true, true);
-    if (code != 0)
-        pod_list_forget(t);
+    do {
+        code = label_primary(t, list->primary);
+        if (code == 0)
+            code = label_canary(t, list->canary, wanted);
+    } while (code == -EAGAIN && !list->write_failed && --tries > 0);
     return code;
+}
+
+/* If the target has lost pods that the list still shows as ready, assume that they were serving. */
+static int64_t count_serving(const struct op_tick *t, const struct pod_list *list,
+                             int64_t available)
+{
+    const int64_t serving = count_pods(t, list->canary, true, true);
+    const int64_t at_least = available - count_pods(t, list->canary, false, true);
+
+    if (available >= list->available || at_least >= serving)
+        return serving;
+    return at_least > 0 ? at_least : 0;
 }
 
 /* ---- is there a reason to look? ---- */
@@ -237,22 +258,22 @@ static bool labels_still_fit(const struct op_tick *t, struct labels_seen *was,
 
 int pod_labels_set(struct op_tick *t, int64_t canary_pods, int64_t *ret_serving)
 {
-    enum { TRIES_MAX = 4 };
     struct labels_seen *was = &t->job->ask->labels;
     cJSON *target = side_get(t, true);
     struct labels_seen now = labels_now(t, target, canary_pods);
-    int code = -EAGAIN;
+    const struct pod_list *list;
+    int code;
 
     if (target && labels_still_fit(t, was, &now)) {
         *ret_serving = was->serving;
         json_free(target);
         return 0;
     }
-    *ret_serving = 0;
-    for (int i = 0; i < TRIES_MAX && code == -EAGAIN; i++)
-        code = label_both(t, target, canary_pods, ret_serving);
+    list = pod_list_get(t, target);
+    code = label_both(t, list, canary_pods);
+    *ret_serving = count_serving(t, list, now.available);
     now.serving = (int32_t)*ret_serving;
-    *was = code == 0 ? now : (struct labels_seen){0};
+    *was = code == 0 && !list->is_outdated && !list->write_failed ? now : (struct labels_seen){0};
     json_free(target);
     return code;
 }

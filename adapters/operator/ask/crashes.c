@@ -90,7 +90,7 @@ static const struct pod_list *list_pods(struct op_tick *t, const cJSON *target)
 
     if (list)
         seen->unreadable =
-            list->code == -EACCES || (list->code == 0 && !has_pods && seen->available > 0);
+            list->code == -EACCES || (list->code == 0 && !has_pods && list->available > 0);
     return has_pods ? list : NULL;
 }
 
@@ -166,7 +166,7 @@ static void look_at_pods(struct op_tick *t, const cJSON *target, bool lost_all,
         return;
     list = list_pods(t, target);
     if (list || seen->unreadable) /* a list that has failed is tried again */
-        seen->version = side_version(target);
+        seen->version = list ? list->version : side_version(target);
     if (list) {
         answer_from_pods(t, list, lost_all, answer);
     } else if (lost_all && !rolls) {
@@ -175,10 +175,18 @@ static void look_at_pods(struct op_tick *t, const cJSON *target, bool lost_all,
     }
 }
 
+static struct crash_look look_of(const struct op_tick *t, const cJSON *target)
+{
+    return (struct crash_look){side_version(target),
+                               json_int(json_get(target, "metadata"), "generation", 0),
+                               side_available(t, target)};
+}
+
 void answer_crashes(struct op_tick *t, const struct workload_readiness *readiness,
                     struct answer *answer)
 {
     const struct status *status = &t->job->rollout->stored;
+    const struct pod_list *list = &t->ask->pod_list;
     cJSON *target;
 
     if (!follows_pods(t, status))
@@ -190,8 +198,54 @@ void answer_crashes(struct op_tick *t, const struct workload_readiness *readines
                (target = shifting_of(t)->side(t, true)) != NULL) {
         look_at_pods(t, target, readiness->ready_pods == PODS_NONE && seen_of(t)->ready_ms > 0,
                      answer);
+        t->ask->crash_look = look_of(t, target);
         json_free(target);
     }
-    if (readiness->available == 0)
+    if (list->is_outdated && list->available > readiness->available)
+        note_available(t, list->available); /* so the loss is still news to the TICK_REACT */
+    else if (readiness->available == 0)
         seen_of(t)->ready_ms = 0;
+}
+
+/* ---- during the last webhooks ---- */
+
+static bool has_taken_all_steps(const struct op_tick *t, const struct status *s)
+{
+    if (s->phase != PHASE_PROGRESSING)
+        return s->phase == PHASE_WAITING_PROMOTION;
+    return pace_has_weights(t->spec) ? s->canary_weight >= spec_max_weight(t->spec)
+                                     : s->iterations >= pace_iterations(t->spec);
+}
+
+/* A pod that has crashed and is ready again leaves a new status with the same counts. */
+static bool may_have_crashed(struct op_tick *t, const struct crash_look *was)
+{
+    struct workload_readiness unused;
+    struct crash_look now;
+    cJSON *target;
+
+    shifting_of(t)->canary_ready(t, &unused); /* in place, this reads the ReplicaSets again */
+    strbuf_release(&unused.text);
+    target = shifting_of(t)->side(t, true);
+    now = target ? look_of(t, target) : *was;
+    json_free(target);
+    return now.available < was->available ||
+           (now.available == was->available && now.generation == was->generation &&
+            now.version != was->version);
+}
+
+/*
+ * At earlier steps, the TICK_REACT after this tick counts the crash. After a promotion that would
+ * be too late. Each check is repeated only once, so that harmless changes cannot hold a release.
+ */
+bool check_must_be_repeated(struct op_tick *t)
+{
+    const struct status *s = &t->job->rollout->stored;
+    const uint8_t check = (uint8_t)(s->phase + s->iterations + s->failed_checks);
+
+    if (t->kind != TICK_ANALYSIS || t->ask->crash_look.version == 0 || !has_taken_all_steps(t, s) ||
+        seen_of(t)->repeated == check || !may_have_crashed(t, &t->ask->crash_look))
+        return false;
+    seen_of(t)->repeated = check;
+    return true;
 }

@@ -21,6 +21,8 @@ int tick_open(struct whole_tick *w, struct job *j, cJSON *canary)
     t->op = j->op;
     t->job = j;
     t->began_ms = op_now_ms(j->op);
+    if (t->op->o.on_tick)
+        t->op->o.on_tick(t->op->o.on_ctx);
     web_open(t);
     t->canary = canary;
     t->arena = arena_new(8u << 20);

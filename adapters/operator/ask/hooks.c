@@ -10,6 +10,12 @@ static bool is_gate(enum hook_type type)
            type == HOOK_CONFIRM_PROMOTION || type == HOOK_ROLLBACK;
 }
 
+static bool leads_to_promotion(enum hook_type type)
+{
+    return type == HOOK_ROLLOUT || type == HOOK_CONFIRM_TRAFFIC_INCREASE ||
+           type == HOOK_CONFIRM_PROMOTION;
+}
+
 void perform_hook(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     const struct hook_spec *h;
@@ -50,6 +56,11 @@ void perform_hook(struct op_tick *t, const struct ask *ask, struct answer *answe
         strbuf_adds(&t->text, "it answers with the page of a login");
         op_log(t->op, LEVEL_WARN, HERE, NULL, "%s.%s: webhook %s says neither yes nor no: %s",
                t->job->name, t->job->ns, h->name, strbuf_str(&t->text));
+    } else if (leads_to_promotion(h->type) && check_must_be_repeated(t)) {
+        answer->outcome = OUTCOME_GIVEN_UP;
+        op_log(t->op, LEVEL_INFO, HERE, NULL,
+               "%s.%s: its pods changed during webhook %s, so the check is repeated", t->job->name,
+               t->job->ns, h->name);
     }
     strbuf_release(&body);
 }

@@ -197,8 +197,12 @@ bool write_planned(struct op_tick *t,
 cJSON *side_get(struct op_tick *t, bool canary);
 int64_t side_available(const struct op_tick *t, const cJSON *side);
 uint32_t side_version(const cJSON *side); /* a hash of its resourceVersion */
-/* The tick's list. It is requested again only if the target has gained or lost ready pods since. */
+/* The tick's list. Only the first call makes a request. */
 struct pod_list *pod_list_get(struct op_tick *t, const cJSON *target);
+/* Read one listed pod again. If it is gone, it stays listed as a pod that ends. 0, or -Exxx. */
+int pod_list_refresh(struct op_tick *t, cJSON *pod, struct kube_error *reterr);
+/* The tick has stopped all pods of the target. */
+void pod_list_clear_canary(struct op_tick *t);
 void pod_list_forget(struct op_tick *t);
 
 /* ---- stale_pods.c ---- */
@@ -301,5 +305,7 @@ void extra_metrics_note(struct op_tick *t, const struct step *step);
  */
 void answer_crashes(struct op_tick *t, const struct workload_readiness *readiness,
                     struct answer *answer);
+/* A webhook has said yes. May a pod have crashed meanwhile, with the promotion next? */
+bool check_must_be_repeated(struct op_tick *t);
 
 #endif

@@ -1,6 +1,7 @@
 /*
  * The pods of a Canary's two sides. The operator watches no pods, because a cluster has too many.
  * A tick that needs them gets both sides with one request, and all of its asks share that list.
+ * If pods change before the tick ends, a TICK_REACT follows at once and gets its own list.
  */
 #include <errno.h>
 
@@ -51,7 +52,7 @@ static bool on_pod(void *ctx, cJSON *pod)
     return true;
 }
 
-static void list_anew(struct op_tick *t, const cJSON *target, struct pod_list *list)
+static void request_list(struct op_tick *t, const cJSON *target, struct pod_list *list)
 {
     cJSON *primary = shifting_of(t)->side(t, false);
     const char *both = pod_selector_of_both(t->arena, target, primary);
@@ -62,6 +63,7 @@ static void list_anew(struct op_tick *t, const cJSON *target, struct pod_list *l
     *list = (struct pod_list){.canary = build_list(NULL),
                               .primary = build_list(NULL),
                               .available = side_available(t, target),
+                              .version = side_version(target),
                               .code = -EACCES,
                               .error = "the target has no matchLabels"};
     if (both == NULL)
@@ -78,12 +80,44 @@ struct pod_list *pod_list_get(struct op_tick *t, const cJSON *target)
 {
     struct pod_list *list = &t->ask->pod_list;
 
-    /* Webhooks may have taken minutes since the first list of this tick. */
-    if (list->canary == NULL || list->available != side_available(t, target)) {
-        pod_list_forget(t);
-        list_anew(t, target, list);
-    }
+    if (list->canary == NULL)
+        request_list(t, target, list);
+    list->is_outdated |= target && list->available != side_available(t, target);
     return list;
+}
+
+static const cJSON *owners_of(const cJSON *pod)
+{
+    return json_at(pod, "metadata", "ownerReferences", NULL);
+}
+
+int pod_list_refresh(struct op_tick *t, cJSON *pod, struct kube_error *reterr)
+{
+    const char *name = json_text(json_get(pod, "metadata"), "name");
+    cJSON *now = NULL;
+    int code = kube_get(t->op->o.kube, &RESOURCE_POD, t->job->ns, name, &now, reterr);
+
+    if (code != 0 && reterr->reason != KUBE_NOT_FOUND)
+        return code;
+    if (code == 0 && json_equal(owners_of(now), owners_of(pod))) {
+        build_set(pod, "metadata", build_copy(json_get(now, "metadata")));
+        build_set(pod, "status", build_copy(json_get(now, "status")));
+    } else {
+        build_set(pod, "status", build_object("phase", build_str("Succeeded"), NULL));
+    }
+    json_free(now);
+    return 0;
+}
+
+void pod_list_clear_canary(struct op_tick *t)
+{
+    struct pod_list *list = &t->ask->pod_list;
+
+    if (list->canary == NULL)
+        return;
+    json_free(list->canary);
+    list->canary = build_list(NULL);
+    list->available = 0;
 }
 
 void pod_list_forget(struct op_tick *t)

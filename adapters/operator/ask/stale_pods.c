@@ -136,7 +136,7 @@ void perform_replace_pods(struct op_tick *t, const struct ask *ask, struct answe
     if (answer->outcome != OUTCOME_OK)
         return;
     gone = wait_until_gone(t);
-    pod_list_forget(t);
+    pod_list_clear_canary(t);
     t->job->ask->served[1] = 0;
     t->job->ask->pods.ready_ms = 0;
     if (pods > 0)

@@ -238,6 +238,7 @@ bool job_tick(struct job *j, enum tick_kind kind)
         j->loop->left_overs = t->reads.met_left_over ? count_up(j->loop->left_overs) : 0;
         shifting_of(t)->hold(t);
         target_follow(t, &j->rollout->stored);
+        j->loop->mend.reacts |= t->ask->pod_list.is_outdated;
         if (kind != TICK_REACT)
             count_tick(t);
     }

@@ -155,7 +155,7 @@ static void run_due_tick(struct job *j, int64_t now)
 
     histogram_add(&j->op->tell->figures.tick_delay, late_ms > 0 ? (double)late_ms / 1000 : 0);
     keep_pace(j, now);
-    if (job_tick(j, TICK_ANALYSIS)) /* if not, it comes again after the command */
+    if (job_tick(j, TICK_ANALYSIS)) /* if not, it comes again, after any command */
         job_move_on(j, op_now_ms(j->op));
     mend_after_tick(j);
     if (j->loop->left_overs > 0 && j->loop->left_overs < COLLECTED_TRIES &&
