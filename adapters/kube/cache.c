@@ -29,9 +29,9 @@ struct tree {
 struct item {
     struct kube_entry entry; /* its texts follow in the same block */
     struct tree *tree;
-    char *text;
-    struct squeezed squeezed;
-    uint32_t list; /* the list that had it last */
+    void *text;
+    uint32_t squeezed_size; /* 0 = the text is plain */
+    uint32_t list;          /* the list that had it last */
 };
 
 struct kube_cache {
@@ -111,9 +111,14 @@ static size_t item_size(const struct item *i)
     return (size_t)(version - (const char *)i) + strlen(version) + 1;
 }
 
+static char *plain_text(const struct item *i)
+{
+    return i->squeezed_size == 0 ? i->text : NULL;
+}
+
 static size_t item_bytes(const struct item *i)
 {
-    return item_size(i) + i->squeezed.size + (i->text ? strlen(i->text) + 1 : 0);
+    return item_size(i) + (plain_text(i) ? strlen(i->text) + 1 : i->squeezed_size);
 }
 
 /* ---- trees ---- */
@@ -162,22 +167,29 @@ static void tree_drop(struct kube_cache *c, struct item *i)
 /* A text of one's own, from what there is. */
 static char *item_text(const struct kube_cache *c, const struct item *i)
 {
-    if (i->text)
+    if (plain_text(i))
         return strdup(i->text);
-    if (i->squeezed.bytes)
-        return unsqueeze(c->squeezer, &i->squeezed);
+    if (i->text)
+        return unsqueeze(c->squeezer, &(struct squeezed){i->text, i->squeezed_size});
     return i->tree ? json_print(i->tree->json) : NULL;
 }
 
-/* From some entries of all parts of the table. */
+/* Half of the samples are spread over the table. The others are trees, which are squeezed next. */
 static void learn(struct kube_cache *c)
 {
     char *texts = malloc(SQUEEZE_SAMPLES * SAMPLE_MAX);
     size_t sizes[SQUEEZE_SAMPLES] = {0}, len = 0;
+    const struct tree *tree = c->freshest;
 
     for (size_t n = 0; texts && n < SQUEEZE_SAMPLES; n++) {
-        char *text = item_text(c, c->items[n * c->count / SQUEEZE_SAMPLES]);
+        const struct item *sample = c->items[n * c->count / SQUEEZE_SAMPLES];
+        char *text;
 
+        if (tree != NULL && n % 2 == 1) {
+            sample = tree->item;
+            tree = tree->older;
+        }
+        text = item_text(c, sample);
         if (text == NULL)
             continue;
         sizes[n] = strnlen(text, SAMPLE_MAX);
@@ -192,6 +204,8 @@ static void learn(struct kube_cache *c)
 
 static bool item_squeeze(struct kube_cache *c, struct item *i, const char *text)
 {
+    struct squeezed squeezed;
+
     if (c->count < SQUEEZE_SAMPLES)
         return false;
     c->squeezer = c->squeezer ? c->squeezer : squeezer_new();
@@ -199,7 +213,11 @@ static bool item_squeeze(struct kube_cache *c, struct item *i, const char *text)
         return false;
     if (squeezer_would_learn(c->squeezer, c->count))
         learn(c);
-    return squeeze(c->squeezer, text, strlen(text), &i->squeezed);
+    if (!squeeze(c->squeezer, text, strlen(text), &squeezed))
+        return false;
+    i->text = squeezed.bytes;
+    i->squeezed_size = squeezed.size;
+    return true;
 }
 
 static bool item_print(struct kube_cache *c, struct item *i)
@@ -212,13 +230,13 @@ static bool item_print(struct kube_cache *c, struct item *i)
         i->text = strdup(text); /* the buffer it was printed to is larger */
     free(text);
     c->bytes += item_bytes(i) - item_size(i);
-    return i->text || i->squeezed.bytes;
+    return i->text != NULL;
 }
 
 /* Keep the text alone. False when memory is out: then the tree stays. */
 static bool item_cool(struct kube_cache *c, struct item *i)
 {
-    if (i->text == NULL && i->squeezed.bytes == NULL && !item_print(c, i))
+    if (i->text == NULL && !item_print(c, i))
         return false;
     tree_drop(c, i);
     return true;
@@ -226,7 +244,7 @@ static bool item_cool(struct kube_cache *c, struct item *i)
 
 static cJSON *item_parse(const struct kube_cache *c, const struct item *i)
 {
-    char *text = i->text ? i->text : item_text(c, i);
+    char *text = plain_text(i) ? i->text : item_text(c, i);
     cJSON *tree = text ? json_parse(text, strlen(text), NULL) : NULL;
 
     if (text != i->text)
@@ -281,9 +299,10 @@ static void item_free(struct kube_cache *c, struct item *i)
 {
     tree_drop(c, i);
     c->bytes -= item_bytes(i);
-    free(i->text);
-    if (c->squeezer)
-        squeezed_drop(c->squeezer, &i->squeezed);
+    if (i->squeezed_size > 0)
+        squeezed_drop(c->squeezer, &(struct squeezed){i->text, i->squeezed_size});
+    else
+        free(i->text);
     free(i);
 }
 

@@ -11,6 +11,7 @@
 #define MODEL_BYTES 4096u
 #define MODELS_MAX 4u
 #define LESS_OFTEN 4u
+#define BATCH 256u /* the sizes of so many texts are compared at a time */
 
 /* A squeezed text begins with the number of its model. */
 struct model {
@@ -23,6 +24,9 @@ struct squeezer {
     struct model models[MODELS_MAX];
     int current; /* the number of the one for new texts; -1 = none yet */
     size_t squeezed, learn_at;
+    size_t since_learning, batch_bytes;
+    size_t usual_bytes; /* the largest batch that came right after learning */
+    bool fits_badly;    /* the last batch was a quarter larger than that */
 };
 
 /* What the library works with: too large for each kind of texts to have its own. */
@@ -71,7 +75,21 @@ bool squeezer_would_learn(const struct squeezer *s, size_t text_count)
 {
     if (text_count < SQUEEZE_SAMPLES || free_model(s) < 0)
         return false;
-    return s->current < 0 || (s->squeezed >= s->learn_at && s->squeezed >= text_count);
+    return s->current < 0 || s->fits_badly ||
+           (s->squeezed >= s->learn_at && s->squeezed >= text_count);
+}
+
+/* If learning has not helped, the larger size becomes the usual one. */
+static void note_size(struct squeezer *s, size_t size)
+{
+    s->squeezed++;
+    s->batch_bytes += size;
+    if (++s->since_learning % BATCH != 0)
+        return;
+    if (s->since_learning == BATCH && s->batch_bytes > s->usual_bytes)
+        s->usual_bytes = s->batch_bytes;
+    s->fits_badly = s->batch_bytes > s->usual_bytes + s->usual_bytes / 4;
+    s->batch_bytes = 0;
 }
 
 void squeezer_learn(struct squeezer *s, const char *texts, const size_t sizes[SQUEEZE_SAMPLES])
@@ -82,6 +100,8 @@ void squeezer_learn(struct squeezer *s, const char *texts, const size_t sizes[SQ
     size_t len = ZDICT_trainFromBuffer(learned, sizeof(learned), texts, sizes, SQUEEZE_SAMPLES);
 
     s->learn_at = (s->squeezed + SQUEEZE_SAMPLES) * LESS_OFTEN;
+    s->since_learning = s->batch_bytes = 0;
+    s->fits_badly = false;
     if (ZDICT_isError(len)) { /* they have too little in common, or they are all the same */
         size_t all = 0;
 
@@ -134,7 +154,7 @@ bool squeeze(struct squeezer *s, const char *text, size_t len, struct squeezed *
         memcpy(bytes + 1, buffer, size);
         *ret = (struct squeezed){bytes, (uint32_t)size + 1};
         s->models[s->current].texts++;
-        s->squeezed++;
+        note_size(s, size);
     }
     if (buffer != near)
         free(buffer);

@@ -19,7 +19,8 @@ void squeezer_free(struct squeezer *s);
 
 /*
  * Texts change their looks, when a status comes for example. So there is a time to learn again:
- * after as many texts as there are now, then ever more rarely. Older texts stay readable.
+ * after as many texts as there are now, then ever more rarely, and whenever new texts shrink much
+ * less than earlier ones. Older texts stay readable.
  */
 bool squeezer_would_learn(const struct squeezer *s, size_t text_count);
 /* From SQUEEZE_SAMPLES texts, one after the other. */

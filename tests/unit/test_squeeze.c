@@ -67,6 +67,36 @@ START_TEST(squeezed_texts_outlive_what_is_learned_later)
 }
 END_TEST
 
+/* In a table so large that no lesson is due by the number of texts. Returns the lessons. */
+static unsigned squeeze_thousands(struct squeezer *s, bool with_status, bool learns_status)
+{
+    unsigned lessons = 0;
+
+    for (unsigned i = 0; i < 2000; i++) {
+        char text[256];
+        size_t len = write_text(text, sizeof(text), i, with_status);
+        struct squeezed one;
+
+        if (squeezer_would_learn(s, 10000)) {
+            learn(s, learns_status);
+            lessons++;
+        }
+        ck_assert(squeeze(s, text, len, &one));
+        squeezed_drop(s, &one);
+    }
+    return lessons;
+}
+
+START_TEST(texts_that_shrink_less_get_one_lesson_whether_it_helps_or_not)
+{
+    struct squeezer *s = squeezer_new();
+
+    ck_assert_uint_eq(squeeze_thousands(s, false, false), 1);
+    ck_assert_uint_eq(squeeze_thousands(s, true, _i == 0), 1);
+    squeezer_free(s);
+}
+END_TEST
+
 /* Nothing is in common, or everything: both can be learned from. */
 START_TEST(any_texts_can_be_learned_from)
 {
@@ -92,6 +122,7 @@ END_TEST
 
 static const struct test tests[] = {
     TEST(squeezed_texts_outlive_what_is_learned_later),
+    TEST_TIMES(texts_that_shrink_less_get_one_lesson_whether_it_helps_or_not, 2),
     TEST_TIMES(any_texts_can_be_learned_from, 3),
 };
 
