@@ -45,11 +45,13 @@ void cross_index_folders(struct cross *x)
     for (uint32_t i = 0; i < x->objects.count; i++)
         cross_push(x, &x->namesakes,
                    &(struct namesake){objects[i].kind, objects[i].name, objects[i].seat, i});
-    for (uint32_t i = 0; i < x->canaries.count; i++) {
+    for (uint32_t i = 0; i < x->canaries.count; i++)
+        if (i == 0 || canaries[i].seat.home != canaries[i - 1].seat.home)
+            cross_push(x, &x->canary_homes, &canaries[i].seat.home);
+    /* Of Canaries in one folder, none is nearer to an object than another. */
+    for (uint32_t i = 0; x->canary_homes.count > 1 && i < x->canaries.count; i++)
         cross_push(x, &x->namesakes,
                    &(struct namesake){KIND_CANARY, canaries[i].target, canaries[i].seat, i});
-        cross_push(x, &x->canary_homes, &canaries[i].seat.home);
-    }
     if (x->namesakes.count > 1)
         qsort(x->namesakes.items, x->namesakes.count, x->namesakes.size, compare_namesakes);
     if (x->canary_homes.count > 1)
