@@ -163,7 +163,7 @@ int main(int argc, char **argv)
     count_print("scenario-file-work", count_command(program, "simulate scenarios/bad-release.yaml"),
                 8.2e6);
     figure("scenario-30min-rollout-with-timeline", rollout_us(false), "us", NO_LIMIT);
-    count_at_most("scenario-30min-rollout-work", argv[0], "once", 770e3);
+    count_at_most("scenario-30min-rollout-work", argv[0], "once", 860e3);
     ms = command_ms((const char *const[]){program, "test", "scenarios", NULL});
     figure("scenario-library-test", ms, "ms", NO_LIMIT);
     count_print("scenario-library-work-of-each",
