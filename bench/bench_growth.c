@@ -67,11 +67,30 @@ static void write_canaries(int size)
     fclose(f);
 }
 
+/* A Canary's paths are compared with those of all Ingresses of its namespace. */
+static void write_ingresses(int size)
+{
+    FILE *f = create("ingresses", size);
+
+    for (int i = 0; i < 40 * size; i++)
+        fprintf(f,
+                "---\napiVersion: flagger.app/v1beta1\nkind: Canary\nmetadata: {name: c%d}\n"
+                "spec: {provider: nginx, targetRef: {apiVersion: apps/v1, kind: Deployment, name: "
+                "c%d}, ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: c%d}, "
+                "service: {port: 80}, %s}}\n"
+                "---\napiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: c%d}\n"
+                "spec: {rules: [{host: c%d.test, http: {paths: [{path: /, pathType: Prefix, "
+                "backend: {service: {name: c%d, port: {number: 80}}}}]}}]}\n",
+                i, i, i, analysis, i, i, i);
+    fclose(f);
+}
+
+/* 400 and 4,000 objects. */
 static void write_rollouts(int size)
 {
     FILE *f = create("rollouts", size);
 
-    for (int i = 0; i < 40 * size; i++)
+    for (int i = 0; i < 200 * size; i++)
         fprintf(f,
                 "---\napiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: r%d}\n"
                 "spec: {replicas: 4, selector: {matchLabels: {app: r%d}}, template: {metadata: "
@@ -123,6 +142,7 @@ int main(void)
         write_gate(size);
         write_releases(size);
         write_canaries(size);
+        write_ingresses(size);
         write_rollouts(size);
     }
     grow("growth-timeline", "simulate @/gate#.yaml");
@@ -132,6 +152,7 @@ int main(void)
     grow("growth-explain", "explain @/canaries#.yaml");
     grow("growth-render", "render @/canaries#.yaml");
     grow("growth-convert", "convert --provider linkerd @/canaries#.yaml");
+    grow("growth-convert-ingress", "convert --provider gatewayapi:v1 @/ingresses#.yaml");
     grow("growth-convert-argo", "convert @/rollouts#.yaml");
     snprintf(command, sizeof command, "rm -rf %s", folder);
     return system(command) == 0 ? 0 : 4;

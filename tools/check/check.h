@@ -29,6 +29,7 @@ struct check_options {
     bool whole_cluster; /* everything there is has been given: a missing reference is an error */
     bool argo;          /* check the objects of Argo Rollouts, too */
     bool objects_only;  /* leave scenarios alone: the caller reads them himself */
+    struct check *schemas; /* use the schemas of this check, which must outlive ours; or NULL */
 };
 
 struct finding {

@@ -6,6 +6,7 @@
 
 #include "tools/argo/convert.h"
 #include "adapters/base/resource.h"
+#include "tools/check/check.h"
 #include "tools/cli/verbs.h"
 #include "tools/convert/convert.h"
 #include "tools/files/manifests.h"
@@ -190,7 +191,9 @@ static int run(const struct args *args)
         c.before = manifests_provider(args, arena);
         if (!convert_files_index(&beside))
             abort();
+        c.schemas = check_new(NULL);
         rc = convert_all(&c, args, files, all);
+        check_free(c.schemas);
     }
     fputs(strbuf_str(&talk), stderr);
     strbuf_release(&talk);

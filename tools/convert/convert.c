@@ -277,12 +277,14 @@ static void keep_blue_green(struct rewriting *r)
 
 /* ---- what check says before and after ---- */
 
-static struct check *checked(const char *file, const char *provider, const char *text, size_t len)
+static struct check *checked(const struct rewriting *r, const char *provider, const char *text,
+                             size_t len)
 {
-    const struct check_options options = {.provider = provider, .objects_only = true};
+    const struct check_options options = {
+        .provider = provider, .objects_only = true, .schemas = r->c->schemas};
     struct check *c = check_new(&options);
 
-    if (c == NULL || check_add(c, file, text, len) == -ENOMEM) {
+    if (c == NULL || check_add(c, r->file, text, len) == -ENOMEM) {
         check_free(c);
         return NULL;
     }
@@ -331,8 +333,8 @@ static int name_losses(struct rewriting *r)
     int code = -ENOMEM;
 
     yaml_edits_apply(&r->edits, &text);
-    before = checked(r->file, r->from, r->edits.source, r->edits.source_len);
-    after = checked(r->file, NULL, strbuf_str(&text), text.len);
+    before = checked(r, r->from, r->edits.source, r->edits.source_len);
+    after = checked(r, NULL, strbuf_str(&text), text.len);
     if (before != NULL && after != NULL) {
         const struct findings *found = check_findings(after);
 

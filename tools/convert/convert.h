@@ -20,6 +20,7 @@ bool convert_files_index(struct convert_files *files);
 
 struct conversion {
     const char *provider; /* of the result */
+    struct check *schemas; /* keeps the compiled schemas from one Canary to the next; or NULL */
     const char *before;   /* the provider of Canaries that name none, or NULL */
     const char *gateway;  /* "NAME" or "NAMESPACE/NAME"; NULL = the first Gateway of the files */
     const struct convert_files *files;

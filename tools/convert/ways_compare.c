@@ -172,13 +172,22 @@ static void compare_way(const struct rewriting *r, const struct ways *before,
         (void)compare_request(r, before, after, &longer);
 }
 
+/* Those that concern the Canary, and then NULL. */
+static void find_own(const struct ways *w, const struct way *ret_own[WAYS_MAX + 1])
+{
+    for (const struct way *way = w->items; way < w->items + w->count; way++)
+        if (way->concerns_canary)
+            *ret_own++ = way;
+    *ret_own = NULL;
+}
+
 /* Most ways of a large namespace belong to other services, before and after. */
-static bool may_change(const struct ways *before, const struct ways *after, const struct way *way)
+static bool may_change(const struct way **own, const struct ways *after, const struct way *way)
 {
     if (way->concerns_canary || look_up(after, way))
         return true;
-    for (const struct way *own = before->items; own < before->items + before->count; own++)
-        if (own->concerns_canary && way_takes(own, way))
+    for (; *own != NULL; own++)
+        if (way_takes(*own, way))
             return true;
     return false;
 }
@@ -210,6 +219,7 @@ void ways_compare(const struct rewriting *r)
 {
     const struct ways *before = ways_of(r, &r->before, r->old);
     const struct ways *after = ways_of(r, &r->after, r->new);
+    const struct way *own[WAYS_MAX + 1];
 
     if (!before || !after || r->old == r->new ||
         (r->old->needs_ingress_ref && r->new->needs_ingress_ref))
@@ -229,8 +239,9 @@ void ways_compare(const struct rewriting *r)
         convert_say(r->c, LOST, s->source->file, s->member->line, s->member->col, s->name,
                     arena_printf(r->arena, "only %s reads it", r->from),
                     "see whether spec.service or the new provider has a setting for it");
+    find_own(before, own);
     for (const struct way *way = before->items; way < before->items + before->count; way++) {
-        if (may_change(before, after, way) && !is_among(way, before->items, way))
+        if (may_change(own, after, way) && !is_among(way, before->items, way))
             compare_way(r, before, after, way);
     }
     for (const struct way *way = after->items; way < after->items + after->count; way++) {

@@ -176,7 +176,9 @@ out:
 /* Our own schemas are tested; one that does not compile is reported, never skipped in silence. */
 struct schema *check_crd_schema(struct check *c, size_t index)
 {
-    struct crd *crd = &c->crds[index];
+    struct check *owner = c->options.schemas ? c->options.schemas : c;
+    struct arena *keep = owner->keep;
+    struct crd *crd = &owner->crds[index];
     const struct embedded_file *file = embedded_find(embedded_crds, crd->name);
     struct documents docs;
     struct diags diags;
@@ -185,10 +187,10 @@ struct schema *check_crd_schema(struct check *c, size_t index)
     if (crd->schema || crd->failed)
         return crd->schema;
     crd->failed = true;
-    text = file ? schema_text_of(c->keep, (const char *)file->bytes) : object_meta;
-    diags_init(&diags, c->keep);
-    if (text && node_parse_all(c->keep, &diags, crd->name, text, strlen(text), NULL, &docs) == 0 &&
-        docs.count == 1 && schema_read(c->keep, docs.items[0].root, &crd->schema, &what) == 0)
+    text = file ? schema_text_of(keep, (const char *)file->bytes) : object_meta;
+    diags_init(&diags, keep);
+    if (text && node_parse_all(keep, &diags, crd->name, text, strlen(text), NULL, &docs) == 0 &&
+        docs.count == 1 && schema_read(keep, docs.items[0].root, &crd->schema, &what) == 0)
         crd->failed = false;
     diags_release(&diags);
     if (crd->failed)
