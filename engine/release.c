@@ -35,10 +35,8 @@ const char *release_wait_name(enum release_wait wait)
     return words_of(wait)->name;
 }
 
-const char *release_wait_text(enum release_wait wait, bool in_place)
+const char *release_wait_text(enum release_wait wait)
 {
-    if (in_place && wait == FOR_PRIMARY)
-        return "the pods of the promoted version";
     return words_of(wait)->what;
 }
 

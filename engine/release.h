@@ -57,7 +57,7 @@ enum release_wait {
     FOR_UNSEEN = FOR_COUNT /* within a tick: it has not got far enough to know */
 };
 const char *release_wait_name(enum release_wait wait);   /* "gate" */
-const char *release_wait_text(enum release_wait wait, bool in_place); /* "an approval" */
+const char *release_wait_text(enum release_wait wait);   /* "an approval" */
 const char *release_wait_advice(enum release_wait wait); /* "open the gate, or ..." */
 /* Does the wait have the progress deadline? The others end by a person, a clock or other releases.
  */

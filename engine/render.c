@@ -279,13 +279,7 @@ static const struct {
     {EVENT_DONE, "Promotion completed! All pods of %T run the new version"},
     {EVENT_FAILED, "Canary failed! Returning to the old pods of %T"},
     {EVENT_WORKER_STOPPED, "Stopping the new pods of %T until the first step can begin"},
-    {EVENT_PROMO_FAILED, "Promotion of %T failed, new pods not ready: %e"},
-    {EVENT_PROMO_RESUMED, "The new pods of %N are ready now, so its promotion goes on"},
-    {EVENT_TOO_LATE, "Too late to roll back %N: the new version is promoted already"},
-    {EVENT_QUICK_REVERT, "Promoting %N without analysis, it ran this version lately"},
-    {EVENT_M_QUIET, "Wait for traffic before judging %m of %N: no values found for either version"},
 };
-static const char in_place_promotion_failed[] = "Promotion failed, new pods not ready: %e";
 enum { IN_PLACE_TEXTS = sizeof in_place_texts / sizeof *in_place_texts };
 
 static const char *const refusal_texts[] = {
@@ -334,8 +328,6 @@ const char *render_template(enum note_kind kind, uint32_t n)
 {
     const char *text = NULL;
 
-    if (kind == NOTE_ALERT && n == ALERT_ID_COUNT)
-        return in_place_promotion_failed;
     if (kind == NOTE_ALERT)
         return n < ALERT_ID_COUNT ? alert_texts[n] : NULL;
     if (n >= FIRST_IN_PLACE_TEXT + IN_PLACE_TEXTS)
@@ -353,9 +345,7 @@ const char *render_template(enum note_kind kind, uint32_t n)
 
 void render_message(struct text *t, const struct spec *spec, const struct note *note)
 {
-    if (note->kind == NOTE_ALERT && note->id == ALERT_PROMOTION_FAILED && spec->in_place)
-        add_filled(t, spec, note, in_place_promotion_failed);
-    else if (note->kind == NOTE_ALERT)
+    if (note->kind == NOTE_ALERT)
         add_filled(t, spec, note, note->id < ALERT_ID_COUNT ? alert_texts[note->id] : "");
     else if (note->kind == NOTE_EVENT)
         add_filled(t, spec, note, event_text(spec, note));
@@ -442,19 +432,15 @@ void render_condition(struct text *t, const struct spec *spec, enum phase phase)
         [PHASE_SUCCEEDED] = "Canary analysis completed successfully, promotion finished.",
         [PHASE_FAILED] = "Canary analysis failed, %K scaled to zero.",
     };
-    static const char *const in_place[PHASE_COUNT] = {
-        [PHASE_PROMOTING] = "Canary analysis completed, replacing the old pods.",
-        [PHASE_FINALISING] = "Canary analysis completed, the old pods are replaced.",
-        [PHASE_FAILED] = "Canary analysis failed, old pods keep serving.",
-    };
     struct note none;
 
     if (phase == PHASE_WAITING && spec->calendar) {
         text_adds(t, "Waiting for a release window or for approval.");
         return;
     }
-    if (spec->in_place && (unsigned)phase < PHASE_COUNT && in_place[phase]) {
-        text_adds(t, in_place[phase]);
+    if (spec->in_place && (phase == PHASE_PROMOTING || phase == PHASE_FAILED)) {
+        text_adds(t, phase == PHASE_FAILED ? "Canary analysis failed, old pods keep serving."
+                                           : "Canary analysis completed, replacing the old pods.");
         return;
     }
     memset(&none, 0, sizeof none);

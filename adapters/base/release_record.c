@@ -106,14 +106,14 @@ const char *release_record_change(struct arena *arena, const cJSON *record)
     return copy;
 }
 
-bool release_record_add_wait(struct strbuf *out, const cJSON *record, bool in_place)
+bool release_record_add_wait(struct strbuf *out, const cJSON *record)
 {
     enum release_wait wait = (enum release_wait)release_record_waiting(record).what;
     const char *name = json_text(json_get(record, "waits"), "name");
 
     if (wait == FOR_NOTHING)
         return false;
-    strbuf_addf(out, "waits for %s", release_wait_text(wait, in_place));
+    strbuf_addf(out, "waits for %s", release_wait_text(wait));
     if (*name)
         strbuf_addf(out, " (%s)", name);
     if (*release_wait_advice(wait))

@@ -40,6 +40,6 @@ void release_record_add_change(struct strbuf *out, const cJSON *record);
 /* The same in an arena. NULL if the record names no release. */
 const char *release_record_change(struct arena *arena, const cJSON *record);
 /* Add "waits for an approval (approve): open the gate, or …". False if it waits for nothing. */
-bool release_record_add_wait(struct strbuf *out, const cJSON *record, bool in_place);
+bool release_record_add_wait(struct strbuf *out, const cJSON *record);
 
 #endif

@@ -418,10 +418,7 @@ static void hear_event(struct explaining *e, const struct note *n, ms_t at_ms)
         add_metric(e, n->index, tellings[n->id].telling == TELLS_LOW, n->x, n->bound, false, at_ms);
         break;
     case TELLS_METRIC:
-        if (n->id == EVENT_M_JUDGED && e->spec && e->spec->in_place)
-            add_other(e, n, "was judged worse than the old version's", at_ms);
-        else
-            add_other(e, n, tellings[n->id].words, at_ms);
+        add_other(e, n, tellings[n->id].words, at_ms);
         break;
     case TELLS_HOOK:
         add_hook(e, n, at_ms);

@@ -68,7 +68,7 @@ static bool compare_entries(struct git *g, struct git_release *r)
     bool ok = after != NULL;
 
     if (ok && !json_str(before, "sha"))
-        r->refusal = "the path was missing when the promoted version was released";
+        r->refusal = "the path was missing when the primary's version was released";
     else if (ok && json_equal(before, after))
         r->refusal = GIT_SAME;
     json_free(before);

@@ -42,6 +42,6 @@ bool git_is_within(const char *file, const char *path);
 /* The message of the commit that reverts. */
 cJSON *git_message(const struct git_revert *revert);
 
-#define GIT_SAME "the commits since the promoted version leave the path as it was"
+#define GIT_SAME "the commits since the primary's version leave the path as it was"
 
 #endif

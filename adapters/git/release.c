@@ -147,9 +147,9 @@ static bool find_between(struct git *g, const struct history *h, size_t after, s
     if (promoted == NULL)
         return false;
     if (strcmp(promoted, released) == 0)
-        return refuse(g, r, "did not change between the promoted version and this release");
+        return refuse(g, r, "did not change between the primary's version and this release");
     if (*promoted == '\0')
-        return refuse(g, r, "is newer than the promoted version");
+        return refuse(g, r, "is newer than the primary's version");
     if (!narrow(g, h, r->path, released, &after, before) ||
         !narrow(g, h, r->path, promoted, &before, after))
         return false;
@@ -174,7 +174,7 @@ bool git_find_release(struct git *g, struct git_release *r)
     json_free(h.page);
     if (!ok || at_ms <= r->primary_ms)
         return ok && find_between(g, &h, after, h.count - 1, r);
-    r->refusal = h.next ? "the promoted version is more than 5,000 commits old"
-                        : "all commits are newer than the promoted version";
+    r->refusal = h.next ? "the primary's version is more than 5,000 commits old"
+                        : "all commits are newer than the primary's version";
     return true;
 }

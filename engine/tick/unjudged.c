@@ -85,8 +85,6 @@ static const char *blocker_text(const struct tick *t)
 
     if (has(t, F_UNCHECKED))
         return "its spec could not be run";
-    if (blocker == FOR_PRIMARY && t->s->in_place)
-        return "the old pods were not ready";
     if (blocker < sizeof texts / sizeof *texts && texts[blocker])
         return texts[blocker];
     return "earlier Events say what was missing";

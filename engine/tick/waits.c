@@ -39,7 +39,7 @@ static void tell_late(const struct tick *t, struct note *n)
     n->a = w->what;
     int64_t whole_seconds = (t->r->now_ms - w->since_ms) / 1000;
     n->x = (double)(whole_seconds * 1000);
-    n->text = release_wait_text((enum release_wait)w->what, t->s->in_place);
+    n->text = release_wait_text((enum release_wait)w->what);
     n->text_len = (uint32_t)strlen(n->text);
     n->subject = release_wait_advice((enum release_wait)w->what);
 }

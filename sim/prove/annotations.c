@@ -230,8 +230,7 @@ void claim_quick_revert(struct claiming *c)
               "a version that the primary does not run can be remembered as promoted") &&
         never(c, (struct question){.move.need = MOVE_REVERTING | MOVE_STARTED},
               "a revert to a recent version can be analysed again"))
-        claim_say(c, "a revert skips the analysis, and only to a version that the %s has run",
-                  c->spec->in_place ? "Deployment" : "primary");
+        claim_say(c, "a revert skips the analysis, and only to a version that the primary has run");
 }
 
 void claim_window(struct claiming *c)

@@ -291,10 +291,6 @@ const char *prove_rule_holds(const struct prove_rule *r, const struct spec *spec
     if (spec->in_place && r->is_broken == sets_clock_back)
         return "once checks have begun, only a complete one sets back the time that users have "
                "gone without one";
-    if (spec->in_place && r->is_broken == fails_what_serves)
-        return "once a healthy version is marked as stable, its release only goes forward";
-    if (spec->in_place && r->is_broken == loses_track_of_primary)
-        return "a revert repairs a Deployment whose promotion has failed";
     return r->holds;
 }
 

@@ -93,23 +93,7 @@ START_TEST(combined_events_are_read_like_others)
 }
 END_TEST
 
-START_TEST(no_event_in_place_speaks_of_a_primary)
-{
-    const bool needs_routes = _i == EVENT_ADV_PW || _i == EVENT_HELD_ON_CANARY;
-    const struct note note = {.kind = NOTE_EVENT, .id = (uint8_t)_i, .text = "", .subject = ""};
-    struct spec in_place = spec;
-    char message[512];
-    struct text t;
-
-    in_place.in_place = true;
-    text_init(&t, message, sizeof message);
-    render_message(&t, &in_place, &note);
-    ck_assert_msg(needs_routes || strstr(message, "rimary") == NULL, "%s", message);
-}
-END_TEST
-
 static const struct test tests[] = {
-    TEST_TIMES(no_event_in_place_speaks_of_a_primary, EVENT_COUNT),
     TEST_TIMES(every_event_is_read_back, EVENT_COUNT),
     TEST(a_text_of_nobody_is_an_error_in_its_own_words),
     TEST(combined_events_are_read_like_others),

@@ -98,7 +98,7 @@ static const struct {
     {"fixed during the release", BAD "at 250; put " APP "3", NULL, 0, "has changed since"},
     {"a fix written before, and merged during it", BAD "put " APP "3", "@^..", 250, "has changed since"},
     {"started outside Git", "at 150; put " PAY "2", NULL, 0, "did not change between"},
-    {"nothing since the promoted version", "", NULL, 0, "did not change between"},
+    {"nothing since the primary's version", "", NULL, 0, "did not change between"},
     {"reverted before the release", BAD "git revert --no-edit @", NULL, 0, "as it was"},
     {"reverted, with others between", BAD "put " PAY "2; put " APP "1", NULL, 0, "as it was"},
 };
@@ -140,7 +140,7 @@ START_TEST(a_folder_that_has_moved_is_not_deleted)
 {
     begin(providers[_i], "at 150; git mv apps services; git commit -qm move");
     ck_assert_str_eq(request(&git, "services", "Revert"),
-                     "services is newer than the promoted version");
+                     "services is newer than the primary's version");
     end();
 }
 END_TEST

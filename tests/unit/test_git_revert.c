@@ -234,7 +234,7 @@ START_TEST(a_release_that_git_did_not_start_reverts_nothing)
     w.metric = 50;
     opworld_patch(&w, "/api/v1/namespaces/test/configmaps/settings", "{\"data\":{\"a\":\"new\"}}");
     opworld_run_for(&w, 90000);
-    assert_no_request("did not change between the promoted version and this release");
+    assert_no_request("did not change between the primary's version and this release");
     end();
 }
 END_TEST
@@ -270,7 +270,7 @@ START_TEST(a_release_whose_beginning_is_unknown_reverts_nothing)
     opworld_run_for(&w, 15000);
     store_as_0_4_1("{\\\"v\\\":1,\\\"memory\\\":0}");
     opworld_run_for(&w, 90000);
-    assert_no_request("it is not known when the promoted version was released");
+    assert_no_request("it is not known when the primary's version was released");
     end();
 }
 END_TEST
@@ -292,7 +292,7 @@ START_TEST(a_pending_revert_of_0_4_1_is_closed_with_a_reason)
     free(state);
     host.refuses = host.calls = 0;
     opworld_run_for(&w, 60000);
-    assert_no_request("it is not known when the promoted version was released");
+    assert_no_request("it is not known when the primary's version was released");
     ck_assert_int_eq(host.calls, 0);
     deploy("3");
     w.metric = 100;

@@ -8,7 +8,6 @@
 #include "adapters/base/last_check.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/release_record.h"
-#include "adapters/manifest/in_place.h"
 #include "tools/client/rollout_find.h"
 #include "adapters/kube/client.h"
 #include "tools/client/record_advice.h"
@@ -31,9 +30,8 @@ static void read_record(struct arena *arena, const cJSON *canary, const char **r
     struct strbuf wait = STRBUF_INIT;
 
     *ret_change = release_record_change(arena, record);
-    *ret_wait = release_record_add_wait(&wait, record, canary_asks_in_place(canary))
-                    ? arena_strdup(arena, strbuf_str(&wait))
-                    : NULL;
+    *ret_wait =
+        release_record_add_wait(&wait, record) ? arena_strdup(arena, strbuf_str(&wait)) : NULL;
     strbuf_release(&wait);
     json_free(record);
 }

@@ -27,10 +27,10 @@ static struct holder by_last_check(const struct outlook *o)
 /* "it waits for its group (pay.shop)". Waits without words of their own get these. */
 static struct holder in_plain_words(const struct outlook *o, enum holder_kind kind)
 {
-    const char *what =
-        release_wait_text((enum release_wait)o->waiting.what, o->canary.spec.in_place);
-    const char *name = wait_name(o);
+    const char *what = release_wait_text((enum release_wait)o->waiting.what), *name = wait_name(o);
 
+    if (o->canary.spec.in_place && o->waiting.what == FOR_PRIMARY)
+        what = "the pods of the promoted version";
     return (struct holder){.kind = kind,
                            .sentence =
                                *name ? arena_printf(o->arena, "it waits for %s (%s)", what, name)

@@ -71,7 +71,7 @@ static const char *request_revert(struct op_tick *t, struct git *g, const cJSON 
     bool opened;
 
     if (r.primary_ms <= 0 || r.began_ms < r.primary_ms)
-        return NO_REVERT "it is not known when the promoted version was released";
+        return NO_REVERT "it is not known when the primary's version was released";
     if (!open_repository(t, g) || !git_find_release(g, &r))
         return NULL;
     if (r.refusal)

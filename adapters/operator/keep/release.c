@@ -331,7 +331,7 @@ static void replace(cJSON *object, const char *name, cJSON *value)
     build_set(object, name, value);
 }
 
-static cJSON *message_of(const cJSON *status, const cJSON *record, const cJSON *state)
+static cJSON *message_of(const cJSON *record, const cJSON *state)
 {
     struct strbuf text = STRBUF_INIT;
     char *json = json_print(record), *state_json = state ? json_print(state) : NULL;
@@ -343,7 +343,7 @@ static cJSON *message_of(const cJSON *status, const cJSON *record, const cJSON *
         strbuf_adds(&text, "The Canary");
     if (json_get(record, "waits")) {
         strbuf_addc(&text, ' ');
-        (void)release_record_add_wait(&text, record, condition_find(status, IN_PLACE_TYPE) != NULL);
+        (void)release_record_add_wait(&text, record);
     }
     if (state_json)
         strbuf_addf(&text, "\n%s", state_json);
@@ -372,7 +372,7 @@ static void put_condition(cJSON *status, const struct status *now, const cJSON *
               build_str(now->stage != RELEASE_UNKNOWN
                             ? release_stage_name((enum release_stage)now->stage)
                             : phase_name((enum phase)now->phase)));
-    build_set(c, "message", message_of(status, record, state));
+    build_set(c, "message", message_of(record, state));
     build_set(c, "lastUpdateTime", build_copy(json_get(status, "lastTransitionTime")));
 }
 
@@ -464,8 +464,7 @@ static void drop_state(cJSON *status)
     cJSON *state = release_record_state(status), *record = release_record_parse(status);
 
     if (state)
-        build_set(condition_find(status, RELEASE_TYPE), "message",
-                  message_of(status, record, NULL));
+        build_set(condition_find(status, RELEASE_TYPE), "message", message_of(record, NULL));
     json_free(record);
     json_free(state);
 }
