@@ -12,6 +12,8 @@
 
 /* Half of them in a cache so large that, were all of it read in turn, none would be found again. */
 #define TREES_HALF_FROM (2 * TREES_MAX)
+/* Freed trees leave holes between the texts of a large cache, so their pages stay in use. */
+#define TREES_QUARTER_FROM (16 * TREES_MAX)
 
 /* Of a longer text its beginning says what texts of this kind have in common. */
 #define SAMPLE_MAX 4096u
@@ -256,6 +258,8 @@ static void cool_oldest(struct kube_cache *c)
 {
     size_t max = c->count < TREES_HALF_FROM ? TREES_MAX : TREES_MAX / 2;
 
+    if (c->count >= TREES_QUARTER_FROM)
+        max = TREES_MAX / 4;
     while (c->tree_count > max && item_cool(c, c->oldest->item))
         ;
 }
