@@ -146,6 +146,17 @@ START_TEST(a_crash_that_is_over_when_the_last_webhook_ends_is_not_promoted)
 }
 END_TEST
 
+/* With the copy, the tick that would promote begins at 8m, and asks this webhook first. */
+START_TEST(a_crash_during_the_last_rollback_webhook_is_not_promoted)
+{
+    play(ways[_i],
+         "threshold: 1, webhooks: [{name: back, type: rollback, url: 'http://back/', timeout: 9s}]",
+         "hooks: {back: {status: 403, takes: 5s}}\n"
+         "timeline: [{at: 270s, deploy: v2}, {at: 8m2s, pods: {canary: crash}}]\n"
+         "expect: {phase: Failed, promoted: v1}");
+}
+END_TEST
+
 START_TEST(a_clean_exit_during_the_last_webhook_is_promoted)
 {
     play_at_gate(ways[_i], "40s", "exit", "phase: Succeeded, promoted: v2");
@@ -161,6 +172,7 @@ static const struct test tests[] = {
     TEST(a_pod_that_gets_ready_after_the_list_is_labelled_right_after_the_tick),
     TEST_EACH(a_crash_during_the_last_webhook_is_not_promoted, ways),
     TEST_EACH(a_crash_that_is_over_when_the_last_webhook_ends_is_not_promoted, ways),
+    TEST_TIMES(a_crash_during_the_last_rollback_webhook_is_not_promoted, 2),
     TEST_EACH(a_clean_exit_during_the_last_webhook_is_promoted, ways),
 };
 

@@ -207,7 +207,7 @@ void answer_crashes(struct op_tick *t, const struct workload_readiness *readines
         seen_of(t)->ready_ms = 0;
 }
 
-/* ---- during the last webhooks ---- */
+/* ---- during the last check ---- */
 
 static bool has_taken_all_steps(const struct op_tick *t, const struct status *s)
 {

@@ -110,13 +110,16 @@ static void repeat_answer(struct op_tick *t, const struct answer *answer, struct
         *step = *again;
 }
 
-/* Obey a person's command before the next step, if the step can be repeated later. So an abort
- * comes before the promotion, and a gate that hangs delays nobody. */
+/*
+ * Obey a person's command before the next step, if the step can be repeated later. So an abort
+ * comes before the promotion, and a gate that hangs delays nobody. A crash comes before it too.
+ */
 static void perform_or_give_way(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     const struct rollout *r = t->job->rollout;
 
-    if (command_waiting(t->job) && rollout_yields(r)) {
+    if (rollout_yields(r) &&
+        (command_waiting(t->job) || (ask->kind == ASK_PROMOTE && check_must_be_repeated(t)))) {
         memset(answer, 0, sizeof(*answer));
         answer->id = ask->id;
         answer->outcome = OUTCOME_GIVEN_UP;
