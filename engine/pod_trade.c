@@ -120,8 +120,7 @@ struct pod_budget pod_split_update(const struct split *s, struct pod_split has, 
         return (struct pod_budget){0};
     if (s->mode != SPLIT_NO_SURGE || idle <= 0)
         return keep_a_pod(&s->pods, has.primary);
-    /* Pods that do not serve have used up maxUnavailable. They go, and the update gets their room.
-     */
+    /* Idle pods have used up maxUnavailable. They go, and the update gets their room. */
     return (struct pod_budget){.surge = idle, .unavailable = most(least(left, has.primary - 1), 0)};
 }
 

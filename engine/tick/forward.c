@@ -48,9 +48,9 @@ void keep_promotion_due(struct tick *t)
         memory(t)->promotion_due = true;
 }
 
-void keep_carrying_until_stored(struct tick *t, bool carried)
+void keep_stand_in_until_stored(struct tick *t, bool stood_in)
 {
-    if (carried && goes_only_forward(t))
+    if (stood_in && goes_only_forward(t))
         memory(t)->stands_in = true;
 }
 

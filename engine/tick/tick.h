@@ -279,7 +279,7 @@ bool primary_has_taken_over(const struct tick *t);
 /* Remember that the promotion was due, so that this tick's saves cannot hide a possible copy. */
 void keep_promotion_due(struct tick *t);
 /* The open save drops the flag. Keep it until it succeeds, as the next process would. */
-void keep_carrying_until_stored(struct tick *t, bool carried);
+void keep_stand_in_until_stored(struct tick *t, bool stood_in);
 void keep_due_until_stored(struct tick *t, bool was_due);
 /* Must a restart wait, because the primary's version and pods are unknown? */
 bool restart_waits_for_primary(const struct tick *t);

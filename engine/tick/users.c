@@ -75,23 +75,23 @@ static bool users_moved_in_promotion(struct tick *t)
 static void prepare_evacuated(struct tick *t, bool fails_check)
 {
     const struct status *st = &t->r->status;
-    bool carried = memory(t)->stands_in;
+    bool stood_in = memory(t)->stands_in;
     /* A watch that has lost its users without a verdict begins at the first iteration. */
-    bool keeps_count = st->iterations > 0 && (fails_check || carried || !is_watching(t));
+    bool keeps_count = st->iterations > 0 && (fails_check || stood_in || !is_watching(t));
 
     memory(t)->stands_in = false;
     if (has(t, F_PROMOTING | F_FINALISING)) {
         prepare_weight(t, 0);
         return;
     }
-    if (fails_check || carried) /* after an eviction the deadline runs on */
+    if (fails_check || stood_in) /* after an eviction the deadline runs on */
         reset_unjudged(t);
     if (fails_check)
         fail_watch(t);
     prepare_sync(t, PHASE_PROGRESSING, 0, st->failed_checks + fails_check,
                  keeps_count ? st->iterations : 0)
         ->revision = REVISION_APPLIED;
-    keep_carrying_until_stored(t, carried);
+    keep_stand_in_until_stored(t, stood_in);
 }
 
 /* Losing all pods during the analysis fails a check, unless the version is not to blame. */
@@ -167,7 +167,7 @@ static bool primary_has_relieved_canary(const struct tick *t)
 static flow_t accept_routes(struct tick *t)
 {
     struct rollout *r = t->r;
-    const bool carried = memory(t)->stands_in;
+    const bool stood_in = memory(t)->stands_in;
 
     RESUMABLE(t) {
         if (r->canary == r->status.canary_weight)
@@ -175,7 +175,7 @@ static flow_t accept_routes(struct tick *t)
         memory(t)->stands_in = false;
         if (!primary_has_relieved_canary(t)) {
             prepare_weight(t, r->canary);
-            keep_carrying_until_stored(t, carried);
+            keep_stand_in_until_stored(t, stood_in);
         } else {
             CALL(stop_canary(t));
             prepare_weight(t, 0)->memory.primary_lost = false;

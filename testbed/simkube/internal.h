@@ -335,7 +335,7 @@ void sk_findings_sort(struct sk_findings *f);
 /* Fields the server sets when an object is created: cluster addresses, phases. */
 void sk_prepare_create(struct simkube *k, const struct sk_kind *kind, cJSON *tree);
 
-/* ---- admission (wrap_up.c) ---- */
+/* ---- admission (guard.c) ---- */
 
 /* Correct `tree` before it is stored. `manager` may be NULL, and `old` is NULL for a new object. */
 void sk_admit(const struct simkube *k, const struct sk_kind *kind, const char *manager,
