@@ -200,6 +200,8 @@ void others_meet(struct job *j);
 void others_set_patience(const struct op_tick *t);
 /* Call this after a tick, because other members may now have something to do. */
 void others_update(struct job *j);
+/* Between two ticks at rest: partners must not be promoted without a version that is pushed. */
+void others_hear_of_push(struct op_tick *t);
 /* Schedule the Canaries that the fleet has called. */
 void others_queue_called(struct controller *o);
 /* Run the tick for which the fleet has called this Canary. */

@@ -9,6 +9,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/manifest/group.h"
 #include "adapters/operator/loop/loop.h"
+#include "engine/facts.h"
 
 #define LOAD_AGAIN_MS 5000
 #define MEET_MS 1000 /* a member's first tick waits this long for the others to be loaded */
@@ -261,6 +262,21 @@ void others_update(struct job *j)
     if (m->turn == TURN_QUEUED)
         take_stuck_turns(j->op);
     others_queue_called(j->op);
+}
+
+/* Without a partner under way, the next regular tick looks, so that a whole push has arrived. */
+void others_hear_of_push(struct op_tick *t)
+{
+    const struct fleet_member *self = t->job->ask->member;
+
+    if (self == NULL || self->group == NULL || !phase_is_at_rest(self->rollout->stored.phase))
+        return;
+    for (const struct fleet_member *m = self->group->first; m != NULL; m = m->next) {
+        if (m->known && (phase_facts[m->rollout->stored.phase] & F_ANALYSING)) {
+            group_saw_target(t);
+            return;
+        }
+    }
 }
 
 void others_meet(struct job *j)

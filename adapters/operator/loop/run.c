@@ -91,6 +91,8 @@ static bool run_once(struct op_tick *t, enum tick_kind kind)
     t->kind = kind;
     if (kind == TICK_MEND || kind == TICK_REACT) {
         mend_tick(t);
+        if (kind == TICK_REACT && !tick_is_orphan(t))
+            others_hear_of_push(t);
         return false;
     }
     if (cannot_check(t)) {
