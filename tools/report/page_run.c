@@ -63,7 +63,7 @@ static void add_headline(struct page *p)
         drawing_add_duration_text(&text, sqlite3_column_double(st, 1));
         if (strcmp(mood, "bad") == 0 && back && sqlite3_column_type(st, 3) != SQLITE_NULL) {
             strbuf_adds(&text, ", at ");
-            share_add_words(&p->d, &text, sqlite3_column_int(st, 3), INFINITY);
+            share_add_words(&p->d, &text, sqlite3_column_int(st, 3), (double)INFINITY);
         }
     } else {
         strbuf_adds(&text, "No rollout in this run");
@@ -208,7 +208,7 @@ static void add_pod_facts(struct page *p, struct strbuf *out, int weight_max)
                "(run) LEFT JOIN s ON weight = canary_weight WHERE run = ?1 AND canary = ?2 AND "
                "rollout = " LAST_ROLLOUT);
 
-    share_add_words(&p->d, &text, weight_max, INFINITY);
+    share_add_words(&p->d, &text, weight_max, (double)INFINITY);
     page_fact(out, "highest share", strbuf_str(&text));
     if (drawing_next(&p->d, st))
         add_fact_time(out, "equal to all traffic for", st, 0);
