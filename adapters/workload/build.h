@@ -52,6 +52,8 @@ cJSON *filter_strip(const cJSON *map);
 cJSON *primary_labels(const struct workload *p, const cJSON *map);
 
 /* ---- configs.c ---- */
+/* The member of `map` for this primary's copy of `key` ("configmap/NAME"), or NULL. */
+const cJSON *config_copy_in(const cJSON *map, const char *key, const char *primary);
 /* {"configmap/name": checksum} of what the pod spec refers to and tracking covers. */
 int configs_find(struct workload *p, const cJSON *pod_spec, cJSON **ret_refs);
 /* This Canary, then the other owners of `live`, which are no longer in control. */

@@ -124,34 +124,6 @@ static void visit_configs(cJSON *pod_spec, on_config *f, void *ctx)
     visit_containers(json_get(pod_spec, "initContainers"), f, ctx);
 }
 
-struct mount_search {
-    const cJSON *before, *now;
-    bool has_changed;
-};
-
-static void compare_mounted(void *ctx, bool secret, cJSON *holder, const char *member)
-{
-    struct mount_search *search = ctx;
-    char *mounted = build_join(secret ? "secret/" : "configmap/", json_text(holder, member));
-
-    for (const cJSON *c = build_members(search->now); c != NULL; c = c->next) {
-        char *copy = build_join(c->string, "-primary");
-
-        if (strcmp(mounted, copy) == 0 || strcmp(mounted, c->string) == 0)
-            search->has_changed |= !json_equal(c, json_get(search->before, c->string));
-        free(copy);
-    }
-    free(mounted);
-}
-
-bool workload_mounts_changed(const cJSON *primary, const cJSON *before, const cJSON *now)
-{
-    struct mount_search search = {before, now, false};
-
-    visit_volumes(json_at(primary, "spec", "template", "spec", NULL), compare_mounted, &search);
-    return search.has_changed;
-}
-
 /* ---- finding ---- */
 
 struct finding {
@@ -257,6 +229,32 @@ cJSON *configs_named(const cJSON *pod_spec)
 }
 
 /* ---- copies ---- */
+
+/* A copy is called NAME-primary, or NAME.TARGET-primary if it is not shared. */
+const cJSON *config_copy_in(const cJSON *map, const char *key, const char *primary)
+{
+    char *shared = build_join(key, "-primary"), *own = build_text("%s.%s", key, primary);
+    const cJSON *member = json_get(map, json_get(map, own) ? own : shared);
+
+    free(shared);
+    free(own);
+    return member;
+}
+
+bool workload_mounts_changed(const cJSON *primary, const cJSON *before, const cJSON *now)
+{
+    const char *name = json_text(json_get(primary, "metadata"), "name");
+    cJSON *mounted = build_object(NULL);
+    bool has_changed = false;
+
+    visit_volumes(json_at(primary, "spec", "template", "spec", NULL), note_name, mounted);
+    for (const cJSON *c = build_members(now); c != NULL; c = c->next) {
+        if (config_copy_in(mounted, c->string, name) || json_get(mounted, c->string))
+            has_changed |= !json_equal(c, json_get(before, c->string));
+    }
+    json_free(mounted);
+    return has_changed;
+}
 
 cJSON *owners_of_copy(struct workload *p, const cJSON *live)
 {

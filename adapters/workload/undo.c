@@ -1,19 +1,6 @@
 #include "adapters/workload/undo.h"
 
-#include <stdlib.h>
-
 #include "adapters/workload/build.h"
-
-/* A copy is called NAME-primary, or NAME.TARGET-primary if it is not shared. */
-static const cJSON *checksum_of_copy(const struct workload *p, const cJSON *copies, const char *key)
-{
-    char *shared = build_join(key, "-primary"), *own = build_text("%s.%s", key, p->primary);
-    const cJSON *checksum = json_get(copies, json_get(copies, own) ? own : shared);
-
-    free(shared);
-    free(own);
-    return checksum;
-}
 
 bool copies_differ(const struct workload_request *q, const cJSON *primary, const cJSON *configs)
 {
@@ -27,7 +14,7 @@ bool copies_differ(const struct workload_request *q, const cJSON *primary, const
     workload_open(&p, q, &unused);
     (void)configs_find(&p, json_at(primary, "spec", "template", "spec", NULL), &copies);
     for (const cJSON *c = copies ? build_members(configs) : NULL; c != NULL; c = c->next)
-        differ |= !json_equal(c, checksum_of_copy(&p, copies, c->string));
+        differ |= !json_equal(c, config_copy_in(copies, c->string, p.primary));
     json_free(copies);
     (void)workload_close(&p);
     plan_release(&unused);
