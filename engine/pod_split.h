@@ -93,7 +93,7 @@ bool spec_step_waits_for_pods(const struct spec *s, int32_t from, int32_t to);
 int64_t pod_split_ahead(const struct split *s);
 /* The budget of the primary's update; all zero = the Deployment's own. `has.canary` are ready. */
 struct pod_budget pod_split_update(const struct split *s, struct pod_split has, bool is_worker);
-/* A larger one if the canary is outdated, because the primary grows only after its update. */
+/* A larger budget if the canary is outdated, because the primary grows only after its update. */
 struct pod_budget pod_split_hurry(const struct split *s, const struct split_now *now);
 /* The replicas of both sides after the next move. Not for SPLIT_AUTOSCALED. */
 struct pod_split pod_split_next(const struct split *s, const struct split_now *now);

@@ -33,7 +33,6 @@ static bool has_services(const struct call *c)
 
 /* ---- metadata ---- */
 
-/* The controller of an object, or NULL. */
 static bool has_canary_owner(const cJSON *object)
 {
     return strcmp(json_text(controller_of(object), "kind"), "Canary") == 0;

@@ -109,8 +109,7 @@ static cJSON *rolling_update_with(struct pod_budget budget)
                         build_int(budget.unavailable), NULL);
 }
 
-/* The primary may have a budget of its own until its update is over. NULL = it keeps what it has.
- */
+/* The primary may have a budget of its own until its update is over. NULL = no change. */
 static cJSON *next_rolling_update(const struct sides *s)
 {
     const bool is_over = s->notes.promotion == PROMOTION_UPDATED ||

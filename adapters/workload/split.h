@@ -19,7 +19,7 @@
 struct split split_of_primary(const cJSON *canary, const cJSON *primary);
 /* The replicas that the primary would have without a release. */
 int64_t split_whole_replicas(const cJSON *canary, const cJSON *primary);
-/* Does it need new pods although none is starting? That is how a full quota looks. */
+/* Does the primary need new pods although none is starting? A full quota looks like that. */
 bool split_primary_lacks_room(const cJSON *primary);
 /* 0, or -Exxx with a text. */
 int split_read(const struct workload_request *q, struct split *ret_split, struct strbuf *reterr);

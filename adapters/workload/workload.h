@@ -152,7 +152,7 @@ bool workload_runs_same_images(const struct workload_request *q);
  */
 int workload_configs(const struct workload_request *q, cJSON **ret_configs,
                      struct strbuf *reterr_text);
-/* Do two such values differ in a config that the primary's version mounts as a volume? */
+/* Has a config that the primary mounts changed? Both values are those of workload_configs(). */
 bool workload_mounts_changed(const cJSON *primary, const cJSON *before, const cJSON *now);
 
 /*

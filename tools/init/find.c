@@ -169,7 +169,7 @@ static enum mesh find_mesh(const struct app *app)
 
         if (!value && ns)
             value = mark(node_get(ns->root, "metadata"), marks[i].on_namespace);
-        if (value && !text_is(value, "false") && !text_is(value, FLUX_KEEPS))
+        if (value && !text_is(value, "false") && !text_is(value, "disabled"))
             return marks[i].mesh;
     }
     return MESH_NONE;
