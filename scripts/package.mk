@@ -1,4 +1,4 @@
-# Installing, and what a release is made of. docs/operations/install.md tells how to use each target.
+# Installing, and what a release is made of. docs/start/install.md tells how to use each target.
 
 # ---- make install, make uninstall ---------------------------------------------------------------------------
 DESTDIR ?=

@@ -1,5 +1,5 @@
 # A tag v1.2.3 becomes a release: packages, source, images for three architectures, charts, manifests, lists of contents, checksums.
-# Each step is a make target that a person can run, too (docs/operations/install.md). All that is published is signed.
+# Each step is a make target that a person can run, too (docs/start/install.md). All that is published is signed.
 # Every week the images of the last release are built again, for fixes in Debian's libraries: without one they are the same bytes.
 name: release
 on:

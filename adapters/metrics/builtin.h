@@ -43,7 +43,7 @@ const char *builtin_series(struct arena *arena, const struct spec *spec,
  * For judges: how many requests a side served in the window, and how many of them succeeded, out of
  * the parts of the rate's query; and both checks' queries of the primary. -ENOTSUP where the
  * provider does not tell the sides apart (Knative, APISIX). In place, the model has the hash of the
- * side. Source: docs/whatif/judges.md.
+ * side. Source: docs/reference/judges.md.
  */
 enum builtin_part { BUILTIN_RATE, BUILTIN_DURATION, BUILTIN_REQUESTS, BUILTIN_SUCCEEDED };
 int builtin_render_part(const struct builtin *b, enum builtin_part part, bool primary,

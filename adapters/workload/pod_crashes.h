@@ -1,6 +1,6 @@
 /*
  * adapters/workload/pod_crashes.h — which restarts speak against a new version.
- * docs/guides/restarts.md has the rules.
+ * docs/reference/restarts.md has the rules.
  */
 #ifndef COALMINE_WORKLOAD_POD_CRASHES_H
 #define COALMINE_WORKLOAD_POD_CRASHES_H

@@ -1,7 +1,7 @@
 # Every value of Flagger's chart is understood here, under its name: a values file written for Flagger can be given as it is.
 
 image:
-  # Not published yet: build the image and name your registry here (docs/operations/install.md).
+  # Not published yet: build the image and name your registry here (docs/start/install.md).
   repository: ghcr.io/coalmine-dev/coalmine
   # Empty = the version that this chart is made for.
   tag: ""
@@ -224,7 +224,7 @@ serviceMonitor:
   namespace: ""
   labels: {}
   honorLabels: false
-# Alerts for the Prometheus operator (docs/operations/metrics.md).
+# Alerts for the Prometheus operator (docs/operations/monitoring.md).
 prometheusRule:
   enabled: false
   namespace: ""

@@ -1,6 +1,6 @@
 # An image with coalmine and a shell, for jobs of a CI service: docker build -f docs/ci/Dockerfile -t coalmine .
 #   docker run --rm -v "$PWD/deploy:/deploy:ro" coalmine check /deploy
-# The image of a release has no shell, and `make image` builds it without docker (docs/operations/install.md).
+# The image of a release has no shell, and `make image` builds it without docker (docs/start/install.md).
 FROM debian:12-slim AS build
 RUN apt-get update && apt-get install -y --no-install-recommends make
 COPY . /src

@@ -5,7 +5,7 @@
  * Poisson arrivals the canary gets Poisson(rate * w * dt) (thinning theorem), out of a recorded
  * count N it gets Binomial(N, w). Each of them fails with probability errors(t) and takes a time
  * drawn from the latency distribution, both independent. Time is milliseconds since the tick that
- * finds the new revision. Sources: docs/whatif/models.md.
+ * finds the new revision. Sources: docs/reference/models.md.
  */
 #ifndef COALMINE_SIM_MODELS_MODELS_H
 #define COALMINE_SIM_MODELS_MODELS_H
@@ -28,7 +28,7 @@ struct model_histogram {
                                               what is left is longer than any bound */
 };
 
-/* Which requests a user may meet the new version with (docs/whatif/models.md, "Users"). */
+/* Which requests a user may meet the new version with (docs/reference/models.md, "Users"). */
 enum model_sticky {
     STICKY_NONE,   /* each request is sent by the weight */
     STICKY_CANARY, /* who met the canary stays there: its share of traffic grows */

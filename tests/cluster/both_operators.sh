@@ -10,7 +10,7 @@ bin=${BIN:-${XDG_CACHE_HOME:-$HOME/.cache}/coalmine/cluster}
 charts=$(cd "$cluster/flagger" && go list -m -f '{{.Dir}}' github.com/fluxcd/flagger)/charts
 export KUBECONFIG=$config REGISTRY=registry.example.com
 follow() { # HEADING [SED SCRIPT]
-    page_commands "$root/docs/operations/migrate.md" "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
+    page_commands "$root/docs/migrate/from-flagger.md" "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
     sed -i "${2-}" "$dir/commands"
     (cd "$dir" && ln -sfn "$root/charts" charts && bash -euo pipefail "$dir/commands") >"$dir/follow.log" 2>&1 || fail "'$1': $(tail -n 3 "$dir/follow.log")"
 }

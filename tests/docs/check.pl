@@ -92,8 +92,7 @@ for my $page (glob 'docs/checks/CM*.md') {
 # ---- figures
 my @pages = grep { $_ ne 'CHANGELOG.md' } pages();
 for my $file (@pages) {
-    next unless $file =~ m{^(README|docs/(design|tutorial|operations))};
-    next if $file eq 'docs/operations/limits.md'; # set, not measured
+    next unless $file =~ m{^(README|docs/(design|start|guides|migrate|operations))};
     # A paragraph with a measured figure names the command that measures it.
     for my $paragraph (split /\n\s*\n/, prose(slurp($file))) {
         next unless $paragraph =~ m{\b\d[\d,.]* ?(M|k)? ?(?:µs|ns\b|rows/s|ticks/s|/s\b|MiB\b|MB\b|GB\b|times faster)};

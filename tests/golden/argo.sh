@@ -2,7 +2,7 @@
 # Argo Rollouts: `check --argo`, `convert`, and what the other verbs say. Most cases are one edit of the example.
 set -u
 program=$(realpath "${BUILD:-build}")/coalmine
-example=$PWD/docs/operations/rollout.yaml
+example=$PWD/docs/migrate/rollout.yaml
 here=$PWD/tests/golden/argo
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Coalmine's part of docs/operations/from-argo.md, with the real operator and the simulated cluster.
+# Coalmine's part of docs/migrate/from-argo.md, with the real operator and the simulated cluster.
 set -u
 program=$(realpath "${BUILD:-build}")/coalmine
 work=$(mktemp -d)
@@ -19,7 +19,7 @@ await() { # PATH FILTER: until the filter is true; users must have ready pods al
 has_ready_pods() { [ "$(get "$apps/$(get "$service" .spec.selector.app)" '.status.readyReplicas > 0')" = true ]; }
 apps=apis/apps/v1/namespaces/prod/deployments service=api/v1/namespaces/prod/services/shop canaries=apis/flagger.app/v1beta1/namespaces/prod/canaries
 
-{ printf 'apiVersion: v1\nkind: Namespace\nmetadata: {name: prod}\n---\n'; "$program" convert docs/operations/rollout.yaml 2>/dev/null; } >"$work/all.yaml"
+{ printf 'apiVersion: v1\nkind: Namespace\nmetadata: {name: prod}\n---\n'; "$program" convert docs/migrate/rollout.yaml 2>/dev/null; } >"$work/all.yaml"
 awk -v dir="$work" 'BEGIN { RS = "---\n" } /kind: Canary/ { print >dir "/canary.yaml"; next } /kind: MetricTemplate/ { print >dir "/template.yaml"; next }
     { printf "---\n%s", $0 >dir "/app.yaml" }' "$work/all.yaml"
 "$program" cluster --port 0 --write-kubeconfig "$work/kube.yaml" --apply crds/canary.yaml --apply crds/metrictemplate.yaml --apply crds/alertprovider.yaml \

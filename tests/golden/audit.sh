@@ -6,7 +6,7 @@ work=$(mktemp -d) || exit 1
 crds=$PWD/crds cluster=''
 trap '[ -z "$cluster" ] || kill "$cluster"; wait; rm -rf "$work"' EXIT
 . tests/support/until.sh
-istio=$PWD/docs/whatif/istio.yaml rollout=$PWD/docs/operations/rollout.yaml
+istio=$PWD/docs/whatif/istio.yaml rollout=$PWD/docs/migrate/rollout.yaml
 cp "$istio" "$work/twin.yaml" && cp -r docs/whatif/shop "$work" && cd "$work" || exit 1
 failed=0
 fail() { echo "FAILED: $*"; failed=1; }

@@ -130,7 +130,7 @@ odd() { # KIND, more of its spec, more of its pods' spec, more of its port
 }
 odd StatefulSet && expect 3 'web is a StatefulSet; a Canary cannot' "$work/odd.yaml"
 odd DaemonSet && expect 3 'targetRef.kind: DaemonSet' "$work/odd.yaml"
-expect 3 'coalmine convert' ../../../docs/operations/rollout.yaml
+expect 3 'coalmine convert' ../../../docs/migrate/rollout.yaml
 odd Deployment 'paused: true,' && expect 1 'a paused Deployment starts no pods' "$work/odd.yaml"
 odd Deployment '' '' 'hostPort: 80,' && expect 0 'cannot share a node' "$work/odd.yaml"
 odd Deployment '' '' 'protocol: UDP,' && expect 1 'create a Service web for this UDP port first' "$work/odd.yaml"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The commands of docs/operations/migrate.md, "Back", with a Canary in every phase: those at rest are given to Flagger to install, and a
+# The commands of docs/migrate/from-flagger.md, "Back", with a Canary in every phase: those at rest are given to Flagger to install, and a
 # release that is under way keeps its phase, since Flagger would remove its pods and leave the route. Skipped without kubectl.
 set -u
 build=${BUILD:-build}
@@ -41,7 +41,7 @@ under_way=(Initializing Waiting Progressing WaitingPromotion Promoting Finalisin
 } >"$dir/out" 2>&1 || { cat "$dir/out"; exit 1; }
 
 . tests/support/page.sh
-page_commands docs/operations/migrate.md Back >"$dir/commands" || { echo "the page has no commands for the way back"; exit 1; }
+page_commands docs/migrate/from-flagger.md Back >"$dir/commands" || { echo "the page has no commands for the way back"; exit 1; }
 bash -euo pipefail "$dir/commands" >"$dir/said" 2>&1 || { echo "the page's commands fail:"; cat "$dir/said"; exit 1; }
 
 failed=0

@@ -61,7 +61,7 @@ release everywhere shop1 everywhere --set leaderElection=true
 release one-namespace shop3 "" --set namespace=shop3
 release one-elected shop4 shop4 --set namespace=shop4 --set leaderElection.enabled=true
 
-# Flagger's values may give names that its own release still has: the command of docs/operations/migrate.md installs beside it. A release of
+# Flagger's values may give names that its own release still has: the command of docs/migrate/from-flagger.md installs beside it. A release of
 # this chart stands for Flagger's.
 namespace flagger-system
 export KUBECONFIG=$dir/admin HELM_CACHE_HOME=$dir HELM_CONFIG_HOME=$dir HELM_DATA_HOME=$dir
@@ -69,8 +69,8 @@ printf 'fullnameOverride: flagger\nnameOverride: flagger\n' >"$dir/flagger.yaml"
 helm install flagger charts/coalmine -n flagger-system -f "$dir/flagger.yaml" >"$dir/err" 2>&1 || fail "a first release: $(tail -n 1 "$dir/err")"
 echo 'crd: {create: true}' >>"$dir/flagger.yaml"
 ln -s "$PWD/charts" "$dir/charts"
-sed -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}' docs/operations/migrate.md | grep '^helm upgrade ' >"$dir/command"
-grep -q . "$dir/command" || fail "docs/operations/migrate.md has no command"
+sed -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}' docs/migrate/from-flagger.md | grep '^helm upgrade ' >"$dir/command"
+grep -q . "$dir/command" || fail "docs/migrate/from-flagger.md has no command"
 if (cd "$dir" && REGISTRY=registry.example.com sh -e ./command) >"$dir/err" 2>&1 && k get deployment flagger coalmine -n flagger-system >/dev/null; then
     echo "ok - beside Flagger's release"
 else

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A real Prometheus scrapes a real operator while it takes one release to its end and rolls another back: every query of the dashboards and of
-# the alerts then has data, the alerts fire for what went wrong and for nothing else, and docs/operations/metrics.md lists every series.
+# the alerts then has data, the alerts fire for what went wrong and for nothing else, and docs/operations/monitoring.md lists every series.
 #   HOLD=1   goes on until it is interrupted, to try queries by hand
 # shellcheck disable=SC2016,SC2317 # queries have dollars; until_true and trap call functions
 set -u
@@ -137,7 +137,7 @@ firing=$(jq -r '[.data.groups[].rules[].alerts[] | select(.state == "firing") | 
 ok "the alerts fire for the release that failed, and for nothing else"
 
 # ---- the page ---------------------------------------------------------------------------------------------------------
-page=docs/operations/metrics.md
+page=docs/operations/monitoring.md
 curl -sf --noproxy '*' "http://$operator/metrics" | sed -n 's/^# TYPE \([a-z_]*\) .*/\1/p' | sort >"$dir/series"
 grep -oE '`(flagger|coalmine|process)_[a-z_]+`' $page | tr -d '`' | sort -u >"$dir/listed"
 [ -z "$(comm -3 "$dir/series" "$dir/listed")" ] || fail "$page and /metrics differ (left: not on the page): $(comm -3 "$dir/series" "$dir/listed")"

@@ -69,7 +69,7 @@ END_TEST
 
 static const struct {
     double ratio, w;
-    int median; /* total errors until detection, user-facing table of docs/whatif/judges.md */
+    int median; /* total errors until detection, user-facing table of docs/reference/judges.md */
 } detections[] = {{2, 0.1, 189}, {5, 0.1, 29}, {10, 0.05, 19}, {5, 0.5, 28}};
 START_TEST(anytime_test_finds_a_difference_in_time)
 {

@@ -1,6 +1,6 @@
 /*
  * tools/argo/convert.h — each Rollout as a Deployment, a Canary and its MetricTemplates.
- * Whatever the Canary does differently is named, with its line (docs/operations/from-argo.md).
+ * Whatever the Canary does differently is named, with its line (docs/migrate/from-argo.md).
  */
 #ifndef COALMINE_ARGO_CONVERT_H
 #define COALMINE_ARGO_CONVERT_H

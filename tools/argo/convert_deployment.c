@@ -3,7 +3,7 @@
 #include "adapters/manifest/pod_total.h"
 #include "engine/pod_split.h"
 
-#define MOVE_HINT "follow the steps of docs/operations/from-argo.md, and do not apply all at once"
+#define MOVE_HINT "follow the steps of docs/migrate/from-argo.md, and do not apply all at once"
 
 static cJSON *to_json(const struct node *n)
 {

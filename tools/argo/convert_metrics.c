@@ -236,7 +236,7 @@ static bool can_be_asked(struct converting *v, const struct argo_metric *m)
         !argo_get(m->settings, "rangeQuery") && !argo_get(m->settings, "formula"))
         return true;
     convert_tell(v, LOST, m->at,
-                 is_test ? "run the test as a webhook (docs/operations/load-tests.md)"
+                 is_test ? "run the test as a webhook (docs/reference/load-tester.md)"
                          : "write its MetricTemplate by hand (docs/reference/metric-sources.md)",
                  "metric %.60s is left out: %s", m->name,
                  is_test ? "a metric of a Canary is a number from a metrics server"

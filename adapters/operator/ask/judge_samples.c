@@ -1,5 +1,5 @@
 /*
- * Gets the data that judges need: counts or samples of both sides (docs/whatif/judges.md). The
+ * Gets the data that judges need: counts or samples of both sides (docs/reference/judges.md). The
  * simulator gives its judges the same (sim/world.c). If some data is unavailable, the check fails,
  * because a judge without data would pass for ever.
  */

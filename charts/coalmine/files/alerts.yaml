@@ -1,5 +1,5 @@
 # Alerts for Prometheus. The chart makes a PrometheusRule of them (prometheusRule.enabled); without the Prometheus operator, name this file
-# under rule_files. What each means and what to do: docs/operations/metrics.md
+# under rule_files. What each means and what to do: docs/operations/monitoring.md
 groups:
 - name: coalmine
   rules:

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The move of docs/operations/from-argo.md and the way back, by the page's own commands, beside the real controller of Argo Rollouts.
+# The move of docs/migrate/from-argo.md and the way back, by the page's own commands, beside the real controller of Argo Rollouts.
 # No Service may ever have fewer ready endpoints than before. The autoscalers get no metrics, so they repair nothing.
 # ARGO_ROLLOUTS is the path of the controller, and ARGO_ROLLOUTS_CRDS the folder of its CRDs (manifests/crds of its source).
 if [ ! -x "${ARGO_ROLLOUTS:-}" ] || [ ! -d "${ARGO_ROLLOUTS_CRDS:-}" ]; then
@@ -8,7 +8,7 @@ if [ ! -x "${ARGO_ROLLOUTS:-}" ] || [ ! -d "${ARGO_ROLLOUTS_CRDS:-}" ]; then
 fi
 # shellcheck source=../drive.sh
 . "$(dirname "$0")/../drive.sh"
-page=$root/docs/operations/from-argo.md
+page=$root/docs/migrate/from-argo.md
 export KUBECONFIG=$config
 
 # ---- one application; each has its own name in place of `shop`, and its own folder
@@ -87,7 +87,7 @@ pids+=($!)
 rights from-argo --set 'providers={kubernetes,nginx}'
 operator operator
 
-(there_and_back nginx "$root/docs/operations/rollout.yaml" 4) &
+(there_and_back nginx "$root/docs/migrate/rollout.yaml" 4) &
 plays=($!)
 for file in "$cluster"/from-argo/*.yaml; do
     (there_and_back "$(basename "$file" .yaml)" "$file" 6) &

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# From the real Flagger 1.44 to Coalmine and back by commits, as docs/operations/migrate.md and gitops.md say, while Flux and Argo CD
+# From the real Flagger 1.44 to Coalmine and back by commits, as docs/migrate/from-flagger.md and gitops.md say, while Flux and Argo CD
 # (../syncers.sh) keep applying Git. Each has Canaries at rest and under way; Flux also installs both operators.
 # Flagger's CRDs replace ours, so no other drive may run beside this one or after it.
 . "$(dirname "$0")/../drive.sh"

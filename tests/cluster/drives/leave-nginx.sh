@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# The five steps of docs/operations/leave-ingress-nginx.md, by the page's own manifest and commands. Users come through nginx first and through
+# The five steps of docs/migrate/leave-ingress-nginx.md, by the page's own manifest and commands. Users come through nginx first and through
 # Traefik last, a release happens while both serve, and no request fails.
 . "$(dirname "$0")/../drive.sh"
 # shellcheck source=../proxies.sh
 . "$cluster/proxies.sh"
-page=$root/docs/operations/leave-ingress-nginx.md
+page=$root/docs/migrate/leave-ingress-nginx.md
 ns=prod for_traefik=127.0.0.1:443
 for name in prod infra; do k create namespace $name >/dev/null; done
 cd "$dir" || exit 1

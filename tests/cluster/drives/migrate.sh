@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# docs/operations/migrate.md with the real Flagger 1.44, its commands as they are written: Flagger releases with every provider, Coalmine takes
+# docs/migrate/from-flagger.md with the real Flagger 1.44, its commands as they are written: Flagger releases with every provider, Coalmine takes
 # over, and Flagger again. At rest no rollout starts and no pod is replaced. Releases in every phase end, and no route ever leads to missing pods.
 # Pods of the two charts are simulated here; the programs run beside them, with the arguments that the charts gave those pods.
 . "$(dirname "$0")/../drive.sh"

@@ -77,17 +77,17 @@ docs/guides/no-mesh.md | docs/guides/gateway-api.md | docs/guides/istio.md)
     coalmine check --fail-on warning canary.yaml
     ;;
 docs/operations/gitops.md) another shop ;;
-docs/operations/install.md) # each way to install gets an empty cluster
+docs/start/install.md) # each way to install gets an empty cluster
     make_cluster
     kubectl() {
         [[ " $* " != *" -k "* ]] || make_cluster
         command kubectl "$@"
     }
     ;;
-docs/operations/leave-ingress-nginx.md | docs/operations/uninstall.md | docs/operations/upgrade.md)
+docs/migrate/leave-ingress-nginx.md | docs/operations/uninstall.md | docs/operations/upgrade.md)
     helm install coalmine charts/coalmine -n coalmine-system --create-namespace
     ;;
-docs/operations/load-tests.md)
+docs/reference/load-tester.md)
     start loadtester 'listening on port' coalmine loadtester --port 0 --address 127.0.0.1
     port=$(grep -om 1 'listening on port [0-9]*' .loadtester)
     curl() { command curl --fail --noproxy '*' --connect-to "loadtester.test:80:127.0.0.1:${port##* }" "$@"; }

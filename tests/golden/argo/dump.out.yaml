@@ -103,7 +103,7 @@ spec:
       weight: 0
     timeout: 5s
 # in.yaml:10:20: missing: .spec.workloadRef: scale Deployment pay up before the Rollout goes, or no pod is left
-# hint: follow the steps of docs/operations/from-argo.md, and do not apply all at once
+# hint: follow the steps of docs/migrate/from-argo.md, and do not apply all at once
 # in.yaml:19:15: note: .spec.strategy.canary.steps[2]: this step lasts 3m, and not 150s: a step is a number of checks
 # in.yaml:22:17: lost: .spec.strategy.canary.steps[4].analysis: the first check comes 1m after the first step, and Argo waits longer
 # in.yaml:22:17: lost: .spec.strategy.canary.steps[4].analysis: a Canary checks every metric at every step: request-duration-2 now decides at 5 %, too

@@ -72,7 +72,7 @@ kind, and the few of Flagger's that cannot be followed.
 {{- $there := lookup "apps/v1" "Deployment" .Release.Namespace (include "coalmine.fullname" .) }}
 {{- $was := dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" "" $there }}
 {{- if and $was (ne $was (include "coalmine.name" .)) }}
-{{- $wrong = append $wrong (printf "release %s runs %s, and no Deployment can change whose pods it has; install Coalmine as a release of its own beside it, as docs/operations/migrate.md shows" .Release.Name $was) }}
+{{- $wrong = append $wrong (printf "release %s runs %s, and no Deployment can change whose pods it has; install Coalmine as a release of its own beside it, as docs/migrate/from-flagger.md shows" .Release.Name $was) }}
 {{- end }}
 {{- with include "coalmine.unguarded" (list . $there) | trim }}
 {{- $wrong = append $wrong (printf "inPlace.enabled, namespace: these Canaries release in place, and without their policies a rejected version would roll out: %s; delete them first (docs/guides/in-place.md)" .) }}
