@@ -5,6 +5,7 @@
 
 #include "adapters/metrics/promql_functions.h"
 #include "adapters/metrics/promql_scan.h"
+#include "adapters/metrics/query_window.h"
 #include "engine/num.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
@@ -282,7 +283,8 @@ static struct promql_tree *take_number(struct promql_scan *l, size_t from, size_
 {
     struct promql_tree *t = new_tree(l, PROMQL_NUMBER, PROMQL_SCALAR, from);
 
-    if (!num_parse(l->text + from, len, &t->number))
+    t->is_partial = !num_parse(l->text + from, len, &t->number);
+    if (t->is_partial)
         t->number = 1;
     return t;
 }
@@ -359,15 +361,29 @@ static struct promql_tree *read_primary(struct promql_scan *l)
     return n ? take_number(l, from, n) : scan_unexpected(l, "an expression");
 }
 
+/* As scan_duration. The length is kept if it is positive and has units. */
+static bool read_duration(struct promql_scan *l, struct promql_tree *t, int64_t *ret_ms)
+{
+    const size_t from = (scan_skip(l), l->pos);
+    const char *text;
+
+    if (!scan_duration(l))
+        return false;
+    text = arena_strndup(l->arena, l->text + from, l->pos - from);
+    *ret_ms = text ? query_span_ms(text) : 0;
+    t->is_partial = t->is_partial || *ret_ms == 0;
+    return true;
+}
+
 static void read_range(struct promql_scan *l, struct promql_tree *t, size_t from)
 {
     bool selector = l->selector, subquery;
 
-    scan_skip(l);
-    if (!scan_duration(l))
+    if (!read_duration(l, t, &t->range_ms))
         return;
     subquery = scan_accept(l, ":");
     if (subquery) {
+        t->is_partial = true;
         scan_skip(l);
         if (scan_at(l, 0) != ']' && !scan_duration(l))
             return;
@@ -403,11 +419,11 @@ static struct promql_tree *read_postfix(struct promql_scan *l)
         if (scan_accept(l, "[")) {
             read_range(l, t, from);
         } else if (scan_accept_word(l, "offset")) {
-            scan_skip(l);
-            scan_duration(l);
+            read_duration(l, t, &t->offset_ms);
         } else if (scan_accept(l, "@")) {
             size_t n;
 
+            t->is_partial = true;
             scan_accept(l, "-");
             scan_skip(l);
             n = scan_number_len(l);
@@ -436,6 +452,7 @@ static struct promql_tree *read_unary(struct promql_scan *l)
     from = l->pos;
     if (scan_accept(l, "-") || scan_accept(l, "+")) {
         t = read_unary(l);
+        t->negated = t->negated != (l->text[from] == '-');
         /* a power binds tighter than the sign; for types it makes no difference */
         if (!l->stopped && (t->type == PROMQL_STRING || t->type == PROMQL_MATRIX))
             scan_report(l, from, 1, arena_printf(l->arena, "a sign before %s", type_name(t->type)),
@@ -498,10 +515,15 @@ static bool read_modifiers(struct promql_scan *l, const struct binary_op *op, st
 
     if (is_bool && !op->compares)
         scan_report(l, l->pos - 4, 4, "bool goes with comparisons only", NULL);
-    if (scan_accept_word(l, "on") || scan_accept_word(l, "ignoring")) {
+    if (scan_accept_word(l, "on"))
+        t->grouping = PROMQL_BY;
+    else if (scan_accept_word(l, "ignoring"))
+        t->grouping = PROMQL_WITHOUT;
+    if (t->grouping != PROMQL_UNGROUPED) {
         t->paired = true;
-        read_labels(l);
+        t->labels = read_labels(l);
         if (scan_accept_word(l, "group_left") || scan_accept_word(l, "group_right")) {
+            t->is_partial = true;
             if (op->sets)
                 scan_report(l, l->pos, 0, "and, or, unless do not group", NULL);
             scan_skip(l);
@@ -556,7 +578,10 @@ static struct promql_tree *read_expr(struct promql_scan *l, int least)
         t->name = op->sign;
         t->type = combine(l, op, is_bool, left->type, right->type, from);
         t->first = left;
+        t->is_bool = is_bool;
         left->next = right;
+        if (!l->stopped)
+            promql_fold_count(t);
         left = t;
     }
     l->depth--;

@@ -22,6 +22,74 @@ const struct promql_tree *promql_source(const struct promql_tree *t)
     return found;
 }
 
+const char *promql_count(struct arena *arena, const char *selector, const char *window)
+{
+    return arena_printf(arena,
+                        "last_over_time(%s[%s])\n"
+                        "- last_over_time(%s[5m] offset %s) >= 0\n"
+                        "or last_over_time(%s[%s])",
+                        selector, window, selector, window, selector, window);
+}
+
+static bool is_plain(const struct promql_tree *t, const char *sign)
+{
+    return t->kind == PROMQL_BINARY && strcmp(t->name, sign) == 0 && !t->paired && !t->is_bool &&
+           !t->negated;
+}
+
+/* The selector in last_over_time(SELECTOR[…]), or NULL. */
+static struct promql_tree *last_of(const struct promql_tree *t)
+{
+    const bool fits = t->kind == PROMQL_CALL && t->name && strcmp(t->name, "last_over_time") == 0 &&
+                      !t->negated && t->first && t->first->kind == PROMQL_SERIES &&
+                      t->first->name && !t->first->is_partial;
+
+    return fits ? t->first : NULL;
+}
+
+static bool has_all_matchers(const struct promql_tree *t, const struct promql_matcher *wanted)
+{
+    for (; wanted; wanted = wanted->next) {
+        const struct promql_matcher *m = t->matchers;
+
+        while (m && (strcmp(m->label, wanted->label) != 0 || strcmp(m->op, wanted->op) != 0 ||
+                     strcmp(m->value, wanted->value) != 0))
+            m = m->next;
+        if (!m)
+            return false;
+    }
+    return true;
+}
+
+static bool is_same_selector(const struct promql_tree *a, const struct promql_tree *b)
+{
+    return a && b && strcmp(a->name, b->name) == 0 && has_all_matchers(a, b->matchers) &&
+           has_all_matchers(b, a->matchers);
+}
+
+void promql_fold_count(struct promql_tree *t)
+{
+    const struct promql_tree *filter = t->first, *zero, *before, *whole;
+    struct promql_tree *now;
+
+    if (!is_plain(t, "or") || !is_plain(filter, ">=") || !is_plain(filter->first, "-"))
+        return;
+    zero = filter->first->next;
+    now = last_of(filter->first->first);
+    before = last_of(filter->first->first->next);
+    whole = last_of(filter->next);
+    if (zero->kind != PROMQL_NUMBER || zero->number > 0 || !is_same_selector(now, before) ||
+        !is_same_selector(now, whole) || now->offset_ms != 0 || whole->offset_ms != 0 ||
+        before->offset_ms != now->range_ms || whole->range_ms != now->range_ms)
+        return;
+    *t = (struct promql_tree){.kind = PROMQL_CALL,
+                              .type = PROMQL_VECTOR,
+                              .offset = t->offset,
+                              .name = "increase",
+                              .is_count = true,
+                              .first = now};
+}
+
 /* `~` marks an expression, which must fit the whole value. */
 bool promql_lets_through(const struct promql_matcher *m, const char *value)
 {

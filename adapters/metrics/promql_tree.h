@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "adapters/base/arena.h"
 
@@ -47,14 +48,34 @@ struct promql_tree {
     bool aggregates;               /* PROMQL_CALL: sum, max, … */
     enum promql_grouping grouping; /* of an aggregation */
     struct promql_label *labels;   /* behind by or without */
-    bool paired; /* PROMQL_BINARY: on(…) or ignoring(…) says which series belong together */
+    /*
+     * PROMQL_BINARY: on(…) or ignoring(…) says which series belong together. `grouping` and `labels`
+     * hold them as by and without.
+     */
+    bool paired;
+    bool is_bool;     /* of a comparison */
+    bool negated;     /* a minus stands before it */
+    bool is_count;    /* an increase that was written as promql_count() writes it */
+    int64_t range_ms; /* 0 = none */
+    int64_t offset_ms;
+    /* It has something that the tree does not keep: a subquery, @, group_left, a duration. */
+    bool is_partial;
     struct promql_matcher *matchers;
     struct promql_tree *first; /* operands or arguments, in order */
     struct promql_tree *next;
 };
 
-/* NULL when the syntax is wrong or memory is out. */
+/* NULL when the syntax is wrong or memory is out. A count in the form below becomes increase(). */
 struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t len);
+/*
+ * The text that counts what the counters of `selector` gained within `window`, such as "1m".
+ * increase() misses the first sample of a series, and needs two samples. This form counts a series
+ * that began within the window from 0, and one that fell from its restart. Windows that follow each
+ * other share no request. It does not work for native histograms.
+ */
+const char *promql_count(struct arena *arena, const char *selector, const char *window);
+/* For the parser: if `t` is such a count, it becomes increase(SELECTOR[WINDOW]). */
+void promql_fold_count(struct promql_tree *t);
 /* Does a matcher let a value of its label through? */
 bool promql_lets_through(const struct promql_matcher *m, const char *value);
 /* The series that an expression comes from, when there is just one. */

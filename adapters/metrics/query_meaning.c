@@ -241,15 +241,18 @@ static struct value value_of_binary(const struct promql_tree *t, struct query_me
     return other;
 }
 
-static struct value value_of(const struct promql_tree *t, struct query_meaning *m)
+static struct value value_without_sign(const struct promql_tree *t, struct query_meaning *m)
 {
-    if (t == NULL)
-        return other;
     if (t->kind == PROMQL_NUMBER)
         return (struct value){VALUE_NUMBER, t->number, t->number};
     if (t->kind == PROMQL_SERIES)
         return value_of_summary(t, m);
     return t->kind == PROMQL_CALL ? value_of_call(t, m) : value_of_binary(t, m);
+}
+
+static struct value value_of(const struct promql_tree *t, struct query_meaning *m)
+{
+    return t ? scaled(value_without_sign(t, m), t->negated ? -1 : 1) : other;
 }
 
 /* ---- the meaning ---- */

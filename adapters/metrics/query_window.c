@@ -1,5 +1,6 @@
 #include "adapters/metrics/query_window.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 #include <strings.h>
@@ -18,8 +19,10 @@ int64_t query_span_ms(const char *text)
 
     while (*text >= '0' && *text <= '9') {
         int64_t number = 0;
-        size_t i = 0, digits = strspn(text, "0123456789");
+        size_t i = 0, digits;
 
+        text += strspn(text, "0");
+        digits = strspn(text, "0123456789");
         for (size_t d = 0; d < digits && digits <= DIGITS_MAX; d++)
             number = number * 10 + (text[d] - '0');
         text += digits;
@@ -58,15 +61,23 @@ static const char *skip_string(const char *s)
     return *s ? s + 1 : s;
 }
 
+static bool has_offset(const char *range)
+{
+    const char *behind = range + strcspn(range, "[]");
+
+    return strncmp(behind + strspn(behind, "] \t\r\n"), "offset", strlen("offset")) == 0;
+}
+
 int64_t promql_window_ms(const char *query)
 {
     const char *s = query ? query : "";
+    const bool takes_last = strstr(s, "last_over_time") != NULL;
     int64_t longest = 0;
 
     while (*s) {
         if (*s == '"' || *s == '\'' || *s == '`') {
             s = skip_string(s);
-        } else if (*s++ == '[') {
+        } else if (*s++ == '[' && !(takes_last && has_offset(s) && longest > 0)) {
             int64_t span = query_span_ms(s + strspn(s, " "));
 
             longest = span > longest ? span : longest;

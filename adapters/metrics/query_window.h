@@ -12,7 +12,10 @@
 int64_t query_span_ms(const char *text);
 /* That which stands behind a word, in whatever case the word is written. */
 int64_t query_span_behind(const char *query, const char *word);
-/* How far back the longest `[…]` of a query in PromQL looks; 0 = it has none. */
+/*
+ * How far back the longest `[…]` of a query in PromQL looks; 0 = it has none. In a count as
+ * promql_count() writes it, the range that finds the sample before the window does not count.
+ */
 int64_t promql_window_ms(const char *query);
 
 #endif

@@ -138,10 +138,42 @@ START_TEST(every_built_in_query_is_recognised)
 }
 END_TEST
 
+START_TEST(a_count_is_read_as_an_increase)
+{
+    const char *good = promql_count(arena, "x{pod=~\"a.*\", code!~\"5..\"}", "90s");
+    const char *all = promql_count(arena, "x{pod=~\"a.*\"}", "90s");
+    const struct promql_tree *t = parse(all);
+    const struct query_meaning m =
+        query_meaning(parse(arena_printf(arena, "100 * (sum(%s) or vector(0)) / sum(%s)", good, all)));
+
+    ck_assert_str_eq(t->name, "increase");
+    ck_assert_str_eq(t->first->name, "x");
+    ck_assert_int_eq(t->first->range_ms, 90000);
+    ck_assert_ptr_null(t->first->next);
+    ck_assert_int_eq(m.kind, QUERY_SUCCESS_RATE);
+    ck_assert_double_eq(m.full, 100);
+}
+END_TEST
+
+static const char *const near_counts[] = {
+    "last_over_time(x[1m]) - last_over_time(y[5m] offset 1m) >= 0 or last_over_time(x[1m])",
+    "last_over_time(x[1m]) - last_over_time(x[5m] offset 2m) >= 0 or last_over_time(x[1m])",
+    "last_over_time(x[1m]) - last_over_time(x[5m] offset 1m) >= 1 or last_over_time(x[1m])",
+    "last_over_time(x[1m]) - last_over_time(x[5m] offset 1m) >= 0 or last_over_time(x{a='b'}[1m])",
+};
+
+START_TEST(what_only_resembles_a_count_stays_as_it_is)
+{
+    ck_assert_str_eq(parse(near_counts[_i])->name, "or");
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("queries", .setup = begin, .teardown = end),
     TEST_EACH(a_query_is_recognised_with_its_unit, meanings),
     TEST_EACH(matchers_tell_whose_requests_count, versions),
+    TEST(a_count_is_read_as_an_increase),
+    TEST_EACH(what_only_resembles_a_count_stays_as_it_is, near_counts),
     TEST(a_row_of_x_stands_for_any_name),
     TEST_EACH(every_built_in_query_is_recognised, providers),
 };

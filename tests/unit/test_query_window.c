@@ -10,6 +10,7 @@ static const struct {
     {"rate(errors[ 5m])", 300000},
     {"label_replace(x[90s], 'a', '\\'[3m]', `b`, `\\`)", 90000},
     {"count_over_time(x[1d])", 86400000},
+    {"last_over_time(x[1m]) - last_over_time(x[5m] offset 1m) >= 0 or last_over_time(x[1m])", 60000},
     {"up", 0},
     {"\"never closed [3m]", 0},
     {"x[", 0},

@@ -55,7 +55,8 @@ static void fill_variables(struct strbuf *out, const char *query)
     const char *open, *close;
 
     while ((open = strstr(query, "{{")) != NULL && (close = strstr(open, "}}")) != NULL) {
-        const bool is_range = open > query && open[-1] == '[';
+        const bool is_range = (open > query && open[-1] == '[') ||
+                              (open - query >= 7 && strncmp(open - 7, "offset ", 7) == 0);
 
         strbuf_add(out, query, (size_t)(open - query));
         strbuf_adds(out, is_range ? "1m" : "unknown");
