@@ -178,6 +178,8 @@ enum finding_group {
     X(CM724, WARNING, POLICY, "mesh or network policy that misses the primary")                    \
     X(CM725, WARNING, POLICY, "VerticalPodAutoscaler that misses the primary")                     \
     X(CM726, INFO, POLICY, "selector that misses the primary")                                     \
+    X(CM727, WARNING, POLICY, "new pods that nobody scrapes")                                      \
+    X(CM728, WARNING, POLICY, "new pods that are scraped twice")                                   \
     X(CM729, INFO, POLICY, "object in another folder that was left out")                           \
     X(CM730, ERROR, POLICY, "one autoscaler in two Canaries")                                      \
     X(CM740, ERROR, POLICY, "group that does not form")                                            \

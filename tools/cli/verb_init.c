@@ -155,6 +155,7 @@ static int read_cluster(struct init *in)
         (void)list(&reader, &RESOURCE_DEPLOYMENT, NULL,
                    (struct kube_list_options){.label_selector = "app.kubernetes.io/name=coalmine"});
         list_load_testers(&reader);
+        read_service_monitors(&reader, ns);
     }
     cluster_reader_close(&reader);
     return ok ? EXIT_YES : EXIT_WORLD;
@@ -257,7 +258,7 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
     const struct object *route = app->route.object;
 
     if (f->severity == SEVERITY_INFO && f->rule != CM622 && f->rule != CM629 && f->rule != CM726 &&
-        f->rule != CM762 && f->rule != CM764)
+        f->rule != CM727 && f->rule != CM762 && f->rule != CM764)
         return false;
     if (f->rule == CM751) /* the steps cover `replicas` */
         return false;

@@ -41,12 +41,29 @@ const struct resource kinds_that_select_pods[] = {
     {NULL, NULL, NULL, NULL, false},
 };
 
+static const struct resource kinds_that_select_services[] = {
+    {"monitoring.coreos.com", "v1", "servicemonitors", "ServiceMonitor", false},
+    {"azmonitoring.coreos.com", "v1", "servicemonitors", "ServiceMonitor", false},
+    {"operator.victoriametrics.com", "v1beta1", "vmservicescrapes", "VMServiceScrape", false},
+    {NULL, NULL, NULL, NULL, false},
+};
+
 static void read_if_allowed(struct cluster_reader *reader, const struct resource *kind,
                             const char *ns)
 {
     struct kube_error unused;
 
     (void)cluster_reader_list(reader, kind, ns, &(struct kube_list_options){0}, &unused);
+}
+
+void read_service_monitors(struct cluster_reader *reader, const char *ns)
+{
+    const struct kube_list_options every = {0};
+    struct kube_error unused;
+
+    for (const struct resource *kind = kinds_that_select_services; kind->plural; kind++)
+        if (cluster_reader_list(reader, kind, NULL, &every, &unused) == -EACCES && ns)
+            read_if_allowed(reader, kind, ns);
 }
 
 static int on_object(void *ctx, const char *name, const char *text, size_t len)
@@ -89,6 +106,8 @@ bool check_cluster(struct check *c, const struct args *args)
         read_if_allowed(&reader, *kind, ns);
     for (const struct resource *kind = kinds_that_select_pods; ok && kind->plural; kind++)
         read_if_allowed(&reader, kind, ns);
+    if (ok)
+        read_service_monitors(&reader, ns);
     cluster_reader_close(&reader);
     return ok;
 }

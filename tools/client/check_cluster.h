@@ -14,4 +14,9 @@ bool check_cluster(struct check *c, const struct args *args);
 /* Kinds that may miss the primary. A cluster may lack any of them. The last has no plural. */
 extern const struct resource kinds_that_select_pods[];
 
+struct cluster_reader;
+/* Monitors may select the Services of `ns` from any namespace. Reads those that the user may see.
+ */
+void read_service_monitors(struct cluster_reader *reader, const char *ns);
+
 #endif

@@ -114,6 +114,16 @@ bool object_is(const struct object *o, const char *group, const char *kind)
            (*group ? resource_in_group(version, group) : text_is(version, "v1"));
 }
 
+bool object_is_generated(const struct object *o)
+{
+    const struct node *owners = node_at(o->root, "metadata", "ownerReferences", NULL);
+
+    for (size_t i = 0; i < list_count(owners); i++)
+        if (text_is(text_of(list_item(owners, i), "kind"), "Canary"))
+            return true;
+    return false;
+}
+
 bool same_namespace(const char *a, const char *b)
 {
     return !a || !b || text_is(a, b);

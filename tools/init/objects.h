@@ -28,6 +28,8 @@ int objects_add(struct objects *all, struct diags *diags, const char *file, cons
 
 /* Is it of this kind and API group? The core group is "". */
 bool object_is(const struct object *o, const char *group, const char *kind);
+/* Has the operator made it for a Canary? */
+bool object_is_generated(const struct object *o);
 /* Two namespaces may be the same unless both are known and differ. */
 bool same_namespace(const char *a, const char *b);
 const struct object *objects_find(const struct objects *all, const char *group, const char *kind,

@@ -3,6 +3,7 @@
 
 #include "adapters/router/features.h"
 #include "adapters/yaml/yaml_out.h"
+#include "tools/init/monitors.h"
 
 /* A port is a number or a name, so digits stay without quotes. */
 static void add_port(struct strbuf *out, const char *key, const char *port)
@@ -105,6 +106,21 @@ static void add_route(const struct app *app, struct strbuf *out)
     json_free(service);
 }
 
+static void add_scrape_marks(const struct app *app, struct strbuf *out)
+{
+    struct strbuf text = STRBUF_INIT;
+    cJSON *marks = monitors_service_marks(app);
+
+    if (cJSON_GetArraySize(marks) > 0) {
+        strbuf_adds(out,
+                    "    # Prometheus finds the pods by these marks on the operator's Services.\n");
+        yaml_write(&text, marks);
+        add_lines(out, "    ", strbuf_str(&text));
+    }
+    strbuf_release(&text);
+    json_free(marks);
+}
+
 static bool is_headless(const struct app *app)
 {
     return app->service && text_is(text_of(app->service->spec, "clusterIP"), "None");
@@ -126,6 +142,7 @@ static void add_service(const struct app *app, struct strbuf *out)
     if (is_headless(app))
         strbuf_adds(out, "    headless: true\n");
     add_route(app, out);
+    add_scrape_marks(app, out);
 }
 
 /* ---- metrics ---- */

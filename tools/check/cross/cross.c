@@ -364,6 +364,7 @@ void cross_finish(struct cross *x, struct check *c)
     cross_check_deciding(&p);
     cross_check_scalers(&p);
     cross_check_fit(&p);
+    cross_check_monitors(&p);
     cross_check_hosts(&p);
     cross_check_routes(&p);
     cross_check_groups(&p);

@@ -25,12 +25,13 @@ struct object {
     uint32_t a, b; /* HPA, ScaledObject: kind and name of the target; Deployment, DaemonSet: seconds
                       its probes take, names of its ports; ours: Secret and its line;
                       Service: its opaque ports */
-    uint32_t words;  /* " a b ": MetricTemplate: its variables; Ingress: its Services; Deployment,
-                        DaemonSet: its selector, the label of the rollout first */
+    uint32_t
+        words;       /* " a b ": MetricTemplate: its variables; Ingress: its Services; Deployment,
+                        DaemonSet: its selector, the label of the rollout first; Service: its selector */
     uint32_t labels; /* Deployment, DaemonSet: " a=b ", those of its pods; MetricTemplate: its
-                        query, if that is PromQL */
+                        query, if that is PromQL; Service: its own */
     uint32_t claims; /* Deployment: " a b ", the PersistentVolumeClaims of its pods;
-                        MetricTemplate: its enum query_scale */
+                        MetricTemplate: its enum query_scale; Service: the names of its ports */
     uint32_t detail; /* for releases in place. Deployment: " ConfigMap/a Secret/b ", what its pods
                         read; MetricTemplate: its whole query; Service: a port of the pods that it
                         calls by number */
@@ -46,6 +47,7 @@ enum {
     FLAG_NO_PRE_STOP = 64, /* Deployment, DaemonSet */
     FLAG_REPLICAS = 8,     /* Deployment: its file sets replicas above 0 */
     FLAG_RECREATES = 32,   /* Deployment */
+    FLAG_SCRAPED = 16,     /* Service, or the pods of a workload: it has prometheus.io/scrape */
     FLAG_MIN_ONE = 8,
     FLAG_WIDE = 16,
     FLAG_DURATION = 32,
@@ -81,13 +83,18 @@ struct canary_record {
     uint32_t port, deadline; /* targetPort name or number as a name; seconds */
     uint32_t port_line;
     uint32_t reach; /* as in struct route_record; 0 = its route is of no kind that is compared */
+    uint32_t apex_labels, canary_labels; /* " a=b ", of spec.service */
+    uint32_t port_name;
     uint8_t target_kind; /* enum object_kind */
     uint8_t flags;       /* CANARY_… */
     bool is_worker, moves_users, in_place;
-    bool may_be_blind;   /* unless a MetricTemplate sees wrong answers (CM317) */
-    bool needs_requests; /* its strategy fails if sidecars read none on mesh_port */
-    bool names_protocol; /* of mesh_port, so that what its Service says does not count */
-    uint16_t mesh_port;  /* the port that Istio's sidecars call; 0 = none */
+    bool may_be_blind;        /* unless a MetricTemplate sees wrong answers (CM317) */
+    bool needs_requests;      /* its strategy fails if sidecars read none on mesh_port */
+    bool names_protocol;      /* of mesh_port, so that what its Service says does not count */
+    bool shares_service;      /* Service NAME leads to the new pods too */
+    bool canary_is_annotated; /* Service NAME-canary has prometheus.io/scrape */
+    bool asks_only_proxies;   /* no metric reads the series of its pods */
+    uint16_t mesh_port;       /* the port that Istio's sidecars call; 0 = none */
 };
 enum {
     CANARY_ROUTED = 1, /* requests go to -primary and -canary, past the Service itself */
@@ -116,6 +123,18 @@ struct selection {
     bool guards;  /* `foreign` allows or refuses requests */
     bool plain;   /* `foreign` may not know matchExpressions */
     bool peer;    /* NetworkPolicy: of those who are let in or out */
+};
+
+/* A ServiceMonitor, a PodMonitor, or their like. */
+struct monitor {
+    uint32_t kind, ns, name;
+    uint32_t
+        selector;    /* terms: "a=,x,y, " is In, "a!,x, " NotIn, "a= " Exists, "a! " the opposite */
+    uint32_t ports;  /* " a b "; 0 = any */
+    uint32_t spaces; /* " a b ", the namespaces that it looks at; 0 = its own */
+    struct seat seat;
+    uint32_t line, col;
+    bool everywhere, of_pods;
 };
 
 /* A host that a Canary takes at a gateway. */
@@ -162,14 +181,14 @@ struct array {
 
 struct cross {
     struct array objects, refs, canaries, selections, claims, groups;
-    struct array generated;
+    struct array generated, monitors;
     struct deciding_query *deciding; /* of in_place_queries.c: a list in the memory of the check */
     struct array routes, gateways, long_reaches; /* the last has texts from malloc */
     struct array bringers; /* namespaces in which others make objects, as names; 0 = any */
     struct array namesakes, canary_homes; /* of elsewhere.c, after the last file */
     struct array uses;                    /* of used.c, after the last file */
-    bool open;             /* a chart was left out: any object may come from it */
-    char *text;            /* names, each NUL-terminated; offset 0 = "" */
+    bool open;                            /* a chart was left out: any object may come from it */
+    char *text;                           /* names, each NUL-terminated; offset 0 = "" */
     size_t text_len, text_cap;
     uint32_t *table; /* offsets by hash; 0 = free */
     size_t table_size, table_count;
@@ -261,6 +280,11 @@ void cross_use_selection(struct cross *x, const struct selection *s);
 /* Adds the objects that references have meant. */
 void cross_use_meant(struct pass *p);
 
+/* ---- read.c ---- */
+
+/* " a=b c=d ", or 0 when there is none. */
+uint32_t cross_label_words(struct cross *x, const struct node *labels);
+
 /* ---- cross.c ---- */
 
 /* The first word of " a b " that is not in `others`, copied for a message; NULL = none. */
@@ -283,6 +307,17 @@ void cross_check_fit(struct pass *p);
 /* What an object of another project selects. `like` has its seat and namespace. */
 void cross_read_foreign(struct cross *x, const char *kind, const struct node *root,
                         struct selection like, uint32_t line_base);
+
+/* ---- monitors.c ---- */
+
+/* Keeps monitors, and no other kind. `m` has the seat and the namespace. */
+void cross_read_monitor(struct cross *x, const char *kind, const struct node *root,
+                        struct monitor m, uint32_t line_base);
+void cross_read_scraped_service(struct cross *x, const struct node *root, struct object *o);
+void cross_read_scraped_canary(struct cross *x, const struct canary_view *v,
+                               struct canary_record *cd);
+bool cross_asks_for_scrapes(const struct node *metadata);
+void cross_check_monitors(struct pass *p);
 
 /* ---- scalers.c ---- */
 

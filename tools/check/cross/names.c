@@ -103,6 +103,7 @@ struct cross *cross_new(void)
     x->groups.size = sizeof(struct group_record);
     x->routes.size = x->gateways.size = sizeof(struct route_record);
     x->generated.size = sizeof(struct generated_config);
+    x->monitors.size = sizeof(struct monitor);
     x->long_reaches.size = sizeof(char *);
     x->bringers.size = sizeof(uint32_t);
     x->text = calloc(1, 64);
@@ -130,6 +131,7 @@ void cross_free(struct cross *x)
     free(x->canary_homes.items);
     free(x->uses.items);
     free(x->generated.items);
+    free(x->monitors.items);
     cross_free_routes(x);
     free(x->text);
     free(x->table);

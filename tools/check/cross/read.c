@@ -141,6 +141,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     cross_read_hosts(x, v, line_base);
     cd.reach = cross_read_reach(x, v, cd.ns, cd.apex);
     cross_read_mesh_port(v, &cd);
+    cross_read_scraped_canary(x, v, &cd);
     cross_read_group(x, v, cd.seat.home, line_base);
     cross_push(x, &x->canaries, &cd);
     return x->failed ? -ENOMEM : 0;
@@ -295,8 +296,7 @@ static bool is_made(const struct node *metadata)
     return false;
 }
 
-/* " a=b c=d ", or 0 when there is none. */
-static uint32_t label_words(struct cross *x, const struct node *labels)
+uint32_t cross_label_words(struct cross *x, const struct node *labels)
 {
     struct strbuf b = STRBUF_INIT;
     uint32_t name = 0;
@@ -394,6 +394,9 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
             x, kind, root,
             (struct selection){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)},
             line_base);
+    cross_read_monitor(x, kind, root,
+                       (struct monitor){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)},
+                       line_base);
     if (spec == NULL) /* as in a ConfigMap and a kustomization */
         cross_read_generated(
             x, kind, root,
@@ -465,19 +468,23 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
     } else if (check_has_template(kind)) {
         o.flags = read_selector(x, root, &o.words);
         if (!(o.flags & FLAG_LABELLED))
-            o.words = label_words(x, node_at(root, "spec", "selector", "matchLabels", NULL));
+            o.words = cross_label_words(x, node_at(root, "spec", "selector", "matchLabels", NULL));
         if (lacks_pre_stop(root))
             o.flags |= FLAG_NO_PRE_STOP;
+        if (cross_asks_for_scrapes(node_at(root, "spec", "template", "metadata", NULL)))
+            o.flags |= FLAG_SCRAPED;
         o.flags |= replica_flags(root);
         o.a = (uint32_t)probe_seconds(root);
         o.b = port_names(x, root);
-        o.labels = label_words(x, node_at(root, "spec", "template", "metadata", "labels", NULL));
+        o.labels = cross_label_words(x, node_at(root, "spec", "template", "metadata", "labels", NULL));
         o.claims = claim_names(x, root);
         o.detail = cross_read_configs(x, root);
     } else if (kind == KIND_BUDGET || kind == KIND_POLICY || kind == KIND_SERVICE) {
         cross_read_selectors(x, kind, root, &o, line_base);
         o.a = kind == KIND_SERVICE ? cross_read_opaque_ports(x, root) : 0;
         o.detail = kind == KIND_SERVICE ? cross_read_port_number(x, root) : 0;
+        if (kind == KIND_SERVICE)
+            cross_read_scraped_service(x, root, &o);
     } else if (kind == KIND_SECRET) {
         cross_read_generated(x, "Secret", root,
                              (struct generated_config){.seat = o.seat, .ns = o.ns}, line_base);

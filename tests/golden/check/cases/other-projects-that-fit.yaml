@@ -20,6 +20,6 @@ spec:
 ---
 {apiVersion: autoscaling.k8s.io/v1, kind: VerticalPodAutoscaler, metadata: {name: a, namespace: shop}, spec: {targetRef: {kind: StatefulSet, name: web}}}
 ---
-{apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor, metadata: {name: a, namespace: shop}, spec: {selector: {matchLabels: {app: web}}}}
+{apiVersion: monitoring.coreos.com/v1, kind: ServiceMonitor, metadata: {name: a, namespace: shop}, spec: {selector: {matchExpressions: [{key: app, operator: In, values: [web, web-canary]}]}}}
 ---
 {apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: a, namespace: shop}, spec: {selector: {matchLabels: {app: web}}, template: {}}}
