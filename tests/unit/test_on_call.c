@@ -323,9 +323,52 @@ START_TEST(after_the_revert_nothing_is_pending)
     opworld_run_for(&w, MINUTE_MS);
     ask(status);
     expect_text("Deployment podinfo names the same version again, so nothing is pending\n");
-    expect_text("the Canary is safe to delete; ");
     refuse_text("still names");
     ck_assert(!json_bool(detail, "needsPerson", true));
+}
+END_TEST
+
+#define OWN_SERVICE                                                                                \
+    "apiVersion: v1\nkind: Service\nmetadata: {name: podinfo, namespace: test}\n"                  \
+    "spec: {selector: {app: podinfo}, ports: [{name: http, port: 80}]}\n"
+#define OWN_ROUTE                                                                                  \
+    "apiVersion: networking.istio.io/v1beta1\nkind: VirtualService\n"                              \
+    "metadata: {name: podinfo, namespace: test}\n"                                                 \
+    "spec: {hosts: [podinfo], http: [{route: [{destination: {host: podinfo}}]}]}\n"
+
+static const struct deletion {
+    bool own_service, own_route;
+    const char *forbidden, *advice;
+} deletions[] = {
+    {false, false, NULL, "also deletes Service podinfo and VirtualService podinfo; have your own"},
+    {true, false, NULL, "also deletes VirtualService podinfo; have your own"},
+    {false, true, NULL, "also deletes Service podinfo; have your own"},
+    {true, true, "/virtualservices", "the Service and the route, if the operator created them"},
+    {true, true, NULL, "the Canary is safe to delete; "},
+};
+
+START_TEST(a_deletion_is_called_safe_only_if_service_and_route_stay)
+{
+    const struct deletion *d = &deletions[_i];
+
+    if (d->own_service)
+        opworld_apply(&w, OWN_SERVICE);
+    if (d->own_route)
+        opworld_apply(&w, OWN_ROUTE);
+    settle(false);
+    opworld_patch(&w, CANARY, "{\"spec\":{\"revertOnDeletion\":true}}");
+    opworld_run_for(&w, MINUTE_MS);
+    forbidden = d->forbidden;
+    ask(status);
+    expect_text(d->advice);
+    if (!d->own_service || !d->own_route || d->forbidden)
+        refuse_text("safe");
+    opworld_delete(&w, CANARY);
+    opworld_run_for(&w, 2 * MINUTE_MS);
+    ck_assert_int_eq(simkube_get(w.k, "", "services", "test", "podinfo") != NULL, d->own_service);
+    ck_assert_int_eq(simkube_get(w.k, "networking.istio.io", "virtualservices", "test",
+                                 "podinfo") != NULL,
+                     d->own_route);
 }
 END_TEST
 
@@ -594,6 +637,7 @@ static const struct test tests[] = {
     TEST_TIMES(after_a_rollback_both_versions_are_named, 2),
     TEST(the_value_that_rolls_back_at_once_is_no_pass),
     TEST(after_the_revert_nothing_is_pending),
+    TEST_EACH(a_deletion_is_called_safe_only_if_service_and_route_stay, deletions),
     TEST(a_primary_that_was_changed_by_hand_is_no_success),
     TEST_TIMES(a_config_that_was_reverted_is_not_named_again, 2),
     TEST(in_place_the_first_pods_have_users_at_weight_0),

@@ -7,6 +7,7 @@
 #include "adapters/workload/pod_status.h"
 #include "adapters/workload/replica_sets.h"
 #include "tools/ui/internal.h"
+#include "tools/ui/deletion.h"
 
 #define LISTED_MAX 20 /* pods of one version; the counts cover all of them */
 #define NO_RIGHT                                                                                   \
@@ -342,16 +343,12 @@ static cJSON *build_in_place(const struct outlook *o, struct kube_client *kube)
     return pods;
 }
 
-cJSON *pods_build(const struct outlook *o, struct kube_client *kube)
+static cJSON *build_with_copy(const struct outlook *o, struct kube_client *kube)
 {
     const char *problem = NULL;
     cJSON *service, *pods;
     struct side side = {.o = o};
 
-    if (!kube || !o->readable || !target_traits(o->canary.spec.target_kind)->has_template)
-        return NULL;
-    if (o->canary.spec.in_place)
-        return build_in_place(o, kube);
     service = read_deciding_service(o, kube);
     side.selector = json_at(service, "spec", "selector", NULL);
     pods = build_object("canary", read_side(side, kube, &problem), NULL);
@@ -359,6 +356,19 @@ cJSON *pods_build(const struct outlook *o, struct kube_client *kube)
     build_set(pods, "primary", read_side(side, kube, &problem));
     build_set(pods, "problem", build_text_or_null(problem));
     json_free(service);
+    return pods;
+}
+
+cJSON *pods_build(const struct outlook *o, struct kube_client *kube)
+{
+    cJSON *pods, *losses;
+
+    if (!kube || !o->readable || !target_traits(o->canary.spec.target_kind)->has_template)
+        return NULL;
+    pods = o->canary.spec.in_place ? build_in_place(o, kube) : build_with_copy(o, kube);
+    losses = o->in_sync ? deletion_losses(o, kube) : NULL;
+    if (losses)
+        build_set(pods, "deletedWithCanary", losses);
     return pods;
 }
 

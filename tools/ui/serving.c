@@ -12,6 +12,7 @@ struct versions {
     const char *named, *served;   /* their images; "" = not known */
     bool differ;                  /* they have different images, and only those are given */
     bool is_newer;                /* the target has other images than the release that failed */
+    const cJSON *losses;          /* of a deletion (deletion.h); NULL = not known */
 };
 
 /* The images that `other` does not have; all of them if it is NULL. */
@@ -43,6 +44,7 @@ static struct versions versions_of(const struct outlook *o, const cJSON *pods)
     const cJSON *named = json_at(pods, "canary", "images", NULL);
     struct versions v = {.o = o, .primary = "the primary"};
 
+    v.losses = json_get(pods, "deletedWithCanary");
     if (spec->in_place) { /* the images of pods do not compare, because webhooks change them */
         named = json_get(pods, "images");
         served = o->in_sync ? named : NULL;
@@ -71,15 +73,35 @@ static void say_what_serves(cJSON *list, const struct versions *v, const char *v
         build_append(list, build_strf("%s serves now, in %s", version, v->primary));
 }
 
-static const char *deletion_in_sync(const struct spec *spec)
+static const char *safe_deletion(const struct spec *spec)
 {
     if (spec->in_place)
         return "the Canary is safe to delete; the Deployment keeps its pods";
     if (spec->revert_on_deletion)
-        return "the Canary is safe to delete; the Services and routes that the operator created go "
-               "with it";
+        return "the Canary is safe to delete; the operator hands the users back first";
     return "the Canary is safe to delete once it has revertOnDeletion: true; without that, users "
            "wait until new pods have started";
+}
+
+static void say_deletion(cJSON *list, const struct versions *v)
+{
+    const struct spec *spec = &v->o->canary.spec;
+    struct strbuf text = STRBUF_INIT;
+
+    if (v->losses && json_count(v->losses) == 0) {
+        build_append(list, build_str(safe_deletion(spec)));
+        return;
+    }
+    strbuf_adds(&text, "deleting the Canary also deletes ");
+    for (const cJSON *loss = v->losses ? v->losses->child : NULL; loss; loss = loss->next)
+        strbuf_addf(&text, "%s%s", loss->valuestring, loss->next ? " and " : "");
+    if (v->losses == NULL)
+        strbuf_adds(&text, "the Service and the route, if the operator created them");
+    strbuf_adds(&text, "; have your own manifests ready");
+    if (!spec->in_place && !spec->revert_on_deletion)
+        strbuf_adds(&text, ", and set revertOnDeletion: true first");
+    build_append(list, build_str(strbuf_str(&text)));
+    strbuf_release(&text);
 }
 
 static void say_in_sync(cJSON *list, const struct versions *v)
@@ -91,7 +113,7 @@ static void say_in_sync(cJSON *list, const struct versions *v)
         build_append(list, build_str("it has rolled out without a verdict"));
     build_append(list, build_strf("%s names the same version%s, so nothing is pending", v->target,
                                   failed ? " again" : ""));
-    build_append(list, build_str(deletion_in_sync(&v->o->canary.spec)));
+    say_deletion(list, v);
 }
 
 static void say_rolled_back(cJSON *list, const struct versions *v)

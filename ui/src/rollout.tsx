@@ -364,20 +364,39 @@ const pastOf = (release: Release): Past => ({
 /** The status and the flight record date one release differently, by the length of a tick at most. */
 const SAME_RELEASE_MS = 60_000;
 
-/** How to return to the version that was promoted before the one that serves. */
-function WayBack({ r }: { r: One }) {
-  const promoted = [r.release, ...r.earlier].filter((release) => release?.result === "Succeeded");
-  const serves = promoted.at(0);
-  const images = Object.entries(serves?.before ?? {}).filter(([container, image]) => serves?.after?.[container] !== image);
+type Images = Record<string, string> | undefined;
+
+/** The command that gives the target the images `wanted`, where it `has` others. */
+function setImages(r: One, wanted: Images, has: Images) {
+  const images = Object.entries(wanted ?? {}).filter(([container, image]) => has?.[container] && has[container] !== image);
   if (images.length === 0 || !r.target) return null;
   const workload = r.target.toLowerCase().replace(" ", "/");
+  return `kubectl -n ${r.namespace} set image ${workload} ${images.map((pair) => pair.join("=")).join(" ")}`;
+}
+
+/** After a rollback: how to make the target name the version that serves. */
+function Revert({ r }: { r: One }) {
+  if (r.phase !== "Failed" || r.inSync || r.weight > 0 || !r.release || r.release.late) return null;
+  // In place, only the images of pods are known, and webhooks may have changed those.
+  const live = r.inPlace ? null : r.pods;
+  const command = setImages(r, live?.primary?.images ?? r.release.before, live?.canary?.images ?? r.release.after);
+  if (!command) return null;
   return (
     <p class="soft">
-      To return to the images from before the last promotion, revert that commit. Without Git, run{" "}
-      <code>
-        kubectl -n {r.namespace} set image {workload} {images.map((pair) => pair.join("=")).join(" ")}
-      </code>
-      . Either starts a release.
+      Without Git, this command reverts to the images that serve now: <code>{command}</code>
+    </p>
+  );
+}
+
+/** How to return to the version that was promoted before the one that serves. After a rollback, it would be mistaken for Revert. */
+function WayBack({ r }: { r: One }) {
+  const serves = [r.release, ...r.earlier].find((release) => release?.result === "Succeeded");
+  const command = setImages(r, serves?.before, serves?.after);
+  if (!command || r.phase === "Failed") return null;
+  return (
+    <p class="soft">
+      To return to the images from before the last promotion, revert that commit. Without Git, run <code>{command}</code>. Either
+      starts a release of that older version.
     </p>
   );
 }
@@ -513,6 +532,7 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
         <>
           <Why r={shown} now={now} />
           <Serving sentences={shown.serving ?? []} />
+          {r && <Revert r={r} />}
           {shown.openGates.length > 0 && (
             <p class="gates">
               <bdi>{openGates(shown.openGates)}</bdi>

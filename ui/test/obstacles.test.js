@@ -99,6 +99,36 @@ test("a cancelled release is not called promoted, and earlier ones need no fligh
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
+test("after a rollback, the only command sets the images that serve", limit, async () => {
+  const at = "2026-05-01T11:00:00Z";
+  const release = (from, to, result) => ({
+    began: at,
+    before: { c: `shop/app:${from}` },
+    after: { c: `shop/app:${to}` },
+    result,
+  });
+  const record = { ...release(2, 3, "Failed"), earlier: [release(1, 2, "Succeeded")] };
+  const condition = {
+    type: "Release",
+    status: "False",
+    reason: "Failed",
+    lastUpdateTime: at,
+    message: `\n${JSON.stringify(record)}`,
+  };
+  await world.patch("/apis/apps/v1/namespaces/prod/deployments/pay", {
+    spec: { template: { spec: { containers: [{ name: "c", image: "shop/app:3" }] } } },
+  });
+  await world.patch(`${path("pay")}/status`, {
+    status: { phase: "Failed", canaryWeight: 0, lastTransitionTime: at, conditions: [condition] },
+  });
+  const page = await tab(browser);
+  await page.goto(world.page);
+  await page.getByRole("link", { name: "pay", exact: true }).click();
+  await page.getByText("kubectl -n prod set image deployment/pay c=shop/app:2").waitFor();
+  assert.equal(await page.getByText("set image").count(), 1);
+  assert.deepEqual([...page.faults, ...(await barriers(page))], []);
+});
+
 test("a queued release names the one ahead of it, until that one ends", limit, async () => {
   const at = new Date().toISOString().replace(/\.\d+/, "");
   const setRecord = (name, phase, record) =>

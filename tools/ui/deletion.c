@@ -1,0 +1,77 @@
+#include "tools/ui/deletion.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/router/router.h"
+
+struct search {
+    struct kube_client *kube;
+    const char *apex;
+    cJSON *losses;
+};
+
+static void add_once(cJSON *list, cJSON *item)
+{
+    for (const cJSON *known = list ? list->child : NULL; known; known = known->next) {
+        if (json_equal(known, item)) {
+            json_free(item);
+            return;
+        }
+    }
+    build_append(list, item);
+}
+
+/* Users call what has the name of the Service. The other objects only lead to one version. */
+static int get_and_note(void *self, const struct resource *resource, const char *ns,
+                        const char *name, cJSON **ret_object, struct strbuf *reterr_text)
+{
+    struct search *s = self;
+    struct kube_error error;
+
+    if (kube_get(s->kube, resource, ns, name, ret_object, &error) != 0) {
+        strbuf_adds(reterr_text, error.message);
+        return error.reason == KUBE_NOT_FOUND ? -ENOENT : -EIO;
+    }
+    if (strcmp(name, s->apex) == 0 && object_has_canary(*ret_object))
+        add_once(s->losses, build_strf("%s %s", resource->kind, name));
+    return 0;
+}
+
+static bool read_service(struct search *s, const char *ns)
+{
+    struct strbuf unused = STRBUF_INIT;
+    cJSON *service = NULL;
+    int code = get_and_note(s, &RESOURCE_SERVICE, ns, s->apex, &service, &unused);
+
+    json_free(service);
+    strbuf_release(&unused);
+    return code == 0 || code == -ENOENT;
+}
+
+/* Only the router knows its objects, and it reads them to find the weights. */
+static bool read_routes(struct search *s, const struct outlook *o)
+{
+    const struct router_options options = {.deviations = o->canary.spec.deviations};
+    const struct object_reader world = {s, get_and_note};
+    const struct router_request request = {&o->canary, o->object, &options, &world};
+    struct object_plan plan;
+    struct routing unused;
+    int code = router_get(&request, &unused, &plan);
+
+    plan_release(&plan);
+    return code == 0 || code == ROUTER_REFUSED;
+}
+
+cJSON *deletion_losses(const struct outlook *o, struct kube_client *kube)
+{
+    const struct spec *spec = &o->canary.spec;
+    const bool has_router = spec_has_routes(spec) && !spec->weight_by_pods && !spec->in_place;
+    struct search s = {kube, o->canary.objects.apex, build_list(NULL)};
+
+    if (spec->is_worker || (read_service(&s, spec->ns) && (!has_router || read_routes(&s, o))))
+        return s.losses;
+    json_free(s.losses);
+    return NULL;
+}
