@@ -33,7 +33,7 @@ flux_pass() { # APP WANTED BEFORE
 }
 
 # Argo CD applies as kubectl does. It prunes what has its tracking annotation and no owner. If the file APP.ignores exists, the Application has
-# the settings of gitops.md: three fields keep their live values, and it prunes in the background.
+# the settings of deploy-tools.md: three fields keep their live values, and it prunes in the background.
 argo_pass() { # APP WANTED
     local kinds=deployments,daemonsets,services,configmaps,hpa,ingresses,canaries live=$2.live cascade=foreground
     ! k get crd virtualservices.networking.istio.io >/dev/null 2>&1 || kinds+=,virtualservices.networking.istio.io,destinationrules

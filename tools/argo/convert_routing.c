@@ -154,7 +154,8 @@ static cJSON *service_spec(struct converting *v)
     }
     convert_tell(
         v, NOTE, (struct argo_at){service, service->root},
-        "a sync would set its selector back: prepare your deploy tool (docs/operations/gitops.md)",
+        "a sync would set its selector back: prepare your deploy tool "
+        "(docs/guides/deploy-tools.md)",
         "the Canary takes over Service %.80s", v->apex);
     return spec;
 }
@@ -198,7 +199,7 @@ static void replaced_by_canary(struct converting *v, const struct argo_object *r
         v, MISSING, (struct argo_at){route, route->root},
         strcmp(route->name, v->apex) == 0
             ? "compare it with 'coalmine render', and protect it before it leaves Git "
-              "(docs/operations/gitops.md)"
+              "(docs/guides/deploy-tools.md)"
             : "compare it with 'coalmine render', and delete it once the Canary is installed",
         "the Canary writes its own %s %.80s, with the hosts, gateways and paths of this one",
         route->kind, v->apex);

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154 # variables for the lives, and of drive.sh
 # What the lives of the example chart share. The first word of a life's name is the tool that deploys it.
-app=web page=docs/guides/helm.md tool=${ns%%-*} pods=4 first_step=1
+app=web tool=${ns%%-*} pods=4 first_step=1
 [ "$tool" != helm3 ] || PATH=$(HELM=3 "$cluster/tools"):$PATH
 # shellcheck source=story.sh
 . "$cluster/deploy/story.sh"
@@ -25,7 +25,7 @@ write_canary() { # HEADING in the guide
     ! has inplace || edit='s/coalmine init/& --in-place/'
     follow "$1" "$edit"
     add_test web/templates/canary.yaml
-    [[ $tool != @(argocd|flux) ]] || has plain || sed -i "/^  annotations:/r "<(grep '^    coalmine.dev/version:' "$root/docs/operations/gitops.md") web/templates/canary.yaml
+    [[ $tool != @(argocd|flux) ]] || has plain || sed -i "/^  annotations:/r "<(grep '^    coalmine.dev/version:' "$root/docs/guides/deploy-tools.md") web/templates/canary.yaml
 }
 left() { kn get deployments,services,hpa,canaries -o name; }
 uninstall() {

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2154 # variables of drive.sh, and $app and $page of the life
+# shellcheck disable=SC2154 # variables of drive.sh, and $app of the life
 # What the lives of an application share: an operator, the commands of a guide, and a count of the ready endpoints at all times.
 # shellcheck source=../../support/page.sh
 . "$root/tests/support/page.sh"
@@ -17,7 +17,7 @@ loadtester
 # ---- The guide
 # Runs the commands under a heading, in this life's namespace.
 follow() { # HEADING [SED SCRIPT]
-    page_commands "$root/$page" "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
+    page_commands <(cat "$root"/docs/guides/{deploy-tools,remove}.md) "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
     sed -i "s/-n shop/-n $ns/; s/ shop\([ /]\)/ $ns\1/g; ${2-}" "$dir/commands"
     (
         set -eo pipefail

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# From the real Flagger 1.44 to Coalmine and back by commits, as docs/migrate/from-flagger.md and gitops.md say, while Flux and Argo CD
+# From the real Flagger 1.44 to Coalmine and back by commits, as docs/migrate/from-flagger.md and deploy-tools.md say, while Flux and Argo CD
 # (../syncers.sh) keep applying Git. Each has Canaries at rest and under way; Flux also installs both operators.
 # Flagger's CRDs replace ours, so no other drive may run beside this one or after it.
 . "$(dirname "$0")/../drive.sh"
@@ -83,9 +83,9 @@ start_syncers
 loadtester
 crd example.com v1 Witness witnesses >"$git/flux/flagger/witness.yaml" # of pruning
 flagger_in_git 1
-# Applications that are older than their Canary bring a Service along. It leaves Git as gitops.md says, except for flux-kept.
-keep=$(sed -n '/^  annotations: # of the Service/,/^```/p' "$root/docs/operations/gitops.md" | sed '$d')
-[ -n "$keep" ] || fail "gitops.md has no annotations for a Service"
+# Applications that are older than their Canary bring a Service along. It leaves Git as deploy-tools.md says, except for flux-kept.
+keep=$(sed -n '/^  annotations: # of the Service/,/^```/p' "$root/docs/guides/deploy-tools.md" | sed '$d')
+[ -n "$keep" ] || fail "deploy-tools.md has no annotations for a Service"
 older=(flux-older argo-older flux-kept)
 for app in "${older[@]}"; do deployment "$app" app:1 | add "$app"; done
 commit_apps

@@ -69,14 +69,14 @@ docs/ci/README.md)
         wait $!
     }
     ;;
-docs/guides/no-mesh.md | docs/guides/gateway-api.md | docs/guides/istio.md)
+docs/guides/first-canary.md)
     # The reader runs the page's `init`, and adds the lines of the marked block to the end of the Canary.
-    eval "$(sed -n 's/^\$ \(coalmine init \)/\1/p' "$ROOT/$page")"
+    eval "$(sed -n 's/^\$ \(coalmine init .*>canary.yaml\)/\1/p' "$ROOT/$page")"
     mv canary.yaml first.yaml
     { sed '/^---$/,$d' first.yaml; sed '1,/^<!-- add to: canary.yaml -->$/d; /^```yaml$/d; /^```$/,$d' "$ROOT/$page"; sed -n '/^---$/,$p' first.yaml; } >canary.yaml
     coalmine check --fail-on warning canary.yaml
     ;;
-docs/operations/gitops.md) another shop ;;
+docs/operations/revert.md) another shop ;;
 docs/start/install.md) # each way to install gets an empty cluster
     make_cluster
     kubectl() {
@@ -84,7 +84,7 @@ docs/start/install.md) # each way to install gets an empty cluster
         command kubectl "$@"
     }
     ;;
-docs/migrate/leave-ingress-nginx.md | docs/operations/uninstall.md | docs/operations/upgrade.md)
+docs/migrate/leave-ingress-nginx.md | docs/guides/remove.md | docs/operations/upgrade.md)
     helm install coalmine charts/coalmine -n coalmine-system --create-namespace
     ;;
 docs/reference/load-tester.md)
@@ -93,5 +93,4 @@ docs/reference/load-tester.md)
     curl() { command curl --fail --noproxy '*' --connect-to "loadtester.test:80:127.0.0.1:${port##* }" "$@"; }
     ;;
 docs/operations/ui.md) another podinfo default ;;
-docs/tutorial/cluster.md) run_operator ;;
 esac

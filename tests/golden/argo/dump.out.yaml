@@ -114,6 +114,6 @@ spec:
 # in.yaml:42:22: note: .spec.metrics[0].provider.prometheus.query: the query now picks the version by the label pod, and not by rollouts_pod_template_hash
 # hint: 'coalmine metric' shows whether the series have that label
 # in.yaml:50:5: note: the Canary takes over Service pay
-# hint: a sync would set its selector back: prepare your deploy tool (docs/operations/gitops.md)
+# hint: a sync would set its selector back: prepare your deploy tool (docs/guides/deploy-tools.md)
 # in.yaml:54:5: missing: the Canary writes its own VirtualService pay, with the hosts, gateways and paths of this one
-# hint: compare it with 'coalmine render', and protect it before it leaves Git (docs/operations/gitops.md)
+# hint: compare it with 'coalmine render', and protect it before it leaves Git (docs/guides/deploy-tools.md)

@@ -66,7 +66,7 @@ spec:
 # in.yaml:13:22: missing: .spec.strategy.canary.canaryService: the new version's Service is now api-stable-canary
 # hint: delete Service api-next: the Canary does not start beside it
 # in.yaml:17:1: note: the Canary takes over Service api-stable
-# hint: a sync would set its selector back: prepare your deploy tool (docs/operations/gitops.md)
+# hint: a sync would set its selector back: prepare your deploy tool (docs/guides/deploy-tools.md)
 # in.yaml:27:1: missing: Service api-admin would have no pods between releases, so the Canary does not start
 # hint: let it select a label that both versions have, or delete it
 # in.yaml:32:1: missing: the Canary writes its own HTTPRoute api-stable, with the hosts, gateways and paths of this one

@@ -72,7 +72,7 @@ spec:
 # hint: if an autoscaler scales the Rollout, name its file, too
 # in.yaml:11:5: note: .spec.strategy: at the peak, both versions together have 2 pods instead of 1
 # in.yaml:15:1: note: the Canary takes over Service frontend
-# hint: a sync would set its selector back: prepare your deploy tool (docs/operations/gitops.md)
+# hint: a sync would set its selector back: prepare your deploy tool (docs/guides/deploy-tools.md)
 # in.yaml:24:3: note: .spec: without replicas, the Deployment has one pod
 # hint: if an autoscaler scales the Rollout, name its file, too
 # in.yaml:26:5: missing: .spec.template: Service docs is not among the files, so its port 8000 is a guess

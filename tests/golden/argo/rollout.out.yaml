@@ -85,5 +85,5 @@ spec:
 # in.yaml:7:3: lost: .spec.rollbackWindow: a Canary has no rollbackWindow
 # hint: coalmine.dev/quick-revert does this for a length of time
 # in.yaml:52:1: note: the Canary takes over Service shop
-# hint: a sync would set its selector back: prepare your deploy tool (docs/operations/gitops.md)
+# hint: a sync would set its selector back: prepare your deploy tool (docs/guides/deploy-tools.md)
 # in.yaml:69:1: note: Service shop-canary is left out, because the Canary writes it
