@@ -156,6 +156,12 @@ demo:
 	@echo "          $(BUILD)/coalmine audit docs/whatif/shop --generate     six policies against a generated month"
 	@echo "          $$([ -f $(PAGE) ] || echo 'make ui && ')$(BUILD)/coalmine ui scenarios/demo/good.yaml scenarios/demo/bad.yaml     the same in a browser"
 
+# The manual as a site with search
+.PHONY: site
+site:
+	@scripts/deps.sh site
+	@scripts/site $(BUILD)/site
+
 include scripts/package.mk
 
 clean:

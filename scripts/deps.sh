@@ -34,6 +34,8 @@ ui       npm                   npm
 graphite graphite-web          graphite-manage
 influxdb influxdb              influxd
 moto     virtualenv            virtualenv
+site     virtualenv            virtualenv
+site     perl                  perl
 victoria victoria-metrics      victoria-metrics
 fuzz     clang                 clang
 fuzz     libclang-rt-dev       -fsanitize=fuzzer,address
