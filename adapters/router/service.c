@@ -211,12 +211,8 @@ static void update_spec(const struct call *c, const struct wanted_service *w, st
     }
 
     service_ports_keep_nodes(ports, live_ports);
-    if (deviates(c->options, KEEP_PORTS) && !has_canary_owner(e->live)) {
-        cJSON *meant = service_ports_meant(c, e->live);
-
-        ports = service_ports_join(c, ports, meant);
-        json_free(meant);
-    }
+    if (deviates(c->options, KEEP_PORTS) && !has_canary_owner(e->live))
+        ports = service_ports_join(c, ports, e->live);
     set_note(e, WAITING_ANNOTATION, fit_ports(c, w, ports, e->live));
     if (c->options->pods && strcmp(w->name, c->names.primary) == 0)
         set_note(e, PORT_HISTORY_ANNOTATION,

@@ -33,18 +33,16 @@ int service_found(struct call *c, cJSON **ret_service)
 
 cJSON *service_found_ports(const struct call *c, const cJSON *discovered, const cJSON *found)
 {
-    cJSON *ports = service_ports_make(c, discovered), *theirs;
+    cJSON *ports = service_ports_make(c, discovered);
 
     if (found == NULL)
         return ports;
-    theirs = service_ports_meant(c, found);
-    ports = service_ports_join(c, ports, theirs);
+    ports = service_ports_join(c, ports, found);
     for (cJSON *p = ports->child; p != NULL; p = p->next) {
         json_remove(p, "nodePort");
         if (json_text(p, "name")[0] == '\0')
             build_set(p, "name", build_str(c->spec->port_name));
     }
-    json_free(theirs);
     return ports;
 }
 

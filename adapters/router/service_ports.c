@@ -5,7 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/router/found.h"
 #include "adapters/router/service.h"
+#include "adapters/router/service_pods.h"
 
 #define PORT_NAME_MAX 63
 
@@ -209,13 +211,48 @@ static bool is_same_port(const cJSON *a, const cJSON *b)
     return json_int(a, "port", 0) == json_int(b, "port", 0) && is_same_protocol(a, b);
 }
 
-/* The ports of a Service need different names. */
+static cJSON *find_same_port(const cJSON *list, const cJSON *port)
+{
+    cJSON *same = list->child;
+
+    while (same != NULL && !is_same_port(same, port))
+        same = same->next;
+    return same;
+}
+
+/*
+ * The ports of a Service need different names. Meshes read the protocol from the start of a name,
+ * so a second port of the same protocol is called like `http-8080`.
+ */
 static void name_port(cJSON *all, cJSON *port, const char *name)
 {
-    char numbered[32];
+    const cJSON *taken = find_port(all, "name", name, 0);
+    char numbered[PORT_NAME_MAX + 1];
 
-    snprintf(numbered, sizeof numbered, "port-%lld", (long long)json_int(port, "port", 0));
-    build_set(port, "name", build_str(find_port(all, "name", name, 0) ? numbered : name));
+    snprintf(numbered, sizeof numbered, "%.50s-%lld",
+             taken && is_same_protocol(taken, port) ? name : "port",
+             (long long)json_int(port, "port", 0));
+    build_set(port, "name", build_str(taken ? numbered : name));
+}
+
+/* Nobody knows which protocol the user's port without a name speaks. */
+static void name_unnamed(cJSON *all, cJSON *port, const char *name)
+{
+    build_set(port, "name",
+              find_port(all, "name", name, 0)
+                  ? build_strf("port-%lld", (long long)json_int(port, "port", 0))
+                  : build_str(name));
+}
+
+/* Only the note of the takeover can show that a port is not one that the user's clients call. */
+static bool was_added(const cJSON *service, const cJSON *port)
+{
+    cJSON *found = found_spec(service);
+    const cJSON *theirs = json_get(found, "ports");
+    const bool added = cJSON_IsArray(theirs) && find_same_port(theirs, port) == NULL;
+
+    json_free(found);
+    return added;
 }
 
 /* What the Canary says of a port that a user's Service has already. */
@@ -231,28 +268,31 @@ static void adjust_port(const struct call *c, cJSON *port, const cJSON *wanted, 
         build_set(port, "name", build_copy(json_get(wanted, "name")));
 }
 
-cJSON *service_ports_join(const struct call *c, cJSON *wanted, const cJSON *live)
+cJSON *service_ports_join(const struct call *c, cJSON *wanted, const cJSON *service)
 {
-    cJSON *ports = cJSON_IsArray(live) ? build_copy(live) : build_list(NULL);
+    cJSON *ports = service_ports_meant(c, service);
 
+    if (ports == NULL)
+        ports = build_list(NULL);
     for (const cJSON *w = wanted->child; w != NULL; w = w->next) {
-        cJSON *same = ports->child, *named = find_port(ports, "name", json_text(w, "name"), 0);
+        cJSON *same = find_same_port(ports, w);
+        cJSON *named = find_port(ports, "name", json_text(w, "name"), 0);
 
-        while (same != NULL && !is_same_port(same, w))
-            same = same->next;
         if (same != NULL) {
             adjust_port(c, same, w, w == wanted->child, ports);
             continue;
         }
-        if (named != NULL && is_same_protocol(named, w))
-            json_free(cJSON_DetachItemViaPointer(ports, named));
         same = build_copy(w);
+        if (named != NULL && is_same_protocol(named, w) && was_added(service, named))
+            json_free(cJSON_DetachItemViaPointer(ports, named));
+        else
+            json_remove(same, "nodePort"); /* it belongs to the port that keeps the name */
         name_port(ports, same, json_text(w, "name"));
         build_append(ports, same);
     }
     for (cJSON *p = ports->child; p != NULL && json_count(ports) > 1; p = p->next) {
         if (*json_text(p, "name") == '\0')
-            name_port(ports, p, json_text(wanted->child, "name"));
+            name_unnamed(ports, p, json_text(wanted->child, "name"));
     }
     json_free(wanted);
     return ports;

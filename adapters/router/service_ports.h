@@ -15,11 +15,11 @@ cJSON *service_ports_discover(const struct call *c, const cJSON *pod_spec);
 /* The port that the Canary names, and the discovered ones (or NULL). */
 cJSON *service_ports_make(const struct call *c, const cJSON *discovered);
 /*
- * The ports of a Service that others made: theirs, with those that the Canary needs. One of another
- * number under a name that the Canary uses gives way, unless its protocol differs too. One without
- * a name gets one where there are several. Takes over `wanted`.
+ * The ports of a Service that others made: all of theirs, with those that the Canary needs. Only a
+ * port that the operator has added gives way to another number under its name. One without a name
+ * gets one where there are several. Takes over `wanted`.
  */
-cJSON *service_ports_join(const struct call *c, cJSON *wanted, const cJSON *live);
+cJSON *service_ports_join(const struct call *c, cJSON *wanted, const cJSON *service);
 /* Equal whatever the order. */
 bool service_ports_equal(const cJSON *a, const cJSON *b);
 /* Each port keeps the nodePort that the server gave it. */

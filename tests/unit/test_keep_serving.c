@@ -13,6 +13,8 @@ static const struct {
     {"{port: 80, protocol: UDP}", "", "UDP", "port-80", "http"},
     {"{port: 80, protocol: UDP, name: dns}", "portName: dns", "UDP", "dns", "port-80"},
     {"{port: 81}", "", "TCP", "port-81", "http"},
+    {"{port: 81, name: http}", "", "TCP", "http", "http-80"},
+    {"{port: 81, name: grpc}", "portName: grpc", "TCP", "grpc", "grpc-80"},
 };
 
 START_TEST(a_takeover_keeps_a_port_that_is_not_the_canarys)
