@@ -69,12 +69,26 @@ static void add_links(struct strbuf *b, const struct notify_message *m, bool ang
     strbuf_release(&line);
 }
 
+struct colors {
+    const char *info, *warn, *error;
+};
+static const struct colors slack_colors = {"good", "warning", "danger"};
+
+/* Flagger gives a warning the color of good news, although it may announce a rollback. */
+static const char *color_of(const struct notify_target *t, const struct notify_message *m,
+                            const struct colors *colors)
+{
+    if (is_error(m))
+        return colors->error;
+    return is_severity(m, "warn") && !t->outdated ? colors->warn : colors->info;
+}
+
 /*
  * {"channel":"ops","username":"flagger",…,"attachments":[{"color":"good",
  *  "author_name":"podinfo.test","text":"…","fields":[{"title":"Target","value":"…"}]}]}
  */
 static void slack_body(const struct notify_target *t, const struct notify_message *m,
-                       const char *good, const char *bad, bool angled, struct strbuf *b)
+                       const struct colors *colors, bool angled, struct strbuf *b)
 {
     void (*add_text)(struct strbuf *, const char *, const char *) =
         angled && !t->as_it_is ? add_escaped : add_string;
@@ -82,7 +96,7 @@ static void slack_body(const struct notify_target *t, const struct notify_messag
     add_string(b, "{\"channel\":", t->channel);
     add_string(b, ",\"username\":", t->username);
     strbuf_adds(b, ",\"icon_url\":\"\",\"icon_emoji\":\":rocket:\",\"attachments\":[{");
-    add_string(b, "\"color\":", is_error(m) ? bad : good);
+    add_string(b, "\"color\":", color_of(t, m, colors));
     add_subject(b, ",\"author_name\":", m);
     add_text(b, ",\"text\":", m->text);
     strbuf_adds(b, m->link_count ? ",\"mrkdwn_in\":[\"text\",\"fields\"],\"fields\":["
@@ -98,17 +112,17 @@ static void slack_body(const struct notify_target *t, const struct notify_messag
 
 void card_slack(const struct notify_target *t, const struct notify_message *m, struct strbuf *out)
 {
-    slack_body(t, m, "good", "danger", true, out);
+    slack_body(t, m, &slack_colors, true, out);
 }
 
 void card_discord(const struct notify_target *t, const struct notify_message *m, struct strbuf *out)
 {
-    slack_body(t, m, "good", "danger", false, out);
+    slack_body(t, m, &slack_colors, false, out);
 }
 
 void card_rocket(const struct notify_target *t, const struct notify_message *m, struct strbuf *out)
 {
-    slack_body(t, m, "#0076D7", "#FF0000", false, out);
+    slack_body(t, m, &(struct colors){"#0076D7", "#DAA038", "#FF0000"}, false, out);
 }
 
 /* ---- Microsoft Teams ---- */

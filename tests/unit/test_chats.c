@@ -86,6 +86,9 @@ static const struct {
     {"slack", "http://s/", "attachments.0.fields.1.value",
      "<https://p/#/rollout/prod/shop|Open the rollout> · "
      "<https://p/#/rollout/prod/shop?do=abort|Abort>"},
+    {"slack", "http://s/", "attachments.0.color", "warning"},
+    {"discord", "http://d/", "attachments.0.color", "warning"},
+    {"rocket", "http://r/", "attachments.0.color", "#DAA038"},
     {"slack", "http://s/", "attachments.0.text", "Canary &lt;is&gt; waiting"},
     {"slack", "http://s/", "attachments.0.fields.0.value", "Deployment/shop &amp; co"},
     {"discord", "http://d/", "attachments.0.text", "Canary <is> waiting"},
