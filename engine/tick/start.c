@@ -123,8 +123,10 @@ flow_t begin_release(struct tick *t)
             CALL(scale_canary_up(t));
         prepare_start(t);
         ASK(ASK_SAVE);
-        if (failed(t))
+        if (failed(t)) {
+            note_wait(t, FOR_OBJECTS); /* so an alert tells of a start that is never stored */
             return end_with_log(t, LOG_SAVE_FAILED);
+        }
         finish_command(t, COMMAND_RETRY);
         gauge_status(t, PHASE_PROGRESSING);
         t->r->pods_failed = false;

@@ -103,17 +103,27 @@ static flow_t end_analysis(struct tick *t)
 
 /* ---- weights ---- */
 
+/* This gate has no phase of its own, so the recorded wait shows that its alert was sent. */
+static flow_t wait_at_traffic_gate(struct tick *t)
+{
+    const struct waiting *w = &t->r->release.waiting;
+
+    if (deviates(t->s, ALERT_ONCE) && w->what == FOR_GATE && w->hook == t->r->cursor)
+        hook_event(t, EVENT_CTI_HALT);
+    else
+        tell_closed_gate(t, EVENT_CTI_HALT, ALERT_CONFIRM_TRAFFIC);
+    note_closed_gate(t);
+    return END;
+}
+
 static flow_t confirm_traffic_increase(struct tick *t)
 {
     RESUMABLE(t) {
         EACH_HOOK(HOOK_CONFIRM_TRAFFIC_INCREASE, PHASE_PROGRESSING) {
             note_gate(t, true);
             ASK(ASK_HOOK);
-            if (failed(t)) {
-                note_closed_gate(t);
-                tell_closed_gate(t, EVENT_CTI_HALT, ALERT_CONFIRM_TRAFFIC);
-                return END;
-            }
+            if (failed(t))
+                return wait_at_traffic_gate(t);
             hook_event(t, EVENT_CTI_OK);
         }
     }

@@ -1,5 +1,5 @@
-# A gate before each increase of traffic. While it refuses the weight stays, the checks go on, and an alert
-# comes with every tick.
+# A gate before each increase of traffic. While it refuses the weight stays, the checks go on, and one
+# alert says so.
 title: confirm-traffic-increase, closed for three minutes
 canary:
   provider: istio
@@ -20,4 +20,4 @@ expect:
     - {text: /traffic increase approval more/, count: 3}
     - {text: Advance podinfo.test canary weight 20, at: 5m}
   alerts:
-    - {text: Canary traffic increase is waiting for approval., count: 3}
+    - {text: Canary traffic increase is waiting for approval., count: 1}

@@ -1,4 +1,5 @@
 /* Passes the engine's notes on to the log, Kubernetes Events, event hooks, chats and gauges. */
+#include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -249,6 +250,30 @@ static size_t links_of(struct op_tick *t, enum alert_id id, struct notify_link *
     return count;
 }
 
+static_assert(ALERT_ID_COUNT <= 32, "alerts_sent has a bit for each alert");
+
+/*
+ * The engine alerts before it writes, and repeats a tick whose write has failed. So an alert is news
+ * only if the status or the target has changed since. The engine itself tells each late wait once.
+ */
+static bool is_repeated(struct op_tick *t, enum alert_id id)
+{
+    const struct status *s = &t->job->rollout->stored;
+    const uint64_t status = t->uid + s->applied + s->configs + (uint64_t)s->transition_ms + s->phase;
+    const uint32_t key = (uint32_t)(status + t->job->rollout->target);
+    struct tell_job *j = t->job->tell;
+    bool was_sent;
+
+    if (!deviates(t->spec, ALERT_ONCE) || id == ALERT_WAIT_LATE)
+        return false;
+    if (j->alerts_key != key)
+        j->alerts_sent = 0;
+    j->alerts_key = key;
+    was_sent = (j->alerts_sent >> id & 1) != 0;
+    j->alerts_sent |= 1u << id;
+    return was_sent;
+}
+
 static void tell_alert(struct op_tick *t, const struct note *n)
 {
     enum alert_severity severity = alert_id_severity((enum alert_id)n->id);
@@ -257,7 +282,8 @@ static void tell_alert(struct op_tick *t, const struct note *n)
     struct notify_link *links = arena_alloc(t->arena, LINKS_MAX * sizeof(*links));
 
     t->needs_tick = true;
-    if (t->op->o.dry_run || m == NULL || fields == NULL || links == NULL)
+    if (t->op->o.dry_run || m == NULL || fields == NULL || links == NULL ||
+        is_repeated(t, (enum alert_id)n->id))
         return;
     *m = (struct notify_message){.workload = t->job->name,
                                  .name_space = t->job->ns,

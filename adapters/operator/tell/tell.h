@@ -43,6 +43,8 @@ struct tell_job {
     struct release *release; /* the answers of the rollout under way; see explain.c */
     uint64_t release_key;    /* which spec that release has */
     uint64_t flight_key;     /* which spec was recorded last */
+    uint32_t alerts_key;     /* a hash of the status and the target that the last alert was about */
+    uint32_t alerts_sent;    /* a bit for each enum alert_id that was sent about them */
     int32_t flight_pods;     /* by pods: the number that the flight record has for this release */
     char flight_hash[20];    /* that spec's hash in the flight record; "" = never recorded */
 };
