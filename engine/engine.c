@@ -108,6 +108,15 @@ bool rollout_is_urgent(const struct rollout *r)
            (asks_for_routes(r) && (r->move == USERS_FLEE || r->move == USERS_STAND_IN));
 }
 
+bool rollout_begins_step(const struct rollout *r, const struct ask *ask)
+{
+    if (ask->kind == ASK_ROUTES_SET)
+        return (r->move == USERS_STEP || r->move == USERS_WATCH) &&
+               routed_share(ask->canary, ask->flag) > routed_share(r->canary, r->mirrored);
+    return ask->kind == ASK_SAVE && ask->save.op == SAVE_ITERATIONS && ask->save.iterations == 1 &&
+           r->stored.iterations == 0 && r->canary == 0;
+}
+
 bool rollout_stands_in(const struct rollout *r)
 {
     bool sets = r->ask_kind == ASK_ROUTES_SET;

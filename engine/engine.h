@@ -129,11 +129,15 @@ enum metric_cause {
     CAUSE_KNATIVE
 };
 
-/* In place, a version can become the stable one without a release: a person lets it through. */
+/*
+ * How production differs from what the status says. In place, a version can become the stable one
+ * without a release: a person lets it through.
+ */
 enum drift {
     DRIFT_NONE,
     DRIFT_TARGET_SERVES, /* the target is stable, and the status does not call it promoted */
     DRIFT_OTHER_SERVES,  /* the status calls the target promoted, and it is not stable */
+    DRIFT_OTHER_CONFIGS, /* the target is reverted, but its configs are not those of the primary */
 };
 
 /* Borrowed for the step. Fields that the ask does not name are ignored. */
@@ -168,7 +172,7 @@ struct answer {
     /* ASK_SAVE, whatever its outcome: it records configs that the target's pods have not read. */
     bool stale_pods;
     bool forbidden; /* OUTCOME_UNREAD or a failed ASK_SAVE: the API server answered, and refused */
-    uint8_t drift;  /* ASK_TARGET: enum drift */
+    uint8_t drift;  /* ASK_TARGET, ASK_CONFIGS: enum drift */
     /* ASK_TARGET, ASK_CONFIGS in a promotion by pods: no pod that has users has got the change. */
     bool spares_users;
     /* ASK_CANARY_READY in a promotion by pods: the canary holds the room that the primary needs. */
@@ -251,6 +255,8 @@ bool rollout_reacts(const struct status *status, const struct spec *spec);
 bool rollout_yields(const struct rollout *r);
 /* Does the open ask move users away from harm? Then the driver must let nothing slow delay it. */
 bool rollout_is_urgent(const struct rollout *r);
+/* Does the open ask begin a step, by giving the canary more users or its first iteration? */
+bool rollout_begins_step(const struct rollout *r, const struct ask *ask);
 /* Does the canary serve in place of a primary without pods? Then an A/B route takes all users. */
 bool rollout_stands_in(const struct rollout *r);
 

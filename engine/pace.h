@@ -26,6 +26,15 @@ static inline bool pace_counts_per_weight(const struct spec *s)
     return (s->step_length_count > 0 || s->watch_ms > 0) && pace_has_weights(s);
 }
 
+/*
+ * Would a tick at `due_ms` judge a step before it has had users for half an interval? That happens
+ * after a slow webhook. The driver then begins the tick a whole interval after `step_ms`.
+ */
+static inline bool pace_is_too_soon(ms_t interval_ms, ms_t step_ms, ms_t due_ms)
+{
+    return due_ms - step_ms < interval_ms / 2;
+}
+
 /* How many iterations a release without weights makes. */
 int32_t pace_iterations(const struct spec *s);
 /* The step that follows `weight`; 0 = none does. */

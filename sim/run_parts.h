@@ -51,6 +51,7 @@ struct actor {
     uint64_t life;     /* tag of pod events */
     ms_t armed_ms;     /* the interval by which ticks are scheduled */
     ms_t job_ms;       /* when the last tick was due: the next one comes an interval later */
+    ms_t step_ms;      /* when the tick under way began a step; 0 = it has not */
     int16_t lost;      /* percent of requests that meet no pod, as last reported */
     ms_t lost_since_ms;
     ms_t pods_ms;     /* when the next pods are expected, MS_NEVER = none */

@@ -1,4 +1,5 @@
 /* The ticks of one Canary: when they come, and how their asks are answered. */
+#include "engine/pace.h"
 #include "sim/run_parts.h"
 
 #define RESYNC_MS 30000 /* how often a finalizer that failed is tried again */
@@ -107,6 +108,17 @@ static void note_waiting(const struct sim *s, struct actor *a)
     a->waits = waits ? release_of(a) : 0;
 }
 
+static void give_step_its_time(struct sim *s, struct actor *a)
+{
+    const ms_t due_ms = a->tick_missed ? s->now_ms : a->job_ms + a->armed_ms;
+
+    if (a->step_ms != 0 && pace_is_too_soon(a->armed_ms, a->step_ms, due_ms)) {
+        a->tick_missed = false;
+        a->job_ms = a->step_ms;
+        actor_arm(s, a, a->step_ms + a->armed_ms);
+    }
+}
+
 static void finish_tick(struct sim *s, struct actor *a)
 {
     struct row row;
@@ -120,6 +132,7 @@ static void finish_tick(struct sim *s, struct actor *a)
     if (s->options->after_tick)
         s->options->after_tick(s->options->ctx, &a->rollout, &a->world);
     a->ticking = false;
+    give_step_its_time(s, a);
     note_waiting(s, a);
     actor_take_edit(a);
     a->quiet = s->changes_left == 0 && a->tick_kind != TICK_GROUP && a->tick_kind != TICK_MEND &&
@@ -194,6 +207,8 @@ void actor_deliver(struct sim *s, struct actor *a)
     if (world_is_changed_by((enum ask_kind)ask.kind))
         actor_follow_outage(s, a);
     actor_follow_step(s, a);
+    if (rollout_begins_step(&a->rollout, &ask) && deviates(a->world.spec, SERIAL_TICKS))
+        a->step_ms = s->now_ms;
     if (a->world.crashed) {
         crash(s, a);
         return;
@@ -240,6 +255,7 @@ void actor_begin_tick(struct sim *s, struct actor *a, enum tick_kind kind)
 
     a->ticking = true;
     a->eventful = false;
+    a->step_ms = 0;
     a->tick++;
     a->serial++;
     a->result.ticks++;

@@ -95,6 +95,7 @@ struct ask_job {
     int64_t handed_back, handed_back_ms; /* the primary's ready pods in a trade, and since when */
     int64_t pods_due_ms; /* returning users wait until then for the primary's pods; 0 = no wait */
     int64_t drained_ms;  /* by then, all proxies have followed the last move of users */
+    int64_t step_ms;     /* when a step began, until its check is planned; 0 = none did */
     bool emptied;        /* this process has scaled its target to zero */
     uint8_t refills;     /* how often the finalizer has found its target emptied again */
     bool told_unchecked; /* it has warned that the deleted Canary's target was not promoted */

@@ -167,6 +167,8 @@ static void hear(struct op_tick *t, const struct ask *ask, const struct answer *
     record_answered(t, answer);
     tell_measured(t, ask, answer);
     explain_heard(t, ask, answer);
+    if (rollout_begins_step(t->job->rollout, ask) && deviates(t->spec, SERIAL_TICKS))
+        t->job->ask->step_ms = op_now_ms(t->op);
     if (ask->kind == ASK_TARGET && answer->outcome == OUTCOME_OK)
         t->ask->target = answer->target;
     if (answer->outcome != OUTCOME_OK || answer->primary_is_quiet)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/operator/loop/loop.h"
+#include "engine/pace.h"
 
 #define WAITING_MAX 2048  /* ticks under way, including those that wait for a hook or a chat */
 #define RESYNC_MS 30000   /* the pause before a failed finalization is tried again */
@@ -163,10 +164,22 @@ static void run_due_tick(struct job *j, int64_t now)
         j->loop->next_ms = earlier(j->loop->next_ms, op_now_ms(j->op) + COLLECTED_MS);
 }
 
+static void give_step_its_time(struct job *j)
+{
+    const int64_t step_ms = j->ask->step_ms, now = op_now_ms(j->op);
+    const int64_t due_ms = j->loop->next_ms > now ? j->loop->next_ms : now;
+
+    j->ask->step_ms = 0;
+    if (step_ms != 0 && pace_is_too_soon(j->loop->interval_ms, step_ms, due_ms))
+        j->loop->next_ms = step_ms + j->loop->interval_ms;
+}
+
+/* Move the next tick as the ticks of this run have asked. */
 static void follow_alarms(struct job *j)
 {
     const struct alarms alarms = alarms_take(j);
 
+    give_step_its_time(j);
     if (alarms.mend_ms != 0)
         j->loop->mend.due_ms = earlier(j->loop->mend.due_ms, alarms.mend_ms);
     if (alarms.tick_ms == 0 || j->loop->next_ms == INT64_MAX)
