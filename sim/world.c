@@ -413,6 +413,8 @@ static ms_t answer_fact(struct world *w, const struct ask *ask, struct answer *o
         break;
     case ASK_CONFIGS:
         out->configs = w->configs;
+        if (w->target == w->stored.promoted && w->configs != w->primary_configs)
+            out->drift = DRIFT_OTHER_CONFIGS;
         break;
     case ASK_PRIMARY_INIT:
         if (ask->flag)

@@ -22,6 +22,7 @@ struct workload {
     cJSON *to_canary, *to_primary;    /* ... the selectors of the pods of each */
     bool has_primary, primary_serves; /* it exists, and some of its pods are available */
     bool creates;                     /* the primary is being made */
+    bool notes_missing;               /* configs_find() gives CONFIG_MISSING, and does not fail */
     cJSON *read;                      /* configs_named of the primary as it is; NULL = no matter */
     cJSON *copies;                    /* after configs_copy: {"configmap/name": "its copy"} */
     bool is_narrow; /* the primary's selector has fewer labels than the target's */

@@ -171,6 +171,10 @@ static int find_kind(struct workload *p, bool secret, const cJSON *names, cJSON 
 
         if (cJSON_IsTrue(m) && (code == -ENOENT || (code != 0 && !deviates(p->o, ERRORS_END_TICK))))
             continue;
+        if (code == -ENOENT && p->notes_missing) {
+            facts = (struct config_facts){.tracked = true, .checksum = CONFIG_MISSING};
+            code = 0;
+        }
         if (code != 0)
             return plan_fail(p->plan, code,
                              "%s %s.%s get query error: %s %s.%s get query error: %s", word,
@@ -209,6 +213,11 @@ int configs_find(struct workload *p, const cJSON *pod_spec, cJSON **ret_refs)
     else
         json_free(refs);
     return code;
+}
+
+bool config_is_missing(const cJSON *checksum)
+{
+    return cJSON_IsString(checksum) && strcmp(checksum->valuestring, CONFIG_MISSING) == 0;
 }
 
 static void note_name(void *ctx, bool secret, cJSON *holder, const char *member)

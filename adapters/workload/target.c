@@ -197,6 +197,47 @@ bool workload_runs_same_images(const struct workload_request *q)
     return same;
 }
 
+/* The checksums that were last recorded for this revision, the caller's; NULL = it is a new one. */
+static cJSON *recorded_configs(const struct workload *p, const cJSON *target)
+{
+    const cJSON *status = json_get(p->q->object, "status");
+    const cJSON *tracked = json_get(status, "trackedConfigs");
+    char name[WORKLOAD_HASH_SIZE], unused[WORKLOAD_HASH_SIZE];
+    cJSON *promoted = NULL;
+
+    revision_name(p, target, name);
+    if (strcmp(name, json_text(status, "lastAppliedSpec")) != 0) {
+        if (strcmp(name, json_text(status, "lastPromotedSpec")) != 0)
+            return NULL;
+        if (workload_made_of(p->q, unused, &promoted) == 0 && promoted != NULL)
+            return promoted;
+    }
+    return tracked ? build_copy(tracked) : build_object(NULL);
+}
+
+/*
+ * A deleted config is no new version. The Secrets Store CSI driver even deletes its Secret whenever
+ * no pod mounts it. One that has no recorded checksum was not tracked.
+ */
+static void keep_vanished(const struct workload *p, const cJSON *target, cJSON *configs)
+{
+    cJSON *recorded = NULL, *next;
+
+    for (cJSON *c = configs ? configs->child : NULL; c != NULL; c = next) {
+        next = c->next;
+        if (!config_is_missing(c))
+            continue;
+        if (recorded == NULL && (recorded = recorded_configs(p, target)) == NULL)
+            return;
+        if (json_str(recorded, c->string) == NULL)
+            json_free(cJSON_DetachItemViaPointer(configs, c));
+        else
+            build_set(configs, json_get(recorded, c->string)->string,
+                      build_copy(json_get(recorded, c->string)));
+    }
+    json_free(recorded);
+}
+
 int workload_configs(const struct workload_request *q, cJSON **ret_configs,
                      struct strbuf *reterr_text)
 {
@@ -208,6 +249,7 @@ int workload_configs(const struct workload_request *q, cJSON **ret_configs,
     *ret_configs = NULL;
     workload_open(&p, q, &result);
     if (p.traits->has_template && !p.o->no_config_tracking && !p.told->in_place) {
+        p.notes_missing = deviates(p.o, ERRORS_END_TICK);
         code = plan_get(p.plan, p.traits->resource, p.target, &target);
         if (code != 0)
             plan_fail(p.plan, code, "%s %s.%s get query error: %s", p.traits->noun, p.target, p.ns,
@@ -216,6 +258,8 @@ int workload_configs(const struct workload_request *q, cJSON **ret_configs,
             code = configs_find(&p, json_at(target, "spec", "template", "spec", NULL), ret_configs);
         if (code != 0)
             strbuf_addf(reterr_text, "GetTargetConfigs failed: %s", strbuf_str(&result.error));
+        else
+            keep_vanished(&p, target, *ret_configs);
     }
     json_free(target);
     (void)workload_close(&p);

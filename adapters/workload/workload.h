@@ -24,6 +24,10 @@ struct config_facts {
 void config_facts_of(const cJSON *object, bool secret, bool with_binary,
                      struct config_facts *ret_facts);
 
+/* In place of a checksum: a new version needs this config, and it has never been seen. */
+#define CONFIG_MISSING "missing"
+bool config_is_missing(const cJSON *checksum);
+
 /* {"configmap/name": true} of all that a pod spec refers to; the caller's. */
 cJSON *configs_named(const cJSON *pod_spec);
 const struct resource *configs_resource(const char *key); /* of "configmap/name" */
@@ -148,7 +152,8 @@ bool workload_revision_is_ours(const char *hash);
 bool workload_runs_same_images(const struct workload_request *q);
 /*
  * The value of status.trackedConfigs now: {"configmap/name": checksum}; *ret_configs NULL where
- * nothing is tracked (switched off, Service, Knative).
+ * nothing is tracked (switched off, Service, Knative). A config that has vanished keeps its
+ * checksum, so its absence is no new revision.
  */
 int workload_configs(const struct workload_request *q, cJSON **ret_configs,
                      struct strbuf *reterr_text);

@@ -157,6 +157,16 @@ static flow_t tell_once_that_configs_wait(struct tick *t)
     return NEXT;
 }
 
+/*
+ * The status has the configs of the failed release, so it does not show that the primary lacks
+ * them. Their own release makes the target the applied revision, so it is not repeated if it fails.
+ */
+static bool revert_leaves_configs(const struct tick *t)
+{
+    return deviates(t->s, KEEP_REVISION) && t->a->drift == DRIFT_OTHER_CONFIGS &&
+           t->r->target != t->r->status.applied;
+}
+
 /* The version has all users already, so its release asks no gate. It finds the promotion made. */
 static flow_t accept_unjudged(struct tick *t)
 {
@@ -195,6 +205,8 @@ flow_t find_new_revision(struct tick *t)
         if (t->s->tracks_configs) {
             MUST(ASK_CONFIGS);
             r->configs_now = t->a->configs;
+            if (revert_leaves_configs(t))
+                return NEXT;
         }
         if (r->configs_now != st->configs) {
             if (!target_is_aborted(t))

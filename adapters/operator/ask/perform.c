@@ -85,6 +85,8 @@ static void perform_save(struct op_tick *t, const struct ask *ask, struct answer
         answer->stale_pods |= configs_outdate_pods(t, answer->configs);
     if (code != 0)
         answer->outcome = OUTCOME_RETRY;
+    else if (records)
+        missing_configs_tell(t);
     answer->forbidden = code == -EACCES || code == -EINVAL;
 }
 

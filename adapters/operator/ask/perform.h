@@ -308,4 +308,13 @@ void answer_crashes(struct op_tick *t, const struct workload_readiness *readines
 /* A webhook has said yes. May a pod have crashed meanwhile, with the promotion next? */
 bool check_must_be_repeated(struct op_tick *t);
 
+/* ---- missing_configs.c: by the checksums in the status ---- */
+
+/* Send an Event that names them, if there are any. */
+void missing_configs_tell(struct op_tick *t);
+/* Add their names to t->text, which says that the canary is not ready. */
+void missing_configs_explain(struct op_tick *t);
+/* Is the only change that missing configs have come? No pod can have started without them. */
+bool configs_have_only_appeared(struct op_tick *t);
+
 #endif

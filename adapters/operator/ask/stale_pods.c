@@ -56,7 +56,7 @@ bool configs_outdate_pods(struct op_tick *t, revision_t configs)
     cJSON *target;
     bool outdates;
 
-    if (configs == t->status.configs || configs == 0)
+    if (configs == t->status.configs || configs == 0 || configs_have_only_appeared(t))
         return false;
     target = fresh_target(t);
     outdates = !has_no_pods(t, target);

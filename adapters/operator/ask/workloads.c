@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/operator/ask/perform.h"
+#include "adapters/workload/undo.h"
 #include "engine/plant.h"
 
 static int read_target(struct op_tick *t, struct requests *r, char hash[WORKLOAD_HASH_SIZE])
@@ -30,6 +31,23 @@ void perform_target(struct op_tick *t, const struct ask *ask, struct answer *ans
         t->job->keep->seen = r.seen;
 }
 
+static bool revert_leaves_configs(const struct op_tick *t, const struct workload_request *q,
+                                  const cJSON *configs)
+{
+    char hash[WORKLOAD_HASH_SIZE];
+    cJSON *promoted = NULL;
+    bool leaves;
+
+    if (configs == NULL || t->ask->target != t->status.promoted ||
+        t->ask->target == t->status.applied)
+        return false;
+    leaves = workload_made_of(q, hash, &promoted) == 0 && promoted != NULL
+                 ? !json_equal(promoted, configs)
+                 : workload_copies_differ(q, configs); /* Flagger's primary has no note */
+    json_free(promoted);
+    return leaves;
+}
+
 void perform_configs(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     cJSON *configs = NULL;
@@ -43,6 +61,8 @@ void perform_configs(struct op_tick *t, const struct ask *ask, struct answer *an
         answer->configs = configs_revision(configs);
     else
         answer->outcome = OUTCOME_RETRY;
+    if (deviates(t->spec, KEEP_REVISION) && revert_leaves_configs(t, &r.workload, configs))
+        answer->drift = DRIFT_OTHER_CONFIGS;
     json_free(configs);
 }
 
@@ -118,6 +138,8 @@ static void answer_readiness(struct op_tick *t, bool canary, struct answer *answ
     answer->old_errors = canary && measure_sees_old_errors(t);
     if (canary)
         answer_crashes(t, &readiness, answer);
+    if (canary && readiness.state != WORKLOAD_READY)
+        missing_configs_explain(t);
     answer->no_pods = readiness.no_pods && !PLANTED(NO_SCALE_UP);
     if (!canary && primary_has_all(t) &&
         (deviates(t->spec, ENOUGH_PODS) || deviates(t->spec, CAPACITY_FIRST)))
