@@ -117,6 +117,35 @@ bool in_place_canary_is_ready(const struct spec *s, const struct in_place_pods *
            has_enough(p->ready.pods[SET_CANARY], goal, s->analysis.canary_ready_threshold);
 }
 
+/* ---- the Canary is deleted ---- */
+
+enum kept_off in_place_kept_off(const struct spec *s, const struct status *status,
+                                const struct release_state *release)
+{
+    const struct release_memory *m = &release->memory;
+    const unsigned wait = release->waiting.what;
+
+    if (m->kept_off != KEPT_UNKNOWN || status->phase == PHASE_TERMINATING)
+        return (enum kept_off)m->kept_off;
+    if (m->paused || s->suspend)
+        return KEPT_PAUSED;
+    if (status->phase == PHASE_WAITING)
+        return wait == FOR_WINDOW || wait == FOR_TURN ? KEPT_NOTHING : KEPT_WAITING;
+    if (status->phase == PHASE_FAILED || status->failed_checks > 0 || m->rolling_back)
+        return KEPT_REJECTED;
+    if (status->phase == PHASE_WAITING_PROMOTION || status->stage == RELEASE_MANUAL ||
+        wait == FOR_GATE || wait == FOR_APPROVAL)
+        return KEPT_GATED;
+    return KEPT_NOTHING;
+}
+
+bool in_place_keeps_off(enum kept_off kept, const struct status *status, revision_t target)
+{
+    if (kept == KEPT_REJECTED || kept == KEPT_GATED)
+        return target == status->applied;
+    return kept != KEPT_NOTHING;
+}
+
 /* ---- ticks ---- */
 
 static enum in_place_news news_of_analysis(const struct spec *s, const struct rollout *r,

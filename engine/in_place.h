@@ -44,6 +44,20 @@ struct set_sizes in_place_next(const struct in_place_pods *p);
 bool in_place_is_promoted(const struct spec *s, const struct in_place_pods *p);
 bool in_place_canary_is_ready(const struct spec *s, const struct in_place_pods *p);
 
+/* Which version must not roll out when its Canary is deleted? The numbers are stored. */
+enum kept_off {
+    KEPT_UNKNOWN, /* an older Coalmine has begun the deletion, so any version is kept off */
+    KEPT_NOTHING,
+    KEPT_REJECTED, /* the version of the last release: it has failed a check, or was aborted */
+    KEPT_GATED,    /* the same version: it waits at a gate or a manual step */
+    KEPT_WAITING,  /* any version, because a gate lets no release begin */
+    KEPT_PAUSED,   /* any version */
+};
+/* Phase Terminating erases the reasons, so the finalizer stores this answer with that phase. */
+enum kept_off in_place_kept_off(const struct spec *s, const struct status *status,
+                                const struct release_state *release);
+bool in_place_keeps_off(enum kept_off kept, const struct status *status, revision_t target);
+
 /* Why the next TICK_ANALYSIS should begin now. Such a tick judges no metric. */
 enum in_place_news {
     NEWS_NONE,

@@ -151,7 +151,9 @@ enum release_steps {
     /* A worker has waited for its first step with running pods, so each tick checks them. */ \
     X(bool, worker_waits,          "workerWaits", 0) \
     /* The canary has once had no values while it had all users. */ \
-    X(bool, fell_silent,           "fellSilent", 0)
+    X(bool, fell_silent,           "fellSilent", 0) \
+    /* A Canary in place is being deleted: enum kept_off (engine/in_place.h). */ \
+    X(uint8_t, kept_off,           "keptOff", 0)
 /* clang-format on */
 #define UNREAD_CHECKS_MAX UINT16_MAX
 

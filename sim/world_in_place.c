@@ -118,6 +118,9 @@ void world_perform_in_place(struct world *w, const struct ask *ask, struct answe
 
     if (ask->kind == ASK_SCALE_UP) {
         start_trial(w);
+    } else if (ask->kind == ASK_REVERT_TARGET && w->target != s->stable &&
+               !in_place_keeps_off((enum kept_off)w->memory.kept_off, &w->stored, w->target)) {
+        make_stable(w, w->target); /* Kubernetes rolls it out */
     } else if (ask->kind == ASK_SCALE_ZERO || ask->kind == ASK_REVERT_TARGET) {
         s->canary = 0;
         w->in_place.stopped_for = w->target;

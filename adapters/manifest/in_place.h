@@ -15,6 +15,8 @@
 #define STABLE_ANNOTATION "coalmine.dev/stable"
 /* On a ReplicaSet that was started for a trial: "canary" or "leaving". */
 #define SIDE_LABEL "coalmine.dev/side"
+/* On a Deployment that was paused when its Canary went. A policy resumes it at the next push. */
+#define HELD_LABEL "coalmine.dev/held"
 /* The admission policies let writes of this field manager pass. */
 #define IN_PLACE_MANAGER "coalmine-in-place"
 

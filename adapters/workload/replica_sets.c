@@ -295,13 +295,15 @@ void sets_plan_stable(const struct replica_sets *s, struct object_plan *plan)
     plan_patch(plan, &RESOURCE_DEPLOYMENT, s->deployment, patch);
 }
 
-void sets_plan_leave(const struct replica_sets *s, struct object_plan *plan)
+void sets_plan_leave(const struct replica_sets *s, bool stays_off, struct object_plan *plan)
 {
     cJSON *patch = build_object(NULL);
 
     patch_key(patch, s->deployment, "annotations", STABLE_ANNOTATION, "");
-    if (sets_hold_a_push(s))
+    if (stays_off && !s->pods.is_paused) { /* no push may end a pause that the user has set */
+        patch_key(patch, s->deployment, "labels", HELD_LABEL, "true");
         build_set(patch, "spec", build_object("paused", build_bool(true), NULL));
+    }
     plan_patch(plan, &RESOURCE_DEPLOYMENT, s->deployment, patch);
 }
 

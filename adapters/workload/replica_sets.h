@@ -48,8 +48,8 @@ void sets_plan_sizes(const struct replica_sets *s, struct object_plan *plan);
 void sets_plan_trial(const struct replica_sets *s, bool begins, struct object_plan *plan);
 /* Make the newest ReplicaSet the stable one. This one write is the takeover, and the promotion. */
 void sets_plan_stable(const struct replica_sets *s, struct object_plan *plan);
-/* Remove the Deployment's mark, and pause it if it holds a push. */
-void sets_plan_leave(const struct replica_sets *s, struct object_plan *plan);
+/* Remove the Deployment's mark, and pause it if its version must stay off. */
+void sets_plan_leave(const struct replica_sets *s, bool stays_off, struct object_plan *plan);
 /* Remove the marks of the ReplicaSets, once the Deployment has none or says "off". */
 void sets_plan_unmark(const struct replica_sets *s, struct object_plan *plan);
 

@@ -1,4 +1,5 @@
 /* The finalizer of a deleted Canary with revertOnDeletion: docs/engine/semantics.md §9. */
+#include "engine/in_place.h"
 #include "engine/tick/tick.h"
 
 /* The finalizer logs its errors. It sends no Event for them. */
@@ -34,6 +35,9 @@ flow_t finalize(struct tick *t)
         if (t->r->status.phase != PHASE_TERMINATING) {
             if (tells_first(t))
                 event(t, EVENT_TERMINATING);
+            if (t->s->in_place)
+                memory(t)->kept_off =
+                    (uint8_t)in_place_kept_off(t->s, &t->r->status, &t->r->release);
             prepare_phase(t, PHASE_TERMINATING);
             MUST_OR_LOG(ASK_SAVE);
             if (!tells_first(t))

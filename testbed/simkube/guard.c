@@ -1,5 +1,5 @@
 /*
- * The policies hold, keep and clock of charts/coalmine/templates/in-place.yaml, in C.
+ * The policies hold, keep, resume and clock of charts/coalmine/templates/in-place.yaml, in C.
  * tests/cluster/calls-in-place.jsonl holds both to the same answers.
  */
 #include "testbed/simkube/guard.h"
@@ -128,6 +128,38 @@ static void keep(const cJSON *old, cJSON *deployment)
         json_set_str(json_child_object(metadata, "annotations"), STABLE_ANNOTATION, had);
 }
 
+/* ---- resume ---- */
+
+/* The caller frees it. */
+static cJSON *template_without_restarts(const cJSON *deployment)
+{
+    cJSON *template = json_copy(json_at(deployment, "spec", "template", NULL));
+    cJSON *notes = json_child_object(json_get(template, "metadata"), "annotations");
+
+    json_remove(notes, "kubectl.kubernetes.io/restartedAt");
+    json_remove(notes, "reloader.stakater.com/last-reloaded-from");
+    return template;
+}
+
+static void resume(const cJSON *old, cJSON *deployment)
+{
+    cJSON *metadata = json_get(deployment, "metadata"), *labels = json_get(metadata, "labels");
+    cJSON *spec = json_get(deployment, "spec"), *was, *is;
+
+    if (old == NULL || json_get(labels, HELD_LABEL) == NULL)
+        return;
+    was = template_without_restarts(old);
+    is = template_without_restarts(deployment);
+    if (!json_bool(spec, "paused", false) || !json_equal(was, is)) {
+        json_remove(spec, "paused");
+        json_remove(labels, HELD_LABEL);
+        if (labels->child == NULL)
+            json_remove(metadata, "labels");
+    }
+    json_free(is);
+    json_free(was);
+}
+
 /* ---- clock ---- */
 
 static bool is_held(const cJSON *deployment)
@@ -186,8 +218,10 @@ void sk_admit(const struct simkube *k, const struct sk_kind *kind, const char *m
         return;
     if (kind == k->replicasets && is_guarded(tree))
         hold(old, tree);
-    else if (kind == k->deployments)
+    if (kind == k->deployments) {
         keep(old, tree);
+        resume(old, tree);
+    }
 }
 
 void sk_admit_status(const struct simkube *k, const struct sk_kind *kind, const char *manager,

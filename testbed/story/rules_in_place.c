@@ -127,6 +127,29 @@ static void note_rejection(struct watched *w)
     }
 }
 
+/* Goes by the last status before phase Terminating. */
+static void note_kept_version(const struct stage *s, struct watched *w, const struct owned_sets *o)
+{
+    struct in_place_facts *f = &w->in_place;
+    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+    const cJSON *record = condition_find(status, "Release");
+    const char *phase = json_text(status, "phase");
+    bool is_against;
+
+    if (status == NULL || strcmp(phase, "Terminating") == 0)
+        return;
+    is_against = strcmp(phase, "Failed") == 0 || json_int(status, "failedChecks", 0) > 0 ||
+                 strcmp(phase, "WaitingPromotion") == 0 ||
+                 strstr(json_text(record, "message"), "waits for an approval");
+    if (!is_against && weight_of(s, w) >= 0 && o->newest &&
+        json_at(o->newest, "metadata", "labels", SIDE_LABEL, NULL))
+        f->judged_ms = stage_now(s);
+    f->may_be_kept = is_against || strcmp(phase, "Waiting") == 0 || is_halted(s, w) ||
+                     has_happened(s, DEED_COMMAND) || f->leaving_pods.now > 0;
+    (void)snprintf(f->kept_version, sizeof f->kept_version, "%s",
+                   is_against && f->pushed_ms < f->judged_ms ? f->pushed_version : "");
+}
+
 static void note_push(const struct stage *s, struct watched *w, const struct owned_sets *o)
 {
     struct in_place_facts *f = &w->in_place;
@@ -159,6 +182,7 @@ static void look(const struct stage *s, struct watched *w, const struct owned_se
     note_trials(s, w, o);
     note_rejection(w);
     note_push(s, w, o);
+    note_kept_version(s, w, o);
     in_place_note_lapses(s, w, o);
 }
 
@@ -229,7 +253,8 @@ static void judge_spec(struct stage *s, const struct watched *w, const struct si
     cJSON *before = json_copy(json_get(write->before, "spec"));
     bool is_promoted = strcmp(stage_version_of(write->after), w->in_place.stable_version) == 0;
 
-    if (before && w->written.gone && !is_promoted && json_bool(after, "paused", false))
+    if (before && w->written.gone && !is_promoted && json_bool(after, "paused", false) &&
+        (w->in_place.may_be_kept || !is_prompt(s)))
         json_set_bool(before, "paused", true);
     if (!json_equal(before, after))
         rule_broken(s, RULE_OWN_SPEC, w, "the operator changes the spec in %s", write->resource);

@@ -39,6 +39,9 @@ struct in_place_facts {
     bool was_opened;   /* since it was first held */
     bool stands_still; /* it is open, paused, or has no replicas */
     bool awaits_first_pod;
+    char kept_version[24]; /* it must not roll out when the Canary goes; "" = none */
+    ms_t judged_ms;        /* when the newest version was last on trial without an objection */
+    bool may_be_kept;      /* the status, a person or a gate has spoken against some version */
     bool only_leaving_serve;   /* each ready pod has a rejected or replaced version */
     char rejected_version[24]; /* in phase Failed */
     ms_t replaced_ms; /* for how long the Deployment has named another since, outside a pause */

@@ -146,8 +146,9 @@ void in_place_rules_deleted(struct stage *s, struct watched *w)
 
     for (size_t i = 0; i < o.count; i++) {
         has_marks |= is_marked(o.all[i]);
-        if (owned_set_size(o.all[i]) > 0 && in_place_is_on_trial(w, o.all[i]) && !was_used_since)
-            rule_broken(s, RULE_GIVEN_BACK, w, "a version serves that was not promoted");
+        if (owned_set_size(o.all[i]) > 0 && in_place_is_on_trial(w, o.all[i]) && !was_used_since &&
+            strcmp(stage_version_of(o.all[i]), w->in_place.kept_version) == 0)
+            rule_broken(s, RULE_GIVEN_BACK, w, "a version serves that was rejected or gated");
     }
     if (has_marks)
         rule_broken(s, RULE_LEFT, w, "an annotation or a label is left");

@@ -85,7 +85,8 @@ static const struct breach {
     {"a release never ends", {FIRST_STEP, WAIT(3600)}},
     {"an annotation or a label is left", {DELETED, WRITE(DEPLOYMENT, MARK("null")), WAIT(300)}},
     {"PodTemplate or the canary's Service is left", {DELETED, UNMARKED, WAIT(300)}},
-    {"serves that was not promoted", {FIRST_STEP, DELETED, UNMARKED, WAIT(300)}},
+    {"serves that was rejected or gated", {FIRST_STEP, WRITE(CANARY "/status", "{'status':{'failedChecks':1}}"), DELETED, UNMARKED, WAIT(300)}},
+    {"changes the spec in deployments", {FIRST_STEP, DELETED, WRITE(DEPLOYMENT, "{'spec':{'paused':true}}")}},
 };
 /* clang-format on */
 

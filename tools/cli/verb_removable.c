@@ -25,6 +25,33 @@ static bool on_canary(void *ctx, cJSON *canary)
     return true;
 }
 
+static bool on_held(void *ctx, cJSON *deployment)
+{
+    const cJSON *metadata = json_get(deployment, "metadata");
+    bool *has_heading = ctx;
+
+    if (json_bool(json_get(deployment, "spec"), "paused", false)) {
+        if (!*has_heading)
+            puts("A deleted Canary has left these Deployments paused. Without Coalmine, no push "
+                 "resumes them. Deploy the version that you want, or roll out the present one:");
+        printf("  kubectl -n %s rollout resume deploy/%s\n", json_text(metadata, "namespace"),
+               json_text(metadata, "name"));
+        *has_heading = true;
+    }
+    json_free(deployment);
+    return true;
+}
+
+/* They do not stop an uninstall, because the pause keeps their version off without a policy. */
+static int list_held(struct kube_client *client, const char *ns, struct kube_error *reterr)
+{
+    const struct kube_list_options options = {.label_selector = HELD_LABEL};
+    bool has_heading = false;
+
+    return kube_list(client, &RESOURCE_DEPLOYMENT, ns, &options, on_held, &has_heading, NULL,
+                     reterr);
+}
+
 static int ask(struct kube_client *client, const char *ns)
 {
     struct kube_error error;
@@ -36,10 +63,13 @@ static int ask(struct kube_client *client, const char *ns)
         fprintf(stderr, "coalmine removable: %s\n", error.message);
         return EXIT_WORLD;
     }
-    if (is_needed)
-        return EXIT_NO;
-    puts("No Canary releases in place.");
-    return EXIT_YES;
+    if (!is_needed)
+        puts("No Canary releases in place.");
+    if (list_held(client, ns, &error) != 0) {
+        fprintf(stderr, "coalmine removable: %s\n", error.message);
+        return EXIT_WORLD;
+    }
+    return is_needed ? EXIT_NO : EXIT_YES;
 }
 
 static int run(const struct args *args)

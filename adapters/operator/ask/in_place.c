@@ -7,7 +7,6 @@
 #include "adapters/router/service.h"
 
 #define LOOK_AGAIN_MS 500
-#define OBSERVE_LOOKS 10
 
 static void answer_with(struct answer *answer, bool is_done)
 {
@@ -19,8 +18,7 @@ static void perform_nothing(struct op_tick *t, const struct ask *ask, struct ans
     (void)t, (void)ask, (void)answer;
 }
 
-/* False if the process ends. */
-static bool pause_for_kubernetes(struct op_tick *t)
+bool in_place_wait(struct op_tick *t)
 {
     const struct clock *clock = t->op->o.clock;
 
@@ -185,7 +183,7 @@ static void plan_stop(struct op_tick *t, const struct replica_sets *s, struct ob
 }
 
 /* The verdict follows, so wait until it is true. A new push does not wait for that. */
-static bool stop_trial(struct op_tick *t)
+bool in_place_stop_trial(struct op_tick *t)
 {
     const struct replica_sets *s = in_place_look(t);
     const revision_t target = s ? s->target : 0;
@@ -196,7 +194,7 @@ static bool stop_trial(struct op_tick *t)
         if (s->pods.has.pods[SET_LEAVING] == 0 || s->pods.leaving_overdue || s->target != target ||
             t->ask->in_place->guard == GUARD_GONE || t->op->o.dry_run)
             return in_place_settle(t);
-        if (!pause_for_kubernetes(t))
+        if (!in_place_wait(t))
             break;
     }
     return false;
@@ -205,7 +203,7 @@ static bool stop_trial(struct op_tick *t)
 static void perform_stop(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     (void)ask;
-    answer_with(answer, stop_trial(t));
+    answer_with(answer, in_place_stop_trial(t));
 }
 
 static void plan_promote(struct op_tick *t, const struct replica_sets *s, struct object_plan *plan)
@@ -226,72 +224,6 @@ static void perform_promote(struct op_tick *t, const struct ask *ask, struct ans
     answer_with(answer, is_noted && in_place_change(t, plan_promote));
 }
 
-/* ---- the Canary is deleted ---- */
-
-static void tell_paused(struct op_tick *t)
-{
-    const char *name = t->spec->target_name, *ns = t->job->ns;
-    const char *text = arena_printf(
-        t->arena,
-        "Canary %s.%s is deleted, and Deployment %s is left paused because its version was not "
-        "promoted. Revert it if it was rejected, then run: kubectl -n %s rollout resume deploy/%s",
-        t->job->name, ns, name, ns, name);
-
-    if (text == NULL || t->job->ask->told_unchecked)
-        return;
-    t->job->ask->told_unchecked = true;
-    tell_event_for(t, "NotPromoted", LEVEL_WARNING, "", text);
-    tell_warning(t, text);
-    tell_settle_briefly(t); /* the next process would not know who has paused it */
-}
-
-static void plan_leave_deployment(struct op_tick *t, const struct replica_sets *s,
-                                  struct object_plan *plan)
-{
-    if (sets_hold_a_push(s))
-        tell_paused(t);
-    sets_plan_leave(s, plan);
-}
-
-/* Until Kubernetes has seen the Deployment without its mark, it would copy the mark again. */
-static bool leave(struct op_tick *t)
-{
-    const struct replica_sets *s;
-
-    if (!stop_trial(t) || !in_place_change(t, plan_leave_deployment))
-        return false;
-    for (int looks = 0; (s = in_place_look(t)) != NULL && !sets_are_observed(s); looks++) {
-        if (looks == OBSERVE_LOOKS || !pause_for_kubernetes(t)) {
-            strbuf_addf(&t->text, "Kubernetes has not acted on %s.%s yet", t->spec->target_name,
-                        t->job->ns);
-            return false;
-        }
-    }
-    return s && in_place_settle(t);
-}
-
-/* An operator without the right to ReplicaSets has taken nothing over. */
-static bool was_never_taken_over(struct op_tick *t)
-{
-    cJSON *target = NULL;
-    bool never = t->reads.forbidden &&
-                 cluster_get(t, &RESOURCE_DEPLOYMENT, t->job->ns, t->spec->target_name, &target,
-                             &t->text) == 0 &&
-                 !json_at(target, "metadata", "annotations", STABLE_ANNOTATION, NULL);
-
-    json_free(target);
-    return never && t->status.promoted == 0;
-}
-
-static void perform_leave(struct op_tick *t, const struct ask *ask, struct answer *answer)
-{
-    (void)ask;
-    if (in_place_look(t) != NULL)
-        answer_with(answer, leave(t));
-    else if (was_never_taken_over(t))
-        strbuf_clear(&t->reads.failed);
-}
-
 perform_one *const in_place_asks[ASK_KIND_COUNT] = {
     [ASK_SERVICES] = perform_service,
     [ASK_PRIMARY_INIT] = perform_take_over,
@@ -305,6 +237,6 @@ perform_one *const in_place_asks[ASK_KIND_COUNT] = {
     [ASK_SCALE_UP] = perform_start,
     [ASK_SCALE_ZERO] = perform_stop,
     [ASK_PROMOTE] = perform_promote,
-    [ASK_REVERT_TARGET] = perform_leave,
+    [ASK_REVERT_TARGET] = in_place_perform_leave,
     [ASK_REVERT_ROUTER] = perform_nothing,
 };

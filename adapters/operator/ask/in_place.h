@@ -105,8 +105,16 @@ void in_place_canary_ready(struct op_tick *t, struct workload_readiness *ret_rea
 perform_one in_place_perform_canary_ready;
 perform_one in_place_perform_primary_ready;
 
+/* ---- in_place_leave.c ---- */
+
+perform_one in_place_perform_leave;
+
 /* ---- in_place.c ---- */
 
+/* Give Kubernetes a moment before the next look. False if the process ends. */
+bool in_place_wait(struct op_tick *t);
+/* Stop the pods of the version on trial, and wait until they have gone. False with t->text. */
+bool in_place_stop_trial(struct op_tick *t);
 extern perform_one *const in_place_asks[ASK_KIND_COUNT];
 void in_place_get(struct op_tick *t, struct answer *answer);
 

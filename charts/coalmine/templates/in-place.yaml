@@ -1,6 +1,6 @@
 {{- /*
-The guard of releases in place (docs/design/in-place.md): three policies that leave every object alone unless it has the annotation
-coalmine.dev/stable. Applying one twice changes nothing, so several releases of this chart may each install them.
+The guard of releases in place (docs/design/in-place.md): four policies that leave every object alone unless it has the annotation
+coalmine.dev/stable or the label coalmine.dev/held. Applying one twice changes nothing, so several releases of this chart may each install them.
 None has a paramKind, because the API server can lose sight of parameters when a binding is made again.
 */}}
 {{- if include "coalmine.inPlace" . }}
@@ -70,6 +70,35 @@ None has a paramKind, because the API server can lose sight of parameters when a
         has(object.metadata.annotations) ?
         [JSONPatch{op: 'add', path: '/metadata/annotations/coalmine.dev~1stable', value: oldObject.{{ $stable }}.value()}] :
         [JSONPatch{op: 'add', path: '/metadata/annotations', value: {'coalmine.dev/stable': oldObject.{{ $stable }}.value()} }]
+
+{{- /*
+A deleted Canary leaves a rejected version paused, with a label. Helm does not wait for a paused Deployment, and never resumes it.
+So the next template ends that pause, unless it is only a restart. The label goes with the pause, and a later pause is the user's.
+*/}}
+{{ include "coalmine.policy" (list . "resume" "deployments" "UPDATE" "Fail") }}
+  - name: held
+    expression: object.metadata.?labels[?'coalmine.dev/held'].hasValue()
+  variables:
+  - name: paused
+    expression: object.spec.?paused.orValue(false)
+  - name: notes
+    expression: object.spec.template.metadata.?annotations.orValue({})
+  - name: old_notes
+    expression: oldObject.spec.template.metadata.?annotations.orValue({})
+  - name: restarts
+    expression: "['kubectl.kubernetes.io/restartedAt', 'reloader.stakater.com/last-reloaded-from']"
+  - name: pushed
+    expression: >-
+      object.spec.template.spec != oldObject.spec.template.spec ||
+      object.spec.template.metadata.labels != oldObject.spec.template.metadata.labels ||
+      variables.notes.exists(k, !(k in variables.restarts) && (!(k in variables.old_notes) || variables.old_notes[k] != variables.notes[k])) ||
+      variables.old_notes.exists(k, !(k in variables.restarts) && !(k in variables.notes))
+  mutations:
+  - patchType: JSONPatch
+    jsonPatch:
+      expression: >-
+        !variables.paused ? [JSONPatch{op: 'remove', path: '/metadata/labels/coalmine.dev~1held'}] :
+        variables.pushed ? [JSONPatch{op: 'remove', path: '/metadata/labels/coalmine.dev~1held'}, JSONPatch{op: 'remove', path: '/spec/paused'}] : []
 
 {{- /*
 The condition Progressing speaks of the present template. A rejection stays while pods come and go, and ends with the next push.

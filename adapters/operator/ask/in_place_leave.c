@@ -1,0 +1,109 @@
+/* A Canary in place is deleted. Its Deployment rolls out what it names, or is left paused. */
+#include "adapters/base/release_record.h"
+#include "adapters/operator/ask/in_place.h"
+
+#define OBSERVE_LOOKS 10
+
+/* A Canary that had no finalizer is gone, and only its last status is known. */
+static enum kept_off kept_off_of(struct op_tick *t, struct status *ret_status)
+{
+    struct release_state release = {0};
+    cJSON *record;
+
+    status_read(newest(t), ret_status);
+    if (!t->ask->brings_back)
+        return in_place_kept_off(t->spec, ret_status, &t->job->rollout->release);
+    record = release_record_parse(json_get(t->canary, "status"));
+    release.memory = memory_read(t->canary);
+    release.waiting = release_record_waiting(record);
+    json_free(record);
+    return in_place_kept_off(t->spec, ret_status, &release);
+}
+
+static bool stays_off(struct op_tick *t, const struct replica_sets *s)
+{
+    struct status status;
+    const enum kept_off kept = kept_off_of(t, &status);
+
+    return sets_hold_a_push(s) && in_place_keeps_off(kept, &status, s->target);
+}
+
+static const char *reason_of(enum kept_off kept)
+{
+    if (kept == KEPT_REJECTED)
+        return "has failed a check or was rolled back";
+    if (kept == KEPT_GATED || kept == KEPT_WAITING)
+        return "was waiting for an approval";
+    return kept == KEPT_PAUSED ? "was held by a paused Canary" : "was not promoted";
+}
+
+static void tell_paused(struct op_tick *t, const struct replica_sets *s)
+{
+    const char *name = t->spec->target_name, *ns = t->job->ns;
+    struct status unused;
+    const char *text = arena_printf(
+        t->arena,
+        "Canary %s.%s is deleted, and Deployment %s is left paused because its version %s. %s To "
+        "roll out the version that it names, run: kubectl -n %s rollout resume deploy/%s",
+        t->job->name, ns, name, reason_of(kept_off_of(t, &unused)),
+        s->pods.is_paused ? "It was paused before, so no push resumes it."
+                          : "The next push or revert resumes it while Coalmine is installed.",
+        ns, name);
+
+    if (text == NULL || t->job->ask->told_unchecked)
+        return;
+    t->job->ask->told_unchecked = true;
+    tell_event_for(t, "NotPromoted", LEVEL_WARNING, "", text);
+    tell_warning(t, text);
+    tell_settle_briefly(t); /* the next process would not know who has paused it */
+}
+
+static void plan_deployment(struct op_tick *t, const struct replica_sets *s, struct object_plan *plan)
+{
+    const bool is_kept = stays_off(t, s);
+
+    if (is_kept)
+        tell_paused(t, s);
+    sets_plan_leave(s, is_kept, plan);
+}
+
+/* Until Kubernetes has seen the Deployment without its mark, it would copy the mark again. */
+static bool leave(struct op_tick *t, const struct replica_sets *s)
+{
+    const bool rolls_out = sets_hold_a_push(s) && !stays_off(t, s); /* with the pods that it has */
+
+    if ((!rolls_out && !in_place_stop_trial(t)) || !in_place_change(t, plan_deployment))
+        return false;
+    for (int looks = 0; (s = in_place_look(t)) != NULL && !sets_are_observed(s); looks++) {
+        if (looks == OBSERVE_LOOKS || !in_place_wait(t)) {
+            strbuf_addf(&t->text, "Kubernetes has not acted on %s.%s yet", t->spec->target_name,
+                        t->job->ns);
+            return false;
+        }
+    }
+    return s && in_place_settle(t);
+}
+
+/* An operator without the right to ReplicaSets has taken nothing over. */
+static bool was_never_taken_over(struct op_tick *t)
+{
+    cJSON *target = NULL;
+    bool never = t->reads.forbidden &&
+                 cluster_get(t, &RESOURCE_DEPLOYMENT, t->job->ns, t->spec->target_name, &target,
+                             &t->text) == 0 &&
+                 !json_at(target, "metadata", "annotations", STABLE_ANNOTATION, NULL);
+
+    json_free(target);
+    return never && t->status.promoted == 0;
+}
+
+void in_place_perform_leave(struct op_tick *t, const struct ask *ask, struct answer *answer)
+{
+    const struct replica_sets *s = in_place_look(t);
+
+    (void)ask;
+    if (s != NULL)
+        answer->outcome = leave(t, s) ? OUTCOME_OK : OUTCOME_RETRY;
+    else if (was_never_taken_over(t))
+        strbuf_clear(&t->reads.failed);
+}
