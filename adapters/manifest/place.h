@@ -17,6 +17,14 @@
 
 #define PLACE_NONE SIZE_MAX
 
+/* Where a file belongs. */
+struct file_home {
+    const char *place;
+    const char *ns; /* of all its objects, whatever they say; "" = said later; NULL = their own */
+    bool applied;   /* together with all others of its place, for certain */
+    bool open;      /* with objects that are in no file */
+};
+
 /* How much of a path is the folder of the file. */
 size_t place_of_file(const char *path);
 /* The folder above the place of the first `len` bytes, as a length again; PLACE_NONE above the top.

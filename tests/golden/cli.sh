@@ -123,7 +123,6 @@ for name in test/gloo gloo.test "gloo -n test" "test/gloo -n test"; do
     same "render docs/whatif/gloo.yaml --name $name" "render docs/whatif/gloo.yaml --name gloo"
     same "sweep docs/whatif/gloo.yaml --runs 5 --name $name -o json" "sweep docs/whatif/gloo.yaml --runs 5 --name gloo -o json"
 done
-expect 2 "coalmine explain: --namespace: needs --name" explain docs/whatif/gloo.yaml -n test
 expect 2 "coalmine prove: 'test/gloo' is not in the namespace of --namespace=tes" prove docs/whatif/gloo.yaml --name test/gloo -n tes
 "$coalmine" render docs/whatif/gloo.yaml --name gloo -n prod >/dev/null 2>&1 && fail "render finds test/gloo in the namespace prod"
 [ "$("$coalmine" sweep docs/whatif/gloo.yaml --runs 5 --error-rate '5 %' --onset-weight '10 %')" = \

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/glob.h"
 #include "adapters/base/json.h"
 #include "tools/check/check.h"
 #include "tests/support/suite.h"
@@ -685,7 +686,7 @@ static const struct {
 
 START_TEST(globs_match_as_in_gitignore)
 {
-    ck_assert_msg(check_glob(globs[_i].pattern, globs[_i].path) == globs[_i].wanted, "%s on %s",
+    ck_assert_msg(glob_matches(globs[_i].pattern, globs[_i].path) == globs[_i].wanted, "%s on %s",
                   globs[_i].pattern, globs[_i].path);
 }
 END_TEST

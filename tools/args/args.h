@@ -33,7 +33,7 @@ struct option_spec {
     {.name = "output", .letter = 'o', .value = "FORM", .choices = (forms), .fallback = "text"}
 #define NAME_OPTIONS \
     {.name = "name", .value = "NAME"}, \
-    {.name = "namespace", .letter = 'n', .value = "NAME", .qualifies = "name"}
+    {.name = "namespace", .letter = 'n', .value = "NAME", .qualifies = "name", .also_alone = true}
 #define MESH_PROVIDER_OPTION \
     {.name = "provider", .value = "NAME", .fallback = "istio"}, \
     {.name = "mesh-provider", .value = "NAME", .fallback = "istio", .same_as = "provider", .hidden = true}

@@ -16,6 +16,7 @@
 #include <stdio.h>
 
 #include "adapters/base/strbuf.h"
+#include "adapters/manifest/place.h"
 #include "tools/check/rules.h"
 #include "adapters/yaml/node.h"
 
@@ -87,13 +88,7 @@ bool check_was_foreign(const struct check *c);
  * Where the next file belongs. Without it that is its folder, and what it holds is in the
  * namespaces that it names. Texts are copied.
  */
-struct check_home {
-    const char *place; /* adapters/manifest/place.h */
-    const char *ns; /* of all its objects, whatever they say; "" = said later; NULL = their own */
-    bool applied;   /* together with all others of its place, for certain */
-    bool open;      /* with objects that are in no file */
-};
-void check_at_home(struct check *c, const struct check_home *home);
+void check_at_home(struct check *c, const struct file_home *home);
 /* So much was not read: the templates of charts, which may bring any object, and patches. */
 void check_left_out(struct check *c, size_t charts, size_t patches);
 /* A Kustomize patch, before the files: what it brings is not missing in the object it is for. */
@@ -168,9 +163,5 @@ int check_json_schema(const char *kind, struct strbuf *out);
  */
 struct promql_tree;
 bool query_answers_without_data(const struct promql_tree *t, double *ret_value);
-
-/* Does `path` match the glob? `*` and `?` stop at slashes, `**` does not; a pattern without a slash
-   is tried against the last part of the path too. */
-bool check_glob(const char *pattern, const char *path);
 
 #endif

@@ -310,7 +310,7 @@ const struct check_options *check_options(const struct check *c);
 bool check_is_asked(const struct check *c, enum rule_id rule);
 uint32_t check_file_index(const struct check *c);
 /* Where the current file belongs. */
-const struct check_home *check_home_of(const struct check *c);
+const struct file_home *check_home_of(const struct check *c);
 const char *check_file_name(const struct check *c, uint32_t index);
 /* A ladder for these analysis parameters, cached. */
 const struct ladder *ladder_of(struct check *c, const struct canary_view *v);

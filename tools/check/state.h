@@ -36,7 +36,7 @@ struct check {
     struct ladder_cache *ladders;
     const char **files;
     size_t file_count, file_cap;
-    struct check_home home; /* of the current file */
+    struct file_home home; /* of the current file */
     bool home_said;         /* for the next one */
 
     /* the piece under way */

@@ -11,7 +11,7 @@
 #include "tools/client/cluster_reader.h"
 #include "tools/client/metric_ask.h"
 #include "tools/files/inputs.h"
-#include "tools/files/kustomizations.h"
+#include "tools/paths/kustomizations.h"
 #include "tools/files/manifests.h"
 #include "tools/init/app.h"
 
@@ -46,7 +46,7 @@ static int add_text(struct init *in, const char *file, const char *ns, const cha
 static void place_together(struct init *in, const char *ns)
 {
     check_at_home(in->check,
-                  &(struct check_home){.place = "", .ns = ns, .applied = true, .open = true});
+                  &(struct file_home){.place = "", .ns = ns, .applied = true, .open = true});
 }
 
 /* A name without a namespace means NAME.NAMESPACE, unless a Deployment has that very name. */

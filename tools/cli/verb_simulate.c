@@ -8,25 +8,21 @@
 #include "tools/args/profile.h"
 #include "adapters/base/terminal.h"
 #include "tools/cli/verbs.h"
-#include "tools/files/inputs.h"
-#include "tools/files/manifests.h"
 #include "tools/files/scenario_file.h"
-#include "tools/scenario/objects.h"
+#include "tools/files/scenario_inputs.h"
 #include "tools/scenario/show.h"
 #include "tools/scenario/timeline.h"
 #include "adapters/store/store.h"
 #include "testbed/swarm/timeline.h"
 
-/* Beside the exit codes: there is nothing to play in this file; it holds a life. */
-enum { SKIPPED = -1, LIFE = -2 };
+/* Beside the exit codes: there is nothing to play in this file. */
+enum { SKIPPED = -1 };
 
 /* What the runs of all files share. */
 struct simulation {
     const struct args *args;
     struct scenario_options options;
-    struct inputs in;
-    struct manifests_text *texts; /* of each input */
-    struct manifests objects;     /* of all inputs, once a Canary has asked for its pods */
+    struct manifests objects; /* of the files that are no scenarios */
     struct sim *sim;
     struct record record;
     struct strbuf out;
@@ -83,15 +79,6 @@ static int simulate_run(struct simulation *x, const struct scenario *s,
     return rc == 0 ? EXIT_YES : EXIT_WORLD;
 }
 
-/* Has the user named this file, rather than its folder? */
-static bool is_named(const struct simulation *x, const char *path)
-{
-    for (size_t i = 0; i < x->args->value_count; i++)
-        if (strcmp(x->args->values[i], path) == 0)
-            return true;
-    return false;
-}
-
 /* A life is played by the whole operator, which leaves no rows for JSON or a database. */
 static int simulate_life(struct simulation *x, const char *path, const struct scenario_file *f)
 {
@@ -99,7 +86,7 @@ static int simulate_life(struct simulation *x, const char *path, const struct sc
     int rc;
 
     if (x->json || x->store) {
-        if (!is_named(x, path))
+        if (!input_is_named(x->args, path))
             return SKIPPED;
         fprintf(stderr, "coalmine simulate: %s: a life has only a timeline; leave out %s\n", path,
                 x->json ? "--output" : "--db");
@@ -111,140 +98,110 @@ static int simulate_life(struct simulation *x, const char *path, const struct sc
     return rc;
 }
 
-/*
- * In a folder there are files of other kinds. Beside other names, the application's own manifests
- * may be given too, as they are to `check`.
- */
-static bool is_bystander(const struct simulation *x, const char *path, struct scenario_file *f)
+static int simulate_runs(struct simulation *x, const struct scenario *s)
 {
-    struct documents docs = {NULL, 0}, objects = {NULL, 0};
-    bool only_objects = true;
+    int rc = EXIT_YES;
 
-    if (node_parse_all(f->arena, &f->diags, path, f->source, f->source_len, NULL, &docs) == 0)
-        (void)scenario_objects(f->arena, &f->diags, path, &docs, &objects);
-    for (size_t i = 0; i < objects.count; i++)
-        if (strcmp(document_kind(&objects.items[i]), "Canary") == 0)
-            return false;
-    if (!is_named(x, path))
-        return true;
-    for (size_t i = 0; i < docs.count; i++)
-        if (docs.items[i].root->kind != NODE_NULL && !node_get(docs.items[i].root, "kind"))
-            only_objects = false;
-    return x->args->value_count > 1 && objects.count > 0 && only_objects;
+    for (uint32_t i = 0; rc == EXIT_YES && i < s->run_count; i++)
+        rc = simulate_run(x, s, &s->runs[i]);
+    return rc;
 }
 
-/* The manifests that a scenario names are held to the same as one that is played by itself. */
-static bool refuse_named(const struct simulation *x, const char *path, struct scenario_file *f,
-                         struct strbuf *talk)
-{
-    const struct scenario *s = f->scenario;
-    bool refused = false;
-
-    for (uint32_t i = 0; i < s->canary_count; i++) {
-        const char *file = s->canaries[i].file, *text;
-        bool told = strcmp(file, path) == 0;
-        size_t len;
-
-        for (uint32_t k = 0; k < i && !told; k++)
-            told = strcmp(s->canaries[k].file, file) == 0;
-        if (!told && file_read(f->arena, file, 0, &text, &len) == 0)
-            refused = manifests_refuse(x->args, file, text, len, false, talk) || refused;
-    }
-    return refused;
-}
-
-static struct pod_total pods_of(void *ctx, const char *file, const struct node *canary)
-{
-    struct simulation *x = ctx;
-
-    if (!x->objects.arena)
-        manifests_of_texts(&x->objects, &x->in, x->texts);
-    for (size_t i = 0; i < x->objects.count; i++) {
-        const struct document *doc = &x->objects.items[i];
-
-        if (doc->root->line == canary->line && doc->root->col == canary->col &&
-            strcmp(doc->file, file) == 0)
-            return manifests_pods(&x->objects, doc);
-    }
-    return (struct pod_total){0};
-}
-
-/* Open a file, and refuse what `coalmine check` calls an error in its words. */
-static int open_file(struct simulation *x, const char *path, const struct manifests_text *text,
-                     struct scenario_file *file)
+/* What `coalmine check` calls an error is refused in its words. */
+static int simulate_scenario(struct simulation *x, const char *path)
 {
     struct strbuf own = STRBUF_INIT, talk = STRBUF_INIT;
-    int rc = scenario_file_parse(path, text->bytes, text->len, &x->options, file, &own,
-                                 color_wanted(stderr));
+    struct scenario_file file;
+    int rc = scenario_file_read(path, &x->options, &file, &own, color_wanted(stderr));
 
-    if (file->source && is_life(file->source, file->source_len))
-        rc = LIFE;
-    else if (rc == EXIT_INPUT && file->source && is_bystander(x, path, file))
-        rc = is_named(x, path) &&
-                     manifests_refuse(x->args, path, file->source, file->source_len, false, &talk)
-                 ? EXIT_INPUT
-                 : SKIPPED;
-    else if (file->source &&
-             manifests_refuse(x->args, path, file->source, file->source_len, rc != 0, &talk))
-        rc = EXIT_INPUT;
-    else if (rc == 0 && refuse_named(x, path, file, &talk))
-        rc = EXIT_INPUT;
-    else
-        strbuf_add(&talk, strbuf_str(&own), own.len);
-    fwrite(strbuf_str(&talk), 1, talk.len, stderr);
+    if (file.source && is_life(file.source, file.source_len)) {
+        rc = simulate_life(x, path, &file);
+    } else {
+        if (rc == 0 ? scenario_file_refuse(x->args, &file, &talk)
+                    : file.source && manifests_refuse(x->args, path, file.source, file.source_len,
+                                                      true, &talk))
+            rc = EXIT_INPUT;
+        else
+            strbuf_add(&talk, strbuf_str(&own), own.len);
+        fwrite(strbuf_str(&talk), 1, talk.len, stderr);
+        if (rc == 0)
+            rc = simulate_runs(x, file.scenario);
+    }
+    scenario_file_close(&file);
     strbuf_release(&own);
     strbuf_release(&talk);
     return rc;
 }
 
-static int simulate_file(struct simulation *x, const char *path, const struct manifests_text *text)
+/* The Canaries of one file are played together, with what all files say about them. */
+static int simulate_canaries(struct simulation *x, const char *path)
 {
-    struct scenario_file file;
-    int rc = open_file(x, path, text, &file);
+    const char *name = args_get(x->args, "name", NULL);
+    const struct document **chosen = calloc(x->objects.count + 1, sizeof(const struct document *));
+    struct scenario_options options = x->options;
+    struct strbuf talk = STRBUF_INIT;
+    struct scenario_file file = {0};
+    int rc = chosen ? SKIPPED : EXIT_WORLD;
 
-    if (rc == 0 && file.scenario->manifest_only && !x->json)
+    options.files = &x->objects;
+    options.chosen = chosen;
+    for (size_t i = 0; chosen && i < x->objects.count; i++) {
+        const struct document *doc = &x->objects.items[i];
+
+        if (strcmp(doc->file, path) == 0 && document_is(doc, "Canary") &&
+            (!name || document_is_named(doc, name)))
+            chosen[options.chosen_count++] = doc;
+    }
+    if (options.chosen_count > 0)
+        rc = scenario_file_parse(path, chosen[0]->source, chosen[0]->source_len, &options, &file,
+                                 &talk, color_wanted(stderr));
+    fwrite(strbuf_str(&talk), 1, talk.len, stderr);
+    if (rc == 0 && !x->json)
         fprintf(stderr, "coalmine: %s holds no scenario: v2 is deployed, and all is healthy\n",
                 path);
-    for (uint32_t i = 0; rc == 0 && i < file.scenario->run_count; i++)
-        rc = simulate_run(x, file.scenario, &file.scenario->runs[i]);
-    if (rc == LIFE)
-        rc = simulate_life(x, path, &file);
+    if (rc == 0)
+        rc = simulate_runs(x, file.scenario);
     scenario_file_close(&file);
+    strbuf_release(&talk);
+    free(chosen);
     return rc;
 }
 
-/* All files are read first, because a Canary's Deployment may be in a later one. */
-static int read_inputs(struct simulation *x, struct arena *arena)
+/* All objects are read first, because a Canary's Deployment may be in a later file. */
+static int read_objects(struct simulation *x, const struct inputs *in, enum input_kind *ret_kinds,
+                        struct arena *arena)
 {
-    bool failed;
+    const struct manifests_want want = {.name = args_get(x->args, "name", NULL), .limits = true};
+    const char **paths = arena_alloc(arena, (in->count + 1) * sizeof *paths);
+    size_t count = 0;
 
-    inputs_find(&x->in, x->args->values, x->args->value_count);
-    failed = x->in.failed;
-    x->texts = arena_alloc(arena, (x->in.count + 1) * sizeof *x->texts);
-    if (!x->texts)
+    if (!paths)
         return EXIT_WORLD;
-    for (size_t i = 0; i < x->in.count; i++) {
-        struct manifests_text *text = &x->texts[i];
-        int rc = file_read(arena, x->in.items[i], 0, &text->bytes, &text->len);
-
-        if (rc != 0) {
-            fprintf(stderr, "coalmine: %s: %s\n", x->in.items[i], file_problem(rc));
-            text->bytes = NULL;
-            failed = true;
-        }
+    for (size_t i = 0; i < in->count; i++) {
+        ret_kinds[i] = input_kind_of(x->args, in->items[i]);
+        if (ret_kinds[i] != INPUT_SCENARIO)
+            paths[count++] = in->items[i];
     }
-    return failed ? EXIT_INPUT : EXIT_YES;
+    if (count > 0)
+        manifests_read(&x->objects, x->args, paths, count, &want);
+    return x->objects.code == 0 && in->failed ? EXIT_INPUT : x->objects.code;
 }
 
 static int simulate_all(struct simulation *x, struct arena *arena)
 {
+    struct inputs in = {.args = x->args};
+    enum input_kind *kinds;
     size_t played = 0;
-    int worst = read_inputs(x, arena);
+    int worst;
 
+    inputs_find(&in, x->args->values, x->args->value_count);
+    kinds = arena_alloc(arena, (in.count + 1) * sizeof *kinds);
+    worst = kinds ? read_objects(x, &in, kinds, arena) : EXIT_WORLD;
     if (x->json)
         fputs("[", stdout);
-    for (size_t i = 0; x->texts && i < x->in.count; i++) {
-        int rc = x->texts[i].bytes ? simulate_file(x, x->in.items[i], &x->texts[i]) : EXIT_INPUT;
+    for (size_t i = 0; kinds && i < in.count; i++) {
+        int rc = kinds[i] == INPUT_SCENARIO ? simulate_scenario(x, in.items[i])
+                                            : simulate_canaries(x, in.items[i]);
 
         played += rc != SKIPPED;
         if (rc > worst)
@@ -253,17 +210,18 @@ static int simulate_all(struct simulation *x, struct arena *arena)
     if (x->json)
         fputs("]\n", stdout);
     if (played == 0 && worst == EXIT_YES) {
-        fputs("coalmine simulate: no Canary and no scenario in the files\n", stderr);
+        fprintf(stderr, "coalmine simulate: no Canary%s%s and no scenario in the files\n",
+                args_has(x->args, "name") ? " " : "", args_get(x->args, "name", ""));
         worst = EXIT_INPUT;
     }
     manifests_release(&x->objects);
-    inputs_release(&x->in);
+    inputs_release(&in);
     return worst;
 }
 
 static int run_simulate(const struct args *a)
 {
-    struct simulation x = {.args = a, .in.args = a, .out = STRBUF_INIT, .first = true};
+    struct simulation x = {.args = a, .out = STRBUF_INIT, .first = true};
     const char *db = args_get(a, "db", NULL);
     struct arena *names;
     char error[256];
@@ -273,8 +231,6 @@ static int run_simulate(const struct args *a)
         return EXIT_USAGE;
     names = arena_new(0);
     x.options.provider = names ? manifests_provider(a, names) : NULL;
-    x.options.pods_of = pods_of;
-    x.options.pods_ctx = &x;
     x.json = strcmp(args_get(a, "output", "text"), "json") == 0;
     x.color = !x.json && isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
     x.sim = sim_new();
@@ -307,6 +263,7 @@ static const struct option_spec options[] = {
     OUTPUT_OPTION("text|json"),
     {.name = "db", .value = "FILE"},
     {.name = "seed", .value = "N"},
+    NAME_OPTIONS,
     PROFILE_OPTIONS,
     {0},
 };

@@ -68,7 +68,7 @@ void read_service_monitors(struct cluster_reader *reader, const char *ns)
 
 static int on_object(void *ctx, const char *name, const char *text, size_t len)
 {
-    check_at_home(ctx, &(struct check_home){.place = "", .applied = true});
+    check_at_home(ctx, &(struct file_home){.place = "", .applied = true});
     return check_add(ctx, name, text, len);
 }
 

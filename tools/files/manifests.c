@@ -1,4 +1,3 @@
-#include "adapters/base/json_build.h"
 #include "tools/files/manifests.h"
 
 #include <errno.h>
@@ -6,8 +5,6 @@
 #include <string.h>
 
 #include "tools/files/inputs.h"
-#include "adapters/manifest/place.h"
-#include "adapters/manifest/pod_total.h"
 #include "adapters/router/router.h"
 #include "tools/scenario/objects.h"
 
@@ -16,6 +13,8 @@ struct extent {
     const char *file;
     uint32_t line, end_line;
     bool is_canary, is_wanted; /* by its name */
+    struct input_id id;        /* of the file */
+    uint32_t col;
     bool left;                 /* it is refused alone */
 };
 
@@ -26,7 +25,8 @@ struct source {
     struct documents objects; /* empty with a sink */
     size_t first, count;      /* its extents */
     struct diags diags; /* of reading it here; check says the same, and more */
-    struct check_home home;
+    struct file_home home;
+    struct input_id id;
     bool refused; /* as a whole */
     bool told;    /* check has said what is wrong */
 };
@@ -137,42 +137,11 @@ static void refuse(struct reading *r, struct check *c)
 
 /* ---- reading ---- */
 
-/* The namespace that a kustomization gives, where the object would be in another one. */
-static void put_namespace(struct arena *arena, struct node *root, const char *ns)
-{
-    struct node *metadata = node_get(root, "metadata"), *text = arena_alloc(arena, sizeof *text);
-    struct member *members;
-    size_t count;
-
-    if (metadata == NULL || metadata->kind != NODE_MAP || text == NULL)
-        return;
-    *text = *metadata;
-    text->kind = NODE_STRING;
-    text->text = ns;
-    text->text_len = strlen(ns);
-    count = metadata->u.map.count;
-    for (size_t i = 0; i < count; i++)
-        if (strcmp(metadata->u.map.members[i].key, "namespace") == 0) {
-            metadata->u.map.members[i].value = text;
-            return;
-        }
-    members = arena_alloc(arena, (count + 1) * sizeof *members);
-    if (members == NULL)
-        return;
-    memcpy(members, metadata->u.map.members, count * sizeof *members);
-    members[count] = (struct member){"namespace", 9, metadata->line, metadata->col, text};
-    metadata->u.map.members = members;
-    metadata->u.map.count = count + 1;
-}
-
 /* Make an object what a cluster would have. Where mistakes are let through, they stay. */
 static void store(const struct reading *r, struct check *c, const struct source *s,
                   struct arena *arena, struct node *root)
 {
-    if (s->home.ns && *s->home.ns)
-        put_namespace(arena, root, s->home.ns);
-    else if (r->want->ns && !node_str(node_at(root, "metadata", "namespace", NULL)))
-        put_namespace(arena, root, r->want->ns);
+    manifest_settle(arena, root, &s->home, r->want->ns);
     if (!r->want->lenient || r->want->pruned)
         check_as_stored(c, root);
 }
@@ -189,6 +158,24 @@ static bool is_wanted(const struct reading *r, const struct source *s, const str
     if (ns && strncmp(name, ns, strlen(ns)) == 0 && name[strlen(ns)] == '/')
         name += strlen(ns) + 1;
     return document_is_named(doc, name);
+}
+
+/* Several scenarios may name one file, and the user may have given it too. */
+static bool is_repeated(const struct reading *r, const struct source *s, const struct document *doc)
+{
+    struct input_id id;
+
+    if (strcmp(doc->file, s->path) == 0)
+        return false;
+    id = input_id_of(doc->file);
+    for (size_t i = 0; i < r->count; i++)
+        if (input_id_equal(r->sources[i].id, id))
+            return true;
+    for (size_t i = 0; i < r->extent_count; i++)
+        if (r->extents[i].line == doc->root->line && r->extents[i].col == doc->root->col &&
+            input_id_equal(r->extents[i].id, id))
+            return true;
+    return false;
 }
 
 static bool add_extent(struct reading *r, struct source *s, const struct document *doc)
@@ -208,7 +195,10 @@ static bool add_extent(struct reading *r, struct source *s, const struct documen
     if (!file)
         return false;
     r->extents[r->extent_count++] = (struct extent){.file = file,
+                                                    .id = file == s->path ? s->id
+                                                                          : input_id_of(file),
                                                     .line = doc->root->line,
+                                                    .col = doc->root->col,
                                                     .end_line = doc->root->end_line,
                                                     .is_canary = document_is(doc, "Canary"),
                                                     .is_wanted = is_wanted(r, s, doc)};
@@ -223,8 +213,12 @@ static bool keep_objects(struct reading *r, struct source *s)
     bool ok = node_parse_all(arena, &s->diags, s->path, s->bytes, s->len, NULL, &docs) != -ENOMEM &&
               scenario_objects(arena, &s->diags, s->path, &docs, &s->objects) != -ENOMEM;
 
-    for (size_t i = 0; ok && i < s->objects.count; i++)
+    for (size_t i = 0; ok && i < s->objects.count; i++) {
+        if (is_repeated(r, s, &s->objects.items[i]))
+            continue;
+        s->objects.items[s->count] = s->objects.items[i];
         ok = add_extent(r, s, &s->objects.items[i]);
+    }
     return ok;
 }
 
@@ -247,6 +241,8 @@ static bool pass_document(void *ctx, const struct document *doc)
     p->ok = scenario_objects(p->arena, &s->diags, s->path, &(struct documents){&own, 1},
                              &objects) != -ENOMEM;
     for (size_t i = 0; p->ok && i < objects.count; i++) {
+        if (is_repeated(r, s, &objects.items[i]))
+            continue;
         p->ok = add_extent(r, s, &objects.items[i]);
         store(r, p->check, s, p->arena, objects.items[i].root);
         r->want->sink->add(r->want->sink->ctx, r->extent_count - 1, &objects.items[i],
@@ -285,7 +281,7 @@ static void read_text(struct reading *r, struct check *c, struct source *s)
 {
     struct arena *arena = r->out->arena;
 
-    s->home = r->in ? inputs_tell_file(r->in, c, s->path) : (struct check_home){.place = ""};
+    s->home = r->in ? inputs_tell_file(r->in, c, s->path) : (struct file_home){.place = ""};
     s->home.place = arena_strdup(arena, s->home.place);
     s->home.ns = s->home.ns ? arena_strdup(arena, s->home.ns) : NULL;
     if (check_add(c, s->path, s->bytes, s->len) != 0)
@@ -345,6 +341,8 @@ static void judge(struct reading *r, struct check *c)
     if (r->in)
         inputs_tell(r->in, c);
     for (size_t i = 0; i < r->count; i++)
+        r->sources[i].id = input_id_of(r->sources[i].path);
+    for (size_t i = 0; i < r->count; i++)
         read_source(r, c, &r->sources[i]);
     check_finish(c);
     for (size_t i = 0; i < r->count; i++)
@@ -363,6 +361,17 @@ static bool is_known(const struct reading *r, const char *path)
         if (strcmp(r->sources[i].path, path) == 0)
             return true;
     return false;
+}
+
+/* Is the object in this file, and was it refused there? */
+static bool is_refused_in(const struct reading *r, const struct source *s, const struct extent *e)
+{
+    if (strcmp(s->path, e->file) != 0)
+        return false;
+    for (size_t i = s->first; r->extents && i < s->first + s->count; i++)
+        if (r->extents[i].left && within(s, &r->extents[i], e->line))
+            return true;
+    return s->refused;
 }
 
 static void judge_named(struct reading *r)
@@ -395,12 +404,10 @@ static void judge_named(struct reading *r)
     }
     for (size_t i = 0; i < named.count; i++)
         diags_release(&named.sources[i].diags);
-    for (size_t i = 0; i < r->count; i++) /* a scenario stands and falls with what it names */
-        for (size_t k = 0; k < r->sources[i].count; k++)
-            for (size_t n = 0; n < named.count; n++)
-                if (named.sources[n].refused &&
-                    strcmp(named.sources[n].path, r->extents[r->sources[i].first + k].file) == 0)
-                    r->sources[i].refused = true;
+    for (size_t i = 0; i < r->extent_count; i++)
+        for (size_t n = 0; n < named.count; n++)
+            if (is_refused_in(&named, &named.sources[n], &r->extents[i]))
+                r->extents[i].left = true;
     free(named.extents);
 }
 
@@ -445,13 +452,17 @@ bool provider_option_read(const struct args *args, const char *name)
 }
 
 void manifests_read(struct manifests *m, const struct args *args, const char *const *words,
-                    size_t count, const struct manifests_want *want)
+                    size_t count, const struct manifests_want *wanted)
 {
+    struct manifests_want whole = *wanted;
+    const struct manifests_want *want = &whole;
     struct reading r = {.out = m, .args = args, .want = want};
     struct check_config config = {0};
     struct inputs in = {.args = args, .may_be_empty = want->lenient};
     struct check *c = NULL;
 
+    if (!whole.ns)
+        whole.ns = args_get(args, "namespace", NULL);
     *m = (struct manifests){.arena = arena_new(0)};
     if (!provider_option_read(args, "mesh-provider")) {
         m->code = EXIT_USAGE;
@@ -495,168 +506,10 @@ void manifests_read(struct manifests *m, const struct args *args, const char *co
     }
 }
 
-void manifests_of_texts(struct manifests *m, struct inputs *in, const struct manifests_text *texts)
-{
-    const struct manifests_want want = {.lenient = true};
-    struct reading r = {.out = m, .args = in->args, .want = &want, .in = in};
-    struct check *c = check_new(&(struct check_options){.objects_only = true});
-
-    *m = (struct manifests){.arena = arena_new(0)};
-    if (c && m->arena)
-        r.sources = arena_alloc(m->arena, (in->count + 1) * sizeof *r.sources);
-    for (size_t i = 0; r.sources && i < in->count; i++) {
-        struct source *s = &r.sources[r.count];
-
-        if (!texts[i].bytes)
-            continue;
-        r.count++;
-        *s = (struct source){.path = in->items[i],
-                             .bytes = texts[i].bytes,
-                             .len = texts[i].len,
-                             .first = r.extent_count};
-        diags_init(&s->diags, m->arena);
-        read_text(&r, c, s);
-        diags_release(&s->diags);
-    }
-    if (r.sources)
-        (void)gather(&r, c);
-    free(r.extents);
-    check_free(c);
-}
-
 void manifests_release(struct manifests *m)
 {
     arena_free(m->arena);
     *m = (struct manifests){0};
-}
-
-/* 0 in the same file, then by the folders between them; other branches come last. */
-static size_t distance(const struct manifests *m, size_t from, size_t to)
-{
-    size_t far;
-
-    if (strcmp(m->items[from].file, m->items[to].file) == 0)
-        return 0;
-    far = place_distance(m->places[from], m->places[to]);
-    if (far != PLACE_NONE)
-        return far + 1;
-    if (place_is_other_environment(m->places[from], m->places[to]))
-        return PLACE_NONE;
-    return PLACE_NONE - 1 - place_shared(m->places[from], m->places[to]);
-}
-
-const struct document *manifests_find(const struct manifests *m, const char *kind, const char *ns,
-                                      const char *name)
-{
-    const struct document *found = NULL;
-    size_t best = 0, from = 0;
-
-    while (from < m->count && &m->items[from] != m->from)
-        from++;
-    for (size_t i = 0; i < m->count; i++) {
-        const struct document *d = &m->items[i];
-        size_t far;
-
-        if (strcmp(document_kind(d), kind) != 0 || strcmp(document_name(d), name) != 0 ||
-            strcmp(document_namespace(d), ns) != 0)
-            continue;
-        far = from < m->count ? distance(m, from, i) : 0;
-        if (!found || far < best) {
-            found = d;
-            best = far;
-        }
-    }
-    return found;
-}
-
-cJSON *manifests_templates(const struct manifests *m, const struct document *canary)
-{
-    cJSON *object = node_to_json(canary->root), *templates = build_object(NULL);
-    const cJSON *spec = json_get(object, "spec"), *analysis = json_get(spec, "analysis"), *metric;
-    const cJSON *metrics =
-        json_get(analysis ? analysis : json_get(spec, "canaryAnalysis"), "metrics");
-    struct manifests near = *m;
-
-    near.from = canary;
-    cJSON_ArrayForEach(metric, metrics)
-    {
-        const cJSON *ref = json_get(metric, "templateRef");
-        const char *name = json_text(ref, "name"), *ns = json_text(ref, "namespace");
-        const struct document *doc;
-        char *key;
-
-        if (!*name)
-            continue;
-        ns = *ns ? ns : document_namespace(canary);
-        doc = manifests_find(&near, "MetricTemplate", ns, name);
-        key = build_text("%s/%s", ns, name);
-        build_set(templates, key,
-                  doc && node_get(doc->root, "spec") ? node_to_json(node_get(doc->root, "spec"))
-                                                     : cJSON_CreateNull());
-        free(key);
-    }
-    json_free(object);
-    return templates;
-}
-
-/* The object that spec.FIELD of a Canary names, which the caller frees; or NULL. */
-static cJSON *referred_to(const struct manifests *m, const struct document *canary,
-                          const cJSON *spec, const char *field)
-{
-    const cJSON *ref = json_get(spec, field);
-    struct manifests near = *m;
-    const struct document *doc;
-
-    near.from = canary;
-    doc = manifests_find(&near, json_text(ref, "kind"), document_namespace(canary),
-                         json_text(ref, "name"));
-    return ref && doc ? node_to_json(doc->root) : NULL;
-}
-
-/* The Canary takes this Service over, and keeps what it does not set itself. */
-static bool found_service_prefers_nearby(const struct manifests *m, const struct document *canary,
-                                         const cJSON *object)
-{
-    struct manifests near = *m;
-    const struct document *doc;
-
-    near.from = canary;
-    doc =
-        manifests_find(&near, "Service", document_namespace(canary), canary_glance(object).service);
-    return doc && service_prefers_nearby(node_get(doc->root, "spec"),
-                                         node_at(doc->root, "metadata", "annotations", NULL));
-}
-
-struct pod_total manifests_pods(const struct manifests *m, const struct document *canary)
-{
-    cJSON *object = node_to_json(canary->root);
-    const cJSON *spec = json_get(object, "spec");
-    cJSON *target = referred_to(m, canary, spec, "targetRef"),
-          *scaler = referred_to(m, canary, spec, "autoscalerRef");
-    struct pod_total pods = pod_total_of(target);
-
-    if (json_get(spec, "autoscalerRef")) { /* the fewest pods give the coarsest shares */
-        const cJSON *own = json_get(scaler, "spec");
-        int64_t least =
-            json_int(json_at(spec, "autoscalerRef", "primaryScalerReplicas", NULL), "minReplicas",
-                     json_int(own, "minReplicas", json_int(own, "minReplicaCount", 1)));
-
-        pods.replicas = !scaler || least > INT32_MAX ? 0 : least < 1 ? 1 : (int32_t)least;
-    }
-    pods.prefers_nearby = found_service_prefers_nearby(m, canary, object);
-    json_free(scaler);
-    json_free(target);
-    json_free(object);
-    return pods;
-}
-
-const struct document *manifests_canary(const struct manifests *m, const char *name, size_t n)
-{
-    for (size_t i = 0; i < m->count; i++)
-        if (document_is(&m->items[i], "Canary") &&
-            (name == NULL || document_is_named(&m->items[i], name)) && n-- == 0)
-            return &m->items[i];
-    return NULL;
 }
 
 const char *manifests_provider(const struct args *args, struct arena *arena)

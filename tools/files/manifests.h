@@ -6,18 +6,7 @@
 #define COALMINE_FILES_MANIFESTS_H
 
 #include "tools/args/args.h"
-#include "adapters/manifest/canary.h"
-
-struct manifests {
-    struct arena *arena;
-    struct document *items; /* the sound objects of all files, Lists opened, in order */
-    const char **places;    /* of each of them (adapters/manifest/place.h); one file needs none */
-    size_t count;
-    const struct document *from; /* whose references are followed; NULL = nobody's */
-    const char
-        *provider; /* of Canaries that name none: as wanted, or as .coalmine.yaml says; or NULL */
-    int code;      /* 0, or the exit code for what had to be refused, which stderr tells */
-};
+#include "adapters/manifest/lookup.h"
 
 /* Takes the objects one at a time, for a verb that must not hold them all in memory. */
 struct manifests_sink {
@@ -32,7 +21,7 @@ struct manifests_sink {
 struct manifests_want {
     const char *provider; /* of Canaries that name none; NULL = as check guesses */
     const char *name;     /* the only Canary that matters, or NULL */
-    const char *ns;       /* of objects that name none, as with kubectl -n; or NULL */
+    const char *ns;       /* of objects that name none, as with kubectl -n; NULL = --namespace */
     bool limits;          /* say also what the provider cannot do, without refusing it */
     bool lenient; /* refuse only what cannot be read: what is wrong may be what was mended */
     bool pruned;  /* with `lenient`: drop the fields that a cluster drops, as is done without it */
@@ -46,31 +35,7 @@ struct manifests_want {
  */
 void manifests_read(struct manifests *ret, const struct args *args, const char *const *words,
                     size_t count, const struct manifests_want *want);
-/* A file that the caller has read, because a pipe can be read only once. */
-struct manifests_text {
-    const char *bytes; /* NULL = it could not be read */
-    size_t len;
-};
-struct inputs;
-/* The objects in `texts`, one for each file of `in`. Nothing is judged, and nothing is said. */
-void manifests_of_texts(struct manifests *ret, struct inputs *in,
-                        const struct manifests_text *texts);
 void manifests_release(struct manifests *m);
-/*
- * The object that a reference in `from` means: the nearest of that name. Even one of another
- * environment counts if there is no other, because the user has given it. NULL = there is none.
- */
-const struct document *manifests_find(const struct manifests *m, const char *kind, const char *ns,
-                                      const char *name);
-/* The n-th Canary (of that name), or NULL. */
-const struct document *manifests_canary(const struct manifests *m, const char *name, size_t n);
-/*
- * The specs of the MetricTemplates that this Canary of `m` names, by "namespace/name"; null for one
- * that the files lack. The caller frees it.
- */
-cJSON *manifests_templates(const struct manifests *m, const struct document *canary);
-/* What the files say of the pods of this Canary of `m`: its Deployment, and its autoscaler. */
-struct pod_total manifests_pods(const struct manifests *m, const struct document *canary);
 /* As canary_read(), with its errors on stderr. */
 int manifests_canary_read(struct arena *arena, const struct document *doc,
                           const struct canary_options *options, struct canary *ret_canary);

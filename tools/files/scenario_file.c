@@ -7,7 +7,8 @@
 #include <unistd.h>
 
 #include "tools/args/profile.h"
-
+#include "tools/files/manifests.h"
+#include "tools/paths/input.h"
 
 /* Findings in other files (manifests, CSV) come without their source line. */
 static void talk_diags(struct scenario_file *f, const char *path, struct strbuf *talk, bool color)
@@ -59,7 +60,7 @@ int scenario_file_read(const char *path, const struct scenario_options *options,
 
     if (!begin_file(f))
         return EXIT_WORLD;
-    rc = file_read(f->arena, path, 0, &f->source, &f->source_len);
+    rc = input_read(f->arena, path, &f->source, &f->source_len);
     if (rc != 0) {
         strbuf_addf(talk, "coalmine: %s: %s\n", path, file_problem(rc));
         return EXIT_INPUT;
@@ -89,6 +90,24 @@ int scenario_file_open(const char *path, const struct scenario_options *options,
     return rc;
 }
 
+bool scenario_file_refuse(const struct args *args, struct scenario_file *f, struct strbuf *talk)
+{
+    const struct scenario *s = f->scenario;
+    bool refused = manifests_refuse(args, s->file, f->source, f->source_len, false, talk);
+
+    for (uint32_t i = 0; i < s->canary_count; i++) {
+        const char *file = s->canaries[i].file, *text;
+        bool told = strcmp(file, s->file) == 0;
+        size_t len;
+
+        for (uint32_t k = 0; k < i && !told; k++)
+            told = strcmp(s->canaries[k].file, file) == 0;
+        if (!told && input_read(f->arena, file, &text, &len) == 0)
+            refused = manifests_refuse(args, file, text, len, false, talk) || refused;
+    }
+    return refused;
+}
+
 void scenario_file_close(struct scenario_file *f)
 {
     scenario_free(f->scenario);
@@ -111,6 +130,7 @@ bool scenario_options_of(const struct args *a, struct scenario_options *o)
         return false;
     o->deviate = from_none;
     o->comply = deviations_change(PROFILE_DEFAULT, DEVIATIONS_NONE, from_all);
+    o->ns = args_get(a, "namespace", NULL);
     o->profile = args_get(a, "profile", NULL);
     o->has_seed = args_get(a, "seed", NULL) != NULL;
     o->seed = (uint64_t)seed;

@@ -27,8 +27,13 @@ int scenario_file_parse(const char *path, const char *source, size_t source_len,
 /* scenario_file_read with its talk on stderr. */
 int scenario_file_open(const char *path, const struct scenario_options *options,
                        struct scenario_file *ret_file);
+/*
+ * Does `coalmine check` find an error in a file with a Canary of this scenario, which has been read?
+ * Such errors are added to `talk`, and so is what the provider cannot do.
+ */
+bool scenario_file_refuse(const struct args *args, struct scenario_file *f, struct strbuf *talk);
 void scenario_file_close(struct scenario_file *f);
-/* --profile, --deviate, --comply and --seed; false after a usage error. */
+/* --profile, --deviate, --comply, --seed and --namespace; false after a usage error. */
 bool scenario_options_of(const struct args *a, struct scenario_options *ret_options);
 
 #endif

@@ -7,33 +7,24 @@
 #include "tools/scenario/draft.h"
 #include "tools/scenario/objects.h"
 
-static struct canary_draft *add_draft(struct loader *l, const char *file, const struct node *object)
+static struct canary_draft *add_draft(struct loader *l, const struct document *doc)
 {
     struct canary_draft *c = grow_add(l->arena, &l->canaries, sizeof *c);
-    const char *name = node_str(node_at(object, "metadata", "name", NULL));
-    const struct node **slot;
+    const struct node **slot = c ? grow_add(l->arena, &c->objects, sizeof *slot) : NULL;
 
-    if (!c)
-        return NULL;
-    slot = grow_add(l->arena, &c->objects, sizeof *slot);
     if (!slot)
         return NULL;
-    *slot = object;
-    c->file = file;
-    c->object = object;
-    c->name = name ? name : "";
-    c->ns = node_str(node_at(object, "metadata", "namespace", NULL));
+    *slot = doc->root;
+    c->file = doc->file;
+    c->object = doc->root;
+    c->name = document_name(doc);
+    c->ns = node_str(node_at(doc->root, "metadata", "namespace", NULL));
     c->world = (struct world_plan){.replicas = 1,
                                    .startup_ms = 10000,
                                    .deployment_deadline_s = 600,
                                    .initialized = true,
                                    .match_percent = 10};
     return c;
-}
-
-static bool is_object(const struct node *n)
-{
-    return node_get(n, "apiVersion") && node_get(n, "kind");
 }
 
 static bool is_canary(const struct node *n)
@@ -44,45 +35,105 @@ static bool is_canary(const struct node *n)
            resource_in_group(api, FLAGGER_GROUP);
 }
 
-/* What stands in a List is as good as a document of its own. */
-static const struct node *list_items(const struct node *n)
+static struct document *object_at(struct loader *l, size_t index)
 {
-    const char *kind = node_str(node_get(n, "kind"));
-    const struct node *items = node_get(n, "items");
-    size_t len = kind ? strlen(kind) : 0;
+    struct document *objects = l->objects.items;
 
-    return len >= 4 && strcmp(kind + len - 4, "List") == 0 && items && items->kind == NODE_LIST
-               ? items
-               : NULL;
+    return &objects[index];
 }
 
-static void add_object(struct loader *l, const char *file, const struct node *object)
+static bool is_played(struct loader *l, size_t index)
 {
-    const struct node *items = list_items(object); /* the parser limits how deep they are */
-
-    for (size_t i = 0; items && i < items->u.list.count; i++)
-        add_object(l, file, items->u.list.items[i]);
-    if (!items && is_canary(object))
-        add_draft(l, file, object);
+    for (size_t i = 0; i < l->canaries.count; i++)
+        if (draft_at(l, i)->object == object_at(l, index)->root)
+            return true;
+    return false;
 }
 
-static void add_documents(struct loader *l, const char *file, const struct documents *docs)
+/* If this object is a Canary, the scenario plays it. */
+static void play_object(struct loader *l, size_t index)
 {
-    for (size_t i = 0; i < docs->count; i++)
-        add_object(l, file, docs->items[i].root);
-}
+    struct canary_draft *c;
 
-static void add_manifest_file(struct loader *l, const struct node *n)
-{
-    struct documents docs = {0};
-    const char *path, *bytes;
-    size_t len;
-
-    if (!field_text(&l->r, n, &path))
+    if (!is_canary(object_at(l, index)->root) || is_played(l, index))
         return;
-    bytes = loader_file(l, n, path, &len, &path);
-    if (bytes && node_parse_all(l->arena, l->diags, path, bytes, len, NULL, &docs) == 0)
-        add_documents(l, path, &docs);
+    c = add_draft(l, object_at(l, index));
+    if (c)
+        c->document = index;
+}
+
+static void add_own(struct loader *l, const struct document *doc)
+{
+    size_t first = l->objects.count;
+
+    add_own_object(l, doc);
+    for (size_t i = first; i < l->objects.count; i++)
+        play_object(l, i);
+}
+
+static void add_inline(struct loader *l, const struct node *object)
+{
+    add_own(l, &(struct document){.file = l->scenario->file,
+                                  .source = "",
+                                  .root = (struct node *)(uintptr_t)object});
+}
+
+/* All Canaries of the files that no earlier path has brought. */
+static void add_path(struct loader *l, const struct node *path)
+{
+    size_t first = l->objects.count;
+    struct grow found = {0};
+
+    add_named_objects(l, path, l->options->ns, &found);
+    for (size_t i = first; i < l->objects.count; i++)
+        play_object(l, i);
+}
+
+static void tell_not_found(struct loader *l, const struct node *n, const struct grow *found)
+{
+    const struct node *name = node_get(n, "name");
+    const char *names[NAMES_MAX + 1], *near;
+    const size_t *indexes = found->items;
+    size_t count = 0;
+
+    for (size_t i = 0; i < found->count && count < NAMES_MAX; i++)
+        if (is_canary(object_at(l, indexes[i])->root))
+            names[count++] = document_name(object_at(l, indexes[i]));
+    names[count] = NULL;
+    near = nearest_name(name->text, name->text_len, names);
+    field_error(&l->r, name, near ? arena_printf(l->arena, "did you mean %s?", near) : NULL,
+                "there is no Canary \"%s\" in %s", name->text, node_str(node_get(n, "from")));
+}
+
+/* {from: PATH, name: NAME, namespace: NAME}, as with --name and -n. */
+static void add_chosen(struct loader *l, const struct node *n)
+{
+    static const char *const keys[] = {"from", "name", "namespace", NULL};
+    const char *name = NULL, *ns = l->options->ns;
+    const struct document *first = NULL;
+    size_t errors = l->diags->errors;
+    struct grow found = {0};
+
+    if (!field_map(&l->r, n, keys))
+        return;
+    field_text(&l->r, node_get(n, "name"), &name);
+    field_text(&l->r, node_get(n, "namespace"), &ns);
+    add_named_objects(l, node_get(n, "from"), ns, &found);
+    for (size_t i = 0; i < found.count; i++) {
+        size_t index = ((const size_t *)found.items)[i];
+        const struct document *doc = object_at(l, index);
+
+        if (!is_canary(doc->root) || (name && !document_is_named(doc, name)))
+            continue;
+        if (name && first)
+            field_error(&l->r, node_get(n, "name"), "write NAMESPACE/NAME, or a narrower path",
+                        "both %s:%u and %s:%u have a Canary \"%s\"", first->file, first->line,
+                        doc->file, doc->line, name);
+        first = doc;
+        play_object(l, index);
+    }
+    if (name && !first && l->diags->errors == errors)
+        tell_not_found(l, n, &found);
 }
 
 static struct node *make_text(struct loader *l, const struct node *near, const char *text)
@@ -162,16 +213,18 @@ static void add_short_canary(struct loader *l, const struct node *n)
     put(object, "kind", make_text(l, n, "Canary"));
     put(object, "metadata", meta);
     put(object, "spec", spec);
-    add_draft(l, l->scenario->file, object);
+    add_inline(l, object);
 }
 
-/* A path, a Canary, or its spec in short. */
+/* A path, one Canary of a path, a Canary, or its spec in short. */
 static void add_canary(struct loader *l, const struct node *n)
 {
     if (n->kind == NODE_STRING)
-        add_manifest_file(l, n);
+        add_path(l, n);
     else if (field_is_map(&l->r, n) && is_canary(n))
-        add_draft(l, l->scenario->file, n);
+        add_inline(l, n);
+    else if (node_get(n, "from"))
+        add_chosen(l, n);
     else if (n->kind == NODE_MAP)
         add_short_canary(l, n);
 }
@@ -202,11 +255,11 @@ static void read_manifests(struct loader *l, const struct node *n)
 
         field_enter_index(&l->r, i);
         if (item->kind != NODE_MAP)
-            add_manifest_file(l, item);
+            add_path(l, item);
         else if (!is_object(item))
             field_error(&l->r, item, NULL, "expected a path or an object with apiVersion and kind");
-        else if (is_canary(item))
-            add_draft(l, l->scenario->file, item);
+        else
+            add_inline(l, item);
         field_leave(&l->r);
     }
     field_leave(&l->r);
@@ -235,8 +288,50 @@ static void find_scenario(struct loader *l, const struct documents *docs)
 
 void read_documents(struct loader *l, const struct documents *docs)
 {
+    const struct scenario_options *o = l->options;
+    const size_t chosen = o->canary ? 0 : o->chosen_count;
+
     find_scenario(l, docs);
-    add_documents(l, l->scenario->file, docs);
+    for (size_t i = 0; i < chosen; i++) {
+        struct canary_draft *c = add_draft(l, o->chosen[i]);
+
+        if (c)
+            c->chosen = o->chosen[i];
+    }
+    for (size_t i = 0; chosen == 0 && i < docs->count; i++)
+        add_own(l, &docs->items[i]);
+}
+
+/* ---- what a Canary finds in the files ---- */
+
+/* The objects as this Canary sees them. */
+static struct manifests files_of(struct loader *l, const struct canary_draft *c)
+{
+    struct manifests files = {
+        .items = l->objects.items, .places = l->places.items, .count = l->objects.count};
+
+    if (c->chosen)
+        files = *l->options->files;
+    files.from = c->chosen ? c->chosen : object_at(l, c->document);
+    return files;
+}
+
+const struct document *draft_object(struct loader *l, const struct canary_draft *c,
+                                    const char *kind, const char *ns, const char *name)
+{
+    const struct manifests files = files_of(l, c);
+
+    /* Another policy plays in the scenario's namespace, and its files are in its own. */
+    if (c->chosen && strcmp(ns, c->ns ? c->ns : "default") == 0)
+        ns = document_namespace(c->chosen);
+    return manifests_find(&files, kind, ns, name);
+}
+
+struct pod_total draft_pods(struct loader *l, const struct canary_draft *c)
+{
+    const struct manifests files = files_of(l, c);
+
+    return manifests_pods(&files, files.from);
 }
 
 /* ---- another Canary in place of the file's own ---- */
@@ -301,6 +396,7 @@ void replace_canary(struct loader *l)
     put(object, "metadata", meta);
     put(object, "spec", made);
     c->file = l->options->canary_file;
+    c->chosen = l->options->chosen_count > 0 ? l->options->chosen[0] : NULL;
     c->object = object;
     ((const struct node **)c->objects.items)[0] = object;
 }
@@ -312,21 +408,6 @@ const char *scenario_folder(struct arena *arena, const char *file)
     const char *slash = strrchr(file, '/');
 
     return slash ? arena_strndup(arena, file, (size_t)(slash - file) + 1) : "";
-}
-
-static void collect(struct arena *arena, struct grow *out, const struct document *doc,
-                    const struct node *object)
-{
-    const struct node *items = list_items(object);
-    struct document *slot;
-
-    for (size_t i = 0; items && i < items->u.list.count; i++)
-        collect(arena, out, doc, items->u.list.items[i]);
-    if (items || !is_object(object) || (slot = grow_add(arena, out, sizeof *slot)) == NULL)
-        return;
-    *slot = *doc;
-    slot->root = (struct node *)(uintptr_t)object; /* nobody writes to it */
-    slot->line = object->line;
 }
 
 /* The values of a chart may have a `canary:` as well, and then other keys beside it. */
@@ -344,31 +425,36 @@ static bool has_scenario_keys(const struct node *n)
     return known;
 }
 
+const struct node *scenario_root(const struct documents *docs)
+{
+    for (size_t i = 0; i < docs->count; i++)
+        if (has_scenario_keys(docs->items[i].root))
+            return docs->items[i].root;
+    return NULL;
+}
+
 int scenario_objects(struct arena *arena, struct diags *diags, const char *file,
                      const struct documents *docs, struct documents *ret_objects)
 {
+    const struct scenario_options options = {0};
     struct scenario scenario = {.file = file};
     struct loader l = {.arena = arena,
                        .diags = diags,
                        .r = {.arena = arena, .diags = diags, .file = file},
-                       .scenario = &scenario};
-    size_t errors = diags->errors;
-    struct grow found = {0};
+                       .options = &options,
+                       .scenario = &scenario,
+                       .root = scenario_root(docs),
+                       .folder = scenario_folder(arena, file)};
+    size_t errors = diags->errors, own, count;
 
-    l.folder = scenario_folder(arena, file);
     for (size_t i = 0; i < docs->count; i++)
-        collect(arena, &found, &docs->items[i], docs->items[i].root);
-    for (size_t i = 0; i < docs->count && !l.root; i++)
-        if (has_scenario_keys(docs->items[i].root))
-            l.root = docs->items[i].root;
+        add_own_object(&l, &docs->items[i]);
+    own = count = l.objects.count;
     if (l.root)
         read_own_canaries(&l);
-    for (size_t i = 0; i < l.canaries.count; i++) {
-        const struct canary_draft *c = draft_at(&l, i);
-        const struct document doc = {.file = c->file, .source = ""};
-
-        collect(arena, &found, &doc, c->object);
-    }
-    *ret_objects = (struct documents){found.items, found.count};
+    for (size_t i = own; i < l.objects.count; i++)
+        if (!is_canary(object_at(&l, i)->root) || is_played(&l, i))
+            *object_at(&l, count++) = *object_at(&l, i);
+    *ret_objects = (struct documents){l.objects.items, count};
     return arena_failed(arena) ? -ENOMEM : diags->errors > errors ? -EINVAL : 0;
 }

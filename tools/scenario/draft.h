@@ -27,6 +27,8 @@ struct canary_draft {
     const char *name, *ns;
     const char *file;          /* of the manifest */
     const struct node *object; /* the Canary */
+    size_t document;           /* its index among the loader's objects, unless it is `chosen` */
+    const struct document *chosen; /* among options->files, or NULL */
     struct grow objects;       /* const struct node *: the Canary after each edit, first as it is */
     const struct spec *spec;   /* of the first run, to check names against */
     struct grow specs;         /* const struct spec *: the same after each edit */
@@ -57,6 +59,9 @@ struct loader {
     const char *folder;      /* of the file, with the slash at its end */
     struct grow canaries;    /* struct canary_draft */
     struct grow changes;     /* struct change_plan */
+    struct grow objects;     /* struct document: all that the file holds or names, each once */
+    struct grow places;      /* const char *: of each of them */
+    struct grow named_files; /* those that have been read (named_files.c) */
     const char *provider, *cluster_name, *metrics_server;
     struct rollout_limits limits;
     ms_t until_ms, limit_ms, last_change_ms;
@@ -80,6 +85,22 @@ extern const char *const scenario_keys[]; /* of a scenario document; ends with N
 void read_documents(struct loader *l, const struct documents *docs);
 void read_own_canaries(struct loader *l);
 void replace_canary(struct loader *l);
+/* The object that a reference of this Canary means; NULL = the files do not hold it. */
+const struct document *draft_object(struct loader *l, const struct canary_draft *c,
+                                    const char *kind, const char *ns, const char *name);
+/* What the files say of its pods. */
+struct pod_total draft_pods(struct loader *l, const struct canary_draft *c);
+
+/* named_files.c: the objects of a scenario. */
+bool is_object(const struct node *n);
+/* Add an object of the scenario's own file, or the items of a List. */
+void add_own_object(struct loader *l, const struct document *doc);
+/*
+ * Add the objects of what a path means: a file, a folder, a glob or "-". `ns` is for those that
+ * name none, or NULL. `ret_found` gets their indexes as size_t, also if they were read before.
+ */
+void add_named_objects(struct loader *l, const struct node *path, const char *ns,
+                       struct grow *ret_found);
 /* The folder of a file, with the slash at its end; "" = where we are. */
 const char *scenario_folder(struct arena *arena, const char *file);
 

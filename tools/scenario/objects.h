@@ -7,10 +7,12 @@
 
 /*
  * The objects of a file's documents, each as a document: Lists are opened, and a scenario gives its
- * Canaries, those of other files with the name of that file. Everything is in `arena`, mistakes in
- * `diags`. 0, -EINVAL when one was found, or -ENOMEM.
+ * Canaries and what stands beside them, each with the name of its own file. Everything is in
+ * `arena`, mistakes in `diags`. 0, -EINVAL when one was found, or -ENOMEM.
  */
 int scenario_objects(struct arena *arena, struct diags *diags, const char *file,
                      const struct documents *docs, struct documents *ret_objects);
+/* The document that has a scenario's keys and no others, or NULL. */
+const struct node *scenario_root(const struct documents *docs);
 
 #endif

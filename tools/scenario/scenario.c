@@ -516,12 +516,12 @@ static bool first_specs(struct loader *l)
     return true;
 }
 
-/* By pods, a plain Canary plays with the pods of its Deployment. */
+/* By pods, a Canary plays with the pods of its Deployment, unless `world` says otherwise. */
 static void ask_for_pods(struct loader *l, struct canary_draft *c)
 {
-    if (l->root || !l->options->pods_of || !c->spec->weight_by_pods)
+    if (!c->spec->weight_by_pods)
         return;
-    c->pods = l->options->pods_of(l->options->pods_ctx, c->file, c->object);
+    c->pods = draft_pods(l, c);
     c->world.recreates = c->pods.recreates;
     if (c->pods.replicas > 0)
         c->world.replicas = c->pods.replicas;

@@ -9,7 +9,7 @@
 
 #include "adapters/base/diag.h"
 #include "adapters/base/json.h"
-#include "adapters/yaml/node.h"
+#include "adapters/manifest/lookup.h"
 #include "sim/run.h"
 
 /* What the command line adds to the file. */
@@ -26,10 +26,15 @@ struct scenario_options {
      */
     const cJSON *canary;
     const char *canary_file; /* where it comes from, for messages */
-    /* What the files beside a plain Canary say of its pods; NULL = nothing. A scenario has `world`.
+    const char *ns;          /* of objects that name none, as with kubectl -n; or NULL */
+    /*
+     * The caller has read the files, and chosen Canaries among them. These are played, and no
+     * object of the text is. With `canary`, the only one is where that finds its templates.
      */
-    struct pod_total (*pods_of)(void *ctx, const char *file, const struct node *canary);
-    void *pods_ctx;
+    const struct manifests *files;
+    const struct document *const *chosen;
+    size_t chosen_count;
+    bool assume; /* a metric that cannot be judged is assumed to pass, as for a plain Canary */
 };
 
 /* A text that must be met: exactly, or as POSIX extended regular expression (`/…/`). */

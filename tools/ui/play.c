@@ -55,7 +55,7 @@ static const char *read_question(struct playing *p, const cJSON *body)
 
 static void add_findings(struct strbuf *out, const struct playing *p)
 {
-    struct check_options options = {.rps = p->requests};
+    struct check_options options = {.rps = p->requests, .objects_only = true};
     struct check *check = check_new(&options);
 
     if (!check)

@@ -81,7 +81,7 @@ static uint32_t namespace_of(struct cross *x, struct check *c, const struct node
 int cross_add_canary(struct cross *x, struct check *c, const struct canary_view *v,
                      uint32_t line_base)
 {
-    const struct check_home *home = check_home_of(c);
+    const struct file_home *home = check_home_of(c);
     struct canary_record cd = {.seat = seat_of(x, c), .refs = (uint32_t)x->refs.count};
     const struct node *name = node_get(v->metadata, "name");
     const struct node *port = node_get(v->service, "targetPort");

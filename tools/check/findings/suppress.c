@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/glob.h"
 #include "tools/check/internal.h"
 
 struct suppression {
@@ -278,7 +279,7 @@ bool suppressions_cover(struct suppressions *s, const struct finding *f, uint32_
 
         if (item->rule != f->rule)
             continue;
-        if (item->config ? item->glob == NULL || check_glob(item->glob, f->file)
+        if (item->config ? item->glob == NULL || glob_matches(item->glob, f->file)
                          : item->file == file && f->line >= item->first && f->line <= item->last) {
             item->used = true;
             covered = true;
@@ -298,42 +299,4 @@ void suppressions_report(struct suppressions *s, struct check *c)
                 "remove it",
                 check_text(c, "nothing here breaks %s any more", check_rules[item->rule].id));
     }
-}
-
-/* ---- globs ---- */
-
-static bool glob_match(const char *p, const char *s)
-{
-    for (; *p; p++, s++) {
-        if (*p == '*') {
-            bool deep = p[1] == '*';
-
-            p += deep ? 2 : 1;
-            if (deep && *p == '/' && glob_match(p + 1, s))
-                return true;
-            for (;; s++) {
-                if (glob_match(p, s))
-                    return true;
-                if (*s == 0 || (*s == '/' && !deep))
-                    return false;
-            }
-        }
-        if (*s == 0 || (*p == '?' ? *s == '/' : *p != *s))
-            return false;
-    }
-    return *s == 0;
-}
-
-bool check_glob(const char *pattern, const char *path)
-{
-    const char *base;
-
-    while (strncmp(path, "./", 2) == 0)
-        path += 2;
-    while (strncmp(pattern, "./", 2) == 0)
-        pattern += 2;
-    if (glob_match(pattern, path))
-        return true;
-    base = strrchr(path, '/');
-    return base && strchr(pattern, '/') == NULL && glob_match(pattern, base + 1);
 }

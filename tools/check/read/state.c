@@ -28,7 +28,7 @@ const char *check_file_name(const struct check *c, uint32_t index)
     return c->files[index];
 }
 
-const struct check_home *check_home_of(const struct check *c)
+const struct file_home *check_home_of(const struct check *c)
 {
     return &c->home;
 }

@@ -67,7 +67,7 @@ void check_free(struct check *c)
     free(c);
 }
 
-void check_at_home(struct check *c, const struct check_home *home)
+void check_at_home(struct check *c, const struct file_home *home)
 {
     c->home = *home;
     c->home.place = check_text(c, "%s", home->place);
@@ -101,7 +101,7 @@ int check_begin_file(struct check *c, const char *file)
     c->file_count++;
     if (!c->home_said)
         c->home =
-            (struct check_home){.place = check_text(c, "%.*s", (int)place_of_file(file), file)};
+            (struct file_home){.place = check_text(c, "%.*s", (int)place_of_file(file), file)};
     c->home_said = false;
     return 0;
 }

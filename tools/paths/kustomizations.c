@@ -1,4 +1,4 @@
-#include "tools/files/kustomizations.h"
+#include "tools/paths/kustomizations.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -393,13 +393,13 @@ static struct owners owners_of(const struct kustomizations *k, const char *path)
     return o;
 }
 
-void kustomizations_home(struct kustomizations *k, const char *path, struct check_home *ret_home)
+void kustomizations_home(struct kustomizations *k, const char *path, struct file_home *ret_home)
 {
     const char *whole = whole_path(k, k->here, path);
-    struct check_home home = {.place = arena_strndup(k->arena, whole, place_of_file(whole))};
+    struct file_home home = {.place = arena_strndup(k->arena, whole, place_of_file(whole))};
 
     if (strcmp(path, "-") == 0 || home.place == NULL) {
-        *ret_home = (struct check_home){.place = k->here ? k->here : ""};
+        *ret_home = (struct file_home){.place = k->here ? k->here : ""};
         return;
     }
     sort(k);

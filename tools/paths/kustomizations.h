@@ -1,14 +1,14 @@
 /*
- * tools/files/kustomizations.h — what the kustomizations beside given files say about them: which
+ * tools/paths/kustomizations.h — what the kustomizations beside given files say about them: which
  * are patches and so no whole objects, which are applied together, and in which namespace.
  */
-#ifndef COALMINE_FILES_KUSTOMIZATIONS_H
-#define COALMINE_FILES_KUSTOMIZATIONS_H
+#ifndef COALMINE_PATHS_KUSTOMIZATIONS_H
+#define COALMINE_PATHS_KUSTOMIZATIONS_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "tools/check/check.h"
+#include "adapters/manifest/place.h"
 
 struct kustomizations;
 
@@ -35,7 +35,7 @@ const char *kustomizations_patch_text(const struct kustomizations *k, size_t ind
  * one; else to its folder. Standard input belongs to the folder where we are. The texts live as
  * long as `k`.
  */
-void kustomizations_home(struct kustomizations *k, const char *path, struct check_home *ret_home);
+void kustomizations_home(struct kustomizations *k, const char *path, struct file_home *ret_home);
 
 /* What Kustomize makes of a file. */
 struct overlay {

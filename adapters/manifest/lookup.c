@@ -1,0 +1,172 @@
+#include "adapters/manifest/lookup.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/manifest/pod_total.h"
+
+static void put_namespace(struct arena *arena, struct node *root, const char *ns)
+{
+    struct node *metadata = node_get(root, "metadata"), *text = arena_alloc(arena, sizeof *text);
+    struct member *members;
+    size_t count;
+
+    if (metadata == NULL || metadata->kind != NODE_MAP || text == NULL)
+        return;
+    *text = *metadata;
+    text->kind = NODE_STRING;
+    text->text = ns;
+    text->text_len = strlen(ns);
+    count = metadata->u.map.count;
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(metadata->u.map.members[i].key, "namespace") == 0) {
+            metadata->u.map.members[i].value = text;
+            return;
+        }
+    members = arena_alloc(arena, (count + 1) * sizeof *members);
+    if (members == NULL)
+        return;
+    memcpy(members, metadata->u.map.members, count * sizeof *members);
+    members[count] = (struct member){"namespace", 9, metadata->line, metadata->col, text};
+    metadata->u.map.members = members;
+    metadata->u.map.count = count + 1;
+}
+
+void manifest_settle(struct arena *arena, struct node *root, const struct file_home *home,
+                     const char *ns)
+{
+    if (home->ns && *home->ns)
+        put_namespace(arena, root, home->ns);
+    else if (ns && !node_str(node_at(root, "metadata", "namespace", NULL)))
+        put_namespace(arena, root, ns);
+}
+
+/* 0 in the same file, then by the folders between them; other branches come last. */
+static size_t distance(const struct manifests *m, size_t from, size_t to)
+{
+    size_t far;
+
+    if (strcmp(m->items[from].file, m->items[to].file) == 0)
+        return 0;
+    far = place_distance(m->places[from], m->places[to]);
+    if (far != PLACE_NONE)
+        return far + 1;
+    if (place_is_other_environment(m->places[from], m->places[to]))
+        return PLACE_NONE;
+    return PLACE_NONE - 1 - place_shared(m->places[from], m->places[to]);
+}
+
+const struct document *manifests_find(const struct manifests *m, const char *kind, const char *ns,
+                                      const char *name)
+{
+    const struct document *found = NULL;
+    size_t best = 0, from = 0;
+
+    while (from < m->count && &m->items[from] != m->from)
+        from++;
+    for (size_t i = 0; i < m->count; i++) {
+        const struct document *d = &m->items[i];
+        size_t far;
+
+        if (strcmp(document_kind(d), kind) != 0 || strcmp(document_name(d), name) != 0 ||
+            strcmp(document_namespace(d), ns) != 0)
+            continue;
+        far = from < m->count ? distance(m, from, i) : 0;
+        if (!found || far < best) {
+            found = d;
+            best = far;
+        }
+    }
+    return found;
+}
+
+cJSON *manifests_templates(const struct manifests *m, const struct document *canary)
+{
+    cJSON *object = node_to_json(canary->root), *templates = build_object(NULL);
+    const cJSON *spec = json_get(object, "spec"), *analysis = json_get(spec, "analysis"), *metric;
+    const cJSON *metrics =
+        json_get(analysis ? analysis : json_get(spec, "canaryAnalysis"), "metrics");
+    struct manifests near = *m;
+
+    near.from = canary;
+    cJSON_ArrayForEach(metric, metrics)
+    {
+        const cJSON *ref = json_get(metric, "templateRef");
+        const char *name = json_text(ref, "name"), *ns = json_text(ref, "namespace");
+        const struct document *doc;
+        char *key;
+
+        if (!*name)
+            continue;
+        ns = *ns ? ns : document_namespace(canary);
+        doc = manifests_find(&near, "MetricTemplate", ns, name);
+        key = build_text("%s/%s", ns, name);
+        build_set(templates, key,
+                  doc && node_get(doc->root, "spec") ? node_to_json(node_get(doc->root, "spec"))
+                                                     : cJSON_CreateNull());
+        free(key);
+    }
+    json_free(object);
+    return templates;
+}
+
+/* The object that spec.FIELD of a Canary names, which the caller frees; or NULL. */
+static cJSON *referred_to(const struct manifests *m, const struct document *canary,
+                          const cJSON *spec, const char *field)
+{
+    const cJSON *ref = json_get(spec, field);
+    struct manifests near = *m;
+    const struct document *doc;
+
+    near.from = canary;
+    doc = manifests_find(&near, json_text(ref, "kind"), document_namespace(canary),
+                         json_text(ref, "name"));
+    return ref && doc ? node_to_json(doc->root) : NULL;
+}
+
+/* The Canary takes this Service over, and keeps what it does not set itself. */
+static bool found_service_prefers_nearby(const struct manifests *m, const struct document *canary,
+                                         const cJSON *object)
+{
+    struct manifests near = *m;
+    const struct document *doc;
+
+    near.from = canary;
+    doc =
+        manifests_find(&near, "Service", document_namespace(canary), canary_glance(object).service);
+    return doc && service_prefers_nearby(node_get(doc->root, "spec"),
+                                         node_at(doc->root, "metadata", "annotations", NULL));
+}
+
+struct pod_total manifests_pods(const struct manifests *m, const struct document *canary)
+{
+    cJSON *object = node_to_json(canary->root);
+    const cJSON *spec = json_get(object, "spec");
+    cJSON *target = referred_to(m, canary, spec, "targetRef"),
+          *scaler = referred_to(m, canary, spec, "autoscalerRef");
+    struct pod_total pods = pod_total_of(target);
+
+    if (json_get(spec, "autoscalerRef")) { /* the fewest pods give the coarsest shares */
+        const cJSON *own = json_get(scaler, "spec");
+        int64_t least =
+            json_int(json_at(spec, "autoscalerRef", "primaryScalerReplicas", NULL), "minReplicas",
+                     json_int(own, "minReplicas", json_int(own, "minReplicaCount", 1)));
+
+        pods.replicas = !scaler || least > INT32_MAX ? 0 : least < 1 ? 1 : (int32_t)least;
+    }
+    pods.prefers_nearby = found_service_prefers_nearby(m, canary, object);
+    json_free(scaler);
+    json_free(target);
+    json_free(object);
+    return pods;
+}
+
+const struct document *manifests_canary(const struct manifests *m, const char *name, size_t n)
+{
+    for (size_t i = 0; i < m->count; i++)
+        if (document_is(&m->items[i], "Canary") &&
+            (name == NULL || document_is_named(&m->items[i], name)) && n-- == 0)
+            return &m->items[i];
+    return NULL;
+}

@@ -1,0 +1,20 @@
+/*
+ * tools/files/scenario_inputs.h — the files of a verb that plays both scenarios and plain Canaries.
+ */
+#ifndef COALMINE_FILES_SCENARIO_INPUTS_H
+#define COALMINE_FILES_SCENARIO_INPUTS_H
+
+#include "tools/files/inputs.h"
+#include "tools/files/manifests.h"
+
+enum input_kind {
+    INPUT_SCENARIO, /* or meant as one, so that its mistakes must be told */
+    INPUT_CANARIES, /* objects, with a Canary among them */
+    INPUT_OBJECTS,  /* other objects of Kubernetes */
+    INPUT_FOREIGN,  /* a file of another program, met in a folder */
+};
+
+/* What one of the files that `args` mean holds. Folders named manifests hold no scenarios. */
+enum input_kind input_kind_of(const struct args *args, const char *path);
+
+#endif

@@ -1,0 +1,37 @@
+/*
+ * tools/paths/find.h — from the words of a command line, or the paths in a scenario, to the files
+ * that are meant.
+ */
+#ifndef COALMINE_PATHS_FIND_H
+#define COALMINE_PATHS_FIND_H
+
+#include "adapters/base/strbuf.h"
+#include "tools/args/args.h"
+
+/* Files in the order they were named; those of a folder by name. */
+struct inputs {
+    const struct args *args;    /* whose verb speaks, and whose --exclude counts; or NULL */
+    struct strbuf *talk;        /* without `args`, it gets what would go to stderr; or NULL */
+    const char *const *exclude; /* globs of the configuration, ends with NULL; or NULL */
+    bool may_be_empty;          /* a folder without manifests is no mistake */
+    /* Is told each patch that is left out, or stands in a kustomization; or NULL. */
+    void (*on_patch)(void *ctx, const char *text);
+    void *ctx;
+    char **items;
+    size_t count, cap;
+    size_t charts, patches; /* left out */
+    struct kustomizations *kustomizations;
+    bool failed; /* something could not be read: exit 3 */
+};
+
+/*
+ * Add the files that `words` mean: files, folders, globs in quotes, "-" for standard input.
+ * Kustomize patches and the templates of a Helm chart are half an object: they are left out. Where
+ * that concerns a Canary, stderr says what to run instead.
+ */
+void inputs_find(struct inputs *in, const char *const *words, size_t count);
+void inputs_release(struct inputs *in);
+/* Say that a file cannot be read, and remember it. */
+void inputs_cannot(struct inputs *in, const char *path, const char *why);
+
+#endif

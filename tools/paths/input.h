@@ -1,0 +1,26 @@
+/* tools/paths/input.h — the bytes of a file that several readers may ask for. */
+#ifndef COALMINE_PATHS_INPUT_H
+#define COALMINE_PATHS_INPUT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "adapters/base/arena.h"
+
+/*
+ * As file_read. Standard input and pipes can be read only once, so their bytes are kept until the
+ * process ends, and every later call gets the same.
+ */
+int input_read(struct arena *arena, const char *path, const char **ret_bytes, size_t *ret_len);
+
+/* Which file a path leads to, however it is spelt. Standard input is all zeros. */
+struct input_id {
+    uint64_t device, inode;
+};
+struct input_id input_id_of(const char *path);
+static inline bool input_id_equal(struct input_id a, struct input_id b)
+{
+    return a.device == b.device && a.inode == b.inode;
+}
+
+#endif
