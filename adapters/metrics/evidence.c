@@ -159,9 +159,15 @@ static bool is_followed_by_silence(const struct evidence *e, const struct eviden
 {
     int64_t settled_ms = e->now_ms - SETTLED_MS;
 
-    if (!e->has_last_only && settled_ms - p->to_ms >= p->to_ms - p->from_ms)
+    if (!e->has_last_only && settled_ms > silent_until_ms &&
+        settled_ms - p->to_ms >= p->to_ms - p->from_ms)
         silent_until_ms = settled_ms;
     return silent_until_ms > p->to_ms && silent_until_ms - p->to_ms >= e->interval_ms;
+}
+
+static bool stays_empty(const struct evidence *e, const struct evidence_point *p)
+{
+    return e->empty_is_final || p->to_ms <= e->now_ms - SETTLED_MS;
 }
 
 static void look(const struct evidence *e, const struct evidence_rule *rule, struct found *f)
@@ -175,7 +181,7 @@ static void look(const struct evidence *e, const struct evidence_rule *rule, str
             f->unfinished = f->unfinished || has_value(p, rule);
         } else if (!has_value(p, rule)) {
             f->empty = f->empty || is_fresh(e, p);
-            if (p->to_ms <= e->now_ms - SETTLED_MS && p->to_ms > f->silent_until_ms)
+            if (stays_empty(e, p) && p->to_ms > f->silent_until_ms)
                 f->silent_until_ms = p->to_ms;
         } else {
             place = is_fresh(e, p) ? &f->newest : &f->stale;
@@ -225,8 +231,9 @@ static bool has_rival(const struct evidence *e, const struct evidence_rule *rule
  * the points, and the source does not say whether they are counts.
  */
 static struct evidence_point combine(const struct evidence *e, const struct evidence_rule *rule,
-                                     const struct evidence_point *newest)
+                                     const struct found *f)
 {
+    const struct evidence_point *newest = f->newest;
     struct evidence_point whole = *newest;
     double sum = 0, least = newest->value, most = newest->value;
     uint32_t count = 0;
@@ -235,6 +242,9 @@ static struct evidence_point combine(const struct evidence *e, const struct evid
         const struct evidence_point *p = &e->points[i];
 
         if (!goes_with(e, rule, p, newest))
+            continue;
+        /* Windows that stay empty after the newest value use up a part of the interval. */
+        if (p->to_ms < newest->to_ms && p->to_ms <= f->silent_until_ms - e->interval_ms)
             continue;
         sum += p->value;
         count++;
@@ -305,8 +315,9 @@ static void refuse_several(const struct evidence *e, struct metric_answer *a)
 }
 
 static void take_newest(const struct evidence *e, const struct evidence_rule *rule,
-                        const struct evidence_point *newest, struct metric_answer *a)
+                        const struct found *f, struct metric_answer *a)
 {
+    const struct evidence_point *newest = f->newest;
     struct evidence_point whole;
     char until[KUBE_TIME_MAX];
 
@@ -323,7 +334,7 @@ static void take_newest(const struct evidence *e, const struct evidence_rule *ru
                 "the query gives several values for one time, and no rule says which one "
                 "counts: write a query that combines them, with a sum, an average or a maximum"};
     } else {
-        whole = combine(e, rule, newest);
+        whole = combine(e, rule, f);
         take(e, &whole, a);
     }
 }
@@ -357,7 +368,7 @@ void evidence_choose(const struct evidence *e, const struct evidence_rule *rule,
     if (flagger && has_value(flagger, rule))
         take(e, flagger, ret_answer);
     else if (f.newest)
-        take_newest(e, rule, f.newest, ret_answer);
+        take_newest(e, rule, &f, ret_answer);
     else if (e->partial && !rule->nan_counts)
         refuse(ret_answer, e->partial);
     else if (f.stale && !f.empty)

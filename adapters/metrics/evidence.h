@@ -51,6 +51,7 @@ struct evidence {
     const char *none; /* what to say when there is no value; NULL = "no values found" */
     bool is_range;    /* a range where one value was wanted */
     bool has_last_only; /* the source keeps its last value, and does not list windows */
+    bool empty_is_final; /* a window that the source shows as empty gets no value later */
 };
 
 void evidence_init(struct evidence *e, struct arena *arena, int64_t now_ms, int64_t interval_ms);

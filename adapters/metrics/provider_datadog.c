@@ -93,6 +93,7 @@ static void read(const struct metric_provider *p, const struct http_response *r,
     }
     json = provider_read_json(r, &response_type, e->arena, &e->error);
     e->none = provider_text(e->arena, "invalid response: %s: " NO_VALUES, r->body);
+    e->empty_is_final = true;
     series = answer_json_get(json, "series");
     for (series = series ? series->first : NULL; series; series = series->next) {
         int64_t length_ms = answer_json_ms(answer_json_get(series, "interval"), 1000);

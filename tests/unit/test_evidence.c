@@ -443,6 +443,10 @@ static const struct {
     {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:03:00", "1"), ""), 30000, ANSWER_VALUE, 1, ""},
     {FROM(keptn), METRIC("\"value\":\"1\",\"lastUpdated\":\"2026-01-02T03:03:00Z\""), 30000, ANSWER_ERROR, 0, "had no traffic yet"},
     {FROM(datadog), QUARTERS("40", "40", "40", "0"), 0, ANSWER_VALUE, 30, ""},
+    /* a bucket from before the interval is not the value, nor a part of it */
+    {FROM(datadog), QUARTERS("null", "null", "null", "null"), 0, ANSWER_NONE, 0, "no values"},
+    {FROM(datadog), QUARTERS("2", "null", "null", "null"), 0, ANSWER_VALUE, 2, ""},
+    {FROM(datadog), DATADOG(POINTS("a", "[1767322920000,40],[1767322980000,null]")), 0, ANSWER_NONE, 0, "no values"},
     {FROM(datadog), QUARTERS("3", "null", "0", "0"), 0, ANSWER_VALUE, 1, ""},
     {FROM(datadog), QUARTERS("0", "0", "40", "20"), 25000, ANSWER_VALUE, 30, ""},
     {FROM(datadog), QUARTERS("null", "0.1", "0.1", "0.1"), 0, ANSWER_VALUE, 0.1, ""},

@@ -80,6 +80,21 @@ static void add_head(struct explaining *e, const struct spec *spec)
     free(rest);
 }
 
+/* Only timetables are compared, and Flagger picks other points from what these sources answer. */
+static void add_other_source(struct explaining *e)
+{
+    for (const cJSON *t = e->templates ? e->templates->child : NULL; t; t = t->next) {
+        const char *type = json_str(json_get(t, "provider"), "type");
+
+        if (type && strcmp(type, "prometheus") != 0) {
+            strbuf_adds(&e->out, "it may read other values from ");
+            (e->markdown ? quote_markdown : quote_line)(&e->out, type);
+            strbuf_adds(&e->out, " (docs/reference/metric-sources.md)\n");
+            return;
+        }
+    }
+}
+
 /* The profile that was asked for; without one, the default, and whether Flagger's differs. */
 static int explain_canary(struct explaining *e, struct arena *arena, const struct document *doc)
 {
@@ -107,7 +122,7 @@ static int explain_canary(struct explaining *e, struct arena *arena, const struc
         add_json(e, "flagger-1.44", &canary.spec, &other);
     if (rc == 0 && both && !e->json) {
         if (strcmp(strbuf_str(&body), strbuf_str(&other)) == 0)
-            strbuf_adds(&e->out, "\nFlagger 1.44 would do the same\n");
+            strbuf_adds(&e->out, "\nFlagger 1.44 would take the same steps at the same times\n");
         else if (e->markdown)
             strbuf_addf(
                 &e->out,
@@ -116,6 +131,7 @@ static int explain_canary(struct explaining *e, struct arena *arena, const struc
         else
             strbuf_adds(&e->out,
                         "\nFlagger 1.44 would do otherwise; --profile flagger-1.44 shows how\n");
+        add_other_source(e);
     }
     rc = body.failed || other.failed ? -ENOMEM : rc;
     strbuf_release(&body);

@@ -1,8 +1,30 @@
 /* Canaries whose metrics cannot single out the new version (CM413), or see its answers (CM317). */
 #include <string.h>
 
+#include "adapters/metrics/model.h"
+#include "adapters/metrics/query_tags.h"
 #include "tools/check/blind.h"
 #include "tools/check/cross/cross.h"
+
+static bool is_blind(struct pass *p, const struct canary_record *cd, const struct object *template)
+{
+    const char *target = cross_text(p->x, cd->target), *service = cross_text(p->x, cd->apex);
+    const struct metric_model model = {.name = cross_text(p->x, cd->name),
+                                       .name_space = "-",
+                                       .target = target,
+                                       .service = service,
+                                       .ingress = "",
+                                       .route = "",
+                                       .interval = "1m"};
+    const char *query, *unused;
+
+    if (template->labels)
+        return query_is_blind(p->c, cross_text(p->x, template->labels), target, service);
+    if (cd->in_place) /* CM760 speaks of those */
+        return false;
+    query = metric_render(check_scratch(p->c), cross_text(p->x, template->detail), &model, &unused);
+    return query && query_tags_select_both(query, target);
+}
 
 /* The first deciding metric, if all of them are known to be blind; else NULL. */
 static const struct ref *first_if_all_blind(struct pass *p, const struct canary_record *cd)
@@ -16,9 +38,7 @@ static const struct ref *first_if_all_blind(struct pass *p, const struct canary_
         if (r->kind != REF_TEMPLATE || (r->flags & OBSERVED))
             continue;
         o = cross_meant(p->x, cd, KIND_METRIC_TEMPLATE, r->ns, r->name);
-        if (!o || !o->labels ||
-            !query_is_blind(p->c, cross_text(p->x, o->labels), cross_text(p->x, cd->target),
-                            cross_text(p->x, cd->apex)))
+        if (!o || !is_blind(p, cd, o))
             return NULL;
         first = first ? first : r;
     }
