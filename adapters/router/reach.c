@@ -7,7 +7,8 @@
  * `to` is a Service of another app, or "" if the rule leads nowhere. `needs` is a field of
  * spec.service that must repeat what the rule does, and `how` a hash of all that it does.
  * `lacks` names a setting that no Canary can repeat. `written` marks a route that leads to a
- * primary already.
+ * primary already. `backends` lists the Services that get requests without a split, as {service:
+ * "NAME.NAMESPACE", port}. `mirrors` marks a Canary that copies requests.
  */
 #include "adapters/router/reach.h"
 
@@ -193,8 +194,27 @@ static bool is_own_service(const cJSON *reach, const char *host)
                              (host[1 + len] == '\0' || host[1 + len] == '.'));
 }
 
+/* `host` is NAME, NAME.NAMESPACE, or more of a Service's DNS name. Other hosts are left out. */
+static void add_backend(cJSON *reach, const char *host, int64_t port)
+{
+    const size_t name_len = strcspn(host, ".");
+    const char *ns = host[name_len] ? host + name_len + 1 : json_text(reach, "ns");
+    const size_t ns_len = strcspn(ns, ".");
+
+    if (ns[ns_len] != '\0' && strncmp(ns + ns_len, ".svc", strlen(".svc")) != 0)
+        return;
+    if (json_get(reach, "backends") == NULL)
+        build_set(reach, "backends", build_list(NULL));
+    build_append(json_get(reach, "backends"),
+                 build_object("service",
+                              build_strf("%.*s.%.*s", (int)name_len, host, (int)ns_len, ns), "port",
+                              port ? build_int(port) : NULL, NULL));
+}
+
 static void note_backend(cJSON *reach, cJSON *like, const char *host, int64_t port)
 {
+    if (!is_own_service(reach, host) || host[strlen(json_text(reach, "name"))] != '-')
+        add_backend(reach, host, port);
     if (!is_own_service(reach, host))
         build_set(like, "to", build_str(host));
     else if (strncmp(host + strlen(json_text(reach, "name")), "-primary", strlen("-primary")) == 0)
@@ -461,6 +481,7 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
     add_istio_matches(reach, NULL, s->match, false);
     if (r != &RESOURCE_ISTIO_VIRTUAL_SERVICE) {
         add_gateway_places(reach, s->hosts, s->gateway_refs);
+        build_set(reach, "mirrors", canary->spec.analysis.mirror ? build_bool(true) : NULL);
         return reach;
     }
     add_istio_places(reach, s->hosts, s->gateways);
@@ -494,4 +515,15 @@ void reach_keys(const cJSON *reach, void (*found)(void *ctx, const char *key), v
             count++;
         }
     }
+}
+
+void reach_backend_keys(const cJSON *reach, void (*found)(void *ctx, const char *key), void *ctx)
+{
+    for (const cJSON *b = first_of(reach, "backends"); b != NULL; b = b->next)
+        found(ctx, json_text(b, "service"));
+}
+
+char *reach_service_key(const cJSON *own)
+{
+    return build_text("%s.%s", json_text(own, "name"), json_text(own, "ns"));
 }

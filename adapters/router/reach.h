@@ -28,6 +28,9 @@ void reach_name(cJSON *reach, const char *apex);
 
 /* Call `found` with a text for each host at each parent. Routes that compete have one in common. */
 void reach_keys(const cJSON *reach, void (*found)(void *ctx, const char *key), void *ctx);
+/* The same for each Service that a route leads to, and the key of a Canary's Service to free. */
+void reach_backend_keys(const cJSON *reach, void (*found)(void *ctx, const char *key), void *ctx);
+char *reach_service_key(const cJSON *own);
 
 /*
  * Would users lose something if the Canary wrote over the route `found`, which has its name? Then
@@ -37,6 +40,13 @@ bool reach_is_lost(const cJSON *found, const cJSON *canary, struct strbuf *what,
                    struct strbuf *instead);
 /* Does `other` take requests that `own` is meant for, if it is the older one? `what` says which. */
 bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what);
+/*
+ * Does `other` lead other requests straight to the Canary's Service? Proxies do not chain routes,
+ * so those requests reach only the primary. The hint says what to change.
+ */
+bool reach_bypasses(const cJSON *other, const cJSON *own);
+const char *reach_bypass_hint(const cJSON *own);
+#define REACH_BYPASS_TEXT "%s %s leads to Service %s, so its requests never reach the new version"
 bool reach_has_same_paths(const cJSON *a, const cJSON *b);
 /* Is its only path `/`, as without a match? Any two such reaches have the same paths. */
 bool reach_has_only_root(const cJSON *reach);

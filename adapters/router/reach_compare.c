@@ -1,4 +1,5 @@
 /* Compares two reaches: what a takeover would lose, and which route hides another. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -289,4 +290,27 @@ bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what)
         }
     }
     return false;
+}
+
+bool reach_bypasses(const cJSON *other, const cJSON *own)
+{
+    char *service = reach_service_key(own);
+    const int64_t port = json_int(own, "port", 0);
+    struct strbuf unused = STRBUF_INIT;
+    bool bypasses = false;
+
+    for (const cJSON *b = first_of(other, "backends"); b != NULL && !bypasses; b = b->next)
+        bypasses = is(b, "service", service) && json_int(b, "port", port) == port;
+    bypasses = bypasses && !reach_hides(other, own, &unused);
+    strbuf_release(&unused);
+    free(service);
+    return bypasses;
+}
+
+const char *reach_bypass_hint(const cJSON *own)
+{
+    return is(own, "kind", "VirtualService")
+               ? "move its hosts and gateways into spec.service, or let it delegate to the "
+                 "Canary's route and set spec.service.delegation"
+               : "move its hosts and paths into spec.service, and remove that rule";
 }

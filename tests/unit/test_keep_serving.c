@@ -292,6 +292,35 @@ START_TEST(an_older_route_for_the_host_shows_in_the_status)
 }
 END_TEST
 
+static const struct way_in {
+    const char *backend;
+    bool bypasses;
+} ways_in[] = {
+    {"host: podinfo", true},
+    {"host: podinfo.test.svc.cluster.local, port: {number: 80}", true},
+    {"host: podinfo, port: {number: 9090}", false},
+    {"host: podinfo.other", false},
+    {"host: podinfo-canary", false},
+};
+
+START_TEST(a_route_that_leads_past_the_weights_shows_in_the_status_and_stops_nothing)
+{
+    const struct way_in *way = &ways_in[_i];
+
+    deploy(1, HTTP(80));
+    canary("istio", "", "");
+    run_until("Initialized");
+    apply(ISTIO NAMED("public") "{hosts: [shop.example.com], gateways: [web], http: [{route: "
+                                "[{destination: {%s}}]}]}}",
+          way->backend);
+    run_until("Initialized");
+    ck_assert_str_eq(json_text(routed(), "reason"), way->bypasses ? "RouteBypassed" : "");
+    ck_assert_int_eq(opworld_events_hold(&w, "VirtualService public.test leads to"), way->bypasses);
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+}
+END_TEST
+
 static void gateway_says(const char *accepted)
 {
     char patch[300];
@@ -582,6 +611,7 @@ static const struct test tests[] = {
     GROUP("routes", .setup = setup, .teardown = teardown),
     TEST(a_canary_that_runs_is_warned_of_a_new_service_and_goes_on),
     TEST_TIMES(an_older_route_for_the_host_shows_in_the_status, 2),
+    TEST_EACH(a_route_that_leads_past_the_weights_shows_in_the_status_and_stops_nothing, ways_in),
     TEST(what_a_gateway_says_shows_in_the_status_at_rest),
     TEST_TIMES(a_bad_pattern_is_never_written, 2),
     TEST(an_ab_test_on_a_tcp_port_never_starts),

@@ -4,6 +4,7 @@
  * nothing.
  */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -13,7 +14,7 @@
 /* A gateway has this long to answer for a new route. */
 #define ANSWER_MS 60000
 
-enum { PROBLEMS_MAX = 4 };
+enum { PROBLEMS_MAX = 5 };
 
 struct review {
     struct op_tick *t;
@@ -70,7 +71,7 @@ static void review_route(struct review *v)
     plan_release(&verdict);
 }
 
-/* ---- other routes for the same host ---- */
+/* ---- other routes for the same host or Service ---- */
 
 struct search {
     struct op_tick *t;
@@ -97,6 +98,28 @@ static bool is_older(const cJSON *a, const cJSON *b)
     return order < 0;
 }
 
+static void review_bypasses(struct review *v, const struct resource *kind, const cJSON *own)
+{
+    char *key = reach_service_key(own);
+    cJSON *found = build_object(NULL);
+    struct strbuf text = STRBUF_INIT;
+
+    neighbours_find(v->t, kind, key, found);
+    for (const cJSON *o = found->child; o != NULL && text.len == 0; o = o->next) {
+        cJSON *other =
+            reach_of_route(o, kind->kind, json_text(json_get(o, "metadata"), "namespace"));
+
+        if (reach_bypasses(other, own))
+            strbuf_addf(&text, REACH_BYPASS_TEXT "; %s", kind->kind, o->string, key,
+                        reach_bypass_hint(own));
+        json_free(other);
+    }
+    add_problem(v, "RouteBypassed", &text);
+    strbuf_release(&text);
+    json_free(found);
+    free(key);
+}
+
 static void review_rivals(struct review *v)
 {
     struct op_tick *t = v->t;
@@ -121,6 +144,7 @@ static void review_rivals(struct review *v)
         json_free(other);
     }
     add_problem(v, "RouteHidden", &text);
+    review_bypasses(v, s.kind, own);
     strbuf_release(&what);
     strbuf_release(&text);
     json_free(s.found);

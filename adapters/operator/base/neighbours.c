@@ -1,6 +1,7 @@
 /*
- * Finds objects by what they claim: Services by the labels that they select, routes by their hosts.
- * A feed gets this index at its first search, so that no tick has to read a whole namespace.
+ * Finds objects by what they claim: Services by the labels that they select, routes by their hosts
+ * and backends. A feed gets this index at its first search, so that no tick has to read a whole
+ * namespace.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -79,6 +80,7 @@ static void read_keys(struct reading *r, const cJSON *object)
             return;
         reach = reach_of_route(object, r->f->resource->kind, r->entry->ns);
         reach_keys(reach, add_key, r);
+        reach_backend_keys(reach, add_key, r);
         json_free(reach);
         return;
     }

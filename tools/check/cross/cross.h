@@ -153,7 +153,13 @@ struct group_record {
     uint32_t line, col;
 };
 
-/* A route in the files, the route of a Canary, or a Gateway. */
+/* A Gateway, or with `controller` a GatewayClass. */
+struct gateway_record {
+    uint32_t ns, name, class_name, controller;
+    struct seat seat;
+};
+
+/* A route in the files, or the route of a Canary. */
 struct route_record {
     uint32_t ns, name;
     uint32_t canary; /* name; 0 = it is an object of its own */
@@ -163,6 +169,7 @@ struct route_record {
     uint16_t col;
     bool told;
     const struct canary_record *of; /* with `canary` */
+    uint32_t bypassed;              /* name of the last Canary that it was said to bypass */
 };
 #define LONG_REACH 0x80000000u
 
@@ -362,6 +369,12 @@ uint32_t cross_read_opaque_ports(struct cross *x, const struct node *root);
 void cross_check_mesh_port(struct pass *p, const struct canary_record *cd);
 void cross_check_routes(struct pass *p);
 void cross_free_routes(struct cross *x);
+
+/* ---- gateways.c ---- */
+
+/* `r` has the seat, the namespace and the name of a Gateway or a GatewayClass. */
+void cross_read_gateway(struct cross *x, const struct node *root, struct route_record r);
+void cross_check_gateways(struct pass *p, const struct canary_record *cd, const cJSON *reach);
 
 /* ---- groups.c ---- */
 

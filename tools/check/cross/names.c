@@ -101,7 +101,8 @@ struct cross *cross_new(void)
     x->selections.size = sizeof(struct selection);
     x->claims.size = sizeof(struct claim);
     x->groups.size = sizeof(struct group_record);
-    x->routes.size = x->gateways.size = sizeof(struct route_record);
+    x->routes.size = sizeof(struct route_record);
+    x->gateways.size = sizeof(struct gateway_record);
     x->generated.size = sizeof(struct generated_config);
     x->monitors.size = sizeof(struct monitor);
     x->long_reaches.size = sizeof(char *);

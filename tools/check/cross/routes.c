@@ -1,6 +1,6 @@
 /*
  * Routes in the files beside those of Canaries: CM722 for one that a takeover would break, CM723
- * for one that hides another, and CM627 for a Gateway in another namespace than the Canary thinks.
+ * for one that hides another, and CM735 for one that bypasses the weights.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -80,8 +80,8 @@ void cross_read_route(struct cross *x, const char *kind, const struct node *root
 {
     const struct node *name = node_at(root, "metadata", "name", NULL);
     const char *api = check_str(node_get(root, "apiVersion"));
-    bool gateway =
-        strcmp(kind, "Gateway") == 0 && resource_in_group(api, RESOURCE_GATEWAY_V1_HTTPROUTE.group);
+    bool gateway = (strcmp(kind, "Gateway") == 0 || strcmp(kind, "GatewayClass") == 0) &&
+                   resource_in_group(api, RESOURCE_GATEWAY_V1_HTTPROUTE.group);
     cJSON *object;
 
     if (*check_str(name) == '\0' || (!gateway && !reach_knows(api, kind)))
@@ -90,7 +90,7 @@ void cross_read_route(struct cross *x, const char *kind, const struct node *root
     r.line = name->line + line_base;
     r.col = name->col > UINT16_MAX ? UINT16_MAX : (uint16_t)name->col;
     if (gateway) {
-        cross_push(x, &x->gateways, &r);
+        cross_read_gateway(x, root, r);
         return;
     }
     object = node_to_json(root);
@@ -152,7 +152,7 @@ static cJSON *reach_of(const struct cross *x, const struct route_record *r)
 
 /* ---- pairs of routes ---- */
 
-/* A route under one of its keys: its name, or a host at a parent. */
+/* A route under one of its keys: its name, a host at a parent, or a Service. */
 struct entry {
     uint64_t key;
     uint32_t route;
@@ -228,23 +228,41 @@ static bool report_hidden(struct pass *p, const struct route_record *cd,
     return hides;
 }
 
+static void report_bypass(struct pass *p, const struct route_record *cd, struct route_record *other,
+                          const cJSON *reach, const cJSON *own)
+{
+    if (other->bypassed == cd->canary || !reach_bypasses(reach, own))
+        return;
+    other->bypassed = cd->canary;
+    cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
+    check_find_at(p->c, check_rules[CM735].severity, CM735, cd->seat.file, cd->line, cd->col,
+                  ".spec.service", reach_bypass_hint(own),
+                  check_text(p->c, REACH_BYPASS_TEXT, json_text(reach, "kind"),
+                             cross_full_name(p, other->ns, other->name),
+                             cross_text(p->x, cd->name)));
+}
+
 static void compare(struct pass *p, struct route_record *cd, struct route_record *other)
 {
     bool same_name = cd->name == other->name && same_namespace(cd->ns, other->ns);
+    bool same_kind;
     cJSON *own, *reach;
 
-    if (!cd->canary || (same_name ? other->canary || other->told : cd->told) ||
+    if (!cd->canary || (same_name ? other->canary || other->told : cd->told && other->canary) ||
         !is_beside(p->x, cd, other))
         return;
     own = reach_of(p->x, cd);
     reach = reach_of(p->x, other);
-    if (own && reach && json_equal(json_get(own, "kind"), json_get(reach, "kind"))) {
+    same_kind = own && reach && json_equal(json_get(own, "kind"), json_get(reach, "kind"));
+    if (own && reach && !other->canary && !(same_name && same_kind))
+        report_bypass(p, cd, other, reach, own);
+    if (same_kind) {
         if (!other->canary)
             cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
         if (same_name)
             report_loss(p, other, reach, own);
         other->told |= same_name;
-        cd->told |= !same_name && report_hidden(p, cd, other, reach, own);
+        cd->told |= !same_name && !cd->told && report_hidden(p, cd, other, reach, own);
     }
     json_free(own);
     json_free(reach);
@@ -262,6 +280,13 @@ static void check_pairs(struct pass *p, bool with_others)
         if (with_others)
             add_entry(&l, cross_text(p->x, all[l.route].name));
         reach_keys(reach, add_entry, &l);
+        reach_backend_keys(reach, add_entry, &l);
+        if (with_others && all[l.route].canary) {
+            char *service = reach_service_key(reach);
+
+            add_entry(&l, service);
+            free(service);
+        }
         json_free(reach);
     }
     e = l.entries.items;
@@ -277,52 +302,6 @@ static void check_pairs(struct pass *p, bool with_others)
     free(l.entries.items);
 }
 
-/* ---- Gateways ---- */
-
-/* A Gateway with this name in another namespace, unless the Canary's own has one too. */
-static const struct route_record *gateway_elsewhere(struct pass *p, const struct route_record *cd,
-                                                    const char *name, size_t len)
-{
-    const struct route_record *all = p->x->gateways.items, *found = NULL;
-
-    for (size_t i = 0; i < p->x->gateways.count; i++) {
-        const char *text = cross_text(p->x, all[i].name);
-
-        if (strlen(text) != len || strncmp(text, name, len) != 0)
-            continue;
-        if (same_namespace(all[i].ns, cd->ns))
-            return NULL;
-        found = is_beside(p->x, cd, &all[i]) ? &all[i] : found;
-    }
-    return found;
-}
-
-static void check_gateways(struct pass *p, const struct route_record *cd)
-{
-    cJSON *reach = reach_of(p->x, cd);
-    const cJSON *parents = json_get(reach, "parents");
-    char *own = build_text("Gateway %s/", cross_text(p->x, cd->ns));
-
-    for (const cJSON *g = parents ? parents->child : NULL; g != NULL; g = g->next) {
-        const struct route_record *other = NULL;
-
-        if (strncmp(g->valuestring, own, strlen(own)) == 0)
-            other = gateway_elsewhere(p, cd, g->valuestring + strlen(own),
-                                      strcspn(g->valuestring + strlen(own), "#"));
-        if (other != NULL)
-            check_find_at(p->c, check_rules[CM627].severity, CM627, cd->seat.file, cd->line,
-                          cd->col, ".spec.service.gatewayRefs",
-                          check_text(p->c, "add namespace: %s", cross_text(p->x, other->ns)),
-                          check_text(p->c,
-                                     "Gateway %s is in another namespace than Canary %s "
-                                     "names, so nobody serves its route",
-                                     cross_full_name(p, other->ns, other->name),
-                                     cross_text(p->x, cd->canary)));
-    }
-    free(own);
-    json_free(reach);
-}
-
 void cross_check_routes(struct pass *p)
 {
     const struct canary_record *cd = p->x->canaries.items;
@@ -330,14 +309,18 @@ void cross_check_routes(struct pass *p)
 
     for (size_t i = 0; i < p->x->canaries.count; i++, cd++) {
         struct route_record r = {cd->ns,   cd->apex, cd->name, cd->reach, cd->seat,
-                                 cd->line, cd->col,  false,    cd};
+                                 cd->line, cd->col,  false,    cd,        0};
 
         if (cd->reach == 0 || cd->name == 0)
             continue;
         if (p->have[KIND_SERVICE] && cd->mesh_port != 0)
             cross_check_mesh_port(p, cd);
-        if (cd->ns && p->x->gateways.count > 0)
-            check_gateways(p, &r);
+        if (p->x->gateways.count > 0) {
+            cJSON *reach = reach_of(p->x, &r);
+
+            cross_check_gateways(p, cd, reach);
+            json_free(reach);
+        }
         if (with_others || (p->x->paths_may_differ && may_hide(p->x, &r)))
             cross_push(p->x, &p->x->routes, &r);
     }

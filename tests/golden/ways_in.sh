@@ -1,0 +1,52 @@
+#!/usr/bin/env bash
+# What `check` and `explain` say of routes past the weights, of mirrors, and of Datadog's queries.
+set -u
+coalmine=${BUILD:-build}/coalmine failed=0
+
+canary() { # PROVIDER SERVICE ANALYSIS
+    echo "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop}, spec: {provider: '$1',
+      targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80, $2}, analysis: {interval: 1m, threshold: 3, $3}}}"
+}
+object() { # API KIND NAMESPACE/NAME SPEC
+    echo "--- {apiVersion: $1, kind: $2, metadata: {name: ${3#*/}, namespace: '${3%/*}'}, spec: {$4}}"
+}
+finds() { # COUNT RULE WHAT OBJECT...
+    local found
+    found=$(printf '%s\n' "${@:4}" | "$coalmine" check - 2>&1 | grep -c "\[$2\]")
+    [ "$found" = "$1" ] || { echo "FAILED - $3: $found findings of $2, expected $1"; failed=1; }
+}
+virtual_service() { # NAMESPACE/NAME DESTINATION
+    object networking.istio.io/v1 VirtualService "$1" "hosts: [shop.test], gateways: [infra/web], http: [{route: [{destination: {$2}}]}]"
+}
+gateway_route() { # KIND NAME HOST
+    object gateway.networking.k8s.io/v1 "$1" "shop/$2" "hostnames: [$3], parentRefs: [{name: public}], rules: [{backendRefs: [{name: web, port: 80}]}]"
+}
+
+istio=$(canary istio '' 'stepWeights: [10]')
+gateway=$(canary gatewayapi:v1 'hosts: [shop.test], gatewayRefs: [{name: public}]' 'stepWeights: [10]')
+finds 1 CM735 'a public route' "$istio" "$(virtual_service shop/public 'host: web')"
+finds 1 CM735 'one in another namespace' "$istio" "$(virtual_service infra/public 'host: web.shop.svc.cluster.local')"
+finds 0 CM735 'a namesake of the Service' "$istio" "$(virtual_service infra/public 'host: web')"
+finds 0 CM735 'a host on the internet' "$istio" "$(virtual_service shop/public 'host: web.shop.example')"
+finds 0 CM735 'another port' "$istio" "$(virtual_service shop/public 'host: web, port: {number: 9090}')"
+finds 0 CM735 'the route that is taken over' "$istio" "$(virtual_service shop/web 'host: web')"
+finds 1 CM735 'another kind with the same name' "$istio" "$(gateway_route HTTPRoute web shop.test)"
+finds 1 CM735 'gRPC at another host' "$gateway" "$(gateway_route GRPCRoute api api.test)"
+finds 2 CM735 'two routes' "$gateway" "$(gateway_route HTTPRoute a a.test)" "$(gateway_route HTTPRoute b b.test)"
+finds 0 CM735 'a route that hides, which is CM723' "$gateway" "$(gateway_route HTTPRoute old shop.test)"
+
+mirror=$(canary gatewayapi:v1 'gatewayRefs: [{name: public, namespace: infra}]' 'iterations: 3, mirror: true')
+of_class() { object gateway.networking.k8s.io/v1 Gateway infra/public "gatewayClassName: $1"; }
+class() { object gateway.networking.k8s.io/v1 GatewayClass "/$1" "controllerName: $2"; }
+finds 1 CM736 'by the name of the class' "$mirror" "$(of_class traefik)"
+finds 1 CM736 'by its controller' "$mirror" "$(of_class edge)" "$(class edge traefik.io/gateway-controller)"
+finds 0 CM736 'another controller' "$mirror" "$(of_class traefik)" "$(class traefik istio.io/gateway-controller)"
+finds 0 CM736 'no Gateway' "$mirror"
+
+judged=$(canary istio '' 'stepWeights: [10], metrics: [{name: e, interval: 1m, templateRef: {name: e}, thresholdRange: {max: 1}}]')
+datadog() { object flagger.app/v1beta1 MetricTemplate shop/e "provider: {type: datadog, secretRef: {name: dd}}, query: 'sum:errors{$1:{{ target }}}'"; }
+finds 1 CM413 'the service of Datadog' "$judged" "$(datadog service)"
+finds 0 CM413 'the Deployment' "$judged" "$(datadog kube_deployment)"
+printf '%s\n' "$judged" "$(datadog kube_deployment)" | "$coalmine" explain - | grep -q 'may read other values from datadog' ||
+    { echo 'FAILED - explain does not say that Flagger reads Datadog differently'; failed=1; }
+exit $failed

@@ -1,0 +1,101 @@
+/*
+ * The Gateways that Canaries name: CM627 for one in another namespace than the Canary thinks, and
+ * CM736 for a mirror behind one that cannot mirror.
+ */
+#include <string.h>
+
+#include "adapters/base/json.h"
+#include "tools/check/cross/cross.h"
+
+void cross_read_gateway(struct cross *x, const struct node *root, struct route_record r)
+{
+    const struct node *spec = node_get(root, "spec");
+    const struct gateway_record g = {
+        .ns = r.ns,
+        .name = r.name,
+        .class_name = cross_name(x, check_str(node_get(spec, "gatewayClassName"))),
+        .controller = cross_name(x, check_str(node_get(spec, "controllerName"))),
+        .seat = r.seat};
+
+    cross_push(x, &x->gateways, &g);
+}
+
+struct named {
+    const struct gateway_record *meant;     /* in the namespace that the Canary names */
+    const struct gateway_record *elsewhere; /* with that name in another one */
+};
+
+/* `parent` is "NAMESPACE/NAME", perhaps with "#SECTION". */
+static struct named find_named(const struct cross *x, const struct canary_record *cd,
+                               const char *parent)
+{
+    const struct gateway_record *all = x->gateways.items;
+    const size_t ns_len = strcspn(parent, "/");
+    const char *name = parent + ns_len + 1;
+    const size_t len = strcspn(name, "#");
+    struct named found = {NULL, NULL};
+
+    for (const struct gateway_record *g = all; g < all + x->gateways.count; g++) {
+        const char *text = cross_text(x, g->name), *ns = cross_text(x, g->ns);
+
+        if (g->controller || strlen(text) != len || strncmp(text, name, len) != 0)
+            continue;
+        if (!g->ns || (strlen(ns) == ns_len && strncmp(ns, parent, ns_len) == 0)) {
+            if (!found.meant || cross_belongs(x, cd, &g->seat))
+                found.meant = g;
+        } else if (cross_belongs(x, cd, &g->seat)) {
+            found.elsewhere = g;
+        }
+    }
+    return found;
+}
+
+/* Without its GatewayClass, the name of the class has to tell. */
+static bool is_traefik(const struct cross *x, const struct gateway_record *gateway)
+{
+    const struct gateway_record *all = x->gateways.items;
+    uint32_t telling = gateway->class_name;
+
+    for (const struct gateway_record *g = all; g < all + x->gateways.count; g++)
+        if (g->controller && g->name == gateway->class_name)
+            telling = g->controller;
+    return strncmp(cross_text(x, telling), "traefik", strlen("traefik")) == 0;
+}
+
+static void check_parent(struct pass *p, const struct canary_record *cd, const char *parent,
+                         bool mirrors)
+{
+    const struct named found = find_named(p->x, cd, parent);
+    const char *ns = cross_text(p->x, cd->ns), *canary = cross_text(p->x, cd->name);
+    const bool names_own_namespace =
+        cd->ns && strncmp(parent, ns, strlen(ns)) == 0 && parent[strlen(ns)] == '/';
+
+    if (!found.meant && found.elsewhere && names_own_namespace)
+        check_find_at(p->c, check_rules[CM627].severity, CM627, cd->seat.file, cd->line, cd->col,
+                      ".spec.service.gatewayRefs",
+                      check_text(p->c, "add namespace: %s", cross_text(p->x, found.elsewhere->ns)),
+                      check_text(p->c,
+                                 "Gateway %s is in another namespace than Canary %s names, so "
+                                 "nobody serves its route",
+                                 cross_full_name(p, found.elsewhere->ns, found.elsewhere->name),
+                                 canary));
+    if (found.meant && mirrors && cross_belongs(p->x, cd, &found.meant->seat) &&
+        is_traefik(p->x, found.meant))
+        check_find_at(p->c, check_rules[CM736].severity, CM736, cd->seat.file, cd->line, cd->col,
+                      ".spec.analysis.mirror", "remove mirror, and send a load test instead",
+                      check_text(p->c,
+                                 "Gateway %s is Traefik's, which answers every request with 500 "
+                                 "while Canary %s mirrors",
+                                 cross_full_name(p, found.meant->ns, found.meant->name), canary));
+}
+
+void cross_check_gateways(struct pass *p, const struct canary_record *cd, const cJSON *reach)
+{
+    static const char prefix[] = "Gateway ";
+    const cJSON *parents = json_get(reach, "parents");
+
+    for (const cJSON *g = parents ? parents->child : NULL; g != NULL; g = g->next)
+        if (strncmp(g->valuestring, prefix, strlen(prefix)) == 0)
+            check_parent(p, cd, g->valuestring + strlen(prefix),
+                         json_bool(reach, "mirrors", false));
+}
