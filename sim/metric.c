@@ -217,7 +217,8 @@ static bool same_exposure(const struct exposure_step *a, const struct exposure_s
 {
     return a->primary_weight == b->primary_weight && a->canary_weight == b->canary_weight &&
            a->mirrored == b->mirrored && a->primary_up == b->primary_up &&
-           a->canary_up == b->canary_up && a->loaded == b->loaded && a->primary == b->primary &&
+           a->canary_up == b->canary_up && a->rolling == b->rolling && a->loaded == b->loaded &&
+           a->primary == b->primary &&
            a->canary == b->canary && a->primary_since_ms == b->primary_since_ms &&
            a->canary_since_ms == b->canary_since_ms;
 }
@@ -373,7 +374,8 @@ static double slice_requests(const struct traffic_model *t, const struct slice *
     double seconds = (double)(s->to - s->from) / 1000.0;
     double share = primary ? s->step->primary_weight
                            : (s->step->mirrored ? WEIGHT_TOTAL : s->step->canary_weight);
-    double requests = s->per_second * seconds * share / WEIGHT_TOTAL;
+    double routed = s->per_second + (s->step->loaded ? t->routed_load_per_second : 0);
+    double requests = routed * seconds * share / WEIGHT_TOTAL;
 
     if (!primary && s->step->loaded)
         requests += t->load_per_second * seconds;

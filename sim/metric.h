@@ -22,7 +22,8 @@ struct exposure_step {
     int16_t primary_weight, canary_weight; /* percent of the live requests */
     bool mirrored;                         /* the canary gets a copy of each request too */
     bool primary_up, canary_up;            /* at least one ready pod */
-    bool loaded;                /* a rollout is under way: load generators hit the canary */
+    bool rolling;               /* a rollout is under way */
+    bool loaded;                /* load generators are at work */
     revision_t primary, canary; /* revisions on each side */
     ms_t primary_since_ms, canary_since_ms; /* since when that revision has been serving there */
 };
@@ -180,6 +181,7 @@ struct traffic_model {
     uint32_t rate_count;
     double load_per_second; /* a load generator that hits the canary alone while a rollout is under
                                way */
+    double routed_load_per_second; /* one that takes the users' route meanwhile */
     const struct version_model *versions;
     uint32_t version_count;
     const struct window *outages; /* of the metric server */

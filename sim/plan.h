@@ -100,6 +100,8 @@ struct canary_plan {
     uint32_t metric_count;
     const struct hook_plan *hooks; /* a hook without one answers 200 */
     uint32_t hook_count;
+    /* A bit for each webhook whose call starts the load; 0 = the canary's first ready pod does. */
+    uint64_t load_hooks;
     const struct fault_plan *faults;
     uint32_t fault_count;
     ms_t born_ms; /* MS_NEVER: by a timeline event */

@@ -81,7 +81,7 @@ static void world_count(struct world *w)
 
     if (last && w->now_ms > w->counted_ms && !w->spec->in_place)
         count_capacity(w, last, w->now_ms - w->epoch_ms);
-    if (last && last->loaded && last->canary_weight > 0 && w->now_ms > w->counted_ms) {
+    if (last && last->rolling && last->canary_weight > 0 && w->now_ms > w->counted_ms) {
         w->exposed += last->canary_weight * (w->now_ms - w->counted_ms);
         if (w->plan->users) {
             traffic_sum(w->plan->users, x, w->epoch_ms, w->counted_ms, w->now_ms, &sums);
@@ -123,9 +123,11 @@ static void world_observe(struct world *w)
     step.primary_weight = (int16_t)primary;
     step.canary_weight = (int16_t)canary;
     step.mirrored = w->mirrored;
-    step.loaded = w->rolling;
+    step.rolling = w->rolling;
     step.primary_up = side_up(w, &w->primary);
     step.canary_up = side_up(w, &w->canary);
+    w->loaded = w->rolling && (w->loaded || (step.canary_up && w->plan->load_hooks == 0));
+    step.loaded = w->loaded;
     step.primary = w->primary.revision;
     step.canary = w->canary.revision;
     step.primary_since_ms = w->primary.since_ms;
@@ -437,6 +439,10 @@ static ms_t answer_fact(struct world *w, const struct ask *ask, struct answer *o
         world_answer_capacity(w, ask, out);
         break;
     case ASK_HOOK:
+        if (ask->index < 64 && (w->plan->load_hooks >> ask->index & 1)) {
+            w->loaded = true;
+            world_observe(w);
+        }
         return world_answer_hook(w, ask, out);
     case ASK_METRIC:
         world_answer_metric(w, ask, out);

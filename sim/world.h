@@ -59,7 +59,8 @@ struct world {
     int32_t primary_weight, canary_weight;
     bool mirrored;
     bool apex_on_primary;    /* the apex service selects the primary; before: the target */
-    bool rolling;            /* a rollout is under way: load generators are at work */
+    bool rolling;            /* a rollout is under way */
+    bool loaded;             /* ... and its load generators have begun */
     bool gone;               /* the Canary and what it owned are deleted */
     int32_t target_replicas; /* what the target's owner wants, while the operator has it at zero */
 

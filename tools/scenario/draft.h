@@ -39,6 +39,7 @@ struct canary_draft {
     struct grow hooks;     /* struct hook_draft */
     struct grow faults;    /* struct fault_plan */
     struct traffic_model *model;
+    uint64_t load_hooks; /* as in its plan */
     ms_t born_ms;
 };
 

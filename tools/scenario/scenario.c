@@ -8,6 +8,7 @@
 #include "adapters/base/time.h"
 #include "adapters/manifest/canary.h"
 #include "tools/scenario/draft.h"
+#include "tools/scenario/load_test.h"
 #include "engine/calendar.h"
 #include "engine/pace.h"
 
@@ -248,7 +249,7 @@ static const struct traffic_model *users_of(struct loader *l, const struct canar
 
     if (users) {
         *users = *c->model;
-        users->load_per_second = 0;
+        users->load_per_second = users->routed_load_per_second = 0;
     }
     return users;
 }
@@ -283,6 +284,7 @@ static void make_canary_plan(struct loader *l, struct canary_draft *c, const str
                                 .metric_count = (uint32_t)c->metrics.count,
                                 .hooks = plans,
                                 .hook_count = (uint32_t)c->hooks.count,
+                                .load_hooks = c->load_hooks,
                                 .faults = c->faults.items,
                                 .fault_count = (uint32_t)c->faults.count,
                                 .born_ms = c->born_ms,
@@ -527,6 +529,29 @@ static void ask_for_pods(struct loader *l, struct canary_draft *c)
         c->world.replicas = c->pods.replicas;
 }
 
+/* Unless the model states a load, the Canary's own load tests make it. */
+static void add_load_tests(struct loader *l, struct canary_draft *c)
+{
+    const struct analysis_spec *an = &c->spec->analysis;
+    const struct node *own = node_at(l->root, "canaries", c->name, "model", NULL);
+
+    if (!c->model || node_get(own ? own : node_get(l->root, "model"), "load"))
+        return;
+    for (uint32_t i = 0; i < an->hook_count && i < 64; i++) {
+        struct load_test load = load_test_of(c->spec, &an->hooks[i]);
+
+        if (load.kind != LOAD_CANARY && load.kind != LOAD_ROUTED)
+            continue;
+        if (load.length_ms > 0 && load.length_ms < an->interval_ms) /* it rests between checks */
+            load.rps *= (double)load.length_ms / (double)an->interval_ms;
+        if (load.kind == LOAD_CANARY)
+            c->model->load_per_second += load.rps;
+        else
+            c->model->routed_load_per_second += load.rps;
+        c->load_hooks |= UINT64_C(1) << i;
+    }
+}
+
 /* The specs after each edit: they may bring new metrics and hooks. */
 static void later_specs(struct loader *l, struct canary_draft *c)
 {
@@ -586,6 +611,8 @@ static void read_scenario(struct loader *l, const struct documents *docs)
             return; /* the same mistakes once for every Canary help nobody */
     }
     read_canaries(l, node_get(l->root, "canaries"));
+    for (size_t i = 0; i < l->canaries.count; i++)
+        add_load_tests(l, draft_at(l, i));
     read_timeline(l, node_get(l->root, "timeline"));
     for (size_t i = 0; i < l->canaries.count; i++)
         later_specs(l, draft_at(l, i));

@@ -12,7 +12,7 @@
 #include "tools/ui/answer.h"
 #include "tools/ui/outlook.h"
 #include "tools/ui/play_parts.h"
-#include "tools/whatif/load_test.h"
+#include "tools/scenario/load_test.h"
 
 #define ARENA_BYTES (64u << 20)
 #define NODES_MAX 50000 /* aliases make much of little */

@@ -9,7 +9,7 @@
 #include "adapters/metrics/query_window.h"
 #include "adapters/router/features.h"
 #include "tools/check/blind.h"
-#include "tools/whatif/load_test.h"
+#include "tools/scenario/load_test.h"
 #include "engine/pod_split.h"
 
 #define USUAL_SCRAPE_MS 15000

@@ -9,7 +9,7 @@
 #include "engine/num.h"
 #include "tools/check/check.h"
 #include "tools/whatif/files.h"
-#include "tools/whatif/load_test.h"
+#include "tools/scenario/load_test.h"
 
 #define CANARY_FILE "canary"
 

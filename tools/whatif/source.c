@@ -221,6 +221,20 @@ bool whatif_is_annotation(const char *path)
     return strncmp(path, "judge.", strlen("judge.")) == 0;
 }
 
+/* Annotations are texts, also where they hold a number. Null removes one. */
+static cJSON *as_annotation(const cJSON *value)
+{
+    struct strbuf text = STRBUF_INIT;
+    cJSON *made;
+
+    if (!cJSON_IsNumber(value) && !cJSON_IsBool(value))
+        return json_copy(value);
+    whatif_add_value(&text, value);
+    made = cJSON_CreateString(strbuf_str(&text));
+    strbuf_release(&text);
+    return made;
+}
+
 const char *whatif_set(cJSON *canary, struct arena *arena, const char *path, const cJSON *value)
 {
     cJSON *at = json_child_object(canary, "spec");
@@ -234,7 +248,7 @@ const char *whatif_set(cJSON *canary, struct arena *arena, const char *path, con
         name = arena_printf(arena, ANNOTATION_PREFIX "%s", path);
         if (!at || !name)
             return arena_printf(arena, "out of memory");
-        json_set(at, name, json_copy(value));
+        json_set(at, name, as_annotation(value));
         return NULL;
     }
 

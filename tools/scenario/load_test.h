@@ -1,6 +1,6 @@
-/* tools/whatif/load_test.h — how much load the webhooks of a Canary make, by their commands. */
-#ifndef COALMINE_WHATIF_LOAD_TEST_H
-#define COALMINE_WHATIF_LOAD_TEST_H
+/* tools/scenario/load_test.h — how much load the webhooks of a Canary make, by their commands. */
+#ifndef COALMINE_SCENARIO_LOAD_TEST_H
+#define COALMINE_SCENARIO_LOAD_TEST_H
 
 #include "engine/spec.h"
 

@@ -1,4 +1,4 @@
-#include "tools/whatif/load_test.h"
+#include "tools/scenario/load_test.h"
 
 #include <string.h>
 
