@@ -12,6 +12,14 @@ int32_t in_place_weight(const struct spec *s, const struct status *status)
     return (int32_t)least(most(weight, 1), WEIGHT_TOTAL - 1);
 }
 
+bool in_place_may_grow(const struct spec *s, const struct status *status,
+                       const struct release_memory *memory)
+{
+    return status->phase == PHASE_PROGRESSING && status->stage != RELEASE_MANUAL &&
+           !memory->paused && !memory->rolling_back && !s->suspend &&
+           !spec_has_hooks(s, HOOK_CONFIRM_TRAFFIC_INCREASE);
+}
+
 static struct pod_budget own_budget(const struct in_place_pods *p)
 {
     struct pod_total total = p->total;
@@ -26,6 +34,8 @@ static struct pod_budget budget_of(const struct in_place_pods *p)
 
     if (p->keeps_stable)
         b.surge = p->scales_by_memory ? 1 : most(b.surge, 1);
+    else if (p->lacks_room && b.unavailable > 0)
+        b.surge = 0;
     if (b.surge > 0) /* then no pod has to be missing */
         b.unavailable = 0;
     return b;
@@ -69,6 +79,33 @@ static int64_t next_canary(const struct in_place_pods *p, int64_t room, int64_t 
     return p->is_worker ? goal : most(goal, least(p->ready.pods[SET_CANARY], lacking));
 }
 
+static bool stable_is_down(const struct in_place_pods *p)
+{
+    return p->weight > 0 && !p->is_paused && p->has.pods[SET_STABLE] > 0 &&
+           p->ready.pods[SET_STABLE] + p->ready.pods[SET_RETIRING] == 0;
+}
+
+/* A version that cannot serve either must not replace pods that may recover. */
+static bool canary_stands_in(const struct in_place_pods *p)
+{
+    return p->may_grow &&
+           (p->ready.pods[SET_CANARY] > 0 || p->has.pods[SET_CANARY] > step_of(p).canary);
+}
+
+/*
+ * One stable pod stays, so that Kubernetes does not call the Deployment complete. It does not count
+ * against the budget while an earlier fix holds the room that the next one needs.
+ */
+static void size_for_outage(const struct in_place_pods *p, int64_t room, int64_t *next)
+{
+    const int64_t total = p->total.replicas, stable = least(p->has.pods[SET_STABLE], total);
+    const int64_t goal = canary_stands_in(p) ? total : step_of(p).canary;
+    const int64_t fits = room - (next[SET_LEAVING] == 0 && !p->keeps_stable);
+
+    next[SET_CANARY] = most(next[SET_CANARY], least(goal, fits));
+    next[SET_STABLE] = p->keeps_stable ? stable : most(least(stable, room - next[SET_CANARY]), 1);
+}
+
 struct set_sizes in_place_next(const struct in_place_pods *p)
 {
     const int64_t *has = p->has.pods, *ready = p->ready.pods, total = p->total.replicas;
@@ -89,6 +126,10 @@ struct set_sizes in_place_next(const struct in_place_pods *p)
     if (b.surge == 0 && next[SET_LEAVING] > 0 && ready[SET_STABLE] == 0)
         taken = least(taken, 1); /* nor must a stable version that is down */
     next[SET_CANARY] = next_canary(p, room - taken, lacking - ready[SET_RETIRING]);
+    if (stable_is_down(p) && (canary_stands_in(p) || next[SET_LEAVING] > 0)) {
+        size_for_outage(p, room, next);
+        return sizes;
+    }
     if (own_budget(p).surge > 0) /* a rollback cannot wait for a trade of pods */
         room += next[SET_LEAVING];
     stable = least(stable, most(room - next[SET_CANARY], most(taken, 1)));

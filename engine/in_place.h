@@ -31,9 +31,16 @@ struct in_place_pods {
     bool is_paused;        /* the Deployment: Kubernetes then adds stable pods, which must stay */
     bool keeps_stable;     /* their config has changed, so stable pods might not start again */
     bool scales_by_memory; /* an autoscaler takes each extra pod for more load */
+    bool may_grow;         /* see in_place_may_grow(); false while stable pods wake from zero */
+    bool lacks_room;       /* a quota or the scheduler has refused a new pod for ROOM_WAIT_MS */
     bool leaving_overdue;  /* leaving pods have waited for PODS_WAIT_MS_MAX */
 };
 
+#define ROOM_WAIT_MS 60000
+
+/* May the version on trial get a full set while no stable pod is ready? Not past a gate. */
+bool in_place_may_grow(const struct spec *s, const struct status *status,
+                       const struct release_memory *memory);
 /* Every pod has users from its start, so before the first step the canary has that step's pods. */
 int32_t in_place_weight(const struct spec *s, const struct status *status);
 /* The pods that the canary has once its step is complete. */

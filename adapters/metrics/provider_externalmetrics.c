@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/quantity.h"
 #include "adapters/base/time.h"
 #include "adapters/kube/client.h"
 #include "adapters/metrics/provider_int.h"
@@ -129,28 +130,6 @@ static int request(const struct metric_provider *p, const char *query, int64_t n
 
 /* ---- the answer ---- */
 
-/* A quantity of Kubernetes: "1500m", "2Ki", "11111e-4". */
-static bool read_quantity(const char *text, double *ret_value)
-{
-    static const struct {
-        const char *suffix;
-        double factor, divisor;
-    } units[] = {{"n", 1, 1e9},     {"u", 1, 1e6},     {"m", 1, 1e3},      {"k", 1e3, 1},
-                 {"M", 1e6, 1},     {"G", 1e9, 1},     {"T", 1e12, 1},     {"P", 1e15, 1},
-                 {"E", 1e18, 1},    {"Ki", 1024, 1},   {"Mi", 1048576, 1}, {"Gi", 1073741824, 1},
-                 {"Ti", 0x1p40, 1}, {"Pi", 0x1p50, 1}, {"Ei", 0x1p60, 1},  {"", 1, 1}};
-    size_t digits = strspn(text, "+-.0123456789"), i = 0;
-
-    if (digits == 0)
-        return false;
-    while (*units[i].suffix && strcmp(text + digits, units[i].suffix) != 0)
-        i++;
-    if (!num_parse(text, *units[i].suffix ? digits : strlen(text), ret_value))
-        return false;
-    *ret_value = *ret_value * units[i].factor / units[i].divisor;
-    return true;
-}
-
 /*
  * prometheus-adapter turns "not a number" and infinity into the least whole number there is, and on
  * some machines into the greatest, in thousandths. It is what 0 errors of 0 requests come to.
@@ -179,7 +158,7 @@ static void read_item(const struct metric_provider *p, const cJSON *item, struct
     from_ms = to_ms - json_int(item, "window", json_int(item, "windowSeconds", 0)) % 1000000 * 1000;
     if (!value || cJSON_IsNull(value) || (text && is_no_number(text) && !p->spec.as_flagger))
         evidence_add_empty(e, from_ms, to_ms);
-    else if (text && read_quantity(text, &number))
+    else if (text && quantity_parse(text, &number))
         evidence_add(e, from_ms, to_ms, number);
     else
         e->error = provider_text(e->arena, FAILED "the value %s is not a quantity",

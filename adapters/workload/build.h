@@ -162,6 +162,8 @@ void revision_hash(const struct workload *p, const cJSON *target, char out[WORKL
 /* Its name: what the Canary's status calls it, where it is a revision recorded there. */
 void revision_name(const struct workload *p, const cJSON *target,
                    char ret_name[WORKLOAD_HASH_SIZE]);
+/* The target means the same as this object. If that is the applied revision, it keeps the name. */
+void revision_respelt(const struct workload *p, const cJSON *target, const cJSON *as_it_was);
 
 /* ---- service.c, knative.c ---- */
 int core_service_initialize(struct workload *p);

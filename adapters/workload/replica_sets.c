@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/base/quantity.h"
 #include "adapters/manifest/pod_total.h"
 #include "adapters/workload/build.h"
 #include "engine/least.h"
@@ -66,7 +67,7 @@ static bool is_older(const cJSON *a, const cJSON *b)
 }
 
 /* Of two with the same template, Kubernetes takes the older one. */
-static const cJSON *find_newest(const struct replica_sets *s)
+static const cJSON *find_newest(struct replica_sets *s)
 {
     cJSON *wanted = bare_of(s->deployment);
     const cJSON *newest = NULL;
@@ -74,8 +75,10 @@ static const cJSON *find_newest(const struct replica_sets *s)
     for (const cJSON *set = s->all->child; set; set = set->next) {
         cJSON *bare = bare_of(set);
 
-        if (json_equal(bare, wanted) && (newest == NULL || is_older(set, newest)))
+        if (quantities_equal(bare, wanted) && (newest == NULL || is_older(set, newest))) {
             newest = set;
+            s->is_respelt = !json_equal(bare, wanted);
+        }
         json_free(bare);
     }
     json_free(wanted);
@@ -88,6 +91,12 @@ static void name_revisions(const struct workload_request *q, struct replica_sets
     struct workload p;
 
     workload_open(&p, q, &unused);
+    if (s->newest && s->is_respelt) {
+        cJSON *bare = bare_of(s->newest);
+
+        revision_respelt(&p, s->deployment, bare);
+        json_free(bare);
+    }
     revision_name(&p, s->deployment, s->target_revision);
     s->target = text_revision(s->target_revision);
     if (s->stable == NULL) {

@@ -20,6 +20,7 @@ struct replica_sets {
     /* sets_sort() finds the rest. Each pointer may be NULL. */
     const char *stable_hash; /* NULL = the Deployment is not taken over, or is let through */
     const cJSON *newest;     /* has the Deployment's template */
+    bool is_respelt;         /* but spells a quantity differently */
     const cJSON *stable, *canary;
     revision_t target;
     /* As the status would name them; "" = unknown. */

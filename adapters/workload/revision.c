@@ -242,6 +242,18 @@ void revision_name(const struct workload *p, const cJSON *target, char ret_name[
     snprintf(ret_name, WORKLOAD_HASH_SIZE, "%s", name);
 }
 
+void revision_respelt(const struct workload *p, const cJSON *target, const cJSON *as_it_was)
+{
+    const char *applied = json_text(json_get(p->q->object, "status"), "lastAppliedSpec");
+    char hash[WORKLOAD_HASH_SIZE];
+
+    revision_hash(p, as_it_was, hash);
+    if (p->q->seen == NULL || strcmp(hash, applied) != 0)
+        return;
+    revision_hash(p, target, hash);
+    *p->q->seen = seen_now(target, applied, hash);
+}
+
 void workload_scaled(const struct workload_request *q, const cJSON *target)
 {
     const char *applied = json_text(json_get(q->object, "status"), "lastAppliedSpec");

@@ -2,6 +2,7 @@
  * The Deployment controller. Source: pkg/controller/deployment of Kubernetes 1.35 (rolling.go,
  * recreate.go, progress.go, sync.go).
  */
+#include "adapters/base/quantity.h"
 #include "adapters/base/time.h"
 #include "testbed/simkube/workload.h"
 
@@ -80,7 +81,7 @@ static bool same_template(const cJSON *a, const cJSON *b)
         return false;
     if (!sk_same(notes_a, notes_b) && !(notes_a && notes_b && json_equal(notes_a, notes_b)))
         return false;
-    return sk_same(spec_a, spec_b) || (spec_a && spec_b && json_equal(spec_a, spec_b));
+    return sk_same(spec_a, spec_b) || (spec_a && spec_b && quantities_equal(spec_a, spec_b));
 }
 
 /* ---- setting up ---- */

@@ -416,11 +416,33 @@ static bool is_counted(const struct sk_object *rs, int64_t count, int64_t ready,
            json_int(status, "availableReplicas", 0) == available;
 }
 
+/* Only a quota refuses pods here. */
+static void note_refusal(struct simkube *k, cJSON *status, bool is_refused)
+{
+    cJSON *condition;
+    char now[32];
+
+    if (!is_refused)
+        json_remove(status, "conditions");
+    if (!is_refused || json_get(status, "conditions"))
+        return;
+    sk_timestamp(k, now);
+    condition = cJSON_CreateObject();
+    json_set_str(condition, "type", "ReplicaFailure");
+    json_set_str(condition, "status", "True");
+    json_set_str(condition, "lastTransitionTime", now);
+    json_set_str(condition, "reason", "FailedCreate");
+    json_set_str(condition, "message", "pods are forbidden: exceeded quota");
+    json_set(status, "conditions", cJSON_CreateArray());
+    cJSON_AddItemToArray(json_get(status, "conditions"), condition);
+}
+
 void sk_replicaset_sync(struct simkube *k, const char *key)
 {
     struct sk_object *rs = sk_find(k->replicasets, key);
     int64_t want, count, ready, available, terminating;
     cJSON *tree, *status;
+    bool is_refused = false;
 
     if (!rs)
         return;
@@ -434,16 +456,19 @@ void sk_replicaset_sync(struct simkube *k, const char *key)
         if (count > want)
             delete_pods(k, rs->uid, count - want);
         count_pods(k, rs, &count, &ready, &available, &terminating);
-        if (count < want && !sk_quota_allows_pod(k, rs->ns))
+        is_refused = count < want && !sk_quota_allows_pod(k, rs->ns);
+        if (is_refused)
             sk_task_add(k, k->now_ms + QUOTA_RETRY_MS, SK_TASK_REPLICASET, k->replicasets, rs->key,
                         NULL);
     }
-    if (is_counted(rs, count, ready, available)) {
+    if (is_counted(rs, count, ready, available) &&
+        is_refused == (sk_condition(rs->tree, "ReplicaFailure") != NULL)) {
         sk_object_unref(rs);
         return;
     }
     tree = sk_edit_status(rs);
     status = json_child_object(tree, "status");
+    note_refusal(k, status, is_refused);
     sk_set_count(status, "replicas", count, false);
     sk_set_count(status, "fullyLabeledReplicas", count, true);
     sk_set_count(status, "readyReplicas", ready, true);

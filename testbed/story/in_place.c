@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/quantity.h"
 #include "engine/least.h"
 #include "testbed/story/stage.h"
 
@@ -59,8 +60,8 @@ static bool add_set(void *ctx, const cJSON *set)
     o->all[o->count++] = set;
     o->wanted[SIDE_PRIMARY] += owned_set_size(set);
     if (strcmp(stage_version_of(set), stage_version_of(o->deployment)) == 0 &&
-        json_equal(json_at(set, "spec", "template", "spec", NULL),
-                   json_at(o->deployment, "spec", "template", "spec", NULL)))
+        quantities_equal(json_at(set, "spec", "template", "spec", NULL),
+                         json_at(o->deployment, "spec", "template", "spec", NULL)))
         o->newest = set;
     return o->count < OWNED_SETS_MAX;
 }

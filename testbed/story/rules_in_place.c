@@ -167,6 +167,13 @@ static void note_push(const struct stage *s, struct watched *w, const struct own
         f->awaits_first_pod = false;
 }
 
+static bool is_down(const struct stage *s, const struct watched *w)
+{
+    const cJSON *stable = owned_stable_set(s->k, w->target);
+
+    return owned_set_size(stable) > 0 && owned_set_serving(s->k, stable) == 0;
+}
+
 static void look(const struct stage *s, struct watched *w, const struct owned_sets *o)
 {
     struct in_place_facts *f = &w->in_place;
@@ -179,6 +186,7 @@ static void look(const struct stage *s, struct watched *w, const struct owned_se
         f->replicas = (struct recent){o->replicas, o->replicas, o->replicas, LONG_AGO};
     note(s, &f->replicas, o->replicas);
     note(s, &f->weight, weight_of(s, w));
+    note(s, &f->outage, is_down(s, w));
     note_trials(s, w, o);
     note_rejection(w);
     note_push(s, w, o);

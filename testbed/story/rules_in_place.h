@@ -48,6 +48,7 @@ struct in_place_facts {
     char config_reader[16], config_name[64]; /* the hash of a version, and its ConfigMap ... */
     uint64_t config;                         /* ... as it was when that version became stable */
     struct recent replicas, weight, config_changed, leaving_pods;
+    struct recent outage; /* the stable version has pods, and none of them is ready */
     ms_t leaving_ms; /* since when rejected or replaced versions have had pods */
     /* By the index of a version in `checked`: */
     uint64_t let_through; /* the Deployment named it while the guard was gone or bypassed */

@@ -39,6 +39,16 @@ int64_t in_place_floor(const struct owned_sets *o, int64_t replicas)
     return replicas - most(budget_of(o, "maxUnavailable", replicas, 0), surge_of(o, replicas) == 0);
 }
 
+/* In an outage the version on trial may get all pods, unless a gate has to allow each step. */
+static bool may_stand_in(const struct resizing *r)
+{
+    const struct asked a = asked_by(r->stage, r->watched);
+
+    return !r->is_stable && r->size <= r->replicas.most &&
+           recent_of(r->stage, r->watched->in_place.outage).most > 0 &&
+           !asked_has_hook(&a, "confirm-traffic-increase");
+}
+
 /* A single pod, and one whose config may have changed, cannot make room for a new one. */
 static void judge_surge(const struct resizing *r)
 {
@@ -56,6 +66,8 @@ static void judge_surge(const struct resizing *r)
     if (owned_set_size(stable) == 1 && owned_set_serving(s->k, stable) == 0 &&
         r->sets->wanted[SIDE_PRIMARY] > 1)
         peak++; /* while an older version serves, the stable one keeps a pod beside its repair */
+    if (may_stand_in(r) && (may_be_unread || recent_of(s, f->config_changed).most > 0))
+        peak += r->replicas.most; /* all old pods stay beside a full set */
     if (r->is_stable) /* the pods of a rollback return first */
         peak += recent_of(s, f->leaving_pods).most;
     if (r->sets->wanted[SIDE_PRIMARY] + r->sets->wanted[SIDE_CANARY] > peak)
@@ -116,7 +128,7 @@ static void judge_step(const struct resizing *r)
     weight = most(weight, weight_after(&a, 0));
     if (a.metrics)
         weight = least(weight, weight_after(&a, w->checked[version].good));
-    if (r->size > (r->replicas.most * weight + 99) / 100)
+    if (r->size > (r->replicas.most * weight + 99) / 100 && !may_stand_in(r))
         rule_broken(r->stage, RULE_HELD, w, "a version gets more pods than its step");
 }
 

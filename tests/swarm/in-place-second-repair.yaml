@@ -1,5 +1,5 @@
 life: v1
-title: without a surge, a second repair takes the room of stable pods that are down
+title: without a surge, a second repair gets a pod beside the grown first one and the last stable pod
 canary: {provider: kubernetes}
 world: {replicas: 3, startup: 3s}
 timeline:
@@ -10,6 +10,6 @@ until: 3m
 expect:
   promoted: v3
   states:
-    - {at: 47s, canaryPods: 1, pods: 3}
+    - {at: 47s, canaryPods: 1, pods: 4}
 --- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}}}
 --- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/in-place: 'true'}}}

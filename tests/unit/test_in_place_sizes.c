@@ -73,7 +73,8 @@ static int64_t beyond_budget(const struct play *g)
     const int64_t *has = g->p.has.pods;
 
     return (g->surge > 0 ? has[SET_LEAVING] : 0) +
-           (has[SET_RETIRING] > 0 && has[SET_STABLE] == 1 && g->p.ready.pods[SET_STABLE] == 0);
+           (has[SET_RETIRING] + has[SET_LEAVING] > 0 && has[SET_STABLE] == 1 &&
+            g->p.ready.pods[SET_STABLE] == 0);
 }
 
 /* Returns whether a size has changed. A worker's leaving pods stop at once, even ready ones. */
@@ -244,6 +245,57 @@ START_TEST(a_step_is_reached_although_old_pods_are_down)
 }
 END_TEST
 
+START_TEST(in_an_outage_the_new_version_grows_and_then_returns_to_its_step)
+{
+    for (int seed = 0; seed < SEEDS; seed++) {
+        struct play g = draw(seed);
+
+        g.p.may_grow = g.stuck[SET_STABLE] = true;
+        g.p.is_worker = false;
+        g.p.ready.pods[SET_STABLE] = 0;
+        g.p.weight = between(&g, 1, 99);
+        DEMAND(&g, run(&g, MOVES_MAX));
+        DEMAND(&g, g.p.ready.pods[SET_CANARY] == g.total - (g.surge == 0));
+        DEMAND(&g, g.p.has.pods[SET_STABLE] >= 1);
+        g.stuck[SET_STABLE] = false;
+        reach(&g, g.p.weight);
+    }
+}
+END_TEST
+
+START_TEST(a_second_fix_replaces_one_that_has_grown)
+{
+    for (int seed = 0; seed < SEEDS; seed++) {
+        struct play g = draw(seed);
+
+        g.p.may_grow = g.stuck[SET_STABLE] = true;
+        g.p.ready.pods[SET_STABLE] = 0;
+        g.p.weight = between(&g, 1, 99);
+        DEMAND(&g, run(&g, MOVES_MAX));
+        hand_over(&g, SET_CANARY, SET_LEAVING);
+        (void)run(&g, between(&g, 0, 3));
+        g.p.may_grow = between(&g, 0, 1);
+        g.p.weight = between(&g, 1, 99);
+        DEMAND(&g, run(&g, MOVES_MAX));
+        DEMAND(&g, g.p.ready.pods[SET_CANARY] >= in_place_canary_goal(&g.p));
+    }
+}
+END_TEST
+
+START_TEST(without_room_a_release_keeps_to_max_unavailable)
+{
+    for (int seed = 0; seed < SEEDS; seed++) {
+        struct play g = draw(seed);
+
+        g.p.lacks_room = true;
+        if (g.unavailable > 0 && g.total > 1)
+            g.surge = 0;
+        for (int32_t w = between(&g, 1, 60); w < WEIGHT_TOTAL; w += between(&g, 1, 60))
+            reach(&g, w);
+    }
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST(a_good_release_starts_each_pod_once),
     TEST(a_rollback_at_any_moment_brings_all_old_pods_back),
@@ -251,6 +303,9 @@ static const struct test tests[] = {
     TEST(a_third_version_gets_its_step_beside_two_others),
     TEST(a_stuck_promotion_leaves_room_for_its_repair),
     TEST(a_step_is_reached_although_old_pods_are_down),
+    TEST(in_an_outage_the_new_version_grows_and_then_returns_to_its_step),
+    TEST(a_second_fix_replaces_one_that_has_grown),
+    TEST(without_room_a_release_keeps_to_max_unavailable),
 };
 
 int main(void)

@@ -20,6 +20,9 @@ struct in_place_job {
     int64_t leaving_due_ms; /* leaving pods stop then; 0 = there are none */
     int64_t gained_ms;      /* when the promotion last gained a ready pod; 0 = there is none */
     int64_t stable_ready, canary_ready; /* the most that the promotion and the step have had */
+    int64_t woken_ms;                   /* when no stable pod was last asked for */
+    bool has_served;                    /* a stable pod has been ready since then */
+    revision_t lacks_room;              /* a version whose extra pod was refused for too long */
     revision_t refused;                 /* a version whose release was refused */
     revision_t told_guard, told_config; /* the versions for which those warnings were sent */
     revision_t told_queries;            /* the version that the next member is about */

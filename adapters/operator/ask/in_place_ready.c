@@ -1,5 +1,8 @@
 /* Are the two sides of a release in place ready? A ReplicaSet has no deadline of its own. */
+#include <string.h>
+
 #include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
 #include "adapters/operator/ask/in_place.h"
 
 static void say_what_lacks(const struct op_tick *t, const struct replica_sets *s, bool canary,
@@ -43,6 +46,32 @@ void in_place_canary_ready(struct op_tick *t, struct workload_readiness *ret_rea
     say_what_lacks(t, s, true, &out->text);
 }
 
+/* Has this condition said `words` for ROOM_WAIT_MS? */
+static bool has_refused(const struct op_tick *t, const cJSON *condition, const char *member,
+                        const char *words)
+{
+    const struct clock *clock = t->op->o.clock;
+
+    return strstr(json_text(condition, member), words) &&
+           clock->wall_ms(clock->self) >= json_time(condition, "lastTransitionTime") + ROOM_WAIT_MS;
+}
+
+/* It reads the pods that answer_crashes() has listed. A pod that has a node needs no room. */
+static void look_for_room(struct op_tick *t)
+{
+    const struct replica_sets *s = &t->ask->in_place->sets;
+    const cJSON *failure = condition_find(json_get(s->canary, "status"), "ReplicaFailure"), *pod;
+    bool is_refused = has_refused(t, failure, "message", "exceeded quota");
+
+    cJSON_ArrayForEach(pod, t->ask->pod_list.canary)
+    {
+        is_refused |= has_refused(t, condition_find(json_get(pod, "status"), "PodScheduled"),
+                                  "reason", "Unschedulable");
+    }
+    if (is_refused && s->canary)
+        in_place_job(t)->lacks_room = s->target;
+}
+
 void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     int64_t *most_ready = &in_place_job(t)->canary_ready;
@@ -67,6 +96,8 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
         *most_ready = r.available;
     if (!read_has_failed(t))
         answer_crashes(t, &r, answer);
+    if (r.lack == LACK_STANDING)
+        look_for_room(t);
     if (t->refused)
         answer_stays_here(t, answer);
     strbuf_release(&r.text);

@@ -152,6 +152,32 @@ static void time_leaving_pods(struct op_tick *t, struct in_place_pods *pods)
     pods->leaving_overdue = *due_ms != 0 && op_now_ms(t->op) >= *due_ms;
 }
 
+/*
+ * Stable pods that start from zero are no outage until the deadline has passed. A new process
+ * cannot tell the two apart, so it waits as long.
+ */
+static bool stable_is_waking(struct op_tick *t, const struct in_place_pods *pods)
+{
+    const int64_t now_ms = op_now_ms(t->op);
+    struct in_place_job *j = in_place_job(t);
+
+    if (j->woken_ms == 0 || pods->total.replicas == 0 || pods->has.pods[SET_STABLE] == 0) {
+        j->woken_ms = now_ms;
+        j->has_served = false;
+    }
+    j->has_served |= pods->ready.pods[SET_STABLE] > 0;
+    return !j->has_served && now_ms < j->woken_ms + (int64_t)t->spec->progress_deadline_s * 1000;
+}
+
+static void recall_room(struct op_tick *t, struct replica_sets *s)
+{
+    revision_t *refused = &in_place_job(t)->lacks_room;
+
+    if (s->pods.has.pods[SET_CANARY] + s->pods.has.pods[SET_LEAVING] == 0)
+        *refused = 0;
+    s->pods.lacks_room = *refused != 0 && (*refused == s->target || s->canary == NULL);
+}
+
 void in_place_sort(struct op_tick *t, struct replica_sets *s)
 {
     struct target_seen seen = t->job->keep->seen;
@@ -165,7 +191,12 @@ void in_place_sort(struct op_tick *t, struct replica_sets *s)
     q.object = newest(t);
     q.seen = &seen;
     sets_sort(&q, &status, s);
+    if (s->is_respelt) /* those who read only the Deployment must find the same revision */
+        t->job->keep->seen = seen;
     time_leaving_pods(t, &s->pods);
+    recall_room(t, s);
+    s->pods.may_grow = !stable_is_waking(t, &s->pods) &&
+                       in_place_may_grow(t->spec, &status, &t->job->rollout->release.memory);
     if (is_under_way(&status)) /* the record of an ended release keeps its number */
         t->job->keep->pods = s->pods.total;
 }

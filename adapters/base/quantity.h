@@ -1,0 +1,16 @@
+/* adapters/base/quantity.h — a quantity of Kubernetes: "1500m", "2Ki", "11111e-4". */
+#ifndef COALMINE_BASE_QUANTITY_H
+#define COALMINE_BASE_QUANTITY_H
+
+#include <stdbool.h>
+
+#include "adapters/base/json.h"
+
+bool quantity_parse(const char *text, double *ret_value);
+/*
+ * Compare two pod templates, or their specs. Kubernetes stores 1Gi and 1073741824 as they were
+ * spelt, and compares their values.
+ */
+bool quantities_equal(const cJSON *a, const cJSON *b);
+
+#endif
