@@ -470,6 +470,52 @@ static double mixture_quantile(const struct mixture *m, double quantile)
     return high < 9e15 ? (double)(int64_t)(high * 1000 + 0.5) / 1000 : high;
 }
 
+static double latency_mean(const struct latency *l)
+{
+    double mean = 0;
+
+    for (uint32_t i = 1; i < l->count; i++)
+        mean += (l->q[i] - l->q[i - 1]) * (l->ms[i] + l->ms[i - 1]) / 2;
+    return mean;
+}
+
+struct served traffic_served(const struct traffic_model *t, const struct metric_query *q,
+                             bool primary, struct window span, const double *bounds_ms,
+                             size_t bound_count, double *ret_within)
+{
+    struct served all = {0};
+    struct slice s;
+
+    for (size_t i = 0; i < bound_count; i++)
+        ret_within[i] = 0;
+    for (ms_t at = span.from_ms; at < span.to_ms; at = s.to) {
+        const struct behaviour *b = primary ? &s.primary : &s.canary;
+        double requests;
+
+        if (!slice_at(t, q->exposure, q->epoch_ms, at, span.to_ms, &s))
+            continue;
+        requests = slice_requests(t, &s, primary);
+        all.requests += requests;
+        all.errors += requests * b->errors;
+        if (!b->latency)
+            continue;
+        all.total_ms += requests * latency_mean(b->latency) * b->slowdown;
+        for (size_t i = 0; i < bound_count; i++)
+            ret_within[i] += requests * latency_share(b->latency, bounds_ms[i] / b->slowdown);
+    }
+    return all;
+}
+
+/* Samples exist at multiples of the scrape interval. The window is (now - window, now]. */
+struct window traffic_scrapes(const struct traffic_model *t, const struct metric_query *q,
+                              ms_t window_ms)
+{
+    const ms_t now = q->now_ms - q->epoch_ms, scrape = t->scrape_ms;
+
+    return (struct window){now - window_ms < 0 ? 0 : ((now - window_ms) / scrape + 1) * scrape,
+                           now / scrape * scrape};
+}
+
 static bool model_latency(const struct traffic_metric *m, const struct metric_query *q,
                           bool primary, ms_t from, ms_t to, double *ret_ms)
 {
@@ -506,7 +552,8 @@ static void model_evaluate(const struct metric_source *self, const struct metric
 {
     const struct traffic_metric *m = (const struct traffic_metric *)self;
     const struct traffic_model *t = m->traffic;
-    ms_t now = q->now_ms - q->epoch_ms, scrape = t->scrape_ms, first, last;
+    const struct window span = traffic_scrapes(t, q, q->window_ms);
+    const ms_t now = q->now_ms - q->epoch_ms, first = span.from_ms, last = span.to_ms;
     struct traffic_sums sums;
     bool primary = m->primary || q->primary;
     double requests, errors, value = 0;
@@ -519,10 +566,6 @@ static void model_evaluate(const struct metric_source *self, const struct metric
             out->text_len = (uint32_t)strlen(t->outage_text);
             return;
         }
-    /* Samples exist at multiples of the scrape interval; a rate needs two of them in (now - window,
-     * now]. */
-    last = now / scrape * scrape;
-    first = now - q->window_ms < 0 ? 0 : ((now - q->window_ms) / scrape + 1) * scrape;
     if (first >= last) {
         answer_nothing(out);
         return;
@@ -547,6 +590,8 @@ static void model_evaluate(const struct metric_source *self, const struct metric
         value = billionths((requests - errors) / requests * 100);
     else if (m->value == MODEL_ERROR_RATE)
         value = billionths(errors / requests * 100);
+    else if (m->value == MODEL_MEAN_LATENCY)
+        value = traffic_served(t, q, primary, span, NULL, 0, NULL).total_ms / requests;
     answer_value(q, value, out);
 }
 

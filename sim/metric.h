@@ -190,7 +190,13 @@ struct traffic_model {
     ms_t scrape_ms; /* values change at its multiples only; windows are cut to it; >= 1000 */
 };
 
-enum model_value { MODEL_SUCCESS_RATE, MODEL_ERROR_RATE, MODEL_LATENCY, MODEL_REQUEST_RATE };
+enum model_value {
+    MODEL_SUCCESS_RATE,
+    MODEL_ERROR_RATE,
+    MODEL_LATENCY,
+    MODEL_REQUEST_RATE,
+    MODEL_MEAN_LATENCY
+};
 struct traffic_metric {
     struct metric_source source;
     const struct traffic_model *traffic;
@@ -211,5 +217,21 @@ struct traffic_sums {
 };
 void traffic_sum(const struct traffic_model *t, const struct exposure *x, ms_t epoch_ms,
                  ms_t from_ms, ms_t to_ms, struct traffic_sums *out);
+
+/* What one version served between two scrapes: the stuff of its series. */
+struct served {
+    double requests, errors;
+    double total_ms; /* the time that all requests took */
+};
+/*
+ * Of (from, to], in scenario time. ret_within[i] becomes the number of requests that took at most
+ * bounds_ms[i].
+ */
+struct served traffic_served(const struct traffic_model *t, const struct metric_query *q,
+                             bool primary, struct window span, const double *bounds_ms,
+                             size_t bound_count, double *ret_within);
+/* The first and the last scrape in the window that ends now. A rate needs two. */
+struct window traffic_scrapes(const struct traffic_model *t, const struct metric_query *q,
+                              ms_t window_ms);
 
 #endif

@@ -22,8 +22,7 @@ static bool ends_with(const char *text, const char *end)
     return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
 }
 
-/* Is the word a part of the name, as `ok` is of `is_ok` and not of `token`? */
-static bool has_part(const char *name, const char *word)
+bool query_name_has(const char *name, const char *word)
 {
     size_t len = strlen(word);
 
@@ -35,9 +34,7 @@ static bool has_part(const char *name, const char *word)
 
 /* ---- which requests a series counts ---- */
 
-enum outcomes { SUCCEEDED = 1, FAILED = 2, ALL = SUCCEEDED | FAILED };
-
-static enum outcomes outcomes_of_matcher(const struct promql_matcher *m)
+enum query_outcomes query_matcher_outcomes(const struct promql_matcher *m)
 {
     /* clang-format off */
     static const struct {
@@ -61,27 +58,32 @@ static enum outcomes outcomes_of_matcher(const struct promql_matcher *m)
         bool named = false, good;
 
         for (size_t k = 0; words[i].labels[k]; k++)
-            named = named || has_part(m->label, words[i].labels[k]);
+            named = named || query_name_has(m->label, words[i].labels[k]);
         good = named && promql_lets_through(m, words[i].good);
         for (size_t k = 0; named && words[i].bad[k]; k++)
             if (good != promql_lets_through(m, words[i].bad[k]))
-                return good ? SUCCEEDED : FAILED;
+                return good ? QUERY_SUCCEEDED : QUERY_FAILED;
     }
-    return ALL;
+    return QUERY_ALL_REQUESTS;
 }
 
-static enum outcomes outcomes_of(const struct promql_tree *series)
+enum query_outcomes query_name_outcomes(const char *series)
 {
-    unsigned left = ALL;
+    if (query_name_has(series, "error") || query_name_has(series, "failure") ||
+        query_name_has(series, "failed") || query_name_has(series, "5xx"))
+        return QUERY_FAILED;
+    if (query_name_has(series, "success") || query_name_has(series, "succeeded"))
+        return QUERY_SUCCEEDED;
+    return QUERY_ALL_REQUESTS;
+}
 
-    if (has_part(series->name, "error") || has_part(series->name, "failure") ||
-        has_part(series->name, "failed") || has_part(series->name, "5xx"))
-        left = FAILED;
-    else if (has_part(series->name, "success") || has_part(series->name, "succeeded"))
-        left = SUCCEEDED;
+static enum query_outcomes outcomes_of(const struct promql_tree *series)
+{
+    unsigned left = query_name_outcomes(series->name);
+
     for (const struct promql_matcher *m = series->matchers; m; m = m->next)
-        left &= outcomes_of_matcher(m);
-    return (enum outcomes)left;
+        left &= query_matcher_outcomes(m);
+    return (enum query_outcomes)left;
 }
 
 /* Does `b` have every matcher of `a`, except those that pick an outcome? */
@@ -93,7 +95,7 @@ static bool has_matchers_of(const struct promql_tree *b, const struct promql_tre
         for (const struct promql_matcher *o = b->matchers; o && !found; o = o->next)
             found = strcmp(m->label, o->label) == 0 && m->op[0] == o->op[0] &&
                     strcmp(m->value, o->value) == 0;
-        if (!found && outcomes_of_matcher(m) == ALL)
+        if (!found && query_matcher_outcomes(m) == QUERY_ALL_REQUESTS)
             return false;
     }
     return true;
@@ -134,16 +136,16 @@ static bool take(const struct promql_tree **role, const struct promql_tree *seri
 
 static struct value value_of_counter(const struct promql_tree *series, struct query_meaning *m)
 {
-    enum outcomes o;
+    enum query_outcomes o;
 
     if (!series || series->kind != PROMQL_SERIES)
         return other;
     if (ends_with(series->name, "_sum"))
         return take(&m->sum, series) ? (struct value){VALUE_TIME, 1, 1} : other;
     o = outcomes_of(series);
-    if (o == 0 || !take(o == ALL ? &m->all : o == FAILED ? &m->failed : &m->succeeded, series))
+    if (o == 0 || !take(o == QUERY_ALL_REQUESTS ? &m->all : o == QUERY_FAILED ? &m->failed : &m->succeeded, series))
         return other;
-    return (struct value){VALUE_REQUESTS, o != FAILED, o != SUCCEEDED};
+    return (struct value){VALUE_REQUESTS, o != QUERY_FAILED, o != QUERY_SUCCEEDED};
 }
 
 static struct value value_of_summary(const struct promql_tree *series, struct query_meaning *m)
@@ -257,23 +259,23 @@ static struct value value_of(const struct promql_tree *t, struct query_meaning *
 
 /* ---- the meaning ---- */
 
-/* In milliseconds; 0 = the name does not tell. Envoy and APISIX name no unit. */
-static double unit_of(const char *name)
+/* Envoy and APISIX name no unit. */
+double query_name_unit_ms(const char *name)
 {
-    if (has_part(name, "seconds"))
+    if (query_name_has(name, "seconds"))
         return 1000;
-    if (has_part(name, "milliseconds") || has_part(name, "ms") || has_part(name, "millis") ||
+    if (query_name_has(name, "milliseconds") || query_name_has(name, "ms") || query_name_has(name, "millis") ||
         strstr(name, "_rq_time") || strstr(name, "apisix_http_latency"))
         return 1;
     if (strstr(name, ".request.duration")) /* OpenTelemetry's own name, which is in seconds */
         return 1000;
-    return has_part(name, "microseconds") ? 0.001 : 0;
+    return query_name_has(name, "microseconds") ? 0.001 : 0;
 }
 
-static bool is_about_time(const char *name)
+bool query_name_is_about_time(const char *name)
 {
-    return unit_of(name) > 0 || has_part(name, "duration") || has_part(name, "latency") ||
-           has_part(name, "time");
+    return query_name_unit_ms(name) > 0 || query_name_has(name, "duration") || query_name_has(name, "latency") ||
+           query_name_has(name, "time");
 }
 
 /* Chains of operators are not limited by the parser, and value_of() would follow all of them. */
@@ -298,10 +300,10 @@ struct query_meaning query_meaning(const struct promql_tree *t)
     } else if (v.form == VALUE_LATENCY && v.good > 0) {
         m.all = m.all ? m.all : m.succeeded;
         m.succeeded = NULL;
-        if (m.all && is_about_time(m.all->name) && is_same_traffic(m.all, m.sum) &&
+        if (m.all && query_name_is_about_time(m.all->name) && is_same_traffic(m.all, m.sum) &&
             (m.sum || (m.quantile > 0 && m.quantile < 1))) {
             m.kind = m.sum ? QUERY_MEAN : QUERY_QUANTILE;
-            m.series_unit_ms = unit_of(m.all->name);
+            m.series_unit_ms = query_name_unit_ms(m.all->name);
             m.unit_ms = m.series_unit_ms / v.good;
         }
     }

@@ -35,6 +35,17 @@ struct query_meaning {
 /* `t` may be NULL. */
 struct query_meaning query_meaning(const struct promql_tree *t);
 
+/* Which requests are counted, as bits. */
+enum query_outcomes { QUERY_NO_REQUESTS, QUERY_SUCCEEDED, QUERY_FAILED, QUERY_ALL_REQUESTS };
+/* Both answer QUERY_ALL_REQUESTS unless the words tell successes from failures. */
+enum query_outcomes query_matcher_outcomes(const struct promql_matcher *m);
+enum query_outcomes query_name_outcomes(const char *series);
+/* The unit of a series in milliseconds; 0 = its name does not tell. */
+double query_name_unit_ms(const char *series);
+bool query_name_is_about_time(const char *series);
+/* Is the word a part of the name, as `ok` is of `is_ok` and not of `token`? A plural counts. */
+bool query_name_has(const char *name, const char *word);
+
 enum query_versions {
     QUERY_OF_CANARY,  /* some series has the new version alone */
     QUERY_OF_UNKNOWN, /* a matcher may single it out, such as version="v2" */

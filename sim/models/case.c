@@ -30,6 +30,37 @@ static void fill_shares(const struct whatif_case *c, const struct whatif_model *
     }
 }
 
+/* Each request counts with the mean of its bucket, so any buckets give the right mean. */
+static void fill_means(struct whatif_case *c)
+{
+    double before = 0;
+
+    for (uint32_t b = 0; b < c->bucket_count; b++) {
+        const bool is_last = b + 1 == c->bucket_count;
+        const double part = model_latency_mean(&c->model, is_last ? MODEL_NO_BOUND : c->bounds[b]);
+        const double from = b > 0 ? c->bounds[b - 1] : 0;
+
+        /* The primary may have requests where the canary has next to none. */
+        c->means[b] = c->shares[b] > 1e-9 ? (part - before) / c->shares[b]
+                      : is_last           ? from
+                                          : (from + c->bounds[b]) / 2;
+        before = part;
+    }
+}
+
+static void add_bound(struct whatif_case *c, double bound)
+{
+    uint32_t at = 0;
+
+    while (at + 1 < c->bucket_count && c->bounds[at] < bound)
+        at++;
+    if (c->bucket_count == MODEL_BUCKETS || (at + 1 < c->bucket_count && !(c->bounds[at] > bound)))
+        return; /* no room, or the same bound once more */
+    memmove(&c->bounds[at + 1], &c->bounds[at], (c->bucket_count - 1 - at) * sizeof(double));
+    c->bounds[at] = bound;
+    c->bucket_count++;
+}
+
 /* Buckets of latency: one when nobody looks, Istio's, or one boundary per bound. */
 static void choose_buckets(struct whatif_case *c)
 {
@@ -44,22 +75,17 @@ static void choose_buckets(struct whatif_case *c)
         memcpy(c->bounds, model_bucket_bounds, sizeof model_bucket_bounds);
         c->bucket_count = MODEL_BUCKETS;
     } else if (looked_at && c->model.latency) {
-        for (uint32_t i = 0; i < p->metric_count; i++) {
-            double bound = metric_bound_ms(&p->metrics[i]);
-            uint32_t at = 0;
-            if (!metric_is_latency(&p->metrics[i]))
-                continue;
-            while (at + 1 < c->bucket_count && c->bounds[at] < bound)
-                at++;
-            if (at + 1 < c->bucket_count && !(c->bounds[at] > bound))
-                continue; /* the same bound once more */
-            memmove(&c->bounds[at + 1], &c->bounds[at],
-                    (c->bucket_count - 1 - at) * sizeof(double));
-            c->bounds[at] = bound;
-            c->bucket_count++;
-        }
+        for (uint32_t i = 0; i < p->metric_count; i++)
+            if (metric_is_latency(&p->metrics[i]))
+                add_bound(c, metric_bound_ms(&p->metrics[i]));
+        /* Some more buckets let a mean scatter as it does in life. */
+        for (uint32_t i = 0; i < p->metric_count; i++)
+            for (int k = 0; k < 4 && policy_is_mean(p->metrics[i].quantile); k++)
+                add_bound(c, metric_bound_ms(&p->metrics[i]) * (1 << k) / 2);
     }
     fill_shares(c, &c->model, c->shares);
+    if (looked_at && c->model.latency)
+        fill_means(c);
     old.slowdown = 1;
     fill_shares(c, &old, c->old_shares);
     for (uint32_t i = 0; i < p->metric_count; i++)

@@ -41,6 +41,7 @@ struct whatif_case {
     uint32_t bucket_count;
     double bounds[MODEL_BUCKETS];                            /* of the buckets; the last has none */
     double shares[MODEL_BUCKETS], old_shares[MODEL_BUCKETS]; /* of the new and the old version */
+    double means[MODEL_BUCKETS];            /* of the requests in each bucket */
     uint32_t slow_from[POLICY_METRICS_MAX]; /* latency_counts: the first bucket over the bound */
     struct sampler *samplers;
     uint32_t sampler_count;

@@ -113,6 +113,41 @@ double model_latency_cdf(const struct whatif_model *m, double bound_ms)
     return real_normal_cdf(real_log(bound / m->median_ms) / sigma);
 }
 
+/* What is above the last bound counts as that bound. */
+static double histogram_mean(const struct model_histogram *h, double bound_ms)
+{
+    double low = 0, mean = 0;
+
+    for (uint32_t i = 0; i < h->count && low < bound_ms; i++) {
+        const double high = bound_ms < h->bounds_ms[i] ? bound_ms : h->bounds_ms[i];
+
+        mean += (histogram_cdf(h, high) - histogram_cdf(h, low)) * (low + high) / 2;
+        low = high;
+    }
+    return bound_ms > low ? mean + (1 - histogram_cdf(h, low)) * low : mean;
+}
+
+double model_latency_mean(const struct whatif_model *m, double bound_ms)
+{
+    double sigma, bound = bound_ms / m->slowdown, mean;
+
+    if (bound <= 0)
+        return 0;
+    if (m->histogram && bound_ms < MODEL_NO_BOUND) /* the slowest requests lie beyond any bound */
+        bound = bound < m->histogram->bounds_ms[m->histogram->count - 1]
+                    ? bound
+                    : m->histogram->bounds_ms[m->histogram->count - 1];
+    if (m->histogram)
+        return m->slowdown * histogram_mean(m->histogram, bound);
+    sigma = real_log(m->p99_ms / m->median_ms) / Z99;
+    if (sigma <= 0)
+        return bound >= m->median_ms ? m->slowdown * m->median_ms : 0;
+    mean = m->slowdown * m->median_ms * real_exp(sigma * sigma / 2);
+    if (bound_ms >= MODEL_NO_BOUND)
+        return mean;
+    return mean * real_normal_cdf(real_log(bound / m->median_ms) / sigma - sigma);
+}
+
 double model_histogram_quantile(double q, const uint64_t *buckets, const double *bounds,
                                 uint32_t count)
 {

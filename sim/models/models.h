@@ -101,6 +101,9 @@ double model_rate(const struct whatif_model *m, ms_t at_ms);
 double model_errors(const struct whatif_model *m, int32_t weight, ms_t served_ms);
 /* Share of requests that take at most `bound_ms`. */
 double model_latency_cdf(const struct whatif_model *m, double bound_ms);
+/* What those requests add to the mean latency. With MODEL_NO_BOUND, that is the mean. */
+#define MODEL_NO_BOUND 1e300
+double model_latency_mean(const struct whatif_model *m, double bound_ms);
 /*
  * Prometheus' histogram_quantile over `count` buckets (not cumulated), the last without bound:
  * linear within the bucket that holds the rank. `total` > 0. Source: promql/quantile.go.

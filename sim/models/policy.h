@@ -27,9 +27,16 @@ enum policy_metric_kind {
     POLICY_SUCCESS_SHARE, /* the same as a share */
     POLICY_ERROR_RATE,    /* percent of requests that fail */
     POLICY_ERROR_SHARE,   /* the same as a share */
-    POLICY_LATENCY,       /* quantile in milliseconds */
+    POLICY_LATENCY,       /* quantile or mean in milliseconds */
     POLICY_LATENCY_S,     /* in seconds */
 };
+
+/* Stands in place of a quantile where the latency is a mean. */
+#define POLICY_MEAN (-1.0)
+static inline bool policy_is_mean(double quantile)
+{
+    return quantile < 0;
+}
 
 static inline bool policy_sees_latency(enum policy_metric_kind kind)
 {

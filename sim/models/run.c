@@ -393,6 +393,15 @@ bool metric_out_of_bounds(const struct threshold_range *b, double value)
     return (b->has_min && value < b->min) || (b->has_max && value > b->max);
 }
 
+static double mean_latency(const struct whatif_case *c, uint64_t n, const uint64_t *buckets)
+{
+    double total = 0;
+
+    for (uint32_t b = 0; b < c->bucket_count; b++)
+        total += (double)buckets[b] * c->means[b];
+    return total / (double)n;
+}
+
 double metric_of_counts(const struct whatif_case *c, uint32_t metric, uint64_t n, uint64_t failed,
                         const uint64_t *buckets)
 {
@@ -409,7 +418,9 @@ double metric_of_counts(const struct whatif_case *c, uint32_t metric, uint64_t n
         return metric_of_errors(m->kind, (double)n, (double)failed);
     case POLICY_LATENCY:
     case POLICY_LATENCY_S:
-        value = model_histogram_quantile(m->quantile, buckets, c->bounds, c->bucket_count);
+        value = policy_is_mean(m->quantile)
+                    ? mean_latency(c, n, buckets)
+                    : model_histogram_quantile(m->quantile, buckets, c->bounds, c->bucket_count);
         if (m->kind == POLICY_LATENCY_S)
             value /= 1000;
         else if (metric_is_duration(m->spec)) /* Flagger's built-in check: whole milliseconds */
@@ -428,7 +439,7 @@ static enum check_digit digit_of_counts(const struct whatif_case *c, uint32_t me
 
     if (metric_is_latency(m) && !c->model.latency)
         return DIGIT_IN;
-    if (metric_is_latency(m) && c->model.latency_counts) {
+    if (metric_is_latency(m) && c->model.latency_counts && !policy_is_mean(m->quantile)) {
         for (uint32_t b = c->slow_from[metric]; b < c->bucket_count; b++)
             slow += buckets[b];
         out = (double)slow > (1 - m->quantile) * (double)n + 1e-9;

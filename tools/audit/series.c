@@ -281,14 +281,10 @@ const char *series_of_target(struct arena *arena, const struct primary_series *s
 void series_leave_out_means(struct whatif_setup *s)
 {
     const struct spec *spec = &s->source.canary.spec;
+    struct policy_options o;
 
-    for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
-        const struct metric_spec *m = &spec->analysis.metrics[i];
-        const char *query, *unused;
-
-        if (metric_is_duration(m) && !m->observe_only &&
-            render_builtin(s->arena, spec, m, &query, &unused) == 0 &&
-            query_meaning(promql_tree(s->arena, query, strlen(query))).kind == QUERY_MEAN)
-            whatif_leave_out(s, m->name, WHY_NOT_MEAN);
-    }
+    whatif_choose_metrics(spec, &s->metrics, &o);
+    for (uint32_t i = 0; i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++)
+        if (policy_sees_latency(o.kinds[i]) && policy_is_mean(o.quantiles[i]))
+            whatif_leave_out(s, spec->analysis.metrics[i].name, WHY_NOT_MEAN);
 }

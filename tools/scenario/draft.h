@@ -3,6 +3,7 @@
 #define COALMINE_SCENARIO_DRAFT_H
 
 #include "tools/scenario/field.h"
+#include "tools/scenario/known_series.h"
 #include "tools/scenario/scenario.h"
 
 /* A list in the arena that grows by doubling; holes are never freed. */
@@ -40,6 +41,9 @@ struct canary_draft {
     struct grow faults;    /* struct fault_plan */
     struct traffic_model *model;
     uint64_t load_hooks; /* as in its plan */
+    const struct known_series *series; /* ask draft_series() */
+    bool sought_series;
+    struct metric_readings readings;
     ms_t born_ms;
 };
 
@@ -115,7 +119,15 @@ void read_faults(struct loader *l, struct canary_draft *c, const struct node *n)
 bool read_fault(struct loader *l, const struct node *n, struct fault_plan *f);
 void add_fault(struct loader *l, struct canary_draft *c, const struct fault_plan *f);
 void read_model(struct loader *l, struct canary_draft *c, const struct node *n);
+/* Leaves `out` alone unless `n` gives a distribution. */
+void read_latency(struct loader *l, struct latency *out, const struct node *n);
 void read_metrics(struct loader *l, struct canary_draft *c, const struct node *n);
+void bind_source(struct loader *l, struct canary_draft *c, const char *name,
+                 const struct metric_source *source);
+/* NULL if the metric has no source yet. */
+const struct metric_source *bound_source(const struct canary_draft *c, const char *name);
+/* The MetricSeries that is named after the Canary's target, or NULL. */
+const struct known_series *draft_series(struct loader *l, struct canary_draft *c);
 /*
  * names.c and texts.c: names and texts that no Canary can have are mistakes, and would let a test
  * pass that tests nothing. `canary` is the index of the one that is meant.
@@ -133,7 +145,7 @@ void check_expected_name(struct loader *l, uint16_t canary, enum name_kind kind,
                          uint32_t line, uint32_t col);
 void check_expected_text(struct loader *l, uint16_t canary, enum note_kind kind,
                          const struct matcher *matcher, const struct node *n);
-/* Bindings of built-in metrics to the model, and a check that every other metric has a source. */
+/* reading.c: a source for each metric that has none, or an error where the model gives none. */
 void bind_metrics(struct loader *l, struct canary_draft *c);
 /* A trace without a sample that the run can see is a mistake. */
 void check_traces(struct loader *l, ms_t end_ms);

@@ -246,8 +246,8 @@ void check_traces(struct loader *l, ms_t end_ms)
 static const struct metric_source *read_model_source(struct loader *l, struct canary_draft *c,
                                                      const struct node *n, const struct node *map)
 {
-    static const char *const kinds[] = {"success-rate", "error-rate", "latency", "request-rate",
-                                        NULL};
+    static const char *const kinds[] = {"success-rate", "error-rate",   "latency",
+                                        "request-rate", "mean-latency", NULL};
     static const char *const sides[] = {"canary", "primary", NULL};
     struct traffic_metric *m = arena_alloc(l->arena, sizeof *m);
     uint32_t kind, side = 0;
@@ -416,7 +416,7 @@ static const struct metric_source *read_source(struct loader *l, struct canary_d
     return NULL;
 }
 
-static void bind(struct loader *l, struct canary_draft *c, const char *name,
+void bind_source(struct loader *l, struct canary_draft *c, const char *name,
                  const struct metric_source *source)
 {
     struct metric_binding *slot, *list = c->metrics.items;
@@ -446,13 +446,14 @@ void read_metrics(struct loader *l, struct canary_draft *c, const struct node *n
             field_enter(&l->r, m->key);
             source = read_source(l, c, m->value);
             /* a source that could not be read is bound all the same: it was named */
-            bind(l, c, m->key, source ? source : failing(l, OUTCOME_NO_VALUE, CAUSE_QUERY, NULL));
+            bind_source(l, c, m->key,
+                        source ? source : failing(l, OUTCOME_NO_VALUE, CAUSE_QUERY, NULL));
             field_leave(&l->r);
         }
     field_leave(&l->r);
 }
 
-static const struct metric_source *bound(const struct canary_draft *c, const char *name)
+const struct metric_source *bound_source(const struct canary_draft *c, const char *name)
 {
     const struct metric_binding *list = c->metrics.items;
 
@@ -460,54 +461,4 @@ static const struct metric_source *bound(const struct canary_draft *c, const cha
         if (strcmp(list[i].name, name) == 0)
             return list[i].source;
     return NULL;
-}
-
-/* A judge that its source cannot feed would wait, or pass, for ever. */
-static void check_judge(struct loader *l, const struct canary_draft *c, const struct metric_spec *m)
-{
-    const struct metric_source *source = bound(c, m->name);
-    const struct node *metrics = node_get(l->root, "metrics");
-    const struct node *at = node_get(metrics, m->name);
-    unsigned inputs = judge_inputs(&m->judge);
-
-    at = at ? at : metrics ? metrics : l->root;
-    if ((inputs & (INPUT_REQUESTS | INPUT_COUNTS)) != 0 && !(source && source->counts))
-        field_error(&l->r, at,
-                    "give the metric values from a `model:`, such as {model: success-rate}",
-                    "the judge of metric %s needs counts of requests and errors, which this source "
-                    "of values does not give",
-                    m->name);
-    else if ((inputs & INPUT_SAMPLES) != 0 && !(source && source->sides))
-        field_error(&l->r, at, "{canary: SOURCE, primary: SOURCE}, or a source of `model:`",
-                    "the judge of metric %s compares the canary with the primary, whose values "
-                    "this source does not give",
-                    m->name);
-}
-
-void bind_metrics(struct loader *l, struct canary_draft *c)
-{
-    const struct analysis_spec *an = &c->spec->analysis;
-
-    for (uint32_t i = 0; i < an->metric_count; i++) {
-        const struct metric_spec *m = &an->metrics[i];
-        bool rate = metric_is_success_rate(m), duration = metric_is_duration(m);
-        struct traffic_metric *model;
-
-        if (!bound(c, m->name) && (rate || duration) && c->model) {
-            model = arena_alloc(l->arena, sizeof *model);
-            if (!model)
-                return;
-            traffic_metric_init(model, c->model, rate ? MODEL_SUCCESS_RATE : MODEL_LATENCY);
-            bind(l, c, m->name, &model->source);
-        } else if (!bound(c, m->name) && !rate && !duration && (m->query || m->template_name) &&
-                   !l->scenario->manifest_only) {
-            field_error(&l->r,
-                        node_get(l->root, "metrics") ? node_get(l->root, "metrics") : l->root,
-                        arena_printf(l->arena, "add `%s: 1` under metrics, or a series", m->name),
-                        "metric %s of Canary %s has no source of values", m->name, c->name);
-            continue;
-        }
-        if (!l->scenario->manifest_only)
-            check_judge(l, c, m);
-    }
 }

@@ -62,7 +62,7 @@ static void read_recorded_latency(struct loader *l, struct latency *out, const s
 }
 
 /* {p50: 80ms, p99: 300ms}; from 0 at the bottom, and the last one is the top. */
-static void read_latency(struct loader *l, struct latency *out, const struct node *n)
+void read_latency(struct loader *l, struct latency *out, const struct node *n)
 {
     struct latency made = {.count = 1};
 
@@ -175,12 +175,15 @@ static void read_version(struct loader *l, struct version_model *v, const struct
     read_warmup(l, v, node_get(n, "warmup"));
 }
 
-static void read_model_versions(struct loader *l, struct traffic_model *t, const struct node *n)
+static void read_model_versions(struct loader *l, struct traffic_model *t, const struct node *n,
+                                const struct known_series *known)
 {
     struct version_model base = {.onset_slowdown = 1, .warmup_slowdown = 1}, *versions;
     size_t count = n && n->kind == NODE_MAP ? n->u.map.count : 0;
 
     base.latency = (struct latency){.count = 3, .q = {0, 0.5, 1}, .ms = {0, 50, 200}};
+    if (known && known->latency.count > 0)
+        base.latency = known->latency;
     versions = arena_alloc(l->arena, (count + 1) * sizeof *versions);
     if (!versions || (n && !field_is_map(&l->r, n)))
         return;
@@ -239,10 +242,14 @@ static void read_outages(struct loader *l, struct traffic_model *t, const struct
 void read_model(struct loader *l, struct canary_draft *c, const struct node *n)
 {
     static const char *const names[] = {"requests", "load", "versions", "outages", "scrape", NULL};
+    const struct known_series *known;
     struct traffic_model *t;
 
     if (!n || !(t = arena_alloc(l->arena, sizeof *t)))
         return;
+    known = draft_series(l, c);
+    t->rates = known && known->has_requests ? &known->requests : NULL;
+    t->rate_count = t->rates != NULL;
     t->scrape_ms = 15000;
     t->outage_text = "Post \"http://prometheus:9090/api/v1/query\": context deadline exceeded";
     field_enter(&l->r, "model");
@@ -250,7 +257,7 @@ void read_model(struct loader *l, struct canary_draft *c, const struct node *n)
         read_rates(l, t, node_get(n, "requests"));
         if (field_number(&l->r, node_get(n, "load"), &t->load_per_second) && t->load_per_second < 0)
             field_error(&l->r, node_get(n, "load"), NULL, "a load cannot be negative");
-        read_model_versions(l, t, node_get(n, "versions"));
+        read_model_versions(l, t, node_get(n, "versions"), known);
         read_outages(l, t, node_get(n, "outages"));
         if (field_duration(&l->r, node_get(n, "scrape"), &t->scrape_ms) && t->scrape_ms < 1000) {
             field_error(&l->r, node_get(n, "scrape"), NULL, "the scrape interval is at least 1s");

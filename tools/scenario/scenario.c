@@ -403,7 +403,8 @@ static void keep_canaries(struct loader *l)
     struct scenario_canary *kept = arena_alloc(l->arena, l->canaries.count * sizeof *kept);
 
     for (size_t i = 0; kept && i < l->canaries.count; i++)
-        kept[i] = (struct scenario_canary){draft_at(l, i)->file, draft_at(l, i)->object};
+        kept[i] = (struct scenario_canary){draft_at(l, i)->file, draft_at(l, i)->object,
+                                           draft_at(l, i)->readings};
     l->scenario->canaries = kept;
     l->scenario->canary_count = kept ? (uint32_t)l->canaries.count : 0;
 }

@@ -11,6 +11,7 @@
 #include "adapters/base/json.h"
 #include "adapters/manifest/lookup.h"
 #include "sim/run.h"
+#include "tools/scenario/reading.h"
 
 /* What the command line adds to the file. */
 struct scenario_options {
@@ -143,6 +144,7 @@ struct scenario {
     const struct scenario_canary {
         const char *file;
         const struct node *object;
+        struct metric_readings readings;
     } *canaries;
     uint32_t canary_count;
     uint16_t replaced; /* index of the Canary that options.canary stands in for */

@@ -253,6 +253,29 @@ static void put_deviations(struct strbuf *out, struct deviations set)
     strbuf_addc(out, ']');
 }
 
+/* The key is there only if some metric passes without being judged. */
+static void put_assumed(struct strbuf *out, const struct scenario *s)
+{
+    bool any = false;
+
+    for (uint32_t i = 0; i < s->canary_count; i++)
+        for (size_t k = 0; k < s->canaries[i].readings.count; k++) {
+            const struct metric_reading *r = &s->canaries[i].readings.items[k];
+
+            if (r->how != READ_ASSUMED)
+                continue;
+            if (!any)
+                key(out, "assumed");
+            strbuf_adds(out, any ? ",{" : "[{");
+            put_int(out, "canary", i);
+            put_text(out, "metric", r->name);
+            put_text(out, "why", r->why);
+            strbuf_addc(out, '}');
+            any = true;
+        }
+    strbuf_adds(out, any ? "]" : "");
+}
+
 void show_json(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
                const struct record *record, const struct canary_result *results)
 {
@@ -272,6 +295,7 @@ void show_json(struct strbuf *out, const struct scenario *s, const struct scenar
     for (uint32_t i = 0; i < run->plan.canary_count; i++)
         put_result(out, run->plan.canaries[i].specs[0], &results[i]);
     strbuf_addc(out, ']');
+    put_assumed(out, s);
     key(out, "rows");
     strbuf_addc(out, '[');
     for (size_t i = 0; i < record->count; i++)

@@ -103,6 +103,22 @@ void part_message(struct strbuf *out, const struct row *row)
     strbuf_release(&message);
 }
 
+bool part_is_assumed(const struct scenario_run *run, const struct row *check)
+{
+    const struct canary_plan *plan;
+    const struct metric_spec *m;
+
+    if (check->canary >= run->plan.canary_count || !run->plan.canaries ||
+        check->u.check.index >= check->spec->analysis.metric_count)
+        return false;
+    plan = &run->plan.canaries[check->canary];
+    m = &check->spec->analysis.metrics[check->u.check.index];
+    for (uint32_t i = 0; i < plan->metric_count; i++)
+        if (strcmp(plan->metrics[i].name, m->name) == 0)
+            return false;
+    return !metric_is_success_rate(m) && !metric_is_duration(m);
+}
+
 const char *part_metric(const struct row *row)
 {
     const struct analysis_spec *an = &row->spec->analysis;

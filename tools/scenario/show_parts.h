@@ -21,6 +21,8 @@ void part_status(struct strbuf *out, const struct row *row);
 /* " failed: TEXT", for any other outcome than OUTCOME_OK. */
 void part_failure(struct strbuf *out, const struct row *row, uint8_t outcome);
 
+/* Is it the check of a query of the user's own, for which the run has no source? */
+bool part_is_assumed(const struct scenario_run *run, const struct row *check);
 const char *part_metric(const struct row *row);
 const char *part_hook(const struct row *row);
 const char *part_phase(uint8_t phase); /* "-" = none */

@@ -32,6 +32,14 @@ static void line_check(struct canvas *c, struct strbuf *out, const struct row *r
     const struct check_row *k = &row->u.check;
     bool good = k->verdict == VERDICT_PASS, waiting = k->verdict == VERDICT_WAIT;
 
+    if (good && part_is_assumed(c->run, row)) {
+        ink(c, out, INK_YELLOW);
+        strbuf_adds(out, "? ");
+        quote_line(out, part_metric(row));
+        strbuf_adds(out, " is assumed to pass");
+        ink(c, out, INK_NONE);
+        return;
+    }
     ink(c, out, good ? INK_GREEN : waiting || is_observed(row) ? INK_YELLOW : INK_RED);
     strbuf_adds(out, good ? "✓ " : waiting ? "… " : "✗ ");
     quote_line(out, part_metric(row));

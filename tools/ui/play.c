@@ -125,6 +125,7 @@ static void read_model(struct playing *p, const struct manifests *all, const str
     const struct whatif_files files = {p->arena, all, &p->metrics, &p->model, &p->notes, NULL};
     const struct whatif_source source = {.doc = doc, .canary = p->canary};
 
+    p->files = *all;
     p->model = whatif_model_default();
     whatif_files_metrics(&files, &source);
     read_load(p);

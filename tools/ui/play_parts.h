@@ -2,6 +2,7 @@
 #ifndef COALMINE_UI_PLAY_PARTS_H
 #define COALMINE_UI_PLAY_PARTS_H
 
+#include "adapters/manifest/lookup.h"
 #include "tools/whatif/whatif.h"
 
 #define PLAY_FILE "canary.yaml" /* how findings name the text */
@@ -20,6 +21,7 @@ struct playing {
     struct whatif_model model;       /* with the load test and the cookie of the Canary */
     struct whatif_metrics metrics;   /* what their queries mean */
     struct whatif_note *notes;
+    struct manifests files; /* the objects of `yaml` */
     struct pod_total pods;
     struct canary canary;
     cJSON *object;   /* the Canary */

@@ -41,49 +41,55 @@ static cJSON *bare_canary(const cJSON *object)
                         "spec", build_copy(json_get(object, "spec")), NULL);
 }
 
-/* A value within the bounds, for a metric that the traffic says nothing about. */
-static double value_within(const struct metric_spec *m)
-{
-    struct threshold_range b;
-
-    metric_bounds(m, &b);
-    return b.has_min && b.has_max ? (b.min + b.max) / 2
-           : b.has_min            ? b.min + 1
-           : b.has_max            ? b.max / 2
-                                  : 1;
-}
-
-/* A scenario's model gives percent and milliseconds of one version. Other metrics pass. */
-static cJSON *source_of(struct playing *p, const struct metric_spec *m)
-{
-    const struct whatif_metric *known = whatif_find_metric(&p->metrics, &p->canary.spec, m->name);
-    enum policy_metric_kind kind = known && !known->diluted ? known->kind : POLICY_PASSES;
-
-    if (kind == POLICY_SUCCESS_RATE || kind == POLICY_ERROR_RATE)
-        return build_object(
-            "model", build_str(kind == POLICY_ERROR_RATE ? "error-rate" : "success-rate"), NULL);
-    if (kind == POLICY_LATENCY)
-        return build_object("model", build_str("latency"), "quantile",
-                            cJSON_CreateNumber(known->quantile), NULL);
-    if (known && !known->why_not)
-        whatif_note(&p->notes, p->arena,
-                    arena_printf(p->arena, "metric %s in the single release", m->name),
-                    "only the chances follow its query");
-    return cJSON_CreateNumber(value_within(m));
-}
-
-static cJSON *other_metrics(struct playing *p)
+/* The templates that the metrics name, each once, without their addresses and Secrets. */
+static void write_templates(struct strbuf *out, const struct playing *p)
 {
     const struct analysis_spec *a = &p->canary.spec.analysis;
+
+    for (size_t d = 0; d < p->files.count; d++) {
+        const struct document *doc = &p->files.items[d];
+        const char *type = node_str(node_at(doc->root, "spec", "provider", "type", NULL));
+        const char *query = node_str(node_at(doc->root, "spec", "query", NULL));
+        const char *ns = node_str(node_at(doc->root, "metadata", "namespace", NULL));
+        bool is_named = false;
+        cJSON *template;
+
+        for (uint32_t i = 0; i < a->metric_count; i++)
+            is_named = is_named || (a->metrics[i].template_name &&
+                                    strcmp(a->metrics[i].template_name, document_name(doc)) == 0);
+        if (!is_named || !document_is(doc, "MetricTemplate") || !type || !query)
+            continue;
+        template = build_object(
+            "apiVersion", build_str(document_api_version(doc)), "kind", build_str("MetricTemplate"),
+            "metadata",
+            build_object("name", build_str(document_name(doc)), "namespace",
+                         ns ? build_str(ns) : NULL, NULL),
+            "spec",
+            build_object("provider", build_object("type", build_str(type), NULL), "query",
+                         build_str(query), NULL),
+            NULL);
+        strbuf_adds(out, "---\n");
+        yaml_write(out, template);
+        json_free(template);
+    }
+}
+
+/* A metric that the traffic says nothing about passes. */
+static cJSON *assumed_metrics(struct playing *p, const struct metric_readings *readings)
+{
     cJSON *metrics = NULL;
 
-    for (uint32_t i = 0; i < a->metric_count; i++) {
-        const struct metric_spec *m = &a->metrics[i];
+    for (size_t i = 0; i < readings->count; i++) {
+        const struct metric_reading *r = &readings->items[i];
+        const struct whatif_metric *known = whatif_find_metric(&p->metrics, &p->canary.spec, r->name);
 
-        if (metric_is_success_rate(m) || metric_is_duration(m))
+        if (r->how != READ_ASSUMED)
             continue;
         metrics = metrics ? metrics : build_object(NULL);
-        build_set(metrics, m->name, source_of(p, m));
+        build_set(metrics, r->name, build_str("good"));
+        if (known && !known->why_not)
+            whatif_note(&p->notes, p->arena,
+                        arena_printf(p->arena, "metric %s in the single release", r->name), r->why);
     }
     return metrics;
 }
@@ -102,7 +108,8 @@ static cJSON *rollback_hooks(const struct analysis_spec *a)
     return hooks;
 }
 
-static void write_scenario(struct strbuf *out, struct playing *p)
+/* Takes `metrics`, which may be NULL. */
+static void write_scenario(struct strbuf *out, struct playing *p, cJSON *metrics)
 {
     cJSON *versions = build_object("default", version_of(PLAY_GOOD_ERRORS, PLAY_GOOD_P99_MS), "v2",
                                    version_of(p->errors, p->p99_ms), NULL);
@@ -111,12 +118,30 @@ static void write_scenario(struct strbuf *out, struct playing *p)
         build_object("requests", cJSON_CreateNumber(p->requests), "load",
                      p->model.load_rps > 0 ? cJSON_CreateNumber(p->model.load_rps) : NULL,
                      "versions", versions, NULL),
-        "metrics", other_metrics(p), "hooks", rollback_hooks(&p->canary.spec.analysis), "timeline",
+        "metrics", metrics, "hooks", rollback_hooks(&p->canary.spec.analysis), "timeline",
         build_list(build_object("at", build_str("0s"), "deploy", build_str("v2"), NULL), NULL),
         NULL);
 
     yaml_write(out, scenario);
     json_free(scenario);
+    write_templates(out, p);
+}
+
+/* A first reading tells which metrics need a source of their own. */
+static void write_whole_scenario(struct strbuf *out, struct playing *p)
+{
+    const struct scenario_options options = {.assume = true};
+    struct strbuf trial = STRBUF_INIT;
+    struct scenario *s = NULL;
+    struct diags diags;
+
+    diags_init(&diags, p->arena);
+    write_scenario(&trial, p, NULL);
+    (void)scenario_load(p->arena, &diags, "play.yaml", strbuf_str(&trial), trial.len, &options, &s);
+    write_scenario(out, p, s ? assumed_metrics(p, &s->canaries[0].readings) : NULL);
+    scenario_free(s);
+    diags_release(&diags);
+    strbuf_release(&trial);
 }
 
 /* ---- playing it ---- */
@@ -154,7 +179,7 @@ void play_release(struct strbuf *out, struct playing *p)
     struct diags diags;
 
     diags_init(&diags, p->arena);
-    write_scenario(&text, p);
+    write_whole_scenario(&text, p);
     if (scenario_load(p->arena, &diags, "play.yaml", strbuf_str(&text), text.len, &options, &s) ==
         0) {
         strbuf_adds(out, ",\n\"run\":");

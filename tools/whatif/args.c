@@ -143,6 +143,8 @@ static bool read_metric(struct whatif_setup *s, const struct args *args, const c
                  {"success-share", POLICY_SUCCESS_SHARE},
                  {"error-rate", POLICY_ERROR_RATE},
                  {"error-share", POLICY_ERROR_SHARE},
+                 {"mean", POLICY_LATENCY},
+                 {"mean-seconds", POLICY_LATENCY_S},
                  {"passes", POLICY_PASSES}};
     const char *equals = strrchr(text, '='), *kind = equals ? equals + 1 : "";
     struct whatif_metric m = {0};
@@ -157,6 +159,7 @@ static bool read_metric(struct whatif_setup *s, const struct args *args, const c
     for (size_t i = 0; m.name && i < sizeof kinds / sizeof *kinds; i++)
         if (strcmp(kind, kinds[i].name) == 0) {
             m.kind = kinds[i].kind;
+            m.quantile = policy_sees_latency(m.kind) ? POLICY_MEAN : 0;
             whatif_add_metric(&s->metrics, s->arena, &m);
             return true;
         }
@@ -170,7 +173,7 @@ static bool read_metric(struct whatif_setup *s, const struct args *args, const c
     }
     usage_error(args,
                 "--metric=%s: KIND must be success-rate, success-share, error-rate, "
-                "error-share, p99, p99-seconds or passes",
+                "error-share, p99, p99-seconds, mean, mean-seconds or passes",
                 text);
     return false;
 }

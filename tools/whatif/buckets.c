@@ -48,7 +48,7 @@ bool whatif_say_misread(struct strbuf *out, const struct spec *spec,
         double unit = o.kinds[i] == POLICY_LATENCY_S ? 1000 : 1;
 
         metric_bounds(&spec->analysis.metrics[i], &bounds);
-        if ((o.kinds[i] == POLICY_LATENCY || o.kinds[i] == POLICY_LATENCY_S) && bounds.has_max &&
+        if (policy_sees_latency(o.kinds[i]) && !policy_is_mean(o.quantiles[i]) && bounds.has_max &&
             say_misread(out, m, bounds.max * unit, o.quantiles[i]))
             return true;
     }

@@ -2,46 +2,26 @@
 
 #include <string.h>
 
-#include "adapters/manifest/templates.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/model.h"
-#include "adapters/metrics/query_in_place.h"
-#include "adapters/metrics/query_window.h"
 #include "adapters/router/features.h"
 #include "tools/check/blind.h"
 #include "tools/scenario/load_test.h"
+#include "tools/scenario/meaning.h"
 #include "engine/pod_split.h"
 
 #define USUAL_SCRAPE_MS 15000
 
 /* ---- metrics ---- */
 
-/* The text of a metric's query. NULL with `*reterr` if it is no PromQL that the files hold. */
-static const char *query_of(const struct whatif_files *f, const struct whatif_source *s,
-                            const struct metric_spec *m, const char **reterr)
+static struct metric_meaning meaning_of(const struct whatif_files *f, const struct whatif_source *s,
+                                        const struct metric_spec *m)
 {
     struct manifests files = *f->manifests;
-    const struct document *doc;
-    struct metric_template t = {0};
-    struct diags diags;
+    const struct document *template = NULL;
 
-    if (!m->template_name)
-        return m->query ? m->query : "";
     files.from = s->doc;
-    doc = manifests_find(&files, "MetricTemplate", m->template_namespace, m->template_name);
-    if (!doc) {
-        *reterr = arena_printf(f->arena, "MetricTemplate %s/%s is not in the files",
-                               m->template_namespace, m->template_name);
-        return NULL;
-    }
-    diags_init(&diags, f->arena);
-    (void)metric_template_decode(f->arena, &diags, doc, &t); /* check has judged it */
-    diags_release(&diags);
-    if (t.provider_type && strcmp(t.provider_type, "prometheus") == 0 && t.query)
-        return t.query;
-    *reterr = arena_printf(f->arena, "it asks %s, and only PromQL is understood",
-                           t.provider_type ? t.provider_type : "another source");
-    return NULL;
+    if (m->template_name)
+        template = manifests_find(&files, "MetricTemplate", m->template_namespace, m->template_name);
+    return metric_meaning_of(f->arena, &s->canary.spec, m, template);
 }
 
 static bool is_about(double value, double wanted)
@@ -57,56 +37,36 @@ static enum policy_metric_kind kind_of(const struct query_meaning *q)
         return percent ? POLICY_SUCCESS_RATE : POLICY_SUCCESS_SHARE;
     if (q->kind == QUERY_ERROR_RATE && (percent || share))
         return percent ? POLICY_ERROR_RATE : POLICY_ERROR_SHARE;
-    if (q->kind == QUERY_QUANTILE && is_about(q->unit_ms, 1))
+    if (q->kind != QUERY_QUANTILE && q->kind != QUERY_MEAN)
+        return POLICY_PASSES;
+    if (is_about(q->unit_ms, 1))
         return POLICY_LATENCY;
-    return q->kind == QUERY_QUANTILE && is_about(q->unit_ms, 1000) ? POLICY_LATENCY_S
-                                                                   : POLICY_PASSES;
-}
-
-/* A range that is written out stays as it is when the metric's interval is varied. */
-static ms_t own_window(const struct whatif_files *f, const char *text, struct metric_model model,
-                       const char *query, bool is_instant)
-{
-    const char *why, *other;
-
-    if (is_instant) /* a window of two scrape intervals holds the last one */
-        return f->model->scrape_ms > 0 ? 2 * f->model->scrape_ms : USUAL_SCRAPE_MS;
-    model.interval = "1000h";
-    other = metric_render(f->arena, text, &model, &why);
-    return promql_window_ms(other) == promql_window_ms(query) ? promql_window_ms(query) : 0;
+    return is_about(q->unit_ms, 1000) ? POLICY_LATENCY_S : POLICY_PASSES;
 }
 
 /* Returns NULL, or why the metric cannot be modelled. */
-static const char *recognise(const struct whatif_files *f, const struct whatif_source *s,
-                             const struct metric_spec *m, struct whatif_metric *ret)
+static const char *recognise(const struct whatif_files *f, const struct metric_meaning *meaning,
+                             struct whatif_metric *ret)
 {
-    const struct spec *spec = &s->canary.spec;
-    struct metric_model model = metric_model_of(f->arena, spec, m);
-    const char *why = "its query cannot be filled in", *text = query_of(f, s, m, &why), *unused;
-    const struct promql_tree *tree;
-    struct query_meaning q;
-    enum query_versions versions;
+    const struct query_meaning *q = &meaning->measures;
 
-    model.interval = model.interval && *model.interval ? model.interval : "1m";
-    ret->query = text ? metric_render(f->arena, text, &model, &unused) : NULL;
-    if (!ret->query)
-        return why;
-    tree = promql_tree(f->arena, ret->query, strlen(ret->query));
-    q = query_meaning(tree);
-    if (q.kind == QUERY_OTHER || q.kind == QUERY_MEAN)
-        return "its query is no success rate, error rate or latency quantile";
-    if (kind_of(&q) == POLICY_PASSES)
+    ret->query = meaning->query;
+    if (meaning->why_not)
+        return meaning->why_not;
+    if (q->kind == QUERY_OTHER)
+        return "its query is no success rate, error rate or latency";
+    if (kind_of(q) == POLICY_PASSES)
         return "the unit of its query is not known";
-    versions = spec->in_place
-                   ? query_in_place(f->arena, &(struct in_place_query){text, true, model, NULL})
-                   : query_versions(tree, spec->target_name, spec->service_name);
-    if (versions == QUERY_OF_PRIMARY)
+    if (meaning->versions == QUERY_OF_PRIMARY)
         return "its query leaves the new version out";
-    ret->kind = kind_of(&q);
-    ret->quantile = q.quantile;
-    ret->diluted = versions == QUERY_OF_BOTH;
-    ret->is_instant = q.is_instant;
-    ret->window_ms = own_window(f, text, model, ret->query, q.is_instant);
+    ret->kind = kind_of(q);
+    ret->quantile = q->kind == QUERY_MEAN ? POLICY_MEAN : q->quantile;
+    ret->diluted = meaning->versions == QUERY_OF_BOTH;
+    ret->is_instant = q->is_instant;
+    /* A range that is written out stays as it is when the metric's interval is varied. */
+    ret->window_ms = meaning->own_window_ms;
+    if (q->is_instant) /* a window of two scrape intervals holds the last one */
+        ret->window_ms = f->model->scrape_ms > 0 ? 2 * f->model->scrape_ms : USUAL_SCRAPE_MS;
     return NULL;
 }
 
@@ -120,23 +80,13 @@ static const char *describe(struct arena *arena, const char *name, const struct 
         [POLICY_LATENCY] = "a latency quantile in milliseconds",
         [POLICY_LATENCY_S] = "a latency quantile in seconds",
     };
+    const char *mean =
+        m->kind == POLICY_LATENCY ? "a mean latency in milliseconds" : "a mean latency in seconds";
 
-    return arena_printf(arena, "%s as %s%s%s", name, kinds[m->kind],
+    return arena_printf(arena, "%s as %s%s%s", name,
+                        policy_is_mean(m->quantile) ? mean : kinds[m->kind],
                         m->is_instant ? ", over the last scrape interval (irate)" : "",
                         m->diluted ? "; its query counts the primary too" : "");
-}
-
-/* Some ingress controllers have no histogram, so their request-duration is no quantile. */
-static bool is_builtin_mean(const struct whatif_files *f, const struct spec *spec,
-                            const struct metric_spec *m)
-{
-    struct metric_model model = metric_model_of(f->arena, spec, m);
-    const char *query, *unused;
-
-    model.interval = "1m";
-    return metric_is_duration(m) &&
-           builtin_render(builtin_of(spec), true, &model, f->arena, &query, &unused) == 0 &&
-           query_meaning(promql_tree(f->arena, query, strlen(query))).kind == QUERY_MEAN;
 }
 
 static void read_member(const struct whatif_files *f, const struct whatif_source *s, bool is_other)
@@ -146,23 +96,23 @@ static void read_member(const struct whatif_files *f, const struct whatif_source
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
         struct whatif_metric found = {.name = m->name, .canary = spec->name, .ns = spec->ns};
-        bool is_builtin = metric_is_success_rate(m) || metric_is_duration(m);
-        bool is_mean = is_builtin_mean(f, spec, m);
+        const struct metric_meaning meaning = meaning_of(f, s, m);
+        /* Some ingress controllers have no histogram, so their request-duration is a mean. */
+        const bool is_mean = meaning.measures.kind == QUERY_MEAN;
         const char *name;
 
-        if (m->observe_only || (is_builtin && !is_mean && !builtin_counts_both(builtin_of(spec))) ||
+        if (m->observe_only ||
+            (meaning.is_builtin && !is_mean && meaning.versions != QUERY_OF_BOTH) ||
             whatif_find_metric(f->metrics, spec, m->name))
             continue;
         name = arena_printf(f->arena, "metric %s%s%s", m->name, is_other ? " of " : "",
                             is_other ? spec->name : "");
-        if (is_mean) {
-            found.why_not = "this provider measures a mean, and the model knows only quantiles";
-        } else if (is_builtin) {
+        if (meaning.is_builtin) {
             found.kind = metric_is_duration(m) ? POLICY_LATENCY : POLICY_SUCCESS_RATE;
-            found.quantile = 0.99;
-            found.diluted = true;
+            found.quantile = is_mean ? POLICY_MEAN : 0.99;
+            found.diluted = meaning.versions == QUERY_OF_BOTH;
         } else {
-            found.why_not = recognise(f, s, m, &found);
+            found.why_not = recognise(f, &meaning, &found);
         }
         found.note =
             whatif_note(f->notes, f->arena, found.why_not ? name : describe(f->arena, name, &found),

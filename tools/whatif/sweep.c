@@ -58,17 +58,18 @@ static bool is_worse(const struct policy *p, const struct whatif_model *model)
     return false;
 }
 
-/* Is the quantile of some latency check truly beyond its bound? */
+/* Is the quantile or mean of some latency check truly beyond its bound? */
 static bool is_slow(const struct policy *p, const struct whatif_model *model)
 {
     if (model->history) /* its own latency counts as healthy */
         return model->slowdown > 1;
     for (uint32_t i = 0; model->latency && i < p->metric_count; i++) {
         const struct policy_metric *m = &p->metrics[i];
-        bool seconds = m->kind == POLICY_LATENCY_S;
+        const double bound_ms = m->bounds.max * (m->kind == POLICY_LATENCY_S ? 1000 : 1);
 
-        if (!m->judged && (m->kind == POLICY_LATENCY || seconds) && m->bounds.has_max &&
-            model_latency_cdf(model, m->bounds.max * (seconds ? 1000 : 1)) < m->quantile)
+        if (!m->judged && policy_sees_latency(m->kind) && m->bounds.has_max &&
+            (policy_is_mean(m->quantile) ? model_latency_mean(model, MODEL_NO_BOUND) > bound_ms
+                                         : model_latency_cdf(model, bound_ms) < m->quantile))
             return true;
     }
     return false;

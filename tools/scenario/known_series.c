@@ -1,0 +1,141 @@
+#include "tools/scenario/known_series.h"
+
+#include <string.h>
+
+#include "tools/scenario/draft.h"
+
+static const char **read_values(struct loader *l, const struct node *n)
+{
+    const size_t count = field_is_list(&l->r, n) ? n->u.list.count : 0;
+    const char **values = arena_alloc(l->arena, (count + 1) * sizeof *values);
+
+    for (size_t i = 0; values && i < count; i++) {
+        const struct node *item = n->u.list.items[i];
+        const bool is_scalar = item->kind != NODE_LIST && item->kind != NODE_MAP && item->text;
+
+        values[i] = is_scalar ? item->text : "";
+        if (!is_scalar)
+            field_error(&l->r, item, NULL, "expected the value of a label, got %s",
+                        node_kind_name(item->kind));
+    }
+    return values;
+}
+
+static void read_labels(struct loader *l, struct known_family *f, const struct node *n)
+{
+    size_t count;
+
+    field_enter(&l->r, "labels");
+    count = n && field_is_map(&l->r, n) ? n->u.map.count : 0;
+    f->labels = arena_alloc(l->arena, (count + 1) * sizeof *f->labels);
+    f->values = arena_alloc(l->arena, (count + 1) * sizeof *f->values);
+    for (size_t i = 0; f->labels && f->values && i < count; i++) {
+        f->labels[i] = n->u.map.members[i].key;
+        field_enter(&l->r, f->labels[i]);
+        f->values[i] = read_values(l, n->u.map.members[i].value);
+        field_leave(&l->r);
+    }
+    field_leave(&l->r);
+}
+
+static void read_family(struct loader *l, const struct node *n, const char **name,
+                        struct known_family *f)
+{
+    static const char *const fields[] = {"name", "labels", "unit", NULL};
+    static const char *const units[] = {"ms", "s", NULL};
+    uint32_t unit;
+
+    *name = "";
+    if (!field_map(&l->r, n, fields))
+        return;
+    if (!node_get(n, "name"))
+        field_error(&l->r, n, NULL, "`name` is missing: the name of the series");
+    field_text(&l->r, node_get(n, "name"), name);
+    read_labels(l, f, node_get(n, "labels"));
+    if (field_choice(&l->r, node_get(n, "unit"), units, "unit", &unit))
+        f->unit_ms = unit == 1 ? 1000 : 1;
+}
+
+static void read_families(struct loader *l, struct known_series *known, const struct node *n)
+{
+    size_t count;
+
+    field_enter(&l->r, "series");
+    count = field_is_list(&l->r, n) ? n->u.list.count : 0;
+    known->names = arena_alloc(l->arena, (count + 1) * sizeof *known->names);
+    known->families = arena_alloc(l->arena, (count + 1) * sizeof *known->families);
+    for (size_t i = 0; known->names && known->families && i < count; i++) {
+        field_enter_index(&l->r, i);
+        read_family(l, n->u.list.items[i], &known->names[i], &known->families[i]);
+        field_leave(&l->r);
+    }
+    field_leave(&l->r);
+}
+
+static void read_spec(struct loader *l, struct known_series *known, const struct node *n)
+{
+    static const char *const fields[] = {"requests", "latency", "series", NULL};
+
+    field_enter(&l->r, "spec");
+    if (field_map(&l->r, n, fields)) {
+        known->has_requests =
+            field_number(&l->r, node_get(n, "requests"), &known->requests.per_second);
+        if (known->requests.per_second < 0)
+            field_error(&l->r, node_get(n, "requests"), NULL,
+                        "requests per second cannot be negative");
+        read_latency(l, &known->latency, node_get(n, "latency"));
+        read_families(l, known, node_get(n, "series"));
+    }
+    field_leave(&l->r);
+}
+
+static const struct known_series *read_document(struct loader *l, const struct document *doc)
+{
+    struct known_series *known = arena_alloc(l->arena, sizeof *known);
+    const struct field_reader outer = l->r;
+    const size_t errors = l->diags->errors;
+
+    if (!known)
+        return NULL;
+    known->file = doc->file;
+    l->r = (struct field_reader){.arena = l->arena, .diags = l->diags, .file = doc->file};
+    if (node_at(doc->root, "spec", "series", NULL))
+        read_spec(l, known, node_get(doc->root, "spec"));
+    else
+        field_error(&l->r, doc->root, "'coalmine init --prometheus URL --save-series FILE' writes it",
+                    "spec.series is missing: the names and labels of the series");
+    l->r = outer;
+    return l->diags->errors > errors || arena_failed(l->arena) ? NULL : known;
+}
+
+const struct known_series *draft_series(struct loader *l, struct canary_draft *c)
+{
+    const struct document *doc;
+
+    if (c->sought_series)
+        return c->series;
+    c->sought_series = true;
+    doc = draft_object(l, c, KNOWN_SERIES_KIND, c->spec->ns, c->spec->target_name);
+    if (!doc) { /* init writes no namespace if the Deployment names none */
+        doc = draft_object(l, c, KNOWN_SERIES_KIND, "default", c->spec->target_name);
+        doc = doc && !node_at(doc->root, "metadata", "namespace", NULL) ? doc : NULL;
+    }
+    c->series = doc ? read_document(l, doc) : NULL;
+    return c->series;
+}
+
+const struct known_family *known_family_of(const struct known_series *known, const char *name)
+{
+    for (size_t i = 0; known->names[i]; i++)
+        if (strcmp(known->names[i], name) == 0)
+            return &known->families[i];
+    return NULL;
+}
+
+const char *const *known_values_of(const struct known_family *family, const char *label)
+{
+    for (size_t i = 0; family->labels[i]; i++)
+        if (strcmp(family->labels[i], label) == 0)
+            return family->values[i];
+    return NULL;
+}

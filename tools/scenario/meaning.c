@@ -1,0 +1,89 @@
+#include "tools/scenario/meaning.h"
+
+#include <string.h>
+
+#include "adapters/manifest/templates.h"
+#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/model.h"
+#include "adapters/metrics/promql_lint.h"
+#include "adapters/metrics/query_in_place.h"
+#include "adapters/metrics/query_window.h"
+
+#define INTERVAL_MARK "7919h" /* MEANING_INTERVAL_MS, which nobody writes */
+
+static const char *text_of(struct arena *arena, const struct metric_spec *m,
+                           const struct document *template, const char **reterr)
+{
+    struct metric_template t = {0};
+    struct diags diags;
+
+    if (!m->template_name)
+        return m->query ? m->query : "";
+    if (!template) {
+        *reterr = arena_printf(arena, "MetricTemplate %s/%s is not in the files",
+                               m->template_namespace, m->template_name);
+        return NULL;
+    }
+    diags_init(&diags, arena);
+    (void)metric_template_decode(arena, &diags, template, &t); /* check judges it */
+    diags_release(&diags);
+    if (t.provider_type && strcmp(t.provider_type, "prometheus") == 0 && t.query)
+        return t.query;
+    *reterr = arena_printf(arena, "it asks %s, and only PromQL is understood",
+                           t.provider_type ? t.provider_type : "another source");
+    return NULL;
+}
+
+/* `text` is NULL for a built-in metric. */
+static const char *fill_in(struct arena *arena, const struct spec *spec,
+                           const struct metric_spec *m, const char *text, const char *interval)
+{
+    struct metric_model model = metric_model_of(arena, spec, m);
+    const char *query = NULL, *unused;
+
+    model.interval = interval;
+    if (text)
+        return metric_render(arena, text, &model, &unused);
+    (void)builtin_render(builtin_of(spec), metric_is_duration(m), &model, arena, &query, &unused);
+    return query;
+}
+
+static enum query_versions versions_of(struct arena *arena, const struct spec *spec,
+                                       const struct metric_spec *m, const char *text,
+                                       const struct promql_tree *tree)
+{
+    if (!text)
+        return builtin_counts_both(builtin_of(spec)) ? QUERY_OF_BOTH : QUERY_OF_CANARY;
+    if (!spec->in_place)
+        return query_versions(tree, spec->target_name, spec->service_name);
+    return query_in_place(
+        arena, &(struct in_place_query){text, true, metric_model_of(arena, spec, m), NULL});
+}
+
+struct metric_meaning metric_meaning_of(struct arena *arena, const struct spec *spec,
+                                        const struct metric_spec *m,
+                                        const struct document *template)
+{
+    struct metric_meaning out = {.is_builtin = metric_is_success_rate(m) || metric_is_duration(m),
+                                 .why_not = "its query cannot be filled in"};
+    const char *text = out.is_builtin ? NULL : text_of(arena, m, template, &out.why_not);
+    const char *marked, *query;
+
+    if (!text && !out.is_builtin)
+        return out;
+    query = fill_in(arena, spec, m, text, m->interval && *m->interval ? m->interval : "1m");
+    marked = fill_in(arena, spec, m, text, INTERVAL_MARK);
+    if (!query || !marked)
+        return out;
+    if (promql_lint(arena, marked, strlen(marked), NULL, NULL))
+        out.tree = promql_tree(arena, marked, strlen(marked));
+    out.why_not = out.tree ? NULL : "its query is not valid PromQL";
+    if (!out.tree)
+        return out;
+    out.query = query;
+    out.measures = query_meaning(out.tree);
+    out.versions = versions_of(arena, spec, m, text, out.tree);
+    if (promql_window_ms(marked) != MEANING_INTERVAL_MS)
+        out.own_window_ms = promql_window_ms(query);
+    return out;
+}

@@ -1,0 +1,312 @@
+#include "tools/scenario/query_source.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "adapters/metrics/promql_eval.h"
+#include "engine/num.h"
+
+enum { BOUNDS_MAX = 512 };
+
+/* The buckets that a selector selects, without the last one, +Inf. */
+struct buckets {
+    double *bounds_ms;
+    const char **labels;
+    size_t count;
+    bool has_last;
+};
+
+struct query_source {
+    struct metric_source source;
+    const struct promql_tree *tree;
+    struct selections selections;
+    struct buckets *buckets; /* of each selection */
+    const struct traffic_model *traffic;
+};
+
+/* ---- buckets ---- */
+
+static bool selects_bucket(const struct selection *one, const char *label)
+{
+    for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next)
+        if (strcmp(m->label, "le") == 0 && !promql_lets_through(m, label))
+            return false;
+    return true;
+}
+
+static void add_bucket(struct buckets *b, const struct selection *one, const char *label)
+{
+    double bound;
+
+    if (!label || b->count == BOUNDS_MAX || !num_parse(label, strlen(label), &bound) ||
+        !num_is_finite(bound) || !selects_bucket(one, label))
+        return;
+    bound *= one->unit_ms;
+    for (size_t i = 0; i < b->count; i++)
+        if (b->bounds_ms[i] == bound)
+            return;
+    b->labels[b->count] = label;
+    b->bounds_ms[b->count++] = bound;
+}
+
+/* Many requests may take exactly this long, so it gets a narrow bucket of its own. */
+static void add_around(struct arena *arena, struct buckets *b, const struct selection *one,
+                       double ms)
+{
+    add_bucket(b, one, arena_printf(arena, "%.17g", ms * (1 - 1e-13) / one->unit_ms));
+    add_bucket(b, one, arena_printf(arena, "%.17g", ms * (1 + 1e-13) / one->unit_ms));
+}
+
+/* Bounds at the corners of the model's distributions make a quantile exact. */
+static void add_corners(struct arena *arena, struct buckets *b, const struct selection *one,
+                        const struct traffic_model *t)
+{
+    for (const struct version_model *v = t->versions; v < t->versions + t->version_count; v++)
+        for (uint32_t i = 1; i < v->latency.count; i++) {
+            add_around(arena, b, one, v->latency.ms[i]);
+            if (v->has_onset)
+                add_around(arena, b, one, v->latency.ms[i] * v->onset_slowdown);
+            for (int part = 1; v->warmup_ms > 0 && part <= 4; part++)
+                add_around(arena, b, one,
+                           v->latency.ms[i] * (1 + (v->warmup_slowdown - 1) * part / 4));
+        }
+}
+
+static void choose_buckets(struct arena *arena, struct buckets *b, const struct selection *one,
+                           const struct traffic_model *t)
+{
+    const char *const *known = one->family ? known_values_of(one->family, "le") : NULL;
+
+    b->has_last = selects_bucket(one, "+Inf");
+    b->bounds_ms = arena_alloc(arena, BOUNDS_MAX * sizeof *b->bounds_ms);
+    b->labels = arena_alloc(arena, BOUNDS_MAX * sizeof *b->labels);
+    if (!b->bounds_ms || !b->labels || one->unit_ms <= 0)
+        return;
+    if (known && *known) {
+        for (; *known; known++)
+            add_bucket(b, one, *known);
+        return;
+    }
+    for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next)
+        if (strcmp(m->label, "le") == 0) /* le=~"1|1.0" allows for both ways to write it */
+            add_bucket(b, one, arena_strndup(arena, m->value, strcspn(m->value, "|(")));
+    add_corners(arena, b, one, t);
+}
+
+/* ---- series ---- */
+
+struct check {
+    const struct query_source *source;
+    const struct metric_query *query;
+};
+
+/* The series of one selector and one version, while they are made. */
+struct making {
+    struct arena *arena;
+    const struct selection *one;
+    const struct buckets *buckets;
+    struct served served;
+    const double *within;
+    struct promql_vector *out;
+};
+
+static const struct promql_labels *with_all(struct arena *arena, const struct promql_labels *labels,
+                                            const struct promql_label *names, const char *value)
+{
+    for (; names; names = names->next)
+        labels = promql_labels_add(arena, labels, names->name, value);
+    return labels;
+}
+
+/* `factor` is the part of the requests that these labels have, times what the function does. */
+static void add_series(const struct making *m, const struct promql_labels *labels, double factor)
+{
+    const enum series_form form = m->one->form;
+    const char *part = form == SERIES_NATIVE ? PROMQL_NATIVE_PART : "le";
+    const double time = m->served.total_ms / m->one->unit_ms * factor;
+
+    if (form == SERIES_COUNT || form == SERIES_SUM) {
+        promql_vector_add(m->arena, m->out, labels,
+                          form == SERIES_SUM ? time : m->served.requests * factor);
+        return;
+    }
+    for (size_t i = 0; i < m->buckets->count; i++)
+        promql_vector_add(m->arena, m->out,
+                          promql_labels_add(m->arena, labels, part, m->buckets->labels[i]),
+                          m->within[i] * factor);
+    if (m->buckets->has_last)
+        promql_vector_add(m->arena, m->out, promql_labels_add(m->arena, labels, part, "+Inf"),
+                          m->served.requests * factor);
+    if (form == SERIES_NATIVE)
+        promql_vector_add(m->arena, m->out, promql_labels_add(m->arena, labels, part, "sum"), time);
+}
+
+/* A series with a status exists only once a request has ended with that status. */
+static void add_outcomes(const struct making *m, const struct promql_label *status_labels,
+                         const struct promql_labels *labels, double factor)
+{
+    const double errors = m->served.errors / m->served.requests;
+    const double good = m->one->outcomes & QUERY_SUCCEEDED ? 1 - errors : 0;
+    const double bad = m->one->outcomes & QUERY_FAILED ? errors : 0;
+
+    if (!status_labels || query_name_outcomes(m->one->selector->name) != QUERY_ALL_REQUESTS) {
+        add_series(m, labels, (good + bad) * factor);
+        return;
+    }
+    if (good > 0)
+        add_series(m, with_all(m->arena, labels, status_labels, "200"), good * factor);
+    if (bad > 0)
+        add_series(m, with_all(m->arena, labels, status_labels, "500"), bad * factor);
+}
+
+/* Returns what the function makes of one request in *ret_span. */
+static double read_call(const struct check *c, const struct promql_tree *call,
+                        struct window *ret_span)
+{
+    const struct traffic_model *t = c->source->traffic;
+    const ms_t written_ms = call->first->range_ms;
+    const ms_t range_ms = written_ms == MEANING_INTERVAL_MS ? c->query->window_ms : written_ms;
+    struct window span = traffic_scrapes(t, c->query, range_ms);
+
+    if (call->is_count && span.from_ms > 0) /* it begins at the scrape before the window */
+        span.from_ms -= t->scrape_ms;
+    if (strcmp(call->name, "irate") == 0 && span.from_ms < span.to_ms)
+        span.from_ms = span.to_ms - t->scrape_ms;
+    *ret_span = span;
+    if (call->is_count || span.from_ms >= span.to_ms)
+        return 1;
+    return (strcmp(call->name, "increase") == 0 ? (double)range_ms : 1000) /
+           (double)(span.to_ms - span.from_ms);
+}
+
+static void add_summary(const struct check *c, const struct making *m,
+                        const struct promql_labels *labels, bool primary)
+{
+    struct metric_query query = *c->query;
+    struct traffic_metric latency;
+    struct answer a = {0};
+
+    traffic_metric_init(&latency, c->source->traffic, MODEL_LATENCY);
+    latency.quantile = m->one->quantile;
+    query.primary = primary;
+    latency.source.evaluate(&latency.source, &query, &a);
+    if (a.outcome == OUTCOME_OK)
+        promql_vector_add(m->arena, m->out, labels, a.value / m->one->unit_ms);
+}
+
+static void add_version(const struct check *c, struct making *m, const struct promql_tree *call,
+                        bool primary)
+{
+    const struct selections *all = &c->source->selections;
+    const struct promql_labels *labels =
+        with_all(m->arena, NULL, all->version_labels, primary ? "primary" : "canary");
+    double *within = arena_alloc(m->arena, (m->buckets->count + 1) * sizeof *within), factor;
+    struct window span;
+
+    /* A judge asks the same query about the primary. */
+    primary = primary != c->query->primary;
+    if (!call) {
+        add_summary(c, m, labels, primary);
+        return;
+    }
+    if (!within)
+        return;
+    factor = read_call(c, call, &span);
+    m->within = within;
+    m->served = traffic_served(c->source->traffic, c->query, primary, span, m->buckets->bounds_ms,
+                               m->buckets->count, within);
+    if (m->served.requests > 0)
+        add_outcomes(m, all->status_labels, labels, factor);
+}
+
+static void select_series(const void *ctx, struct arena *arena, const struct promql_tree *call,
+                          const struct promql_tree *selector, struct promql_vector *out)
+{
+    const struct check *c = ctx;
+    struct making m = {arena, c->source->selections.first, c->source->buckets, .out = out};
+
+    for (; m.one->selector != selector; m.one = m.one->next)
+        m.buckets++;
+    if (m.one->canary)
+        add_version(c, &m, call, false);
+    if (m.one->primary)
+        add_version(c, &m, call, true);
+}
+
+/* ---- the answer ---- */
+
+static void answer_without_value(struct answer *out, enum outcome outcome, const char *text)
+{
+    out->outcome = (uint8_t)outcome;
+    out->cause = CAUSE_QUERY;
+    out->text = text;
+    out->text_len = (uint32_t)strlen(text);
+}
+
+/* A value that is exactly at its bound stays there, whatever the sums lost in their last digits. */
+static double rounded(double value)
+{
+    return value > -1e6 && value < 1e6
+               ? (double)(int64_t)(value * 1e9 + (value < 0 ? -0.5 : 0.5)) / 1e9
+               : value;
+}
+
+static void answer_with(const struct promql_vector *v, const struct spec *spec, struct answer *out)
+{
+    if (v->first != v->last && deviates(spec, WHOLE_ANSWERS)) {
+        answer_without_value(out, OUTCOME_FAILED,
+                             "the query gives several series, and no rule says which one counts");
+    } else if (!v->last || isnan(v->last->value)) {
+        answer_without_value(out, OUTCOME_NO_VALUE, "no values found");
+    } else {
+        out->outcome = OUTCOME_OK;
+        out->text = NULL;
+        out->text_len = 0;
+        out->value = rounded(v->last->value);
+    }
+}
+
+static void evaluate(const struct metric_source *self, const struct metric_query *q,
+                     struct answer *out)
+{
+    const struct check c = {(const void *)self, q};
+    const struct promql_data data = {select_series, &c};
+    struct traffic_metric counts;
+    struct promql_vector v;
+    struct arena *arena;
+    const char *error;
+
+    /* The model itself tells the counts for a judge, and whether the server is down. */
+    traffic_metric_init(&counts, c.source->traffic, MODEL_REQUEST_RATE);
+    counts.source.evaluate(&counts.source, q, out);
+    out->value = 0;
+    if (out->outcome == OUTCOME_FAILED)
+        return;
+    arena = arena_new_small(0);
+    error = arena ? promql_evaluate(arena, c.source->tree, &data, &v) : "out of memory";
+    if (error)
+        answer_without_value(out, OUTCOME_FAILED, error);
+    else
+        answer_with(&v, q->spec, out);
+    arena_free(arena);
+}
+
+const struct metric_source *query_source_new(struct arena *arena, const struct promql_tree *tree,
+                                             const struct selections *selections,
+                                             const struct traffic_model *traffic)
+{
+    struct query_source *s = arena_alloc(arena, sizeof *s);
+    struct buckets *b;
+    size_t count = 1;
+
+    for (const struct selection *one = selections->first; one; one = one->next)
+        count++;
+    b = arena_alloc(arena, count * sizeof *b);
+    if (!s || !b)
+        return NULL;
+    *s = (struct query_source){{evaluate, true, true}, tree, *selections, b, traffic};
+    for (const struct selection *one = selections->first; one; one = one->next, b++)
+        if (one->form == SERIES_BUCKETS || one->form == SERIES_NATIVE)
+            choose_buckets(arena, b, one, traffic);
+    return arena_failed(arena) ? NULL : &s->source;
+}

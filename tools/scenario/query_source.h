@@ -1,0 +1,15 @@
+/*
+ * tools/scenario/query_source.h — a source of values that evaluates a metric's own query. It makes
+ * the series of both versions out of the traffic model.
+ */
+#ifndef COALMINE_SCENARIO_QUERY_SOURCE_H
+#define COALMINE_SCENARIO_QUERY_SOURCE_H
+
+#include "tools/scenario/selection.h"
+
+/* Borrows the tree, the selections' parts and the model. NULL when memory is out. */
+const struct metric_source *query_source_new(struct arena *arena, const struct promql_tree *tree,
+                                             const struct selections *selections,
+                                             const struct traffic_model *traffic);
+
+#endif

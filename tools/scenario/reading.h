@@ -1,0 +1,29 @@
+/* tools/scenario/reading.h — where each metric of a scenario's Canary gets its values. */
+#ifndef COALMINE_SCENARIO_READING_H
+#define COALMINE_SCENARIO_READING_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct metric_reading {
+    const char *name;
+    enum {
+        READ_BUILTIN,      /* from the model; healthy if there is none */
+        READ_EVALUATED,    /* its query is evaluated on the model's series */
+        READ_NAMED_SOURCE, /* from the source that the scenario names */
+        READ_ASSUMED,      /* it cannot be judged, and passes */
+    } how;
+    const char *why; /* READ_ASSUMED: the reason */
+    bool has_query;  /* of the user's own */
+    /* What it is meant to see, whether its query does or not. False unless the model feeds it. */
+    bool sees_errors, sees_latency;
+};
+
+struct metric_readings {
+    struct metric_reading *items; /* in the order of the Canary's metrics */
+    size_t count;
+    const char *assumption; /* what the evaluated queries took for granted, in one line; or NULL */
+    bool knows_latency;     /* a MetricSeries tells the usual latency */
+};
+
+#endif
