@@ -101,6 +101,7 @@ struct ask {
     uint16_t index;          /* ASK_HOOK, ASK_METRIC */
     int16_t primary, canary; /* ASK_ROUTES_SET */
     int32_t wait_ms;         /* perform it this much later (finalizer retries); 0 = at once */
+    ms_t since_ms;           /* ASK_METRIC: the window begins then; 0 = the metric's own window */
     struct save save;        /* ASK_SAVE */
 };
 
@@ -184,6 +185,7 @@ struct answer {
      * it, the engine does not.
      */
     int64_t measured_from_ms, measured_to_ms;
+    ms_t asked_ms; /* ASK_METRIC with ask.since_ms: when that window ended; 0 = with the tick */
     revision_t target, configs;
     const char *text; /* error text, or NULL; the notes of this step point to it */
     uint32_t text_len;

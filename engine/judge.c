@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "engine/pod_split.h"
+
 #define ERRORS_PER_LOOK_MAX 1000000u
 #define SCALE 1.157920892373162e77 /* 2^256 */
 #define LOG_SCALE 177.445678223346
@@ -336,6 +338,56 @@ static enum verdict look_mann_whitney(const struct judge_state *state, const str
     return outside && breaks_bound_alone(j, a, n) ? VERDICT_WAIT : VERDICT_PASS;
 }
 
+/* ---- few requests ---- */
+
+/* Windows that are longer than the interval overlap, and no request may count twice. */
+static double new_part(const struct spec *spec, const struct metric_spec *m, double requests)
+{
+    const ms_t window_ms = metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
+
+    if (window_ms <= spec->analysis.interval_ms)
+        return requests;
+    return requests * (double)spec->analysis.interval_ms / (double)window_ms;
+}
+
+void judge_add_window(struct judge_state *sums, const struct spec *spec,
+                      const struct metric_spec *metric, struct answer *answer)
+{
+    uint64_t requests = answer->canary_requests;
+
+    if (requests >= metric->judge.min_samples)
+        return;
+    if (sums->canary_requests > 0)
+        requests = (uint64_t)new_part(spec, metric, (double)requests);
+    if (requests == 0)
+        return;
+    sums->value_sum += answer->value * (double)requests;
+    sums->canary_requests += requests;
+    answer->canary_requests = sums->canary_requests;
+    answer->value = sums->value_sum / (double)sums->canary_requests;
+}
+
+void judge_forget_windows(struct judge_state *sums)
+{
+    sums->canary_requests = 0;
+    sums->value_sum = 0;
+}
+
+bool judge_excuses_empty(double *due, const struct spec *spec, const struct metric_spec *metric,
+                         int32_t weight, double primary_requests)
+{
+    const int32_t share = weight > 0 && weight < WEIGHT_TOTAL ? spec_share(spec, weight) : 0;
+    double requests;
+
+    if (!deviates(spec, UNKNOWN_CHECKS) || share <= 0 || share >= WEIGHT_TOTAL ||
+        primary_requests <= 0 || !metric_counts_primary(spec, metric))
+        return false;
+    requests = primary_requests * share / (WEIGHT_TOTAL - share);
+    /* A window that gathers holds the earlier ones. */
+    *due = judge_gathers(&metric->judge) ? requests : *due + new_part(spec, metric, requests);
+    return *due < JUDGE_DUE_REQUESTS - 1e-9;
+}
+
 /* ---- one look ---- */
 
 uint64_t judge_errors_certain(const struct judge_spec *judge)
@@ -346,7 +398,7 @@ uint64_t judge_errors_certain(const struct judge_spec *judge)
     return (uint64_t)((double)judge->min_samples * (100 - judge->bound) / 100 + 1e-6) + 1;
 }
 
-static bool is_certain(const struct judge_spec *judge, const struct answer *a)
+bool judge_is_certain(const struct judge_spec *judge, const struct answer *a)
 {
     uint64_t certain = judge_errors_certain(judge);
     double errors = (double)a->canary_requests * (100 - a->value) / 100;
@@ -387,7 +439,7 @@ enum verdict judge_look(struct judge_state *state, const struct judge_spec *judg
     struct judge_state first = {0};
     bool enough = answer->canary_requests >= judge->min_samples;
     /* Too few requests never pass, but they may be enough to fail. */
-    bool breaks_bounds = outside && (enough || is_certain(judge, answer));
+    bool breaks_bounds = outside && (enough || judge_is_certain(judge, answer));
     bool may_fail = judge_compares(judge) ? is_strict(judge) : breaks_bounds;
     enum verdict verdict = VERDICT_WAIT;
 

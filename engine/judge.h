@@ -21,6 +21,33 @@ enum verdict judge_look(struct judge_state *state, const struct judge_spec *judg
  * number.
  */
 uint64_t judge_errors_certain(const struct judge_spec *judge);
+/* Does this answer hold so many errors? */
+bool judge_is_certain(const struct judge_spec *judge, const struct answer *a);
+/* Does a check gather requests for this judge, in a window that grows? */
+static inline bool judge_gathers(const struct judge_spec *judge)
+{
+    return judge->max_wait_ms > 0;
+}
+/* Would these requests be enough for two verdicts? */
+static inline bool judge_has_plenty(const struct judge_spec *judge, uint64_t requests)
+{
+    return requests / 2 >= judge->min_samples;
+}
+/*
+ * With min-samples in a long step, windows with too few requests add up. Add this one to `sums`, and
+ * make `answer` the mean of all of them. After a verdict, call judge_forget_windows().
+ */
+void judge_add_window(struct judge_state *sums, const struct spec *spec,
+                      const struct metric_spec *metric, struct answer *answer);
+void judge_forget_windows(struct judge_state *sums);
+/*
+ * An answer is empty, while the canary has this weight and the primary has had so many requests. Is
+ * that still chance? It is until the canary was due JUDGE_DUE_REQUESTS. `due` keeps the sum between
+ * checks; the caller sets it to 0 at a value.
+ */
+#define JUDGE_DUE_REQUESTS 5
+bool judge_excuses_empty(double *due, const struct spec *spec, const struct metric_spec *metric,
+                         int32_t weight, double primary_requests);
 /* Does the judge compare the canary with the primary? Those that do share alpha. */
 static inline bool judge_compares(const struct judge_spec *judge)
 {

@@ -2,6 +2,7 @@
 
 #include "engine/enough_pods.h"
 #include "engine/judge.h"
+#include "engine/pod_split.h"
 
 /* Provider kubernetes makes this many iterations where the Canary names none. */
 #define FALLBACK_ITERATIONS 10
@@ -114,14 +115,37 @@ ms_t pace_release_ms(const struct spec *s)
     return s->analysis.interval_ms < MS_NEVER / ticks ? ticks * s->analysis.interval_ms : MS_NEVER;
 }
 
+bool pace_adds_windows_up(const struct spec *s, const struct judge_spec *judge, int32_t weight,
+                          bool watching)
+{
+    return judge->min_samples > 0 && deviates(s, UNKNOWN_CHECKS) && !judge_compares(judge) &&
+           !judge_gathers(judge) && (watching || pace_step_checks(s, weight) > 1);
+}
+
+ms_t pace_gather_ms(const struct spec *s)
+{
+    const int64_t waits = spec_gather_checks(s) - 1;
+    int32_t weight;
+
+    if (waits <= 0 || s->skip_analysis)
+        return 0;
+    return (analysis_ticks(s, &weight) + s->analysis.threshold - 1) * waits *
+           s->analysis.interval_ms;
+}
+
 bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_t primary_requests)
 {
     int32_t weight = pace_has_weights(s) ? pace_next_weight(s, 0) : WEIGHT_TOTAL;
     bool adds_up = pace_step_checks(s, weight) > 1 && !judge_compares(&m->judge);
     double windows = adds_up ? spec_unjudged_checks(s) : 1;
+    double wanted = (double)m->judge.min_samples;
+    ms_t window_ms = metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
 
-    return (double)primary_requests * weight / WEIGHT_TOTAL * windows >=
-           (double)m->judge.min_samples;
+    if (judge_gathers(&m->judge)) {
+        windows = (double)m->judge.max_wait_ms / (double)window_ms;
+        weight = spec_share(s, weight);
+    }
+    return (double)primary_requests * weight / WEIGHT_TOTAL * windows >= wanted;
 }
 
 bool pace_sees_old_errors(const struct spec *s, const struct status *status, ms_t ago_ms)

@@ -52,9 +52,14 @@ int32_t pace_watch_start(const struct spec *s);
 bool pace_is_watching(const struct spec *s, const struct status *status);
 /* Is an analysis with this status at a manual step, approved or not? */
 bool pace_is_at_manual_step(const struct spec *s, const struct status *status);
+/* Do windows with fewer requests than min-samples add up? They do in a long step and the watch. */
+bool pace_adds_windows_up(const struct spec *s, const struct judge_spec *judge, int32_t weight,
+                          bool watching);
+/* The longest time that a release with a verdict at each check can spend gathering requests. */
+ms_t pace_gather_ms(const struct spec *s);
 /*
- * Would the first step of a new release get min-samples, if the primary has this many requests in
- * the metric's window?
+ * Would the first step of a new release get enough requests for a verdict, if the primary has this
+ * many in the metric's window?
  */
 bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_t primary_requests);
 /*

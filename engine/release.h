@@ -86,6 +86,17 @@ struct judge_state {
         double log_e;     /* ANYTIME: log of the e-value so far */
         double value_sum; /* other judges: the values of canary_requests, if those were too few */
     };
+    double due; /* the requests that the canary should have got since its last value */
+};
+
+/* The requests that checks have gathered since the last verdict (engine/tick/gather.c). */
+struct gathering {
+    ms_t since_ms;  /* 0 = nobody knows */
+    int32_t weight; /* of the canary since then */
+    /* What the last check found. This is not stored. */
+    uint32_t scarce; /* metrics that had too few requests for two verdicts */
+    ms_t asked_ms;
+    uint64_t requests, wanted; /* of the first metric that had too few; else 0 */
 };
 
 /* A version that the primary runs, or ran (engine/tick/revert.c). */
@@ -153,7 +164,9 @@ enum release_steps {
     /* The canary has once had no values while it had all users. */ \
     X(bool, fell_silent,           "fellSilent", 0) \
     /* A Canary in place is being deleted: enum kept_off (engine/in_place.h). */ \
-    X(uint8_t, kept_off,           "keptOff", 0)
+    X(uint8_t, kept_off,           "keptOff", 0) \
+    /* Checks in a row that have waited while they gathered requests. */ \
+    X(uint16_t, gather_checks,     "gatherChecks", 0)
 /* clang-format on */
 #define UNREAD_CHECKS_MAX UINT16_MAX
 
@@ -181,6 +194,7 @@ struct release_state {
     struct release_memory memory;
     uint16_t unjudged;      /* ticks in a row that ended an analysis without a complete check */
     struct waiting waiting; /* stored after the tick, if no save has stored it */
+    struct gathering gathering;
     struct promoted_version versions[VERSIONS_MAX]; /* newest first */
     struct judge_state judges[JUDGED_METRICS_MAX];
 };

@@ -126,7 +126,12 @@ enum pending_work {
 };
 
 /* Why this tick's check is incomplete although no metric has failed. Each is a bit. */
-enum check_gap { GAP_UNREAD = 1 << 0, GAP_FEW_REQUESTS = 1 << 1, GAP_SILENT = 1 << 2 };
+enum check_gap {
+    GAP_UNREAD = 1 << 0,
+    GAP_FEW_REQUESTS = 1 << 1,
+    GAP_SILENT = 1 << 2,
+    GAP_GATHERING = 1 << 3
+};
 
 /* Why routes are written. rollout_yields() and rollout_is_urgent() tell the driver what follows. */
 enum user_move {

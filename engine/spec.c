@@ -36,6 +36,20 @@ int32_t spec_unjudged_checks(const struct spec *s)
     return checks < 1 ? 1 : checks < UNREAD_CHECKS_MAX ? (int32_t)checks : UNREAD_CHECKS_MAX;
 }
 
+int32_t spec_gather_checks(const struct spec *s)
+{
+    const struct analysis_spec *a = &s->analysis;
+    ms_t wait_ms = 0, checks;
+
+    for (uint32_t i = 0; i < a->metric_count; i++)
+        if (!a->metrics[i].observe_only && a->metrics[i].judge.max_wait_ms > wait_ms)
+            wait_ms = a->metrics[i].judge.max_wait_ms;
+    if (wait_ms == 0 || a->interval_ms <= 0)
+        return 0;
+    checks = (wait_ms + a->interval_ms - 1) / a->interval_ms;
+    return checks < UNREAD_CHECKS_MAX ? (int32_t)checks : UNREAD_CHECKS_MAX;
+}
+
 /* The least element of stepWeights above `weight`, at most 100; 0 when there is none. */
 static int32_t next_greater(const struct analysis_spec *a, int32_t weight)
 {
@@ -181,6 +195,17 @@ ms_t metric_window_ms(const struct metric_spec *m)
         duration_parse(m->interval, strlen(m->interval), &ns, &unit, &unit_len) != DURATION_OK)
         return 0;
     return ns / NS_PER_MS;
+}
+
+/* The built-in series of Knative and APISIX mix both versions. */
+bool metric_counts_primary(const struct spec *s, const struct metric_spec *m)
+{
+    if (s->provider_is_knative)
+        return false;
+    if (m->judge_requests)
+        return true;
+    return (metric_is_success_rate(m) || metric_is_duration(m)) &&
+           !(s->provider && strcmp(s->provider, "apisix") == 0);
 }
 
 unsigned judge_inputs(const struct judge_spec *j)

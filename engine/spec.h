@@ -61,11 +61,13 @@ struct judge_spec {
     enum judge_kind kind;
     uint32_t k, n;        /* CONSECUTIVE: k in a row fail; K_OF_N: k of the last n (n <= 64) */
     uint64_t min_samples; /* the judge waits until the canary has had this many requests; 0 = any */
+    ms_t max_wait_ms;     /* not 0: a check gathers those requests for up to this long */
     double alpha;         /* ANYTIME, MANN_WHITNEY: false alarm probability */
     double kappa;         /* ANYTIME: prior weight, 10 */
     double tolerance;     /* MANN_WHITNEY: allowed relative shift */
     double critical;      /* MANN_WHITNEY: the normal quantile of 1 - alpha */
     bool low_is_bad;      /* MANN_WHITNEY: the metric falls when things get worse */
+    bool says_success_rate; /* the annotation says kind=success-rate */
     bool ignores_bounds;  /* ANYTIME, MANN_WHITNEY: the annotation says bounds=ignore */
     /* The rest is 0 without strict-judges. */
     bool keeps_bounds; /* ANYTIME, MANN_WHITNEY: a value out of bounds fails, too */
@@ -245,6 +247,8 @@ int32_t spec_unread_checks(const struct spec *s);
  * is as many as fit into progressDeadlineSeconds, but at least enough to reach the threshold.
  */
 int32_t spec_unjudged_checks(const struct spec *s);
+/* How many checks in a row may wait while they gather requests; 0 = no deciding metric gathers. */
+int32_t spec_gather_checks(const struct spec *s);
 int32_t spec_last_listed_weight(const struct spec *s); /* of stepWeights */
 /* The weight at which promotion starts. */
 static inline int32_t spec_max_weight(const struct spec *s)
@@ -288,6 +292,8 @@ static inline unsigned metric_checks(const struct metric_spec *m)
 /* The metric's window. 0 means that it has no valid one, and callers then assume the default. */
 #define METRIC_WINDOW_DEFAULT_MS 60000
 ms_t metric_window_ms(const struct metric_spec *m);
+/* Is there a query for the number of the primary's requests? */
+bool metric_counts_primary(const struct spec *s, const struct metric_spec *m);
 /* A metric named like a built-in check. */
 bool metric_is_success_rate(const struct metric_spec *m);
 bool metric_is_duration(const struct metric_spec *m);

@@ -195,6 +195,10 @@ void world_answer_metric(struct world *w, const struct ask *ask, struct answer *
                                   .rng = &rng};
     rng.next = (uint64_t)query.call << 20;
     window = metric_window_ms(metric);
+    if (ask->since_ms > 0) {
+        window = w->now_ms - ask->since_ms;
+        out->asked_ms = w->now_ms;
+    }
     if (window > 0)
         query.window_ms = window;
     source = source_of(w, metric->name);
@@ -202,6 +206,8 @@ void world_answer_metric(struct world *w, const struct ask *ask, struct answer *
         source->evaluate(source, &query, out);
     else
         out->value = healthy_value(metric, ask);
+    if (!source) /* a healthy version has the requests that its judge wants */
+        out->canary_requests = metric->judge.min_samples;
     if (source && out->outcome == OUTCOME_OK && (judge_inputs(&metric->judge) & INPUT_SAMPLES) != 0)
         add_samples(w, source, &query, out);
     if (source && (ask->flag || out->outcome == OUTCOME_NO_VALUE))

@@ -217,6 +217,8 @@ cJSON *release_state_json(const struct release_state *r, const struct analysis_s
     release_memory_put(state, &r->memory);
     build_set(state, "judges", judges_json(r, analysis));
     put_number(state, "unjudged", r->unjudged);
+    put_number(state, "gatherSince", r->gathering.since_ms);
+    put_number(state, "gatherWeight", r->gathering.weight);
     build_set(state, "versions", versions_json(r->versions));
     return state;
 }
@@ -225,11 +227,15 @@ void release_state_read(const cJSON *state, const cJSON *record, enum phase phas
                         const struct analysis_spec *analysis, struct release_state *ret)
 {
     int64_t unjudged = json_int(state, "unjudged", 0);
+    int64_t since_ms = json_int(state, "gatherSince", 0);
+    int64_t weight = json_int(state, "gatherWeight", 0);
 
     memset(ret, 0, sizeof *ret);
     ret->memory = release_memory_get(json_int(state, "v", 0) == 1 ? state : NULL, phase);
     ret->unjudged = unjudged > 0 && unjudged <= UINT16_MAX ? (uint16_t)unjudged : 0;
     ret->waiting = release_record_waiting(record);
+    if (since_ms > 0 && weight >= 0 && weight <= WEIGHT_TOTAL)
+        ret->gathering = (struct gathering){.since_ms = since_ms, .weight = (int32_t)weight};
     versions_read(state, ret->versions);
     if (ret->versions[0].target == 0) /* 0.5 had only this copy after a replaced manifest */
         versions_read(record, ret->versions);

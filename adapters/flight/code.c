@@ -138,6 +138,7 @@ static const struct field judge_fields[] = {
     FIELD(struct judge_state, primary_errors),
     FIELD(struct judge_state, primary_requests),
     FIELD(struct judge_state, log_e),
+    FIELD(struct judge_state, due),
 };
 static const struct field version_fields[] = {
     FIELD(struct promoted_version, target),
@@ -165,6 +166,12 @@ static const struct field rollout_fields[] = {
     NAMED(struct rollout, command, command_text),
     KEPT(unjudged),
     FIELD(struct rollout, unjudged_kept),
+    STORED_AS("gathers_since_ms", struct rollout, release.gathering.since_ms),
+    STORED_AS("gathers_weight", struct rollout, release.gathering.weight),
+    STORED_AS("gathers_scarce", struct rollout, release.gathering.scarce),
+    STORED_AS("gathers_asked_ms", struct rollout, release.gathering.asked_ms),
+    STORED_AS("gathers_requests", struct rollout, release.gathering.requests),
+    STORED_AS("gathers_wanted", struct rollout, release.gathering.wanted),
     STORED_AS("obstacle", struct rollout, blocker),
     NAMED(struct rollout, ask_kind, kind_text),
     FIELD(struct rollout, ask_id),
@@ -219,6 +226,7 @@ static const struct field ask_fields[] = {
     FIELD(struct ask, primary),
     FIELD(struct ask, canary),
     FIELD(struct ask, wait_ms),
+    FIELD(struct ask, since_ms),
 };
 static const struct field answer_fields[] = {
     NAMED(struct answer, outcome, outcome_text),
@@ -245,6 +253,7 @@ static const struct field answer_fields[] = {
     FIELD(struct answer, value),
     FIELD(struct answer, measured_from_ms),
     FIELD(struct answer, measured_to_ms),
+    FIELD(struct answer, asked_ms),
     FIELD(struct answer, target),
     FIELD(struct answer, configs),
     FIELD(struct answer, canary_errors),

@@ -10,12 +10,17 @@
 #include "engine/rollout.h"
 #include "engine/text.h"
 
+#define MAX_WAIT_DEFAULT_MS 3600000
+#define MAX_WAIT_MAX_MS (24 * MAX_WAIT_DEFAULT_MS)
+
 /* One annotation being read. */
 struct judging {
     struct reader *r;
     const struct node *node;
     const struct place *at;
     bool failed;
+    int64_t gather; /* the words gather= and max-wait=, until the whole judge is read */
+    ms_t max_wait_ms;
 };
 
 static void wrong(struct judging *j, const char *what, const char *hint)
@@ -88,10 +93,22 @@ static void read_number(struct judging *j, const char *s, size_t len, double min
         *ret_value = v;
 }
 
+static void read_max_wait(struct judging *j, const char *s, size_t len)
+{
+    int64_t ns;
+
+    if (duration_parse(s, len, &ns, NULL, NULL) == DURATION_OK && ns / NS_PER_MS >= 1000 &&
+        ns / NS_PER_MS <= (ms_t)MAX_WAIT_MAX_MS)
+        j->max_wait_ms = ns / NS_PER_MS;
+    else
+        wrong(j, arena_printf(j->r->arena, "'%.*s' is not a time from 1s to 24h", (int)len, s),
+              "for example max-wait=30m");
+}
+
 static void read_option(struct judging *j, const char *word, size_t len, struct judge_spec *spec)
 {
-    static const char *const names[] = {"k",         "n",           "alpha",  "kappa",
-                                        "tolerance", "min-samples", "bounds", NULL};
+    static const char *const names[] = {"k",      "n",      "alpha",    "kappa", "tolerance", "min-samples",
+                                        "bounds", "gather", "max-wait", "kind",  NULL};
     const char *equals = memchr(word, '=', len), *value = equals ? equals + 1 : word + len;
     size_t name = equals ? (size_t)(equals - word) : len, rest = len - (size_t)(value - word);
     int64_t count = 0;
@@ -105,6 +122,15 @@ static void read_option(struct judging *j, const char *word, size_t len, struct 
     } else if (has(word, name, "min-samples") && equals) {
         read_count(j, value, rest, INT64_MAX, &count);
         spec->min_samples = (uint64_t)count;
+    } else if (has(word, name, "gather") && equals) {
+        read_count(j, value, rest, INT32_MAX, &j->gather);
+    } else if (has(word, name, "max-wait") && equals) {
+        read_max_wait(j, value, rest);
+    } else if (has(word, name, "kind") && equals) {
+        spec->says_success_rate = has(value, rest, "success-rate");
+        if (!spec->says_success_rate)
+            wrong(j, arena_printf(j->r->arena, "'%.*s' is not a kind of metric", (int)rest, value),
+                  "kind=success-rate says that the value is the percentage of good requests");
     } else if (has(word, name, "alpha") && equals) {
         read_number(j, value, rest, 1e-9, 0.5, &spec->alpha);
     } else if (has(word, name, "kappa") && equals) {
@@ -121,8 +147,26 @@ static void read_option(struct judging *j, const char *word, size_t len, struct 
         const char *near = nearest_name(word, name, names);
         wrong(j, arena_printf(j->r->arena, "'%.*s' is not an option of a judge", (int)len, word),
               near ? arena_printf(j->r->arena, "did you mean %s=?", near)
-                   : "k, n, alpha, kappa, tolerance, min-samples and bounds, each as NAME=VALUE");
+                   : "k, n, alpha, kappa, tolerance, min-samples, gather, max-wait, kind and "
+                     "bounds, each as NAME=VALUE");
     }
+}
+
+static void read_gathering(struct judging *j, struct judge_spec *spec)
+{
+    if (j->gather == 0 && j->max_wait_ms > 0)
+        wrong(j, "max-wait is the limit of gather, which is missing",
+              "for example \"threshold gather=100 max-wait=30m\"");
+    if (j->gather == 0)
+        return;
+    if (spec->min_samples > 0)
+        wrong(j, "gather and min-samples exclude each other",
+              "gather adds requests up until it has enough; min-samples wants them in one window");
+    else if (spec->kind != JUDGE_THRESHOLD)
+        wrong(j, "only the judge threshold can gather requests",
+              "write \"threshold gather=100\", or use min-samples");
+    spec->min_samples = (uint64_t)j->gather;
+    spec->max_wait_ms = j->max_wait_ms > 0 ? j->max_wait_ms : MAX_WAIT_DEFAULT_MS;
 }
 
 /* KIND [NAME=VALUE]..., for example "k-of-n k=3 n=5" or "anytime alpha=0.01". */
@@ -146,6 +190,8 @@ static void read_judge(struct judging *j, const char *text, struct judge_spec *r
     if (spec.ignores_bounds && !judge_compares(&spec) && !j->failed)
         wrong(j, "this judge has nothing but the bounds to judge by",
               "bounds=ignore is for anytime and mann-whitney");
+    if (!j->failed)
+        read_gathering(j, &spec);
     spec.critical = real_normal_quantile(1 - spec.alpha);
     if (!j->failed)
         *ret_spec = spec;
@@ -194,6 +240,18 @@ static void missing_query(struct judging *j, const struct metric_spec *m, const 
                        what, m->name, what));
 }
 
+/* A query with a fixed window would judge the last minute, and count it as the whole wait. */
+static void check_gathering(struct judging *j, const struct metric_spec *m)
+{
+    const bool value_is_fixed = m->query && *m->query && !strstr(m->query, "interval");
+
+    if (value_is_fixed || (m->judge_requests && !strstr(m->judge_requests, "interval")))
+        wrong(j,
+              arena_printf(j->r->arena, "gather lets the window grow, but %s has a fixed one",
+                           value_is_fixed ? "the metric's query" : "the query of judge-requests"),
+              "write [{{ interval }}] in that query");
+}
+
 /* Said here, not in production: a judge without counts or samples would never speak up. */
 static void check_food(struct judging *j, const struct spec *spec, const struct metric_spec *m)
 {
@@ -224,6 +282,8 @@ static void check_food(struct judging *j, const struct spec *spec, const struct 
                            "add the annotation " JUDGE_ANNOTATIONS
                            "-primary.%s: the query for the primary's value",
                            m->name));
+    if (!j->failed && judge_gathers(&m->judge))
+        check_gathering(j, m);
     if (!j->failed && m->judge.kind == JUDGE_ANYTIME)
         check_window(j, &spec->analysis, m);
 }
@@ -245,7 +305,7 @@ static void set_bound(const struct spec *spec, struct metric_spec *m)
     metric_bounds(m, &bounds);
     j->has_bound = j->low_is_bad ? bounds.has_min : bounds.has_max;
     j->bound = !j->has_bound ? 0 : j->low_is_bad ? bounds.min : bounds.max;
-    j->is_success_rate = metric_is_success_rate(m);
+    j->is_success_rate = metric_is_success_rate(m) || (j->says_success_rate && j->low_is_bad);
     j->keeps_bounds = judge_compares(j) && !j->ignores_bounds && deviates(spec, BOUNDS_ALWAYS);
 }
 
@@ -345,7 +405,7 @@ void judges_read(struct reader *r, const struct node *map, const struct place *a
         for (size_t i = 0; i < map->u.map.count; i++) {
             const struct member *m = &map->u.map.members[i];
             struct place at = {annotations_at, m->key, 0};
-            struct judging j = {r, m->value, &at, false};
+            struct judging j = {.r = r, .node = m->value, .at = &at};
             const struct metric_spec *metric;
 
             if (strncmp(m->key, JUDGE_ANNOTATIONS, strlen(JUDGE_ANNOTATIONS)) != 0)

@@ -5,7 +5,8 @@
  *     coalmine.dev/judge.request-success-rate: "anytime alpha=0.01 kappa=10 min-samples=100"
  *
  * threshold; consecutive k=3; k-of-n k=3 n=5; anytime alpha kappa; mann-whitney alpha tolerance;
- * each with min-samples, the last two with bounds=ignore. Queries that feed a judge stand in
+ * each with min-samples, the last two with bounds=ignore; threshold with gather and max-wait.
+ * Queries that feed a judge stand in
  * coalmine.dev/judge-requests.NAME, -errors.NAME and -primary.NAME. A judge that could not be fed
  * is an error, never silence. Profile flagger-1.44 knows no judges.
  * Source: docs/reference/judges.md.

@@ -40,6 +40,7 @@ flow_t fail_check(struct tick *t)
             RETURN(advance(t));
         note_wait(t, FOR_NOTHING);
         reset_unjudged(t);
+        gathering_has_failed(t);
         if (deviates(t->s, JUDGED_OR_ENDED))
             memory(t)->unread_checks = 0;
         CALL(count_failed_check(t));

@@ -158,8 +158,7 @@ static bool adds_windows_up(const struct tick *t)
 {
     const struct judge_spec *judge = &metric_at_cursor(t)->judge;
 
-    return judge->min_samples > 0 && deviates(t->s, UNKNOWN_CHECKS) && !judge_compares(judge) &&
-           judge_at_cursor(t) && (pace_step_checks(t->s, t->r->canary) > 1 || is_watching(t));
+    return judge_at_cursor(t) && pace_adds_windows_up(t->s, judge, t->r->canary, is_watching(t));
 }
 
 static enum verdict judge_value(struct tick *t, const struct answer *a, double value)
@@ -188,33 +187,30 @@ static enum verdict judge_value(struct tick *t, const struct answer *a, double v
 /* Judge the mean of this window and of those before it that had no verdict, by their requests. */
 static enum verdict judge_windows_together(struct tick *t, double value)
 {
-    const struct metric_spec *m = metric_at_cursor(t);
     struct judge_state *sums = judge_at_cursor(t);
-    ms_t window_ms = metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
     struct answer all = *t->a;
     enum verdict verdict;
 
-    /* Windows that are longer than the interval overlap, and no request may count twice. */
-    if (sums->canary_requests > 0 && window_ms > t->s->analysis.interval_ms)
-        all.canary_requests = (uint64_t)((double)all.canary_requests *
-                                         (double)t->s->analysis.interval_ms / (double)window_ms);
-    if (t->a->canary_requests < m->judge.min_samples && all.canary_requests > 0) {
-        sums->value_sum += value * (double)all.canary_requests;
-        sums->canary_requests += all.canary_requests;
-        all.canary_requests = sums->canary_requests;
-        all.value = sums->value_sum / (double)sums->canary_requests;
-        verdict = judge_value(t, &all, all.value);
-    } else {
-        verdict = judge_value(t, t->a, value);
-    }
-    if (verdict != VERDICT_WAIT) {
-        sums->canary_requests = 0;
-        sums->value_sum = 0;
-    }
+    all.value = value;
+    judge_add_window(sums, t->s, metric_at_cursor(t), &all);
+    verdict = judge_value(t, &all, all.value);
+    if (verdict != VERDICT_WAIT)
+        judge_forget_windows(sums);
     return verdict;
 }
 
-/* An empty answer is unknown while the primary has no values either. Otherwise it is a bad value.
+static bool is_empty_by_chance(struct tick *t)
+{
+    struct judge_state *state = judge_at_cursor(t);
+    double due = 0; /* a metric without a state has only this window */
+
+    return judge_excuses_empty(state ? &state->due : &due, t->s, metric_at_cursor(t), t->r->canary,
+                               (double)t->a->primary_requests);
+}
+
+/*
+ * An empty answer is unknown while the primary has no values either, or while few requests were due.
+ * Otherwise it is a bad value.
  */
 static enum verdict judge_empty_answer(struct tick *t)
 {
@@ -226,6 +222,10 @@ static enum verdict judge_empty_answer(struct tick *t)
         metric_event(t, EVENT_M_QUIET);
         if (t->a->primary_is_idle && !metric_at_cursor(t)->observe_only)
             t->r->gaps |= GAP_SILENT;
+        return VERDICT_WAIT;
+    }
+    if (is_empty_by_chance(t)) {
+        metric_event(t, EVENT_M_WAIT);
         return VERDICT_WAIT;
     }
     if (deviates(t->s, UNKNOWN_CHECKS) && forgives &&
@@ -253,6 +253,8 @@ static enum verdict judge_answer(struct tick *t)
         metric_event(t, EVENT_M_NOT_FINITE)->x = value;
         return VERDICT_FAIL;
     }
+    if (judge_at_cursor(t))
+        judge_at_cursor(t)->due = 0;
     if (duration)
         value = whole_ms(value);
     n = add_note(t, NOTE_GAUGE, GAUGE_ANALYSIS);
@@ -284,12 +286,18 @@ static void observe_answer(struct tick *t)
 /* The query is prepared. */
 static flow_t check_metric(struct tick *t)
 {
+    const struct judge_spec *judge = &metric_at_cursor(t)->judge;
+
     RESUMABLE(t) {
+        if (judge_gathers(judge) && spec_gather_checks(t->s) > 0)
+            prepare(t, ASK_METRIC)->since_ms = gathered_since_ms(t, judge);
         ASK(ASK_METRIC);
         if (metric_at_cursor(t)->observe_only) {
             observe_answer(t);
             return NEXT;
         }
+        if (judge_gathers(judge))
+            note_gathered(t, judge);
         if (failed(t) && t->a->outcome != OUTCOME_NO_VALUE) {
             metric_event(t, error_event(query_at_cursor(t), t->a->cause));
             CALL(source_is_unread(t));
@@ -300,7 +308,7 @@ static flow_t check_metric(struct tick *t)
                 return NEXT;
             if (verdict == VERDICT_FAIL)
                 RETURN(fail_check(t));
-            t->r->gaps |= GAP_FEW_REQUESTS;
+            t->r->gaps |= judge_gathers(judge) ? GAP_GATHERING : GAP_FEW_REQUESTS;
         }
         /* This metric has no verdict. With judged-or-ended, another one may still fail. */
         if (!deviates(t->s, JUDGED_OR_ENDED))
@@ -319,6 +327,7 @@ flow_t check_metrics(struct tick *t)
     struct rollout *r = t->r;
 
     RESUMABLE(t) {
+        prepare_gathering(t);
         if (spec_has_own_metrics_server(t->s)) {
             note_blocker(t, FOR_NOTHING);
             ASK(ASK_METRICS_OPEN);

@@ -24,6 +24,7 @@ void forget_release(struct tick *t)
     r->forgave = false;
     enter_stage(t, RELEASE_STARTING);
     reset_unjudged(t);
+    r->release.gathering = (struct gathering){0};
     memset(r->release.judges, 0, sizeof r->release.judges);
 }
 

@@ -160,6 +160,7 @@ static flow_t raise_weight(struct tick *t)
             memory(t)->mirror_tried = true;
         if (tells_first(t))
             event(t, EVENT_ADV_W)->a = r->next_canary;
+        begin_gathering(t, r->next_canary);
         prepare_weight(t, r->next_canary);
         MUST(ASK_SAVE);
         gauge_weights(t, r->next_primary, r->next_canary);
@@ -214,6 +215,8 @@ static flow_t advance_by_iteration(struct tick *t)
         }
         if (tells_first(t))
             tell_iteration(t);
+        if (r->status.phase != PHASE_WAITING_PROMOTION)
+            begin_gathering(t, r->match ? WEIGHT_TOTAL : r->canary);
         prepare_iterations(t, r->status.iterations + 1);
         MUST(ASK_SAVE);
         if (!tells_first(t))
@@ -250,6 +253,7 @@ flow_t advance(struct tick *t)
             reset_unjudged(t);
         if (!PLANTED(ADD_UNREAD_UP))
             forget_unread_checks(t);
+        gathering_has_passed(t);
         if (!may_advance(t)) {
             note_wait(t, t->r->canary_short ? FOR_MISSING_PODS : FOR_PRIMARY);
             return END;

@@ -185,6 +185,21 @@ bool lacks_requests(const struct tick *t);
 /* Must this tick store the count before it ends? */
 bool count_is_to_be_stored(const struct tick *t);
 
+/* ---- gather.c: checks that gather requests ---- */
+
+/* A verdict has used the requests up. The next one counts from now on, at this weight. */
+void begin_gathering(struct tick *t, int32_t weight);
+/* Before the first query of a check. */
+void prepare_gathering(struct tick *t);
+ms_t gathered_since_ms(const struct tick *t, const struct judge_spec *judge);
+/* Take the count of the last answer. */
+void note_gathered(struct tick *t, const struct judge_spec *judge);
+void gathering_has_failed(struct tick *t);
+void gathering_has_passed(struct tick *t);
+bool has_gathered_too_long(const struct tick *t);
+/* Count a check that waits, and roll back at the limit. Ends the tick. */
+flow_t wait_for_requests(struct tick *t);
+
 /* ---- analysis.c, metrics.c: one check ---- */
 
 /* Check the canary. Goes on only if it has passed. */

@@ -54,7 +54,7 @@ static flow_t leave_silent_canary(struct tick *t)
 
 flow_t end_incomplete_check(struct tick *t)
 {
-    const bool unread = t->r->gaps & GAP_UNREAD;
+    const bool unread = t->r->gaps & GAP_UNREAD, gathers = t->r->gaps == GAP_GATHERING;
 
     RESUMABLE(t) {
         /* Without a gap the check has passed, and ending the tick would hold a good release. */
@@ -65,6 +65,12 @@ flow_t end_incomplete_check(struct tick *t)
         note_wait(t, unread ? FOR_METRICS : FOR_REQUESTS);
         if (!unread && deviates(t->s, UNKNOWN_CHECKS))
             note_blocker(t, FOR_REQUESTS);
+        if (gathers && t->r->canary_overdue)
+            note_blocker(t, FOR_MISSING_PODS); /* their deadline goes on */
+        else if (gathers)
+            tick_does_not_count(t);
+        if (gathers)
+            RETURN(wait_for_requests(t));
         if (!unread)
             return END;
         if (memory(t)->unread_checks == 0)

@@ -8,6 +8,8 @@
 #include "engine/fleet.h"
 #include "sim/models/internal.h"
 
+#define NEVER_EMPTY 20 /* requests on average: one window in 500 million has none */
+
 static ms_t common_divisor(ms_t a, ms_t b)
 {
     while (b != 0) {
@@ -191,6 +193,35 @@ static int choose_samplers(struct whatif_case *c)
     return rc;
 }
 
+bool case_waits_when_empty(const struct whatif_case *c)
+{
+    const struct policy *p = c->policy;
+
+    for (uint32_t i = 0; i < p->metric_count; i++) {
+        const struct policy_metric *m = &p->metrics[i];
+
+        for (uint32_t k = 0; m->counts_primary && m->kind != POLICY_PASSES && k < c->sampler_count;
+             k++) {
+            const struct sampler *s = &c->samplers[k];
+            const ms_t new_ms = m->window_ms < c->tick_ms ? m->window_ms : c->tick_ms;
+            const double due = run_share(c, s->weight) * c->model.rps * (double)new_ms / 1000;
+            const double seen = s->mean * (double)m->window_ms / (double)c->unit_ms;
+
+            if (s->weight > 0 && s->weight < WEIGHT_TOTAL &&
+                (!c->stationary || (due < JUDGE_DUE_REQUESTS - 1e-9 && seen < NEVER_EMPTY)))
+                return true;
+        }
+    }
+    return false;
+}
+
+static bool may_wait(const struct whatif_case *c)
+{
+    const struct policy *p = c->policy;
+
+    return memchr(p->digits, DIGIT_FEW, p->base) || p->gather_checks > 0 || case_waits_when_empty(c);
+}
+
 static uint32_t choose_ticks(const struct whatif_case *c)
 {
     const struct policy *p = c->policy;
@@ -200,8 +231,8 @@ static uint32_t choose_ticks(const struct whatif_case *c)
     ticks += 16 + 4 * (uint64_t)p->spec->analysis.threshold;
     ticks += p->gate ? (uint64_t)(c->model.gate_ms / interval_ms) : 0;
     ticks *= 4;                                /* judges may wait for requests */
-    if (memchr(p->digits, DIGIT_FEW, p->base)) /* each time until just before the deadline */
-        ticks += ticks / 4 * (uint64_t)spec_unjudged_checks(p->spec);
+    if (may_wait(c)) /* each time until just before the limit */
+        ticks += ticks / 4 * (uint64_t)(p->unjudged_checks + p->gather_checks);
     ticks *= (uint64_t)(interval_ms / c->tick_ms);
     ticks += c->next ? c->next->ticks_max : 0; /* it may have to wait for all of the others */
     return ticks < TICKS_LIMIT ? (uint32_t)ticks : TICKS_LIMIT;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "engine/pace.h"
 #include "sim/models/internal.h"
 
 /* ---- the exact sum ---- */
@@ -20,6 +21,7 @@ const char *exact_flaw_text(enum exact_flaw flaw)
         "a judge remembers what it has seen",
         "members of a group wait for each other",
         "a metric counts both versions",
+        "checks wait for requests",
     };
     return texts[flaw];
 }
@@ -107,6 +109,16 @@ static void symbol_chances(const struct whatif_case *c, const struct sampler *s,
         add_symbols(c, s, n, stat_poisson_pmf(n, mean), allowed, ret_chance);
 }
 
+static bool adds_windows_up(const struct policy *p)
+{
+    for (uint32_t i = 0; i < p->metric_count; i++)
+        for (uint32_t s = 0; p->metrics[i].spec->judge.min_samples > 0 && s < p->state_count; s++)
+            if (pace_adds_windows_up(p->spec, &p->metrics[i].spec->judge, p->states[s].weight,
+                                     p->states[s].watching))
+                return true;
+    return false;
+}
+
 static enum exact_flaw find_flaw(const struct whatif_case *c, bool *ret_known)
 {
     const struct policy *p = c->policy;
@@ -125,6 +137,8 @@ static enum exact_flaw find_flaw(const struct whatif_case *c, bool *ret_known)
         return EXACT_UNSTEADY;
     if (c->model.scrape_ms > 0)
         return EXACT_SCRAPES;
+    if (p->gather_checks > 0 || adds_windows_up(p) || case_waits_when_empty(c))
+        return EXACT_WAITS;
     *ret_known = true;
     for (uint32_t i = 0; i < p->metric_count; i++) {
         const struct policy_metric *m = &p->metrics[i];

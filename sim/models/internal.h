@@ -72,6 +72,15 @@ struct serving {
     double errors; /* share that fails because of the new version */
 };
 
+/* What a run keeps for its checks that wait. */
+struct run_waits {
+    uint32_t state;              /* after the last tick */
+    int32_t unjudged, gathered;  /* checks that have waited, as the engine counts them */
+    ms_t since_ms;               /* when gathering began */
+    uint64_t before[2][COLUMNS]; /* the sums of canary and primary at that time */
+    bool is_scarce;              /* in this check, some metric that gathers lacks plenty */
+};
+
 /* Sums since the start, of which the last `ring` cells are kept: a window is one difference. */
 struct run {
     const struct whatif_case *c;
@@ -96,10 +105,13 @@ struct run {
     } seen; /* the last window that was looked at: metrics often share it */
     uint32_t causes[FAILED_CAUSES]; /* of its failed checks, where `tells_causes` */
     bool tells_causes;
+    struct run_waits waits;
     struct judge_state judges[POLICY_METRICS_MAX];
     struct samples *samples; /* [POLICY_METRICS_MAX], where the policy compares */
 };
 
+/* May a window be empty while too few requests were due to fail the check? */
+bool case_waits_when_empty(const struct whatif_case *c);
 /* Requests per second to the service, without bursts, so long after the first tick. */
 double run_rate(const struct run *r, ms_t at_ms);
 /* The share of the live requests that the canary gets at this weight. */
@@ -129,6 +141,18 @@ enum check_digit run_judge(struct run *r, uint32_t metric, ms_t at_ms, uint32_t 
 /* What the primary serves in so long a time from `from_ms` on. Returns the failures. */
 uint64_t run_draw_primary(const struct run *r, struct rng *rng, ms_t from_ms, ms_t length_ms,
                           int32_t weight, uint64_t *ret_buckets);
+
+/* waits.c: the release is in this state after a tick. A verdict that moved it is used up. */
+void waits_follow(struct run *r, uint32_t state, ms_t at_ms);
+/* The requests that a metric has gathered. */
+uint64_t waits_gathered(const struct run *r, const struct policy_metric *m, ms_t at_ms,
+                        struct cell *ret_counts);
+enum check_digit waits_judge_empty(struct run *r, uint32_t metric, const struct policy_state *state,
+                                   ms_t at_ms);
+/* With min-samples in a long step: add the window in r->seen to those before it, n > 0. */
+enum check_digit waits_add_window(struct run *r, uint32_t metric, uint64_t n, uint64_t failed);
+/* The symbol of a check with these digits, which it changes. */
+uint32_t waits_symbol(struct run *r, uint32_t state, uint8_t *digits, bool gate_closed, ms_t at_ms);
 
 /* backtest.c: what differs with a history. Preparing returns 0, -ENOMEM or -ENODATA. */
 int backtest_prepare(struct whatif_case *c);

@@ -8,6 +8,7 @@
 #include "engine/hash.h"
 #include "engine/in_place.h"
 #include "engine/judge.h"
+#include "engine/pace.h"
 
 #define STATES_MAX 200000u
 #define ENTRIES_MAX 8000000u
@@ -89,6 +90,7 @@ static void walk_tick(struct policy_walker *w, const struct spec *spec, enum tic
         .phase = status->phase,
         .failed_checks = status->failed_checks,
         .iterations = status->iterations,
+        .watching = pace_is_watching(spec, status),
         .passed = w->rollout.membership.state == MEMBER_PASSED,
         .progress = fleet_progress(&member),
     };
@@ -321,6 +323,29 @@ static int explore_move(struct builder *b, uint32_t from, ms_t at_ms)
     return rc;
 }
 
+/* The two symbols of a check that waits. At its limit, the engine rolls back. */
+static int explore_waits(struct builder *b, uint32_t from, ms_t at_ms)
+{
+    struct policy *p = b->policy;
+    const size_t row = (size_t)from * p->symbol_count;
+    struct policy_state state;
+    uint32_t to = from;
+    int rc = 0;
+
+    if (p->states[from].checks && deviates(p->spec, JUDGED_OR_ENDED)) {
+        restore(&b->walker, &b->saved[from]);
+        b->walker.rollout.release.unjudged = (uint16_t)p->unjudged_checks;
+        b->walker.rollout.blocker = FOR_REQUESTS;
+        policy_walker_tick(&b->walker, p->spec, at_ms, false, &state);
+        if (state.end == END_ROLLED_BACK)
+            rc = intern(b, &b->walker, &state, &to);
+    }
+    p->next[row + p->stay_symbol] = from;
+    p->next[row + p->give_up_symbol] = to;
+    p->failing[row + p->stay_symbol] = p->failing[row + p->give_up_symbol] = 0;
+    return rc;
+}
+
 /* Every outcome of the tick that follows state `from`. */
 static int explore(struct builder *b, uint32_t from, ms_t at_ms)
 {
@@ -329,7 +354,7 @@ static int explore(struct builder *b, uint32_t from, ms_t at_ms)
     int rc = explore_move(b, from, at_ms);
 
     memset(&p->next[row], 0xff, p->symbol_count * sizeof *p->next);
-    for (uint32_t symbol = 0; symbol < p->symbol_count && rc == 0; symbol++) {
+    for (uint32_t symbol = 0; symbol < p->stay_symbol && rc == 0; symbol++) {
         bool closed = p->gate && symbol >= p->gate_symbol;
         uint32_t rest = closed ? symbol - p->gate_symbol : symbol, to = from;
         struct policy_walker *w = &b->walker;
@@ -347,6 +372,8 @@ static int explore(struct builder *b, uint32_t from, ms_t at_ms)
             enum check_digit digit = (enum check_digit)p->digits[rest % p->base];
             if (digit == DIGIT_OUT && !p->metrics[i].can_be_out)
                 digit = DIGIT_IN;
+            if (digit >= DIGIT_FEW && judge_gathers(&p->metrics[i].spec->judge))
+                digit = DIGIT_IN; /* no run asks for this symbol */
             w->metrics[i] = table_answer(&p->metrics[i], digit);
         }
         policy_walker_tick(w, p->spec, at_ms, closed, &state);
@@ -357,7 +384,7 @@ static int explore(struct builder *b, uint32_t from, ms_t at_ms)
         if (p->next[row + symbol] != p->next[row])
             p->states[from].checks = true;
     }
-    return rc;
+    return rc == 0 ? explore_waits(b, from, at_ms) : rc;
 }
 
 bool policy_can_play(const struct spec *spec)
@@ -401,6 +428,9 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
         metric->judged = (judge_inputs(&m->judge) & (INPUT_COUNTS | INPUT_SAMPLES)) != 0;
         metric->can_be_out = metric->can_be_out || metric->judged;
         p->compares = p->compares || metric->judged;
+        metric->counts_primary = deviates(spec, UNKNOWN_CHECKS) && metric_counts_primary(spec, m);
+        if (judge_gathers(&m->judge))
+            continue;
         few = few || m->judge.min_samples > 0 || m->judge.kind == JUDGE_MANN_WHITNEY;
         certain = certain || (judge_errors_certain(&m->judge) > 0 && !metric->judged);
     }
@@ -421,6 +451,10 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
     p->gate_symbol = p->symbol_count;
     if (p->gate)
         p->symbol_count *= 2;
+    p->stay_symbol = p->symbol_count++;
+    p->give_up_symbol = p->symbol_count++;
+    p->unjudged_checks = spec_unjudged_checks(spec);
+    p->gather_checks = spec_gather_checks(spec);
     return 0;
 }
 

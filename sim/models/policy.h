@@ -18,7 +18,10 @@ enum check_digit {
     DIGIT_ERROR,   /* the query failed; only with outages */
     DIGIT_FEW,     /* fewer requests than the judge wants; only with min-samples */
     DIGIT_FEW_BAD, /* as few, but enough of them failed to break the bound for certain */
-    DIGIT_COUNT
+    DIGIT_COUNT,
+    /* These two are in no symbol: the run counts how long they last (sim/models/waits.c). */
+    DIGIT_GATHERS, /* the judge is still gathering requests */
+    DIGIT_NOT_DUE, /* no values found, but few requests were due */
 };
 
 enum policy_metric_kind {
@@ -75,6 +78,7 @@ struct policy_metric {
     bool can_be_out;               /* some value breaks the bounds */
     bool diluted;                  /* it counts the primary's requests, too */
     unsigned quirks;               /* enum policy_quirk */
+    bool counts_primary;           /* so an empty answer may wait */
     bool judged; /* by counts or samples: runs ask the judge, OUT in the table is its no */
 };
 
@@ -86,6 +90,7 @@ struct policy_state {
     uint8_t phase, end; /* enum phase, enum policy_end */
     bool loaded;        /* load generators are at work: a rollout is under way */
     bool checks;        /* its tick asks metrics */
+    bool watching;      /* the canary has all users for the watch */
     bool passed;        /* it waits for its group */
     int32_t failed_checks, iterations;
     int32_t progress; /* in a group: fleet_progress() */
@@ -97,7 +102,10 @@ struct policy {
     uint32_t metric_count;
     uint8_t digits[DIGIT_COUNT]; /* those in use: a symbol is a number to this base */
     uint32_t base;
-    uint32_t symbol_count;       /* base to the power of metric_count, times 2 for the gate */
+    uint32_t symbol_count;       /* base to the power of metric_count, times 2 for the gate, plus 2 */
+    uint32_t stay_symbol;        /* the check waits, which changes nothing that the table knows */
+    uint32_t give_up_symbol;     /* it has waited too long */
+    int32_t unjudged_checks, gather_checks; /* the limits of those waits */
     uint32_t gate_symbol;        /* added while the promotion gate is closed */
     bool gate;                   /* there is a confirm-promotion webhook */
     struct policy_state *states; /* the first: before the tick that finds the revision */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "engine/enough_pods.h"
+#include "engine/pace.h"
 #include "engine/pod_split.h"
 #include "sim/models/group.h"
 
@@ -482,10 +483,11 @@ static bool finds_no_series(const struct run *r, const struct policy_metric *m, 
 
 /* One metric in one check. */
 static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint32_t tick,
-                                     int32_t weight)
+                                     const struct policy_state *state)
 {
     const struct whatif_case *c = r->c;
     const struct policy_metric *m = &c->policy->metrics[i];
+    const struct judge_spec *judge = &m->spec->judge;
     struct rng chance;
     uint64_t failed;
 
@@ -499,17 +501,28 @@ static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint
         if (rng_chance(&chance, c->model.outage_ppm))
             return DIGIT_ERROR;
     }
-    if (r->seen.at_ms != at_ms || r->seen.window_ms != m->window_ms ||
-        r->seen.diluted != m->diluted)
+    if (judge_gathers(judge) && c->policy->gather_checks > 0) {
+        r->seen.at_ms = -1; /* no other metric has this window */
+        r->seen.n = waits_gathered(r, m, at_ms, &r->seen.counts);
+        r->waits.is_scarce = r->waits.is_scarce || !judge_has_plenty(judge, r->seen.n);
+    } else if (r->seen.at_ms != at_ms || r->seen.window_ms != m->window_ms ||
+               r->seen.diluted != m->diluted) {
         read_window(r, m, at_ms, tick);
+    }
     if (r->seen.n == 0 || finds_no_series(r, m, at_ms))
-        return m->quirks & QUIRK_PASSES_EMPTY ? DIGIT_IN : DIGIT_NONE;
+        return m->quirks & QUIRK_PASSES_EMPTY ? DIGIT_IN : waits_judge_empty(r, i, state, at_ms);
+    r->judges[i].due = 0;
     failed = m->quirks & QUIRK_SEES_NO_FAILURES ? 0 : r->seen.counts.failed;
     if (m->judged)
-        return run_judge(r, i, at_ms, tick, weight, r->seen.n, failed);
+        return run_judge(r, i, at_ms, tick, state->weight, r->seen.n, failed);
+    if (judge->min_samples > 0 && state->checks &&
+        pace_adds_windows_up(c->policy->spec, judge, state->weight, state->watching))
+        return waits_add_window(r, i, r->seen.n, failed);
     if (r->seen.n < m->spec->judge.min_samples) {
         uint64_t certain = judge_errors_certain(&m->spec->judge);
 
+        if (judge_gathers(judge))
+            return certain > 0 && failed >= certain ? DIGIT_OUT : DIGIT_GATHERS;
         return certain > 0 && failed >= certain ? DIGIT_FEW_BAD : DIGIT_FEW;
     }
     return digit_of_counts(c, i, r->seen.n, failed, r->seen.counts.bucket);
@@ -519,8 +532,8 @@ static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint
  * The engine asks the built-in metrics first and stops at the first that fails; a judge
  * that is not asked has not looked.
  */
-static void check_in_order(struct run *r, ms_t at_ms, uint32_t tick, int32_t weight,
-                           uint8_t *ret_digits)
+static void check_in_order(struct run *r, ms_t at_ms, uint32_t tick,
+                           const struct policy_state *state, uint8_t *ret_digits)
 {
     const struct policy *p = r->c->policy;
     bool passes = true, asks_on = deviates(p->spec, JUDGED_OR_ENDED);
@@ -533,10 +546,11 @@ static void check_in_order(struct run *r, ms_t at_ms, uint32_t tick, int32_t wei
                 continue;
             ret_digits[i] = DIGIT_IN;
             if (passes)
-                ret_digits[i] = (uint8_t)check_metric(r, i, at_ms, tick, weight);
+                ret_digits[i] = (uint8_t)check_metric(r, i, at_ms, tick, state);
             passes = passes &&
                      (ret_digits[i] == DIGIT_IN || m->observe_only ||
-                      (asks_on && (ret_digits[i] == DIGIT_FEW || ret_digits[i] == DIGIT_ERROR)));
+                      (asks_on && (ret_digits[i] == DIGIT_FEW || ret_digits[i] == DIGIT_ERROR ||
+                                   ret_digits[i] > DIGIT_COUNT)));
         }
 }
 
@@ -545,18 +559,22 @@ static uint32_t check(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick)
     const struct whatif_case *c = r->c;
     const struct policy *p = c->policy;
     uint8_t digits[POLICY_METRICS_MAX];
+    const struct policy_state *now = &p->states[state];
 
-    if (p->compares && p->states[state].checks)
-        check_in_order(r, at_ms, tick, p->states[state].weight, digits);
+    if (r->waits.unjudged >= p->unjudged_checks && deviates(p->spec, JUDGED_OR_ENDED))
+        return p->give_up_symbol;
+    r->waits.is_scarce = false;
+    if (p->compares && now->checks)
+        check_in_order(r, at_ms, tick, now, digits);
     else
         for (uint32_t i = 0; i < p->metric_count; i++)
-            digits[i] = p->compares ? DIGIT_IN : (uint8_t)check_metric(r, i, at_ms, tick, 0);
+            digits[i] = p->compares ? DIGIT_IN : (uint8_t)check_metric(r, i, at_ms, tick, now);
     for (uint32_t i = 0; r->tells_causes && p->states[state].checks && i < p->metric_count; i++)
-        if (digits[i] != DIGIT_IN) {
+        if (digits[i] != DIGIT_IN && digits[i] < DIGIT_COUNT) {
             r->causes[backtest_cause(r, i, (enum check_digit)digits[i], at_ms)]++;
             break;
         }
-    return policy_symbol(p, digits, p->gate && at_ms < c->model.gate_ms);
+    return waits_symbol(r, state, digits, p->gate && at_ms < c->model.gate_ms, at_ms);
 }
 
 /* When the run begins: cells of a trace lie within its slots, so it begins with one of them. */
@@ -606,11 +624,13 @@ static void begin_run(struct run *r, uint32_t number)
     if (r->old_sums)
         memset(r->old_sums, 0, (r->c->bucket_count + 1) * sizeof *r->old_sums);
     memset(r->causes, 0, sizeof r->causes);
-    if (r->samples) {
-        memset(r->judges, 0, sizeof r->judges);
-        for (int i = 0; i < POLICY_METRICS_MAX; i++)
-            r->samples[i].count = 0;
-    }
+    memset(r->judges, 0, r->c->policy->metric_count * sizeof *r->judges);
+    r->waits.state = 0;
+    r->waits.unjudged = r->waits.gathered = 0;
+    if (r->c->policy->gather_checks > 0)
+        r->waits = (struct run_waits){0};
+    for (int i = 0; r->samples && i < POLICY_METRICS_MAX; i++)
+        r->samples[i].count = 0;
 }
 
 /* Percent of the traffic that meets the new version: from the promotion on, the primary is it. */
@@ -635,6 +655,8 @@ static inline void stay(struct run *r, uint32_t state, uint32_t tick, uint64_t *
 
     if (weights)
         weights[(size_t)tick * 101 + new_share(&r->c->policy->states[state])]++;
+    if (r->c->policy->gather_checks > 0)
+        waits_follow(r, state, at_ms);
     serve(r, state, at_ms);
     if (r->c->model.capacity.pod_rps > 0)
         scale(r, state, at_ms);
@@ -713,6 +735,9 @@ static struct whatif_end end_of(const struct run *r, enum policy_end end)
     for (int cause = 1; cause < FAILED_CAUSES; cause++)
         if (r->causes[cause] >= r->causes[e.cause] && r->causes[cause] > 0)
             e.cause = (uint8_t)cause;
+    if (r->waits.unjudged >= r->c->policy->unjudged_checks ||
+        (r->waits.gathered > 0 && r->waits.gathered >= r->c->policy->gather_checks))
+        e.cause = e.cause == FAILED_SHORT_WINDOW ? e.cause : FAILED_WITHOUT_REQUESTS;
     return e;
 }
 

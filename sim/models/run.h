@@ -90,6 +90,7 @@ enum exact_flaw {
     EXACT_JUDGES,      /* a judge remembers counts or samples: no sum */
     EXACT_GROUP,       /* members wait for each other: no sum */
     EXACT_DILUTED,     /* a metric counts both versions: no sum */
+    EXACT_WAITS,       /* checks wait for requests: no sum */
     EXACT_FLAWS
 };
 const char *exact_flaw_text(enum exact_flaw flaw); /* NULL for EXACT_TRUE */

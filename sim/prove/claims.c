@@ -521,7 +521,8 @@ static void claim_unjudged(struct claiming *c)
     if (c->spec->in_place && c->spec->skip_analysis)
         return; /* its first pods have users, and nobody is meant to judge them */
     /* A watch whose routes were corrected gets one more tick. */
-    hold_to(c, (int64_t)spec_unjudged_checks(c->spec) + 1 + (c->spec->watch_ms > 0));
+    hold_to(c, (int64_t)spec_unjudged_checks(c->spec) + spec_gather_checks(c->spec) + 1 +
+                   (c->spec->watch_ms > 0));
     claim_time(c, &q, FROM_TICK,
                (struct time_words){"users stay on a version that nobody judges for %t at most",
                                    "users can stay on a version that nobody judges for %t",

@@ -18,6 +18,7 @@ struct graph_label {
     struct move_delay delay;
     int32_t counts[TALLY_KINDS];
     int32_t weight; /* the greater one of before and after */
+    int32_t unused; /* the bytes of a label are its key, so it has no padding */
 };
 
 struct graph_edge {

@@ -148,7 +148,7 @@ static uint32_t place_number(struct graph *g, struct word_set *set, const struct
                              uint32_t mark)
 {
     const struct prove_options *o = g->options;
-    uint64_t key[sizeof *p / 8 + 1] = {mark};
+    uint64_t key[(sizeof *p + 7) / 8 + 1] = {mark};
     uint32_t number;
 
     memcpy(key + 1, p, sizeof *p);
@@ -420,7 +420,7 @@ static uint32_t run_on(struct search *s, struct place *p, int64_t more)
 /* What never ends is shown until every deadline has passed twice. */
 static int64_t run_to_show(const struct search *s)
 {
-    int64_t twice = 2 * (int64_t)spec_unjudged_checks(s->g->spec);
+    int64_t twice = 2 * ((int64_t)spec_unjudged_checks(s->g->spec) + spec_gather_checks(s->g->spec));
     int64_t run = s->run != PROVE_ENDLESS     ? s->run
                   : twice > ENDLESS_TICKS_MIN ? twice
                                               : ENDLESS_TICKS_MIN;

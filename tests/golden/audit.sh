@@ -82,7 +82,8 @@ expect 3 'plain-wrong.yaml:' audit plain-wrong.yaml -n prod --name cart --histor
 expect 3 'no Canary (flagger.app/v1beta1) was found in namespace dev' audit shop/cart.yaml -n dev --history a.db
 
 # Flagger ignores annotations, so its users get no such advice
-night=("$istio" --rps 0.2 --since 3d --runs 400 --catch 100% -o json)
+sed '0,/^metadata:/s||&\n  annotations: {coalmine.dev/judge.request-success-rate: threshold min-samples=5}|' "$istio" >night.yaml
+night=(night.yaml --rps 0.5 --since 3d --runs 400 --catch 100% -o json)
 advises_window() { "$coalmine" audit "${night[@]}" "$@" | jq -e '.canaries[0] | [.advice, .bolderAdvice] | any(.set.window)' >/dev/null; }
 advises_window || fail 'no release window is advised'
 advises_window --profile flagger-1.44 && fail 'a release window is advised to users of Flagger'

@@ -7,10 +7,11 @@ trap 'rm -rf "$work"' EXIT
 failed=0
 fail() { echo "$*"; failed=1; }
 
-# P(rollback) at error rates 0.1 % / 0.5 % and P(promote) at 5 %, for 0.2, 1, 5, 20 and 100 requests a second
+# P(rollback) at error rates 0.1 % / 0.5 % and P(promote) at 5 %, for 0.2, 1, 5, 20 and 100 requests a second.
+# The table was computed for Flagger, where an empty window fails its check.
 table() { # PAGE HEALTHY1 HEALTHY2 MISSED
     "$coalmine" sweep "docs/whatif/$1.yaml" --rps 0.2,1,5,20,100 --error-rate 0.001,0.005,0.05 --runs 4000 \
-        --output json >"$work/$1.json" || fail "sweep $1: exit $?"
+        --profile flagger-1.44 --output json >"$work/$1.json" || fail "sweep $1: exit $?"
     for rate in 0.001 0.005 0.05; do
         case $rate in 0.001) want=$2 field=rollback ;; 0.005) want=$3 field=rollback ;; *) want=$4 field=promote ;; esac
         # 0.035 is three standard errors of the published 1500 runs at .3, and of ours

@@ -397,6 +397,9 @@ static int web_perform(void *self, const struct http_request *req,
         strbuf_adds(&body, "\x1f\x8b, \xef\xbf\xbd");
     else if (strstr(req->url, "query_range"))
         answer_range(w, req->url, strstr(req->url, "primary") != NULL, &body);
+    else if (w->canary_has_no_values && strstr(req->url, "podinfo") && !strstr(req->url, "-primary"))
+        strbuf_adds(&body,
+                    "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\",\"result\":[]}}");
     else
         strbuf_addf(&body,
                     "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\",\"result\":[{"

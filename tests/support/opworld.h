@@ -36,6 +36,7 @@ struct opworld {
      * query */
     const double *canary_samples, *primary_samples;
     size_t sample_count;
+    bool canary_has_no_values; /* only queries about the primary find series */
     double counts[2]
                  [2]; /* [canary, primary][requests, errors]: what a query of increases answers */
     void (*on_hook)(struct opworld *w); /* what happens while a hook is asked; NULL = nothing */

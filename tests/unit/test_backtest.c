@@ -76,14 +76,16 @@ static struct backtest run(void)
 static const struct {
     uint32_t column, value;
     enum whatif_cause cause;
-} bad_hours[] = {{HISTORY_FAILED, 3000, FAILED_IN_ERROR_BURSTS},
-                 {HISTORY_SLOWER, 3000, FAILED_IN_SLOW_MINUTES},
-                 {HISTORY_REQUESTS, 0, FAILED_WITHOUT_REQUESTS}};
+    uint32_t last_start; /* that is stopped: it takes two failed checks, or ten that wait */
+} bad_hours[] = {{HISTORY_FAILED, 3000, FAILED_IN_ERROR_BURSTS, 657},
+                 {HISTORY_SLOWER, 3000, FAILED_IN_SLOW_MINUTES, 657},
+                 {HISTORY_REQUESTS, 0, FAILED_WITHOUT_REQUESTS, 649}};
 
 /* A release is judged on the minutes 1 to 5 after its start, and on one more after a failed check.
  */
 START_TEST(exactly_the_releases_that_meet_a_bad_hour_are_stopped)
 {
+    const uint32_t last = bad_hours[_i].last_start;
     struct backtest b;
 
     make_calm_days();
@@ -91,9 +93,9 @@ START_TEST(exactly_the_releases_that_meet_a_bad_hour_are_stopped)
     read_canary(2, "");
     b = run();
     for (uint32_t i = 0; i < b.runs; i++)
-        ck_assert_msg(b.ends[i].promoted == (b.ends[i].slot < 595 || b.ends[i].slot > 657),
+        ck_assert_msg(b.ends[i].promoted == (b.ends[i].slot < 595 || b.ends[i].slot > last),
                       "slot %u", b.ends[i].slot);
-    ck_assert_double_eq_tol(b.figures.false_rollbacks, 63.0 / (2 * DAY), 0.001);
+    ck_assert_double_eq_tol(b.figures.false_rollbacks, (last - 594.0) / (2 * DAY), 0.001);
     ck_assert_int_eq(b.cause, bad_hours[_i].cause);
 }
 END_TEST

@@ -20,7 +20,7 @@ struct fixture {
     struct policy_options options;
 };
 
-static bool outages_fail_checks; /* as in Flagger */
+static bool outages_fail_checks, empty_windows_fail; /* as in Flagger */
 
 static void fixture_read(struct fixture *f, const char *path)
 {
@@ -33,6 +33,8 @@ static void fixture_read(struct fixture *f, const char *path)
     const char *text;
     size_t len;
 
+    if (empty_windows_fail)
+        options.deviations = deviations_without(options.deviations, DEV_UNKNOWN_CHECKS);
     f->arena = arena_new(0);
     diags_init(&f->diags, f->arena);
     ck_assert_int_eq(file_read(f->arena, path, 0, &text, &len), 0);
@@ -212,6 +214,7 @@ START_TEST(simulation_agrees_with_the_exact_sum)
         struct whatif_exact e;
 
         m.latency = m.latency_counts = _i == 2;
+        empty_windows_fail = m.rps < 5; /* checks that wait are not independent */
         play(_i == 2 ? "tests/golden/whatif/two-metrics.yaml" : pages[_i], m, runs, &t, &e);
         double p = (double)t.rolled_back / runs, se = sqrt(e.rollback * (1 - e.rollback) / runs);
         double bad = (double)t.bad / 1000 / runs;
@@ -233,7 +236,9 @@ START_TEST(the_exact_sum_contains_the_closed_form)
     struct whatif_exact e;
     struct whatif_model m = traffic(1e-9, 0); /* no values: every check fails */
 
+    empty_windows_fail = true;
     play("docs/whatif/istio.yaml", m, 100, &t, &e);
+    empty_windows_fail = false;
     ck_assert(e.rollback > 0.999999 && t.rolled_back == 100);
     ck_assert_uint_eq(whatif_quantile(t.back, t.ticks_max, 0.5), 7);
     ck_assert_uint_eq(whatif_quantile(t.detection, t.ticks_max, 0.5), 6);

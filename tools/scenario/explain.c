@@ -394,6 +394,27 @@ static void add_annotated(struct strbuf *out, const struct spec *spec)
             spec->git_path);
 }
 
+static void add_gathering(struct strbuf *out, const struct spec *spec)
+{
+    const ms_t limit_ms = spec_gather_checks(spec) * spec->analysis.interval_ms;
+    uint64_t requests = 0;
+
+    if (limit_ms == 0 || spec->skip_analysis)
+        return;
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+
+        if (!m->observe_only && m->judge.max_wait_ms > 0 && m->judge.min_samples > requests)
+            requests = m->judge.min_samples;
+    }
+    strbuf_addf(out, "each check waits for %llu requests to the new version, for at most %s\n",
+                (unsigned long long)requests, duration_text(limit_ms).text);
+    strbuf_addf(out,
+                "(these waits add up to %s at most; a release that reaches the limit is rolled "
+                "back,\nand is tried once more when traffic is back)\n",
+                duration_text(pace_gather_ms(spec)).text);
+}
+
 static void add_times(struct strbuf *out, const struct spec *spec, const struct forecast *f)
 {
     if (!f->ended) {
@@ -422,6 +443,7 @@ static void add_times(struct strbuf *out, const struct spec *spec, const struct 
     else if (!spec_has_routes(spec))
         strbuf_adds(out, "(no live traffic before the promotion: plain Kubernetes shifts none)\n");
     add_annotated(out, spec);
+    add_gathering(out, spec);
 }
 
 /* ---- releases that turn bad ---- */

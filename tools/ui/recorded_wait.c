@@ -125,12 +125,23 @@ static struct holder by_failed_check(const struct outlook *o)
     return h;
 }
 
+static bool has_min_samples(const struct spec *spec)
+{
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
+        if (spec->analysis.metrics[i].judge.min_samples > 0)
+            return true;
+    return false;
+}
+
 /* NULL if a person can do nothing. Too few requests and no value at all have different cures. */
 static const char *advice_for(const struct outlook *o)
 {
     const char *advice = release_wait_advice((enum release_wait)o->waiting.what);
 
-    if (o->waiting.what == FOR_REQUESTS && o->last_check.message &&
+    if (o->waiting.what == FOR_REQUESTS && spec_gather_checks(&o->canary.spec) > 0)
+        return "wait, or send traffic to get the verdict sooner";
+    if (o->waiting.what == FOR_REQUESTS && has_min_samples(&o->canary.spec) &&
+        o->last_check.message &&
         event_text_read(&o->canary.spec, o->last_check.message).id == EVENT_M_WAIT)
         return "send traffic, or lower min-samples in the annotation of the metric's judge";
     return *advice ? advice : NULL;

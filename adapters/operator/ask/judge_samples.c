@@ -233,12 +233,40 @@ static bool canary_has_all_users(const struct op_tick *t)
            (!r->match || pace_is_watching(t->spec, &r->stored));
 }
 
+static bool names_side(struct op_tick *t, const struct measure *m)
+{
+    const char *why = "", *own = value_query(t, m, false, &why);
+    const char *other = value_query(t, m, true, &why);
+
+    return own && other && strcmp(own, other) != 0;
+}
+
+/*
+ * The canary has no value. The primary's count tells the engine how many requests it was due. If
+ * that count cannot be had, the answer stays as it is.
+ */
+static void count_primary(struct op_tick *t, const struct measure *m, struct answer *answer)
+{
+    const int32_t weight = t->job->rollout->canary;
+    const char *why = "", *query;
+
+    if (!deviates(t->spec, UNKNOWN_CHECKS) || weight <= 0 || weight >= WEIGHT_TOTAL ||
+        !metric_counts_primary(t->spec, m->spec) ||
+        !sides_differ(t, m, m->spec->judge_requests, &why))
+        return;
+    query = side_query(t, m, m->spec->judge_requests, BUILTIN_REQUESTS, true, &why);
+    if (query && ask_count(t, m, query, &answer->primary_requests, &why))
+        answer->primary_is_quiet = answer->primary_requests == 0 && !names_side(t, m);
+}
+
 void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answer)
 {
     unsigned inputs = judge_inputs(&m->spec->judge);
 
     answer->primary_is_quiet = primary_is_quiet(t, m, answer);
     answer->primary_is_idle = answer->primary_is_quiet && canary_has_all_users(t);
+    if (answer->outcome == OUTCOME_NO_VALUE && !answer->primary_is_quiet)
+        count_primary(t, m, answer);
     if (answer->outcome != OUTCOME_OK || inputs == 0)
         return;
     if ((inputs & (INPUT_REQUESTS | INPUT_COUNTS)) != 0 &&

@@ -12,6 +12,7 @@
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/types.h"
 #include "adapters/operator/ask/in_place.h"
+#include "engine/judge.h"
 #include "engine/pace.h"
 
 static const char *metrics_server(const struct op_tick *t)
@@ -83,12 +84,13 @@ static void fail(struct op_tick *t, struct answer *answer, enum metric_cause cau
 }
 
 /* Where this query is cached. NULL = do not cache it; with Knative and in place it names a
- * revision. */
+ * revision, and a window that gathers changes. */
 static const char **query_kept(struct op_tick *t, uint16_t index)
 {
     struct job_spec *s = t->job->spec;
 
-    if (s == NULL || t->spec->provider_is_knative || t->spec->in_place)
+    if (s == NULL || t->spec->provider_is_knative || t->spec->in_place ||
+        judge_gathers(&t->spec->analysis.metrics[index].judge))
         return NULL;
     if (s->queries == NULL)
         s->queries = arena_alloc(s->arena, t->spec->analysis.metric_count * sizeof(*s->queries));
@@ -349,6 +351,16 @@ static void source_close(struct source *s)
     json_free(s->secret);
 }
 
+static const char *gather_refusal(const struct metric_spec *m, const char *type, const char *query)
+{
+    if (!judge_gathers(&m->judge))
+        return NULL;
+    if (strcmp(type, "prometheus") != 0)
+        return "a judge with gather needs the provider prometheus";
+    return strstr(query, "interval") ? NULL
+                                     : "a judge with gather needs [{{ interval }}] in the query";
+}
+
 static void measure_template(struct op_tick *t, const struct metric_spec *m, uint16_t index,
                              struct answer *answer)
 {
@@ -368,6 +380,7 @@ static void measure_template(struct op_tick *t, const struct metric_spec *m, uin
     }
     model_of(t, m, &model);
     why = in_place_query_refusal(t, m, s.type, s.query);
+    why = why ? why : gather_refusal(m, s.type, s.query);
     query = why ? NULL : metric_render(t->arena, s.query, &model, &why);
     if (query == NULL) {
         fail(t, answer, CAUSE_TEMPLATE_RENDER, why);
@@ -382,9 +395,25 @@ static void measure_template(struct op_tick *t, const struct metric_spec *m, uin
 
 /* ---- the asks ---- */
 
+/* The metric with a window from `since_ms` until now. Whole seconds never reach back before it. */
+static struct metric_spec with_window_since(struct op_tick *t, const struct metric_spec *m,
+                                            ms_t since_ms, struct answer *answer)
+{
+    struct metric_spec longer = *m;
+    const char *window;
+    int64_t seconds;
+
+    answer->asked_ms = t->op->o.clock->wall_ms(t->op->o.clock->self);
+    seconds = (answer->asked_ms - since_ms) / 1000;
+    window = arena_printf(t->arena, "%llds", (long long)(seconds > 0 ? seconds : 1));
+    longer.interval = window ? window : m->interval;
+    return longer;
+}
+
 void measure_metric(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     const struct metric_spec *m;
+    struct metric_spec gathered;
     const char *why;
 
     if (ask->index >= t->spec->analysis.metric_count) {
@@ -392,6 +421,10 @@ void measure_metric(struct op_tick *t, const struct ask *ask, struct answer *ans
         return;
     }
     m = &t->spec->analysis.metrics[ask->index];
+    if (ask->since_ms > 0) {
+        gathered = with_window_since(t, m, ask->since_ms, answer);
+        m = &gathered;
+    }
     why = ask->metric == METRIC_TEMPLATE ? NULL
                                          : in_place_query_refusal(t, m, "prometheus", m->query);
     if (why) {
@@ -490,6 +523,7 @@ static const char *refusal_of(struct op_tick *t, const struct metric_spec *m, co
         return NULL; /* the check has asked this source already, or will report the error itself */
     model = metric_model_of(t->arena, t->spec, m);
     why = in_place_query_refusal(t, m, spec.type, text);
+    why = why ? why : gather_refusal(m, spec.type, text);
     query = why ? NULL : metric_render(t->arena, text, &model, &why);
     return query ? metric_refusal(&spec, query, t->arena) : why;
 }

@@ -216,12 +216,16 @@ static void note_traffic(struct op_tick *t, cJSON *record, const struct status *
 static const char *name_of_wait(const struct op_tick *t, const cJSON *stored)
 {
     const struct waiting *w = &t->job->rollout->release.waiting;
+    const struct gathering *g = &t->job->rollout->release.gathering;
     const struct analysis_spec *an = &t->spec->analysis;
 
     if (w->what == FOR_GATE && t->kind == TICK_ANALYSIS && w->hook < an->hook_count)
         return an->hooks[w->hook].name;
     if ((w->what == FOR_TURN || w->what == FOR_GROUP) && t->keep->others)
         return t->keep->others;
+    if (w->what == FOR_REQUESTS && g->wanted > 0 && t->job->rollout->release.memory.gather_checks)
+        return arena_printf(t->arena, "%llu of %llu requests", (unsigned long long)g->requests,
+                            (unsigned long long)g->wanted);
     if (w->what == FOR_SPEC && t->refused)
         return t->refused;
     if (strcmp(json_text(stored, "for"), release_wait_name((enum release_wait)w->what)) == 0)

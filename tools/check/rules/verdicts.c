@@ -30,16 +30,27 @@ static void samples(struct check *c, const struct canary_view *v, const struct m
 {
     double rps = check_options(c)->rps, seen, needed;
     struct annotation_place at;
+    const bool gathers = m->judge.max_wait_ms > 0;
+    const ms_t window_ms = gathers ? m->judge.max_wait_ms : metric_window_ms(m);
     bool stepped;
 
     if (m->judge.min_samples == 0 || !v->ladder)
         return;
     stepped = v->ladder->count > 0 && !v->iterations;
-    seen = (stepped ? v->ladder->weights[0] / 100.0 : 1) * (double)metric_window_ms(m) / 1000;
+    seen = (stepped ? v->ladder->weights[0] / 100.0 : 1) * (double)window_ms / 1000;
     needed = seen > 0 ? (double)m->judge.min_samples / seen : 0;
-    if (rps >= needed)
+    if (rps >= needed || (gathers && rps <= 0))
         return;
     at = judge_place(c, v, m);
+    if (gathers) {
+        check_find_as(c, SEVERITY_WARNING, CM213, at.node, at.path,
+                      "raise max-wait, lower gather, or use a larger first step",
+                      "gather=%llu needs %.2f requests per second to the %s: with fewer, healthy "
+                      "releases are rolled back at max-wait",
+                      (unsigned long long)m->judge.min_samples, needed,
+                      stepped ? "service" : "new version");
+        return;
+    }
     check_find_as(c, rps > 0 ? SEVERITY_WARNING : SEVERITY_INFO, CM213, at.node, at.path,
                   "lower min-samples, or use a larger first step",
                   "min-samples=%llu needs %.*f requests per second to the %s: with fewer, healthy "

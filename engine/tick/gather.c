@@ -1,0 +1,105 @@
+/*
+ * A check that gathers requests: its queries look back to the beginning of the step, or to the last
+ * verdict, and it waits until they hold enough. The wait has a count and a limit of its own.
+ */
+#include "engine/judge.h"
+#include "engine/tick/tick.h"
+
+static struct gathering *gathering(const struct tick *t)
+{
+    return &t->r->release.gathering;
+}
+
+void begin_gathering(struct tick *t, int32_t weight)
+{
+    struct gathering *g = gathering(t);
+    const ms_t since_ms = g->asked_ms > t->r->now_ms ? g->asked_ms : t->r->now_ms;
+
+    if (spec_gather_checks(t->s) > 0)
+        *g = (struct gathering){.since_ms = since_ms, .weight = weight};
+}
+
+void prepare_gathering(struct tick *t)
+{
+    struct gathering *g = gathering(t);
+
+    if (spec_gather_checks(t->s) == 0)
+        return;
+    /* The save of the step was lost, or the users were moved without a step. */
+    if (g->since_ms == 0 || g->weight != t->r->canary || g->since_ms > t->r->now_ms)
+        g->since_ms = t->r->now_ms - t->s->analysis.interval_ms;
+    *g = (struct gathering){.since_ms = g->since_ms, .weight = t->r->canary};
+}
+
+/* After a long pause, a query of the whole time would be too much for the server. */
+ms_t gathered_since_ms(const struct tick *t, const struct judge_spec *judge)
+{
+    const ms_t earliest_ms = t->r->now_ms - 2 * judge->max_wait_ms - t->s->analysis.interval_ms;
+
+    return gathering(t)->since_ms > earliest_ms ? gathering(t)->since_ms : earliest_ms;
+}
+
+void note_gathered(struct tick *t, const struct judge_spec *judge)
+{
+    struct gathering *g = gathering(t);
+    const uint64_t requests = failed(t) ? 0 : t->a->canary_requests;
+
+    g->asked_ms = t->a->asked_ms;
+    g->scarce += !judge_has_plenty(judge, requests);
+    if (requests < judge->min_samples && g->wanted == 0) {
+        g->requests = requests;
+        g->wanted = judge->min_samples;
+    }
+}
+
+static void end_wait(struct tick *t)
+{
+    if (memory(t)->gather_checks > 0 && has(t, F_KEEP_COUNT))
+        t->r->pending |= PENDING_MEMORY;
+    memory(t)->gather_checks = 0;
+}
+
+void gathering_has_failed(struct tick *t)
+{
+    memory(t)->gather_checks = 0; /* the failed check is about to be saved */
+    begin_gathering(t, t->r->canary);
+}
+
+/*
+ * A pass is used up by the step that it earns. Until a gate or missing pods allow that step, its
+ * requests go on counting. But too many old requests would hide new errors.
+ */
+void gathering_has_passed(struct tick *t)
+{
+    end_wait(t);
+    if (gathering(t)->scarce == 0)
+        begin_gathering(t, t->r->canary);
+}
+
+bool has_gathered_too_long(const struct tick *t)
+{
+    return memory(t)->gather_checks > 0 && memory(t)->gather_checks >= spec_gather_checks(t->s);
+}
+
+static void fill_lack(const struct tick *t, struct note *n)
+{
+    n->x = (double)(memory(t)->gather_checks * t->s->analysis.interval_ms);
+    n->text = "too few requests came";
+    n->text_len = (uint32_t)strlen(n->text);
+}
+
+flow_t wait_for_requests(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!has_gathered_too_long(t))
+            memory(t)->gather_checks++;
+        if (!has_gathered_too_long(t)) {
+            t->r->pending |= PENDING_MEMORY;
+            return END;
+        }
+        fill_lack(t, event(t, EVENT_RB_UNJUDGED));
+        fill_lack(t, alert(t, ALERT_UNJUDGED));
+        CALL(roll_back(t));
+    }
+    return END;
+}

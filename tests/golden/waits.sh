@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# Checks that wait for requests: `sweep` and `simulate` must end a release alike, and at about the same time.
+set -u
+coalmine=$(realpath "${BUILD:-build}")/coalmine
+work=$(mktemp -d) || exit 1
+trap 'rm -rf "$work"' EXIT
+cd "$work" || exit 1
+failed=0
+fail() { echo "$*"; failed=1; }
+
+canary() { # JUDGE, STEPS, STEP LENGTHS
+    cat >canary.yaml <<END
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  name: web
+  annotations: {coalmine.dev/judge.request-success-rate: "$1", coalmine.dev/step-lengths: "$3"}
+spec:
+  provider: istio
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
+  service: {port: 80}
+  analysis:
+    interval: 1m
+    threshold: 2
+    stepWeights: [$2]
+    metrics: [{name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}]
+END
+}
+
+both() { # REQUESTS A SECOND, ERRORS, PHASE, THE EARLIEST MINUTE, THE LATEST
+    local what="$* with $(grep -o '"[^"]*"' canary.yaml | head -n 1)" end=promote
+    cat >scenario.yaml <<END
+canary: canary.yaml
+model: {requests: $1, scrape: 1s, versions: {v2: {errors: $2}}}
+until: ${5}m1s
+expect: {states: [{at: $(($4 - 3))m, phase: Progressing}], phase: $3}
+END
+    "$coalmine" test scenario.yaml >said 2>&1 || fail "simulate $what: $(cat said)"
+    [ "$3" = Succeeded ] || end=rollback
+    "$coalmine" sweep canary.yaml --rps "$1" --error-rate "$2" --runs 300 --output json >swept
+    jq -e --arg which "$end" --argjson low "$4" --argjson high "$5" \
+        '.cells[0] | .[$which].p > 0.95 and (.[{promote: "durationSeconds", rollback: "rollbackSeconds"}[$which]].median / 60 | . >= $low and . <= $high)' \
+        swept >/dev/null || fail "sweep $what: $(jq -c '.cells[0]' swept)"
+}
+
+# The canary gets 15 requests a minute. Two verdicts of 50 take 8 checks, and the rest 3 ticks.
+canary 'threshold min-samples=50' 50 50=2m
+both 0.5 0 Succeeded 11 12
+# Two verdicts of 100 take 14 checks.
+canary 'threshold gather=100' 50 50=2m
+both 0.5 0 Succeeded 17 18
+# A busy service is not slowed.
+both 50 0 Succeeded 5 5
+# Two errors are a certain failure, so each check has a verdict.
+both 0.5 0.5 Failed 4 4
+# 1.5 requests a minute never reach 100 within the limit, which is twice the deadline for pods.
+canary 'threshold gather=100 max-wait=20m' 50 50=2m
+both 0.05 0 Failed 21 21
+
+# No requests are no evidence: at 3 requests a minute, half of the first step's windows are empty.
+canary threshold '20, 50' 50=2m
+stopped() { "$coalmine" sweep canary.yaml --rps 0.05 --error-rate 0 --runs 1000 --output json "$@" | jq '.cells[0].rollback.p * 100 | floor'; }
+[ "$(stopped)" -le 2 ] || fail "empty windows stop $(stopped) % of flawless releases"
+[ "$(stopped --profile flagger-1.44)" -ge 30 ] || fail 'the profile flagger-1.44 waits'
+
+canary 'threshold gather=100 max-wait=20m' 50 50=2m
+"$coalmine" explain canary.yaml | grep -q 'waits for 100 requests to the new version, for at most 20m' || fail 'explain lacks the limit'
+"$coalmine" prove canary.yaml --mishaps 0 | grep -q '✓ users stay on a version that nobody judges for 2[01]m' || fail 'prove does not know the limit'
+exit $failed

@@ -1,0 +1,183 @@
+/* The operator in the simulated cluster: checks that wait for requests. */
+#include <check.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/release_record.h"
+#include "tests/support/opworld.h"
+#include "tests/support/suite.h"
+
+#define GATHERS "coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait=5m"
+#define RATE "{name: request-success-rate, thresholdRange: {min: 99}, interval: 10s}"
+#define COUNT_OF_ORDERS                                                                            \
+    "coalmine.dev/judge-requests.orders: \"sum(increase(orders{job='{{ target }}'}[{{ interval "   \
+    "}}]))\""
+
+static struct opworld w;
+
+static void setup(void)
+{
+    opworld_init(&w, 11);
+}
+
+static void teardown(void)
+{
+    opworld_release(&w);
+}
+
+static const char *status(const char *member)
+{
+    return opworld_status(&w, "podinfo", member);
+}
+
+/* Steps of 10 and 50 %, a check every 10 s, and a deadline of a minute. */
+static void release(const char *annotations, const char *metric)
+{
+    struct strbuf text = STRBUF_INIT;
+
+    opworld_apply(&w, opworld_podinfo);
+    strbuf_addf(&text,
+                "apiVersion: flagger.app/v1beta1\n"
+                "kind: Canary\n"
+                "metadata: {name: podinfo, namespace: test, annotations: {%s}}\n"
+                "spec:\n"
+                "  provider: istio\n"
+                "  progressDeadlineSeconds: 60\n"
+                "  targetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}\n"
+                "  service: {port: 80}\n"
+                "  analysis:\n"
+                "    {interval: 10s, threshold: 2, stepWeights: [10, 50], metrics: [%s]}\n",
+                annotations, metric);
+    opworld_apply(&w, strbuf_str(&text));
+    strbuf_release(&text);
+    opworld_run_for(&w, 60000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+}
+
+static const cJSON *stored(void)
+{
+    return json_get(simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo"), "status");
+}
+
+static void run_until_weight(int64_t weight)
+{
+    for (int i = 0; i < 100 && json_int(stored(), "canaryWeight", 0) != weight; i++)
+        opworld_run_for(&w, 2000);
+    ck_assert_int_eq(json_int(stored(), "canaryWeight", 0), weight);
+}
+
+static const char *wait_in_status(void)
+{
+    static char name[80];
+    cJSON *record = release_record_parse(stored());
+
+    snprintf(name, sizeof name, "%s", json_text(json_get(record, "waits"), "name"));
+    json_free(record);
+    return name;
+}
+
+/* The window of the last query, in seconds. */
+static long last_window(void)
+{
+    const char *last = NULL;
+
+    for (const char *s = strbuf_str(&w.queries); (s = strstr(s, "%5B")) != NULL; s += 3)
+        last = s;
+    ck_assert_ptr_nonnull(last);
+    return strtol(last + 3, NULL, 10);
+}
+
+/* Each run is a new process, so the wait must also survive restarts. */
+START_TEST(the_window_grows_from_the_step_and_begins_again_after_a_verdict)
+{
+    w.counts[0][0] = 41;
+    release(GATHERS, RATE);
+    run_until_weight(10);
+    opworld_run_for(&w, 125000); /* twice the deadline for pods */
+    ck_assert_int_eq(json_int(stored(), "canaryWeight", 0), 10);
+    ck_assert_int_ge(last_window(), 110);
+    ck_assert_int_le(last_window(), 127);
+    ck_assert_str_eq(wait_in_status(), "41 of 100 requests");
+    w.counts[0][0] = 42;
+    opworld_run_for(&w, 15000);
+    ck_assert_str_eq(wait_in_status(), "42 of 100 requests");
+    w.counts[0][0] = 100;
+    run_until_weight(50);
+    w.counts[0][0] = 3;
+    opworld_run_for(&w, 25000);
+    ck_assert_int_le(last_window(), 27);
+    ck_assert_str_eq(status("phase"), "Progressing");
+}
+END_TEST
+
+START_TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic)
+{
+    w.counts[0][0] = 41;
+    release(GATHERS, RATE);
+    run_until_weight(10);
+    opworld_run_for(&w, 280000);
+    ck_assert_str_eq(status("phase"), "Progressing");
+    w.counts[1][0] = 30; /* in 10 s; the first step would get 90 in 5m */
+    opworld_run_for(&w, 200000);
+    ck_assert_str_eq(status("phase"), "Failed");
+    ck_assert(opworld_said(&w, "no check was completed in 5m0s: too few requests came"));
+    w.counts[1][0] = 40;
+    w.counts[0][0] = 100;
+    opworld_run_for(&w, 200000);
+    ck_assert_str_eq(status("phase"), "Succeeded");
+}
+END_TEST
+
+/* Two errors can never become 99 % of 100 requests. One can. */
+START_TEST(a_certain_failure_does_not_wait)
+{
+    static const char *const judges[] = {"", " kind=success-rate", " kind=success-rate"};
+    struct strbuf annotations = STRBUF_INIT;
+
+    strbuf_addf(&annotations, "coalmine.dev/judge.orders: threshold gather=100%s, %s", judges[_i],
+                COUNT_OF_ORDERS);
+    w.counts[0][0] = 10;
+    w.metric = _i == 1 ? 90 : 80;
+    release(strbuf_str(&annotations),
+            "{name: orders, query: \"good[{{ interval }}]\", thresholdRange: {min: 99}}");
+    strbuf_release(&annotations);
+    opworld_run_for(&w, 120000);
+    ck_assert_str_eq(status("phase"), _i == 2 ? "Failed" : "Progressing");
+}
+END_TEST
+
+/* At 10 %, 18 requests of the primary mean that the canary was due 2. */
+START_TEST(an_empty_answer_fails_once_five_requests_were_due)
+{
+    static const struct {
+        double primary;
+        int waits;
+    } cases[] = {{18, 2}, {45, 0}, {0, 0}};
+    int waits = 0;
+
+    w.canary_has_no_values = true;
+    w.counts[1][0] = cases[_i].primary;
+    release("", RATE);
+    opworld_run_for(&w, 120000);
+    for (const char *s = strbuf_str(&w.log); (s = strstr(s, "Wait for more requests")) != NULL; s++)
+        waits++;
+    ck_assert_int_eq(waits, cases[_i].waits);
+    ck_assert_str_eq(status("phase"), "Failed");
+    ck_assert(opworld_said(&w, "failed checks threshold reached 2"));
+}
+END_TEST
+
+static const struct test tests[] = {
+    GROUP("gather", .setup = setup, .teardown = teardown),
+    TEST(the_window_grows_from_the_step_and_begins_again_after_a_verdict),
+    TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic),
+    TEST_TIMES(a_certain_failure_does_not_wait, 3),
+    TEST_TIMES(an_empty_answer_fails_once_five_requests_were_due, 3),
+};
+
+int main(void)
+{
+    return suite_run("gather", tests, COUNT(tests));
+}
