@@ -83,8 +83,6 @@ struct canary_record {
     uint32_t port, deadline; /* targetPort name or number as a name; seconds */
     uint32_t port_line;
     uint32_t reach; /* as in struct route_record; 0 = its route is of no kind that is compared */
-    uint32_t apex_labels, canary_labels; /* " a=b ", of spec.service */
-    uint32_t port_name;
     uint8_t target_kind; /* enum object_kind */
     uint8_t flags;       /* CANARY_… */
     bool is_worker, moves_users, in_place;
@@ -92,7 +90,6 @@ struct canary_record {
     bool needs_requests;      /* its strategy fails if sidecars read none on mesh_port */
     bool names_protocol;      /* of mesh_port, so that what its Service says does not count */
     bool shares_service;      /* Service NAME leads to the new pods too */
-    bool canary_is_annotated; /* Service NAME-canary has prometheus.io/scrape */
     bool asks_only_proxies;   /* no metric reads the series of its pods */
     uint16_t mesh_port;       /* the port that Istio's sidecars call; 0 = none */
 };
@@ -123,6 +120,14 @@ struct selection {
     bool guards;  /* `foreign` allows or refuses requests */
     bool plain;   /* `foreign` may not know matchExpressions */
     bool peer;    /* NetworkPolicy: of those who are let in or out */
+};
+
+/* What a Canary's spec.service says for monitors. Most say nothing, and have no such record. */
+struct service_marks {
+    uint32_t canary;                     /* index */
+    uint32_t apex_labels, canary_labels; /* " a=b " */
+    uint32_t port_name;                  /* 0 = http */
+    bool canary_is_annotated;            /* Service NAME-canary has prometheus.io/scrape */
 };
 
 /* A ServiceMonitor, a PodMonitor, or their like. */
@@ -188,7 +193,7 @@ struct array {
 
 struct cross {
     struct array objects, refs, canaries, selections, claims, groups;
-    struct array generated, monitors;
+    struct array generated, monitors, service_marks;
     struct deciding_query *deciding; /* of in_place_queries.c: a list in the memory of the check */
     struct array routes, gateways, long_reaches; /* the last has texts from malloc */
     struct array bringers; /* namespaces in which others make objects, as names; 0 = any */

@@ -103,11 +103,14 @@ void cross_read_scraped_canary(struct cross *x, const struct canary_view *v,
                                struct canary_record *cd)
 {
     const struct analysis_spec *a = &v->said.spec.analysis;
+    struct service_marks marks = {.canary = (uint32_t)x->canaries.count};
 
-    cd->apex_labels = cross_label_words(x, node_at(v->service, "apex", "labels", NULL));
-    cd->canary_labels = cross_label_words(x, node_at(v->service, "canary", "labels", NULL));
-    cd->port_name = cross_name(x, v->said.objects.port_name ? v->said.objects.port_name : "http");
-    cd->canary_is_annotated = cross_asks_for_scrapes(node_get(v->service, "canary"));
+    marks.apex_labels = cross_label_words(x, node_at(v->service, "apex", "labels", NULL));
+    marks.canary_labels = cross_label_words(x, node_at(v->service, "canary", "labels", NULL));
+    marks.port_name = cross_name(x, check_str(node_get(v->service, "portName")));
+    marks.canary_is_annotated = cross_asks_for_scrapes(node_get(v->service, "canary"));
+    if (marks.apex_labels || marks.canary_labels || marks.port_name || marks.canary_is_annotated)
+        cross_push(x, &x->service_marks, &marks);
     cd->shares_service = v->said.spec.weight_by_pods || v->said.spec.in_place;
     cd->asks_only_proxies = (cd->flags & CANARY_ROUTED) && a->metric_count > 0;
     for (uint32_t i = 0; i < a->metric_count; i++)
@@ -207,6 +210,7 @@ static struct scraped scraped_service(const struct cross *x, const struct object
 struct release {
     struct pass *p;
     const struct canary_record *cd;
+    struct service_marks marks;
     const struct object *given; /* Service NAME of the files, or NULL */
     struct scraped pods, apex, canary;
     char apex_own[WORD_MAX], canary_own[WORD_MAX], canary_name[WORD_MAX], port[WORD_MAX];
@@ -225,14 +229,15 @@ static void describe_services(struct release *r, const struct object *target)
     (void)snprintf(r->apex_own, WORD_MAX, " %.*s=%s ", key_length(label), label, apex);
     (void)snprintf(r->canary_own, WORD_MAX, " %.*s=%s-canary ", key_length(label), label, apex);
     (void)snprintf(r->canary_name, WORD_MAX, "%s-canary", apex);
-    (void)snprintf(r->port, WORD_MAX, " %s %s", cross_text(x, cd->port_name),
+    (void)snprintf(r->port, WORD_MAX, " %s %s",
+                   r->marks.port_name ? cross_text(x, r->marks.port_name) : "http",
                    r->given ? cross_text(x, r->given->claims) : "");
     r->pods = (struct scraped){"", "", target ? cross_text(x, target->labels) : "", "", ""};
     r->apex = r->given ? scraped_service(x, r->given)
-                       : (struct scraped){apex, r->apex_own, cross_text(x, cd->apex_labels),
+                       : (struct scraped){apex, r->apex_own, cross_text(x, r->marks.apex_labels),
                                           r->port, discovered};
-    r->canary = (struct scraped){r->canary_name, r->canary_own, cross_text(x, cd->canary_labels),
-                                 r->port, discovered};
+    r->canary = (struct scraped){r->canary_name, r->canary_own,
+                                 cross_text(x, r->marks.canary_labels), r->port, discovered};
 }
 
 static bool looks_at(const struct release *r, const struct monitor *m)
@@ -417,13 +422,14 @@ static bool follow_monitor(const struct release *r, const struct monitor *m,
     return false;
 }
 
-static void check_release(struct pass *p, const struct canary_record *cd)
+static void check_release(struct pass *p, const struct canary_record *cd,
+                          struct service_marks marks)
 {
     const struct monitor *all = p->x->monitors.items, *missing = NULL;
     const struct object *target =
         cross_meant(p->x, cd, (enum object_kind)cd->target_kind, cd->ns, cd->target);
-    struct release r = {.p = p, .cd = cd};
-    bool is_scraped = cd->canary_is_annotated;
+    struct release r = {.p = p, .cd = cd, .marks = marks};
+    bool is_scraped = marks.canary_is_annotated;
 
     r.given = cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
     if (cd->in_place && !r.given) /* its Service is the user's, and is not in these files */
@@ -443,9 +449,17 @@ static void check_release(struct pass *p, const struct canary_record *cd)
 void cross_check_monitors(struct pass *p)
 {
     const struct canary_record *all = p->x->canaries.items;
+    const struct service_marks *marks = p->x->service_marks.items;
+    size_t next = 0;
 
-    for (size_t i = 0;
-         (p->x->monitors.count > 0 || p->have[KIND_SERVICE]) && i < p->x->canaries.count; i++)
+    if (p->x->monitors.count == 0 && !p->have[KIND_SERVICE])
+        return;
+    for (size_t i = 0; i < p->x->canaries.count; i++) {
+        struct service_marks own = {0};
+
+        if (next < p->x->service_marks.count && marks[next].canary == i)
+            own = marks[next++];
         if (!all[i].is_worker && check_has_template((enum object_kind)all[i].target_kind))
-            check_release(p, &all[i]);
+            check_release(p, &all[i], own);
+    }
 }

@@ -104,6 +104,7 @@ struct cross *cross_new(void)
     x->routes.size = sizeof(struct route_record);
     x->gateways.size = sizeof(struct gateway_record);
     x->generated.size = sizeof(struct generated_config);
+    x->service_marks.size = sizeof(struct service_marks);
     x->monitors.size = sizeof(struct monitor);
     x->long_reaches.size = sizeof(char *);
     x->bringers.size = sizeof(uint32_t);
@@ -133,6 +134,7 @@ void cross_free(struct cross *x)
     free(x->uses.items);
     free(x->generated.items);
     free(x->monitors.items);
+    free(x->service_marks.items);
     cross_free_routes(x);
     free(x->text);
     free(x->table);
