@@ -14,6 +14,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "adapters/base/url.h"
 #include "adapters/base/clock.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/http/descriptors.h"
@@ -194,6 +195,24 @@ const char *call_query(const struct server_call *c, const char *name)
 
     MHD_get_connection_values(c->connection, MHD_GET_ARGUMENT_KIND, on_argument, &l);
     return l.value;
+}
+
+static enum MHD_Result add_argument(void *ctx, enum MHD_ValueKind kind, const char *name,
+                                    const char *value)
+{
+    struct strbuf *out = ctx;
+
+    (void)kind;
+    strbuf_addc(out, strchr(strbuf_str(out), '?') ? '&' : '?');
+    url_add_query_escaped(out, name, strlen(name));
+    strbuf_addc(out, '=');
+    url_add_query_escaped(out, value ? value : "", value ? strlen(value) : 0);
+    return MHD_YES;
+}
+
+void call_add_query(const struct server_call *c, struct strbuf *out)
+{
+    MHD_get_connection_values(c->connection, MHD_GET_ARGUMENT_KIND, add_argument, out);
 }
 
 const char *call_header(const struct server_call *c, const char *name)

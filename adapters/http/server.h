@@ -14,6 +14,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "adapters/base/strbuf.h"
 #include "adapters/http/http.h"
 #include "adapters/http/loop.h"
 
@@ -55,6 +56,8 @@ const char *call_method(const struct server_call *c);
 const char *call_path(const struct server_call *c); /* percent-decoded, without the query */
 const char *call_query(const struct server_call *c,
                        const char *name); /* decoded; "" without "="; NULL when absent */
+/* Append the whole query, encoded and with its "?", if there is one. */
+void call_add_query(const struct server_call *c, struct strbuf *out);
 const char *call_header(const struct server_call *c, const char *name);
 /* How often it stands there: of several, call_header returns one. */
 unsigned call_header_count(const struct server_call *c, const char *name);

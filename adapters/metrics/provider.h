@@ -126,6 +126,11 @@ const char *metric_provider_range_response(const struct metric_provider *p,
                                            const struct clock *clock, const char *query,
                                            const struct metric_range *range, int64_t timeout_ms,
                                            struct arena *arena, struct http_response *ret_response);
+/* The names of all metrics of a server that has ranges, in the same way. */
+const char *metric_provider_names_response(const struct metric_provider *p,
+                                           const struct http_client *http,
+                                           const struct clock *clock, int64_t timeout_ms,
+                                           struct arena *arena, struct http_response *ret_response);
 /* NULL = online, else why not. */
 const char *metric_provider_online(const struct metric_provider *p, const struct http_client *http,
                                    const struct clock *clock, struct arena *arena);

@@ -54,6 +54,9 @@ struct provider_ops {
                   const struct clock *clock, const char *query, struct arena *arena,
                   struct metric_answer *ret_answer);
     /* for range queries; NULL: the provider has none */
+    /* The names of all metrics; NULL where range_request is. */
+    int (*names_request)(const struct metric_provider *p, struct arena *arena,
+                         struct http_request *ret_request);
     int (*range_request)(const struct metric_provider *p, const char *query,
                          const struct metric_range *range, struct arena *arena,
                          struct http_request *ret_request);

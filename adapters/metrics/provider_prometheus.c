@@ -100,7 +100,7 @@ static bool is_reserved(const char *name)
     return false;
 }
 
-/* `parameters`: what follows query=QUERY. */
+/* `parameters`: what follows query=QUERY. `query` may be NULL. */
 static int build_request(const struct metric_provider *p, const char *path, const char *query,
                          const char *parameters, struct arena *arena,
                          struct http_request *ret_request)
@@ -108,9 +108,9 @@ static int build_request(const struct metric_provider *p, const char *path, cons
     bool basic = !p->key2 && p->account && *p->account && p->key && *p->key;
     struct url u = p->url;
     struct strbuf b = STRBUF_INIT;
-    const char *folded = go_fold_space(arena, query);
+    const char *folded = go_fold_space(arena, query ? query : "");
 
-    strbuf_adds(&b, "query=");
+    strbuf_adds(&b, query ? "query=" : "");
     url_add_query_escaped(&b, folded, strlen(folded));
     strbuf_adds(&b, parameters);
     /* such as partial_response=false for Thanos; Flagger drops it */
@@ -162,6 +162,12 @@ static int range_request(const struct metric_provider *p, const char *query,
                       (long long)(range->end_ms / 1000), (int)(range->end_ms % 1000),
                       (long long)(range->step_ms / 1000), (int)(range->step_ms % 1000)),
         arena, ret_request);
+}
+
+static int names_request(const struct metric_provider *p, struct arena *arena,
+                         struct http_request *ret_request)
+{
+    return build_request(p, "api/v1/label/__name__/values", NULL, "", arena, ret_request);
 }
 
 /* Servers that ask others leave out who does not answer: Thanos warns of it, VictoriaMetrics calls
@@ -352,6 +358,7 @@ const struct provider_ops provider_prometheus = {
     .misread = misread,
     .online_request = online_request,
     .online_answer = online_answer,
+    .names_request = names_request,
     .range_request = range_request,
     .range_answer = range_answer,
 };

@@ -230,6 +230,24 @@ void metric_provider_range(const struct metric_provider *p, const struct http_cl
     arena_free(own);
 }
 
+/* Proxies refuse request lines of more than 8 KiB, so a long query is sent as a form. */
+static void post_if_long(struct http_request *req, struct arena *arena)
+{
+    enum { URL_MAX = 7000 };
+    const char *form = strchr(req->url, '?');
+    const char *url = form && strlen(req->url) > URL_MAX
+                          ? arena_strndup(arena, req->url, (size_t)(form - req->url))
+                          : NULL;
+
+    if (url == NULL)
+        return;
+    req->method = "POST";
+    req->url = url;
+    req->body = form + 1;
+    req->body_len = strlen(req->body);
+    provider_add_header(req, arena, "Content-Type", "application/x-www-form-urlencoded");
+}
+
 const char *metric_provider_range_response(const struct metric_provider *p,
                                            const struct http_client *http,
                                            const struct clock *clock, const char *query,
@@ -245,6 +263,24 @@ const char *metric_provider_range_response(const struct metric_provider *p,
         return why ? why : "out of memory";
     req.timeout_ms = timeout_ms;
     req.body_max = 0; /* the client's own limit */
+    post_if_long(&req, arena);
+    return provider_perform(http, &req, arena, ret_response);
+}
+
+const char *metric_provider_names_response(const struct metric_provider *p,
+                                           const struct http_client *http,
+                                           const struct clock *clock, int64_t timeout_ms,
+                                           struct arena *arena, struct http_response *ret_response)
+{
+    struct metric_provider known;
+    struct http_request req;
+    const char *why = authorize(p, http, clock, arena, &known);
+
+    memset(ret_response, 0, sizeof *ret_response);
+    if (why || p->ops->names_request(&known, arena, &req) != 0)
+        return why ? why : "out of memory";
+    req.timeout_ms = timeout_ms;
+    req.body_max = 0;
     return provider_perform(http, &req, arena, ret_response);
 }
 

@@ -103,6 +103,7 @@ bool backend_handle(struct loop *l, struct http_client *web, struct simkube *k, 
     f->call = call;
     strbuf_adds(&f->url, address);
     strbuf_adds(&f->url, rest);
+    call_add_query(call, &f->url);
     if (task_spawn(loop_tasks(l), forward, f) == 0) {
         refuse(call, 500, "out of memory");
         strbuf_release(&f->url);

@@ -39,7 +39,14 @@ expect 2 'name the files of your application'
 expect 2 'choose a Deployment with --name: web, web-old' tangled.yaml
 expect 3 'no Deployment wbe; there are: prod/web' plain.yaml --name wbe
 expect 3 'no Deployment in namespace test' plain.yaml -n test
-expect 3 'already has the Canary web' plain.yaml "$work/plain.yaml"
+# With its Canary in the folder, and the Service, route and `replicas` gone as init has said, the same Canary is written again.
+for name in plain gateway; do
+    awk -v RS='---\n' -v ORS='---\n' '!/(^|\n)kind: (Service|HTTPRoute)\n/' "$name.yaml" | grep -v '^  replicas:' >"$work/later"
+    "$coalmine" init "$work/later" "$work/$name.yaml" >"$work/again" 2>"$work/said" || fail "$name again: $(cat "$work/said")"
+    grep -q 'the new Canary replaces this one' "$work/said" || fail "$name again: $(cat "$work/said")"
+    diff <("$coalmine" render "$work/$name.yaml" "$work/later") <("$coalmine" render "$work/again" "$work/later") || fail "$name again: other objects"
+done
+expect 2 'is not NAME=VALUE' plain.yaml --metrics-label 'cluster="eu"'
 expect 3 'name its Gateway with --gateway' plain.yaml --provider gatewayapi:v1
 expect 3 'needs an Ingress' plain.yaml --provider nginx
 expect 0 $'gatewayRefs:\n    - name: public\n      namespace: infra' plain.yaml --gateway infra/public

@@ -49,6 +49,28 @@ failing() { echo "$1{$2=\"200\"} 98" && echo "$1{$2=\"503\"} 2"; }
         s/http_response_status_code/http_DOT_response_DOT_status_code/' "$recorded/opentelemetry.prom" | grep ^http_DOT |
         history 'k8s_DOT_namespace_DOT_name="shop",k8s_DOT_pod_DOT_name="dotted-5d4f8b7c9-x2k4p"' 30 10800
     echo 'http_last_request_seconds{code="200"} 1' | history "$(pod mute)"
+    failing http_requests_total code | history "$(pod store)"
+    echo 'http_requests_total{code="200"} 5000' | history 'namespace="shop",pod="store-api-0"'
+    printf '%s\n' 'jobs_processed_total{status="success"} 98' 'jobs_processed_total{status="failed"} 2' | history "$(pod mailer)"
+    failing http_requests_total code | history 'namespace="shop",service="podless"'
+    echo 'container_cpu_usage_seconds_total 1' | history "$(pod podless)"
+    echo 'container_cpu_usage_seconds_total 1' | history "$(pod absent)"
+    echo 'target_info 0' | history 'k8s_namespace_name="shop",k8s_pod_name="otlp-5d4f8b7c9-x2k4p"'
+    echo 'http_requests_total{path="/"} 9' | history "$(pod codeless)"
+    failing nginx_ingress_controller_requests status | history 'namespace="ingress",exported_namespace="renamed",ingress="site"'
+    failing traefik_service_request_duration_seconds_count code | history 'service="metrics",exported_service="renamed-web-80@kubernetescrd"'
+    failing http_requests_total code | history "$(pod twin)"',cluster="eu"'
+    echo 'http_requests_total{code="200"} 900' | history "$(pod twin)"',cluster="us"'
+    failing http_requests_total code | history "$(pod single)"',cluster="eu"'
+    { failing requests_total code && printf '%s\n' 'http_server_duration_sum 4000' 'http_server_duration_count 100'; } | history "$(pod old-otel)"
+    { failing http_requests_total code && printf '%s\n' 'http_latency_sum 4' 'http_latency_count 100'; } | history "$(pod unitless)"
+    failing http_requests_total code | history "$(pod installed-primary)"
+    # Requests until two hours ago, and none since.
+    for ((n = -120; n <= 10; n++)); do echo "http_requests_total{$(pod office),code=\"200\"} $((n < -60 ? 1000 * (n + 121) : 61000)) $((now + 120 * n))"; done
+    # A new pod fails 10 of its first 100 requests. Another one restarts, and then fails 10 of 100.
+    sample() { echo "http_requests_total{namespace=\"shop\",pod=\"split-$1-q7w2z\",code=\"$2\"} $3 $((now - 3600 + $4))"; }
+    sample 7777b 200 9 -50 && sample 7777b 200 90 -20 && sample 7777b 500 10 -20
+    sample 8888b 200 5000 -140 && sample 8888b 200 90 -20 && sample 8888b 500 70 -140 && sample 8888b 500 10 -20
     echo '# EOF'
 } >"$dir/history"
 promtool tsdb create-blocks-from openmetrics "$dir/history" "$dir/data" >"$dir/server.log" 2>&1 || fail "promtool: $(cat "$dir/server.log")"
@@ -94,6 +116,30 @@ init caddy && says 'probes may count as requests' && measures success-rate 98 99
 PROBE=/ init express && says 'a probe asks for /'
 init istio && measures success-rate 97.99 98.01
 init linkerd && measures success-rate 97.99 98.01
+init store && measures success-rate 97.99 98.01 && says 'interval: 2m' # three scrapes
+init mailer && says jobs_processed_total && measures success-rate 97.99 98.01 && never_says 'count as requests'
+init office && says 'last 3 days 100.00 % succeeded'
+init old-otel && measures duration 39.9 40.1
+init unitless && says 'not judged: the name http_latency does not tell its unit'
+
+# A store of several clusters
+init single && says 'cluster="eu"' && measures success-rate 97.99 98.01
+init twin --metrics-label cluster=eu && measures success-rate 97.99 98.01
+init twin --metrics-label 'cluster=*' && measures success-rate 99.79 99.81
+init twin --metrics-label cluster=asia && says 'none of its requests has cluster="asia"'
+"$coalmine" init "$dir/app.yaml" --prometheus "$address" >"$dir/canary.yaml" 2>"$dir/said"
+[[ $? = 2 && ! -s $dir/canary.yaml ]] || fail "two clusters: $(cat "$dir/said")"
+says '(eu, us): choose one with --metrics-label cluster=NAME'
+
+# The operator sends its login to its own server only, so the Canary names no server.
+echo hunter2 >"$dir/token"
+init store --metrics-server http://mimir:8080 --metrics-header X-Scope-OrgID:tenant7 --metrics-token-file "$dir/token"
+says 'metricsServer: http://mimir:8080' && says 'X-Scope-OrgID: VALUE' && says 'tokenSecret:' && never_says tenant7 && never_says hunter2
+! grep -E 'mimir|templateRef' "$dir/canary.yaml" || fail 'an address that gets no login'
+
+# The first Canary had no metrics, and is installed: only the primary has pods.
+init installed && mv "$dir/canary.yaml" "$dir/first.yaml"
+init installed "$dir/first.yaml" && says 'last hour   98.00 %' && never_says '-primary-'
 
 audits() {
     "$coalmine" audit "$dir/app.yaml" --prometheus "$address" --history "$dir/$name.db" --runs 100 --since 1d -o json >"$dir/answer" 2>"$dir/said"
@@ -121,6 +167,9 @@ finds_nothing() {
     [[ $(tail -n 1 "$dir/said") == 'Nothing judges the answers'* ]] || fail "$name: the last line is: $(tail -n 1 "$dir/said")"
 }
 init absent && finds_nothing 'no series of the pods absent-* in namespace shop'
+init podless && finds_nothing 'http_requests_total{service="podless"} has no label for the pod'
+init otlp && finds_nothing 'otlp.promote_resource_attributes'
+init codeless && finds_nothing 'http_requests_total has no label that tells a success from a failure'
 init mute && finds_nothing 'no series of its pods counts requests'
 init unused && finds_nothing 'has counted no request of a user'
 NAMESPACE='' init flask && finds_nothing 'several namespaces'
@@ -134,14 +183,71 @@ init split --in-place
 rate() { "$coalmine" metric --canary "$dir/canary.yaml" --metrics-server "$address" -o json "$@" success-rate 2>/dev/null | jq '.value | round'; }
 rates="$(rate --hash 5d4f8b7c9) $(rate --hash 6b8c9d7f4) $(rate)"
 [ "$rates" = '98 0 49' ] || fail "the old version, the new one, and both: $rates"
+at=$(date -u -d "@$((now - 3600))" +%FT%TZ)
+rates="$(rate --hash 7777b --at "$at") $(rate --hash 8888b --at "$at")"
+[ "$rates" = '90 90' ] || fail "a new pod, and a restarted one: $rates"
 
 for name in nginx traefik contour; do # a gateway is tried with the Service that it leads to today
     sed 's/, namespace: [a-z]*//' "tests/golden/init/$name.yaml" | "$coalmine" init - -n shop --prometheus "$address" >"$dir/canary.yaml" 2>"$dir/said"
     says 'last hour   98.00 %'
     says 'thresholdRange: {min: 96}'
 done
+for name in nginx traefik; do # scraped without honorLabels
+    sed 's/, namespace: [a-z]*//' "tests/golden/init/$name.yaml" | "$coalmine" init - -n renamed --prometheus "$address" >"$dir/canary.yaml" 2>"$dir/said"
+    says 'last hour   98.00 %' && says '  exported_'
+done
+
+# A store as Google's and Azure's, behind a proxy that takes no long address.
+proxy_port=$(tests/cluster/free_port)
+perl tests/sources/strict.pl "$proxy_port" "$address" &
+proxy=$!
+trap 'kill "$proxy"; finish' EXIT
+strictly() {
+    local address=http://127.0.0.1:$proxy_port
+    until_true curl -fs "$address/-/ready"
+    "$@"
+}
+strictly init express && judges_users_only
+strictly init annotated && judges_users_only
 "$coalmine" init "$dir/app.yaml" --prometheus "$address/elsewhere" >"$dir/canary.yaml" 2>"$dir/said"
 [[ $? = 4 && ! -s $dir/canary.yaml ]] || fail "a wrong address: $(cat "$dir/said")"
+
+# With --cluster, the only Prometheus is found, and asked through the API server.
+name=cluster
+prometheus_service() { # NAMESPACE NAME SPEC [ADDRESS]
+    echo "---
+{apiVersion: v1, kind: Namespace, metadata: {name: $1}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: $2, namespace: $1, annotations: {test/backend: '${4:-$address}'}}, spec: {$3}}"
+}
+in_cluster() { # COMMAND...: in a cluster with app.yaml and the Services on standard input
+    { echo '{apiVersion: v1, kind: Namespace, metadata: {name: shop}}' && awk '!/kind: Namespace/ || !seen[$0]++'; } >"$dir/services.yaml"
+    rm -f "$dir/url"
+    "$coalmine" cluster --port 0 --apply "$dir/services.yaml" --apply "$dir/app.yaml" --write-kubeconfig "$dir/kubeconfig" >"$dir/url" &
+    local cluster=$!
+    until_true test -s "$dir/url"
+    (program=$(realpath "$coalmine") && cd "$dir" && "$program" "$@" --kubeconfig kubeconfig >canary.yaml 2>said) || fail "$*: $(cat "$dir/said")"
+    kill "$cluster"
+}
+stack() {
+    prometheus_service monitoring prometheus-operated 'clusterIP: None, selector: {app.kubernetes.io/name: prometheus}, ports: [{name: web, port: 9090}]'
+    prometheus_service monitoring stack-prometheus 'selector: {app.kubernetes.io/name: prometheus, operator.prometheus.io/name: stack}, ports: [{name: http-web, port: 9090}]'
+    prometheus_service monitoring stack-prometheus-node-exporter 'selector: {app.kubernetes.io/name: prometheus-node-exporter}, ports: [{port: 9100}]'
+}
+community() { prometheus_service old prometheus-server 'selector: {app: prometheus, component: server}, ports: [{port: 80, targetPort: 9090}]' "$@"; }
+init store
+in_cluster init shop/store < <(stack)
+says 'Service monitoring/stack-prometheus' && says 'address: http://stack-prometheus.monitoring:9090' && says 'last hour   98.00 %'
+in_cluster init shop/store < <(stack && community)
+says 'service/stack-prometheus' && says 'service/prometheus-server' && says 'metrics: []'
+in_cluster init shop/store --prometheus "$address" < <(community "$address/elsewhere")
+says 'last hour   98.00 %' && never_says prometheus-server
+in_cluster init shop/store < <(community "$address/elsewhere")
+says 'cannot ask Service old/prometheus-server' && says 'metrics: []'
+in_cluster init shop/store </dev/null
+says 'no Service of a Prometheus' && says 'metrics: []'
+init office && in_cluster audit --runs 100 --since 1d -o json < <(community)
+says 'Service old/prometheus-server' && says '"past":"recorded"' && says '"notModelled":0'
 
 # The smoke test runs against this Prometheus, which answers a page with 302, 404 or 503.
 init absent --load-tester http://tester/
@@ -164,6 +270,6 @@ if prometheus --help 2>&1 | grep -q native-histograms; then
     perl tests/sources/native.pl $(($(date +%s) + 540)) namespace shop pod native-5d4f8b7c9-x2k4p path /items |
         curl -fs -H 'Content-Encoding: snappy' --data-binary @- "$address/api/v1/write"
     init native && measures success-rate 100 100 && measures duration 200 250 && says 'max: 500'
-    audits
+    strictly audits # its query of the buckets is too long for an address
 fi
 exit $failed

@@ -39,7 +39,8 @@ static int write_draft(struct drafting *d, const struct object *deployment, stru
 {
     struct past *p = &d->audit->past;
     struct prometheus server = {.http = p->server.http, .clock = p->server.clock};
-    struct app_wishes wishes = {.provider = args_get(d->args, "mesh-provider", NULL)};
+    struct app_wishes wishes = {.provider = args_get(d->args, "mesh-provider", NULL),
+                                .metrics_label = args_get(d->args, "metrics-label", NULL)};
     struct strbuf yaml = STRBUF_INIT;
     struct draft draft = {NULL, NULL};
     struct app app;
@@ -56,7 +57,9 @@ static int write_draft(struct drafting *d, const struct object *deployment, stru
     rc = app_find(&app, &d->all, deployment, &wishes, reterr);
     if (rc == -EIO)
         return rc;
-    if (rc != 0)
+    if (rc == -EDOM)
+        draft.why_not = *reterr;
+    else if (rc != 0)
         draft.why_not = arena_printf(d->all.arena, "it can have no Canary: %s", *reterr);
     else if (app.judging.metrics == METRICS_NONE && app.judging.why_none)
         draft.why_not = app.judging.why_none;

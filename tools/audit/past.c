@@ -104,6 +104,18 @@ static int open_server(struct past *p, struct arena *arena)
     return p->asking.http && p->address ? 0 : fail(p, EXIT_WORLD, "out of memory");
 }
 
+static int use_found_server(struct past *p, struct arena *arena)
+{
+    p->asking = (struct asking){.args = p->args,
+                                .clock = p->server.clock,
+                                .metrics_server = p->found.url,
+                                .one_server = true,
+                                .anonymous = true};
+    p->address = name_server(arena, p->found.url);
+    p->server.http = &p->found.http;
+    return p->address ? 0 : fail(p, EXIT_WORLD, "out of memory");
+}
+
 static int make_typical(struct past *p, struct arena *arena)
 {
     const char *rps = args_get(p->args, "rps", NULL);
@@ -132,10 +144,19 @@ static bool has_histories(const char *path)
     return any;
 }
 
+static int open_file(struct past *p)
+{
+    char error[512];
+
+    if (store_open(p->path, STORE_APPEND, &p->store, error, sizeof error) != 0)
+        return fail(p, EXIT_WORLD, error);
+    /* From now on the file is whole, and free for others, whenever the fetch is interrupted. */
+    return store_commit(p->store) == 0 ? 0 : fail(p, EXIT_WORLD, store_error(p->store));
+}
+
 int past_open(struct past *p, const struct args *args, struct arena *arena, const char *otherwise)
 {
     bool fetches = args_has(args, "prometheus"), generates = args_has(args, "generate");
-    char error[512];
     int rc;
 
     *p = (struct past){.args = args, .address = "", .lock = PTHREAD_MUTEX_INITIALIZER};
@@ -156,12 +177,20 @@ int past_open(struct past *p, const struct args *args, struct arena *arena, cons
     if (p->kind == PAST_TYPICAL || p->kind == PAST_FILED)
         return p->kind == PAST_TYPICAL ? make_typical(p, arena) : 0;
     rc = fetches ? open_server(p, arena) : 0;
-    if (rc == 0 && store_open(p->path, STORE_APPEND, &p->store, error, sizeof error) != 0)
-        return fail(p, EXIT_WORLD, error);
-    /* From now on the file is whole, and free for others, whenever the fetch is interrupted. */
-    if (rc == 0 && store_commit(p->store) != 0)
-        return fail(p, EXIT_WORLD, store_error(p->store));
-    return rc;
+    return rc != 0 ? rc : open_file(p);
+}
+
+int past_open_in_cluster(struct past *p, const struct args *args, struct arena *arena,
+                         const char *otherwise)
+{
+    int rc = past_open(p, args, arena, otherwise);
+
+    if (rc != 0 || p->kind != PAST_TYPICAL || args_has(args, "rps") ||
+        !cluster_prometheus_open(&p->found, args, arena))
+        return rc;
+    p->kind = PAST_FETCHED;
+    rc = use_found_server(p, arena);
+    return rc != 0 ? rc : open_file(p);
 }
 
 /* ---- adding ---- */
@@ -410,6 +439,7 @@ void past_release(struct past *p)
     store_close(p->store);
     past_end_reading(p);
     asking_release(&p->asking);
+    cluster_prometheus_close(&p->found);
     tokens_free(p->asking.tokens);
     if (p->asking.http)
         http_client_curl_free(p->asking.http);

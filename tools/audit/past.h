@@ -9,6 +9,7 @@
 
 #include "tools/args/login_args.h"
 #include "tools/audit/fetch.h"
+#include "tools/client/cluster_prometheus.h"
 #include "tools/client/metric_ask.h"
 #include "adapters/store/store.h"
 
@@ -33,6 +34,7 @@ struct past {
     bool owns_db;
     pthread_mutex_t lock;             /* of `db` */
     struct http_options http_options; /* the client borrows them */
+    struct cluster_prometheus found;  /* the server, if asking.anonymous is set */
     struct asking asking;
     struct fetch_server server;
     const char *address;    /* of the server, without credentials; "" = there is none */
@@ -46,6 +48,9 @@ struct past {
  * exit code have told stderr what is wrong. Release in any case.
  */
 int past_open(struct past *p, const struct args *args, struct arena *arena, const char *otherwise);
+/* The same; but if no option names a past, it is that of the cluster's only Prometheus. */
+int past_open_in_cluster(struct past *p, const struct args *args, struct arena *arena,
+                         const char *otherwise);
 /*
  * See that the file has the history of this Canary. Returns 0; EXIT_NO if there is none to be had,
  * or EXIT_WORLD, both with `*reterr` in the setup's arena.

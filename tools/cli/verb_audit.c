@@ -4,6 +4,7 @@
 
 #include "tools/audit/audit.h"
 #include "tools/cli/verbs.h"
+#include "tools/init/clusters.h"
 
 #define ADVICE_SECONDS 1800 /* as tune's --max-duration */
 
@@ -51,7 +52,7 @@ static int read_canaries(struct audit *a, const struct args *args)
     if (of_cluster == (args->value_count > 0))
         return usage_error(args, "name files or folders, or give --cluster%s",
                            of_cluster ? ", but not both" : "");
-    if (!provider_option_read(args, "mesh-provider"))
+    if (!provider_option_read(args, "mesh-provider") || !clusters_option_read(args))
         return EXIT_USAGE;
     a->options.mesh_provider = args_get(args, "mesh-provider", NULL);
     a->options.lenient = a->of_cluster = of_cluster;
@@ -122,7 +123,8 @@ static int run(const struct args *args)
     a.seed = (uint64_t)seed;
     rc = read_canaries(&a, args);
     if (rc == 0)
-        rc = past_open(&a.past, args, a.arena, args_get(args, "db", NULL));
+        rc = (a.of_cluster ? past_open_in_cluster : past_open)(&a.past, args, a.arena,
+                                                               args_get(args, "db", NULL));
     if (rc == 0)
         rc = add_deployments(&a, args);
     if (rc == 0)
@@ -153,6 +155,7 @@ const struct verb verb_audit = {
             {.name = "seed", .value = "S", .fallback = "1"},
             {.name = "threads", .value = "N"},
             PAST_OPTIONS,
+            {.name = "metrics-label", .value = "NAME=VALUE", .group = "The past"},
             {.name = "history", .value = "FILE", .group = "The past"},
             {.name = "generate", .group = "The past"},
             {.name = "rps", .value = "R", .fallback = "10", .group = "The past"},

@@ -3,29 +3,55 @@
 #include <stdlib.h>
 
 #include "adapters/base/url.h"
+#include "adapters/router/features.h"
 #include "tools/args/login_args.h"
 #include "tools/args/process.h"
 #include "tools/args/rollout_args.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/check_cluster.h"
-#include "tools/client/cluster_reader.h"
+#include "tools/client/cluster_prometheus.h"
 #include "tools/client/metric_ask.h"
 #include "tools/files/inputs.h"
 #include "tools/paths/kustomizations.h"
 #include "tools/files/manifests.h"
 #include "tools/init/app.h"
+#include "tools/init/clusters.h"
 
 /* The name under which `check` sees the result. */
 #define RESULT "(the new Canary)"
 #define NAMES_SHOWN 30
 
+/* A file, or an object of the cluster. */
+struct source {
+    const char *file, *ns;
+    char *text;
+    size_t len;
+    struct source *next;
+};
+
 struct init {
     const struct args *args;
     struct objects all;
-    struct check *check; /* reads along, to find what the Canary breaks in the other objects */
+    struct check *check; /* to find what the Canary breaks in the other objects */
     struct rollout_name wanted;
     struct inputs files;
+    struct source *sources, *last_source;
 };
+
+static int keep_source(struct init *in, const char *file, const char *ns, const char *text,
+                       size_t len)
+{
+    struct arena *arena = in->all.arena;
+    struct source *s = arena_alloc(arena, sizeof *s);
+
+    if (s == NULL)
+        return -ENOMEM;
+    *s = (struct source){arena_strdup(arena, file), ns ? arena_strdup(arena, ns) : NULL,
+                         arena_strndup(arena, text, len), len, NULL};
+    *(in->last_source ? &in->last_source->next : &in->sources) = s;
+    in->last_source = s;
+    return arena_failed(arena) ? -ENOMEM : 0;
+}
 
 static int add_text(struct init *in, const char *file, const char *ns, const char *text, size_t len)
 {
@@ -39,7 +65,7 @@ static int add_text(struct init *in, const char *file, const char *ns, const cha
     for (size_t i = 0; rc != 0 && i < diags.count; i++)
         diag_print(stderr, &diags.items[i], text, len, color_wanted(stderr));
     diags_release(&diags);
-    return rc != 0 ? rc : check_add(in->check, file, text, len);
+    return rc != 0 ? rc : keep_source(in, file, ns, text, len);
 }
 
 /* All files count as applied together, so that `check` relates them to the new Canary. */
@@ -70,7 +96,6 @@ static int read_files(struct init *in)
         const char *ns = inputs_tell_file(files, in->check, files->items[i]).ns, *text;
         size_t len;
 
-        place_together(in, ns);
         if (!inputs_read(in->args, in->all.arena, files->items[i], &text, &len) ||
             add_text(in, files->items[i], ns, text, len) != 0)
             files->failed = true;
@@ -81,7 +106,6 @@ static int read_files(struct init *in)
 
 static int on_object(void *ctx, const char *name, const char *text, size_t len)
 {
-    place_together(ctx, NULL);
     return add_text(ctx, name, NULL, text, len);
 }
 
@@ -267,7 +291,8 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
     if (f->rule == CM722)
         return route && text_is(f->file, route->file);
     /* The route that the Canary replaces must stay until the new one serves. */
-    if (f->rule == CM723 && app_replaces_route(app) && strstr(f->what, route->name))
+    if ((f->rule == CM723 || f->rule == CM735) && app_replaces_route(app) &&
+        strstr(f->what, route->name))
         return false;
     return text_is(f->file, RESULT) || strstr(f->what, named);
 }
@@ -286,15 +311,52 @@ static void name_template(const struct init *in, struct finding *f)
     }
 }
 
+/* Overwrite the document that begins at this line, and keep the numbers of the lines. */
+static void blank_document(char *text, uint32_t first_line)
+{
+    for (uint32_t line = 1; *text && !(line > first_line && text_starts(text, "---")); line++) {
+        const size_t len = strcspn(text, "\n");
+
+        if (line >= first_line && !text_starts(text, "---"))
+            memset(text, ' ', len);
+        text += len + (text[len] == '\n');
+    }
+}
+
+static bool is_replaced(const struct app *app, const struct object *o)
+{
+    const struct node *metrics = node_at(app->former->spec, "analysis", "metrics", NULL);
+
+    for (size_t i = 0; object_is(o, "flagger.app", "MetricTemplate") && i < list_count(metrics);
+         i++)
+        if (text_is(o->name, text_of(node_get(list_item(metrics, i), "templateRef"), "name")))
+            return same_namespace(o->ns, app->ns);
+    return o == app->former;
+}
+
+/* `check` reads the user's objects, but not those that the new ones replace. */
+static void check_sources(struct init *in, const struct app *app)
+{
+    for (const struct source *s = in->sources; s; s = s->next) {
+        for (const struct object *o = in->all.first; app->former && o; o = o->next)
+            if (text_is(o->file, s->file) && is_replaced(app, o))
+                blank_document(s->text, o->root->line);
+        place_together(in, s->ns);
+        (void)check_add(in->check, s->file, s->text, s->len);
+    }
+}
+
 /* Add what `check` says about the new Canary, or because of it. True if any of it is a warning or
  * worse. */
 static bool add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
                          struct strbuf *out)
 {
-    const char *named = arena_printf(in->all.arena, "Canary %s ", app->deployment->name);
+    const char *named = arena_printf(in->all.arena, "Canary %s ",
+                                     (app->former ? app->former : app->deployment)->name);
     const struct findings *found;
     bool urgent = false;
 
+    check_sources(in, app);
     place_together(in, NULL);
     (void)check_add(in->check, RESULT, strbuf_str(canary), canary->len);
     check_finish(in->check);
@@ -326,6 +388,8 @@ static int write_canary(struct init *in, const struct object *deployment,
         fprintf(stderr, "coalmine init: cannot ask Prometheus: %s\n", why);
         return EXIT_WORLD;
     }
+    if (rc == -EDOM)
+        return usage_error(in->args, "Deployment %s: %s", deployment->name, why);
     if (rc != 0) {
         fprintf(stderr, "coalmine init: no Canary for Deployment %s: %s\n", deployment->name, why);
         return EXIT_INPUT;
@@ -336,7 +400,9 @@ static int write_canary(struct init *in, const struct object *deployment,
     app_summary(&app, &talk);
     urgent = app_advise(&app, &talk);
     urgent = add_findings(in, &app, &rendered, &talk) || urgent;
-    app_install_steps(&app, &talk);
+    app_chart_values(&app, &talk);
+    if (!app.former)
+        app_install_steps(&app, &talk);
     if (urgent)
         strbuf_adds(&talk, "Deal with the warnings and errors before you apply the Canary.\n");
     app_warn_if_blind(&app, &talk);
@@ -364,6 +430,14 @@ static bool suits_operator(struct arena *arena, const char *address)
     return true;
 }
 
+static bool has_password(struct arena *arena, const char *address)
+{
+    const char *why;
+    struct url url;
+
+    return url_parse(arena, address, &url, &why) == 0 && url.user;
+}
+
 static int write_with_prometheus(struct init *in, const struct object *deployment,
                                  struct app_wishes wishes)
 {
@@ -384,6 +458,9 @@ static int write_with_prometheus(struct init *in, const struct object *deploymen
     wishes.prometheus = &server;
     if (suits_operator(in->all.arena, asking.metrics_server))
         wishes.prometheus_address = asking.metrics_server;
+    if (asking.login.header_count > 0 || asking.login.token_file ||
+        has_password(in->all.arena, asking.metrics_server))
+        wishes.login = &asking.login;
     if (server.provider && http)
         rc = write_canary(in, deployment, &wishes);
     else
@@ -393,6 +470,40 @@ static int write_with_prometheus(struct init *in, const struct object *deploymen
     return rc;
 }
 
+/* If the server that was found fails, the Canary is written as if there were none. */
+static int write_in_cluster(struct init *in, const struct object *deployment,
+                            const struct app_wishes *wishes)
+{
+    struct cluster_prometheus found;
+    struct prometheus server = {.http = &found.http, .clock = clock_real()};
+    struct app_wishes asked = *wishes;
+    const char *why;
+    int rc = EXIT_WORLD;
+
+    if (cluster_prometheus_open(&found, in->args, in->all.arena))
+        server.provider = asking_server(
+            &(struct asking){.arena = in->all.arena, .metrics_server = found.url}, &why);
+    asked.prometheus = &server;
+    asked.prometheus_address = found.address;
+    if (server.provider)
+        rc = write_canary(in, deployment, &asked);
+    cluster_prometheus_close(&found);
+    return rc == EXIT_WORLD ? write_canary(in, deployment, wishes) : rc;
+}
+
+/* A Canary that is written anew releases as before, unless an option says otherwise. */
+static void keep_way_of_release(const struct object *former, struct app_wishes *wishes)
+{
+    const struct node *annotations = node_at(former->root, "metadata", "annotations", NULL);
+
+    if (wishes->provider || wishes->gateway || wishes->in_place)
+        return;
+    wishes->provider = text_of(former->spec, "provider");
+    wishes->in_place = text_is(text_of(annotations, "coalmine.dev/in-place"), "true");
+    if (wishes->provider && !provider_features_find(wishes->provider))
+        wishes->provider = NULL;
+}
+
 static int init_deployment(struct init *in, const struct object *deployment)
 {
     const struct args *args = in->args;
@@ -400,14 +511,16 @@ static int init_deployment(struct init *in, const struct object *deployment)
         in->files.kustomizations
             ? kustomizations_overlay(in->files.kustomizations, deployment->file)
             : (struct overlay){0};
-    const struct app_wishes wishes = {.ns = in->wanted.ns,
-                                      .provider = args_get(args, "provider", NULL),
-                                      .gateway = args_get(args, "gateway", NULL),
-                                      .metrics_server = args_get(args, "metrics-server", NULL),
-                                      .load_tester = args_get(args, "load-tester", NULL),
-                                      .overlay = overlay.folder,
-                                      .is_patched = overlay.patches,
-                                      .in_place = args_has(args, "in-place")};
+    const struct object *former = canary_of(&in->all, deployment);
+    struct app_wishes wishes = {.ns = in->wanted.ns,
+                                .provider = args_get(args, "provider", NULL),
+                                .gateway = args_get(args, "gateway", NULL),
+                                .metrics_server = args_get(args, "metrics-server", NULL),
+                                .load_tester = args_get(args, "load-tester", NULL),
+                                .metrics_label = args_get(args, "metrics-label", NULL),
+                                .overlay = overlay.folder,
+                                .is_patched = overlay.patches,
+                                .in_place = args_has(args, "in-place")};
 
     if (overlay.renames) {
         fprintf(stderr,
@@ -416,8 +529,14 @@ static int init_deployment(struct init *in, const struct object *deployment)
                 deployment->name, overlay.folder, piped_command(in));
         return EXIT_INPUT;
     }
-    return args_has(args, "prometheus") ? write_with_prometheus(in, deployment, wishes)
-                                        : write_canary(in, deployment, &wishes);
+    if (former)
+        keep_way_of_release(former, &wishes);
+    if (args_has(args, "prometheus"))
+        return write_with_prometheus(in, deployment, wishes);
+    /* --metrics-server may name another server than the one that would be found. */
+    if (in->all.from_cluster && !former && !wishes.metrics_server)
+        return write_in_cluster(in, deployment, &wishes);
+    return write_canary(in, deployment, &wishes);
 }
 
 static bool is_name(const char *text)
@@ -435,7 +554,7 @@ static int read_options(struct init *in, bool from_cluster)
     const char *name = args_get(args, "name", NULL), *gateway = args_get(args, "gateway", NULL);
     const char *provider = args_get(args, "provider", "gatewayapi");
 
-    if (!provider_option_read(args, "provider"))
+    if (!provider_option_read(args, "provider") || !clusters_option_read(args))
         return EXIT_USAGE;
     for (size_t i = 0; i < sizeof addresses / sizeof *addresses; i++)
         if (args_has(args, addresses[i]) &&
@@ -500,6 +619,7 @@ const struct verb verb_init = {
             {.name = "gateway", .value = "[NAMESPACE/]NAME"},
             {.name = "prometheus", .value = "URL"},
             LOGIN_OPTIONS(NULL),
+            {.name = "metrics-label", .value = "NAME=VALUE"},
             {.name = "metrics-server", .value = "URL"},
             {.name = "load-tester", .value = "URL"},
             {.name = "exclude", .value = "GLOB", .repeats = true},

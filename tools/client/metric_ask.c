@@ -137,8 +137,9 @@ static struct metric_provider *open_template(struct asking *a, const struct metr
     *ret_query = t.query;
     spec.region = t.region;
     spec.insecure_skip_verify = t.insecure_skip_verify;
-    read_headers(a, &t, &spec);
-    if (t.secret_name && !read_secret(a, &t, &spec)) {
+    if (!a->anonymous)
+        read_headers(a, &t, &spec);
+    if (t.secret_name && !a->anonymous && !read_secret(a, &t, &spec)) {
         *reterr = arena_printf(a->arena, "Secret %s.%s is not in the files", t.secret_name, t.ns);
         return NULL;
     }

@@ -19,6 +19,7 @@ struct asking {
     const char *hash;              /* of the version to ask about in place; NULL = all versions */
     const char *metrics_server;    /* for metrics without a template */
     bool one_server;               /* ... and for templates, too */
+    bool anonymous;                /* ... which gets no header or Secret of a template */
     struct server_login login;     /* of `metrics_server` */
     struct http_client *http;
     const struct clock *clock;

@@ -109,6 +109,13 @@ static void advise_metrics(struct advice *a)
         advise(a, LATER, d, NULL,
                "it had no request in the last %s, and no check passes without; add a load test",
                j->window);
+    if (j->tried && !j->requests.is_mean && !j->requests.duration_is_native &&
+        j->duration_ms >= 50 && j->duration_max_ms > 4 * j->duration_ms)
+        advise(a, LATER, d, NULL,
+               "%s has no bucket between %.0f and %.0f ms, so a version that is %.0f times as slow "
+               "may pass; add buckets there",
+               j->requests.duration, 2 * j->duration_ms, j->duration_max_ms,
+               j->duration_max_ms / j->duration_ms);
     if (j->tried && j->success < j->success_min)
         advise(a, FIRST, d, NULL,
                "only %.1f %% of its requests succeed today, so a version like it is rolled back",
@@ -280,6 +287,10 @@ bool app_advise(const struct app *app, struct strbuf *out)
     struct advice a = {app, out, false};
     struct route route;
 
+    if (app->former)
+        advise(&a, LATER, app->former, NULL,
+               "the new Canary replaces this one, and keeps its spec.service, webhooks and alerts; "
+               "compare the two for other changes of yours");
     advise_deployment(&a);
     advise_pods(&a);
     advise_metrics(&a);
@@ -309,6 +320,18 @@ static void add_found(struct strbuf *out, const char *what, const struct object 
         strbuf_addf(out, "  %-11s none found\n", what);
 }
 
+static void add_server(const struct app *app, struct strbuf *out)
+{
+    strbuf_adds(out, "  Prometheus  ");
+    if (app->metrics_server)
+        strbuf_addf(out, "%s\n", app->metrics_server);
+    else if (app->operators_server && !app->wishes->login)
+        strbuf_addf(out, "the operator's own, %s%s\n", app->operators_server,
+                    app->judging.tried ? "; it must be the server that init has asked" : "");
+    else
+        strbuf_adds(out, "the operator's own: set its chart's `metricsServer`\n");
+}
+
 static void add_checks(const struct app *app, struct strbuf *out)
 {
     const struct judging *j = &app->judging;
@@ -323,15 +346,18 @@ static void add_checks(const struct app *app, struct strbuf *out)
                     j->metrics == METRICS_BUILT_IN ? "the provider's built-in ones"
                                                    : "the success rate of the mesh or gateway");
     if (j->tried)
-        strbuf_addf(out, "  last hour   %.2f %% succeeded", j->success);
+        strbuf_addf(out, "  %-11s %.2f %% succeeded", j->past_name, j->success);
     if (j->tried && j->duration_max_ms > 0)
         strbuf_addf(out, "; %s %.0f ms", j->requests.is_mean ? "the mean was" : "99 % took up to",
                     j->duration_ms);
     strbuf_adds(out, j->tried ? "\n" : "");
+    if (j->tried && j->why_no_duration)
+        strbuf_addf(out, "  latency     not judged: %s\n", j->why_no_duration);
+    if (j->tried && j->cluster)
+        strbuf_addf(out, "  cluster     %s; change that in the queries for another cluster\n",
+                    j->cluster);
     if (j->metrics != METRICS_NONE)
-        strbuf_addf(out, "  Prometheus  %s\n",
-                    app->metrics_server ? app->metrics_server
-                                        : "the operator's own: set its chart's `metricsServer`");
+        add_server(app, out);
     if (app_speaks_http(app))
         strbuf_addf(out, "  smoke test  %s%s\n",
                     app->load_tester ? "by "

@@ -5,6 +5,7 @@
 #ifndef COALMINE_INIT_APP_H
 #define COALMINE_INIT_APP_H
 
+#include "adapters/metrics/server_login.h"
 #include "engine/pod_split.h"
 #include "tools/init/prometheus.h"
 #include "tools/init/requests.h"
@@ -20,6 +21,8 @@ struct app_wishes {
     const char *ns, *provider, *gateway, *metrics_server, *load_tester;
     const struct prometheus *prometheus; /* is asked which series count the requests */
     const char *prometheus_address;      /* of that server, if the operator can use it too */
+    const char *metrics_label;           /* NAME=VALUE: the cluster, in a store of several */
+    const struct server_login *login;    /* that server needs one, though it may be empty */
     const char *overlay; /* the folder of the kustomization that lists the Deployment's file */
     bool is_patched;     /* that kustomization may change the objects */
     bool in_place;       /* the Deployment itself keeps serving */
@@ -37,8 +40,12 @@ struct judging {
     double duration_max_ms;   /* 0 = the duration is not judged */
     bool tried;               /* Prometheus has answered with the next two */
     double success, duration_ms;
-    bool idle;            /* it had requests in the last hour, but none in the last window */
-    const char *why_none; /* why Prometheus was of no help; or NULL */
+    const char *past, *past_name; /* over which they were measured: "1h", "last hour" */
+    bool idle;                    /* it had requests then, but none in the last window */
+    const char *cluster;          /* the matcher that selects its cluster; or NULL */
+    const char *which_cluster;    /* the question, if the user must choose one; or NULL */
+    const char *why_no_duration;  /* or NULL */
+    const char *why_none;         /* why Prometheus was of no help; or NULL */
 };
 
 enum { APP_STEPS_MAX = 3 };
@@ -48,7 +55,9 @@ struct app {
     const struct app_wishes *wishes;
     const struct object *deployment;
     const struct object *service, *autoscaler; /* or NULL */
-    const char *ns;                            /* or NULL */
+    const struct object *former; /* the Canary of the files that the new one replaces; or NULL */
+    bool measures_primary;       /* Prometheus is asked about the pods of NAME-primary */
+    const char *ns;              /* or NULL */
     const char *service_name;
     const char *port, *target_port, *port_name,
         *app_protocol; /* NULL for a worker; all but `port` for others too */
@@ -57,21 +66,23 @@ struct app {
     struct route route;         /* .object is NULL if there is none */
     enum mesh mesh;
     const char *provider, *gateway;
-    bool by_pods; /* each step is a share of the pods */
-    int32_t pods; /* at least so many serve; 0 = unknown */
+    bool by_pods;     /* each step is a share of the pods */
+    int32_t pods;     /* at least so many serve; 0 = unknown */
     int32_t pods_max; /* of the autoscaler; 0 = there is none */
     enum split_mode split;
     int32_t steps[APP_STEPS_MAX];
     size_t step_count;
     struct judging judging;
     const char *metrics_server, *load_tester; /* or NULL */
+    const char *operators_server; /* the --metrics-server of an operator that was found; or NULL */
     enum tool tool;
     bool as_helm_template; /* app_write() writes a file that Helm will render first */
 };
 
 /*
  * Append the Canary that `init` writes for this Deployment. Returns 0; or, with *reterr, -EINVAL if
- * the Deployment cannot have a new Canary, and -EIO if Prometheus fails.
+ * the Deployment cannot have a new Canary, -EDOM if the user must choose a cluster, and -EIO if
+ * Prometheus fails.
  */
 int app_first_canary(const struct objects *all, const struct object *deployment,
                      const struct app_wishes *wishes, struct strbuf *out, const char **reterr);
@@ -79,7 +90,7 @@ int app_first_canary(const struct objects *all, const struct object *deployment,
 /* The first half of that, with the same results. `wishes` must live as long as the app. */
 int app_find(struct app *ret_app, const struct objects *all, const struct object *deployment,
              const struct app_wishes *wishes, const char **reterr);
-/* Set app->judging to queries that have values on this server. Returns 0, or -EIO with *reterr. */
+/* Set app->judging to queries that have values on this server. Returns as above. */
 int app_discover(struct app *app, const struct prometheus *server, const char **reterr);
 /* Will the operator write a route in the place of app->route? */
 bool app_replaces_route(const struct app *app);
@@ -95,6 +106,8 @@ bool app_speaks_http(const struct app *app);
 bool app_holds_replicas(const struct app *app);
 /* May it come from an overlay that would rename the Canary and its templates too? */
 bool app_may_be_renamed(const struct app *app);
+/* The Canary that releases this Deployment already, or NULL. */
+const struct object *canary_of(const struct objects *all, const struct object *deployment);
 bool is_load_tester(const struct object *deployment);
 
 /* The Canary and the MetricTemplates that it needs, as YAML with comments. */
@@ -106,6 +119,8 @@ void app_summary(const struct app *app, struct strbuf *out);
 bool app_advise(const struct app *app, struct strbuf *out);
 /* How to add the Canary with the user's tool, in an order that keeps every pod. */
 void app_install_steps(const struct app *app, struct strbuf *out);
+/* The values of the chart with which the operator can ask the server that init has asked. */
+void app_chart_values(const struct app *app, struct strbuf *out);
 /* One line if the Canary cannot see a wrong answer; else nothing. */
 void app_warn_if_blind(const struct app *app, struct strbuf *out);
 

@@ -12,14 +12,17 @@
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 #define DIGITS "0123456789"
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_:." DIGITS
-/* With exactly two parts after the name, the primary's pods do not match. */
-#define POD_PATTERN "{{ target }}-[0-9a-z]+-[0-9a-z]+"
+/* The hash of a ReplicaSet has no vowels, so NAME-primary and a neighbour NAME-api do not match. */
+#define POD_PATTERN "{{ target }}-[^aeiou-]{5,10}-[0-9a-z]{5}"
 #define OTEL_DURATION "http_server_request_duration"
+#define OLD_OTEL_DURATION "http_server_duration"
 #define GRPC_FAILURE_NAMES                                                                         \
     "Unknown|DeadlineExceeded|Unimplemented|Internal|Unavailable|DataLoss|"                        \
     "UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|DATA_LOSS"
 
-enum { NAMES_MAX = 256 };
+enum { NAMES_MAX = 256, NAMES_ASKED_MAX = 100 };
+enum { HOSTED_LABELS = 2 }; /* the first of pod_labels_tried, which the clouds' collectors write */
+enum { RANK_OF_WORK = 1 };
 
 /* As the Prometheus Operator, Prometheus' examples, and OpenTelemetry's collector name them. */
 static const struct pod_label {
@@ -46,12 +49,19 @@ struct names {
     size_t count;
 };
 
+static const char *primary_of(const struct app *app, const char *name)
+{
+    return arena_printf(app->all->arena, "%s-primary", name);
+}
+
 const cJSON *search_ask(struct search *s, const char *query, const char *window)
 {
     const struct app *app = s->app;
     const struct metric_model model = {.name = app->deployment->name,
                                        .name_space = s->ns ? s->ns : "",
-                                       .target = app->deployment->name,
+                                       .target = app->measures_primary
+                                                     ? primary_of(app, app->deployment->name)
+                                                     : app->deployment->name,
                                        .service = app->service_name,
                                        .ingress = app->route.object ? app->route.object->name : "",
                                        .route = "",
@@ -69,14 +79,17 @@ const cJSON *search_ask(struct search *s, const char *query, const char *window)
     return series;
 }
 
-/* For syntax that older servers refuse. They have no such series either. */
-static const cJSON *ask_if_understood(struct search *s, const char *query)
+static bool is_refusal(const char *error)
+{
+    return text_starts(error, "status 400") || text_starts(error, "status 422");
+}
+
+const cJSON *search_ask_if_understood(struct search *s, const char *query, const char *window)
 {
     struct search trial = *s;
-    const cJSON *series = search_ask(&trial, query, "");
+    const cJSON *series = search_ask(&trial, query, window);
 
-    if (trial.error && !text_starts(trial.error, "status 400") &&
-        !text_starts(trial.error, "status 422"))
+    if (trial.error && !is_refusal(trial.error))
         s->error = trial.error;
     return series;
 }
@@ -109,10 +122,27 @@ static bool is_plain_name(const char *text)
     return *text && !strchr(DIGITS, *text) && text[strspn(text, NAME_CHARACTERS)] == '\0';
 }
 
+/* A worker has no port, or only one for its metrics. */
+static bool may_be_worker(const struct app *app)
+{
+    return !app->service || !app->port ||
+           (app->port_name &&
+            (strstr(app->port_name, "metrics") || strstr(app->port_name, "prom")));
+}
+
+/* The kubelet, kube-state-metrics and recording rules name every pod, scraped or not. */
+static bool is_about_any_pod(const char *name)
+{
+    return text_starts(name, "container_") || text_starts(name, "kube") ||
+           text_starts(name, "prober_") || strchr(name, ':');
+}
+
 /* 0 = it is not about the requests that the application serves. */
 static int rank_of_name(const struct app *app, const char *name)
 {
     static const char *const about[] = {"request", "response", "http", "rpc_server", NULL};
+    static const char *const work[] = {"job",       "task",    "message", "event",
+                                       "processed", "consume", "handled", NULL};
     static const char *const usual[] = {"http_server", "rpc_server", "http_request",
                                         "http_response", NULL};
     static const char *const others[] = {"client", "outgoing", "outbound", "upstream", "promhttp_",
@@ -120,10 +150,12 @@ static int rank_of_name(const struct app *app, const char *name)
                                          "active", "flight",   "progress", "error",    "exception",
                                          "fail",   "_created", "_msg_",    "_per_rpc", NULL};
 
-    if (!is_plain_name(name) || !has_any(name, about) || has_any(name, others) ||
+    if (!is_plain_name(name) || has_any(name, others) ||
         text_starts(name, "response_")) /* Linkerd's */
         return 0;
-    return 1 + 4 * has_any(name, usual) + 8 * (app->grpc && strstr(name, "rpc_"));
+    if (!has_any(name, about))
+        return may_be_worker(app) && has_any(name, work) ? RANK_OF_WORK : 0;
+    return 2 + 4 * has_any(name, usual) + 8 * (app->grpc && strstr(name, "rpc_"));
 }
 
 static const char *namespace_label(const cJSON *series, const struct pod_label *labels)
@@ -159,7 +191,8 @@ static void meet_name(struct search *s, struct names *names, const struct pod_la
         return;
     }
     s->ns = s->ns ? s->ns : ns;
-    s->saw_pods = true;
+    s->saw_pods = s->saw_pods || (name && !is_about_any_pod(name));
+    s->saw_target_info = s->saw_target_info || text_is(name, "target_info");
     if (!undotted || !rank_of_name(s->app, undotted) || names->count == NAMES_MAX ||
         has_name(names, name))
         return;
@@ -180,7 +213,9 @@ static int compare_names(const void *left, const void *right)
     return a->rank != b->rank ? b->rank - a->rank : strcmp(a->text, b->text);
 }
 
-static void find_names_by(struct search *s, struct names *names, const struct pod_label *labels)
+/* Which metrics do the pods have? `only` asks for one of them, and "" for all. */
+static void find_names_by(struct search *s, struct names *names, const struct pod_label *labels,
+                          const char *only)
 {
     struct strbuf query = STRBUF_INIT;
     const bool has_dots = labels == &dotted_labels;
@@ -191,20 +226,46 @@ static void find_names_by(struct search *s, struct names *names, const struct po
         strbuf_addf(&query, ", %s", pod_labels_tried[i].ns);
     if (has_dots)
         strbuf_addf(&query, ", \"%s\"", labels->ns);
-    strbuf_addf(&query, ") ({%s=~\"" POD_PATTERN "\"})",
+    strbuf_addf(&query, ") (%s{%s=~\"" POD_PATTERN "\"})", only,
                 prometheus_quoted(s->app->all->arena, labels->pod));
-    found =
-        has_dots ? ask_if_understood(s, strbuf_str(&query)) : search_ask(s, strbuf_str(&query), "");
+    found = search_ask_if_understood(s, strbuf_str(&query), "");
+    s->needs_names = s->needs_names || (!found && !has_dots && !*only);
     cJSON_ArrayForEach(series, found) meet_name(s, names, labels, series);
     strbuf_release(&query);
 }
 
+/* Google's and Azure's stores want a name in each selector, so the likeliest of theirs are tried.
+ */
+static void find_names_one_by_one(struct search *s, struct names *names)
+{
+    const cJSON *all = prometheus_names(s->server, s->app->all->arena, &s->error), *one;
+    struct name *likely =
+        arena_alloc(s->app->all->arena, ((size_t)cJSON_GetArraySize(all) + 1) * sizeof *likely);
+    size_t count = 0;
+
+    if (likely == NULL)
+        return;
+    cJSON_ArrayForEach(one, all)
+    {
+        const char *name = cJSON_GetStringValue(one);
+
+        if (name && !strpbrk(name, ".:") && rank_of_name(s->app, name))
+            likely[count++] = (struct name){.text = name, .rank = rank_of_name(s->app, name)};
+    }
+    qsort(likely, count, sizeof *likely, compare_names);
+    for (size_t k = 0; k < HOSTED_LABELS && names->count == 0; k++)
+        for (size_t i = 0; i < count && i < NAMES_ASKED_MAX; i++)
+            find_names_by(s, names, &pod_labels_tried[k], likely[i].text);
+}
+
 static void find_names(struct search *s, struct names *names)
 {
-    for (size_t i = 0; i < COUNT(pod_labels_tried); i++)
-        find_names_by(s, names, &pod_labels_tried[i]);
-    if (names->count == 0)
-        find_names_by(s, names, &dotted_labels);
+    for (size_t i = 0; i < COUNT(pod_labels_tried) && !s->needs_names; i++)
+        find_names_by(s, names, &pod_labels_tried[i], "");
+    if (s->needs_names && !s->error)
+        find_names_one_by_one(s, names);
+    else if (names->count == 0)
+        find_names_by(s, names, &dotted_labels, "");
     qsort(names->items, names->count, sizeof *names->items, compare_names);
 }
 
@@ -244,6 +305,8 @@ static const char *good_values(const char *name, const char *label, const char *
         return "!~\"" GRPC_FAILURE_NUMBERS "\"";
     if (strstr(name, "rpc_") && text_is(value, "OK"))
         return "!~\"" GRPC_FAILURE_NAMES "\"";
+    if (text_is(value, "succeeded") || text_is(value, "completed") || text_is(value, "done"))
+        return "=~\"success|ok|succeeded|completed|done\"";
     return text_is(value, "success") || text_is(value, "ok") ? "=~\"success|ok\"" : NULL;
 }
 
@@ -308,43 +371,68 @@ static bool is_native_histogram(struct search *s, const struct name *name)
     const char *query =
         arena_printf(s->app->all->arena, "count(histogram_count(%s))", selector_of(s, name));
 
-    return cJSON_GetArraySize(ask_if_understood(s, query)) > 0;
+    return cJSON_GetArraySize(search_ask_if_understood(s, query, "")) > 0;
+}
+
+static bool is_in_ms(const struct name *name)
+{
+    return strstr(name->undotted, "_milliseconds") || strstr(name->undotted, "_ms_") ||
+           text_is(name->undotted, OLD_OTEL_DURATION "_sum");
+}
+
+/* Libraries give both one prefix. Under another prefix, only a usual name is of the same requests.
+ */
+static bool is_of_same_requests(const struct name *name, const struct name *counter)
+{
+    if (common_length(name->text, counter->text) >= strlen("rpc_"))
+        return true;
+    return counter->rank > RANK_OF_WORK && !strstr(counter->undotted, "rpc_") &&
+           (text_starts(name->undotted, "http_") || text_starts(name->undotted, "request_"));
 }
 
 /*
- * The duration that belongs to a counter is of the same protocol. Prefer one that leaves probes
- * out, then one with buckets, then the nearest name.
+ * Prefer a duration with the counter's prefix, then one that leaves probes out, then one with
+ * buckets, then the nearest name.
  */
-static void find_duration(struct search *s, const struct names *names, struct requests *r)
+static void find_duration(struct search *s, const struct names *names, const struct name *counter,
+                          struct requests *r)
 {
-    static const char *const in_ms[] = {"_milliseconds", "_ms_", NULL};
     struct arena *arena = s->app->all->arena;
     size_t best = 0, asked = 0;
 
     for (size_t i = 0; i < names->count && asked < COUNTERS_MAX; i++) {
         const struct name *name = &names->items[i];
-        const bool in_seconds = is_in_seconds(name);
+        const bool is_sum = ends_with(name->text, "_sum");
         const size_t common = common_length(name->text, r->counter);
-        struct probe_filter filter;
+        struct probe_filter filter = {0};
         const char *stem;
         bool has_buckets;
         size_t rank;
 
-        if (!ends_with(name->text, "_sum") || (!in_seconds && !has_any(name->undotted, in_ms)) ||
-            common < strlen("rpc_"))
+        if ((!is_sum && !is_bare_duration(name)) || !is_of_same_requests(name, counter))
+            continue;
+        stem = arena_strndup(arena, name->text, strlen(name->text) - (is_sum ? strlen("_sum") : 0));
+        if (!is_in_seconds(name) && !is_in_ms(name)) {
+            s->no_unit = stem;
+            continue;
+        }
+        if (!is_sum &&
+            (has_name(names, arena_printf(arena, "%s_sum", stem)) || !is_native_histogram(s, name)))
             continue;
         asked++;
-        stem = arena_strndup(arena, name->text, strlen(name->text) - strlen("_sum"));
-        has_buckets = has_name(names, arena_printf(arena, "%s_bucket", stem));
-        filter = probe_filter_of(s->app, name->text, series_of(s, name));
-        rank = (filter.matcher ? 2000U : 0) + (has_buckets ? 1000U : 0) + common;
+        has_buckets = !is_sum || has_name(names, arena_printf(arena, "%s_bucket", stem));
+        if (counter->rank > RANK_OF_WORK)
+            filter = probe_filter_of(s->app, name->text, series_of(s, name));
+        rank = (common >= strlen("rpc_") ? 4000U : 1) + (filter.matcher ? 2000U : 0) +
+               (has_buckets ? 1000U : 0) + common;
         if (rank <= best)
             continue;
         best = rank;
         r->duration = stem;
         r->duration_matchers = without_probes(s->app, name, &filter);
-        r->in_seconds = in_seconds;
+        r->in_seconds = is_in_seconds(name);
         r->is_mean = !has_buckets;
+        r->duration_is_native = !is_sum;
     }
 }
 
@@ -358,7 +446,7 @@ void counters_find(struct search *s, struct counters *ret_counters)
     for (size_t i = 0; i < names.count && asked < 4 * (size_t)COUNTERS_MAX; i++) {
         const struct name *name = &names.items[i];
         struct requests r = {.counted_by = "the application", .counter = name->text};
-        struct probe_filter filter;
+        struct probe_filter filter = {0};
         const cJSON *series;
 
         if (ends_with(name->text, "_sum") || ends_with(name->text, "_bucket") ||
@@ -370,17 +458,47 @@ void counters_find(struct search *s, struct counters *ret_counters)
             continue;
         series = series_of(s, name);
         r.good = good_matcher(s->app->all->arena, name->undotted, series);
-        if (r.good == NULL)
+        if (r.good == NULL) {
+            if (!s->no_status &&
+                (ends_with(name->text, "_total") || ends_with(name->text, "_count")))
+                s->no_status = name->text;
             continue;
-        filter = probe_filter_of(s->app, name->text, series);
+        }
+        if (name->rank > RANK_OF_WORK) /* probes are no jobs */
+            filter = probe_filter_of(s->app, name->text, series);
         r.matchers = without_probes(s->app, name, &filter);
         r.caveat = filter.caveat;
         if (r.is_native) {
             r.duration = name->text;
+            r.duration_is_native = true;
             r.in_seconds = is_in_seconds(name);
         } else {
-            find_duration(s, &names, &r);
+            find_duration(s, &names, name, &r);
         }
         ret_counters->items[ret_counters->count++] = r;
     }
+}
+
+const char *counters_without_pod(struct search *s)
+{
+    static const char *const labels[] = {"service", "kubernetes_name", "job"};
+    struct arena *arena = s->app->all->arena;
+
+    for (size_t i = 0; i < COUNT(labels) && !s->needs_names; i++) {
+        const char *query = arena_printf(
+            arena, "count by (__name__, %s) ({%s=~\"({{ namespace }}/)?{{ service }}\", pod=\"\"})",
+            labels[i], labels[i]);
+        const cJSON *found = search_ask_if_understood(s, query, ""), *series;
+
+        cJSON_ArrayForEach(series, found)
+        {
+            const char *name = prometheus_label(series, "__name__");
+            const char *value = prometheus_label(series, labels[i]);
+
+            if (name && value && rank_of_name(s->app, without_dots(arena, name)) &&
+                (ends_with(name, "_total") || ends_with(name, "_count")))
+                return arena_printf(arena, "%s{%s=\"%s\"}", name, labels[i], value);
+        }
+    }
+    return NULL;
 }

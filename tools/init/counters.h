@@ -8,14 +8,20 @@
 struct search {
     const struct app *app;
     const struct prometheus *server;
-    const char *ns;     /* of the application; NULL until the files or the series tell */
-    const char *error;  /* of the server, or NULL */
-    bool saw_pods;      /* Prometheus has some series of its pods */
+    const char *ns;        /* of the application; NULL until the files or the series tell */
+    const char *error;     /* of the server, or NULL */
+    bool saw_pods;         /* Prometheus has some series that its pods export */
+    bool saw_target_info;  /* OpenTelemetry's series with the attributes of its pods */
+    bool needs_names;      /* the server refuses a selector without the name of a metric */
+    const char *no_status; /* a counter of its requests that has no label for the status; or NULL */
+    const char *no_unit;   /* a duration whose name does not tell its unit; or NULL */
     bool saw_namesakes; /* such pods run in several namespaces, and nobody has said which counts */
 };
 
 /* The series for a template of a query, with `window` as its interval. NULL after a failure. */
 const cJSON *search_ask(struct search *s, const char *query, const char *window);
+/* The same for what a server may refuse: older ones have no such series either. */
+const cJSON *search_ask_if_understood(struct search *s, const char *query, const char *window);
 
 enum { COUNTERS_MAX = 12 };
 
@@ -24,5 +30,7 @@ struct counters {
     size_t count;
 };
 void counters_find(struct search *s, struct counters *ret_counters);
+/* The selector of a counter of its requests whose series name its Service and no pod; or NULL. */
+const char *counters_without_pod(struct search *s);
 
 #endif

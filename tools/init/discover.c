@@ -4,34 +4,43 @@
 #include <errno.h>
 
 #include "engine/num.h"
+#include "tools/init/clusters.h"
 
-#define PAST "1h"
 #define DURATION_MIN_MS 100.0
 
-enum { CANDIDATES_MAX = COUNTERS_MAX + 4 };
+enum { CANDIDATES_MAX = COUNTERS_MAX + 8 };
 
 struct candidates {
     const struct requests *items[CANDIDATES_MAX];
     size_t count;
 };
 
+/* A service that is idle just now is measured over a time that reaches across a weekend. */
+static const struct past {
+    const char *window, *name;
+} pasts[] = {{"1h", "last hour"}, {"3d", "last 3 days"}};
+
 static bool ask_value(struct search *s, const char *query, const char *window, double *ret_value)
 {
-    return prometheus_value(cJSON_GetArrayItem(search_ask(s, query, window), 0), ret_value);
+    return prometheus_value(cJSON_GetArrayItem(search_ask_if_understood(s, query, window), 0),
+                            ret_value);
 }
 
-/* A rate needs two scrapes. */
+/* With three scrapes, a window has a new sample even if one is late and another one has failed. */
 static const char *shortest_window(struct search *s, const struct requests *r)
 {
-    static const char *const windows[] = {"1m", "2m", "5m"};
+    static const struct {
+        const char *text;
+        double scrapes_min;
+    } windows[] = {{"1m", 3}, {"2m", 3}, {"5m", 2}};
     const char *query =
         arena_printf(s->app->all->arena, "max(count_over_time(%s[{{ interval }}]))",
                      prometheus_selector(s->app->all->arena, r->counter, "", r->matchers));
     double scrapes = 0;
 
     for (size_t i = 0; i < sizeof windows / sizeof *windows; i++)
-        if (ask_value(s, query, windows[i], &scrapes) && scrapes >= 2)
-            return windows[i];
+        if (ask_value(s, query, windows[i].text, &scrapes) && scrapes >= windows[i].scrapes_min)
+            return windows[i].text;
     return NULL;
 }
 
@@ -88,10 +97,18 @@ static void try_duration(struct search *s, struct requests trial, struct judging
     struct arena *arena = s->app->all->arena;
 
     j->duration_max_ms = 0;
-    if (trial.duration == NULL)
+    if (trial.duration == NULL) {
+        j->why_no_duration =
+            s->no_unit
+                ? arena_printf(
+                      arena,
+                      "the name %s does not tell its unit; end it in _seconds or _milliseconds",
+                      s->no_unit)
+                : "no histogram or summary times these requests; export one";
         return;
-    if (!trial.is_mean && !trial.is_native &&
-        ask_value(s, requests_duration_query(&trial, arena), PAST, &j->duration_ms)) {
+    }
+    if (!trial.is_mean && !trial.duration_is_native &&
+        ask_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms)) {
         const double twice_ms = 2 * j->duration_ms;
 
         j->duration_max_ms =
@@ -99,27 +116,63 @@ static void try_duration(struct search *s, struct requests trial, struct judging
     }
     if (j->duration_max_ms > 0)
         return;
-    j->requests.is_mean = trial.is_mean = !trial.is_native;
-    if (ask_value(s, requests_duration_query(&trial, arena), PAST, &j->duration_ms))
+    j->requests.is_mean = trial.is_mean = !trial.duration_is_native;
+    if (ask_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms))
         j->duration_max_ms = round_up_ms(2 * j->duration_ms);
+    else
+        j->why_no_duration =
+            arena_printf(arena, "%s has no value for these requests", trial.duration);
 }
 
-static bool try_requests(struct search *s, const struct requests *r, struct judging *j)
+static struct requests trial_of(const struct requests *r)
 {
     struct requests trial = *r;
-    const char *query, *window;
-    double lately;
 
     trial.matchers = r->trial_matchers ? r->trial_matchers : r->matchers;
     trial.duration_matchers = r->duration_matchers ? r->duration_matchers : trial.matchers;
-    query = requests_success_query(&trial, s->app->all->arena);
-    window = ask_value(s, query, PAST, &j->success) ? shortest_window(s, &trial) : NULL;
-    if (window == NULL)
+    return trial;
+}
+
+static bool ask_success(struct search *s, const struct requests *r, const char *window,
+                        double *ret_success)
+{
+    const struct requests trial = trial_of(r);
+
+    return ask_value(s, requests_success_query(&trial, s->app->all->arena), window, ret_success);
+}
+
+static bool try_requests(struct search *s, const struct requests *found, const struct past *past,
+                         struct judging *j)
+{
+    struct requests r = *found, trial = trial_of(found);
+    const char *window;
+    double lately;
+
+    if (!ask_success(s, &r, past->window, &j->success))
         return false;
-    j->requests = *r;
+    j->cluster = clusters_choose(s, &trial, &j->which_cluster);
+    if (j->cluster) {
+        r = requests_with(found, s->app->all->arena, "",
+                          arena_printf(s->app->all->arena, ",\n  %s", j->cluster));
+        trial = trial_of(&r);
+    }
+    if (j->which_cluster || (j->cluster && !ask_success(s, &r, past->window, &j->success)))
+        return false;
+    window = shortest_window(s, &trial);
+    if (window == NULL) {
+        j->why_none = arena_printf(s->app->all->arena,
+                                   "%s has fewer than two samples in the last five minutes: let "
+                                   "Prometheus scrape it more often, or wait for that",
+                                   r.counter);
+        return false;
+    }
+    j->requests = r;
     j->tried = true;
+    j->why_none = NULL;
     j->window = window;
-    j->idle = !ask_value(s, query, window, &lately);
+    j->past = past->window;
+    j->past_name = past->name;
+    j->idle = !ask_success(s, &r, window, &lately);
     j->success_min = success_min(j->success);
     try_duration(s, trial, j);
     return true;
@@ -147,6 +200,18 @@ static enum proxy gateway_of(const struct app *app)
     if (expected == PROXY_NONE || !requests_of_proxy(expected)->trial_matchers)
         return PROXY_NONE;
     return app->grpc && misses_grpc ? PROXY_NONE : expected;
+}
+
+/* A scrape without honorLabels renames a gateway's labels that clash with those of its target. */
+static void add_renamed_gateway(struct candidates *c, const struct app *app)
+{
+    const enum proxy proxy = gateway_of(app);
+    struct requests *r = arena_alloc(app->all->arena, sizeof *r);
+
+    if (r == NULL || proxy == PROXY_NONE || proxy == PROXY_CONTOUR)
+        return;
+    *r = requests_with(requests_of_proxy(proxy), app->all->arena, "exported_", "");
+    c->items[c->count++] = r;
 }
 
 /* In place, only a proxy that runs in the pod tells the versions apart, by the pod's name. */
@@ -178,6 +243,7 @@ static struct candidates candidates_of(const struct app *app, const struct count
 
     add_sidecar(&c, app, PROXY_ISTIO_SIDECAR);
     add_proxy(&c, gateway_of(app));
+    add_renamed_gateway(&c, app);
     add_counters(&c, own, false);
     add_proxy(&c, app->wishes->in_place ? PROXY_NONE : PROXY_ISTIO_CALLER);
     add_sidecar(&c, app, PROXY_LINKERD);
@@ -194,25 +260,40 @@ static bool counts_only_probes(const struct requests *r, const struct counters *
     return false;
 }
 
-static const char *why_none(const struct search *s, const struct counters *own)
+static const char *why_none(struct search *s, const struct counters *own)
 {
     struct arena *arena = s->app->all->arena;
-    const char *name = s->app->deployment->name;
+    const char *name = s->app->deployment->name, *podless;
 
     if (s->saw_namesakes)
         return arena_printf(arena, "pods of %s run in several namespaces: choose one with -n",
                             name);
     if (own->count > 0)
         return arena_printf(arena,
-                            "%s has counted no request of a user in the last hour: send some, "
+                            "%s has counted no request of a user in the last 3 days: send some, "
                             "wait for two scrapes, and run init again",
                             own->items[0].counter);
+    podless = counters_without_pod(s);
+    if (s->saw_target_info && !s->no_status)
+        return "only target_info names its pods, so no query can tell the versions apart: list "
+               "k8s.pod.name and k8s.namespace.name under otlp.promote_resource_attributes in "
+               "Prometheus' configuration";
+    if (podless)
+        return arena_printf(arena,
+                            "%s has no label for the pod, so no query can tell the versions apart: "
+                            "let the scrape copy __meta_kubernetes_pod_name to a label `pod`",
+                            podless);
     if (s->app->judging.proxy != PROXY_NONE)
         return arena_printf(arena,
-                            "Prometheus has no requests of the last hour from %s: let it scrape "
+                            "Prometheus has no requests of the last 3 days from %s: let it scrape "
                             "that, send some, and run init again%s",
                             requests_of_proxy(s->app->judging.proxy)->counted_by,
                             s->ns ? "" : " with -n NAMESPACE");
+    if (s->no_status)
+        return arena_printf(arena,
+                            "%s has no label that tells a success from a failure: add one, such as "
+                            "`code` or `status`",
+                            s->no_status);
     if (s->saw_pods)
         return "no series of its pods counts requests by their status: export such a counter";
     return arena_printf(arena,
@@ -221,34 +302,60 @@ static const char *why_none(const struct search *s, const struct counters *own)
                         name, s->ns ? " in namespace " : "", s->ns ? s->ns : "");
 }
 
-int app_discover(struct app *app, const struct prometheus *server, const char **reterr)
+static void try_candidates(struct search *s, const struct counters *own, const struct past *past,
+                           struct judging *j)
 {
-    struct search s = {.app = app, .server = server, .ns = app->ns};
-    struct judging *j = &app->judging;
-    const bool built_in = j->metrics == METRICS_BUILT_IN;
-    const struct requests *expected = j->proxy == PROXY_NONE ? NULL : requests_of_proxy(j->proxy);
-    struct candidates candidates;
-    struct counters own;
+    const struct candidates candidates = candidates_of(s->app, own);
 
-    counters_find(&s, &own);
-    candidates = candidates_of(app, &own);
-    for (size_t i = 0; i < candidates.count && !j->tried && !s.saw_namesakes; i++) {
+    for (size_t i = 0; i < candidates.count && !j->tried && !j->which_cluster && !s->saw_namesakes;
+         i++) {
         const struct requests *r = candidates.items[i];
 
-        if (counts_only_probes(r, &own) || !try_requests(&s, r, j))
+        if (counts_only_probes(r, own) || !try_requests(s, r, past, j))
             continue;
-        j->metrics = built_in && r == expected && j->requests.is_mean == r->is_mean
-                         ? METRICS_BUILT_IN
-                         : METRICS_QUERIES;
+        if (j->metrics != METRICS_BUILT_IN || j->proxy == PROXY_NONE || j->cluster ||
+            r != requests_of_proxy(j->proxy) || j->requests.is_mean != r->is_mean)
+            j->metrics = METRICS_QUERIES;
     }
-    if (s.error) {
-        *reterr = s.error;
-        return -EIO;
-    }
+}
+
+static void search(struct search *s, struct judging *j)
+{
+    struct counters own;
+
+    counters_find(s, &own);
+    for (size_t i = 0; i < sizeof pasts / sizeof *pasts; i++)
+        try_candidates(s, &own, &pasts[i], j);
     /* Some providers have built-in metrics that cannot be tried before the Canary exists. */
-    if (!j->tried && (expected || !built_in)) {
-        j->metrics = METRICS_NONE;
-        j->why_none = why_none(&s, &own);
+    if (j->tried || j->which_cluster || (j->metrics == METRICS_BUILT_IN && j->proxy == PROXY_NONE))
+        return;
+    j->metrics = METRICS_NONE;
+    if (j->why_none == NULL && j->cluster)
+        j->why_none = arena_printf(s->app->all->arena,
+                                   "none of its requests has %s: check that label", j->cluster);
+    if (j->why_none == NULL)
+        j->why_none = why_none(s, &own);
+}
+
+int app_discover(struct app *app, const struct prometheus *server, const char **reterr)
+{
+    const struct judging expected = app->judging;
+    struct search s = {.app = app, .server = server, .ns = app->ns};
+    struct judging *j = &app->judging;
+
+    /* Once a Canary is installed, the pods that serve are those of the primary. */
+    app->measures_primary = app->former && !app->wishes->in_place;
+    if (app->measures_primary)
+        search(&s, j);
+    if (!j->tried && !j->which_cluster && !s.error) {
+        app->measures_primary = false;
+        *j = expected;
+        s = (struct search){.app = app, .server = server, .ns = app->ns};
+        search(&s, j);
+    }
+    if (s.error || j->which_cluster) {
+        *reterr = s.error ? s.error : j->which_cluster;
+        return s.error ? -EIO : -EDOM;
     }
     return 0;
 }

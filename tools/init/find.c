@@ -291,13 +291,16 @@ static const char *operator_metrics_server(const struct objects *all)
     return NULL;
 }
 
+/*
+ * The operator sends its login only to its own server, so such a Canary names none. Nor does it
+ * repeat the operator's address, which the chart may still change.
+ */
 static const char *find_metrics_server(const struct app *app)
 {
-    const char *of_operator = operator_metrics_server(app->all);
-
-    if (app->wishes->metrics_server)
-        return app->wishes->metrics_server;
-    return app->wishes->prometheus_address ? app->wishes->prometheus_address : of_operator;
+    if (app->wishes->login)
+        return NULL;
+    return app->wishes->metrics_server ? app->wishes->metrics_server
+                                       : app->wishes->prometheus_address;
 }
 
 static const char *what_provider_lacks(const struct app *app)
@@ -306,7 +309,8 @@ static const char *what_provider_lacks(const struct app *app)
     const bool routed = app->route.object && text_is(app->route.provider, app->provider);
 
     if (f->needs_gateway_refs && !app_replaces_route(app) && !app->gateway &&
-        app->mesh == MESH_NONE)
+        app->mesh == MESH_NONE &&
+        !(app->former && node_at(app->former->spec, "service", "gatewayRefs", NULL)))
         return "no HTTPRoute leads to it; name its Gateway with --gateway NAMESPACE/NAME";
     if (f->needs_ingress_ref && !routed)
         return "this provider needs an Ingress, and none leads to its Service";
@@ -386,6 +390,9 @@ static void count_pods(struct app *app)
 
     app->split = text_is(surge, "0") || text_is(surge, "0%") ? SPLIT_NO_SURGE : SPLIT_SURGE;
     app->pods = pods_in(spec, "replicas");
+    if (app->pods == 0 && app->former)
+        app->pods = pods_in(node_at(app->former->root, "metadata", "annotations", NULL),
+                            "coalmine.dev/replicas");
     /* Two versions of a database must not share its clients. */
     app->by_pods = !app_has_weights(app) && !app->not_http;
     if (app->autoscaler) {
@@ -461,18 +468,33 @@ bool app_may_be_renamed(const struct app *app)
     return app->tool != TOOL_HELM && app->tool != TOOL_KUSTOMIZE && !text_is(label, d->name);
 }
 
-static const char *existing_canary(const struct app *app)
+const struct object *canary_of(const struct objects *all, const struct object *deployment)
 {
-    for (const struct object *o = app->all->first; o; o = o->next) {
+    for (const struct object *o = all->first; o; o = o->next) {
         const struct node *target = node_get(o->spec, "targetRef");
 
-        if (object_is(o, "flagger.app", "Canary") && same_namespace(o->ns, app->ns) &&
+        if (object_is(o, "flagger.app", "Canary") && same_namespace(o->ns, deployment->ns) &&
             text_is(text_of(target, "kind"), "Deployment") &&
-            text_is(text_of(target, "name"), app->deployment->name))
-            return arena_printf(app->all->arena, "it already has the Canary %s (%s)", o->name,
-                                o->file);
+            text_is(text_of(target, "name"), deployment->name))
+            return o;
     }
     return NULL;
+}
+
+/* Its Service, route and `replicas` may have left the files, and then only the Canary has them. */
+static void follow_former(struct app *app)
+{
+    const struct node *service = node_get(app->former->spec, "service");
+    const char *protocol = text_of(service, "appProtocol");
+
+    if (!text_of(service, "port"))
+        return;
+    app->port = text_of(service, "port");
+    app->target_port = text_of(service, "targetPort");
+    app->port_name = text_of(service, "portName");
+    if (text_of(service, "name"))
+        app->service_name = text_of(service, "name");
+    app->grpc = app->grpc || text_starts(protocol ? protocol : app->port_name, "grpc");
 }
 
 #define OR_COPY ", or leave out --in-place to release with a -primary copy"
@@ -493,12 +515,17 @@ static const char *why_not_in_place(const struct app *app)
 static const char *read_objects(struct app *app)
 {
     const struct app_wishes *wishes = app->wishes;
-    const char *refusal = existing_canary(app);
 
-    if (refusal)
-        return refusal;
+    app->former = canary_of(app->all, app->deployment);
+    if (app->former && app->all->from_cluster)
+        return arena_printf(
+            app->all->arena,
+            "it already has the Canary %s; to write that anew, give init your files",
+            app->former->name);
     find_service(app, wishes->provider);
     find_port(app);
+    if (app->former)
+        follow_former(app);
     find_autoscaler(app);
     app->mesh = find_mesh(app);
     app->provider = wishes->provider ? wishes->provider : choose_provider(app);
@@ -508,6 +535,7 @@ static const char *read_objects(struct app *app)
     choose_steps(app);
     app->judging = expected_judging(app);
     app->metrics_server = find_metrics_server(app);
+    app->operators_server = operator_metrics_server(app->all);
     if (app_speaks_http(app))
         app->load_tester = wishes->load_tester ? wishes->load_tester : find_load_tester(app);
     app->tool = find_tool(app);

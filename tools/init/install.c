@@ -155,3 +155,29 @@ void app_install_steps(const struct app *app, struct strbuf *out)
     }
     add_ignored_fields(app, out);
 }
+
+/* The values of headers may be secrets, so only their names are printed. */
+void app_chart_values(const struct app *app, struct strbuf *out)
+{
+    const struct app_wishes *wishes = app->wishes;
+    const struct server_login *login = wishes->login;
+    const char *address =
+        wishes->metrics_server ? wishes->metrics_server : wishes->prometheus_address;
+
+    if (!login || app->judging.metrics == METRICS_NONE)
+        return;
+    strbuf_addf(out,
+                "Prometheus needs a login, and the operator sends one only to its own server. Give "
+                "Coalmine's chart these values:\n"
+                "    metricsServer: %s\n",
+                address ? address : "URL  # of that server, as the operator reaches it");
+    if (login->header_count > 0 || login->token_file)
+        strbuf_adds(out, "    metricsServerAuth:\n");
+    if (login->header_count > 0)
+        strbuf_adds(out, "      headers:\n");
+    for (size_t i = 0; i < login->header_count; i++)
+        strbuf_addf(out, "        %s: VALUE\n", login->headers[i].name);
+    if (login->token_file)
+        strbuf_adds(out, "      tokenSecret: NAME  # a Secret of the operator's namespace, with "
+                         "the key `token`\n");
+}

@@ -11,11 +11,12 @@ static void release_json(void *json)
     json_free(json);
 }
 
-static const cJSON *series_of(struct arena *arena, const struct http_response *response,
-                              const char **reterr)
+/* The list under `data`, or under its member `key`. */
+static const cJSON *list_of(struct arena *arena, const struct http_response *response,
+                            const char *key, const char **reterr)
 {
     cJSON *answer = json_parse(response->body, response->body_len, NULL);
-    const cJSON *series = json_at(answer, "data", "result", NULL);
+    const cJSON *series = json_at(answer, "data", key, NULL);
 
     if (answer && !arena_adopt(arena, answer, release_json)) {
         *reterr = "out of memory";
@@ -23,8 +24,10 @@ static const cJSON *series_of(struct arena *arena, const struct http_response *r
     }
     if (response->status == 200 && cJSON_IsArray(series))
         return series;
-    *reterr = arena_printf(arena, "status %d: %.200s", response->status,
-                           json_str_or(answer, "error", "this is not an answer of Prometheus"));
+    *reterr = arena_printf(
+        arena, "status %d: %.200s", response->status,
+        json_str_or(answer, "error",
+                    json_str_or(answer, "message", "this is not an answer of Prometheus")));
     return NULL;
 }
 
@@ -42,9 +45,25 @@ const cJSON *prometheus_ask(const struct prometheus *server, struct arena *arena
     if (why)
         *reterr = why;
     else
-        series = series_of(arena, &response, reterr);
+        series = list_of(arena, &response, "result", reterr);
     http_response_release(&response);
     return series;
+}
+
+const cJSON *prometheus_names(const struct prometheus *server, struct arena *arena,
+                              const char **reterr)
+{
+    struct http_response response;
+    const cJSON *names = NULL;
+    const char *why = metric_provider_names_response(server->provider, server->http, server->clock,
+                                                     TIMEOUT_MS, arena, &response);
+
+    if (why)
+        *reterr = why;
+    else
+        names = list_of(arena, &response, NULL, reterr);
+    http_response_release(&response);
+    return names;
 }
 
 bool prometheus_value(const cJSON *series, double *ret_value)

@@ -18,6 +18,9 @@ struct prometheus {
  */
 const cJSON *prometheus_ask(const struct prometheus *server, struct arena *arena, const char *query,
                             const char **reterr);
+/* The names of all metrics, as an array of strings; or NULL with *reterr. */
+const cJSON *prometheus_names(const struct prometheus *server, struct arena *arena,
+                              const char **reterr);
 /* The value of one such series. False if it is NULL, or has no finite value. */
 bool prometheus_value(const cJSON *series, double *ret_value);
 /* A label of one such series, or NULL. */

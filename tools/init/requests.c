@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "adapters/metrics/promql_tree.h"
 #include "tools/init/prometheus.h"
 
 #define ISTIO(who, reporter)                                                                       \
@@ -48,7 +49,7 @@ static const struct requests proxies[] = {
                      .matchers = "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\", "
                                  "canary!=\"\"",
                      .trial_matchers = "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\"",
-                     .good = "status!~\"5..\"",
+                     .good = "status!~\"5..|499\"", /* 499: the client has given up */
                      .duration = "nginx_ingress_controller_response_duration_seconds",
                      .in_seconds = true,
                      .is_mean = true},
@@ -60,19 +61,27 @@ const struct requests *requests_of_proxy(enum proxy proxy)
     return &proxies[proxy];
 }
 
-static const char *rate_of(struct arena *arena, const char *name, const char *suffix,
-                           const char *matchers)
+static const char *sum_of(struct arena *arena, const char *by, const char *name, const char *suffix,
+                          const char *matchers)
 {
-    return arena_printf(arena, "rate(%s[{{ interval }}])",
-                        prometheus_selector(arena, name, suffix, matchers));
+    const char *selector = prometheus_selector(arena, name, suffix, matchers);
+
+    return arena_printf(arena, "sum%s(%s)", by, promql_count(arena, selector, "{{ interval }}"));
 }
 
-static const char *requests_per_second(const struct requests *r, struct arena *arena,
-                                       const char *matchers)
+/* Two native histograms cannot be compared with >=, so they are counted by increase(). */
+static const char *native_sum_of(struct arena *arena, const char *name, const char *matchers)
 {
-    const char *sum = arena_printf(arena, "sum(%s)", rate_of(arena, r->counter, "", matchers));
+    return arena_printf(arena, "sum(increase(%s[{{ interval }}]))",
+                        prometheus_selector(arena, name, "", matchers));
+}
 
-    return r->is_native ? arena_printf(arena, "histogram_count(%s)", sum) : sum;
+const char *requests_counted(const struct requests *r, struct arena *arena, const char *matchers)
+{
+    if (r->is_native)
+        return arena_printf(arena, "histogram_count(%s)",
+                            native_sum_of(arena, r->counter, matchers));
+    return sum_of(arena, "", r->counter, "", matchers);
 }
 
 /* Until a request succeeds there is no series of good ones, which means 0 %. */
@@ -80,9 +89,8 @@ const char *requests_success_query(const struct requests *r, struct arena *arena
 {
     const char *good = arena_printf(arena, "%s,\n  %s", r->matchers, r->good);
 
-    return arena_printf(arena, "100 * (%s or vector(0))\n/ %s\n",
-                        requests_per_second(r, arena, good),
-                        requests_per_second(r, arena, r->matchers));
+    return arena_printf(arena, "100 * (%s or vector(0))\n/ %s\n", requests_counted(r, arena, good),
+                        requests_counted(r, arena, r->matchers));
 }
 
 const char *requests_duration_query(const struct requests *r, struct arena *arena)
@@ -91,13 +99,30 @@ const char *requests_duration_query(const struct requests *r, struct arena *aren
     const char *scale = r->in_seconds ? "1000 * " : "";
 
     assert(r->duration != NULL);
-    if (r->is_native)
-        return arena_printf(arena, "%shistogram_quantile(0.99, sum(%s))\n", scale,
-                            rate_of(arena, r->duration, "", matchers));
+    if (r->duration_is_native)
+        return arena_printf(arena, "%shistogram_quantile(0.99, %s)\n", scale,
+                            native_sum_of(arena, r->duration, matchers));
     if (r->is_mean)
-        return arena_printf(arena, "%ssum(%s)\n/ sum(%s)\n", scale,
-                            rate_of(arena, r->duration, "_sum", matchers),
-                            rate_of(arena, r->duration, "_count", matchers));
-    return arena_printf(arena, "%shistogram_quantile(0.99, sum by (le) (%s))\n", scale,
-                        rate_of(arena, r->duration, "_bucket", matchers));
+        return arena_printf(arena, "%s%s\n/ %s\n", scale,
+                            sum_of(arena, "", r->duration, "_sum", matchers),
+                            sum_of(arena, "", r->duration, "_count", matchers));
+    return arena_printf(arena, "%shistogram_quantile(0.99, %s)\n", scale,
+                        sum_of(arena, " by (le) ", r->duration, "_bucket", matchers));
+}
+
+static const char *around(struct arena *arena, const char *before, const char *matchers,
+                          const char *after)
+{
+    return matchers ? arena_printf(arena, "%s%s%s", before, matchers, after) : NULL;
+}
+
+struct requests requests_with(const struct requests *r, struct arena *arena, const char *before,
+                              const char *after)
+{
+    struct requests changed = *r;
+
+    changed.matchers = around(arena, before, r->matchers, after);
+    changed.trial_matchers = around(arena, before, r->trial_matchers, after);
+    changed.duration_matchers = around(arena, before, r->duration_matchers, after);
+    return changed;
 }

@@ -19,8 +19,9 @@ struct requests {
     const char *duration_matchers; /* NULL = `matchers` */
     bool in_seconds;               /* else in milliseconds */
     bool is_mean;                  /* it has no buckets to take a percentile from */
-    bool is_native;                /* counter and duration are one native histogram */
-    const char *caveat;            /* why probes or scrapes may count as requests; or NULL */
+    bool is_native;                /* the counter is a native histogram */
+    bool duration_is_native;
+    const char *caveat; /* why probes or scrapes may count as requests; or NULL */
 };
 
 enum proxy {
@@ -38,5 +39,11 @@ const struct requests *requests_of_proxy(enum proxy proxy);
 /* Templates of queries: the percentage of requests that succeed, and milliseconds. */
 const char *requests_success_query(const struct requests *r, struct arena *arena);
 const char *requests_duration_query(const struct requests *r, struct arena *arena);
+/* A template of the expression that counts the requests of the window that have these matchers. */
+const char *requests_counted(const struct requests *r, struct arena *arena, const char *matchers);
+
+/* The same series, with a text before and after each list of matchers. */
+struct requests requests_with(const struct requests *r, struct arena *arena, const char *before,
+                              const char *after);
 
 #endif

@@ -126,6 +126,26 @@ static bool is_headless(const struct app *app)
     return app->service && text_is(text_of(app->service->spec, "clusterIP"), "None");
 }
 
+/* Append a part of the former Canary as it is. False if it has none. */
+static bool add_former(const struct app *app, struct strbuf *out, const char *indent,
+                       const char *parent, const char *key)
+{
+    const struct node *spec = app->former ? app->former->spec : NULL;
+    const struct node *part = node_get(parent ? node_get(spec, parent) : spec, key);
+    struct strbuf text = STRBUF_INIT;
+    cJSON *json;
+
+    if (part == NULL)
+        return false;
+    json = cJSON_CreateObject();
+    json_set(json, key, node_to_json(part));
+    yaml_write(&text, json);
+    add_lines(out, indent, strbuf_str(&text));
+    strbuf_release(&text);
+    json_free(json);
+    return true;
+}
+
 static void add_service(const struct app *app, struct strbuf *out)
 {
     strbuf_adds(out, "  service:\n");
@@ -368,7 +388,8 @@ static void add_analysis(const struct app *app, struct strbuf *out)
                 app->judging.window);
     add_steps(app, out);
     add_metrics(app, out);
-    if (app_speaks_http(app))
+    (void)add_former(app, out, "    ", "analysis", "alerts");
+    if (!add_former(app, out, "    ", "analysis", "webhooks") && app_speaks_http(app))
         add_smoke_test(app, out);
 }
 
@@ -397,7 +418,7 @@ void app_write(const struct app *app, struct strbuf *out)
     const struct provider_features *f = provider_features_find(app->provider);
     const enum metrics metrics = app->judging.metrics;
 
-    add_head(app, out, "Canary", app->deployment->name);
+    add_head(app, out, "Canary", app->former ? app->former->name : app->deployment->name);
     add_annotations(app, out);
     strbuf_adds(out, "spec:\n");
     add_field(out, "  provider: ", app->provider);
@@ -417,7 +438,7 @@ void app_write(const struct app *app, struct strbuf *out)
         strbuf_adds(out,
                     "  revertOnDeletion: true  # deleting this Canary hands the users back to the "
                     "Deployment\n");
-    if (app->port)
+    if (!add_former(app, out, "  ", NULL, "service") && app->port)
         add_service(app, out);
     add_analysis(app, out);
     add_templates(app, out);
