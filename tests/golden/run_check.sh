@@ -18,6 +18,8 @@ program absent 'echo no server; exit 77'
 says 0 '^1 passed, 0 failed, 1 skipped$' ./good ./absent ./good --waiting ./good
 [ "$(wc -l <runs)" -eq 1 ] || { echo 'FAILED - a test that is named thrice ran more than once'; failed=1; }
 says 1 '^    the reason$' ./good ./bad
+program wordy 'echo "not ok 1 - the first test"; seq 200; exit 1'
+says 1 '^    not ok 1 - the first test$' ./wordy
 says 1 '^1 passed, 1 failed, 0 skipped$' ./good --waiting ./bad
 says 1 '^0 passed, 0 failed, 1 skipped$' ./absent
 says 0 '^ +[0-9]+ s +[0-9]+ s of CPU  ./good$' ./good ./absent

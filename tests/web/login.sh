@@ -10,4 +10,4 @@ command -v chromium >/dev/null || command -v chromium-browser >/dev/null || skip
 [ -d ui/node_modules/playwright-core ] || ui/build >&2 || skip "npm cannot bring what tests the page"
 BUILD=$(realpath "${BUILD:-build}")
 export BUILD OAUTH2_PROXY=$programs/oauth2-proxy
-cd ui && node --test test/login.test.js
+cd ui && node --test --test-reporter=spec test/login.test.js

@@ -9,5 +9,6 @@ command -v chromium >/dev/null || command -v chromium-browser >/dev/null || skip
 [ -d ui/node_modules/playwright-core ] || ui/build >&2 || skip "npm cannot bring what tests the page"
 BUILD=$(realpath "${BUILD:-build}")
 export BUILD
-cd ui && npm run --silent check && node --test test/people.test.js && node --test test/many.test.js &&
-    node --test test/obstacles.test.js
+cd ui && npm run --silent check || exit 1
+# This reporter ends with the tests that failed, and why.
+for name in people many obstacles; do node --test --test-reporter=spec "test/$name.test.js" || exit 1; done

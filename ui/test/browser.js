@@ -27,6 +27,9 @@ export async function tab(browser, options = {}) {
   return page;
 }
 
+/** An open tab draws itself every second, which slows down every later test. */
+export const closeTabs = (browser) => Promise.all(browser.contexts().map((context) => context.close()));
+
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 /** What would keep somebody from using the page: no names, no contrast, no order, or a page wider than its screen. */
 export async function barriers(page) {

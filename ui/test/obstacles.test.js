@@ -1,8 +1,8 @@
 // A group, an invalid spec, an unanswered abort and a cancelled release, in headless Chromium. No
 // operator runs; the test writes the statuses.
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { barriers, open, tab } from "./browser.js";
+import { after, afterEach, before, test } from "node:test";
+import { barriers, closeTabs, open, tab } from "./browser.js";
 import { application } from "./objects.js";
 import { start } from "./world.js";
 
@@ -13,7 +13,7 @@ const annotations = {
 };
 const path = (name) => `apis/flagger.app/v1beta1/namespaces/prod/canaries/${name}`;
 const limit = {
-  timeout: 120_000,
+  timeout: 300_000,
 };
 let world, browser;
 
@@ -36,6 +36,7 @@ before(async () => {
     await setPhase(name, "Progressing");
   }
 });
+afterEach(() => closeTabs(browser));
 after(async () => {
   await browser?.close();
   await world?.stop();

@@ -1,15 +1,18 @@
 // What people do with the page, in headless Chromium, on a simulated cluster with a real operator.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { after, before, test as unlimited } from "node:test";
-import { barriers, open, tab } from "./browser.js";
+import { after, afterEach, before, test as unlimited } from "node:test";
+import { barriers, closeTabs, open, tab } from "./browser.js";
 import { application, byPods, gate, inPlace } from "./objects.js";
-import { start, until } from "./world.js";
+import { eventually, start, until } from "./world.js";
 
 const hostile = '<img src=x onerror="document.title=1">';
+// No test races the operator. It waits for a state that stays, or it begins a release that lasts longer than a test may.
+const endless = { threshold: 1, stepWeight: 1, maxWeight: 100 };
 const applications = {
   cart: { threshold: 1 },
-  shop: { stepWeight: 2 }, // five minutes, so that it is still under way when somebody aborts it
+  wishlist: endless,
+  shop: endless,
   checkout: { stepWeight: 30, webhooks: [gate("release-gate")] },
 };
 const test = (name, body) => unlimited(name, { timeout: 300_000 }, body);
@@ -23,8 +26,9 @@ before(async () => {
   const ready = async () => (await Promise.all(names.map((name) => world.phase(name)))).every((phase) => phase === "Initialized");
   await until("every application is initialized", ready);
   world.values.cart = 96.5;
-  for (const name of names) await world.release(name, "2");
+  for (const name of names.filter((name) => applications[name] !== endless)) await world.release(name, "2");
 });
+afterEach(() => closeTabs(browser));
 after(async () => {
   await browser?.close();
   const ends = await world?.stop();
@@ -37,19 +41,22 @@ test("watch a release fail, and read why", async () => {
   const page = await tab(browser);
   await page.goto(world.page);
   assert.equal(new URL(page.url()).hash, "#/", "the key has gone from the address");
-  await row(page, "cart").getByText("Progressing").waitFor();
+  await world.release("wishlist", "2");
+  await row(page, "wishlist").getByText("Progressing").waitFor();
   const watching = await tab(browser);
   await watching.goto(world.page);
-  await watching.getByRole("link", { name: "cart", exact: true }).click();
-  await row(page, "cart").getByText("Failed").waitFor();
+  await watching.getByRole("link", { name: "wishlist", exact: true }).click();
+  await watching.getByRole("heading", { name: /wishlist.*Progressing/ }).waitFor();
+  world.values.wishlist = 96.5;
+  await row(page, "wishlist").getByText("Failed").waitFor();
   await watching.getByText("The newest would have gone on with").waitFor();
-  await page.getByRole("link", { name: "cart", exact: true }).click();
+  await page.getByRole("link", { name: "wishlist", exact: true }).click();
   await page
-    .getByText(/rolled back at 20% of the traffic: request-success-rate was 96\.5%/)
+    .getByText(/rolled back at \d+% of the traffic: request-success-rate was 96\.5%/)
     .first()
     .waitFor();
   const metric = page.getByRole("row", { name: /^request-success-rate/ });
-  assert.match(await metric.innerText(), /96\.5\s%[^]*at least 99\s%[^]*beyond its bound/);
+  await eventually(async () => assert.match(await metric.innerText(), /96\.5\s%[^]*at least 99\s%[^]*beyond its bound/));
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
@@ -65,8 +72,10 @@ test("see the true share of a step by pods, and approve it", async () => {
   // The pods of the next step are ready, and get no users yet.
   const canary = page.getByRole("row", { name: /^canary search app:2 3 of 3 1 0/ });
   await canary.getByText("names", { exact: true }).click();
-  assert.equal(await canary.getByText(/, has users/).count(), 1);
-  assert.equal(await canary.getByText(/, no users/).count(), 2);
+  await eventually(async () => {
+    assert.equal(await canary.getByText(/, has users/).count(), 1);
+    assert.equal(await canary.getByText(/, no users/).count(), 2);
+  });
   await page.getByRole("button", { name: "Approve" }).click();
   await page.getByRole("textbox", { name: /Reason/ }).fill("the dashboards look good");
   await page.getByRole("dialog").getByRole("button", { name: "Approve" }).click();
@@ -108,12 +117,14 @@ test("read a failed release word by word", async () => {
   await page.getByRole("link", { name: "cart", exact: true }).click();
   await page.getByRole("heading", { name: /cart.*Failed/ }).waitFor();
   const wanted = readFileSync(new URL("failed.txt", import.meta.url), "utf8");
-  assert.equal(`${(await textOf(page)).trim()}\n`, wanted);
+  // The pods go, and the flight record is written, some time after the phase has changed.
+  await eventually(async () => assert.equal(`${(await textOf(page)).trim()}\n`, wanted));
 });
 
 test("abort another with the keyboard, and a reason that is kept", async () => {
   const page = await tab(browser);
   await page.goto(world.page);
+  await world.release("shop", "2");
   await row(page, "shop").getByText("Progressing").waitFor();
   await page.getByRole("link", { name: "shop", exact: true }).click();
   const abort = page.getByRole("button", { name: /^Abort/ });

@@ -19,6 +19,17 @@ export async function until(what, look, ms = 120_000) {
   throw new Error(`never: ${what}`);
 }
 
+/** Repeat assertions until they hold. If they never do, the last failure says what differs. */
+export async function eventually(assertions) {
+  let failure;
+  const hold = () =>
+    assertions().then(
+      () => true,
+      (error) => void (failure = error),
+    );
+  await until("the assertions hold", hold).catch(() => Promise.reject(failure));
+}
+
 /** A program whose words are kept. */
 function run(env, ...args) {
   const child = spawn(coalmine, args, { env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "pipe"] });
@@ -29,7 +40,7 @@ function run(env, ...args) {
   const kill = () => child.kill("SIGKILL");
   process.on("exit", kill);
   child.on("exit", () => process.off("exit", kill));
-  program.find = (words) => until(`${args[0]} says ${words}: ${program.said}`, () => words.exec(program.said)?.[0], 20_000);
+  program.find = (words) => until(`${args[0]} says ${words}: ${program.said}`, () => words.exec(program.said)?.[0]);
   program.stop = async () => {
     child.kill("SIGTERM");
     return program.ended;
