@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "adapters/base/strbuf.h"
 
@@ -78,7 +79,8 @@ char *authorities_read(const char *file, const char *folders)
 {
     struct strbuf all = STRBUF_INIT;
 
-    if (!is_given(file) && !is_given(folders))
+    /* The static program's libcurl knows only Debian's place, which is the first. */
+    if (!is_given(file) && !is_given(folders) && access(bundles[0], R_OK) == 0)
         return NULL;
     if (is_given(file))
         (void)add_file(file, &all);

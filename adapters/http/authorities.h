@@ -7,8 +7,8 @@
 #define COALMINE_HTTP_AUTHORITIES_H
 
 /*
- * All of them in PEM, each once; the caller's to free. NULL when neither is given (NULL or ""), or
- * nothing can be read: then libcurl knows the system's.
+ * All of them in PEM, each once; the caller's to free. NULL when neither is given (NULL or "") and
+ * the bundle lies where Debian has it, or nothing can be read: then libcurl knows the system's.
  */
 char *authorities_read(const char *file, const char *folders);
 

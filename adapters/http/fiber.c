@@ -1,5 +1,10 @@
 /* MAP_ANONYMOUS and MAP_STACK are not POSIX. */
 #define _DEFAULT_SOURCE
+#ifdef __APPLE__
+#define _XOPEN_SOURCE 700 /* without it, ucontext_t has no room for the registers */
+#define _DARWIN_C_SOURCE
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+#endif
 /* With it, longjmp ends a process that jumps to another stack. Some compilers define it by
  * themselves. */
 #undef _FORTIFY_SOURCE
@@ -17,6 +22,10 @@
 #include <unistd.h>
 
 #include "adapters/base/asan.h"
+
+#ifndef MAP_STACK
+#define MAP_STACK 0
+#endif
 
 #if HAS_ASAN
 #include <sanitizer/common_interface_defs.h>

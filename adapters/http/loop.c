@@ -6,11 +6,10 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "adapters/http/loop_int.h"
 
-/* What one descriptor under epoll belongs to. */
+/* What one watched descriptor belongs to. */
 struct fd_watch {
     void (*on_event)(void *ctx, int fd, uint32_t events);
     void (*on_readable)(void *ctx); /* of loop_on_readable, in place of the other */
@@ -37,7 +36,7 @@ struct source {
 struct loop {
     struct tasks *tasks;
     struct clock clock;
-    int epoll_fd, signal_fd;
+    struct poller *poller;
     sigset_t signals, old_mask;
     struct fd_watch *watches, *forgotten;
     struct signal_watch *signal_watches;
@@ -79,14 +78,17 @@ struct fd_watch *loop_watch(struct loop *l, int fd, uint32_t events,
                             void (*on_event)(void *ctx, int fd, uint32_t events), void *ctx)
 {
     struct fd_watch *w = calloc(1, sizeof *w);
+    int r;
 
     if (!w)
         return NULL;
     w->on_event = on_event;
     w->ctx = ctx;
     w->fd = fd;
-    if (poller_change(l->epoll_fd, POLLER_ADD, fd, events, w) != 0) {
+    r = poller_change(l->poller, POLLER_ADD, fd, events, w);
+    if (r != 0) {
         free(w);
+        errno = -r;
         return NULL;
     }
     w->next = l->watches;
@@ -96,7 +98,7 @@ struct fd_watch *loop_watch(struct loop *l, int fd, uint32_t events,
 
 int loop_watch_change(struct loop *l, struct fd_watch *w, uint32_t events)
 {
-    return poller_change(l->epoll_fd, POLLER_MODIFY, w->fd, events, w);
+    return poller_change(l->poller, POLLER_MODIFY, w->fd, events, w);
 }
 
 void loop_watch_remove(struct loop *l, struct fd_watch *w)
@@ -107,7 +109,7 @@ void loop_watch_remove(struct loop *l, struct fd_watch *w)
         ;
     assert(*at == w);
     *at = w->next;
-    (void)poller_change(l->epoll_fd, POLLER_REMOVE, w->fd, 0, NULL);
+    (void)poller_change(l->poller, POLLER_REMOVE, w->fd, 0, NULL);
     w->forgotten = true;
     w->next = l->forgotten;
     l->forgotten = w;
@@ -199,7 +201,7 @@ static int loop_idle(void *self, int64_t until_ms)
     l->acted = !l->acted && loop_web_act(l->web);
     if (l->acted)
         return 0;
-    n = poller_wait(l->epoll_fd, wait_ms(l, until_ms), dispatch);
+    n = poller_wait(l->poller, wait_ms(l, until_ms), dispatch);
     if (n < 0)
         return n == -EINTR ? 0 : n;
     free_forgotten(l);
@@ -247,7 +249,7 @@ static void on_signal_fd(void *ctx)
     int signo;
     struct signal_watch *w;
 
-    while ((signo = poller_next_signal(l->signal_fd)) > 0)
+    while ((signo = poller_next_signal(l->poller)) > 0)
         for (w = l->signal_watches; w; w = w->next)
             if (w->signo == signo)
                 w->on_signal(w->ctx, w->signo);
@@ -262,13 +264,12 @@ int loop_on_signal(struct loop *l, int signo, void (*on_signal)(void *ctx, int s
         return -ENOMEM;
     sigaddset(&l->signals, signo);
     pthread_sigmask(SIG_BLOCK, &l->signals, NULL);
-    fd = poller_signals(l->signal_fd, &l->signals);
+    fd = poller_signals(l->poller, &l->signals);
     if (fd < 0) {
         free(w);
         return fd;
     }
-    if (l->signal_fd < 0) {
-        l->signal_fd = fd;
+    if (!l->signal_watches) {
         r = loop_on_readable(l, fd, on_signal_fd, l);
         if (r != 0) {
             free(w);
@@ -298,13 +299,12 @@ struct loop *loop_new(const struct loop_options *options)
 
     if (!l)
         return NULL;
-    l->signal_fd = -1;
     sigemptyset(&l->signals);
     pthread_sigmask(SIG_BLOCK, NULL, &l->old_mask);
     l->clock = (struct clock){l, loop_wall_ms, loop_mono_ms, loop_sleep_ms, loop_random};
-    l->epoll_fd = poller_open();
+    l->poller = poller_new();
     l->tasks = tasks_new(&t);
-    if (l->epoll_fd < 0 || !l->tasks || !(l->web = loop_web_new(l, o))) {
+    if (!l->poller || !l->tasks || !(l->web = loop_web_new(l, o))) {
         loop_free(l);
         return NULL;
     }
@@ -332,10 +332,7 @@ void loop_free(struct loop *l)
     loop_web_free(l->web);
     free_lists(l);
     tasks_free(l->tasks);
-    if (l->signal_fd >= 0)
-        close(l->signal_fd);
-    if (l->epoll_fd >= 0)
-        close(l->epoll_fd);
+    poller_free(l->poller);
     pthread_sigmask(SIG_SETMASK, &l->old_mask, NULL);
     free(l);
 }

@@ -1,6 +1,6 @@
 /*
  * adapters/http/loop.h — the operator's event loop: tasks (task.h) in real time, with libcurl's
- * multi interface, signals and file descriptors under one epoll.
+ * multi interface, signals and file descriptors under one poller (poller.h).
  *
  * loop_clock() and the clients of loop_http_new() may be used inside tasks only: there perform,
  * stream and sleep_ms park the calling task. A cancelled task's requests end with -ECANCELED at
@@ -51,7 +51,7 @@ int loop_run(struct loop *l);
 
 /*
  * From now on `on_signal` is called on the loop (not in signal context) whenever `signo` arrived:
- * it may spawn, cancel and notify, but not wait. The signal is blocked for the process meanwhile. 0
+ * it may spawn, cancel and notify, but not wait. The signal has no other effect meanwhile. 0
  * or -errno.
  */
 int loop_on_signal(struct loop *l, int signo, void (*on_signal)(void *ctx, int signo), void *ctx);

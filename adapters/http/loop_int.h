@@ -13,7 +13,7 @@
 #include "adapters/http/loop.h"
 #include "adapters/http/poller.h"
 
-/* ---- loop.c: one descriptor under epoll ---- */
+/* ---- loop.c: one watched descriptor ---- */
 
 struct fd_watch;
 /* `on_event` gets the events of poller.h. NULL, with errno, when it cannot be watched. */

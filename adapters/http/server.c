@@ -18,6 +18,7 @@
 #include "adapters/base/clock.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/http/descriptors.h"
+#include "adapters/http/server_watch.h"
 
 #define BODY_MAX_DEFAULT (4u * 1024u * 1024u)
 #define IDLE_S_DEFAULT 60u
@@ -25,7 +26,7 @@
 #define REQUEST_S_DEFAULT 60u
 #define SWEEP_MS 1000
 #define AWAY_MS 100
-#define CONNECTIONS_MAX 8192u
+#define CONNECTIONS_MAX (HAS_EPOLL ? 8192u : FD_SETSIZE / 2u)
 
 /* A connection, and since when its next request is waited for. */
 struct guest {
@@ -47,10 +48,10 @@ struct server {
     size_t body_max;
     const char *large_json;
     uint16_t port;
-    int epoll_fd;
+    struct server_watch watch;
     bool stopping;
     bool must_run;         /* on a loop: libmicrohttpd has not seen yet what was resumed */
-    int64_t away_until_ms; /* on a loop: it does not watch epoll_fd until then; 0 = it does */
+    int64_t away_until_ms; /* on a loop: it does not watch the sockets until then; 0 = it does */
     struct server_call *calls;
     /* Guards the calls, for a server on its own thread; never held while the handler runs. */
     pthread_mutex_t lock;
@@ -720,7 +721,6 @@ static int server_start(const struct server_options *o, unsigned flags, struct s
     s->request_ms = (o->request_s ? o->request_s : REQUEST_S_DEFAULT) * INT64_C(1000);
     s->body_max = o->body_max ? o->body_max : BODY_MAX_DEFAULT;
     s->large_json = o->large_json;
-    s->epoll_fd = -1;
     r = listen_address(o, &address, &v6);
     if (r == 0) {
         if (v6)
@@ -741,7 +741,15 @@ static int server_start(const struct server_options *o, unsigned flags, struct s
 
 int server_start_thread(const struct server_options *options, struct server **ret_server)
 {
-    return server_start(options, MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_EPOLL, ret_server);
+    const unsigned poller = HAS_EPOLL ? MHD_USE_EPOLL : MHD_USE_POLL;
+
+    return server_start(options, MHD_USE_INTERNAL_POLLING_THREAD | poller, ret_server);
+}
+
+static void look_away(struct server *s)
+{
+    server_watch_end(&s->watch);
+    s->away_until_ms = now_ms() + AWAY_MS;
 }
 
 /*
@@ -752,11 +760,8 @@ static void on_loop_ready(void *ctx)
 {
     struct server *s = ctx;
 
-    MHD_run(s->daemon);
-    if (!descriptors_lack(1))
-        return;
-    loop_forget_fd(s->loop, s->epoll_fd);
-    s->away_until_ms = now_ms() + AWAY_MS;
+    if (!server_watch_run(&s->watch) || descriptors_lack(1))
+        look_away(s);
 }
 
 static int64_t loop_timeout(void *ctx)
@@ -778,26 +783,25 @@ static void on_loop_due(void *ctx)
     if (loop_timeout(ctx) != 0)
         return;
     if (s->away_until_ms > 0 && s->away_until_ms <= now_ms())
-        s->away_until_ms =
-            loop_on_readable(s->loop, s->epoll_fd, on_loop_ready, s) == 0 ? 0 : now_ms() + AWAY_MS;
+        s->away_until_ms = server_watch_begin(&s->watch) == 0 ? 0 : now_ms() + AWAY_MS;
     s->must_run = false;
-    MHD_run(s->daemon);
+    if (!server_watch_run(&s->watch) && s->away_until_ms == 0)
+        look_away(s);
 }
 
 int server_start_on_loop(struct loop *l, const struct server_options *options,
                          struct server **ret_server)
 {
-    const union MHD_DaemonInfo *info;
     struct server *s;
-    int r = server_start(options, MHD_USE_EPOLL, &s);
+    int r = server_start(options, HAS_EPOLL ? MHD_USE_EPOLL : MHD_NO_FLAG, &s);
 
     if (r != 0)
         return r;
-    info = MHD_get_daemon_info(s->daemon, MHD_DAEMON_INFO_EPOLL_FD);
-    r = info ? loop_on_readable(l, info->epoll_fd, on_loop_ready, s) : -ENOTSUP;
+    s->watch =
+        (struct server_watch){.loop = l, .daemon = s->daemon, .on_ready = on_loop_ready, .ctx = s};
+    r = server_watch_begin(&s->watch);
     if (r == 0) {
         s->loop = l;
-        s->epoll_fd = info->epoll_fd;
         r = loop_add_source(l, loop_timeout, on_loop_due, s);
     }
     if (r != 0) {
@@ -831,7 +835,7 @@ void server_stop(struct server *s)
     if (!s)
         return;
     if (s->loop) {
-        loop_forget_fd(s->loop, s->epoll_fd);
+        server_watch_end(&s->watch);
         loop_remove_source(s->loop, s);
     }
     wake_suspended(s);
@@ -839,6 +843,11 @@ void server_stop(struct server *s)
         MHD_stop_daemon(s->daemon);
     pthread_mutex_destroy(&s->lock);
     free(s);
+}
+
+bool server_has_tls(void)
+{
+    return MHD_is_feature_supported(MHD_FEATURE_TLS) == MHD_YES;
 }
 
 uint16_t server_port(const struct server *s)

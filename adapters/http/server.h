@@ -50,6 +50,8 @@ int server_listen(const struct server_options *options, uint16_t *ret_port);
 /* Close the port and all connections; unanswered calls are dropped. NULL is fine. */
 void server_stop(struct server *s);
 uint16_t server_port(const struct server *s);
+/* False in the static program: cert_pem and key_pem cannot be used there. */
+bool server_has_tls(void);
 
 /* ---- the question; borrowed until the call is answered ---- */
 const char *call_method(const struct server_call *c);

@@ -103,6 +103,12 @@ static int run(const struct args *args)
         return EXIT_USAGE;
     if (args_has(args, "tls-cert") != args_has(args, "tls-key"))
         return usage_error(args, "--tls-cert and --tls-key go together");
+    if (args_has(args, "tls-cert") && !server_has_tls()) {
+        fputs("coalmine admission: this build cannot serve TLS; for --tls-cert, run the container "
+              "image\n",
+              stderr);
+        return EXIT_WORLD;
+    }
     listen.port = (uint16_t)port;
     sigemptyset(&signals);
     sigaddset(&signals, SIGTERM);
