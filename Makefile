@@ -103,6 +103,7 @@ $(call obj,tools/ui/page.c): | $(BUILD)/gen/ui_page.h
 # ... the help texts, the schemas and a page for each rule of `check` become tables
 $(BUILD)/gen/embedded_help.c: $(sort $(wildcard tools/cli/help/*.txt))
 $(BUILD)/gen/embedded_crds.c: crds/canary.yaml crds/metrictemplate.yaml crds/alertprovider.yaml
+$(BUILD)/gen/embedded_playground.c: docs/tutorial/playground-istio.yaml tools/playground/shop.yaml
 $(BUILD)/gen/embedded_pages.c: $(sort $(wildcard docs/checks/CM*.md))
 # ... and a page that is missing stops the build (tools/check/findings/rules.c)
 $(BUILD)/gen/pages.h: $(sort $(wildcard docs/checks/CM*.md))
@@ -112,7 +113,7 @@ $(call obj,tools/check/findings/rules.c): | $(BUILD)/gen/pages.h
 $(BUILD)/gen/embedded_%.c: scripts/embed-table.sh
 	@mkdir -p $(@D)
 	@scripts/embed-table.sh embedded_$* $(filter-out $<,$^) >$@
-EMBEDDED := $(patsubst %,$(BUILD)/gen/embedded_%.o,help crds pages)
+EMBEDDED := $(patsubst %,$(BUILD)/gen/embedded_%.o,help crds pages playground)
 $(EMBEDDED): $(BUILD)/gen/%.o: $(BUILD)/gen/%.c | $(BUILD)/.deps-build
 	$(CC) $(CFLAGS_ALL) -c -o $@ $<
 
@@ -167,4 +168,4 @@ include scripts/package.mk
 clean:
 	rm -rf $(BUILD)
 
--include $(shell find $(BUILD)/obj $(BUILD)/plants-obj -name '*.d' 2>/dev/null)
+-include $(shell find $(BUILD)/obj $(BUILD)/plants-obj $(BUILD)/poll -name '*.d' 2>/dev/null)

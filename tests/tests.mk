@@ -45,6 +45,17 @@ $(BUILD)/plants-proved: $(patsubst %.c,$(BUILD)/plants-obj/%.o,tests/plants/prov
 plants: $(BUILD)/plants
 	@$(BUILD)/plants
 
+# ---- the event loop of other systems: the files that differ, compiled again for poll, ahead of the library -----
+POLL_OBJS := $(patsubst %.c,$(BUILD)/poll/%.o,$(shell grep -l HAS_EPOLL $(PARTS)))
+POLL_BINS := $(addprefix $(BUILD)/poll/,test_loop test_silent_connections coalmine)
+$(BUILD)/poll/%.o: %.c | $(BUILD)/.deps-build
+	@mkdir -p $(@D)
+	$(CC) $(CFLAGS_ALL) -DCOALMINE_POLL -MMD -MP -c -o $@ $<
+$(filter-out %/coalmine,$(POLL_BINS)): $(BUILD)/poll/%: $(BUILD)/obj/tests/unit/%.o $(POLL_OBJS) $(BUILD)/libtestsupport.a $(LIBS)
+	$(LINK) $^ $(shell pkg-config --libs check) $(LDLIBS_ALL)
+$(BUILD)/poll/coalmine: $(call obj,tools/cli/main.c) $(POLL_OBJS) $(LIBS)
+	$(LINK) $^ $(LDLIBS_ALL)
+
 # ---- the rules of the engine, proved for every Canary of scenarios/ and for random ones ------------------------
 $(BUILD)/proofs: $(call obj,$(wildcard tests/proofs/*.c) tests/support/policies.c) $(LIBS)
 	$(LINK) $^ $(LDLIBS_ALL)
@@ -94,11 +105,11 @@ WAITING_SUITES := $(addprefix $(BUILD)/tests/test_,silent_connections traffic_li
 # These start first, or the last of them would run alone
 LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/web/login.sh tests/docs/shell.sh $(SLOW_SUITES)
 # These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
-WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh \
-	$(patsubst %,tests/simkube/%.sh,advice back chart migrate monitoring ui ui_apart wait)
+WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
+	$(patsubst %,tests/simkube/%.sh,advice back chart migrate monitoring playground playground_poll ui ui_apart wait)
 .PHONY: check crash-everywhere lint poison quick same sanitize valgrind
-check: all $(UNIT_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(BUILD)/attack $(BUILD)/proofs $(BUILD)/plants-proved $(BUILD)/plants | $(BUILD)/.deps-web $(BUILD)/.deps-sources
-	@BUILD=$(BUILD) tests/run $(LONGEST) $(UNIT_BINS) $(CHECK_SCRIPTS) --waiting $(WAITING)
+check: all $(UNIT_BINS) $(POLL_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(BUILD)/attack $(BUILD)/proofs $(BUILD)/plants-proved $(BUILD)/plants | $(BUILD)/.deps-web $(BUILD)/.deps-sources
+	@BUILD=$(BUILD) tests/run $(LONGEST) $(UNIT_BINS) $(BUILD)/poll/test_loop $(CHECK_SCRIPTS) --waiting $(WAITING)
 # An answer in about a minute: the suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.
 # Tests that try every call or seed take every seventh here.
 quick: all $(UNIT_BINS) $(filter-out %/calls,$(RECORDED_BINS))

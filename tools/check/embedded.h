@@ -13,9 +13,11 @@ struct embedded_file {
     size_t len;
 };
 
-/* Both end with a NULL name. */
+/* Each ends with a NULL name. */
 extern const struct embedded_file embedded_crds[];  /* crds/ */
 extern const struct embedded_file embedded_pages[]; /* docs/checks/ */
+/* the objects that `coalmine playground` begins with */
+extern const struct embedded_file embedded_playground[];
 
 const struct embedded_file *embedded_find(const struct embedded_file *files, const char *name);
 

@@ -12,15 +12,16 @@ const struct verb *const verbs[] = {VERBS(VERB_ROW, NO_HEADING) UNLISTED_VERBS(V
 
 static bool runs_here(const struct verb *verb)
 {
-    static const struct verb *const linux_only[] = {
-        &verb_operator, &verb_loadtester, &verb_status, &verb_ui, &verb_cluster, &verb_swarm, NULL};
+    static const struct verb *const with_loop[] = {
+        &verb_operator, &verb_loadtester, &verb_status,     &verb_ui,
+        &verb_cluster,  &verb_swarm,      &verb_playground, NULL};
 
-    for (size_t i = 0; !HAS_EVENT_LOOP && linux_only[i]; i++) {
-        if (verb == linux_only[i]) {
-            fprintf(
-                stderr,
-                "coalmine %s: this verb needs Linux with glibc; run it from the container image\n",
-                verb->name);
+    for (size_t i = 0; !HAS_EVENT_LOOP && with_loop[i]; i++) {
+        if (verb == with_loop[i]) {
+            fprintf(stderr,
+                    "coalmine %s: this verb needs glibc or macOS; use the static program or the "
+                    "container image\n",
+                    verb->name);
             return false;
         }
     }

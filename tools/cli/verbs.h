@@ -11,6 +11,7 @@
 /* clang-format off */
 #define VERBS(X, HEADING) \
     HEADING("Start with these") \
+    X(playground) \
     X(init) \
     X(check) \
     X(audit) \

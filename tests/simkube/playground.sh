@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# `coalmine playground` from an empty folder: its tour, the commands that it prints, and how it ends.
+set -euo pipefail
+coalmine=$(realpath "${BUILD:-build}/coalmine")
+dir=$(mktemp -d)
+pid=''
+trap '[ -z "$pid" ] || kill "$pid"; rm -rf "$dir"' EXIT
+cd "$dir"
+mkdir tmp
+echo 'not a kubeconfig' >config
+export TMPDIR=$dir/tmp KUBECONFIG=$dir/config PATH=${coalmine%/*}:$PATH
+
+fail() { echo "FAILED - $*"; cat out; exit 1; }
+eventually() {
+    for _ in $(seq 1500); do
+        ! "$@" || return 0
+        sleep 0.2
+    done
+    fail "never: $*"
+}
+says() { grep -q -- "$1" out; }
+is_closed() { ! curl -s -o /dev/null "$1"; }
+start() {
+    : >out
+    coalmine playground >out 2>&1 &
+    pid=$!
+    eventually says 'in a browser: http://127.0.0.1:'
+    page=$(grep -om1 'http://[^#]*' out)
+    api=$(grep -o 'http://[^"]*' tmp/*/kubeconfig)
+}
+refuses() { # refuses CODE WORDS OPTION...
+    local code=0
+    coalmine playground "${@:3}" 2>refusal || code=$?
+    if [ "$code" != "$1" ] || ! grep -q -- "$2" refusal; then fail "${*:3}: exit $code, $(cat refusal)"; fi
+}
+
+start
+curl -fsS -o /dev/null "$page"
+refuses 4 'cannot listen' --api-port "${api##*:}"
+refuses 2 'needs the --api-port' --push shop:9
+refuses 2 'the version of --push' --errors 5
+page_port=${page##*:}
+refuses 4 'no playground on port' --push shop:9 --api-port "${page_port%/}"
+eventually says 'Ctrl-C ends the playground'
+tr '\n' ' ' <out | grep -q 'Pushing shop:2.*95.00% < 99%.*Rolled back:.*Pushing shop:3.*weight 20.*weight 50.*Promoted:' || fail 'the tour'
+curl -fsS "$api/apis/apps/v1/namespaces/default/deployments/shop-primary" | grep -q '"image":"shop:3"' || fail 'shop:3 does not serve'
+echo 'ok - the bad version is rolled back, and the good one promoted'
+
+printed() { bash -c "$(grep -m1 -- "^    coalmine .*$1" out)" >answer 2>&1 && grep -q -- "$2" answer; }
+printed status Succeeded || fail "status: $(cat answer)"
+printed --latency 'pushed shop:5' || fail "--push: $(cat answer)"
+eventually says 'request duration 900ms > 500ms'
+eventually printed why 'request-duration was 900'
+echo 'ok - the commands that it prints work'
+
+kill -INT "$pid"
+wait "$pid" || fail "Ctrl-C ends it with $?"
+pid=''
+if ! is_closed "$page" || ! is_closed "$api"; then fail 'a server is left'; fi
+[ -z "$(ls tmp)" ] || fail "files are left: $(ls tmp)"
+[ "$(cat config)" = 'not a kubeconfig' ] || fail "the user's kubeconfig has changed"
+echo 'ok - Ctrl-C leaves nothing behind'
+
+start
+kill -KILL "$pid"
+pid=''
+eventually is_closed "$page"
+eventually is_closed "$api"
+echo 'ok - its servers end when it is killed'
