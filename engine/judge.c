@@ -116,62 +116,6 @@ static enum verdict look_anytime(struct judge_state *s, const struct judge_spec 
 
 /* ---- Mann-Whitney ---- */
 
-/* Map doubles to integers in the same order, so that a bisection ends at an exact double. */
-static int64_t order_of(double x)
-{
-    int64_t bits;
-
-    memcpy(&bits, &x, sizeof bits);
-    return bits < 0 ? INT64_MIN - bits : bits;
-}
-
-static double number_at(int64_t order)
-{
-    int64_t bits = order < 0 ? INT64_MIN - order : order;
-    double x;
-
-    memcpy(&x, &bits, sizeof x);
-    return x;
-}
-
-static uint64_t count_up_to(const double *x, uint32_t m, const double *y, uint32_t n, double limit)
-{
-    uint64_t count = 0;
-
-    for (uint32_t i = 0; i < m; i++)
-        for (uint32_t k = 0; k < n; k++)
-            count += x[i] - y[k] <= limit;
-    return count;
-}
-
-/* The k-th smallest difference, k from 1: the least number that k differences do not exceed. */
-static double difference_at(const double *x, uint32_t m, const double *y, uint32_t n, uint64_t k)
-{
-    int64_t low = order_of(-1.7976931348623157e308), high = order_of(1.7976931348623157e308);
-
-    while (low < high) {
-        int64_t middle = (low & high) + ((low ^ high) >> 1);
-        if (count_up_to(x, m, y, n, number_at(middle)) >= k)
-            high = middle;
-        else
-            low = middle + 1;
-    }
-    return number_at(high);
-}
-
-double judge_shift(const double *x, uint32_t m, const double *y, uint32_t n)
-{
-    uint64_t pairs = (uint64_t)m * n;
-    double upper;
-
-    if (pairs == 0)
-        return 0;
-    upper = difference_at(x, m, y, n, pairs / 2 + 1);
-    if (pairs % 2 == 1)
-        return upper;
-    return (difference_at(x, m, y, n, pairs / 2) + upper) / 2;
-}
-
 /*
  * The sum of t^3 - t over the groups of t equal values in both samples, after subtracting `shift`
  * from x.

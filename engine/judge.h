@@ -68,7 +68,5 @@ static inline bool judge_uses_bounds(const struct judge_spec *judge)
  */
 bool judge_is_greater(const double *x, uint32_t m, const double *y, uint32_t n, double shift,
                       double critical);
-/* The Hodges-Lehmann estimate of how far x lies above y: the exact median of all differences. */
-double judge_shift(const double *x, uint32_t m, const double *y, uint32_t n);
 
 #endif

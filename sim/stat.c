@@ -189,21 +189,6 @@ int stat_table_poisson(struct stat_table *t, double mean)
     return rc;
 }
 
-int stat_table_binomial(struct stat_table *t, uint64_t n, double p)
-{
-    double m = (double)n, mean = m * p;
-    double *w = table_range(t, mean, stat_sqrt(mean * (1 - p)), m);
-    int rc;
-
-    if (!w)
-        return -ENOMEM;
-    for (uint32_t i = 0; i < t->count; i++)
-        w[i] = stat_binomial_pmf(t->first + i, n, p);
-    rc = table_fill(t, w);
-    free(w);
-    return rc;
-}
-
 void stat_table_release(struct stat_table *t)
 {
     free(t->cumulated);

@@ -43,7 +43,6 @@ struct stat_table {
 };
 /* Returns 0 or -ENOMEM; mean up to 1e9. */
 int stat_table_poisson(struct stat_table *t, double mean);
-int stat_table_binomial(struct stat_table *t, uint64_t n, double p);
 void stat_table_release(struct stat_table *t);
 static inline uint64_t stat_table_draw(const struct stat_table *t, uint64_t bits)
 {

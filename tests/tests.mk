@@ -138,6 +138,7 @@ $(BUILD)/.deps-sources: scripts/deps.sh
 LINT = # make itself says "lint"
 lint: $(BUILD)/.deps-check $(BUILD)/.deps-lint $(EMBEDDED_HEADERS) $(BUILD)/gen/pages.h $(BUILD)/gen/ui_page.h
 	@scripts/lint.sh
+	@scripts/unused
 	@BUILD=$(BUILD) scripts/tidy $(LINT)
 
 # ---- the same tests under other eyes ------------------------------------------------------------------------

@@ -1,9 +1,11 @@
-/* adapters/base/chars.h — single characters of ASCII, and UTF-8. */
+/* adapters/base/chars.h — single characters of ASCII and UTF-8, and the ends of texts. */
 #ifndef COALMINE_BASE_CHARS_H
 #define COALMINE_BASE_CHARS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 /* Whatever the locale. */
 static inline bool is_digit(char c)
@@ -13,6 +15,18 @@ static inline bool is_digit(char c)
 static inline char lower(char c)
 {
     return c >= 'A' && c <= 'Z' ? (char)(c - 'A' + 'a') : c;
+}
+
+/* Do the first `len` bytes of the text end like this? */
+static inline bool part_ends_with(const char *text, size_t len, const char *end)
+{
+    const size_t end_len = strlen(end);
+
+    return len >= end_len && memcmp(text + len - end_len, end, end_len) == 0;
+}
+static inline bool ends_with(const char *text, const char *end)
+{
+    return part_ends_with(text, strlen(text), end);
 }
 
 /* The value of a hexadecimal digit of either case; -1 when it is none. */

@@ -13,11 +13,6 @@ static const cJSON *current_condition(const cJSON *status)
                : NULL;
 }
 
-bool release_record_is_current(const cJSON *status)
-{
-    return current_condition(status) != NULL;
-}
-
 enum release_stage release_record_stage(const cJSON *status)
 {
     const char *reason = json_str(current_condition(status), "reason");

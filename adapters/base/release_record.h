@@ -16,11 +16,9 @@
 #define RELEASE_CANCELLED "Cancelled"
 
 /*
- * Was the record written together with this status? If not, Flagger or an older version has written
- * the status since, and the record may be of another release.
+ * The stored stage; RELEASE_UNKNOWN unless the record is current. It is not current if Flagger or an
+ * older version has written the status since, because it may then be of another release.
  */
-bool release_record_is_current(const cJSON *status);
-/* The stored stage; RELEASE_UNKNOWN unless the record is current. */
 enum release_stage release_record_stage(const cJSON *status);
 /* Has the release taken its last step? STEPS_UNKNOWN unless this version has written the record. */
 enum release_steps release_record_steps(const cJSON *status);

@@ -27,17 +27,6 @@ static const char *const kept_of_analysis[] = {"interval",
                                                "primaryReadyThreshold",
                                                "canaryReadyThreshold",
                                                NULL};
-static const char *const kept_annotations[] = {ANNOTATION_PREFIX "metric-error-budget",
-                                               ANNOTATION_PREFIX "in-place",
-                                               ANNOTATION_PREFIX "restarts",
-                                               ANNOTATION_PREFIX "rollback",
-                                               ANNOTATION_PREFIX "step-lengths",
-                                               ANNOTATION_PREFIX "watch",
-                                               ANNOTATION_PREFIX "quick-revert",
-                                               ANNOTATION_PREFIX "replicas",
-                                               ANNOTATION_PREFIX "window",
-                                               ANNOTATION_PREFIX "weight-by",
-                                               NULL};
 static const char *const kept_of_metric[] = {"thresholdRange", "threshold", "interval", NULL};
 static const char *const kept_of_hook[] = {"type",      "timeout",    "retries",
                                            "muteAlert", "disableTLS", NULL};
@@ -46,6 +35,16 @@ static void keep(cJSON *to, const cJSON *from, const char *const *names)
 {
     for (; *names; names++)
         build_set(to, *names, build_copy(json_get(from, *names)));
+}
+
+static void keep_annotations(cJSON *to, const cJSON *from)
+{
+#define KEY_IF_ANONYMOUS(name, id, anonymous) (anonymous) ? ANNOTATION_PREFIX name : NULL,
+    static const char *const keys[] = {POLICY_ANNOTATIONS(KEY_IF_ANONYMOUS)};
+
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
+        if (keys[i])
+            build_set(to, keys[i], build_copy(json_get(from, keys[i])));
 }
 
 const char *anonymous_metric(struct arena *arena, const struct metric_spec *m, uint32_t index)
@@ -161,7 +160,7 @@ cJSON *anonymous_canary(const cJSON *canary, const struct spec *decoded)
                                            build_str("app"), NULL),
                               "service", build_object("port", build_int(80), NULL), NULL);
 
-    keep(policy, annotations, kept_annotations);
+    keep_annotations(policy, annotations);
     keep(out, spec, kept_of_spec);
     if (scaler)
         build_set(out, "autoscalerRef",

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/http/http.h"
 
 #define HOST_MAX 256u
@@ -113,13 +114,6 @@ static int in_range(const char *entry, size_t len, const struct place *p)
             return 0;
     }
     return 1;
-}
-
-static bool ends_with(const char *s, const char *tail)
-{
-    size_t len = strlen(s), tail_len = strlen(tail);
-
-    return len >= tail_len && strcmp(s + len - tail_len, tail) == 0;
 }
 
 /* Does an entry of NO_PROXY mean this place? "foo.com" means bar.foo.com as well, ".foo.com" and

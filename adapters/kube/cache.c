@@ -48,7 +48,6 @@ struct kube_cache {
     struct squeezer *squeezer;
     uint32_t list;
     char *version; /* everything up to it has been seen */
-    int64_t heard_ms;
     bool synced, stop, failed;
     bool back; /* what is held is of a state that the server has left: all that comes replaces it */
 };
@@ -344,11 +343,6 @@ static void remove_at(struct kube_cache *c, size_t at)
 
 /* ---- what comes in ---- */
 
-static void heard(struct kube_cache *c)
-{
-    c->heard_ms = c->clock->mono_ms(c->clock->self);
-}
-
 static void saw_version(struct kube_cache *c, const char *version)
 {
     char *copy;
@@ -441,7 +435,6 @@ static void sink_list_end(void *ctx, const char *version)
     struct kube_cache *c = ctx;
     size_t at = 0;
 
-    heard(c);
     while (at < c->count) {
         struct item *i = c->items[at];
         /* What is newer than the list is a write of ours that it could not have. */
@@ -475,7 +468,6 @@ static void sink_changed(void *ctx, enum watch_event type, cJSON *object)
     struct kube_cache *c = ctx;
     char *version = strdup(meta_of(object, "resourceVersion"));
 
-    heard(c);
     if (type == WATCH_DELETED)
         forget(c, object);
     else if (type != WATCH_BOOKMARK && *meta_of(object, "name") &&
@@ -525,7 +517,6 @@ struct kube_cache *kube_cache_new(struct kube_client *client,
     c->client = client;
     c->clock = kube_client_clock(client);
     c->options = *options;
-    c->heard_ms = -1;
     c->sink = (struct watch_sink){
         c,           sink_list_begin, sink_list_item, sink_list_end, sink_changed,
         sink_failed, sink_went_back,  sink_recovered};
@@ -564,11 +555,6 @@ const struct watch_sink *kube_cache_sink(struct kube_cache *c)
 bool kube_cache_has_synced(const struct kube_cache *c)
 {
     return c->synced;
-}
-
-int64_t kube_cache_heard_ms(const struct kube_cache *c)
-{
-    return c->heard_ms;
 }
 
 size_t kube_cache_count(const struct kube_cache *c)
@@ -640,14 +626,4 @@ int kube_cache_observe(struct kube_cache *c, cJSON *object)
         kube_version_compare(version, c->version) <= 0)
         return 0; /* it has come and gone meanwhile */
     return store(c, object, false);
-}
-
-bool kube_cache_has_seen(const struct kube_cache *c, const char *ns, const char *name,
-                         const char *resource_version)
-{
-    const struct kube_entry *e = kube_cache_get(c, ns, name);
-
-    if (e && kube_version_compare(e->resource_version, resource_version) >= 0)
-        return true;
-    return c->version && kube_version_compare(c->version, resource_version) >= 0;
 }

@@ -8,9 +8,9 @@
  * its versions; a large cache deflates the rest. Entries are ordered by namespace and name, so
  * iteration is the same every time.
  *
- * A program that writes must not decide on a view older than its own writes. Two ways: hand the
+ * A program that writes must not decide on a view older than its own writes. So it hands the
  * answer of a write to kube_cache_observe, which stores it unless the watch has brought something
- * newer; or ask kube_cache_has_seen.
+ * newer.
  */
 #ifndef COALMINE_KUBE_CACHE_H
 #define COALMINE_KUBE_CACHE_H
@@ -60,8 +60,6 @@ void kube_cache_stop(struct kube_cache *cache);
 
 /* The first list is complete. */
 bool kube_cache_has_synced(const struct kube_cache *cache);
-/* When the server was last heard of (list, event, bookmark), by mono_ms; -1 = never. */
-int64_t kube_cache_heard_ms(const struct kube_cache *cache);
 size_t kube_cache_count(const struct kube_cache *cache);
 /* Bytes held by entries. */
 size_t kube_cache_bytes(const struct kube_cache *cache);
@@ -88,12 +86,6 @@ void kube_cache_cool(struct kube_cache *cache, bool all);
  * who may not change it any more: the cache trims and shares it. 0 or -ENOMEM, -EINVAL.
  */
 int kube_cache_observe(struct kube_cache *cache, cJSON *object);
-/*
- * The cache holds this object at `resource_version` or newer, or has learned since (by a list or
- * event newer than that version) that it is gone.
- */
-bool kube_cache_has_seen(const struct kube_cache *cache, const char *ns, const char *name,
-                         const char *resource_version);
 
 /* The sink that feeds this cache, for tests and other sources than kube_cache_run. */
 const struct watch_sink *kube_cache_sink(struct kube_cache *cache);

@@ -805,61 +805,13 @@ int kube_delete(struct kube_client *c, const struct resource *r, const char *ns,
     return run(c, &call, &path, NULL, reterr);
 }
 
-int64_t kube_retry_pause_ms(enum kube_retry retry, int attempt, uint64_t random)
+int64_t kube_retry_pause_ms(int attempt, uint64_t random)
 {
     static const int64_t backoff_ms[] = {10, 50, 250};
-    int64_t base = -1;
+    int64_t base;
 
-    if (retry == KUBE_RETRY_DEFAULT && attempt >= 1 && attempt <= 4)
-        base = 10;
-    if (retry == KUBE_RETRY_BACKOFF && attempt >= 1 && attempt <= 3)
-        base = backoff_ms[attempt - 1];
-    return base < 0 ? -1 : base + (int64_t)(random % (uint64_t)(base / 10 + 1));
-}
-
-static int modify_once(struct kube_client *c, const struct resource *r, const char *ns,
-                       const char *name, bool status, kube_change *change, void *ctx,
-                       cJSON **ret_object, struct kube_error *reterr)
-{
-    cJSON *object = NULL;
-    int result = kube_get(c, r, ns, name, &object, reterr);
-
-    if (result != 0)
-        return result;
-    object = json_own(object);
-    if (!object)
-        return fail(reterr, KUBE_TRANSPORT, -ENOMEM, "out of memory");
-    result = change(ctx, object);
-    if (result == 0) {
-        result = write_object(c, (struct api_call){.verb = KUBE_UPDATE, .resource = r},
-                              status ? "status" : NULL, object, ret_object, reterr);
-    } else if (result > 0) {
-        if (ret_object)
-            *ret_object = object;
-        else
-            json_free(object);
-        return 0;
-    } else {
-        fail(reterr, KUBE_OTHER, 0, "given up by the caller");
-    }
-    json_free(object);
-    return result;
-}
-
-int kube_modify(struct kube_client *c, const struct resource *r, const char *ns, const char *name,
-                bool status, enum kube_retry retry, kube_change *change, void *ctx,
-                cJSON **ret_object, struct kube_error *reterr)
-{
-    int attempt;
-
-    for (attempt = 1;; attempt++) {
-        int result = modify_once(c, r, ns, name, status, change, ctx, ret_object, reterr);
-        int64_t pause_ms;
-        if (result != -EBUSY || reterr->reason != KUBE_CONFLICT)
-            return result;
-        pause_ms = kube_retry_pause_ms(retry, attempt, c->clock->random(c->clock->self));
-        if (pause_ms < 0)
-            return result;
-        c->clock->sleep_ms(c->clock->self, pause_ms);
-    }
+    if (attempt < 1 || attempt > 3)
+        return -1;
+    base = backoff_ms[attempt - 1];
+    return base + (int64_t)(random % (uint64_t)(base / 10 + 1));
 }

@@ -210,22 +210,10 @@ int kube_post_path(struct kube_client *c, const char *path, const cJSON *body, c
                    struct kube_error *reterr);
 
 /*
- * GET, change, PUT; on Conflict again from the top. `change` edits the object in place and returns
- * 0 to write it, 1 to leave it as it is (success, nothing written), or -Exxx to give up. Other
- * errors are not retried.
+ * The pause before a write is tried again after a conflict, as with client-go's DefaultBackoff.
+ * `attempt` is 1 for the first retry. Returns -1 when the attempts have run out.
  */
-enum kube_retry {
-    KUBE_RETRY_NONE,
-    KUBE_RETRY_DEFAULT, /* client-go's DefaultRetry: 5 attempts, 10 ms apart */
-    KUBE_RETRY_BACKOFF  /* client-go's DefaultBackoff: 4 attempts after 10, 50 and 250 ms */
-};
-typedef int kube_change(void *ctx, cJSON *object);
-int kube_modify(struct kube_client *c, const struct resource *r, const char *ns, const char *name,
-                bool status, enum kube_retry retry, kube_change *change, void *ctx,
-                cJSON **ret_object, struct kube_error *reterr);
-/* The pause before attempt `attempt` (from 1 = the first retry), or -1 when attempts have run
- * out. */
-int64_t kube_retry_pause_ms(enum kube_retry retry, int attempt, uint64_t random);
+int64_t kube_retry_pause_ms(int attempt, uint64_t random);
 
 /* ---- parts shared with watch.c and tests ---- */
 

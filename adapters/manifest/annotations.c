@@ -9,8 +9,8 @@
 #define BLANKS " \t\r\n"
 #define TEXT_MAX 4096
 
-#define KEY(name, id) (ANNOTATION_PREFIX name),
-#define READER(name, id) annotation_read_##id,
+#define KEY(name, id, anonymous) (ANNOTATION_PREFIX name),
+#define READER(name, id, anonymous) annotation_read_##id,
 const char *const annotation_keys[] = {POLICY_ANNOTATIONS(KEY) NULL};
 static void (*const readers[])(const struct annotation *,
                                struct spec *) = {POLICY_ANNOTATIONS(READER)};

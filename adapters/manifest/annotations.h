@@ -15,23 +15,26 @@
 #define ANNOTATION_PREFIX "coalmine.dev/"
 
 /* clang-format off */
-/* X(name, annotation_read_...), read in this order after the spec. */
+/*
+ * X(name, annotation_read_..., anonymous), read in this order after the spec. `anonymous` says that
+ * the value holds no name of the user's, so that an anonymous scenario keeps it.
+ */
 #define POLICY_ANNOTATIONS(X) \
-    X("in-place"           , in_place)     \
-    X("weight-by"          , weight_by)    \
-    X("replicas"           , replicas)     \
-    X("metric-error-budget", error_budget) \
-    X("group"              , group)        \
-    X("group-namespaces"   , group_namespaces) \
-    X("git-path"           , git_path)     \
-    X("git-secret"         , git_secret)   \
-    X("observe-only"       , observe_only) \
-    X("restarts"           , restarts)     \
-    X("rollback"           , rollback)     \
-    X("step-lengths"       , step_lengths) \
-    X("watch"              , watch)        \
-    X("quick-revert"       , quick_revert) \
-    X("window"             , window)
+    X("in-place"           , in_place        , true)  \
+    X("weight-by"          , weight_by       , true)  \
+    X("replicas"           , replicas        , true)  \
+    X("metric-error-budget", error_budget    , true)  \
+    X("group"              , group           , false) \
+    X("group-namespaces"   , group_namespaces, false) \
+    X("git-path"           , git_path        , false) \
+    X("git-secret"         , git_secret      , false) \
+    X("observe-only"       , observe_only    , false) \
+    X("restarts"           , restarts        , true)  \
+    X("rollback"           , rollback        , true)  \
+    X("step-lengths"       , step_lengths    , true)  \
+    X("watch"              , watch           , true)  \
+    X("quick-revert"       , quick_revert    , true)  \
+    X("window"             , window          , true)
 /* clang-format on */
 
 /* One annotation that is being read. */
@@ -42,7 +45,7 @@ struct annotation {
     const char *text;
 };
 
-#define ANNOTATION_FUNCTION(name, id)                                                              \
+#define ANNOTATION_FUNCTION(name, id, anonymous)                                                   \
     void annotation_read_##id(const struct annotation *a, struct spec *s);
 POLICY_ANNOTATIONS(ANNOTATION_FUNCTION)
 #undef ANNOTATION_FUNCTION

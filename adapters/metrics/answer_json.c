@@ -375,15 +375,6 @@ const struct answer_json *answer_json_at(const struct answer_json *v, size_t n)
     return e;
 }
 
-const struct answer_json *answer_json_first_value(const struct answer_json *v)
-{
-    const struct answer_json *e = v ? v->first : NULL;
-
-    while (e && e->kind == JSON_NULL)
-        e = e->next;
-    return e;
-}
-
 size_t answer_json_count(const struct answer_json *v)
 {
     return v && v->kind == JSON_ARRAY ? v->count : 0;

@@ -57,8 +57,6 @@ struct answer_json *answer_json_read(struct arena *arena, const char *text, size
 const struct answer_json *answer_json_get(const struct answer_json *v, const char *name);
 /* The n-th element, or NULL. `v` may be NULL. */
 const struct answer_json *answer_json_at(const struct answer_json *v, size_t n);
-/* The first element that is not null, or NULL. `v` may be NULL. */
-const struct answer_json *answer_json_first_value(const struct answer_json *v);
 size_t answer_json_count(const struct answer_json *v);
 /* A text; NULL for all else. */
 const char *answer_json_text(const struct answer_json *v);

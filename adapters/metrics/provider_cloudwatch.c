@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/time.h"
 #include "adapters/metrics/answer_json.h"
 #include "adapters/metrics/aws.h"
@@ -34,11 +35,6 @@ static const struct param data_query[] = {{"Id", false, NULL},
                                           {"AccountId", false, NULL},
                                           {"MetricStat", false, metric_stat},
                                           {0}};
-
-static bool ends_with(const char *text, const char *end)
-{
-    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
-}
 
 /*
  * Is the endpoint CloudWatch's own, or one that the environment names? Other names under Amazon's

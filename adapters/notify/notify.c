@@ -29,13 +29,6 @@ static const struct service {
 };
 #define SERVICE_COUNT (sizeof services / sizeof *services)
 
-const char *const *notify_types(void)
-{
-    static const char *const names[] = {"slack", "msteams", "discord", "rocket", "gchat", NULL};
-
-    return names;
-}
-
 static const struct service *find(const char *type)
 {
     for (size_t i = 0; type && i < SERVICE_COUNT; i++) {
@@ -175,21 +168,3 @@ int notify_request(const struct notify_target *t, const struct notify_message *m
 }
 
 /* ---- severities ---- */
-
-static int rank(const char *severity)
-{
-    if (strcmp(severity, "info") == 0)
-        return 1;
-    if (strcmp(severity, "warn") == 0)
-        return 2;
-    return strcmp(severity, "error") == 0 ? 3 : 0;
-}
-
-bool notify_passes(const char *entry, const char *message, bool as_flagger)
-{
-    int wanted = rank(entry ? entry : ""), got = rank(message ? message : "");
-
-    if (wanted == 0 && (is_empty(entry)) && !as_flagger)
-        wanted = 1;
-    return wanted > 0 && got >= wanted;
-}

@@ -46,8 +46,6 @@ struct notify_message {
 
 #define NOTIFY_PAUSE_MAX_S 600 /* a chat that wants more gets its message earlier */
 
-/* The types there are, NULL-terminated, in the order of the CRD. */
-const char *const *notify_types(void);
 /* NULL when the target can be used, else why not: "provider pagerduty not supported". An empty
  * address can: it sends nothing. */
 const char *notify_check(const struct notify_target *t, struct arena *arena);
@@ -67,12 +65,6 @@ const char *notify_answer(const struct notify_target *t, const struct http_respo
 const char *notify_perform(const struct notify_target *t, const struct http_request *req,
                            const struct http_client *http, struct arena *arena,
                            int64_t *ret_pause_ms);
-/*
- * May an alert of `message` severity pass an entry that asks for `entry`? info lets all pass, warn
- * those but info, error only error. An entry without severity lets nothing pass in Flagger;
- * `as_flagger` false reads it as info.
- */
-bool notify_passes(const char *entry, const char *message, bool as_flagger);
 /* The parts of an address that may be shown: "https://hooks.slack.com/...". */
 const char *notify_redact(struct arena *arena, const char *address);
 

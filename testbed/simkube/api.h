@@ -86,12 +86,10 @@ bool simkube_watch_read(struct simkube *k, int64_t now_ms, struct simkube_watch 
                         struct strbuf *out);
 /* True when simkube_watch_read would append something or report the end. */
 bool simkube_watch_ready(const struct simkube *k, const struct simkube_watch *w);
-/* True when a stream ended in the middle (simkube_break_watches, a CRD replaced) and not of old
+/* True when a stream ended in the middle (its CRD was replaced) and not of old
  * age. */
 bool simkube_watch_was_cut(const struct simkube_watch *w);
 void simkube_watch_close(struct simkube *k, struct simkube_watch *w);
-/* End every open watch now, as a restarting API server does. */
-void simkube_break_watches(struct simkube *k);
 /* Forget all history, as etcd's compaction does: watches and lists of older versions answer 410. */
 void simkube_compact(struct simkube *k);
 
@@ -103,8 +101,6 @@ int64_t simkube_next_at(const struct simkube *k);
 /* Let everything due until `now_ms` happen, in order. */
 void simkube_advance(struct simkube *k, int64_t now_ms);
 int64_t simkube_now(const struct simkube *k);
-/* Move the server's wall clock (timestamps it writes) against virtual time. */
-void simkube_jump_clock(struct simkube *k, int64_t by_ms);
 
 /* ---- the observer ---- */
 

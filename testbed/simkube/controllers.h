@@ -31,13 +31,9 @@ struct simkube_world {
      */
     int64_t (*utilisation)(void *ctx, const char *namespace_name, const cJSON *hpa,
                            const char *metric);
-    /* Called at times ordered with simkube_wake_world. */
-    void (*wake)(void *ctx, struct simkube *k, int64_t now_ms);
 };
 
 void simkube_set_world(struct simkube *k, const struct simkube_world *world);
-/* Call world.wake at `at_ms`; the one hook that may write. */
-void simkube_wake_world(struct simkube *k, int64_t at_ms);
 /* Set a pod's readiness by hand (a container failing or recovering). Returns 0 or -ENOENT. */
 int simkube_set_pod_ready(struct simkube *k, const char *namespace_name, const char *name,
                           bool ready);

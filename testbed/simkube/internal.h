@@ -161,7 +161,6 @@ enum sk_task_kind {
     SK_TASK_NAMESPACE, /* a namespace being deleted, or new */
     SK_TASK_CRD,       /* a CRD to be established, or being deleted */
     SK_TASK_LATE,      /* a request that arrives late */
-    SK_TASK_WORLD,     /* the caller's own */
 };
 
 struct sk_task {

@@ -208,11 +208,6 @@ int64_t simkube_now(const struct simkube *k)
     return k->now_ms;
 }
 
-void simkube_jump_clock(struct simkube *k, int64_t by_ms)
-{
-    k->wall_offset_ms += by_ms;
-}
-
 int simkube_observe(struct simkube *k, simkube_observer *observer, void *ctx)
 {
     if (k->observer_count == sizeof(k->observers) / sizeof(k->observers[0]))
@@ -237,9 +232,4 @@ void simkube_unobserve(struct simkube *k, simkube_observer *observer, void *ctx)
 void simkube_set_world(struct simkube *k, const struct simkube_world *world)
 {
     k->world = *world;
-}
-
-void simkube_wake_world(struct simkube *k, int64_t at_ms)
-{
-    sk_task_add(k, at_ms, SK_TASK_WORLD, NULL, "", NULL);
 }

@@ -47,7 +47,7 @@ static bool superfluous(struct simkube *k, const struct sk_task *t)
     char name[700];
     int64_t *at;
 
-    if (t->what == SK_TASK_LATE || t->what == SK_TASK_WORLD)
+    if (t->what == SK_TASK_LATE)
         return false;
     task_name(name, sizeof(name), t->what, t->kind, t->key);
     at = sk_map_get(&k->queued, name);
@@ -118,7 +118,7 @@ static void forget(struct simkube *k, const struct sk_task *t)
     char name[700];
     int64_t *at;
 
-    if (t->what == SK_TASK_LATE || t->what == SK_TASK_WORLD)
+    if (t->what == SK_TASK_LATE)
         return;
     task_name(name, sizeof(name), t->what, t->kind, t->key);
     at = sk_map_get(&k->queued, name);

@@ -225,12 +225,6 @@ void simkube_watch_close(struct simkube *k, struct simkube_watch *w)
     free(w);
 }
 
-void simkube_break_watches(struct simkube *k)
-{
-    for (struct simkube_watch *w = k->watches; w; w = w->next)
-        w->broken = true;
-}
-
 void simkube_compact(struct simkube *k)
 {
     for (size_t i = 0; i < k->kind_count; i++) {

@@ -593,9 +593,5 @@ void sk_task_run(struct simkube *k, const struct sk_task *t)
         free(t->data);
         break;
     }
-    case SK_TASK_WORLD:
-        if (k->world.wake)
-            k->world.wake(k->world.ctx, k, k->now_ms);
-        break;
     }
 }

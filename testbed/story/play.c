@@ -305,7 +305,7 @@ static bool make_world(struct stage *s)
 {
     const struct story *story = s->story;
     const struct simkube_world nature = {
-        s, pod_start_ms, story->utilisation || story->load ? utilisation : NULL, NULL};
+        s, pod_start_ms, story->utilisation || story->load ? utilisation : NULL};
     struct simworld_options options = {.kube =
                                            simkube_fork(s->from->cluster, (uint64_t)story->seed),
                                        .seed = (uint64_t)story->seed,

@@ -177,35 +177,35 @@ static void dry_run_stores_nothing(void)
     kube_client_free(dry);
 }
 
-static int raise(void *ctx, cJSON *o)
+/* With `is_overtaken`, somebody else writes between our read and our write. */
+static int make_ready(bool is_overtaken, cJSON **ret_object)
 {
-    int *calls = ctx;
-    cJSON *behind, *got = NULL;
+    cJSON *o = NULL, *behind = parse("{\"spec\":{\"other\":true}}");
+    int rc = kube_get(w.client, &widgets, NS, "big", &o, &w.e);
 
-    if ((*calls)++ == 0) { /* somebody else writes between our read and our write */
-        behind = parse("{\"spec\":{\"other\":true}}");
-        kube_patch(w.client, &widgets, NS, "big", NULL, KUBE_PATCH_MERGE, behind, &got, &w.e);
-        json_free(behind);
-        json_free(got);
+    o = json_own(o);
+    if (rc == 0 && is_overtaken)
+        rc = kube_patch(w.client, &widgets, NS, "big", NULL, KUBE_PATCH_MERGE, behind, NULL, &w.e);
+    if (rc == 0) {
+        json_set_str(json_child_object(o, "status"), "phase", "Ready");
+        rc = kube_update_status(w.client, &widgets, o, ret_object, &w.e);
     }
-    json_set_str(json_child_object(o, "status"), "phase", "Ready");
-    return 0;
+    json_free(behind);
+    json_free(o);
+    return rc;
 }
 
 static void writes_keep_what_they_do_not_know(void)
 {
     cJSON *got = NULL;
     char *text;
-    int calls = 0;
 
     create_text(&widgets,
                 "{\"apiVersion\":\"kube-test.coalmine.dev/"
                 "v1\",\"kind\":\"Widget\",\"metadata\":{\"name\":\"big\",\"namespace\":\"" NS
                 "\"},\"spec\":{\"n\":9007199254740993,\"m\":-9223372036854775807}}");
-    check(kube_modify(w.client, &widgets, NS, "big", true, KUBE_RETRY_BACKOFF, raise, &calls, &got,
-                      &w.e) == 0 &&
-              calls == 2,
-          "a conflicting status write is made again from the top");
+    check(make_ready(true, NULL) == -EBUSY && make_ready(false, &got) == 0,
+          "a status write that was overtaken is a Conflict, and a new one is taken");
     text = json_print(got);
     check(text && strstr(text, "9007199254740993") && strstr(text, "-9223372036854775807"),
           "integers above 2^53 survive the round trip");
@@ -299,7 +299,7 @@ static void caches_follow(void)
                                    .ctx = &s};
     uint64_t id, before;
     cJSON *patch, *got = NULL;
-    bool seen_early, ok = true;
+    bool ok = true;
 
     s.cache = kube_cache_new(w.client, &o);
     id = task_spawn(w.tasks, run_cache, &s);
@@ -315,12 +315,8 @@ static void caches_follow(void)
         json_free(patch);
         task_sleep(w.tasks, i == 11 ? 0 : 330);
     }
-    seen_early = kube_cache_has_seen(s.cache, NS, "big", meta(got, "resourceVersion"));
     check(ok && await(all_modified, &s) && s.modified == 12,
           "every change is seen once, over watches that end");
-    check(kube_cache_has_seen(s.cache, NS, "big", meta(got, "resourceVersion")),
-          seen_early ? "our own write is seen (at once)"
-                     : "our own write is seen (a moment later)");
     check(kube_client_counts(w.client)->requests[KUBE_WATCH] >= 3 && s.failures == 0,
           "watches were renewed without a failure");
     before = kube_client_counts(w.client)->requests[KUBE_LIST];

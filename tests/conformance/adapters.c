@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/arena.h"
 #include "adapters/base/json.h"
 #include "adapters/http/http.h"
@@ -368,13 +369,6 @@ static void check_line(struct run *r, const char *line, size_t len)
         r->failed++;
     else
         r->passed++;
-}
-
-static bool ends_with(const char *s, const char *end)
-{
-    size_t n = strlen(s), m = strlen(end);
-
-    return n >= m && strcmp(s + n - m, end) == 0;
 }
 
 static void check_file(struct run *r, const char *path)

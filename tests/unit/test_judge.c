@@ -97,17 +97,6 @@ START_TEST(anytime_test_finds_a_difference_in_time)
 }
 END_TEST
 
-START_TEST(hodges_lehmann_is_the_exact_median_of_differences)
-{
-    static const double x[] = {1, 5, 2.5, 9}, y[] = {0.5, 4, 7};
-    /* differences: .5 -3 -6 4.5 1 -2 2 -1.5 -4.5 8.5 5 2; sorted middle: 0.5 and 1 */
-    ck_assert(fabs(judge_shift(x, 4, y, 3) - 0.75) < 1e-15);
-    ck_assert(judge_shift(x, 1, y, 1) == 0.5);
-    static const double zeros[] = {0, 0, 0, 3}, others[] = {0, 0, 0, 0};
-    ck_assert(judge_shift(zeros, 4, others, 4) == 0);
-}
-END_TEST
-
 START_TEST(mann_whitney_keeps_its_level_and_has_power)
 {
     enum { RUNS = 20000, N = 20 };
@@ -128,10 +117,8 @@ START_TEST(mann_whitney_keeps_its_level_and_has_power)
                            .primary_samples = y,
                            .canary_sample_count = N,
                            .primary_sample_count = N};
-        if (judge_look(&s, &j, false, &a) == VERDICT_FAIL) {
+        if (judge_look(&s, &j, false, &a) == VERDICT_FAIL)
             alarms++;
-            ck_assert(judge_shift(x, N, y, N) > 0);
-        }
         if (run % 20 == 0) {
             a.canary_samples = worse;
             found += judge_look(&s, &j, false, &a) == VERDICT_FAIL;
@@ -423,7 +410,6 @@ static const struct test tests[] = {
     TEST(anytime_test_keeps_its_promise_when_weights_change),
     TEST_EACH(judges_that_compare_keep_the_bounds, alike),
     TEST_TIMES(anytime_test_finds_a_difference_in_time, 4),
-    TEST(hodges_lehmann_is_the_exact_median_of_differences),
     TEST(mann_whitney_keeps_its_level_and_has_power),
     TEST(tolerance_lets_a_small_shift_pass_and_few_samples_wait),
     TEST(no_tolerance_reaches_beyond_the_bound),

@@ -440,23 +440,6 @@ START_TEST(what_came_and_went_does_not_rise_again)
 }
 END_TEST
 
-START_TEST(it_is_known_whether_our_write_was_seen)
-{
-    start(NULL, 0);
-    ck_assert(!kube_cache_has_seen(cache, "t", "a", "9"));
-    listed("10", OBJ("a", "9"));
-    ck_assert(kube_cache_has_seen(cache, "t", "a", "9"));
-    ck_assert(!kube_cache_has_seen(cache, "t", "a", "12"));
-    changed(WATCH_MODIFIED,
-            OBJ("b", "13")); /* later than our write: had it been lost, it would show */
-    ck_assert(kube_cache_has_seen(cache, "t", "a", "12"));
-    ck_assert(!kube_cache_has_seen(cache, "t", "a", "100"));
-    changed(WATCH_DELETED, OBJ("a", "100"));
-    ck_assert(kube_cache_has_seen(cache, "t", "a", "100"));
-    finish();
-}
-END_TEST
-
 START_TEST(what_is_not_kept_does_not_exist)
 {
     start(NULL, 0);
@@ -557,7 +540,6 @@ static const struct test tests[] = {
     TEST(a_write_of_ours_is_not_undone_by_older_news),
     TEST(a_list_made_before_our_write_does_not_remove_it),
     TEST(what_came_and_went_does_not_rise_again),
-    TEST(it_is_known_whether_our_write_was_seen),
     TEST(what_is_not_kept_does_not_exist),
     TEST(many_entries_stay_in_order),
     TEST_EACH(a_stream_is_cut_into_events_however_it_arrives, stream_cases),

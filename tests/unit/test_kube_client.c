@@ -403,74 +403,6 @@ START_TEST(a_list_is_read_page_by_page)
 }
 END_TEST
 
-static int set_weight(void *ctx, cJSON *object)
-{
-    int *calls = ctx;
-
-    (*calls)++;
-    json_set_int(object, "weight", 10);
-    return 0;
-}
-
-START_TEST(a_conflict_is_changed_again_from_the_top)
-{
-    static const struct script_step steps[] = {
-        {.status = 200,
-         .body = "{\"metadata\":{\"name\":\"x\",\"namespace\":\"t\",\"resourceVersion\":\"1\"}}"},
-        {.status = 409, .body = CONFLICT},
-        {.status = 200,
-         .body = "{\"metadata\":{\"name\":\"x\",\"namespace\":\"t\",\"resourceVersion\":\"2\"}}"},
-        {.status = 200, .body = "{\"metadata\":{\"name\":\"x\",\"resourceVersion\":\"3\"}}"},
-    };
-    cJSON *got = NULL;
-    int calls = 0;
-
-    start_with(steps, COUNT(steps), NULL);
-    ck_assert_int_eq(kube_modify(client, &RESOURCE_CANARY, "t", "x", true, KUBE_RETRY_BACKOFF,
-                                 set_weight, &calls, &got, &error),
-                     0);
-    ck_assert_int_eq(calls, 2);
-    ck_assert_int_eq(s.slept_ms, 10);
-    ck_assert_ptr_nonnull(
-        strstr(s.log, "PUT /apis/flagger.app/v1beta1/namespaces/t/canaries/x/status "
-                      "{\"kind\":\"Canary\",\"metadata\":{\"name\":\"x\",\"namespace\":\"t\","
-                      "\"resourceVersion\":\"2\"},\"weight\":10}"));
-    ck_assert_str_eq(json_str(json_get(got, "metadata"), "resourceVersion"), "3");
-    json_free(got);
-    finish();
-}
-END_TEST
-
-START_TEST(conflicts_without_end_are_given_up)
-{
-    static struct script_step steps[20];
-    int calls = 0;
-    size_t i;
-
-    for (i = 0; i < COUNT(steps); i += 2) {
-        steps[i] = (struct script_step){
-            .status = 200, .body = "{\"metadata\":{\"name\":\"x\",\"namespace\":\"t\"}}"};
-        steps[i + 1] = (struct script_step){.status = 409, .body = CONFLICT};
-    }
-    start_with(steps, COUNT(steps), NULL);
-    ck_assert_int_eq(kube_modify(client, &RESOURCE_CANARY, "t", "x", false, KUBE_RETRY_DEFAULT,
-                                 set_weight, &calls, NULL, &error),
-                     -EBUSY);
-    ck_assert_int_eq(calls, 5);
-    ck_assert_str_eq(error.message, "the object has been modified");
-    ck_assert_int_eq(s.slept_ms, 40);
-    finish();
-    calls = 0;
-    start_with(steps, COUNT(steps), NULL);
-    ck_assert_int_eq(kube_modify(client, &RESOURCE_CANARY, "t", "x", false, KUBE_RETRY_BACKOFF,
-                                 set_weight, &calls, NULL, &error),
-                     -EBUSY);
-    ck_assert_int_eq(calls, 4);
-    ck_assert_int_eq(s.slept_ms, 310);
-    finish();
-}
-END_TEST
-
 /* ---- credentials ---- */
 
 static char folder[] = "/tmp/coalmine-kubeconfig-XXXXXX";
@@ -781,8 +713,6 @@ static const struct test tests[] = {
     TEST(the_burst_is_free_and_then_the_rate_holds),
     TEST(a_deposed_leader_sends_no_write),
     TEST(a_list_is_read_page_by_page),
-    TEST(a_conflict_is_changed_again_from_the_top),
-    TEST(conflicts_without_end_are_given_up),
     TEST_EACH(times_are_read_in_any_zone, time_cases),
     TEST(a_written_time_reads_back_as_itself),
     GROUP("credentials", .setup = make_folder, .teardown = drop_folder),

@@ -29,14 +29,23 @@ struct counter {
     int which;
 };
 
-static int add_one(void *ctx, cJSON *object)
+/* Reads the counter and writes it back one higher. */
+static int add_one(struct kube_client *client)
 {
-    cJSON *data = json_child_object(object, "data");
+    struct kube_error error;
+    cJSON *object = NULL, *data;
     char text[24];
+    int rc = kube_get(client, &RESOURCE_CONFIGMAP, "default", "counter", &object, &error);
 
-    (void)ctx;
+    if (rc != 0)
+        return rc;
+    object = json_own(object);
+    data = json_child_object(object, "data");
     snprintf(text, sizeof(text), "%d", atoi(json_str_or(data, "n", "0")) + 1);
-    return json_set_str(data, "n", text);
+    json_set_str(data, "n", text);
+    rc = kube_update(client, &RESOURCE_CONFIGMAP, object, NULL, &error);
+    json_free(object);
+    return rc;
 }
 
 static void count_up(void *arg)
@@ -45,12 +54,14 @@ static void count_up(void *arg)
     struct trial *t = c->t;
     struct kube_client *client =
         kube_client_new(t->config, t->http[c->which], simworld_clock(t->w), NULL);
-    struct kube_error error;
 
     for (int i = 0; i < STEPS; i++) {
-        int rc = kube_modify(client, &RESOURCE_CONFIGMAP, "default", "counter", false,
-                             KUBE_RETRY_DEFAULT, add_one, NULL, NULL, &error);
+        int rc = add_one(client);
 
+        for (int retry = 0; rc == -EBUSY && retry < 4; retry++) {
+            task_sleep(simworld_tasks(t->w), 10);
+            rc = add_one(client);
+        }
         t->confirmed += rc == 0;
         t->failed += rc != 0;
         if (rc == -ECANCELED)

@@ -81,24 +81,18 @@ START_TEST(binomial_draws_have_the_right_mean_and_variance)
 {
     uint64_t n = binomials[_i].n;
     double p = binomials[_i].p, m = (double)n, v = m * p * (1 - p);
-    double fourth = v * (1 + 3 * (m - 2) * p * (1 - p)), sampler[2] = {0}, table[2] = {0};
+    double fourth = v * (1 + 3 * (m - 2) * p * (1 - p)), sampler[2] = {0};
     struct rng r = rng_init(12, 0, 0);
-    struct stat_table t;
     int draws = 60000;
 
-    ck_assert_int_eq(stat_table_binomial(&t, n, p), 0);
     for (int i = 0; i < draws; i++) {
-        double a = (double)stat_binomial(&r, n, p), b = (double)stat_table_draw(&t, rng_next(&r));
+        double a = (double)stat_binomial(&r, n, p);
 
-        ck_assert(a <= m && b <= m);
+        ck_assert(a <= m);
         sampler[0] += a;
         sampler[1] += a * a;
-        table[0] += b;
-        table[1] += b * b;
     }
     moments("sampler", m * p, v, fourth, sampler, draws);
-    moments("table", m * p, v, fourth, table, draws);
-    stat_table_release(&t);
 }
 END_TEST
 

@@ -195,17 +195,6 @@ START_TEST(paths_join_as_in_go)
 }
 END_TEST
 
-START_TEST(severities_pass_upwards)
-{
-    ck_assert(notify_passes("info", "info", true) && notify_passes("info", "error", true));
-    ck_assert(!notify_passes("warn", "info", true) && notify_passes("warn", "warn", true));
-    ck_assert(!notify_passes("error", "warn", true) && notify_passes("error", "error", true));
-    ck_assert(!notify_passes("", "error", true) && !notify_passes(NULL, "error", true));
-    ck_assert(notify_passes("", "info", false) && notify_passes(NULL, "error", false));
-    ck_assert(!notify_passes("nonsense", "error", false));
-}
-END_TEST
-
 START_TEST(only_scheme_and_host_of_a_chat_address_are_shown)
 {
     struct arena *a = arena_new(0);
@@ -227,7 +216,6 @@ static const struct test tests[] = {
     TEST(words_are_listed_with_their_places),
     TEST(a_template_that_is_too_long_is_refused),
     TEST_EACH(paths_join_as_in_go, url_cases),
-    TEST(severities_pass_upwards),
     TEST(only_scheme_and_host_of_a_chat_address_are_shown),
 };
 

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/diag.h"
 #include "tools/cli/verbs.h"
 #include "tools/replay/report_flight.h"
@@ -349,13 +350,6 @@ static int write_page(struct report *r)
 }
 
 /* ---- the verb ---- */
-
-static bool ends_with(const char *text, const char *end)
-{
-    size_t len = strlen(text), end_len = strlen(end);
-
-    return len > end_len && strcmp(text + len - end_len, end) == 0;
-}
 
 static int read_format(struct report *r)
 {

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/decode.h"
 #include "adapters/base/json.h"
 #include "adapters/spreadsheet/table.h"
@@ -136,13 +137,6 @@ static bool find_bound(const char *labels, size_t len, double *ret_bound)
     return false;
 }
 
-static bool ends_with(const char *s, size_t len, const char *with)
-{
-    size_t n = strlen(with);
-
-    return len >= n && memcmp(s + len - n, with, n) == 0;
-}
-
 /* NAME_bucket{…,le="5"} 12 [time] */
 static int read_exposed(struct buckets *b, uint32_t line, const char *s, size_t len)
 {
@@ -153,7 +147,7 @@ static int read_exposed(struct buckets *b, uint32_t line, const char *s, size_t 
 
     while (close && close < s + len && *close != '}') /* a brace within quotes is rare: not read */
         close++;
-    if (!brace || close == s + len || !ends_with(s, (size_t)(brace - s), "_bucket"))
+    if (!brace || close == s + len || !part_ends_with(s, (size_t)(brace - s), "_bucket"))
         return 0; /* a line of another series */
     if (!find_bound(brace, (size_t)(close - brace), &bound))
         return wrong(b, line, "the bucket has no label le that is a number", NULL);
@@ -230,7 +224,7 @@ static int finish(struct buckets *b, double unit_ms, struct model_histogram *out
     if (unit_ms <= 0)
         unit_ms = b->unit_ms;
     if (unit_ms <= 0 && b->name)
-        unit_ms = ends_with(b->name, b->name_len, "_seconds_bucket") ? 1000 : 1;
+        unit_ms = part_ends_with(b->name, b->name_len, "_seconds_bucket") ? 1000 : 1;
     if (unit_ms <= 0 && b->bounds[0] < 1 && b->bounds[b->count - 1] <= SECONDS_MOST)
         return wrong(
             b, 0,

@@ -225,8 +225,7 @@ bool conflict_is_over(struct op_tick *t, enum retries retries, int attempt,
         return false;
     if (retries == RETRY_AT_ONCE)
         return status_read_again(t) == 0 && attempt < ATTEMPTS_MAX;
-    pause_ms = kube_retry_pause_ms(KUBE_RETRY_BACKOFF, attempt,
-                                   clock->random ? clock->random(clock->self) : 0);
+    pause_ms = kube_retry_pause_ms(attempt, clock->random ? clock->random(clock->self) : 0);
     if (pause_ms < 0)
         return false;
     clock->sleep_ms(clock->self, pause_ms);

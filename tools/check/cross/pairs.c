@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "tools/check/cross/cross.h"
 
 bool cross_pair(struct pass *p, enum rule_id rule, struct pair_side a, struct pair_side b,
@@ -313,13 +314,6 @@ static const struct canary_record *maker_of(struct pass *p, const struct canary_
                    all[low]->ns == key.ns && all[low]->apex == key.apex
                ? all[low]
                : NULL;
-}
-
-static bool ends_with(const char *s, const char *tail)
-{
-    const size_t len = strlen(s), n = strlen(tail);
-
-    return len > n && strcmp(s + len - n, tail) == 0;
 }
 
 /* A Canary whose Service is called like one that another Canary generates. */

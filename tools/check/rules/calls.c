@@ -1,6 +1,7 @@
 /* Whom the hooks talk to, and what that one can answer: CM514 to CM519. */
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/builtin.h"
 
@@ -244,13 +245,6 @@ static const char *next_host(const char *at, struct host *ret)
     return NULL;
 }
 
-static bool ends_with(const char *s, size_t len, const char *tail)
-{
-    size_t n = strlen(tail);
-
-    return len > n && memcmp(s + len - n, tail, n) == 0;
-}
-
 /* Is the host the Service `apex` + `suffix` of this Canary? */
 static bool is_own(const struct canary_view *v, const struct host *h, const char *suffix)
 {
@@ -328,9 +322,9 @@ static void other_service(struct check *c, const struct canary_view *v, const st
     if (*v->apex == 0 || target_traits(v->workload)->is_service)
         return;
     while ((at = next_host(at, &h)) != NULL) {
-        const char *suffix = ends_with(h.name, h.name_len, "-canary")    ? "-canary"
-                             : ends_with(h.name, h.name_len, "-primary") ? "-primary"
-                                                                         : NULL;
+        const char *suffix = part_ends_with(h.name, h.name_len, "-canary")    ? "-canary"
+                             : part_ends_with(h.name, h.name_len, "-primary") ? "-primary"
+                                                                              : NULL;
 
         if (v->said.spec.in_place && is_own(v, &h, "-primary")) {
             check_find(c, CM518, text,

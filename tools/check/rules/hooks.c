@@ -1,6 +1,7 @@
 /* Webhooks, gates, load tests: CM5xx. */
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "tools/check/internal.h"
 #include "engine/duration.h"
 
@@ -348,13 +349,6 @@ static void k6_test(struct check *c, const struct canary_view *v, const struct h
 }
 
 /* ---- secrets ---- */
-
-static bool ends_with(const char *s, const char *tail)
-{
-    size_t len = strlen(s), n = strlen(tail);
-
-    return len >= n && strcmp(s + len - n, tail) == 0;
-}
 
 static bool secret_name(const char *key)
 {

@@ -7,7 +7,7 @@
 
 enum { DEPTH_MAX = 8 };
 
-#define NAME(name, id) name,
+#define NAME(name, id, anonymous) name,
 /* What people write on a Canary. Judges have names of their own (is_policy_annotation). */
 static const char *const settings[] = {POLICY_ANNOTATIONS(NAME) "command", "route-kind", "version", NULL};
 /* What the operator writes, and a dump of a cluster therefore holds. */
