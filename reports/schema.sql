@@ -400,6 +400,28 @@ CREATE TABLE IF NOT EXISTS audit_canaries (
     json TEXT NOT NULL
 );
 
+-- If it had Deployments without a Canary: one row, one for each with figures, and one for each reason why others have none.
+CREATE TABLE IF NOT EXISTS audit_headlines (
+    headline TEXT NOT NULL,
+    legend TEXT NOT NULL
+);
+
+CREATE TABLE IF NOT EXISTS audit_gains (
+    rank INTEGER PRIMARY KEY,
+    name TEXT NOT NULL,
+    failed TEXT NOT NULL,
+    undone TEXT NOT NULL,
+    caught TEXT NOT NULL,
+    takes TEXT NOT NULL,
+    false_alarms TEXT NOT NULL
+);
+
+CREATE TABLE IF NOT EXISTS audit_lacks (
+    deployments INTEGER NOT NULL,
+    reason TEXT NOT NULL,
+    names TEXT NOT NULL
+);
+
 CREATE TABLE IF NOT EXISTS audit_hours (
     canary INTEGER NOT NULL,
     at_ms INTEGER NOT NULL,

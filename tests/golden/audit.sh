@@ -156,7 +156,7 @@ rm url
 "$coalmine" cluster --port 0 --apply prod.yaml --apply web.yaml --write-kubeconfig bare >url 2>err &
 cluster=$!
 until_true test -s url || fail "no cluster: $(cat err)"
-expect 0 'What you would gain' audit --kubeconfig bare --since 2d --runs 200
+expect 0 'In 1 service, a Canary would roll a broken release back' audit --kubeconfig bare --since 2d --runs 200
 expect 0 '1 Canary against' audit web.yaml shop/cart.yaml --since 2d --runs 200
 expect 0 '1 Canary and 1 Deployment without one' audit web.yaml shop/cart.yaml --deployments --since 2d --runs 200
 

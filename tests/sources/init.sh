@@ -79,14 +79,17 @@ prometheus --config.file="$dir/prometheus.yaml" --storage.tsdb.path="$dir/data" 
 server=$!
 until_true curl -fs "$address/-/ready"
 
-# init NAME [OPTION]...: for a Deployment of that name. NAMESPACE, PROBE and PORT change it.
-init() {
+# describe NAME: a Deployment of that name. NAMESPACE, PROBE and PORT change it.
+describe() {
     name=$1
     cat >"$dir/app.yaml" <<END
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: $name, namespace: "${NAMESPACE-shop}"}, spec: {replicas: 4, selector: {matchLabels: {app: $name}},
   template: {metadata: {labels: {app: $name}}, spec: {containers: [{name: app, image: app, ports: [{name: ${PORT:-http}, containerPort: 8080}],
     readinessProbe: {httpGet: {path: "${PROBE:-/healthz}", port: 8080}}}]}}}}
 END
+}
+init() { # NAME [OPTION]...
+    describe "$1"
     "$coalmine" init "$dir/app.yaml" --prometheus "$address" "${@:2}" >"$dir/canary.yaml" 2>"$dir/said"
     "$coalmine" check --fail-on warning "$dir/canary.yaml" >"$dir/checked" || fail "$name: $(cat "$dir/checked")"
 }
@@ -248,6 +251,21 @@ in_cluster init shop/store </dev/null
 says 'no Service of a Prometheus' && says 'metrics: []'
 init office && in_cluster audit --runs 100 --since 1d -o json < <(community)
 says 'Service old/prometheus-server' && says '"past":"recorded"' && says '"notModelled":0'
+# The audit of a cluster has a line for each service, and counts the others by their reason. Its page says the same.
+for each in office absent gone mute codeless podless otlp unused twin; do
+    describe "$each" && echo --- && cat "$dir/app.yaml"
+done >"$dir/apps.yaml"
+mv "$dir/apps.yaml" "$dir/app.yaml"
+in_cluster audit --runs 100 --since 1d --db audit.db < <(community)
+[[ $(head -n 1 "$dir/canary.yaml") == 'In 1 service, a Canary would'* ]] || fail "the headline: $(cat "$dir/canary.yaml")"
+never_says budget && never_says 'another reason' && says '8 Deployments could not be judged'
+says '2  Prometheus does not scrape the pods' && says 'shop/absent, shop/gone' && says '2  the metrics do not name the pod'
+! sed 's/→/-/' "$dir/canary.yaml" | grep '.\{101\}' || fail 'a line of more than 100 columns'
+if command -v gnuplot >/dev/null; then
+    failed_requests=$(grep -oE '[0-9,]+ → [0-9,]+' "$dir/canary.yaml") || fail "no line for office: $(cat "$dir/canary.yaml")"
+    "$coalmine" report "$dir/audit.db" --html -o "$dir/audit.html" 2>"$dir/said" && mv "$dir/audit.html" "$dir/canary.yaml"
+    says '<h1>In 1 service, a Canary would' && says "$failed_requests" && says 'shop/absent, shop/gone' && never_says 'over the budget'
+fi
 
 # The smoke test runs against this Prometheus, which answers a page with 302, 404 or 503.
 init absent --load-tester http://tester/

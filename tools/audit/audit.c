@@ -1,4 +1,5 @@
 #include "tools/audit/audit.h"
+#include "tools/audit/gains.h"
 
 #include <errno.h>
 #include <sqlite3.h>
@@ -217,10 +218,9 @@ static void widen(ms_t *least_ms, ms_t *most_ms, ms_t ms)
         *most_ms = ms;
 }
 
-static void count(struct audit *a, const struct audit_entry *e, const struct whatif_setup *s)
+static void count(struct audit_totals *t, const struct audit_entry *e, const struct whatif_setup *s)
 {
     const struct history *h = s->plan.model.history;
-    struct audit_totals *t = &a->totals;
     bool leaves_out = false;
 
     for (const struct whatif_note *n = s->plan.notes; n; n = n->next)
@@ -265,7 +265,11 @@ static void judge(void *ctx, size_t worker, size_t piece)
     e.canary.why_not = why;
     described = e.name && audit_describe(a, &e, &s, why ? NULL : &b, &safe, &bold);
     pthread_mutex_lock(&a->past.lock);
-    count(a, &e, &s);
+    count(&a->totals, &e, &s);
+    if (!e.canary.is_first)
+        count(&a->existing, &e, &s);
+    else if (e.has_past)
+        gains_count(&a->gains, s.plan.model.history, &b);
     j->out_of_memory = j->out_of_memory || !described || rc == -ENOMEM;
     if (a->store && e.has_past && !j->db_failed)
         j->db_failed = !audit_db_add_hours(store_database(a->store), &e, s.plan.model.history, &b);

@@ -24,6 +24,13 @@ struct audit_totals {
     ms_t least_scrape_ms, most_scrape_ms; /* 0 = no check depends on scrapes */
 };
 
+/* Of the Deployments that a first Canary would help. */
+struct gain_totals {
+    size_t services;
+    uint64_t failed_today, failed_with_canary; /* requests, in one broken release of each */
+    size_t too_short;                          /* of all with figures */
+};
+
 struct audit {
     struct arena *arena;
     struct spool *spool;
@@ -35,9 +42,11 @@ struct audit {
     struct store *store; /* of --db, or NULL; it is used under past.lock */
     size_t count;        /* of Canaries */
     bool of_cluster;
-    size_t object_count; /* that were read from it */
-    struct audit_totals totals;
-    int code; /* the exit code for what has gone wrong with single Canaries, or 0 */
+    size_t object_count;                  /* that were read from it */
+    struct audit_totals totals, existing; /* of all Canaries, and of those that exist */
+    struct gain_totals gains;
+    bool has_budget; /* the user has given one */
+    int code;        /* the exit code for what has gone wrong with single Canaries, or 0 */
 };
 
 /* All that return an exit code have told stderr what is wrong. */
@@ -68,7 +77,7 @@ const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget
 /* "stops 11.2 % of the good releases and 96.0 % of those with 5 % more errors" */
 void audit_add_figures(struct strbuf *out, const struct budget *budget, const struct figures *f);
 void audit_add_title(struct strbuf *out, const struct audit *a);
-void audit_add_summary(struct strbuf *out, const struct audit *a);
+void audit_add_summary(struct strbuf *out, const struct audit *a, const struct audit_totals *c);
 /* False: memory is out. */
 bool audit_write_text(FILE *out, const struct audit *a, bool wide);
 void audit_write_json(FILE *out, const struct audit *a);

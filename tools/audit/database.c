@@ -2,7 +2,7 @@
 #include <sqlite3.h>
 #include <stdlib.h>
 
-#include "tools/audit/audit.h"
+#include "tools/audit/gains.h"
 
 #define HOUR_MS 3600000
 
@@ -16,10 +16,12 @@ static bool run(sqlite3_stmt *st)
 
 bool audit_db_clear(sqlite3 *db)
 {
-    return sqlite3_exec(db,
-                        "DELETE FROM audits; DELETE FROM audit_canaries; DELETE FROM audit_hours; "
-                        "DELETE FROM audit_latency",
-                        NULL, NULL, NULL) == SQLITE_OK;
+    return sqlite3_exec(
+               db,
+               "DELETE FROM audits; DELETE FROM audit_canaries; DELETE FROM audit_hours; "
+               "DELETE FROM audit_latency; DELETE FROM audit_headlines; DELETE FROM audit_gains; "
+               "DELETE FROM audit_lacks",
+               NULL, NULL, NULL) == SQLITE_OK;
 }
 
 /* Hours count from the start of the history. */
@@ -99,7 +101,8 @@ static bool add_audit(sqlite3 *db, const struct audit *a)
     bool ok;
 
     audit_add_title(&title, a);
-    audit_add_summary(&summary, a);
+    if (a->totals.first < a->count)
+        audit_add_summary(&summary, a, &a->existing);
     sqlite3_prepare_v2(db, "INSERT INTO audits VALUES (?, ?, ?, ?)", -1, &st, NULL);
     sqlite3_bind_text(st, 1, strbuf_str(&title), -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 2, strbuf_str(&summary), -1, SQLITE_STATIC);
@@ -139,6 +142,56 @@ static void add_result(void *ctx, size_t rank, const struct audit_result *r)
     adding->ok = adding->ok && run(st);
 }
 
+static void add_gain(void *ctx, size_t rank, const struct audit_result *r)
+{
+    struct adding *adding = ctx;
+
+    if (!*r->texts[RESULT_FAILED])
+        return;
+    sqlite3_bind_int64(adding->st, 1, (int64_t)rank);
+    sqlite3_bind_text(adding->st, 2, r->texts[RESULT_NAME], -1, SQLITE_STATIC);
+    for (int i = RESULT_FAILED; i <= RESULT_FALSE_ALARMS; i++)
+        sqlite3_bind_text(adding->st, 3 + i - RESULT_FAILED, r->texts[i], -1, SQLITE_STATIC);
+    adding->ok = adding->ok && run(adding->st);
+}
+
+static void add_lack(void *ctx, size_t count, const char *reason, const char *names)
+{
+    struct adding *adding = ctx;
+
+    sqlite3_bind_int64(adding->st, 1, (int64_t)count);
+    sqlite3_bind_text(adding->st, 2, reason, -1, SQLITE_STATIC);
+    sqlite3_bind_text(adding->st, 3, names, -1, SQLITE_STATIC);
+    adding->ok = adding->ok && run(adding->st);
+}
+
+static bool add_gains(sqlite3 *db, const struct audit *a)
+{
+    struct strbuf headline = STRBUF_INIT, legend = STRBUF_INIT;
+    struct adding gains = {NULL, true}, lacks = {NULL, true};
+    sqlite3_stmt *st = NULL;
+    bool ok;
+
+    gains_add_headline(&headline, a);
+    if (a->totals.first_with_figures > 0)
+        gains_add_legend(&legend, a);
+    sqlite3_prepare_v2(db, "INSERT INTO audit_headlines VALUES (?, ?)", -1, &st, NULL);
+    sqlite3_bind_text(st, 1, strbuf_str(&headline), -1, SQLITE_STATIC);
+    sqlite3_bind_text(st, 2, strbuf_str(&legend), -1, SQLITE_STATIC);
+    ok = run(st);
+    sqlite3_prepare_v2(db, "INSERT INTO audit_gains VALUES (?, ?, ?, ?, ?, ?, ?)", -1, &gains.st,
+                       NULL);
+    spool_each_result(a->spool, add_gain, &gains);
+    sqlite3_prepare_v2(db, "INSERT INTO audit_lacks VALUES (?, ?, ?)", -1, &lacks.st, NULL);
+    gains_each_lack(a, add_lack, &lacks);
+    sqlite3_finalize(lacks.st);
+    sqlite3_finalize(gains.st);
+    sqlite3_finalize(st);
+    strbuf_release(&headline);
+    strbuf_release(&legend);
+    return ok && gains.ok && lacks.ok;
+}
+
 bool audit_db_finish(sqlite3 *db, const struct audit *a)
 {
     static const char insert[] =
@@ -149,5 +202,5 @@ bool audit_db_finish(sqlite3 *db, const struct audit *a)
         return false;
     spool_each_result(a->spool, add_result, &adding);
     sqlite3_finalize(adding.st);
-    return adding.ok && !spool_error(a->spool);
+    return adding.ok && (a->totals.first == 0 || add_gains(db, a)) && !spool_error(a->spool);
 }

@@ -6,6 +6,7 @@
 #include "adapters/base/time.h"
 #include "engine/calendar.h"
 #include "engine/duration.h"
+#include "tools/audit/gains.h"
 #include "tools/check/blind.h"
 
 const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget,
@@ -121,24 +122,6 @@ static void add_change(struct strbuf *out, const struct subject *x)
 
         strbuf_adds(out, stops_too_many ? why_nothing_helps(x->b) : "none found");
     }
-}
-
-/* A rolling update gives a version that starts and becomes ready to all users. */
-static void add_gain(struct strbuf *texts, const struct subject *x)
-{
-    const struct history *h = x->setup->plan.model.history;
-    const struct history_sum sum = history_sum(h, 0, h->count);
-    const struct price *p = &x->b->price;
-    char took[24];
-
-    strbuf_addf(&texts[RESULT_TODAY], "%.0f each minute, until someone acts",
-                60 * mean_rps(h, &sum));
-    if (p->rollback_s > 0)
-        strbuf_addf(&texts[RESULT_GAIN], "%.0f in all; rolled back after %s", p->failed,
-                    whatif_duration(took, sizeof took, p->rollback_s));
-    else
-        strbuf_adds(&texts[RESULT_GAIN], "the same: it is not stopped");
-    strbuf_adds(&texts[RESULT_TAKES], whatif_duration(took, sizeof took, x->b->figures.duration_s));
 }
 
 /* ---- sentences ---- */
@@ -335,7 +318,7 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
         add_history(details, x->setup->plan.model.history);
     }
     if (x->entry->has_past && x->entry->canary.is_first)
-        add_gain(texts, x);
+        gains_describe(texts, x->setup->plan.model.history, x->b);
     if (x->entry->verdict == VERDICT_TOO_SHORT)
         strbuf_adds(details, "That is too short to judge: a verdict needs a whole day.\n");
     add_sentences(details, x);
@@ -383,6 +366,7 @@ bool audit_describe(const struct audit *a, const struct audit_entry *e,
         r.false_rollbacks = b->figures.false_rollbacks;
         describe_figures(texts, &x);
     } else {
+        strbuf_adds(&texts[RESULT_LACK], e->canary.is_first ? gains_lack(e->canary.why_not) : "");
         strbuf_addf(&texts[RESULT_STOPS], "%s%s", e->canary.why_not, namespace_hint(e));
         strbuf_addf(&texts[RESULT_DETAILS], "No figures: %s%s.\n", e->canary.why_not,
                     namespace_hint(e));

@@ -77,9 +77,12 @@ enum result_text {
     RESULT_BROKEN,
     RESULT_CHANGE,
     /* the columns of what a first Canary would gain; else empty */
-    RESULT_TODAY,
-    RESULT_GAIN,
+    RESULT_FAILED,
+    RESULT_UNDONE,
+    RESULT_CAUGHT,
     RESULT_TAKES,
+    RESULT_FALSE_ALARMS,
+    RESULT_LACK,    /* of a Deployment without figures: the kind of reason; else empty */
     RESULT_REMARKS, /* the sentences that always stand below its line, one on each line */
     RESULT_DETAILS, /* all sentences */
     RESULT_JSON,    /* the members of its object, without braces */

@@ -1,7 +1,7 @@
 /* A whole audit as a table, and as JSON. */
 #include <string.h>
 
-#include "tools/audit/audit.h"
+#include "tools/audit/gains.h"
 #include "adapters/base/quote.h"
 #include "engine/duration.h"
 
@@ -61,9 +61,9 @@ static void add_counts(struct strbuf *out, const struct audit_totals *c)
     strbuf_addc(out, '.');
 }
 
-void audit_add_summary(struct strbuf *out, const struct audit *a)
+void audit_add_summary(struct strbuf *out, const struct audit *a, const struct audit_totals *totals)
 {
-    const struct audit_totals c = a->totals;
+    const struct audit_totals c = *totals;
 
     add_counts(out, &c);
     if (c.over + c.fine > c.mistaken)
@@ -101,6 +101,8 @@ static size_t width_of(const char *text)
 struct table {
     FILE *out;
     const char *head[RESULT_TEXTS];
+    const char *const *above; /* the upper line of a heading that has two; or NULL */
+    bool existing_only;       /* Canaries that init would write have no line */
     size_t widths[RESULT_TEXTS];
     enum result_text needs; /* a result without this text has no line */
     enum result_text below; /* the sentences below a line; RESULT_TEXTS = none */
@@ -163,12 +165,19 @@ static void measure_row(struct table *t, const char *const *cells, int count)
             t->widths[i] = width_of(cells[i]);
 }
 
+static bool has_line(const struct table *t, const struct audit_result *r)
+{
+    const bool is_first = *r->texts[RESULT_FAILED] || *r->texts[RESULT_LACK];
+
+    return *r->texts[t->needs] && !(is_first && t->existing_only);
+}
+
 static void measure_result(void *ctx, size_t rank, const struct audit_result *r)
 {
     struct table *t = ctx;
 
     (void)rank;
-    if (*r->texts[t->needs])
+    if (has_line(t, r))
         measure_row(t, r->texts,
                     r->verdict == VERDICT_NOT_MODELLED ? RESULT_LABEL + 1 : RESULT_TEXTS);
 }
@@ -178,7 +187,7 @@ static void write_result(void *ctx, size_t rank, const struct audit_result *r)
     struct table *t = ctx;
 
     (void)rank;
-    if (!*r->texts[t->needs])
+    if (!has_line(t, r))
         return;
     if (r->verdict == VERDICT_NOT_MODELLED)
         add_reason(t, r);
@@ -195,11 +204,16 @@ static void write_result(void *ctx, size_t rank, const struct audit_result *r)
 /* It ends with an empty line. False: memory is out. */
 static bool write_table(struct table *t, const struct audit *a)
 {
+    const struct audit_totals *c = t->existing_only ? &a->existing : &a->totals;
     bool ok;
 
     measure_row(t, t->head, RESULT_TEXTS);
     spool_each_result(a->spool, measure_result, t);
-    if (a->totals.unmodelled < a->count)
+    if (t->above) {
+        measure_row(t, t->above, RESULT_TEXTS);
+        add_row(t, t->above);
+    }
+    if (c->fine + c->over + c->too_short > 0)
         add_row(t, t->head);
     spool_each_result(a->spool, write_result, t);
     fputs("\n", t->out);
@@ -223,27 +237,57 @@ static bool write_paragraph(FILE *out, struct strbuf *text, const char *end)
     return ok;
 }
 
-static bool write_gains(FILE *out, const struct audit *a)
+static bool write_gain_table(FILE *out, const struct audit *a)
 {
+    static const char *const above[RESULT_TEXTS] = {[RESULT_LABEL] = "",
+                                                    [RESULT_FAILED] = "failed requests",
+                                                    [RESULT_UNDONE] = "broken one is",
+                                                    [RESULT_CAUGHT] = "faulty ones",
+                                                    [RESULT_TAKES] = "a release",
+                                                    [RESULT_FALSE_ALARMS] = "good ones"};
     struct table t = {.out = out,
                       .head = {[RESULT_LABEL] = "",
-                               [RESULT_TODAY] = "failed requests today",
-                               [RESULT_GAIN] = "with a Canary",
-                               [RESULT_TAKES] = "a good release takes"},
-                      .needs = RESULT_GAIN,
+                               [RESULT_FAILED] = "today → Canary",
+                               [RESULT_UNDONE] = "undone after",
+                               [RESULT_CAUGHT] = "stopped",
+                               [RESULT_TAKES] = "takes",
+                               [RESULT_FALSE_ALARMS] = "stopped"},
+                      .above = above,
+                      .needs = RESULT_FAILED,
                       .below = RESULT_TEXTS};
+    struct strbuf text = STRBUF_INIT;
+    const bool ok = write_table(&t, a);
 
-    fputs("What you would gain if a new version starts, but fails every request:\n\n", out);
-    if (!write_table(&t, a))
-        return false;
-    fprintf(out, "How %s that `coalmine init` would write judge releases in that past:\n\n",
-            a->totals.first < a->count ? "your Canaries and those" : "the Canaries");
-    return true;
+    gains_add_legend(&text, a);
+    return write_paragraph(out, &text, "\n\n") && ok;
 }
 
-bool audit_write_text(FILE *out, const struct audit *a, bool wide)
+static void add_lack(void *lines, size_t count, const char *reason, const char *names)
 {
-    const struct audit_totals *c = &a->totals;
+    strbuf_addf(lines, "%5zu  %s\n", count, reason);
+    quote_wrapped(lines, "       ", names, WRAP);
+    strbuf_addc(lines, '\n');
+}
+
+static bool write_lacks(FILE *out, const struct audit *a)
+{
+    const size_t count = a->totals.unmodelled - a->existing.unmodelled;
+    struct strbuf lines = STRBUF_INIT;
+    bool ok;
+
+    if (count == 0)
+        return true;
+    gains_each_lack(a, add_lack, &lines);
+    fprintf(out, "%zu Deployment%s could not be judged; -o wide says what would help:\n%s\n", count,
+            count == 1 ? "" : "s", strbuf_str(&lines));
+    ok = !lines.failed;
+    strbuf_release(&lines);
+    return ok;
+}
+
+static bool write_verdicts(FILE *out, const struct audit *a, bool wide, bool existing_only)
+{
+    const struct audit_totals *c = existing_only ? &a->existing : &a->totals;
     struct table t = {.out = out,
                       .head = {[RESULT_LABEL] = "",
                                [RESULT_DATA] = has_uneven_data(c) ? "data" : NULL,
@@ -251,22 +295,49 @@ bool audit_write_text(FILE *out, const struct audit *a, bool wide)
                                [RESULT_MISSES] = "misses",
                                [RESULT_BROKEN] = "stops a broken one",
                                [RESULT_CHANGE] = "change that helps"},
+                      .existing_only = existing_only,
                       .needs = RESULT_LABEL,
                       .below = wide ? RESULT_DETAILS : RESULT_REMARKS};
     struct strbuf text = STRBUF_INIT;
-    bool ok;
+    const bool ok = write_table(&t, a);
 
-    audit_add_title(&text, a);
-    ok = write_paragraph(out, &text, "\n\n") &&
-         (c->first_with_figures == 0 || write_gains(out, a)) && write_table(&t, a);
-    audit_add_summary(&text, a);
+    audit_add_summary(&text, a, c);
     if (!wide && c->partly > 0)
         strbuf_adds(&text, " -o wide says what is missing.");
-    ok = write_paragraph(out, &text, "\n") && ok;
+    return write_paragraph(out, &text, "\n") && ok;
+}
+
+static void write_next_step(FILE *out, const struct audit *a)
+{
+    const bool names_server = a->past.kind != PAST_TYPICAL && !a->past.asking.anonymous;
+
+    fprintf(out, "Nothing was changed. To write a Canary: coalmine init %s%s\n",
+            a->of_cluster ? "--cluster NAMESPACE/NAME" : "FILES --name NAME",
+            names_server ? " --prometheus URL" : "");
+}
+
+/* Canaries that do not exist yet are held to the budget only if the reader has asked for that. */
+bool audit_write_text(FILE *out, const struct audit *a, bool wide)
+{
+    const struct audit_totals *c = &a->totals;
+    const bool judges_all = wide || a->has_budget || (c->first_with_figures == 0 && !a->of_cluster);
+    struct strbuf text = STRBUF_INIT;
+    bool ok = true;
+
+    if (c->first_with_figures > 0 || (c->first > 0 && !judges_all)) {
+        gains_add_headline(&text, a);
+        ok = write_paragraph(out, &text, "\n\n");
+    }
+    audit_add_title(&text, a);
+    ok = write_paragraph(out, &text, "\n\n") && ok &&
+         (c->first_with_figures == 0 || write_gain_table(out, a)) &&
+         (judges_all || write_lacks(out, a));
+    if (judges_all || c->first < a->count)
+        ok = ok && write_verdicts(out, a, wide, !judges_all);
+    else if (a->past.kind == PAST_TYPICAL && c->first_with_figures > 0)
+        fputs("This is not your traffic; --prometheus URL takes that.\n", out);
     if (c->first_with_figures > 0)
-        fprintf(out, "Nothing was changed. To write a Canary: coalmine init %s --name NAME%s\n",
-                a->of_cluster ? "--cluster" : "FILES",
-                a->past.kind == PAST_TYPICAL ? "" : " --prometheus URL");
+        write_next_step(out, a);
     return ok;
 }
 

@@ -93,7 +93,6 @@ static int open_db(struct audit *a, const char *path)
 static int answer(const struct audit *a, const struct args *args)
 {
     const char *form = args_get(args, "output", "text");
-    bool has_budget = args_has(args, "max-false-rollbacks") || args_has(args, "catch");
 
     if (strcmp(form, "json") == 0)
         audit_write_json(stdout, a);
@@ -103,9 +102,9 @@ static int answer(const struct audit *a, const struct args *args)
         return EXIT_WORLD;
     if (a->code != 0)
         return a->code;
-    if (a->totals.unmodelled == a->count || (has_budget && a->totals.fine + a->totals.over == 0))
+    if (a->totals.unmodelled == a->count || (a->has_budget && a->totals.fine + a->totals.over == 0))
         return EXIT_INPUT;
-    return has_budget && a->totals.over > 0 ? EXIT_NO : EXIT_YES;
+    return a->has_budget && a->totals.over > 0 ? EXIT_NO : EXIT_YES;
 }
 
 static int run(const struct args *args)
@@ -119,6 +118,7 @@ static int run(const struct args *args)
         !args_int(args, "threads", 1, 1024, 0, &threads) ||
         !profile_of(args, PROFILE_DEFAULT, &a.options.deviations, NULL))
         return EXIT_USAGE;
+    a.has_budget = args_has(args, "max-false-rollbacks") || args_has(args, "catch");
     a.runs = (uint32_t)runs;
     a.seed = (uint64_t)seed;
     rc = read_canaries(&a, args);

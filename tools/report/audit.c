@@ -176,6 +176,45 @@ static int draw_for_page(sqlite3 *db, const void *of, const struct picture_style
     return draw_month(&d);
 }
 
+/* Had the audit Deployments without a Canary? Files of an older Coalmine lack the tables. */
+static bool has_gains(struct drawing *d)
+{
+    return drawing_number(d, "SELECT count(*) FROM sqlite_schema WHERE name = 'audit_headlines'",
+                          0) > 0 &&
+           drawing_number(d, "SELECT count(*) FROM audit_headlines", 0) > 0;
+}
+
+static void add_gains(struct page *p)
+{
+    static const struct page_column gains[] = {
+        {"Service", PAGE_WORD},
+        {"Failed requests, today → with a Canary", PAGE_TEXT},
+        {"A broken release is undone after", PAGE_TEXT},
+        {"Faulty releases stopped", PAGE_TEXT},
+        {"A release takes", PAGE_TEXT},
+        {"Good releases stopped", PAGE_TEXT}};
+    static const struct page_column lacks[] = {
+        {"Deployments", PAGE_TEXT}, {"Why", PAGE_TEXT}, {"Which", PAGE_TEXT}};
+    struct strbuf *out = page_slot(p, "gains");
+    sqlite3_stmt *st = drawing_query(&p->d, "SELECT headline, legend FROM audit_headlines");
+
+    page_table(p, out,
+               drawing_query(&p->d, "SELECT name, failed, undone, caught, takes, false_alarms FROM "
+                                    "audit_gains ORDER BY rank"),
+               gains, 6, "The gain, and its price", ROWS_MAX);
+    if (drawing_next(&p->d, st)) {
+        html_add(page_slot(p, "headline"), drawing_column_text(st, 0));
+        strbuf_adds(out, "<p>");
+        html_add(out, drawing_column_text(st, 1));
+        strbuf_adds(out, "</p>\n");
+    }
+    sqlite3_finalize(st);
+    page_table(
+        p, out,
+        drawing_query(&p->d, "SELECT deployments, reason, names FROM audit_lacks ORDER BY rowid"),
+        lacks, 3, "Could not be judged", ROWS_MAX);
+}
+
 static void add_head(struct page *p)
 {
     sqlite3_stmt *st = drawing_query(
@@ -188,11 +227,23 @@ static void add_head(struct page *p)
         html_add(page_slot(p, "title"), drawing_column_text(st, 0));
         html_add(page_slot(p, "kicker"), drawing_column_text(st, 0));
         html_add(page_slot(p, "summary"), drawing_column_text(st, 1));
-        html_add(page_slot(p, "headline"), drawing_column_text(st, 2));
+        if (!has_gains(&p->d))
+            html_add(page_slot(p, "headline"), drawing_column_text(st, 2));
     }
     sqlite3_finalize(st);
     strbuf_adds(page_slot(p, "again"), "sqlite3 FILE 'SELECT json FROM audit_canaries'");
 }
+
+/* With `with_first`, also the Canaries that init would write. */
+static sqlite3_stmt *list_rows(struct page *p, const char *sql, bool with_first)
+{
+    sqlite3_stmt *st = drawing_query(&p->d, sql);
+
+    sqlite3_bind_int(st, 3, with_first);
+    return st;
+}
+
+#define IS_LISTED "(?3 OR NOT instr(json, '\"firstCanary\":true'))"
 
 static void add_tables(struct page *p)
 {
@@ -201,15 +252,22 @@ static void add_tables(struct page *p)
                                                  {"Misses", PAGE_TEXT},
                                                  {"Change that helps", PAGE_TEXT}};
     static const struct page_column unmodelled[] = {{"Canary", PAGE_WORD}, {"Why", PAGE_TEXT}};
+    const bool with_first = !has_gains(&p->d);
 
+    if (!with_first)
+        add_gains(p);
     page_table(p, page_slot(p, "ranking"),
-               drawing_query(&p->d, "SELECT name, stops, misses, change FROM audit_canaries WHERE "
-                                    "fine IS NOT NULL ORDER BY rank"),
+               list_rows(p,
+                         "SELECT name, stops, misses, change FROM audit_canaries WHERE fine IS NOT "
+                         "NULL AND " IS_LISTED " ORDER BY rank",
+                         with_first),
                ranking, 4, "The worst first", ROWS_MAX);
     page_table(
         p, page_slot(p, "unmodelled"),
-        drawing_query(&p->d,
-                      "SELECT name, details FROM audit_canaries WHERE fine IS NULL ORDER BY rank"),
+        list_rows(p,
+                  "SELECT name, details FROM audit_canaries WHERE fine IS NULL AND " IS_LISTED
+                  " ORDER BY rank",
+                  with_first),
         unmodelled, 2, "Without a verdict", ROWS_MAX);
 }
 

@@ -1,0 +1,26 @@
+/*
+ * tools/audit/gains.h — what Deployments without a Canary would gain from the one that `init`
+ * writes. These texts are for a reader who knows neither Coalmine nor its budget.
+ */
+#ifndef COALMINE_AUDIT_GAINS_H
+#define COALMINE_AUDIT_GAINS_H
+
+#include "tools/audit/audit.h"
+
+/* Add a service to the totals of the headline. */
+void gains_count(struct gain_totals *t, const struct history *h, const struct backtest *b);
+/* Fill its columns, from RESULT_FAILED to RESULT_FALSE_ALARMS. */
+void gains_describe(struct strbuf *texts, const struct history *h, const struct backtest *b);
+/* Why a Deployment has no figures, in words that all of its kind share. */
+const char *gains_lack(const char *why_not);
+
+/* One sentence. */
+void gains_add_headline(struct strbuf *out, const struct audit *a);
+/* What the columns mean, and what they rest on. */
+void gains_add_legend(struct strbuf *out, const struct audit *a);
+
+/* The commonest reason comes first. `names` has the first few Deployments. */
+typedef void gains_on_lack(void *ctx, size_t count, const char *reason, const char *names);
+void gains_each_lack(const struct audit *a, gains_on_lack *visit, void *ctx);
+
+#endif
