@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# A test of a policy runs the user's own queries, and every verb takes a mean for a mean.
+set -u
+coalmine=${BUILD:-build}/coalmine
+here=$(dirname "$0")/queries
+work=$(mktemp -d) || exit 1
+trap 'rm -rf "$work"' EXIT
+failed=0
+fail() { echo "$*"; failed=1; }
+# shellcheck source=tests/golden/queries/edits.sh
+. "$here/edits.sh"
+
+for name in istio nginx; do
+    try_edits "$here/$name.yaml" "$here/$name-series.yaml" "$work/$name"
+    [ "$applied" = 10 ] || fail "$name: only $applied edits apply"
+done
+
+# A plain Canary is played. What nobody has stated is assumed, and gets no check mark.
+"$coalmine" simulate "$here/istio.yaml" >"$work/out" 2>&1
+grep -q '✓ success-rate 100' "$work/out" || fail "the success rate is not evaluated: $(cat "$work/out")"
+grep -q '? duration is assumed to pass' "$work/out" || fail "the latency is not marked: $(cat "$work/out")"
+! grep '✓ duration' "$work/out" || fail 'an assumed metric has a check mark'
+"$coalmine" simulate "$here/istio.yaml" -o json | jq -e '.. | .assumed? // empty | .[0].metric == "duration"' >/dev/null || fail 'the JSON names no assumed metric'
+"$coalmine" simulate "$here/istio.yaml" "$here/istio-series.yaml" 2>&1 | grep -q '✓ duration 0.2' || fail 'the latency of the series file is not used'
+sed 's/ by (le)//' "$here/istio.yaml" | "$coalmine" simulate - 2>&1 | grep -q '✗ duration no value' || fail 'a quantile without le has a value'
+
+# The built-in duration of ingress-nginx is a mean: 283.8 ms here, where the 99th percentile is 750 ms.
+cat >"$work/mean.yaml" <<'END'
+canary:
+  provider: nginx
+  ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: podinfo}
+  analysis: {interval: 1m, threshold: 2, maxWeight: 30, stepWeight: 10, metrics: [{name: request-duration, thresholdRange: {max: 500}, interval: 1m}]}
+model: {requests: 100, versions: {v2: {latency: {p50: 187ms, p99: 750ms}}}}
+END
+"$coalmine" simulate "$work/mean.yaml" | grep -q '✓ request-duration 28[34]' || fail "the mean of nginx: $("$coalmine" simulate "$work/mean.yaml")"
+# With a median of 50 ms and a 99th percentile of 200 ms, the mean is 59.7 ms. It reaches 500 ms at a slowdown of 8.4.
+for pair in 7:0 10:1; do
+    for mode in bucketed count; do
+        "$coalmine" sweep "$work/mean.yaml" --latency 50,200 --slowdown "${pair%:*}" --error-rate 0 --rps 100 --runs 50 --latency-metric "$mode" -o json |
+            jq -e ".cells[0].rollback.p == ${pair#*:}" >/dev/null || fail "sweep of a mean ($mode), ${pair%:*} times slower"
+    done
+done
+exit $failed
