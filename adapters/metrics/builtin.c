@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_tree.h"
 #include "adapters/metrics/template.h"
@@ -25,7 +26,8 @@ struct builtin {
     " sum( rate( " metric "{ " all " " good " }[{{ interval }}] ) ) / sum( rate( " metric "{ " all \
     " }[{{ interval }}] ) ) * 100"
 #define P99(metric, all)                                                                           \
-    " histogram_quantile( 0.99, sum( rate( " metric "{ " all " }[{{ interval }}] ) ) by (le) )"
+    " histogram_quantile( 0.99, sum( rate( " metric "_bucket{ " all                                \
+    " }[{{ interval }}] ) ) by (le) )"
 #define MEAN(metric, all)                                                                          \
     " sum( rate( " metric "_sum{ " all " }[{{ interval }}] ) ) / sum( rate( " metric               \
     "_count{ " all " }[{{ interval }}] ) ) * 1000"
@@ -52,63 +54,60 @@ struct builtin {
     "{{- $route := printf \"kube(ew)?_%s__%s" more                                                 \
     "_canary__.*__%s_canary(_[0-9]+)?\" namespace ingress service }}"
 #define SKIPPER_RATE                                                                               \
-    " sum(rate(skipper_response_duration_seconds_bucket{route=~\"{{ $route }}\","                  \
-    "code!~\"5..\",le=\"+Inf\"}[{{ interval }}])) / "                                              \
-    "sum(rate(skipper_response_duration_seconds_bucket{route=~\"{{ $route }}\","                   \
+    " sum(rate(" SKIPPER_REQUESTS "{route=~\"{{ $route }}\"," SKIPPER_STATUS                       \
+    "!~\"5..\",le=\"+Inf\"}[{{ interval }}])) / "                                                  \
+    "sum(rate(" SKIPPER_REQUESTS "{route=~\"{{ $route }}\","                                       \
     "le=\"+Inf\"}[{{ interval }}])) * 100"
 #define SKIPPER_MEAN                                                                               \
-    " sum(rate(skipper_serve_route_duration_seconds_sum{route=~\"{{ $route }}\"}"                  \
+    " sum(rate(" SKIPPER_DURATION "_sum{route=~\"{{ $route }}\"}"                                  \
     "[{{ interval }}])) / "                                                                        \
-    "sum(rate(skipper_serve_route_duration_seconds_count{route=~\"{{ $route }}\"}"                 \
+    "sum(rate(" SKIPPER_DURATION "_count{route=~\"{{ $route }}\"}"                                 \
     "[{{ interval }}])) * 1000"
-#define ENVOY_GOOD "envoy_response_code!~\"5.*\""
+#define ENVOY_GOOD ENVOY_STATUS "!~\"5.*\""
+#define LIBRARY_GOOD ", " LIBRARY_STATUS "!~\"5.*\""
+#define NGINX_GOOD ", " NGINX_STATUS "!~\"5.*\""
+#define OSM_GOOD ", " OSM_STATUS "!~\"5.*\""
+#define ISTIO_GOOD ", " ISTIO_STATUS "!~\"5.*\""
+#define APISIX_GOOD ", " APISIX_STATUS "!~\"5..\""
+#define LINKERD_GOOD LINKERD_STATUS "!=\"failure\""
 #define LINKERD "namespace=\"{{ namespace }}\", deployment=~\"{{ target }}\", "
 
 static const struct builtin builtins[] = {
-    {"appmesh", false, false, false, RATE("envoy_cluster_upstream_rq", PODS, ", " ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", PODS)},
+    {"appmesh", false, false, false, RATE(ENVOY_REQUESTS, PODS, ", " ENVOY_GOOD),
+     P99(ENVOY_DURATION, PODS)},
     {"linkerd", false, false, false,
-     " sum( rate( response_total{ " LINKERD
-     "classification!=\"failure\", direction=\"inbound\" }[{{ interval }}] ) ) / "
-     "sum( rate( response_total{ " LINKERD "direction=\"inbound\" }[{{ interval }}] ) ) * 100",
-     P99("response_latency_ms_bucket", LINKERD "direction=\"inbound\"")},
-    {"istio", false, false, false, RATE("istio_requests_total", ISTIO, ", response_code!~\"5.*\""),
-     P99("istio_request_duration_milliseconds_bucket", ISTIO)},
-    {"contour", false, false, false, RATE_COMMA("envoy_cluster_upstream_rq", CONTOUR, ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", CONTOUR)},
-    {"gloo", false, false, false, RATE_COMMA("envoy_cluster_upstream_rq", GLOO, ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", GLOO)},
-    {"nginx", false, false, false,
-     RATE("nginx_ingress_controller_requests", NGINX, ", status!~\"5.*\""),
-     MEAN("nginx_ingress_controller_response_duration_seconds", NGINX)},
-    {"http", true, true, false,
-     RATE("http_request_duration_seconds_count", PODS, ", status!~\"5.*\""),
-     P99("http_request_duration_seconds_bucket", PODS)},
+     " sum( rate( " LINKERD_REQUESTS "{ " LINKERD LINKERD_GOOD
+     ", direction=\"inbound\" }[{{ interval }}] ) ) / "
+     "sum( rate( " LINKERD_REQUESTS "{ " LINKERD
+     "direction=\"inbound\" }[{{ interval }}] ) ) * 100",
+     P99(LINKERD_DURATION, LINKERD "direction=\"inbound\"")},
+    {"istio", false, false, false, RATE(ISTIO_REQUESTS, ISTIO, ISTIO_GOOD),
+     P99(ISTIO_DURATION, ISTIO)},
+    {"contour", false, false, false, RATE_COMMA(ENVOY_REQUESTS, CONTOUR, ENVOY_GOOD),
+     P99(ENVOY_DURATION, CONTOUR)},
+    {"gloo", false, false, false, RATE_COMMA(ENVOY_REQUESTS, GLOO, ENVOY_GOOD),
+     P99(ENVOY_DURATION, GLOO)},
+    {"nginx", false, false, false, RATE(NGINX_REQUESTS, NGINX, NGINX_GOOD),
+     MEAN(NGINX_DURATION, NGINX)},
+    {"http", true, true, false, RATE(LIBRARY_REQUESTS, PODS, LIBRARY_GOOD),
+     P99(LIBRARY_DURATION, PODS)},
     {"skipper", false, false, true, SKIPPER_ROUTE("") SKIPPER_RATE, SKIPPER_ROUTE("") SKIPPER_MEAN},
     {"traefik", false, false, false,
-     " sum( rate( traefik_service_request_duration_seconds_bucket{ " TRAEFIK
-     ", code!~\"5..\", le=\"+Inf\" }[{{ interval }}] ) ) / sum( rate( "
-     "traefik_service_request_duration_seconds_bucket{ " TRAEFIK
-     ", le=\"+Inf\" }[{{ interval }}] ) ) * 100",
-     P99("traefik_service_request_duration_seconds_bucket", TRAEFIK) " * 1000"},
-    {"osm", false, false, false, RATE("osm_request_total", OSM, ", response_code!~\"5.*\""),
-     P99("osm_request_duration_ms_bucket", OSM)},
-    {"kuma", false, false, false, RATE_COMMA("envoy_cluster_upstream_rq", KUMA, ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", KUMA)},
-    {"apisix", false, false, false, RATE("apisix_http_status", APISIX, ", code!~\"5..\""),
-     P99("apisix_http_latency_bucket", "type=~\"request\", " APISIX)},
-    {"knative", false, false, false, RATE_COMMA("envoy_cluster_upstream_rq", KNATIVE, ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", KNATIVE)},
+     " sum( rate( " TRAEFIK_DURATION "_bucket{ " TRAEFIK ", " TRAEFIK_STATUS
+     "!~\"5..\", le=\"+Inf\" }[{{ interval }}] ) ) / sum( rate( " TRAEFIK_DURATION
+     "_bucket{ " TRAEFIK ", le=\"+Inf\" }[{{ interval }}] ) ) * 100",
+     P99(TRAEFIK_DURATION, TRAEFIK) " * 1000"},
+    {"osm", false, false, false, RATE(OSM_REQUESTS, OSM, OSM_GOOD), P99(OSM_DURATION, OSM)},
+    {"kuma", false, false, false, RATE_COMMA(ENVOY_REQUESTS, KUMA, ENVOY_GOOD),
+     P99(ENVOY_DURATION, KUMA)},
+    {"apisix", false, false, false, RATE(APISIX_REQUESTS, APISIX, APISIX_GOOD),
+     P99(APISIX_DURATION, "type=~\"request\", " APISIX)},
+    {"knative", false, false, false, RATE_COMMA(ENVOY_REQUESTS, KNATIVE, ENVOY_GOOD),
+     P99(ENVOY_DURATION, KNATIVE)},
 };
 
-/*
- * What the current releases of meshes report, where that is not what Flagger asks for.
- *
- * A gRPC call that fails has the HTTP status 200. Istio tells its own status beside that, Traefik
- * in its place. Failures are the codes that correspond to a 5xx: UNKNOWN, DEADLINE_EXCEEDED,
- * UNIMPLEMENTED, INTERNAL, UNAVAILABLE and DATA_LOSS.
- */
-#define GRPC_FAILURES "2|4|12|13|14|15"
+/* What the current releases of meshes report, where that is not what Flagger asks for. */
+
 /* As RATE. Until a request succeeds there is no series of good ones, which means 0 %. */
 #define SHARE(metric, all, good)                                                                   \
     " ( sum( rate( " metric "{ " all good                                                          \
@@ -130,43 +129,39 @@ static const struct builtin builtins[] = {
 #define APISIX_CURRENT "route=~\"{{ namespace }}_{{ route }}-{{ service }}-canary_.+\""
 
 #define SKIPPER_SHARE                                                                              \
-    SHARE("skipper_response_duration_seconds_bucket", "route=~\"{{ $route }}\", le=\"+Inf\"",      \
-          ", code!~\"5..\"")
+    SHARE(SKIPPER_REQUESTS, "route=~\"{{ $route }}\", le=\"+Inf\"", ", " SKIPPER_STATUS "!~\"5..\"")
 
 static const struct builtin current[] = {
-    {"appmesh", false, false, false, SHARE("envoy_cluster_upstream_rq", PODS, ", " ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", PODS)},
+    {"appmesh", false, false, false, SHARE(ENVOY_REQUESTS, PODS, ", " ENVOY_GOOD),
+     P99(ENVOY_DURATION, PODS)},
     {"linkerd", false, false, false,
-     SHARE("response_total", LINKERD "direction=\"inbound\"", ", classification!=\"failure\""),
-     P99("response_latency_ms_bucket", LINKERD "direction=\"inbound\"")},
-    {"contour", false, false, false, SHARE("envoy_cluster_upstream_rq", CONTOUR, " " ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", CONTOUR)},
-    {"nginx", false, false, false,
-     SHARE("nginx_ingress_controller_requests", NGINX, ", status!~\"5.*\""),
-     MEAN("nginx_ingress_controller_response_duration_seconds", NGINX)},
-    {"http", true, true, false,
-     SHARE("http_request_duration_seconds_count", PODS, ", status!~\"5.*\""),
-     P99("http_request_duration_seconds_bucket", PODS)},
+     SHARE(LINKERD_REQUESTS, LINKERD "direction=\"inbound\"", ", " LINKERD_GOOD),
+     P99(LINKERD_DURATION, LINKERD "direction=\"inbound\"")},
+    {"contour", false, false, false, SHARE(ENVOY_REQUESTS, CONTOUR, " " ENVOY_GOOD),
+     P99(ENVOY_DURATION, CONTOUR)},
+    {"nginx", false, false, false, SHARE(NGINX_REQUESTS, NGINX, NGINX_GOOD),
+     MEAN(NGINX_DURATION, NGINX)},
+    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, PODS, LIBRARY_GOOD),
+     P99(LIBRARY_DURATION, PODS)},
     {"skipper", false, false, true, SKIPPER_ROUTE("") SKIPPER_SHARE,
      SKIPPER_ROUTE("") SKIPPER_MEAN},
-    {"osm", false, false, false, SHARE("osm_request_total", OSM, ", response_code!~\"5.*\""),
-     P99("osm_request_duration_ms_bucket", OSM)},
-    {"knative", false, false, false, SHARE("envoy_cluster_upstream_rq", KNATIVE, " " ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", KNATIVE)},
+    {"osm", false, false, false, SHARE(OSM_REQUESTS, OSM, OSM_GOOD), P99(OSM_DURATION, OSM)},
+    {"knative", false, false, false, SHARE(ENVOY_REQUESTS, KNATIVE, " " ENVOY_GOOD),
+     P99(ENVOY_DURATION, KNATIVE)},
     {"istio", false, false, false,
-     SHARE("istio_requests_total", ISTIO_CURRENT,
-           ", response_code!~\"5.*\", grpc_response_status!~\"" GRPC_FAILURES "\""),
-     P99("istio_request_duration_milliseconds_bucket", ISTIO_CURRENT)},
-    {"gloo", false, false, false, SHARE("envoy_cluster_upstream_rq", GLOO_CURRENT, " " ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", GLOO_CURRENT)},
+     SHARE(ISTIO_REQUESTS, ISTIO_CURRENT,
+           ISTIO_GOOD ", " ISTIO_GRPC_STATUS "!~\"" GRPC_FAILURE_NUMBERS "\""),
+     P99(ISTIO_DURATION, ISTIO_CURRENT)},
+    {"gloo", false, false, false, SHARE(ENVOY_REQUESTS, GLOO_CURRENT, " " ENVOY_GOOD),
+     P99(ENVOY_DURATION, GLOO_CURRENT)},
     {"traefik", false, false, false,
-     SHARE("traefik_service_request_duration_seconds_count", TRAEFIK_CURRENT,
-           ", code!~\"5..|" GRPC_FAILURES "\""),
-     P99("traefik_service_request_duration_seconds_bucket", TRAEFIK_CURRENT) " * 1000"},
-    {"kuma", false, false, false, SHARE("envoy_cluster_upstream_rq", KUMA_CURRENT, " " ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", KUMA_CURRENT)},
-    {"apisix", false, false, false, SHARE("apisix_http_status", APISIX_CURRENT, ", code!~\"5..\""),
-     P99("apisix_http_latency_bucket", "type=~\"request\", " APISIX_CURRENT)},
+     SHARE(TRAEFIK_REQUESTS, TRAEFIK_CURRENT,
+           ", " TRAEFIK_STATUS "!~\"5..|" GRPC_FAILURE_NUMBERS "\""),
+     P99(TRAEFIK_DURATION, TRAEFIK_CURRENT) " * 1000"},
+    {"kuma", false, false, false, SHARE(ENVOY_REQUESTS, KUMA_CURRENT, " " ENVOY_GOOD),
+     P99(ENVOY_DURATION, KUMA_CURRENT)},
+    {"apisix", false, false, false, SHARE(APISIX_REQUESTS, APISIX_CURRENT, APISIX_GOOD),
+     P99(APISIX_DURATION, "type=~\"request\", " APISIX_CURRENT)},
 };
 
 /* Pods of a DaemonSet are named NAME-xxxxx; those of a Deployment have one part more. */
@@ -175,15 +170,13 @@ static const struct builtin current[] = {
 #define LINKERD_NODES "namespace=\"{{ namespace }}\", daemonset=~\"{{ target }}\", "
 
 static const struct builtin of_daemonsets[] = {
-    {"appmesh", false, false, false, SHARE("envoy_cluster_upstream_rq", NODE_PODS, ", " ENVOY_GOOD),
-     P99("envoy_cluster_upstream_rq_time_bucket", NODE_PODS)},
+    {"appmesh", false, false, false, SHARE(ENVOY_REQUESTS, NODE_PODS, ", " ENVOY_GOOD),
+     P99(ENVOY_DURATION, NODE_PODS)},
     {"linkerd", false, false, false,
-     SHARE("response_total", LINKERD_NODES "direction=\"inbound\"",
-           ", classification!=\"failure\""),
-     P99("response_latency_ms_bucket", LINKERD_NODES "direction=\"inbound\"")},
-    {"http", true, true, false,
-     SHARE("http_request_duration_seconds_count", NODE_PODS, ", status!~\"5.*\""),
-     P99("http_request_duration_seconds_bucket", NODE_PODS)},
+     SHARE(LINKERD_REQUESTS, LINKERD_NODES "direction=\"inbound\"", ", " LINKERD_GOOD),
+     P99(LINKERD_DURATION, LINKERD_NODES "direction=\"inbound\"")},
+    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, NODE_PODS, LIBRARY_GOOD),
+     P99(LIBRARY_DURATION, NODE_PODS)},
 };
 
 /* In place, both versions are one workload. Such a Canary has no other families. */
@@ -191,12 +184,10 @@ static const struct builtin of_daemonsets[] = {
 #define LINKERD_PODS "namespace=\"{{ namespace }}\", pod=~\"{{ pods }}\", direction=\"inbound\""
 
 static const struct builtin in_place[] = {
-    {"linkerd", false, false, false,
-     SHARE("response_total", LINKERD_PODS, ", classification!=\"failure\""),
-     P99("response_latency_ms_bucket", LINKERD_PODS)},
-    {"http", true, true, false,
-     SHARE("http_request_duration_seconds_count", SIDE_PODS, ", status!~\"5.*\""),
-     P99("http_request_duration_seconds_bucket", SIDE_PODS)},
+    {"linkerd", false, false, false, SHARE(LINKERD_REQUESTS, LINKERD_PODS, ", " LINKERD_GOOD),
+     P99(LINKERD_DURATION, LINKERD_PODS)},
+    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, SIDE_PODS, LIBRARY_GOOD),
+     P99(LIBRARY_DURATION, SIDE_PODS)},
 };
 
 /*
@@ -207,9 +198,8 @@ static const struct builtin in_place[] = {
 #define NGINX_OWN "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\", " NGINX_UPSTREAM
 
 static const struct builtin of_shared_ingresses[] = {
-    {"nginx", false, false, false,
-     SHARE("nginx_ingress_controller_requests", NGINX_OWN, ", status!~\"5.*\""),
-     MEAN("nginx_ingress_controller_response_duration_seconds", NGINX_OWN)},
+    {"nginx", false, false, false, SHARE(NGINX_REQUESTS, NGINX_OWN, NGINX_GOOD),
+     MEAN(NGINX_DURATION, NGINX_OWN)},
     {"skipper", false, false, true, SKIPPER_ROUTE("(_.+)?") SKIPPER_SHARE,
      SKIPPER_ROUTE("(_.+)?") SKIPPER_MEAN},
 };

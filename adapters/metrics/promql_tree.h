@@ -1,7 +1,8 @@
 /*
  * adapters/metrics/promql_tree.h — a PromQL query as a tree, for rules about what it means.
  *
- * The same parser judges the text (promql_lint.h). A query with a wrong name or type has a tree, too.
+ * The same parser judges the text (promql_lint.h). A query with a wrong name or type has a tree,
+ * too.
  */
 #ifndef COALMINE_METRICS_PROMQL_TREE_H
 #define COALMINE_METRICS_PROMQL_TREE_H
@@ -49,8 +50,8 @@ struct promql_tree {
     enum promql_grouping grouping; /* of an aggregation */
     struct promql_label *labels;   /* behind by or without */
     /*
-     * PROMQL_BINARY: on(…) or ignoring(…) says which series belong together. `grouping` and `labels`
-     * hold them as by and without.
+     * PROMQL_BINARY: on(…) or ignoring(…) says which series belong together. `grouping` and
+     * `labels` hold them as by and without.
      */
     bool paired;
     bool is_bool;     /* of a comparison */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "adapters/metrics/exporters.h"
 #include "engine/num.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
@@ -67,12 +68,12 @@ enum query_outcomes query_matcher_outcomes(const struct promql_matcher *m)
     return QUERY_ALL_REQUESTS;
 }
 
-enum query_outcomes query_name_outcomes(const char *series)
+enum query_outcomes query_name_outcomes(const char *name)
 {
-    if (query_name_has(series, "error") || query_name_has(series, "failure") ||
-        query_name_has(series, "failed") || query_name_has(series, "5xx"))
+    if (query_name_has(name, "error") || query_name_has(name, "failure") ||
+        query_name_has(name, "failed") || query_name_has(name, "5xx"))
         return QUERY_FAILED;
-    if (query_name_has(series, "success") || query_name_has(series, "succeeded"))
+    if (query_name_has(name, "success") || query_name_has(name, "succeeded"))
         return QUERY_SUCCEEDED;
     return QUERY_ALL_REQUESTS;
 }
@@ -143,7 +144,10 @@ static struct value value_of_counter(const struct promql_tree *series, struct qu
     if (ends_with(series->name, "_sum"))
         return take(&m->sum, series) ? (struct value){VALUE_TIME, 1, 1} : other;
     o = outcomes_of(series);
-    if (o == 0 || !take(o == QUERY_ALL_REQUESTS ? &m->all : o == QUERY_FAILED ? &m->failed : &m->succeeded, series))
+    if (o == 0 || !take(o == QUERY_ALL_REQUESTS ? &m->all
+                        : o == QUERY_FAILED     ? &m->failed
+                                                : &m->succeeded,
+                        series))
         return other;
     return (struct value){VALUE_REQUESTS, o != QUERY_FAILED, o != QUERY_SUCCEEDED};
 }
@@ -259,13 +263,16 @@ static struct value value_of(const struct promql_tree *t, struct query_meaning *
 
 /* ---- the meaning ---- */
 
-/* Envoy and APISIX name no unit. */
 double query_name_unit_ms(const char *name)
 {
+    const struct exporter *exporter = exporter_of_series(name);
+
+    if (exporter && strstr(name, exporter->duration)) /* Envoy and APISIX name no unit */
+        return exporter->unit_ms;
     if (query_name_has(name, "seconds"))
         return 1000;
-    if (query_name_has(name, "milliseconds") || query_name_has(name, "ms") || query_name_has(name, "millis") ||
-        strstr(name, "_rq_time") || strstr(name, "apisix_http_latency"))
+    if (query_name_has(name, "milliseconds") || query_name_has(name, "ms") ||
+        query_name_has(name, "millis") || strstr(name, "_rq_time"))
         return 1;
     if (strstr(name, ".request.duration")) /* OpenTelemetry's own name, which is in seconds */
         return 1000;
@@ -274,8 +281,8 @@ double query_name_unit_ms(const char *name)
 
 bool query_name_is_about_time(const char *name)
 {
-    return query_name_unit_ms(name) > 0 || query_name_has(name, "duration") || query_name_has(name, "latency") ||
-           query_name_has(name, "time");
+    return query_name_unit_ms(name) > 0 || query_name_has(name, "duration") ||
+           query_name_has(name, "latency") || query_name_has(name, "time");
 }
 
 /* Chains of operators are not limited by the parser, and value_of() would follow all of them. */

@@ -39,10 +39,10 @@ struct query_meaning query_meaning(const struct promql_tree *t);
 enum query_outcomes { QUERY_NO_REQUESTS, QUERY_SUCCEEDED, QUERY_FAILED, QUERY_ALL_REQUESTS };
 /* Both answer QUERY_ALL_REQUESTS unless the words tell successes from failures. */
 enum query_outcomes query_matcher_outcomes(const struct promql_matcher *m);
-enum query_outcomes query_name_outcomes(const char *series);
+enum query_outcomes query_name_outcomes(const char *name);
 /* The unit of a series in milliseconds; 0 = its name does not tell. */
-double query_name_unit_ms(const char *series);
-bool query_name_is_about_time(const char *series);
+double query_name_unit_ms(const char *name);
+bool query_name_is_about_time(const char *name);
 /* Is the word a part of the name, as `ok` is of `is_ok` and not of `token`? A plural counts. */
 bool query_name_has(const char *name, const char *word);
 

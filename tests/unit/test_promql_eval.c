@@ -42,7 +42,8 @@ static const struct {
 /* Pod b is slower than the others. */
 static double bucket_rate(const struct stream *s, size_t b)
 {
-    return s->rate * (*s->pod == 'b' && buckets[b].share < 1 ? buckets[b].share / 2 : buckets[b].share);
+    return s->rate *
+           (*s->pod == 'b' && buckets[b].share < 1 ? buckets[b].share / 2 : buckets[b].share);
 }
 
 static void write_counter(FILE *f, const char *name, const struct stream *s, const char *le,
@@ -54,7 +55,8 @@ static void write_counter(FILE *f, const char *name, const struct stream *s, con
                 (long long)(end_s - (int64_t)(SCRAPES - i) * SCRAPE_S));
 }
 
-/* A pod that began 48 s ago, and one whose container was restarted then. Each failed 10 requests. */
+/* A pod that began 48 s ago, and one whose container was restarted then. Each failed 10 requests.
+ */
 static void write_young_pods(FILE *f)
 {
     for (int i = 0; i <= SCRAPES; i++)
@@ -62,8 +64,8 @@ static void write_young_pods(FILE *f)
                 (long long)(end_s - (int64_t)(SCRAPES - i) * SCRAPE_S));
     for (int i = 3; i >= 0; i--)
         fprintf(f, "young{pod=\"new\"} 10 %lld\n", (long long)(end_s - (int64_t)i * SCRAPE_S));
-    fprintf(f, "young{pod=\"late\"} 5 %lld\nyoung{pod=\"late\"} 15 %lld\n", (long long)(end_s - 100),
-            (long long)(end_s - 30));
+    fprintf(f, "young{pod=\"late\"} 5 %lld\nyoung{pod=\"late\"} 15 %lld\n",
+            (long long)(end_s - 100), (long long)(end_s - 30));
 }
 
 static void write_history(FILE *f)
@@ -95,7 +97,8 @@ static void add_if_selected(struct arena *a, const struct promql_tree *selector,
 static void select_series(const void *ctx, struct arena *a, const struct promql_tree *call,
                           const struct promql_tree *selector, struct promql_vector *out)
 {
-    const double factor = strcmp(call->name, "increase") == 0 ? (double)selector->range_ms / 1000 : 1;
+    const double factor =
+        strcmp(call->name, "increase") == 0 ? (double)selector->range_ms / 1000 : 1;
 
     (void)ctx;
     for (const struct stream *s = streams; s < streams + STREAMS; s++) {
@@ -116,9 +119,10 @@ static void select_series(const void *ctx, struct arena *a, const struct promql_
 
 static const char *draw_rate(struct rng *rng, const char *name)
 {
-    static const char *const matchers[] = {"",           "",          "code!~\"5..\"", "code=~\"5.*\"",
-                                           "pod=\"b\"",  "pod!=\"c\"", "code=\"404\"",  "cdoe=\"500\"",
-                                           "cdoe!=\"5\""};
+    static const char *const matchers[] = {
+        "",           "",           "code!~\"5..\"", "code=~\"5.*\"",
+        "pod=\"b\"",  "pod!=\"c\"", "code=\"404\"",  "cdoe=\"500\"",
+        "cdoe!=\"5\""};
     static const char *const functions[] = {"rate", "irate", "increase", NULL};
     const char *selector = arena_printf(arena, "%s{%s}", name, PICK(rng, matchers));
     const char *function = PICK(rng, functions);
@@ -130,8 +134,8 @@ static const char *draw_rate(struct rng *rng, const char *name)
 static const char *draw_aggregation(struct rng *rng, const char *of)
 {
     static const char *const names[] = {"sum", "sum", "sum", "avg", "min", "max"};
-    static const char *const groups[] = {"",        "",           "by (le)",       "by (le, pod)",
-                                         "by (pod)", "without (pod)", "without (code)"};
+    static const char *const groups[] = {
+        "", "", "by (le)", "by (le, pod)", "by (pod)", "without (pod)", "without (code)"};
     const char *name = PICK(rng, names);
 
     return arena_printf(arena, "%s %s (%s)", name, PICK(rng, groups), of);
@@ -142,7 +146,7 @@ static const char *draw_vector(struct rng *rng, int depth)
     static const char *const numbers[] = {"0", "0.51", "0.99", "100.3", "-2.1"};
     static const char *const signs[] = {"+", "-", "*", "/", "/", ">", "<=", "> bool", "!="};
     static const char *const joins[] = {
-        "/",  "/",       "*",   "+",      "/ on (pod)", "* ignoring (code)",
+        "/",  "/",        "*",   "+",      "/ on (pod)",  "* ignoring (code)",
         "or", "or on ()", "and", "unless", "and on (pod)"};
     const char *a, *b;
 

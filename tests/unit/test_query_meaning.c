@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/metrics/builtin.h"
+#include "adapters/metrics/exporters.h"
 #include "adapters/metrics/query_meaning.h"
 #include "tests/support/suite.h"
 
@@ -134,6 +135,8 @@ START_TEST(every_built_in_query_is_recognised)
     ck_assert_msg(query_versions(parse(rate), "shop", "shop") == QUERY_OF_CANARY, "%s", rate);
     m = query_meaning(parse(duration));
     ck_assert_msg(m.kind >= QUERY_QUANTILE, "%s", duration);
+    ck_assert_ptr_nonnull(exporter_of_family(builtin_name(b)));
+    ck_assert_ptr_eq(exporter_of_series(m.all->name), exporter_of_family(builtin_name(b)));
     ck_assert_double_eq_tol(m.unit_ms, (double)builtin_duration_ms(b, 1), 1e-9);
 }
 END_TEST
@@ -143,8 +146,8 @@ START_TEST(a_count_is_read_as_an_increase)
     const char *good = promql_count(arena, "x{pod=~\"a.*\", code!~\"5..\"}", "90s");
     const char *all = promql_count(arena, "x{pod=~\"a.*\"}", "90s");
     const struct promql_tree *t = parse(all);
-    const struct query_meaning m =
-        query_meaning(parse(arena_printf(arena, "100 * (sum(%s) or vector(0)) / sum(%s)", good, all)));
+    const struct query_meaning m = query_meaning(
+        parse(arena_printf(arena, "100 * (sum(%s) or vector(0)) / sum(%s)", good, all)));
 
     ck_assert_str_eq(t->name, "increase");
     ck_assert_str_eq(t->first->name, "x");

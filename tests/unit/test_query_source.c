@@ -39,13 +39,13 @@ static void end(void)
 /* v2 fails a tenth of its requests, and v1 a fiftieth. */
 static int load(const char *query, const char *more, bool assume)
 {
-    const char *text = arena_printf(
-        arena,
-        "canary:\n  provider: istio\n  analysis:\n    stepWeight: 20\n    metrics:\n"
-        "      - {name: m, interval: 1m, thresholdRange: {min: 0}, query: '%s'}\n"
-        "model:\n  requests: 100\n  versions:\n    v1: {errors: 2%%}\n"
-        "    v2: {errors: 10%%, latency: {p50: 100ms, p99: 390ms}}\n%s",
-        query, more);
+    const char *text =
+        arena_printf(arena,
+                     "canary:\n  provider: istio\n  analysis:\n    stepWeight: 20\n    metrics:\n"
+                     "      - {name: m, interval: 1m, thresholdRange: {min: 0}, query: '%s'}\n"
+                     "model:\n  requests: 100\n  versions:\n    v1: {errors: 2%%}\n"
+                     "    v2: {errors: 10%%, latency: {p50: 100ms, p99: 390ms}}\n%s",
+                     query, more);
 
     return scenario_load(arena, &diags, "s.yaml", text, strlen(text),
                          &(struct scenario_options){.assume = assume}, &scenario);
@@ -75,8 +75,8 @@ static double answer_of(const char *query, const char *more)
 
 static void expect_value(const char *query, double got, double wanted)
 {
-    ck_assert_msg(isnan(wanted) ? isnan(got) : fabs(got - wanted) < 1e-6, "%s: %.9g, not %.9g", query,
-                  got, wanted);
+    ck_assert_msg(isnan(wanted) ? isnan(got) : fabs(got - wanted) < 1e-6, "%s: %.9g, not %.9g",
+                  query, got, wanted);
 }
 
 #define MEAN_MS (0.5 * 50 + 0.49 * 245 + 0.01 * 390)
@@ -145,7 +145,8 @@ START_TEST(the_reading_of_sweeps_agrees_with_the_evaluator)
     for (int i = 0; i < COUNT(queries); i++) {
         const double value = answer_of(queries[i], "");
         const struct spec *spec = scenario->runs[0].plan.canaries[0].specs[0];
-        const struct metric_meaning m = metric_meaning_of(arena, spec, spec->analysis.metrics, NULL);
+        const struct metric_meaning m =
+            metric_meaning_of(arena, spec, spec->analysis.metrics, NULL);
         const struct query_meaning *q = &m.measures;
         const double errors = m.versions == QUERY_OF_BOTH ? 0.2 * 0.1 + 0.8 * 0.02 : 0.1;
 
@@ -194,7 +195,8 @@ END_TEST
     "---\n{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: podinfo}, "     \
     "spec: {series: [\n"                                                                           \
     "{name: http_requests_total, labels: {namespace: [], pod: [], code: [], method: [GET]}},\n"    \
-    "{name: http_request_seconds_bucket, labels: {namespace: [], pod: [], le: [0.1, 1, +Inf]}}]}}\n"
+    "{name: http_request_seconds_bucket, labels: {namespace: [], pod: [], le: [0.1, 1, "           \
+    "+Inf]}}]}}\n"
 
 static const struct {
     const char *query;
@@ -211,7 +213,8 @@ static const struct {
 
 START_TEST(known_series_decide_what_a_name_finds)
 {
-    expect_value(with_names[_i].query, answer_of(with_names[_i].query, KNOWN), with_names[_i].value);
+    expect_value(with_names[_i].query, answer_of(with_names[_i].query, KNOWN),
+                 with_names[_i].value);
     ck_assert_ptr_null(scenario->canaries[0].readings.assumption);
     ck_assert_uint_eq(diags.count, with_names[_i].hint != NULL);
     if (with_names[_i].hint)

@@ -7,19 +7,19 @@
 
 #define ISTIO(who, reporter)                                                                       \
     {                                                                                              \
-        .counted_by = (who), .counter = "istio_requests_total",                                    \
+        .counted_by = (who), .counter = ISTIO_REQUESTS,                                            \
         .matchers = reporter ", destination_workload_namespace=\"{{ namespace }}\", "              \
                              "destination_workload=\"{{ target }}\"",                              \
-        .good = "response_code!~\"5..|0\", grpc_response_status!~\"" GRPC_FAILURE_NUMBERS "\"",    \
-        .duration = "istio_request_duration_milliseconds"                                          \
+        .good = ISTIO_STATUS "!~\"5..|0\", " ISTIO_GRPC_STATUS "!~\"" GRPC_FAILURE_NUMBERS "\"",   \
+        .duration = ISTIO_DURATION                                                                 \
     }
 #define TRAEFIK(before, after)                                                                     \
     {                                                                                              \
-        .counted_by = "Traefik", .counter = "traefik_service_request_duration_seconds_count",      \
+        .counted_by = "Traefik", .counter = TRAEFIK_REQUESTS,                                      \
         .matchers = "service=~\"" before "{{ namespace }}-{{ service }}-canary-" after "\"",       \
         .trial_matchers = "service=~\"" before "{{ namespace }}-{{ service }}-" after "\"",        \
-        .good = "code!~\"5..|" GRPC_FAILURE_NUMBERS "\"",                                          \
-        .duration = "traefik_service_request_duration_seconds", .in_seconds = true                 \
+        .good = TRAEFIK_STATUS "!~\"5..|" GRPC_FAILURE_NUMBERS "\"",                               \
+        .duration = TRAEFIK_DURATION, .in_seconds = true                                           \
     }
 
 /* Probes and scrapes pass no gateway, and Istio's agent takes them past the sidecar. */
@@ -27,30 +27,30 @@ static const struct requests proxies[] = {
     [PROXY_ISTIO_SIDECAR] = ISTIO("the pods' Istio sidecars", "reporter=\"destination\""),
     [PROXY_ISTIO_CALLER] = ISTIO("the callers' Istio proxies", "reporter=~\"source|waypoint\""),
     [PROXY_LINKERD] = {.counted_by = "the pods' Linkerd proxies",
-                       .counter = "response_total",
+                       .counter = LINKERD_REQUESTS,
                        .matchers = "namespace=\"{{ namespace }}\", deployment=\"{{ target }}\", "
                                    "direction=\"inbound\", route_name!=\"probe\", "
                                    "target_port!=\"4191\"",
-                       .good = "classification=\"success\"",
-                       .duration = "response_latency_ms",
+                       .good = LINKERD_STATUS "=\"success\"",
+                       .duration = LINKERD_DURATION,
                        .caveat = "Linkerd has no label for the path, so scrapes of the application "
                                  "count as requests"},
     [PROXY_CONTOUR] =
         {.counted_by = "Contour's Envoy",
-         .counter = "envoy_cluster_upstream_rq",
+         .counter = ENVOY_REQUESTS,
          .matchers = "envoy_cluster_name=~\"{{ namespace }}_{{ service }}-canary_[0-9a-zA-Z-]+\"",
          .trial_matchers = "envoy_cluster_name=~\"{{ namespace }}_{{ service }}_[0-9a-zA-Z-]+\"",
-         .good = "envoy_response_code!~\"5..\"",
-         .duration = "envoy_cluster_upstream_rq_time"},
+         .good = ENVOY_STATUS "!~\"5..\"",
+         .duration = ENVOY_DURATION},
     [PROXY_TRAEFIK_GATEWAY] = TRAEFIK("(.*-svc-)?", "[0-9a-z-]+@kubernetesgateway"),
     [PROXY_TRAEFIK] = TRAEFIK("", "[0-9a-zA-Z-]+@kubernetescrd"),
     [PROXY_NGINX] = {.counted_by = "ingress-nginx",
-                     .counter = "nginx_ingress_controller_requests",
+                     .counter = NGINX_REQUESTS,
                      .matchers = "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\", "
                                  "canary!=\"\"",
                      .trial_matchers = "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\"",
-                     .good = "status!~\"5..|499\"", /* 499: the client has given up */
-                     .duration = "nginx_ingress_controller_response_duration_seconds",
+                     .good = NGINX_STATUS "!~\"5..|499\"", /* 499: the client has given up */
+                     .duration = NGINX_DURATION,
                      .in_seconds = true,
                      .is_mean = true},
 };

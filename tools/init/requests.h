@@ -3,9 +3,7 @@
 #define COALMINE_INIT_REQUESTS_H
 
 #include "adapters/base/arena.h"
-
-/* The gRPC statuses that correspond to a 5xx. */
-#define GRPC_FAILURE_NUMBERS "2|4|12|13|14|15"
+#include "adapters/metrics/exporters.h"
 
 /* Matchers are templates, with {{ target }} and the like. */
 struct requests {

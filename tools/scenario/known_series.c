@@ -102,7 +102,8 @@ static const struct known_series *read_document(struct loader *l, const struct d
     if (node_at(doc->root, "spec", "series", NULL))
         read_spec(l, known, node_get(doc->root, "spec"));
     else
-        field_error(&l->r, doc->root, "'coalmine init --prometheus URL --save-series FILE' writes it",
+        field_error(&l->r, doc->root,
+                    "'coalmine init --prometheus URL --save-series FILE' writes it",
                     "spec.series is missing: the names and labels of the series");
     l->r = outer;
     return l->diags->errors > errors || arena_failed(l->arena) ? NULL : known;

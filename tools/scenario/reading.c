@@ -136,11 +136,16 @@ static struct answer healthy_answer(struct reader *r)
     const struct known_series *known = draft_series(r->l, r->c);
     const struct rate_step rate = {0, HEALTHY_RPS};
     struct version_model version = {.latency = {.count = 2, .q = {0, 1}, .ms = {0, 100}}};
-    const struct traffic_model traffic = {
-        .rates = &rate, .rate_count = 1, .versions = &version, .version_count = 1, .scrape_ms = 1000};
-    const struct exposure exposure = {
-        .steps = {{.primary_weight = 50, .canary_weight = 50, .primary_up = true, .canary_up = true}},
-        .count = 1};
+    const struct traffic_model traffic = {.rates = &rate,
+                                          .rate_count = 1,
+                                          .versions = &version,
+                                          .version_count = 1,
+                                          .scrape_ms = 1000};
+    const struct exposure exposure = {.steps = {{.primary_weight = 50,
+                                                 .canary_weight = 50,
+                                                 .primary_up = true,
+                                                 .canary_up = true}},
+                                      .count = 1};
     const struct metric_query query = {.now_ms = HEALTHY_AGE_MS,
                                        .window_ms = METRIC_WINDOW_DEFAULT_MS,
                                        .spec = r->c->spec,
@@ -226,19 +231,19 @@ static void ask_for_source(const struct reader *r, const struct document *templa
         first = "name the template's file under `manifests:`, or ";
     else if (r->selections.first && !r->c->model)
         first = "add `model: {requests: 100}` to have its query evaluated, or ";
-    field_error(&r->l->r, metrics_node(r->l),
-                arena_printf(r->l->arena,
-                             "%sadd `%s: {versions: {v2: bad, default: good}}` under metrics to let "
-                             "v2 fail it, or `%s: good` to let all pass",
-                             first, name, name),
-                "metric %s of Canary %s has no source of values: %s", name, r->c->name, why);
+    field_error(
+        &r->l->r, metrics_node(r->l),
+        arena_printf(r->l->arena,
+                     "%sadd `%s: {versions: {v2: bad, default: good}}` under metrics to let "
+                     "v2 fail it, or `%s: good` to let all pass",
+                     first, name, name),
+        "metric %s of Canary %s has no source of values: %s", name, r->c->name, why);
 }
 
 static void tell_mistake(const struct reader *r, const struct document *template)
 {
-    struct field_reader place = {.arena = r->l->arena,
-                                 .diags = r->l->diags,
-                                 .file = template ? template->file : r->c->file};
+    struct field_reader place = {
+        .arena = r->l->arena, .diags = r->l->diags, .file = template ? template->file : r->c->file};
 
     field_warning(&place, template ? node_at(template->root, "spec", "query", NULL) : r->c->object,
                   r->selections.hint, "metric %s asks for %s", r->m->name, r->selections.mistake);
@@ -318,9 +323,10 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
         const bool is_builtin = metric_is_success_rate(m) || metric_is_duration(m);
         struct reader r = {.l = l, .c = c, .m = m, .reading = &items[i]};
 
-        items[i] = (struct metric_reading){.name = m->name,
-                                           .how = READ_BUILTIN,
-                                           .has_query = !is_builtin && (m->query || m->template_name)};
+        items[i] =
+            (struct metric_reading){.name = m->name,
+                                    .how = READ_BUILTIN,
+                                    .has_query = !is_builtin && (m->query || m->template_name)};
         if (bound_source(c, m->name))
             items[i].how = READ_NAMED_SOURCE;
         else if (is_builtin)
@@ -332,8 +338,7 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
         if (!l->scenario->manifest_only && items[i].how != READ_ASSUMED)
             check_judge(l, c, m);
     }
-    c->readings =
-        (struct metric_readings){items, an->metric_count,
-                                 evaluates ? assumption_of(l, c, guesses_version) : NULL,
-                                 known && known->latency.count > 0};
+    c->readings = (struct metric_readings){items, an->metric_count,
+                                           evaluates ? assumption_of(l, c, guesses_version) : NULL,
+                                           known && known->latency.count > 0};
 }

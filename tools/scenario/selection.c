@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_eval.h"
 #include "engine/num.h"
@@ -133,7 +134,8 @@ static void blame(struct selecting *s, const char *what, const char *word, const
 
     if (s->all->mistake)
         return;
-    s->all->mistake = arena_printf(s->x->arena, "%s, which %s does not list", what, s->x->known->file);
+    s->all->mistake =
+        arena_printf(s->x->arena, "%s, which %s does not list", what, s->x->known->file);
     s->all->hint = near ? arena_printf(s->x->arena, "did you mean \"%s\"?", near) : NULL;
 }
 
@@ -236,8 +238,9 @@ static void compare_filters(struct selecting *s, const struct filter *filters)
     }
     odd = odd ? odd : first_missing(filters, s->filters);
     if (odd)
-        s->why_not = arena_printf(s->x->arena, "the model does not know which requests have %s%s\"%s\"",
-                                  odd->label, odd->op, odd->value);
+        s->why_not =
+            arena_printf(s->x->arena, "the model does not know which requests have %s%s\"%s\"",
+                         odd->label, odd->op, odd->value);
 }
 
 static void apply_matchers(struct selecting *s, struct selection *one)
@@ -246,7 +249,8 @@ static void apply_matchers(struct selecting *s, struct selection *one)
     bool guessed = false;
 
     for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next)
-        if (apply(s, one, m, &guessed) && (added = arena_alloc(s->x->arena, sizeof *added)) != NULL) {
+        if (apply(s, one, m, &guessed) &&
+            (added = arena_alloc(s->x->arena, sizeof *added)) != NULL) {
             *added = (struct filter){m, filters};
             filters = added;
         }
@@ -262,10 +266,11 @@ static void read_form(struct selection *one, bool in_histogram)
 {
     const char *name = one->selector->name;
 
-    one->form = ends_in(name, "_bucket")                          ? SERIES_BUCKETS
-                : ends_in(name, "_sum")                           ? SERIES_SUM
-                : in_histogram && !ends_in(name, "_count") && !ends_in(name, "_total") ? SERIES_NATIVE
-                                                                  : SERIES_COUNT;
+    one->form = ends_in(name, "_bucket") ? SERIES_BUCKETS
+                : ends_in(name, "_sum")  ? SERIES_SUM
+                : in_histogram && !ends_in(name, "_count") && !ends_in(name, "_total")
+                    ? SERIES_NATIVE
+                    : SERIES_COUNT;
     for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next)
         if (is(m->label, "quantile") && one->selector->range_ms == 0 &&
             num_parse(m->value, strlen(m->value), &one->quantile))
@@ -295,6 +300,8 @@ static bool is_about_requests(const struct selecting *s, const struct selection 
     /* clang-format on */
     const char *name = one->selector->name;
 
+    if (exporter_of_series(name))
+        return true;
     if (has_any(name, others) || ends_in(name, "seconds_total") ||
         (one->form != SERIES_COUNT && !query_name_is_about_time(name) &&
          !(one->form == SERIES_NATIVE && has_any(name, of_requests))))

@@ -59,15 +59,15 @@ static void write_templates(struct strbuf *out, const struct playing *p)
                                     strcmp(a->metrics[i].template_name, document_name(doc)) == 0);
         if (!is_named || !document_is(doc, "MetricTemplate") || !type || !query)
             continue;
-        template = build_object(
-            "apiVersion", build_str(document_api_version(doc)), "kind", build_str("MetricTemplate"),
-            "metadata",
-            build_object("name", build_str(document_name(doc)), "namespace",
-                         ns ? build_str(ns) : NULL, NULL),
-            "spec",
-            build_object("provider", build_object("type", build_str(type), NULL), "query",
-                         build_str(query), NULL),
-            NULL);
+        template =
+            build_object("apiVersion", build_str(document_api_version(doc)), "kind",
+                         build_str("MetricTemplate"), "metadata",
+                         build_object("name", build_str(document_name(doc)), "namespace",
+                                      ns ? build_str(ns) : NULL, NULL),
+                         "spec",
+                         build_object("provider", build_object("type", build_str(type), NULL),
+                                      "query", build_str(query), NULL),
+                         NULL);
         strbuf_adds(out, "---\n");
         yaml_write(out, template);
         json_free(template);
@@ -81,7 +81,8 @@ static cJSON *assumed_metrics(struct playing *p, const struct metric_readings *r
 
     for (size_t i = 0; i < readings->count; i++) {
         const struct metric_reading *r = &readings->items[i];
-        const struct whatif_metric *known = whatif_find_metric(&p->metrics, &p->canary.spec, r->name);
+        const struct whatif_metric *known =
+            whatif_find_metric(&p->metrics, &p->canary.spec, r->name);
 
         if (r->how != READ_ASSUMED)
             continue;

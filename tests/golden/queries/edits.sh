@@ -16,7 +16,7 @@ edits=(
 
 # try_edits CANARY SERIES FOLDER: the unedited Canary passes three tests, and each edit fails one. Sets $applied to the number of edits.
 try_edits() {
-    local folder=$3 edit
+    local folder=$3 edit program=${coalmine:?}
     mkdir -p "$folder/tests"
     cp "$2" "$folder/series.yaml"
     scenario() { # NAME V2 PHASE
@@ -33,13 +33,13 @@ END
     scenario errors 'errors: 4.5%' Failed
     scenario slow-tail 'latency: {p50: 5ms, p70: 20ms, p99: 60s}' Failed
     cp "$1" "$folder/canary.yaml"
-    "$coalmine" test "$folder/tests" >"$folder/out" 2>&1 || fail "$1, unedited: $(cat "$folder/out")"
+    "$program" test "$folder/tests" >"$folder/out" 2>&1 || fail "$1, unedited: $(cat "$folder/out")"
     applied=0
     for edit in "${edits[@]}"; do
         sed -E "${edit#*@}" "$1" >"$folder/canary.yaml"
         cmp -s "$1" "$folder/canary.yaml" && continue
         applied=$((applied + 1))
-        "$coalmine" test "$folder/tests" >"$folder/out" 2>&1
+        "$program" test "$folder/tests" >"$folder/out" 2>&1
         [ $? = 1 ] || fail "$1, ${edit%%@*}: $(cat "$folder/out")"
     done
 }

@@ -3,6 +3,7 @@
 
 #include "tools/check/internal.h"
 #include "adapters/metrics/builtin.h"
+#include "adapters/metrics/exporters.h"
 
 static const char *const builtin_names[] = {"request-success-rate", "request-duration", NULL};
 
@@ -247,13 +248,9 @@ static void wrong_observer(struct check *c, const struct canary_view *v, const s
 static void blind_to_grpc(struct check *c, const struct canary_view *v, const struct metric *m,
                           size_t i)
 {
-    static const char *const families[] = {"appmesh", "contour", "gloo",   "nginx",  "skipper",
-                                           "osm",     "kuma",    "apisix", "knative"};
     const char *family = builtin_name(builtin_find(v->provider, BUILTIN_STRICT));
-    bool blind = false;
+    const bool blind = exporter_of_family(family)->misses_grpc;
 
-    for (size_t k = 0; k < sizeof families / sizeof *families; k++)
-        blind |= strcmp(family, families[k]) == 0;
     if (m->rate && blind && node_is(node_get(v->service, "appProtocol"), "grpc"))
         check_find(c, CM313, m->name, check_text(c, ".spec.analysis.metrics[%zu].name", i),
                    "use a MetricTemplate on the application's own metrics",

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "tools/check/internal.h"
-#include "adapters/metrics/promql_tree.h"
+#include "adapters/metrics/query_meaning.h"
 
 static bool is(const struct promql_tree *t, const char *name)
 {
@@ -69,17 +69,6 @@ bool query_answers_without_data(const struct promql_tree *t, double *ret_value)
 
 /* ---- series that a good release does not have ---- */
 
-/* Is the word a part of the name, as `ok` is of `is_ok` and not of `token`? */
-static bool has_part(const char *name, const char *word)
-{
-    size_t len = strlen(word);
-
-    for (const char *at = name; (at = strstr(at, word)) != NULL; at++)
-        if ((at == name || at[-1] == '_') && (at[len] == 0 || at[len] == '_' || at[len] == 's'))
-            return true;
-    return false;
-}
-
 /* code=~"5..", status!="success", level="error": only series of failures are left. */
 static bool only_failures(const struct promql_matcher *m)
 {
@@ -125,7 +114,7 @@ static bool only_failures(const struct promql_matcher *m)
     };
 
     for (size_t i = 0; i < sizeof outcomes / sizeof *outcomes; i++)
-        if (has_part(m->label, outcomes[i].label) && promql_lets_through(m, outcomes[i].bad) &&
+        if (query_name_has(m->label, outcomes[i].label) && promql_lets_through(m, outcomes[i].bad) &&
             !promql_lets_through(m, outcomes[i].good))
             return true;
     return false;
@@ -227,7 +216,7 @@ static bool looks_like_a_pattern(const struct promql_matcher *m)
     const char *v = m->value;
 
     for (size_t i = 0; i < sizeof routes / sizeof *routes; i++)
-        if (has_part(m->label, routes[i]))
+        if (query_name_has(m->label, routes[i]))
             return strstr(v, "|/") != NULL;
     if (strstr(v, "bound|") || strstr(v, "||")) /* Istio's clusters: outbound|80||shop */
         return strstr(v, ".*") || strstr(v, ".+");
