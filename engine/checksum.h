@@ -1,6 +1,6 @@
 /*
  * engine/checksum.h — the hashes that Flagger puts into the status and into webhook payloads.
- * Source: docs/engine/semantics.md §1.5, §1.8.
+ * Source: docs/design/semantics.md §1.5, §1.8.
  */
 #ifndef COALMINE_ENGINE_CHECKSUM_H
 #define COALMINE_ENGINE_CHECKSUM_H

@@ -3,7 +3,7 @@
  *
  * `deviates(spec, SAFE_ROLLBACK)` is true where Coalmine does as it does by default, and false
  * where it repeats Flagger. Profile flagger-1.44 deviates in nothing; `--deviate NAME` and
- * `--comply NAME` change single points. The reasons stand in docs/engine/deviations.md.
+ * `--comply NAME` change single points. The reasons stand in docs/reference/deviations.md.
  */
 #ifndef COALMINE_ENGINE_DEVIATION_H
 #define COALMINE_ENGINE_DEVIATION_H
@@ -24,7 +24,7 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
  */
 /* clang-format off */
 #define DEVIATIONS(X) \
-    /* decisions of the engine; the numbers are those of the quirks in docs/engine/semantics.md */ \
+    /* decisions of the engine; the numbers are those of the quirks in docs/design/semantics.md */ \
     X(DEADLINE_ALERT,                IN_DECISIONS, "deadline-alert",                "Q01", "a canary past its progress deadline is reported and alerted") \
     X(ROLLBACK_WHILE_WAITING,        IN_DECISIONS, "rollback-while-waiting",        "Q02", "rollback hooks are asked in phase Waiting") \
     X(KEEP_REVISION,                 IN_DECISIONS, "keep-revision",                 "Q04", "a new revision is recorded only when its rollout starts") \

@@ -274,7 +274,7 @@ void engine_answer(struct rollout *r, const struct spec *spec, const struct answ
 
 /*
  * Apply `save` to `status`. After a conflict, apply the same save to the newer status. Only SYNC
- * uses `target` and `configs`. Source: docs/engine/semantics.md §1.2, §1.4.
+ * uses `target` and `configs`. Source: docs/design/semantics.md §1.2, §1.4.
  */
 void status_apply(struct status *status, const struct save *save, const struct spec *spec,
                   revision_t target, revision_t configs, ms_t now_ms);

@@ -8,7 +8,7 @@
 #include "engine/note.h"
 #include "engine/text.h"
 
-/* The message of a NOTE_EVENT or NOTE_ALERT (without its fields). Source: docs/engine/semantics.md
+/* The message of a NOTE_EVENT or NOTE_ALERT (without its fields). Source: docs/design/semantics.md
  * §3.4, §3.5. */
 void render_message(struct text *t, const struct spec *spec, const struct note *note);
 /*

@@ -3,7 +3,7 @@
  *
  * adapters/manifest makes it from a flagger.app/v1beta1 Canary, and owns what its pointers refer
  * to. Any number of rollouts can share one spec. A field marked "effective" has the defaults and
- * limits of docs/engine/semantics.md §2 applied.
+ * limits of docs/design/semantics.md §2 applied.
  */
 #ifndef COALMINE_ENGINE_SPEC_H
 #define COALMINE_ENGINE_SPEC_H
@@ -172,7 +172,7 @@ struct spec {
     bool runs_per_node;
     const char *provider; /* effective: spec.provider or the process default */
     const char
-        *metrics_provider; /* label printed in "no values found" (docs/engine/semantics.md §7.2) */
+        *metrics_provider; /* label printed in "no values found" (docs/design/semantics.md §7.2) */
     const char *metrics_server; /* spec.metricsServer or NULL; each pass builds a client for it */
     const char *cluster_name;   /* of the process, NULL or "" = none */
     bool provider_is_kubernetes, provider_is_appmesh /* prefix */, provider_is_knative;

@@ -1,4 +1,4 @@
-/* How each save changes the status. See docs/engine/semantics.md §1.2 and §1.4. */
+/* How each save changes the status. See docs/design/semantics.md §1.2 and §1.4. */
 #include "engine/engine.h"
 #include "engine/pace.h"
 

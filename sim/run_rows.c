@@ -140,7 +140,7 @@ static const struct note *verdict_note(const struct step *step, uint16_t index)
     return NULL;
 }
 
-/* The bounds in force. Source: docs/engine/semantics.md §7.3. */
+/* The bounds in force. Source: docs/design/semantics.md §7.3. */
 static void check_bounds(struct check_row *c, const struct metric_spec *m)
 {
     if ((m->judge.kind == JUDGE_ANYTIME || m->judge.kind == JUDGE_MANN_WHITNEY) &&

@@ -35,7 +35,7 @@ static struct hook_reply hook_reply_of(const struct world *w, const struct hook_
     return reply;
 }
 
-/* The error text of a failing call. Source: docs/engine/semantics.md §6.4. */
+/* The error text of a failing call. Source: docs/design/semantics.md §6.4. */
 static void hook_error(struct world *w, const struct hook_spec *hook,
                        const struct hook_reply *reply, struct answer *out)
 {
@@ -116,7 +116,7 @@ static double healthy_value(const struct metric_spec *m, const struct ask *ask)
     return m->threshold > 0 ? m->threshold / 2 : 0;
 }
 
-/* Built-in checks say which query failed. Source: docs/engine/semantics.md §7.5. */
+/* Built-in checks say which query failed. Source: docs/design/semantics.md §7.5. */
 void world_prefix_builtin(struct world *w, const struct ask *ask, struct answer *out)
 {
     struct text t;

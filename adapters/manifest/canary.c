@@ -327,7 +327,7 @@ static void derive_from_objects(struct object_spec *o, struct spec *s)
     s->analysis.has_session_affinity = o->analysis.affinity.given;
 }
 
-/* The label printed in "no values found": docs/engine/semantics.md §7.2 */
+/* The label printed in "no values found": docs/design/semantics.md §7.2 */
 static const char *metrics_provider(struct reader *r, const struct spec *s, const char *mesh,
                                     bool own)
 {

@@ -3,7 +3,7 @@
  *
  * The node tree of its document keeps the position of every field; reading it adds what is wrong to
  * `diags` and goes on, so that one reading reports everything. Source: flagger.app/v1beta1;
- * defaults and clamps of docs/engine/semantics.md §2.
+ * defaults and clamps of docs/design/semantics.md §2.
  */
 #ifndef COALMINE_MANIFEST_CANARY_H
 #define COALMINE_MANIFEST_CANARY_H

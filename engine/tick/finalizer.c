@@ -1,4 +1,4 @@
-/* The finalizer of a deleted Canary with revertOnDeletion: docs/engine/semantics.md §9. */
+/* The finalizer of a deleted Canary with revertOnDeletion: docs/design/semantics.md §9. */
 #include "engine/in_place.h"
 #include "engine/tick/tick.h"
 

@@ -1,5 +1,5 @@
 /*
- * How a release fails: docs/engine/semantics.md §5. If a write fails, the phase stays, so the next
+ * How a release fails: docs/design/semantics.md §5. If a write fails, the phase stays, so the next
  * tick repeats the whole sequence.
  */
 #include "engine/tick/tick.h"

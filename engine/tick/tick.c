@@ -1,6 +1,6 @@
 /*
  * One tick, from top to bottom. Each call may end it. The wrap-up follows however it ends
- * (wrap_up.c). docs/engine/semantics.md has the exact rules, and the comments name its gates.
+ * (wrap_up.c). docs/design/semantics.md has the exact rules, and the comments name its gates.
  */
 #include "engine/tick/tick.h"
 

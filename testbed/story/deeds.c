@@ -107,7 +107,7 @@ static cJSON *workload(const struct story *story)
                         NULL);
 }
 
-/* The one that docs/reference/swarm.md shows. */
+/* The one that docs/design/swarm.md shows. */
 static cJSON *canary(const struct story *story)
 {
     static const char steps[] =

@@ -1,4 +1,4 @@
-/* A story as a YAML file: docs/reference/swarm.md. Every mistake is told, with its place. */
+/* A story as a YAML file: docs/design/swarm.md. Every mistake is told, with its place. */
 #include <errno.h>
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /*
  * testbed/story/story.h — a life of the operator: a cluster, what happens when, and what must hold.
- * A person writes it as a file (docs/reference/swarm.md), or a seed draws it (testbed/swarm). It is
+ * A person writes it as a file (docs/design/swarm.md), or a seed draws it (testbed/swarm). It is
  * played by the whole operator in the simulated cluster, in virtual time, and held to the rules of
  * rules.h. The same story gives the same life.
  */

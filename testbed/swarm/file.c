@@ -1,4 +1,4 @@
-/* A plan as a YAML file: `coalmine swarm FILE` lives it again. docs/reference/swarm.md */
+/* A plan as a YAML file: `coalmine swarm FILE` lives it again. docs/design/swarm.md */
 #include <errno.h>
 #include <string.h>
 

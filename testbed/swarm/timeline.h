@@ -1,5 +1,5 @@
 /*
- * testbed/swarm/timeline.h — a life (docs/reference/swarm.md) as a timeline of `coalmine
+ * testbed/swarm/timeline.h — a life (docs/design/swarm.md) as a timeline of `coalmine
  * simulate`. It shows what only the whole operator does: with shared objects, other options or a
  * new target.
  */

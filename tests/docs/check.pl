@@ -8,8 +8,8 @@ use FindBin;
 require "$FindBin::Bin/pages.pl";
 our $failed;
 
-my $semantics = slurp('docs/engine/semantics.md');
-my $deviations = slurp('docs/engine/deviations.md');
+my $semantics = slurp('docs/design/semantics.md');
+my $deviations = slurp('docs/reference/deviations.md');
 my @code = split /\n/, qx(git ls-files 'engine/*.[ch]' 'sim/*.[ch]' 'adapters/*.[ch]' 'tools/*.[ch]' 'testbed/*.[ch]' 2>/dev/null || true);
 @code = (glob('engine/*.[ch]'), glob('engine/*/*.[ch]'), glob('sim/*.[ch]'), glob('sim/*/*.[ch]'), glob('{adapters,tools}/*/*.[ch]'), glob('{adapters,tools}/*/*/*.[ch]'), glob('testbed/*/*.[ch]')) unless @code;
 
@@ -21,18 +21,18 @@ for my $file (@code) {
     next unless $file =~ /^engine/ || $text =~ /semantics\.md/;
     while ($text =~ /semantics\.md(?:,? ?)(§[\d.]*\d(?:, §[\d.]*\d)*)/g) {
         for my $section (split /, /, $1) {
-            fail("$file cites $section, which docs/engine/semantics.md does not have")
+            fail("$file cites $section, which docs/design/semantics.md does not have")
                 unless $semantics =~ /^#+ \Q$section\E |^\*\*\Q$section\E /m;
         }
     }
     next unless $file =~ /^engine/;
     for my $name ($text =~ /"(§[\d.]+|[GQ]\d+)"/g) {
-        fail("$file cites $name, which docs/engine/semantics.md does not have") unless $semantics =~ /^(?:#+|\|) \Q$name\E /m;
+        fail("$file cites $name, which docs/design/semantics.md does not have") unless $semantics =~ /^(?:#+|\|) \Q$name\E /m;
     }
 }
 for my $n (1 .. 63) {
     my $q = sprintf 'Q%02d', $n;
-    fail("docs/engine/semantics.md lacks quirk $q") unless $semantics =~ /^\| $q \|/m;
+    fail("docs/design/semantics.md lacks quirk $q") unless $semantics =~ /^\| $q \|/m;
 }
 
 # ---- deviations: the same names and quirks in the table of the engine and on the page
@@ -43,14 +43,14 @@ $page{$1} = 1 while $deviations =~ /^\| \[?`([a-z0-9-]+)`\S* \| \S.* \| \S.* \|$
 $page{$1} = 1 while $deviations =~ /^- `([a-z0-9-]+)`: \S/mg;
 fail('engine/deviation.h: no table found') unless %table;
 for my $name (sort keys %table) {
-    fail("docs/engine/deviations.md has no row for $name") unless $page{$name};
+    fail("docs/reference/deviations.md has no row for $name") unless $page{$name};
     next if $table{$name} eq 'no quirk';
-    fail("docs/engine/semantics.md: $table{$name} does not name $name")
+    fail("docs/design/semantics.md: $table{$name} does not name $name")
         unless $semantics =~ /^\| $table{$name} \|.*`$name`/m;
     fail("no scenario shows $name: scenarios/deviations/$name.yaml") unless -f "scenarios/deviations/$name.yaml";
 }
 for my $name (sort keys %page) {
-    fail("docs/engine/deviations.md: no deviation is called $name") unless $table{$name};
+    fail("docs/reference/deviations.md: no deviation is called $name") unless $table{$name};
 }
 
 # ---- the database: every column and view is on its page

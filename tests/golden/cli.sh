@@ -118,7 +118,7 @@ same() { # WORDS OTHER-WORDS: two spellings give one result
 same "explain docs/whatif/docs.yaml --provider linkerd" "explain docs/whatif/docs.yaml --mesh-provider linkerd"
 expect 2 "coalmine check: --provider: there is no provider 'ngnix'; did you mean nginx?" check $demo --mesh-provider ngnix
 same "sweep docs/whatif/gloo.yaml --runs 20 --rps 5 --error-rate 0.7%,5% -o json" "sweep docs/whatif/gloo.yaml --runs 20 --rps 5 --error-rate 0.007,0.05 -o json"
-same "render docs/tutorial/playground.yaml --provider istio --weight 30%" "render docs/tutorial/playground.yaml --provider istio --weight 30"
+same "render docs/start/playground.yaml --provider istio --weight 30%" "render docs/start/playground.yaml --provider istio --weight 30"
 for name in test/gloo gloo.test "gloo -n test" "test/gloo -n test"; do
     same "render docs/whatif/gloo.yaml --name $name" "render docs/whatif/gloo.yaml --name gloo"
     same "sweep docs/whatif/gloo.yaml --runs 5 --name $name -o json" "sweep docs/whatif/gloo.yaml --runs 5 --name gloo -o json"
@@ -133,8 +133,8 @@ gzip -dc tests/golden/stored/flight-1.db.gz >"$record"
 for name in web web.default "web -n default"; do same "why $record $name" "why $record default/web"; done
 expect 3 "$record: error: no tick of prod/web" replay "$record" web -n prod
 # In a cluster, a Canary's own name may have a dot, too.
-sed '1,/^---/d; s/^metadata: {name: shop}/metadata: {name: shop.eu}/' docs/tutorial/playground.yaml >"$record.yaml"
-"$coalmine" cluster --port 0 --apply crds/ --apply docs/tutorial/playground.yaml --apply "$record.yaml" --write-kubeconfig "$record.config" >"$record.url" &
+sed '1,/^---/d; s/^metadata: {name: shop}/metadata: {name: shop.eu}/' docs/start/playground.yaml >"$record.yaml"
+"$coalmine" cluster --port 0 --apply crds/ --apply docs/start/playground.yaml --apply "$record.yaml" --write-kubeconfig "$record.config" >"$record.url" &
 cluster=$!
 while kill -0 $cluster && [ ! -s "$record.url" ]; do sleep 0.1; done
 status="status --kubeconfig $record.config"

@@ -45,7 +45,7 @@ json() {
 }
 names() {
     "$coalmine" check --list | awk '{ print "rules: " $1 }'
-    sed -n 's/^[|-] \[\{0,1\}`\([a-z-]*\)`.*/\1/p' docs/engine/deviations.md | while read -r name; do
+    sed -n 's/^[|-] \[\{0,1\}`\([a-z-]*\)`.*/\1/p' docs/reference/deviations.md | while read -r name; do
         "$coalmine" render --deviate "$name" tests/golden/render/kubernetes.yaml >/dev/null 2>&1 </dev/null && echo "deviations: $name"
     done
 }
@@ -88,7 +88,7 @@ LC_ALL=C comm -23 <(single <$stored/surface-1.txt) <(single <"$work/now") >"$wor
 [ ! -s "$work/gone" ] || fail "no longer there: $(cat "$work/gone" "$work/err")"
 
 # A release waits while its metrics cannot be read, which three of them did not expect, and four had users wait for pods that were
-# gone: docs/engine/deviations.md, hold-unreadable and users-follow-pods.
+# gone: docs/reference/deviations.md, hold-unreadable and users-follow-pods.
 tar -C "$work" -xzf $stored/scenarios-1.tar.gz
 (cd "$work" && "$coalmine" test scenarios --comply hold-unreadable --comply users-follow-pods) >"$work/test" 2>&1 || fail "scenarios: $(head -n 30 "$work/test")"
 grep -q '^185 scenarios, .* 185 passed' "$work/test" || fail "scenarios: $(tail -n 1 "$work/test")"

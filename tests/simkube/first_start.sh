@@ -38,7 +38,7 @@ once 0 --port "${api##*:}" --address 127.0.0.2
 once 4 --port "${api##*:}" --address 127.0.0.1
 says "cannot listen on port ${api##*:} of 127.0.0.1"
 
-cluster --apply crds --apply docs/tutorial/playground.yaml
+cluster --apply crds --apply docs/start/playground.yaml
 while read -r phase hash code; do
     curl -sf -X PATCH -H 'Content-Type: application/merge-patch+json' -d "{\"status\": {\"phase\": \"$phase\", \"lastAppliedSpec\": \"$hash\"}}" \
         "$api/apis/flagger.app/v1beta1/namespaces/default/canaries/shop/status" >"$dir/out" || fail "$phase was refused"

@@ -1,4 +1,4 @@
-/* What a Canary will do. Expected figures come from the tick counts of docs/engine/semantics.md
+/* What a Canary will do. Expected figures come from the tick counts of docs/design/semantics.md
  * §4.8: start-up, one tick per weight, promote, shift, finalise; and from §11 Q25: threshold
  * failing ticks, then one to roll back. */
 #include <check.h>

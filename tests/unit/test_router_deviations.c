@@ -13,7 +13,7 @@
 #include "tests/support/canary.h"
 #include "tests/support/suite.h"
 
-#define PAGE "docs/engine/deviations.md"
+#define PAGE "docs/reference/deviations.md"
 #define CASES "tests/conformance/router-deviations.jsonl"
 
 struct run {

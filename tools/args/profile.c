@@ -32,7 +32,7 @@ static bool unknown_name(const struct args *a, const char *option, const char *n
     } else {
         struct strbuf placed = STRBUF_INIT;
         usage_error(a, "--%s=%s: no such deviation; they are listed in %s", option, name,
-                    installed_text(&placed, "docs/engine/deviations.md"));
+                    installed_text(&placed, "docs/reference/deviations.md"));
         strbuf_release(&placed);
     }
     return false;
