@@ -28,7 +28,8 @@ END
 }
 
 both() { # REQUESTS A SECOND, ERRORS, PHASE, THE EARLIEST MINUTE, THE LATEST
-    local what="$* with $(grep -o '"[^"]*"' canary.yaml | head -n 1)" end=promote
+    local what end=promote
+    what="$* with $(grep -o '"[^"]*"' canary.yaml | head -n 1)"
     cat >scenario.yaml <<END
 canary: canary.yaml
 model: {requests: $1, scrape: 1s, versions: {v2: {errors: $2}}}

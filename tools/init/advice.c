@@ -391,6 +391,7 @@ void app_summary(const struct app *app, struct strbuf *out)
                 : app_has_weights(app) ? "which moves the traffic in steps"
                                        : "blue/green: users move once the checks have passed");
     add_checks(app, out);
+    analysis_add_summary(app, out);
 }
 
 void app_warn_if_blind(const struct app *app, struct strbuf *out)

@@ -7,6 +7,7 @@
 
 #include "adapters/metrics/server_login.h"
 #include "engine/pod_split.h"
+#include "tools/init/analysis.h"
 #include "tools/init/prometheus.h"
 #include "tools/init/requests.h"
 #include "tools/init/routes.h"
@@ -40,6 +41,7 @@ struct judging {
     double duration_max_ms;   /* 0 = the duration is not judged */
     bool tried;               /* Prometheus has answered with the next two */
     double success, duration_ms;
+    struct traffic traffic;
     const char *past, *past_name; /* over which they were measured: "1h", "last hour" */
     bool idle;                    /* it had requests then, but none in the last window */
     const char *cluster;          /* the matcher that selects its cluster; or NULL */
@@ -73,6 +75,7 @@ struct app {
     int32_t steps[APP_STEPS_MAX];
     size_t step_count;
     struct judging judging;
+    struct analysis analysis;
     const char *metrics_server, *load_tester; /* or NULL */
     const char *operators_server; /* the --metrics-server of an operator that was found; or NULL */
     enum tool tool;
@@ -112,6 +115,10 @@ bool is_load_tester(const struct object *deployment);
 
 /* The Canary and the MetricTemplates that it needs, as YAML with comments. */
 void app_write(const struct app *app, struct strbuf *out);
+
+/* The lines of a query, each of which ends with a newline. */
+void app_add_query(const struct app *app, struct strbuf *out, const char *indent,
+                   const char *query);
 
 /* One line for each thing that was found. */
 void app_summary(const struct app *app, struct strbuf *out);

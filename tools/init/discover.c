@@ -174,6 +174,7 @@ static bool try_requests(struct search *s, const struct requests *found, const s
     j->past_name = past->name;
     j->idle = !ask_success(s, &r, window, &lately);
     j->success_min = success_min(j->success);
+    j->traffic = traffic_ask(s, &trial, window);
     try_duration(s, trial, j);
     return true;
 }

@@ -546,6 +546,7 @@ int app_find(struct app *ret_app, const struct objects *all, const struct object
              const struct app_wishes *wishes, const char **reterr)
 {
     const char *refusal;
+    int rc;
 
     *ret_app = (struct app){.all = all,
                             .wishes = wishes,
@@ -557,5 +558,8 @@ int app_find(struct app *ret_app, const struct objects *all, const struct object
         *reterr = refusal;
         return -EINVAL;
     }
-    return wishes->prometheus ? app_discover(ret_app, wishes->prometheus, reterr) : 0;
+    rc = wishes->prometheus ? app_discover(ret_app, wishes->prometheus, reterr) : 0;
+    if (rc == 0)
+        analysis_choose(ret_app);
+    return rc;
 }

@@ -39,8 +39,7 @@ static bool follows_release(const struct app *app)
 }
 
 /* Helm would take a query's variables for its own. */
-static void add_query(const struct app *app, struct strbuf *out, const char *indent,
-                      const char *query)
+void app_add_query(const struct app *app, struct strbuf *out, const char *indent, const char *query)
 {
     if (query && app->as_helm_template)
         query = arena_printf(app->all->arena, "{{`%.*s`}}\n", (int)strlen(query) - 1, query);
@@ -173,7 +172,7 @@ struct query_metric {
 
 static const char *success_bound(const struct app *app)
 {
-    return arena_printf(app->all->arena, "{min: %d}  # percent", app->judging.success_min);
+    return arena_printf(app->all->arena, "{min: %d}  # percent", app->analysis.success_min);
 }
 
 static const char *duration_bound(const struct app *app)
@@ -263,7 +262,7 @@ static void add_query_metric(const struct app *app, const struct query_metric *m
     add_bound(app, out, m->bound);
     if (!has_templates(app)) {
         strbuf_adds(out, "        query: |\n");
-        add_query(app, out, "          ", m->query);
+        app_add_query(app, out, "          ", m->query);
     }
 }
 
@@ -299,7 +298,7 @@ static void add_templates(const struct app *app, struct strbuf *out)
         strbuf_adds(out, "spec:\n  provider:\n    type: prometheus\n");
         add_field(out, "    address: ", app->metrics_server);
         strbuf_adds(out, "  query: |\n");
-        add_query(app, out, "    ", metrics[i].query);
+        app_add_query(app, out, "    ", metrics[i].query);
     }
 }
 
@@ -369,8 +368,8 @@ static void add_steps(const struct app *app, struct strbuf *out)
         return;
     }
     strbuf_adds(out, "    stepWeights: [");
-    for (size_t i = 0; i < app->step_count; i++)
-        strbuf_addf(out, "%s%d", i > 0 ? ", " : "", (int)app->steps[i]);
+    for (size_t i = app->analysis.first_step; i < app->step_count; i++)
+        strbuf_addf(out, "%s%d", i > app->analysis.first_step ? ", " : "", (int)app->steps[i]);
     strbuf_addf(out, "]  # percent of the %s; then it is promoted\n",
                 app->by_pods ? "pods, rounded" : "traffic");
     if (app_has_weights(app) && app->autoscaler)
@@ -420,6 +419,7 @@ void app_write(const struct app *app, struct strbuf *out)
 
     add_head(app, out, "Canary", app->former ? app->former->name : app->deployment->name);
     add_annotations(app, out);
+    analysis_add_annotations(app, out);
     strbuf_adds(out, "spec:\n");
     add_field(out, "  provider: ", app->provider);
     if (metrics == METRICS_BUILT_IN || (metrics == METRICS_QUERIES && !has_templates(app)))

@@ -44,14 +44,14 @@ static void idle(struct check *c, const struct member *m, const char *hint, cons
 }
 
 /* judge-requests.NAME and its like feed a judge that NAME may not have. */
+/* A count of requests always has a use: it says whether an empty answer is chance. */
 static bool feeds_no_judge(const struct analysis_spec *a, const char *text)
 {
     for (uint32_t i = 0; i < a->metric_count; i++) {
         const struct metric_spec *m = &a->metrics[i];
         const unsigned inputs = judge_inputs(&m->judge);
 
-        if ((text == m->judge_requests && !(inputs & INPUT_REQUESTS)) ||
-            (text == m->judge_errors && !(inputs & INPUT_COUNTS)) ||
+        if ((text == m->judge_errors && !(inputs & INPUT_COUNTS)) ||
             (text == m->judge_primary && !(inputs & INPUT_SAMPLES)))
             return true;
     }

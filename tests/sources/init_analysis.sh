@@ -1,0 +1,92 @@
+#!/usr/bin/env bash
+# The analysis that `init --prometheus` writes for services of all sizes, on a real Prometheus. `sweep` and `audit` judge it.
+if ! command -v promtool >/dev/null || ! command -v prometheus >/dev/null; then
+    echo "no prometheus"
+    exit 77
+fi
+# shellcheck source=tests/sources/common.sh
+. "$(dirname "$0")/common.sh"
+now=$(date +%s)
+failed=0
+fail() { echo "FAILED $*"; failed=1; }
+
+# series NAME RPS HOURS [LABELS]: a steady service, of whose requests 0.1 % fail
+series() {
+    awk -v name="$1" -v rps="$2" -v past="$(($3 * 3600))" -v now="$now" -v labels="${4:-namespace=\"shop\",pod=\"$1-5d4f8b7c9-x2k4p\"}" \
+        -v counter="${COUNTER:-http_requests_total}" 'BEGIN {
+        for (code = 200; code <= 500; code += 300)
+            for (t = 20; t <= past + 600; t += 20)
+                printf "%s{%s,path=\"/items\",status=\"%d\"} %d %d\n", counter, labels, code, t * rps * (code == 200 ? 0.999 : 0.001), now - past + t
+    }'
+}
+{
+    series tiny 0.05 26 && series small 0.5 26 && series medium 5 26 && series busy 50 26 && series young 0.5 1
+    COUNTER=nginx_ingress_controller_requests series site 3 1 'namespace="shop",ingress="site"'
+    echo '# EOF'
+} >"$dir/history"
+promtool tsdb create-blocks-from openmetrics --max-block-duration=1000h "$dir/history" "$dir/data" >"$dir/server.log" 2>&1 || fail "promtool: $(cat "$dir/server.log")"
+echo 'global: {}' >"$dir/prometheus.yaml"
+prometheus --config.file="$dir/prometheus.yaml" --storage.tsdb.path="$dir/data" --web.listen-address="127.0.0.1:$port" >"$dir/server.log" 2>&1 &
+server=$!
+until_true curl -fs "$address/-/ready"
+
+init() { # NAME [OPTION]...: for a Deployment of two pods
+    name=$1
+    cat >"$dir/app.yaml" <<END
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: $name, namespace: shop}, spec: {replicas: 2, selector: {matchLabels: {app: $name}},
+  template: {metadata: {labels: {app: $name}}, spec: {containers: [{name: app, image: app, ports: [{name: http, containerPort: 8080}]}]}}}}
+END
+    "$coalmine" init "$dir/app.yaml" --prometheus "$address" "${@:2}" >"$dir/canary.yaml" 2>"$dir/said"
+    "$coalmine" check --fail-on warning "$dir/canary.yaml" >"$dir/checked" || fail "$name: $(cat "$dir/checked")"
+}
+says() { grep -qF -- "$1" "$dir/said" "$dir/canary.yaml" || fail "$name: no '$1' in: $(cat "$dir/said" "$dir/canary.yaml")"; }
+# sweeps RPS ERRORS CONDITION: on the share that is rolled back, and the minutes of a promotion
+sweeps() {
+    "$coalmine" sweep "$dir/canary.yaml" "$dir/app.yaml" --rps "$1" --error-rate "$2" --runs 1000 -o json 2>"$dir/noted" |
+        jq -c '.cells[0] | {stopped: .rollback.p, minutes: ((.durationSeconds.median // 0) / 60)}' >"$dir/swept"
+    { [ -s "$dir/swept" ] && jq -e "$3" "$dir/swept" >/dev/null; } || fail "$name at $1 a second, $2 errors: $(cat "$dir/swept" "$dir/noted") is not $3"
+}
+usual_minutes() { sed -n 's/.*usually \([0-9]*\)m;.*/\1/p' "$dir/said"; }
+
+for way in '' --in-place; do
+    for service in small:0.5 medium:5 busy:50; do
+        rps=${service#*:}
+        init "${service%:*}" ${way:+"$way"}
+        says 'requests a second are usual' && says 'gather=100' && says 'quick-revert: 24h'
+        sweeps "$rps" 0.001 ".stopped <= 0.02 and .minutes <= 30 and (.minutes - $(usual_minutes) | fabs) <= 2"
+        sweeps "$rps" 0.05 '.stopped >= 0.95'
+        "$coalmine" audit "$dir/canary.yaml" "$dir/app.yaml" --prometheus "$address" --history "$dir/$name$way.db" --since 1d --runs 500 \
+            --max-false-rollbacks 2% --catch 5% >"$dir/audited" 2>&1 || fail "audit of $name $way: $(cat "$dir/audited")"
+    done
+done
+sweeps 50 0.001 '.minutes <= 5' # a busy service is not slowed
+
+# A quiet hour takes longer, and is no likelier to be wrong.
+init small
+sweeps 0.2 0.001 '.stopped <= 0.02 and .minutes > 30'
+sweeps 0.2 0.05 '.stopped >= 0.95'
+
+# No release of half an hour can meet the budget. What it says of the errors that get through is true.
+init tiny
+says 'a load test would help' && says 'thresholdRange: {min: 99}'
+sweeps 0.05 0.001 '.stopped <= 0.02 and .minutes <= 31'
+sweeps 0.05 "$(sed -n 's/.*errors below \([0-9]*\) % may get through.*/\1/p' "$dir/said")%" '.stopped >= 0.95'
+
+init young
+says '0.50 requests a second today; Prometheus has less than a day of data'
+
+# The count of a gateway names the side, although the metric's own query does not. The label rules the built-in metrics out.
+name=nginx
+sed 's/, namespace: [a-z]*//' tests/golden/init/nginx.yaml | "$coalmine" init - -n shop --prometheus "$address" --metrics-label ingress=site \
+    >"$dir/canary.yaml" 2>"$dir/said"
+count=$(sed -n '/judge-requests.success-rate/,/^spec:/{//!p}' "$dir/canary.yaml" | jq -Rs .)
+counted() { # SIDE
+    cat >"$dir/count.yaml" <<END
+{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop}, spec: {provider: nginx, service: {port: 80},
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: site},
+  analysis: {interval: 1m, threshold: 3, stepWeights: [50], metrics: [{name: count, interval: 1m, threshold: 1000, templateVariables: {side: $1}, query: $count}]}}}
+END
+    "$coalmine" metric --canary "$dir/count.yaml" --metrics-server "$address" -o json count 2>"$dir/noted" | jq '.value // 0 | . / 10 | round'
+}
+[ "$(counted primary) $(counted canary)" = '18 0' ] || fail "tens of requests: $(counted primary) and $(counted canary): $(cat "$dir/noted")"
+exit $failed
