@@ -97,6 +97,8 @@ static enum query_versions of_matcher(const struct promql_matcher *m, const char
         return QUERY_OF_BOTH; /* the Service that users call */
     if (strstr(m->value, "canary") || strstr(m->value, "primary") || strstr(m->value, "stable"))
         return by_words(m);
+    /* To leave out a path that has the name in it, such as /shop/health, singles out no version. */
+    names_it = names_it && m->op[0] == '=';
     if (names_it || strstr(m->label, "version") || strstr(m->label, "revision") ||
         strstr(m->label, "hash") || strstr(m->label, "canary") || strstr(m->label, "image") ||
         strcmp(m->label, "envoy_cluster_name") == 0)

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "adapters/base/file_write.h"
 #include "adapters/base/url.h"
 #include "adapters/router/features.h"
 #include "tools/args/login_args.h"
@@ -16,6 +17,7 @@
 #include "tools/files/manifests.h"
 #include "tools/init/app.h"
 #include "tools/init/clusters.h"
+#include "tools/init/series_file.h"
 
 /* The name under which `check` sees the result. */
 #define RESULT "(the new Canary)"
@@ -375,6 +377,30 @@ static bool add_findings(struct init *in, const struct app *app, const struct st
     return urgent;
 }
 
+/* Returns an exit code. */
+static int save_series(const struct init *in, const struct app *app)
+{
+    const char *path = args_get(in->args, "save-series", NULL), *why = NULL;
+    struct strbuf text = STRBUF_INIT;
+    int rc;
+
+    if (!app->wishes->prometheus)
+        return usage_error(in->args, "--save-series needs a Prometheus: add --prometheus URL");
+    rc = series_file_write(app, &text, &why);
+    if (rc != 0) {
+        fprintf(stderr, "coalmine init: cannot save the series of Deployment %s: %s\n",
+                app->deployment->name, why);
+        rc = rc == -EIO ? EXIT_WORLD : EXIT_INPUT;
+    } else if (!file_write(path, &text)) {
+        fprintf(stderr, "coalmine init: cannot write %s: %s\n", path, strerror(errno));
+        rc = EXIT_WORLD;
+    } else {
+        fprintf(stderr, "The names of its series are in %s, for 'coalmine test'.\n", path);
+    }
+    strbuf_release(&text);
+    return rc;
+}
+
 static int write_canary(struct init *in, const struct object *deployment,
                         const struct app_wishes *wishes)
 {
@@ -393,6 +419,12 @@ static int write_canary(struct init *in, const struct object *deployment,
     if (rc != 0) {
         fprintf(stderr, "coalmine init: no Canary for Deployment %s: %s\n", deployment->name, why);
         return EXIT_INPUT;
+    }
+    if (args_has(in->args, "save-series")) {
+        const int saved = save_series(in, &app);
+
+        if (saved != EXIT_YES || app.former) /* the user keeps the Canary that the files have */
+            return saved;
     }
     app_write(&app, &rendered);
     app.as_helm_template = app.tool == TOOL_HELM && deployment->template_file;
@@ -534,7 +566,8 @@ static int init_deployment(struct init *in, const struct object *deployment)
     if (args_has(args, "prometheus"))
         return write_with_prometheus(in, deployment, wishes);
     /* --metrics-server may name another server than the one that would be found. */
-    if (in->all.from_cluster && !former && !wishes.metrics_server)
+    if (in->all.from_cluster && (!former || args_has(args, "save-series")) &&
+        !wishes.metrics_server)
         return write_in_cluster(in, deployment, &wishes);
     return write_canary(in, deployment, &wishes);
 }
@@ -620,6 +653,7 @@ const struct verb verb_init = {
             {.name = "prometheus", .value = "URL"},
             LOGIN_OPTIONS(NULL),
             {.name = "metrics-label", .value = "NAME=VALUE"},
+            {.name = "save-series", .value = "FILE"},
             {.name = "metrics-server", .value = "URL"},
             {.name = "load-tester", .value = "URL"},
             {.name = "exclude", .value = "GLOB", .repeats = true},

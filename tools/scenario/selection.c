@@ -69,6 +69,11 @@ static bool read_status(const struct promql_matcher *m, enum query_outcomes *ret
     *ret_outcomes = query_matcher_outcomes(m);
     if (*ret_outcomes != QUERY_ALL_REQUESTS)
         return true;
+    if (query_name_has(m->label, "grpc") && has_any(m->label, of_status)) {
+        if (!promql_lets_through(m, "OK") && !promql_lets_through(m, "0"))
+            *ret_outcomes = QUERY_NO_REQUESTS;
+        return true;
+    }
     if (!looks_like_statuses(m->value))
         return false;
     *ret_outcomes = query_matcher_outcomes(&as_status);
@@ -286,6 +291,12 @@ static bool counts_same_as_status(const struct promql_tree *t, const char *name)
     return found;
 }
 
+static bool resembles_known_name(const struct known_series *known, const char *name)
+{
+    return known && (strstr(name, "request") || strstr(name, "response")) &&
+           nearest_name(name, strlen(name), known->names);
+}
+
 /* Only the name can tell, so a doubt is a no. */
 static bool is_about_requests(const struct selecting *s, const struct selection *one)
 {
@@ -309,7 +320,7 @@ static bool is_about_requests(const struct selecting *s, const struct selection 
     for (size_t i = 0; ends[i]; i++)
         if (ends_in(name, ends[i]))
             return true;
-    return s->meaning->measures.kind != QUERY_OTHER ||
+    return s->meaning->measures.kind != QUERY_OTHER || resembles_known_name(s->x->known, name) ||
            counts_same_as_status(s->meaning->tree, name) ||
            (query_name_is_about_time(name) && has_any(name, of_requests));
 }

@@ -16,7 +16,7 @@ edits=(
 
 # try_edits CANARY SERIES FOLDER: the unedited Canary passes three tests, and each edit fails one. Sets $applied to the number of edits.
 try_edits() {
-    local folder=$3 edit program=${coalmine:?}
+    local folder=$3 edit errors program=${coalmine:?}
     mkdir -p "$folder/tests"
     cp "$2" "$folder/series.yaml"
     scenario() { # NAME V2 PHASE
@@ -30,7 +30,9 @@ expect: {phase: $3}
 END
     }
     scenario healthy '' Succeeded
-    scenario errors 'errors: 4.5%' Failed
+    # So few errors that the primary's requests would hide them.
+    errors=$(sed -nE 's/.*min: ([0-9.]+).*/\1/p' "$1" | awk 'NR == 1 { print (100 - $1) * 1.15 }')
+    scenario errors "errors: $errors%" Failed
     scenario slow-tail 'latency: {p50: 5ms, p70: 20ms, p99: 60s}' Failed
     cp "$1" "$folder/canary.yaml"
     "$program" test "$folder/tests" >"$folder/out" 2>&1 || fail "$1, unedited: $(cat "$folder/out")"

@@ -1,0 +1,63 @@
+#!/usr/bin/env bash
+# `init --save-series` on a real Prometheus with the series of real servers. With that file, the Canary that init writes passes its tests,
+# and each harmful edit of its queries fails one.
+if ! command -v promtool >/dev/null || ! command -v prometheus >/dev/null; then
+    echo "no prometheus"
+    exit 77
+fi
+# shellcheck source=tests/sources/common.sh
+. "$(dirname "$0")/common.sh"
+# shellcheck source=tests/golden/queries/edits.sh
+. tests/golden/queries/edits.sh
+fail() { echo "FAILED $*"; failed=1; }
+servers=(flask fastapi django grpc opentelemetry express spring caddy)
+
+for name in "${servers[@]}"; do # each series grows by its value every 30 seconds, for more than an hour
+    awk -v labels="namespace=\"shop\",pod=\"$name-5d4f8b7c9-x2k4p\"" -v now="$(date +%s)" '{
+        value = $NF; series = $0; sub(/ [^ ]*$/, "", series); sub(/,}$/, "}", series)
+        if (!sub(/\{/, "{" labels ",", series)) series = series "{" labels "}"
+        for (n = 1; n <= 150; n++) printf "%s %.9g %d\n", series, n * value, now - 3900 + n * 30
+    }' "tests/golden/init-servers/$name.prom"
+done >"$dir/history"
+echo '# EOF' >>"$dir/history"
+promtool tsdb create-blocks-from openmetrics "$dir/history" "$dir/data" >"$dir/server.log" 2>&1 || fail "promtool: $(cat "$dir/server.log")"
+echo 'global: {}' >"$dir/prometheus.yaml"
+prometheus --config.file="$dir/prometheus.yaml" --storage.tsdb.path="$dir/data" --web.listen-address="127.0.0.1:$port" >"$dir/server.log" 2>&1 &
+server=$!
+until_true curl -fs "$address/-/ready"
+
+write_app() {
+    local kind=http probe=/healthz
+    [ "$1" != grpc ] || kind=grpc
+    [ "$1" != spring ] || probe=/actuator/health/readiness
+    cat >"$dir/app.yaml" <<END
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: $1, namespace: shop}, spec: {replicas: 4, selector: {matchLabels: {app: $1}},
+  template: {metadata: {labels: {app: $1}}, spec: {containers: [{name: app, image: app, ports: [{name: $kind, containerPort: 8080}],
+    readinessProbe: {httpGet: {path: $probe, port: 8080}}}]}}}}
+END
+}
+init() { "$coalmine" init "$dir/app.yaml" --metrics-server http://prometheus:9090 "$@" 2>"$dir/said"; }
+
+for name in "${servers[@]}"; do
+    write_app "$name"
+    init --prometheus "$address" --save-series "$dir/series.yaml" >"$dir/$name.yaml"
+    try_edits "$dir/$name.yaml" "$dir/series.yaml" "$dir/$name"
+    # A mean has no quantile and no buckets to lose.
+    [ "$applied" = "$(grep -q histogram_quantile "$dir/$name.yaml" && echo 10 || echo 8)" ] || fail "$name: $applied edits apply"
+done
+
+# Users made 100 requests in 30 seconds. For a Canary that exists, only the file is written.
+write_app flask
+init --prometheus "$address" --save-series "$dir/series.yaml" >/dev/null
+grep -q '^  requests: 3.33 ' "$dir/series.yaml" || fail "the usual traffic: $(cat "$dir/series.yaml")"
+init "$dir/flask.yaml" --prometheus "$address" --save-series "$dir/again.yaml" >"$dir/out" || fail "a refresh: $(cat "$dir/said")"
+cmp "$dir/series.yaml" "$dir/again.yaml" || fail 'a refresh writes another file'
+[ ! -s "$dir/out" ] || fail 'a refresh prints a Canary'
+"$coalmine" check --fail-on warning "$dir/series.yaml" >"$dir/out" || fail "check: $(cat "$dir/out")"
+
+init --save-series "$dir/none.yaml" >/dev/null
+[ $? = 2 ] || fail "without a Prometheus: $(cat "$dir/said")"
+write_app absent
+init --prometheus "$address" --save-series "$dir/none.yaml" >/dev/null
+[[ $? = 3 && ! -e $dir/none.yaml ]] || fail "without series: $(cat "$dir/said")"
+exit $failed

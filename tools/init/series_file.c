@@ -1,0 +1,259 @@
+#include "tools/init/series_file.h"
+
+#include <errno.h>
+
+#include "adapters/metrics/query_meaning.h"
+#include "adapters/yaml/yaml_out.h"
+#include "engine/num.h"
+#include "tools/init/counters.h"
+
+enum { VALUES_MAX = 12, BUCKETS_MAX = 64 };
+
+/* A list of texts in the order of the alphabet, or of numbers. Each may have a list of its own. */
+struct entry {
+    const char *text;
+    struct entry *first, *next;
+    size_t count; /* of its own list, up to one more than BUCKETS_MAX */
+};
+
+static int compare_texts(const char *a, const char *b)
+{
+    double x, y;
+    const bool a_is_number = num_parse(a, strlen(a), &x), b_is_number = num_parse(b, strlen(b), &y);
+
+    if (a_is_number != b_is_number)
+        return a_is_number ? -1 : 1;
+    if (a_is_number && (x < y || x > y))
+        return x < y ? -1 : 1;
+    return strcmp(a, b);
+}
+
+/* The entry for `text` in the list of `parent`, which gets one if it has none. */
+static struct entry *entry_of(struct arena *arena, struct entry *parent, const char *text)
+{
+    struct entry **at = &parent->first, *added;
+
+    while (*at && compare_texts((*at)->text, text) < 0)
+        at = &(*at)->next;
+    if (*at && text_is((*at)->text, text))
+        return *at;
+    added = arena_alloc(arena, sizeof *added);
+    if (!added)
+        return NULL;
+    *added = (struct entry){.text = text, .next = *at};
+    parent->count++;
+    return *at = added;
+}
+
+/* ---- names and labels ---- */
+
+static void add_labels(struct arena *arena, struct entry *name, const cJSON *series)
+{
+    const cJSON *label;
+
+    cJSON_ArrayForEach(label, json_get(series, "metric"))
+    {
+        struct entry *e = label->string && !text_is(label->string, "__name__")
+                              ? entry_of(arena, name, label->string)
+                              : NULL;
+
+        if (e && e->count <= BUCKETS_MAX && cJSON_IsString(label))
+            (void)entry_of(arena, e, label->valuestring);
+    }
+}
+
+static void add_name(struct search *s, struct entry *names, const char *stem, const char *suffix,
+                     const char *matchers)
+{
+    struct arena *arena = s->app->all->arena;
+    const char *name = arena_printf(arena, "%s%s", stem, suffix);
+    const cJSON *all = search_ask(s,
+                                  arena_printf(arena, "count without () (%s)",
+                                               prometheus_selector(arena, stem, suffix, matchers)),
+                                  "");
+
+    for (const cJSON *series = all ? all->child : NULL; series && name; series = series->next) {
+        struct entry *e = entry_of(arena, names, name);
+
+        if (e)
+            add_labels(arena, e, series);
+    }
+}
+
+static const char *matchers_of(const struct requests *r)
+{
+    return r->trial_matchers ? r->trial_matchers : r->matchers;
+}
+
+static const char *duration_matchers_of(const struct requests *r)
+{
+    return r->duration_matchers ? r->duration_matchers : matchers_of(r);
+}
+
+static void add_names(struct search *s, struct entry *names, const struct requests *r)
+{
+    static const char *const suffixes[] = {"", "_bucket", "_count", "_sum"};
+
+    add_name(s, names, r->counter, "", matchers_of(r));
+    for (size_t i = 0; r->duration && i < sizeof suffixes / sizeof *suffixes; i++)
+        add_name(s, names, r->duration, suffixes[i], duration_matchers_of(r));
+}
+
+/* The next release or the next failure brings new values of these. */
+static bool changes_by_itself(const char *label)
+{
+    static const char *const words[] = {"pod",     "instance", "node",   "hash", "revision",
+                                        "version", "code",     "status", "ip",   "flag"};
+
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (query_name_has(label, words[i]))
+            return true;
+    return false;
+}
+
+static void write_label(struct strbuf *out, const struct entry *label)
+{
+    const bool lists = !changes_by_itself(label->text) &&
+                       label->count <= (text_is(label->text, "le") ? BUCKETS_MAX : VALUES_MAX);
+
+    strbuf_adds(out, "        ");
+    yaml_write_text(out, label->text);
+    strbuf_adds(out, ": [");
+    for (const struct entry *value = label->first; lists && value; value = value->next) {
+        strbuf_add_json(out, value->text, strlen(value->text));
+        strbuf_adds(out, value->next ? ", " : "");
+    }
+    strbuf_adds(out, "]\n");
+}
+
+static void write_names(struct strbuf *out, const struct entry *names, const struct requests *r)
+{
+    strbuf_adds(out, "  series: # an empty list allows any value\n");
+    for (const struct entry *name = names->first; name; name = name->next) {
+        strbuf_adds(out, "    - name: ");
+        yaml_write_text(out, name->text);
+        if (r->duration && text_starts(name->text, r->duration) &&
+            query_name_unit_ms(name->text) <= 0)
+            strbuf_addf(out, "\n      unit: %s", r->in_seconds ? "s" : "ms");
+        strbuf_adds(out, name->first ? "\n      labels:\n" : "\n");
+        for (const struct entry *label = name->first; label; label = label->next)
+            write_label(out, label);
+    }
+}
+
+/* ---- the usual traffic ---- */
+
+/* A server may refuse one way to ask, because it has no native histograms. */
+static bool ask(struct search s, const char *query, double *ret_value)
+{
+    return prometheus_value(cJSON_GetArrayItem(search_ask(&s, query, s.app->judging.past), 0),
+                            ret_value);
+}
+
+static const char *rate_of(struct arena *arena, const char *name, const char *suffix,
+                           const char *matchers)
+{
+    return arena_printf(arena, "sum by (le) (rate(%s[{{ interval }}]))",
+                        prometheus_selector(arena, name, suffix, matchers));
+}
+
+static void write_requests(const struct search *s, const struct requests *r, struct strbuf *out)
+{
+    struct arena *arena = s->app->all->arena;
+    const char *rate = rate_of(arena, r->counter, "", matchers_of(r));
+    double value;
+
+    if (ask(*s, r->is_native ? arena_printf(arena, "histogram_count(%s)", rate) : rate, &value))
+        strbuf_addf(out, "  requests: %.*f # a second\n",
+                    value < 0.1  ? 4
+                    : value < 10 ? 2
+                                 : 0,
+                    value);
+}
+
+static double whole_ms(const struct requests *r, double value)
+{
+    const double ms = r->in_seconds ? value * 1000 : value;
+
+    return ms < 1 ? 1 : ms;
+}
+
+static bool write_percentiles(const struct search *s, const struct requests *r, const char *suffix,
+                              struct strbuf *out)
+{
+    static const int percents[] = {50, 90, 99};
+    struct arena *arena = s->app->all->arena;
+    const char *rate = rate_of(arena, r->duration, suffix, duration_matchers_of(r));
+    double values[3];
+
+    for (size_t i = 0; i < 3; i++)
+        if (!ask(*s, arena_printf(arena, "histogram_quantile(0.%d, %s)", percents[i], rate),
+                 &values[i]))
+            return false;
+    strbuf_addf(out, "  latency: {p50: %.0fms, p90: %.0fms, p99: %.0fms}\n", whole_ms(r, values[0]),
+                whole_ms(r, values[1]), whole_ms(r, values[2]));
+    return true;
+}
+
+static void write_latency(const struct search *s, const struct requests *r, struct strbuf *out)
+{
+    struct arena *arena = s->app->all->arena;
+    const char *matchers = duration_matchers_of(r);
+    double mean;
+
+    /* init takes the mean where the buckets end too early to tell a percentile. */
+    if (!r->duration || (!r->is_mean && (write_percentiles(s, r, "_bucket", out) ||
+                                         write_percentiles(s, r, "", out))))
+        return;
+    if (ask(*s,
+            arena_printf(arena, "%s / %s", rate_of(arena, r->duration, "_sum", matchers),
+                         rate_of(arena, r->duration, "_count", matchers)),
+            &mean))
+        strbuf_addf(out, "  latency: {p50: %.0fms, p100: %.0fms} # only the mean is known\n",
+                    whole_ms(r, mean), whole_ms(r, 2 * mean));
+}
+
+/* ---- the document ---- */
+
+static void write_head(const struct app *app, struct strbuf *out)
+{
+    strbuf_adds(out, "# For `coalmine test`; do not apply it. Refresh it with `coalmine init "
+                     "--save-series`.\n"
+                     "apiVersion: coalmine.dev/v1alpha1\nkind: MetricSeries\nmetadata:\n  name: ");
+    yaml_write_text(out, app->deployment->name);
+    if (app->ns) {
+        strbuf_adds(out, "\n  namespace: ");
+        yaml_write_text(out, app->ns);
+    }
+    strbuf_adds(out, "\n  annotations: {config.kubernetes.io/local-config: \"true\"}\nspec:\n");
+}
+
+int series_file_write(const struct app *app, struct strbuf *out, const char **reterr)
+{
+    struct search s = {.app = app, .server = app->wishes->prometheus, .ns = app->ns};
+    const struct requests *chosen = &app->judging.requests;
+    struct entry names = {0};
+    struct counters own;
+
+    if (!app->judging.tried) {
+        *reterr = app->judging.why_none ? app->judging.why_none
+                                        : "Prometheus has no series that counts its requests";
+        return -ENOENT;
+    }
+    /* A query of the user's own may read any of them. */
+    counters_find(&s, &own);
+    add_names(&s, &names, chosen);
+    for (size_t i = 0; i < own.count; i++)
+        add_names(&s, &names, &own.items[i]);
+    for (enum proxy proxy = 0; proxy < PROXY_NONE; proxy++)
+        add_names(&s, &names, requests_of_proxy(proxy));
+    if (s.error || !names.first) {
+        *reterr = s.error ? s.error : "its series have no sample in the last five minutes";
+        return s.error ? -EIO : -ENOENT;
+    }
+    write_head(app, out);
+    write_requests(&s, chosen, out);
+    write_latency(&s, chosen, out);
+    write_names(out, &names, chosen);
+    return 0;
+}
