@@ -107,6 +107,8 @@ struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms)
             *sum = delay_sum(*sum, hooks_ms[i]);
     }
     d.after_ms = delay_sum(d.after_ms, lost_tick(m, hooks_ms, d.hooks_ms));
+    if ((m->facts & MOVE_BEGAN_STEP) && d.hooks_ms > s->analysis.interval_ms / 2)
+        d.after_ms = delay_sum(d.after_ms, s->analysis.interval_ms);
     if (pods_may_lack(s, m->now.world.stored.phase == PHASE_FINALISING) && returns_users(m))
         d.pods_ms = PODS_WAIT_MS_MAX;
     /* After that wait the next tick may come at once, and then waits before it stops the canary. */
@@ -176,7 +178,7 @@ static ms_t length_of_scene(const struct prove_story *story, const struct prove_
 
 bool delay_story(struct prove_story *story, const struct spec *spec)
 {
-    ms_t interval_ms = spec->analysis.interval_ms, start_ms = 0;
+    ms_t interval_ms = spec->analysis.interval_ms, start_ms = 0, origin_ms = 0;
     bool slower = false;
 
     for (size_t i = 0; i < story->scene_count; i++) {
@@ -186,10 +188,13 @@ bool delay_story(struct prove_story *story, const struct spec *spec)
     }
     for (size_t i = 0; slower && i < story->scene_count; i++) {
         ms_t end_ms = start_ms + length_of_scene(story, &story->scenes[i], spec);
-        ms_t due_ms = (start_ms / interval_ms + 1) * interval_ms;
+        ms_t due_ms = start_ms - (start_ms - origin_ms) % interval_ms + interval_ms;
 
         story->scenes[i].at_ms = end_ms;
         start_ms = end_ms > due_ms ? end_ms : due_ms;
+        if ((story->scenes[i].facts & MOVE_BEGAN_STEP) &&
+            pace_is_too_soon(interval_ms, end_ms, start_ms))
+            origin_ms = start_ms = end_ms + interval_ms;
     }
     story->has_slow_hooks = slower;
     return slower;

@@ -268,8 +268,13 @@ static void perform(struct move *m, struct answer *out)
 
     out->target = w->target;
     out->configs = w->configs;
+    if (rollout_begins_step(&m->now.rollout, q) && deviates(m->spec, SERIAL_TICKS))
+        m->facts |= MOVE_BEGAN_STEP;
     if (q->kind == ASK_LOAD) {
         out->status = &w->stored;
+    } else if (q->kind == ASK_CONFIGS) {
+        if (w->target == w->stored.promoted && w->configs != w->primary_configs)
+            out->drift = DRIFT_OTHER_CONFIGS;
     } else if (q->kind == ASK_TARGET && m->spec->in_place) {
         out->drift = (uint8_t)sim_drift(&w->stored, w->primary, w->target);
     } else if (q->kind == ASK_ROUTES_GET) {

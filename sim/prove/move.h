@@ -153,6 +153,7 @@ struct prove_reply {
 #define MOVE_REPAIRING       MOVE_FACT(45) /* the release is of the promoted revision, which the primary has lost */
 #define MOVE_ASKS_GIT        MOVE_FACT(50) /* the wish for a revert in Git is stored */
 #define MOVE_HAS_FAILED      MOVE_FACT(51) /* a check of this release has failed, in this move or earlier */
+#define MOVE_BEGAN_STEP      MOVE_FACT(53) /* its check waits if this tick was slow: pace_is_too_soon() */
 #define MOVE_UNAPPROVED      MOVE_FACT(52) /* the version gets past a manual step that nobody has approved */
 /* clang-format on */
 #define MOVE_MISHAP                                                                                \

@@ -1,6 +1,6 @@
 # The test before the first step takes longer than an interval, so the next tick is overdue. Flagger checks
 # the step before any request has reached it, and the empty answer fails a flawless version.
-title: "serial-ticks: a step is judged only after it had users"
+title: a step is judged only after it had users
 canary:
   provider: istio
   analysis:
