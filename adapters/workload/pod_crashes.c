@@ -302,6 +302,34 @@ static void add_pod(struct surveying *s, const cJSON *pod)
         s->result.trouble = arena_printf(s->arena, "pod %s: %s", name_of(pod), trouble);
 }
 
+/*
+ * The kubelet also evicts a pod that exceeds its own limit of storage. It gives DisruptionTarget
+ * only to the pods that it evicts for the node's sake, and before Kubernetes 1.26 it names the node.
+ */
+static bool is_evicted_by_own_fault(const cJSON *pod)
+{
+    const cJSON *status = json_get(pod, "status");
+
+    return strcmp(json_text(status, "reason"), "Evicted") == 0 &&
+           condition_find(status, "DisruptionTarget") == NULL &&
+           strstr(json_text(status, "message"), "The node ") == NULL;
+}
+
+static void add_eviction(struct surveying *s, const cJSON *pod)
+{
+    const cJSON *status = json_get(pod, "status");
+    const int64_t unready_ms = json_time(condition_find(status, "Ready"), "lastTransitionTime");
+    const int64_t at_ms = unready_ms > 0 ? unready_ms : created_ms(pod);
+
+    if (at_ms <= s->history->judged_ms || strcmp(pod_template_hash(pod), s->template_hash) != 0)
+        return;
+    if (at_ms > s->judged_ms)
+        s->judged_ms = at_ms;
+    s->result.crashes++;
+    s->result.cause = arena_printf(s->arena, "pod %s was evicted: %s", name_of(pod),
+                                   json_text(status, "message"));
+}
+
 struct pod_survey pod_survey(struct arena *arena, const struct pod_question *q,
                              struct pod_history *history)
 {
@@ -317,6 +345,8 @@ struct pod_survey pod_survey(struct arena *arena, const struct pod_question *q,
     {
         if (is_surveyed(pod, s.template_hash))
             add_pod(&s, pod);
+        else if (is_evicted_by_own_fault(pod))
+            add_eviction(&s, pod);
     }
     history->judged_ms = s.judged_ms;
     note_ready_pods(history, q);

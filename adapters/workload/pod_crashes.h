@@ -37,7 +37,7 @@ struct pod_survey {
 /*
  * Find the crashes that `history` does not know yet, and update it. Only the pods of the newest
  * template count, because the others belong to a version that is being replaced. Pods that are
- * evicted, preempted, deleted or on a lost node have not crashed.
+ * preempted, deleted, on a lost node or evicted for its sake have not crashed.
  */
 struct pod_survey pod_survey(struct arena *arena, const struct pod_question *q,
                              struct pod_history *history);

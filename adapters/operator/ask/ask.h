@@ -37,6 +37,7 @@ struct pods_seen {
     int32_t available; /* ready pods, as the target counts them */
     int64_t ready_ms;  /* when it last had some; 0 = never, or their loss is reported */
     bool unreadable;   /* the operator may not list them, or the list lacks them */
+    uint8_t losses;    /* how often it has lost all pods without a crash */
     uint8_t repeated;  /* the check that was last repeated, see check_must_be_repeated() */
     struct pod_history history;
 };
@@ -185,6 +186,8 @@ void routes_watch(struct op_tick *t);
 void managed_objects_update(struct op_tick *t);
 /* review.c: Report what keeps users from getting what the status says. */
 void routes_review(struct op_tick *t);
+/* replicas.c: Report bounds of the autoscaler that wait for a promotion. */
+void bounds_review(struct op_tick *t);
 /* git_revert.c: Open the pull request that reverts a failed release, if one is due. */
 void git_revert_request(struct op_tick *t);
 /* old_copies.c: Delete copies of configs that earlier promotions have left behind. */

@@ -13,6 +13,9 @@
     30000 /* the kubelet may wait ten seconds before it restarts a container                       \
            */
 
+/* The steps begin again after each loss of all pods. A release may do that so often for free. */
+#define EXCUSED_LOSSES_MAX 3
+
 static bool follows_pods(const struct op_tick *t, const struct status *status)
 {
     return rollout_reacts(status, t->spec) && target_traits(t->spec->target_kind)->has_template;
@@ -81,11 +84,15 @@ bool target_has_news(struct op_tick *t)
 
 /* ---- the answer ---- */
 
-/* NULL if the pods cannot be listed. If that is not going to change, the release stops asking. */
+/*
+ * NULL if the pods cannot be listed. After a refusal, only a change of the target is worth another
+ * request. But an API server also refuses for a moment while it starts, so no refusal is final.
+ */
 static const struct pod_list *list_pods(struct op_tick *t, const cJSON *target)
 {
     struct pods_seen *seen = seen_of(t);
-    const struct pod_list *list = seen->unreadable ? NULL : pod_list_get(t, target);
+    const bool skips = seen->unreadable && seen->version == side_version(target);
+    const struct pod_list *list = skips ? NULL : pod_list_get(t, target);
     bool has_pods = list && list->code == 0 && !json_is_empty(list->canary);
 
     if (list)
@@ -182,6 +189,21 @@ static struct crash_look look_of(const struct op_tick *t, const cJSON *target)
                                side_available(t, target)};
 }
 
+/* Otherwise a version whose pods are always taken away would start over for ever. */
+static void count_loss(struct op_tick *t, struct answer *answer)
+{
+    struct pods_seen *seen = seen_of(t);
+
+    if (answer->crashes != CRASHES_NONE || !has_users(&t->job->rollout->stored))
+        return;
+    if (seen->losses < EXCUSED_LOSSES_MAX) {
+        seen->losses++;
+        return;
+    }
+    answer->crashes = CRASHES_MANY;
+    answer->subject = "it keeps losing all of its pods";
+}
+
 void answer_crashes(struct op_tick *t, const struct workload_readiness *readiness,
                     struct answer *answer)
 {
@@ -196,8 +218,11 @@ void answer_crashes(struct op_tick *t, const struct workload_readiness *readines
         answer->crashes = CRASHES_NONE; /* no pod runs the revision of this release */
     } else if (status->phase <= PHASE_WAITING_PROMOTION &&
                (target = shifting_of(t)->side(t, true)) != NULL) {
-        look_at_pods(t, target, readiness->ready_pods == PODS_NONE && seen_of(t)->ready_ms > 0,
-                     answer);
+        const bool lost_all = readiness->ready_pods == PODS_NONE && seen_of(t)->ready_ms > 0;
+
+        look_at_pods(t, target, lost_all, answer);
+        if (lost_all)
+            count_loss(t, answer);
         t->ask->crash_look = look_of(t, target);
         json_free(target);
     }
