@@ -166,6 +166,16 @@ static void drop_own_annotations(const struct workload *p, cJSON *annotations)
     json_remove(annotations, "deprecated.daemonset.template.generation");
 }
 
+/* A Canary is installed again when it gets another target. NULL once it is installed. */
+static cJSON *installation(const struct workload *p)
+{
+    const char *uid = json_text(json_get(p->q->object, "metadata"), "uid");
+
+    if (canary_is_installed(p->q->object) || *uid == '\0')
+        return NULL;
+    return build_strf("%s%s", uid, json_text(json_get(p->q->object, "status"), "lastAppliedSpec"));
+}
+
 /* A release may come while the primary starts: it is this revision that was installed. */
 static cJSON *made_of(const struct workload *p, const cJSON *target, const cJSON *refs)
 {
@@ -174,7 +184,8 @@ static cJSON *made_of(const struct workload *p, const cJSON *target, const cJSON
 
     revision_name(p, target, hash); /* the revision's name in the status */
     value = build_object("revision", build_str(hash), "configs", build_copy(refs), "labels",
-                         has_whole_labels(p, target) ? build_str("all") : NULL, NULL);
+                         has_whole_labels(p, target) ? build_str("all") : NULL,
+                         "installation", installation(p), NULL);
     text = json_print_sorted(value);
     if (text == NULL)
         abort();
@@ -272,35 +283,6 @@ bool pods_is_primary(const struct workload *p, const cJSON *live)
            json_get(json_at(pod_template_of(live), "metadata", "annotations", NULL), "flagger-id");
 }
 
-int pods_initialize(struct workload *p)
-{
-    cJSON *target = NULL, *primary = NULL;
-    int code;
-
-    strbuf_addf(&p->plan->prefix, "createPrimary%s failed: ", p->traits->resource->kind);
-    code = get_selected_target(p, p->traits->noun, &target);
-    if (code != 0)
-        return code;
-    if (!has_rolling_update(p, target)) {
-        code = p->plan->code;
-    } else if ((code = plan_get(p->plan, p->traits->resource, p->primary, &primary)) == -ENOENT) {
-        strbuf_clear(&p->plan->prefix);
-        code = create_primary(p, target);
-    } else if (code != 0 && deviates(p->o, PRIMARY_ERRORS)) {
-        plan_fail(p->plan, code, "%s %s.%s get query error: %s", p->traits->noun, p->primary, p->ns,
-                  plan_api_error(p->plan));
-    } else if (code == 0 && !pods_is_primary(p, primary)) {
-        code = plan_leave(p->plan, p->traits->resource, p->primary);
-    } else if (code == 0) {
-        restored_own(p, target, primary);
-    } else {
-        code = 0;
-    }
-    json_free(target);
-    json_free(primary);
-    return code;
-}
-
 /* ---- promotion ---- */
 
 static void set_or_remove(cJSON *object, const char *name, cJSON *map)
@@ -368,40 +350,143 @@ static cJSON *promoted_object(const struct workload *p, const cJSON *target, con
     return object;
 }
 
-int pods_promote(struct workload *p)
+static void prefix_update(struct workload *p)
 {
-    const char *word = p->traits->noun;
-    bool misspelt = p->traits->has_typos && !deviates(p->o, PLAIN_TEXTS);
-    cJSON *target = NULL, *live = NULL, *refs = NULL;
+    strbuf_addf(&p->plan->prefix, "updating %s %s.%s template spec failed: ", p->traits->noun,
+                p->primary, p->ns);
+}
+
+static int copy_to_primary(struct workload *p, const cJSON *target, const cJSON *live)
+{
+    cJSON *refs = NULL;
     int code;
 
-    strbuf_addf(&p->plan->prefix, "updating %s %s.%s template spec failed: ", word, p->primary,
-                p->ns);
-    code = get_selected_target(p, misspelt ? "damonset" : word, &target);
-    if (code != 0)
-        return code;
-    code = plan_get(p->plan, p->traits->resource, p->primary, &live);
-    if (code != 0) {
-        plan_fail(p->plan, code, "%s %s.%s get query error: %s", word, p->primary, p->ns,
-                  plan_api_error(p->plan));
-        goto out;
-    }
     strbuf_adds(&p->plan->prefix, "GetTargetConfigs failed: ");
     code = configs_find(p, json_get(pod_template_of(target), "spec"), &refs);
     if (code != 0)
-        goto out;
+        return code;
     strbuf_clear(&p->plan->prefix);
-    strbuf_addf(&p->plan->prefix, "updating %s %s.%s template spec failed: ", word, p->primary,
-                p->ns);
+    prefix_update(p);
     p->read = configs_named(json_get(pod_template_of(live), "spec"));
     code = configs_copy(p, refs);
     if (code == 0)
         plan_write(p->plan, WRITE_PUT, p->traits->resource, p->primary,
                    promoted_object(p, target, live, refs), "%s", "");
-out:
+    json_free(refs);
+    return code;
+}
+
+int pods_promote(struct workload *p)
+{
+    const char *word = p->traits->noun;
+    bool misspelt = p->traits->has_typos && !deviates(p->o, PLAIN_TEXTS);
+    cJSON *target = NULL, *live = NULL;
+    int code;
+
+    prefix_update(p);
+    code = get_selected_target(p, misspelt ? "damonset" : word, &target);
+    if (code != 0)
+        return code;
+    code = plan_get(p->plan, p->traits->resource, p->primary, &live);
+    if (code != 0)
+        plan_fail(p->plan, code, "%s %s.%s get query error: %s", word, p->primary, p->ns,
+                  plan_api_error(p->plan));
+    else
+        code = copy_to_primary(p, target, live);
     json_free(target);
     json_free(live);
+    return code;
+}
+
+/* ---- the installation ---- */
+
+static bool is_starting(const struct workload *p, const cJSON *primary)
+{
+    const cJSON *status = json_get(primary, "status");
+    const int64_t available = json_int(status, p->traits->available, 0);
+
+    return available == 0 || available < json_int(status, p->traits->desired, 0) ||
+           available < json_int(json_get(primary, "spec"), "replicas", 0);
+}
+
+/* The user's own Service may select the pods of both sides. A worker's pods need no Service. */
+static bool may_have_users(struct workload *p, const cJSON *primary)
+{
+    const cJSON *labels = json_at(pod_template_of(primary), "metadata", "labels", NULL), *selector;
+    const bool serves = json_int(json_get(primary, "status"), p->traits->available, 0) > 0;
+    cJSON *service = NULL;
+    bool selects, taken_over;
+    int code;
+
+    if (p->told->is_worker)
+        return serves;
+    code = plan_get(p->plan, &RESOURCE_SERVICE, p->spec->apex, &service);
+    if (code != 0)
+        return code != -ENOENT;
+    selector = json_at(service, "spec", "selector", NULL);
+    selects = !json_is_empty(selector);
+    for (const cJSON *l = build_members(selector); l != NULL; l = l->next)
+        selects &= json_equal(l, json_get(labels, l->string));
+    taken_over = json_get(selector, strbuf_str(&p->label)) || json_get(selector, SERVES_LABEL);
+    json_free(service);
+    return selects && (serves || taken_over);
+}
+
+/*
+ * No release can repair a primary before the installation has ended. So one that this installation
+ * has created takes each change of the target, until it is ready or gets users.
+ */
+static bool follows_target(struct workload *p, const cJSON *target, const cJSON *primary)
+{
+    const char *text =
+        json_text(json_at(primary, "metadata", "annotations", NULL), MADE_OF_ANNOTATION);
+    cJSON *ours = deviates(p->o, MADE_OF) ? installation(p) : NULL, *refs = NULL;
+    cJSON *note = ours ? json_parse(text, strlen(text), NULL) : NULL;
+    bool follows = false;
+
+    if (note && json_equal(ours, json_get(note, "installation")) && !may_have_users(p, primary) &&
+        configs_find(p, json_get(pod_template_of(target), "spec"), &refs) == 0) {
+        const bool is_half_copied = copies_differ(p->q, primary, json_get(note, "configs"));
+        cJSON *now = made_of(p, target, refs);
+
+        follows = strcmp(now->valuestring, text) != 0 && (is_starting(p, primary) || is_half_copied);
+        json_free(now);
+    }
     json_free(refs);
+    json_free(note);
+    json_free(ours);
+    return follows;
+}
+
+int pods_initialize(struct workload *p)
+{
+    cJSON *target = NULL, *primary = NULL;
+    int code;
+
+    strbuf_addf(&p->plan->prefix, "createPrimary%s failed: ", p->traits->resource->kind);
+    code = get_selected_target(p, p->traits->noun, &target);
+    if (code != 0)
+        return code;
+    if (!has_rolling_update(p, target)) {
+        code = p->plan->code;
+    } else if ((code = plan_get(p->plan, p->traits->resource, p->primary, &primary)) == -ENOENT) {
+        strbuf_clear(&p->plan->prefix);
+        code = create_primary(p, target);
+    } else if (code != 0 && deviates(p->o, PRIMARY_ERRORS)) {
+        plan_fail(p->plan, code, "%s %s.%s get query error: %s", p->traits->noun, p->primary, p->ns,
+                  plan_api_error(p->plan));
+    } else if (code == 0 && !pods_is_primary(p, primary)) {
+        code = plan_leave(p->plan, p->traits->resource, p->primary);
+    } else if (code == 0 && follows_target(p, target, primary)) {
+        strbuf_clear(&p->plan->prefix);
+        code = copy_to_primary(p, target, primary);
+    } else if (code == 0) {
+        restored_own(p, target, primary);
+    } else {
+        code = 0;
+    }
+    json_free(target);
+    json_free(primary);
     return code;
 }
 

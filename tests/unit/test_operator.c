@@ -68,15 +68,34 @@ static void run_into_the_installation(void)
     ck_assert_str_eq(phase(), "Initializing");
 }
 
-START_TEST(a_release_during_the_first_installation_is_rolled_out)
+static void push_image(struct opworld *world)
+{
+    opworld_set_image(world, "podinfo", "podinfo:2");
+}
+
+static void push_config(struct opworld *world)
+{
+    opworld_patch(world, "/api/v1/namespaces/test/configmaps/settings",
+                  "{\"data\":{\"color\":\"blue\"}}");
+}
+
+START_TEST(a_primary_that_is_still_starting_takes_a_push)
 {
     opworld_install(&w, "istio", OPWORLD_STEPS);
     run_into_the_installation();
-    if (_i == 0)
-        opworld_set_image(&w, "podinfo", "podinfo:2");
-    else
-        opworld_patch(&w, "/api/v1/namespaces/test/configmaps/settings",
-                      "{\"data\":{\"color\":\"blue\"}}");
+    push_image(&w);
+    opworld_run_for(&w, 250000);
+    ck_assert(!opworld_said(&w, "New revision detected"));
+    ck_assert_str_eq(phase(), "Initialized");
+    ck_assert_str_eq(image_of("podinfo-primary"), "podinfo:2");
+}
+END_TEST
+
+START_TEST(a_release_during_the_first_installation_is_rolled_out)
+{
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    w.later = _i == 0 ? push_image : push_config;
+    w.later_ms = 8000; /* the primary is ready, and the tick that sees it has not come yet */
     opworld_run_for(&w, 250000);
     ck_assert(opworld_said(&w, "Initialization done! podinfo.test"));
     ck_assert(opworld_said(&w, "Advance podinfo.test canary weight 40"));
@@ -582,6 +601,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("releases", .setup = setup, .teardown = teardown),
     TEST(first_install_ends_initialized),
+    TEST(a_primary_that_is_still_starting_takes_a_push),
     TEST_TIMES(a_release_during_the_first_installation_is_rolled_out, 2),
     TEST(as_flagger_a_release_during_the_first_installation_is_lost),
     TEST(a_canary_walks_its_steps_and_is_promoted),

@@ -476,13 +476,17 @@ START_TEST(forget_series)
 }
 END_TEST
 
+static void push_second_image(struct opworld *world)
+{
+    opworld_set_image(world, "podinfo", "podinfo:2");
+}
+
 START_TEST(made_of)
 {
     choose(_i, DEV_MADE_OF);
     install("");
-    while (simkube_get(w.k, "apps", "deployments", "test", "podinfo-primary") == NULL)
-        opworld_run_for(&w, 500);
-    opworld_set_image(&w, "podinfo", "podinfo:2");
+    w.later = push_second_image;
+    w.later_ms = 8000; /* the primary is ready, and the tick that sees it has not come yet */
     opworld_run_for(&w, 200000);
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), _i == 0 ? "Succeeded" : "Initialized");
     ck_assert_int_eq(opworld_said(&w, "New revision detected!"), _i == 0);
