@@ -166,7 +166,9 @@ enum release_steps {
     /* A Canary in place is being deleted: enum kept_off (engine/in_place.h). */ \
     X(uint8_t, kept_off,           "keptOff", 0) \
     /* Checks in a row that have waited while they gathered requests. */ \
-    X(uint16_t, gather_checks,     "gatherChecks", 0)
+    X(uint16_t, gather_checks,     "gatherChecks", 0) \
+    /* The return after the promotion has had to wait for pods, so its own deadline runs. */ \
+    X(bool, return_waits,          "returnWaits", 0)
 /* clang-format on */
 #define UNREAD_CHECKS_MAX UINT16_MAX
 

@@ -31,8 +31,9 @@ static void tell_what_is_routed(struct tick *t)
 }
 
 /*
- * The gateway refuses the route, so requests fail. An analysis is rolled back. A promotion goes on,
- * because it leads to the primary anyway. At other times no release begins.
+ * The gateway refuses the route, so requests fail. An analysis is rolled back, and tried once more
+ * when the route is accepted. A promotion goes on, because it leads to the primary anyway. At other
+ * times no release begins.
  */
 static flow_t route_is_refused(struct tick *t)
 {
@@ -47,6 +48,7 @@ static flow_t route_is_refused(struct tick *t)
             with_text(t, event(t, EVENT_RB_REFUSED));
             with_text(t, alert(t, ALERT_REFUSED));
         }
+        t->r->facts |= F_ROUTE_REFUSED;
         CALL(roll_back(t));
     }
     return END;
@@ -119,11 +121,19 @@ static enum release_wait wait_of_move(const struct tick *t)
                                                                             : FOR_PRIMARY;
 }
 
+/* Until the return waits for the first time, the deadline is that of the primary's update. */
+static bool return_begins(const struct tick *t)
+{
+    return has(t, F_PROMOTING) && wait_of_move(t) == FOR_PRIMARY && !memory(t)->return_waits &&
+           !t->s->weight_by_pods; /* a trade of pods measures its own progress */
+}
+
 static enum pods_patience patience_of_move(const struct tick *t)
 {
     const struct waiting *w = &t->r->release.waiting;
 
-    if (w->what == wait_of_move(t) && w->until_ms > 0 && t->r->now_ms >= w->until_ms)
+    if (w->what == wait_of_move(t) && w->until_ms > 0 && t->r->now_ms >= w->until_ms &&
+        !return_begins(t))
         return PODS_OVERDUE;
     return wait_of_move(t) == FOR_PRIMARY ? PODS_WAIT : PODS_LOOK; /* a step's pods come ahead */
 }
@@ -135,6 +145,9 @@ static flow_t put_move_off(struct tick *t)
 
     report_error(t);
     note_wait(t, wait_of_move(t));
+    if (return_begins(t) && r->release.waiting.what == FOR_PRIMARY)
+        r->release.waiting.what = FOR_NOTHING;
+    memory(t)->return_waits |= return_begins(t);
     if (t->a->outcome == OUTCOME_FAILED && has(t, F_ANALYSING) && !person_promotes(t)) {
         with_text(t, event(t, EVENT_RB_DEADLINE));
         with_text(t, alert(t, ALERT_DEADLINE));
@@ -153,6 +166,8 @@ static flow_t wait_for_capacity(struct tick *t)
     RESUMABLE(t) {
         prepare(t, ASK_CAPACITY)->index = (uint16_t)patience_of_move(t);
         ASK(ASK_CAPACITY);
+        if (!failed(t) && returns && t->a->lack == LACK_STANDING)
+            tell_late_wait(t); /* the users return to fewer pods than they need */
         if (!failed(t))
             return NEXT;
         (void)put_move_off(t);

@@ -169,6 +169,8 @@ void note_failed_pods(struct tick *t);
 
 /* The tick ends at the gate that it has just asked. */
 void note_closed_gate(struct tick *t);
+/* Alert, once, that the wait has passed its deadline. */
+void tell_late_wait(struct tick *t);
 /* As the tick ends: update rollout.release.waiting, and alert if its deadline has passed. */
 void record_wait(struct tick *t);
 

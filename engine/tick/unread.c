@@ -100,7 +100,8 @@ void forget_unread_checks(struct tick *t)
 bool deserves_another_try(const struct tick *t)
 {
     return deviates(t->s, JUDGED_OR_ENDED) && !memory(t)->unmeasured && !person_aborts(t) &&
-           (memory(t)->unread_checks >= spec_unread_checks(t->s) || lacks_requests(t));
+           (memory(t)->unread_checks >= spec_unread_checks(t->s) || lacks_requests(t) ||
+            has(t, F_ROUTE_REFUSED));
 }
 
 /* Move the cursor to the next query that can fail a check, and prepare it. */

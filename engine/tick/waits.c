@@ -44,6 +44,15 @@ static void tell_late(const struct tick *t, struct note *n)
     n->subject = release_wait_advice((enum release_wait)w->what);
 }
 
+void tell_late_wait(struct tick *t)
+{
+    if (!deviates(t->s, WAITS_END) || t->r->release.waiting.alerted)
+        return;
+    t->r->release.waiting.alerted = true;
+    tell_late(t, event(t, EVENT_WAIT_LATE));
+    tell_late(t, alert(t, ALERT_WAIT_LATE));
+}
+
 /* During the analysis the deadline rolls back, up to two ticks later. That has its own alert. */
 static bool is_late(const struct tick *t)
 {
@@ -90,9 +99,6 @@ void record_wait(struct tick *t)
         w->until_ms = 0; /* it has missed its deadline, and has alerted */
     if (wait != FOR_GATE)
         w->hook = 0;
-    if (deviates(t->s, WAITS_END) && !w->alerted && is_late(t)) {
-        w->alerted = true;
-        tell_late(t, event(t, EVENT_WAIT_LATE));
-        tell_late(t, alert(t, ALERT_WAIT_LATE));
-    }
+    if (is_late(t))
+        tell_late_wait(t);
 }
