@@ -155,7 +155,7 @@ struct answer {
     bool promoted; /* ASK_PRIMARY_READY: the primary already runs the analysed revision */
     /* ASK_PRIMARY_READY, ASK_CANARY_READY: enum ready_pods, for every outcome. */
     uint8_t ready_pods;
-    uint8_t lack; /* ASK_CANARY_READY, not ready: enum pods_lack */
+    uint8_t lack; /* enum pods_lack: ASK_CANARY_READY if not ready, ASK_CAPACITY if overdue */
     /*
      * ASK_PRIMARY_READY, not ready: all of its pods have its present template, at least half of
      * them are ready, and its update is over or past its deadline.

@@ -57,6 +57,25 @@ static bool load_has_grown(const struct spec *s, const struct pods_facts *f, int
     return s->has_autoscaler && n->canary.ready > n->primary.wanted;
 }
 
+/* Only the load keeps a side above its minimum. */
+static bool is_sized_by_load(const struct side_pods *side)
+{
+    return side->held > 0 && side->wanted > side->held;
+}
+
+int64_t pods_for_load(const struct spec *s, const struct pods_facts *f, int32_t weight)
+{
+    const struct pod_counts *n = &f->counts;
+    int64_t all = load_has_grown(s, f, weight) ? n->canary.ready : f->served_all, both;
+
+    if (weight <= 0 || f->split || !pace_has_weights(s) || !is_sized_by_load(&n->primary) ||
+        !is_sized_by_load(&n->canary))
+        return all;
+    /* The primary's autoscaler gives idle pods up slowly, so the canary's share is a limit. */
+    both = least(n->primary.ready + n->canary.ready, n->canary.ready * WEIGHT_TOTAL / weight);
+    return both > all ? both : all;
+}
+
 static void need_by_pods(const struct spec *s, const struct pods_facts *f, struct pods_move *m)
 {
     if (pod_split_need(f->split, s->is_worker, pods_are_handed_back(f), m) && m->to_canary &&
@@ -83,8 +102,7 @@ struct pods_move pods_need(const struct spec *s, struct pods_facts *f, int32_t c
         if (!is_test || pods_canary_has_all(s, f, canary_next))
             m.needed = canary_needs(f, canary_next);
     } else if (n->primary.wanted > 0 || f->phase == PHASE_PROMOTING) {
-        if (load_has_grown(s, f, canary_now))
-            f->served_all = n->canary.ready;
+        f->served_all = pods_for_load(s, f, canary_now);
         m.all = least(f->served_all, n->primary.most);
         m.needed = pods_for_share(m.all, m.to);
     }
@@ -136,8 +154,12 @@ void pods_answer(const struct pods_move *m, const struct ask *ask, struct answer
     int64_t fits = m->all > 0 ? m->ready * WEIGHT_TOTAL / m->all : 0;
 
     out->outcome = OUTCOME_OK;
-    if (pods_suffice(m) || (overdue && suffice_when_overdue(m)))
+    if (pods_suffice(m))
         return;
+    if (overdue && suffice_when_overdue(m)) {
+        out->lack = LACK_STANDING;
+        return;
+    }
     out->outcome = overdue ? OUTCOME_FAILED : OUTCOME_RETRY;
     if (fits <= m->from || fits >= m->to)
         return;

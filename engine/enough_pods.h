@@ -41,6 +41,7 @@ struct side_pods {
     int64_t ready; /* and not about to go */
     int64_t wanted;
     int64_t most; /* by its autoscaler or its manifest */
+    int64_t held; /* the minimum of its autoscaler, also a raised one; 0 = unknown */
 };
 
 struct pod_counts {
@@ -71,6 +72,8 @@ static inline int64_t pods_for_share(int64_t all, int32_t weight)
 bool pods_canary_has_all(const struct spec *s, const struct pods_facts *f, int32_t weight);
 /* Do users return as planned, after a promotion? */
 bool pods_are_handed_back(const struct pods_facts *f);
+/* How many pods serve all users at this weight. More than f->served_all if the load has grown. */
+int64_t pods_for_load(const struct spec *s, const struct pods_facts *f, int32_t weight);
 /* The move between two weights of the canary. Raises f->served_all if the load has grown. */
 struct pods_move pods_need(const struct spec *s, struct pods_facts *f, int32_t canary_now,
                            int32_t canary_next);

@@ -36,8 +36,8 @@ static struct pods_facts facts_of(struct world *w, struct split *split)
     const int32_t most = w->scaler.model->max_replicas, primary = scaler_ready(&w->scaler);
 
     *split = (struct split){.total = w->scaler.total, .mode = SPLIT_AUTOSCALED};
-    return (struct pods_facts){.counts = {.primary = {primary, w->scaler.total, most},
-                                          .canary = {canary_ready(w), w->canary.desired, most}},
+    return (struct pods_facts){.counts = {.primary = {primary, w->scaler.total, most, 0},
+                                          .canary = {canary_ready(w), w->canary.desired, most, 0}},
                                .served_all = w->served_all,
                                .phase = (enum phase)w->stored.phase,
                                .stands_in = w->memory.stands_in,

@@ -38,8 +38,10 @@ struct release_memory memory_read(const cJSON *canary);
 #define STEERED_TYPE "Steered"
 const char *steered_reason(const struct release_memory *memory);
 
-/* The condition that says what is wrong with the route or the Services; see keep/routed.c. */
+/* The condition that says what is wrong with the route or the Services; see keep/problem.c. */
 #define ROUTED_TYPE "Routed"
+/* The condition that says which bounds of the autoscaler wait for a promotion. */
+#define SCALED_TYPE "Scaled"
 
 /* The condition of a Canary that began in place. Its message is the name of the Deployment. */
 #define IN_PLACE_TYPE "InPlace"

@@ -116,6 +116,8 @@ void replicas_promote(const struct workload *p, const cJSON *target, const cJSON
                       cJSON *promoted);
 /* The target is being scaled to zero. Note a number that is meant for the next release. */
 void replicas_keep_next(struct workload *p, const cJSON *target);
+/* The replicas that came with the target's version, if it is tried again; else 0. */
+int64_t replicas_tried(const struct workload *p, const cJSON *target, const cJSON *primary);
 /* Is it a version whose release has not begun? `target` may be NULL. */
 bool target_is_pushed(const struct workload *p, const cJSON *target);
 /* Has an undo gone back behind a promotion that changed the replicas? */
@@ -126,6 +128,15 @@ int64_t replicas_of_canary(const struct workload *p, const cJSON *target, const 
 /* ---- scaler_bounds.c ---- */
 /* The most pods that a side's autoscaler allows, or `without` if it has none to raise. */
 int64_t scaler_maximum(struct workload *p, bool canary, int64_t without);
+/* The fewest pods that a side's autoscaler allows now, and 1 at least; 0 if it has none. */
+int64_t scaler_held_pods(struct workload *p, bool canary);
+/* Note on `copy`, the primary's autoscaler, that it has got the bounds of `spec`. */
+void scaler_note_bounds(const struct workload *p, const cJSON *spec, cJSON *copy);
+/*
+ * The primary's autoscaler `live` with the bounds that an edit has raised, or NULL if nothing is to
+ * be written. `spec` is what a promotion would give it.
+ */
+cJSON *scaler_follow_bounds(struct workload *p, const cJSON *live, const cJSON *spec);
 /* Have a side's autoscaler keep at least so many pods, until scaler_lower(). */
 void scaler_raise_minimum(struct workload *p, bool canary, int64_t pods);
 /* An HPA with minReplicas 0 would stop the target's idle pods before they get users. */

@@ -15,6 +15,8 @@
 #define DECLARED_NOTE "coalmine.dev/scaled-to"
 /* The target's replicas at the last promotion, if the primary has kept more pods. */
 #define NOT_COPIED_NOTE "coalmine.dev/not-copied"
+/* "REPLICAS REVISION": the target's own number, which a failed release has replaced with zero. */
+#define TRIED_NOTE "coalmine.dev/tried-with"
 
 int64_t replicas_of(const cJSON *deployment)
 {
@@ -90,10 +92,26 @@ static void tell_how_to_get_one_pod(const struct workload *p, int64_t has)
                 p->primary, p->ns, (long long)has, p->target);
 }
 
+static int64_t revision_number(const struct workload *p, const cJSON *target)
+{
+    char revision[WORKLOAD_HASH_SIZE];
+
+    revision_name(p, target, revision);
+    return (int64_t)(text_revision(revision) & INT32_MAX);
+}
+
+int64_t replicas_tried(const struct workload *p, const cJSON *target, const cJSON *primary)
+{
+    const struct numbers tried = note_in_label(primary, TRIED_NOTE);
+
+    return tried.count == 2 && tried.at[1] == revision_number(p, target) ? tried.at[0] : 0;
+}
+
 int64_t replicas_of_canary(const struct workload *p, const cJSON *target, const cJSON *primary)
 {
     int64_t own = replicas_of(target), has = primary ? replicas_of(primary) : p->told->replicas;
-    const int64_t next = note_in_label(primary, NEXT_NOTE).at[0];
+    const int64_t tried = replicas_tried(p, target, primary);
+    const int64_t next = tried > 0 ? tried : note_in_label(primary, NEXT_NOTE).at[0];
     const bool has_next = next > has || (next > 1 && !p->told->weight_by_pods);
 
     if (own == 0 && has_next && !p->told->declares_replicas && protects_pods(p))
@@ -278,18 +296,35 @@ static int64_t next_replicas(const struct workload *p, const cJSON *target, cons
     return p->told->weight_by_pods ? notes.next : 0;
 }
 
+/* The number that has come with a release that ends without a promotion; 0 = none has. */
+static int64_t own_number(const struct workload *p, const cJSON *target, const cJSON *primary)
+{
+    const struct split_notes notes = split_notes_read(p->q->object, primary);
+    const int64_t pods = p->told->weight_by_pods ? notes.next : replicas_of(target);
+    const bool is_new =
+        pods > 1 && pods != notes.split.total && pods != promoted_replicas_of(primary).given;
+
+    return is_new && !workload_is_promoting(p) && has_revision(p, target, "lastAppliedSpec") ? pods
+                                                                                             : 0;
+}
+
 void replicas_keep_next(struct workload *p, const cJSON *target)
 {
     cJSON *primary = NULL, *patch;
-    int64_t next;
+    int64_t next, tried;
 
     if (!protects_pods(p) || p->told->declares_replicas || replicas_of(target) == 0 ||
         !canary_is_installed(p->q->object) ||
         plan_get(p->plan, p->traits->resource, p->primary, &primary) != 0)
         return;
     next = next_replicas(p, target, primary);
-    if (next != note_in_label(primary, NEXT_NOTE).at[0]) {
+    tried = own_number(p, target, primary);
+    if (next != note_in_label(primary, NEXT_NOTE).at[0] ||
+        tried != note_in_label(primary, TRIED_NOTE).at[0] ||
+        tried != replicas_tried(p, target, primary)) {
         patch = empty_patch(primary);
+        note_set_label(patch, TRIED_NOTE,
+                       (struct numbers){tried > 0 ? 2 : 0, {tried, revision_number(p, target)}});
         note_set_label(patch, NEXT_NOTE, (struct numbers){next > 0 ? 1 : 0, {next}});
         patch_primary(p, patch);
     }
@@ -386,6 +421,7 @@ static struct side_pods count_side(struct workload *p, bool canary, const cJSON 
     struct side_pods n = {.ready = replicas_serving(deployment), .wanted = replicas_of(deployment)};
     struct promoted_replicas last = promoted_replicas_of(deployment);
 
+    n.held = scaler_held_pods(p, canary);
     /* A canary without an autoscaler stays as it is, because a promotion would copy more pods. */
     n.most = scaler_maximum(p, canary, canary ? n.wanted : INT32_MAX);
     if (!canary && workload_is_promoting(p) && last.given > 0 && last.given < last.had)

@@ -173,16 +173,30 @@ static void copy_metadata(const struct workload *p, const cJSON *source, cJSON *
 /* A new copy with the metadata of its source. */
 static cJSON *created(const struct workload *p, const cJSON *source, cJSON *copy)
 {
-    if (deviates(p->o, WHOLE_PROMOTION))
+    if (deviates(p->o, WHOLE_PROMOTION)) {
         copy_metadata(p, source, copy);
+        scaler_note_bounds(p, json_get(copy, "spec"), copy);
+    }
     return copy;
 }
 
-/* As with_spec, and with the metadata of the source. */
-static cJSON *promoted(struct workload *p, const cJSON *source, const cJSON *live, cJSON *spec,
-                       const char *const *known)
+/* Between promotions only higher bounds are copied. */
+static void follow_edits(struct workload *p, const struct resource *r, const char *name,
+                         const cJSON *live, const cJSON *spec)
 {
-    cJSON *object = with_spec(live, spec, known);
+    cJSON *object = deviates(p->o, WHOLE_PROMOTION) ? scaler_follow_bounds(p, live, spec) : NULL;
+
+    if (object != NULL)
+        plan_write(p->plan, WRITE_PUT, r, name, object, "updating %s %s.%s failed: ", r->kind, name,
+                   p->ns)
+            ->optional = p->plan->event.len == 0; /* the note alone must not hold a release */
+}
+
+/* As with_spec, and with the metadata of the source. It only borrows `spec`. */
+static cJSON *promoted(struct workload *p, const cJSON *source, const cJSON *live,
+                       const cJSON *spec, const char *const *known)
+{
+    cJSON *object = with_spec(live, build_copy(spec), known);
 
     if (object && json_at(object, "metadata", "annotations", NULL))
         scaler_keep_raised(p, live, json_get(object, "spec"),
@@ -198,6 +212,7 @@ static cJSON *promoted(struct workload *p, const cJSON *source, const cJSON *liv
         return object;
     object = object ? object : build_copy(live);
     copy_metadata(p, source, object);
+    scaler_note_bounds(p, spec, object);
     if (json_equal(object, live)) {
         json_free(object);
         return NULL;
@@ -271,25 +286,24 @@ static int reconcile_hpa(struct workload *p, const cJSON *hpa, bool init)
     if (code == -ENOENT) {
         object = new_scaler(p, "autoscaling/v2", &RESOURCE_HPA, name,
                             map_or_null(filter_strip(json_at(hpa, "metadata", "labels", NULL))),
-                            NULL, spec);
+                            NULL, build_copy(spec));
         plan_write(p->plan, WRITE_POST, &RESOURCE_HPA, name, created(p, hpa, object),
                    "creating HorizontalPodAutoscaler v2 %s.%s failed: ", name, p->ns);
         code = 0;
     } else if (code != 0) {
-        json_free(spec);
         plan_fail(p->plan, code, "HorizontalPodAutoscaler v2 %s.%s get query failed: %s",
                   deviates(p->o, PLAIN_TEXTS) ? name : "", deviates(p->o, PLAIN_TEXTS) ? p->ns : "",
                   plan_api_error(p->plan));
     } else if (is_others(p, live)) {
-        json_free(spec);
         code = plan_leave(p->plan, &RESOURCE_HPA, name);
     } else if (init) {
-        json_free(spec);
+        follow_edits(p, &RESOURCE_HPA, name, live, spec);
     } else if ((object = promoted(p, hpa, live, spec, hpa_members)) != NULL) {
         plan_write(p->plan, WRITE_PUT, &RESOURCE_HPA, name, object,
                    "updating HorizontalPodAutoscaler v2 %s.%s failed: ", name, p->ns);
     }
     free(name);
+    json_free(spec);
     json_free(live);
     return code;
 }
@@ -452,26 +466,26 @@ static int reconcile_keda(struct workload *p, const cJSON *scaled, bool init)
         }
         object = new_scaler(p, "keda.sh/v1alpha1", &RESOURCE_SCALED_OBJECT, name,
                             map_or_null(filter_strip(json_at(scaled, "metadata", "labels", NULL))),
-                            map_or_null(annotations), spec);
+                            map_or_null(annotations), build_copy(spec));
         plan_write(p->plan, WRITE_POST, &RESOURCE_SCALED_OBJECT, name, created(p, scaled, object),
                    "creating Keda ScaledObject %s.%s failed: ", name, p->ns);
         code = 0;
     } else if (code != 0) {
-        json_free(spec);
         plan_fail(p->plan, code, "Keda ScaledObject %s.%s get query failed: %s", name, p->ns,
                   plan_api_error(p->plan));
     } else if (is_others(p, live)) {
-        json_free(spec);
         code = plan_leave(p->plan, &RESOURCE_SCALED_OBJECT, name);
     } else if (init) {
-        json_free(spec);
         if (is_stuck_at_zero(p, live))
             set_paused(p, name, live, false);
+        else
+            follow_edits(p, &RESOURCE_SCALED_OBJECT, name, live, spec);
     } else if ((object = promoted(p, scaled, live, spec, NULL)) != NULL) {
         plan_write(p->plan, WRITE_PUT, &RESOURCE_SCALED_OBJECT, name, object,
                    "updating ScaledObject %s.%s failed: ", name, p->ns);
     }
     free(name);
+    json_free(spec);
     json_free(live);
     return code;
 }

@@ -3,7 +3,9 @@
 #include <string.h>
 
 #include "adapters/workload/build.h"
+#include "adapters/workload/notes.h"
 #include "engine/enough_pods.h"
+#include "engine/least.h"
 
 /*
  * On an autoscaler, while its minimum is raised: "OWN UNTIL RAISED". The primary's gets its own
@@ -11,6 +13,13 @@
  * number is its own maximum, while that is lowered to the same value.
  */
 #define RAISED_ANNOTATION "coalmine.dev/raised-from"
+
+/*
+ * On the primary's autoscaler: "MIN MAX WAITING", the bounds that it was last meant to have. Only an
+ * edit makes the wanted ones differ. WAITING has a bit for each bound that an edit has lowered.
+ */
+#define BOUNDS_ANNOTATION "coalmine.dev/bounds"
+#define KEDA_MAX_DEFAULT 100
 
 struct side_scaler {
     const struct resource *resource;
@@ -124,7 +133,6 @@ static int64_t pods_by_load(struct workload *p)
 
 int64_t scaler_hold_canary(struct workload *p, int64_t pods, bool exactly)
 {
-    enum { KEDA_MAX_DEFAULT = 100 };
     struct side_scaler s = side_scaler_get(p, true);
     struct minimum m = minimum_of(&s);
     int64_t max = json_int(json_get(s.object, "spec"), s.max, KEDA_MAX_DEFAULT);
@@ -200,4 +208,111 @@ int64_t scaler_maximum(struct workload *p, bool canary, int64_t without)
 
     json_free(s.object);
     return most;
+}
+
+int64_t scaler_held_pods(struct workload *p, bool canary)
+{
+    struct side_scaler s = side_scaler_get(p, canary);
+    const int64_t held = minimum_of(&s).now;
+    const bool exists = s.object != NULL;
+
+    json_free(s.object);
+    return !exists ? 0 : held > 1 ? held : 1;
+}
+
+/* ---- edits of the bounds ---- */
+
+enum { BOUND_MIN, BOUND_MAX, BOUNDS, BOUNDS_WAITING = BOUNDS };
+
+static struct numbers bounds_of(const struct side_scaler *s, const cJSON *spec)
+{
+    return (struct numbers){
+        BOUNDS, {json_int(spec, s->min, s->min_default), json_int(spec, s->max, KEDA_MAX_DEFAULT)}};
+}
+
+static void set_bounds_note(cJSON *scaler, struct numbers bounds, int64_t waiting)
+{
+    build_set(build_child(build_child(scaler, "metadata"), "annotations"), BOUNDS_ANNOTATION,
+              build_strf("%lld %lld %lld", (long long)bounds.at[BOUND_MIN],
+                         (long long)bounds.at[BOUND_MAX], (long long)waiting));
+}
+
+void scaler_note_bounds(const struct workload *p, const cJSON *spec, cJSON *copy)
+{
+    const struct side_scaler s = scaler_of_kind(p, NULL);
+
+    set_bounds_note(copy, bounds_of(&s, spec), 0);
+}
+
+/* The primary's bounds without a minimum that the operator has raised. */
+static struct numbers own_bounds(const struct side_scaler *s)
+{
+    struct numbers own = bounds_of(s, json_get(s->object, "spec"));
+
+    own.at[BOUND_MIN] = minimum_of(s).own;
+    return own;
+}
+
+/* A copy without the note is older than this rule, so nobody knows what was edited. */
+cJSON *scaler_follow_bounds(struct workload *p, const cJSON *live, const cJSON *spec)
+{
+    const struct numbers last = note_in_annotation(live, BOUNDS_ANNOTATION);
+    struct side_scaler s = scaler_of_kind(p, NULL);
+    const struct numbers wanted = bounds_of(&s, spec);
+    const bool is_noted = last.count > BOUNDS;
+    int64_t waiting = last.at[BOUNDS_WAITING];
+    struct numbers had, next;
+
+    if ((is_noted && memcmp(last.at, wanted.at, BOUNDS * sizeof *last.at) == 0) ||
+        scaler_is_hand_made(p, live))
+        return NULL;
+    s.object = build_own(build_copy(live));
+    next = had = own_bounds(&s);
+    for (int i = 0; i < BOUNDS && is_noted; i++) {
+        if (wanted.at[i] > last.at[i] && wanted.at[i] > had.at[i])
+            next.at[i] = wanted.at[i];
+        if (wanted.at[i] < last.at[i])
+            waiting |= 1 << i;
+        if (wanted.at[i] >= had.at[i])
+            waiting &= ~(1 << i);
+    }
+    next.at[BOUND_MIN] = least(next.at[BOUND_MIN], next.at[BOUND_MAX]);
+    set_bounds_note(s.object, wanted, waiting);
+    json_remove(s.object, "status");
+    if (memcmp(next.at, had.at, sizeof had.at) != 0) {
+        cJSON *changed = build_child(s.object, "spec");
+
+        build_set(changed, s.min, build_int(next.at[BOUND_MIN]));
+        build_set(changed, s.max, build_int(next.at[BOUND_MAX]));
+        scaler_keep_raised(p, live, changed, json_at(s.object, "metadata", "annotations", NULL));
+        strbuf_addf(&p->plan->event, "%s.%s now scales from %lld to %lld pods, as %s says",
+                    p->primary, p->ns, (long long)next.at[BOUND_MIN], (long long)next.at[BOUND_MAX],
+                    p->spec->scaler.name);
+    }
+    return s.object;
+}
+
+void scaler_waiting_bounds(const struct workload_request *q, struct strbuf *out)
+{
+    struct object_plan unused;
+    struct numbers last, own;
+    struct side_scaler s;
+    struct workload p;
+
+    workload_open(&p, q, &unused);
+    s = side_scaler_get(&p, false);
+    last = note_in_annotation(s.object, BOUNDS_ANNOTATION);
+    own = own_bounds(&s);
+    for (int i = 0; i < BOUNDS; i++) {
+        if ((last.at[BOUNDS_WAITING] >> i & 1) && last.at[i] < own.at[i])
+            strbuf_addf(out, "%s%s %lld", out->len > 0 ? " and " : "",
+                        i == BOUND_MIN ? s.min : s.max, (long long)last.at[i]);
+    }
+    if (out->len > 0)
+        strbuf_addf(out, " will reach %s.%s with the next promotion; until then it has %lld to "
+                         "%lld pods",
+                    p.primary, p.ns, (long long)own.at[BOUND_MIN], (long long)own.at[BOUND_MAX]);
+    json_free(s.object);
+    (void)workload_close(&p);
+    plan_release(&unused);
 }

@@ -167,6 +167,8 @@ int split_note(const struct workload_request *q, int32_t weight, int32_t prepare
             s.notes.promotion != PROMOTION_NONE && (phase_facts[phase] & F_ANALYSING);
         bool same = split->noted && split->weight == weight && split->prepared == prepared;
 
+        if (!split->noted && s.notes.next == 0 && s.target != NULL)
+            s.notes.next = replicas_tried(&p, s.target, s.primary);
         if (!split->noted)
             split_notes_ask(&s.notes, s.target, replicas_of(s.target));
         split->noted = true;

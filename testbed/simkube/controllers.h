@@ -47,5 +47,8 @@ enum simkube_exit {
  * Returns 0, or -ENOENT where there is no such ready pod. */
 int simkube_crash_pod(struct simkube *k, const char *namespace_name, const char *name,
                       enum simkube_exit how);
+/* The kubelet evicts a ready pod, for its own use of storage or for the node's sake. 0 or -ENOENT. */
+int simkube_evict_pod(struct simkube *k, const char *namespace_name, const char *name,
+                      bool for_node);
 
 #endif

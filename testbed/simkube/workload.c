@@ -313,7 +313,39 @@ int simkube_crash_pod(struct simkube *k, const char *namespace_name, const char 
     return 0;
 }
 
+int simkube_evict_pod(struct simkube *k, const char *namespace_name, const char *name,
+                      bool for_node)
+{
+    struct sk_object *o = sk_find_name(k->pods, namespace_name, name);
+    cJSON *tree, *status, *conditions;
+    char now[32];
+
+    if (o == NULL || !sk_condition_true(o->tree, "Ready"))
+        return -ENOENT;
+    sk_timestamp(k, now);
+    tree = sk_edit_status(o);
+    status = json_child_object(tree, "status");
+    conditions = cJSON_CreateArray();
+    cJSON_AddItemToArray(conditions, pod_condition("Ready", false, now));
+    if (for_node)
+        cJSON_AddItemToArray(conditions, pod_condition("DisruptionTarget", true, now));
+    json_set(status, "conditions", conditions);
+    json_set(status, "containerStatuses", cJSON_CreateArray());
+    json_set_str(status, "phase", "Failed");
+    json_set_str(status, "reason", "Evicted");
+    json_set_str(status, "message",
+                 for_node ? "its node lacks memory" : "it has exceeded its storage limit");
+    sk_update(k, KUBELET, o, tree, true);
+    return 0;
+}
+
 /* ---- ReplicaSets ---- */
+
+/* An evicted pod stays, but its ReplicaSet replaces it. */
+static bool has_failed(const struct sk_object *pod)
+{
+    return strcmp(json_str_or(json_get(pod->tree, "status"), "phase", ""), "Failed") == 0;
+}
 
 #define REPLICASETS "system:serviceaccount:kube-system:replicaset-controller"
 
@@ -356,7 +388,7 @@ static void delete_pods(struct simkube *k, const char *uid, int64_t n)
     struct sk_object *p;
 
     while ((p = sk_next_owned(k, uid, k->pods, &at)) != NULL) {
-        if (p->deleting)
+        if (p->deleting || has_failed(p))
             continue;
         if (count == cap) {
             struct pod_rank *more = realloc(ranks, (cap = cap ? cap * 2 : 16) * sizeof(*more));
@@ -393,6 +425,8 @@ static void count_pods(struct simkube *k, const struct sk_object *rs, int64_t *c
             (*terminating)++;
             continue;
         }
+        if (has_failed(p))
+            continue;
         (*count)++;
         in = sk_available_in(k, p, min_ready);
         *ready += in >= 0;

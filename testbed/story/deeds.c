@@ -257,6 +257,18 @@ static void restart_pods(void *arg)
     free(c);
 }
 
+static void evict_one(struct stage *s, const char *target, enum story_side side, bool for_node)
+{
+    struct pod_list list = {.stage = s, .target = target, .side = side};
+
+    simkube_each(s->k, "", "pods", NULL, add_pod, &list);
+    for (size_t i = 0; i < list.count; i++) {
+        if (simkube_evict_pod(s->k, story_namespace_of(s->k, "", "pods", list.names[i]),
+                              list.names[i], for_node) == 0)
+            return;
+    }
+}
+
 /* Containers that run exit, and are ready again after the kubelet's first back-off. */
 static void crash(struct stage *s, const char *target, enum story_side side, int64_t how)
 {
@@ -596,6 +608,8 @@ void deeds_do(struct stage *s, const struct story_event *e)
                 set_pods(s, target, (enum story_side)i, e->sides[i]);
             else if (e->sides[i] == PODS_JOB)
                 jobs_start(s, target, (enum story_side)i);
+            else if (e->sides[i] <= PODS_EVICT_ONE)
+                evict_one(s, target, (enum story_side)i, e->sides[i] == PODS_PREEMPT_ONE);
             else if (e->sides[i] <= PODS_CRASH)
                 crash(s, target, (enum story_side)i, e->sides[i]);
         }

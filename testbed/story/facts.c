@@ -93,6 +93,15 @@ static const struct watched *watched_of(const struct stage *s, const char *canar
     return NULL;
 }
 
+static int64_t alert_count(const struct stage *s)
+{
+    int64_t count = 0;
+
+    for (const char *c = strbuf_str(&s->alerts); *c != '\0'; c++)
+        count += *c == '\n';
+    return count;
+}
+
 static int64_t number_of(const struct stage *s, const struct story_expectation *x,
                          const cJSON *canary, const char *target)
 {
@@ -116,6 +125,8 @@ static int64_t number_of(const struct stage *s, const struct story_expectation *
         return replicas_of(s, target, SIDE_PRIMARY) + replicas_of(s, target, SIDE_CANARY);
     case FACT_SERVING:
         return w ? serving_pods(s, w, &w->seen) : 0;
+    case FACT_ALERTS:
+        return alert_count(s);
     case FACT_STARTS:
         return w ? w->starts : 0;
     case FACT_OUTAGE:

@@ -167,6 +167,8 @@ void rules_of_release(struct stage *s, struct watched *w, const struct simkube_w
 void rules_of_commands(struct stage *s, struct watched *w, const struct simkube_write *write);
 void rules_of_event(struct stage *s, struct watched *w, const cJSON *event);
 /* The primary has got another version. */
+/* Is it being installed, with no users so far? Then no version of it needs a check. */
+bool primary_is_unused(const struct watched *w);
 void release_judge_promotion(struct stage *s, struct watched *w);
 void commands_judge_promotion(struct stage *s, struct watched *w);
 /* Anybody has written anything; the life ends. */

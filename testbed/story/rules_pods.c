@@ -97,11 +97,15 @@ static bool sides_are_alike(const struct stage *s, const struct watched *w)
            (stage_now(s) < HOUR_MS || w->started_ms * 10 < stage_now(s));
 }
 
+#define EXCUSED_LOSSES 3 /* docs/reference/restarts.md */
+
 void pods_event(const struct stage *s, struct watched *w, const struct story_event *e)
 {
     const int64_t canary = e->sides[SIDE_CANARY];
 
     if (e->deed != DEED_PODS || canary > PODS_CRASH || canary == PODS_JOB)
+        return;
+    if (canary == PODS_PREEMPT_ONE && ++w->pods.preempted <= EXCUSED_LOSSES)
         return;
     if (canary == PODS_CRASH_ONE && e->sides[SIDE_PRIMARY] == PODS_CRASH_ONE &&
         sides_are_alike(s, w))

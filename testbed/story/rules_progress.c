@@ -219,7 +219,7 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
         !a.skips && !a.quick_revert_ms && p->crashes > a.threshold &&
         !has_annotation(s, w, "coalmine.dev/restarts"))
         rule_broken(s, RULE_EVIDENCE, w, "a version is promoted that keeps crashing");
-    if (promoted && a.manual_weight > 0)
+    if (promoted && a.manual_weight > 0 && !primary_is_unused(w))
         judge_approval(s, w, now, &a);
     if (promoted) {
         p->ran_before = w->seen.revision[SIDE_PRIMARY];

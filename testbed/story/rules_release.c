@@ -99,13 +99,21 @@ static void judge_phase(struct stage *s, struct watched *w, const struct simkube
                     (written->whole_ms == MS_NEVER || written->whole_ms + GRACE_MS > stage_now(s));
 }
 
+bool primary_is_unused(const struct watched *w)
+{
+    const struct users *u = &w->seen.users;
+
+    return strcmp(w->seen.phase, "Initializing") == 0 && !w->is_in_place &&
+           (u->share[SIDE_PRIMARY] == 0 || u->ready[SIDE_PRIMARY] == 0);
+}
+
 void rules_of_release(struct stage *s, struct watched *w, const struct simkube_write *write)
 {
     if (write_is_status(write))
         judge_phase(s, w, write);
     if (!write_is_workload(write) || !name_is_joined(write->name, w->target, "-primary"))
         return;
-    if (write->before == NULL)
+    if (write->before == NULL || primary_is_unused(w))
         w->written.installed = side_revision(s, w, SIDE_PRIMARY);
     else if (strcmp(id_of(write->before), id_of(write->after)) != 0)
         release_judge_promotion(s, w);

@@ -115,6 +115,7 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
     bool is_takeover =
         w->in_place.was_opened && w->written.installed == now->revision[SIDE_PRIMARY];
     bool promoted = w->seen.revision[SIDE_PRIMARY] && !is_undo && !is_takeover &&
+                    !primary_is_unused(w) &&
                     now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY],
          by_hand = promoted && (w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched ||
                                 w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].by_hand);
@@ -178,6 +179,18 @@ static void judge_end(struct stage *s, struct watched *w, const struct seen *now
     rule_broken(s, RULE_JUDGED, w, "a release is rolled back that has not failed");
 }
 
+/* Has a gateway said that it does not accept a route? Its requests fail, so no deadline applies. */
+static bool gateway_has_refused(const struct stage *s)
+{
+    for (size_t i = 0; i < s->past_count; i++) {
+        const struct story_event *e = s->past[i].event;
+
+        if (e->deed == DEED_APPLY && node_get(node_get(e->object, "status"), "parents") != NULL)
+            return true;
+    }
+    return false;
+}
+
 /*
  * Each version has the whole deadline for its pods: on the canary, and then on the primary. Only
  * the Deployment's own deadline may come first.
@@ -190,7 +203,7 @@ static void judge_deadline(struct stage *s, struct watched *w, const struct seen
          starts = strcmp(w->seen.phase, "Progressing") == 0 && w->failed == 0 &&
                   json_int(json_get(write->before, "status"), "failedChecks", 0) == 0 &&
                   !has_happened(s, DEED_COMMAND) && !has_gate(s, &a, "rollback", true) &&
-                  !*group_of(s, w) && !was_refused(s);
+                  !*group_of(s, w) && !was_refused(s) && !gateway_has_refused(s);
     ms_t had_ms = promotes ? w->promoted_ms : stage_now(s) - w->started_ms;
 
     for (int i = 0; i < SIDES; i++) /* a rollback scales the canary down before it is stored */
@@ -350,7 +363,8 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         w->waiting_ms = 0; /* a Deployment counts its deadline from its last progress */
     if (w->paused_ms == MS_NEVER && now->users.share[SIDE_CANARY] == 0)
         w->unseen = false; /* it starts like any other release */
-    if (w->seen.revision[SIDE_PRIMARY] == 0 && now->revision[SIDE_PRIMARY]) /* installed */
+    if ((w->seen.revision[SIDE_PRIMARY] == 0 || primary_is_unused(w)) &&
+        now->revision[SIDE_PRIMARY]) /* installed */
         w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].vouched = true;
     if (now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY]) {
         struct asked a = asked_by(s, w);

@@ -111,6 +111,8 @@ struct deviations story_deviations(const struct story_options *o);
 #define PODS_CRASH_ONE (-3)
 #define PODS_EXIT (-4) /* all of them exit with code 0, and come back */
 #define PODS_JOB (-5)  /* a Job with their labels runs, and ends well */
+#define PODS_EVICT_ONE (-6)   /* one is evicted for its own use of storage */
+#define PODS_PREEMPT_ONE (-7) /* one is evicted for the sake of its node */
 
 struct story_event {
     ms_t at_ms;
@@ -161,6 +163,7 @@ struct story_event {
     X(ROLLOUT, "rollout", false)                                                                   \
     X(IN_SYNC, "inSync", false)                                                                    \
     X(OUTAGE, "outage", true)                                                                      \
+    X(ALERTS, "alerts", true)                                                                      \
     X(CONFIG, "config", false)                                                                     \
     X(EVENT, "event", false)                                                                       \
     X(ALERT, "alert", false)

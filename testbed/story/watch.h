@@ -124,6 +124,7 @@ struct replica_facts {
 /* What the rules about the target's pods remember (rules_pods.c). */
 enum { TARGET_PODS_MAX = 64 };
 struct target_pods {
+    unsigned preempted;
     struct started_pod {
         uint64_t name, config; /* hashes; the config is the one that the pod started with */
     } started[TARGET_PODS_MAX];

@@ -346,7 +346,7 @@ END_TEST
 
 /* What the user takes out of an autoscaler goes from the primary's with the next promotion. */
 static const struct {
-    const char *canary, *objects, *gone; /* NULL = nothing is to be written */
+    const char *canary, *objects, *gone; /* NULL = the spec stays */
 } scalers[] = {
     {HPA_REF, "[" HPA("podinfo", "") "," HPA("podinfo-primary", ",\"behavior\":{}") "]",
      "behavior"},
@@ -365,8 +365,11 @@ START_TEST(the_primarys_autoscaler_loses_what_the_users_lost)
         char *text = transcript(SCALER_AGAIN, strbuf_str(&canary), scalers[_i].objects,
                                 flagger ? PROFILE_FLAGGER_1_44 : PROFILE_DEFAULT);
 
-        ck_assert_msg((strstr(text, "write podinfo-primary") != NULL) == (scalers[_i].gone != NULL),
+        /* These copies lack the note of their bounds, which only the default profile writes. */
+        ck_assert_msg((strstr(text, "write podinfo-primary") != NULL) ==
+                          (scalers[_i].gone != NULL || !flagger),
                       "%s", text);
+        ck_assert_int_eq(strstr(text, "coalmine.dev/bounds") != NULL, !flagger);
         ck_assert_msg(scalers[_i].gone == NULL || strstr(text, scalers[_i].gone) == NULL, "%s",
                       text);
         free(text);

@@ -523,6 +523,36 @@ START_TEST(a_hand_made_autoscaler_stays_as_it_is_and_alone)
 }
 END_TEST
 
+#define SCALED_OBJECT "/apis/keda.sh/v1alpha1/namespaces/test/scaledobjects/podinfo"
+
+static const char *scaled_message(void)
+{
+    const cJSON *status = json_get(get(&RESOURCE_CANARY, "podinfo"), "status");
+
+    return json_text(condition_find(status, "Scaled"), "message");
+}
+
+static int64_t primary_bound(const char *name)
+{
+    return json_int(json_get(get(&RESOURCE_SCALED_OBJECT, "podinfo-primary"), "spec"), name, -1);
+}
+
+START_TEST(a_higher_bound_is_copied_at_once_and_a_lower_one_waits_in_the_status)
+{
+    install_scaled(BY_KEDA);
+    opworld_patch(&w, SCALED_OBJECT, "{\"spec\":{\"minReplicaCount\":3,\"maxReplicaCount\":8}}");
+    run_until("Initialized");
+    ck_assert_int_eq(primary_bound("minReplicaCount"), 3);
+    ck_assert_int_eq(primary_bound("maxReplicaCount"), 100); /* KEDA's default */
+    ck_assert_str_eq(scaled_message(), "maxReplicaCount 8 will reach podinfo-primary.test with the "
+                                       "next promotion; until then it has 3 to 100 pods");
+    expect_no_writes();
+    release_with(BY_KEDA);
+    ck_assert_int_eq(primary_bound("maxReplicaCount"), 8);
+    ck_assert_str_eq(scaled_message(), "");
+}
+END_TEST
+
 START_TEST(the_primarys_autoscaler_follows_the_annotations_of_its_source)
 {
     const cJSON *copy;
@@ -539,7 +569,8 @@ START_TEST(the_primarys_autoscaler_follows_the_annotations_of_its_source)
     copy = get(&RESOURCE_HPA, "podinfo-primary");
     ck_assert_str_eq(
         shown(json_at(copy, "metadata", "annotations", NULL)),
-        "{\"coalmine.dev/copied\":\"metric-config.object.rps.prometheus/query\","
+        "{\"coalmine.dev/bounds\":\"2 20 0\","
+        "\"coalmine.dev/copied\":\"metric-config.object.rps.prometheus/query\","
         "\"metric-config.object.rps.prometheus/query\":\"r{app=\\\"podinfo-primary\\\"}"
         "\",\"theirs\":\"y\"}");
     ck_assert_ptr_nonnull(
@@ -620,6 +651,7 @@ static const struct test tests[] = {
     TEST_EACH(an_autoscaler_that_is_no_longer_named_goes, rescalings),
     TEST(an_autoscaler_that_may_not_be_deleted_stops_no_release),
     TEST_TIMES(a_hand_made_autoscaler_stays_as_it_is_and_alone, 2),
+    TEST(a_higher_bound_is_copied_at_once_and_a_lower_one_waits_in_the_status),
     TEST(the_primarys_autoscaler_follows_the_annotations_of_its_source),
     GROUP("metrics", .setup = setup, .teardown = teardown),
     TEST_TIMES(a_builtin_metric_without_values_names_its_series, 2),

@@ -67,6 +67,29 @@ static void look(struct opworld *v, struct outlook *ret)
     json_free(canary);
 }
 
+START_TEST(a_lowered_bound_of_the_autoscaler_shows_at_rest)
+{
+    struct outlook o;
+
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_apply(&w, "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: "
+                      "podinfo, namespace: test}, spec: {scaleTargetRef: {apiVersion: apps/v1, "
+                      "kind: Deployment, name: podinfo}, minReplicas: 2, maxReplicas: 9}}");
+    opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo",
+                  "{\"spec\":{\"autoscalerRef\":{\"apiVersion\":\"autoscaling/v2\","
+                  "\"kind\":\"HorizontalPodAutoscaler\",\"name\":\"podinfo\"}}}");
+    opworld_run_for(&w, 60000);
+    opworld_patch(&w, "/apis/autoscaling/v2/namespaces/test/horizontalpodautoscalers/podinfo",
+                  "{\"spec\":{\"maxReplicas\":4}}");
+    opworld_run_for(&w, 20000);
+    look(&w, &o);
+    ck_assert_pstr_eq(o.holder.sentence, "maxReplicas 4 will reach podinfo-primary.test with the "
+                                         "next promotion; until then it has 2 to 9 pods");
+    ck_assert(!o.holder.needs_person);
+    outlook_release(&o);
+}
+END_TEST
+
 /* ---- what comes ---- */
 
 static struct second {
@@ -785,6 +808,7 @@ END_TEST
 
 static const struct test tests[] = {
     GROUP("lives", .setup = setup, .teardown = teardown),
+    TEST(a_lowered_bound_of_the_autoscaler_shows_at_rest),
     TEST_EACH(what_is_foreseen_happens, strategies),
     TEST(a_quick_revert_is_foreseen),
     TEST(an_observed_metric_shows_its_verdict_and_holds_nobody),

@@ -433,6 +433,18 @@ static struct holder by_route(const struct outlook *o)
     return h;
 }
 
+static struct holder by_bounds(const struct outlook *o)
+{
+    const cJSON *scaled = condition_find(json_get(o->object, "status"), SCALED_TYPE);
+    struct holder h = {.kind = HOLDER_PERSON};
+
+    if (!phase_is_at_rest(o->status.phase) || *json_text(scaled, "message") == '\0')
+        return (struct holder){0};
+    h.sentence = arena_strdup(o->arena, json_text(scaled, "message"));
+    (void)kube_time_parse(json_text(scaled, "lastTransitionTime"), &h.since_ms);
+    return h;
+}
+
 /* `h`, unless the operator should have said something after `due_ms`, and has not. */
 static struct holder unless_silent(const struct outlook *o, struct holder h, int64_t due_ms,
                                    int64_t now_ms)
@@ -514,6 +526,8 @@ struct holder holder_find(const struct outlook *o, int64_t now_ms)
 {
     struct holder h = by_release(o, now_ms), route = by_route(o);
 
+    if (route.sentence == NULL)
+        route = by_bounds(o);
     if (h.sentence == NULL)
         return route;
     if (route.sentence != NULL && o->status.phase == PHASE_FAILED)

@@ -92,7 +92,7 @@ static struct pods_move move_of(struct op_tick *t, const struct pod_counts *n, i
     struct pods_move m;
 
     perform_routes_get(t, NULL, &routes);
-    if (routes.outcome != OUTCOME_OK)
+    if (routes.outcome != OUTCOME_OK && routes.outcome != OUTCOME_FAILED) /* refused, but read */
         return (struct pods_move){0};
     f.counts = *n;
     f.split = shifting_of(t)->split(t, &split);
@@ -282,12 +282,15 @@ static bool return_is_waiting(const struct op_tick *t)
 
 bool primary_stands_by(struct op_tick *t)
 {
-    int64_t pods = t->job->keep->served_all;
-    struct pod_counts n;
+    struct pods_facts f = pods_facts_of(t);
+    const struct pod_counts *n = &f.counts;
+    int64_t pods = f.served_all;
 
-    if (!(pods_stand_by(t->spec, &t->status) || return_is_waiting(t)) || !count_pods(t, &n))
+    if (!(pods_stand_by(t->spec, &t->status) || return_is_waiting(t)) || !count_pods(t, &f.counts))
         return false;
-    try_to_grow(t, false, least(n.canary.ready > pods ? n.canary.ready : pods, n.primary.most));
+    if (return_is_waiting(t) && !shifting_of(t)->sizes_sides) /* a raised minimum hides the load */
+        pods = t->job->keep->served_all = pods_for_load(t->spec, &f, t->status.canary_weight);
+    try_to_grow(t, false, least(n->canary.ready > pods ? n->canary.ready : pods, n->primary.most));
     return true;
 }
 

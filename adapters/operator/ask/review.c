@@ -43,7 +43,8 @@ static bool has_waited(struct op_tick *t, const char *text)
 
     if (*since_ms == 0)
         *since_ms = t->began_ms + 1;
-    if (t->began_ms + 1 - *since_ms >= ANSWER_MS || strstr(routed_message(t), text) != NULL)
+    if (t->began_ms + 1 - *since_ms >= ANSWER_MS ||
+        strstr(problem_message(t, ROUTED_TYPE), text) != NULL)
         return true;
     t->needs_tick = true;
     return false;
@@ -158,13 +159,14 @@ static void review_rivals(struct review *v)
 static void report(const struct review *v)
 {
     struct op_tick *t = v->t;
-    const char *before = arena_strdup(t->arena, routed_message(t));
+    const char *before = arena_strdup(t->arena, problem_message(t, ROUTED_TYPE));
     struct strbuf message = STRBUF_INIT;
 
     for (size_t i = 0; i < v->count; i++)
         strbuf_addf(&message, "%s%s", i > 0 ? "\n" : "", v->texts[i]);
     if (before != NULL && strcmp(before, strbuf_str(&message)) != 0 &&
-        routed_keep(t, v->count > 0 ? v->reasons[0] : "", strbuf_str(&message)) == 0) {
+        problem_keep(t, ROUTED_TYPE, v->count > 0 ? v->reasons[0] : "",
+                     strbuf_str(&message)) == 0) {
         for (size_t i = 0; i < v->count; i++) {
             if (strstr(before, v->texts[i]) == NULL)
                 tell_event_for(t, v->reasons[i], LEVEL_WARNING, "", v->texts[i]);
@@ -192,6 +194,6 @@ void routes_review(struct op_tick *t)
         add_problem(&v, "PortKept", &t->ask->pods.kept);
     }
     strbuf_release(&empty);
-    if (v.count > 0 || *routed_message(t) != '\0')
+    if (v.count > 0 || *problem_message(t, ROUTED_TYPE) != '\0')
         report(&v);
 }

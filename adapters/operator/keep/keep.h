@@ -123,12 +123,12 @@ void in_sync_put(struct op_tick *t, cJSON *canary);
 void in_sync_keep(struct op_tick *t);
 bool version_is_unseen(const cJSON *canary);
 
-/* ---- the condition Routed: routed.c ---- */
+/* ---- conditions that exist only while something is wrong: problem.c ---- */
 
 /* Its message; "" = there is none. Borrowed until the next write of the Canary. */
-const char *routed_message(const struct op_tick *t);
+const char *problem_message(const struct op_tick *t, const char *type);
 /* Write it, or remove it if `message` is empty. 0 or -Exxx. */
-int routed_keep(struct op_tick *t, const char *reason, const char *message);
+int problem_keep(struct op_tick *t, const char *type, const char *reason, const char *message);
 
 /* ---- the release that waits at a gate: waiting.c ---- */
 

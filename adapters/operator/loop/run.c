@@ -80,6 +80,37 @@ static void end_refused_release(struct op_tick *t)
     mend_without_ticks(t);
 }
 
+/* The engine has ended. Its result is stored, so a process that dies here loses no decision. */
+static void after_engine(struct op_tick *t, enum tick_kind kind, enum phase before)
+{
+    /* 1. Users and the other members of a group come first, because chats may be slow. */
+    mend_what_was_skipped(t, before);
+    group_saw_target(t);
+    others_update(t->job);
+
+    /* 2. Announce the tick. The note of an end stays until then, so that a crash repeats it. */
+    tell_rest(t);
+    close_end(t);
+
+    /* 3. Bring the records up to date. While an end is repeated, they must not be written. */
+    last_check_keep(t);
+    release_keep(t);
+
+    /* 4. Look after the objects. Nothing here is urgent, so only regular ticks do it. */
+    if (kind == TICK_ANALYSIS) {
+        managed_objects_update(t);
+        (void)steered_keep(t);
+        old_copies_drop(t);
+        routes_review(t);
+        bounds_review(t);
+    }
+
+    /* 5. The Git host may be slow too. A command goes when all that answers it has been said. */
+    git_revert_request(t);
+    command_close(t);
+    extra_target_note(t);
+}
+
 /* Returns whether the Canary is at rest with nothing left to do. */
 static bool run_once(struct op_tick *t, enum tick_kind kind)
 {
@@ -113,22 +144,7 @@ static bool run_once(struct op_tick *t, enum tick_kind kind)
         return false;
     if (kind == TICK_ANALYSIS && j->loop->looked != LOOKED_STARTS)
         survey_note(t, &before);
-    mend_what_was_skipped(t, (enum phase)before.phase);
-    group_saw_target(t);
-    others_update(j); /* other members need not wait for chats */
-    tell_rest(t);
-    close_end(t);
-    last_check_keep(t);
-    release_keep(t);
-    if (kind == TICK_ANALYSIS) {
-        managed_objects_update(t);
-        (void)steered_keep(t);
-        old_copies_drop(t);
-        routes_review(t);
-    }
-    git_revert_request(t);
-    command_close(t);
-    extra_target_note(t);
+    after_engine(t, kind, (enum phase)before.phase);
     rests = kind == TICK_ANALYSIS && !j->commands && !t->needs_tick &&
             j->loop->state == JOB_TICKING && phase_is_at_rest(j->rollout->stored.phase);
     if (!rests)

@@ -1,6 +1,6 @@
 /*
- * Keeps what is wrong with a Canary's route or Services in a condition of the status. There is no
- * such condition while nothing is wrong.
+ * Keeps what is wrong with a Canary's routes or autoscaler in a condition of the status. There is
+ * no such condition while nothing is wrong.
  *
  *     type: Routed
  *     status: "False"
@@ -12,24 +12,24 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/keep/state.h"
 
-const char *routed_message(const struct op_tick *t)
+const char *problem_message(const struct op_tick *t, const char *type)
 {
-    return json_text(condition_find(json_get(newest(t), "status"), ROUTED_TYPE), "message");
+    return json_text(condition_find(json_get(newest(t), "status"), type), "message");
 }
 
 struct problem {
-    const char *reason, *message;
+    const char *type, *reason, *message;
 };
 
 static bool put_problem(struct op_tick *t, cJSON *status, const void *ctx)
 {
     const struct problem *p = ctx;
     const struct clock *clock = t->op->o.clock;
-    cJSON *list = json_get(status, "conditions"), *old = condition_find(status, ROUTED_TYPE);
+    cJSON *list = json_get(status, "conditions"), *old = condition_find(status, p->type);
     cJSON *now = status_time(clock->wall_ms(clock->self));
     cJSON *since = build_copy(old ? json_get(old, "lastTransitionTime") : now);
     cJSON *condition =
-        build_object("type", build_str(ROUTED_TYPE), "status", build_str("False"), "reason",
+        build_object("type", build_str(p->type), "status", build_str("False"), "reason",
                      build_str(p->reason), "message", build_str(p->message), "lastUpdateTime", now,
                      "lastTransitionTime", since, NULL);
 
@@ -42,9 +42,9 @@ static bool put_problem(struct op_tick *t, cJSON *status, const void *ctx)
     return true;
 }
 
-int routed_keep(struct op_tick *t, const char *reason, const char *message)
+int problem_keep(struct op_tick *t, const char *type, const char *reason, const char *message)
 {
-    const struct problem p = {reason, message};
+    const struct problem p = {type, reason, message};
 
     return canary_store(t, &(struct canary_change){.edit = put_problem, .ctx = &p}, NULL);
 }
