@@ -43,7 +43,7 @@ static void read_rollout(struct story_reader *s, const struct node *n, const cha
 static void read_in_sync(struct story_reader *s, const struct node *n, const char **ret_text)
 {
     static const char *const names[] = {"Promoted", "Reverted", "Pending", "Releasing",
-                                        "Rejected", "Diverged", NULL};
+                                        "Rejected", "Diverged", "Invalid", "Refused",   NULL};
     uint32_t index;
 
     if (field_choice(&s->r, n, names, "reason of InSync", &index))

@@ -8,6 +8,7 @@ until: 1m
 expect:
   promoted: ''
   rollout: done
+  inSync: Refused
   starts: 10
   event: its strategy is Recreate
 --- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/in-place: 'true'}}}

@@ -202,6 +202,82 @@ START_TEST(the_flagger_profile_removes_it_with_its_next_status)
 }
 END_TEST
 
+/* ---- a Canary that is refused ---- */
+
+static void misspell(struct opworld *world)
+{
+    opworld_annotate(world, "step-lengths", "20=manuel");
+}
+
+static void mend_spelling(struct opworld *world)
+{
+    opworld_annotate(world, "step-lengths", "20=manual");
+}
+
+static void name_version(struct opworld *world)
+{
+    opworld_annotate(world, "version", "7");
+}
+
+static void expect_no(const char *why, const char *words)
+{
+    ck_assert_str_eq(reason(), why);
+    ck_assert_str_eq(json_text(condition("InSync"), "status"), "False");
+    ck_assert_msg(strstr(json_text(condition("InSync"), "message"), words), "%s",
+                  json_text(condition("InSync"), "message"));
+}
+
+START_TEST(an_invalid_edit_is_red_until_it_is_mended)
+{
+    install();
+    run_after(misspell, 2000);
+    expect_no("Invalid", "manuel");
+    run_after(push_with_version, 60000);
+    expect_no("Invalid", "manuel");
+    ck_assert_ptr_nonnull(condition("VersionSeen"));
+    ck_assert_str_eq(strbuf_str(&history), "Initialized/False/Invalid ");
+    run_after(mend_spelling, 2000);
+    ck_assert_msg(strcmp(reason(), "Pending") == 0 || strcmp(reason(), "Releasing") == 0, "%s",
+                  reason());
+    end();
+}
+END_TEST
+
+START_TEST(a_canary_that_is_invalid_from_the_start_is_red_and_is_installed_later)
+{
+    opworld_init(&w, 5);
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    misspell(&w);
+    run_after(name_version, 5000);
+    expect_no("Invalid", "manuel");
+    ck_assert_str_eq(json_text(condition("VersionSeen"), "message"), "7");
+    simkube_observe(w.k, on_write, NULL);
+    run_after(mend_spelling, 60000);
+    ck_assert_msg(strstr(strbuf_str(&history), "Initializing// "), "%s", strbuf_str(&history));
+    ck_assert_str_eq(reason(), "Promoted");
+    end();
+}
+END_TEST
+
+START_TEST(an_obstacle_is_red_without_a_break_until_it_is_gone)
+{
+    opworld_init(&w, 5);
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_apply(&w, "apiVersion: v1\nkind: Service\nmetadata: {name: admin, namespace: test}\n"
+                      "spec: {selector: {app: podinfo}, ports: [{port: 81}]}\n");
+    opworld_run_for(&w, 30000);
+    expect_no("Refused", "Service admin.test selects app=podinfo");
+    simkube_observe(w.k, on_write, NULL);
+    run_after(name_version, 60000);
+    ck_assert_str_eq(strbuf_str(&history), "");
+    ck_assert_str_eq(json_text(condition("VersionSeen"), "message"), "7");
+    opworld_delete(&w, "/api/v1/namespaces/test/services/admin");
+    opworld_run_for(&w, 60000);
+    ck_assert_str_eq(reason(), "Promoted");
+    end();
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_TIMES(a_push_is_pending_within_a_second, 2),
     TEST_TIMES(it_is_true_again_with_the_promotion, 2),
@@ -210,6 +286,9 @@ static const struct test tests[] = {
     TEST(a_changed_primary_is_told_once_and_then_costs_no_request),
     TEST(the_version_is_repeated_together_with_its_state),
     TEST(a_version_alone_releases_nothing),
+    TEST(an_invalid_edit_is_red_until_it_is_mended),
+    TEST(a_canary_that_is_invalid_from_the_start_is_red_and_is_installed_later),
+    TEST(an_obstacle_is_red_without_a_break_until_it_is_gone),
     TEST(the_flagger_profile_removes_it_with_its_next_status),
 };
 

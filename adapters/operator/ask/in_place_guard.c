@@ -138,7 +138,9 @@ bool in_place_refuses(struct op_tick *t, const struct replica_sets *s)
         refuses = has_generated_config(t, s->deployment);
     strbuf_adds(&t->text, ", or create the Canary again without " IN_PLACE_ANNOTATION
                           " to release with a -primary copy");
-    if (!refuses)
+    if (refuses)
+        t->obstacle = arena_strdup(t->arena, strbuf_str(&t->text));
+    else
         strbuf_clear(&t->text);
     in_place_job(t)->refused = refuses ? s->target : 0;
     return refuses;

@@ -134,12 +134,15 @@ static void plan_services(struct op_tick *t, struct object_plan *ret_plan)
     struct requests r;
     int code = read_metadata(t, ret_plan);
 
-    if (code == 0)
-        code = refuse_overlap(t, ret_plan);
+    if (code != 0)
+        return;
+    code = refuse_overlap(t, ret_plan);
     if (code == 0)
         code = refuse_shared_scaler(t, ret_plan);
     if (code == 0)
         code = refuse_takeover(t, ret_plan);
+    if (code == -EEXIST || code == -EINVAL || code == ROUTER_REFUSED)
+        t->obstacle = arena_strdup(t->arena, strbuf_str(&ret_plan->error));
     if (code != 0)
         return;
     plan_release(ret_plan);

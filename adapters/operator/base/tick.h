@@ -143,6 +143,7 @@ struct op_tick {
      * Why the spec cannot be run, or NULL. If set, the two above are the last spec that could run.
      */
     const char *refused;
+    const char *obstacle; /* why other objects make this tick refuse a valid Canary, or NULL */
     enum tick_kind kind;
     revision_t uid; /* of this Canary; another one may have its name by the end of the tick */
     int64_t began_ms;

@@ -12,6 +12,8 @@
 
 #define IN_SYNC_TYPE "InSync"
 #define VERSION_SEEN_TYPE "VersionSeen"
+#define INVALID_REASON "Invalid" /* the spec cannot be run */
+#define REFUSED_REASON "Refused" /* other objects stand in its way */
 
 enum sync_state {
     SYNC_UNKNOWN,
@@ -191,6 +193,8 @@ static void set_condition(const struct op_tick *t, cJSON *status, const char *ty
                            ? json_get(old, "lastTransitionTime")
                            : now);
     (void)remove_condition(status, type);
+    if (json_get(status, "conditions") == NULL)
+        build_set(status, "conditions", build_list(NULL));
     build_append(json_get(status, "conditions"),
                  build_object("type", build_str(type), "status", build_str(text->status), "reason",
                               build_str(text->reason), "message", build_str(text->message),
@@ -202,11 +206,28 @@ static const char *version_of(const cJSON *canary)
     return json_text(json_at(canary, "metadata", "annotations", NULL), VERSION_ANNOTATION);
 }
 
+static bool has_reason(const cJSON *canary, const char *reason)
+{
+    const cJSON *in_sync = condition_find(json_get(canary, "status"), IN_SYNC_TYPE);
+
+    return strcmp(json_text(in_sync, "reason"), reason) == 0;
+}
+
+bool in_sync_says_invalid(const cJSON *canary)
+{
+    return has_reason(canary, INVALID_REASON);
+}
+
+static bool says_no(const cJSON *canary)
+{
+    return in_sync_says_invalid(canary) || has_reason(canary, REFUSED_REASON);
+}
+
 bool version_is_unseen(const cJSON *canary)
 {
     const cJSON *seen = condition_find(json_get(canary, "status"), VERSION_SEEN_TYPE);
 
-    return canary_is_installed(canary) &&
+    return (canary_is_installed(canary) || says_no(canary)) &&
            strcmp(version_of(canary), json_text(seen, "message")) != 0;
 }
 
@@ -219,12 +240,35 @@ static bool has_condition(const struct op_tick *t, const cJSON *canary)
            !canary_is_deleted(canary) && workload_revision_is_ours(applied);
 }
 
+/* Has this tick refused the Canary? Then the text has the operator's sentence, without secrets. */
+static bool find_refusal(struct op_tick *t, struct sync_text *ret_text)
+{
+    struct strbuf sentence = STRBUF_INIT;
+
+    if ((t->refused == NULL && t->obstacle == NULL) || !deviates(&t->op->o, RELEASE_RECORD) ||
+        canary_is_deleted(t->canary))
+        return false;
+    strbuf_adds(&sentence, t->refused ? t->refused : t->obstacle);
+    clean_text(t, &sentence);
+    *ret_text = (struct sync_text){"False", t->refused ? INVALID_REASON : REFUSED_REASON,
+                                   arena_strdup(t->arena, strbuf_str(&sentence))};
+    strbuf_release(&sentence);
+    return ret_text->message != NULL;
+}
+
 void in_sync_put(struct op_tick *t, cJSON *canary)
 {
     cJSON *status = json_get(canary, "status");
+    const bool moves = !json_equal(json_get(status, "phase"),
+                                   json_at(newest(t), "status", "phase", NULL));
+    struct sync_text refusal;
     enum sync_state state;
 
-    if (!has_condition(t, canary)) {
+    if (find_refusal(t, &refusal)) {
+        set_condition(t, status, IN_SYNC_TYPE, &refusal);
+    } else if (has_reason(canary, REFUSED_REASON) && !moves) {
+        return; /* only the end of a tick knows that the obstacle is gone */
+    } else if (!has_condition(t, canary)) {
         (void)remove_condition(status, IN_SYNC_TYPE);
         (void)remove_condition(status, VERSION_SEEN_TYPE);
     } else if ((state = state_of(t, canary)) != SYNC_UNKNOWN) {
@@ -256,15 +300,49 @@ static bool put_both(struct op_tick *t, cJSON *status, const void *text)
     return true;
 }
 
+static bool remove_both(struct op_tick *t, cJSON *status, const void *unused)
+{
+    (void)t;
+    (void)unused;
+    (void)remove_condition(status, VERSION_SEEN_TYPE);
+    return remove_condition(status, IN_SYNC_TYPE);
+}
+
+/* A repeated end works with the status from before it, which must not be written. */
+static bool may_write(struct op_tick *t)
+{
+    return !t->op->o.dry_run && t->job->keep->end != END_REPEATED && !tick_is_orphan(t);
+}
+
+int in_sync_refuse(struct op_tick *t)
+{
+    struct sync_text text;
+
+    if (!may_write(t) || !find_refusal(t, &text) ||
+        (says(json_get(newest(t), "status"), IN_SYNC_TYPE, &text) && !version_is_unseen(newest(t))))
+        return 0;
+    return canary_store(
+        t, &(struct canary_change){.edit = put_both, .ctx = &text, .retries = RETRY_AT_ONCE}, NULL);
+}
+
 void in_sync_keep(struct op_tick *t)
 {
     const bool is_pushed = version_is_unseen(newest(t));
     enum sync_state state;
 
-    /* A repeated end works with the status from before it, which must not be written. */
-    if (t->op->o.dry_run || t->job->keep->end == END_REPEATED || tick_is_orphan(t) ||
-        !has_condition(t, newest(t)))
+    if (t->refused || t->obstacle) {
+        (void)in_sync_refuse(t); /* if this fails, the next tick does it */
         return;
+    }
+    /* Only a regular tick that could read all objects has looked for an obstacle. */
+    if (!may_write(t) || (has_reason(newest(t), REFUSED_REASON) &&
+                          (t->kind != TICK_ANALYSIS || t->reads.failed.len > 0)))
+        return;
+    if (!has_condition(t, newest(t))) {
+        if (says_no(newest(t)))
+            (void)canary_store(t, &(struct canary_change){.edit = remove_both}, NULL);
+        return;
+    }
     state = state_after_push(t, is_pushed);
     if (state == SYNC_UNKNOWN ||
         (!is_pushed && says(json_get(newest(t), "status"), IN_SYNC_TYPE, text_of(t, state))))

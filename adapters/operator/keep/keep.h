@@ -121,6 +121,9 @@ int steered_keep(struct op_tick *t);
 void in_sync_put(struct op_tick *t, cJSON *canary);
 /* After a tick: write both if they are out of date. */
 void in_sync_keep(struct op_tick *t);
+/* If the Canary is refused, store that with the sentence. 0, or the error of the write. */
+int in_sync_refuse(struct op_tick *t);
+bool in_sync_says_invalid(const cJSON *canary);
 bool version_is_unseen(const cJSON *canary);
 
 /* ---- conditions that exist only while something is wrong: problem.c ---- */

@@ -253,7 +253,11 @@ int status_save_cookies(struct op_tick *t, struct strbuf *reterr_text)
 
 static bool is_begun(const struct op_tick *t)
 {
-    return json_at(newest(t), "status", "conditions", NULL) != NULL;
+    const cJSON *status = json_get(newest(t), "status");
+
+    /* A Canary that was invalid from the start has only the condition that says so. */
+    return json_get(status, "conditions") != NULL &&
+           (*json_text(status, "phase") != '\0' || !in_sync_says_invalid(newest(t)));
 }
 
 void status_begin(const struct op_tick *t, cJSON *status)

@@ -75,6 +75,8 @@ static void job_changed(struct job *j, const cJSON *canary)
     }
     if (deviates(&j->op->o, RELEASE_RECORD) && version_is_unseen(canary))
         j->loop->mend.reacts = true;
+    if (version_is_unseen(canary) && in_sync_says_invalid(canary) && !j->loaded)
+        job_look_again(j, INT64_MIN); /* it has no tick that could see the version */
     shared_mark(j, canary);
     command_seen(j, canary);
     others_seen(j, canary);

@@ -22,7 +22,7 @@ data:
     if sync.status == "True" then
       return {status = "Healthy", message = sync.message}
     end
-    if sync.reason == "Rejected" or sync.reason == "Diverged" then
+    if sync.reason == "Rejected" or sync.reason == "Diverged" or sync.reason == "Invalid" or sync.reason == "Refused" then
       return {status = "Degraded", message = sync.message}
     end
     if obj.spec.suspend then

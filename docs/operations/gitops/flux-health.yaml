@@ -10,5 +10,5 @@ spec:
         has(metadata.annotations) && 'coalmine.dev/version' in metadata.annotations &&
         metadata.annotations['coalmine.dev/version'] != '' &&
         !status.conditions.exists(c, c.type == 'VersionSeen' && c.message == metadata.annotations['coalmine.dev/version'])
-      failed: status.conditions.exists(c, c.type == 'InSync' && c.reason in ['Rejected', 'Diverged'])
+      failed: status.conditions.exists(c, c.type == 'InSync' && c.reason in ['Rejected', 'Diverged', 'Invalid', 'Refused'])
       current: status.conditions.exists(c, c.type == 'InSync' && c.status == 'True')
