@@ -133,6 +133,10 @@ static bool has_lacked_descriptors(CURLcode code)
 
 int transfer_explain(struct transfer *t, CURLcode code, char *cause, size_t size)
 {
+    if (t->is_own) {
+        snprintf(cause, size, "dial tcp %s: refused: the operator's own page", t->address);
+        return -EHOSTUNREACH;
+    }
     if (t->refused) {
         snprintf(cause, size, "dial tcp %s: refused: a link-local or metadata address", t->address);
         return -EHOSTUNREACH;

@@ -75,6 +75,15 @@ static void address_text(const struct sockaddr *sa, char *out, size_t size, char
     }
 }
 
+/* Both families have it at the same place. */
+static int port_of(const struct sockaddr *sa)
+{
+    struct sockaddr_in in;
+
+    memcpy(&in, sa, sizeof in);
+    return ntohs(in.sin_port);
+}
+
 /* Data that nobody acknowledges for so long ends a connection, and so do probes of a silent one. */
 static curl_socket_t open_socket(const struct curl_sockaddr *a)
 {
@@ -103,8 +112,10 @@ static curl_socket_t on_open_socket(void *ctx, curlsocktype purpose, struct curl
     address_text(&a->addr, text, sizeof text, host, sizeof host);
     if (!t->address[0])
         memcpy(t->address, text, sizeof text);
-    if (http_options_refuse(t->options, host)) {
-        t->refused = true;
+    if (http_options_refuse(t->options, host) ||
+        http_options_is_own(t->options, NULL, host, port_of(&a->addr))) {
+        t->refused = http_options_refuse(t->options, host);
+        t->is_own = !t->refused;
         memcpy(t->address, text, sizeof text);
         return CURL_SOCKET_BAD;
     }
@@ -121,11 +132,11 @@ static int on_about_to_send(void *ctx, char *remote, char *local, int remote_por
 {
     struct transfer *t = ctx;
 
-    (void)local;
     (void)local_port;
-    if (!http_options_refuse(t->options, remote))
+    t->refused = http_options_refuse(t->options, remote);
+    t->is_own = http_options_is_own(t->options, local, remote, remote_port);
+    if (!t->refused && !t->is_own)
         return CURL_PREREQFUNC_OK;
-    t->refused = true;
     snprintf(t->address, sizeof t->address, "%s:%d", remote, remote_port);
     return CURL_PREREQFUNC_ABORT;
 }

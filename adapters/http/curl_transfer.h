@@ -32,6 +32,7 @@ struct transfer {
     bool answered; /* the final header is complete */
     bool cut;      /* body_max was reached */
     bool refused;  /* by options->reach */
+    bool is_own;   /* refused by options->own_port */
     bool lacking;  /* this process may have no more descriptors */
     /* Streaming: takes bytes as they come; returns what libcurl's write callback should. */
     size_t (*on_bytes)(void *ctx, const char *bytes, size_t len);

@@ -285,6 +285,25 @@ bool http_address_is_refused(const char *address)
     return read_address(address, bytes) && ipv6_is_refused(bytes);
 }
 
+static bool is_this_machine(const unsigned char *a)
+{
+    static const unsigned char zeros[16] = {0};
+
+    if (memcmp(a, zeros, 10) == 0 && a[10] == 0xff && a[11] == 0xff)
+        return a[12] == 127 || memcmp(a + 12, zeros, 4) == 0;
+    return memcmp(a, zeros, 15) == 0 && a[15] <= 1; /* :: and ::1 */
+}
+
+bool http_options_is_own(const struct http_options *o, const char *local, const char *remote,
+                         int port)
+{
+    unsigned char to[16], from[16];
+
+    if (o->own_port == 0 || port != o->own_port || !read_address(remote, to))
+        return false;
+    return is_this_machine(to) || (local && read_address(local, from) && memcmp(to, from, 16) == 0);
+}
+
 bool http_options_refuse(const struct http_options *o, const char *address)
 {
     unsigned char bytes[16], more[16];

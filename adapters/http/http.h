@@ -150,6 +150,9 @@ struct http_options {
     /* One more address that HTTP_REACH_NO_LINK_LOCAL refuses, numeric: a test has the guard before
      * a server of its own, and aims at nobody else's. NULL = none. */
     const char *refused;
+    /* A port of this machine that is never reached, whatever `reach` says: the process's own page
+     * trusts requests that come from here. 0 = none. */
+    uint16_t own_port;
 };
 
 /*
@@ -166,6 +169,9 @@ long http_proxy_port(const char *proxy);
 bool http_address_is_refused(const char *address);
 /* The same for a client with these options. */
 bool http_options_refuse(const struct http_options *o, const char *address);
+/* Does a connection from `local` (NULL = not known yet) to `remote` and `port` end at own_port? */
+bool http_options_is_own(const struct http_options *o, const char *local, const char *remote,
+                         int port);
 
 /*
  * A blocking libcurl client with keep-alive, for one thread at a time. `options` may be NULL. NULL

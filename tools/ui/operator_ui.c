@@ -178,6 +178,7 @@ int operator_ui_start(struct operator_ui *u, const struct operator_options *opti
     rc = server_listen(
         &(struct server_options){.address = *u->address ? u->address : NULL, .port = u->port},
         &u->port);
+    world->web->own_port = u->port;
     if (rc >= 0)
         rc = on_demand_start(rc, serve, u, &u->keeper);
     if (rc == 0) {

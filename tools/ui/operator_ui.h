@@ -20,7 +20,8 @@ bool operator_ui_read(const struct args *args, struct operator_ui **ret_ui);
 /* How the operator reaches the world. The page makes its own clients in the same way. */
 struct operator_ui_world {
     struct kube_config *config;
-    const struct http_options *api, *web;
+    const struct http_options *api;
+    struct http_options *web; /* operator_ui_start() keeps it from the page's port */
     struct kube_client_options limits;
 };
 /* Open the port. It forks, so call it before the first thread starts. Returns an exit code; errors
