@@ -100,6 +100,9 @@ ui:
     container: {}
     userHeader: X-Forwarded-User
     groupsHeader: X-Forwarded-Groups
+    # The only users and groups in whose name the page may act. Empty = any, system:masters too.
+    users: []
+    groups: []
 
 # A validating webhook that refuses Canaries with errors, and those over a budget of harm (docs/whatif/prove.md).
 admission:
@@ -150,6 +153,8 @@ serviceAccount:
   annotations: {}
 rbac:
   create: true
+  # Add Canaries, MetricTemplates and AlertProviders to the cluster's roles `edit` and `admin`, and Canaries to `view`.
+  userRoles: false
   # Kubernetes has no PodSecurityPolicy any more: only false is taken.
   pspEnabled: false
 # Let the release own the CRDs, so that an upgrade changes them. Needs `helm install --skip-crds`, for helm installs them by itself otherwise.

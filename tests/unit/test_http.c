@@ -578,6 +578,45 @@ START_TEST(no_way_leads_to_a_metadata_service)
 }
 END_TEST
 
+static void redirect_to_server(void *ctx, struct server_call *c)
+{
+    call_add_header(c, "Location", ctx);
+    call_answer(c, 302, NULL, "", 0);
+}
+
+/* The test's server stands for the page, and a second one for any other port of loopback. */
+START_TEST(the_own_port_is_refused_and_its_neighbour_is_not)
+{
+    const struct http_options options = {.own_port = server_port(server)};
+    struct http_client *c = http_client_curl_new_with(&options);
+    char page[64], other[64];
+    struct server_options o = {.address = "127.0.0.1", .handler = redirect_to_server, .ctx = page};
+    const struct http_request refused[] = {{.url = page},
+                                           {.url = other, .follow_redirects = true},
+                                           {.url = other, .proxy_url = page}};
+    struct server *neighbour;
+    struct http_response r;
+
+    snprintf(page, sizeof page, "http://127.0.0.1:%u/", server_port(server));
+    ck_assert_int_eq(server_start_thread(&o, &neighbour), 0);
+    snprintf(other, sizeof other, "http://127.0.0.1:%u/", server_port(neighbour));
+    for (size_t i = 0; i < COUNT(refused); i++) {
+        ck_assert_int_eq(c->perform(c->self, &refused[i], &r), -EHOSTUNREACH);
+        ck_assert_msg(strstr(r.error, "refused: the operator's own page"), "%s", r.error);
+        http_response_release(&r);
+    }
+    ck_assert_int_eq(c->perform(c->self, &(struct http_request){.url = other}, &r), 0);
+    ck_assert_int_eq(r.status, 302);
+    http_response_release(&r);
+    ck_assert(http_options_is_own(&options, NULL, "::1", options.own_port));
+    ck_assert(http_options_is_own(&options, NULL, "0.0.0.0", options.own_port));
+    ck_assert(http_options_is_own(&options, "10.0.0.7", "10.0.0.7", options.own_port));
+    ck_assert(!http_options_is_own(&options, "10.0.0.7", "10.0.0.8", options.own_port));
+    http_client_curl_free(c);
+    server_stop(neighbour);
+}
+END_TEST
+
 /* More clients than the server takes, each with a byte and no end: who asks is answered. */
 START_TEST(slow_clients_hold_nobody_else_up)
 {
@@ -821,6 +860,7 @@ static const struct test tests[] = {
     TEST(one_client_serves_many_methods_in_turn),
     TEST(redirects_are_followed_only_when_asked),
     TEST(a_redirect_to_another_protocol_is_refused),
+    TEST(the_own_port_is_refused_and_its_neighbour_is_not),
     TEST_EACH(no_way_leads_to_a_metadata_service, guarded_cases),
     TEST(an_argument_is_decoded_and_absent_differs_from_empty),
     TEST(a_body_over_the_limit_is_cut_and_marked),

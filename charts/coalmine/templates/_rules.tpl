@@ -40,9 +40,14 @@
   verbs: [create, patch{{ if .Values.ui.enabled }}, get, list, watch{{ end }}]
 {{- if and .Values.ui.enabled .Values.ui.login.container }}
 # the page asks in the name of who is logged in
+{{- range $kind := list "users" "groups" }}
 - apiGroups: [""]
-  resources: [users, groups]
+  resources: [{{ $kind }}]
   verbs: [impersonate]
+  {{- with get $.Values.ui.login $kind }}
+  resourceNames: {{ toJson . }}
+  {{- end }}
+{{- end }}
 {{- end }}
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
