@@ -175,6 +175,14 @@ const cJSON *controller_of(const cJSON *object)
     return NULL;
 }
 
+bool canary_is_begun(const cJSON *canary)
+{
+    const cJSON *status = json_get(canary, "status");
+
+    return json_get(status, "conditions") != NULL &&
+           (*json_text(status, "phase") != '\0' || condition_find(status, "InSync") == NULL);
+}
+
 bool canary_is_installed(const cJSON *canary)
 {
     const char *phase = json_text(json_get(canary, "status"), "phase");

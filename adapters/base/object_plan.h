@@ -97,6 +97,8 @@ cJSON *owner_references(const cJSON *canary);
 /* The reference to the controller of an object, or NULL. */
 const cJSON *controller_of(const cJSON *object);
 
+/* Has an operator taken it up? One that was invalid from the start has only InSync, which says so. */
+bool canary_is_begun(const cJSON *canary);
 /* Does its status say that it has a primary and Services? */
 bool canary_is_installed(const cJSON *canary);
 /* Was this object made for a Canary, whichever? */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object_plan.h"
 #include "adapters/base/quote.h"
 #include "adapters/manifest/in_place.h"
 #include "tools/check/check.h"
@@ -177,7 +178,7 @@ static void find_change_of_mode(struct review *r, const cJSON *object, const cJS
     const char *target = json_text(json_at(object, "spec", "targetRef", NULL), "name");
     const bool asks = canary_asks_in_place(object);
 
-    if (!json_at(old, "status", "conditions", NULL))
+    if (!canary_is_begun(old))
         return;
     if (asks != (began_with != NULL))
         build_append(r->reasons,

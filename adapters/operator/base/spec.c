@@ -135,7 +135,7 @@ static cJSON *with_first_mode(const cJSON *canary)
     cJSON *first;
 
     if (target ? asks && strcmp(target, canary_glance(canary).target_name) == 0
-               : !asks || !json_at(canary, "status", "conditions", NULL))
+               : !asks || !canary_is_begun(canary))
         return NULL;
     first = build_copy(canary);
     build_set(build_child(build_child(first, "metadata"), "annotations"), IN_PLACE_ANNOTATION,

@@ -253,11 +253,7 @@ int status_save_cookies(struct op_tick *t, struct strbuf *reterr_text)
 
 static bool is_begun(const struct op_tick *t)
 {
-    const cJSON *status = json_get(newest(t), "status");
-
-    /* A Canary that was invalid from the start has only the condition that says so. */
-    return json_get(status, "conditions") != NULL &&
-           (*json_text(status, "phase") != '\0' || !in_sync_says_invalid(newest(t)));
+    return canary_is_begun(newest(t));
 }
 
 void status_begin(const struct op_tick *t, cJSON *status)
