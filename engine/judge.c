@@ -317,19 +317,43 @@ void judge_forget_windows(struct judge_state *sums)
     sums->value_sum = 0;
 }
 
+/* What the canary should have got beside so many requests of the primary; 0 = nobody knows. */
+static double requests_due(const struct spec *spec, const struct metric_spec *metric, int32_t weight,
+                           double primary_requests)
+{
+    const int32_t share = weight > 0 && weight < WEIGHT_TOTAL ? spec_share(spec, weight) : 0;
+
+    if (!deviates(spec, UNKNOWN_CHECKS) || share >= WEIGHT_TOTAL ||
+        !metric_counts_primary(spec, metric))
+        return 0;
+    return primary_requests * share / (WEIGHT_TOTAL - share);
+}
+
 bool judge_excuses_empty(double *due, const struct spec *spec, const struct metric_spec *metric,
                          int32_t weight, double primary_requests)
 {
-    const int32_t share = weight > 0 && weight < WEIGHT_TOTAL ? spec_share(spec, weight) : 0;
-    double requests;
+    const double requests = requests_due(spec, metric, weight, primary_requests);
 
-    if (!deviates(spec, UNKNOWN_CHECKS) || share <= 0 || share >= WEIGHT_TOTAL ||
-        primary_requests <= 0 || !metric_counts_primary(spec, metric))
+    if (requests <= 0)
         return false;
-    requests = primary_requests * share / (WEIGHT_TOTAL - share);
     /* A window that gathers holds the earlier ones. */
     *due = judge_gathers(&metric->judge) ? requests : *due + new_part(spec, metric, requests);
     return *due < JUDGE_DUE_REQUESTS - 1e-9;
+}
+
+bool judge_sees_stall(struct judge_state *state, const struct spec *spec,
+                      const struct metric_spec *metric, int32_t weight, const struct answer *answer)
+{
+    if (answer->canary_requests != state->canary_requests || state->primary_requests == 0 ||
+        answer->primary_requests < state->primary_requests) {
+        state->canary_requests = answer->canary_requests;
+        state->primary_requests = answer->primary_requests;
+        return false;
+    }
+    return answer->canary_requests < metric->judge.min_samples &&
+           requests_due(spec, metric, weight,
+                        (double)(answer->primary_requests - state->primary_requests)) >=
+               JUDGE_STALL_REQUESTS;
 }
 
 /* ---- one look ---- */

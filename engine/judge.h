@@ -48,6 +48,14 @@ void judge_forget_windows(struct judge_state *sums);
 #define JUDGE_DUE_REQUESTS 5
 bool judge_excuses_empty(double *due, const struct spec *spec, const struct metric_spec *metric,
                          int32_t weight, double primary_requests);
+/*
+ * A window that gathers keeps its value when the version stops answering. Has its count stood still
+ * while JUDGE_STALL_REQUESTS were due? That is more than for an empty answer, because each gap
+ * between two of its many requests is a chance for a false alarm.
+ */
+#define JUDGE_STALL_REQUESTS 20
+bool judge_sees_stall(struct judge_state *state, const struct spec *spec,
+                      const struct metric_spec *metric, int32_t weight, const struct answer *answer);
 /* Does the judge compare the canary with the primary? Those that do share alpha. */
 static inline bool judge_compares(const struct judge_spec *judge)
 {

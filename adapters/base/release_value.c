@@ -107,7 +107,7 @@ static cJSON *judges_json(const struct release_state *r, const struct analysis_s
         uint64_t *numbers[JUDGE_NUMBERS], evidence;
         struct strbuf text = STRBUF_INIT;
 
-        if (j.looks == 0)
+        if (j.looks == 0 && j.primary_requests == 0)
             continue;
         memcpy(&evidence, &j.log_e, sizeof evidence);
         judge_numbers(&j, numbers);

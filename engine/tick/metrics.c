@@ -243,6 +243,14 @@ static double seconds(double ms)
     return (double)whole + (ms - (double)whole * 1000) * 1e6 / 1e9;
 }
 
+static bool has_stalled(const struct tick *t)
+{
+    const struct metric_spec *m = metric_at_cursor(t);
+
+    return judge_gathers(&m->judge) && !m->observe_only && judge_at_cursor(t) &&
+           judge_sees_stall(judge_at_cursor(t), t->s, m, t->r->canary, t->a);
+}
+
 static enum verdict judge_answer(struct tick *t)
 {
     bool duration = query_at_cursor(t) == METRIC_DURATION;
@@ -260,6 +268,10 @@ static enum verdict judge_answer(struct tick *t)
     n = add_note(t, NOTE_GAUGE, GAUGE_ANALYSIS);
     n->index = (uint16_t)(t->r->cursor / QUERY_KINDS);
     n->x = duration ? seconds(value) : value;
+    if (has_stalled(t)) {
+        metric_event(t, no_value_event(query_at_cursor(t)));
+        return VERDICT_FAIL;
+    }
     return adds_windows_up(t) ? judge_windows_together(t, value) : judge_value(t, t->a, value);
 }
 

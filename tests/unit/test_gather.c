@@ -130,6 +130,21 @@ START_TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic)
 }
 END_TEST
 
+/* At 10 %, 180 more requests of the primary mean that the canary was due 20. */
+START_TEST(a_version_that_stops_answering_during_the_wait_fails_the_check)
+{
+    w.counts[0][0] = 41;
+    w.counts[1][0] = 400;
+    release(GATHERS, RATE);
+    run_until_weight(10);
+    opworld_run_for(&w, 30000);
+    w.counts[0][0] += _i == 2;
+    w.counts[1][0] += _i == 0 ? 179 : 180;
+    opworld_run_for(&w, 15000);
+    ck_assert(opworld_said(&w, "no values found") == (_i == 1));
+}
+END_TEST
+
 /* Two errors can never become 99 % of 100 requests. One can. */
 START_TEST(a_certain_failure_does_not_wait)
 {
@@ -173,6 +188,7 @@ static const struct test tests[] = {
     GROUP("gather", .setup = setup, .teardown = teardown),
     TEST(the_window_grows_from_the_step_and_begins_again_after_a_verdict),
     TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic),
+    TEST_TIMES(a_version_that_stops_answering_during_the_wait_fails_the_check, 3),
     TEST_TIMES(a_certain_failure_does_not_wait, 3),
     TEST_TIMES(an_empty_answer_fails_once_five_requests_were_due, 3),
 };

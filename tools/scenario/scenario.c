@@ -297,14 +297,14 @@ static void make_canary_plan(struct loader *l, struct canary_draft *c, const str
     out->world.revision_count = (uint32_t)c->revisions.count;
 }
 
-/* How much longer a release found at `at_ms` takes for its window, its long steps and its watch. */
+/* How much longer a release found at `at_ms` takes for its window, long steps, watch and waits. */
 static ms_t annotated_ms(const struct spec *spec, ms_t at_ms)
 {
     ms_t length_ms = pace_release_ms(spec), start_ms = MS_NEVER;
 
     if (spec->calendar && length_ms < CALENDAR_WEEK_MS)
         start_ms = calendar_next_start(spec->calendar, at_ms + length_ms, length_ms);
-    return pace_long_checks(spec) * spec->analysis.interval_ms +
+    return pace_long_checks(spec) * spec->analysis.interval_ms + pace_gather_ms(spec) +
            (start_ms == MS_NEVER ? 0 : start_ms - at_ms);
 }
 

@@ -8,6 +8,7 @@
 
 #include "adapters/metrics/model.h"
 #include "adapters/operator/ask/in_place.h"
+#include "engine/judge.h"
 #include "engine/pace.h"
 
 #define SAMPLES_MAX 64
@@ -242,10 +243,10 @@ static bool names_side(struct op_tick *t, const struct measure *m)
 }
 
 /*
- * The canary has no value. The primary's count tells the engine how many requests it was due. If
- * that count cannot be had, the answer stays as it is.
+ * The canary has few requests, or none. The primary's count tells the engine how many it was due.
+ * False if that count cannot be had.
  */
-static void count_primary(struct op_tick *t, const struct measure *m, struct answer *answer)
+static bool count_primary(struct op_tick *t, const struct measure *m, struct answer *answer)
 {
     const int32_t weight = t->job->rollout->canary;
     const char *why = "", *query;
@@ -253,10 +254,9 @@ static void count_primary(struct op_tick *t, const struct measure *m, struct ans
     if (!deviates(t->spec, UNKNOWN_CHECKS) || weight <= 0 || weight >= WEIGHT_TOTAL ||
         !metric_counts_primary(t->spec, m->spec) ||
         !sides_differ(t, m, m->spec->judge_requests, &why))
-        return;
+        return false;
     query = side_query(t, m, m->spec->judge_requests, BUILTIN_REQUESTS, true, &why);
-    if (query && ask_count(t, m, query, &answer->primary_requests, &why))
-        answer->primary_is_quiet = answer->primary_requests == 0 && !names_side(t, m);
+    return query && ask_count(t, m, query, &answer->primary_requests, &why);
 }
 
 void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answer)
@@ -265,13 +265,16 @@ void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answe
 
     answer->primary_is_quiet = primary_is_quiet(t, m, answer);
     answer->primary_is_idle = answer->primary_is_quiet && canary_has_all_users(t);
-    if (answer->outcome == OUTCOME_NO_VALUE && !answer->primary_is_quiet)
-        count_primary(t, m, answer);
+    if (answer->outcome == OUTCOME_NO_VALUE && !answer->primary_is_quiet &&
+        count_primary(t, m, answer))
+        answer->primary_is_quiet = answer->primary_requests == 0 && !names_side(t, m);
     if (answer->outcome != OUTCOME_OK || inputs == 0)
         return;
     if ((inputs & (INPUT_REQUESTS | INPUT_COUNTS)) != 0 &&
         !feed_counts(t, m, (inputs & INPUT_COUNTS) != 0, answer))
         return;
+    if (judge_gathers(&m->spec->judge) && answer->canary_requests < m->spec->judge.min_samples)
+        count_primary(t, m, answer);
     if ((inputs & INPUT_SAMPLES) != 0)
         feed_samples(t, m, answer);
 }
