@@ -33,7 +33,7 @@ printf -- '---\napiVersion: v1\nkind: Service\nmetadata: {name: podinfo}\n' >>"$
 expect 0 '1 passed, 0 failed, 0 unreadable; 1 file with other Kubernetes objects left out$' "$coalmine" test "$work/mixed"
 printf 'resources: [app.yaml]\n' >"$work/mixed/kustomization.yaml"
 expect 0 '"scenarios":1,.*"leftOut":2,' "$coalmine" test -o json "$work/mixed"
-expect 3 'app.yaml: error: there is no Canary' "$coalmine" test "$work/mixed/app.yaml"
+expect 3 'no scenario to test, and no Canary' "$coalmine" test "$work/mixed/app.yaml"
 expect 0 'Succeeded' "$coalmine" simulate "$work/mixed/release.yaml" "$work/mixed/app.yaml"
 expect 3 'no Canary and no scenario in the files' "$coalmine" simulate "$work/mixed/app.yaml"
 printf 'apiVersion: flagger.app/v1beta1\nkind: Canery\nmetadata: {name: podinfo}\n' >"$work/mixed/misspelt.yaml"

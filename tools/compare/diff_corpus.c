@@ -6,7 +6,7 @@
 #include "tools/args/args.h"
 #include "adapters/base/quote.h"
 #include "tools/files/scenario_file.h"
-#include "tools/files/scenario_walk.h"
+#include "tools/files/scenario_inputs.h"
 #include "tools/scenario/show.h"
 #include "tools/whatif/whatif.h"
 #include "engine/duration.h"
@@ -167,9 +167,8 @@ static void add_run(struct walking *w, const struct scenario *s, uint32_t index)
     row->change = change_of(&row->a, &row->b);
 }
 
-static void add_file(void *ctx, const char *path)
+static void add_file(struct walking *w, const char *path)
 {
-    struct walking *w = ctx;
     int rc = 0;
 
     if (w->rc != 0)
@@ -200,6 +199,8 @@ int corpus_add(struct corpus *c, const char *path, const struct scenario_options
                const cJSON *a, const char *a_file, const cJSON *b, const char *b_file)
 {
     struct walking w = {.corpus = c, .plain = *options};
+    struct strbuf talk = STRBUF_INIT;
+    struct inputs in = {.talk = &talk, .may_be_empty = true};
     int rc;
 
     w.sides[0].options = w.sides[1].options = *options;
@@ -207,8 +208,19 @@ int corpus_add(struct corpus *c, const char *path, const struct scenario_options
     w.sides[0].options.canary_file = a_file;
     w.sides[1].options.canary = b;
     w.sides[1].options.canary_file = b_file;
-    rc = scenario_walk(path, add_file, &w, NULL);
-    return rc ? rc : w.rc;
+    inputs_find(&in, &path, 1);
+    for (size_t i = 0; i < in.count; i++) {
+        enum input_kind kind = input_kind_below(path, in.items[i]);
+
+        if (kind == INPUT_SCENARIO || strcmp(path, in.items[i]) == 0)
+            add_file(&w, in.items[i]);
+    }
+    if (in.failed)
+        fprintf(stderr, "coalmine: %s\n", strbuf_str(&talk));
+    rc = in.failed ? EXIT_INPUT : w.rc;
+    inputs_release(&in);
+    strbuf_release(&talk);
+    return rc;
 }
 
 static int by_change(const void *a, const void *b)

@@ -127,7 +127,11 @@ static void refuse(struct reading *r, struct check *c)
             if (stops(f))
                 leave_out(r, s, f->line);
         }
-        check_write_finding(f, color_wanted(stderr), &talk);
+        check_write_finding(f, !r->want->on_error && color_wanted(stderr), &talk);
+        if (r->want->on_error) {
+            r->want->on_error(r->want->ctx, f->file, strbuf_str(&talk));
+            strbuf_clear(&talk);
+        }
         if (stops(f))
             r->out->code = EXIT_INPUT; /* also for what a scenario names */
     }

@@ -26,6 +26,9 @@ struct manifests_want {
     bool lenient; /* refuse only what cannot be read: what is wrong may be what was mended */
     bool pruned;  /* with `lenient`: drop the fields that a cluster drops, as is done without it */
     const struct manifests_sink *sink; /* it gets the objects, and `items` stays empty; or NULL */
+    /* Gets each finding of check as text, in place of stderr; or NULL. */
+    void (*on_error)(void *ctx, const char *file, const char *text);
+    void *ctx;
 };
 
 /*

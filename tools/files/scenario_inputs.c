@@ -115,3 +115,8 @@ enum input_kind input_kind_of(const struct args *args, const char *path)
         return INPUT_FOREIGN;
     return kind;
 }
+
+enum input_kind input_kind_below(const char *word, const char *path)
+{
+    return input_kind_of(&(struct args){.values = &word, .value_count = 1}, path);
+}

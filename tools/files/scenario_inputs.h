@@ -16,5 +16,7 @@ enum input_kind {
 
 /* What one of the files that `args` mean holds. Folders named manifests hold no scenarios. */
 enum input_kind input_kind_of(const struct args *args, const char *path);
+/* The same for a file that was found by one word, such as the value of an option. */
+enum input_kind input_kind_below(const char *word, const char *path);
 
 #endif

@@ -134,8 +134,7 @@ void coverage_add(struct coverage *c, const char *path)
         return;
     }
     c->files[c->file_count++] = f;
-    if (strcmp(path, "-") == 0 || /* it has been read */
-        scenario_file_read(path, c->options, &f->file, &talk, false) != 0) {
+    if (scenario_file_read(path, c->options, &f->file, &talk, false) != 0) {
         strbuf_release(&talk);
         return;
     }

@@ -15,26 +15,77 @@ static void print_quoted(void (*quote)(struct strbuf *b, const char *s), const c
     strbuf_release(&b);
 }
 
+static void print_name(void (*quote)(struct strbuf *b, const char *s), const struct test_case *c)
+{
+    if (!c->canary) {
+        print_quoted(quote, c->path);
+        return;
+    }
+    print_quoted(quote, document_namespace(c->canary));
+    putchar('/');
+    print_quoted(quote, document_name(c->canary));
+}
+
+static void print_lines(const char *prefix, const char *text)
+{
+    for (; *text; text = line_end(text)) {
+        const char *end = line_end(text);
+
+        printf("%s%.*s%s", prefix, (int)(end - text), text, end[-1] == '\n' ? "" : "\n");
+    }
+}
+
+static void print_scenario(const struct test_case *c)
+{
+    struct strbuf prefix = STRBUF_INIT;
+
+    if (c->outcome != CASE_PASSED) {
+        printf("%s ", c->outcome == CASE_FAILED ? "FAILED" : "ERROR ");
+        print_quoted(quote_line, c->path);
+        printf("\n%s\n", strbuf_str(&c->report));
+    } else if (c->report.len > 0) {
+        fputs(strbuf_str(&c->report), stderr); /* warnings */
+    }
+    strbuf_adds(&prefix, "note: ");
+    quote_line(&prefix, c->path);
+    strbuf_adds(&prefix, ": ");
+    if (c->outcome == CASE_PASSED && c->idle)
+        print_lines(strbuf_str(&prefix), c->idle);
+    print_lines(strbuf_str(&prefix), strbuf_str(&c->notes));
+    strbuf_release(&prefix);
+}
+
+static void print_canary(const struct test_case *c)
+{
+    static const char *const marks[] = {"ok", "FAILED", "ERROR", "ERROR"};
+
+    printf("%-6s ", c->outcome == CASE_PASSED && c->idle ? "-" : marks[c->outcome]);
+    print_name(quote_line, c);
+    fputs(": ", stdout);
+    print_quoted(quote_line, strbuf_str(&c->summary));
+    putchar('\n');
+    print_lines("       note: ", strbuf_str(&c->notes));
+    if (c->report.len > 0)
+        printf("%s\n", strbuf_str(&c->report));
+}
+
 static void report_text(const struct suite *s, const struct totals *t)
 {
     for (size_t i = 0; i < s->count; i++) {
-        const struct test_case *c = &s->cases[i];
-
-        if (c->outcome != CASE_PASSED) {
-            printf("%s ", c->outcome == CASE_FAILED ? "FAILED" : "ERROR ");
-            print_quoted(quote_line, c->path);
-            printf("\n%s\n", strbuf_str(&c->report));
-        } else if (c->report.len > 0)
-            fputs(strbuf_str(&c->report), stderr); /* warnings */
-        if (c->outcome == CASE_PASSED && c->idle) {
-            fputs("note: ", stdout);
-            print_quoted(quote_line, c->path);
-            printf(": %s\n", c->idle);
-        }
+        if (s->cases[i].canary)
+            print_canary(&s->cases[i]);
+        else
+            print_scenario(&s->cases[i]);
     }
-    printf("%zu scenarios, %llu runs, %llu expectations: %zu passed, %zu failed, %zu unreadable",
-           s->count, (unsigned long long)t->runs, (unsigned long long)t->expectations, t->passed,
-           t->failed, t->unreadable + t->broken);
+    if (t->scenarios > 0 || t->canaries == 0)
+        printf("%zu scenarios, ", t->scenarios);
+    if (t->canaries > 0)
+        printf("%zu %s, ", t->canaries, t->canaries == 1 ? "Canary" : "Canaries");
+    printf("%llu runs, %llu expectations: %zu passed, %zu failed, %zu unreadable",
+           (unsigned long long)t->runs, (unsigned long long)t->expectations,
+           t->passed - t->not_tested, t->failed, t->unreadable + t->broken);
+    if (t->not_tested > 0)
+        printf(", %zu not tested", t->not_tested);
     if (t->idle > 0)
         printf("; %zu of those that passed tested nothing", t->idle);
     if (s->left_out > 0)
@@ -48,52 +99,115 @@ static void report_tap(const struct suite *s)
     printf("TAP version 13\n1..%zu\n", s->count);
     for (size_t i = 0; i < s->count; i++) {
         const struct test_case *c = &s->cases[i];
-        const char *text = strbuf_str(&c->report);
+        const bool is_idle = c->outcome == CASE_PASSED && c->idle;
 
         printf("%s %zu - ", c->outcome == CASE_PASSED ? "ok" : "not ok", i + 1);
-        print_quoted(quote_tap, c->path);
-        putchar('\n');
-        if (c->outcome == CASE_PASSED && c->idle)
-            printf("# %s\n", c->idle);
-        for (; c->outcome != CASE_PASSED && *text; text = line_end(text)) {
-            const char *end = line_end(text);
-
-            printf("# %.*s%s", (int)(end - text), text, end[-1] == '\n' ? "" : "\n");
+        print_name(quote_tap, c);
+        if (c->canary) {
+            fputs(is_idle ? " # SKIP " : ": ", stdout);
+            print_quoted(quote_tap, strbuf_str(&c->summary));
         }
+        putchar('\n');
+        if (is_idle && !c->canary)
+            print_lines("# ", c->idle);
+        print_lines("# ", strbuf_str(&c->notes));
+        if (c->outcome != CASE_PASSED)
+            print_lines("# ", strbuf_str(&c->report));
     }
+}
+
+static void print_junit_failure(const struct test_case *c)
+{
+    const char *kind = c->outcome == CASE_FAILED ? "failure" : "error";
+
+    printf("<%s message=\"", kind);
+    if (c->canary)
+        print_quoted(quote_markup, strbuf_str(&c->summary));
+    else if (c->outcome == CASE_FAILED)
+        printf("%u expectations were not met", c->mismatches);
+    else
+        printf("the %s %s", c->is_manifest ? "file" : "scenario",
+               c->outcome == CASE_UNREADABLE ? "cannot be read" : "could not be played");
+    fputs("\">", stdout);
+    print_quoted(quote_markup, strbuf_str(&c->report));
+    printf("</%s>", kind);
+}
+
+static void print_junit_case(const struct test_case *c)
+{
+    const bool passed = c->outcome == CASE_PASSED;
+    struct strbuf out = STRBUF_INIT;
+
+    if (passed && (c->canary || c->idle))
+        strbuf_addf(&out, "%s%s", c->canary ? strbuf_str(&c->summary) : c->idle,
+                    c->notes.len > 0 ? "\n" : "");
+    strbuf_adds(&out, strbuf_str(&c->notes));
+    printf("    <testcase classname=\"%s\" name=\"", c->is_manifest ? "canary" : "scenario");
+    print_name(quote_markup, c);
+    if (c->canary) {
+        fputs("\" file=\"", stdout);
+        print_quoted(quote_markup, c->path);
+    }
+    fputs(passed && out.len == 0 ? "\"/>\n" : "\">", stdout);
+    if (!passed)
+        print_junit_failure(c);
+    else if (c->canary && c->idle)
+        printf("<skipped message=\"%s\"/>", c->idle);
+    if (out.len > 0) {
+        fputs("<system-out>", stdout);
+        print_quoted(quote_markup, strbuf_str(&out));
+        fputs("</system-out>", stdout);
+    }
+    if (!passed || out.len > 0)
+        fputs("</testcase>\n", stdout);
+    strbuf_release(&out);
 }
 
 static void report_junit(const struct suite *s, const struct totals *t)
 {
     printf("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
            "<testsuites tests=\"%zu\" failures=\"%zu\" errors=\"%zu\">\n"
-           "  <testsuite name=\"coalmine\" tests=\"%zu\" failures=\"%zu\" errors=\"%zu\">\n",
+           "  <testsuite name=\"coalmine\" tests=\"%zu\" failures=\"%zu\" errors=\"%zu\"",
            s->count, t->failed, t->unreadable + t->broken, s->count, t->failed,
            t->unreadable + t->broken);
-    for (size_t i = 0; i < s->count; i++) {
-        const struct test_case *c = &s->cases[i];
-        const char *kind = c->outcome == CASE_FAILED ? "failure" : "error";
-
-        fputs("    <testcase classname=\"scenario\" name=\"", stdout);
-        print_quoted(quote_markup, c->path);
-        if (c->outcome == CASE_PASSED) {
-            if (c->idle)
-                printf("\"><system-out>%s</system-out></testcase>\n", c->idle);
-            else
-                fputs("\"/>\n", stdout);
-            continue;
-        }
-        printf("\"><%s message=\"", kind);
-        if (c->outcome == CASE_FAILED)
-            printf("%u expectations were not met\">", c->mismatches);
-        else
-            fputs(c->outcome == CASE_UNREADABLE ? "the scenario cannot be read\">"
-                                                : "the scenario could not be played\">",
-                  stdout);
-        print_quoted(quote_markup, strbuf_str(&c->report));
-        printf("</%s></testcase>\n", kind);
-    }
+    if (t->not_tested > 0)
+        printf(" skipped=\"%zu\"", t->not_tested);
+    fputs(">\n", stdout);
+    for (size_t i = 0; i < s->count; i++)
+        print_junit_case(&s->cases[i]);
     fputs("  </testsuite>\n</testsuites>\n", stdout);
+}
+
+static void add_json_text(struct strbuf *b, const char *key, const char *text)
+{
+    strbuf_addf(b, ",\"%s\":", key);
+    strbuf_add_json(b, text, strlen(text));
+}
+
+static void add_json_canary(struct strbuf *b, const struct test_case *c)
+{
+    static const char *const ends[] = {[END_NOT_PLAYED] = "null",
+                                       [END_PROMOTED] = "\"promoted\"",
+                                       [END_ROLLED_BACK] = "\"rolled-back\"",
+                                       [END_NEVER] = "\"unfinished\""};
+
+    add_json_text(b, "canary", document_name(c->canary));
+    add_json_text(b, "namespace", document_namespace(c->canary));
+    add_json_text(b, "summary", strbuf_str(&c->summary));
+    strbuf_addf(b, ",\"tested\":%s,\"releases\":{", c->idle || c->runs == 0 ? "false" : "true");
+    for (int i = 0; i < RELEASE_COUNT; i++)
+        strbuf_addf(b, "%s\"%s\":%s", i > 0 ? "," : "", release_kinds[i].name, ends[c->ends[i]]);
+    strbuf_addc(b, '}');
+}
+
+static void add_json_notes(struct strbuf *b, const char *notes)
+{
+    for (const char *line = notes; *line; line = line_end(line)) {
+        strbuf_adds(b, line == notes ? ",\"notes\":[" : ",");
+        strbuf_add_json(b, line, strcspn(line, "\n"));
+    }
+    if (*notes)
+        strbuf_addc(b, ']');
 }
 
 static void report_json(const struct suite *s, const struct totals *t,
@@ -104,9 +218,11 @@ static void report_json(const struct suite *s, const struct totals *t,
 
     strbuf_addf(&b,
                 "{\"scenarios\":%zu,\"runs\":%llu,\"expectations\":%llu,\"passed\":%zu,"
-                "\"failed\":%zu,\"unreadable\":%zu,\"leftOut\":%zu,\"cases\":[",
-                s->count, (unsigned long long)t->runs, (unsigned long long)t->expectations,
-                t->passed, t->failed, t->unreadable + t->broken, s->left_out);
+                "\"failed\":%zu,\"unreadable\":%zu,\"leftOut\":%zu,\"canaries\":%zu,"
+                "\"notTested\":%zu,\"cases\":[",
+                t->scenarios, (unsigned long long)t->runs, (unsigned long long)t->expectations,
+                t->passed, t->failed, t->unreadable + t->broken, s->left_out, t->canaries,
+                t->not_tested);
     for (size_t i = 0; i < s->count; i++) {
         const struct test_case *c = &s->cases[i];
 
@@ -116,6 +232,9 @@ static void report_json(const struct suite *s, const struct totals *t,
                     names[c->outcome], c->runs, c->expectations, c->mismatches);
         if (c->outcome == CASE_PASSED && c->idle)
             strbuf_addf(&b, ",\"note\":\"%s\"", c->idle);
+        if (c->canary)
+            add_json_canary(&b, c);
+        add_json_notes(&b, strbuf_str(&c->notes));
         if (c->outcome != CASE_PASSED) {
             strbuf_adds(&b, ",\"report\":");
             strbuf_add_json(&b, strbuf_str(&c->report), c->report.len);

@@ -1,5 +1,6 @@
 /*
- * tools/suite/test_suite.h — the scenarios that `coalmine test` plays, and what came of each.
+ * tools/suite/test_suite.h — the scenarios and Canaries that `coalmine test` plays, and what
+ * came of each.
  */
 #ifndef COALMINE_SUITE_TEST_SUITE_H
 #define COALMINE_SUITE_TEST_SUITE_H
@@ -8,22 +9,46 @@
 
 #include "tools/args/args.h"
 #include "adapters/base/strbuf.h"
+#include "tools/paths/input.h"
 #include "tools/suite/test_coverage.h"
 
 enum outcome_kind { CASE_PASSED, CASE_FAILED, CASE_UNREADABLE, CASE_BROKEN };
 
-/* One file: a run each for every way to play it. */
+/* The releases that test a Canary without a scenario. They have the names of mutate's faults. */
+enum release { RELEASE_HEALTHY, RELEASE_HALF, RELEASE_FIVE, RELEASE_SLOW, RELEASE_COUNT };
+enum release_end { END_NOT_PLAYED, END_PROMOTED, END_ROLLED_BACK, END_NEVER };
+struct release_kind {
+    const char *name, *words, *errors;
+    int slowdown;
+};
+extern const struct release_kind release_kinds[RELEASE_COUNT];
+
+/* Where a Canary stands that a scenario plays. */
+struct played_canary {
+    struct input_id file;
+    uint32_t line, col;
+};
+
+/* A scenario file, with a run for every way to play it; or a Canary that no scenario plays. */
 struct test_case {
     char *path;
     enum outcome_kind outcome;
     struct strbuf report; /* what is wrong, as text */
     const char *idle;     /* why it says little, NULL = it does not */
+    struct strbuf notes;  /* a line each */
     uint32_t runs, expectations, mismatches;
+    struct played_canary *played; /* by a scenario */
+    size_t played_count;
+    bool is_manifest;              /* a Canary, or a file of objects that cannot be read */
+    const struct document *canary; /* or NULL; the rest is of a Canary */
+    struct strbuf summary;         /* what it does with the releases, in one line */
+    enum release_end ends[RELEASE_COUNT];
 };
 
 struct suite {
     const struct args *args;
     struct scenario_options options;
+    struct manifests files; /* the objects of the files that are no scenarios */
     struct test_case *cases;
     size_t count, cap;
     size_t left_out; /* files below a folder with other objects of Kubernetes */
@@ -35,9 +60,29 @@ struct suite {
 /* How many cases came out how. */
 struct totals {
     size_t passed, failed, unreadable, broken, idle;
+    size_t scenarios, canaries, not_tested; /* Canaries that were not tested count as passed */
     uint64_t runs, expectations;
 };
 
+/* What one thread needs for itself. */
+struct player {
+    struct suite *suite;
+    struct sim *sim;
+    struct record record;
+};
+
+/* cases.c: play the scenarios of the command line, then the Canaries that none of them plays.
+ * Returns 0, or an exit code after telling why. */
+int suite_run(struct suite *s);
+void suite_release(struct suite *s);
+/* scenario_test.c: play one run into the player's record; false when memory is out. */
+bool suite_play(struct player *p, const struct scenario_run *run, struct canary_result *results);
+void suite_test_scenario(struct player *p, struct test_case *c);
+void suite_note(struct test_case *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Note which queries were not read, and what was assumed for the others. */
+void suite_note_readings(struct test_case *c, const struct metric_readings *readings);
+/* canary_test.c */
+void suite_test_canary(struct player *p, struct test_case *c);
 /* golden_trace.c: is there a trace beside the file of this case, or should there be one? */
 bool suite_has_trace(const struct test_case *c, const struct scenario *scenario);
 /* Hold the runs of such a case to its trace, or write that anew. */

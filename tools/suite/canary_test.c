@@ -1,0 +1,309 @@
+/*
+ * The test of a Canary that no scenario plays: one healthy release and three bad ones. Each is a
+ * scenario that is written here, so it is played as the user's own would be.
+ */
+#include <stdlib.h>
+
+#include "adapters/base/json_build.h"
+#include "engine/pace.h"
+#include "tools/files/scenario_file.h"
+#include "tools/scenario/load_test.h"
+#include "tools/scenario/show.h"
+#include "tools/suite/test_suite.h"
+
+#define REQUESTS_PER_SECOND 1000 /* enough for a judge at a weight of 1 % */
+#define LOAD_PER_SECOND 100
+
+const struct release_kind release_kinds[RELEASE_COUNT] = {
+    [RELEASE_HEALTHY] = {"healthy", "a healthy release", "0%", 1},
+    [RELEASE_HALF] = {"half-errors", "50% errors", "50%", 1},
+    [RELEASE_FIVE] = {"five-percent-errors", "5% errors", "5%", 1},
+    [RELEASE_SLOW] = {"slow-10x", "10x latency", "0%", 10},
+};
+
+struct trial {
+    struct player *player;
+    struct test_case *test;
+    struct scenario_options options;
+    const struct spec *spec;
+    const struct metric_readings *readings;
+    cJSON *excused; /* metrics that fail on something assumed, and pass from then on */
+    bool latency_excused;
+    struct strbuf timeline; /* of the last release */
+};
+
+/* In blue/green, users reach the canary only after its checks. */
+static bool needs_load(const struct spec *spec)
+{
+    return spec_strategy(spec) == STRATEGY_BLUE_GREEN && !spec->analysis.mirror;
+}
+
+static bool has_load_test(const struct spec *spec)
+{
+    for (uint32_t i = 0; i < spec->analysis.hook_count; i++) {
+        enum load_kind kind = load_test_of(spec, &spec->analysis.hooks[i]).kind;
+
+        if (kind == LOAD_CANARY || kind == LOAD_UNKNOWN)
+            return true;
+    }
+    return false;
+}
+
+/* Every webhook answers 200 unless it is named here, and to a rollback webhook that means yes. */
+static cJSON *hooks_of(const struct spec *spec)
+{
+    cJSON *hooks = build_object(NULL);
+
+    for (uint32_t i = 0; i < spec->analysis.hook_count; i++)
+        if (spec->analysis.hooks[i].type == HOOK_ROLLBACK)
+            build_set(hooks, spec->analysis.hooks[i].name, build_str("closed"));
+    return hooks;
+}
+
+static void write_scenario(struct strbuf *out, const struct trial *t,
+                           const struct release_kind *kind)
+{
+    cJSON *version = build_object("errors", build_str(kind->errors), "onset",
+                                  build_object("slowdown", build_int(kind->slowdown), NULL), NULL);
+    cJSON *model =
+        build_object("requests", build_int(REQUESTS_PER_SECOND), "load",
+                     build_int(t->spec && needs_load(t->spec) ? LOAD_PER_SECOND : 0), "versions",
+                     build_object("v2", version, NULL), NULL);
+    cJSON *all = build_object("title", build_str(kind->words), "model", model, "hooks",
+                              t->spec ? hooks_of(t->spec) : NULL, "metrics",
+                              build_copy(t->excused), NULL);
+    char *text = json_print(all);
+
+    strbuf_adds(out, text ? text : "");
+    free(text);
+    json_free(all);
+}
+
+/* `text` must outlast the file. Returns false after it has made the test an error. */
+static bool open_release(struct trial *t, const struct release_kind *kind, struct strbuf *text,
+                         struct scenario_file *ret_file)
+{
+    struct strbuf talk = STRBUF_INIT;
+    int rc;
+
+    write_scenario(text, t, kind);
+    rc = scenario_file_parse(t->test->canary->file, strbuf_str(text), text->len, &t->options,
+                             ret_file, &talk, false);
+    if (rc != 0) {
+        t->test->outcome = rc == EXIT_INPUT ? CASE_UNREADABLE : CASE_BROKEN;
+        for (size_t i = 0; i < ret_file->diags.count; i++) /* their lines are not the file's */
+            strbuf_addf(&t->test->report, "  %s\n", ret_file->diags.items[i].what);
+    }
+    strbuf_release(&talk);
+    return rc == 0;
+}
+
+/* Nobody has to approve a step, and the run has time for every check that may fail. */
+static enum release_end play_approved(struct trial *t, const struct scenario *s)
+{
+    struct scenario_run run = s->runs[0];
+    struct canary_plan canary = run.plan.canaries[0];
+    struct spec spec = *canary.specs[0];
+    const struct spec *specs[] = {&spec};
+    struct canary_result result;
+
+    spec.manual_steps[0] = spec.manual_steps[1] = 0;
+    canary.specs = specs;
+    run.plan.canaries = &canary;
+    run.plan.limit_ms += 2 * pace_release_ms(&spec) +
+                         ((ms_t)spec.analysis.threshold + 2) * spec.analysis.interval_ms;
+    t->test->runs++;
+    if (!suite_play(t->player, &run, &result)) {
+        t->test->outcome = CASE_BROKEN;
+        strbuf_adds(&t->test->report, "  out of memory\n");
+        return END_NOT_PLAYED;
+    }
+    strbuf_clear(&t->timeline);
+    show_timeline(&t->timeline, s, &run, &t->player->record, &result, false);
+    if (result.failed > 0)
+        return END_ROLLED_BACK;
+    return result.succeeded > 0 ? END_PROMOTED : END_NEVER;
+}
+
+static enum release_end play_release(struct trial *t, enum release release)
+{
+    struct strbuf text = STRBUF_INIT;
+    struct scenario_file file;
+    enum release_end end = END_NOT_PLAYED;
+
+    if (open_release(t, &release_kinds[release], &text, &file))
+        end = play_approved(t, file.scenario);
+    scenario_file_close(&file);
+    strbuf_release(&text);
+    t->test->ends[release] = end;
+    return end;
+}
+
+/* The last check that kept the last release back. The record's specs are gone by now. */
+static const struct check_row *failing_check(const struct trial *t)
+{
+    const struct record *record = &t->player->record;
+
+    for (size_t i = record->count; i-- > 0;) {
+        const struct row *row = &record->rows[i];
+
+        if (row->kind == ROW_CHECK && row->u.check.verdict != VERDICT_PASS &&
+            row->u.check.index < t->readings->count &&
+            !t->spec->analysis.metrics[row->u.check.index].observe_only)
+            return &row->u.check;
+    }
+    return NULL;
+}
+
+/* A value beyond its bound may come from the latency or the traffic that was assumed. */
+static bool excuse(struct trial *t, const struct check_row *check)
+{
+    const struct metric_reading *m = check ? &t->readings->items[check->index] : NULL;
+
+    if (!m || check->verdict != VERDICT_FAIL || m->sees_errors || json_get(t->excused, m->name) ||
+        (m->sees_latency && t->readings->knows_latency))
+        return false;
+    build_set(t->excused, m->name, build_str("good"));
+    t->latency_excused = t->latency_excused || m->sees_latency;
+    suite_note(t->test, "metric %s was left out: its value %.4g fails at the assumed %s", m->name,
+               check->value, m->sees_latency ? "latency" : "traffic");
+    return true;
+}
+
+static void fail(struct trial *t)
+{
+    t->test->outcome = CASE_FAILED;
+    t->test->mismatches++;
+    strbuf_addf(&t->test->report, "\n%s", strbuf_str(&t->timeline));
+}
+
+static void fail_healthy(struct trial *t, const struct check_row *check)
+{
+    struct strbuf *line = &t->test->summary;
+
+    strbuf_adds(line, "rolls back a healthy release");
+    if (check) {
+        strbuf_addf(line, ", because metric %s ", t->readings->items[check->index].name);
+        if (check->verdict == VERDICT_FAIL)
+            strbuf_addf(line, "fails with the value %.4g", check->value);
+        else
+            strbuf_adds(line, check->verdict == VERDICT_ERROR ? "cannot be asked" : "has no value");
+    }
+    fail(t);
+}
+
+/* Returns whether the bad releases are worth playing. */
+static bool test_healthy(struct trial *t)
+{
+    enum release_end end = play_release(t, RELEASE_HEALTHY);
+
+    while (end == END_ROLLED_BACK && excuse(t, failing_check(t)))
+        end = play_release(t, RELEASE_HEALTHY);
+    t->test->expectations++;
+    if (end == END_ROLLED_BACK)
+        fail_healthy(t, failing_check(t));
+    else if (end == END_NEVER)
+        t->test->idle = t->spec->suspend ? "it is suspended" : "a healthy release does not end";
+    return end == END_PROMOTED;
+}
+
+static void add_releases(struct strbuf *line, const struct test_case *c, enum release_end end,
+                         const char *verb)
+{
+    size_t said = 0, count = 0;
+
+    for (int i = RELEASE_HALF; i < RELEASE_COUNT; i++)
+        count += c->ends[i] == end;
+    for (int i = RELEASE_HALF; i < RELEASE_COUNT; i++) {
+        if (c->ends[i] != end)
+            continue;
+        if (said++ == 0)
+            strbuf_addf(line, "; %s ", verb);
+        else
+            strbuf_adds(line, said == count ? " and " : ", ");
+        strbuf_adds(line, release_kinds[i].words);
+    }
+}
+
+static void test_bad(struct trial *t)
+{
+    const char *watcher = NULL;
+    struct strbuf *line = &t->test->summary;
+
+    for (size_t i = t->readings->count; i-- > 0;)
+        if (t->readings->items[i].sees_errors && !t->spec->analysis.metrics[i].observe_only)
+            watcher = t->readings->items[i].name;
+    t->test->expectations += watcher != NULL;
+    if (play_release(t, RELEASE_HALF) == END_PROMOTED && watcher) {
+        strbuf_addf(line, "promotes a release with 50%% errors, although metric %s is meant to see "
+                          "errors", watcher);
+        fail(t);
+        return;
+    }
+    (void)play_release(t, RELEASE_FIVE);
+    if (!t->latency_excused)
+        (void)play_release(t, RELEASE_SLOW);
+    strbuf_adds(line, "promotes a healthy release");
+    add_releases(line, t->test, END_ROLLED_BACK, "stops");
+    add_releases(line, t->test, END_PROMOTED, "lets through");
+    add_releases(line, t->test, END_NEVER, "never ends with");
+}
+
+/* Returns how many metrics decide, and get their values from the releases. */
+static size_t count_judged(const struct trial *t)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < t->readings->count; i++)
+        count += t->readings->items[i].how != READ_ASSUMED &&
+                 !t->spec->analysis.metrics[i].observe_only &&
+                 !json_get(t->excused, t->readings->items[i].name);
+    return count;
+}
+
+static void test_releases(struct trial *t)
+{
+    suite_note_readings(t->test, t->readings);
+    if (count_judged(t) > 0 && needs_load(t->spec) && !has_load_test(t->spec))
+        suite_note(t->test, "a load on the canary was assumed, although no webhook makes one");
+    if (count_judged(t) > 0 && !test_healthy(t))
+        return;
+    if (count_judged(t) > 0)
+        test_bad(t);
+    else
+        t->test->idle = t->readings->count > 0 ? "none of its metrics can be judged"
+                                               : "it has no metric";
+}
+
+void suite_test_canary(struct player *p, struct test_case *c)
+{
+    struct trial t = {.player = p,
+                      .test = c,
+                      .options = p->suite->options,
+                      .excused = build_object(NULL),
+                      .timeline = STRBUF_INIT};
+    struct strbuf text = STRBUF_INIT;
+    struct scenario_file first;
+
+    t.options.files = &p->suite->files;
+    t.options.chosen = &c->canary;
+    t.options.chosen_count = 1;
+    t.options.assume = true;
+    if (open_release(&t, &release_kinds[RELEASE_HEALTHY], &text, &first)) {
+        t.spec = first.scenario->runs[0].plan.canaries[0].specs[0];
+        t.readings = &first.scenario->canaries[0].readings;
+        test_releases(&t);
+    }
+    if (c->outcome == CASE_PASSED && c->idle) {
+        strbuf_addf(&c->summary, "not tested, because %s", c->idle);
+        c->outcome = p->suite->strict ? CASE_FAILED : CASE_PASSED;
+        c->mismatches += p->suite->strict;
+    } else if (c->outcome == CASE_UNREADABLE || c->outcome == CASE_BROKEN) {
+        strbuf_clear(&c->summary);
+        strbuf_adds(&c->summary, "cannot be played");
+    }
+    scenario_file_close(&first);
+    json_free(t.excused);
+    strbuf_release(&t.timeline);
+    strbuf_release(&text);
+}

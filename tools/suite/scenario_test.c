@@ -1,0 +1,161 @@
+/* The test of one scenario file: its runs are held to what it expects. */
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "adapters/base/quote.h"
+#include "tools/files/scenario_file.h"
+#include "tools/scenario/show.h"
+#include "tools/suite/test_suite.h"
+
+static void report_mismatches(struct test_case *c, const struct scenario_run *run,
+                              const struct mismatches *m)
+{
+    for (size_t i = 0; i < m->count; i++) {
+        const struct mismatch *x = &m->items[i];
+
+        strbuf_adds(&c->report, "  ");
+        quote_line(&c->report, c->path);
+        strbuf_addf(&c->report, ":%u: %s", x->line, x->expect->path);
+        if (run->label) {
+            strbuf_adds(&c->report, " (");
+            quote_line(&c->report, run->label);
+            strbuf_addc(&c->report, ')');
+        }
+        strbuf_adds(&c->report, ": ");
+        quote_line(&c->report, x->what);
+        strbuf_addc(&c->report, '\n');
+        if (x->detail)
+            strbuf_adds(&c->report, x->detail);
+    }
+    c->mismatches += (uint32_t)m->count;
+}
+
+bool suite_play(struct player *p, const struct scenario_run *run, struct canary_result *results)
+{
+    struct sink sink = record_sink(&p->record, false);
+    ms_t end = 0;
+
+    record_clear(&p->record);
+    p->record.info = run->plan.info;
+    if (sim_run(p->sim, &run->plan, &run->options, &sink, results, &end) != 0 || p->record.failed)
+        return false;
+    p->record.info.end_ms = p->record.info.epoch_ms + end;
+    return true;
+}
+
+static bool play_run(struct player *p, struct test_case *c, const struct scenario_file *f,
+                     const struct scenario_run *run, struct strbuf *trace)
+{
+    struct canary_result *results = arena_alloc(f->arena, run->plan.canary_count * sizeof *results);
+    struct mismatches mismatches = {.arena = f->arena};
+    uint32_t before = c->mismatches;
+
+    if (!results || !suite_play(p, run, results))
+        return false;
+    scenario_judge(run, &p->record, results, &mismatches);
+    report_mismatches(c, run, &mismatches);
+    if (!c->idle)
+        c->idle = scenario_idle(run, &p->record);
+    c->runs++;
+    c->expectations += run->expect_count;
+    if (trace)
+        show_trace(trace, run, &p->record);
+    if (c->mismatches > before) {
+        strbuf_adds(&c->report, "\n");
+        show_timeline(&c->report, f->scenario, run, &p->record, results, false);
+    }
+    return true;
+}
+
+void suite_note(struct test_case *c, const char *format, ...)
+{
+    struct strbuf line = STRBUF_INIT;
+    char note[1024];
+    va_list ap;
+
+    va_start(ap, format);
+    (void)vsnprintf(note, sizeof note, format, ap);
+    va_end(ap);
+    quote_line(&line, note);
+    strbuf_addc(&line, '\n');
+    if (!strstr(strbuf_str(&c->notes), strbuf_str(&line)))
+        strbuf_adds(&c->notes, strbuf_str(&line));
+    strbuf_release(&line);
+}
+
+void suite_note_readings(struct test_case *c, const struct metric_readings *readings)
+{
+    for (size_t i = 0; i < readings->count; i++) {
+        const struct metric_reading *m = &readings->items[i];
+
+        if (m->how == READ_ASSUMED)
+            suite_note(c, "metric %s was assumed to pass: %s", m->name, m->why);
+        else if (m->how == READ_NAMED_SOURCE && m->has_query)
+            suite_note(c, "the query of metric %s was not read: the scenario names its values",
+                       m->name);
+    }
+    if (readings->assumption)
+        suite_note(c, "%s", readings->assumption);
+}
+
+static void remember_canaries(struct test_case *c, const struct scenario *s)
+{
+    c->played = calloc(s->canary_count + 1, sizeof *c->played);
+    for (uint32_t i = 0; c->played && i < s->canary_count; i++) {
+        const struct scenario_canary *canary = &s->canaries[i];
+
+        if (strcmp(canary->file, s->file) != 0)
+            c->played[c->played_count++] = (struct played_canary){
+                input_id_of(canary->file), canary->object->line, canary->object->col};
+        suite_note_readings(c, &canary->readings);
+    }
+}
+
+/* A test of a Canary that no cluster would take must not pass. */
+static bool is_refused(const struct suite *s, struct test_case *c, struct scenario_file *f)
+{
+    struct strbuf talk = STRBUF_INIT;
+    bool refused = (c->played_count > 0 || strstr(f->source, "apiVersion")) &&
+                   scenario_file_refuse(s->args, f, &talk);
+
+    if (refused)
+        strbuf_add(&c->report, strbuf_str(&talk), talk.len);
+    strbuf_release(&talk);
+    return refused;
+}
+
+void suite_test_scenario(struct player *p, struct test_case *c)
+{
+    struct strbuf trace = STRBUF_INIT;
+    struct scenario_file f;
+    int rc = scenario_file_read(c->path, &p->suite->options, &f, &c->report, false);
+
+    if (rc == 0) {
+        remember_canaries(c, f.scenario);
+        rc = is_refused(p->suite, c, &f) ? EXIT_INPUT : 0;
+    }
+    if (rc != 0) {
+        c->outcome = rc == EXIT_INPUT ? CASE_UNREADABLE : CASE_BROKEN;
+    } else {
+        bool traced = suite_has_trace(c, f.scenario);
+
+        for (uint32_t i = 0; i < f.scenario->run_count && c->outcome == CASE_PASSED; i++)
+            if (!play_run(p, c, &f, &f.scenario->runs[i], traced ? &trace : NULL)) {
+                strbuf_addf(&c->report, "  %s: out of memory\n", c->path);
+                c->outcome = CASE_BROKEN;
+            }
+        if (c->outcome == CASE_PASSED && traced)
+            suite_judge_trace(p->suite, c, f.scenario, &trace);
+        if (c->outcome == CASE_PASSED && c->idle && p->suite->strict) {
+            strbuf_adds(&c->report, "  ");
+            quote_line(&c->report, c->path);
+            strbuf_addf(&c->report, ": %s\n", c->idle);
+            c->mismatches++;
+        }
+        if (c->outcome == CASE_PASSED && c->mismatches > 0)
+            c->outcome = CASE_FAILED;
+    }
+    scenario_file_close(&f);
+    strbuf_release(&trace);
+}
