@@ -110,8 +110,9 @@ static int play_corpus(struct diffing *d, struct diff_pair *p)
     if (!scenario_options_of(d->args, &options))
         return EXIT_USAGE;
     for (size_t i = 0; rc == 0 && !p->is_new && args_nth(d->args, "scenarios", i); i++)
-        rc = corpus_add(c, args_nth(d->args, "scenarios", i), &options, p->a.setup.source.object,
-                        p->a.file, p->b.setup.source.object, p->b.file);
+        rc = corpus_add(c, args_nth(d->args, "scenarios", i), &options,
+                        (struct exposure_side){&p->a.setup.source, &d->a, p->a.setup.source.doc},
+                        (struct exposure_side){&p->b.setup.source, &d->b, p->b.setup.source.doc});
     corpus_finish(c);
     if (rc == 0 && d->single && args_has(d->args, "scenarios") && c->count == 0) {
         fprintf(stderr, "coalmine diff: %s: no scenarios there\n",
@@ -139,6 +140,10 @@ static int play_pair(struct diffing *d, const struct document *a, const struct d
     if (rc == 0 && !p->is_new)
         exposure_compare((struct exposure_side){&p->a.setup.source, &d->a, a},
                          (struct exposure_side){&p->b.setup.source, &d->b, b}, &p->exposure);
+    if (rc == 0 && !p->is_new) {
+        rc = losses_find(&p->losses, &p->a.setup, &p->b.setup, !p->a.unknown && !p->b.unknown);
+        rc = rc == 0 ? 0 : whatif_failed("diff", rc);
+    }
     if (rc == 0)
         rc = play_corpus(d, p);
     if (rc == 0)
@@ -380,6 +385,7 @@ static int run(const struct args *args)
     int rc = d.arena ? compare(&d) : whatif_failed("diff", -ENOMEM);
 
     for (size_t i = 0; i < d.count; i++) {
+        strbuf_release(&d.pairs[i].losses.lines);
         corpus_release(&d.pairs[i].corpus);
         recorded_forget(&d.pairs[i].record);
         release_side(&d.pairs[i].a);

@@ -80,76 +80,202 @@ static void write_json(struct strbuf *out, const struct fault *f, const struct w
     strbuf_addc(out, '}');
 }
 
-static int mutate(struct whatif_setup *s, const struct args *args)
-{
-    bool json = strcmp(args_get(args, "output", "text"), "json") == 0;
-    struct strbuf out = STRBUF_INIT;
-    unsigned missed = 0, caught_count = 0, musts = 0, unknown = 0, unknown_musts = 0;
-    const struct whatif_flaw *flaw = whatif_metric_flaw(&s->metrics, true);
-    const double *allowed;
-    size_t count;
+struct tally {
+    unsigned caught, missed, musts, unknown, unknown_musts;
+    struct whatif_result healthy;
+    enum control control;
+};
 
-    if (s->grid.rps_count > 1)
-        return usage_error(args, "--rps=%s: one rate", args_get(args, "rps", ""));
-    if (!names_are_known(args) || !whatif_numbers(s, args, "miss", "0.05", 0, 1, &allowed, &count))
-        return EXIT_USAGE;
-    whatif_tell_metrics(s, args);
-    if (whatif_is_blind(s, false) && whatif_is_blind(s, true))
-        return whatif_refuse(s, args);
-    if (!json)
-        strbuf_addf(&out, "%-33s promoted %8s\n", "", "failures");
+struct mutation {
+    const struct args *args;
+    bool json;
+    struct strbuf out; /* of one Canary: its text, or the members of its JSON object */
+};
+
+/* A row for each fault. Returns 0 or an error of whatif_run. */
+static int play_faults(const struct mutation *m, const struct whatif_setup *s, double miss,
+                       struct strbuf *rows, struct tally *t)
+{
     for (size_t i = 0; i < FAULTS; i++) {
-        bool must = is_must(args, &faults[i]), caught;
+        bool must = is_must(m->args, &faults[i]), caught;
         struct whatif_result r;
         int rc = fault_play(&s->plan, 0, 0, &faults[i], &r);
-        if (rc != 0) {
-            strbuf_release(&out);
-            return whatif_failed("mutate", rc);
-        }
-        caught = fault_is_caught(&r, allowed[0]);
-        musts += must;
+
+        if (rc != 0)
+            return rc;
+        caught = fault_is_caught(&r, miss);
+        t->musts += must;
         if (!caught && whatif_is_blind(s, faults[i].slowdown > 1)) {
-            unknown++;
-            unknown_musts += must;
-            write_unknown(&out, &faults[i], must, json);
+            t->unknown++;
+            t->unknown_musts += must;
+            write_unknown(rows, &faults[i], must, m->json);
             continue;
         }
-        caught_count += caught;
-        missed += must && !caught;
-        if (json)
-            write_json(&out, &faults[i], &r, must, caught, i == 0);
+        t->caught += caught;
+        t->missed += must && !caught;
+        if (m->json)
+            write_json(rows, &faults[i], &r, must, caught, i == 0);
         else
-            write_text(&out, &faults[i], &r, must, caught);
+            write_text(rows, &faults[i], &r, must, caught);
     }
-    if (json) {
-        strbuf_adds(&out, "\n]");
-        whatif_write_notes_json(&out, s->plan.notes);
-        printf("{\"caught\":%u,\"of\":%d,\"profile\":\"%s\",\"faults\":[\n%s}\n", caught_count,
-               FAULTS, whatif_profile(&s->source), strbuf_str(&out));
-    } else {
-        whatif_write_notes(&out, s->plan.notes, "", false);
-        if (s->metrics.is_blind)
-            strbuf_adds(&out, "Mistake: " CANARY_BLIND_TEXT ".\n");
-        strbuf_addf(&out, "Played under profile %s.\n", whatif_profile(&s->source));
-        strbuf_addf(&out, "%u of %d faults caught; %u of %u that must be", caught_count, FAULTS,
-                    musts - missed - unknown_musts, musts);
-        if (unknown > 0)
-            strbuf_addf(&out, "; %u unknown", unknown);
-        if (flaw)
-            strbuf_addf(&out, "; but good releases are stopped too: %s", flaw->brief);
-        puts(strbuf_str(&out));
+    return 0;
+}
+
+static void report_json(struct strbuf *out, const struct whatif_setup *s, const struct tally *t,
+                        const struct strbuf *rows)
+{
+    strbuf_addf(out, ",\"caught\":%u,\"of\":%d,\"profile\":\"%s\",\"healthy\":{\"promoted\":%s,\"p\":",
+                t->caught, FAULTS, whatif_profile(&s->source),
+                t->control == CONTROL_PROMOTED ? "true" : "false");
+    whatif_add_number(out, (double)t->healthy.promoted / (double)t->healthy.runs);
+    strbuf_addf(out, "},\"faults\":[\n%s\n]", strbuf_str(rows));
+    whatif_write_notes_json(out, s->plan.notes);
+}
+
+static void report_text(struct strbuf *out, const struct whatif_setup *s, const struct tally *t,
+                        const struct strbuf *rows)
+{
+    const struct whatif_flaw *flaw = whatif_metric_flaw(&s->metrics, true);
+    char share[16];
+
+    strbuf_addf(out, "%-33s promoted %8s\n", "", "failures");
+    strbuf_addf(out, "%-8s %-4s %-19s %8s %8s  no fault: it must be promoted\n%s",
+                t->control == CONTROL_PROMOTED ? "ok" : "STOPPED", "", "healthy",
+                whatif_percent(share, sizeof share,
+                               (double)t->healthy.promoted / (double)t->healthy.runs),
+                "-", strbuf_str(rows));
+    whatif_write_notes(out, s->plan.notes, "", false);
+    if (s->metrics.is_blind)
+        strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
+    strbuf_addf(out, "Played under profile %s.\n", whatif_profile(&s->source));
+    strbuf_addf(out, "%u of %d faults caught; %u of %u that must be", t->caught, FAULTS,
+                t->musts - t->missed - t->unknown_musts, t->musts);
+    if (t->unknown > 0)
+        strbuf_addf(out, "; %u unknown", t->unknown);
+    if (flaw)
+        strbuf_addf(out, "; but good releases are stopped too: %s", flaw->brief);
+    else if (t->control == CONTROL_STOPPED)
+        strbuf_adds(out, "; but good releases are stopped too");
+    else if (t->control == CONTROL_TOO_SLOW)
+        strbuf_adds(out, "; but the assumed latency stops good releases too: give --latency");
+    strbuf_addc(out, '\n');
+}
+
+static int mutate(struct mutation *m, struct whatif_setup *s)
+{
+    const char *name = s->source.canary.spec.name, *ns = s->source.canary.spec.ns;
+    struct strbuf rows = STRBUF_INIT;
+    struct tally t = {0};
+    const double *miss;
+    size_t count;
+    int rc;
+
+    if (s->grid.rps_count > 1)
+        return usage_error(m->args, "--rps=%s: one rate", args_get(m->args, "rps", ""));
+    if (!whatif_numbers(s, m->args, "miss", "0.05", 0, 1, &miss, &count))
+        return EXIT_USAGE;
+    whatif_tell_metrics(s, m->args);
+    if (m->json) {
+        strbuf_adds(&m->out, "\"canary\":");
+        strbuf_add_json(&m->out, name, strlen(name));
+        strbuf_adds(&m->out, ",\"namespace\":");
+        strbuf_add_json(&m->out, ns, strlen(ns));
     }
-    strbuf_release(&out);
-    if (missed > 0 || flaw)
+    if (whatif_is_blind(s, false) && whatif_is_blind(s, true)) {
+        if (m->json) {
+            whatif_write_notes_json(&m->out, s->plan.notes);
+        } else {
+            whatif_write_notes(&m->out, s->plan.notes, "", false);
+            strbuf_adds(&m->out, WHATIF_NO_FIGURES "\n");
+        }
+        return EXIT_INPUT;
+    }
+    rc = control_play(&s->plan, 0, &t.healthy, &t.control);
+    if (rc == 0)
+        rc = play_faults(m, s, miss[0], &rows, &t);
+    if (rc == 0)
+        (m->json ? report_json : report_text)(&m->out, s, &t, &rows);
+    strbuf_release(&rows);
+    if (rc != 0)
+        return whatif_failed("mutate", rc);
+    if (t.missed > 0 || t.control == CONTROL_STOPPED || whatif_metric_flaw(&s->metrics, true))
         return EXIT_NO;
-    return unknown_musts > 0 ? EXIT_INPUT : EXIT_YES;
+    return t.unknown_musts > 0 || t.control == CONTROL_TOO_SLOW ? EXIT_INPUT : EXIT_YES;
+}
+
+static int mutate_canary(struct mutation *m, const struct manifests *files,
+                         const struct document *canary)
+{
+    const struct whatif_usual usual = {
+        .rps = "20", .errors = "0", .provider = files->provider, .canary = canary, .files = files};
+    struct whatif_setup s;
+    int rc = whatif_setup_read(&s, m->args, NULL, 0, &usual);
+
+    strbuf_clear(&m->out);
+    if (rc == 0)
+        rc = mutate(m, &s);
+    whatif_setup_release(&s);
+    return rc;
+}
+
+/* With several Canaries, JSON has the keys of the first, and all of them under "canaries". */
+static int mutate_all(struct mutation *m, const struct manifests *files, const char *name)
+{
+    const bool several = manifests_canary(files, name, 1) != NULL;
+    const struct document *canary;
+    size_t shown = 0;
+    int worst = EXIT_YES;
+
+    for (size_t i = 0; (canary = manifests_canary(files, name, i)) != NULL; i++) {
+        int rc = mutate_canary(m, files, canary);
+        const char *out = strbuf_str(&m->out);
+
+        if (rc == EXIT_USAGE || rc == EXIT_WORLD)
+            return rc;
+        if (worst != EXIT_NO && rc != EXIT_YES)
+            worst = rc;
+        if (!*out)
+            continue;
+        if (m->json && shown == 0)
+            printf("{%s%s", out, several ? ",\"canaries\":[" : "");
+        if (m->json && several)
+            printf("%s\n{%s}", shown > 0 ? "," : "", out);
+        if (!m->json && several)
+            printf("%s%s/%s\n", shown > 0 ? "\n" : "", document_namespace(canary),
+                   document_name(canary));
+        if (!m->json)
+            fputs(out, stdout);
+        shown++;
+    }
+    if (m->json && shown > 0)
+        puts(several ? "]}" : "}");
+    return worst;
 }
 
 static int run(const struct args *args)
 {
-    const struct whatif_usual usual = {.rps = "20", .errors = "0"};
+    const struct manifests_want want = {.provider = args_get(args, "mesh-provider", NULL),
+                                        .name = args_get(args, "name", NULL)};
+    struct mutation m = {.args = args,
+                         .json = strcmp(args_get(args, "output", "text"), "json") == 0,
+                         .out = STRBUF_INIT};
+    struct manifests files;
+    int rc;
 
-    return whatif_setup_run(args, &usual, mutate);
+    if (!names_are_known(args))
+        return EXIT_USAGE;
+    manifests_read(&files, args, args->values, args->value_count, &want);
+    rc = files.code;
+    if (rc == 0 && !manifests_canary(&files, want.name, 0)) {
+        fprintf(stderr, "coalmine mutate: no Canary%s%s (flagger.app/v1beta1) in the files\n",
+                want.name ? " " : "", want.name ? want.name : "");
+        rc = EXIT_INPUT;
+    }
+    if (rc == 0)
+        rc = mutate_all(&m, &files, want.name);
+    manifests_release(&files);
+    strbuf_release(&m.out);
+    return rc;
 }
 
 const struct verb verb_mutate = {

@@ -195,19 +195,28 @@ static void add_file(struct walking *w, const char *path)
     w->rc = w->rc ? w->rc : rc;
 }
 
+/* A policy comes with its own MetricTemplates. */
+static struct scenario_options options_with(struct scenario_options options,
+                                            const struct exposure_side *policy)
+{
+    options.canary = policy->source->object;
+    options.canary_file = policy->source->file;
+    options.files = policy->files;
+    options.chosen = &policy->source->doc;
+    options.chosen_count = 1;
+    return options;
+}
+
 int corpus_add(struct corpus *c, const char *path, const struct scenario_options *options,
-               const cJSON *a, const char *a_file, const cJSON *b, const char *b_file)
+               struct exposure_side a, struct exposure_side b)
 {
     struct walking w = {.corpus = c, .plain = *options};
     struct strbuf talk = STRBUF_INIT;
     struct inputs in = {.talk = &talk, .may_be_empty = true};
     int rc;
 
-    w.sides[0].options = w.sides[1].options = *options;
-    w.sides[0].options.canary = a;
-    w.sides[0].options.canary_file = a_file;
-    w.sides[1].options.canary = b;
-    w.sides[1].options.canary_file = b_file;
+    w.sides[0].options = options_with(*options, &a);
+    w.sides[1].options = options_with(*options, &b);
     inputs_find(&in, &path, 1);
     for (size_t i = 0; i < in.count; i++) {
         enum input_kind kind = input_kind_below(path, in.items[i]);

@@ -5,6 +5,7 @@
 #ifndef COALMINE_COMPARE_DIFF_CORPUS_H
 #define COALMINE_COMPARE_DIFF_CORPUS_H
 
+#include "tools/compare/diff_proof.h"
 #include "adapters/base/strbuf.h"
 #include "tools/scenario/scenario.h"
 
@@ -51,7 +52,7 @@ struct corpus {
  * scenario that cannot be read by itself is an error, one that a policy does not fit is a row.
  */
 int corpus_add(struct corpus *c, const char *path, const struct scenario_options *options,
-               const cJSON *a, const char *a_file, const cJSON *b, const char *b_file);
+               struct exposure_side a, struct exposure_side b);
 /* When all are added: sort and count. */
 void corpus_finish(struct corpus *c);
 void corpus_release(struct corpus *c);

@@ -52,12 +52,20 @@ static bool changed(const struct whatif_result *a, const struct whatif_result *b
     return a->rollback_high < b->rollback_low || b->rollback_high < a->rollback_low;
 }
 
-/* What is bad depends on the bounds, which the change may touch. */
-static const char *release_name(const struct whatif_result *a, const struct whatif_result *b)
+/*
+ * Both policies are judged by the same releases, whatever the change does to the bounds. A release
+ * is bad if either policy says so, but a new bound cannot make the healthiest row bad.
+ */
+static bool is_bad(const struct side *a, const struct side *b, size_t cell)
 {
-    if (a->bad != b->bad)
-        return a->bad ? "bad → **healthy**" : "healthy → **bad**";
-    return a->bad ? "bad" : "healthy";
+    const struct whatif_grid *g = &a->setup.grid;
+    size_t axes[WHATIF_AXES_MAX], rps, error;
+    bool is_healthiest = g->error_count > 1;
+
+    whatif_cell_place(g, cell, axes, &rps, &error);
+    for (size_t i = 0; i < g->error_count; i++)
+        is_healthiest = is_healthiest && g->errors[error] <= g->errors[i];
+    return a->results[cell].bad || (b->results[cell].bad && !is_healthiest);
 }
 
 static const char *const columns[] = {"rolled back",      "promoted",      "detected after",
@@ -79,7 +87,7 @@ static void add_row(struct strbuf *out, const struct side *a, const struct side 
     whatif_add_number(out, g->rps[rps]);
     strbuf_adds(out, " | ");
     whatif_add_number(out, g->errors[error] * 100);
-    strbuf_addf(out, " %% | %s |", release_name(&a->results[i], &b->results[i]));
+    strbuf_addf(out, " %% | %s |", is_bad(a, b, i) ? "bad" : "healthy");
     for (int column = 0; column < column_count(a); column++) {
         struct strbuf left = STRBUF_INIT, right = STRBUF_INIT;
         add_cell(&left, &a->results[i], column);
@@ -104,7 +112,8 @@ static struct verdicts count_verdicts(const struct side *a, const struct side *b
     for (size_t i = 0; i < a->count; i++) {
         const struct whatif_result *x = &a->results[i], *y = &b->results[i];
         bool more = y->rollback_low > x->rollback_high;
-        bool bad = y->allowed_errors < 1 ? y->bad : x->bad; /* a bound that nothing breaks */
+        bool bad = is_bad(a, b, i);
+
         if (changed(x, y)) {
             v.better += more == bad;
             v.worse += more != bad;
@@ -184,6 +193,7 @@ void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t r
     const struct side *a = &p->a, *b = &p->b;
     struct verdicts v = count_verdicts(a, b);
 
+    losses_write(out, &p->losses, true);
     exposure_write_line(out, &p->exposure, true);
     corpus_write_markdown(out, &p->corpus, room);
     recorded_write_markdown(out, &p->record);
@@ -208,7 +218,8 @@ void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t r
         add_row(out, a, b, i);
     strbuf_addc(out, '\n');
     add_verdicts(out, a, &v);
-    add_untested(out, a, b, quote_markdown_code);
+    if (p->losses.count == 0)
+        add_untested(out, a, b, quote_markdown_code);
     add_notes(out, a, b, true);
 }
 
@@ -221,10 +232,7 @@ static void text_cell(struct strbuf *out, const struct side *a, const struct sid
     whatif_add_number(out, g->rps[rps]);
     strbuf_adds(out, " requests/s, ");
     whatif_add_number(out, g->errors[error] * 100);
-    strbuf_addf(out, " %% errors, %s\n",
-                a->results[i].bad != b->results[i].bad ? "healthy or bad as the bounds say"
-                : a->results[i].bad                    ? "bad"
-                                                       : "healthy");
+    strbuf_addf(out, " %% errors, %s\n", is_bad(a, b, i) ? "bad" : "healthy");
     for (int column = 0; column < column_count(a); column++) {
         struct strbuf left = STRBUF_INIT, right = STRBUF_INIT;
 
@@ -244,6 +252,7 @@ void diff_write_text(struct strbuf *out, const struct diff_pair *p)
     const struct side *a = &p->a, *b = &p->b;
     struct verdicts v = count_verdicts(a, b);
 
+    losses_write(out, &p->losses, false);
     exposure_write_line(out, &p->exposure, false);
     corpus_write_text(out, &p->corpus);
     recorded_write_text(out, &p->record);
@@ -253,7 +262,8 @@ void diff_write_text(struct strbuf *out, const struct diff_pair *p)
     for (size_t i = 0; i < a->count; i++)
         text_cell(out, a, b, i);
     add_verdicts(out, a, &v);
-    add_untested(out, a, b, quote_line);
+    if (p->losses.count == 0)
+        add_untested(out, a, b, quote_line);
 }
 
 static void json_side(struct strbuf *out, const struct side *s)
@@ -281,6 +291,7 @@ void diff_write_json(struct strbuf *out, const struct diff_pair *p)
     exposure_write_json(out, &p->exposure);
     corpus_write_json(out, &p->corpus);
     recorded_write_json(out, &p->record);
+    losses_write_json(out, &p->losses);
     strbuf_adds(out, ",\"a\":");
     json_side(out, a);
     strbuf_adds(out, ",\"b\":");
@@ -344,5 +355,5 @@ void diff_write_summary(struct strbuf *out, const struct diff_pair *p)
 bool diff_is_worse(const struct diff_pair *p)
 {
     return count_verdicts(&p->a, &p->b).worse > 0 || p->corpus.changes[CORPUS_ENDS] > 0 ||
-           p->record.flipped > 0;
+           p->record.flipped > 0 || p->losses.count > 0;
 }

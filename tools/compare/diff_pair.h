@@ -4,6 +4,7 @@
 #define COALMINE_COMPARE_DIFF_PAIR_H
 
 #include "tools/compare/diff_corpus.h"
+#include "tools/compare/diff_losses.h"
 #include "tools/compare/diff_proof.h"
 #include "tools/compare/diff_record.h"
 #include "tools/whatif/args.h"
@@ -23,11 +24,12 @@ struct diff_pair {
     bool was_wrong;   /* there was one, and it was not valid */
     struct side a, b;
     struct claim exposure;
+    struct losses losses;
     struct corpus corpus;
     struct recorded_change record;
 };
 
-/* Did a release end otherwise, or verdicts become right less often? */
+/* Did a release end differently, did verdicts become right less often, or was something lost? */
 bool diff_is_worse(const struct diff_pair *p);
 
 /* A row for each pair: what most people want to know. */

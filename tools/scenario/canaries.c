@@ -304,34 +304,39 @@ void read_documents(struct loader *l, const struct documents *docs)
 
 /* ---- what a Canary finds in the files ---- */
 
-/* The objects as this Canary sees them. */
-static struct manifests files_of(struct loader *l, const struct canary_draft *c)
+/* The objects of the scenario, as this Canary sees them. */
+static struct manifests own_files(struct loader *l, const struct canary_draft *c)
 {
-    struct manifests files = {
-        .items = l->objects.items, .places = l->places.items, .count = l->objects.count};
-
-    if (c->chosen)
-        files = *l->options->files;
-    files.from = c->chosen ? c->chosen : object_at(l, c->document);
-    return files;
+    return (struct manifests){.items = l->objects.items,
+                              .places = l->places.items,
+                              .count = l->objects.count,
+                              .from = l->objects.count > 0 ? object_at(l, c->document) : NULL};
 }
 
 const struct document *draft_object(struct loader *l, const struct canary_draft *c,
                                     const char *kind, const char *ns, const char *name)
 {
-    const struct manifests files = files_of(l, c);
+    const struct document *found = NULL;
+    struct manifests files;
 
-    /* Another policy plays in the scenario's namespace, and its files are in its own. */
-    if (c->chosen && strcmp(ns, c->ns ? c->ns : "default") == 0)
-        ns = document_namespace(c->chosen);
-    return manifests_find(&files, kind, ns, name);
+    if (c->chosen) {
+        /* Another policy plays in the scenario's namespace, and its files are in its own. */
+        const bool is_home = strcmp(ns, c->ns ? c->ns : "default") == 0;
+
+        files = *l->options->files;
+        files.from = c->chosen;
+        found = manifests_find(&files, kind, is_home ? document_namespace(c->chosen) : ns, name);
+    }
+    files = own_files(l, c);
+    return found ? found : manifests_find(&files, kind, ns, name);
 }
 
+/* The pods belong to the scenario's world, also if another policy plays in it. */
 struct pod_total draft_pods(struct loader *l, const struct canary_draft *c)
 {
-    const struct manifests files = files_of(l, c);
+    const struct manifests own = own_files(l, c);
 
-    return manifests_pods(&files, files.from);
+    return own.from ? manifests_pods(&own, own.from) : manifests_pods(l->options->files, c->chosen);
 }
 
 /* ---- another Canary in place of the file's own ---- */

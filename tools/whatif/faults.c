@@ -92,6 +92,34 @@ int fault_play(const struct whatif_plan *plan, size_t setting, size_t rate, cons
     return whatif_run_cell(&faulty, setting, ret_result);
 }
 
+static bool is_promoted(const struct whatif_result *r)
+{
+    return 2 * r->promoted > r->runs;
+}
+
+int control_play(const struct whatif_plan *plan, size_t rate, struct whatif_result *ret_result,
+                 enum control *ret_control)
+{
+    struct fault none = {.errors = plan->model.old_errors > 0 ? plan->model.old_errors : 0,
+                         .slowdown = 1};
+    struct whatif_plan healthy = *plan;
+    struct whatif_result quick;
+    int rc;
+
+    healthy.model.slowdown = 1;
+    rc = fault_play(&healthy, 0, rate, &none, ret_result);
+    if (rc != 0)
+        return rc;
+    *ret_control = is_promoted(ret_result) ? CONTROL_PROMOTED : CONTROL_STOPPED;
+    if (is_promoted(ret_result) || plan->model.latency)
+        return 0;
+    none.slowdown = 0.01;
+    rc = fault_play(&healthy, 0, rate, &none, &quick);
+    if (rc == 0 && is_promoted(&quick))
+        *ret_control = CONTROL_TOO_SLOW;
+    return rc;
+}
+
 static int is_missed(const struct whatif_plan *plan, size_t setting, size_t rate,
                      const struct fault *f, bool *ret_missed)
 {
