@@ -7,6 +7,7 @@
 #include "tools/cli/verbs.h"
 #include "tools/replay/recorded.h"
 #include "tools/replay/scenario_past.h"
+#include "tools/replay/scenario_refer.h"
 
 struct job {
     const struct args *args;
@@ -52,13 +53,17 @@ static int run(const struct args *args)
     struct job j = {.args = args, .arena = arena_new(0)};
     int rc = EXIT_WORLD;
 
-    if (j.arena && args_has(args, "prometheus"))
+    if (args_has(args, "refer-to") && args_has(args, "anonymous"))
+        rc = usage_error(args, "--refer-to needs the names that --anonymous removes");
+    else if (j.arena && args_has(args, "prometheus"))
         rc = args->value_count > 0
                  ? usage_error(args,
                                "--prometheus takes no flight record: --canary names the Canary")
                  : scenario_of_past(args, &j.out);
     else if (j.arena)
         rc = from_flight(&j);
+    if (rc == EXIT_YES && args_has(args, "refer-to"))
+        rc = scenario_refer(&j.out, path, args_get(args, "refer-to", ""), j.arena);
     if (rc == EXIT_YES) {
         bool same =
             recorded_plays(strcmp(path, "-") == 0 ? "scenario" : path, &j.out, j.arena, NULL);
@@ -82,6 +87,7 @@ const struct verb verb_scenario = {
              .qualifies = "name",
              .also_alone = true},
             {.name = "at", .value = "TIME"},
+            {.name = "refer-to", .value = "PATH"},
             {.name = "anonymous"},
             {.name = "out", .letter = 'o', .value = "FILE", .fallback = "-"},
             {.name = "prometheus", .value = "URL", .group = "Without a flight record"},

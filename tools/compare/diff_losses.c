@@ -44,9 +44,7 @@ static void find_in_files(struct losses *l, const struct whatif_setup *before,
                                      m->why_not));
     for (const struct whatif_flaw *f = after->metrics.flaws; f; f = f->next)
         if (!had_flaw(before, f->brief))
-            add_loss(l, arena_printf(after->arena, "%s %s has a new mistake: %s",
-                                     f->metric ? "metric" : "webhook",
-                                     f->metric ? f->metric : f->hook, f->brief));
+            add_loss(l, arena_printf(after->arena, "there is a new mistake: %s", f->brief));
     if (l->count == 0 && whatif_is_blind(after, false) && !whatif_is_blind(before, false))
         add_loss(l, "no metric that can be judged sees errors any more");
 }

@@ -51,6 +51,16 @@ static bool has_other_document(const struct documents *docs)
     return false;
 }
 
+/* A misspelt kind must be told, and not be left out. */
+static bool is_meant_as_canary(const struct document *doc)
+{
+    const char *kind = document_kind(doc);
+
+    if (resource_in_group(document_api_version(doc), FLAGGER_GROUP))
+        return strcmp(kind, "MetricTemplate") != 0 && strcmp(kind, "AlertProvider") != 0;
+    return strcasecmp(kind, "Canary") == 0;
+}
+
 static enum input_kind kind_of_documents(struct arena *arena, struct diags *diags, const char *path,
                                          const struct documents *docs, bool named)
 {
@@ -61,7 +71,7 @@ static enum input_kind kind_of_documents(struct arena *arena, struct diags *diag
         return INPUT_SCENARIO;
     (void)scenario_objects(arena, diags, path, docs, &objects);
     for (size_t i = 0; i < objects.count; i++)
-        has_canary = has_canary || strcasecmp(document_kind(&objects.items[i]), "Canary") == 0;
+        has_canary = has_canary || is_meant_as_canary(&objects.items[i]);
     if (has_other_document(docs) && (named || has_canary))
         return INPUT_SCENARIO;
     if (has_canary)

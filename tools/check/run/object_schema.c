@@ -252,6 +252,6 @@ void check_short_words(struct check *c, const struct node *scenario)
 
     whole.u.map.members = &spec;
     whole.u.map.count = 1;
-    if (canary && canary->kind == NODE_MAP)
+    if (canary && canary->kind == NODE_MAP && !node_get(canary, "from"))
         check_words(c, node_get(canary, "spec") ? canary : &whole);
 }

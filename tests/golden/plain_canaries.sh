@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# Verbs read the same files in the same way, and `coalmine test` needs no scenario.
+set -u
+cd "$(dirname "$0")/../.." || exit 1
+coalmine=$(realpath "${BUILD:-build}/coalmine")
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cp -r docs/whatif/deploy "$work/"
+"${BUILD:-build}/tests/test_flight" --write "$work/night.db" >/dev/null || exit 1
+cd "$work" || exit 1
+mkdir tests git
+failed=0
+
+# expect CODE PATTERN ARGUMENT...
+expect() {
+    "$coalmine" "${@:3}" >out 2>&1
+    if [ $? != "$1" ] || ! grep -q -- "$2" out; then
+        echo "FAILED: ${*:3} should exit $1 and say: $2"
+        cat out
+        failed=1
+    fi
+}
+edit() { sed "$1" deploy/shop.yaml >edited.yaml; }
+
+expect 0 'prod/shop: promotes a healthy release; stops 50% errors, 5% errors and 10x' test deploy
+expect 0 '"healthy":"promoted","half-errors":"rolled-back"' test deploy -o json
+edit 's/{{ target }}-/{{ target }}-primary-/'
+expect 1 'promotes a release with 50% errors, although metric success' test edited.yaml
+expect 1 '<failure message="promotes a release' test edited.yaml -o junit
+expect 1 'Worse:.* metric success' diff deploy edited.yaml --exit-code --runs 50
+edit 's/code!~"5.."/code=~"4.."/'
+expect 1 'rolls back a healthy release, because metric success' test edited.yaml
+edit 's/min: 99/min: 90/'
+expect 0 'lets through 5% errors' test edited.yaml
+expect 1 'right more often in 0 of 4 rows' diff deploy edited.yaml --exit-code --runs 200
+sed 's/name: shop/name: cart/; /^---/,$d' edited.yaml >cart.yaml
+expect 1 '^prod/cart' mutate deploy cart.yaml --runs 50
+edit 's/max: 500/max: 5000/'
+expect 1 'ten times the latency is no longer stopped' diff deploy edited.yaml --exit-code --runs 50
+edit 's/max: 500/max: 50/'
+expect 0 'left out: its value .* assumed latency' test edited.yaml
+expect 1 'good releases are stopped too' mutate edited.yaml --latency 50,200 --runs 50
+expect 3 'give --latency' mutate edited.yaml --runs 50
+edit '/request-duration/d; /^---/,$d'
+expect 0 '0 passed, .* 1 not tested' test edited.yaml
+expect 0 '<skipped' test edited.yaml -o junit
+expect 1 'not tested' test edited.yaml --require-expect
+edit 's|namespace: prod}|namespace: prod, annotations: {coalmine.dev/step-lengths: 25=manual}}|
+      s|    metrics:|    webhooks: [{name: stop, type: rollback, url: "http://gate.test/"}]\n&|'
+expect 0 'promotes a healthy release' test edited.yaml
+edit 's/    threshold: 2/&\n    iterations: 5/'
+expect 3 'CM10' test edited.yaml
+printf 'canary: edited.yaml\nmodel: {requests: 20}\nexpect: {phase: Succeeded}\n' >refused.yaml
+expect 3 'CM10' test refused.yaml
+# As Helm prints it: only the reference has a namespace.
+edit 's/, namespace: prod}/}/; s/templateRef: {name: success/&, namespace: prod/'
+expect 0 'stops 50% errors' test -n prod - <edited.yaml
+expect 0 '1 Canary, 4 runs' test -n prod edited.yaml
+
+cp cart.yaml deploy/
+printf 'canary: {from: ../deploy, name: shop}\nmodel: {requests: 20, versions: {v2: {errors: 5%%}}}\nexpect: {phase: Failed}\n' >tests/bad.yaml
+cp tests/bad.yaml tests/again.yaml
+expect 0 '2 scenarios, 1 Canary, .* 3 passed' test deploy tests
+[ "$("$coalmine" explain deploy tests -o json | jq length)" = 2 ] || { echo 'FAILED: each Canary once'; failed=1; }
+sed -i 's/name: shop/name: shpo/' tests/again.yaml
+expect 3 'did you mean shop' test tests/again.yaml
+expect 0 'replicas=10' sweep deploy --name shop --set provider=kubernetes --set weight-by=pods --set replicas=4,10 --runs 5
+
+# A past release follows the Canary in Git.
+"$coalmine" scenario night.db test/podinfo | sed -n '/^canary:/,/^world:/s/^  //p' | grep -v '^startup' >git/canary.yaml
+expect 0 'try it' scenario night.db test/podinfo --refer-to git -o tests/night.yaml
+sed -i 's/threshold: [0-9]*$/threshold: 1/' git/canary.yaml
+expect 0 '1 passed' test tests/night.yaml
+sed -i 's/min: [0-9.]*/min: 1/' git/canary.yaml
+expect 1 'phase is Succeeded, expected Failed' test tests/night.yaml
+exit $failed
