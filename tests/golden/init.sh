@@ -64,6 +64,8 @@ last() { "$coalmine" init "$@" 2>&1 | tail -n 1; }
 "$coalmine" check "$work/plain.yaml" | grep -q 'info: .*CM317' || fail 'check does not say that nothing judges the answers'
 "$coalmine" explain "$work/plain.yaml" | grep -q 'no check can see a wrong answer' || fail 'explain does not say that nothing judges the answers'
 ! "$coalmine" explain "$work/gateway.yaml" | grep 'wrong answer' || fail 'a success rate sees wrong answers'
+"$coalmine" explain "$work/istio.yaml" | grep 'requests that hang' && fail 'a latency bound sees requests that hang'
+"$coalmine" explain ../../../docs/checks/base.yaml | grep -q 'requests that hang pass' || fail 'explain does not say that hung requests pass the success rate'
 cat >"$work/tester.yaml" <<END
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: tests, namespace: ci}, spec: {selector: {matchLabels: {app: tests}},
   template: {metadata: {labels: {app: tests}}, spec: {containers: [{name: a, image: ghcr.io/fluxcd/flagger-loadtester:0.35.0}]}}}}

@@ -143,3 +143,17 @@ bool canary_is_blind(const struct spec *spec, const cJSON *templates)
     }
     return canary_is_blind_without_templates(spec);
 }
+
+bool canary_misses_hung_requests(const struct spec *spec)
+{
+    bool has_rate = false;
+
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+
+        if (!m->observe_only && !metric_is_success_rate(m))
+            return false;
+        has_rate = has_rate || !m->observe_only;
+    }
+    return has_rate && !spec->skip_analysis;
+}
