@@ -173,6 +173,7 @@ static struct value value_of_quantile(const struct promql_tree *t, struct query_
         return other;
     m->quantile = t->first->number;
     m->is_instant = inner.is_instant;
+    m->loses_a_scrape = inner.loses_a_scrape;
     m->all = inner.all ? inner.all : inner.succeeded;
     m->is_native = m->all && !strstr(m->all->name, "bucket");
     return (struct value){VALUE_LATENCY, 1, 1};
@@ -183,6 +184,8 @@ static struct value value_of_call(const struct promql_tree *t, struct query_mean
     static const char *const same[] = {"sum", "max", "min", "avg", "scalar", "vector", "clamp_min"};
 
     m->is_instant = m->is_instant || is(t, "irate");
+    m->loses_a_scrape = m->loses_a_scrape || m->is_instant || is(t, "rate") ||
+                        (is(t, "increase") && !t->is_count);
     if (is(t, "rate") || is(t, "irate") || is(t, "increase"))
         return value_of_counter(t->first, m);
     if (is(t, "histogram_quantile"))

@@ -26,6 +26,7 @@ struct query_meaning {
     bool is_summary; /* the quantile comes ready from the application */
     bool is_native;  /* its series are native histograms */
     bool is_instant; /* irate: only the last two scrapes count, however long the range is */
+    bool loses_a_scrape; /* it has a rate, which misses what comes before its first sample */
     /*
      * The series that the query reads; NULL = it reads no such series. A rate has at least two of
      * the first three. A latency has `all`: its buckets, its summary, or NAME_count.

@@ -118,7 +118,7 @@ metadata: {name: ledger}
 spec: {selector: {app: ledger}, ports: [{name: http, port: 80, targetPort: http}]}
 Y
 says 'a missing namespace is named' 3 'give it with -n' audit app.yaml "${past[@]}"
-says 'a Deployment learns what it would gain' 0 'shop/ledger 18,000 → ' audit app.yaml -n shop "${past[@]}"
+says 'a Deployment learns what it would gain' 0 'shop/ledger 17,999 → ' audit app.yaml -n shop "${past[@]}"
 "$coalmine" audit app.yaml -n shop --history history.db --runs 400 -o json >first.json
 jq -e '.canaries[0] | .firstCanary and .fine and .rolledBackSeconds > 0 and .failedRequests < 600' first.json >/dev/null ||
     { echo "FAILED the first Canary, from the kept file: $(cat first.json)"; failed=1; }

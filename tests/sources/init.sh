@@ -119,7 +119,7 @@ init caddy && says 'probes may count as requests' && measures success-rate 98 99
 PROBE=/ init express && says 'a probe asks for /'
 init istio && measures success-rate 97.99 98.01
 init linkerd && measures success-rate 97.99 98.01
-init store && measures success-rate 97.99 98.01 && says 'interval: 2m' # three scrapes
+init store && measures success-rate 97.99 98.01 && says 'interval: 1m  # between' && says '        interval: 2m' # three scrapes
 init mailer && says jobs_processed_total && measures success-rate 97.99 98.01 && never_says 'count as requests'
 init office && says 'last 3 days 100.00 % succeeded'
 init old-otel && measures duration 39.9 40.1
@@ -226,7 +226,7 @@ prometheus_service() { # NAMESPACE NAME SPEC [ADDRESS]
 in_cluster() { # COMMAND...: in a cluster with app.yaml and the Services on standard input
     { echo '{apiVersion: v1, kind: Namespace, metadata: {name: shop}}' && awk '!/kind: Namespace/ || !seen[$0]++'; } >"$dir/services.yaml"
     rm -f "$dir/url"
-    "$coalmine" cluster --port 0 --apply "$dir/services.yaml" --apply "$dir/app.yaml" --write-kubeconfig "$dir/kubeconfig" >"$dir/url" &
+    "$coalmine" cluster --port 0 --apply crds --apply "$dir/services.yaml" --apply "$dir/app.yaml" --write-kubeconfig "$dir/kubeconfig" >"$dir/url" &
     local cluster=$!
     until_true test -s "$dir/url"
     (program=$(realpath "$coalmine") && cd "$dir" && "$program" "$@" --kubeconfig kubeconfig >canary.yaml 2>said) || fail "$*: $(cat "$dir/said")"
@@ -247,10 +247,17 @@ in_cluster init shop/store --prometheus "$address" < <(community "$address/elsew
 says 'last hour   98.00 %' && never_says prometheus-server
 in_cluster init shop/store < <(community "$address/elsewhere")
 says 'cannot ask Service old/prometheus-server' && says 'metrics: []'
-in_cluster init shop/store </dev/null
+in_cluster init shop/store < <(prometheus_service old prometheus-alertmanager 'selector: {app: prometheus, component: alertmanager}, ports: [{name: http, port: 80}]')
 says 'no Service of a Prometheus' && says 'metrics: []'
 init office && in_cluster audit --runs 100 --since 1d -o json < <(community)
 says 'Service old/prometheus-server' && says '"past":"recorded"' && says '"notModelled":0'
+says '"scrapeSeconds":null' # its queries count every request, whenever the scrapes are
+# A server that was found gets no Secret, so the audit does not look for one.
+init office --metrics-server http://thanos:9090
+{ echo --- && sed 's|^    address: .*|&\n    secretRef: {name: nowhere}|' "$dir/canary.yaml"; } >>"$dir/app.yaml"
+grep -q secretRef "$dir/app.yaml" || fail 'the template has no Secret'
+in_cluster audit --runs 100 --since 1d --refresh -o json < <(community)
+says '"notModelled":0' && never_says firstCanary
 # The audit of a cluster has a line for each service, and counts the others by their reason. Its page says the same.
 for each in office absent gone mute codeless podless otlp unused twin; do
     describe "$each" && echo --- && cat "$dir/app.yaml"

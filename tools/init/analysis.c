@@ -69,7 +69,7 @@ struct traffic traffic_ask(struct search *s, const struct requests *trial, const
 
 static ms_t interval_ms(const struct app *app)
 {
-    return query_span_ms(app->judging.window);
+    return query_span_ms(app->judging.interval);
 }
 
 static bool has_steps(const struct app *app)

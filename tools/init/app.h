@@ -37,6 +37,7 @@ struct judging {
     enum proxy proxy;         /* that the files lead one to expect */
     struct requests requests; /* with METRICS_QUERIES, or after a trial */
     const char *window;       /* "1m" */
+    const char *interval;     /* between two checks */
     int success_min;          /* percent */
     double duration_max_ms;   /* 0 = the duration is not judged */
     bool tried;               /* Prometheus has answered with the next two */
@@ -83,14 +84,10 @@ struct app {
 };
 
 /*
- * Append the Canary that `init` writes for this Deployment. Returns 0; or, with *reterr, -EINVAL if
- * the Deployment cannot have a new Canary, -EDOM if the user must choose a cluster, and -EIO if
- * Prometheus fails.
+ * Find what the Canary for this Deployment needs. `wishes` must live as long as the app. Returns 0;
+ * or, with *reterr, -EINVAL if the Deployment cannot have a new Canary, -EDOM if the user must
+ * choose a cluster, and -EIO if Prometheus fails.
  */
-int app_first_canary(const struct objects *all, const struct object *deployment,
-                     const struct app_wishes *wishes, struct strbuf *out, const char **reterr);
-
-/* The first half of that, with the same results. `wishes` must live as long as the app. */
 int app_find(struct app *ret_app, const struct objects *all, const struct object *deployment,
              const struct app_wishes *wishes, const char **reterr);
 /* Set app->judging to queries that have values on this server. Returns as above. */

@@ -26,21 +26,32 @@ static bool ask_value(struct search *s, const char *query, const char *window, d
                             ret_value);
 }
 
-/* With three scrapes, a window has a new sample even if one is late and another one has failed. */
-static const char *shortest_window(struct search *s, const struct requests *r)
+/*
+ * With three scrapes, a window has a new sample even if one is late and another one has failed. A
+ * count needs only one new sample, so its checks may come more often than that.
+ */
+static const struct window {
+    const char *text;
+    const char *counted; /* a little shorter, because Prometheus 2 includes both ends */
+    double scrapes_min;
+    const char *interval_of_counts;
+} windows[] = {
+    {"1m", "59s", 3, "1m"},
+    {"2m", "119s", 3, "1m"},
+    {"5m", "5m", 4, "2m"},
+    {"5m", "5m", 2, "5m"},
+};
+
+static const struct window *shortest_window(struct search *s, const struct requests *r)
 {
-    static const struct {
-        const char *text;
-        double scrapes_min;
-    } windows[] = {{"1m", 3}, {"2m", 3}, {"5m", 2}};
     const char *query =
         arena_printf(s->app->all->arena, "max(count_over_time(%s[{{ interval }}]))",
                      prometheus_selector(s->app->all->arena, r->counter, "", r->matchers));
     double scrapes = 0;
 
     for (size_t i = 0; i < sizeof windows / sizeof *windows; i++)
-        if (ask_value(s, query, windows[i].text, &scrapes) && scrapes >= windows[i].scrapes_min)
-            return windows[i].text;
+        if (ask_value(s, query, windows[i].counted, &scrapes) && scrapes >= windows[i].scrapes_min)
+            return &windows[i];
     return NULL;
 }
 
@@ -145,7 +156,7 @@ static bool try_requests(struct search *s, const struct requests *found, const s
                          struct judging *j)
 {
     struct requests r = *found, trial = trial_of(found);
-    const char *window;
+    const struct window *window;
     double lately;
 
     if (!ask_success(s, &r, past->window, &j->success))
@@ -169,12 +180,13 @@ static bool try_requests(struct search *s, const struct requests *found, const s
     j->requests = r;
     j->tried = true;
     j->why_none = NULL;
-    j->window = window;
+    j->window = window->text;
+    j->interval = r.is_native || r.duration_is_native ? window->text : window->interval_of_counts;
     j->past = past->window;
     j->past_name = past->name;
-    j->idle = !ask_success(s, &r, window, &lately);
+    j->idle = !ask_success(s, &r, j->window, &lately);
     j->success_min = success_min(j->success);
-    j->traffic = traffic_ask(s, &trial, window);
+    j->traffic = traffic_ask(s, &trial, j->window);
     try_duration(s, trial, j);
     return true;
 }
@@ -317,6 +329,8 @@ static void try_candidates(struct search *s, const struct counters *own, const s
         if (j->metrics != METRICS_BUILT_IN || j->proxy == PROXY_NONE || j->cluster ||
             r != requests_of_proxy(j->proxy) || j->requests.is_mean != r->is_mean)
             j->metrics = METRICS_QUERIES;
+        else
+            j->interval = j->window; /* built-in metrics take a rate */
     }
 }
 

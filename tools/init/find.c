@@ -255,7 +255,7 @@ static enum proxy expected_proxy(const struct app *app)
 /* The metrics that the files alone promise. */
 static struct judging expected_judging(const struct app *app)
 {
-    struct judging j = {.proxy = PROXY_NONE, .window = "1m", .success_min = 99};
+    struct judging j = {.proxy = PROXY_NONE, .window = "1m", .interval = "1m", .success_min = 99};
 
     if (app->not_http || !app_has_weights(app)) /* no proxy counts its requests */
         return j;

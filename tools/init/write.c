@@ -384,7 +384,7 @@ static void add_analysis(const struct app *app, struct strbuf *out)
                 "  analysis:\n"
                 "    interval: %s  # between two checks\n"
                 "    threshold: 3  # this many failed checks roll the release back\n",
-                app->judging.window);
+                app->judging.interval);
     add_steps(app, out);
     add_metrics(app, out);
     (void)add_former(app, out, "    ", "analysis", "alerts");
@@ -442,15 +442,4 @@ void app_write(const struct app *app, struct strbuf *out)
         add_service(app, out);
     add_analysis(app, out);
     add_templates(app, out);
-}
-
-int app_first_canary(const struct objects *all, const struct object *deployment,
-                     const struct app_wishes *wishes, struct strbuf *out, const char **reterr)
-{
-    struct app app;
-    const int rc = app_find(&app, all, deployment, wishes, reterr);
-
-    if (rc == 0)
-        app_write(&app, out);
-    return rc;
 }

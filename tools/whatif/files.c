@@ -63,6 +63,7 @@ static const char *recognise(const struct whatif_files *f, const struct metric_m
     ret->quantile = q->kind == QUERY_MEAN ? POLICY_MEAN : q->quantile;
     ret->diluted = meaning->versions == QUERY_OF_BOTH;
     ret->is_instant = q->is_instant;
+    ret->counts_all = !q->loses_a_scrape && !q->is_summary;
     /* A range that is written out stays as it is when the metric's interval is varied. */
     ret->window_ms = meaning->own_window_ms;
     if (q->is_instant) /* a window of two scrape intervals holds the last one */

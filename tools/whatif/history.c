@@ -29,6 +29,32 @@ static bool is_listed(const cJSON *names, const char *name)
     return false;
 }
 
+static bool counts_all(const struct whatif_metrics *metrics, const char *name)
+{
+    for (const struct whatif_metric *m = metrics->first; m; m = m->next)
+        if (strcmp(m->name, name) == 0)
+            return m->counts_all;
+    return false;
+}
+
+/* If no metric takes a rate, the scrapes hide no request from a check. */
+static const struct history *as_counted(struct whatif_setup *s, const struct history *h,
+                                        const struct policy_options *o)
+{
+    const struct analysis_spec *a = &s->source.canary.spec.analysis;
+    struct history *whole;
+
+    for (uint32_t i = 0; i < a->metric_count && i < POLICY_METRICS_MAX; i++)
+        if (o->kinds[i] != POLICY_PASSES && !counts_all(&s->metrics, a->metrics[i].name))
+            return h;
+    whole = a->metric_count > 0 ? arena_alloc(s->arena, sizeof *whole) : NULL;
+    if (whole == NULL)
+        return h;
+    *whole = *h;
+    whole->scrape_ms = 0;
+    return whole;
+}
+
 void whatif_use_history(struct whatif_setup *s, const struct history *h, const char *metrics)
 {
     const struct spec *spec = &s->source.canary.spec;
@@ -43,7 +69,7 @@ void whatif_use_history(struct whatif_setup *s, const struct history *h, const c
     json_free(names);
     for (struct whatif_metric *m = s->metrics.first; m && h->scrape_ms > 0; m = m->next)
         m->window_ms = m->is_instant ? 2 * h->scrape_ms : m->window_ms;
-    s->plan.model.history = h;
+    s->plan.model.history = as_counted(s, h, &o);
     s->plan.model.latency = h->bound_count > 0;
     s->plan.model.old_errors = 0;
     if (sum.slots > 0) { /* to a tenth, since people read it */

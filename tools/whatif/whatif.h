@@ -81,6 +81,7 @@ struct whatif_metric {
     enum policy_metric_kind kind;
     double quantile;
     bool diluted, is_instant;
+    bool counts_all;     /* its query sees every request of its window, whenever the scrapes are */
     ms_t window_ms;      /* 0 = the metric's interval */
     const char *query;   /* filled in; NULL = not known */
     const char *why_not; /* it cannot be modelled, and passes; or NULL */
