@@ -41,7 +41,15 @@
     X(IGNORE_FALLEN_PODS, "leaves users on a canary whose pods have all fallen")                   \
     X(SWITCH_BEHIND_PODS, "asks the rollback switch only when the canary is ready")                \
     X(RETURN_AT_ONCE, "sends users back to a primary that has been scaled down")                   \
-    X(FORGET_UNJUDGED, "forgets for how long nobody has judged a release")
+    X(FORGET_UNJUDGED, "forgets for how long nobody has judged a release")                    \
+    X(IGNORE_PRE_ROLLOUT, "ignores a failed pre-rollout webhook")                                  \
+    X(IGNORE_ROLLOUT_HOOK, "ignores a failed rollout webhook")                                     \
+    X(IGNORE_ROLLOUT_GATE, "ignores a closed confirm-rollout gate")                                \
+    X(IGNORE_TRAFFIC_GATE, "ignores a closed confirm-traffic-increase gate")                       \
+    X(IGNORE_WINDOW, "starts a release outside its window")                                        \
+    X(IGNORE_SECOND_METRIC, "asks only for the first built-in metric")                             \
+    X(IGNORE_MAXIMUM, "ignores upper bounds")                                                      \
+    X(IGNORE_TEMPLATES, "asks for no metric that has a template")
 
 enum plant {
     PLANT_NONE,

@@ -55,7 +55,7 @@ static flow_t call_pre_rollout_hooks(struct tick *t)
     RESUMABLE(t) {
         EACH_HOOK(HOOK_PRE_ROLLOUT, PHASE_PROGRESSING) {
             ASK(ASK_HOOK);
-            if (failed(t)) {
+            if (failed(t) && !PLANTED(IGNORE_PRE_ROLLOUT)) {
                 with_text(t, hook_event(t, EVENT_PRE_FAIL));
                 RETURN(fail_check(t));
             }
@@ -70,7 +70,7 @@ static flow_t call_rollout_hooks(struct tick *t)
     RESUMABLE(t) {
         EACH_HOOK(HOOK_ROLLOUT, PHASE_PROGRESSING) {
             ASK(ASK_HOOK);
-            if (failed(t)) {
+            if (failed(t) && !PLANTED(IGNORE_ROLLOUT_HOOK)) {
                 with_text(t, hook_event(t, EVENT_RO_FAIL));
                 RETURN(fail_check(t));
             }

@@ -2,6 +2,7 @@
 #include "engine/judge.h"
 #include "engine/num.h"
 #include "engine/pace.h"
+#include "engine/plant.h"
 #include "engine/tick/tick.h"
 
 _Static_assert(METRIC_RATE == 0 && METRIC_DURATION == 1 && METRIC_INLINE == 2 &&
@@ -32,7 +33,7 @@ bool prepare_query(struct tick *t, unsigned kinds)
     while (r->cursor / QUERY_KINDS < t->s->analysis.metric_count) {
         unsigned left = (metric_checks(metric_at_cursor(t)) & kinds) >> query_at_cursor(t);
 
-        if (left & 1) {
+        if ((left & 1) && !(PLANTED(IGNORE_SECOND_METRIC) && r->cursor >= QUERY_KINDS)) {
             prepare_query_at_cursor(t);
             return true;
         }
@@ -131,7 +132,7 @@ static enum event_id broken_bound(const struct metric_spec *m, enum metric_ask w
             return rate ? EVENT_M_RATE_LOW : duration ? EVENT_M_DUR_LOW : EVENT_M_VAL_LOW;
         }
     }
-    if (has_max) {
+    if (has_max && !PLANTED(IGNORE_MAXIMUM)) {
         double max = m->has_range ? m->range.max : m->threshold;
         max = duration ? whole_ms(max) : max;
         if (value > max) {
@@ -353,6 +354,8 @@ flow_t check_metrics(struct tick *t)
             CALL(check_metric(t));
         for (r->cursor = METRIC_TEMPLATE; r->cursor / QUERY_KINDS < t->s->analysis.metric_count;
              r->cursor += QUERY_KINDS) {
+            if (PLANTED(IGNORE_TEMPLATES))
+                continue;
             if (metric_checks(metric_at_cursor(t)) >> METRIC_TEMPLATE & 1) {
                 prepare_query_at_cursor(t);
                 CALL(check_metric(t));

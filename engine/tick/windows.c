@@ -1,6 +1,7 @@
 /* Hold a release that may not start yet, and check its release windows. */
 #include "engine/calendar.h"
 #include "engine/pace.h"
+#include "engine/plant.h"
 #include "engine/tick/tick.h"
 
 /* With the record, `waiting` alone says that a release waits for its turn. */
@@ -48,7 +49,7 @@ static bool fits_window(struct tick *t, ms_t done_ms)
         return true;
     length_ms = pace_release_ms(t->s);
     start_ms = calendar_next_start(t->s->calendar, t->r->now_ms, length_ms - done_ms);
-    if (start_ms == t->r->now_ms)
+    if (start_ms == t->r->now_ms || PLANTED(IGNORE_WINDOW))
         return true;
     note_wait(t, start_ms == MS_NEVER ? FOR_SPEC : FOR_WINDOW);
     if (deviates(t->s, RELEASE_RECORD) && start_ms != MS_NEVER)

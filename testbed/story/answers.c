@@ -407,6 +407,8 @@ static int hook(struct stage *s, uint64_t call, const struct hook_search *h,
         return time_out(s, req, response);
     if (a.status < 300)
         watch_hook(s, req->url, true);
+    else
+        watch_hook_refuses(s, req->url);
     task_sleep(s->tasks, a.takes_ms);
     return simworld_respond(response, a.status, "text/plain", a.body, strlen(a.body));
 }

@@ -48,6 +48,8 @@
     /* releases and commands */ \
     X(BEGINS,      NULL, "a rollout begins with a release") \
     X(CHECKED,     NULL, "promoted only after its checks passed") \
+    X(NO,          NULL, "nothing advances past a no") \
+    X(SPENT,       NULL, "users spend time at a step before it is judged") \
     X(ABORTED,     NULL, "an aborted release is not promoted") \
     X(ANSWERED,    NULL, "a command is obeyed or refused") \
     X(ONCE,        NULL, "a command is done once") \

@@ -12,7 +12,7 @@
  *     rules_fleet.c, git_host.c   the set of a group, turns, reverts in Git
  * The others hold however late the operator is:
  *     rules_objects.c   whose object it writes, and in which order; hands each write on to
- *     rules_routes.c, rules_release.c and rules_commands.c
+ *     rules_routes.c, rules_release.c, rules_advance.c and rules_commands.c
  *     rules_serving.c   ports, hosts, Services and autoscalers that served before it came
  *     rules_end.c       how it leaves things
  * A release in place has those of rules_in_place.h instead of the ones about routes and copies.
@@ -51,6 +51,7 @@ struct asked {
     bool watches, at_once;
     int64_t manual_weight; /* the step that waits for a person; 100 = the promotion, 0 = none */
     ms_t quick_revert_ms;
+    ms_t gather_ms; /* for so long the judge of the success rate waits for requests; 0 = it does not */
     const cJSON *metrics, *webhooks;
     bool skips;
 };
@@ -137,6 +138,7 @@ void sync_change(struct stage *s, struct watched *w, const struct seen *now,
 void group_change(struct stage *s, struct watched *w, const struct seen *now);
 void fleet_change(struct stage *s, struct watched *w, const struct seen *now);
 void fleet_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
+void advance_hear_hook(const struct stage *s, struct watched *w, const char *url, bool says_yes);
 void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes);
 
 /* ---- the rules about single writes ---- */
@@ -164,6 +166,7 @@ void commands_event(const struct stage *s, struct watched *w, const struct story
 /* The operator has written something of this Canary. */
 void rules_of_routes(struct stage *s, struct watched *w, const struct simkube_write *write);
 void rules_of_release(struct stage *s, struct watched *w, const struct simkube_write *write);
+void rules_of_advance(struct stage *s, struct watched *w, const struct simkube_write *write);
 void rules_of_commands(struct stage *s, struct watched *w, const struct simkube_write *write);
 void rules_of_event(struct stage *s, struct watched *w, const cJSON *event);
 /* The primary has got another version. */

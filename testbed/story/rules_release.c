@@ -109,8 +109,10 @@ bool primary_is_unused(const struct watched *w)
 
 void rules_of_release(struct stage *s, struct watched *w, const struct simkube_write *write)
 {
-    if (write_is_status(write))
+    if (write_is_status(write)) {
         judge_phase(s, w, write);
+        rules_of_advance(s, w, write);
+    }
     if (!write_is_workload(write) || !name_is_joined(write->name, w->target, "-primary"))
         return;
     if (write->before == NULL || primary_is_unused(w))

@@ -32,11 +32,15 @@ static void add_annotations(const cJSON *annotations, struct asked *a)
 {
     const char *lengths = json_text(annotations, "coalmine.dev/step-lengths"),
                *step = strchr(lengths, '=');
+    const char *judge = json_text(annotations, "coalmine.dev/judge.request-success-rate"),
+               *wait = strstr(judge, "max-wait=");
     ms_t watch_ms = duration_of(json_text(annotations, "coalmine.dev/watch"), 0),
          step_ms = duration_of(step ? step + 1 : "", a->interval_ms);
 
     if (step && strcmp(step, "=manual") == 0)
         a->manual_weight = *lengths == 'p' ? 100 : strtol(lengths, NULL, 10);
+    if (strstr(judge, "gather="))
+        a->gather_ms = duration_of(wait ? wait + strlen("max-wait=") : "", 3600000);
     a->watches = watch_ms > 0;
     a->quick_revert_ms = duration_of(json_text(annotations, "coalmine.dev/quick-revert"), watch_ms);
     a->at_once = strcmp(json_text(annotations, "coalmine.dev/rollback"), "at-once") == 0;

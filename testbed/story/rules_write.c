@@ -149,6 +149,12 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
         rule_broken(s, RULE_RELEASES, w, "an edit of the Canary promotes");
 }
 
+/* Has its judge waited for requests for as long as the Canary allows? */
+static bool has_gathered_in_vain(const struct watched *w, const struct asked *a)
+{
+    return a->gather_ms > 0 && w->progress.was_quiet && w->unchecked_ms + TICK_MS >= a->gather_ms;
+}
+
 /* Has a check failed, or has there been none for the deadline and for `threshold` intervals? */
 static bool may_fail(const struct stage *s, const struct watched *w)
 {
@@ -158,6 +164,8 @@ static bool may_fail(const struct stage *s, const struct watched *w)
 
     if (s->story->startup_ms > a.deadline_ms)
         least_ms = a.deadline_ms; /* its pods cannot start in time */
+    if (has_gathered_in_vain(w, &a))
+        return true;
     if (has_gate(s, &a, "pre-rollout", false) || has_gate(s, &a, "rollout", false))
         return true;
     return w->failed > 0 || w->pods.suspect || w->unchecked_ms + TICK_MS >= least_ms;
@@ -203,7 +211,8 @@ static void judge_deadline(struct stage *s, struct watched *w, const struct seen
          starts = strcmp(w->seen.phase, "Progressing") == 0 && w->failed == 0 &&
                   json_int(json_get(write->before, "status"), "failedChecks", 0) == 0 &&
                   !has_happened(s, DEED_COMMAND) && !has_gate(s, &a, "rollback", true) &&
-                  !*group_of(s, w) && !was_refused(s) && !gateway_has_refused(s);
+                  !*group_of(s, w) && !was_refused(s) && !gateway_has_refused(s) &&
+                  !has_gathered_in_vain(w, &a);
     ms_t had_ms = promotes ? w->promoted_ms : stage_now(s) - w->started_ms;
 
     for (int i = 0; i < SIDES; i++) /* a rollback scales the canary down before it is stored */

@@ -303,9 +303,17 @@ void watch_hook(struct stage *s, const char *url, bool says_yes)
 {
     for (size_t i = 0; i < s->watched_count; i++) {
         rules_hook(s, &s->watched[i], url, says_yes);
-        if (!says_yes)
+        if (says_yes)
+            advance_hear_hook(s, &s->watched[i], url, true);
+        else
             report(s, &s->watched[i], (struct story_moment){.kind = MOMENT_HOOK, .text = url});
     }
+}
+
+void watch_hook_refuses(struct stage *s, const char *url)
+{
+    for (size_t i = 0; i < s->watched_count; i++)
+        advance_hear_hook(s, &s->watched[i], url, false);
 }
 
 ms_t watch_outage_ms(const struct stage *s, const char *canary)

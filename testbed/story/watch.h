@@ -137,6 +137,13 @@ struct target_pods {
     ms_t left_out_ms;  /* for how long ready pods of the primary have had no users */
 };
 
+/* What the rules about advancing remember (rules_advance.c). */
+struct advance_facts {
+    uint64_t refusals; /* a bit for each webhook whose last answer was no ... */
+    uint64_t revision; /* ... while the target had this revision */
+    ms_t stepped_ms;   /* when the status got its weight */
+};
+
 struct watched {
     char name[64];
     /* As the Canary was at the beginning: */
@@ -148,6 +155,7 @@ struct watched {
     struct replica_facts replicas;
     struct target_pods pods;
     struct undone undone;
+    struct advance_facts advance;
     struct in_place_facts in_place;
     int64_t starts; /* pods of both sides */
     struct seen seen;
@@ -227,6 +235,8 @@ void watch_said(struct stage *s, const char *canary, const char *text);
 void watch_heard(struct stage *s, const char *canary, const struct story_reading *r);
 /* A webhook is called, or says yes. */
 void watch_hook(struct stage *s, const char *url, bool says_yes);
+/* A webhook has answered no. */
+void watch_hook_refuses(struct stage *s, const char *url);
 /* What a workload is made of: a hash of its version and, if they count, its configs. */
 uint64_t watch_revision(const struct stage *s, const char *workload, bool with_configs);
 uint64_t watch_revision_of(const char *version); /* without configs */

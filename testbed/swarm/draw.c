@@ -307,6 +307,8 @@ void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
         draw_in_place_troubles(d, troubles);
     else
         troubles_draw(d, troubles);
+    if (troubles & TROUBLES_VERDICTS)
+        draw_verdicts(d);
     draw_quota(d);
     write_draft(d, seed, out);
     strbuf_release(&d->spec);

@@ -77,11 +77,14 @@
 uint64_t troubles_all(void);
 /* With this bit, `in-place`, a life releases in place. Alone it allows all troubles that fit. */
 #define TROUBLES_IN_PLACE (UINT64_C(1) << 63)
+/* With this bit, `verdicts`, one answer of a webhook, a window or a metric decides the release. */
+#define TROUBLES_VERDICTS (UINT64_C(1) << 62)
 /* `all`, one by its name, or those of a rule by its switch; 0 = there is none. */
 uint64_t troubles_find(const char *text, size_t len);
 const char *troubles_name(size_t index); /* NULL past the last one */
 
 struct draft;
+void draw_verdicts(struct draft *d);
 /* Up to three of a set happen in this story. */
 void troubles_draw(struct draft *d, uint64_t set);
 

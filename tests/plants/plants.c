@@ -2,7 +2,7 @@
  * Bugs planted in the operator (engine/plant.h), and the seeds of the swarm that find them.
  *
  *   plants [SEEDS [FIRST]]   search seeds 1 to SEEDS (10000) for each bug, from bug FIRST on
- *   plants --known           look first where each is known to be found, as make check does
+ *   plants --known [FIRST]   look first where each is known to be found, as make check does
  *
  * A bug counts as found when its seed breaks a rule with it and breaks none without.
  */
@@ -68,6 +68,14 @@ static const struct known {
     [PLANT_RETURN_AT_ONCE] = {.trouble = "production-sent-home"},
     [PLANT_INHERIT_DEADLINE] = {.trouble = "repaired-late"},
     [PLANT_FORGET_UNJUDGED] = {.trouble = "refused-part"},
+    [PLANT_IGNORE_PRE_ROLLOUT] = {.trouble = "verdicts"},
+    [PLANT_IGNORE_ROLLOUT_HOOK] = {.trouble = "verdicts"},
+    [PLANT_IGNORE_ROLLOUT_GATE] = {.trouble = "verdicts"},
+    [PLANT_IGNORE_TRAFFIC_GATE] = {.trouble = "verdicts"},
+    [PLANT_IGNORE_WINDOW] = {.trouble = "verdicts"},
+    [PLANT_IGNORE_SECOND_METRIC] = {.trouble = "verdicts"},
+    [PLANT_IGNORE_MAXIMUM] = {.trouble = "verdicts"},
+    [PLANT_IGNORE_TEMPLATES] = {.trouble = "verdicts"},
 };
 
 enum { TROUBLE_SEEDS = 500 };
@@ -127,7 +135,8 @@ static bool breaks(struct swarm *from, enum plant plant, uint64_t seed, const ch
     plant_now = plant;
     if (trouble)
         return story_breaks(from, seed, troubles_find(trouble, strlen(trouble)), f);
-    return plan_breaks(from, seed, f) || story_breaks(from, seed, troubles_all(), f);
+    return plan_breaks(from, seed, f) || story_breaks(from, seed, troubles_all(), f) ||
+           story_breaks(from, seed, TROUBLES_VERDICTS, f);
 }
 
 static bool look_for(struct swarm *from, enum plant plant, const char *trouble, uint64_t first,

@@ -361,6 +361,22 @@ START_TEST(no_rule_is_broken_in_lives_of_chance)
 }
 END_TEST
 
+/* tests/plants shows that these seeds notice an ignored webhook, gate, window or metric. */
+START_TEST(no_rule_is_broken_where_one_answer_decides)
+{
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct strbuf text = STRBUF_INIT;
+        struct story_result r;
+
+        story_draw(seed, TROUBLES_VERDICTS, &text);
+        r = play(strbuf_str(&text));
+        ck_assert_msg(r.wrong_count == 0, "seed %d: %s\n%s", (int)seed, r.wrongs[0].text,
+                      strbuf_str(&text));
+        strbuf_release(&text);
+    }
+}
+END_TEST
+
 /* What does not matter is left out, and what is left still breaks the rule. */
 START_TEST(a_life_that_goes_wrong_is_made_small)
 {
@@ -382,6 +398,7 @@ static const struct test tests[] = {
     TEST(autoscalers_follow_the_load_and_crashes_pass),
     TEST(a_refused_promotion_takes_its_configs_back),
     TEST(no_rule_is_broken_in_lives_of_chance),
+    TEST(no_rule_is_broken_where_one_answer_decides),
     TEST(a_life_that_goes_wrong_is_made_small),
 };
 

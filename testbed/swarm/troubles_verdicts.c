@@ -1,0 +1,89 @@
+/* Lives in which one answer decides the release: of a webhook, a window, a metric or a judge. */
+#include <string.h>
+
+#include "testbed/swarm/draft.h"
+
+#define SUCCESS_RATE "{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}"
+
+/* A webhook says no from the start or from some time on, and may say yes again later. */
+static void webhook_says_no(struct draft *d)
+{
+    static const char *const types[] = {"confirm-rollout", "pre-rollout", "rollout",
+                                        "confirm-promotion"};
+    const char *type = d->strategy == STEPS && draft_chance(d, 50) ? "confirm-traffic-increase"
+                                                                   : types[draft_between(d, 0, 3)];
+    int64_t at = draft_chance(d, 70) ? 1000 : draft_under_way(d);
+
+    draft_item(&d->webhooks, "{name: judge, type: %s, url: \"http://judge/\"}", type);
+    draft_happen(d, at, "close: judge");
+    if (draft_chance(d, 60))
+        draft_happen(d, at + draft_under_way(d), "open: judge");
+}
+
+/* It takes about an interval, or several, so the next tick is overdue when it has answered. */
+static void webhook_is_slow(struct draft *d)
+{
+    static const char *const types[] = {"pre-rollout", "rollout", "confirm-traffic-increase"};
+    const char *type = types[draft_between(d, 0, 2)];
+    int64_t takes_s = draft_between(d, d->interval_s / 2, d->interval_s * 3 / 2);
+
+    d->deadline_s = 600;
+    draft_item(&d->webhooks, "{name: slow, type: %s, url: \"http://slow/\", timeout: 5m}", type);
+    draft_item(&d->hooks, "slow: {status: 200, takes: %ds}", (int)takes_s);
+}
+
+static void window_opens_later(struct draft *d)
+{
+    int64_t minute = draft_under_way(d) / 60000 + 1;
+
+    if (d->opens_s > 0)
+        return;
+    d->opens_s = minute * 60;
+    draft_item(&d->annotations, "coalmine.dev/window: 'Thu 0:%02d-23'", (int)minute);
+}
+
+/* The second metric has an upper bound, is built in or a template, and may be the one that fails. */
+static void second_metric(struct draft *d)
+{
+    /* Without a mesh, the built-in duration is answered in seconds, and a life gives milliseconds. */
+    bool is_template = draft_chance(d, 40) || strcmp(d->provider, "kubernetes") == 0;
+    const char *name = is_template ? "queue" : "request-duration";
+
+    draft_item(&d->analysis,
+               "metrics: [" SUCCESS_RATE ", {name: %s, interval: 1m, thresholdRange: {max: 500}%s}]",
+               name, is_template ? ", templateRef: {name: queue}" : "");
+    if (is_template)
+        strbuf_adds(&d->documents,
+                    "--- {apiVersion: flagger.app/v1beta1, kind: MetricTemplate, metadata: {name: "
+                    "queue}, spec: {provider: {type: prometheus, address: \"http://prometheus\"}, "
+                    "query: 'max(queue{pod=~\"{{ pods }}\"})'}}\n");
+    if (draft_chance(d, 70))
+        draft_item(&d->metrics, "%s: {versions: {v2: 900}}", name);
+}
+
+/* The judge waits for its requests: there are enough at once, or too few until its limit. */
+static void judge_gathers(struct draft *d)
+{
+    int64_t at = draft_under_way(d);
+    int requests = draft_number(d, 1, 99);
+
+    if (d->judged)
+        return;
+    d->judged = true;
+    draft_item(&d->annotations,
+               "coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait=%ds",
+               (int)(3 * d->interval_s));
+    if (draft_chance(d, 50))
+        draft_happen(d, at, "metrics: {request-success-rate: {value: %d, requests: %d}}",
+                     requests % 2 ? 0 : 100, requests);
+}
+
+void draw_verdicts(struct draft *d)
+{
+    static void (*const kinds[])(struct draft *) = {
+        webhook_says_no, webhook_says_no,    webhook_says_no, webhook_is_slow,
+        second_metric,   window_opens_later, second_metric,   judge_gathers};
+
+    d->good = d->calm = false; /* the rules alone say how it must end */
+    kinds[draft_between(d, 0, (int64_t)(sizeof(kinds) / sizeof(kinds[0])) - 1)](d);
+}
