@@ -85,6 +85,11 @@ static bool read_zone(struct window_reader *r, const char *word)
     if (!strchr(word, '/'))
         return annotation_wrong(r->a, HINT, "'%.60s' is neither days (Mon to Sun) nor a time zone",
                                 word);
+    if (zone_load(arena, "Etc/GMT", &(struct zone){0}) != 0) /* every database has it */
+        return annotation_wrong(r->a, "install the package tzdata, or name its folder in TZDIR",
+                                "this system has no time-zone database in %.200s, so '%.60s' "
+                                "cannot be read",
+                                zone_folder(), word);
     return annotation_wrong(r->a, "check its spelling, and that the package tzdata is installed",
                             "%.200s has no time zone '%.60s'", zone_folder(), word);
 }

@@ -55,6 +55,8 @@ expect 3 'not a Coalmine database' bad.png -o run.png
 expect 3 'no such run' run.db --run nosuch -o run.png
 expect 4 'No such file' run.db --run bad -o nosuch/run.png
 PATH=/nonexistent expect 4 'gnuplot is not installed' run.db --run bad -o run.png
+PATH=/nonexistent expect 0 'without pictures' run.db --run bad --html -o plain.html
+if grep -q '<img' plain.html || ! grep -q 'A picture is missing' plain.html; then fail "the page without gnuplot"; fi
 [ ! -e run.png ] || fail "a picture was left behind"
 [ -z "$(find . -name '*tmp*')" ] || fail "left behind: $(find .)"
 exit $failed

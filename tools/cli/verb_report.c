@@ -332,7 +332,8 @@ static int draw_svg(void *self, const struct picture *p, struct strbuf *ret_svg)
 
 static int write_page(struct report *r)
 {
-    struct page_artist artist = {.draw = draw_svg, .output = gnuplot_output(PICTURE_SVG)};
+    struct page_artist artist = {.draw = gnuplot_is_installed() ? draw_svg : NULL,
+                                 .output = gnuplot_output(PICTURE_SVG)};
     struct strbuf page = STRBUF_INIT;
     int rc =
         r->of_audit ? page_audit(&page, r->db, args_get(r->args, "canary", NULL), &artist, r->error,
@@ -345,6 +346,10 @@ static int write_page(struct report *r)
         rc = put_in_place(r, &page);
     else if (rc < 0)
         rc = failed(r, rc);
+    if (rc == 0 && !artist.draw)
+        fputs("coalmine report: the page was written without pictures, because gnuplot is not "
+              "installed\n",
+              stderr);
     strbuf_release(&page);
     return rc;
 }

@@ -12,6 +12,22 @@
 
 #define PATH_BYTES 4096
 
+bool gnuplot_is_installed(void)
+{
+    const char *given = getenv("PATH");
+    char path[PATH_BYTES];
+
+    for (const char *s = given ? given : "/bin:/usr/bin"; *s; s += *s == ':') {
+        const size_t len = strcspn(s, ":");
+
+        snprintf(path, sizeof path, "%.*s/gnuplot", (int)len, s);
+        if (access(path, X_OK) == 0)
+            return true;
+        s += len;
+    }
+    return false;
+}
+
 const char *gnuplot_output(enum picture_format format)
 {
     static const char *const names[] = {"picture.png", "picture.svg", "picture.pdf"};

@@ -4,6 +4,8 @@
 
 #include "tools/report/picture.h"
 
+/* Is it in the PATH? */
+bool gnuplot_is_installed(void);
 /* What gnuplot is told to write; the ending says the format. */
 const char *gnuplot_output(enum picture_format format);
 /*

@@ -180,7 +180,7 @@ static bool draw(struct page *p, page_drawing *drawing, const void *of, int widt
     if (rc == -ENOENT)
         return false; /* a part of the page that this database has nothing for */
     if (rc == 0) {
-        rc = p->artist->draw(p->artist->self, &picture, &svg);
+        rc = p->artist->draw ? p->artist->draw(p->artist->self, &picture, &svg) : 0;
         picture_release(&picture);
     } else {
         drawing_fail(&p->d, rc, "%s", error);
@@ -196,8 +196,12 @@ void page_figure(struct page *p, struct strbuf *out, page_drawing *drawing, cons
                  const char *alt, const char *caption)
 {
     struct strbuf wide = STRBUF_INIT, narrow = STRBUF_INIT;
+    const bool drawn =
+        draw(p, drawing, of, 0, &wide) && draw(p, drawing, of, PICTURE_WIDTH_PHONE, &narrow);
 
-    if (draw(p, drawing, of, 0, &wide) && draw(p, drawing, of, PICTURE_WIDTH_PHONE, &narrow)) {
+    if (drawn && !p->artist->draw) {
+        strbuf_adds(out, "<p>A picture is missing here, because gnuplot was not installed.</p>\n");
+    } else if (drawn) {
         strbuf_addf(out,
                     "<figure>\n<picture>\n<source media=\"(max-width: 640px)\" srcset=\"%s\">\n",
                     strbuf_str(&narrow));

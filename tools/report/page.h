@@ -9,7 +9,8 @@
 
 #include "tools/report/picture.h"
 
-/* Who draws: the SVG of a picture that was made with PICTURE_SVG and output page_output. */
+/* Who draws: the SVG of a picture that was made with PICTURE_SVG and output page_output. Without
+ * `draw`, the page says where a picture is missing. */
 struct page_artist {
     int (*draw)(void *self, const struct picture *p, struct strbuf *ret_svg); /* 0, or what page_*
                                                                                  returns */
