@@ -59,7 +59,9 @@ int server_watch_begin(struct server_watch *w)
     int r;
 
     w->sockets = (struct fd_watch **)calloc(SOCKETS_MAX, sizeof(struct fd_watch *));
-    r = w->sockets ? add_all(w) : -ENOMEM;
+    if (!w->sockets)
+        return -ENOMEM;
+    r = add_all(w);
     if (r != 0)
         server_watch_end(w);
     return r;
