@@ -88,7 +88,7 @@ $(call obj,$(PARTS)): | $(EMBEDDED_HEADERS)
 # ... and the page of `coalmine ui`. Building it needs node, which the program does not: goals that hand the program on, or test
 # it, build the page; install and demo do where npm is there already; the others take the one that has been built, or some words.
 PAGE := ui/dist/index.html
-page_needed := $(filter ui deb packages image image-loadtester sbom release,$(MAKECMDGOALS))
+page_needed := $(filter ui deb tarball tarball-macos packages image image-loadtester sbom release,$(MAKECMDGOALS))
 page_wanted := $(page_needed) $(filter check,$(MAKECMDGOALS)) $(if $(shell command -v npm),$(filter install demo,$(MAKECMDGOALS)))
 $(BUILD)/gen/ui_page.h: $(if $(strip $(page_wanted)),$(PAGE),$(wildcard $(PAGE))) tools/ui/fallback.html scripts/embed.sh
 	@mkdir -p $(@D)
@@ -127,6 +127,12 @@ $(LIBS):
 $(BUILD)/coalmine: $(call obj,tools/cli/main.c) $(LIBS)
 	$(LINK) $^ $(LDLIBS_ALL)
 
+# for editors and clangd
+.PHONY: compile_commands.json
+compile_commands.json: $(EMBEDDED_HEADERS) $(BUILD)/gen/pages.h $(BUILD)/gen/ui_page.h | $(BUILD)/.deps-check
+	@git ls-files -co --exclude-standard '*.c' | jq -Rn --arg directory "$$PWD" --args \
+	    '[inputs | {$$directory, file: ., arguments: ($$ARGS.positional + ["-c", .])}]' -- $(CC) $(CFLAGS_ALL) >$@
+
 include tests/fuzz.mk tests/tests.mk tests/cluster.mk
 
 # ---- figures: each program prints lines of name, value, unit, ratio, wanted, ok or short (bench/figure.h) ------
@@ -142,18 +148,23 @@ $(call obj,$(wildcard bench/*.c)): | $(BUILD)/.deps-bench
 bench: all $(BENCH_BINS) $(BUILD)/cluster/world
 	@for program in $(BENCH_BINS); do $$program || exit 1; done
 	@BUILD=$(BUILD) bench/scale
+	+@if $(MAKE) --no-print-directory -s static; then BUILD=$(BUILD) bench/static; else echo "no figures of the static program" >&2; fi
+
+BUILD_QUIETLY = $(MAKE) -q page_wanted="$(strip $(page_wanted))" all >/dev/null 2>&1 || \
+    echo "compiling $(words $(ENGINE) $(wildcard sim/*.c sim/*/*.c) $(PARTS)) files on $(CORES) cores, some minutes"; \
+    $(MAKE) --no-print-directory -s $(if $(filter -j%,$(MAKEFLAGS)),,-j$(CORES)) page_wanted="$(strip $(page_wanted))" all
 
 # One good and one bad release, and a picture of each. Packages are fetched in one go and the build is quiet.
 demo:
 	@scripts/deps.sh build report
-	@$(MAKE) -q page_wanted="$(strip $(page_wanted))" all >/dev/null 2>&1 || echo "compiling $(words $(ENGINE) $(wildcard sim/*.c sim/*/*.c) $(PARTS)) files on $(CORES) cores, some minutes"
-	@$(MAKE) --no-print-directory -s -j$(CORES) page_wanted="$(strip $(page_wanted))" all
+	+@$(BUILD_QUIETLY)
 	@$(BUILD)/coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --db $(BUILD)/demo.db
 	@$(BUILD)/coalmine report $(BUILD)/demo.db --run good -o $(BUILD)/demo-good.png
 	@$(BUILD)/coalmine report $(BUILD)/demo.db --run bad -o $(BUILD)/demo-bad.png
 	@$(BUILD)/coalmine report $(BUILD)/demo.db --run bad --html -o $(BUILD)/demo-bad.html
 	@echo; echo "pictures: $(BUILD)/demo-good.png $(BUILD)/demo-bad.png   page: $(BUILD)/demo-bad.html   database: $(BUILD)/demo.db"
-	@echo "next:     $(BUILD)/coalmine explain YOUR-CANARY.yaml"
+	@echo "next:     $(BUILD)/coalmine playground     the real operator at work, without a cluster"
+	@echo "          $(BUILD)/coalmine explain YOUR-CANARY.yaml"
 	@echo "          $(BUILD)/coalmine audit docs/whatif/shop --generate     six policies against a generated month"
 	@echo "          $$([ -f $(PAGE) ] || echo 'make ui && ')$(BUILD)/coalmine ui scenarios/demo/good.yaml scenarios/demo/bad.yaml     the same in a browser"
 

@@ -43,6 +43,7 @@ fuzz     valgrind              valgrind
 lint     clang-tidy            clang-tidy
 lint     shellcheck            shellcheck
 bench    curl                  curl
+bench    time                  /usr/bin/time
 bench    valgrind              valgrind/callgrind.h:c
 fresh    debootstrap           debootstrap
 package  binutils              readelf

@@ -10,11 +10,13 @@ PLACE    = $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
 INSTALLED_PREFIX = $(patsubst ~/%,$(HOME)/%,$(PREFIX))
 
 .PHONY: install uninstall
-install: $(BUILD)/.deps-build $(BUILD)/coalmine
+install: | $(filter all ui,$(MAKECMDGOALS))
+	+@$(BUILD_QUIETLY)
+	@[ -f $(PAGE) ] || echo "coalmine ui and the playground will have no page: install node and npm, and run make install again" >&2
 	@STRIP='$(STRIP)' scripts/package/install '$(BUILD)/coalmine' '$(MANUAL)' '$(PLACE)' '$(INSTALLED_PREFIX)'
 uninstall:
 	@scripts/package/uninstall '$(PLACE)'
-CHECK_SCRIPTS += tests/package/install.sh tests/package/version.sh
+CHECK_SCRIPTS += $(patsubst %,tests/package/%.sh,actionlint install published version)
 
 # ---- packages: make deb, make deb ARCH=arm64, make dist -------------------------------------------------------
 # What is packed is built apart, without debug information: so its bytes do not depend on the folder. Another
@@ -25,7 +27,7 @@ ARCHES    ?= amd64 arm64 armhf
 RELEASE   ?= $(BUILD)/release
 PACK       = $(BUILD)/package
 PACK_CFLAGS = -O2 -fno-omit-frame-pointer -fstack-protector-strong -D_FORTIFY_SOURCE=2 -D_FILE_OFFSET_BITS=64
-LIBRARIES := ca-certificates libc6-dev libcjson-dev libcurl4-openssl-dev libmicrohttpd-dev libsqlite3-dev libssl-dev libyaml-dev libzstd-dev tzdata
+LIBRARIES := ca-certificates libc6-dev libcjson-dev libcurl4-openssl-dev libmicrohttpd-dev libnghttp2-dev libsqlite3-dev libssl-dev libyaml-dev libzstd-dev tzdata
 triplet_amd64 := x86_64-linux-gnu
 triplet_arm64 := aarch64-linux-gnu
 triplet_armhf := arm-linux-gnueabihf
@@ -43,6 +45,29 @@ deb: $(PACKED) $(BUILD)/coalmine
 	@STRIP=$(triplet_$(ARCH))-strip scripts/package/deb $(ARCH) $(VERSION) $< $(BUILD)/coalmine $(RELEASE)
 dist: | $(BUILD)/.deps-package
 	@scripts/package/dist $(VERSION) $(RELEASE)
+
+# ---- one file for every Linux: make static, make tarball, make tarball ARCH=arm64 -----------------------------------
+STATIC_ARCHES ?= $(filter amd64 arm64,$(ARCHES))
+link_static = scripts/package/root $1 $(PACK)/root-$1 $(LIBRARIES) && scripts/package/static $1 $(triplet_$1) $(PACK) $(<D) $@
+.PHONY: static static-check tarball tarball-macos tarballs
+.PRECIOUS: $(PACK)/%/coalmine-static
+$(PACK)/%/coalmine-static: $(PACK)/%/coalmine FORCE
+	+@$(call link_static,$*)
+$(BUILD)/coalmine-static: $(BUILD)/coalmine FORCE | $(BUILD)/.deps-package
+	+@$(call link_static,$(HOST_ARCH))
+static: $(BUILD)/coalmine-static
+tarball: $(PACKED)-static $(BUILD)/coalmine
+	@STRIP=$(triplet_$(ARCH))-strip scripts/package/tarball linux_$(ARCH) $(VERSION) $^ $(RELEASE) $(PACK)/root-$(ARCH)
+# The licences of glibc and libmicrohttpd ask for their sources.
+tarballs:
+	+@for arch in $(STATIC_ARCHES); do $(MAKE) --no-print-directory tarball ARCH=$$arch || exit 1; done
+	@[ -z '$(STATIC_ARCHES)' ] || tar -c -C $(PACK) --sort=name --owner=0 --group=0 --numeric-owner --mode=go=rX \
+	    --mtime=@$$(scripts/package/epoch) -f $(RELEASE)/coalmine_$(VERSION)_linux_sources.tar sources
+static-check: tarball
+	@scripts/deps.sh node
+	@tests/package/static.sh $(RELEASE)/coalmine_$(VERSION)_linux_$(ARCH).tar.gz
+tarball-macos: $(BUILD)/coalmine
+	@TAR=gtar scripts/package/tarball darwin_$$(uname -m) $(VERSION) $< $< $(RELEASE)
 
 # ---- images: make image, make image-loadtester -------------------------------------------------------------------
 # One file for all of ARCHES, written without a container engine.
@@ -74,11 +99,13 @@ image-loadtester: packages
 # ---- a release: make release builds its files, make push and make publish bring them to people -----------------------
 # ONLY=images: push and sign nothing else
 ONLY     ?=
-.PHONY: charts manifests sbom checksums release push sign publish
+.PHONY: charts manifests install-yaml sbom checksums release push sign publish republish
 charts: | $(BUILD)/.deps-package
 	@scripts/package/charts $(VERSION) $(REGISTRY) $(RELEASE)
 manifests: | $(BUILD)/.deps-package
 	@scripts/package/manifests $(VERSION) $(REGISTRY) $(RELEASE)
+install-yaml:
+	@scripts/package/install-yaml $(REGISTRY) $(RELEASE)
 sbom: image image-loadtester
 	@scripts/package/sbom coalmine $(VERSION) $(ARCHES:%=$(PACK)/image-%) >$(RELEASE)/coalmine-image-$(VERSION).spdx.json
 	@scripts/package/sbom coalmine-loadtester $(VERSION) $(ARCHES:%=$(PACK)/image-loadtester-%) >$(RELEASE)/coalmine-loadtester-image-$(VERSION).spdx.json
@@ -88,7 +115,7 @@ checksums:
 release:
 	@[ -z '$(TAG)' ] || [ '$(TAG)' = 'v$(VERSION)' ] || { echo "the tag is $(TAG), the Makefile has version $(VERSION)" >&2; exit 1; }
 	@rm -rf $(RELEASE)
-	+@for step in dist packages image image-loadtester sbom charts manifests checksums; do $(MAKE) --no-print-directory $$step || exit 1; done
+	+@for step in dist packages tarballs image image-loadtester sbom charts manifests install-yaml checksums; do $(MAKE) --no-print-directory $$step || exit 1; done
 push:
 	@scripts/package/push $(VERSION) $(REGISTRY) $(RELEASE) $(ONLY)
 sign:
@@ -96,6 +123,9 @@ sign:
 publish:
 	scripts/package/notes $(VERSION) >$(BUILD)/notes.md
 	gh release create v$(VERSION) --title 'Coalmine $(VERSION)' --notes-file $(BUILD)/notes.md $(RELEASE)/*
+# After a rebuild with newer libraries. All files are replaced, so that they fit SHA256SUMS.
+republish:
+	gh release upload v$(VERSION) --clobber $(RELEASE)/*
 
 # Packages, archive and image do their job where nothing else of Coalmine is: an hour, and root for the roots
 .PHONY: package-check

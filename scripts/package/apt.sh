@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # An apt with lists of its own, for any architecture. It installs nothing on this machine.
 #   apt_begin FOLDER ARCH TYPES, then: apt ARGUMENT...      TYPES: "deb", or "deb deb-src"
-# The packages come from where this machine has its own, so they are of the same release of Debian.
+# The packages come from where this machine has its own, so they are of the same release of Debian,
+# unless RELEASE_OF_DEBIAN names another.
 
 apt() {
     apt-get -qq -o APT::Architecture="$apt_arch" -o APT::Architectures="$apt_arch" -o APT::Install-Recommends=false \
@@ -20,7 +21,7 @@ apt_begin() {
         # shellcheck disable=SC2016 # apt fills these in
         apt-get indextargets --format '$(ORIGIN) $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' |
             sed -n "s,^Debian ,$apt_type [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ,p"
-    done | sort -u >"$apt_state/sources.list"
+    done | sed "${RELEASE_OF_DEBIAN:+s, [a-z]*\\([^ ]* [^ ]*\\)\$, $RELEASE_OF_DEBIAN\\1,}" | sort -u >"$apt_state/sources.list"
     [ -s "$apt_state/sources.list" ] || { echo "this machine has no package lists of Debian: run apt-get update first" >&2; exit 1; }
     apt update
 }

@@ -18,9 +18,9 @@ page=docs/start/playground.md
 commands() { # OPERATOR HEADING APP TEXT: the text shows that the primary has the second version
     echo 'trap "kill \$(jobs -p) 2>/dev/null || :" EXIT'
     if [ "$1" = flagger ]; then # the page offers it in the operator's place
-        page_commands $page Start | sed 's/^coalmine operator [^&]*/flagger -kubeconfig "$KUBECONFIG" -port 0 -metrics-server "$(kubectl config view -o jsonpath={..server})\/prometheus" /'
+        page_commands $page 'Start the parts yourself' | sed 's/^coalmine operator [^&]*/flagger -kubeconfig "$KUBECONFIG" -port 0 -metrics-server "$(kubectl config view -o jsonpath={..server})\/prometheus" /'
     else
-        page_commands $page Start
+        page_commands $page 'Start the parts yourself'
     fi
     if [ "$1" = flagger ]; then # it stores no last check, and `why` must say so
         page_commands $page "$2" | sed 's/^coalmine why .*/& 2>\&1 | grep "does not hold its last check"/'

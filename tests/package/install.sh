@@ -47,6 +47,9 @@ if [ -f ui/dist/index.html ]; then # the program has the page, and so parts of o
     done < <(jq -r '.dependencies | keys[] | select(. != "esbuild")' ui/package.json)
 fi
 
+sed 's,^metadata:,&\n  annotations: {coalmine.dev/window: Mon-Thu 9-16 Europe/Berlin},' docs/checks/base.yaml >"$work/window.yaml"
+TZDIR=$work/none "$coalmine" check "$work/window.yaml" 2>&1 | grep -q 'no time-zone database' || fail "a missing tzdata is not named"
+
 links=0
 while IFS=: read -r page link; do
     link=${link#](}

@@ -21,4 +21,5 @@ done < <(grep -rnoE '(ghcr\.io/coalmine-dev|REGISTRY|registry\.example\.com)/coa
 for file in docs/operations/migrate/*.yaml docs/ci/github-*.yml; do
     grep -qF ": $version" "$file" || fail "$file does not install $version"
 done
+grep -qF "coalmine@v$version" docs/ci/github-action.yml || fail "docs/ci/github-action.yml does not use the Action of $version"
 exit "$failed"

@@ -29,7 +29,7 @@ END
     cat <<END
 cd build/release
 sha256sum --check SHA256SUMS
-ls coalmine-$version.tar.xz coalmine_${version}_*.deb coalmine-$version.tgz loadtester-$version.tgz coalmine-manifests-$version.tar \\
+ls install.yaml coalmine_${version}_linux_*.tar.gz coalmine_${version}_linux_sources.tar coalmine-$version.tar.xz coalmine_${version}_*.deb coalmine-$version.tgz loadtester-$version.tgz coalmine-manifests-$version.tar \\
     coalmine-image-$version.tar coalmine-image-$version.spdx.json coalmine-loadtester-image-$version.tar
 tar -xOf coalmine-$version.tgz coalmine/values.yaml | grep -F 'repository: ghcr.io/example/coalmine'
 tar -xOf coalmine-image-$version.tar --wildcards '*index.json' | grep -F '"ghcr.io/example/coalmine:$version"'

@@ -1,0 +1,29 @@
+name: Coalmine
+description: Installs coalmine after comparing its checksum, and checks and tests your Canaries.
+inputs:
+  check:
+    description: Files and folders for `coalmine check`, one on each line. Empty skips the check.
+    default: deploy/
+  test:
+    description: Files and folders for `coalmine test`, one on each line. Empty skips the tests.
+    default: deploy/
+  fail-on:
+    description: The least severe finding that fails the job.
+    default: warning
+  version:
+    description: The release to install. Empty takes the version of this action.
+    default: ""
+  address:
+    description: Where the releases are.
+    default: https://github.com/coalmine-dev/coalmine/releases/download
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      env:
+        INPUT_CHECK: ${{ inputs.check }}
+        INPUT_TEST: ${{ inputs.test }}
+        INPUT_FAIL_ON: ${{ inputs.fail-on }}
+        INPUT_VERSION: ${{ inputs.version }}
+        INPUT_ADDRESS: ${{ inputs.address }}
+      run: '"$GITHUB_ACTION_PATH/scripts/package/action"'

@@ -1,0 +1,17 @@
+# .github/workflows/canaries.yml, once Coalmine has a release: the Action installs it, and checks and tests the Canaries in deploy/.
+name: canaries
+on:
+  pull_request:
+    paths: ["deploy/**", .coalmine.yaml, .github/workflows/canaries.yml]
+permissions:
+  contents: read
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: coalmine-dev/coalmine@v0.7.0
+        with:
+          version: 0.7.0
+          check: deploy/
+          test: deploy/

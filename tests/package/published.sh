@@ -1,0 +1,67 @@
+#!/usr/bin/env bash
+# A release on a server on loopback: the Action installs its tarball, and kubectl applies its install.yaml.
+set -euo pipefail
+root=$PWD
+coalmine=$(realpath "${BUILD:-build}/coalmine")
+command -v node >/dev/null || { echo 'no node, which serves the release'; exit 77; }
+version=$(sed -n 's/^VERSION := //p' Makefile)
+work=$(mktemp -d)
+servers=()
+trap 'kill "${servers[@]}"; rm -rf "$work"' EXIT
+fail() { echo "FAILED - $*"; cat "$work/out"; exit 1; }
+address_in() { # the file that the last server prints to
+    while kill -0 "${servers[-1]}" && ! grep -s http "$1"; do sleep 0.1; done
+}
+
+release=$work/v$version
+tarball=$(scripts/package/tarball "linux_$(dpkg --print-architecture)" "$version" "$coalmine" "$coalmine" "$release")
+(cd "$release" && sha256sum -- *.tar.gz >SHA256SUMS)
+node -e 'const server = require("http").createServer((request, response) => require("fs").readFile(process.argv[1] + request.url,
+    (error, bytes) => response.writeHead(error ? 404 : 200).end(bytes)));
+    server.listen(0, "127.0.0.1", () => console.log("http://127.0.0.1:" + server.address().port))' "$work" >"$work/files" &
+servers+=($!)
+address=$(address_in "$work/files")
+
+cd "$work"
+mkdir good 'bad one'
+cp "$root/docs/checks/base.yaml" good/
+sed 's/stepWeight: 10/stepWeight: 110/' good/base.yaml >'bad one/base.yaml'
+action() { # action EXIT WORDS [INPUT=VALUE]...
+    local code=0
+    : >path
+    env GITHUB_ACTION_PATH="$root" GITHUB_PATH="$work/path" RUNNER_TEMP="$work" INPUT_ADDRESS="$address" INPUT_VERSION= \
+        INPUT_CHECK= INPUT_TEST= INPUT_FAIL_ON=warning "${@:3}" \
+        bash -e -c "$(sed -n "s/^ *run: '\(.*\)'$/\1/p" "$root/action.yml")" >out 2>&1 || code=$?
+    if [ $code != "$1" ] || ! grep -q -- "$2" out; then fail "the Action with ${*:3}: exit $code"; fi
+}
+action 0 ' 0 failed' INPUT_CHECK=good INPUT_TEST="$root/scenarios/demo"
+"$(cat path)/coalmine" --version | grep -qF "$version" || fail 'later steps do not find the program'
+installed=$(cat path)/../share/doc/coalmine
+action 1 '^::error file=bad one/base.yaml.*CM101' INPUT_CHECK=$'good\nbad one\n'
+action 3 nowhere.yaml INPUT_CHECK=good INPUT_TEST=nowhere.yaml
+action 4 'cannot download' INPUT_VERSION=v0.0.1
+echo changed >>"$tarball"
+action 4 'does not have the checksum'
+[ ! -s path ] || fail 'a changed tarball was installed'
+echo 'ok - the Action'
+
+cd "$root"
+tools=$(tests/cluster/tools) || { echo "skipped - install.yaml: $tools"; exit 0; }
+export PATH=$tools:$PATH KUBECONFIG=$work/kubeconfig KUBECACHEDIR=$work/cache
+scripts/package/install-yaml registry.example.com "$release" >/dev/null
+"$coalmine" cluster --port 0 --write-kubeconfig "$KUBECONFIG" >"$work/cluster" &
+servers+=($!)
+address_in "$work/cluster" >/dev/null
+{
+    kubectl apply --server-side -f "$address/v$version/install.yaml" && kubectl get canaries -A &&
+        kubectl -n coalmine-system get deployment coalmine -o yaml
+} >"$work/out" 2>&1 || fail install.yaml
+grep -qF "image: registry.example.com/coalmine:$version" "$work/out" || fail 'install.yaml names another image'
+echo 'ok - install.yaml'
+
+cd "$installed"
+{
+    kubectl kustomize charts/kustomize/istio >/dev/null && kubectl apply --server-side --force-conflicts -f crds/ &&
+        { ! command -v helm || helm template coalmine charts/coalmine >/dev/null; }
+} >"$work/out" 2>&1 || fail "the tarball's charts and CRDs"
+echo "ok - the tarball's charts and CRDs"
