@@ -1,6 +1,6 @@
-# A tag v1.2.3 becomes a release: packages, source, images for three architectures, charts, manifests, lists of contents, checksums.
+# A tag v1.2.3 becomes a release: tarballs, packages, source, images for three architectures, charts, manifests, lists of contents, checksums.
 # Each step is a make target that a person can run, too (docs/start/install.md). All that is published is signed.
-# Every week the images of the last release are built again, for fixes in Debian's libraries: without one they are the same bytes.
+# Every week the images and tarballs of the last release are built again, for fixes in Debian's libraries: without one they are the same bytes.
 name: release
 on:
   push:
@@ -12,6 +12,9 @@ permissions:
   contents: read
 
 jobs:
+  check:
+    uses: ./.github/workflows/check.yml
+
   build:
     runs-on: ubuntu-latest
     container: debian:12
@@ -31,7 +34,7 @@ jobs:
           tag=$(git describe --tags --abbrev=0 --match 'v*')
           git checkout --quiet "$tag"
           echo "tag=$tag" >>"$GITHUB_OUTPUT"
-          echo "REGISTRY=ghcr.io/$(echo "$GITHUB_REPOSITORY_OWNER" | tr A-Z a-z)" >>"$GITHUB_ENV"
+          echo "REGISTRY=ghcr.io/$(echo "$GITHUB_REPOSITORY_OWNER" | tr '[:upper:]' '[:lower:]')" >>"$GITHUB_ENV"
       - run: make release TAG="${{ steps.tag.outputs.tag }}" REGISTRY="$REGISTRY"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
@@ -40,7 +43,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: build
+    needs: [build, check]
     runs-on: ubuntu-latest # has skopeo, helm and gh
     permissions:
       attestations: write
@@ -59,7 +62,7 @@ jobs:
           name: release
           path: build/release/
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
-      - run: echo "REGISTRY=ghcr.io/$(echo "$GITHUB_REPOSITORY_OWNER" | tr A-Z a-z)" >>"$GITHUB_ENV"
+      - run: echo "REGISTRY=ghcr.io/$(echo "$GITHUB_REPOSITORY_OWNER" | tr '[:upper:]' '[:lower:]')" >>"$GITHUB_ENV"
       - run: (cd build/release && sha256sum --check SHA256SUMS)
       - run: |
           echo "$GH_TOKEN" | skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
@@ -75,3 +78,25 @@ jobs:
           subject-checksums: build/signed.txt
       - if: github.event_name == 'push'
         run: make publish
+      - if: github.event_name != 'push'
+        run: make republish
+
+  site:
+    if: github.event_name == 'push'
+    needs: publish
+    runs-on: ubuntu-latest
+    permissions:
+      contents: read
+      id-token: write
+      pages: write
+    environment:
+      name: github-pages
+      url: ${{ steps.pages.outputs.page_url }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - run: make site
+      - uses: actions/upload-pages-artifact@7b1f4a764d45c48632c6b24a0339c27f5614fb0b # v4.0.0
+        with:
+          path: build/site
+      - id: pages
+        uses: actions/deploy-pages@d6db90164ac5ed86f2b6aed7e0febac5b3c0c03e # v4.0.5

@@ -1,0 +1,36 @@
+# What must hold before a change is merged, and before a tag is published.
+name: check
+on:
+  pull_request:
+  push:
+    branches: [main]
+  workflow_call:
+permissions:
+  contents: read
+
+jobs:
+  make:
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [check, lint, site]
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --init # the tests wait until processes are gone
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # make lint asks the history which files are new
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: make -s -j"$(nproc)" WERROR=-Werror ${{ matrix.target }}
+
+  workflows:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: stable
+      - run: go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.7 .github/workflows/*.yml docs/ci/github-*.yml

@@ -1,0 +1,28 @@
+# Build and test on a Mac, and keep the tarball as an artifact. Its program needs the libraries of Homebrew.
+name: macos
+on:
+  pull_request:
+  push:
+    tags: ["v*"]
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: macos-15
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - run: brew install bash make gnu-tar pkgconf check gnuplot libmicrohttpd openssl libyaml cjson zstd
+      # The suites below need Check alone, and none of the other programs of `make check`.
+      - run: mkdir build && touch build/.deps-check
+      - run: CPATH=$(brew --prefix check)/include gmake -s -j3 ui build/tests/test_task build/tests/test_loop
+      - run: build/coalmine test scenarios
+      - run: build/tests/test_task && build/tests/test_loop
+      - run: tests/simkube/playground.sh
+      - run: gmake tarball-macos
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: macos
+          path: build/release/
+          if-no-files-found: error
