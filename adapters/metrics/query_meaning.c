@@ -164,6 +164,17 @@ static struct value value_of_summary(const struct promql_tree *series, struct qu
     return other;
 }
 
+static bool drops_le(const struct promql_tree *t)
+{
+    bool named = false;
+
+    for (const struct promql_label *l = t->labels; l; l = l->next)
+        named = named || strcmp(l->name, "le") == 0;
+    if (t->aggregates && named == (t->grouping == PROMQL_WITHOUT))
+        return true;
+    return t->kind == PROMQL_CALL && t->first && drops_le(t->first);
+}
+
 static struct value value_of_quantile(const struct promql_tree *t, struct query_meaning *m)
 {
     struct query_meaning inner = {0};
@@ -176,6 +187,7 @@ static struct value value_of_quantile(const struct promql_tree *t, struct query_
     m->loses_a_scrape = inner.loses_a_scrape;
     m->all = inner.all ? inner.all : inner.succeeded;
     m->is_native = m->all && !strstr(m->all->name, "bucket");
+    m->lacks_le = !m->is_native && drops_le(t->first->next);
     return (struct value){VALUE_LATENCY, 1, 1};
 }
 

@@ -25,6 +25,7 @@ struct query_meaning {
     double quantile; /* 0.99 */
     bool is_summary; /* the quantile comes ready from the application */
     bool is_native;  /* its series are native histograms */
+    bool lacks_le;   /* an aggregation drops `le` from its buckets, so it never has a value */
     bool is_instant; /* irate: only the last two scrapes count, however long the range is */
     bool loses_a_scrape; /* it has a rate, which misses what comes before its first sample */
     /*

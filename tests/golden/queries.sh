@@ -23,6 +23,12 @@ grep -q '? duration is assumed to pass' "$work/out" || fail "the latency is not 
 "$coalmine" simulate "$here/istio.yaml" -o json | jq -e '.. | .assumed? // empty | .[0].metric == "duration"' >/dev/null || fail 'the JSON names no assumed metric'
 "$coalmine" simulate "$here/istio.yaml" "$here/istio-series.yaml" 2>&1 | grep -q '✓ duration 0.2' || fail 'the latency of the series file is not used'
 sed 's/ by (le)//' "$here/istio.yaml" | "$coalmine" simulate - 2>&1 | grep -q '✗ duration no value' || fail 'a quantile without le has a value'
+sed 's/ by (le)//' "$here/istio.yaml" | "$coalmine" sweep - --error-rate 0 --rps 100 --runs 20 -o json | jq -e '.cells[0].rollback.p == 1' >/dev/null ||
+    fail 'a sweep promotes without le'
+# --metric does not mend a query that divides each series by itself.
+sed -E '/histogram_quantile/!s/sum\(rate/(rate/' "$here/istio.yaml" |
+    "$coalmine" sweep - --metric success-rate=success-rate --error-rate 0.5 --rps 100 --runs 20 -o json | jq -e '.cells[0].promote.p == 1' >/dev/null ||
+    fail 'a sweep forgets the mistake in a query'
 
 # The built-in duration of ingress-nginx is a mean: 283.8 ms here, where the 99th percentile is 750 ms.
 cat >"$work/mean.yaml" <<'END'

@@ -90,6 +90,20 @@ static const char *describe(struct arena *arena, const char *name, const struct 
                         m->diluted ? "; its query counts the primary too" : "");
 }
 
+static void blame_lost_buckets(const struct whatif_files *f, const struct spec *spec,
+                               const struct metric_spec *m)
+{
+    const struct whatif_flaw flaw = {
+        spec->name, spec->ns, m->name, .quirks = QUIRK_FINDS_NOTHING, .stops_good = true,
+        .brief = arena_printf(f->arena, "metric %s never has a value", m->name)};
+
+    whatif_add_flaw(f->metrics, f->notes, f->arena, &flaw,
+                    arena_printf(f->arena,
+                                 "metric %s: its sum drops the label le, so the quantile never has "
+                                 "a value; write sum by (le)",
+                                 m->name));
+}
+
 static void read_member(const struct whatif_files *f, const struct whatif_source *s, bool is_other)
 {
     const struct spec *spec = &s->canary.spec;
@@ -102,6 +116,8 @@ static void read_member(const struct whatif_files *f, const struct whatif_source
         const bool is_mean = meaning.measures.kind == QUERY_MEAN;
         const char *name;
 
+        if (meaning.measures.lacks_le && !m->observe_only)
+            blame_lost_buckets(f, spec, m);
         if (m->observe_only ||
             (meaning.is_builtin && !is_mean && meaning.versions != QUERY_OF_BOTH) ||
             whatif_find_metric(f->metrics, spec, m->name))

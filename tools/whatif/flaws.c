@@ -121,7 +121,9 @@ static void blame_metrics(const struct whatif_files *f, const struct spec *spec,
         const struct metric_spec *m = &spec->analysis.metrics[i];
         const struct whatif_metric *known = whatif_find_metric(f->metrics, spec, m->name);
         const char *file = template_file(f->arena, m);
-        const bool is_users_word = known && !known->canary;
+        /* --metric says what a query is meant to measure. It does not mend the query. */
+        const bool is_users_word =
+            known && !known->canary && (e->quirks == 0 || known->kind == POLICY_PASSES);
         struct whatif_flaw flaw = {spec->name, spec->ns, m->name, .quirks = e->quirks,
                                    .stops_good = e->stops_good};
 
