@@ -102,6 +102,18 @@ if PATH=$helm:$PATH command -v helm >/dev/null; then # Helm renders the result t
     cp "$work/template" "$work/chart/templates/canary.yaml"
     diff <("$coalmine" init linkerd.yaml -n prod --load-tester http://tester.ci/ 2>/dev/null | grep -v '^  namespace: ') \
         <(render prod -s templates/canary.yaml | sed '1,2d; /^$/d') || fail 'the Canary as a template of the chart'
+    # In place it follows another release, whether init finds the chart's source or only its labels.
+    PATH=$helm:$PATH helm create "$work/app" >/dev/null
+    sed -i '0,/^metadata:/s//&\n  namespace: {{ .Release.Namespace }}/' "$work/app/templates/deployment.yaml"
+    for folder in "$work" "$work/app"; do
+        rm -f "$work/app/templates/canary.yaml"
+        PATH=$helm:$PATH helm template blue "$work/app" -n shop |
+            (cd "$folder" && "$coalmine" init --in-place - -n shop --load-tester http://tester.ci/) >"$work/template" 2>/dev/null
+        cp "$work/template" "$work/app/templates/canary.yaml"
+        said=$(PATH=$helm:$PATH helm template my-app "$work/app" -n prod -s templates/canary.yaml)
+        [[ $said == *$'  name: my-app\n  namespace: prod\n'*$'    name: my-app\n'*//my-app-canary.prod/* && $said != *blue* && $said != *shop* ]] ||
+            fail "a second release: $said"
+    done
 fi
 cp "$work/pods.yaml" "$work/base/app.yaml"
 echo 'resources: [app.yaml]' >"$work/base/kustomization.yaml"

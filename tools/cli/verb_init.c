@@ -15,7 +15,7 @@
 #include "tools/files/inputs.h"
 #include "tools/paths/kustomizations.h"
 #include "tools/files/manifests.h"
-#include "tools/init/app.h"
+#include "tools/init/chart_names.h"
 #include "tools/init/clusters.h"
 #include "tools/init/series_file.h"
 
@@ -430,6 +430,8 @@ static int write_canary(struct init *in, const struct object *deployment,
     app.as_helm_template = app.tool == TOOL_HELM && deployment->template_file;
     app_write(&app, &canary);
     app_summary(&app, &talk);
+    if (app.as_helm_template && app.wishes->in_place)
+        app_follow_release(&app, &canary, &talk);
     urgent = app_advise(&app, &talk);
     urgent = add_findings(in, &app, &rendered, &talk) || urgent;
     app_chart_values(&app, &talk);
