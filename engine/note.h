@@ -124,7 +124,8 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(STALE_PODS, N) \
     X(WORKER_STOPPED, N) \
     X(SILENT, W) \
-    X(LET_THROUGH, W)
+    X(LET_THROUGH, W) \
+    X(PODS_START, N)
 /* clang-format on */
 
 enum event_id {

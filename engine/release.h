@@ -46,7 +46,8 @@ const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unkn
     X(UNSUSPEND,   "unsuspend",  "the end of spec.suspend", "remove spec.suspend") \
     X(RETRY,       "retry",      "a retry, because its version was aborted", "run coalmine retry, or push another version") \
     X(APPROVAL,    "approval",   "an approval of its step", "run coalmine approve") \
-    X(OLD_ERRORS,  "old-errors", "the last version's errors to leave the window of its metrics", "coalmine promote skips the analysis")
+    X(OLD_ERRORS,  "old-errors", "the last version's errors to leave the window of its metrics", "coalmine promote skips the analysis") \
+    X(REPLICAS,    "replicas",   "its Deployment, which is scaled to zero", "the version is judged when the Deployment has pods again")
 /* clang-format on */
 
 enum release_wait {

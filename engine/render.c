@@ -15,6 +15,7 @@ static const char *const event_texts[EVENT_COUNT] = {
     [EVENT_SUSPEND] = "skipping canary run as object is suspended",
     [EVENT_RAW] = "%e",
     [EVENT_RAW_E] = "%e",
+    [EVENT_PODS_START] = "%e",
     [EVENT_PROV_OK] = "all the metrics providers are available!",
     [EVENT_PROV_ERR] = "Error checking metric providers: %e",
     [EVENT_SCALE0_ERR] = "scaling down canary %K %T failed: %e",

@@ -176,6 +176,8 @@ static void answer_canary(struct world *w, struct answer *out)
     const bool gains = is_auto ? ready > w->in_place.most_ready : w->canary.state == SIDE_GROWING;
 
     out->no_pods = goal == 0;
+    if (w->target_replicas == 0)
+        out->lack = LACK_HELD;
     if (goal > 0)
         out->ready_pods = ready > 0 ? PODS_SOME : PODS_NONE;
     if (goal > 0 && !(is_auto && in_place_canary_is_ready(w->spec, p))) {

@@ -338,6 +338,7 @@ static const struct {
     [EVENT_PROMOTED_NOW] = {TELLS_CAUSE, WHY_PERSON, NULL},
     [EVENT_PROMO_FAILED] = {TELLS_CAUSE, WHY_PROMOTION, NULL},
     [EVENT_RAW] = {TELLS_HELD, 0, ""},
+    [EVENT_PODS_START] = {TELLS_HELD, 0, ""},
     [EVENT_CR_HALT] = {TELLS_HELD, 0, "it waits for the approval of webhook "},
     [EVENT_CTI_HALT] = {TELLS_HELD, 0, "it waits for the approval of webhook "},
     [EVENT_CP_HALT] = {TELLS_HELD, 0, "it waits for the approval of webhook "},

@@ -15,6 +15,8 @@
 #define STABLE_ANNOTATION "coalmine.dev/stable"
 /* On a ReplicaSet that was started for a trial: "canary" or "leaving". */
 #define SIDE_LABEL "coalmine.dev/side"
+/* On a ReplicaSet from a backup: the hash that was stable. A policy puts it in place of the mark. */
+#define RESTORED_LABEL "coalmine.dev/restored"
 /* On a Deployment that was paused when its Canary went. A policy resumes it at the next push. */
 #define HELD_LABEL "coalmine.dev/held"
 /* The admission policies let writes of this field manager pass. */

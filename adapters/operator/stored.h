@@ -43,6 +43,9 @@ const char *steered_reason(const struct release_memory *memory);
 /* The condition that says which bounds of the autoscaler wait for a promotion. */
 #define SCALED_TYPE "Scaled"
 
+/* The condition that names the config of a rejected push; see ask/in_place_config.c. */
+#define REJECTED_CONFIG_TYPE "RejectedConfig"
+
 /* The condition of a Canary that began in place. Its message is the name of the Deployment. */
 #define IN_PLACE_TYPE "InPlace"
 /* That name; NULL for all other Canaries. */

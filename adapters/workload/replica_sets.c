@@ -189,6 +189,29 @@ bool sets_are_rolled_out(const struct replica_sets *s)
            (total == 0 || replicas_serving(s->newest) > 0);
 }
 
+/*
+ * The newest one must be from the same backup, or else be made before this one came back.
+ * Otherwise it is a later push, which has rolled out while there was no Canary.
+ */
+const cJSON *sets_find_restored(const struct replica_sets *s)
+{
+    if (s->newest == NULL || strcmp(mark_of(s->deployment), "off") == 0 || sets_hold_a_push(s))
+        return NULL;
+    for (const cJSON *set = s->all->child; set; set = set->next) {
+        const char *hash = label_of(set, RESTORED_LABEL);
+
+        if (set != s->newest && *hash && strcmp(hash, set_hash(set)) == 0 &&
+            (strcmp(label_of(s->newest, RESTORED_LABEL), hash) == 0 || !is_older(set, s->newest)))
+            return set;
+    }
+    return NULL;
+}
+
+bool sets_hold_restored(const struct replica_sets *s)
+{
+    return sets_hold_a_push(s) && strcmp(label_of(s->newest, RESTORED_LABEL), s->stable_hash) == 0;
+}
+
 /* ---- plans ---- */
 
 /* Have `patch` set a label or an annotation, unless `live` has it. "" removes it. */
@@ -230,6 +253,8 @@ static void plan_size(const struct replica_sets *s, const cJSON *set, int64_t po
 
     if (needs_mark(s, set, pods))
         patch_key(patch, set, "annotations", STABLE_ANNOTATION, s->stable_hash);
+    if (set != s->newest || role == SET_STABLE)
+        patch_key(patch, set, "labels", RESTORED_LABEL, "");
     if (role != SET_CANARY)
         patch_key(patch, set, "labels", SIDE_LABEL,
                   role == SET_LEAVING && pods > 0 ? "leaving" : "");
@@ -302,6 +327,17 @@ void sets_plan_stable(const struct replica_sets *s, struct object_plan *plan)
 
     patch_key(patch, s->deployment, "annotations", STABLE_ANNOTATION, set_hash(s->newest));
     plan_patch(plan, &RESOURCE_DEPLOYMENT, s->deployment, patch);
+}
+
+void sets_plan_restored(const struct replica_sets *s, struct object_plan *plan)
+{
+    const char *hash = set_hash(sets_find_restored(s));
+    cJSON *of_set = build_object(NULL), *of_deployment = build_object(NULL);
+
+    patch_key(of_set, s->newest, "labels", RESTORED_LABEL, hash);
+    plan_patch(plan, &RESOURCE_REPLICASET, s->newest, of_set);
+    patch_key(of_deployment, s->deployment, "annotations", STABLE_ANNOTATION, hash);
+    plan_patch(plan, &RESOURCE_DEPLOYMENT, s->deployment, of_deployment);
 }
 
 void sets_plan_leave(const struct replica_sets *s, bool stays_off, struct object_plan *plan)

@@ -42,7 +42,13 @@ bool sets_are_observed(const struct replica_sets *s);
 bool sets_hold_a_push(const struct replica_sets *s);
 /* Has the Deployment's template all of its pods, of which some are ready? */
 bool sets_are_rolled_out(const struct replica_sets *s);
+/* The ReplicaSet that served when a backup was made, if it is not the newest one; else NULL. */
+const cJSON *sets_find_restored(const struct replica_sets *s);
+/* Does the Deployment still name the version that its backup held off? */
+bool sets_hold_restored(const struct replica_sets *s);
 
+/* Make that ReplicaSet the stable one again, and keep the newest one off. */
+void sets_plan_restored(const struct replica_sets *s, struct object_plan *plan);
 /* Give each ReplicaSet its next size, and the marks of its role. */
 void sets_plan_sizes(const struct replica_sets *s, struct object_plan *plan);
 /* Begin the trial of the newest ReplicaSet, or end the canary's. */

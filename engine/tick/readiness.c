@@ -11,6 +11,15 @@ static bool can_be_judged(const struct tick *t)
            has(t, F_ANALYSING);
 }
 
+/* In place a tick follows each step at once, so every good release finds pods that still start. */
+static void report_missing_pods(struct tick *t, bool is_expected)
+{
+    if (t->s->in_place && t->a->outcome == OUTCOME_RETRY && is_expected)
+        with_text(t, event(t, EVENT_PODS_START));
+    else
+        report_error(t);
+}
+
 /* ---- the primary ---- */
 
 /* A primary that has the new version and can serve need not have all of its pods. */
@@ -61,7 +70,7 @@ flow_t wait_for_primary(struct tick *t)
         note_primary(t);
         if (!failed(t) || (t->s->skip_analysis && !has(t, F_PROMOTING | F_FINALISING)))
             return NEXT;
-        report_error(t);
+        report_missing_pods(t, t->a->ready_pods == PODS_SOME);
         if (t->r->primary_ready || goes_on_without_primary(t))
             return NEXT;
         if (t->a->outcome == OUTCOME_RETRY)
@@ -184,11 +193,13 @@ flow_t wait_for_canary(struct tick *t)
         CALL(start_over_if_stale(t)); /* it too asks nothing if it goes on */
         if (t->a->no_pods && t->r->canary == 0)
             reset_unjudged(t); /* the count starts when pods are requested */
+        if (t->s->in_place && t->a->no_pods && t->a->lack == LACK_HELD)
+            note_wait(t, FOR_REPLICAS);
         if (!failed(t) && t->a->no_pods && has(t, F_ANALYSING) && deviates(t->s, SCALE_UP_AGAIN))
             RETURN(scale_up_again(t));
         if (!failed(t))
             return NEXT;
-        report_error(t);
+        report_missing_pods(t, t->a->lack != LACK_ROLLING && t->a->crashes <= CRASHES_NONE);
         if (promotion_needs_no_canary(t))
             RETURN(finish_promotion(t));
         if (target_is_missing(t))

@@ -95,6 +95,48 @@ static int by_age(const void *a, const void *b)
     return strcmp(x->name, y->name);
 }
 
+static cJSON *owner_reference(const struct sk_object *d)
+{
+    cJSON *ref = cJSON_CreateObject();
+
+    json_set_str(ref, "apiVersion", "apps/v1");
+    json_set_str(ref, "kind", "Deployment");
+    json_set_str(ref, "name", d->name);
+    json_set_str(ref, "uid", d->uid);
+    json_set_bool(ref, "controller", true);
+    json_set_bool(ref, "blockOwnerDeletion", true);
+    return ref;
+}
+
+static bool is_selected(const struct rollout *r, const struct sk_object *rs)
+{
+    const cJSON *wanted = json_at(r->spec, "selector", "matchLabels", (char *)NULL), *label;
+
+    cJSON_ArrayForEach(label, wanted)
+    {
+        if (!json_equal(label, json_at(rs->tree, "metadata", "labels", label->string, (char *)NULL)))
+            return false;
+    }
+    return wanted != NULL && strcmp(rs->ns, r->d->ns) == 0;
+}
+
+/* A ReplicaSet without an owner, as a backup brings it back, goes to the Deployment that selects it. */
+static void adopt_sets(const struct rollout *r)
+{
+    for (size_t i = 0; i < r->k->replicasets->count && !r->d->deleting; i++) {
+        struct sk_object *rs = r->k->replicasets->objects[i];
+        cJSON *tree, *owners;
+
+        if (rs->controller_uid || rs->deleting || !is_selected(r, rs))
+            continue;
+        tree = sk_edit(rs);
+        owners = cJSON_CreateArray();
+        cJSON_AddItemToArray(owners, owner_reference(r->d));
+        json_set(json_get(tree, "metadata"), "ownerReferences", owners);
+        sk_update(r->k, ACTOR, rs, tree, false);
+    }
+}
+
 static void find_sets(struct rollout *r)
 {
     const cJSON *template = json_get(r->spec, "template");
@@ -132,6 +174,7 @@ static void begin(struct rollout *r, struct simkube *k, struct sk_object *d)
         if (r->unavailable > r->replicas)
             r->unavailable = r->replicas;
     }
+    adopt_sets(r);
     find_sets(r);
 }
 
@@ -341,19 +384,6 @@ static bool lacks_annotations(const struct rollout *r, const cJSON *set)
             return true;
     }
     return false;
-}
-
-static cJSON *owner_reference(const struct sk_object *d)
-{
-    cJSON *ref = cJSON_CreateObject();
-
-    json_set_str(ref, "apiVersion", "apps/v1");
-    json_set_str(ref, "kind", "Deployment");
-    json_set_str(ref, "name", d->name);
-    json_set_str(ref, "uid", d->uid);
-    json_set_bool(ref, "controller", true);
-    json_set_bool(ref, "blockOwnerDeletion", true);
-    return ref;
 }
 
 static void create_set(struct rollout *r)

@@ -14,6 +14,8 @@
 #define REVISION "deployment.kubernetes.io/revision"
 #define DESIRED "deployment.kubernetes.io/desired-replicas"
 #define REJECTION "Coalmine rejected"
+#define UNJUDGED                                                                                   \
+    "Coalmine has not judged this version: its operator is not running, or cannot run the Canary."
 #define TIMED_OUT "ProgressDeadlineExceeded"
 
 void simkube_set_guard(struct simkube *k, bool is_installed)
@@ -107,6 +109,21 @@ static void hold(const cJSON *old, cJSON *set)
     json_set_int(json_get(set, "spec"), "replicas", is_stable ? stable_size(&r) : other_size(&r));
 }
 
+static bool is_restored(const cJSON *old, const cJSON *set)
+{
+    const cJSON *metadata = json_get(set, "metadata");
+
+    return old == NULL && json_count(json_get(metadata, "ownerReferences")) == 0 &&
+           json_get(metadata, "labels");
+}
+
+static void move_mark_to_label(cJSON *set)
+{
+    json_set_str(json_at(set, "metadata", "labels", NULL), RESTORED_LABEL,
+                 json_text(annotations(set), STABLE_ANNOTATION));
+    json_remove(annotations(set), STABLE_ANNOTATION);
+}
+
 /* ---- keep ---- */
 
 static void keep(const cJSON *old, cJSON *deployment)
@@ -178,6 +195,14 @@ static bool is_too_early(const cJSON *old, const cJSON *deployment, const cJSON 
            !strstr(json_text(condition, "message"), json_text(annotations(old), STABLE_ANNOTATION));
 }
 
+static bool is_unjudged(const cJSON *old, const cJSON *condition)
+{
+    const char *message = json_text(condition, "message");
+
+    return has_reason(condition, TIMED_OUT) && strstr(message, "ReplicaSet") == message &&
+           !strstr(message, json_text(annotations(old), STABLE_ANNOTATION));
+}
+
 static void correct_clock(const cJSON *old, cJSON *deployment)
 {
     const cJSON *was = sk_condition(old, "Progressing");
@@ -204,6 +229,8 @@ static void correct_clock(const cJSON *old, cJSON *deployment)
     else if ((held && has_reason(is, "NewReplicaSetAvailable")) ||
              (pushed && has_reason(is, TIMED_OUT)))
         json_free(cJSON_DetachItemViaPointer(list, is));
+    else if (held && is_unjudged(old, is))
+        json_set_str(is, "message", UNJUDGED);
 }
 
 static bool applies_to(const struct simkube *k, const char *manager)
@@ -216,7 +243,9 @@ void sk_admit(const struct simkube *k, const struct sk_kind *kind, const char *m
 {
     if (!applies_to(k, manager))
         return;
-    if (kind == k->replicasets && is_guarded(tree))
+    if (kind == k->replicasets && is_guarded(tree) && is_restored(old, tree))
+        move_mark_to_label(tree);
+    else if (kind == k->replicasets && is_guarded(tree))
         hold(old, tree);
     if (kind == k->deployments) {
         keep(old, tree);

@@ -1,6 +1,7 @@
 /* What `status`, `why` and the page tell whoever is on call: the share, the pods, and what serves.
  */
 #include <check.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -511,6 +512,79 @@ START_TEST(in_place_a_promotion_counts_the_pods_that_it_has_replaced)
 }
 END_TEST
 
+START_TEST(in_place_pods_that_start_slowly_cause_no_warning)
+{
+    settle_in_place();
+    opworld_patch(&w, TARGET, "{\"spec\":{\"minReadySeconds\":25}}");
+    opworld_run_for(&w, MINUTE_MS);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 10 * MINUTE_MS);
+    ask(list_events);
+    expect_text("Normal: the new version of podinfo.test has 0 of 1 pods ready");
+    expect_text("Promotion completed");
+    refuse_text("Warning: ");
+}
+END_TEST
+
+START_TEST(in_place_a_release_at_zero_replicas_waits_without_a_deadline)
+{
+    settle_in_place();
+    opworld_patch(&w, TARGET, "{\"spec\":{\"replicas\":0}}");
+    opworld_run_for(&w, MINUTE_MS);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 30 * MINUTE_MS);
+    ask_in_place();
+    expect_text("Deployment podinfo is scaled to zero, so no version serves or is judged");
+    refuse_text("find out why");
+    refuse_text("deadline");
+    ask(list_events);
+    refuse_text("Warning: ");
+}
+END_TEST
+
+START_TEST(in_place_a_push_that_the_operator_has_not_seen_does_not_serve)
+{
+    settle_in_place();
+    w.options.dry_run = true; /* this process writes nothing, like one that does not run */
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, MINUTE_MS);
+    ask_in_place();
+    expect_text("the old version serves now: podinfo:1\n");
+    expect_text("names another version (podinfo:2), whose release has not begun");
+    refuse_text("nothing is pending");
+}
+END_TEST
+
+START_TEST(in_place_a_rejected_config_is_pending_until_its_pods_are_gone)
+{
+    static const char settings[] = "/api/v1/namespaces/test/configmaps/settings";
+    char pod[200] = "/api/v1/namespaces/test/pods/";
+
+    settle_in_place();
+    opworld_patch(&w, settings, "{\"data\":{\"mistake\":\"yes\"}}");
+    fail_a_release();
+    opworld_patch(&w, TARGET, "{\"spec\":{\"replicas\":5}}");
+    opworld_run_for(&w, MINUTE_MS);
+    ask_in_place();
+    expect_text("ConfigMap settings has changed, and the rollback has not restored it");
+    expect_text("Then restart the old pods that started with the rejected config");
+    opworld_patch(&w, settings, "{\"data\":{\"mistake\":null}}");
+    opworld_set_image(&w, "podinfo", "podinfo:1");
+    opworld_run_for(&w, MINUTE_MS);
+    ask_in_place();
+    expect_text("ConfigMap settings is reverted. Restart the old pods");
+    refuse_text("nothing is pending");
+    ck_assert_int_eq(sscanf(strstr(strbuf_str(&text), "delete pod "), "delete pod %99s",
+                            pod + strlen(pod)),
+                     1);
+    opworld_delete(&w, pod);
+    opworld_run_for(&w, MINUTE_MS);
+    ask_in_place();
+    refuse_text("ConfigMap settings");
+    expect_text("nothing is pending");
+}
+END_TEST
+
 START_TEST(in_place_the_deployment_serves_another_version_than_it_names)
 {
     settle_in_place();
@@ -644,6 +718,10 @@ static const struct test tests[] = {
     TEST(in_place_the_versions_are_one_row_without_the_right_to_list_pods),
     TEST(in_place_a_promotion_counts_the_pods_that_it_has_replaced),
     TEST_TIMES(in_place_the_deployment_serves_another_version_than_it_names, 2),
+    TEST(in_place_pods_that_start_slowly_cause_no_warning),
+    TEST(in_place_a_release_at_zero_replicas_waits_without_a_deadline),
+    TEST(in_place_a_push_that_the_operator_has_not_seen_does_not_serve),
+    TEST(in_place_a_rejected_config_is_pending_until_its_pods_are_gone),
     TEST(in_place_a_version_that_is_let_through_is_not_called_old),
     TEST_EACH(the_course_has_the_old_value_that_a_judge_asks_for, judged),
     TEST_EACH(advice_names_the_setting_that_this_user_has, installations),

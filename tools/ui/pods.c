@@ -311,6 +311,14 @@ static cJSON *read_deciding_service(const struct outlook *o, struct kube_client 
     return service;
 }
 
+/* Kubernetes counts this by itself, so it is true also while no operator runs. */
+static bool names_version_without_pods(const cJSON *deployment)
+{
+    const cJSON *status = json_get(deployment, "status");
+
+    return json_int(status, "replicas", 0) > 0 && json_int(status, "updatedReplicas", 0) == 0;
+}
+
 static void set_sides_in_place(cJSON *pods, struct side others, struct kube_client *kube,
                                const char **problem)
 {
@@ -322,6 +330,9 @@ static void set_sides_in_place(cJSON *pods, struct side others, struct kube_clie
     stable.is_primary = true;
     stable.stable_hash = others.stable_hash = is_held ? mark : NULL;
     build_set(pods, "held", build_bool(is_held));
+    build_set(pods, "replicas",
+              build_int(json_int(json_get(others.workload, "spec"), "replicas", 1)));
+    build_set(pods, "pushed", build_bool(is_held && names_version_without_pods(others.workload)));
     build_set(pods, "images", build_images(template_of(others.workload)));
     build_set(pods, "primary", build_side(&stable, kube, problem));
     if (is_held && *problem == NULL)

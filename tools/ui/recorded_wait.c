@@ -106,6 +106,8 @@ static struct holder by_wait(const struct outlook *o)
         return with_details(o, HOLDER_METRIC);
     if (wait == FOR_OLD_ERRORS)
         return in_plain_words(o, HOLDER_METRIC);
+    if (wait == FOR_REPLICAS)
+        return in_plain_words(o, HOLDER_PODS);
     if (wait == FOR_SPEC)
         return with_details(o, HOLDER_PERSON);
     return release_wait_has_deadline(wait) ? with_details(o, HOLDER_PODS)
@@ -175,6 +177,9 @@ const char *failure_with_wait(const struct outlook *o, const char *failure)
         return arena_printf(
             o->arena, "its promotion missed the deadline, and goes on once the %s pods are ready",
             o->canary.spec.in_place ? "new" : "primary's");
+    if (o->in_sync && condition_find(json_get(o->object, "status"), REJECTED_CONFIG_TYPE))
+        return arena_printf(o->arena, "%s; it has been reverted, but its config is still in use",
+                            failure);
     if (o->in_sync)
         return arena_printf(o->arena, "%s; it has been reverted, and nothing is pending", failure);
     if (wait == FOR_METRICS || wait == FOR_REQUESTS)

@@ -104,6 +104,12 @@ static void say_deletion(cJSON *list, const struct versions *v)
     strbuf_release(&text);
 }
 
+static const char *rejected_config(const struct outlook *o)
+{
+    return json_text(condition_find(json_get(o->object, "status"), REJECTED_CONFIG_TYPE),
+                     "message");
+}
+
 static void say_in_sync(cJSON *list, const struct versions *v)
 {
     bool failed = v->o->status.phase == PHASE_FAILED;
@@ -111,6 +117,8 @@ static void say_in_sync(cJSON *list, const struct versions *v)
     say_what_serves(list, v, failed ? "the old version" : "this version");
     if (json_bool(v->o->record, "letThrough", false))
         build_append(list, build_str("it has rolled out without a verdict"));
+    if (*rejected_config(v->o))
+        return;
     build_append(list, build_strf("%s names the same version%s, so nothing is pending", v->target,
                                   failed ? " again" : ""));
     say_deletion(list, v);
@@ -175,6 +183,17 @@ static void say_failed(cJSON *list, const struct versions *v)
     }
 }
 
+static void say_push_is_unseen(cJSON *list, const struct outlook *o, const cJSON *pods)
+{
+    const char *named = images_text(o->arena, json_get(pods, "images"), NULL);
+    const char *served = images_text(o->arena, json_at(pods, "primary", "images", NULL), NULL);
+
+    build_append(list, build_strf("the old version serves now%s%s", *served ? ": " : "", served));
+    build_append(list, build_strf("Deployment %s names another version (%s), whose release has not "
+                                  "begun; see whether the operator runs",
+                                  o->canary.spec.target_name, named));
+}
+
 /* In place, the pods may differ from what the status says. Returns false if they do not. */
 static bool say_pods_differ(cJSON *list, const struct outlook *o, const cJSON *pods)
 {
@@ -190,6 +209,16 @@ static bool say_pods_differ(cJSON *list, const struct outlook *o, const cJSON *p
                      build_strf("Kubernetes rolls Deployment %s out without a verdict, because its "
                                 "annotation " STABLE_ANNOTATION " is off or missing",
                                 spec->target_name));
+        return true;
+    }
+    if (json_int(pods, "replicas", 1) == 0) {
+        build_append(list, build_strf("Deployment %s is scaled to zero, so no version serves or is "
+                                      "judged",
+                                      spec->target_name));
+        return true;
+    }
+    if (o->in_sync && json_bool(pods, "pushed", false)) {
+        say_push_is_unseen(list, o, pods);
         return true;
     }
     if (stable < 0 || others < 0)
@@ -214,6 +243,8 @@ cJSON *serving_build(const struct outlook *o, const cJSON *pods)
     cJSON *list = build_list(NULL);
     struct versions v;
 
+    if (*rejected_config(o))
+        build_append(list, build_str(rejected_config(o)));
     if (o->canary.spec.in_place && say_pods_differ(list, o, pods))
         return list;
     if (!o->readable || !phase_is_at_rest(o->status.phase))

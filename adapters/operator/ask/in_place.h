@@ -15,7 +15,7 @@
 struct in_place_job {
     struct alarms alarms;
     int failures;           /* runs in a row in which a request has failed */
-    bool was_rolled_out;    /* at the last look before the takeover */
+    bool could_take_over;   /* at the last look before the takeover */
     uint64_t news;          /* a hash of what the last tick has seen, or was called for */
     int64_t leaving_due_ms; /* leaving pods stop then; 0 = there are none */
     int64_t gained_ms;      /* when the promotion last gained a ready pod; 0 = there is none */
@@ -107,6 +107,11 @@ void in_place_saw(struct op_tick *t, const struct replica_sets *s);
 void in_place_canary_ready(struct op_tick *t, struct workload_readiness *ret_readiness);
 perform_one in_place_perform_canary_ready;
 perform_one in_place_perform_primary_ready;
+
+/* ---- in_place_config.c ---- */
+
+/* Name the config of a rejected push, and the pods that have read it. False = try it again. */
+bool in_place_follow_config(struct op_tick *t);
 
 /* ---- in_place_leave.c ---- */
 

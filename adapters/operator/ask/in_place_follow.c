@@ -72,9 +72,21 @@ static bool guard_is_gone(struct op_tick *t, const struct replica_sets *s)
     return t->ask->in_place->guard == GUARD_GONE;
 }
 
+/* A backup has no status, so a Canary from it has released nothing yet. */
+static bool is_restored(const struct op_tick *t, const struct replica_sets *s)
+{
+    return t->job->rollout->stored.phase <= PHASE_INITIALIZED && !canary_is_deleted(t->canary) &&
+           sets_find_restored(s) != NULL;
+}
+
 /* A version that has replaced all pods is the stable one, whoever has let it through. */
 static void plan_takeover(struct op_tick *t, const struct replica_sets *s, struct object_plan *plan)
 {
+    if (is_restored(t, s)) {
+        sets_plan_restored(s, plan);
+        set_alarm(t, &in_place_job(t)->alarms.tick_ms, 0);
+        return;
+    }
     if (!sets_are_rolled_out(s) || canary_is_deleted(t->canary))
         return;
     if (s->stable_hash && (!sets_hold_a_push(s) || s->pods.total.replicas == 0))
@@ -143,6 +155,8 @@ static void plan_progress(struct op_tick *t, const struct replica_sets *s, struc
     status_read(newest(t), &status);
     if (status.phase == PHASE_FAILED && status.applied == s->target)
         strbuf_addf(&why, "see coalmine why %s/%s", t->job->ns, t->job->name);
+    else if (sets_hold_restored(s))
+        strbuf_adds(&why, "it was not promoted when the backup was made");
     else if (j->refused == s->target)
         strbuf_addf(&why, "it cannot be released in place; see the Events of Canary %s",
                     t->job->name);
@@ -174,12 +188,17 @@ static enum in_place_news take_news(struct op_tick *t, const struct replica_sets
     return news;
 }
 
+static bool can_take_over(const struct op_tick *t, const struct replica_sets *s)
+{
+    return sets_are_rolled_out(s) || is_restored(t, s);
+}
+
 void in_place_saw(struct op_tick *t, const struct replica_sets *s)
 {
     if (t->kind != TICK_ANALYSIS)
         return;
     (void)take_news(t, s);
-    in_place_job(t)->was_rolled_out = sets_are_rolled_out(s);
+    in_place_job(t)->could_take_over = can_take_over(t, s);
 }
 
 /* Until the takeover, a push goes out unjudged. */
@@ -187,9 +206,9 @@ static void hurry_takeover(struct op_tick *t, const struct replica_sets *s)
 {
     struct in_place_job *j = in_place_job(t);
 
-    if (sets_are_rolled_out(s) && !j->was_rolled_out)
+    if (can_take_over(t, s) && !j->could_take_over)
         set_alarm(t, &j->alarms.tick_ms, 0);
-    j->was_rolled_out = sets_are_rolled_out(s);
+    j->could_take_over = can_take_over(t, s);
 }
 
 static void set_alarms(struct op_tick *t, const struct replica_sets *s)
@@ -222,6 +241,7 @@ void in_place_follow(struct op_tick *t)
         is_done = in_place_settle(t);
         is_done &= in_place_report(t);
         is_done &= in_place_note_stable(t);
+        is_done &= in_place_follow_config(t);
     }
     plan_retry(t, !is_done || t->ask->in_place->lacks_stable);
     strbuf_clear(&t->reads.failed);

@@ -131,6 +131,14 @@ bool in_place_refuses(struct op_tick *t, const struct replica_sets *s)
 {
     bool refuses = s->pods.total.recreates;
 
+    if (canary_is_installed(t->canary) && sets_hold_restored(s)) {
+        strbuf_addf(&t->text,
+                    "%s.%s was restored from a backup, and names a version that was not promoted. "
+                    "The version that served before serves again. Revert it, push a fix, or have "
+                    "it judged anew with: kubectl -n %s rollout restart deploy/%s",
+                    t->spec->target_name, t->job->ns, t->job->ns, t->spec->target_name);
+        return true;
+    }
     strbuf_addf(&t->text, "%s.%s cannot be released in place: ", t->spec->target_name, t->job->ns);
     if (refuses)
         strbuf_adds(&t->text, "its strategy is Recreate; use RollingUpdate");

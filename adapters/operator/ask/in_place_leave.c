@@ -25,7 +25,8 @@ static bool stays_off(struct op_tick *t, const struct replica_sets *s)
     struct status status;
     const enum kept_off kept = kept_off_of(t, &status);
 
-    return sets_hold_a_push(s) && in_place_keeps_off(kept, &status, s->target);
+    return sets_hold_restored(s) ||
+           (sets_hold_a_push(s) && in_place_keeps_off(kept, &status, s->target));
 }
 
 static const char *reason_of(enum kept_off kept)

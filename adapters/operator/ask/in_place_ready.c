@@ -34,6 +34,8 @@ void in_place_canary_ready(struct op_tick *t, struct workload_readiness *ret_rea
         out->state = WORKLOAD_NOT_YET;
         strbuf_adds(&out->text, strbuf_str(&t->text));
     }
+    if (s && s->pods.total.replicas == 0)
+        out->lack = LACK_HELD;
     if (s == NULL || in_place_canary_goal(&s->pods) == 0)
         return;
     out->no_pods = false;

@@ -133,6 +133,14 @@ const char *problem_message(const struct op_tick *t, const char *type);
 /* Write it, or remove it if `message` is empty. 0 or -Exxx. */
 int problem_keep(struct op_tick *t, const char *type, const char *reason, const char *message);
 
+struct problem {
+    const char *type, *status, *reason, *message;
+    int64_t since_ms; /* its lastTransitionTime; 0 = as the condition has it, or now */
+    int64_t until_ms; /* its lastUpdateTime; 0 = now */
+};
+/* The same with a status and times of its own. */
+int problem_store(struct op_tick *t, const struct problem *p);
+
 /* ---- the release that waits at a gate: waiting.c ---- */
 
 /* Name the release that the target has now. False if it cannot be read. */

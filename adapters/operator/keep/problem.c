@@ -17,19 +17,16 @@ const char *problem_message(const struct op_tick *t, const char *type)
     return json_text(condition_find(json_get(newest(t), "status"), type), "message");
 }
 
-struct problem {
-    const char *type, *reason, *message;
-};
-
 static bool put_problem(struct op_tick *t, cJSON *status, const void *ctx)
 {
     const struct problem *p = ctx;
     const struct clock *clock = t->op->o.clock;
     cJSON *list = json_get(status, "conditions"), *old = condition_find(status, p->type);
-    cJSON *now = status_time(clock->wall_ms(clock->self));
-    cJSON *since = build_copy(old ? json_get(old, "lastTransitionTime") : now);
+    cJSON *now = status_time(p->until_ms ? p->until_ms : clock->wall_ms(clock->self));
+    cJSON *since = p->since_ms ? status_time(p->since_ms)
+                               : build_copy(old ? json_get(old, "lastTransitionTime") : now);
     cJSON *condition =
-        build_object("type", build_str(p->type), "status", build_str("False"), "reason",
+        build_object("type", build_str(p->type), "status", build_str(p->status), "reason",
                      build_str(p->reason), "message", build_str(p->message), "lastUpdateTime", now,
                      "lastTransitionTime", since, NULL);
 
@@ -42,9 +39,12 @@ static bool put_problem(struct op_tick *t, cJSON *status, const void *ctx)
     return true;
 }
 
+int problem_store(struct op_tick *t, const struct problem *p)
+{
+    return canary_store(t, &(struct canary_change){.edit = put_problem, .ctx = p}, NULL);
+}
+
 int problem_keep(struct op_tick *t, const char *type, const char *reason, const char *message)
 {
-    const struct problem p = {type, reason, message};
-
-    return canary_store(t, &(struct canary_change){.edit = put_problem, .ctx = &p}, NULL);
+    return problem_store(t, &(struct problem){type, "False", reason, message, 0, 0});
 }

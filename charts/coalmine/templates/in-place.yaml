@@ -36,12 +36,18 @@ None has a paramKind, because the API server can lose sight of parameters when a
     expression: >-
       !variables.rescaled ? [variables.asked, variables.had].min() :
       variables.total < variables.was ? variables.shrunk : variables.had
+  # A backup brings it back without its owner. Its Canary may not follow, so it holds nothing until the operator has read the label.
+  - name: restored
+    expression: oldObject == null && size(object.metadata.?ownerReferences.orValue([])) == 0 && has(object.metadata.labels)
   - name: is_stable
     expression: object.{{ $stable }} == object.metadata.?labels[?'pod-template-hash']
   mutations:
   - patchType: JSONPatch
     jsonPatch:
       expression: >-
+        variables.restored ?
+        [JSONPatch{op: 'add', path: '/metadata/labels/coalmine.dev~1restored', value: object.{{ $stable }}.value()},
+         JSONPatch{op: 'remove', path: '/metadata/annotations/coalmine.dev~1stable'}] :
         [JSONPatch{op: 'replace', path: '/spec/replicas', value: variables.is_stable ? variables.stable_size : variables.other_size}]
 
 {{- /* The annotation survives `kubectl replace` and `rollout undo`, and a copied manifest does not bring it along. Anybody may set it to off. */}}
@@ -128,6 +134,12 @@ With one replica, the pod of a trial completes the Deployment once the stable Re
     expression: >-
       variables.at >= 0 && variables.reason == 'NewReplicaSetAvailable' && !variables.held && object.status.?updatedReplicas.orValue(0) > 0 &&
       !object.status.conditions[variables.at].?message.orValue('').contains(oldObject.{{ $stable }}.value())
+  # A running operator would have renewed the condition.
+  - name: unjudged
+    expression: >-
+      variables.held && variables.reason == 'ProgressDeadlineExceeded' &&
+      object.status.conditions[variables.at].?message.orValue('').startsWith('ReplicaSet') &&
+      !object.status.conditions[variables.at].message.contains(oldObject.{{ $stable }}.value())
   - name: unfinished
     expression: oldObject.status.?conditions.orValue([]).filter(c, c.type == 'Progressing' && c.?reason.orValue('') != 'NewReplicaSetAvailable')
   mutations:
@@ -142,5 +154,7 @@ With one replica, the pod of a trial completes the Deployment once the stable Re
         variables.held && !variables.pushed && size(variables.rejections) > 0 ?
         [JSONPatch{op: 'replace', path: variables.path, value: variables.rejections[0]}] :
         (variables.held && variables.reason == 'NewReplicaSetAvailable') || (variables.pushed && variables.reason == 'ProgressDeadlineExceeded') ?
-        [JSONPatch{op: 'remove', path: variables.path}] : []
+        [JSONPatch{op: 'remove', path: variables.path}] :
+        variables.unjudged ?
+        [JSONPatch{op: 'replace', path: variables.path + '/message', value: 'Coalmine has not judged this version: its operator is not running, or cannot run the Canary.'}] : []
 {{- end }}

@@ -15,7 +15,7 @@ static const char *const operators[] = {
     "state",         "found",     "given",         "copied", "copy-of",    "made-of",   "scaled-to",
     "raised-from",   "split",     "next-replicas", "serves", "old-copies", "too-large", "values",
     "waiting-ports", "protected", "asked",         "side",   "stable",     "not-copied",
-    "earlier-ports", "bounds",    "tried-with",    NULL};
+    "earlier-ports", "held", "restored", "bounds",    "tried-with",    NULL};
 
 static bool is_among(const char *key, const char *const *names)
 {

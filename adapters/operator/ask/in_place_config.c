@@ -1,0 +1,163 @@
+/*
+ * A rollback in place does not restore a config, and old pods that start afterwards read the
+ * rejected one. A condition names the config and those pods until both are gone:
+ *
+ *     reason: Changed     the config is not back; lastTransitionTime is the time of the push
+ *     reason: Reverted    it is back since lastUpdateTime, and some of those pods still run
+ */
+#include <errno.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/release_record.h"
+#include "adapters/base/time.h"
+#include "adapters/operator/ask/in_place.h"
+#include "adapters/workload/pod_status.h"
+
+#define APPLY_MS 10000 /* deploy tools write a config just before the Deployment */
+#define NAMED_MAX 20
+
+struct search {
+    const cJSON *set;
+    int64_t from_ms, until_ms; /* a pod counts if it has last started in between */
+    struct strbuf names;
+    int count;
+};
+
+/* A container that restarts reads the config again. */
+static int64_t last_start_ms(const cJSON *pod)
+{
+    int64_t start_ms = json_time(json_get(pod, "metadata"), "creationTimestamp");
+    const cJSON *container;
+
+    cJSON_ArrayForEach(container, json_at(pod, "status", "containerStatuses", NULL))
+    {
+        const int64_t at_ms = json_time(json_at(container, "state", "running", NULL), "startedAt");
+
+        start_ms = at_ms > start_ms ? at_ms : start_ms;
+    }
+    return start_ms;
+}
+
+static void search_in(struct search *q, const cJSON *pods)
+{
+    for (const cJSON *pod = pods ? pods->child : NULL; pod; pod = pod->next) {
+        const int64_t start_ms = last_start_ms(pod);
+
+        if (pod_belongs_to(pod, q->set) && !pod_ends(pod) && start_ms >= q->from_ms &&
+            start_ms <= q->until_ms && q->count++ < NAMED_MAX)
+            strbuf_addf(&q->names, " %s", set_name(pod));
+    }
+}
+
+/* False if the pods cannot be listed just now. A list that the tick has already has both sides. */
+static bool find_pods(struct op_tick *t, struct search *q)
+{
+    const struct pod_list *list = &t->ask->pod_list;
+
+    if (list->canary == NULL)
+        list = pod_list_get(t, q->set);
+    search_in(q, list->canary);
+    search_in(q, list->primary);
+    return list->code == 0 || list->code == -EACCES;
+}
+
+static int64_t push_ms_of(const cJSON *status)
+{
+    cJSON *record = release_record_parse(status);
+    const int64_t began_ms = json_time(record, "began");
+
+    json_free(record);
+    return began_ms > APPLY_MS ? began_ms - APPLY_MS : 0;
+}
+
+/* `text` begins with the config, if that is not back. It stays empty if nothing is left to do. */
+static void add_advice(const struct op_tick *t, const struct search *q, const char *config,
+                       struct strbuf *text)
+{
+    if (text->len > 0)
+        strbuf_addf(text,
+                    ", and the rollback has not restored it. Revert it now, because each pod of %s "
+                    "that starts reads it",
+                    set_name(q->set));
+    else if (q->count > 0)
+        strbuf_addf(text, "%s is reverted", config);
+    if (q->count > 0)
+        strbuf_addf(text,
+                    ". %s the old pods that started with the rejected config: "
+                    "kubectl -n %s delete pod%s",
+                    q->until_ms == INT64_MAX ? "Then restart" : "Restart", t->job->ns,
+                    strbuf_str(&q->names));
+    if (q->count > NAMED_MAX)
+        strbuf_addf(text, " (%d more are named after these)", q->count - NAMED_MAX);
+}
+
+/* A message begins with the kind and the name of the config. */
+static const char *config_in(struct arena *arena, const char *message)
+{
+    const size_t kind = strcspn(message, " "), space = message[kind] != '\0';
+    const size_t len = kind + space + strcspn(message + kind + space, " ");
+    const char *config = arena_printf(arena, "%.*s", (int)len, message);
+
+    return config ? config : "The config";
+}
+
+static bool store(struct op_tick *t, const struct problem *p, const cJSON *old)
+{
+    const bool is_news = *p->message && strcmp(json_text(old, "reason"), p->reason) != 0;
+
+    if (strcmp(json_text(old, "message"), p->message) == 0)
+        return true;
+    if (problem_store(t, p) != 0)
+        return false;
+    if (is_news) {
+        tell_event_for(t, REJECTED_CONFIG_TYPE, LEVEL_WARNING, "", p->message);
+        tell_warning(t, p->message);
+    }
+    return true;
+}
+
+static bool follow_config(struct op_tick *t, const cJSON *stable, const cJSON *old,
+                          struct strbuf *text)
+{
+    const struct clock *clock = t->op->o.clock;
+    const bool is_back = text->len == 0;
+    const bool was_back = strcmp(json_text(old, "reason"), "Reverted") == 0;
+    struct problem p = {REJECTED_CONFIG_TYPE, "True", is_back ? "Reverted" : "Changed", "", 0, 0};
+    struct search q = {.set = stable, .until_ms = INT64_MAX};
+    bool is_done;
+
+    q.from_ms = old ? json_time(old, "lastTransitionTime")
+                    : push_ms_of(json_get(newest(t), "status"));
+    p.since_ms = q.from_ms;
+    if (is_back)
+        q.until_ms = was_back ? json_time(old, "lastUpdateTime") : clock->wall_ms(clock->self);
+    p.until_ms = is_back ? q.until_ms : 0;
+    is_done = find_pods(t, &q);
+    add_advice(t, &q, config_in(t->arena, json_text(old, "message")), text);
+    p.message = strbuf_str(text);
+    is_done = is_done && store(t, &p, old);
+    strbuf_release(&q.names);
+    return is_done;
+}
+
+bool in_place_follow_config(struct op_tick *t)
+{
+    const cJSON *old = condition_find(json_get(newest(t), "status"), REJECTED_CONFIG_TYPE);
+    const struct replica_sets *s = in_place_look(t);
+    struct strbuf text = STRBUF_INIT;
+    struct requests r;
+    bool is_done;
+
+    if (s == NULL || s->stable == NULL)
+        return true;
+    if (old && !strstr(json_text(old, "message"), set_name(s->stable))) /* a version has passed */
+        return problem_keep(t, REJECTED_CONFIG_TYPE, "", "") == 0;
+    if (!old && (t->job->rollout->stored.phase != PHASE_FAILED || !sets_hold_a_push(s)))
+        return true;
+    requests_init(t, &r);
+    is_done = stable_changed_config(&r.workload, &text) != 0 || (text.len == 0 && !old) ||
+              follow_config(t, s->stable, old, &text);
+    strbuf_release(&text);
+    return is_done;
+}
