@@ -139,7 +139,8 @@ static void perform_revision(struct op_tick *t, const struct ask *ask, struct an
     const struct replica_sets *s = in_place_look(t);
     const revision_t promoted = t->job->rollout->stored.promoted;
 
-    if (s == NULL) {
+    /* The tick that installs a restored Canary goes on, and would begin a release. */
+    if (s == NULL || (sets_hold_restored(s) && in_place_refuses(t, s))) {
         answer->outcome = OUTCOME_RETRY;
         return;
     }

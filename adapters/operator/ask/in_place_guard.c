@@ -131,7 +131,7 @@ bool in_place_refuses(struct op_tick *t, const struct replica_sets *s)
 {
     bool refuses = s->pods.total.recreates;
 
-    if (canary_is_installed(t->canary) && sets_hold_restored(s)) {
+    if (canary_is_installed(newest(t)) && sets_hold_restored(s)) {
         strbuf_addf(&t->text,
                     "%s.%s was restored from a backup, and names a version that was not promoted. "
                     "The version that served before serves again. Revert it, push a fix, or have "
