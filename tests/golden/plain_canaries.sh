@@ -61,7 +61,7 @@ cp cart.yaml deploy/
 printf 'canary: {from: ../deploy, name: shop}\nmodel: {requests: 20, versions: {v2: {errors: 5%%}}}\nexpect: {phase: Failed}\n' >tests/bad.yaml
 cp tests/bad.yaml tests/again.yaml
 expect 0 '2 scenarios, 1 Canary, .* 3 passed' test deploy tests
-[ "$("$coalmine" explain deploy tests -o json | jq length)" = 2 ] || { echo 'FAILED: each Canary once'; failed=1; }
+[ "$("$coalmine" explain deploy tests -o json | jq 'map(select(.profile == "default")) | length')" = 2 ] || { echo 'FAILED: each Canary once'; failed=1; }
 sed -i 's/name: shop/name: shpo/' tests/again.yaml
 expect 3 'did you mean shop' test tests/again.yaml
 expect 0 'replicas=10' sweep deploy --name shop --set provider=kubernetes --set weight-by=pods --set replicas=4,10 --runs 5

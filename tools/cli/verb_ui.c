@@ -85,26 +85,25 @@ static const char *played_of(struct arena *arena, const char *text)
 
 static int read_files(struct page *p)
 {
-    struct scenario_options options = {0};
-    struct ui_file *files = arena_alloc(p->arena, (p->args->value_count + 1) * sizeof(*files));
+    const char **words = arena_alloc(p->arena, (p->args->value_count + 1) * sizeof *words);
     size_t count = 0;
-    int worst = EXIT_YES;
     bool scenarios = false;
+    int rc;
 
     p->demo = demo_new(p->loop);
-    if (!p->demo)
+    if (!p->demo || !words)
         return EXIT_WORLD;
-    for (size_t i = 0; files && i < p->args->value_count; i++) {
+    for (size_t i = 0; i < p->args->value_count; i++) {
         const char *played = played_of(p->arena, p->args->values[i]);
-        int rc = played
-                     ? EXIT_YES
-                     : ui_file_read(p->arena, p->args->values[i], &options, p->demo, &files[count]);
 
-        p->played = played ? played : p->played;
-        worst = rc > worst ? rc : worst;
-        scenarios = scenarios || (!played && files[count].run);
-        count += !played;
+        if (played)
+            p->played = played;
+        else
+            words[count++] = p->args->values[i];
     }
+    rc = ui_files_read(p->args, words, count, p->arena, p->demo, &p->options);
+    for (size_t i = 0; i < p->options.file_count; i++)
+        scenarios = scenarios || p->options.files[i].run;
     if (scenarios) {
         p->options.canaries = demo_canaries(p->demo);
         p->options.events = demo_events(p->demo);
@@ -112,9 +111,7 @@ static int read_files(struct page *p)
         p->options.user = NULL;
         p->options.read_only = true;
     }
-    p->options.files = files;
-    p->options.file_count = count;
-    return files ? worst : EXIT_WORLD;
+    return rc;
 }
 
 static bool open_cluster(struct page *p)
@@ -198,7 +195,7 @@ static int run(const struct args *args)
 
 const struct verb verb_ui = {
     .name = "ui",
-    .usage = "[OPTION]... [CANARY.yaml|SCENARIO.yaml|LINK]...",
+    .usage = "[OPTION]... [CANARY.yaml|SCENARIO.yaml|FOLDER|LINK]...",
     .options =
         (const struct option_spec[]){
             {.name = "port", .value = "N", .fallback = "4870"},

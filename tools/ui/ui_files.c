@@ -1,8 +1,10 @@
 #include "tools/ui/ui_files.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "tools/files/scenario_file.h"
+#include "tools/files/scenario_inputs.h"
 #include "tools/scenario/objects.h"
 #include "tools/ui/play.h"
 #include "adapters/yaml/yaml_out.h"
@@ -64,11 +66,11 @@ static int read_scenario(struct arena *arena, const char *path,
     return rc;
 }
 
-int ui_file_read(struct arena *arena, const char *path, const struct scenario_options *options,
-                 struct demo *demo, struct ui_file *ret_file)
+static int read_file(struct arena *arena, const char *path, const struct scenario_options *options,
+                     struct demo *demo, struct ui_file *ret_file)
 {
     size_t len = 0;
-    int rc = file_read(arena, path, 0, &ret_file->yaml, &len);
+    int rc = input_read(arena, path, &ret_file->yaml, &len);
 
     ret_file->name = path;
     if (rc != 0) {
@@ -78,4 +80,84 @@ int ui_file_read(struct arena *arena, const char *path, const struct scenario_op
     return is_scenario(arena, path, ret_file->yaml, len)
                ? read_scenario(arena, path, options, demo, ret_file)
                : EXIT_YES;
+}
+
+static void add_elsewhere(struct strbuf *yaml, const struct manifests *all, const char *kind,
+                          const char *ns, const char *name)
+{
+    const struct document *doc = kind && name ? manifests_find(all, kind, ns, name) : NULL;
+    cJSON *object = doc && strcmp(doc->file, all->from->file) != 0 ? node_to_json(doc->root) : NULL;
+    struct strbuf text = STRBUF_INIT;
+
+    if (object)
+        yaml_write(&text, object);
+    if (object && !strstr(strbuf_str(yaml), strbuf_str(&text)))
+        strbuf_addf(yaml, "\n---\n%s", strbuf_str(&text));
+    json_free(object);
+    strbuf_release(&text);
+}
+
+/* The editor plays one text, so a Canary's templates of other files are put behind it. */
+static void add_templates(struct arena *arena, struct manifests all, struct ui_file *file)
+{
+    struct strbuf yaml = STRBUF_INIT;
+
+    strbuf_adds(&yaml, file->yaml);
+    for (size_t i = 0; (all.from = manifests_canary(&all, NULL, i)) != NULL; i++) {
+        const struct node *metrics = node_at(all.from->root, "spec", "analysis", "metrics", NULL);
+
+        if (strcmp(all.from->file, file->name) != 0 || !metrics || metrics->kind != NODE_LIST)
+            continue;
+        for (size_t k = 0; k < metrics->u.list.count; k++) {
+            const struct node *ref = node_get(metrics->u.list.items[k], "templateRef");
+            const char *ns = node_str(node_get(ref, "namespace"));
+
+            add_elsewhere(&yaml, &all, "MetricTemplate", ns ? ns : document_namespace(all.from),
+                          node_str(node_get(ref, "name")));
+        }
+    }
+    file->yaml = arena_strdup(arena, strbuf_str(&yaml));
+    strbuf_release(&yaml);
+}
+
+static void ignore_error(void *ctx, const char *file, const char *text)
+{
+    (void)ctx; /* the page shows the mistakes */
+    (void)file;
+    (void)text;
+}
+
+int ui_files_read(const struct args *args, const char *const *words, size_t count,
+                  struct arena *arena, struct demo *demo, struct ui_options *ret_options)
+{
+    const struct manifests_want want = {.lenient = true, .on_error = ignore_error};
+    const struct scenario_options options = {0};
+    struct inputs in = {.args = args};
+    struct manifests all = {0};
+    struct ui_file *files;
+    int worst;
+
+    inputs_find(&in, words, count);
+    files = arena_alloc(arena, (in.count + 1) * sizeof *files);
+    worst = in.failed ? EXIT_INPUT : EXIT_YES;
+    if (in.count > 1)
+        manifests_read(&all, args, (const char *const *)in.items, in.count, &want);
+    for (size_t i = 0; files && i < in.count; i++) {
+        const char *path = arena_strdup(arena, in.items[i]);
+        struct ui_file *file = &files[ret_options->file_count];
+        enum input_kind kind = input_kind_of(args, in.items[i]);
+        int rc;
+
+        if (!input_is_named(args, in.items[i]) && kind != INPUT_SCENARIO && kind != INPUT_CANARIES)
+            continue;
+        rc = path ? read_file(arena, path, &options, demo, file) : EXIT_WORLD;
+        if (rc == EXIT_YES && kind == INPUT_CANARIES && file->yaml)
+            add_templates(arena, all, file);
+        worst = rc > worst ? rc : worst;
+        ret_options->file_count++;
+    }
+    ret_options->files = files;
+    manifests_release(&all);
+    inputs_release(&in);
+    return files ? worst : EXIT_WORLD;
 }

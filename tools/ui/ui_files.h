@@ -8,11 +8,11 @@
 #include "tools/ui/ui.h"
 
 /*
- * One file into the arena. A manifest is taken as it is, mistakes and all: the page shows them. A
- * scenario must be sound; it is played, and recorded for the demo. Returns an exit code; what is
- * wrong is on stderr.
+ * Files and folders, into the files of `ret_options`. A manifest is taken as it is, mistakes
+ * and all: the page shows them. A scenario must be sound; it is played, and recorded for the demo.
+ * Returns an exit code; what is wrong is on stderr.
  */
-int ui_file_read(struct arena *arena, const char *path, const struct scenario_options *options,
-                 struct demo *demo, struct ui_file *ret_file);
+int ui_files_read(const struct args *args, const char *const *words, size_t count,
+                  struct arena *arena, struct demo *demo, struct ui_options *ret_options);
 
 #endif

@@ -650,7 +650,8 @@ int whatif_refuse(const struct whatif_setup *s, const struct args *args)
 
 const char *whatif_why(int rc)
 {
-    return rc == -E2BIG ? "too many metrics, states or members for what-if"
+    _Static_assert(POLICY_METRICS_MAX == 6, "the text below names the limit");
+    return rc == -E2BIG ? "too many metrics (more than 6), states or members for what-if"
            : rc == -ENOTSUP
                ? "a Mann-Whitney judge whose window does not divide the interval, which "
                  "what-if does not play"
