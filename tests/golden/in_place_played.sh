@@ -38,7 +38,7 @@ says 'has no routes'
 
 sed '/^  service:/d' app.yaml >worker.yaml
 run 0 explain worker.yaml
-says 'have 13 pods  ' # a worker's rejected pods stop first
+grep -q 'have 13 pods$' out || fail "a worker's rejected pods do not stop first"
 
 # Three checks take three minutes, and no tick before or after them counts.
 run 0 sweep --runs 20 --rps 100 --error-rate 0 app.yaml
