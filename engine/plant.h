@@ -49,7 +49,8 @@
     X(IGNORE_WINDOW, "starts a release outside its window")                                        \
     X(IGNORE_SECOND_METRIC, "asks only for the first built-in metric")                             \
     X(IGNORE_MAXIMUM, "ignores upper bounds")                                                      \
-    X(IGNORE_TEMPLATES, "asks for no metric that has a template")
+    X(IGNORE_TEMPLATES, "asks for no metric that has a template")                              \
+    X(JUDGE_AT_ONCE, "judges a step at once if a slow webhook has made the tick late")
 
 enum plant {
     PLANT_NONE,

@@ -128,7 +128,7 @@ void rules_of_advance(struct stage *s, struct watched *w, const struct simkube_w
         window_is_closed(json_text(annotations_of(s, w), "coalmine.dev/window"), stage_now(s)))
         rule_broken(s, RULE_NO, w, "a release starts outside its window");
     if ((advance & (STEPS_UP | IS_PROMOTED)) && json_int(was, "canaryWeight", 0) > 0 &&
-        spent_ms + STATUS_MS < a.interval_ms / 2 && deviations_have(&deviations, DEV_KEEP_WORD))
+        spent_ms + STATUS_MS < a.interval_ms / 2 && deviations_have(&deviations, DEV_SERIAL_TICKS))
         rule_broken(s, RULE_SPENT, w, "weight %d was judged after %d ms",
                     (int)json_int(was, "canaryWeight", 0), (int)spent_ms);
 }

@@ -29,7 +29,9 @@ struct draft {
     } lines[LINES_MAX]; /* of the timeline */
     size_t line_count;
     struct strbuf spec, analysis, webhooks, metrics, hooks, annotations, documents;
+    const char *ends_with; /* what must hold at the end of a life that is not calm; NULL */
     /* What one trouble has to know of the others: */
+    bool has_troubles;  /* some were allowed beside those of draw_verdicts() */
     bool service;       /* the Canary has a spec.service of its own */
     bool other_hands;   /* somebody else changes its routes */
     bool other_default; /* it names no provider, and the operator's default changes */

@@ -286,6 +286,8 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
         strbuf_addf(
             out, "expect: {promoted: v2, canaryWeight: 0, states: [{at: %llds, promoted: v1}]}\n",
             (long long)(d->opens_s > d->release_s ? d->opens_s : d->release_s));
+    else if (d->ends_with)
+        strbuf_addf(out, "expect: {%s}\n", d->ends_with);
     write_documents(d, out);
 }
 
@@ -299,6 +301,7 @@ void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
     d->r = rng_init(seed, 0, 1);
     d->good = d->calm = true;
     d->in_place = (troubles & TROUBLES_IN_PLACE) != 0;
+    d->has_troubles = (troubles & troubles_all()) != 0;
     draw_canary(d, &steps);
     draw_releases(d);
     if (d->manual)

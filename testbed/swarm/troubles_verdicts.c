@@ -78,12 +78,49 @@ static void judge_gathers(struct draft *d)
                      requests % 2 ? 0 : 100, requests);
 }
 
+/* The end can be foreseen only if nobody has to approve, and no other trouble was drawn. */
+static bool ends_by_itself(const struct draft *d)
+{
+    return !d->manual && !d->in_place && !d->has_troubles;
+}
+
+/* A config changes during or after a release that fails, and the team reverts the image. */
+static void config_changes_before_a_revert(struct draft *d)
+{
+    int64_t at = draft_under_way(d);
+
+    if (!ends_by_itself(d))
+        return;
+    if (draft_chance(d, 50))
+        at += 900000;
+    d->config = true;
+    d->ends_with = "promoted: v1, config: {color: blue}";
+    if (d->metrics.len == 0)
+        draft_item(&d->metrics, "request-success-rate: {versions: {v2: 10}}");
+    draft_happen(d, at,
+                 "apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: "
+                 "{color: blue}}");
+    draft_happen(d, 2700000, "deploy: v1");
+}
+
+static void autoscaler_is_raised_at_rest(struct draft *d)
+{
+    if (!ends_by_itself(d))
+        return;
+    trouble_autoscaled(d);
+    d->ends_with = "primaryPods: 20";
+    draft_happen(d, 2700000,
+                 "apply: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: "
+                 "{name: podinfo}, spec: {minReplicas: 20}}");
+}
+
 void draw_verdicts(struct draft *d)
 {
     static void (*const kinds[])(struct draft *) = {
-        webhook_says_no, webhook_says_no,    webhook_says_no, webhook_is_slow,
-        second_metric,   window_opens_later, second_metric,   judge_gathers};
+        webhook_says_no, webhook_says_no,    webhook_says_no, webhook_is_slow, webhook_is_slow,
+        second_metric,   window_opens_later, second_metric,   judge_gathers,
+        config_changes_before_a_revert,      autoscaler_is_raised_at_rest};
 
-    d->good = d->calm = false; /* the rules alone say how it must end */
+    d->good = d->calm = false; /* v2 need not be promoted */
     kinds[draft_between(d, 0, (int64_t)(sizeof(kinds) / sizeof(kinds[0])) - 1)](d);
 }

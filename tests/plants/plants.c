@@ -34,14 +34,14 @@ static const struct known {
     uint64_t seed;
 } known[PLANT_COUNT] = {
     [PLANT_STATUS_BEFORE_ROUTES] = {.seed = 4},
-    [PLANT_NO_FENCE] = {.seed = 134},
+    [PLANT_NO_FENCE] = {.seed = 120},
     [PLANT_NO_OWNER] = {.seed = 1},
     [PLANT_CONFLICT_IS_SUCCESS] = {.seed = 43},
     [PLANT_NO_VERSION] = {.seed = 1},
     [PLANT_PROMOTE_UNCHECKED] = {.trouble = "scaled-to-zero"},
     [PLANT_IGNORE_LOST_LEASE] = {.seed = 11},
     [PLANT_NO_SCALE_UP] = {.seed = 1},
-    [PLANT_TIMEOUT_APPROVES] = {.seed = 135},
+    [PLANT_TIMEOUT_APPROVES] = {.seed = 28},
     [PLANT_COOKIES_AFTER_USE] = {.seed = 6},
     [PLANT_SCALE_BEFORE_ROUTE] = {.seed = 1},
     [PLANT_FORGET_END] = {.seed = 1246},
@@ -76,6 +76,7 @@ static const struct known {
     [PLANT_IGNORE_SECOND_METRIC] = {.trouble = "verdicts"},
     [PLANT_IGNORE_MAXIMUM] = {.trouble = "verdicts"},
     [PLANT_IGNORE_TEMPLATES] = {.trouble = "verdicts"},
+    [PLANT_JUDGE_AT_ONCE] = {.trouble = "verdicts"},
 };
 
 enum { TROUBLE_SEEDS = 500 };

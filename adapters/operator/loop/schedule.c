@@ -5,6 +5,7 @@
 
 #include "adapters/operator/loop/loop.h"
 #include "engine/pace.h"
+#include "engine/plant.h"
 
 #define WAITING_MAX 2048  /* ticks under way, including those that wait for a hook or a chat */
 #define RESYNC_MS 30000   /* the pause before a failed finalization is tried again */
@@ -172,7 +173,8 @@ static void give_step_its_time(struct job *j)
     const int64_t due_ms = j->loop->next_ms > now ? j->loop->next_ms : now;
 
     j->ask->step_ms = 0;
-    if (step_ms != 0 && pace_is_too_soon(j->loop->interval_ms, step_ms, due_ms))
+    if (step_ms != 0 && !PLANTED(JUDGE_AT_ONCE) &&
+        pace_is_too_soon(j->loop->interval_ms, step_ms, due_ms))
         j->loop->next_ms = step_ms + j->loop->interval_ms;
 }
 
