@@ -34,7 +34,7 @@ enum fact {
     F_POST_ROLLOUT = 1 << 27, /* the end is stored, and the post-rollout hooks are called */
     F_ENDED = 1 << 28,        /* only the wrap-up is left */
     F_WRAPPING_UP = 1 << 29,  /* the wrap-up looks after the users, because the tick has not */
-    F_ROUTE_REFUSED = 1 << 30, /* the tick rolls back because the gateway refuses the route */
+    F_ROUTE_REFUSED = 1 << 30, /* the tick rolls back only because the gateway refuses the route */
 };
 
 /* The facts that belong to the tick itself, whatever the status says. */

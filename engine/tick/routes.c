@@ -32,8 +32,8 @@ static void tell_what_is_routed(struct tick *t)
 
 /*
  * The gateway refuses the route, so requests fail. An analysis is rolled back, and tried once more
- * when the route is accepted. A promotion goes on, because it leads to the primary anyway. At other
- * times no release begins.
+ * when the route is accepted, unless a check has failed. A promotion goes on, because it leads to
+ * the primary anyway. At other times no release begins.
  */
 static flow_t route_is_refused(struct tick *t)
 {
@@ -48,7 +48,8 @@ static flow_t route_is_refused(struct tick *t)
             with_text(t, event(t, EVENT_RB_REFUSED));
             with_text(t, alert(t, ALERT_REFUSED));
         }
-        t->r->facts |= F_ROUTE_REFUSED;
+        if (t->r->status.failed_checks == 0 && t->r->stored.failed_checks == 0)
+            t->r->facts |= F_ROUTE_REFUSED;
         CALL(roll_back(t));
     }
     return END;
