@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "engine/plant.h"
+#include "engine/spec.h"
 #include "testbed/story/story.h"
 #include "testbed/swarm/draw.h"
 #include "testbed/swarm/swarm.h"
@@ -29,6 +30,7 @@ static const char *const texts[PLANT_COUNT] = {
  * Where each is found quickly: in lives with one trouble, or by a seed. Any request more or less
  * moves the faults of a seed. Then all are searched, which is slow, so note the new one here.
  */
+#define CRASHES "crashes" /* no trouble, but the lives of crash_breaks() */
 static const struct known {
     const char *trouble;
     uint64_t seed;
@@ -44,11 +46,11 @@ static const struct known {
     [PLANT_TIMEOUT_APPROVES] = {.seed = 28},
     [PLANT_COOKIES_AFTER_USE] = {.seed = 6},
     [PLANT_SCALE_BEFORE_ROUTE] = {.seed = 1},
-    [PLANT_FORGET_END] = {.seed = 1246},
+    [PLANT_FORGET_END] = {.trouble = CRASHES},
     [PLANT_WEIGHT_IS_TOO_HIGH] = {.seed = 4},
-    [PLANT_FORGET_COMMAND] = {.seed = 30},
+    [PLANT_FORGET_COMMAND] = {.seed = 6},
     [PLANT_ABORT_TOO_LATE] = {.trouble = "aborted-at-the-end"},
-    [PLANT_ERROR_IS_ABSENCE] = {.seed = 102},
+    [PLANT_ERROR_IS_ABSENCE] = {.seed = 24},
     [PLANT_WAIT_FOR_TARGET] = {.seed = 14},
     [PLANT_BELIEVE_SILENCE] = {.seed = 119},
     [PLANT_COUNT_UNREAD] = {.trouble = "unread-now-and-then"},
@@ -99,6 +101,25 @@ static bool plan_breaks(struct swarm *from, uint64_t seed, struct finding *f)
     return r.wrong_count > 0;
 }
 
+/* One calm release, whose operator dies right after this request. */
+static bool crash_breaks(struct swarm *from, uint64_t request, struct finding *f)
+{
+    struct swarm_plan plan;
+    struct story_result r;
+
+    swarm_plan_calm(&plan);
+    plan.hooks = SWARM_HOOK(HOOK_POST_ROLLOUT);
+    plan.faulty = 400000;
+    plan.end_count = 1;
+    plan.ends[0].request = (int64_t)request;
+    plan.ends[0].end = END_AFTER;
+    swarm_plan_add(&plan, 60000, ACT_RELEASE, 0);
+    if (swarm_live(from, &plan, NULL, NULL, &r) != 0)
+        exit(4);
+    snprintf(f->text, sizeof(f->text), "%s", r.wrongs[0].text);
+    return r.wrong_count > 0;
+}
+
 static bool goes_wrong(struct swarm *from, struct arena *arena, const char *text, size_t len,
                        struct finding *f)
 {
@@ -134,6 +155,8 @@ static bool breaks(struct swarm *from, enum plant plant, uint64_t seed, const ch
                    struct finding *f)
 {
     plant_now = plant;
+    if (trouble && strcmp(trouble, CRASHES) == 0)
+        return crash_breaks(from, seed, f);
     if (trouble)
         return story_breaks(from, seed, troubles_find(trouble, strlen(trouble)), f);
     return plan_breaks(from, seed, f) || story_breaks(from, seed, troubles_all(), f) ||
