@@ -104,8 +104,8 @@ func ask(client *http.Client, url, host string) (int, string) {
 }
 
 // Requests leave at a fixed rate, whether or not earlier ones were answered, for an hour at most.
-func send(stopped context.Context, rate int, request func() (int, string)) {
-	tick := time.NewTicker(time.Second / time.Duration(rate))
+func send(stopped context.Context, rate float64, request func() (int, string)) {
+	tick := time.NewTicker(time.Duration(float64(time.Second) / rate))
 	var open sync.WaitGroup
 	for end := time.Now().Add(time.Hour); (<-tick.C).Before(end) && stopped.Err() == nil; {
 		open.Add(1)
@@ -119,8 +119,8 @@ func send(stopped context.Context, rate int, request func() (int, string)) {
 	open.Wait()
 }
 
-func users(stopped context.Context, url, host string, rate int, fresh bool) {
-	client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{DisableKeepAlives: fresh, MaxIdleConnsPerHost: rate}}
+func users(stopped context.Context, url, host string, rate float64, fresh bool) {
+	client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{DisableKeepAlives: fresh, MaxIdleConnsPerHost: int(rate)}}
 	send(stopped, rate, func() (int, string) { return ask(client, url, host) })
 }
 
@@ -137,7 +137,7 @@ func clients(stopped context.Context, url string, count int, lifetime time.Durat
 		each[i].renewal = time.Now().Add(time.Duration(rand.Float64() * float64(lifetime)))
 	}
 	var turn atomic.Int64
-	send(stopped, count/5, func() (int, string) {
+	send(stopped, float64(count/5), func() (int, string) {
 		c := &each[int(turn.Add(1))%count]
 		c.Lock()
 		defer c.Unlock()
@@ -150,7 +150,7 @@ func clients(stopped context.Context, url string, count int, lifetime time.Durat
 }
 
 // The worker that has waited longest gets the next job. A job is lost unless it is done within ten seconds; none is given out twice.
-func queue(stopped context.Context, address string, rate int) {
+func queue(stopped context.Context, address string, rate float64) {
 	waiting := make(chan string)
 	var results sync.Map
 	var last atomic.Int64
@@ -201,14 +201,14 @@ func main() {
 	case "pause":
 		<-stopped.Done()
 	case "users":
-		rate, _ := strconv.Atoi(os.Args[4])
+		rate, _ := strconv.ParseFloat(os.Args[4], 64)
 		users(stopped, os.Args[2], os.Args[3], rate, len(os.Args) > 5)
 	case "clients":
 		count, _ := strconv.Atoi(os.Args[3])
 		lifetime, _ := time.ParseDuration(os.Args[4])
 		clients(stopped, os.Args[2], count, lifetime)
 	case "queue":
-		rate, _ := strconv.Atoi(os.Args[3])
+		rate, _ := strconv.ParseFloat(os.Args[3], 64)
 		queue(stopped, os.Args[2], rate)
 	}
 }
