@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/metrics/exporters.h"
 #include "engine/num.h"
 
@@ -16,11 +17,6 @@ static bool is(const struct promql_tree *t, const char *name)
 static bool is_near(double a, double b)
 {
     return a - b < 1e-9 && b - a < 1e-9;
-}
-
-static bool ends_with(const char *text, const char *end)
-{
-    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
 }
 
 bool query_name_has(const char *name, const char *word)

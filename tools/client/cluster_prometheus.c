@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
+
 #define GIVE_ONE "; name a server with --prometheus URL"
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-"
 
@@ -23,11 +25,6 @@ struct servers {
     struct server items[SERVERS_MAX];
     size_t count;
 };
-
-static bool ends_with(const char *text, const char *end)
-{
-    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
-}
 
 static const char *label_of(const cJSON *selector, const char *key, const char *old_key)
 {

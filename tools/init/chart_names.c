@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "adapters/base/chars.h"
+
 #define TEMPLATE_BYTES_MAX (1u << 20)
 #define RELEASE_NAMESPACE "{{ .Release.Namespace }}"
 
@@ -48,11 +50,6 @@ static const char *name_by_labels(struct arena *arena, const struct object *depl
 
 /* ---- the text ---- */
 
-static bool ends_with(const struct strbuf *text, const char *end)
-{
-    return text->len >= strlen(end) && strcmp(strbuf_str(text) + text->len - strlen(end), end) == 0;
-}
-
 /* Replace `word` wherever it stands after `before`, and one of the characters `after` follows. */
 static void replace(struct strbuf *text, const char *before, const char *word, const char *after,
                     const char *by)
@@ -61,7 +58,7 @@ static void replace(struct strbuf *text, const char *before, const char *word, c
     struct strbuf out = STRBUF_INIT;
 
     for (const char *at = strbuf_str(text); *at;) {
-        if (text_starts(at, word) && strchr(after, at[len]) && ends_with(&out, before)) {
+        if (text_starts(at, word) && strchr(after, at[len]) && ends_with(strbuf_str(&out), before)) {
             strbuf_adds(&out, by);
             at += len;
         } else {

@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/metrics/model.h"
 #include "tools/init/probes.h"
 
@@ -110,11 +111,6 @@ static bool has_any(const char *text, const char *const *words)
     while (*words && !strstr(text, *words))
         words++;
     return *words != NULL;
-}
-
-static bool ends_with(const char *text, const char *end)
-{
-    return strlen(text) >= strlen(end) && text_is(text + strlen(text) - strlen(end), end);
 }
 
 static bool is_plain_name(const char *text)
