@@ -160,4 +160,18 @@ canary:
       metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
       webhooks:
       - {name: rollout, type: rollout, url: "http://hooks.test/", timeout: 90s}
+- apiVersion: flagger.app/v1beta1
+  kind: Canary
+  metadata: {name: starved-without-hooks, annotations: {coalmine.dev/judge.request-success-rate: threshold min-samples=50}}
+  spec:
+    provider: istio
+    targetRef: {apiVersion: apps/v1, kind: Deployment, name: starved-without-hooks}
+    service: {port: 80}
+    progressDeadlineSeconds: 180
+    analysis:
+      interval: 1m
+      threshold: 2
+      stepWeight: 20
+      maxWeight: 40
+      metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
 model: {requests: 100}
