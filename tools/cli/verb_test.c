@@ -76,7 +76,7 @@ static int run_test(const struct args *a)
     if (!arena)
         return EXIT_WORLD;
     s.options.provider = args_get(a, "provider", manifests_provider(a, arena));
-    rc = suite_run(&s);
+    rc = suite_play_all(&s);
     if (rc == 0) {
         struct coverage *coverage = args_has(a, "coverage") ? find_coverage(&s) : NULL;
 

@@ -178,7 +178,7 @@ static int play_files(struct search *x)
     return rc == 0 ? play_from(s, scenarios) : rc;
 }
 
-int suite_run(struct suite *s)
+int suite_play_all(struct suite *s)
 {
     const char *wanted = args_get(s->args, "run", NULL);
     struct search x = {.suite = s, .in = {.args = s->args, .may_be_empty = true}};

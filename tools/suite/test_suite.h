@@ -73,7 +73,7 @@ struct player {
 
 /* cases.c: play the scenarios of the command line, then the Canaries that none of them plays.
  * Returns 0, or an exit code after telling why. */
-int suite_run(struct suite *s);
+int suite_play_all(struct suite *s);
 void suite_release(struct suite *s);
 /* scenario_test.c: play one run into the player's record; false when memory is out. */
 bool suite_play(struct player *p, const struct scenario_run *run, struct canary_result *results);
