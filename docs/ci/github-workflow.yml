@@ -33,6 +33,8 @@ jobs:
           coalmine check deploy/ | sed 's/^/    /' >> "$GITHUB_STEP_SUMMARY" || true
           coalmine check --output sarif deploy/ > coalmine.sarif || true
           coalmine check --output github --fail-on warning deploy/
+      - name: Test Canaries
+        run: coalmine test deploy/
       - uses: github/codeql-action/upload-sarif@8aad20d150bbac5944a9f9d289da16a4b0d87c1e # v4.36.2; leave it out where there is no code scanning
         if: always() && hashFiles('coalmine.sarif') != ''
         with:

@@ -272,7 +272,7 @@ static void test_releases(struct trial *t)
         test_bad(t);
     else
         t->test->idle = t->readings->count > 0 ? "none of its metrics can be judged"
-                                               : "it has no metric";
+                                               : "it has no metric; init --prometheus finds some";
 }
 
 void suite_test_canary(struct player *p, struct test_case *c)
