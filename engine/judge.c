@@ -329,16 +329,20 @@ static double requests_due(const struct spec *spec, const struct metric_spec *me
     return primary_requests * share / (WEIGHT_TOTAL - share);
 }
 
-bool judge_excuses_empty(double *due, const struct spec *spec, const struct metric_spec *metric,
+bool judge_excuses_empty(uint16_t *due, const struct spec *spec, const struct metric_spec *metric,
                          int32_t weight, double primary_requests)
 {
     const double requests = requests_due(spec, metric, weight, primary_requests);
+    const double limit = JUDGE_DUE_REQUESTS * 1000;
+    double sum;
 
     if (requests <= 0)
         return false;
     /* A window that gathers holds the earlier ones. */
-    *due = judge_gathers(&metric->judge) ? requests : *due + new_part(spec, metric, requests);
-    return *due < JUDGE_DUE_REQUESTS - 1e-9;
+    sum = judge_gathers(&metric->judge) ? 1000 * requests
+                                        : *due + 1000 * new_part(spec, metric, requests);
+    *due = (uint16_t)(sum < limit ? sum + 0.999 : limit); /* rounded up, so that thirds add up */
+    return *due < limit;
 }
 
 bool judge_sees_stall(struct judge_state *state, const struct spec *spec,
@@ -357,6 +361,11 @@ bool judge_sees_stall(struct judge_state *state, const struct spec *spec,
 }
 
 /* ---- one look ---- */
+
+static uint16_t one_more(uint16_t run)
+{
+    return run < UINT16_MAX ? (uint16_t)(run + 1) : run;
+}
 
 uint64_t judge_errors_certain(const struct judge_spec *judge)
 {
@@ -383,7 +392,7 @@ static enum verdict look(struct judge_state *state, const struct judge_spec *jud
     state->looks++;
     switch (judge->kind) {
     case JUDGE_CONSECUTIVE:
-        state->run = outside ? state->run + 1 : 0;
+        state->run = outside ? one_more(state->run) : 0;
         return state->run >= judge->k ? VERDICT_FAIL : VERDICT_PASS;
     case JUDGE_K_OF_N:
         window = judge->n >= 64 ? UINT64_MAX : ((uint64_t)1 << judge->n) - 1;
@@ -393,7 +402,7 @@ static enum verdict look(struct judge_state *state, const struct judge_spec *jud
         return look_anytime(state, judge, answer);
     case JUDGE_MANN_WHITNEY:
         verdict = look_mann_whitney(state, judge, outside, answer);
-        state->run = verdict == VERDICT_WAIT && is_strict(judge) ? state->run + 1 : 0;
+        state->run = verdict == VERDICT_WAIT && is_strict(judge) ? one_more(state->run) : 0;
         return verdict;
     case JUDGE_THRESHOLD:
         break;

@@ -43,10 +43,10 @@ void judge_forget_windows(struct judge_state *sums);
 /*
  * An answer is empty, while the canary has this weight and the primary has had so many requests. Is
  * that still chance? It is until the canary was due JUDGE_DUE_REQUESTS. `due` keeps the sum between
- * checks; the caller sets it to 0 at a value.
+ * checks, in thousandths; the caller sets it to 0 at a value.
  */
 #define JUDGE_DUE_REQUESTS 5
-bool judge_excuses_empty(double *due, const struct spec *spec, const struct metric_spec *metric,
+bool judge_excuses_empty(uint16_t *due, const struct spec *spec, const struct metric_spec *metric,
                          int32_t weight, double primary_requests);
 /*
  * A window that gathers keeps its value when the version stops answering. Has its count stood still

@@ -80,14 +80,14 @@ struct waiting {
 #define JUDGED_METRICS_MAX 8
 struct judge_state {
     uint64_t history; /* K_OF_N: one bit per check, newest lowest */
-    uint32_t run;     /* CONSECUTIVE: failures in a row */
+    uint16_t run;     /* CONSECUTIVE: failures in a row */
+    uint16_t due;     /* thousandths of the requests that were due since the last value */
     uint32_t looks;
     uint64_t canary_errors, canary_requests, primary_errors, primary_requests;
     union {
         double log_e;     /* ANYTIME: log of the e-value so far */
         double value_sum; /* other judges: the values of canary_requests, if those were too few */
     };
-    double due; /* the requests that the canary should have got since its last value */
 };
 
 /* The requests that checks have gathered since the last verdict (engine/tick/gather.c). */

@@ -133,7 +133,7 @@ static void judge_read(const char *text, struct judge_state *ret)
         if (end == text)
             return; /* not written by us: begin anew */
     }
-    j.run = (uint32_t)last[0];
+    j.run = last[0] < UINT16_MAX ? (uint16_t)last[0] : UINT16_MAX;
     j.looks = (uint32_t)last[1];
     memcpy(&j.log_e, &last[2], sizeof j.log_e);
     if (num_is_finite(j.log_e))

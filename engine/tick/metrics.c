@@ -203,7 +203,7 @@ static enum verdict judge_windows_together(struct tick *t, double value)
 static bool is_empty_by_chance(struct tick *t)
 {
     struct judge_state *state = judge_at_cursor(t);
-    double due = 0; /* a metric without a state has only this window */
+    uint16_t due = 0; /* a metric without a state has only this window */
 
     return judge_excuses_empty(state ? &state->due : &due, t->s, metric_at_cursor(t), t->r->canary,
                                (double)t->a->primary_requests);

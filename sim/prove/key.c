@@ -156,7 +156,7 @@ static void forget_sums(struct judge_state *state, const struct judge_spec *j)
 
     memset(state, 0, sizeof *state);
     if (j->kind == JUDGE_CONSECUTIVE)
-        state->run = run < j->k ? run : j->k - 1;
+        state->run = (uint16_t)(run < j->k ? run : j->k - 1);
     if (j->kind == JUDGE_K_OF_N)
         state->history = telling_history(history, j);
 }

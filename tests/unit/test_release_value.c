@@ -46,7 +46,7 @@ static void draw_judge(struct rng *rng, struct judge_state *j)
     if (j->looks == 0)
         return;
     j->history = draw(rng);
-    j->run = (uint32_t)draw(rng);
+    j->run = (uint16_t)draw(rng);
     j->canary_errors = draw(rng);
     j->canary_requests = draw(rng);
     j->primary_errors = draw(rng);
