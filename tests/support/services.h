@@ -3,7 +3,8 @@
  * happens to their good releases.
  *
  * The releases are played here by Flagger's counting rule, without the engine and the what-if
- * model: steps of 10 % up to 50 %, one check a minute, 99 % success and a P99 of 500 ms.
+ * model: steps of 10 % up to 50 %, one check a minute, 99 % success and a P99 of 500 ms. An empty
+ * window waits until five requests were due, and ten waits in a row end the release.
  */
 #ifndef COALMINE_TEST_SERVICES_H
 #define COALMINE_TEST_SERVICES_H
@@ -14,7 +15,8 @@
 #define SERVICE_WEEK 10080u /* minutes */
 #define SERVICE_BOUND_500_MS 6
 
-/* The first 100 seeds whose four weeks have at least 2 % of false rollbacks. Never choose anew. */
+/* The first 100 seeds whose four weeks have at least 2 % of false rollbacks if every empty
+ * window fails. Never choose anew. */
 static const uint16_t service_seeds[100] = {
     4,   5,   6,   8,   12,  13,  16,  17,  20,  23,  24,  25,  26,  28,  32,  33,  34,
     36,  37,  40,  41,  44,  48,  52,  53,  56,  61,  64,  68,  69,  72,  76,  80,  81,
@@ -28,8 +30,10 @@ static inline int service_threshold(uint64_t seed)
     return 2 + (int)(seed % 4);
 }
 
-static inline bool service_check_fails(const struct history *h, struct rng *rng, uint32_t minute,
-                                       int weight)
+enum service_check { SERVICE_PASSES, SERVICE_FAILS, SERVICE_WAITS };
+
+static inline enum service_check service_check(const struct history *h, struct rng *rng,
+                                               uint32_t minute, int weight, double *due)
 {
     double share = weight / 100.0 * (double)(h->step_ms - h->scrape_ms) / (double)h->step_ms;
     uint32_t all = history_column(h, HISTORY_REQUESTS)[minute];
@@ -38,7 +42,12 @@ static inline bool service_check_fails(const struct history *h, struct rng *rng,
     uint64_t failed = stat_binomial(rng, all_failed, share);
     uint64_t n = failed + stat_binomial(rng, all - all_failed, share);
 
-    return n == 0 || failed * 100 > n || stat_binomial(rng, n, (double)all_slow / all) * 100 > n;
+    *due = n == 0 ? *due + all * weight / 100.0 : 0;
+    if (n == 0)
+        return *due < 5 ? SERVICE_WAITS : SERVICE_FAILS;
+    return failed * 100 > n || stat_binomial(rng, n, (double)all_slow / all) * 100 > n
+               ? SERVICE_FAILS
+               : SERVICE_PASSES;
 }
 
 /* The share that is rolled back, of releases that start at every `stride`-th of these minutes. */
@@ -49,14 +58,17 @@ static inline double service_rollbacks(const struct history *h, int threshold, u
     uint32_t releases = 0, rolled_back = 0;
 
     for (uint32_t start = first; start + 10 < first + count; start += stride, releases++) {
-        int weight = 10, failed = 0;
+        int weight = 10, failed = 0, waits = 0;
+        double due = 0;
 
-        for (uint32_t minute = start; weight <= 50 && failed < threshold; minute++)
-            if (service_check_fails(h, &rng, minute, weight))
-                failed++;
-            else
-                weight += 10;
-        rolled_back += failed == threshold;
+        for (uint32_t minute = start; weight <= 50 && failed < threshold && waits < 10; minute++) {
+            enum service_check check = service_check(h, &rng, minute % h->count, weight, &due);
+
+            waits = check == SERVICE_WAITS ? waits + 1 : 0;
+            failed += check == SERVICE_FAILS;
+            weight += check == SERVICE_PASSES ? 10 : 0;
+        }
+        rolled_back += weight <= 50;
     }
     return (double)rolled_back / releases;
 }
