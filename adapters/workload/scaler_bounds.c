@@ -253,22 +253,40 @@ static struct numbers own_bounds(const struct side_scaler *s)
     return own;
 }
 
-/* A copy without the note is older than this rule, so nobody knows what was edited. */
+/*
+ * A copy from an older operator has no note, and an upgrade must not write to it. So the bounds
+ * that this process has seen first take the note's place until they are edited.
+ */
+static struct numbers last_bounds(const struct workload *p, const cJSON *live,
+                                  struct numbers wanted)
+{
+    const struct numbers noted = note_in_annotation(live, BOUNDS_ANNOTATION);
+    int32_t *first = p->q->first_bounds;
+
+    if (noted.count > BOUNDS)
+        return noted;
+    if (first == NULL)
+        return wanted;
+    if (first[BOUND_MAX] == 0) {
+        first[BOUND_MIN] = (int32_t)wanted.at[BOUND_MIN];
+        first[BOUND_MAX] = (int32_t)wanted.at[BOUND_MAX];
+    }
+    return (struct numbers){BOUNDS, {first[BOUND_MIN], first[BOUND_MAX]}};
+}
+
 cJSON *scaler_follow_bounds(struct workload *p, const cJSON *live, const cJSON *spec)
 {
-    const struct numbers last = note_in_annotation(live, BOUNDS_ANNOTATION);
     struct side_scaler s = scaler_of_kind(p, NULL);
     const struct numbers wanted = bounds_of(&s, spec);
-    const bool is_noted = last.count > BOUNDS;
+    const struct numbers last = last_bounds(p, live, wanted);
     int64_t waiting = last.at[BOUNDS_WAITING];
     struct numbers had, next;
 
-    if ((is_noted && memcmp(last.at, wanted.at, BOUNDS * sizeof *last.at) == 0) ||
-        scaler_is_hand_made(p, live))
+    if (memcmp(last.at, wanted.at, BOUNDS * sizeof *last.at) == 0 || scaler_is_hand_made(p, live))
         return NULL;
     s.object = build_own(build_copy(live));
     next = had = own_bounds(&s);
-    for (int i = 0; i < BOUNDS && is_noted; i++) {
+    for (int i = 0; i < BOUNDS; i++) {
         if (wanted.at[i] > last.at[i] && wanted.at[i] > had.at[i])
             next.at[i] = wanted.at[i];
         if (wanted.at[i] < last.at[i])

@@ -74,6 +74,9 @@ struct workload_request {
     /* Pods of the primary [0] and of the target [1] that were available when each was ready last; 0
      * = unknown. workload_ready keeps it, but for a primary of which none are wanted; or NULL. */
     int64_t *served;
+    /* The minimum and maximum that were first wanted for an autoscaler copy without a note of them;
+     * a maximum of 0 = unknown. scaler_follow_bounds keeps it; or NULL. */
+    int32_t *first_bounds;
     bool primary_has_scaler; /* an autoscaler that the Canary does not name scales the primary */
 };
 

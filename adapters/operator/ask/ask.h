@@ -89,6 +89,7 @@ struct ask_job {
     struct op_tick *guards_replicas; /* see by_pods_guard.c; or NULL */
     struct fleet_member *member; /* NULL = it has no group and no limit */
     int64_t served[2];           /* how many pods served; see struct workload_request */
+    int32_t first_bounds[2]; /* see workload_request */
     int64_t primary_due_ms;      /* the deadline of a primary without ready pods; 0 = it has some */
     /* steps wait until then for the canary's missing pods; 0 = none are missing */
     int64_t growth_due_ms;
