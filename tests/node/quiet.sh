@@ -13,5 +13,5 @@ step_init() {
 step_rare-errors() {
     push tenth 10 && ends Failed && rests "$at_rest" "$serving" || return
     "$BUILD/coalmine" why "$ns/$name" | tee "$out/why"
-    grep -qE 'success-rate was [0-9]' "$out/why" || { wrong="why does not name a success rate"; return 1; }
+    grep -qE 'success-rate was (between )?[0-9]' "$out/why" || { wrong="why does not name a success rate"; return 1; }
 }
