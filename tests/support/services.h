@@ -42,7 +42,7 @@ static inline enum service_check service_check(const struct history *h, struct r
     uint64_t failed = stat_binomial(rng, all_failed, share);
     uint64_t n = failed + stat_binomial(rng, all - all_failed, share);
 
-    *due = n == 0 ? *due + all * weight / 100.0 : 0;
+    *due = n == 0 ? *due + all * (weight / 100.0) : 0;
     if (n == 0)
         return *due < 5 ? SERVICE_WAITS : SERVICE_FAILS;
     return failed * 100 > n || stat_binomial(rng, n, (double)all_slow / all) * 100 > n
