@@ -32,7 +32,7 @@ static struct pod_budget budget_of(const struct in_place_pods *p)
 {
     struct pod_budget b = own_budget(p);
 
-    if (p->keeps_stable)
+    if (p->keeps_stable && p->weight > 0)
         b.surge = p->scales_by_memory ? 1 : most(b.surge, 1);
     else if (p->lacks_room && b.unavailable > 0)
         b.surge = 0;
@@ -123,14 +123,15 @@ struct set_sizes in_place_next(const struct in_place_pods *p)
     room = total + b.surge - next[SET_RETIRING] - next[SET_LEAVING];
     /* Pods of a promotion that is stuck must not keep its repair from starting. */
     taken = least(stable, next[SET_RETIRING] > 0 ? ready[SET_STABLE] : has[SET_STABLE]);
-    if (b.surge == 0 && next[SET_LEAVING] > 0 && ready[SET_STABLE] == 0)
+    if (b.surge == 0 && next[SET_LEAVING] > 0 && ready[SET_STABLE] == 0 && !p->keeps_stable)
         taken = least(taken, 1); /* nor must a stable version that is down */
     next[SET_CANARY] = next_canary(p, room - taken, lacking - ready[SET_RETIRING]);
     if (stable_is_down(p) && (canary_stands_in(p) || next[SET_LEAVING] > 0)) {
         size_for_outage(p, room, next);
         return sizes;
     }
-    if (own_budget(p).surge > 0) /* a rollback cannot wait for a trade of pods */
+    /* A rollback cannot wait for a trade of pods. A new version gets none of that extra room. */
+    if (own_budget(p).surge > 0 && next[SET_CANARY] <= has[SET_CANARY])
         room += next[SET_LEAVING];
     stable = least(stable, most(room - next[SET_CANARY], most(taken, 1)));
     next[SET_STABLE] = p->is_paused ? most(stable, has[SET_STABLE]) : stable;

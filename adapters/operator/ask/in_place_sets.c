@@ -129,7 +129,7 @@ static void look_at_configs(struct op_tick *t, struct replica_sets *s)
     s->pods.scales_by_memory = s->pods.keeps_stable && scales_by_memory(t);
     if (!was_unread)
         strbuf_clear(&t->reads.failed);
-    if (text.len > 0 && j->told_config != s->target) {
+    if (s->canary && text.len > 0 && j->told_config != s->target) {
         j->told_config = s->target;
         strbuf_addf(&text,
                     " since the old pods of %s.%s started, and a rollback does not restore it. "
@@ -224,7 +224,7 @@ const struct replica_sets *in_place_look(struct op_tick *t)
         k->read_ms = op_now_ms(t->op);
     }
     in_place_sort(t, &k->sets);
-    if (k->sets.canary)
+    if (k->sets.canary || k->sets.pods.has.pods[SET_LEAVING] > 0)
         look_at_configs(t, &k->sets);
     in_place_meanwhile(t, &k->sets);
     return &k->sets;
