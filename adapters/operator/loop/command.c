@@ -371,13 +371,16 @@ void command_note_events(struct op_tick *t)
 
 /*
  * Has the person been answered? The command stays in its annotation until its Events are sent, or
- * for a minute if the server puts them off.
+ * for a minute if the server puts them off. In place it goes at once then, because no release
+ * begins while it stays, and a deploy tool waits for each push.
  */
 static bool is_answered(struct op_tick *t, const struct queued_command *w)
 {
+    const int64_t patience_ms = t->spec->in_place ? 0 : OVERDUE_MS;
+
     tell_settle(t);
     return !deviates(t->spec, TELL_FIRST) || tell_is_sent(t->job, w->said) ||
-           (tell_is_put_off(t->op) && op_now_ms(t->op) - w->said_ms >= OVERDUE_MS);
+           (tell_is_put_off(t->op) && op_now_ms(t->op) - w->said_ms >= patience_ms);
 }
 
 /*

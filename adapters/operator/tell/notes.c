@@ -80,6 +80,8 @@ static void record_event(struct op_tick *t, const char *reason, bool warning, co
 #define SETTLE_BRIEFLY_MS 30000
 /* Do not wait for Events that the API server has put off for longer than this. */
 #define PUT_OFF_MS 2000
+/* Nothing wakes a tick when the server puts its Events off, so it looks this often. */
+#define LOOK_AGAIN_MS 250
 
 bool tell_is_put_off(const struct controller *o)
 {
@@ -98,7 +100,7 @@ static void settle_for(struct op_tick *t, int64_t left)
     alert_queue_settle(t);
     while (events_done(post->events) < t->tell->said && left > 0 && !tell_is_put_off(o) &&
            !command_waiting(t->job) && /* a command comes first */
-           cond_wait(o->o.tasks, &post->told, earlier(left, PUT_OFF_MS)) != -ECANCELED)
+           cond_wait(o->o.tasks, &post->told, earlier(left, LOOK_AGAIN_MS)) != -ECANCELED)
         left = until - op_now_ms(t->op);
     post->slow = post->slow || left <= 0;
 }
