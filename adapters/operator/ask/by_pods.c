@@ -267,6 +267,9 @@ static void set_weight(struct op_tick *t, int32_t weight, struct answer *answer)
         return;
     prepared = weight_to_prepare(t, &split, weight);
     if (weight == 0) {
+        /* Each tick selects by the note. Users who are in no hurry move once it is stored. */
+        if (t->job->rollout->move == USERS_RETURN && split.noted && !note(t, 0, prepared, answer))
+            return;
         if (split.weight > 0)
             t->job->ask->drained_ms = op_now_ms(t->op) + PODS_DRAIN_MS;
         /* Pods that users have just left are trimmed by a later ask. */
