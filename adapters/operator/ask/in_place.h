@@ -20,6 +20,7 @@ struct in_place_job {
     int64_t leaving_due_ms; /* leaving pods stop then; 0 = there are none */
     int64_t gained_ms;      /* when the promotion last gained a ready pod; 0 = there is none */
     int64_t stable_ready, canary_ready; /* the most that the promotion and the step have had */
+    int32_t full_weight, short_weight;  /* the last step seen with all its pods, and without */
     int64_t woken_ms;                   /* when no stable pod was last asked for */
     bool has_served;                    /* a stable pod has been ready since then */
     revision_t lacks_room;              /* a version whose extra pod was refused for too long */
@@ -104,6 +105,8 @@ void in_place_saw(struct op_tick *t, const struct replica_sets *s);
 
 /* ---- in_place_ready.c ---- */
 
+/* Has the step just got the last of its pods? Then its time begins now. True once for each step. */
+bool in_place_step_arrives(struct op_tick *t, const struct replica_sets *s);
 void in_place_canary_ready(struct op_tick *t, struct workload_readiness *ret_readiness);
 perform_one in_place_perform_canary_ready;
 perform_one in_place_perform_primary_ready;

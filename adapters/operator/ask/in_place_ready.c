@@ -24,6 +24,27 @@ static void say_what_lacks(const struct op_tick *t, const struct replica_sets *s
 
 /* ---- the canary ---- */
 
+bool in_place_step_arrives(struct op_tick *t, const struct replica_sets *s)
+{
+    const int32_t weight = t->job->rollout->stored.canary_weight;
+    struct in_place_job *j = in_place_job(t);
+
+    if (s->canary == NULL || weight == 0) {
+        j->full_weight = j->short_weight = 0;
+        return false;
+    }
+    if (!in_place_canary_is_ready(t->spec, &s->pods)) {
+        j->short_weight = weight;
+        return false;
+    }
+    if (j->full_weight == weight) /* pods that come and go must not put its checks off */
+        return false;
+    j->full_weight = weight;
+    if (j->short_weight == weight)
+        t->job->ask->step_ms = op_now_ms(t->op);
+    return j->short_weight == weight;
+}
+
 void in_place_canary_ready(struct op_tick *t, struct workload_readiness *ret_readiness)
 {
     const struct replica_sets *s = in_place_look(t);
@@ -100,6 +121,14 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
         answer_crashes(t, &r, answer);
     if (r.lack == LACK_STANDING)
         look_for_room(t);
+    if (t->kind == TICK_ANALYSIS && t->ask->in_place->sets.canary &&
+        in_place_step_arrives(t, &t->ask->in_place->sets) && answer->outcome == OUTCOME_OK) {
+        /* This tick has come before the news of those pods, so it takes no step. */
+        answer->outcome = OUTCOME_RETRY;
+        answer->lack = LACK_HELD;
+        strbuf_addf(&t->text, "the new pods of %s.%s have only just become ready",
+                    t->spec->target_name, t->job->ns);
+    }
     if (t->refused)
         answer_stays_here(t, answer);
     strbuf_release(&r.text);

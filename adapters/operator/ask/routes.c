@@ -194,12 +194,13 @@ void perform_routes_get(struct op_tick *t, const struct ask *ask, struct answer 
     t->reads.past_caches--;
 }
 
-void routes_watch(struct op_tick *t)
+int32_t routes_watch(struct op_tick *t)
 {
-    struct answer unused = {0};
+    struct answer routes = {0};
 
-    perform_routes_get(t, NULL, &unused);
+    perform_routes_get(t, NULL, &routes);
     strbuf_clear(&t->text);
+    return routes.outcome == OUTCOME_OK ? routes.canary : 0;
 }
 
 /* Put the cookies of the coming routes into the status. The engine asks for the routes next. */
