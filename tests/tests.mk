@@ -106,7 +106,7 @@ WAITING_SUITES := $(addprefix $(BUILD)/tests/test_,silent_connections traffic_li
 LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/web/login.sh tests/docs/shell.sh $(SLOW_SUITES)
 # These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
 WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
-	$(patsubst %,tests/simkube/%.sh,advice back chart migrate monitoring playground playground_poll ui ui_apart wait)
+	$(patsubst %,tests/simkube/%.sh,advice back chart health migrate monitoring playground playground_poll ui ui_apart wait)
 .PHONY: check crash-everywhere lint poison quick same sanitize valgrind
 check: all $(UNIT_BINS) $(POLL_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(BUILD)/attack $(BUILD)/proofs $(BUILD)/plants-proved $(BUILD)/plants | $(BUILD)/.deps-web $(BUILD)/.deps-sources
 	@BUILD=$(BUILD) tests/run $(LONGEST) $(UNIT_BINS) $(BUILD)/poll/test_loop $(CHECK_SCRIPTS) --waiting $(WAITING)
