@@ -53,6 +53,29 @@ step_remove() {
     rm "$out/chart/templates/canary.yaml"
     helm_upgrade --reuse-values && k wait "canary/$name" --for=delete --timeout="${PATIENCE}s" && sleep 5 && rests "$name" "$serving" && started 0
 }
+# The Canary leaves in the upgrade that brings a version, which then rolls out as it would have without it.
+step_remove-and-push() {
+    rm "$out/chart/templates/canary.yaml"
+    helm_upgrade --set version=unjudged && k wait "canary/$name" --for=delete --timeout="${PATIENCE}s" && serving=unjudged &&
+        rests "$name" unjudged && started "$REPLICAS"
+}
+# After a rejection the Canary leaves. The rejected version must stay off, and Helm must deploy the next one.
+step_remove-rejected() {
+    rm "$out/chart/templates/canary.yaml"
+    helm_upgrade --reuse-values --wait=hookOnly && k wait "canary/$name" --for=delete --timeout="${PATIENCE}s" && sleep 5 && started 0 &&
+        helm_upgrade --set version=next && serving=next && rests "$name" next && started_only next
+}
+# No old pod is ready any more. The fix must have all pods before its verdict.
+step_outage() {
+    local address
+    for address in $(k get pods -l "app=$name" -o 'jsonpath={.items[*].status.podIP}'); do
+        curl -sfm 10 --noproxy '*' "http://$address:9898/fall" || return
+    done
+    until_seen "the outage" has_no_ready_pod && push fix && until_seen "all pods of the fix" has_ready_pods "$REPLICAS" fix || return
+    phase_is Progressing || { wrong="the fix got its pods only with the promotion"; return 1; }
+    ends Succeeded && serving=fix && rests "$name" fix
+}
+has_no_ready_pod() { [ -z "$(k get "deploy/$name" -o 'jsonpath={.status.readyReplicas}')" ]; }
 # The metric must reject the version for its own share of errors, which is not thinned out by the old pods.
 step_tenth() {
     push tenth 10 && ends Failed && rests "$name" "$serving" || return

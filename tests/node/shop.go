@@ -3,6 +3,7 @@
 //	shop serve                        set by VERSION, ERRORS (percent), START (delay) and CRASH (after); stops at once at SIGTERM
 //	                                  With SPARES, requests to a host with that text never fail. With QUEUE, it takes jobs from there.
 //	                                  With BROKEN=yes every request fails. With COUNT_PROBES, probes count as requests that succeed.
+//	                                  After a request for /fall, it is never ready again.
 //	shop tidy                         a job, which ends well after five seconds
 //	shop users URL HOST RATE [fresh]  one line for each request: when it left (ms), status, and who answered or what went wrong
 //	shop clients URL COUNT LIFETIME   the same from clients that keep their connection for so long, or with 0 until the pod closes it
@@ -72,7 +73,12 @@ func serve() {
 		w.WriteHeader(status)
 		fmt.Fprintln(w, text)
 	})
-	http.HandleFunc("/readyz", func(http.ResponseWriter, *http.Request) {
+	var fallen atomic.Bool
+	http.HandleFunc("/fall", func(http.ResponseWriter, *http.Request) { fallen.Store(true) })
+	http.HandleFunc("/readyz", func(w http.ResponseWriter, _ *http.Request) {
+		if fallen.Load() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
 		if os.Getenv("COUNT_PROBES") != "" {
 			good.Add(1)
 		}
