@@ -54,6 +54,7 @@ static void drop_foreign(struct replica_sets *s)
 
     for (cJSON *set = s->all->child, *next; set; set = next) {
         next = set->next;
+        s->awaits_adoption |= controller_of(set) == NULL && *label_of(set, RESTORED_LABEL);
         if (strcmp(json_text(controller_of(set), "uid"), uid) != 0 ||
             json_at(set, "metadata", "deletionTimestamp", NULL))
             json_free(cJSON_DetachItemViaPointer(s->all, set));
@@ -153,6 +154,7 @@ void sets_sort(const struct workload_request *q, const struct status *status,
             s->stable = set;
     }
     name_revisions(q, s);
+    s->has_release = status->phase > PHASE_INITIALIZED && status->applied == s->target;
     if (analyses && sets_hold_a_push(s) && s->target == status->applied &&
         strcmp(label_of(s->newest, SIDE_LABEL), "canary") == 0)
         s->canary = s->newest;
@@ -190,18 +192,21 @@ bool sets_are_rolled_out(const struct replica_sets *s)
 }
 
 /*
- * The newest one must be from the same backup, or else be made before this one came back.
- * Otherwise it is a later push, which has rolled out while there was no Canary.
+ * The newest one must be from the same backup, be what the Deployment was created with, or be made
+ * before this one came back. Otherwise it is a later push, which has rolled out without a Canary.
  */
 const cJSON *sets_find_restored(const struct replica_sets *s)
 {
+    const bool is_as_created = json_int(json_get(s->deployment, "metadata"), "generation", 0) == 1;
+
     if (s->newest == NULL || strcmp(mark_of(s->deployment), "off") == 0 || sets_hold_a_push(s))
         return NULL;
     for (const cJSON *set = s->all->child; set; set = set->next) {
         const char *hash = label_of(set, RESTORED_LABEL);
 
         if (set != s->newest && *hash && strcmp(hash, set_hash(set)) == 0 &&
-            (strcmp(label_of(s->newest, RESTORED_LABEL), hash) == 0 || !is_older(set, s->newest)))
+            (strcmp(label_of(s->newest, RESTORED_LABEL), hash) == 0 || is_as_created ||
+             !is_older(set, s->newest)))
             return set;
     }
     return NULL;
@@ -209,7 +214,8 @@ const cJSON *sets_find_restored(const struct replica_sets *s)
 
 bool sets_hold_restored(const struct replica_sets *s)
 {
-    return sets_hold_a_push(s) && strcmp(label_of(s->newest, RESTORED_LABEL), s->stable_hash) == 0;
+    return sets_hold_a_push(s) && !s->has_release &&
+           strcmp(label_of(s->newest, RESTORED_LABEL), s->stable_hash) == 0;
 }
 
 /* ---- plans ---- */

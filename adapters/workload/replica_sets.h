@@ -21,6 +21,8 @@ struct replica_sets {
     const char *stable_hash; /* NULL = the Deployment is not taken over, or is let through */
     const cJSON *newest;     /* has the Deployment's template */
     bool is_respelt;         /* but spells a quantity differently */
+    bool awaits_adoption;    /* a ReplicaSet from a backup has no owner yet, and is not in `all` */
+    bool has_release;        /* the status tells of a release of the newest one */
     const cJSON *stable, *canary;
     revision_t target;
     /* As the status would name them; "" = unknown. */
@@ -44,7 +46,7 @@ bool sets_hold_a_push(const struct replica_sets *s);
 bool sets_are_rolled_out(const struct replica_sets *s);
 /* The ReplicaSet that served when a backup was made, if it is not the newest one; else NULL. */
 const cJSON *sets_find_restored(const struct replica_sets *s);
-/* Does the Deployment still name the version that its backup held off? */
+/* Does the Deployment still name the version that its backup held off, for an unknown reason? */
 bool sets_hold_restored(const struct replica_sets *s);
 
 /* Make that ReplicaSet the stable one again, and keep the newest one off. */

@@ -133,6 +133,7 @@ static void adopt_sets(const struct rollout *r)
         owners = cJSON_CreateArray();
         cJSON_AddItemToArray(owners, owner_reference(r->d));
         json_set(json_get(tree, "metadata"), "ownerReferences", owners);
+        sk_admit(r->k, r->k->replicasets, NULL, rs->tree, tree);
         sk_update(r->k, ACTOR, rs, tree, false);
     }
 }

@@ -1,5 +1,5 @@
 /*
- * The policies hold, keep, resume and clock of charts/coalmine/templates/in-place.yaml, in C.
+ * The policies hold, adopt, keep, resume and clock of charts/coalmine/templates/in-place.yaml, in C.
  * tests/cluster/calls-in-place.jsonl holds both to the same answers.
  */
 #include "testbed/simkube/guard.h"
@@ -97,16 +97,21 @@ static int64_t other_size(const struct resize *r)
     return r->total < r->was ? shrunk(r) : r->had;
 }
 
+static bool is_stable(const cJSON *set)
+{
+    return json_equal(json_get(annotations(set), STABLE_ANNOTATION),
+                      json_at(set, "metadata", "labels", "pod-template-hash", NULL));
+}
+
 static void hold(const cJSON *old, cJSON *set)
 {
     const struct resize r = {.asked = json_int(json_get(set, "spec"), "replicas", 1),
                              .had = json_int(json_get(old, "spec"), "replicas", 0),
                              .total = total_of(set),
                              .was = total_of(old)};
-    bool is_stable = json_equal(json_get(annotations(set), STABLE_ANNOTATION),
-                                json_at(set, "metadata", "labels", "pod-template-hash", NULL));
 
-    json_set_int(json_get(set, "spec"), "replicas", is_stable ? stable_size(&r) : other_size(&r));
+    json_set_int(json_get(set, "spec"), "replicas",
+                 is_stable(set) ? stable_size(&r) : other_size(&r));
 }
 
 static bool is_restored(const cJSON *old, const cJSON *set)
@@ -117,11 +122,49 @@ static bool is_restored(const cJSON *old, const cJSON *set)
            json_get(metadata, "labels");
 }
 
-static void move_mark_to_label(cJSON *set)
+static void restore(cJSON *set)
 {
+    const int64_t asked = json_int(json_get(set, "spec"), "replicas", 1);
+
+    json_set_int(json_get(set, "spec"), "replicas",
+                 is_stable(set) && asked > 0 ? larger(asked, total_of(set)) : 0);
     json_set_str(json_at(set, "metadata", "labels", NULL), RESTORED_LABEL,
                  json_text(annotations(set), STABLE_ANNOTATION));
     json_remove(annotations(set), STABLE_ANNOTATION);
+}
+
+/* ---- adopt ---- */
+
+static bool is_canary_of(const struct sk_object *canary, const cJSON *set)
+{
+    const cJSON *metadata = json_get(set, "metadata"), *owner;
+    const cJSON *target = json_at(canary->tree, "spec", "targetRef", NULL);
+
+    if (canary->deleting || strcmp(canary->ns, json_text(metadata, "namespace")) != 0 ||
+        !canary_asks_in_place(canary->tree))
+        return false;
+    cJSON_ArrayForEach(owner, json_get(metadata, "ownerReferences"))
+    {
+        if (json_equal(json_get(owner, "kind"), json_get(target, "kind")) &&
+            json_equal(json_get(owner, "name"), json_get(target, "name")))
+            return true;
+    }
+    return false;
+}
+
+static void adopt(const struct simkube *k, const cJSON *old, cJSON *set)
+{
+    const char *hash = json_str(json_at(set, "metadata", "labels", NULL), RESTORED_LABEL);
+    const struct sk_kind *canaries = hash ? sk_kind_find(k, "flagger.app", "canaries") : NULL;
+
+    if (canaries == NULL || old == NULL ||
+        json_count(json_at(old, "metadata", "ownerReferences", NULL)) > 0)
+        return;
+    for (size_t i = 0; i < canaries->count; i++) {
+        if (is_canary_of(canaries->objects[i], set))
+            json_set_str(json_child_object(json_get(set, "metadata"), "annotations"),
+                         STABLE_ANNOTATION, hash);
+    }
 }
 
 /* ---- keep ---- */
@@ -244,9 +287,11 @@ void sk_admit(const struct simkube *k, const struct sk_kind *kind, const char *m
     if (!applies_to(k, manager))
         return;
     if (kind == k->replicasets && is_guarded(tree) && is_restored(old, tree))
-        move_mark_to_label(tree);
+        restore(tree);
     else if (kind == k->replicasets && is_guarded(tree))
         hold(old, tree);
+    if (kind == k->replicasets)
+        adopt(k, old, tree);
     if (kind == k->deployments) {
         keep(old, tree);
         resume(old, tree);

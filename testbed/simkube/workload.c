@@ -554,6 +554,15 @@ static void wake_recreating(struct simkube *k, const struct sk_object *pod)
         wake_owner(k, set);
 }
 
+/* One of the Deployments of its namespace may adopt a ReplicaSet that has no owner. */
+static void wake_adopters(struct simkube *k, const struct sk_object *set)
+{
+    for (size_t i = 0; i < k->deployments->count; i++) {
+        if (strcmp(k->deployments->objects[i]->ns, set->ns) == 0)
+            wake(k, SK_TASK_DEPLOYMENT, k->deployments, k->deployments->objects[i]->key);
+    }
+}
+
 void sk_controllers_notice(struct simkube *k, const struct sk_event *e)
 {
     const struct sk_object *o = e->after;
@@ -574,6 +583,8 @@ void sk_controllers_notice(struct simkube *k, const struct sk_event *e)
     } else if (o->kind == k->replicasets) {
         if (!removed && !echo)
             wake(k, SK_TASK_REPLICASET, k->replicasets, o->key);
+        if (e->change == SK_ADDED && o->controller_uid == NULL)
+            wake_adopters(k, o);
         wake_owner(k, o);
     } else if (removed || echo) {
         return;

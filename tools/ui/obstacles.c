@@ -56,8 +56,20 @@ static void find_command(struct outlook *o, int64_t now_ms)
                   : arena_printf(o->arena, "%s is waiting: no operator has answered", command)};
 }
 
+/* The engine knows only that its ask has failed. The condition has the operator's reason. */
+static void find_refusal(struct outlook *o)
+{
+    const cJSON *in_sync = condition_find(json_get(o->object, "status"), "InSync");
+
+    if (o->canary.spec.in_place && strcmp(json_text(in_sync, "reason"), "Refused") == 0)
+        o->holder = (struct holder){.kind = HOLDER_PERSON,
+                                    .needs_person = true,
+                                    .sentence = json_text(in_sync, "message")};
+}
+
 void obstacles_find(struct outlook *o, int64_t now_ms)
 {
+    find_refusal(o);
     if (o->has_diverged)
         o->holder = (struct holder){.kind = HOLDER_PERSON,
                                     .needs_person = true,

@@ -72,11 +72,11 @@ static bool guard_is_gone(struct op_tick *t, const struct replica_sets *s)
     return t->ask->in_place->guard == GUARD_GONE;
 }
 
-/* A backup has no status, so a Canary from it has released nothing yet. */
+/* Either the Canary or the Deployment is new. Otherwise a backup is older than what serves. */
 static bool is_restored(const struct op_tick *t, const struct replica_sets *s)
 {
-    return t->job->rollout->stored.phase <= PHASE_INITIALIZED && !canary_is_deleted(t->canary) &&
-           sets_find_restored(s) != NULL;
+    return (t->job->rollout->stored.phase <= PHASE_INITIALIZED || s->stable_hash == NULL) &&
+           !canary_is_deleted(t->canary) && sets_find_restored(s) != NULL;
 }
 
 /* A version that has replaced all pods is the stable one, whoever has let it through. */
@@ -115,7 +115,8 @@ static void plan_restore(struct op_tick *t, const struct replica_sets *s, struct
 static void plan_sizes(struct op_tick *t, const struct replica_sets *s, struct object_plan *plan)
 {
     if (s->stable_hash == NULL) {
-        sets_plan_unmark(s, plan);
+        if (!s->awaits_adoption) /* it may be the stable one, for which the others are held */
+            sets_plan_unmark(s, plan);
         return;
     }
     sets_plan_sizes(s, plan);
@@ -136,6 +137,20 @@ bool in_place_settle(struct op_tick *t)
         t->ask->in_place->lacks_stable = true;
     }
     return in_place_change(t, plan_sizes);
+}
+
+/* A Canary that came back before the ReplicaSets was installed with the version that they hold off. */
+static bool correct_installed(struct op_tick *t)
+{
+    const struct replica_sets *s = in_place_look(t);
+    const char *revision = s ? arena_strdup(t->arena, s->stable_revision) : NULL;
+    struct status status;
+
+    status_read(newest(t), &status);
+    if (revision == NULL || *revision == '\0' || status.phase != PHASE_INITIALIZED ||
+        !sets_hold_restored(s) || status.promoted == text_revision(revision))
+        return true;
+    return status_set_installed(t, revision) == 0;
 }
 
 /* ---- the Deployment's condition ---- */
@@ -242,6 +257,7 @@ void in_place_follow(struct op_tick *t)
         is_done = in_place_settle(t);
         is_done &= in_place_report(t);
         is_done &= in_place_note_stable(t);
+        is_done &= correct_installed(t);
         is_done &= in_place_follow_config(t);
     }
     plan_retry(t, !is_done || t->ask->in_place->lacks_stable);

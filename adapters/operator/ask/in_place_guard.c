@@ -137,6 +137,7 @@ bool in_place_refuses(struct op_tick *t, const struct replica_sets *s)
                     "The version that served before serves again. Revert it, push a fix, or have "
                     "it judged anew with: kubectl -n %s rollout restart deploy/%s",
                     t->spec->target_name, t->job->ns, t->job->ns, t->spec->target_name);
+        t->obstacle = arena_strdup(t->arena, strbuf_str(&t->text));
         return true;
     }
     strbuf_addf(&t->text, "%s.%s cannot be released in place: ", t->spec->target_name, t->job->ns);

@@ -73,6 +73,8 @@ void newest_take(struct op_tick *t);
 /* Read the Canary from the API server, for newest(). 0 or -Exxx. */
 int status_read_again(struct op_tick *t);
 int status_save(struct op_tick *t, const struct save *save, struct answer *answer);
+/* The Canary has released nothing yet, and another revision than it has recorded serves. */
+int status_set_installed(struct op_tick *t, const char *revision);
 /* Write the first status of a new Canary. 0 or -Exxx. */
 int status_initialize(struct op_tick *t);
 int status_save_cookies(struct op_tick *t, struct strbuf *reterr_text);

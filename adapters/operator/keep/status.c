@@ -141,6 +141,19 @@ static void apply_texts(cJSON *s, const struct save *save, const struct spec *sp
         build_set(s, "lastPromotedSpec", build_copy(json_get(s, "lastAppliedSpec")));
 }
 
+static bool put_installed(struct op_tick *t, cJSON *status, const void *revision)
+{
+    (void)t;
+    build_set(status, "lastAppliedSpec", build_str(revision));
+    build_set(status, "lastPromotedSpec", build_str(revision));
+    return true;
+}
+
+int status_set_installed(struct op_tick *t, const char *revision)
+{
+    return canary_store(t, &(struct canary_change){.edit = put_installed, .ctx = revision}, NULL);
+}
+
 /* ---- a save ---- */
 
 struct saving {

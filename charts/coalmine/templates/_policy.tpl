@@ -22,15 +22,22 @@ labels: {{- include "coalmine.labels" (index . 0) | nindent 2 }}
 annotations: {argocd.argoproj.io/sync-options: "Prune=false,Delete=false"}
 {{- end -}}
 
-{{- /* A binding, and its policy up to the first match condition: (list $ NAME RESOURCE OPERATIONS FAILURE-POLICY) */ -}}
+{{- /*
+A binding, and its policy up to the first match condition: (list $ NAME RESOURCE OPERATIONS FAILURE-POLICY [LABEL])
+With LABEL, the policy sees only objects that have it, and runs once for each Canary of their namespace, which is `params`.
+*/ -}}
 {{- define "coalmine.policy" -}}
 {{- $ := index . 0 -}}
+{{- $label := slice . 5 | first -}}
 ---
 apiVersion: {{ include "coalmine.policyApi" $ }}
 kind: MutatingAdmissionPolicyBinding
 metadata: {{- include "coalmine.policyMetadata" . | nindent 2 }}
 spec:
   policyName: {{ include "coalmine.policyName" . }}
+  {{- if $label }}
+  paramRef: {selector: {}, parameterNotFoundAction: Allow}
+  {{- end }}
 ---
 apiVersion: {{ include "coalmine.policyApi" $ }}
 kind: MutatingAdmissionPolicy
@@ -38,7 +45,14 @@ metadata: {{- include "coalmine.policyMetadata" . | nindent 2 }}
 spec:
   failurePolicy: {{ index . 4 }}
   reinvocationPolicy: Never
+  {{- if $label }}
+  paramKind: {apiVersion: flagger.app/v1beta1, kind: Canary}
+  {{- end }}
   matchConstraints:
+    {{- with $label }}
+    objectSelector:
+      matchExpressions: [{key: {{ . }}, operator: Exists}]
+    {{- end }}
     {{- with $.Values.namespace }}
     namespaceSelector:
       matchLabels: {kubernetes.io/metadata.name: {{ quote . }}}

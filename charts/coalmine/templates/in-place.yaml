@@ -1,7 +1,7 @@
 {{- /*
-The guard of releases in place (docs/design/in-place.md): four policies that leave every object alone unless it has the annotation
-coalmine.dev/stable or the label coalmine.dev/held. Applying one twice changes nothing, so several releases of this chart may each install them.
-None has a paramKind, because the API server can lose sight of parameters when a binding is made again.
+The guard of releases in place (docs/design/in-place.md): five policies that leave every object alone unless it has the annotation
+coalmine.dev/stable or one of the labels coalmine.dev/held and coalmine.dev/restored. Applying one twice changes nothing, so several
+releases of this chart may each install them. Only `adopt` has a paramKind: the API server can lose sight of parameters, and must still hold a push.
 */}}
 {{- if include "coalmine.inPlace" . }}
 {{- $stable := "metadata.?annotations[?'coalmine.dev/stable']" }}
@@ -36,7 +36,8 @@ None has a paramKind, because the API server can lose sight of parameters when a
     expression: >-
       !variables.rescaled ? [variables.asked, variables.had].min() :
       variables.total < variables.was ? variables.shrunk : variables.had
-  # A backup brings it back without its owner. Its Canary may not follow, so it holds nothing until the operator has read the label.
+  # A backup brings it back without its owner. Its Canary may not follow, so the annotation becomes a label, which holds nothing.
+  # If the backup was made during a release, the stable version gets all pods.
   - name: restored
     expression: oldObject == null && size(object.metadata.?ownerReferences.orValue([])) == 0 && has(object.metadata.labels)
   - name: is_stable
@@ -47,8 +48,23 @@ None has a paramKind, because the API server can lose sight of parameters when a
       expression: >-
         variables.restored ?
         [JSONPatch{op: 'add', path: '/metadata/labels/coalmine.dev~1restored', value: object.{{ $stable }}.value()},
-         JSONPatch{op: 'remove', path: '/metadata/annotations/coalmine.dev~1stable'}] :
+         JSONPatch{op: 'remove', path: '/metadata/annotations/coalmine.dev~1stable'},
+         JSONPatch{op: 'replace', path: '/spec/replicas', value: variables.is_stable && variables.asked > 0 ? [variables.asked, variables.total].max() : 0}] :
         [JSONPatch{op: 'replace', path: '/spec/replicas', value: variables.is_stable ? variables.stable_size : variables.other_size}]
+
+{{- /* The controller adopts a restored ReplicaSet before it scales it. If the Canary is back by then, `hold` applies again, even without the operator. */}}
+{{ include "coalmine.policy" (list . "adopt" "replicasets" "UPDATE" "Ignore" "coalmine.dev/restored") }}
+  - name: adopted
+    expression: size(oldObject.metadata.?ownerReferences.orValue([])) == 0 && has(object.metadata.labels) && 'coalmine.dev/restored' in object.metadata.labels
+  - name: has-canary
+    expression: >-
+      params != null && params.metadata.?annotations[?'coalmine.dev/in-place'].orValue('').trim().lowerAscii() == 'true' &&
+      !has(params.metadata.deletionTimestamp) &&
+      object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == params.spec.targetRef.kind && o.name == params.spec.targetRef.name)
+  mutations:
+  - patchType: ApplyConfiguration
+    applyConfiguration:
+      expression: "Object{metadata: Object.metadata{annotations: {'coalmine.dev/stable': object.metadata.labels['coalmine.dev/restored']} } }"
 
 {{- /* The annotation survives `kubectl replace` and `rollout undo`, and a copied manifest does not bring it along. Anybody may set it to off. */}}
 {{ include "coalmine.policy" (list . "keep" "deployments" "CREATE, UPDATE" "Fail") }}

@@ -38,6 +38,7 @@ install_coalmine() { # [HELM OPTION]...
 events() { kn get events --field-selector involvedObject.kind=Canary -o 'jsonpath={range .items[*]}{.involvedObject.name} {.reason} {.message}{"\n"}{end}'; }
 has_event() { events | grep -q "$1" || { sleep 2; false; }; }
 tells() { await 120 "an Event '$1'" has_event "$1"; }
+says() { coalmine "$1" "$ns/web" >"$1.log" 2>&1; tr -s ' \n' ' ' <"$1.log" | grep -q "$2"; } # VERB WORDS
 alerts() { await 120 "an alert '$1'" grep -q "$1" "${ALERTS:?}"; }
 
 # ---- The application
