@@ -2,6 +2,7 @@
 
 #include "engine/least.h"
 #include "engine/pace.h"
+#include "engine/plant.h"
 #include "engine/pod_split.h"
 
 /* ---- how many pods a move needs ---- */
@@ -69,7 +70,7 @@ int64_t pods_for_load(const struct spec *s, const struct pods_facts *f, int32_t 
     int64_t all = load_has_grown(s, f, weight) ? n->canary.ready : f->served_all, both;
 
     if (weight <= 0 || f->split || !pace_has_weights(s) || !is_sized_by_load(&n->primary) ||
-        !is_sized_by_load(&n->canary))
+        !is_sized_by_load(&n->canary) || PLANTED(IGNORE_GROWN_LOAD))
         return all;
     /* The primary's autoscaler gives idle pods up slowly, so the canary's share is a limit. */
     both = least(n->primary.ready + n->canary.ready, n->canary.ready * WEIGHT_TOTAL / weight);

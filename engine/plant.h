@@ -50,7 +50,17 @@
     X(IGNORE_SECOND_METRIC, "asks only for the first built-in metric")                             \
     X(IGNORE_MAXIMUM, "ignores upper bounds")                                                      \
     X(IGNORE_TEMPLATES, "asks for no metric that has a template")                              \
-    X(JUDGE_AT_ONCE, "judges a step at once if a slow webhook has made the tick late")
+    X(JUDGE_AT_ONCE, "judges a step at once if a slow webhook has made the tick late")            \
+    X(ROLL_BACK_EARLY, "rolls back one bad check too early")                                       \
+    X(ROLL_BACK_LATE, "rolls back one bad check too late")                                         \
+    X(NAN_PASSES, "takes NaN for a value within its bounds")                                       \
+    X(EMPTY_PASSES, "takes an empty answer for a good check")                                      \
+    X(EMPTY_FAILS, "takes an empty answer for a bad check, however few requests were due")         \
+    X(REVERT_LEAVES_CONFIGS, "releases no config that has changed before a revert")                \
+    X(IGNORE_RAISED_BOUND, "gives the primary a raised bound only with a promotion")               \
+    X(HIDE_LOWERED_BOUND, "does not say that a lowered bound waits")                               \
+    X(FORGET_TRIED_REPLICAS, "forgets the pushed replicas in a second try")                        \
+    X(IGNORE_GROWN_LOAD, "sends users back to the pods that served them before the load grew")
 
 enum plant {
     PLANT_NONE,

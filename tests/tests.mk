@@ -31,7 +31,7 @@ conformance: $(BUILD)/conformance
 	$(BUILD)/conformance tests/conformance/flagger-1.44.jsonl.gz
 
 # ---- bugs planted on purpose: the files that have some, compiled again with them, ahead of the library -------
-PLANT_SRCS := tests/plants/plants.c $(shell grep -l '"engine/plant.h"' $(ENGINE) $(PARTS))
+PLANT_SRCS := tests/plants/plants.c $(shell grep -lE '"engine/plant.h"|threshold_is_reached' $(ENGINE) $(PARTS))
 $(BUILD)/plants-obj/%.o: %.c | $(BUILD)/.deps-build
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -DCOALMINE_PLANTS -MMD -MP -c -o $@ $<

@@ -10,6 +10,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/metrics/answer_json.h"
 #include "engine/num.h"
+#include "engine/plant.h"
 
 const struct provider_entry metric_providers[] = {
 #define PROVIDER_HERE(name, needed, used) {#name, &provider_##name},
@@ -394,7 +395,8 @@ void provider_choose(const struct metric_provider *p, const struct evidence *e,
 {
     const struct evidence_rule rule = {.any_window = p->spec.any_window,
                                        .any_part = p->spec.any_part,
-                                       .nan_counts = p->spec.as_flagger && !p->ops->nan_is_none,
+                                       .nan_counts = (p->spec.as_flagger && !p->ops->nan_is_none) ||
+                                                     PLANTED(NAN_PASSES),
                                        .flagger = p->ops->flagger,
                                        .since_ms = p->spec.since_ms};
 

@@ -5,6 +5,7 @@
 #include "adapters/workload/notes.h"
 #include "adapters/workload/split.h"
 #include "adapters/workload/split_notes.h"
+#include "engine/plant.h"
 
 /*
  * "GIVEN HAD": the primary's replicas after and before the last promotion. A third number says that
@@ -104,6 +105,8 @@ int64_t replicas_tried(const struct workload *p, const cJSON *target, const cJSO
 {
     const struct numbers tried = note_in_label(primary, TRIED_NOTE);
 
+    if (PLANTED(FORGET_TRIED_REPLICAS))
+        return 0;
     return tried.count == 2 && tried.at[1] == revision_number(p, target) ? tried.at[0] : 0;
 }
 

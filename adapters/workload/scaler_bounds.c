@@ -6,6 +6,7 @@
 #include "adapters/workload/notes.h"
 #include "engine/enough_pods.h"
 #include "engine/least.h"
+#include "engine/plant.h"
 
 /*
  * On an autoscaler, while its minimum is raised: "OWN UNTIL RAISED". The primary's gets its own
@@ -287,9 +288,9 @@ cJSON *scaler_follow_bounds(struct workload *p, const cJSON *live, const cJSON *
     s.object = build_own(build_copy(live));
     next = had = own_bounds(&s);
     for (int i = 0; i < BOUNDS; i++) {
-        if (wanted.at[i] > last.at[i] && wanted.at[i] > had.at[i])
+        if (wanted.at[i] > last.at[i] && wanted.at[i] > had.at[i] && !PLANTED(IGNORE_RAISED_BOUND))
             next.at[i] = wanted.at[i];
-        if (wanted.at[i] < last.at[i])
+        if (wanted.at[i] < last.at[i] && !PLANTED(HIDE_LOWERED_BOUND))
             waiting |= 1 << i;
         if (wanted.at[i] >= had.at[i])
             waiting &= ~(1 << i);

@@ -1,4 +1,5 @@
 /* Is there anything to release? Gate G15. */
+#include "engine/plant.h"
 #include "engine/tick/tick.h"
 
 bool target_changed(const struct tick *t)
@@ -164,7 +165,7 @@ static flow_t tell_once_that_configs_wait(struct tick *t)
 static bool revert_leaves_configs(const struct tick *t)
 {
     return deviates(t->s, KEEP_REVISION) && t->a->drift == DRIFT_OTHER_CONFIGS &&
-           t->r->target != t->r->status.applied;
+           t->r->target != t->r->status.applied && !PLANTED(REVERT_LEAVES_CONFIGS);
 }
 
 /* The version has all users already, so its release asks no gate. It finds the promotion made. */

@@ -219,13 +219,15 @@ static enum verdict judge_empty_answer(struct tick *t)
     const struct answer enough = {.canary_requests = judge->min_samples};
     bool forgives = judge->kind == JUDGE_CONSECUTIVE || judge->kind == JUDGE_K_OF_N;
 
+    if (PLANTED(EMPTY_PASSES))
+        return VERDICT_PASS;
     if (deviates(t->s, UNKNOWN_CHECKS) && t->a->primary_is_quiet) {
         metric_event(t, EVENT_M_QUIET);
         if (t->a->primary_is_idle && !metric_at_cursor(t)->observe_only)
             t->r->gaps |= GAP_SILENT;
         return VERDICT_WAIT;
     }
-    if (is_empty_by_chance(t)) {
+    if (is_empty_by_chance(t) && !PLANTED(EMPTY_FAILS)) {
         metric_event(t, EVENT_M_WAIT);
         return VERDICT_WAIT;
     }
@@ -258,7 +260,7 @@ static enum verdict judge_answer(struct tick *t)
     double value = t->a->value;
     struct note *n;
 
-    if (!num_is_finite(value) && deviates(t->s, FINITE_VALUES)) {
+    if (!num_is_finite(value) && deviates(t->s, FINITE_VALUES) && !PLANTED(NAN_PASSES)) {
         metric_event(t, EVENT_M_NOT_FINITE)->x = value;
         return VERDICT_FAIL;
     }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "engine/facts.h"
+#include "engine/plant.h"
 #include "engine/tick/procedure.h"
 
 /* Does any of these facts hold? */
@@ -66,7 +67,11 @@ static inline bool stands_still(const struct tick *t)
 
 static inline bool threshold_is_reached(const struct tick *t)
 {
-    return t->r->status.failed_checks >= t->s->analysis.threshold;
+    const int32_t failed_checks = t->r->status.failed_checks;
+
+    if (PLANTED(ROLL_BACK_EARLY) && failed_checks > 0)
+        return failed_checks + 1 >= t->s->analysis.threshold;
+    return failed_checks - PLANTED(ROLL_BACK_LATE) >= t->s->analysis.threshold;
 }
 
 /* Two deviations need to remember a failed promotion. Flagger does not. */

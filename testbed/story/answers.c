@@ -263,12 +263,68 @@ static int samples(struct stage *s, const char *url, struct strbuf *query, const
     return code;
 }
 
+/* In place, a query names the stable version's hash. NGINX marks only the canary's requests. */
+static enum story_side side_in(const struct stage *s, const cJSON *canary, const char *query)
+{
+    const char *target = stage_subject(s, canary);
+
+    if (stage_in_place(s, target)) {
+        const struct owned_sets o = owned_sets_of(s->k, target);
+
+        return *o.stable_hash && strstr(query, o.stable_hash) ? SIDE_PRIMARY : SIDE_CANARY;
+    }
+    return strstr(query, "-primary") || strstr(query, "_primary") || strstr(query, "canary=\"\"")
+               ? SIDE_PRIMARY
+               : SIDE_CANARY;
+}
+
+/* The range of a query, such as [1m] or [90s]. Brackets also stand in regular expressions. */
+static ms_t window_in(const char *query)
+{
+    for (const char *at = strchr(query, '['); at; at = strchr(at + 1, '[')) {
+        char *unit;
+        const ms_t count = strtoll(at + 1, &unit, 10);
+
+        if (count > 0 && (*unit == 's' || *unit == 'm') && unit[1] == ']')
+            return count * (*unit == 's' ? 1000 : 60000);
+    }
+    return 60000;
+}
+
+/* With little traffic, a side has a value only if it has got a request in the window. */
+static void follow_traffic(const struct stage *s, const cJSON *canary, const char *query,
+                           enum story_side side, struct story_reading *r)
+{
+    const char *name = json_text(json_get(canary, "metadata"), "name");
+
+    for (size_t i = 0; s->story->traffic > 0 && i < s->watched_count; i++) {
+        if (strcmp(s->watched[i].name, name) != 0 || r->kind != READING_VALUE)
+            continue;
+        r->requests = traffic_requests(s, &s->watched[i], side, window_in(query));
+        if (r->requests == 0)
+            r->kind = READING_NONE;
+    }
+}
+
+/* What the version of the side says that this query is about. Only the canary's value is a check. */
+static struct story_reading read_side(struct stage *s, const cJSON *canary, const char *query)
+{
+    const enum story_side side = side_in(s, canary, query);
+    const char *version = version_in(s, canary, query, side), *name = metric_of(s, query);
+    struct story_reading r = answers_reading(s, name, version);
+
+    follow_traffic(s, canary, query, side, &r);
+    if (side == SIDE_CANARY && !strstr(query, "increase") &&
+        strcmp(version, stage_version(s, stage_subject(s, canary))) == 0)
+        watch_heard(s, json_text(json_get(canary, "metadata"), "name"), &r);
+    return r;
+}
+
 static int metric(struct stage *s, uint64_t call, const struct http_request *req,
                   struct http_response *response)
 {
     struct strbuf query = STRBUF_INIT, body = STRBUF_INIT;
     struct canary_search c = {0};
-    const char *version;
     struct story_reading r;
     int code;
 
@@ -284,14 +340,14 @@ static int metric(struct stage *s, uint64_t call, const struct http_request *req
         strbuf_release(&query);
         return code;
     }
-    version = version_in(s, c.canary, c.query, SIDE_CANARY);
-    r = answers_reading(s, metric_of(s, c.query), version);
     if (strstr(c.query, "vector(1)"))
         r = (struct story_reading){.value = 1}; /* is the server there? */
-    else if (strcmp(version, stage_version(s, stage_subject(s, c.canary))) == 0)
-        watch_heard(s, json_text(json_get(c.canary, "metadata"), "name"), &r);
+    else
+        r = read_side(s, c.canary, c.query);
     strbuf_adds(&body, "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\",\"result\":[");
-    if (r.kind != READING_NONE)
+    if (r.is_nan && !strstr(c.query, "increase"))
+        strbuf_adds(&body, "{\"metric\":{},\"value\":[1,\"NaN\"]}");
+    else if (r.kind != READING_NONE)
         strbuf_addf(&body, "{\"metric\":{},\"value\":[1,\"%.3f\"]}",
                     strstr(c.query, "increase") ? count_of(&r, c.query) : r.value);
     strbuf_adds(&body, "]}}");

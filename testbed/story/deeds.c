@@ -425,6 +425,15 @@ static const char *name_to_delete(const struct stage *s, const char *canary, con
     return strchr(what, '/') + 1;
 }
 
+static void remember_config(struct stage *s, const char *what, const cJSON *object)
+{
+    if (json_get(object, "data") == NULL)
+        return;
+    if (s->deleted_configs == NULL)
+        s->deleted_configs = cJSON_CreateObject();
+    build_set(s->deleted_configs, what, build_copy(json_get(object, "data")));
+}
+
 static void delete(struct stage *s, const char *name, const char *what)
 {
     const char *slash = what ? strchr(what, '/') : NULL;
@@ -438,6 +447,7 @@ static void delete(struct stage *s, const char *name, const char *what)
 
         if (object == NULL)
             return;
+        remember_config(s, what, story_get(s->k, r->group, r->plural, object));
         deeds_path(s, r, object, &path);
     }
     stage_ask(s, "DELETE", strbuf_str(&path), NULL, NULL);
@@ -637,6 +647,10 @@ void deeds_do(struct stage *s, const struct story_event *e)
         break;
     case DEED_QUOTA:
         set_quota(s, e->quota);
+        break;
+    case DEED_LOAD:
+        s->load = e->load;
+        s->load_ms = stage_now(s);
         break;
     case DEED_UNDO:
         undo_rollout(s, target, e->sides[SIDE_PRIMARY] > 0 ? SIDE_PRIMARY : SIDE_CANARY);

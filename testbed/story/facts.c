@@ -23,14 +23,33 @@ void facts_wrong(struct stage *s, uint32_t line, const char *format, ...)
 
 /* ---- what a workload reads ---- */
 
-static void add_config(const struct stage *s, const char *name, bool copies, cJSON **data)
+static const struct config_kind {
+    const char *kind, *plural, *in_environment, *in_volume, *name_in_volume;
+} config_kinds[] = {
+    {"ConfigMap", "configmaps", "configMapRef", "configMap", "name"},
+    {"Secret", "secrets", "secretRef", "secret", "secretName"},
+};
+enum { CONFIG_KINDS = sizeof(config_kinds) / sizeof(config_kinds[0]) };
+
+static void add_config(const struct stage *s, const struct config_kind *k, const cJSON *ref,
+                       const char *member, bool copies, cJSON **data)
 {
     static const char end[] = "-primary";
-    const cJSON *map = story_get(s->k, "", "configmaps", name);
-    size_t len = strlen(name), end_len = sizeof(end) - 1;
+    const char *name = json_text(ref, member);
+    const size_t len = strlen(name), end_len = sizeof(end) - 1;
+    const bool is_copy = len > end_len && strcmp(name + len - end_len, end) == 0;
+    const cJSON *values;
+    char key[300];
 
-    if (map && (!copies || (len > end_len && strcmp(name + len - end_len, end) == 0)))
-        *data = json_merge_patch(*data, json_get(map, "data"));
+    if (ref == NULL || (copies && !is_copy))
+        return;
+    values = json_get(story_get(s->k, "", k->plural, name), "data");
+    if (values == NULL && !is_copy && !json_bool(ref, "optional", false)) {
+        snprintf(key, sizeof(key), "%s/%s", k->kind, name);
+        values = json_get(s->deleted_configs, key);
+    }
+    if (values)
+        *data = json_merge_patch(*data, values);
 }
 
 cJSON *facts_config(const struct stage *s, const char *workload, bool copies)
@@ -39,14 +58,42 @@ cJSON *facts_config(const struct stage *s, const char *workload, bool copies)
                 *container, *from;
     cJSON *data = cJSON_CreateObject();
 
-    cJSON_ArrayForEach(container, json_get(pod, "containers"))
+    for (const struct config_kind *k = config_kinds; k < config_kinds + CONFIG_KINDS; k++) {
+        cJSON_ArrayForEach(container, json_get(pod, "containers"))
+        {
+            cJSON_ArrayForEach(from, json_get(container, "envFrom"))
+                add_config(s, k, json_get(from, k->in_environment), "name", copies, &data);
+        }
+        cJSON_ArrayForEach(from, json_get(pod, "volumes"))
+            add_config(s, k, json_get(from, k->in_volume), k->name_in_volume, copies, &data);
+    }
+    return data;
+}
+
+static bool is_missing(const struct stage *s, const cJSON *from)
+{
+    for (const struct config_kind *k = config_kinds; k < config_kinds + CONFIG_KINDS; k++) {
+        const cJSON *ref = json_get(from, k->in_environment);
+
+        if (ref && !json_bool(ref, "optional", false))
+            return story_get(s->k, "", k->plural, json_text(ref, "name")) == NULL;
+    }
+    return false;
+}
+
+bool facts_pod_lacks_config(const struct stage *s, const cJSON *pod)
+{
+    const cJSON *container, *from;
+
+    cJSON_ArrayForEach(container, json_at(pod, "spec", "containers", NULL))
     {
         cJSON_ArrayForEach(from, json_get(container, "envFrom"))
-            add_config(s, json_text(json_get(from, "configMapRef"), "name"), copies, &data);
+        {
+            if (is_missing(s, from))
+                return true;
+        }
     }
-    cJSON_ArrayForEach(from, json_get(pod, "volumes"))
-        add_config(s, json_text(json_get(from, "configMap"), "name"), copies, &data);
-    return data;
+    return false;
 }
 
 /* Is each member of `part` in `whole`? */

@@ -154,12 +154,17 @@ const cJSON *stage_side(const struct stage *s, const char *target, enum story_si
     return stage_workload(s, name);
 }
 
-const char *stage_version_of(const cJSON *workload)
+static const char *version_of_pod(const cJSON *pod)
 {
-    const cJSON *list = json_at(workload, "spec", "template", "spec", "containers", NULL);
+    const cJSON *list = json_at(pod, "spec", "containers", NULL);
     const char *colon = strrchr(json_str_or(cJSON_GetArrayItem(list, 0), "image", ""), ':');
 
     return colon ? colon + 1 : "";
+}
+
+const char *stage_version_of(const cJSON *workload)
+{
+    return version_of_pod(json_at(workload, "spec", "template", NULL));
 }
 
 const char *stage_version(const struct stage *s, const char *workload)
@@ -248,7 +253,7 @@ static void run_timeline(void *arg)
 
 /* ---- the world ---- */
 
-/* A pod that finds no room looks for some again later. */
+/* A pod that finds no room, or lacks a config, tries again later. */
 static int64_t pod_start_ms(void *ctx, const cJSON *pod, int64_t otherwise)
 {
     const struct stage *s = ctx;
@@ -256,7 +261,9 @@ static int64_t pod_start_ms(void *ctx, const cJSON *pod, int64_t otherwise)
     int64_t born_ms = simkube_now(s->k);
 
     (void)otherwise;
-    if (deeds_has_room(s, json_str_or(metadata, "name", "")))
+    if (s->story->broken && strcmp(version_of_pod(pod), s->story->broken) == 0)
+        return -1;
+    if (deeds_has_room(s, json_str_or(metadata, "name", "")) && !facts_pod_lacks_config(s, pod))
         return s->story->startup_ms;
     kube_time_parse(json_str_or(metadata, "creationTimestamp", ""), &born_ms);
     return simkube_now(s->k) - born_ms + CROWDED_MS;
@@ -273,7 +280,7 @@ static int64_t utilisation_in_place(const struct stage *s, const char *target, c
         return -1;
     if (strcmp(metric, "memory") == 0)
         return MEMORY_PERCENT * ready / o.replicas;
-    return 100 * (s->story->load < 2 * ready ? s->story->load : 2 * ready) / o.replicas;
+    return 100 * (s->load < 2 * ready ? s->load : 2 * ready) / o.replicas;
 }
 
 /* The ready pods of a side share its part of the load. A pod is at most twice as busy as it asks
@@ -285,14 +292,14 @@ static int64_t utilisation(void *ctx, const char *ns, const cJSON *hpa, const ch
     enum story_side side = strstr(scaled, "-primary") ? SIDE_PRIMARY : SIDE_CANARY;
 
     (void)ns;
-    if (s->story->load == 0)
+    if (s->load == 0)
         return s->story->utilisation;
     if (stage_in_place(s, scaled))
         return utilisation_in_place(s, scaled, metric);
     for (size_t i = 0; i < s->watched_count; i++) {
         const struct watched *w = &s->watched[i];
         /* Pods that are not ready yet count as idle, as they do for a real autoscaler. */
-        int64_t pods = w->seen.wanted[side], all = s->story->load * w->seen.users.share[side],
+        int64_t pods = w->seen.wanted[side], all = s->load * w->seen.users.share[side],
                 most = 200 * (int64_t)w->seen.users.ready[side];
 
         if (strncmp(scaled, w->target, strlen(w->target)) == 0 && pods > 0 && most > 0)
@@ -341,6 +348,7 @@ struct stage *stage_open(struct swarm *from, const struct story *story, struct a
     s->result = ret_result;
     s->audience = audience;
     s->options = story->options;
+    s->load = story->load;
     s->past = calloc(story->event_count + story->cut.count + 1, sizeof(*s->past));
     s->awaited = calloc(story->event_count + 1, sizeof(*s->awaited));
     s->broken = calloc(story->expectation_count + 1, sizeof(*s->broken));
@@ -360,6 +368,7 @@ void stage_close(struct stage *s)
     strbuf_release(&s->alerts);
     strbuf_release(&s->said);
     strbuf_release(&s->configs);
+    json_free(s->deleted_configs);
     free(s->watched);
     free(s->awaited);
     free(s->broken);

@@ -156,8 +156,9 @@ static bool read_reading(struct story_reader *s, const struct node *n, struct st
     static const char *const names[] = {"value", "requests", "error", NULL};
 
     v->requests = -1;
-    if (node_is(n, "none")) {
+    if (node_is(n, "none") || node_is(n, "NaN")) {
         v->kind = READING_NONE;
+        v->is_nan = node_is(n, "NaN");
         return true;
     }
     if (n->kind != NODE_MAP)
@@ -248,7 +249,7 @@ void story_read_options(struct story_reader *s, const struct node *n, struct sto
 
 static void read_world(struct story_reader *s, const struct node *n)
 {
-    static const char *const names[] = {"replicas", "startup", "load", NULL};
+    static const char *const names[] = {"replicas", "startup", "load", "traffic", "broken", NULL};
 
     if (n == NULL)
         return;
@@ -259,6 +260,12 @@ static void read_world(struct story_reader *s, const struct node *n)
         field_leave(&s->r);
         field_enter(&s->r, "load");
         field_int(&s->r, node_get(n, "load"), 1, 50, &s->story->load);
+        field_leave(&s->r);
+        field_enter(&s->r, "traffic");
+        field_int(&s->r, node_get(n, "traffic"), 1, 600, &s->story->traffic);
+        field_leave(&s->r);
+        field_enter(&s->r, "broken");
+        field_text(&s->r, node_get(n, "broken"), &s->story->broken);
         field_leave(&s->r);
         field_enter(&s->r, "startup");
         field_duration(&s->r, node_get(n, "startup"), &s->story->startup_ms);

@@ -35,6 +35,8 @@
     X(REVERT,      "revert",    "a revert undoes the failed release, and only that") \
     X(SYNCS,       "syncs",     "what a sync undoes is restored at once") \
     X(PROMPT,      "in-place",  "in place, pods come and go at once") \
+    X(DECLARED,    NULL,        "at rest, production has what Git says") \
+    X(THRESHOLD,   NULL,        "no check follows the last bad one that is allowed") \
     X(CONDITION,   NULL,        "the Deployment tells how its release stands") \
     /* routes */ \
     X(SUM,         NULL, "weights sum to 100") \

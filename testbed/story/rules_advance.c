@@ -85,7 +85,7 @@ static int64_t read_minutes(const char *text, char **ret_end)
 /* Only a window of one day in UTC, such as `Thu 9:30-16`, is known to be closed. */
 static bool window_is_closed(const char *window, ms_t now_ms)
 {
-    /* A life begins on a Thursday at midnight. */
+    /* The epoch began on a Thursday. */
     static const char *const days[] = {"Thu ", "Fri ", "Sat ", "Sun ", "Mon ", "Tue ", "Wed "};
     const int64_t now = now_ms / 60000 % (INT64_C(7) * DAY_MINUTES);
 
@@ -123,9 +123,11 @@ void rules_of_advance(struct stage *s, struct watched *w, const struct simkube_w
         w->advance.refusals = 0;
     if (advance == 0 || !is_prompt(s) || may_pass_gates(s, &a))
         return;
+    if (in_place_was_let_through(w, stage_workload(s, w->target)))
+        return; /* Kubernetes has rolled it out, and the status only records that */
     judge_refusals(s, w, &a, advance);
     if (advance == STARTS &&
-        window_is_closed(json_text(annotations_of(s, w), "coalmine.dev/window"), stage_now(s)))
+        window_is_closed(json_text(annotations_of(s, w), "coalmine.dev/window"), simkube_now(s->k)))
         rule_broken(s, RULE_NO, w, "a release starts outside its window");
     if ((advance & (STEPS_UP | IS_PROMOTED)) && json_int(was, "canaryWeight", 0) > 0 &&
         spent_ms + STATUS_MS < a.interval_ms / 2 && deviations_have(&deviations, DEV_SERIAL_TICKS))

@@ -127,20 +127,23 @@ static void note_rejection(struct watched *w)
     }
 }
 
+static bool waits_at_manual_step(const cJSON *status)
+{
+    return strstr(json_text(condition_find(status, "Release"), "message"), "waits for an approval");
+}
+
 /* Goes by the last status before phase Terminating. */
 static void note_kept_version(const struct stage *s, struct watched *w, const struct owned_sets *o)
 {
     struct in_place_facts *f = &w->in_place;
     const cJSON *status = json_get(stage_canary(s, w->name), "status");
-    const cJSON *record = condition_find(status, "Release");
     const char *phase = json_text(status, "phase");
     bool is_against;
 
     if (status == NULL || strcmp(phase, "Terminating") == 0)
         return;
     is_against = strcmp(phase, "Failed") == 0 || json_int(status, "failedChecks", 0) > 0 ||
-                 strcmp(phase, "WaitingPromotion") == 0 ||
-                 strstr(json_text(record, "message"), "waits for an approval");
+                 strcmp(phase, "WaitingPromotion") == 0 || waits_at_manual_step(status);
     if (!is_against && weight_of(s, w) >= 0 && o->newest &&
         json_at(o->newest, "metadata", "labels", SIDE_LABEL, NULL))
         f->judged_ms = stage_now(s);
@@ -174,6 +177,16 @@ static bool is_down(const struct stage *s, const struct watched *w)
     return owned_set_size(stable) > 0 && owned_set_serving(s->k, stable) == 0;
 }
 
+/* Is the newest version rejected, suspended, at a gate or at a manual step? */
+static bool is_held_back(const struct stage *s, struct watched *w, const struct owned_sets *o)
+{
+    const cJSON *canary = stage_canary(s, w->name), *status = json_get(canary, "status");
+
+    return strcmp(json_text(status, "phase"), "Progressing") != 0 || waits_at_manual_step(status) ||
+           json_bool(json_get(canary, "spec"), "suspend", false) ||
+           (o->newest && in_place_is_leaving(s, w, o, o->newest));
+}
+
 static void look(const struct stage *s, struct watched *w, const struct owned_sets *o)
 {
     struct in_place_facts *f = &w->in_place;
@@ -186,7 +199,7 @@ static void look(const struct stage *s, struct watched *w, const struct owned_se
         f->replicas = (struct recent){o->replicas, o->replicas, o->replicas, LONG_AGO};
     note(s, &f->replicas, o->replicas);
     note(s, &f->weight, weight_of(s, w));
-    note(s, &f->outage, is_down(s, w));
+    note(s, &f->outage, is_down(s, w) && !is_held_back(s, w, o));
     note_trials(s, w, o);
     note_rejection(w);
     note_push(s, w, o);
@@ -203,16 +216,34 @@ void in_place_rules_look(struct stage *s, struct watched *w)
 
 /* ---- configs ---- */
 
-static uint64_t config_of(const struct stage *s, const char *name)
+static uint64_t add_values(uint64_t hash, const cJSON *config)
 {
     const cJSON *value;
-    uint64_t hash = FNV1A_64_INIT;
 
-    cJSON_ArrayForEach(value, json_get(story_get(s->k, "", "configmaps", name), "data"))
+    cJSON_ArrayForEach(value, json_get(config, "data"))
     {
         hash = fnv1a_64_text(fnv1a_64_text(hash, value->string), value->valuestring);
     }
     return hash;
+}
+
+static uint64_t config_of(const struct stage *s, const struct in_place_facts *f)
+{
+    return add_values(add_values(FNV1A_64_INIT, story_get(s->k, "", "configmaps", f->config_name)),
+                      story_get(s->k, "", "secrets", f->secret_name));
+}
+
+/* The last Secret of the first container's envFrom; "" = none. */
+static const char *secret_name(const cJSON *pod_spec)
+{
+    const cJSON *container = cJSON_GetArrayItem(json_get(pod_spec, "containers"), 0), *from;
+    const char *name = "";
+
+    cJSON_ArrayForEach(from, json_get(container, "envFrom"))
+    {
+        name = json_str_or(json_get(from, "secretRef"), "name", name);
+    }
+    return name;
 }
 
 /* The operator learns a version's config when it first writes that version into its PodTemplate. */
@@ -226,9 +257,11 @@ static void note_config(const struct stage *s, struct watched *w, const struct s
         (void)snprintf(f->config_reader, sizeof f->config_reader, "%s", owned_set_hash(is));
         (void)snprintf(f->config_name, sizeof f->config_name, "%s",
                        stage_config_name(json_get(is, "spec")));
-        f->config = config_of(s, f->config_name);
+        (void)snprintf(f->secret_name, sizeof f->secret_name, "%s",
+                       secret_name(json_get(is, "spec")));
+        f->config = config_of(s, f);
     }
-    note(s, &f->config_changed, *f->config_name && config_of(s, f->config_name) != f->config);
+    note(s, &f->config_changed, (*f->config_name || *f->secret_name) && config_of(s, f) != f->config);
 }
 
 /* ---- writes ---- */

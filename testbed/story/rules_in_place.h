@@ -45,10 +45,12 @@ struct in_place_facts {
     bool only_leaving_serve;   /* each ready pod has a rejected or replaced version */
     char rejected_version[24]; /* in phase Failed */
     ms_t replaced_ms; /* for how long the Deployment has named another since, outside a pause */
-    char config_reader[16], config_name[64]; /* the hash of a version, and its ConfigMap ... */
-    uint64_t config;                         /* ... as it was when that version became stable */
+    char config_reader[16];                /* the hash of a version ... */
+    char config_name[64], secret_name[64]; /* ... what it reads ... */
+    uint64_t config;                       /* ... and their values when it became stable */
     struct recent replicas, weight, config_changed, leaving_pods;
-    struct recent outage; /* the stable version has pods, and none of them is ready */
+    /* None of the stable version's pods is ready, and nothing holds the version on trial back. */
+    struct recent outage;
     ms_t leaving_ms; /* since when rejected or replaced versions have had pods */
     /* By the index of a version in `checked`: */
     uint64_t let_through; /* the Deployment named it while the guard was gone or bypassed */

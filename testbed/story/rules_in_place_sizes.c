@@ -42,10 +42,15 @@ int64_t in_place_floor(const struct owned_sets *o, int64_t replicas)
 /* In an outage the version on trial may get all pods, unless a gate has to allow each step. */
 static bool may_stand_in(const struct resizing *r)
 {
-    const struct asked a = asked_by(r->stage, r->watched);
+    const struct stage *s = r->stage;
+    const struct watched *w = r->watched;
+    const struct asked a = asked_by(s, w);
+    const ms_t read_ms = stage_now(s) - in_place_lag_ms(s);
+    const bool is_newest = r->set == r->sets->newest || w->in_place.pushed_ms >= read_ms;
+    const bool is_paused = w->paused_ms != MS_NEVER && w->paused_ms + TICK_MS < read_ms;
 
-    return !r->is_stable && r->size <= r->replicas.most &&
-           recent_of(r->stage, r->watched->in_place.outage).most > 0 &&
+    return !r->is_stable && is_newest && !is_paused && r->size <= r->replicas.most &&
+           recent_of(s, w->in_place.outage).most > 0 &&
            !asked_has_hook(&a, "confirm-traffic-increase");
 }
 

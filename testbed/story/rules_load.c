@@ -2,7 +2,10 @@
  */
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "testbed/story/rules_parts.h"
+
+#define SETTLED_MS 300000 /* after a change of the load */
 
 /* Pods for a share of the users, by those with which one side served them all. */
 static size_t pods_for(const struct watched *w, int share)
@@ -47,6 +50,28 @@ static void judge_move(struct stage *s, const struct watched *w, const struct se
         rule_broken(s, RULE_LOAD, w, "a promotion does not wait for the pods of the primary");
 }
 
+/*
+ * The autoscalers have had time to follow a new load, and the pods of each side carry its share.
+ * Then users do not return to a primary that asks for fewer pods than they keep fully busy.
+ */
+static void judge_changed_load(struct stage *s, const struct watched *w, const struct seen *seen)
+{
+    const struct users *was = &w->seen.users, *now = &seen->users;
+    const cJSON *bounds = json_get(stage_scaler(s, w->name, SIDE_PRIMARY), "spec");
+    const int64_t needed = s->load * now->share[SIDE_PRIMARY] / 100;
+
+    if (!has_happened(s, DEED_LOAD) || stage_now(s) < s->load_ms + SETTLED_MS)
+        return;
+    for (int side = 0; side < SIDES; side++) {
+        if ((int64_t)was->ready[side] * 100 < s->load * was->share[side])
+            return;
+    }
+    if (now->share[SIDE_CANARY] < was->share[SIDE_CANARY] && seen->wanted[SIDE_PRIMARY] < needed &&
+        json_int(bounds, "maxReplicas", 0) >= needed && now->ready[SIDE_CANARY] > 0)
+        rule_broken(s, RULE_LOAD, w, "users return to %d pods, and their load needs %d",
+                    (int)seen->wanted[SIDE_PRIMARY], (int)needed);
+}
+
 /* With Recreate, all users move to the canary before the primary restarts. */
 static bool is_recreated_without_steps(const struct stage *s, struct watched *w,
                                        const struct seen *now, const struct asked *a)
@@ -76,8 +101,10 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
         (share == was && now->users.share[SIDE_PRIMARY] == w->seen.users.share[SIDE_PRIMARY]))
         return;
     a = asked_by(s, w);
-    if (!was_refused(s))
+    if (!was_refused(s)) {
         judge_move(s, w, now, &a);
+        judge_changed_load(s, w, now);
+    }
     if (was == 0 && share == 100 && now->users.share[SIDE_PRIMARY] == 0 && a.has_steps &&
         a.last_step < 100 && !now->alike && !is_recreated_without_steps(s, w, now, &a) &&
         (int64_t)now->users.ready[SIDE_PRIMARY] >= now->wanted[SIDE_PRIMARY] &&

@@ -9,6 +9,8 @@
  *     rules_sync.c      what deploy tools undo
  *     rules_replicas.c  the number of pods, and the budget of a release
  *     rules_pods.c      what the checked pods have read, and which restarts count
+ *     rules_declared.c  what Git says, and production has at rest
+ *     rules_threshold.c how many bad checks end a release
  *     rules_fleet.c, git_host.c   the set of a group, turns, reverts in Git
  * The others hold however late the operator is:
  *     rules_objects.c   whose object it writes, and in which order; hands each write on to
@@ -138,6 +140,14 @@ void sync_change(struct stage *s, struct watched *w, const struct seen *now,
 void group_change(struct stage *s, struct watched *w, const struct seen *now);
 void fleet_change(struct stage *s, struct watched *w, const struct seen *now);
 void fleet_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
+void declared_event(const struct stage *s, struct watched *w, const struct story_event *e);
+void declared_change(const struct stage *s, struct watched *w, const struct seen *now);
+void declared_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
+void threshold_hear(struct stage *s, struct watched *w, const struct asked *a, bool is_bad);
+void threshold_change(const struct stage *s, struct watched *w, const struct seen *now);
+bool threshold_may_be_reached(const struct stage *s, const struct watched *w, const struct asked *a);
+/* The primary has values and the canary has none. Was the canary due some requests? */
+bool empty_answer_may_be_bad(const struct stage *s, const struct watched *w, const struct asked *a);
 void advance_hear_hook(const struct stage *s, struct watched *w, const char *url, bool says_yes);
 void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes);
 

@@ -140,11 +140,11 @@ static bool is_plain_event(const struct story_event *e)
     if (e->deed == DEED_SCALE)
         return e->sides[SIDE_PRIMARY] != 0 && e->sides[SIDE_CANARY] != 0;
     if (e->deed == DEED_APPLY)
-        return node_is(kind, "ConfigMap") || node_is(kind, "HorizontalPodAutoscaler");
+        return story_is_config(e->object) || node_is(kind, "HorizontalPodAutoscaler");
     if (e->deed == DEED_COMMAND)
         return strcmp(e->text, "approve") == 0;
     return e->deed == DEED_DEPLOY || e->deed == DEED_METRICS || e->deed == DEED_NOTE ||
-           e->deed == DEED_HOOK;
+           e->deed == DEED_HOOK || e->deed == DEED_LOAD;
 }
 
 bool is_plain(const struct stage *s)
@@ -153,7 +153,7 @@ bool is_plain(const struct stage *s)
         if (!is_plain_event(s->past[i].event))
             return false;
     }
-    return true;
+    return s->story->broken == NULL;
 }
 
 bool is_disturbed(const struct stage *s)

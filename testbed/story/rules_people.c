@@ -165,6 +165,7 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
         return;
     progress_event(s, w, e);
     pods_event(s, w, e);
+    declared_event(s, w, e);
     if (e->deed == DEED_RESTART && e->options.config_tracking >= 0)
         adopt(s, w, e->options.config_tracking);
     if (e->deed == DEED_RESTART)
@@ -227,6 +228,21 @@ static bool adds_up(const struct stage *s, const struct watched *w, const struct
                strtoll(least + strlen("min-samples="), NULL, 10);
 }
 
+/* May it fail the check? Only a built-in query can ask whether the primary has values. */
+static bool hear_empty_answer(const struct stage *s, struct watched *w, const struct asked *a,
+                              const struct story_reading *r)
+{
+    const bool compares = strncmp(r->metric, "request-", strlen("request-")) == 0 &&
+                          w->seen.users.share[SIDE_CANARY] < 100;
+    const bool primary_has_values =
+        answers_reading(s, r->metric, w->seen.version[SIDE_PRIMARY]).kind != READING_NONE;
+    const bool may_be_bad = !compares || (primary_has_values && empty_answer_may_be_bad(s, w, a));
+
+    w->progress.was_quiet |= compares && (!primary_has_values || s->story->traffic > 0);
+    w->progress.was_bad |= may_be_bad;
+    return may_be_bad;
+}
+
 void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r)
 {
     struct asked a = asked_by(s, w);
@@ -244,12 +260,13 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
             bad = reading_is_bad(r, metric);
         }
     }
-    /* A life's empty answer is empty for both sides. Only a built-in query can ask the primary. */
-    if (r->kind == READING_NONE && strncmp(r->metric, "request-", strlen("request-")) == 0 &&
-        w->seen.users.share[SIDE_CANARY] < 100)
-        w->progress.was_quiet = true;
+    threshold_hear(s, w, &a, bad);
+    if (r->kind == READING_NONE)
+        bad = hear_empty_answer(s, w, &a, r);
     else
-        w->progress.was_bad |= bad || r->kind == READING_NONE;
+        w->progress.was_bad |= bad;
+    if (r->kind == READING_VALUE)
+        w->checks.value_ms = stage_now(s);
     if (r->kind == READING_FAULT)
         w->unread = true;
     if (bad && stage_now(s) >= w->failed_ms + a.interval_ms / 2) { /* a check may ask twice */

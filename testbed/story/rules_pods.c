@@ -35,7 +35,12 @@ static void note_pod(const struct stage *s, struct watched *w, const struct simk
                 json_at(write->after, "metadata", "deletionTimestamp", NULL) != NULL;
 
     if (write->verb == SIMKUBE_CREATED && p->count < TARGET_PODS_MAX)
-        p->started[p->count++] = (struct started_pod){name, config_now(s, w)};
+        p->started[p->count++] = (struct started_pod){.name = name, .waits = true};
+    for (size_t i = 0; !ends && i < p->count; i++) {
+        if (p->started[i].name == name && p->started[i].waits)
+            p->started[i] = (struct started_pod){name, config_now(s, w),
+                                                 facts_pod_lacks_config(s, write->after)};
+    }
     for (size_t i = 0; ends && i < p->count; i++) {
         if (p->started[i].name == name)
             p->started[i] = p->started[--p->count];

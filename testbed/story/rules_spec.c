@@ -126,7 +126,8 @@ bool is_failing(const struct stage *s, const struct watched *w, const struct ask
         struct story_reading r =
             answers_reading(s, asked_metric_name(metric), w->seen.version[SIDE_CANARY]);
 
-        if (r.requests < 0 && reading_is_bad(&r, metric) && !is_only_observed(s, w, metric))
+        if (r.requests < 0 && s->story->traffic == 0 && reading_is_bad(&r, metric) &&
+            !is_only_observed(s, w, metric))
             return true;
     }
     return false;

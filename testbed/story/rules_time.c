@@ -27,13 +27,29 @@ static int64_t values_before_verdict(const struct stage *s, const struct watched
     return most - 1;
 }
 
+/* For how long the webhooks of one check take. */
+static ms_t rollout_hooks_ms(const struct stage *s, const struct asked *a)
+{
+    const cJSON *hook;
+    ms_t sum_ms = 0;
+
+    cJSON_ArrayForEach(hook, a->webhooks)
+    {
+        if (strcmp(json_str_or(hook, "type", "rollout"), "rollout") == 0)
+            sum_ms += answers_hook(s, json_text(hook, "name")).takes_ms;
+    }
+    return sum_ms;
+}
+
 /* For how long users may be on a version that fails: until `threshold` checks have, or one check
  * during the watch. */
 static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const struct asked *a)
 {
     bool watching = a->watches && w->seen.users.share[SIDE_CANARY] == 100 && !is_disturbed(s);
     int64_t checks = watching ? 1 : a->at_once ? a->threshold : a->threshold + 1;
-    ms_t most = (values_before_verdict(s, w, a) + checks + 1 + lost_ticks(s)) * a->interval_ms;
+    const ms_t hooks_ms = rollout_hooks_ms(s, a);
+    ms_t most = hooks_ms + (values_before_verdict(s, w, a) + checks + 1 + lost_ticks(s)) *
+                               longer_ms(a->interval_ms, hooks_ms);
 
     return is_hindered(s) ? most + longer_ms(a->deadline_ms, a->threshold * a->interval_ms) : most;
 }
@@ -159,7 +175,8 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
         (at_once ? 0 : a->interval_ms) + (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS)
         rule_broken(s, rule_of_nowhere(s), w,
                     "users are led to a side without pods, and the other has some");
-    if (lost && rests && same && s->watched_count > 1 && !w->misled && !is_disturbed(s))
+    if (lost && rests && same && s->watched_count > 1 && !w->misled && !w->undone.selector &&
+        !is_disturbed(s))
         rule_broken(s, RULE_SHARING, w, "another Canary's release leads users astray");
 }
 
@@ -257,6 +274,7 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms)
         if (!w->is_in_place || w->is_worker)
             pods_time(s, w, &a, ms);
         fleet_time(s, w, &a, ms);
+        declared_time(s, w, &a, ms);
     }
     count_time(&w->ahead_ms, is_ahead(s, w, &a) && !has_left_mesh(s), false, ms);
     count_time(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);

@@ -168,7 +168,8 @@ static bool may_fail(const struct stage *s, const struct watched *w)
         return true;
     if (has_gate(s, &a, "pre-rollout", false) || has_gate(s, &a, "rollout", false))
         return true;
-    return w->failed > 0 || w->pods.suspect || w->unchecked_ms + TICK_MS >= least_ms;
+    return threshold_may_be_reached(s, w, &a) || w->pods.suspect ||
+           w->unchecked_ms + TICK_MS >= least_ms;
 }
 
 /* A release that nobody called back is rolled back only for its own fault, or for its group's. */
@@ -187,14 +188,40 @@ static void judge_end(struct stage *s, struct watched *w, const struct seen *now
     rule_broken(s, RULE_JUDGED, w, "a release is rolled back that has not failed");
 }
 
-/* Has a gateway said that it does not accept a route? Its requests fail, so no deadline applies. */
-static bool gateway_has_refused(const struct stage *s)
+/* Does a parent in this status of a route have a condition that is False? */
+static bool refuses_route(const struct node *parents)
 {
-    for (size_t i = 0; i < s->past_count; i++) {
-        const struct story_event *e = s->past[i].event;
+    cJSON *list = node_to_json(parents);
+    const cJSON *parent, *condition;
+    bool refuses = false;
 
-        if (e->deed == DEED_APPLY && node_get(node_get(e->object, "status"), "parents") != NULL)
+    cJSON_ArrayForEach(parent, list)
+    {
+        cJSON_ArrayForEach(condition, json_get(parent, "conditions"))
+            refuses |= strcmp(json_text(condition, "status"), "False") == 0;
+    }
+    json_free(list);
+    return refuses;
+}
+
+/*
+ * Does a gateway refuse this Canary's route? Its requests fail, so no deadline applies. A rollback
+ * that began while it did may still wait for the primary's pods.
+ */
+static bool gateway_refuses(const struct stage *s, const struct watched *w)
+{
+    const ms_t since_ms = longer_ms(w->started_ms, stage_now(s) - PATIENCE_MS - SLACK_MS);
+
+    for (size_t i = s->past_count; i-- > 0;) {
+        const struct node *route = s->past[i].event->object;
+        const struct node *parents = node_at(route, "status", "parents", NULL);
+
+        if (parents == NULL || !node_is(node_at(route, "metadata", "name", NULL), w->service))
+            continue;
+        if (refuses_route(parents))
             return true;
+        if (s->past[i].at_ms < since_ms)
+            break;
     }
     return false;
 }
@@ -211,7 +238,7 @@ static void judge_deadline(struct stage *s, struct watched *w, const struct seen
          starts = strcmp(w->seen.phase, "Progressing") == 0 && w->failed == 0 &&
                   json_int(json_get(write->before, "status"), "failedChecks", 0) == 0 &&
                   !has_happened(s, DEED_COMMAND) && !has_gate(s, &a, "rollback", true) &&
-                  !*group_of(s, w) && !was_refused(s) && !gateway_has_refused(s) &&
+                  !*group_of(s, w) && !was_refused(s) && !gateway_refuses(s, w) &&
                   !has_gathered_in_vain(w, &a);
     ms_t had_ms = promotes ? w->promoted_ms : stage_now(s) - w->started_ms;
 
@@ -336,10 +363,15 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
     group_change(s, w, now);
     pods_change(s, w, now, write);
     fleet_change(s, w, now);
+    declared_change(s, w, now);
+    threshold_change(s, w, now);
     judge_pods(s, w, write);
     judge_return(s, w, now, is_foreign(write));
     judge_word(s, w, now, is_foreign(write));
     judge_group(s, w, now, is_foreign(write));
+    if (write->verb == SIMKUBE_CREATED && is_foreign(write) && strcmp(now->phase, "Failed") == 0 &&
+        (strcmp(write->resource, "secrets") == 0 || strcmp(write->resource, "configmaps") == 0))
+        w->again = true; /* a config that the failed release lacked is back */
     judge_start(s, w, now);
     judge_end(s, w, now);
     judge_deadline(s, w, now, write);

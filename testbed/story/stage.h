@@ -71,6 +71,9 @@ struct stage {
     } * awaited;
     size_t awaited_count;
     uint32_t line; /* of what happens now */
+    int64_t load;  /* as in struct story, now ... */
+    ms_t load_ms;  /* ... and since then */
+    cJSON *deleted_configs; /* the data of ConfigMaps and Secrets that people deleted, by KIND/NAME */
     /* the operator's processes */
     struct story_options options;
     struct process running[OPERATORS_MAX];
@@ -185,9 +188,11 @@ int git_answer(struct stage *s, const struct http_request *req, struct http_resp
 void facts_look(struct stage *s, ms_t at_ms);
 /* After a write: what must never be. */
 void facts_look_at_nevers(struct stage *s);
-/* The values that the next pod of this workload gets from its ConfigMaps, or from copies alone that
- * a promotion makes; the caller's. */
+/* The values that the next pod of this workload gets from its ConfigMaps and Secrets, or from copies
+ * alone that a promotion makes; the caller's. One that a person has deleted counts as unchanged. */
 cJSON *facts_config(const struct stage *s, const char *workload, bool copies);
+/* Does the environment of this pod need a ConfigMap or a Secret that does not exist? */
+bool facts_pod_lacks_config(const struct stage *s, const cJSON *pod);
 void facts_wrong(struct stage *s, uint32_t line, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

@@ -40,6 +40,7 @@
     X(REPLACE, "replace")                                                                          \
     X(UNDO, "undo")                                                                                \
     X(QUOTA, "quota")                                                                              \
+    X(LOAD, "load")                                                                                \
     X(RESTART, "restart")                                                                          \
     X(AWAY, "away")                                                                                \
     X(GUARD, "guard")                                                                              \
@@ -72,6 +73,7 @@ struct story_reading {
     const char *version; /* while the canary runs this one; NULL = any other */
     const char *config;  /* or: while `version` in its ConfigMap says this; NULL = whatever */
     enum { READING_VALUE, READING_NONE, READING_FAULT } kind;
+    bool is_nan; /* READING_NONE: the server answers NaN, and not an empty list */
     double value;
     int64_t requests;  /* in a window; -1 = many */
     const char *fault; /* what its server says in place of a value */
@@ -128,6 +130,7 @@ struct story_event {
     int64_t sides[SIDES];      /* pods, scale, routes; undo: 1; -1 = as before */
     bool flag;                 /* suspend */
     int64_t quota;             /* the most pods in namespace test */
+    int64_t load;              /* as in struct story, from now on */
     ms_t away_ms;              /* for so long no operator runs */
     /* Only plans say these. */
     const char *config; /* deploy: the ConfigMap that the pods read from now on; NULL = as before */
@@ -229,6 +232,8 @@ struct story {
     unsigned traits; /* enum story_trait */
     int64_t seed, replicas;
     int64_t load; /* pods that all users keep fully busy; autoscalers follow it. 0 = unknown */
+    int64_t traffic; /* requests of all users in a minute; 0 = each side has many at any share */
+    const char *broken; /* the version whose pods never get ready; NULL = none */
     ms_t startup_ms;           /* of a pod */
     /* The Deployment and the Canary podinfo are there: where nothing is said of them, unless there
      * is another Canary ... */
@@ -266,6 +271,9 @@ struct story {
 struct resource;
 /* The kind whose name these `len` bytes are, or NULL. */
 const struct resource *story_kind(const char *name, size_t len);
+
+/* Is this object a ConfigMap or a Secret? */
+bool story_is_config(const struct node *object);
 
 /* Is this file a story, and not a plan that the swarm has drawn? Its first word says so. */
 bool story_is_one(const char *source, size_t len);

@@ -11,12 +11,18 @@ static unsigned of_command(const char *command)
                                            : 0;
 }
 
-/* A new value in a ConfigMap of one's own is a release like any other. */
+bool story_is_config(const struct node *object)
+{
+    return node_is(node_get(object, "kind"), "ConfigMap") ||
+           node_is(node_get(object, "kind"), "Secret");
+}
+
+/* A new value in a ConfigMap or Secret of one's own is a release like any other. */
 static unsigned of_object(const struct node *object)
 {
     const char *name = node_str(node_at(object, "metadata", "name", NULL));
 
-    if (node_is(node_get(object, "kind"), "ConfigMap") && strstr(name, "-primary") == NULL)
+    if (story_is_config(object) && strstr(name, "-primary") == NULL)
         return REVERTS; /* it may be a value that was there before */
     if (node_is(node_get(object, "kind"), "Canary") && node_at(object, "spec", "targetRef", NULL))
         return BY_HAND | MORE_CANARIES;
@@ -77,6 +83,7 @@ static unsigned of_event(const struct story *story, const struct story_event *e)
     case DEED_GUARD:
     case DEED_SYNC:
     case DEED_QUOTA:
+    case DEED_LOAD:
     case DEED_SUSPEND:
     case DEED_NOTE:
     case DEED_COUNT:
@@ -90,7 +97,7 @@ static unsigned of_event(const struct story *story, const struct story_event *e)
 
 unsigned story_traits(const struct story *story)
 {
-    unsigned traits = 0;
+    unsigned traits = (story->traffic > 0 ? ANSWERS_VARY : 0) | (story->broken ? PODS_FALL : 0);
 
     for (size_t i = 0; i < story->event_count; i++)
         traits |= of_event(story, &story->events[i]);

@@ -198,6 +198,7 @@ static bool may_be_release(const struct simkube_write *write)
                            json_at(write->after, "status", "phase", NULL));
     return *write->subresource == '\0' &&
            (write_is_workload(write) || strcmp(write->resource, "configmaps") == 0 ||
+            strcmp(write->resource, "secrets") == 0 ||
             (strcmp(write->resource, "canaries") == 0 && write->verb != SIMKUBE_UPDATED));
 }
 
@@ -252,6 +253,7 @@ static void on_write(void *ctx, const struct simkube_write *write)
             sync_change(s, w, &now, write);
         }
         w->seen = now;
+        traffic_note_share(s, w);
         if (changed)
             report(s, w, (struct story_moment){.kind = MOMENT_STATE});
     }

@@ -127,6 +127,7 @@ struct target_pods {
     unsigned preempted;
     struct started_pod {
         uint64_t name, config; /* hashes; the config is the one that the pod started with */
+        bool waits;            /* for a config that is missing, so it has not read any yet */
     } started[TARGET_PODS_MAX];
     size_t count;
     ms_t changed_ms;   /* when one of them last started or changed its readiness */
@@ -144,6 +145,33 @@ struct advance_facts {
     ms_t stepped_ms;   /* when the status got its weight */
 };
 
+/* What the rule about Git and production remembers (rules_declared.c). */
+struct declared_facts {
+    const char *gap; /* what production lacks without a reason in the status; NULL = nothing */
+    ms_t gap_ms;
+    size_t revision_index;    /* of the target, in `checked` */
+    uint64_t tried_revisions; /* a bit for each index that the target had during a release */
+    int64_t pushed_replicas;  /* that came with the target's version; 0 = none */
+    bool scaled_by_hand;      /* the primary, since the Canary's own number last changed */
+};
+
+/* What the rules about the threshold remember (rules_threshold.c). */
+struct check_facts {
+    int64_t bad;   /* checks of the target's revision that are certainly bad, in this analysis */
+    ms_t bad_ms;   /* when the last of them was */
+    ms_t value_ms; /* when the canary last had a value, or its release began */
+};
+
+/* The canary's last shares of the users (traffic.c). */
+enum { SHARES_KEPT = 32 };
+struct share_history {
+    struct share_change {
+        ms_t at_ms;
+        int share;
+    } changes[SHARES_KEPT]; /* a ring */
+    size_t count;
+};
+
 struct watched {
     char name[64];
     /* As the Canary was at the beginning: */
@@ -156,6 +184,9 @@ struct watched {
     struct target_pods pods;
     struct undone undone;
     struct advance_facts advance;
+    struct declared_facts declared;
+    struct check_facts checks;
+    struct share_history shares;
     struct in_place_facts in_place;
     int64_t starts; /* pods of both sides */
     struct seen seen;
@@ -255,6 +286,11 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
 void rules_event(struct stage *s, struct watched *w, const struct story_event *e);
 void rules_said(struct watched *w, const char *text);
 void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r);
+
+/* traffic.c: w->seen has changed; the requests that a side has got in the last `window_ms`. */
+void traffic_note_share(const struct stage *s, struct watched *w);
+int64_t traffic_requests(const struct stage *s, const struct watched *w, enum story_side side,
+                         ms_t window_ms);
 
 /* rules_replicas.c: The ready pods that the Service selects, or all those of a worker. */
 int64_t serving_pods(const struct stage *s, const struct watched *w, const struct seen *now);

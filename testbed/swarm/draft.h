@@ -32,6 +32,7 @@ struct draft {
     const char *ends_with; /* what must hold at the end of a life that is not calm; NULL */
     /* What one trouble has to know of the others: */
     bool has_troubles;  /* some were allowed beside those of draw_verdicts() */
+    bool is_alone;      /* one draw of draw_everyday() is all that happens, so the end is known */
     bool service;       /* the Canary has a spec.service of its own */
     bool other_hands;   /* somebody else changes its routes */
     bool other_default; /* it names no provider, and the operator's default changes */
@@ -45,7 +46,9 @@ struct draft {
     bool manual;                    /* a step waits for a person */
     bool config;     /* the pods read the ConfigMap settings ... */
     bool untracked;  /* ... which the operator does not track at first */
-    int64_t startup_s, load; /* of the world; 0 = as usual */
+    bool starts_broken; /* no pod of v1 gets ready */
+    bool secret;     /* the pods read the Secret db */
+    int64_t startup_s, load, traffic; /* of the world; 0 = as usual */
     bool has_neighbours;     /* troubles_fleet.c has added Canaries */
     bool takes_turns, grouped, autoscaled;
     enum { PORT_NONE, PORT_UNNAMED, PORT_NAMED } port; /* each version listens on its own */

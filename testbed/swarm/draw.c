@@ -182,8 +182,9 @@ static void write_deployment(const struct draft *d, int version, struct strbuf *
                 "{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: "
                 "{template: {spec: {containers: [{name: podinfo, image: \"podinfo:v%d\"",
                 version);
-    if (d->config)
-        strbuf_adds(out, ", envFrom: [{configMapRef: {name: settings}}]");
+    if (d->config || d->secret)
+        strbuf_addf(out, ", envFrom: [%s%s%s]", d->config ? "{configMapRef: {name: settings}}" : "",
+                    d->config && d->secret ? ", " : "", d->secret ? "{secretRef: {name: db}}" : "");
     if (d->port != PORT_NONE)
         strbuf_addf(out, ", ports: [{%scontainerPort: %d}]",
                     d->port == PORT_NAMED ? "name: web, " : "", 8080 + version);
@@ -235,7 +236,7 @@ static void write_documents(const struct draft *d, struct strbuf *out)
     if (d->config)
         strbuf_adds(out, "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: "
                          "{color: red}}\n");
-    if (d->config || d->port != PORT_NONE) {
+    if (d->config || d->secret || d->port != PORT_NONE) {
         strbuf_adds(out, "--- ");
         write_deployment(d, 1, out);
         strbuf_addc(out, '\n');
@@ -270,6 +271,10 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
                 (int)(d->startup_s > 0 ? d->startup_s : startup));
     if (d->load > 0)
         strbuf_addf(out, ", load: %d", (int)d->load);
+    if (d->traffic > 0)
+        strbuf_addf(out, ", traffic: %d", (int)d->traffic);
+    if (d->starts_broken)
+        strbuf_adds(out, ", broken: v1");
     strbuf_adds(out, "}\n");
     write_operator(d, out);
     write_flow(out, "metrics", &d->metrics);
@@ -312,6 +317,8 @@ void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
         troubles_draw(d, troubles);
     if (troubles & TROUBLES_VERDICTS)
         draw_verdicts(d);
+    if (troubles & TROUBLES_EVERYDAY)
+        draw_everyday(d, seed);
     draw_quota(d);
     write_draft(d, seed, out);
     strbuf_release(&d->spec);

@@ -64,7 +64,9 @@ bool swarm_read_troubles(const char *list, uint64_t *ret_set)
         uint64_t found = troubles_find(at, len);
 
         if (found == 0) {
-            fprintf(stderr, "coalmine swarm: --troubles: unknown trouble \"%.*s\"; there are all, verdicts",
+            fprintf(stderr,
+                    "coalmine swarm: --troubles: unknown trouble \"%.*s\"; there are all, verdicts, "
+                    "everyday",
                     (int)len, at);
             for (int i = 0; i < RULE_COUNT && story_rule_switch((enum story_rule)i); i++)
                 fprintf(stderr, ", %s", story_rule_switch((enum story_rule)i));

@@ -581,7 +581,7 @@ enum { TROUBLE_COUNT = sizeof(troubles) / sizeof(troubles[0]) };
 
 uint64_t troubles_all(void)
 {
-    _Static_assert(TROUBLE_COUNT < 63, "a set has a bit for each");
+    _Static_assert(TROUBLE_COUNT <= 61, "a set has a bit for each");
     return (UINT64_C(1) << TROUBLE_COUNT) - 1;
 }
 
@@ -598,6 +598,8 @@ uint64_t troubles_find(const char *text, size_t len)
         return TROUBLES_IN_PLACE;
     if (is_called("verdicts", text, len))
         return TROUBLES_VERDICTS;
+    if (is_called("everyday", text, len))
+        return TROUBLES_EVERYDAY;
     for (size_t i = 0; i < TROUBLE_COUNT; i++) {
         if (is_called(troubles[i].name, text, len) ||
             is_called(story_rule_switch(troubles[i].rule), text, len))

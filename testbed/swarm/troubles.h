@@ -79,12 +79,16 @@ uint64_t troubles_all(void);
 #define TROUBLES_IN_PLACE (UINT64_C(1) << 63)
 /* With this bit, `verdicts`, one answer of a webhook, a window or a metric decides the release. */
 #define TROUBLES_VERDICTS (UINT64_C(1) << 62)
+/* With this bit, `everyday`, the load or the traffic varies, or people edit what stands in Git. */
+#define TROUBLES_EVERYDAY (UINT64_C(1) << 61)
 /* `all`, one by its name, or those of a rule by its switch; 0 = there is none. */
 uint64_t troubles_find(const char *text, size_t len);
 const char *troubles_name(size_t index); /* NULL past the last one */
 
 struct draft;
 void draw_verdicts(struct draft *d);
+/* It draws from a stream of its own, so the rest of the life is the same without it. */
+void draw_everyday(struct draft *d, uint64_t seed);
 /* Up to three of a set happen in this story. */
 void troubles_draw(struct draft *d, uint64_t set);
 

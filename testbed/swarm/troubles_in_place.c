@@ -164,6 +164,6 @@ void draw_in_place_troubles(struct draft *d, uint64_t set)
         d->calm = false;
         own[draft_between(d, 0, sizeof own / sizeof *own - 1)](d);
     }
-    if (draft_chance(d, 12))
+    if (draft_chance(d, 12) && !(set & TROUBLES_EVERYDAY)) /* those draws come later */
         deleted(d);
 }

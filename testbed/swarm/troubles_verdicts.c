@@ -45,8 +45,9 @@ static void window_opens_later(struct draft *d)
 /* The second metric has an upper bound, is built in or a template, and may be the one that fails. */
 static void second_metric(struct draft *d)
 {
-    /* Without a mesh, the built-in duration is answered in seconds, and a life gives milliseconds. */
-    bool is_template = draft_chance(d, 40) || strcmp(d->provider, "kubernetes") == 0;
+    /* For these providers the built-in duration is in seconds, and a life gives milliseconds. */
+    bool is_template = draft_chance(d, 40) || strcmp(d->provider, "kubernetes") == 0 ||
+                       strcmp(d->provider, "gatewayapi:v1") == 0;
     const char *name = is_template ? "queue" : "request-duration";
 
     draft_item(&d->analysis,

@@ -27,7 +27,7 @@ static const char *const texts[PLANT_COUNT] = {
 };
 
 /*
- * Where each is found quickly: in lives with one trouble, or by a seed. Any request more or less
+ * Where each is found quickly: in lives with one trouble, by a seed, or both. Any request more or less
  * moves the faults of a seed. Then all are searched, which is slow, so note the new one here.
  */
 #define CRASHES "crashes" /* no trouble, but the lives of crash_breaks() */
@@ -70,18 +70,36 @@ static const struct known {
     [PLANT_RETURN_AT_ONCE] = {.trouble = "production-sent-home"},
     [PLANT_INHERIT_DEADLINE] = {.trouble = "repaired-late"},
     [PLANT_FORGET_UNJUDGED] = {.trouble = "refused-part"},
-    [PLANT_IGNORE_PRE_ROLLOUT] = {.trouble = "verdicts"},
-    [PLANT_IGNORE_ROLLOUT_HOOK] = {.trouble = "verdicts"},
-    [PLANT_IGNORE_ROLLOUT_GATE] = {.trouble = "verdicts"},
+    [PLANT_IGNORE_PRE_ROLLOUT] = {.trouble = "verdicts", .seed = 39},
+    [PLANT_IGNORE_ROLLOUT_HOOK] = {.trouble = "verdicts", .seed = 25},
+    [PLANT_IGNORE_ROLLOUT_GATE] = {.trouble = "verdicts", .seed = 13},
     [PLANT_IGNORE_TRAFFIC_GATE] = {.trouble = "verdicts"},
-    [PLANT_IGNORE_WINDOW] = {.trouble = "verdicts"},
-    [PLANT_IGNORE_SECOND_METRIC] = {.trouble = "verdicts"},
-    [PLANT_IGNORE_MAXIMUM] = {.trouble = "verdicts"},
+    [PLANT_IGNORE_WINDOW] = {.trouble = "verdicts", .seed = 24},
+    [PLANT_IGNORE_SECOND_METRIC] = {.trouble = "verdicts", .seed = 19},
+    [PLANT_IGNORE_MAXIMUM] = {.trouble = "verdicts", .seed = 16},
     [PLANT_IGNORE_TEMPLATES] = {.trouble = "verdicts"},
-    [PLANT_JUDGE_AT_ONCE] = {.trouble = "verdicts"},
+    [PLANT_JUDGE_AT_ONCE] = {.trouble = "verdicts", .seed = 104},
+    [PLANT_ROLL_BACK_EARLY] = {.trouble = "verdicts"},
+    [PLANT_ROLL_BACK_LATE] = {.trouble = "verdicts"},
+    [PLANT_NAN_PASSES] = {.trouble = "everyday"},
+    [PLANT_EMPTY_PASSES] = {.trouble = "everyday"},
+    [PLANT_EMPTY_FAILS] = {.trouble = "everyday"},
+    [PLANT_REVERT_LEAVES_CONFIGS] = {.trouble = "everyday"},
+    [PLANT_IGNORE_RAISED_BOUND] = {.trouble = "everyday"},
+    [PLANT_HIDE_LOWERED_BOUND] = {.trouble = "everyday"},
+    [PLANT_FORGET_TRIED_REPLICAS] = {.trouble = "everyday"},
+    [PLANT_IGNORE_GROWN_LOAD] = {.trouble = "everyday"},
 };
 
-enum { TROUBLE_SEEDS = 500 };
+/* test_story_rules.c plays as many seeds of `verdicts` and `everyday`, so those must be enough. */
+enum { TROUBLE_SEEDS = 500, CHECKED_SEEDS = 150 };
+
+static uint64_t seeds_of(const char *trouble)
+{
+    const uint64_t set = troubles_find(trouble, strlen(trouble));
+
+    return set & (TROUBLES_VERDICTS | TROUBLES_EVERYDAY) ? CHECKED_SEEDS : TROUBLE_SEEDS;
+}
 
 /* What went wrong, in one line. */
 struct finding {
@@ -160,7 +178,8 @@ static bool breaks(struct swarm *from, enum plant plant, uint64_t seed, const ch
     if (trouble)
         return story_breaks(from, seed, troubles_find(trouble, strlen(trouble)), f);
     return plan_breaks(from, seed, f) || story_breaks(from, seed, troubles_all(), f) ||
-           story_breaks(from, seed, TROUBLES_VERDICTS, f);
+           story_breaks(from, seed, TROUBLES_VERDICTS, f) ||
+           story_breaks(from, seed, TROUBLES_EVERYDAY, f);
 }
 
 static bool look_for(struct swarm *from, enum plant plant, const char *trouble, uint64_t first,
@@ -185,7 +204,8 @@ static bool is_found(struct swarm *from, enum plant plant, bool by_known, uint64
     bool found;
 
     if (by_known && k->trouble)
-        found = look_for(from, plant, k->trouble, 1, TROUBLE_SEEDS);
+        found = (k->seed > 0 && look_for(from, plant, k->trouble, k->seed, k->seed)) ||
+                look_for(from, plant, k->trouble, 1, seeds_of(k->trouble));
     else
         found = (by_known && look_for(from, plant, NULL, k->seed, k->seed)) ||
                 look_for(from, plant, NULL, 1, last);

@@ -5,7 +5,7 @@ world: {replicas: 5, startup: 3s}
 metrics: {request-success-rate: {versions: {v2: 10}}}
 timeline:
   - {at: 35s, delete: ConfigMap/settings}
-  - {at: 35s, deploy: v2}
+  - {at: 35s, apply: {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {template: {spec: {containers: [{name: podinfo, image: 'podinfo:v2'}]}}}}}
 until: 2m
 expect:
   phase: Failed

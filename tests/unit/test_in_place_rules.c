@@ -23,7 +23,7 @@ static const char life[] =
 
 /* In `path` and `body`, $1 and $2 are the hashes of v1 and v2, and ' is a double quote. */
 struct move {
-    enum { THE_END, OPERATOR, PERSON, PUSH_V2, GOOD_CHECK, SECONDS } kind;
+    enum { THE_END, OPERATOR, PERSON, PUSH_V2, STABLE_FALLS, SAY_PAUSE, GOOD_CHECK, SECONDS } kind;
     int seconds;
     const char *method, *path, *body;
 };
@@ -42,6 +42,7 @@ struct move {
                    "'selector':{'app':'podinfo','pod-template-hash':'$" #v "'}}}"}
 #define BEGIN PUSH, PHASE("Progressing", 20), SIDE("canary"), SIZE(2, 2)
 #define FIRST_STEP BEGIN, SELECT(2), WAIT(5)
+#define OUTAGE FIRST_STEP, {.kind = STABLE_FALLS}, WAIT(1), SIZE(1, 1)
 #define DELETED {PERSON, 0, "DELETE", CANARY, ""}
 #define UNMARKED WRITE(DEPLOYMENT, MARK("null")), WRITE(SET(1), MARK("null"))
 
@@ -63,6 +64,12 @@ static const struct breach {
     {"gets pods without a release", {PUSH, SIZE(2, 1)}},
     {"more pods than its step", {FIRST_STEP, CHECK, SIZE(2, 3)}},
     {"more pods than its step", {FIRST_STEP, PHASE("Progressing", 40), SIZE(2, 3)}},
+    {NULL, {OUTAGE, SIZE(2, 10)}},
+    {"more pods than its step", {OUTAGE, {.kind = SAY_PAUSE}, WAIT(5), SIZE(2, 10)}},
+    {"more pods than its step", {OUTAGE, SIDE("leaving"), WAIT(2), SIZE(2, 10)}},
+    {"more pods than its step", {OUTAGE, PHASE("WaitingPromotion", 20), WAIT(2), SIZE(2, 10)}},
+    {"more pods than its step", {OUTAGE, WRITE(CANARY "/status", "{'status':{'conditions':[{'type':'Release','status':'True',"
+                                 "'reason':'Manual','message':'waits for an approval'}]}}"), WAIT(2), SIZE(2, 10)}},
     {"v2, after 1 good checks of 2", {FIRST_STEP, CHECK, WRITE(DEPLOYMENT, MARK("'$2'"))}},
     {"exceed maxSurge", {FIRST_STEP, CHECK, PHASE("Progressing", 40), SIZE(2, 4)}},
     {"beyond maxUnavailable", {BEGIN, SIZE(1, 7)}},
@@ -147,12 +154,17 @@ static void play(struct stage *s, const struct move *m)
 {
     static const struct story_reading good = {
         .metric = "request-success-rate", .value = 100, .requests = -1};
+    static const struct story_event fall = {.deed = DEED_PODS, .sides = {0, -1}};
 
     for (; m->kind != THE_END; m++) {
         if (m->kind == SECONDS)
             simkube_advance(s->k, simkube_now(s->k) + (ms_t)m->seconds * 1000);
         else if (m->kind == PUSH_V2)
             deeds_do(s, &s->story->events[0]);
+        else if (m->kind == STABLE_FALLS)
+            deeds_do(s, &fall);
+        else if (m->kind == SAY_PAUSE)
+            watch_event(s, &(struct story_event){.deed = DEED_COMMAND, .text = "pause"});
         else if (m->kind == GOOD_CHECK)
             watch_heard(s, STORY_NAME, &good);
         else
@@ -172,6 +184,7 @@ START_TEST(a_rule_that_is_broken_is_seen)
 
     diags_init(&diags, arena);
     ck_assert_int_eq(story_read(arena, &diags, "-", life, strlen(life), &story), 0);
+    story.cut.count = 1; /* room for a deed that is not in the timeline */
     s = stage_open(from, &story, (struct audience){0}, &result);
     ck_assert_ptr_nonnull(s);
     play(s, takeover);

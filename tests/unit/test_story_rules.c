@@ -345,35 +345,93 @@ START_TEST(a_refused_promotion_takes_its_configs_back)
 }
 END_TEST
 
-/* Releases good and bad, with troubles. */
-START_TEST(no_rule_is_broken_in_lives_of_chance)
+static void play_seeds(uint64_t troubles, uint64_t count)
 {
-    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+    for (uint64_t seed = 1; seed <= count; seed++) {
         struct strbuf text = STRBUF_INIT;
         struct story_result r;
 
-        story_draw(seed, troubles_all(), &text);
+        story_draw(seed, troubles, &text);
         r = play(strbuf_str(&text));
         ck_assert_msg(r.wrong_count == 0, "seed %d: %s\n%s", (int)seed, r.wrongs[0].text,
                       strbuf_str(&text));
         strbuf_release(&text);
     }
 }
+
+/* Releases good and bad, with troubles. */
+START_TEST(no_rule_is_broken_in_lives_of_chance)
+{
+    play_seeds(troubles_all(), SEEDS);
+}
 END_TEST
 
 /* tests/plants shows that these seeds notice an ignored webhook, gate, window or metric. */
 START_TEST(no_rule_is_broken_where_one_answer_decides)
 {
-    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
-        struct strbuf text = STRBUF_INIT;
-        struct story_result r;
+    play_seeds(TROUBLES_VERDICTS, SEEDS);
+    play_seeds(TROUBLES_VERDICTS | TROUBLES_IN_PLACE, SEEDS / 5);
+}
+END_TEST
 
-        story_draw(seed, TROUBLES_VERDICTS, &text);
-        r = play(strbuf_str(&text));
-        ck_assert_msg(r.wrong_count == 0, "seed %d: %s\n%s", (int)seed, r.wrongs[0].text,
-                      strbuf_str(&text));
-        strbuf_release(&text);
+START_TEST(no_rule_is_broken_on_ordinary_days)
+{
+    play_seeds(TROUBLES_EVERYDAY, SEEDS);
+    play_seeds(TROUBLES_EVERYDAY | TROUBLES_IN_PLACE, SEEDS / 5);
+}
+END_TEST
+
+static const char *const ways[] = {"provider: istio", "weight-by: pods", "in-place: 'true'"};
+
+/* Each kind of life is drawn with a router, by pods and in place. */
+START_TEST(the_seeds_draw_each_kind_of_day)
+{
+    static const char *const kinds[] = {
+        ", load: 1", "traffic: ", "v2: none", "v2: NaN", "password: bmV3", "delete: Secret/db",
+        "broken: v1", "spec: {minReplicas: ", "error: starting", "thresholdRange: {max: ",
+        "templateRef", "takes: "};
+    bool is_drawn[COUNT(kinds)] = {false};
+
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        const uint64_t way = strstr(ways[_i], "in-place") ? TROUBLES_IN_PLACE : 0;
+        struct strbuf days = STRBUF_INIT, verdicts = STRBUF_INIT;
+
+        story_draw(seed, TROUBLES_EVERYDAY | way, &days);
+        story_draw(seed, TROUBLES_VERDICTS | way, &verdicts);
+        for (size_t k = 0; k < COUNT(kinds) && strstr(strbuf_str(&days), ways[_i]); k++)
+            is_drawn[k] |= strstr(strbuf_str(&days), kinds[k]) || strstr(strbuf_str(&verdicts), kinds[k]);
+        strbuf_release(&days);
+        strbuf_release(&verdicts);
     }
+    for (size_t k = 0; k < COUNT(kinds); k++)
+        ck_assert_msg(is_drawn[k], "no life with %s has %s", ways[_i], kinds[k]);
+}
+END_TEST
+
+/* clang-format off */
+#define ACCEPTED(at, status) \
+    "- {at: " at ", apply: {apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: " \
+    "{name: podinfo}, status: {parents: [{parentRef: {name: gw}, conditions: [{type: Accepted, " \
+    "status: '" status "'}]}]}}}\n"
+/* The rollback switch is closed again when its yes arrives, so the judge knows no cause. */
+#define GIVEN_UP(before) \
+    "life: v1\ncanary: {provider: 'gatewayapi:v1', service: {gatewayRefs: [{name: gw}]}, analysis: " \
+    "{interval: 1m, webhooks: [{name: gate, type: rollback, url: 'http://gate/'}]}}\n" \
+    "hooks: {gate: closed}\ntimeline:\n" before "- {at: 570s, deploy: v2}\n" \
+    "- {at: 700s, hook: {gate: {status: 200, takes: 8s}}}\n- {at: 724s, close: gate}\n"
+
+static const char *const early_rollbacks[] = {
+    GIVEN_UP(ACCEPTED("2m", "True")),
+    GIVEN_UP(ACCEPTED("2m", "False") ACCEPTED("3m", "True")),
+};
+/* clang-format on */
+
+START_TEST(a_gateway_that_accepts_the_route_excuses_no_rollback)
+{
+    struct story_result r = play(early_rollbacks[_i]);
+
+    ck_assert_str_eq(r.wrongs[0].text,
+                     "judged or ended: podinfo: a version is given up before its deadline");
 }
 END_TEST
 
@@ -399,6 +457,9 @@ static const struct test tests[] = {
     TEST(a_refused_promotion_takes_its_configs_back),
     TEST(no_rule_is_broken_in_lives_of_chance),
     TEST(no_rule_is_broken_where_one_answer_decides),
+    TEST(no_rule_is_broken_on_ordinary_days),
+    TEST_EACH(the_seeds_draw_each_kind_of_day, ways),
+    TEST_EACH(a_gateway_that_accepts_the_route_excuses_no_rollback, early_rollbacks),
     TEST(a_life_that_goes_wrong_is_made_small),
 };
 
