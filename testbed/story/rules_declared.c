@@ -34,13 +34,14 @@ static bool is_copy_of(const cJSON *copy, const cJSON *original)
 {
     const cJSON *next = copy ? copy->child : NULL, *member;
 
+    if (copy == NULL || original == NULL)
+        return copy == original;
     if (cJSON_IsString(copy) && cJSON_IsString(original) &&
         names_copy_of(copy->valuestring, original->valuestring))
         return true;
     if (json_get(original, "containerPort") && !json_get(original, "name"))
         return json_equal(json_get(copy, "containerPort"), json_get(original, "containerPort"));
-    if (next == NULL || original == NULL ||
-        cJSON_GetArraySize(copy) != cJSON_GetArraySize(original))
+    if (next == NULL || cJSON_GetArraySize(copy) != cJSON_GetArraySize(original))
         return json_equal(copy, original);
     cJSON_ArrayForEach(member, original)
     {
