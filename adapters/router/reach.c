@@ -1,5 +1,5 @@
 /*
- * Reads routes and Canaries into a reach:
+ * Turns the view of a route, or a Canary, into a reach:
  *
  *     {kind, ns, name, hosts: [], parents: [], rules: [{form, path, when, to, port, needs, how}]}
  *
@@ -47,21 +47,10 @@ const struct resource *reach_resource(const struct canary *canary, const cJSON *
                                        : NULL;
 }
 
-bool reach_knows(const char *api_version, const char *kind)
+bool reach_knows(enum route_kind kind)
 {
-    static const struct resource *const kinds[] = {&RESOURCE_ISTIO_VIRTUAL_SERVICE,
-                                                   &RESOURCE_GATEWAY_V1_HTTPROUTE,
-                                                   &RESOURCE_GATEWAY_V1_GRPCROUTE,
-                                                   &RESOURCE_CONTOUR_HTTPPROXY,
-                                                   &RESOURCE_TRAEFIK_SERVICE,
-                                                   &RESOURCE_GLOO_ROUTE_TABLE,
-                                                   NULL};
-
-    for (const struct resource *const *r = kinds; *r != NULL; r++) {
-        if (is((*r)->kind, kind) && resource_in_group(api_version, (*r)->group))
-            return true;
-    }
-    return false;
+    return kind != ROUTE_NONE && kind != ROUTE_TRAEFIK && kind != ROUTE_APISIX &&
+           kind != ROUTE_INGRESS && kind != ROUTE_GLOO;
 }
 
 bool reach_has_hosts(const struct resource *r)
@@ -152,235 +141,21 @@ static void add_rule(cJSON *reach, const cJSON *like, const char *form, const ch
     build_append(json_get(reach, "rules"), rule);
 }
 
-/* `matcher` is Istio's, or a condition of Contour's. */
-static const char *form_of(const cJSON *matcher)
+static void add_matches(cJSON *reach, const cJSON *like, const struct route_match *m, bool when)
 {
-    return json_str(matcher, "exact") ? "exact" : json_str(matcher, "regex") ? "regex" : "prefix";
+    for (; m != NULL; m = m->next)
+        add_rule(reach, like, path_form_key(m->form), m->path, when || m->when);
 }
 
-static void add_istio_matches(cJSON *reach, const cJSON *like, const cJSON *matches, bool when)
+static void add_backend(cJSON *reach, const struct route_backend *to, const char *ns)
 {
-    static const char *const conditions[] = {"headers",      "withoutHeaders",  "queryParams",
-                                             "method",       "scheme",          "authority",
-                                             "sourceLabels", "sourceNamespace", NULL};
+    const int64_t port = strtoll(to->port, NULL, 10);
 
-    if (json_is_empty(matches) || !cJSON_IsArray(matches))
-        add_rule(reach, like, "prefix", "/", when);
-    for (const cJSON *m = cJSON_IsArray(matches) ? matches->child : NULL; m != NULL; m = m->next) {
-        const cJSON *uri = json_get(m, "uri");
-        bool more = when;
-
-        for (const char *const *name = conditions; *name != NULL; name++)
-            more |= json_get(m, *name) != NULL;
-        add_rule(reach, like, form_of(uri), json_text(uri, form_of(uri)), more);
-    }
-}
-
-/* Is this the route's own Service, its primary or its canary? */
-static bool is_own_service(const cJSON *reach, const char *host)
-{
-    const char *name = json_text(reach, "name"), *ns = json_text(reach, "ns");
-    size_t len = strlen(name);
-
-    if (strncmp(host, name, len) != 0)
-        return false;
-    host += len;
-    if (strncmp(host, "-canary", strlen("-canary")) == 0)
-        host += strlen("-canary");
-    else if (strncmp(host, "-primary", strlen("-primary")) == 0)
-        host += strlen("-primary");
-    len = strlen(ns);
-    return *host == '\0' || (*host == '.' && strncmp(host + 1, ns, len) == 0 &&
-                             (host[1 + len] == '\0' || host[1 + len] == '.'));
-}
-
-/* `host` is NAME, NAME.NAMESPACE, or more of a Service's DNS name. Other hosts are left out. */
-static void add_backend(cJSON *reach, const char *host, int64_t port)
-{
-    const size_t name_len = strcspn(host, ".");
-    const char *ns = host[name_len] ? host + name_len + 1 : json_text(reach, "ns");
-    const size_t ns_len = strcspn(ns, ".");
-
-    if (ns[ns_len] != '\0' && strncmp(ns + ns_len, ".svc", strlen(".svc")) != 0)
-        return;
     if (json_get(reach, "backends") == NULL)
         build_set(reach, "backends", build_list(NULL));
     build_append(json_get(reach, "backends"),
-                 build_object("service",
-                              build_strf("%.*s.%.*s", (int)name_len, host, (int)ns_len, ns), "port",
+                 build_object("service", build_strf("%s.%s", to->name, ns), "port",
                               port ? build_int(port) : NULL, NULL));
-}
-
-static void note_backend(cJSON *reach, cJSON *like, const char *host, int64_t port)
-{
-    if (!is_own_service(reach, host) || host[strlen(json_text(reach, "name"))] != '-')
-        add_backend(reach, host, port);
-    if (!is_own_service(reach, host))
-        build_set(like, "to", build_str(host));
-    else if (strncmp(host + strlen(json_text(reach, "name")), "-primary", strlen("-primary")) == 0)
-        build_set(reach, "written", build_bool(true));
-    else if (port != 0)
-        build_set(like, "port", build_int(port));
-}
-
-/* Note one thing that a rule does to its requests. `needs` may be NULL. */
-static void note_treatment(cJSON *like, const cJSON *treatment, const char *needs)
-{
-    char *text = json_print_sorted(treatment);
-    uint32_t hash = fnv1a_32_text(FNV1A_32_INIT, treatment->string ? treatment->string : "");
-
-    if (text == NULL)
-        abort();
-    build_set(like, "how", build_int(json_int(like, "how", 0) ^ fnv1a_32_text(hash, text)));
-    if (needs != NULL)
-        build_set(build_child(like, "needs"), needs, build_bool(true));
-    free(text);
-}
-
-/* The routers keep `timeout` and `retries`, but only one of each for all rules. */
-static cJSON *rule_like(const cJSON *backends, const cJSON *timeout, const cJSON *retries)
-{
-    cJSON *like = build_object("to", backends ? NULL : build_str(""), NULL);
-
-    if (timeout != NULL)
-        note_treatment(like, timeout, NULL);
-    if (retries != NULL)
-        note_treatment(like, retries, NULL);
-    return like;
-}
-
-static void note_lacks(cJSON *like, const cJSON *object, const char *const *settings)
-{
-    for (; *settings != NULL; settings++) {
-        if (json_get(object, *settings) != NULL)
-            build_set(like, "lacks", build_str(*settings));
-    }
-}
-
-static void note_backend_in(cJSON *reach, cJSON *like, const cJSON *ref, int64_t port)
-{
-    char *host = build_text("%s%s%s", json_text(ref, "name"), json_str(ref, "namespace") ? "." : "",
-                            json_text(ref, "namespace"));
-
-    note_backend(reach, like, host, port);
-    free(host);
-}
-
-static void read_istio_rules(cJSON *reach, const cJSON *spec, const char *section)
-{
-    static const char *const treatments[] = {"rewrite", "corsPolicy", "headers", NULL};
-
-    for (const cJSON *r = first_of(spec, section); r != NULL; r = r->next) {
-        cJSON *like =
-            rule_like(first_of(r, "route"), json_get(r, "timeout"), json_get(r, "retries"));
-
-        for (const cJSON *t = first_of(r, "route"); t != NULL; t = t->next) {
-            const cJSON *to = json_get(t, "destination");
-
-            note_backend(reach, like, json_text(to, "host"),
-                         json_int(json_get(to, "port"), "number", 0));
-        }
-        for (const char *const *name = treatments; *name != NULL; name++) {
-            if (!json_is_empty(json_get(r, *name)))
-                note_treatment(like, json_get(r, *name), *name);
-        }
-        if (is(section, "tcp"))
-            add_rule(reach, like, "tcp", "", false);
-        else
-            add_istio_matches(reach, like, json_get(r, "match"), false);
-        json_free(like);
-    }
-}
-
-static void add_gateway_match(cJSON *reach, const cJSON *like, const cJSON *match)
-{
-    const cJSON *path = json_get(match, "path"), *method = json_get(match, "method");
-    const char *type = json_text(path, "type");
-    bool when = first_of(match, "headers") || first_of(match, "queryParams");
-
-    if (json_str(method, "service")) { /* of gRPC */
-        const char *name = json_text(method, "method");
-        char *text = build_text("/%s%s%s", json_text(method, "service"), *name ? "/" : "", name);
-
-        add_rule(reach, like, *name ? "exact" : "prefix", text, when);
-        free(text);
-    } else {
-        add_rule(reach, like,
-                 is(type, "Exact")               ? "exact"
-                 : is(type, "RegularExpression") ? "regex"
-                                                 : "prefix",
-                 json_text(path, "value"), when || method != NULL);
-    }
-}
-
-/* A filter that no field of a Canary repeats goes by its own name. */
-static const char *field_of_filter(const char *type)
-{
-    return is(type, "URLRewrite")           ? "rewrite"
-           : is(type, "CORS")               ? "corsPolicy"
-           : strstr(type, "HeaderModifier") ? "headers"
-                                            : type;
-}
-
-static void read_gateway_rules(cJSON *reach, const cJSON *spec)
-{
-    for (const cJSON *r = first_of(spec, "rules"); r != NULL; r = r->next) {
-        cJSON *like = rule_like(first_of(r, "backendRefs"), NULL, NULL);
-
-        if (json_at(r, "timeouts", "request", NULL) != NULL)
-            note_treatment(like, json_at(r, "timeouts", "request", NULL), "timeout");
-        note_lacks(like, r, (const char *const[]){"retry", "sessionPersistence", NULL});
-        for (const cJSON *b = first_of(r, "backendRefs"); b != NULL; b = b->next)
-            note_backend_in(reach, like, b, json_int(b, "port", 0));
-        for (const cJSON *f = first_of(r, "filters"); f != NULL; f = f->next) {
-            if (!is(json_text(f, "type"), "RequestMirror"))
-                note_treatment(like, f, field_of_filter(json_text(f, "type")));
-        }
-        if (first_of(r, "matches") == NULL)
-            add_rule(reach, like, "prefix", "/", false);
-        for (const cJSON *m = first_of(r, "matches"); m != NULL; m = m->next)
-            add_gateway_match(reach, like, m);
-        json_free(like);
-    }
-}
-
-/* contour.c keeps what the routes do, but only if all of them do the same. */
-static void read_contour_rules(cJSON *reach, const cJSON *spec)
-{
-    for (const cJSON *r = first_of(spec, "routes"); r != NULL; r = r->next) {
-        cJSON *like = rule_like(first_of(r, "services"), json_get(r, "timeoutPolicy"),
-                                json_get(r, "retryPolicy"));
-        const cJSON *path = NULL;
-        bool when = false;
-
-        for (const cJSON *s = first_of(r, "services"); s != NULL; s = s->next)
-            note_backend(reach, like, json_text(s, "name"), json_int(s, "port", 0));
-        for (const cJSON *m = build_members(r); m != NULL; m = m->next) {
-            if (!is(m->string, "conditions") && !is(m->string, "services") &&
-                !is(m->string, "timeoutPolicy") && !is(m->string, "retryPolicy"))
-                note_treatment(like, m, NULL);
-        }
-        for (const cJSON *d = first_of(r, "conditions"); d != NULL; d = d->next) {
-            path = json_str(d, form_of(d)) ? d : path;
-            when |= json_get(d, "header") || json_get(d, "queryParameter");
-        }
-        add_rule(reach, like, form_of(path), json_text(path, form_of(path)), when);
-        json_free(like);
-    }
-}
-
-/* traefik.c keeps the settings of `weighted` and of its services. */
-static void read_traefik_rules(cJSON *reach, const cJSON *spec)
-{
-    const cJSON *first = first_of(json_get(spec, "weighted"), "services");
-    cJSON *like = build_object(NULL);
-
-    note_lacks(like, spec,
-               (const char *const[]){"mirroring", "highestRandomWeight", "failover", NULL});
-    for (const cJSON *s = first; s != NULL; s = s->next)
-        note_backend_in(reach, like, s, json_int(s, "port", 0));
-    add_rule(reach, like, "prefix", "/", false);
-    json_free(like);
 }
 
 /* Gloo's discovery calls the Upstream of a Service NAMESPACE-NAME-PORT. */
@@ -398,60 +173,205 @@ static void note_upstream(cJSON *reach, cJSON *like, const char *name)
     free(own);
 }
 
-static void note_gloo_destination(cJSON *reach, cJSON *like, const cJSON *to)
+/* The route's own Services are the one with its name, and the primary and the canary of that. */
+static void note_backend(cJSON *reach, cJSON *like, const struct route_backend *to)
 {
-    const cJSON *kube = json_get(to, "kube");
+    const char *name = json_text(reach, "name"), *home = json_text(reach, "ns");
+    const char *ns = *to->ns ? to->ns : home, *host = node_str(node_get(to->node, "host"));
+    const size_t len = strlen(name);
+    const char *suffix = is(ns, home) && strncmp(to->name, name, len) == 0 ? to->name + len : "?";
+    const int64_t port = strtoll(to->port, NULL, 10);
 
-    if (kube != NULL)
-        note_backend_in(reach, like, json_get(kube, "ref"), json_int(kube, "port", 0));
-    else if (to != NULL)
-        note_upstream(reach, like, json_text(json_get(to, "upstream"), "name"));
+    if (to->kind == BACKEND_UPSTREAM) {
+        note_upstream(reach, like, to->name);
+        return;
+    }
+    if (to->kind == BACKEND_SERVICE && !is(suffix, "-primary") && !is(suffix, "-canary"))
+        add_backend(reach, to, ns);
+    if (is(suffix, "-primary"))
+        build_set(reach, "written", build_bool(true));
+    else if (*suffix && !is(suffix, "-canary"))
+        build_set(like, "to",
+                  host ? build_str(host)
+                       : build_strf("%s%s%s", to->name, *to->ns ? "." : "", to->ns));
+    else if (port != 0)
+        build_set(like, "port", build_int(port));
 }
 
-static void read_gloo_rules(cJSON *reach, const cJSON *spec)
-{
-    for (const cJSON *r = first_of(spec, "routes"); r != NULL; r = r->next) {
-        const cJSON *action = json_get(r, "routeAction"), *m = first_of(r, "matchers");
-        cJSON *like = rule_like(action, NULL, NULL);
+/* ---- what a rule does besides routing ---- */
 
-        note_lacks(like, r, (const char *const[]){"options", "optionsConfigRefs", NULL});
+/* Note one thing that a rule does to its requests. `treatment` and `needs` may be NULL. */
+static void note_treatment(cJSON *like, const char *key, const struct node *treatment,
+                           const char *needs)
+{
+    cJSON *json = treatment && treatment->kind != NODE_NULL ? node_to_json(treatment) : NULL;
+    char *text = json && !(needs && cJSON_IsObject(json) && json_is_empty(json)) ? json_print_sorted(json) : NULL;
+
+    if (text != NULL) {
+        build_set(like, "how",
+                  build_int(json_int(like, "how", 0) ^
+                            fnv1a_32_text(fnv1a_32_text(FNV1A_32_INIT, key), text)));
+        if (needs != NULL)
+            build_set(build_child(like, "needs"), needs, build_bool(true));
+    }
+    free(text);
+    json_free(json);
+}
+
+static void note_lacks(cJSON *like, const struct node *object, const char *const *settings)
+{
+    for (; *settings != NULL; settings++) {
+        const struct node *setting = node_get(object, *settings);
+
+        if (setting != NULL && setting->kind != NODE_NULL)
+            build_set(like, "lacks", build_str(*settings));
+    }
+}
+
+/* istio.c keeps `timeout` and `retries`, but only one of each for all rules. */
+static void note_istio_settings(cJSON *like, const struct node *rule)
+{
+    static const char *const repeated[] = {"rewrite", "corsPolicy", "headers", NULL};
+
+    note_treatment(like, "timeout", node_get(rule, "timeout"), NULL);
+    note_treatment(like, "retries", node_get(rule, "retries"), NULL);
+    for (const char *const *name = repeated; *name != NULL; name++)
+        note_treatment(like, *name, node_get(rule, *name), *name);
+}
+
+/* A filter that no field of a Canary repeats goes by its own name. */
+static const char *field_of_filter(const char *type)
+{
+    return is(type, "URLRewrite")           ? "rewrite"
+           : is(type, "CORS")               ? "corsPolicy"
+           : strstr(type, "HeaderModifier") ? "headers"
+                                            : type;
+}
+
+static void note_gateway_settings(cJSON *like, const struct node *rule)
+{
+    const struct node *filters = node_get(rule, "filters");
+
+    note_treatment(like, "request", node_at(rule, "timeouts", "request", NULL), "timeout");
+    note_lacks(like, rule, (const char *const[]){"retry", "sessionPersistence", NULL});
+    for (size_t i = 0; filters && filters->kind == NODE_LIST && i < filters->u.list.count; i++) {
+        const char *type = node_str(node_get(filters->u.list.items[i], "type"));
+
+        if (type != NULL && !is(type, "RequestMirror"))
+            note_treatment(like, "", filters->u.list.items[i], field_of_filter(type));
+    }
+}
+
+/* contour.c keeps what the routes do, but only if all of them do the same. */
+static void note_contour_settings(cJSON *like, const struct node *rule)
+{
+    for (size_t i = 0; rule->kind == NODE_MAP && i < rule->u.map.count; i++) {
+        const struct member *m = &rule->u.map.members[i];
+
+        if (!is(m->key, "conditions") && !is(m->key, "services"))
+            note_treatment(like, m->key, m->value, NULL);
+    }
+}
+
+/* What all matches of a rule share. traefik.c keeps the settings of `weighted`. */
+static cJSON *rule_like(enum route_kind kind, const struct node *root, const struct route_rule *r)
+{
+    const struct node *action = node_get(r->node, "routeAction");
+    const bool leads_on = r->backends || action || kind == ROUTE_TRAEFIK_SERVICE;
+    cJSON *like = build_object("to", leads_on ? NULL : build_str(""), NULL);
+
+    if (kind == ROUTE_ISTIO) {
+        note_istio_settings(like, r->node);
+    } else if (kind == ROUTE_CONTOUR) {
+        note_contour_settings(like, r->node);
+    } else if (kind == ROUTE_TRAEFIK_SERVICE) {
+        note_lacks(like, node_get(root, "spec"),
+                   (const char *const[]){"mirroring", "highestRandomWeight", "failover", NULL});
+    } else if (kind == ROUTE_GLOO_TABLE) {
+        note_lacks(like, r->node, (const char *const[]){"options", "optionsConfigRefs", NULL});
         note_lacks(like, action, (const char *const[]){"upstreamGroup", "clusterHeader", NULL});
-        note_gloo_destination(reach, like, json_get(action, "single"));
-        for (const cJSON *d = first_of(json_get(action, "multi"), "destinations"); d; d = d->next)
-            note_gloo_destination(reach, like, json_get(d, "destination"));
-        do
-            add_rule(reach, like, form_of(m), json_text(m, form_of(m)),
-                     first_of(m, "headers") || first_of(m, "queryParameters") ||
-                         first_of(m, "methods"));
-        while (m != NULL && (m = m->next) != NULL);
+    } else {
+        note_gateway_settings(like, r->node);
+    }
+    return like;
+}
+
+/* ---- routes ---- */
+
+/* A reach is whole, or the process ends, as in json_build.h. */
+static void end_reading(struct arena *arena)
+{
+    if (arena == NULL || arena_failed(arena))
+        abort();
+    arena_free(arena);
+}
+
+static void add_places(cJSON *reach, enum route_kind kind, const struct route_view *view)
+{
+    cJSON *hosts = view->hosts ? node_to_json(view->hosts) : NULL;
+    cJSON *parents = view->parents ? node_to_json(view->parents) : NULL;
+
+    if (kind == ROUTE_ISTIO)
+        add_istio_places(reach, hosts, parents);
+    else if (kind == ROUTE_HTTP || kind == ROUTE_GRPC)
+        add_gateway_places(reach, hosts, parents);
+    json_free(hosts);
+    json_free(parents);
+}
+
+cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char *ns)
+{
+    struct arena *arena = arena_new_small(SIZE_MAX);
+    const struct route_view view = route_view_read(arena, kind, root);
+    const char *name = node_str(node_at(root, "metadata", "name", NULL));
+    cJSON *reach = reach_new(route_kind_name(kind), ns);
+
+    build_set(reach, "name", build_str(name ? name : ""));
+    add_places(reach, kind, &view);
+    for (const struct route_rule *r = view.rules; r != NULL; r = r->next) {
+        cJSON *like = rule_like(kind, root, r);
+
+        for (const struct route_backend *to = r->backends; to != NULL; to = to->next)
+            note_backend(reach, like, to);
+        if (r->is_tcp)
+            add_rule(reach, like, "tcp", "", false);
+        else
+            add_matches(reach, like, r->matches, false);
         json_free(like);
     }
+    end_reading(arena);
+    return reach;
 }
 
-cJSON *reach_of_route(const cJSON *route, const char *kind, const char *ns)
+cJSON *reach_of_object(const cJSON *route, const struct resource *r, const char *ns)
 {
-    const cJSON *spec = json_get(route, "spec");
-    cJSON *reach = reach_new(kind, ns);
+    struct arena *arena = arena_new(SIZE_MAX);
+    struct strbuf api_version = STRBUF_INIT;
+    cJSON *reach;
 
-    build_set(reach, "name", build_str(json_text(json_get(route, "metadata"), "name")));
-    if (is(kind, "VirtualService")) {
-        add_istio_places(reach, json_get(spec, "hosts"), json_get(spec, "gateways"));
-        read_istio_rules(reach, spec, "http");
-        read_istio_rules(reach, spec, "tcp");
-    } else if (is(kind, "HTTPProxy")) {
-        read_contour_rules(reach, spec);
-    } else if (is(kind, "TraefikService")) {
-        read_traefik_rules(reach, spec);
-    } else if (is(kind, "RouteTable")) {
-        read_gloo_rules(reach, spec);
-    } else {
-        add_gateway_places(reach, json_get(spec, "hostnames"), json_get(spec, "parentRefs"));
-        read_gateway_rules(reach, spec);
-    }
+    resource_api_version(r, &api_version);
+    reach = reach_of_route(arena && route ? node_from_json(arena, NULL, route) : NULL,
+                           route_kind_of(strbuf_str(&api_version), r->kind), ns);
+    strbuf_release(&api_version);
+    end_reading(arena);
     return reach;
 }
 
 /* ---- Canaries ---- */
+
+static void add_own_matches(cJSON *reach, const cJSON *list, bool when)
+{
+    struct arena *arena;
+
+    if (json_is_empty(list)) {
+        add_rule(reach, NULL, "prefix", "/", when);
+        return;
+    }
+    arena = arena_new_small(SIZE_MAX);
+    if (arena != NULL)
+        add_matches(reach, NULL, route_view_matches(arena, node_from_json(arena, NULL, list)), when);
+    end_reading(arena);
+}
 
 cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, const char *ns)
 {
@@ -478,7 +398,7 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
         add_rule(reach, NULL, "prefix", json_text(json_get(first, "uri"), "prefix"), false);
         return reach;
     }
-    add_istio_matches(reach, NULL, s->match, false);
+    add_own_matches(reach, s->match, false);
     if (r != &RESOURCE_ISTIO_VIRTUAL_SERVICE) {
         add_gateway_places(reach, s->hosts, s->gateway_refs);
         build_set(reach, "mirrors", canary->spec.analysis.mirror ? build_bool(true) : NULL);
@@ -486,7 +406,7 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
     }
     add_istio_places(reach, s->hosts, s->gateways);
     if (analysis->affinity.given || !json_is_empty(analysis->match))
-        add_istio_matches(reach, NULL, s->match, true);
+        add_own_matches(reach, s->match, true);
     if (istio_is_opaque(s->app_protocol, s->port_name))
         add_rule(reach, NULL, "tcp", "", false);
     return reach;

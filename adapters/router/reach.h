@@ -12,16 +12,18 @@
 #include "adapters/base/resource.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/manifest/canary.h"
+#include "adapters/router/route_view.h"
 
 /* The kind of a Canary's route; NULL where it is none of these. `object` has its annotations. */
 const struct resource *reach_resource(const struct canary *canary, const cJSON *object);
 /* Does a Canary give hosts to a route of this kind, which may be NULL? */
 bool reach_has_hosts(const struct resource *r);
 /* Is this one of these kinds? */
-bool reach_knows(const char *api_version, const char *kind);
+bool reach_knows(enum route_kind kind);
 
 /* These make a reach, which the caller frees. `ns` is the namespace of the route or the Canary. */
-cJSON *reach_of_route(const cJSON *route, const char *kind, const char *ns);
+cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char *ns);
+cJSON *reach_of_object(const cJSON *route, const struct resource *r, const char *ns);
 /* It lacks the Canary's name until reach_name adds it, so that many Canaries have the same one. */
 cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, const char *ns);
 void reach_name(cJSON *reach, const char *apex);

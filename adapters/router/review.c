@@ -53,7 +53,7 @@ int call_refuse_faults(struct call *c, bool splits)
 
 static void refuse_loss(struct call *c, const struct resource *r, const cJSON *live)
 {
-    cJSON *found = reach_of_route(live, r->kind, c->ns),
+    cJSON *found = reach_of_object(live, r, c->ns),
           *own = reach_of_canary(c->request->canary, r, c->ns);
     struct strbuf what = STRBUF_INIT, instead = STRBUF_INIT;
 

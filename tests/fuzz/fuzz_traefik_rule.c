@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <stdint.h>
 
-#include "tools/convert/traefik_rule.h"
+#include "adapters/router/traefik_rule.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

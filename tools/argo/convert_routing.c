@@ -1,4 +1,5 @@
 /* How users reach the pods: the provider, the Service and the router's objects. */
+#include "adapters/router/route_view.h"
 #include "tools/argo/converting.h"
 
 #define GATEWAY_PLUGIN "argoproj-labs/gatewayAPI"
@@ -15,11 +16,9 @@ static struct argo_at at_router(const struct converting *v)
                         : argo_member(convert_at(v, v->r.spec), "strategy");
 }
 
-static cJSON *copy_of(const struct argo_object *o, const char *field)
+static cJSON *copy_of(const struct node *n)
 {
-    const struct node *n = o ? argo_get(node_get(o->root, "spec"), field) : NULL;
-
-    return n ? node_to_json(n) : NULL;
+    return n && n->kind != NODE_NULL ? node_to_json(n) : NULL;
 }
 
 /* ---- the Service ---- */
@@ -206,18 +205,20 @@ static void replaced_by_canary(struct converting *v, const struct argo_object *r
 }
 
 /* The rule whose weights Argo shifts: the first with two backends. The others are lost. */
-static const struct node *weighted_rule(struct converting *v, const struct argo_object *route,
-                                        const char *rules, const char *backends)
+static const struct route_rule *weighted_rule(struct converting *v, const struct argo_object *route,
+                                              const struct route_view *view)
 {
-    const struct node *list = node_at(route->root, "spec", rules, NULL), *rule, *found = NULL;
+    const struct route_rule *found = NULL, *rule;
 
-    for (size_t i = 0; !found && (rule = argo_item(list, i)) != NULL; i++)
-        found = argo_count(node_get(rule, backends)) > 1 ? rule : NULL;
-    found = found ? found : argo_item(list, 0);
-    for (size_t i = 0; (rule = argo_item(list, i)) != NULL; i++)
+    for (rule = view->rules; rule && !rule->is_tcp; rule = rule->next)
+        if (!found && rule->backends && rule->backends->next)
+            found = rule;
+    if (!found && view->rules != rule)
+        found = view->rules;
+    for (rule = view->rules; rule && !rule->is_tcp; rule = rule->next)
         if (rule != found)
-            convert_tell(v, LOST, (struct argo_at){route, rule}, "move it into a route of its own",
-                         "the route of a Canary has one rule");
+            convert_tell(v, LOST, (struct argo_at){route, rule->node},
+                         "move it into a route of its own", "the route of a Canary has one rule");
     return found;
 }
 
@@ -225,8 +226,12 @@ static void carry_istio_rule(struct converting *v, const struct argo_object *rou
 {
     static const char *const same[] = {"match",      "rewrite", "headers",
                                        "corsPolicy", "timeout", "retries"};
-    const struct node *rule = weighted_rule(v, route, "http", "route");
+    const struct route_view view = route_view_read(v->arena, ROUTE_ISTIO, route->root);
+    const struct route_rule *weighted = weighted_rule(v, route, &view);
+    const struct node *rule = weighted ? weighted->node : NULL;
 
+    build_set(service, "hosts", copy_of(view.hosts));
+    build_set(service, "gateways", copy_of(view.parents));
     for (size_t i = 0; i < sizeof same / sizeof *same; i++)
         if (argo_get(rule, same[i]))
             build_set(service, same[i], node_to_json(argo_get(rule, same[i])));
@@ -240,30 +245,25 @@ static void carry_istio_rule(struct converting *v, const struct argo_object *rou
 }
 
 static void carry_gateway_rule(struct converting *v, const struct argo_object *route,
-                               cJSON *service)
+                               const struct route_view *view, cJSON *service)
 {
-    const struct node *rule = weighted_rule(v, route, "rules", "backendRefs"), *match;
+    const struct route_rule *weighted = weighted_rule(v, route, view);
+    const struct node *rule = weighted ? weighted->node : NULL;
     const struct node *filters = argo_get(rule, "filters");
 
-    for (size_t i = 0; (match = argo_item(node_get(rule, "matches"), i)) != NULL; i++) {
-        const struct node *path = argo_get(match, "path"), *type = node_get(path, "type");
-        const char *how = node_is(type, "Exact")               ? "exact"
-                          : node_is(type, "RegularExpression") ? "regex"
-                                                               : "prefix";
-
-        if (match->kind != NODE_MAP || match->u.map.count > (path != NULL))
-            convert_tell(v, LOST, (struct argo_at){route, match},
+    for (const struct route_match *m = rule ? weighted->matches : NULL; m && m->node; m = m->next) {
+        if (m->node->kind != NODE_MAP || m->node->u.map.count > (argo_get(m->node, "path") != NULL))
+            convert_tell(v, LOST, (struct argo_at){route, m->node},
                          "add the rest to spec.service.match",
                          "only the path of a match is converted");
-        if (!*argo_text(node_get(path, "value")))
+        if (!*m->path)
             continue;
         if (!json_get(service, "match"))
             build_set(service, "match", build_list(NULL));
-        build_append(
-            json_get(service, "match"),
-            build_object("uri",
-                         build_object(how, build_str(argo_text(node_get(path, "value"))), NULL),
-                         NULL));
+        build_append(json_get(service, "match"),
+                     build_object("uri",
+                                  build_object(path_form_key(m->form), build_str(m->path), NULL),
+                                  NULL));
     }
     convert_lose_members(v, (struct argo_at){route, rule}, "name matches backendRefs filters");
     if (filters)
@@ -280,8 +280,6 @@ static void istio(struct converting *v, cJSON *service)
     const char *name = argo_text(node_get(one ? one : argo_item(several, 0), "name"));
     const struct argo_object *routes = find(v, "VirtualService", name);
 
-    build_set(service, "hosts", copy_of(routes, "hosts"));
-    build_set(service, "gateways", copy_of(routes, "gateways"));
     if (routes) {
         carry_istio_rule(v, routes, service);
         replaced_by_canary(v, routes);
@@ -323,16 +321,17 @@ static void gateway_api(struct converting *v, cJSON *service)
     const struct node *several = node_get(settings, "httpRoutes");
     const char *name = argo_text(one ? one : node_get(argo_item(several, 0), "name"));
     const struct argo_object *route = find(v, "HTTPRoute", name);
-    cJSON *parents = v->c->gateway ? NULL : copy_of(route, "parentRefs");
+    const struct route_view view = route_view_read(v->arena, ROUTE_HTTP, route ? route->root : NULL);
+    cJSON *parents = v->c->gateway ? NULL : copy_of(view.parents);
 
     convert_lose_others(v, settings, "httpRoute httpRoutes namespace");
     if (argo_item(several, one ? 0 : 1))
         convert_tell(v, LOST, convert_at(v, argo_item(several, one ? 0 : 1)), NULL,
                      "a Canary shifts the weights of one HTTPRoute");
     build_set(service, "gatewayRefs", parents ? parents : build_list(gateway_reference(v), NULL));
-    build_set(service, "hosts", copy_of(route, "hostnames"));
+    build_set(service, "hosts", copy_of(view.hosts));
     if (route) {
-        carry_gateway_rule(v, route, service);
+        carry_gateway_rule(v, route, &view, service);
         replaced_by_canary(v, route);
     } else {
         convert_tell(v, MISSING, at_router(v), "add them as spec.service.hosts",

@@ -41,58 +41,37 @@ bool way_is_own(const struct rewriting *r, const struct way *way)
     return strcmp(way->service, r->before.objects.apex) == 0 && strcmp(way->port, own_port(r)) == 0;
 }
 
+/* A match without a host or a path keeps that of `way`. */
+struct way way_of_match(struct way way, const struct document *d, const struct route_rule *rule,
+                        const struct route_match *match)
+{
+    way.source = d;
+    way.place = rule->node;
+    way.field = rule->field;
+    way.when |= match->when;
+    if (*match->host)
+        way.host = match->host;
+    if (*match->path) {
+        way.form = match->form;
+        way.path = match->path;
+    }
+    return way;
+}
+
 /* ---- Ingresses ---- */
-
-static enum way_form form_of(const char *type, const char *path)
-{
-    if (strcmp(type, "Exact") == 0)
-        return WAY_EXACT;
-    if (strpbrk(path, "*+?()[]{}|^$\\"))
-        return WAY_REGEX;
-    return strcmp(type, "Prefix") == 0 ? WAY_PREFIX : WAY_TEXT_PREFIX;
-}
-
-static void add_backend(const struct rewriting *r, const struct node *backend, struct way way,
-                        struct ways *w)
-{
-    const struct node *service = node_get(backend, "service"), *port = node_get(service, "port");
-
-    way.service = convert_text(node_get(service ? service : node_get(backend, "resource"), "name"));
-    way.port = convert_text(node_get(port, node_get(port, "name") ? "name" : "number"));
-    ways_add(r, w, way);
-}
 
 static void add_ingress(const struct rewriting *r, const struct document *ingress, struct ways *w)
 {
-    const struct node *spec = node_get(ingress->root, "spec"), *rules = node_get(spec, "rules");
-    const struct node *fallback = node_get(spec, "defaultBackend");
-    struct way way = {
-        .host = "", .form = WAY_PREFIX, .path = "/", .source = ingress, .field = ".spec.rules"};
+    const struct route_view view = route_view_read(r->arena, ROUTE_INGRESS, ingress->root);
     size_t first = w->count;
 
-    for (size_t i = 0; i < length_of(rules); i++) {
-        const struct node *paths = node_at(rules->u.list.items[i], "http", "paths", NULL);
+    for (const struct route_rule *rule = view.rules; rule != NULL; rule = rule->next) {
+        const struct route_backend *to = rule->backends;
+        const struct way all = {"", .form = PATH_PREFIX, .path = "/", .service = to ? to->name : "",
+                                .port = to ? to->port : ""};
 
-        way.host = convert_text(node_get(rules->u.list.items[i], "host"));
-        for (size_t k = 0; k < length_of(paths); k++) {
-            way.place = paths->u.list.items[k];
-            way.path = convert_text(node_get(way.place, "path"));
-            way.path = *way.path ? way.path : "/";
-            way.form = form_of(convert_text(node_get(way.place, "pathType")), way.path);
-            add_backend(r, node_get(way.place, "backend"), way, w);
-        }
-    }
-    /* The default backend gets what the paths of each host leave, or all if there are no rules. */
-    for (size_t i = 0; fallback && (i == 0 || i < length_of(rules)); i++) {
-        const struct node *rule = i < length_of(rules) ? rules->u.list.items[i] : NULL;
-
-        way = (struct way){convert_text(node_get(rule, "host")),
-                           .form = WAY_PREFIX,
-                           .path = "/",
-                           .source = ingress,
-                           .field = ".spec.rules",
-                           .place = fallback};
-        add_backend(r, fallback, way, w);
+        for (const struct route_match *m = rule->matches; m != NULL; m = m->next)
+            ways_add(r, w, way_of_match(all, ingress, rule, m));
     }
     ways_end_source(r, w, first);
 }
@@ -169,10 +148,10 @@ static void add_host(const struct rewriting *r, const struct canary *canary,
     do {
         const cJSON *uri = json_get(entry, "uri");
 
-        way.form = f->gateway_refs ? WAY_PREFIX : WAY_TEXT_PREFIX;
+        way.form = f->gateway_refs ? PATH_PREFIX : PATH_TEXT_PREFIX;
         way.path = json_str_or(uri, "prefix", "/");
         if (f->service_match && (json_str(uri, "exact") || json_str(uri, "regex"))) {
-            way.form = json_str(uri, "regex") ? WAY_REGEX : WAY_EXACT;
+            way.form = json_str(uri, "regex") ? PATH_REGEX : PATH_EXACT;
             way.path = json_str_or(uri, "regex", json_text(uri, "exact"));
         }
         ways_add(r, w, way);
@@ -244,9 +223,8 @@ static cJSON *uri_of(const struct way *way)
     bool is_open = (len > 1 && strcmp(way->path + len - 2, ".*") == 0) ||
                    (len > 3 && strcmp(way->path + len - 4, "(.*)") == 0);
 
-    if (way->form != WAY_REGEX)
-        return build_object(way->form == WAY_EXACT ? "exact" : "prefix", build_str(way->path),
-                            NULL);
+    if (way->form != PATH_REGEX)
+        return build_object(path_form_key(way->form), build_str(way->path), NULL);
     is_open |=
         !is_kind(way->source, "Ingress") && !is_kind(way->source, "IngressRoute");
     return build_object(
@@ -271,7 +249,7 @@ static cJSON *matches_of(const struct rewriting *r, const struct ways *w, const 
     for (const struct way *way = w->items; way < w->items + w->count; way++) {
         if (strcmp(way->host, like->host) != 0 || !is_taken(r, way, like))
             continue;
-        if (way->form >= WAY_PREFIX && strcmp(way->path, "/") == 0) {
+        if (way->form >= PATH_PREFIX && strcmp(way->path, "/") == 0) {
             json_free(matches);
             return build_list(NULL);
         }

@@ -2,22 +2,16 @@
 #ifndef COALMINE_CONVERT_WAYS_H
 #define COALMINE_CONVERT_WAYS_H
 
+#include "adapters/router/route_view.h"
 #include "tools/convert/rewriting.h"
 
 #define WAYS_MAX 500
-
-enum way_form {
-    WAY_EXACT,
-    WAY_REGEX,
-    WAY_PREFIX,     /* whole parts of the path: /api takes /api/v1, but not /apiv2 */
-    WAY_TEXT_PREFIX /* /api takes /apiv2, too */
-};
 
 /* Requests for this host and path go to this Service and port. */
 struct way {
     const char *host; /* "" = any; in the mesh, also the name of the Service */
     bool in_mesh;
-    enum way_form form;
+    enum path_form form;
     const char *path, *service, *port;
     bool when;                     /* it has more conditions, such as a header */
     const struct document *source; /* NULL = the Canary says it */
@@ -43,6 +37,9 @@ struct ways {
 
 /* Add one way. The name of the Canary's own port becomes its number. */
 void ways_add(const struct rewriting *r, struct ways *w, struct way way);
+/* `way` with the place of this rule in `d`, and with what its match says. */
+struct way way_of_match(struct way way, const struct document *d, const struct route_rule *rule,
+                        const struct route_match *match);
 /* The ways from `first` on come from one object: note whether it concerns the Canary. */
 void ways_end_source(const struct rewriting *r, struct ways *w, size_t first);
 /* ways_gateways.c: add the ways in the objects of Contour, Traefik, Gloo or APISIX. */

@@ -23,14 +23,14 @@ static bool takes_path(const struct way *way, const struct way *request)
 {
     size_t len = strlen(way->path);
 
-    if (way->form == WAY_REGEX)
-        return request->form == WAY_REGEX &&
+    if (way->form == PATH_REGEX)
+        return request->form == PATH_REGEX &&
                strncmp(way->path, request->path, strlen(request->path)) == 0;
-    if (way->form == WAY_EXACT)
-        return request->form == WAY_EXACT && strcmp(way->path, request->path) == 0;
-    len -= way->form == WAY_PREFIX && len > 0 && way->path[len - 1] == '/';
+    if (way->form == PATH_EXACT)
+        return request->form == PATH_EXACT && strcmp(way->path, request->path) == 0;
+    len -= way->form == PATH_PREFIX && len > 0 && way->path[len - 1] == '/';
     return strncmp(way->path, request->path, len) == 0 &&
-           (way->form == WAY_TEXT_PREFIX || len == 0 || !request->path[len] ||
+           (way->form == PATH_TEXT_PREFIX || len == 0 || !request->path[len] ||
             request->path[len] == '/');
 }
 
@@ -48,7 +48,7 @@ static size_t rank_of(const struct way *way)
 {
     size_t host = *way->host == '*' || !*way->host ? strlen(way->host) : 1000;
 
-    return host * 100000 + (way->form == WAY_EXACT ? 50000 : strnlen(way->path, 49999));
+    return host * 100000 + (way->form == PATH_EXACT ? 50000 : strnlen(way->path, 49999));
 }
 
 static const struct way *look_up(const struct ways *w, const struct way *request)
@@ -134,7 +134,7 @@ static bool compare_request(const struct rewriting *r, const struct ways *before
 static bool is_same_request(const struct way *a, const struct way *b)
 {
     return a->in_mesh == b->in_mesh && a->when == b->when && strcmp(a->host, b->host) == 0 &&
-           strcmp(a->path, b->path) == 0 && (a->form == WAY_EXACT) == (b->form == WAY_EXACT);
+           strcmp(a->path, b->path) == 0 && (a->form == PATH_EXACT) == (b->form == PATH_EXACT);
 }
 
 static bool is_among(const struct way *way, const struct way *from, const struct way *to)
@@ -160,11 +160,11 @@ static void compare_way(const struct rewriting *r, const struct ways *before,
             (void)compare_request(r, before, after, &longer);
         return;
     }
-    if (way->form == WAY_REGEX && way->source && is && is->form == WAY_REGEX && !is->source)
+    if (way->form == PATH_REGEX && way->source && is && is->form == PATH_REGEX && !is->source)
         say_about(r, CHANGED, way,
                   arena_printf(r->arena, "the expression %s is now %s", way->path, is->path),
                   "try it: gateways differ in their expressions, and most do not ignore case");
-    if (way->form < WAY_PREFIX || len == 0 || way->path[len - 1] == '/')
+    if (way->form < PATH_PREFIX || len == 0 || way->path[len - 1] == '/')
         return;
     longer.path =
         arena_printf(r->arena, "%s-x", way->path); /* the two kinds of prefix differ here */
@@ -245,7 +245,7 @@ void ways_compare(const struct rewriting *r)
             compare_way(r, before, after, way);
     }
     for (const struct way *way = after->items; way < after->items + after->count; way++) {
-        if (way->form != WAY_REGEX && !is_among(way, after->items, way) &&
+        if (way->form != PATH_REGEX && !is_among(way, after->items, way) &&
             !is_among(way, before->items, before->items + before->count))
             compare_way(r, before, after, way);
     }

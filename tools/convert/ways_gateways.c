@@ -1,8 +1,7 @@
-/* Reads where requests go from the objects of Contour, Traefik, Gloo and APISIX. */
+/* Follows requests through the objects of Contour, Traefik, Gloo and APISIX. */
 #include <string.h>
 
 #include "adapters/base/json_build.h"
-#include "tools/convert/traefik_rule.h"
 #include "tools/convert/ways.h"
 
 /* Objects may include each other in a circle. */
@@ -77,13 +76,39 @@ static void lead_to_canary(struct walk *k, struct way way)
     lead(k, way, "", k->canary->objects.apex, text_at(k->r->service, "port"));
 }
 
-static struct way way_at(struct way way, const struct document *d, const struct node *place,
-                         const char *field)
+static const char *namespace_of(const struct document *d, const struct route_backend *to)
 {
-    way.source = d;
-    way.place = place;
-    way.field = field;
-    return way;
+    return to && *to->ns ? to->ns : namespace_in(d, NULL);
+}
+
+/* `to` may be NULL. The Canary's TraefikService stands for its port. */
+static void lead_to(struct walk *k, struct way way, const struct route_backend *to)
+{
+    const char *ns = namespace_of(way.source, to);
+
+    if (to != NULL && to->kind == BACKEND_ROUTE && is_apex(k, ns, to->name))
+        lead_to_canary(k, way);
+    else
+        lead(k, way, ns, to ? to->name : "", to ? to->port : "");
+}
+
+static const struct way everything = {.host = "", .form = PATH_TEXT_PREFIX, .path = "/"};
+
+/* One way for each match on each host, for the kinds that never lead to another object. */
+static void lead_rule(struct walk *k, const struct route_rule *rule)
+{
+    struct way way = everything;
+
+    for (size_t h = 0; (h == 0 || h < length_of(rule->hosts)) && !k->w->too_many; h++) {
+        way.host = convert_text(item_of(rule->hosts, h));
+        for (const struct route_match *m = rule->matches; m != NULL; m = m->next)
+            lead_to(k, way_of_match(way, k->root, rule, m), rule->backends);
+    }
+}
+
+static bool has_several_backends(const struct route_rule *rule)
+{
+    return rule->backends != NULL && rule->backends->next != NULL;
 }
 
 /* ---- settings ---- */
@@ -134,61 +159,41 @@ static const char *path_below(const struct walk *k, const char *prefix, const ch
     return joined(k, prefix, "", path + (len > 0 && prefix[len - 1] == '/' && *path == '/'));
 }
 
-static struct way contour_narrow(const struct walk *k, struct way way, const struct node *holder)
+static struct way contour_narrow(const struct walk *k, struct way way, const struct document *d,
+                                 const struct route_rule *rule)
 {
-    const struct node *conditions = node_get(holder, "conditions");
+    struct way below = way_of_match(way, d, rule, rule->matches);
 
-    for (size_t i = 0; i < length_of(conditions); i++) {
-        const struct node *c = item_of(conditions, i);
-        const char *form = node_get(c, "exact")   ? "exact"
-                           : node_get(c, "regex") ? "regex"
-                                                  : "prefix";
-
-        if (node_get(c, form) != NULL) {
-            way.path = path_below(k, way.path, text_at(c, form));
-            way.form = *form == 'e' ? WAY_EXACT : *form == 'r' ? WAY_REGEX : WAY_TEXT_PREFIX;
-        }
-        way.when |= node_get(c, "header") || node_get(c, "queryParameter");
-    }
-    return way;
-}
-
-static void contour_routes(struct walk *k, const struct document *d, struct way way, bool is_own)
-{
-    const struct node *routes = node_at(d->root, "spec", "routes", NULL);
-
-    for (size_t i = 0; i < length_of(routes); i++) {
-        const struct node *route = item_of(routes, i),
-                          *to = item_of(node_get(route, "services"), 0);
-        size_t from = is_own ? k->w->count - 1 : k->w->count;
-
-        if (!is_own)
-            lead(k, way_at(contour_narrow(k, way, route), d, route, ".spec.routes"),
-                 namespace_in(d, NULL), text_at(to, "name"), text_at(to, "port"));
-        note_settings(k, from, d, route,
-                      is_own ? " conditions services timeoutPolicy retryPolicy "
-                             : " conditions services ");
-        note_settings(k, from, d, to, " name port weight ");
-    }
+    below.path = path_below(k, way.path, rule->matches->path);
+    return below;
 }
 
 /* `d` is NULL for a proxy that is not among the files. The Canary writes the routes of its own. */
 static void contour_proxy(struct walk *k, const struct document *d, bool is_own, struct way way)
 {
-    const struct node *includes = d ? node_at(d->root, "spec", "includes", NULL) : NULL;
+    const struct route_view view = route_view_read(k->r->arena, ROUTE_CONTOUR, d ? d->root : NULL);
     const cJSON *match = cJSON_GetArrayItem(k->canary->objects.service.match, 0);
     struct way own = way;
 
     own.path = path_below(k, way.path, json_str_or(json_get(match, "uri"), "prefix", "/"));
     if (is_own)
         lead_to_canary(k, own);
-    if (d != NULL)
-        contour_routes(k, d, way, is_own);
-    for (size_t i = 0; i < length_of(includes) && may_enter(k); i++) {
-        const struct node *include = item_of(includes, i);
-        const char *ns = namespace_in(d, include), *name = text_at(include, "name");
+    for (const struct route_rule *rule = view.rules; rule != NULL; rule = rule->next) {
+        size_t from = is_own ? k->w->count - 1 : k->w->count;
+
+        if (!is_own)
+            lead_to(k, contour_narrow(k, way, d, rule), rule->backends);
+        note_settings(k, from, d, rule->node,
+                      is_own ? " conditions services timeoutPolicy retryPolicy "
+                             : " conditions services ");
+        if (rule->backends != NULL)
+            note_settings(k, from, d, rule->backends->node, " name port weight ");
+    }
+    for (const struct route_rule *i = view.includes; i && i->backends && may_enter(k);
+         i = i->next) {
+        const char *ns = namespace_of(d, i->backends), *name = i->backends->name;
         const struct document *next = convert_find(k->r, "HTTPProxy", ns, name);
-        struct way below = way_at(contour_narrow(k, way, include), d, include, ".spec.includes");
+        struct way below = contour_narrow(k, way, d, i);
 
         if (next == NULL && !is_apex(k, ns, name))
             lead(k, below, ns, joined(k, "HTTPProxy", " ", name), "");
@@ -198,47 +203,41 @@ static void contour_proxy(struct walk *k, const struct document *d, bool is_own,
     }
 }
 
-static void contour_root(struct walk *k, const struct node *spec)
+static void contour_root(struct walk *k, const struct node *spec, const struct route_view *view)
 {
-    const struct node *host = node_get(spec, "virtualhost");
-    struct way way = {.host = text_at(host, "fqdn"), .form = WAY_TEXT_PREFIX, .path = "/"};
+    struct way way = everything;
 
-    if (host == NULL)
+    way.host = convert_text(item_of(view->hosts, 0));
+    way.source = k->root;
+    way.place = node_get(spec, "virtualhost");
+    way.field = ".spec.virtualhost";
+    if (way.place == NULL)
         return;
-    contour_proxy(k, k->root, is_apex(k, namespace_in(k->root, NULL), name_of(k->root)),
-                  way_at(way, k->root, host, ".spec.virtualhost"));
-    note_settings(k, k->first, k->root, host, " fqdn ");
+    contour_proxy(k, k->root, is_apex(k, namespace_in(k->root, NULL), name_of(k->root)), way);
+    note_settings(k, k->first, k->root, way.place, " fqdn ");
 }
 
 /* ---- Traefik ---- */
 
-static void traefik_root(struct walk *k, const struct node *spec)
+static void traefik_root(struct walk *k, const struct node *spec, const struct route_view *view)
 {
-    const struct node *routes = node_get(spec, "routes");
-    struct traefik_terms terms;
-
-    for (size_t i = 0; i < length_of(routes) && !k->w->too_many; i++) {
-        const struct node *route = item_of(routes, i), *services = node_get(route, "services");
-        const struct node *to = item_of(services, 0);
-        const char *ns = namespace_in(k->root, to), *name = text_at(to, "name");
-        bool is_split = node_is(node_get(to, "kind"), "TraefikService") && is_apex(k, ns, name);
+    for (const struct route_rule *rule = view->rules; rule != NULL; rule = rule->next) {
         size_t from = k->w->count;
 
-        traefik_rule_read(k->r->arena, text_at(route, "match"), &terms);
-        for (size_t t = 0; t < terms.count; t++)
-            lead(k, way_at(terms.items[t], k->root, route, ".spec.routes"), ns, name,
-                 text_at(is_split ? k->r->service : to, "port"));
-        note_settings(k, from, k->root, route,
-                      length_of(services) > 1 ? " kind match syntax "
-                                              : " kind match syntax services ");
-        note_settings(k, from, k->root, to, " kind name namespace port weight ");
+        lead_rule(k, rule);
+        note_settings(k, from, k->root, rule->node,
+                      has_several_backends(rule) ? " kind match syntax "
+                                                 : " kind match syntax services ");
+        if (rule->backends != NULL)
+            note_settings(k, from, k->root, rule->backends->node,
+                          " kind name namespace port weight ");
     }
     note_settings(k, k->first, k->root, spec, " routes entryPoints ingressClassName ");
 }
 
 /* ---- Gloo ---- */
 
-static void gloo_routes(struct walk *k, const struct document *d, const struct node *routes,
+static void gloo_routes(struct walk *k, const struct document *d, const struct route_rule *rules,
                         struct way way);
 
 /* Gloo takes the first route that matches. */
@@ -307,7 +306,7 @@ static void gloo_delegate(struct walk *k, const struct document *d, const struct
             !may_enter(k))
             continue;
         k->depth++;
-        gloo_routes(k, t, node_at(t->root, "spec", "routes", NULL), way);
+        gloo_routes(k, t, route_view_read(k->r->arena, ROUTE_GLOO_TABLE, t->root).rules, way);
         k->depth--;
     }
     if (delegates_to(d, action, convert_namespace(k->r), k->canary->objects.apex,
@@ -317,77 +316,54 @@ static void gloo_delegate(struct walk *k, const struct document *d, const struct
         lead(k, way, "", "another RouteTable", "");
 }
 
-static void gloo_action(struct walk *k, const struct document *d, const struct node *route,
+static void gloo_action(struct walk *k, const struct document *d, const struct route_rule *rule,
                         struct way way)
 {
-    const struct node *to = node_at(route, "routeAction", "single", NULL);
-    const struct node *kube = node_get(to, "kube"), *ref = node_get(kube, "ref");
-    const char *upstream = text_at(node_get(to, "upstream"), "name");
+    const struct route_backend *to = has_several_backends(rule) ? NULL : rule->backends;
     const char *own = joined(k, k->canary->objects.apex, "-", text_at(k->r->service, "port"));
 
-    if (node_get(route, "delegateAction") != NULL)
-        gloo_delegate(k, d, node_get(route, "delegateAction"), way);
-    else if (kube != NULL)
-        lead(k, way, namespace_in(d, ref), text_at(ref, "name"), text_at(kube, "port"));
-    else if (strcmp(upstream, joined(k, k->canary->spec.ns, "-", own)) == 0)
+    if (node_get(rule->node, "delegateAction") != NULL)
+        gloo_delegate(k, d, node_get(rule->node, "delegateAction"), way);
+    else if (to == NULL)
+        lead(k, way, "", node_get(rule->node, "routeAction") ? "several Upstreams" : "", "");
+    else if (to->kind == BACKEND_SERVICE)
+        lead_to(k, way, to);
+    else if (strcmp(to->name, joined(k, k->canary->spec.ns, "-", own)) == 0)
         lead_to_canary(k, way);
     else
-        lead(k, way, "",
-             *upstream || !node_get(route, "routeAction") ? upstream : "several Upstreams", "");
+        lead(k, way, "", to->name, "");
 }
 
-/* The path of a table's route is the whole path. A route without matchers has those of its parent.
- */
-static struct way gloo_narrow(struct way way, const struct node *matcher)
-{
-    static const char *const forms[] = {[WAY_EXACT] = "exact",
-                                        [WAY_REGEX] = "regex",
-                                        [WAY_PREFIX] = "",
-                                        [WAY_TEXT_PREFIX] = "prefix"};
-
-    for (int form = WAY_EXACT; form <= WAY_TEXT_PREFIX; form++) {
-        if (*text_at(matcher, forms[form]) != '\0') {
-            way.form = (enum way_form)form;
-            way.path = text_at(matcher, forms[form]);
-        }
-    }
-    way.when |= node_get(matcher, "headers") || node_get(matcher, "queryParameters") ||
-                node_get(matcher, "methods");
-    return way;
-}
-
-static void gloo_routes(struct walk *k, const struct document *d, const struct node *routes,
+/* The path of a table's route is the whole path. A route without one has that of its parent. */
+static void gloo_routes(struct walk *k, const struct document *d, const struct route_rule *rules,
                         struct way way)
 {
-    for (size_t i = 0; i < length_of(routes) && !k->w->too_many; i++) {
-        const struct node *route = item_of(routes, i), *matchers = node_get(route, "matchers");
+    for (const struct route_rule *rule = rules; rule && !k->w->too_many; rule = rule->next) {
         size_t from = k->w->count;
 
-        for (size_t m = 0; m == 0 || m < length_of(matchers); m++) {
-            struct way one = way_at(gloo_narrow(way, item_of(matchers, m)), d, route,
-                                    d == k->root ? ".spec.virtualHost.routes" : ".spec.routes");
+        for (const struct route_match *m = rule->matches; m != NULL; m = m->next) {
+            struct way one = way_of_match(way, d, rule, m);
 
             if (!is_hidden(k, &one))
-                gloo_action(k, d, route, one);
+                gloo_action(k, d, rule, one);
         }
-        note_settings(k, from, d, node_get(route, "options"), "");
-        note_settings(k, from, d, route,
+        note_settings(k, from, d, node_get(rule->node, "options"), "");
+        note_settings(k, from, d, rule->node,
                       " name matchers delegateAction routeAction options inheritableMatchers "
                       "inheritablePathMatchers ");
     }
 }
 
-static void gloo_root(struct walk *k, const struct node *spec)
+static void gloo_root(struct walk *k, const struct node *spec, const struct route_view *view)
 {
-    const struct node *host = node_get(spec, "virtualHost"), *domains = node_get(host, "domains");
+    const struct node *host = node_get(spec, "virtualHost");
+    struct way way = everything;
 
-    for (size_t i = 0; i == 0 || i < length_of(domains); i++) {
-        const char *domain = convert_text(item_of(domains, i));
+    for (size_t i = 0; i == 0 || i < length_of(view->hosts); i++) {
+        const char *domain = convert_text(item_of(view->hosts, i));
 
-        gloo_routes(k, k->root, node_get(host, "routes"),
-                    (struct way){.host = strcmp(domain, "*") == 0 ? "" : domain,
-                                 .form = WAY_TEXT_PREFIX,
-                                 .path = "/"});
+        way.host = strcmp(domain, "*") == 0 ? "" : domain;
+        gloo_routes(k, k->root, view->rules, way);
     }
     note_settings(k, k->first, k->root, node_get(host, "options"), "");
     note_settings(k, k->first, k->root, host, " domains routes options ");
@@ -396,39 +372,15 @@ static void gloo_root(struct walk *k, const struct node *spec)
 
 /* ---- APISIX ---- */
 
-/* A star at the end makes a path a prefix. */
-static struct way apisix_path(const struct walk *k, struct way way, const char *path)
+static void apisix_rule(struct walk *k, const struct route_rule *rule)
 {
-    size_t len = strlen(path);
-    const char *prefix =
-        len > 1 && path[len - 1] == '*' ? arena_strndup(k->r->arena, path, len - 1) : NULL;
-
-    way.form = prefix ? WAY_TEXT_PREFIX : WAY_EXACT;
-    way.path = prefix ? prefix : path;
-    return way;
-}
-
-static void apisix_rule(struct walk *k, const struct node *rule)
-{
-    const struct node *match = node_get(rule, "match"), *hosts = node_get(match, "hosts");
-    const struct node *paths = node_get(match, "paths"), *plugins = node_get(rule, "plugins");
-    const struct node *backends = node_get(rule, "backends"), *to = item_of(backends, 0);
-    struct way way = {.when = node_get(match, "methods") || node_get(match, "exprs") ||
-                              node_get(match, "remoteAddrs") || node_get(match, "filter_func")};
+    const struct node *plugins = node_get(rule->node, "plugins");
     size_t from = k->w->count;
 
-    for (size_t h = 0; (h == 0 || h < length_of(hosts)) && !k->w->too_many; h++) {
-        way.host = convert_text(item_of(hosts, h));
-        for (size_t p = 0; p < length_of(paths); p++)
-            lead(k,
-                 way_at(apisix_path(k, way, convert_text(item_of(paths, p))), k->root, rule,
-                        ".spec.http"),
-                 namespace_in(k->root, NULL), text_at(to, "serviceName"),
-                 text_at(to, "servicePort"));
-    }
-    note_settings(k, from, k->root, rule,
-                  length_of(backends) > 1 ? " name match plugins priority "
-                                          : " name match plugins priority backends ");
+    lead_rule(k, rule);
+    note_settings(k, from, k->root, rule->node,
+                  has_several_backends(rule) ? " name match plugins priority "
+                                             : " name match plugins priority backends ");
     for (size_t i = 0; i < length_of(plugins) && leads_to_canary(k, from); i++) {
         const struct member *name = node_member(item_of(plugins, i), "name");
 
@@ -439,17 +391,17 @@ static void apisix_rule(struct walk *k, const struct node *rule)
     }
 }
 
-static void apisix_root(struct walk *k, const struct node *spec)
+static void apisix_root(struct walk *k, const struct node *spec, const struct route_view *view)
 {
-    const struct node *rules = node_get(spec, "http");
     const struct object_spec *o = &k->canary->objects;
 
+    (void)spec;
     /* The operator makes this twin. */
     if (o->route.given && strcmp(name_of(k->root), joined(k, joined(k, o->route.name, "-", o->apex),
                                                           "-", "canary")) == 0)
         return;
-    for (size_t i = 0; i < length_of(rules); i++)
-        apisix_rule(k, item_of(rules, i));
+    for (const struct route_rule *rule = view->rules; rule != NULL; rule = rule->next)
+        apisix_rule(k, rule);
 }
 
 /* ---- all of them ---- */
@@ -457,13 +409,13 @@ static void apisix_root(struct walk *k, const struct node *spec)
 // clang-format off
 static const struct gateway {
     const struct provider_features *features;
-    const char *kind, *group; /* how the name of the group begins */
-    void (*read)(struct walk *k, const struct node *spec);
+    enum route_kind kind;
+    void (*follow)(struct walk *k, const struct node *spec, const struct route_view *view);
 } gateways[] = {
-    {&features_apisix,  "ApisixRoute",    "apisix.",         apisix_root},
-    {&features_contour, "HTTPProxy",      "projectcontour.", contour_root},
-    {&features_gloo,    "VirtualService", "gateway.solo.",   gloo_root},
-    {&features_traefik, "IngressRoute",   "traefik.",        traefik_root},
+    {&features_apisix,  ROUTE_APISIX,  apisix_root},
+    {&features_contour, ROUTE_CONTOUR, contour_root},
+    {&features_gloo,    ROUTE_GLOO,    gloo_root},
+    {&features_traefik, ROUTE_TRAEFIK, traefik_root},
 };
 // clang-format on
 
@@ -478,21 +430,25 @@ static const struct gateway *gateway_of(const struct provider_features *f)
 
 const char *ways_gateway_kind(const struct provider_features *f)
 {
-    return gateway_of(f) ? gateway_of(f)->kind : NULL;
+    return gateway_of(f) ? route_kind_name(gateway_of(f)->kind) : NULL;
 }
 
 void ways_add_gateway(const struct rewriting *r, const struct canary *canary,
                       const struct provider_features *f, struct ways *w)
 {
     const struct gateway *g = gateway_of(f);
-    struct name_matches m = convert_objects(r, g ? g->kind : "", "", NULL);
+    struct name_matches m = convert_objects(r, g ? route_kind_name(g->kind) : "", "", NULL);
     struct walk k = {.r = r, .canary = canary, .w = w};
 
     while (g && !w->too_many && (k.root = convert_next(r, &m)) != NULL) {
-        if (strncmp(text_at(k.root->root, "apiVersion"), g->group, strlen(g->group)) != 0)
+        const struct node *root = k.root->root;
+        struct route_view view;
+
+        if (route_kind_of(text_at(root, "apiVersion"), text_at(root, "kind")) != g->kind)
             continue;
         k.first = w->count;
-        g->read(&k, node_get(k.root->root, "spec"));
+        view = route_view_read(r->arena, g->kind, root);
+        g->follow(&k, node_get(root, "spec"), &view);
         ways_end_source(r, w, k.first);
     }
     w->unknown = !leads_to_canary(&k, 0);

@@ -5,6 +5,7 @@
 
 #include "adapters/manifest/in_place.h"
 #include "adapters/router/features.h"
+#include "adapters/router/istio_ports.h"
 #include "engine/num.h"
 
 /* ---- the Service and its route ---- */
@@ -25,7 +26,8 @@ static void find_route(const struct objects *all, const struct object *service,
     for (const struct object *o = all->first; o; o = o->next) {
         if (!route_read(o, service, &r))
             continue;
-        if (r.kind == ROUTE_INGRESS && (text_is(provider, "nginx") || text_is(provider, "skipper")))
+        if (r.kind == ROUTE_INGRESS && !r.is_default &&
+            (text_is(provider, "nginx") || text_is(provider, "skipper")))
             r.provider = provider;
         if (text_is(r.provider, provider)) {
             *ret_route = r;
@@ -122,6 +124,12 @@ static void find_port(struct app *app)
         text_starts(protocol, "grpc") || (app->route.object && app->route.kind == ROUTE_GRPC);
     app->not_tcp = is_tcp(port) ? NULL : port;
     app->not_http = !app->route.object && (app->not_tcp || starts_with_any(protocol, not_http));
+    if (!app->route.object || !app->route.is_tcp)
+        return;
+    app->not_http = true;
+    if (!istio_is_opaque(app->app_protocol ? app->app_protocol : "",
+                         app->port_name ? app->port_name : ""))
+        app->app_protocol = "TCP"; /* only then does the operator write a tcp rule */
 }
 
 /* ---- the autoscaler and the mesh ---- */

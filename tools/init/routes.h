@@ -2,18 +2,8 @@
 #ifndef COALMINE_INIT_ROUTES_H
 #define COALMINE_INIT_ROUTES_H
 
+#include "adapters/router/route_view.h"
 #include "tools/init/objects.h"
-
-/* If several routes lead to one Service, the first kind here decides the provider. */
-enum route_kind {
-    ROUTE_HTTP,
-    ROUTE_GRPC,
-    ROUTE_ISTIO,
-    ROUTE_TRAEFIK,
-    ROUTE_CONTOUR,
-    ROUTE_APISIX,
-    ROUTE_INGRESS,
-};
 
 #define ROUTE_RULES_MAX 64
 
@@ -23,6 +13,7 @@ struct route {
     const char *provider;                      /* that can split its traffic, or NULL */
     const struct node *rules[ROUTE_RULES_MAX]; /* those that lead to the Service */
     size_t rule_count;
+    bool is_tcp, is_default;    /* as the first of them is: see struct route_rule */
     const struct node *backend; /* where the first of them names the Service */
     const char *port;           /* the Service's port, as a number or a name; or NULL */
     bool shared;                /* it also leads somewhere else */
@@ -30,8 +21,6 @@ struct route {
 
 /* Is `o` a route that leads to `service`? */
 bool route_read(const struct object *o, const struct object *service, struct route *ret_route);
-/* The class of an Ingress, or NULL. */
-const char *ingress_class(const struct object *ingress);
 /*
  * What spec.service must say to replace this HTTPRoute, GRPCRoute or VirtualService: its parents,
  * hosts, matches and settings. The caller frees it.

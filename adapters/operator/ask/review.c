@@ -108,7 +108,7 @@ static void review_bypasses(struct review *v, const struct resource *kind, const
     neighbours_find(v->t, kind, key, found);
     for (const cJSON *o = found->child; o != NULL && text.len == 0; o = o->next) {
         cJSON *other =
-            reach_of_route(o, kind->kind, json_text(json_get(o, "metadata"), "namespace"));
+            reach_of_object(o, kind, json_text(json_get(o, "metadata"), "namespace"));
 
         if (reach_bypasses(other, own))
             strbuf_addf(&text, REACH_BYPASS_TEXT "; %s", kind->kind, o->string, key,
@@ -137,7 +137,7 @@ static void review_rivals(struct review *v)
     reach_keys(own, find_rivals, &s);
     for (const cJSON *o = s.found->child; o != NULL && text.len == 0; o = o->next) {
         cJSON *other =
-            reach_of_route(o, s.kind->kind, json_text(json_get(o, "metadata"), "namespace"));
+            reach_of_object(o, s.kind, json_text(json_get(o, "metadata"), "namespace"));
 
         if (is_older(o, route) && reach_hides(other, own, &what))
             strbuf_addf(&text, "%s %s is older and takes %s, whatever the Canary's weights",

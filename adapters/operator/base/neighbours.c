@@ -78,7 +78,7 @@ static void read_keys(struct reading *r, const cJSON *object)
         if (made && json_count(json_get(spec, "hosts")) == 1 &&
             !strpbrk(json_get(spec, "hosts")->child->valuestring, ".*"))
             return;
-        reach = reach_of_route(object, r->f->resource->kind, r->entry->ns);
+        reach = reach_of_object(object, r->f->resource, r->entry->ns);
         reach_keys(reach, add_key, r);
         reach_backend_keys(reach, add_key, r);
         json_free(reach);

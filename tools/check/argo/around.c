@@ -2,6 +2,7 @@
  * A Rollout and the objects around it: CM901, CM915 and CM916. A Service, an Ingress or a
  * VirtualService is judged only if it is among the files.
  */
+#include "adapters/router/route_view.h"
 #include "tools/check/argo/argo.h"
 #include "tools/check/state.h"
 
@@ -112,20 +113,13 @@ static void service(const struct around *a, const struct node *name)
 /* ---- routes ---- */
 
 /* Argo reads the rules only, and not the default backend. */
-static bool leads_to(const struct argo_object *ingress, const char *service)
+static bool leads_to(const struct around *a, const struct argo_object *ingress, const char *service)
 {
-    const struct node *rules = node_at(ingress->root, "spec", "rules", NULL), *rule, *path;
+    const struct route_view view = route_view_read(check_scratch(a->c), ROUTE_INGRESS, ingress->root);
 
-    for (size_t i = 0; (rule = argo_item(rules, i)) != NULL; i++) {
-        for (size_t k = 0; (path = argo_item(node_at(rule, "http", "paths", NULL), k)) != NULL;
-             k++) {
-            const struct node *backend = node_get(path, "backend");
-
-            if (may_equal(argo_text(node_at(backend, "service", "name", NULL)), service) ||
-                may_equal(argo_text(node_get(backend, "serviceName")), service))
-                return true;
-        }
-    }
+    for (const struct route_rule *rule = view.rules; rule && !rule->is_default; rule = rule->next)
+        if (may_equal(rule->backends ? rule->backends->name : "", service))
+            return true;
     return false;
 }
 
@@ -133,7 +127,7 @@ static void ingress(const struct around *a, const struct node *name, const char 
 {
     const struct argo_object *o = find(a, "Ingress", name);
 
-    if (o && *service && !leads_to(o, service))
+    if (o && *service && !leads_to(a, o, service))
         argo_find_at(a->c, CM901, in(a, name), "make it the backend of a rule",
                      "no rule of Ingress %.80s leads to Service %.80s, so Argo refuses the Rollout",
                      o->name, service);

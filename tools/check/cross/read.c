@@ -5,6 +5,7 @@
 #include "tools/check/blind.h"
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/defaults.h"
+#include "adapters/router/route_view.h"
 
 static uint16_t column(const struct node *n)
 {
@@ -261,24 +262,16 @@ static uint32_t port_names(struct cross *x, const struct node *root)
 }
 
 /* The Services an Ingress leads to, as " a b ". */
-static uint32_t backend_names(struct cross *x, const struct node *root)
+static uint32_t backend_names(struct cross *x, struct check *c, const struct node *root)
 {
-    const struct node *rules = node_at(root, "spec", "rules", NULL);
+    const struct route_rule *rule = route_view_read(check_scratch(c), ROUTE_INGRESS, root).rules;
     struct strbuf b = STRBUF_INIT;
     uint32_t name;
 
     strbuf_addc(&b, ' ');
-    for (size_t i = 0; rules && rules->kind == NODE_LIST && i < rules->u.list.count; i++) {
-        const struct node *paths = node_at(rules->u.list.items[i], "http", "paths", NULL);
-
-        for (size_t k = 0; paths && paths->kind == NODE_LIST && k < paths->u.list.count; k++) {
-            const struct node *backend = node_get(paths->u.list.items[k], "backend"),
-                              *old = node_get(backend, "serviceName"); /* until v1beta1 */
-
-            strbuf_addf(&b, "%.253s ",
-                        check_str(old ? old : node_at(backend, "service", "name", NULL)));
-        }
-    }
+    for (; rule != NULL && !rule->is_default; rule = rule->next)
+        if (rule->backends != NULL && rule->backends->kind == BACKEND_SERVICE)
+            strbuf_addf(&b, "%.253s ", rule->backends->name);
     name = cross_name(x, strbuf_str(&b));
     strbuf_release(&b);
     return name;
@@ -491,7 +484,7 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
     } else if (kind == KIND_VOLUME_CLAIM) {
         o.flags = access_of(root);
     } else if (kind == KIND_INGRESS) {
-        o.words = backend_names(x, root);
+        o.words = backend_names(x, c, root);
     } else if (kind == KIND_METRIC_TEMPLATE || kind == KIND_ALERT_PROVIDER) {
         const struct node *secret =
             kind == KIND_METRIC_TEMPLATE

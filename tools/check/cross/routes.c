@@ -82,9 +82,9 @@ void cross_read_route(struct cross *x, const char *kind, const struct node *root
     const char *api = check_str(node_get(root, "apiVersion"));
     bool gateway = (strcmp(kind, "Gateway") == 0 || strcmp(kind, "GatewayClass") == 0) &&
                    resource_in_group(api, RESOURCE_GATEWAY_V1_HTTPROUTE.group);
-    cJSON *object;
+    const enum route_kind route = route_kind_of(api, kind);
 
-    if (*check_str(name) == '\0' || (!gateway && !reach_knows(api, kind)))
+    if (*check_str(name) == '\0' || (!gateway && !reach_knows(route)))
         return;
     r.name = cross_name(x, name->text);
     r.line = name->line + line_base;
@@ -93,10 +93,8 @@ void cross_read_route(struct cross *x, const char *kind, const struct node *root
         cross_read_gateway(x, root, r);
         return;
     }
-    object = node_to_json(root);
-    r.reach = keep_reach(x, reach_of_route(object, kind, namespace_text(x, r.ns)), r.ns, r.name);
+    r.reach = keep_reach(x, reach_of_route(root, route, namespace_text(x, r.ns)), r.ns, r.name);
     cross_push(x, &x->routes, &r);
-    json_free(object);
 }
 
 void cross_free_routes(struct cross *x)

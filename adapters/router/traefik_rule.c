@@ -1,4 +1,4 @@
-#include "tools/convert/traefik_rule.h"
+#include "adapters/router/traefik_rule.h"
 
 #include <string.h>
 #include <strings.h>
@@ -12,8 +12,8 @@ struct reader {
     bool failed;
 };
 
-static const struct way everything = {.host = "", .form = WAY_PREFIX, .path = "/"};
-static const struct way condition = {.host = "", .form = WAY_PREFIX, .path = "/", .when = true};
+static const struct route_match everything = {.host = "", .form = PATH_PREFIX, .path = "/"};
+static const struct route_match condition = {.host = "", .form = PATH_PREFIX, .path = "/", .when = true};
 
 static bool take(struct reader *r, const char *word)
 {
@@ -24,7 +24,7 @@ static bool take(struct reader *r, const char *word)
     return true;
 }
 
-static void add_term(struct reader *r, struct traefik_terms *terms, struct way term)
+static void add_term(struct reader *r, struct traefik_terms *terms, struct route_match term)
 {
     r->failed |= terms->count == TRAEFIK_TERMS_MAX;
     if (!r->failed)
@@ -48,9 +48,9 @@ static bool is_word(const char *name, size_t len, const char *word)
     return len == strlen(word) && strncasecmp(name, word, len) == 0;
 }
 
-static struct way term_of(const char *name, size_t len, const char *value)
+static struct route_match term_of(const char *name, size_t len, const char *value)
 {
-    struct way term = everything;
+    struct route_match term = everything;
 
     if (is_word(name, len, "Host") || is_word(name, len, "HostHeader")) {
         term.host = value;
@@ -58,13 +58,13 @@ static struct way term_of(const char *name, size_t len, const char *value)
     }
     term.path = value;
     if (is_word(name, len, "PathRegexp") && strncmp(value, "^/", 2) == 0) {
-        term.form = WAY_REGEX;
+        term.form = PATH_REGEX;
         term.path++;
         return term;
     }
-    term.form = is_word(name, len, "Path") ? WAY_EXACT : WAY_TEXT_PREFIX;
+    term.form = is_word(name, len, "Path") ? PATH_EXACT : PATH_TEXT_PREFIX;
     /* In Traefik 2, a path may hold {name:expression}. */
-    if ((term.form == WAY_EXACT || is_word(name, len, "PathPrefix")) && *value == '/' &&
+    if ((term.form == PATH_EXACT || is_word(name, len, "PathPrefix")) && *value == '/' &&
         !strchr(value, '{'))
         return term;
     return condition;
@@ -84,15 +84,15 @@ static void read_matcher(struct reader *r, struct traefik_terms *terms)
     r->failed |= !take(r, ")");
 }
 
-static bool has_all_paths(const struct way *term)
+static bool has_all_paths(const struct route_match *term)
 {
-    return term->form >= WAY_PREFIX && strcmp(term->path, "/") == 0;
+    return term->form >= PATH_PREFIX && strcmp(term->path, "/") == 0;
 }
 
 /* A second host or path is one more condition. */
-static struct way both(const struct way *a, const struct way *b)
+static struct route_match both(const struct route_match *a, const struct route_match *b)
 {
-    struct way term = has_all_paths(a) ? *b : *a;
+    struct route_match term = has_all_paths(a) ? *b : *a;
 
     term.host = *a->host ? a->host : b->host;
     term.when =

@@ -1,14 +1,14 @@
-/* tools/convert/traefik_rule.h — the hosts and paths in the `match` of an IngressRoute. */
-#ifndef COALMINE_CONVERT_TRAEFIK_RULE_H
-#define COALMINE_CONVERT_TRAEFIK_RULE_H
+/* adapters/router/traefik_rule.h — the hosts and paths in the `match` of an IngressRoute. */
+#ifndef COALMINE_ROUTER_TRAEFIK_RULE_H
+#define COALMINE_ROUTER_TRAEFIK_RULE_H
 
-#include "tools/convert/ways.h"
+#include "adapters/router/route_view.h"
 
 #define TRAEFIK_TERMS_MAX 64
 
 /* The alternatives of a rule. Each has only its host, form, path and `when`. */
 struct traefik_terms {
-    struct way items[TRAEFIK_TERMS_MAX];
+    struct route_match items[TRAEFIK_TERMS_MAX];
     size_t count;
 };
 
