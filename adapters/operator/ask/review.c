@@ -99,34 +99,13 @@ static bool is_older(const cJSON *a, const cJSON *b)
     return order < 0;
 }
 
-static void review_bypasses(struct review *v, const struct resource *kind, const cJSON *own)
-{
-    char *key = reach_service_key(own);
-    cJSON *found = build_object(NULL);
-    struct strbuf text = STRBUF_INIT;
-
-    neighbours_find(v->t, kind, key, found);
-    for (const cJSON *o = found->child; o != NULL && text.len == 0; o = o->next) {
-        cJSON *other =
-            reach_of_object(o, kind, json_text(json_get(o, "metadata"), "namespace"));
-
-        if (reach_bypasses(other, own))
-            strbuf_addf(&text, REACH_BYPASS_TEXT "; %s", kind->kind, o->string, key,
-                        reach_bypass_hint(own));
-        json_free(other);
-    }
-    add_problem(v, "RouteBypassed", &text);
-    strbuf_release(&text);
-    json_free(found);
-    free(key);
-}
-
 static void review_rivals(struct review *v)
 {
     struct op_tick *t = v->t;
     struct search s = {t, reach_resource(t->decoded, t->canary), NULL};
-    struct strbuf what = STRBUF_INIT, text = STRBUF_INIT;
+    struct strbuf what = STRBUF_INIT, hidden = STRBUF_INIT, bypassed = STRBUF_INIT;
     cJSON *route = NULL, *own;
+    char *service;
 
     if (!reach_has_hosts(s.kind) ||
         cluster_peek(t, s.kind, t->job->ns, t->decoded->objects.apex, &route, NULL) != 0)
@@ -134,23 +113,29 @@ static void review_rivals(struct review *v)
     s.found = build_object(NULL);
     own = reach_of_canary(t->decoded, s.kind, t->job->ns);
     reach_name(own, t->decoded->objects.apex);
+    service = reach_service_key(own);
     reach_keys(own, find_rivals, &s);
-    for (const cJSON *o = s.found->child; o != NULL && text.len == 0; o = o->next) {
-        cJSON *other =
-            reach_of_object(o, s.kind, json_text(json_get(o, "metadata"), "namespace"));
+    find_rivals(&s, service);
+    for (const cJSON *o = s.found->child; o != NULL; o = o->next) {
+        cJSON *other = reach_of_object(o, s.kind, json_text(json_get(o, "metadata"), "namespace"));
 
-        if (is_older(o, route) && reach_hides(other, own, &what))
-            strbuf_addf(&text, "%s %s is older and takes %s, whatever the Canary's weights",
+        if (hidden.len == 0 && is_older(o, route) && reach_hides(other, own, &what))
+            strbuf_addf(&hidden, "%s %s is older and takes %s, whatever the Canary's weights",
                         s.kind->kind, o->string, strbuf_str(&what));
+        if (bypassed.len == 0 && reach_bypasses(other, own))
+            strbuf_addf(&bypassed, REACH_BYPASS_TEXT "; %s", s.kind->kind, o->string, service,
+                        reach_bypass_hint(own));
         json_free(other);
     }
-    add_problem(v, "RouteHidden", &text);
-    review_bypasses(v, s.kind, own);
+    add_problem(v, "RouteHidden", &hidden);
+    add_problem(v, "RouteBypassed", &bypassed);
     strbuf_release(&what);
-    strbuf_release(&text);
+    strbuf_release(&hidden);
+    strbuf_release(&bypassed);
     json_free(s.found);
     json_free(route);
     json_free(own);
+    free(service);
 }
 
 /* ---- all of it ---- */

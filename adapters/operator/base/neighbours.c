@@ -140,6 +140,7 @@ void neighbours_find(struct op_tick *t, const struct resource *r, const char *ke
 {
     struct feed *f = feed_find(t->op, r, false, NULL);
     const struct kube_entry *entry;
+    const size_t count_max = json_count(found) + NEIGHBOURS_MAX;
     uint64_t hash;
 
     if (f == NULL || !kube_cache_has_synced(f->cache))
@@ -152,7 +153,7 @@ void neighbours_find(struct op_tick *t, const struct resource *r, const char *ke
     cluster_depend(t, f, "", key);
     hash = feed_object(f, "", key);
     for (const struct neighbour *n = f->neighbours ? f->neighbours->by_key[hash % BUCKETS] : NULL;
-         n != NULL && json_count(found) < NEIGHBOURS_MAX; n = n->next_of_key) {
+         n != NULL && json_count(found) < count_max; n = n->next_of_key) {
         char *name;
 
         if (n->key != hash || (strcmp(n->names, t->job->ns) == 0 &&
