@@ -9,6 +9,8 @@
  * `lacks` names a setting that no Canary can repeat. `written` marks a route that leads to a
  * primary already. `backends` lists the Services that get requests without a split, as {service:
  * "NAME.NAMESPACE", port}. `mirrors` marks a Canary that copies requests.
+ * `kept` marks a kind of route that no Canary replaces; it has only backends. A Canary has `ref`,
+ * the route that it refers to, `nginx` with that provider, and `portName` unless that is http.
  */
 #include "adapters/router/reach.h"
 
@@ -47,10 +49,13 @@ const struct resource *reach_resource(const struct canary *canary, const cJSON *
                                        : NULL;
 }
 
-bool reach_knows(enum route_kind kind)
+const struct resource *reach_referred_resource(const struct canary *canary)
 {
-    return kind != ROUTE_NONE && kind != ROUTE_TRAEFIK && kind != ROUTE_APISIX &&
-           kind != ROUTE_INGRESS && kind != ROUTE_GLOO;
+    const struct router *router = router_find(canary->spec.provider);
+
+    if (router == &router_nginx || router == &router_skipper)
+        return &RESOURCE_INGRESS;
+    return router == &router_apisix ? &RESOURCE_APISIX_ROUTE : NULL;
 }
 
 bool reach_has_hosts(const struct resource *r)
@@ -155,7 +160,8 @@ static void add_backend(cJSON *reach, const struct route_backend *to, const char
         build_set(reach, "backends", build_list(NULL));
     build_append(json_get(reach, "backends"),
                  build_object("service", build_strf("%s.%s", to->name, ns), "port",
-                              port ? build_int(port) : NULL, NULL));
+                              port ? build_int(port) : NULL, "portName",
+                              port ? NULL : build_given(to->port), NULL));
 }
 
 /* Gloo's discovery calls the Upstream of a Service NAMESPACE-NAME-PORT. */
@@ -325,9 +331,12 @@ cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char 
     const struct route_view view = route_view_read(arena, kind, root);
     const char *name = node_str(node_at(root, "metadata", "name", NULL));
     cJSON *reach = reach_new(route_kind_name(kind), ns);
+    const bool is_kept = kind == ROUTE_INGRESS || kind == ROUTE_TRAEFIK || kind == ROUTE_APISIX ||
+                         kind == ROUTE_GLOO;
 
     build_set(reach, "name", build_str(name ? name : ""));
     add_places(reach, kind, &view);
+    build_set(reach, "kept", is_kept ? build_bool(true) : NULL);
     for (const struct route_rule *r = view.rules; r != NULL; r = r->next) {
         cJSON *like = rule_like(kind, root, r);
 
@@ -335,7 +344,7 @@ cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char 
             note_backend(reach, like, to);
         if (r->is_tcp)
             add_rule(reach, like, "tcp", "", false);
-        else
+        else if (!is_kept)
             add_matches(reach, like, r->matches, false);
         json_free(like);
     }
@@ -381,6 +390,17 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
     cJSON *reach = reach_new(r->kind, ns), *says = build_child(reach, "says");
 
     build_set(reach, "port", build_int(s->port));
+    if (!is(canary->objects.port_name, "http"))
+        build_set(reach, "portName", build_str(canary->objects.port_name));
+    if (r == &RESOURCE_INGRESS || r == &RESOURCE_APISIX_ROUTE) {
+        const struct object_spec *o = &canary->objects;
+
+        build_set(reach, "ref", build_str(r == &RESOURCE_INGRESS ? o->ingress.name : o->route.name));
+        if (router_find(canary->spec.provider) == &router_nginx)
+            build_set(reach, "nginx", build_bool(true));
+        add_rule(reach, NULL, "prefix", "/", false);
+        return reach;
+    }
     if (r == &RESOURCE_TRAEFIK_SERVICE || r == &RESOURCE_GLOO_ROUTE_TABLE) {
         if (canary->objects.upstream.given)
             build_set(reach, "upstream", build_str(canary->objects.upstream.name));

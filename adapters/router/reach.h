@@ -18,8 +18,8 @@
 const struct resource *reach_resource(const struct canary *canary, const cJSON *object);
 /* Does a Canary give hosts to a route of this kind, which may be NULL? */
 bool reach_has_hosts(const struct resource *r);
-/* Is this one of these kinds? */
-bool reach_knows(enum route_kind kind);
+/* The kind of the user's route that a Canary refers to and writes a twin of; or NULL. */
+const struct resource *reach_referred_resource(const struct canary *canary);
 
 /* These make a reach, which the caller frees. `ns` is the namespace of the route or the Canary. */
 cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char *ns);

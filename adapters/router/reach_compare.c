@@ -292,6 +292,29 @@ bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what)
     return false;
 }
 
+static bool is_in_mesh(const cJSON *own)
+{
+    for (const cJSON *p = first_of(own, "parents"); p != NULL; p = p->next) {
+        if (strcmp(p->valuestring, "mesh") == 0 ||
+            strncmp(p->valuestring, "Service ", strlen("Service ")) == 0)
+            return true;
+    }
+    return false;
+}
+
+/*
+ * The proxy of such a route may be a member of the mesh. And ingress-nginx applies the weights to
+ * all its Ingresses that have the same backend.
+ */
+static bool may_follow_weights(const cJSON *other, const cJSON *own)
+{
+    if (!json_bool(other, "kept", false))
+        return false;
+    return is_in_mesh(own) ||
+           (is(other, "kind", json_text(own, "kind")) &&
+            (json_bool(own, "nginx", false) || is(other, "name", json_text(own, "ref"))));
+}
+
 bool reach_bypasses(const cJSON *other, const cJSON *own)
 {
     char *service = reach_service_key(own);
@@ -300,8 +323,10 @@ bool reach_bypasses(const cJSON *other, const cJSON *own)
     bool bypasses = false;
 
     for (const cJSON *b = first_of(other, "backends"); b != NULL && !bypasses; b = b->next)
-        bypasses = is(b, "service", service) && json_int(b, "port", port) == port;
-    bypasses = bypasses && !reach_hides(other, own, &unused);
+        bypasses = is(b, "service", service) && json_int(b, "port", port) == port &&
+                   (!json_str(b, "portName") ||
+                    is(b, "portName", json_str_or(own, "portName", "http")));
+    bypasses = bypasses && !may_follow_weights(other, own) && !reach_hides(other, own, &unused);
     strbuf_release(&unused);
     free(service);
     return bypasses;
@@ -309,6 +334,10 @@ bool reach_bypasses(const cJSON *other, const cJSON *own)
 
 const char *reach_bypass_hint(const cJSON *own)
 {
+    if (json_get(own, "ref") != NULL)
+        return "let those requests in through the route that the Canary refers to";
+    if (is(own, "kind", "TraefikService"))
+        return "let those requests go to the Canary's TraefikService";
     return is(own, "kind", "VirtualService")
                ? "move its hosts and gateways into spec.service, or let it delegate to the "
                  "Canary's route and set spec.service.delegation"

@@ -35,6 +35,21 @@ finds 1 CM735 'gRPC at another host' "$gateway" "$(gateway_route GRPCRoute api a
 finds 2 CM735 'two routes' "$gateway" "$(gateway_route HTTPRoute a a.test)" "$(gateway_route HTTPRoute b b.test)"
 finds 0 CM735 'a route that hides, which is CM723' "$gateway" "$(gateway_route HTTPRoute old shop.test)"
 
+ingress() { object networking.k8s.io/v1 Ingress "shop/$1" "rules: [{http: {paths: [{path: /, backend: {service: {name: web, port: {$2}}}}]}}]"; }
+referring() { canary "$1" '' 'stepWeights: [10]' | sed 's/targetRef:/ingressRef: {apiVersion: networking.k8s.io\/v1, kind: Ingress, name: own}, &/'; }
+traefik() { object traefik.io/v1alpha1 IngressRoute shop/web "routes: [{match: 'Host(\`a\`)', services: [{$1}]}]"; }
+finds 1 CM735 'an Ingress' "$gateway" "$(ingress web 'number: 80')"
+finds 1 CM735 'an Ingress that names the port' "$gateway" "$(ingress old 'name: http')"
+finds 0 CM735 'an Ingress for another port' "$gateway" "$(ingress old 'name: admin')"
+finds 0 CM735 'an Ingress that may be in the mesh' "$istio" "$(ingress old 'number: 80')"
+finds 0 CM735 'no weights of a router' "$(canary kubernetes '' 'iterations: 3')" "$(ingress old 'number: 80')"
+finds 0 CM735 'the Ingress of the Canary' "$(referring skipper)" "$(ingress own 'number: 80')"
+finds 1 CM735 'a second Ingress' "$(referring skipper)" "$(ingress own 'number: 80')" "$(ingress old 'number: 80')"
+finds 0 CM735 'a second one of ingress-nginx' "$(referring nginx)" "$(ingress old 'number: 80')"
+finds 1 CM735 'an HTTPRoute beside ingress-nginx' "$(referring nginx)" "$(gateway_route HTTPRoute a a.test)"
+finds 1 CM735 'an IngressRoute' "$(canary traefik '' 'stepWeights: [10]')" "$(traefik 'name: web, port: 80')"
+finds 0 CM735 'one to the TraefikService' "$(canary traefik '' 'stepWeights: [10]')" "$(traefik 'name: web, kind: TraefikService')"
+
 mirror=$(canary gatewayapi:v1 'gatewayRefs: [{name: public, namespace: infra}]' 'iterations: 3, mirror: true')
 of_class() { object gateway.networking.k8s.io/v1 Gateway infra/public "gatewayClassName: $1"; }
 class() { object gateway.networking.k8s.io/v1 GatewayClass "/$1" "controllerName: $2"; }

@@ -290,11 +290,12 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
         return false;
     if (f->rule == CM765 && app->all->from_cluster) /* there, every Deployment has replicas */
         return false;
+    if (f->rule == CM735 && !strstr(f->what, "TraefikService ") && !strstr(f->what, "RouteTable "))
+        return false; /* the advice names each of the other routes */
     if (f->rule == CM722)
         return route && text_is(f->file, route->file);
     /* The route that the Canary replaces must stay until the new one serves. */
-    if ((f->rule == CM723 || f->rule == CM735) && app_replaces_route(app) &&
-        strstr(f->what, route->name))
+    if (f->rule == CM723 && app_replaces_route(app) && strstr(f->what, route->name))
         return false;
     return text_is(f->file, RESULT) || strstr(f->what, named);
 }

@@ -485,6 +485,8 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
         o.flags = access_of(root);
     } else if (kind == KIND_INGRESS) {
         o.words = backend_names(x, c, root);
+        cross_read_route(x, "Ingress", root, (struct route_record){.seat = o.seat, .ns = o.ns},
+                         line_base);
     } else if (kind == KIND_METRIC_TEMPLATE || kind == KIND_ALERT_PROVIDER) {
         const struct node *secret =
             kind == KIND_METRIC_TEMPLATE

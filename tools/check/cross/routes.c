@@ -43,7 +43,7 @@ static uint32_t keep_reach(struct cross *x, cJSON *reach, uint32_t ns, uint32_t 
         put_marks(text, cross_text(x, name), NAME_MARK);
         put_marks(text, cross_text(x, ns), NAMESPACE_MARK);
     }
-    x->paths_may_differ |= !reach_has_only_root(reach);
+    x->paths_may_differ |= !json_bool(reach, "kept", false) && !reach_has_only_root(reach);
     x->failed |= text == NULL;
     if (text != NULL && strlen(text) <= NAME_BYTES_MAX) {
         kept = cross_name(x, text);
@@ -71,6 +71,8 @@ uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t
             : NULL;
     const struct resource *r = v->features ? reach_resource(&v->said, object) : NULL;
 
+    if (v->features && r == NULL)
+        r = reach_referred_resource(&v->said);
     json_free(object);
     return r ? keep_reach(x, reach_of_canary(&v->said, r, namespace_text(x, ns)), ns, apex) : 0;
 }
@@ -84,7 +86,7 @@ void cross_read_route(struct cross *x, const char *kind, const struct node *root
                    resource_in_group(api, RESOURCE_GATEWAY_V1_HTTPROUTE.group);
     const enum route_kind route = route_kind_of(api, kind);
 
-    if (*check_str(name) == '\0' || (!gateway && !reach_knows(route)))
+    if (*check_str(name) == '\0' || (!gateway && route == ROUTE_NONE))
         return;
     r.name = cross_name(x, name->text);
     r.line = name->line + line_base;
@@ -251,7 +253,8 @@ static void compare(struct pass *p, struct route_record *cd, struct route_record
         return;
     own = reach_of(p->x, cd);
     reach = reach_of(p->x, other);
-    same_kind = own && reach && json_equal(json_get(own, "kind"), json_get(reach, "kind"));
+    same_kind = own && reach && !json_bool(reach, "kept", false) && !json_get(reach, "ref") &&
+                json_equal(json_get(own, "kind"), json_get(reach, "kind"));
     if (own && reach && !other->canary && !(same_name && same_kind))
         report_bypass(p, cd, other, reach, own);
     if (same_kind) {
