@@ -33,15 +33,14 @@ struct builtin {
     "_count{ " all " }[{{ interval }}] ) ) * 1000"
 
 #define ISTIO                                                                                      \
-    "reporter=\"destination\", destination_workload_namespace=\"{{ namespace }}\", "               \
-    "destination_workload=~\"{{ target }}\""
-#define PODS                                                                                       \
-    "kubernetes_namespace=\"{{ namespace }}\", kubernetes_pod_name=~\"{{ target "                  \
-    "}}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)\""
+    "reporter=\"destination\", " ISTIO_NAMESPACE "=\"{{ namespace }}\", " ISTIO_WORKLOAD           \
+    "=~\"{{ target }}\""
+#define PODS_NAMED(names) LIBRARY_NAMESPACE "=\"{{ namespace }}\", " LIBRARY_POD "=~\"" names "\""
+#define PODS PODS_NAMED("{{ target }}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)")
 #define NGINX "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\", canary!=\"\""
-#define CONTOUR "envoy_cluster_name=~\"{{ namespace }}_{{ service }}-canary_[0-9a-zA-Z-]+\","
+#define CONTOUR ENVOY_CLUSTER "=~\"{{ namespace }}_{{ service }}-canary_[0-9a-zA-Z-]+\","
 #define GLOO                                                                                       \
-    "envoy_cluster_name=~\"{{ namespace }}-{{ target "                                             \
+    ENVOY_CLUSTER "=~\"{{ namespace }}-{{ target "                                             \
     "}}-canaryupstream-[0-9a-zA-Z-]+_[0-9a-zA-Z-]+\","
 #define TRAEFIK "service=~\"{{ namespace }}-{{ target }}-canary-[0-9a-zA-Z-]+@kubernetescrd\""
 #define OSM                                                                                        \
@@ -49,13 +48,13 @@ struct builtin {
     "destination_name=\"{{ target }}\""
 #define KUMA "service=~\"{{ target }}-canary_{{ namespace }}_svc_[0-9a-zA-Z-]+\","
 #define APISIX "route=~\"{{ namespace }}_{{ route }}-{{ target }}-canary_.+\""
-#define KNATIVE "envoy_cluster_name=~\"{{ namespace }}/{{ route }}\","
+#define KNATIVE ENVOY_CLUSTER "=~\"{{ namespace }}/{{ route }}\","
 #define SKIPPER_ROUTE(more)                                                                        \
     "{{- $route := printf \"kube(ew)?_%s__%s" more                                                 \
     "_canary__.*__%s_canary(_[0-9]+)?\" namespace ingress service }}"
 #define SKIPPER_RATE                                                                               \
-    " sum(rate(" SKIPPER_REQUESTS "{route=~\"{{ $route }}\"," SKIPPER_STATUS                       \
-    "!~\"5..\",le=\"+Inf\"}[{{ interval }}])) / "                                                  \
+    " sum(rate(" SKIPPER_REQUESTS "{route=~\"{{ $route }}\"," SKIPPER_GOOD                         \
+    ",le=\"+Inf\"}[{{ interval }}])) / "                                                  \
     "sum(rate(" SKIPPER_REQUESTS "{route=~\"{{ $route }}\","                                       \
     "le=\"+Inf\"}[{{ interval }}])) * 100"
 #define SKIPPER_MEAN                                                                               \
@@ -63,13 +62,6 @@ struct builtin {
     "[{{ interval }}])) / "                                                                        \
     "sum(rate(" SKIPPER_DURATION "_count{route=~\"{{ $route }}\"}"                                 \
     "[{{ interval }}])) * 1000"
-#define ENVOY_GOOD ENVOY_STATUS "!~\"5.*\""
-#define LIBRARY_GOOD ", " LIBRARY_STATUS "!~\"5.*\""
-#define NGINX_GOOD ", " NGINX_STATUS "!~\"5.*\""
-#define OSM_GOOD ", " OSM_STATUS "!~\"5.*\""
-#define ISTIO_GOOD ", " ISTIO_STATUS "!~\"5.*\""
-#define APISIX_GOOD ", " APISIX_STATUS "!~\"5..\""
-#define LINKERD_GOOD LINKERD_STATUS "!=\"failure\""
 #define LINKERD "namespace=\"{{ namespace }}\", deployment=~\"{{ target }}\", "
 
 static const struct builtin builtins[] = {
@@ -81,26 +73,26 @@ static const struct builtin builtins[] = {
      "sum( rate( " LINKERD_REQUESTS "{ " LINKERD
      "direction=\"inbound\" }[{{ interval }}] ) ) * 100",
      P99(LINKERD_DURATION, LINKERD "direction=\"inbound\"")},
-    {"istio", false, false, false, RATE(ISTIO_REQUESTS, ISTIO, ISTIO_GOOD),
+    {"istio", false, false, false, RATE(ISTIO_REQUESTS, ISTIO, ", " ISTIO_GOOD),
      P99(ISTIO_DURATION, ISTIO)},
     {"contour", false, false, false, RATE_COMMA(ENVOY_REQUESTS, CONTOUR, ENVOY_GOOD),
      P99(ENVOY_DURATION, CONTOUR)},
     {"gloo", false, false, false, RATE_COMMA(ENVOY_REQUESTS, GLOO, ENVOY_GOOD),
      P99(ENVOY_DURATION, GLOO)},
-    {"nginx", false, false, false, RATE(NGINX_REQUESTS, NGINX, NGINX_GOOD),
+    {"nginx", false, false, false, RATE(NGINX_REQUESTS, NGINX, ", " NGINX_GOOD),
      MEAN(NGINX_DURATION, NGINX)},
-    {"http", true, true, false, RATE(LIBRARY_REQUESTS, PODS, LIBRARY_GOOD),
+    {"http", true, true, false, RATE(LIBRARY_REQUESTS, PODS, ", " LIBRARY_GOOD),
      P99(LIBRARY_DURATION, PODS)},
     {"skipper", false, false, true, SKIPPER_ROUTE("") SKIPPER_RATE, SKIPPER_ROUTE("") SKIPPER_MEAN},
     {"traefik", false, false, false,
-     " sum( rate( " TRAEFIK_DURATION "_bucket{ " TRAEFIK ", " TRAEFIK_STATUS
-     "!~\"5..\", le=\"+Inf\" }[{{ interval }}] ) ) / sum( rate( " TRAEFIK_DURATION
+     " sum( rate( " TRAEFIK_DURATION "_bucket{ " TRAEFIK ", " TRAEFIK_GOOD
+     ", le=\"+Inf\" }[{{ interval }}] ) ) / sum( rate( " TRAEFIK_DURATION
      "_bucket{ " TRAEFIK ", le=\"+Inf\" }[{{ interval }}] ) ) * 100",
      P99(TRAEFIK_DURATION, TRAEFIK) " * 1000"},
-    {"osm", false, false, false, RATE(OSM_REQUESTS, OSM, OSM_GOOD), P99(OSM_DURATION, OSM)},
+    {"osm", false, false, false, RATE(OSM_REQUESTS, OSM, ", " OSM_GOOD), P99(OSM_DURATION, OSM)},
     {"kuma", false, false, false, RATE_COMMA(ENVOY_REQUESTS, KUMA, ENVOY_GOOD),
      P99(ENVOY_DURATION, KUMA)},
-    {"apisix", false, false, false, RATE(APISIX_REQUESTS, APISIX, APISIX_GOOD),
+    {"apisix", false, false, false, RATE(APISIX_REQUESTS, APISIX, ", " APISIX_GOOD),
      P99(APISIX_DURATION, "type=~\"request\", " APISIX)},
     {"knative", false, false, false, RATE_COMMA(ENVOY_REQUESTS, KNATIVE, ENVOY_GOOD),
      P99(ENVOY_DURATION, KNATIVE)},
@@ -115,11 +107,11 @@ static const struct builtin builtins[] = {
     " }[{{ interval }}] ) ) * 100"
 /* In Istio's ambient mode there are no sidecars: a waypoint reports the requests. */
 #define ISTIO_CURRENT                                                                              \
-    "reporter=~\"destination|waypoint\", destination_workload_namespace=\"{{ namespace }}\", "     \
-    "destination_workload=~\"{{ target }}\""
+    "reporter=~\"destination|waypoint\", " ISTIO_NAMESPACE "=\"{{ namespace }}\", " ISTIO_WORKLOAD \
+    "=~\"{{ target }}\""
 /* Routes and upstreams are named after the Service, which may have another name than the target. */
 #define GLOO_CURRENT                                                                               \
-    "envoy_cluster_name=~\"(kube-upstream_)?{{ namespace }}-{{ service "                           \
+    ENVOY_CLUSTER "=~\"(kube-upstream_)?{{ namespace }}-{{ service "                           \
     "}}-canaryupstream-[0-9a-zA-Z-]+_[0-9a-zA-Z_-]+\","
 #define TRAEFIK_CURRENT                                                                            \
     "service=~\"{{ namespace }}-{{ service }}-canary-[0-9a-zA-Z-]+@kubernetescrd\""
@@ -129,7 +121,7 @@ static const struct builtin builtins[] = {
 #define APISIX_CURRENT "route=~\"{{ namespace }}_{{ route }}-{{ service }}-canary_.+\""
 
 #define SKIPPER_SHARE                                                                              \
-    SHARE(SKIPPER_REQUESTS, "route=~\"{{ $route }}\", le=\"+Inf\"", ", " SKIPPER_STATUS "!~\"5..\"")
+    SHARE(SKIPPER_REQUESTS, "route=~\"{{ $route }}\", le=\"+Inf\"", ", " SKIPPER_GOOD)
 
 static const struct builtin current[] = {
     {"appmesh", false, false, false, SHARE(ENVOY_REQUESTS, PODS, ", " ENVOY_GOOD),
@@ -139,34 +131,31 @@ static const struct builtin current[] = {
      P99(LINKERD_DURATION, LINKERD "direction=\"inbound\"")},
     {"contour", false, false, false, SHARE(ENVOY_REQUESTS, CONTOUR, " " ENVOY_GOOD),
      P99(ENVOY_DURATION, CONTOUR)},
-    {"nginx", false, false, false, SHARE(NGINX_REQUESTS, NGINX, NGINX_GOOD),
+    {"nginx", false, false, false, SHARE(NGINX_REQUESTS, NGINX, ", " NGINX_GOOD),
      MEAN(NGINX_DURATION, NGINX)},
-    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, PODS, LIBRARY_GOOD),
+    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, PODS, ", " LIBRARY_GOOD),
      P99(LIBRARY_DURATION, PODS)},
     {"skipper", false, false, true, SKIPPER_ROUTE("") SKIPPER_SHARE,
      SKIPPER_ROUTE("") SKIPPER_MEAN},
-    {"osm", false, false, false, SHARE(OSM_REQUESTS, OSM, OSM_GOOD), P99(OSM_DURATION, OSM)},
+    {"osm", false, false, false, SHARE(OSM_REQUESTS, OSM, ", " OSM_GOOD), P99(OSM_DURATION, OSM)},
     {"knative", false, false, false, SHARE(ENVOY_REQUESTS, KNATIVE, " " ENVOY_GOOD),
      P99(ENVOY_DURATION, KNATIVE)},
     {"istio", false, false, false,
-     SHARE(ISTIO_REQUESTS, ISTIO_CURRENT,
-           ISTIO_GOOD ", " ISTIO_GRPC_STATUS "!~\"" GRPC_FAILURE_NUMBERS "\""),
+     SHARE(ISTIO_REQUESTS, ISTIO_CURRENT, ", " ISTIO_GOOD ", " ISTIO_GRPC_GOOD),
      P99(ISTIO_DURATION, ISTIO_CURRENT)},
     {"gloo", false, false, false, SHARE(ENVOY_REQUESTS, GLOO_CURRENT, " " ENVOY_GOOD),
      P99(ENVOY_DURATION, GLOO_CURRENT)},
     {"traefik", false, false, false,
-     SHARE(TRAEFIK_REQUESTS, TRAEFIK_CURRENT,
-           ", " TRAEFIK_STATUS "!~\"5..|" GRPC_FAILURE_NUMBERS "\""),
+     SHARE(TRAEFIK_REQUESTS, TRAEFIK_CURRENT, ", " TRAEFIK_SERVED),
      P99(TRAEFIK_DURATION, TRAEFIK_CURRENT) " * 1000"},
     {"kuma", false, false, false, SHARE(ENVOY_REQUESTS, KUMA_CURRENT, " " ENVOY_GOOD),
      P99(ENVOY_DURATION, KUMA_CURRENT)},
-    {"apisix", false, false, false, SHARE(APISIX_REQUESTS, APISIX_CURRENT, APISIX_GOOD),
+    {"apisix", false, false, false, SHARE(APISIX_REQUESTS, APISIX_CURRENT, ", " APISIX_GOOD),
      P99(APISIX_DURATION, "type=~\"request\", " APISIX_CURRENT)},
 };
 
 /* Pods of a DaemonSet are named NAME-xxxxx; those of a Deployment have one part more. */
-#define NODE_PODS                                                                                  \
-    "kubernetes_namespace=\"{{ namespace }}\", kubernetes_pod_name=~\"{{ target }}-[0-9a-zA-Z]+\""
+#define NODE_PODS PODS_NAMED("{{ target }}-[0-9a-zA-Z]+")
 #define LINKERD_NODES "namespace=\"{{ namespace }}\", daemonset=~\"{{ target }}\", "
 
 static const struct builtin of_daemonsets[] = {
@@ -175,18 +164,18 @@ static const struct builtin of_daemonsets[] = {
     {"linkerd", false, false, false,
      SHARE(LINKERD_REQUESTS, LINKERD_NODES "direction=\"inbound\"", ", " LINKERD_GOOD),
      P99(LINKERD_DURATION, LINKERD_NODES "direction=\"inbound\"")},
-    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, NODE_PODS, LIBRARY_GOOD),
+    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, NODE_PODS, ", " LIBRARY_GOOD),
      P99(LIBRARY_DURATION, NODE_PODS)},
 };
 
 /* In place, both versions are one workload. Such a Canary has no other families. */
-#define SIDE_PODS "kubernetes_namespace=\"{{ namespace }}\", kubernetes_pod_name=~\"{{ pods }}\""
+#define SIDE_PODS PODS_NAMED("{{ pods }}")
 #define LINKERD_PODS "namespace=\"{{ namespace }}\", pod=~\"{{ pods }}\", direction=\"inbound\""
 
 static const struct builtin in_place[] = {
     {"linkerd", false, false, false, SHARE(LINKERD_REQUESTS, LINKERD_PODS, ", " LINKERD_GOOD),
      P99(LINKERD_DURATION, LINKERD_PODS)},
-    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, SIDE_PODS, LIBRARY_GOOD),
+    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, SIDE_PODS, ", " LIBRARY_GOOD),
      P99(LIBRARY_DURATION, SIDE_PODS)},
 };
 
@@ -198,7 +187,7 @@ static const struct builtin in_place[] = {
 #define NGINX_OWN "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\", " NGINX_UPSTREAM
 
 static const struct builtin of_shared_ingresses[] = {
-    {"nginx", false, false, false, SHARE(NGINX_REQUESTS, NGINX_OWN, NGINX_GOOD),
+    {"nginx", false, false, false, SHARE(NGINX_REQUESTS, NGINX_OWN, ", " NGINX_GOOD),
      MEAN(NGINX_DURATION, NGINX_OWN)},
     {"skipper", false, false, true, SKIPPER_ROUTE("(_.+)?") SKIPPER_SHARE,
      SKIPPER_ROUTE("(_.+)?") SKIPPER_MEAN},

@@ -4,16 +4,19 @@
 
 /* clang-format off */
 static const struct exporter exporters[] = {
-    {{"apisix"},  APISIX_REQUESTS,  APISIX_DURATION,  1,    true},
-    {{"appmesh", "contour", "gloo", "knative", "kuma"},
-                  ENVOY_REQUESTS,   ENVOY_DURATION,   1,    true},
-    {{"http"},    LIBRARY_REQUESTS, LIBRARY_DURATION, 1000, false},
-    {{"istio"},   ISTIO_REQUESTS,   ISTIO_DURATION,   1,    false},
-    {{"linkerd"}, LINKERD_REQUESTS, LINKERD_DURATION, 1,    false},
-    {{"nginx"},   NGINX_REQUESTS,   NGINX_DURATION,   1000, true},
-    {{"osm"},     OSM_REQUESTS,     OSM_DURATION,     1,    true},
-    {{"skipper"}, SKIPPER_REQUESTS, SKIPPER_DURATION, 1000, true},
-    {{"traefik"}, TRAEFIK_REQUESTS, TRAEFIK_DURATION, 1000, false},
+    {"apisix",  APISIX_REQUESTS,  APISIX_DURATION,  1,    true,  {"apisix"}},
+    {"appmesh", ENVOY_REQUESTS,   ENVOY_DURATION,   1,    true,  {"envoy"}},
+    {"contour", ENVOY_REQUESTS,   ENVOY_DURATION,   1,    true,  {"envoy", "contour"}},
+    {"gloo",    ENVOY_REQUESTS,   ENVOY_DURATION,   1,    true,  {"envoy"}},
+    {"http",    LIBRARY_REQUESTS, LIBRARY_DURATION, 1000, false, {NULL}},
+    {"istio",   ISTIO_REQUESTS,   ISTIO_DURATION,   1,    false, {"istio"}},
+    {"knative", ENVOY_REQUESTS,   ENVOY_DURATION,   1,    true,  {"knative", "revision_"}},
+    {"kuma",    ENVOY_REQUESTS,   ENVOY_DURATION,   1,    true,  {"envoy", "kuma"}},
+    {"linkerd", LINKERD_REQUESTS, LINKERD_DURATION, 1,    false, {"linkerd", LINKERD_REQUESTS, LINKERD_DURATION}},
+    {"nginx",   NGINX_REQUESTS,   NGINX_DURATION,   1000, true,  {"nginx_ingress"}},
+    {"osm",     OSM_REQUESTS,     OSM_DURATION,     1,    true,  {"osm_request"}},
+    {"skipper", SKIPPER_REQUESTS, SKIPPER_DURATION, 1000, true,  {"skipper"}},
+    {"traefik", TRAEFIK_REQUESTS, TRAEFIK_DURATION, 1000, false, {"traefik"}},
 };
 /* clang-format on */
 #define EXPORTERS_END (exporters + sizeof exporters / sizeof *exporters)
@@ -21,9 +24,8 @@ static const struct exporter exporters[] = {
 const struct exporter *exporter_of_family(const char *family)
 {
     for (const struct exporter *e = exporters; e < EXPORTERS_END; e++)
-        for (size_t i = 0; e->families[i]; i++)
-            if (strcmp(e->families[i], family) == 0)
-                return e;
+        if (strcmp(e->family, family) == 0)
+            return e;
     return NULL;
 }
 

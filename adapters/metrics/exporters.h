@@ -1,66 +1,88 @@
 /*
  * adapters/metrics/exporters.h — the series in which meshes, gateways and libraries count requests:
- * their names, the label for the status, and its values for a failure.
+ * their names, their labels, and the statuses that mean a failure.
  *
  * The names are macros, so that the built-in queries and those of `init` can be constant texts.
- * `check` and the simulator ask the table.
+ * `check`, `convert` and the simulator ask the table. statuses.h reads a status in any other query.
  */
 #ifndef COALMINE_METRICS_EXPORTERS_H
 #define COALMINE_METRICS_EXPORTERS_H
 
 #include <stdbool.h>
 
-/* A duration is named without _bucket, _sum or _count. */
+#define HTTP_FAILURES "5.."
+#define HTTP_FAILURES_OF_FLAGGER "5.*" /* the same statuses */
+/*
+ * A gRPC call that fails has the HTTP status 200. Istio tells its own status beside that, Traefik
+ * in its place. Failures are the codes that correspond to a 5xx.
+ */
+#define GRPC_FAILURE_NUMBERS "2|4|12|13|14|15"
+#define GRPC_FAILURE_NAMES                                                                         \
+    "Unknown|DeadlineExceeded|Unimplemented|Internal|Unavailable|DataLoss|"                        \
+    "UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|DATA_LOSS"
+#define EXCEPT(label, pattern) label "!~\"" pattern "\""
+
+/*
+ * _DURATION is named without _bucket, _sum or _count. _GOOD is the matcher for requests that
+ * succeed, in the built-in queries, whose text must stay. _SERVED is the one that `init` writes.
+ */
 #define APISIX_REQUESTS "apisix_http_status"
 #define APISIX_DURATION "apisix_http_latency"
-#define APISIX_STATUS "code"
+#define APISIX_GOOD EXCEPT("code", HTTP_FAILURES)
 
 #define ENVOY_REQUESTS "envoy_cluster_upstream_rq"
 #define ENVOY_DURATION "envoy_cluster_upstream_rq_time"
+#define ENVOY_CLUSTER "envoy_cluster_name"
 #define ENVOY_STATUS "envoy_response_code"
+#define ENVOY_GOOD EXCEPT(ENVOY_STATUS, HTTP_FAILURES_OF_FLAGGER)
+#define ENVOY_SERVED EXCEPT(ENVOY_STATUS, HTTP_FAILURES)
 
 /* What Prometheus' client libraries suggest to an application. */
 #define LIBRARY_REQUESTS LIBRARY_DURATION "_count"
 #define LIBRARY_DURATION "http_request_duration_seconds"
-#define LIBRARY_STATUS "status"
+#define LIBRARY_NAMESPACE "kubernetes_namespace"
+#define LIBRARY_POD "kubernetes_pod_name"
+#define LIBRARY_GOOD EXCEPT("status", HTTP_FAILURES_OF_FLAGGER)
 
 #define ISTIO_REQUESTS "istio_requests_total"
 #define ISTIO_DURATION "istio_request_duration_milliseconds"
+#define ISTIO_NAMESPACE "destination_workload_namespace"
+#define ISTIO_WORKLOAD "destination_workload"
 #define ISTIO_STATUS "response_code"
-#define ISTIO_GRPC_STATUS "grpc_response_status"
+#define ISTIO_GOOD EXCEPT(ISTIO_STATUS, HTTP_FAILURES_OF_FLAGGER)
+#define ISTIO_GRPC_GOOD EXCEPT("grpc_response_status", GRPC_FAILURE_NUMBERS)
+/* 0: there was no response. */
+#define ISTIO_SERVED EXCEPT(ISTIO_STATUS, HTTP_FAILURES "|0") ", " ISTIO_GRPC_GOOD
 
 #define LINKERD_REQUESTS "response_total"
 #define LINKERD_DURATION "response_latency_ms"
-#define LINKERD_STATUS "classification"
+#define LINKERD_GOOD "classification!=\"failure\""
+#define LINKERD_SERVED "classification=\"success\""
 
 #define NGINX_REQUESTS "nginx_ingress_controller_requests"
 #define NGINX_DURATION "nginx_ingress_controller_response_duration_seconds"
-#define NGINX_STATUS "status"
+#define NGINX_GOOD EXCEPT("status", HTTP_FAILURES_OF_FLAGGER)
+#define NGINX_SERVED EXCEPT("status", HTTP_FAILURES "|499") /* 499: the client has given up */
 
 #define OSM_REQUESTS "osm_request_total"
 #define OSM_DURATION "osm_request_duration_ms"
-#define OSM_STATUS "response_code"
+#define OSM_GOOD EXCEPT("response_code", HTTP_FAILURES_OF_FLAGGER)
 
 #define SKIPPER_REQUESTS "skipper_response_duration_seconds_bucket"
 #define SKIPPER_DURATION "skipper_serve_route_duration_seconds"
-#define SKIPPER_STATUS "code"
+#define SKIPPER_GOOD EXCEPT("code", HTTP_FAILURES)
 
 #define TRAEFIK_REQUESTS TRAEFIK_DURATION "_count"
 #define TRAEFIK_DURATION "traefik_service_request_duration_seconds"
-#define TRAEFIK_STATUS "code"
-
-/*
- * A gRPC call that fails has the HTTP status 200. Istio tells its own status beside that, Traefik
- * in its place. Failures are the codes that correspond to a 5xx: UNKNOWN, DEADLINE_EXCEEDED,
- * UNIMPLEMENTED, INTERNAL, UNAVAILABLE and DATA_LOSS.
- */
-#define GRPC_FAILURE_NUMBERS "2|4|12|13|14|15"
+#define TRAEFIK_GOOD EXCEPT("code", HTTP_FAILURES)
+#define TRAEFIK_SERVED EXCEPT("code", HTTP_FAILURES "|" GRPC_FAILURE_NUMBERS)
 
 struct exporter {
-    const char *families[7]; /* of built-in queries that read it (builtin.h); ends with NULL */
+    const char *family; /* of the built-in queries that read it (builtin.h) */
     const char *requests, *duration;
     double unit_ms;   /* of the duration */
     bool misses_grpc; /* it knows only the HTTP status, so a failed gRPC call is a success */
+    const char *words[4]; /* in its series, also as Datadog and others name them; ends with NULL */
 };
 
 /* Both return NULL if there is none. A series may have its _bucket, _sum or _count. */

@@ -5,6 +5,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/metrics/exporters.h"
+#include "adapters/metrics/statuses.h"
 #include "engine/num.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
@@ -31,39 +32,6 @@ bool query_name_has(const char *name, const char *word)
 
 /* ---- which requests a series counts ---- */
 
-enum query_outcomes query_matcher_outcomes(const struct promql_matcher *m)
-{
-    /* clang-format off */
-    static const struct {
-        const char *labels[6], *good, *bad[4];
-    } words[] = {
-        {{"grpc"}, "0", {"2", "13", "14"}},
-        {{"code", "status"}, "200", {"500", "503"}},
-        {{"code", "status", "class"}, "2xx", {"5xx"}},
-        {{"code", "status"}, "OK", {"Internal", "Unavailable", "INTERNAL"}},
-        {{"code", "status"}, "STATUS_CODE_OK", {"STATUS_CODE_ERROR"}},
-        {{"class"}, "2", {"5"}},
-        {{"status", "result", "outcome", "classification", "state"}, "success", {"error", "failure", "failed"}},
-        {{"status", "result", "outcome"}, "ok", {"error", "failure", "failed"}},
-        {{"status", "result", "outcome"}, "SUCCESS", {"SERVER_ERROR", "ERROR", "FAILURE"}},
-        {{"success", "ok"}, "true", {"false"}},
-        {{"error", "failed"}, "false", {"true"}},
-    };
-    /* clang-format on */
-
-    for (size_t i = 0; i < COUNT(words); i++) {
-        bool named = false, good;
-
-        for (size_t k = 0; words[i].labels[k]; k++)
-            named = named || query_name_has(m->label, words[i].labels[k]);
-        good = named && promql_lets_through(m, words[i].good);
-        for (size_t k = 0; named && words[i].bad[k]; k++)
-            if (good != promql_lets_through(m, words[i].bad[k]))
-                return good ? QUERY_SUCCEEDED : QUERY_FAILED;
-    }
-    return QUERY_ALL_REQUESTS;
-}
-
 enum query_outcomes query_name_outcomes(const char *name)
 {
     if (query_name_has(name, "error") || query_name_has(name, "failure") ||
@@ -79,7 +47,7 @@ static enum query_outcomes outcomes_of(const struct promql_tree *series)
     unsigned left = query_name_outcomes(series->name);
 
     for (const struct promql_matcher *m = series->matchers; m; m = m->next)
-        left &= query_matcher_outcomes(m);
+        left &= status_outcomes(m);
     return (enum query_outcomes)left;
 }
 
@@ -92,7 +60,7 @@ static bool has_matchers_of(const struct promql_tree *b, const struct promql_tre
         for (const struct promql_matcher *o = b->matchers; o && !found; o = o->next)
             found = strcmp(m->label, o->label) == 0 && m->op[0] == o->op[0] &&
                     strcmp(m->value, o->value) == 0;
-        if (!found && query_matcher_outcomes(m) == QUERY_ALL_REQUESTS)
+        if (!found && status_outcomes(m) == QUERY_ALL_REQUESTS)
             return false;
     }
     return true;
@@ -294,6 +262,21 @@ bool query_name_is_about_time(const char *name)
 {
     return query_name_unit_ms(name) > 0 || query_name_has(name, "duration") ||
            query_name_has(name, "latency") || query_name_has(name, "time");
+}
+
+bool query_name_is_about_resources(const char *name)
+{
+    static const char *const prefixes[] = {
+        "container_",    "kube_",      "kubelet_", "node_",   "process_", "go_gc_", "go_mem",
+        "go_goroutines", "go_threads", "jvm_",     "nodejs_", "python_",  "dotnet_"};
+
+    if (strstr(name, "error") || strstr(name, "exception") || strstr(name, "fail") ||
+        strstr(name, "request") || strstr(name, "http"))
+        return strstr(name, "_resource_requests") != NULL;
+    for (size_t i = 0; i < COUNT(prefixes); i++)
+        if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
+            return true;
+    return strcmp(name, "up") == 0;
 }
 
 /* Chains of operators are not limited by the parser, and value_of() would follow all of them. */

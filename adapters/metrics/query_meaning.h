@@ -39,12 +39,13 @@ struct query_meaning query_meaning(const struct promql_tree *t);
 
 /* Which requests are counted, as bits. */
 enum query_outcomes { QUERY_NO_REQUESTS, QUERY_SUCCEEDED, QUERY_FAILED, QUERY_ALL_REQUESTS };
-/* Both answer QUERY_ALL_REQUESTS unless the words tell successes from failures. */
-enum query_outcomes query_matcher_outcomes(const struct promql_matcher *m);
+/* QUERY_ALL_REQUESTS unless the name tells successes from failures. For a label, see statuses.h. */
 enum query_outcomes query_name_outcomes(const char *name);
 /* The unit of a series in milliseconds; 0 = its name does not tell. */
 double query_name_unit_ms(const char *name);
 bool query_name_is_about_time(const char *name);
+/* Is it what the kubelet, kube-state-metrics or the runtime of a language reports? */
+bool query_name_is_about_resources(const char *name);
 /* Is the word a part of the name, as `ok` is of `is_ok` and not of `token`? A plural counts. */
 bool query_name_has(const char *name, const char *word);
 

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/metrics/exporters.h"
 #include "adapters/metrics/query_meaning.h"
 
 enum { NAME_MAX_LEN = 320 };
@@ -101,7 +102,7 @@ static enum query_versions of_matcher(const struct promql_matcher *m, const char
     names_it = names_it && m->op[0] == '=';
     if (names_it || strstr(m->label, "version") || strstr(m->label, "revision") ||
         strstr(m->label, "hash") || strstr(m->label, "canary") || strstr(m->label, "image") ||
-        strcmp(m->label, "envoy_cluster_name") == 0)
+        strcmp(m->label, ENVOY_CLUSTER) == 0)
         return QUERY_OF_UNKNOWN;
     return QUERY_OF_BOTH;
 }

@@ -1,34 +1,20 @@
 #include "testbed/simkube/prometheus.h"
 
-#include <stdio.h>
 #include <string.h>
 
+#include "adapters/metrics/exporters.h"
+#include "adapters/metrics/query_meaning.h"
 #include "engine/num.h"
 
-#define NAME_MAX_LEN 253
 #define USUAL_LATENCY "100ms"
 
-/* The labels by which a built-in query names its workload, and what ends the workload's name. */
-static const struct family {
-    const char *series, *ns, *workload, *end;
-    double ns_per_unit;
-} families[] = {
-    {"istio_request", "destination_workload_namespace=\"", "destination_workload=~\"", "\"", 1e6},
-    {"http_request_duration_seconds", "kubernetes_namespace=\"", "kubernetes_pod_name=~\"", "-[",
-     1e9},
-};
-
-static bool read_between(const char *query, const char *start, const char *end,
-                         char ret_text[NAME_MAX_LEN + 1])
+static const char *value_of(const struct promql_tree *series, const char *label, const char *op)
 {
-    const char *from = strstr(query, start);
-    const char *to = from ? strstr(from + strlen(start), end) : NULL;
+    const struct promql_matcher *m = series->matchers;
 
-    if (to == NULL || (size_t)(to - from) - strlen(start) > NAME_MAX_LEN)
-        return false;
-    from += strlen(start);
-    snprintf(ret_text, NAME_MAX_LEN + 1, "%.*s", (int)(to - from), from);
-    return true;
+    while (m && (strcmp(m->label, label) != 0 || strcmp(m->op, op) != 0))
+        m = m->next;
+    return m ? m->value : NULL;
 }
 
 static void reply(struct server_call *call, int status, struct strbuf *body)
@@ -71,19 +57,19 @@ static bool read_success_rate(const cJSON *annotations, double *ret_percent)
     return true;
 }
 
-static bool read_latency(const cJSON *annotations, const struct family *f, double *ret_value)
+static bool read_latency(const cJSON *annotations, double unit_ms, double *ret_value)
 {
     const char *text = json_str_or(annotations, "test/latency", USUAL_LATENCY);
     int64_t ns;
 
     if (duration_parse(text, strlen(text), &ns, NULL, NULL) != DURATION_OK || ns < 0)
         return false;
-    *ret_value = (double)ns / f->ns_per_unit;
+    *ret_value = (double)ns / (unit_ms * 1e6);
     return true;
 }
 
-static void answer_workload(const struct simkube *k, struct server_call *call, const char *query,
-                            const struct family *f, const cJSON *deployment)
+static void answer_workload(const struct simkube *k, struct server_call *call,
+                            const struct query_meaning *q, const cJSON *deployment)
 {
     const cJSON *annotations =
         json_at(deployment, "spec", "template", "metadata", "annotations", NULL);
@@ -91,8 +77,8 @@ static void answer_workload(const struct simkube *k, struct server_call *call, c
 
     if (json_int(json_get(deployment, "status"), "readyReplicas", 0) == 0)
         answer(k, call, NULL);
-    else if (strstr(query, "histogram_quantile") ? read_latency(annotations, f, &value)
-                                                 : read_success_rate(annotations, &value))
+    else if (q->kind == QUERY_QUANTILE ? read_latency(annotations, q->unit_ms, &value)
+                                       : read_success_rate(annotations, &value))
         answer(k, call, &value);
     else
         refuse(call, "write test/error-rate as a percentage such as 5%, and test/latency as a "
@@ -107,10 +93,31 @@ static const cJSON *workload_of(const struct simkube *k, const char *ns, const c
     return deployment ? deployment : simkube_get(k, "apps", "replicasets", ns, name);
 }
 
+/* Returns false unless the query is a built-in one that names a workload or its pods. */
+static bool answer_builtin(const struct simkube *k, struct server_call *call, struct arena *arena,
+                           const char *query)
+{
+    const struct query_meaning q = query_meaning(promql_tree(arena, query, strlen(query)));
+    const bool is_percent = q.kind == QUERY_SUCCESS_RATE && q.full > 99 && q.full < 101;
+    const struct exporter *e = q.all ? exporter_of_series(q.all->name) : NULL;
+    const bool of_istio = e == exporter_of_family("istio");
+    const char *ns, *name, *pattern;
+
+    if ((!is_percent && q.kind != QUERY_QUANTILE) || (!of_istio && e != exporter_of_family("http")))
+        return false;
+    ns = value_of(q.all, of_istio ? ISTIO_NAMESPACE : LIBRARY_NAMESPACE, "=");
+    name = value_of(q.all, of_istio ? ISTIO_WORKLOAD : LIBRARY_POD, "=~");
+    if (name && (pattern = strstr(name, "-[")) != NULL)
+        name = arena_strndup(arena, name, (size_t)(pattern - name));
+    if (ns && name)
+        answer_workload(k, call, &q, workload_of(k, ns, name));
+    return ns && name;
+}
+
 bool prometheus_handle(const struct simkube *k, struct server_call *call)
 {
     const char *query = call_query(call, "query");
-    char ns[NAME_MAX_LEN + 1], name[NAME_MAX_LEN + 1];
+    struct arena *arena;
 
     if (strcmp(call_path(call), "/prometheus/api/v1/query") != 0)
         return false;
@@ -118,18 +125,10 @@ bool prometheus_handle(const struct simkube *k, struct server_call *call)
         answer(k, call, &(double){1});
         return true;
     }
-    for (size_t i = 0; query && i < sizeof families / sizeof *families; i++) {
-        const struct family *f = &families[i];
-
-        if (strstr(query, f->series) &&
-            (strstr(query, "* 100") || strstr(query, "histogram_quantile")) &&
-            read_between(query, f->ns, "\"", ns) &&
-            read_between(query, f->workload, f->end, name)) {
-            answer_workload(k, call, query, f, workload_of(k, ns, name));
-            return true;
-        }
-    }
-    refuse(call, "the simulated Prometheus knows only request-success-rate and request-duration, "
-                 "for the providers istio, kubernetes and gatewayapi");
+    arena = arena_new_small(0);
+    if (!query || !arena || !answer_builtin(k, call, arena, query))
+        refuse(call, "the simulated Prometheus knows only request-success-rate and "
+                     "request-duration, for the providers istio, kubernetes and gatewayapi");
+    arena_free(arena);
     return true;
 }

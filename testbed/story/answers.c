@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/metrics/statuses.h"
 #include "sim/rng.h"
 #include "testbed/story/watch.h"
 
@@ -161,6 +162,16 @@ static bool is_asked_about(void *ctx, const cJSON *canary)
     return true;
 }
 
+static bool is_about_latency(const char *query)
+{
+    struct arena *arena = arena_new_small(0);
+    const enum query_kind kind =
+        query_meaning(arena ? promql_tree(arena, query, strlen(query)) : NULL).kind;
+
+    arena_free(arena);
+    return kind == QUERY_QUANTILE || kind == QUERY_MEAN;
+}
+
 /* The metric that is asked: a template's, or one of the two that are built in. */
 static const char *metric_of(const struct stage *s, const char *query)
 {
@@ -169,9 +180,7 @@ static const char *metric_of(const struct stage *s, const char *query)
     simkube_each(s->k, "flagger.app", "metrictemplates", NULL, is_template, &t);
     if (t.name)
         return t.name;
-    return strstr(query, "quantile") || strstr(query, "latency") || strstr(query, "seconds_sum")
-               ? "request-duration"
-               : "request-success-rate";
+    return is_about_latency(query) ? "request-duration" : "request-success-rate";
 }
 
 static bool has_config(const struct stage *s, const char *version)
@@ -209,10 +218,15 @@ static double count_of(const struct story_reading *r, const char *query)
 {
     double all = r->requests < 0 ? MANY_REQUESTS : (double)r->requests,
            good = (double)(int64_t)(all * r->value / 100);
+    struct arena *arena = arena_new_small(0);
+    const struct promql_tree *series =
+        promql_source(arena ? promql_tree(arena, query, strlen(query)) : NULL);
+    unsigned outcomes = QUERY_ALL_REQUESTS;
 
-    if (strstr(query, "!~"))
-        return good;
-    return strstr(query, "5..") || strstr(query, "5.*") ? all - good : all;
+    for (const struct promql_matcher *m = series ? series->matchers : NULL; m; m = m->next)
+        outcomes &= status_outcomes(m);
+    arena_free(arena);
+    return (outcomes & QUERY_SUCCEEDED ? good : 0) + (outcomes & QUERY_FAILED ? all - good : 0);
 }
 
 static long long seconds_in(const char *url, const char *parameter)

@@ -47,6 +47,7 @@ static const struct {
     {BAD " / clamp_min(" ALL ", 1e-9)", QUERY_ERROR_RATE, 1, 0},
     {"sum(increase(job_errors_total[5m])) / sum(increase(jobs_total[5m]))", QUERY_ERROR_RATE, 1, 0},
     {"sum(rate(x{grpc_code!=\"OK\"}[1m])) / sum(rate(x[1m])) * 100", QUERY_ERROR_RATE, 100, 0},
+    {"sum(rate(x{success=\"0\"}[1m])) / sum(rate(x[1m]))", QUERY_ERROR_RATE, 1, 0},
     {"histogram_quantile(0.99, " BUCKETS("http_duration_seconds") ")", QUERY_QUANTILE, 1000, 0.99},
     {"histogram_quantile(0.5, " BUCKETS("a_seconds") ") * 1000", QUERY_QUANTILE, 1, 0.5},
     {"histogram_quantile(0.95, " BUCKETS("a_milliseconds") ") / 1000", QUERY_QUANTILE, 1000, 0.95},
@@ -136,7 +137,8 @@ START_TEST(every_built_in_query_is_recognised)
     m = query_meaning(parse(duration));
     ck_assert_msg(m.kind >= QUERY_QUANTILE, "%s", duration);
     ck_assert_ptr_nonnull(exporter_of_family(builtin_name(b)));
-    ck_assert_ptr_eq(exporter_of_series(m.all->name), exporter_of_family(builtin_name(b)));
+    ck_assert_str_eq(exporter_of_series(m.all->name)->duration,
+                     exporter_of_family(builtin_name(b))->duration);
     ck_assert_double_eq_tol(m.unit_ms, (double)builtin_duration_ms(b, 1), 1e-9);
 }
 END_TEST

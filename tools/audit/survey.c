@@ -15,17 +15,19 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
+#include "adapters/metrics/exporters.h"
+#include "adapters/metrics/statuses.h"
 #include "engine/num.h"
 #include "tools/audit/fetching.h"
 
 static const char *const status_labels[] = {"code",
                                             "status",
                                             "status_code",
-                                            "response_code",
+                                            ISTIO_STATUS,
                                             "http_status",
                                             "http_status_code",
                                             "grpc_code",
-                                            "envoy_response_code",
+                                            ENVOY_STATUS,
                                             "http_response_status_code"};
 #define STATUS_LABELS (sizeof status_labels / sizeof *status_labels)
 
@@ -83,17 +85,6 @@ static int ask_rollout(struct fetching *f, const struct fetch_request *r)
 }
 
 /* ---- statuses ---- */
-
-static bool is_failure(const char *value)
-{
-    static const char *const grpc[] = {"Unknown",  "DeadlineExceeded", "Unimplemented",
-                                       "Internal", "Unavailable",      "DataLoss"};
-
-    for (size_t i = 0; i < sizeof grpc / sizeof *grpc; i++)
-        if (strcmp(value, grpc[i]) == 0)
-            return true;
-    return value[0] == '5' && strlen(value) == 3;
-}
 
 static bool is_counted_as_failure(const struct primary_series *s, const cJSON *labels)
 {
@@ -160,7 +151,7 @@ static void find_missed_status(const struct fetch_request *r, const cJSON *all)
 
         cJSON_ArrayForEach(label, labels)
         {
-            if (label->string && cJSON_IsString(label) && is_failure(label->valuestring))
+            if (label->string && cJSON_IsString(label) && status_is_failure(label->valuestring))
                 failure = label;
         }
         if (is_counted_as_failure(r->series, labels)) {

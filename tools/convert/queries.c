@@ -4,30 +4,8 @@
 #include "tools/convert/rewriting.h"
 #include "adapters/manifest/defaults.h"
 #include "adapters/metrics/builtin.h"
+#include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
-
-/* Words in the series of each family of providers, also as Datadog and others name them. */
-static const struct {
-    const char *family, *word;
-} words[] = {
-    {"apisix", "apisix"},
-    {"appmesh", "envoy"},
-    {"contour", "envoy"},
-    {"contour", "contour"},
-    {"gloo", "envoy"},
-    {"istio", "istio"},
-    {"knative", "knative"},
-    {"knative", "revision_"},
-    {"kuma", "envoy"},
-    {"kuma", "kuma"},
-    {"linkerd", "linkerd"},
-    {"linkerd", "response_total"},
-    {"linkerd", "response_latency_ms"},
-    {"nginx", "nginx_ingress"},
-    {"osm", "osm_request"},
-    {"skipper", "skipper"},
-    {"traefik", "traefik"},
-};
 
 static void say(const struct rewriting *r, const char *kind, uint32_t index, const char *what,
                 const char *hint)
@@ -77,8 +55,8 @@ static const char *old_word_in(const struct rewriting *r, const char *query)
 
     if (strcmp(old, builtin_name(builtin_of(&r->after.spec))) == 0)
         return NULL;
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-        const char *found = strcmp(words[i].family, old) == 0 ? strstr(query, words[i].word) : NULL;
+    for (const char *const *word = exporter_of_family(old)->words; *word; word++) {
+        const char *found = strstr(query, *word);
 
         if (found)
             return arena_strndup(r->arena, found, strcspn(found, "{[( \t\r\n\"',)"));

@@ -8,6 +8,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/metrics/model.h"
+#include "adapters/metrics/statuses.h"
 #include "tools/init/probes.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
@@ -17,9 +18,6 @@
 #define POD_PATTERN "{{ target }}-[^aeiou-]{5,10}-[0-9a-z]{5}"
 #define OTEL_DURATION "http_server_request_duration"
 #define OLD_OTEL_DURATION "http_server_duration"
-#define GRPC_FAILURE_NAMES                                                                         \
-    "Unknown|DeadlineExceeded|Unimplemented|Internal|Unavailable|DataLoss|"                        \
-    "UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|DATA_LOSS"
 
 enum { NAMES_MAX = 256, NAMES_ASKED_MAX = 100 };
 enum { HOSTED_LABELS = 2 }; /* the first of pod_labels_tried, which the clouds' collectors write */
@@ -30,7 +28,7 @@ static const struct pod_label {
     const char *pod, *ns;
 } pod_labels_tried[] = {
     {"pod", "namespace"},
-    {"kubernetes_pod_name", "kubernetes_namespace"},
+    {LIBRARY_POD, LIBRARY_NAMESPACE},
     {"k8s_pod_name", "k8s_namespace_name"},
     {"exported_pod", "exported_namespace"},
     {"pod_name", "pod_namespace"},
@@ -282,30 +280,6 @@ static const cJSON *series_of(struct search *s, const struct name *name)
 
 /* ---- the status ---- */
 
-static bool is_http_status(const char *value)
-{
-    return strlen(value) == 3 && *value >= '1' && *value <= '5' &&
-           strspn(value + 1, DIGITS "xX") == 2;
-}
-
-/* What follows the label in a matcher for good requests, if it has this value; or NULL. */
-static const char *good_values(const char *name, const char *label, const char *value)
-{
-    static const char *const of_status[] = {"status", "code", "Code", "result", "outcome", NULL};
-
-    if (!is_plain_name(label) || !has_any(label, of_status))
-        return NULL;
-    if (is_http_status(value))
-        return "!~\"5..\"";
-    if (strstr(name, "rpc_") && text_is(value, "0"))
-        return "!~\"" GRPC_FAILURE_NUMBERS "\"";
-    if (strstr(name, "rpc_") && text_is(value, "OK"))
-        return "!~\"" GRPC_FAILURE_NAMES "\"";
-    if (text_is(value, "succeeded") || text_is(value, "completed") || text_is(value, "done"))
-        return "=~\"success|ok|succeeded|completed|done\"";
-    return text_is(value, "success") || text_is(value, "ok") ? "=~\"success|ok\"" : NULL;
-}
-
 /* A status code is preferred to a word, which may call a 404 a failure. */
 static const char *good_matcher(struct arena *arena, const char *name, const cJSON *series)
 {
@@ -317,8 +291,9 @@ static const char *good_matcher(struct arena *arena, const char *name, const cJS
         cJSON_ArrayForEach(label, json_get(one, "metric"))
         {
             const char *value = cJSON_GetStringValue(label);
-            const char *good =
-                value && label->string ? good_values(name, label->string, value) : NULL;
+            const char *good = value && label->string && is_plain_name(label->string)
+                                   ? status_good_values(name, label->string, value)
+                                   : NULL;
 
             if (good && *good == '!')
                 return arena_printf(arena, "%s%s", prometheus_quoted(arena, label->string), good);

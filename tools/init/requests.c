@@ -8,18 +8,16 @@
 #define ISTIO(who, reporter)                                                                       \
     {                                                                                              \
         .counted_by = (who), .counter = ISTIO_REQUESTS,                                            \
-        .matchers = reporter ", destination_workload_namespace=\"{{ namespace }}\", "              \
-                             "destination_workload=\"{{ target }}\"",                              \
-        .good = ISTIO_STATUS "!~\"5..|0\", " ISTIO_GRPC_STATUS "!~\"" GRPC_FAILURE_NUMBERS "\"",   \
-        .duration = ISTIO_DURATION                                                                 \
+        .matchers = reporter ", " ISTIO_NAMESPACE "=\"{{ namespace }}\", " ISTIO_WORKLOAD          \
+                             "=\"{{ target }}\"",                                                  \
+        .good = ISTIO_SERVED, .duration = ISTIO_DURATION                                           \
     }
 #define TRAEFIK(before, after)                                                                     \
     {                                                                                              \
         .counted_by = "Traefik", .counter = TRAEFIK_REQUESTS,                                      \
         .matchers = "service=~\"" before "{{ namespace }}-{{ service }}-canary-" after "\"",       \
         .trial_matchers = "service=~\"" before "{{ namespace }}-{{ service }}-" after "\"",        \
-        .good = TRAEFIK_STATUS "!~\"5..|" GRPC_FAILURE_NUMBERS "\"",                               \
-        .duration = TRAEFIK_DURATION, .in_seconds = true                                           \
+        .good = TRAEFIK_SERVED, .duration = TRAEFIK_DURATION, .in_seconds = true                   \
     }
 
 /* Probes and scrapes pass no gateway, and Istio's agent takes them past the sidecar. */
@@ -31,16 +29,16 @@ static const struct requests proxies[] = {
                        .matchers = "namespace=\"{{ namespace }}\", deployment=\"{{ target }}\", "
                                    "direction=\"inbound\", route_name!=\"probe\", "
                                    "target_port!=\"4191\"",
-                       .good = LINKERD_STATUS "=\"success\"",
+                       .good = LINKERD_SERVED,
                        .duration = LINKERD_DURATION,
                        .caveat = "Linkerd has no label for the path, so scrapes of the application "
                                  "count as requests"},
     [PROXY_CONTOUR] =
         {.counted_by = "Contour's Envoy",
          .counter = ENVOY_REQUESTS,
-         .matchers = "envoy_cluster_name=~\"{{ namespace }}_{{ service }}-canary_[0-9a-zA-Z-]+\"",
-         .trial_matchers = "envoy_cluster_name=~\"{{ namespace }}_{{ service }}_[0-9a-zA-Z-]+\"",
-         .good = ENVOY_STATUS "!~\"5..\"",
+         .matchers = ENVOY_CLUSTER "=~\"{{ namespace }}_{{ service }}-canary_[0-9a-zA-Z-]+\"",
+         .trial_matchers = ENVOY_CLUSTER "=~\"{{ namespace }}_{{ service }}_[0-9a-zA-Z-]+\"",
+         .good = ENVOY_SERVED,
          .duration = ENVOY_DURATION},
     [PROXY_TRAEFIK_GATEWAY] = TRAEFIK("(.*-svc-)?", "[0-9a-z-]+@kubernetesgateway"),
     [PROXY_TRAEFIK] = TRAEFIK("", "[0-9a-zA-Z-]+@kubernetescrd"),
@@ -49,7 +47,7 @@ static const struct requests proxies[] = {
                      .matchers = "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\", "
                                  "canary!=\"\"",
                      .trial_matchers = "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\"",
-                     .good = NGINX_STATUS "!~\"5..|499\"", /* 499: the client has given up */
+                     .good = NGINX_SERVED,
                      .duration = NGINX_DURATION,
                      .in_seconds = true,
                      .is_mean = true},

@@ -5,6 +5,7 @@
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_eval.h"
+#include "adapters/metrics/statuses.h"
 #include "engine/num.h"
 
 enum { SELECTORS_MAX = 32 };
@@ -66,7 +67,7 @@ static bool read_status(const struct promql_matcher *m, enum query_outcomes *ret
     static const char *const of_status[] = {"code", "status", NULL};
     const struct promql_matcher as_status = {"status", m->op, m->value, NULL};
 
-    *ret_outcomes = query_matcher_outcomes(m);
+    *ret_outcomes = status_outcomes(m);
     if (*ret_outcomes != QUERY_ALL_REQUESTS)
         return true;
     if (query_name_has(m->label, "grpc") && has_any(m->label, of_status)) {
@@ -76,7 +77,7 @@ static bool read_status(const struct promql_matcher *m, enum query_outcomes *ret
     }
     if (!looks_like_statuses(m->value))
         return false;
-    *ret_outcomes = query_matcher_outcomes(&as_status);
+    *ret_outcomes = status_outcomes(&as_status);
     if (*ret_outcomes != QUERY_ALL_REQUESTS)
         return true;
     /* The application may well answer 201, so the model cannot say that nothing does. */

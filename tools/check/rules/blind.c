@@ -2,31 +2,15 @@
 
 #include <string.h>
 
-#include "adapters/metrics/query_meaning.h"
+#include "adapters/metrics/statuses.h"
 #include "tools/check/internal.h"
 
 enum { DEPTH_MAX = 32 };
 
-/* What the kubelet, kube-state-metrics and the runtimes of languages report. */
-static bool is_about_resources(const char *name)
-{
-    static const char *const prefixes[] = {
-        "container_",    "kube_",      "kubelet_", "node_",   "process_", "go_gc_", "go_mem",
-        "go_goroutines", "go_threads", "jvm_",     "nodejs_", "python_",  "dotnet_"};
-
-    if (strstr(name, "error") || strstr(name, "exception") || strstr(name, "fail") ||
-        strstr(name, "request") || strstr(name, "http"))
-        return strstr(name, "_resource_requests") != NULL;
-    for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++)
-        if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
-            return true;
-    return strcmp(name, "up") == 0;
-}
-
 static bool reads_only_resources(const struct promql_tree *t, int depth)
 {
     if (t->kind == PROMQL_SERIES)
-        return is_about_resources(t->name);
+        return query_name_is_about_resources(t->name);
     for (const struct promql_tree *part = t->first; part; part = part->next)
         if (depth == 0 || !reads_only_resources(part, depth - 1))
             return false;
@@ -36,16 +20,13 @@ static bool reads_only_resources(const struct promql_tree *t, int depth)
 /* The latency of good requests alone has no value when all fail, and so fails its check. */
 static bool is_latency_of_all_requests(const struct promql_tree *t)
 {
-    static const char *const outcomes[] = {"code",    "status",  "class", "result",
-                                           "outcome", "success", "error", "exception"};
     const struct query_meaning meaning = query_meaning(t);
 
     if (meaning.kind != QUERY_QUANTILE && meaning.kind != QUERY_MEAN)
         return false;
     for (const struct promql_matcher *m = meaning.all->matchers; m; m = m->next)
-        for (size_t i = 0; i < sizeof outcomes / sizeof *outcomes; i++)
-            if (strstr(m->label, outcomes[i]))
-                return false;
+        if (status_may_be_in(m->label))
+            return false;
     return true;
 }
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "tools/check/internal.h"
-#include "adapters/metrics/query_meaning.h"
+#include "adapters/metrics/statuses.h"
 
 static bool is(const struct promql_tree *t, const char *name)
 {
@@ -69,57 +69,6 @@ bool query_answers_without_data(const struct promql_tree *t, double *ret_value)
 
 /* ---- series that a good release does not have ---- */
 
-/* code=~"5..", status!="success", level="error": only series of failures are left. */
-static bool only_failures(const struct promql_matcher *m)
-{
-    static const struct {
-        const char *label, *good, *bad; /* the values of a good and of a bad event */
-    } outcomes[] = {
-        {"code", "200", "500"},
-        {"code", "200", "503"},
-        {"code", "200", "404"},
-        {"code", "200", "400"},
-        {"code", "OK", "Internal"},
-        {"code", "2xx", "5xx"},
-        {"status", "200", "500"},
-        {"status", "200", "503"},
-        {"status", "200", "404"},
-        {"status", "200", "400"},
-        {"status", "OK", "Internal"},
-        {"status", "2xx", "5xx"},
-        {"status", "success", "error"},
-        {"status", "success", "failure"},
-        {"status", "ok", "error"},
-        {"class", "2xx", "5xx"},
-        {"class", "2", "5"},
-        {"result", "success", "error"},
-        {"result", "success", "failure"},
-        {"result", "ok", "error"},
-        {"outcome", "success", "error"},
-        {"outcome", "success", "failure"},
-        {"outcome", "SUCCESS", "SERVER_ERROR"},
-        {"outcome", "SUCCESS", "CLIENT_ERROR"},
-        {"success", "true", "false"},
-        {"success", "1", "0"},
-        {"ok", "true", "false"},
-        {"error", "false", "true"},
-        {"error", "0", "1"},
-        {"error", "none", "timeout"},
-        {"exception", "None", "IOException"},
-        {"exception", "none", "IOException"},
-        {"level", "info", "error"},
-        {"level", "INFO", "ERROR"},
-        {"severity", "info", "error"},
-        {"severity", "INFO", "ERROR"},
-    };
-
-    for (size_t i = 0; i < sizeof outcomes / sizeof *outcomes; i++)
-        if (query_name_has(m->label, outcomes[i].label) && promql_lets_through(m, outcomes[i].bad) &&
-            !promql_lets_through(m, outcomes[i].good))
-            return true;
-    return false;
-}
-
 /* A series of failures without which the query has no value; NULL = none. */
 static const struct promql_tree *needed_failures(const struct promql_tree *t)
 {
@@ -129,7 +78,7 @@ static const struct promql_tree *needed_failures(const struct promql_tree *t)
         return NULL;
     if (t->kind == PROMQL_SERIES) {
         for (const struct promql_matcher *m = t->matchers; m; m = m->next)
-            if (only_failures(m))
+            if (status_needs_trouble(m) && !query_name_is_about_resources(t->name))
                 return t;
         return NULL;
     }
