@@ -30,6 +30,18 @@ expect 1 '<failure message="promotes a release' test edited.yaml -o junit
 expect 1 'Worse:.* metric success' diff deploy edited.yaml --exit-code --runs 50
 edit 's/code!~"5.."/code=~"4.."/'
 expect 1 'rolls back a healthy release, because metric success' test edited.yaml
+# The wrong status: only a name can tell it from a metric for client errors.
+for names in 'Error-Rate ratio' 'ratio success' 'v4-availability ratio'; do
+    edit "s/5\.\./4../; s/templateRef: {name: success/templateRef: {name: ${names#* }/; s/{name: success, namesp/{name: ${names#* }, namesp/; s/- {name: success,/- {name: ${names% *},/"
+    expect 1 "although metric ${names% *} is meant" test edited.yaml
+done
+for name in ratio not-found-errors; do
+    edit "s/5\.\./404/; s/name: success/name: $name/g"
+    expect 0 "note: metric $name reads the status, but does not count a 500" test edited.yaml
+done
+edit '/^---/,$d'
+expect 0 'MetricTemplate prod/success is not in the files' simulate edited.yaml
+expect 0 '^hint: name the file of the template' simulate edited.yaml
 edit 's/min: 99/min: 90/'
 expect 0 'lets through 5% errors' test edited.yaml
 expect 1 'right more often in 0 of 4 rows' diff deploy edited.yaml --exit-code --runs 200

@@ -133,6 +133,21 @@ static int simulate_scenario(struct simulation *x, const char *path)
     return rc;
 }
 
+static void tell_assumed(const struct metric_readings *readings)
+{
+    bool lacks_template = false;
+
+    for (size_t i = 0; i < readings->count; i++) {
+        const struct metric_reading *m = &readings->items[i];
+
+        if (m->how == READ_ASSUMED)
+            fprintf(stderr, "coalmine: metric %s is assumed to pass: %s\n", m->name, m->why);
+        lacks_template = lacks_template || m->lacks_template;
+    }
+    if (lacks_template)
+        fputs("hint: name the file of the template too, or the folder that has both\n", stderr);
+}
+
 /* The Canaries of one file are played together, with what all files say about them. */
 static int simulate_canaries(struct simulation *x, const char *path)
 {
@@ -159,6 +174,8 @@ static int simulate_canaries(struct simulation *x, const char *path)
     if (rc == 0 && !x->json)
         fprintf(stderr, "coalmine: %s holds no scenario: v2 is deployed, and all is healthy\n",
                 path);
+    for (uint32_t i = 0; rc == 0 && !x->json && i < file.scenario->canary_count; i++)
+        tell_assumed(&file.scenario->canaries[i].readings);
     if (rc == 0)
         rc = simulate_runs(x, file.scenario);
     scenario_file_close(&file);

@@ -1,8 +1,10 @@
 /* Give a source of values to each metric for which the scenario names none. */
 #include "tools/scenario/reading.h"
 
+#include <stdio.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/metrics/query_in_place.h"
 #include "tools/scenario/draft.h"
 #include "tools/scenario/query_source.h"
@@ -82,20 +84,33 @@ static bool measures_traffic(const struct reader *r)
     return counts_good && degree_of(r->meaning.tree) != 0;
 }
 
-/* A query with the wrong status no longer tells what it is for, but the metric's name does. */
+static bool name_fits(const char *name, const char *pattern)
+{
+    return promql_lets_through(&(struct promql_matcher){"", "=~", pattern, NULL}, name);
+}
+
+/* A query with the wrong status looks like one for 404s, so only its names tell what it is for. */
+static bool is_named_for_errors(const struct metric_spec *m)
+{
+    static const char errors[] = ".*(success|error|fail|5xx|availab).*";
+    static const char of_clients[] = ".*(4[0-9x]{2}|client|not.?found|throttl).*";
+    char name[2 * 128];
+
+    snprintf(name, sizeof name, "%.127s %.127s", m->name, m->template_name ? m->template_name : "");
+    for (char *c = name; *c; c++)
+        *c = lower(*c);
+    return name_fits(name, errors) && !name_fits(name, of_clients);
+}
+
 static bool is_meant_for_errors(const struct reader *r)
 {
-    const char *name = r->m->name;
-
     for (const struct selection *one = r->selections.first; one; one = one->next)
         if (one->outcomes == QUERY_SUCCEEDED || one->outcomes == QUERY_FAILED)
             return !r->selections.reads_time;
     if (r->meaning.measures.kind == QUERY_SUCCESS_RATE ||
         r->meaning.measures.kind == QUERY_ERROR_RATE)
         return true;
-    return !strchr(name, '4') && !strstr(name, "client") && !r->selections.reads_time &&
-           (strstr(name, "success") || strstr(name, "error") || strstr(name, "fail") ||
-            strstr(name, "5xx") || strstr(name, "availab"));
+    return !r->selections.reads_time && is_named_for_errors(r->m);
 }
 
 static bool is_same_text(const char *a, const char *b)
@@ -261,6 +276,7 @@ static void read_query(struct reader *r)
     if (why) {
         r->reading->how = READ_ASSUMED;
         r->reading->why = why;
+        r->reading->lacks_template = m->template_name && !template;
         if (!may_assume(r->l))
             ask_for_source(r, template, why);
         return;
@@ -268,6 +284,8 @@ static void read_query(struct reader *r)
     r->reading->how = READ_EVALUATED;
     r->reading->sees_errors = r->c->model && is_meant_for_errors(r);
     r->reading->sees_latency = r->c->model && r->selections.reads_time;
+    r->reading->sees_other_status =
+        !r->reading->sees_errors && !r->selections.reads_time && r->selections.status_labels;
     r->guesses_version = r->selections.guesses_version;
     if (r->selections.mistake)
         tell_mistake(r, template);

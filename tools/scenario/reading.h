@@ -15,8 +15,10 @@ struct metric_reading {
     } how;
     const char *why; /* READ_ASSUMED: the reason */
     bool has_query;  /* of the user's own */
+    bool lacks_template;
     /* What it is meant to see, whether its query does or not. False unless the model feeds it. */
     bool sees_errors, sees_latency;
+    bool sees_other_status; /* it picks requests by their status, and treats 500 as it does 200 */
 };
 
 struct metric_readings {

@@ -225,6 +225,17 @@ static void add_releases(struct strbuf *line, const struct test_case *c, enum re
     }
 }
 
+/* It may be meant for 404s, so this is no failure. */
+static void note_other_statuses(struct trial *t)
+{
+    for (size_t i = 0; i < t->readings->count; i++)
+        if (t->readings->items[i].sees_other_status && !t->spec->analysis.metrics[i].observe_only)
+            suite_note(t->test,
+                       "metric %s reads the status, but does not count a 500 as a failure; if it "
+                       "is meant to, correct its query",
+                       t->readings->items[i].name);
+}
+
 static void test_bad(struct trial *t)
 {
     const char *watcher = NULL;
@@ -240,6 +251,8 @@ static void test_bad(struct trial *t)
         fail(t);
         return;
     }
+    if (t->test->ends[RELEASE_HALF] == END_PROMOTED)
+        note_other_statuses(t);
     (void)play_release(t, RELEASE_FIVE);
     if (!t->latency_excused)
         (void)play_release(t, RELEASE_SLOW);
