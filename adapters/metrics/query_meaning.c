@@ -128,17 +128,6 @@ static struct value value_of_summary(const struct promql_tree *series, struct qu
     return other;
 }
 
-static bool drops_le(const struct promql_tree *t)
-{
-    bool named = false;
-
-    for (const struct promql_label *l = t->labels; l; l = l->next)
-        named = named || strcmp(l->name, "le") == 0;
-    if (t->aggregates && named == (t->grouping == PROMQL_WITHOUT))
-        return true;
-    return t->kind == PROMQL_CALL && t->first && drops_le(t->first);
-}
-
 static struct value value_of_quantile(const struct promql_tree *t, struct query_meaning *m)
 {
     struct query_meaning inner = {0};
@@ -151,7 +140,6 @@ static struct value value_of_quantile(const struct promql_tree *t, struct query_
     m->loses_a_scrape = inner.loses_a_scrape;
     m->all = inner.all ? inner.all : inner.succeeded;
     m->is_native = m->all && !strstr(m->all->name, "bucket");
-    m->lacks_le = !m->is_native && drops_le(t->first->next);
     return (struct value){VALUE_LATENCY, 1, 1};
 }
 
@@ -286,6 +274,32 @@ static bool is_shallow(const struct promql_tree *t, int depth)
         if (depth == 0 || !is_shallow(part, depth - 1))
             return false;
     return true;
+}
+
+/* VictoriaMetrics has the bounds of its own histograms in vmrange. */
+static bool drops_le(const struct promql_tree *t)
+{
+    bool named = false;
+
+    if (!t || t->kind != PROMQL_CALL || is(t, "label_replace") || is(t, "label_join"))
+        return false;
+    for (const struct promql_label *l = t->labels; l; l = l->next)
+        named = named || strcmp(l->name, "le") == 0 || strcmp(l->name, "vmrange") == 0;
+    if (t->aggregates && t->first && !t->first->next && named == (t->grouping == PROMQL_WITHOUT))
+        return true;
+    return drops_le(t->first);
+}
+
+const struct promql_tree *query_quantile_without_le(const struct promql_tree *t)
+{
+    const struct promql_tree *found = NULL, *series;
+
+    if (is(t, "histogram_quantile") && t->first && drops_le(t->first->next) &&
+        (series = promql_source(t->first->next)) != NULL && ends_with(series->name, "_bucket"))
+        return t;
+    for (const struct promql_tree *part = t->first; part && !found; part = part->next)
+        found = query_quantile_without_le(part);
+    return found;
 }
 
 struct query_meaning query_meaning(const struct promql_tree *t)

@@ -25,7 +25,6 @@ struct query_meaning {
     double quantile; /* 0.99 */
     bool is_summary; /* the quantile comes ready from the application */
     bool is_native;  /* its series are native histograms */
-    bool lacks_le;   /* an aggregation drops `le` from its buckets, so it never has a value */
     bool is_instant; /* irate: only the last two scrapes count, however long the range is */
     bool loses_a_scrape; /* it has a rate, which misses what comes before its first sample */
     /*
@@ -36,6 +35,8 @@ struct query_meaning {
 };
 /* `t` may be NULL. */
 struct query_meaning query_meaning(const struct promql_tree *t);
+/* A histogram_quantile that never has a value, because its buckets have lost `le`; or NULL. */
+const struct promql_tree *query_quantile_without_le(const struct promql_tree *t);
 
 /* Which requests are counted, as bits. */
 enum query_outcomes { QUERY_NO_REQUESTS, QUERY_SUCCEEDED, QUERY_FAILED, QUERY_ALL_REQUESTS };

@@ -226,8 +226,8 @@ struct scale_finding {
 /* Of a problem that is one. */
 struct scale_finding scale_finding_of(enum query_scale scale, enum scale_problem problem);
 /* rules/bounds.c. The bits fit beside the flags of a reference and of a template (cross.h). */
-enum { BOUNDS_ONLY_MIN = 8, BOUNDS_ONLY_MAX = 16, BOUNDS_HUGE = 32 };
-unsigned bounds_shape(const struct threshold_range *range);
+enum { BOUNDS_ONLY_MIN = 8, BOUNDS_ONLY_MAX = 16, BOUNDS_HUGE = 32, BOUNDS_HIGH_IS_WORSE = 64 };
+unsigned bounds_shape(const struct metric_spec *m);
 /* Which way does the answer move for a bad version? 0 = the text does not tell. */
 enum { QUERY_FALLS = 2, QUERY_RISES = 4 };
 unsigned query_direction(struct check *c, const char *text);

@@ -90,17 +90,18 @@ static const char *describe(struct arena *arena, const char *name, const struct 
                         m->diluted ? "; its query counts the primary too" : "");
 }
 
+/* The filled-in query is asked, because `check` skips a template that has conditions. */
 static void blame_lost_buckets(const struct whatif_files *f, const struct spec *spec,
                                const struct metric_spec *m)
 {
     const struct whatif_flaw flaw = {
         spec->name, spec->ns, m->name, .quirks = QUIRK_FINDS_NOTHING, .stops_good = true,
-        .brief = arena_printf(f->arena, "metric %s never has a value", m->name)};
+        .brief = arena_printf(f->arena, "metric %s never has a value (CM416)", m->name)};
 
     whatif_add_flaw(f->metrics, f->notes, f->arena, &flaw,
                     arena_printf(f->arena,
                                  "metric %s: its sum drops the label le, so the quantile never has "
-                                 "a value; write sum by (le)",
+                                 "a value; write sum by (le) [CM416]",
                                  m->name));
 }
 
@@ -116,7 +117,8 @@ static void read_member(const struct whatif_files *f, const struct whatif_source
         const bool is_mean = meaning.measures.kind == QUERY_MEAN;
         const char *name;
 
-        if (meaning.measures.lacks_le && !m->observe_only)
+        if (meaning.measures.kind == QUERY_QUANTILE && query_quantile_without_le(meaning.tree) &&
+            !m->observe_only)
             blame_lost_buckets(f, spec, m);
         if (m->observe_only ||
             (meaning.is_builtin && !is_mean && meaning.versions != QUERY_OF_BOTH) ||

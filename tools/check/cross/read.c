@@ -44,7 +44,7 @@ static void template_ref(struct cross *x, const struct node *metric, const struc
         r->flags |= NO_INTERVAL;
     if (said->observe_only)
         r->flags |= OBSERVED;
-    r->flags |= (uint8_t)bounds_shape(&said->range);
+    r->flags |= (uint8_t)bounds_shape(said);
     for (enum query_scale scale = SCALE_SHARE; scale < SCALE_COUNT; scale++)
         r->problems[scale - 1] = (uint8_t)scale_problem_of(scale, &said->range);
     if (r->line - line_base >= metric->line && r->line - line_base - metric->line <= UINT16_MAX) {

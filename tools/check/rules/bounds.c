@@ -8,8 +8,9 @@
 #define HUGE_MS 50000
 #define MINUTE_MS 60000
 
-unsigned bounds_shape(const struct threshold_range *range)
+unsigned bounds_shape(const struct metric_spec *m)
 {
+    const struct threshold_range *range = &m->range;
     const bool is_minute = range->max > MINUTE_MS - 1 && range->max < MINUTE_MS + 1;
     unsigned shape = 0;
 
@@ -19,6 +20,8 @@ unsigned bounds_shape(const struct threshold_range *range)
         shape |= BOUNDS_ONLY_MAX;
     if (range->has_max && range->max >= HUGE_MS && !is_minute)
         shape |= BOUNDS_HUGE;
+    if (range->has_min && m->judge.kind == JUDGE_MANN_WHITNEY && !m->judge.low_is_bad)
+        shape |= BOUNDS_HIGH_IS_WORSE;
     return shape;
 }
 
@@ -45,6 +48,10 @@ bool bounds_finding(unsigned shape, unsigned direction, enum query_scale scale,
         f.what = "the query returns errors or a duration: a good version is below this minimum, "
                  "and a broken one passes";
         f.hint = "write max in place of min";
+    } else if ((direction & QUERY_FALLS) && (shape & BOUNDS_HIGH_IS_WORSE)) {
+        f.what = "the query returns a success rate, but with a maximum the judge mann-whitney "
+                 "takes a higher value for a worse one";
+        f.hint = "leave max out";
     } else if (scale == SCALE_MILLISECONDS && (shape & BOUNDS_HUGE)) {
         f.rule = CM431;
         f.what = "this maximum is in milliseconds: hardly any request is that slow";
@@ -72,7 +79,7 @@ void rules_bounds(struct check *c, const struct canary_view *v)
         struct scale_finding f;
 
         if (range && scale_problem_of(scale, &m->range) == SCALE_FINE &&
-            bounds_finding(bounds_shape(&m->range), query_direction(c, text), scale, &f))
+            bounds_finding(bounds_shape(m), query_direction(c, text), scale, &f))
             check_find(c, f.rule, range,
                        check_text(c, ".spec.analysis.metrics[%zu].thresholdRange", i), f.hint, "%s",
                        f.what);

@@ -1,4 +1,4 @@
-/* What a query answers, where its text alone tells: CM404, CM409, CM410, CM415. */
+/* What a query answers, where its text alone tells: CM404, CM409, CM410, CM415, CM416. */
 #include <math.h>
 #include <string.h>
 
@@ -228,6 +228,20 @@ static const char *way_out(const struct promql_tree *t, const struct promql_tree
                                         : "write (sum(…) or vector(0)) around the failures";
 }
 
+static void lost_buckets(struct check *c, const struct node *query, const char *path,
+                         const struct promql_tree *t)
+{
+    const struct promql_tree *quantile = query_quantile_without_le(t);
+    struct node place;
+
+    if (quantile == NULL)
+        return;
+    place = check_in_query(c, query, quantile->first->next->offset);
+    check_find(c, CM416, &place, path, "write sum by (le) (…)",
+               "this drops the label 'le', which tells the buckets apart: the quantile never has "
+               "a value");
+}
+
 void rules_promql_meaning(struct check *c, const struct node *query, const char *path,
                           const struct promql_tree *t, bool needs_data)
 {
@@ -236,6 +250,7 @@ void rules_promql_meaning(struct check *c, const struct node *query, const char 
     struct node place;
 
     patterns_as_texts(c, query, path, t);
+    lost_buckets(c, query, path, t);
     if (part) {
         place = check_in_query(c, query, part->offset);
         check_find(c, CM409, &place, path, way_out(t, part),
@@ -265,6 +280,7 @@ void rules_promql(struct check *c, const struct node *query, const char *path, c
         return;
     }
     patterns_as_texts(c, query, path, t);
+    lost_buckets(c, query, path, t);
     if (strstr(text, "vector("))
         check_find(c, CM404, query, path,
                    counts_failures(t) ? OF_ALL
