@@ -143,6 +143,19 @@ static struct value value_of_quantile(const struct promql_tree *t, struct query_
     return (struct value){VALUE_LATENCY, 1, 1};
 }
 
+/* A native histogram is its own sum and its own count. */
+static struct value value_of_native_time(const struct promql_tree *t, struct query_meaning *m)
+{
+    const struct value inner = value_of(t->first, m);
+
+    m->is_native = true;
+    if (inner.form != VALUE_REQUESTS || m->failed || !promql_source(t) ||
+        !take(&m->sum, promql_source(t)))
+        return other;
+    return is(t, "histogram_avg") ? (struct value){VALUE_LATENCY, 1, 1}
+                                  : (struct value){VALUE_TIME, inner.good, inner.good};
+}
+
 static struct value value_of_call(const struct promql_tree *t, struct query_meaning *m)
 {
     static const char *const same[] = {"sum", "max", "min", "avg", "scalar", "vector", "clamp_min"};
@@ -154,6 +167,8 @@ static struct value value_of_call(const struct promql_tree *t, struct query_mean
         return value_of_counter(t->first, m);
     if (is(t, "histogram_quantile"))
         return value_of_quantile(t, m);
+    if (is(t, "histogram_sum") || is(t, "histogram_avg"))
+        return value_of_native_time(t, m);
     if (is(t, "histogram_count")) {
         m->is_native = true;
         return value_of(t->first, m);

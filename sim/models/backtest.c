@@ -13,7 +13,7 @@
 
 /*
  * Whether a quantile is above a bound depends only on the bucket that holds the bound, so the other
- * buckets are merged. Judges that compare values need more of them.
+ * buckets are merged. Judges that compare values need more of them, and a mean needs all.
  */
 static void choose_bounds(struct whatif_case *c)
 {
@@ -25,6 +25,7 @@ static void choose_bounds(struct whatif_case *c)
         const struct policy_metric *m = &p->metrics[i];
         uint32_t reach = m->judged || m->bounds.has_min ? MODEL_BUCKETS / 2 - 1 : 1, above = 0;
 
+        reach = policy_is_mean(m->quantile) ? HISTORY_BOUNDS_MAX : reach;
         while (above < h->bound_count && h->bounds_ms[above] <= metric_bound_ms(m))
             above++;
         for (uint32_t b = 0; metric_is_latency(m) && b < h->bound_count; b++)
@@ -34,6 +35,8 @@ static void choose_bounds(struct whatif_case *c)
     for (uint32_t b = 0; b < h->bound_count && c->bucket_count < MODEL_BUCKETS; b++)
         if (wanted[b])
             c->bounds[c->bucket_count++ - 1] = h->bounds_ms[b];
+    for (uint32_t b = 0; b < c->bucket_count; b++)
+        c->means[b] = history_middle_ms(c->bounds, c->bucket_count - 1, b);
 }
 
 /* The share of a slot's requests that have failed (mark 0), or were slower than bound mark - 1. */
@@ -245,6 +248,19 @@ uint64_t backtest_scrape(const struct run *r, uint32_t tick, ms_t span_ms, struc
                 seen);
 }
 
+/* `mark` is that of the metric's bound. */
+static bool is_usually_slow(const struct whatif_case *c, const struct policy_metric *m,
+                            uint32_t mark)
+{
+    double mean_ms = c->means[0];
+
+    if (!policy_is_mean(m->quantile))
+        return c->usual[mark] > 1 - m->quantile;
+    for (uint32_t b = 1; b < c->bucket_count; b++)
+        mean_ms += c->usual[b] * (c->means[b] - c->means[b - 1]);
+    return mean_ms > metric_bound_ms(m);
+}
+
 enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum check_digit digit,
                                  ms_t at_ms)
 {
@@ -259,7 +275,7 @@ enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum chec
     while (latency && mark + 1 < c->bucket_count &&
            (mark == 0 || c->bounds[mark] <= metric_bound_ms(m)))
         mark++;
-    if (latency ? c->usual[mark] > 1 - m->quantile
+    if (latency ? is_usually_slow(c, m, mark)
                 : metric_out_of_bounds(&m->bounds, metric_of_errors(m->kind, 1, c->usual[0])))
         return latency ? FAILED_ALWAYS_SLOW : FAILED_ALWAYS_ERRORS;
     for (ms_t ago = 1; ago <= m->window_ms && ago <= at_ms; ago += h->step_ms) {

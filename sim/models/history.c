@@ -35,6 +35,13 @@ double history_slower(const struct history *h, uint32_t slot, double ms)
     return (above_low - (above_low - above_high) * (ms - low) / (h->bounds_ms[b] - low)) / timed;
 }
 
+double history_middle_ms(const double *bounds_ms, uint32_t bound_count, uint32_t bucket)
+{
+    const double low = bucket > 0 ? bounds_ms[bucket - 1] : 0;
+
+    return bucket < bound_count ? (low + bounds_ms[bucket]) / 2 : 1.25 * low;
+}
+
 struct history_sum history_sum(const struct history *h, uint32_t first, uint32_t count)
 {
     const uint32_t *requests = history_column(h, HISTORY_REQUESTS);

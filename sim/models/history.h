@@ -43,6 +43,8 @@ int history_allocate(struct history *h);
 void history_release(struct history *h);
 /* The share of a slot's requests that took longer than `ms`; linear within a bucket. */
 double history_slower(const struct history *h, uint32_t slot, double ms);
+/* The time that a request of this bucket counts with in a mean. The last bucket has no bound. */
+double history_middle_ms(const double *bounds_ms, uint32_t bound_count, uint32_t bucket);
 
 struct history_sum {
     uint64_t requests, failed;

@@ -1,6 +1,6 @@
 #!/usr/bin/env perl
 # Prints a remote write request with ten hours of a native histogram, a sample every 30 s until END.
-# Of 300 requests in each, 200 take up to 1/16 s, 90 up to 1/8 s, 9 up to 1/4 s, and one up to 1/2 s.
+# Of 300 requests in each, 200 take up to 1/16 s, 90 up to 1/8 s, 9 up to 1/4 s, and one up to 1/2 s. Their mean is 60 ms.
 #   native.pl END [LABEL VALUE]...
 use strict;
 use warnings;
@@ -15,7 +15,8 @@ my %labels = (__name__ => 'http_request_duration_seconds', app => 'native-primar
 my $series = join '', map { bytes(1, bytes(1, $_) . bytes(2, $labels{$_})) } sort keys %labels;
 for my $n (1 .. 1200) {
     my $steps = join '', map { varint(zigzag($_ * $n)) } 200, -110, -81, -8;
-    $series .= bytes(4, number(1, 300 * $n) . number(6, 0) . bytes(11, number(1, zigzag(-4)) . number(2, 4))
+    $series .= bytes(4, number(1, 300 * $n) . varint(3 << 3 | 1) . pack('d<', 18 * $n)
+            . number(6, 0) . bytes(11, number(1, zigzag(-4)) . number(2, 4))
             . bytes(12, $steps) . number(15, ($end - 30 * (1200 - $n)) * 1000));
 }
 my $request = bytes(1, $series);

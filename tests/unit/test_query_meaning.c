@@ -60,6 +60,9 @@ static const struct {
     {"histogram_count(sum(rate({\"a.b\", \"http.response.status_code\"!~\"5..\"}[1m]))) / "
      "histogram_count(sum(rate({\"a.b\"}[1m])))",
      QUERY_SUCCESS_RATE, 1, 0},
+    {"histogram_avg(sum(rate(a_seconds[1m])))", QUERY_MEAN, 1000, 0},
+    {"1000 * histogram_sum(sum(rate(a_seconds[1m]))) / histogram_count(sum(rate(a_seconds[1m])))",
+     QUERY_MEAN, 1, 0},
     /* not rates of failure, however much they look like one */
     {BAD " / " GOOD, QUERY_OTHER, 0, 0},
     {BAD, QUERY_OTHER, 0, 0},

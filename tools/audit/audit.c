@@ -106,8 +106,6 @@ static const char *read_canary(const struct audit *a, struct audit_entry *e, str
                     "each member is played alone");
     if (a->past.kind != PAST_TYPICAL)
         *ret_series = series_of_primary(s);
-    else
-        series_leave_out_means(s);
     return arena_failed(s->arena) ? "out of memory" : find_blindness(s);
 }
 
@@ -272,7 +270,8 @@ static void judge(void *ctx, size_t worker, size_t piece)
         gains_count(&a->gains, s.plan.model.history, &b);
     j->out_of_memory = j->out_of_memory || !described || rc == -ENOMEM;
     if (a->store && e.has_past && !j->db_failed)
-        j->db_failed = !audit_db_add_hours(store_database(a->store), &e, s.plan.model.history, &b);
+        j->db_failed = !audit_db_add_hours(store_database(a->store), &e, s.plan.model.history,
+                                           a->past.kind == PAST_TYPICAL || !series.sum, &b);
     show_progress("judging", ++j->done, a->count);
     pthread_mutex_unlock(&a->past.lock);
     whatif_setup_release(&s);

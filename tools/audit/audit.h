@@ -85,8 +85,9 @@ void audit_write_json(FILE *out, const struct audit *a);
 /* ---- the database (database.c); each returns false after an error of SQLite ---- */
 
 bool audit_db_clear(struct sqlite3 *db);
+/* A history that was made from means tells no 99th percentile. */
 bool audit_db_add_hours(struct sqlite3 *db, const struct audit_entry *e, const struct history *h,
-                        const struct backtest *b);
+                        bool with_p99, const struct backtest *b);
 bool audit_db_finish(struct sqlite3 *db, const struct audit *a);
 
 #endif

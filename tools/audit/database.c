@@ -54,7 +54,7 @@ static bool add_latency(sqlite3_stmt *st, size_t canary, ms_t at_ms, double ms)
 }
 
 bool audit_db_add_hours(sqlite3 *db, const struct audit_entry *e, const struct history *h,
-                        const struct backtest *b)
+                        bool with_p99, const struct backtest *b)
 {
     struct {
         uint32_t releases, rolled_back;
@@ -86,7 +86,7 @@ bool audit_db_add_hours(sqlite3 *db, const struct audit_entry *e, const struct h
         sqlite3_bind_int64(st, 5, hours[hour].releases);
         sqlite3_bind_int64(st, 6, hours[hour].rolled_back);
         ok = run(st) && add_latency(latency, e->number, h->start_ms + (ms_t)hour * HOUR_MS,
-                                    p99_ms(h, first, end));
+                                    with_p99 ? p99_ms(h, first, end) : 0);
     }
     sqlite3_finalize(latency);
     sqlite3_finalize(st);

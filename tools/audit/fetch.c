@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "engine/num.h"
+#include "tools/audit/means.h"
 
 #define RECENT_PROBES 2      /* tell today's scrape interval */
 #define QUIET_SLOTS 30       /* with under one request each, a gap behind them is no outage ... */
@@ -127,7 +128,7 @@ static void find_kind(struct fetching *f)
 /* ---- counts ---- */
 
 /* What is counted in the series of a selector. */
-enum counting { COUNTERS, BUCKETS, NATIVE_COUNT, NATIVE_BUCKETS };
+enum counting { COUNTERS, BUCKETS, NATIVE_COUNT, NATIVE_SUM, NATIVE_BUCKETS };
 
 /* A native histogram has no fixed buckets, so the server cuts it at these milliseconds. */
 static void add_native_buckets(struct strbuf *out, const char *sum, double unit_ms)
@@ -177,8 +178,8 @@ static const char *query_of(const struct fetching *f, const struct plan *plan, c
         return NULL;
     if (counting == NATIVE_BUCKETS)
         add_native_buckets(&out, sum, plan->series->bucket_unit_ms);
-    else if (counting == NATIVE_COUNT)
-        strbuf_addf(&out, "histogram_count(%s)", sum);
+    else if (counting == NATIVE_COUNT || counting == NATIVE_SUM)
+        strbuf_addf(&out, "histogram_%s(%s)", counting == NATIVE_SUM ? "sum" : "count", sum);
     else
         strbuf_adds(&out, sum);
     if (f->server->kind != SERVER_VICTORIA)
@@ -264,6 +265,32 @@ static int take_buckets(struct fetching *f, double unit_ms, struct history *h)
     return rc;
 }
 
+static int fetch_latency(struct fetching *f, const struct plan *plan, struct history *h)
+{
+    const struct primary_series *s = plan->series;
+    const char *buckets = s->sum ? s->spread : s->buckets;
+    float *counts = NULL;
+    int rc = 0;
+
+    if (buckets)
+        rc = ask_counts(f, plan, buckets, s->times_natively ? NATIVE_BUCKETS : BUCKETS);
+    if (rc == 0)
+        rc = take_buckets(f, s->bucket_unit_ms, h);
+    if (rc != 0 || !s->sum)
+        return rc;
+    rc = ask_counts(f, plan, s->buckets, s->times_natively ? NATIVE_COUNT : COUNTERS);
+    if (rc == 0 && f->row_count > 0)
+        counts = f->rows[--f->row_count].values;
+    if (counts)
+        rc = ask_counts(f, plan, s->sum, s->times_natively ? NATIVE_SUM : COUNTERS);
+    if (rc == 0 && counts && f->row_count > 0)
+        rc = means_spread(h, counts, f->rows[0].values, s->bucket_unit_ms);
+    else
+        h->bound_count = 0;
+    free(counts);
+    return rc;
+}
+
 /* A counter of failures does not exist until the first one, so only the total tells of gaps. */
 static int fetch_counters(struct fetching *f, const struct plan *plan, struct history *h)
 {
@@ -344,11 +371,8 @@ int fetch_history(struct fetch_server *server, const struct fetch_request *reque
         lay_out(&f, &plan.scrapes, &h);
         f.provider = request->of_latency;
     }
-    if (rc == 0 && series->buckets)
-        rc = ask_counts(&f, &plan, series->buckets,
-                        series->times_natively ? NATIVE_BUCKETS : BUCKETS);
     if (rc == 0)
-        rc = take_buckets(&f, series->bucket_unit_ms, &h);
+        rc = fetch_latency(&f, &plan, &h);
     f.provider = request->of_errors;
     if (rc == 0 && counted)
         rc = fetch_counters(&f, &plan, &h);

@@ -405,11 +405,11 @@ const char *past_load(struct past *p, struct whatif_setup *s, const struct prima
     }
     pthread_mutex_lock(&p->lock);
     rc = load(p, s, series, &label, &survey);
-    if (rc == -ENOENT && !survey) {
-        const struct primary_series other = series_of_other_profile(s);
+    for (unsigned variant = 1; rc == -ENOENT && !survey && variant < SERIES_VARIANTS; variant++) {
+        const struct primary_series other = series_variant(s, variant);
 
         rc = load(p, s, &other, &label, &survey);
-        if (rc == 0)
+        if (rc == 0 && (variant & SERIES_OF_OTHER_PROFILE))
             whatif_note(&s->plan.notes, s->arena,
                         "the history of the other profile's built-in queries", NULL);
     }

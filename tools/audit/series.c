@@ -6,8 +6,6 @@
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/query_meaning.h"
 
-#define WHY_NOT_MEAN "a mean does not tell how long the canary's few requests would have taken"
-
 /* ---- one selector ---- */
 
 /* The first of `ends` from `s` on that is not in a string, or the end of the text. */
@@ -149,6 +147,17 @@ static void find_outcomes(struct primary_series *all, const struct query_meaning
             all->outcomes[all->outcome_count++] = m;
 }
 
+/* NAME_count{…} becomes NAME_bucket{…}. NULL if the name is another. */
+static const char *buckets_beside(struct arena *arena, const char *count)
+{
+    const char *at = count ? strstr(count, "_count") : NULL;
+
+    while (at && !strchr("{\"", at[strlen("_count")]))
+        at = strstr(at + 1, "_count");
+    return at ? arena_printf(arena, "%.*s_bucket%s", (int)(at - count), count, at + strlen("_count"))
+              : NULL;
+}
+
 /* Returns NULL, or why its past cannot be had. */
 static const char *add_metric(struct primary_series *all, const struct whatif_setup *s,
                               const struct spec *spec, uint32_t index)
@@ -169,9 +178,13 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
         return why;
     q = query_meaning(promql_tree(s->arena, query, strlen(query)));
     requests = selector_of(s->arena, turn, query, q.all);
-    if (q.kind == QUERY_QUANTILE && !q.is_summary) {
-        if (all->buckets && !is_same(all->buckets, requests))
-            return "it reads another histogram than the metric before it";
+    if (q.kind == QUERY_MEAN || (q.kind == QUERY_QUANTILE && !q.is_summary)) {
+        if (all->buckets && (!is_same(all->buckets, requests) || !all->sum != !q.sum))
+            return arena_printf(s->arena, "the past has one latency, that of metric %s",
+                                all->of_latency->name);
+        all->sum = selector_of(s->arena, turn, query, q.sum);
+        if (q.sum)
+            all->spread = q.is_native ? requests : buckets_beside(s->arena, requests);
         all->buckets = requests;
         all->bucket_unit_ms = q.series_unit_ms;
         all->times_natively = q.is_native;
@@ -181,8 +194,7 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
         return NULL;
     }
     if (q.kind != QUERY_SUCCESS_RATE && q.kind != QUERY_ERROR_RATE)
-        return q.kind == QUERY_MEAN ? WHY_NOT_MEAN
-                                    : "a summary does not tell how many requests were slow";
+        return "a summary does not tell how many requests were slow";
     succeeded = q.all && q.failed ? NULL : selector_of(s->arena, turn, query, q.succeeded);
     failed = selector_of(s->arena, turn, query, q.failed);
     if (all->of_errors && !(is_same(all->all, requests) && is_same(all->succeeded, succeeded) &&
@@ -206,19 +218,23 @@ static const char *or_empty(const char *text)
 }
 
 static struct primary_series list_series(const struct whatif_setup *s, const struct spec *spec,
-                                         const char **ret_why_not)
+                                         bool with_means, const char **ret_why_not)
 {
     struct primary_series all = {.spec = &s->source.canary.spec, .key = "", .own_key = ""};
     struct policy_options o;
 
     whatif_choose_metrics(spec, &s->metrics, &o);
-    for (uint32_t i = 0; i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++)
-        ret_why_not[i] = o.kinds[i] == POLICY_PASSES ? NULL : add_metric(&all, s, spec, i);
+    /* Means come last, so that a quantile gets the histogram as it was recorded. */
+    for (int means = 0; means <= with_means; means++)
+        for (uint32_t i = 0; i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++)
+            if (o.kinds[i] != POLICY_PASSES && policy_is_mean(o.quantiles[i]) == means)
+                ret_why_not[i] = add_metric(&all, s, spec, i);
     if (!all.of_errors && !all.buckets)
         return all;
-    all.key = or_empty(arena_printf(s->arena, "all: %s\nsucceeded: %s\nfailed: %s\nbuckets: %s",
+    all.key = or_empty(arena_printf(s->arena, "all: %s\nsucceeded: %s\nfailed: %s\n%s: %s",
                                     or_empty(all.all), or_empty(all.succeeded),
-                                    or_empty(all.failed), or_empty(all.buckets)));
+                                    or_empty(all.failed), all.sum ? "mean" : "buckets",
+                                    or_empty(all.buckets)));
     all.own_key = or_empty(arena_printf(s->arena, "%s\nown requests: %s\nown buckets: %s", all.key,
                                         or_empty(all.own_requests), or_empty(all.own_buckets)));
     return all;
@@ -228,7 +244,7 @@ struct primary_series series_of_primary(struct whatif_setup *s)
 {
     const struct spec *spec = &s->source.canary.spec;
     const char *why_not[POLICY_METRICS_MAX] = {NULL};
-    const struct primary_series all = list_series(s, spec, why_not);
+    const struct primary_series all = list_series(s, spec, true, why_not);
 
     for (uint32_t i = 0; i < POLICY_METRICS_MAX; i++)
         if (why_not[i])
@@ -236,13 +252,14 @@ struct primary_series series_of_primary(struct whatif_setup *s)
     return all;
 }
 
-struct primary_series series_of_other_profile(const struct whatif_setup *s)
+struct primary_series series_variant(const struct whatif_setup *s, unsigned variant)
 {
     const char *why_not[POLICY_METRICS_MAX];
     struct spec spec = s->source.canary.spec;
 
-    spec.deviations = deviates(&spec, CURRENT_SERIES) ? PROFILE_FLAGGER_1_44 : PROFILE_DEFAULT;
-    return list_series(s, &spec, why_not);
+    if (variant & SERIES_OF_OTHER_PROFILE)
+        spec.deviations = deviates(&spec, CURRENT_SERIES) ? PROFILE_FLAGGER_1_44 : PROFILE_DEFAULT;
+    return list_series(s, &spec, !(variant & SERIES_WITHOUT_MEANS), why_not);
 }
 
 /* Does the name of the target or of its Service end at `at`? Skipper writes `_` for `-`. */
@@ -276,15 +293,4 @@ const char *series_of_target(struct arena *arena, const struct primary_series *s
             at++;
     }
     return text ? text : selector;
-}
-
-void series_leave_out_means(struct whatif_setup *s)
-{
-    const struct spec *spec = &s->source.canary.spec;
-    struct policy_options o;
-
-    whatif_choose_metrics(spec, &s->metrics, &o);
-    for (uint32_t i = 0; i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++)
-        if (policy_sees_latency(o.kinds[i]) && policy_is_mean(o.quantiles[i]))
-            whatif_leave_out(s, spec->analysis.metrics[i].name, WHY_NOT_MEAN);
 }

@@ -11,7 +11,8 @@
 /* Selectors such as `http_requests_total{job="shop-primary"}`; NULL = there is none. */
 struct primary_series {
     const char *all, *succeeded, *failed; /* two of them, or none */
-    const char *buckets;
+    const char *buckets;                  /* of a quantile; NAME_count of a mean */
+    const char *sum, *spread;             /* of a mean: NAME_sum, and buckets that may not exist */
     double bucket_unit_ms;
     const struct metric_spec *of_errors, *of_latency; /* whose source is asked */
     /* By metric: does it read the counters, or the buckets? */
@@ -30,12 +31,14 @@ struct primary_series {
 
 /* Metrics whose past cannot be asked for are left out of the setup's model, with the reason. */
 struct primary_series series_of_primary(struct whatif_setup *s);
-/* The same under the other profile, whose built-in queries differ a little. The setup stays. */
-struct primary_series series_of_other_profile(const struct whatif_setup *s);
+/*
+ * Other series whose history will do. The other profile's built-in queries differ a little, and
+ * older versions fetched no means. The setup stays.
+ */
+enum { SERIES_WITHOUT_MEANS = 1, SERIES_OF_OTHER_PROFILE = 2, SERIES_VARIANTS = 4 };
+struct primary_series series_variant(const struct whatif_setup *s, unsigned variant);
 /* A selector of the primary, turned to the workload that served before it; NULL stays NULL. */
 const char *series_of_target(struct arena *arena, const struct primary_series *series,
                              const char *selector);
-/* For a made-up service: leave out only the built-in durations that are a mean. */
-void series_leave_out_means(struct whatif_setup *s);
 
 #endif
