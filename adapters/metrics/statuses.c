@@ -74,6 +74,14 @@ bool status_needs_trouble(const struct promql_matcher *m)
     return false;
 }
 
+bool status_excludes_trouble(const struct promql_matcher *m)
+{
+    for (const struct wording *w = wordings; w < WORDINGS_END; w++)
+        if (is_for(w, m->label) && promql_lets_through(m, w->good) && answers_any(m, w->odd, false))
+            return true;
+    return false;
+}
+
 bool status_may_be_in(const char *label)
 {
     for (const struct wording *w = wordings; w < WORDINGS_END; w++)

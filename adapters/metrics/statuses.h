@@ -12,6 +12,8 @@
 enum query_outcomes status_outcomes(const struct promql_matcher *m);
 /* Does it leave only series that a good release may never have, as code="404" does too? */
 bool status_needs_trouble(const struct promql_matcher *m);
+/* Does it keep the successes and leave out such trouble, as code!="404" does? */
+bool status_excludes_trouble(const struct promql_matcher *m);
 /* May a label of this name tell how a request has ended? */
 bool status_may_be_in(const char *label);
 /* Is this an HTTP status or the name of a gRPC status, and a failure of the server? */

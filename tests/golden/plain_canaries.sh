@@ -39,6 +39,18 @@ for name in ratio not-found-errors; do
     edit "s/5\.\./404/; s/name: success/name: $name/g"
     expect 0 "note: metric $name reads the status, but does not count a 500" test edited.yaml
 done
+# All but the 404s are counted, in all buckets. That is 100 % of a healthy release, whatever its latency.
+edit 's/!~"5.."/!="404"/; s/http_requests_total/http_request_duration_seconds_bucket/; s/name: success/name: not-found/g; s/min: 99/max: 5/'
+expect 1 'rolls back a healthy release, because metric not-found fails with the value 100' test edited.yaml
+expect 0 '✗ not-found 100' simulate edited.yaml
+expect 1 CM430 check edited.yaml --fail-on warning
+expect 3 'Mistake: metric not-found' sweep edited.yaml --runs 5
+sed -i 's/^    100 \* /    100 - 100 * /' edited.yaml
+expect 0 'promotes a healthy release' test edited.yaml
+expect 0 'no findings' check edited.yaml
+edit '/name: success, templateRef/{s/success,/m1,/p; s/m1/m2/p; s/m2/m3/p; s/m3/m4/p; s/m4/m5/p; s/m5/m6/p; s/m6/m7/}'
+expect 3 'more than 6' sweep edited.yaml
+! grep 'no such metric' out || failed=1
 edit '/^---/,$d'
 expect 0 'MetricTemplate prod/success is not in the files' simulate edited.yaml
 expect 0 '^hint: name the file of the template' simulate edited.yaml
@@ -68,6 +80,10 @@ expect 3 'CM10' test refused.yaml
 edit 's/, namespace: prod}/}/; s/templateRef: {name: success/&, namespace: prod/'
 expect 0 'stops 50% errors' test -n prod - <edited.yaml
 expect 0 '1 Canary, 4 runs' test -n prod edited.yaml
+printf 'canary: edited.yaml\nmodel: {requests: 20}\nexpect: {phase: Succeeded}\n' >helm.yaml
+expect 0 '1 passed' test -n prod helm.yaml
+expect 0 'Modelled: metric success' sweep -n prod helm.yaml --runs 5
+expect 0 'no findings' check -n prod helm.yaml
 
 cp cart.yaml deploy/
 printf 'canary: {from: ../deploy, name: shop}\nmodel: {requests: 20, versions: {v2: {errors: 5%%}}}\nexpect: {phase: Failed}\n' >tests/bad.yaml

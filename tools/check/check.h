@@ -30,6 +30,7 @@ struct check_options {
     bool whole_cluster; /* everything there is has been given: a missing reference is an error */
     bool argo;          /* check the objects of Argo Rollouts, too */
     bool objects_only;  /* leave scenarios alone: the caller reads them himself */
+    const char *scenario_ns; /* of the objects of scenarios that name none; or NULL */
     struct check *schemas; /* use the schemas of this check, which must outlive ours; or NULL */
 };
 

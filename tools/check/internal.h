@@ -225,6 +225,9 @@ struct scale_finding {
 };
 /* Of a problem that is one. */
 struct scale_finding scale_finding_of(enum query_scale scale, enum scale_problem problem);
+struct promql_tree;
+/* Is it the share of all requests but some odd ones, such as code!="404"? `t` may be NULL. */
+bool query_is_share_without_trouble(const struct promql_tree *t);
 /* rules/bounds.c. The bits fit beside the flags of a reference and of a template (cross.h). */
 enum { BOUNDS_ONLY_MIN = 8, BOUNDS_ONLY_MAX = 16, BOUNDS_HUGE = 32, BOUNDS_HIGH_IS_WORSE = 64 };
 unsigned bounds_shape(const struct metric_spec *m);
@@ -247,7 +250,6 @@ bool check_templates_decide(struct check *c, const struct canary_view *v);
 /* The place of a byte of a query's text. */
 struct node check_in_query(struct check *c, const struct node *query, size_t offset);
 /* What the series of a query count. */
-struct promql_tree;
 void rules_series(struct check *c, const struct node *query, const char *path,
                   const struct promql_tree *t);
 /* A good PromQL query, `text` with something in the place of each `{{ … }}`. */

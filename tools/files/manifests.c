@@ -47,7 +47,9 @@ struct reading {
 static struct check *new_check(const struct args *args, const char *provider, bool objects_only,
                                struct check_config *ret_config)
 {
-    const struct check_options options = {.provider = provider, .objects_only = objects_only};
+    const struct check_options options = {.provider = provider,
+                                          .objects_only = objects_only,
+                                          .scenario_ns = args_get(args, "namespace", NULL)};
     struct check *c = check_new(&options);
 
     if (c != NULL && !inputs_configure(c, args, ret_config)) {

@@ -335,6 +335,15 @@ static bool reads_time(const struct selection *one, bool only_counts)
     return one->form != SERIES_COUNT && !only_counts;
 }
 
+/* The sum of all buckets is a multiple of the requests, and a share of two such sums has no time. */
+static bool adds_all_buckets(const struct selection *one, const char *histogram)
+{
+    for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next)
+        if (strcmp(m->label, "le") == 0)
+            return false;
+    return one->form == SERIES_BUCKETS && !histogram;
+}
+
 static void add_selector(struct selecting *s, const struct promql_tree *t, const char *histogram)
 {
     struct arena *arena = s->x->arena;
@@ -366,7 +375,7 @@ static void add_selector(struct selecting *s, const struct promql_tree *t, const
     if (one->family && one->family->unit_ms > 0)
         one->unit_ms = one->family->unit_ms;
     if (reads_time(one, histogram && is(histogram, "histogram_count"))) {
-        s->all->reads_time = true;
+        s->all->reads_time = s->all->reads_time || !adds_all_buckets(one, histogram);
         if (one->unit_ms <= 0)
             s->why_not = arena_printf(arena, "the name %s tells no unit", t->name);
     }

@@ -155,13 +155,17 @@ static const struct check_row *failing_check(const struct trial *t)
     return NULL;
 }
 
-/* A value beyond its bound may come from the latency or the traffic that was assumed. */
+/*
+ * A value beyond its bound may come from the assumed latency, or from a kind of request that the
+ * assumed traffic lacks. But a share of ordinary requests that is too high is the query's fault.
+ */
 static bool excuse(struct trial *t, const struct check_row *check)
 {
     const struct metric_reading *m = check ? &t->readings->items[check->index] : NULL;
 
     if (!m || check->verdict != VERDICT_FAIL || m->sees_errors || json_get(t->excused, m->name) ||
-        (m->sees_latency && t->readings->knows_latency))
+        (m->sees_latency && t->readings->knows_latency) ||
+        (m->sees_other_status && check->has_max && check->value > check->max))
         return false;
     build_set(t->excused, m->name, build_str("good"));
     t->latency_excused = t->latency_excused || m->sees_latency;

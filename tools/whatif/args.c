@@ -561,7 +561,7 @@ static void tell_unknown(const struct whatif_setup *s, const struct analysis_spe
 
         while (i < count && strcmp(names[i], name) != 0)
             i++;
-        if (i < count || is_metric_of_group(&s->source, name))
+        if (i < count || m->canary || is_metric_of_group(&s->source, name))
             continue;
         near = nearest_name(name, strlen(name), names);
         fprintf(stderr, "coalmine %s: --metric=%s: the Canary has no such metric%s%s%s\n", verb,

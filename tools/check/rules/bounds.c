@@ -27,11 +27,11 @@ unsigned bounds_shape(const struct metric_spec *m)
 
 unsigned query_direction(struct check *c, const char *text)
 {
-    const struct query_meaning m =
-        query_meaning(text ? promql_tree(check_scratch(c), text, strlen(text)) : NULL);
+    const struct promql_tree *t = text ? promql_tree(check_scratch(c), text, strlen(text)) : NULL;
+    const struct query_meaning m = query_meaning(t);
 
     if (m.kind == QUERY_OTHER)
-        return 0;
+        return query_is_share_without_trouble(t) ? QUERY_FALLS : 0;
     return m.kind == QUERY_SUCCESS_RATE ? QUERY_FALLS : QUERY_RISES;
 }
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "tools/check/internal.h"
-#include "adapters/metrics/query_meaning.h"
+#include "adapters/metrics/statuses.h"
 
 /* The least and the greatest answer. */
 struct span {
@@ -75,6 +75,24 @@ static bool is_share(const struct promql_tree *some, const struct promql_tree *w
     for (const struct promql_matcher *m = part->matchers; m; m = m->next)
         narrower = narrower || !is_held_to(all, m);
     return narrower;
+}
+
+bool query_is_share_without_trouble(const struct promql_tree *t)
+{
+    const struct promql_tree *some, *all;
+    double outer, inner;
+
+    t = t ? without_factor(t, &outer) : NULL;
+    if (!t || !is(t, "/"))
+        return false;
+    some = without_factor(t->first, &inner);
+    all = t->first->next;
+    if (outer * inner <= 0 || !is_share(some, all))
+        return false;
+    for (const struct promql_matcher *m = promql_source(some)->matchers; m; m = m->next)
+        if (!is_held_to(promql_source(all), m) && !status_excludes_trouble(m))
+            return false;
+    return true;
 }
 
 static struct span span_of(const struct promql_tree *t)

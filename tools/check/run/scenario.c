@@ -64,7 +64,7 @@ static void check_own_words(struct check *c, const struct scenario *s, const cha
 
 int check_scenario(struct check *c, const char *bytes, size_t len)
 {
-    const struct scenario_options options = {0};
+    const struct scenario_options options = {.ns = c->options.scenario_ns};
     const uint32_t file = check_file_index(c);
     struct scenario *scenario;
     struct diags diags;
