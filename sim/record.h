@@ -71,6 +71,12 @@ struct check_row {
     uint64_t canary_errors, canary_requests, primary_errors, primary_requests; /* 0 = unknown */
 };
 
+/* All but the weight, for a metric of `spec`. `after` is the engine's step after the answer. */
+struct check_row check_row_of(const struct spec *spec, const struct ask *ask,
+                              const struct answer *answer, const struct step *after);
+/* An alert that no entry of analysis.alerts wants is not sent; without entries all are. */
+bool alert_is_sent(const struct spec *spec, const struct note *note);
+
 struct hook_row {
     uint16_t index;  /* of the hook in the spec */
     uint8_t phase;   /* payload phase */

@@ -68,16 +68,6 @@ static void follow_note(struct sim *s, struct actor *a, const struct note *note)
     }
 }
 
-/* An alert that no entry of analysis.alerts wants is not sent; without entries all are. */
-static bool alert_is_sent(const struct spec *spec, const struct note *note)
-{
-    bool wanted = spec->analysis.alert_count == 0;
-
-    for (uint32_t i = 0; i < spec->analysis.alert_count && !wanted; i++)
-        wanted = spec_alert_wanted(spec, i, alert_id_severity((enum alert_id)note->id));
-    return wanted;
-}
-
 void actor_put_notes(struct sim *s, struct actor *a)
 {
     static const uint8_t kinds[] = {ROW_EVENT, ROW_ALERT, ROW_GAUGE, ROW_LOG};
@@ -125,82 +115,17 @@ void actor_follow_outage(struct sim *s, struct actor *a)
 
 /* ---- what an answered ask leaves behind ---- */
 
-static const struct note *verdict_note(const struct step *step, uint16_t index)
-{
-    for (uint32_t i = 0; i < step->note_count && i < STEP_NOTES_MAX; i++) {
-        const struct note *n = &step->notes[i];
-
-        if (n->kind == NOTE_EVENT && n->index == index &&
-            ((n->id >= EVENT_M_RATE_LOW && n->id <= EVENT_M_KNATIVE) ||
-             (n->id >= EVENT_M_OBSERVED && n->id <= EVENT_M_OBSERVED_FEW) ||
-             n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED || n->id == EVENT_M_WAIT ||
-             n->id == EVENT_M_QUIET))
-            return n;
-    }
-    return NULL;
-}
-
-/* The bounds in force. Source: docs/design/semantics.md §7.3. */
-static void check_bounds(struct check_row *c, const struct metric_spec *m)
-{
-    if ((m->judge.kind == JUDGE_ANYTIME || m->judge.kind == JUDGE_MANN_WHITNEY) &&
-        !m->judge.keeps_bounds)
-        return;
-    if (m->has_range) {
-        c->has_min = m->range.has_min;
-        c->has_max = m->range.has_max;
-        c->min = m->range.min;
-        c->max = m->range.max;
-    } else if (c->metric == METRIC_RATE) {
-        c->has_min = true;
-        c->min = m->threshold;
-    } else {
-        c->has_max = true;
-        c->max = m->threshold;
-    }
-}
-
-static void check_verdict(struct check_row *c, const struct answer *answer, const struct note *note)
-{
-    c->event = note ? note->id : (uint8_t)EVENT_COUNT;
-    if (answer->outcome == OUTCOME_NO_VALUE)
-        c->verdict = VERDICT_NO_VALUE;
-    else if (answer->outcome != OUTCOME_OK)
-        c->verdict = VERDICT_ERROR;
-    else if (note && note->id != EVENT_M_WAIT)
-        c->verdict = VERDICT_FAIL;
-    if (note && (note->id == EVENT_M_WAIT || note->id == EVENT_M_OBSERVED_FEW))
-        c->verdict = VERDICT_WAIT;
-    if (c->verdict == VERDICT_FAIL &&
-        (note->id == EVENT_M_OBSERVED ? note->a : note->id) <= EVENT_M_VAL_LOW) {
-        c->has_bound = true;
-        c->bound = note->bound;
-    }
-}
-
 void actor_put_check(struct sim *s, struct actor *a, const struct ask *ask,
                      const struct answer *answer)
 {
     const struct spec *spec = a->world.spec;
-    const struct note *note = verdict_note(&a->step, ask->index);
     struct row row = row_begin(s, a, ROW_CHECK);
     struct check_row *c = &row.u.check;
 
     if (ask->index >= spec->analysis.metric_count)
         return;
-    c->index = ask->index;
-    c->metric = ask->metric;
-    c->cause = answer->cause;
+    *c = check_row_of(spec, ask, answer, &a->step);
     c->canary_weight = (int16_t)a->rollout.canary;
-    c->has_value = answer->outcome == OUTCOME_OK;
-    c->value = answer->value;
-    c->canary_errors = answer->canary_errors;
-    c->canary_requests = answer->canary_requests;
-    c->primary_errors = answer->primary_errors;
-    c->primary_requests = answer->primary_requests;
-    check_bounds(c, &spec->analysis.metrics[ask->index]);
-    check_verdict(c, answer, note);
-    c->window_ms = metric_window_ms(&spec->analysis.metrics[ask->index]);
     a->result.checks++;
     a->result.failed_checks += c->verdict != VERDICT_PASS && c->verdict != VERDICT_WAIT &&
                                !spec->analysis.metrics[ask->index].observe_only;

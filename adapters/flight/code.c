@@ -859,3 +859,42 @@ const char *decode_answer(struct arena *arena, const char *text, struct answer *
     json_free(object);
     return why;
 }
+
+static bool find_message(const cJSON *item, struct note *n)
+{
+    const char *event = json_str(item, "event"), *alert = json_str(item, "alert");
+
+    n->kind = event ? NOTE_EVENT : NOTE_ALERT;
+    for (n->id = 0; event && n->id < EVENT_COUNT; n->id++) {
+        if (strcmp(event, event_name((enum event_id)n->id)) == 0)
+            return true;
+    }
+    for (n->id = 0; !event && alert && n->id < ALERT_ID_COUNT; n->id++) {
+        if (strcmp(alert, alert_name((enum alert_id)n->id)) == 0)
+            return true;
+    }
+    return false;
+}
+
+const char *decode_messages(struct arena *arena, const char *text, struct step *ret)
+{
+    static const char *const apart[] = {"event", "alert", "text", "subject", "message", NULL};
+    cJSON *list = parse(text);
+    const char *why = cJSON_IsArray(list) ? NULL : "no JSON list";
+
+    memset(ret, 0, sizeof(*ret));
+    for (const cJSON *item = why ? NULL : list->child; item && !why; item = item->next) {
+        const char *said = json_str(item, "text"), *subject = json_str(item, "subject");
+        struct note n = {0};
+
+        if (ret->note_count == STEP_NOTES_MAX || !find_message(item, &n))
+            continue;
+        why = read_fields(arena, item, note_fields, COUNT(note_fields), apart, &n);
+        n.text = said ? arena_strdup(arena, said) : NULL;
+        n.text_len = n.text ? (uint32_t)strlen(n.text) : 0;
+        n.subject = subject ? arena_strdup(arena, subject) : NULL;
+        ret->notes[ret->note_count++] = n;
+    }
+    json_free(list);
+    return why;
+}

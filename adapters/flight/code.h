@@ -26,5 +26,7 @@ void code_notes(struct strbuf *out, const struct spec *spec, const struct step *
 const char *decode_rollout(struct arena *arena, const char *text, struct rollout *ret_rollout);
 const char *decode_ask(struct arena *arena, const char *text, struct ask *ret_ask);
 const char *decode_answer(struct arena *arena, const char *text, struct answer *ret_answer);
+/* The Events and alerts of a list of notes. Those that this version does not know are left out. */
+const char *decode_messages(struct arena *arena, const char *text, struct step *ret_step);
 
 #endif

@@ -8,11 +8,9 @@
 #include "adapters/base/release_record.h"
 #include "adapters/flight/code.h"
 #include "adapters/flight/pod_words.h"
-#include "adapters/flight/upgrade.h"
 
 struct reader {
     struct recording record;
-    sqlite3_stmt *asides; /* of a tick; NULL in files that have none */
     struct release *release;
     struct recorded_release out;
     releases_on_release *on_release;
@@ -64,7 +62,7 @@ static int hear(struct reader *r, const struct recorded_tick *t)
 
 static void hear_change(struct reader *r, const char *answer)
 {
-    cJSON *record = answer ? json_parse(answer, strlen(answer), NULL) : NULL;
+    cJSON *record = json_parse(answer, strlen(answer), NULL);
 
     strbuf_clear(&r->next_change);
     if (cJSON_IsObject(record))
@@ -86,27 +84,21 @@ static void take_change(struct reader *r)
 /* What was asked for information after the tick. */
 static int hear_asides(struct reader *r, const struct recorded_tick *t)
 {
+    struct recorded_aside aside;
     struct answer answer;
     struct ask ask;
 
-    if (r->asides == NULL)
-        return 0;
-    sqlite3_reset(r->asides);
-    sqlite3_bind_text(r->asides, 1, t->ns, -1, SQLITE_STATIC);
-    sqlite3_bind_text(r->asides, 2, t->name, -1, SQLITE_STATIC);
-    sqlite3_bind_int64(r->asides, 3, t->at_ms);
-    while (sqlite3_step(r->asides) == SQLITE_ROW) {
-        const unsigned char *asked = sqlite3_column_text(r->asides, 0),
-                            *answered = sqlite3_column_text(r->asides, 1);
+    recording_find_asides(&r->record, t);
+    while (recording_next_aside(&r->record, &aside)) {
         const char *why;
 
-        if (asked && strcmp((const char *)asked, CHANGE_ASK) == 0) {
-            hear_change(r, (const char *)answered);
+        if (strcmp(aside.ask, CHANGE_ASK) == 0) {
+            hear_change(r, aside.answer);
             continue;
         }
-        why = decode_ask(r->record.arena, (const char *)asked, &ask);
+        why = decode_ask(r->record.arena, aside.ask, &ask);
         if (!why)
-            why = decode_answer(r->record.arena, (const char *)answered, &answer);
+            why = decode_answer(r->record.arena, aside.answer, &answer);
         if (why)
             return recording_bad(&r->record, t->tick, -1, "aside", why);
         release_hear(r->release, &ask, &answer, true);
@@ -147,6 +139,7 @@ static void begin(struct reader *r, const struct recorded_tick *t, const struct 
     release_begin(r->release, before);
     r->reverted = false;
     r->out.began_ms = t->at_ms;
+    r->out.first_tick = t->tick;
     r->out.waited_ms = 0;
     if (!replaces)
         r->out.pods = (struct pod_total){0};
@@ -250,6 +243,7 @@ static int take(struct reader *r, const struct recorded_tick *t)
         *after = *before;
     if (r->release->tick_count > 0 && waits(&before->release))
         r->out.waited_ms += t->at_ms - r->out.at_ms;
+    r->out.last_tick = t->tick;
     if (prolongs_wait(r, t, before, after))
         return 0;
     rc = add_tick(r, t, before, after);
@@ -305,9 +299,6 @@ int releases_read(struct sqlite3 *db, const struct replay_choice *choice,
     static const char sql[] =
         "SELECT DISTINCT namespace, name FROM ticks WHERE (?1 IS NULL OR namespace = ?1) AND "
         "(?2 IS NULL OR name = ?2) ORDER BY namespace, name";
-    static const char asides[] =
-        "SELECT ask, answer FROM asides WHERE namespace = ?1 AND name = ?2 "
-        "AND at_ms = ?3 AND ask <> '" TARGET_ASK "' ORDER BY aside";
     struct reader r = {.on_release = on_release, .ctx = ctx, .go_on = true};
     sqlite3_stmt *names = NULL;
     int rc = 0;
@@ -318,8 +309,6 @@ int releases_read(struct sqlite3 *db, const struct replay_choice *choice,
         release_free(r.release);
         return -EIO;
     }
-    (void)sqlite3_prepare_v2(db, asides, -1, &r.asides,
-                             NULL); /* earlier releases had no such table */
     if (choice->ns)
         sqlite3_bind_text(names, 1, choice->ns, -1, SQLITE_STATIC);
     if (choice->name)
@@ -332,7 +321,6 @@ int releases_read(struct sqlite3 *db, const struct replay_choice *choice,
                          reterr, reterr_size);
     }
     sqlite3_finalize(names);
-    sqlite3_finalize(r.asides);
     strbuf_release(&r.said);
     strbuf_release(&r.change);
     strbuf_release(&r.next_change);

@@ -19,6 +19,7 @@ struct recorded_release {
     enum ending ending;
     struct status end;     /* after its last tick */
     ms_t began_ms, at_ms;  /* its first and its last tick */
+    int64_t first_tick, last_tick; /* and their numbers */
     ms_t waited_ms;        /* between them, by the waits that the engine has stored */
     const char *change;    /* "app:1 → app:2"; NULL = not recorded */
     struct pod_total pods; /* by pods, what its last share was taken of; 0 = not recorded */

@@ -1,6 +1,7 @@
 #include "adapters/manifest/in_place.h"
 #include "adapters/manifest/salvage.h"
 #include "adapters/flight/ticks.h"
+#include "adapters/flight/upgrade.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -38,6 +39,9 @@ static const char ticks_sql[] =
     "SELECT tick, process, namespace, name, spec, kind, at_ms, phase, before, after FROM ticks "
     "WHERE (?1 IS NULL OR namespace = ?1) AND (?2 IS NULL OR name = ?2) AND at_ms >= ?3 AND "
     "at_ms <= ?4 AND tick >= ?5 ORDER BY tick";
+static const char asides_sql[] =
+    "SELECT ask, answer FROM asides WHERE namespace = ?1 AND name = ?2 AND at_ms = ?3 "
+    "AND ask <> '" TARGET_ASK "' ORDER BY aside";
 static const char steps_sql[] =
     "SELECT step, notes, ask, answer FROM steps WHERE tick = ?1 ORDER BY step";
 
@@ -57,6 +61,7 @@ int recording_open(struct recording *r, sqlite3 *db, const struct replay_choice 
     if (sqlite3_prepare_v2(db, ticks_sql, -1, &r->ticks, NULL) != SQLITE_OK ||
         sqlite3_prepare_v2(db, steps_sql, -1, &r->steps, NULL) != SQLITE_OK)
         return db_failed(r);
+    (void)sqlite3_prepare_v2(db, asides_sql, -1, &r->asides, NULL); /* old files lack the table */
     if (choice->ns)
         sqlite3_bind_text(r->ticks, 1, choice->ns, -1, SQLITE_TRANSIENT);
     if (choice->name)
@@ -71,6 +76,7 @@ void recording_close(struct recording *r)
 {
     sqlite3_finalize(r->ticks);
     sqlite3_finalize(r->steps);
+    sqlite3_finalize(r->asides);
     for (size_t i = 0; i < r->spec_count; i++)
         json_free(r->specs[i].canary);
     free(r->specs);
@@ -296,4 +302,27 @@ int recording_spec(struct recording *r, const struct recorded_tick *t,
     r->specs[r->spec_count] = s;
     *ret_spec = &r->specs[r->spec_count++];
     return 0;
+}
+
+void recording_find_asides(struct recording *r, const struct recorded_tick *t)
+{
+    if (r->asides == NULL)
+        return;
+    sqlite3_reset(r->asides);
+    sqlite3_bind_text(r->asides, 1, t->ns, -1, SQLITE_TRANSIENT);
+    sqlite3_bind_text(r->asides, 2, t->name, -1, SQLITE_TRANSIENT);
+    sqlite3_bind_int64(r->asides, 3, t->at_ms);
+}
+
+bool recording_next_aside(struct recording *r, struct recorded_aside *ret_aside)
+{
+    const unsigned char *ask, *answer;
+
+    if (r->asides == NULL || sqlite3_step(r->asides) != SQLITE_ROW)
+        return false;
+    ask = sqlite3_column_text(r->asides, 0);
+    answer = sqlite3_column_text(r->asides, 1);
+    *ret_aside = (struct recorded_aside){ask ? (const char *)ask : "",
+                                         answer ? (const char *)answer : ""};
+    return true;
 }

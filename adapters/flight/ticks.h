@@ -23,6 +23,11 @@ struct recorded_tick {
     size_t step_count;
 };
 
+/* What was asked for information after a tick. */
+struct recorded_aside {
+    const char *ask, *answer;
+};
+
 /* A Canary as a process read it. */
 struct recorded_spec {
     int64_t process, spec;
@@ -35,6 +40,7 @@ struct recorded_spec {
 struct recording {
     sqlite3 *db;
     sqlite3_stmt *ticks, *steps;
+    sqlite3_stmt *asides; /* NULL in files that have none */
     struct arena *arena, *specs_arena; /* of the tick; of the specs */
     struct recorded_spec *specs;
     size_t spec_count, spec_cap;
@@ -47,6 +53,9 @@ int recording_open(struct recording *r, sqlite3 *db, const struct replay_choice 
 void recording_close(struct recording *r);
 /* 1 and the next tick, in r->arena until the next call; 0 at the end; -Exxx. */
 int recording_next(struct recording *r, struct recorded_tick *ret_tick);
+/* The asides of a tick, but for its target. Each lasts until the next call. */
+void recording_find_asides(struct recording *r, const struct recorded_tick *t);
+bool recording_next_aside(struct recording *r, struct recorded_aside *ret_aside);
 /* The spec of a tick, as the recording process read it. 0 or -Exxx. */
 int recording_spec(struct recording *r, const struct recorded_tick *t,
                    const struct recorded_spec **ret_spec);

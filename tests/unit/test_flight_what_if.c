@@ -520,7 +520,7 @@ START_TEST(a_release_in_place_becomes_a_scenario_that_plays)
     ck_assert_int_eq(flight_open_read(path, &record.db, error, sizeof error), 0);
     ck_assert_int_eq(recorded_scenario(&want, arena, &text), 0);
     ck_assert_ptr_nonnull(strstr(strbuf_str(&text), is_bad ? "phase: Failed" : "phase: Succeeded"));
-    ck_assert_msg(recorded_plays("podinfo", &text, arena, NULL), "%s", strbuf_str(&text));
+    ck_assert_msg(recorded_plays("podinfo", &text, arena), "%s", strbuf_str(&text));
     sqlite3_close(record.db);
     strbuf_release(&text);
     arena_free(arena);
@@ -557,7 +557,7 @@ START_TEST(a_scenario_without_names_keeps_a_manual_step)
     ck_assert_ptr_nonnull(strstr(strbuf_str(&text), "20=manual"));
     ck_assert_ptr_nonnull(strstr(strbuf_str(&text), "command: approve"));
     ck_assert_ptr_nonnull(strstr(strbuf_str(&text), "phase: Succeeded"));
-    ck_assert_msg(recorded_plays("podinfo", &text, arena, NULL), "%s", strbuf_str(&text));
+    ck_assert_msg(recorded_plays("podinfo", &text, arena), "%s", strbuf_str(&text));
     sqlite3_close(record.db);
     strbuf_release(&text);
     arena_free(arena);

@@ -262,6 +262,8 @@ static int draw_nothing(void *self, const struct picture *p, struct strbuf *ret_
     return d->rc;
 }
 
+static const struct page_origin simulated;
+
 START_TEST(a_page_tells_the_verdict_and_why)
 {
     sqlite3 *db = make_database();
@@ -270,7 +272,7 @@ START_TEST(a_page_tells_the_verdict_and_why)
     struct strbuf page = STRBUF_INIT;
     char error[256] = "";
 
-    ck_assert_msg(page_run(&page, db, 1, 0, &artist, error, sizeof error) == 0, "%s", error);
+    ck_assert_msg(page_run(&page, db, 1, 0, &simulated, &artist, error, sizeof error) == 0, "%s", error);
     const char *html = strbuf_str(&page);
     ck_assert_int_eq(drawn.count, 2); /* wide, and for a phone */
     ck_assert_ptr_nonnull(strstr(
@@ -287,8 +289,8 @@ START_TEST(a_page_tells_the_verdict_and_why)
     ck_assert_ptr_null(strstr(html, "<h2>Webhooks")); /* there were none */
     strbuf_release(&page);
     drawn.rc = 4; /* what the artist says is what the page says */
-    ck_assert_int_eq(page_run(&page, db, 1, 0, &artist, error, sizeof error), 4);
-    ck_assert_int_eq(page_run(&page, db, 1, 3, &artist, error, sizeof error), -ENOENT);
+    ck_assert_int_eq(page_run(&page, db, 1, 0, &simulated, &artist, error, sizeof error), 4);
+    ck_assert_int_eq(page_run(&page, db, 1, 3, &simulated, &artist, error, sizeof error), -ENOENT);
     ck_assert_uint_eq(page.len, 0);
     strbuf_release(&page);
     sqlite3_close(db);

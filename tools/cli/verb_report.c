@@ -29,6 +29,7 @@ struct report {
     struct arena *arena;
     /* a run */
     int64_t run, canary;
+    struct page_origin origin;
     /* or a sweep */
     bool of_sweep;
     struct sweep_data sweep;
@@ -340,7 +341,8 @@ static int write_page(struct report *r)
                                  sizeof r->error)
         : r->of_sweep
             ? page_sweep(&page, r->db, &r->sweep, &r->choice, &artist, r->error, sizeof r->error)
-            : page_run(&page, r->db, r->run, r->canary, &artist, r->error, sizeof r->error);
+            : page_run(&page, r->db, r->run, r->canary, &r->origin, &artist, r->error,
+                       sizeof r->error);
 
     if (rc == 0)
         rc = put_in_place(r, &page);
@@ -423,7 +425,7 @@ static int run(const struct args *args)
         return rc;
     r.arena = arena_new(0);
     if (r.arena && report_is_flight(r.file)) {
-        rc = report_open_flight(args, r.file, r.arena, &r.db);
+        rc = report_open_flight(args, r.file, r.arena, &r.db, &r.origin);
     } else if (!r.arena || store_open_read(r.file, &r.db, r.error, sizeof r.error) != 0) {
         fprintf(stderr, "coalmine report: %s\n", r.arena ? r.error : "out of memory");
         rc = r.arena ? EXIT_INPUT : EXIT_WORLD;

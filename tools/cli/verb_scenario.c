@@ -66,7 +66,7 @@ static int run(const struct args *args)
         rc = scenario_refer(&j.out, path, args_get(args, "refer-to", ""), j.arena);
     if (rc == EXIT_YES) {
         bool same =
-            recorded_plays(strcmp(path, "-") == 0 ? "scenario" : path, &j.out, j.arena, NULL);
+            recorded_plays(strcmp(path, "-") == 0 ? "scenario" : path, &j.out, j.arena);
 
         rc = write_out(&j, path);
         rc = rc == EXIT_YES && !same ? EXIT_NO : rc;

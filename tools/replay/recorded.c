@@ -8,59 +8,81 @@
 #include "tools/scenario/scenario.h"
 #include "sim/run.h"
 
-/* ---- the scenario ---- */
+/* ---- the release ---- */
 
 struct search {
-    const struct recorded_want *want;
-    struct arena *arena;
-    struct strbuf *out;
-    int64_t chosen_ms; /* when the release began; 0 = none yet */
-    const char *why;   /* it cannot be a scenario */
+    int64_t at_ms;
+    int64_t first_tick; /* of the chosen release; 0 = none yet */
+    releases_on_release *use;
+    void *ctx;
 };
 
 static bool choose(void *ctx, const struct recorded_release *r)
 {
     struct search *s = ctx;
-    int64_t at_ms = s->want->at_ms;
 
-    if (r->is_release && (at_ms == 0 || r->began_ms / 1000 <= at_ms / 1000))
-        s->chosen_ms = r->began_ms;
+    if (r->is_release && (s->at_ms == 0 || r->began_ms / 1000 <= s->at_ms / 1000))
+        s->first_tick = r->first_tick;
     return true;
 }
 
-static bool write_chosen(void *ctx, const struct recorded_release *r)
+static bool use_chosen(void *ctx, const struct recorded_release *r)
 {
-    struct search *s = ctx;
+    const struct search *s = ctx;
 
-    if (!r->is_release || r->began_ms != s->chosen_ms)
+    if (r->first_tick != s->first_tick)
         return true;
-    s->why = scenario_of(r, s->want->anonymous, s->arena, s->out);
-    if (!s->why && s->want->also)
-        s->want->also(s->want->ctx, r->ticks);
+    (void)s->use(s->ctx, r);
     return false;
 }
 
-int recorded_scenario(const struct recorded_want *want, struct arena *arena, struct strbuf *out)
+int recorded_find(const struct flight_args *f, int64_t at_ms, releases_on_release *use, void *ctx)
 {
-    const struct flight_args *f = want->flight;
-    struct search s = {.want = want, .arena = arena, .out = out};
+    struct search s = {.at_ms = at_ms, .use = use, .ctx = ctx};
     char error[600] = "";
     struct replay_choice choice = f->choice;
     int rc;
 
-    releases_skip_old(f->db, &choice, want->at_ms);
+    releases_skip_old(f->db, &choice, at_ms);
     rc = releases_read(f->db, &choice, choose, &s, error, sizeof(error));
-    if (rc == 0 && s.chosen_ms == 0)
+    if (rc == 0 && s.first_tick == 0)
         snprintf(error, sizeof(error), "no release of %s/%s%s", f->choice.ns, f->choice.name,
-                 want->at_ms ? " had begun by then" : " in it");
+                 at_ms ? " had begun by then" : " in it");
     else if (rc == 0)
-        (void)releases_read(f->db, &choice, write_chosen, &s, error, sizeof(error));
-    if (error[0] == '\0' && s.why)
-        snprintf(error, sizeof(error), "this release cannot be a scenario: %s", s.why);
+        (void)releases_read(f->db, &choice, use_chosen, &s, error, sizeof(error));
     if (error[0] == '\0')
         return EXIT_YES;
     fprintf(stderr, "%s: error: %s\n", f->file, error);
-    return s.why ? EXIT_NO : EXIT_INPUT;
+    return EXIT_INPUT;
+}
+
+/* ---- the scenario ---- */
+
+struct writing {
+    bool anonymous;
+    struct arena *arena;
+    struct strbuf *out;
+    const char *why; /* it cannot be a scenario */
+};
+
+static bool write_scenario(void *ctx, const struct recorded_release *r)
+{
+    struct writing *w = ctx;
+
+    w->why = scenario_of(r, w->anonymous, w->arena, w->out);
+    return true;
+}
+
+int recorded_scenario(const struct recorded_want *want, struct arena *arena, struct strbuf *out)
+{
+    struct writing w = {.anonymous = want->anonymous, .arena = arena, .out = out};
+    const int rc = recorded_find(want->flight, want->at_ms, write_scenario, &w);
+
+    if (rc != EXIT_YES || w.why == NULL)
+        return rc;
+    fprintf(stderr, "%s: error: this release cannot be a scenario: %s\n", want->flight->file,
+            w.why);
+    return EXIT_NO;
 }
 
 /* ---- played ---- */
@@ -82,28 +104,27 @@ static void play(const struct scenario_run *run, struct record *record, struct m
     free(results);
 }
 
-bool recorded_plays(const char *name, const struct strbuf *text, struct arena *arena,
-                    struct record *ret_record)
+bool recorded_plays(const char *name, const struct strbuf *text, struct arena *arena)
 {
     const struct scenario_options options = {0};
     struct mismatches found = {.arena = arena};
-    struct record own, *record = ret_record ? ret_record : &own;
+    struct record record;
     struct scenario *s = NULL;
     struct diags diags;
     bool ok;
 
-    record_init(&own);
+    record_init(&record);
     diags_init(&diags, arena);
     ok = scenario_load(arena, &diags, name, strbuf_str(text), text->len, &options, &s) == 0;
     for (size_t i = 0; !ok && i < diags.count; i++)
         diag_print(stderr, &diags.items[i], strbuf_str(text), text->len, false);
     if (ok && s->run_count > 0)
-        play(&s->runs[0], record, &found);
+        play(&s->runs[0], &record, &found);
     for (size_t i = 0; i < found.count; i++)
         fprintf(stderr, "%s:%u: the scenario differs from the real release: %s\n%s", name,
                 found.items[i].line, found.items[i].what,
                 found.items[i].detail ? found.items[i].detail : "");
-    record_release(&own);
+    record_release(&record);
     scenario_free(s);
     diags_release(&diags);
     return ok && found.count == 0;

@@ -7,7 +7,9 @@
 
 #include <sqlite3.h>
 
+#include "adapters/base/time.h"
 #include "adapters/flight/flight.h"
+#include "adapters/flight/release_rows.h"
 #include "tools/replay/recorded.h"
 #include "adapters/store/store.h"
 
@@ -52,169 +54,84 @@ static int choose_canary(const struct args *args, struct arena *arena, struct fl
     return flight_args_name(args, arena, name, &flight->choice) ? EXIT_YES : EXIT_USAGE;
 }
 
-/* ---- metrics that were asked for information: a played scenario stops at the first failure ----
- */
-
-struct extra {
-    uint32_t check; /* of the ticks that asked a metric, from 1 */
-    uint16_t index;
-    uint8_t metric;
-    double value;
-};
-
-struct extras {
-    struct arena *arena;
-    struct extra *items;
-    size_t count;
-};
-
-static void keep_extras(void *ctx, const struct release *r)
-{
-    struct extras *e = ctx;
-    uint32_t checks = 0;
-
-    e->items = arena_alloc(e->arena, (r->heard_count + 1) * sizeof *e->items);
-    for (const struct release_tick *t = r->ticks; e->items && t < r->ticks + r->tick_count; t++) {
-        bool checked = false;
-
-        for (uint32_t i = t->heard_at; i < t->heard_at + t->heard_count; i++) {
-            const struct heard *h = &r->heard[i];
-
-            if (h->kind != ASK_METRIC)
-                continue;
-            checked = checked || !h->is_extra;
-            if (checked && h->is_extra && h->answer.outcome == OUTCOME_OK)
-                e->items[e->count++] =
-                    (struct extra){checks + 1, h->index, h->metric, h->answer.value};
-        }
-        checks += checked;
-    }
-}
-
-static void put_extra(struct record *to, struct row row, const struct extra *e)
-{
-    const struct metric_spec *m;
-    struct threshold_range b;
-    bool low, high;
-
-    if (e->index >= row.spec->analysis.metric_count)
-        return;
-    m = &row.spec->analysis.metrics[e->index];
-    metric_bounds(m, &b);
-    low = b.has_min && e->value < b.min;
-    high = b.has_max && e->value > b.max;
-    row.text = NULL;
-    row.text_len = 0;
-    row.u.check = (struct check_row){.index = e->index,
-                                     .metric = e->metric,
-                                     .verdict = low || high ? VERDICT_FAIL : VERDICT_PASS,
-                                     .event = EVENT_COUNT,
-                                     .has_value = true,
-                                     .has_min = b.has_min,
-                                     .has_max = b.has_max,
-                                     .has_bound = low || high,
-                                     .canary_weight = row.u.check.canary_weight,
-                                     .window_ms = metric_window_ms(m),
-                                     .value = e->value,
-                                     .min = b.min,
-                                     .max = b.max,
-                                     .bound = low ? b.min : b.max};
-    record_put(to, &row);
-}
-
-static void add_extras(struct record *to, const struct record *played, const struct extras *e)
-{
-    const struct row *check = NULL;
-    uint32_t checks = 0;
-    size_t next = 0;
-
-    to->info = played->info;
-    for (size_t i = 0; i < played->count; i++) {
-        const struct row *row = &played->rows[i];
-
-        check = row->kind == ROW_CHECK ? row : check;
-        if (check && row->kind == ROW_TICK_END) {
-            for (checks++; next < e->count && e->items[next].check == checks; next++)
-                put_extra(to, *check, &e->items[next]);
-            check = NULL;
-        }
-        record_put(to, row);
-    }
-}
-
 /* ---- the release as a database of one run ---- */
 
-/* SQLite holds the file until it is closed, whatever its name. */
-static int store(const struct record *record, struct sqlite3 **ret_db, char *error)
-{
-    char dir[] = "/tmp/coalmine-report-XXXXXX", path[sizeof(dir) + 10];
-    struct store *s = NULL;
-    int rc;
+struct drawn {
+    const char *file;
+    struct arena *arena;
+    struct store *store;
+    struct page_origin *origin;
+    char error[ERROR_MAX];
+};
 
-    if (mkdtemp(dir) == NULL) {
-        snprintf(error, ERROR_MAX, "no place for a file in /tmp");
-        return EXIT_WORLD;
-    }
-    snprintf(path, sizeof(path), "%s/run.db", dir);
-    rc = store_open(path, STORE_REPLACE, &s, error, ERROR_MAX);
-    if (rc == 0) {
-        store_put_record(s, record);
-        rc = store_commit(s);
-        if (rc != 0)
-            snprintf(error, ERROR_MAX, "%s", store_error(s));
-    }
-    store_close(s);
-    if (rc == 0)
-        rc = store_open_read(path, ret_db, error, ERROR_MAX);
-    unlink(path);
-    rmdir(dir);
-    return rc == 0 ? EXIT_YES : EXIT_WORLD;
+static bool store_release(void *ctx, const struct recorded_release *r)
+{
+    struct drawn *d = ctx;
+    const struct sink sink = store_sink(d->store, false);
+    struct run_info info = release_run_info(r, d->arena);
+    char began[KUBE_TIME_MAX];
+
+    kube_time_format(began, r->began_ms);
+    d->origin->change = r->change ? arena_strdup(d->arena, r->change) : NULL;
+    d->origin->command =
+        arena_printf(d->arena, "coalmine why %s %s/%s --at %s", d->file, r->ns, r->name, began);
+    info.file = d->file;
+    store_begin_run(d->store, &info, NULL);
+    (void)release_rows(r, &sink, d->error, sizeof d->error);
+    store_end_run(d->store, info.end_ms);
+    return true;
 }
 
-static int play(const struct recorded_want *want, struct arena *arena, struct sqlite3 **ret_db)
+static int fill(const struct flight_args *flight, int64_t at_ms, struct drawn *d)
 {
-    struct strbuf text = STRBUF_INIT;
-    char error[ERROR_MAX] = "";
-    struct record record, whole;
-    int rc = recorded_scenario(want, arena, &text);
+    const int rc = recorded_find(flight, at_ms, store_release, d);
 
-    record_init(&record);
-    record_init(&whole);
-    if (rc == EXIT_YES && !recorded_plays(want->flight->choice.name, &text, arena, &record))
-        rc = EXIT_NO; /* a picture of something else would be no picture of that night */
-    if (rc == EXIT_YES) {
-        if (record.count > 0 && record.rows[0].spec->in_place)
-            fprintf(stderr, "coalmine report: all ticks are drawn one interval apart; in place, "
-                            "the first step and the end may have come sooner\n");
-        add_extras(&whole, &record, want->ctx);
-        rc = store(&whole, ret_db, error);
+    if (rc != EXIT_YES || *d->error)
+        return EXIT_INPUT;
+    if (store_commit(d->store) == 0)
+        return EXIT_YES;
+    snprintf(d->error, sizeof d->error, "%s", store_error(d->store));
+    return EXIT_WORLD;
+}
+
+/* SQLite holds the file until it is closed, whatever its name. */
+static int open_as_run(const struct flight_args *flight, int64_t at_ms, struct drawn *d,
+                       struct sqlite3 **ret_db)
+{
+    char dir[] = "/tmp/coalmine-report-XXXXXX", path[sizeof(dir) + 10];
+    int rc = EXIT_WORLD;
+
+    if (mkdtemp(dir) == NULL) {
+        snprintf(d->error, sizeof d->error, "no place for a file in /tmp");
+        return rc;
     }
-    if (*error)
-        fprintf(stderr, "coalmine report: %s\n", error);
-    record_release(&whole);
-    record_release(&record);
-    strbuf_release(&text);
+    snprintf(path, sizeof(path), "%s/run.db", dir);
+    if (store_open(path, STORE_REPLACE, &d->store, d->error, sizeof d->error) == 0)
+        rc = fill(flight, at_ms, d);
+    store_close(d->store);
+    if (rc == EXIT_YES && store_open_read(path, ret_db, d->error, sizeof d->error) != 0)
+        rc = EXIT_WORLD;
+    unlink(path);
+    rmdir(dir);
     return rc;
 }
 
 int report_open_flight(const struct args *args, const char *path, struct arena *arena,
-                       struct sqlite3 **ret_db)
+                       struct sqlite3 **ret_db, struct page_origin *ret_origin)
 {
     struct flight_args flight = {.file = path};
-    struct extras extras = {.arena = arena};
-    struct recorded_want want = {.flight = &flight, .also = keep_extras, .ctx = &extras};
-    char error[ERROR_MAX] = "";
-    int rc;
+    struct drawn d = {.file = path, .arena = arena, .origin = ret_origin};
+    int64_t at_ms = 0;
+    int rc = EXIT_INPUT;
 
-    if (!flight_args_time(args, "at", &want.at_ms))
+    if (!flight_args_time(args, "at", &at_ms))
         return EXIT_USAGE;
-    if (flight_open_read(path, &flight.db, error, sizeof(error)) != 0) {
-        fprintf(stderr, "coalmine report: %s\n", error);
-        return EXIT_INPUT;
-    }
-    rc = choose_canary(args, arena, &flight);
+    if (flight_open_read(path, &flight.db, d.error, sizeof d.error) == 0)
+        rc = choose_canary(args, arena, &flight);
     if (rc == EXIT_YES)
-        rc = play(&want, arena, ret_db);
+        rc = open_as_run(&flight, at_ms, &d, ret_db);
+    if (*d.error)
+        fprintf(stderr, "coalmine report: %s\n", d.error);
     flight_args_close(&flight);
-    return rc == EXIT_NO ? EXIT_INPUT : rc;
+    return rc;
 }

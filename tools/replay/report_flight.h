@@ -4,14 +4,15 @@
 
 #include "tools/args/args.h"
 #include "adapters/base/arena.h"
+#include "tools/report/page.h"
 
 struct sqlite3;
 bool report_is_flight(const char *path);
 /*
- * The release that --canary and --at name, played again into a database of runs that goes when it
- * is closed. Returns an exit code; what is wrong has been printed.
+ * The release that --canary and --at name, copied into a database of runs that goes when it is
+ * closed. Returns an exit code; what is wrong has been printed.
  */
 int report_open_flight(const struct args *args, const char *path, struct arena *arena,
-                       struct sqlite3 **ret_db);
+                       struct sqlite3 **ret_db, struct page_origin *ret_origin);
 
 #endif

@@ -18,12 +18,19 @@ struct page_artist {
     const char *output;
 };
 
+/* What a recorded release adds to the page of a run. Both are NULL for a simulation. */
+struct page_origin {
+    const char *change;  /* "app:1 → app:2" */
+    const char *command; /* that prints the page's figures */
+};
+
 /*
  * Append the page to `out`. 0; -ENOENT or -EIO with the reason in `reterr`; -ENOMEM; or what the
  * artist returned, which is above 0.
  */
 int page_run(struct strbuf *out, struct sqlite3 *db, int64_t run, int64_t canary,
-             const struct page_artist *artist, char *reterr, size_t reterr_size);
+             const struct page_origin *origin, const struct page_artist *artist, char *reterr,
+             size_t reterr_size);
 int page_sweep(struct strbuf *out, struct sqlite3 *db, const struct sweep_data *sweep,
                const struct sweep_choice *choice, const struct page_artist *artist, char *reterr,
                size_t reterr_size);

@@ -147,10 +147,15 @@ static void add_paragraph(struct page *p, struct strbuf *out, const char *sql, c
     sqlite3_finalize(st);
 }
 
-static void add_why(struct page *p)
+static void add_why(struct page *p, const char *change)
 {
     struct strbuf *out = page_slot(p, "why");
 
+    if (change) {
+        strbuf_adds(out, "<p>Change: ");
+        html_add_own(out, change);
+        strbuf_adds(out, "</p>\n");
+    }
     if (!add_failed_metrics(p, out))
         add_paragraph(p, out,
                       "SELECT printf('All %d checks of %d metrics passed.', count(DISTINCT at_ms), "
@@ -271,19 +276,36 @@ static void add_names(struct page *p)
         }
     }
     sqlite3_finalize(st);
-    strbuf_adds(page_slot(p, "again"), "sqlite3 -box run.db &quot;SELECT * FROM summary&quot;");
 }
 
 /* ---- tables ---- */
+
+#define FAILED_CHECKS(share)                                                                       \
+    "SELECT at_s, metric, " share ", value, bound, CASE verdict WHEN 'none' THEN 'no values' "     \
+    "ELSE verdict END || ifnull(': ' || text, '') FROM failed_checks f WHERE run = ?1 AND "        \
+    "canary = ?2 AND rollout = " LAST_ROLLOUT
+#define SHARE_OF_PODS                                                                              \
+    "ifnull((SELECT ifnull(share || ' %', 'weight ' || s.weight) FROM pod_shares s JOIN runs "     \
+    "USING (run) WHERE run = ?1 AND s.canary = ?2 AND s.weight = f.weight AND "                    \
+    "(at_ms - epoch_ms) / 1000.0 <= f.at_s ORDER BY seq DESC LIMIT 1), weight || ' %')"
+
+static void add_failed_checks(struct page *p)
+{
+    static const struct page_column columns[] = {{"time", PAGE_DURATION}, {"metric", PAGE_TEXT},
+                                                 {"share", PAGE_TEXT},    {"value", PAGE_NUMBER},
+                                                 {"bound", PAGE_NUMBER},  {"verdict", PAGE_TEXT}};
+    const char *sql =
+        share_is_by_pods(&p->d) ? FAILED_CHECKS(SHARE_OF_PODS) : FAILED_CHECKS("weight || ' %'");
+
+    page_table(p, page_slot(p, "checks"), drawing_query(&p->d, sql), columns, 6,
+               "Time since the run began; the share of the new version meanwhile", ROWS_MAX);
+}
 
 static void add_tables(struct page *p)
 {
     static const struct page_column metrics[] = {{"metric", PAGE_TEXT},   {"bound", PAGE_TEXT},
                                                  {"checks", PAGE_NUMBER}, {"failed", PAGE_NUMBER},
                                                  {"lowest", PAGE_NUMBER}, {"highest", PAGE_NUMBER}};
-    static const struct page_column checks[] = {{"time", PAGE_DURATION}, {"metric", PAGE_TEXT},
-                                                {"weight", PAGE_TEXT},   {"value", PAGE_NUMBER},
-                                                {"bound", PAGE_NUMBER},  {"verdict", PAGE_TEXT}};
     static const struct page_column hooks[] = {{"webhook", PAGE_TEXT},    {"type", PAGE_TEXT},
                                                {"calls", PAGE_NUMBER},    {"agreed", PAGE_NUMBER},
                                                {"first", PAGE_DURATION},  {"last", PAGE_DURATION},
@@ -305,13 +327,7 @@ static void add_tables(struct page *p)
                           "FROM checks WHERE run = ?1 AND canary = ?2 AND rollout = " LAST_ROLLOUT
                           " GROUP BY metric, kind ORDER BY min(seq)"),
                metrics, 6, "Success rates in percent, durations in milliseconds", ROWS_MAX);
-    page_table(
-        p, page_slot(p, "checks"),
-        drawing_query(&p->d, "SELECT at_s, metric, weight || ' %', value, bound, "
-                             "CASE verdict WHEN 'none' THEN 'no values' ELSE verdict END || "
-                             "ifnull(': ' || text, '') FROM failed_checks WHERE run = ?1 AND "
-                             "canary = ?2 AND rollout = " LAST_ROLLOUT),
-        checks, 6, "Time since the run began; the weight of the new version meanwhile", ROWS_MAX);
+    add_failed_checks(p);
     page_table(
         p, page_slot(p, "hooks"),
         drawing_query(
@@ -359,7 +375,8 @@ static int draw_timeline(sqlite3 *db, const void *of, const struct picture_style
 }
 
 int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
-             const struct page_artist *artist, char *reterr, size_t reterr_size)
+             const struct page_origin *origin, const struct page_artist *artist, char *reterr,
+             size_t reterr_size)
 {
     struct run_of_page of = {run, canary};
     struct page p;
@@ -370,7 +387,9 @@ int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
     add_facts(&p);
     add_names(&p);
     add_headline(&p);
-    add_why(&p);
+    add_why(&p, origin->change);
+    html_add(page_slot(&p, "again"),
+             origin->command ? origin->command : "sqlite3 -box run.db \"SELECT * FROM summary\"");
     add_tables(&p);
     page_figure(&p, page_slot(&p, "timeline"), draw_timeline, &of,
                 "Timeline of the rollout: phases, share of the traffic on the new version, each "

@@ -1,7 +1,9 @@
 /* The fan chart: quantiles of the new version's share of the traffic over many rollouts. */
 #include "tools/report/drawing.h"
+#include "tools/report/share.h"
 
 #include <errno.h>
+#include <float.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -29,7 +31,7 @@ static void add_quantiles(struct strbuf *b, double at_s, const double *values)
 }
 
 /* Two points for each interval, so that filled curves make steps; the last value holds on. */
-static void add_steps(struct fan *f, sqlite3_stmt *st)
+static void add_steps(struct fan *f, sqlite3_stmt *st, bool of_run)
 {
     char name[32];
     double *values = f->last[f->panels - 1];
@@ -44,7 +46,8 @@ static void add_steps(struct fan *f, sqlite3_stmt *st)
         if (any)
             add_quantiles(b, at, values);
         for (int i = 0; i < 5; i++)
-            values[i] = sqlite3_column_double(st, i + 1);
+            values[i] = of_run ? share_percent(&f->d, sqlite3_column_int(st, i + 1), DBL_MAX)
+                               : sqlite3_column_double(st, i + 1);
         add_quantiles(b, at, values);
         any = true;
         f->to_s = at > f->to_s ? at : f->to_s;
@@ -80,7 +83,8 @@ static void add_cell(struct fan *f, const struct sweep_data *s, const struct swe
     f->panels++;
     f->d.keys[1] = p->cell;
     add_steps(f, drawing_query(&f->d, "SELECT at_s, p10, p25, median, p75, p90 FROM sweep_fan "
-                                      "WHERE sweep = ?1 AND cell = ?2 ORDER BY tick"));
+                                      "WHERE sweep = ?1 AND cell = ?2 ORDER BY tick"),
+              false);
     strbuf_adds(&name, bad ? "bad release: " : "healthy release: ");
     sweep_add_percent(&name, p->error_rate);
     strbuf_adds(&name, " errors");
@@ -176,7 +180,7 @@ int picture_run_fan(sqlite3 *db, int64_t run, int64_t canary, const struct pictu
     }
     sqlite3_finalize(st);
     if (!f.d.failed)
-        add_steps(&f, drawing_query(&f.d, sql));
+        add_steps(&f, drawing_query(&f.d, sql), true);
     add_panel_name(&f, "recorded rollouts", strbuf_str(&outcome));
     strbuf_adds(&f.d.script, "shade[1] = 0\n");
     rc = end(&f, "How far does the new version come?", strbuf_str(&text));

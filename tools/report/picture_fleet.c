@@ -1,5 +1,6 @@
 /* The weights of all Canaries of a run, on one time axis. */
 #include "tools/report/drawing.h"
+#include "tools/report/share.h"
 
 #include <errno.h>
 #include <string.h>
@@ -11,7 +12,7 @@
 #define ROW_HEIGHT 130
 #define TITLE_CHAR_WIDTH 13
 
-static void add_weights(struct drawing *d, struct strbuf *data, double end_s)
+static void add_weights(struct drawing *d, struct strbuf *data, double end_s, int *highest)
 {
     sqlite3_stmt *st = drawing_query(d, "SELECT from_s, canary_weight FROM weights WHERE run = ?1 "
                                         "AND canary = ?2 ORDER BY from_s, to_s");
@@ -19,7 +20,8 @@ static void add_weights(struct drawing *d, struct strbuf *data, double end_s)
 
     strbuf_adds(data, "# seconds canary\n0 0\n");
     while (drawing_next(d, st)) {
-        weight = sqlite3_column_int(st, 1);
+        weight = share_percent(d, sqlite3_column_int(st, 1), sqlite3_column_double(st, 0));
+        *highest = weight > *highest ? weight : *highest;
         drawing_add_column(data, st, 0);
         strbuf_addf(data, " %d\n", weight);
     }
@@ -36,7 +38,7 @@ static int add_rows(struct drawing *d, double end_s)
         drawing_query(d, "SELECT canary, name || '.' || namespace, (SELECT result FROM rollouts r "
                          "WHERE r.run = ?1 AND r.canary = c.canary ORDER BY rollout DESC LIMIT 1) "
                          "FROM canaries c WHERE run = ?1 ORDER BY canary");
-    int rows = 0;
+    int rows = 0, highest = 1;
 
     strbuf_addf(&d->script, "array name[%d]\narray verdict[%d]\narray color[%d]\n", ROWS_MAX,
                 ROWS_MAX, ROWS_MAX);
@@ -50,11 +52,12 @@ static int add_rows(struct drawing *d, double end_s)
         strbuf_addf(&d->script, "\ncolor[%d] = '%s'\n", rows,
                     strcmp(result, "failed") == 0 ? "#cf222e" : "#00795a");
         d->keys[1] = sqlite3_column_int64(st, 0);
-        add_weights(d, data, end_s);
+        add_weights(d, data, end_s, &highest);
         drawing_add_promotions(d, promoted, end_s, end_s * PROMOTED_LABEL_WIDTH / d->style.width);
         strbuf_adds(promoted, "\n\n");
     }
     sqlite3_finalize(st);
+    drawing_add_number_variable(&d->script, "y1", highest);
     if (rows > ROWS_MAX)
         drawing_fail(d, -ENOENT, "this picture has room for %d Canaries", ROWS_MAX);
     return rows;
@@ -83,9 +86,6 @@ int picture_fleet(sqlite3 *db, int64_t run, const struct picture_style *style,
     }
     sqlite3_finalize(st);
     drawing_add_number_variable(&d.script, "x1", end_s);
-    drawing_add_number_variable(
-        &d.script, "y1",
-        drawing_number(&d, "SELECT max(1, max(canary_weight)) FROM weights WHERE run = ?1", 100));
     rows = add_rows(&d, end_s);
     drawing_add_time_marks(&d.script, 0, end_s, d.style.width / 120);
     strbuf_addf(&d.script, "rows = %d\ntop = %d\nrow_height = %d\n", rows, TOP, ROW_HEIGHT);

@@ -264,23 +264,23 @@ static void add_traffic(struct timeline *t)
         &t->d, "SELECT from_s, canary_weight, mirror FROM weights WHERE run = ?1 AND canary = ?2 "
                "ORDER BY from_s");
     double since = t->from_s;
-    int weight = 0;
+    int share = 0;
     bool mirror = false;
 
     strbuf_adds(b, "# seconds canary mirrored\n");
     strbuf_adds(labels, "# seconds height label\n" NOWHERE " 0 \"\"\n");
     while (drawing_next(&t->d, st)) {
         double at = sqlite3_column_double(st, 0);
-        bool same =
-            weight == sqlite3_column_int(st, 1) && mirror == (sqlite3_column_int(st, 2) != 0);
-        if (at > since && !same) {
-            add_step(t, b, labels, since, at, share_percent(&t->d, weight, since), mirror);
+        const int next = share_percent(&t->d, sqlite3_column_int(st, 1), at);
+
+        if (at > since && (share != next || mirror != (sqlite3_column_int(st, 2) != 0))) {
+            add_step(t, b, labels, since, at, share, mirror);
             since = at;
         }
-        weight = sqlite3_column_int(st, 1);
+        share = next;
         mirror = sqlite3_column_int(st, 2) != 0;
     }
-    add_step(t, b, labels, since, t->to_s, share_percent(&t->d, weight, since), mirror);
+    add_step(t, b, labels, since, t->to_s, share, mirror);
     sqlite3_finalize(st);
     drawing_add_promotions(&t->d, drawing_file(&t->d, "promoted.dat"), t->to_s,
                            (t->to_s - t->from_s) * PROMOTED_LABEL_WIDTH / t->plot_width);
