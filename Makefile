@@ -103,7 +103,8 @@ $(call obj,tools/ui/page.c): | $(BUILD)/gen/ui_page.h
 # ... the help texts, the schemas and a page for each rule of `check` become tables
 $(BUILD)/gen/embedded_help.c: $(sort $(wildcard tools/cli/help/*.txt))
 $(BUILD)/gen/embedded_crds.c: crds/canary.yaml crds/metrictemplate.yaml crds/alertprovider.yaml
-$(BUILD)/gen/embedded_playground.c: docs/start/playground-istio.yaml tools/playground/shop.yaml
+$(BUILD)/gen/embedded_playground.c: docs/start/playground-istio.yaml docs/start/playground-gateway.yaml \
+    tools/playground/shop.yaml
 $(BUILD)/gen/embedded_pages.c: $(sort $(wildcard docs/checks/CM*.md))
 # ... and a page that is missing stops the build (tools/check/findings/rules.c)
 $(BUILD)/gen/pages.h: $(sort $(wildcard docs/checks/CM*.md))

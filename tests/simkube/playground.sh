@@ -44,6 +44,8 @@ refuses 4 'no playground on port' --push shop:9 --api-port "${page_port%/}"
 eventually says 'Ctrl-C ends the playground'
 tr '\n' ' ' <out | grep -q 'Pushing shop:2.*95.00% < 99%.*Rolled back:.*Pushing shop:3.*weight 20.*weight 50.*Promoted:' || fail 'the tour'
 curl -fsS "$api/apis/apps/v1/namespaces/default/deployments/shop-primary" | grep -q '"image":"shop:3"' || fail 'shop:3 does not serve'
+! sed '/^Pushing/q' out | grep -q 'not ready' || fail 'the setup looks like trouble'
+curl -fsS -o /dev/null "$api/apis/gateway.networking.k8s.io/v1/httproutes" || fail 'there is no HTTPRoute'
 echo 'ok - the bad version is rolled back, and the good one promoted'
 
 printed() { bash -c "$(grep -m1 -- "^    coalmine .*$1" out)" >answer 2>&1 && grep -q -- "$2" answer; }

@@ -15,6 +15,8 @@
 #define LOOK_MS 250
 /* The operator writes its Events a moment after the status. */
 #define EVENTS_LATE_MS 500
+/* The Events of the setup read like trouble ("not ready"), so they show only if it takes longer. */
+#define SETUP_MS_MAX 60000
 
 /* In the order in which they start. */
 enum part { CLUSTER, OPERATOR, PAGE, PART_COUNT };
@@ -182,14 +184,13 @@ static bool all_parts_run(struct playground *p)
 
 /* ---- the tour ---- */
 
-static void print_welcome(const struct playground *p)
+static void print_welcome(void)
 {
-    printf("The real operator now runs against a simulated cluster. Ctrl-C ends both.\n"
-           "Watch and steer in a browser: %s\n\n"
-           "The application is shop:1. Its Canary gives a new version 20%% of the traffic, then "
-           "50%%.\n"
-           "It requires 99%% of the requests to succeed, within 500 ms.\n",
-           p->page);
+    puts("The real operator now runs against a simulated cluster. Ctrl-C ends both.\n\n"
+         "The application is shop:1. Its Canary gives a new version 20% of the traffic, then 50%.\n"
+         "It requires 99% of the requests to succeed, within 500 ms.\n\n"
+         "First the operator copies shop to shop-primary, which will serve the users.\n"
+         "That takes ten seconds.");
 }
 
 static void print_invitation(const struct playground *p)
@@ -210,6 +211,8 @@ static bool go_on(struct playground *p, enum shop_outcome outcome)
 {
     const size_t step = p->outcome_count++;
 
+    if (step == 0)
+        printf("\nReady. Watch and steer in a browser: %s\n", p->page);
     if (outcome == SHOP_PROMOTED)
         puts("Promoted: all users now get the new version.");
     if (outcome == SHOP_ROLLED_BACK)
@@ -230,7 +233,7 @@ static bool follow(struct playground *p)
     const struct clock *clock = clock_real();
 
     p->shop.began_ms = clock->mono_ms(clock->self);
-    print_welcome(p);
+    print_welcome();
     while (!is_ending && fflush(stdout) == 0) {
         enum shop_outcome outcome;
 
@@ -238,7 +241,10 @@ static bool follow(struct playground *p)
             return false;
         outcome = shop_next_outcome(&p->shop);
         clock->sleep_ms(clock->self, outcome == SHOP_NO_NEWS ? LOOK_MS : EVENTS_LATE_MS);
-        shop_print_events(&p->shop, stdout);
+        if (p->outcome_count > 0 || clock->mono_ms(clock->self) - p->shop.began_ms > SETUP_MS_MAX)
+            shop_print_events(&p->shop, stdout);
+        else if (outcome != SHOP_NO_NEWS)
+            shop_print_events(&p->shop, NULL);
         if (outcome != SHOP_NO_NEWS && !go_on(p, outcome))
             return false;
     }

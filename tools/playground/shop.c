@@ -91,7 +91,8 @@ void shop_print_events(struct shop *s, FILE *out)
 
     while ((event = event_after(json_get(list, "items"), s->event_version)) != NULL) {
         s->event_version = version_of(event);
-        if (strcmp(json_str_or(json_get(event, "involvedObject"), "kind", ""), "Canary") == 0)
+        if (out &&
+            strcmp(json_str_or(json_get(event, "involvedObject"), "kind", ""), "Canary") == 0)
             (void)fprintf(out, "%4lld s  %s\n", (long long)seconds,
                           json_str_or(event, "message", ""));
     }
