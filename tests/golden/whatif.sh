@@ -57,6 +57,12 @@ expect 1 'PROMOTED must all-errors' mutate "$work/blind.yaml" --runs 100
 expect 0 'PROMOTED      slow-10x' mutate docs/whatif/istio.yaml --runs 500 --must all-errors
 expect 2 'did you mean all-errors' mutate docs/whatif/istio.yaml --must all-error
 
+# a Canary that has the best setting gets no patch
+best=(tune docs/whatif/istio.yaml --rps 100 --runs 400)
+now=$(sed -n 's/^ *threshold: \([0-9]*\).*/\1/p' docs/whatif/istio.yaml)
+expect 0 'Recommended: change nothing' "${best[@]}" --set "analysis.threshold=$now"
+expect 0 'Recommended: kubectl patch' "${best[@]}" --set "analysis.threshold=$((now - 1))"
+
 # what tune recommends holds when it is swept with another seed
 "$coalmine" tune docs/whatif/gloo.yaml --rps 5 --runs 2000 >"$work/tuned" || fail "tune: exit $?"
 sed -n '/^spec:/,$p' "$work/tuned" >"$work/patch.yaml"
@@ -277,7 +283,7 @@ short=(tune docs/whatif/istio.yaml --rps 20 --runs 500 --set analysis.interval=1
 holds '.settings[0].harm | contains("late-errors")' "${short[@]}" --set analysis.stepWeight=10 -o json
 holds '.settings[0].harm // "" | contains("late-errors") | not' "${short[@]}" --set analysis.stepWeight=10 --give-up late-errors -o json
 holds '.patch.spec.analysis.stepWeight == 2' "${short[@]}" --set analysis.stepWeight=2,10 --rps 100 -o json
-expect 0 '- interval: 1m' tune docs/whatif/istio.yaml --rps 100 --runs 500 --set 'analysis.metrics[0].interval=30s,1m'
+expect 0 '- interval: 2m' tune docs/whatif/istio.yaml --rps 100 --runs 500 --set 'analysis.metrics[0].interval=30s,2m'
 holds '.settings[0].harm | contains("scrapes every 30s")' tune docs/whatif/istio.yaml --rps 100 --runs 500 --set 'analysis.metrics[0].interval=30s' -o json
 holds '.found and .settings[0].harm == null' tune docs/whatif/istio.yaml --rps 100 --runs 500 --set 'analysis.metrics[0].interval=30s' --scrape 5s -o json
 

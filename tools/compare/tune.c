@@ -93,6 +93,23 @@ static cJSON *make_patch(const struct tuning *t, const struct candidate *c, size
     return NULL;
 }
 
+/* Would the best setting leave the Canary, and the others of its group, as they are? */
+static bool changes_nothing(const struct tuning *t)
+{
+    bool same = t->found;
+
+    for (size_t i = 0; same && i <= t->items[0].results->others; i++) {
+        const cJSON *before = whatif_member(&t->setup->source, i)->object;
+        cJSON *patch = make_patch(t, &t->items[0], i);
+        cJSON *after = patch ? json_merge_patch(json_copy(before), patch) : NULL;
+
+        same = after && json_equal(before, after);
+        json_free(after);
+        json_free(patch);
+    }
+    return same;
+}
+
 /* ---- text ---- */
 
 static void add_share(struct strbuf *out, double value)
@@ -210,13 +227,13 @@ static void add_evidence(struct strbuf *out, const struct tuning *t, const struc
     add_verdicts(out, t, true, b);
     strbuf_adds(out, "#     ");
     if (b->rolled_back > 0)
-        strbuf_addf(out, "typically after %s, ",
+        strbuf_addf(out, "typically %s after its fault meets users, ",
                     whatif_duration(took, sizeof took, b->detection.median_s));
     strbuf_addf(out, "%.1f %s requests\n",
                 tune_is_for_latency(&t->objective) ? b->requests_mean : b->bad_mean, harm_name(t));
 }
 
-static void add_comparison(struct strbuf *out, const struct tuning *t)
+static void add_comparison(struct strbuf *out, const struct tuning *t, bool has_patch)
 {
     for (size_t rate = 0; rate < t->grid.rps_count; rate++) {
         if (t->grid.rps_count > 1) {
@@ -224,7 +241,7 @@ static void add_comparison(struct strbuf *out, const struct tuning *t)
             whatif_add_number(out, t->grid.rps[rate]);
             strbuf_adds(out, " requests per second\n");
         }
-        if (t->found) {
+        if (has_patch) {
             strbuf_adds(out, "# with this patch:\n");
             add_evidence(out, t, &t->items[0].results[2 * rate]);
         }
@@ -296,13 +313,15 @@ static int recommend_for_others(struct strbuf *out, const struct tuning *t)
 static int recommend(struct strbuf *out, const struct tuning *t)
 {
     const struct candidate *c = &t->items[0];
-    cJSON *patch = make_patch(t, c, 0);
+    const bool has_patch = !changes_nothing(t);
+    cJSON *patch;
 
-    if (!patch)
-        return -ENOMEM;
     strbuf_adds(out, "\n# Recommended: ");
-    add_command(out, &t->setup->source);
-    add_comparison(out, t);
+    if (has_patch)
+        add_command(out, &t->setup->source);
+    else
+        strbuf_adds(out, "change nothing; the Canary already has the best of these settings\n");
+    add_comparison(out, t, has_patch);
     strbuf_addf(out, "# %llu rollouts each, seed %llu, coalmine %s\n",
                 (unsigned long long)c->results->runs, (unsigned long long)t->setup->plan.seed,
                 COALMINE_VERSION);
@@ -310,6 +329,11 @@ static int recommend(struct strbuf *out, const struct tuning *t)
         strbuf_addf(out, "# the primary can serve %.0f%% of its load at the worst moment\n",
                     100 * c->capacity);
     add_caveats(out, t);
+    if (!has_patch)
+        return 0;
+    patch = make_patch(t, c, 0);
+    if (!patch)
+        return -ENOMEM;
     yaml_write(out, patch);
     json_free(patch);
     return recommend_for_others(out, t);
@@ -328,7 +352,7 @@ int tune_write_text(struct strbuf *out, const struct tuning *t)
     if (t->found)
         return recommend(out, t);
     strbuf_addc(out, '\n');
-    add_comparison(out, t);
+    add_comparison(out, t, false);
     if (t->items[0].harms) {
         strbuf_adds(&reason, "no setting meets the objective without harm: the best one ");
         tune_say_harm(&reason, harm_of(t, t->items));
@@ -507,6 +531,7 @@ int tune_write_json(struct strbuf *out, const struct tuning *t)
         json_add_to(out, patch);
     else
         strbuf_adds(out, "null");
+    strbuf_addf(out, ",\"changesNothing\":%s", changes_nothing(t) ? "true" : "false");
     add_group_patches(out, t);
     strbuf_adds(out, ",\"settings\":[\n"); /* the recommended one first */
     for (size_t i = 0; i < t->count; i++) {

@@ -290,7 +290,9 @@ static void add_tables(struct sweep_page *s)
                                                {"promoted after", PAGE_DURATION}};
 
     page_table(&s->p, page_slot(&s->p, "ranking"), query_pair(s, sql_ranking), ranking, 7,
-               "In brackets: where the true share lies, 95 % sure. Times are medians", ROWS_MAX);
+               "In brackets: where the true share lies, 95 % sure. Times are medians; that of a "
+               "rollback counts from when the fault first meets users",
+               ROWS_MAX);
     page_table(&s->p, page_slot(&s->p, "front"), query_pair(s, sql_front), front, 7,
                "The settings on the line, by their numbers in the picture", ROWS_MAX);
 }

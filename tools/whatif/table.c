@@ -166,7 +166,7 @@ static void write_words(struct strbuf *out, const struct whatif_plan *plan,
                 r->bad ? "bad" : "healthy",
                 whatif_percent(word, sizeof word, (double)r->rolled_back / (double)r->runs));
     if (r->rolled_back > 0)
-        strbuf_addf(&text, ", typically after %s",
+        strbuf_addf(&text, ", typically %s after its fault first meets users",
                     whatif_duration(word, sizeof word, r->detection.median_s));
     strbuf_addf(&text, ". Users see %.1f failed requests during its rollout.", r->bad_mean);
     whatif_paragraph(out, "", &text);
