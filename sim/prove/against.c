@@ -186,25 +186,41 @@ static void say_objection(struct claiming *c, const struct prove_story *s,
 
 #define MORE "the new policy can expose users more: "
 
+/* The same as a share of the users. Steps by pods are compared by weight, because pods may vary. */
+static int64_t share_of(const struct race *r, const struct both *b, int policy)
+{
+    const struct spec *const *specs = r->moment.specs;
+    const int64_t exposure = exposure_of(r, b, policy);
+
+    if (exposure == PROMOTED || specs[POLICY_NEW]->in_place || specs[POLICY_OLD]->in_place)
+        return exposure;
+    return spec_share(specs[policy], (int32_t)exposure);
+}
+
 static void tell_lead(struct claiming *c, struct race *r, uint32_t lead, struct policy_verdict *v)
 {
     struct both b;
     ms_t at_ms = retell(r, lead, &b, v);
-    int64_t new_weight = exposure_of(r, &b, POLICY_NEW);
+    const int64_t new_share = share_of(r, &b, POLICY_NEW), old_share = share_of(r, &b, POLICY_OLD);
 
     if (r->incomplete)
         return;
     c->claim->verdict = CLAIM_BROKEN;
     claim_say(c, MORE);
     say_objection(c, &v->old_story, &r->moment.specs[POLICY_OLD]->analysis);
+    if (new_share <= old_share) {
+        claim_say(c, "after %t it gives weight %n to a version that the old one keeps at weight %n",
+                  at_ms, exposure_of(r, &b, POLICY_NEW), exposure_of(r, &b, POLICY_OLD));
+        return;
+    }
     claim_say(c,
-              new_weight == PROMOTED ? "after %t it has promoted a version"
-                                     : "after %t it gives %w to a version",
-              at_ms, new_weight);
+              new_share == PROMOTED ? "after %t it has promoted a version"
+                                    : "after %t it gives %w to a version",
+              at_ms, new_share);
     if (b.states[POLICY_OLD].world.stored.phase == PHASE_FAILED)
         claim_say(c, " that the old one has rolled back");
     else
-        claim_say(c, " that the old one keeps at %n %%", exposure_of(r, &b, POLICY_OLD));
+        claim_say(c, " that the old one keeps at %n %%", old_share);
 }
 
 /* The figures of the old policy are the budget of the new one. */
