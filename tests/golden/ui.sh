@@ -226,6 +226,38 @@ want='[["cart","v1 → v2","checkout"],["pay","v1 → v2","checkout"],["web","v1
 want+='["window-weekend","v1 → v2","it waits for its window on Mon 09:00 Europe/Berlin"]]'
 for _ in $(seq 50); do [ "$(rows)" = "$want" ] && break; sleep 0.1; done
 if [ "$(rows)" = "$want" ]; then ok 'scenarios keep their groups and windows'; else fail "groups and windows: $(rows)"; fi
+# Six pods and maxSurge 0: the weights 10 and 25 are one and two of six pods.
+mkdir "$dir/apart"
+cat >"$dir/apart/app.yaml" <<'Y'
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: shop}
+spec:
+  replicas: 6
+  strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}
+  selector: {matchLabels: {app: shop}}
+  template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: app, image: "shop:1"}]}}
+Y
+cat >"$dir/apart/canary.yaml" <<'Y'
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: shop, annotations: {coalmine.dev/weight-by: pods}}
+spec:
+  provider: kubernetes
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}
+  service: {port: 80}
+  analysis: {interval: 1m, threshold: 2, stepWeights: [10, 25]}
+Y
+plays_pods() { # plays_pods FILE...
+    start --play "$@"
+    status "$url/api/v1/about" >/dev/null
+    jq '{yaml: .files[0].yaml}' "$dir/body" >"$dir/question"
+    post "$url/api/v1/play" >/dev/null
+    shares=$(jq -c '[.explain.ticks, .run.rows] | map(map(.canaryShare // 0 | select(. > 0)) | unique)' "$dir/body")
+    if [ "$shares" = '[[17,33],[17,33]]' ]; then ok 'a Deployment of another file gives the shares'; else fail "$*: $shares"; fi
+}
+plays_pods "$dir/apart"
+plays_pods "$dir/apart/app.yaml" "$dir/apart/canary.yaml"
 "$coalmine" ui "$dir/nothing.yaml" 2>/dev/null
 [ $? = 3 ] || fail 'a file that is not there'
 kill "$server"

@@ -173,6 +173,8 @@ static void put_body(struct strbuf *out, const struct row *row)
     case ROW_ROUTES:
         put_int(out, "primary", row->u.routes.primary);
         put_int(out, "canary", row->u.routes.canary);
+        if (spec_knows_pods(row->spec))
+            put_int(out, "canaryShare", pod_split_percent(row_pod_split(row)));
         put_bool(out, "mirror", row->u.routes.mirror);
         put_text(out, "outcome", outcome_name(row->u.routes.outcome));
         put_text(out, "error", row->text);

@@ -74,6 +74,27 @@ static void write_templates(struct strbuf *out, const struct playing *p)
     }
 }
 
+/* The pods of a step also depend on the Deployment's strategy, so that much of it is written. */
+static void write_strategy(struct strbuf *out, const struct playing *p)
+{
+    const struct spec *spec = &p->canary.spec;
+    const struct document *doc =
+        manifests_find(&p->files, spec->target_kind_name, spec->ns, spec->target_name);
+    const struct node *strategy = doc ? node_at(doc->root, "spec", "strategy", NULL) : NULL;
+    cJSON *target;
+
+    if (!strategy || !spec_knows_pods(spec))
+        return;
+    target = build_object(
+        "apiVersion", build_str(document_api_version(doc)), "kind",
+        build_str(spec->target_kind_name), "metadata",
+        build_object("name", build_str(spec->target_name), "namespace", build_str(spec->ns), NULL),
+        "spec", build_object("strategy", node_to_json(strategy), NULL), NULL);
+    strbuf_adds(out, "---\n");
+    yaml_write(out, target);
+    json_free(target);
+}
+
 /* A metric that the traffic says nothing about passes. */
 static cJSON *assumed_metrics(struct playing *p, const struct metric_readings *readings)
 {
@@ -119,6 +140,10 @@ static void write_scenario(struct strbuf *out, struct playing *p, cJSON *metrics
         build_object("requests", cJSON_CreateNumber(p->requests), "load",
                      p->model.load_rps > 0 ? cJSON_CreateNumber(p->model.load_rps) : NULL,
                      "versions", versions, NULL),
+        "world",
+        spec_knows_pods(&p->canary.spec)
+            ? build_object("replicas", build_int(p->canary.spec.pods.replicas), NULL)
+            : NULL,
         "metrics", metrics, "hooks", rollback_hooks(&p->canary.spec.analysis), "timeline",
         build_list(build_object("at", build_str("0s"), "deploy", build_str("v2"), NULL), NULL),
         NULL);
@@ -126,6 +151,7 @@ static void write_scenario(struct strbuf *out, struct playing *p, cJSON *metrics
     yaml_write(out, scenario);
     json_free(scenario);
     write_templates(out, p);
+    write_strategy(out, p);
 }
 
 /* A first reading tells which metrics need a source of their own. */

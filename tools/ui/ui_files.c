@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/manifest/canary.h"
 #include "tools/files/scenario_file.h"
 #include "tools/files/scenario_inputs.h"
 #include "tools/scenario/objects.h"
@@ -97,24 +98,46 @@ static void add_elsewhere(struct strbuf *yaml, const struct manifests *all, cons
     strbuf_release(&text);
 }
 
-/* The editor plays one text, so a Canary's templates of other files are put behind it. */
-static void add_templates(struct arena *arena, struct manifests all, struct ui_file *file)
+static void add_templates(struct strbuf *yaml, const struct manifests *all)
+{
+    const struct node *metrics = node_at(all->from->root, "spec", "analysis", "metrics", NULL);
+
+    for (size_t i = 0; metrics && metrics->kind == NODE_LIST && i < metrics->u.list.count; i++) {
+        const struct node *ref = node_get(metrics->u.list.items[i], "templateRef");
+        const char *ns = node_str(node_get(ref, "namespace"));
+
+        add_elsewhere(yaml, all, "MetricTemplate", ns ? ns : document_namespace(all->from),
+                      node_str(node_get(ref, "name")));
+    }
+}
+
+/* The objects that manifests_pods() reads. */
+static void add_workload(struct strbuf *yaml, const struct manifests *all)
+{
+    static const char *const fields[] = {"targetRef", "autoscalerRef"};
+    const char *ns = document_namespace(all->from);
+    cJSON *canary = node_to_json(all->from->root);
+
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+        const cJSON *ref = json_at(canary, "spec", fields[i], NULL);
+
+        add_elsewhere(yaml, all, json_str(ref, "kind"), ns, json_str(ref, "name"));
+    }
+    add_elsewhere(yaml, all, "Service", ns, canary_glance(canary).service);
+    json_free(canary);
+}
+
+/* The editor plays one text, so what a Canary needs from other files is put behind it. */
+static void add_companions(struct arena *arena, struct manifests all, struct ui_file *file)
 {
     struct strbuf yaml = STRBUF_INIT;
 
     strbuf_adds(&yaml, file->yaml);
     for (size_t i = 0; (all.from = manifests_canary(&all, NULL, i)) != NULL; i++) {
-        const struct node *metrics = node_at(all.from->root, "spec", "analysis", "metrics", NULL);
-
-        if (strcmp(all.from->file, file->name) != 0 || !metrics || metrics->kind != NODE_LIST)
+        if (strcmp(all.from->file, file->name) != 0)
             continue;
-        for (size_t k = 0; k < metrics->u.list.count; k++) {
-            const struct node *ref = node_get(metrics->u.list.items[k], "templateRef");
-            const char *ns = node_str(node_get(ref, "namespace"));
-
-            add_elsewhere(&yaml, &all, "MetricTemplate", ns ? ns : document_namespace(all.from),
-                          node_str(node_get(ref, "name")));
-        }
+        add_templates(&yaml, &all);
+        add_workload(&yaml, &all);
     }
     file->yaml = arena_strdup(arena, strbuf_str(&yaml));
     strbuf_release(&yaml);
@@ -150,9 +173,11 @@ int ui_files_read(const struct args *args, const char *const *words, size_t coun
 
         if (!input_is_named(args, in.items[i]) && kind != INPUT_SCENARIO && kind != INPUT_CANARIES)
             continue;
+        if (kind == INPUT_OBJECTS && manifests_canary(&all, NULL, 0))
+            continue; /* the Canaries take what they need of it */
         rc = path ? read_file(arena, path, &options, demo, file) : EXIT_WORLD;
         if (rc == EXIT_YES && kind == INPUT_CANARIES && file->yaml)
-            add_templates(arena, all, file);
+            add_companions(arena, all, file);
         worst = rc > worst ? rc : worst;
         ret_options->file_count++;
     }

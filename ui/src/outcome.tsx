@@ -8,6 +8,8 @@ interface RunRow {
   atMs: number;
   kind: string;
   canary?: number;
+  /** By pods, what that weight stands for. */
+  canaryShare?: number;
   metric?: string;
   verdict?: string;
   value?: number | null;
@@ -36,7 +38,7 @@ export interface Answer {
   explain?: {
     promoted: boolean;
     tookMs: number;
-    ticks: { atMs: number; canaryWeight: number; mirror: boolean; phase: string; what: string }[];
+    ticks: { atMs: number; canaryWeight: number; canaryShare?: number; mirror: boolean; phase: string; what: string }[];
   } | null;
   run?: Run | null;
   scenario?: string | null;
@@ -45,6 +47,8 @@ export interface Answer {
   notModelled?: { what: string; why: string }[];
   why?: string | null;
 }
+
+const shareOf = (row: RunRow) => row.canaryShare ?? row.canary ?? 0;
 
 /** What was said before the rollback, or with it. */
 function whyBack(run: Run): string {
@@ -58,7 +62,7 @@ export function Verdict({ run, why }: { run?: Run | null; why?: string | null })
   const end = run?.canaries[0];
   if (!run || !end) return <p class="verdict">{why ? sentence(why) : "Nothing to play."}</p>;
   const after = end.settledMs == null ? "" : ` after ${duration(end.settledMs)}`;
-  const most = Math.max(0, ...run.rows.map((row) => (row.kind === "routes" ? (row.canary ?? 0) : 0)));
+  const most = Math.max(0, ...run.rows.map((row) => (row.kind === "routes" ? shareOf(row) : 0)));
   return end.phase === "Succeeded" ? (
     <p class="verdict good">
       <Icon shape="good" /> Promoted{after}
@@ -76,14 +80,14 @@ export function Verdict({ run, why }: { run?: Run | null; why?: string | null })
 }
 
 export function Chances({ chances }: { chances: NonNullable<Answer["chances"]> }) {
-  const one = (name: string, c: Chance, otherwise: string) => (
+  const one = (name: string, c: Chance, otherwise: (took: string) => string) => (
     <Fact
       name={name}
       note={
         <>
           With {share(c.errors)} errors and {number(c.latencyMs)}&nbsp;ms latency ({percent(95)} interval: {share(c.low)} to{" "}
           {share(c.high)}).
-          {c.medianSeconds != null && ` ${otherwise} after ${duration(c.medianSeconds * 1000)}.`}
+          {c.medianSeconds != null && ` Otherwise it is ${otherwise(duration(c.medianSeconds * 1000))}.`}
         </>
       }
     >
@@ -92,8 +96,8 @@ export function Chances({ chances }: { chances: NonNullable<Answer["chances"]> }
   );
   return (
     <dl class="facts chances">
-      {one("A good release is rolled back", chances.falseRollback, "Otherwise it is promoted")}
-      {one("A bad release is promoted", chances.missedFault, "Otherwise it is rolled back")}
+      {one("A good release is rolled back", chances.falseRollback, (took) => `promoted after ${took}`)}
+      {one("A bad release is promoted", chances.missedFault, (took) => `rolled back ${took} after it meets users`)}
     </dl>
   );
 }
@@ -104,7 +108,7 @@ export function Course({ run }: { run: Run }) {
   const promoted = isPromoted(run.canaries[0]?.phase);
   const metrics = new Map<string, Series>();
   for (const row of run.rows) {
-    if (row.kind === "routes") weights.push({ at: row.atMs, weight: promoted && row.atMs === back ? 100 : (row.canary ?? 0) });
+    if (row.kind === "routes") weights.push({ at: row.atMs, weight: promoted && row.atMs === back ? 100 : shareOf(row) });
     if (row.kind !== "check" || !row.metric) continue;
     const series = metrics.get(row.metric) ?? { metric: row.metric, min: row.min, max: row.max, points: [] };
     series.points.push({ at: row.atMs, value: row.value ?? null, good: row.verdict === "pass" });
@@ -132,7 +136,7 @@ export function Ladder({ explain }: { explain: NonNullable<Answer["explain"]> })
         {explain.ticks.map((tick) => (
           <li>
             <time>{exactDuration(tick.atMs)}</time>
-            <b>{percent(isPromoted(tick.phase) ? 100 : tick.canaryWeight)}</b>
+            <b>{percent(isPromoted(tick.phase) ? 100 : (tick.canaryShare ?? tick.canaryWeight))}</b>
             <span>
               {afterwards(tick.phase, tick.what)}
               {tick.mirror && ", its traffic is a copy"}

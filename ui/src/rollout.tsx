@@ -7,6 +7,7 @@ import {
   Refusal,
   rolloutPath,
   type Check,
+  type Happening,
   type Holder,
   type Past,
   type Release,
@@ -287,9 +288,45 @@ function gatherSteps(steps: Step[]): Step[][] {
   return runs;
 }
 
+const isStart = ({ event }: Happening) => event === "NEWREV" || event === "RESTART";
+
+/** Events, the newest first. `starts` holds the times at which releases began. */
+function Happenings({ list, starts, now }: { list: Happening[]; starts: number[]; now: number }) {
+  const spansReleases = (h: Happening) => starts.some((start) => Date.parse(h.first) < start && start <= Date.parse(h.at));
+  const runs = gather(list, (h) => `${h.weight} ${gist(plain(h.message)).replace(/\d+/g, "")}`);
+  return (
+    <ol class="course" reversed>
+      {runs.toReversed().map((run) => {
+        const h = run.at(-1)!;
+        // The count of a combined Event may include other messages: "Promotion completed" does not happen twice.
+        const once = run.length === 1 && isCombined(h) && h.type !== "Warning";
+        // Kubernetes counts on from one release to the next, and does not say how many belong to each.
+        const times = once || run.some(spansReleases) ? 1 : run.reduce((sum, { count }) => sum + count, 0);
+        const alike = run.every(({ message }) => message === h.message) && !isCombined(h);
+        return (
+          <li key={`${run[0].first}${run[0].message}`} class={h.type === "Warning" ? "warning" : ""}>
+            <time dateTime={h.at}>{when(h.at, now)}</time>
+            <b>{h.weight != null && percent(h.event === "TO_PRIMARY" ? 100 : h.weight)}</b>
+            <div>
+              <Gist text={plain(h.message)}>{h.type === "Warning" && <Warning />}</Gist>{" "}
+              {times > 1 && (
+                <small>
+                  {alike ? `${times} times` : `the last of ${times}`} since {when(run[0].first, now)}
+                </small>
+              )}
+            </div>
+          </li>
+        );
+      })}
+    </ol>
+  );
+}
+
 function Lists({ r, now }: { r: One; now: number }) {
   const coming = gatherSteps(r.steps);
-  const happened = gather(r.timeline, (h) => `${h.weight} ${gist(plain(h.message)).replace(/\d+/g, "")}`);
+  // A release that waits for its start has no such Event yet.
+  const began = r.phase === "Waiting" ? 0 : Math.max(0, r.timeline.findLastIndex(isStart));
+  const starts = r.timeline.filter(isStart).flatMap(({ first, at }) => [Date.parse(first), Date.parse(at)]);
   return (
     <div class="columns">
       {r.steps.length > 0 && (
@@ -319,29 +356,14 @@ function Lists({ r, now }: { r: One; now: number }) {
       <section>
         <h2>What has happened</h2>
         {r.timeline.length === 0 && <p class="soft">The cluster has no Events for it.</p>}
-        <ol class="course" reversed>
-          {happened.toReversed().map((run) => {
-            const h = run.at(-1)!;
-            // The count of a combined Event may include other messages: "Promotion completed" does not happen twice.
-            const once = run.length === 1 && isCombined(h) && h.type !== "Warning";
-            const times = once ? 1 : run.reduce((sum, { count }) => sum + count, 0);
-            const alike = run.every(({ message }) => message === h.message) && !isCombined(h);
-            return (
-              <li key={`${run[0].first}${run[0].message}`} class={h.type === "Warning" ? "warning" : ""}>
-                <time dateTime={h.at}>{when(h.at, now)}</time>
-                <b>{h.weight != null && percent(h.event === "TO_PRIMARY" ? 100 : h.weight)}</b>
-                <div>
-                  <Gist text={plain(h.message)}>{h.type === "Warning" && <Warning />}</Gist>{" "}
-                  {times > 1 && (
-                    <small>
-                      {alike ? `${times} times` : `the last of ${times}`} since {when(run[0].first, now)}
-                    </small>
-                  )}
-                </div>
-              </li>
-            );
-          })}
-        </ol>
+        <Happenings list={r.timeline.slice(began)} starts={starts} now={now} />
+        {began > 0 && (
+          <details>
+            <summary>Before this release</summary>
+            <p class="soft">Kubernetes keeps a repeated Event only once, so those that came again are missing here.</p>
+            <Happenings list={r.timeline.slice(0, began)} starts={starts} now={now} />
+          </details>
+        )}
       </section>
     </div>
   );

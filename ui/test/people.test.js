@@ -293,6 +293,11 @@ test("the picture of a second release begins with it", async () => {
     const [first] = (await page.locator(".chart text").allTextContents()).filter((text) => /^\d\d:\d\d:\d\d$/.test(text));
     return first && (seconds(first) - began + 86_400) % 86_400 < 43_200; // also around midnight
   });
+  const happened = page.locator("section", { has: page.getByRole("heading", { name: "What has happened" }) });
+  const start = happened.locator("> ol > li").last();
+  await start.locator(`time[datetime="${begin}"]`).waitFor();
+  assert.match(await start.innerText(), /New revision detected! Scaling up cart\.prod\s*$/); // without "2 times"
+  assert.match(await happened.locator("> details").textContent(), /^Before this release.*Initialization done/);
   assert.deepEqual(page.faults, []);
 });
 
