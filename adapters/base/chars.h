@@ -12,6 +12,22 @@ static inline bool is_digit(char c)
 {
     return c >= '0' && c <= '9';
 }
+static inline bool is_between(char c, char low, char high)
+{
+    return c >= low && c <= high;
+}
+static inline bool is_letter(char c)
+{
+    return is_between(c, 'a', 'z') || is_between(c, 'A', 'Z');
+}
+static inline bool is_letter_or_digit(char c)
+{
+    return is_letter(c) || is_digit(c);
+}
+static inline bool is_in_set(char c, const char *set)
+{
+    return c != '\0' && strchr(set, c) != NULL;
+}
 static inline char lower(char c)
 {
     return c >= 'A' && c <= 'Z' ? (char)(c - 'A' + 'a') : c;

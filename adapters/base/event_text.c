@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "engine/num.h"
 #include "engine/render.h"
 
@@ -13,11 +14,6 @@ struct reading {
 
 static bool matches(const struct reading *r, const char *template, const char *text);
 
-static bool is_text(const char *text, size_t len, const char *want)
-{
-    return strlen(want) == len && memcmp(text, want, len) == 0;
-}
-
 /* `podinfo.test`, `podinfo-primary.test` */
 static bool is_named(const struct reading *r, char place, const char *text, size_t len)
 {
@@ -27,7 +23,7 @@ static bool is_named(const struct reading *r, char place, const char *text, size
 
     return len > name_len + between_len && memcmp(text, name, name_len) == 0 &&
            memcmp(text + name_len, between, between_len) == 0 &&
-           is_text(text + name_len + between_len, len - name_len - between_len, r->spec->ns);
+           part_is(text + name_len + between_len, len - name_len - between_len, r->spec->ns);
 }
 
 static bool read_index(const struct reading *r, char place, const char *text, size_t len)
@@ -36,7 +32,7 @@ static bool read_index(const struct reading *r, char place, const char *text, si
     uint32_t count = place == 'h' ? a->hook_count : a->metric_count;
 
     for (uint32_t i = 0; i < count; i++)
-        if (is_text(text, len, place == 'h' ? a->hooks[i].name : a->metrics[i].name)) {
+        if (part_is(text, len, place == 'h' ? a->hooks[i].name : a->metrics[i].name)) {
             r->heard->index = (uint16_t)i;
             return true;
         }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/strbuf.h"
 
 /* What stands for a class: in brackets, and alone. */
@@ -31,11 +32,6 @@ static const struct shorthand *find(char letter)
     return NULL;
 }
 
-static bool is_word(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-}
-
 /* An escape outside of brackets; *at stands behind the backslash. False when there is no word for
  * it. */
 static bool add_escape(struct strbuf *out, char letter)
@@ -46,7 +42,7 @@ static bool add_escape(struct strbuf *out, char letter)
         strbuf_adds(out, s->alone);
         return true;
     }
-    if (letter == '\0' || (is_word(letter) && letter != 'b' && letter != 'B'))
+    if (letter == '\0' || (is_letter_or_digit(letter) && letter != 'b' && letter != 'B'))
         return false;
     strbuf_addc(out, '\\');
     strbuf_addc(out, letter);
@@ -81,7 +77,7 @@ static const char *add_brackets(struct strbuf *out, const char *p)
         } else if (s && s->inside) {
             strbuf_adds(out, s->inside);
             p++;
-        } else if (s || is_word(p[1]) || !p[1] || strchr("]^", p[1])) {
+        } else if (s || is_letter_or_digit(p[1]) || !p[1] || strchr("]^", p[1])) {
             return NULL; /* where these would have to stand is another matter */
         } else {
             strbuf_addc(out, *++p);

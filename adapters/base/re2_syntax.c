@@ -4,6 +4,8 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
+
 enum { REPEAT_MAX = 1000, DEPTH_MAX = 200, RUNE_MAX = 0x10ffff, NO_RUNE = -1 };
 
 #define DIGITS "0123456789"
@@ -20,11 +22,6 @@ static int fail(struct reader *r, const char *problem)
         r->problem = problem;
     r->at = "";
     return NO_RUNE;
-}
-
-static bool is_in(char c, const char *set)
-{
-    return c != '\0' && strchr(set, c) != NULL;
 }
 
 static bool take(struct reader *r, const char *text)
@@ -96,16 +93,16 @@ static int read_escape(struct reader *r)
 
     if (c == '\0')
         return fail(r, "it ends in a backslash");
-    if (c == '0' || (is_in(c, "1234567") && is_in(r->at[1], "01234567")))
+    if (c == '0' || (is_in_set(c, "1234567") && is_in_set(r->at[1], "01234567")))
         return read_number(r, 8, 1, 3);
-    if (is_in(c, DIGITS "k"))
+    if (is_in_set(c, DIGITS "k"))
         return fail(r, "RE2 has no back-references");
     if (take(r, "x"))
         return read_hex(r);
     r->at++;
-    if (is_in(c, names))
+    if (is_in_set(c, names))
         return (unsigned char)runes[strchr(names, c) - names];
-    if (is_in(c, LETTERS) || (unsigned char)c >= 0x80)
+    if (is_in_set(c, LETTERS) || (unsigned char)c >= 0x80)
         return fail(r, "RE2 does not know one of its escapes");
     return (unsigned char)c;
 }
@@ -133,10 +130,10 @@ static bool read_class_escape(struct reader *r)
     bool braces;
     size_t len;
 
-    if (r->at[0] != '\\' || !is_in(r->at[1], "dDsSwWpP"))
+    if (r->at[0] != '\\' || !is_in_set(r->at[1], "dDsSwWpP"))
         return false;
     r->at += 2;
-    if (!is_in(r->at[-1], "pP"))
+    if (!is_in_set(r->at[-1], "pP"))
         return true;
     braces = take(r, "{^") || take(r, "{");
     len = braces ? strcspn(r->at, "}") : *r->at != '\0';
@@ -224,7 +221,7 @@ static bool open_group(struct reader *r)
 
     if (!take(r, "?"))
         return true;
-    if (is_in(*r->at, "=!"))
+    if (is_in_set(*r->at, "=!"))
         fail(r, "RE2 has no look-ahead");
     if (take(r, "<=") || take(r, "<!"))
         fail(r, "RE2 has no look-behind");
@@ -236,7 +233,7 @@ static bool open_group(struct reader *r)
         return true;
     }
     r->at += strspn(r->at, "imsU");
-    if (*r->at == '-' && is_in(r->at[1], "imsU"))
+    if (*r->at == '-' && is_in_set(r->at[1], "imsU"))
         r->at += 1 + strspn(r->at + 1, "imsU");
     if (take(r, ":"))
         return true;

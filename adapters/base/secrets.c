@@ -318,11 +318,6 @@ void secrets_add(struct secrets *s, const char *value)
 
 /* ---- which values are secrets ---- */
 
-static bool is_between(char c, char low, char high)
-{
-    return c >= low && c <= high;
-}
-
 void secrets_add_named(struct secrets *s, const char *name, const char *value)
 {
     size_t len = strlen(name);
@@ -346,11 +341,6 @@ static bool is_among(const char *const *words, bool ends, const char *word, size
     }
     return ends && len > 1 && (word[len - 1] | 0x20) == 's' &&
            is_among(words, false, word, len - 1);
-}
-
-static bool is_letter(char c)
-{
-    return is_between(c, 'a', 'z') || is_between(c, 'A', 'Z');
 }
 
 /* Letters up to the next word of a name, as in apiKey or X-Api-Key. */

@@ -9,21 +9,6 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/gotext.h"
 
-static bool is_alpha(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-
-static bool is_alnum(char c)
-{
-    return is_alpha(c) || (c >= '0' && c <= '9');
-}
-
-static bool in_set(char c, const char *set)
-{
-    return c != '\0' && strchr(set, c) != NULL;
-}
-
 /* `invalid URL escape "%zz"` for the first bad escape of `s`, or NULL. */
 static const char *find_bad_escape(struct arena *arena, const char *s, size_t len)
 {
@@ -65,7 +50,7 @@ static const char *escape_path(struct arena *arena, const char *s, size_t len)
     bool valid = true;
 
     for (size_t i = 0; i < len && valid; i++)
-        valid = is_alnum(s[i]) || in_set(s[i], "-_.~!$&'()*+,;=:@[]%/");
+        valid = is_letter_or_digit(s[i]) || is_in_set(s[i], "-_.~!$&'()*+,;=:@[]%/");
     if (valid)
         return arena_strndup(arena, s, len);
     for (size_t i = 0; i < len; i++) {
@@ -133,7 +118,8 @@ static const char *check_host(struct arena *arena, const char *host)
     if (bad)
         return bad;
     for (const char *c = host; *c; c++) {
-        if ((unsigned char)*c < 0x80 && !is_alnum(*c) && !in_set(*c, "-_.~!$&'()*+,;=:[]<>\"%"))
+        if ((unsigned char)*c < 0x80 && !is_letter_or_digit(*c) &&
+            !is_in_set(*c, "-_.~!$&'()*+,;=:[]<>\"%"))
             return arena_printf(arena, "invalid character \"%c\" in host name", *c);
     }
     return NULL;
@@ -155,7 +141,7 @@ static const char *read_authority(struct arena *arena, const char **rest, struct
         u->user = arena_strndup(arena, from, (size_t)(at - from));
         u->host = arena_strndup(arena, at + 1, len - (size_t)(at - from) - 1);
         for (const char *c = from; c < at; c++) {
-            if (!is_alnum(*c) && !in_set(*c, "-._:~!$&'()*+,;=%@"))
+            if (!is_letter_or_digit(*c) && !is_in_set(*c, "-._:~!$&'()*+,;=%@"))
                 return "net/url: invalid userinfo";
         }
         bad = find_bad_escape(arena, from, (size_t)(at - from));
@@ -174,7 +160,7 @@ static const char *read_scheme(struct arena *arena, const char **rest, struct ur
     const char *s = *rest;
     size_t i = 0;
 
-    while (is_alpha(s[i]) || (i > 0 && (is_alnum(s[i]) || in_set(s[i], "+-."))))
+    while (is_letter(s[i]) || (i > 0 && (is_letter_or_digit(s[i]) || is_in_set(s[i], "+-."))))
         i++;
     if (s[i] != ':')
         return NULL;

@@ -4,10 +4,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-static bool is_between(char c, char low, char high)
-{
-    return c >= low && c <= high;
-}
+#include "adapters/base/chars.h"
 
 /* Digits after the last colon, or no colon at all but those of an IPv6 address. */
 static bool port_is_good(const char *host, size_t len)

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "adapters/base/gotext.h"
+#include "adapters/base/words.h"
 #include "adapters/loadtester/internal.h"
 #include "adapters/base/url.h"
 #include "engine/num.h"
@@ -301,13 +302,6 @@ static const char *text_of(const struct answer_json *v, const char *name)
     const struct answer_json *member = answer_json_get(v, name);
 
     return member && member->text ? member->text : "";
-}
-
-static bool is_one_of(const char *state, const char *const *states)
-{
-    while (*states && strcmp(state, *states) != 0)
-        states++;
-    return *states != NULL;
 }
 
 static bool run_concord(struct run *t)

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
 
 #define NAMESPACES_MAX 32
@@ -19,11 +20,6 @@ static bool is_label(const char *name)
     size_t len = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-");
 
     return len > 0 && len <= 63 && name[len] == '\0';
-}
-
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
 /* "checkout in pay, shop": the namespaces are sorted, and its own is always one of them. */
@@ -41,7 +37,7 @@ static const char *make_key(struct arena *arena, const char *name, const char *o
             return NULL;
         others += len + strspn(others + len, SEPARATORS);
     }
-    qsort(names, count, sizeof names[0], by_text);
+    qsort(names, count, sizeof names[0], compare_texts);
     for (size_t i = 0; key && i < count; i++) {
         if (i == 0 || strcmp(names[i], names[i - 1]) != 0)
             key = arena_printf(arena, "%s%s%s", key, i == 0 ? " in " : ", ", names[i]);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
 #include "engine/duration.h"
 #include "engine/judge.h"
@@ -29,11 +30,6 @@ static void wrong(struct judging *j, const char *what, const char *hint)
     j->failed = true;
 }
 
-static bool has(const char *word, size_t len, const char *name)
-{
-    return strlen(name) == len && memcmp(word, name, len) == 0;
-}
-
 static const char *const judge_names[] = {
     [JUDGE_THRESHOLD] = "threshold",
     [JUDGE_CONSECUTIVE] = "consecutive",
@@ -59,7 +55,7 @@ static void read_kind(struct judging *j, const char *word, size_t len, struct ju
     const char *near = nearest_name(word, len, judge_names);
 
     for (size_t i = 0; judge_names[i]; i++)
-        if (has(word, len, judge_names[i])) {
+        if (part_is(word, len, judge_names[i])) {
             spec->kind = (enum judge_kind)i;
             return;
         }
@@ -113,33 +109,33 @@ static void read_option(struct judging *j, const char *word, size_t len, struct 
     size_t name = equals ? (size_t)(equals - word) : len, rest = len - (size_t)(value - word);
     int64_t count = 0;
 
-    if (has(word, name, "k") && equals) {
+    if (part_is(word, name, "k") && equals) {
         read_count(j, value, rest, 1000, &count);
         spec->k = (uint32_t)count;
-    } else if (has(word, name, "n") && equals) {
+    } else if (part_is(word, name, "n") && equals) {
         read_count(j, value, rest, 64, &count);
         spec->n = (uint32_t)count;
-    } else if (has(word, name, "min-samples") && equals) {
+    } else if (part_is(word, name, "min-samples") && equals) {
         read_count(j, value, rest, INT64_MAX, &count);
         spec->min_samples = (uint64_t)count;
-    } else if (has(word, name, "gather") && equals) {
+    } else if (part_is(word, name, "gather") && equals) {
         read_count(j, value, rest, INT32_MAX, &j->gather);
-    } else if (has(word, name, "max-wait") && equals) {
+    } else if (part_is(word, name, "max-wait") && equals) {
         read_max_wait(j, value, rest);
-    } else if (has(word, name, "kind") && equals) {
-        spec->says_success_rate = has(value, rest, "success-rate");
+    } else if (part_is(word, name, "kind") && equals) {
+        spec->says_success_rate = part_is(value, rest, "success-rate");
         if (!spec->says_success_rate)
             wrong(j, arena_printf(j->r->arena, "'%.*s' is not a kind of metric", (int)rest, value),
                   "kind=success-rate says that the value is the percentage of good requests");
-    } else if (has(word, name, "alpha") && equals) {
+    } else if (part_is(word, name, "alpha") && equals) {
         read_number(j, value, rest, 1e-9, 0.5, &spec->alpha);
-    } else if (has(word, name, "kappa") && equals) {
+    } else if (part_is(word, name, "kappa") && equals) {
         read_number(j, value, rest, 0.01, 1e6, &spec->kappa);
-    } else if (has(word, name, "tolerance") && equals) {
+    } else if (part_is(word, name, "tolerance") && equals) {
         read_number(j, value, rest, 0, 1e6, &spec->tolerance);
-    } else if (has(word, name, "bounds") && equals) {
-        spec->ignores_bounds = has(value, rest, "ignore");
-        if (!spec->ignores_bounds && !has(value, rest, "keep"))
+    } else if (part_is(word, name, "bounds") && equals) {
+        spec->ignores_bounds = part_is(value, rest, "ignore");
+        if (!spec->ignores_bounds && !part_is(value, rest, "keep"))
             wrong(j,
                   arena_printf(j->r->arena, "'%.*s' is neither keep nor ignore", (int)rest, value),
                   "with bounds=ignore, only the comparison with the primary fails a check");
@@ -355,7 +351,7 @@ static bool read_key(struct judging *j, const char *key, enum judge_key *ret_kin
     const char *near;
 
     for (int i = 0; annotations[i] && key[len] == '.'; i++)
-        if (has(key, len, annotations[i])) {
+        if (part_is(key, len, annotations[i])) {
             *ret_kind = (enum judge_key)i;
             *ret_metric = key + len + 1;
             return true;

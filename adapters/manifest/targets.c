@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
+
 static const struct target_traits targets[] = {
     [TARGET_DEPLOYMENT] = {.resource = &RESOURCE_DEPLOYMENT,
                            .noun = "deployment",
@@ -81,11 +83,6 @@ enum target_kind canary_target_kind(const char *kind, const char *api_version)
     return found;
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 void target_kind_names(const char *ret_names[TARGET_KIND_COUNT + 1])
 {
     size_t count = 0;
@@ -93,6 +90,6 @@ void target_kind_names(const char *ret_names[TARGET_KIND_COUNT + 1])
     for (int i = 0; i < TARGET_KIND_COUNT; i++)
         if (canary_target_kind(targets[i].resource->kind, "") == (enum target_kind)i)
             ret_names[count++] = targets[i].resource->kind;
-    qsort(ret_names, count, sizeof *ret_names, compare_names);
+    qsort(ret_names, count, sizeof *ret_names, compare_texts);
     ret_names[count] = NULL;
 }

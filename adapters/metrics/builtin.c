@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_tree.h"
@@ -211,11 +212,6 @@ static const struct builtin *by_name(const char *name, size_t len)
     return FIND_IN(builtins, name, len);
 }
 
-static bool starts(const char *s, const char *with)
-{
-    return strncmp(s, with, strlen(with)) == 0;
-}
-
 const struct builtin *builtin_find(const char *key, enum builtin_lookup lookup)
 {
     static const char service[] = ":service";
@@ -225,11 +221,11 @@ const struct builtin *builtin_find(const char *key, enum builtin_lookup lookup)
     if (lookup == BUILTIN_STRICT && len >= sizeof service - 1 &&
         strcmp(key + len - (sizeof service - 1), service) == 0)
         len -= sizeof service - 1;
-    if (starts(key, "appmesh"))
+    if (starts_with(key, "appmesh"))
         return by_name("appmesh", 7);
-    if (starts(key, "gloo"))
+    if (starts_with(key, "gloo"))
         return by_name("gloo", 4);
-    if (starts(key, "gatewayapi") || (len == 10 && starts(key, "kubernetes")))
+    if (starts_with(key, "gatewayapi") || (len == 10 && starts_with(key, "kubernetes")))
         return by_name("http", 4);
     b = by_name(key, len);
     /* "http" is our name for a family, not a key */

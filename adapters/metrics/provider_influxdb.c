@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "adapters/base/time.h"
+#include "adapters/base/words.h"
 #include "adapters/metrics/answer_json.h"
 #include "adapters/metrics/influxql.h"
 #include "adapters/metrics/query_window.h"
@@ -112,11 +113,6 @@ static size_t column_of(const struct table *t, const char *name)
     return i;
 }
 
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* The row as people see it: `_time:…,_value:…`, sorted. */
 static const char *record_text(struct arena *arena, const struct table *t)
 {
@@ -127,7 +123,7 @@ static const char *record_text(struct arena *arena, const struct table *t)
     for (size_t i = 1; pairs && i < t->names.count; i++)
         pairs[count++] = provider_text(arena, "%s:%s", t->names.cells[i], cell_of(t, i));
     if (count)
-        qsort(pairs, count, sizeof *pairs, by_text);
+        qsort(pairs, count, sizeof *pairs, compare_texts);
     for (size_t i = 0; i < count; i++)
         strbuf_addf(&b, "%s%s", i ? "," : "", pairs[i]);
     text = provider_text(arena, "%s", strbuf_str(&b));
@@ -306,16 +302,6 @@ static void read(const struct metric_provider *p, const struct http_response *r,
     }
 }
 
-/* Is the word that begins at `at` one of these, which a blank separates? */
-static bool is_among(const char *words, const char *at, size_t len)
-{
-    for (const char *w = words; *w; w += strcspn(w, " "), w += strspn(w, " ")) {
-        if (strcspn(w, " ") == len && strncmp(w, at, len) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* Is it a count or a sum that is asked for? Then `|> count()` is the last to make a number. */
 static bool counts(const char *flux)
 {
@@ -326,8 +312,8 @@ static bool counts(const char *flux)
 
         s += 2 + strspn(s + 2, " \t\r\n");
         len = strcspn(s, "( \t\r\n");
-        if (!is_among("yield toFloat group keep drop rename set", s, len))
-            found = is_among("count sum", s, len);
+        if (!part_is_listed(s, len, "yield toFloat group keep drop rename set"))
+            found = part_is_listed(s, len, "count sum");
     }
     return found && !strstr(flux, "join");
 }

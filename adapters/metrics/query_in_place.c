@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/metrics/model.h"
 
 /* The query is rendered for the first hash, and tried with pods of both. */
@@ -21,13 +22,6 @@ enum sign {
     SIGN_ELSEWHERE, /* it may name another workload */
     SIGN_NONE,
 };
-
-static bool has_any(const char *text, const char *const *words)
-{
-    while (*words && !strstr(text, *words))
-        words++;
-    return *words != NULL;
-}
 
 /* "prod/web" and "prod-web-80" have the name web. "webhook" and "web-db" do not. */
 static bool has_name(const char *text, const char *name)
@@ -53,7 +47,7 @@ static bool may_name_version(const char *text)
     static const char *const words[] = {"version", "revision", "hash",   "image", "build", "commit",
                                         "canary",  "primary",  "stable", "_sha",  NULL};
 
-    return has_any(text, words);
+    return contains_one_of(text, words);
 }
 
 /* ---- PromQL ---- */
@@ -141,7 +135,7 @@ static enum sign sign_of(const struct in_place_query *q, const struct promql_mat
         return SIGN_UNCLEAR;
     if (names_workload(q, m->value))
         return SIGN_SHARED;
-    return has_any(m->label, of_workloads) ? SIGN_ELSEWHERE : SIGN_NONE;
+    return contains_one_of(m->label, of_workloads) ? SIGN_ELSEWHERE : SIGN_NONE;
 }
 
 /* Without any name, a series of requests or of containers has those of every pod. */
@@ -160,7 +154,7 @@ static enum query_versions of_series(const struct in_place_query *q, const struc
         return QUERY_OF_PRIMARY;
     if (first == SIGN_NEW)
         return QUERY_OF_CANARY;
-    if (first == SIGN_SHARED || (first == SIGN_NONE && has_any(t->name, of_every_pod)))
+    if (first == SIGN_SHARED || (first == SIGN_NONE && contains_one_of(t->name, of_every_pod)))
         return QUERY_OF_BOTH;
     return QUERY_OF_UNKNOWN;
 }

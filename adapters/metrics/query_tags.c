@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "adapters/base/words.h"
+
 #define TAG_ENDS "{},() \t\n"
 
 /* One KEY:VALUE between the braces of a query. */
@@ -9,13 +11,6 @@ struct tag {
     const char *key, *value;
     size_t key_len, value_len;
 };
-
-static bool is_among(const char *text, size_t len, const char *const *words)
-{
-    while (*words && (strlen(*words) != len || strncmp(text, *words, len) != 0))
-        words++;
-    return *words != NULL;
-}
 
 /* The primary has the same values for these as the target. */
 static bool is_shared_key(const struct tag *t)
@@ -28,7 +23,7 @@ static bool is_shared_key(const struct tag *t)
                                        "http.status_class", "http.method",
                                        "short_image",       NULL};
 
-    return is_among(t->key, t->key_len, keys);
+    return part_is_one_of(t->key, t->key_len, keys);
 }
 
 /* "web*" and "web-*" take web-primary too. */
@@ -38,7 +33,7 @@ static bool is_wide_pattern(const struct tag *t, const char *target)
     const size_t len = strlen(target);
 
     return t->value_len > len && strncmp(t->value, target, len) == 0 &&
-           is_among(t->value + len, t->value_len - len, ends);
+           part_is_one_of(t->value + len, t->value_len - len, ends);
 }
 
 static bool may_select_one(const struct tag *t, const char *target)

@@ -3,13 +3,9 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/words.h"
 #include "adapters/metrics/template_int.h"
 #include "engine/num.h"
-
-static const char *or_no_memory(const char *text)
-{
-    return text ? text : "out of memory";
-}
 
 static void add_utf8(struct strbuf *b, uint32_t r)
 {

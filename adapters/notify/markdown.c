@@ -3,12 +3,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/strbuf.h"
-
-static bool is_word_character(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-}
 
 /* Does a link, a tag with attributes or a mention begin or go on here? */
 static bool joins_markup(const char *at, bool after_word)
@@ -17,7 +13,7 @@ static bool joins_markup(const char *at, bool after_word)
         return at[1] == '(' || at[1] == '[' || at[1] == ':';
     if (*at == '<')
         return at[1] != ' ' && strcspn(at + 1, ":=|@!") < strcspn(at + 1, "<>");
-    return *at == '@' && !after_word && is_word_character(at[1]);
+    return *at == '@' && !after_word && is_letter_or_digit(at[1]);
 }
 
 /* Not every chat lets a backslash escape a bracket, so a space takes links and mentions apart. */
@@ -26,8 +22,8 @@ static const char *plain(const char *text, struct arena *arena)
     struct strbuf out = STRBUF_INIT;
     bool after_word = false;
 
-    for (const char *at = text ? text : ""; *at; after_word = is_word_character(*at++)) {
-        bool within_word = after_word && is_word_character(at[1]);
+    for (const char *at = text ? text : ""; *at; after_word = is_letter_or_digit(*at++)) {
+        bool within_word = after_word && is_letter_or_digit(at[1]);
 
         if (strchr("\\`*~", *at) || (*at == '_' && !within_word))
             strbuf_addc(&out, '\\');

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/url.h"
+#include "adapters/base/words.h"
 #include "adapters/notify/cards.h"
 #include "adapters/notify/fit.h"
 #include "adapters/notify/markdown.h"
@@ -41,11 +42,6 @@ static const struct service *find(const char *type)
 static bool is_empty(const char *s)
 {
     return !s || !*s;
-}
-
-static const char *or_no_memory(const char *text)
-{
-    return text ? text : "out of memory";
 }
 
 const char *notify_redact(struct arena *arena, const char *address)

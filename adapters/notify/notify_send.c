@@ -5,13 +5,9 @@
 
 #include "adapters/base/json.h"
 #include "adapters/base/url.h"
+#include "adapters/base/words.h"
 #include "adapters/notify/notify.h"
 #include "engine/num.h"
-
-static const char *or_no_memory(const char *text)
-{
-    return text ? text : "out of memory";
-}
 
 /* `Post "URL": cause`, with the URL's secret parts left out. */
 static const char *hide_url(const struct notify_target *t, const char *error, struct arena *arena)

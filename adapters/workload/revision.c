@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/workload/build.h"
 #include "engine/checksum.h"
 #include "engine/hash.h"
@@ -27,13 +28,6 @@ bool workload_revision_is_ours(const char *hash)
 }
 
 /* ---- one text for one meaning ---- */
-
-static bool is_one_of(const char *name, const char *const *names)
-{
-    while (*names && strcmp(name, *names) != 0)
-        names++;
-    return *names != NULL;
-}
 
 /* Whose members users name: an empty text is a value there. */
 static bool is_map(const char *name)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/workload/build.h"
 #include "engine/rollout.h"
 #include "engine/plant.h"
@@ -309,11 +310,6 @@ static int reconcile_hpa(struct workload *p, const cJSON *hpa, bool init)
 }
 
 /* ---- KEDA ---- */
-
-static bool is_letter_or_digit(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-}
 
 /* Is this place within quotes? What stands there is a value, and elsewhere a word of the query. */
 static bool is_quoted(const char *query, const char *at)

@@ -14,11 +14,6 @@
 
 /* ---- what is so ---- */
 
-static bool is_by_operator(const struct simkube_write *write)
-{
-    return strncmp(write->user, OPERATOR_USER, strlen(OPERATOR_USER)) == 0;
-}
-
 /* Also when both sides run the same version, after a revert or the copy. */
 static bool is_progressing(const struct seen *seen)
 {
@@ -189,7 +184,7 @@ static void judge_pods_of_release(struct stage *s, struct watched *w, const stru
     if (!is_pod && strcmp(write->resource, "services") != 0)
         return;
     w->replicas.has_too_many = false;
-    if (!is_pod && !is_by_operator(write) && !is_rest(now->phase))
+    if (!is_pod && !write_is_operators(write) && !is_rest(now->phase))
         w->replicas.disturbed = true;
     if (!is_pod && is_progressing(now) && !now->alike && now->users.share[SIDE_CANARY] == 0 &&
         w->seen.users.share[SIDE_CANARY] > 0)
@@ -332,15 +327,15 @@ void replicas_change(struct stage *s, struct watched *w, const struct seen *now,
 
     if (!now->there)
         return;
-    if (side != SIDES && !is_by_operator(write) && write->before != NULL)
+    if (side != SIDES && !write_is_operators(write) && write->before != NULL)
         hear_other_writer(w, now, side);
     if (is_promoting(now) && edits_mounted_config(s, w, write))
         w->replicas.is_edited = true;
     if (!is_prompt(s))
         return;
-    if (side != SIDES && is_by_operator(write))
+    if (side != SIDES && write_is_operators(write))
         judge_scaling(s, w, now, side);
-    if (strcmp(write->resource, "services") == 0 && is_by_operator(write))
+    if (strcmp(write->resource, "services") == 0 && write_is_operators(write))
         judge_failed_promotion(s, w, now);
     judge_pods_of_release(s, w, now, write);
     follow_release(s, w, now);

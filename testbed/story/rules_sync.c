@@ -9,11 +9,6 @@
 
 #define RESTORED_MS 2000
 
-static bool is_by_operator(const struct simkube_write *write)
-{
-    return strncmp(write->user, OPERATOR_USER, strlen(OPERATOR_USER)) == 0;
-}
-
 static bool changes(const struct simkube_write *write, const char *resource, const char *name,
                     const char *member)
 {
@@ -65,17 +60,17 @@ void sync_change(struct stage *s, struct watched *w, const struct seen *now,
     struct undone *u = &w->undone;
     bool grows = now->wanted[SIDE_CANARY] > w->seen.wanted[SIDE_CANARY];
 
-    if (!is_installed(now) && is_by_operator(write))
+    if (!is_installed(now) && write_is_operators(write))
         judge_takeover(s, w, now);
     judge_diverged(s, w, write);
     if (!has_happened(s, DEED_SYNC) || !is_installed(now))
         return;
     if (changes(write, "services", w->service, "selector"))
-        u->selector = !is_by_operator(write);
+        u->selector = !write_is_operators(write);
     if (status_weight(s, w) == 100) /* the tool's selector is the right one now */
         u->selector = false;
     if (now->users.work && changes(write, "deployments", w->target, "replicas"))
-        u->worker = grows && !is_by_operator(write);
+        u->worker = grows && !write_is_operators(write);
 }
 
 /* Must the operator act, and can it? A new process or a refused write may take an interval. */

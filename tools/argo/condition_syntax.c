@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "adapters/base/chars.h"
+
 #define BLANKS " \t\r\n"
 #define DIGITS "0123456789"
 #define NO_BREAK_SPACE "\xc2\xa0"
@@ -38,11 +40,6 @@ static bool is_among(struct token t, const char *words)
 }
 
 /* ---- words ---- */
-
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
 
 static size_t name_length(const char *s)
 {

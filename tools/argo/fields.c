@@ -1,5 +1,7 @@
 #include "tools/argo/fields.h"
 
+#include "adapters/base/words.h"
+
 enum { FIELDS_MAX = 24 };
 
 /*
@@ -96,11 +98,6 @@ struct walk {
     void *ctx;
 };
 
-static bool is(const char *s, size_t len, const char *word)
-{
-    return strlen(word) == len && strncmp(s, word, len) == 0;
-}
-
 static bool next_field(const char **fields, struct field *ret_field)
 {
     const char *s = *fields;
@@ -122,7 +119,7 @@ static bool next_field(const char **fields, struct field *ret_field)
 static bool find_field(const struct type *t, const char *name, struct field *ret_field)
 {
     for (const char *fields = t->fields; next_field(&fields, ret_field);)
-        if (is(ret_field->name, ret_field->name_len, name))
+        if (part_is(ret_field->name, ret_field->name_len, name))
             return true;
     return false;
 }
@@ -180,12 +177,12 @@ static void walk_object(struct walk *w, const struct node *n, const struct type 
 static void walk_value(struct walk *w, const struct node *n, const char *type, size_t len)
 {
     const enum node_kind kind = *type == '['              ? NODE_LIST
-                                : is(type, len, "string") ? NODE_STRING
-                                : is(type, len, "int")    ? NODE_INT
-                                : is(type, len, "bool")   ? NODE_BOOL
+                                : part_is(type, len, "string") ? NODE_STRING
+                                : part_is(type, len, "int")    ? NODE_INT
+                                : part_is(type, len, "bool")   ? NODE_BOOL
                                                           : NODE_MAP;
 
-    if (n->kind == NODE_NULL || is(type, len, "any"))
+    if (n->kind == NODE_NULL || part_is(type, len, "any"))
         return;
     if (n->kind != kind) {
         report(w, (struct argo_field_problem){
@@ -198,7 +195,7 @@ static void walk_value(struct walk *w, const struct node *n, const char *type, s
     for (size_t i = 0; i < argo_count(n); i++)
         walk_value(w, n->u.list.items[i], type + 2, len - 2);
     for (size_t i = 0; kind == NODE_MAP && i < sizeof types / sizeof *types; i++)
-        if (is(type, len, types[i].name))
+        if (part_is(type, len, types[i].name))
             walk_object(w, n, &types[i]);
 }
 

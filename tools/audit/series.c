@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/query_meaning.h"
@@ -102,11 +103,6 @@ static const char *selector_of(struct arena *arena, const struct spec *spec, con
 
 /* ---- one metric ---- */
 
-static bool is_same(const char *a, const char *b)
-{
-    return a && b ? strcmp(a, b) == 0 : a == b;
-}
-
 /*
  * APISIX counts by route, so its query has the whole service as it is. Knative counts by revision,
  * and all revisions together are the service.
@@ -129,8 +125,8 @@ static int render_builtin(struct arena *arena, const struct spec *spec, const st
 static bool has_matcher(const struct promql_tree *series, const struct promql_matcher *wanted)
 {
     for (const struct promql_matcher *m = series->matchers; m; m = m->next)
-        if (is_same(m->label, wanted->label) && is_same(m->op, wanted->op) &&
-            is_same(m->value, wanted->value))
+        if (is_same_text(m->label, wanted->label) && is_same_text(m->op, wanted->op) &&
+            is_same_text(m->value, wanted->value))
             return true;
     return false;
 }
@@ -140,7 +136,7 @@ static void find_outcomes(struct primary_series *all, const struct query_meaning
     const struct promql_tree *part = q->failed ? q->failed : q->succeeded;
 
     all->outcome_count = 0;
-    if (!q->all || !is_same(q->all->name, part->name))
+    if (!q->all || !is_same_text(q->all->name, part->name))
         return;
     for (const struct promql_matcher *m = part->matchers; m; m = m->next)
         if (!has_matcher(q->all, m) && all->outcome_count < OUTCOME_MATCHERS_MAX)
@@ -179,7 +175,7 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
     q = query_meaning(promql_tree(s->arena, query, strlen(query)));
     requests = selector_of(s->arena, turn, query, q.all);
     if (q.kind == QUERY_MEAN || (q.kind == QUERY_QUANTILE && !q.is_summary)) {
-        if (all->buckets && (!is_same(all->buckets, requests) || !all->sum != !q.sum))
+        if (all->buckets && (!is_same_text(all->buckets, requests) || !all->sum != !q.sum))
             return arena_printf(s->arena, "the past has one latency, that of metric %s",
                                 all->of_latency->name);
         all->sum = selector_of(s->arena, turn, query, q.sum);
@@ -197,8 +193,9 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
         return "a summary does not tell how many requests were slow";
     succeeded = q.all && q.failed ? NULL : selector_of(s->arena, turn, query, q.succeeded);
     failed = selector_of(s->arena, turn, query, q.failed);
-    if (all->of_errors && !(is_same(all->all, requests) && is_same(all->succeeded, succeeded) &&
-                            is_same(all->failed, failed)))
+    if (all->of_errors &&
+        !(is_same_text(all->all, requests) && is_same_text(all->succeeded, succeeded) &&
+          is_same_text(all->failed, failed)))
         return "it counts other requests than the metric before it";
     all->all = requests;
     all->succeeded = succeeded;

@@ -1,6 +1,7 @@
 /* coalmine alert — send a test message to a chat, as the operator would send an alert. */
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "tools/args/process.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/file_secret.h"
@@ -22,11 +23,6 @@ static const char *value_of(const struct pair *values, size_t count, const char 
             return values[i].value;
     }
     return NULL;
-}
-
-static const char *or_default(const char *text, const char *otherwise)
-{
-    return text && *text ? text : otherwise;
 }
 
 /* NULL, or why there is no address. */

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/words.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/statuses.h"
 #include "tools/init/probes.h"
@@ -104,13 +105,6 @@ static const char *without_dots(struct arena *arena, const char *name)
     return copy;
 }
 
-static bool has_any(const char *text, const char *const *words)
-{
-    while (*words && !strstr(text, *words))
-        words++;
-    return *words != NULL;
-}
-
 static bool is_plain_name(const char *text)
 {
     return *text && !strchr(DIGITS, *text) && text[strspn(text, NAME_CHARACTERS)] == '\0';
@@ -144,12 +138,12 @@ static int rank_of_name(const struct app *app, const char *name)
                                          "active", "flight",   "progress", "error",    "exception",
                                          "fail",   "_created", "_msg_",    "_per_rpc", NULL};
 
-    if (!is_plain_name(name) || has_any(name, others) ||
+    if (!is_plain_name(name) || contains_one_of(name, others) ||
         text_starts(name, "response_")) /* Linkerd's */
         return 0;
-    if (!has_any(name, about))
-        return may_be_worker(app) && has_any(name, work) ? RANK_OF_WORK : 0;
-    return 2 + 4 * has_any(name, usual) + 8 * (app->grpc && strstr(name, "rpc_"));
+    if (!contains_one_of(name, about))
+        return may_be_worker(app) && contains_one_of(name, work) ? RANK_OF_WORK : 0;
+    return 2 + 4 * contains_one_of(name, usual) + 8 * (app->grpc && strstr(name, "rpc_"));
 }
 
 static const char *namespace_label(const cJSON *series, const struct pod_label *labels)

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/judge_spec.h"
 #include "tools/prove/policy.h"
@@ -30,13 +31,6 @@ static const char *const seen_annotations[] = {"git-path",     "git-secret", "me
                                                "observe-only", "rollback",   "step-lengths",
                                                "watch",        NULL};
 
-static bool is_among(const char *name, const char *const *names)
-{
-    while (*names && strcmp(*names, name) != 0)
-        names++;
-    return *names != NULL;
-}
-
 static bool says_nothing(const cJSON *v)
 {
     return !v || cJSON_IsFalse(v) || cJSON_IsNull(v) ||
@@ -49,7 +43,7 @@ static void add_members(cJSON *unseen, const char *prefix, const cJSON *object,
     struct strbuf path = STRBUF_INIT;
 
     for (const cJSON *m = build_members(object); m; m = m->next) {
-        if (is_among(m->string, seen) || says_nothing(m))
+        if (is_one_of(m->string, seen) || says_nothing(m))
             continue;
         strbuf_clear(&path);
         strbuf_addf(&path, "%s%s", prefix, m->string);
@@ -63,7 +57,7 @@ static void add_annotations(cJSON *unseen, const cJSON *annotations)
     for (const cJSON *a = build_members(annotations); a; a = a->next)
         if (is_policy_annotation(a->string) &&
             strncmp(a->string, JUDGE_ANNOTATIONS ".", strlen(JUDGE_ANNOTATIONS ".")) != 0 &&
-            !is_among(a->string + strlen(ANNOTATION_PREFIX), seen_annotations))
+            !is_one_of(a->string + strlen(ANNOTATION_PREFIX), seen_annotations))
             build_set(unseen, a->string, build_copy(a));
 }
 

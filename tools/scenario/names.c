@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/strbuf.h"
+#include "adapters/base/words.h"
 #include "adapters/router/router.h"
 #include "tools/scenario/draft.h"
 
@@ -34,13 +35,6 @@ size_t collect_names(const struct canary_draft *c, enum name_kind kind, const ch
         }
     names[count] = NULL;
     return count;
-}
-
-static bool is_one_of(const char *const *names, const char *name)
-{
-    while (*names && strcmp(*names, name) != 0)
-        names++;
-    return *names != NULL;
 }
 
 static void unknown(struct loader *l, enum name_kind kind, const char *const *names,
@@ -88,7 +82,7 @@ static void check_keys(struct loader *l, const struct canary_draft *c, enum name
     for (size_t i = 0; i < map->u.map.count; i++) {
         const struct member *m = &map->u.map.members[i];
 
-        if (is_one_of(names, m->key))
+        if (is_one_of(m->key, names))
             continue;
         unknown(l, kind, names, whose_name(l, c), m->key, m->line, m->col);
     }
@@ -110,7 +104,7 @@ static void check_changed_hooks(struct loader *l)
         for (size_t k = 0; k < l->canaries.count; k++)
             count = collect_names(draft_at(l, k), NAME_HOOK, names, count);
         for (size_t k = 0; k < c->hooks.count && count < NAMES_MAX; k++)
-            if (!is_one_of(names, drafts[k].name) && !node_get(hooks, drafts[k].name) &&
+            if (!is_one_of(drafts[k].name, names) && !node_get(hooks, drafts[k].name) &&
                 !node_get(node_get(node_get(canaries, c->name), "hooks"), drafts[k].name) &&
                 (i == 0 || l->canaries.count == 1))
                 unknown(l, NAME_HOOK, names, whose_name(l, l->canaries.count == 1 ? c : NULL),
@@ -135,7 +129,7 @@ static void check_own_metrics(struct loader *l, const struct canary_draft *c)
             const struct node *m = metrics->u.list.items[k], *name = node_get(m, "name");
             const char *text = name ? node_str(name) : NULL, *near;
 
-            if (!text || is_one_of(builtin, text) || node_get(m, "templateRef") ||
+            if (!text || is_one_of(text, builtin) || node_get(m, "templateRef") ||
                 node_get(m, "query"))
                 continue;
             near = nearest_name(text, strlen(text), builtin);
@@ -212,7 +206,7 @@ static void check_versions(struct loader *l, const char *const *names, const str
         for (size_t k = 0; strcmp(m->key, "versions") == 0 && m->value->kind == NODE_MAP &&
                            k < m->value->u.map.count;
              k++)
-            if (strcmp(v[k].key, "default") != 0 && !is_one_of(names, v[k].key))
+            if (strcmp(v[k].key, "default") != 0 && !is_one_of(v[k].key, names))
                 never_deployed(l, names, &v[k]);
         check_versions(l, names, m->value);
     }
@@ -243,7 +237,7 @@ static void check_world(struct loader *l, const struct node *world)
         const struct member *m = &revisions->u.map.members[i];
         const struct node at = {.line = m->line, .col = m->col};
 
-        if (!is_one_of(names, m->key))
+        if (!is_one_of(m->key, names))
             field_warning(&l->r, &at, NULL, "revision \"%s\" is never deployed", m->key);
     }
 }
@@ -286,6 +280,6 @@ void check_expected_name(struct loader *l, uint16_t canary, enum name_kind kind,
     const struct canary_draft *c = draft_at(l, canary);
     const char *names[NAMES_MAX + 1] = {NULL};
 
-    if (collect_names(c, kind, names, 0) < NAMES_MAX && !is_one_of(names, name))
+    if (collect_names(c, kind, names, 0) < NAMES_MAX && !is_one_of(name, names))
         unknown(l, kind, names, whose_name(l, c), name, line, col);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/words.h"
 #include "adapters/metrics/query_in_place.h"
 #include "tools/scenario/draft.h"
 #include "tools/scenario/query_source.h"
@@ -111,11 +112,6 @@ static bool is_meant_for_errors(const struct reader *r)
         r->meaning.measures.kind == QUERY_ERROR_RATE)
         return true;
     return !r->selections.reads_time && is_named_for_errors(r->m);
-}
-
-static bool is_same_text(const char *a, const char *b)
-{
-    return a && b ? strcmp(a, b) == 0 : a == b;
 }
 
 static bool has_same_query(const struct metric_spec *a, const struct metric_spec *b)

@@ -5,6 +5,7 @@
 
 #include "adapters/base/arena.h"
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "tools/ui/actions.h"
 
 #define ROUND_MS 60000
@@ -47,14 +48,9 @@ static int64_t now_ms(const struct open_gates *g)
 
 /* ---- what is known ---- */
 
-static int by_text(const void *left, const void *right)
-{
-    return strcmp(*(const char *const *)left, *(const char *const *)right);
-}
-
 static bool is_open(const struct tester *t, const char *canary)
 {
-    return t->open_count > 0 && bsearch(&canary, t->open, t->open_count, sizeof *t->open, by_text);
+    return t->open_count > 0 && bsearch(&canary, t->open, t->open_count, sizeof *t->open, compare_texts);
 }
 
 static void forget_open(struct tester *t)
@@ -166,7 +162,7 @@ static void learn(struct open_gates *g, struct tester *t, const cJSON *names)
         if (cJSON_IsString(name) && (t->open[t->open_count] = strdup(name->valuestring)) != NULL)
             t->open_count++;
     if (t->open_count > 1)
-        qsort(t->open, t->open_count, sizeof *t->open, by_text);
+        qsort(t->open, t->open_count, sizeof *t->open, compare_texts);
     tell_difference(g, &before, t);
     tell_difference(g, t, &before);
     forget_open(&before);

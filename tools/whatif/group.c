@@ -3,17 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/manifest/group.h"
 #include "tools/whatif/whatif.h"
 #include "engine/fleet.h"
 #include "engine/judge.h"
 
 #define METRICS "analysis.metrics["
-
-static bool starts_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
 
 /* ---- who belongs to it ---- */
 

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/hook/hook.h"
 #include "adapters/notify/notify.h"
 #include "adapters/operator/tell/queues.h"
@@ -51,11 +52,6 @@ struct alert_queue {
     size_t waiting, events, calls;
     uint64_t said, lost;
 };
-
-static const char *or_no_memory(const char *text)
-{
-    return text ? text : "out of memory";
-}
 
 static void alert_free(struct alert *a)
 {

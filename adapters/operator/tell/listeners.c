@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/hook/hook.h"
 #include "adapters/notify/notify.h"
 #include "adapters/operator/base/waits.h"
@@ -86,11 +87,6 @@ static const char *secret_text(struct op_tick *t, const cJSON *secret, const cha
 
     secrets_add_named(tick_secrets(t), key, value);
     return value;
-}
-
-static const char *or_default(const char *s, const char *otherwise)
-{
-    return s && *s ? s : otherwise;
 }
 
 /* Find out where an alert goes. If it cannot be used, log why and return false. */

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/resource.h"
+#include "adapters/base/words.h"
 #include "tools/check/cross/cross.h"
 
 enum { DEPTH_MAX = 6 };
@@ -22,13 +23,6 @@ static const struct known {
 };
 /* clang-format on */
 
-static bool is_among(const char *key, const char *const *names)
-{
-    while (*names && strcmp(key, *names) != 0)
-        names++;
-    return *names != NULL;
-}
-
 static void read_selectors_below(struct cross *x, struct selection s, const struct node *n,
                                  uint32_t line_base, int depth)
 {
@@ -47,8 +41,8 @@ static void read_selectors_below(struct cross *x, struct selection s, const stru
         const struct member *m = &n->u.map.members[i];
         const struct node *labels = node_get(m->value, "labels"); /* Istio's workloadSelector */
 
-        s.peer = is_among(m->key, peers);
-        if (is_among(m->key, selectors) && !node_get(m->value, "labelSelectors"))
+        s.peer = is_one_of(m->key, peers);
+        if (is_one_of(m->key, selectors) && !node_get(m->value, "labelSelectors"))
             cross_read_selector(x, &s, labels ? labels : m->value, line_base);
         else
             read_selectors_below(x, s, m->value, line_base, depth - 1);
@@ -81,7 +75,7 @@ static bool selects_other_things(const char *kind, const struct node *spec)
         "HelmRelease", "Rollout",        "Application",     "Kustomization", "PersistentVolume",
         NULL};
 
-    return is_among(kind, kinds) || node_get(spec, "template") || node_get(spec, "jobTemplate");
+    return is_one_of(kind, kinds) || node_get(spec, "template") || node_get(spec, "jobTemplate");
 }
 
 void cross_read_foreign(struct cross *x, const char *kind, const struct node *root,

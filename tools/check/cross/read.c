@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "tools/check/blind.h"
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/defaults.h"
@@ -58,11 +59,6 @@ static void template_ref(struct cross *x, const struct node *metric, const struc
         strbuf_addf(&b, "%.60s ", variables->u.map.members[i].key);
     r->words = cross_name(x, strbuf_str(&b));
     strbuf_release(&b);
-}
-
-static const char *or_default(const char *s, const char *otherwise)
-{
-    return *s ? s : otherwise;
 }
 
 /* Where the current document belongs. */

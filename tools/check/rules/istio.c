@@ -7,6 +7,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "tools/check/internal.h"
 #include "engine/num.h"
 
@@ -72,15 +73,6 @@ static void refuse(const struct istio *s, struct at at, const char *hint, const 
 static void refuse_text(const struct istio *s, struct at at, const char *hint, const char *what)
 {
     refuse(s, at, hint, check_text(s->c, "'%.80s' as %s", text_of(at), what));
-}
-
-static bool is_one_of(const char *words, const char *word, size_t len)
-{
-    for (const char *w = words; (w = strchr(w, ' ')) != NULL && len > 0; w++) {
-        if (w[1] == *word && strncmp(w + 1, word, len) == 0 && w[1 + len] == ' ')
-            return true;
-    }
-    return false;
 }
 
 static void duration(const struct istio *s, struct at at, int64_t unit_ns)
@@ -241,7 +233,7 @@ static bool is_retry_event(const char *word, size_t len)
         "400 401 402 403 404 405 406 407 408 409 410 411 412 413 414 415 416 417 418 421 422 423 "
         "424 425 426 428 429 431 451 500 501 502 503 504 505 506 507 508 510 511 ";
 
-    return is_one_of(events, word, len) || is_one_of(statuses, word, len);
+    return part_is_listed(word, len, events) || part_is_listed(word, len, statuses);
 }
 
 static void retries(const struct istio *s, struct at policy)
@@ -305,8 +297,8 @@ static void cors(const struct istio *s, struct at policy)
     struct at methods = member(&policy, "allowMethods"), origins = member(&policy, "allowOrigins");
 
     for (struct at m = first(&methods); m.value != NULL; m = next(m)) {
-        if (!is_one_of(" * GET HEAD POST PUT PATCH DELETE CONNECT OPTIONS TRACE ", text_of(m),
-                       strlen(text_of(m))))
+        if (!part_is_listed(text_of(m), strlen(text_of(m)),
+                            "* GET HEAD POST PUT PATCH DELETE CONNECT OPTIONS TRACE"))
             refuse_text(s, m, "write one method in capitals in each entry", "a method");
     }
     for (struct at o = first(&origins); o.value != NULL; o = next(o)) {

@@ -1,0 +1,39 @@
+#include "adapters/base/words.h"
+
+bool is_one_of(const char *text, const char *const *words)
+{
+    while (*words && strcmp(text, *words) != 0)
+        words++;
+    return *words != NULL;
+}
+
+bool part_is_one_of(const char *text, size_t len, const char *const *words)
+{
+    while (*words && !part_is(text, len, *words))
+        words++;
+    return *words != NULL;
+}
+
+bool contains_one_of(const char *text, const char *const *words)
+{
+    while (*words && !strstr(text, *words))
+        words++;
+    return *words != NULL;
+}
+
+bool part_is_listed(const char *text, size_t len, const char *words)
+{
+    while (*(words += strspn(words, " "))) {
+        const size_t word_len = strcspn(words, " ");
+
+        if (word_len == len && memcmp(words, text, len) == 0)
+            return true;
+        words += word_len;
+    }
+    return false;
+}
+
+int compare_texts(const void *left, const void *right)
+{
+    return strcmp(*(const char *const *)left, *(const char *const *)right);
+}
