@@ -261,6 +261,24 @@ static bool any_elsewhere(struct pass *p, const struct wanted *w, const char **r
     return *ret_near || (any && cross_has_one_canary_folder(p->x));
 }
 
+/* The namespace, spelt almost like the wanted one, in which the same place has that object. */
+static const char *similar_namespace(const struct cross *x, const struct wanted *w)
+{
+    const struct object key = {
+        .kind = (uint8_t)w->kind, .seat.home = w->seat->home, .name = w->name};
+    const struct object *all = x->objects.items;
+    const size_t first = lower_bound(x, &key);
+
+    for (size_t at = first; at < x->objects.count && at < first + NEAR_MAX; at++) {
+        if (all[at].kind != key.kind || all[at].seat.home != key.seat.home ||
+            all[at].name != key.name)
+            break;
+        if (is_mistyped(cross_text(x, w->ns), cross_text(x, all[at].ns)))
+            return cross_text(x, all[at].ns);
+    }
+    return NULL;
+}
+
 /* Returns false if no other folder has an object of that name. */
 static bool tell_left_out(struct pass *p, const struct wanted *w)
 {
@@ -276,10 +294,19 @@ static bool tell_left_out(struct pass *p, const struct wanted *w)
     return far.object != NULL;
 }
 
+static const char *missing_hint(struct pass *p, const char *near, const char *near_ns)
+{
+    if (near_ns)
+        return check_text(p->c, "did you mean the namespace '%s'?", near_ns);
+    if (near)
+        return check_text(p->c, "did you mean '%s'?", near);
+    return "give the file that defines it too, or correct the name";
+}
+
 void cross_missing(struct pass *p, const struct wanted *w)
 {
     const bool whole = check_options(p->c)->whole_cluster;
-    const char *near = NULL;
+    const char *near = NULL, *near_ns = NULL;
     bool given, any;
 
     (void)nearest(p->x, w->seat, w->kind, w->ns, w->name, &given);
@@ -288,13 +315,13 @@ void cross_missing(struct pass *p, const struct wanted *w)
     any = !whole && any_beside(p, w, &near);
     if (!whole && !(w->cd && tell_left_out(p, w)))
         any = any_elsewhere(p, w, &near) || any;
-    if (!whole && (!any || (!near && others_bring(p->x, w))))
+    if (!whole && w->ns)
+        near_ns = similar_namespace(p->x, w);
+    if (!whole && !near_ns && (!any || (!near && others_bring(p->x, w))))
         return;
     check_find_at(p->c, whole ? SEVERITY_ERROR : SEVERITY_WARNING, w->rule, w->seat->file, w->line,
                   w->col, w->path,
-                  whole  ? NULL
-                  : near ? check_text(p->c, "did you mean '%s'?", near)
-                         : "give the file that defines it too, or correct the name",
+                  whole ? NULL : missing_hint(p, near, near_ns),
                   check_text(p->c, "%s %s is not %s", cross_kind_word(w->kind),
                              cross_full_name(p, w->ns, w->name),
                              whole ? "in the cluster" : "among the given files"));
