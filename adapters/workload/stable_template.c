@@ -84,11 +84,13 @@ static void plan_note(const struct workload_request *q, const struct note_of_set
                       const cJSON *live, struct object_plan *plan)
 {
     char *name = build_join(q->canary->spec.target_name, n->suffix), *text = made_of(q, n, plan);
+    /* One from a backup has no owner, and giving it one may take the right to delete it. */
+    const bool is_restored = live && !json_at(live, "metadata", "ownerReferences", NULL);
     cJSON *metadata =
         build_object("name", build_str(name), "namespace", build_str(plan->ns), "resourceVersion",
                      build_copy(json_at(live, "metadata", "resourceVersion", NULL)),
-                     "ownerReferences", owner_references(q->object), "annotations",
-                     build_object(MADE_OF_ANNOTATION, build_str(text), NULL), NULL);
+                     "ownerReferences", is_restored ? NULL : owner_references(q->object),
+                     "annotations", build_object(MADE_OF_ANNOTATION, build_str(text), NULL), NULL);
     cJSON *note = build_object("apiVersion", build_str("v1"), "kind", build_str("PodTemplate"),
                                "metadata", metadata, "template",
                                build_copy(json_at(n->set, "spec", "template", NULL)), NULL);
