@@ -31,12 +31,12 @@ static void check_scaler(struct pass *p, const struct canary_record *cd, const s
         missing(p, cd, r, CM702, kind, ".spec.autoscalerRef.name");
         return;
     }
-    if (o->b && o->b != cd->target)
+    if (o->target_name && o->target_name != cd->target)
         check_find_at(p->c, SEVERITY_ERROR, CM702, cd->seat.file, r->line, r->col,
                       ".spec.autoscalerRef.name",
                       "the autoscaler and the Canary must name the same workload",
                       check_text(p->c, "%s %s scales %s, not the target %s", cross_kind_word(kind),
-                                 cross_text(p->x, r->name), cross_text(p->x, o->b),
+                                 cross_text(p->x, r->name), cross_text(p->x, o->target_name),
                                  cross_text(p->x, cd->target)));
     else if ((o->flags & FLAG_WIDE) && !(cd->flags & CANARY_STEP_BACK))
         check_find_at(
@@ -107,19 +107,20 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                                  "to go while the primary restarts",
                                  cross_text(p->x, r->name)));
     check_split(p, cd, r, o);
-    if (cd->deadline < o->a && cd->deadline > 0)
+    if (cd->deadline < o->probe_seconds && cd->deadline > 0)
         check_find_at(
             p->c, check_rules[CM211].severity, CM211, cd->seat.file, r->line, r->col,
             ".spec.targetRef.name",
-            check_text(p->c, "set spec.progressDeadlineSeconds above %u", (unsigned)o->a),
+            check_text(p->c, "set spec.progressDeadlineSeconds above %u",
+                       (unsigned)o->probe_seconds),
             check_text(p->c,
                        "its pods need at least %us to become ready, the progress deadline is %us",
-                       (unsigned)o->a, (unsigned)cd->deadline));
-    if (cd->port && o->b && !(cd->flags & CANARY_DISCOVERY)) {
+                       (unsigned)o->probe_seconds, (unsigned)cd->deadline));
+    if (cd->port && o->port_names && !(cd->flags & CANARY_DISCOVERY)) {
         const char *wanted = cross_text(p->x, cd->port);
         const char *all = check_text(p->c, " %s ", wanted);
 
-        if (strstr(cross_text(p->x, o->b), all) == NULL)
+        if (strstr(cross_text(p->x, o->port_names), all) == NULL)
             check_find_at(p->c, check_rules[CM714].severity, CM714, cd->seat.file, cd->port_line, 0,
                           ".spec.service.targetPort", NULL,
                           check_text(p->c, "no container of %s has a port named '%s'",
@@ -329,17 +330,17 @@ static void check_objects(struct pass *p)
         const struct object *o = &all[i];
         const bool template = o->kind == KIND_METRIC_TEMPLATE;
         const struct wanted secret = {
-            CM705,    KIND_SECRET,
-            &o->seat, o->ns,
-            o->a,     o->b,
-            0,        template ? ".spec.provider.secretRef.name" : ".spec.secretRef.name",
-            false,    NULL};
+            CM705,     KIND_SECRET,
+            &o->seat,  o->ns,
+            o->secret, o->secret_line,
+            0,         template ? ".spec.provider.secretRef.name" : ".spec.secretRef.name",
+            false,     NULL};
 
         if (!template && o->kind != KIND_ALERT_PROVIDER)
             continue;
         if (i > 0)
             check_twice(p, o, &all[i - 1]);
-        if (o->a && !cross_nearest(p->x, &o->seat, KIND_SECRET, o->ns, o->a))
+        if (o->secret && !cross_nearest(p->x, &o->seat, KIND_SECRET, o->ns, o->secret))
             cross_missing(p, &secret);
         if (p->meant && p->x->canaries.count && !(p->meant[o->name] & 1u << o->kind))
             check_find_at(p->c, check_rules[CM706].severity, CM706, o->seat.file, o->line, o->col,

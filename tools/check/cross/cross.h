@@ -22,9 +22,18 @@ struct object {
     uint32_t ns, name; /* names; ns 0 = whoever applies the file says it */
     struct seat seat;
     uint32_t line;
-    uint32_t a, b; /* HPA, ScaledObject: kind and name of the target; Deployment, DaemonSet: seconds
-                      its probes take, names of its ports; ours: Secret and its line;
-                      Service: its opaque ports */
+    union {
+        struct { /* HPA, ScaledObject */
+            uint32_t target_kind, target_name;
+        };
+        struct { /* Deployment, DaemonSet */
+            uint32_t probe_seconds, port_names;
+        };
+        struct { /* MetricTemplate, AlertProvider */
+            uint32_t secret, secret_line;
+        };
+        uint32_t opaque_ports; /* Service */
+    };
     uint32_t
         words;       /* " a b ": MetricTemplate: its variables; Ingress: its Services; Deployment,
                         DaemonSet: its selector, the label of the rollout first; Service: its selector */

@@ -224,7 +224,7 @@ static void describe_services(struct release *r, const struct object *target)
     const char *label =
         target && (target->flags & FLAG_LABELLED) ? cross_text(x, target->words) + 1 : "app";
     const char *discovered =
-        target && (cd->flags & CANARY_DISCOVERY) ? cross_text(x, target->b) : "";
+        target && (cd->flags & CANARY_DISCOVERY) ? cross_text(x, target->port_names) : "";
 
     (void)snprintf(r->apex_own, WORD_MAX, " %.*s=%s ", key_length(label), label, apex);
     (void)snprintf(r->canary_own, WORD_MAX, " %.*s=%s-canary ", key_length(label), label, apex);

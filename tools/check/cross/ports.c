@@ -57,11 +57,11 @@ void cross_check_mesh_port(struct pass *p, const struct canary_record *cd)
     const struct object *o = cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
     const char *word;
 
-    if (o == NULL || o->a == 0)
+    if (o == NULL || o->opaque_ports == 0)
         return;
-    if (strstr(cross_text(p->x, o->a), " headless ") != NULL)
+    if (strstr(cross_text(p->x, o->opaque_ports), " headless ") != NULL)
         warn(p, cd, o, ".spec.clusterIP", LIMIT_HEADLESS_WHAT, LIMIT_HEADLESS_INSTEAD);
-    word = strstr(cross_text(p->x, o->a), check_text(p->c, " %d=", cd->mesh_port));
+    word = strstr(cross_text(p->x, o->opaque_ports), check_text(p->c, " %d=", cd->mesh_port));
     if (word == NULL || cd->names_protocol)
         return;
     if (cd->needs_requests)

@@ -445,15 +445,15 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
         int64_t low = check_int(node_at(root, "spec", "minReplicas", NULL), 1);
         int64_t high = check_int(node_at(root, "spec", "maxReplicas", NULL), 1);
 
-        o.a = cross_name(x, check_str(node_get(ref, "kind")));
-        o.b = cross_name(x, check_str(node_get(ref, "name")));
+        o.target_kind = cross_name(x, check_str(node_get(ref, "kind")));
+        o.target_name = cross_name(x, check_str(node_get(ref, "name")));
         o.flags =
             (uint8_t)((low <= 1 ? FLAG_MIN_ONE : 0) | (low > 0 && high > 3 * low ? FLAG_WIDE : 0));
     } else if (kind == KIND_SCALED_OBJECT) {
         const struct node *ref = node_at(root, "spec", "scaleTargetRef", NULL);
 
-        o.a = cross_name(x, or_default(check_str(node_get(ref, "kind")), "Deployment"));
-        o.b = cross_name(x, check_str(node_get(ref, "name")));
+        o.target_kind = cross_name(x, or_default(check_str(node_get(ref, "kind")), "Deployment"));
+        o.target_name = cross_name(x, check_str(node_get(ref, "name")));
     } else if (check_has_template(kind)) {
         o.flags = read_selector(x, root, &o.words);
         if (!(o.flags & FLAG_LABELLED))
@@ -463,14 +463,14 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
         if (cross_asks_for_scrapes(node_at(root, "spec", "template", "metadata", NULL)))
             o.flags |= FLAG_SCRAPED;
         o.flags |= replica_flags(root);
-        o.a = (uint32_t)probe_seconds(root);
-        o.b = port_names(x, root);
+        o.probe_seconds = (uint32_t)probe_seconds(root);
+        o.port_names = port_names(x, root);
         o.labels = cross_label_words(x, node_at(root, "spec", "template", "metadata", "labels", NULL));
         o.claims = claim_names(x, root);
         o.detail = cross_read_configs(x, root);
     } else if (kind == KIND_BUDGET || kind == KIND_POLICY || kind == KIND_SERVICE) {
         cross_read_selectors(x, kind, root, &o, line_base);
-        o.a = kind == KIND_SERVICE ? cross_read_opaque_ports(x, root) : 0;
+        o.opaque_ports = kind == KIND_SERVICE ? cross_read_opaque_ports(x, root) : 0;
         o.detail = kind == KIND_SERVICE ? cross_read_port_number(x, root) : 0;
         if (kind == KIND_SERVICE)
             cross_read_scraped_service(x, root, &o);
@@ -490,8 +490,8 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
                 : node_at(root, "spec", "secretRef", "name", NULL);
 
         if (*check_str(secret)) {
-            o.a = cross_name(x, secret->text);
-            o.b = secret->line + line_base;
+            o.secret = cross_name(x, secret->text);
+            o.secret_line = secret->line + line_base;
         }
         if (kind == KIND_METRIC_TEMPLATE)
             read_template(x, c, root, &o);

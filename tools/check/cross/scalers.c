@@ -13,8 +13,8 @@ struct scalers {
 
 static int compare_keys(const struct object *o, uint32_t home, uint32_t target, uint32_t ns)
 {
-    if (o->b != target)
-        return o->b < target ? -1 : 1;
+    if (o->target_name != target)
+        return o->target_name < target ? -1 : 1;
     if (o->seat.home != home)
         return o->seat.home < home ? -1 : 1;
     return (o->ns > ns) - (o->ns < ns);
@@ -24,7 +24,7 @@ static int compare_keys(const struct object *o, uint32_t home, uint32_t target, 
 static int compare_scalers(const void *a, const void *b)
 {
     const struct object *const *x = a, *const *y = b;
-    int order = compare_keys(*x, (*y)->seat.home, (*y)->b, (*y)->ns);
+    int order = compare_keys(*x, (*y)->seat.home, (*y)->target_name, (*y)->ns);
 
     return order ? order : *x < *y ? -1 : *x > *y;
 }
@@ -35,7 +35,7 @@ static void gather(struct pass *p, struct scalers *ret)
 
     ret->items = malloc((p->x->objects.count + 1) * sizeof *ret->items);
     for (size_t i = 0; ret->items && i < p->x->objects.count; i++)
-        if ((all[i].kind == KIND_HPA || all[i].kind == KIND_SCALED_OBJECT) && all[i].b)
+        if ((all[i].kind == KIND_HPA || all[i].kind == KIND_SCALED_OBJECT) && all[i].target_name)
             ret->items[ret->count++] = &all[i];
     if (ret->count > 1)
         qsort(ret->items, ret->count, sizeof *ret->items, compare_scalers);
@@ -110,7 +110,8 @@ static const struct object *of_primary(struct pass *p, const struct scalers *s,
     const uint32_t primary =
         cross_known_name(p->x, check_text(p->c, "%s-primary", cross_text(p->x, cd->target)));
 
-    for (size_t i = first_of(s, 0, primary, 0); i < s->count && s->items[i]->b == primary; i++)
+    for (size_t i = first_of(s, 0, primary, 0);
+         i < s->count && s->items[i]->target_name == primary; i++)
         if (same_namespace(s->items[i]->ns, cd->ns) && cross_belongs(p->x, cd, &s->items[i]->seat))
             return s->items[i];
     return NULL;
@@ -190,8 +191,8 @@ static bool check_there(struct pass *p, const struct scalers *s, const struct ca
 /* In the first other folder that has an autoscaler of this Canary's target. */
 static void check_elsewhere(struct pass *p, const struct scalers *s, const struct canary_record *cd)
 {
-    for (size_t i = first_of(s, 0, cd->target, 0); i < s->count && s->items[i]->b == cd->target;
-         i++) {
+    for (size_t i = first_of(s, 0, cd->target, 0);
+         i < s->count && s->items[i]->target_name == cd->target; i++) {
         const struct object *o = s->items[i];
 
         if (cross_meant(p->x, cd, o->kind, cd->ns, o->name) == o &&
