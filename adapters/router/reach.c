@@ -29,11 +29,14 @@ static bool is(const char *a, const char *b)
     return strcmp(a, b) == 0;
 }
 
+static const cJSON *first_item(const cJSON *list)
+{
+    return list && cJSON_IsArray(list) ? list->child : NULL;
+}
+
 static const cJSON *first_of(const cJSON *object, const char *name)
 {
-    const cJSON *list = json_get(object, name);
-
-    return cJSON_IsArray(list) ? list->child : NULL;
+    return first_item(json_get(object, name));
 }
 
 const struct resource *reach_resource(const struct canary *canary, const cJSON *object)
@@ -99,11 +102,11 @@ static void add_istio_places(cJSON *reach, const cJSON *hosts, const cJSON *gate
 {
     cJSON *parents = json_get(reach, "parents");
 
-    for (const cJSON *h = cJSON_IsArray(hosts) ? hosts->child : NULL; h != NULL; h = h->next) {
+    for (const cJSON *h = first_item(hosts); h != NULL; h = h->next) {
         if (cJSON_IsString(h))
             add_istio_host(reach, h->valuestring);
     }
-    for (const cJSON *g = cJSON_IsArray(gateways) ? gateways->child : NULL; g; g = g->next) {
+    for (const cJSON *g = first_item(gateways); g; g = g->next) {
         if (cJSON_IsString(g))
             build_append(parents, istio_parent(g->valuestring, json_text(reach, "ns")));
     }
@@ -115,11 +118,11 @@ static void add_gateway_places(cJSON *reach, const cJSON *hosts, const cJSON *re
 {
     cJSON *names = json_get(reach, "hosts");
 
-    for (const cJSON *h = cJSON_IsArray(hosts) ? hosts->child : NULL; h != NULL; h = h->next)
+    for (const cJSON *h = first_item(hosts); h != NULL; h = h->next)
         build_append(names, cJSON_IsString(h) ? build_copy(h) : NULL);
     if (names->child == NULL)
         build_append(names, build_str("*"));
-    for (const cJSON *r = cJSON_IsArray(refs) ? refs->child : NULL; r != NULL; r = r->next) {
+    for (const cJSON *r = first_item(refs); r != NULL; r = r->next) {
         const char *kind = json_str_or(r, "kind", "Gateway"), *part = json_text(r, "sectionName");
 
         build_append(json_get(reach, "parents"),

@@ -103,7 +103,8 @@ static bool answer_builtin(const struct simkube *k, struct server_call *call, st
     const bool of_istio = e == exporter_of_family("istio");
     const char *ns, *name, *pattern;
 
-    if ((!is_percent && q.kind != QUERY_QUANTILE) || (!of_istio && e != exporter_of_family("http")))
+    if (q.all == NULL || (!is_percent && q.kind != QUERY_QUANTILE) ||
+        (!of_istio && e != exporter_of_family("http")))
         return false;
     ns = value_of(q.all, of_istio ? ISTIO_NAMESPACE : LIBRARY_NAMESPACE, "=");
     name = value_of(q.all, of_istio ? ISTIO_WORKLOAD : LIBRARY_POD, "=~");
