@@ -12,11 +12,15 @@
 
 /* ---- sync: the spec is new or was edited ---- */
 
-/* Did the last process die between a step and its save? Then nobody knows when that step began. */
+/*
+ * Did the last process die between a step and its save? Then nobody knows when that step began.
+ * A member of a group cannot wait, because it may have to give weight back to stay level.
+ */
 static bool step_is_not_stored(struct op_tick *t, const struct status *s)
 {
     return deviates(t->spec, SERIAL_TICKS) && !t->refused && !t->spec->in_place &&
-           s->phase == PHASE_PROGRESSING && (pace_has_weights(t->spec) || s->iterations == 0) &&
+           t->spec->group == NULL && s->phase == PHASE_PROGRESSING &&
+           (pace_has_weights(t->spec) || s->iterations == 0) &&
            routes_watch(t) > s->canary_weight;
 }
 
