@@ -177,8 +177,8 @@ void perform(struct op_tick *t, const struct ask *ask, struct answer *answer);
 bool measure_is_refused(struct op_tick *t);
 /* mesh.c: Must this Canary wait for its mesh, because a kind is missing or a write was refused? */
 bool mesh_is_missing(struct op_tick *t);
-/* Read the routes, so that their changes are noticed. Returns the canary's weight; 0 if unread. */
-int32_t routes_watch(struct op_tick *t);
+/* Read the routes, only so that their changes are noticed. */
+void routes_watch(struct op_tick *t);
 
 /* ---- work that the engine does not ask for ---- */
 

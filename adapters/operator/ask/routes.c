@@ -194,13 +194,12 @@ void perform_routes_get(struct op_tick *t, const struct ask *ask, struct answer 
     t->reads.past_caches--;
 }
 
-int32_t routes_watch(struct op_tick *t)
+void routes_watch(struct op_tick *t)
 {
-    struct answer routes = {0};
+    struct answer unused = {0};
 
-    perform_routes_get(t, NULL, &routes);
+    perform_routes_get(t, NULL, &unused);
     strbuf_clear(&t->text);
-    return routes.outcome == OUTCOME_OK ? routes.canary : 0;
 }
 
 /* Put the cookies of the coming routes into the status. The engine asks for the routes next. */

@@ -127,7 +127,7 @@ void mend_until_first_tick(struct op_tick *t)
     if (j->loaded || j->loop->next_ms <= op_now_ms(j->op) || !canary_is_installed(t->canary) ||
         !deviates(&j->op->o, USERS_FOLLOW_PODS))
         return;
-    (void)routes_watch(t);
+    routes_watch(t);
     target_follow(t, &t->status);
     look_at_service(t, 0);
     j->loop->mend.watches = true;

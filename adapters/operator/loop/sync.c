@@ -8,21 +8,8 @@
 
 #include "adapters/manifest/in_place.h"
 #include "adapters/operator/loop/loop.h"
-#include "engine/pace.h"
 
 /* ---- sync: the spec is new or was edited ---- */
-
-/*
- * Did the last process die between a step and its save? Then nobody knows when that step began.
- * A member of a group cannot wait, because it may have to give weight back to stay level.
- */
-static bool step_is_not_stored(struct op_tick *t, const struct status *s)
-{
-    return deviates(t->spec, SERIAL_TICKS) && !t->refused && !t->spec->in_place &&
-           t->spec->group == NULL && s->phase == PHASE_PROGRESSING &&
-           (pace_has_weights(t->spec) || s->iterations == 0) &&
-           routes_watch(t) > s->canary_weight;
-}
 
 /*
  * When should the first tick of this process run? If a rollout is under way, wait an interval from
@@ -38,8 +25,6 @@ static int64_t first_tick_ms(struct op_tick *t, int64_t now_ms)
     status_read(t->canary, &s);
     if (!is_under_way(&s) || end_is_open(t->canary))
         return now_ms;
-    if (step_is_not_stored(t, &s))
-        return now_ms + interval_ms;
     left_ms = s.transition_ms + interval_ms - clock->wall_ms(clock->self);
     return left_ms <= 0 ? now_ms : now_ms + (left_ms < interval_ms ? left_ms : interval_ms);
 }
