@@ -10,8 +10,8 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - uses: coalmine-dev/coalmine@v0.7.1
+      - uses: coalmine-dev/coalmine@v0.7.2
         with:
-          version: 0.7.1
+          version: 0.7.2
           check: deploy/
           test: deploy/
