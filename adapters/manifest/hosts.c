@@ -6,6 +6,7 @@
 
 #include "adapters/base/json.h"
 #include "adapters/base/strbuf.h"
+#include "adapters/yaml/node.h"
 #include "engine/hash.h"
 
 /* The routes of one Canary while they are read. */
@@ -16,11 +17,6 @@ struct routes {
     hosts_on_claim *on_claim;
     void *ctx;
 };
-
-static const char *text_of(const struct node *n)
-{
-    return n && node_str(n) ? node_str(n) : "";
-}
 
 static void add_claim(struct routes *r, const char *gateway, const char *host,
                       const struct node *where)
@@ -42,7 +38,8 @@ static void add_hosts(struct routes *r, const char *ns, const char *name, const 
     strbuf_adds(&gateway, *ns ? "/" : "");
     strbuf_adds(&gateway, name);
     for (size_t i = 0; hosts && hosts->kind == NODE_LIST && i < hosts->u.list.count; i++)
-        add_claim(r, strbuf_str(&gateway), text_of(hosts->u.list.items[i]), hosts->u.list.items[i]);
+        add_claim(r, strbuf_str(&gateway), node_text(hosts->u.list.items[i]),
+                  hosts->u.list.items[i]);
     if (ref && (!hosts || hosts->kind != NODE_LIST || hosts->u.list.count == 0))
         add_claim(r, strbuf_str(&gateway), "*", ref);
     strbuf_release(&gateway);
@@ -93,17 +90,17 @@ void hosts_claimed(const struct node *service, const char *provider, const char 
     if (r.match && !(delegation && delegation->kind == NODE_BOOL && delegation->u.boolean)) {
         for (size_t i = 0;
              istio && gateways && gateways->kind == NODE_LIST && i < gateways->u.list.count; i++)
-            add_gateway(&r, text_of(gateways->u.list.items[i]));
+            add_gateway(&r, node_text(gateways->u.list.items[i]));
         for (size_t i = 0; gateway_api && refs && refs->kind == NODE_LIST && i < refs->u.list.count;
              i++) {
             const struct node *ref = refs->u.list.items[i];
-            const char *ns = text_of(node_get(ref, "namespace")),
-                       *listener = text_of(node_get(ref, "sectionName"));
+            const char *ns = node_text(node_get(ref, "namespace")),
+                       *listener = node_text(node_get(ref, "sectionName"));
             char name[512];
 
-            snprintf(name, sizeof name, "%s%s%s", text_of(node_get(ref, "name")),
+            snprintf(name, sizeof name, "%s%s%s", node_text(node_get(ref, "name")),
                      *listener ? "#" : "", listener);
-            if (!*text_of(node_get(ref, "kind")) || node_is(node_get(ref, "kind"), "Gateway"))
+            if (!*node_text(node_get(ref, "kind")) || node_is(node_get(ref, "kind"), "Gateway"))
                 add_hosts(&r, *ns ? ns : own_ns, name, ref);
         }
     }

@@ -2,6 +2,7 @@
 
 #include "adapters/base/resource.h"
 #include "adapters/router/traefik_rule.h"
+#include "adapters/yaml/node.h"
 
 struct reader {
     struct arena *arena;
@@ -13,11 +14,6 @@ struct reader {
 };
 
 typedef void read_part(struct reader *r, const struct node *part);
-
-static const struct node *item_of(const struct node *list, size_t i)
-{
-    return list && list->kind == NODE_LIST && i < list->u.list.count ? list->u.list.items[i] : NULL;
-}
 
 static const char *text_at(const struct node *map, const char *key)
 {
@@ -32,7 +28,7 @@ static bool says_any(const struct node *map, const char *const *keys)
     for (; *keys != NULL; keys++) {
         const struct node *n = node_get(map, *keys);
 
-        if (item_of(n, 0) || (n && n->kind == NODE_MAP && n->u.map.count > 0) ||
+        if (node_item(n, 0) || (n && n->kind == NODE_MAP && n->u.map.count > 0) ||
             *text_at(map, *keys))
             return true;
     }
@@ -43,8 +39,8 @@ static bool says_any(const struct node *map, const char *const *keys)
 
 static void read_each(struct reader *r, const struct node *list, read_part *read)
 {
-    for (size_t i = 0; item_of(list, i) != NULL; i++)
-        read(r, item_of(list, i));
+    for (size_t i = 0; node_item(list, i) != NULL; i++)
+        read(r, node_item(list, i));
 }
 
 /* ---- rules ---- */
@@ -94,8 +90,8 @@ static void add_rule(struct reader *r, const char *field, const struct node *nod
 
 static void add_rules(struct reader *r, const char *field, const struct node *list, read_part *read)
 {
-    for (size_t i = 0; item_of(list, i) != NULL; i++)
-        add_rule(r, field, item_of(list, i), read);
+    for (size_t i = 0; node_item(list, i) != NULL; i++)
+        add_rule(r, field, node_item(list, i), read);
 }
 
 const char *path_form_key(enum path_form form)
@@ -231,7 +227,7 @@ static void contour_conditions(struct reader *r, const struct node *rule)
     const struct node *condition;
     bool when = false;
 
-    for (size_t i = 0; (condition = item_of(node_get(rule, "conditions"), i)) != NULL; i++) {
+    for (size_t i = 0; (condition = node_item(node_get(rule, "conditions"), i)) != NULL; i++) {
         if (*match_of_path(condition).path)
             match = match_of_path(condition);
         when |= SAYS_ANY(condition, "header", "queryParameter");
@@ -324,8 +320,8 @@ static void gloo_rule(struct reader *r, const struct node *rule)
 
     read_each(r, node_get(rule, "matchers"), gloo_match);
     gloo_destination(r, node_get(action, "single"));
-    for (size_t i = 0; item_of(several, i) != NULL; i++)
-        gloo_destination(r, node_get(item_of(several, i), "destination"));
+    for (size_t i = 0; node_item(several, i) != NULL; i++)
+        gloo_destination(r, node_get(node_item(several, i), "destination"));
 }
 
 static void read_gloo(struct reader *r, const struct node *spec)
@@ -356,7 +352,7 @@ static void apisix_rule(struct reader *r, const struct node *rule)
     const bool when = SAYS_ANY(match, "methods", "exprs", "remoteAddrs", "filter_func");
 
     r->rule->hosts = node_get(match, "hosts");
-    for (size_t i = 0; (item = item_of(node_get(match, "paths"), i)) != NULL; i++) {
+    for (size_t i = 0; (item = node_item(node_get(match, "paths"), i)) != NULL; i++) {
         const char *path = node_str(item) ? item->text : "";
         const size_t len = strlen(path);
         const bool is_prefix = len > 1 && path[len - 1] == '*';
@@ -412,9 +408,9 @@ static void ingress_default(struct reader *r, const struct node *spec)
 
     r->rule->is_default = true;
     r->rule->node = node_get(spec, node_get(spec, "backend") ? "backend" : "defaultBackend");
-    for (size_t i = 0; item_of(rules, i) != NULL; i++)
-        add_match(r, (struct route_match){text_at(item_of(rules, i), "host"), PATH_PREFIX,
-                                          .path = ""});
+    for (size_t i = 0; node_item(rules, i) != NULL; i++)
+        add_match(
+            r, (struct route_match){text_at(node_item(rules, i), "host"), PATH_PREFIX, .path = ""});
     ingress_backend(r, r->rule->node);
 }
 
@@ -422,7 +418,7 @@ static void read_ingress(struct reader *r, const struct node *spec)
 {
     const struct node *rule;
 
-    for (size_t i = 0; (rule = item_of(node_get(spec, "rules"), i)) != NULL; i++) {
+    for (size_t i = 0; (rule = node_item(node_get(spec, "rules"), i)) != NULL; i++) {
         struct route_rule **first = r->next_rule;
 
         add_rules(r, ".spec.rules", node_at(rule, "http", "paths", NULL), ingress_path);

@@ -52,6 +52,13 @@ const char *node_str(const struct node *n)
     return n && n->kind == NODE_STRING ? n->text : NULL;
 }
 
+const char *node_text(const struct node *n)
+{
+    const char *text = node_str(n);
+
+    return text ? text : "";
+}
+
 bool node_is(const struct node *n, const char *text)
 {
     return n && n->kind == NODE_STRING && strcmp(n->text, text) == 0;

@@ -114,8 +114,23 @@ static inline struct node *node_get(const struct node *map, const char *name)
 }
 /* node_at(root, "spec", "analysis", NULL) */
 struct node *node_at(const struct node *map, ...);
+/* These take NULL, or a node of another kind, for an empty one. */
+static inline size_t node_length(const struct node *list)
+{
+    return list && list->kind == NODE_LIST ? list->u.list.count : 0;
+}
+static inline const struct node *node_item(const struct node *list, size_t i)
+{
+    return i < node_length(list) ? list->u.list.items[i] : NULL;
+}
+static inline size_t node_member_count(const struct node *map)
+{
+    return map && map->kind == NODE_MAP ? map->u.map.count : 0;
+}
 /* The text of a string node, else NULL. */
 const char *node_str(const struct node *n);
+/* The same, but "" for NULL. */
+const char *node_text(const struct node *n);
 bool node_is(const struct node *n, const char *text); /* a string equal to text */
 const char *node_kind_name(enum node_kind kind);      /* "a string", "an integer", … */
 /* The same value as JSON, for adapters that work on API objects; NULL when memory is out. */

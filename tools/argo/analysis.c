@@ -1,6 +1,7 @@
 #include "tools/argo/analysis.h"
 
 #include "adapters/base/pattern.h"
+#include "adapters/yaml/node.h"
 #include "engine/num.h"
 
 enum { TEMPLATES_MAX = 64, FILLED_BYTES_MAX = 1024 * 1024 };
@@ -40,7 +41,7 @@ static void add_templates(struct reading *r, struct argo_at holder)
     static const char *const kinds[] = {"AnalysisTemplate", "ClusterAnalysisTemplate"};
     const struct node *references = argo_get(holder.node, "templates"), *reference;
 
-    for (size_t i = 0; (reference = argo_item(references, i)) != NULL; i++) {
+    for (size_t i = 0; (reference = node_item(references, i)) != NULL; i++) {
         const char *name = argo_text(node_get(reference, "templateName"));
         const bool of_cluster = argo_bool(node_get(reference, "clusterScope"), false);
         const struct argo_object *o;
@@ -131,7 +132,7 @@ static void read_args(struct reading *r)
     for (size_t t = 0; t < r->template_count; t++) {
         const struct node *list = node_at(r->templates[t]->root, "spec", "args", NULL);
 
-        for (size_t i = 0; (n = argo_item(list, i)) != NULL; i++) {
+        for (size_t i = 0; (n = node_item(list, i)) != NULL; i++) {
             if ((arg = arg_named(r, argo_text(node_get(n, "name")))) == NULL)
                 continue;
             if (defaults_differ(arg->declared.node, n))
@@ -145,7 +146,7 @@ static void read_args(struct reading *r)
                 arg->value = argo_text(node_get(n, "value"));
         }
     }
-    for (size_t i = 0; (n = argo_item(node_get(at.node, "args"), i)) != NULL; i++)
+    for (size_t i = 0; (n = node_item(node_get(at.node, "args"), i)) != NULL; i++)
         if (r->analysis->when != WHEN_UNUSED &&
             (arg = arg_named(r, argo_text(node_get(n, "name")))) != NULL)
             arg->value = given_value(at.object, n);
@@ -215,7 +216,7 @@ static bool names_dry_run(const struct node *holder, const char *name)
     const struct node *entry;
     bool found = false;
 
-    for (size_t i = 0; !found && (entry = argo_item(node_get(holder, "dryRun"), i)) != NULL; i++) {
+    for (size_t i = 0; !found && (entry = node_item(node_get(holder, "dryRun"), i)) != NULL; i++) {
         const char *pattern = argo_text(node_get(entry, "metricName"));
         char why[PATTERN_WHY_MAX];
         regex_t regex;
@@ -263,7 +264,7 @@ static void read_metrics(struct reading *r)
     for (size_t t = 0; t < r->template_count; t++) {
         const struct node *list = node_at(r->templates[t]->root, "spec", "metrics", NULL);
 
-        for (size_t i = 0; (n = argo_item(list, i)) != NULL; i++) {
+        for (size_t i = 0; (n = node_item(list, i)) != NULL; i++) {
             if ((*end = arena_alloc(r->arena, sizeof **end)) == NULL)
                 return;
             (*end)->at = (struct argo_at){r->templates[t], n};

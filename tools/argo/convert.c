@@ -1,6 +1,7 @@
 /* The files as a whole: which object becomes what. */
 #include <errno.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/argo/convert_text.h"
 #include "tools/argo/converting.h"
 #include "adapters/manifest/place.h"
@@ -186,8 +187,8 @@ bool argo_has_rollout(const struct document *all, size_t count)
     for (size_t i = 0; i < count; i++) {
         const struct node *items = items_of(all[i].root);
 
-        for (size_t k = 0; k < argo_count(items); k++)
-            if (argo_kind_of(argo_item(items, k)) == ARGO_ROLLOUT)
+        for (size_t k = 0; k < node_length(items); k++)
+            if (argo_kind_of(node_item(items, k)) == ARGO_ROLLOUT)
                 return true;
         if (argo_kind_of(all[i].root) == ARGO_ROLLOUT)
             return true;
@@ -212,7 +213,7 @@ static bool gather(struct arena *arena, const struct document *all, size_t count
     uint32_t file = 0;
 
     for (size_t i = 0; i < count; i++)
-        room += argo_count(items_of(all[i].root));
+        room += node_length(items_of(all[i].root));
     f->objects = arena_alloc(arena, room * sizeof *f->objects);
     f->results = arena_alloc(arena, room * sizeof *f->results);
     f->names = arena_alloc(arena, room * sizeof *f->names);
@@ -221,8 +222,8 @@ static bool gather(struct arena *arena, const struct document *all, size_t count
 
         file += i > 0 && all[i].source != all[i - 1].source;
         f->names[file] = all[i].file;
-        for (size_t k = 0; k < argo_count(items); k++)
-            add_object(arena, f, &all[i], file, argo_item(items, k));
+        for (size_t k = 0; k < node_length(items); k++)
+            add_object(arena, f, &all[i], file, node_item(items, k));
         if (items == NULL)
             add_object(arena, f, &all[i], file, all[i].root);
     }

@@ -1,6 +1,7 @@
 /* The metrics of a Rollout's analyses as MetricTemplates, and as entries of the Canary. */
 #include <math.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/argo/converting.h"
 #include "adapters/metrics/query_meaning.h"
 #include "adapters/metrics/query_window.h"
@@ -144,7 +145,7 @@ static cJSON *headers_of(struct converting *v, const struct carried *c)
     const struct node *list = node_get(c->source->settings, "headers"), *header;
     cJSON *headers = NULL;
 
-    for (size_t i = 0; (header = argo_item(list, i)) != NULL; i++) {
+    for (size_t i = 0; (header = node_item(list, i)) != NULL; i++) {
         const char *value = setting(v, c, node_get(header, "value"));
 
         if (strstr(value, ARGO_UNKNOWN)) {

@@ -1,5 +1,6 @@
 /* How users reach the pods: the provider, the Service and the router's objects. */
 #include "adapters/router/route_view.h"
+#include "adapters/yaml/node.h"
 #include "tools/argo/converting.h"
 
 #define GATEWAY_PLUGIN "argoproj-labs/gatewayAPI"
@@ -101,9 +102,9 @@ static int64_t container_port(const struct converting *v)
     const struct node *containers = node_at(v->pods, "spec", "containers", NULL), *container;
     int64_t port = 0;
 
-    for (size_t i = 0; port <= 0 && (container = argo_item(containers, i)) != NULL; i++)
-        port = argo_int(node_get(argo_item(node_get(container, "ports"), 0), "containerPort"), 0);
-    for (size_t i = 0; port <= 0 && (container = argo_item(containers, i)) != NULL; i++) {
+    for (size_t i = 0; port <= 0 && (container = node_item(containers, i)) != NULL; i++)
+        port = argo_int(node_get(node_item(node_get(container, "ports"), 0), "containerPort"), 0);
+    for (size_t i = 0; port <= 0 && (container = node_item(containers, i)) != NULL; i++) {
         const struct node *probe = node_get(container, "readinessProbe");
 
         port = argo_int(node_at(probe, "httpGet", "port", NULL),
@@ -129,7 +130,7 @@ static cJSON *service_spec(struct converting *v)
                                             {"appProtocol", "appProtocol"}};
     const struct argo_object *service = find(v, "Service", v->apex);
     const struct node *ports = service ? node_at(service->root, "spec", "ports", NULL) : NULL,
-                      *first = argo_item(ports, 0);
+                      *first = node_item(ports, 0);
     cJSON *spec =
         build_object("name", strcmp(v->apex, v->target) ? build_str(v->apex) : NULL, NULL);
 
@@ -146,9 +147,9 @@ static cJSON *service_spec(struct converting *v)
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
         if (argo_get(first, fields[i][0]))
             build_set(spec, fields[i][1], node_to_json(argo_get(first, fields[i][0])));
-    if (argo_count(ports) > 1) {
+    if (node_length(ports) > 1) {
         build_set(spec, "portDiscovery", build_bool(true));
-        convert_tell(v, LOST, (struct argo_at){service, argo_item(ports, 1)}, NULL,
+        convert_tell(v, LOST, (struct argo_at){service, node_item(ports, 1)}, NULL,
                      "a Canary names one port; further ports are those of the containers");
     }
     convert_tell(
@@ -277,7 +278,7 @@ static void istio(struct converting *v, cJSON *service)
     const struct node *settings = node_get(v->r.routing, "istio");
     const struct node *one = argo_get(settings, "virtualService"),
                       *several = node_get(settings, "virtualServices");
-    const char *name = argo_text(node_get(one ? one : argo_item(several, 0), "name"));
+    const char *name = argo_text(node_get(one ? one : node_item(several, 0), "name"));
     const struct argo_object *routes = find(v, "VirtualService", name);
 
     if (routes) {
@@ -288,9 +289,9 @@ static void istio(struct converting *v, cJSON *service)
                      "the Canary needs the hosts and gateways of VirtualService %.80s",
                      *name ? name : v->apex);
     }
-    convert_lose_others(v, one ? one : argo_item(several, 0), "name routes");
-    if (argo_item(several, 1))
-        convert_tell(v, LOST, convert_at(v, argo_item(several, 1)), NULL,
+    convert_lose_others(v, one ? one : node_item(several, 0), "name routes");
+    if (node_item(several, 1))
+        convert_tell(v, LOST, convert_at(v, node_item(several, 1)), NULL,
                      "a Canary shifts the weights of one VirtualService");
     if (argo_get(settings, "destinationRule"))
         convert_tell(v, LOST, convert_at(v, node_get(settings, "destinationRule")),
@@ -319,14 +320,14 @@ static void gateway_api(struct converting *v, cJSON *service)
     const struct node *settings = node_at(v->r.routing, "plugins", GATEWAY_PLUGIN, NULL);
     const struct node *one = argo_get(settings, "httpRoute");
     const struct node *several = node_get(settings, "httpRoutes");
-    const char *name = argo_text(one ? one : node_get(argo_item(several, 0), "name"));
+    const char *name = argo_text(one ? one : node_get(node_item(several, 0), "name"));
     const struct argo_object *route = find(v, "HTTPRoute", name);
     const struct route_view view = route_view_read(v->arena, ROUTE_HTTP, route ? route->root : NULL);
     cJSON *parents = v->c->gateway ? NULL : copy_of(view.parents);
 
     convert_lose_others(v, settings, "httpRoute httpRoutes namespace");
-    if (argo_item(several, one ? 0 : 1))
-        convert_tell(v, LOST, convert_at(v, argo_item(several, one ? 0 : 1)), NULL,
+    if (node_item(several, one ? 0 : 1))
+        convert_tell(v, LOST, convert_at(v, node_item(several, one ? 0 : 1)), NULL,
                      "a Canary shifts the weights of one HTTPRoute");
     build_set(service, "gatewayRefs", parents ? parents : build_list(gateway_reference(v), NULL));
     build_set(service, "hosts", copy_of(view.hosts));
@@ -362,9 +363,9 @@ static void ingress(struct converting *v)
                       *several = node_get(settings, "stableIngresses");
 
     refer_to(v, "ingressRef", "networking.k8s.io/v1", "Ingress",
-             argo_text(one ? one : argo_item(several, 0)));
-    if (argo_item(several, 1))
-        convert_tell(v, LOST, convert_at(v, argo_item(several, 1)), NULL,
+             argo_text(one ? one : node_item(several, 0)));
+    if (node_item(several, 1))
+        convert_tell(v, LOST, convert_at(v, node_item(several, 1)), NULL,
                      "a Canary shifts the weights of one Ingress");
     convert_lose_others(v, settings, "stableIngress stableIngresses");
 }

@@ -1,6 +1,7 @@
 #include "tools/argo/fields.h"
 
 #include "adapters/base/words.h"
+#include "adapters/yaml/node.h"
 
 enum { FIELDS_MAX = 24 };
 
@@ -192,7 +193,7 @@ static void walk_value(struct walk *w, const struct node *n, const char *type, s
                       kind == NODE_STRING && *argo_text(n) ? "put it in quotes" : NULL});
         return;
     }
-    for (size_t i = 0; i < argo_count(n); i++)
+    for (size_t i = 0; i < node_length(n); i++)
         walk_value(w, n->u.list.items[i], type + 2, len - 2);
     for (size_t i = 0; kind == NODE_MAP && i < sizeof types / sizeof *types; i++)
         if (part_is(type, len, types[i].name))

@@ -2,22 +2,13 @@
 
 #include "adapters/base/resource.h"
 #include "adapters/manifest/place.h"
+#include "adapters/yaml/node.h"
 
 const struct node *argo_get(const struct node *map, const char *name)
 {
     const struct node *n = node_get(map, name);
 
     return n && n->kind != NODE_NULL ? n : NULL;
-}
-
-size_t argo_count(const struct node *list)
-{
-    return list && list->kind == NODE_LIST ? list->u.list.count : 0;
-}
-
-const struct node *argo_item(const struct node *list, size_t index)
-{
-    return index < argo_count(list) ? list->u.list.items[index] : NULL;
 }
 
 const char *argo_text(const struct node *scalar)
@@ -98,11 +89,6 @@ const struct node *argo_scale_target(const struct argo_object *o)
     return NULL;
 }
 
-static size_t member_count(const struct node *map)
-{
-    return map && map->kind == NODE_MAP ? map->u.map.count : 0;
-}
-
 static const struct node *selector_of(const struct argo_object *o)
 {
     return strcmp(o->kind, "Service") == 0 ? node_at(o->root, "spec", "selector", NULL) : NULL;
@@ -124,7 +110,7 @@ static bool index_services(struct argo_objects *all)
     for (size_t i = 0; i < all->count; i++) {
         const struct node *selector = selector_of(&all->items[i]);
 
-        for (size_t k = 0; k < member_count(selector); k++)
+        for (size_t k = 0; k < node_member_count(selector); k++)
             name_index_add(&uses, label_key(selector, k, ""), i);
     }
     fine = name_index_sort(&uses);
@@ -132,7 +118,7 @@ static bool index_services(struct argo_objects *all)
         const struct node *selector = selector_of(&all->items[i]);
         size_t rarest = 0, fewest = SIZE_MAX;
 
-        for (size_t k = 0; k < member_count(selector); k++) {
+        for (size_t k = 0; k < node_member_count(selector); k++) {
             const struct name_matches m = name_index_find(&uses, label_key(selector, k, ""));
 
             if (name_matches_count(&m) < fewest) {
@@ -140,7 +126,7 @@ static bool index_services(struct argo_objects *all)
                 rarest = k;
             }
         }
-        if (member_count(selector) > 0)
+        if (node_member_count(selector) > 0)
             name_index_add(&all->by_label, label_key(selector, rarest, all->items[i].ns), i);
     }
     name_index_release(&uses);
@@ -222,7 +208,7 @@ const struct argo_object *argo_first(const struct argo_objects *all, const char 
 
 static bool selects(const struct node *selector, const struct node *labels)
 {
-    for (size_t i = 0; i < member_count(selector); i++)
+    for (size_t i = 0; i < node_member_count(selector); i++)
         if (!node_is(node_get(labels, selector->u.map.members[i].key),
                      argo_text(selector->u.map.members[i].value)))
             return false;
@@ -234,7 +220,7 @@ struct argo_list *argo_services(struct arena *arena, const struct argo_objects *
 {
     struct argo_list *list = NULL, *item;
 
-    for (size_t k = 0; k < member_count(labels); k++) {
+    for (size_t k = 0; k < node_member_count(labels); k++) {
         struct name_matches m = name_index_find(&all->by_label, label_key(labels, k, from->ns));
 
         for (size_t i; name_matches_next(&m, &i);) {
@@ -286,7 +272,7 @@ static const char *path_below(struct arena *arena, const struct node *n, const s
 
     if (n == wanted)
         return "";
-    for (size_t i = 0; i < argo_count(n); i++)
+    for (size_t i = 0; i < node_length(n); i++)
         if ((rest = path_below(arena, n->u.list.items[i], wanted)) != NULL)
             return arena_printf(arena, "[%zu]%s", i, rest);
     for (size_t i = 0; n->kind == NODE_MAP && i < n->u.map.count; i++)

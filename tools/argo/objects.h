@@ -73,8 +73,6 @@ const char *argo_path(struct arena *arena, struct argo_at at);
 
 /* As node_get, but a null is absent, as it is for the API server. */
 const struct node *argo_get(const struct node *map, const char *name);
-const struct node *argo_item(const struct node *list, size_t index); /* NULL past its end */
-size_t argo_count(const struct node *list);
 const char *argo_text(const struct node *scalar); /* as written, also of a number */
 int64_t argo_int(const struct node *n, int64_t otherwise);
 bool argo_bool(const struct node *n, bool otherwise);

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "adapters/yaml/node.h"
 #include "engine/num.h"
 #include "engine/pod_split.h"
 
@@ -61,11 +62,11 @@ static void read_steps(struct arena *arena, const struct argo_objects *all, stru
     const int64_t full = argo_int(node_get(r->routing, "maxTrafficWeight"), 100);
     int32_t weight = 0;
 
-    r->steps = arena_alloc(arena, (argo_count(steps) + 1) * sizeof *r->steps);
-    r->step_count = r->steps ? argo_count(steps) : 0;
+    r->steps = arena_alloc(arena, (node_length(steps) + 1) * sizeof *r->steps);
+    r->step_count = r->steps ? node_length(steps) : 0;
     for (size_t i = 0; i < r->step_count; i++) {
         struct argo_step *s = &r->steps[i];
-        const struct node *n = argo_item(steps, i);
+        const struct node *n = node_item(steps, i);
         const int64_t set = argo_int(node_get(n, "setWeight"), -1);
 
         if (set >= 0 && full > 0)

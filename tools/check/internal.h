@@ -72,8 +72,6 @@ bool check_bool(const struct node *n);
 bool check_number(const struct node *n, double *ret_value);
 /* A Go duration in ms, rounded down; false when absent or none. */
 bool check_duration(const struct node *n, int64_t *ret_ms);
-/* The text of a string, or "" */
-const char *check_str(const struct node *n);
 /* The type of a webhook as written, or the one that counts without. */
 const char *check_hook_type(const struct node *hook);
 /* How long one call of a webhook may take; false when its timeout cannot be read. */

@@ -5,6 +5,7 @@
 #include "adapters/base/file_write.h"
 #include "adapters/base/url.h"
 #include "adapters/router/features.h"
+#include "adapters/yaml/node.h"
 #include "tools/args/login_args.h"
 #include "tools/args/process.h"
 #include "tools/args/rollout_args.h"
@@ -330,9 +331,9 @@ static bool is_replaced(const struct app *app, const struct object *o)
 {
     const struct node *metrics = node_at(app->former->spec, "analysis", "metrics", NULL);
 
-    for (size_t i = 0; object_is(o, "flagger.app", "MetricTemplate") && i < list_count(metrics);
+    for (size_t i = 0; object_is(o, "flagger.app", "MetricTemplate") && i < node_length(metrics);
          i++)
-        if (text_is(o->name, text_of(node_get(list_item(metrics, i), "templateRef"), "name")))
+        if (text_is(o->name, text_of(node_get(node_item(metrics, i), "templateRef"), "name")))
             return same_namespace(o->ns, app->ns);
     return o == app->former;
 }

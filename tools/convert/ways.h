@@ -55,10 +55,4 @@ struct ways *ways_of(const struct rewriting *r, const struct canary *canary,
 /* Does it lead to the Canary's Service and port? */
 bool way_is_own(const struct rewriting *r, const struct way *way);
 
-/* The items of a list; none for anything else. */
-static inline size_t length_of(const struct node *list)
-{
-    return list && list->kind == NODE_LIST ? list->u.list.count : 0;
-}
-
 #endif

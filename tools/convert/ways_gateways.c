@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/yaml/node.h"
 #include "tools/convert/ways.h"
 
 /* Objects may include each other in a circle. */
@@ -23,7 +24,7 @@ static const char *text_at(const struct node *map, const char *name)
 
 static const struct node *item_of(const struct node *list, size_t i)
 {
-    return i < length_of(list) ? list->u.list.items[i] : NULL;
+    return i < node_length(list) ? list->u.list.items[i] : NULL;
 }
 
 static const char *name_of(const struct document *d)
@@ -99,7 +100,7 @@ static void lead_rule(struct walk *k, const struct route_rule *rule)
 {
     struct way way = everything;
 
-    for (size_t h = 0; (h == 0 || h < length_of(rule->hosts)) && !k->w->too_many; h++) {
+    for (size_t h = 0; (h == 0 || h < node_length(rule->hosts)) && !k->w->too_many; h++) {
         way.host = convert_text(item_of(rule->hosts, h));
         for (const struct route_match *m = rule->matches; m != NULL; m = m->next)
             lead_to(k, way_of_match(way, k->root, rule, m), rule->backends);
@@ -256,9 +257,9 @@ static bool is_selected(const struct document *d, const struct node *selector, c
     const struct node *spaces = node_get(selector, "namespaces"),
                       *wanted = node_get(selector, "labels");
     const char *home = namespace_in(d, NULL);
-    bool in_space = !*ns || (length_of(spaces) == 0 && (!*home || strcmp(home, ns) == 0));
+    bool in_space = !*ns || (node_length(spaces) == 0 && (!*home || strcmp(home, ns) == 0));
 
-    for (size_t i = 0; i < length_of(spaces); i++)
+    for (size_t i = 0; i < node_length(spaces); i++)
         in_space |= node_is(item_of(spaces, i), "*") || node_is(item_of(spaces, i), ns);
     for (size_t i = 0; wanted && wanted->kind == NODE_MAP && i < wanted->u.map.count; i++) {
         const struct member *m = &wanted->u.map.members[i];
@@ -359,7 +360,7 @@ static void gloo_root(struct walk *k, const struct node *spec, const struct rout
     const struct node *host = node_get(spec, "virtualHost");
     struct way way = everything;
 
-    for (size_t i = 0; i == 0 || i < length_of(view->hosts); i++) {
+    for (size_t i = 0; i == 0 || i < node_length(view->hosts); i++) {
         const char *domain = convert_text(item_of(view->hosts, i));
 
         way.host = strcmp(domain, "*") == 0 ? "" : domain;
@@ -381,7 +382,7 @@ static void apisix_rule(struct walk *k, const struct route_rule *rule)
     note_settings(k, from, k->root, rule->node,
                   has_several_backends(rule) ? " name match plugins priority "
                                              : " name match plugins priority backends ");
-    for (size_t i = 0; i < length_of(plugins) && leads_to_canary(k, from); i++) {
+    for (size_t i = 0; i < node_length(plugins) && leads_to_canary(k, from); i++) {
         const struct member *name = node_member(item_of(plugins, i), "name");
 
         /* queries.c speaks of the metrics */

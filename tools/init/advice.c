@@ -1,4 +1,5 @@
 /* Say what was found around a Deployment, and what must change there once it has a Canary. */
+#include "adapters/yaml/node.h"
 #include "tools/init/app.h"
 
 struct advice {
@@ -45,14 +46,14 @@ static void advise_deployment(struct advice *a)
     if (text_is(text_of(d->spec, "paused"), "true"))
         advise(a, FIRST, d, node_get(d->spec, "paused"),
                "remove `paused`; a paused Deployment starts no pods of a new version");
-    for (size_t i = 0; i < list_count(containers); i++)
-        drains = drains || node_at(list_item(containers, i), "lifecycle", "preStop", NULL);
+    for (size_t i = 0; i < node_length(containers); i++)
+        drains = drains || node_at(node_item(containers, i), "lifecycle", "preStop", NULL);
     if (!a->app->port)
         advise(a, LATER, d, NULL,
                "it has no port, so it is released as a worker; if it serves requests, give init "
                "its Service too");
     else if (!drains)
-        advise(a, LATER, d, list_item(containers, 0),
+        advise(a, LATER, d, node_item(containers, 0),
                "add `lifecycle: {preStop: {sleep: {seconds: 10}}}`, so that stopping pods lose no "
                "request");
 }
@@ -124,8 +125,8 @@ static void advise_metrics(struct advice *a)
 
 static bool list_has(const struct node *list, const char *text)
 {
-    for (size_t i = 0; i < list_count(list); i++)
-        if (node_is(list_item(list, i), text))
+    for (size_t i = 0; i < node_length(list); i++)
+        if (node_is(node_item(list, i), text))
             return true;
     return false;
 }
@@ -136,8 +137,8 @@ static void advise_volumes(struct advice *a)
     const struct object *d = a->app->deployment;
     const struct node *volumes = node_at(d->spec, "template", "spec", "volumes", NULL);
 
-    for (size_t i = 0; i < list_count(volumes); i++) {
-        const struct node *mount = node_get(list_item(volumes, i), "persistentVolumeClaim");
+    for (size_t i = 0; i < node_length(volumes); i++) {
+        const struct node *mount = node_get(node_item(volumes, i), "persistentVolumeClaim");
         const char *name = text_of(mount, "claimName");
         const struct object *claim =
             name ? objects_find(a->app->all, "", "PersistentVolumeClaim", a->app->ns, name) : NULL;
@@ -157,12 +158,12 @@ static void advise_host_ports(struct advice *a)
     const struct object *d = a->app->deployment;
     const struct node *containers = node_at(d->spec, "template", "spec", "containers", NULL);
 
-    for (size_t i = 0; i < list_count(containers); i++) {
-        const struct node *ports = node_get(list_item(containers, i), "ports");
+    for (size_t i = 0; i < node_length(containers); i++) {
+        const struct node *ports = node_get(node_item(containers, i), "ports");
 
-        for (size_t p = 0; p < list_count(ports); p++)
-            if (text_of(list_item(ports, p), "hostPort"))
-                advise(a, LATER, d, list_item(ports, p),
+        for (size_t p = 0; p < node_length(ports); p++)
+            if (text_of(node_item(ports, p), "hostPort"))
+                advise(a, LATER, d, node_item(ports, p),
                        "two pods with this hostPort cannot share a node, so a release needs spare "
                        "nodes; its callers reach the new version whatever the weight is");
     }

@@ -6,6 +6,7 @@
 #include "adapters/manifest/in_place.h"
 #include "adapters/router/features.h"
 #include "adapters/router/istio_ports.h"
+#include "adapters/yaml/node.h"
 #include "engine/num.h"
 
 /* ---- the Service and its route ---- */
@@ -94,10 +95,10 @@ static int port_rank(const struct app *app, const struct node *port)
 static void choose_port(const struct app *app, const struct node *ports, const struct node **best,
                         size_t *count)
 {
-    for (size_t i = 0; i < list_count(ports); i++)
-        if (!*best || port_rank(app, list_item(ports, i)) > port_rank(app, *best))
-            *best = list_item(ports, i);
-    *count += list_count(ports);
+    for (size_t i = 0; i < node_length(ports); i++)
+        if (!*best || port_rank(app, node_item(ports, i)) > port_rank(app, *best))
+            *best = node_item(ports, i);
+    *count += node_length(ports);
 }
 
 static void find_port(struct app *app)
@@ -112,8 +113,8 @@ static void find_port(struct app *app)
 
     if (app->service)
         choose_port(app, node_get(app->service->spec, "ports"), &port, &count);
-    for (size_t i = 0; !app->service && i < list_count(containers); i++)
-        choose_port(app, node_get(list_item(containers, i), "ports"), &port, &count);
+    for (size_t i = 0; !app->service && i < node_length(containers); i++)
+        choose_port(app, node_get(node_item(containers, i), "ports"), &port, &count);
     app->port = text_of(port, app->service ? "port" : "containerPort");
     app->target_port = text_of(port, "targetPort");
     app->port_name = text_of(port, "name");
@@ -227,7 +228,7 @@ bool app_has_weights(const struct app *app)
 static enum proxy proxy_of_gateway(const struct app *app)
 {
     const struct node *parent = app_replaces_route(app)
-                                    ? list_item(node_get(app->route.object->spec, "parentRefs"), 0)
+                                    ? node_item(node_get(app->route.object->spec, "parentRefs"), 0)
                                     : NULL;
     const char *ns = text_of(parent, "namespace");
     const struct object *gateway = objects_find(app->all, "gateway.networking.k8s.io", "Gateway",
@@ -285,12 +286,12 @@ static const char *operator_metrics_server(const struct objects *all)
 
     for (const struct object *o = all->first; o; o = o->next) {
         const struct node *container =
-            list_item(node_at(o->spec, "template", "spec", "containers", NULL), 0);
+            node_item(node_at(o->spec, "template", "spec", "containers", NULL), 0);
         const struct node *args = node_get(container, "args");
 
-        for (size_t i = 0; text_is(text_of(container, "name"), "coalmine") && i < list_count(args);
+        for (size_t i = 0; text_is(text_of(container, "name"), "coalmine") && i < node_length(args);
              i++) {
-            const char *arg = node_str(list_item(args, i));
+            const char *arg = node_str(node_item(args, i));
 
             if (arg && text_starts(arg + text_starts(arg, "--"), option))
                 return strchr(arg, '=') + 1;
@@ -340,7 +341,7 @@ bool is_load_tester(const struct object *deployment)
 {
     const struct node *containers =
         node_at(deployment->spec, "template", "spec", "containers", NULL);
-    const char *image = text_of(list_item(containers, 0), "image");
+    const char *image = text_of(node_item(containers, 0), "image");
 
     return image && (strstr(image, "coalmine-loadtester") || strstr(image, "flagger-loadtester"));
 }
@@ -348,7 +349,7 @@ bool is_load_tester(const struct object *deployment)
 static const char *load_tester_url(const struct app *app, const struct object *tester)
 {
     for (const struct object *o = app->all->first; o; o = o->next) {
-        const char *port = text_of(list_item(node_get(o->spec, "ports"), 0), "port");
+        const char *port = text_of(node_item(node_get(o->spec, "ports"), 0), "port");
         const char *ns = o->ns ? o->ns : app->ns;
         struct arena *arena = app->all->arena;
 

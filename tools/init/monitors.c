@@ -4,12 +4,14 @@
  */
 #include "tools/init/monitors.h"
 
+#include "adapters/yaml/node.h"
+
 #define SCRAPE "prometheus.io/scrape"
 
 static bool has_text(const struct node *list, const char *key, const char *text)
 {
-    for (size_t i = 0; i < list_count(list); i++)
-        if (text_is(key ? text_of(list_item(list, i), key) : list_item(list, i)->text, text))
+    for (size_t i = 0; i < node_length(list); i++)
+        if (text_is(key ? text_of(node_item(list, i), key) : node_item(list, i)->text, text))
             return true;
     return false;
 }
@@ -19,7 +21,7 @@ static bool meets(const struct node *expression, const struct node *labels)
     const char *key = text_of(expression, "key"), *operation = text_of(expression, "operator");
     const struct node *values = node_get(expression, "values");
     const char *value = key ? text_of(labels, key) : NULL;
-    const bool has = value && (list_count(values) == 0 || has_text(values, NULL, value));
+    const bool has = value && (node_length(values) == 0 || has_text(values, NULL, value));
 
     return has != (text_is(operation, "NotIn") || text_is(operation, "DoesNotExist"));
 }
@@ -29,8 +31,8 @@ static bool monitor_selects(const struct object *monitor, const struct node *lab
     const struct node *equal = node_at(monitor->spec, "selector", "matchLabels", NULL);
     const struct node *expressions = node_at(monitor->spec, "selector", "matchExpressions", NULL);
 
-    for (size_t i = 0; i < list_count(expressions); i++)
-        if (!meets(list_item(expressions, i), labels))
+    for (size_t i = 0; i < node_length(expressions); i++)
+        if (!meets(node_item(expressions, i), labels))
             return false;
     return !equal || equal->kind != NODE_MAP || equal->u.map.count == 0 || selects(equal, labels);
 }
@@ -43,10 +45,10 @@ static const struct node *labels_of(const struct object *o)
 static bool scrapes_service(const struct object *monitor, const struct object *service)
 {
     const struct node *endpoints = node_get(monitor->spec, "endpoints");
-    bool has_port = list_count(endpoints) == 0;
+    bool has_port = node_length(endpoints) == 0;
 
-    for (size_t i = 0; i < list_count(endpoints); i++) {
-        const char *port = text_of(list_item(endpoints, i), "port");
+    for (size_t i = 0; i < node_length(endpoints); i++) {
+        const char *port = text_of(node_item(endpoints, i), "port");
 
         has_port = has_port || !port || has_text(node_get(service->spec, "ports"), "name", port);
     }
@@ -62,7 +64,7 @@ static bool is_monitor_of(const struct object *o, const char *ns)
         return false;
     if (text_is(text_of(spaces, "any"), "true"))
         return true;
-    return list_count(names) > 0 && ns ? has_text(names, NULL, ns) : same_namespace(o->ns, ns);
+    return node_length(names) > 0 && ns ? has_text(names, NULL, ns) : same_namespace(o->ns, ns);
 }
 
 /* Another Service of the pods, such as NAME-metrics, keeps leading to the new version. */

@@ -3,16 +3,7 @@
 #include <errno.h>
 
 #include "adapters/base/resource.h"
-
-size_t list_count(const struct node *list)
-{
-    return list && list->kind == NODE_LIST ? list->u.list.count : 0;
-}
-
-const struct node *list_item(const struct node *list, size_t index)
-{
-    return index < list_count(list) ? list->u.list.items[index] : NULL;
-}
+#include "adapters/yaml/node.h"
 
 const char *text_of(const struct node *map, const char *key)
 {
@@ -100,8 +91,8 @@ int objects_add(struct objects *all, struct diags *diags, const char *file, cons
                                     .ns = ns};
 
         rc = add_one(all, &like, root);
-        for (size_t k = 0; rc == 0 && k < list_count(items); k++)
-            rc = add_one(all, &like, list_item(items, k));
+        for (size_t k = 0; rc == 0 && k < node_length(items); k++)
+            rc = add_one(all, &like, node_item(items, k));
     }
     return rc;
 }
@@ -118,8 +109,8 @@ bool object_is_generated(const struct object *o)
 {
     const struct node *owners = node_at(o->root, "metadata", "ownerReferences", NULL);
 
-    for (size_t i = 0; i < list_count(owners); i++)
-        if (text_is(text_of(list_item(owners, i), "kind"), "Canary"))
+    for (size_t i = 0; i < node_length(owners); i++)
+        if (text_is(text_of(node_item(owners, i), "kind"), "Canary"))
             return true;
     return false;
 }

@@ -41,9 +41,6 @@ const char *renamed_label(const struct object *deployment);
 /* Does `labels` have every entry of `selector`? An empty selector selects nothing. */
 bool selects(const struct node *selector, const struct node *labels);
 
-/* These two take anything: what is no list has no items. */
-size_t list_count(const struct node *list);
-const struct node *list_item(const struct node *list, size_t index);
 /* The text of a scalar member, be it a string or a number; NULL if there is none. */
 const char *text_of(const struct node *map, const char *key);
 bool text_is(const char *text, const char *wanted);

@@ -1,5 +1,7 @@
 #include "tools/init/probes.h"
 
+#include "adapters/yaml/node.h"
+
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 #define GRPC_OWN_SERVICES "/?grpc[.](health|reflection)[.].*"
 
@@ -31,9 +33,9 @@ static struct paths paths_of(const struct app *app)
         text_of(node_at(pod, "metadata", "annotations", NULL), "prometheus.io/path");
     struct paths paths = {0};
 
-    for (size_t i = 0; i < list_count(containers); i++)
+    for (size_t i = 0; i < node_length(containers); i++)
         for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
-            const struct node *get = node_at(list_item(containers, i), kinds[k], "httpGet", NULL);
+            const struct node *get = node_at(node_item(containers, i), kinds[k], "httpGet", NULL);
 
             if (get)
                 add_path(&paths, app->all->arena, text_of(get, "path") ? text_of(get, "path") : "");

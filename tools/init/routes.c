@@ -1,6 +1,7 @@
 #include "tools/init/routes.h"
 
 #include "adapters/base/json_build.h"
+#include "adapters/yaml/node.h"
 
 /* clang-format off */
 static const char *const providers[ROUTE_INGRESS] = {
@@ -101,7 +102,7 @@ static void add_named_conditions(cJSON *entry, const struct node *match, const c
 {
     const struct node *item;
 
-    for (size_t i = 0; (item = list_item(node_get(match, key), i)) != NULL; i++) {
+    for (size_t i = 0; (item = node_item(node_get(match, key), i)) != NULL; i++) {
         const bool is_regex = text_is(text_of(item, "type"), "RegularExpression");
 
         if (text_of(item, "name"))
@@ -212,7 +213,7 @@ cJSON *route_as_service(const struct route *r, const char *canary_ns, struct str
     copy_member(service, r->kind == ROUTE_ISTIO ? "gateways" : "gatewayRefs", view.parents);
     complete_parents(service, r->object, canary_ns);
     copy_member(service, "hosts", view.hosts);
-    if (r->kind == ROUTE_ISTIO && list_count(view.hosts) == 0)
+    if (r->kind == ROUTE_ISTIO && node_length(view.hosts) == 0)
         json_set_bool(service, "delegation", true);
     add_matches(service, r, view.rules);
     add_settings(service, r, ret_lost);

@@ -2,6 +2,7 @@
 #include "tools/init/app.h"
 
 #include "adapters/router/features.h"
+#include "adapters/yaml/node.h"
 #include "adapters/yaml/yaml_out.h"
 #include "tools/init/monitors.h"
 
@@ -312,13 +313,13 @@ static const char *port_to_call(const struct app *app)
 
     if (!is_headless(app) || !app->target_port)
         return app->port;
-    for (size_t i = 0; i < list_count(containers); i++) {
-        const struct node *ports = node_get(list_item(containers, i), "ports");
+    for (size_t i = 0; i < node_length(containers); i++) {
+        const struct node *ports = node_get(node_item(containers, i), "ports");
 
-        for (size_t k = 0; k < list_count(ports); k++)
-            if (text_is(text_of(list_item(ports, k), "name"), app->target_port) &&
-                text_of(list_item(ports, k), "containerPort"))
-                return text_of(list_item(ports, k), "containerPort");
+        for (size_t k = 0; k < node_length(ports); k++)
+            if (text_is(text_of(node_item(ports, k), "name"), app->target_port) &&
+                text_of(node_item(ports, k), "containerPort"))
+                return text_of(node_item(ports, k), "containerPort");
     }
     return app->target_port;
 }

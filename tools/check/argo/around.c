@@ -3,6 +3,7 @@
  * VirtualService is judged only if it is among the files.
  */
 #include "adapters/router/route_view.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/argo/argo.h"
 #include "tools/check/state.h"
 
@@ -141,7 +142,7 @@ static void ingresses(const struct around *a, const char *router, const char *on
     const char *service = *root ? root : a->r->stable_service;
 
     ingress(a, node_get(settings, one), service);
-    for (size_t i = 0; (name = argo_item(node_get(settings, several), i)) != NULL; i++)
+    for (size_t i = 0; (name = node_item(node_get(settings, several), i)) != NULL; i++)
         ingress(a, name, service);
 }
 
@@ -151,7 +152,7 @@ static void destination(const struct around *a, struct argo_at rule, const char 
 {
     const struct node *item;
 
-    for (size_t i = 0; (item = argo_item(node_get(rule.node, "route"), i)) != NULL; i++) {
+    for (size_t i = 0; (item = node_item(node_get(rule.node, "route"), i)) != NULL; i++) {
         const char *own = argo_text(node_at(item, "destination", field, NULL));
 
         if (may_equal(own, wanted) ||
@@ -182,7 +183,7 @@ static const struct node *rule_named(const struct node *rules, const char *name)
 {
     const struct node *rule;
 
-    for (size_t i = 0; (rule = argo_item(rules, i)) != NULL; i++)
+    for (size_t i = 0; (rule = node_item(rules, i)) != NULL; i++)
         if (may_equal(argo_text(node_get(rule, "name")), name))
             return rule;
     return NULL;
@@ -196,14 +197,14 @@ static void virtual_service(const struct around *a, const struct node *reference
 
     if (rules == NULL)
         return;
-    if (argo_count(names) == 0 && argo_count(rules) == 1)
-        destinations(a, (struct argo_at){o, argo_item(rules, 0)});
-    if (argo_count(names) == 0 && argo_count(rules) > 1 &&
+    if (node_length(names) == 0 && node_length(rules) == 1)
+        destinations(a, (struct argo_at){o, node_item(rules, 0)});
+    if (node_length(names) == 0 && node_length(rules) > 1 &&
         !argo_get(a->r->routing, "managedRoutes"))
         argo_find_at(a->c, CM901, in(a, reference), "list the names of those to shift under routes",
                      "VirtualService %.80s has several HTTP routes, so Argo refuses the Rollout",
                      o->name);
-    for (size_t i = 0; (name = argo_item(names, i)) != NULL; i++) {
+    for (size_t i = 0; (name = node_item(names, i)) != NULL; i++) {
         if ((rule = rule_named(rules, argo_text(name))) != NULL)
             destinations(a, (struct argo_at){o, rule});
         else
@@ -221,7 +222,7 @@ static void routes(const struct around *a)
     ingresses(a, "nginx", "stableIngress", "stableIngresses");
     ingresses(a, "alb", "ingress", "ingresses");
     virtual_service(a, node_get(istio, "virtualService"));
-    for (size_t i = 0; (reference = argo_item(node_get(istio, "virtualServices"), i)) != NULL; i++)
+    for (size_t i = 0; (reference = node_item(node_get(istio, "virtualServices"), i)) != NULL; i++)
         virtual_service(a, reference);
 }
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/argo/fields.h"
 #include "tools/check/argo/argo.h"
 #include "tools/check/state.h"
@@ -91,7 +92,7 @@ static void check_queries(const struct current *d)
 
     for (const struct argo_metric *m = a ? a->metrics : NULL; m; m = m->next) {
         const struct node *query = node_get(m->settings, "query");
-        const char *text = without_arguments(d->c, check_str(query));
+        const char *text = without_arguments(d->c, node_text(query));
 
         if (strcmp(m->provider, "prometheus") == 0 && text && *text && !strstr(text, "${"))
             rules_foreign_promql(d->c, query, path_to(d, query), text,
@@ -155,7 +156,7 @@ void check_argo_object(struct check *c, const struct node *root)
 
     if (!node_is(version, ARGO_API_VERSION) && !check_is_variable(version))
         check_find(c, CM901, version, ".apiVersion", "write " ARGO_API_VERSION,
-                   "Argo Rollouts has no version '%.60s'", check_str(version));
+                   "Argo Rollouts has no version '%.60s'", node_text(version));
     argo_fields_check(c->doc, root, on_field, &d);
     if (argo_kind_of(root) != ARGO_ROLLOUT)
         check_queries(&d);
@@ -173,7 +174,7 @@ static void misspelt(struct check *c, const struct node *root)
 {
     static const char *const kinds[] = {"Rollout", "AnalysisTemplate", "ClusterAnalysisTemplate"};
     const struct node *version = node_get(root, "apiVersion"), *kind = node_get(root, "kind");
-    const char *api = check_str(version), *name = check_str(kind);
+    const char *api = node_text(version), *name = node_text(kind);
     const bool is_argos_group = is_near(api, strcspn(api, "/"), "argoproj.io");
     const bool is_built_in = strcmp(api, "apps/v1") == 0 || strcmp(api, "v1") == 0;
 

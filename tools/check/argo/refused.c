@@ -1,4 +1,5 @@
 /* What Argo's controller does not accept: CM901, CM904 and CM911. */
+#include "adapters/yaml/node.h"
 #include "tools/check/argo/argo.h"
 #include "tools/check/state.h"
 
@@ -22,7 +23,7 @@ static void pods(struct check *c, const struct argo_rollout *r)
         argo_find_at(c, CM901, in(r, deadline ? deadline : r->spec), NULL,
                      "progressDeadlineSeconds must be above minReadySeconds");
     if (argo_get(r->spec, "workloadRef")) {
-        if (argo_count(node_at(r->spec, "template", "spec", "containers", NULL)) > 0)
+        if (node_length(node_at(r->spec, "template", "spec", "containers", NULL)) > 0)
             argo_find_at(c, CM901, in(r, node_get(r->spec, "workloadRef")), "keep one of them",
                          "workloadRef and template cannot be used together");
         return;
@@ -96,8 +97,8 @@ static void route_step(struct check *c, const struct argo_rollout *r, const stru
 
     if (route == NULL)
         return;
-    for (size_t i = 0; i < argo_count(managed); i++)
-        is_managed = is_managed || node_is(node_get(argo_item(managed, i), "name"), name);
+    for (size_t i = 0; i < node_length(managed); i++)
+        is_managed = is_managed || node_is(node_get(node_item(managed, i), "name"), name);
     if (!has_router(r, routers))
         argo_find_at(c, CM901, in(r, route), NULL, "%s needs one of these routers: %s", kind,
                      routers);
@@ -224,7 +225,7 @@ static void tags_below(struct check *c, const struct argo_analysis *a, struct ar
 
     while ((name = argo_next_tag(check_scratch(c), &rest, &start)) != NULL)
         tag(c, a, at, name);
-    for (size_t i = 0; i < argo_count(n); i++)
+    for (size_t i = 0; i < node_length(n); i++)
         tags_below(c, a, (struct argo_at){at.object, n->u.list.items[i]});
     for (size_t i = 0; n->kind == NODE_MAP && i < n->u.map.count; i++)
         tags_below(c, a, (struct argo_at){at.object, n->u.map.members[i].value});
@@ -292,7 +293,7 @@ static void length(struct check *c, const struct argo_metric *m, const char *nam
     const struct node *n = node_get(m->at.node, name);
     int64_t ms;
 
-    if (*check_str(n) && !strstr(n->text, "{{") && !check_duration(n, &ms))
+    if (*node_text(n) && !strstr(n->text, "{{") && !check_duration(n, &ms))
         argo_find_at(c, CM901, argo_member(m->at, name), "write 90s, 10m or 24h",
                      "'%.60s' is not a length of time", n->text);
 }
@@ -348,8 +349,8 @@ void argo_refused_analysis(struct check *c, const struct argo_analysis *a)
                      "%sAnalysisTemplate %.80s is not among the given files",
                      of_cluster ? "Cluster" : "", name);
     }
-    for (size_t i = 0; a->when != WHEN_UNUSED && i < argo_count(given); i++)
-        value_from(c, (struct argo_at){a->at.object, node_get(argo_item(given, i), "valueFrom")});
+    for (size_t i = 0; a->when != WHEN_UNUSED && i < node_length(given); i++)
+        value_from(c, (struct argo_at){a->at.object, node_get(node_item(given, i), "valueFrom")});
     if (a->complete)
         arguments(c, a);
     if (a->complete && !a->metrics)

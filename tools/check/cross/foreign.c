@@ -3,6 +3,7 @@
 
 #include "adapters/base/resource.h"
 #include "adapters/base/words.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 
 enum { DEPTH_MAX = 6 };
@@ -57,7 +58,7 @@ static void read_sizer(struct cross *x, struct selection s, const struct node *r
 
     if (name == NULL)
         return;
-    strbuf_addf(&workload, "%s/%s", check_str(node_get(ref, "kind")), check_str(name));
+    strbuf_addf(&workload, "%s/%s", node_text(node_get(ref, "kind")), node_text(name));
     s.kind = KIND_HPA;
     s.pair = cross_name(x, strbuf_str(&workload));
     s.line = name->line + line_base;
@@ -81,12 +82,12 @@ static bool selects_other_things(const char *kind, const struct node *spec)
 void cross_read_foreign(struct cross *x, const char *kind, const struct node *root,
                         struct selection like, uint32_t line_base)
 {
-    const char *version = check_str(node_get(root, "apiVersion"));
+    const char *version = node_text(node_get(root, "apiVersion"));
     const struct node *spec = node_get(root, "spec"), *specs = node_get(root, "specs");
 
     if ((!spec && !specs) || !*kind || selects_other_things(kind, spec))
         return;
-    like.name = cross_name(x, check_str(node_at(root, "metadata", "name", NULL)));
+    like.name = cross_name(x, node_text(node_at(root, "metadata", "name", NULL)));
     if (strcmp(kind, "VerticalPodAutoscaler") == 0) {
         read_sizer(x, like, node_get(spec, "targetRef"), line_base);
         return;

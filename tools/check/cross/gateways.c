@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 
 void cross_read_gateway(struct cross *x, const struct node *root, struct route_record r)
@@ -13,8 +14,8 @@ void cross_read_gateway(struct cross *x, const struct node *root, struct route_r
     const struct gateway_record g = {
         .ns = r.ns,
         .name = r.name,
-        .class_name = cross_name(x, check_str(node_get(spec, "gatewayClassName"))),
-        .controller = cross_name(x, check_str(node_get(spec, "controllerName"))),
+        .class_name = cross_name(x, node_text(node_get(spec, "gatewayClassName"))),
+        .controller = cross_name(x, node_text(node_get(spec, "controllerName"))),
         .seat = r.seat};
 
     cross_push(x, &x->gateways, &g);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/in_place.h"
 
@@ -11,20 +12,10 @@ enum { CONFIG_NAME_SIZE = 272 };
 
 /* ---- reading ---- */
 
-static size_t item_count(const struct node *n)
-{
-    return n && n->kind == NODE_LIST ? n->u.list.count : 0;
-}
-
-static size_t member_count(const struct node *n)
-{
-    return n && n->kind == NODE_MAP ? n->u.map.count : 0;
-}
-
 static void add_config(struct strbuf *words, const char *kind, const struct node *reference)
 {
     const struct node *of_volume = node_get(reference, "secretName");
-    const char *name = check_str(of_volume ? of_volume : node_get(reference, "name"));
+    const char *name = node_text(of_volume ? of_volume : node_get(reference, "name"));
     char word[CONFIG_NAME_SIZE];
 
     (void)snprintf(word, sizeof word, " %s/%.253s ", kind, name);
@@ -35,9 +26,9 @@ static void add_config(struct strbuf *words, const char *kind, const struct node
 /* The references of volumes, env and envFrom all have keys that begin with the kind. */
 static void add_configs(struct strbuf *words, const struct node *n)
 {
-    for (size_t i = 0; i < item_count(n); i++)
+    for (size_t i = 0; i < node_length(n); i++)
         add_configs(words, n->u.list.items[i]);
-    for (size_t i = 0; i < member_count(n); i++) {
+    for (size_t i = 0; i < node_member_count(n); i++) {
         const struct member *m = &n->u.map.members[i];
 
         if (m->value->kind != NODE_MAP && m->value->kind != NODE_LIST)
@@ -66,7 +57,7 @@ uint32_t cross_read_port_number(struct cross *x, const struct node *service)
 {
     const struct node *ports = node_at(service, "spec", "ports", NULL);
 
-    for (size_t i = 0; i < item_count(ports); i++) {
+    for (size_t i = 0; i < node_length(ports); i++) {
         const struct node *port = ports->u.list.items[i], *target = node_get(port, "targetPort");
 
         target = target ? target : node_get(port, "port");
@@ -78,10 +69,10 @@ uint32_t cross_read_port_number(struct cross *x, const struct node *service)
 
 static bool keeps(const struct node *annotations)
 {
-    for (size_t i = 0; i < member_count(annotations); i++) {
+    for (size_t i = 0; i < node_member_count(annotations); i++) {
         const struct member *m = &annotations->u.map.members[i];
 
-        if (config_annotation_keeps(m->key, check_str(m->value)))
+        if (config_annotation_keeps(m->key, node_text(m->value)))
             return true;
     }
     return false;
@@ -95,7 +86,7 @@ static void add_generated(struct cross *x, struct generated_config g, const char
 
     if (name == NULL)
         return;
-    (void)snprintf(whole, sizeof whole, "%s/%.253s", kind, check_str(name));
+    (void)snprintf(whole, sizeof whole, "%s/%.253s", kind, node_text(name));
     g.name = cross_name(x, whole);
     g.line += name->line;
     g.col = name->col;
@@ -109,7 +100,7 @@ static void read_generators(struct cross *x, struct generated_config g, const st
     const struct node *list = node_get(root, key), *common = node_get(root, "generatorOptions");
 
     g.by_kustomize = true;
-    for (size_t i = 0; i < item_count(list); i++) {
+    for (size_t i = 0; i < node_length(list); i++) {
         const struct node *item = list->u.list.items[i], *own = node_get(item, "options");
         const struct node *behavior = node_get(item, "behavior");
 
@@ -131,7 +122,7 @@ void cross_read_generated(struct cross *x, const char *kind, const struct node *
     if (strcmp(kind, "ConfigMap") != 0 && strcmp(kind, "Secret") != 0) {
         read_generators(x, like, root, "configMapGenerator", "ConfigMap");
         read_generators(x, like, root, "secretGenerator", "Secret");
-    } else if (config_name_is_generated(check_str(name))) {
+    } else if (config_name_is_generated(node_text(name))) {
         like.is_kept = keeps(node_at(root, "metadata", "annotations", NULL));
         add_generated(x, like, kind, name);
     }

@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/metrics/query_in_place.h"
@@ -64,8 +65,8 @@ static void read_metric(struct cross *x, struct check *c, const struct canary_vi
     const struct node *ref = node_get(metric, "templateRef");
     const struct deciding_query q = {
         .canary = x->canaries.count,
-        .template_ns = cross_name(x, check_str(node_get(ref, "namespace"))),
-        .template_name = cross_name(x, check_str(node_get(ref, "name"))),
+        .template_ns = cross_name(x, node_text(node_get(ref, "namespace"))),
+        .template_name = cross_name(x, node_text(node_get(ref, "name"))),
         .model = kept_model(c, v, m),
         .metric = check_text(c, "%.80s", m->name)};
     struct judge_query judged[JUDGE_QUERIES_MAX];

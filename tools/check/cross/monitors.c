@@ -6,28 +6,24 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 
 enum { WORD_MAX = 400 };
 
 /* ---- reading ---- */
 
-static size_t count_of(const struct node *list)
-{
-    return list && list->kind == NODE_LIST ? list->u.list.count : 0;
-}
-
 /* " a b " of the items of a list, or of their member `key`; 0 = there is none, or one lacks it. */
 static uint32_t words_of(struct cross *x, const struct node *list, const char *key)
 {
     struct strbuf words = STRBUF_INIT;
-    bool is_whole = count_of(list) > 0;
+    bool is_whole = node_length(list) > 0;
     uint32_t name;
 
     strbuf_addc(&words, ' ');
-    for (size_t i = 0; i < count_of(list); i++) {
+    for (size_t i = 0; i < node_length(list); i++) {
         const struct node *item = list->u.list.items[i];
-        const char *word = check_str(key ? node_get(item, key) : item);
+        const char *word = node_text(key ? node_get(item, key) : item);
 
         is_whole = is_whole && *word;
         strbuf_addf(&words, "%s ", word);
@@ -47,15 +43,15 @@ static uint32_t read_terms(struct cross *x, const struct node *selector)
 
     for (size_t i = 0; labels && labels->kind == NODE_MAP && i < labels->u.map.count; i++)
         strbuf_addf(&terms, "%s=,%s, ", labels->u.map.members[i].key,
-                    check_str(labels->u.map.members[i].value));
-    for (size_t i = 0; i < count_of(expressions); i++) {
+                    node_text(labels->u.map.members[i].value));
+    for (size_t i = 0; i < node_length(expressions); i++) {
         const struct node *e = expressions->u.list.items[i], *values = node_get(e, "values");
 
-        strbuf_addf(&terms, "%s%c", check_str(node_get(e, "key")),
-                    strstr(check_str(node_get(e, "operator")), "Not") ? '!' : '=');
-        for (size_t k = 0; k < count_of(values); k++)
-            strbuf_addf(&terms, ",%s", check_str(values->u.list.items[k]));
-        strbuf_adds(&terms, count_of(values) > 0 ? ", " : " ");
+        strbuf_addf(&terms, "%s%c", node_text(node_get(e, "key")),
+                    strstr(node_text(node_get(e, "operator")), "Not") ? '!' : '=');
+        for (size_t k = 0; k < node_length(values); k++)
+            strbuf_addf(&terms, ",%s", node_text(values->u.list.items[k]));
+        strbuf_adds(&terms, node_length(values) > 0 ? ", " : " ");
     }
     name = cross_long_name(x, strbuf_str(&terms));
     strbuf_release(&terms);
@@ -64,7 +60,7 @@ static uint32_t read_terms(struct cross *x, const struct node *selector)
 
 bool cross_asks_for_scrapes(const struct node *metadata)
 {
-    return strcmp(check_str(node_at(metadata, "annotations", "prometheus.io/scrape", NULL)),
+    return strcmp(node_text(node_at(metadata, "annotations", "prometheus.io/scrape", NULL)),
                   "true") == 0;
 }
 
@@ -81,11 +77,11 @@ void cross_read_monitor(struct cross *x, const char *kind, const struct node *ro
         (!m.of_pods && strcmp(kind, "ServiceMonitor") != 0 && strcmp(kind, "VMServiceScrape") != 0))
         return;
     m.kind = cross_name(x, kind);
-    m.name = cross_name(x, check_str(node_at(root, "metadata", "name", NULL)));
+    m.name = cross_name(x, node_text(node_at(root, "metadata", "name", NULL)));
     m.selector = read_terms(x, selector);
     m.ports = words_of(x, node_get(spec, "endpoints"), "port");
     m.spaces = words_of(x, node_get(spaces, "matchNames"), NULL);
-    m.everywhere = strcmp(check_str(node_get(spaces, "any")), "true") == 0;
+    m.everywhere = strcmp(node_text(node_get(spaces, "any")), "true") == 0;
     m.line = at->line + line_base;
     m.col = at->col;
     cross_push(x, &x->monitors, &m);
@@ -107,7 +103,7 @@ void cross_read_scraped_canary(struct cross *x, const struct canary_view *v,
 
     marks.apex_labels = cross_label_words(x, node_at(v->service, "apex", "labels", NULL));
     marks.canary_labels = cross_label_words(x, node_at(v->service, "canary", "labels", NULL));
-    marks.port_name = cross_name(x, check_str(node_get(v->service, "portName")));
+    marks.port_name = cross_name(x, node_text(node_get(v->service, "portName")));
     marks.canary_is_annotated = cross_asks_for_scrapes(node_get(v->service, "canary"));
     if (marks.apex_labels || marks.canary_labels || marks.port_name || marks.canary_is_annotated)
         cross_push(x, &x->service_marks, &marks);

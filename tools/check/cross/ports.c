@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 #include "adapters/router/features.h"
 #include "adapters/router/istio_ports.h"
@@ -32,8 +33,8 @@ uint32_t cross_read_opaque_ports(struct cross *x, const struct node *root)
         strbuf_adds(&b, " headless ");
     for (size_t i = 0; ports && ports->kind == NODE_LIST && i < ports->u.list.count; i++) {
         const struct node *port = ports->u.list.items[i];
-        const char *protocol = check_str(node_get(port, "appProtocol")),
-                   *name = check_str(node_get(port, "name"));
+        const char *protocol = node_text(node_get(port, "appProtocol")),
+                   *name = node_text(node_get(port, "name"));
 
         if (istio_is_opaque(protocol, name) && !node_is(node_get(port, "protocol"), "UDP"))
             strbuf_addf(&b, " %lld=%s ", (long long)check_int(node_get(port, "port"), 0),

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/words.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/blind.h"
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/defaults.h"
@@ -18,7 +19,7 @@ static bool add_ref(struct cross *x, struct canary_record *cd, enum ref_kind kin
 {
     struct ref r = {.kind = (uint8_t)kind, .index = index > 255 ? 255 : (uint8_t)index};
 
-    if (*check_str(name) == 0 || check_is_variable(name) || cd->ref_count == UINT16_MAX)
+    if (*node_text(name) == 0 || check_is_variable(name) || cd->ref_count == UINT16_MAX)
         return false;
     r.ns = *ns ? cross_name(x, ns) : cd->ns;
     r.name = cross_name(x, name->text);
@@ -72,7 +73,7 @@ static uint32_t namespace_of(struct cross *x, struct check *c, const struct node
 {
     const char *given = check_home_of(c)->ns;
 
-    return cross_name(x, given ? given : check_str(node_get(metadata, "namespace")));
+    return cross_name(x, given ? given : node_text(node_get(metadata, "namespace")));
 }
 
 int cross_add_canary(struct cross *x, struct check *c, const struct canary_view *v,
@@ -121,7 +122,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
         const struct node *ref = node_get(v->metrics->u.list.items[i], "templateRef");
 
         if (add_ref(x, &cd, REF_TEMPLATE, node_get(ref, "name"),
-                    check_str(node_get(ref, "namespace")), i, line_base))
+                    node_text(node_get(ref, "namespace")), i, line_base))
             template_ref(x, v->metrics->u.list.items[i], &v->said.spec.analysis.metrics[i],
                          line_base);
         else if (ref) /* its name is filled in later */
@@ -130,7 +131,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     for (size_t i = 0; i < v->said.spec.analysis.alert_count; i++) {
         const struct node *ref = node_get(v->alerts->u.list.items[i], "providerRef");
 
-        add_ref(x, &cd, REF_ALERT, node_get(ref, "name"), check_str(node_get(ref, "namespace")), i,
+        add_ref(x, &cd, REF_ALERT, node_get(ref, "name"), node_text(node_get(ref, "namespace")), i,
                 line_base);
     }
     if (cd.in_place)
@@ -164,12 +165,12 @@ static uint8_t read_selector(struct cross *x, const struct node *root, uint32_t 
 
     if (first == NULL)
         return 0;
-    strbuf_addf(&b, " %s=%s ", first->key, check_str(first->value));
+    strbuf_addf(&b, " %s=%s ", first->key, node_text(first->value));
     for (size_t i = 0; i < labels->u.map.count; i++) {
         const struct member *m = &labels->u.map.members[i];
 
         if (m != first)
-            strbuf_addf(&b, "%s=%s ", m->key, check_str(m->value));
+            strbuf_addf(&b, "%s=%s ", m->key, node_text(m->value));
     }
     *ret_words = cross_name(x, strbuf_str(&b));
     strbuf_release(&b);
@@ -236,7 +237,7 @@ static void add_port_names(struct strbuf *b, const struct node *containers, bool
         if (init && !node_is(node_get(containers->u.list.items[i], "restartPolicy"), "Always"))
             continue;
         for (size_t k = 0; ports && ports->kind == NODE_LIST && k < ports->u.list.count; k++) {
-            strbuf_adds(b, check_str(node_get(ports->u.list.items[k], "name")));
+            strbuf_adds(b, node_text(node_get(ports->u.list.items[k], "name")));
             strbuf_addc(b, ' ');
         }
     }
@@ -293,7 +294,7 @@ uint32_t cross_label_words(struct cross *x, const struct node *labels)
     strbuf_addc(&b, ' ');
     for (size_t i = 0; labels && labels->kind == NODE_MAP && i < labels->u.map.count; i++)
         strbuf_addf(&b, "%s=%s ", labels->u.map.members[i].key,
-                    check_str(labels->u.map.members[i].value));
+                    node_text(labels->u.map.members[i].value));
     if (b.len > 1)
         name = cross_name(x, strbuf_str(&b));
     strbuf_release(&b);
@@ -308,7 +309,7 @@ static uint32_t claim_names(struct cross *x, const struct node *root)
     uint32_t name = 0;
 
     for (size_t i = 0; volumes && volumes->kind == NODE_LIST && i < volumes->u.list.count; i++) {
-        const char *claim = check_str(
+        const char *claim = node_text(
             node_at(volumes->u.list.items[i], "persistentVolumeClaim", "claimName", NULL));
 
         if (*claim)
@@ -327,7 +328,7 @@ static uint8_t access_of(const struct node *root)
     uint8_t flags = 0;
 
     for (size_t i = 0; modes && modes->kind == NODE_LIST && i < modes->u.list.count; i++) {
-        const char *mode = check_str(modes->u.list.items[i]);
+        const char *mode = node_text(modes->u.list.items[i]);
 
         if (strcmp(mode, "ReadWriteOncePod") == 0)
             flags |= FLAG_ONE_POD;
@@ -363,7 +364,7 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
         const struct node *part = i < 2    ? spec
                                   : i == 2 ? node_get(spec, bringers[i].part)
                                            : node_at(spec, "template", "spec", "destination", NULL);
-        const char *ns = check_str(node_get(part, bringers[i].ns));
+        const char *ns = node_text(node_get(part, bringers[i].ns));
         uint32_t name;
 
         if (strcmp(kind, bringers[i].kind) != 0)
@@ -398,11 +399,11 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
             line_base);
     if (strcmp(kind, "ExternalSecret") == 0 || strcmp(kind, "SealedSecret") == 0) {
         const struct node *target = node_at(spec, "target", "name", NULL),
-                          *name = *check_str(target) ? target : node_get(metadata, "name");
+                          *name = *node_text(target) ? target : node_get(metadata, "name");
         struct object o = {.kind = KIND_SECRET,
                            .seat = seat_of(x, c),
                            .ns = namespace_of(x, c, metadata),
-                           .name = cross_name(x, check_str(name)),
+                           .name = cross_name(x, node_text(name)),
                            .line = (name ? name->line : root->line) + line_base};
 
         cross_push(x, &x->objects, &o);
@@ -414,14 +415,14 @@ static void read_template(struct cross *x, struct check *c, const struct node *r
                           struct object *o)
 {
     const struct node *query = node_at(root, "spec", "query", NULL);
-    const char *provider = check_str(node_at(root, "spec", "provider", "type", NULL));
+    const char *provider = node_text(node_at(root, "spec", "provider", "type", NULL));
     const char *words = check_template_variables(c, query);
 
     o->words = cross_name(x, words ? words : "?");
-    o->detail = cross_long_name(x, check_str(query));
+    o->detail = cross_long_name(x, node_text(query));
     o->flags = (uint8_t)((check_needs_duration(provider) ? FLAG_DURATION : 0) |
                          (check_template_window(c, query) ? FLAG_WINDOW : 0));
-    if (*check_str(query) && strcmp(provider, "prometheus") == 0) {
+    if (*node_text(query) && strcmp(provider, "prometheus") == 0) {
         o->labels = cross_name(x, query->text);
         o->claims = query_scale_of(c, rules_filled(c, query));
         o->flags |= (uint8_t)query_direction(c, rules_filled(c, query));
@@ -434,7 +435,7 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
     const struct node *metadata = node_get(root, "metadata"), *name = node_get(metadata, "name");
     struct object o = {.kind = (uint8_t)kind, .seat = seat_of(x, c)};
 
-    if (name == NULL || *check_str(name) == 0 || is_made(metadata))
+    if (name == NULL || *node_text(name) == 0 || is_made(metadata))
         return 0;
     o.ns = namespace_of(x, c, metadata);
     o.name = cross_name(x, name->text);
@@ -445,15 +446,15 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
         int64_t low = check_int(node_at(root, "spec", "minReplicas", NULL), 1);
         int64_t high = check_int(node_at(root, "spec", "maxReplicas", NULL), 1);
 
-        o.target_kind = cross_name(x, check_str(node_get(ref, "kind")));
-        o.target_name = cross_name(x, check_str(node_get(ref, "name")));
+        o.target_kind = cross_name(x, node_text(node_get(ref, "kind")));
+        o.target_name = cross_name(x, node_text(node_get(ref, "name")));
         o.flags =
             (uint8_t)((low <= 1 ? FLAG_MIN_ONE : 0) | (low > 0 && high > 3 * low ? FLAG_WIDE : 0));
     } else if (kind == KIND_SCALED_OBJECT) {
         const struct node *ref = node_at(root, "spec", "scaleTargetRef", NULL);
 
-        o.target_kind = cross_name(x, or_default(check_str(node_get(ref, "kind")), "Deployment"));
-        o.target_name = cross_name(x, check_str(node_get(ref, "name")));
+        o.target_kind = cross_name(x, or_default(node_text(node_get(ref, "kind")), "Deployment"));
+        o.target_name = cross_name(x, node_text(node_get(ref, "name")));
     } else if (check_has_template(kind)) {
         o.flags = read_selector(x, root, &o.words);
         if (!(o.flags & FLAG_LABELLED))
@@ -489,7 +490,7 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
                 ? node_at(root, "spec", "provider", "secretRef", "name", NULL)
                 : node_at(root, "spec", "secretRef", "name", NULL);
 
-        if (*check_str(secret)) {
+        if (*node_text(secret)) {
             o.secret = cross_name(x, secret->text);
             o.secret_line = secret->line + line_base;
         }

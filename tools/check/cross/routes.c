@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/place.h"
 #include "adapters/router/reach.h"
@@ -81,12 +82,12 @@ void cross_read_route(struct cross *x, const char *kind, const struct node *root
                       struct route_record r, uint32_t line_base)
 {
     const struct node *name = node_at(root, "metadata", "name", NULL);
-    const char *api = check_str(node_get(root, "apiVersion"));
+    const char *api = node_text(node_get(root, "apiVersion"));
     bool gateway = (strcmp(kind, "Gateway") == 0 || strcmp(kind, "GatewayClass") == 0) &&
                    resource_in_group(api, RESOURCE_GATEWAY_V1_HTTPROUTE.group);
     const enum route_kind route = route_kind_of(api, kind);
 
-    if (*check_str(name) == '\0' || (!gateway && route == ROUTE_NONE))
+    if (*node_text(name) == '\0' || (!gateway && route == ROUTE_NONE))
         return;
     r.name = cross_name(x, name->text);
     r.line = name->line + line_base;

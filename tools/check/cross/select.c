@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 
 /* ---- reading ---- */
@@ -27,7 +28,7 @@ static const char *without_source(const char *key)
 static bool lists(const struct node *values, const char *value)
 {
     for (size_t i = 0; i < values->u.list.count; i++)
-        if (strcmp(check_str(values->u.list.items[i]), value) == 0)
+        if (strcmp(node_text(values->u.list.items[i]), value) == 0)
             return true;
     return false;
 }
@@ -54,7 +55,7 @@ static void push(struct reading *r, const char *key, const char *value)
 static void read_expression(struct reading *r, const struct node *e, bool collect)
 {
     const struct node *values = node_get(e, "values");
-    const char *key = without_source(check_str(node_get(e, "key")));
+    const char *key = without_source(node_text(node_get(e, "key")));
 
     if (!node_is(node_get(e, "operator"), "In") || !values || values->kind != NODE_LIST) {
         r->unclear = true;
@@ -63,11 +64,11 @@ static void read_expression(struct reading *r, const struct node *e, bool collec
     if (!tells_versions(key)) {
         r->unclear = r->unclear || values->u.list.count != 1;
         if (collect && values->u.list.count == 1)
-            strbuf_addf(&r->words, "%s=%s ", key, check_str(values->u.list.items[0]));
+            strbuf_addf(&r->words, "%s=%s ", key, node_text(values->u.list.items[0]));
         return;
     }
     for (size_t i = 0; !collect && i < values->u.list.count; i++) {
-        const char *value = check_str(values->u.list.items[i]);
+        const char *value = node_text(values->u.list.items[i]);
         struct strbuf primary = STRBUF_INIT;
 
         strbuf_addf(&primary, "%s-primary", value);
@@ -97,11 +98,11 @@ void cross_read_selector(struct cross *x, const struct selection *like, const st
             const char *key = without_source(m->key);
 
             if (strcmp(key, "io.kubernetes.pod.namespace") == 0) /* Cilium's, on every pod */
-                r.s.ns = cross_name(x, check_str(m->value));
+                r.s.ns = cross_name(x, node_text(m->value));
             else if (pass == 0)
-                strbuf_addf(&r.words, "%s=%s ", key, check_str(m->value));
+                strbuf_addf(&r.words, "%s=%s ", key, node_text(m->value));
             else if (tells_versions(key))
-                push(&r, key, check_str(m->value));
+                push(&r, key, node_text(m->value));
         }
         for (size_t i = 0; expressions && expressions->kind == NODE_LIST && !r.unclear &&
                            i < expressions->u.list.count;
@@ -150,7 +151,7 @@ static void attach(struct cross *x, struct selection s, const struct node *host,
 {
     char name[256], *ns, *rest;
 
-    snprintf(name, sizeof name, "%s", check_str(host));
+    snprintf(name, sizeof name, "%s", node_text(host));
     ns = strchr(name, '.');
     rest = ns ? strchr(ns + 1, '.') : NULL;
     if (!host || !*name || (rest && strncmp(rest, ".svc", 4) != 0))
@@ -175,7 +176,7 @@ void cross_read_attachment(struct cross *x, const char *kind, const struct node 
 
     s.kind = KIND_SERVICE;
     s.words = cross_name(x, kind);
-    s.name = cross_name(x, check_str(node_at(root, "metadata", "name", NULL)));
+    s.name = cross_name(x, node_text(node_at(root, "metadata", "name", NULL)));
     if (node_get(spec, "trafficPolicy"))
         attach(x, s, node_get(spec, "host"), line_base);
     for (size_t i = 0; i <= count; i++) {

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/embedded.h"
 #include "tools/check/internal.h"
 #include "adapters/hook/hook.h"
@@ -74,16 +75,9 @@ bool check_duration(const struct node *n, int64_t *ret_ms)
     return true;
 }
 
-const char *check_str(const struct node *n)
-{
-    const char *s = n ? node_str(n) : NULL;
-
-    return s ? s : "";
-}
-
 const char *check_hook_type(const struct node *hook)
 {
-    return canary_hook_type(check_str(node_get(hook, "type")));
+    return canary_hook_type(node_text(node_get(hook, "type")));
 }
 
 bool check_hook_timeout(const struct hook_spec *h, int64_t *ret_ms)

@@ -1,6 +1,7 @@
 /* The annotations coalmine.dev/... of a Canary: CM312 and CM22x. */
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/manifest/annotations.h"
 #include "engine/calendar.h"
@@ -82,7 +83,7 @@ static void idle_command(struct check *c, const struct member *m)
 static void without_effect(struct check *c, const struct canary_view *v, const struct node *all,
                            const struct member *m)
 {
-    const char *text = check_str(m->value);
+    const char *text = node_text(m->value);
 
     if (m->value->kind != NODE_STRING)
         return; /* the schema has refused it */

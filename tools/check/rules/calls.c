@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/builtin.h"
 
@@ -53,9 +54,9 @@ bool check_takes_tasks(const char *url)
 
 bool check_answers_at_once(const struct node *hook)
 {
-    const char *type = check_str(node_at(hook, "metadata", "type", NULL));
+    const char *type = node_text(node_at(hook, "metadata", "type", NULL));
 
-    return check_takes_tasks(check_str(node_get(hook, "url"))) &&
+    return check_takes_tasks(node_text(node_get(hook, "url"))) &&
            (*type == 0 || strcmp(type, "cmd") == 0);
 }
 
@@ -86,7 +87,7 @@ static const char *real_gate(struct check *c, const struct canary_view *v, const
 
 static void fixed_answer(struct check *c, const struct canary_view *v, const struct call *call)
 {
-    int answer = check_fixed_answer(check_str(call->url));
+    int answer = check_fixed_answer(node_text(call->url));
 
     if (answer == 0 || strcmp(call->type, "event") == 0)
         return;
@@ -123,7 +124,7 @@ static bool is_chat(const char *url)
 
 static void chat(struct check *c, const struct call *call)
 {
-    if (is_chat(check_str(call->url)))
+    if (is_chat(node_text(call->url)))
         check_find(
             c, CM516, call->url, CALL_PATH(".url"),
             "name an AlertProvider under spec.analysis.alerts",
@@ -166,14 +167,14 @@ static bool asks(const char *text)
 /* Whoever takes messages says 200 to each, and 200 means: roll back. */
 static void rollback(struct check *c, const struct canary_view *v, const struct call *call)
 {
-    const char *url = check_str(call->url);
+    const char *url = node_text(call->url);
     bool tester = check_takes_tasks(url) && call->cmd == NULL;
 
     if (strcmp(call->type, "rollback") != 0 || is_chat(url) || strstr(url, "/rollback/") ||
         check_fixed_answer(url) != 0)
         return;
-    if (tester || ((tells(check_str(call->name), v->target_name) || tells(url, v->target_name)) &&
-                   !asks(check_str(call->name)) && !asks(url)))
+    if (tester || ((tells(node_text(call->name), v->target_name) || tells(url, v->target_name)) &&
+                   !asks(node_text(call->name)) && !asks(url)))
         check_find(c, CM515, call->url, CALL_PATH(".url"),
                    "to tell somebody use type: event, or an alert",
                    "a rollback hook is asked whether to roll back, and 200 means yes: the first "
@@ -280,7 +281,7 @@ static bool other_port(struct check *c, const struct canary_view *v, const struc
                        const char *at)
 {
     const int64_t port = check_int(node_get(v->service, "port"), 0),
-                  asked = port_asked(check_str(text), h, at);
+                  asked = port_asked(node_text(text), h, at);
 
     if (port == 0 || asked == 0 || asked == port ||
         check_bool(node_get(v->service, "portDiscovery")))
@@ -302,7 +303,7 @@ static bool no_namespace(struct check *c, const struct canary_view *v, const str
     struct host tester;
 
     if (h->ns_len > 0 || text == call->url || !v->ns_given ||
-        next_host(check_str(call->url), &tester) == NULL || tester.ns_len == 0 ||
+        next_host(node_text(call->url), &tester) == NULL || tester.ns_len == 0 ||
         (tester.ns_len == strlen(v->ns) && memcmp(tester.ns, v->ns, tester.ns_len) == 0))
         return false;
     check_find(c, CM519, text, check_text(c, ".spec.analysis.webhooks[%zu]%s", call->index, path),
@@ -316,7 +317,7 @@ static bool no_namespace(struct check *c, const struct canary_view *v, const str
 static void other_service(struct check *c, const struct canary_view *v, const struct call *call,
                           const struct node *text, const char *path)
 {
-    const char *at = check_str(text);
+    const char *at = node_text(text);
     struct host h;
 
     if (*v->apex == 0 || target_traits(v->workload)->is_service)
@@ -392,7 +393,7 @@ static bool makes_load(const char *cmd)
 
 static void past_the_ingress(struct check *c, const struct canary_view *v, const struct call *call)
 {
-    const char *at = check_str(call->cmd);
+    const char *at = node_text(call->cmd);
     struct host h;
 
     if (strcmp(call->type, "rollout") != 0 || !makes_load(at) || !ingress_counts(v->provider) ||

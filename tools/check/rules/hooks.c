@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "engine/duration.h"
 
@@ -95,7 +96,7 @@ static const size_t *first_namesakes(struct check *c, const struct canary_view *
 
     for (size_t i = 0; keys && i < count; i++) {
         const struct node *n = v->webhooks->u.list.items[i];
-        const char *name = check_str(node_get(n, "name"));
+        const char *name = node_text(node_get(n, "name"));
 
         keys[i] = *name ? arena_printf(check_scratch(c), "%s %s", check_hook_type(n), name) : "";
         if (keys[i] == NULL)
@@ -168,14 +169,14 @@ static void gate(struct check *c, const struct canary_view *v, const struct hook
 {
     double lost;
 
-    if (!is_gate(h) || check_fixed_answer(check_str(h->url)) != 0)
+    if (!is_gate(h) || check_fixed_answer(node_text(h->url)) != 0)
         return;
     if (!is_told(v, h))
         check_find(c, CM502, h->type_node, HOOK_PATH(".type"),
                    "add an alert of severity warn under spec.analysis.alerts",
                    "the rollout waits here until '%.60s' answers 200, for ever if need be, and "
                    "nobody is told",
-                   check_str(h->name));
+                   node_text(h->name));
     lost = check_spends_failures(v, h->type) ? lost_by_waiting(v, v->fail_threshold) : 0;
     if (lost < 0.01)
         return;
@@ -191,7 +192,7 @@ static void gate(struct check *c, const struct canary_view *v, const struct hook
 static void asked_twice(struct check *c, const struct canary_view *v, const struct hook *h)
 {
     if (strcmp(h->type, "confirm-promotion") == 0 && v->blue_green &&
-        check_fixed_answer(check_str(h->url)) == 0)
+        check_fixed_answer(node_text(h->url)) == 0)
         check_find(c, CM513, h->type_node, HOOK_PATH(".type"),
                    "keep the gate open until the rollout has ended",
                    "Flagger asks before it switches traffic and again before it promotes: an "
@@ -266,7 +267,7 @@ static const char *harmless(const char *cmd)
 
 static bool looks_like_loadtester(const struct hook *h)
 {
-    return check_takes_tasks(check_str(h->url)) || node_get(h->metadata, "cmd") != NULL;
+    return check_takes_tasks(node_text(h->url)) || node_get(h->metadata, "cmd") != NULL;
 }
 
 static void load_test(struct check *c, const struct canary_view *v, const struct hook *h)
@@ -274,7 +275,7 @@ static void load_test(struct check *c, const struct canary_view *v, const struct
     static const char *const types[] = {"cmd",     "bash",     "helm",    "helmv3",
                                         "kubectl", "ngrinder", "concord", NULL};
     const struct node *type = node_get(h->metadata, "type"), *cmd = node_get(h->metadata, "cmd");
-    const char *kind = *check_str(type) ? type->text : "cmd", *why, *near;
+    const char *kind = *node_text(type) ? type->text : "cmd", *why, *near;
     bool shell = strcmp(kind, "cmd") == 0 || strcmp(kind, "bash") == 0;
     size_t known = 0;
     bool after;
@@ -285,7 +286,7 @@ static void load_test(struct check *c, const struct canary_view *v, const struct
     after = strcmp(h->type, "post-rollout") == 0; /* whatever it answers, the rollout is over */
     while (types[known] && strcmp(types[known], kind) != 0)
         known++;
-    if (types[known] == NULL && *check_str(type)) {
+    if (types[known] == NULL && *node_text(type)) {
         near = nearest_name(kind, strlen(kind), types);
         check_find(c, CM507, type, HOOK_PATH(".metadata.type"),
                    near ? check_text(c, "did you mean '%s'?", near)
@@ -293,8 +294,8 @@ static void load_test(struct check *c, const struct canary_view *v, const struct
                    "the load tester has no task '%.40s' and drops the call", kind);
         return;
     }
-    if (shell && (cmd == NULL || check_str(cmd)[strspn(check_str(cmd), " \t\n")] == 0)) {
-        if (check_takes_tasks(check_str(h->url)))
+    if (shell && (cmd == NULL || node_text(cmd)[strspn(node_text(cmd), " \t\n")] == 0)) {
+        if (check_takes_tasks(node_text(h->url)))
             check_find(c, CM506, cmd ? cmd : h->node, HOOK_PATH(".metadata.cmd"),
                        "add metadata with type and cmd",
                        strcmp(kind, "cmd") == 0
@@ -331,7 +332,7 @@ static void load_test(struct check *c, const struct canary_view *v, const struct
 static void k6_test(struct check *c, const struct canary_view *v, const struct hook *h)
 {
     const struct node *script = node_get(h->metadata, "script");
-    const char *text = check_str(script);
+    const char *text = node_text(script);
     bool waits = !node_is(node_get(h->metadata, "wait_for_results"), "false"),
          measured = v->metrics && v->metrics->u.list.count;
 
@@ -407,7 +408,7 @@ static void secrets(struct check *c, const struct hook *h)
         return;
     for (size_t i = 0; i < h->metadata->u.map.count; i++) {
         const struct member *m = &h->metadata->u.map.members[i];
-        const char *value = check_str(m->value);
+        const char *value = node_text(m->value);
 
         if (*value == 0 || *value == '$' || strstr(value, "{{"))
             continue;

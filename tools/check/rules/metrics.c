@@ -1,6 +1,7 @@
 /* What is measured: CM3xx. */
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/exporters.h"
@@ -45,7 +46,7 @@ static bool hooks_decide(const struct canary_view *v)
     for (size_t i = 0; v->webhooks && i < v->webhooks->u.list.count; i++) {
         const struct node *type = node_get(v->webhooks->u.list.items[i], "type");
 
-        if (*check_str(type) && !node_is(type, "event") && !node_is(type, "post-rollout"))
+        if (*node_text(type) && !node_is(type, "event") && !node_is(type, "post-rollout"))
             return true;
     }
     return false;
@@ -76,7 +77,7 @@ bool check_is_unknown_metric(const struct node *metric)
     const struct node *name = node_get(metric, "name");
 
     return !node_is(name, builtin_names[0]) && !node_is(name, builtin_names[1]) &&
-           !node_get(metric, "templateRef") && !*check_str(node_get(metric, "query"));
+           !node_get(metric, "templateRef") && !*node_text(node_get(metric, "query"));
 }
 
 /* Flagger once called the built-in metrics by the names of their series. */
@@ -93,7 +94,7 @@ static void unknown_metric(struct check *c, const struct metric *m, size_t i)
     const struct node *name = m->name;
     const char *near;
 
-    if (!check_is_unknown_metric(m->node) || !name || !*check_str(name))
+    if (!check_is_unknown_metric(m->node) || !name || !*node_text(name))
         return;
     near = builtin_meant(name);
     check_find(
@@ -215,7 +216,7 @@ static void doubled(struct check *c, const struct metric *m, size_t i, size_t fi
     if (first != i)
         check_find(c, CM309, name, check_text(c, ".spec.analysis.metrics[%zu].name", i),
                    "the gauge flagger_canary_metric_analysis has one series for each name",
-                   "metric %zu is named '%.60s' too", first, check_str(name));
+                   "metric %zu is named '%.60s' too", first, node_text(name));
 }
 
 static const size_t *first_namesakes(struct check *c, const struct canary_view *v)
@@ -224,7 +225,7 @@ static const size_t *first_namesakes(struct check *c, const struct canary_view *
     const char **keys = arena_alloc(check_scratch(c), (count + 1) * sizeof *keys);
 
     for (size_t i = 0; keys && i < count; i++)
-        keys[i] = check_str(node_get(v->metrics->u.list.items[i], "name"));
+        keys[i] = node_text(node_get(v->metrics->u.list.items[i], "name"));
     return check_first_alike(c, keys, count);
 }
 
@@ -283,7 +284,7 @@ static void application_series(struct check *c, const struct canary_view *v)
 static void missing_word(struct check *c, const struct canary_view *v, const struct metric *m,
                          size_t i)
 {
-    const char *lacks = m->query ? check_missing_word(c, check_str(m->query), v->said.spec.in_place,
+    const char *lacks = m->query ? check_missing_word(c, node_text(m->query), v->said.spec.in_place,
                                                       check_kind_of_target(v->workload))
                                  : NULL;
 
@@ -333,7 +334,7 @@ static void blind_inline_queries(struct check *c, const struct canary_view *v)
 void rules_metrics(struct check *c, const struct canary_view *v)
 {
     const struct node *server = node_get(v->spec, "metricsServer");
-    const char *problem = *check_str(server) ? check_url_problem(server->text) : NULL;
+    const char *problem = *node_text(server) ? check_url_problem(server->text) : NULL;
     const size_t *first = first_namesakes(c, v);
 
     if (problem)

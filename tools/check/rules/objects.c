@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/router/render.h"
 
@@ -39,7 +40,7 @@ static const char *label_problem(const char *name)
 static bool service_name(struct check *c, const struct canary_view *v, const char *name)
 {
     const struct node *given = node_get(v->service, "name");
-    bool own = *check_str(given) != 0;
+    bool own = *node_text(given) != 0;
     const char *problem = label_problem(name);
 
     if (problem == NULL)
@@ -71,7 +72,7 @@ static bool wrong_port(struct check *c, const struct canary_view *v)
 {
     const struct node *name = node_get(v->service, "portName"),
                       *target = node_get(v->service, "targetPort");
-    const char *texts[] = {check_str(name), check_str(target)};
+    const char *texts[] = {node_text(name), node_text(target)};
     const struct node *nodes[] = {name, target};
     static const char *const paths[] = {".spec.service.portName", ".spec.service.targetPort"};
     bool found = false;
@@ -114,7 +115,7 @@ static bool no_duration(struct check *c, const struct canary_view *v)
     bool found = false;
 
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        const char *text = check_str(fields[i].at);
+        const char *text = node_text(fields[i].at);
         int64_t ms;
 
         if (!fields[i].used || *text == '\0' || strncmp(text, "infinit", 7) == 0 ||

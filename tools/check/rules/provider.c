@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/router/limits.h"
 
@@ -14,11 +15,6 @@ static bool any(const struct node *n)
     if (n->kind == NODE_MAP)
         return n->u.map.count > 0;
     return n->kind != NODE_NULL;
-}
-
-static const struct node *item(const struct node *list, size_t i)
-{
-    return list && list->kind == NODE_LIST && i < list->u.list.count ? list->u.list.items[i] : NULL;
 }
 
 /* ---- what the provider cannot do ---- */
@@ -72,8 +68,8 @@ static void matches(struct check *c, const struct canary_view *v)
                                                : "");
     if (f->forced_blue_green || f->ab == MATCH_LOGIC_NONE)
         return;
-    for (size_t i = 0; item(v->match, i); i++) {
-        const struct node *map = node_get(item(v->match, i), "headers");
+    for (size_t i = 0; node_item(v->match, i); i++) {
+        const struct node *map = node_get(node_item(v->match, i), "headers");
 
         for (size_t k = 0; map && map->kind == NODE_MAP && k < map->u.map.count; k++)
             capital_letters(c, v, &map->u.map.members[k], i);
@@ -123,7 +119,7 @@ static void idle_refs(struct check *c, const struct canary_view *v)
 /* Of a provider that takes a prefix alone: what else stands in spec.service.match. */
 static void idle_matches(struct check *c, const struct canary_view *v)
 {
-    const struct node *list = node_get(v->service, "match"), *first = item(list, 0);
+    const struct node *list = node_get(v->service, "match"), *first = node_item(list, 0);
 
     for (size_t i = 0; first && first->kind == NODE_MAP && i < first->u.map.count; i++) {
         const struct member *m = &first->u.map.members[i];
@@ -134,8 +130,8 @@ static void idle_matches(struct check *c, const struct canary_view *v)
                               "use uri.prefix, or another provider",
                               "provider %s matches by the prefix of the path alone", v->provider);
     }
-    if (item(list, 1))
-        check_find(c, CM611, item(list, 1), ".spec.service.match[1]", "keep one entry",
+    if (node_item(list, 1))
+        check_find(c, CM611, node_item(list, 1), ".spec.service.match[1]", "keep one entry",
                    "provider %s takes the first entry only", v->provider);
 }
 
@@ -146,8 +142,8 @@ static void host_names(struct check *c, const struct canary_view *v)
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._*";
     const struct node *hosts = node_get(v->service, "hosts"), *host;
 
-    for (size_t i = 0; (host = item(hosts, i)) != NULL; i++) {
-        const char *name = check_str(host);
+    for (size_t i = 0; (host = node_item(hosts, i)) != NULL; i++) {
+        const char *name = node_text(host);
 
         if (strstr(name, "{{") || strchr(name, '$') || name[strspn(name, name_chars)] == '\0')
             continue;
@@ -200,8 +196,8 @@ static void service_fields(struct check *c, const struct canary_view *v)
                           f->cors_since);
     if (f->hosts)
         host_names(c, v);
-    if (f->hosts_first_only && item(node_get(v->service, "hosts"), 1))
-        check_find(c, CM611, item(node_get(v->service, "hosts"), 1), ".spec.service.hosts[1]",
+    if (f->hosts_first_only && node_item(node_get(v->service, "hosts"), 1))
+        check_find(c, CM611, node_item(node_get(v->service, "hosts"), 1), ".spec.service.hosts[1]",
                    "keep one host", "provider %s takes the first host only", v->provider);
     if (!f->service_match && f->service_match_prefix)
         idle_matches(c, v);
@@ -211,7 +207,7 @@ static void service_fields(struct check *c, const struct canary_view *v)
                    ".spec.service.corsPolicy.allowOrigins", "use allowOrigin",
                    "provider %s ignores allowOrigins", v->provider);
     if (f->needs_retry_on && any(node_get(v->service, "retries")) &&
-        *check_str(node_at(v->service, "retries", "retryOn", NULL)) == 0)
+        *node_text(node_at(v->service, "retries", "retryOn", NULL)) == 0)
         check_find(c, CM618, node_get(v->service, "retries"), ".spec.service.retries.retryOn",
                    "such as retryOn: 5xx",
                    "under Flagger, Contour refuses retries without retryOn");
@@ -222,10 +218,10 @@ static void parent_groups(struct check *c, const struct canary_view *v)
 {
     const struct node *refs = node_get(v->service, "gatewayRefs");
 
-    for (size_t i = 0; v->features->gateway_refs && item(refs, i); i++) {
-        const struct node *ref = item(refs, i), *group = node_get(ref, "group");
+    for (size_t i = 0; v->features->gateway_refs && node_item(refs, i); i++) {
+        const struct node *ref = node_item(refs, i), *group = node_get(ref, "group");
 
-        if (node_is(node_get(ref, "kind"), "Service") && (!group || *check_str(group) != 0))
+        if (node_is(node_get(ref, "kind"), "Service") && (!group || *node_text(group) != 0))
             check_find(c, CM627, group ? group : ref,
                        check_text(c, ".spec.service.gatewayRefs[%zu].group", i),
                        "write group: \"\", which every mesh takes",
@@ -332,7 +328,7 @@ static void foreign(struct check *c, const struct canary_view *v, const struct n
 
     if (!check_is_asked(c, CM707))
         return; /* shared templates and providers are what Flagger's documentation recommends */
-    if (*check_str(ns) == 0 || strcmp(ns->text, v->ns) == 0 || check_has_variable(ns->text) ||
+    if (*node_text(ns) == 0 || strcmp(ns->text, v->ns) == 0 || check_has_variable(ns->text) ||
         check_has_variable(v->ns))
         return;
     if (!v->ns_given && !blocked)
@@ -350,10 +346,10 @@ static void foreign(struct check *c, const struct canary_view *v, const struct n
 
 static void references(struct check *c, const struct canary_view *v)
 {
-    for (size_t i = 0; item(v->metrics, i); i++)
-        foreign(c, v, node_get(item(v->metrics, i), "templateRef"), "metrics", i);
-    for (size_t i = 0; item(v->alerts, i); i++)
-        foreign(c, v, node_get(item(v->alerts, i), "providerRef"), "alerts", i);
+    for (size_t i = 0; node_item(v->metrics, i); i++)
+        foreign(c, v, node_get(node_item(v->metrics, i), "templateRef"), "metrics", i);
+    for (size_t i = 0; node_item(v->alerts, i); i++)
+        foreign(c, v, node_get(node_item(v->alerts, i), "providerRef"), "alerts", i);
 }
 
 /* ---- projects that end ---- */

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/promql_lint.h"
 #include "adapters/metrics/promql_tree.h"
@@ -90,7 +91,7 @@ static bool calls(struct check *c, const char *query, const char *function, bool
 
 bool check_template_window(struct check *c, const struct node *query)
 {
-    return calls(c, check_str(query), "interval", true);
+    return calls(c, node_text(query), "interval", true);
 }
 
 const char *check_missing_word(struct check *c, const char *query, bool in_place,

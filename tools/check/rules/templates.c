@@ -1,13 +1,14 @@
 /* MetricTemplates and AlertProviders: CM4xx and CM8xx; alerts of a Canary. */
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/refusal.h"
 #include "adapters/metrics/types.h"
 
 static bool is_given(const struct node *n)
 {
-    return n && (n->kind != NODE_STRING || *check_str(n));
+    return n && (n->kind != NODE_STRING || *node_text(n));
 }
 
 static void provider_settings(struct check *c, const struct node *provider, const char *type)
@@ -33,12 +34,12 @@ static void provider_settings(struct check *c, const struct node *provider, cons
                           check_text(c, ".spec.provider.%s", settings[i].member), settings[i].hint,
                           METRIC_NEEDS, type, metric_setting_words(settings[i].setting));
     }
-    if (strcmp(type, "externalmetrics") == 0 && *check_str(address) &&
+    if (strcmp(type, "externalmetrics") == 0 && *node_text(address) &&
         !is_given(node_get(provider, "secretRef")))
         check_find_as(c, SEVERITY_WARNING, CM405, provider, ".spec.provider.secretRef",
                       "name a Secret with a token, unless the server needs none",
                       "the operator's own credential does not go to an address of a template");
-    if (*check_str(address) && (t->used & SET_URL)) {
+    if (*node_text(address) && (t->used & SET_URL)) {
         problem = check_url_problem(address->text);
         if (problem)
             check_find(c, CM406, address, ".spec.provider.address", NULL, "'%.80s' %s",
@@ -53,7 +54,7 @@ static void refused(struct check *c, const struct node *provider, const char *ty
     const struct node *address = node_get(provider, "address"),
                       *region = node_get(provider, "region");
     const struct metric_provider_spec spec = {
-        .type = type, .address = check_str(address), .region = check_str(region)};
+        .type = type, .address = node_text(address), .region = node_text(region)};
     const unsigned given =
         (*spec.address ? SET_ADDRESS : 0u) | (*spec.region ? SET_REGION : 0u) | SET_SECRET;
     const char *why;
@@ -98,7 +99,7 @@ void rules_template(struct check *c, const struct node *root)
 {
     const struct node *spec = node_get(root, "spec"), *provider = node_get(spec, "provider");
     const struct node *query = node_get(spec, "query");
-    const char *type = check_str(node_get(provider, "type"));
+    const char *type = node_text(node_get(provider, "type"));
 
     if (provider && provider->kind == NODE_MAP) {
         provider_settings(c, provider, type);
@@ -106,7 +107,7 @@ void rules_template(struct check *c, const struct node *root)
         refused(c, provider, type, query);
     }
     if (query && query->kind == NODE_STRING)
-        rules_query(c, query, ".spec.query", type, check_str(node_get(provider, "address")), NULL);
+        rules_query(c, query, ".spec.query", type, node_text(node_get(provider, "address")), NULL);
 }
 
 /* ---- alerts ---- */
@@ -117,7 +118,7 @@ void rules_alert_provider(struct check *c, const struct node *root)
     const struct node *proxy = node_get(spec, "proxy");
     const char *problem;
 
-    if (*check_str(address)) {
+    if (*node_text(address)) {
         problem = check_url_problem(address->text);
         if (problem)
             check_find(c, CM802, address, ".spec.address", NULL, "'%.80s' %s", address->text,
@@ -134,7 +135,7 @@ void rules_alert_provider(struct check *c, const struct node *root)
                        "move it to a Secret, key address, and use secretRef",
                        "anyone who can read this object can write to the channel");
     }
-    if (*check_str(proxy) && (problem = check_url_problem(proxy->text)) != NULL)
+    if (*node_text(proxy) && (problem = check_url_problem(proxy->text)) != NULL)
         check_find(c, CM802, proxy, ".spec.proxy", NULL, "'%.80s' %s", proxy->text, problem);
 }
 
@@ -144,7 +145,7 @@ void rules_alerts(struct check *c, const struct canary_view *v)
         const struct node *alert = v->alerts->u.list.items[i],
                           *severity = node_get(alert, "severity");
 
-        if (alert->kind == NODE_MAP && *check_str(severity) == 0)
+        if (alert->kind == NODE_MAP && *node_text(severity) == 0)
             check_find(c, CM801, severity ? severity : alert,
                        check_text(c, ".spec.analysis.alerts[%zu].severity", i),
                        "add severity: info, warn or error",

@@ -1,6 +1,7 @@
 /* Intervals, windows, thresholds, deadlines: CM2xx. */
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "engine/duration.h"
 #include "engine/pace.h"
@@ -68,7 +69,7 @@ static bool has_patient_gate(const struct canary_view *v)
         const struct node *h = v->webhooks->u.list.items[i];
 
         if (check_spends_failures(v, check_hook_type(h)) &&
-            check_fixed_answer(check_str(node_get(h, "url"))) == 0)
+            check_fixed_answer(node_text(node_get(h, "url"))) == 0)
             return true;
     }
     return false;

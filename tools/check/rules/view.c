@@ -1,6 +1,7 @@
 /* A Canary as the rules see it: its values, and where each one stands in the file. */
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "engine/num.h"
 
@@ -107,7 +108,7 @@ static void read_canary(struct check *c, struct canary_view *v)
 {
     const struct document doc = {.file = "", .root = (struct node *)(uintptr_t)v->root};
     struct canary_options options = {.deviations = PROFILE_DEFAULT, .lenient = true};
-    const char *given = check_str(node_get(v->spec, "provider"));
+    const char *given = node_text(node_get(v->spec, "provider"));
 
     v->provider_given = *given != 0;
     v->provider = v->provider_given ? given : default_provider(c, v);
@@ -136,7 +137,7 @@ void view_canary(struct check *c, const struct node *root, struct canary_view *v
     read_canary(c, v);
     v->name = v->said.spec.name;
     v->ns = v->said.spec.ns;
-    v->ns_given = *check_str(node_get(v->metadata, "namespace")) != 0;
+    v->ns_given = *node_text(node_get(v->metadata, "namespace")) != 0;
     if (check_home_of(c)->ns) { /* a kustomization has the last word */
         v->ns_given = *check_home_of(c)->ns != 0;
         v->ns = v->ns_given ? check_home_of(c)->ns : v->ns;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/check/state.h"
 #include "adapters/router/router.h"
 
@@ -21,7 +22,7 @@ static const struct check_rule *config_rule(struct check *c, const struct node *
     if (rule == NULL)
         config_problem(
             c, id, path,
-            check_text(c, "'%.40s' is not a rule; rules are named CM101 and so on", check_str(id)));
+            check_text(c, "'%.40s' is not a rule; rules are named CM101 and so on", node_text(id)));
     return rule;
 }
 
@@ -38,12 +39,12 @@ static void config_ignore(struct check *c, const struct node *list, const char *
 
         if (rule == NULL)
             continue;
-        if (*check_str(node_get(item, "reason")) == 0)
+        if (*node_text(node_get(item, "reason")) == 0)
             config_problem(c, item, check_text(c, ".ignore[%zu]", i),
                            "an ignored rule needs a reason");
         for (size_t k = 0; paths && paths->kind == NODE_LIST && k < paths->u.list.count; k++)
             suppressions_add_config(c->suppressions, (enum rule_id)(rule - check_rules),
-                                    check_text(c, "%s", check_str(paths->u.list.items[k])), index,
+                                    check_text(c, "%s", node_text(paths->u.list.items[k])), index,
                                     paths->u.list.items[k]->line, paths->u.list.items[k]->col);
         if (paths == NULL)
             suppressions_add_config(c->suppressions, (enum rule_id)(rule - check_rules), NULL,
@@ -104,7 +105,7 @@ static bool set_exclude(struct check *c, const struct node *n, struct check_conf
     const char **globs = arena_alloc(c->keep, (count + 1) * sizeof *globs);
 
     for (size_t i = 0; globs && i < count; i++)
-        globs[i] = check_text(c, "%s", check_str(n->u.list.items[i]));
+        globs[i] = check_text(c, "%s", node_text(n->u.list.items[i]));
     ret->exclude = globs;
     return n->kind == NODE_LIST;
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json.h"
+#include "adapters/yaml/node.h"
 #include "tools/check/embedded.h"
 #include "tools/check/internal.h"
 
@@ -60,10 +61,10 @@ static cJSON *make(const struct node *root)
     }
     translate(made);
     narrow(made, "apiVersion", "flagger.app/v1beta1");
-    narrow(made, "kind", check_str(node_at(root, "spec", "names", "kind", NULL)));
+    narrow(made, "kind", node_text(node_at(root, "spec", "names", "kind", NULL)));
     json_set_str(top, "$schema", "http://json-schema.org/draft-07/schema#");
     snprintf(title, sizeof title, "flagger.app/v1beta1 %s",
-             check_str(node_at(root, "spec", "names", "kind", NULL)));
+             node_text(node_at(root, "spec", "names", "kind", NULL)));
     json_set_str(top, "title", title);
     while (made->child) {
         cJSON *child = cJSON_DetachItemViaPointer(made, made->child);

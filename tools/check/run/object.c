@@ -3,6 +3,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "adapters/yaml/node.h"
 #include "tools/argo/objects.h"
 #include "adapters/base/resource.h"
 #include "tools/check/state.h"
@@ -258,7 +259,7 @@ static bool brings(const struct node *n, const char *path)
 /* Does this operation, /spec/analysis perhaps, bring what is missing at `path`? */
 static bool adds(const struct node *operation, const char *path)
 {
-    const char *to = check_str(node_get(operation, "path"));
+    const char *to = node_text(node_get(operation, "path"));
 
     if (!node_is(node_get(operation, "op"), "add") &&
         !node_is(node_get(operation, "op"), "replace"))
@@ -280,13 +281,13 @@ static bool is_for(const struct patch *p, const char *name)
     const struct node *said = node_at(p->root, "metadata", "name", NULL);
 
     return node_is(said, name) || (node_get(p->root, "operations") &&
-                                   (!*check_str(said) || strpbrk(check_str(said), "*+?|([")));
+                                   (!*node_text(said) || strpbrk(node_text(said), "*+?|([")));
 }
 
 /* Does a patch for this object bring what is said to be missing, .spec.analysis perhaps? */
 static bool is_patched_in(const struct check *c, const struct node *root, const struct finding *f)
 {
-    const char *name = check_str(node_at(root, "metadata", "name", NULL));
+    const char *name = node_text(node_at(root, "metadata", "name", NULL));
 
     for (const struct patch *p = c->patches; p && f->rule == CM004 && *name; p = p->next) {
         const struct node *list = node_get(p->root, "operations");
@@ -414,8 +415,8 @@ static bool is_argos(struct check *c, const struct node *root, enum object_kind 
 
 void check_object(struct check *c, struct node *root, unsigned depth)
 {
-    const char *api = check_str(node_get(root, "apiVersion"));
-    const char *kind = check_str(node_get(root, "kind"));
+    const char *api = node_text(node_get(root, "apiVersion"));
+    const char *kind = node_text(node_get(root, "kind"));
     const struct node *items = node_get(root, "items");
     size_t len = strlen(kind);
     enum object_kind k;
@@ -469,7 +470,7 @@ void check_as_stored(struct check *c, struct node *root)
                                             [KIND_METRIC_TEMPLATE] = CRD_METRIC_TEMPLATE + 1,
                                             [KIND_ALERT_PROVIDER] = CRD_ALERT_PROVIDER + 1};
     const size_t crd =
-        crds[kind_of(check_str(node_get(root, "apiVersion")), check_str(node_get(root, "kind")))];
+        crds[kind_of(node_text(node_get(root, "apiVersion")), node_text(node_get(root, "kind")))];
     struct schema *schema = crd > 0 ? check_crd_schema(c, crd - 1) : NULL;
 
     if (schema)
