@@ -227,9 +227,7 @@ bool app_has_weights(const struct app *app)
 /* Only some gateways count the two versions separately. Their classes usually have their names. */
 static enum proxy proxy_of_gateway(const struct app *app)
 {
-    const struct node *parent = app_replaces_route(app)
-                                    ? node_item(node_get(app->route.object->spec, "parentRefs"), 0)
-                                    : NULL;
+    const struct node *parent = app_replaces_route(app) ? node_item(app->route.parents, 0) : NULL;
     const char *ns = text_of(parent, "namespace");
     const struct object *gateway = objects_find(app->all, "gateway.networking.k8s.io", "Gateway",
                                                 ns ? ns : app->ns, text_of(parent, "name"));

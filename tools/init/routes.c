@@ -71,7 +71,7 @@ bool route_read(const struct object *o, const struct object *service, struct rou
         return false;
     arena = arena_new(0);
     view = route_view_read(arena, kind, o->root);
-    *ret_route = (struct route){.object = o, .kind = kind};
+    *ret_route = (struct route){.object = o, .kind = kind, .parents = view.parents};
     for (const struct route_rule *rule = view.rules; rule != NULL; rule = rule->next)
         meet_rule(ret_route, rule, service);
     if (kind != ROUTE_INGRESS)

@@ -11,6 +11,7 @@ struct route {
     const struct object *object;
     enum route_kind kind;
     const char *provider;                      /* that can split its traffic, or NULL */
+    const struct node *parents;                /* its gateways, as a list; or NULL */
     const struct node *rules[ROUTE_RULES_MAX]; /* those that lead to the Service */
     size_t rule_count;
     bool is_tcp, is_default;    /* as the first of them is: see struct route_rule */

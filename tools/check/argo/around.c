@@ -147,13 +147,11 @@ static void ingresses(const struct around *a, const char *router, const char *on
 }
 
 /* `field` is "subset" or "host". Of a host, only the part before the first dot counts. */
-static void destination(const struct around *a, struct argo_at rule, const char *field,
-                        const char *wanted)
+static void destination(const struct around *a, const struct argo_object *o,
+                        const struct route_rule *rule, const char *field, const char *wanted)
 {
-    const struct node *item;
-
-    for (size_t i = 0; (item = node_item(node_get(rule.node, "route"), i)) != NULL; i++) {
-        const char *own = argo_text(node_at(item, "destination", field, NULL));
+    for (const struct route_backend *to = rule->backends; to != NULL; to = to->next) {
+        const char *own = argo_text(node_get(to->node, field));
 
         if (may_equal(own, wanted) ||
             (strncmp(own, wanted, strlen(wanted)) == 0 && own[strlen(wanted)] == '.'))
@@ -161,30 +159,36 @@ static void destination(const struct around *a, struct argo_at rule, const char 
     }
     if (*wanted)
         argo_find_at(
-            a->c, CM901, rule, "add it, with the weight 0 for the new version",
+            a->c, CM901, (struct argo_at){o, rule->node},
+            "add it, with the weight 0 for the new version",
             "this route has no destination with the %s %.80s, so Argo refuses Rollout %.80s", field,
             wanted, a->r->object->name);
 }
 
-static void destinations(const struct around *a, struct argo_at rule)
+static void destinations(const struct around *a, const struct argo_object *o,
+                         const struct route_rule *rule)
 {
     const struct node *subsets = argo_get(node_get(a->r->routing, "istio"), "destinationRule");
 
     if (subsets) {
-        destination(a, rule, "subset", argo_text(node_get(subsets, "stableSubsetName")));
-        destination(a, rule, "subset", argo_text(node_get(subsets, "canarySubsetName")));
+        destination(a, o, rule, "subset", argo_text(node_get(subsets, "stableSubsetName")));
+        destination(a, o, rule, "subset", argo_text(node_get(subsets, "canarySubsetName")));
     } else if (!argo_get(a->r->canary, "pingPong")) {
-        destination(a, rule, "host", a->r->stable_service);
-        destination(a, rule, "host", a->r->new_service);
+        destination(a, o, rule, "host", a->r->stable_service);
+        destination(a, o, rule, "host", a->r->new_service);
     }
 }
 
-static const struct node *rule_named(const struct node *rules, const char *name)
+/* The view has the HTTP rules before those for TCP. */
+static bool is_http(const struct route_rule *rule)
 {
-    const struct node *rule;
+    return rule != NULL && !rule->is_tcp;
+}
 
-    for (size_t i = 0; (rule = node_item(rules, i)) != NULL; i++)
-        if (may_equal(argo_text(node_get(rule, "name")), name))
+static const struct route_rule *rule_named(const struct route_rule *rule, const char *name)
+{
+    for (; is_http(rule); rule = rule->next)
+        if (may_equal(argo_text(node_get(rule->node, "name")), name))
             return rule;
     return NULL;
 }
@@ -192,21 +196,21 @@ static const struct node *rule_named(const struct node *rules, const char *name)
 static void virtual_service(const struct around *a, const struct node *reference)
 {
     const struct argo_object *o = find(a, "VirtualService", node_get(reference, "name"));
-    const struct node *rules = o ? node_at(o->root, "spec", "http", NULL) : NULL;
-    const struct node *names = node_get(reference, "routes"), *name, *rule;
+    const struct node *names = node_get(reference, "routes"), *name;
+    const struct route_rule *first =
+        route_view_read(check_scratch(a->c), ROUTE_ISTIO, o ? o->root : NULL).rules, *rule;
 
-    if (rules == NULL)
+    if (!is_http(first))
         return;
-    if (node_length(names) == 0 && node_length(rules) == 1)
-        destinations(a, (struct argo_at){o, node_item(rules, 0)});
-    if (node_length(names) == 0 && node_length(rules) > 1 &&
-        !argo_get(a->r->routing, "managedRoutes"))
+    if (node_length(names) == 0 && !is_http(first->next))
+        destinations(a, o, first);
+    else if (node_length(names) == 0 && !argo_get(a->r->routing, "managedRoutes"))
         argo_find_at(a->c, CM901, in(a, reference), "list the names of those to shift under routes",
                      "VirtualService %.80s has several HTTP routes, so Argo refuses the Rollout",
                      o->name);
     for (size_t i = 0; (name = node_item(names, i)) != NULL; i++) {
-        if ((rule = rule_named(rules, argo_text(name))) != NULL)
-            destinations(a, (struct argo_at){o, rule});
+        if ((rule = rule_named(first, argo_text(name))) != NULL)
+            destinations(a, o, rule);
         else
             argo_find_at(
                 a->c, CM901, in(a, name), NULL,
