@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/base/words.h"
 
 #define EXCERPT_COLUMNS 120u /* of a source line shown at most */
 
@@ -65,17 +66,10 @@ static int compare_ranked(const void *left, const void *right)
     return a->seq < b->seq ? -1 : a->seq > b->seq;
 }
 
-static bool same_file(const char *a, const char *b)
-{
-    if (a == b)
-        return true;
-    return a && b && strcmp(a, b) == 0;
-}
-
 static size_t rank_of_file(const struct ranked *ranked, size_t i, size_t *files)
 {
     for (size_t k = i; k-- > 0;)
-        if (same_file(ranked[k].diag.file, ranked[i].diag.file))
+        if (is_same_text(ranked[k].diag.file, ranked[i].diag.file))
             return ranked[k].file_rank;
     return (*files)++;
 }

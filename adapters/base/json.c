@@ -528,3 +528,8 @@ cJSON *json_merge_diff(const cJSON *before, const cJSON *after)
     json_free(patch);
     return NULL;
 }
+
+void json_release(void *v)
+{
+    json_free(v);
+}

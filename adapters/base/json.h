@@ -32,6 +32,7 @@ cJSON *json_parse(const char *text, size_t len, size_t *reterr_offset);
 cJSON *json_parse_tolerant(const char *text, size_t len, bool *ret_changed);
 /* NULL is fine. Of a shared tree, give up one share. */
 void json_free(cJSON *v);
+void json_release(void *v); /* the same, for arena_adopt */
 /*
  * One more share of an object: its owners give theirs up with json_free, and from now on nobody
  * changes it (under AddressSanitizer that is checked). Shares stay within one thread. Returns `v`.

@@ -6,17 +6,16 @@
 
 #include "adapters/base/json_node.h"
 
-/* Here every allocation failure ends; the header says why. */
-static void *must(void *p)
+void *or_abort(void *memory)
 {
-    if (p == NULL)
+    if (memory == NULL)
         abort();
-    return p;
+    return memory;
 }
 
 cJSON *build_str(const char *s)
 {
-    return s == NULL ? NULL : must(json_node_text(s, strlen(s)));
+    return s == NULL ? NULL : or_abort(json_node_text(s, strlen(s)));
 }
 
 cJSON *build_given(const char *s)
@@ -52,13 +51,13 @@ char *build_text(const char *format, ...)
         abort();
     if (b.len == 0)
         strbuf_add(&b, "", 0);
-    return must(strbuf_detach(&b));
+    return or_abort(strbuf_detach(&b));
 }
 
 char *build_join(const char *a, const char *b)
 {
     size_t a_len = strlen(a), b_len = strlen(b);
-    char *text = must(malloc(a_len + b_len + 1));
+    char *text = or_abort(malloc(a_len + b_len + 1));
 
     memcpy(text, a, a_len);
     memcpy(text + a_len, b, b_len + 1);
@@ -72,22 +71,22 @@ char *build_dup(const char *s)
 
 cJSON *build_int(int64_t value)
 {
-    return must(json_new_int(value));
+    return or_abort(json_new_int(value));
 }
 
 cJSON *build_bool(bool value)
 {
-    return must(json_node_new(value ? cJSON_True : cJSON_False));
+    return or_abort(json_node_new(value ? cJSON_True : cJSON_False));
 }
 
 cJSON *build_copy(const cJSON *v)
 {
-    return v == NULL ? NULL : must(json_copy(v));
+    return v == NULL ? NULL : or_abort(json_copy(v));
 }
 
 cJSON *build_own(cJSON *v)
 {
-    return v == NULL ? NULL : must(json_own(v));
+    return v == NULL ? NULL : or_abort(json_own(v));
 }
 
 void build_set(cJSON *object, const char *name, cJSON *value)
@@ -101,6 +100,27 @@ void build_set(cJSON *object, const char *name, cJSON *value)
     }
     if (json_set(object, name, value) != 0)
         abort();
+}
+
+void build_append_once(cJSON *list, cJSON *item)
+{
+    for (const cJSON *known = list ? list->child : NULL; known; known = known->next) {
+        if (json_equal(known, item)) {
+            json_free(item);
+            return;
+        }
+    }
+    build_append(list, item);
+}
+
+void build_set_or_remove(cJSON *object, const char *name, cJSON *value)
+{
+    if (json_is_empty(value)) {
+        json_free(value);
+        json_remove(object, name);
+    } else {
+        build_set(object, name, value);
+    }
 }
 
 cJSON *build_child(cJSON *object, const char *name)
@@ -129,7 +149,7 @@ void build_append(cJSON *list, cJSON *item)
 
 cJSON *build_object(const char *name, ...)
 {
-    cJSON *object = must(json_node_new(cJSON_Object));
+    cJSON *object = or_abort(json_node_new(cJSON_Object));
     va_list args;
 
     va_start(args, name);
@@ -141,7 +161,7 @@ cJSON *build_object(const char *name, ...)
 
 cJSON *build_list(cJSON *first, ...)
 {
-    cJSON *list = must(json_node_new(cJSON_Array));
+    cJSON *list = or_abort(json_node_new(cJSON_Array));
     va_list args;
 
     va_start(args, first);
@@ -167,7 +187,7 @@ const cJSON **build_sorted(const cJSON *object, size_t *ret_count)
     *ret_count = count;
     if (count == 0)
         return NULL;
-    members = must(calloc(count, sizeof(*members)));
+    members = or_abort(calloc(count, sizeof(*members)));
     for (const cJSON *m = object->child; m != NULL; m = m->next)
         members[i++] = m;
     qsort(members, count, sizeof(*members), compare_members);
@@ -212,4 +232,13 @@ cJSON *condition_find(const cJSON *status, const char *type)
             return c;
     }
     return NULL;
+}
+
+bool json_list_holds(const cJSON *list, const char *text)
+{
+    for (const cJSON *item = list ? list->child : NULL; item; item = item->next) {
+        if (cJSON_IsString(item) && strcmp(item->valuestring, text) == 0)
+            return true;
+    }
+    return false;
 }

@@ -12,6 +12,8 @@
 #include "adapters/base/json.h"
 #include "adapters/base/strbuf.h"
 
+/* `memory`, which was just allocated. */
+void *or_abort(void *memory);
 /* Members as name, value, …, NULL. A NULL value leaves its member out. Values are taken over. */
 cJSON *build_object(const char *name, ...);
 /* Items up to NULL, taken over. */
@@ -27,7 +29,10 @@ cJSON *build_own(cJSON *v);
 /* Set or replace a member; a NULL value, or an `object` that is none, does nothing. Takes over
  * `value`. */
 void build_set(cJSON *object, const char *name, cJSON *value);
+/* The same, but an empty value removes the member. */
+void build_set_or_remove(cJSON *object, const char *name, cJSON *value);
 void build_append(cJSON *list, cJSON *item);
+void build_append_once(cJSON *list, cJSON *item); /* unless an equal one is there */
 /* The member `name` as an object; anything else that stands there is replaced by {}. */
 cJSON *build_child(cJSON *object, const char *name);
 /* The first member of an object, or NULL when `v` is none. */
@@ -44,6 +49,7 @@ const cJSON **build_sorted(const cJSON *object, size_t *ret_count);
 bool maps_equal(const cJSON *a, const cJSON *b);
 bool json_is_empty(const cJSON *v); /* absent, null, [] or {} */
 size_t json_count(const cJSON *v);  /* entries of a list or map; 0 when absent */
+bool json_list_holds(const cJSON *list, const char *text);
 /* Member `name` as text; "" when absent. */
 const char *json_text(const cJSON *v, const char *name);
 /* The condition of this type in the status of a Kubernetes object, or NULL. */

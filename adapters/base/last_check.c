@@ -80,14 +80,6 @@ static cJSON *build_value(const cJSON *v)
                : cJSON_CreateNull();
 }
 
-static cJSON *time_json(int64_t ms)
-{
-    char text[KUBE_TIME_MAX];
-
-    kube_time_format(text, ms);
-    return build_str(text);
-}
-
 static cJSON *list_of(cJSON *object, const char *name)
 {
     if (!cJSON_IsArray(json_get(object, name)))
@@ -147,7 +139,7 @@ static cJSON *course_after(const cJSON *condition, const struct tick_news *news,
     size_t points;
 
     if (!course)
-        course = build_object("began", time_json(now_ms), NULL);
+        course = build_object("began", kube_time_json(now_ms), NULL);
     seconds = list_of(course, "seconds");
     weights = list_of(course, "weight");
     points = json_count(seconds);
@@ -196,9 +188,9 @@ cJSON *last_check_build(const cJSON *canary, const struct tick_news *news, const
     condition = build_object(
         "type", build_str(LAST_CHECK_TYPE), "status", build_str(news->warning ? "False" : "True"),
         "reason", build_str(news->warning ? "Halted" : "Advanced"), "message",
-        build_strf("%s\n%s", news->message, text ? text : ""), "lastUpdateTime", time_json(now_ms),
-        "lastTransitionTime",
-        same ? build_copy(json_get(before, "lastTransitionTime")) : time_json(now_ms), NULL);
+        build_strf("%s\n%s", news->message, text ? text : ""), "lastUpdateTime",
+        kube_time_json(now_ms), "lastTransitionTime",
+        same ? build_copy(json_get(before, "lastTransitionTime")) : kube_time_json(now_ms), NULL);
     free(text);
     json_free(course);
     return condition;

@@ -170,14 +170,6 @@ void versions_read(const cJSON *state, struct promoted_version *ret_versions)
 
 /* ---- the wait ---- */
 
-static cJSON *time_json(ms_t ms)
-{
-    char text[KUBE_TIME_MAX];
-
-    kube_time_format(text, ms);
-    return build_str(text);
-}
-
 cJSON *release_wait_json(const struct waiting *w, const char *name)
 {
     cJSON *waits;
@@ -186,9 +178,9 @@ cJSON *release_wait_json(const struct waiting *w, const char *name)
         return NULL;
     waits = build_object("for", build_str(release_wait_name((enum release_wait)w->what)), NULL);
     build_set(waits, "name", build_given(name));
-    build_set(waits, "since", time_json(w->since_ms));
+    build_set(waits, "since", kube_time_json(w->since_ms));
     if (w->until_ms > 0)
-        build_set(waits, "until", time_json(w->until_ms));
+        build_set(waits, "until", kube_time_json(w->until_ms));
     if (w->alerted)
         build_set(waits, "alerted", build_bool(true));
     return waits;

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/json_build.h"
 #include "engine/hash.h"
 
 #define LENGTH_MIN 6
@@ -38,13 +39,6 @@ struct secrets {
     struct table *table;
     uint64_t owner; /* a hash of a namespace; 0 = the process */
 };
-
-static void *must(void *memory)
-{
-    if (memory == NULL)
-        abort(); /* a secret that is not known may be told */
-    return memory;
-}
 
 /* ---- texts without their escapes ---- */
 
@@ -86,7 +80,7 @@ static bool fold_escape(struct plain *p)
 
 static struct plain plain_of(const char *text, size_t len)
 {
-    struct plain p = {must(malloc(len + 1)), must(malloc((len + 1) * sizeof(size_t))), 0};
+    struct plain p = {or_abort(malloc(len + 1)), or_abort(malloc((len + 1) * sizeof(size_t))), 0};
 
     for (size_t i = 0; i < len; i++) {
         p.from[p.len] = i;
@@ -108,9 +102,9 @@ static void plain_release(struct plain *p)
 
 struct secrets *secrets_new(void)
 {
-    struct secrets *s = must(calloc(1, sizeof(*s)));
+    struct secrets *s = or_abort(calloc(1, sizeof(*s)));
 
-    s->table = must(calloc(1, sizeof(*s->table)));
+    s->table = or_abort(calloc(1, sizeof(*s->table)));
     s->table->limit = KNOWN_FIRST;
     return s;
 }
@@ -160,7 +154,7 @@ static void index_anew(struct table *s)
     while (s->slot_count < 2 * s->cap)
         s->slot_count *= 2;
     free(s->slots);
-    s->slots = must(malloc(s->slot_count * sizeof(*s->slots)));
+    s->slots = or_abort(malloc(s->slot_count * sizeof(*s->slots)));
     memset(s->slots, 0xff, s->slot_count * sizeof(*s->slots));
     for (size_t i = 0; i < s->count; i++) {
         size_t *slot = &s->slots[slot_of(s, s->forms[i].bytes + s->forms[i].len)];
@@ -218,11 +212,11 @@ static bool add_form(struct secrets *to, const char *bytes, size_t len, bool pac
         known->used = s->sweeps;
     if (known || len < LENGTH_MIN)
         return false;
-    f.bytes = must(malloc(len));
+    f.bytes = or_abort(malloc(len));
     memcpy(f.bytes, bytes, len);
     if (s->count == s->cap) {
         s->cap = s->cap ? s->cap * 2 : 64;
-        s->forms = must(realloc(s->forms, s->cap * sizeof(*s->forms)));
+        s->forms = or_abort(realloc(s->forms, s->cap * sizeof(*s->forms)));
         s->forms[s->count++] = f;
         index_anew(s);
     } else {
@@ -267,7 +261,7 @@ char *secret_decode(struct arena *arena, const char *in)
 static void add_packed(struct secrets *s, const char *bytes, size_t len, size_t before, bool last)
 {
     size_t bit = (before * 8 + 5) / 6 * 6, end = (before + len) * 8;
-    char *out = must(malloc(len * 2 + 4));
+    char *out = or_abort(malloc(len * 2 + 4));
     size_t n = 0;
     struct plain p;
 
@@ -413,7 +407,7 @@ static bool looks_random(const char *s)
 
 static char *part(const char *from, size_t len)
 {
-    char *copy = must(malloc(len + 1));
+    char *copy = or_abort(malloc(len + 1));
 
     memcpy(copy, from, len);
     copy[len] = '\0';
@@ -618,7 +612,7 @@ void secrets_hide(const struct secrets *s, struct strbuf *text)
     if (s->table->count == 0 || text->len < LENGTH_MIN)
         return;
     p = plain_of(text->data, text->len);
-    covered = must(calloc(p.len + 1, 1));
+    covered = or_abort(calloc(p.len + 1, 1));
     for (size_t end = LENGTH_MIN; end <= p.len; end++)
         cover(s, &p, end, covered);
     while (i < p.len) {

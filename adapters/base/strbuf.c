@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "adapters/base/plain.h"
+#include "engine/text.h"
 
 /* The second size is below 1 KiB: before a larger block, glibc merges all its small free ones. */
 #define CAP_MIN 120u
@@ -200,6 +201,26 @@ static bool add_plain(struct strbuf *b, const char *s, size_t len)
     memcpy(out + 1, s, len);
     out[len + 1] = '"';
     return true;
+}
+
+static void add_number(struct strbuf *b, double value, void (*print)(struct text *, double))
+{
+    char bytes[400]; /* the largest double has 309 digits */
+    struct text t;
+
+    text_init(&t, bytes, sizeof bytes);
+    print(&t, value);
+    strbuf_adds(b, bytes);
+}
+
+void strbuf_add_float(struct strbuf *b, double value)
+{
+    add_number(b, value, text_add_float);
+}
+
+void strbuf_add_fixed2(struct strbuf *b, double value)
+{
+    add_number(b, value, text_add_fixed2);
 }
 
 void strbuf_add_json(struct strbuf *b, const char *s, size_t len)

@@ -30,6 +30,9 @@ void strbuf_adds(struct strbuf *b, const char *s);
 void strbuf_addc(struct strbuf *b, char c);
 void strbuf_addf(struct strbuf *b, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void strbuf_addv(struct strbuf *b, const char *format, va_list args);
+/* As text_add_float and text_add_fixed2 of engine/text.h. */
+void strbuf_add_float(struct strbuf *b, double value);
+void strbuf_add_fixed2(struct strbuf *b, double value);
 /* `s` as a JSON string with quotes, escaped as encoding/json does with HTML escaping off. */
 void strbuf_add_json(struct strbuf *b, const char *s, size_t len);
 /* `s` with each byte as %XX that is neither unreserved (RFC 3986 §2.3) nor one of `keep`. */

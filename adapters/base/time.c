@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "adapters/base/json_build.h"
+
 /* Two digits at `s`, or -1. */
 static int two(const char *s)
 {
@@ -138,9 +140,10 @@ static void format(char *out, int64_t ms, bool micro)
     *out = '\0';
 }
 
-void kube_time_format(char *out, int64_t wall_ms)
+const char *kube_time_format(char *out, int64_t wall_ms)
 {
     format(out, wall_ms, false);
+    return out;
 }
 
 void kube_micro_time_format(char *out, int64_t wall_ms)
@@ -153,4 +156,12 @@ int64_t json_time(const cJSON *object, const char *name)
     int64_t ms;
 
     return kube_time_parse(json_str_or(object, name, ""), &ms) ? ms : 0;
+}
+
+cJSON *kube_time_json(int64_t wall_ms)
+{
+    char text[KUBE_TIME_MAX];
+
+    kube_time_format(text, wall_ms);
+    return build_str(text);
 }

@@ -24,8 +24,10 @@ int64_t days_from_date(int64_t year, int64_t month, int64_t day);
 bool kube_time_parse(const char *text, int64_t *ret_ms);
 /* The time that a member of an object holds, or 0. */
 int64_t json_time(const cJSON *object, const char *name);
-/* metav1.Time: "2026-01-02T03:04:05Z". `out` holds KUBE_TIME_MAX bytes. */
-void kube_time_format(char *out, int64_t wall_ms);
+/* metav1.Time: "2026-01-02T03:04:05Z". `out` holds KUBE_TIME_MAX bytes, and is returned. */
+const char *kube_time_format(char *out, int64_t wall_ms);
+/* The same as a string of JSON. Ends the process where memory is out, as json_build.h does. */
+cJSON *kube_time_json(int64_t wall_ms);
 /* metav1.MicroTime: "2026-01-02T03:04:05.678000Z". */
 void kube_micro_time_format(char *out, int64_t wall_ms);
 

@@ -19,6 +19,7 @@
 #include "adapters/flight/known_specs.h"
 #include "adapters/flight/seal.h"
 #include "adapters/flight/upgrade.h"
+#include "adapters/store/sql.h"
 
 #define BYTES_MAX ((size_t)256 << 20)
 #define WAITING_MAX ((size_t)16 << 20)
@@ -161,14 +162,6 @@ static void bind_text(sqlite3_stmt *s, int at, const struct flight_tick *t, size
         sqlite3_bind_text(s, at, t->text.data + offset, -1, SQLITE_STATIC);
 }
 
-static bool run(sqlite3_stmt *s)
-{
-    bool ok = sqlite3_step(s) == SQLITE_DONE;
-
-    sqlite3_reset(s);
-    return ok;
-}
-
 static bool write_tick(struct flight *f, const struct flight_tick *t, uint64_t *ret_skipped)
 {
     int64_t tick;
@@ -176,7 +169,7 @@ static bool write_tick(struct flight *f, const struct flight_tick *t, uint64_t *
     if (t->spec != SIZE_MAX) {
         bind_text(f->put_spec, 1, t, t->hash);
         bind_text(f->put_spec, 2, t, t->spec);
-        if (!run(f->put_spec))
+        if (!sql_run(f->put_spec))
             return false;
     }
     sqlite3_bind_int64(f->put_tick, 1, f->process);
@@ -188,7 +181,7 @@ static bool write_tick(struct flight *f, const struct flight_tick *t, uint64_t *
     bind_text(f->put_tick, 7, t, t->phase);
     bind_text(f->put_tick, 8, t, t->before);
     bind_text(f->put_tick, 9, t, t->after);
-    if (!run(f->put_tick))
+    if (!sql_run(f->put_tick))
         return false;
     if (sqlite3_changes(f->db) != 1) {
         ++*ret_skipped; /* its spec was in a transaction that failed */
@@ -201,7 +194,7 @@ static bool write_tick(struct flight *f, const struct flight_tick *t, uint64_t *
         bind_text(f->put_step, 3, t, t->steps[3 * i]);
         bind_text(f->put_step, 4, t, t->steps[3 * i + 1]);
         bind_text(f->put_step, 5, t, t->steps[3 * i + 2]);
-        if (!run(f->put_step))
+        if (!sql_run(f->put_step))
             return false;
     }
     return sealer_add(f->sealer, CHAIN_TICKS, tick);
@@ -215,7 +208,7 @@ static bool write_aside(struct flight *f, const struct flight_tick *t)
     sqlite3_bind_int64(f->put_aside, 4, t->at_ms);
     bind_text(f->put_aside, 5, t, t->steps[1]);
     bind_text(f->put_aside, 6, t, t->steps[2]);
-    return run(f->put_aside) &&
+    return sql_run(f->put_aside) &&
            sealer_add(f->sealer, CHAIN_ASIDES, sqlite3_last_insert_rowid(f->db));
 }
 
@@ -231,7 +224,7 @@ static bool drop_ticks_up_to(struct flight *f, int64_t tick)
         "WHERE tick <= %lld ORDER BY tick DESC LIMIT 1)), (SELECT max(aside) + 1 FROM asides), "
         "1) - 1",
         (long long)tick);
-    aside = flight_query_int(f->db, sql, 0);
+    aside = sql_query_int(f->db, sql, 0);
     snprintf(sql, sizeof(sql),
              "DELETE FROM steps WHERE tick <= %lld; DELETE FROM ticks WHERE tick <= %lld; DELETE "
              "FROM asides WHERE aside <= %lld",
@@ -242,15 +235,15 @@ static bool drop_ticks_up_to(struct flight *f, int64_t tick)
 
 static size_t bytes_used(sqlite3 *db)
 {
-    int64_t pages = flight_query_int(db, "PRAGMA page_count", 0) -
-                    flight_query_int(db, "PRAGMA freelist_count", 0);
+    int64_t pages =
+        sql_query_int(db, "PRAGMA page_count", 0) - sql_query_int(db, "PRAGMA freelist_count", 0);
 
-    return (size_t)(pages * flight_query_int(db, "PRAGMA page_size", 4096));
+    return (size_t)(pages * sql_query_int(db, "PRAGMA page_size", 4096));
 }
 
 static int64_t first_tick(sqlite3 *db)
 {
-    return flight_query_int(db, "SELECT min(tick) FROM ticks", 0);
+    return sql_query_int(db, "SELECT min(tick) FROM ticks", 0);
 }
 
 /*
@@ -266,13 +259,13 @@ static bool make_room(struct flight *f, int64_t now_ms)
 
         snprintf(sql, sizeof(sql), "SELECT min(tick) FROM ticks WHERE at_ms >= %lld",
                  (long long)(now_ms - f->keep_ms));
-        young = flight_query_int(f->db, sql, 0);
+        young = sql_query_int(f->db, sql, 0);
         if (young > first_tick(f->db) && !drop_ticks_up_to(f, young - 1))
             return false;
     }
     while (bytes_used(f->db) > f->bytes_max) {
         int64_t first = first_tick(f->db),
-                last = flight_query_int(f->db, "SELECT max(tick) FROM ticks", 0);
+                last = sql_query_int(f->db, "SELECT max(tick) FROM ticks", 0);
 
         if (first >= last)
             break;

@@ -8,20 +8,9 @@
 #include <unistd.h>
 
 #include "adapters/flight/flight.h"
+#include "adapters/store/sql.h"
 #include "reports/flight.sql.h"
 #include "reports/flight_more.sql.h"
-
-int64_t flight_query_int(sqlite3 *db, const char *sql, int64_t otherwise)
-{
-    sqlite3_stmt *statement = NULL;
-    int64_t value = otherwise;
-
-    if (sqlite3_prepare_v2(db, sql, -1, &statement, NULL) == SQLITE_OK &&
-        sqlite3_step(statement) == SQLITE_ROW)
-        value = sqlite3_column_int64(statement, 0);
-    sqlite3_finalize(statement);
-    return value;
-}
 
 int flight_fail(sqlite3 *db, int code, const char *path, const char *why, char *reterr,
                 size_t reterr_size)
@@ -39,9 +28,9 @@ int flight_look(sqlite3 *db, const char *path, char *reterr, size_t reterr_size)
         return flight_fail(db, -EEXIST, path, "not a flight record", reterr, reterr_size);
     if (rc != SQLITE_OK)
         return flight_fail(db, -EIO, path, NULL, reterr, reterr_size);
-    id = flight_query_int(db, "PRAGMA application_id", 0);
-    version = flight_query_int(db, "PRAGMA user_version", 0);
-    if (id == 0 && flight_query_int(db, "SELECT count(*) FROM sqlite_schema", 1) == 0)
+    id = sql_query_int(db, "PRAGMA application_id", 0);
+    version = sql_query_int(db, "PRAGMA user_version", 0);
+    if (id == 0 && sql_query_int(db, "SELECT count(*) FROM sqlite_schema", 1) == 0)
         return 1;
     if (id == 0x434d494e)
         return flight_fail(db, -EEXIST, path,

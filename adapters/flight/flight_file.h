@@ -10,8 +10,6 @@
 
 #define FLIGHT_BUSY_MS 5000
 
-/* The first column of the first row, or `otherwise`. */
-int64_t flight_query_int(sqlite3 *db, const char *sql, int64_t otherwise);
 /* `code`, with the reason: `why`, or what SQLite says. */
 int flight_fail(sqlite3 *db, int code, const char *path, const char *why, char *reterr,
                 size_t reterr_size);

@@ -8,6 +8,8 @@
 #include <openssl/evp.h>
 #include <sqlite3.h>
 
+#include "adapters/store/sql.h"
+
 /*
  * What a seal is made of: every column of these rows, in order. Seals are stored, so what stands
  * here never changes; a later release that adds a column leaves it out, or begins another chain.
@@ -151,14 +153,6 @@ void sealer_free(struct sealer *s)
 
 /* ---- writing ---- */
 
-static bool run(sqlite3_stmt *s)
-{
-    bool ok = sqlite3_step(s) == SQLITE_DONE;
-
-    sqlite3_reset(s);
-    return ok;
-}
-
 bool sealer_add(struct sealer *s, enum chain chain, int64_t row)
 {
     struct end *e = &s->ends[chain];
@@ -172,7 +166,7 @@ bool sealer_add(struct sealer *s, enum chain chain, int64_t row)
     sqlite3_bind_text(s->put, 1, names[chain], -1, SQLITE_STATIC);
     sqlite3_bind_int64(s->put, 2, row);
     sqlite3_bind_text(s->put, 3, seal, -1, SQLITE_TRANSIENT);
-    return run(s->put);
+    return sql_run(s->put);
 }
 
 bool sealer_commit(struct sealer *s)
@@ -183,7 +177,7 @@ bool sealer_commit(struct sealer *s)
         sqlite3_bind_text(s->end, 1, names[c], -1, SQLITE_STATIC);
         sqlite3_bind_int64(s->end, 2, s->ends[c].last);
         sqlite3_bind_text(s->end, 3, s->ends[c].seal, -1, SQLITE_TRANSIENT);
-        if (!run(s->end))
+        if (!sql_run(s->end))
             return false;
         s->ends[c].moved = false;
     }
@@ -226,7 +220,7 @@ bool sealer_trim(struct sealer *s, enum chain chain, int64_t row)
         if (ok) {
             sqlite3_bind_text(st, 1, names[chain], -1, SQLITE_STATIC);
             sqlite3_bind_int64(st, 2, row);
-            ok = run(st);
+            ok = sql_run(st);
         }
         sqlite3_finalize(st);
     }

@@ -9,6 +9,7 @@
 
 #include "adapters/flight/flight_file.h"
 #include "adapters/flight/seal.h"
+#include "adapters/store/sql.h"
 #include "adapters/workload/workload.h"
 
 #define WORDS_MAX 200
@@ -173,7 +174,7 @@ static int look_for_strangers(struct verifying *v)
                      "chain = 'asides')",
                      "aside", "has no seal");
     if (rc == 0)
-        v->report->unsealed = (uint64_t)flight_query_int(v->db, unsealed, 0);
+        v->report->unsealed = (uint64_t)sql_query_int(v->db, unsealed, 0);
     return rc;
 }
 
@@ -244,7 +245,7 @@ static int look_at_schema(struct verifying *v)
     sqlite3_stmt *s = NULL;
     int rc;
 
-    if (!flight_query_int(v->db, ours, 0))
+    if (!sql_query_int(v->db, ours, 0))
         return 0;
     rc = sqlite3_open(":memory:", &new) == SQLITE_OK &&
                  flight_create(new, "", unused, sizeof(unused)) == 0 &&
@@ -269,9 +270,8 @@ static int look_at_all(struct verifying *v)
 
     if (rc == 0)
         rc = look_at_specs(v);
-    if (rc == 0 &&
-        !flight_query_int(v->db, "SELECT 1 FROM sqlite_schema WHERE name = 'seals'", 0)) {
-        v->report->unsealed = (uint64_t)flight_query_int(v->db, "SELECT count(*) FROM ticks", 0);
+    if (rc == 0 && !sql_query_int(v->db, "SELECT 1 FROM sqlite_schema WHERE name = 'seals'", 0)) {
+        v->report->unsealed = (uint64_t)sql_query_int(v->db, "SELECT count(*) FROM ticks", 0);
         return 0;
     }
     if (rc == 0)

@@ -257,14 +257,6 @@ static void print_page(struct page *p, const struct why *w, const char *next)
 
 /* ---- JSON ---- */
 
-static cJSON *time_json(ms_t at_ms)
-{
-    char text[KUBE_TIME_MAX];
-
-    kube_time_format(text, at_ms);
-    return build_str(text);
-}
-
 static cJSON *number_json(double value)
 {
     char data[64];
@@ -283,12 +275,13 @@ static cJSON *check_json(const struct why_check *c)
                         build_str(c->was), "asked", build_str(c->wanted), "value",
                         broken ? number_json(c->value) : NULL, c->too_low ? "min" : "max",
                         broken ? number_json(c->bound) : NULL, "window", build_str(c->window),
-                        "measuredFrom", c->measured_to_ms ? time_json(c->measured_from_ms) : NULL,
-                        "measuredTo", c->measured_to_ms ? time_json(c->measured_to_ms) : NULL,
+                        "measuredFrom",
+                        c->measured_to_ms ? kube_time_json(c->measured_from_ms) : NULL,
+                        "measuredTo", c->measured_to_ms ? kube_time_json(c->measured_to_ms) : NULL,
                         "path", build_str(c->path), "place", build_str(c->place), "query",
                         build_str(c->query), "metricTemplate", build_str(c->template), "failures",
-                        build_int(c->count), "first", time_json(c->first_ms), "last",
-                        time_json(c->last_ms), "canaryWeight", build_int(c->weight), "counted",
+                        build_int(c->count), "first", kube_time_json(c->first_ms), "last",
+                        kube_time_json(c->last_ms), "canaryWeight", build_int(c->weight), "counted",
                         build_bool(!c->is_extra), "ifTrusted", build_str(c->if_trusted), NULL);
 }
 
@@ -315,13 +308,14 @@ static void print_json(const struct why *w, struct strbuf *out)
                                   "canaryWeight", goes_on ? build_int(c->goes_on_at) : NULL,
                                   "group", build_str(c->group), NULL));
     }
-    page = build_object("namespace", build_str(w->ns), "name", build_str(w->name), "sentence",
-                        build_str(w->sentence), "ending", build_str(why_ending_name(w)), "cause",
-                        build_str(causes[w->cause]), "detail", build_str(w->detail), "began",
-                        time_json(w->began_ms), "at", time_json(w->at_ms), "canaryWeightMax",
-                        build_int(w->weight_max), "failedChecks", build_int(w->failed), "threshold",
-                        build_int(w->threshold), "whole", build_bool(w->is_whole), "checks", checks,
-                        "changes", changes, "change", build_str(w->change), NULL);
+    page =
+        build_object("namespace", build_str(w->ns), "name", build_str(w->name), "sentence",
+                     build_str(w->sentence), "ending", build_str(why_ending_name(w)), "cause",
+                     build_str(causes[w->cause]), "detail", build_str(w->detail), "began",
+                     kube_time_json(w->began_ms), "at", kube_time_json(w->at_ms), "canaryWeightMax",
+                     build_int(w->weight_max), "failedChecks", build_int(w->failed), "threshold",
+                     build_int(w->threshold), "whole", build_bool(w->is_whole), "checks", checks,
+                     "changes", changes, "change", build_str(w->change), NULL);
     json_add_to(out, page);
     strbuf_addc(out, '\n');
     json_free(page);

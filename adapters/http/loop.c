@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "adapters/http/loop_int.h"
+#include "engine/least.h"
 
 /* What one watched descriptor belongs to. */
 struct fd_watch {
@@ -160,21 +161,16 @@ struct loop_web *loop_web(const struct loop *l)
 
 /* ---- waiting for the outside world ---- */
 
-static int64_t min_ms(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
-
 static int wait_ms(struct loop *l, int64_t until_ms)
 {
     int64_t now = loop_mono_ms(l);
-    int64_t due = min_ms(until_ms, loop_web_due_ms(l->web));
+    int64_t due = least(until_ms, loop_web_due_ms(l->web));
     struct source *s;
 
     for (s = l->sources; s; s = s->next) {
         int64_t ms = s->timeout_ms(s->ctx);
         if (ms >= 0)
-            due = min_ms(due, now + ms);
+            due = least(due, now + ms);
     }
     if (due == INT64_MAX)
         return -1;

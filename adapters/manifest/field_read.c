@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "adapters/base/json.h"
 #include "adapters/manifest/mesh_shape.h"
 
 /* ---- one value ---- */
@@ -54,11 +55,6 @@ bool canary_field_bool(struct reader *r, const struct node *n, const struct plac
     return value;
 }
 
-static void release(void *tree)
-{
-    json_free(tree);
-}
-
 static const cJSON *canary_field_tree(struct reader *r, const struct node *n,
                                       const struct shape *shape)
 {
@@ -71,7 +67,7 @@ static const cJSON *canary_field_tree(struct reader *r, const struct node *n,
         abort(); /* base/json_build.h says why */
     tree = shape_decode(shape, given);
     json_free(given);
-    return arena_adopt(r->arena, tree, release) ? tree : NULL;
+    return arena_adopt(r->arena, tree, json_release) ? tree : NULL;
 }
 
 #define FIELD_TEXT (n && n->kind == NODE_STRING ? n->text : "")

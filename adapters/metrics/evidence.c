@@ -259,11 +259,6 @@ static struct evidence_point combine(const struct evidence *e, const struct evid
     return whole;
 }
 
-static void refuse(struct metric_answer *a, const char *text)
-{
-    *a = (struct metric_answer){.outcome = ANSWER_ERROR, .text = text};
-}
-
 static void take(const struct evidence *e, const struct evidence_point *p, struct metric_answer *a)
 {
     *a = (struct metric_answer){.outcome = ANSWER_VALUE,
@@ -281,11 +276,12 @@ static void refuse_stale(const struct evidence *e, const struct evidence_point *
 
     kube_time_format(until, p->to_ms);
     kube_time_format(now, e->now_ms);
-    refuse(a, provider_text(e->arena,
-                            "the newest value is too old: it covers the time until %s, and it is "
-                            "%s; if this source is always that late, write a longer interval for "
-                            "the metric",
-                            until, now));
+    answer_error(
+        a, provider_text(e->arena,
+                         "the newest value is too old: it covers the time until %s, and it is "
+                         "%s; if this source is always that late, write a longer interval for "
+                         "the metric",
+                         until, now));
 }
 
 /* Names of series may be long, and are cut between two characters. */
@@ -323,10 +319,11 @@ static void take_newest(const struct evidence *e, const struct evidence_rule *ru
 
     if (is_before_traffic(newest, rule)) {
         kube_time_format(until, newest->to_ms);
-        refuse(a, provider_text(e->arena,
-                                "the newest value covers the time until %s, when the canary had no "
-                                "traffic yet; waiting for a newer one",
-                                until));
+        answer_error(
+            a, provider_text(e->arena,
+                             "the newest value covers the time until %s, when the canary had no "
+                             "traffic yet; waiting for a newer one",
+                             until));
     } else if (!rule->any_part && has_rival(e, rule, newest)) {
         *a = (struct metric_answer){
             .outcome = ANSWER_MULTIPLE,
@@ -347,7 +344,7 @@ void evidence_choose(const struct evidence *e, const struct evidence_rule *rule,
     struct found f = {0};
 
     if (e->error) {
-        refuse(ret_answer, e->error);
+        answer_error(ret_answer, e->error);
         return;
     }
     if (e->is_range) {
@@ -355,7 +352,7 @@ void evidence_choose(const struct evidence *e, const struct evidence_rule *rule,
         return;
     }
     if (!rule->any_part && e->partial) {
-        refuse(ret_answer, e->partial);
+        answer_error(ret_answer, e->partial);
         return;
     }
     if (!rule->any_part && e->series_count > 1) {
@@ -370,12 +367,13 @@ void evidence_choose(const struct evidence *e, const struct evidence_rule *rule,
     else if (f.newest)
         take_newest(e, rule, &f, ret_answer);
     else if (e->partial && !rule->nan_counts)
-        refuse(ret_answer, e->partial);
+        answer_error(ret_answer, e->partial);
     else if (f.stale && !f.empty)
         refuse_stale(e, f.stale, ret_answer);
     else if (f.unfinished && !f.empty)
-        refuse(ret_answer, "the only value is of a window that is not over yet: write a query with "
-                           "shorter windows, or a longer interval for the metric");
+        answer_error(ret_answer,
+                     "the only value is of a window that is not over yet: write a query with "
+                     "shorter windows, or a longer interval for the metric");
     else
         *ret_answer = (struct metric_answer){.outcome = ANSWER_NONE, .text = none};
 }

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "adapters/base/arena.h"
 
@@ -77,6 +78,11 @@ struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t le
 const char *promql_count(struct arena *arena, const char *selector, const char *window);
 /* For the parser: if `t` is such a count, it becomes increase(SELECTOR[WINDOW]). */
 void promql_fold_count(struct promql_tree *t);
+/* Is it this function, aggregation or operator? */
+static inline bool promql_is(const struct promql_tree *t, const char *name)
+{
+    return t->kind != PROMQL_SERIES && strcmp(t->name, name) == 0;
+}
 /* Does a matcher let a value of its label through? */
 bool promql_lets_through(const struct promql_matcher *m, const char *value);
 /* The series that an expression comes from, when there is just one. */

@@ -5,15 +5,11 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/metrics/exporters.h"
+#include "adapters/metrics/promql_tree.h"
 #include "adapters/metrics/statuses.h"
 #include "engine/num.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
-
-static bool is(const struct promql_tree *t, const char *name)
-{
-    return t->kind != PROMQL_SERIES && strcmp(t->name, name) == 0;
-}
 
 static bool is_near(double a, double b)
 {
@@ -152,29 +148,29 @@ static struct value value_of_native_time(const struct promql_tree *t, struct que
     if (inner.form != VALUE_REQUESTS || m->failed || !promql_source(t) ||
         !take(&m->sum, promql_source(t)))
         return other;
-    return is(t, "histogram_avg") ? (struct value){VALUE_LATENCY, 1, 1}
-                                  : (struct value){VALUE_TIME, inner.good, inner.good};
+    return promql_is(t, "histogram_avg") ? (struct value){VALUE_LATENCY, 1, 1}
+                                         : (struct value){VALUE_TIME, inner.good, inner.good};
 }
 
 static struct value value_of_call(const struct promql_tree *t, struct query_meaning *m)
 {
     static const char *const same[] = {"sum", "max", "min", "avg", "scalar", "vector", "clamp_min"};
 
-    m->is_instant = m->is_instant || is(t, "irate");
-    m->loses_a_scrape = m->loses_a_scrape || m->is_instant || is(t, "rate") ||
-                        (is(t, "increase") && !t->is_count);
-    if (is(t, "rate") || is(t, "irate") || is(t, "increase"))
+    m->is_instant = m->is_instant || promql_is(t, "irate");
+    m->loses_a_scrape = m->loses_a_scrape || m->is_instant || promql_is(t, "rate") ||
+                        (promql_is(t, "increase") && !t->is_count);
+    if (promql_is(t, "rate") || promql_is(t, "irate") || promql_is(t, "increase"))
         return value_of_counter(t->first, m);
-    if (is(t, "histogram_quantile"))
+    if (promql_is(t, "histogram_quantile"))
         return value_of_quantile(t, m);
-    if (is(t, "histogram_sum") || is(t, "histogram_avg"))
+    if (promql_is(t, "histogram_sum") || promql_is(t, "histogram_avg"))
         return value_of_native_time(t, m);
-    if (is(t, "histogram_count")) {
+    if (promql_is(t, "histogram_count")) {
         m->is_native = true;
         return value_of(t->first, m);
     }
     for (size_t i = 0; i < COUNT(same); i++)
-        if (is(t, same[i]))
+        if (promql_is(t, same[i]))
             return value_of(t->first, m);
     return other;
 }
@@ -215,17 +211,17 @@ static struct value value_of_binary(const struct promql_tree *t, struct query_me
 {
     struct value a = value_of(t->first, m), b;
 
-    if (is(t, "or")) /* the right side only stands in while there is no data */
+    if (promql_is(t, "or")) /* the right side only stands in while there is no data */
         return a;
     b = value_of(t->first->next, m);
-    if (is(t, ">") || is(t, ">=") || is(t, "!="))
+    if (promql_is(t, ">") || promql_is(t, ">=") || promql_is(t, "!="))
         return b.form == VALUE_NUMBER && is_near(b.good, 0) ? a : other;
-    if (is(t, "*") && (a.form == VALUE_NUMBER || b.form == VALUE_NUMBER))
+    if (promql_is(t, "*") && (a.form == VALUE_NUMBER || b.form == VALUE_NUMBER))
         return a.form == VALUE_NUMBER ? scaled(b, a.good) : scaled(a, b.good);
-    if (is(t, "/"))
+    if (promql_is(t, "/"))
         return quotient(a, b);
-    if (is(t, "+") || is(t, "-"))
-        return total(a, is(t, "-") ? scaled(b, -1) : b);
+    if (promql_is(t, "+") || promql_is(t, "-"))
+        return total(a, promql_is(t, "-") ? scaled(b, -1) : b);
     return other;
 }
 
@@ -296,7 +292,7 @@ static bool drops_le(const struct promql_tree *t)
 {
     bool named = false;
 
-    if (!t || t->kind != PROMQL_CALL || is(t, "label_replace") || is(t, "label_join"))
+    if (!t || t->kind != PROMQL_CALL || promql_is(t, "label_replace") || promql_is(t, "label_join"))
         return false;
     for (const struct promql_label *l = t->labels; l; l = l->next)
         named = named || strcmp(l->name, "le") == 0 || strcmp(l->name, "vmrange") == 0;
@@ -309,7 +305,7 @@ const struct promql_tree *query_quantile_without_le(const struct promql_tree *t)
 {
     const struct promql_tree *found = NULL, *series;
 
-    if (is(t, "histogram_quantile") && t->first && drops_le(t->first->next) &&
+    if (promql_is(t, "histogram_quantile") && t->first && drops_le(t->first->next) &&
         (series = promql_source(t->first->next)) != NULL && ends_with(series->name, "_bucket"))
         return t;
     for (const struct promql_tree *part = t->first; part && !found; part = part->next)

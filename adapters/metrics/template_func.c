@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "adapters/base/strbuf.h"
 #include "adapters/base/url.h"
 #include "engine/num.h"
 #include "engine/text.h"
@@ -48,16 +49,6 @@ const char *value_type_name(const struct value *v)
     return names[v->kind];
 }
 
-static void print_float(struct strbuf *out, double value)
-{
-    char buf[64];
-    struct text t;
-
-    text_init(&t, buf, sizeof buf);
-    text_add_float(&t, value);
-    strbuf_adds(out, buf);
-}
-
 void value_print(const struct function_call *c, const struct value *v, const char *none,
                  struct strbuf *out)
 {
@@ -73,7 +64,7 @@ void value_print(const struct function_call *c, const struct value *v, const cha
         strbuf_addf(out, "%lld", (long long)v->integer);
         break;
     case VALUE_FLOAT:
-        print_float(out, v->real);
+        strbuf_add_float(out, v->real);
         break;
     case VALUE_STRING:
         strbuf_add(out, v->string.s, v->string.len);

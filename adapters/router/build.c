@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/router/found.h"
 #include "adapters/router/keep_unknown.h"
 #include "engine/num.h"
@@ -56,22 +57,12 @@ cJSON *call_with_spec(const struct call *c, const struct shape *shape, const cJS
     return object;
 }
 
-static void set_or_remove(cJSON *metadata, const char *name, cJSON *value)
-{
-    if (json_is_empty(value)) {
-        json_free(value);
-        json_remove(metadata, name);
-    } else {
-        build_set(metadata, name, value);
-    }
-}
-
 void object_set_metadata(cJSON *object, cJSON *labels, cJSON *annotations)
 {
     cJSON *metadata = build_child(object, "metadata");
 
-    set_or_remove(metadata, "labels", labels);
-    set_or_remove(metadata, "annotations", annotations);
+    build_set_or_remove(metadata, "labels", labels);
+    build_set_or_remove(metadata, "annotations", annotations);
 }
 
 static const cJSON *apex_metadata(const struct call *c)

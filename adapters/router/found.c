@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/base/json_node.h"
 #include "adapters/router/service_pods.h"
 #include "adapters/router/service_protect.h"
@@ -47,15 +48,6 @@ static cJSON *names_of(const cJSON *map)
     return names;
 }
 
-static bool list_holds(const cJSON *list, const char *text)
-{
-    for (const cJSON *v = list ? list->child : NULL; v; v = v->next) {
-        if (cJSON_IsString(v) && strcmp(v->valuestring, text) == 0)
-            return true;
-    }
-    return false;
-}
-
 void given_note(const struct call *c, const cJSON *labels, cJSON *annotations)
 {
     cJSON *given;
@@ -72,7 +64,7 @@ void given_note(const struct call *c, const cJSON *labels, cJSON *annotations)
 static void keep_others(const cJSON *live, const cJSON *given, cJSON *wanted)
 {
     for (const cJSON *m = build_members(live); m; m = m->next) {
-        if (json_get(wanted, m->string) == NULL && !list_holds(given, m->string) &&
+        if (json_get(wanted, m->string) == NULL && !json_list_holds(given, m->string) &&
             strcmp(m->string, GIVEN_ANNOTATION) != 0)
             build_set(wanted, m->string, build_copy(m));
     }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/router/ingress.h"
 
 #define PREDICATE "zalando.org/skipper-predicate"
@@ -16,11 +17,6 @@
 static const char *source_name(const struct call *c)
 {
     return c->spec->ingress.name;
-}
-
-static bool text_is(const char *s, size_t len, const char *word)
-{
-    return len == strlen(word) && strncmp(s, word, len) == 0;
 }
 
 /* `first && …` with what `given` says beside our own two predicates. The caller's. */
@@ -38,7 +34,7 @@ static char *make_predicate(const char *given, const char *first)
             start++;
         while (len > 0 && strchr(" \t\r\n\v\f", start[len - 1]) != NULL)
             len--;
-        if (len > 0 && !text_is(start, len, PREDICATE_ON) && !text_is(start, len, PREDICATE_OFF)) {
+        if (len > 0 && !part_is(start, len, PREDICATE_ON) && !part_is(start, len, PREDICATE_OFF)) {
             strbuf_adds(&b, " && ");
             strbuf_add(&b, start, len);
         }

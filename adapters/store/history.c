@@ -8,6 +8,7 @@
 
 #include "adapters/base/json.h"
 #include "adapters/base/strbuf.h"
+#include "adapters/store/sql.h"
 
 #define DAY_MS INT64_C(86400000)
 #define TIME_MAX_MS (DAY_MS * 366 * 8000)
@@ -100,13 +101,6 @@ int history_put(sqlite3 *db, const struct history_label *label, const struct his
     return rc;
 }
 
-static const char *text_of(sqlite3_stmt *st, int column)
-{
-    const char *text = (const char *)sqlite3_column_text(st, column);
-
-    return text ? text : "";
-}
-
 static bool read_bounds(struct history *h, const char *text)
 {
     cJSON *list = json_parse(text, strlen(text), NULL);
@@ -132,7 +126,7 @@ static int read_row(sqlite3_stmt *st, bool values, struct history *ret_history)
 
     if (count < 1 || count > HISTORY_SLOTS_MAX || h.start_ms < 0 || h.start_ms > TIME_MAX_MS ||
         h.step_ms < 1000 || h.step_ms > DAY_MS || h.scrape_ms < 0 || h.scrape_ms > DAY_MS ||
-        !read_bounds(&h, text_of(st, 6)))
+        !read_bounds(&h, sql_column_text(st, 6)))
         return -EINVAL;
     if (values) {
         const void *packed = sqlite3_column_blob(st, 7);
@@ -158,9 +152,9 @@ int history_get(sqlite3 *db, struct arena *arena, struct history_label *label, b
     sqlite3_bind_text(st, 1, label->canary, -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 2, label->queries, -1, SQLITE_STATIC);
     if (st && sqlite3_step(st) == SQLITE_ROW) {
-        label->queries = arena_strdup(arena, text_of(st, 0));
-        label->metrics = arena_strdup(arena, text_of(st, 1));
-        label->server = arena_strdup(arena, text_of(st, 8));
+        label->queries = arena_strdup(arena, sql_column_text(st, 0));
+        label->metrics = arena_strdup(arena, sql_column_text(st, 1));
+        label->server = arena_strdup(arena, sql_column_text(st, 8));
         rc = label->queries && label->metrics && label->server ? read_row(st, values, ret_history)
                                                                : -ENOMEM;
     }
@@ -203,7 +197,7 @@ const char *history_note_get(sqlite3 *db, struct arena *arena, const char *canar
     sqlite3_bind_text(st, 1, canary, -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 2, queries, -1, SQLITE_STATIC);
     if (st && sqlite3_step(st) == SQLITE_ROW)
-        json = arena_strdup(arena, text_of(st, 0));
+        json = arena_strdup(arena, sql_column_text(st, 0));
     sqlite3_finalize(st);
     return json;
 }

@@ -11,6 +11,7 @@
 
 #include "adapters/base/strbuf.h"
 #include "adapters/store/rows.h"
+#include "adapters/store/sql.h"
 #include "reports/schema.sql.h"
 #include "reports/views.sql.h"
 
@@ -36,19 +37,6 @@ static bool run_sql(struct store *s, const char *sql)
     return s->failed == 0;
 }
 
-/* The one number that a query gives, or `otherwise`. */
-static int64_t query_int(sqlite3 *db, const char *sql, int64_t otherwise)
-{
-    sqlite3_stmt *statement = NULL;
-    int64_t value = otherwise;
-
-    if (sqlite3_prepare_v2(db, sql, -1, &statement, NULL) == SQLITE_OK &&
-        sqlite3_step(statement) == SQLITE_ROW)
-        value = sqlite3_column_int64(statement, 0);
-    sqlite3_finalize(statement);
-    return value;
-}
-
 enum kind_of_file { FILE_ABSENT, FILE_EMPTY, FILE_OURS, FILE_NEWER, FILE_FOREIGN, FILE_BROKEN };
 
 /* What stands in an open database. */
@@ -58,10 +46,11 @@ static enum kind_of_file database_kind(sqlite3 *db)
 
     if (rc != SQLITE_OK)
         return rc == SQLITE_NOTADB ? FILE_FOREIGN : FILE_BROKEN;
-    if (query_int(db, "PRAGMA application_id", 0) == STORE_APPLICATION_ID)
-        return query_int(db, "PRAGMA user_version", 0) > STORE_SCHEMA_VERSION ? FILE_NEWER
-                                                                              : FILE_OURS;
-    return query_int(db, "SELECT count(*) FROM sqlite_schema", 1) == 0 ? FILE_EMPTY : FILE_FOREIGN;
+    if (sql_query_int(db, "PRAGMA application_id", 0) == STORE_APPLICATION_ID)
+        return sql_query_int(db, "PRAGMA user_version", 0) > STORE_SCHEMA_VERSION ? FILE_NEWER
+                                                                                  : FILE_OURS;
+    return sql_query_int(db, "SELECT count(*) FROM sqlite_schema", 1) == 0 ? FILE_EMPTY
+                                                                           : FILE_FOREIGN;
 }
 
 /*
@@ -187,7 +176,7 @@ static void open_existing(struct store *s)
     /* A file of an older Coalmine gets the tables that it does not have, and today's views. */
     if (s->failed == 0)
         create_schema(s);
-    s->run = query_int(s->db, "SELECT max(run) FROM runs", 0);
+    s->run = sql_query_int(s->db, "SELECT max(run) FROM runs", 0);
 }
 
 int store_open(const char *path, enum store_mode mode, struct store **ret_store, char *reterr,

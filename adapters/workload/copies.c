@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/object.h"
 #include "adapters/workload/build.h"
 #include "engine/plant.h"
 
@@ -44,11 +45,6 @@ static cJSON *notes_text(const cJSON *notes)
 
     free(text);
     return value;
-}
-
-static const cJSON *pod_spec_of(const cJSON *primary)
-{
-    return json_at(primary, "spec", "template", "spec", NULL);
 }
 
 cJSON *copies_note(const struct workload *p, const cJSON *live, const cJSON *spec)

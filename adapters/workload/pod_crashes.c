@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/base/time.h"
 #include "adapters/workload/pod_status.h"
 #include "engine/hash.h"
@@ -16,11 +17,6 @@
 static int64_t created_ms(const cJSON *pod)
 {
     return json_time(json_get(pod, "metadata"), "creationTimestamp");
-}
-
-static const char *name_of(const cJSON *pod)
-{
-    return json_text(json_get(pod, "metadata"), "name");
 }
 
 /* Has Kubernetes taken the pod away? Then the version is not to blame for its end. */
@@ -54,7 +50,7 @@ static bool is_surveyed(const cJSON *pod, const char *template_hash)
 
 static uint32_t hash_of(const cJSON *pod)
 {
-    return (uint32_t)fnv1a_64_text(FNV1A_64_INIT, name_of(pod));
+    return (uint32_t)fnv1a_64_text(FNV1A_64_INIT, object_name(pod));
 }
 
 static int by_value(const void *a, const void *b)
@@ -281,7 +277,7 @@ static void add_container(struct surveying *s, const struct container *c)
     cause = finding == HANGS ? "it is no longer ready" : crash_cause(s->arena, c);
     s->result.crashes += finding == LOOPS ? 2 : 1;
     s->result.cause = arena_printf(s->arena, "%s in pod %s: %s", json_text(c->status, "name"),
-                                   name_of(c->pod), cause ? cause : "");
+                                   object_name(c->pod), cause ? cause : "");
 }
 
 static void add_containers(struct surveying *s, const cJSON *pod, bool is_init)
@@ -299,7 +295,7 @@ static void add_pod(struct surveying *s, const cJSON *pod)
     add_containers(s, pod, true);
     add_containers(s, pod, false);
     if (trouble && *trouble)
-        s->result.trouble = arena_printf(s->arena, "pod %s: %s", name_of(pod), trouble);
+        s->result.trouble = arena_printf(s->arena, "pod %s: %s", object_name(pod), trouble);
 }
 
 /*
@@ -326,7 +322,7 @@ static void add_eviction(struct surveying *s, const cJSON *pod)
     if (at_ms > s->judged_ms)
         s->judged_ms = at_ms;
     s->result.crashes++;
-    s->result.cause = arena_printf(s->arena, "pod %s was evicted: %s", name_of(pod),
+    s->result.cause = arena_printf(s->arena, "pod %s was evicted: %s", object_name(pod),
                                    json_text(status, "message"));
 }
 

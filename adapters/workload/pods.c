@@ -4,16 +4,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/workload/build.h"
 #include "adapters/workload/split.h"
 #include "adapters/workload/undo.h"
 #include "engine/hash.h"
 #include "engine/plant.h"
-
-static cJSON *pod_template_of(const cJSON *object)
-{
-    return json_at(object, "spec", "template", NULL);
-}
 
 /* ---- reading ---- */
 
@@ -285,16 +282,6 @@ bool pods_is_primary(const struct workload *p, const cJSON *live)
 
 /* ---- promotion ---- */
 
-static void set_or_remove(cJSON *object, const char *name, cJSON *map)
-{
-    if (json_is_empty(map)) {
-        json_remove(object, name);
-        json_free(map);
-    } else {
-        build_set(object, name, map);
-    }
-}
-
 /* Flagger copies all annotations at the installation, and drops most of them at a promotion. */
 static cJSON *promoted_annotations(const struct workload *p, const cJSON *given)
 {
@@ -341,7 +328,7 @@ static cJSON *promoted_object(const struct workload *p, const cJSON *target, con
         build_set(annotations, MADE_OF_ANNOTATION, made_of(p, target, refs));
     build_set(annotations, OLD_COPIES_ANNOTATION,
               copies_note(p, live, json_at(spec, "template", "spec", NULL)));
-    set_or_remove(metadata, "annotations", annotations);
+    build_set_or_remove(metadata, "annotations", annotations);
     build_set(metadata, "labels", primary_labels(p, kept));
     if (p->traits->has_replicas && !split_promote(p, target, live, object))
         replicas_promote(p, target, live, object);

@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "adapters/base/object.h"
 #include "adapters/base/time.h"
 #include "adapters/workload/build.h"
 #include "adapters/workload/replica_sets.h"
@@ -58,9 +59,9 @@ static void plan_condition(const cJSON *deployment, int64_t now_ms, bool fails, 
                      build_str(fails ? "ProgressDeadlineExceeded" : "ReplicaSetUpdated"), "message",
                      message, "lastUpdateTime", build_str(now), "lastTransitionTime",
                      build_str(turns ? now : json_str_or(old, "lastTransitionTime", now)), NULL));
-    plan_write(plan, WRITE_PATCH, &RESOURCE_DEPLOYMENT, set_name(deployment),
+    plan_write(plan, WRITE_PATCH, &RESOURCE_DEPLOYMENT, object_name(deployment),
                patch_of(deployment, "status", build_object("conditions", list, NULL)),
-               "updating the status of %s.%s failed: ", set_name(deployment), plan->ns);
+               "updating the status of %s.%s failed: ", object_name(deployment), plan->ns);
 }
 
 int64_t progress_plan_renew(const cJSON *deployment, int64_t now_ms, struct object_plan *plan)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/base/object.h"
 #include "adapters/base/quantity.h"
 #include "adapters/manifest/pod_total.h"
 #include "adapters/workload/build.h"
@@ -20,11 +21,6 @@ static const char *label_of(const cJSON *object, const char *key)
 static const char *mark_of(const cJSON *object)
 {
     return json_text(json_at(object, "metadata", "annotations", NULL), STABLE_ANNOTATION);
-}
-
-const char *set_name(const cJSON *set)
-{
-    return json_text(json_get(set, "metadata"), "name");
 }
 
 const char *set_hash(const cJSON *set)
@@ -239,8 +235,8 @@ static void plan_patch(struct object_plan *plan, const struct resource *r, const
     }
     build_set(build_child(patch, "metadata"), "resourceVersion",
               build_copy(json_at(live, "metadata", "resourceVersion", NULL)));
-    plan_write(plan, WRITE_PATCH, r, set_name(live), patch, "updating %s %s.%s failed: ", r->kind,
-               set_name(live), plan->ns);
+    plan_write(plan, WRITE_PATCH, r, object_name(live), patch,
+               "updating %s %s.%s failed: ", r->kind, object_name(live), plan->ns);
 }
 
 /* An idle ReplicaSet may keep an old hash. But "off" would come back with `rollout undo`. */

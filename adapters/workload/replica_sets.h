@@ -34,7 +34,6 @@ void sets_sort(const struct workload_request *q, const struct status *status,
                struct replica_sets *s);
 void sets_release(struct replica_sets *s);
 
-const char *set_name(const cJSON *set);
 const char *set_hash(const cJSON *set);
 /* Was it started for a trial, and neither promoted nor stopped since? */
 bool set_is_on_trial(const cJSON *set);

@@ -5,12 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/object.h"
 #include "adapters/workload/build.h"
-
-static const cJSON *owners_of(const cJSON *object)
-{
-    return json_at(object, "metadata", "ownerReferences", NULL);
-}
 
 /* OpenShift lets only those change an owner who may delete the object. Releases work without. */
 static void add_owner(struct workload *p, const struct resource *r, const cJSON *live)
@@ -25,7 +21,7 @@ static void own_one(struct workload *p, const struct resource *r, const char *ba
     char *name = build_join(base, end);
     cJSON *live = NULL;
 
-    if (plan_get(p->plan, r, name, &live) == 0 && json_is_empty(owners_of(live))) {
+    if (plan_get(p->plan, r, name, &live) == 0 && json_is_empty(object_owners(live))) {
         const char *scales = json_str(json_at(live, "spec", "scaleTargetRef", NULL), "name");
 
         if (scales == NULL || strcmp(scales, p->primary) == 0)
@@ -62,7 +58,7 @@ static void own_copies(struct workload *p, const cJSON *target, const cJSON *pri
 void restored_own(struct workload *p, const cJSON *target, const cJSON *primary)
 {
     if (!deviates(p->o, OWN_RESTORED) || canary_is_installed(p->q->object) ||
-        !json_is_empty(owners_of(primary)))
+        !json_is_empty(object_owners(primary)))
         return;
     own_one(p, &RESOURCE_SERVICE, p->spec->apex, "-primary");
     own_one(p, &RESOURCE_SERVICE, p->spec->apex, "-canary");

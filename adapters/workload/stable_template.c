@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/object.h"
 #include "adapters/workload/build.h"
 #include "adapters/workload/replica_sets.h"
 
@@ -118,7 +119,7 @@ static int keep_note(const struct workload_request *q, const struct note_of_set 
         plan_fail(ret_plan, code, "reading a PodTemplate failed: %s", plan_api_error(ret_plan));
     else if (live && !object_has_canary(live) &&
              !json_at(live, "metadata", "annotations", MADE_OF_ANNOTATION, NULL))
-        plan_leave(ret_plan, &RESOURCE_POD_TEMPLATE, set_name(live));
+        plan_leave(ret_plan, &RESOURCE_POD_TEMPLATE, object_name(live));
     else if (!has_hash(live, set_hash(n->set)))
         plan_note(q, n, live, ret_plan);
     json_free(live);
@@ -168,11 +169,11 @@ static cJSON *set_of(const struct replica_sets *s, const cJSON *template, const 
     const cJSON *spec = json_get(s->deployment, "spec");
     cJSON *selector = build_copy(json_get(spec, "selector"));
     cJSON *owner = build_object("apiVersion", build_str("apps/v1"), "kind", build_str("Deployment"),
-                                "name", build_str(set_name(s->deployment)), "uid",
+                                "name", build_str(object_name(s->deployment)), "uid",
                                 build_copy(json_at(s->deployment, "metadata", "uid", NULL)),
                                 "controller", build_bool(true), NULL);
     cJSON *metadata = build_object(
-        "name", build_strf("%s-%s", set_name(s->deployment), s->stable_hash), "namespace",
+        "name", build_strf("%s-%s", object_name(s->deployment), s->stable_hash), "namespace",
         build_str(ns), "labels", build_copy(json_at(template, "metadata", "labels", NULL)),
         "annotations", build_object(STABLE_ANNOTATION, build_str(s->stable_hash), NULL),
         "ownerReferences", build_list(owner, NULL), NULL);
@@ -196,10 +197,10 @@ void stable_plan_restore(const struct workload_request *q, const struct replica_
     if (note) {
         cJSON *set = set_of(s, json_get(note, "template"), plan->ns);
 
-        plan_write(plan, WRITE_POST, &RESOURCE_REPLICASET, set_name(set), set,
-                   "creating ReplicaSet %s.%s failed: ", set_name(set), plan->ns);
+        plan_write(plan, WRITE_POST, &RESOURCE_REPLICASET, object_name(set), set,
+                   "creating ReplicaSet %s.%s failed: ", object_name(set), plan->ns);
         strbuf_addf(&plan->event, "ReplicaSet %s.%s of the stable version was gone, and is back",
-                    set_name(set), plan->ns);
+                    object_name(set), plan->ns);
     }
     json_free(note);
 }

@@ -8,7 +8,9 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/manifest/in_place.h"
+#include "engine/least.h"
 #include "testbed/simkube/workload.h"
 
 #define REVISION "deployment.kubernetes.io/revision"
@@ -32,14 +34,9 @@ bool simkube_has_guard(const struct simkube *k)
     return !k->lacks_guard;
 }
 
-static cJSON *annotations(const cJSON *object)
-{
-    return json_get(json_get(object, "metadata"), "annotations");
-}
-
 static bool is_guarded(const cJSON *object)
 {
-    return strcmp(json_str_or(annotations(object), STABLE_ANNOTATION, "off"), "off") != 0;
+    return strcmp(json_str_or(object_annotations(object), STABLE_ANNOTATION, "off"), "off") != 0;
 }
 
 static bool has_reason(const cJSON *condition, const char *reason)
@@ -54,19 +51,9 @@ struct resize {
     int64_t total, was; /* of its Deployment; -1 = not known */
 };
 
-static int64_t smaller(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
-
-static int64_t larger(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
 static int64_t total_of(const cJSON *set)
 {
-    return smaller(strtoll(json_str_or(annotations(set), DESIRED, "-1"), NULL, 10), INT32_MAX);
+    return least(strtoll(json_str_or(object_annotations(set), DESIRED, "-1"), NULL, 10), INT32_MAX);
 }
 
 static bool is_rescaled(const struct resize *r)
@@ -82,24 +69,24 @@ static int64_t shrunk(const struct resize *r)
 static int64_t stable_size(const struct resize *r)
 {
     if (!is_rescaled(r))
-        return larger(r->asked, r->had);
+        return most(r->asked, r->had);
     if (r->total == 0 || r->asked == r->total)
         return r->total;
     if (r->total > r->was)
-        return smaller(r->total, r->had + r->total - r->was);
-    return larger(shrunk(r), 1);
+        return least(r->total, r->had + r->total - r->was);
+    return most(shrunk(r), 1);
 }
 
 static int64_t other_size(const struct resize *r)
 {
     if (!is_rescaled(r))
-        return smaller(r->asked, r->had);
+        return least(r->asked, r->had);
     return r->total < r->was ? shrunk(r) : r->had;
 }
 
 static bool is_stable(const cJSON *set)
 {
-    return json_equal(json_get(annotations(set), STABLE_ANNOTATION),
+    return json_equal(json_get(object_annotations(set), STABLE_ANNOTATION),
                       json_at(set, "metadata", "labels", "pod-template-hash", NULL));
 }
 
@@ -127,10 +114,10 @@ static void restore(cJSON *set)
     const int64_t asked = json_int(json_get(set, "spec"), "replicas", 1);
 
     json_set_int(json_get(set, "spec"), "replicas",
-                 is_stable(set) && asked > 0 ? larger(asked, total_of(set)) : 0);
+                 is_stable(set) && asked > 0 ? most(asked, total_of(set)) : 0);
     json_set_str(json_at(set, "metadata", "labels", NULL), RESTORED_LABEL,
-                 json_text(annotations(set), STABLE_ANNOTATION));
-    json_remove(annotations(set), STABLE_ANNOTATION);
+                 json_text(object_annotations(set), STABLE_ANNOTATION));
+    json_remove(object_annotations(set), STABLE_ANNOTATION);
 }
 
 /* ---- adopt ---- */
@@ -171,8 +158,8 @@ static void adopt(const struct simkube *k, const cJSON *old, cJSON *set)
 
 static void keep(const cJSON *old, cJSON *deployment)
 {
-    const char *had = json_str(annotations(old), STABLE_ANNOTATION);
-    cJSON *metadata = json_get(deployment, "metadata"), *notes = annotations(deployment);
+    const char *had = json_str(object_annotations(old), STABLE_ANNOTATION);
+    cJSON *metadata = json_get(deployment, "metadata"), *notes = object_annotations(deployment);
 
     if (had == NULL) {
         json_remove(notes, STABLE_ANNOTATION);
@@ -235,7 +222,8 @@ static bool is_too_early(const cJSON *old, const cJSON *deployment, const cJSON 
 {
     return has_reason(condition, "NewReplicaSetAvailable") && !is_held(deployment) &&
            json_int(json_get(deployment, "status"), "updatedReplicas", 0) > 0 &&
-           !strstr(json_text(condition, "message"), json_text(annotations(old), STABLE_ANNOTATION));
+           !strstr(json_text(condition, "message"),
+                   json_text(object_annotations(old), STABLE_ANNOTATION));
 }
 
 static bool is_unjudged(const cJSON *old, const cJSON *condition)
@@ -243,7 +231,7 @@ static bool is_unjudged(const cJSON *old, const cJSON *condition)
     const char *message = json_text(condition, "message");
 
     return has_reason(condition, TIMED_OUT) && strstr(message, "ReplicaSet") == message &&
-           !strstr(message, json_text(annotations(old), STABLE_ANNOTATION));
+           !strstr(message, json_text(object_annotations(old), STABLE_ANNOTATION));
 }
 
 static void correct_clock(const cJSON *old, cJSON *deployment)
@@ -251,8 +239,8 @@ static void correct_clock(const cJSON *old, cJSON *deployment)
     const cJSON *was = sk_condition(old, "Progressing");
     cJSON *list = json_at(deployment, "status", "conditions", NULL), *is;
     bool held = is_held(deployment), keeps;
-    bool pushed = strcmp(json_str_or(annotations(deployment), REVISION, "none"),
-                         json_text(annotations(old), REVISION)) != 0;
+    bool pushed = strcmp(json_str_or(object_annotations(deployment), REVISION, "none"),
+                         json_text(object_annotations(old), REVISION)) != 0;
 
     cJSON_ArrayForEach(is, list)
     {

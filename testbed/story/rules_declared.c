@@ -2,7 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "engine/least.h"
 #include "testbed/story/rules_parts.h"
 
@@ -22,11 +24,7 @@ static bool in_sync_says(const struct stage *s, const struct watched *w, const c
 
 static bool names_copy_of(const char *copy, const char *name)
 {
-    static const char end[] = "-primary";
-    const size_t len = strlen(copy), name_len = strlen(name);
-
-    return len >= name_len + strlen(end) && strncmp(copy, name, name_len) == 0 &&
-           strcmp(copy + len - strlen(end), end) == 0;
+    return starts_with(copy, name) && ends_with(copy + strlen(name), "-primary");
 }
 
 /* Are they equal, except that the primary may name copies, and give a port a name? */

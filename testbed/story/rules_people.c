@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "testbed/story/rules_parts.h"
 
 static void hear_command(struct watched *w, const struct story_event *e, ms_t now_ms)
@@ -232,8 +233,8 @@ static bool adds_up(const struct stage *s, const struct watched *w, const struct
 static bool hear_empty_answer(const struct stage *s, struct watched *w, const struct asked *a,
                               const struct story_reading *r)
 {
-    const bool compares = strncmp(r->metric, "request-", strlen("request-")) == 0 &&
-                          w->seen.users.share[SIDE_CANARY] < 100;
+    const bool compares =
+        starts_with(r->metric, "request-") && w->seen.users.share[SIDE_CANARY] < 100;
     const bool primary_has_values =
         answers_reading(s, r->metric, w->seen.version[SIDE_PRIMARY]).kind != READING_NONE;
     const bool may_be_bad = !compares || (primary_has_values && empty_answer_may_be_bad(s, w, a));

@@ -3,12 +3,8 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "testbed/story/rules_parts.h"
-
-static const char *name_of(const cJSON *object)
-{
-    return json_text(json_get(object, "metadata"), "name");
-}
 
 static bool is_made_by_canary(const cJSON *object)
 {
@@ -178,10 +174,10 @@ static bool see_bystander(void *ctx, const cJSON *service)
 {
     struct bystanders *b = ctx;
 
-    if (!is_made_by_canary(service) && strcmp(name_of(service), b->w->service) != 0 &&
+    if (!is_made_by_canary(service) && strcmp(object_name(service), b->w->service) != 0 &&
         selects(service, b->templates[SIDE_CANARY]) &&
         !selects(service, b->templates[SIDE_PRIMARY]))
-        b->emptied = name_of(service);
+        b->emptied = object_name(service);
     return b->emptied == NULL;
 }
 
@@ -259,8 +255,8 @@ static bool see_scaler(void *ctx, const cJSON *scaler)
     struct scalers *c = ctx;
 
     if (scales_primary(c->w, scaler) && is_made_by_canary(scaler) &&
-        !name_is_joined(name_of(scaler), c->named, "-primary"))
-        c->stale = name_of(scaler);
+        !name_is_joined(object_name(scaler), c->named, "-primary"))
+        c->stale = object_name(scaler);
     return c->stale == NULL;
 }
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/base/resource.h"
 #include "testbed/story/stage.h"
 
@@ -13,14 +14,9 @@ struct history {
     const cJSON *previous; /* the ReplicaSet of the revision before the present one, or NULL */
 };
 
-static const cJSON *annotations_on(const cJSON *object)
-{
-    return json_at(object, "metadata", "annotations", NULL);
-}
-
 static int64_t revision_number(const cJSON *object)
 {
-    return strtoll(json_text(annotations_on(object), OWN_PREFIX "revision"), NULL, 10);
+    return strtoll(json_text(object_annotations(object), OWN_PREFIX "revision"), NULL, 10);
 }
 
 static bool see_replica_set(void *ctx, const cJSON *set)
@@ -37,7 +33,7 @@ static bool see_replica_set(void *ctx, const cJSON *set)
 
 static void copy_annotations(cJSON *to, const cJSON *from, bool of_controller)
 {
-    for (const cJSON *a = build_members(annotations_on(from)); a; a = a->next) {
+    for (const cJSON *a = build_members(object_annotations(from)); a; a = a->next) {
         if ((strncmp(a->string, OWN_PREFIX, strlen(OWN_PREFIX)) == 0) == of_controller)
             build_set(to, a->string, build_copy(a));
     }

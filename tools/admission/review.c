@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/base/object_plan.h"
 #include "adapters/base/quote.h"
 #include "adapters/manifest/in_place.h"
@@ -21,11 +22,6 @@ struct review {
 };
 
 /* ---- what the request changes ---- */
-
-static const cJSON *annotations_of(const cJSON *object)
-{
-    return json_at(object, "metadata", "annotations", NULL);
-}
 
 static bool is_suspended(const cJSON *object)
 {
@@ -46,12 +42,12 @@ static bool says_stop(const char *annotation)
 
 static bool stops_release(const cJSON *object, const cJSON *old)
 {
-    const char *command = json_text(annotations_of(object), COMMAND_ANNOTATION);
+    const char *command = json_text(object_annotations(object), COMMAND_ANNOTATION);
 
     if (!cJSON_IsObject(old))
         return false;
     return (is_suspended(object) && !is_suspended(old)) ||
-           (strcmp(command, json_text(annotations_of(old), COMMAND_ANNOTATION)) != 0 &&
+           (strcmp(command, json_text(object_annotations(old), COMMAND_ANNOTATION)) != 0 &&
             says_stop(command));
 }
 

@@ -2,17 +2,10 @@
 #include <sqlite3.h>
 #include <stdlib.h>
 
+#include "adapters/store/sql.h"
 #include "tools/audit/gains.h"
 
 #define HOUR_MS 3600000
-
-static bool run(sqlite3_stmt *st)
-{
-    bool ok = st && sqlite3_step(st) == SQLITE_DONE;
-
-    sqlite3_reset(st);
-    return ok;
-}
 
 bool audit_db_clear(sqlite3 *db)
 {
@@ -50,7 +43,7 @@ static bool add_latency(sqlite3_stmt *st, size_t canary, ms_t at_ms, double ms)
     sqlite3_bind_int64(st, 1, (int64_t)canary);
     sqlite3_bind_int64(st, 2, at_ms);
     sqlite3_bind_double(st, 3, ms);
-    return ms <= 0 || run(st);
+    return ms <= 0 || sql_run(st);
 }
 
 bool audit_db_add_hours(sqlite3 *db, const struct audit_entry *e, const struct history *h,
@@ -85,8 +78,8 @@ bool audit_db_add_hours(sqlite3 *db, const struct audit_entry *e, const struct h
         sqlite3_bind_double(st, 4, sum.requests ? (double)sum.failed / (double)sum.requests : 0);
         sqlite3_bind_int64(st, 5, hours[hour].releases);
         sqlite3_bind_int64(st, 6, hours[hour].rolled_back);
-        ok = run(st) && add_latency(latency, e->number, h->start_ms + (ms_t)hour * HOUR_MS,
-                                    with_p99 ? p99_ms(h, first, end) : 0);
+        ok = sql_run(st) && add_latency(latency, e->number, h->start_ms + (ms_t)hour * HOUR_MS,
+                                        with_p99 ? p99_ms(h, first, end) : 0);
     }
     sqlite3_finalize(latency);
     sqlite3_finalize(st);
@@ -108,7 +101,7 @@ static bool add_audit(sqlite3 *db, const struct audit *a)
     sqlite3_bind_text(st, 2, strbuf_str(&summary), -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 3, COALMINE_VERSION, -1, SQLITE_STATIC);
     sqlite3_bind_int64(st, 4, (int64_t)a->seed);
-    ok = run(st);
+    ok = sql_run(st);
     sqlite3_finalize(st);
     strbuf_release(&title);
     strbuf_release(&summary);
@@ -139,7 +132,7 @@ static void add_result(void *ctx, size_t rank, const struct audit_result *r)
     }
     sqlite3_bind_text(st, 9, r->texts[RESULT_DETAILS], -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 10, r->texts[RESULT_JSON], -1, SQLITE_STATIC);
-    adding->ok = adding->ok && run(st);
+    adding->ok = adding->ok && sql_run(st);
 }
 
 static void add_gain(void *ctx, size_t rank, const struct audit_result *r)
@@ -152,7 +145,7 @@ static void add_gain(void *ctx, size_t rank, const struct audit_result *r)
     sqlite3_bind_text(adding->st, 2, r->texts[RESULT_NAME], -1, SQLITE_STATIC);
     for (int i = RESULT_FAILED; i <= RESULT_FALSE_ALARMS; i++)
         sqlite3_bind_text(adding->st, 3 + i - RESULT_FAILED, r->texts[i], -1, SQLITE_STATIC);
-    adding->ok = adding->ok && run(adding->st);
+    adding->ok = adding->ok && sql_run(adding->st);
 }
 
 static void add_lack(void *ctx, size_t count, const char *reason, const char *names)
@@ -162,7 +155,7 @@ static void add_lack(void *ctx, size_t count, const char *reason, const char *na
     sqlite3_bind_int64(adding->st, 1, (int64_t)count);
     sqlite3_bind_text(adding->st, 2, reason, -1, SQLITE_STATIC);
     sqlite3_bind_text(adding->st, 3, names, -1, SQLITE_STATIC);
-    adding->ok = adding->ok && run(adding->st);
+    adding->ok = adding->ok && sql_run(adding->st);
 }
 
 static bool add_gains(sqlite3 *db, const struct audit *a)
@@ -178,7 +171,7 @@ static bool add_gains(sqlite3 *db, const struct audit *a)
     sqlite3_prepare_v2(db, "INSERT INTO audit_headlines VALUES (?, ?)", -1, &st, NULL);
     sqlite3_bind_text(st, 1, strbuf_str(&headline), -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 2, strbuf_str(&legend), -1, SQLITE_STATIC);
-    ok = run(st);
+    ok = sql_run(st);
     sqlite3_prepare_v2(db, "INSERT INTO audit_gains VALUES (?, ?, ?, ?, ?, ?, ?)", -1, &gains.st,
                        NULL);
     spool_each_result(a->spool, add_gain, &gains);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "adapters/manifest/document.h"
+#include "adapters/store/sql.h"
 #include "tools/argo/convert.h"
 
 #define OBJECT_COLUMNS "(id INTEGER PRIMARY KEY, kind, ns, name, file, place, json, origin)"
@@ -66,13 +67,6 @@ static bool next_row(struct spool *s, sqlite3_stmt *st)
     if (rc != SQLITE_ROW && rc != SQLITE_DONE)
         fail(s, sqlite3_errmsg(s->db));
     return rc == SQLITE_ROW;
-}
-
-static const char *text_of(sqlite3_stmt *st, int column)
-{
-    const char *text = (const char *)sqlite3_column_text(st, column);
-
-    return text ? text : "";
 }
 
 static void end(struct spool *s, sqlite3_stmt *st)
@@ -328,8 +322,9 @@ static bool make_room(struct loading *l)
 static void load_row(struct loading *l, sqlite3_stmt *st)
 {
     struct manifests *m = l->files;
-    const char *file = arena_strdup(m->arena, text_of(st, 0)), *json = text_of(st, 2);
-    const char *place = arena_strdup(m->arena, text_of(st, 1));
+    const char *file = arena_strdup(m->arena, sql_column_text(st, 0)),
+               *json = sql_column_text(st, 2);
+    const char *place = arena_strdup(m->arena, sql_column_text(st, 1));
     bool changed;
     cJSON *object = json_parse_tolerant(json, strlen(json), &changed);
     struct node *root = object ? node_from_json(m->arena, m->arena, object) : NULL;
@@ -374,8 +369,8 @@ bool spool_load(struct spool *s, size_t number, struct manifests *ret_files,
     if (!ret_files->arena)
         fail(s, "out of memory");
     if (next_row(s, st)) {
-        if (*text_of(st, 3))
-            ret_canary->why_not = arena_strdup(ret_files->arena, text_of(st, 3));
+        if (*sql_column_text(st, 3))
+            ret_canary->why_not = arena_strdup(ret_files->arena, sql_column_text(st, 3));
         ret_canary->has_namesake = sqlite3_column_int(st, 4);
         ret_canary->is_first = sqlite3_column_int(st, 5) == FIRST;
         ret_canary->was_rollout =
@@ -410,7 +405,7 @@ const char *spool_next_namespace(struct spool *s, struct arena *arena, const cha
     const char *next;
 
     bind_texts(st, 1, &ns, 1);
-    next = next_row(s, st) ? arena_strdup(arena, text_of(st, 0)) : NULL;
+    next = next_row(s, st) ? arena_strdup(arena, sql_column_text(st, 0)) : NULL;
     end(s, st);
     return next;
 }
@@ -422,7 +417,7 @@ void spool_each_object(struct spool *s, const char *ns, spool_on_object *visit, 
 
     bind_texts(st, 1, &ns, 1);
     while (next_row(s, st))
-        visit(ctx, text_of(st, 0), text_of(st, 1), text_of(st, 2));
+        visit(ctx, sql_column_text(st, 0), sql_column_text(st, 1), sql_column_text(st, 2));
     end(s, st);
 }
 
@@ -474,7 +469,7 @@ void spool_each_result(struct spool *s, spool_on_result *visit, void *ctx)
                                  .false_rollbacks = sqlite3_column_double(st, 3)};
 
         for (int i = 0; i < RESULT_TEXTS; i++)
-            r.texts[i] = text_of(st, 4 + i);
+            r.texts[i] = sql_column_text(st, 4 + i);
         visit(ctx, rank, &r);
     }
     end(s, st);

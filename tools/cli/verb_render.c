@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/object.h"
 #include "tools/args/profile.h"
 #include "adapters/base/resource.h"
 #include "tools/cli/verbs.h"
@@ -169,11 +170,6 @@ static bool is_canary(const cJSON *object)
            resource_in_group(json_str_or(object, "apiVersion", ""), FLAGGER_GROUP);
 }
 
-static const char *name_of(const cJSON *object)
-{
-    return json_str_or(json_get(object, "metadata"), "name", "");
-}
-
 /* What `--provider` says counts whatever the Canary says. */
 static void put_provider(cJSON *canary, const char *provider)
 {
@@ -224,7 +220,7 @@ static int render_one(const struct render_request *request, const struct shelf *
         code = render_canary(&anywhere, shelf->provider, canary, &list, &error);
     }
     if (code != 0) {
-        fprintf(stderr, "coalmine render: %s: %s\n", name_of(canary), strbuf_str(&error));
+        fprintf(stderr, "coalmine render: %s: %s\n", object_name(canary), strbuf_str(&error));
         if (code == -ENOENT)
             fprintf(stderr, "hint: add that object to the files\n");
     }

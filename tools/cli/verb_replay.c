@@ -33,12 +33,6 @@ struct job {
 
 /* ---- output ---- */
 
-static const char *at_text(int64_t at_ms, char out[KUBE_TIME_MAX])
-{
-    kube_time_format(out, at_ms);
-    return out;
-}
-
 static void print_json_text(const char *s)
 {
     struct strbuf b = STRBUF_INIT;
@@ -78,7 +72,7 @@ static void print_events(const struct replay_tick *t, const char *notes)
 
         if (!message)
             continue;
-        printf("%s  %s/%s  %-16s %s%s%s", at_text(t->at_ms, at), t->ns, t->name,
+        printf("%s  %s/%s  %-16s %s%s%s", kube_time_format(at, t->at_ms), t->ns, t->name,
                event ? json_str_or(n, "phase", "") : t->phase, event ? "" : "alert (",
                event ? "" : severity_of(json_str_or(n, "alert", "")), event ? "" : "): ");
         print_words(message);
@@ -91,7 +85,7 @@ static void print_difference(const struct replay_tick *t)
     char at[KUBE_TIME_MAX];
 
     printf("✗ tick %lld of %s/%s at %s, step %lld: another %s\n", (long long)t->tick, t->ns,
-           t->name, at_text(t->at_ms, at), (long long)t->step, t->difference);
+           t->name, kube_time_format(at, t->at_ms), (long long)t->step, t->difference);
     fputs("    recorded: ", stdout);
     print_words(t->recorded);
     fputs("    decided:  ", stdout);
@@ -104,7 +98,7 @@ static void print_gap(const struct replay_tick *t)
 
     printf("✗ a gap before tick %lld of %s/%s at %s: ticks are missing, or somebody else changed "
            "the status\n",
-           (long long)t->tick, t->ns, t->name, at_text(t->at_ms, at));
+           (long long)t->tick, t->ns, t->name, kube_time_format(at, t->at_ms));
 }
 
 static void print_tick_json(const struct replay_tick *t)
@@ -115,9 +109,9 @@ static void print_tick_json(const struct replay_tick *t)
     print_json_text(t->ns);
     printf(",\"name\":");
     print_json_text(t->name);
-    printf(",\"at\":\"%s\",\"phase\":\"%s\",\"whole\":%s,\"same\":%s%s", at_text(t->at_ms, at),
-           t->phase, t->cut_short ? "false" : "true", t->difference ? "false" : "true",
-           t->gap ? ",\"gap\":true" : "");
+    printf(",\"at\":\"%s\",\"phase\":\"%s\",\"whole\":%s,\"same\":%s%s",
+           kube_time_format(at, t->at_ms), t->phase, t->cut_short ? "false" : "true",
+           t->difference ? "false" : "true", t->gap ? ",\"gap\":true" : "");
     if (t->difference) {
         printf(",\"step\":%lld,\"differs\":\"%s\",\"recorded\":", (long long)t->step,
                t->difference);

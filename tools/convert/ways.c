@@ -205,17 +205,6 @@ struct ways *ways_of(const struct rewriting *r, const struct canary *canary,
 
 /* ---- from an Ingress or a gateway's objects into the Canary ---- */
 
-static void add_once(cJSON *list, cJSON *item)
-{
-    for (const cJSON *v = list->child; v != NULL; v = v->next) {
-        if (json_equal(v, item)) {
-            json_free(item);
-            return;
-        }
-    }
-    build_append(list, item);
-}
-
 /* ingress-nginx and Traefik match an expression with the beginning of a path, others with all. */
 static cJSON *uri_of(const struct way *way)
 {
@@ -253,7 +242,7 @@ static cJSON *matches_of(const struct rewriting *r, const struct ways *w, const 
             json_free(matches);
             return build_list(NULL);
         }
-        add_once(matches, build_object("uri", uri_of(way), NULL));
+        build_append_once(matches, build_object("uri", uri_of(way), NULL));
     }
     return matches;
 }
@@ -264,7 +253,7 @@ static bool has_same_items(const cJSON *a, const cJSON *b)
     bool same;
 
     for (const cJSON *v = b->child; v; v = v->next)
-        add_once(both, build_copy(v));
+        build_append_once(both, build_copy(v));
     same = json_count(both) == json_count(a) && json_count(a) == json_count(b);
     json_free(both);
     return same;
@@ -291,7 +280,7 @@ static void take_ways(struct rewriting *r, const struct ways *w)
             matches = build_copy(own);
         if (own && has_same_items(own, matches)) {
             any_host |= *way->host == '\0';
-            add_once(hosts, build_str(*way->host ? way->host : "*"));
+            build_append_once(hosts, build_str(*way->host ? way->host : "*"));
         }
         json_free(own);
     }

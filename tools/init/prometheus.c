@@ -2,14 +2,10 @@
 
 #include <string.h>
 
+#include "adapters/base/json.h"
 #include "engine/num.h"
 
 enum { TIMEOUT_MS = 30000, STEP_MS = 60000 };
-
-static void release_json(void *json)
-{
-    json_free(json);
-}
 
 /* The list under `data`, or under its member `key`. */
 static const cJSON *list_of(struct arena *arena, const struct http_response *response,
@@ -18,7 +14,7 @@ static const cJSON *list_of(struct arena *arena, const struct http_response *res
     cJSON *answer = json_parse(response->body, response->body_len, NULL);
     const cJSON *series = json_at(answer, "data", key, NULL);
 
-    if (answer && !arena_adopt(arena, answer, release_json)) {
+    if (answer && !arena_adopt(arena, answer, json_release)) {
         *reterr = "out of memory";
         return NULL;
     }

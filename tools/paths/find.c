@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "adapters/base/glob.h"
+#include "adapters/base/words.h"
 #include "adapters/yaml/node.h"
 #include "tools/paths/kustomizations.h"
 
@@ -130,11 +131,6 @@ static bool helm_values(const char *dir, const char *name)
     return yes;
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 static char **list_directory(const char *dir, size_t *ret_count)
 {
     DIR *d = opendir(dir);
@@ -161,7 +157,7 @@ static char **list_directory(const char *dir, size_t *ret_count)
     if (names == NULL)
         names = malloc(sizeof *names);
     else
-        qsort(names, count, sizeof *names, compare_names);
+        qsort(names, count, sizeof *names, compare_texts);
     *ret_count = count;
     return names;
 }

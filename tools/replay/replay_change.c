@@ -54,12 +54,6 @@ static const char *change_canary(void *ctx, cJSON *canary, struct arena *arena)
 
 /* ---- output ---- */
 
-static const char *at_text(int64_t at_ms, char out[KUBE_TIME_MAX])
-{
-    kube_time_format(out, at_ms);
-    return out;
-}
-
 static void on_line(void *ctx, char side, int64_t at_ms, const char *phase, const char *message)
 {
     const struct job *j = ctx;
@@ -68,7 +62,7 @@ static void on_line(void *ctx, char side, int64_t at_ms, const char *phase, cons
 
     if (j->json) {
         strbuf_addf(&line, "{\"at\":\"%s\",\"side\":\"%s\",\"phase\":\"%s\",\"message\":",
-                    at_text(at_ms, at),
+                    kube_time_format(at, at_ms),
                     side == ' '   ? "both"
                     : side == '-' ? "recorded"
                                   : "changed",
@@ -76,7 +70,7 @@ static void on_line(void *ctx, char side, int64_t at_ms, const char *phase, cons
         strbuf_add_json(&line, message, strlen(message));
         strbuf_addc(&line, '}');
     } else if (!j->quiet) {
-        strbuf_addf(&line, "%c %s  %-16s ", side, at_text(at_ms, at), phase);
+        strbuf_addf(&line, "%c %s  %-16s ", side, kube_time_format(at, at_ms), phase);
         quote_line(&line, message); /* words of webhooks and metric servers among them */
     }
     if (line.len > 0)
@@ -90,7 +84,7 @@ static cJSON *end_json(const struct replay_end *e)
 
     return build_object("phase", build_str(phase_name(e->phase)), "canaryWeight",
                         build_int(e->weight), "failedChecks", build_int(e->failed_checks), "at",
-                        build_str(at_text(e->at_ms, at)), NULL);
+                        build_str(kube_time_format(at, e->at_ms)), NULL);
 }
 
 static bool is_flipped(const struct replay_release *r)
@@ -103,7 +97,7 @@ static void on_release(void *ctx, const struct replay_release *r)
     struct job *j = ctx;
     char began[KUBE_TIME_MAX], was[KUBE_TIME_MAX], would[KUBE_TIME_MAX];
 
-    at_text(r->began_ms, began);
+    kube_time_format(began, r->began_ms);
     if (j->json) {
         build_append(j->releases,
                      build_object("began", build_str(began), "recorded",
@@ -119,9 +113,9 @@ static void on_release(void *ctx, const struct replay_release *r)
     if (r->was == r->would && r->recorded.at_ms == r->changed.at_ms)
         return;
     strbuf_addf(&j->lines, "  %s  %s at %.8s → %s at %.8s", began, ending_name(r->was),
-                at_text(r->recorded.at_ms, was) + 11,
+                kube_time_format(was, r->recorded.at_ms) + 11,
                 r->would == ENDING_UNKNOWN ? "not known" : ending_name(r->would),
-                at_text(r->changed.at_ms, would) + 11);
+                kube_time_format(would, r->changed.at_ms) + 11);
     if (r->undecided) {
         if (r->pod_share)
             strbuf_addf(&j->lines, ": it goes on to %s and asks for ", r->pod_share);

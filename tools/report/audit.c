@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/store/sql.h"
 #include "tools/report/page_parts.h"
 #include "reports/month.gp.h"
 #include "reports/page-audit.html.h"
@@ -136,10 +137,10 @@ static int draw_month(struct drawing *d)
 
     d->style.width = d->style.width ? d->style.width : PICTURE_WIDTH_SWEEP;
     strbuf_adds(&d->script, "title = ");
-    drawing_add_quoted_cut(&d->script, titled ? drawing_column_text(st, 0) : "",
+    drawing_add_quoted_cut(&d->script, titled ? sql_column_text(st, 0) : "",
                            d->style.width / TITLE_CHAR_WIDTH);
     strbuf_addf(&d->script, "\ntop = %d\n", top);
-    drawing_add_text_variable(&d->script, "subtitle", titled ? drawing_column_text(st, 1) : "");
+    drawing_add_text_variable(&d->script, "subtitle", titled ? sql_column_text(st, 1) : "");
     sqlite3_finalize(st);
     add_axes(d);
     add_hours(d, "hours.dat",
@@ -203,9 +204,9 @@ static void add_gains(struct page *p)
                                     "audit_gains ORDER BY rank"),
                gains, 6, "The gain, and its price", ROWS_MAX);
     if (drawing_next(&p->d, st)) {
-        html_add(page_slot(p, "headline"), drawing_column_text(st, 0));
+        html_add(page_slot(p, "headline"), sql_column_text(st, 0));
         strbuf_adds(out, "<p>");
-        html_add(out, drawing_column_text(st, 1));
+        html_add(out, sql_column_text(st, 1));
         strbuf_adds(out, "</p>\n");
     }
     sqlite3_finalize(st);
@@ -224,11 +225,11 @@ static void add_head(struct page *p)
         "Canaries are over the budget' END FROM audit_canaries WHERE fine = 0) FROM audits");
 
     if (drawing_next(&p->d, st)) {
-        html_add(page_slot(p, "title"), drawing_column_text(st, 0));
-        html_add(page_slot(p, "kicker"), drawing_column_text(st, 0));
-        html_add(page_slot(p, "summary"), drawing_column_text(st, 1));
+        html_add(page_slot(p, "title"), sql_column_text(st, 0));
+        html_add(page_slot(p, "kicker"), sql_column_text(st, 0));
+        html_add(page_slot(p, "summary"), sql_column_text(st, 1));
         if (!has_gains(&p->d))
-            html_add(page_slot(p, "headline"), drawing_column_text(st, 2));
+            html_add(page_slot(p, "headline"), sql_column_text(st, 2));
     }
     sqlite3_finalize(st);
     strbuf_adds(page_slot(p, "again"), "sqlite3 FILE 'SELECT json FROM audit_canaries'");
@@ -302,9 +303,9 @@ static void add_canaries(struct page *p, const char *name)
             continue;
         }
         strbuf_adds(out, "<h2>");
-        html_add_own(out, drawing_column_text(st, 1));
+        html_add_own(out, sql_column_text(st, 1));
         strbuf_adds(out, "</h2>\n");
-        add_sentences(out, drawing_column_text(st, 2));
+        add_sentences(out, sql_column_text(st, 2));
         page_figure(p, out, draw_for_page, &canary,
                     "Traffic, errors and latency of the service over time",
                     "A dot marks an hour in which a good release was rolled back. It grows with "

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/base/strbuf.h"
 #include "engine/num.h"
 #include "tools/report/page_parts.h"
 #include "engine/duration.h"
@@ -63,28 +64,12 @@ double drawing_number(struct drawing *d, const char *sql, double otherwise)
     return value;
 }
 
-const char *drawing_column_text(sqlite3_stmt *st, int i)
-{
-    const char *text = (const char *)sqlite3_column_text(st, i);
-    return text ? text : "";
-}
-
 bool drawing_column_finite(sqlite3_stmt *st, int i)
 {
     return sqlite3_column_type(st, i) != SQLITE_NULL && num_is_finite(sqlite3_column_double(st, i));
 }
 
 /* ---- texts for gnuplot ---- */
-
-void drawing_add_number(struct strbuf *b, double value)
-{
-    char text[64];
-    struct text t;
-
-    text_init(&t, text, sizeof text);
-    text_add_float(&t, value);
-    strbuf_adds(b, text);
-}
 
 void drawing_add_rounded(struct strbuf *b, double value)
 {
@@ -96,13 +81,13 @@ void drawing_add_rounded(struct strbuf *b, double value)
     }
     snprintf(text, sizeof text, "%.5e", value);
     num_parse(text, strlen(text), &value);
-    drawing_add_number(b, value);
+    strbuf_add_float(b, value);
 }
 
 void drawing_add_column(struct strbuf *b, sqlite3_stmt *st, int i)
 {
     if (drawing_column_finite(st, i))
-        drawing_add_number(b, sqlite3_column_double(st, i));
+        strbuf_add_float(b, sqlite3_column_double(st, i));
     else
         strbuf_adds(b, "NaN");
 }
@@ -150,7 +135,7 @@ void drawing_add_text_variable(struct strbuf *b, const char *name, const char *t
 void drawing_add_number_variable(struct strbuf *b, const char *name, double value)
 {
     strbuf_addf(b, "%s = ", name);
-    drawing_add_number(b, value);
+    strbuf_add_float(b, value);
     strbuf_addc(b, '\n');
 }
 
@@ -182,9 +167,9 @@ void drawing_add_promotions(struct drawing *d, struct strbuf *b, double end_s, d
         const double from = sqlite3_column_double(st, 0);
         const double to = drawing_column_finite(st, 1) ? sqlite3_column_double(st, 1) : end_s;
 
-        drawing_add_number(b, from);
+        strbuf_add_float(b, from);
         strbuf_addc(b, ' ');
-        drawing_add_number(b, to);
+        strbuf_add_float(b, to);
         strbuf_adds(b, to - from >= label_s ? " \"promoted: 100 %\"\n" : " \"\"\n");
     }
     sqlite3_finalize(st);

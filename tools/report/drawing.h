@@ -41,11 +41,8 @@ void drawing_add_promotions(struct drawing *d, struct strbuf *b, double end_s, d
 void drawing_fail(struct drawing *d, int error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-const char *drawing_column_text(sqlite3_stmt *st, int i); /* "" for NULL */
 bool drawing_column_finite(sqlite3_stmt *st, int i);
 
-/* A number as Go prints it. */
-void drawing_add_number(struct strbuf *b, double value);
 /* To six digits: 0.07 * 100 is no 7. */
 void drawing_add_rounded(struct strbuf *b, double value);
 /* A column as such a number; "NaN" is a gap. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/store/sql.h"
 #include "engine/num.h"
 #include "engine/text.h"
 #include "reports/page.html.h"
@@ -253,7 +254,7 @@ static void add_value(struct page *p, struct strbuf *b, sqlite3_stmt *st, int i,
     case PAGE_TEXT:
     case PAGE_WORD:
     default:
-        strbuf_adds(b, drawing_column_text(st, i));
+        strbuf_adds(b, sql_column_text(st, i));
     }
 }
 

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/base/strbuf.h"
+#include "adapters/store/sql.h"
 #include "engine/text.h"
 #include "tools/report/share.h"
 #include "reports/page-run.html.h"
@@ -14,17 +16,6 @@
 
 /* ?1 = run, ?2 = Canary; the rollout that the page is about. */
 #define LAST_ROLLOUT "(SELECT max(rollout) FROM rollouts WHERE run = ?1 AND canary = ?2)"
-
-/* The numbers as they stand in picture and timeline. */
-static void add_plain(struct strbuf *b, double value)
-{
-    char text[64];
-    struct text t;
-
-    text_init(&t, text, sizeof text);
-    text_add_fixed2(&t, value);
-    strbuf_adds(b, text);
-}
 
 static const char *unit_of(const char *kind)
 {
@@ -45,19 +36,19 @@ static void add_headline(struct page *p)
     const char *mood = "";
 
     if (drawing_next(&p->d, st)) {
-        const char *result = drawing_column_text(st, 0);
+        const char *result = sql_column_text(st, 0);
         bool back = sqlite3_column_int(st, 4) <= 0;
         if (strcmp(result, "succeeded") == 0) {
-            words_add_own(&text, drawing_column_text(st, 2));
+            words_add_own(&text, sql_column_text(st, 2));
             strbuf_adds(&text, " was promoted after ");
             mood = "good";
         } else if (strcmp(result, "failed") == 0) {
             strbuf_adds(&text, back ? "" : "The promotion of ");
-            words_add_own(&text, drawing_column_text(st, 2));
+            words_add_own(&text, sql_column_text(st, 2));
             strbuf_adds(&text, back ? " was caught and rolled back after " : " failed after ");
             mood = "bad";
         } else {
-            words_add_own(&text, drawing_column_text(st, 2));
+            words_add_own(&text, sql_column_text(st, 2));
             strbuf_addf(&text, ": %s after ", result);
         }
         drawing_add_duration_text(&text, sqlite3_column_double(st, 1));
@@ -78,10 +69,10 @@ static void add_headline(struct page *p)
 static void add_failed_metric(struct page *p, struct strbuf *out, sqlite3_stmt *st)
 {
     struct strbuf text = STRBUF_INIT;
-    const char *unit = unit_of(drawing_column_text(st, 1));
+    const char *unit = unit_of(sql_column_text(st, 1));
     int count = sqlite3_column_int(st, 2), of = sqlite3_column_int(st, 3);
 
-    words_add_own(&text, drawing_column_text(st, 0));
+    words_add_own(&text, sql_column_text(st, 0));
     strbuf_addc(&text, ' ');
     if (sqlite3_column_type(st, 5) == SQLITE_NULL) {
         strbuf_addf(&text, "gave no value in %d of %d checks", count, of);
@@ -90,9 +81,9 @@ static void add_failed_metric(struct page *p, struct strbuf *out, sqlite3_stmt *
     } else {
         bool low = sqlite3_column_int(st, 7) != 0;
         strbuf_addf(&text, low ? "fell to " : "rose to ");
-        add_plain(&text, sqlite3_column_double(st, 5));
+        strbuf_add_fixed2(&text, sqlite3_column_double(st, 5));
         strbuf_addf(&text, "%s where %s ", unit, low ? "at least" : "at most");
-        drawing_add_number(&text, sqlite3_column_double(st, 6));
+        strbuf_add_float(&text, sqlite3_column_double(st, 6));
         strbuf_addf(&text, "%s is required: %d of %d checks failed", unit, count, of);
     }
     strbuf_adds(&text, ", the first at ");
@@ -141,7 +132,7 @@ static void add_paragraph(struct page *p, struct strbuf *out, const char *sql, c
 
     if (drawing_next(&p->d, st)) {
         strbuf_addf(out, "<p>%s", before);
-        html_add_own(out, drawing_column_text(st, 0));
+        html_add_own(out, sql_column_text(st, 0));
         strbuf_adds(out, "</p>\n");
     }
     sqlite3_finalize(st);
@@ -233,8 +224,8 @@ static void add_facts(struct page *p)
                "ORDER BY s.rollout DESC LIMIT 1");
 
     if (drawing_next(&p->d, st)) {
-        page_fact(out, "Canary", drawing_column_text(st, 0));
-        page_fact(out, "strategy", drawing_column_text(st, 1));
+        page_fact(out, "Canary", sql_column_text(st, 0));
+        page_fact(out, "strategy", sql_column_text(st, 1));
         add_fact_time(out, "a check every", st, 2);
         if (by_pods)
             add_pod_facts(p, out, sqlite3_column_int(st, 4));
@@ -244,7 +235,7 @@ static void add_facts(struct page *p)
         add_fact_time(out, "from there to the end", st, 6);
         if (!by_pods)
             add_fact_time(out, "equal to all traffic for", st, 7);
-        page_fact(out, "profile", drawing_column_text(st, 8));
+        page_fact(out, "profile", sql_column_text(st, 8));
         struct strbuf *threshold = page_slot(p, "threshold");
         strbuf_addf(threshold, "%d", sqlite3_column_int(st, 3));
     } else {
@@ -262,17 +253,17 @@ static void add_names(struct page *p)
                "FROM canaries c JOIN runs USING (run) WHERE run = ?1 AND canary = ?2");
 
     if (drawing_next(&p->d, st)) {
-        words_add_own(&words, drawing_column_text(st, 0));
+        words_add_own(&words, sql_column_text(st, 0));
         strbuf_adds(&words, ": ");
-        words_add_own(&words, drawing_column_text(st, 1));
+        words_add_own(&words, sql_column_text(st, 1));
         html_add(title, strbuf_str(&words)); /* a title holds no tags */
         strbuf_release(&words);
-        html_add_own(kicker, drawing_column_text(st, 0));
+        html_add_own(kicker, sql_column_text(st, 0));
         strbuf_adds(kicker, " · ");
-        html_add_own(kicker, drawing_column_text(st, 1));
-        if (*drawing_column_text(st, 2)) {
+        html_add_own(kicker, sql_column_text(st, 1));
+        if (*sql_column_text(st, 2)) {
             strbuf_adds(kicker, " · ");
-            html_add_own(kicker, drawing_column_text(st, 2));
+            html_add_own(kicker, sql_column_text(st, 2));
         }
     }
     sqlite3_finalize(st);

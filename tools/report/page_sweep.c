@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/store/sql.h"
 #include "reports/page-sweep.html.h"
 
 #define ROWS_MAX 20 /* the rest is in the database */
@@ -226,10 +227,10 @@ static void add_notes(struct sweep_page *s)
     st =
         drawing_query(&s->p.d, "SELECT what, why FROM sweep_notes WHERE sweep = ?1 ORDER BY rowid");
     while (drawing_next(&s->p.d, st)) {
-        const char *why = drawing_column_text(st, 1);
+        const char *why = sql_column_text(st, 1);
 
         strbuf_adds(out, *why ? "<li><strong>Left out:</strong> " : "<li>Modelled: ");
-        html_add(out, drawing_column_text(st, 0));
+        html_add(out, sql_column_text(st, 0));
         strbuf_adds(out, *why ? " is not modelled, because " : "");
         html_add(out, why);
         strbuf_adds(out, ".</li>\n");

@@ -1,4 +1,6 @@
 /* The fan chart: quantiles of the new version's share of the traffic over many rollouts. */
+#include "adapters/base/strbuf.h"
+#include "adapters/store/sql.h"
 #include "tools/report/drawing.h"
 #include "tools/report/share.h"
 
@@ -22,10 +24,10 @@ struct fan {
 
 static void add_quantiles(struct strbuf *b, double at_s, const double *values)
 {
-    drawing_add_number(b, at_s);
+    strbuf_add_float(b, at_s);
     for (int i = 0; i < 5; i++) {
         strbuf_addc(b, ' ');
-        drawing_add_number(b, values[i]);
+        strbuf_add_float(b, values[i]);
     }
     strbuf_addc(b, '\n');
 }
@@ -173,7 +175,7 @@ int picture_run_fan(sqlite3 *db, int64_t run, int64_t canary, const struct pictu
     if (drawing_next(&f.d, st)) {
         if (sqlite3_column_int(st, 0) == 0)
             drawing_fail(&f.d, -ENOENT, "no rollout to draw");
-        strbuf_addf(&text, "%s: all %d rollouts in the database", drawing_column_text(st, 3),
+        strbuf_addf(&text, "%s: all %d rollouts in the database", sql_column_text(st, 3),
                     sqlite3_column_int(st, 0));
         strbuf_addf(&outcome, "%.0f promoted, %.0f failed", sqlite3_column_double(st, 1),
                     sqlite3_column_double(st, 2));

@@ -1,4 +1,6 @@
 /* The weights of all Canaries of a run, on one time axis. */
+#include "adapters/base/strbuf.h"
+#include "adapters/store/sql.h"
 #include "tools/report/drawing.h"
 #include "tools/report/share.h"
 
@@ -25,7 +27,7 @@ static void add_weights(struct drawing *d, struct strbuf *data, double end_s, in
         drawing_add_column(data, st, 0);
         strbuf_addf(data, " %d\n", weight);
     }
-    drawing_add_number(data, end_s);
+    strbuf_add_float(data, end_s);
     strbuf_addf(data, " %d\n\n\n", weight);
     sqlite3_finalize(st);
 }
@@ -43,10 +45,10 @@ static int add_rows(struct drawing *d, double end_s)
     strbuf_addf(&d->script, "array name[%d]\narray verdict[%d]\narray color[%d]\n", ROWS_MAX,
                 ROWS_MAX, ROWS_MAX);
     while (drawing_next(d, st) && ++rows <= ROWS_MAX) {
-        const char *result = drawing_column_text(st, 2);
+        const char *result = sql_column_text(st, 2);
 
         strbuf_addf(&d->script, "name[%d] = ", rows);
-        drawing_add_quoted(&d->script, drawing_column_text(st, 1));
+        drawing_add_quoted(&d->script, sql_column_text(st, 1));
         strbuf_addf(&d->script, "\nverdict[%d] = ", rows);
         drawing_add_quoted(&d->script, result);
         strbuf_addf(&d->script, "\ncolor[%d] = '%s'\n", rows,
@@ -79,8 +81,7 @@ int picture_fleet(sqlite3 *db, int64_t run, const struct picture_style *style,
             "FROM runs WHERE run = ?1");
     if (drawing_next(&d, st)) {
         strbuf_adds(&d.script, "title = ");
-        drawing_add_quoted_cut(&d.script, drawing_column_text(st, 0),
-                               d.style.width / TITLE_CHAR_WIDTH);
+        drawing_add_quoted_cut(&d.script, sql_column_text(st, 0), d.style.width / TITLE_CHAR_WIDTH);
         strbuf_addc(&d.script, '\n');
         end_s = sqlite3_column_double(st, 1);
     }

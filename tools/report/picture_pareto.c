@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/strbuf.h"
 #include "reports/pareto.gp.h"
 
 #define NUMBERED_MAX 12
@@ -267,7 +268,7 @@ static void add_ticks(struct pareto *p, int room)
         if (at > room || at < last + 56)
             continue;
         strbuf_adds(b, last < 0 ? "'" : ", '");
-        drawing_add_number(b, ticks[i]);
+        strbuf_add_float(b, ticks[i]);
         strbuf_adds(b, " %%' ");
         drawing_add_rounded(b, sqrt(ticks[i]));
         last = at;

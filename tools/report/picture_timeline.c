@@ -1,4 +1,6 @@
 /* The picture of one run over time. */
+#include "adapters/base/strbuf.h"
+#include "adapters/store/sql.h"
 #include "tools/report/drawing.h"
 #include "tools/report/share.h"
 
@@ -86,7 +88,7 @@ static void add_verdict(struct timeline *t)
     const char *color = "#57606a";
 
     if (drawing_next(&t->d, st)) {
-        const char *result = drawing_column_text(st, 0);
+        const char *result = sql_column_text(st, 0);
         if (strcmp(result, "succeeded") == 0) {
             strbuf_adds(&text, "promoted after ");
             color = "#00795a";
@@ -122,14 +124,14 @@ static void add_header(struct timeline *t)
         return;
     }
     strbuf_adds(&t->d.script, "title = ");
-    drawing_add_quoted_cut(&t->d.script, t->d.style.bare ? "" : drawing_column_text(st, 0),
+    drawing_add_quoted_cut(&t->d.script, t->d.style.bare ? "" : sql_column_text(st, 0),
                            (t->d.style.width - VERDICT_WIDTH) / TITLE_CHAR_WIDTH);
     strbuf_addc(&t->d.script, '\n');
-    strbuf_addf(&text, "%s: %s on %s, a tick every ", drawing_column_text(st, 1),
-                drawing_column_text(st, 2), drawing_column_text(st, 3));
+    strbuf_addf(&text, "%s: %s on %s, a tick every ", sql_column_text(st, 1),
+                sql_column_text(st, 2), sql_column_text(st, 3));
     drawing_add_duration_text(&text, sqlite3_column_double(st, 4));
     strbuf_addf(&text, ", threshold %d, profile %s", sqlite3_column_int(st, 5),
-                drawing_column_text(st, 6));
+                sql_column_text(st, 6));
     drawing_add_text_variable(&t->d.script, "subtitle", t->d.style.bare ? "" : strbuf_str(&text));
     strbuf_release(&text);
     sqlite3_finalize(st);
@@ -162,7 +164,7 @@ static void add_marks(struct timeline *t)
     strbuf_adds(b, "# seconds color row side label\n" NOWHERE " 0 0 0 \"\"\n");
     while (drawing_next(&t->d, st)) {
         double at = sqlite3_column_double(st, 0), from = at, wide;
-        const char *label = drawing_column_text(st, 1);
+        const char *label = sql_column_text(st, 1);
         size_t len = strlen(label), room = (size_t)((t->to_s - at) / per_char + 4);
         bool left_of = false;
         int row = 0;
@@ -181,8 +183,8 @@ static void add_marks(struct timeline *t)
         if (row >= t->mark_rows)
             t->mark_rows = row + 1;
         free_from[row] = left_of ? at + 2 * per_char : at + (double)(len + 2) * per_char;
-        drawing_add_number(b, at);
-        strbuf_addf(b, " %s %d %d ", drawing_column_text(st, 2), row, left_of);
+        strbuf_add_float(b, at);
+        strbuf_addf(b, " %s %d %d ", sql_column_text(st, 2), row, left_of);
         drawing_add_data_string(b, label, len);
         strbuf_addc(b, '\n');
     }
@@ -215,16 +217,16 @@ static void add_phases(struct timeline *t)
     strbuf_adds(b, "# from to color label\n" NOWHERE " " NOWHERE " 0 \"\"\n");
     while (drawing_next(&t->d, st)) {
         double from = sqlite3_column_double(st, 0), to = sqlite3_column_double(st, 1);
-        const char *phase = drawing_column_text(st, 2);
+        const char *phase = sql_column_text(st, 2);
         if (from < t->from_s)
             from = t->from_s;
         if (to > t->to_s || sqlite3_column_int(st, 3))
             to = t->to_s;
         if (to <= from)
             continue;
-        drawing_add_number(b, from);
+        strbuf_add_float(b, from);
         strbuf_addc(b, ' ');
-        drawing_add_number(b, to);
+        strbuf_add_float(b, to);
         strbuf_addf(b, " %s ", phase_color(phase));
         /* A label that does not fit its band is left out. */
         bool fits = (to - from) / (t->to_s - t->from_s) * t->plot_width >
@@ -243,12 +245,12 @@ static void add_step(struct timeline *t, struct strbuf *traffic, struct strbuf *
     double pixels = (to - from) / (t->to_s - t->from_s) * t->plot_width;
 
     for (int i = 0; i < 2; i++) {
-        drawing_add_number(traffic, i == 0 ? from : to);
+        strbuf_add_float(traffic, i == 0 ? from : to);
         strbuf_addf(traffic, " %d %d\n", weight, mirror ? 100 : 0);
     }
     if (pixels < STEP_LABEL_WIDTH || (weight == 0 && !mirror))
         return;
-    drawing_add_number(labels, from);
+    strbuf_add_float(labels, from);
     if (mirror && weight == 0)
         strbuf_adds(labels, " 0 \"mirrored\"\n");
     else
@@ -293,9 +295,9 @@ static void add_traffic(struct timeline *t)
     while (drawing_next(&t->d, st)) {
         if (sqlite3_column_int(st, 2) == 0)
             continue;
-        drawing_add_number(b, sqlite3_column_double(st, 0));
+        strbuf_add_float(b, sqlite3_column_double(st, 0));
         strbuf_addc(b, ' ');
-        drawing_add_number(b, sqlite3_column_double(st, 1));
+        strbuf_add_float(b, sqlite3_column_double(st, 1));
         strbuf_addf(b, " \"%d %% lost\"\n", sqlite3_column_int(st, 2));
     }
     sqlite3_finalize(st);
@@ -340,11 +342,11 @@ static void finish_range(struct range *r, bool percent)
 /* An absent bound stands far outside of any picture. */
 static void add_bound_point(struct strbuf *b, double at, const struct range *r)
 {
-    drawing_add_number(b, at);
+    strbuf_add_float(b, at);
     strbuf_addc(b, ' ');
-    drawing_add_number(b, r->has_min ? r->min : -1e99);
+    strbuf_add_float(b, r->has_min ? r->min : -1e99);
     strbuf_addc(b, ' ');
-    drawing_add_number(b, r->has_max ? r->max : 1e99);
+    strbuf_add_float(b, r->has_max ? r->max : 1e99);
     strbuf_addc(b, '\n');
 }
 
@@ -368,7 +370,7 @@ static void add_check_label(struct strbuf *b, sqlite3_stmt *st, int verdict, int
     if (verdict != before && verdict == 1)
         text_add_fixed2(&t, sqlite3_column_double(st, 1));
     else if (verdict != before && verdict == 2)
-        text_adds(&t, strcmp(drawing_column_text(st, 4), "none") == 0 ? "no value" : "error");
+        text_adds(&t, strcmp(sql_column_text(st, 4), "none") == 0 ? "no value" : "error");
     drawing_add_data_string(b, text, sizeof text);
 }
 
@@ -408,9 +410,9 @@ static void end_gap(struct timeline *t, struct gap *gap, struct strbuf *b)
 
     if (!gap->open)
         return;
-    drawing_add_number(b, gap->from - half);
+    strbuf_add_float(b, gap->from - half);
     strbuf_addc(b, ' ');
-    drawing_add_number(b, gap->to + half);
+    strbuf_add_float(b, gap->to + half);
     strbuf_addf(b, " \"%s\"\n", fits ? words : "");
     gap->open = false;
 }
@@ -456,14 +458,14 @@ static struct range add_metric_data(struct timeline *t, const char *metric, cons
     strbuf_adds(bounds, "# seconds min max\nNaN NaN NaN\n");
     strbuf_adds(gaps, "# from to label\n" NOWHERE " " NOWHERE " \"\"\n");
     while (drawing_next(&t->d, st)) {
-        if (strcmp(drawing_column_text(st, 4), "gap") == 0) {
+        if (strcmp(sql_column_text(st, 4), "gap") == 0) {
             if (!gap.open)
                 strbuf_addc(b, '\n'); /* gnuplot draws no line across an empty one */
             widen_gap(&gap, sqlite3_column_double(st, 0));
             continue;
         }
         end_gap(t, &gap, gaps);
-        int verdict = verdict_number(drawing_column_text(st, 4));
+        int verdict = verdict_number(sql_column_text(st, 4));
         for (int i = 1; i <= 3; i++)
             if (drawing_column_finite(st, i))
                 widen(&range, sqlite3_column_double(st, i));
@@ -491,12 +493,12 @@ static void add_bound_text(struct strbuf *b, const struct range *r, const char *
 
     if (r->has_min) {
         strbuf_adds(&text, "at least ");
-        drawing_add_number(&text, r->min);
+        strbuf_add_float(&text, r->min);
         strbuf_adds(&text, unit);
     }
     if (r->has_max) {
         strbuf_adds(&text, r->has_min ? ", at most " : "at most ");
-        drawing_add_number(&text, r->max);
+        strbuf_add_float(&text, r->max);
         strbuf_adds(&text, unit);
     }
     drawing_add_quoted(b, strbuf_str(&text));
@@ -519,11 +521,11 @@ static void add_metric(struct timeline *t, const char *metric, const char *kind)
     strbuf_addf(&t->d.script, "\nunit[%d] = ", n);
     drawing_add_quoted(&t->d.script, strcmp(unit, " %") == 0 ? " %%" : unit); /* part of a format */
     strbuf_addf(&t->d.script, "\ny0[%d] = ", n);
-    drawing_add_number(&t->d.script, range.low);
+    strbuf_add_float(&t->d.script, range.low);
     strbuf_addf(&t->d.script, "\ny1[%d] = ", n);
-    drawing_add_number(&t->d.script, range.high);
+    strbuf_add_float(&t->d.script, range.high);
     strbuf_addf(&t->d.script, "\ny_step[%d] = ", n);
-    drawing_add_number(&t->d.script, drawing_tick_step(range.high - range.low));
+    strbuf_add_float(&t->d.script, drawing_tick_step(range.high - range.low));
     strbuf_addc(&t->d.script, '\n');
 }
 
@@ -538,7 +540,7 @@ static void add_metrics(struct timeline *t)
     for (size_t i = 0; i < sizeof arrays / sizeof *arrays; i++)
         strbuf_addf(&t->d.script, "array %s[%d]\n", arrays[i], PICTURE_METRICS_MAX);
     while (t->metrics < PICTURE_METRICS_MAX && drawing_next(&t->d, st))
-        add_metric(t, drawing_column_text(st, 0), drawing_column_text(st, 1));
+        add_metric(t, sql_column_text(st, 0), sql_column_text(st, 1));
     sqlite3_finalize(st);
     strbuf_addf(&t->d.script, "metrics = %d\n", t->metrics);
 }
@@ -559,7 +561,7 @@ static void add_lanes(struct timeline *t)
     strbuf_adds(b, "# seconds lane color\n" NOWHERE " 0 0\n");
     while (drawing_next(&t->d, st)) {
         drawing_add_column(b, st, 0);
-        strbuf_addf(b, " %s %s\n", drawing_column_text(st, 1), drawing_column_text(st, 2));
+        strbuf_addf(b, " %s %s\n", sql_column_text(st, 1), sql_column_text(st, 2));
     }
     sqlite3_finalize(st);
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_eval.h"
@@ -26,14 +27,9 @@ struct selecting {
     const struct filter *filters; /* of the first selector that selects something */
 };
 
-static bool is(const char *text, const char *other)
-{
-    return strcmp(text, other) == 0;
-}
-
 static bool ends_in(const char *name, const char *end)
 {
-    return strlen(name) >= strlen(end) && is(name + strlen(name) - strlen(end), end);
+    return strlen(name) >= strlen(end) && is_same_text(name + strlen(name) - strlen(end), end);
 }
 
 static bool has_any(const char *name, const char *const *words)
@@ -45,7 +41,7 @@ static bool has_any(const char *name, const char *const *words)
 
 static void add_label(struct arena *arena, struct promql_label **list, const char *name)
 {
-    while (*list && !is((*list)->name, name))
+    while (*list && !is_same_text((*list)->name, name))
         list = &(*list)->next;
     if (!*list && (*list = arena_alloc(arena, sizeof **list)) != NULL)
         (*list)->name = name;
@@ -155,7 +151,7 @@ static bool lacks_label(struct selecting *s, struct selection *one, const struct
 {
     bool passes;
 
-    if (!one->family || known_values_of(one->family, m->label) || is(m->label, "canary"))
+    if (!one->family || known_values_of(one->family, m->label) || is_same_text(m->label, "canary"))
         return false;
     passes = promql_lets_through(m, "");
     if (!passes)
@@ -189,9 +185,9 @@ static bool apply(struct selecting *s, struct selection *one, const struct promq
     enum query_outcomes outcomes;
     enum query_versions versions;
 
-    if (lacks_label(s, one, m) || is(m->value, ".*") || is(m->value, ".+"))
+    if (lacks_label(s, one, m) || is_same_text(m->value, ".*") || is_same_text(m->value, ".+"))
         return false;
-    if (is(m->label, "le") || is(m->label, "quantile")) {
+    if (is_same_text(m->label, "le") || is_same_text(m->label, "quantile")) {
         check_values(s, one, m);
         return false;
     }
@@ -223,8 +219,8 @@ static const struct promql_matcher *first_missing(const struct filter *wanted,
         const struct promql_matcher *m = wanted->matcher;
         const struct filter *f = in;
 
-        while (f && !(is(f->matcher->label, m->label) && *f->matcher->op == *m->op &&
-                      is(f->matcher->value, m->value)))
+        while (f && !(is_same_text(f->matcher->label, m->label) && *f->matcher->op == *m->op &&
+                      is_same_text(f->matcher->value, m->value)))
             f = f->next;
         if (!f)
             return m;
@@ -278,14 +274,14 @@ static void read_form(struct selection *one, bool in_histogram)
                     ? SERIES_NATIVE
                     : SERIES_COUNT;
     for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next)
-        if (is(m->label, "quantile") && one->selector->range_ms == 0 &&
+        if (is_same_text(m->label, "quantile") && one->selector->range_ms == 0 &&
             num_parse(m->value, strlen(m->value), &one->quantile))
             one->form = SERIES_SUMMARY;
 }
 
 static bool counts_same_as_status(const struct promql_tree *t, const char *name)
 {
-    bool found = t->kind == PROMQL_SERIES && is(t->name, name) && has_status(t, false);
+    bool found = t->kind == PROMQL_SERIES && is_same_text(t->name, name) && has_status(t, false);
 
     for (const struct promql_tree *part = t->first; part && !found; part = part->next)
         found = counts_same_as_status(part, name);
@@ -330,7 +326,8 @@ static bool is_about_requests(const struct selecting *s, const struct selection 
 static bool reads_time(const struct selection *one, bool only_counts)
 {
     for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next)
-        if (is(m->label, "le") && is(m->op, "=") && is(m->value, "+Inf"))
+        if (is_same_text(m->label, "le") && is_same_text(m->op, "=") &&
+            is_same_text(m->value, "+Inf"))
             return false;
     return one->form != SERIES_COUNT && !only_counts;
 }
@@ -374,7 +371,7 @@ static void add_selector(struct selecting *s, const struct promql_tree *t, const
     }
     if (one->family && one->family->unit_ms > 0)
         one->unit_ms = one->family->unit_ms;
-    if (reads_time(one, histogram && is(histogram, "histogram_count"))) {
+    if (reads_time(one, histogram && is_same_text(histogram, "histogram_count"))) {
         s->all->reads_time = s->all->reads_time || !adds_all_buckets(one, histogram);
         if (one->unit_ms <= 0)
             s->why_not = arena_printf(arena, "the name %s tells no unit", t->name);

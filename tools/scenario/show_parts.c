@@ -3,6 +3,7 @@
 
 #include "adapters/base/quote.h"
 #include "tools/scenario/show_parts.h"
+#include "adapters/base/strbuf.h"
 #include "engine/render.h"
 
 #define MESSAGE_MAX 4096
@@ -43,26 +44,6 @@ void part_int(struct strbuf *out, int64_t value, size_t width)
     part_padded(out, bytes, width, true);
 }
 
-static void add_float(struct strbuf *out, double value)
-{
-    char bytes[64];
-    struct text t;
-
-    text_init(&t, bytes, sizeof bytes);
-    text_add_float(&t, value);
-    strbuf_adds(out, bytes);
-}
-
-static void add_fixed2(struct strbuf *out, double value)
-{
-    char bytes[400];
-    struct text t;
-
-    text_init(&t, bytes, sizeof bytes);
-    text_add_fixed2(&t, value);
-    strbuf_adds(out, bytes);
-}
-
 /* A latency, as the Events spell it. */
 static void add_latency(struct strbuf *out, double ms)
 {
@@ -80,9 +61,9 @@ void part_value(struct strbuf *out, const struct check_row *c, double value, boo
         add_latency(out, value);
     } else {
         if (exact)
-            add_float(out, value);
+            strbuf_add_float(out, value);
         else
-            add_fixed2(out, value);
+            strbuf_add_fixed2(out, value);
         if (c->metric == METRIC_RATE)
             strbuf_addc(out, '%');
     }

@@ -12,17 +12,6 @@ struct search {
     cJSON *losses;
 };
 
-static void add_once(cJSON *list, cJSON *item)
-{
-    for (const cJSON *known = list ? list->child : NULL; known; known = known->next) {
-        if (json_equal(known, item)) {
-            json_free(item);
-            return;
-        }
-    }
-    build_append(list, item);
-}
-
 /* Users call what has the name of the Service. The other objects only lead to one version. */
 static int get_and_note(void *self, const struct resource *resource, const char *ns,
                         const char *name, cJSON **ret_object, struct strbuf *reterr_text)
@@ -35,7 +24,7 @@ static int get_and_note(void *self, const struct resource *resource, const char 
         return error.reason == KUBE_NOT_FOUND ? -ENOENT : -EIO;
     }
     if (strcmp(name, s->apex) == 0 && object_has_canary(*ret_object))
-        add_once(s->losses, build_strf("%s %s", resource->kind, name));
+        build_append_once(s->losses, build_strf("%s %s", resource->kind, name));
     return 0;
 }
 

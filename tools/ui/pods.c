@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/base/time.h"
 #include "adapters/workload/pod_status.h"
 #include "adapters/workload/replica_sets.h"
@@ -101,15 +102,6 @@ static void add_restarts(struct restarts *r, struct arena *arena, const cJSON *c
     }
 }
 
-/* A pod that is being stopped, or that was evicted, no longer counts. */
-static bool has_ended(const cJSON *pod)
-{
-    const char *phase = json_text(json_get(pod, "status"), "phase");
-
-    return json_at(pod, "metadata", "deletionTimestamp", NULL) || strcmp(phase, "Failed") == 0 ||
-           strcmp(phase, "Succeeded") == 0;
-}
-
 static void add_pod(struct side *s, const cJSON *pod)
 {
     struct arena *arena = s->o->arena;
@@ -143,7 +135,7 @@ static const char *hash_of(const cJSON *pod)
 
 static bool is_on_side(const struct side *s, const cJSON *pod)
 {
-    return pod_belongs_to(pod, s->workload) && !has_ended(pod) &&
+    return pod_belongs_to(pod, s->workload) && !pod_ends(pod) &&
            (!s->stable_hash || (strcmp(hash_of(pod), s->stable_hash) == 0) == s->is_primary);
 }
 
@@ -167,11 +159,6 @@ static bool on_pod(void *ctx, cJSON *pod)
 }
 
 /* ---- one version ---- */
-
-static const cJSON *template_of(const cJSON *workload)
-{
-    return json_at(workload, "spec", "template", NULL);
-}
 
 /* Of a pod or a template. */
 static cJSON *build_images(const cJSON *pod)
@@ -247,7 +234,7 @@ static cJSON *build_side(struct side *s, struct kube_client *kube, const char **
     struct kube_list_options options = {.label_selector = pod_selector(o->arena, s->workload)};
     cJSON *side =
         build_object("workload", build_str(json_text(json_get(s->workload, "metadata"), "name")),
-                     "images", build_images(template_of(s->workload)), NULL);
+                     "images", build_images(pod_template_of(s->workload)), NULL);
     struct kube_error error;
 
     s->troubled = build_list(NULL);
@@ -333,7 +320,7 @@ static void set_sides_in_place(cJSON *pods, struct side others, struct kube_clie
     build_set(pods, "replicas",
               build_int(json_int(json_get(others.workload, "spec"), "replicas", 1)));
     build_set(pods, "pushed", build_bool(is_held && names_version_without_pods(others.workload)));
-    build_set(pods, "images", build_images(template_of(others.workload)));
+    build_set(pods, "images", build_images(pod_template_of(others.workload)));
     build_set(pods, "primary", build_side(&stable, kube, problem));
     if (is_held && *problem == NULL)
         build_set(pods, "canary", build_side(&others, kube, problem));

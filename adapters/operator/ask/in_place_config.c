@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/base/release_record.h"
 #include "adapters/base/time.h"
 #include "adapters/operator/ask/in_place.h"
@@ -46,7 +47,7 @@ static void search_in(struct search *q, const cJSON *pods)
 
         if (pod_belongs_to(pod, q->set) && !pod_ends(pod) && start_ms >= q->from_ms &&
             start_ms <= q->until_ms && q->count++ < NAMED_MAX)
-            strbuf_addf(&q->names, " %s", set_name(pod));
+            strbuf_addf(&q->names, " %s", object_name(pod));
     }
 }
 
@@ -79,7 +80,7 @@ static void add_advice(const struct op_tick *t, const struct search *q, const ch
         strbuf_addf(text,
                     ", and the rollback has not restored it. Revert it now, because each pod of %s "
                     "that starts reads it",
-                    set_name(q->set));
+                    object_name(q->set));
     else if (q->count > 0)
         strbuf_addf(text, "%s is reverted", config);
     if (q->count > 0)
@@ -151,7 +152,8 @@ bool in_place_follow_config(struct op_tick *t)
 
     if (s == NULL || s->stable == NULL)
         return true;
-    if (old && !strstr(json_text(old, "message"), set_name(s->stable))) /* a version has passed */
+    if (old &&
+        !strstr(json_text(old, "message"), object_name(s->stable))) /* a version has passed */
         return problem_keep(t, REJECTED_CONFIG_TYPE, "", "") == 0;
     if (!old && (t->job->rollout->stored.phase != PHASE_FAILED || !sets_hold_a_push(s)))
         return true;

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/operator/ask/in_place.h"
 
 /* ---- the admission policies ---- */
@@ -18,10 +19,10 @@ static cJSON *try_patch(struct op_tick *t, const struct resource *r, const cJSON
     struct kube_error error;
 
     build_set(build_child(build_child(patch, "metadata"), "annotations"), STABLE_ANNOTATION, mark);
-    if (kube_patch_with(t->op->o.kube, r, t->job->ns, set_name(live), &options, patch, &answer,
+    if (kube_patch_with(t->op->o.kube, r, t->job->ns, object_name(live), &options, patch, &answer,
                         &error) != 0)
         strbuf_addf(&t->text, "testing the admission policies on %s %s.%s failed: %s", r->kind,
-                    set_name(live), t->job->ns, error.message);
+                    object_name(live), t->job->ns, error.message);
     json_free(patch);
     return answer;
 }

@@ -6,6 +6,7 @@
 #include <errno.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/operator/ask/perform.h"
 #include "adapters/workload/pod_status.h"
 
@@ -86,11 +87,6 @@ struct pod_list *pod_list_get(struct op_tick *t, const cJSON *target)
     return list;
 }
 
-static const cJSON *owners_of(const cJSON *pod)
-{
-    return json_at(pod, "metadata", "ownerReferences", NULL);
-}
-
 int pod_list_refresh(struct op_tick *t, cJSON *pod, struct kube_error *reterr)
 {
     const char *name = json_text(json_get(pod, "metadata"), "name");
@@ -99,7 +95,7 @@ int pod_list_refresh(struct op_tick *t, cJSON *pod, struct kube_error *reterr)
 
     if (code != 0 && reterr->reason != KUBE_NOT_FOUND)
         return code;
-    if (code == 0 && json_equal(owners_of(now), owners_of(pod))) {
+    if (code == 0 && json_equal(object_owners(now), object_owners(pod))) {
         build_set(pod, "metadata", build_copy(json_get(now, "metadata")));
         build_set(pod, "status", build_copy(json_get(now, "status")));
     } else {

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/service.h"
 
@@ -63,11 +64,6 @@ static enum old_pods count_old_pods(const cJSON *workload, const struct target_t
     if (old <= 0)
         return OLD_PODS_NONE;
     return available > 0 && 2 * old > available ? OLD_PODS_MOST : OLD_PODS_FEW;
-}
-
-static cJSON *pod_spec_of(const cJSON *workload)
-{
-    return json_at(workload, "spec", "template", "spec", NULL);
 }
 
 /* Keeps the primary that was read before if it cannot be read now. */

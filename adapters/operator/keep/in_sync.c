@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
 #include "adapters/operator/keep/state.h"
 #include "adapters/workload/undo.h"
 
@@ -188,7 +189,7 @@ static void set_condition(const struct op_tick *t, cJSON *status, const char *ty
 
     if (says(status, type, text))
         return;
-    now = status_time(clock->wall_ms(clock->self));
+    now = kube_time_json(clock->wall_ms(clock->self));
     since = build_copy(strcmp(json_text(old, "status"), text->status) == 0
                            ? json_get(old, "lastTransitionTime")
                            : now);

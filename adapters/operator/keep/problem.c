@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
 #include "adapters/operator/keep/state.h"
 
 const char *problem_message(const struct op_tick *t, const char *type)
@@ -22,8 +23,8 @@ static bool put_problem(struct op_tick *t, cJSON *status, const void *ctx)
     const struct problem *p = ctx;
     const struct clock *clock = t->op->o.clock;
     cJSON *list = json_get(status, "conditions"), *old = condition_find(status, p->type);
-    cJSON *now = status_time(p->until_ms ? p->until_ms : clock->wall_ms(clock->self));
-    cJSON *since = p->since_ms ? status_time(p->since_ms)
+    cJSON *now = kube_time_json(p->until_ms ? p->until_ms : clock->wall_ms(clock->self));
+    cJSON *since = p->since_ms ? kube_time_json(p->since_ms)
                                : build_copy(old ? json_get(old, "lastTransitionTime") : now);
     cJSON *condition =
         build_object("type", build_str(p->type), "status", build_str(p->status), "reason",

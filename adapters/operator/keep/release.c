@@ -147,7 +147,7 @@ static cJSON *begin_record(struct op_tick *t, cJSON *last, const cJSON *before, 
     bool waited = phase_is(before, PHASE_WAITING) && json_get(last, "began");
     cJSON *record = build_object("v", build_int(1), "began",
                                  waited ? build_copy(json_get(last, "began"))
-                                        : status_time(clock->wall_ms(clock->self)),
+                                        : kube_time_json(clock->wall_ms(clock->self)),
                                  NULL);
 
     /* A release that an older version began may get its record only after the copy. */
@@ -193,7 +193,7 @@ const char *release_change(struct op_tick *t, bool begins)
 static void set_time(cJSON *record, const char *name, ms_t ms)
 {
     if (ms > 0)
-        build_set(record, name, status_time(ms));
+        build_set(record, name, kube_time_json(ms));
     else
         json_remove(record, name);
 }

@@ -37,7 +37,6 @@ int sync_facts_read(struct op_tick *t, struct sync_facts *f);
 
 /* Give a status the phase Initializing. */
 void status_begin(const struct op_tick *t, cJSON *status);
-cJSON *status_time(ms_t ms);
 
 /* ---- release.c ---- */
 

@@ -8,14 +8,6 @@
 #include "adapters/operator/keep/state.h"
 #include "engine/render.h"
 
-cJSON *status_time(ms_t ms)
-{
-    char text[KUBE_TIME_MAX];
-
-    kube_time_format(text, ms);
-    return build_str(text);
-}
-
 /* Replace the first condition, Promoted. The others stay. */
 static void set_condition(cJSON *s, const struct spec *spec, const struct status *now)
 {
@@ -32,8 +24,8 @@ static void set_condition(cJSON *s, const struct spec *spec, const struct status
         render_condition(&t, spec, (enum phase)now->condition_reason);
     promoted = build_object("type", build_str("Promoted"), "status",
                             build_str(condition_status_name((enum condition_status)now->condition)),
-                            "lastUpdateTime", status_time(now->condition_update_ms),
-                            "lastTransitionTime", status_time(now->condition_transition_ms),
+                            "lastUpdateTime", kube_time_json(now->condition_update_ms),
+                            "lastTransitionTime", kube_time_json(now->condition_transition_ms),
                             "reason", build_str(phase_name((enum phase)now->condition_reason)),
                             "message", build_str(message), NULL);
     if (json_count(list) > 0)
@@ -50,7 +42,7 @@ static void status_write(cJSON *s, const struct spec *spec, const struct status 
     build_set(s, "failedChecks", build_int(now->failed_checks));
     build_set(s, "canaryWeight", build_int(now->canary_weight));
     build_set(s, "iterations", build_int(now->iterations));
-    build_set(s, "lastTransitionTime", status_time(now->transition_ms));
+    build_set(s, "lastTransitionTime", kube_time_json(now->transition_ms));
     if (before->condition != now->condition || before->condition_reason != now->condition_reason)
         set_condition(s, spec, now);
 }

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
 #include "adapters/operator/keep/state.h"
 
 #define ANSWERED "Commands answered:"
@@ -92,7 +93,7 @@ bool steered_put(const struct op_tick *t, cJSON *status, const struct release_me
         build_append(list, c);
     }
     if (set_text(c, "status", memory->paused || memory->aborted ? "True" : "False"))
-        build_set(c, "lastTransitionTime", status_time(clock->wall_ms(clock->self)));
+        build_set(c, "lastTransitionTime", kube_time_json(clock->wall_ms(clock->self)));
     changed = set_text(c, "reason", steered_reason(memory));
     if (json_get(c, "message") == NULL) /* Argo CD's health check fails without one */
         changed |= set_text(c, "message", "No commands answered");
@@ -104,7 +105,7 @@ bool steered_put(const struct op_tick *t, cJSON *status, const struct release_me
         changed |= set_text(c, "message", strbuf_str(&message));
     }
     if (changed)
-        build_set(c, "lastUpdateTime", status_time(clock->wall_ms(clock->self)));
+        build_set(c, "lastUpdateTime", kube_time_json(clock->wall_ms(clock->self)));
     strbuf_release(&message);
     return changed;
 }

@@ -41,17 +41,6 @@ static int by_key(const void *a, const void *b)
     return strcmp(((const struct shared *)a)->key, ((const struct shared *)b)->key);
 }
 
-/*
- * Abort when memory is out, because a Canary must not be released without its group. The next
- * process goes on from what is stored.
- */
-static void *or_abort(void *memory)
-{
-    if (memory == NULL)
-        abort();
-    return memory;
-}
-
 /* The keys of groups have blanks, so they differ from all namespaces. */
 static struct shared *shared_take(struct controller *o, const char *key, const char *group_name)
 {

@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "adapters/base/diag.h"
+#include "adapters/base/json.h"
 
 /* The whole schema is searched for the home of an unknown field, for so many of one document. */
 enum { HOMES_MAX = 100 };
@@ -278,18 +279,13 @@ const char *schema_text_of(struct arena *arena, const char *crd)
     return text;
 }
 
-static void release_source(void *source)
-{
-    json_free(source);
-}
-
 int schema_read(struct arena *arena, const struct node *root, struct schema **ret_schema,
                 const char **reterr_what)
 {
     cJSON *source = node_to_json(root);
     struct schema *s = NULL;
 
-    if (source && arena_adopt(arena, source, release_source))
+    if (source && arena_adopt(arena, source, json_release))
         s = schema_compile(arena, source);
     if (!s || s->unsupported) {
         *reterr_what = s ? s->unsupported : "out of memory";

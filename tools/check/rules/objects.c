@@ -130,14 +130,6 @@ static bool no_duration(struct check *c, const struct canary_view *v)
 
 /* ---- what Istio refuses ---- */
 
-static bool holds(const cJSON *list, const char *text)
-{
-    for (const cJSON *item = list ? list->child : NULL; item; item = item->next)
-        if (cJSON_IsString(item) && strcmp(item->valuestring, text) == 0)
-            return true;
-    return false;
-}
-
 static void wildcard(struct check *c, const struct canary_view *v, const cJSON *object)
 {
     const cJSON *spec = json_get(object, "spec"), *gateways = json_get(spec, "gateways");
@@ -145,8 +137,8 @@ static void wildcard(struct check *c, const struct canary_view *v, const cJSON *
     /* Without a provider Istio is a guess. */
     bool known = v->provider_given || check_options(c)->provider_told;
 
-    if (!holds(json_get(spec, "hosts"), "*") ||
-        !(json_is_empty(gateways) || holds(gateways, "mesh")))
+    if (!json_list_holds(json_get(spec, "hosts"), "*") ||
+        !(json_is_empty(gateways) || json_list_holds(gateways, "mesh")))
         return;
     check_find_as(
         c, known ? SEVERITY_ERROR : SEVERITY_WARNING, CM619, hosts ? hosts : v->service,
@@ -168,7 +160,7 @@ static bool is_fine(const struct canary_view *v)
     /* A GRPCRoute takes fewer fields than an HTTPRoute. */
     if (node_at(v->metadata, "annotations", "coalmine.dev/route-kind", NULL) != NULL)
         return false;
-    return render_is_sure(&v->said) && !holds(said->service.hosts, "*") &&
+    return render_is_sure(&v->said) && !json_list_holds(said->service.hosts, "*") &&
            label_problem(said->apex) == NULL && strlen(said->apex) <= LABEL_MAX - SUFFIX_MAX;
 }
 

@@ -2,25 +2,23 @@
 #include <math.h>
 #include <string.h>
 
+#include "adapters/metrics/promql_tree.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/statuses.h"
-
-static bool is(const struct promql_tree *t, const char *name)
-{
-    return t->kind != PROMQL_SERIES && strcmp(t->name, name) == 0;
-}
 
 /* ---- an answer without data ---- */
 
 /* `a` is the first argument, `b` the last of several. */
 static double value_of_call(const struct promql_tree *t, double a, double b)
 {
-    if (is(t, "clamp_min") || is(t, "clamp_max"))
-        return isnan(a) || (a > b) == is(t, "clamp_min") ? a : b;
-    if (is(t, "vector") || is(t, "sum") || is(t, "avg") || is(t, "min") || is(t, "max"))
+    if (promql_is(t, "clamp_min") || promql_is(t, "clamp_max"))
+        return isnan(a) || (a > b) == promql_is(t, "clamp_min") ? a : b;
+    if (promql_is(t, "vector") || promql_is(t, "sum") || promql_is(t, "avg") ||
+        promql_is(t, "min") || promql_is(t, "max"))
         return a;
-    return a == 0 && t->first && !t->first->next && !is(t, "exp") && !is(t, "cos") ? 0
-                                                                                   : (double)NAN;
+    return a == 0 && t->first && !t->first->next && !promql_is(t, "exp") && !promql_is(t, "cos")
+               ? 0
+               : (double)NAN;
 }
 
 /*
@@ -34,8 +32,8 @@ static bool answers(const struct promql_tree *t, const struct promql_tree *none,
     *ret_value = t && t == none ? 0 : (double)NAN;
     if (t && t == none)
         return true;
-    if (t == NULL || t->kind == PROMQL_SERIES || is(t, "scalar") || is(t, "absent") ||
-        is(t, "absent_over_time"))
+    if (t == NULL || t->kind == PROMQL_SERIES || promql_is(t, "scalar") || promql_is(t, "absent") ||
+        promql_is(t, "absent_over_time"))
         return false;
     if (t->kind == PROMQL_NUMBER) {
         *ret_value = t->number;
@@ -48,17 +46,20 @@ static bool answers(const struct promql_tree *t, const struct promql_tree *none,
         *ret_value = value_of_call(t, a, b);
         return true;
     }
-    if (is(t, "or"))
+    if (promql_is(t, "or"))
         return answers(t->first, none, ret_value) || answers(t->first->next, none, ret_value);
-    if (is(t, "unless"))
+    if (promql_is(t, "unless"))
         return answers(t->first, none, ret_value) && !answers(t->first->next, none, &b);
     if (!answers(t->first, none, &a) || !answers(t->first->next, none, &b))
         return false;
-    if (is(t, "/") || is(t, "%")) {
-        *ret_value = a == 0 ? 0 : is(t, "/") && b != 0 ? a / b : (double)NAN;
+    if (promql_is(t, "/") || promql_is(t, "%")) {
+        *ret_value = a == 0 ? 0 : promql_is(t, "/") && b != 0 ? a / b : (double)NAN;
         return b != 0; /* 0/0 is no number, and no answer */
     }
-    *ret_value = is(t, "*") ? a * b : is(t, "+") ? a + b : is(t, "-") ? a - b : (double)NAN;
+    *ret_value = promql_is(t, "*")   ? a * b
+                 : promql_is(t, "+") ? a + b
+                 : promql_is(t, "-") ? a - b
+                                     : (double)NAN;
     return true;
 }
 
@@ -74,7 +75,7 @@ static const struct promql_tree *needed_failures(const struct promql_tree *t)
 {
     const struct promql_tree *found = NULL;
 
-    if (t == NULL || is(t, "absent") || is(t, "absent_over_time"))
+    if (t == NULL || promql_is(t, "absent") || promql_is(t, "absent_over_time"))
         return NULL;
     if (t->kind == PROMQL_SERIES) {
         for (const struct promql_matcher *m = t->matchers; m; m = m->next)
@@ -82,11 +83,11 @@ static const struct promql_tree *needed_failures(const struct promql_tree *t)
                 return t;
         return NULL;
     }
-    if (is(t, "or"))
+    if (promql_is(t, "or"))
         return needed_failures(t->first) && needed_failures(t->first->next)
                    ? needed_failures(t->first)
                    : NULL;
-    if (is(t, "unless"))
+    if (promql_is(t, "unless"))
         return needed_failures(t->first);
     for (const struct promql_tree *part = t->first; part && !found; part = part->next)
         found = needed_failures(part);
@@ -101,7 +102,8 @@ static bool keeps(const struct promql_tree *t, const char *label)
 
     if (t == NULL || t->kind == PROMQL_SERIES)
         return t != NULL;
-    picks = is(t, "topk") || is(t, "bottomk") || is(t, "limitk") || is(t, "limit_ratio");
+    picks = promql_is(t, "topk") || promql_is(t, "bottomk") || promql_is(t, "limitk") ||
+            promql_is(t, "limit_ratio");
     for (const struct promql_label *l = t->labels; l; l = l->next)
         named |= strcmp(l->name, label) == 0;
     if (t->aggregates && !picks &&
@@ -130,8 +132,8 @@ static const char *divides_by_itself(const struct promql_tree *t)
 {
     const struct promql_tree *sides[] = {promql_source(t->first), promql_source(t->first->next)};
 
-    if (!is(t, "/") || t->paired || sides[0] == NULL || sides[1] == NULL || *sides[0]->name == 0 ||
-        strcmp(sides[0]->name, sides[1]->name) != 0)
+    if (!promql_is(t, "/") || t->paired || sides[0] == NULL || sides[1] == NULL ||
+        *sides[0]->name == 0 || strcmp(sides[0]->name, sides[1]->name) != 0)
         return NULL;
     for (size_t i = 0; i < 2; i++)
         for (const struct promql_matcher *m = sides[i]->matchers; m; m = m->next)

@@ -2,6 +2,7 @@
  * milliseconds. */
 #include <string.h>
 
+#include "adapters/metrics/promql_tree.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/statuses.h"
 
@@ -10,11 +11,6 @@ struct span {
     bool known;
     double least, most;
 };
-
-static bool is(const struct promql_tree *t, const char *name)
-{
-    return t->kind != PROMQL_SERIES && strcmp(t->name, name) == 0;
-}
 
 /* Does `series` have this very matcher? Of one that takes every value, any on its label will do. */
 static bool is_held_to(const struct promql_tree *series, const struct promql_matcher *wanted)
@@ -32,9 +28,9 @@ static bool is_held_to(const struct promql_tree *series, const struct promql_mat
 /* Does one side do the same to its series as the other? `or vector(0)` changes nothing here. */
 static bool same_steps(const struct promql_tree *a, const struct promql_tree *b)
 {
-    while (a && is(a, "or"))
+    while (a && promql_is(a, "or"))
         a = promql_source(a->first) ? a->first : a->first->next;
-    while (b && is(b, "or"))
+    while (b && promql_is(b, "or"))
         b = promql_source(b->first) ? b->first : b->first->next;
     if (!a || !b || a->kind != b->kind || a->kind == PROMQL_BINARY)
         return false;
@@ -49,7 +45,7 @@ static const struct promql_tree *without_factor(const struct promql_tree *t, dou
     const struct promql_tree *number, *rest;
 
     *ret_factor = 1;
-    while (is(t, "*") && t->kind == PROMQL_BINARY) {
+    while (promql_is(t, "*") && t->kind == PROMQL_BINARY) {
         number = t->first->kind == PROMQL_NUMBER ? t->first : t->first->next;
         rest = number == t->first ? t->first->next : t->first;
         if (number->kind != PROMQL_NUMBER)
@@ -83,7 +79,7 @@ bool query_is_share_without_trouble(const struct promql_tree *t)
     double outer, inner;
 
     t = t ? without_factor(t, &outer) : NULL;
-    if (!t || !is(t, "/"))
+    if (!t || !promql_is(t, "/"))
         return false;
     some = without_factor(t->first, &inner);
     all = t->first->next;
@@ -106,21 +102,21 @@ static struct span span_of(const struct promql_tree *t)
         return (struct span){true, t->number, t->number};
     if (t->kind == PROMQL_CALL)
         return t->first && !t->first->next &&
-                       (is(t, "vector") || is(t, "scalar") || is(t, "avg") || is(t, "max") ||
-                        is(t, "min"))
+                       (promql_is(t, "vector") || promql_is(t, "scalar") || promql_is(t, "avg") ||
+                        promql_is(t, "max") || promql_is(t, "min"))
                    ? span_of(t->first)
                    : none;
-    if (is(t, "/") && is_share(without_factor(t->first, &factor), t->first->next))
+    if (promql_is(t, "/") && is_share(without_factor(t->first, &factor), t->first->next))
         return (struct span){factor > 0, 0, factor};
     a = span_of(t->first);
     b = span_of(t->first->next);
     if (!a.known || !b.known)
         return none;
-    if (is(t, "-"))
+    if (promql_is(t, "-"))
         return (struct span){true, a.least - b.most, a.most - b.least};
-    if (is(t, "*") && a.least >= 0 && b.least >= 0)
+    if (promql_is(t, "*") && a.least >= 0 && b.least >= 0)
         return (struct span){true, a.least * b.least, a.most * b.most};
-    if (is(t, "or"))
+    if (promql_is(t, "or"))
         return (struct span){true, a.least < b.least ? a.least : b.least,
                              a.most > b.most ? a.most : b.most};
     return none;

@@ -1,0 +1,16 @@
+/* adapters/store/sql.h — small steps with SQLite that all our databases share. */
+#ifndef COALMINE_STORE_SQL_H
+#define COALMINE_STORE_SQL_H
+
+#include <sqlite3.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+/* The first column of the first row. */
+int64_t sql_query_int(sqlite3 *db, const char *sql, int64_t otherwise);
+/* Run a statement that returns no rows, and reset it. NULL fails. */
+bool sql_run(sqlite3_stmt *statement);
+/* "" for NULL */
+const char *sql_column_text(sqlite3_stmt *statement, int column);
+
+#endif
