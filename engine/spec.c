@@ -238,3 +238,11 @@ bool spec_has_hooks(const struct spec *s, enum hook_type type)
     }
     return false;
 }
+
+const char *hook_metadata(const struct hook_spec *hook, const char *name)
+{
+    for (uint32_t i = 0; i < hook->metadata_count; i++)
+        if (strcmp(hook->metadata[i].name, name) == 0)
+            return hook->metadata[i].value;
+    return "";
+}

@@ -272,6 +272,7 @@ static inline int32_t spec_next_step(const struct spec *s, int32_t weight)
     return spec_next_listed_step(s, weight);
 }
 bool spec_has_hooks(const struct spec *s, enum hook_type type);
+const char *hook_metadata(const struct hook_spec *hook, const char *name); /* "" when absent */
 /* Is an alert of this severity sent to the n-th entry of analysis.alerts? */
 bool spec_alert_wanted(const struct spec *s, uint32_t alert_index, enum alert_severity severity);
 /* Which checks a metric takes part in: bit n for the n-th of enum metric_ask (engine/engine.h). */

@@ -160,3 +160,10 @@ struct sink record_sink(struct record *r, bool gauges)
 {
     return (struct sink){.self = r, .put = record_put, .wants_gauges = gauges};
 }
+
+const char *row_outcome_name(unsigned outcome)
+{
+    static const char *const names[] = {"ok", "retry", "failed", "none"};
+
+    return outcome < 4 ? names[outcome] : "failed";
+}

@@ -200,4 +200,7 @@ void record_put(void *self, const struct row *row);
 /* A sink that fills `r`, without asks; gauges as said. */
 struct sink record_sink(struct record *r, bool gauges);
 
+/* An enum outcome as reports spell it. */
+const char *row_outcome_name(unsigned outcome);
+
 #endif

@@ -24,6 +24,10 @@ static inline bool is_letter_or_digit(char c)
 {
     return is_letter(c) || is_digit(c);
 }
+static inline bool is_name_char(char c)
+{
+    return is_letter_or_digit(c) || c == '-' || c == '_';
+}
 static inline bool is_in_set(char c, const char *set)
 {
     return c != '\0' && strchr(set, c) != NULL;

@@ -146,9 +146,10 @@ const char *kube_time_format(char *out, int64_t wall_ms)
     return out;
 }
 
-void kube_micro_time_format(char *out, int64_t wall_ms)
+const char *kube_micro_time_format(char *out, int64_t wall_ms)
 {
     format(out, wall_ms, true);
+    return out;
 }
 
 int64_t json_time(const cJSON *object, const char *name)

@@ -29,6 +29,6 @@ const char *kube_time_format(char *out, int64_t wall_ms);
 /* The same as a string of JSON. Ends the process where memory is out, as json_build.h does. */
 cJSON *kube_time_json(int64_t wall_ms);
 /* metav1.MicroTime: "2026-01-02T03:04:05.678000Z". */
-void kube_micro_time_format(char *out, int64_t wall_ms);
+const char *kube_micro_time_format(char *out, int64_t wall_ms);
 
 #endif

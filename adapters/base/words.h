@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <string.h>
 
 static inline bool starts_with(const char *text, const char *start)
@@ -42,7 +43,8 @@ bool contains_one_of(const char *text, const char *const *words);
 /* Here spaces separate the words: "get list watch". */
 bool part_is_listed(const char *text, size_t len, const char *words);
 
-/* For qsort and bsearch on an array of texts. */
+/* For qsort and bsearch on an array of texts, or of their hashes. */
 int compare_texts(const void *left, const void *right);
+int compare_uint32(const void *left, const void *right);
 
 #endif

@@ -10,6 +10,7 @@
 #include "adapters/base/strbuf.h"
 #include "engine/pod_split.h"
 #include "engine/render.h"
+#include "sim/record.h"
 
 /* clang-format off */
 static const char *const table_names[TABLE_COUNT] = {
@@ -214,12 +215,6 @@ static const char *name_in(const char *const *names, size_t count, unsigned valu
     return value < count ? names[value] : "";
 }
 #define NAME_IN(names, value) name_in(names, sizeof(names) / sizeof *(names), value)
-
-static const char *outcome_name(unsigned outcome)
-{
-    static const char *const names[] = {"ok", "retry", "failed", "none"};
-    return outcome < 4 ? names[outcome] : "failed";
-}
 
 static const char *cause_name(unsigned cause)
 {
@@ -456,7 +451,7 @@ static void put_hook(struct store *s, const struct row *row)
     put_text(&f, "type", hook ? hook_type_name(hook->type) : "");
     put_text(&f, "phase", phase_name((enum phase)h->phase));
     put_int(&f, "call", h->call);
-    put_text(&f, "outcome", outcome_name(h->outcome));
+    put_text(&f, "outcome", row_outcome_name(h->outcome));
     put_count(&f, "http_status", h->status, h->status > 0);
     put_int(&f, "took_ms", h->took_ms);
     put_row_text(&f, "text", row);
@@ -518,7 +513,7 @@ static void put_routes(struct store *s, const struct row *row)
     put_int(&f, "primary_weight", row->u.routes.primary);
     put_int(&f, "canary_weight", row->u.routes.canary);
     put_int(&f, "mirror", row->u.routes.mirror);
-    put_text(&f, "outcome", outcome_name(row->u.routes.outcome));
+    put_text(&f, "outcome", row_outcome_name(row->u.routes.outcome));
     put_row_text(&f, "text", row);
     finish(&f);
     if (row->spec->weight_by_pods && row->u.routes.outcome == OUTCOME_OK &&
@@ -532,7 +527,7 @@ static void put_effect(struct store *s, const struct row *row)
 
     put_text(&f, "effect", ask_kind_name((enum ask_kind)row->u.workload.ask));
     put_int(&f, "flag", row->u.workload.flag);
-    put_text(&f, "outcome", outcome_name(row->u.workload.outcome));
+    put_text(&f, "outcome", row_outcome_name(row->u.workload.outcome));
     put_row_text(&f, "text", row);
     finish(&f);
 }
@@ -553,7 +548,7 @@ static void put_status(struct store *s, const struct row *row)
     put_revision(&f, "last_promoted", after->promoted);
     put_revision(&f, "tracked_configs", after->configs);
     put_int(&f, "memory", release_memory_bits(&row->u.status.save.memory));
-    put_text(&f, "outcome", outcome_name(row->u.status.outcome));
+    put_text(&f, "outcome", row_outcome_name(row->u.status.outcome));
     put_row_text(&f, "text", row);
     finish(&f);
 }

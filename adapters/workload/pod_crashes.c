@@ -6,6 +6,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/object.h"
 #include "adapters/base/time.h"
+#include "adapters/base/words.h"
 #include "adapters/workload/pod_status.h"
 #include "engine/hash.h"
 
@@ -53,20 +54,13 @@ static uint32_t hash_of(const cJSON *pod)
     return (uint32_t)fnv1a_64_text(FNV1A_64_INIT, object_name(pod));
 }
 
-static int by_value(const void *a, const void *b)
-{
-    uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-
-    return (x > y) - (x < y);
-}
-
 static bool was_seen_ready(const struct pod_history *history, const cJSON *pod)
 {
     uint32_t hash = hash_of(pod);
 
     return created_ms(pod) < history->ready_before_ms ||
-           (history->ready_count > 0 &&
-            bsearch(&hash, history->ready, history->ready_count, sizeof hash, by_value) != NULL);
+           (history->ready_count > 0 && bsearch(&hash, history->ready, history->ready_count,
+                                                sizeof hash, compare_uint32) != NULL);
 }
 
 /* Pods that are gone are dropped. Without memory, all present pods count as seen ready. */
@@ -85,7 +79,7 @@ static void note_ready_pods(struct pod_history *history, const struct pod_questi
         if (pod_is_ready(pod) || was_seen_ready(history, pod))
             ready[count++] = hash_of(pod);
     }
-    qsort(ready, count, sizeof *ready, by_value);
+    qsort(ready, count, sizeof *ready, compare_uint32);
     free(history->ready);
     history->ready = ready;
     history->ready_count = count;

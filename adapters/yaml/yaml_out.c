@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 
 /* ---- what a reader would make of plain text ---- */
@@ -220,37 +221,13 @@ static void write_block(struct strbuf *b, const char *s, size_t depth)
 
 static void write_value(struct strbuf *b, const cJSON *v, size_t depth, bool in_list);
 
-static int compare_members(const void *a, const void *b)
-{
-    const cJSON *const *left = a;
-    const cJSON *const *right = b;
-
-    return strcmp((*left)->string, (*right)->string);
-}
-
-static size_t count_of(const cJSON *v)
-{
-    size_t count = 0;
-
-    for (const cJSON *item = v->child; item != NULL; item = item->next)
-        count++;
-    return count;
-}
-
 /* `first_inline`: the first member stands behind "- ". */
 static void write_map(struct strbuf *b, const cJSON *v, size_t depth, bool first_inline)
 {
-    size_t count = count_of(v), i = 0;
-    const cJSON **members = calloc(count, sizeof(*members));
+    size_t count;
+    const cJSON **members = build_sorted(v, &count);
 
-    if (members == NULL) {
-        b->failed = true;
-        return;
-    }
-    for (const cJSON *m = v->child; m != NULL; m = m->next)
-        members[i++] = m;
-    qsort(members, count, sizeof(*members), compare_members);
-    for (i = 0; i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         if (i > 0 || !first_inline)
             indent(b, depth);
         if (strlen(members[i]->string) > KEY_MAX) {

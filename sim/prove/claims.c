@@ -138,14 +138,6 @@ static void claim_time(struct claiming *c, const struct question *q, enum time_s
 
 /* ---- a version that fails ---- */
 
-static const char *hook_metadata(const struct hook_spec *hook, const char *name)
-{
-    for (uint32_t i = 0; i < hook->metadata_count; i++)
-        if (strcmp(hook->metadata[i].name, name) == 0)
-            return hook->metadata[i].value;
-    return "";
-}
-
 /* The load tester runs a task of type cmd in the background, and says yes before it has ended. */
 static bool only_starts_load(const struct hook_spec *hook)
 {

@@ -116,7 +116,7 @@ static cJSON *number_or_text(struct bytes b)
     return text.at < text.end ? text_of(text) : json_new_int((int32_t)number_of(b, 2));
 }
 
-static cJSON *time_of(struct bytes b, void (*format)(char *out, int64_t wall_ms))
+static cJSON *time_of(struct bytes b, const char *(*format)(char *out, int64_t wall_ms))
 {
     uint64_t seconds = number_of(b, 1), ms = number_of(b, 2) / 1000000;
     char text[KUBE_TIME_MAX] = "";

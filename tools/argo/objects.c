@@ -1,5 +1,6 @@
 #include "tools/argo/objects.h"
 
+#include "adapters/base/chars.h"
 #include "adapters/base/resource.h"
 #include "adapters/manifest/place.h"
 #include "adapters/yaml/node.h"
@@ -31,16 +32,10 @@ bool argo_bool(const struct node *n, bool otherwise)
     return n && n->kind == NODE_BOOL ? n->u.boolean : otherwise;
 }
 
-static bool is_of_a_name(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '_';
-}
-
 const char *argo_find_word(const char *text, const char *word)
 {
     for (const char *at = text; *word && (at = strstr(at, word)) != NULL; at++)
-        if ((at == text || !is_of_a_name(at[-1])) && !is_of_a_name(at[strlen(word)]))
+        if ((at == text || !is_name_char(at[-1])) && !is_name_char(at[strlen(word)]))
             return at;
     return NULL;
 }

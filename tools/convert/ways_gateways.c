@@ -22,11 +22,6 @@ static const char *text_at(const struct node *map, const char *name)
     return convert_text(node_get(map, name));
 }
 
-static const struct node *item_of(const struct node *list, size_t i)
-{
-    return i < node_length(list) ? list->u.list.items[i] : NULL;
-}
-
 static const char *name_of(const struct document *d)
 {
     return text_at(node_get(d->root, "metadata"), "name");
@@ -101,7 +96,7 @@ static void lead_rule(struct walk *k, const struct route_rule *rule)
     struct way way = everything;
 
     for (size_t h = 0; (h == 0 || h < node_length(rule->hosts)) && !k->w->too_many; h++) {
-        way.host = convert_text(item_of(rule->hosts, h));
+        way.host = convert_text(node_item(rule->hosts, h));
         for (const struct route_match *m = rule->matches; m != NULL; m = m->next)
             lead_to(k, way_of_match(way, k->root, rule, m), rule->backends);
     }
@@ -208,7 +203,7 @@ static void contour_root(struct walk *k, const struct node *spec, const struct r
 {
     struct way way = everything;
 
-    way.host = convert_text(item_of(view->hosts, 0));
+    way.host = convert_text(node_item(view->hosts, 0));
     way.source = k->root;
     way.place = node_get(spec, "virtualhost");
     way.field = ".spec.virtualhost";
@@ -260,7 +255,7 @@ static bool is_selected(const struct document *d, const struct node *selector, c
     bool in_space = !*ns || (node_length(spaces) == 0 && (!*home || strcmp(home, ns) == 0));
 
     for (size_t i = 0; i < node_length(spaces); i++)
-        in_space |= node_is(item_of(spaces, i), "*") || node_is(item_of(spaces, i), ns);
+        in_space |= node_is(node_item(spaces, i), "*") || node_is(node_item(spaces, i), ns);
     for (size_t i = 0; wanted && wanted->kind == NODE_MAP && i < wanted->u.map.count; i++) {
         const struct member *m = &wanted->u.map.members[i];
 
@@ -361,7 +356,7 @@ static void gloo_root(struct walk *k, const struct node *spec, const struct rout
     struct way way = everything;
 
     for (size_t i = 0; i == 0 || i < node_length(view->hosts); i++) {
-        const char *domain = convert_text(item_of(view->hosts, i));
+        const char *domain = convert_text(node_item(view->hosts, i));
 
         way.host = strcmp(domain, "*") == 0 ? "" : domain;
         gloo_routes(k, k->root, view->rules, way);
@@ -383,11 +378,11 @@ static void apisix_rule(struct walk *k, const struct route_rule *rule)
                   has_several_backends(rule) ? " name match plugins priority "
                                              : " name match plugins priority backends ");
     for (size_t i = 0; i < node_length(plugins) && leads_to_canary(k, from); i++) {
-        const struct member *name = node_member(item_of(plugins, i), "name");
+        const struct member *name = node_member(node_item(plugins, i), "name");
 
         /* queries.c speaks of the metrics */
         if (name && !node_is(name->value, "prometheus") &&
-            strcmp(text_at(item_of(plugins, i), "enable"), "false") != 0)
+            strcmp(text_at(node_item(plugins, i), "enable"), "false") != 0)
             add_setting(k, (struct setting){k->root, name, convert_text(name->value)});
     }
 }

@@ -28,16 +28,10 @@ enum {
 
 /* ---- the traffic ---- */
 
-static bool ask(struct search *s, const char *query, const char *window, double *ret_value)
-{
-    return prometheus_value(cJSON_GetArrayItem(search_ask_if_understood(s, query, window), 0),
-                            ret_value);
-}
-
 static bool ask_week(struct search *s, const char *function, const char *rate, double *ret_value)
 {
-    return ask(s, arena_printf(s->app->all->arena, "%s(%s)[7d:30m])", function, rate), "30m",
-               ret_value);
+    return search_value(s, arena_printf(s->app->all->arena, "%s(%s)[7d:30m])", function, rate),
+                        "30m", ret_value);
 }
 
 struct traffic traffic_ask(struct search *s, const struct requests *trial, const char *window)
@@ -58,9 +52,10 @@ struct traffic traffic_ask(struct search *s, const struct requests *trial, const
         t.is_known = t.usual > 0 || ask_week(s, "avg_over_time(", rate, &t.usual);
         return t;
     }
-    t.is_known = ask(s, arena_printf(arena, "avg_over_time((%s)[1h:{{ interval }}])", rate), window,
+    t.is_known =
+        search_value(s, arena_printf(arena, "avg_over_time((%s)[1h:{{ interval }}])", rate), window,
                      &t.usual) ||
-                 ask(s, rate, window, &t.usual);
+        search_value(s, rate, window, &t.usual);
     t.quiet = t.usual / 5;
     return t;
 }

@@ -94,6 +94,12 @@ const cJSON *search_ask_if_understood(struct search *s, const char *query, const
     return series;
 }
 
+bool search_value(struct search *s, const char *query, const char *window, double *ret_value)
+{
+    return prometheus_value(cJSON_GetArrayItem(search_ask_if_understood(s, query, window), 0),
+                            ret_value);
+}
+
 /* ---- the names of the pods' metrics ---- */
 
 static const char *without_dots(struct arena *arena, const char *name)

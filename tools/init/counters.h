@@ -22,6 +22,8 @@ struct search {
 const cJSON *search_ask(struct search *s, const char *query, const char *window);
 /* The same for what a server may refuse: older ones have no such series either. */
 const cJSON *search_ask_if_understood(struct search *s, const char *query, const char *window);
+/* The value of the first of those series; false if there is none. */
+bool search_value(struct search *s, const char *query, const char *window, double *ret_value);
 
 enum { COUNTERS_MAX = 12 };
 

@@ -20,12 +20,6 @@ static const struct past {
     const char *window, *name;
 } pasts[] = {{"1h", "last hour"}, {"3d", "last 3 days"}};
 
-static bool ask_value(struct search *s, const char *query, const char *window, double *ret_value)
-{
-    return prometheus_value(cJSON_GetArrayItem(search_ask_if_understood(s, query, window), 0),
-                            ret_value);
-}
-
 /*
  * With three scrapes, a window has a new sample even if one is late and another one has failed. A
  * count needs only one new sample, so its checks may come more often than that.
@@ -50,7 +44,8 @@ static const struct window *shortest_window(struct search *s, const struct reque
     double scrapes = 0;
 
     for (size_t i = 0; i < sizeof windows / sizeof *windows; i++)
-        if (ask_value(s, query, windows[i].counted, &scrapes) && scrapes >= windows[i].scrapes_min)
+        if (search_value(s, query, windows[i].counted, &scrapes) &&
+            scrapes >= windows[i].scrapes_min)
             return &windows[i];
     return NULL;
 }
@@ -119,7 +114,7 @@ static void try_duration(struct search *s, struct requests trial, struct judging
         return;
     }
     if (!trial.is_mean && !trial.duration_is_native &&
-        ask_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms)) {
+        search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms)) {
         const double twice_ms = 2 * j->duration_ms;
 
         j->duration_max_ms =
@@ -128,7 +123,7 @@ static void try_duration(struct search *s, struct requests trial, struct judging
     if (j->duration_max_ms > 0)
         return;
     j->requests.is_mean = trial.is_mean = !trial.duration_is_native;
-    if (ask_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms))
+    if (search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms))
         j->duration_max_ms = round_up_ms(2 * j->duration_ms);
     else
         j->why_no_duration =
@@ -149,7 +144,7 @@ static bool ask_success(struct search *s, const struct requests *r, const char *
 {
     const struct requests trial = trial_of(r);
 
-    return ask_value(s, requests_success_query(&trial, s->app->all->arena), window, ret_success);
+    return search_value(s, requests_success_query(&trial, s->app->all->arena), window, ret_success);
 }
 
 static bool try_requests(struct search *s, const struct requests *found, const struct past *past,

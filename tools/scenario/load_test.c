@@ -94,14 +94,6 @@ static ms_t length_of(struct word w, ms_t otherwise)
     return num_parse_int(w.text, w.len, &ns) && ns > 0 && ns < 86400 ? ns * 1000 : otherwise;
 }
 
-static const char *metadata_of(const struct hook_spec *hook, const char *name)
-{
-    for (uint32_t i = 0; i < hook->metadata_count; i++)
-        if (strcmp(hook->metadata[i].name, name) == 0)
-            return hook->metadata[i].value;
-    return "";
-}
-
 /* Does `s` begin with this whole label of a host name? Then the rest is returned, else NULL. */
 static const char *after_label(const char *s, const char *label, const char *suffix)
 {
@@ -132,7 +124,7 @@ static bool calls_elsewhere(const struct spec *spec, const char *cmd)
 
 struct load_test load_test_of(const struct spec *spec, const struct hook_spec *hook)
 {
-    const char *cmd = metadata_of(hook, "cmd");
+    const char *cmd = hook_metadata(hook, "cmd");
     struct word w = word_after((struct word){cmd, 0});
     struct load_test load = {LOAD_UNKNOWN, 0, 0};
     const struct tool *tool = NULL;
@@ -140,7 +132,7 @@ struct load_test load_test_of(const struct spec *spec, const struct hook_spec *h
 
     while (w.len > 0 && (tool = tool_named(w)) == NULL)
         w = word_after(w);
-    if (hook->type == HOOK_ROLLOUT && *metadata_of(hook, "script")) /* of k6 */
+    if (hook->type == HOOK_ROLLOUT && *hook_metadata(hook, "script")) /* of k6 */
         return load;
     if (!tool || (hook->type != HOOK_ROLLOUT && hook->type != HOOK_PRE_ROLLOUT))
         return (struct load_test){LOAD_NONE, 0, 0};

@@ -1,6 +1,7 @@
 /* A recorded run as JSON: the same facts as the timeline, for programs. */
 #include <string.h>
 
+#include "sim/record.h"
 #include "tools/scenario/show.h"
 #include "engine/num.h"
 #include "engine/render.h"
@@ -50,13 +51,6 @@ static void put_number(struct strbuf *out, const char *name, double value)
     }
     key(out, name);
     strbuf_adds(out, bytes);
-}
-
-static const char *outcome_name(uint8_t outcome)
-{
-    static const char *const names[] = {"ok", "retry", "failed", "none"};
-
-    return outcome < 4 ? names[outcome] : "failed";
 }
 
 static void put_phase(struct strbuf *out, const char *name, uint8_t phase)
@@ -176,17 +170,17 @@ static void put_body(struct strbuf *out, const struct row *row)
         if (spec_knows_pods(row->spec))
             put_int(out, "canaryShare", pod_split_percent(row_pod_split(row)));
         put_bool(out, "mirror", row->u.routes.mirror);
-        put_text(out, "outcome", outcome_name(row->u.routes.outcome));
+        put_text(out, "outcome", row_outcome_name(row->u.routes.outcome));
         put_text(out, "error", row->text);
         break;
     case ROW_WORKLOAD:
         put_text(out, "action", ask_kind_name((enum ask_kind)row->u.workload.ask));
-        put_text(out, "outcome", outcome_name(row->u.workload.outcome));
+        put_text(out, "outcome", row_outcome_name(row->u.workload.outcome));
         put_text(out, "error", row->text);
         break;
     case ROW_STATUS:
         put_status(out, &row->u.status.after);
-        put_text(out, "outcome", outcome_name(row->u.status.outcome));
+        put_text(out, "outcome", row_outcome_name(row->u.status.outcome));
         put_text(out, "error", row->text);
         break;
     case ROW_WORLD:

@@ -2,6 +2,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/strbuf.h"
 #include "tools/scenario/draft.h"
 #include "engine/render.h"
@@ -134,12 +135,6 @@ static void search_spec(struct search *x, const struct spec *s, enum note_kind k
 
 /* ---- words of a regular expression ---- */
 
-static bool is_word(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '_';
-}
-
 /*
  * The next run of characters that stand for themselves, from *at on; false at the end. A character
  * that need not be there (`s?`) does not belong to it.
@@ -148,7 +143,7 @@ static bool next_word(const char **at, const char **ret_word, size_t *ret_len)
 {
     const char *s = *at;
 
-    while (*s && !is_word(*s)) {
+    while (*s && !is_name_char(*s)) {
         if (*s == '[') /* a set, in which ] may come first */
             for (s += s[1] == '^' ? 2 : 1, s += *s == ']'; *s && *s != ']';)
                 s++;
@@ -157,7 +152,7 @@ static bool next_word(const char **at, const char **ret_word, size_t *ret_len)
         s += *s != '\0';
     }
     *ret_word = s;
-    while (is_word(*s))
+    while (is_name_char(*s))
         s++;
     *at = s;
     *ret_len = (size_t)(s - *ret_word);
@@ -245,7 +240,7 @@ static const char *near_word(struct loader *l, const struct canary_draft *c, enu
         for (const char *at = strbuf_str(&pattern); *at && !found;) {
             size_t own = 0;
 
-            while (is_word(at[own]))
+            while (is_name_char(at[own]))
                 own++;
             if (own > 0 && is_misspelt(word, strlen(word), at, own) &&
                 is_meant(strbuf_str(&pattern), expression, word))

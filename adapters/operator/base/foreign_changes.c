@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/operator/base/tick.h"
 #include "engine/hash.h"
 
@@ -105,17 +106,10 @@ bool foreign_changes_concern(const struct job *j)
     return false;
 }
 
-static int by_value(const void *a, const void *b)
-{
-    uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-
-    return (x > y) - (x < y);
-}
-
 static bool has_read_one(const struct job *j, const struct foreign_changes *t)
 {
     for (size_t i = 0; i < HASHES_IN(j->reads.routing) && j->reads.routing[i] != 0; i++) {
-        if (bsearch(&j->reads.routing[i], t->objects, t->count, sizeof(uint32_t), by_value))
+        if (bsearch(&j->reads.routing[i], t->objects, t->count, sizeof(uint32_t), compare_uint32))
             return true;
     }
     return false;
@@ -125,7 +119,7 @@ void foreign_changes_take(struct controller *o, void (*found)(struct job *j))
 {
     struct foreign_changes *t = &o->cluster.foreign;
 
-    qsort(t->objects, t->count, sizeof(uint32_t), by_value);
+    qsort(t->objects, t->count, sizeof(uint32_t), compare_uint32);
     for (size_t i = 0; i < o->jobs.count; i++) {
         if (has_read_one(o->jobs.items[i], t))
             found(o->jobs.items[i]);
@@ -155,10 +149,11 @@ void workload_changes_follow_too(struct job *j, const struct resource *kind, con
 static bool follows_one(const struct job *j, const struct foreign_changes *t)
 {
     for (const uint32_t *hash = j->reads.followed; hash != NULL && *hash != 0; hash++) {
-        if (bsearch(hash, t->objects, t->count, sizeof(uint32_t), by_value))
+        if (bsearch(hash, t->objects, t->count, sizeof(uint32_t), compare_uint32))
             return true;
     }
-    return bsearch(&j->reads.target, t->objects, t->count, sizeof(uint32_t), by_value) != NULL;
+    return bsearch(&j->reads.target, t->objects, t->count, sizeof(uint32_t), compare_uint32) !=
+           NULL;
 }
 
 void workload_changes_take(struct controller *o, void (*found)(struct job *j))
@@ -166,7 +161,7 @@ void workload_changes_take(struct controller *o, void (*found)(struct job *j))
     struct foreign_changes *t = &o->cluster.workloads;
     bool overflowed = t->count == HASHES_IN(t->objects);
 
-    qsort(t->objects, t->count, sizeof(uint32_t), by_value);
+    qsort(t->objects, t->count, sizeof(uint32_t), compare_uint32);
     for (size_t i = 0; i < o->jobs.count; i++) {
         struct job *j = o->jobs.items[i];
 

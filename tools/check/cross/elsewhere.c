@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/place.h"
 
@@ -28,13 +29,6 @@ static int compare_namesakes(const void *a, const void *b)
     return (x->index > y->index) - (x->index < y->index);
 }
 
-static int compare_homes(const void *a, const void *b)
-{
-    const uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-
-    return (x > y) - (x < y);
-}
-
 void cross_index_folders(struct cross *x)
 {
     const struct canary_record *canaries = x->canaries.items;
@@ -55,7 +49,7 @@ void cross_index_folders(struct cross *x)
     if (x->namesakes.count > 1)
         qsort(x->namesakes.items, x->namesakes.count, x->namesakes.size, compare_namesakes);
     if (x->canary_homes.count > 1)
-        qsort(x->canary_homes.items, x->canary_homes.count, sizeof(uint32_t), compare_homes);
+        qsort(x->canary_homes.items, x->canary_homes.count, sizeof(uint32_t), compare_uint32);
 }
 
 /* How many come before those of this kind and name. */
@@ -174,7 +168,7 @@ bool cross_is_application_folder(const struct cross *x, const struct seat *from,
 {
     return x->canary_homes.count > 0 && !is_other_environment(x, from, seat) &&
            !bsearch(&seat->home, x->canary_homes.items, x->canary_homes.count, sizeof(uint32_t),
-                    compare_homes);
+                    compare_uint32);
 }
 
 bool cross_has_one_canary_folder(const struct cross *x)
