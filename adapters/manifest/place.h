@@ -1,10 +1,5 @@
 /*
- * adapters/manifest/place.h — which of several objects of one name a reference means.
- *
- * A repository holds clusters side by side, such as dev/ and prod/, and each has its own object of
- * a name. So a reference means the nearest one: in the same file, in the same folder, or in the
- * folders above it. If none is there, it means the one that shares most of its path, unless that
- * belongs to another environment.
+ * adapters/manifest/place.h — where a file belongs, and how far two such places are apart.
  *
  * A place is a folder as text; "" is the top one.
  */

@@ -23,13 +23,13 @@ struct draft {
     const char *yaml, *why_not;
 };
 
-static void add_object(void *ctx, const char *file, const char *ns, const char *json)
+static void add_object(void *ctx, const char *file, struct file_home home, const char *json)
 {
     struct drafting *d = ctx;
     struct diags diags;
 
     diags_init(&diags, d->all.arena);
-    (void)objects_add(&d->all, &diags, file, ns, json, strlen(json)); /* it was read before */
+    (void)objects_read(&d->all, &diags, file, home, json, strlen(json)); /* it was read before */
     diags_release(&diags);
 }
 
@@ -115,7 +115,7 @@ static void spool_draft(struct drafting *d, const struct object *deployment, str
                              &docs);
     diags_release(&diags);
     if (docs.count > 0 && document_is(docs.items, "Canary")) {
-        spool_add_first(d->audit->spool, docs.items, NULL);
+        spool_add_first(d->audit->spool, docs.items, deployment->place, NULL);
         return;
     }
     stub = build_object(
@@ -127,7 +127,7 @@ static void spool_draft(struct drafting *d, const struct object *deployment, str
         NULL);
     doc = document_of_json(arena, deployment->file, stub);
     if (doc)
-        spool_add_first(d->audit->spool, doc,
+        spool_add_first(d->audit->spool, doc, deployment->place,
                         draft.why_not ? draft.why_not : "its draft is damaged");
     json_free(stub);
 }
@@ -161,7 +161,9 @@ static int draft_namespace(struct drafting *d, const char *ns)
     const struct past *p = &d->audit->past;
 
     spool_each_object(d->audit->spool, ns, add_object, d);
-    for (const struct object *o = d->all.first; o; o = o->next) {
+    if (!objects_index(&d->all))
+        return whatif_failed("audit", -ENOMEM);
+    for (const struct object *o = NULL; (o = object_after(&d->all, NULL, o));) {
         const char *name = arena_printf(d->all.arena, "%s/%s", o->ns, o->name), *why = NULL;
         struct draft draft;
 

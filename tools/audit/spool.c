@@ -412,12 +412,14 @@ const char *spool_next_namespace(struct spool *s, struct arena *arena, const cha
 
 void spool_each_object(struct spool *s, const char *ns, spool_on_object *visit, void *ctx)
 {
-    sqlite3_stmt *st = begin(s, "SELECT file, ns, json FROM objects WHERE ns = ? OR kind IN "
-                                "('Gateway', 'Namespace') ORDER BY id");
+    sqlite3_stmt *st = begin(s, "SELECT file, place, ns, json FROM objects WHERE ns = ? OR kind "
+                                "IN ('Gateway', 'Namespace') ORDER BY id");
 
     bind_texts(st, 1, &ns, 1);
     while (next_row(s, st))
-        visit(ctx, sql_column_text(st, 0), sql_column_text(st, 1), sql_column_text(st, 2));
+        visit(ctx, sql_column_text(st, 0),
+              (struct file_home){.place = sql_column_text(st, 1), .ns = sql_column_text(st, 2)},
+              sql_column_text(st, 3));
     end(s, st);
 }
 
@@ -432,12 +434,13 @@ bool spool_is_released(struct spool *s, const char *ns, const char *deployment)
     return is_released;
 }
 
-void spool_add_first(struct spool *s, const struct document *canary, const char *why_not)
+void spool_add_first(struct spool *s, const struct document *canary, const char *place,
+                     const char *why_not)
 {
     sqlite3_stmt *st;
 
     add_target(s, canary);
-    insert(s, 0, canary, "", FIRST);
+    insert(s, 0, canary, place, FIRST);
     st = begin(s, "INSERT INTO canaries (object, why_not) SELECT max(id), ? FROM objects");
     bind_texts(st, 1, &why_not, 1);
     run(s, st);

@@ -55,12 +55,13 @@ void spool_give_up(struct spool *s, size_t number, const char *why_not);
 /* The first namespace after `ns` that has a Deployment, in the arena; NULL = none. */
 const char *spool_next_namespace(struct spool *s, struct arena *arena, const char *ns);
 /* Its objects, with all Gateways and Namespaces. `visit` must not use the spool. */
-typedef void spool_on_object(void *ctx, const char *file, const char *ns, const char *json);
+typedef void spool_on_object(void *ctx, const char *file, struct file_home home, const char *json);
 void spool_each_object(struct spool *s, const char *ns, spool_on_object *visit, void *ctx);
 /* Is it the target or the primary of any Canary that was read, kept or not? */
 bool spool_is_released(struct spool *s, const char *ns, const char *deployment);
 /* Add and number a Canary that `init` would write. `why_not` may be NULL. */
-void spool_add_first(struct spool *s, const struct document *canary, const char *why_not);
+void spool_add_first(struct spool *s, const struct document *canary, const char *place,
+                     const char *why_not);
 
 /* ---- results ---- */
 

@@ -56,19 +56,20 @@ static int keep_source(struct init *in, const char *file, const char *ns, const 
     return arena_failed(arena) ? -ENOMEM : 0;
 }
 
-static int add_text(struct init *in, const char *file, const char *ns, const char *text, size_t len)
+static int add_text(struct init *in, const char *file, struct file_home home, const char *text,
+                    size_t len)
 {
     struct diags diags;
     int rc;
 
     diags_init(&diags, in->all.arena);
-    rc = objects_add(&in->all, &diags, file, ns, text, len);
+    rc = objects_read(&in->all, &diags, file, home, text, len);
     if (rc == -EINVAL && !strstr(text, "apiVersion")) /* a file of another program */
         rc = 0;
     for (size_t i = 0; rc != 0 && i < diags.count; i++)
         diag_print(stderr, &diags.items[i], text, len, color_wanted(stderr));
     diags_release(&diags);
-    return rc != 0 ? rc : keep_source(in, file, ns, text, len);
+    return rc != 0 ? rc : keep_source(in, file, home.ns, text, len);
 }
 
 /* All files count as applied together, so that `check` relates them to the new Canary. */
@@ -78,12 +79,19 @@ static void place_together(struct init *in, const char *ns)
                   &(struct file_home){.place = "", .ns = ns, .applied = true, .open = true});
 }
 
+static const struct object *first_deployment(const struct init *in, const char *ns,
+                                             const char *name)
+{
+    return objects_find(&in->all, (struct object_query){"Deployment", name, ns, "apps", NULL})
+        .object;
+}
+
 /* A name without a namespace means NAME.NAMESPACE, unless a Deployment has that very name. */
 static bool split_dotted_name(struct init *in)
 {
     const char *name = in->wanted.name, *dot = name && !in->wanted.ns ? strrchr(name, '.') : NULL;
 
-    if (!dot || dot == name || !dot[1] || objects_find(&in->all, "apps", "Deployment", NULL, name))
+    if (!dot || dot == name || !dot[1] || first_deployment(in, NULL, name))
         return false;
     in->wanted.name = arena_strndup(in->all.arena, name, (size_t)(dot - name));
     in->wanted.ns = dot + 1;
@@ -96,11 +104,12 @@ static int read_files(struct init *in)
 
     inputs_find(files, in->args->values, in->args->value_count);
     for (size_t i = 0; i < files->count; i++) {
-        const char *ns = inputs_tell_file(files, in->check, files->items[i]).ns, *text;
+        const struct file_home home = inputs_tell_file(files, in->check, files->items[i]);
+        const char *text;
         size_t len;
 
         if (!inputs_read(in->args, in->all.arena, files->items[i], &text, &len) ||
-            add_text(in, files->items[i], ns, text, len) != 0)
+            add_text(in, files->items[i], home, text, len) != 0)
             files->failed = true;
     }
     (void)split_dotted_name(in);
@@ -109,7 +118,7 @@ static int read_files(struct init *in)
 
 static int on_object(void *ctx, const char *name, const char *text, size_t len)
 {
-    return add_text(ctx, name, NULL, text, len);
+    return add_text(ctx, name, (struct file_home){.place = ""}, text, len);
 }
 
 #define KIND(group, version, plural, kind)                                                         \
@@ -194,11 +203,10 @@ static size_t list_deployments(const struct init *in, const char *name, struct s
 {
     size_t count = 0;
 
-    for (const struct object *o = in->all.first; o; o = o->next) {
-        if (!object_is(o, "apps", "Deployment") || !same_namespace(o->ns, in->wanted.ns) ||
+    for (const struct object *o = NULL; (o = object_after(&in->all, NULL, o));) {
+        if (!object_is(o, "apps", "Deployment") || !namespaces_fit(o->ns, in->wanted.ns) ||
             (name ? !text_is(o->name, name) : is_load_tester(o)) ||
-            (count < NAMES_SHOWN &&
-             objects_find(&in->all, "apps", "Deployment", o->ns, o->name) != o))
+            (count < NAMES_SHOWN && first_deployment(in, o->ns, o->name) != o))
             continue;
         if (count++ == 0)
             *ret_first = o;
@@ -247,7 +255,7 @@ static void say_none_found(const struct init *in)
             ns ? ns : "");
     if (ask_for_build(in))
         return;
-    for (const struct object *o = in->all.first; o; o = o->next) {
+    for (const struct object *o = NULL; (o = object_after(&in->all, NULL, o));) {
         const char *hint = object_is(o, "apps", "DaemonSet")
                                ? "write its Canary by hand, with targetRef.kind: DaemonSet"
                            : object_is(o, "apps", "StatefulSet") ? "a Canary cannot release one"
@@ -255,7 +263,7 @@ static void say_none_found(const struct init *in)
                                ? "coalmine convert makes a Canary of it"
                                : NULL;
 
-        if (hint && same_namespace(o->ns, ns)) {
+        if (hint && namespaces_fit(o->ns, ns)) {
             fprintf(stderr, "hint: %s is a %s; %s\n", o->name, o->kind, hint);
             return;
         }
@@ -306,7 +314,7 @@ static void name_template(const struct init *in, struct finding *f)
 {
     const struct object *holder = NULL;
 
-    for (const struct object *o = in->all.first; o; o = o->next)
+    for (const struct object *o = NULL; (o = object_after(&in->all, NULL, o));)
         if (text_is(o->file, f->file) && o->root->line <= f->line)
             holder = o;
     if (holder && holder->template_file) {
@@ -334,7 +342,7 @@ static bool is_replaced(const struct app *app, const struct object *o)
     for (size_t i = 0; object_is(o, "flagger.app", "MetricTemplate") && i < node_length(metrics);
          i++)
         if (text_is(o->name, text_of(node_get(node_item(metrics, i), "templateRef"), "name")))
-            return same_namespace(o->ns, app->ns);
+            return namespaces_fit(o->ns, app->ns);
     return o == app->former;
 }
 
@@ -342,7 +350,7 @@ static bool is_replaced(const struct app *app, const struct object *o)
 static void check_sources(struct init *in, const struct app *app)
 {
     for (const struct source *s = in->sources; s; s = s->next) {
-        for (const struct object *o = in->all.first; app->former && o; o = o->next)
+        for (const struct object *o = NULL; app->former && (o = object_after(&in->all, NULL, o));)
             if (text_is(o->file, s->file) && is_replaced(app, o))
                 blank_document(s->text, o->root->line);
         place_together(in, s->ns);
@@ -634,6 +642,8 @@ static int run(const struct args *args)
         rc = read_options(&in, from_cluster);
     if (rc == EXIT_YES)
         rc = from_cluster ? read_cluster(&in) : read_files(&in);
+    if (rc == EXIT_YES && !objects_index(&in.all))
+        rc = EXIT_WORLD;
     if (rc == EXIT_YES)
         rc = choose_deployment(&in, &deployment);
     if (rc == EXIT_YES && deployment)

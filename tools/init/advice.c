@@ -141,7 +141,7 @@ static void advise_volumes(struct advice *a)
         const struct node *mount = node_get(node_item(volumes, i), "persistentVolumeClaim");
         const char *name = text_of(mount, "claimName");
         const struct object *claim =
-            name ? objects_find(a->app->all, "", "PersistentVolumeClaim", a->app->ns, name) : NULL;
+            name ? app_object(a->app, "", "PersistentVolumeClaim", a->app->ns, name) : NULL;
         const struct node *modes = claim ? node_get(claim->spec, "accessModes") : NULL;
 
         if (name == NULL || list_has(modes, "ReadWriteMany") || list_has(modes, "ReadOnlyMany"))
@@ -210,10 +210,10 @@ static void advise_service(struct advice *a)
                "the operator keeps the type %s, but a Service that it creates is a ClusterIP; "
                "create this one first in a fresh install",
                type);
-    for (const struct object *o = a->app->all->first; o; o = o->next) {
+    for (const struct object *o = NULL; (o = app_next(a->app, o));) {
         const bool is_job = object_is(o, "batch", "CronJob") || object_is(o, "batch", "Job");
 
-        if ((text_is(o->name, d->name) && !is_job) || !same_namespace(o->ns, a->app->ns) ||
+        if ((text_is(o->name, d->name) && !is_job) || !namespaces_fit(o->ns, a->app->ns) ||
             !selects(node_get(service->spec, "selector"), pod_labels(o)))
             continue;
         if (is_job)
@@ -307,7 +307,7 @@ bool app_advise(const struct app *app, struct strbuf *out)
         advise_aws(&a, app->service,
                    "service.beta.kubernetes.io/aws-load-balancer-nlb-target-type");
     }
-    for (const struct object *o = app->all->first; app->service && o; o = o->next)
+    for (const struct object *o = NULL; app->service && (o = app_next(app, o));)
         if (route_read(o, app->service, &route))
             advise_route(&a, &route);
     return a.urgent;

@@ -108,6 +108,10 @@ bool app_holds_replicas(const struct app *app);
 bool app_may_be_renamed(const struct app *app);
 /* The Canary that releases this Deployment already, or NULL. */
 const struct object *canary_of(const struct objects *all, const struct object *deployment);
+/* As object_after and objects_find, from the place of the Deployment. */
+const struct object *app_next(const struct app *app, const struct object *o);
+const struct object *app_object(const struct app *app, const char *group, const char *kind,
+                                const char *ns, const char *name);
 bool is_load_tester(const struct object *deployment);
 
 /* The Canary and the MetricTemplates that it needs, as YAML with comments. */

@@ -180,7 +180,7 @@ static void meet_name(struct search *s, struct names *names, const struct pod_la
     const char *ns = label ? prometheus_label(series, label) : NULL;
     struct name *added;
 
-    if (!same_namespace(ns, s->ns)) {
+    if (!namespaces_fit(ns, s->ns)) {
         s->saw_namesakes = s->app->ns == NULL;
         return;
     }

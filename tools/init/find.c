@@ -9,6 +9,19 @@
 #include "adapters/yaml/node.h"
 #include "engine/num.h"
 
+const struct object *app_next(const struct app *app, const struct object *o)
+{
+    return object_after(app->all, app->deployment, o);
+}
+
+const struct object *app_object(const struct app *app, const char *group, const char *kind,
+                                const char *ns, const char *name)
+{
+    const struct object_query q = {kind, name, ns, group, app->deployment};
+
+    return objects_find(app->all, q).object;
+}
+
 /* ---- the Service and its route ---- */
 
 static int route_rank(const struct route *r)
@@ -18,13 +31,13 @@ static int route_rank(const struct route *r)
     return r->provider ? 2 + (int)ROUTE_INGRESS - (int)r->kind : 1;
 }
 
-static void find_route(const struct objects *all, const struct object *service,
-                       const char *provider, struct route *ret_route)
+static void find_route(const struct app *app, const struct object *service, const char *provider,
+                       struct route *ret_route)
 {
     struct route r;
 
     ret_route->object = NULL;
-    for (const struct object *o = all->first; o; o = o->next) {
+    for (const struct object *o = NULL; (o = app_next(app, o));) {
         if (!route_read(o, service, &r))
             continue;
         if (r.kind == ROUTE_INGRESS && !r.is_default &&
@@ -45,14 +58,14 @@ static void find_service(struct app *app, const char *provider)
 {
     int best = -1;
 
-    for (const struct object *o = app->all->first; o; o = o->next) {
+    for (const struct object *o = NULL; (o = app_next(app, o));) {
         struct route route = {0};
         int rank;
 
-        if (!object_is(o, "", "Service") || !same_namespace(o->ns, app->ns) ||
+        if (!object_is(o, "", "Service") || !namespaces_fit(o->ns, app->ns) ||
             !selects(node_get(o->spec, "selector"), pod_labels(app->deployment)))
             continue;
-        find_route(app->all, o, provider, &route);
+        find_route(app, o, provider, &route);
         rank = 4 * route_rank(&route) + 2 * text_is(o->name, app->deployment->name) +
                !text_is(text_of(o->spec, "clusterIP"), "None");
         if (rank > best) {
@@ -138,11 +151,11 @@ static void find_port(struct app *app)
 /* KEDA makes an HPA for each ScaledObject, so the ScaledObject counts first. */
 static void find_autoscaler(struct app *app)
 {
-    for (const struct object *o = app->all->first; o; o = o->next) {
+    for (const struct object *o = NULL; (o = app_next(app, o));) {
         const struct node *target = node_get(o->spec, "scaleTargetRef");
         const char *kind = text_of(target, "kind");
 
-        if (!same_namespace(o->ns, app->ns) || (kind && !text_is(kind, "Deployment")) ||
+        if (!namespaces_fit(o->ns, app->ns) || (kind && !text_is(kind, "Deployment")) ||
             !text_is(text_of(target, "name"), app->deployment->name))
             continue;
         if (object_is(o, "keda.sh", "ScaledObject") ||
@@ -170,7 +183,7 @@ static enum mesh find_mesh(const struct app *app)
         {MESH_LINKERD, "linkerd.io/inject", "linkerd.io/inject"},
         {MESH_KUMA, "kuma.io/sidecar-injection", "kuma.io/sidecar-injection"},
     };
-    const struct object *ns = objects_find(app->all, "", "Namespace", NULL, app->ns);
+    const struct object *ns = app_object(app, "", "Namespace", NULL, app->ns);
     const struct node *pod = node_at(app->deployment->spec, "template", "metadata", NULL);
 
     for (size_t i = 0; i < sizeof marks / sizeof *marks; i++) {
@@ -214,7 +227,7 @@ bool app_takes_route_over(const struct app *app)
 {
     const struct object *o = app->route.object;
 
-    return o && text_is(o->name, app->service_name) && same_namespace(o->ns, app->ns) &&
+    return o && text_is(o->name, app->service_name) && namespaces_fit(o->ns, app->ns) &&
            (app_replaces_route(app) ||
             (app->route.kind == ROUTE_CONTOUR && text_is(app->provider, "contour")));
 }
@@ -229,8 +242,8 @@ static enum proxy proxy_of_gateway(const struct app *app)
 {
     const struct node *parent = app_replaces_route(app) ? node_item(app->route.parents, 0) : NULL;
     const char *ns = text_of(parent, "namespace");
-    const struct object *gateway = objects_find(app->all, "gateway.networking.k8s.io", "Gateway",
-                                                ns ? ns : app->ns, text_of(parent, "name"));
+    const struct object *gateway = app_object(app, "gateway.networking.k8s.io", "Gateway",
+                                              ns ? ns : app->ns, text_of(parent, "name"));
     const char *name = gateway ? text_of(gateway->spec, "gatewayClassName") : NULL;
 
     if (text_starts(name, "istio"))
@@ -278,11 +291,11 @@ static struct judging expected_judging(const struct app *app)
 }
 
 /* The --metrics-server of an operator among the objects, or NULL. */
-static const char *operator_metrics_server(const struct objects *all)
+static const char *operator_metrics_server(const struct app *app)
 {
     static const char option[] = "-metrics-server=";
 
-    for (const struct object *o = all->first; o; o = o->next) {
+    for (const struct object *o = NULL; (o = app_next(app, o));) {
         const struct node *container =
             node_item(node_at(o->spec, "template", "spec", "containers", NULL), 0);
         const struct node *args = node_get(container, "args");
@@ -346,13 +359,13 @@ bool is_load_tester(const struct object *deployment)
 
 static const char *load_tester_url(const struct app *app, const struct object *tester)
 {
-    for (const struct object *o = app->all->first; o; o = o->next) {
+    for (const struct object *o = NULL; (o = app_next(app, o));) {
         const char *port = text_of(node_item(node_get(o->spec, "ports"), 0), "port");
         const char *ns = o->ns ? o->ns : app->ns;
         struct arena *arena = app->all->arena;
 
         /* The operator calls it from another namespace, so the address must name one. */
-        if (!object_is(o, "", "Service") || !port || !ns || !same_namespace(o->ns, tester->ns) ||
+        if (!object_is(o, "", "Service") || !port || !ns || !namespaces_fit(o->ns, tester->ns) ||
             !selects(node_get(o->spec, "selector"), pod_labels(tester)))
             continue;
         return text_is(port, "80") ? arena_printf(arena, "http://%s.%s/", o->name, ns)
@@ -366,11 +379,11 @@ static const char *find_load_tester(const struct app *app)
 {
     const char *elsewhere = NULL;
 
-    for (const struct object *o = app->all->first; o; o = o->next) {
+    for (const struct object *o = NULL; (o = app_next(app, o));) {
         const char *url =
             is_load_tester(o) && o != app->deployment ? load_tester_url(app, o) : NULL;
 
-        if (url && same_namespace(o->ns, app->ns))
+        if (url && namespaces_fit(o->ns, app->ns))
             return url;
         elsewhere = elsewhere ? elsewhere : url;
     }
@@ -477,10 +490,10 @@ bool app_may_be_renamed(const struct app *app)
 
 const struct object *canary_of(const struct objects *all, const struct object *deployment)
 {
-    for (const struct object *o = all->first; o; o = o->next) {
+    for (const struct object *o = NULL; (o = object_after(all, deployment, o));) {
         const struct node *target = node_get(o->spec, "targetRef");
 
-        if (object_is(o, "flagger.app", "Canary") && same_namespace(o->ns, deployment->ns) &&
+        if (object_is(o, "flagger.app", "Canary") && namespaces_fit(o->ns, deployment->ns) &&
             text_is(text_of(target, "kind"), "Deployment") &&
             text_is(text_of(target, "name"), deployment->name))
             return o;
@@ -542,7 +555,7 @@ static const char *read_objects(struct app *app)
     choose_steps(app);
     app->judging = expected_judging(app);
     app->metrics_server = find_metrics_server(app);
-    app->operators_server = operator_metrics_server(app->all);
+    app->operators_server = operator_metrics_server(app);
     if (app_speaks_http(app))
         app->load_tester = wishes->load_tester ? wishes->load_tester : find_load_tester(app);
     app->tool = find_tool(app);

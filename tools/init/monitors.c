@@ -64,15 +64,15 @@ static bool is_monitor_of(const struct object *o, const char *ns)
         return false;
     if (text_is(text_of(spaces, "any"), "true"))
         return true;
-    return node_length(names) > 0 && ns ? has_text(names, NULL, ns) : same_namespace(o->ns, ns);
+    return node_length(names) > 0 && ns ? has_text(names, NULL, ns) : namespaces_fit(o->ns, ns);
 }
 
 /* Another Service of the pods, such as NAME-metrics, keeps leading to the new version. */
 static bool scrapes_another_service(const struct app *app, const struct object *monitor)
 {
-    for (const struct object *o = app->all->first; o; o = o->next)
+    for (const struct object *o = NULL; (o = app_next(app, o));)
         if (object_is(o, "", "Service") && !text_is(o->name, app->service_name) &&
-            same_namespace(o->ns, app->ns) && !object_is_generated(o) &&
+            namespaces_fit(o->ns, app->ns) && !object_is_generated(o) &&
             selects(node_get(o->spec, "selector"), pod_labels(app->deployment)) &&
             scrapes_service(monitor, o))
             return true;
@@ -120,7 +120,7 @@ static cJSON *marks_of(const struct app *app, bool of_canary)
     cJSON *marks = cJSON_CreateObject(), *labels = cJSON_CreateObject();
     cJSON *annotations = cJSON_CreateObject();
 
-    for (const struct object *o = app->all->first; o; o = o->next)
+    for (const struct object *o = NULL; (o = app_next(app, o));)
         if (is_monitor_of(o, app->ns) && scrapes_service(o, app->service) &&
             !(of_canary && scrapes_another_service(app, o)))
             add_selected(app, o, labels);

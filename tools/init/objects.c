@@ -2,7 +2,6 @@
 
 #include <errno.h>
 
-#include "adapters/base/resource.h"
 #include "adapters/yaml/node.h"
 
 const char *text_of(const struct node *map, const char *key)
@@ -45,64 +44,48 @@ static const char *template_above(struct helm_source *s, struct arena *arena, ui
     return s->file && strstr(s->file, "/templates/") ? s->file : NULL;
 }
 
-static int add_one(struct objects *all, const struct object *like, const struct node *root)
+static bool add_one(struct objects *all, struct object like, const struct node *root)
 {
-    const struct node *metadata = node_get(root, "metadata");
-    struct object *o;
+    const struct object o = object_of(root, like);
 
-    if (!text_of(root, "apiVersion") || !text_of(root, "kind") || !text_of(metadata, "name"))
-        return 0;
-    o = arena_alloc(all->arena, sizeof *o);
-    if (o == NULL)
-        return -ENOMEM;
-    *o = (struct object){.file = like->file,
-                         .template_file = like->template_file,
-                         .kind = text_of(root, "kind"),
-                         .name = text_of(metadata, "name"),
-                         .ns = like->ns ? like->ns : text_of(metadata, "namespace"),
-                         .root = root,
-                         .spec = node_get(root, "spec")};
-    if (o->ns && !*o->ns)
-        o->ns = NULL;
-    *(all->last ? &all->last->next : &all->first) = o;
-    all->last = o;
-    return 0;
+    return !text_of(root, "apiVersion") || !*o.kind || !*o.name || objects_add(all, o);
 }
 
-int objects_add(struct objects *all, struct diags *diags, const char *file, const char *ns,
-                const char *text, size_t len)
+int objects_read(struct objects *all, struct diags *diags, const char *file, struct file_home home,
+                 const char *text, size_t len)
 {
+    struct object like = {.file = arena_strdup(all->arena, file),
+                          .place = arena_strdup(all->arena, home.place),
+                          .ns = home.ns ? arena_strdup(all->arena, home.ns) : NULL};
+    struct helm_source source = {.at = arena_strndup(all->arena, text, len), .line = 1};
     struct documents docs = {0};
-    struct helm_source source = {.line = 1};
     int rc;
 
-    file = arena_strdup(all->arena, file);
-    text = arena_strndup(all->arena, text, len);
-    ns = ns ? arena_strdup(all->arena, ns) : NULL;
     if (arena_failed(all->arena))
         return -ENOMEM;
-    source.at = text;
-    rc = node_parse_all(all->arena, diags, file, text, len, NULL, &docs);
+    rc = node_parse_all(all->arena, diags, like.file, source.at, len, NULL, &docs);
     for (size_t i = 0; rc == 0 && i < docs.count; i++) {
-        const struct node *root = docs.items[i].root, *items = node_get(root, "items");
-        const struct object like = {.file = file,
-                                    .template_file =
-                                        template_above(&source, all->arena, root ? root->line : 0),
-                                    .ns = ns};
+        const struct node *root = docs.items[i].root, *items = object_list_items(root);
 
-        rc = add_one(all, &like, root);
-        for (size_t k = 0; rc == 0 && k < node_length(items); k++)
-            rc = add_one(all, &like, node_item(items, k));
+        like.template_file = template_above(&source, all->arena, root ? root->line : 0);
+        for (size_t k = 0; rc == 0 && k < (items ? node_length(items) : 1); k++)
+            rc = add_one(all, like, items ? node_item(items, k) : root) ? 0 : -ENOMEM;
     }
     return rc;
 }
 
+const struct object *object_after(const struct objects *all, const struct object *from,
+                                  const struct object *o)
+{
+    for (size_t i = o ? (size_t)(o - all->items) + 1 : 0; i < all->count; i++)
+        if (!from || !objects_hide(all, from, &all->items[i]))
+            return &all->items[i];
+    return NULL;
+}
+
 bool object_is(const struct object *o, const char *group, const char *kind)
 {
-    const char *version = text_of(o->root, "apiVersion");
-
-    return text_is(o->kind, kind) &&
-           (*group ? resource_in_group(version, group) : text_is(version, "v1"));
+    return text_is(o->kind, kind) && object_in_group(o, group);
 }
 
 bool object_is_generated(const struct object *o)
@@ -113,20 +96,6 @@ bool object_is_generated(const struct object *o)
         if (text_is(text_of(node_item(owners, i), "kind"), "Canary"))
             return true;
     return false;
-}
-
-bool same_namespace(const char *a, const char *b)
-{
-    return !a || !b || text_is(a, b);
-}
-
-const struct object *objects_find(const struct objects *all, const char *group, const char *kind,
-                                  const char *ns, const char *name)
-{
-    for (const struct object *o = all->first; o; o = o->next)
-        if (text_is(o->name, name) && object_is(o, group, kind) && same_namespace(o->ns, ns))
-            return o;
-    return NULL;
 }
 
 const struct node *pod_labels(const struct object *workload)

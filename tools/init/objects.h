@@ -1,39 +1,24 @@
-/* tools/init/objects.h — the user's Kubernetes objects, and questions about them. */
+/* tools/init/objects.h — how `init` reads the user's objects, and its questions about them. */
 #ifndef COALMINE_INIT_OBJECTS_H
 #define COALMINE_INIT_OBJECTS_H
 
-#include "adapters/yaml/node.h"
-
-struct object {
-    const char *file;          /* or NAMESPACE/PLURAL/NAME for an object of the cluster */
-    const char *template_file; /* that Helm made it of, or NULL */
-    const char *kind, *name;
-    const char *ns; /* NULL = whoever applies it chooses */
-    const struct node *root, *spec;
-    struct object *next;
-};
-
-struct objects {
-    struct arena *arena;
-    struct object *first, *last;
-    bool from_cluster; /* then lines mean nothing to the user */
-};
+#include "adapters/manifest/objects.h"
 
 /*
  * Add the objects of one text, with Lists opened. Mistakes go to `diags`. Returns 0 or -Exxx.
- *   ns  the namespace that a kustomization gives them all, or NULL
+ * `home` has the place of the file, and the namespace that a kustomization gives to all of them.
  */
-int objects_add(struct objects *all, struct diags *diags, const char *file, const char *ns,
-                const char *text, size_t len);
+int objects_read(struct objects *all, struct diags *diags, const char *file, struct file_home home,
+                 const char *text, size_t len);
+/* The object after `o`, or the first after NULL. Those that a namesake nearer to `from` hides are
+ * left out. */
+const struct object *object_after(const struct objects *all, const struct object *from,
+                                  const struct object *o);
 
 /* Is it of this kind and API group? The core group is "". */
 bool object_is(const struct object *o, const char *group, const char *kind);
 /* Has the operator made it for a Canary? */
 bool object_is_generated(const struct object *o);
-/* Two namespaces may be the same unless both are known and differ. */
-bool same_namespace(const char *a, const char *b);
-const struct object *objects_find(const struct objects *all, const char *group, const char *kind,
-                                  const char *ns, const char *name);
 
 const struct node *pod_labels(const struct object *workload);
 /* The label that the primary's pods have with another value, or NULL. */

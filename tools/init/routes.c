@@ -18,7 +18,7 @@ static bool leads_to(const struct route *r, const struct route_backend *to,
                      const struct object *service)
 {
     return to->kind == BACKEND_SERVICE && text_is(to->name, service->name) &&
-           same_namespace(*to->ns ? to->ns : r->object->ns, service->ns);
+           namespaces_fit(*to->ns ? to->ns : r->object->ns, service->ns);
 }
 
 /* A Canary takes one port, and either its requests or its connections. */
@@ -199,7 +199,7 @@ static void complete_parents(cJSON *service, const struct object *route, const c
             json_remove(parent, "group");
         }
         if (cJSON_IsObject(parent) && !json_get(parent, "namespace") &&
-            !same_namespace(route->ns, canary_ns))
+            !namespaces_fit(route->ns, canary_ns))
             json_set_str(parent, "namespace", route->ns);
     }
 }

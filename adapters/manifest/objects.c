@@ -1,0 +1,328 @@
+#include "adapters/manifest/objects.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/chars.h"
+#include "adapters/base/words.h"
+
+/* ---- one object ---- */
+
+static const char *scalar_text(const struct node *n)
+{
+    const bool is_scalar = n && n->kind != NODE_NULL && n->kind != NODE_LIST && n->kind != NODE_MAP;
+
+    return is_scalar && n->text ? n->text : "";
+}
+
+struct object object_of(const struct node *root, struct object like)
+{
+    const struct node *metadata = node_get(root, "metadata");
+    const char *ns = like.ns ? like.ns : scalar_text(node_get(metadata, "namespace"));
+
+    like.kind = scalar_text(node_get(root, "kind"));
+    like.name = scalar_text(node_get(metadata, "name"));
+    like.ns = or_default(ns, NULL);
+    like.root = root;
+    like.spec = node_get(root, "spec");
+    return like;
+}
+
+const struct node *object_list_items(const struct node *root)
+{
+    const char *kind = scalar_text(node_get(root, "kind"));
+    const struct node *items = node_get(root, "items");
+
+    return ends_with(kind, "List") && items && items->kind == NODE_LIST ? items : NULL;
+}
+
+bool object_in_group(const struct object *o, const char *group)
+{
+    const char *version = scalar_text(node_get(o->root, "apiVersion"));
+    const char *wanted = or_default(group, "v1");
+    const size_t len = strcspn(wanted, "/");
+
+    return strcspn(version, "/") == len && strncmp(version, wanted, len) == 0;
+}
+
+bool namespaces_fit(const char *a, const char *b)
+{
+    return !a || !b || !*a || !*b || strcmp(a, b) == 0;
+}
+
+/* ---- the set and its index ---- */
+
+bool objects_reserve(struct objects *all, size_t room)
+{
+    struct object *items = arena_take(all->arena, (room + 1) * sizeof *items);
+
+    assert(room >= all->count);
+    if (items == NULL)
+        return false;
+    if (all->count > 0)
+        memcpy(items, all->items, all->count * sizeof *items);
+    all->items = items;
+    all->room = room;
+    return true;
+}
+
+bool objects_add(struct objects *all, struct object o)
+{
+    if (all->count == all->room && !objects_reserve(all, 2 * all->room + 4))
+        return false;
+    o.ns = or_default(o.ns, NULL);
+    o.file = or_default(o.file, "");
+    o.place = or_default(o.place, "");
+    all->items[all->count++] = o;
+    all->by_name = all->by_kind = NULL;
+    return true;
+}
+
+/* `by_name` is sorted by all of these, `by_kind` by the first. */
+enum key { KEY_KIND, KEY_NAME, KEY_PLACE, KEY_NAMESPACE, KEY_FILE };
+
+static const char *key_of(const struct object *o, enum key key)
+{
+    const char *const keys[] = {o->kind, o->name, o->place, or_default(o->ns, ""), o->file};
+
+    return keys[key];
+}
+
+static int compare_up_to(const void *left, const void *right, enum key last)
+{
+    const struct object *a = *(struct object *const *)left, *b = *(struct object *const *)right;
+    int order = 0;
+
+    for (enum key key = KEY_KIND; order == 0 && key <= last; key++)
+        order = strcmp(key_of(a, key), key_of(b, key));
+    return order != 0 ? order : (a > b) - (a < b);
+}
+
+static int compare_names(const void *left, const void *right)
+{
+    return compare_up_to(left, right, KEY_FILE);
+}
+
+static int compare_kinds(const void *left, const void *right)
+{
+    return compare_up_to(left, right, KEY_KIND);
+}
+
+bool objects_index(struct objects *all)
+{
+    struct object **sorted = arena_take(all->arena, (2 * all->count + 1) * sizeof(void *));
+
+    if (sorted == NULL)
+        return false;
+    all->by_name = sorted;
+    all->by_kind = sorted + all->count;
+    for (size_t i = 0; i < all->count; i++)
+        all->by_name[i] = all->by_kind[i] = &all->items[i];
+    qsort(all->by_name, all->count, sizeof(void *), compare_names);
+    qsort(all->by_kind, all->count, sizeof(void *), compare_kinds);
+    for (size_t i = 1; i < all->count; i++)
+        if (strcmp(sorted[i]->name, sorted[i - 1]->name) == 0 &&
+            strcmp(sorted[i]->kind, sorted[i - 1]->kind) == 0)
+            sorted[i]->has_namesake = sorted[i - 1]->has_namesake = true;
+    return true;
+}
+
+/* The first object whose key, cut to `len` bytes, is above `text`; with `or_equal`, not below. */
+static struct object **first_above(struct object_range r, enum key key, const char *text,
+                                   size_t len, bool or_equal)
+{
+    while (r.at < r.end) {
+        struct object **middle = r.at + (r.end - r.at) / 2;
+        const int order = strncmp(key_of(*middle, key), text, len);
+
+        if (order > 0 || (order == 0 && or_equal))
+            r.end = middle;
+        else
+            r.at = middle + 1;
+    }
+    return r.at;
+}
+
+/* The objects whose key begins with `len` bytes of `text`. All of `r` agree in the keys before. */
+static struct object_range beginning_with(struct object_range r, enum key key, const char *text,
+                                          size_t len)
+{
+    r.at = first_above(r, key, text, len, true);
+    r.end = first_above(r, key, text, len, false);
+    return r;
+}
+
+static struct object_range equal_to(struct object_range r, enum key key, const char *text)
+{
+    return beginning_with(r, key, text, strlen(text) + 1);
+}
+
+static struct object_range range_of(const struct objects *all, const char *kind, const char *name)
+{
+    struct object **sorted = name ? all->by_name : all->by_kind;
+    struct object_range r;
+
+    assert(sorted != NULL);
+    r = equal_to((struct object_range){sorted, sorted + all->count}, KEY_KIND, kind);
+    return name ? equal_to(r, KEY_NAME, name) : r;
+}
+
+/* ---- the rule ---- */
+
+/* A distance counts folders in steps of FOLDER. The rest tells the objects of one folder apart. */
+enum { OTHER_FILE = 1, OTHER_NAMESPACE = 2, FOLDER = 4 };
+#define OTHER_ENVIRONMENT (SIZE_MAX / FOLDER)
+#define ELSEWHERE (OTHER_ENVIRONMENT / 2) /* no path has so many folders or bytes */
+
+static size_t folders_between(const char *from, const char *place)
+{
+    const size_t above = place_distance(from, place);
+
+    if (above != PLACE_NONE)
+        return above;
+    if (place_is_other_environment(from, place))
+        return OTHER_ENVIRONMENT;
+    return OTHER_ENVIRONMENT - 1 - place_shared(from, place);
+}
+
+static size_t distance_to(const struct object_query *q, const struct object *o)
+{
+    if (q->from == NULL)
+        return 0;
+    return FOLDER * folders_between(q->from->place, o->place) +
+           (is_same_text(or_default(q->ns, NULL), o->ns) ? 0 : OTHER_NAMESPACE) +
+           (strcmp(q->from->file, o->file) == 0 ? 0 : OTHER_FILE);
+}
+
+static bool fits(const struct object_query *q, const struct object *o)
+{
+    return namespaces_fit(q->ns, o->ns) && (!q->group || object_in_group(o, q->group));
+}
+
+struct search {
+    const struct object_query *query;
+    struct object_match best;
+    size_t distance; /* of the best */
+};
+
+static void consider(struct search *s, const struct object *o)
+{
+    const struct object *best = s->best.object;
+    const size_t distance = distance_to(s->query, o);
+
+    if (best == NULL || distance < s->distance) {
+        s->best =
+            (struct object_match){.object = o, .is_elsewhere = distance / FOLDER >= ELSEWHERE};
+        s->distance = distance;
+    } else if (distance == s->distance) {
+        s->best.object = o < best ? o : best;
+        if (strcmp(o->file, best->file) != 0 || !is_same_text(o->ns, best->ns))
+            s->best.is_tied = true;
+    }
+}
+
+/* ---- finding ---- */
+
+enum {
+    NAMESAKES_FEW = 8, /* reading so many is faster than searching */
+    EQUALS_MAX = 1000, /* one range holds equally near objects, so more would change nothing */
+};
+
+static void consider_range(struct search *s, struct object_range r)
+{
+    for (size_t seen = 0; r.at < r.end && seen < EQUALS_MAX; r.at++)
+        if (fits(s->query, *r.at)) {
+            consider(s, *r.at);
+            seen++;
+        }
+}
+
+static void consider_folder(struct search *s, struct object_range folder)
+{
+    const char *const namespaces[] = {or_default(s->query->ns, ""), ""};
+
+    for (size_t i = 0; i < 2 && !s->best.object; i++) {
+        const struct object_range r = equal_to(folder, KEY_NAMESPACE, namespaces[i]);
+
+        consider_range(s, equal_to(r, KEY_FILE, s->query->from->file));
+        if (!s->best.object)
+            consider_range(s, r);
+    }
+    if (!s->best.object && !*namespaces[0])
+        consider_range(s, folder);
+}
+
+/* Thousands of environments may have one name. Read them from near to far, and stop early. */
+static void consider_outward(struct search *s, struct object_range namesakes)
+{
+    const char *place = s->query->from->place;
+
+    for (size_t len = strlen(place); len != PLACE_NONE; len = place_above(place, len)) {
+        struct object_range r = beginning_with(namesakes, KEY_PLACE, place, len);
+
+        if (r.at < r.end && (*r.at)->place[len] == '\0')
+            consider_folder(s, equal_to(r, KEY_PLACE, (*r.at)->place));
+        if (s->best.object)
+            return;
+    }
+    for (size_t len = strlen(place); len != PLACE_NONE; len = place_above(place, len)) {
+        consider_range(s, beginning_with(namesakes, KEY_PLACE, place, len));
+        if (s->best.object && s->distance / FOLDER < OTHER_ENVIRONMENT - len)
+            return;
+    }
+}
+
+struct object_match objects_find(const struct objects *all, struct object_query q)
+{
+    struct search s = {.query = &q};
+    struct object_range namesakes;
+
+    if (q.name == NULL || *q.name == '\0')
+        return s.best;
+    if (all->by_name == NULL) {
+        for (size_t i = 0; i < all->count; i++) {
+            const struct object *o = &all->items[i];
+
+            if (strcmp(o->name, q.name) == 0 && strcmp(o->kind, q.kind) == 0 && fits(&q, o))
+                consider(&s, o);
+        }
+        return s.best;
+    }
+    namesakes = range_of(all, q.kind, q.name);
+    if (q.from && namesakes.end - namesakes.at > NAMESAKES_FEW)
+        consider_outward(&s, namesakes);
+    else
+        consider_range(&s, namesakes);
+    return s.best;
+}
+
+bool objects_hide(const struct objects *all, const struct object *from, const struct object *o)
+{
+    struct object_query q = {.kind = o->kind, .name = o->name, .from = from};
+    const struct object *meant;
+
+    assert(all->by_name != NULL);
+    if (from == NULL || !o->has_namesake)
+        return false;
+    q.ns = o->ns ? o->ns : from->ns;
+    q.group = scalar_text(node_get(o->root, "apiVersion"));
+    meant = objects_find(all, q).object;
+    return meant && distance_to(&q, meant) < distance_to(&q, o);
+}
+
+struct object_walk objects_walk(const struct objects *all, struct object_query q)
+{
+    return (struct object_walk){all, q, range_of(all, q.kind, q.name)};
+}
+
+const struct object *objects_next(struct object_walk *w)
+{
+    while (w->rest.at < w->rest.end) {
+        const struct object *o = *w->rest.at++;
+
+        if (fits(&w->query, o) && !objects_hide(w->all, w->query.from, o))
+            return o;
+    }
+    return NULL;
+}

@@ -1,0 +1,90 @@
+/*
+ * adapters/manifest/objects.h — the user's objects, and which of them a reference means.
+ *
+ * A repository holds clusters side by side, such as dev/ and prod/, and each has its own object of
+ * a name. So a reference means the nearest object of its kind, name and namespace:
+ *
+ *   1. in the same folder, or else in the first folder above that has one;
+ *   2. in the folder that shares most of the path;
+ *   3. in a folder that is named after another environment.
+ *
+ * Within a folder, an object that names the namespace comes before one that leaves it out. After
+ * that, the same file comes before other files. Of equally near objects, the first is taken.
+ */
+#ifndef COALMINE_MANIFEST_OBJECTS_H
+#define COALMINE_MANIFEST_OBJECTS_H
+
+#include "adapters/manifest/place.h"
+#include "adapters/yaml/node.h"
+
+/* All texts are borrowed. */
+struct object {
+    const char *kind, *name;
+    const char *ns;                 /* NULL = whoever applies it chooses, so it fits every one */
+    const char *file;               /* or NAMESPACE/PLURAL/NAME for an object of a cluster */
+    const char *place;              /* the folder that the file belongs to (place.h) */
+    const char *template_file;      /* that Helm made it of, or NULL */
+    const struct node *root, *spec; /* NULL if the reader keeps no trees */
+    void *summary;                  /* what the reader keeps in place of the tree, or beside it */
+    uint32_t file_number;           /* for readers that number their files */
+    bool has_namesake;              /* set by objects_index */
+};
+
+/* `like`, completed from a tree. An absent kind or name is "". A namespace in `like` counts first.
+ */
+struct object object_of(const struct node *root, struct object like);
+/* The items of a List, as kubectl prints one; NULL for any other object. */
+const struct node *object_list_items(const struct node *root);
+/* Is it of this API group? `group` may have a version behind it; the core group is "". */
+bool object_in_group(const struct object *o, const char *group);
+/* Two namespaces may be the same unless both are known and differ. */
+bool namespaces_fit(const char *a, const char *b);
+
+/* {.arena = ...} is an empty set. It needs no release. */
+struct objects {
+    struct arena *arena;
+    struct object *items; /* in the order in which they came; they move when the set grows */
+    size_t count, room;
+    struct object **by_name, **by_kind; /* NULL until objects_index, and after an addition */
+    bool from_cluster;                  /* then lines mean nothing to the user */
+};
+
+/* These three return false when the arena is full. */
+bool objects_reserve(struct objects *all, size_t room);
+bool objects_add(struct objects *all, struct object o);
+/* Call it after the last addition. Without it objects_find reads the whole set. */
+bool objects_index(struct objects *all);
+
+struct object_query {
+    const char *kind, *name;
+    const char *ns;            /* NULL or "" = any */
+    const char *group;         /* as for object_in_group; NULL = any */
+    const struct object *from; /* who refers to it; NULL = all objects are equally near */
+};
+
+struct object_match {
+    const struct object *object; /* NULL = there is none */
+    bool is_elsewhere;           /* it is neither in the folder of `from` nor above it */
+    bool is_tied;                /* an object of another file or namespace is just as near */
+};
+struct object_match objects_find(const struct objects *all, struct object_query q);
+
+/* Does the name of `o` mean a nearer object to `from`? The set must have its index. */
+bool objects_hide(const struct objects *all, const struct object *from, const struct object *o);
+
+struct object_walk {
+    const struct objects *all;
+    struct object_query query;
+    struct object_range {
+        struct object **at, **end;
+    } rest;
+};
+/*
+ * All objects that fit the query and are not hidden. The set must have its index. A name of NULL is
+ * any name, and then the objects come in the order of the files.
+ */
+struct object_walk objects_walk(const struct objects *all, struct object_query q);
+/* NULL after the last one. */
+const struct object *objects_next(struct object_walk *w);
+
+#endif
