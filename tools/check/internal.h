@@ -296,7 +296,7 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
                      uint32_t line_base);
 /* A chart was left out: nobody can say what comes of it. */
 void cross_open(struct cross *x);
-void cross_finish(struct cross *x, struct check *c);
+bool cross_finish(struct cross *x, struct check *c); /* false when memory is out */
 /* After that: this object was compared with one that is checked. */
 void cross_add_use(struct cross *x, const char *kind, uint32_t file, const char *ns,
                    const char *name);

@@ -16,8 +16,8 @@ static void missing(struct pass *p, const struct canary_record *cd, const struct
     cross_missing(p, &w);
 }
 
-static struct object *meant(struct pass *p, const struct canary_record *cd, const struct ref *r,
-                            enum object_kind kind)
+static struct summary *meant(struct pass *p, const struct canary_record *cd, const struct ref *r,
+                             enum object_kind kind)
 {
     return p->have[kind] ? cross_meant(p->x, cd, kind, r->ns, r->name) : NULL;
 }
@@ -25,18 +25,18 @@ static struct object *meant(struct pass *p, const struct canary_record *cd, cons
 static void check_scaler(struct pass *p, const struct canary_record *cd, const struct ref *r)
 {
     enum object_kind kind = r->index ? KIND_SCALED_OBJECT : KIND_HPA;
-    const struct object *o = meant(p, cd, r, kind);
+    const struct summary *o = meant(p, cd, r, kind);
 
     if (o == NULL) {
         missing(p, cd, r, CM702, kind, ".spec.autoscalerRef.name");
         return;
     }
-    if (o->target_name && o->target_name != cd->target)
+    if (o->scaler.target_name && o->scaler.target_name != cd->target)
         check_find_at(p->c, SEVERITY_ERROR, CM702, cd->seat.file, r->line, r->col,
                       ".spec.autoscalerRef.name",
                       "the autoscaler and the Canary must name the same workload",
                       check_text(p->c, "%s %s scales %s, not the target %s", cross_kind_word(kind),
-                                 cross_text(p->x, r->name), cross_text(p->x, o->target_name),
+                                 cross_text(p->x, r->name), cross_text(p->x, o->scaler.target_name),
                                  cross_text(p->x, cd->target)));
     else if ((o->flags & FLAG_WIDE) && !(cd->flags & CANARY_STEP_BACK))
         check_find_at(
@@ -47,7 +47,7 @@ static void check_scaler(struct pass *p, const struct canary_record *cd, const s
 }
 
 static void check_split(struct pass *p, const struct canary_record *cd, const struct ref *r,
-                        const struct object *o)
+                        const struct summary *o)
 {
     const char *name = cross_text(p->x, r->name);
 
@@ -64,7 +64,7 @@ static void check_split(struct pass *p, const struct canary_record *cd, const st
 
 static void check_target(struct pass *p, const struct canary_record *cd, const struct ref *r)
 {
-    const struct object *o = meant(p, cd, r, cd->target_kind);
+    const struct summary *o = meant(p, cd, r, cd->target_kind);
 
     if (o == NULL) {
         missing(p, cd, r, CM701, cd->target_kind, ".spec.targetRef.name");
@@ -107,20 +107,20 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                                  "to go while the primary restarts",
                                  cross_text(p->x, r->name)));
     check_split(p, cd, r, o);
-    if (cd->deadline < o->probe_seconds && cd->deadline > 0)
+    if (cd->deadline < o->workload.probe_seconds && cd->deadline > 0)
         check_find_at(
             p->c, check_rules[CM211].severity, CM211, cd->seat.file, r->line, r->col,
             ".spec.targetRef.name",
             check_text(p->c, "set spec.progressDeadlineSeconds above %u",
-                       (unsigned)o->probe_seconds),
+                       (unsigned)o->workload.probe_seconds),
             check_text(p->c,
                        "its pods need at least %us to become ready, the progress deadline is %us",
-                       (unsigned)o->probe_seconds, (unsigned)cd->deadline));
-    if (cd->port && o->port_names && !(cd->flags & CANARY_DISCOVERY)) {
+                       (unsigned)o->workload.probe_seconds, (unsigned)cd->deadline));
+    if (cd->port && o->workload.port_names && !(cd->flags & CANARY_DISCOVERY)) {
         const char *wanted = cross_text(p->x, cd->port);
         const char *all = check_text(p->c, " %s ", wanted);
 
-        if (strstr(cross_text(p->x, o->port_names), all) == NULL)
+        if (strstr(cross_text(p->x, o->workload.port_names), all) == NULL)
             check_find_at(p->c, check_rules[CM714].severity, CM714, cd->seat.file, cd->port_line, 0,
                           ".spec.service.targetPort", NULL,
                           check_text(p->c, "no container of %s has a port named '%s'",
@@ -133,7 +133,7 @@ static void check_ref(struct pass *p, const struct canary_record *cd, const stru
     const char *path = NULL;
     enum rule_id rule = CM703;
     enum object_kind kind = KIND_METRIC_TEMPLATE;
-    const struct object *o;
+    const struct summary *o;
 
     if (r->kind == REF_TARGET) {
         check_target(p, cd, r);
@@ -155,9 +155,9 @@ static void check_ref(struct pass *p, const struct canary_record *cd, const stru
         kind = KIND_ALERT_PROVIDER;
     }
     o = meant(p, cd, r, kind);
-    if (o && r->kind == REF_INGRESS && o->words &&
-        strstr(cross_text(p->x, o->words), check_text(p->c, " %s ", cross_text(p->x, cd->apex))) ==
-            NULL)
+    if (o && r->kind == REF_INGRESS && o->ingress.services &&
+        strstr(cross_text(p->x, o->ingress.services),
+               check_text(p->c, " %s ", cross_text(p->x, cd->apex))) == NULL)
         check_find_at(p->c, SEVERITY_ERROR, CM702, cd->seat.file, r->line, r->col, path,
                       "point a path of the Ingress at the Service that the rollout generates",
                       check_text(p->c, "no path of Ingress %s leads to Service %s",
@@ -184,10 +184,11 @@ const char *cross_first_missing(struct pass *p, const char *words, const char *o
 }
 
 static void check_use(struct pass *p, const struct canary_record *cd, const struct ref *r,
-                      const struct object *o)
+                      const struct summary *o)
 {
-    const char *uses = cross_text(p->x, o->words), *gives = cross_text(p->x, r->words), *name;
-    const char *lacks = check_missing_word(p->c, cross_text(p->x, o->detail), cd->in_place,
+    const char *uses = cross_text(p->x, o->source.variables),
+               *gives = cross_text(p->x, r->variables), *name;
+    const char *lacks = check_missing_word(p->c, cross_text(p->x, o->source.query), cd->in_place,
                                            (enum object_kind)cd->target_kind);
 
     if (lacks)
@@ -201,7 +202,7 @@ static void check_use(struct pass *p, const struct canary_record *cd, const stru
             check_text(p->c, ".spec.analysis.metrics[%u].interval", r->index), "write interval: 1m",
             check_text(p->c, "the provider of MetricTemplate %s needs the window as a duration",
                        cross_text(p->x, r->name)));
-    if (strcmp(uses, "?") == 0 || o->words == r->words)
+    if (strcmp(uses, "?") == 0 || o->source.variables == r->variables)
         return;
     name = cross_first_missing(p, uses, gives);
     if (name)
@@ -225,7 +226,7 @@ static void check_use(struct pass *p, const struct canary_record *cd, const stru
  * that is not given it is worth knowing, no more.
  */
 static void check_window(struct pass *p, const struct canary_record *cd, const struct ref *r,
-                         const struct object *o)
+                         const struct summary *o)
 {
     if (!(r->flags & NO_INTERVAL) ||
         (o ? !(o->flags & FLAG_WINDOW) : check_options(p->c)->whole_cluster))
@@ -240,9 +241,9 @@ static void check_window(struct pass *p, const struct canary_record *cd, const s
 
 /* Are the bounds in the unit of the answers? */
 static void check_bounds(struct pass *p, const struct canary_record *cd, const struct ref *r,
-                         const struct object *o)
+                         const struct summary *o)
 {
-    enum query_scale scale = (enum query_scale)o->claims;
+    enum query_scale scale = o->source.scale;
     int problem = scale == SCALE_UNKNOWN ? SCALE_FINE : r->problems[scale - 1];
     struct scale_finding f;
 
@@ -260,7 +261,7 @@ static void check_bounds(struct pass *p, const struct canary_record *cd, const s
 static bool ref_is_fine(struct pass *p, const struct canary_record *cd, const struct ref *r)
 {
     enum object_kind kind = r->kind == REF_TEMPLATE ? KIND_METRIC_TEMPLATE : KIND_ALERT_PROVIDER;
-    const struct object *o;
+    const struct summary *o;
 
     if (r->kind != REF_TEMPLATE && r->kind != REF_ALERT)
         return false;
@@ -306,7 +307,7 @@ static void note_meant(struct pass *p)
 }
 
 /* In one file, or of one kustomization: then it is no choice of which one to apply. */
-static void check_twice(struct pass *p, const struct object *o, const struct object *before)
+static void check_twice(struct pass *p, const struct summary *o, const struct summary *before)
 {
     enum severity severity;
 
@@ -322,25 +323,31 @@ static void check_twice(struct pass *p, const struct object *o, const struct obj
 
 static void check_objects(struct pass *p)
 {
-    const struct object *all = p->x->objects.items;
+    const struct summary *all = p->x->objects.items;
 
     if (p->have[KIND_METRIC_TEMPLATE] || p->have[KIND_ALERT_PROVIDER])
         note_meant(p);
     for (size_t i = 0; i < p->x->objects.count; i++) {
-        const struct object *o = &all[i];
+        const struct summary *o = &all[i];
         const bool template = o->kind == KIND_METRIC_TEMPLATE;
-        const struct wanted secret = {
-            CM705,     KIND_SECRET,
-            &o->seat,  o->ns,
-            o->secret, o->secret_line,
-            0,         template ? ".spec.provider.secretRef.name" : ".spec.secretRef.name",
-            false,     NULL};
+        const struct wanted secret = {CM705,
+                                      KIND_SECRET,
+                                      &o->seat,
+                                      o->ns,
+                                      o->source.secret,
+                                      o->source.secret_line,
+                                      0,
+                                      template ? ".spec.provider.secretRef.name"
+                                               : ".spec.secretRef.name",
+                                      false,
+                                      NULL};
 
         if (!template && o->kind != KIND_ALERT_PROVIDER)
             continue;
         if (i > 0)
             check_twice(p, o, &all[i - 1]);
-        if (o->secret && !cross_nearest(p->x, &o->seat, KIND_SECRET, o->ns, o->secret))
+        if (o->source.secret &&
+            !cross_nearest(p->x, &o->seat, KIND_SECRET, o->ns, o->source.secret))
             cross_missing(p, &secret);
         if (p->meant && p->x->canaries.count && !(p->meant[o->name] & 1u << o->kind))
             check_find_at(p->c, check_rules[CM706].severity, CM706, o->seat.file, o->line, o->col,
@@ -350,13 +357,16 @@ static void check_objects(struct pass *p)
     }
 }
 
-void cross_finish(struct cross *x, struct check *c)
+bool cross_finish(struct cross *x, struct check *c)
 {
     struct pass p = {.x = x, .c = c};
-    const struct object *all = x->objects.items;
+    const struct summary *all = x->objects.items;
 
-    cross_sort(x);
     cross_index_folders(x);
+    if (!cross_file_objects(&p)) {
+        cross_unfile_objects(x);
+        return false;
+    }
     for (size_t i = 0; i < x->objects.count; i++)
         p.have[all[i].kind] = true;
     check_references(&p);
@@ -371,5 +381,7 @@ void cross_finish(struct cross *x, struct check *c)
     cross_check_groups(&p);
     cross_check_pairs(&p); /* reorders the Canaries: last */
     cross_use_meant(&p);
+    cross_unfile_objects(x);
     free(p.meant);
+    return true;
 }

@@ -5,11 +5,12 @@
  * bytes. Private to cross.c and the files cross_*.c.
  *
  * What a reference means is asked of near.c and elsewhere.c alone. Two things are never mistakes:
- * an object of another cluster (adapters/manifest/place.h), and one that somebody else may bring.
+ * an object of another cluster (adapters/manifest/objects.h), and one that somebody else may bring.
  */
 #ifndef COALMINE_CHECK_CROSS_CROSS_H
 #define COALMINE_CHECK_CROSS_CROSS_H
 
+#include "adapters/manifest/objects.h"
 #include "tools/check/internal.h"
 
 /* Where a document was read. */
@@ -18,32 +19,40 @@ struct seat {
     uint32_t file;
 };
 
-struct object {
+/* What is kept of an object in place of its tree. A text is a name, and 0 means none. */
+struct summary {
     uint32_t ns, name; /* names; ns 0 = whoever applies the file says it */
     struct seat seat;
     uint32_t line;
     union {
+        struct {                    /* Deployment, DaemonSet */
+            uint32_t selector;      /* " a=b c=d ", the label of the rollout first */
+            uint32_t pod_labels;    /* " a=b c=d " */
+            uint32_t port_names;    /* " a b " */
+            uint32_t volume_claims; /* " a b " */
+            uint32_t configs;       /* " ConfigMap/a Secret/b ", what its pods read */
+            uint32_t probe_seconds;
+        } workload;
+        struct {
+            uint32_t selector, labels; /* " a=b c=d " */
+            uint32_t port_names;       /* " a b " */
+            uint32_t opaque_ports;     /* cross_read_opaque_ports() */
+            uint32_t numbered_port;    /* a port of the pods that it calls by number */
+        } service;
         struct { /* HPA, ScaledObject */
             uint32_t target_kind, target_name;
-        };
-        struct { /* Deployment, DaemonSet */
-            uint32_t probe_seconds, port_names;
-        };
-        struct { /* MetricTemplate, AlertProvider */
+        } scaler;
+        struct {
+            uint32_t services; /* " a b " */
+        } ingress;
+        struct { /* MetricTemplate; an AlertProvider has only the Secret */
             uint32_t secret, secret_line;
-        };
-        uint32_t opaque_ports; /* Service */
+            uint32_t variables; /* " a b ", those that the query needs */
+            uint32_t query;
+            uint32_t promql; /* the beginning of the query, if that is PromQL */
+            enum query_scale scale;
+        } source;
     };
-    uint32_t
-        words;       /* " a b ": MetricTemplate: its variables; Ingress: its Services; Deployment,
-                        DaemonSet: its selector, the label of the rollout first; Service: its selector */
-    uint32_t labels; /* Deployment, DaemonSet: " a=b ", those of its pods; MetricTemplate: its
-                        query, if that is PromQL; Service: its own */
-    uint32_t claims; /* Deployment: " a b ", the PersistentVolumeClaims of its pods;
-                        MetricTemplate: its enum query_scale; Service: the names of its ports */
-    uint32_t detail; /* for releases in place. Deployment: " ConfigMap/a Secret/b ", what its pods
-                        read; MetricTemplate: its whole query; Service: a port of the pods that it
-                        calls by number */
     uint16_t col;
     uint8_t kind; /* enum object_kind */
     uint8_t flags;
@@ -74,7 +83,7 @@ struct ref {
     uint32_t line;
     uint16_t col;
     uint16_t above; /* REF_TEMPLATE: the metric begins so many lines above */
-    uint32_t words; /* REF_TEMPLATE: the variables given, " a b " */
+    uint32_t variables; /* REF_TEMPLATE: those that it gives, " a b " */
     uint8_t kind;   /* enum ref_kind */
     uint8_t index;  /* of the metric or alert, 255 = more */
     uint8_t flags;  /* REF_TEMPLATE: NO_DURATION, NO_INTERVAL, OBSERVED, and bounds_shape() */
@@ -206,8 +215,10 @@ struct cross {
     struct deciding_query *deciding; /* of in_place_queries.c: a list in the memory of the check */
     struct array routes, gateways, long_reaches; /* the last has texts from malloc */
     struct array bringers; /* namespaces in which others make objects, as names; 0 = any */
-    struct array namesakes, canary_homes; /* of elsewhere.c, after the last file */
+    struct objects set;    /* `objects`, filed by cross_file_objects(); no name is added then */
+    struct array canary_homes;            /* of elsewhere.c, after the last file */
     struct array uses;                    /* of used.c, after the last file */
+    const struct check *check;            /* with `set`: it has the names of the files */
     bool open;                            /* a chart was left out: any object may come from it */
     char *text;                           /* names, each NUL-terminated; offset 0 = "" */
     size_t text_len, text_cap;
@@ -244,17 +255,24 @@ uint32_t cross_known_name(const struct cross *x, const char *s);
 
 /* The name of the first `len` bytes of a place; UINT32_MAX = no document was read there. */
 uint32_t cross_known_place(const struct cross *x, const char *place, size_t len);
-/* To be done before anything is looked up. */
-void cross_sort(struct cross *x);
+/*
+ * To be done after cross_index_folders, and before anything is looked up. False when memory is
+ * out. The set lives until cross_unfile_objects.
+ */
+bool cross_file_objects(struct pass *p);
+void cross_unfile_objects(struct cross *x);
+/* What the set answers to a reference from `seat`. */
+struct object_match cross_match(const struct cross *x, const struct seat *seat,
+                                enum object_kind kind, uint32_t ns, uint32_t name);
 /*
  * The object that a reference from `seat` means, or NULL: it is not given, or several are equally
  * near.
  */
-struct object *cross_nearest(const struct cross *x, const struct seat *seat, enum object_kind kind,
-                             uint32_t ns, uint32_t name);
+struct summary *cross_nearest(const struct cross *x, const struct seat *seat, enum object_kind kind,
+                              uint32_t ns, uint32_t name);
 /* The same for a Canary, which also finds what belongs to it in other folders. */
-struct object *cross_meant(const struct cross *x, const struct canary_record *cd,
-                           enum object_kind kind, uint32_t ns, uint32_t name);
+struct summary *cross_meant(const struct cross *x, const struct canary_record *cd,
+                            enum object_kind kind, uint32_t ns, uint32_t name);
 /* Say that it is not given, unless it may come from elsewhere. `cd`: whose reference, or NULL. */
 struct wanted {
     enum rule_id rule;
@@ -278,14 +296,10 @@ const char *cross_kind_word(enum object_kind kind);
 
 /* ---- elsewhere.c: folders below and beside a Canary ---- */
 
-/* To be done after cross_sort. */
 void cross_index_folders(struct cross *x);
-struct elsewhere {
-    struct object *object; /* the one that shares most of the Canary's path; NULL = there is none */
-    const char *why_not;   /* it is left out; NULL = it counts */
-};
-struct elsewhere cross_elsewhere(const struct cross *x, const struct canary_record *cd,
-                                 enum object_kind kind, uint32_t ns, uint32_t name);
+/* Why a match in another folder is left out; NULL = it counts. */
+const char *cross_why_left_out(const struct cross *x, const struct canary_record *cd,
+                               struct object_match m);
 /* Is what lies at `seat` applied to the same cluster as the Canary? */
 bool cross_belongs(const struct cross *x, const struct canary_record *cd, const struct seat *seat);
 /* Has the folder of `seat` no Canary, and is it of no other environment than `from`? */
@@ -314,7 +328,7 @@ const char *cross_first_missing(struct pass *p, const char *words, const char *o
 /* ---- select.c: what is read of selectors, and whom they miss ---- */
 
 void cross_read_selectors(struct cross *x, enum object_kind kind, const struct node *root,
-                          const struct object *o, uint32_t line_base);
+                          const struct summary *o, uint32_t line_base);
 void cross_read_attachment(struct cross *x, const char *kind, const struct node *root,
                            struct selection s, uint32_t line_base);
 /* A label selector; if it has neither matchLabels nor matchExpressions, it is the labels. */
@@ -334,7 +348,7 @@ void cross_read_foreign(struct cross *x, const char *kind, const struct node *ro
 /* Keeps monitors, and no other kind. `m` has the seat and the namespace. */
 void cross_read_monitor(struct cross *x, const char *kind, const struct node *root,
                         struct monitor m, uint32_t line_base);
-void cross_read_scraped_service(struct cross *x, const struct node *root, struct object *o);
+void cross_read_scraped_service(struct cross *x, const struct node *root, struct summary *o);
 void cross_read_scraped_canary(struct cross *x, const struct canary_view *v,
                                struct canary_record *cd);
 bool cross_asks_for_scrapes(const struct node *metadata);
@@ -351,7 +365,7 @@ void cross_check_versions(struct pass *p);
 
 /* ---- in_place.c, in_place_queries.c ---- */
 
-/* The values of object.detail. */
+/* The values of workload.configs and service.numbered_port in a summary. */
 uint32_t cross_read_configs(struct cross *x, const struct node *deployment);
 uint32_t cross_read_port_number(struct cross *x, const struct node *service);
 /* Of a ConfigMap, a Secret or a kustomization. `like` has its seat and namespace. */
@@ -359,7 +373,7 @@ void cross_read_generated(struct cross *x, const char *kind, const struct node *
                           struct generated_config like, uint32_t line_base);
 /* `r` is the Canary's reference to its Deployment. */
 void cross_check_in_place(struct pass *p, const struct canary_record *cd, const struct ref *r,
-                          const struct object *deployment);
+                          const struct summary *deployment);
 /* Of the Canary in place that is added next. */
 void cross_read_deciding(struct cross *x, struct check *c, const struct canary_view *v);
 void cross_check_deciding(struct pass *p);
@@ -410,7 +424,7 @@ bool cross_pair(struct pass *p, enum rule_id rule, struct pair_side a, struct pa
                 enum severity *ret_severity);
 /* The same for a Canary and an object that it means, wherever that lies. */
 enum severity cross_pair_severity(struct pass *p, enum rule_id rule, const struct canary_record *cd,
-                                  const struct object *o);
+                                  const struct summary *o);
 /* What two Canaries must not share. Reorders them: last. */
 void cross_check_pairs(struct pass *p);
 

@@ -180,24 +180,24 @@ static void check_config(struct pass *p, const struct canary_record *cd, const s
 
 static void check_port(struct pass *p, const struct canary_record *cd)
 {
-    const struct object *o =
+    const struct summary *o =
         cd->is_worker ? NULL : cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
 
-    if (o && o->detail)
-        check_find_at(p->c, check_rules[CM764].severity, CM764, o->seat.file, o->line, o->col,
-                      ".spec.ports",
-                      "before you move the port, name it in the pods, and then in targetPort",
-                      check_text(p->c,
-                                 "Service %s calls port %s by number, so Canary %s cannot protect "
-                                 "a push that moves the port",
-                                 cross_text(p->x, o->name), cross_text(p->x, o->detail),
-                                 cross_text(p->x, cd->name)));
+    if (o && o->service.numbered_port)
+        check_find_at(
+            p->c, check_rules[CM764].severity, CM764, o->seat.file, o->line, o->col, ".spec.ports",
+            "before you move the port, name it in the pods, and then in targetPort",
+            check_text(p->c,
+                       "Service %s calls port %s by number, so Canary %s cannot protect "
+                       "a push that moves the port",
+                       cross_text(p->x, o->name), cross_text(p->x, o->service.numbered_port),
+                       cross_text(p->x, cd->name)));
 }
 
 void cross_check_in_place(struct pass *p, const struct canary_record *cd, const struct ref *r,
-                          const struct object *deployment)
+                          const struct summary *deployment)
 {
-    const char *words = cross_text(p->x, deployment->detail);
+    const char *words = cross_text(p->x, deployment->workload.configs);
 
     if (deployment->flags & FLAG_RECREATES)
         check_find_at(

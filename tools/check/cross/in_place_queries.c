@@ -99,18 +99,19 @@ void cross_read_deciding(struct cross *x, struct check *c, const struct canary_v
 static void check_query(struct pass *p, const struct deciding_query *d)
 {
     const struct canary_record *cd = (const struct canary_record *)p->x->canaries.items + d->canary;
-    const struct object *target = cross_meant(p->x, cd, KIND_DEPLOYMENT, cd->ns, cd->target);
-    const struct object *source =
+    const struct summary *target = cross_meant(p->x, cd, KIND_DEPLOYMENT, cd->ns, cd->target);
+    const struct summary *template =
         d->template_name ? cross_meant(p->x, cd, KIND_METRIC_TEMPLATE,
                                        d->template_ns ? d->template_ns : cd->ns, d->template_name)
                          : NULL;
     struct in_place_query q = {.text = d->text,
-                               .is_promql = source == NULL || source->labels != 0,
+                               .is_promql = template == NULL || template->source.promql != 0,
                                .model = d->model,
-                               .selector = target ? cross_text(p->x, target->words) : NULL};
+                               .selector =
+                                   target ? cross_text(p->x, target->workload.selector) : NULL};
     enum query_versions versions;
 
-    if (q.text == NULL && source == NULL) {
+    if (q.text == NULL && template == NULL) {
         check_find_at(p->c, SEVERITY_INFO, CM760, cd->seat.file, d->line, d->col, d->path,
                       "give the file of its MetricTemplate too",
                       check_text(p->c,
@@ -119,7 +120,7 @@ static void check_query(struct pass *p, const struct deciding_query *d)
                                  d->metric));
         return;
     }
-    q.text = q.text ? q.text : cross_text(p->x, source->detail);
+    q.text = q.text ? q.text : cross_text(p->x, template->source.query);
     versions = query_in_place(check_scratch(p->c), &q);
     if (versions != QUERY_OF_CANARY)
         check_find_at(p->c,

@@ -87,11 +87,11 @@ void cross_read_monitor(struct cross *x, const char *kind, const struct node *ro
     cross_push(x, &x->monitors, &m);
 }
 
-void cross_read_scraped_service(struct cross *x, const struct node *root, struct object *o)
+void cross_read_scraped_service(struct cross *x, const struct node *root, struct summary *o)
 {
-    o->labels = cross_label_words(x, node_at(root, "metadata", "labels", NULL));
-    o->words = cross_label_words(x, node_at(root, "spec", "selector", NULL));
-    o->claims = words_of(x, node_at(root, "spec", "ports", NULL), "name");
+    o->service.labels = cross_label_words(x, node_at(root, "metadata", "labels", NULL));
+    o->service.selector = cross_label_words(x, node_at(root, "spec", "selector", NULL));
+    o->service.port_names = words_of(x, node_at(root, "spec", "ports", NULL), "name");
     o->flags = cross_asks_for_scrapes(node_get(root, "metadata")) ? FLAG_SCRAPED : 0;
 }
 
@@ -195,10 +195,10 @@ static bool scrapes(const struct cross *x, const struct monitor *m, const struct
     return !unmet_term(x, m, s) && has_port(x, m, s);
 }
 
-static struct scraped scraped_service(const struct cross *x, const struct object *o)
+static struct scraped scraped_service(const struct cross *x, const struct summary *o)
 {
-    return (struct scraped){cross_text(x, o->name), "", cross_text(x, o->labels),
-                            cross_text(x, o->claims), ""};
+    return (struct scraped){cross_text(x, o->name), "", cross_text(x, o->service.labels),
+                            cross_text(x, o->service.port_names), ""};
 }
 
 /* ---- one Canary ---- */
@@ -207,28 +207,30 @@ struct release {
     struct pass *p;
     const struct canary_record *cd;
     struct service_marks marks;
-    const struct object *given; /* Service NAME of the files, or NULL */
+    const struct summary *given; /* Service NAME of the files, or NULL */
     struct scraped pods, apex, canary;
     char apex_own[WORD_MAX], canary_own[WORD_MAX], canary_name[WORD_MAX], port[WORD_MAX];
 };
 
-static void describe_services(struct release *r, const struct object *target)
+static void describe_services(struct release *r, const struct summary *target)
 {
     const struct cross *x = r->p->x;
     const struct canary_record *cd = r->cd;
     const char *apex = cross_text(x, cd->apex);
-    const char *label =
-        target && (target->flags & FLAG_LABELLED) ? cross_text(x, target->words) + 1 : "app";
+    const char *label = target && (target->flags & FLAG_LABELLED)
+                            ? cross_text(x, target->workload.selector) + 1
+                            : "app";
     const char *discovered =
-        target && (cd->flags & CANARY_DISCOVERY) ? cross_text(x, target->port_names) : "";
+        target && (cd->flags & CANARY_DISCOVERY) ? cross_text(x, target->workload.port_names) : "";
 
     (void)snprintf(r->apex_own, WORD_MAX, " %.*s=%s ", key_length(label), label, apex);
     (void)snprintf(r->canary_own, WORD_MAX, " %.*s=%s-canary ", key_length(label), label, apex);
     (void)snprintf(r->canary_name, WORD_MAX, "%s-canary", apex);
     (void)snprintf(r->port, WORD_MAX, " %s %s",
                    r->marks.port_name ? cross_text(x, r->marks.port_name) : "http",
-                   r->given ? cross_text(x, r->given->claims) : "");
-    r->pods = (struct scraped){"", "", target ? cross_text(x, target->labels) : "", "", ""};
+                   r->given ? cross_text(x, r->given->service.port_names) : "");
+    r->pods =
+        (struct scraped){"", "", target ? cross_text(x, target->workload.pod_labels) : "", "", ""};
     r->apex = r->given ? scraped_service(x, r->given)
                        : (struct scraped){apex, r->apex_own, cross_text(x, r->marks.apex_labels),
                                           r->port, discovered};
@@ -245,13 +247,13 @@ static bool looks_at(const struct release *r, const struct monitor *m)
     return m->everywhere || same_namespace(m->ns, r->cd->ns);
 }
 
-static bool leads_to_new_pods(const struct release *r, const struct object *service)
+static bool leads_to_new_pods(const struct release *r, const struct summary *service)
 {
-    const char *word = next_word(cross_text(r->p->x, service->words));
+    const char *word = next_word(cross_text(r->p->x, service->service.selector));
 
     while (*word && has_word(r->pods.labels, word))
         word = next_word(word);
-    return service->words && !*word;
+    return service->service.selector && !*word;
 }
 
 enum others { OTHERS_NONE, OTHERS_ELSEWHERE, OTHERS_TO_NEW_PODS };
@@ -260,7 +262,7 @@ enum others { OTHERS_NONE, OTHERS_ELSEWHERE, OTHERS_TO_NEW_PODS };
 static enum others other_services(const struct release *r, const struct monitor *m)
 {
     const struct cross *x = r->p->x;
-    const struct object *all = x->objects.items;
+    const struct summary *all = x->objects.items;
     enum others found = OTHERS_NONE;
 
     for (size_t i = 0; i < x->objects.count; i++) {
@@ -422,7 +424,7 @@ static void check_release(struct pass *p, const struct canary_record *cd,
                           struct service_marks marks)
 {
     const struct monitor *all = p->x->monitors.items, *missing = NULL;
-    const struct object *target =
+    const struct summary *target =
         cross_meant(p->x, cd, (enum object_kind)cd->target_kind, cd->ns, cd->target);
     struct release r = {.p = p, .cd = cd, .marks = marks};
     bool is_scraped = marks.canary_is_annotated;

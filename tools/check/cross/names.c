@@ -1,4 +1,5 @@
 /* Names and records of the checks across documents, and the memory they take. */
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -48,6 +49,7 @@ static uint32_t keep(struct cross *x, const char *s, size_t len_max)
 {
     size_t len = strlen(s), at;
 
+    assert(x->set.arena == NULL); /* it points into the text, which may move */
     if (len == 0)
         return 0;
     if (len > len_max)
@@ -95,7 +97,7 @@ struct cross *cross_new(void)
 
     if (x == NULL)
         return NULL;
-    x->objects.size = sizeof(struct object);
+    x->objects.size = sizeof(struct summary);
     x->refs.size = sizeof(struct ref);
     x->canaries.size = sizeof(struct canary_record);
     x->selections.size = sizeof(struct selection);
@@ -129,7 +131,6 @@ void cross_free(struct cross *x)
     free(x->claims.items);
     free(x->groups.items);
     free(x->bringers.items);
-    free(x->namesakes.items);
     free(x->canary_homes.items);
     free(x->uses.items);
     free(x->generated.items);

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "tools/check/cross/cross.h"
-#include "adapters/manifest/place.h"
 
 const char *cross_kind_word(enum object_kind kind)
 {
@@ -18,7 +17,7 @@ const char *cross_full_name(struct pass *p, uint32_t ns, uint32_t name)
               : cross_text(p->x, name);
 }
 
-/* ---- the order in which objects are found ---- */
+/* ---- the order of the summaries, in which similar names are looked for ---- */
 
 #define BY(member)                                                                                 \
     if (o->member != q->member)                                                                    \
@@ -26,7 +25,7 @@ const char *cross_full_name(struct pass *p, uint32_t ns, uint32_t name)
 
 static int compare_objects(const void *a, const void *b)
 {
-    const struct object *o = a, *q = b;
+    const struct summary *o = a, *q = b;
 
     BY(kind);
     BY(seat.home);
@@ -37,16 +36,10 @@ static int compare_objects(const void *a, const void *b)
     return 0;
 }
 
-void cross_sort(struct cross *x)
-{
-    if (x->objects.count)
-        qsort(x->objects.items, x->objects.count, x->objects.size, compare_objects);
-}
-
 /* The first object that is not before `key`. */
-static size_t lower_bound(const struct cross *x, const struct object *key)
+static size_t lower_bound(const struct cross *x, const struct summary *key)
 {
-    const struct object *all = x->objects.items;
+    const struct summary *all = x->objects.items;
     size_t low = 0, high = x->objects.count;
 
     while (low < high) {
@@ -62,65 +55,49 @@ static size_t lower_bound(const struct cross *x, const struct object *key)
 
 /* ---- the nearest ---- */
 
-/* The object of that name and exactly that namespace in one place; `*ret_given`: there is one. */
-static struct object *at_home(const struct cross *x, const struct object *key, bool *ret_given)
+static struct object entry_of(const struct cross *x, const struct seat *seat, enum object_kind kind,
+                              uint32_t ns, uint32_t name)
 {
-    struct object *all = x->objects.items, probe = *key, *first, *same;
-    size_t at, own;
-
-    probe.seat.file = 0;
-    at = lower_bound(x, &probe);
-    first = at < x->objects.count ? &all[at] : NULL;
-    if (!first || first->kind != key->kind || first->seat.home != key->seat.home ||
-        first->name != key->name || first->ns != key->ns)
-        return NULL;
-    *ret_given = true;
-    own = lower_bound(x, key);
-    same = own < x->objects.count ? &all[own] : NULL;
-    if (same && same->kind == key->kind && same->seat.home == key->seat.home &&
-        same->name == key->name && same->ns == key->ns && same->seat.file == key->seat.file)
-        return same;
-    probe.seat.file = first->seat.file + 1;
-    at = lower_bound(x, &probe);
-    if (at < x->objects.count && all[at].kind == key->kind && all[at].seat.home == key->seat.home &&
-        all[at].name == key->name && all[at].ns == key->ns)
-        return NULL; /* two files have one: which of them is applied? */
-    return first;
+    return (struct object){.kind = cross_kind_word(kind),
+                           .name = cross_text(x, name),
+                           .ns = cross_text(x, ns),
+                           .file = check_file_name(x->check, seat->file),
+                           .place = cross_text(x, seat->home)};
 }
 
-/* For a reference whose namespace is said later: the object, if all of that name are in one. */
-static struct object *in_any_namespace(const struct cross *x, const struct object *key,
-                                       bool *ret_given)
+/*
+ * A Canary is filed under the name of its target, and only if Canaries lie in several folders.
+ * Otherwise none is nearer to an object than another.
+ */
+bool cross_file_objects(struct pass *p)
 {
-    const struct object *all = x->objects.items;
-    struct object probe = *key;
-    size_t at;
+    struct cross *x = p->x;
+    const struct canary_record *canaries = x->canaries.items;
+    struct summary *all = x->objects.items;
+    const size_t canary_count = x->canary_homes.count > 1 ? x->canaries.count : 0;
+    bool ok;
 
-    probe.ns = 0;
-    probe.seat.file = 0;
-    at = lower_bound(x, &probe);
-    if (at == x->objects.count || all[at].kind != key->kind ||
-        all[at].seat.home != key->seat.home || all[at].name != key->name)
-        return NULL;
-    *ret_given = true;
-    probe.ns = all[at].ns + 1;
-    at = lower_bound(x, &probe);
-    if (at < x->objects.count && all[at].kind == key->kind && all[at].seat.home == key->seat.home &&
-        all[at].name == key->name)
-        return NULL;
-    probe.ns--;
-    probe.seat.file = key->seat.file;
-    return at_home(x, &probe, ret_given);
+    if (x->objects.count)
+        qsort(all, x->objects.count, x->objects.size, compare_objects);
+    x->check = p->c;
+    x->set = (struct objects){.arena = arena_new_small(0)};
+    ok = x->set.arena && objects_reserve(&x->set, x->objects.count + canary_count);
+    for (size_t i = 0; ok && i < x->objects.count; i++) {
+        struct object o = entry_of(x, &all[i].seat, all[i].kind, all[i].ns, all[i].name);
+
+        o.summary = &all[i];
+        ok = objects_add(&x->set, o);
+    }
+    for (size_t i = 0; ok && i < canary_count; i++)
+        ok = objects_add(&x->set,
+                         entry_of(x, &canaries[i].seat, KIND_CANARY, 0, canaries[i].target));
+    return ok && objects_index(&x->set);
 }
 
-static struct object *look(const struct cross *x, const struct object *key, bool *ret_given)
+void cross_unfile_objects(struct cross *x)
 {
-    struct object unsaid = *key, *o = at_home(x, key, ret_given);
-
-    if (o || *ret_given)
-        return o;
-    unsaid.ns = 0;
-    return key->ns ? at_home(x, &unsaid, ret_given) : in_any_namespace(x, key, ret_given);
+    arena_free(x->set.arena);
+    x->set = (struct objects){0};
 }
 
 uint32_t cross_known_place(const struct cross *x, const char *place, size_t len)
@@ -134,50 +111,40 @@ uint32_t cross_known_place(const struct cross *x, const char *place, size_t len)
     return cross_known_name(x, text);
 }
 
-static struct object *nearest(const struct cross *x, const struct seat *seat, enum object_kind kind,
-                              uint32_t ns, uint32_t name, bool *ret_given)
+struct object_match cross_match(const struct cross *x, const struct seat *seat,
+                                enum object_kind kind, uint32_t ns, uint32_t name)
 {
-    const char *place = cross_text(x, seat->home);
-    struct object key = {.kind = (uint8_t)kind, .ns = ns, .name = name, .seat = *seat};
+    struct object from;
 
-    *ret_given = false;
-    for (size_t len = strlen(place); name && len != PLACE_NONE; len = place_above(place, len)) {
-        struct object *o;
-
-        key.seat.home = cross_known_place(x, place, len);
-        o = key.seat.home == UINT32_MAX ? NULL : look(x, &key, ret_given);
-        if (o || *ret_given)
-            return o;
-    }
-    return NULL;
+    if (name == UINT32_MAX) /* no document has it */
+        return (struct object_match){0};
+    from = entry_of(x, seat, kind, ns, name);
+    return objects_find(&x->set, (struct object_query){from.kind, from.name, from.ns, NULL, &from});
 }
 
-static struct object *mark_used(struct object *o)
+static struct summary *mark_used(struct summary *o)
 {
-    if (o && !known_kinds[o->kind].checked)
+    if (!known_kinds[o->kind].checked)
         o->flags |= FLAG_USED;
     return o;
 }
 
-struct object *cross_nearest(const struct cross *x, const struct seat *seat, enum object_kind kind,
-                             uint32_t ns, uint32_t name)
+struct summary *cross_nearest(const struct cross *x, const struct seat *seat, enum object_kind kind,
+                              uint32_t ns, uint32_t name)
 {
-    bool given;
+    const struct object_match m = cross_match(x, seat, kind, ns, name);
 
-    return mark_used(nearest(x, seat, kind, ns, name, &given));
+    return m.object && !m.is_tied && !m.is_elsewhere ? mark_used(m.object->summary) : NULL;
 }
 
-struct object *cross_meant(const struct cross *x, const struct canary_record *cd,
-                           enum object_kind kind, uint32_t ns, uint32_t name)
+struct summary *cross_meant(const struct cross *x, const struct canary_record *cd,
+                            enum object_kind kind, uint32_t ns, uint32_t name)
 {
-    bool given;
-    struct object *o = nearest(x, &cd->seat, kind, ns, name, &given);
-    struct elsewhere far;
+    const struct object_match m = cross_match(x, &cd->seat, kind, ns, name);
 
-    if (given)
-        return mark_used(o);
-    far = cross_elsewhere(x, cd, kind, ns, name);
-    return far.why_not ? NULL : mark_used(far.object);
+    if (!m.object || m.is_tied || (m.is_elsewhere && cross_why_left_out(x, cd, m)))
+        return NULL;
+    return mark_used(m.object->summary);
 }
 
 /* ---- what is not there ---- */
@@ -218,8 +185,8 @@ enum { NEAR_MAX = 1000 };
 /* The objects of a kind in the same place and namespace: is there any, and is one named alike? */
 static bool any_beside(struct pass *p, const struct wanted *w, const char **ret_near)
 {
-    const struct object key = {.kind = (uint8_t)w->kind, .seat.home = w->seat->home};
-    const struct object *all = p->x->objects.items;
+    const struct summary key = {.kind = (uint8_t)w->kind, .seat.home = w->seat->home};
+    const struct summary *all = p->x->objects.items;
     const char *wanted = cross_text(p->x, w->name);
     size_t at = lower_bound(p->x, &key), count = 0;
     bool any = false;
@@ -243,7 +210,7 @@ static bool any_beside(struct pass *p, const struct wanted *w, const char **ret_
  */
 static bool any_elsewhere(struct pass *p, const struct wanted *w, const char **ret_near)
 {
-    const struct object key = {.kind = (uint8_t)w->kind}, *all = p->x->objects.items;
+    const struct summary key = {.kind = (uint8_t)w->kind}, *all = p->x->objects.items;
     const char *wanted = cross_text(p->x, w->name);
     const size_t first = lower_bound(p->x, &key);
     bool any = false;
@@ -264,9 +231,9 @@ static bool any_elsewhere(struct pass *p, const struct wanted *w, const char **r
 /* The namespace, spelt almost like the wanted one, in which the same place has that object. */
 static const char *similar_namespace(const struct cross *x, const struct wanted *w)
 {
-    const struct object key = {
+    const struct summary key = {
         .kind = (uint8_t)w->kind, .seat.home = w->seat->home, .name = w->name};
-    const struct object *all = x->objects.items;
+    const struct summary *all = x->objects.items;
     const size_t first = lower_bound(x, &key);
 
     for (size_t at = first; at < x->objects.count && at < first + NEAR_MAX; at++) {
@@ -280,17 +247,16 @@ static const char *similar_namespace(const struct cross *x, const struct wanted 
 }
 
 /* Returns false if no other folder has an object of that name. */
-static bool tell_left_out(struct pass *p, const struct wanted *w)
+static bool tell_left_out(struct pass *p, const struct wanted *w, struct object_match far)
 {
-    const struct elsewhere far = cross_elsewhere(p->x, w->cd, w->kind, w->ns, w->name);
+    const char *why_not = far.object ? cross_why_left_out(p->x, w->cd, far) : NULL;
 
-    if (far.object && far.why_not)
+    if (why_not)
         check_find_at(p->c, check_rules[CM729].severity, CM729, w->seat->file, w->line, w->col,
                       w->path,
                       "if it is meant, list both files in one kustomization, or pipe them in",
                       check_text(p->c, "%s %s in %s was left out: %s", cross_kind_word(w->kind),
-                                 cross_full_name(p, w->ns, w->name),
-                                 check_file_name(p->c, far.object->seat.file), far.why_not));
+                                 cross_full_name(p, w->ns, w->name), far.object->file, why_not));
     return far.object != NULL;
 }
 
@@ -307,13 +273,13 @@ void cross_missing(struct pass *p, const struct wanted *w)
 {
     const bool whole = check_options(p->c)->whole_cluster;
     const char *near = NULL, *near_ns = NULL;
-    bool given, any;
+    const struct object_match m = cross_match(p->x, w->seat, w->kind, w->ns, w->name);
+    bool any;
 
-    (void)nearest(p->x, w->seat, w->kind, w->ns, w->name, &given);
-    if (given)
+    if (m.object && !m.is_elsewhere)
         return;
     any = !whole && any_beside(p, w, &near);
-    if (!whole && !(w->cd && tell_left_out(p, w)))
+    if (!whole && !(w->cd && tell_left_out(p, w, m)))
         any = any_elsewhere(p, w, &near) || any;
     if (!whole && w->ns)
         near_ns = similar_namespace(p->x, w);

@@ -16,7 +16,7 @@ bool cross_pair(struct pass *p, enum rule_id rule, struct pair_side a, struct pa
 }
 
 enum severity cross_pair_severity(struct pass *p, enum rule_id rule, const struct canary_record *cd,
-                                  const struct object *o)
+                                  const struct summary *o)
 {
     enum severity severity;
 
@@ -235,13 +235,13 @@ static void check_selectors(struct pass *p)
     struct chosen *list = calloc(count + 1, sizeof *list);
 
     for (size_t i = 0; list && i < count; i++) {
-        const struct object *o =
+        const struct summary *o =
             check_has_template(all[i].target_kind)
                 ? cross_meant(p->x, &all[i], all[i].target_kind, all[i].ns, all[i].target)
                 : NULL;
 
         if (o && (o->flags & FLAG_LABELLED))
-            list[used++] = (struct chosen){&all[i], cross_text(p->x, o->words)};
+            list[used++] = (struct chosen){&all[i], cross_text(p->x, o->workload.selector)};
     }
     if (used > 1)
         qsort(list, used, sizeof *list, compare_chosen);
@@ -264,7 +264,7 @@ static bool generates(const struct canary_record *cd, const char *suffix)
 static void check_own_service(struct pass *p, const struct canary_record *cd, const char *suffix)
 {
     const char *name = check_text(p->c, "%s%s", cross_text(p->x, cd->apex), suffix);
-    const struct object *o =
+    const struct summary *o =
         cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cross_known_name(p->x, name));
 
     if (o && generates(cd, suffix))

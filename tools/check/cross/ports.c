@@ -45,7 +45,7 @@ uint32_t cross_read_opaque_ports(struct cross *x, const struct node *root)
     return words;
 }
 
-static void warn(struct pass *p, const struct canary_record *cd, const struct object *service,
+static void warn(struct pass *p, const struct canary_record *cd, const struct summary *service,
                  const char *path, const char *what, const char *instead)
 {
     check_find_at(p->c, check_rules[CM627].severity, CM627, service->seat.file, service->line,
@@ -55,14 +55,15 @@ static void warn(struct pass *p, const struct canary_record *cd, const struct ob
 
 void cross_check_mesh_port(struct pass *p, const struct canary_record *cd)
 {
-    const struct object *o = cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
+    const struct summary *o = cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
     const char *word;
 
-    if (o == NULL || o->opaque_ports == 0)
+    if (o == NULL || o->service.opaque_ports == 0)
         return;
-    if (strstr(cross_text(p->x, o->opaque_ports), " headless ") != NULL)
+    if (strstr(cross_text(p->x, o->service.opaque_ports), " headless ") != NULL)
         warn(p, cd, o, ".spec.clusterIP", LIMIT_HEADLESS_WHAT, LIMIT_HEADLESS_INSTEAD);
-    word = strstr(cross_text(p->x, o->opaque_ports), check_text(p->c, " %d=", cd->mesh_port));
+    word =
+        strstr(cross_text(p->x, o->service.opaque_ports), check_text(p->c, " %d=", cd->mesh_port));
     if (word == NULL || cd->names_protocol)
         return;
     if (cd->needs_requests)

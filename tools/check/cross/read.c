@@ -58,7 +58,7 @@ static void template_ref(struct cross *x, const struct node *metric, const struc
     strbuf_addc(&b, ' ');
     for (size_t i = 0; i < variables->u.map.count; i++)
         strbuf_addf(&b, "%.60s ", variables->u.map.members[i].key);
-    r->words = cross_name(x, strbuf_str(&b));
+    r->variables = cross_name(x, strbuf_str(&b));
     strbuf_release(&b);
 }
 
@@ -400,11 +400,11 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
     if (strcmp(kind, "ExternalSecret") == 0 || strcmp(kind, "SealedSecret") == 0) {
         const struct node *target = node_at(spec, "target", "name", NULL),
                           *name = *node_text(target) ? target : node_get(metadata, "name");
-        struct object o = {.kind = KIND_SECRET,
-                           .seat = seat_of(x, c),
-                           .ns = namespace_of(x, c, metadata),
-                           .name = cross_name(x, node_text(name)),
-                           .line = (name ? name->line : root->line) + line_base};
+        struct summary o = {.kind = KIND_SECRET,
+                            .seat = seat_of(x, c),
+                            .ns = namespace_of(x, c, metadata),
+                            .name = cross_name(x, node_text(name)),
+                            .line = (name ? name->line : root->line) + line_base};
 
         cross_push(x, &x->objects, &o);
     }
@@ -412,19 +412,19 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
 
 /* Which variables the query of a MetricTemplate needs, and in which unit it answers. */
 static void read_template(struct cross *x, struct check *c, const struct node *root,
-                          struct object *o)
+                          struct summary *o)
 {
     const struct node *query = node_at(root, "spec", "query", NULL);
     const char *provider = node_text(node_at(root, "spec", "provider", "type", NULL));
     const char *words = check_template_variables(c, query);
 
-    o->words = cross_name(x, words ? words : "?");
-    o->detail = cross_long_name(x, node_text(query));
+    o->source.variables = cross_name(x, words ? words : "?");
+    o->source.query = cross_long_name(x, node_text(query));
     o->flags = (uint8_t)((check_needs_duration(provider) ? FLAG_DURATION : 0) |
                          (check_template_window(c, query) ? FLAG_WINDOW : 0));
     if (*node_text(query) && strcmp(provider, "prometheus") == 0) {
-        o->labels = cross_name(x, query->text);
-        o->claims = query_scale_of(c, rules_filled(c, query));
+        o->source.promql = cross_name(x, query->text);
+        o->source.scale = query_scale_of(c, rules_filled(c, query));
         o->flags |= (uint8_t)query_direction(c, rules_filled(c, query));
     }
 }
@@ -433,7 +433,7 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
                      const struct node *root, uint32_t line_base)
 {
     const struct node *metadata = node_get(root, "metadata"), *name = node_get(metadata, "name");
-    struct object o = {.kind = (uint8_t)kind, .seat = seat_of(x, c)};
+    struct summary o = {.kind = (uint8_t)kind, .seat = seat_of(x, c)};
 
     if (name == NULL || *node_text(name) == 0 || is_made(metadata))
         return 0;
@@ -446,42 +446,46 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
         int64_t low = check_int(node_at(root, "spec", "minReplicas", NULL), 1);
         int64_t high = check_int(node_at(root, "spec", "maxReplicas", NULL), 1);
 
-        o.target_kind = cross_name(x, node_text(node_get(ref, "kind")));
-        o.target_name = cross_name(x, node_text(node_get(ref, "name")));
+        o.scaler.target_kind = cross_name(x, node_text(node_get(ref, "kind")));
+        o.scaler.target_name = cross_name(x, node_text(node_get(ref, "name")));
         o.flags =
             (uint8_t)((low <= 1 ? FLAG_MIN_ONE : 0) | (low > 0 && high > 3 * low ? FLAG_WIDE : 0));
     } else if (kind == KIND_SCALED_OBJECT) {
         const struct node *ref = node_at(root, "spec", "scaleTargetRef", NULL);
 
-        o.target_kind = cross_name(x, or_default(node_text(node_get(ref, "kind")), "Deployment"));
-        o.target_name = cross_name(x, node_text(node_get(ref, "name")));
+        o.scaler.target_kind =
+            cross_name(x, or_default(node_text(node_get(ref, "kind")), "Deployment"));
+        o.scaler.target_name = cross_name(x, node_text(node_get(ref, "name")));
     } else if (check_has_template(kind)) {
-        o.flags = read_selector(x, root, &o.words);
+        o.flags = read_selector(x, root, &o.workload.selector);
         if (!(o.flags & FLAG_LABELLED))
-            o.words = cross_label_words(x, node_at(root, "spec", "selector", "matchLabels", NULL));
+            o.workload.selector =
+                cross_label_words(x, node_at(root, "spec", "selector", "matchLabels", NULL));
         if (lacks_pre_stop(root))
             o.flags |= FLAG_NO_PRE_STOP;
         if (cross_asks_for_scrapes(node_at(root, "spec", "template", "metadata", NULL)))
             o.flags |= FLAG_SCRAPED;
         o.flags |= replica_flags(root);
-        o.probe_seconds = (uint32_t)probe_seconds(root);
-        o.port_names = port_names(x, root);
-        o.labels = cross_label_words(x, node_at(root, "spec", "template", "metadata", "labels", NULL));
-        o.claims = claim_names(x, root);
-        o.detail = cross_read_configs(x, root);
+        o.workload.probe_seconds = (uint32_t)probe_seconds(root);
+        o.workload.port_names = port_names(x, root);
+        o.workload.pod_labels =
+            cross_label_words(x, node_at(root, "spec", "template", "metadata", "labels", NULL));
+        o.workload.volume_claims = claim_names(x, root);
+        o.workload.configs = cross_read_configs(x, root);
     } else if (kind == KIND_BUDGET || kind == KIND_POLICY || kind == KIND_SERVICE) {
         cross_read_selectors(x, kind, root, &o, line_base);
-        o.opaque_ports = kind == KIND_SERVICE ? cross_read_opaque_ports(x, root) : 0;
-        o.detail = kind == KIND_SERVICE ? cross_read_port_number(x, root) : 0;
-        if (kind == KIND_SERVICE)
+        if (kind == KIND_SERVICE) {
+            o.service.opaque_ports = cross_read_opaque_ports(x, root);
+            o.service.numbered_port = cross_read_port_number(x, root);
             cross_read_scraped_service(x, root, &o);
+        }
     } else if (kind == KIND_SECRET) {
         cross_read_generated(x, "Secret", root,
                              (struct generated_config){.seat = o.seat, .ns = o.ns}, line_base);
     } else if (kind == KIND_VOLUME_CLAIM) {
         o.flags = access_of(root);
     } else if (kind == KIND_INGRESS) {
-        o.words = backend_names(x, c, root);
+        o.ingress.services = backend_names(x, c, root);
         cross_read_route(x, "Ingress", root, (struct route_record){.seat = o.seat, .ns = o.ns},
                          line_base);
     } else if (kind == KIND_METRIC_TEMPLATE || kind == KIND_ALERT_PROVIDER) {
@@ -491,8 +495,8 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
                 : node_at(root, "spec", "secretRef", "name", NULL);
 
         if (*node_text(secret)) {
-            o.secret = cross_name(x, secret->text);
-            o.secret_line = secret->line + line_base;
+            o.source.secret = cross_name(x, secret->text);
+            o.source.secret_line = secret->line + line_base;
         }
         if (kind == KIND_METRIC_TEMPLATE)
             read_template(x, c, root, &o);

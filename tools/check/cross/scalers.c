@@ -7,14 +7,14 @@
 
 /* The autoscalers by what they scale. */
 struct scalers {
-    const struct object **items;
+    const struct summary **items;
     size_t count;
 };
 
-static int compare_keys(const struct object *o, uint32_t home, uint32_t target, uint32_t ns)
+static int compare_keys(const struct summary *o, uint32_t home, uint32_t target, uint32_t ns)
 {
-    if (o->target_name != target)
-        return o->target_name < target ? -1 : 1;
+    if (o->scaler.target_name != target)
+        return o->scaler.target_name < target ? -1 : 1;
     if (o->seat.home != home)
         return o->seat.home < home ? -1 : 1;
     return (o->ns > ns) - (o->ns < ns);
@@ -23,19 +23,20 @@ static int compare_keys(const struct object *o, uint32_t home, uint32_t target, 
 /* `b` points behind `a` in the objects when all else is equal. */
 static int compare_scalers(const void *a, const void *b)
 {
-    const struct object *const *x = a, *const *y = b;
-    int order = compare_keys(*x, (*y)->seat.home, (*y)->target_name, (*y)->ns);
+    const struct summary *const *x = a, *const *y = b;
+    int order = compare_keys(*x, (*y)->seat.home, (*y)->scaler.target_name, (*y)->ns);
 
     return order ? order : *x < *y ? -1 : *x > *y;
 }
 
 static void gather(struct pass *p, struct scalers *ret)
 {
-    const struct object *all = p->x->objects.items;
+    const struct summary *all = p->x->objects.items;
 
     ret->items = malloc((p->x->objects.count + 1) * sizeof *ret->items);
     for (size_t i = 0; ret->items && i < p->x->objects.count; i++)
-        if ((all[i].kind == KIND_HPA || all[i].kind == KIND_SCALED_OBJECT) && all[i].target_name)
+        if ((all[i].kind == KIND_HPA || all[i].kind == KIND_SCALED_OBJECT) &&
+            all[i].scaler.target_name)
             ret->items[ret->count++] = &all[i];
     if (ret->count > 1)
         qsort(ret->items, ret->count, sizeof *ret->items, compare_scalers);
@@ -57,7 +58,7 @@ static size_t first_of(const struct scalers *s, uint32_t home, uint32_t target, 
 }
 
 /* Does the Canary name it under spec.autoscalerRef? */
-static bool is_known(struct pass *p, const struct canary_record *cd, const struct object *o)
+static bool is_known(struct pass *p, const struct canary_record *cd, const struct summary *o)
 {
     const struct ref *refs = p->x->refs.items;
 
@@ -71,8 +72,8 @@ static bool is_known(struct pass *p, const struct canary_record *cd, const struc
 }
 
 /* Two autoscalers of one workload undo each other's work, whichever the Canary names. */
-static void rivals(struct pass *p, const struct canary_record *cd, const struct object *o,
-                   const struct object *other)
+static void rivals(struct pass *p, const struct canary_record *cd, const struct summary *o,
+                   const struct summary *other)
 {
     check_find_at(p->c, check_rules[CM711].severity, CM711, other->seat.file, other->line,
                   other->col, ".spec.scaleTargetRef", "keep one of them",
@@ -85,8 +86,8 @@ static void rivals(struct pass *p, const struct canary_record *cd, const struct 
  * An HPA rests while its target has no pods, so it only fails to scale the primary. KEDA also
  * starts a target that has none. `own` scales the primary, or is NULL.
  */
-static void unknown(struct pass *p, const struct canary_record *cd, const struct object *o,
-                    const struct object *own)
+static void unknown(struct pass *p, const struct canary_record *cd, const struct summary *o,
+                    const struct summary *own)
 {
     const char *kind = cross_kind_word(o->kind), *name = cross_text(p->x, o->name);
 
@@ -104,20 +105,20 @@ static void unknown(struct pass *p, const struct canary_record *cd, const struct
 }
 
 /* An autoscaler that people wrote for the primary, or NULL. */
-static const struct object *of_primary(struct pass *p, const struct scalers *s,
-                                       const struct canary_record *cd)
+static const struct summary *of_primary(struct pass *p, const struct scalers *s,
+                                        const struct canary_record *cd)
 {
     const uint32_t primary =
         cross_known_name(p->x, check_text(p->c, "%s-primary", cross_text(p->x, cd->target)));
 
     for (size_t i = first_of(s, 0, primary, 0);
-         i < s->count && s->items[i]->target_name == primary; i++)
+         i < s->count && s->items[i]->scaler.target_name == primary; i++)
         if (same_namespace(s->items[i]->ns, cd->ns) && cross_belongs(p->x, cd, &s->items[i]->seat))
             return s->items[i];
     return NULL;
 }
 
-static bool together(struct pass *p, const struct object *a, const struct object *b)
+static bool together(struct pass *p, const struct summary *a, const struct summary *b)
 {
     enum severity severity;
 
@@ -128,7 +129,7 @@ static bool together(struct pass *p, const struct object *a, const struct object
 
 /* What scales the target of a Canary in one place. */
 struct found {
-    const struct object *first, *known;
+    const struct summary *first, *known;
 };
 
 /* `ns`: in exactly this namespace, or in any when the Canary does not say its own. */
@@ -136,7 +137,7 @@ static void look(struct pass *p, const struct scalers *s, const struct canary_re
                  uint32_t home, uint32_t ns, struct found *f)
 {
     for (size_t i = first_of(s, home, cd->target, ns); i < s->count; i++) {
-        const struct object *o = s->items[i];
+        const struct summary *o = s->items[i];
 
         if (compare_keys(o, home, cd->target, cd->ns ? ns : o->ns) != 0)
             break;
@@ -152,9 +153,9 @@ static void look(struct pass *p, const struct scalers *s, const struct canary_re
 
 /* In place, the autoscaler goes on scaling the Deployment, whether the Canary names it or not. */
 static void check_replicas(struct pass *p, const struct canary_record *cd,
-                           const struct object *scaler)
+                           const struct summary *scaler)
 {
-    const struct object *o = cross_meant(p->x, cd, KIND_DEPLOYMENT, cd->ns, cd->target);
+    const struct summary *o = cross_meant(p->x, cd, KIND_DEPLOYMENT, cd->ns, cd->target);
 
     if (o && (o->flags & FLAG_REPLICAS) && !check_options(p->c)->whole_cluster)
         check_find_at(
@@ -192,8 +193,8 @@ static bool check_there(struct pass *p, const struct scalers *s, const struct ca
 static void check_elsewhere(struct pass *p, const struct scalers *s, const struct canary_record *cd)
 {
     for (size_t i = first_of(s, 0, cd->target, 0);
-         i < s->count && s->items[i]->target_name == cd->target; i++) {
-        const struct object *o = s->items[i];
+         i < s->count && s->items[i]->scaler.target_name == cd->target; i++) {
+        const struct summary *o = s->items[i];
 
         if (cross_meant(p->x, cd, o->kind, cd->ns, o->name) == o &&
             check_there(p, s, cd, o->seat.home))

@@ -130,7 +130,7 @@ static void read_peers(struct cross *x, const struct selection *like, const stru
 }
 
 void cross_read_selectors(struct cross *x, enum object_kind kind, const struct node *root,
-                          const struct object *o, uint32_t line_base)
+                          const struct summary *o, uint32_t line_base)
 {
     struct selection s = {.ns = o->ns, .name = o->name, .seat = o->seat, .kind = (uint8_t)kind};
     const struct node *spec = node_get(root, "spec");
@@ -223,13 +223,15 @@ static size_t first_of(const struct cross *x, uint32_t pair, uint32_t ns)
 /* A rollout, and the pods it moves. */
 struct moved {
     const struct canary_record *canary;
-    const struct object *target;
+    const struct summary *target;
     const char *pair, *primary; /* "app=shop", "app=shop-primary" */
 };
 
 static bool concerns(struct pass *p, const struct moved *m, const struct selection *s)
 {
-    const char *labels = cross_text(p->x, m->target->labels ? m->target->labels : m->target->words);
+    const char *labels =
+        cross_text(p->x, m->target->workload.pod_labels ? m->target->workload.pod_labels
+                                                        : m->target->workload.selector);
 
     return cross_first_missing(p, cross_text(p->x, s->words), labels) == NULL &&
            cross_belongs(p->x, m->canary, &s->seat);
@@ -299,12 +301,12 @@ static void report_foreign(struct pass *p, const struct moved *m, const struct s
 /* Does a workload that no rollout moves have the labels that a Service selects? */
 static bool has_other_pods(struct pass *p, const struct moved *m, const struct selection *s)
 {
-    const struct object *all = p->x->objects.items;
+    const struct summary *all = p->x->objects.items;
 
     for (size_t i = 0; i < p->x->objects.count; i++)
         if ((all[i].kind == KIND_DEPLOYMENT || all[i].kind == KIND_DAEMON_SET) &&
             all[i].name != m->target->name && same_namespace(all[i].ns, s->ns) &&
-            strstr(cross_text(p->x, all[i].labels), m->pair) &&
+            strstr(cross_text(p->x, all[i].workload.pod_labels), m->pair) &&
             concerns(p, &(struct moved){m->canary, &all[i], NULL, NULL}, s))
             return true;
     return false;
@@ -426,13 +428,13 @@ static void check_attachments(struct pass *p, const struct canary_record *cd)
 
 static void check_volumes(struct pass *p, const struct moved *m)
 {
-    const char *claims = cross_text(p->x, m->target->claims);
+    const char *claims = cross_text(p->x, m->target->workload.volume_claims);
 
     while (*(claims += strspn(claims, " "))) {
         const size_t len = strcspn(claims, " ");
         const char *name = check_text(p->c, "%.*s", (int)len, claims);
-        const struct object *o = cross_meant(p->x, m->canary, KIND_VOLUME_CLAIM, m->canary->ns,
-                                             cross_known_name(p->x, name));
+        const struct summary *o = cross_meant(p->x, m->canary, KIND_VOLUME_CLAIM, m->canary->ns,
+                                              cross_known_name(p->x, name));
 
         claims += len;
         if (o && (o->flags & (FLAG_ONE_POD | FLAG_ONE_NODE)))
@@ -501,11 +503,11 @@ void cross_check_fit(struct pass *p)
             m.target = cross_meant(p->x, &all[i], kind, all[i].ns, all[i].target);
         if (m.target == NULL)
             continue;
-        if (m.target->claims && p->have[KIND_VOLUME_CLAIM])
+        if (m.target->workload.volume_claims && p->have[KIND_VOLUME_CLAIM])
             check_volumes(p, &m);
         if (!(m.target->flags & FLAG_LABELLED) || p->x->selections.count == 0)
             continue;
-        m.pair = cross_text(p->x, m.target->words) + 1;
+        m.pair = cross_text(p->x, m.target->workload.selector) + 1;
         m.pair = check_text(p->c, "%.*s", (int)strcspn(m.pair, " "), m.pair);
         m.primary = check_text(p->c, "%s-primary", m.pair);
         use_selections(p, &all[i], m.pair);

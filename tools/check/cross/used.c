@@ -52,11 +52,11 @@ void cross_use_meant(struct pass *p)
 {
     struct cross *x = p->x;
     const struct canary_record *canaries = x->canaries.items;
-    const struct object *all = x->objects.items;
+    const struct summary *all = x->objects.items;
 
     for (size_t i = 0; p->have[KIND_SERVICE] && i < x->canaries.count; i++)
         (void)cross_meant(x, &canaries[i], KIND_SERVICE, canaries[i].ns, canaries[i].apex);
-    for (const struct object *o = all; o && o < all + x->objects.count; o++)
+    for (const struct summary *o = all; o && o < all + x->objects.count; o++)
         if (!known_kinds[o->kind].checked && (o->flags & FLAG_USED))
             cross_use(x, known_kinds[o->kind].name, &o->seat, o->ns, o->name);
 }

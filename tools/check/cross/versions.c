@@ -6,7 +6,7 @@
 #include "tools/check/blind.h"
 #include "tools/check/cross/cross.h"
 
-static bool is_blind(struct pass *p, const struct canary_record *cd, const struct object *template)
+static bool is_blind(struct pass *p, const struct canary_record *cd, const struct summary *template)
 {
     const char *target = cross_text(p->x, cd->target), *service = cross_text(p->x, cd->apex);
     const struct metric_model model = {.name = cross_text(p->x, cd->name),
@@ -18,11 +18,12 @@ static bool is_blind(struct pass *p, const struct canary_record *cd, const struc
                                        .interval = "1m"};
     const char *query, *unused;
 
-    if (template->labels)
-        return query_is_blind(p->c, cross_text(p->x, template->labels), target, service);
+    if (template->source.promql)
+        return query_is_blind(p->c, cross_text(p->x, template->source.promql), target, service);
     if (cd->in_place) /* CM760 speaks of those */
         return false;
-    query = metric_render(check_scratch(p->c), cross_text(p->x, template->detail), &model, &unused);
+    query = metric_render(check_scratch(p->c), cross_text(p->x, template->source.query), &model,
+                          &unused);
     return query && query_tags_select_both(query, target);
 }
 
@@ -33,7 +34,7 @@ static const struct ref *first_if_all_blind(struct pass *p, const struct canary_
 
     for (uint32_t i = 0; i < cd->ref_count; i++) {
         const struct ref *r = &refs[i];
-        const struct object *o;
+        const struct summary *o;
 
         if (r->kind != REF_TEMPLATE || (r->flags & OBSERVED))
             continue;
@@ -51,12 +52,13 @@ static bool misses_wrong_answers(struct pass *p, const struct canary_record *cd)
 
     for (uint32_t i = 0; cd->may_be_blind && i < cd->ref_count; i++) {
         const struct ref *r = &refs[cd->refs + i];
-        const struct object *o;
+        const struct summary *o;
 
         if (r->kind != REF_TEMPLATE || (r->flags & OBSERVED))
             continue;
         o = cross_meant(p->x, cd, KIND_METRIC_TEMPLATE, r->ns, r->name);
-        if (!o || !o->labels || !query_misses_wrong_answers(cross_text(p->x, o->labels)))
+        if (!o || !o->source.promql ||
+            !query_misses_wrong_answers(cross_text(p->x, o->source.promql)))
             return false;
     }
     return cd->may_be_blind;

@@ -272,7 +272,8 @@ static void tally(struct check *c)
 
 void check_finish(struct check *c)
 {
-    cross_finish(c->cross, c);
+    if (!cross_finish(c->cross, c))
+        c->no_memory = true;
     check_argo_finish(c);
     suppress(c);
     suppressions_report(c->suppressions, c);
