@@ -29,14 +29,6 @@ struct object object_of(const struct node *root, struct object like)
     return like;
 }
 
-const struct node *object_list_items(const struct node *root)
-{
-    const char *kind = scalar_text(node_get(root, "kind"));
-    const struct node *items = node_get(root, "items");
-
-    return ends_with(kind, "List") && items && items->kind == NODE_LIST ? items : NULL;
-}
-
 bool object_in_group(const struct object *o, const char *group)
 {
     const char *version = scalar_text(node_get(o->root, "apiVersion"));
@@ -76,6 +68,22 @@ bool objects_add(struct objects *all, struct object o)
     o.place = or_default(o.place, "");
     all->items[all->count++] = o;
     all->by_name = all->by_kind = NULL;
+    return true;
+}
+
+bool objects_add_document(struct objects *all, struct document *doc, struct object like)
+{
+    const bool is_list = ends_with(node_text(node_get(doc->root, "kind")), "List");
+    const struct node *items = is_list ? node_get(doc->root, "items") : NULL;
+
+    like.file = doc->file;
+    like.summary = items ? NULL : doc;
+    for (size_t i = 0; i < (items ? node_length(items) : 1); i++) {
+        const struct node *root = items ? node_item(items, i) : doc->root;
+
+        if (root && root->kind != NODE_NULL && !objects_add(all, object_of(root, like)))
+            return false;
+    }
     return true;
 }
 

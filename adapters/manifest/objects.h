@@ -33,8 +33,6 @@ struct object {
 /* `like`, completed from a tree. An absent kind or name is "". A namespace in `like` counts first.
  */
 struct object object_of(const struct node *root, struct object like);
-/* The items of a List, as kubectl prints one; NULL for any other object. */
-const struct node *object_list_items(const struct node *root);
 /* Is it of this API group? `group` may have a version behind it; the core group is "". */
 bool object_in_group(const struct object *o, const char *group);
 /* Two namespaces may be the same unless both are known and differ. */
@@ -49,9 +47,11 @@ struct objects {
     bool from_cluster;                  /* then lines mean nothing to the user */
 };
 
-/* These three return false when the arena is full. */
+/* These four return false when the arena is full. */
 bool objects_reserve(struct objects *all, size_t room);
 bool objects_add(struct objects *all, struct object o);
+/* The items of a List; or else the document's one object, with the document as its summary. */
+bool objects_add_document(struct objects *all, struct document *doc, struct object like);
 /* Call it after the last addition. Without it objects_find reads the whole set. */
 bool objects_index(struct objects *all);
 

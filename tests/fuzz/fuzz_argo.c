@@ -12,6 +12,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct check *check = check_new(&(struct check_options){.argo = true});
     struct argo_conversion c = {.provider = size % 2 ? "istio" : NULL};
     struct arena *arena = arena_new(0);
+    struct objects all = {.arena = arena};
     struct documents docs;
     struct diags diags;
 
@@ -19,9 +20,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     check_finish(check);
     check_free(check);
     diags_init(&diags, arena);
-    if (node_parse_all(arena, &diags, "fuzz.yaml", (const char *)data, size, NULL, &docs) == 0 &&
-        argo_has_rollout(docs.items, docs.count) &&
-        argo_convert(arena, docs.items, docs.count, &c) == 0 &&
+    if (node_parse_all(arena, &diags, "fuzz.yaml", (const char *)data, size, NULL, &docs) == 0)
+        for (size_t i = 0; i < docs.count; i++)
+            (void)objects_add_document(&all, &docs.items[i], (struct object){0});
+    if (argo_has_rollout(&all) && argo_convert(&all, &c) == 0 &&
         node_parse_all(arena, &diags, "out", strbuf_str(&c.out), c.out.len, NULL, &docs) != 0)
         abort();
     diags_release(&diags);

@@ -11,7 +11,7 @@ struct reading {
     struct arena *arena;
     const struct argo_objects *all;
     struct argo_analysis *analysis;
-    const struct argo_object *templates[TEMPLATES_MAX];
+    const struct object *templates[TEMPLATES_MAX];
     size_t template_count;
 };
 
@@ -27,7 +27,7 @@ static void add_missing(struct reading *r, struct argo_at reference, bool other_
     r->analysis->missing = m;
 }
 
-static bool has_template(const struct reading *r, const struct argo_object *o)
+static bool has_template(const struct reading *r, const struct object *o)
 {
     for (size_t i = 0; i < r->template_count; i++)
         if (r->templates[i] == o)
@@ -44,7 +44,7 @@ static void add_templates(struct reading *r, struct argo_at holder)
     for (size_t i = 0; (reference = node_item(references, i)) != NULL; i++) {
         const char *name = argo_text(node_get(reference, "templateName"));
         const bool of_cluster = argo_bool(node_get(reference, "clusterScope"), false);
-        const struct argo_object *o;
+        const struct object *o;
         bool several;
 
         o = argo_find(r->all, r->analysis->at.object, kinds[of_cluster], name, &several);
@@ -85,7 +85,7 @@ static struct argo_arg *arg_named(struct reading *r, const char *name)
 }
 
 /* metadata.name, metadata.namespace or metadata.labels['app'] of the Rollout. */
-static const char *field_value(const struct argo_object *rollout, const char *path)
+static const char *field_value(const struct object *rollout, const char *path)
 {
     static const char labels[] = "metadata.labels['";
     const struct member *label = NULL;
@@ -94,7 +94,7 @@ static const char *field_value(const struct argo_object *rollout, const char *pa
     if (strcmp(path, "metadata.name") == 0)
         value = rollout->name;
     else if (strcmp(path, "metadata.namespace") == 0)
-        value = rollout->ns;
+        value = rollout->ns ? rollout->ns : "";
     else if (strncmp(path, labels, strlen(labels)) == 0)
         label = node_find(node_at(rollout->root, "metadata", "labels", NULL), path + strlen(labels),
                           strcspn(path + strlen(labels), "'"));
@@ -102,7 +102,7 @@ static const char *field_value(const struct argo_object *rollout, const char *pa
     return *value ? value : strcmp(path, "metadata.namespace") == 0 ? ARGO_NAMESPACE : ARGO_UNKNOWN;
 }
 
-static const char *given_value(const struct argo_object *rollout, const struct node *arg)
+static const char *given_value(const struct object *rollout, const struct node *arg)
 {
     const struct node *from = argo_get(arg, "valueFrom"),
                       *hash = argo_get(from, "podTemplateHashValue");

@@ -4,7 +4,6 @@
 #include "adapters/yaml/node.h"
 #include "tools/argo/convert_text.h"
 #include "tools/argo/converting.h"
-#include "adapters/manifest/place.h"
 #include "adapters/yaml/yaml_out.h"
 
 /* What becomes of one object of the files. */
@@ -15,10 +14,8 @@ struct result {
 };
 
 struct files {
-    struct argo_object *objects;
-    struct result *results;
-    const char **names;
-    size_t count;
+    const struct object *objects;
+    struct result *results; /* of each of them */
 };
 
 /* ---- the Canary ---- */
@@ -28,7 +25,7 @@ cJSON *convert_metadata(const struct converting *v, const char *name)
     return build_object("name", build_str(name), "namespace", build_given(v->r.object->ns), NULL);
 }
 
-static cJSON *reference_to(const struct argo_object *o)
+static cJSON *reference_to(const struct object *o)
 {
     return build_object("apiVersion", build_str(argo_text(node_get(o->root, "apiVersion"))), "kind",
                         build_str(o->kind), "name", build_str(o->name), NULL);
@@ -104,7 +101,7 @@ static cJSON *make_canary(struct converting *v)
 
 /* ---- the files ---- */
 
-static struct result *result_of(struct files *f, const struct argo_object *o)
+static struct result *result_of(struct files *f, const struct object *o)
 {
     return &f->results[o - f->objects];
 }
@@ -118,7 +115,7 @@ static void leave_out(struct result *r)
 static void change_others(struct converting *v, struct files *f)
 {
     const char *const services[] = {v->r.stable_service, v->r.new_service};
-    const struct argo_object *vertical =
+    const struct object *vertical =
         argo_scaler_of(v->all, v->r.object, "Rollout", v->r.object->name, true);
 
     if (vertical)
@@ -132,7 +129,7 @@ static void change_others(struct converting *v, struct files *f)
         convert_remove_live_parts(scaler);
     }
     for (size_t i = 0; i < 2; i++) {
-        const struct argo_object *o = argo_find(v->all, v->r.object, "Service", services[i], NULL);
+        const struct object *o = argo_find(v->all, v->r.object, "Service", services[i], NULL);
         cJSON *service = o ? result_of(f, o)->object : NULL;
 
         json_remove(json_at(service, "spec", "selector", NULL), ARGO_HASH_LABEL);
@@ -145,11 +142,11 @@ static void change_others(struct converting *v, struct files *f)
             leave_out(result_of(f, m->at.object));
 }
 
-static bool convert_rollout(struct converting *v, struct files *f, const struct argo_object *o)
+static bool convert_rollout(struct converting *v, struct files *f, const struct object *o)
 {
     struct result *result = result_of(f, o);
     const struct node *workload = argo_get(v->r.spec, "workloadRef");
-    const struct argo_object *deployment;
+    const struct object *deployment;
 
     v->target = workload ? argo_text(node_get(workload, "name")) : o->name;
     deployment = workload ? argo_find(v->all, o, "Deployment", v->target, NULL) : NULL;
@@ -173,61 +170,12 @@ static bool convert_rollout(struct converting *v, struct files *f, const struct 
     return true;
 }
 
-static const struct node *items_of(const struct node *root)
+bool argo_has_rollout(const struct objects *all)
 {
-    const char *kind = argo_text(node_get(root, "kind"));
-
-    return strlen(kind) >= 4 && strcmp(kind + strlen(kind) - 4, "List") == 0
-               ? node_get(root, "items")
-               : NULL;
-}
-
-bool argo_has_rollout(const struct document *all, size_t count)
-{
-    for (size_t i = 0; i < count; i++) {
-        const struct node *items = items_of(all[i].root);
-
-        for (size_t k = 0; k < node_length(items); k++)
-            if (argo_kind_of(node_item(items, k)) == ARGO_ROLLOUT)
-                return true;
-        if (argo_kind_of(all[i].root) == ARGO_ROLLOUT)
+    for (size_t i = 0; i < all->count; i++)
+        if (argo_kind_of(all->items[i].root) == ARGO_ROLLOUT)
             return true;
-    }
     return false;
-}
-
-static void add_object(struct arena *arena, struct files *f, const struct document *doc,
-                       uint32_t file, const struct node *root)
-{
-    const char *place = arena_strndup(arena, doc->file, place_of_file(doc->file));
-
-    if (root->kind == NODE_NULL)
-        return;
-    f->objects[f->count] = argo_object_of(root, place ? place : "", file);
-    f->results[f->count++] = (struct result){root == doc->root ? doc : NULL, node_to_json(root), NULL};
-}
-
-static bool gather(struct arena *arena, const struct document *all, size_t count, struct files *f)
-{
-    size_t room = count + 1;
-    uint32_t file = 0;
-
-    for (size_t i = 0; i < count; i++)
-        room += node_length(items_of(all[i].root));
-    f->objects = arena_alloc(arena, room * sizeof *f->objects);
-    f->results = arena_alloc(arena, room * sizeof *f->results);
-    f->names = arena_alloc(arena, room * sizeof *f->names);
-    for (size_t i = 0; i < count && !arena_failed(arena); i++) {
-        const struct node *items = items_of(all[i].root);
-
-        file += i > 0 && all[i].source != all[i - 1].source;
-        f->names[file] = all[i].file;
-        for (size_t k = 0; k < node_length(items); k++)
-            add_object(arena, f, &all[i], file, node_item(items, k));
-        if (items == NULL)
-            add_object(arena, f, &all[i], file, all[i].root);
-    }
-    return !arena_failed(arena);
 }
 
 static void write_result(struct arena *arena, const struct result *r, struct argo_bookmark *mark,
@@ -246,32 +194,34 @@ static void write_result(struct arena *arena, const struct result *r, struct arg
     }
 }
 
-int argo_convert(struct arena *arena, const struct document *all, size_t count,
-                 struct argo_conversion *c)
+int argo_convert(const struct objects *all, struct argo_conversion *c)
 {
-    struct files f = {0};
+    struct arena *arena = all->arena;
+    struct argo_objects objects = {.set = *all};
+    struct files f = {all->items, arena_alloc(arena, (all->count + 1) * sizeof *f.results)};
     struct remarks said = {0};
     struct argo_bookmark mark = {0};
-    bool fine = gather(arena, all, count, &f);
-    struct argo_objects objects = {.items = f.objects, .count = f.count};
-    const bool is_indexed = argo_objects_index(&objects);
+    bool fine = true;
 
-    for (size_t i = 0; i < f.count && is_indexed && !arena_failed(arena); i++) {
-        struct converting v = {arena, &objects, f.names, c, .said = &said};
+    if (!f.results || !argo_objects_index(&objects))
+        return -ENOMEM;
+    for (size_t i = 0; i < all->count; i++)
+        f.results[i] = (struct result){f.objects[i].summary, node_to_json(f.objects[i].root), NULL};
+    for (size_t i = 0; i < all->count && !arena_failed(arena); i++) {
+        struct converting v = {arena, &objects, c, .said = &said};
 
         if (argo_kind_of(f.objects[i].root) == ARGO_ROLLOUT &&
             argo_rollout_read(arena, &objects, &f.objects[i], &v.r))
             fine = convert_rollout(&v, &f, &f.objects[i]) && fine;
     }
-    for (size_t i = 0; i < f.count; i++) {
+    for (size_t i = 0; i < all->count; i++) {
         if (fine)
             write_result(arena, &f.results[i], &mark, &c->out);
         json_free(f.results[i].object);
         json_free(f.results[i].made);
     }
     convert_write_remarks(arena, &said, c);
-    argo_objects_release(&objects);
-    if (!is_indexed || arena_failed(arena) || c->out.failed)
+    if (arena_failed(arena) || c->out.failed)
         return -ENOMEM;
     return fine ? 0 : -EINVAL;
 }

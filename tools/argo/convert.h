@@ -6,7 +6,7 @@
 #define COALMINE_ARGO_CONVERT_H
 
 #include "adapters/base/strbuf.h"
-#include "adapters/yaml/node.h"
+#include "adapters/manifest/objects.h"
 
 /* With its name, this comment stands above each Canary that was made of a Rollout. */
 #define ARGO_CONVERTED "# Converted from Argo Rollout "
@@ -19,10 +19,11 @@ struct argo_conversion {
     size_t losses;        /* how many things are lost or missing */
 };
 
-/* Is there a Rollout among the documents, or in a List of them? */
-bool argo_has_rollout(const struct document *all, size_t count);
-/* 0, -EINVAL if a Rollout has no name or no pods (`talk` says so), or -ENOMEM. */
-int argo_convert(struct arena *arena, const struct document *all, size_t count,
-                 struct argo_conversion *c);
+bool argo_has_rollout(const struct objects *all);
+/*
+ * `all` was filled by objects_add_document. Returns 0, -EINVAL if a Rollout has no name or no pods
+ * (`talk` says so), or -ENOMEM.
+ */
+int argo_convert(const struct objects *all, struct argo_conversion *c);
 
 #endif

@@ -121,7 +121,7 @@ static void ask_for_settings(struct converting *v, const struct node *from,
 }
 
 /* Argo reads only the pod template and the selector of the Deployment. */
-static void name_woken_settings(struct converting *v, const struct argo_object *deployment)
+static void name_woken_settings(struct converting *v, const struct object *deployment)
 {
     const struct node *spec = node_get(deployment->root, "spec");
     const struct node *strategy = argo_get(spec, "strategy");
@@ -153,8 +153,7 @@ static void name_lost_metadata(struct converting *v)
 }
 
 /* People keep this Deployment at zero pods, and the primary would copy that. */
-void convert_adopt_deployment(struct converting *v, const struct argo_object *deployment,
-                              cJSON *object)
+void convert_adopt_deployment(struct converting *v, const struct object *deployment, cJSON *object)
 {
     const struct argo_at reference = argo_member(convert_at(v, v->r.spec), "workloadRef");
     const int64_t replicas = argo_int(node_get(v->r.spec, "replicas"), 1);

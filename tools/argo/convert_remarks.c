@@ -18,11 +18,11 @@ static struct remark *add_remark(struct converting *v, const char *kind, struct 
 
     if (r == NULL)
         return NULL;
-    *r = (struct remark){.file = at.object->file,
+    *r = (struct remark){.file = at.object->file_number,
                          .line = at.node->line,
                          .col = at.node->col,
                          .number = v->said->count++,
-                         .file_name = v->files[at.object->file],
+                         .file_name = at.object->file,
                          .kind = kind,
                          .path = argo_path(v->arena, at),
                          .what = what,

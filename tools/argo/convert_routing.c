@@ -5,8 +5,7 @@
 
 #define GATEWAY_PLUGIN "argoproj-labs/gatewayAPI"
 
-static const struct argo_object *find(const struct converting *v, const char *kind,
-                                      const char *name)
+static const struct object *find(const struct converting *v, const char *kind, const char *name)
 {
     return argo_find(v->all, v->r.object, kind, name, NULL);
 }
@@ -45,7 +44,7 @@ static struct argo_list *other_services(const struct converting *v)
 static const char *apex_of(const struct converting *v)
 {
     const char *root = argo_text(node_at(v->r.routing, "smi", "rootService", NULL));
-    const struct argo_object *first = NULL;
+    const struct object *first = NULL;
 
     if (!*root)
         root = argo_text(node_at(v->r.routing, "alb", "rootService", NULL));
@@ -63,7 +62,7 @@ static const char *apex_of(const struct converting *v)
 }
 
 /* Between releases the target has no pods, and neither has a Service that still selects it. */
-static void name_if_emptied(struct converting *v, const struct argo_object *o)
+static void name_if_emptied(struct converting *v, const struct object *o)
 {
     if (o && strcmp(o->name, v->apex) != 0 &&
         convert_version_label(node_at(o->root, "spec", "selector", NULL)))
@@ -128,7 +127,7 @@ static cJSON *service_spec(struct converting *v)
                                             {"targetPort", "targetPort"},
                                             {"name", "portName"},
                                             {"appProtocol", "appProtocol"}};
-    const struct argo_object *service = find(v, "Service", v->apex);
+    const struct object *service = find(v, "Service", v->apex);
     const struct node *ports = service ? node_at(service->root, "spec", "ports", NULL) : NULL,
                       *first = node_item(ports, 0);
     cJSON *spec =
@@ -193,7 +192,7 @@ static const char *provider_of(struct converting *v)
     return "kubernetes";
 }
 
-static void replaced_by_canary(struct converting *v, const struct argo_object *route)
+static void replaced_by_canary(struct converting *v, const struct object *route)
 {
     convert_tell(
         v, MISSING, (struct argo_at){route, route->root},
@@ -206,7 +205,7 @@ static void replaced_by_canary(struct converting *v, const struct argo_object *r
 }
 
 /* The rule whose weights Argo shifts: the first with two backends. The others are lost. */
-static const struct route_rule *weighted_rule(struct converting *v, const struct argo_object *route,
+static const struct route_rule *weighted_rule(struct converting *v, const struct object *route,
                                               const struct route_view *view)
 {
     const struct route_rule *found = NULL, *rule;
@@ -223,7 +222,7 @@ static const struct route_rule *weighted_rule(struct converting *v, const struct
     return found;
 }
 
-static void carry_istio_rule(struct converting *v, const struct argo_object *route, cJSON *service)
+static void carry_istio_rule(struct converting *v, const struct object *route, cJSON *service)
 {
     static const char *const same[] = {"match",      "rewrite", "headers",
                                        "corsPolicy", "timeout", "retries"};
@@ -245,7 +244,7 @@ static void carry_istio_rule(struct converting *v, const struct argo_object *rou
                          "this part of the route is not converted");
 }
 
-static void carry_gateway_rule(struct converting *v, const struct argo_object *route,
+static void carry_gateway_rule(struct converting *v, const struct object *route,
                                const struct route_view *view, cJSON *service)
 {
     const struct route_rule *weighted = weighted_rule(v, route, view);
@@ -279,7 +278,7 @@ static void istio(struct converting *v, cJSON *service)
     const struct node *one = argo_get(settings, "virtualService"),
                       *several = node_get(settings, "virtualServices");
     const char *name = argo_text(node_get(one ? one : node_item(several, 0), "name"));
-    const struct argo_object *routes = find(v, "VirtualService", name);
+    const struct object *routes = find(v, "VirtualService", name);
 
     if (routes) {
         carry_istio_rule(v, routes, service);
@@ -301,7 +300,7 @@ static void istio(struct converting *v, cJSON *service)
 
 static cJSON *gateway_reference(struct converting *v)
 {
-    const struct argo_object *gateway = argo_first(v->all, "Gateway");
+    const struct object *gateway = argo_first(v->all, v->r.object, "Gateway");
     const char *given = v->c->gateway, *slash = given ? strchr(given, '/') : NULL;
 
     if (given)
@@ -321,7 +320,7 @@ static void gateway_api(struct converting *v, cJSON *service)
     const struct node *one = argo_get(settings, "httpRoute");
     const struct node *several = node_get(settings, "httpRoutes");
     const char *name = argo_text(one ? one : node_get(node_item(several, 0), "name"));
-    const struct argo_object *route = find(v, "HTTPRoute", name);
+    const struct object *route = find(v, "HTTPRoute", name);
     const struct route_view view = route_view_read(v->arena, ROUTE_HTTP, route ? route->root : NULL);
     cJSON *parents = v->c->gateway ? NULL : copy_of(view.parents);
 
@@ -344,7 +343,7 @@ static void gateway_api(struct converting *v, cJSON *service)
 static void refer_to(struct converting *v, const char *field, const char *version, const char *kind,
                      const char *name)
 {
-    const struct argo_object *any = argo_first(v->all, kind);
+    const struct object *any = argo_first(v->all, v->r.object, kind);
 
     if (!*name) {
         name = any ? any->name : v->target;

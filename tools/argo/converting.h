@@ -27,14 +27,13 @@ struct remarks {
 struct converting {
     struct arena *arena;
     const struct argo_objects *all;
-    const char *const *files; /* their names, by argo_object.file */
     struct argo_conversion *c;
     struct remarks *said;
     struct argo_rollout r;
     const char *target, *apex; /* the names of the Deployment and of the Service that users call */
     const struct node *pods;   /* the pod template, or NULL if it is in none of the files */
     const cJSON *deployment;   /* as it is printed; NULL likewise */
-    const struct argo_object *retired; /* the Service of the new version: the Canary has its own */
+    const struct object *retired; /* the Service of the new version: the Canary has its own */
     const char *provider;
     cJSON *annotations, *spec, *analysis; /* of the Canary */
     cJSON *templates;                     /* a list of MetricTemplates */
@@ -68,8 +67,7 @@ cJSON *convert_metadata(const struct converting *v, const char *name);
 /* convert_deployment.c: `object` is the Rollout, and becomes a Deployment. */
 void convert_make_deployment(struct converting *v, cJSON *object);
 /* `object` is the Deployment of the workloadRef. Both are NULL if it is not among the files. */
-void convert_adopt_deployment(struct converting *v, const struct argo_object *deployment,
-                              cJSON *object);
+void convert_adopt_deployment(struct converting *v, const struct object *deployment, cJSON *object);
 /* Say how many pods a release by pods has at most. `last_weight` is 100 for a switch. */
 void convert_name_peak(struct converting *v, int32_t last_weight);
 void convert_remove_live_parts(cJSON *object);

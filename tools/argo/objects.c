@@ -2,7 +2,6 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/base/resource.h"
-#include "adapters/manifest/place.h"
 #include "adapters/yaml/node.h"
 
 const struct node *argo_get(const struct node *map, const char *name)
@@ -54,28 +53,14 @@ enum argo_kind argo_kind_of(const struct node *root)
                : ARGO_NONE;
 }
 
-struct argo_object argo_object_of(const struct node *root, const char *place, uint32_t file)
-{
-    const struct node *metadata = node_get(root, "metadata");
-
-    return (struct argo_object){.root = root,
-                                .kind = argo_text(node_get(root, "kind")),
-                                .name = argo_text(node_get(metadata, "name")),
-                                .ns = argo_kind_of(root) == ARGO_CLUSTER_TEMPLATE
-                                          ? ""
-                                          : argo_text(node_get(metadata, "namespace")),
-                                .place = place,
-                                .file = file};
-}
-
 /* ---- finding objects ---- */
 
-static bool is_vertical_scaler(const struct argo_object *o)
+static bool is_vertical_scaler(const struct object *o)
 {
     return strcmp(o->kind, "VerticalPodAutoscaler") == 0;
 }
 
-const struct node *argo_scale_target(const struct argo_object *o)
+const struct node *argo_scale_target(const struct object *o)
 {
     if (is_vertical_scaler(o))
         return node_at(o->root, "spec", "targetRef", NULL);
@@ -84,121 +69,99 @@ const struct node *argo_scale_target(const struct argo_object *o)
     return NULL;
 }
 
-static const struct node *selector_of(const struct argo_object *o)
+static const struct node *selector_of(const struct object *o)
 {
     return strcmp(o->kind, "Service") == 0 ? node_at(o->root, "spec", "selector", NULL) : NULL;
 }
 
-static struct name_key label_key(const struct node *labels, size_t index, const char *ns)
+static struct object_walk with_label(const struct objects *set, const struct member *label,
+                                     const char *ns)
 {
-    const struct member *m = &labels->u.map.members[index];
+    return objects_walk(set,
+                        (struct object_query){label->key, argo_text(label->value), ns, NULL, NULL});
+}
 
-    return (struct name_key){m->key, argo_text(m->value), ns};
+static void file_under(struct objects *set, const char *kind, const char *name, struct object *o)
+{
+    struct object entry = *o;
+
+    entry.kind = kind;
+    entry.name = name;
+    entry.summary = o;
+    (void)objects_add(set, entry); /* the arena remembers a failure */
 }
 
 /* Many Services share a label such as the release's name, so each is filed under its rarest. */
 static bool index_services(struct argo_objects *all)
 {
-    struct name_index uses = {0};
-    bool fine;
+    struct objects uses = {.arena = all->set.arena};
 
-    for (size_t i = 0; i < all->count; i++) {
-        const struct node *selector = selector_of(&all->items[i]);
+    for (size_t i = 0; i < all->set.count; i++) {
+        const struct node *selector = selector_of(&all->set.items[i]);
 
         for (size_t k = 0; k < node_member_count(selector); k++)
-            name_index_add(&uses, label_key(selector, k, ""), i);
+            file_under(&uses, selector->u.map.members[k].key,
+                       argo_text(selector->u.map.members[k].value), &all->set.items[i]);
     }
-    fine = name_index_sort(&uses);
-    for (size_t i = 0; i < all->count; i++) {
-        const struct node *selector = selector_of(&all->items[i]);
-        size_t rarest = 0, fewest = SIZE_MAX;
+    if (!objects_index(&uses))
+        return false;
+    for (size_t i = 0; i < all->set.count; i++) {
+        const struct node *selector = selector_of(&all->set.items[i]);
+        const struct member *rarest = NULL;
+        ptrdiff_t fewest = PTRDIFF_MAX;
 
         for (size_t k = 0; k < node_member_count(selector); k++) {
-            const struct name_matches m = name_index_find(&uses, label_key(selector, k, ""));
+            const struct object_range r = with_label(&uses, &selector->u.map.members[k], NULL).rest;
 
-            if (name_matches_count(&m) < fewest) {
-                fewest = name_matches_count(&m);
-                rarest = k;
+            if (r.end - r.at < fewest) {
+                fewest = r.end - r.at;
+                rarest = &selector->u.map.members[k];
             }
         }
-        if (node_member_count(selector) > 0)
-            name_index_add(&all->by_label, label_key(selector, rarest, all->items[i].ns), i);
+        if (rarest)
+            file_under(&all->services, rarest->key, argo_text(rarest->value), &all->set.items[i]);
     }
-    name_index_release(&uses);
-    return name_index_sort(&all->by_label) && fine;
+    return objects_index(&all->services);
 }
 
 bool argo_objects_index(struct argo_objects *all)
 {
-    for (size_t i = 0; i < all->count; i++) {
-        const struct argo_object *o = &all->items[i];
+    all->scalers = all->vertical_scalers = all->services =
+        (struct objects){.arena = all->set.arena};
+    for (size_t i = 0; i < all->set.count; i++) {
+        struct object *o = &all->set.items[i];
         const struct node *target = argo_scale_target(o);
         const char *kind = argo_text(node_get(target, "kind")); /* KEDA has a default */
 
-        name_index_add(&all->by_name, (struct name_key){o->kind, o->name, o->ns}, i);
+        if (argo_kind_of(o->root) == ARGO_CLUSTER_TEMPLATE)
+            o->ns = NULL;
         if (target)
-            name_index_add(&all->by_target,
-                           (struct name_key){*kind ? kind : "Deployment",
-                                             argo_text(node_get(target, "name")), o->ns},
-                           i);
+            file_under(is_vertical_scaler(o) ? &all->vertical_scalers : &all->scalers,
+                       *kind ? kind : "Deployment", argo_text(node_get(target, "name")), o);
     }
-    return name_index_sort(&all->by_name) && name_index_sort(&all->by_target) &&
-           index_services(all);
+    return objects_index(&all->set) && objects_index(&all->scalers) &&
+           objects_index(&all->vertical_scalers) && index_services(all) &&
+           !arena_failed(all->set.arena);
 }
 
-void argo_objects_release(struct argo_objects *all)
+const struct object *argo_find(const struct argo_objects *all, const struct object *from,
+                               const char *kind, const char *name, bool *ret_several)
 {
-    name_index_release(&all->by_name);
-    name_index_release(&all->by_target);
-    name_index_release(&all->by_label);
-}
+    const struct object_match m =
+        objects_find(&all->set, (struct object_query){kind, name, from->ns, NULL, from});
 
-static bool share_a_namespace(const struct argo_object *a, const struct argo_object *b)
-{
-    return !*a->ns || !*b->ns || strcmp(a->ns, b->ns) == 0;
-}
-
-/* 0 in the same file, then by the folders between them; PLACE_NONE in another branch of the tree.
- */
-static size_t distance(const struct argo_object *from, const struct argo_object *o)
-{
-    const size_t far = place_distance(from->place, o->place);
-
-    return from->file == o->file ? 0 : far == PLACE_NONE ? far : far + 1;
-}
-
-bool argo_is_beside(const struct argo_object *from, const struct argo_object *o)
-{
-    return share_a_namespace(from, o) && distance(from, o) != PLACE_NONE;
-}
-
-/* People keep their templates in a folder of their own, so another branch is the last resort. */
-const struct argo_object *argo_find(const struct argo_objects *all, const struct argo_object *from,
-                                    const char *kind, const char *name, bool *ret_several)
-{
-    const struct argo_object *found = NULL;
-    struct name_matches m = name_index_find(&all->by_name, (struct name_key){kind, name, from->ns});
-    bool several = false;
-
-    for (size_t i; *name && name_matches_next(&m, &i);) {
-        const struct argo_object *o = &all->items[i];
-
-        if (found && distance(from, o) > distance(from, found))
-            continue;
-        several = found && distance(from, o) == distance(from, found);
-        found = o;
-    }
     if (ret_several)
-        *ret_several = several;
-    return several ? NULL : found;
+        *ret_several = m.is_tied;
+    return m.is_tied ? NULL : m.object;
 }
 
-const struct argo_object *argo_first(const struct argo_objects *all, const char *kind)
+const struct object *argo_first(const struct argo_objects *all, const struct object *from,
+                                const char *kind)
 {
-    struct name_matches m = name_index_find(&all->by_name, (struct name_key){kind, NULL, ""});
-    size_t first;
+    struct object_walk w =
+        objects_walk(&all->set, (struct object_query){.kind = kind, .from = from});
 
-    return name_matches_next(&m, &first) ? &all->items[first] : NULL;
+    return objects_next(&w);
 }
 
 static bool selects(const struct node *selector, const struct node *labels)
@@ -211,17 +174,18 @@ static bool selects(const struct node *selector, const struct node *labels)
 }
 
 struct argo_list *argo_services(struct arena *arena, const struct argo_objects *all,
-                                const struct argo_object *from, const struct node *labels)
+                                const struct object *from, const struct node *labels)
 {
     struct argo_list *list = NULL, *item;
 
     for (size_t k = 0; k < node_member_count(labels); k++) {
-        struct name_matches m = name_index_find(&all->by_label, label_key(labels, k, from->ns));
+        struct object_walk w = with_label(&all->services, &labels->u.map.members[k], from->ns);
 
-        for (size_t i; name_matches_next(&m, &i);) {
-            const struct argo_object *o = &all->items[i];
+        for (const struct object *entry; (entry = objects_next(&w)) != NULL;) {
+            const struct object *o = entry->summary;
 
-            if (!argo_is_beside(from, o) || !selects(selector_of(o), labels) ||
+            if (place_distance(from->place, o->place) == PLACE_NONE ||
+                objects_hide(&all->set, from, o) || !selects(selector_of(o), labels) ||
                 (item = arena_alloc(arena, sizeof *item)) == NULL)
                 continue;
             *item = (struct argo_list){o, list};
@@ -231,22 +195,17 @@ struct argo_list *argo_services(struct arena *arena, const struct argo_objects *
     return list;
 }
 
-const struct argo_object *argo_scaler_of(const struct argo_objects *all,
-                                         const struct argo_object *from, const char *kind,
-                                         const char *name, bool is_vertical)
+const struct object *argo_scaler_of(const struct argo_objects *all, const struct object *from,
+                                    const char *kind, const char *name, bool is_vertical)
 {
-    struct name_matches m =
-        name_index_find(&all->by_target, (struct name_key){kind, name, from->ns});
+    const struct object_match m =
+        objects_find(is_vertical ? &all->vertical_scalers : &all->scalers,
+                     (struct object_query){kind, name, from->ns, NULL, from});
 
-    for (size_t i; name_matches_next(&m, &i);)
-        if (is_vertical_scaler(&all->items[i]) == is_vertical &&
-            argo_is_beside(from, &all->items[i]))
-            return &all->items[i];
-    return NULL;
+    return m.object && !m.is_elsewhere ? m.object->summary : NULL;
 }
 
-const struct argo_object *argo_autoscaler(const struct argo_objects *all,
-                                          const struct argo_object *rollout)
+const struct object *argo_autoscaler(const struct argo_objects *all, const struct object *rollout)
 {
     return argo_scaler_of(all, rollout, "Rollout", rollout->name, false);
 }

@@ -79,7 +79,7 @@ static void read_steps(struct arena *arena, const struct argo_objects *all, stru
 }
 
 bool argo_rollout_read(struct arena *arena, const struct argo_objects *all,
-                       const struct argo_object *object, struct argo_rollout *ret_rollout)
+                       const struct object *object, struct argo_rollout *ret_rollout)
 {
     struct argo_rollout r = {.object = object, .spec = argo_get(object->root, "spec")};
     const struct node *strategy = node_get(r.spec, "strategy"), *background, *own;

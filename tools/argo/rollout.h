@@ -14,7 +14,7 @@ struct argo_step {
 };
 
 struct argo_rollout {
-    const struct argo_object *object, *autoscaler;
+    const struct object *object, *autoscaler;
     const struct node *spec;
     const struct node *canary, *blue_green, *routing; /* NULL where absent */
     const char *stable_service, *new_service;         /* of either strategy; "" = none */
@@ -26,7 +26,7 @@ struct argo_rollout {
 
 /* False when the arena is full. */
 bool argo_rollout_read(struct arena *arena, const struct argo_objects *all,
-                       const struct argo_object *object, struct argo_rollout *ret_rollout);
+                       const struct object *object, struct argo_rollout *ret_rollout);
 /* A pause's duration: seconds, or a Go duration. False if it is neither, or negative. */
 bool argo_pause_ms(const struct node *duration, ms_t *ret_ms);
 /* Does a release of blue/green wait for a person before the switch? */

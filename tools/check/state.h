@@ -5,6 +5,7 @@
 #ifndef COALMINE_CHECK_STATE_H
 #define COALMINE_CHECK_STATE_H
 
+#include "adapters/manifest/objects.h"
 #include "tools/check/internal.h"
 
 enum {
@@ -67,8 +68,7 @@ struct check {
     uint32_t scenario_line, scenario_end; /* its lines of the file */
     size_t scenarios;                     /* in all files */
 
-    struct argo_object *argo; /* with the option: Argo's objects and those around them */
-    size_t argo_count, argo_cap;
+    struct objects argo; /* with the option: Argo's objects and those around them, in `keep` */
 
     size_t documents, argo_documents;
     size_t kind_counts[KIND_COUNT], argo_counts[3];

@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/manifest/in_place.h"
 #include "tools/check/check.h"
 #include "tools/convert/rewriting.h"
 #include "adapters/manifest/defaults.h"
-#include "adapters/manifest/place.h"
 
 #define NGINX_PREFIX "nginx.ingress.kubernetes.io/"
 
@@ -30,7 +30,7 @@ void convert_say_at(const struct rewriting *r, const char *kind, const struct no
 {
     if (n == NULL)
         n = r->spec;
-    convert_say(r->c, kind, r->file, n->line + r->line_base, n->col, path, what, hint);
+    convert_say(r->c, kind, r->self.file, n->line + r->line_base, n->col, path, what, hint);
 }
 
 /* ---- the objects beside the Canary ---- */
@@ -40,61 +40,21 @@ const char *convert_text(const struct node *n)
     return n && n->kind != NODE_NULL && n->text ? n->text : "";
 }
 
-static const char *namespace_of(const struct node *root)
-{
-    return convert_text(node_at(root, "metadata", "namespace", NULL));
-}
-
 const char *convert_namespace(const struct rewriting *r)
 {
-    return namespace_of(r->root);
+    return or_default(r->self.ns, "");
 }
 
-bool convert_files_index(struct convert_files *files)
+struct object_walk convert_objects(const struct rewriting *r, const char *kind, const char *ns,
+                                   const char *name)
 {
-    for (size_t i = 0; i < files->count; i++) {
-        const struct node *root = files->items[i].root;
-        const struct name_key key = {convert_text(node_get(root, "kind")),
-                                     convert_text(node_at(root, "metadata", "name", NULL)),
-                                     namespace_of(root)};
-
-        name_index_add(&files->by_name, key, i);
-    }
-    return name_index_sort(&files->by_name);
+    return objects_walk(r->c->all, (struct object_query){kind, name, ns, NULL, &r->self});
 }
 
-struct name_matches convert_objects(const struct rewriting *r, const char *kind, const char *ns,
-                                    const char *name)
+const struct object *convert_find(const struct rewriting *r, const char *kind, const char *ns,
+                                  const char *name)
 {
-    return name_index_find(&r->c->files->by_name, (struct name_key){kind, name, ns});
-}
-
-const struct document *convert_next(const struct rewriting *r, struct name_matches *m)
-{
-    size_t position;
-
-    return name_matches_next(m, &position) ? &r->c->files->items[position] : NULL;
-}
-
-/* Of several, take the one that names the namespace, and then the one nearest to the Canary. */
-const struct document *convert_find(const struct rewriting *r, const char *kind, const char *ns,
-                                    const char *name)
-{
-    const struct document *best = NULL;
-    size_t folder = place_of_file(r->file);
-    struct name_matches m = convert_objects(r, kind, ns, name);
-    int best_score = -1;
-
-    for (const struct document *d; *name && (d = convert_next(r, &m)) != NULL;) {
-        int score = 4 * (strcmp(namespace_of(d->root), ns) == 0) + (strcmp(d->file, r->file) == 0) +
-                    (place_of_file(d->file) == folder && strncmp(d->file, r->file, folder) == 0);
-
-        if (score > best_score) {
-            best = d;
-            best_score = score;
-        }
-    }
-    return best;
+    return objects_find(r->c->all, (struct object_query){kind, name, ns, NULL, &r->self}).object;
 }
 
 /* ---- the Ingress that the route takes the place of ---- */
@@ -114,7 +74,7 @@ static const struct {
     {"force-ssl-redirect", "redirect in a route of the Gateway's HTTP listener"},
 };
 
-static void name_settings(const struct rewriting *r, const struct document *ingress)
+static void name_settings(const struct rewriting *r, const struct object *ingress)
 {
     const struct node *annotations = node_at(ingress->root, "metadata", "annotations", NULL);
     const struct member *tls = node_member(node_get(ingress->root, "spec"), "tls");
@@ -140,7 +100,7 @@ static void name_settings(const struct rewriting *r, const struct document *ingr
 
 static void take_hosts_and_paths(struct rewriting *r)
 {
-    const struct document *ingress =
+    const struct object *ingress =
         convert_find(r, "Ingress", convert_namespace(r),
                      convert_text(node_at(r->spec, "ingressRef", "name", NULL)));
     bool has_hosts = r->new->hosts && !r->new->hosts_first_only;
@@ -170,11 +130,11 @@ static cJSON *service_parent(const struct rewriting *r)
 }
 
 /* Istio has a kind of the same name. */
-static const struct document *first_gateway(const struct rewriting *r)
+static const struct object *first_gateway(const struct rewriting *r)
 {
-    struct name_matches m = convert_objects(r, "Gateway", "", NULL);
+    struct object_walk m = convert_objects(r, "Gateway", "", NULL);
 
-    for (const struct document *d; (d = convert_next(r, &m)) != NULL;) {
+    for (const struct object *d; (d = objects_next(&m)) != NULL;) {
         if (!strstr(convert_text(node_get(d->root, "apiVersion")), "istio.io"))
             return d;
     }
@@ -183,8 +143,7 @@ static const struct document *first_gateway(const struct rewriting *r)
 
 static cJSON *gateway_parent(const struct rewriting *r)
 {
-    const struct document *given = first_gateway(r);
-    const struct node *metadata = given ? node_get(given->root, "metadata") : NULL;
+    const struct object *given = first_gateway(r);
     const char *name = r->c->gateway, *slash = name ? strchr(name, '/') : NULL;
 
     if (slash != NULL)
@@ -192,9 +151,8 @@ static cJSON *gateway_parent(const struct rewriting *r)
                             build_strf("%.*s", (int)(slash - name), name), NULL);
     if (name != NULL)
         return build_object("name", build_str(name), NULL);
-    if (metadata != NULL)
-        return build_object("name", build_str(convert_text(node_get(metadata, "name"))),
-                            "namespace", build_given(convert_text(node_get(metadata, "namespace"))),
+    if (given != NULL)
+        return build_object("name", build_str(given->name), "namespace", build_given(given->ns),
                             NULL);
     convert_say_at(r, MISSING, node_get(r->spec, "provider"), ".spec.service.gatewayRefs",
                    "nothing says which Gateway serves this route; it is called 'gateway' for now",
@@ -284,7 +242,7 @@ static struct check *checked(const struct rewriting *r, const char *provider, co
         .provider = provider, .objects_only = true, .schemas = r->c->schemas};
     struct check *c = check_new(&options);
 
-    if (c == NULL || check_add(c, r->file, text, len) == -ENOMEM) {
+    if (c == NULL || check_add(c, r->self.file, text, len) == -ENOMEM) {
         check_free(c);
         return NULL;
     }
@@ -412,7 +370,7 @@ static int read_canary(const struct rewriting *r, const char *provider, const ch
     int code;
 
     diags_init(&unused, r->arena);
-    code = copy ? node_parse_all(r->arena, &unused, r->file, copy, len, NULL, &docs) : -ENOMEM;
+    code = copy ? node_parse_all(r->arena, &unused, r->self.file, copy, len, NULL, &docs) : -ENOMEM;
     if (code == 0 && docs.count == 0)
         code = -EINVAL;
     if (code == 0 && canary_read(r->arena, &unused, docs.items, &options, ret_canary) == -ENOMEM)
@@ -455,10 +413,10 @@ static int rewrite(struct rewriting *r, struct strbuf *out)
     return arena_failed(r->arena) ? -ENOMEM : 0;
 }
 
-int convert_canary(struct conversion *c, const char *file, uint32_t line, const char *text,
+int convert_canary(struct conversion *c, struct object like, uint32_t line, const char *text,
                    size_t len, struct strbuf *out)
 {
-    struct rewriting r = {.c = c, .file = file, .line_base = line - 1};
+    struct rewriting r = {.c = c, .line_base = line - 1};
     struct arena *arena = arena_new(0);
     struct documents docs = {0};
     struct diags diags;
@@ -467,10 +425,11 @@ int convert_canary(struct conversion *c, const char *file, uint32_t line, const 
     if (arena == NULL)
         return -ENOMEM;
     diags_init(&diags, arena);
-    code = node_parse_all(arena, &diags, file, text, len, NULL, &docs);
+    code = node_parse_all(arena, &diags, like.file, text, len, NULL, &docs);
     if (code == 0 && docs.count > 0) {
         r.root = docs.items[0].root;
-        r.spec = node_get(r.root, "spec");
+        r.self = object_of(r.root, like);
+        r.spec = r.self.spec;
         r.service = node_get(r.spec, "service");
         r.analysis = node_get(r.spec, "analysis");
         r.from = provider_before(c, r.spec);

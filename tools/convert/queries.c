@@ -93,7 +93,7 @@ static void compare_template(const struct rewriting *r, uint32_t index)
 {
     const struct metric_spec *m = &r->before.spec.analysis.metrics[index];
     bool is_near = strcmp(m->template_namespace, r->before.spec.ns) == 0;
-    const struct document *found =
+    const struct object *found =
         convert_find(r, "MetricTemplate", is_near ? convert_namespace(r) : m->template_namespace,
                      m->template_name);
 

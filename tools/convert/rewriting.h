@@ -11,7 +11,7 @@
 struct rewriting {
     struct conversion *c;
     struct arena *arena;
-    const char *file;
+    struct object self; /* the Canary, where it stands among the files */
     uint32_t line_base; /* lines before the document */
     const struct node *root, *spec, *service, *analysis;
     const char *from; /* the provider that it has */
@@ -32,22 +32,18 @@ void convert_say_at(const struct rewriting *r, const char *kind, const struct no
                     const char *path, const char *what, const char *hint);
 /* The text of a scalar; "" for everything else. */
 const char *convert_text(const struct node *n);
-/*
- * The objects of a kind, in the order of the files. A name of NULL is any name, and "" is any
- * namespace. A file that names no namespace may be applied to any.
- */
-struct name_matches convert_objects(const struct rewriting *r, const char *kind, const char *ns,
-                                    const char *name);
-const struct document *convert_next(const struct rewriting *r, struct name_matches *m);
+/* The objects of a kind, as objects_walk gives them to the Canary. "" is any namespace. */
+struct object_walk convert_objects(const struct rewriting *r, const char *kind, const char *ns,
+                                   const char *name);
 /* The object that a reference of the Canary means, or NULL. */
-const struct document *convert_find(const struct rewriting *r, const char *kind, const char *ns,
-                                    const char *name);
+const struct object *convert_find(const struct rewriting *r, const char *kind, const char *ns,
+                                  const char *name);
 /* The Canary's namespace as written; "" = none. */
 const char *convert_namespace(const struct rewriting *r);
 
 /* ways.c: give the Canary the hosts and paths of its Ingress, as far as one route can hold them.
  * NULL = those in the objects of its gateway. */
-void ways_take_from(struct rewriting *r, const struct document *ingress);
+void ways_take_from(struct rewriting *r, const struct object *ingress);
 /* Does this Canary split the calls to its Service inside a mesh? */
 bool ways_has_mesh(const struct canary *canary, const struct provider_features *f);
 /* ways_compare.c: report each host and path that leads somewhere else afterwards. */

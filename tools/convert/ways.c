@@ -10,7 +10,7 @@ static const char *own_port(const struct rewriting *r)
     return convert_text(node_get(r->service, "port"));
 }
 
-static bool is_kind(const struct document *d, const char *kind)
+static bool is_kind(const struct object *d, const char *kind)
 {
     return node_is(node_get(d->root, "kind"), kind);
 }
@@ -42,7 +42,7 @@ bool way_is_own(const struct rewriting *r, const struct way *way)
 }
 
 /* A match without a host or a path keeps that of `way`. */
-struct way way_of_match(struct way way, const struct document *d, const struct route_rule *rule,
+struct way way_of_match(struct way way, const struct object *d, const struct route_rule *rule,
                         const struct route_match *match)
 {
     way.source = d;
@@ -60,7 +60,7 @@ struct way way_of_match(struct way way, const struct document *d, const struct r
 
 /* ---- Ingresses ---- */
 
-static void add_ingress(const struct rewriting *r, const struct document *ingress, struct ways *w)
+static void add_ingress(const struct rewriting *r, const struct object *ingress, struct ways *w)
 {
     const struct route_view view = route_view_read(r->arena, ROUTE_INGRESS, ingress->root);
     size_t first = w->count;
@@ -79,15 +79,15 @@ static void add_ingress(const struct rewriting *r, const struct document *ingres
 /* The Canary's Ingress and the others of its namespace, except the twin that the operator makes. */
 static void add_ingresses(const struct rewriting *r, const char *name, struct ways *w)
 {
-    const struct document *own = convert_find(r, "Ingress", convert_namespace(r), name);
-    struct name_matches m = convert_objects(r, "Ingress", convert_namespace(r), NULL);
+    const struct object *own = convert_find(r, "Ingress", convert_namespace(r), name);
+    struct object_walk m = convert_objects(r, "Ingress", convert_namespace(r), NULL);
     size_t len = strlen(name);
 
     w->unknown = own == NULL;
     if (own)
         add_ingress(r, own, w);
-    for (const struct document *d; own && !w->too_many && (d = convert_next(r, &m)) != NULL;) {
-        const char *other = convert_text(node_at(d->root, "metadata", "name", NULL));
+    for (const struct object *d; own && !w->too_many && (d = objects_next(&m)) != NULL;) {
+        const char *other = d->name;
         bool is_own =
             strncmp(other, name, len) == 0 && (!other[len] || strcmp(other + len, "-canary") == 0);
 
@@ -297,7 +297,7 @@ static void take_ways(struct rewriting *r, const struct ways *w)
     json_free(matches);
 }
 
-void ways_take_from(struct rewriting *r, const struct document *ingress)
+void ways_take_from(struct rewriting *r, const struct object *ingress)
 {
     struct ways *w = arena_alloc(r->arena, sizeof *w);
 

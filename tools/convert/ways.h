@@ -14,7 +14,7 @@ struct way {
     enum path_form form;
     const char *path, *service, *port;
     bool when;                     /* it has more conditions, such as a header */
-    const struct document *source; /* NULL = the Canary says it */
+    const struct object *source;   /* NULL = the Canary says it */
     const struct node *place;      /* in the source */
     const char *field;             /* the path of that place */
     bool concerns_canary;          /* false in a source that never leads to its Service */
@@ -22,7 +22,7 @@ struct way {
 
 /* What an object of the old provider does to the Canary's requests, besides routing them. */
 struct setting {
-    const struct document *source;
+    const struct object *source;
     const struct member *member;
     const char *name;
 };
@@ -38,7 +38,7 @@ struct ways {
 /* Add one way. The name of the Canary's own port becomes its number. */
 void ways_add(const struct rewriting *r, struct ways *w, struct way way);
 /* `way` with the place of this rule in `d`, and with what its match says. */
-struct way way_of_match(struct way way, const struct document *d, const struct route_rule *rule,
+struct way way_of_match(struct way way, const struct object *d, const struct route_rule *rule,
                         const struct route_match *match);
 /* The ways from `first` on come from one object: note whether it concerns the Canary. */
 void ways_end_source(const struct rewriting *r, struct ways *w, size_t first);

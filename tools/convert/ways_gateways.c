@@ -12,7 +12,7 @@ struct walk {
     const struct rewriting *r;
     const struct canary *canary;
     struct ways *w;
-    const struct document *root; /* the object with the host */
+    const struct object *root;   /* the object with the host */
     size_t first;                /* of its ways */
     int depth, visits;
 };
@@ -22,13 +22,8 @@ static const char *text_at(const struct node *map, const char *name)
     return convert_text(node_get(map, name));
 }
 
-static const char *name_of(const struct document *d)
-{
-    return text_at(node_get(d->root, "metadata"), "name");
-}
-
 /* The namespace that a reference in this object means. `ref` may be NULL. */
-static const char *namespace_in(const struct document *d, const struct node *ref)
+static const char *namespace_in(const struct object *d, const struct node *ref)
 {
     const char *given = text_at(ref, "namespace");
 
@@ -72,7 +67,7 @@ static void lead_to_canary(struct walk *k, struct way way)
     lead(k, way, "", k->canary->objects.apex, text_at(k->r->service, "port"));
 }
 
-static const char *namespace_of(const struct document *d, const struct route_backend *to)
+static const char *namespace_of(const struct object *d, const struct route_backend *to)
 {
     return to && *to->ns ? to->ns : namespace_in(d, NULL);
 }
@@ -131,7 +126,7 @@ static void add_setting(struct walk *k, struct setting setting)
 
 /* Note the members of `map` if a way from `from` on leads to the Canary. `known` has the others,
  * each between blanks. */
-static void note_settings(struct walk *k, size_t from, const struct document *d,
+static void note_settings(struct walk *k, size_t from, const struct object *d,
                           const struct node *map, const char *known)
 {
     if (map == NULL || map->kind != NODE_MAP || !leads_to_canary(k, from))
@@ -155,7 +150,7 @@ static const char *path_below(const struct walk *k, const char *prefix, const ch
     return joined(k, prefix, "", path + (len > 0 && prefix[len - 1] == '/' && *path == '/'));
 }
 
-static struct way contour_narrow(const struct walk *k, struct way way, const struct document *d,
+static struct way contour_narrow(const struct walk *k, struct way way, const struct object *d,
                                  const struct route_rule *rule)
 {
     struct way below = way_of_match(way, d, rule, rule->matches);
@@ -165,7 +160,7 @@ static struct way contour_narrow(const struct walk *k, struct way way, const str
 }
 
 /* `d` is NULL for a proxy that is not among the files. The Canary writes the routes of its own. */
-static void contour_proxy(struct walk *k, const struct document *d, bool is_own, struct way way)
+static void contour_proxy(struct walk *k, const struct object *d, bool is_own, struct way way)
 {
     const struct route_view view = route_view_read(k->r->arena, ROUTE_CONTOUR, d ? d->root : NULL);
     const cJSON *match = cJSON_GetArrayItem(k->canary->objects.service.match, 0);
@@ -188,7 +183,7 @@ static void contour_proxy(struct walk *k, const struct document *d, bool is_own,
     for (const struct route_rule *i = view.includes; i && i->backends && may_enter(k);
          i = i->next) {
         const char *ns = namespace_of(d, i->backends), *name = i->backends->name;
-        const struct document *next = convert_find(k->r, "HTTPProxy", ns, name);
+        const struct object *next = convert_find(k->r, "HTTPProxy", ns, name);
         struct way below = contour_narrow(k, way, d, i);
 
         if (next == NULL && !is_apex(k, ns, name))
@@ -209,7 +204,7 @@ static void contour_root(struct walk *k, const struct node *spec, const struct r
     way.field = ".spec.virtualhost";
     if (way.place == NULL)
         return;
-    contour_proxy(k, k->root, is_apex(k, namespace_in(k->root, NULL), name_of(k->root)), way);
+    contour_proxy(k, k->root, is_apex(k, namespace_in(k->root, NULL), k->root->name), way);
     note_settings(k, k->first, k->root, way.place, " fqdn ");
 }
 
@@ -233,7 +228,7 @@ static void traefik_root(struct walk *k, const struct node *spec, const struct r
 
 /* ---- Gloo ---- */
 
-static void gloo_routes(struct walk *k, const struct document *d, const struct route_rule *rules,
+static void gloo_routes(struct walk *k, const struct object *d, const struct route_rule *rules,
                         struct way way);
 
 /* Gloo takes the first route that matches. */
@@ -246,7 +241,7 @@ static bool is_hidden(const struct walk *k, const struct way *way)
     return false;
 }
 
-static bool is_selected(const struct document *d, const struct node *selector, const char *ns,
+static bool is_selected(const struct object *d, const struct node *selector, const char *ns,
                         const struct node *labels)
 {
     const struct node *spaces = node_get(selector, "namespaces"),
@@ -276,7 +271,7 @@ static const char *delegated_name(const struct node *action)
     return node_get(action, "selector") ? NULL : text_at(delegated_reference(action), "name");
 }
 
-static bool delegates_to(const struct document *d, const struct node *action, const char *ns,
+static bool delegates_to(const struct object *d, const struct node *action, const char *ns,
                          const char *name, const struct node *labels)
 {
     const struct node *ref = delegated_reference(action);
@@ -287,18 +282,17 @@ static bool delegates_to(const struct document *d, const struct node *action, co
     return strcmp(text_at(ref, "name"), name) == 0 && (!*ns || !*ref_ns || strcmp(ref_ns, ns) == 0);
 }
 
-static void gloo_delegate(struct walk *k, const struct document *d, const struct node *action,
+static void gloo_delegate(struct walk *k, const struct object *d, const struct node *action,
                           struct way way)
 {
-    struct name_matches m = convert_objects(k->r, "RouteTable", "", delegated_name(action));
+    struct object_walk m = convert_objects(k->r, "RouteTable", "", delegated_name(action));
     size_t from = k->w->count;
 
-    for (const struct document *t; !k->w->too_many && (t = convert_next(k->r, &m)) != NULL;) {
+    for (const struct object *t; !k->w->too_many && (t = objects_next(&m)) != NULL;) {
         const char *ns = namespace_in(t, NULL);
 
-        if (is_apex(k, ns, name_of(t)) ||
-            !delegates_to(d, action, ns, name_of(t),
-                          node_at(t->root, "metadata", "labels", NULL)) ||
+        if (is_apex(k, ns, t->name) ||
+            !delegates_to(d, action, ns, t->name, node_at(t->root, "metadata", "labels", NULL)) ||
             !may_enter(k))
             continue;
         k->depth++;
@@ -312,7 +306,7 @@ static void gloo_delegate(struct walk *k, const struct document *d, const struct
         lead(k, way, "", "another RouteTable", "");
 }
 
-static void gloo_action(struct walk *k, const struct document *d, const struct route_rule *rule,
+static void gloo_action(struct walk *k, const struct object *d, const struct route_rule *rule,
                         struct way way)
 {
     const struct route_backend *to = has_several_backends(rule) ? NULL : rule->backends;
@@ -331,7 +325,7 @@ static void gloo_action(struct walk *k, const struct document *d, const struct r
 }
 
 /* The path of a table's route is the whole path. A route without one has that of its parent. */
-static void gloo_routes(struct walk *k, const struct document *d, const struct route_rule *rules,
+static void gloo_routes(struct walk *k, const struct object *d, const struct route_rule *rules,
                         struct way way)
 {
     for (const struct route_rule *rule = rules; rule && !k->w->too_many; rule = rule->next) {
@@ -393,8 +387,8 @@ static void apisix_root(struct walk *k, const struct node *spec, const struct ro
 
     (void)spec;
     /* The operator makes this twin. */
-    if (o->route.given && strcmp(name_of(k->root), joined(k, joined(k, o->route.name, "-", o->apex),
-                                                          "-", "canary")) == 0)
+    if (o->route.given && strcmp(k->root->name, joined(k, joined(k, o->route.name, "-", o->apex),
+                                                       "-", "canary")) == 0)
         return;
     for (const struct route_rule *rule = view->rules; rule != NULL; rule = rule->next)
         apisix_rule(k, rule);
@@ -433,10 +427,10 @@ void ways_add_gateway(const struct rewriting *r, const struct canary *canary,
                       const struct provider_features *f, struct ways *w)
 {
     const struct gateway *g = gateway_of(f);
-    struct name_matches m = convert_objects(r, g ? route_kind_name(g->kind) : "", "", NULL);
+    struct object_walk m = convert_objects(r, g ? route_kind_name(g->kind) : "", "", NULL);
     struct walk k = {.r = r, .canary = canary, .w = w};
 
-    while (g && !w->too_many && (k.root = convert_next(r, &m)) != NULL) {
+    while (g && !w->too_many && (k.root = objects_next(&m)) != NULL) {
         const struct node *root = k.root->root;
         struct route_view view;
 

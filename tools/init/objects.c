@@ -44,13 +44,6 @@ static const char *template_above(struct helm_source *s, struct arena *arena, ui
     return s->file && strstr(s->file, "/templates/") ? s->file : NULL;
 }
 
-static bool add_one(struct objects *all, struct object like, const struct node *root)
-{
-    const struct object o = object_of(root, like);
-
-    return !text_of(root, "apiVersion") || !*o.kind || !*o.name || objects_add(all, o);
-}
-
 int objects_read(struct objects *all, struct diags *diags, const char *file, struct file_home home,
                  const char *text, size_t len)
 {
@@ -65,11 +58,10 @@ int objects_read(struct objects *all, struct diags *diags, const char *file, str
         return -ENOMEM;
     rc = node_parse_all(all->arena, diags, like.file, source.at, len, NULL, &docs);
     for (size_t i = 0; rc == 0 && i < docs.count; i++) {
-        const struct node *root = docs.items[i].root, *items = object_list_items(root);
+        const struct node *root = docs.items[i].root;
 
         like.template_file = template_above(&source, all->arena, root ? root->line : 0);
-        for (size_t k = 0; rc == 0 && k < (items ? node_length(items) : 1); k++)
-            rc = add_one(all, like, items ? node_item(items, k) : root) ? 0 : -ENOMEM;
+        rc = objects_add_document(all, &docs.items[i], like) ? 0 : -ENOMEM;
     }
     return rc;
 }
@@ -78,7 +70,7 @@ const struct object *object_after(const struct objects *all, const struct object
                                   const struct object *o)
 {
     for (size_t i = o ? (size_t)(o - all->items) + 1 : 0; i < all->count; i++)
-        if (!from || !objects_hide(all, from, &all->items[i]))
+        if (*all->items[i].name && !objects_hide(all, from, &all->items[i]))
             return &all->items[i];
     return NULL;
 }

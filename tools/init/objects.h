@@ -10,8 +10,10 @@
  */
 int objects_read(struct objects *all, struct diags *diags, const char *file, struct file_home home,
                  const char *text, size_t len);
-/* The object after `o`, or the first after NULL. Those that a namesake nearer to `from` hides are
- * left out. */
+/*
+ * The object after `o`, or the first one after NULL. It skips objects without a name, and those
+ * that have a namesake nearer to `from`. The set must have its index.
+ */
 const struct object *object_after(const struct objects *all, const struct object *from,
                                   const struct object *o);
 

@@ -23,15 +23,14 @@ static struct argo_at in(const struct around *a, const struct node *n)
 }
 
 /* For the summary. `o` may be NULL, and is returned. */
-static const struct argo_object *use(const struct around *a, const struct argo_object *o)
+static const struct object *use(const struct around *a, const struct object *o)
 {
     if (o)
-        cross_add_use(a->c->cross, o->kind, o->file, o->ns, o->name);
+        cross_add_use(a->c->cross, o->kind, o->file_number, o->ns ? o->ns : "", o->name);
     return o;
 }
 
-static const struct argo_object *find(const struct around *a, const char *kind,
-                                      const struct node *name)
+static const struct object *find(const struct around *a, const char *kind, const struct node *name)
 {
     return use(a, argo_find(a->all, a->r->object, kind, argo_text(name), NULL));
 }
@@ -44,7 +43,7 @@ static bool may_equal(const char *a, const char *b)
 
 /* ---- Services ---- */
 
-static void selector(const struct around *a, const struct argo_object *service)
+static void selector(const struct around *a, const struct object *service)
 {
     const struct node *wanted = node_at(service->root, "spec", "selector", NULL);
 
@@ -73,10 +72,10 @@ static bool is_named(const struct around *a, const char *service)
 }
 
 /* Of the Services for these pods that the Rollout does not use, the one with the nearest name. */
-static const struct argo_object *spare_service(const struct around *a, const char *name)
+static const struct object *spare_service(const struct around *a, const char *name)
 {
     const struct argo_list *s = argo_services(check_scratch(a->c), a->all, a->r->object, a->labels);
-    const struct argo_object *best = NULL;
+    const struct object *best = NULL;
     size_t least = SIZE_MAX;
 
     for (; s; s = s->next) {
@@ -95,8 +94,7 @@ static const struct argo_object *spare_service(const struct around *a, const cha
 static void service(const struct around *a, const struct node *name)
 {
     bool several;
-    const struct argo_object *o =
-        argo_find(a->all, a->r->object, "Service", argo_text(name), &several);
+    const struct object *o = argo_find(a->all, a->r->object, "Service", argo_text(name), &several);
 
     if (o) {
         selector(a, use(a, o));
@@ -114,7 +112,7 @@ static void service(const struct around *a, const struct node *name)
 /* ---- routes ---- */
 
 /* Argo reads the rules only, and not the default backend. */
-static bool leads_to(const struct around *a, const struct argo_object *ingress, const char *service)
+static bool leads_to(const struct around *a, const struct object *ingress, const char *service)
 {
     const struct route_view view = route_view_read(check_scratch(a->c), ROUTE_INGRESS, ingress->root);
 
@@ -126,7 +124,7 @@ static bool leads_to(const struct around *a, const struct argo_object *ingress, 
 
 static void ingress(const struct around *a, const struct node *name, const char *service)
 {
-    const struct argo_object *o = find(a, "Ingress", name);
+    const struct object *o = find(a, "Ingress", name);
 
     if (o && *service && !leads_to(a, o, service))
         argo_find_at(a->c, CM901, in(a, name), "make it the backend of a rule",
@@ -147,7 +145,7 @@ static void ingresses(const struct around *a, const char *router, const char *on
 }
 
 /* `field` is "subset" or "host". Of a host, only the part before the first dot counts. */
-static void destination(const struct around *a, const struct argo_object *o,
+static void destination(const struct around *a, const struct object *o,
                         const struct route_rule *rule, const char *field, const char *wanted)
 {
     for (const struct route_backend *to = rule->backends; to != NULL; to = to->next) {
@@ -165,7 +163,7 @@ static void destination(const struct around *a, const struct argo_object *o,
             wanted, a->r->object->name);
 }
 
-static void destinations(const struct around *a, const struct argo_object *o,
+static void destinations(const struct around *a, const struct object *o,
                          const struct route_rule *rule)
 {
     const struct node *subsets = argo_get(node_get(a->r->routing, "istio"), "destinationRule");
@@ -195,7 +193,7 @@ static const struct route_rule *rule_named(const struct route_rule *rule, const 
 
 static void virtual_service(const struct around *a, const struct node *reference)
 {
-    const struct argo_object *o = find(a, "VirtualService", node_get(reference, "name"));
+    const struct object *o = find(a, "VirtualService", node_get(reference, "name"));
     const struct node *names = node_get(reference, "routes"), *name;
     const struct route_rule *first =
         route_view_read(check_scratch(a->c), ROUTE_ISTIO, o ? o->root : NULL).rules, *rule;
@@ -233,9 +231,9 @@ static void routes(const struct around *a)
 /* ---- the autoscaler ---- */
 
 /* One that still scales the Deployment which the Rollout has replaced, or NULL. */
-static const struct argo_object *left_behind(const struct around *a)
+static const struct object *left_behind(const struct around *a)
 {
-    const struct argo_object *rollout = a->r->object;
+    const struct object *rollout = a->r->object;
     const char *referred = argo_text(node_at(a->r->spec, "workloadRef", "name", NULL));
     bool several;
 
@@ -248,7 +246,7 @@ static const struct argo_object *left_behind(const struct around *a)
 
 static void autoscaler(const struct around *a)
 {
-    const struct argo_object *o = use(a, a->r->autoscaler ? a->r->autoscaler : left_behind(a));
+    const struct object *o = use(a, a->r->autoscaler ? a->r->autoscaler : left_behind(a));
     const struct node *target = o ? argo_scale_target(o) : NULL;
     const char *version = argo_text(node_get(target, "apiVersion"));
 
@@ -273,7 +271,7 @@ void argo_rules_around(struct check *c, const struct argo_objects *all,
                                     argo_get(own, r->canary ? "canaryService" : "previewService"),
                                     argo_get(ping_pong, "pingService"),
                                     argo_get(ping_pong, "pongService")}};
-    const struct argo_object *workload =
+    const struct object *workload =
         find(&a, "Deployment", node_at(r->spec, "workloadRef", "name", NULL));
 
     if (c->result.patches > 0)

@@ -12,7 +12,7 @@ static bool was_found(const struct check *c, enum rule_id rule, struct argo_at a
 {
     for (size_t i = 0; i < c->count; i++)
         if (c->items[i].line == at.node->line && c->items[i].rule == rule &&
-            c->item_files[i] == at.object->file && c->items[i].col == at.node->col &&
+            c->item_files[i] == at.object->file_number && c->items[i].col == at.node->col &&
             strcmp(c->items[i].what, what) == 0)
             return true;
     return false;
@@ -28,7 +28,7 @@ void argo_find_at(struct check *c, enum rule_id rule, struct argo_at at, const c
     strbuf_addv(&what, format, args);
     va_end(args);
     if (!check_is_variable(at.node) && !was_found(c, rule, at, strbuf_str(&what)))
-        check_find_at(c, check_rules[rule].severity, rule, at.object->file, at.node->line,
+        check_find_at(c, check_rules[rule].severity, rule, at.object->file_number, at.node->line,
                       at.node->col, check_text(c, "%s", argo_path(c->doc, at)), hint,
                       strbuf_str(&what));
     strbuf_release(&what);
@@ -38,7 +38,7 @@ void argo_find_at(struct check *c, enum rule_id rule, struct argo_at at, const c
 
 struct current {
     struct check *c;
-    struct argo_object object;
+    struct object object;
 };
 
 static const char *path_to(const struct current *d, const struct node *n)
@@ -86,7 +86,7 @@ static const char *without_arguments(struct check *c, const char *query)
 
 static void check_queries(const struct current *d)
 {
-    const struct argo_objects alone = {.items = &d->object, .count = 1};
+    const struct argo_objects alone = {0};
     const struct argo_at spec = {&d->object, node_get(d->object.root, "spec")};
     const struct argo_analysis *a = argo_analysis_read(d->c->doc, &alone, spec, WHEN_UNUSED);
 
@@ -132,26 +132,19 @@ static struct node *kept(struct check *c, const struct node *n)
 static void keep(struct check *c, const struct node *root)
 {
     const struct node *copy = kept(c, root);
-    struct argo_object *o;
+    const struct object like = {.ns = c->home.ns,
+                                .file = check_file_name(c, check_file_index(c)),
+                                .place = c->home.place,
+                                .file_number = check_file_index(c)};
 
-    if (copy && c->argo_count == c->argo_cap) {
-        o = realloc(c->argo, (2 * c->argo_cap + 16) * sizeof *o);
-        c->argo_cap += o ? c->argo_cap + 16 : 0;
-        c->argo = o ? o : c->argo;
-    }
-    if (!copy || c->argo_count == c->argo_cap) {
+    c->argo.arena = c->keep;
+    if (!copy || !objects_add(&c->argo, object_of(copy, like)))
         c->no_memory = true;
-        return;
-    }
-    o = &c->argo[c->argo_count++];
-    *o = argo_object_of(copy, c->home.place, check_file_index(c));
-    if (c->home.ns)
-        o->ns = argo_kind_of(root) == ARGO_CLUSTER_TEMPLATE ? "" : c->home.ns;
 }
 
 void check_argo_object(struct check *c, const struct node *root)
 {
-    struct current d = {c, argo_object_of(root, "", 0)};
+    struct current d = {c, object_of(root, (struct object){.file = "", .place = ""})};
     const struct node *version = node_get(root, "apiVersion");
 
     if (!node_is(version, ARGO_API_VERSION) && !check_is_variable(version))
@@ -202,25 +195,25 @@ void check_argo_other(struct check *c, const struct node *root, enum object_kind
 static void check_analysis(struct check *c, const struct argo_analysis *a, bool *used)
 {
     for (const struct argo_metric *m = a->metrics; m; m = m->next)
-        used[m->at.object - c->argo] = true;
+        used[m->at.object - c->argo.items] = true;
     argo_refused_analysis(c, a);
     argo_rules_metrics(c, a);
 }
 
 void check_argo_finish(struct check *c)
 {
-    struct argo_objects all = {.items = c->argo, .count = c->argo_count};
-    bool *used = arena_alloc(c->keep, all.count + 1);
+    struct argo_objects all = {.set = c->argo};
+    bool *used = arena_alloc(c->keep, all.set.count + 1);
     const struct argo_analysis *a;
     struct argo_rollout r;
 
-    if (!argo_objects_index(&all)) {
+    if (all.set.count > 0 && !argo_objects_index(&all)) {
         c->no_memory = true;
         used = NULL;
     }
-    for (size_t i = 0; used && i < all.count; i++, arena_clear(c->doc)) {
-        if (argo_kind_of(all.items[i].root) != ARGO_ROLLOUT ||
-            !argo_rollout_read(c->doc, &all, &all.items[i], &r) || !r.spec ||
+    for (size_t i = 0; used && i < all.set.count; i++, arena_clear(c->doc)) {
+        if (argo_kind_of(all.set.items[i].root) != ARGO_ROLLOUT ||
+            !argo_rollout_read(c->doc, &all, &all.set.items[i], &r) || !r.spec ||
             r.spec->kind != NODE_MAP)
             continue;
         argo_refused_rollout(c, &r);
@@ -229,12 +222,11 @@ void check_argo_finish(struct check *c)
         for (a = r.analyses; a; a = a->next)
             check_analysis(c, a, used);
     }
-    for (size_t i = 0; used && i < all.count; i++, arena_clear(c->doc)) {
-        const struct argo_at spec = {&all.items[i], argo_get(all.items[i].root, "spec")};
+    for (size_t i = 0; used && i < all.set.count; i++, arena_clear(c->doc)) {
+        const struct argo_at spec = {&all.set.items[i], argo_get(all.set.items[i].root, "spec")};
 
-        if (!used[i] && spec.node && argo_kind_of(all.items[i].root) >= ARGO_TEMPLATE &&
+        if (!used[i] && spec.node && argo_kind_of(all.set.items[i].root) >= ARGO_TEMPLATE &&
             (a = argo_analysis_read(c->doc, &all, spec, WHEN_UNUSED)) != NULL)
             check_analysis(c, a, used);
     }
-    argo_objects_release(&all);
 }

@@ -63,7 +63,6 @@ void check_free(struct check *c)
     free(c->item_files);
     free(c->baseline);
     free(c->others);
-    free(c->argo);
     free(c);
 }
 
