@@ -25,7 +25,7 @@ enum check_digit {
 };
 
 enum policy_metric_kind {
-    POLICY_PASSES,        /* not modelled: always within its bounds */
+    POLICY_PASSES,        /* not modelled: within its bounds, unless it has a quirk */
     POLICY_SUCCESS_RATE,  /* percent of requests that succeed */
     POLICY_SUCCESS_SHARE, /* the same as a share */
     POLICY_ERROR_RATE,    /* percent of requests that fail */
@@ -66,6 +66,7 @@ enum policy_quirk {
     QUIRK_PASSES_EMPTY = 2,     /* without requests it has a value that passes */
     QUIRK_SEES_NO_FAILURES = 4, /* every request counts as a success */
     QUIRK_NEEDS_FAILURE = 8,    /* it has no value before the canary's first failure */
+    QUIRK_ALWAYS_FAILS = 16,    /* only for POLICY_PASSES: its value is beyond its bounds */
 };
 
 #define POLICY_METRICS_MAX 6

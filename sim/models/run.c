@@ -481,6 +481,14 @@ static bool finds_no_series(const struct run *r, const struct policy_metric *m, 
     return (m->quirks & QUIRK_FINDS_NOTHING) != 0;
 }
 
+static enum check_digit check_unmodelled(const struct run *r, const struct policy_metric *m,
+                                         ms_t at_ms)
+{
+    if (m->quirks & QUIRK_ALWAYS_FAILS)
+        return DIGIT_OUT;
+    return finds_no_series(r, m, at_ms) ? DIGIT_NONE : DIGIT_IN;
+}
+
 /* One metric in one check. */
 static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint32_t tick,
                                      const struct policy_state *state)
@@ -492,7 +500,7 @@ static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint
     uint64_t failed;
 
     if (m->kind == POLICY_PASSES)
-        return DIGIT_IN;
+        return check_unmodelled(r, m, at_ms);
     if (at_ms >= c->model.outage_from_ms && at_ms < c->model.outage_to_ms)
         return DIGIT_ERROR;
     if (c->model.outage_ppm > 0) {

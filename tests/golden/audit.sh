@@ -54,7 +54,7 @@ expect 0 'prod/cart' audit shop --name prod/cart --history a.db --runs 100
 sed 's/provider: istio/provider: nginx\n  ingressRef: {apiVersion: networking.k8s.io\/v1, kind: Ingress, name: cart}/; s/max: 500/max: 100/' shop/cart.yaml >mean.yaml
 # The made-up service has a mean of about 60 ms, and a 99th percentile of 200 ms.
 expect 0 'request-duration as a mean latency' audit mean.yaml --since 1d --runs 100 -o wide
-! grep -q 'on its usual latency' out || { echo 'FAILED: a mean was taken for a percentile'; failed=1; }
+[[ $got != *'on its usual latency'* ]] || fail 'a mean was taken for a percentile'
 sed -i 's/max: 100/max: 40/' mean.yaml
 expect 0 'always, on its usual latency' audit mean.yaml --since 1d --runs 100
 # a window that lies in the night is not the reason for what happens at any hour

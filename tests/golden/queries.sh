@@ -30,6 +30,52 @@ sed -E '/histogram_quantile/!s/sum\(rate/(rate/' "$here/istio.yaml" |
     "$coalmine" sweep - --metric success-rate=success-rate --error-rate 0.5 --rps 100 --runs 20 -o json | jq -e '.cells[0].promote.p == 1' >/dev/null ||
     fail 'a sweep forgets the mistake in a query'
 
+# `test` and `sweep` agree on a healthy release, also where another metric gives the sweep its figures.
+cat >"$work/series.yaml" <<'END'
+apiVersion: coalmine.dev/v1alpha1
+kind: MetricSeries
+metadata: {name: shop}
+spec:
+  latency: {p50: 80ms, p99: 400ms}
+  series:
+    - {name: http_requests_total, labels: {pod: [], code: [], method: [GET]}}
+    - {name: http_seconds_bucket, labels: {pod: [], le: ["0.1", "0.4", "1", "+Inf"]}}
+    - {name: http_seconds_count, labels: {pod: []}}
+END
+while IFS=';' read -r stopped bound query; do
+    query=${query//REQUESTS/http_requests_total}
+    cat >"$work/own.yaml" <<END
+{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: shop}, spec: {provider: istio, service: {port: 80},
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}, analysis: {interval: 1m, threshold: 2, stepWeights: [10, 50], metrics: [
+    {name: request-success-rate, thresholdRange: {min: 99}}, {name: own, thresholdRange: {$bound}, templateRef: {name: own}}]}}}
+---
+{apiVersion: flagger.app/v1beta1, kind: MetricTemplate, metadata: {name: own}, spec: {provider: {type: prometheus, address: "http://prometheus"},
+  query: '${query//NEW/pod=~\"shop-[0-9a-z]+-[0-9a-z]+\"}'}}
+END
+    "$coalmine" test "$work/own.yaml" "$work/series.yaml" >"$work/out" 2>&1
+    [ $? = "$stopped" ] || fail "test of $query: $(cat "$work/out")"
+    "$coalmine" sweep "$work/own.yaml" "$work/series.yaml" --error-rate 0 --rps 100 --runs 10 -o json >"$work/out"
+    jq -e ".cells[0].rollback.p == $stopped" "$work/out" >/dev/null || fail "sweep of $query: $(cat "$work/out")"
+done <<'END'
+1;max: 5;100 * sum(rate(REQUESTS{NEW,code!="404"}[1m])) / sum(rate(REQUESTS{NEW}[1m]))
+0;max: 5;100 - 100 * sum(rate(REQUESTS{NEW,code!="404"}[1m])) / sum(rate(REQUESTS{NEW}[1m]))
+1;max: 1;100 - sum(rate(REQUESTS{NEW,code!~"5.."}[1m])) / sum(rate(REQUESTS{NEW}[1m]))
+1;min: 99;100 * sum by (pod) (rate(REQUESTS{NEW,code!~"5.."}[1m])) / sum(rate(REQUESTS{NEW}[1m]))
+1;min: 99;100 * sum(rate(REQUESTS{NEW,code!~"5.."}[1m])) / sum(increase(REQUESTS{NEW}[1m]))
+1;min: 99;100 * sum(rate(REQUESTS{NEW,code!~"5.."}[1m])) / sum(rate(REQUESTS[1m]))
+1;min: 99;100 * sum(rate(REQUESTS{NEW,method="GTE",code!~"5.."}[1m])) / sum(rate(REQUESTS{NEW,method="GTE"}[1m]))
+0;min: 99;100 * sum(rate(REQUESTS{NEW,method="GET",code!~"5.."}[1m])) / sum(rate(REQUESTS{NEW,method="GET"}[1m]))
+1;max: 5;sum(increase(REQUESTS{NEW,code=~"5.."}[1m]))
+0;max: 5;sum(increase(REQUESTS{NEW,code=~"5.."}[1m])) or vector(0)
+1;max: 0.9;histogram_quantile(0.99, sum by (le) (rate(http_seconds_count{NEW}[1m])))
+1;max: 0.9;histogram_quantile(99, sum by (le) (rate(http_seconds_bucket{NEW}[1m])))
+1;max: 0.3;histogram_quantile(0.99, sum by (le) (rate(http_seconds_bucket{NEW}[1m])))
+0;max: 0.9;histogram_quantile(0.99, sum by (le) (rate(http_seconds_bucket{NEW}[1m])))
+END
+# The mean of two statuses is no count of requests, so a sweep must not promise that it stops errors.
+sed -E '/histogram_quantile/!s/sum\(rate/avg(rate/' "$here/istio.yaml" | "$coalmine" sweep - --runs 10 -o json | grep -q 'no share of the requests' ||
+    fail 'a sweep takes a quotient of means for a success rate'
+
 # The built-in duration of ingress-nginx is a mean: 283.8 ms here, where the 99th percentile is 750 ms.
 cat >"$work/mean.yaml" <<'END'
 canary:

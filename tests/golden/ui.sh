@@ -142,6 +142,9 @@ EOF
 templated '100 * sum(rate(calls{app="shop",code=~"5.."}[1m])) / sum(rate(calls{app="shop"}[1m]))'
 [ "$(jq '.run.canaries[0].phase == "Failed" and .chances.missedFault.p < 0.05' "$dir/body")" = true ] && ok 'an error rate of a template sees errors' ||
     fail "a template: $(jq -c '[.why, .run.canaries, .chances]' "$dir/body")"
+templated '100 * sum(rate(calls_total{app="shop",code=~"5.."}[1m])) / sum by (pod) (rate(calls_total{app="shop"}[1m]))'
+[ "$(jq '.chances.falseRollback.p == 1 and (.flaws[0] | contains("has no value"))' "$dir/body")" = true ] && ok 'the chances are those of the query as it is written' ||
+    fail "a query without a value: $(jq -c '[.why, .flaws, .chances]' "$dir/body")"
 templated 'sum(queue_depth{app="shop"})'
 [ "$(jq '(has("chances") | not) and .notModelled[0].what == "metric own"' "$dir/body")" = true ] && ok 'what is not modelled gets no figure' ||
     fail "an unknown query: $(jq -c '[.why, .notModelled, .chances]' "$dir/body")"

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/manifest/lookup.h"
 #include "tools/scenario/draft.h"
 
 static const char **read_values(struct loader *l, const struct node *n)
@@ -89,24 +90,41 @@ static void read_spec(struct loader *l, struct known_series *known, const struct
     field_leave(&l->r);
 }
 
-static const struct known_series *read_document(struct loader *l, const struct document *doc)
+const struct known_series *known_series_read(struct arena *arena, struct diags *diags,
+                                             const struct document *doc)
 {
-    struct known_series *known = arena_alloc(l->arena, sizeof *known);
-    const struct field_reader outer = l->r;
-    const size_t errors = l->diags->errors;
+    struct known_series *known = arena_alloc(arena, sizeof *known);
+    struct loader l = {.arena = arena,
+                       .diags = diags,
+                       .r = {.arena = arena, .diags = diags, .file = doc->file},
+                       .folder = scenario_folder(arena, doc->file)};
+    const size_t errors = diags->errors;
 
-    if (!known)
+    if (!known || !l.folder)
         return NULL;
     known->file = doc->file;
-    l->r = (struct field_reader){.arena = l->arena, .diags = l->diags, .file = doc->file};
     if (node_at(doc->root, "spec", "series", NULL))
-        read_spec(l, known, node_get(doc->root, "spec"));
+        read_spec(&l, known, node_get(doc->root, "spec"));
     else
-        field_error(&l->r, doc->root,
+        field_error(&l.r, doc->root,
                     "'coalmine init --prometheus URL --save-series FILE' writes it",
                     "spec.series is missing: the names and labels of the series");
-    l->r = outer;
-    return l->diags->errors > errors || arena_failed(l->arena) ? NULL : known;
+    return diags->errors > errors || arena_failed(arena) ? NULL : known;
+}
+
+/* init writes no namespace if the Deployment names none. */
+static const struct document *if_anywhere(const struct document *doc)
+{
+    return doc && !node_at(doc->root, "metadata", "namespace", NULL) ? doc : NULL;
+}
+
+const struct document *known_series_find(const struct manifests *files, const struct spec *spec)
+{
+    const struct document *doc =
+        manifests_find(files, KNOWN_SERIES_KIND, spec->ns, spec->target_name);
+
+    return doc ? doc
+               : if_anywhere(manifests_find(files, KNOWN_SERIES_KIND, "default", spec->target_name));
 }
 
 const struct known_series *draft_series(struct loader *l, struct canary_draft *c)
@@ -117,11 +135,9 @@ const struct known_series *draft_series(struct loader *l, struct canary_draft *c
         return c->series;
     c->sought_series = true;
     doc = draft_object(l, c, KNOWN_SERIES_KIND, c->spec->ns, c->spec->target_name);
-    if (!doc) { /* init writes no namespace if the Deployment names none */
-        doc = draft_object(l, c, KNOWN_SERIES_KIND, "default", c->spec->target_name);
-        doc = doc && !node_at(doc->root, "metadata", "namespace", NULL) ? doc : NULL;
-    }
-    c->series = doc ? read_document(l, doc) : NULL;
+    if (!doc)
+        doc = if_anywhere(draft_object(l, c, KNOWN_SERIES_KIND, "default", c->spec->target_name));
+    c->series = doc ? known_series_read(l->arena, l->diags, doc) : NULL;
     return c->series;
 }
 

@@ -27,6 +27,13 @@ struct known_series {
     struct latency latency; /* count 0 = not given */
 };
 
+struct manifests;
+/* The document that is named after the Canary's target, or NULL. */
+const struct document *known_series_find(const struct manifests *files, const struct spec *spec);
+/* NULL after a report. */
+const struct known_series *known_series_read(struct arena *arena, struct diags *diags,
+                                             const struct document *doc);
+
 /* NULL if the name is not in the file. */
 const struct known_family *known_family_of(const struct known_series *known, const char *name);
 /* NULL if the series lacks the label. */

@@ -1,25 +1,21 @@
 /* Give a source of values to each metric for which the scenario names none. */
 #include "tools/scenario/reading.h"
 
-#include <stdio.h>
 #include <string.h>
 
-#include "adapters/base/chars.h"
 #include "adapters/base/words.h"
 #include "adapters/metrics/query_in_place.h"
+#include "engine/num.h"
 #include "tools/scenario/draft.h"
+#include "tools/scenario/own_query.h"
 #include "tools/scenario/query_source.h"
-
-#define HEALTHY_RPS 100
-#define HEALTHY_AGE_MS 86400000
 
 /* One metric, while it is read. */
 struct reader {
     struct loader *l;
     struct canary_draft *c;
     const struct metric_spec *m;
-    struct metric_meaning meaning;
-    struct selections selections;
+    struct own_query q;
     struct metric_reading *reading;
     bool guesses_version;
 };
@@ -45,74 +41,15 @@ static void read_builtin(struct reader *r)
     r->reading->sees_errors = is_rate;
     r->reading->sees_latency = !is_rate;
     if (!is_rate)
-        r->meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, NULL);
+        r->q.meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, NULL);
     traffic_metric_init(model, r->c->model,
                         is_rate                                  ? MODEL_SUCCESS_RATE
-                        : r->meaning.measures.kind == QUERY_MEAN ? MODEL_MEAN_LATENCY
+                        : r->q.meaning.measures.kind == QUERY_MEAN ? MODEL_MEAN_LATENCY
                                                                  : MODEL_LATENCY);
     bind_source(r->l, r->c, r->m->name, &model->source);
 }
 
 /* ---- a query of one's own ---- */
-
-/* Does the value grow with the number of requests? A quotient of two counts does not. */
-static int degree_of(const struct promql_tree *t)
-{
-    if (t->kind == PROMQL_SERIES)
-        return t->range_ms > 0;
-    if (t->kind == PROMQL_NUMBER || strcmp(t->name, "histogram_quantile") == 0 ||
-        strcmp(t->name, "histogram_avg") == 0)
-        return 0;
-    if (strcmp(t->name, "/") == 0)
-        return degree_of(t->first) - degree_of(t->first->next);
-    if (strcmp(t->name, "*") == 0)
-        return degree_of(t->first) + degree_of(t->first->next);
-    for (const struct promql_tree *part = t->first; part; part = part->next) {
-        const int degree = degree_of(part);
-
-        if (degree != 0)
-            return degree;
-    }
-    return 0;
-}
-
-static bool measures_traffic(const struct reader *r)
-{
-    bool counts_good = false;
-
-    for (const struct selection *one = r->selections.first; one; one = one->next)
-        counts_good = counts_good || (one->outcomes & QUERY_SUCCEEDED);
-    return counts_good && degree_of(r->meaning.tree) != 0;
-}
-
-static bool name_fits(const char *name, const char *pattern)
-{
-    return promql_lets_through(&(struct promql_matcher){"", "=~", pattern, NULL}, name);
-}
-
-/* A query with the wrong status looks like one for 404s, so only its names tell what it is for. */
-static bool is_named_for_errors(const struct metric_spec *m)
-{
-    static const char errors[] = ".*(success|error|fail|5xx|availab).*";
-    static const char of_clients[] = ".*(4[0-9x]{2}|client|not.?found|throttl).*";
-    char name[2 * 128];
-
-    snprintf(name, sizeof name, "%.127s %.127s", m->name, m->template_name ? m->template_name : "");
-    for (char *c = name; *c; c++)
-        *c = lower(*c);
-    return name_fits(name, errors) && !name_fits(name, of_clients);
-}
-
-static bool is_meant_for_errors(const struct reader *r)
-{
-    for (const struct selection *one = r->selections.first; one; one = one->next)
-        if (one->outcomes == QUERY_SUCCEEDED || one->outcomes == QUERY_FAILED)
-            return !r->selections.reads_time;
-    if (r->meaning.measures.kind == QUERY_SUCCESS_RATE ||
-        r->meaning.measures.kind == QUERY_ERROR_RATE)
-        return true;
-    return !r->selections.reads_time && is_named_for_errors(r->m);
-}
 
 static bool has_same_query(const struct metric_spec *a, const struct metric_spec *b)
 {
@@ -141,66 +78,34 @@ static bool is_edited(const struct reader *r)
     return false;
 }
 
-/* A plain Canary has no model. Its query gets the value of two healthy versions. */
-static struct answer healthy_answer(struct reader *r)
-{
-    const struct known_series *known = draft_series(r->l, r->c);
-    const struct rate_step rate = {0, HEALTHY_RPS};
-    struct version_model version = {.latency = {.count = 2, .q = {0, 1}, .ms = {0, 100}}};
-    const struct traffic_model traffic = {.rates = &rate,
-                                          .rate_count = 1,
-                                          .versions = &version,
-                                          .version_count = 1,
-                                          .scrape_ms = 1000};
-    const struct exposure exposure = {.steps = {{.primary_weight = 50,
-                                                 .canary_weight = 50,
-                                                 .primary_up = true,
-                                                 .canary_up = true}},
-                                      .count = 1};
-    const struct metric_query query = {.now_ms = HEALTHY_AGE_MS,
-                                       .window_ms = METRIC_WINDOW_DEFAULT_MS,
-                                       .spec = r->c->spec,
-                                       .kind = METRIC_TEMPLATE,
-                                       .exposure = &exposure};
-    const struct metric_source *source;
-    struct answer a = {0};
-
-    if (known && known->latency.count > 0)
-        version.latency = known->latency;
-    source = query_source_new(r->l->arena, r->meaning.tree, &r->selections, &traffic);
-    if (source)
-        source->evaluate(source, &query, &a);
-    return a;
-}
-
 /* Returns NULL, or why the query cannot be evaluated. */
 static const char *understand(struct reader *r, const struct document *template)
 {
-    const struct node *service = node_at(r->c->object, "spec", "service", NULL);
     const struct known_series *known = draft_series(r->l, r->c);
-    const struct selection_context x = {r->l->arena, r->c->spec, known,
-                                        node_is(node_get(service, "appProtocol"), "grpc") ||
-                                            node_is(node_get(service, "portName"), "grpc")};
     const char *why;
 
-    r->meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, template);
-    why = r->meaning.why_not ? r->meaning.why_not : selections_of(&x, &r->meaning, &r->selections);
+    r->q = (struct own_query){.spec = r->c->spec,
+                              .known = known,
+                              .meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, template)};
+    why = own_query_select(&r->q, r->l->arena, r->m, r->c->object);
     if (why)
         return why;
     if (is_edited(r))
         return "an edit in the timeline changes its query";
-    if (may_assume(r->l) && measures_traffic(r))
+    if (may_assume(r->l) && r->q.grows_with_traffic)
         return "its value depends on the amount of traffic, which no scenario states";
-    if (!r->c->model && r->selections.reads_time && may_assume(r->l) &&
-        !(known && known->latency.count > 0) && healthy_answer(r).outcome == OUTCOME_OK)
+    if (!r->c->model && r->q.selections.reads_time && may_assume(r->l) &&
+        !(known && known->latency.count > 0) &&
+        own_query_answer(&r->q, r->l->arena, 0).outcome == OUTCOME_OK)
         return "no scenario states the latency";
     return r->c->model || may_assume(r->l) ? NULL : "the scenario has no model of its traffic";
 }
 
+/* A plain Canary has no model. Its query gets the value of two healthy versions. */
 static const struct metric_source *healthy_source(struct reader *r)
 {
     struct metric_constant *constant = arena_alloc(r->l->arena, sizeof *constant);
-    const struct answer a = healthy_answer(r);
+    const struct answer a = own_query_answer(&r->q, r->l->arena, 0);
 
     if (!constant)
         return NULL;
@@ -220,18 +125,18 @@ static const struct metric_source *refusal_in_place(struct reader *r)
         return NULL;
     metric_failing_init(refusal, OUTCOME_FAILED, CAUSE_QUERY,
                         arena_printf(r->l->arena, "the query of metric %s %s", r->m->name,
-                                     query_in_place_fault(r->meaning.versions)));
+                                     query_in_place_fault(r->q.meaning.versions)));
     return &refusal->source;
 }
 
 static const struct metric_source *source_of_query(struct reader *r)
 {
     if (r->c->spec->in_place && !r->m->observe_only &&
-        query_in_place_is_refused(r->meaning.versions))
+        query_in_place_is_refused(r->q.meaning.versions))
         return refusal_in_place(r);
     if (!r->c->model)
         return healthy_source(r);
-    return query_source_new(r->l->arena, r->meaning.tree, &r->selections, r->c->model);
+    return query_source_new(r->l->arena, r->q.meaning.tree, &r->q.selections, r->c->model);
 }
 
 static void ask_for_source(const struct reader *r, const struct document *template, const char *why)
@@ -240,7 +145,7 @@ static void ask_for_source(const struct reader *r, const struct document *templa
 
     if (r->m->template_name && !template)
         first = "name the template's file under `manifests:`, or ";
-    else if (r->selections.first && !r->c->model)
+    else if (r->q.selections.first && !r->c->model)
         first = "add `model: {requests: 100}` to have its query evaluated, or ";
     field_error(
         &r->l->r, metrics_node(r->l),
@@ -257,7 +162,7 @@ static void tell_mistake(const struct reader *r, const struct document *template
         .arena = r->l->arena, .diags = r->l->diags, .file = template ? template->file : r->c->file};
 
     field_warning(&place, template ? node_at(template->root, "spec", "query", NULL) : r->c->object,
-                  r->selections.hint, "metric %s asks for %s", r->m->name, r->selections.mistake);
+                  r->q.selections.hint, "metric %s asks for %s", r->m->name, r->q.selections.mistake);
 }
 
 static void read_query(struct reader *r)
@@ -278,14 +183,20 @@ static void read_query(struct reader *r)
         return;
     }
     r->reading->how = READ_EVALUATED;
-    r->reading->sees_errors = r->c->model && is_meant_for_errors(r);
-    r->reading->sees_latency = r->c->model && r->selections.reads_time;
-    r->reading->sees_other_status =
-        !r->reading->sees_errors && !r->selections.reads_time && r->selections.status_labels;
-    r->guesses_version = r->selections.guesses_version;
-    if (r->selections.mistake)
+    r->reading->sees_errors = r->c->model && r->q.sees_errors;
+    r->reading->sees_latency = r->c->model && r->q.selections.reads_time;
+    r->reading->sees_other_status = r->q.sees_other_status;
+    r->guesses_version = r->q.selections.guesses_version;
+    if (r->q.selections.mistake)
         tell_mistake(r, template);
     bind_source(r->l, r->c, m->name, source_of_query(r));
+}
+
+bool reading_is_to_blame(const struct metric_reading *m, bool knows_latency, double value,
+                         bool is_too_high)
+{
+    return m->sees_errors || (m->sees_latency && knows_latency) || !num_is_finite(value) ||
+           (m->sees_other_status && is_too_high);
 }
 
 /* ---- all metrics ---- */

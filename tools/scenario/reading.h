@@ -21,6 +21,13 @@ struct metric_reading {
     bool sees_other_status; /* it picks requests by their status, and treats 500 as it does 200 */
 };
 
+/*
+ * A healthy release has a value beyond the bounds. Is that certain, or may it come from the assumed
+ * latency, or from a kind of request that the assumed traffic lacks?
+ */
+bool reading_is_to_blame(const struct metric_reading *m, bool knows_latency, double value,
+                         bool is_too_high);
+
 struct metric_readings {
     struct metric_reading *items; /* in the order of the Canary's metrics */
     size_t count;

@@ -155,17 +155,14 @@ static const struct check_row *failing_check(const struct trial *t)
     return NULL;
 }
 
-/*
- * A value beyond its bound may come from the assumed latency, or from a kind of request that the
- * assumed traffic lacks. But a share of ordinary requests that is too high is the query's fault.
- */
+/* A metric that fails on something assumed passes from then on. */
 static bool excuse(struct trial *t, const struct check_row *check)
 {
     const struct metric_reading *m = check ? &t->readings->items[check->index] : NULL;
 
-    if (!m || check->verdict != VERDICT_FAIL || m->sees_errors || json_get(t->excused, m->name) ||
-        (m->sees_latency && t->readings->knows_latency) ||
-        (m->sees_other_status && check->has_max && check->value > check->max))
+    if (!m || check->verdict != VERDICT_FAIL || json_get(t->excused, m->name) ||
+        reading_is_to_blame(m, t->readings->knows_latency, check->value,
+                            check->has_max && check->value > check->max))
         return false;
     build_set(t->excused, m->name, build_str("good"));
     t->latency_excused = t->latency_excused || m->sees_latency;

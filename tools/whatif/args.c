@@ -430,6 +430,8 @@ static int read_files(struct whatif_setup *s, const struct args *args, const str
                                        &s->plan.notes, NULL};
 
     whatif_files_metrics(&files, &s->source);
+    if (!args_has(args, "history") && !args_has(args, "prometheus"))
+        whatif_files_latency(&files);
     s->load_unknown = !read_traffic(&files, args, &s->source.canary);
     for (size_t i = 0; i < s->source.other_count; i++)
         read_other_traffic(files, args, of_options, &s->source.others[i]);

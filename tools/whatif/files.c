@@ -5,7 +5,6 @@
 #include "adapters/router/features.h"
 #include "tools/check/blind.h"
 #include "tools/scenario/load_test.h"
-#include "tools/scenario/meaning.h"
 #include "engine/pod_split.h"
 
 #define USUAL_SCRAPE_MS 15000
@@ -90,22 +89,9 @@ static const char *describe(struct arena *arena, const char *name, const struct 
                         m->diluted ? "; its query counts the primary too" : "");
 }
 
-/* The filled-in query is asked, because `check` skips a template that has conditions. */
-static void blame_lost_buckets(const struct whatif_files *f, const struct spec *spec,
-                               const struct metric_spec *m)
-{
-    const struct whatif_flaw flaw = {
-        spec->name, spec->ns, m->name, .quirks = QUIRK_FINDS_NOTHING, .stops_good = true,
-        .brief = arena_printf(f->arena, "metric %s never has a value (CM416)", m->name)};
-
-    whatif_add_flaw(f->metrics, f->notes, f->arena, &flaw,
-                    arena_printf(f->arena,
-                                 "metric %s: its sum drops the label le, so the quantile never has "
-                                 "a value; write sum by (le) [CM416]",
-                                 m->name));
-}
-
-static void read_member(const struct whatif_files *f, const struct whatif_source *s, bool is_other)
+/* `ret_meanings` gets one for each metric. */
+static void read_metrics(const struct whatif_files *f, const struct whatif_source *s, bool is_other,
+                         struct metric_meaning *ret_meanings)
 {
     const struct spec *spec = &s->canary.spec;
 
@@ -117,9 +103,7 @@ static void read_member(const struct whatif_files *f, const struct whatif_source
         const bool is_mean = meaning.measures.kind == QUERY_MEAN;
         const char *name;
 
-        if (meaning.measures.kind == QUERY_QUANTILE && query_quantile_without_le(meaning.tree) &&
-            !m->observe_only)
-            blame_lost_buckets(f, spec, m);
+        ret_meanings[i] = meaning;
         if (m->observe_only ||
             (meaning.is_builtin && !is_mean && meaning.versions != QUERY_OF_BOTH) ||
             whatif_find_metric(f->metrics, spec, m->name))
@@ -140,6 +124,48 @@ static void read_member(const struct whatif_files *f, const struct whatif_source
     }
 }
 
+static const struct known_series *read_series(const struct whatif_files *f,
+                                              const struct whatif_source *s)
+{
+    struct manifests files = *f->manifests;
+    const struct known_series *known;
+    const struct document *doc;
+    struct diags diags;
+
+    files.from = s->doc;
+    doc = known_series_find(&files, &s->canary.spec);
+    if (!doc)
+        return NULL;
+    diags_init(&diags, f->arena);
+    known = known_series_read(f->arena, &diags, doc);
+    if (diags.errors > 0)
+        whatif_note(f->notes, f->arena, arena_printf(f->arena, "the series of %s", doc->file),
+                    arena_printf(f->arena, "line %u has an error: %s", diags.items[0].line,
+                                 diags.items[0].what));
+    diags_release(&diags);
+    return known;
+}
+
+static void read_member(const struct whatif_files *f, const struct whatif_source *s, bool is_other)
+{
+    const struct analysis_spec *a = &s->canary.spec.analysis;
+    struct metric_meaning *meanings = arena_alloc(f->arena, (a->metric_count + 1) * sizeof *meanings);
+    struct own_query q = {.spec = &s->canary.spec, .known = read_series(f, s)};
+
+    if (!meanings)
+        return;
+    if (!is_other)
+        f->metrics->series = q.known;
+    read_metrics(f, s, is_other, meanings);
+    whatif_files_flaws(f, s);
+    for (uint32_t i = 0; i < a->metric_count; i++) {
+        q.meaning = meanings[i];
+        if (!q.meaning.is_builtin && !a->metrics[i].observe_only &&
+            !own_query_select(&q, f->arena, &a->metrics[i], s->doc->root))
+            whatif_files_answers(f, &a->metrics[i], &q);
+    }
+}
+
 /* The user's word about a metric counts for more than its query. */
 static bool is_blind(const struct whatif_files *f, const struct whatif_source *s)
 {
@@ -154,14 +180,44 @@ static bool is_blind(const struct whatif_files *f, const struct whatif_source *s
 
 void whatif_files_metrics(const struct whatif_files *f, const struct whatif_source *source)
 {
-    for (size_t i = 0; i <= source->other_count; i++) {
+    for (size_t i = 0; i <= source->other_count; i++)
         read_member(f, whatif_member(source, i), i > 0);
-        whatif_files_flaws(f, whatif_member(source, i));
-    }
     f->metrics->is_blind = is_blind(f, source);
 }
 
 /* ---- traffic ---- */
+
+/* 0 if the distribution does not name this quantile. */
+static double latency_at(const struct latency *l, double quantile)
+{
+    for (uint32_t i = 0; i < l->count; i++)
+        if (is_about(l->q[i], quantile))
+            return l->ms[i];
+    return 0;
+}
+
+void whatif_files_latency(const struct whatif_files *f)
+{
+    const struct known_series *known = f->metrics->series;
+    double median_ms, p99_ms;
+
+    if (!known || known->latency.count == 0 || f->model->latency)
+        return;
+    median_ms = latency_at(&known->latency, 0.5);
+    p99_ms = latency_at(&known->latency, 0.99);
+    if (median_ms <= 0 || p99_ms <= 0) {
+        whatif_note(f->notes, f->arena, arena_printf(f->arena, "the latency of %s", known->file),
+                    "it lacks p50 or p99; give --latency");
+        return;
+    }
+    f->model->latency = true;
+    f->model->median_ms = median_ms;
+    f->model->p99_ms = p99_ms;
+    whatif_note(f->notes, f->arena,
+                arena_printf(f->arena, "the latency of %s (--latency %g,%g)", known->file,
+                             median_ms, p99_ms),
+                NULL);
+}
 
 static bool goes_astray(const struct whatif_files *f, const struct spec *spec,
                         const struct hook_spec *hook)

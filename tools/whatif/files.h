@@ -6,6 +6,7 @@
 #define COALMINE_COMPARE_WHATIF_FILES_H
 
 #include "tools/files/manifests.h"
+#include "tools/scenario/own_query.h"
 #include "tools/whatif/whatif.h"
 
 /* Where the findings go. All of them live in the arena, which remembers a failure. */
@@ -22,6 +23,11 @@ struct whatif_files {
 void whatif_files_metrics(const struct whatif_files *f, const struct whatif_source *source);
 /* Ask `check` what keeps this Canary's metrics and load tests from working (flaws.c). */
 void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source *source);
+/* Then hold what the model takes a metric for to what its query answers (answers.c). */
+void whatif_files_answers(const struct whatif_files *f, const struct metric_spec *m,
+                          const struct own_query *q);
+/* The usual latency of a MetricSeries, unless the model has one. Call it after the metrics. */
+void whatif_files_latency(const struct whatif_files *f);
 /* Returns false if there is a load test whose rate is not known. */
 bool whatif_files_load(const struct whatif_files *f, const struct spec *spec);
 void whatif_files_cookie(const struct whatif_files *f, const struct canary *canary);

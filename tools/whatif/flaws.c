@@ -32,7 +32,7 @@ static const struct effect {
     {CM415, 0, false, "compares with a pattern as text"},
     {CM430, 0, true, "has its bound the wrong way round"},
     {CM431, 0, false, "has a bound that is far too wide"},
-    {CM760, 0, true, "is refused in place"},
+    {CM760, QUIRK_FINDS_NOTHING, true, "is refused in place"},
 };
 
 static bool add_object(struct check *c, const char *file, const cJSON *object)

@@ -317,7 +317,7 @@ void whatif_choose_metrics(const struct spec *spec, const struct whatif_metrics 
             if (f->metric && strcmp(f->metric, m->name) == 0 &&
                 strcmp(f->canary, spec->name) == 0 && strcmp(f->ns, spec->ns) == 0)
                 ret_options->quirks[i] |= f->quirks;
-        if (m->observe_only)
+        if (m->observe_only || (ret_options->quirks[i] & QUIRK_ALWAYS_FAILS))
             ret_options->kinds[i] = POLICY_PASSES;
     }
 }

@@ -44,6 +44,7 @@ export interface Answer {
   scenario?: string | null;
   patch?: string | null;
   chances?: { runs: number; falseRollback: Chance; missedFault: Chance } | null;
+  flaws?: string[];
   notModelled?: { what: string; why: string }[];
   why?: string | null;
 }

@@ -1,0 +1,28 @@
+/*
+ * tools/scenario/own_query.h — a metric's own query, ready to be evaluated. Scenarios evaluate it
+ * at each check. Sweeps ask it once, so that they play the query as it is written.
+ */
+#ifndef COALMINE_SCENARIO_OWN_QUERY_H
+#define COALMINE_SCENARIO_OWN_QUERY_H
+
+#include "tools/scenario/selection.h"
+
+struct own_query {
+    const struct spec *spec;
+    const struct known_series *known; /* or NULL */
+    struct metric_meaning meaning;
+
+    /* Set by own_query_select(). */
+    struct selections selections;
+    bool grows_with_traffic; /* a quotient of two counts does not */
+    bool sees_errors;        /* it is meant to, whether it does or not */
+    bool sees_other_status;  /* it picks requests by their status, and treats 500 as it does 200 */
+};
+
+/* `canary` is the object of q->spec. Returns NULL, or why the query cannot be evaluated. */
+const char *own_query_select(struct own_query *q, struct arena *arena, const struct metric_spec *m,
+                             const struct node *canary);
+/* Its answer while each version has half of much traffic, and the new one fails this share. */
+struct answer own_query_answer(const struct own_query *q, struct arena *arena, double errors);
+
+#endif

@@ -1,0 +1,157 @@
+/*
+ * A sweep plays a metric by its kind, and evaluates no query in its runs. So the evaluator of
+ * `coalmine test` answers each query here, once for a healthy version and once for a failing one.
+ * Where the kind would give another answer, the evaluator's counts.
+ */
+#include <string.h>
+
+#include "adapters/metrics/query_in_place.h"
+#include "tools/scenario/reading.h"
+#include "tools/whatif/files.h"
+
+#define SOME_ERRORS 0.2
+#define NO_VALUE (QUIRK_FINDS_NOTHING | QUIRK_NEEDS_FAILURE)
+
+struct asking {
+    const struct whatif_files *f;
+    const struct metric_spec *m;
+    const struct own_query *q;
+    struct whatif_metric *model; /* what the sweep takes it for */
+    struct answer healthy, failing;
+};
+
+static bool is_blamed(const struct asking *a, unsigned quirks)
+{
+    for (const struct whatif_flaw *f = a->f->metrics->flaws; f; f = f->next)
+        if ((f->quirks & quirks) && f->metric && strcmp(f->metric, a->m->name) == 0 &&
+            strcmp(f->canary, a->q->spec->name) == 0 && strcmp(f->ns, a->q->spec->ns) == 0)
+            return true;
+    return false;
+}
+
+static void blame(const struct asking *a, unsigned quirks, const char *brief, const char *what)
+{
+    struct arena *arena = a->f->arena;
+    const struct whatif_flaw flaw = {
+        a->q->spec->name,
+        a->q->spec->ns,
+        a->m->name,
+        .quirks = quirks,
+        .stops_good = (quirks & (NO_VALUE | QUIRK_ALWAYS_FAILS)) != 0,
+        .brief = arena_printf(arena, "metric %s %s", a->m->name, brief)};
+
+    whatif_add_flaw(a->f->metrics, a->f->notes, arena, &flaw,
+                    arena_printf(arena, "metric %s: %s", a->m->name, what ? what : ""));
+}
+
+static void blame_name(const struct asking *a, unsigned quirks)
+{
+    const struct selections *s = &a->q->selections;
+
+    blame(a, quirks, "asks for a name that its series lack",
+          arena_printf(a->f->arena, "it asks for %s%s%s%s", s->mistake, s->hint ? " (" : "",
+                       s->hint ? s->hint : "", s->hint ? ")" : ""));
+}
+
+static void blame_no_value(const struct asking *a)
+{
+    if (a->q->selections.mistake)
+        blame_name(a, QUIRK_FINDS_NOTHING);
+    else if (query_quantile_without_le(a->q->meaning.tree))
+        blame(a, QUIRK_FINDS_NOTHING, "never has a value (CM416)",
+              "its sum drops the label le, so the quantile never has a value; write sum by (le) "
+              "[CM416]");
+    else if (a->failing.outcome == OUTCOME_OK)
+        blame(a, QUIRK_NEEDS_FAILURE, "has no value until a request fails",
+              "its query has no value until a request fails");
+    else
+        blame(a, QUIRK_FINDS_NOTHING, "has no value",
+              a->healthy.outcome == OUTCOME_FAILED ? a->healthy.text
+                                                   : "its query has no value for a healthy release");
+}
+
+/* Is this the value of its kind? People add a tiny number to what they divide by. */
+static bool fits_kind(const struct asking *a, const struct answer *answer, double errors)
+{
+    const double off = answer->value - metric_of_errors(a->model->kind, 1, errors);
+    const double slack = a->q->meaning.measures.full / 1000;
+
+    return answer->outcome == OUTCOME_OK && off <= slack && -off <= slack;
+}
+
+static void hold_to_kind(const struct asking *a)
+{
+    /* The new version has half of the requests. */
+    const double errors = a->model->diluted ? SOME_ERRORS / 2 : SOME_ERRORS;
+
+    if (fits_kind(a, &a->healthy, 0) &&
+        (a->failing.outcome != OUTCOME_OK || fits_kind(a, &a->failing, errors) ||
+         fits_kind(a, &a->failing, SOME_ERRORS) || is_blamed(a, QUIRK_SEES_NO_FAILURES)))
+        return;
+    if (fits_kind(a, &a->healthy, 0) && fits_kind(a, &a->failing, 0)) {
+        blame(a, QUIRK_SEES_NO_FAILURES, "sees no failed request",
+              "its value stays the same when requests fail");
+        return;
+    }
+    a->model->kind = POLICY_PASSES;
+    a->model->diluted = false;
+    a->model->why_not =
+        arena_printf(a->f->arena, "its query is no share of the requests: it gives %.4g without "
+                                  "errors, and %.4g with %g %%",
+                     a->healthy.value, a->failing.value, 100 * SOME_ERRORS);
+    if (a->model->note) {
+        a->model->note->what = arena_printf(a->f->arena, "metric %s", a->m->name);
+        a->model->note->why = a->model->why_not;
+    }
+}
+
+/* As `coalmine test` does, it blames no value that may come from something assumed. */
+static void hold_to_bounds(const struct asking *a)
+{
+    const struct own_query *q = a->q;
+    const struct metric_reading reading = {.sees_errors = q->sees_errors,
+                                           .sees_latency = q->selections.reads_time,
+                                           .sees_other_status = q->sees_other_status};
+    const double value = a->healthy.value;
+    struct threshold_range b;
+    bool is_too_high;
+
+    metric_bounds(a->m, &b);
+    is_too_high = b.has_max && value > b.max;
+    if ((is_too_high || (b.has_min && value < b.min)) &&
+        (judge_inputs(&a->m->judge) & (INPUT_COUNTS | INPUT_SAMPLES)) == 0 &&
+        reading_is_to_blame(&reading, q->known && q->known->latency.count > 0, value, is_too_high))
+        blame(a, QUIRK_ALWAYS_FAILS, "fails a healthy release",
+              arena_printf(a->f->arena,
+                           "a healthy release has the value %.4g, which is %s %g, so it is played "
+                           "as failing every check",
+                           value, is_too_high ? "above" : "below", is_too_high ? b.max : b.min));
+}
+
+void whatif_files_answers(const struct whatif_files *f, const struct metric_spec *m,
+                          const struct own_query *q)
+{
+    struct asking a = {f, m, q, .model = whatif_find_metric(f->metrics, q->spec, m->name)};
+
+    /* --metric says what a query is meant to measure. Only `passes` sets the query aside. */
+    if (!a.model || (!a.model->canary && a.model->kind == POLICY_PASSES) || q->grows_with_traffic ||
+        is_blamed(&a, NO_VALUE))
+        return;
+    if (q->spec->in_place && query_in_place_is_refused(q->meaning.versions)) {
+        blame(&a, QUIRK_FINDS_NOTHING, "is refused in place",
+              arena_printf(f->arena, "its query %s", query_in_place_fault(q->meaning.versions)));
+        return;
+    }
+    a.healthy = own_query_answer(q, f->arena, 0);
+    a.failing = own_query_answer(q, f->arena, SOME_ERRORS);
+    if (a.healthy.outcome != OUTCOME_OK) {
+        blame_no_value(&a);
+        return;
+    }
+    if (q->selections.mistake)
+        blame_name(&a, 0);
+    if (a.model->canary && policy_sees_errors(a.model->kind))
+        hold_to_kind(&a);
+    if (a.model->why_not || (!a.model->canary && !q->selections.reads_time))
+        hold_to_bounds(&a);
+}
