@@ -1,5 +1,6 @@
 #include "adapters/manifest/lookup.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -42,43 +43,24 @@ void manifest_settle(struct arena *arena, struct node *root, const struct file_h
         put_namespace(arena, root, ns);
 }
 
-/* 0 in the same file, then by the folders between them; other branches come last. */
-static size_t distance(const struct manifests *m, size_t from, size_t to)
+bool manifest_add(struct objects *all, const struct document *doc, const char *place)
 {
-    size_t far;
+    const struct object like = {.ns = document_namespace(doc), .file = doc->file, .place = place};
 
-    if (strcmp(m->items[from].file, m->items[to].file) == 0)
-        return 0;
-    far = place_distance(m->places[from], m->places[to]);
-    if (far != PLACE_NONE)
-        return far + 1;
-    if (place_is_other_environment(m->places[from], m->places[to]))
-        return PLACE_NONE;
-    return PLACE_NONE - 1 - place_shared(m->places[from], m->places[to]);
+    return objects_add(all, object_of(doc->root, like));
 }
 
 const struct document *manifests_find(const struct manifests *m, const char *kind, const char *ns,
                                       const char *name)
 {
-    const struct document *found = NULL;
-    size_t best = 0, from = 0;
+    struct object_query q = {.kind = kind, .name = name, .ns = ns};
+    const struct object *found;
 
-    while (from < m->count && &m->items[from] != m->from)
-        from++;
-    for (size_t i = 0; i < m->count; i++) {
-        const struct document *d = &m->items[i];
-        size_t far;
-
-        if (strcmp(document_kind(d), kind) != 0 || strcmp(document_name(d), name) != 0 ||
-            strcmp(document_namespace(d), ns) != 0)
-            continue;
-        far = from < m->count ? distance(m, from, i) : 0;
-        if (!found || far < best) {
-            found = d;
-            best = far;
-        }
-    }
-    return found;
+    assert(m->objects.count == m->count);
+    for (size_t i = 0; i < m->count && !q.from; i++)
+        q.from = &m->items[i] == m->from ? &m->objects.items[i] : NULL;
+    found = objects_find(&m->objects, q).object;
+    return found ? &m->items[found - m->objects.items] : NULL;
 }
 
 cJSON *manifests_templates(const struct manifests *m, const struct document *canary)
@@ -169,4 +151,15 @@ const struct document *manifests_canary(const struct manifests *m, const char *n
             (name == NULL || document_is_named(&m->items[i], name)) && n-- == 0)
             return &m->items[i];
     return NULL;
+}
+
+cJSON *given_object(const struct given_objects *given, const char *group, const char *kind,
+                    const char *ns, const char *name)
+{
+    const struct object_query q = {kind, name, ns, group, given->canary};
+    const struct object_match m =
+        given->all ? objects_find(given->all, q) : (struct object_match){0};
+
+    return m.object && (given->may_be_elsewhere || !m.is_elsewhere) ? node_to_json(m.object->root)
+                                                                    : NULL;
 }

@@ -3,12 +3,12 @@
 #define COALMINE_MANIFEST_LOOKUP_H
 
 #include "adapters/manifest/canary.h"
-#include "adapters/manifest/place.h"
+#include "adapters/manifest/objects.h"
 
 struct manifests {
     struct arena *arena;
     struct document *items; /* the sound objects of all files, Lists opened, in order */
-    const char **places;    /* of each of them (adapters/manifest/place.h); one file needs none */
+    struct objects objects; /* the same, as manifest_add files them */
     size_t count;
     const struct document *from; /* whose references are followed; NULL = nobody's */
     const char
@@ -22,6 +22,8 @@ struct manifests {
  */
 void manifest_settle(struct arena *arena, struct node *root, const struct file_home *home,
                      const char *ns);
+/* File a settled object. If it still has no namespace, it is in "default". False: memory is out. */
+bool manifest_add(struct objects *all, const struct document *doc, const char *place);
 /*
  * The object that a reference in `from` means: the nearest of that name. Even one of another
  * environment counts if there is no other, because the user has given it. NULL = there is none.
@@ -37,5 +39,15 @@ const struct document *manifests_canary(const struct manifests *m, const char *n
 cJSON *manifests_templates(const struct manifests *m, const struct document *canary);
 /* What the files say of the pods of this Canary of `m`: its Deployment, and its autoscaler. */
 struct pod_total manifests_pods(const struct manifests *m, const struct document *canary);
+
+/* The objects around a Canary that is rendered. {0} has none. */
+struct given_objects {
+    const struct objects *all;
+    const struct object *canary; /* or NULL */
+    bool may_be_elsewhere;       /* not only in its folder and those above */
+};
+/* The nearest one as JSON, which the caller frees; or NULL. `group` may be NULL. */
+cJSON *given_object(const struct given_objects *given, const char *group, const char *kind,
+                    const char *ns, const char *name);
 
 #endif

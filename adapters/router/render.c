@@ -69,11 +69,10 @@ struct rendering {
     struct canary canary; /* the Canary with what an API server adds to its spec */
     cJSON *added;         /* what the API server adds */
     cJSON *object;        /* the Canary's object, without its spec and with a status */
-    const cJSON *target;
-    const struct object_index *index;
+    cJSON *target;
     struct objectmap map;
     struct object_reader in_map;
-    cJSON *taken; /* keys of what was taken over from the index */
+    cJSON *taken; /* keys of what was taken over from the user */
     cJSON *order; /* keys of what was written, in order of first mention */
     struct router_options options;
     cJSON *to_canary, *to_primary; /* selectors */
@@ -88,25 +87,27 @@ static int world_get(void *self, const struct resource *resource, const char *ns
 {
     struct rendering *r = self;
     struct strbuf key = STRBUF_INIT;
-    const cJSON *given = NULL;
+    cJSON *given = NULL;
 
     objectmap_key(&key, resource, ns, name);
     if (json_get(r->map.objects, strbuf_str(&key)) == NULL &&
         json_get(r->taken, strbuf_str(&key)) == NULL)
-        given = object_index_find(r->index, resource->kind, resource, ns, name);
-    if (given != NULL) {
+        given = given_object(&r->request->objects, resource->group, resource->kind, ns, name);
+    if (given != NULL &&
+        resource_find(json_text(given, "apiVersion"), resource->kind) == resource) {
         build_set(r->taken, strbuf_str(&key), build_bool(true));
         objectmap_put(&r->map, resource, ns, name, build_copy(given));
     }
+    json_free(given);
     strbuf_release(&key);
     return r->in_map.get(r->in_map.self, resource, ns, name, ret_object, reterr_text);
 }
 
-static const cJSON *find_target(const struct rendering *r)
+static cJSON *find_target(const struct rendering *r)
 {
     const struct object_ref *target = &r->canary.objects.target;
 
-    return object_index_find(r->index, target->kind, NULL, r->canary.spec.ns, target->name);
+    return given_object(&r->request->objects, NULL, target->kind, r->canary.spec.ns, target->name);
 }
 
 /* The label by which the target's pods are selected, when the target is at hand. */
@@ -228,7 +229,7 @@ static int render_workload(struct rendering *r, cJSON *list)
 
     if (q->workload == NULL || r->canary.spec.in_place)
         return 0;
-    return q->workload(q->workload_self, &r->canary, r->object, r->target, r->index, list,
+    return q->workload(q->workload_self, &r->canary, r->object, r->target, &q->objects, list,
                        r->error);
 }
 
@@ -410,14 +411,9 @@ static uint64_t no_randomness(void *self)
 int render_objects(const struct render_request *q, cJSON **ret_list, struct strbuf *reterr_text)
 {
     struct rendering r = {.request = q, .canary = *q->canary, .error = reterr_text};
-    struct object_index *own = q->index ? NULL : object_index_new(q->objects);
-    cJSON *workloads;
+    cJSON *workloads = build_list(NULL);
     int code;
 
-    r.index = q->index ? q->index : own;
-    if (r.index == NULL)
-        return -ENOMEM;
-    workloads = build_list(NULL);
     r.object = make_object(q);
     complete_canary(&r);
     objectmap_init(&r.map);
@@ -441,7 +437,7 @@ int render_objects(const struct render_request *q, cJSON **ret_list, struct strb
     json_free(r.taken);
     json_free(r.added);
     json_free(r.object);
-    object_index_free(own);
+    json_free(r.target);
     json_free(r.to_canary);
     json_free(r.to_primary);
     objectmap_release(&r.map);

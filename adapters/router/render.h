@@ -4,7 +4,7 @@
 #ifndef COALMINE_ROUTER_RENDER_H
 #define COALMINE_ROUTER_RENDER_H
 
-#include "adapters/base/object_index.h"
+#include "adapters/manifest/lookup.h"
 #include "adapters/router/router.h"
 #include "engine/spec.h"
 
@@ -15,9 +15,7 @@ enum render_at { RENDER_AT_REST, RENDER_AT_WEIGHT, RENDER_AT_STEP };
 struct render_request {
     const struct canary *canary;
     const cJSON *object;  /* the same in the API: its metadata counts */
-    const cJSON *objects; /* a list of other objects: the target, source Ingresses or ApisixRoutes;
-                             or NULL */
-    const struct object_index *index; /* of `objects`, for many Canaries; NULL = it is made */
+    struct given_objects objects; /* the target, source Ingresses or ApisixRoutes */
     enum render_at at;
     int64_t number;
     struct deviations deviations;
@@ -27,7 +25,7 @@ struct render_request {
      * Secrets): appends them to the list. `target` may be NULL. NULL = none are rendered.
      */
     int (*workload)(void *self, const struct canary *canary, const cJSON *object,
-                    const cJSON *target, const struct object_index *objects, cJSON *list,
+                    const cJSON *target, const struct given_objects *objects, cJSON *list,
                     struct strbuf *reterr_text);
     void *workload_self;
 };

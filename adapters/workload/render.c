@@ -8,7 +8,7 @@
 /* ---- the objects at hand as a world ---- */
 
 struct shelf {
-    const struct object_index *objects;
+    const struct given_objects *objects;
     const cJSON *target;
     const char *ns;
 };
@@ -27,16 +27,16 @@ static int shelf_get(void *self, const struct resource *r, const char *ns, const
                      cJSON **ret_object, struct strbuf *reterr_text)
 {
     const struct shelf *s = self;
-    const cJSON *found = s->target && is_object(s, s->target, r, name)
-                             ? s->target
-                             : object_index_find(s->objects, r->kind, NULL, s->ns, name);
+    cJSON *found = s->target && is_object(s, s->target, r, name)
+                       ? build_copy(s->target)
+                       : given_object(s->objects, NULL, r->kind, s->ns, name);
 
     (void)ns;
     if (found == NULL) {
         resource_not_found(r, name, reterr_text);
         return -ENOENT;
     }
-    *ret_object = build_copy(found);
+    *ret_object = found;
     return 0;
 }
 
@@ -66,7 +66,7 @@ static void take_writes(struct object_plan *result, cJSON *list)
 }
 
 int workload_render(void *self, const struct canary *canary, const cJSON *object,
-                    const cJSON *target, const struct object_index *objects, cJSON *list,
+                    const cJSON *target, const struct given_objects *objects, cJSON *list,
                     struct strbuf *reterr_text)
 {
     struct shelf shelf = {objects, target, canary->spec.ns};

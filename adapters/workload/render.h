@@ -2,7 +2,7 @@
 #ifndef COALMINE_WORKLOAD_RENDER_H
 #define COALMINE_WORKLOAD_RENDER_H
 
-#include "adapters/base/object_index.h"
+#include "adapters/manifest/lookup.h"
 #include "adapters/workload/workload.h"
 
 /*
@@ -11,7 +11,7 @@
  * Configs and autoscalers that are not among `objects` are left out, as if they were optional.
  */
 int workload_render(void *self, const struct canary *canary, const cJSON *object,
-                    const cJSON *target, const struct object_index *objects, cJSON *list,
+                    const cJSON *target, const struct given_objects *objects, cJSON *list,
                     struct strbuf *reterr_text);
 
 #endif

@@ -26,13 +26,23 @@ static void normalise(cJSON *object)
         json_remove(owners->child, "uid");
 }
 
+static const struct objects *objects_of(struct arena *arena, const cJSON *list)
+{
+    struct objects *all = arena_alloc(arena, sizeof *all);
+
+    all->arena = arena;
+    for (const cJSON *o = list ? list->child : NULL; o; o = o->next)
+        ck_assert(objects_add(all, object_of(node_from_json(arena, arena, o), (struct object){0})));
+    return all;
+}
+
 static cJSON *render(const cJSON *line, enum render_at at, int64_t number)
 {
     struct arena *arena = arena_new(0);
     struct render_request q = {
         .canary = canary_of(arena, json_get(line, "canary")),
         .object = json_get(line, "canary"),
-        .objects = json_get(line, "objects"),
+        .objects.all = objects_of(arena, json_get(line, "objects")),
         .at = at,
         .number = number,
         .deviations = PROFILE_FLAGGER_1_44,

@@ -304,16 +304,12 @@ static bool make_room(struct loading *l)
     struct manifests *m = l->files;
     size_t room = l->room ? 2 * l->room : 8;
     struct document *items = arena_alloc(m->arena, room * sizeof *items);
-    const char **places = arena_alloc(m->arena, room * sizeof *places);
 
-    if (!items || !places)
+    if (!items)
         return false;
-    for (size_t i = 0; i < m->count; i++) {
+    for (size_t i = 0; i < m->count; i++)
         items[i] = m->items[i];
-        places[i] = m->places[i];
-    }
     m->items = items;
-    m->places = places;
     l->room = room;
     return true;
 }
@@ -328,14 +324,15 @@ static void load_row(struct loading *l, sqlite3_stmt *st)
     bool changed;
     cJSON *object = json_parse_tolerant(json, strlen(json), &changed);
     struct node *root = object ? node_from_json(m->arena, m->arena, object) : NULL;
+    const struct document doc = {.file = file, .source = "", .root = root};
 
     json_free(object);
-    if (!file || !place || !root || (m->count == l->room && !make_room(l))) {
+    if (!file || !place || !root || (m->count == l->room && !make_room(l)) ||
+        !manifest_add(&m->objects, &doc, place)) {
         fail(l->spool, "out of memory");
         return;
     }
-    m->places[m->count] = place;
-    m->items[m->count++] = (struct document){.file = file, .source = "", .root = root};
+    m->items[m->count++] = doc;
 }
 
 /* All objects of that name: manifests_find chooses the nearest. */
@@ -364,6 +361,7 @@ bool spool_load(struct spool *s, size_t number, struct manifests *ret_files,
            "own.id = object WHERE number = ?");
 
     *ret_files = (struct manifests){.arena = arena_new(0)};
+    ret_files->objects.arena = ret_files->arena;
     *ret_canary = (struct spooled_canary){0};
     sqlite3_bind_int64(st, 1, (int64_t)number);
     if (!ret_files->arena)

@@ -10,125 +10,35 @@
 #include "adapters/base/resource.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/manifests.h"
-#include "adapters/manifest/place.h"
 #include "adapters/router/render.h"
 #include "adapters/workload/render.h"
 #include "adapters/yaml/yaml_out.h"
 
 /* ---- reading ---- */
 
-struct placed {
-    const char *place;
-    size_t item;
-};
-
-/* The objects of all files, and those that Canaries of one place mean. */
 struct shelf {
     struct manifests files;
-    cJSON **objects; /* of each item */
-    cJSON *all;      /* a list of them, in order */
-    cJSON *near;     /* a list of references, the nearest first */
-    const char *place;
-    struct object_index *index, *near_index;
-    struct placed *by_place; /* the items in the order of their places */
-    char *provider;          /* of .coalmine.yaml: for Canaries that name none */
+    struct objects all; /* the same, but one without a namespace fits every Canary */
 };
-
-static int compare_placed(const void *a, const void *b)
-{
-    const struct placed *x = a, *y = b;
-    int order = strcmp(x->place, y->place);
-
-    return order ? order : x->item < y->item ? -1 : 1;
-}
-
-static bool is_place(const struct placed *p, const char *place, size_t len)
-{
-    return strncmp(p->place, place, len) == 0 && p->place[len] == 0;
-}
-
-/* The first item of the place of the first `len` bytes, or of a later one. */
-static size_t first_of(const struct shelf *s, const char *place, size_t len)
-{
-    size_t low = 0, high = s->files.count;
-
-    while (low < high) {
-        size_t mid = low + (high - low) / 2;
-        int order = strncmp(s->by_place[mid].place, place, len);
-
-        if (order < 0)
-            low = mid + 1;
-        else
-            high = mid; /* longer ones with this beginning are later */
-    }
-    return low;
-}
 
 /* Returns an exit code; what is wrong has been printed. */
 static int read_objects(const struct args *args, struct shelf *s)
 {
     const struct manifests_want want = {.provider = args_get(args, "provider", NULL),
                                         .name = args_get(args, "name", NULL)};
-    int code;
 
     manifests_read(&s->files, args, args->values, args->value_count, &want);
-    code = s->files.code;
-    if (s->files.provider)
-        s->provider = strdup(s->files.provider);
-    s->objects = calloc(s->files.count + 1, sizeof *s->objects);
-    s->by_place = calloc(s->files.count + 1, sizeof *s->by_place);
-    s->all = cJSON_CreateArray();
-    for (size_t i = 0; code == EXIT_YES && i < s->files.count; i++) {
-        cJSON *object = s->objects && s->by_place ? node_to_json(s->files.items[i].root) : NULL;
+    if (s->files.code != EXIT_YES)
+        return s->files.code;
+    s->all.arena = s->files.arena;
+    for (size_t i = 0; i < s->files.count; i++) {
+        const struct object *o = &s->files.objects.items[i];
 
-        if (object == NULL)
+        if (!objects_add(&s->all,
+                         object_of(o->root, (struct object){.file = o->file, .place = o->place})))
             return EXIT_WORLD;
-        s->objects[i] = object;
-        s->by_place[i] = (struct placed){s->files.places[i], i};
-        (void)cJSON_AddItemToArray(s->all, object);
     }
-    if (code == EXIT_YES && s->files.count > 1)
-        qsort(s->by_place, s->files.count, sizeof *s->by_place, compare_placed);
-    if (code == EXIT_YES && (s->index = object_index_new(s->all)) == NULL)
-        code = EXIT_WORLD;
-    return code;
-}
-
-static void forget_near(struct shelf *s)
-{
-    object_index_free(s->near_index);
-    json_free(s->near);
-    s->near_index = NULL;
-    s->near = NULL;
-}
-
-static void shelf_release(struct shelf *s)
-{
-    forget_near(s);
-    object_index_free(s->index);
-    json_free(s->all);
-    free(s->objects);
-    free(s->by_place);
-    free(s->provider);
-    manifests_release(&s->files);
-}
-
-/* What a Canary, the item `from`, may refer to: the index has the nearest of each name first. */
-static const struct object_index *near_objects(struct shelf *s, size_t from)
-{
-    const char *place = s->files.places[from];
-
-    if (s->near_index && strcmp(place, s->place) == 0)
-        return s->near_index;
-    forget_near(s);
-    s->near = cJSON_CreateArray();
-    s->place = place;
-    for (size_t len = strlen(place); len != PLACE_NONE; len = place_above(place, len))
-        for (size_t i = first_of(s, place, len);
-             i < s->files.count && is_place(&s->by_place[i], place, len); i++)
-            (void)cJSON_AddItemReferenceToArray(s->near, s->objects[s->by_place[i].item]);
-    s->near_index = object_index_new(s->near);
-    return s->near_index;
+    return objects_index(&s->all) ? EXIT_YES : EXIT_WORLD;
 }
 
 /* ---- writing ---- */
@@ -163,12 +73,6 @@ static void print_json(cJSON *list)
 }
 
 /* ---- the verb ---- */
-
-static bool is_canary(const cJSON *object)
-{
-    return strcmp(json_str_or(object, "kind", ""), "Canary") == 0 &&
-           resource_in_group(json_str_or(object, "apiVersion", ""), FLAGGER_GROUP);
-}
 
 /* What `--provider` says counts whatever the Canary says. */
 static void put_provider(cJSON *canary, const char *provider)
@@ -207,17 +111,16 @@ static int render_one(const struct render_request *request, const struct shelf *
 {
     struct strbuf error = STRBUF_INIT;
     cJSON *list = NULL, *item;
-    int code = render_canary(request, shelf->provider, canary, &list, &error);
+    int code = render_canary(request, shelf->files.provider, canary, &list, &error);
 
     if (code == -ENOENT) {
         struct render_request anywhere = *request;
 
-        anywhere.index = shelf->index;
-        anywhere.objects = shelf->all;
+        anywhere.objects.may_be_elsewhere = true;
         strbuf_clear(&error);
         json_free(list);
         list = NULL;
-        code = render_canary(&anywhere, shelf->provider, canary, &list, &error);
+        code = render_canary(&anywhere, shelf->files.provider, canary, &list, &error);
     }
     if (code != 0) {
         fprintf(stderr, "coalmine render: %s: %s\n", object_name(canary), strbuf_str(&error));
@@ -239,16 +142,20 @@ static int render_chosen(const struct args *args, struct render_request *request
     int rc = EXIT_YES;
 
     for (size_t i = 0; i < shelf->files.count; i++) {
-        cJSON *o = shelf->objects[i];
+        const struct object *canary = &shelf->all.items[i];
+        cJSON *o;
 
-        if (!is_canary(o) || (only != NULL && !document_is_named(&shelf->files.items[i], only)))
+        if (strcmp(canary->kind, "Canary") != 0 || !object_in_group(canary, FLAGGER_GROUP) ||
+            (only != NULL && !document_is_named(&shelf->files.items[i], only)))
             continue;
         found++;
+        if ((o = node_to_json(canary->root)) == NULL)
+            return EXIT_WORLD;
         put_provider(o, args_get(args, "provider", NULL));
-        request->index = near_objects(shelf, i);
-        request->objects = shelf->near;
+        request->objects = (struct given_objects){&shelf->all, canary, false};
         if (render_one(request, shelf, o, all) != EXIT_YES)
             rc = EXIT_NO;
+        json_free(o);
     }
     if (found > 0)
         return rc;
@@ -283,7 +190,7 @@ static int run(const struct args *args)
 {
     struct render_request request = {.workload = workload_render};
     struct workload_options workload = {0};
-    struct shelf shelf = {.objects = NULL};
+    struct shelf shelf = {0};
     cJSON *all = cJSON_CreateArray();
     int rc = EXIT_YES;
 
@@ -300,7 +207,7 @@ static int run(const struct args *args)
         print_yaml(all);
     }
     json_free(all);
-    shelf_release(&shelf);
+    manifests_release(&shelf.files);
     return rc;
 }
 

@@ -428,8 +428,9 @@ static bool gather(struct reading *r, struct check *c)
     bool has_canary = false;
 
     m->items = arena_alloc(m->arena, room * sizeof *m->items);
-    m->places = arena_alloc(m->arena, room * sizeof *m->places);
-    for (size_t i = 0; m->items && m->places && r->extents && i < r->count; i++)
+    m->objects.arena = m->arena;
+    (void)objects_reserve(&m->objects, room); /* the arena remembers a failure */
+    for (size_t i = 0; m->items && m->objects.items && r->extents && i < r->count; i++)
         for (size_t k = 0; k < r->sources[i].count; k++) {
             const struct source *s = &r->sources[i];
             bool is_sound = !s->refused && !r->extents[s->first + k].left;
@@ -440,9 +441,10 @@ static bool gather(struct reading *r, struct check *c)
             if (sink || !is_sound)
                 continue;
             store(r, c, s, m->arena, s->objects.items[k].root);
-            m->items[m->count] = s->objects.items[k];
-            m->places[m->count++] = s->home.place;
+            if (manifest_add(&m->objects, &s->objects.items[k], s->home.place))
+                m->items[m->count++] = s->objects.items[k];
         }
+    (void)objects_index(&m->objects);
     return has_canary;
 }
 

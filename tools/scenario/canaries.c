@@ -308,7 +308,7 @@ void read_documents(struct loader *l, const struct documents *docs)
 static struct manifests own_files(struct loader *l, const struct canary_draft *c)
 {
     return (struct manifests){.items = l->objects.items,
-                              .places = l->places.items,
+                              .objects = l->filed,
                               .count = l->objects.count,
                               .from = l->objects.count > 0 ? object_at(l, c->document) : NULL};
 }

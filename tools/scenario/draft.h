@@ -65,7 +65,7 @@ struct loader {
     struct grow canaries;    /* struct canary_draft */
     struct grow changes;     /* struct change_plan */
     struct grow objects;     /* struct document: all that the file holds or names, each once */
-    struct grow places;      /* const char *: of each of them */
+    struct objects filed;    /* the same, to be found by name */
     struct grow named_files; /* those that have been read (named_files.c) */
     const char *provider, *cluster_name, *metrics_server;
     struct rollout_limits limits;

@@ -36,7 +36,6 @@ static void add_object(struct loader *l, struct document doc, const struct file_
 {
     const struct node *items = list_items(doc.root);
     struct document *slot;
-    const char **place;
 
     for (size_t i = 0; items && i < items->u.list.count; i++) {
         doc.root = items->u.list.items[i];
@@ -44,14 +43,15 @@ static void add_object(struct loader *l, struct document doc, const struct file_
     }
     if (items || !is_object(doc.root))
         return;
-    place = grow_add(l->arena, &l->places, sizeof *place);
-    slot = place ? grow_add(l->arena, &l->objects, sizeof *slot) : NULL;
-    if (!slot)
-        return;
     manifest_settle(l->arena, doc.root, home, ns);
     doc.line = doc.root->line;
+    l->filed.arena = l->arena;
+    slot = grow_add(l->arena, &l->objects, sizeof *slot);
+    if (slot == NULL)
+        return;
     *slot = doc;
-    *place = home->place;
+    if (!manifest_add(&l->filed, &doc, home->place))
+        l->objects.count--;
 }
 
 void add_own_object(struct loader *l, const struct document *doc)

@@ -81,7 +81,10 @@ static int parse_all(struct arena *arena, struct diags *diags, const char *yaml,
     struct documents docs = {0};
     int rc = node_parse_all(arena, diags, PLAY_FILE, yaml, strlen(yaml), &limits, &docs);
 
-    *ret_all = (struct manifests){.arena = arena, .items = docs.items, .count = docs.count};
+    *ret_all = (struct manifests){.arena = arena, .items = docs.items, .objects.arena = arena};
+    for (; ret_all->count < docs.count; ret_all->count++)
+        if (!manifest_add(&ret_all->objects, &docs.items[ret_all->count], ""))
+            return -ENOMEM;
     return rc;
 }
 
