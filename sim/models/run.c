@@ -562,6 +562,13 @@ static void check_in_order(struct run *r, ms_t at_ms, uint32_t tick,
         }
 }
 
+static bool all_are_in(const uint8_t *digits, uint32_t count)
+{
+    while (count > 0 && digits[count - 1] == DIGIT_IN)
+        count--;
+    return count == 0;
+}
+
 static uint32_t check(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick)
 {
     const struct whatif_case *c = r->c;
@@ -582,6 +589,11 @@ static uint32_t check(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick)
             r->causes[backtest_cause(r, i, (enum check_digit)digits[i], at_ms)]++;
             break;
         }
+    /* A short cut for most checks: nothing waits, and all in is the first symbol. */
+    if (p->gather_checks == 0 && now->checks && !p->gate && all_are_in(digits, p->metric_count)) {
+        r->waits.gathered = r->waits.unjudged = 0;
+        return 0;
+    }
     return waits_symbol(r, state, digits, p->gate && at_ms < c->model.gate_ms, at_ms);
 }
 

@@ -117,9 +117,9 @@ static int simulate_scenario(struct simulation *x, const char *path)
     if (file.source && is_life(file.source, file.source_len)) {
         rc = simulate_life(x, path, &file);
     } else {
-        if (rc == 0 ? scenario_file_refuse(x->args, &file, &talk)
-                    : file.source && manifests_refuse(x->args, path, file.source, file.source_len,
-                                                      true, &talk))
+        if (rc == 0 ? scenario_file_refuse(x->args, NULL, &file, &talk)
+                    : file.source && manifests_refuse(x->args, NULL, path, file.source,
+                                                      file.source_len, true, &talk))
             rc = EXIT_INPUT;
         else
             strbuf_add(&talk, strbuf_str(&own), own.len);

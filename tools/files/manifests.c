@@ -45,10 +45,11 @@ struct reading {
 /* ---- what check says ---- */
 
 static struct check *new_check(const struct args *args, const char *provider, bool objects_only,
-                               struct check_config *ret_config)
+                               struct check *schemas, struct check_config *ret_config)
 {
     const struct check_options options = {.provider = provider,
                                           .objects_only = objects_only,
+                                          .schemas = schemas,
                                           .scenario_ns = args_get(args, "namespace", NULL)};
     struct check *c = check_new(&options);
 
@@ -402,7 +403,7 @@ static void judge_named(struct reading *r)
                 named.sources[named.count++].path = path;
         }
     if (named.count > 0) {
-        struct check *c = new_check(r->args, r->want->provider, false, &config);
+        struct check *c = new_check(r->args, r->want->provider, false, NULL, &config);
 
         if (c != NULL)
             judge(&named, c);
@@ -477,7 +478,7 @@ void manifests_read(struct manifests *m, const struct args *args, const char *co
         return;
     }
     if (m->arena != NULL)
-        c = new_check(args, want->provider, false, &config);
+        c = new_check(args, want->provider, false, NULL, &config);
     if (c == NULL) {
         m->code = m->arena != NULL ? EXIT_INPUT : EXIT_WORLD;
         return;
@@ -523,18 +524,19 @@ void manifests_release(struct manifests *m)
 const char *manifests_provider(const struct args *args, struct arena *arena)
 {
     struct check_config config = {0};
-    struct check *c = new_check(args, NULL, true, &config);
+    struct check *c = new_check(args, NULL, true, NULL, &config);
     const char *provider = c && config.provider ? arena_strdup(arena, config.provider) : NULL;
 
     check_free(c);
     return provider;
 }
 
-bool manifests_refuse(const struct args *args, const char *path, const char *bytes, size_t len,
-                      bool whole, struct strbuf *talk)
+bool manifests_refuse(const struct args *args, struct check *schemas, const char *path,
+                      const char *bytes, size_t len, bool whole, struct strbuf *talk)
 {
     struct check_config config = {0};
-    struct check *c = new_check(args, args_get(args, "mesh-provider", NULL), !whole, &config);
+    struct check *c =
+        new_check(args, args_get(args, "mesh-provider", NULL), !whole, schemas, &config);
     const struct findings *all;
     bool refused = false;
 

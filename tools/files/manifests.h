@@ -8,6 +8,8 @@
 #include "tools/args/args.h"
 #include "adapters/manifest/lookup.h"
 
+struct check;
+
 /* Takes the objects one at a time, for a verb that must not hold them all in memory. */
 struct manifests_sink {
     void *ctx;
@@ -50,8 +52,9 @@ const char *manifests_provider(const struct args *args, struct arena *arena);
 /*
  * For who reads scenarios himself: does check find an error among the objects of this text? They
  * are added to `talk`, and so is what the provider cannot do. `whole`: in a scenario as well.
+ * `schemas`: as in struct check_options.
  */
-bool manifests_refuse(const struct args *args, const char *path, const char *bytes, size_t len,
-                      bool whole, struct strbuf *talk);
+bool manifests_refuse(const struct args *args, struct check *schemas, const char *path,
+                      const char *bytes, size_t len, bool whole, struct strbuf *talk);
 
 #endif

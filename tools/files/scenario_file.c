@@ -90,10 +90,11 @@ int scenario_file_open(const char *path, const struct scenario_options *options,
     return rc;
 }
 
-bool scenario_file_refuse(const struct args *args, struct scenario_file *f, struct strbuf *talk)
+bool scenario_file_refuse(const struct args *args, struct check *schemas, struct scenario_file *f,
+                          struct strbuf *talk)
 {
     const struct scenario *s = f->scenario;
-    bool refused = manifests_refuse(args, s->file, f->source, f->source_len, false, talk);
+    bool refused = manifests_refuse(args, schemas, s->file, f->source, f->source_len, false, talk);
 
     for (uint32_t i = 0; i < s->canary_count; i++) {
         const char *file = s->canaries[i].file, *text;
@@ -103,7 +104,7 @@ bool scenario_file_refuse(const struct args *args, struct scenario_file *f, stru
         for (uint32_t k = 0; k < i && !told; k++)
             told = strcmp(s->canaries[k].file, file) == 0;
         if (!told && input_read(f->arena, file, &text, &len) == 0)
-            refused = manifests_refuse(args, file, text, len, false, talk) || refused;
+            refused = manifests_refuse(args, schemas, file, text, len, false, talk) || refused;
     }
     return refused;
 }

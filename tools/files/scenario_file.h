@@ -6,6 +6,8 @@
 #include "adapters/base/strbuf.h"
 #include "tools/scenario/scenario.h"
 
+struct check;
+
 struct scenario_file {
     struct arena *arena;
     struct diags diags;
@@ -31,7 +33,8 @@ int scenario_file_open(const char *path, const struct scenario_options *options,
  * Does `coalmine check` find an error in a file with a Canary of this scenario, which has been read?
  * Such errors are added to `talk`, and so is what the provider cannot do.
  */
-bool scenario_file_refuse(const struct args *args, struct scenario_file *f, struct strbuf *talk);
+bool scenario_file_refuse(const struct args *args, struct check *schemas, struct scenario_file *f,
+                          struct strbuf *talk);
 void scenario_file_close(struct scenario_file *f);
 /* --profile, --deviate, --comply, --seed and --namespace; false after a usage error. */
 bool scenario_options_of(const struct args *a, struct scenario_options *ret_options);

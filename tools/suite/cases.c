@@ -3,6 +3,7 @@
 
 #include "adapters/base/pattern.h"
 #include "adapters/base/workers.h"
+#include "tools/check/check.h"
 #include "tools/files/scenario_inputs.h"
 #include "tools/suite/test_suite.h"
 
@@ -150,7 +151,8 @@ static int play_from(struct suite *s, size_t first)
     int rc = s->failed ? EXIT_WORLD : 0;
 
     for (size_t i = 0; i < count; i++) {
-        round.players[i] = (struct player){.suite = s, .sim = sim_new()};
+        round.players[i] =
+            (struct player){.suite = s, .sim = sim_new(), .schemas = check_new(NULL)};
         record_init(&round.players[i].record);
         rc = round.players[i].sim ? rc : EXIT_WORLD;
     }
@@ -158,6 +160,7 @@ static int play_from(struct suite *s, size_t first)
         workers_run(count, s->count - first, play_piece, &round);
     for (size_t i = 0; i < count; i++) {
         sim_free(round.players[i].sim);
+        check_free(round.players[i].schemas);
         record_release(&round.players[i].record);
     }
     return rc;

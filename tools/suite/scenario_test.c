@@ -113,11 +113,11 @@ static void remember_canaries(struct test_case *c, const struct scenario *s)
 }
 
 /* A test of a Canary that no cluster would take must not pass. */
-static bool is_refused(const struct suite *s, struct test_case *c, struct scenario_file *f)
+static bool is_refused(const struct player *p, struct test_case *c, struct scenario_file *f)
 {
     struct strbuf talk = STRBUF_INIT;
     bool refused = (c->played_count > 0 || strstr(f->source, "apiVersion")) &&
-                   scenario_file_refuse(s->args, f, &talk);
+                   scenario_file_refuse(p->suite->args, p->schemas, f, &talk);
 
     if (refused)
         strbuf_add(&c->report, strbuf_str(&talk), talk.len);
@@ -133,7 +133,7 @@ void suite_test_scenario(struct player *p, struct test_case *c)
 
     if (rc == 0) {
         remember_canaries(c, f.scenario);
-        rc = is_refused(p->suite, c, &f) ? EXIT_INPUT : 0;
+        rc = is_refused(p, c, &f) ? EXIT_INPUT : 0;
     }
     if (rc != 0) {
         c->outcome = rc == EXIT_INPUT ? CASE_UNREADABLE : CASE_BROKEN;

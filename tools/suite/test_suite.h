@@ -69,6 +69,7 @@ struct player {
     struct suite *suite;
     struct sim *sim;
     struct record record;
+    struct check *schemas; /* compiled once for all its cases */
 };
 
 /* cases.c: play the scenarios of the command line, then the Canaries that none of them plays.
