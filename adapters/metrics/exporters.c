@@ -45,3 +45,36 @@ const struct exporter *exporter_of_series(const char *name)
             return e;
     return NULL;
 }
+
+/* ---- labels ---- */
+
+/* clang-format off */
+static const char *const labels_of[][12] = {
+    [LABEL_POD]      = {"pod", "pod_name", LIBRARY_POD, "exported_pod", "k8s_pod_name"},
+    [LABEL_WORKLOAD] = {"deployment", "deployment_name", "daemonset", ISTIO_WORKLOAD, "destination_name",
+                        "workload", "workload_name", "k8s_deployment_name", "dst_deployment"},
+    [LABEL_APP]      = {"app", "destination_app", "app_kubernetes_io_name"},
+    [LABEL_SERVICE]  = {"service", "destination_service_name", "exported_service", "dst_service"},
+    [LABEL_JOB]      = {"job", "service_name"},
+    [LABEL_SHARED]   = {"namespace", LIBRARY_NAMESPACE, "exported_namespace", ISTIO_NAMESPACE,
+                        "destination_service_namespace", "destination_namespace", "container", "ingress",
+                        "host", "cluster", "k8s_namespace_name"},
+};
+/* clang-format on */
+
+/* Prometheus 3 keeps the dots of OpenTelemetry's names, where older versions write underscores. */
+static bool is_label(const char *label, const char *name)
+{
+    for (; *name && (*label == *name || (*label == '.' && *name == '_')); name++)
+        label++;
+    return *label == '\0' && *name == '\0';
+}
+
+enum label_subject exporter_label_subject(const char *label)
+{
+    for (enum label_subject subject = LABEL_POD; subject <= LABEL_SHARED; subject++)
+        for (const char *const *name = labels_of[subject]; *name; name++)
+            if (is_label(label, *name))
+                return subject;
+    return LABEL_OTHER;
+}

@@ -89,4 +89,16 @@ struct exporter {
 const struct exporter *exporter_of_family(const char *family);
 const struct exporter *exporter_of_series(const char *name);
 
+/* What the value of a label names, in the series of any exporter or scraper. */
+enum label_subject {
+    LABEL_OTHER,
+    LABEL_POD,
+    LABEL_WORKLOAD,
+    LABEL_APP,     /* a label of pods, which has the name of their workload; Services have it too */
+    LABEL_SERVICE,
+    LABEL_JOB,     /* often a Service */
+    LABEL_SHARED,  /* something that both versions have in common, such as their namespace */
+};
+enum label_subject exporter_label_subject(const char *label);
+
 #endif

@@ -7,22 +7,6 @@
 
 enum { NAME_MAX_LEN = 320 };
 
-/* Prometheus 3 keeps the dots of OpenTelemetry's names, where older versions write underscores. */
-static bool is_label(const char *label, const char *name)
-{
-    for (; *name && (*label == *name || (*label == '.' && *name == '_')); name++)
-        label++;
-    return *label == '\0' && *name == '\0';
-}
-
-static bool is_among(const char *label, const char *const *labels)
-{
-    for (; *labels; labels++)
-        if (is_label(label, *labels))
-            return true;
-    return false;
-}
-
 static bool lets_name_through(const struct promql_matcher *m, const char *name, const char *suffix)
 {
     char whole[NAME_MAX_LEN];
@@ -58,43 +42,27 @@ static enum query_versions by_words(const struct promql_matcher *m)
 static enum query_versions of_matcher(const struct promql_matcher *m, const char *target,
                                       const char *service)
 {
-    /* clang-format off */
-    static const char *const pods[] = {
-        "pod", "pod_name", "kubernetes_pod_name", "exported_pod", "k8s_pod_name", NULL};
-    static const char *const workloads[] = {
-        "deployment", "deployment_name", "daemonset", "destination_workload", "destination_name",
-        "workload", "workload_name", "k8s_deployment_name", "dst_deployment", "app",
-        "destination_app", "app_kubernetes_io_name", NULL};
-    static const char *const services[] = {
-        "service", "destination_service_name", "exported_service", "dst_service", NULL};
-    static const char *const shared[] = {
-        "namespace", "kubernetes_namespace", "exported_namespace", "destination_workload_namespace",
-        "destination_service_namespace", "destination_namespace", "container", "ingress", "host",
-        "cluster", "k8s_namespace_name", NULL};
-    /* clang-format on */
+    const enum label_subject subject = exporter_label_subject(m->label);
     bool names_it = strstr(m->value, target) || strstr(m->value, service);
     enum query_versions v = QUERY_OF_UNKNOWN;
 
-    if (is_among(m->label, shared))
+    if (subject == LABEL_SHARED)
         return QUERY_OF_BOTH;
     if (strcmp(m->label, "canary") == 0) /* ingress-nginx names the upstream, or nothing */
         return !promql_lets_through(m, "") ? QUERY_OF_CANARY
                : *m->value                 ? QUERY_OF_UNKNOWN
                                            : QUERY_OF_PRIMARY;
-    if (is_among(m->label, pods))
+    if (subject == LABEL_POD) { /* of a Deployment, or else of a DaemonSet */
         v = by_names(m, target, "-7d9f8b6c5-x2k4j", "-primary-5f6d7c8b9-zq8wn");
-    else if (is_among(m->label, workloads))
-        v = by_names(m, target, "", "-primary");
-    if (is_among(m->label, pods) && v == QUERY_OF_UNKNOWN) /* of a DaemonSet */
-        return by_names(m, target, "-x2k4j", "-primary-zq8wn");
-    if (is_among(m->label, workloads) || is_among(m->label, pods))
-        return v;
-    if (is_among(m->label, services) || strcmp(m->label, "job") == 0 ||
-        is_label(m->label, "service_name"))
+        return v != QUERY_OF_UNKNOWN ? v : by_names(m, target, "-x2k4j", "-primary-zq8wn");
+    }
+    if (subject == LABEL_WORKLOAD || subject == LABEL_APP)
+        return by_names(m, target, "", "-primary");
+    if (subject == LABEL_SERVICE || subject == LABEL_JOB)
         v = by_names(m, service, "-canary", "-primary");
     if (v != QUERY_OF_UNKNOWN)
         return v;
-    if (is_among(m->label, services) && lets_name_through(m, service, ""))
+    if (subject == LABEL_SERVICE && lets_name_through(m, service, ""))
         return QUERY_OF_BOTH; /* the Service that users call */
     if (strstr(m->value, "canary") || strstr(m->value, "primary") || strstr(m->value, "stable"))
         return by_words(m);

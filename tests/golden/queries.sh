@@ -72,6 +72,11 @@ done <<'END'
 1;max: 0.3;histogram_quantile(0.99, sum by (le) (rate(http_seconds_bucket{NEW}[1m])))
 0;max: 0.9;histogram_quantile(0.99, sum by (le) (rate(http_seconds_bucket{NEW}[1m])))
 END
+# check knows every label by which the simulator tells the versions apart. A Service's `app` may end in -canary.
+for case in k8s_pod_name:1 dst_deployment:1 app:0; do
+    sed "s/destination_workload=~\"{{ target }}/${case%:*}=~\"{{ target }}-canary.*/" "$here/istio.yaml" | "$coalmine" check - >"$work/out"
+    [ "$(grep -c -m1 CM412 "$work/out")" = "${case#*:}" ] || fail "CM412 for $case: $(cat "$work/out")"
+done
 # The mean of two statuses is no count of requests, so a sweep must not promise that it stops errors.
 sed -E '/histogram_quantile/!s/sum\(rate/avg(rate/' "$here/istio.yaml" | "$coalmine" sweep - --runs 10 -o json | grep -q 'no share of the requests' ||
     fail 'a sweep takes a quotient of means for a success rate'

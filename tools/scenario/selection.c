@@ -121,10 +121,10 @@ static enum query_versions versions_of(const struct spec *spec, const struct pro
 /* Only Services are called TARGET-canary. */
 static bool asks_for_nobody(const struct spec *spec, const struct promql_matcher *m)
 {
-    static const char *const of_workloads[] = {"pod", "deployment", "workload", NULL};
+    const enum label_subject subject = exporter_label_subject(m->label);
     const char *name = strstr(m->value, spec->target_name);
 
-    return *m->op == '=' && has_any(m->label, of_workloads) && name &&
+    return *m->op == '=' && (subject == LABEL_POD || subject == LABEL_WORKLOAD) && name &&
            strncmp(name + strlen(spec->target_name), "-canary", strlen("-canary")) == 0;
 }
 

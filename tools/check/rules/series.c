@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "tools/check/internal.h"
+#include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/query_meaning.h"
 
@@ -14,31 +15,24 @@ enum { TARGET_MAX = 64 };
 
 /* What a label names, and how the two versions of a target are called there. */
 struct naming {
-    const char *const *labels;
+    enum label_subject subject;
     const char *canary, *primary; /* behind the name of the target */
     const char *way_out;          /* to the canary alone */
     bool is_service;
 };
 
-static const char *const pod_labels[] = {"pod", "pod_name", "kubernetes_pod_name", "exported_pod",
-                                         NULL};
-static const char *const workload_labels[] = {
-    "deployment", "deployment_name", "destination_workload", "workload", "workload_name", NULL};
-static const char *const service_labels[] = {"service", "service_name", "destination_service_name",
-                                             "job", NULL};
 static const struct naming namings[] = {
-    {pod_labels, "-7d9f8b6c5-x2k4j", "-primary-5f6d7c8b9-zq8wn",
+    {LABEL_POD, "-7d9f8b6c5-x2k4j", "-primary-5f6d7c8b9-zq8wn",
      "write pod=~\"{{ target }}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)\"", false},
-    {workload_labels, "", "-primary", "write {{ target }} alone", false},
-    {service_labels, "-canary", "-primary", "write {{ target }}-canary alone", true},
+    {LABEL_WORKLOAD, "", "-primary", "write {{ target }} alone", false},
+    {LABEL_SERVICE, "-canary", "-primary", "write {{ target }}-canary alone", true},
 };
 
 static bool has_label(const struct naming *n, const char *label)
 {
-    for (size_t i = 0; n->labels[i]; i++)
-        if (strcmp(n->labels[i], label) == 0)
-            return true;
-    return false;
+    const enum label_subject subject = exporter_label_subject(label);
+
+    return n->subject == (subject == LABEL_JOB ? LABEL_SERVICE : subject);
 }
 
 /* The name of the target in a value: what stands for {{ target }} is a row of x. */
