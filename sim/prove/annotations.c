@@ -2,6 +2,7 @@
 
 #include "engine/facts.h"
 #include "engine/pace.h"
+#include "engine/pod_split.h"
 #include "sim/prove/claims.h"
 
 /* ---- facts ---- */
@@ -156,7 +157,7 @@ void claim_step_lengths(struct claiming *c)
                   c->text.len == 0
                       ? "a version leaves its step at %n %% only after %t of passed checks"
                       : ", the one at %n %% after %t",
-                  (int64_t)w, least_ms);
+                  (int64_t)spec_share(s, w), least_ms);
         if (least_ms < wanted_ms) {
             claim_refute(c, &q, 0);
             claim_say(c, ", and its steps ask for %t", wanted_ms);

@@ -468,6 +468,7 @@ static void claim_gates(struct claiming *c)
                          .move.need = MOVE_GATE_CLOSED | MOVE_HAS_USERS,
                          .then = {.need = MOVE_HAD_USERS, .never = other_trouble}};
     int64_t weight = paths_heaviest(c->graph, &q);
+    const int64_t share = weight > 0 ? spec_share(c->spec, (int32_t)weight) : weight;
     const struct hook_spec *gate;
 
     q.move.weight = (int32_t)weight;
@@ -477,11 +478,10 @@ static void claim_gates(struct claiming *c)
                             "a closed gate can hold users on the new version without limit"});
     gate = last_closed_gate(c);
     if (gate)
-        claim_say(c, ": %w, for as long as %s \"%s\" says no",
-                  (int64_t)spec_share(c->spec, (int32_t)weight), hook_type_name(gate->type),
-                  gate->name);
+        claim_say(c, ": %w, for as long as %s \"%s\" says no", share,
+                  hook_type_name(gate->type), gate->name);
     else if (c->text.len > 0 && spec_has_manual_steps(c->spec))
-        claim_say(c, ": %w, until a person approves its manual step", weight);
+        claim_say(c, ": %w, until a person approves its manual step", share);
 }
 
 /* ---- judged or ended ---- */

@@ -83,6 +83,19 @@ grep -q '^? It is not known.*MetricTemplate test/errors' out || fail "diff of a 
 
 "$coalmine" test --require-expect stories >out 2>&1 || fail "test: $(cat out)"
 { "$coalmine" simulate stories/podinfo.test.gates.yaml --db run.db && "$coalmine" report run.db -o run.svg; } >out 2>&1 || fail "report: $(cat out)"
+# Of three pods, weight 10 gives the canary 1 + 3, and weight 45 gives it 2 + 2.
+cat >pods.yaml <<'END'
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: shop}, spec: {replicas: 3, selector: {matchLabels: {app: shop}},
+  template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: app, image: shop}]}}}}
+---
+{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: shop, annotations: {coalmine.dev/weight-by: pods, coalmine.dev/step-lengths: "10=3m, 45=manual"}},
+  spec: {provider: kubernetes, targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}, service: {port: 80},
+    analysis: {interval: 1m, threshold: 2, stepWeights: [10, 45], metrics: [{name: request-success-rate, thresholdRange: {min: 99}}]}}}
+END
+"$coalmine" prove --mishaps 0 pods.yaml --no-stories >out 2>&1
+for words in '50 % of the traffic, until a person' 'its step at 25 %' 'at most 50 % of the traffic when a check fails'; do
+    grep -qF "$words" out || fail "shares of pods: $(cat out)"
+done
 "$coalmine" diff old.yaml new.yaml --rps 1 >out 2>&1
 grep -q '^✗ The new policy can expose users more' out || fail "diff: $(cat out)"
 exit $failed
