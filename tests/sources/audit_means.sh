@@ -80,6 +80,22 @@ done
 canary rare 200
 holds 'one slow request among few' '.falseRollbacks.p | . > 0.22 and . < 0.32' "${fetch[@]}"
 
+# A history has one histogram. Its buckets cannot tell 110 ms from 240 ms, so a mean beside a quantile is left out, and audit says so.
+canary busy 100
+cat >>canary.yaml <<'END'
+    - {name: p99, interval: 2m, thresholdRange: {max: 1}, templateRef: {name: p99}}
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: p99, namespace: shop}
+spec:
+  provider: {type: prometheus, address: "http://prometheus"}
+  query: histogram_quantile(0.99, sum by (le) (rate(nginx_ingress_controller_response_duration_seconds_bucket{ingress="busy",canary!=""}[2m])))
+END
+holds 'a mean beside a quantile' '.notModelled[0] | .what == "metric request-duration" and (.why | contains("histogram of metric p99"))' "${fetch[@]}"
+"$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" >out 2>err
+grep -q 'only in part' out || { echo "FAILED the table hides it: $(cat out)"; failed=1; }
+
 # This is also what versions before 0.7.1 have kept for the whole Canary.
 canary busy 100
 sed -i '/request-duration/d' canary.yaml

@@ -175,7 +175,12 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
     q = query_meaning(promql_tree(s->arena, query, strlen(query)));
     requests = selector_of(s->arena, turn, query, q.all);
     if (q.kind == QUERY_MEAN || (q.kind == QUERY_QUANTILE && !q.is_summary)) {
-        if (all->buckets && (!is_same_text(all->buckets, requests) || !all->sum != !q.sum))
+        if (all->buckets && q.sum && !all->sum)
+            return arena_printf(s->arena,
+                                "the history holds the histogram of metric %s, whose buckets tell "
+                                "no mean; audit a copy without that metric to play this one",
+                                all->of_latency->name);
+        if (all->buckets && !is_same_text(all->buckets, requests))
             return arena_printf(s->arena, "the past has one latency, that of metric %s",
                                 all->of_latency->name);
         all->sum = selector_of(s->arena, turn, query, q.sum);
