@@ -12,12 +12,12 @@ fi
 fail() { echo "FAILED $*"; failed=1; }
 servers=(flask fastapi django grpc opentelemetry express spring caddy)
 
-for name in "${servers[@]}"; do # each series grows by its value every 30 seconds, for more than an hour
+for name in "${servers[@]}" live-primary; do # each series grows by its value every 30 seconds, for more than an hour
     awk -v labels="namespace=\"shop\",pod=\"$name-5d4f8b7c9-x2k4p\"" -v now="$(date +%s)" '{
         value = $NF; series = $0; sub(/ [^ ]*$/, "", series); sub(/,}$/, "}", series)
         if (!sub(/\{/, "{" labels ",", series)) series = series "{" labels "}"
         for (n = 1; n <= 150; n++) printf "%s %.9g %d\n", series, n * value, now - 3900 + n * 30
-    }' "tests/golden/init-servers/$name.prom"
+    }' "tests/golden/init-servers/${name/live-primary/flask}.prom"
 done >"$dir/history"
 echo '# EOF' >>"$dir/history"
 promtool tsdb create-blocks-from openmetrics "$dir/history" "$dir/data" >"$dir/server.log" 2>&1 || fail "promtool: $(cat "$dir/server.log")"
@@ -54,6 +54,34 @@ init "$dir/flask.yaml" --prometheus "$address" --save-series "$dir/again.yaml" >
 cmp "$dir/series.yaml" "$dir/again.yaml" || fail 'a refresh writes another file'
 [ ! -s "$dir/out" ] || fail 'a refresh prints a Canary'
 "$coalmine" check --fail-on warning "$dir/series.yaml" >"$dir/out" || fail "check: $(cat "$dir/out")"
+
+# With --cluster, the Deployment, its Prometheus and then its Canary come from the API server.
+cat >"$dir/services.yaml" <<END
+{apiVersion: v1, kind: Namespace, metadata: {name: shop}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: prometheus-server, namespace: shop, annotations: {test/backend: '$address'}},
+  spec: {selector: {app: prometheus, component: server}, ports: [{port: 80, targetPort: 9090}]}}
+END
+in_cluster() { # NAME FILE...
+    local cluster file files=()
+    for file in crds "$dir/services.yaml" "$dir/app.yaml" "${@:2}"; do files+=(--apply "$file"); done
+    rm -f "$dir/url" "$dir/again.yaml"
+    "$coalmine" cluster --port 0 "${files[@]}" --write-kubeconfig "$dir/kubeconfig" >"$dir/url" &
+    cluster=$!
+    until_true test -s "$dir/url"
+    "$coalmine" init --cluster "shop/$1" --kubeconfig "$dir/kubeconfig" --save-series "$dir/again.yaml" >"$dir/out" 2>"$dir/said" ||
+        fail "init --cluster: $(cat "$dir/said")"
+    kill "$cluster"
+    sed "s/\bflask\b/$1/" "$dir/series.yaml" | cmp - "$dir/again.yaml" || fail "the cluster gives another file: $(cat "$dir/said")"
+}
+in_cluster flask
+cp "$dir/out" "$dir/of-cluster.yaml"
+"$coalmine" test --require-expect "$dir/of-cluster.yaml" "$dir/again.yaml" >"$dir/out" 2>&1 || fail "the cluster's Canary: $(cat "$dir/out")"
+# Under a Canary, the pods that serve are those of the primary.
+write_app live
+sed -i 's/\bflask\b/live/g' "$dir/of-cluster.yaml"
+in_cluster live "$dir/of-cluster.yaml"
+[ ! -s "$dir/out" ] || fail 'a refresh in a cluster prints a Canary'
 
 init --save-series "$dir/none.yaml" >/dev/null
 [ $? = 2 ] || fail "without a Prometheus: $(cat "$dir/said")"

@@ -564,7 +564,8 @@ static int init_deployment(struct init *in, const struct object *deployment)
                                 .metrics_label = args_get(args, "metrics-label", NULL),
                                 .overlay = overlay.folder,
                                 .is_patched = overlay.patches,
-                                .in_place = args_has(args, "in-place")};
+                                .in_place = args_has(args, "in-place"),
+                                .saves_series = args_has(args, "save-series")};
 
     if (overlay.renames) {
         fprintf(stderr,

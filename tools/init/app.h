@@ -27,6 +27,7 @@ struct app_wishes {
     const char *overlay; /* the folder of the kustomization that lists the Deployment's file */
     bool is_patched;     /* that kustomization may change the objects */
     bool in_place;       /* the Deployment itself keeps serving */
+    bool saves_series;   /* and if it has a Canary, no other is written */
 };
 
 enum metrics { METRICS_NONE, METRICS_BUILT_IN, METRICS_QUERIES };

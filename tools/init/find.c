@@ -537,7 +537,7 @@ static const char *read_objects(struct app *app)
     const struct app_wishes *wishes = app->wishes;
 
     app->former = canary_of(app->all, app->deployment);
-    if (app->former && app->all->from_cluster)
+    if (app->former && app->all->from_cluster && !wishes->saves_series)
         return arena_printf(
             app->all->arena,
             "it already has the Canary %s; to write that anew, give init your files",
