@@ -84,6 +84,13 @@ printf 'canary: edited.yaml\nmodel: {requests: 20}\nexpect: {phase: Succeeded}\n
 expect 0 '1 passed' test -n prod helm.yaml
 expect 0 'Modelled: metric success' sweep -n prod helm.yaml --runs 5
 expect 0 'no findings' check -n prod helm.yaml
+# An error in a file that a scenario names is not shown with a line of the scenario.
+printf 'a: b\nc: [\n' >broken.yaml
+printf 'canary: broken.yaml\n# two\n# three\nexpect: {phase: Failed}\n' >names-broken.yaml
+for verb in check:1 test:3 simulate:3 explain:3 sweep:3; do
+    expect "${verb#*:}" '^broken.yaml:3:1: error' "${verb%:*}" names-broken.yaml
+    ! grep -e '# three' -e '^broken.yaml:1:' out || failed=1
+done
 
 cp cart.yaml deploy/
 printf 'canary: {from: ../deploy, name: shop}\nmodel: {requests: 20, versions: {v2: {errors: 5%%}}}\nexpect: {phase: Failed}\n' >tests/bad.yaml

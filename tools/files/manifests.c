@@ -324,8 +324,12 @@ static void tell_own(struct reading *r, struct source *s)
     if (s->refused || s->told || s->diags.errors == 0)
         return;
     diags_sort(&s->diags);
-    for (size_t i = 0; i < s->diags.count; i++)
-        diag_print(stderr, &s->diags.items[i], s->bytes, s->len, color_wanted(stderr));
+    for (size_t i = 0; i < s->diags.count; i++) {
+        const struct diag *d = &s->diags.items[i];
+        const bool own = !d->file || strcmp(d->file, s->path) == 0; /* a scenario names others */
+
+        diag_print(stderr, d, own ? s->bytes : NULL, own ? s->len : 0, color_wanted(stderr));
+    }
     s->refused = true;
     r->out->code = EXIT_INPUT;
 }

@@ -81,14 +81,16 @@ int check_scenario(struct check *c, const char *bytes, size_t len)
     for (size_t i = 0; i < diags.count; i++) {
         const struct diag *d = &diags.items[i];
 
-        if (strcmp(d->file, c->files[file]) != 0)
-            find_elsewhere(c, d);
-        else if (d->line >= c->scenario_line && d->line <= c->scenario_end)
-            check_find_diag(c, CM017, d);
         /* other documents of the file are objects, with rules of their own */
+        if (strcmp(d->file, c->files[file]) == 0 && d->line >= c->scenario_line &&
+            d->line <= c->scenario_end)
+            check_find_diag(c, CM017, d);
     }
+    c->source = NULL; /* the findings in other files must not quote this one */
+    for (size_t i = 0; i < diags.count; i++)
+        if (strcmp(diags.items[i].file, c->files[file]) != 0)
+            find_elsewhere(c, &diags.items[i]);
     diags_release(&diags);
     arena_clear(c->doc);
-    c->source = NULL;
     return rc == -ENOMEM || c->no_memory ? -ENOMEM : 0;
 }
