@@ -487,18 +487,19 @@ struct order {
     const struct story_event *event;
 };
 
-/* What the Canary showed of this version before the next was pushed; NULL = none was. */
-static const char *release_seen(const struct stage *s, const char *version)
+/* What the Canary showed of this version before the target got another; NULL = it still has it. */
+static const char *release_seen(const struct stage *s, const char *canary, const char *version)
 {
-    for (size_t i = s->past_count; version && i-- > 0;) {
+    if (version == NULL ||
+        strcmp(stage_version(s, stage_subject(s, stage_canary(s, canary))), version) == 0)
+        return NULL;
+    for (size_t i = s->past_count; i-- > 0;) {
         const struct happened *h = &s->past[i];
 
-        if (h->event->deed == DEED_DEPLOY && h->event->text && strcmp(h->event->text, version) == 0)
-            break;
-        if (h->event->deed == DEED_DEPLOY && strcmp(h->version, version) == 0)
+        if (strcmp(h->version, version) == 0)
             return *h->release ? h->release : version;
     }
-    return NULL;
+    return version;
 }
 
 /* In a task of its own: it waits while another person's command stands there. */
@@ -511,9 +512,10 @@ static void give_command(void *arg)
     struct kube_config *config = kube_config_plain(SIMWORLD_API, NULL);
     struct kube_client *kube =
         kube_client_new(config, simworld_client(s->world, "ann"), clock, &options);
-    struct command_order order = {c->event->text, "ann", "a story", release_seen(s, c->event->seen),
-                                  clock->wall_ms(clock->self)};
     const char *name = stage_canary_name(s, c->event->canary);
+    struct command_order order = {c->event->text, "ann", "a story",
+                                  release_seen(s, name, c->event->seen),
+                                  clock->wall_ms(clock->self)};
     struct kube_error error = {0};
 
     if (operator_command(kube, story_namespace_of(s->k, "flagger.app", "canaries", name), name,
