@@ -81,19 +81,17 @@ static bool is_missing(const struct stage *s, const cJSON *from)
     return false;
 }
 
-bool facts_pod_lacks_config(const struct stage *s, const cJSON *pod)
+uint64_t facts_missing_configs(const struct stage *s, const cJSON *pod)
 {
     const cJSON *container, *from;
+    uint64_t missing = 0;
 
     cJSON_ArrayForEach(container, json_at(pod, "spec", "containers", NULL))
     {
         cJSON_ArrayForEach(from, json_get(container, "envFrom"))
-        {
-            if (is_missing(s, from))
-                return true;
-        }
+            missing = missing << 1 | is_missing(s, from);
     }
-    return false;
+    return missing;
 }
 
 /* Is each member of `part` in `whole`? */

@@ -263,7 +263,7 @@ static int64_t pod_start_ms(void *ctx, const cJSON *pod, int64_t otherwise)
     (void)otherwise;
     if (s->story->broken && strcmp(version_of_pod(pod), s->story->broken) == 0)
         return -1;
-    if (deeds_has_room(s, json_str_or(metadata, "name", "")) && !facts_pod_lacks_config(s, pod))
+    if (deeds_has_room(s, json_str_or(metadata, "name", "")) && !facts_missing_configs(s, pod))
         return s->story->startup_ms;
     kube_time_parse(json_str_or(metadata, "creationTimestamp", ""), &born_ms);
     return simkube_now(s->k) - born_ms + CROWDED_MS;

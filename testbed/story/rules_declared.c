@@ -132,6 +132,16 @@ static int64_t bound_for_primary(const struct stage *s, const struct watched *w,
                     bound_in_git(s, json_text(ref, "name"), bound));
 }
 
+size_t declared_within_maximum(const struct stage *s, const struct watched *w, size_t pods)
+{
+    const cJSON *bounds = json_get(stage_scaler(s, w->name, SIDE_PRIMARY), "spec");
+    const int64_t maximum = json_int(bounds, "maxReplicas", INT64_MAX);
+
+    if (maximum < (int64_t)pods && maximum == bound_for_primary(s, w, "maxReplicas"))
+        return (size_t)maximum;
+    return pods;
+}
+
 static bool lacks_bound(const struct stage *s, const struct watched *w, const char *bound)
 {
     const cJSON *copy = stage_scaler(s, w->name, SIDE_PRIMARY);
@@ -164,6 +174,19 @@ static bool lacks_replicas(const struct stage *s, const struct watched *w, const
            !json_at(stage_canary(s, w->name), "spec", "autoscalerRef", NULL);
 }
 
+/* A minimum that the operator has just raised to the same number is no change in the cluster. */
+static void note_minimum(const struct stage *s, struct watched *w, const struct story_event *e)
+{
+    const cJSON *scaler = stage_scaler(s, w->name, SIDE_CANARY);
+    const char *name = json_text(json_get(scaler, "metadata"), "name");
+    int64_t pods;
+
+    if (read_bound(e->object, name, "minReplicas", &pods))
+        w->declared.minimum_is_hidden =
+            pods == json_int(json_get(scaler, "spec"), "minReplicas", 1) &&
+            json_at(scaler, "metadata", "annotations", "coalmine.dev/raised-from", NULL);
+}
+
 void declared_event(const struct stage *s, struct watched *w, const struct story_event *e)
 {
     struct declared_facts *f = &w->declared;
@@ -173,6 +196,7 @@ void declared_event(const struct stage *s, struct watched *w, const struct story
     const bool is_pushed = is_rest(w->seen.phase) && !w->seen.alike &&
                            happened_between(s, DEED_DEPLOY, stage_now(s) - PUSH_MS, stage_now(s));
 
+    note_minimum(s, w, e);
     if (annotation &&
         strcmp(annotation, json_text(annotations_of(s, w), "coalmine.dev/replicas")) != 0)
         f->scaled_by_hand = false;
@@ -202,7 +226,8 @@ static const char *find_gap(const struct stage *s, const struct watched *w, cons
     }
     if (w->is_in_place) /* one Deployment has the autoscaler, the replicas and the configs */
         return NULL;
-    if (lacks_bound(s, w, "minReplicas") || lacks_bound(s, w, "maxReplicas"))
+    if ((!w->declared.minimum_is_hidden && lacks_bound(s, w, "minReplicas")) ||
+        lacks_bound(s, w, "maxReplicas"))
         return "bounds of the autoscaler";
     return lacks_replicas(s, w, now) ? "replicas" : NULL;
 }

@@ -35,6 +35,17 @@ static void judge_ties(struct stage *s, const struct watched *w)
     }
 }
 
+bool fleet_lacks_partner(const struct stage *s, const struct watched *w)
+{
+    if (strcmp(w->seen.phase, "Failed") != 0 || strcmp(w->started, w->seen.version[SIDE_CANARY]) != 0)
+        return false;
+    for (size_t i = 0; i < s->watched_count; i++) {
+        if ((w->progress.tied & bit_of(s, &s->watched[i])) && s->watched[i].progress.withdrawn)
+            return true;
+    }
+    return false;
+}
+
 /* A person may release one member alone, and so may the repair of a primary. */
 void fleet_change(struct stage *s, struct watched *w, const struct seen *now)
 {
@@ -50,7 +61,10 @@ void fleet_change(struct stage *s, struct watched *w, const struct seen *now)
     if (promoted && !story_has(s, COMMANDS | PROMOTES) && !is_repaired &&
         !asked_by(s, w).quick_revert_ms)
         judge_ties(s, w);
-    if (promoted || now->alike)
+    if (strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0)
+        w->progress.withdrawn =
+            w->progress.tied && strcmp(now->version[SIDE_CANARY], now->version[SIDE_PRIMARY]) == 0;
+    if (promoted || now->alike || w->progress.withdrawn)
         w->progress.tied = 0;
 }
 

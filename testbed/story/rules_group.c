@@ -12,7 +12,7 @@ static bool is_left_out(const struct stage *s, const struct watched *w, struct w
         other->progress.moved_ms < w->progress.began_ms &&
         (other->pushed_ms < other->progress.moved_ms || other->progress.aborted))
         return false;
-    return other->seen.there && !other->seen.alike &&
+    return other->seen.there && !other->seen.alike && !primary_is_unused(other) &&
            other->pushed_ms < w->progress.began_ms + TICK_MS && a.metrics && !a.skips &&
            !a.quick_revert_ms && !other->checked[i].vouched && other->checked[i].good == 0;
 }

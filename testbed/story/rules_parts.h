@@ -84,6 +84,8 @@ bool met_refusal(const struct stage *s);
 int64_t lost_ticks(const struct stage *s);
 /* Can users not be moved just now? A frozen primary keeps nobody from going back. */
 bool is_blocked(const struct stage *s);
+/* Does the server turn away the requests for the primary just now? */
+bool primary_is_frozen(const struct stage *s);
 /* Does the server refuse every change of the routes but that of their weights? */
 bool only_weights_change(const struct stage *s);
 bool has_happened(const struct stage *s, enum story_deed deed);
@@ -139,10 +141,14 @@ void sync_change(struct stage *s, struct watched *w, const struct seen *now,
                  const struct simkube_write *write);
 void group_change(struct stage *s, struct watched *w, const struct seen *now);
 void fleet_change(struct stage *s, struct watched *w, const struct seen *now);
+/* Has its version failed together with another that was reverted since? */
+bool fleet_lacks_partner(const struct stage *s, const struct watched *w);
 void fleet_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
 void declared_event(const struct stage *s, struct watched *w, const struct story_event *e);
 void declared_change(const struct stage *s, struct watched *w, const struct seen *now);
 void declared_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
+/* These pods, or the lower maximum that the primary's autoscaler has got from Git. */
+size_t declared_within_maximum(const struct stage *s, const struct watched *w, size_t pods);
 void threshold_hear(struct stage *s, struct watched *w, const struct asked *a, bool is_bad);
 void threshold_change(const struct stage *s, struct watched *w, const struct seen *now);
 bool threshold_may_be_reached(const struct stage *s, const struct watched *w, const struct asked *a);

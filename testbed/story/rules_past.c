@@ -50,13 +50,30 @@ int64_t lost_ticks(const struct stage *s)
     return count;
 }
 
+/* Is this a fault that refuses every request of its kind, and is it not over yet? */
+static bool still_refuses(const struct stage *s, const struct happened *h)
+{
+    const struct story_fault *f = &h->event->fault;
+
+    return is_of_routes(f) && f->times < 0 &&
+           (f->for_ms == MS_NEVER || stage_now(s) < h->at_ms + f->for_ms);
+}
+
 bool is_blocked(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
         const struct story_fault *f = &s->past[i].event->fault;
 
-        if (is_of_routes(f) && !is_of_primary(f) && f->holds == NULL && f->times < 0 &&
-            (f->for_ms == MS_NEVER || stage_now(s) < s->past[i].at_ms + f->for_ms))
+        if (still_refuses(s, &s->past[i]) && !is_of_primary(f) && f->holds == NULL)
+            return true;
+    }
+    return false;
+}
+
+bool primary_is_frozen(const struct stage *s)
+{
+    for (size_t i = 0; i < s->past_count; i++) {
+        if (still_refuses(s, &s->past[i]) && is_of_primary(&s->past[i].event->fault))
             return true;
     }
     return false;
@@ -215,10 +232,7 @@ void count_time(ms_t *clock, bool runs, bool stands, ms_t ms)
 bool is_refusing(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        const struct story_fault *f = &s->past[i].event->fault;
-
-        if (is_of_routes(f) && f->times < 0 &&
-            (f->for_ms == MS_NEVER || stage_now(s) < s->past[i].at_ms + f->for_ms))
+        if (still_refuses(s, &s->past[i]))
             return true;
     }
     return false;

@@ -241,6 +241,7 @@ static bool hear_empty_answer(const struct stage *s, struct watched *w, const st
 
     w->progress.was_quiet |= compares && (!primary_has_values || s->story->traffic > 0);
     w->progress.was_bad |= may_be_bad;
+    w->overdue |= may_be_bad && s->story->traffic > 0;
     return may_be_bad;
 }
 
@@ -296,5 +297,5 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
     w->unjudged_ms = 0;
     if (!is_few) /* they may add up too late for the deadline */
         w->unchecked_ms = 0;
-    w->unread = w->unseen = false;
+    w->unread = w->overdue = w->unseen = false;
 }

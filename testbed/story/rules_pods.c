@@ -39,7 +39,7 @@ static void note_pod(const struct stage *s, struct watched *w, const struct simk
     for (size_t i = 0; !ends && i < p->count; i++) {
         if (p->started[i].name == name && p->started[i].waits)
             p->started[i] = (struct started_pod){name, config_now(s, w),
-                                                 facts_pod_lacks_config(s, write->after)};
+                                                 facts_missing_configs(s, write->after) != 0};
     }
     for (size_t i = 0; ends && i < p->count; i++) {
         if (p->started[i].name == name)

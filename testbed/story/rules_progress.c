@@ -41,7 +41,7 @@ static bool waits_for_somebody(const struct stage *s, const struct watched *w,
 {
     return is_halted(s, w) || w->cannot_run || is_refusing(s) ||
            (is_at_manual_step(s, w, a) && !w->progress.approved) ||
-           (w->progress.aborted && is_in(&w->seen, "Failed")) ||
+           (w->progress.aborted && is_in(&w->seen, "Failed")) || fleet_lacks_partner(s, w) ||
            has_gate(s, a, "confirm-rollout", false) ||
            has_gate(s, a, "confirm-traffic-increase", false) ||
            has_gate(s, a, "confirm-promotion", false);

@@ -243,6 +243,8 @@ static bool edits_mounted_config(const struct stage *s, const struct watched *w,
 
 bool replicas_were_asked_for(const struct stage *s, const struct watched *w, int64_t pods)
 {
+    if (primary_is_unused(w) && pods == w->seen.wanted[SIDE_CANARY])
+        return true; /* it follows the target, which still serves with the manifest's number */
     return pods == declared_pods(s, w) || is_autoscaled(s, w) ||
            (pods < 64 && (w->replicas.lower_numbers & UINT64_C(1) << pods));
 }

@@ -61,27 +61,48 @@ static ms_t excused_ms(const struct stage *s, const struct watched *w)
            (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS;
 }
 
+/* Would users who return have to wait for pods of the primary? */
+static bool primary_is_short(const struct watched *w)
+{
+    const size_t pods = w->seen.users.ready[SIDE_PRIMARY];
+    const bool lacks_some = (int64_t)pods < w->seen.wanted[SIDE_PRIMARY];
+
+    if (w->is_in_place)
+        return w->in_place.leaving_pods.now > 0 && (int64_t)pods < w->in_place.replicas.now;
+    if (w->seen.users.fixed && w->replicas.scaled && lacks_some)
+        return true; /* steps by pods divide the number that a person has set since */
+    return pods < w->served || pods < w->began_with || (w->began_with == 0 && lacks_some);
+}
+
+/* Pods that a rejected version got without the guard each stay until their successor is ready. */
+static bool awaits_successor(const struct stage *s, struct watched *w)
+{
+    return strcmp(w->seen.phase, "Failed") == 0 &&
+           (int64_t)w->seen.users.ready[SIDE_PRIMARY] < w->seen.wanted[SIDE_PRIMARY] &&
+           in_place_was_let_through(w, stage_workload(s, w->target));
+}
+
 /* Users on the new version, while the primary could take them. */
 static void judge_serving(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     bool new = serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0 &&
                !w->in_place.only_leaving_serve,
-         stands = new && (is_halted(s, w) || is_blocked(s)), refused = was_refused(s);
+         stands = new && (is_halted(s, w) || is_blocked(s) || awaits_successor(s, w)),
+         refused = was_refused(s);
+    /* A worker keeps its share through a push. The new version's checks begin with its own pods. */
+    const bool is_replaced = w->seen.users.work && w->seen.updates[SIDE_CANARY];
     ms_t most = longer_ms(a->deadline_ms, a->threshold * a->interval_ms);
-    size_t pods = w->seen.users.ready[SIDE_PRIMARY];
-    bool is_short = pods < w->served || pods < w->began_with ||
-                    (w->began_with == 0 && (int64_t)pods < w->seen.wanted[SIDE_PRIMARY]);
 
-    if (w->is_in_place)
-        is_short = w->in_place.leaving_pods.now > 0 && (int64_t)pods < w->in_place.replicas.now;
-    count_time(&w->short_ms, is_short && (new || w->is_in_place), new || !is_rest(w->seen.phase),
-               ms);
+    count_time(&w->short_ms, primary_is_short(w) && (new || w->is_in_place),
+               new || !is_rest(w->seen.phase), ms);
     count_time(&w->unjudged_ms, new && !stands, stands, ms);
     count_time(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
-    count_time(&w->failing_ms, new && !stands &&is_failing(s, w, a), stands, ms);
+    count_time(&w->failing_ms, new && !stands && !is_replaced && is_failing(s, w, a), stands, ms);
     count_time(&w->unseen_ms, new && w->unseen && !is_blocked(s), false, ms);
     if (w->unread) /* that has a limit of its own, and the other one goes on after it */
         most += longer_ms(most, UNREAD_MS);
+    if (w->overdue) /* the wait for requests is over, and each empty answer now fails a check */
+        most += a->threshold * a->interval_ms;
     if (a->metrics &&
         w->unjudged_ms > most + (2 + lost_ticks(s)) * a->interval_ms + excused_ms(s, w))
         rule_broken(s, RULE_JUDGED, w, "users stay on a version that nobody judges");
@@ -90,6 +111,12 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
                     "users stay on a version that fails");
     if (w->unseen_ms > a->interval_ms + excused_ms(s, w))
         rule_broken(s, RULE_JUDGED, w, "users are on a version that came during a pause");
+}
+
+/* By pods, the end of a rollback is a write to the primary. The canary has no pods by then. */
+static bool end_is_refused(const struct stage *s, const struct watched *w)
+{
+    return w->has_no_mesh && w->seen.wanted[SIDE_CANARY] == 0 && primary_is_frozen(s);
 }
 
 /* A person wants the release back, or its switch does, whether it has users or not. */
@@ -103,7 +130,8 @@ static void judge_way_back(struct stage *s, struct watched *w, const struct aske
      * may pods that fall during the watch. */
     int64_t ticks = serves_new(&w->seen) ? 1 : 1 + lost_ticks(s) + (a->watches && is_disturbed(s));
 
-    count_time(&w->unwanted_ms, (called || switched) && !is_blocked(s), called || switched, ms);
+    count_time(&w->unwanted_ms, (called || switched) && !is_blocked(s) && !end_is_refused(s, w),
+               called || switched, ms);
     if (w->unwanted_ms > ticks * a->interval_ms + excused_ms(s, w))
         rule_broken(s, RULE_WAY_BACK, w, "a release goes on that was called back");
 }

@@ -91,6 +91,7 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
     if (json_get(annotations_of(s, w), "coalmine.dev/replicas") && !now->fixed &&
         w->served > (size_t)seen->wanted[SIDE_PRIMARY])
         w->served = (size_t)seen->wanted[SIDE_PRIMARY]; /* the Canary's number was lowered */
+    w->served = declared_within_maximum(s, w, w->served);
 }
 
 /* Blue/green moves all users on a yes, and copies in the next tick. */
@@ -249,6 +250,22 @@ static void judge_deadline(struct stage *s, struct watched *w, const struct seen
         rule_broken(s, RULE_JUDGED, w, "a version is given up before its deadline");
 }
 
+/* When a config comes that a release has lacked, its deadline begins again, or it is tried again. */
+static void note_missing_configs(const struct stage *s, struct watched *w, const struct seen *now,
+                                 const struct simkube_write *write)
+{
+    const cJSON *target = stage_workload(s, w->target);
+    const uint64_t missing = facts_missing_configs(s, json_at(target, "spec", "template", NULL));
+    const uint64_t come = write->verb == SIMKUBE_CREATED ? w->lacked & ~missing : 0;
+
+    if (come && strcmp(now->phase, "Failed") == 0)
+        w->again = true;
+    if (come & ~w->awaited) /* one that comes and goes must not keep a release alive */
+        w->waiting_ms = 0;
+    w->lacked = is_rest(now->phase) ? w->lacked & missing : missing;
+    w->awaited = is_rest(now->phase) ? 0 : w->awaited | come;
+}
+
 static void judge_start(struct stage *s, struct watched *w, const struct seen *now)
 {
     bool starts = is_rest(w->seen.phase) &&
@@ -369,9 +386,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
     judge_return(s, w, now, is_foreign(write));
     judge_word(s, w, now, is_foreign(write));
     judge_group(s, w, now, is_foreign(write));
-    if (write->verb == SIMKUBE_CREATED && is_foreign(write) && strcmp(now->phase, "Failed") == 0 &&
-        (strcmp(write->resource, "secrets") == 0 || strcmp(write->resource, "configmaps") == 0))
-        w->again = true; /* a config that the failed release lacked is back */
+    note_missing_configs(s, w, now, write);
     judge_start(s, w, now);
     judge_end(s, w, now);
     judge_deadline(s, w, now, write);

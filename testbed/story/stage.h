@@ -191,8 +191,8 @@ void facts_look_at_nevers(struct stage *s);
 /* The values that the next pod of this workload gets from its ConfigMaps and Secrets, or from copies
  * alone that a promotion makes; the caller's. One that a person has deleted counts as unchanged. */
 cJSON *facts_config(const struct stage *s, const char *workload, bool copies);
-/* Does the environment of this pod need a ConfigMap or a Secret that does not exist? */
-bool facts_pod_lacks_config(const struct stage *s, const cJSON *pod);
+/* A bit for each ConfigMap or Secret that the environment of this pod needs, and that is missing. */
+uint64_t facts_missing_configs(const struct stage *s, const cJSON *pod);
 void facts_wrong(struct stage *s, uint32_t line, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

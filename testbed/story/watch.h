@@ -88,6 +88,7 @@ struct progress {
     ms_t moved_ms;     /* when its phase or its share changed last */
     ms_t queued_ms;    /* for how long it has waited for a turn */
     uint64_t tied;     /* a bit for each Canary with which it was rolled back */
+    bool withdrawn;    /* the version that had such ties was reverted */
     ms_t taken_back_ms; /* when it last went back for another member */
     size_t reverted;   /* the commit that a request reverts; 0 = none (git_host.c) */
     /* Of the primary: */
@@ -153,6 +154,7 @@ struct declared_facts {
     uint64_t tried_revisions; /* a bit for each index that the target had during a release */
     int64_t pushed_replicas;  /* that came with the target's version; 0 = none */
     bool scaled_by_hand;      /* the primary, since the Canary's own number last changed */
+    bool minimum_is_hidden;   /* the autoscaler's last edit has written what stood there anyway */
 };
 
 /* What the rules about the threshold remember (rules_threshold.c). */
@@ -206,6 +208,7 @@ struct watched {
     ms_t closed_ms;   /* the gate before the promotion */
     uint64_t heard;   /* the metrics that were fine since the last whole check: a bit for each */
     bool unread;      /* ... and one of them could not be read */
+    bool overdue;     /* ... or stayed empty, although little traffic was due to reach the canary */
     /* Revisions that may be the primary's: by their checks, by a person, or from the beginning. */
     struct {
         uint64_t revision;
@@ -245,6 +248,8 @@ struct watched {
     ms_t edited_ms;   /* when the Canary was edited last */
     bool lowered;     /* ... so that its steps do not reach the share that it still has */
     bool again;       /* a person wants what is there already */
+    uint64_t lacked;  /* configs that were missing in the last release, and have been ever since */
+    uint64_t awaited; /* configs that have come during the release under way */
     bool scaled;      /* the primary, since it was promoted last */
     int64_t promoted_pods; /* that it asked for then */
     size_t served;    /* pods with which a side served everybody last */

@@ -139,6 +139,11 @@ static const struct breach {
     {"life: v1\nrules: all\nuntil: 1h\noperator: {profile: flagger-1.44, enable-config-tracking: "
      "false}\n" DEPLOY "- {at: 10m, restart: {enable-config-tracking: true}}\n" READS_SETTINGS,
      RULE_RELEASES, "podinfo: a rollout begins, and nobody has released anything"},
+    {"life: v1\nrules: all\nuntil: 1h\noperator: {profile: flagger-1.44, enable-config-tracking: "
+     "false}\nmetrics: {request-success-rate: 10}\n" DEPLOY
+     "- {at: 8m, apply: {apiVersion: v1, kind: Secret, metadata: {name: unrelated}}}\n"
+     "- {at: 10m, restart: {enable-config-tracking: true}}\n" READS_SETTINGS,
+     RULE_RELEASES, "podinfo: a rollout begins, and nobody has released anything"},
     {FLAGGER "canary: {analysis: {maxWeight: 80, stepWeight: 10}}\n" DEPLOY
              "- {at: 95s, edit: {analysis: {maxWeight: 10}}}\n",
      RULE_RELEASES, "podinfo: an edit of the Canary promotes"},
