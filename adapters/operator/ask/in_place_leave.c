@@ -1,4 +1,8 @@
 /* A Canary in place is deleted. Its Deployment rolls out what it names, or is left paused. */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
 #include "adapters/operator/ask/in_place.h"
 
@@ -85,6 +89,19 @@ static bool leave(struct op_tick *t, const struct replica_sets *s)
     return s && in_place_settle(t);
 }
 
+/* The PodTemplate is written before any mark, and outlasts them all. */
+static bool has_stable_note(struct op_tick *t)
+{
+    char *name = build_join(t->spec->target_name, STABLE_SUFFIX);
+    struct kube_error error;
+    cJSON *note = NULL;
+    const int code = kube_get(t->op->o.kube, &RESOURCE_POD_TEMPLATE, t->job->ns, name, &note, &error);
+
+    json_free(note);
+    free(name);
+    return code == 0 || (code != -ENOENT && error.reason != KUBE_FORBIDDEN);
+}
+
 /* An operator without the right to ReplicaSets has taken nothing over. */
 static bool was_never_taken_over(struct op_tick *t)
 {
@@ -95,7 +112,7 @@ static bool was_never_taken_over(struct op_tick *t)
                  !json_at(target, "metadata", "annotations", STABLE_ANNOTATION, NULL);
 
     json_free(target);
-    return never && t->status.promoted == 0;
+    return never && t->status.promoted == 0 && !has_stable_note(t);
 }
 
 void in_place_perform_leave(struct op_tick *t, const struct ask *ask, struct answer *answer)
