@@ -253,6 +253,8 @@ void rollout_refuse(struct rollout *r, struct step *out);
 #define UNSEEN_MS 5000
 /* Must the driver begin a TICK_REACT when the target is pushed or loses pods? */
 bool rollout_reacts(const struct status *status, const struct spec *spec);
+/* The weight that the checks see. Pods that work while the first step waits have that step's. */
+int32_t rollout_checked_weight(const struct rollout *r, const struct spec *spec);
 /* May the driver give up the open ask? Not if the tick has begun something that it must finish. */
 bool rollout_yields(const struct rollout *r);
 /* Does the open ask move users away from harm? Then the driver must let nothing slow delay it. */

@@ -205,8 +205,8 @@ static bool is_empty_by_chance(struct tick *t)
     struct judge_state *state = judge_at_cursor(t);
     uint16_t due = 0; /* a metric without a state has only this window */
 
-    return judge_excuses_empty(state ? &state->due : &due, t->s, metric_at_cursor(t), t->r->canary,
-                               (double)t->a->primary_requests);
+    return judge_excuses_empty(state ? &state->due : &due, t->s, metric_at_cursor(t),
+                               rollout_checked_weight(t->r, t->s), (double)t->a->primary_requests);
 }
 
 /*
@@ -251,7 +251,7 @@ static bool has_stalled(const struct tick *t)
     const struct metric_spec *m = metric_at_cursor(t);
 
     return judge_gathers(&m->judge) && !m->observe_only && judge_at_cursor(t) &&
-           judge_sees_stall(judge_at_cursor(t), t->s, m, t->r->canary, t->a);
+           judge_sees_stall(judge_at_cursor(t), t->s, m, rollout_checked_weight(t->r, t->s), t->a);
 }
 
 static enum verdict judge_answer(struct tick *t)

@@ -3,6 +3,7 @@
  * that step waits, the pods are either judged or stopped. All of this holds in place too, where the
  * Service selects every pod.
  */
+#include "engine/pace.h"
 #include "engine/tick/tick.h"
 
 bool worker_awaits_first_step(const struct tick *t)
@@ -25,6 +26,11 @@ void note_waiting_worker(struct tick *t)
         memory(t)->worker_waits = false;
     else if (waits_with_pods(t->r->release.waiting.what))
         memory(t)->worker_waits = true;
+}
+
+int32_t rollout_checked_weight(const struct rollout *r, const struct spec *spec)
+{
+    return r->canary == 0 && r->release.memory.worker_waits ? pace_next_weight(spec, 0) : r->canary;
 }
 
 /* A tick may end before its check, and then the next one would find another wait. */

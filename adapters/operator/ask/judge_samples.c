@@ -248,7 +248,7 @@ static bool names_side(struct op_tick *t, const struct measure *m)
  */
 static bool count_primary(struct op_tick *t, const struct measure *m, struct answer *answer)
 {
-    const int32_t weight = t->job->rollout->canary;
+    const int32_t weight = rollout_checked_weight(t->job->rollout, t->spec);
     const char *why = "", *query;
 
     if (!deviates(t->spec, UNKNOWN_CHECKS) || weight <= 0 || weight >= WEIGHT_TOTAL ||
