@@ -21,11 +21,6 @@ static bool is_overloaded(const struct watched *w, const struct users *u, enum s
     return u->ready[side] * 2 < needed && u->ready[side] + 1 < needed;
 }
 
-static bool is_promoting(const struct seen *seen)
-{
-    return strcmp(seen->phase, "Promoting") == 0 || strcmp(seen->phase, "Finalising") == 0;
-}
-
 /*
  * All users go to a side with too few pods, from one that could have kept them. On its steps the
  * canary has as many as its manifest or its autoscaler says. Its last one takes the primary's load

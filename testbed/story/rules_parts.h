@@ -106,6 +106,7 @@ bool is_plain(const struct stage *s);
 /* Have pods fallen, or has somebody else moved users? Then steps and the watch may be skipped. */
 bool is_disturbed(const struct stage *s);
 bool is_analysing(const struct seen *seen);
+bool is_promoting(const struct seen *seen);
 const char *group_of(const struct stage *s, const struct watched *w);
 /* Is `other` another member of the group of `w`? */
 bool is_partner(const struct stage *s, const struct watched *w, const struct watched *other);

@@ -185,6 +185,11 @@ bool is_analysing(const struct seen *seen)
                             strcmp(seen->phase, "WaitingPromotion") == 0);
 }
 
+bool is_promoting(const struct seen *seen)
+{
+    return strcmp(seen->phase, "Promoting") == 0 || strcmp(seen->phase, "Finalising") == 0;
+}
+
 const char *group_of(const struct stage *s, const struct watched *w)
 {
     return json_text(annotations_of(s, w), "coalmine.dev/group");

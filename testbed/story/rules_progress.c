@@ -85,8 +85,8 @@ static bool is_unstarted(const struct watched *w)
 static void judge_standstill(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     bool unstarted = is_unstarted(w),
-         ends = is_in(&w->seen, "Promoting") || is_in(&w->seen, "Finalising"),
-         due = unstarted || is_analysing(&w->seen) || (ends && primary_can_serve(&w->seen));
+         due = unstarted || is_analysing(&w->seen) ||
+               (is_promoting(&w->seen) && primary_can_serve(&w->seen));
     /* Pods have their deadline, metrics that cannot be read theirs, and each check its interval. */
     ms_t most = 2 * longer_ms(a->deadline_ms, UPDATE_MS) +
                 s->story->startup_ms * w->seen.wanted[SIDE_PRIMARY] +

@@ -20,11 +20,6 @@ static bool is_progressing(const struct seen *seen)
     return strcmp(seen->phase, "Progressing") == 0 || strcmp(seen->phase, "WaitingPromotion") == 0;
 }
 
-static bool is_promoting(const struct seen *seen)
-{
-    return strcmp(seen->phase, "Promoting") == 0 || strcmp(seen->phase, "Finalising") == 0;
-}
-
 static bool splits_pods(const struct stage *s, const struct watched *w)
 {
     return !s->options.flagger &&

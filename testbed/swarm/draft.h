@@ -70,6 +70,8 @@ void draft_item(struct strbuf *b, const char *format, ...) __attribute__((format
 /* Another app with a Canary of its own: more members of its container, and of its Canary's spec. */
 void draft_other(struct draft *d, const char *container, const char *spec);
 
+/* troubles.c */
+void trouble_before_its_window(struct draft *d);
 /* troubles_production.c */
 void trouble_slow_pods(struct draft *d);
 void trouble_autoscaled(struct draft *d);

@@ -481,7 +481,7 @@ static void reverted_quickly(struct draft *d)
 }
 
 /* A life begins on a Thursday at midnight, UTC. */
-static void before_its_window(struct draft *d)
+void trouble_before_its_window(struct draft *d)
 {
     int64_t minute = draft_under_way(d) / 60000 + 1;
 

@@ -47,7 +47,7 @@
     X(back_at_once,                 "back-at-once",            JUDGED) \
     X(with_a_long_step,             "with-a-long-step",        JUDGED) \
     X(reverted_quickly,             "reverted-quickly",        WORD) \
-    X(before_its_window,            "before-its-window",       WORD) \
+    X(trouble_before_its_window,    "before-its-window",       WORD) \
     X(in_a_group,                   "in-a-group",              SHARING) \
     X(trouble_slow_pods,            "slow-pods",               LOAD) \
     X(trouble_autoscaled,           "autoscaled",              LOAD) \

@@ -32,16 +32,6 @@ static void webhook_is_slow(struct draft *d)
     draft_item(&d->hooks, "slow: {status: 200, takes: %ds}", (int)takes_s);
 }
 
-static void window_opens_later(struct draft *d)
-{
-    int64_t minute = draft_under_way(d) / 60000 + 1;
-
-    if (d->opens_s > 0)
-        return;
-    d->opens_s = minute * 60;
-    draft_item(&d->annotations, "coalmine.dev/window: 'Thu 0:%02d-23'", (int)minute);
-}
-
 /* The second metric has an upper bound, is built in or a template, and may be the one that fails. */
 static void second_metric(struct draft *d)
 {
@@ -118,9 +108,9 @@ static void autoscaler_is_raised_at_rest(struct draft *d)
 void draw_verdicts(struct draft *d)
 {
     static void (*const kinds[])(struct draft *) = {
-        webhook_says_no, webhook_says_no,    webhook_says_no, webhook_is_slow, webhook_is_slow,
-        second_metric,   window_opens_later, second_metric,   judge_gathers,
-        config_changes_before_a_revert,      autoscaler_is_raised_at_rest};
+        webhook_says_no, webhook_says_no, webhook_says_no, webhook_is_slow, webhook_is_slow,
+        second_metric, trouble_before_its_window, second_metric, judge_gathers,
+        config_changes_before_a_revert, autoscaler_is_raised_at_rest};
 
     d->good = d->calm = false; /* v2 need not be promoted */
     kinds[draft_between(d, 0, (int64_t)(sizeof(kinds) / sizeof(kinds[0])) - 1)](d);
