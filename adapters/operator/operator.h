@@ -57,6 +57,7 @@ struct operator_options {
     const char *const *selector_labels;  /* NULL-terminated */
     const char *const *include_prefixes; /* NULL-terminated */
     bool no_config_tracking, separate_mesh;
+    bool watch_all_routes; /* also the kinds that no Canary uses, to name ways past the weights */
     /* The first flag wins. Without either, the deviation own-namespace decides. */
     bool no_cross_namespace_refs, allow_cross_namespace_refs;
     bool chart_blocks_refs; /* messages name the chart's value instead of the flag */

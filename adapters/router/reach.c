@@ -8,9 +8,11 @@
  * spec.service that must repeat what the rule does, and `how` a hash of all that it does.
  * `lacks` names a setting that no Canary can repeat. `written` marks a route that leads to a
  * primary already. `backends` lists the Services that get requests without a split, as {service:
- * "NAME.NAMESPACE", port}. `mirrors` marks a Canary that copies requests.
- * `kept` marks a kind of route that no Canary replaces; it has only backends. A Canary has `ref`,
- * the route that it refers to, `nginx` with that provider, and `portName` unless that is http.
+ * "NAME.NAMESPACE", port}; behind one of Gloo's Upstreams, the Service is "NAMESPACE-NAME".
+ * `mirrors` marks a Canary that copies requests.
+ * `kept` marks a kind of route that no Canary replaces; it has only backends. `meshed` marks an
+ * Ingress that is set up for a mesh. A Canary has `ref`, the route that it refers to, `nginx` with
+ * that provider, and `portName` unless that is http.
  */
 #include "adapters/router/reach.h"
 
@@ -52,19 +54,24 @@ const struct resource *reach_resource(const struct canary *canary, const cJSON *
                                        : NULL;
 }
 
-const struct resource *reach_referred_resource(const struct canary *canary)
+const struct resource *reach_weighted_resource(const struct canary *canary, const cJSON *object)
 {
     const struct router *router = router_find(canary->spec.provider);
 
     if (router == &router_nginx || router == &router_skipper)
         return &RESOURCE_INGRESS;
-    return router == &router_apisix ? &RESOURCE_APISIX_ROUTE : NULL;
+    if (router == &router_apisix)
+        return &RESOURCE_APISIX_ROUTE;
+    if (router == &router_smi || router == &router_kuma || router == &router_appmesh ||
+        router == &router_appmesh_v1beta2)
+        return &RESOURCE_SERVICE;
+    return reach_resource(canary, object);
 }
 
 bool reach_has_hosts(const struct resource *r)
 {
-    return r != NULL && r != &RESOURCE_CONTOUR_HTTPPROXY && r != &RESOURCE_TRAEFIK_SERVICE &&
-           r != &RESOURCE_GLOO_ROUTE_TABLE;
+    return r == &RESOURCE_ISTIO_VIRTUAL_SERVICE ||
+           is(r->group, RESOURCE_GATEWAY_V1_HTTPROUTE.group);
 }
 
 static cJSON *reach_new(const char *kind, const char *ns)
@@ -155,16 +162,16 @@ static void add_matches(cJSON *reach, const cJSON *like, const struct route_matc
         add_rule(reach, like, path_form_key(m->form), m->path, when || m->when);
 }
 
-static void add_backend(cJSON *reach, const struct route_backend *to, const char *ns)
+/* Takes over `service`. `port` is a number, a name, or "". */
+static void add_backend(cJSON *reach, cJSON *service, const char *port)
 {
-    const int64_t port = strtoll(to->port, NULL, 10);
+    const int64_t number = strtoll(port, NULL, 10);
 
     if (json_get(reach, "backends") == NULL)
         build_set(reach, "backends", build_list(NULL));
     build_append(json_get(reach, "backends"),
-                 build_object("service", build_strf("%s.%s", to->name, ns), "port",
-                              port ? build_int(port) : NULL, "portName",
-                              port ? NULL : build_given(to->port), NULL));
+                 build_object("service", service, "port", number ? build_int(number) : NULL,
+                              "portName", number ? NULL : build_given(port), NULL));
 }
 
 /* Gloo's discovery calls the Upstream of a Service NAMESPACE-NAME-PORT. */
@@ -172,7 +179,10 @@ static void note_upstream(cJSON *reach, cJSON *like, const char *name)
 {
     char *own = build_text("%s-%s-", json_text(reach, "ns"), json_text(reach, "name"));
     const char *rest = strncmp(name, own, strlen(own)) == 0 ? name + strlen(own) : "";
+    const char *dash = strrchr(name, '-');
 
+    if (dash != NULL && strtoll(dash + 1, NULL, 10) > 0)
+        add_backend(reach, build_strf("%.*s", (int)(dash - name), name), dash + 1);
     if (strncmp(rest, "primaryupstream-", strlen("primaryupstream-")) == 0)
         build_set(reach, "written", build_bool(true));
     else if (*rest != '\0' && rest[strspn(rest, "0123456789")] == '\0')
@@ -196,7 +206,7 @@ static void note_backend(cJSON *reach, cJSON *like, const struct route_backend *
         return;
     }
     if (to->kind == BACKEND_SERVICE && !is(suffix, "-primary") && !is(suffix, "-canary"))
-        add_backend(reach, to, ns);
+        add_backend(reach, build_strf("%s.%s", to->name, ns), to->port);
     if (is(suffix, "-primary"))
         build_set(reach, "written", build_bool(true));
     else if (*suffix && !is(suffix, "-canary"))
@@ -328,6 +338,24 @@ static void add_places(cJSON *reach, enum route_kind kind, const struct route_vi
     json_free(parents);
 }
 
+/*
+ * Ingress controllers send requests to the addresses of pods, which no mesh splits. These
+ * annotations make them call the Service, or name it to the sidecar.
+ */
+static bool is_set_up_for_mesh(const struct node *ingress)
+{
+    const struct node *annotations = node_at(ingress, "metadata", "annotations", NULL);
+
+    for (size_t i = 0; i < node_member_count(annotations); i++) {
+        const struct member *m = &annotations->u.map.members[i];
+
+        if ((strstr(m->key, "/service-upstream") && node_is(m->value, "true")) ||
+            strstr(m->key, "/upstream-vhost") || strstr(node_text(m->value), "l5d-dst-override"))
+            return true;
+    }
+    return false;
+}
+
 cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char *ns)
 {
     struct arena *arena = arena_new_small(SIZE_MAX);
@@ -340,6 +368,8 @@ cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char 
     build_set(reach, "name", build_str(name ? name : ""));
     add_places(reach, kind, &view);
     build_set(reach, "kept", is_kept ? build_bool(true) : NULL);
+    if (kind == ROUTE_INGRESS && is_set_up_for_mesh(root))
+        build_set(reach, "meshed", build_bool(true));
     for (const struct route_rule *r = view.rules; r != NULL; r = r->next) {
         cJSON *like = rule_like(kind, root, r);
 
@@ -401,6 +431,11 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
         build_set(reach, "ref", build_str(r == &RESOURCE_INGRESS ? o->ingress.name : o->route.name));
         if (router_find(canary->spec.provider) == &router_nginx)
             build_set(reach, "nginx", build_bool(true));
+        add_rule(reach, NULL, "prefix", "/", false);
+        return reach;
+    }
+    if (r == &RESOURCE_SERVICE) {
+        build_append(json_get(reach, "parents"), build_str("mesh"));
         add_rule(reach, NULL, "prefix", "/", false);
         return reach;
     }
@@ -466,7 +501,13 @@ void reach_backend_keys(const cJSON *reach, void (*found)(void *ctx, const char 
         found(ctx, json_text(b, "service"));
 }
 
-char *reach_service_key(const cJSON *own)
+void reach_service_keys(const cJSON *own, void (*found)(void *ctx, const char *key), void *ctx)
 {
-    return build_text("%s.%s", json_text(own, "name"), json_text(own, "ns"));
+    const char *name = json_text(own, "name"), *ns = json_text(own, "ns");
+    char *service = build_text("%s.%s", name, ns), *upstream = build_text("%s-%s", ns, name);
+
+    found(ctx, service);
+    found(ctx, upstream);
+    free(service);
+    free(upstream);
 }

@@ -16,10 +16,13 @@
 
 /* The kind of a Canary's route; NULL where it is none of these. `object` has its annotations. */
 const struct resource *reach_resource(const struct canary *canary, const cJSON *object);
-/* Does a Canary give hosts to a route of this kind, which may be NULL? */
+/* Does a Canary give hosts to a route of this kind? */
 bool reach_has_hosts(const struct resource *r);
-/* The kind of the user's route that a Canary refers to and writes a twin of; or NULL. */
-const struct resource *reach_referred_resource(const struct canary *canary);
+/*
+ * The kind that has a Canary's weights: its route, or the user's route that it writes a twin of, or
+ * the Service for the meshes whose routes nobody reads. NULL if no proxy splits its requests.
+ */
+const struct resource *reach_weighted_resource(const struct canary *canary, const cJSON *object);
 
 /* These make a reach, which the caller frees. `ns` is the namespace of the route or the Canary. */
 cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char *ns);
@@ -30,9 +33,9 @@ void reach_name(cJSON *reach, const char *apex);
 
 /* Call `found` with a text for each host at each parent. Routes that compete have one in common. */
 void reach_keys(const cJSON *reach, void (*found)(void *ctx, const char *key), void *ctx);
-/* The same for each Service that a route leads to, and the key of a Canary's Service to free. */
+/* The same for each Service that a route leads to, and for the Service of a Canary. */
 void reach_backend_keys(const cJSON *reach, void (*found)(void *ctx, const char *key), void *ctx);
-char *reach_service_key(const cJSON *own);
+void reach_service_keys(const cJSON *own, void (*found)(void *ctx, const char *key), void *ctx);
 
 /*
  * Would users lose something if the Canary wrote over the route `found`, which has its name? Then
@@ -42,13 +45,18 @@ bool reach_is_lost(const cJSON *found, const cJSON *canary, struct strbuf *what,
                    struct strbuf *instead);
 /* Does `other` take requests that `own` is meant for, if it is the older one? `what` says which. */
 bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what);
+
+struct reach_bypass {
+    const char *effect; /* as in "ROUTE leads to Service NAME, so EFFECT" */
+    const char *hint;   /* what to change */
+};
+#define REACH_LEADS_TO " leads to Service "
 /*
  * Does `other` lead other requests straight to the Canary's Service? Proxies do not chain routes,
- * so those requests reach only the primary. The hint says what to change.
+ * so those requests reach only the primary.
  */
-bool reach_bypasses(const cJSON *other, const cJSON *own);
-const char *reach_bypass_hint(const cJSON *own);
-#define REACH_BYPASS_TEXT "%s %s leads to Service %s, so its requests never reach the new version"
+bool reach_bypasses(const cJSON *other, const cJSON *own, struct reach_bypass *ret_bypass);
+
 bool reach_has_same_paths(const cJSON *a, const cJSON *b);
 /* Is its only path `/`, as without a match? Any two such reaches have the same paths. */
 bool reach_has_only_root(const cJSON *reach);

@@ -1,5 +1,4 @@
-/* Compares two reaches: what a takeover would lose, and which route hides another. */
-#include <stdlib.h>
+/* Compares two reaches: what a takeover would lose, and which route hides or bypasses another. */
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -292,6 +291,8 @@ bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what)
     return false;
 }
 
+/* ---- routes past the weights ---- */
+
 static bool is_in_mesh(const cJSON *own)
 {
     for (const cJSON *p = first_of(own, "parents"); p != NULL; p = p->next) {
@@ -302,44 +303,78 @@ static bool is_in_mesh(const cJSON *own)
     return false;
 }
 
+/* ingress-nginx applies the weights to all its Ingresses that have the same backend. */
+static bool shares_weights(const cJSON *other, const cJSON *own)
+{
+    return json_bool(other, "kept", false) && is(other, "kind", json_text(own, "kind")) &&
+           (json_bool(own, "nginx", false) || is(other, "name", json_text(own, "ref")));
+}
+
 /*
- * The proxy of such a route may be a member of the mesh. And ingress-nginx applies the weights to
- * all its Ingresses that have the same backend.
+ * The proxy of another route may be a member of the mesh. Only an Ingress shows whether it is set
+ * up for that. Routes of the Gateway API and of Istio do not chain in the meshes that apply them.
  */
-static bool may_follow_weights(const cJSON *other, const cJSON *own)
+static bool may_pass_through_mesh(const cJSON *other, const cJSON *own)
 {
-    if (!json_bool(other, "kept", false))
+    if (!is_in_mesh(own))
         return false;
-    return is_in_mesh(own) ||
-           (is(other, "kind", json_text(own, "kind")) &&
-            (json_bool(own, "nginx", false) || is(other, "name", json_text(own, "ref"))));
+    if (is(other, "kind", "Ingress"))
+        return json_bool(other, "meshed", false);
+    return json_bool(other, "kept", false) || is(own, "kind", "Service");
 }
 
-bool reach_bypasses(const cJSON *other, const cJSON *own)
+struct backend_search {
+    const cJSON *other, *own;
+    bool found;
+};
+
+static void find_backend(void *ctx, const char *service)
 {
-    char *service = reach_service_key(own);
-    const int64_t port = json_int(own, "port", 0);
-    struct strbuf unused = STRBUF_INIT;
-    bool bypasses = false;
+    struct backend_search *s = ctx;
+    const int64_t port = json_int(s->own, "port", 0);
 
-    for (const cJSON *b = first_of(other, "backends"); b != NULL && !bypasses; b = b->next)
-        bypasses = is(b, "service", service) && json_int(b, "port", port) == port &&
+    for (const cJSON *b = first_of(s->other, "backends"); b != NULL && !s->found; b = b->next)
+        s->found = is(b, "service", service) && json_int(b, "port", port) == port &&
                    (!json_str(b, "portName") ||
-                    is(b, "portName", json_str_or(own, "portName", "http")));
-    bypasses = bypasses && !may_follow_weights(other, own) && !reach_hides(other, own, &unused);
-    strbuf_release(&unused);
-    free(service);
-    return bypasses;
+                    is(b, "portName", json_str_or(s->own, "portName", "http")));
 }
 
-const char *reach_bypass_hint(const cJSON *own)
+static const char *bypass_hint(const cJSON *own)
 {
     if (json_get(own, "ref") != NULL)
         return "let those requests in through the route that the Canary refers to";
     if (is(own, "kind", "TraefikService"))
         return "let those requests go to the Canary's TraefikService";
+    if (is(own, "kind", "RouteTable"))
+        return "delegate those requests to the Canary's RouteTable";
+    if (is(own, "kind", "HTTPProxy"))
+        return "let those requests in through an HTTPProxy that includes the Canary's";
     return is(own, "kind", "VirtualService")
                ? "move its hosts and gateways into spec.service, or let it delegate to the "
                  "Canary's route and set spec.service.delegation"
                : "move its hosts and paths into spec.service, and remove that rule";
+}
+
+bool reach_bypasses(const cJSON *other, const cJSON *own, struct reach_bypass *ret_bypass)
+{
+    struct backend_search search = {other, own, false};
+    struct strbuf unused = STRBUF_INIT;
+    bool bypasses;
+
+    reach_service_keys(own, find_backend, &search);
+    bypasses = search.found && !shares_weights(other, own) && !may_pass_through_mesh(other, own) &&
+               !reach_hides(other, own, &unused);
+    strbuf_release(&unused);
+    if (!bypasses)
+        return false;
+    if (is_in_mesh(own) && is(other, "kind", "Ingress"))
+        *ret_bypass = (struct reach_bypass){
+            "its requests reach the new version only if its controller calls the Service through "
+            "the mesh",
+            "add the controller to the mesh, and give the Ingress the annotation "
+            "nginx.ingress.kubernetes.io/service-upstream: \"true\""};
+    else
+        *ret_bypass =
+            (struct reach_bypass){"its requests never reach the new version", bypass_hint(own)};
+    return true;
 }

@@ -41,7 +41,14 @@ traefik() { object traefik.io/v1alpha1 IngressRoute shop/web "routes: [{match: '
 finds 1 CM735 'an Ingress' "$gateway" "$(ingress web 'number: 80')"
 finds 1 CM735 'an Ingress that names the port' "$gateway" "$(ingress old 'name: http')"
 finds 0 CM735 'an Ingress for another port' "$gateway" "$(ingress old 'name: admin')"
-finds 0 CM735 'an Ingress that may be in the mesh' "$istio" "$(ingress old 'number: 80')"
+for mesh in istio linkerd kuma; do
+    finds 1 CM735 "an Ingress beside $mesh" "$(canary $mesh '' 'stepWeights: [10]')" "$(ingress old 'number: 80')"
+    for setting in 'service-upstream: "true"' 'upstream-vhost: web.shop.svc' 'configuration-snippet: "proxy_set_header l5d-dst-override web;"'; do
+        finds 0 CM735 "one with $setting" "$(canary $mesh '' 'stepWeights: [10]')" \
+            "$(ingress "old, annotations: {nginx.ingress.kubernetes.io/$setting}" 'number: 80' | sed "s|namespace: '.*'}|namespace: shop}|")"
+    done
+done
+finds 0 CM735 'a Gateway that may be in the mesh' "$(canary linkerd '' 'stepWeights: [10]')" "$(gateway_route HTTPRoute a a.test)"
 finds 0 CM735 'no weights of a router' "$(canary kubernetes '' 'iterations: 3')" "$(ingress old 'number: 80')"
 finds 0 CM735 'the Ingress of the Canary' "$(referring skipper)" "$(ingress own 'number: 80')"
 finds 1 CM735 'a second Ingress' "$(referring skipper)" "$(ingress own 'number: 80')" "$(ingress old 'number: 80')"
@@ -49,6 +56,28 @@ finds 0 CM735 'a second one of ingress-nginx' "$(referring nginx)" "$(ingress ol
 finds 1 CM735 'an HTTPRoute beside ingress-nginx' "$(referring nginx)" "$(gateway_route HTTPRoute a a.test)"
 finds 1 CM735 'an IngressRoute' "$(canary traefik '' 'stepWeights: [10]')" "$(traefik 'name: web, port: 80')"
 finds 0 CM735 'one to the TraefikService' "$(canary traefik '' 'stepWeights: [10]')" "$(traefik 'name: web, kind: TraefikService')"
+gloo() { # DESTINATION
+    object gateway.solo.io/v1 VirtualService gloo/public "virtualHost: {domains: [shop.test], routes: [{routeAction: {single: {$1}}}]}"
+}
+table=$(canary gloo '' 'stepWeights: [10]')
+finds 1 CM735 "Gloo's route to the Service" "$table" "$(gloo 'kube: {ref: {name: web, namespace: shop}, port: 80}')"
+finds 1 CM735 'one to its discovered Upstream' "$table" "$(gloo 'upstream: {name: shop-web-80}')"
+finds 0 CM735 'one to that of another port' "$table" "$(gloo 'upstream: {name: shop-web-9090}')"
+finds 0 CM735 'one to that of the primary' "$table" "$(gloo 'upstream: {name: shop-web-primary-80}')"
+
+# `init` names each route once: in its advice, or else with the words of `check`.
+app="$(object apps/v1 Deployment shop/web 'selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}},
+    spec: {containers: [{name: web, image: web:1, ports: [{containerPort: 80}]}]}}')"
+service=$(object v1 Service shop/web 'selector: {app: web}, ports: [{port: 80}]')
+init_names() { # ROUTE PROVIDER OBJECT...
+    local found
+    found=$(printf '%s\n' "$app" "${@:3}" | "$coalmine" init - --provider "$2" 2>&1 | grep -cE "$1 leads to|the users of ${1% *} ${1#*/} ")
+    [ "$found" = 1 ] || { echo "FAILED - init names $1 beside $2 $found times"; failed=1; }
+}
+init_names 'VirtualService gloo/public' gloo "$service" "$(gloo 'kube: {ref: {name: web, namespace: shop}, port: 80}')"
+init_names 'VirtualService gloo/public' gloo "$service" "$(gloo 'upstream: {name: shop-web-80}')"
+init_names 'Ingress shop/old' traefik "$service" "$(ingress old 'number: 80')"
+init_names 'Ingress shop/old' traefik "$(ingress old 'number: 80')"
 
 mirror=$(canary gatewayapi:v1 'gatewayRefs: [{name: public, namespace: infra}]' 'iterations: 3, mirror: true')
 of_class() { object gateway.networking.k8s.io/v1 Gateway infra/public "gatewayClassName: $1"; }

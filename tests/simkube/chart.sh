@@ -26,7 +26,20 @@ demo() { # NAMESPACE MESSAGE
         --set canary.analysis.stepWeight=50 --set canary.analysis.metrics=null 2>/dev/null | k apply -f - >/dev/null || fail "the demo is refused"
 }
 phase() { [ "$(k get canary web -n "$1" -o 'jsonpath={.status.phase}')" = "$2" ]; }
+bypassed() { k get canary web -n "$1" -o 'jsonpath={.status.conditions[?(@.reason=="RouteBypassed")].message}' | grep -q "^HTTPRoute old.$1 leads to"; }
 holder() { k get lease flagger-leader-election -n "$1" -o 'jsonpath={.spec.holderIdentity}' | grep -q .; }
+
+# The cluster has HTTPRoutes, but no GRPCRoutes.
+k apply -f - >/dev/null <<'END' || fail "the kind HTTPRoute is refused"
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: httproutes.gateway.networking.k8s.io}
+spec:
+  group: gateway.networking.k8s.io
+  scope: Namespaced
+  names: {kind: HTTPRoute, plural: httproutes}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+END
 
 # release NAME NAMESPACE-OF-THE-CANARY NAMESPACE-OF-THE-LEASE VALUES...
 release() {
@@ -36,7 +49,7 @@ release() {
     namespace "$where"
     demo "$where" first
     namespace "$name"
-    helm template op charts/coalmine -n "$name" --set 'providers={nginx}' "$@" >"$dir/all.yaml" 2>"$dir/err" || fail "$name: $(cat "$dir/err")"
+    helm template op charts/coalmine -n "$name" --set 'providers={nginx,gatewayapi}' "$@" >"$dir/all.yaml" 2>"$dir/err" || fail "$name: $(cat "$dir/err")"
     k apply -f "$dir/all.yaml" >/dev/null 2>"$dir/err" || fail "$name: $(cat "$dir/err")"
     readarray -t args < <(k get deployment op -n "$name" -o 'jsonpath={range .spec.template.spec.containers[0].args[*]}{@}{"\n"}{end}')
     # The simulated API takes a token for the user's name.
@@ -49,8 +62,11 @@ release() {
         demo "$where" second
         until_true phase "$where" Succeeded || fail "$name: no rollout: $(tail -n 5 "$dir/$name.log")"
     fi
+    echo "{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: old}, spec: {rules: [{backendRefs: [{name: web, port: 80}]}]}}" |
+        k apply -n "$where" -f - >/dev/null
+    until_true bypassed "$where" || fail "$name: a route past the weights is not named"
     [ -z "$lease" ] || holder "$lease" || fail "$name: nobody holds the Lease in $lease"
-    grep 'forbidden' "$dir/$name.log" && fail "$name: something is forbidden"
+    grep 'forbidden\|watching .* failed' "$dir/$name.log" && fail "$name: something is forbidden or missing"
     kill "$operator"
     wait "$operator"
     operator=""

@@ -129,7 +129,7 @@ static bool is_old(const struct opworld *w, const struct http_request *req)
 static void call(struct opworld *w, const struct http_request *req, struct simkube_reply *reply)
 {
     struct strbuf older = STRBUF_INIT;
-    struct simkube_request r = {.user = "admin",
+    struct simkube_request r = {.user = w->user ? w->user : "admin",
                                 .method = req->method ? req->method : "GET",
                                 .target = req->url + strlen(API),
                                 .accept = header_of(req, "Accept"),
@@ -143,6 +143,7 @@ static void call(struct opworld *w, const struct http_request *req, struct simku
         r.target = strbuf_str(&older);
     }
     simkube_call(w->k, wall(w), &r, reply);
+    w->refusals += reply->status == 403;
     strbuf_release(&older);
     print_again(w, &reply->body);
     cond_notify(w->tasks, &w->moved);

@@ -74,6 +74,8 @@ struct opworld {
         } how;
         char path[200]; /* of the one that failed */
     } failing;
+    const char *user;        /* whose rights the operator has; NULL = all */
+    uint64_t refusals;       /* how many of its calls these rights have refused */
     const char *undeletable; /* a DELETE whose path holds this is forbidden; NULL = none is */
     /* How the API server prints pod templates: as simkube does; with a null in their metadata, as
      * up to Kubernetes 1.33; without it, and with a default that this release knows nothing of. */

@@ -299,8 +299,8 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
         return false;
     if (f->rule == CM765 && app->all->from_cluster) /* there, every Deployment has replicas */
         return false;
-    if (f->rule == CM735 && !strstr(f->what, "TraefikService ") && !strstr(f->what, "RouteTable "))
-        return false; /* the advice names each of the other routes */
+    if (f->rule == CM735 && app_advice_covers_bypass(app, f->what))
+        return false;
     if (f->rule == CM722)
         return route && text_is(f->file, route->file);
     /* The route that the Canary replaces must stay until the new one serves. */

@@ -205,6 +205,7 @@ static bool operator_options_read(struct process *p)
         return false;
     o->ticks_max = (size_t)ticks;
     o->slack_ms = SLACK_MS;
+    o->watch_all_routes = true;
     o->write_log = write_log;
     o->log_ctx = p;
     o->give_memory_back = give_memory_back;

@@ -1,4 +1,6 @@
 /* Say what was found around a Deployment, and what must change there once it has a Canary. */
+#include "adapters/base/words.h"
+#include "adapters/router/reach.h"
 #include "adapters/yaml/node.h"
 #include "tools/init/app.h"
 
@@ -311,6 +313,21 @@ bool app_advise(const struct app *app, struct strbuf *out)
         if (route_read(o, app->service, &route))
             advise_route(&a, &route);
     return a.urgent;
+}
+
+bool app_advice_covers_bypass(const struct app *app, const char *finding)
+{
+    const char *end = strstr(finding, REACH_LEADS_TO), *name = end;
+    struct route route;
+
+    while (name != NULL && name > finding && name[-1] != ' ' && name[-1] != '/')
+        name--;
+    for (const struct object *o = NULL; name && app->service && (o = app_next(app, o));)
+        if (route_read(o, app->service, &route) &&
+            part_is(finding, strcspn(finding, " "), o->kind) &&
+            part_is(name, (size_t)(end - name), o->name))
+            return true;
+    return false;
 }
 
 static void add_found(struct strbuf *out, const char *what, const struct object *o)

@@ -126,6 +126,8 @@ void app_add_query(const struct app *app, struct strbuf *out, const char *indent
 void app_summary(const struct app *app, struct strbuf *out);
 /* What must change in the user's objects. True if users would suffer if the Canary came first. */
 bool app_advise(const struct app *app, struct strbuf *out);
+/* Does that advice speak of the route that this finding of CM735 names? */
+bool app_advice_covers_bypass(const struct app *app, const char *finding);
 /* How to add the Canary with the user's tool, in an order that keeps every pod. */
 void app_install_steps(const struct app *app, struct strbuf *out);
 /* The values of the chart with which the operator can ask the server that init has asked. */

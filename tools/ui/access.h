@@ -2,13 +2,7 @@
 #ifndef COALMINE_UI_ACCESS_H
 #define COALMINE_UI_ACCESS_H
 
-#include "adapters/kube/client.h"
-
-/* One question of a SelfSubjectAccessReview. */
-struct access {
-    const char *verb, *group, *resource, *subresource; /* subresource: "" = none */
-    const char *ns, *name;
-};
+#include "adapters/kube/access.h"
 
 struct access_memory;
 struct access_memory *access_new(struct kube_client *kube); /* NULL when memory is out */

@@ -1,20 +1,20 @@
 /*
  * After a tick: do users get what the status says? What speaks against that goes into an Event,
- * once, and stays in the condition Routed. Only caches are read, so this costs the API server
+ * once, and stays in the condition Routed. Only caches are read, so a tick costs the API server
  * nothing.
  */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/reach.h"
 
 /* A gateway has this long to answer for a new route. */
 #define ANSWER_MS 60000
 
-enum { PROBLEMS_MAX = 5 };
+enum { BYPASSES_MAX = 4, PROBLEMS_MAX = 4 + BYPASSES_MAX };
 
 struct review {
     struct op_tick *t;
@@ -22,13 +22,13 @@ struct review {
     const char *reasons[PROBLEMS_MAX], *texts[PROBLEMS_MAX];
 };
 
-static void add_problem(struct review *v, const char *reason, const struct strbuf *text)
+static void add_problem(struct review *v, const char *reason, const char *text)
 {
     struct strbuf clean = STRBUF_INIT;
 
-    if (text->len == 0)
+    if (text == NULL || *text == '\0')
         return;
-    strbuf_adds(&clean, strbuf_str(text));
+    strbuf_adds(&clean, text);
     clean_text(v->t, &clean);
     v->reasons[v->count] = reason;
     v->texts[v->count] = arena_strdup(v->t->arena, strbuf_str(&clean));
@@ -62,29 +62,39 @@ static void review_route(struct review *v)
     if (code != ROUTER_UNANSWERED)
         v->t->job->ask->unanswered_ms = 0;
     if (code == -EINVAL)
-        add_problem(v, "RouteInvalid", &verdict.error);
+        add_problem(v, "RouteInvalid", strbuf_str(&verdict.error));
     else if (code == ROUTER_REFUSED)
-        add_problem(v, "RouteRefused", &verdict.error);
+        add_problem(v, "RouteRefused", strbuf_str(&verdict.error));
     else if (code == ROUTER_BYPASSED)
-        add_problem(v, "RouteBypassed", &verdict.error);
+        add_problem(v, "RouteBypassed", strbuf_str(&verdict.error));
     else if (code == ROUTER_UNANSWERED && has_waited(v->t, strbuf_str(&verdict.error)))
-        add_problem(v, "RouteUnanswered", &verdict.error);
+        add_problem(v, "RouteUnanswered", strbuf_str(&verdict.error));
     plan_release(&verdict);
 }
 
 /* ---- other routes for the same host or Service ---- */
 
+/* The kinds to which the chart's providers give rights, and that can lead to a Service. */
+static const struct resource *const route_kinds[] = {
+    &RESOURCE_GATEWAY_V1_HTTPROUTE, &RESOURCE_GATEWAY_V1_GRPCROUTE, &RESOURCE_ISTIO_VIRTUAL_SERVICE,
+    &RESOURCE_INGRESS,              &RESOURCE_CONTOUR_HTTPPROXY,    &RESOURCE_TRAEFIK_SERVICE,
+    &RESOURCE_GLOO_ROUTE_TABLE,     &RESOURCE_APISIX_ROUTE};
+
 struct search {
     struct op_tick *t;
-    const struct resource *kind;
+    const cJSON *own;   /* the Canary's reach */
+    const cJSON *route; /* the Canary's route if that has hosts, while its kind is searched */
+    struct feed *feed;  /* of the kind that is searched */
+    const char *except; /* the name of the Canary's route if it has that kind, or "" */
     cJSON *found;
+    const char *hidden, *bypasses[BYPASSES_MAX]; /* sentences, or NULL */
 };
 
 static void find_rivals(void *ctx, const char *key)
 {
     const struct search *s = ctx;
 
-    neighbours_find(s->t, s->kind, key, s->found);
+    neighbours_find(s->t, s->feed, key, s->except, s->found);
 }
 
 /* Of two routes with the same age, proxies prefer the first by name. */
@@ -99,43 +109,111 @@ static bool is_older(const cJSON *a, const cJSON *b)
     return order < 0;
 }
 
+/* Keep the first ones by the alphabet, so that a new process writes the same status. */
+static void add_bypass(struct search *s, const char *text)
+{
+    for (size_t i = 0; i < BYPASSES_MAX && text != NULL; i++) {
+        const char *here = s->bypasses[i];
+
+        if (here == NULL || strcmp(text, here) < 0) {
+            s->bypasses[i] = text;
+            text = here;
+        }
+    }
+}
+
+static void compare(struct search *s, const cJSON *rival)
+{
+    struct op_tick *t = s->t;
+    const struct resource *kind = s->feed->resource;
+    const char *ns = json_text(json_get(rival, "metadata"), "namespace");
+    cJSON *other = reach_of_object(rival, kind, ns);
+    struct strbuf what = STRBUF_INIT;
+    struct reach_bypass bypass;
+
+    if (s->hidden == NULL && s->route != NULL && is_older(rival, s->route) &&
+        reach_hides(other, s->own, &what))
+        s->hidden =
+            arena_printf(t->arena, "%s %s is older and takes %s, whatever the Canary's weights",
+                         kind->kind, rival->string, strbuf_str(&what));
+    /* A route that a Canary has made is not the user's to change, and may repeat the user's. */
+    if (!object_has_canary(rival) && reach_bypasses(other, s->own, &bypass))
+        add_bypass(s, arena_printf(t->arena, "%s %s" REACH_LEADS_TO "%s.%s, so %s; %s", kind->kind,
+                                   rival->string, t->decoded->objects.apex, t->job->ns,
+                                   bypass.effect, bypass.hint));
+    strbuf_release(&what);
+    json_free(other);
+}
+
+/* A new process keeps what the status says until it has the list, so that no Event is repeated. */
+static void keep_known_bypasses(struct search *s)
+{
+    const char *rest = problem_message(s->t, ROUTED_TYPE);
+
+    while (*rest != '\0') {
+        const size_t len = strcspn(rest, "\n");
+        const char *line = arena_strndup(s->t->arena, rest, len);
+
+        if (line && starts_with(line, s->feed->resource->kind) && strstr(line, REACH_LEADS_TO))
+            add_bypass(s, line);
+        rest += len + (rest[len] == '\n');
+    }
+}
+
+static void search_feed(struct search *s, struct feed *feed)
+{
+    if (feed == NULL)
+        return;
+    s->feed = feed;
+    s->found = build_object(NULL);
+    if (!feed->absent && !kube_cache_has_synced(feed->cache))
+        keep_known_bypasses(s);
+    if (s->route != NULL)
+        reach_keys(s->own, find_rivals, s);
+    reach_service_keys(s->own, find_rivals, s);
+    for (const cJSON *rival = s->found->child; rival != NULL; rival = rival->next)
+        compare(s, rival);
+    json_free(s->found);
+}
+
+static void search_own_kind(struct search *s, const struct resource *kind)
+{
+    struct op_tick *t = s->t;
+    const char *apex = t->decoded->objects.apex;
+    cJSON *route = NULL;
+
+    if (reach_has_hosts(kind) && cluster_peek(t, kind, t->job->ns, apex, &route, NULL) != 0)
+        return;
+    s->route = route;
+    s->except = kind == reach_resource(t->decoded, t->canary) ? apex : "";
+    search_feed(s, feed_find(t->op, kind, false, NULL));
+    s->route = NULL;
+    s->except = "";
+    json_free(route);
+}
+
 static void review_rivals(struct review *v)
 {
     struct op_tick *t = v->t;
-    struct search s = {t, reach_resource(t->decoded, t->canary), NULL};
-    struct strbuf what = STRBUF_INIT, hidden = STRBUF_INIT, bypassed = STRBUF_INIT;
-    cJSON *route = NULL, *own;
-    char *service;
+    const struct resource *kind = reach_weighted_resource(t->decoded, t->canary);
+    struct search s = {.t = t, .except = ""};
+    cJSON *own;
 
-    if (!reach_has_hosts(s.kind) ||
-        cluster_peek(t, s.kind, t->job->ns, t->decoded->objects.apex, &route, NULL) != 0)
+    if (kind == NULL)
         return;
-    s.found = build_object(NULL);
-    own = reach_of_canary(t->decoded, s.kind, t->job->ns);
+    s.own = own = reach_of_canary(t->decoded, kind, t->job->ns);
     reach_name(own, t->decoded->objects.apex);
-    service = reach_service_key(own);
-    reach_keys(own, find_rivals, &s);
-    find_rivals(&s, service);
-    for (const cJSON *o = s.found->child; o != NULL; o = o->next) {
-        cJSON *other = reach_of_object(o, s.kind, json_text(json_get(o, "metadata"), "namespace"));
-
-        if (hidden.len == 0 && is_older(o, route) && reach_hides(other, own, &what))
-            strbuf_addf(&hidden, "%s %s is older and takes %s, whatever the Canary's weights",
-                        s.kind->kind, o->string, strbuf_str(&what));
-        if (bypassed.len == 0 && reach_bypasses(other, own))
-            strbuf_addf(&bypassed, REACH_BYPASS_TEXT "; %s", s.kind->kind, o->string, service,
-                        reach_bypass_hint(own));
-        json_free(other);
+    if (kind != &RESOURCE_SERVICE)
+        search_own_kind(&s, kind);
+    for (size_t i = 0; i < sizeof route_kinds / sizeof *route_kinds; i++) {
+        /* The Canary's own kind may have another version. */
+        if (t->op->o.watch_all_routes && strcmp(route_kinds[i]->kind, kind->kind) != 0)
+            search_feed(&s, feed_find_optional(t->op, route_kinds[i]));
     }
-    add_problem(v, "RouteHidden", &hidden);
-    add_problem(v, "RouteBypassed", &bypassed);
-    strbuf_release(&what);
-    strbuf_release(&hidden);
-    strbuf_release(&bypassed);
-    json_free(s.found);
-    json_free(route);
+    add_problem(v, "RouteHidden", s.hidden);
+    for (size_t i = 0; i < BYPASSES_MAX; i++)
+        add_problem(v, "RouteBypassed", s.bypasses[i]);
     json_free(own);
-    free(service);
 }
 
 /* ---- all of it ---- */
@@ -175,8 +253,8 @@ void routes_review(struct op_tick *t)
     }
     if (deviates(&t->op->o, KEEP_SERVING)) {
         services_left_empty(t, &empty);
-        add_problem(&v, "ServiceWithoutPods", &empty);
-        add_problem(&v, "PortKept", &t->ask->pods.kept);
+        add_problem(&v, "ServiceWithoutPods", strbuf_str(&empty));
+        add_problem(&v, "PortKept", strbuf_str(&t->ask->pods.kept));
     }
     strbuf_release(&empty);
     if (v.count > 0 || *problem_message(t, ROUTED_TYPE) != '\0')

@@ -63,7 +63,8 @@ void services_left_empty(struct op_tick *t, struct strbuf *out)
         return;
     found = build_object(NULL);
     key = neighbour_key(t->job->ns, m->label, m->value);
-    neighbours_find(t, &RESOURCE_SERVICE, key, found);
+    neighbours_find(t, feed_find(t->op, &RESOURCE_SERVICE, false, NULL), key,
+                    t->decoded->objects.apex, found);
     if (found->child != NULL)
         (void)cluster_peek(t, pods_kind(t), t->job->ns, t->spec->target_name, &target, NULL);
     for (const cJSON *s = target ? found->child : NULL; s != NULL && out->len == 0; s = s->next) {

@@ -30,6 +30,9 @@ struct feed {
     bool metadata_only, stopped, ended;
     bool failing;  /* the last list or watch failed */
     bool outgrown; /* the mesh no longer had this kind when it was read */
+    bool optional; /* no Canary needs this kind; see feed_find_optional */
+    bool absent;   /* it is optional, and not installed or forbidden */
+    bool awaited;  /* a tick has searched it without a list, and is repeated when that comes */
     uint64_t seed; /* spreads the objects of different kinds over the counters of changes */
     struct cond changed;
     uint64_t task;
@@ -78,6 +81,11 @@ bool cluster_open(struct controller *o);
 void cluster_close(struct controller *o);
 struct feed *feed_find(struct controller *o, const struct resource *r, bool metadata_only,
                        const char *ns);
+/*
+ * The same for a kind that the cluster may lack, or forbid. Then nothing is logged, and the
+ * operator asks again after an hour, or as soon as feed_find needs the kind.
+ */
+struct feed *feed_find_optional(struct controller *o, const struct resource *r);
 struct feed *feed_start(struct controller *o, const struct resource *r, bool metadata_only,
                         feed_on_change *on_change);
 /* Wait until the first list of this kind is complete. False if the list is unavailable for now. */
@@ -117,9 +125,12 @@ void workload_changes_take(struct controller *o, void (*found)(struct job *j));
 
 /* The key of Services that select this label; the caller frees it. Routes have reach_keys(). */
 char *neighbour_key(const char *ns, const char *label, const char *value);
-/* Add the objects with this key to `found`, as NAME.NAMESPACE, except the one with the Canary's
- * name. */
-void neighbours_find(struct op_tick *t, const struct resource *r, const char *key, cJSON *found);
+/*
+ * Add the objects with this key to `found`, as NAME.NAMESPACE. The object `except` of the Canary's
+ * namespace is left out. `f` may be NULL.
+ */
+void neighbours_find(struct op_tick *t, struct feed *f, const char *key, const char *except,
+                     cJSON *found);
 void neighbours_follow(struct feed *f, const struct kube_entry *entry, bool gone);
 void neighbours_free(struct feed *f);
 

@@ -136,15 +136,20 @@ void neighbours_free(struct feed *f)
     free(f->neighbours);
 }
 
-void neighbours_find(struct op_tick *t, const struct resource *r, const char *key, cJSON *found)
+void neighbours_find(struct op_tick *t, struct feed *f, const char *key, const char *except,
+                     cJSON *found)
 {
-    struct feed *f = feed_find(t->op, r, false, NULL);
     const struct kube_entry *entry;
     const size_t count_max = json_count(found) + NEIGHBOURS_MAX;
     uint64_t hash;
 
-    if (f == NULL || !kube_cache_has_synced(f->cache))
+    if (f == NULL)
         return;
+    if (f->absent || !kube_cache_has_synced(f->cache)) {
+        f->awaited = true;
+        cluster_depend(t, f, "", "");
+        return;
+    }
     if (f->neighbours == NULL) {
         f->neighbours = calloc(1, sizeof(*f->neighbours));
         for (size_t i = 0; (entry = kube_cache_at(f->cache, i)) != NULL; i++)
@@ -156,8 +161,8 @@ void neighbours_find(struct op_tick *t, const struct resource *r, const char *ke
          n != NULL && json_count(found) < count_max; n = n->next_of_key) {
         char *name;
 
-        if (n->key != hash || (strcmp(n->names, t->job->ns) == 0 &&
-                               strcmp(name_of(n), t->decoded->objects.apex) == 0))
+        if (n->key != hash ||
+            (strcmp(n->names, t->job->ns) == 0 && strcmp(name_of(n), except) == 0))
             continue;
         name = build_text("%s.%s", name_of(n), n->names);
         cluster_depend(t, f, n->names, name_of(n));

@@ -1,11 +1,18 @@
 /* Watched kinds. Each has a feed with a cache of what its watch brings. */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
+#include "adapters/kube/access.h"
 #include "adapters/manifest/salvage.h"
 #include "adapters/operator/base/log.h"
 #include "adapters/operator/base/tick.h"
 #include "engine/hash.h"
+
+/* Pauses before the operator asks again for an optional kind. */
+#define ABSENT_PAUSE_MS 3600000
+#define UNANSWERED_PAUSE_MS 60000
 
 uint64_t feed_object(const struct feed *f, const char *ns, const char *name)
 {
@@ -59,15 +66,45 @@ static void on_feed_change(void *ctx, enum watch_event type, const struct kube_e
     feed_told(f, f->failing && !kube_cache_has_synced(f->cache));
 }
 
+/* Repeat the ticks that have searched this kind without a list. */
+static void end_waiting(struct feed *f)
+{
+    if (f->awaited)
+        cluster_changed(f, &(struct kube_entry){.ns = "", .name = ""});
+    f->awaited = false;
+}
+
+static void on_feed_recovery(void *ctx)
+{
+    struct feed *f = ctx;
+
+    f->absent = false;
+    end_waiting(f);
+}
+
 static void on_feed_synced(void *ctx)
 {
     feed_told(ctx, false);
+    on_feed_recovery(ctx);
+}
+
+/* feed_find ends the pause. False if the operator stops. */
+static bool pause_absent(struct feed *f)
+{
+    if (!f->absent)
+        end_waiting(f);
+    f->absent = true;
+    return cond_wait(f->op->o.tasks, &f->changed, ABSENT_PAUSE_MS) != -ECANCELED;
 }
 
 static void on_feed_failure(void *ctx, const struct kube_error *error, int64_t pause_ms)
 {
     struct feed *f = ctx;
 
+    if (f->optional && (error->reason == KUBE_NOT_FOUND || error->reason == KUBE_FORBIDDEN)) {
+        (void)pause_absent(f);
+        return;
+    }
     if (!f->failing)
         op_log(f->op, LEVEL_WARN, HERE, NULL, "watching %s failed: %s (trying again in %lld ms)",
                f->resource->plural, error->message, (long long)pause_ms);
@@ -105,11 +142,31 @@ static bool keep_object(void *ctx, cJSON *object)
     return true;
 }
 
+/* Ask first, because a refused list would stand in the audit log. False if the operator stops. */
+static bool wait_for_right(struct feed *f)
+{
+    const struct access watch = {
+        "watch", f->resource->group, f->resource->plural, "", or_default(f->op->o.ns, ""), ""};
+    bool allowed = false, goes_on = true;
+
+    while (f->optional && goes_on) {
+        const int code = kube_may(f->client, &watch, &allowed);
+
+        if (allowed || !f->optional)
+            break;
+        goes_on = code == 0 || code == -EACCES
+                      ? pause_absent(f)
+                      : cond_wait(f->op->o.tasks, &f->changed, UNANSWERED_PAUSE_MS) != -ECANCELED;
+    }
+    return goes_on;
+}
+
 static void run_feed(void *arg)
 {
     struct feed *f = arg;
 
-    kube_cache_run(f->cache);
+    if (wait_for_right(f))
+        kube_cache_run(f->cache);
     f->ended = true;
     f->op->cluster.trimmable |= f->stopped; /* a stopped feed can be freed now */
     cond_notify(f->op->o.tasks, &f->changed);
@@ -148,6 +205,7 @@ static struct feed *feed_open(struct controller *o, const struct resource *r, bo
         .on_change = on_change ? on_change : on_feed_change,
         .on_synced = on_feed_synced,
         .on_failure = on_feed_failure,
+        .on_recovery = on_feed_recovery,
         .on_back = on_feed_back,
         .ctx = f,
     };
@@ -171,8 +229,8 @@ struct feed *feed_start(struct controller *o, const struct resource *r, bool met
     return feed_open(o, r, metadata_only, NULL, on_change);
 }
 
-struct feed *feed_find(struct controller *o, const struct resource *r, bool metadata_only,
-                       const char *ns)
+static struct feed *feed_running(const struct controller *o, const struct resource *r,
+                                 const char *ns)
 {
     for (struct feed *f = o->cluster.feeds; f; f = f->next) {
         if (!f->stopped && strcmp(f->resource->plural, r->plural) == 0 &&
@@ -181,7 +239,30 @@ struct feed *feed_find(struct controller *o, const struct resource *r, bool meta
             (f->ns == NULL || (ns && strcmp(f->ns, ns) == 0)))
             return f;
     }
-    return feed_open(o, r, metadata_only, ns, NULL);
+    return NULL;
+}
+
+struct feed *feed_find(struct controller *o, const struct resource *r, bool metadata_only,
+                       const char *ns)
+{
+    struct feed *f = feed_running(o, r, ns);
+
+    if (f == NULL)
+        return feed_open(o, r, metadata_only, ns, NULL);
+    if (f->optional) {
+        f->optional = false;
+        cond_notify(o->o.tasks, &f->changed);
+    }
+    return f;
+}
+
+struct feed *feed_find_optional(struct controller *o, const struct resource *r)
+{
+    struct feed *f = feed_running(o, r, NULL);
+
+    if (f == NULL && (f = feed_open(o, r, false, NULL, NULL)) != NULL)
+        f->optional = true; /* its task has not begun yet */
+    return f;
 }
 
 bool feed_is_usable(struct feed *f)

@@ -70,10 +70,8 @@ uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t
             ? build_object("metadata", build_object("annotations", node_to_json(annotations), NULL),
                            NULL)
             : NULL;
-    const struct resource *r = v->features ? reach_resource(&v->said, object) : NULL;
+    const struct resource *r = v->features ? reach_weighted_resource(&v->said, object) : NULL;
 
-    if (v->features && r == NULL)
-        r = reach_referred_resource(&v->said);
     json_free(object);
     return r ? keep_reach(x, reach_of_canary(&v->said, r, namespace_text(x, ns)), ns, apex) : 0;
 }
@@ -232,15 +230,17 @@ static bool report_hidden(struct pass *p, const struct route_record *cd,
 static void report_bypass(struct pass *p, const struct route_record *cd, struct route_record *other,
                           const cJSON *reach, const cJSON *own)
 {
-    if (other->bypassed == cd->canary || !reach_bypasses(reach, own))
+    struct reach_bypass bypass;
+
+    if (other->bypassed == cd->canary || !reach_bypasses(reach, own, &bypass))
         return;
     other->bypassed = cd->canary;
     cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
     check_find_at(p->c, check_rules[CM735].severity, CM735, cd->seat.file, cd->line, cd->col,
-                  ".spec.service", reach_bypass_hint(own),
-                  check_text(p->c, REACH_BYPASS_TEXT, json_text(reach, "kind"),
+                  ".spec.service", bypass.hint,
+                  check_text(p->c, "%s %s" REACH_LEADS_TO "%s, so %s", json_text(reach, "kind"),
                              cross_full_name(p, other->ns, other->name),
-                             cross_text(p->x, cd->name)));
+                             cross_text(p->x, cd->name), bypass.effect));
 }
 
 static void compare(struct pass *p, struct route_record *cd, struct route_record *other)
@@ -283,12 +283,8 @@ static void check_pairs(struct pass *p, bool with_others)
             add_entry(&l, cross_text(p->x, all[l.route].name));
         reach_keys(reach, add_entry, &l);
         reach_backend_keys(reach, add_entry, &l);
-        if (with_others && all[l.route].canary) {
-            char *service = reach_service_key(reach);
-
-            add_entry(&l, service);
-            free(service);
-        }
+        if (with_others && all[l.route].canary)
+            reach_service_keys(reach, add_entry, &l);
         json_free(reach);
     }
     e = l.entries.items;
