@@ -9,8 +9,6 @@
 #include "adapters/router/apisix_upstream.h"
 
 #define PRIORITY_MAX 10000
-#define SHAPE(name) static const struct shape name##_shape = {SHAPE_STRUCT, NULL, name##_fields}
-#define LIST(name) static const struct shape name##s_shape = {SHAPE_LIST, &name##_shape, NULL}
 
 static const struct field timeout_fields[] = {{"connect", &SHAPE_OF_DURATION, FIELD_KEEP},
                                               {"send", &SHAPE_OF_DURATION, FIELD_KEEP},
@@ -26,7 +24,7 @@ static const struct field expr_fields[] = {{"subject", &subject_shape, FIELD_KEE
                                            {"value", &SHAPE_OF_STRING, FIELD_POINTER},
                                            END_OF_FIELDS};
 SHAPE(expr);
-LIST(expr);
+SHAPES(expr);
 static const struct field match_fields[] = {
     {"paths", &SHAPE_OF_STRINGS, FIELD_KEEP}, {"methods", &SHAPE_OF_STRINGS, FIELD_OMIT},
     {"hosts", &SHAPE_OF_STRINGS, FIELD_OMIT}, {"remoteAddrs", &SHAPE_OF_STRINGS, FIELD_OMIT},
@@ -39,13 +37,13 @@ static const struct field backend_fields[] = {{"serviceName", &SHAPE_OF_STRING, 
                                               {"subset", &SHAPE_OF_STRING, FIELD_OMIT},
                                               END_OF_FIELDS};
 SHAPE(backend);
-LIST(backend);
+SHAPES(backend);
 static const struct field plugin_fields[] = {{"name", &SHAPE_OF_STRING, FIELD_KEEP},
                                              {"enable", &SHAPE_OF_BOOL, FIELD_KEEP},
                                              {"config", &SHAPE_OF_ANY, FIELD_OMIT},
                                              END_OF_FIELDS};
 SHAPE(plugin);
-LIST(plugin);
+SHAPES(plugin);
 static const struct field key_auth_fields[] = {{"header", &SHAPE_OF_STRING, FIELD_OMIT},
                                                END_OF_FIELDS};
 SHAPE(key_auth);
@@ -71,7 +69,7 @@ static const struct field http_fields[] = {{"name", &SHAPE_OF_STRING, FIELD_KEEP
                                            {"authentication", &authentication_shape, FIELD_POINTER},
                                            END_OF_FIELDS};
 SHAPE(http);
-LIST(http);
+SHAPES(http);
 static const struct field stream_match_fields[] = {{"ingressPort", &SHAPE_OF_INT, FIELD_KEEP},
                                                    END_OF_FIELDS};
 SHAPE(stream_match);
@@ -87,7 +85,7 @@ static const struct field stream_fields[] = {
     {"match", &stream_match_shape, FIELD_KEEP}, {"backend", &stream_backend_shape, FIELD_KEEP},
     {"plugins", &plugins_shape, FIELD_OMIT},    END_OF_FIELDS};
 SHAPE(stream);
-LIST(stream);
+SHAPES(stream);
 static const struct field route_fields[] = {
     {"http", &https_shape, FIELD_OMIT}, {"stream", &streams_shape, FIELD_OMIT}, END_OF_FIELDS};
 SHAPE(route);
@@ -397,4 +395,4 @@ static int apisix_set(struct call *c, const struct routing *routing)
 }
 
 const struct router router_apisix = {"apisix", apisix_reconcile, apisix_get, apisix_set,
-                                     router_does_nothing};
+                                     router_does_nothing, NULL};

@@ -9,9 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SHAPE(name) static const struct shape name##_shape = {SHAPE_STRUCT, NULL, name##_fields}
-#define LIST(name) static const struct shape name##s_shape = {SHAPE_LIST, &name##_shape, NULL}
-
 /* ---- what Flagger knows of the types ---- */
 
 /* SHAPE_OF_ANY: what a Canary never asks for is compared as it stands. */
@@ -33,7 +30,7 @@ static const struct field listener_fields[] = {{"portMapping", &port_mapping_sha
                                                {"timeout", &SHAPE_OF_ANY, FIELD_POINTER},
                                                END_OF_FIELDS};
 SHAPE(listener);
-LIST(listener);
+SHAPES(listener);
 static const struct shape any_list_shape = {SHAPE_LIST, &SHAPE_OF_ANY, NULL};
 static const struct field node_fields[] = {{"awsName", &SHAPE_OF_STRING, FIELD_POINTER},
                                            {"podSelector", &SHAPE_OF_ANY, FIELD_POINTER},
@@ -49,7 +46,7 @@ SHAPE(node);
 static const struct field router_listener_fields[] = {
     {"portMapping", &port_mapping_shape, FIELD_KEEP}, END_OF_FIELDS};
 SHAPE(router_listener);
-LIST(router_listener);
+SHAPES(router_listener);
 static const struct field header_method_fields[] = {
     {"exact", &SHAPE_OF_STRING, FIELD_POINTER},  {"prefix", &SHAPE_OF_STRING, FIELD_POINTER},
     {"range", &SHAPE_OF_ANY, FIELD_POINTER},     {"regex", &SHAPE_OF_STRING, FIELD_POINTER},
@@ -60,7 +57,7 @@ static const struct field header_fields[] = {{"name", &SHAPE_OF_STRING, FIELD_KE
                                              {"invert", &SHAPE_OF_BOOL, FIELD_POINTER},
                                              END_OF_FIELDS};
 SHAPE(header);
-LIST(header);
+SHAPES(header);
 static const struct field match_fields[] = {{"headers", &headers_shape, FIELD_OMIT},
                                             {"method", &SHAPE_OF_STRING, FIELD_POINTER},
                                             {"prefix", &SHAPE_OF_STRING, FIELD_KEEP},
@@ -72,7 +69,7 @@ static const struct field target_fields[] = {{"virtualNodeRef", &SHAPE_OF_ANY, F
                                              {"weight", &SHAPE_OF_INT, FIELD_KEEP},
                                              END_OF_FIELDS};
 SHAPE(target);
-LIST(target);
+SHAPES(target);
 static const struct field action_fields[] = {{"weightedTargets", &targets_shape, FIELD_KEEP},
                                              END_OF_FIELDS};
 SHAPE(action);
@@ -96,29 +93,13 @@ static const struct field route_fields[] = {{"name", &SHAPE_OF_STRING, FIELD_KEE
                                             {"priority", &SHAPE_OF_INT, FIELD_POINTER},
                                             END_OF_FIELDS};
 SHAPE(route);
-LIST(route);
+SHAPES(route);
 static const struct field router_fields[] = {{"awsName", &SHAPE_OF_STRING, FIELD_POINTER},
                                              {"listeners", &router_listeners_shape, FIELD_OMIT},
                                              {"routes", &routes_shape, FIELD_OMIT},
                                              {"meshRef", &SHAPE_OF_ANY, FIELD_POINTER},
                                              END_OF_FIELDS};
 SHAPE(router);
-
-/* Fields that App Mesh's controller fills in: not compared, and kept by an update. */
-static const char *const controller_owned[] = {"awsName", "meshRef"};
-
-static cJSON *without_owned(cJSON *spec)
-{
-    for (size_t i = 0; i < sizeof(controller_owned) / sizeof(controller_owned[0]); i++)
-        json_remove(spec, controller_owned[i]);
-    return spec;
-}
-
-static void keep_owned(cJSON *spec, const cJSON *live_spec)
-{
-    for (size_t i = 0; i < sizeof(controller_owned) / sizeof(controller_owned[0]); i++)
-        build_set(spec, controller_owned[i], build_copy(json_get(live_spec, controller_owned[i])));
-}
 
 /* ---- parts ---- */
 
@@ -208,71 +189,12 @@ static cJSON *make_node(const struct call *c, bool is_primary)
                         "backends", make_backends(c), NULL);
 }
 
-/* Takes over `spec`. */
-static void update_node(struct call *c, const char *name, const cJSON *live, cJSON *spec)
-{
-    cJSON *labels = call_labels(c), *annotations = call_annotations(c);
-    cJSON *live_spec = shape_decode(&node_shape, json_get(live, "spec"));
-
-    marks_keep(c, live, labels, annotations);
-    if (specs_differ_strictly(c, build_copy(spec), without_owned(build_copy(live_spec))) ||
-        metadata_differs(live, labels, annotations)) {
-        cJSON *object;
-
-        keep_owned(spec, live_spec);
-        shape_encode(&node_shape, spec);
-        object = call_with_spec(c, &node_shape, live, spec);
-        found_note(c, live, build_copy(json_get(live, "spec")), true, annotations);
-        object_set_metadata(object, labels, annotations);
-        plan_write(c->plan, WRITE_PUT, &RESOURCE_APPMESH_V1BETA2_NODE, name, object,
-                   "VirtualNode %s update error ", name);
-    } else {
-        json_free(spec);
-        json_free(labels);
-        json_free(annotations);
-    }
-    json_free(live_spec);
-}
-
-static int reconcile_node(struct call *c, bool is_primary)
-{
-    const char *name = is_primary ? c->names.primary : c->names.canary;
-    cJSON *live = NULL, *spec = make_node(c, is_primary);
-    int code = plan_get(c->plan, &RESOURCE_APPMESH_V1BETA2_NODE, name, &live);
-
-    plan_prefix(c->plan, "reconcileVirtualNode failed: ");
-    if (code == -ENOENT) {
-        shape_encode(&node_shape, spec);
-        plan_write(c->plan, WRITE_POST, &RESOURCE_APPMESH_V1BETA2_NODE, name,
-                   call_new_object(c, &RESOURCE_APPMESH_V1BETA2_NODE, name, call_labels(c),
-                                   call_annotations(c), spec),
-                   "VirtualNode %s.%s create error ", name, c->ns);
-        return 0;
-    }
-    if (code != 0) {
-        json_free(spec);
-        return plan_fail(c->plan, code, "VirtualNode %s get query error %s", name,
-                         plan_api_error(c->plan));
-    }
-    update_node(c, name, live, spec);
-    json_free(live);
-    return 0;
-}
-
 /* ---- routers ---- */
 
 static cJSON *make_target(const char *node, int64_t weight)
 {
     return build_object("virtualNodeRef", build_object("name", build_str(node), NULL), "weight",
                         build_int(weight), NULL);
-}
-
-static cJSON *make_action(const struct call *c, int64_t primary, int64_t canary)
-{
-    return build_object("weightedTargets",
-                        build_list(make_target(c->names.canary, canary),
-                                   make_target(c->names.primary, primary), NULL),
-                        NULL);
 }
 
 static cJSON *make_retry(const struct call *c)
@@ -287,57 +209,32 @@ static cJSON *make_retry(const struct call *c)
                         make_duration(timeout_ms), NULL);
 }
 
-/* Takes over headers and action. */
-static cJSON *make_http(const struct call *c, cJSON *headers, cJSON *action)
+static void add_policies(const struct call *c, cJSON *http)
 {
-    cJSON *match =
-        build_object("prefix", build_str(call_first_prefix(c)), "headers", headers, NULL);
-
-    return build_object("match", match, "action", action, "retryPolicy", make_retry(c), "timeout",
-                        make_timeout(c), NULL);
+    build_set(http, "retryPolicy", make_retry(c));
+    build_set(http, "timeout", make_timeout(c));
 }
 
-static cJSON *make_ab_routes(const struct call *c)
+static const char *node_name(const cJSON *target)
 {
-    cJSON *rest =
-        build_object("weightedTargets", build_list(make_target(c->names.primary, 100), NULL), NULL);
-
-    return build_list(build_object("name", build_strf("%s-a", c->names.apex), "httpRoute",
-                                   make_http(c, appmesh_headers(c), make_action(c, 100, 0)),
-                                   "priority", build_int(10), NULL),
-                      build_object("name", build_strf("%s-b", c->names.apex), "httpRoute",
-                                   make_http(c, NULL, rest), "priority", build_int(20), NULL),
-                      NULL);
+    return json_text(json_get(target, "virtualNodeRef"), "name");
 }
+
+static const struct appmesh_api api = {.node = &RESOURCE_APPMESH_V1BETA2_NODE,
+                                       .router = &RESOURCE_APPMESH_V1BETA2_ROUTER,
+                                       .node_shape = &node_shape,
+                                       .router_shape = &router_shape,
+                                       .http = "httpRoute",
+                                       .make_target = make_target,
+                                       .node_name = node_name,
+                                       .add_policies = add_policies};
 
 static cJSON *make_router(const struct call *c, bool for_canary)
 {
-    const char *name = for_canary ? c->names.canary : c->names.apex;
-    cJSON *routes, *listener = build_object("portMapping", make_port_mapping(c), NULL);
+    cJSON *listener = build_object("portMapping", make_port_mapping(c), NULL);
 
-    if (c->match != NULL && !for_canary)
-        routes = make_ab_routes(c);
-    else
-        routes = build_list(
-            build_object(
-                "name", build_str(name), "httpRoute",
-                make_http(c, NULL, make_action(c, for_canary ? 0 : 100, for_canary ? 100 : 0)),
-                NULL),
-            NULL);
-    return build_object("listeners", build_list(listener, NULL), "routes", routes, NULL);
-}
-
-static cJSON *comparable(const cJSON *spec)
-{
-    cJSON *copy = without_owned(build_copy(spec)), *routes = json_get(copy, "routes");
-
-    for (cJSON *r = routes == NULL ? NULL : routes->child; r != NULL; r = r->next) {
-        cJSON *action = json_at(r, "httpRoute", "action", NULL);
-
-        if (json_get(action, "weightedTargets") != NULL)
-            build_set(action, "weightedTargets", build_list(NULL));
-    }
-    return copy;
+    return build_object("listeners", build_list(listener, NULL), "routes",
+                        appmesh_routes(c, &api, for_canary), NULL);
 }
 
 /* A user's own service may lead to a node, or to a router of another name. Takes over `spec`. */
@@ -384,35 +281,16 @@ static int create_router(struct call *c, const char *name, cJSON *spec, bool for
     return 0;
 }
 
-static const char *node_name(const cJSON *target)
-{
-    return json_text(json_get(target, "virtualNodeRef"), "name");
-}
-
 /* Takes over `spec`. */
 static void update_router(struct call *c, const char *name, const cJSON *live, cJSON *spec)
 {
-    cJSON *live_spec = shape_decode(&router_shape, json_get(live, "spec"));
-    const cJSON *action =
-        json_at(cJSON_GetArrayItem(json_get(live_spec, "routes"), 0), "httpRoute", "action", NULL);
-    bool is_split = appmesh_is_split(c, json_get(action, "weightedTargets"), node_name);
+    cJSON *object = appmesh_changed_router(c, &api, live, spec);
 
-    if (!is_split || specs_differ_strictly(c, comparable(spec), comparable(live_spec))) {
-        cJSON *object;
-
-        if (is_split)
-            build_set(json_get(json_get(spec, "routes")->child, "httpRoute"), "action",
-                      build_copy(action));
-        keep_owned(spec, live_spec);
-        shape_encode(&router_shape, spec);
-        object = call_with_spec(c, &router_shape, live, spec);
-        found_note_alone(c, live, object);
-        plan_write(c->plan, WRITE_PUT, &RESOURCE_APPMESH_V1BETA2_ROUTER, name, object,
-                   "VirtualRouter %s update error: ", name);
-    } else {
-        json_free(spec);
-    }
-    json_free(live_spec);
+    if (object == NULL)
+        return;
+    found_note_alone(c, live, object);
+    plan_write(c->plan, WRITE_PUT, &RESOURCE_APPMESH_V1BETA2_ROUTER, name, object,
+               "VirtualRouter %s update error: ", name);
 }
 
 static int reconcile_router(struct call *c, bool for_canary)
@@ -459,10 +337,10 @@ static int check_retry_events(struct call *c)
 
 static int appmesh_reconcile(struct call *c)
 {
-    int code = reconcile_node(c, true);
+    int code = appmesh_reconcile_node(c, &api, c->names.primary, make_node(c, true));
 
     if (code == 0)
-        code = reconcile_node(c, false);
+        code = appmesh_reconcile_node(c, &api, c->names.canary, make_node(c, false));
     if (code == 0)
         code = reconcile_router(c, false);
     if (code == 0)
@@ -473,67 +351,14 @@ static int appmesh_reconcile(struct call *c)
     return code;
 }
 
-static int read_router(struct call *c, cJSON **ret_live)
-{
-    int code = plan_get(c->plan, &RESOURCE_APPMESH_V1BETA2_ROUTER, c->names.apex, ret_live);
-
-    return code == 0 ? 0
-                     : plan_fail(c->plan, code, "VirtualRouter %s get query error: %s",
-                                 c->names.apex, plan_api_error(c->plan));
-}
-
 static int appmesh_get(struct call *c, struct routing *ret_routing)
 {
-    const char *apex = c->names.apex;
-    struct routing r = {0, 0, false};
-    cJSON *live = NULL;
-    const cJSON *targets;
-    int code = read_router(c, &live);
-
-    if (code != 0)
-        return code;
-    targets = json_at(cJSON_GetArrayItem(json_at(live, "spec", "routes", NULL), 0), "httpRoute",
-                      "action", "weightedTargets", NULL);
-    if (json_count(targets) != 2) {
-        json_free(live);
-        return plan_fail(c->plan, -ENODATA, "VirtualRouter routes %s not found", apex);
-    }
-    for (const cJSON *t = targets->child; t != NULL; t = t->next) {
-        if (strcmp(node_name(t), c->names.canary) == 0)
-            r.canary = json_int(t, "weight", 0);
-        if (strcmp(node_name(t), c->names.primary) == 0)
-            r.primary = json_int(t, "weight", 0);
-    }
-    json_free(live);
-    if (r.primary == 0 && r.canary == 0)
-        return plan_fail(c->plan, -ENODATA,
-                         "VirtualRouter %s does not contain routes for %s-primary and %s-canary",
-                         apex, apex, apex);
-    *ret_routing = r;
-    return 0;
+    return appmesh_get_weights(c, &api, c->names.apex, ret_routing);
 }
 
 static int appmesh_set(struct call *c, const struct routing *routing)
 {
-    cJSON *live = NULL, *spec, *http;
-    int code = read_router(c, &live);
-
-    if (code != 0)
-        return code;
-    spec = shape_decode(&router_shape, json_get(live, "spec"));
-    http = json_get(cJSON_GetArrayItem(json_get(spec, "routes"), 0), "httpRoute");
-    if (http == NULL) {
-        json_free(spec);
-        json_free(live);
-        return plan_fail(c->plan, -ENODATA, "VirtualRouter routes %s not found", c->names.apex);
-    }
-    build_set(http, "action", make_action(c, routing->primary, routing->canary));
-    shape_encode(&router_shape, spec);
-    plan_write(c->plan, WRITE_PUT, &RESOURCE_APPMESH_V1BETA2_ROUTER, c->names.apex,
-               call_with_spec(c, &router_shape, live, spec),
-               "VirtualRouter %s update error: ", c->names.apex);
-    json_free(live);
-    return 0;
+    return appmesh_set_weights(c, &api, c->names.apex, routing);
 }
 
 static int appmesh_finalize(struct call *c)
@@ -544,4 +369,4 @@ static int appmesh_finalize(struct call *c)
 }
 
 const struct router router_appmesh_v1beta2 = {"appmesh:v1beta2", appmesh_reconcile, appmesh_get,
-                                              appmesh_set, appmesh_finalize};
+                                              appmesh_set, appmesh_finalize, NULL};

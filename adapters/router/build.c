@@ -216,21 +216,64 @@ void put_spec(struct call *c, const struct simple_route *route, const cJSON *liv
                route_with_spec(c, route, live, spec), "%s%s", route->label, error);
 }
 
-int set_simple(struct call *c, const struct simple_route *route, const struct routing *routing)
+int read_simple(struct call *c, const struct simple_route *route, cJSON **ret_live)
 {
+    int code = plan_get(c->plan, route->resource, route->name, ret_live);
+
+    return code == 0 ? 0
+                     : plan_fail(c->plan, code, "%s %s %s", route->label, route->read_error,
+                                 plan_api_error(c->plan));
+}
+
+int weights_of_simple(struct call *c, const struct simple_route *route, const cJSON *live,
+                      struct routing *ret_routing)
+{
+    cJSON *spec = shape_decode(route->shape, json_get(live, "spec"));
+    const bool found = route->read(c, spec, ret_routing);
+
+    json_free(spec);
+    if (found)
+        return 0;
+    if (route->sides != NULL)
+        return plan_fail(c->plan, -ENODATA, "%s %s not found", route->label, route->sides);
+    return plan_fail(c->plan, -ENODATA, "%s does not contain routes for %s and %s", route->label,
+                     c->names.primary, c->names.canary);
+}
+
+int get_simple(struct call *c, struct routing *ret_routing)
+{
+    const struct simple_route route = c->router->simple(c);
+    cJSON *live = NULL;
+    int code = read_simple(c, &route, &live);
+
+    if (code == 0)
+        code = weights_of_simple(c, &route, live, ret_routing);
+    json_free(live);
+    return code;
+}
+
+int set_simple(struct call *c, const struct routing *routing)
+{
+    const struct simple_route route = c->router->simple(c);
     cJSON *live = NULL;
     int code;
 
     if (routing->primary == 0 && routing->canary == 0)
         return plan_fail(c->plan, -EINVAL, "RoutingRule %s.%s update failed: no valid weights",
                          c->names.apex, c->ns);
-    code = plan_get(c->plan, route->resource, route->name, &live);
+    code = plan_get(c->plan, route.resource, route.name, &live);
     if (code != 0)
-        return plan_fail(c->plan, code, "%s query error: %s", route->label,
-                         plan_api_error(c->plan));
-    put_spec(c, route, live, route->make(c, routing->primary, routing->canary), " update error: ");
+        return plan_fail(c->plan, code, "%s query error: %s", route.label, plan_api_error(c->plan));
+    put_spec(c, &route, live, route.make(c, routing->primary, routing->canary), " update error: ");
     json_free(live);
     return 0;
+}
+
+int finalize_simple(struct call *c)
+{
+    const struct simple_route route = c->router->simple(c);
+
+    return found_give_back(c, route.resource, route.name);
 }
 
 void string_match_print(struct strbuf *b, const cJSON *match)

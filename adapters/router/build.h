@@ -11,6 +11,10 @@
 #include "adapters/router/router.h"
 #include "adapters/router/table.h"
 
+/* Define NAME_shape from NAME_fields, and NAMEs_shape as a list of those. */
+#define SHAPE(name) static const struct shape name##_shape = {SHAPE_STRUCT, NULL, name##_fields}
+#define SHAPES(name) static const struct shape name##s_shape = {SHAPE_LIST, &name##_shape, NULL}
+
 /* ---- one call ---- */
 
 /* The Services of a Canary: `<apex>`, `<apex>-primary`, `<apex>-canary`. */
@@ -85,6 +89,8 @@ struct simple_route {
     const char *name;
     const struct shape *shape; /* of the spec */
     const char *label;         /* "TrafficSplit podinfo.test": begins every error text */
+    const char *read_error;    /* follows the label if the object cannot be read, as in Flagger */
+    const char *sides;         /* as in "services not found"; NULL = that error names the two */
     bool manages_metadata;     /* labels and annotations of spec.service.apex */
     /* Others may add fields to its lists and objects. Not where one field excludes another. */
     bool keeps_nested;
@@ -99,8 +105,15 @@ struct simple_route {
  * over and dropped when the object exists.
  */
 int reconcile_simple(struct call *c, const struct simple_route *route, cJSON *created);
-/* Set the weights of an object that is there, and keep nothing else of its spec. */
-int set_simple(struct call *c, const struct simple_route *route, const struct routing *routing);
+/* The live object, or the call's error. */
+int read_simple(struct call *c, const struct simple_route *route, cJSON **ret_live);
+/* The weights of the live object, or the call's error. */
+int weights_of_simple(struct call *c, const struct simple_route *route, const cJSON *live,
+                      struct routing *ret_routing);
+/* For a router that has `simple`. set_simple keeps nothing of the spec that is there. */
+int get_simple(struct call *c, struct routing *ret_routing);
+int set_simple(struct call *c, const struct routing *routing);
+int finalize_simple(struct call *c);
 /* Write a live object back with another spec in normal form (taken over). */
 void put_spec(struct call *c, const struct simple_route *route, const cJSON *live, cJSON *spec,
               const char *error);
@@ -126,14 +139,14 @@ bool duration_ms(const char *s, int64_t *ret_ms);
 
 /* ---- the table ---- */
 
-/* A constant `router_NAME` of this type, and a line in table.h. All four functions must be there.
- */
+/* A constant `router_NAME` of this type, and a line in table.h. Only `simple` may be NULL. */
 struct router {
     const char *name;
     int (*reconcile)(struct call *c);
     int (*get)(struct call *c, struct routing *ret_routing);
     int (*set)(struct call *c, const struct routing *routing);
     int (*finalize)(struct call *c);
+    struct simple_route (*simple)(struct call *c); /* its one object, or NULL */
 };
 
 /* review.c: Fail if the Canary asks for what must not be written. `splits`: the canary gets users.

@@ -356,6 +356,8 @@ static struct simple_route route_of(struct call *c)
         .name = c->names.apex,
         .shape = &proxy_shape,
         .label = call_label(c, "HTTPProxy %s.%s", c->names.apex, c->ns),
+        .read_error = "get query error",
+        .sides = "services",
         .manages_metadata = true,
         .keeps_nested = true,
         .make = make_proxy,
@@ -400,18 +402,13 @@ static int contour_reconcile(struct call *c)
 static int contour_get(struct call *c, struct routing *ret_routing)
 {
     struct simple_route route = route_of(c);
-    cJSON *live = NULL, *spec;
-    int code = plan_get(c->plan, route.resource, route.name, &live);
+    cJSON *live = NULL;
+    int code = read_simple(c, &route, &live);
 
-    if (code != 0)
-        return plan_fail(c->plan, code, "%s get query error %s", route.label,
-                         plan_api_error(c->plan));
-    spec = shape_decode(&proxy_shape, json_get(live, "spec"));
-    if (!read_proxy(c, spec, ret_routing))
-        code = plan_fail(c->plan, -ENODATA, "%s services not found", route.label);
-    else if (deviates(c->options, READ_STATUS))
+    if (code == 0)
+        code = weights_of_simple(c, &route, live, ret_routing);
+    if (code == 0 && deviates(c->options, READ_STATUS))
         code = route_status_of_proxy(c, live, false);
-    json_free(spec);
     json_free(live);
     return code;
 }
@@ -438,12 +435,5 @@ static int contour_set(struct call *c, const struct routing *routing)
     return 0;
 }
 
-static int contour_finalize(struct call *c)
-{
-    struct simple_route route = route_of(c);
-
-    return found_give_back(c, route.resource, route.name);
-}
-
 const struct router router_contour = {"contour", contour_reconcile, contour_get, contour_set,
-                                      contour_finalize};
+                                      finalize_simple, route_of};

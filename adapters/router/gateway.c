@@ -15,9 +15,6 @@
 
 /* ---- what Flagger knows of the types ---- */
 
-#define SHAPE(name) static const struct shape name##_shape = {SHAPE_STRUCT, NULL, name##_fields}
-#define SHAPES(name) static const struct shape name##s_shape = {SHAPE_LIST, &name##_shape, NULL}
-
 static const struct field path_fields[] = {{"type", &SHAPE_OF_STRING, FIELD_POINTER},
                                            {"value", &SHAPE_OF_STRING, FIELD_POINTER},
                                            END_OF_FIELDS};
@@ -565,4 +562,4 @@ static int gateway_finalize(struct call *c)
 }
 
 const struct router router_gateway = {"gatewayapi", gateway_reconcile, gateway_get, gateway_set,
-                                      gateway_finalize};
+                                      gateway_finalize, NULL};

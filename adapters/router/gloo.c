@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "adapters/router/build.h"
-#include "adapters/router/found.h"
 
 /* ---- RouteTable ---- */
 
@@ -175,6 +174,8 @@ static struct simple_route route_of(struct call *c)
         .name = c->names.apex,
         .shape = &table_shape,
         .label = call_label(c, "RouteTable %s.%s", c->names.apex, c->ns),
+        .read_error = "get query error:",
+        .sides = "destinations",
         .manages_metadata = true,
         .make = make_table,
         .strip = strip_table,
@@ -369,35 +370,5 @@ static int gloo_reconcile(struct call *c)
     return reconcile_simple(c, &route, NULL);
 }
 
-static int gloo_get(struct call *c, struct routing *ret_routing)
-{
-    struct simple_route route = route_of(c);
-    cJSON *live = NULL, *spec;
-    int code = plan_get(c->plan, route.resource, route.name, &live);
-
-    if (code != 0)
-        return plan_fail(c->plan, code, "%s get query error: %s", route.label,
-                         plan_api_error(c->plan));
-    spec = shape_decode(&table_shape, json_get(live, "spec"));
-    if (!read_table(c, spec, ret_routing))
-        code = plan_fail(c->plan, -ENODATA, "%s destinations not found", route.label);
-    json_free(spec);
-    json_free(live);
-    return code;
-}
-
-static int gloo_set(struct call *c, const struct routing *routing)
-{
-    struct simple_route route = route_of(c);
-
-    return set_simple(c, &route, routing);
-}
-
-static int gloo_finalize(struct call *c)
-{
-    struct simple_route route = route_of(c);
-
-    return found_give_back(c, route.resource, route.name);
-}
-
-const struct router router_gloo = {"gloo", gloo_reconcile, gloo_get, gloo_set, gloo_finalize};
+const struct router router_gloo = {"gloo", gloo_reconcile, get_simple, set_simple, finalize_simple,
+                                   route_of};

@@ -100,24 +100,6 @@ static const struct field rule_fields[] = {
     END_OF_FIELDS};
 static const struct shape rule_shape = {SHAPE_STRUCT, NULL, rule_fields};
 
-/* ---- comparing ---- */
-
-/* Whether two specs are equal; an absent list equals an empty one where that deviates from Flagger.
- * Takes both over. */
-static bool specs_differ(const struct call *c, cJSON *a, cJSON *b)
-{
-    bool differ;
-
-    if (deviates(c->options, EMPTY_IS_ABSENT)) {
-        json_drop_empty(a);
-        json_drop_empty(b);
-    }
-    differ = !json_equal(a, b);
-    json_free(a);
-    json_free(b);
-    return differ;
-}
-
 /* ---- DestinationRules ---- */
 
 /* Flagger does not know sessions by a query parameter, neither in the Canary nor in the rule. */
@@ -152,8 +134,9 @@ static int reconcile_destination_rule(struct call *c, const char *name)
         return plan_fail(c->plan, code, "DestinationRule %s.%s get query error: %s", name, c->ns,
                          plan_api_error(c->plan));
     }
-    if (specs_differ(c, build_copy(spec),
-                     policy_as_known(c, shape_decode(&rule_shape, json_get(live, "spec"))))) {
+    if (specs_differ_strictly(
+            c, build_copy(spec),
+            policy_as_known(c, shape_decode(&rule_shape, json_get(live, "spec"))))) {
         shape_encode(&rule_shape, spec);
         plan_write(c->plan, WRITE_PUT, &RESOURCE_ISTIO_DESTINATION_RULE, name,
                    call_with_spec(c, &rule_shape, live, spec),
@@ -691,7 +674,7 @@ static void update_virtual_service(struct call *c, const cJSON *live, cJSON *spe
     carry_annotation(live, annotations, KUBECTL_ANNOTATION);
     carry_annotation(live, annotations, CONFIG_ANNOTATION);
     marks_keep(c, live, labels, annotations);
-    spec_differs = specs_differ(c, comparable(c, spec), comparable(c, live_spec));
+    spec_differs = specs_differ_strictly(c, comparable(c, spec), comparable(c, live_spec));
     if (spec_differs || metadata_differs(live, labels, annotations)) {
         cJSON *object;
 
@@ -868,4 +851,5 @@ static int istio_finalize(struct call *c)
     return 0;
 }
 
-const struct router router_istio = {"istio", istio_reconcile, istio_get, istio_set, istio_finalize};
+const struct router router_istio = {"istio", istio_reconcile, istio_get, istio_set, istio_finalize,
+                                    NULL};

@@ -170,4 +170,4 @@ static int knative_finalize(struct call *c)
 }
 
 const struct router router_knative = {"knative", knative_reconcile, knative_get, knative_set,
-                                      knative_finalize};
+                                      knative_finalize, NULL};

@@ -20,4 +20,4 @@ static int kubernetes_set(struct call *c, const struct routing *routing)
 }
 
 const struct router router_kubernetes = {"kubernetes", router_does_nothing, kubernetes_get,
-                                         kubernetes_set, router_does_nothing};
+                                         kubernetes_set, router_does_nothing, NULL};

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <string.h>
 
-#include "adapters/router/found.h"
 #include "adapters/router/kuma.h"
 
 #define SERVICE_TAG "kuma.io/service"
@@ -87,6 +86,7 @@ static struct simple_route route_of(struct call *c)
         .name = c->names.apex,
         .shape = &spec_shape,
         .label = call_label(c, "TrafficRoute %s", c->names.apex),
+        .read_error = "get query error",
         .manages_metadata = true,
         .make = make_spec,
         .strip = strip_spec,
@@ -189,45 +189,19 @@ static int traffic_route_reconcile(struct call *c)
     return code;
 }
 
-static int traffic_route_get(struct call *c, struct routing *ret_routing)
-{
-    struct simple_route route = route_of(c);
-    cJSON *live = NULL, *spec;
-    int code = plan_get(c->plan, route.resource, route.name, &live);
-
-    if (code != 0)
-        return plan_fail(c->plan, code, "%s get query error %s", route.label,
-                         plan_api_error(c->plan));
-    spec = shape_decode(&spec_shape, json_get(live, "spec"));
-    if (!read_spec(c, spec, ret_routing))
-        code = plan_fail(c->plan, -ENODATA, "%s does not contain routes for %s and %s", route.label,
-                         c->names.primary, c->names.canary);
-    json_free(spec);
-    json_free(live);
-    return code;
-}
-
 static int traffic_route_set(struct call *c, const struct routing *routing)
 {
     struct simple_route route = route_of(c);
     cJSON *live = NULL, *spec;
-    int code = plan_get(c->plan, route.resource, route.name, &live);
+    int code = read_simple(c, &route, &live);
 
     if (code != 0)
-        return plan_fail(c->plan, code, "%s get query error %s", route.label,
-                         plan_api_error(c->plan));
+        return code;
     spec = shape_decode(&spec_shape, json_get(live, "spec"));
     build_set(spec, "conf", make_conf(c, routing->primary, routing->canary));
     put_spec(c, &route, live, spec, " update error ");
     json_free(live);
     return 0;
-}
-
-static int traffic_route_finalize(struct call *c)
-{
-    struct simple_route route = route_of(c);
-
-    return found_give_back(c, route.resource, route.name);
 }
 
 /* ---- either way ---- */
@@ -244,7 +218,7 @@ static int kuma_reconcile(struct call *c)
 
 static int kuma_get(struct call *c, struct routing *ret_routing)
 {
-    return has_mesh_routes(c) ? kuma_mesh_get(c, ret_routing) : traffic_route_get(c, ret_routing);
+    return has_mesh_routes(c) ? kuma_mesh_get(c, ret_routing) : get_simple(c, ret_routing);
 }
 
 static int kuma_set(struct call *c, const struct routing *routing)
@@ -254,7 +228,8 @@ static int kuma_set(struct call *c, const struct routing *routing)
 
 static int kuma_finalize(struct call *c)
 {
-    return has_mesh_routes(c) ? kuma_mesh_finalize(c) : traffic_route_finalize(c);
+    return has_mesh_routes(c) ? kuma_mesh_finalize(c) : finalize_simple(c);
 }
 
-const struct router router_kuma = {"kuma", kuma_reconcile, kuma_get, kuma_set, kuma_finalize};
+const struct router router_kuma = {"kuma", kuma_reconcile, kuma_get, kuma_set, kuma_finalize,
+                                   route_of};

@@ -340,4 +340,4 @@ static int nginx_set(struct call *c, const struct routing *routing)
 }
 
 const struct router router_nginx = {"nginx", nginx_reconcile, nginx_get, nginx_set,
-                                    router_does_nothing};
+                                    router_does_nothing, NULL};

@@ -310,4 +310,4 @@ static int skipper_finalize(struct call *c)
 }
 
 const struct router router_skipper = {"skipper", skipper_reconcile, skipper_get, skipper_set,
-                                      skipper_finalize};
+                                      skipper_finalize, NULL};

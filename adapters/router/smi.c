@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "adapters/router/build.h"
-#include "adapters/router/found.h"
 #include "engine/num.h"
 
 static const struct field backend_fields[] = {{"service", &SHAPE_OF_STRING, FIELD_KEEP},
@@ -136,6 +135,7 @@ static struct simple_route route_of(struct call *c)
         .name = c->names.apex,
         .shape = smi.shape,
         .label = call_label(c, "TrafficSplit %s.%s", c->names.apex, c->ns),
+        .read_error = "get query error",
         .make = make_split,
         .strip = strip_split,
         .read = read_split,
@@ -152,38 +152,11 @@ static int smi_reconcile(struct call *c)
     return reconcile_simple(c, &route, created);
 }
 
-/* The live object, or the call's error. */
-static int read_live(struct call *c, const struct simple_route *route, cJSON **ret_live)
-{
-    int code = plan_get(c->plan, route->resource, route->name, ret_live);
-
-    return code == 0 ? 0
-                     : plan_fail(c->plan, code, "%s get query error %s", route->label,
-                                 plan_api_error(c->plan));
-}
-
-static int smi_get(struct call *c, struct routing *ret_routing)
-{
-    struct simple_route route = route_of(c);
-    cJSON *live = NULL, *spec;
-    int code = read_live(c, &route, &live);
-
-    if (code == 0) {
-        spec = shape_decode(route.shape, json_get(live, "spec"));
-        if (!read_split(c, spec, ret_routing))
-            code = plan_fail(c->plan, -ENODATA, "%s does not contain routes for %s and %s",
-                             route.label, c->names.primary, c->names.canary);
-        json_free(spec);
-    }
-    json_free(live);
-    return code;
-}
-
 static int smi_set(struct call *c, const struct routing *routing)
 {
     struct simple_route route = route_of(c);
     cJSON *live = NULL, *spec;
-    int code = read_live(c, &route, &live);
+    int code = read_simple(c, &route, &live);
 
     if (code == 0) {
         spec = shape_decode(route.shape, json_get(live, "spec"));
@@ -194,11 +167,5 @@ static int smi_set(struct call *c, const struct routing *routing)
     return code;
 }
 
-static int smi_finalize(struct call *c)
-{
-    struct simple_route route = route_of(c);
-
-    return found_give_back(c, route.resource, route.name);
-}
-
-const struct router router_smi = {"smi", smi_reconcile, smi_get, smi_set, smi_finalize};
+const struct router router_smi = {"smi", smi_reconcile, get_simple, smi_set, finalize_simple,
+                                  route_of};

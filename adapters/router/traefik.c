@@ -104,6 +104,8 @@ static struct simple_route route_of(struct call *c)
         .name = c->names.apex,
         .shape = &spec_shape,
         .label = call_label(c, "TraefikService %s.%s", c->names.apex, c->ns),
+        .read_error = "query error:",
+        .sides = "services",
         .manages_metadata = true,
         .keeps_nested = true,
         .make = make_spec,
@@ -198,22 +200,6 @@ static int traefik_reconcile(struct call *c)
     return code;
 }
 
-static int traefik_get(struct call *c, struct routing *ret_routing)
-{
-    struct simple_route route = route_of(c);
-    cJSON *live = NULL, *spec;
-    int code = plan_get(c->plan, route.resource, route.name, &live);
-
-    if (code != 0)
-        return plan_fail(c->plan, code, "%s query error: %s", route.label, plan_api_error(c->plan));
-    spec = shape_decode(&spec_shape, json_get(live, "spec"));
-    if (!read_spec(c, spec, ret_routing))
-        code = plan_fail(c->plan, -ENODATA, "%s services not found", route.label);
-    json_free(spec);
-    json_free(live);
-    return code;
-}
-
 static int traefik_set(struct call *c, const struct routing *routing)
 {
     struct simple_route route = route_of(c);
@@ -223,18 +209,11 @@ static int traefik_set(struct call *c, const struct routing *routing)
     if (code == 0)
         code = look_at_scheme(c, live);
     if (c->plan->code == 0)
-        code = set_simple(c, &route, routing);
+        code = set_simple(c, routing);
     keep_settings(c, live);
     json_free(live);
     return code;
 }
 
-static int traefik_finalize(struct call *c)
-{
-    struct simple_route route = route_of(c);
-
-    return found_give_back(c, route.resource, route.name);
-}
-
-const struct router router_traefik = {"traefik", traefik_reconcile, traefik_get, traefik_set,
-                                      traefik_finalize};
+const struct router router_traefik = {"traefik", traefik_reconcile, get_simple, traefik_set,
+                                      finalize_simple, route_of};
