@@ -69,8 +69,8 @@ static bool primary_is_short(const struct watched *w)
 
     if (w->is_in_place)
         return w->in_place.leaving_pods.now > 0 && (int64_t)pods < w->in_place.replicas.now;
-    if (w->seen.users.fixed && w->replicas.scaled && lacks_some)
-        return true; /* steps by pods divide the number that a person has set since */
+    if (w->seen.users.fixed && w->replicas.was_resized && lacks_some)
+        return true; /* steps by pods divide the number that a person has set, ready or not */
     return pods < w->served || pods < w->began_with || (w->began_with == 0 && lacks_some);
 }
 
