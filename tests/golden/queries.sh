@@ -65,6 +65,8 @@ done <<'END'
 1;min: 99;100 * sum(rate(REQUESTS{NEW,code!~"5.."}[1m])) / sum(rate(REQUESTS[1m]))
 1;min: 99;100 * sum(rate(REQUESTS{NEW,method="GTE",code!~"5.."}[1m])) / sum(rate(REQUESTS{NEW,method="GTE"}[1m]))
 0;min: 99;100 * sum(rate(REQUESTS{NEW,method="GET",code!~"5.."}[1m])) / sum(rate(REQUESTS{NEW,method="GET"}[1m]))
+1;max: 5;sum(rate(container_cpu_usage_seconds_total{pod=~"{{ target }}-canary-.*"}[1m]))
+0;max: 5;sum(rate(container_cpu_usage_seconds_total{NEW}[1m]))
 1;max: 5;sum(increase(REQUESTS{NEW,code=~"5.."}[1m]))
 0;max: 5;sum(increase(REQUESTS{NEW,code=~"5.."}[1m])) or vector(0)
 1;max: 0.9;histogram_quantile(0.99, sum by (le) (rate(http_seconds_count{NEW}[1m])))

@@ -37,7 +37,8 @@ static bool grows_with_traffic(const struct own_query *q)
     bool counts_good = false;
 
     for (const struct selection *one = q->selections.first; one; one = one->next)
-        counts_good = counts_good || (one->outcomes & QUERY_SUCCEEDED);
+        counts_good =
+            counts_good || ((one->canary || one->primary) && (one->outcomes & QUERY_SUCCEEDED));
     return counts_good && degree_of(q->meaning.tree) != 0;
 }
 

@@ -128,6 +128,14 @@ static bool asks_for_nobody(const struct spec *spec, const struct promql_matcher
            strncmp(name + strlen(spec->target_name), "-canary", strlen("-canary")) == 0;
 }
 
+static bool selects_nobody(const struct spec *spec, const struct promql_tree *selector)
+{
+    for (const struct promql_matcher *m = selector->matchers; m; m = m->next)
+        if (asks_for_nobody(spec, m) && versions_of(spec, m) == QUERY_OF_UNKNOWN)
+            return true;
+    return false;
+}
+
 /* ---- names that are known ---- */
 
 static void blame(struct selecting *s, const char *what, const char *word, const char *const *names)
@@ -200,8 +208,6 @@ static bool apply(struct selecting *s, struct selection *one, const struct promq
     if (strstr(m->label, "namespace") && promql_lets_through(m, spec->ns))
         return false;
     versions = versions_of(spec, m);
-    if (versions == QUERY_OF_UNKNOWN && asks_for_nobody(spec, m))
-        select_nothing(one);
     *guessed = *guessed || versions == QUERY_OF_UNKNOWN;
     one->canary = one->canary && versions != QUERY_OF_PRIMARY;
     one->primary = one->primary && versions != QUERY_OF_CANARY;
@@ -359,9 +365,12 @@ static void add_selector(struct selecting *s, const struct promql_tree *t, const
                               .next = s->all->first};
     s->all->first = one;
     read_form(one, histogram != NULL);
+    if (selects_nobody(s->x->spec, t))
+        select_nothing(one);
     if (!*t->name || (!one->family && !is_about_requests(s, one))) {
-        s->why_not = arena_printf(arena, "%s counts neither requests nor their time",
-                                  *t->name ? t->name : "a series without a name");
+        if (one->canary) /* of pods that never exist, any series is known: it is empty */
+            s->why_not = arena_printf(arena, "%s counts neither requests nor their time",
+                                      *t->name ? t->name : "a series without a name");
         return;
     }
     if (s->x->known && !one->family) {
