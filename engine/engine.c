@@ -138,7 +138,7 @@ static void end_tick(struct tick *t)
     if (!has(t, F_MEND | F_COMMAND_ONLY))
         t->r->pods_failed = false; /* a new interval begins */
     t->r->waits = t->r->stage = 0;
-    t->r->canary_overdue = t->r->recreates = t->r->old_errors = false;
+    t->r->canary_overdue = t->r->recreates = t->r->old_errors = t->r->too_soon = false;
     leave_procedures(t->r);
     t->r->ask_kind = ASK_NONE;
     t->out->ask.kind = ASK_DONE;
@@ -174,7 +174,7 @@ void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kin
     r->pending = r->gaps = 0;
     r->waits = FOR_UNSEEN;
     r->stage = RELEASE_UNKNOWN;
-    r->canary_overdue = r->recreates = r->old_errors = false;
+    r->canary_overdue = r->recreates = r->old_errors = r->too_soon = false;
     r->primary = WEIGHT_TOTAL;
     r->canary = 0;
     r->cursor = 0;

@@ -163,6 +163,7 @@ struct answer {
     bool can_serve;
     bool recreates;  /* ASK_CANARY_READY: a promotion stops all pods of the primary at once */
     bool old_errors; /* ASK_CANARY_READY: see pace_sees_old_errors() */
+    bool too_soon;   /* ASK_CANARY_READY: the step is too young to be judged, pace_is_too_soon() */
     uint8_t crashes; /* ASK_CANARY_READY: enum crashes; `subject` names the cause */
     /*
      * ASK_METRIC with NO_VALUE: the primary has no values either. With ask.flag: the primary has

@@ -218,6 +218,7 @@ struct rollout {
     bool canary_overdue;  /* and the deadline runs for the missing ones */
     bool recreates;       /* see struct answer */
     bool old_errors;      /* likewise */
+    bool too_soon;        /* likewise */
     bool confirmed;       /* confirm-promotion said yes in the previous tick */
     bool next_mirrored;
     uint8_t routed; /* the last share that was announced, see routed_share (tell-first) */

@@ -243,6 +243,7 @@ static const struct field answer_fields[] = {
     FIELD(struct answer, can_serve),
     FIELD(struct answer, recreates),
     FIELD(struct answer, old_errors),
+    FIELD(struct answer, too_soon),
     FIELD(struct answer, crashes),
     FIELD(struct answer, primary_is_quiet),
     FIELD(struct answer, primary_is_idle),

@@ -4,6 +4,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/object_plan.h"
+#include "adapters/base/time.h"
 
 const char *pod_selector(struct arena *arena, const cJSON *workload)
 {
@@ -75,6 +76,13 @@ bool pod_is_ready(const cJSON *pod)
 {
     return strcmp(json_text(condition_find(json_get(pod, "status"), "Ready"), "status"), "True") ==
            0;
+}
+
+int64_t pod_ready_since_ms(const cJSON *pod)
+{
+    const cJSON *ready = condition_find(json_get(pod, "status"), "Ready");
+
+    return pod_is_ready(pod) ? json_time(ready, "lastTransitionTime") : 0;
 }
 
 bool pod_ends(const cJSON *pod)

@@ -15,6 +15,8 @@ const char *pod_selector_of_both(struct arena *arena, const cJSON *a, const cJSO
  */
 bool pod_belongs_to(const cJSON *pod, const cJSON *workload);
 bool pod_is_ready(const cJSON *pod);
+/* The wall time at which it became ready; 0 = it is not ready. */
+int64_t pod_ready_since_ms(const cJSON *pod);
 /* Is it being deleted, or has it stopped for good? */
 bool pod_ends(const cJSON *pod);
 /* The same for all pods of one version of a workload. */

@@ -140,6 +140,25 @@ static flow_t check_before_first_step(struct tick *t)
     return NEXT;
 }
 
+/* The driver plans ticks so that this is rare. It happens if a tick finds its step unexpectedly. */
+static flow_t give_step_its_time(struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        note_wait(t, FOR_NOTHING);
+        tick_does_not_count(t);
+        /* Make up for the lost save, because people and the other members of a group read it. */
+        if (has_weights(t) && r->status.phase == PHASE_PROGRESSING && r->canary > 0 &&
+            r->canary == pace_next_weight(t->s, r->status.canary_weight)) {
+            begin_gathering(t, r->canary);
+            prepare_weight(t, r->canary);
+            MUST(ASK_SAVE);
+        }
+    }
+    return END;
+}
+
 flow_t run_check(struct tick *t)
 {
     RESUMABLE(t) {
@@ -157,6 +176,8 @@ flow_t run_check(struct tick *t)
         }
         if (watch_lacks_users(t))
             RETURN(give_watch_its_users(t));
+        if (t->r->too_soon && has_taken_a_step(t))
+            RETURN(give_step_its_time(t));
         note_waiting_worker(t);
         if (!has_taken_a_step(t))
             CALL(check_before_first_step(t));

@@ -185,6 +185,7 @@ flow_t wait_for_canary(struct tick *t)
         ASK(ASK_CANARY_READY);
         t->r->recreates = t->a->recreates;
         t->r->old_errors = t->a->old_errors;
+        t->r->too_soon = t->a->too_soon;
         if (rollback_is_due(t))
             RETURN(roll_back(t));
         CALL(follow_pods(t)); /* it asks nothing if it goes on, so t->a is still the readiness */

@@ -26,6 +26,7 @@ static struct life {
     int64_t gap_max, weight_max;
     int64_t verdict_ms, back_ms;      /* when the first member was back, and the last */
     int64_t apart_ms, apart_since_ms; /* for how long another was over one step ahead of cart */
+    int64_t pay_weight, pay_stepped_ms;
     int under_way_max;
     char started[64]; /* names, in their order */
 } life;
@@ -70,6 +71,9 @@ static void look_at_weights(void)
         least = weight < least ? weight : least;
         most = weight > most ? weight : most;
     }
+    if (weight_of("pay") > life.pay_weight)
+        life.pay_stepped_ms = w.now_ms;
+    life.pay_weight = weight_of("pay");
     life.weight_max = most > life.weight_max ? most : life.weight_max;
     if (life.weight_max >= 30 && least == 0 && life.verdict_ms == 0)
         life.verdict_ms = w.now_ms;
@@ -128,6 +132,9 @@ static int metric_server(void *self, const struct http_request *req, struct http
     static const char bad[] = "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\","
                               "\"result\":[{\"metric\":{},\"value\":[1,\"50\"]}]}}";
 
+    if (strstr(req->url, "pay") && life.pay_weight > 0)
+        ck_assert_msg(w.now_ms - life.pay_stepped_ms >= INTERVAL_MS / 2,
+                      "killed at write %d, a step is judged too soon", life.kill_at_write);
     if ((life.pay_breaks_at && strstr(req->url, "pay") && weight_of("pay") >= life.pay_breaks_at) ||
         (life.all_break_once_promoted && promoted_count() > 0))
         return http_response_fill(ret, 200, NULL, 0, bad, strlen(bad));

@@ -61,6 +61,18 @@ struct pod_list {
     const char *error;
 };
 
+/* When the present step got its users (step_time.c). */
+struct step_time {
+    int64_t began_ms;
+    bool is_known;     /* otherwise the status tells */
+    bool is_unplanned; /* the scheduler has not yet looked whether the next tick comes too soon */
+    bool is_found;     /* it was found in the routes, and the state does not say so yet */
+    bool knows_share;  /* this process has read the routes */
+    uint8_t share;     /* as last read or written, see routed_share() */
+};
+/* Store when a step was found in the routes, for the next process. */
+void step_time_keep(struct op_tick *t);
+
 /* The target, when this tick looked for crashes (crashes.c). */
 struct crash_look {
     uint32_t version; /* 0 = it has not looked */
@@ -83,6 +95,7 @@ struct ask_job {
     struct in_place_job *in_place; /* see in_place.h; or NULL */
     struct pods_seen pods;
     struct labels_seen labels;
+    struct step_time step;
     struct claim *claims;
     struct written *written;     /* see undone.c */
     struct op_tick *guarding;    /* the tick that has a `guarded` selector, or NULL */
@@ -97,7 +110,6 @@ struct ask_job {
     int64_t handed_back, handed_back_ms; /* the primary's ready pods in a trade, and since when */
     int64_t pods_due_ms; /* returning users wait until then for the primary's pods; 0 = no wait */
     int64_t drained_ms;  /* by then, all proxies have followed the last move of users */
-    int64_t step_ms;     /* when a step began, until its check is planned; 0 = none did */
     bool emptied;        /* this process has scaled its target to zero */
     uint8_t refills;     /* how often the finalizer has found its target emptied again */
     bool told_unchecked; /* it has warned that the deleted Canary's target was not promoted */
@@ -132,6 +144,8 @@ struct ask_tick {
     cJSON *apex_metadata;
     cJSON *apex_selector; /* see struct router_options */
     revision_t target;    /* the target's revision that this tick read; 0 = none */
+    bool has_found_step;  /* in the routes; `step_before` is what was known until then */
+    struct step_time step_before;
     bool gave_way;        /* the tick stopped for a command or a crash; it runs again at once */
     cJSON *guarded;       /* the selector that the Service must keep during this tick, or NULL */
     uint64_t guard;       /* the last task that restored it */

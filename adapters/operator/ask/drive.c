@@ -89,8 +89,10 @@ int tick_load(struct op_tick *t)
     if (code != 0)
         return code;
     state_recall(t);
-    if (deviates(o, STATE_ANNOTATION))
+    if (deviates(o, STATE_ANNOTATION)) {
         j->ask->pods_due_ms = pods_due_recall(t);
+        step_time_recall(t);
+    }
     j->loaded = t->uid;
     job_forget_answered(j);
     return 0;
@@ -167,8 +169,6 @@ static void hear(struct op_tick *t, const struct ask *ask, const struct answer *
     record_answered(t, answer);
     tell_measured(t, ask, answer);
     explain_heard(t, ask, answer);
-    if (rollout_begins_step(t->job->rollout, ask) && deviates(t->spec, SERIAL_TICKS))
-        t->job->ask->step_ms = op_now_ms(t->op);
     if (ask->kind == ASK_TARGET && answer->outcome == OUTCOME_OK)
         t->ask->target = answer->target;
     if (answer->outcome != OUTCOME_OK || answer->primary_is_quiet)
@@ -201,6 +201,7 @@ void steps_run(struct op_tick *t)
         if (ask.kind == ASK_DONE || ask.kind == ASK_NONE || task_is_cancelled(t->op->o.tasks))
             break; /* the next process goes on from what is stored */
         perform_or_give_way(t, &ask, &answer);
+        step_time_hear(t, &ask, &answer);
         hear(t, &ask, &answer);
         engine_answer(r, t->spec, &answer, step);
         call_group_back(t, &ask);

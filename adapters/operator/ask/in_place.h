@@ -105,8 +105,8 @@ void in_place_saw(struct op_tick *t, const struct replica_sets *s);
 
 /* ---- in_place_ready.c ---- */
 
-/* Has the step just got the last of its pods? Then its time begins now. True once for each step. */
-bool in_place_step_arrives(struct op_tick *t, const struct replica_sets *s);
+/* Has the step just got the last of its pods? Then its time begins now. */
+void in_place_time_step(struct op_tick *t, const struct replica_sets *s);
 void in_place_canary_ready(struct op_tick *t, struct workload_readiness *ret_readiness);
 perform_one in_place_perform_canary_ready;
 perform_one in_place_perform_primary_ready;

@@ -253,7 +253,7 @@ void in_place_follow(struct op_tick *t)
         hurry_takeover(t, s);
     } else if (s) {
         set_alarms(t, s);
-        (void)in_place_step_arrives(t, s);
+        in_place_time_step(t, s);
         is_done = in_place_settle(t);
         is_done &= in_place_report(t);
         is_done &= in_place_note_stable(t);

@@ -4,6 +4,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "adapters/operator/ask/in_place.h"
+#include "adapters/workload/pod_status.h"
 
 static void say_what_lacks(const struct op_tick *t, const struct replica_sets *s, bool canary,
                            struct strbuf *out)
@@ -24,25 +25,39 @@ static void say_what_lacks(const struct op_tick *t, const struct replica_sets *s
 
 /* ---- the canary ---- */
 
-bool in_place_step_arrives(struct op_tick *t, const struct replica_sets *s)
+void in_place_time_step(struct op_tick *t, const struct replica_sets *s)
 {
     const int32_t weight = t->job->rollout->stored.canary_weight;
     struct in_place_job *j = in_place_job(t);
 
     if (s->canary == NULL || weight == 0) {
         j->full_weight = j->short_weight = 0;
-        return false;
-    }
-    if (!in_place_canary_is_ready(t->spec, &s->pods)) {
+    } else if (!in_place_canary_is_ready(t->spec, &s->pods)) {
         j->short_weight = weight;
-        return false;
+    } else if (j->full_weight != weight) { /* pods that come and go must not put its checks off */
+        j->full_weight = weight;
+        if (j->short_weight == weight)
+            step_time_begin(t, op_now_ms(t->op));
     }
-    if (j->full_weight == weight) /* pods that come and go must not put its checks off */
-        return false;
-    j->full_weight = weight;
-    if (j->short_weight == weight)
-        t->job->ask->step_ms = op_now_ms(t->op);
-    return j->short_weight == weight;
+}
+
+/* A new process has not seen the step's pods arrive. It reads those that answer_crashes() listed. */
+static void time_inherited_step(struct op_tick *t)
+{
+    const struct clock *clock = t->op->o.clock;
+    int64_t last_ms = 0, ago_ms;
+    const cJSON *pod;
+
+    if (t->job->ask->step.is_known || t->job->rollout->stored.canary_weight == 0)
+        return;
+    cJSON_ArrayForEach(pod, t->ask->pod_list.canary)
+    {
+        if (pod_ready_since_ms(pod) > last_ms)
+            last_ms = pod_ready_since_ms(pod);
+    }
+    ago_ms = clock->wall_ms(clock->self) - (last_ms + 999); /* that time has whole seconds */
+    if (last_ms > 0)
+        step_time_begin(t, op_now_ms(t->op) - (ago_ms > 0 ? ago_ms : 0));
 }
 
 void in_place_canary_ready(struct op_tick *t, struct workload_readiness *ret_readiness)
@@ -121,14 +136,10 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
         answer_crashes(t, &r, answer);
     if (r.lack == LACK_STANDING)
         look_for_room(t);
-    if (t->kind == TICK_ANALYSIS && t->ask->in_place->sets.canary &&
-        in_place_step_arrives(t, &t->ask->in_place->sets) && answer->outcome == OUTCOME_OK) {
-        /* This tick has come before the news of those pods, so it takes no step. */
-        answer->outcome = OUTCOME_RETRY;
-        answer->lack = LACK_HELD;
-        strbuf_addf(&t->text, "the new pods of %s.%s have only just become ready",
-                    t->spec->target_name, t->job->ns);
-    }
+    if (t->ask->in_place->sets.canary)
+        in_place_time_step(t, &t->ask->in_place->sets);
+    if (r.state == WORKLOAD_READY)
+        time_inherited_step(t);
     if (t->refused)
         answer_stays_here(t, answer);
     strbuf_release(&r.text);

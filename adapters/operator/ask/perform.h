@@ -308,6 +308,15 @@ void answer_crashes(struct op_tick *t, const struct workload_readiness *readines
 /* A webhook has said yes. May a pod have crashed meanwhile, with the promotion next? */
 bool check_must_be_repeated(struct op_tick *t);
 
+/* ---- step_time.c ---- */
+
+/* Users have arrived then, by the clock of this process. */
+void step_time_begin(struct op_tick *t, int64_t at_ms);
+/* Follow each answer of a tick, and add `too_soon` to it. */
+void step_time_hear(struct op_tick *t, const struct ask *ask, struct answer *answer);
+/* Take up what step_time_keep() has stored. */
+void step_time_recall(struct op_tick *t);
+
 /* ---- missing_configs.c: by the checksums in the status ---- */
 
 /* Send an Event that names them, if there are any. */

@@ -165,6 +165,13 @@ void state_recall(struct op_tick *t);
  */
 void pods_due_keep(struct op_tick *t, int64_t left_ms);
 int64_t pods_due_recall(struct op_tick *t);
+/* A step that only the routes show, and the wall time at which it was first seen there. */
+struct found_step {
+    int64_t at_ms;
+    uint8_t share; /* see routed_share(); 0 = there is none */
+};
+void found_step_keep(struct op_tick *t, struct found_step found);
+struct found_step found_step_recall(struct op_tick *t);
 
 /* The checks that failed before this process started, or before an edit of the Canary. They live in
  * the tick's arena. */

@@ -356,6 +356,29 @@ int64_t pods_due_recall(struct op_tick *t)
     return due_ms > 0 ? due_ms : 1;
 }
 
+void found_step_keep(struct op_tick *t, struct found_step found)
+{
+    cJSON *state;
+
+    if (!state_is_kept(t))
+        return;
+    state = state_copy(t);
+    build_set(state, "foundStep",
+              build_object("at", build_int(found.at_ms), "share", build_int(found.share), NULL));
+    (void)state_store(t, state); /* if this fails, a restart makes the step wait once more */
+}
+
+struct found_step found_step_recall(struct op_tick *t)
+{
+    cJSON *state = state_now(t);
+    const cJSON *note = json_get(state, "foundStep");
+    const int64_t at_ms = json_int(note, "at", 0);
+    const struct found_step found = {at_ms > 0 ? at_ms : 0, (uint8_t)json_int(note, "share", 0)};
+
+    json_free(state);
+    return found;
+}
+
 /* Does the state say this already? If `now` is NULL, it may keep what it has. */
 static bool is_kept(const cJSON *before, const char *name, const cJSON *now)
 {

@@ -95,6 +95,7 @@ static void after_engine(struct op_tick *t, enum tick_kind kind, enum phase befo
     /* 3. Bring the records up to date. While an end is repeated, they must not be written. */
     last_check_keep(t);
     release_keep(t);
+    step_time_keep(t);
 
     /* 4. Look after the objects. Nothing here is urgent, so only regular ticks do it. */
     if (kind == TICK_ANALYSIS) {

@@ -169,13 +169,14 @@ static void run_due_tick(struct job *j, int64_t now)
 
 static void give_step_its_time(struct job *j)
 {
-    const int64_t step_ms = j->ask->step_ms, now = op_now_ms(j->op);
+    struct step_time *step = &j->ask->step;
+    const int64_t now = op_now_ms(j->op);
     const int64_t due_ms = j->loop->next_ms > now ? j->loop->next_ms : now;
 
-    j->ask->step_ms = 0;
-    if (step_ms != 0 && !PLANTED(JUDGE_AT_ONCE) &&
-        pace_is_too_soon(j->loop->interval_ms, step_ms, due_ms))
-        j->loop->next_ms = step_ms + j->loop->interval_ms;
+    if (step->is_unplanned && !PLANTED(JUDGE_AT_ONCE) &&
+        pace_is_too_soon(j->loop->interval_ms, step->began_ms, due_ms))
+        j->loop->next_ms = step->began_ms + j->loop->interval_ms;
+    step->is_unplanned = false;
 }
 
 /* Move the next tick as the ticks of this run have asked. */
