@@ -36,10 +36,10 @@ struct in_place_tick {
     enum { GUARD_UNTESTED, GUARD_WORKS, GUARD_GONE } guard;
     bool lacks_stable; /* its ReplicaSet could not be created again */
     bool knows_scalers, scales_by_memory;
-    /* For in_place_meanwhile.c: its task or 0, and the stable configs as last seen. */
+    /* For in_place_meanwhile.c: its task or 0, and the stable side as last seen. */
     uint64_t task;
     revision_t configs;
-    bool keeps_stable;
+    bool has_stable, keeps_stable;
 };
 
 /* ---- in_place_sets.c: reading and writing ---- */

@@ -1,6 +1,7 @@
 /*
  * A webhook may take minutes. Meanwhile a second task goes on trading pods, and renews the
  * Deployment's condition, or deploy tools would report a failure at progressDeadlineSeconds.
+ * It also ends the wait if the stable ReplicaSet is deleted, or if a push replaces the version.
  *
  * The tick cancels that task when it ends. So the task owns what its requests need, and touches the
  * tick only after it has seen that it is not cancelled.
@@ -20,6 +21,7 @@ struct meanwhile {
     char *ns, *name, *selector;
     uint32_t version; /* of the Deployment, when nothing was left to do */
     int64_t due_ms;   /* look then, even if it has not changed */
+    revision_t target; /* at the tick's first look */
 };
 
 static void meanwhile_free(struct meanwhile *m)
@@ -51,14 +53,31 @@ static revision_t version_of_configs(struct op_tick *t, const struct replica_set
     return sum;
 }
 
-/* Only the tick can read a config or test the guard. So what it has last seen must still hold. */
-static void plan_trade(struct op_tick *t, struct replica_sets *s, struct object_plan *plan)
+/*
+ * Must the tick end, so that the next one can act? A push lets a pre-rollout hook finish, because
+ * that may be a migration.
+ */
+static bool wait_is_in_vain(const struct meanwhile *m, const struct replica_sets *s)
 {
+    const struct rollout *r = m->t->job->rollout;
+
+    return rollout_yields(r) && ((s->stable == NULL && m->t->ask->in_place->has_stable) ||
+                                 (s->target != m->target && r->stored.canary_weight > 0));
+}
+
+/* Only the tick can read a config or test the guard. So what it has last seen must still hold. */
+static void plan_trade(const struct meanwhile *m, struct replica_sets *s, struct object_plan *plan)
+{
+    struct op_tick *t = m->t;
     const struct in_place_tick *k = t->ask->in_place;
 
     if (t->job->waits != WAIT_TO_KNOW || in_place_job(t)->told_guard != 0 || tick_is_orphan(t))
         return;
     in_place_sort(t, s);
+    if (wait_is_in_vain(m, s)) {
+        wait_give_up(t->job);
+        return;
+    }
     if (s->stable == NULL || (s->canary && version_of_configs(t, s) != k->configs))
         return;
     s->pods.keeps_stable = s->canary && k->keeps_stable;
@@ -75,7 +94,7 @@ static void follow(struct meanwhile *m, struct replica_sets *s)
 
     if (progress_is_running(s->deployment))
         renew_ms = progress_plan_renew(s->deployment, o->clock->wall_ms(o->clock->self), &plan);
-    plan_trade(m->t, s, &plan);
+    plan_trade(m, s, &plan);
     leaving_ms = s->pods.leaving_overdue ? 0 : in_place_job(m->t)->leaving_due_ms;
     m->due_ms = earlier(renew_ms > 0 ? op_now_ms(m->op) + renew_ms : INT64_MAX,
                         leaving_ms > 0 ? leaving_ms : INT64_MAX);
@@ -125,6 +144,7 @@ void in_place_meanwhile(struct op_tick *t, const struct replica_sets *s)
     struct meanwhile *m = k->task == 0 && sets_hold_a_push(s) ? malloc(sizeof *m) : NULL;
     const char *selector;
 
+    k->has_stable = s->stable != NULL;
     k->keeps_stable = s->pods.keeps_stable;
     k->configs = s->canary ? version_of_configs(t, s) : 0;
     if (m == NULL)
@@ -132,6 +152,7 @@ void in_place_meanwhile(struct op_tick *t, const struct replica_sets *s)
     selector = pod_selector(t->arena, s->deployment);
     *m = (struct meanwhile){.op = t->op,
                             .t = t,
+                            .target = s->target,
                             .ns = build_dup(t->job->ns),
                             .name = build_dup(t->spec->target_name),
                             .selector = selector ? build_dup(selector) : NULL};

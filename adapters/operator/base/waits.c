@@ -61,6 +61,12 @@ void wait_hurry(struct job *j)
     cond_notify(j->op->o.tasks, &j->op->wake);
 }
 
+void wait_give_up(struct job *j)
+{
+    j->wait_until_ms = op_now_ms(j->op);
+    wait_hurry(j);
+}
+
 void wait_begin(struct op_tick *t, enum job_wait what)
 {
     struct job *j = t->job;

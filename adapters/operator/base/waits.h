@@ -18,5 +18,7 @@ void tick_waits(struct op_tick *t);
 void tick_goes_on(struct op_tick *t);
 /* A command has come. End the Canary's wait, at once or after a short chance to finish. */
 void wait_hurry(struct job *j);
+/* End the Canary's wait now, because the answer no longer matters. */
+void wait_give_up(struct job *j);
 
 #endif
