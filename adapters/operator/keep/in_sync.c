@@ -331,10 +331,6 @@ void in_sync_keep(struct op_tick *t)
     const bool is_pushed = version_is_unseen(newest(t));
     enum sync_state state;
 
-    if (t->refused || t->obstacle) {
-        (void)in_sync_refuse(t); /* if this fails, the next tick does it */
-        return;
-    }
     /* Only a regular tick that could read all objects has looked for an obstacle. */
     if (!may_write(t) || (has_reason(newest(t), REFUSED_REASON) &&
                           (t->kind != TICK_ANALYSIS || t->reads.failed.len > 0)))

@@ -121,7 +121,7 @@ int steered_keep(struct op_tick *t);
 
 /* Put InSync into a Canary whose status is about to be written. */
 void in_sync_put(struct op_tick *t, cJSON *canary);
-/* After a tick: write both if they are out of date. */
+/* After a tick of a Canary that is not refused: write both if they are out of date. */
 void in_sync_keep(struct op_tick *t);
 /* If the Canary is refused, store that with the sentence. 0, or the error of the write. */
 int in_sync_refuse(struct op_tick *t);

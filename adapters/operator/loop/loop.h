@@ -182,6 +182,8 @@ void mend_after_tick(struct job *j);
 void mend_until_first_tick(struct op_tick *t);
 /* Look at the routes once, although the spec cannot be run and no tick will read them. */
 void mend_without_ticks(struct op_tick *t);
+/* The write of a refusal has failed. Plan a tick that repeats it, if no other one would. */
+void mend_stores_refusal(struct job *j);
 /* Plan a TICK_MEND for what this tick has left undone. It began in the phase `before`. */
 void mend_what_was_skipped(struct op_tick *t, enum phase before);
 /* mend_run begins the TICK_MEND that is due, and mend_tick is the body of that tick. */

@@ -13,6 +13,7 @@
 #define PAUSE_MS_MIN 4000
 #define DOUBLINGS_MAX 7
 #define FOLLOW_MS 1000
+#define STORE_AGAIN_MS 5000
 #define CALM_MS 60000 /* this long after a pause, the count of corrections starts again */
 
 static void mend_soon(struct job *j)
@@ -21,6 +22,7 @@ static void mend_soon(struct job *j)
 
     job_rouse(j, now);
     j->loop->mend.due_ms = now;
+    j->loop->mend.first_look &= !j->loaded;
     job_place(j);
     selector_guard_wake(j);
 }
@@ -144,6 +146,16 @@ void mend_without_ticks(struct op_tick *t)
         j->loop->mend.first_look = true;
         j->loop->mend.due_ms = op_now_ms(j->op);
     }
+}
+
+void mend_stores_refusal(struct job *j)
+{
+    struct mending *m = &j->loop->mend;
+
+    if (j->loop->next_ms != INT64_MAX || m->due_ms != INT64_MAX)
+        return; /* another tick comes, and stores it */
+    m->first_look = true;
+    m->due_ms = op_now_ms(j->op) + STORE_AGAIN_MS;
 }
 
 /* A port that fits only the old or only the new pods has to move when most of them are new. */

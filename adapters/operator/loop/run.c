@@ -252,7 +252,10 @@ bool job_tick(struct job *j, enum tick_kind kind)
         end_unread(j);
     } else {
         rests = run_once(t, kind);
-        in_sync_keep(t);
+        if (!t->refused && !t->obstacle)
+            in_sync_keep(t);
+        else if (in_sync_refuse(t) != 0)
+            mend_stores_refusal(j);
         rests &= !t->needs_tick;
         j->loop->left_overs = t->reads.met_left_over ? count_up(j->loop->left_overs) : 0;
         shifting_of(t)->hold(t);

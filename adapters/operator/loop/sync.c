@@ -130,8 +130,10 @@ void job_sync(struct job *j)
             j->loop->interval_ms = t->spec->analysis.interval_ms;
     } else if (t->refused) {
         spec_refuse(t);
-        /* An installed Canary is looked at again anyway, and its users must not wait for this. */
-        if (in_sync_refuse(t) != 0 && !canary_is_installed(t->canary))
+        code = in_sync_refuse(t);
+        if (code != 0 && canary_is_installed(t->canary))
+            mend_stores_refusal(j); /* its users must not wait for another sync */
+        else if (code != 0)
             sync_again(j);
     } else if (begin_canary(t) != 0) {
         sync_again(j);
