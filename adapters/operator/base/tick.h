@@ -77,6 +77,8 @@ struct queued_command {
     revision_t uid;    /* of the Canary that had the annotation */
     int64_t seen_ms;
     enum command_state state;
+    bool lets_ticks_pass;            /* only its Events are left, and no process would repeat it */
+    bool is_in_the_way;              /* in place, a tick that cannot wait is due behind it */
     char release[RELEASE_NAME_SIZE]; /* the release that it is meant for; "" = not known yet */
     uint64_t said;                   /* the number of the last Event that answers it */
     int64_t said_ms;                 /* when the first one was queued */

@@ -133,7 +133,16 @@ bool command_stands(const struct job *j)
     const struct status *s = &j->rollout->stored;
     bool may_have_users = s->canary_weight > 0 || (is_under_way(s) && s->phase != PHASE_WAITING);
 
-    return first_is_done(j) && (!may_have_users || j->loop->command_pause_ms < STANDS_MS);
+    return first_is_done(j) && !j->commands->lets_ticks_pass &&
+           (!may_have_users || j->loop->command_pause_ms < STANDS_MS);
+}
+
+void command_make_way(struct job *j)
+{
+    if (!command_stands(j) || j->commands->is_in_the_way)
+        return;
+    j->commands->is_in_the_way = true;
+    j->loop->command_ms = op_now_ms(j->op);
 }
 
 /* ---- in a tick ---- */
@@ -371,14 +380,15 @@ void command_note_events(struct op_tick *t)
 
 /*
  * Has the person been answered? The command stays in its annotation until its Events are sent, or
- * for a minute if the server puts them off. In place it goes at once then, because no release
- * begins while it stays, and a deploy tool waits for each push.
+ * for a minute if the server puts them off. In place, a deploy tool waits for each push, so the
+ * command must not hold ticks up meanwhile. One that a new process would obey again has to go then.
  */
-static bool is_answered(struct op_tick *t, const struct queued_command *w)
+static bool is_answered(struct op_tick *t, struct queued_command *w)
 {
-    const int64_t patience_ms = t->spec->in_place ? 0 : OVERDUE_MS;
+    const int64_t patience_ms = w->is_in_the_way && !counts_once(t, w) ? 0 : OVERDUE_MS;
 
     tell_settle(t);
+    w->lets_ticks_pass = t->spec->in_place && counts_once(t, w);
     return !deviates(t->spec, TELL_FIRST) || tell_is_sent(t->job, w->said) ||
            (tell_is_put_off(t->op) && op_now_ms(t->op) - w->said_ms >= patience_ms);
 }

@@ -223,6 +223,8 @@ void command_only(struct job *j, const cJSON *canary);
  * gone: a new process would obey it again, for the wrong rollout. A release under way waits only a
  * few seconds. */
 bool command_stands(const struct job *j);
+/* A tick cannot wait. If a command stands only for the sake of its Events, end it now. */
+void command_make_way(struct job *j);
 /* Give the next command to the engine; after the tick, see whether it is done. */
 void command_take(struct op_tick *t);
 void command_close(struct op_tick *t);

@@ -190,6 +190,7 @@ static void follow_alarms(struct job *j)
     if (alarms.tick_ms == 0 || j->loop->next_ms == INT64_MAX)
         return;
     j->loop->next_ms = earlier(j->loop->next_ms, alarms.tick_ms);
+    command_make_way(j);
     if (j->loop->state == JOB_QUIET)
         j->loop->state = JOB_TICKING;
 }
