@@ -215,6 +215,20 @@ int configs_find(struct workload *p, const cJSON *pod_spec, cJSON **ret_refs)
     return code;
 }
 
+cJSON *configs_of_pods(const struct workload_request *q, const cJSON *pod_spec)
+{
+    struct object_plan unused;
+    struct workload p;
+    cJSON *refs;
+
+    workload_open(&p, q, &unused);
+    p.notes_missing = true;
+    (void)configs_find(&p, pod_spec, &refs);
+    (void)workload_close(&p);
+    plan_release(&unused);
+    return refs;
+}
+
 bool config_is_missing(const cJSON *checksum)
 {
     return cJSON_IsString(checksum) && strcmp(checksum->valuestring, CONFIG_MISSING) == 0;

@@ -160,6 +160,8 @@ bool workload_runs_same_images(const struct workload_request *q);
  */
 int workload_configs(const struct workload_request *q, cJSON **ret_configs,
                      struct strbuf *reterr_text);
+/* {"configmap/name": checksum or CONFIG_MISSING} of a pod spec; the caller's. NULL = unreadable. */
+cJSON *configs_of_pods(const struct workload_request *q, const cJSON *pod_spec);
 /* Has a config that the primary mounts changed? Both values are those of workload_configs(). */
 bool workload_mounts_changed(const cJSON *primary, const cJSON *before, const cJSON *now);
 

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/base/time.h"
 #include "adapters/operator/ask/in_place.h"
 #include "adapters/workload/pod_status.h"
@@ -136,6 +137,8 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
         answer_crashes(t, &r, answer);
     if (r.lack == LACK_STANDING)
         look_for_room(t);
+    if (r.lack == LACK_STANDING && r.available == 0)
+        missing_configs_explain_pods(t, pod_spec_of(t->ask->in_place->sets.deployment));
     if (t->ask->in_place->sets.canary)
         in_place_time_step(t, &t->ask->in_place->sets);
     if (r.state == WORKLOAD_READY)

@@ -10,11 +10,11 @@ static const cJSON *stored_configs(const cJSON *canary)
 }
 
 /* "Secret db and ConfigMap flags", or NULL if none is missing. */
-static const char *missing_names(struct op_tick *t)
+static const char *missing_names(struct op_tick *t, const cJSON *configs)
 {
     const char *names = NULL;
 
-    for (const cJSON *c = build_members(stored_configs(newest(t))); c != NULL; c = c->next) {
+    for (const cJSON *c = build_members(configs); c != NULL; c = c->next) {
         const char *slash = strchr(c->string, '/');
 
         if (config_is_missing(c) && slash != NULL)
@@ -26,7 +26,7 @@ static const char *missing_names(struct op_tick *t)
 
 void missing_configs_tell(struct op_tick *t)
 {
-    const char *names = missing_names(t), *message;
+    const char *names = missing_names(t, stored_configs(newest(t))), *message;
 
     if (names == NULL)
         return;
@@ -38,12 +38,31 @@ void missing_configs_tell(struct op_tick *t)
         tell_event(t, LEVEL_WARNING, "", message);
 }
 
-void missing_configs_explain(struct op_tick *t)
+static void explain(struct op_tick *t, const cJSON *configs)
 {
-    const char *names = missing_names(t);
+    const char *names = missing_names(t, configs);
 
     if (names != NULL)
         strbuf_addf(&t->text, " (it lacks %s)", names);
+}
+
+void missing_configs_explain(struct op_tick *t)
+{
+    explain(t, stored_configs(newest(t)));
+}
+
+void missing_configs_explain_pods(struct op_tick *t, const cJSON *pod_spec)
+{
+    struct requests r;
+    cJSON *configs;
+
+    if (read_has_failed(t))
+        return;
+    requests_init(t, &r);
+    configs = configs_of_pods(&r.workload, pod_spec);
+    strbuf_clear(&t->reads.failed); /* an explanation must not hold the deadline up */
+    explain(t, configs);
+    json_free(configs);
 }
 
 bool configs_have_only_appeared(struct op_tick *t)
@@ -61,7 +80,7 @@ bool configs_have_only_appeared(struct op_tick *t)
 
         only &= config_is_missing(was) || json_equal(was, c);
     }
-    only &= missing_names(t) != NULL;
+    only &= missing_names(t, stored_configs(newest(t))) != NULL;
     json_free(now);
     strbuf_release(&unused);
     return only;

@@ -323,6 +323,8 @@ void step_time_recall(struct op_tick *t);
 void missing_configs_tell(struct op_tick *t);
 /* Add their names to t->text, which says that the canary is not ready. */
 void missing_configs_explain(struct op_tick *t);
+/* The same in place, where the status has no checksums. */
+void missing_configs_explain_pods(struct op_tick *t, const cJSON *pod_spec);
 /* Is the only change that missing configs have come? No pod can have started without them. */
 bool configs_have_only_appeared(struct op_tick *t);
 
