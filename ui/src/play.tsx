@@ -182,7 +182,9 @@ export function Play({ about }: { about: About | null }) {
               </div>
               {run && <Course run={run} />}
               {shown.chances && <Chances chances={shown.chances} />}
-              {shown.flaws?.map((flaw) => <p>Mistake: {flaw}.</p>)}
+              {shown.flaws?.map((flaw) => (
+                <p>Mistake: {flaw}.</p>
+              ))}
               {shown.notModelled?.map(({ what, why }) => (
                 <p class="soft">
                   Left out: {what} is not modelled, because {why}.
