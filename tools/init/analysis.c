@@ -17,13 +17,13 @@
 
 #define ERRORS_LEAST 0.001 /* an hour without errors does not prove that there are none */
 #define SLOW_SHARE 0.001   /* of a healthy version's requests, beyond twice its 99th percentile */
+#define REQUESTS_MOST 2000 /* with more in one verdict, chance hardly matters */
+#define HALF_HOURS_A_DAY 48
 
 enum {
     THRESHOLD = 3,
     ITERATIONS = 5,
-    BOUND_LEAST = 96,      /* a lower one would admit the errors that must be caught */
-    REQUESTS_MOST = 2000,  /* with more in one verdict, chance hardly matters */
-    HALF_HOURS_A_DAY = 48
+    BOUND_LEAST = 96, /* a lower one would admit the errors that must be caught */
 };
 
 /* ---- the traffic ---- */
