@@ -63,6 +63,7 @@ struct operator_options {
     bool chart_blocks_refs; /* messages name the chart's value instead of the flag */
     const char *cluster_name;
     const char *event_webhook;
+    int64_t event_burst;            /* spam_burst of adapters/kube/events.h */
     const char *const *secret_urls; /* proxy addresses that may hold secrets; NULL-terminated */
     const char *notify_type, *notify_url, *notify_token, *notify_proxy, *notify_user,
         *notify_channel;     /* the chat for all Canaries; no URL = none */

@@ -195,7 +195,8 @@ static bool operator_options_read(struct process *p)
     const char *ns = args_get(a, "namespace", "");
     int64_t ticks;
 
-    if (!args_int(a, "kubeconfig-qps", 1, 100000, 100, &p->qps) ||
+    if (!args_int(a, "event-burst", 1, 100000, 25, &o->event_burst) ||
+        !args_int(a, "kubeconfig-qps", 1, 100000, 100, &p->qps) ||
         !args_int(a, "kubeconfig-burst", 1, 100000, 250, &p->burst) ||
         !args_int(a, "kube-api-qps", 1, 100000, p->qps, &p->qps) ||
         !args_int(a, "kube-api-burst", 1, 100000, p->burst, &p->burst) ||
@@ -734,6 +735,7 @@ const struct verb verb_operator = {
              .fallback = "336h",
              .group = "Flight recorder"},
             {.name = "event-webhook", .value = "URL", .group = "Alerts"},
+            {.name = "event-burst", .value = "N", .fallback = "25", .group = "Alerts"},
             {.name = "slack-url", .value = "URL", .group = "Alerts"},
             {.name = "slack-token", .value = "TOKEN", .group = "Alerts"},
             {.name = "slack-proxy-url", .value = "URL", .group = "Alerts"},

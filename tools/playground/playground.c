@@ -155,12 +155,12 @@ static bool start_parts(struct playground *p, const struct playground_options *o
         (const char *[]){"--port", arena_printf(p->arena, "%u", o->api_port), "--apply",
                          path_of(p, "objects.yaml"), "--write-kubeconfig", p->kubeconfig, NULL});
 
-    if (!api ||
-        !start(p, &p->parts[OPERATOR],
-               (const char *[]){"--kubeconfig", p->kubeconfig, "--record", p->record, "--address",
-                                "127.0.0.1", "--port", "0", "--zap-encoding", "console",
-                                "--metrics-server", arena_printf(p->arena, "%s/prometheus", api),
-                                NULL}))
+    if (!api || !start(p, &p->parts[OPERATOR],
+                       (const char *[]){
+                           "--kubeconfig", p->kubeconfig, "--record", p->record, "--address",
+                           "127.0.0.1", "--port", "0", "--zap-encoding", "console", "--event-burst",
+                           "100000", /* the terminal shows them all */
+                           "--metrics-server", arena_printf(p->arena, "%s/prometheus", api), NULL}))
         return false;
     p->page = start_server(p, &p->parts[PAGE],
                            (const char *[]){"--kubeconfig", p->kubeconfig, "--record", p->record,

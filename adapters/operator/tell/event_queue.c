@@ -45,8 +45,11 @@ bool event_queue_open(struct controller *o)
         return false;
     for (size_t i = 0; i < EVENT_QUEUES; i++) {
         struct event_queue *l = &o->tell->events[i];
-        const struct event_options options = {
-            .component = "flagger", .on_pending = on_pending, .on_done = on_done, .ctx = l};
+        const struct event_options options = {.component = "flagger",
+                                              .spam_burst = (uint32_t)o->o.event_burst,
+                                              .on_pending = on_pending,
+                                              .on_done = on_done,
+                                              .ctx = l};
 
         l->op = o;
         l->events = events_new(o->o.kube, &options);
