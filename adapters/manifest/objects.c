@@ -176,6 +176,17 @@ static struct object_range range_of(const struct objects *all, const char *kind,
     return name ? equal_to(r, KEY_NAME, name) : r;
 }
 
+bool objects_any_within(const struct objects *all, const char *kind, const char *name,
+                        const char *place, size_t len)
+{
+    struct object_range r = beginning_with(range_of(all, kind, name), KEY_PLACE, place, len);
+
+    /* Skip each run of folders whose names only begin alike, such as e10 and e11 for e1. */
+    while (r.at < r.end && (*r.at)->place[len] != '/' && (*r.at)->place[len] != '\0')
+        r.at = first_above(r, KEY_PLACE, (*r.at)->place, len + 1, false);
+    return r.at < r.end;
+}
+
 /* ---- the rule ---- */
 
 /* A distance counts folders in steps of FOLDER. The rest tells the objects of one folder apart. */

@@ -72,6 +72,10 @@ struct object_match objects_find(const struct objects *all, struct object_query 
 /* Does the name of `o` mean a nearer object to `from`? The set must have its index. */
 bool objects_hide(const struct objects *all, const struct object *from, const struct object *o);
 
+/* Is one of this name in or below the folder that `len` bytes of `place` name? Needs the index. */
+bool objects_any_within(const struct objects *all, const char *kind, const char *name,
+                        const char *place, size_t len);
+
 struct object_walk {
     const struct objects *all;
     struct object_query query;

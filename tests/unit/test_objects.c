@@ -127,10 +127,32 @@ START_TEST(a_walk_leaves_out_only_what_a_nearer_namesake_hides)
 }
 END_TEST
 
+START_TEST(a_folder_holds_what_shares_its_whole_name)
+{
+    struct objects all = {.arena = arena_new(0)};
+    uint32_t state = (uint32_t)_i;
+
+    for (int i = 0; i < 6; i++)
+        ck_assert(objects_add(&all, drawn_service(all.arena, &state)));
+    ck_assert(objects_index(&all));
+    for (int i = 0; i < 20; i++) {
+        const char *folder = drawn_service(all.arena, &state).place;
+        const size_t len = strlen(folder);
+        bool holds = false;
+
+        for (size_t k = 0; k < all.count; k++)
+            holds = holds || place_shared(all.items[k].place, folder) == len;
+        ck_assert(len == 0 || objects_any_within(&all, "Service", "web", folder, len) == holds);
+    }
+    arena_free(all.arena);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_EACH(a_reference_means_the_nearest_object, references),
     TEST_TIMES(the_index_finds_what_reading_all_objects_finds, 20),
     TEST(a_walk_leaves_out_only_what_a_nearer_namesake_hides),
+    TEST_TIMES(a_folder_holds_what_shares_its_whole_name, 20),
 };
 
 int main(void)

@@ -8,8 +8,6 @@
 #include "adapters/base/words.h"
 #include "tools/check/cross/cross.h"
 
-enum { NAMESAKES_MAX = 1000 }; /* with more, a repository is made of environments */
-
 void cross_index_folders(struct cross *x)
 {
     const struct canary_record *canaries = x->canaries.items;
@@ -36,14 +34,11 @@ static bool is_other_environment(const struct cross *x, const struct seat *a, co
 static bool has_nearer(const struct cross *x, enum object_kind kind, uint32_t name,
                        const struct seat *seat, size_t len)
 {
-    struct object_walk all = objects_walk(
-        &x->set, (struct object_query){.kind = cross_kind_word(kind), .name = cross_text(x, name)});
-    const struct object *o;
+    const char *place = cross_text(x, seat->home);
 
-    for (size_t i = 0; name && (o = objects_next(&all)) != NULL; i++)
-        if (i == NAMESAKES_MAX || place_shared(o->place, cross_text(x, seat->home)) > len)
-            return true;
-    return false;
+    return name && place[len] != '\0' &&
+           objects_any_within(&x->set, cross_kind_word(kind), cross_text(x, name), place,
+                              len + 1 + strcspn(place + len + 1, "/"));
 }
 
 /* Why what lies at `seat` is not for this Canary, or NULL. `target` is NULL if it is not known. */
