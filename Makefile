@@ -1,6 +1,6 @@
 # The one door: make, make check, make demo, make bench, make fuzz, make install.
 # Every .c file of a folder below belongs to the program; nothing is listed by name. Objects go to $(BUILD).
-#   tests/tests.mk    make quick, make check, and the same tests under other eyes: sanitize, valgrind, same, plants
+#   tests/tests.mk    make quick, check and check-all, and the same tests under other eyes: sanitize, valgrind, same, plants
 #   tests/fuzz.mk     make fuzz
 #   tests/cluster.mk  make cluster-check: against a real control plane
 #   scripts/package.mk  make install, packages, images, a release
@@ -55,13 +55,13 @@ all: $(BUILD)/coalmine
 # ---- packages ------------------------------------------------------------------------------------------
 # A stamp for each group of scripts/deps.sh, each waiting for the one before; what is compiled waits for the
 # group that brings its headers.
-deps: ; scripts/deps.sh build check web ui
+deps: ; scripts/deps.sh build check prometheus web ui
 $(BUILD)/.deps-%: scripts/deps.sh
 	@mkdir -p $(@D)
 	@scripts/deps.sh $*
 	@touch $@
 $(BUILD)/.deps-check: | $(BUILD)/.deps-build
-$(BUILD)/.deps-web $(BUILD)/.deps-sources: | $(BUILD)/.deps-check
+$(BUILD)/.deps-web $(BUILD)/.deps-prometheus $(BUILD)/.deps-sources: | $(BUILD)/.deps-check
 $(BUILD)/.deps-fuzz $(BUILD)/.deps-bench $(BUILD)/.deps-lint: | $(BUILD)/.deps-check
 
 # ---- the program -----------------------------------------------------------------------------------------
@@ -85,11 +85,12 @@ $(BUILD)/gen/%.h: % scripts/embed.sh
 	@mkdir -p $(@D)
 	@scripts/embed.sh $(subst .,_,$(subst -,_,$(notdir $*))) $* >$@
 $(call obj,$(PARTS)): | $(EMBEDDED_HEADERS)
-# ... and the page of `coalmine ui`. Building it needs node, which the program does not: goals that hand the program on, or test
-# it, build the page; install and demo do where npm is there already; the others take the one that has been built, or some words.
+# ... and the page of `coalmine ui`. Building it needs node, which the program does not: goals that hand the program on, and check-all,
+# build the page; install and demo do where npm is there already, and check where its packages are.
+# The others take the one that has been built, or some words.
 PAGE := ui/dist/index.html
-page_needed := $(filter ui deb tarball tarball-macos packages image image-loadtester sbom release,$(MAKECMDGOALS))
-page_wanted := $(page_needed) $(filter check,$(MAKECMDGOALS)) $(if $(shell command -v npm),$(filter install demo,$(MAKECMDGOALS)))
+page_needed := $(filter ui check-all deb tarball tarball-macos packages image image-loadtester sbom release,$(MAKECMDGOALS))
+page_wanted := $(page_needed) $(if $(wildcard ui/node_modules),$(filter check,$(MAKECMDGOALS))) $(if $(shell command -v npm),$(filter install demo,$(MAKECMDGOALS)))
 $(BUILD)/gen/ui_page.h: $(if $(strip $(page_wanted)),$(PAGE),$(wildcard $(PAGE))) tools/ui/fallback.html scripts/embed.sh
 	@mkdir -p $(@D)
 	@scripts/embed.sh ui_page $$(ls $(PAGE) 2>/dev/null || echo tools/ui/fallback.html) >$@

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Install what a target needs, and only what is missing: a compiler and libraries are tried, programs looked for.
 #   scripts/deps.sh GROUP...     the groups are in the table below
+#   scripts/deps.sh --if-packaged GROUP...     leaves out what this system has no package of
 # CC, CPPFLAGS, CFLAGS and LDFLAGS are tried as they are set. Without apt-get it says what is missing, and exits 1.
 set -eu
 
@@ -23,10 +24,10 @@ check    git                   git
 check    gnuplot-nox           gnuplot
 check    jq                    jq
 check    pkg-config            pkg-config
-check    prometheus            promtool
 check    sqlite3               sqlite3
 check    tzdata                /usr/share/zoneinfo/Europe/Berlin
 check    zlib1g-dev            zlib.h:z
+prometheus prometheus          promtool
 web      chromium              chromium
 web      perl                  perl
 ui       nodejs                node
@@ -88,7 +89,8 @@ there() { # there BROUGHT
     esac >/dev/null 2>&1
 }
 
-missing='' brought=''
+missing='' brought='' if_packaged=''
+[ "${1-}" != --if-packaged ] || { if_packaged=yes; shift; }
 for group in "$@"; do
     case $table in *"
 $group "*) ;; *) echo "deps.sh: no group '$group'" >&2; exit 2 ;; esac
@@ -106,6 +108,7 @@ if ! command -v apt-get >/dev/null 2>&1; then
     echo "deps.sh: not found:$brought" >&2
     echo "please install what your system calls$missing" >&2
     echo "docs/start/install.md has the names for Homebrew, Fedora and Alpine" >&2
+    [ -z "$if_packaged" ] || exit 0
     exit 1
 fi
 ask() {
@@ -124,6 +127,10 @@ for _ in 1 2 3; do
     ! apt update || break
     sleep 10
 done
+if [ -n "$if_packaged" ]; then
+    # shellcheck disable=SC2086 # packages are words
+    missing=$(apt-cache show $missing 2>/dev/null | sed -n 's/^Package://p' | sort -u | tr -d '\n')
+fi
 # shellcheck disable=SC2086 # packages are words
 apt install -y --no-install-recommends $missing >/dev/null || {
     [ -z "$run" ] || ask

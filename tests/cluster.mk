@@ -19,7 +19,7 @@ cluster-check: cluster-programs
 	@BUILD=$(BUILD) tests/cluster/check $(CLUSTER_DRIVES)
 # All the long plays, before a release and after a change of the operator or a chart
 release-check: cluster-programs
-	+@scripts/release-check
+	+@scripts/release-check $(STEPS)
 # What the operator costs beside Flagger 1.44, on the same control plane
 cluster-measure: $(BUILD)/cluster/bare $(BUILD)/cluster/world $(BUILD)/coalmine
 	@BUILD=$(BUILD) tests/cluster/measure || [ $$? -eq 77 ]

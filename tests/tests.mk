@@ -1,9 +1,12 @@
-# make check: every suite in tests/unit, each a program of its own that links everything but main.c, and every script below.
+# make check and make check-all: every suite in tests/unit, each a program of its own that links everything but main.c, and every script below.
 
 # what is compiled for a test may include headers of the group `check`
 $(BUILD)/obj/tests/%.o: tests/%.c | $(BUILD)/.deps-check
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -MMD -MP -c -o $@ $<
+
+# The suites spend their time in the program's code, so optimizing their own would only make the build longer.
+$(BUILD)/obj/tests/unit/%.o: CFLAGS_ALL += -O0
 
 # shared by suites: servers, certificates, stand-ins
 $(BUILD)/libtestsupport.a: $(call obj,$(wildcard tests/support/*.c tests/prop/*.c))
@@ -107,31 +110,37 @@ LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/web
 # These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
 WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
 	$(patsubst %,tests/simkube/%.sh,advice back chart health migrate monitoring playground playground_poll ui ui_apart wait)
-.PHONY: check crash-everywhere lint poison quick same sanitize valgrind
-check: all $(UNIT_BINS) $(POLL_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(BUILD)/attack $(BUILD)/proofs $(BUILD)/plants-proved $(BUILD)/plants | $(BUILD)/.deps-web $(BUILD)/.deps-sources
-	@BUILD=$(BUILD) tests/run $(LONGEST) $(UNIT_BINS) $(BUILD)/poll/test_loop $(CHECK_SCRIPTS) --waiting $(WAITING)
+.PHONY: check check-all crash-everywhere lint poison quick same sanitize sanitize-quick valgrind
+# TESTS="..." runs only those.
+TESTS = $(LONGEST) $(UNIT_BINS) $(BUILD)/poll/test_loop $(CHECK_SCRIPTS) $(WAITING)
+RUN_TESTS = BUILD=$(BUILD) tests/run $(filter $(TESTS),$(LONGEST)) $(TESTS) --waiting $(filter $(TESTS),$(WAITING))
+# what the scripts call
+SCRIPT_BINS = $(POLL_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(addprefix $(BUILD)/,attack proofs plants-proved plants tests/test_flight)
+check check-all: all $(filter $(TESTS),$(UNIT_BINS)) $(SCRIPT_BINS)
+# Tests that try every call or seed take every seventh, and no test downloads a program.
+check:
+	@SAMPLE_STEP=7 NO_DOWNLOADS=1 $(RUN_TESTS)
+check-all: | $(BUILD)/.deps-web $(BUILD)/.deps-prometheus $(BUILD)/.deps-sources
+	@$(RUN_TESTS)
 # An answer in about a minute: the suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.
-# Tests that try every call or seed take every seventh here.
 quick: all $(UNIT_BINS) $(filter-out %/calls,$(RECORDED_BINS))
 	@BUILD=$(BUILD) SLOWEST=3 SAMPLE_STEP=7 tests/run $(SLOW_SUITES) $(UNIT_BINS) tests/golden/scenarios.sh tests/swarm/check.sh \
 	    $(sort $(wildcard tests/conformance/*.sh)) --waiting $(WAITING_SUITES)
-# Most of that time would go into linking the suites again, so it takes a faster linker where there is one.
-ifneq ($(filter quick,$(MAKECMDGOALS)),)
-FAST_LINKER := $(firstword $(foreach linker,mold lld gold,$(shell $(CC) -fuse-ld=$(linker) -Wl,--version >/dev/null 2>&1 && echo -fuse-ld=$(linker))))
-$(UNIT_BINS): LINK += $(FAST_LINKER)
-endif
-# Chromium opens a page in one test, which is skipped without it
-$(BUILD)/.deps-web: scripts/deps.sh
-	@mkdir -p $(@D)
-	@scripts/deps.sh web || echo "no Chromium: tests/web/page.sh will be skipped" >&2
-	@touch $@
 
-# Real metric servers, each for a test that is skipped without it
+# These goals use all cores unless -j says otherwise, and link their many programs with a faster linker where there is one.
+ifneq ($(filter check check-all quick same sanitize sanitize-quick,$(MAKECMDGOALS)),)
+ifeq ($(MAKELEVEL)$(filter -j%,$(MAKEFLAGS))$(filter clean,$(MAKECMDGOALS)),0)
+MAKEFLAGS += -j$(CORES)
+endif
+# Looked for at the first link, because a bare system has no compiler before that.
+find_linker = $(firstword $(foreach linker,mold lld gold,$(shell $(CC) -fuse-ld=$(linker) -Wl,--version >/dev/null 2>&1 && echo -fuse-ld=$(linker))))
+FAST_LINKER = $(eval FAST_LINKER := $(find_linker))$(FAST_LINKER)
+$(sort $(UNIT_BINS) $(SCRIPT_BINS)): LINK += $(FAST_LINKER)
+endif
+
+# Not every release of Debian has all of these metric servers. The test of one that it lacks is skipped.
 $(BUILD)/.deps-sources: scripts/deps.sh
-	@mkdir -p $(@D)
-	@for group in graphite influxdb moto victoria; do \
-	    scripts/deps.sh $$group || echo "no $$group: its test in tests/sources will be skipped" >&2; \
-	done
+	@scripts/deps.sh --if-packaged graphite influxdb moto victoria
 	@touch $@
 
 # what the project bans; clang-tidy, shellcheck, tsc and ESLint on what scripts/new-files names, on LINT="FILE...", or on everything: LINT=all
@@ -144,7 +153,9 @@ lint: $(BUILD)/.deps-check $(BUILD)/.deps-lint $(EMBEDDED_HEADERS) $(BUILD)/gen/
 # ---- the same tests under other eyes ------------------------------------------------------------------------
 SANITIZE = -O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 sanitize:
-	+$(MAKE) BUILD=$(BUILD)/sanitize CFLAGS='$(SANITIZE)' check
+	+$(MAKE) BUILD=$(BUILD)/sanitize CFLAGS='$(SANITIZE)' check-all
+sanitize-quick:
+	+$(MAKE) BUILD=$(BUILD)/sanitize CFLAGS='$(SANITIZE)' quick
 
 VALGRIND_ONLY ?= $(notdir $(UNIT_BINS))
 valgrind: $(BUILD)/.deps-fuzz $(UNIT_BINS)

@@ -4,7 +4,9 @@
 set -u
 attack=${BUILD:-build}/attack
 failed=0
-mapfile -t scenarios < <(find scenarios -name '*.yaml' | sort)
+step=${SAMPLE_STEP:-1}
+[ "$step" = 1 ] || echo "left out: all but one scenario in $step"
+mapfile -t scenarios < <(find scenarios -name '*.yaml' | LC_ALL=C sort | awk -v step="$step" 'NR % step == 0')
 "$attack" 3 1 0 "${scenarios[@]}" || failed=1
 
 out=$("$attack" --overclaim 40 1 0 tests/claims/slow-hooks.yaml) || failed=1

@@ -22,6 +22,10 @@ program wordy 'echo "not ok 1 - the first test"; seq 200; exit 1'
 says 1 '^    not ok 1 - the first test$' ./wordy
 says 1 '^1 passed, 1 failed, 0 skipped$' ./good --waiting ./bad
 says 1 '^0 passed, 0 failed, 1 skipped$' ./absent
+program sampled 'echo "left out: most seeds"; echo done'
+says 0 '^in part  ./sampled: left out most seeds$' ./sampled ./absent
+says 0 '^skipped  ./absent: no server$' ./sampled ./absent
+says 0 'make check-all' ./sampled
 says 0 '^ +[0-9]+ s +[0-9]+ s of CPU  ./good$' ./good ./absent
 
 # None of these ends before all three have begun, and there is one place.

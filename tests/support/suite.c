@@ -6,10 +6,16 @@
 
 unsigned suite_step(void)
 {
+    static bool has_told;
     const char *text = getenv("SAMPLE_STEP");
     unsigned long step = text ? strtoul(text, NULL, 10) : 1;
 
     ck_assert_msg(step >= 1 && step <= 10, "SAMPLE_STEP=%s: must be from 1 to 10", text);
+    if (step > 1 && !has_told) {
+        printf("left out: all but one case in %lu\n", step);
+        (void)fflush(stdout);
+        has_told = true;
+    }
     return (unsigned)step;
 }
 
@@ -20,7 +26,7 @@ static TCase *begin_group(Suite *suite, const struct test *head)
     TCase *tc;
 
     if (missing) {
-        printf("%s: skipped, no %s on this machine\n", head->group, missing);
+        printf("left out: the group %s, which needs %s\n", head->group, missing);
         return NULL;
     }
     tc = tcase_create(head->group);

@@ -52,7 +52,7 @@ struct test {
 
 /*
  * The step of a loop that tries every call, or every seed: 1, or what SAMPLE_STEP says. `make
- * quick` sets it, and `make check` does not.
+ * check` sets it, and `make check-all` does not.
  */
 unsigned suite_step(void);
 
