@@ -251,8 +251,8 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
           "each has its own, or an Event says that they cannot share") \
     X(OWN_RESTORED,       IN_CLUSTER, "own-restored",       "a primary and Services from a backup have no owner, and outlive their Canary", \
           "the Canary becomes their owner") \
-    X(REFUSE_BAD_QUERY,   IN_CLUSTER, "refuse-bad-query",   "a query template that cannot be rendered asks the server nothing at all", \
-          "its check fails, and says why") \
+    X(REFUSE_BAD_QUERY,   IN_CLUSTER, "refuse-bad-query",   "a query template that cannot be rendered asks the server nothing at all, and a comment hides the rest of a query", \
+          "its check fails, and says why; comments are dropped") \
     X(NO_VALUE_IS_NONE,   IN_CLUSTER, "no-value-is-none",   "a null of Datadog or Dynatrace, and an answer of InfluxDB without rows, count as 0", \
           "they are no value") \
     X(NEWEST_WINDOW,      IN_CLUSTER, "newest-window",      "metric sources are asked about ten intervals, and of most the oldest value, or one of a window that is not over, decides", \

@@ -37,7 +37,7 @@ void scan_skip(struct promql_scan *l)
         char c = l->text[l->pos];
 
         if (c == '#') {
-            while (l->pos < l->len && l->text[l->pos] != '\n')
+            while (l->pos < l->len && l->text[l->pos] != '\n' && l->text[l->pos] != '\r')
                 l->pos++;
         } else if (c == ' ' || c == '\t' || c == '\n' || c == '\r') {
             l->pos++;

@@ -65,6 +65,7 @@ void metric_reading(struct metric_provider_spec *spec, const struct deviations *
     spec->as_flagger = !deviations_have(set, DEV_NO_VALUE_IS_NONE);
     spec->any_window = !deviations_have(set, DEV_NEWEST_WINDOW);
     spec->any_part = !deviations_have(set, DEV_WHOLE_ANSWERS);
+    spec->keeps_comments = !deviations_have(set, DEV_REFUSE_BAD_QUERY);
 }
 
 struct metric_provider *metric_provider_new(struct arena *arena,

@@ -41,21 +41,22 @@ struct metric_provider_spec {
     size_t header_count;
     bool insecure_skip_verify;
     bool refuses_redirects; /* its headers are for this address alone */
-    bool has_secret; /* spec.secretRef is set */
+    bool has_secret;        /* spec.secretRef is set */
     const struct metric_secret *secret;
     size_t secret_count;
     const char *interval;     /* of the metric, as written */
     char *const *environment; /* of the process, for credentials of clouds; NULL = an empty one */
-    int64_t at_ms; /* ask as of this time, since 1970; 0 = now (see metric_provider_has_past) */
-    int64_t since_ms;           /* the canary has had no traffic before this time; 0 = unknown */
+    int64_t at_ms;    /* ask as of this time, since 1970; 0 = now (see metric_provider_has_past) */
+    int64_t since_ms; /* the canary has had no traffic before this time; 0 = unknown */
     const char *only_namespace; /* the only one that may be read through `kube`; NULL = any */
     const char *refusal;        /* with only_namespace: why no other may be read */
     bool guards_identity; /* Amazon's credentials of the environment are sent to Amazon only */
     struct token_store *tokens; /* where tokens of clouds are kept; NULL = nowhere */
     /* Each is true where Flagger's reading is wanted: metric_reading sets them. */
-    bool as_flagger; /* no value is 0 where it is for Flagger (deviation no-value-is-none) */
-    bool any_window; /* older and unfinished windows count (newest-window) */
-    bool any_part;   /* parts of an answer and one of several series count (whole-answers) */
+    bool as_flagger;     /* no value is 0 where it is for Flagger (deviation no-value-is-none) */
+    bool any_window;     /* older and unfinished windows count (newest-window) */
+    bool any_part;       /* parts of an answer and one of several series count (whole-answers) */
+    bool keeps_comments; /* a comment hides the rest of a PromQL query (refuse-bad-query) */
     /* for providers that are Kubernetes APIs (keptn, externalmetrics): the operator's way to its
      * own; NULL = it has none */
     struct kube_client *kube;

@@ -7,6 +7,7 @@
 #include "adapters/metrics/answer_json.h"
 #include "adapters/base/gotext.h"
 #include "adapters/metrics/google.h"
+#include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/query_window.h"
 #include "engine/num.h"
 
@@ -108,7 +109,7 @@ static int build_request(const struct metric_provider *p, const char *path, cons
     bool basic = !p->key2 && p->account && *p->account && p->key && *p->key;
     struct url u = p->url;
     struct strbuf b = STRBUF_INIT;
-    const char *folded = go_fold_space(arena, query ? query : "");
+    const char *folded = promql_as_sent(arena, query ? query : "", p->spec.keeps_comments);
 
     strbuf_adds(&b, query ? "query=" : "");
     url_add_query_escaped(&b, folded, strlen(folded));

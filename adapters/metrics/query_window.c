@@ -5,6 +5,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "adapters/metrics/promql_text.h"
+
 #define SPAN_MAX ((int64_t)1000 * 366 * 24 * 3600 * 1000) /* a thousand years */
 #define DIGITS_MAX 12
 
@@ -49,18 +51,6 @@ int64_t query_span_behind(const char *query, const char *word)
     return 0;
 }
 
-/* Behind the string that begins at `s`, or at the end of the text. */
-static const char *skip_string(const char *s)
-{
-    const char quote = *s;
-
-    for (s++; *s && *s != quote; s++) {
-        if (*s == '\\' && quote != '`' && s[1])
-            s++;
-    }
-    return *s ? s + 1 : s;
-}
-
 static bool has_offset(const char *range)
 {
     const char *behind = range + strcspn(range, "[]");
@@ -74,11 +64,9 @@ int64_t promql_window_ms(const char *query)
     const bool takes_last = strstr(s, "last_over_time") != NULL;
     int64_t longest = 0;
 
-    while (*s) {
-        if (*s == '"' || *s == '\'' || *s == '`') {
-            s = skip_string(s);
-        } else if (*s++ == '[' && !(takes_last && has_offset(s) && longest > 0)) {
-            int64_t span = query_span_ms(s + strspn(s, " "));
+    for (; *s; s = promql_piece_end(s)) {
+        if (*s == '[' && !(takes_last && has_offset(s + 1) && longest > 0)) {
+            int64_t span = query_span_ms(s + 1 + strspn(s + 1, " "));
 
             longest = span > longest ? span : longest;
         }

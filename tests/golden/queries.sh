@@ -30,6 +30,11 @@ sed -E '/histogram_quantile/!s/sum\(rate/(rate/' "$here/istio.yaml" |
     "$coalmine" sweep - --metric success-rate=success-rate --error-rate 0.5 --rps 100 --runs 20 -o json | jq -e '.cells[0].promote.p == 1' >/dev/null ||
     fail 'a sweep forgets the mistake in a query'
 
+# A comment changes nothing, except where the profile sends it.
+sed 's/^  query: |$/&\n    # a comment/' "$here/istio.yaml" >"$work/comment.yaml"
+"$coalmine" test "$work/comment.yaml" 2>&1 | grep -q 'stops 50% errors' || fail 'a comment changes a value'
+"$coalmine" test --profile flagger-1.44 "$work/comment.yaml" 2>&1 | grep -q 'rolls back a healthy' || fail 'the text that Flagger sends is not tested'
+
 # `test` and `sweep` agree on a healthy release, also where another metric gives the sweep its figures.
 cat >"$work/series.yaml" <<'END'
 apiVersion: coalmine.dev/v1alpha1

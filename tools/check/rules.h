@@ -102,6 +102,7 @@ enum finding_group {
     X(CM414, WARNING, POLICY, "counter without a rate")                                            \
     X(CM415, WARNING, POLICY, "pattern that is compared as a text")                                \
     X(CM416, WARNING, POLICY, "quantile whose buckets have lost their bounds")                     \
+    X(CM417, WARNING, POLICY, "comment that hides the rest of a query")                            \
     X(CM430, WARNING, POLICY, "bound that points the wrong way")                                   \
     X(CM431, WARNING, POLICY, "latency bound that is far too wide")                                \
     X(CM501, ERROR, POLICY, "webhook url is not a URL")                                            \

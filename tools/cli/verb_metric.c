@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/metrics/promql_text.h"
 #include "tools/args/flight_args.h"
 #include "tools/args/login_args.h"
 #include "tools/args/process.h"
@@ -287,6 +288,16 @@ static void print_window(const struct asked *q)
         printf("points   %u, and those in that window count\n", q->points);
 }
 
+static const char *one_line(const struct metric_job *j, struct arena *arena, const struct asked *q)
+{
+    const char *line =
+        strcmp(q->source, "prometheus") == 0
+            ? promql_as_sent(arena, q->query, !deviates(j->asking.spec, REFUSE_BAD_QUERY))
+            : go_fold_space(arena, q->query);
+
+    return line + strspn(line, " ");
+}
+
 static void print_text(const struct metric_job *j, struct arena *arena, const struct asked *q)
 {
     const char *unit = unit_of(q->metric);
@@ -297,8 +308,7 @@ static void print_text(const struct metric_job *j, struct arena *arena, const st
     if (q->metric->template_name)
         printf("template %s.%s\n", q->metric->template_name, q->metric->template_namespace);
     printf("source   %s%s%s\n", q->source, *q->address ? " " : "", q->address);
-    printf("query    %s\n",
-           q->query ? go_fold_space(arena, q->query + strspn(q->query, " ")) : "-");
+    printf("query    %s\n", q->query ? one_line(j, arena, q) : "-");
     if (q->verdict <= ASKED_FAILS) {
         print_window(q);
         printf("value    %s%s\n", number(arena, q->value), unit);

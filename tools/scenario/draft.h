@@ -26,13 +26,13 @@ struct hook_draft {
 
 struct canary_draft {
     const char *name, *ns;
-    const char *file;          /* of the manifest */
-    const struct node *object; /* the Canary */
-    size_t document;           /* its index among the loader's objects, unless it is `chosen` */
+    const char *file;              /* of the manifest */
+    const struct node *object;     /* the Canary */
+    size_t document;               /* its index among the loader's objects, unless it is `chosen` */
     const struct document *chosen; /* among options->files, or NULL */
-    struct grow objects;       /* const struct node *: the Canary after each edit, first as it is */
-    const struct spec *spec;   /* of the first run, to check names against */
-    struct grow specs;         /* const struct spec *: the same after each edit */
+    struct grow objects;     /* const struct node *: the Canary after each edit, first as it is */
+    const struct spec *spec; /* of the first run, to check names against */
+    struct grow specs;       /* const struct spec *: the same after each edit */
     struct world_plan world;
     struct pod_total pods; /* replicas 0: nobody has said how many, or an autoscaler changes it */
     struct grow revisions; /* struct revision_plan */
@@ -40,7 +40,7 @@ struct canary_draft {
     struct grow hooks;     /* struct hook_draft */
     struct grow faults;    /* struct fault_plan */
     struct traffic_model *model;
-    uint64_t load_hooks; /* as in its plan */
+    uint64_t load_hooks;               /* as in its plan */
     const struct known_series *series; /* ask draft_series() */
     bool sought_series;
     struct metric_readings readings;
@@ -147,6 +147,8 @@ void check_expected_text(struct loader *l, uint16_t canary, enum note_kind kind,
                          const struct matcher *matcher, const struct node *n);
 /* reading.c: a source for each metric that has none, or an error where the model gives none. */
 void bind_metrics(struct loader *l, struct canary_draft *c);
+/* The sources for a run whose profile may send the queries differently. */
+struct grow metrics_of_run(struct loader *l, const struct canary_draft *c, const struct spec *spec);
 /* A trace without a sample that the run can see is a mistake. */
 void check_traces(struct loader *l, ms_t end_ms);
 /* times.c: what is written for a time that never comes, or for none, is a mistake. */

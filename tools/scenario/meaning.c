@@ -6,6 +6,7 @@
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_lint.h"
+#include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/query_in_place.h"
 #include "adapters/metrics/query_window.h"
 
@@ -75,6 +76,8 @@ struct metric_meaning metric_meaning_of(struct arena *arena, const struct spec *
     marked = fill_in(arena, spec, m, text, INTERVAL_MARK);
     if (!query || !marked)
         return out;
+    out.is_cut = !deviates(spec, REFUSE_BAD_QUERY) && promql_hiding_comment(query);
+    marked = promql_as_sent(arena, marked, out.is_cut);
     if (promql_lint(arena, marked, strlen(marked), NULL, NULL))
         out.tree = promql_tree(arena, marked, strlen(marked));
     out.why_not = out.tree ? NULL : "its query is not valid PromQL";
@@ -84,6 +87,6 @@ struct metric_meaning metric_meaning_of(struct arena *arena, const struct spec *
     out.measures = query_meaning(out.tree);
     out.versions = versions_of(arena, spec, m, text, out.tree);
     if (promql_window_ms(marked) != MEANING_INTERVAL_MS)
-        out.own_window_ms = promql_window_ms(query);
+        out.own_window_ms = promql_window_ms(promql_as_sent(arena, query, out.is_cut));
     return out;
 }

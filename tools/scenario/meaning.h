@@ -14,6 +14,7 @@
 
 struct metric_meaning {
     bool is_builtin;
+    bool is_cut;         /* it is sent with a comment that hides the rest */
     const char *why_not; /* there is no PromQL to read, and nothing below is set; or NULL */
     const char *query;   /* filled in */
     const struct promql_tree *tree; /* with MEANING_INTERVAL_MS */

@@ -43,9 +43,9 @@ static void read_builtin(struct reader *r)
     if (!is_rate)
         r->q.meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, NULL);
     traffic_metric_init(model, r->c->model,
-                        is_rate                                  ? MODEL_SUCCESS_RATE
+                        is_rate                                    ? MODEL_SUCCESS_RATE
                         : r->q.meaning.measures.kind == QUERY_MEAN ? MODEL_MEAN_LATENCY
-                                                                 : MODEL_LATENCY);
+                                                                   : MODEL_LATENCY);
     bind_source(r->l, r->c, r->m->name, &model->source);
 }
 
@@ -84,15 +84,18 @@ static const char *understand(struct reader *r, const struct document *template)
     const struct known_series *known = draft_series(r->l, r->c);
     const char *why;
 
-    r->q = (struct own_query){.spec = r->c->spec,
-                              .known = known,
-                              .meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, template)};
+    r->q =
+        (struct own_query){.spec = r->c->spec,
+                           .known = known,
+                           .meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, template)};
+    if (r->q.meaning.is_cut && !r->q.meaning.tree)
+        return NULL;
     why = own_query_select(&r->q, r->l->arena, r->m, r->c->object);
     if (why)
         return why;
     if (is_edited(r))
         return "an edit in the timeline changes its query";
-    if (may_assume(r->l) && r->q.grows_with_traffic)
+    if (may_assume(r->l) && r->q.grows_with_traffic && !r->q.meaning.is_cut)
         return "its value depends on the amount of traffic, which no scenario states";
     if (!r->c->model && r->q.selections.reads_time && may_assume(r->l) &&
         !(known && known->latency.count > 0) &&
@@ -116,24 +119,24 @@ static const struct metric_source *healthy_source(struct reader *r)
     return &constant->source;
 }
 
-/* The operator does not ask such a query. */
-static const struct metric_source *refusal_in_place(struct reader *r)
+static const struct metric_source *refusal_of(struct reader *r, const char *fault)
 {
     struct metric_constant *refusal = arena_alloc(r->l->arena, sizeof *refusal);
 
     if (!refusal)
         return NULL;
     metric_failing_init(refusal, OUTCOME_FAILED, CAUSE_QUERY,
-                        arena_printf(r->l->arena, "the query of metric %s %s", r->m->name,
-                                     query_in_place_fault(r->q.meaning.versions)));
+                        arena_printf(r->l->arena, "the query of metric %s %s", r->m->name, fault));
     return &refusal->source;
 }
 
 static const struct metric_source *source_of_query(struct reader *r)
 {
+    if (!r->q.meaning.tree)
+        return refusal_of(r, "is not valid PromQL up to its first comment");
     if (r->c->spec->in_place && !r->m->observe_only &&
         query_in_place_is_refused(r->q.meaning.versions))
-        return refusal_in_place(r);
+        return refusal_of(r, query_in_place_fault(r->q.meaning.versions));
     if (!r->c->model)
         return healthy_source(r);
     return query_source_new(r->l->arena, r->q.meaning.tree, &r->q.selections, r->c->model);
@@ -162,7 +165,8 @@ static void tell_mistake(const struct reader *r, const struct document *template
         .arena = r->l->arena, .diags = r->l->diags, .file = template ? template->file : r->c->file};
 
     field_warning(&place, template ? node_at(template->root, "spec", "query", NULL) : r->c->object,
-                  r->q.selections.hint, "metric %s asks for %s", r->m->name, r->q.selections.mistake);
+                  r->q.selections.hint, "metric %s asks for %s", r->m->name,
+                  r->q.selections.mistake);
 }
 
 static void read_query(struct reader *r)
@@ -187,7 +191,7 @@ static void read_query(struct reader *r)
     r->reading->sees_latency = r->c->model && r->q.selections.reads_time;
     r->reading->sees_other_status = r->q.sees_other_status;
     r->guesses_version = r->q.selections.guesses_version;
-    if (r->q.selections.mistake)
+    if (r->q.selections.mistake && !r->c->readings.items)
         tell_mistake(r, template);
     bind_source(r->l, r->c, m->name, source_of_query(r));
 }
@@ -266,4 +270,31 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
     c->readings = (struct metric_readings){items, an->metric_count,
                                            evaluates ? assumption_of(l, c, guesses_version) : NULL,
                                            known && known->latency.count > 0};
+}
+
+struct grow metrics_of_run(struct loader *l, const struct canary_draft *c, const struct spec *spec)
+{
+    const struct metric_binding *bound = c->metrics.items;
+    struct canary_draft other = *c;
+    struct spec *kept;
+
+    if (deviates(spec, REFUSE_BAD_QUERY) == deviates(c->spec, REFUSE_BAD_QUERY))
+        return c->metrics;
+    kept = arena_alloc(l->arena, sizeof *kept);
+    if (!kept)
+        return c->metrics;
+    *kept = *c->spec;
+    kept->deviations = spec->deviations;
+    other.spec = kept;
+    other.metrics = (struct grow){0};
+    for (size_t i = 0; i < c->metrics.count; i++)
+        bind_source(l, &other, bound[i].name, bound[i].source);
+    for (size_t i = 0; i < c->readings.count; i++) {
+        struct metric_reading reading = c->readings.items[i];
+        struct reader r = {l, &other, &kept->analysis.metrics[i], .reading = &reading};
+
+        if (reading.how == READ_EVALUATED)
+            read_query(&r);
+    }
+    return other.metrics;
 }

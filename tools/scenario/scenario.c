@@ -261,6 +261,7 @@ static void make_canary_plan(struct loader *l, struct canary_draft *c, const str
     const struct spec **specs = arena_alloc(l->arena, c->objects.count * sizeof *specs);
     struct hook_draft *hooks = c->hooks.items;
     struct hook_plan *plans = arena_alloc(l->arena, (c->hooks.count + 1) * sizeof *plans);
+    struct grow metrics;
 
     if (!specs || !plans)
         return;
@@ -277,11 +278,12 @@ static void make_canary_plan(struct loader *l, struct canary_draft *c, const str
                                       .unlucky = hooks[i].unlucky,
                                       .changes = hooks[i].changes.items,
                                       .change_count = (uint32_t)hooks[i].changes.count};
+    metrics = metrics_of_run(l, c, specs[0]);
     *out = (struct canary_plan){.specs = specs,
                                 .spec_count = (uint32_t)c->objects.count,
                                 .world = c->world,
-                                .metrics = c->metrics.items,
-                                .metric_count = (uint32_t)c->metrics.count,
+                                .metrics = metrics.items,
+                                .metric_count = (uint32_t)metrics.count,
                                 .hooks = plans,
                                 .hook_count = (uint32_t)c->hooks.count,
                                 .load_hooks = c->load_hooks,

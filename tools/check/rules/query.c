@@ -5,6 +5,7 @@
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/promql_lint.h"
+#include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/promql_tree.h"
 #include "adapters/metrics/template.h"
 #include "adapters/metrics/types.h"
@@ -241,6 +242,8 @@ static bool fill_in(char *text, size_t len)
 
         if (text[i] == '\\' && quoted && quote != '`') {
             i++;
+        } else if (!quoted && text[i] == '#') {
+            i = (size_t)(promql_piece_end(text + i) - text);
         } else if (!quoted && (text[i] == '"' || text[i] == '\'' || text[i] == '`')) {
             quoted = true;
             quote = text[i];
@@ -253,7 +256,9 @@ static bool fill_in(char *text, size_t len)
                 return false;
             end = (size_t)(close - text) + 2;
             word = i + 2 + strspn(text + i + 2, " \t\n-");
-            if (strncmp(text + word, "interval", 8) == 0 && !quoted) {
+            if (text[word] == '/' && !quoted) { /* a comment of the template */
+                memset(text + i, ' ', end - i);
+            } else if (strncmp(text + word, "interval", 8) == 0 && !quoted) {
                 memset(text + i, '0', end - i);
                 memcpy(text + end - 2, "1m", 2);
             } else if (quoted || (strcspn(text + word, " }") < 10 &&
@@ -263,8 +268,7 @@ static bool fill_in(char *text, size_t len)
                                   strncmp(text + word, "end", 3) != 0 &&
                                   strncmp(text + word, "range", 5) != 0 &&
                                   strncmp(text + word, "with", 4) != 0 &&
-                                  strncmp(text + word, "printf", 6) != 0 && text[word] != '$' &&
-                                  text[word] != '/')) {
+                                  strncmp(text + word, "printf", 6) != 0 && text[word] != '$')) {
                 memset(text + i, 'x', end - i);
             } else {
                 return false;
@@ -286,6 +290,24 @@ static bool is_victoria(const char *address)
             return true;
     }
     return false;
+}
+
+static void judge_comments(struct check *c, const struct node *query, const char *path)
+{
+    char *text = arena_strdup(check_scratch(c), query->text), *action = text, *end;
+    const char *comment;
+    struct node place;
+
+    /* What stands in {{ … }} is not PromQL. */
+    while (action && (action = strstr(action, "{{")) && (end = strstr(action, "}}")))
+        memset(action, ' ', (size_t)(end + 2 - action));
+    comment = text ? promql_hiding_comment(text) : NULL;
+    if (!comment)
+        return;
+    place = check_in_query(c, query, (size_t)(comment - text));
+    check_find(c, CM417, &place, path, "write it as {{/* … */}}, or move it above the query",
+               "Flagger and the profile flagger-1.44 send the query as one line, so this comment "
+               "hides the rest of it");
 }
 
 static void judge_promql(struct check *c, const struct node *query, const char *path,
@@ -337,5 +359,6 @@ void rules_query(struct check *c, const struct node *query, const char *path, co
     }
     if (!prometheus)
         return;
+    judge_comments(c, query, path);
     judge_promql(c, query, path, address);
 }
