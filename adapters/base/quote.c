@@ -289,3 +289,24 @@ void quote_wrapped(struct strbuf *b, const char *prefix, const char *s, size_t w
     }
     strbuf_release(&line);
 }
+
+void quote_shell(struct strbuf *b, const char *s)
+{
+    static const char plain[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./";
+    struct strbuf word = STRBUF_INIT;
+
+    if (*s && !s[strspn(s, plain)]) {
+        strbuf_adds(b, s);
+        return;
+    }
+    strbuf_addc(&word, '\'');
+    for (; *s; s++)
+        if (*s == '\'')
+            strbuf_adds(&word, "'\"'\"'");
+        else
+            strbuf_addc(&word, *s);
+    strbuf_addc(&word, '\'');
+    quote_line(b, strbuf_str(&word));
+    strbuf_release(&word);
+}

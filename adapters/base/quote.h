@@ -15,14 +15,17 @@
 void quote_line(struct strbuf *b, const char *s);
 /* The same as lines of at most `width` bytes, broken at blanks. Each begins with `prefix`. */
 void quote_wrapped(struct strbuf *b, const char *prefix, const char *s, size_t width);
-/* Does one of Azure or TeamCity stand at `s`, of which at most `max` bytes count? They are obeyed anywhere
- * in a line. */
+/* Does one of Azure or TeamCity stand at `s`, of which at most `max` bytes count? They are obeyed
+ * anywhere in a line. */
 bool quote_is_command(const char *s, size_t max);
 /* The line of a file that a message shows: as quote_line does, but with its tabs. */
 void quote_source(struct strbuf *b, const char *s, size_t len);
+/* One word of a command that the user may paste into a shell. */
+void quote_shell(struct strbuf *b, const char *s);
 /* A piece of a line of TAP: the same, and `#` begins no directive. */
 void quote_tap(struct strbuf *b, const char *s);
-/* A piece of a workflow command of GitHub: of its message, or of a property such as a file's name. */
+/* A piece of a workflow command of GitHub: of its message, or of a property such as a file's name.
+ */
 void quote_annotation(struct strbuf *b, const char *s, bool property);
 /* A piece of a line, or of a table's cell, in GitHub's Markdown; nobody is mentioned by it. */
 void quote_markdown(struct strbuf *b, const char *s);

@@ -169,6 +169,21 @@ static bool read_options(const struct args *args, struct check_options *o)
     return true;
 }
 
+static bool has_kind(const struct check *c, const char *kind)
+{
+    const struct kind_count *kinds;
+
+    for (size_t i = check_kinds(c, &kinds); i-- > 0;)
+        if (strcmp(kinds[i].kind, kind) == 0)
+            return true;
+    return false;
+}
+
+static bool lacks_canary(const struct check *c)
+{
+    return has_kind(c, "Deployment") && !has_kind(c, "Canary") && !has_kind(c, "Rollout");
+}
+
 static int check_inputs(struct check *c, const struct args *args)
 {
     struct check_config config = {0};
@@ -195,6 +210,9 @@ static int check_inputs(struct check *c, const struct args *args)
     }
     check_finish(c);
     print_results(c, args, format, piped);
+    fflush(stdout);
+    if (lacks_canary(c) && !from_cluster(args) && !args_has(args, "quiet"))
+        inputs_point_to_init(args->values, args->value_count);
     if (piped && piped != stdin)
         fclose(piped);
     fail_on = args_get(args, "fail-on", config.fail_on ? config.fail_on : "error");

@@ -367,6 +367,7 @@ static int compare(struct diffing *d)
         return rc;
     if (!manifests_canary(&d->a, NULL, 0) && !manifests_canary(&d->b, NULL, 0)) {
         fputs("coalmine diff: no Canary (flagger.app/v1beta1) in the files\n", stderr);
+        manifests_point_to_init(&d->b, &d->args->values[1], 1);
         return EXIT_INPUT;
     }
     rc = play(d);

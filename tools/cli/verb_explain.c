@@ -13,7 +13,7 @@
 
 struct explaining {
     const struct args *args;
-    const char *provider; /* of Canaries that name none */
+    const char *provider;  /* of Canaries that name none */
     struct pod_total pods; /* of the Canary that is being explained */
     cJSON *templates;      /* the same */
     bool json, markdown, color;
@@ -164,6 +164,7 @@ static int explain_all(struct explaining *e, const struct manifests *m)
     if (e->canaries == 0 && worst == EXIT_YES) {
         fprintf(stderr, "coalmine explain: no Canary (flagger.app/v1beta1)%s%s in the files\n",
                 only ? " named " : "", only ? only : "");
+        manifests_point_to_init(m, e->args->values, e->args->value_count);
         return EXIT_INPUT;
     }
     return worst;

@@ -124,7 +124,8 @@ static int play_faults(const struct mutation *m, const struct whatif_setup *s, d
 static void report_json(struct strbuf *out, const struct whatif_setup *s, const struct tally *t,
                         const struct strbuf *rows)
 {
-    strbuf_addf(out, ",\"caught\":%u,\"of\":%d,\"profile\":\"%s\",\"healthy\":{\"promoted\":%s,\"p\":",
+    strbuf_addf(out,
+                ",\"caught\":%u,\"of\":%d,\"profile\":\"%s\",\"healthy\":{\"promoted\":%s,\"p\":",
                 t->caught, FAULTS, whatif_profile(&s->source),
                 t->control == CONTROL_PROMOTED ? "true" : "false");
     whatif_add_number(out, (double)t->healthy.promoted / (double)t->healthy.runs);
@@ -139,11 +140,11 @@ static void report_text(struct strbuf *out, const struct whatif_setup *s, const 
     char share[16];
 
     strbuf_addf(out, "%-33s promoted %8s\n", "", "failures");
-    strbuf_addf(out, "%-8s %-4s %-19s %8s %8s  no fault: it must be promoted\n%s",
-                t->control == CONTROL_PROMOTED ? "ok" : "STOPPED", "", "healthy",
-                whatif_percent(share, sizeof share,
-                               (double)t->healthy.promoted / (double)t->healthy.runs),
-                "-", strbuf_str(rows));
+    strbuf_addf(
+        out, "%-8s %-4s %-19s %8s %8s  no fault: it must be promoted\n%s",
+        t->control == CONTROL_PROMOTED ? "ok" : "STOPPED", "", "healthy",
+        whatif_percent(share, sizeof share, (double)t->healthy.promoted / (double)t->healthy.runs),
+        "-", strbuf_str(rows));
     whatif_write_notes(out, s->plan.notes, "", false);
     if (s->metrics.is_blind)
         strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
@@ -269,6 +270,7 @@ static int run(const struct args *args)
     if (rc == 0 && !manifests_canary(&files, want.name, 0)) {
         fprintf(stderr, "coalmine mutate: no Canary%s%s (flagger.app/v1beta1) in the files\n",
                 want.name ? " " : "", want.name ? want.name : "");
+        manifests_point_to_init(&files, args->values, args->value_count);
         rc = EXIT_INPUT;
     }
     if (rc == 0)

@@ -217,6 +217,7 @@ static int read_files(struct proving *p, struct manifests *m, const char *const 
         fprintf(stderr, "coalmine prove: no Canary (flagger.app/v1beta1)%s%s in %s\n",
                 want.name ? " named " : "", want.name ? want.name : "",
                 count == 1 ? words[0] : "the files");
+    manifests_point_to_init(m, words, count);
     return m->code ? m->code : EXIT_INPUT;
 }
 

@@ -161,6 +161,7 @@ static int render_chosen(const struct args *args, struct render_request *request
         return rc;
     fprintf(stderr, "coalmine render: no Canary%s%s in the files\n", only != NULL ? " " : "",
             only != NULL ? only : "");
+    manifests_point_to_init(&shelf->files, args->values, args->value_count);
     return EXIT_INPUT;
 }
 

@@ -8,7 +8,7 @@
 #include "tools/args/profile.h"
 #include "adapters/base/terminal.h"
 #include "tools/cli/verbs.h"
-#include "tools/files/scenario_file.h"
+#include "tools/files/described_release.h"
 #include "tools/files/scenario_inputs.h"
 #include "tools/scenario/show.h"
 #include "tools/scenario/timeline.h"
@@ -22,6 +22,7 @@ enum { SKIPPED = -1 };
 struct simulation {
     const struct args *args;
     struct scenario_options options;
+    struct described_release described;
     struct manifests objects; /* of the files that are no scenarios */
     struct sim *sim;
     struct record record;
@@ -133,8 +134,23 @@ static int simulate_scenario(struct simulation *x, const char *path)
     return rc;
 }
 
-static void tell_assumed(const struct metric_readings *readings)
+/* The options describe another release than the file does. */
+static int pass_over_scenario(const struct simulation *x, const char *path)
 {
+    if (input_is_named(x->args, path))
+        return usage_error(x->args,
+                           "%s is a scenario, which describes its own release; "
+                           "--errors, --latency and --rps are for the files of a Canary",
+                           path);
+    fprintf(stderr,
+            "coalmine simulate: scenario %s is not played, because options describe the release\n",
+            path);
+    return SKIPPED;
+}
+
+static void tell_assumed(const struct simulation *x, const struct metric_readings *readings)
+{
+    const bool knows_latency = readings->knows_latency || x->described.latency_ms > 0;
     bool lacks_template = false;
 
     for (size_t i = 0; i < readings->count; i++) {
@@ -142,10 +158,48 @@ static void tell_assumed(const struct metric_readings *readings)
 
         if (m->how == READ_ASSUMED)
             fprintf(stderr, "coalmine: metric %s is assumed to pass: %s\n", m->name, m->why);
+        else if (m->sees_latency && !knows_latency)
+            fprintf(stderr, "coalmine: metric %s gets an assumed latency; --latency states one\n",
+                    m->name);
         lacks_template = lacks_template || m->lacks_template;
     }
     if (lacks_template)
         fputs("hint: name the file of the template too, or the folder that has both\n", stderr);
+}
+
+static int simulate_described(struct simulation *x, const struct scenario *plain,
+                              struct scenario_options options)
+{
+    struct strbuf text = STRBUF_INIT, talk = STRBUF_INIT;
+    struct scenario_file file;
+    int rc;
+
+    described_release_write(&x->described, plain, &options, &text);
+    options.assume = true;
+    rc = scenario_file_parse(plain->file, strbuf_str(&text), text.len, &options, &file, &talk,
+                             false);
+    for (size_t i = 0; rc != 0 && i < file.diags.count; i++) /* their lines are not the file's */
+        fprintf(stderr, "%s: error: %s\n", plain->file, file.diags.items[i].what);
+    for (uint32_t i = 0; rc == 0 && i < file.scenario->canary_count; i++)
+        tell_assumed(x, &file.scenario->canaries[i].readings);
+    if (rc == 0)
+        rc = simulate_runs(x, file.scenario);
+    scenario_file_close(&file);
+    strbuf_release(&talk);
+    strbuf_release(&text);
+    return rc;
+}
+
+static int simulate_healthy(struct simulation *x, const struct scenario *plain)
+{
+    if (!x->json)
+        fprintf(stderr,
+                "coalmine: %s holds no scenario: v2 is deployed, and all is healthy\n"
+                "hint: --errors 5%% or --latency 900ms plays a bad release\n",
+                plain->file);
+    for (uint32_t i = 0; !x->json && i < plain->canary_count; i++)
+        tell_assumed(x, &plain->canaries[i].readings);
+    return simulate_runs(x, plain);
 }
 
 /* The Canaries of one file are played together, with what all files say about them. */
@@ -171,17 +225,20 @@ static int simulate_canaries(struct simulation *x, const char *path)
         rc = scenario_file_parse(path, chosen[0]->source, chosen[0]->source_len, &options, &file,
                                  &talk, color_wanted(stderr));
     fwrite(strbuf_str(&talk), 1, talk.len, stderr);
-    if (rc == 0 && !x->json)
-        fprintf(stderr, "coalmine: %s holds no scenario: v2 is deployed, and all is healthy\n",
-                path);
-    for (uint32_t i = 0; rc == 0 && !x->json && i < file.scenario->canary_count; i++)
-        tell_assumed(&file.scenario->canaries[i].readings);
     if (rc == 0)
-        rc = simulate_runs(x, file.scenario);
+        rc = x->described.is_given ? simulate_described(x, file.scenario, options)
+                                   : simulate_healthy(x, file.scenario);
     scenario_file_close(&file);
     strbuf_release(&talk);
     free(chosen);
     return rc;
+}
+
+static int simulate_file(struct simulation *x, const char *path, enum input_kind kind)
+{
+    if (kind != INPUT_SCENARIO)
+        return simulate_canaries(x, path);
+    return x->described.is_given ? pass_over_scenario(x, path) : simulate_scenario(x, path);
 }
 
 /* All objects are read first, because a Canary's Deployment may be in a later file. */
@@ -217,8 +274,7 @@ static int simulate_all(struct simulation *x, struct arena *arena)
     if (x->json)
         fputs("[", stdout);
     for (size_t i = 0; kinds && i < in.count; i++) {
-        int rc = kinds[i] == INPUT_SCENARIO ? simulate_scenario(x, in.items[i])
-                                            : simulate_canaries(x, in.items[i]);
+        int rc = simulate_file(x, in.items[i], kinds[i]);
 
         played += rc != SKIPPED;
         if (rc > worst)
@@ -229,6 +285,7 @@ static int simulate_all(struct simulation *x, struct arena *arena)
     if (played == 0 && worst == EXIT_YES) {
         fprintf(stderr, "coalmine simulate: no Canary%s%s and no scenario in the files\n",
                 args_has(x->args, "name") ? " " : "", args_get(x->args, "name", ""));
+        manifests_point_to_init(&x->objects, x->args->values, x->args->value_count);
         worst = EXIT_INPUT;
     }
     manifests_release(&x->objects);
@@ -244,7 +301,7 @@ static int run_simulate(const struct args *a)
     char error[256];
     int rc;
 
-    if (!scenario_options_of(a, &x.options))
+    if (!scenario_options_of(a, &x.options) || !described_release_of(a, &x.described))
         return EXIT_USAGE;
     names = arena_new(0);
     x.options.provider = names ? manifests_provider(a, names) : NULL;
@@ -277,6 +334,9 @@ static int run_simulate(const struct args *a)
 }
 
 static const struct option_spec options[] = {
+    {.name = "errors", .value = "PERCENT"},
+    {.name = "latency", .value = "DURATION"},
+    {.name = "rps", .value = "N"},
     OUTPUT_OPTION("text|json"),
     {.name = "db", .value = "FILE"},
     {.name = "seed", .value = "N"},

@@ -86,6 +86,7 @@ static int run_test(const struct args *a)
         coverage_free(coverage);
         if (s.count == 0) {
             fputs("coalmine: there is no scenario to test, and no Canary\n", stderr);
+            manifests_point_to_init(&s.files, a->values, a->value_count);
             rc = EXIT_INPUT;
         }
     }

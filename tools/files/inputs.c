@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/base/quote.h"
 #include "tools/paths/kustomizations.h"
 
 bool input_is_named(const struct args *args, const char *path)
@@ -101,4 +102,18 @@ void inputs_quote(struct check *c)
             fclose(stream);
         }
     }
+}
+
+void inputs_point_to_init(const char *const *words, size_t count)
+{
+    struct strbuf command = STRBUF_INIT;
+
+    for (size_t i = 0; i < count; i++) {
+        strbuf_addc(&command, ' ');
+        quote_shell(&command, words[i]);
+    }
+    fprintf(stderr,
+            "hint: the files have a Deployment but no Canary; this prints one: coalmine init%s\n",
+            count > 0 ? strbuf_str(&command) : " -");
+    strbuf_release(&command);
 }

@@ -25,5 +25,7 @@ bool inputs_parse(const struct args *args, struct arena *arena, const char *path
 bool inputs_configure(struct check *c, const struct args *args, struct check_config *ret_config);
 /* Give the findings that have none their source line. After check_finish. */
 void inputs_quote(struct check *c);
+/* Say on stderr that the files have a Deployment, and how `init` writes a Canary for it. */
+void inputs_point_to_init(const char *const *words, size_t count);
 
 #endif

@@ -15,7 +15,7 @@ struct extent {
     bool is_canary, is_wanted; /* by its name */
     struct input_id id;        /* of the file */
     uint32_t col;
-    bool left;                 /* it is refused alone */
+    bool left; /* it is refused alone */
 };
 
 /* One file while it is judged. */
@@ -24,7 +24,7 @@ struct source {
     size_t len;
     struct documents objects; /* empty with a sink */
     size_t first, count;      /* its extents */
-    struct diags diags; /* of reading it here; check says the same, and more */
+    struct diags diags;       /* of reading it here; check says the same, and more */
     struct file_home home;
     struct input_id id;
     bool refused; /* as a whole */
@@ -201,14 +201,14 @@ static bool add_extent(struct reading *r, struct source *s, const struct documen
     }
     if (!file)
         return false;
-    r->extents[r->extent_count++] = (struct extent){.file = file,
-                                                    .id = file == s->path ? s->id
-                                                                          : input_id_of(file),
-                                                    .line = doc->root->line,
-                                                    .col = doc->root->col,
-                                                    .end_line = doc->root->end_line,
-                                                    .is_canary = document_is(doc, "Canary"),
-                                                    .is_wanted = is_wanted(r, s, doc)};
+    r->extents[r->extent_count++] =
+        (struct extent){.file = file,
+                        .id = file == s->path ? s->id : input_id_of(file),
+                        .line = doc->root->line,
+                        .col = doc->root->col,
+                        .end_line = doc->root->end_line,
+                        .is_canary = document_is(doc, "Canary"),
+                        .is_wanted = is_wanted(r, s, doc)};
     s->count++;
     return true;
 }
@@ -523,6 +523,16 @@ void manifests_release(struct manifests *m)
 {
     arena_free(m->arena);
     *m = (struct manifests){0};
+}
+
+void manifests_point_to_init(const struct manifests *m, const char *const *words, size_t count)
+{
+    bool has_deployment = false;
+
+    for (size_t i = 0; i < m->count; i++)
+        has_deployment = has_deployment || strcmp(document_kind(&m->items[i]), "Deployment") == 0;
+    if (has_deployment && m->code == 0 && !manifests_canary(m, NULL, 0))
+        inputs_point_to_init(words, count);
 }
 
 const char *manifests_provider(const struct args *args, struct arena *arena)

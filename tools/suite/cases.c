@@ -175,7 +175,7 @@ static int play_files(struct search *x)
     add_scenarios(x);
     scenarios = s->count;
     rc = play_from(s, 0);
-    if (rc != 0 || !x->has_canaries)
+    if (rc != 0 || (scenarios > 0 && !x->has_canaries))
         return rc;
     rc = add_canaries(x);
     return rc == 0 ? play_from(s, scenarios) : rc;

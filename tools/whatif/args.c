@@ -465,6 +465,7 @@ static int read_canary(struct whatif_setup *s, const struct args *args, const ch
     if (!doc) {
         fprintf(stderr, "coalmine %s: no Canary%s%s (flagger.app/v1beta1) in the files\n",
                 args->verb->name, want.name ? " " : "", want.name ? want.name : "");
+        manifests_point_to_init(files, words, count);
         return EXIT_INPUT;
     }
     options.pods = manifests_pods(files, doc);

@@ -1,0 +1,23 @@
+/*
+ * tools/files/described_release.h — a release that options describe in place of a scenario file:
+ * --errors, --latency and --rps.
+ */
+#ifndef COALMINE_FILES_DESCRIBED_RELEASE_H
+#define COALMINE_FILES_DESCRIBED_RELEASE_H
+
+#include "tools/files/scenario_file.h"
+
+struct described_release {
+    bool is_given; /* one of the options is */
+    double errors_percent;
+    ms_t latency_ms; /* 0 = as the old version */
+    double rps;      /* 0 = as a MetricSeries says, or a default */
+};
+
+/* Returns false after a usage error. */
+bool described_release_of(const struct args *a, struct described_release *ret_release);
+/* Write the scenario of that release. `plain` is what `options` give without a scenario. */
+void described_release_write(const struct described_release *r, const struct scenario *plain,
+                             const struct scenario_options *options, struct strbuf *out);
+
+#endif
