@@ -10,6 +10,7 @@
 
 #include <stdbool.h>
 
+#define HTTP_REFUSALS "4.."
 #define HTTP_FAILURES "5.."
 #define HTTP_FAILURES_OF_FLAGGER "5.*" /* the same statuses */
 /*
@@ -20,6 +21,7 @@
 #define GRPC_FAILURE_NAMES                                                                         \
     "Unknown|DeadlineExceeded|Unimplemented|Internal|Unavailable|DataLoss|"                        \
     "UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|DATA_LOSS"
+#define REFUSED(label) label "=~\"" HTTP_REFUSALS "\""
 #define EXCEPT(label, pattern) label "!~\"" pattern "\""
 
 /*
@@ -80,8 +82,8 @@
 struct exporter {
     const char *family; /* of the built-in queries that read it (builtin.h) */
     const char *requests, *duration;
-    double unit_ms;   /* of the duration */
-    bool misses_grpc; /* it knows only the HTTP status, so a failed gRPC call is a success */
+    double unit_ms;       /* of the duration */
+    bool misses_grpc;     /* it knows only the HTTP status, so a failed gRPC call is a success */
     const char *words[4]; /* in its series, also as Datadog and others name them; ends with NULL */
 };
 
@@ -94,10 +96,10 @@ enum label_subject {
     LABEL_OTHER,
     LABEL_POD,
     LABEL_WORKLOAD,
-    LABEL_APP,     /* a label of pods, which has the name of their workload; Services have it too */
+    LABEL_APP, /* a label of pods, which has the name of their workload; Services have it too */
     LABEL_SERVICE,
-    LABEL_JOB,     /* often a Service */
-    LABEL_SHARED,  /* something that both versions have in common, such as their namespace */
+    LABEL_JOB,    /* often a Service */
+    LABEL_SHARED, /* something that both versions have in common, such as their namespace */
 };
 enum label_subject exporter_label_subject(const char *label);
 

@@ -97,17 +97,19 @@ bool status_is_failure(const char *value)
     return promql_lets_through(&failures, value);
 }
 
-const char *status_good_values(const char *series, const char *label, const char *value)
+const struct status_form *status_form_of(const char *series, const char *label, const char *value)
 {
     /* clang-format off */
     static const struct {
-        const char *in_series, *seen, *good;
+        const char *in_series, *seen;
+        struct status_form form;
     } rows[] = {
-        {"",     "[1-5][0-9xX]{2}",          EXCEPT("", HTTP_FAILURES)},
-        {"rpc_", "0",                        EXCEPT("", GRPC_FAILURE_NUMBERS)},
-        {"rpc_", "OK",                       EXCEPT("", GRPC_FAILURE_NAMES)},
-        {"",     "succeeded|completed|done", "=~\"success|ok|succeeded|completed|done\""},
-        {"",     "success|ok",               "=~\"success|ok\""},
+        {"",     "[1-5][0-9xX]{2}",          {"", EXCEPT("", HTTP_FAILURES), REFUSED("")}},
+        {"rpc_", "0",                        {"codes=grpc", EXCEPT("", GRPC_FAILURE_NUMBERS), NULL}},
+        {"rpc_", "OK",                       {"codes=grpc", EXCEPT("", GRPC_FAILURE_NAMES), NULL}},
+        {"",     "succeeded|completed|done", {"good=success,ok,succeeded,completed,done",
+                                              "=~\"success|ok|succeeded|completed|done\"", NULL}},
+        {"",     "success|ok",               {"good=success,ok", "=~\"success|ok\"", NULL}},
     };
     /* clang-format on */
     const bool is_status = strstr(label, "status") || strstr(label, "code") ||
@@ -117,6 +119,6 @@ const char *status_good_values(const char *series, const char *label, const char
     for (size_t i = 0; is_status && i < sizeof rows / sizeof *rows; i++)
         if (strstr(series, rows[i].in_series) &&
             promql_lets_through(&(struct promql_matcher){label, "=~", rows[i].seen, NULL}, value))
-            return rows[i].good;
+            return &rows[i].form;
     return NULL;
 }

@@ -18,10 +18,13 @@ bool status_excludes_trouble(const struct promql_matcher *m);
 bool status_may_be_in(const char *label);
 /* Is this an HTTP status or the name of a gRPC status, and a failure of the server? */
 bool status_is_failure(const char *value);
-/*
- * If a label of `series` has this value, what follows the label in a matcher for the requests that
- * succeed? NULL = the label is no status. Codes get `!~`, and words `=~`.
- */
-const char *status_good_values(const char *series, const char *label, const char *value);
+
+/* One way to write a status. The matchers lack their label. */
+struct status_form {
+    const char *word; /* how coalmine.dev/series says it; "" for HTTP's codes, the default */
+    const char *good, *refused; /* `refused` is NULL without HTTP's codes */
+};
+/* The form of a label of `series` that has this value; NULL = the label is no status. */
+const struct status_form *status_form_of(const char *series, const char *label, const char *value);
 
 #endif

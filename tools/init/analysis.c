@@ -37,10 +37,9 @@ static bool ask_week(struct search *s, const char *function, const char *rate, d
 struct traffic traffic_ask(struct search *s, const struct requests *trial, const char *window)
 {
     struct arena *arena = s->app->all->arena;
-    const char *rate =
-        arena_printf(arena, "%s(sum(rate(%s[{{ interval }}])))",
-                     trial->is_native ? "histogram_count" : "",
-                     prometheus_selector(arena, trial->counter, "", trial->matchers));
+    const char *rate = arena_printf(
+        arena, "%s(sum(rate(%s[{{ interval }}])))", trial->is_native ? "histogram_count" : "",
+        prometheus_selector(arena, trial->counter, "", trial->matchers));
     struct traffic t = {0};
     double points = 0;
 
@@ -83,7 +82,8 @@ static size_t passes_of(const struct app *app, const struct analysis *a)
 /* The requests that the new version gets in one interval, at the n-th check that must pass. */
 static double per_check(const struct app *app, const struct analysis *a, size_t n, double rps)
 {
-    const size_t step = a->first_step + n < app->step_count ? a->first_step + n : app->step_count - 1;
+    const size_t step =
+        a->first_step + n < app->step_count ? a->first_step + n : app->step_count - 1;
     const int32_t weight = app->steps[step];
     const int32_t share = app->by_pods && app->pods > 0
                               ? pod_split_percent(pod_split_of(app->pods, app->split, weight))
@@ -106,8 +106,7 @@ static double checks_for_verdict(const struct app *app, const struct analysis *a
 /* The new pods start, the old ones are replaced, and the users return to the primary. */
 static int ticks_beside_checks(const struct app *app)
 {
-    return 2 + !app->wishes->in_place + !has_steps(app) +
-           (app_has_weights(app) && app->autoscaler);
+    return 2 + !app->wishes->in_place + !has_steps(app) + (app_has_weights(app) && app->autoscaler);
 }
 
 static ms_t usual_ms(const struct app *app, const struct analysis *a)
@@ -252,72 +251,6 @@ void analysis_choose(struct app *app)
     a->max_wait_ms = choose_max_wait(app, a);
 }
 
-/* ---- the annotations ---- */
-
-/* A gateway names each version's Service, and ingress-nginx marks the canary's requests. */
-static const char *matchers_of_side(struct arena *arena, const char *matchers)
-{
-    static const struct {
-        const char *canary, *side;
-    } words[] = {{"{{ service }}-canary", "{{ service }}-{{ variables.side }}"},
-                 {"canary!=\"\"", "canary{{ if eq variables.side \"canary\" }}!{{ end }}=\"\""}};
-
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-        const char *at = strstr(matchers, words[i].canary);
-
-        if (at)
-            return arena_printf(arena, "%.*s%s%s", (int)(at - matchers), matchers, words[i].side,
-                                at + strlen(words[i].canary));
-    }
-    return matchers;
-}
-
-static void add_count(const struct app *app, const char *metric, struct strbuf *out)
-{
-    struct arena *arena = app->all->arena;
-    const struct requests *r = &app->judging.requests;
-    const char *query = requests_counted(r, arena, matchers_of_side(arena, r->matchers));
-
-    strbuf_addf(out, "    coalmine.dev/judge-requests.%s: |\n", metric);
-    app_add_query(app, out, "      ", arena_printf(arena, "%s\n", query ? query : ""));
-}
-
-static void add_judge(const struct app *app, const char *metric, const char *kind,
-                      struct strbuf *out)
-{
-    const struct analysis *a = &app->analysis;
-
-    if (a->gather > 0)
-        strbuf_addf(out, "    coalmine.dev/judge.%s: threshold gather=%d max-wait=%s%s\n", metric,
-                    a->gather, duration_text(a->max_wait_ms).text, kind);
-}
-
-void analysis_add_annotations(const struct app *app, struct strbuf *out)
-{
-    const struct judging *j = &app->judging;
-    const bool own = j->metrics == METRICS_QUERIES;
-
-    strbuf_adds(out, "    coalmine.dev/quick-revert: 24h  # going back to a version of the last day "
-                     "needs no analysis\n");
-    if (has_steps(app) && app->analysis.first_step + 1 == app->step_count)
-        strbuf_addf(out, "    coalmine.dev/step-lengths: %d=%s  # two checks must pass\n",
-                    (int)app->steps[app->step_count - 1], duration_text(2 * interval_ms(app)).text);
-    if (app->analysis.gather > 0)
-        strbuf_adds(out, "    # Each check waits until the new version has had so many requests.\n");
-    if (own || app_has_built_in_success_rate(app))
-        add_judge(app, own ? "success-rate" : "request-success-rate",
-                  own ? " kind=success-rate" : "", out);
-    if (j->duration_max_ms > 0)
-        add_judge(app, own ? "duration" : "request-duration", "", out);
-    if (!own)
-        return;
-    strbuf_adds(out, "    # The requests of one version. A check does not fail just because none "
-                     "came.\n");
-    add_count(app, "success-rate", out);
-    if (j->duration_max_ms > 0)
-        add_count(app, "duration", out);
-}
-
 /* ---- the summary ---- */
 
 /* The smallest whole percentage of added errors that is stopped often enough. */
@@ -337,10 +270,12 @@ static void add_verdict(const struct app *app, struct strbuf *out)
 
     strbuf_addf(out, "  traffic     %.*f requests a second %s\n", t->usual < 10 ? 2 : 0, t->usual,
                 t->has_days ? "are usual" : "today; Prometheus has less than a day of data");
-    strbuf_addf(out, "  verdict     after %d request%s; stops 95 %% of the versions with %d %% errors\n",
+    strbuf_addf(out,
+                "  verdict     after %d request%s; stops 95 %% of the versions with %d %% errors\n",
                 app->analysis.gather, app->analysis.gather == 1 ? "" : "s", caught);
     if (caught > (int)(100 * CATCH_ERRORS + 0.5))
-        strbuf_addf(out, "              errors below %d %% may get through; a load test would help\n",
+        strbuf_addf(out,
+                    "              errors below %d %% may get through; a load test would help\n",
                     caught);
 }
 

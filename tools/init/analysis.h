@@ -1,4 +1,4 @@
-/* tools/init/analysis.h — steps, judges and bounds that fit a service's traffic, and their price. */
+/* tools/init/analysis.h — steps, judges and bounds that fit the traffic, and their price. */
 #ifndef COALMINE_INIT_ANALYSIS_H
 #define COALMINE_INIT_ANALYSIS_H
 
@@ -20,6 +20,7 @@ struct analysis {
     size_t first_step; /* of app.steps; those before it would get too few requests */
     int gather;        /* the requests for one verdict; 0 = checks do not wait */
     int success_min;
+    int refused_max; /* percent of 4xx; 0 = they are not judged */
     ms_t max_wait_ms;
 };
 
@@ -27,8 +28,6 @@ struct analysis {
 struct traffic traffic_ask(struct search *s, const struct requests *trial, const char *window);
 /* Set app->analysis once the metrics are known. */
 void analysis_choose(struct app *app);
-/* Lines of the Canary's annotations. */
-void analysis_add_annotations(const struct app *app, struct strbuf *out);
 /* Lines of the summary: the traffic, what the checks stop, and how long a release takes. */
 void analysis_add_summary(const struct app *app, struct strbuf *out);
 

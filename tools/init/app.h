@@ -5,11 +5,11 @@
 #ifndef COALMINE_INIT_APP_H
 #define COALMINE_INIT_APP_H
 
+#include "adapters/metrics/requests.h"
 #include "adapters/metrics/server_login.h"
 #include "engine/pod_split.h"
 #include "tools/init/analysis.h"
 #include "tools/init/prometheus.h"
-#include "tools/init/requests.h"
 #include "tools/init/routes.h"
 
 enum mesh { MESH_NONE, MESH_ISTIO, MESH_LINKERD, MESH_KUMA };

@@ -280,10 +280,19 @@ static const cJSON *series_of(struct search *s, const struct name *name)
 
 /* ---- the status ---- */
 
-/* A status code is preferred to a word, which may call a 404 a failure. */
-static const char *good_matcher(struct arena *arena, const char *name, const cJSON *series)
+static void set_status(struct arena *arena, const char *label, const struct status_form *form,
+                       struct requests *r)
 {
-    const char *by_word = NULL;
+    const char *quoted = prometheus_quoted(arena, label);
+
+    r->good = arena_printf(arena, "%s%s", quoted, form->good);
+    r->refused = form->refused ? arena_printf(arena, "%s%s", quoted, form->refused) : NULL;
+}
+
+/* A status code is preferred to a word, which may call a 404 a failure. */
+static void find_status(struct arena *arena, const char *name, const cJSON *series,
+                        struct requests *r)
+{
     const cJSON *one, *label;
 
     cJSON_ArrayForEach(one, series)
@@ -291,18 +300,17 @@ static const char *good_matcher(struct arena *arena, const char *name, const cJS
         cJSON_ArrayForEach(label, json_get(one, "metric"))
         {
             const char *value = cJSON_GetStringValue(label);
-            const char *good = value && label->string && is_plain_name(label->string)
-                                   ? status_good_values(name, label->string, value)
-                                   : NULL;
+            const struct status_form *form = value && label->string && is_plain_name(label->string)
+                                                 ? status_form_of(name, label->string, value)
+                                                 : NULL;
+            const bool is_code = form && *form->good == '!';
 
-            if (good && *good == '!')
-                return arena_printf(arena, "%s%s", prometheus_quoted(arena, label->string), good);
-            if (good && !by_word)
-                by_word =
-                    arena_printf(arena, "%s%s", prometheus_quoted(arena, label->string), good);
+            if (is_code || (form && !r->good))
+                set_status(arena, label->string, form, r);
+            if (is_code)
+                return;
         }
     }
-    return by_word;
 }
 
 /* ---- counters and durations ---- */
@@ -428,7 +436,7 @@ void counters_find(struct search *s, struct counters *ret_counters)
         if (r.is_native && !is_native_histogram(s, name))
             continue;
         series = series_of(s, name);
-        r.good = good_matcher(s->app->all->arena, name->undotted, series);
+        find_status(s->app->all->arena, name->undotted, series, &r);
         if (r.good == NULL) {
             if (!s->no_status &&
                 (ends_with(name->text, "_total") || ends_with(name->text, "_count")))

@@ -78,16 +78,3 @@ const char *prometheus_label(const cJSON *series, const char *name)
 {
     return json_str(json_get(series, "metric"), name);
 }
-
-const char *prometheus_quoted(struct arena *arena, const char *name)
-{
-    return strchr(name, '.') ? arena_printf(arena, "\"%s\"", name) : name;
-}
-
-const char *prometheus_selector(struct arena *arena, const char *name, const char *suffix,
-                                const char *matchers)
-{
-    if (strchr(name, '.'))
-        return arena_printf(arena, "{\"%s%s\",\n  %s}", name, suffix, matchers);
-    return arena_printf(arena, "%s%s{\n  %s}", name, suffix, matchers);
-}

@@ -26,10 +26,4 @@ bool prometheus_value(const cJSON *series, double *ret_value);
 /* A label of one such series, or NULL. */
 const char *prometheus_label(const cJSON *series, const char *name);
 
-/* A label's name as a query writes it. Prometheus 3 allows dots, within quotes. */
-const char *prometheus_quoted(struct arena *arena, const char *name);
-/* The selector of the metric NAME + SUFFIX. */
-const char *prometheus_selector(struct arena *arena, const char *name, const char *suffix,
-                                const char *matchers);
-
 #endif

@@ -1,9 +1,11 @@
 /* Write the first Canary of an application, with comments that say what to adjust. */
 #include "tools/init/app.h"
 
+#include "adapters/metrics/query_window.h"
 #include "adapters/router/features.h"
 #include "adapters/yaml/node.h"
 #include "adapters/yaml/yaml_out.h"
+#include "engine/duration.h"
 #include "tools/init/monitors.h"
 
 /* A port is a number or a name, so digits stay without quotes. */
@@ -303,6 +305,57 @@ static void add_templates(const struct app *app, struct strbuf *out)
     }
 }
 
+/* ---- judges ---- */
+
+static void add_count(const struct app *app, const char *metric, struct strbuf *out)
+{
+    struct arena *arena = app->all->arena;
+    const struct requests *r = &app->judging.requests;
+    const char *query = requests_counted(r, arena, requests_of_side(r, arena).matchers);
+
+    strbuf_addf(out, "    coalmine.dev/judge-requests.%s: |\n", metric);
+    app_add_query(app, out, "      ", arena_printf(arena, "%s\n", query ? query : ""));
+}
+
+static void add_judge(const struct app *app, const char *metric, const char *kind,
+                      struct strbuf *out)
+{
+    const struct analysis *a = &app->analysis;
+
+    if (a->gather > 0)
+        strbuf_addf(out, "    coalmine.dev/judge.%s: threshold gather=%d max-wait=%s%s\n", metric,
+                    a->gather, duration_text(a->max_wait_ms).text, kind);
+}
+
+static void add_judging(const struct app *app, struct strbuf *out)
+{
+    const struct judging *j = &app->judging;
+    const bool own = j->metrics == METRICS_QUERIES;
+
+    strbuf_adds(out,
+                "    coalmine.dev/quick-revert: 24h  # going back to a version of the last day "
+                "needs no analysis\n");
+    if ((app->by_pods || app_has_weights(app)) && app->analysis.first_step + 1 == app->step_count)
+        strbuf_addf(out, "    coalmine.dev/step-lengths: %d=%s  # two checks must pass\n",
+                    (int)app->steps[app->step_count - 1],
+                    duration_text(2 * query_span_ms(j->interval)).text);
+    if (app->analysis.gather > 0)
+        strbuf_adds(out,
+                    "    # Each check waits until the new version has had so many requests.\n");
+    if (own || app_has_built_in_success_rate(app))
+        add_judge(app, own ? "success-rate" : "request-success-rate",
+                  own ? " kind=success-rate" : "", out);
+    if (j->duration_max_ms > 0)
+        add_judge(app, own ? "duration" : "request-duration", "", out);
+    if (!own)
+        return;
+    strbuf_adds(out, "    # The requests of one version. A check does not fail just because none "
+                     "came.\n");
+    add_count(app, "success-rate", out);
+    if (j->duration_max_ms > 0)
+        add_count(app, "duration", out);
+}
+
 /* ---- the smoke test ---- */
 
 /* The name of a headless Service leads straight to the pods' own port. */
@@ -420,7 +473,7 @@ void app_write(const struct app *app, struct strbuf *out)
 
     add_head(app, out, "Canary", app->former ? app->former->name : app->deployment->name);
     add_annotations(app, out);
-    analysis_add_annotations(app, out);
+    add_judging(app, out);
     strbuf_adds(out, "spec:\n");
     add_field(out, "  provider: ", app->provider);
     if (metrics == METRICS_BUILT_IN || (metrics == METRICS_QUERIES && !has_templates(app)))

@@ -1,6 +1,6 @@
-/* tools/init/requests.h — the series that count an application's requests, and queries of them. */
-#ifndef COALMINE_INIT_REQUESTS_H
-#define COALMINE_INIT_REQUESTS_H
+/* adapters/metrics/requests.h — the series that count a service's requests, and queries of them. */
+#ifndef COALMINE_METRICS_REQUESTS_H
+#define COALMINE_METRICS_REQUESTS_H
 
 #include "adapters/base/arena.h"
 #include "adapters/metrics/exporters.h"
@@ -9,12 +9,14 @@
 struct requests {
     const char *counted_by; /* "the application" */
     const char *counter, *matchers;
-    const char *good; /* more matchers, for the requests that succeed */
+    const char *good;    /* more matchers, for the requests that succeed */
+    const char *refused; /* the same for those that get a 4xx; NULL = the status is not HTTP's */
     /* In place of all other matchers, for a trial before the Service NAME-canary exists; or NULL.
      */
     const char *trial_matchers;
     const char *duration;          /* a histogram or summary, without _bucket or _sum; or NULL */
     const char *duration_matchers; /* NULL = `matchers` */
+    int percentile;                /* of the duration; 0 = 99 */
     bool in_seconds;               /* else in milliseconds */
     bool is_mean;                  /* it has no buckets to take a percentile from */
     bool is_native;                /* the counter is a native histogram */
@@ -34,8 +36,11 @@ enum proxy {
 };
 const struct requests *requests_of_proxy(enum proxy proxy);
 
-/* Templates of queries: the percentage of requests that succeed, and milliseconds. */
+int requests_percentile(const struct requests *r);
+
+/* Templates of queries: the percentage of requests that succeed or get a 4xx, and milliseconds. */
 const char *requests_success_query(const struct requests *r, struct arena *arena);
+const char *requests_refusal_query(const struct requests *r, struct arena *arena);
 const char *requests_duration_query(const struct requests *r, struct arena *arena);
 /* A template of the expression that counts the requests of the window that have these matchers. */
 const char *requests_counted(const struct requests *r, struct arena *arena, const char *matchers);
@@ -43,5 +48,13 @@ const char *requests_counted(const struct requests *r, struct arena *arena, cons
 /* The same series, with a text before and after each list of matchers. */
 struct requests requests_with(const struct requests *r, struct arena *arena, const char *before,
                               const char *after);
+/* The same series of either version, for a model from metric_model_of_side(). */
+struct requests requests_of_side(const struct requests *r, struct arena *arena);
+
+/* A label's name as a query writes it. Prometheus 3 allows dots, within quotes. */
+const char *prometheus_quoted(struct arena *arena, const char *name);
+/* The selector of the metric NAME + SUFFIX. */
+const char *prometheus_selector(struct arena *arena, const char *name, const char *suffix,
+                                const char *matchers);
 
 #endif

@@ -1,23 +1,24 @@
-#include "tools/init/requests.h"
+#include "adapters/metrics/requests.h"
 
 #include <assert.h>
+#include <string.h>
 
 #include "adapters/metrics/promql_tree.h"
-#include "tools/init/prometheus.h"
 
 #define ISTIO(who, reporter)                                                                       \
     {                                                                                              \
         .counted_by = (who), .counter = ISTIO_REQUESTS,                                            \
         .matchers = reporter ", " ISTIO_NAMESPACE "=\"{{ namespace }}\", " ISTIO_WORKLOAD          \
                              "=\"{{ target }}\"",                                                  \
-        .good = ISTIO_SERVED, .duration = ISTIO_DURATION                                           \
+        .good = ISTIO_SERVED, .refused = REFUSED(ISTIO_STATUS), .duration = ISTIO_DURATION         \
     }
 #define TRAEFIK(before, after)                                                                     \
     {                                                                                              \
         .counted_by = "Traefik", .counter = TRAEFIK_REQUESTS,                                      \
         .matchers = "service=~\"" before "{{ namespace }}-{{ service }}-canary-" after "\"",       \
         .trial_matchers = "service=~\"" before "{{ namespace }}-{{ service }}-" after "\"",        \
-        .good = TRAEFIK_SERVED, .duration = TRAEFIK_DURATION, .in_seconds = true                   \
+        .good = TRAEFIK_SERVED, .refused = REFUSED("code"), .duration = TRAEFIK_DURATION,          \
+        .in_seconds = true                                                                         \
     }
 
 /* Probes and scrapes pass no gateway, and Istio's agent takes them past the sidecar. */
@@ -30,16 +31,19 @@ static const struct requests proxies[] = {
                                    "direction=\"inbound\", route_name!=\"probe\", "
                                    "target_port!=\"4191\"",
                        .good = LINKERD_SERVED,
+                       .refused = REFUSED("status_code"),
                        .duration = LINKERD_DURATION,
                        .caveat = "Linkerd has no label for the path, so scrapes of the application "
                                  "count as requests"},
-    [PROXY_CONTOUR] =
-        {.counted_by = "Contour's Envoy",
-         .counter = ENVOY_REQUESTS,
-         .matchers = ENVOY_CLUSTER "=~\"{{ namespace }}_{{ service }}-canary_[0-9a-zA-Z-]+\"",
-         .trial_matchers = ENVOY_CLUSTER "=~\"{{ namespace }}_{{ service }}_[0-9a-zA-Z-]+\"",
-         .good = ENVOY_SERVED,
-         .duration = ENVOY_DURATION},
+    [PROXY_CONTOUR] = {.counted_by = "Contour's Envoy",
+                       .counter = ENVOY_REQUESTS,
+                       .matchers =
+                           ENVOY_CLUSTER "=~\"{{ namespace }}_{{ service }}-canary_[0-9a-zA-Z-]+\"",
+                       .trial_matchers =
+                           ENVOY_CLUSTER "=~\"{{ namespace }}_{{ service }}_[0-9a-zA-Z-]+\"",
+                       .good = ENVOY_SERVED,
+                       .refused = REFUSED(ENVOY_STATUS),
+                       .duration = ENVOY_DURATION},
     [PROXY_TRAEFIK_GATEWAY] = TRAEFIK("(.*-svc-)?", "[0-9a-z-]+@kubernetesgateway"),
     [PROXY_TRAEFIK] = TRAEFIK("", "[0-9a-zA-Z-]+@kubernetescrd"),
     [PROXY_NGINX] = {.counted_by = "ingress-nginx",
@@ -48,6 +52,7 @@ static const struct requests proxies[] = {
                                  "canary!=\"\"",
                      .trial_matchers = "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\"",
                      .good = NGINX_SERVED,
+                     .refused = REFUSED("status"),
                      .duration = NGINX_DURATION,
                      .in_seconds = true,
                      .is_mean = true},
@@ -57,6 +62,19 @@ const struct requests *requests_of_proxy(enum proxy proxy)
 {
     assert(proxy < PROXY_NONE);
     return &proxies[proxy];
+}
+
+const char *prometheus_quoted(struct arena *arena, const char *name)
+{
+    return strchr(name, '.') ? arena_printf(arena, "\"%s\"", name) : name;
+}
+
+const char *prometheus_selector(struct arena *arena, const char *name, const char *suffix,
+                                const char *matchers)
+{
+    if (strchr(name, '.'))
+        return arena_printf(arena, "{\"%s%s\",\n  %s}", name, suffix, matchers);
+    return arena_printf(arena, "%s%s{\n  %s}", name, suffix, matchers);
 }
 
 static const char *sum_of(struct arena *arena, const char *by, const char *name, const char *suffix,
@@ -82,13 +100,29 @@ const char *requests_counted(const struct requests *r, struct arena *arena, cons
     return sum_of(arena, "", r->counter, "", matchers);
 }
 
-/* Until a request succeeds there is no series of good ones, which means 0 %. */
+/* Until the first such request there is no series of them, which means 0 %. */
+static const char *percentage(const struct requests *r, struct arena *arena, const char *status)
+{
+    const char *part = arena_printf(arena, "%s,\n  %s", r->matchers, status);
+
+    return arena_printf(arena, "100 * (%s or vector(0))\n/ %s\n", requests_counted(r, arena, part),
+                        requests_counted(r, arena, r->matchers));
+}
+
 const char *requests_success_query(const struct requests *r, struct arena *arena)
 {
-    const char *good = arena_printf(arena, "%s,\n  %s", r->matchers, r->good);
+    return percentage(r, arena, r->good);
+}
 
-    return arena_printf(arena, "100 * (%s or vector(0))\n/ %s\n", requests_counted(r, arena, good),
-                        requests_counted(r, arena, r->matchers));
+const char *requests_refusal_query(const struct requests *r, struct arena *arena)
+{
+    assert(r->refused != NULL);
+    return percentage(r, arena, r->refused);
+}
+
+int requests_percentile(const struct requests *r)
+{
+    return r->percentile > 0 ? r->percentile : 99;
 }
 
 const char *requests_duration_query(const struct requests *r, struct arena *arena)
@@ -98,13 +132,13 @@ const char *requests_duration_query(const struct requests *r, struct arena *aren
 
     assert(r->duration != NULL);
     if (r->duration_is_native)
-        return arena_printf(arena, "%shistogram_quantile(0.99, %s)\n", scale,
-                            native_sum_of(arena, r->duration, matchers));
+        return arena_printf(arena, "%shistogram_quantile(0.%02d, %s)\n", scale,
+                            requests_percentile(r), native_sum_of(arena, r->duration, matchers));
     if (r->is_mean)
         return arena_printf(arena, "%s%s\n/ %s\n", scale,
                             sum_of(arena, "", r->duration, "_sum", matchers),
                             sum_of(arena, "", r->duration, "_count", matchers));
-    return arena_printf(arena, "%shistogram_quantile(0.99, %s)\n", scale,
+    return arena_printf(arena, "%shistogram_quantile(0.%02d, %s)\n", scale, requests_percentile(r),
                         sum_of(arena, " by (le) ", r->duration, "_bucket", matchers));
 }
 
@@ -123,4 +157,32 @@ struct requests requests_with(const struct requests *r, struct arena *arena, con
     changed.trial_matchers = around(arena, before, r->trial_matchers, after);
     changed.duration_matchers = around(arena, before, r->duration_matchers, after);
     return changed;
+}
+
+/* A gateway names each version's Service, and ingress-nginx marks the canary's requests. */
+static const char *matchers_of_side(struct arena *arena, const char *matchers)
+{
+    static const struct {
+        const char *canary, *side;
+    } words[] = {{"{{ service }}-canary", "{{ service }}-{{ variables.side }}"},
+                 {"canary!=\"\"", "canary{{ if eq variables.side \"canary\" }}!{{ end }}=\"\""}};
+
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+        const char *at = strstr(matchers, words[i].canary);
+
+        if (at)
+            return arena_printf(arena, "%.*s%s%s", (int)(at - matchers), matchers, words[i].side,
+                                at + strlen(words[i].canary));
+    }
+    return matchers;
+}
+
+struct requests requests_of_side(const struct requests *r, struct arena *arena)
+{
+    struct requests side = *r;
+
+    side.matchers = matchers_of_side(arena, r->matchers);
+    if (r->duration_matchers)
+        side.duration_matchers = matchers_of_side(arena, r->duration_matchers);
+    return side;
 }
