@@ -171,6 +171,8 @@ struct answer {
      */
     bool primary_is_quiet;
     bool primary_is_idle; /* with primary_is_quiet: it has no users, so its silence says nothing */
+    bool has_primary_value; /* ASK_METRIC: see evidence_needs_primary() */
+    bool is_certain;        /* ASK_METRIC: see evidence_best_quantile() */
     /* ASK_SAVE, whatever its outcome: it records configs that the target's pods have not read. */
     bool stale_pods;
     bool forbidden; /* OUTCOME_UNREAD or a failed ASK_SAVE: the API server answered, and refused */
@@ -180,7 +182,8 @@ struct answer {
     /* ASK_CANARY_READY in a promotion by pods: the canary holds the room that the primary needs. */
     bool blocks_primary;
     int32_t primary, canary;
-    double value; /* metric: rate in percent, duration in milliseconds, else as queried */
+    double value;         /* metric: rate in percent, duration in milliseconds, else as queried */
+    double primary_value; /* the same of the primary, in the same window */
     /*
      * Metric: the window that the value covers, in wall time; 0 = unknown. Only explanations use
      * it, the engine does not.

@@ -27,13 +27,14 @@ enum fact {
     F_FINALIZER = 1 << 19,    /* TICK_FINALIZE */
 
     /* How far the tick has got. */
+    F_DISASTER = 1 << 23, /* its check has failed so badly that no other one is needed */
     F_COUNTED =
         1 << 24, /* this tick is counted in rollout.release.unjudged until it completes a check */
-    F_KEEP_COUNT = 1 << 25,   /* store rollout.release.unjudged at the end, if it has changed */
-    F_UNCHANGED = 1 << 26,    /* at rest, and this tick has found no new revision */
-    F_POST_ROLLOUT = 1 << 27, /* the end is stored, and the post-rollout hooks are called */
-    F_ENDED = 1 << 28,        /* only the wrap-up is left */
-    F_WRAPPING_UP = 1 << 29,  /* the wrap-up looks after the users, because the tick has not */
+    F_KEEP_COUNT = 1 << 25,    /* store rollout.release.unjudged at the end, if it has changed */
+    F_UNCHANGED = 1 << 26,     /* at rest, and this tick has found no new revision */
+    F_POST_ROLLOUT = 1 << 27,  /* the end is stored, and the post-rollout hooks are called */
+    F_ENDED = 1 << 28,         /* only the wrap-up is left */
+    F_WRAPPING_UP = 1 << 29,   /* the wrap-up looks after the users, because the tick has not */
     F_ROUTE_REFUSED = 1 << 30, /* the tick rolls back only because the gateway refuses the route */
 };
 

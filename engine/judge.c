@@ -318,8 +318,8 @@ void judge_forget_windows(struct judge_state *sums)
 }
 
 /* What the canary should have got beside so many requests of the primary; 0 = nobody knows. */
-static double requests_due(const struct spec *spec, const struct metric_spec *metric, int32_t weight,
-                           double primary_requests)
+static double requests_due(const struct spec *spec, const struct metric_spec *metric,
+                           int32_t weight, double primary_requests)
 {
     const int32_t share = weight > 0 && weight < WEIGHT_TOTAL ? spec_share(spec, weight) : 0;
 
@@ -367,20 +367,27 @@ static uint16_t one_more(uint16_t run)
     return run < UINT16_MAX ? (uint16_t)(run + 1) : run;
 }
 
+static double percent_failed(const struct judge_spec *judge, double value)
+{
+    return judge->is_error_rate ? value : 100 - value;
+}
+
 uint64_t judge_errors_certain(const struct judge_spec *judge)
 {
-    if (!judge->is_success_rate || judge->min_samples == 0 ||
-        !(judge->bound > 0 && judge->bound <= 100))
+    const bool is_rate = judge->is_success_rate || (judge->is_error_rate && judge->has_bound);
+    const double allowed = percent_failed(judge, judge->bound);
+
+    if (!is_rate || judge->min_samples == 0 || !(allowed >= 0 && allowed < 100))
         return 0;
-    return (uint64_t)((double)judge->min_samples * (100 - judge->bound) / 100 + 1e-6) + 1;
+    return (uint64_t)((double)judge->min_samples * allowed / 100 + 1e-6) + 1;
 }
 
 bool judge_is_certain(const struct judge_spec *judge, const struct answer *a)
 {
     uint64_t certain = judge_errors_certain(judge);
-    double errors = (double)a->canary_requests * (100 - a->value) / 100;
+    double errors = (double)a->canary_requests * percent_failed(judge, a->value) / 100;
 
-    return certain > 0 && errors + 1e-6 >= (double)certain;
+    return a->is_certain || (certain > 0 && errors + 1e-6 >= (double)certain);
 }
 
 static enum verdict look(struct judge_state *state, const struct judge_spec *judge, bool outside,

@@ -21,7 +21,7 @@ enum verdict judge_look(struct judge_state *state, const struct judge_spec *judg
  * number.
  */
 uint64_t judge_errors_certain(const struct judge_spec *judge);
-/* Does this answer hold so many errors? */
+/* Does this answer hold so many errors, or so many slow requests? */
 bool judge_is_certain(const struct judge_spec *judge, const struct answer *a);
 /* Does a check gather requests for this judge, in a window that grows? */
 static inline bool judge_gathers(const struct judge_spec *judge)
@@ -34,8 +34,8 @@ static inline bool judge_has_plenty(const struct judge_spec *judge, uint64_t req
     return requests / 2 >= judge->min_samples;
 }
 /*
- * With min-samples in a long step, windows with too few requests add up. Add this one to `sums`, and
- * make `answer` the mean of all of them. After a verdict, call judge_forget_windows().
+ * With min-samples in a long step, windows with too few requests add up. Add this one to `sums`,
+ * and make `answer` the mean of all of them. After a verdict, call judge_forget_windows().
  */
 void judge_add_window(struct judge_state *sums, const struct spec *spec,
                       const struct metric_spec *metric, struct answer *answer);
@@ -55,11 +55,17 @@ bool judge_excuses_empty(uint16_t *due, const struct spec *spec, const struct me
  */
 #define JUDGE_STALL_REQUESTS 20
 bool judge_sees_stall(struct judge_state *state, const struct spec *spec,
-                      const struct metric_spec *metric, int32_t weight, const struct answer *answer);
+                      const struct metric_spec *metric, int32_t weight,
+                      const struct answer *answer);
 /* Does the judge compare the canary with the primary? Those that do share alpha. */
 static inline bool judge_compares(const struct judge_spec *judge)
 {
     return judge->kind == JUDGE_ANYTIME || judge->kind == JUDGE_MANN_WHITNEY;
+}
+/* Can the primary's value change what a value out of bounds means? */
+static inline bool judge_asks_primary(const struct judge_spec *judge)
+{
+    return judge->disaster > 0 || judge->excused_by_primary;
 }
 /* Is a value out of bounds a reason for this judge to fail? */
 static inline bool judge_uses_bounds(const struct judge_spec *judge)

@@ -218,6 +218,7 @@ static const struct {
     [ALERT_UNREAD] = {"UNREAD", ALERT_ERROR, false},
     [ALERT_UNJUDGED] = {"UNJUDGED", ALERT_ERROR, false},
     [ALERT_REFUSED] = {"REFUSED", ALERT_ERROR, false},
+    [ALERT_DISASTER] = {"DISASTER", ALERT_ERROR, false},
     [ALERT_WATCH] = {"WATCH", ALERT_ERROR, false},
 };
 

@@ -125,7 +125,10 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(WORKER_STOPPED, N) \
     X(SILENT, W) \
     X(LET_THROUGH, W) \
-    X(PODS_START, N)
+    X(PODS_START, N) \
+    X(RB_DISASTER, W) \
+    X(M_SHARED, N) \
+    X(M_UNCOMPARED, W)
 /* clang-format on */
 
 enum event_id {
@@ -161,6 +164,7 @@ enum alert_id {
     ALERT_GROUP,
     ALERT_WAIT_LATE,
     ALERT_MANUAL_STEP,
+    ALERT_DISASTER,
     ALERT_ID_COUNT
 };
 const char *alert_severity_name(enum alert_severity s); /* "info", "warn", "error" */

@@ -74,6 +74,12 @@ bool pace_is_watching(const struct spec *s, const struct status *status)
     return status->canary_weight == WEIGHT_TOTAL && status->iterations >= pace_watch_start(s);
 }
 
+bool pace_gives_all_users(const struct spec *s, int32_t weight, bool watching)
+{
+    return weight >= WEIGHT_TOTAL && spec_has_routes(s) &&
+           (watching || spec_strategy(s) != STRATEGY_AB);
+}
+
 bool pace_is_at_manual_step(const struct spec *s, const struct status *status)
 {
     if (!spec_has_manual_steps(s) || pace_is_watching(s, status))

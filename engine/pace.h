@@ -50,6 +50,8 @@ int64_t pace_long_checks(const struct spec *s);
 /* What status.iterations says when the watch begins. */
 int32_t pace_watch_start(const struct spec *s);
 bool pace_is_watching(const struct spec *s, const struct status *status);
+/* Has the primary no users at this weight? An A/B test leaves it those who do not match. */
+bool pace_gives_all_users(const struct spec *s, int32_t weight, bool watching);
 /* Is an analysis with this status at a manual step, approved or not? */
 bool pace_is_at_manual_step(const struct spec *s, const struct status *status);
 /* Do windows with fewer requests than min-samples add up? They do in a long step and the watch. */

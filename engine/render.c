@@ -106,6 +106,10 @@ static const char *const event_texts[EVENT_COUNT] = {
     [EVENT_STAY] = "Keep %N at canary weight %a until %b checks have passed",
     [EVENT_WATCH] = "Watching %N with all traffic until %a checks have passed",
     [EVENT_RB_WATCH] = "Rolling back %N a check failed during the watch",
+    [EVENT_RB_DISASTER] =
+        "Rolling back %N at once: far too many requests fail, but not on the primary",
+    [EVENT_M_SHARED] = "Not counting %m %x against %N: the primary is out of bounds too",
+    [EVENT_M_UNCOMPARED] = "No verdict on %m %x of %N: the primary has no users to compare with",
     [EVENT_QUICK_REVERT] = "Promoting %N without analysis, its primary ran this version lately",
     [EVENT_M_OBSERVED] = "Observed metric %m of %N would have failed this check at %x",
     [EVENT_M_OBSERVED_NONE] = "Observed metric %m of %N has no value: %e",
@@ -148,6 +152,7 @@ static const char *const alert_texts[ALERT_ID_COUNT] = {
     [ALERT_REFUSED] = "Rolling back because %e",
     [ALERT_WAIT_LATE] = "The Canary has waited %d for %e: %s",
     [ALERT_MANUAL_STEP] = "Canary is waiting for approval at a manual step.",
+    [ALERT_DISASTER] = "Far too many requests fail, but not on the primary",
     [ALERT_WATCH] = "A check failed during the watch",
 };
 

@@ -210,7 +210,7 @@ bool metric_counts_primary(const struct spec *s, const struct metric_spec *m)
 
 unsigned judge_inputs(const struct judge_spec *j)
 {
-    unsigned inputs = j->min_samples > 0 ? INPUT_REQUESTS : 0;
+    unsigned inputs = j->min_samples > 0 || j->disaster > 0 ? INPUT_REQUESTS : 0;
 
     if (j->kind == JUDGE_ANYTIME)
         inputs |= INPUT_REQUESTS | INPUT_COUNTS;

@@ -67,11 +67,14 @@ struct judge_spec {
     double tolerance;     /* MANN_WHITNEY: allowed relative shift */
     double critical;      /* MANN_WHITNEY: the normal quantile of 1 - alpha */
     bool low_is_bad;      /* MANN_WHITNEY: the metric falls when things get worse */
-    bool says_success_rate; /* the annotation says kind=success-rate */
-    bool ignores_bounds;  /* ANYTIME, MANN_WHITNEY: the annotation says bounds=ignore */
+    bool says_success_rate;  /* the annotation says kind=success-rate */
+    bool ignores_bounds;     /* ANYTIME, MANN_WHITNEY: the annotation says bounds=ignore */
+    double disaster;         /* so many times the allowed errors roll back at once; 0 = none do */
+    bool excused_by_primary; /* a value out of bounds passes if the primary's is out too */
+    bool is_error_rate;      /* the metric is the percentage of bad requests */
     /* The rest is 0 without strict-judges. */
     bool keeps_bounds; /* ANYTIME, MANN_WHITNEY: a value out of bounds fails, too */
-    bool has_bound; /* the Canary sets a bound on the bad side */
+    bool has_bound;    /* the Canary sets a bound on the bad side */
     double bound;
     bool is_success_rate;
     uint32_t patience;    /* MANN_WHITNEY: how many suspicious looks in a row may wait */
@@ -149,9 +152,9 @@ struct pod_amount {
 
 /* What the target's manifest says about its pods. The engine does not read it. */
 struct pod_total {
-    int32_t replicas; /* with weight by pods; an autoscaler's minimum; 0 = unknown */
-    bool no_surge;    /* with weight by pods: maxSurge is 0 */
-    bool recreates;   /* strategy Recreate */
+    int32_t replicas;    /* with weight by pods; an autoscaler's minimum; 0 = unknown */
+    bool no_surge;       /* with weight by pods: maxSurge is 0 */
+    bool recreates;      /* strategy Recreate */
     bool prefers_nearby; /* with weight by pods: the Service prefers pods of a zone or node */
     struct pod_amount surge, unavailable;
 };

@@ -1,5 +1,6 @@
 #include "sim/metric.h"
 
+#include "engine/evidence.h"
 #include "engine/num.h"
 
 #include <string.h>
@@ -24,6 +25,16 @@ static void answer_nothing(struct answer *out)
     out->outcome = OUTCOME_NO_VALUE;
     out->text = no_values;
     out->text_len = sizeof no_values - 1;
+}
+
+double metric_quantile(const struct metric_query *query, double quantile, struct answer *out)
+{
+    if (!query->at_best)
+        return quantile;
+    quantile = evidence_best_quantile(&query->spec->analysis.metrics[query->index].judge, quantile,
+                                      out->canary_requests);
+    out->is_certain = quantile > 0;
+    return quantile;
 }
 
 /* A source that hands on to others can do what all of them can. */
@@ -218,9 +229,8 @@ static bool same_exposure(const struct exposure_step *a, const struct exposure_s
     return a->primary_weight == b->primary_weight && a->canary_weight == b->canary_weight &&
            a->mirrored == b->mirrored && a->primary_up == b->primary_up &&
            a->canary_up == b->canary_up && a->rolling == b->rolling && a->loaded == b->loaded &&
-           a->primary == b->primary &&
-           a->canary == b->canary && a->primary_since_ms == b->primary_since_ms &&
-           a->canary_since_ms == b->canary_since_ms;
+           a->primary == b->primary && a->canary == b->canary &&
+           a->primary_since_ms == b->primary_since_ms && a->canary_since_ms == b->canary_since_ms;
 }
 
 void exposure_add(struct exposure *x, const struct exposure_step *step)
@@ -517,7 +527,7 @@ struct window traffic_scrapes(const struct traffic_model *t, const struct metric
 }
 
 static bool model_latency(const struct traffic_metric *m, const struct metric_query *q,
-                          bool primary, ms_t from, ms_t to, double *ret_ms)
+                          bool primary, ms_t from, ms_t to, double quantile, double *ret_ms)
 {
     struct mixture mixture;
     struct slice s;
@@ -530,7 +540,7 @@ static bool model_latency(const struct traffic_metric *m, const struct metric_qu
                         primary ? &s.primary : &s.canary);
     if (mixture.total <= 0)
         return false;
-    *ret_ms = mixture_quantile(&mixture, m->quantile);
+    *ret_ms = mixture_quantile(&mixture, quantile);
     return true;
 }
 
@@ -581,8 +591,9 @@ static void model_evaluate(const struct metric_source *self, const struct metric
         answer_value(q, requests * 1000.0 / (double)(last - first), out);
         return;
     }
-    if (requests <= 0 ||
-        (m->value == MODEL_LATENCY && !model_latency(m, q, primary, first, last, &value))) {
+    if (requests <= 0 || (m->value == MODEL_LATENCY &&
+                          !model_latency(m, q, primary, first, last,
+                                         metric_quantile(q, m->quantile, out), &value))) {
         answer_nothing(out);
         return;
     }

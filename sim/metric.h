@@ -19,12 +19,12 @@
 #define EXPOSURE_STEPS_MAX 64
 struct exposure_step {
     ms_t from_ms;
-    int16_t primary_weight, canary_weight; /* percent of the live requests */
-    bool mirrored;                         /* the canary gets a copy of each request too */
-    bool primary_up, canary_up;            /* at least one ready pod */
-    bool rolling;               /* a rollout is under way */
-    bool loaded;                /* load generators are at work */
-    revision_t primary, canary; /* revisions on each side */
+    int16_t primary_weight, canary_weight;  /* percent of the live requests */
+    bool mirrored;                          /* the canary gets a copy of each request too */
+    bool primary_up, canary_up;             /* at least one ready pod */
+    bool rolling;                           /* a rollout is under way */
+    bool loaded;                            /* load generators are at work */
+    revision_t primary, canary;             /* revisions on each side */
     ms_t primary_since_ms, canary_since_ms; /* since when that revision has been serving there */
 };
 struct exposure {
@@ -46,9 +46,14 @@ struct metric_query {
     uint32_t call;       /* n-th evaluation of this metric in this run, from 1 */
     revision_t revision; /* under test */
     bool primary;        /* the primary's value is wanted instead; only of sources with `sides` */
+    /* A source that knows its quantile answers evidence_best_quantile(), and sets is_certain. */
+    bool at_best;
     const struct exposure *exposure;
     struct rng *rng; /* of this metric and evaluation alone */
 };
+
+/* The quantile that a source is to compute for its `quantile`. `out` has the counts. */
+double metric_quantile(const struct metric_query *query, double quantile, struct answer *out);
 
 struct metric_source {
     /*

@@ -47,7 +47,9 @@ bool verdict_value(const struct metric_spec *m, enum metric_ask what, enum wante
     const double bad[] = {b.has_max ? b.max + margin(b.max) : b.min, b.min - margin(b.min), 0, 100};
     const double *values = inside ? good : bad;
 
-    *ret_value = good[0];
+    *ret_value = wanted == WANTED_DISASTER ? 0 : good[0];
+    if (wanted == WANTED_DISASTER)
+        return m->judge.disaster > 0 && !bounds_allow(&b, 0);
     if (wanted == WANTED_TOO_FEW)
         return m->judge.min_samples > 0 || m->judge.kind == JUDGE_MANN_WHITNEY;
     for (size_t i = 0; i < sizeof good / sizeof *good; i++) {
@@ -68,7 +70,14 @@ void verdict_feed(const struct metric_spec *m, enum wanted_verdict wanted, struc
     if ((inputs & INPUT_REQUESTS) && wanted != WANTED_TOO_FEW) {
         out->canary_requests = m->judge.min_samples + REQUESTS;
         out->primary_requests = out->canary_requests * REQUESTS;
-        out->canary_errors = wanted == WANTED_BAD ? ERRORS : 0;
+        out->canary_errors = wanted == WANTED_GOOD ? 0 : ERRORS;
+    }
+    if (wanted == WANTED_DISASTER || m->judge.excused_by_primary) {
+        struct threshold_range b;
+
+        metric_bounds(m, &b);
+        out->has_primary_value = true;
+        out->primary_value = b.has_min ? b.min : b.max;
     }
     if (inputs & INPUT_SAMPLES) {
         out->primary_samples = usual;
@@ -86,12 +95,16 @@ static void evaluate(const struct metric_source *self, const struct metric_query
 
     verdict_value(m, (enum metric_ask)q->kind, wanted, &out->value);
     verdict_feed(m, wanted, out);
+    if (q->primary) /* the answer about the canary has said all that the verdict needs */
+        out->outcome = OUTCOME_NO_VALUE;
 }
 
 const struct metric_source *verdict_source(enum wanted_verdict wanted)
 {
-    static const struct metric_source sources[] = {
-        {evaluate, true, true}, {evaluate, true, true}, {evaluate, true, true}};
+    static const struct metric_source sources[] = {{evaluate, true, true},
+                                                   {evaluate, true, true},
+                                                   {evaluate, true, true},
+                                                   {evaluate, true, true}};
 
     return &sources[wanted];
 }

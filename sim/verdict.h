@@ -4,7 +4,7 @@
 
 #include "sim/metric.h"
 
-enum wanted_verdict { WANTED_GOOD, WANTED_BAD, WANTED_TOO_FEW };
+enum wanted_verdict { WANTED_GOOD, WANTED_BAD, WANTED_TOO_FEW, WANTED_DISASTER };
 
 /* Does its judge compare the two sides, and leave the bounds alone? */
 bool metric_is_compared(const struct metric_spec *m);

@@ -1,4 +1,5 @@
 /* Who answers from outside the cluster: webhooks and metric servers. */
+#include "engine/evidence.h"
 #include "engine/pace.h"
 #include "sim/world_parts.h"
 
@@ -132,7 +133,8 @@ void world_prefix_builtin(struct world *w, const struct ask *ask, struct answer 
 
 /*
  * What judges that compare are fed with: a value of each side for each window since the canary
- * began to serve. The operator asks its metric server for the same (adapters/operator/ask/judge_samples.c).
+ * began to serve. The operator asks its metric server for the same
+ * (adapters/operator/ask/judge_samples.c).
  */
 static void add_samples(struct world *w, const struct metric_source *source,
                         const struct metric_query *query, struct answer *out)
@@ -164,6 +166,35 @@ static bool primary_is_quiet(const struct world *w, const struct metric_query *q
     requests = traffic_rate(w->plan->users, w->now_ms - w->epoch_ms - 1, &next_ms) *
                (double)query->window_ms / 1000;
     return requests < 1 || (!w->rolling && !pace_has_traffic(w->spec, metric, (uint64_t)requests));
+}
+
+static bool latency_is_certain(const struct metric_source *source, struct metric_query query,
+                               const struct judge_spec *judge)
+{
+    struct answer best = {.outcome = OUTCOME_OK};
+
+    query.at_best = true;
+    source->evaluate(source, &query, &best);
+    return best.outcome == OUTCOME_OK && best.is_certain && best.value > judge->bound;
+}
+
+/* The primary is healthy unless the source says more. */
+static void add_primary_value(const struct metric_source *source, struct metric_query query,
+                              double healthy, struct answer *out)
+{
+    struct answer primary = {.outcome = OUTCOME_OK, .value = healthy};
+
+    query.primary = true;
+    if (source->sides)
+        source->evaluate(source, &query, &primary);
+    if (primary.outcome == OUTCOME_OK) {
+        out->has_primary_value = true;
+        out->primary_value = primary.value;
+    } else if (primary.outcome == OUTCOME_FAILED &&
+               !evidence_suffices(&query.spec->analysis.metrics[query.index], out)) {
+        out->outcome = OUTCOME_FAILED;
+        answer_text(out, primary.text);
+    }
 }
 
 void world_answer_metric(struct world *w, const struct ask *ask, struct answer *out)
@@ -210,6 +241,10 @@ void world_answer_metric(struct world *w, const struct ask *ask, struct answer *
         out->canary_requests = metric->judge.min_samples;
     if (source && out->outcome == OUTCOME_OK && (judge_inputs(&metric->judge) & INPUT_SAMPLES) != 0)
         add_samples(w, source, &query, out);
+    if (source && evidence_may_be_certain(metric, out))
+        out->is_certain = latency_is_certain(source, query, &metric->judge);
+    if (source && evidence_needs_primary(metric, out))
+        add_primary_value(source, query, healthy_value(metric, ask), out);
     if (source && (ask->flag || out->outcome == OUTCOME_NO_VALUE))
         out->primary_is_quiet = primary_is_quiet(w, &query, out);
     world_prefix_builtin(w, ask, out);

@@ -6,6 +6,7 @@
 
 #include "adapters/flight/pod_words.h"
 #include "adapters/flight/why_int.h"
+#include "engine/evidence.h"
 #include "engine/num.h"
 #include "engine/text.h"
 
@@ -162,6 +163,7 @@ static void add_failure(struct explaining *e, struct why_check like, ms_t at_ms)
     c->measured_to_ms = like.measured_to_ms;
     c->bound = like.bound; /* the bound may have been edited since the first failure */
     c->wanted = like.wanted;
+    c->primary_was = like.primary_was;
     if (c->count == 1 || (c->too_low ? like.value < c->value : like.value > c->value))
         c->value = like.value;
 }
@@ -203,15 +205,21 @@ static struct why_check of_metric(struct explaining *e, uint32_t index)
     };
 }
 
-/* The window that the metric's value of this tick covers. */
+/* The window that the metric's value of this tick covers, and how the primary did in it. */
 static void find_window(const struct explaining *e, uint32_t index, struct why_check *c)
 {
     const struct release *r = e->release;
+    const struct metric_spec *m = &e->spec->analysis.metrics[index];
 
     for (uint32_t i = 0; e->tick && i < e->tick->heard_count; i++) {
         const struct heard *h = &r->heard[e->tick->heard_at + i];
 
-        if (h->kind == ASK_METRIC && h->index == index && h->answer.measured_to_ms != 0) {
+        if (h->kind != ASK_METRIC || h->index != index)
+            continue;
+        if (evidence_is_shared(m, &h->answer))
+            c->primary_was =
+                why_amount(e->arena, m, why_round(h->answer.primary_value, c->too_low));
+        if (h->answer.measured_to_ms != 0) {
             c->measured_from_ms = h->answer.measured_from_ms;
             c->measured_to_ms = h->answer.measured_to_ms;
         }
@@ -325,6 +333,7 @@ static const struct {
     [EVENT_RO_FAIL] = {TELLS_HOOK, 0, NULL},
     [EVENT_RB_THRESHOLD] = {TELLS_CAUSE, WHY_CHECKS, NULL},
     [EVENT_RB_WATCH] = {TELLS_CAUSE, WHY_CHECKS, NULL},
+    [EVENT_RB_DISASTER] = {TELLS_CAUSE, WHY_CHECKS, NULL},
     [EVENT_RB_DEADLINE] = {TELLS_CAUSE, WHY_DEADLINE, NULL},
     [EVENT_RB_UNREAD] = {TELLS_CAUSE, WHY_UNREAD, NULL},
     [EVENT_RB_UNJUDGED] = {TELLS_CAUSE, WHY_UNJUDGED, NULL},
@@ -345,6 +354,8 @@ static const struct {
     [EVENT_MANUAL_STEP] = {TELLS_HELD, 0, "it waits for an approval of its step"},
     [EVENT_NO_STEPS] = {TELLS_HELD, 0, "stepWeight, stepWeights or iterations is needed"},
     [EVENT_M_WAIT] = {TELLS_HELD, 0, "it waits for more requests to judge by"},
+    [EVENT_M_UNCOMPARED] =
+        {TELLS_HELD, 0, "a metric is out of bounds, and the primary has no users to compare with"},
     [EVENT_M_QUIET] = {TELLS_HELD, 0, "it waits for traffic to judge by"},
     [EVENT_OLD_ERRORS] = {TELLS_HELD, 0,
                           "it waits until its metrics no longer see the last version"},
@@ -408,6 +419,7 @@ static void hear_event(struct explaining *e, const struct note *n, ms_t at_ms)
         e->crash_cause = arena_strdup(e->arena, n->subject ? n->subject : "");
     }
     e->quick_revert = e->quick_revert || n->id == EVENT_QUICK_REVERT;
+    e->disaster = e->disaster || n->id == EVENT_RB_DISASTER;
     e->let_through = e->let_through || n->id == EVENT_LET_THROUGH;
     if (e->held_tick != e->tick)
         e->held = NULL; /* a new tick has begun: the rollout is held only by what is told again */
@@ -442,6 +454,8 @@ static void on_step(void *ctx, const struct release_tick *tick, ms_t at_ms,
         return;
     if (tick != e->tick || rollout->canary > 0) /* routes are not read in each tick */
         e->weight = rollout->canary > 0 ? rollout->canary : rollout->stored.canary_weight;
+    if (!phase_is_at_rest(rollout->stored.phase))
+        e->failed_checks = rollout->stored.failed_checks;
     e->tick = tick;
     e->spec = tick->spec;
     if (rollout->canary > e->why->weight_max && spec_strategy(e->spec) == STRATEGY_CANARY)
@@ -518,6 +532,8 @@ static void say_check(struct explaining *e, const struct why_check *c, struct st
     if (c->wanted)
         strbuf_addf(out, " where %s is required", c->wanted);
     strbuf_addf(out, ", %s", times(e->arena, c->count));
+    if (c->primary_was)
+        strbuf_addf(out, " (the old version failed too, with %s)", c->primary_was);
 }
 
 static bool any_check_counted(const struct why *w)
@@ -574,6 +590,24 @@ static void say_checks(struct explaining *e, struct strbuf *out)
         strbuf_addf(out, "; %d more had failed before", unseen);
     else if (unseen > 0 && has_gap(e->release))
         strbuf_addf(out, "; %d more %s not in the record", unseen, unseen == 1 ? "is" : "are");
+}
+
+/* The release has ended without a verdict, but some of its checks had one. */
+static void say_earlier_failures(struct explaining *e, struct strbuf *out)
+{
+    size_t said = 0;
+
+    for (size_t i = 0; i < e->why->check_count; i++) {
+        const struct why_check *c = &e->why->checks[i];
+
+        if (c->is_extra || !(c->wanted || c->is_hook))
+            continue;
+        strbuf_adds(out, said++ ? "; " : "; before that, ");
+        say_check(e, c, out);
+    }
+    if (said == 0 && e->failed_checks > 0)
+        strbuf_addf(out, "; before that, %d check%s failed", (int)e->failed_checks,
+                    e->failed_checks == 1 ? "" : "s");
 }
 
 void why_outcome(const struct why_change *c, struct strbuf *out)
@@ -635,6 +669,8 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
     switch (w->cause) {
     case WHY_CHECKS:
         say_checks(e, out);
+        if (e->disaster)
+            strbuf_adds(out, "; its judge calls that a disaster");
         if (!cause_only)
             say_change(e, out);
         break;
@@ -643,9 +679,11 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
         break;
     case WHY_UNREAD:
         strbuf_addf(out, "its metrics could not be read%s%s", *detail ? ": " : "", detail);
+        say_earlier_failures(e, out);
         break;
     case WHY_UNJUDGED:
         strbuf_addf(out, "no check was completed for too long%s%s", *detail ? ": " : "", detail);
+        say_earlier_failures(e, out);
         break;
     case WHY_REFUSED:
         strbuf_addf(out, "the gateway refused its route%s%s", *detail ? ": " : "", detail);

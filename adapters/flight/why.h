@@ -30,9 +30,10 @@ enum why_cause {
 struct why_check {
     const char *name; /* of the metric or webhook */
     bool is_hook;
-    const char *was;    /* "97.4%", "between 96.1% and 97.4%"; or why there was no value */
-    const char *wanted; /* "at least 99%"; NULL where no bound was broken */
-    const char *window; /* "1m", or NULL */
+    const char *was;         /* "97.4%", "between 96.1% and 97.4%"; or why there was no value */
+    const char *wanted;      /* "at least 99%"; NULL where no bound was broken */
+    const char *primary_was; /* its value at the last failure, if that was out of bounds too */
+    const char *window;      /* "1m", or NULL */
     int64_t measured_from_ms,
         measured_to_ms; /* what the last failure's value covers; 0 = unknown */
     const char *path;   /* "spec.analysis.metrics[0].thresholdRange.min"; NULL = no single field */

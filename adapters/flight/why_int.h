@@ -28,7 +28,9 @@ struct explaining {
     const char *crash_cause;     /* of the last one */
     uint32_t rollback_hook;      /* WHY_HOOK: its index */
     bool in_watch, quick_revert; /* the watch has begun; the analysis was left out */
-    bool let_through;            /* in place, Kubernetes has rolled it out */
+    bool disaster;
+    int32_t failed_checks; /* as the status last counted them */
+    bool let_through;      /* in place, Kubernetes has rolled it out */
 };
 
 /* why_change.c: find by playing what would have had to be different. */

@@ -103,8 +103,9 @@ static void read_max_wait(struct judging *j, const char *s, size_t len)
 
 static void read_option(struct judging *j, const char *word, size_t len, struct judge_spec *spec)
 {
-    static const char *const names[] = {"k",      "n",      "alpha",    "kappa", "tolerance", "min-samples",
-                                        "bounds", "gather", "max-wait", "kind",  NULL};
+    static const char *const names[] = {
+        "k",      "n",        "alpha", "kappa",    "tolerance",        "min-samples", "bounds",
+        "gather", "max-wait", "kind",  "disaster", "if-primary-fails", NULL};
     const char *equals = memchr(word, '=', len), *value = equals ? equals + 1 : word + len;
     size_t name = equals ? (size_t)(equals - word) : len, rest = len - (size_t)(value - word);
     int64_t count = 0;
@@ -133,6 +134,13 @@ static void read_option(struct judging *j, const char *word, size_t len, struct 
         read_number(j, value, rest, 0.01, 1e6, &spec->kappa);
     } else if (part_is(word, name, "tolerance") && equals) {
         read_number(j, value, rest, 0, 1e6, &spec->tolerance);
+    } else if (part_is(word, name, "disaster") && equals) {
+        read_number(j, value, rest, 2, 10000, &spec->disaster);
+    } else if (part_is(word, name, "if-primary-fails") && equals) {
+        spec->excused_by_primary = part_is(value, rest, "pass");
+        if (!spec->excused_by_primary && !part_is(value, rest, "fail"))
+            wrong(j, arena_printf(j->r->arena, "'%.*s' is neither pass nor fail", (int)rest, value),
+                  "with if-primary-fails=pass, a bound that both versions break fails no check");
     } else if (part_is(word, name, "bounds") && equals) {
         spec->ignores_bounds = part_is(value, rest, "ignore");
         if (!spec->ignores_bounds && !part_is(value, rest, "keep"))
@@ -143,8 +151,8 @@ static void read_option(struct judging *j, const char *word, size_t len, struct 
         const char *near = nearest_name(word, name, names);
         wrong(j, arena_printf(j->r->arena, "'%.*s' is not an option of a judge", (int)len, word),
               near ? arena_printf(j->r->arena, "did you mean %s=?", near)
-                   : "k, n, alpha, kappa, tolerance, min-samples, gather, max-wait, kind and "
-                     "bounds, each as NAME=VALUE");
+                   : "k, n, alpha, kappa, tolerance, min-samples, gather, max-wait, kind, "
+                     "disaster, if-primary-fails and bounds, each as NAME=VALUE");
     }
 }
 
@@ -186,6 +194,11 @@ static void read_judge(struct judging *j, const char *text, struct judge_spec *r
     if (spec.ignores_bounds && !judge_compares(&spec) && !j->failed)
         wrong(j, "this judge has nothing but the bounds to judge by",
               "bounds=ignore is for anytime and mann-whitney");
+    if (judge_asks_primary(&spec) && spec.kind != JUDGE_THRESHOLD && !j->failed)
+        wrong(j, "only the judge threshold has the words disaster and if-primary-fails",
+              "for example \"threshold disaster=10\"");
+    if (spec.disaster > 0 && spec.excused_by_primary && !j->failed)
+        wrong(j, "disaster and if-primary-fails=pass exclude each other", "remove one of them");
     if (!j->failed)
         read_gathering(j, &spec);
     spec.critical = real_normal_quantile(1 - spec.alpha);
@@ -248,19 +261,31 @@ static void check_gathering(struct judging *j, const struct metric_spec *m)
               "write [{{ interval }}] in that query");
 }
 
+static bool names_side(const char *query)
+{
+    return strstr(query, "target") || strstr(query, "pods") || strstr(query, "hash") ||
+           strstr(query, "variables.side");
+}
+
 /* Said here, not in production: a judge without counts or samples would never speak up. */
 static void check_food(struct judging *j, const struct spec *spec, const struct metric_spec *m)
 {
     unsigned inputs = judge_inputs(&m->judge);
     bool rate = metric_is_success_rate(m), builtin = rate || metric_is_duration(m);
+    const bool needs_value = (inputs & INPUT_SAMPLES) != 0 || judge_asks_primary(&m->judge);
+    const bool compares = needs_value || (inputs & INPUT_COUNTS) != 0;
 
-    if ((inputs & (INPUT_COUNTS | INPUT_SAMPLES)) != 0 && builtin && !m->judge_errors &&
-        !m->judge_primary && strcmp(spec->provider, "apisix") == 0)
+    if (m->judge.disaster > 0 && !rate && !(m->judge.says_success_rate && m->judge.low_is_bad))
+        wrong(j, "disaster applies only to a success rate",
+              "if this metric is the percentage of good requests, give it only a min and add "
+              "kind=success-rate");
+    else if (compares && builtin && !m->judge_errors && !m->judge_primary &&
+             strcmp(spec->provider, "apisix") == 0)
         wrong(j,
               "this judge compares the canary with the primary, and APISIX counts the requests "
               "of both as those of one route",
               "threshold, consecutive and k-of-n work, or a metric of your own");
-    else if ((inputs & (INPUT_COUNTS | INPUT_SAMPLES)) != 0 && spec->provider_is_knative)
+    else if (compares && spec->provider_is_knative)
         wrong(j,
               "this judge compares the canary with the primary, and with Knative both are "
               "revisions of one service that no query can tell apart",
@@ -269,8 +294,8 @@ static void check_food(struct judging *j, const struct spec *spec, const struct 
         missing_query(j, m, "requests");
     else if ((inputs & INPUT_COUNTS) != 0 && !m->judge_errors && !rate)
         missing_query(j, m, "errors");
-    else if ((inputs & INPUT_SAMPLES) != 0 && !m->judge_primary && !builtin && m->query &&
-             *m->query && !strstr(m->query, "target"))
+    else if (needs_value && !m->judge_primary && !builtin && m->query && *m->query &&
+             !names_side(m->query))
         wrong(j,
               "this judge compares the canary with the primary, and the query does not name "
               "{{ target }}: it would answer the same for both",

@@ -16,16 +16,31 @@ static void prepare_failed_check(struct tick *t)
         save->weight = r->canary;
 }
 
+static bool one_check_is_enough(const struct tick *t)
+{
+    return is_watching(t) || has(t, F_DISASTER);
+}
+
+void begin_early_rollback(struct tick *t)
+{
+    if (!one_check_is_enough(t) || uses_up_threshold(t))
+        return; /* the threshold has an Event and an alert of its own */
+    event(t, is_watching(t) ? EVENT_RB_WATCH : EVENT_RB_DISASTER)->a =
+        t->r->status.failed_checks + 1;
+    alert(t, is_watching(t) ? ALERT_WATCH : ALERT_DISASTER);
+    memory(t)->rolling_back = true;
+}
+
 flow_t count_failed_check(struct tick *t)
 {
     RESUMABLE(t) {
-        fail_watch(t);
+        begin_early_rollback(t);
         prepare_failed_check(t);
         ASK(ASK_SAVE);
         if (failed(t))
             report_error(t);
-        /* Usually the next tick rolls back. These two do so now, even if the save has failed. */
-        if (is_watching(t) || (t->s->rolls_back_at_once && uses_up_threshold(t))) {
+        /* Usually the next tick rolls back. These do so now, even if the save has failed. */
+        if (one_check_is_enough(t) || (t->s->rolls_back_at_once && uses_up_threshold(t))) {
             t->r->status.failed_checks++;
             CALL(roll_back(t));
         }

@@ -1,4 +1,5 @@
 /* Query the metrics, and judge each value against its bounds: gate G27. */
+#include "engine/evidence.h"
 #include "engine/judge.h"
 #include "engine/num.h"
 #include "engine/pace.h"
@@ -162,6 +163,11 @@ static bool adds_windows_up(const struct tick *t)
     return judge_at_cursor(t) && pace_adds_windows_up(t->s, judge, t->r->canary, is_watching(t));
 }
 
+static bool canary_has_all_users(const struct tick *t)
+{
+    return pace_gives_all_users(t->s, t->r->canary, is_watching(t));
+}
+
 static enum verdict judge_value(struct tick *t, const struct answer *a, double value)
 {
     const struct metric_spec *m = metric_at_cursor(t);
@@ -172,6 +178,15 @@ static enum verdict judge_value(struct tick *t, const struct answer *a, double v
 
     if (m->judge.kind == JUDGE_THRESHOLD && m->judge.min_samples == 0 && !outside)
         return VERDICT_PASS;
+    if (outside && m->judge.excused_by_primary) {
+        if (!a->has_primary_value && canary_has_all_users(t) && !m->observe_only) {
+            metric_event(t, EVENT_M_UNCOMPARED)->x = value;
+            return VERDICT_WAIT;
+        }
+        outside = !evidence_is_shared(m, a);
+        if (!outside)
+            metric_event(t, EVENT_M_SHARED)->x = value;
+    }
     verdict = judge_look(judge_at_cursor(t), &m->judge, outside, a);
     if (verdict == VERDICT_WAIT)
         metric_event(t, EVENT_M_WAIT)->x = (double)a->canary_requests;
@@ -210,8 +225,8 @@ static bool is_empty_by_chance(struct tick *t)
 }
 
 /*
- * An empty answer is unknown while the primary has no values either, or while few requests were due.
- * Otherwise it is a bad value.
+ * An empty answer is unknown while the primary has no values either, or while few requests were
+ * due. Otherwise it is a bad value.
  */
 static enum verdict judge_empty_answer(struct tick *t)
 {
@@ -298,6 +313,16 @@ static void observe_answer(struct tick *t)
 
 /* ---- the check ---- */
 
+static flow_t fail_metric(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (evidence_is_disaster(metric_at_cursor(t), t->a))
+            t->r->facts |= F_DISASTER;
+        CALL(fail_check(t));
+    }
+    return END;
+}
+
 /* The query is prepared. */
 static flow_t check_metric(struct tick *t)
 {
@@ -322,7 +347,7 @@ static flow_t check_metric(struct tick *t)
             if (verdict == VERDICT_PASS)
                 return NEXT;
             if (verdict == VERDICT_FAIL)
-                RETURN(fail_check(t));
+                RETURN(fail_metric(t));
             t->r->gaps |= judge_gathers(judge) ? GAP_GATHERING : GAP_FEW_REQUESTS;
         }
         /* This metric has no verdict. With judged-or-ended, another one may still fail. */

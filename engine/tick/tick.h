@@ -211,6 +211,8 @@ flow_t run_check(struct tick *t);
 flow_t check_metrics(struct tick *t);
 /* Each counts a failed check, and ends the tick. Only a verdict also resets the deadlines. */
 flow_t count_failed_check(struct tick *t);
+/* Begin the rollback if this failed check is enough: in the watch, or as a disaster. */
+void begin_early_rollback(struct tick *t);
 flow_t fail_check(struct tick *t);
 bool has_taken_a_step(const struct tick *t);
 /* Goes on only if the release has steps, an open window, and no old errors in its metrics. */
@@ -262,8 +264,6 @@ bool watch_lacks_users(const struct tick *t);
 bool watch_has_lost_users(const struct tick *t);
 /* Does one more failed check reach the threshold? */
 bool uses_up_threshold(const struct tick *t);
-/* Begin the rollback if a check has failed during the watch. */
-void fail_watch(struct tick *t);
 
 /* ---- approval.c: manual steps ---- */
 

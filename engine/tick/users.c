@@ -87,7 +87,7 @@ static void prepare_evacuated(struct tick *t, bool fails_check)
     if (fails_check || stood_in) /* after an eviction the deadline runs on */
         reset_unjudged(t);
     if (fails_check)
-        fail_watch(t);
+        begin_early_rollback(t);
     prepare_sync(t, PHASE_PROGRESSING, 0, st->failed_checks + fails_check,
                  keeps_count ? st->iterations : 0)
         ->revision = REVISION_APPLIED;

@@ -152,12 +152,3 @@ bool uses_up_threshold(const struct tick *t)
 {
     return t->r->status.failed_checks + 1 >= t->s->analysis.threshold;
 }
-
-void fail_watch(struct tick *t)
-{
-    if (!is_watching(t) || uses_up_threshold(t))
-        return; /* the threshold has an Event and an alert of its own */
-    event(t, EVENT_RB_WATCH)->a = t->r->status.failed_checks + 1;
-    alert(t, ALERT_WATCH);
-    memory(t)->rolling_back = true;
-}

@@ -149,7 +149,7 @@ static int fill_sampler(const struct whatif_case *c, struct sampler *s)
 
     s->mean = live + copied + load;
     s->live_ppk = s->mean > 0 ? (uint32_t)(1000 * live / s->mean + 0.5) : 0;
-    s->errors = model_errors(&c->model, s->weight, 0);
+    s->errors = model_errors(&c->model, s->weight, 0, 0);
     s->spared =
         model_users_spared(run_share(c, s->weight), c->model.user_rps * (double)c->tick_ms / 1000);
     for (uint32_t b = 0; b < c->bucket_count && rc == 0 && c->stationary; b++) {
@@ -219,7 +219,8 @@ static bool may_wait(const struct whatif_case *c)
 {
     const struct policy *p = c->policy;
 
-    return memchr(p->digits, DIGIT_FEW, p->base) || p->gather_checks > 0 || case_waits_when_empty(c);
+    return memchr(p->digits, DIGIT_FEW, p->base) || p->gather_checks > 0 ||
+           case_waits_when_empty(c);
 }
 
 static uint32_t choose_ticks(const struct whatif_case *c)
@@ -230,7 +231,7 @@ static uint32_t choose_ticks(const struct whatif_case *c)
 
     ticks += 16 + 4 * (uint64_t)p->spec->analysis.threshold;
     ticks += p->gate ? (uint64_t)(c->model.gate_ms / interval_ms) : 0;
-    ticks *= 4;                                /* judges may wait for requests */
+    ticks *= 4;      /* judges may wait for requests */
     if (may_wait(c)) /* each time until just before the limit */
         ticks += ticks / 4 * (uint64_t)(p->unjudged_checks + p->gather_checks);
     ticks *= (uint64_t)(interval_ms / c->tick_ms);

@@ -129,7 +129,7 @@ static enum exact_flaw find_flaw(const struct whatif_case *c, bool *ret_known)
     *ret_known = false;
     if (c->next)
         return EXACT_GROUP;
-    if (p->compares)
+    if (p->compares || p->asks_primary)
         return EXACT_JUDGES;
     if (p->dilutes)
         return EXACT_DILUTED;
@@ -152,7 +152,8 @@ static enum exact_flaw find_flaw(const struct whatif_case *c, bool *ret_known)
         for (int b = 0; b < MODEL_BUCKETS - 1; b++)
             boundary =
                 boundary || (model_bucket_bounds[b] >= bound && model_bucket_bounds[b] <= bound);
-        if (metric_is_latency(m) && (!boundary || (c->model.latency && policy_is_mean(m->quantile))))
+        if (metric_is_latency(m) &&
+            (!boundary || (c->model.latency && policy_is_mean(m->quantile))))
             flaw = EXACT_BUCKETS;
         if (window != 0 && window != m->window_ms)
             flaw = EXACT_WINDOWS;

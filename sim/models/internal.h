@@ -3,6 +3,7 @@
 #ifndef COALMINE_SIM_MODELS_INTERNAL_H
 #define COALMINE_SIM_MODELS_INTERNAL_H
 
+#include "engine/evidence.h"
 #include "engine/judge.h"
 #include "sim/models/run.h"
 #include "sim/stat.h"
@@ -41,14 +42,14 @@ struct whatif_case {
     uint32_t bucket_count;
     double bounds[MODEL_BUCKETS];                            /* of the buckets; the last has none */
     double shares[MODEL_BUCKETS], old_shares[MODEL_BUCKETS]; /* of the new and the old version */
-    double means[MODEL_BUCKETS];            /* of the requests in each bucket */
+    double means[MODEL_BUCKETS];                             /* of the requests in each bucket */
     uint32_t slow_from[POLICY_METRICS_MAX]; /* latency_counts: the first bucket over the bound */
     struct sampler *samplers;
     uint32_t sampler_count;
-    uint32_t *sampler_of;     /* per state; UINT32_MAX = nothing is served */
+    uint32_t *sampler_of;          /* per state; UINT32_MAX = nothing is served */
     uint32_t *starts, start_count; /* with a history: the slots in which a run may start */
     double usual[MODEL_BUCKETS];   /* ... and its usual share of failures, then above each bound */
-    struct whatif_case *next; /* the next member of its group, or NULL */
+    struct whatif_case *next;      /* the next member of its group, or NULL */
 };
 
 /* A metric of both sides, window by window, for judges that compare: the newest of them. */
@@ -86,8 +87,8 @@ struct run {
     const struct whatif_case *c;
     uint64_t seed;
     uint32_t number;
-    uint32_t cell;  /* of the next one to be drawn, from 1 */
-    uint64_t *sums; /* [ring * columns] */
+    uint32_t cell;      /* of the next one to be drawn, from 1 */
+    uint64_t *sums;     /* [ring * columns] */
     uint64_t *old_sums; /* the same of the primary; NULL = no check reads them */
     uint64_t requests, bad;
     ms_t start_ms;       /* of day, or of the trace, at the first tick */
@@ -102,9 +103,10 @@ struct run {
         bool diluted;
         uint64_t n;
         struct cell counts;
-    } seen; /* the last window that was looked at: metrics often share it */
+    } seen;                         /* the last window that was looked at: metrics often share it */
     uint32_t causes[FAILED_CAUSES]; /* of its failed checks, where `tells_causes` */
     bool tells_causes;
+    bool is_disaster; /* this check is one */
     struct run_waits waits;
     struct judge_state judges[POLICY_METRICS_MAX];
     struct samples *samples; /* [POLICY_METRICS_MAX], where the policy compares */
@@ -138,12 +140,17 @@ void run_spread(struct rng *rng, const struct whatif_case *c, const double *shar
 /* judge.c: what a judge says that compares the canary, n > 0, with the primary. */
 enum check_digit run_judge(struct run *r, uint32_t metric, ms_t at_ms, uint32_t tick,
                            int32_t weight, uint64_t n, uint64_t failed);
+/* What becomes of a failed check once the primary is known. r->seen has the canary's window. */
+enum check_digit run_weigh_failure(struct run *r, uint32_t metric, const struct policy_state *state,
+                                   ms_t at_ms, enum check_digit digit);
 /* What the primary serves in so long a time from `from_ms` on. Returns the failures. */
 uint64_t run_draw_primary(const struct run *r, struct rng *rng, ms_t from_ms, ms_t length_ms,
                           int32_t weight, uint64_t *ret_buckets);
 
 /* waits.c: the release is in this state after a tick. A verdict that moved it is used up. */
 void waits_follow(struct run *r, uint32_t state, ms_t at_ms);
+/* Add what one side has served since gathering began. Returns its requests. */
+uint64_t waits_add_side(const struct run *r, bool primary, ms_t at_ms, struct cell *counts);
 /* The requests that a metric has gathered. */
 uint64_t waits_gathered(const struct run *r, const struct policy_metric *m, ms_t at_ms,
                         struct cell *ret_counts);

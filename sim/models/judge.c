@@ -1,6 +1,7 @@
 /* Judges that compare the canary with the primary, in the runs of a what-if. */
 #include <string.h>
 
+#include "engine/pace.h"
 #include "sim/models/internal.h"
 
 /* What the primary served in the window that ends at at_ms: drawn by itself, since checks of these
@@ -104,4 +105,58 @@ enum check_digit run_judge(struct run *r, uint32_t metric, ms_t at_ms, uint32_t 
         break;
     }
     return DIGIT_IN;
+}
+
+/* Cell by cell, so that the primary meets the same incidents as the canary. */
+static uint64_t primary_in_window(const struct run *r, uint32_t metric, int32_t weight, ms_t at_ms,
+                                  struct cell *counts)
+{
+    const struct whatif_case *c = r->c;
+    const struct policy_metric *m = &c->policy->metrics[metric];
+    const bool gathers = judge_gathers(&m->spec->judge);
+    const ms_t from_ms = gathers ? r->waits.since_ms : at_ms - m->window_ms;
+    struct rng rng = rng_init(r->seed, r->number, STREAM_PRIMARY + metric);
+    uint64_t n = 0, buckets[MODEL_BUCKETS];
+
+    if (c->model.history && gathers)
+        return waits_add_side(r, true, at_ms, counts);
+    if (c->model.history)
+        return run_look_back(r, r->old_sums, at_ms, m->window_ms, &counts->failed, counts->bucket);
+    for (ms_t cell_ms = from_ms > 0 ? from_ms : 0; cell_ms < at_ms; cell_ms += c->unit_ms) {
+        rng.next = (uint64_t)(cell_ms / c->unit_ms) << 20;
+        counts->failed += run_draw_primary(r, &rng, cell_ms, c->unit_ms, weight, buckets);
+        for (uint32_t b = 0; b < c->bucket_count; b++) {
+            counts->bucket[b] += buckets[b];
+            n += buckets[b];
+        }
+    }
+    return n;
+}
+
+enum check_digit run_weigh_failure(struct run *r, uint32_t metric, const struct policy_state *state,
+                                   ms_t at_ms, enum check_digit digit)
+{
+    const struct policy *p = r->c->policy;
+    const struct metric_spec *m = p->metrics[metric].spec;
+    const enum check_digit waits = judge_gathers(&m->judge) ? DIGIT_GATHERS : DIGIT_NOT_DUE;
+    struct answer a = {.outcome = OUTCOME_OK, .canary_requests = r->seen.n};
+    struct cell old = {0};
+    uint64_t n;
+
+    a.value =
+        metric_of_counts(r->c, metric, r->seen.n, r->seen.counts.failed, r->seen.counts.bucket);
+    if (!evidence_needs_primary(m, &a) || p->metrics[metric].diluted)
+        return digit;
+    if (pace_gives_all_users(p->spec, state->weight, state->watching))
+        return m->judge.excused_by_primary ? waits : digit;
+    n = primary_in_window(r, metric, state->weight, at_ms, &old);
+    if (n == 0)
+        return digit;
+    a.has_primary_value = true;
+    a.primary_value = metric_of_counts(r->c, metric, n, old.failed, old.bucket);
+    if (evidence_is_disaster(m, &a))
+        r->is_disaster = true;
+    if (!m->judge.excused_by_primary || !evidence_is_shared(m, &a))
+        return digit;
+    return r->seen.n >= m->judge.min_samples ? DIGIT_IN : waits;
 }

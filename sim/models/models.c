@@ -71,7 +71,16 @@ double model_rate(const struct whatif_model *m, ms_t at_ms)
     return rate;
 }
 
-double model_errors(const struct whatif_model *m, int32_t weight, ms_t served_ms)
+/* The mean over a time, which may outlast the cold start. */
+static double warmup_errors(const struct whatif_model *m, ms_t served_ms, ms_t length_ms)
+{
+    const double left = (double)(m->warmup_ms - served_ms), length = (double)length_ms;
+    const double mean_left = length <= left ? left - length / 2 : left * left / 2 / length;
+
+    return m->warmup_errors * mean_left / (double)m->warmup_ms;
+}
+
+double model_errors(const struct whatif_model *m, int32_t weight, ms_t served_ms, ms_t length_ms)
 {
     double errors = m->errors_before;
     ms_t since = served_ms - m->onset_ms;
@@ -82,7 +91,7 @@ double model_errors(const struct whatif_model *m, int32_t weight, ms_t served_ms
         errors += (m->errors - m->errors_before) * grown;
     }
     if (served_ms < m->warmup_ms)
-        errors += m->warmup_errors * (1 - (double)served_ms / (double)m->warmup_ms);
+        errors += warmup_errors(m, served_ms, length_ms);
     return errors < 1 ? errors : 1;
 }
 

@@ -41,8 +41,9 @@ struct whatif_model {
     double diurnal_amplitude; /* 0..1 */
     ms_t diurnal_period_ms;
     ms_t diurnal_phase_ms; /* time of day of the first tick */
-    bool any_start; /* each run begins at a time of its own, drawn from the day, or from the trace */
-    ms_t start_ms;  /* else all of them at this time of it */
+    bool
+        any_start; /* each run begins at a time of its own, drawn from the day, or from the trace */
+    ms_t start_ms; /* else all of them at this time of it */
     const double *trace; /* requests per second of each slot, repeated from its start; NULL = none;
                             times rps where that is above 0, as recorded else */
     uint32_t trace_count;
@@ -97,8 +98,9 @@ struct whatif_model whatif_model_default(void);
 bool model_is_stationary(const struct whatif_model *m);
 /* Requests per second to the service, without bursts. */
 double model_rate(const struct whatif_model *m, ms_t at_ms);
-/* Share of the canary's requests that fail. `served_ms`: since it first got traffic. */
-double model_errors(const struct whatif_model *m, int32_t weight, ms_t served_ms);
+/* Share of the canary's requests that fail in `length_ms`, from `served_ms` after it first got
+ * traffic. */
+double model_errors(const struct whatif_model *m, int32_t weight, ms_t served_ms, ms_t length_ms);
 /* Share of requests that take at most `bound_ms`. */
 double model_latency_cdf(const struct whatif_model *m, double bound_ms);
 /* What those requests add to the mean latency. With MODEL_NO_BOUND, that is the mean. */

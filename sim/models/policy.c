@@ -124,15 +124,19 @@ struct answer policy_answer(const struct policy_metric *m, enum check_digit digi
     const struct threshold_range *b = &m->bounds;
     struct answer a = {.outcome = OUTCOME_OK, .canary_requests = UINT32_MAX};
 
+    /* Runs draw the primary themselves, so what is out in the table is not excused. */
+    a.has_primary_value = m->spec->judge.excused_by_primary;
+    a.primary_value = b->has_min ? b->min : b->max;
     if (digit == DIGIT_NONE)
         a.outcome = OUTCOME_NO_VALUE;
     else if (digit == DIGIT_ERROR)
         a.outcome = OUTCOME_FAILED;
     if (digit == DIGIT_FEW || digit == DIGIT_NONE)
         a.canary_requests = 0;
-    if (digit == DIGIT_FEW_BAD) /* all of them have failed */
+    if (digit == DIGIT_FEW_BAD) { /* all of them have failed */
         a.canary_requests = judge_errors_certain(&m->spec->judge);
-    else if (digit == DIGIT_OUT)
+        a.value = m->spec->judge.is_error_rate ? 100 : 0;
+    } else if (digit == DIGIT_OUT)
         a.value = b->has_min ? b->min - 1 - (b->min > 0 ? b->min : -b->min)
                              : b->max + 1 + (b->max > 0 ? b->max : -b->max);
     else
@@ -428,6 +432,7 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
         metric->judged = (judge_inputs(&m->judge) & (INPUT_COUNTS | INPUT_SAMPLES)) != 0;
         metric->can_be_out = metric->can_be_out || metric->judged;
         p->compares = p->compares || metric->judged;
+        p->asks_primary = p->asks_primary || judge_asks_primary(&m->judge);
         metric->counts_primary = deviates(spec, UNKNOWN_CHECKS) && metric_counts_primary(spec, m);
         if (judge_gathers(&m->judge))
             continue;

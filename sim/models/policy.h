@@ -103,18 +103,19 @@ struct policy {
     uint32_t metric_count;
     uint8_t digits[DIGIT_COUNT]; /* those in use: a symbol is a number to this base */
     uint32_t base;
-    uint32_t symbol_count;       /* base to the power of metric_count, times 2 for the gate, plus 2 */
-    uint32_t stay_symbol;        /* the check waits, which changes nothing that the table knows */
-    uint32_t give_up_symbol;     /* it has waited too long */
+    uint32_t symbol_count;   /* base to the power of metric_count, times 2 for the gate, plus 2 */
+    uint32_t stay_symbol;    /* the check waits, which changes nothing that the table knows */
+    uint32_t give_up_symbol; /* it has waited too long, or has met a disaster */
     int32_t unjudged_checks, gather_checks; /* the limits of those waits */
-    uint32_t gate_symbol;        /* added while the promotion gate is closed */
-    bool gate;                   /* there is a confirm-promotion webhook */
-    struct policy_state *states; /* the first: before the tick that finds the revision */
+    uint32_t gate_symbol;                   /* added while the promotion gate is closed */
+    bool gate;                              /* there is a confirm-promotion webhook */
+    struct policy_state *states;            /* the first: before the tick that finds the revision */
     uint32_t state_count;
     uint32_t *next;      /* [state * symbol_count + symbol] */
     uint32_t *moved;     /* [state]: after its group has let a member go that has passed */
     uint8_t *failing;    /* likewise: the tick counted a failed check */
     bool compares;       /* some metric is judged against the primary */
+    bool asks_primary;   /* the primary's value can change what some broken bound means */
     bool dilutes;        /* some metric is diluted */
     uint32_t best_ticks; /* ticks to the promotion when every check passes, 0 = never */
 };

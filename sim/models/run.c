@@ -219,7 +219,7 @@ static struct serving serving_at(const struct run *r, const struct sampler *s, m
     if (s->loaded)
         now.load = run_load_rps(r->c, s) * ((double)loaded_ms / 1000);
     if (r->served_from_ms != MS_NEVER)
-        now.errors = model_errors(m, s->weight, at_ms - r->served_from_ms);
+        now.errors = model_errors(m, s->weight, at_ms - r->served_from_ms, r->c->unit_ms);
     now.errors = blip > now.errors ? blip : now.errors;
     return now;
 }
@@ -431,19 +431,26 @@ double metric_of_counts(const struct whatif_case *c, uint32_t metric, uint64_t n
     return value;
 }
 
+static bool is_too_slow(const struct whatif_case *c, uint32_t metric, double quantile, uint64_t n,
+                        const uint64_t *buckets)
+{
+    uint64_t slow = 0;
+
+    for (uint32_t b = c->slow_from[metric]; b < c->bucket_count; b++)
+        slow += buckets[b];
+    return (double)slow > (1 - quantile) * (double)n + 1e-9;
+}
+
 static enum check_digit digit_of_counts(const struct whatif_case *c, uint32_t metric, uint64_t n,
                                         uint64_t failed, const uint64_t *buckets)
 {
     const struct policy_metric *m = &c->policy->metrics[metric];
-    uint64_t slow = 0;
     bool out;
 
     if (metric_is_latency(m) && !c->model.latency)
         return DIGIT_IN;
     if (metric_is_latency(m) && c->model.latency_counts && !policy_is_mean(m->quantile)) {
-        for (uint32_t b = c->slow_from[metric]; b < c->bucket_count; b++)
-            slow += buckets[b];
-        out = (double)slow > (1 - m->quantile) * (double)n + 1e-9;
+        out = is_too_slow(c, metric, m->quantile, n, buckets);
     } else {
         out = metric_out_of_bounds(&m->bounds, metric_of_counts(c, metric, n, failed, buckets));
     }
@@ -489,8 +496,23 @@ static enum check_digit check_unmodelled(const struct run *r, const struct polic
     return finds_no_series(r, m, at_ms) ? DIGIT_NONE : DIGIT_IN;
 }
 
-/* One metric in one check. */
-static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint32_t tick,
+/* Has a check that gathers seen more slow requests than all of its requests may hold? */
+static bool latency_is_certain(const struct run *r, uint32_t metric)
+{
+    const struct whatif_case *c = r->c;
+    const struct policy_metric *m = &c->policy->metrics[metric];
+    const double best = evidence_best_quantile(&m->spec->judge, m->quantile, r->seen.n);
+
+    if (!metric_is_latency(m) || !c->model.latency || !m->bounds.has_max || best <= 0)
+        return false;
+    if (c->model.latency_counts)
+        return is_too_slow(c, metric, best, r->seen.n, r->seen.counts.bucket);
+    return model_histogram_quantile(best, r->seen.counts.bucket, c->bounds, c->bucket_count) >
+           metric_bound_ms(m);
+}
+
+/* One metric in one check, by the canary's requests. */
+static enum check_digit check_canary(struct run *r, uint32_t i, ms_t at_ms, uint32_t tick,
                                      const struct policy_state *state)
 {
     const struct whatif_case *c = r->c;
@@ -530,10 +552,23 @@ static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint
         uint64_t certain = judge_errors_certain(&m->spec->judge);
 
         if (judge_gathers(judge))
-            return certain > 0 && failed >= certain ? DIGIT_OUT : DIGIT_GATHERS;
+            return (certain > 0 && failed >= certain) || latency_is_certain(r, i) ? DIGIT_OUT
+                                                                                  : DIGIT_GATHERS;
         return certain > 0 && failed >= certain ? DIGIT_FEW_BAD : DIGIT_FEW;
     }
     return digit_of_counts(c, i, r->seen.n, failed, r->seen.counts.bucket);
+}
+
+static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint32_t tick,
+                                     const struct policy_state *state)
+{
+    const struct policy_metric *m = &r->c->policy->metrics[i];
+    const enum check_digit digit = check_canary(r, i, at_ms, tick, state);
+
+    if ((digit == DIGIT_OUT || digit == DIGIT_FEW_BAD) && judge_asks_primary(&m->spec->judge) &&
+        m->kind != POLICY_PASSES && !m->spec->observe_only)
+        return run_weigh_failure(r, i, state, at_ms, digit);
+    return digit;
 }
 
 /*
@@ -579,7 +614,8 @@ static uint32_t check(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick)
     if (r->waits.unjudged >= p->unjudged_checks && deviates(p->spec, JUDGED_OR_ENDED))
         return p->give_up_symbol;
     r->waits.is_scarce = false;
-    if (p->compares && now->checks)
+    r->is_disaster = false;
+    if ((p->compares || p->asks_primary) && now->checks)
         check_in_order(r, at_ms, tick, now, digits);
     else
         for (uint32_t i = 0; i < p->metric_count; i++)
@@ -589,6 +625,8 @@ static uint32_t check(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick)
             r->causes[backtest_cause(r, i, (enum check_digit)digits[i], at_ms)]++;
             break;
         }
+    if (r->is_disaster && now->checks && deviates(p->spec, JUDGED_OR_ENDED))
+        return p->give_up_symbol;
     /* A short cut for most checks: nothing waits, and all in is the first symbol. */
     if (p->gather_checks == 0 && now->checks && !p->gate && all_are_in(digits, p->metric_count)) {
         r->waits.gathered = r->waits.unjudged = 0;
@@ -736,7 +774,8 @@ static void run_release(struct run *r)
 
 static int run_init(struct run *r, const struct whatif_case *c, uint64_t seed)
 {
-    bool reads_primary = c->policy->dilutes || (c->policy->compares && c->model.history);
+    bool reads_primary = c->policy->dilutes ||
+                         ((c->policy->compares || c->policy->asks_primary) && c->model.history);
     size_t ring = (size_t)c->ring * (c->bucket_count + 1);
 
     *r = (struct run){.c = c, .seed = seed};

@@ -34,21 +34,28 @@ void waits_follow(struct run *r, uint32_t state, ms_t at_ms)
     r->waits.state = state;
 }
 
+uint64_t waits_add_side(const struct run *r, bool primary, ms_t at_ms, struct cell *counts)
+{
+    const uint64_t *before = r->waits.before[primary];
+    uint64_t n = 0, now[COLUMNS];
+
+    total_at(r, primary ? r->old_sums : r->sums, at_ms, now);
+    counts->failed += now[0] - before[0];
+    for (uint32_t b = 0; b < r->c->bucket_count; b++) {
+        counts->bucket[b] += now[b + 1] - before[b + 1];
+        n += now[b + 1] - before[b + 1];
+    }
+    return n;
+}
+
 uint64_t waits_gathered(const struct run *r, const struct policy_metric *m, ms_t at_ms,
                         struct cell *ret_counts)
 {
-    uint64_t n = 0, now[COLUMNS];
+    uint64_t n;
 
     *ret_counts = (struct cell){0};
-    for (int side = 0; side <= m->diluted; side++) {
-        total_at(r, side ? r->old_sums : r->sums, at_ms, now);
-        ret_counts->failed += now[0] - r->waits.before[side][0];
-        for (uint32_t b = 0; b < r->c->bucket_count; b++) {
-            ret_counts->bucket[b] += now[b + 1] - r->waits.before[side][b + 1];
-            n += now[b + 1] - r->waits.before[side][b + 1];
-        }
-    }
-    return n;
+    n = waits_add_side(r, false, at_ms, ret_counts);
+    return m->diluted ? n + waits_add_side(r, true, at_ms, ret_counts) : n;
 }
 
 /* What the whole service gets in that time: as recorded, or else on average. */
@@ -67,7 +74,8 @@ static double requests_between(const struct run *r, ms_t from_ms, ms_t to_ms)
             requests += run_rate(r, at_ms) * (double)c->unit_ms / 1000;
             continue;
         }
-        recorded = history_column(h, HISTORY_REQUESTS)[(r->start_ms + at_ms) / h->step_ms % h->count];
+        recorded =
+            history_column(h, HISTORY_REQUESTS)[(r->start_ms + at_ms) / h->step_ms % h->count];
         if (recorded != HISTORY_GAP)
             requests += recorded * (double)c->unit_ms / (double)h->step_ms;
     }

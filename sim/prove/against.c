@@ -174,6 +174,8 @@ static void say_objection(struct claiming *c, const struct prove_story *s,
         if (r->kind == REPLY_NO && !metric_is_compared(&an->metrics[r->index])) {
             claim_say(c, "is ");
             text_add_float(&c->text, r->value);
+        } else if (r->kind == REPLY_DISASTER) {
+            claim_say(c, "is a disaster");
         } else {
             claim_say(c, r->kind == REPLY_NO        ? "is bad"
                          : r->kind == REPLY_TOO_FEW ? "has few requests"

@@ -200,7 +200,8 @@ static void say_forgiven(struct claiming *c)
         const struct judge_spec *j = &an->metrics[i].judge;
         bool counts = j->kind == JUDGE_CONSECUTIVE || j->kind == JUDGE_K_OF_N;
 
-        if (!an->metrics[i].observe_only && ((counts && j->k > 1) || j->ignores_bounds)) {
+        if (!an->metrics[i].observe_only &&
+            ((counts && j->k > 1) || j->ignores_bounds || j->excused_by_primary)) {
             claim_say(c, "; the judge of %s lets values out of bounds pass", an->metrics[i].name);
             return;
         }
@@ -478,8 +479,8 @@ static void claim_gates(struct claiming *c)
                             "a closed gate can hold users on the new version without limit"});
     gate = last_closed_gate(c);
     if (gate)
-        claim_say(c, ": %w, for as long as %s \"%s\" says no", share,
-                  hook_type_name(gate->type), gate->name);
+        claim_say(c, ": %w, for as long as %s \"%s\" says no", share, hook_type_name(gate->type),
+                  gate->name);
     else if (c->text.len > 0 && spec_has_manual_steps(c->spec))
         claim_say(c, ": %w, until a person approves its manual step", share);
 }

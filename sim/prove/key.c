@@ -17,6 +17,8 @@ void count_ranges(const struct spec *spec, bool exact, struct count_range ret_ra
 {
     bool looks_ahead = spec->rolls_back_at_once || spec->watch_ms > 0;
 
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
+        looks_ahead = looks_ahead || spec->analysis.metrics[i].judge.disaster > 0;
     ret_ranges[TALLY_FAILED] =
         (struct count_range){spec->git_secret != NULL, /* a revert needs a failed check */
                              spec->analysis.threshold - (looks_ahead ? 2 : 1)};

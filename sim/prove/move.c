@@ -160,6 +160,8 @@ static uint32_t pod_replies(const struct move *m)
 
 static enum wanted_verdict wanted_by(enum reply_kind kind)
 {
+    if (kind == REPLY_DISASTER)
+        return WANTED_DISASTER;
     return kind == REPLY_NO ? WANTED_BAD : kind == REPLY_TOO_FEW ? WANTED_TOO_FEW : WANTED_GOOD;
 }
 
@@ -181,7 +183,7 @@ static uint32_t metric_replies(const struct move *m)
     if (m->ask.kind == ASK_METRICS_OPEN)
         return REPLY(YES) | REPLY(UNREAD);
     return if_possible(m, REPLY_YES) | if_possible(m, REPLY_NO) | if_possible(m, REPLY_TOO_FEW) |
-           REPLY(NO_VALUE) | REPLY(UNREAD);
+           if_possible(m, REPLY_DISASTER) | REPLY(NO_VALUE) | REPLY(UNREAD);
 }
 
 /* A crash before an effect leaves the same behind as one after the effect before it, or one at the
@@ -381,6 +383,7 @@ static void answer_hook(struct move *m, bool yes, struct answer *out)
 static void answer_metric(struct move *m, const struct prove_reply *reply, struct answer *out)
 {
     static const uint64_t facts[REPLY_KIND_COUNT] = {[REPLY_NO] = MOVE_BAD,
+                                                     [REPLY_DISASTER] = MOVE_BAD,
                                                      [REPLY_NO_VALUE] = MOVE_BAD,
                                                      [REPLY_UNREAD] = MOVE_UNREAD,
                                                      [REPLY_TOO_FEW] = MOVE_TOO_FEW};

@@ -66,6 +66,7 @@ enum reply_kind {
     REPLY_NO_VALUE,
     REPLY_UNREAD,
     REPLY_TOO_FEW, /* requests for a judge */
+    REPLY_DISASTER,
     /* pods that are not all ready, before and after their deadline; like ones stand together */
     REPLY_GROWING,
     REPLY_SOME,

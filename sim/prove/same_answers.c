@@ -2,10 +2,12 @@
 
 #include <string.h>
 
+#include "engine/evidence.h"
+#include "engine/judge.h"
 #include "sim/verdict.h"
 
 /* The topics below these are the values of enum metric_ask. */
-enum { TOPIC_REQUESTS = METRIC_TEMPLATE + 1, TOPIC_HOOK };
+enum { TOPIC_REQUESTS = METRIC_TEMPLATE + 1, TOPIC_PRIMARY, TOPIC_HOOK };
 #define NO_TWIN PROVE_CALLS_MAX
 
 static bool same_text(const char *a, const char *b)
@@ -132,6 +134,24 @@ static bool has_too_few(struct moment *now, const struct metric_spec *const both
     return chosen > 0 && both[chosen - 1]->judge.min_samples <= wanted;
 }
 
+/* A bad value is just that, or the primary has it too, or one of the two calls it a disaster. */
+static enum reply_kind bad_reply(struct moment *now, const struct metric_spec *const both[2],
+                                 const uint32_t at[2], int policy)
+{
+    enum { PLAIN, SHARED, FIRST_DISASTER, CHOICES = FIRST_DISASTER + 2 };
+    const struct judge_spec *own = &both[policy]->judge, *named;
+    const uint32_t chosen =
+        judge_asks_primary(own) ? decide(now, TOPIC_PRIMARY, at, CHOICES) : PLAIN;
+
+    if (chosen == SHARED && own->excused_by_primary)
+        return REPLY_YES;
+    if (chosen < FIRST_DISASTER || own->disaster <= 0)
+        return REPLY_NO;
+    named = &both[chosen - FIRST_DISASTER]->judge;
+    return evidence_disaster_percent(named) >= evidence_disaster_percent(own) ? REPLY_DISASTER
+                                                                              : REPLY_NO;
+}
+
 static struct prove_reply metric_reply(struct moment *now, int policy, const struct move *m,
                                        const uint32_t at[2])
 {
@@ -154,6 +174,8 @@ static struct prove_reply metric_reply(struct moment *now, int policy, const str
         return move_reply_of(m, REPLY_TOO_FEW);
     if (metric_is_compared(own))
         return move_reply_of(m, chosen == 0 ? REPLY_YES : REPLY_NO);
+    if (!bounds_allow(&bounds, values[chosen]) && bad_reply(now, both, at, policy) != REPLY_NO)
+        return move_reply_of(m, bad_reply(now, both, at, policy));
     reply = move_reply_of(m, bounds_allow(&bounds, values[chosen]) ? REPLY_YES : REPLY_NO);
     reply.value = values[chosen];
     return reply;

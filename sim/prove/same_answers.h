@@ -12,7 +12,7 @@ struct moment {
     struct decision {
         uint32_t subject;
         uint8_t chosen, choices;
-    } decisions[4 * MOVE_ASKS_MAX];
+    } decisions[6 * MOVE_ASKS_MAX];
     uint32_t count; /* 0 = the first moment, in which all is well */
 };
 

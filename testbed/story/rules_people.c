@@ -245,6 +245,15 @@ static bool hear_empty_answer(const struct stage *s, struct watched *w, const st
     return may_be_bad;
 }
 
+static bool is_excused(const struct stage *s, const struct watched *w,
+                       const struct story_reading *r, const cJSON *metric)
+{
+    const char *judge = judge_of(s, w, r->metric);
+    const struct story_reading old = answers_reading(s, r->metric, w->seen.version[SIDE_PRIMARY]);
+
+    return judge && strstr(judge, "if-primary-fails=pass") && reading_is_bad(&old, metric);
+}
+
 void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r)
 {
     struct asked a = asked_by(s, w);
@@ -259,7 +268,7 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
         all = all << 1 | 1;
         if (strcmp(asked_metric_name(metric), r->metric) == 0) {
             bit = (all + 1) >> 1;
-            bad = reading_is_bad(r, metric);
+            bad = reading_is_bad(r, metric) && !is_excused(s, w, r, metric);
         }
     }
     threshold_hear(s, w, &a, bad);

@@ -32,7 +32,8 @@ static void webhook_is_slow(struct draft *d)
     draft_item(&d->hooks, "slow: {status: 200, takes: %ds}", (int)takes_s);
 }
 
-/* The second metric has an upper bound, is built in or a template, and may be the one that fails. */
+/* The second metric has an upper bound, is built in or a template, and may be the one that fails.
+ */
 static void second_metric(struct draft *d)
 {
     /* For these providers the built-in duration is in seconds, and a life gives milliseconds. */
@@ -41,7 +42,8 @@ static void second_metric(struct draft *d)
     const char *name = is_template ? "queue" : "request-duration";
 
     draft_item(&d->analysis,
-               "metrics: [" SUCCESS_RATE ", {name: %s, interval: 1m, thresholdRange: {max: 500}%s}]",
+               "metrics: [" SUCCESS_RATE
+               ", {name: %s, interval: 1m, thresholdRange: {max: 500}%s}]",
                name, is_template ? ", templateRef: {name: queue}" : "");
     if (is_template)
         strbuf_adds(&d->documents,
@@ -55,6 +57,7 @@ static void second_metric(struct draft *d)
 /* The judge waits for its requests: there are enough at once, or too few until its limit. */
 static void judge_gathers(struct draft *d)
 {
+    static const char *const words[] = {"", " disaster=10", " if-primary-fails=pass"};
     int64_t at = draft_under_way(d);
     int requests = draft_number(d, 1, 99);
 
@@ -62,8 +65,8 @@ static void judge_gathers(struct draft *d)
         return;
     d->judged = true;
     draft_item(&d->annotations,
-               "coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait=%ds",
-               (int)(3 * d->interval_s));
+               "coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait=%ds%s",
+               (int)(3 * d->interval_s), words[requests % 3]);
     if (draft_chance(d, 50))
         draft_happen(d, at, "metrics: {request-success-rate: {value: %d, requests: %d}}",
                      requests % 2 ? 0 : 100, requests);
@@ -107,10 +110,17 @@ static void autoscaler_is_raised_at_rest(struct draft *d)
 
 void draw_verdicts(struct draft *d)
 {
-    static void (*const kinds[])(struct draft *) = {
-        webhook_says_no, webhook_says_no, webhook_says_no, webhook_is_slow, webhook_is_slow,
-        second_metric, trouble_before_its_window, second_metric, judge_gathers,
-        config_changes_before_a_revert, autoscaler_is_raised_at_rest};
+    static void (*const kinds[])(struct draft *) = {webhook_says_no,
+                                                    webhook_says_no,
+                                                    webhook_says_no,
+                                                    webhook_is_slow,
+                                                    webhook_is_slow,
+                                                    second_metric,
+                                                    trouble_before_its_window,
+                                                    second_metric,
+                                                    judge_gathers,
+                                                    config_changes_before_a_revert,
+                                                    autoscaler_is_raised_at_rest};
 
     d->good = d->calm = false; /* v2 need not be promoted */
     kinds[draft_between(d, 0, (int64_t)(sizeof(kinds) / sizeof(kinds[0])) - 1)](d);

@@ -310,14 +310,16 @@ START_TEST(other_arrivals_and_faults_follow_their_formulas)
     ck_assert(whatif_quantile(b.back, b.ticks_max, 0.0001) >= 12);
     whatif_tally_release(&b);
     whatif_tally_release(&a);
-    ck_assert(fabs(model_errors(&same, 30, 0) - 0.5) < 1e-12 && model_errors(&same, 29, 0) == 0);
+    ck_assert(fabs(model_errors(&same, 30, 0, 0) - 0.5) < 1e-12 &&
+              model_errors(&same, 29, 0, 0) == 0);
     same.warmup_ms = 10000;
     same.warmup_errors = 0.2;
-    ck_assert(fabs(model_errors(&same, 5, 5000) - 0.1) < 1e-12);
+    ck_assert(fabs(model_errors(&same, 5, 5000, 0) - 0.1) < 1e-12);
+    ck_assert(fabs(model_errors(&same, 5, 0, 40000) - 0.025) < 1e-12); /* 0.1 for a quarter */
     same.onset_weight = 0;
     same.warmup_ms = 0;
     same.ramp_ms = 1000;
-    ck_assert(fabs(model_errors(&same, 5, 500) - 0.25) < 1e-12);
+    ck_assert(fabs(model_errors(&same, 5, 500, 0) - 0.25) < 1e-12);
     same.diurnal_amplitude = 0.5;
     same.trace = NULL;
     same.rps = 8;

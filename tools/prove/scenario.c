@@ -115,12 +115,10 @@ static void add_hook_reply(struct writing *w, const struct prove_reply *r)
 
 static void add_reply(struct writing *w, const struct prove_reply *r)
 {
-    static const char *const words[REPLY_KIND_COUNT] = {[REPLY_YES] = "good",
-                                                        [REPLY_NO] = "bad",
-                                                        [REPLY_TOO_FEW] = "few",
-                                                        [REPLY_NO_VALUE] = "none",
-                                                        [REPLY_UNREAD] =
-                                                            "{error: connection refused}"};
+    static const char *const words[REPLY_KIND_COUNT] = {
+        [REPLY_YES] = "good",          [REPLY_NO] = "bad",
+        [REPLY_DISASTER] = "disaster", [REPLY_TOO_FEW] = "few",
+        [REPLY_NO_VALUE] = "none",     [REPLY_UNREAD] = "{error: connection refused}"};
     char bytes[40];
     struct text number;
 

@@ -8,6 +8,7 @@
 #include "adapters/router/features.h"
 #include "engine/duration.h"
 #include "engine/in_place.h"
+#include "engine/evidence.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
 #include "engine/text.h"
@@ -133,6 +134,19 @@ static void explain_pods(struct strbuf *out, const struct spec *spec)
         strbuf_adds(out, "maxSurge is 0: each later step waits one more tick for its pods\n");
 }
 
+static void explain_judge(struct strbuf *out, const struct metric_spec *m)
+{
+    if (m->observe_only)
+        strbuf_addf(out, "metric %s is only observed: it never decides\n", m->name);
+    else if (m->judge.excused_by_primary)
+        strbuf_addf(out, "metric %s fails only if the primary stays within its bounds\n", m->name);
+    else if (m->judge.disaster > 0 && m->judge.has_bound)
+        strbuf_addf(out,
+                    "metric %s rolls back at once if %.1f %% of the requests fail, at least %d, "
+                    "and the primary passes\n",
+                    m->name, evidence_disaster_percent(&m->judge), DISASTER_ERRORS_MIN);
+}
+
 void explain_head(struct strbuf *out, const struct spec *spec)
 {
     const struct provider_features *features = provider_features_find(spec->provider);
@@ -145,8 +159,7 @@ void explain_head(struct strbuf *out, const struct spec *spec)
                 duration_text(an->interval_ms).text, an->threshold, plural((uint64_t)an->threshold),
                 an->metric_count, plural(an->metric_count), an->hook_count, plural(an->hook_count));
     for (uint32_t i = 0; i < an->metric_count; i++)
-        if (an->metrics[i].observe_only)
-            strbuf_addf(out, "metric %s is only observed: it never decides\n", an->metrics[i].name);
+        explain_judge(out, &an->metrics[i]);
     if (spec->ignores_restarts)
         strbuf_adds(out, "restarts fail no check; pods must still be ready in time\n");
     explain_series(out, spec);

@@ -225,7 +225,7 @@ static void select_series(const void *ctx, struct arena *arena, const struct pro
     const struct check *c = ctx;
     struct making m = {arena, c->source->selections.first, c->source->buckets, .out = out};
 
-    for (; m.one->selector != selector; m.one = m.one->next)
+    for (; m.one->selector->offset != selector->offset; m.one = m.one->next)
         m.buckets++;
     if (m.one->canary)
         add_version(c, &m, call, false);
@@ -266,11 +266,28 @@ static void answer_with(const struct promql_vector *v, const struct spec *spec, 
     }
 }
 
+/* A copy of `t` and its later siblings, with the quantile that the check asks for. */
+static struct promql_tree *with_quantile(struct arena *arena, const struct promql_tree *t,
+                                         const struct metric_query *q, struct answer *out)
+{
+    struct promql_tree *copy = t ? arena_alloc(arena, sizeof *copy) : NULL;
+
+    if (!copy)
+        return NULL;
+    *copy = *t;
+    copy->first = with_quantile(arena, t->first, q, out);
+    copy->next = with_quantile(arena, t->next, q, out);
+    if (promql_is(t, "histogram_quantile") && copy->first && copy->first->kind == PROMQL_NUMBER)
+        copy->first->number = metric_quantile(q, t->first->number, out);
+    return copy;
+}
+
 static void evaluate(const struct metric_source *self, const struct metric_query *q,
                      struct answer *out)
 {
     const struct check c = {(const void *)self, q};
     const struct promql_data data = {select_series, &c};
+    const struct promql_tree *tree = c.source->tree;
     struct traffic_metric counts;
     struct promql_vector v;
     struct arena *arena;
@@ -283,7 +300,10 @@ static void evaluate(const struct metric_source *self, const struct metric_query
     if (out->outcome == OUTCOME_FAILED)
         return;
     arena = arena_new_small(0);
-    error = arena ? promql_evaluate(arena, c.source->tree, &data, &v) : "out of memory";
+    if (arena && q->at_best)
+        tree = with_quantile(arena, tree, q, out);
+    error =
+        arena && !arena_failed(arena) ? promql_evaluate(arena, tree, &data, &v) : "out of memory";
     if (error)
         answer_without_value(out, OUTCOME_FAILED, error);
     else

@@ -387,7 +387,7 @@ static const struct metric_source *read_source_map(struct loader *l, struct cana
 static const struct metric_source *read_source(struct loader *l, struct canary_draft *c,
                                                const struct node *n)
 {
-    static const char *const verdicts[] = {"good", "bad", "few"};
+    static const char *const verdicts[] = {"good", "bad", "few", "disaster"};
 
     switch (n->kind) {
     case NODE_INT:
@@ -399,7 +399,7 @@ static const struct metric_source *read_source(struct loader *l, struct canary_d
     case NODE_STRING:
         if (strcmp(n->text, "none") == 0)
             return failing(l, OUTCOME_NO_VALUE, CAUSE_QUERY, NULL);
-        for (enum wanted_verdict wanted = WANTED_GOOD; wanted <= WANTED_TOO_FEW; wanted++)
+        for (enum wanted_verdict wanted = WANTED_GOOD; wanted <= WANTED_DISASTER; wanted++)
             if (strcmp(n->text, verdicts[wanted]) == 0)
                 return verdict_source(wanted);
         return notation(l, n, 0, 60000);

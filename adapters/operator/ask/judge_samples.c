@@ -1,15 +1,18 @@
 /*
  * Gets the data that judges need: counts or samples of both sides (docs/reference/judges.md). The
- * simulator gives its judges the same (sim/world.c). If some data is unavailable, the check fails,
- * because a judge without data would pass for ever.
+ * simulator gives its judges the same (sim/world.c). If a query fails, the metric is unread, unless
+ * the canary's own value is enough to fail the check.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "adapters/metrics/model.h"
 #include "adapters/operator/ask/in_place.h"
+#include "engine/evidence.h"
 #include "engine/judge.h"
+#include "engine/num.h"
 #include "engine/pace.h"
+#include "engine/text.h"
 
 #define SAMPLES_MAX 64
 
@@ -45,6 +48,14 @@ static bool refuse(struct op_tick *t, struct answer *answer, const char *what, c
     answer->outcome = OUTCOME_FAILED;
     answer->cause = CAUSE_QUERY;
     return false;
+}
+
+static bool lacks_primary(struct op_tick *t, const struct measure *m, struct answer *answer,
+                          const char *what, const char *why)
+{
+    if (deviates(t->spec, UNKNOWN_CHECKS) && evidence_suffices(m->spec, answer))
+        return false;
+    return refuse(t, answer, what, why);
 }
 
 /* ---- counts ---- */
@@ -96,11 +107,13 @@ static bool feed_side(struct op_tick *t, const struct measure *m, bool primary, 
 
     query = side_query(t, m, s->judge_requests, BUILTIN_REQUESTS, primary, &why);
     if (!query || !ask_count(t, m, query, &requests, &why))
-        return refuse(t, answer, "counting requests for the judge", why);
+        return primary ? lacks_primary(t, m, answer, "counting the primary's requests", why)
+                       : refuse(t, answer, "counting requests for the judge", why);
     if (errors) {
         query = side_query(t, m, s->judge_errors, BUILTIN_SUCCEEDED, primary, &why);
         if (!query || !ask_count(t, m, query, &other, &why))
-            return refuse(t, answer, "counting errors for the judge", why);
+            return primary ? lacks_primary(t, m, answer, "counting the primary's errors", why)
+                           : refuse(t, answer, "counting errors for the judge", why);
         if (!s->judge_errors)
             other = requests > other ? requests - other : 0;
     }
@@ -175,7 +188,7 @@ static bool feed_samples(struct op_tick *t, const struct measure *m, struct answ
         metric_provider_range(m->provider, &t->web, t->op->o.clock, queries[side], &range, t->arena,
                               &values[side]);
         if (values[side].error)
-            return refuse(t, answer, "samples for the judge", values[side].error);
+            return lacks_primary(t, m, answer, "samples for the judge", values[side].error);
     }
     answer->canary_samples = values[0].values;
     answer->canary_sample_count = values[0].count;
@@ -184,97 +197,168 @@ static bool feed_samples(struct op_tick *t, const struct measure *m, struct answ
     return true;
 }
 
-/* ---- has the primary any traffic? ---- */
+/* ---- further values ---- */
 
-/* A query that does not name the side cannot be asked about the primary, so nothing is known. */
-static bool primary_has_no_values(struct op_tick *t, const struct measure *m)
+static struct metric_answer ask_value(struct op_tick *t, const struct measure *m, const char *query)
+{
+    struct metric_answer got;
+
+    metric_provider_query(m->provider, &t->web, t->op->o.clock, query, t->arena, &got);
+    if (got.outcome == ANSWER_VALUE && m->builtin && m->duration)
+        got.value = (double)builtin_duration_ms(m->builtin, got.value);
+    return got;
+}
+
+/* The canary's query with evidence_best_quantile() in place of its only quantile, or NULL. */
+static const char *best_case_query(struct op_tick *t, const struct measure *m, uint64_t requests)
+{
+    static const char call[] = "histogram_quantile";
+    const char *why = "", *query = value_query(t, m, false, &why);
+    const char *at = query ? strstr(query, call) : NULL;
+    char digits[40];
+    struct text number;
+    double quantile;
+    size_t len;
+
+    if (at == NULL || strstr(at + 1, call))
+        return NULL;
+    at += strlen(call);
+    at += strspn(at, "( \t\n");
+    len = strcspn(at, ", \t\n");
+    if (at[len + strspn(at + len, " \t\n")] != ',' || !num_parse(at, len, &quantile))
+        return NULL;
+    quantile = evidence_best_quantile(&m->spec->judge, quantile, requests);
+    if (quantile <= 0)
+        return NULL;
+    text_init(&number, digits, sizeof digits);
+    text_add_float(&number, quantile);
+    return arena_printf(t->arena, "%.*s%s%s", (int)(at - query), query, digits, at + len);
+}
+
+static bool latency_is_certain(struct op_tick *t, const struct measure *m, uint64_t requests)
+{
+    const char *query = best_case_query(t, m, requests);
+    struct metric_answer got;
+
+    if (query == NULL)
+        return false;
+    got = ask_value(t, m, query);
+    return got.outcome == ANSWER_VALUE && got.value > m->spec->judge.bound;
+}
+
+/* ---- the primary ---- */
+
+/* NULL if the query does not name the side. Then nothing is known about the primary. */
+static const char *primary_query(struct op_tick *t, const struct measure *m)
 {
     const char *why = "", *own = value_query(t, m, false, &why);
     const char *query = value_query(t, m, true, &why);
+
+    return own && query && strcmp(own, query) != 0 ? query : NULL;
+}
+
+static bool feed_primary_value(struct op_tick *t, const struct measure *m, struct answer *answer)
+{
+    const char *query = primary_query(t, m);
     struct metric_answer got;
 
-    if (!own || !query || strcmp(own, query) == 0)
-        return false;
-    metric_provider_query(m->provider, &t->web, t->op->o.clock, query, t->arena, &got);
-    return got.outcome == ANSWER_NONE;
+    if (query == NULL)
+        return lacks_primary(
+            t, m, answer, "asking about the primary",
+            arena_printf(t->arena, "the query is the same for canary and primary: name %s in it",
+                         side_word(t)));
+    got = ask_value(t, m, query);
+    if (got.outcome == ANSWER_ERROR)
+        return lacks_primary(t, m, answer, "asking about the primary", got.text);
+    answer->has_primary_value = got.outcome == ANSWER_VALUE && num_is_finite(got.value);
+    answer->primary_value = answer->has_primary_value ? got.value : 0;
+    answer->primary_is_quiet = got.outcome == ANSWER_NONE && answer->outcome == OUTCOME_NO_VALUE;
+    return true;
 }
 
-static bool primary_has_few_requests(struct op_tick *t, const struct measure *m)
+static bool can_count_primary(struct op_tick *t, const struct measure *m)
 {
     const char *why = "";
-    const char *query = side_query(t, m, m->spec->judge_requests, BUILTIN_REQUESTS, true, &why);
-    uint64_t requests;
 
-    return !query || !ask_count(t, m, query, &requests, &why) ||
-           !pace_has_traffic(t->spec, m->spec, requests);
+    return deviates(t->spec, UNKNOWN_CHECKS) && metric_counts_primary(t->spec, m->spec) &&
+           sides_differ(t, m, m->spec->judge_requests, &why) &&
+           side_query(t, m, m->spec->judge_requests, BUILTIN_REQUESTS, true, &why);
 }
 
-static bool primary_is_quiet(struct op_tick *t, const struct measure *m,
-                             const struct answer *answer)
+/* The primary's count tells the engine how many requests the canary was due. */
+static bool feed_due(struct op_tick *t, const struct measure *m, struct answer *answer)
 {
-    /* The release has ended for lack of requests, and the engine asks whether to try it again. */
-    bool before_retry = t->job->rollout->stored.stage == RELEASE_LACKS_REQUESTS &&
-                        t->job->rollout->stored.phase == PHASE_FAILED;
+    const int32_t weight = rollout_checked_weight(t->job->rollout, t->spec);
 
-    if (!deviates(t->spec, UNKNOWN_CHECKS) || answer->outcome == OUTCOME_FAILED)
-        return false;
-    if (before_retry && m->spec->judge.min_samples > 0)
-        return primary_has_few_requests(t, m);
-    return answer->outcome == OUTCOME_NO_VALUE && primary_has_no_values(t, m);
+    return weight > 0 && weight < WEIGHT_TOTAL && can_count_primary(t, m) &&
+           feed_side(t, m, true, false, answer);
 }
 
-/* An A/B test leaves the primary the users who do not match, until its watch. */
 static bool canary_has_all_users(const struct op_tick *t)
 {
     const struct rollout *r = t->job->rollout;
 
-    if (!spec_has_routes(t->spec)) /* blue/green without a switch: the weight moves nobody */
-        return false;
-    return r->canary == WEIGHT_TOTAL && is_under_way(&r->stored) && shifting_of(t)->has_service &&
-           (!r->match || pace_is_watching(t->spec, &r->stored));
+    return is_under_way(&r->stored) && shifting_of(t)->has_service &&
+           pace_gives_all_users(t->spec, r->canary, pace_is_watching(t->spec, &r->stored));
 }
 
-static bool names_side(struct op_tick *t, const struct measure *m)
-{
-    const char *why = "", *own = value_query(t, m, false, &why);
-    const char *other = value_query(t, m, true, &why);
+/* ---- what each answer needs ---- */
 
-    return own && other && strcmp(own, other) != 0;
+static void feed_empty_answer(struct op_tick *t, const struct measure *m, struct answer *answer)
+{
+    const bool names_side = primary_query(t, m) != NULL;
+
+    if (names_side && !feed_primary_value(t, m, answer))
+        return;
+    if (answer->primary_is_quiet)
+        answer->primary_is_idle = canary_has_all_users(t);
+    else if (feed_due(t, m, answer) && !names_side)
+        answer->primary_is_quiet = answer->primary_requests == 0;
 }
 
-/*
- * The canary has few requests, or none. The primary's count tells the engine how many it was due.
- * False if that count cannot be had.
- */
-static bool count_primary(struct op_tick *t, const struct measure *m, struct answer *answer)
+/* The reason of a rollback says whether the old version was as bad. */
+static bool ends_release(const struct op_tick *t, const struct measure *m, const struct answer *a)
 {
-    const int32_t weight = rollout_checked_weight(t->job->rollout, t->spec);
-    const char *why = "", *query;
+    return deviates(t->spec, UNKNOWN_CHECKS) && !m->spec->observe_only &&
+           t->job->rollout->stored.failed_checks + 1 == t->spec->analysis.threshold &&
+           t->until_ms == 0 && !canary_has_all_users(t) && evidence_suffices(m->spec, a);
+}
 
-    if (!deviates(t->spec, UNKNOWN_CHECKS) || weight <= 0 || weight >= WEIGHT_TOTAL ||
-        !metric_counts_primary(t->spec, m->spec) ||
-        !sides_differ(t, m, m->spec->judge_requests, &why))
-        return false;
-    query = side_query(t, m, m->spec->judge_requests, BUILTIN_REQUESTS, true, &why);
-    return query && ask_count(t, m, query, &answer->primary_requests, &why);
+static void feed_value(struct op_tick *t, const struct measure *m, struct answer *answer)
+{
+    const struct judge_spec *judge = &m->spec->judge;
+    const unsigned inputs = judge_inputs(judge);
+
+    if ((inputs & INPUT_REQUESTS) != 0 && !feed_counts(t, m, (inputs & INPUT_COUNTS) != 0, answer))
+        return;
+    if ((inputs & INPUT_SAMPLES) != 0 && !feed_samples(t, m, answer))
+        return;
+    if (evidence_may_be_certain(m->spec, answer))
+        answer->is_certain = latency_is_certain(t, m, answer->canary_requests);
+    if (judge_gathers(judge) && answer->canary_requests < judge->min_samples)
+        feed_due(t, m, answer);
+    if (evidence_needs_primary(m->spec, answer) || ends_release(t, m, answer))
+        feed_primary_value(t, m, answer);
+}
+
+/* The release has ended for lack of requests, and the engine asks whether to try it again. */
+static bool awaits_traffic(const struct op_tick *t, const struct measure *m)
+{
+    const struct status *stored = &t->job->rollout->stored;
+
+    return deviates(t->spec, UNKNOWN_CHECKS) && m->spec->judge.min_samples > 0 &&
+           stored->stage == RELEASE_LACKS_REQUESTS && stored->phase == PHASE_FAILED;
 }
 
 void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answer)
 {
-    unsigned inputs = judge_inputs(&m->spec->judge);
-
-    answer->primary_is_quiet = primary_is_quiet(t, m, answer);
-    answer->primary_is_idle = answer->primary_is_quiet && canary_has_all_users(t);
-    if (answer->outcome == OUTCOME_NO_VALUE && !answer->primary_is_quiet &&
-        count_primary(t, m, answer))
-        answer->primary_is_quiet = answer->primary_requests == 0 && !names_side(t, m);
-    if (answer->outcome != OUTCOME_OK || inputs == 0)
+    if (answer->outcome == OUTCOME_FAILED)
         return;
-    if ((inputs & (INPUT_REQUESTS | INPUT_COUNTS)) != 0 &&
-        !feed_counts(t, m, (inputs & INPUT_COUNTS) != 0, answer))
-        return;
-    if (judge_gathers(&m->spec->judge) && answer->canary_requests < m->spec->judge.min_samples)
-        count_primary(t, m, answer);
-    if ((inputs & INPUT_SAMPLES) != 0)
-        feed_samples(t, m, answer);
+    if (awaits_traffic(t, m))
+        answer->primary_is_quiet = !feed_side(t, m, true, false, answer) ||
+                                   !pace_has_traffic(t->spec, m->spec, answer->primary_requests);
+    else if (answer->outcome == OUTCOME_OK)
+        feed_value(t, m, answer);
+    else if (deviates(t->spec, UNKNOWN_CHECKS))
+        feed_empty_answer(t, m, answer);
 }

@@ -158,7 +158,7 @@ static void measure_builtin(struct op_tick *t, const struct metric_spec *m, uint
     if (got.outcome == ANSWER_VALUE && duration)
         answer->value = (double)builtin_duration_ms(b, got.value);
     judge_feed(t, &(struct measure){m, index, p, b, duration, NULL, model}, answer);
-    if (got.outcome == ANSWER_NONE && deviates(t->spec, CURRENT_SERIES))
+    if (answer->outcome == OUTCOME_NO_VALUE && deviates(t->spec, CURRENT_SERIES))
         name_series(t, m, !duration && !answer->primary_is_quiet);
 }
 

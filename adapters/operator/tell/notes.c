@@ -186,7 +186,7 @@ static bool begins_rollback(enum alert_id id)
 {
     return id == ALERT_THRESHOLD || id == ALERT_GROUP || id == ALERT_DEADLINE ||
            id == ALERT_MANUAL || id == ALERT_ABORTED || id == ALERT_UNREAD ||
-           id == ALERT_UNJUDGED || id == ALERT_REFUSED || id == ALERT_WATCH;
+           id == ALERT_UNJUDGED || id == ALERT_REFUSED || id == ALERT_WATCH || id == ALERT_DISASTER;
 }
 
 bool explain_is_due(const struct step *step)
@@ -255,13 +255,15 @@ static size_t links_of(struct op_tick *t, enum alert_id id, struct notify_link *
 static_assert(ALERT_ID_COUNT <= 32, "alerts_sent has a bit for each alert");
 
 /*
- * The engine alerts before it writes, and repeats a tick whose write has failed. So an alert is news
- * only if the status or the target has changed since. The engine itself tells each late wait once.
+ * The engine alerts before it writes, and repeats a tick whose write has failed. So an alert is
+ * news only if the status or the target has changed since. The engine itself tells each late wait
+ * once.
  */
 static bool is_repeated(struct op_tick *t, enum alert_id id)
 {
     const struct status *s = &t->job->rollout->stored;
-    const uint64_t status = t->uid + s->applied + s->configs + (uint64_t)s->transition_ms + s->phase;
+    const uint64_t status =
+        t->uid + s->applied + s->configs + (uint64_t)s->transition_ms + s->phase;
     const uint32_t key = (uint32_t)(status + t->job->rollout->target);
     struct tell_job *j = t->job->tell;
     bool was_sent;

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/yaml/node.h"
+#include "engine/judge.h"
 #include "tools/check/internal.h"
 #include "adapters/manifest/annotations.h"
 #include "engine/calendar.h"
@@ -53,7 +54,8 @@ static bool feeds_no_judge(const struct analysis_spec *a, const char *text)
         const unsigned inputs = judge_inputs(&m->judge);
 
         if ((text == m->judge_errors && !(inputs & INPUT_COUNTS)) ||
-            (text == m->judge_primary && !(inputs & INPUT_SAMPLES)))
+            (text == m->judge_primary && !(inputs & INPUT_SAMPLES) &&
+             !judge_asks_primary(&m->judge)))
             return true;
     }
     return false;
