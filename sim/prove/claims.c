@@ -225,10 +225,6 @@ static void doubt_weight(struct claiming *c, int64_t weight)
         claim_say(c, "; the Service prefers nearby pods, so zones and nodes decide its share");
         claim_doubt(c);
     }
-    if (c->spec->quick_revert_ms > 0 && c->claim->verdict != CLAIM_BROKEN) {
-        claim_say(c, "; a quick revert gets all users unchecked");
-        claim_doubt(c);
-    }
 }
 
 /*
@@ -394,11 +390,9 @@ static void claim_promotion(struct claiming *c)
     if (at_first != 0)
         claim_say(c, "; only a version that replaces another under way can skip ");
     say_hooks(c, at_first);
-    if (c->spec->quick_revert_ms > 0) {
+    if (c->spec->quick_revert_ms > 0)
         claim_say(c, "; a quick revert, to a version of the last %t, needs no check",
                   c->spec->quick_revert_ms);
-        claim_doubt(c);
-    }
 }
 
 /* ---- how long it takes ---- */

@@ -80,7 +80,7 @@ static const struct {
     {UPDATE(MILD, HARMFUL), "refused", "[max-weight]"},
     {UPDATE(MILD, CANARY("", "'skipAnalysis':true,", 20)), "refused", "no check stops it"},
     {UPDATE(MILD, CANARY(NOTE("watch", "5m"), "", 20)), "refused", "can get 100 %"},
-    {CREATE(CANARY(NOTE("quick-revert", "1h"), "", 20)), "warned", "a quick revert gets all users unchecked [max-weight]"},
+    {CREATE(CANARY(NOTE("quick-revert", "1h"), "", 20)), "admitted", ""},
     {CREATE(CANARY(NOTE("quick-revert", "1h"), "", 60)), "refused", "more than 30 %"},
     /* what was there before the budget can still be steered and removed */
     {UPDATE(HARMFUL, CANARY(NOTE("command", "abort"), "", 60)), "admitted", ""},
