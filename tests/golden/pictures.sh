@@ -84,6 +84,10 @@ default() { # PICTURE ARGUMENTS...
 gzip -dc "$root/tests/golden/stored/sweep-1.db.gz" >old.db # has two error rates and nothing between
 "$coalmine" report old.db --picture curve -o d.svg --keep old || fail 'curve of an old sweep'
 grep -q '^$' old/curve1.dat || fail 'curve: a line where nothing was played'
+# a line that rises late between two distant error rates is whole too
+"$coalmine" sweep "$root/docs/whatif/istio.yaml" --rps 1,500 --error-rate 0.0001,0.2 --runs 200 --db far.db >/dev/null
+"$coalmine" report far.db --picture curve -o d.svg --keep far || fail 'curve of distant error rates'
+awk 'FNR == 1 { last = 0; next } !NF || $2 - last > 0.15 { exit 1 } { last = $2 }' far/curve[12].dat || fail "curve: broken: $(cat far/curve?.dat)"
 default heatmap w.db
 default curve w.db --only interval=1m
 cd "$root" || exit 1

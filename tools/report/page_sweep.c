@@ -124,8 +124,8 @@ static void add_headline(struct sweep_page *s)
     sweep_add_no_best(&head, s->sweep);
     if (head.len > 0) {
         strbuf_adds(&why,
-                    "More traffic, or a longer interval and window, would help. The pictures show "
-                    "the setting that errs least.");
+                    "Each check needs more requests: let it wait for them with the judge's word "
+                    "gather, or add a load test. The pictures show the setting that errs least.");
         found = false;
     }
     while (found && count > 1 && !is_best_cell(s, sqlite3_column_int64(st, 0))) {

@@ -8,7 +8,7 @@
 #include "reports/curve.gp.h"
 
 #define LINES_MAX 7  /* nobody tells more lines apart */
-#define STEP_MAX 0.2 /* between neighbours that differ by more, no line is known */
+#define STEP_MAX 0.2 /* cells that differ by more need points between them for a line */
 
 struct curve {
     struct drawing d;
@@ -18,7 +18,7 @@ struct curve {
     size_t place[SWEEP_AXES_MAX];
     int lines;
     bool between;                /* the database has points between the error rates */
-    double last;                 /* P(rollback) of the line's last point; -1 = none */
+    double last;                 /* P(rollback) of the cell at the line's end; -1 = none is there */
     double low, high;            /* error rates drawn, in percent */
     double healthy_to, bad_from; /* percent; where the two kinds end and begin */
 };
@@ -62,16 +62,6 @@ static void add_values(struct strbuf *b, double error_rate, double p, double low
     strbuf_addc(b, '\n');
 }
 
-/* A line leads from point to point where there are enough of them, and ends where there are not. */
-static void go_on(struct curve *c, struct strbuf *b, double error_rate, double p, double low,
-                  double high)
-{
-    if (c->last >= 0 && (p - c->last > STEP_MAX || c->last - p > STEP_MAX))
-        strbuf_adds(b, "\n");
-    add_values(b, error_rate, p, low, high);
-    c->last = p;
-}
-
 /* A cell, and what was played between its error rate and the next. */
 static void add_point(struct curve *c, struct strbuf *marks, struct strbuf *line,
                       const struct sweep_point *p)
@@ -79,7 +69,10 @@ static void add_point(struct curve *c, struct strbuf *marks, struct strbuf *line
     sqlite3_stmt *st;
 
     add_values(marks, p->error_rate, p->rollback, p->rollback_low, p->rollback_high);
-    go_on(c, line, p->error_rate, p->rollback, p->rollback_low, p->rollback_high);
+    if (c->last >= 0 && (p->rollback - c->last > STEP_MAX || c->last - p->rollback > STEP_MAX))
+        strbuf_adds(line, "\n");
+    add_values(line, p->error_rate, p->rollback, p->rollback_low, p->rollback_high);
+    c->last = p->rollback;
     if (!c->between)
         return;
     c->d.keys[0] = c->sweep->sweep;
@@ -89,8 +82,9 @@ static void add_point(struct curve *c, struct strbuf *marks, struct strbuf *line
                              "sweep_curve WHERE sweep = ?1 AND cell = ?2 ORDER BY error_rate");
     while (drawing_next(&c->d, st)) {
         widen(c, sqlite3_column_double(st, 0), sqlite3_column_int(st, 4) != 0);
-        go_on(c, line, sqlite3_column_double(st, 0), sqlite3_column_double(st, 1),
-              sqlite3_column_double(st, 2), sqlite3_column_double(st, 3));
+        add_values(line, sqlite3_column_double(st, 0), sqlite3_column_double(st, 1),
+                   sqlite3_column_double(st, 2), sqlite3_column_double(st, 3));
+        c->last = -1;
     }
     sqlite3_finalize(st);
 }

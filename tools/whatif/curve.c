@@ -4,11 +4,12 @@
  */
 #include <assert.h>
 
+#include "sim/stat.h"
 #include "tools/whatif/whatif.h"
 
 enum {
-    RUNS = 1000, /* of a point: it is known to within three in a hundred */
-    HALVINGS = 6 /* at most, between two error rates */
+    RUNS = 1000,  /* of a point: it is known to within three in a hundred */
+    HALVINGS = 10 /* at most, between two error rates */
 };
 #define STEP_MAX 0.1 /* two neighbours differ by no more, so that a line is off by less */
 
@@ -47,11 +48,11 @@ static void add_point(struct curve *c, double error, const struct whatif_result 
 
 /*
  * The chance grows with the errors, so between equal ends there is nothing to see. Error rates span
- * powers of ten, so the middle is their harmonic mean, which stays near the lower one.
+ * powers of ten, so the middle is their geometric mean.
  */
 static void halve(struct curve *c, double low, double p_low, double high, double p_high, int depth)
 {
-    double middle = low > 0 ? low + (high - low) / (1 + high / low) : high / 4;
+    double middle = low > 0 ? stat_sqrt(low * high) : high / 4;
     double step = p_high > p_low ? p_high - p_low : p_low - p_high;
     struct whatif_result r;
 
