@@ -108,7 +108,8 @@ if PATH=$helm:$PATH command -v helm >/dev/null; then # Helm renders the result t
     for folder in "$work" "$work/app"; do
         rm -f "$work/app/templates/canary.yaml"
         PATH=$helm:$PATH helm template blue "$work/app" -n shop |
-            (cd "$folder" && "$coalmine" init --in-place - -n shop --load-tester http://tester.ci/) >"$work/template" 2>/dev/null
+            (cd "$folder" && "$coalmine" init --in-place - -n shop --load-tester http://tester.ci/) >"$work/template" 2>"$work/noted"
+        [ "$(grep -c 'init has guessed' "$work/noted")" = "$([ "$folder" = "$work" ] && echo 0 || echo 1)" ] || fail "in $folder: $(cat "$work/noted")"
         cp "$work/template" "$work/app/templates/canary.yaml"
         said=$(PATH=$helm:$PATH helm template my-app "$work/app" -n prod -s templates/canary.yaml)
         [[ $said == *$'  name: my-app\n  namespace: prod\n'*$'    name: my-app\n'*//my-app-canary.prod/* && $said != *blue* && $said != *shop* ]] ||

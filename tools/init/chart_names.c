@@ -40,12 +40,14 @@ static const char *name_by_labels(struct arena *arena, const struct object *depl
     if (release == NULL || !text_starts(deployment->name, release))
         return NULL;
     rest = deployment->name + strlen(release);
-    if (chart && (strstr(release, chart) ? *rest == '\0' : *rest == '-' && text_is(rest + 1, chart)))
+    if (chart &&
+        (strstr(release, chart) ? *rest == '\0' : *rest == '-' && text_is(rest + 1, chart)))
         return arena_printf(arena,
                             "{{ contains \"%s\" .Release.Name | ternary .Release.Name "
                             "(print .Release.Name \"-%s\") }}",
                             chart, chart);
-    return *rest == '\0' || *rest == '-' ? arena_printf(arena, "{{ .Release.Name }}%s", rest) : NULL;
+    return *rest == '\0' || *rest == '-' ? arena_printf(arena, "{{ .Release.Name }}%s", rest)
+                                         : NULL;
 }
 
 /* ---- the text ---- */
@@ -58,7 +60,8 @@ static void replace(struct strbuf *text, const char *before, const char *word, c
     struct strbuf out = STRBUF_INIT;
 
     for (const char *at = strbuf_str(text); *at;) {
-        if (text_starts(at, word) && strchr(after, at[len]) && ends_with(strbuf_str(&out), before)) {
+        if (text_starts(at, word) && strchr(after, at[len]) &&
+            ends_with(strbuf_str(&out), before)) {
             strbuf_adds(&out, by);
             at += len;
         } else {
@@ -84,8 +87,10 @@ void app_follow_release(const struct app *app, struct strbuf *canary, struct str
     const struct object *deployment = app->deployment;
     struct arena *arena = app->all->arena;
     const char *name = name_in_source(arena, deployment->template_file);
+    const bool is_guessed = name == NULL;
 
-    name = name ? name : name_by_labels(arena, deployment);
+    if (is_guessed)
+        name = name_by_labels(arena, deployment);
     replace_namespace(app, canary);
     if (name == NULL) {
         strbuf_addf(talk,
@@ -94,6 +99,11 @@ void app_follow_release(const struct app *app, struct strbuf *canary, struct str
                     deployment->template_file, deployment->name);
         return;
     }
+    if (is_guessed)
+        strbuf_addf(talk,
+                    "%s: note: init has guessed the Deployment's name from its labels, as %s; if "
+                    "this template writes it differently, copy that into the Canary\n",
+                    deployment->template_file, name);
     /* The entries of a list, which are metrics and webhooks, have names of their own. */
     replace(canary, "  name: ", deployment->name, "-\n", name);
     replace(canary, "://", deployment->name, "-", name);
