@@ -41,9 +41,9 @@ static bool is_prometheus(const char *name, const cJSON *selector)
     if (strcmp(app, "prometheus") == 0)
         return !*component || strcmp(component, "server") == 0 ||
                strcmp(component, "prometheus") == 0;
-    return strcmp(app, "vmsingle") == 0 || strcmp(name, "prometheus") == 0 ||
-           strcmp(name, "prometheus-operated") == 0 || strcmp(name, "prometheus-k8s") == 0 ||
-           ends_with(name, "prometheus-server") ||
+    return strcmp(app, "vmsingle") == 0 || strcmp(app, "victoria-metrics-single") == 0 ||
+           strcmp(name, "prometheus") == 0 || strcmp(name, "prometheus-operated") == 0 ||
+           strcmp(name, "prometheus-k8s") == 0 || ends_with(name, "prometheus-server") ||
            (ends_with(name, "-prometheus") &&
             (strstr(app, "prometheus") || strcmp(component, "prometheus") == 0));
 }
@@ -166,6 +166,22 @@ static int perform(void *self, const struct http_request *request,
     return rc;
 }
 
+/* The API server refuses with a Status. A mesh such as Linkerd does not, and no right cures that.
+ */
+static const char *why_failed(const struct kube_error *error, const struct server *s,
+                              struct arena *arena)
+{
+    const bool is_forbidden = error->reason == KUBE_FORBIDDEN;
+
+    if (is_forbidden && error->vague)
+        return arena_printf(arena,
+                            "the server or its mesh refuses this caller (403); run `kubectl -n %s "
+                            "port-forward service/%s 9090:%d`",
+                            s->ns, s->name, s->port);
+    return arena_printf(arena, "%.*s%s", (int)strcspn(error->message, "\n"), error->message,
+                        is_forbidden ? " (it takes the right to get services/proxy)" : "");
+}
+
 /* Returns NULL, or why it cannot be asked. */
 static const char *try_server(struct cluster_prometheus *p, const struct server *s,
                               struct arena *arena)
@@ -185,9 +201,7 @@ static const char *try_server(struct cluster_prometheus *p, const struct server 
     if (kube_get_path(p->cluster.client,
                       arena_printf(arena, "%sapi/v1/query?query=vector%%281%%29", path), &answer,
                       &error) != 0)
-        return arena_printf(
-            arena, "%.*s%s", (int)strcspn(error.message, "\n"), error.message,
-            error.reason == KUBE_FORBIDDEN ? " (it takes the right to get services/proxy)" : "");
+        return why_failed(&error, s, arena);
     answers = cJSON_IsArray(json_at(answer, "data", "result", NULL));
     json_free(answer);
     return answers ? NULL : "it does not answer as Prometheus does";
