@@ -107,7 +107,7 @@ server=$!
 until_true curl -fs "$address/-/ready"
 holds 'Prometheus, in pieces that it accepts' "($counts) and ($both) and .canaries[0].history.scrapeSeconds == 30" built-in.yaml --prometheus "$address" "${past[@]}"
 cp out first.json
-jq -e '.canaries[1].whyNot | contains("has no series") and contains("unknown-primary")' out >/dev/null || { echo "FAILED a Canary without series"; failed=1; }
+jq -e '.canaries[1] | select(.whyNotCode == "noSeries").whyNot | contains("has no series") and contains("unknown-primary")' out >/dev/null || { echo "FAILED a Canary without series"; failed=1; }
 holds 'a template is turned to the primary' "$counts" template.yaml --prometheus "$address" "${past[@]}"
 holds 'APISIX counts both versions' "($counts) and (.canaries[0].modelled | tostring | contains(\"primary too\"))" apisix.yaml --prometheus "$address" "${past[@]}"
 holds "Knative's revisions add up" "($counts) and ($both)" knative.yaml --prometheus "$address" "${past[@]}"

@@ -72,8 +72,8 @@ static const char *read_canary(const struct audit *a, struct audit_entry *e, str
     e->name = arena_printf(s->arena, "%s/%s", document_namespace(doc), document_name(doc));
     s->was_rollout = e->canary.was_rollout;
     diags_init(&s->diags, s->arena);
-    if (e->canary.is_first && e->canary.why_not)
-        return e->canary.why_not;
+    if (e->canary.is_first && e->canary.why_not.text)
+        return e->canary.why_not.text;
     options.pods = manifests_pods(&s->manifests, doc);
     s->plan = (struct whatif_plan){.source = &s->source,
                                    .grid = &s->grid,
@@ -110,20 +110,22 @@ static const char *read_canary(const struct audit *a, struct audit_entry *e, str
 }
 
 /* A Canary without metrics does the same in any month. */
-static const char *load_history(struct audit *a, struct whatif_setup *s,
-                                const struct primary_series *series)
+static struct why_not load_history(struct audit *a, struct whatif_setup *s,
+                                   const struct primary_series *series)
 {
     struct service_traits typical = service_typical();
-    const char *why;
+    struct why_not why = {0};
 
     if (a->past.kind != PAST_TYPICAL && !*series->key) {
         if (service_history(&s->history, &typical, 1, 8) != 0)
-            return "out of memory";
+            return (struct why_not){OBSTACLE_OTHER, "out of memory"};
         whatif_use_history(s, &s->history, "");
-        return NULL;
+        return why;
     }
     why = past_load(&a->past, s, series);
-    return why ? why : find_blindness(s);
+    if (!why.text)
+        why.text = find_blindness(s);
+    return why;
 }
 
 /* ---- progress ---- */
@@ -148,7 +150,7 @@ int audit_fetch(struct audit *a)
         struct audit_entry e = {.number = i + 1};
         struct primary_series series;
         struct whatif_setup s;
-        const char *why = NULL;
+        struct why_not why = {0};
         int code = 0;
 
         show_progress(p->kind == PAST_FETCHED ? "fetching" : "generating", i, a->count);
@@ -161,7 +163,7 @@ int audit_fetch(struct audit *a)
 
             quote_line(&line, e.name);
             strbuf_adds(&line, ": ");
-            quote_line(&line, why);
+            quote_line(&line, why.text);
             fprintf(stderr, "%scoalmine audit: %s\n", color_wanted(stderr) ? "\r\033[K" : "",
                     strbuf_str(&line));
             strbuf_release(&line);
@@ -247,21 +249,24 @@ static void judge(void *ctx, size_t worker, size_t piece)
     struct primary_series series;
     struct whatif_setup s;
     struct backtest b;
-    const char *why = read_canary(a, &e, &s, &series);
+    struct why_not why = {.text = read_canary(a, &e, &s, &series)};
     bool described;
     int rc = 0;
 
     (void)worker;
-    why = why ? why : e.canary.why_not;
-    why = why ? why : load_history(a, &s, &series);
-    e.has_past = !why && s.plan.model.history && (a->past.kind == PAST_TYPICAL || *series.key);
-    if (!why && (rc = play(a, &e, &s, &b, &safe, &bold)) != 0) {
-        why = whatif_why(rc);
+    if (e.canary.why_not.text)
+        why = e.canary.why_not;
+    if (!why.text)
+        why = load_history(a, &s, &series);
+    e.has_past = !why.text && s.plan.model.history && (a->past.kind == PAST_TYPICAL || *series.key);
+    if (!why.text && (rc = play(a, &e, &s, &b, &safe, &bold)) != 0) {
+        why = (struct why_not){rc == -ENODATA ? OBSTACLE_LITTLE_DATA : OBSTACLE_OTHER,
+                               whatif_why(rc)};
         e.has_past = false;
         e.verdict = VERDICT_NOT_MODELLED;
     }
     e.canary.why_not = why;
-    described = e.name && audit_describe(a, &e, &s, why ? NULL : &b, &safe, &bold);
+    described = e.name && audit_describe(a, &e, &s, why.text ? NULL : &b, &safe, &bold);
     pthread_mutex_lock(&a->past.lock);
     count(&a->totals, &e, &s);
     if (!e.canary.is_first)

@@ -332,8 +332,11 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
 static const char *namespace_hint(const struct audit_entry *e)
 {
     const struct node *metadata = node_get(e->canary.doc->root, "metadata");
+    const enum obstacle obstacle = e->canary.why_not.obstacle;
+    const bool lacks_series = obstacle == OBSTACLE_NO_SERIES || obstacle == OBSTACLE_NOT_SCRAPED ||
+                              obstacle == OBSTACLE_NO_COUNTER;
 
-    return !node_get(metadata, "namespace") && strstr(e->canary.why_not, "no series")
+    return !node_get(metadata, "namespace") && lacks_series
                ? "; the manifest names no namespace, so give it with -n"
                : "";
 }
@@ -353,7 +356,7 @@ bool audit_describe(const struct audit *a, const struct audit_entry *e,
         strbuf_addf(&texts[RESULT_LABEL], " (%s)", e->canary.doc->file);
     add_text(json, "canary", e->name);
     add_text(json, "file", e->canary.doc->file);
-    add_text(json, "whyNot", e->canary.why_not);
+    add_text(json, "whyNot", e->canary.why_not.text);
     strbuf_adds(json, e->canary.is_first ? ",\"firstCanary\":true" : "");
     strbuf_adds(json, s->was_rollout ? ",\"fromRollout\":true" : "");
     if (e->canary.is_first && b)
@@ -366,9 +369,12 @@ bool audit_describe(const struct audit *a, const struct audit_entry *e,
         r.false_rollbacks = b->figures.false_rollbacks;
         describe_figures(texts, &x);
     } else {
-        strbuf_adds(&texts[RESULT_LACK], e->canary.is_first ? gains_lack(e->canary.why_not) : "");
-        strbuf_addf(&texts[RESULT_STOPS], "%s%s", e->canary.why_not, namespace_hint(e));
-        strbuf_addf(&texts[RESULT_DETAILS], "No figures: %s%s.\n", e->canary.why_not,
+        const char *code = obstacle_code(e->canary.why_not.obstacle);
+
+        add_text(json, "whyNotCode", code);
+        strbuf_adds(&texts[RESULT_LACK], e->canary.is_first ? code : "");
+        strbuf_addf(&texts[RESULT_STOPS], "%s%s", e->canary.why_not.text, namespace_hint(e));
+        strbuf_addf(&texts[RESULT_DETAILS], "No figures: %s%s.\n", e->canary.why_not.text,
                     namespace_hint(e));
     }
     add_notes(&texts[RESULT_DETAILS], s->plan.notes);

@@ -108,7 +108,7 @@ static int find_origin(struct fetching *f, const char *selector, struct plan *pl
     if (all.first_seen == all.count) {
         f->error = arena_printf(f->arena, "the server has no series %s%s", selector,
                                 strcmp(of_target, selector) ? ", nor any of its target" : "");
-        return -ENODATA;
+        return -ENOENT;
     }
     plan->scrapes = find_scrapes(&all);
     return 0;

@@ -24,8 +24,8 @@ struct fetch_request {
 };
 
 /*
- * One request at a time, each followed by a pause. Returns 0; -ENODATA or -EIO with `*reterr` in
- * the arena; -ENOMEM.
+ * One request at a time, each followed by a pause. Returns 0 or -ENOMEM; or, with `*reterr` in the
+ * arena, -ENOENT if the server lacks the series, -ENODATA if it refuses them, and -EIO.
  */
 int fetch_history(struct fetch_server *server, const struct fetch_request *request,
                   struct arena *arena, struct history *ret_history, const char **reterr);

@@ -20,7 +20,8 @@ struct drafting {
 
 /* The Canary as YAML, or why it can have no figures. Both are in the arena. */
 struct draft {
-    const char *yaml, *why_not;
+    const char *yaml;
+    struct why_not why_not;
 };
 
 static void add_object(void *ctx, const char *file, struct file_home home, const char *json)
@@ -42,7 +43,7 @@ static int write_draft(struct drafting *d, const struct object *deployment, stru
     struct app_wishes wishes = {.provider = args_get(d->args, "mesh-provider", NULL),
                                 .metrics_label = args_get(d->args, "metrics-label", NULL)};
     struct strbuf yaml = STRBUF_INIT;
-    struct draft draft = {NULL, NULL};
+    struct draft draft = {0};
     struct app app;
     int rc;
 
@@ -58,14 +59,16 @@ static int write_draft(struct drafting *d, const struct object *deployment, stru
     if (rc == -EIO)
         return rc;
     if (rc == -EDOM)
-        draft.why_not = *reterr;
+        draft.why_not = (struct why_not){OBSTACLE_CLUSTERS, *reterr};
     else if (rc != 0)
-        draft.why_not = arena_printf(d->all.arena, "it can have no Canary: %s", *reterr);
-    else if (app.judging.metrics == METRICS_NONE && app.judging.why_none)
+        draft.why_not = (struct why_not){
+            OBSTACLE_NO_CANARY, arena_printf(d->all.arena, "it can have no Canary: %s", *reterr)};
+    else if (app.judging.metrics == METRICS_NONE && app.judging.why_none.text)
         draft.why_not = app.judging.why_none;
     else if (app.judging.metrics == METRICS_NONE)
-        draft.why_not = "only its series can tell how to judge it; give --prometheus URL";
-    if (!draft.why_not) {
+        draft.why_not = (struct why_not){
+            OBSTACLE_NO_SERVER, "only its series can tell how to judge it; give --prometheus URL"};
+    if (!draft.why_not.text) {
         app_write(&app, &yaml);
         draft.yaml = arena_strdup(d->all.arena, strbuf_str(&yaml));
         strbuf_release(&yaml);
@@ -76,8 +79,9 @@ static int write_draft(struct drafting *d, const struct object *deployment, stru
 
 static void keep_draft(struct drafting *d, const char *name, const struct draft *draft)
 {
-    cJSON *json =
-        build_object("yaml", build_str(draft->yaml), "whyNot", build_str(draft->why_not), NULL);
+    const char *code = draft->yaml ? NULL : obstacle_code(draft->why_not.obstacle);
+    cJSON *json = build_object("yaml", build_str(draft->yaml), "whyNot",
+                               build_str(draft->why_not.text), "whyNotCode", build_str(code), NULL);
     char *text = json_print(json);
 
     if (text) /* a file that cannot be written fails at the next commit */
@@ -94,9 +98,10 @@ static bool load_draft(struct drafting *d, const char *name, struct draft *ret_d
     const char *yaml = json_str(json, "yaml"), *why_not = json_str(json, "whyNot");
 
     *ret_draft = (struct draft){yaml ? arena_strdup(arena, yaml) : NULL,
-                                why_not ? arena_strdup(arena, why_not) : NULL};
+                                {obstacle_of_code(json_str(json, "whyNotCode")),
+                                 why_not ? arena_strdup(arena, why_not) : NULL}};
     json_free(json);
-    return ret_draft->yaml || ret_draft->why_not;
+    return ret_draft->yaml || ret_draft->why_not.text;
 }
 
 /* Without a draft, a Canary that has only a name stands for the Deployment. */
@@ -115,7 +120,7 @@ static void spool_draft(struct drafting *d, const struct object *deployment, str
                              &docs);
     diags_release(&diags);
     if (docs.count > 0 && document_is(docs.items, "Canary")) {
-        spool_add_first(d->audit->spool, docs.items, deployment->place, NULL);
+        spool_add_first(d->audit->spool, docs.items, deployment->place, (struct why_not){0});
         return;
     }
     stub = build_object(
@@ -126,9 +131,10 @@ static void spool_draft(struct drafting *d, const struct object *deployment, str
         build_object("targetRef", build_object("name", build_str(deployment->name), NULL), NULL),
         NULL);
     doc = document_of_json(arena, deployment->file, stub);
+    if (!draft.why_not.text)
+        draft.why_not.text = "its draft is damaged";
     if (doc)
-        spool_add_first(d->audit->spool, doc, deployment->place,
-                        draft.why_not ? draft.why_not : "its draft is damaged");
+        spool_add_first(d->audit->spool, doc, deployment->place, draft.why_not);
     json_free(stub);
 }
 

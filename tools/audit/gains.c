@@ -1,40 +1,9 @@
 #include "tools/audit/gains.h"
 
-#include <string.h>
-
 /* The past does not tell how fast the team is, so the legend names this assumption. */
 #define PERSON_MINUTES 30
 
 enum { NAMES_SHOWN = 3 };
-
-/* A part of the sentence that init or the fetch has said, and the reason that it comes under. */
-/* clang-format off */
-static const struct lack {
-    const char *said, *reason;
-} lacks[] = {
-    {"no series of the pods",       "Prometheus does not scrape the pods, or none run"},
-    {"no series of its pods count", "the application does not count its requests"},
-    {"success from a failure",      "the count of requests does not tell which ones failed"},
-    {"tell the versions apart",     "the metrics do not name the pod"},
-    {"no request of a user",        "no user has sent a request lately"},
-    {"has no requests of the last", "Prometheus has no requests from the mesh or gateway"},
-    {"several clusters",            "the store has it from several clusters; --metrics-label chooses one"},
-    {"give --prometheus",           "no Prometheus was asked"},
-    {"can have no Canary",          "it cannot have a Canary"},
-    {"no release fits",             "there is too little data"},
-    {"",                            "there is another reason"},
-};
-/* clang-format on */
-enum { LACK_COUNT = sizeof lacks / sizeof *lacks };
-
-const char *gains_lack(const char *why_not)
-{
-    const struct lack *lack = lacks;
-
-    while (!strstr(why_not, lack->said))
-        lack++;
-    return lack->reason;
-}
 
 /* ---- one service ---- */
 
@@ -106,9 +75,9 @@ void gains_add_headline(struct strbuf *out, const struct audit *a)
                              : "A Canary would not help any of these services as they are today.");
         return;
     }
-    strbuf_addf(out,
-                "In %zu service%s, a Canary would roll a broken release back by itself: on average ",
-                t->services, t->services == 1 ? "" : "s");
+    strbuf_addf(
+        out, "In %zu service%s, a Canary would roll a broken release back by itself: on average ",
+        t->services, t->services == 1 ? "" : "s");
     add_count(out, (t->failed_with_canary + t->services / 2) / t->services);
     strbuf_adds(out, " requests would fail, and not ");
     add_count(out, (t->failed_today + t->services / 2) / t->services);
@@ -138,32 +107,29 @@ struct lack_group {
 
 static void count_lack(void *ctx, size_t rank, const struct audit_result *r)
 {
-    struct lack_group *groups = ctx;
+    struct lack_group *groups = ctx, *g = &groups[obstacle_of_code(r->texts[RESULT_LACK])];
 
     (void)rank;
-    for (size_t i = 0; i < LACK_COUNT; i++) {
-        struct lack_group *g = &groups[i];
-
-        if (strcmp(r->texts[RESULT_LACK], lacks[i].reason) == 0 && ++g->count <= NAMES_SHOWN)
-            strbuf_addf(&g->names, "%s%s", g->count > 1 ? ", " : "", r->texts[RESULT_LABEL]);
-    }
+    if (*r->texts[RESULT_LACK] && ++g->count <= NAMES_SHOWN)
+        strbuf_addf(&g->names, "%s%s", g->count > 1 ? ", " : "", r->texts[RESULT_LABEL]);
 }
 
 void gains_each_lack(const struct audit *a, gains_on_lack *visit, void *ctx)
 {
-    struct lack_group groups[LACK_COUNT] = {{0, STRBUF_INIT}};
+    struct lack_group groups[OBSTACLE_COUNT] = {{0, STRBUF_INIT}};
 
     spool_each_result(a->spool, count_lack, groups);
     for (;;) {
-        struct lack_group *most = groups;
+        struct lack_group *most = &groups[OBSTACLE_OTHER];
 
-        for (size_t i = 1; i < LACK_COUNT; i++)
-            most = groups[i].count > most->count ? &groups[i] : most;
+        for (size_t i = OBSTACLE_COUNT - 1; i > OBSTACLE_OTHER; i--)
+            most = groups[i].count >= most->count ? &groups[i] : most;
         if (most->count == 0)
             return;
         if (most->count > NAMES_SHOWN)
             strbuf_addf(&most->names, " and %zu more", most->count - NAMES_SHOWN);
-        visit(ctx, most->count, lacks[most - groups].reason, strbuf_str(&most->names));
+        visit(ctx, most->count, obstacle_words((enum obstacle)(most - groups)),
+              strbuf_str(&most->names));
         strbuf_release(&most->names);
         most->count = 0;
     }

@@ -11,8 +11,6 @@
 void gains_count(struct gain_totals *t, const struct history *h, const struct backtest *b);
 /* Fill its columns, from RESULT_FAILED to RESULT_FALSE_ALARMS. */
 void gains_describe(struct strbuf *texts, const struct history *h, const struct backtest *b);
-/* Why a Deployment has no figures, in words that all of its kind share. */
-const char *gains_lack(const char *why_not);
 
 /* One sentence. */
 void gains_add_headline(struct strbuf *out, const struct audit *a);

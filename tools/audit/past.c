@@ -289,7 +289,7 @@ static int keep(struct past *p, const struct history_label *label, const struct 
 }
 
 int past_add(struct past *p, struct whatif_setup *s, const struct primary_series *series,
-             const char **reterr)
+             struct why_not *reterr)
 {
     struct history_label label = label_of(s, series);
     struct history h = {0};
@@ -310,24 +310,32 @@ int past_add(struct past *p, struct whatif_setup *s, const struct primary_series
         label.queries = "";
         rc = service_history(&h, &traits, seed, days_of(p));
     } else if (rc == 0) {
-        rc = fetch(p, s, series, survey, &h, reterr);
+        rc = fetch(p, s, series, survey, &h, &reterr->text);
         label.metrics = metrics_of(s, series, &h);
         label.server = p->address;
     }
-    if (rc == -ENODATA)
-        build_set(survey, "whyNot", build_str(*reterr));
+    if (rc == -ENOENT) {
+        reterr->obstacle = OBSTACLE_NO_SERIES;
+        rc = -ENODATA;
+    }
+    if (rc == -ENODATA) {
+        build_set(survey, "whyNot", build_str(reterr->text));
+        build_set(survey, "whyNotCode", build_str(obstacle_code(reterr->obstacle)));
+    }
     if ((rc == 0 || rc == -ENODATA) &&
         keep(p, &label, rc == 0 ? &h : NULL, series->own_key, survey) != 0) {
-        *reterr = arena_printf(s->arena, "%s: %s", p->path,
-                               *store_error(p->store) ? store_error(p->store)
-                                                      : sqlite3_errmsg(store_database(p->store)));
+        reterr->obstacle = OBSTACLE_OTHER;
+        reterr->text =
+            arena_printf(s->arena, "%s: %s", p->path,
+                         *store_error(p->store) ? store_error(p->store)
+                                                : sqlite3_errmsg(store_database(p->store)));
         rc = -EIO;
     }
     json_free(survey);
     history_release(&h);
     p->added += rc == 0;
-    if (rc == -ENOMEM || (rc != 0 && !*reterr))
-        *reterr = "out of memory";
+    if (rc == -ENOMEM || (rc != 0 && !reterr->text))
+        reterr->text = "out of memory";
     return rc == 0 ? 0 : rc == -ENODATA ? EXIT_NO : EXIT_WORLD;
 }
 
@@ -392,16 +400,17 @@ static const char *why_not_loaded(const struct past *p, struct arena *arena, int
     return why ? why : "out of memory";
 }
 
-const char *past_load(struct past *p, struct whatif_setup *s, const struct primary_series *series)
+struct why_not past_load(struct past *p, struct whatif_setup *s,
+                         const struct primary_series *series)
 {
     struct history_label label;
-    const char *why = NULL;
+    struct why_not why = {0};
     cJSON *survey;
     int rc;
 
     if (p->kind == PAST_TYPICAL) {
         whatif_use_history(s, &p->typical, "");
-        return NULL;
+        return why;
     }
     pthread_mutex_lock(&p->lock);
     rc = load(p, s, series, &label, &survey);
@@ -420,7 +429,8 @@ const char *past_load(struct past *p, struct whatif_setup *s, const struct prima
         if (!s->is_generated)
             survey_apply(survey, series, s);
     } else {
-        why = why_not_loaded(p, s->arena, rc, survey);
+        why.obstacle = obstacle_of_code(json_str(survey, "whyNotCode"));
+        why.text = why_not_loaded(p, s->arena, rc, survey);
     }
     json_free(survey);
     return why;

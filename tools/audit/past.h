@@ -11,6 +11,7 @@
 #include "tools/audit/fetch.h"
 #include "tools/client/cluster_prometheus.h"
 #include "tools/client/metric_ask.h"
+#include "tools/init/obstacle.h"
 #include "adapters/store/store.h"
 
 #define PAST_FILE "history.db"
@@ -56,13 +57,14 @@ int past_open_in_cluster(struct past *p, const struct args *args, struct arena *
  * or EXIT_WORLD, both with `*reterr` in the setup's arena.
  */
 int past_add(struct past *p, struct whatif_setup *s, const struct primary_series *series,
-             const char **reterr);
+             struct why_not *reterr);
 int past_end_adding(struct past *p);
 /* `shared` is an open database that may be the same file, or NULL. */
 int past_begin_reading(struct past *p, struct sqlite3 *shared);
 void past_end_reading(struct past *p);
-/* Give the setup's model its history; any thread may. Returns NULL, or why there is none. */
-const char *past_load(struct past *p, struct whatif_setup *s, const struct primary_series *series);
+/* Give the setup's model its history; any thread may. The result says why there is none. */
+struct why_not past_load(struct past *p, struct whatif_setup *s,
+                         const struct primary_series *series);
 void past_release(struct past *p);
 
 #endif

@@ -17,7 +17,7 @@ static const char schema[] =
     "CREATE TABLE objects " OBJECT_COLUMNS "; CREATE INDEX by_name ON objects (kind, ns, name);"
     "CREATE TABLE memory.secrets " OBJECT_COLUMNS ";"
     "CREATE INDEX memory.secrets_by_name ON secrets (kind, ns, name);"
-    "CREATE TABLE canaries (number INTEGER PRIMARY KEY, object UNIQUE, why_not);"
+    "CREATE TABLE canaries (number INTEGER PRIMARY KEY, object UNIQUE, why_not, obstacle);"
     "CREATE TABLE results (number INTEGER PRIMARY KEY, verdict, excess, false_rollbacks, name,"
     " label, data, stops, misses, broken, change, failed, undone, caught, takes, false_alarms,"
     " lack, remarks, details, json);"
@@ -357,7 +357,8 @@ bool spool_load(struct spool *s, size_t number, struct manifests *ret_files,
         s, "SELECT file, place, json, why_not, EXISTS (SELECT 1 FROM objects AS other WHERE "
            "(other.kind, other.ns, other.name) = (own.kind, own.ns, own.name) AND other.id != "
            "own.id), origin, EXISTS (SELECT 1 FROM objects AS other WHERE (other.kind, other.ns, "
-           "other.name) = ('Rollout', own.ns, own.name)) FROM canaries JOIN objects AS own ON "
+           "other.name) = ('Rollout', own.ns, own.name)), obstacle FROM canaries JOIN objects AS "
+           "own ON "
            "own.id = object WHERE number = ?");
 
     *ret_files = (struct manifests){.arena = arena_new(0)};
@@ -368,7 +369,9 @@ bool spool_load(struct spool *s, size_t number, struct manifests *ret_files,
         fail(s, "out of memory");
     if (next_row(s, st)) {
         if (*sql_column_text(st, 3))
-            ret_canary->why_not = arena_strdup(ret_files->arena, sql_column_text(st, 3));
+            ret_canary->why_not =
+                (struct why_not){(enum obstacle)sqlite3_column_int(st, 7),
+                                 arena_strdup(ret_files->arena, sql_column_text(st, 3))};
         ret_canary->has_namesake = sqlite3_column_int(st, 4);
         ret_canary->is_first = sqlite3_column_int(st, 5) == FIRST;
         ret_canary->was_rollout =
@@ -385,12 +388,13 @@ bool spool_load(struct spool *s, size_t number, struct manifests *ret_files,
     return ret_files->count > 0;
 }
 
-void spool_give_up(struct spool *s, size_t number, const char *why_not)
+void spool_give_up(struct spool *s, size_t number, struct why_not why_not)
 {
-    sqlite3_stmt *st = begin(s, "UPDATE canaries SET why_not = ? WHERE number = ?");
+    sqlite3_stmt *st = begin(s, "UPDATE canaries SET why_not = ?, obstacle = ? WHERE number = ?");
 
-    bind_texts(st, 1, &why_not, 1);
-    sqlite3_bind_int64(st, 2, (int64_t)number);
+    bind_texts(st, 1, &why_not.text, 1);
+    sqlite3_bind_int(st, 2, (int)why_not.obstacle);
+    sqlite3_bind_int64(st, 3, (int64_t)number);
     run(s, st);
 }
 
@@ -433,14 +437,16 @@ bool spool_is_released(struct spool *s, const char *ns, const char *deployment)
 }
 
 void spool_add_first(struct spool *s, const struct document *canary, const char *place,
-                     const char *why_not)
+                     struct why_not why_not)
 {
     sqlite3_stmt *st;
 
     add_target(s, canary);
     insert(s, 0, canary, place, FIRST);
-    st = begin(s, "INSERT INTO canaries (object, why_not) SELECT max(id), ? FROM objects");
-    bind_texts(st, 1, &why_not, 1);
+    st = begin(
+        s, "INSERT INTO canaries (object, why_not, obstacle) SELECT max(id), ?, ? FROM objects");
+    bind_texts(st, 1, &why_not.text, 1);
+    sqlite3_bind_int(st, 2, (int)why_not.obstacle);
     run(s, st);
 }
 

@@ -9,6 +9,7 @@
 
 #include "adapters/base/resource.h"
 #include "tools/files/manifests.h"
+#include "tools/init/obstacle.h"
 
 struct spool;
 
@@ -40,15 +41,15 @@ size_t spool_number_canaries(struct spool *s);
 
 struct spooled_canary {
     const struct document *doc;
-    bool has_namesake;   /* another Canary has its namespace and name */
-    const char *why_not; /* as spool_give_up was told, or NULL */
-    bool is_first;       /* it does not exist yet: `init` would write it */
-    bool was_rollout;    /* it was converted from an Argo Rollout, or stands beside one */
+    bool has_namesake;      /* another Canary has its namespace and name */
+    struct why_not why_not; /* as spool_give_up was told */
+    bool is_first;          /* it does not exist yet: `init` would write it */
+    bool was_rollout;       /* it was converted from an Argo Rollout, or stands beside one */
 };
 /* Read a Canary and what it refers to into `ret_files`. Release those in any case. */
 bool spool_load(struct spool *s, size_t number, struct manifests *ret_files,
                 struct spooled_canary *ret_canary);
-void spool_give_up(struct spool *s, size_t number, const char *why_not);
+void spool_give_up(struct spool *s, size_t number, struct why_not why_not);
 
 /* ---- Deployments without a Canary ---- */
 
@@ -59,9 +60,9 @@ typedef void spool_on_object(void *ctx, const char *file, struct file_home home,
 void spool_each_object(struct spool *s, const char *ns, spool_on_object *visit, void *ctx);
 /* Is it the target or the primary of any Canary that was read, kept or not? */
 bool spool_is_released(struct spool *s, const char *ns, const char *deployment);
-/* Add and number a Canary that `init` would write. `why_not` may be NULL. */
+/* Add and number a Canary that `init` would write. */
 void spool_add_first(struct spool *s, const struct document *canary, const char *place,
-                     const char *why_not);
+                     struct why_not why_not);
 
 /* ---- results ---- */
 
@@ -83,7 +84,7 @@ enum result_text {
     RESULT_CAUGHT,
     RESULT_TAKES,
     RESULT_FALSE_ALARMS,
-    RESULT_LACK,    /* of a Deployment without figures: the kind of reason; else empty */
+    RESULT_LACK,    /* of a Deployment without figures: its obstacle's code; else empty */
     RESULT_REMARKS, /* the sentences that always stand below its line, one on each line */
     RESULT_DETAILS, /* all sentences */
     RESULT_JSON,    /* the members of its object, without braces */

@@ -35,7 +35,7 @@ static int tell(int code, const char *what)
 static int get_history(struct whatif_setup *s, const struct args *args)
 {
     struct primary_series series = series_of_primary(s);
-    const char *why = NULL;
+    struct why_not why = {0};
     struct past past;
     int rc;
 
@@ -46,14 +46,14 @@ static int get_history(struct whatif_setup *s, const struct args *args)
     rc = past_open(&past, args, s->arena, NULL);
     if (rc == 0)
         rc = past_add(&past, s, &series, &why);
-    if (rc != 0 && why)
-        rc = tell(rc == EXIT_NO ? EXIT_INPUT : rc, why);
+    if (rc != 0 && why.text)
+        rc = tell(rc == EXIT_NO ? EXIT_INPUT : rc, why.text);
     if (rc == 0)
         rc = past_end_adding(&past);
     if (rc == 0)
         rc = past_begin_reading(&past, NULL);
-    if (rc == 0 && (why = past_load(&past, s, &series)) != NULL)
-        rc = tell(EXIT_INPUT, why);
+    if (rc == 0 && (why = past_load(&past, s, &series)).text != NULL)
+        rc = tell(EXIT_INPUT, why.text);
     past_release(&past);
     return rc == 0 && whatif_is_blind(s, false) ? whatif_refuse(s, args) : rc;
 }

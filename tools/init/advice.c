@@ -356,7 +356,8 @@ static void add_checks(const struct app *app, struct strbuf *out)
 
     strbuf_adds(out, "  metrics     ");
     if (j->metrics == METRICS_NONE)
-        strbuf_addf(out, "none%s%s\n", j->why_none ? "; " : "", j->why_none ? j->why_none : "");
+        strbuf_addf(out, "none%s%s\n", j->why_none.text ? "; " : "",
+                    j->why_none.text ? j->why_none.text : "");
     else if (j->tried)
         strbuf_addf(out, "%s of %s\n", j->requests.counter, j->requests.counted_by);
     else

@@ -9,6 +9,7 @@
 #include "adapters/metrics/server_login.h"
 #include "engine/pod_split.h"
 #include "tools/init/analysis.h"
+#include "tools/init/obstacle.h"
 #include "tools/init/prometheus.h"
 #include "tools/init/routes.h"
 
@@ -49,7 +50,7 @@ struct judging {
     const char *cluster;          /* the matcher that selects its cluster; or NULL */
     const char *which_cluster;    /* the question, if the user must choose one; or NULL */
     const char *why_no_duration;  /* or NULL */
-    const char *why_none;         /* why Prometheus was of no help; or NULL */
+    struct why_not why_none;      /* why Prometheus was of no help */
 };
 
 enum { APP_STEPS_MAX = 3 };

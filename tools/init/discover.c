@@ -166,15 +166,16 @@ static bool try_requests(struct search *s, const struct requests *found, const s
         return false;
     window = shortest_window(s, &trial);
     if (window == NULL) {
-        j->why_none = arena_printf(s->app->all->arena,
-                                   "%s has fewer than two samples in the last five minutes: let "
-                                   "Prometheus scrape it more often, or wait for that",
-                                   r.counter);
+        j->why_none.text =
+            arena_printf(s->app->all->arena,
+                         "%s has fewer than two samples in the last five minutes: let "
+                         "Prometheus scrape it more often, or wait for that",
+                         r.counter);
         return false;
     }
     j->requests = r;
     j->tried = true;
-    j->why_none = NULL;
+    j->why_none.text = NULL;
     j->window = window->text;
     j->interval = r.is_native || r.duration_is_native ? window->text : window->interval_of_counts;
     j->past = past->window;
@@ -268,46 +269,61 @@ static bool counts_only_probes(const struct requests *r, const struct counters *
     return false;
 }
 
-static const char *why_none(struct search *s, const struct counters *own)
+static struct why_not why_none(struct search *s, const struct counters *own)
 {
     struct arena *arena = s->app->all->arena;
     const char *name = s->app->deployment->name, *podless;
 
     if (s->saw_namesakes)
-        return arena_printf(arena, "pods of %s run in several namespaces: choose one with -n",
-                            name);
+        return (struct why_not){
+            OBSTACLE_OTHER,
+            arena_printf(arena, "pods of %s run in several namespaces: choose one with -n", name)};
     if (own->count > 0)
-        return arena_printf(arena,
-                            "%s has counted no request of a user in the last 3 days: send some, "
-                            "wait for two scrapes, and run init again",
-                            own->items[0].counter);
+        return (struct why_not){
+            OBSTACLE_NO_USERS,
+            arena_printf(arena,
+                         "%s has counted no request of a user in the last 3 days: send some, "
+                         "wait for two scrapes, and run init again",
+                         own->items[0].counter)};
     podless = counters_without_pod(s);
     if (s->saw_target_info && !s->no_status)
-        return "only target_info names its pods, so no query can tell the versions apart: list "
-               "k8s.pod.name and k8s.namespace.name under otlp.promote_resource_attributes in "
-               "Prometheus' configuration";
+        return (struct why_not){
+            OBSTACLE_NO_POD,
+            "only target_info names its pods, so no query can tell the versions apart: list "
+            "k8s.pod.name and k8s.namespace.name under otlp.promote_resource_attributes in "
+            "Prometheus' configuration"};
     if (podless)
-        return arena_printf(arena,
-                            "%s has no label for the pod, so no query can tell the versions apart: "
-                            "let the scrape copy __meta_kubernetes_pod_name to a label `pod`",
-                            podless);
+        return (struct why_not){
+            OBSTACLE_NO_POD,
+            arena_printf(arena,
+                         "%s has no label for the pod, so no query can tell the versions apart: "
+                         "let the scrape copy __meta_kubernetes_pod_name to a label `pod`",
+                         podless)};
     if (s->app->judging.proxy != PROXY_NONE)
-        return arena_printf(arena,
-                            "Prometheus has no requests of the last 3 days from %s: let it scrape "
-                            "that, send some, and run init again%s",
-                            requests_of_proxy(s->app->judging.proxy)->counted_by,
-                            s->ns ? "" : " with -n NAMESPACE");
+        return (struct why_not){
+            OBSTACLE_NO_PROXY,
+            arena_printf(arena,
+                         "Prometheus has no requests of the last 3 days from %s: let it scrape "
+                         "that, send some, and run init again%s",
+                         requests_of_proxy(s->app->judging.proxy)->counted_by,
+                         s->ns ? "" : " with -n NAMESPACE")};
     if (s->no_status)
-        return arena_printf(arena,
-                            "%s has no label that tells a success from a failure: add one, such as "
-                            "`code` or `status`",
-                            s->no_status);
+        return (struct why_not){
+            OBSTACLE_NO_STATUS,
+            arena_printf(arena,
+                         "%s has no label that tells a success from a failure: add one, such as "
+                         "`code` or `status`",
+                         s->no_status)};
     if (s->saw_pods)
-        return "no series of its pods counts requests by their status: export such a counter";
-    return arena_printf(arena,
-                        "Prometheus has no series of the pods %s-*%s%s: let it scrape them, with "
-                        "a label `pod`",
-                        name, s->ns ? " in namespace " : "", s->ns ? s->ns : "");
+        return (struct why_not){
+            OBSTACLE_NO_COUNTER,
+            "no series of its pods counts requests by their status: export such a counter"};
+    return (struct why_not){
+        OBSTACLE_NOT_SCRAPED,
+        arena_printf(arena,
+                     "Prometheus has no series of the pods %s-*%s%s: let it scrape them, with "
+                     "a label `pod`",
+                     name, s->ns ? " in namespace " : "", s->ns ? s->ns : "")};
 }
 
 static void try_candidates(struct search *s, const struct counters *own, const struct past *past,
@@ -340,10 +356,10 @@ static void search(struct search *s, struct judging *j)
     if (j->tried || j->which_cluster || (j->metrics == METRICS_BUILT_IN && j->proxy == PROXY_NONE))
         return;
     j->metrics = METRICS_NONE;
-    if (j->why_none == NULL && j->cluster)
-        j->why_none = arena_printf(s->app->all->arena,
-                                   "none of its requests has %s: check that label", j->cluster);
-    if (j->why_none == NULL)
+    if (j->why_none.text == NULL && j->cluster)
+        j->why_none.text = arena_printf(
+            s->app->all->arena, "none of its requests has %s: check that label", j->cluster);
+    if (j->why_none.text == NULL)
         j->why_none = why_none(s, &own);
 }
 

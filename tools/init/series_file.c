@@ -236,8 +236,8 @@ int series_file_write(const struct app *app, struct strbuf *out, const char **re
     struct counters own;
 
     if (!app->judging.tried) {
-        *reterr = app->judging.why_none ? app->judging.why_none
-                                        : "Prometheus has no series that counts its requests";
+        *reterr = app->judging.why_none.text ? app->judging.why_none.text
+                                             : "Prometheus has no series that counts its requests";
         return -ENOENT;
     }
     /* A query of the user's own may read any of them. */
