@@ -85,8 +85,8 @@ sed 's/stepWeight: 10/stepWeight: 110/' plain.yaml >plain-wrong.yaml
 expect 3 'plain-wrong.yaml:' audit plain-wrong.yaml -n prod --name cart --history a.db
 expect 3 'no Canary (flagger.app/v1beta1) was found in namespace dev' audit shop/cart.yaml -n dev --history a.db
 
-# Flagger ignores annotations, so its users get no such advice
-sed '0,/^metadata:/s||&\n  annotations: {coalmine.dev/judge.request-success-rate: threshold min-samples=5}|' "$istio" >night.yaml
+# Flagger ignores annotations, so its users get no such advice; this judge cannot gather, so only a window helps
+sed '0,/^metadata:/s||&\n  annotations: {coalmine.dev/judge.request-success-rate: consecutive k=1 min-samples=5}|' "$istio" >night.yaml
 night=(night.yaml --rps 0.5 --since 3d --runs 400 --catch 100% -o json)
 advises_window() { "$coalmine" audit "${night[@]}" "$@" | jq -e '.canaries[0] | [.advice, .bolderAdvice] | any(.set.window)' >/dev/null; }
 advises_window || fail 'no release window is advised'

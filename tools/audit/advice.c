@@ -20,6 +20,7 @@ struct search {
     const struct backtest *today;
     unsigned caught; /* today */
     bool knows_caught;
+    bool only_gathers; /* no other change is tried */
 };
 
 struct trial {
@@ -128,11 +129,20 @@ static struct advice with(const struct advice *a, const struct change *c)
     return more;
 }
 
+static bool sets(const struct change *c, const char *path)
+{
+    for (size_t i = 0; i < c->field_count; i++)
+        if (strcmp(c->fields[i].path, path) == 0)
+            return true;
+    return false;
+}
+
 static bool touches(const struct advice *a, const struct change *c)
 {
     for (size_t i = 0; i < a->count; i++)
-        if (strcmp(a->changes[i].paths[0], c->paths[0]) == 0)
-            return true;
+        for (size_t k = 0; k < c->field_count; k++)
+            if (sets(&a->changes[i], c->fields[k].path))
+                return true;
     return false;
 }
 
@@ -158,6 +168,8 @@ static size_t list_changes(const struct search *s, const struct advice *a, struc
                            &v.source.options, &canary) == 0;
     diags_release(&diags);
     json_free(v.source.object);
+    if (ok && s->only_gathers)
+        return changes_that_gather(s->setup, &canary.spec, s->budget, CHANGES_MAX, ret);
     return ok ? changes_list(s->setup, &canary.spec, s->budget, s->today, ret) : 0;
 }
 
@@ -194,7 +206,7 @@ static int add_best(struct search *s, struct advice *safe, struct advice *bold)
     size_t count, confirmed = 0;
     int rc;
 
-    worth = worth > 0 ? worth : 0;
+    worth = worth > 0 && !s->only_gathers ? worth : 0;
     rc = rank_changes(s, safe, worth, trials, &count);
     for (size_t i = 0; rc == 0 && i < count && confirmed < CONFIRMED_MAX; i++) {
         struct advice more = with(safe, &trials[i].change);
@@ -243,6 +255,28 @@ static int find_load(const struct whatif_setup *s, const struct budget *budget, 
     return rc;
 }
 
+/* A quiet service may need more time than the budget has. `a` stays unless that meets the rest. */
+static int find_longer(const struct search *s, struct advice *a)
+{
+    static const double hours[] = {1, 2, 4, 8};
+    struct budget budget = *s->budget;
+    struct search longer = *s;
+    int rc = 0;
+
+    longer.budget = &budget;
+    longer.only_gathers = true;
+    for (size_t i = 0; rc == 0 && a->needs_s <= 0 && i < sizeof hours / sizeof *hours; i++) {
+        struct advice found = {.figures = s->today->figures, .needs_s = 3600 * hours[i]}, harmful;
+
+        budget.duration_s = found.needs_s;
+        if (found.needs_s > s->budget->duration_s)
+            rc = add_best(&longer, &found, &harmful);
+        if (found.count > 0)
+            *a = found;
+    }
+    return rc;
+}
+
 static int find_price(const struct search *s, struct advice *a)
 {
     struct variant v;
@@ -266,6 +300,8 @@ static int search_changes(struct search *s, struct advice *safe, struct advice *
                        budget_excess(s->budget, &safe->figures) > 0;
          n++)
         rc = add_best(s, safe, bold);
+    if (rc == 0 && s->setup->grid.axis_count == 0 && budget_excess(s->budget, &safe->figures) > 0)
+        rc = find_longer(s, bold);
     if (rc == 0 && safe->count == 0 && budget_excess(s->budget, &safe->figures) > 0)
         rc = find_load(s->setup, s->budget, safe);
     if (rc == 0)
@@ -278,7 +314,7 @@ int advice_find(const struct whatif_setup *setup, const struct budget *budget,
 {
     struct whatif_setup fewer = *setup;
     struct backtest briefly;
-    struct search s = {setup, budget, today, 0, false};
+    struct search s = {.setup = setup, .budget = budget, .today = today};
     int rc = 0;
 
     if (setup->plan.runs > SEARCH_RUNS && budget_excess(budget, &today->figures) > 0) {
@@ -286,7 +322,7 @@ int advice_find(const struct whatif_setup *setup, const struct budget *budget,
         rc = backtest_run(&fewer, budget, &briefly);
         /* Only more runs show a small excess, so only they can find its cure. */
         if (rc == 0 && budget_excess(budget, &briefly.figures) > 0)
-            s = (struct search){&fewer, budget, &briefly, 0, false};
+            s = (struct search){.setup = &fewer, .budget = budget, .today = &briefly};
     }
     if (rc == 0)
         rc = search_changes(&s, ret_safe, ret_bold);
@@ -366,7 +402,7 @@ void advice_add_price(struct strbuf *out, const struct backtest *today, const st
 
 void advice_add_losses(struct strbuf *out, const struct advice *a)
 {
-    const char *before = "But these bad releases would then get through: ";
+    const char *before = " But these bad releases would then get through: ";
 
     for (int i = 0; i < FAULTS; i++)
         if (a->loses >> i & 1) {
@@ -374,6 +410,9 @@ void advice_add_losses(struct strbuf *out, const struct advice *a)
             before = "; ";
         }
     strbuf_adds(out, a->loses ? "." : "");
+    if (a->needs_s > 0)
+        strbuf_addf(out, " That meets the budget, but a release in quiet hours then takes %s.",
+                    time_word(a->figures.duration_s).text);
 }
 
 static void add_positive(struct strbuf *out, const char *name, double value)
@@ -401,10 +440,12 @@ void advice_add_json(struct strbuf *out, const struct advice *a)
     }
     strbuf_adds(out, "{\"set\":{");
     for (size_t i = 0; i < a->count; i++)
-        for (const char *const *path = a->changes[i].paths; *path; path++, comma = ",") {
+        for (size_t k = 0; k < a->changes[i].field_count; k++, comma = ",") {
+            const struct changed_field *field = &a->changes[i].fields[k];
+
             strbuf_adds(out, comma);
-            strbuf_add_json(out, *path, strlen(*path));
-            strbuf_addf(out, ":%s", a->changes[i].value);
+            strbuf_add_json(out, field->path, strlen(field->path));
+            strbuf_addf(out, ":%s", field->value);
         }
     strbuf_adds(out, "},\"falseRollbacks\":");
     whatif_add_number(out, a->figures.false_rollbacks);

@@ -6,11 +6,14 @@
 
 #define ADVICE_CHANGES_MAX 4
 
-/* One value for one field, or for the same field of several metrics. Texts live in the arena. */
+/* Fields that change together, such as the windows of all metrics. Texts live in the arena. */
 struct change {
-    const char *paths[POLICY_METRICS_MAX + 1]; /* as --set takes them; ends with NULL */
-    const char *value;                         /* JSON */
-    const char *text;                          /* "threshold: 2 → 3" */
+    struct changed_field {
+        const char *path;  /* as --set takes it */
+        const char *value; /* JSON */
+    } fields[POLICY_METRICS_MAX + 2];
+    size_t field_count;
+    const char *text; /* "threshold: 2 → 3" */
 };
 
 struct advice {
@@ -19,6 +22,7 @@ struct advice {
     struct figures figures; /* with all of them */
     struct price price;     /* likewise */
     double load_rps;        /* without changes: a load test of this rate meets the budget; or 0 */
+    double needs_s;         /* the time that it needs, if the budget allows less; or 0 */
     unsigned loses;         /* faults that are caught today and no longer: bit n for faults[n] */
 };
 
@@ -27,14 +31,17 @@ struct advice {
 size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
                     const struct budget *budget, const struct backtest *today,
                     struct change *ret_changes);
+/* Those of them that let checks wait for requests, with steps that fit (gathering.c). */
+size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec,
+                           const struct budget *budget, size_t room, struct change *ret_changes);
 /* Apply it to a Canary as JSON. False when that is not possible. */
 bool change_apply(const struct change *c, struct arena *arena, cJSON *canary);
 
 /*
  * Take the change that brings the Canary nearest to the budget, and repeat that until the budget is
  * met. `ret_safe` loses no fault; if no field helps, it may be a load test. `ret_bold` goes one
- * change further and loses some; it is empty if that would not help. Returns 0 or an error of
- * whatif_run.
+ * change further and loses some; it is empty if that would not help. But if only longer releases
+ * meet the budget, `ret_bold` has those. Returns 0 or an error of whatif_run.
  */
 int advice_find(const struct whatif_setup *s, const struct budget *budget,
                 const struct backtest *today, struct advice *ret_safe, struct advice *ret_bold);
@@ -44,7 +51,8 @@ static inline bool advice_is_given(const struct advice *a)
 }
 /* A sentence: what the advice changes in the figures, and what it costs. */
 void advice_add_price(struct strbuf *out, const struct backtest *today, const struct advice *a);
-/* A sentence on the faults that it lets through, or nothing. */
+/* A sentence on the faults that it lets through or the time that it needs, after a blank; or
+ * nothing. */
 void advice_add_losses(struct strbuf *out, const struct advice *a);
 /* `,"rolledBackSeconds":…`, and the other members of a price */
 void advice_add_price_json(struct strbuf *out, const struct price *p);

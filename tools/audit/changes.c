@@ -22,17 +22,17 @@ struct listing {
 static struct change *add(struct listing *l, const char *path, const char *label, const char *from,
                           const char *to, bool is_text)
 {
-    struct change c = {.paths = {path}};
+    struct change c = {.fields = {{.path = path}}, .field_count = 1};
 
     if (!path || !label || !to || l->count == CHANGES_MAX || (from && strcmp(from, to) == 0))
         return NULL;
-    c.value = is_text ? arena_printf(l->arena, "\"%s\"", to) : to;
+    c.fields[0].value = is_text ? arena_printf(l->arena, "\"%s\"", to) : to;
     c.text = from ? arena_printf(l->arena, "%s: %s → %s", label, from, to)
                   : arena_printf(l->arena, "%s: %s", label, to);
     for (size_t i = 0; c.text && i < l->count; i++)
         if (strcmp(l->changes[i].text, c.text) == 0)
             return NULL;
-    if (!c.value || !c.text)
+    if (!c.fields[0].value || !c.text)
         return NULL;
     l->changes[l->count] = c;
     return &l->changes[l->count++];
@@ -145,9 +145,13 @@ static void add_window(struct listing *l, ms_t from_ms, ms_t to_ms)
     struct change *c =
         add(l, "", "metric interval", duration(l, from_ms), duration(l, to_ms), true);
 
-    for (uint32_t i = 0, n = 0; c && i < l->spec->analysis.metric_count; i++)
+    if (c == NULL)
+        return;
+    c->field_count = 0;
+    for (uint32_t i = 0; i < l->spec->analysis.metric_count; i++)
         if (follows_interval(l, i))
-            c->paths[n++] = arena_printf(l->arena, "analysis.metrics[%u].interval", i);
+            c->fields[c->field_count++] = (struct changed_field){
+                arena_printf(l->arena, "analysis.metrics[%u].interval", i), c->fields[0].value};
 }
 
 static void add_times(struct listing *l)
@@ -241,16 +245,19 @@ size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
     add_steps(&l);
     if (!whatif_is_for_flagger(&s->source))
         add_annotations(&l, today);
-    return l.count;
+    l.count += changes_that_gather(s, spec, budget, CHANGES_MAX - l.count, ret_changes + l.count);
+    return arena_failed(l.arena) ? 0 : l.count;
 }
 
 bool change_apply(const struct change *c, struct arena *arena, cJSON *canary)
 {
-    cJSON *value = json_parse(c->value, strlen(c->value), NULL);
-    bool ok = value && canary;
+    bool ok = canary != NULL;
 
-    for (const char *const *path = c->paths; ok && *path; path++)
-        ok = whatif_set(canary, arena, *path, value) == NULL;
-    json_free(value);
+    for (size_t i = 0; ok && i < c->field_count; i++) {
+        cJSON *value = json_parse(c->fields[i].value, strlen(c->fields[i].value), NULL);
+
+        ok = value && whatif_set(canary, arena, c->fields[i].path, value) == NULL;
+        json_free(value);
+    }
     return ok;
 }

@@ -104,6 +104,11 @@ static const char *why_nothing_helps(const struct backtest *b)
                : "none found";
 }
 
+static const struct advice *shown_advice(const struct subject *x)
+{
+    return advice_is_given(x->safe) && x->bold->needs_s <= 0 ? x->safe : x->bold;
+}
+
 static void add_change(struct strbuf *out, const struct subject *x)
 {
     if (x->entry->verdict == VERDICT_TOO_SHORT) {
@@ -112,11 +117,11 @@ static void add_change(struct strbuf *out, const struct subject *x)
         strbuf_adds(out, "none needed");
     } else if (x->entry->flaw) {
         strbuf_adds(out, x->entry->flaw);
-    } else if (advice_is_given(x->safe)) {
+    } else if (shown_advice(x) == x->safe) {
         advice_add_changes(out, x->safe);
     } else if (advice_is_given(x->bold)) {
         advice_add_changes(out, x->bold);
-        strbuf_adds(out, " (catches less)");
+        strbuf_adds(out, x->bold->loses ? " (catches less)" : " (takes longer)");
     } else {
         const bool stops_too_many = x->b->figures.false_rollbacks > x->budget->false_rollbacks;
 
@@ -149,7 +154,6 @@ static void add_advice(struct strbuf *out, const struct subject *x, const struct
     audit_add_figures(out, x->budget, &a->figures);
     strbuf_adds(out, ". ");
     advice_add_price(out, x->b, a);
-    strbuf_adds(out, a->loses ? " " : "");
     advice_add_losses(out, a);
     strbuf_addc(out, '\n');
 }
@@ -207,7 +211,7 @@ static void add_warnings(struct strbuf *out, const struct subject *x)
 
 static void add_remarks(struct strbuf *out, const struct subject *x)
 {
-    const struct advice *shown = advice_is_given(x->safe) ? x->safe : x->bold;
+    const struct advice *shown = shown_advice(x);
 
     for (const struct whatif_note *n = x->setup->plan.notes; n; n = n->next)
         if (n->is_flaw) {
@@ -218,10 +222,14 @@ static void add_remarks(struct strbuf *out, const struct subject *x)
     if (!advice_is_given(shown))
         return;
     advice_add_price(out, x->b, shown);
-    strbuf_adds(out, shown->loses ? " " : "");
     advice_add_losses(out, shown);
     if (budget_excess(x->budget, &shown->figures) > 0)
         strbuf_adds(out, " It is then still over the budget.");
+    if (shown != x->safe && x->safe->load_rps > 0) {
+        strbuf_adds(out, " The quicker way is ");
+        advice_add_changes(out, x->safe);
+        strbuf_addc(out, '.');
+    }
     strbuf_addc(out, '\n');
 }
 

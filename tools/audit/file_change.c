@@ -41,6 +41,11 @@ static const struct node *read_canary(struct arena *arena, const struct document
     return found;
 }
 
+static bool is_longer_list(const struct node *n, const cJSON *wanted)
+{
+    return n && n->kind == NODE_LIST && n->u.list.count > (size_t)cJSON_GetArraySize(wanted);
+}
+
 /* Edit the text of `n` until it says `wanted`. Members are changed or added, never taken away. */
 static void edit(struct yaml_edits *e, const struct node *n, const cJSON *wanted)
 {
@@ -60,6 +65,8 @@ static void edit(struct yaml_edits *e, const struct node *n, const cJSON *wanted
     for (const cJSON *part = wanted->child; part; part = part->next, i++) {
         if (n->kind == NODE_LIST && i < n->u.list.count)
             edit(e, n->u.list.items[i], part);
+        else if (part->string && is_longer_list(node_get(n, part->string), part))
+            yaml_replace_member(e, n, part->string, part->string, part);
         else if (n->kind == NODE_MAP && part->string && node_get(n, part->string))
             edit(e, node_get(n, part->string), part);
         else if (n->kind == NODE_MAP && part->string)

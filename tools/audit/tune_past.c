@@ -106,11 +106,12 @@ static void write_advice(struct strbuf *out, const struct answer_of_tune *a,
     add_figures(&text, a, &advice->figures);
     strbuf_addc(&text, ' ');
     advice_add_price(&text, &a->today, advice);
-    if (advice->loses) {
-        strbuf_addc(&text, ' ');
-        advice_add_losses(&text, advice);
+    advice_add_losses(&text, advice);
+    if (advice->loses || advice->needs_s > 0)
         strbuf_adds(&text, " To accept that, add");
-    }
+    if (advice->needs_s > 0)
+        strbuf_addf(&text, " --max-duration=%s",
+                    duration_text((ms_t)(1000 * advice->needs_s)).text);
     for (int i = 0; i < FAULTS; i++)
         if (advice->loses >> i & 1)
             strbuf_addf(&text, " --give-up=%s", faults[i].name);
@@ -128,7 +129,8 @@ static void write_verdict(struct strbuf *out, const struct answer_of_tune *a)
     else if (is_found(a))
         strbuf_adds(&text, "That meets the objective.");
     else if (a->safe.load_rps > 0)
-        strbuf_adds(&text, "That would meet the objective. No change of a field does.");
+        strbuf_adds(&text,
+                    "That would meet the objective. No change of a field does without harm.");
     else
         strbuf_addf(&text, "That misses the objective, and no %schange helps without harm.",
                     a->safe.count > 0 ? "further " : "");
