@@ -70,7 +70,7 @@ static double bare_libyaml(const char *bytes, size_t len)
     return cpu_s() - start;
 }
 
-static double whole_check(const char *bytes, size_t len, size_t documents, size_t *ret_kept)
+static double whole_check(const char *bytes, size_t len, size_t documents)
 {
     double start = cpu_s();
     struct check *c = check_new(NULL);
@@ -78,7 +78,6 @@ static double whole_check(const char *bytes, size_t len, size_t documents, size_
 
     if (c == NULL || stream == NULL || check_add_stream(c, "bench.yaml", stream) != 0)
         die("check failed");
-    *ret_kept = check_kept_bytes(c);
     check_finish(c);
     if (check_document_count(c) != documents ||
         check_findings(c)->errors + check_findings(c)->warnings != 0)
@@ -168,14 +167,14 @@ static char *read_typical(void)
 static int count_one(const char *what, const char *document)
 {
     const size_t documents = DOCUMENTS / 10;
-    size_t len, kept;
+    size_t len;
     char *stream = make_stream(document, documents, &len);
 
     COUNT_TOGGLE;
     if (strcmp(what, "libyaml") == 0)
         (void)bare_libyaml(stream, len);
     else
-        (void)whole_check(stream, len, documents, &kept);
+        (void)whole_check(stream, len, documents);
     COUNT_TOGGLE;
     free(stream);
     return count_done(documents);
@@ -185,20 +184,24 @@ int main(int argc, char **argv)
 {
     const char *document = read_typical();
     char program[512], *stream;
-    size_t len, kept, large = 100u * 1000 * 1000 / strlen(document);
-    double libyaml = 1e9, check = 1e9, grown, ms, limit, bare;
+    size_t len, large = 100u * 1000 * 1000 / strlen(document);
+    double libyaml = 1e9, check = 1e9, least, grown, ms, limit, bare;
 
     if (argc > 1)
         return count_one(argv[1], document);
     built(program, "coalmine");
-    grown = (resident(program, document, large) - resident(program, document, 1)) / (double)large;
-    figure_at_most("check-100MB-stream", grown, "bytes/document", NO_LIMIT, 200);
+    least = resident(program, document, 1);
+    grown = resident(program, document, large) - least;
+    figure("check-100MB-stream", grown / (double)large, "bytes/document", NO_LIMIT);
+    figure_at_most("check-memory-of-ten-times-the-input",
+                   grown / (resident(program, document, large / 10) - least), "times", NO_LIMIT,
+                   11);
     ms = 1000 * start_to_exit(program, "bench/typical.yaml");
     figure("check-one-file", ms, "ms", NO_LIMIT);
     count_print("check-one-file-work", count_command(program, "check bench/typical.yaml"), 10.2e6);
     stream = make_stream(document, DOCUMENTS, &len);
     for (int round = 0; round < ROUNDS; round++) { /* in turns: both meet the same noise */
-        double a = bare_libyaml(stream, len), b = whole_check(stream, len, DOCUMENTS, &kept);
+        double a = bare_libyaml(stream, len), b = whole_check(stream, len, DOCUMENTS);
 
         libyaml = a < libyaml ? a : libyaml;
         check = b < check ? b : check;
@@ -206,7 +209,6 @@ int main(int argc, char **argv)
     limit = DOCUMENTS / libyaml;
     figure("check-documents", DOCUMENTS / check, "documents/s", limit);
     figure("check-libyaml-alone", limit, "documents/s", limit);
-    figure_at_most("check-kept", (double)kept / DOCUMENTS, "bytes/document", NO_LIMIT, 200);
     bare = count(argv[0], "libyaml", false);
     if (bare > 0)
         figure_at_most("check-documents-work", count(argv[0], "check", false), "instructions", bare,

@@ -101,6 +101,19 @@ static void write_rollouts(int size)
     fclose(f);
 }
 
+/* One application in 40 and in 400 folders. */
+static void write_folders(int size)
+{
+    char command[400];
+
+    snprintf(command, sizeof command,
+             "for i in $(seq %d); do to=%s/folders%d/e$i; mkdir -p $to && cp "
+             "bench/application.yaml $to || exit; done",
+             40 * size, folder, size);
+    if (system(command) != 0)
+        exit(4);
+}
+
 /* `arguments` with `@` for the folder, and `#` for the size. */
 static void grow(const char *name, const char *arguments)
 {
@@ -144,11 +157,13 @@ int main(void)
         write_canaries(size);
         write_ingresses(size);
         write_rollouts(size);
+        write_folders(size);
     }
     grow("growth-timeline", "simulate @/gate#.yaml");
     grow("growth-database", "simulate @/releases#.yaml --db @/run#.db");
     grow("growth-page", "report @/run#.db --html -o @/run#.html");
     grow("growth-check", "check @/canaries#.yaml");
+    grow("growth-check-folders", "check @/folders#");
     grow("growth-explain", "explain @/canaries#.yaml");
     grow("growth-render", "render @/canaries#.yaml");
     grow("growth-convert", "convert --provider linkerd @/canaries#.yaml");

@@ -11,9 +11,7 @@
 
 static const char *scalar_text(const struct node *n)
 {
-    const bool is_scalar = n && n->kind != NODE_NULL && n->kind != NODE_LIST && n->kind != NODE_MAP;
-
-    return is_scalar && n->text ? n->text : "";
+    return or_default(node_scalar(n), "");
 }
 
 struct object object_of(const struct node *root, struct object like)

@@ -5,6 +5,7 @@
 
 #include "adapters/base/words.h"
 #include "adapters/metrics/model.h"
+#include "adapters/yaml/node.h"
 
 /* The query is rendered for the first hash, and tried with pods of both. */
 #define NEW_HASH "7d9f8b6c5d"
@@ -73,18 +74,13 @@ static bool ends_with_key(const char *label, const char *key, size_t len)
 }
 
 /* A selector cannot change, so every version has its labels, even one called `version`. */
-static bool is_of_selector(const struct promql_matcher *m, const char *selector)
+static bool is_of_selector(const struct promql_matcher *m, const struct node *selector)
 {
-    for (const char *at = selector; at && *at; at += strcspn(at, " ")) {
-        char value[NAME_SIZE];
-        size_t len;
+    for (size_t i = 0; i < node_member_count(selector); i++) {
+        const struct member *label = &selector->u.map.members[i];
 
-        at += strspn(at, " ");
-        len = strcspn(at, "= ");
-        if (at[len] != '=' || !ends_with_key(m->label, at, len))
-            continue;
-        (void)snprintf(value, sizeof value, "%.*s", (int)strcspn(at + len + 1, " "), at + len + 1);
-        if (promql_lets_through(m, value))
+        if (ends_with_key(m->label, label->key, label->key_len) &&
+            promql_lets_through(m, node_text(label->value)))
             return true;
     }
     return false;

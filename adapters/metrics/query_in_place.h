@@ -11,11 +11,13 @@
 #include "adapters/metrics/query_meaning.h"
 #include "engine/spec.h"
 
+struct node;
+
 struct in_place_query {
     const char *text; /* the template, not yet rendered */
     bool is_promql;
     struct metric_model model;
-    const char *selector; /* the Deployment's, as " app=web tier=front "; NULL = unknown */
+    const struct node *selector; /* the Deployment's matchLabels; NULL = unknown */
 };
 
 /*

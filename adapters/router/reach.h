@@ -60,8 +60,7 @@ bool reach_bypasses(const cJSON *other, const cJSON *own, struct reach_bypass *r
 bool reach_has_same_paths(const cJSON *a, const cJSON *b);
 /* Is its only path `/`, as without a match? Any two such reaches have the same paths. */
 bool reach_has_only_root(const cJSON *reach);
-/* Of a Canary's reach as json_print() gives it: can it hide a Canary with other paths, or be
- * hidden? */
-bool reach_text_may_hide(const char *text);
+/* Of a Canary's reach: can it hide a Canary with other paths, or be hidden? */
+bool reach_may_hide(const cJSON *reach);
 
 #endif

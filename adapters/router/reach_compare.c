@@ -244,9 +244,9 @@ bool reach_has_only_root(const cJSON *reach)
            (rule->next == NULL || is_conditional(rule->next));
 }
 
-bool reach_text_may_hide(const char *text)
+bool reach_may_hide(const cJSON *reach)
 {
-    return strstr(text, "\"hosts\":true") != NULL;
+    return json_bool(json_get(reach, "says"), "hosts", false);
 }
 
 static const char *first_shared(const cJSON *other, const cJSON *own, const char *list,

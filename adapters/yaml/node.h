@@ -127,12 +127,20 @@ static inline size_t node_member_count(const struct node *map)
 {
     return map && map->kind == NODE_MAP ? map->u.map.count : 0;
 }
+/* The text of a string, a number or a boolean as it was written, else NULL. */
+static inline const char *node_scalar(const struct node *n)
+{
+    return n && n->kind != NODE_NULL && n->kind != NODE_LIST && n->kind != NODE_MAP ? n->text
+                                                                                    : NULL;
+}
 /* The text of a string node, else NULL. */
 const char *node_str(const struct node *n);
 /* The same, but "" for NULL. */
 const char *node_text(const struct node *n);
 bool node_is(const struct node *n, const char *text); /* a string equal to text */
 const char *node_kind_name(enum node_kind kind);      /* "a string", "an integer", … */
+/* A copy with its own texts, `lines` further down. NULL for NULL, or when the arena is full. */
+struct node *node_copy(struct arena *arena, const struct node *n, uint32_t lines);
 /* The same value as JSON, for adapters that work on API objects; NULL when memory is out. */
 cJSON *node_to_json(const struct node *n);
 /*

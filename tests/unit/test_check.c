@@ -206,14 +206,15 @@ START_TEST(lines_are_right_however_a_stream_is_cut)
 }
 END_TEST
 
-START_TEST(a_stream_keeps_at_most_200_bytes_a_document)
+static size_t kept_of_canaries(int count)
 {
     struct check *c = check_new(NULL);
     struct strbuf text = STRBUF_INIT;
+    size_t kept;
     char *bytes;
     FILE *f;
 
-    for (int i = 0; i < 2000; i++)
+    for (int i = 0; i < count; i++)
         strbuf_addf(
             &text,
             "---\napiVersion: flagger.app/v1beta1\nkind: Canary\nmetadata: {name: "
@@ -229,9 +230,15 @@ START_TEST(a_stream_keeps_at_most_200_bytes_a_document)
     f = fmemopen(bytes, strlen(bytes), "rb");
     ck_assert_int_eq(check_add_stream(c, "-", f), 0);
     fclose(f);
-    ck_assert_uint_le(check_kept_bytes(c), 2000 * 200);
+    kept = check_kept_bytes(c);
     check_free(c);
     free(bytes);
+    return kept;
+}
+
+START_TEST(the_memory_of_a_stream_grows_like_its_documents)
+{
+    ck_assert_uint_le(kept_of_canaries(2000), 11 * kept_of_canaries(200));
 }
 END_TEST
 
@@ -736,7 +743,7 @@ static const struct test tests[] = {
     TEST(items_of_lists_are_checked),
     TEST(other_kinds_are_counted_and_left_alone),
     TEST(lines_are_right_however_a_stream_is_cut),
-    TEST(a_stream_keeps_at_most_200_bytes_a_document),
+    TEST(the_memory_of_a_stream_grows_like_its_documents),
     TEST(a_scenario_is_read_as_a_test_reads_it),
     TEST(a_document_with_one_mark_of_a_scenario_is_left_alone),
     TEST(a_scenario_in_pieces_is_read_as_a_whole),

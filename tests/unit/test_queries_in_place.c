@@ -4,7 +4,9 @@
 
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/model.h"
+#include "adapters/base/json_build.h"
 #include "adapters/metrics/query_in_place.h"
+#include "adapters/yaml/node.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
 
@@ -145,12 +147,15 @@ static const struct {
 
 START_TEST(a_query_selects_these_versions)
 {
+    cJSON *labels = build_object("app.kubernetes.io/name", build_str("store"), "version",
+                                 build_str("v1"), NULL);
     const struct in_place_query q = {selections[_i].text,
                                      strncmp(selections[_i].text, "avg:", 4) != 0,
                                      {.name_space = "prod", .target = "web", .service = "front"},
-                                     " app.kubernetes.io/name=store version=v1 "};
+                                     node_from_json(arena, arena, labels)};
     const enum query_versions got = query_in_place(arena, &q);
 
+    json_free(labels);
     ck_assert_msg(got == selections[_i].versions, "%s: %d", q.text, (int)got);
 }
 END_TEST

@@ -3,6 +3,7 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/resource.h"
 #include "adapters/yaml/node.h"
+#include "adapters/manifest/labels.h"
 
 const struct node *argo_get(const struct node *map, const char *name)
 {
@@ -164,15 +165,6 @@ const struct object *argo_first(const struct argo_objects *all, const struct obj
     return objects_next(&w);
 }
 
-static bool selects(const struct node *selector, const struct node *labels)
-{
-    for (size_t i = 0; i < node_member_count(selector); i++)
-        if (!node_is(node_get(labels, selector->u.map.members[i].key),
-                     argo_text(selector->u.map.members[i].value)))
-            return false;
-    return true;
-}
-
 struct argo_list *argo_services(struct arena *arena, const struct argo_objects *all,
                                 const struct object *from, const struct node *labels)
 {
@@ -185,7 +177,7 @@ struct argo_list *argo_services(struct arena *arena, const struct argo_objects *
             const struct object *o = entry->summary;
 
             if (place_distance(from->place, o->place) == PLACE_NONE ||
-                objects_hide(&all->set, from, o) || !selects(selector_of(o), labels) ||
+                objects_hide(&all->set, from, o) || !labels_include(labels, selector_of(o)) ||
                 (item = arena_alloc(arena, sizeof *item)) == NULL)
                 continue;
             *item = (struct argo_list){o, list};

@@ -3,8 +3,7 @@
  *
  * Feed it files in the order given by the user, then finish, then read or write the findings. A
  * file is read in pieces that end between documents, and forgotten: memory holds one piece, the
- * findings, and for each document the names that cross checks need (at most 200 bytes for a typical
- * Canary).
+ * findings, and the trees that the checks across documents read.
  *
  * Nothing here prints, exits or reads the environment.
  */
@@ -31,7 +30,7 @@ struct check_options {
     bool argo;          /* check the objects of Argo Rollouts, too */
     bool objects_only;  /* leave scenarios alone: the caller reads them himself */
     const char *scenario_ns; /* of the objects of scenarios that name none; or NULL */
-    struct check *schemas; /* use the schemas of this check, which must outlive ours; or NULL */
+    struct check *schemas;   /* use the schemas of this check, which must outlive ours; or NULL */
 };
 
 struct finding {

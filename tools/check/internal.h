@@ -226,7 +226,7 @@ struct scale_finding scale_finding_of(enum query_scale scale, enum scale_problem
 struct promql_tree;
 /* Is it the share of all requests but some odd ones, such as code!="404"? `t` may be NULL. */
 bool query_is_share_without_trouble(const struct promql_tree *t);
-/* rules/bounds.c. The bits fit beside the flags of a reference and of a template (cross.h). */
+/* rules/bounds.c */
 enum { BOUNDS_ONLY_MIN = 8, BOUNDS_ONLY_MAX = 16, BOUNDS_HUGE = 32, BOUNDS_HIGH_IS_WORSE = 64 };
 unsigned bounds_shape(const struct metric_spec *m);
 /* Which way does the answer move for a bad version? 0 = the text does not tell. */

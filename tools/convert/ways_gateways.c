@@ -4,6 +4,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/yaml/node.h"
 #include "tools/convert/ways.h"
+#include "adapters/manifest/labels.h"
 
 /* Objects may include each other in a circle. */
 enum { DEPTH_MAX = 8, VISITS_MAX = 4 * WAYS_MAX };
@@ -12,8 +13,8 @@ struct walk {
     const struct rewriting *r;
     const struct canary *canary;
     struct ways *w;
-    const struct object *root;   /* the object with the host */
-    size_t first;                /* of its ways */
+    const struct object *root; /* the object with the host */
+    size_t first;              /* of its ways */
     int depth, visits;
 };
 
@@ -251,13 +252,7 @@ static bool is_selected(const struct object *d, const struct node *selector, con
 
     for (size_t i = 0; i < node_length(spaces); i++)
         in_space |= node_is(node_item(spaces, i), "*") || node_is(node_item(spaces, i), ns);
-    for (size_t i = 0; wanted && wanted->kind == NODE_MAP && i < wanted->u.map.count; i++) {
-        const struct member *m = &wanted->u.map.members[i];
-
-        if (strcmp(text_at(labels, m->key), convert_text(m->value)) != 0)
-            return false;
-    }
-    return in_space && !node_get(selector, "expressions");
+    return in_space && labels_include(labels, wanted) && !node_get(selector, "expressions");
 }
 
 static const struct node *delegated_reference(const struct node *action)

@@ -216,7 +216,7 @@ static void advise_service(struct advice *a)
         const bool is_job = object_is(o, "batch", "CronJob") || object_is(o, "batch", "Job");
 
         if ((text_is(o->name, d->name) && !is_job) || !namespaces_fit(o->ns, a->app->ns) ||
-            !selects(node_get(service->spec, "selector"), pod_labels(o)))
+            !service_selects(node_get(service->spec, "selector"), pod_labels(o)))
             continue;
         if (is_job)
             advise(a, LATER, o, pod_labels(o),

@@ -63,7 +63,7 @@ static void find_service(struct app *app, const char *provider)
         int rank;
 
         if (!object_is(o, "", "Service") || !namespaces_fit(o->ns, app->ns) ||
-            !selects(node_get(o->spec, "selector"), pod_labels(app->deployment)))
+            !service_selects(node_get(o->spec, "selector"), pod_labels(app->deployment)))
             continue;
         find_route(app, o, provider, &route);
         rank = 4 * route_rank(&route) + 2 * text_is(o->name, app->deployment->name) +
@@ -366,7 +366,7 @@ static const char *load_tester_url(const struct app *app, const struct object *t
 
         /* The operator calls it from another namespace, so the address must name one. */
         if (!object_is(o, "", "Service") || !port || !ns || !namespaces_fit(o->ns, tester->ns) ||
-            !selects(node_get(o->spec, "selector"), pod_labels(tester)))
+            !service_selects(node_get(o->spec, "selector"), pod_labels(tester)))
             continue;
         return text_is(port, "80") ? arena_printf(arena, "http://%s.%s/", o->name, ns)
                                    : arena_printf(arena, "http://%s.%s:%s/", o->name, ns, port);

@@ -6,10 +6,7 @@
 
 const char *text_of(const struct node *map, const char *key)
 {
-    const struct node *n = node_get(map, key);
-
-    return n && n->kind != NODE_NULL && n->kind != NODE_LIST && n->kind != NODE_MAP ? n->text
-                                                                                    : NULL;
+    return node_scalar(node_get(map, key));
 }
 
 bool text_is(const char *text, const char *wanted)
@@ -99,23 +96,5 @@ const struct node *pod_labels(const struct object *workload)
 
 const char *renamed_label(const struct object *deployment)
 {
-    static const char *const keys[] = {"app", "name", "app.kubernetes.io/name"};
-
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
-        if (text_of(node_at(deployment->spec, "selector", "matchLabels", NULL), keys[i]))
-            return keys[i];
-    return NULL;
-}
-
-bool selects(const struct node *selector, const struct node *labels)
-{
-    if (!selector || selector->kind != NODE_MAP)
-        return false;
-    for (size_t i = 0; i < selector->u.map.count; i++) {
-        const char *key = selector->u.map.members[i].key;
-
-        if (!text_is(text_of(labels, key), text_of(selector, key)))
-            return false;
-    }
-    return selector->u.map.count > 0;
+    return version_label_of(node_at(deployment->spec, "selector", "matchLabels", NULL));
 }

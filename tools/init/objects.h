@@ -3,6 +3,7 @@
 #define COALMINE_INIT_OBJECTS_H
 
 #include "adapters/manifest/objects.h"
+#include "adapters/manifest/labels.h"
 
 /*
  * Add the objects of one text, with Lists opened. Mistakes go to `diags`. Returns 0 or -Exxx.
@@ -25,8 +26,6 @@ bool object_is_generated(const struct object *o);
 const struct node *pod_labels(const struct object *workload);
 /* The label that the primary's pods have with another value, or NULL. */
 const char *renamed_label(const struct object *deployment);
-/* Does `labels` have every entry of `selector`? An empty selector selects nothing. */
-bool selects(const struct node *selector, const struct node *labels);
 
 /* The text of a scalar member, be it a string or a number; NULL if there is none. */
 const char *text_of(const struct node *map, const char *key);

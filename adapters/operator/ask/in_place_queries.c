@@ -6,23 +6,19 @@
 #include "adapters/metrics/query_in_place.h"
 #include "adapters/operator/ask/in_place.h"
 
-static const char *selector_words(struct op_tick *t)
+static const struct node *selector_of(struct op_tick *t)
 {
-    struct strbuf words = STRBUF_INIT;
+    struct strbuf why = STRBUF_INIT;
     cJSON *deployment = NULL;
     const cJSON *labels;
-    const char *text;
+    const struct node *selector;
 
-    (void)cluster_get(t, &RESOURCE_DEPLOYMENT, t->job->ns, t->spec->target_name, &deployment,
-                      &words);
-    strbuf_clear(&words);
+    (void)cluster_get(t, &RESOURCE_DEPLOYMENT, t->job->ns, t->spec->target_name, &deployment, &why);
     labels = json_at(deployment, "spec", "selector", "matchLabels", NULL);
-    for (const cJSON *l = build_members(labels); l; l = l->next)
-        strbuf_addf(&words, " %s=%s", l->string, json_text(labels, l->string));
-    text = arena_strdup(t->arena, strbuf_str(&words));
-    strbuf_release(&words);
+    selector = labels ? node_from_json(t->arena, t->arena, labels) : NULL;
+    strbuf_release(&why);
     json_free(deployment);
-    return text;
+    return selector;
 }
 
 /* Once for each metric and version. */
@@ -46,7 +42,7 @@ static const char *refusal_of(struct op_tick *t, const struct metric_spec *m, co
     const char *text;
 
     if (versions == QUERY_OF_UNKNOWN) { /* only then can the Deployment's labels matter */
-        q->selector = selector_words(t);
+        q->selector = selector_of(t);
         versions = query_in_place(t->arena, q);
     }
     if (versions == QUERY_OF_CANARY)

@@ -2,6 +2,7 @@
 #include "adapters/yaml/node.h"
 #include "tools/check/argo/argo.h"
 #include "tools/check/state.h"
+#include "adapters/manifest/labels.h"
 
 static struct argo_at in(const struct argo_rollout *r, const struct node *n)
 {
@@ -40,7 +41,8 @@ static void pods(struct check *c, const struct argo_rollout *r)
     for (size_t i = 0; labels && labels->kind == NODE_MAP && i < labels->u.map.count; i++) {
         const struct member *m = &labels->u.map.members[i];
 
-        if (strcmp(argo_text(node_get(own, m->key)), argo_text(m->value)) != 0)
+        if (!label_term_holds(label_term_at(label_selector_of(selector), i),
+                              argo_text(node_get(own, m->key))))
             argo_find_at(c, CM901, in(r, m->value), "add it to spec.template.metadata.labels",
                          "the pods do not have the label %.80s=%.80s", m->key, argo_text(m->value));
     }

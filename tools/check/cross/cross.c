@@ -4,6 +4,8 @@
 
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/defaults.h"
+#include "adapters/metrics/model.h"
+#include "adapters/router/route_view.h"
 
 static void missing(struct pass *p, const struct canary_record *cd, const struct ref *r,
                     enum rule_id rule, enum object_kind kind, const char *path)
@@ -22,6 +24,14 @@ static struct summary *meant(struct pass *p, const struct canary_record *cd, con
     return p->have[kind] ? cross_meant(p->x, cd, kind, r->ns, r->name) : NULL;
 }
 
+static bool scales_widely(const struct summary *scaler)
+{
+    const int64_t low = check_int(node_at(scaler->root, "spec", "minReplicas", NULL), 1);
+    const int64_t high = check_int(node_at(scaler->root, "spec", "maxReplicas", NULL), 1);
+
+    return low > 0 && high > 3 * low;
+}
+
 static void check_scaler(struct pass *p, const struct canary_record *cd, const struct ref *r)
 {
     enum object_kind kind = r->index ? KIND_SCALED_OBJECT : KIND_HPA;
@@ -38,7 +48,7 @@ static void check_scaler(struct pass *p, const struct canary_record *cd, const s
                       check_text(p->c, "%s %s scales %s, not the target %s", cross_kind_word(kind),
                                  cross_text(p->x, r->name), cross_text(p->x, o->scaler.target_name),
                                  cross_text(p->x, cd->target)));
-    else if ((o->flags & FLAG_WIDE) && !(cd->flags & CANARY_STEP_BACK))
+    else if (scales_widely(o) && !(cd->flags & CANARY_STEP_BACK))
         check_find_at(
             p->c, check_rules[CM115].severity, CM115, cd->seat.file, r->line, r->col,
             ".spec.autoscalerRef.name",
@@ -51,7 +61,7 @@ static void check_split(struct pass *p, const struct canary_record *cd, const st
 {
     const char *name = cross_text(p->x, r->name);
 
-    if (cd->is_worker && !cd->in_place && (o->flags & FLAG_REPLICAS))
+    if (cd->is_worker && !cd->in_place && cross_sets_replicas(o))
         check_find_at(p->c, check_rules[CM751].severity, CM751, cd->seat.file, r->line, r->col,
                       ".spec.targetRef.name",
                       "write the number into the Canary's annotation coalmine.dev/replicas, and "
@@ -65,6 +75,8 @@ static void check_split(struct pass *p, const struct canary_record *cd, const st
 static void check_target(struct pass *p, const struct canary_record *cd, const struct ref *r)
 {
     const struct summary *o = meant(p, cd, r, cd->target_kind);
+    const struct node *port = node_get(cd->service, "targetPort");
+    const char *label;
 
     if (o == NULL) {
         missing(p, cd, r, CM701, cd->target_kind, ".spec.targetRef.name");
@@ -74,7 +86,8 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
         return;
     if (cd->in_place)
         cross_check_in_place(p, cd, r, o);
-    if (!(o->flags & FLAG_LABELLED) && !cd->in_place)
+    label = cross_version_label(o).value;
+    if (!label && !cd->in_place)
         check_find_at(
             p->c, check_rules[CM713].severity, CM713, cd->seat.file, r->line, r->col,
             ".spec.targetRef.name",
@@ -82,7 +95,7 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
             "of the target",
             check_text(p->c, "the selector of %s %s has no label that tells the versions apart",
                        cross_kind_word(o->kind), cross_text(p->x, r->name)));
-    if ((o->flags & FLAG_LONG_LABEL) && !cd->in_place)
+    if (label && strlen(label) + strlen("-primary") > 63 && !cd->in_place)
         check_find_at(
             p->c, check_rules[CM621].severity, CM621, cd->seat.file, r->line, r->col,
             ".spec.targetRef.name", "give the label at most 55 characters",
@@ -90,7 +103,7 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                        "with -primary appended, the selector label of %s %s is longer than the 63 "
                        "characters a label may have",
                        cross_kind_word(o->kind), cross_text(p->x, r->name)));
-    if (o->flags & FLAG_NO_PRE_STOP)
+    if (cross_lacks_pre_stop(o))
         check_find_at(p->c, check_rules[CM750].severity, CM750, cd->seat.file, r->line, r->col,
                       ".spec.targetRef.name",
                       "give its container lifecycle: {preStop: {sleep: {seconds: 10}}}",
@@ -98,7 +111,7 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                                  "%s %s has no preStop hook: if it stops at once at SIGTERM, "
                                  "each release loses requests",
                                  cross_kind_word(o->kind), cross_text(p->x, r->name)));
-    if ((o->flags & FLAG_RECREATES) && !cd->moves_users)
+    if (cross_recreates(o) && !cd->moves_users)
         check_find_at(p->c, check_rules[CM752].severity, CM752, cd->seat.file, r->line, r->col,
                       ".spec.targetRef.name",
                       "use RollingUpdate, or annotate the Canary with coalmine.dev/weight-by: pods",
@@ -107,25 +120,32 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                                  "to go while the primary restarts",
                                  cross_text(p->x, r->name)));
     check_split(p, cd, r, o);
-    if (cd->deadline < o->workload.probe_seconds && cd->deadline > 0)
+    if (cd->deadline < cross_probe_seconds(o) && cd->deadline > 0)
         check_find_at(
             p->c, check_rules[CM211].severity, CM211, cd->seat.file, r->line, r->col,
             ".spec.targetRef.name",
             check_text(p->c, "set spec.progressDeadlineSeconds above %u",
-                       (unsigned)o->workload.probe_seconds),
+                       (unsigned)cross_probe_seconds(o)),
             check_text(p->c,
                        "its pods need at least %us to become ready, the progress deadline is %us",
-                       (unsigned)o->workload.probe_seconds, (unsigned)cd->deadline));
-    if (cd->port && o->workload.port_names && !(cd->flags & CANARY_DISCOVERY)) {
-        const char *wanted = cross_text(p->x, cd->port);
-        const char *all = check_text(p->c, " %s ", wanted);
+                       (unsigned)cross_probe_seconds(o), (unsigned)cd->deadline));
+    if (*node_text(port) && !(cd->flags & CANARY_DISCOVERY) && !cross_has_port(o, port->text))
+        check_find_at(p->c, check_rules[CM714].severity, CM714, cd->seat.file, port->line, 0,
+                      ".spec.service.targetPort", NULL,
+                      check_text(p->c, "no container of %s has a port named '%s'",
+                                 cross_text(p->x, r->name), port->text));
+}
 
-        if (strstr(cross_text(p->x, o->workload.port_names), all) == NULL)
-            check_find_at(p->c, check_rules[CM714].severity, CM714, cd->seat.file, cd->port_line, 0,
-                          ".spec.service.targetPort", NULL,
-                          check_text(p->c, "no container of %s has a port named '%s'",
-                                     cross_text(p->x, r->name), wanted));
-    }
+static bool leads_to(struct pass *p, const struct summary *ingress, const char *service)
+{
+    const struct route_rule *rule =
+        route_view_read(check_scratch(p->c), ROUTE_INGRESS, ingress->root).rules;
+
+    for (; rule != NULL && !rule->is_default; rule = rule->next)
+        if (rule->backends != NULL && rule->backends->kind == BACKEND_SERVICE &&
+            strcmp(rule->backends->name, service) == 0)
+            return true;
+    return false;
 }
 
 static void check_ref(struct pass *p, const struct canary_record *cd, const struct ref *r)
@@ -155,9 +175,7 @@ static void check_ref(struct pass *p, const struct canary_record *cd, const stru
         kind = KIND_ALERT_PROVIDER;
     }
     o = meant(p, cd, r, kind);
-    if (o && r->kind == REF_INGRESS && o->ingress.services &&
-        strstr(cross_text(p->x, o->ingress.services),
-               check_text(p->c, " %s ", cross_text(p->x, cd->apex))) == NULL)
+    if (o && r->kind == REF_INGRESS && !leads_to(p, o, cross_text(p->x, cd->apex)))
         check_find_at(p->c, SEVERITY_ERROR, CM702, cd->seat.file, r->line, r->col, path,
                       "point a path of the Ingress at the Service that the rollout generates",
                       check_text(p->c, "no path of Ingress %s leads to Service %s",
@@ -166,19 +184,30 @@ static void check_ref(struct pass *p, const struct canary_record *cd, const stru
         missing(p, cd, r, rule, kind, path);
 }
 
-const char *cross_first_missing(struct pass *p, const char *words, const char *others)
-{
-    while (*words == ' ')
-        words++;
-    while (*words) {
-        size_t len = strcspn(words, " ");
-        const char *padded = check_text(p->c, " %.*s ", (int)len, words);
+struct variables {
+    const struct metric_variable *needed;
+    size_t count;
+    const struct node *given;
+};
 
-        if (strstr(others, padded) == NULL)
-            return check_text(p->c, "%.*s", (int)len, words);
-        words += len;
-        while (*words == ' ')
-            words++;
+static const char *first_not_given(const struct variables *v)
+{
+    for (size_t i = 0; i < v->count; i++)
+        if (!node_get(v->given, v->needed[i].key))
+            return v->needed[i].key;
+    return NULL;
+}
+
+static const char *first_not_needed(const struct variables *v)
+{
+    for (size_t i = 0; i < node_member_count(v->given); i++) {
+        const char *name = v->given->u.map.members[i].key;
+        size_t k = 0;
+
+        while (k < v->count && strcmp(v->needed[k].key, name) != 0)
+            k++;
+        if (k == v->count)
+            return name;
     }
     return NULL;
 }
@@ -186,25 +215,29 @@ const char *cross_first_missing(struct pass *p, const char *words, const char *o
 static void check_use(struct pass *p, const struct canary_record *cd, const struct ref *r,
                       const struct summary *o)
 {
-    const char *uses = cross_text(p->x, o->source.variables),
-               *gives = cross_text(p->x, r->variables), *name;
-    const char *lacks = check_missing_word(p->c, cross_text(p->x, o->source.query), cd->in_place,
-                                           (enum object_kind)cd->target_kind);
+    const char *uses = check_template_variables(p->c, node_at(o->root, "spec", "query", NULL));
+    const char *provider = node_text(node_at(o->root, "spec", "provider", "type", NULL)), *name;
+    struct variables variables = {.given = node_get(r->metric, "templateVariables")};
+    int64_t window_ms;
+    const char *lacks =
+        check_missing_word(p->c, o->source.query, cd->in_place, (enum object_kind)cd->target_kind);
 
     if (lacks)
         check_find_at(
             p->c, check_rules[CM402].severity, CM402, cd->seat.file, r->line, r->col,
             check_text(p->c, ".spec.analysis.metrics[%u].templateRef.name", r->index), NULL,
             check_text(p->c, "MetricTemplate %s uses %s", cross_text(p->x, r->name), lacks));
-    if ((o->flags & FLAG_DURATION) && (r->flags & NO_DURATION))
+    if (check_needs_duration(provider) &&
+        !check_duration(node_get(r->metric, "interval"), &window_ms))
         check_find_at(
             p->c, check_rules[CM203].severity, CM203, cd->seat.file, r->line, r->col,
             check_text(p->c, ".spec.analysis.metrics[%u].interval", r->index), "write interval: 1m",
             check_text(p->c, "the provider of MetricTemplate %s needs the window as a duration",
                        cross_text(p->x, r->name)));
-    if (strcmp(uses, "?") == 0 || o->source.variables == r->variables)
+    if (uses == NULL)
         return;
-    name = cross_first_missing(p, uses, gives);
+    variables.needed = check_sample_variables(p->c, uses, "", &variables.count);
+    name = first_not_given(&variables);
     if (name)
         check_find_at(p->c, SEVERITY_ERROR, CM407, cd->seat.file, r->line, r->col,
                       check_text(p->c, ".spec.analysis.metrics[%u].templateVariables", r->index),
@@ -212,7 +245,7 @@ static void check_use(struct pass *p, const struct canary_record *cd, const stru
                       check_text(p->c,
                                  "MetricTemplate %s needs the variable '%s': every check fails",
                                  cross_text(p->x, r->name), name));
-    name = cross_first_missing(p, gives, uses);
+    name = first_not_needed(&variables);
     if (name)
         check_find_at(p->c, SEVERITY_WARNING, CM407, cd->seat.file, r->line, r->col,
                       check_text(p->c, ".spec.analysis.metrics[%u].templateVariables", r->index),
@@ -228,12 +261,11 @@ static void check_use(struct pass *p, const struct canary_record *cd, const stru
 static void check_window(struct pass *p, const struct canary_record *cd, const struct ref *r,
                          const struct summary *o)
 {
-    if (!(r->flags & NO_INTERVAL) ||
-        (o ? !(o->flags & FLAG_WINDOW) : check_options(p->c)->whole_cluster))
+    if (node_get(r->metric, "interval") ||
+        (o ? !o->source.has_window : check_options(p->c)->whole_cluster))
         return;
-    check_find_at(p->c, o ? SEVERITY_WARNING : SEVERITY_INFO, CM207, cd->seat.file,
-                  r->line - r->above, r->metric_col,
-                  check_text(p->c, ".spec.analysis.metrics[%u].interval", r->index),
+    check_find_at(p->c, o ? SEVERITY_WARNING : SEVERITY_INFO, CM207, cd->seat.file, r->metric->line,
+                  r->metric->col, check_text(p->c, ".spec.analysis.metrics[%u].interval", r->index),
                   o ? "add interval: 1m"
                     : "add interval: 1m, if the query of the MetricTemplate uses {{ interval }}",
                   "a template metric has no default window: {{ interval }} is empty in the query");
@@ -244,17 +276,17 @@ static void check_bounds(struct pass *p, const struct canary_record *cd, const s
                          const struct summary *o)
 {
     enum query_scale scale = o->source.scale;
-    int problem = scale == SCALE_UNKNOWN ? SCALE_FINE : r->problems[scale - 1];
+    enum scale_problem problem =
+        scale == SCALE_UNKNOWN ? SCALE_FINE : scale_problem_of(scale, &r->range);
     struct scale_finding f;
 
     if (problem != SCALE_FINE)
-        f = scale_finding_of(scale, (enum scale_problem)problem);
-    else if (!bounds_finding(r->flags, o->flags, scale, &f))
+        f = scale_finding_of(scale, problem);
+    else if (!bounds_finding(r->shape, o->source.direction, scale, &f))
         return;
-    check_find_at(p->c, check_rules[f.rule].severity, f.rule, cd->seat.file, r->line - r->above,
-                  r->metric_col,
-                  check_text(p->c, ".spec.analysis.metrics[%u].thresholdRange", r->index), f.hint,
-                  f.what);
+    check_find_at(
+        p->c, check_rules[f.rule].severity, f.rule, cd->seat.file, r->metric->line, r->metric->col,
+        check_text(p->c, ".spec.analysis.metrics[%u].thresholdRange", r->index), f.hint, f.what);
 }
 
 /* Paths are only made when they are needed: most references are fine. */
@@ -277,18 +309,20 @@ static bool ref_is_fine(struct pass *p, const struct canary_record *cd, const st
     return o != NULL;
 }
 
-static void check_references(struct pass *p)
+static void check_around(struct pass *p, const struct canary_record *cd)
 {
-    const struct canary_record *canaries = p->x->canaries.items;
     const struct ref *refs = p->x->refs.items;
 
-    for (size_t i = 0; i < p->x->canaries.count; i++)
-        for (uint32_t k = 0; k < canaries[i].ref_count; k++) {
-            const struct ref *r = &refs[canaries[i].refs + k];
-
-            if (!ref_is_fine(p, &canaries[i], r))
-                check_ref(p, &canaries[i], r);
-        }
+    for (uint32_t i = cd->refs; i < cd->refs + cd->ref_count; i++)
+        if (!ref_is_fine(p, cd, &refs[i]))
+            check_ref(p, cd, &refs[i]);
+    cross_check_scalers(p, cd);
+    cross_check_fit(p, cd);
+    cross_check_monitors(p, cd);
+    if (cd->reach && cd->name) {
+        cross_check_mesh_port(p, cd);
+        cross_check_gateways(p, cd);
+    }
 }
 
 /* ---- MetricTemplates and AlertProviders by themselves ---- */
@@ -312,8 +346,8 @@ static void check_twice(struct pass *p, const struct summary *o, const struct su
     enum severity severity;
 
     if (before->kind == o->kind && before->ns == o->ns && before->name == o->name &&
-        cross_pair(p, CM712, (struct pair_side){&before->seat, before->flags & FLAG_APPLIED},
-                   (struct pair_side){&o->seat, o->flags & FLAG_APPLIED}, &severity) &&
+        cross_pair(p, CM712, (struct pair_side){&before->seat, before->is_applied},
+                   (struct pair_side){&o->seat, o->is_applied}, &severity) &&
         severity == SEVERITY_ERROR)
         check_find_at(p->c, severity, CM712, o->seat.file, o->line, o->col, ".metadata.name",
                       "in one cluster the later one replaces the earlier one",
@@ -330,12 +364,13 @@ static void check_objects(struct pass *p)
     for (size_t i = 0; i < p->x->objects.count; i++) {
         const struct summary *o = &all[i];
         const bool template = o->kind == KIND_METRIC_TEMPLATE;
+        const struct node *name = cross_secret_of(o);
         const struct wanted secret = {CM705,
                                       KIND_SECRET,
                                       &o->seat,
                                       o->ns,
-                                      o->source.secret,
-                                      o->source.secret_line,
+                                      cross_known_name(p->x, node_text(name)),
+                                      name ? name->line : 0,
                                       0,
                                       template ? ".spec.provider.secretRef.name"
                                                : ".spec.secretRef.name",
@@ -346,8 +381,7 @@ static void check_objects(struct pass *p)
             continue;
         if (i > 0)
             check_twice(p, o, &all[i - 1]);
-        if (o->source.secret &&
-            !cross_nearest(p->x, &o->seat, KIND_SECRET, o->ns, o->source.secret))
+        if (*node_text(name) && !cross_nearest(p->x, &o->seat, KIND_SECRET, o->ns, secret.name))
             cross_missing(p, &secret);
         if (p->meant && p->x->canaries.count && !(p->meant[o->name] & 1u << o->kind))
             check_find_at(p->c, check_rules[CM706].severity, CM706, o->seat.file, o->line, o->col,
@@ -357,25 +391,62 @@ static void check_objects(struct pass *p)
     }
 }
 
+static void index_object(struct pass *p, const struct summary *o)
+{
+    const struct node *labels = cross_pod_labels(o);
+
+    p->have[o->kind] = true;
+    if (o->kind == KIND_SERVICE)
+        cross_index_add(p->x, &p->objects, cross_key("Service", ""), o->ns, &o->seat, o);
+    if (o->kind == KIND_HPA || o->kind == KIND_SCALED_OBJECT)
+        cross_index_add(p->x, &p->objects,
+                        cross_key("scales", cross_text(p->x, o->scaler.target_name)), o->ns,
+                        &o->seat, o);
+    for (size_t i = 0; check_has_template(o->kind) && i < node_member_count(labels); i++) {
+        const struct member *m = &labels->u.map.members[i];
+
+        if (is_version_label(m->key))
+            cross_index_add(p->x, &p->objects, cross_key(m->key, node_text(m->value)), o->ns,
+                            &o->seat, o);
+    }
+}
+
+static void index_records(struct pass *p)
+{
+    struct cross *x = p->x;
+    const struct summary *o = x->objects.items;
+    const struct selection *s = x->selections.items;
+    const struct monitor *m = x->monitors.items;
+    const struct generated_config *g = x->generated.items;
+    const struct gateway_record *gateway = x->gateways.items;
+
+    for (size_t i = 0; i < x->objects.count; i++, o++)
+        index_object(p, o);
+    for (size_t i = 0; i < x->selections.count; i++, s++)
+        cross_index_add(x, &p->selections, s->key, s->ns, &s->seat, s);
+    for (size_t i = 0; i < x->monitors.count; i++, m++)
+        cross_index_add(x, &p->monitors, cross_key("monitor", ""),
+                        node_get(m->spec, "namespaceSelector") ? 0 : m->ns, &m->seat, m);
+    for (size_t i = 0; i < x->generated.count; i++, g++)
+        cross_index_add(x, &p->generated, g->key, g->ns, &g->seat, g);
+    for (size_t i = 0; i < x->gateways.count; i++, gateway++)
+        cross_index_add(x, &p->gateways, cross_key("Gateway", ""), 0, &gateway->seat, gateway);
+}
+
 bool cross_finish(struct cross *x, struct check *c)
 {
     struct pass p = {.x = x, .c = c};
-    const struct summary *all = x->objects.items;
 
     cross_index_folders(x);
-    if (!cross_file_objects(&p)) {
+    if (x->failed || !cross_file_objects(&p)) {
         cross_unfile_objects(x);
         return false;
     }
-    for (size_t i = 0; i < x->objects.count; i++)
-        p.have[all[i].kind] = true;
-    check_references(&p);
+    index_records(&p);
+    cross_each_canary(&p, check_around);
     check_objects(&p);
     cross_check_versions(&p);
     cross_check_deciding(&p);
-    cross_check_scalers(&p);
-    cross_check_fit(&p);
-    cross_check_monitors(&p);
     cross_check_hosts(&p);
     cross_check_routes(&p);
     cross_check_groups(&p);
@@ -383,5 +454,10 @@ bool cross_finish(struct cross *x, struct check *c)
     cross_use_meant(&p);
     cross_unfile_objects(x);
     free(p.meant);
-    return true;
+    free(p.selections.entries.items);
+    free(p.monitors.entries.items);
+    free(p.generated.entries.items);
+    free(p.gateways.entries.items);
+    free(p.objects.entries.items);
+    return !x->failed;
 }

@@ -58,7 +58,7 @@ static const char *why_foreign(const struct cross *x, const struct canary_record
     return NULL;
 }
 
-static const struct summary *target_of(const struct cross *x, const struct canary_record *cd)
+const struct summary *cross_target(const struct cross *x, const struct canary_record *cd)
 {
     return cross_meant(x, cd, cd->target_kind, cd->ns, cd->target);
 }
@@ -68,7 +68,7 @@ const char *cross_why_left_out(const struct cross *x, const struct canary_record
 {
     const struct summary *o = m.object->summary;
     const bool is_target = o->kind == cd->target_kind && o->name == cd->target;
-    const char *why = why_foreign(x, cd, is_target ? NULL : target_of(x, cd), &o->seat);
+    const char *why = why_foreign(x, cd, is_target ? NULL : cross_target(x, cd), &o->seat);
 
     return !why && m.is_tied ? "another one of that name is just as near" : why;
 }
@@ -76,7 +76,7 @@ const char *cross_why_left_out(const struct cross *x, const struct canary_record
 bool cross_belongs(const struct cross *x, const struct canary_record *cd, const struct seat *seat)
 {
     return place_distance(cross_text(x, cd->seat.home), cross_text(x, seat->home)) != PLACE_NONE ||
-           !why_foreign(x, cd, target_of(x, cd), seat);
+           !why_foreign(x, cd, cross_target(x, cd), seat);
 }
 
 bool cross_is_application_folder(const struct cross *x, const struct seat *from,

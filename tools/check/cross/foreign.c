@@ -54,18 +54,14 @@ static void read_sizer(struct cross *x, struct selection s, const struct node *r
                        uint32_t line_base)
 {
     const struct node *name = node_get(ref, "name");
-    struct strbuf workload = STRBUF_INIT;
 
     if (name == NULL)
         return;
-    strbuf_addf(&workload, "%s/%s", node_text(node_get(ref, "kind")), node_text(name));
-    s.kind = KIND_HPA;
-    s.pair = cross_name(x, strbuf_str(&workload));
+    s.role = ROLE_SIZER;
+    s.key = cross_key(node_text(node_get(ref, "kind")), node_text(name));
     s.line = name->line + line_base;
-    s.col = name->col > UINT16_MAX ? UINT16_MAX : (uint16_t)name->col;
+    s.col = name->col;
     cross_push(x, &x->selections, &s);
-    x->has_sizers = true;
-    strbuf_release(&workload);
 }
 
 /* Workloads select their own pods, monitors of Services none, and charts' values who knows what. */
@@ -87,13 +83,13 @@ void cross_read_foreign(struct cross *x, const char *kind, const struct node *ro
 
     if ((!spec && !specs) || !*kind || selects_other_things(kind, spec))
         return;
+    like.kind = cross_name(x, kind);
     like.name = cross_name(x, node_text(node_at(root, "metadata", "name", NULL)));
     if (strcmp(kind, "VerticalPodAutoscaler") == 0) {
         read_sizer(x, like, node_get(spec, "targetRef"), line_base);
         return;
     }
-    like.kind = KIND_POLICY;
-    like.foreign = cross_name(x, kind);
+    like.role = ROLE_FOREIGN;
     like.plain = true;
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
         if (strcmp(kind, known[i].kind) != 0 || !resource_in_group(version, known[i].group))

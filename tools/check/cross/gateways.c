@@ -27,26 +27,25 @@ struct named {
 };
 
 /* `parent` is "NAMESPACE/NAME", perhaps with "#SECTION". */
-static struct named find_named(const struct cross *x, const struct canary_record *cd,
-                               const char *parent)
+static struct named find_named(struct pass *p, const struct canary_record *cd, const char *parent)
 {
-    const struct gateway_record *all = x->gateways.items;
+    const struct cross *x = p->x;
+    const void *const *list = cross_around(p, &p->gateways, cd, cross_key("Gateway", ""));
     const size_t ns_len = strcspn(parent, "/");
     const char *name = parent + ns_len + 1;
     const size_t len = strcspn(name, "#");
     struct named found = {NULL, NULL};
 
-    for (const struct gateway_record *g = all; g < all + x->gateways.count; g++) {
+    for (const struct gateway_record *g; (g = *list++);) {
         const char *text = cross_text(x, g->name), *ns = cross_text(x, g->ns);
 
-        if (g->controller || strlen(text) != len || strncmp(text, name, len) != 0)
+        if (g->controller || strlen(text) != len || strncmp(text, name, len) != 0 ||
+            !cross_belongs(x, cd, &g->seat))
             continue;
-        if (!g->ns || (strlen(ns) == ns_len && strncmp(ns, parent, ns_len) == 0)) {
-            if (!found.meant || cross_belongs(x, cd, &g->seat))
-                found.meant = g;
-        } else if (cross_belongs(x, cd, &g->seat)) {
+        if (!g->ns || (strlen(ns) == ns_len && strncmp(ns, parent, ns_len) == 0))
+            found.meant = g;
+        else
             found.elsewhere = g;
-        }
     }
     return found;
 }
@@ -66,7 +65,7 @@ static bool is_traefik(const struct cross *x, const struct gateway_record *gatew
 static void check_parent(struct pass *p, const struct canary_record *cd, const char *parent,
                          bool mirrors)
 {
-    const struct named found = find_named(p->x, cd, parent);
+    const struct named found = find_named(p, cd, parent);
     const char *ns = cross_text(p->x, cd->ns), *canary = cross_text(p->x, cd->name);
     const bool names_own_namespace =
         cd->ns && strncmp(parent, ns, strlen(ns)) == 0 && parent[strlen(ns)] == '/';
@@ -80,8 +79,7 @@ static void check_parent(struct pass *p, const struct canary_record *cd, const c
                                  "nobody serves its route",
                                  cross_full_name(p, found.elsewhere->ns, found.elsewhere->name),
                                  canary));
-    if (found.meant && mirrors && cross_belongs(p->x, cd, &found.meant->seat) &&
-        is_traefik(p->x, found.meant))
+    if (found.meant && mirrors && is_traefik(p->x, found.meant))
         check_find_at(p->c, check_rules[CM736].severity, CM736, cd->seat.file, cd->line, cd->col,
                       ".spec.analysis.mirror", "remove mirror, and send a load test instead",
                       check_text(p->c,
@@ -90,13 +88,13 @@ static void check_parent(struct pass *p, const struct canary_record *cd, const c
                                  cross_full_name(p, found.meant->ns, found.meant->name), canary));
 }
 
-void cross_check_gateways(struct pass *p, const struct canary_record *cd, const cJSON *reach)
+void cross_check_gateways(struct pass *p, const struct canary_record *cd)
 {
     static const char prefix[] = "Gateway ";
-    const cJSON *parents = json_get(reach, "parents");
+    const cJSON *parents = json_get(cd->reach, "parents");
 
     for (const cJSON *g = parents ? parents->child : NULL; g != NULL; g = g->next)
         if (strncmp(g->valuestring, prefix, strlen(prefix)) == 0)
             check_parent(p, cd, g->valuestring + strlen(prefix),
-                         json_bool(reach, "mirrors", false));
+                         json_bool(cd->reach, "mirrors", false));
 }

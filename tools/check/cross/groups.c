@@ -10,7 +10,7 @@
 #include "sim/run.h"
 
 #define PATH ".metadata.annotations"
-#define SLOT_MS (30 * CALENDAR_MINUTE_MS) /* two weeks of them fit into a name */
+#define SLOT_MS (30 * CALENDAR_MINUTE_MS)
 #define SLOTS ((size_t)(CALENDAR_WEEK_MS / SLOT_MS))
 
 /* "weights 10, 20, 30" */

@@ -1,5 +1,5 @@
 /* What a release in place needs of its Deployment, and what it does not protect: CM761 to CM764. */
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/yaml/node.h"
@@ -8,64 +8,7 @@
 
 #define TARGET_PATH ".spec.targetRef.name"
 
-enum { CONFIG_NAME_SIZE = 272 };
-
 /* ---- reading ---- */
-
-static void add_config(struct strbuf *words, const char *kind, const struct node *reference)
-{
-    const struct node *of_volume = node_get(reference, "secretName");
-    const char *name = node_text(of_volume ? of_volume : node_get(reference, "name"));
-    char word[CONFIG_NAME_SIZE];
-
-    (void)snprintf(word, sizeof word, " %s/%.253s ", kind, name);
-    if (*name && !strchr(name, ' ') && !strstr(strbuf_str(words), word))
-        strbuf_adds(words, word);
-}
-
-/* The references of volumes, env and envFrom all have keys that begin with the kind. */
-static void add_configs(struct strbuf *words, const struct node *n)
-{
-    for (size_t i = 0; i < node_length(n); i++)
-        add_configs(words, n->u.list.items[i]);
-    for (size_t i = 0; i < node_member_count(n); i++) {
-        const struct member *m = &n->u.map.members[i];
-
-        if (m->value->kind != NODE_MAP && m->value->kind != NODE_LIST)
-            continue;
-        if (strncmp(m->key, "configMap", strlen("configMap")) == 0)
-            add_config(words, "ConfigMap", m->value);
-        else if (strncmp(m->key, "secret", strlen("secret")) == 0)
-            add_config(words, "Secret", m->value);
-        else
-            add_configs(words, m->value);
-    }
-}
-
-uint32_t cross_read_configs(struct cross *x, const struct node *deployment)
-{
-    struct strbuf words = STRBUF_INIT;
-    uint32_t name;
-
-    add_configs(&words, node_at(deployment, "spec", "template", "spec", NULL));
-    name = cross_long_name(x, strbuf_str(&words));
-    strbuf_release(&words);
-    return name;
-}
-
-uint32_t cross_read_port_number(struct cross *x, const struct node *service)
-{
-    const struct node *ports = node_at(service, "spec", "ports", NULL);
-
-    for (size_t i = 0; i < node_length(ports); i++) {
-        const struct node *port = ports->u.list.items[i], *target = node_get(port, "targetPort");
-
-        target = target ? target : node_get(port, "port");
-        if (target && target->kind == NODE_INT)
-            return cross_name(x, target->text);
-    }
-    return 0;
-}
 
 static bool keeps(const struct node *annotations)
 {
@@ -82,12 +25,9 @@ static bool keeps(const struct node *annotations)
 static void add_generated(struct cross *x, struct generated_config g, const char *kind,
                           const struct node *name)
 {
-    char whole[CONFIG_NAME_SIZE];
-
     if (name == NULL)
         return;
-    (void)snprintf(whole, sizeof whole, "%s/%.253s", kind, node_text(name));
-    g.name = cross_name(x, whole);
+    g.key = cross_key(kind, node_text(name));
     g.line += name->line;
     g.col = name->col;
     cross_push(x, &x->generated, &g);
@@ -132,26 +72,22 @@ void cross_read_generated(struct cross *x, const char *kind, const struct node *
 
 /* Of several layers, one that keeps the config counts. NULL = the files do not have it. */
 static const struct generated_config *find_generated(struct pass *p, const struct canary_record *cd,
-                                                     const char *word)
+                                                     uint64_t key)
 {
-    const struct generated_config *all = p->x->generated.items, *found = NULL;
-    const uint32_t name = cross_known_name(p->x, word);
+    const void *const *list = cross_around(p, &p->generated, cd, key);
+    const struct generated_config *found = NULL;
 
-    for (size_t i = 0; i < p->x->generated.count; i++)
-        if (all[i].name == name && same_namespace(all[i].ns, cd->ns) &&
-            (!found || all[i].is_kept) && cross_belongs(p->x, cd, &all[i].seat))
-            found = &all[i];
+    for (const struct generated_config *g; (g = *list++);)
+        if ((!found || g->is_kept) && cross_belongs(p->x, cd, &g->seat))
+            found = g;
     return found;
 }
 
-/* `word` is "ConfigMap/NAME". */
 static void check_config(struct pass *p, const struct canary_record *cd, const struct ref *r,
-                         const char *word)
+                         const char *kind, const char *name)
 {
-    const int kind_len = (int)strcspn(word, "/");
-    const char *config =
-        check_text(p->c, "%.*s %s", kind_len, word, word + kind_len + (word[kind_len] == '/'));
-    const struct generated_config *g = find_generated(p, cd, word);
+    const char *config = check_text(p->c, "%s %s", kind, name);
+    const struct generated_config *g = find_generated(p, cd, cross_key(kind, name));
 
     check_find_at(
         p->c, check_rules[CM762].severity, CM762, cd->seat.file, r->line, r->col, TARGET_PATH, NULL,
@@ -169,7 +105,7 @@ static void check_config(struct pass *p, const struct canary_record *cd, const s
                                  "%s has a generated name, so the next push would delete it while "
                                  "the old pods of Canary %s need it",
                                  config, cross_text(p->x, cd->name)));
-    else if (g == NULL && config_name_is_generated(word))
+    else if (g == NULL && config_name_is_generated(name))
         check_find_at(
             p->c, SEVERITY_WARNING, CM763, cd->seat.file, r->line, r->col, TARGET_PATH,
             KEEP_CONFIG_HINT "; or " IN_PLACE_HINT,
@@ -178,39 +114,90 @@ static void check_config(struct pass *p, const struct canary_record *cd, const s
                 config));
 }
 
+struct config {
+    const char *kind, *name;
+};
+
+static void add_config(struct cross *x, struct array *configs, const char *kind,
+                       const struct node *reference)
+{
+    const struct node *of_volume = node_get(reference, "secretName");
+    const char *name = node_text(of_volume ? of_volume : node_get(reference, "name"));
+    const struct config *all = configs->items;
+
+    for (size_t i = 0; i < configs->count; i++)
+        if (strcmp(all[i].name, name) == 0 && strcmp(all[i].kind, kind) == 0)
+            return;
+    if (*name && !strchr(name, ' '))
+        cross_push(x, configs, &(struct config){kind, name});
+}
+
+/* The references of volumes, env and envFrom all have keys that begin with the kind. */
+static void add_configs(struct cross *x, struct array *configs, const struct node *n)
+{
+    for (size_t i = 0; i < node_length(n); i++)
+        add_configs(x, configs, n->u.list.items[i]);
+    for (size_t i = 0; i < node_member_count(n); i++) {
+        const struct member *m = &n->u.map.members[i];
+
+        if (strncmp(m->key, "configMap", strlen("configMap")) == 0)
+            add_config(x, configs, "ConfigMap", m->value);
+        else if (strncmp(m->key, "secret", strlen("secret")) == 0)
+            add_config(x, configs, "Secret", m->value);
+        else
+            add_configs(x, configs, m->value);
+    }
+}
+
+/* A port of the pods that the Service calls by number, or NULL. */
+static const char *numbered_port(const struct summary *service)
+{
+    const struct node *ports = node_at(service->root, "spec", "ports", NULL);
+
+    for (size_t i = 0; i < node_length(ports); i++) {
+        const struct node *port = ports->u.list.items[i], *target = node_get(port, "targetPort");
+
+        target = target ? target : node_get(port, "port");
+        if (target && target->kind == NODE_INT)
+            return target->text;
+    }
+    return NULL;
+}
+
 static void check_port(struct pass *p, const struct canary_record *cd)
 {
     const struct summary *o =
         cd->is_worker ? NULL : cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
+    const char *port = o ? numbered_port(o) : NULL;
 
-    if (o && o->service.numbered_port)
-        check_find_at(
-            p->c, check_rules[CM764].severity, CM764, o->seat.file, o->line, o->col, ".spec.ports",
-            "before you move the port, name it in the pods, and then in targetPort",
-            check_text(p->c,
-                       "Service %s calls port %s by number, so Canary %s cannot protect "
-                       "a push that moves the port",
-                       cross_text(p->x, o->name), cross_text(p->x, o->service.numbered_port),
-                       cross_text(p->x, cd->name)));
+    if (port)
+        check_find_at(p->c, check_rules[CM764].severity, CM764, o->seat.file, o->line, o->col,
+                      ".spec.ports",
+                      "before you move the port, name it in the pods, and then in targetPort",
+                      check_text(p->c,
+                                 "Service %s calls port %s by number, so Canary %s cannot protect "
+                                 "a push that moves the port",
+                                 cross_text(p->x, o->name), port, cross_text(p->x, cd->name)));
 }
 
 void cross_check_in_place(struct pass *p, const struct canary_record *cd, const struct ref *r,
                           const struct summary *deployment)
 {
-    const char *words = cross_text(p->x, deployment->workload.configs);
+    struct array configs = {.size = sizeof(struct config)};
 
-    if (deployment->flags & FLAG_RECREATES)
+    if (cross_recreates(deployment))
         check_find_at(
             p->c, check_rules[CM761].severity, CM761, cd->seat.file, r->line, r->col, TARGET_PATH,
             "use RollingUpdate, or " IN_PLACE_HINT,
             check_text(
                 p->c, "Deployment %s has strategy Recreate, so it cannot run two versions in place",
                 cross_text(p->x, r->name)));
-    for (words += strspn(words, " "); *words; words += strspn(words, " ")) {
-        const size_t len = strcspn(words, " ");
+    add_configs(p->x, &configs, cross_pod_spec(deployment));
+    for (size_t i = 0; i < configs.count; i++) {
+        const struct config *config = (const struct config *)configs.items + i;
 
-        check_config(p, cd, r, check_text(p->c, "%.*s", (int)len, words));
-        words += len;
+        check_config(p, cd, r, config->kind, config->name);
     }
+    free(configs.items);
     check_port(p, cd);
 }

@@ -105,10 +105,9 @@ static void check_query(struct pass *p, const struct deciding_query *d)
                                        d->template_ns ? d->template_ns : cd->ns, d->template_name)
                          : NULL;
     struct in_place_query q = {.text = d->text,
-                               .is_promql = template == NULL || template->source.promql != 0,
+                               .is_promql = template == NULL || template->source.is_promql,
                                .model = d->model,
-                               .selector =
-                                   target ? cross_text(p->x, target->workload.selector) : NULL};
+                               .selector = target ? cross_selector(target) : NULL};
     enum query_versions versions;
 
     if (q.text == NULL && template == NULL) {
@@ -120,7 +119,7 @@ static void check_query(struct pass *p, const struct deciding_query *d)
                                  d->metric));
         return;
     }
-    q.text = q.text ? q.text : cross_text(p->x, template->source.query);
+    q.text = q.text ? q.text : template->source.query;
     versions = query_in_place(check_scratch(p->c), &q);
     if (versions != QUERY_OF_CANARY)
         check_find_at(p->c,

@@ -3,110 +3,36 @@
  * Service that has its labels. With a router, only NAME-canary leads to the new pods. With steps by
  * pods and in place, Service NAME leads to them too.
  */
-#include <stdio.h>
 #include <string.h>
 
-#include "adapters/yaml/node.h"
+#include "adapters/base/words.h"
+#include "adapters/manifest/monitor.h"
 #include "tools/check/cross/cross.h"
 
-enum { WORD_MAX = 400 };
-
 /* ---- reading ---- */
-
-/* " a b " of the items of a list, or of their member `key`; 0 = there is none, or one lacks it. */
-static uint32_t words_of(struct cross *x, const struct node *list, const char *key)
-{
-    struct strbuf words = STRBUF_INIT;
-    bool is_whole = node_length(list) > 0;
-    uint32_t name;
-
-    strbuf_addc(&words, ' ');
-    for (size_t i = 0; i < node_length(list); i++) {
-        const struct node *item = list->u.list.items[i];
-        const char *word = node_text(key ? node_get(item, key) : item);
-
-        is_whole = is_whole && *word;
-        strbuf_addf(&words, "%s ", word);
-    }
-    name = is_whole ? cross_name(x, strbuf_str(&words)) : 0;
-    strbuf_release(&words);
-    return name;
-}
-
-/* The value of monitor.selector. */
-static uint32_t read_terms(struct cross *x, const struct node *selector)
-{
-    const struct node *labels = node_get(selector, "matchLabels");
-    const struct node *expressions = node_get(selector, "matchExpressions");
-    struct strbuf terms = STRBUF_INIT;
-    uint32_t name;
-
-    for (size_t i = 0; labels && labels->kind == NODE_MAP && i < labels->u.map.count; i++)
-        strbuf_addf(&terms, "%s=,%s, ", labels->u.map.members[i].key,
-                    node_text(labels->u.map.members[i].value));
-    for (size_t i = 0; i < node_length(expressions); i++) {
-        const struct node *e = expressions->u.list.items[i], *values = node_get(e, "values");
-
-        strbuf_addf(&terms, "%s%c", node_text(node_get(e, "key")),
-                    strstr(node_text(node_get(e, "operator")), "Not") ? '!' : '=');
-        for (size_t k = 0; k < node_length(values); k++)
-            strbuf_addf(&terms, ",%s", node_text(values->u.list.items[k]));
-        strbuf_adds(&terms, node_length(values) > 0 ? ", " : " ");
-    }
-    name = cross_long_name(x, strbuf_str(&terms));
-    strbuf_release(&terms);
-    return name;
-}
-
-bool cross_asks_for_scrapes(const struct node *metadata)
-{
-    return strcmp(node_text(node_at(metadata, "annotations", "prometheus.io/scrape", NULL)),
-                  "true") == 0;
-}
 
 void cross_read_monitor(struct cross *x, const char *kind, const struct node *root,
                         struct monitor m, uint32_t line_base)
 {
     const struct node *spec = node_get(root, "spec"), *selector = node_get(spec, "selector");
-    const struct node *spaces = node_get(spec, "namespaceSelector");
     const struct node *at = selector ? selector : root;
 
-    m.of_pods = strcmp(kind, "PodMonitor") == 0 || strcmp(kind, "VMPodScrape") == 0 ||
-                strcmp(kind, "PodMonitoring") == 0;
-    if (!spec ||
-        (!m.of_pods && strcmp(kind, "ServiceMonitor") != 0 && strcmp(kind, "VMServiceScrape") != 0))
+    m.of_pods = is_pod_monitor(kind);
+    if (!spec || (!m.of_pods && !is_service_monitor(kind)))
         return;
     m.kind = cross_name(x, kind);
     m.name = cross_name(x, node_text(node_at(root, "metadata", "name", NULL)));
-    m.selector = read_terms(x, selector);
-    m.ports = words_of(x, node_get(spec, "endpoints"), "port");
-    m.spaces = words_of(x, node_get(spaces, "matchNames"), NULL);
-    m.everywhere = strcmp(node_text(node_get(spaces, "any")), "true") == 0;
+    m.spec = cross_keep(x, spec, line_base);
+    m.selector = label_selector_of(node_get(m.spec, "selector"));
     m.line = at->line + line_base;
     m.col = at->col;
     cross_push(x, &x->monitors, &m);
 }
 
-void cross_read_scraped_service(struct cross *x, const struct node *root, struct summary *o)
-{
-    o->service.labels = cross_label_words(x, node_at(root, "metadata", "labels", NULL));
-    o->service.selector = cross_label_words(x, node_at(root, "spec", "selector", NULL));
-    o->service.port_names = words_of(x, node_at(root, "spec", "ports", NULL), "name");
-    o->flags = cross_asks_for_scrapes(node_get(root, "metadata")) ? FLAG_SCRAPED : 0;
-}
-
-void cross_read_scraped_canary(struct cross *x, const struct canary_view *v,
-                               struct canary_record *cd)
+void cross_read_scraped_canary(const struct canary_view *v, struct canary_record *cd)
 {
     const struct analysis_spec *a = &v->said.spec.analysis;
-    struct service_marks marks = {.canary = (uint32_t)x->canaries.count};
 
-    marks.apex_labels = cross_label_words(x, node_at(v->service, "apex", "labels", NULL));
-    marks.canary_labels = cross_label_words(x, node_at(v->service, "canary", "labels", NULL));
-    marks.port_name = cross_name(x, node_text(node_get(v->service, "portName")));
-    marks.canary_is_annotated = cross_asks_for_scrapes(node_get(v->service, "canary"));
-    if (marks.apex_labels || marks.canary_labels || marks.port_name || marks.canary_is_annotated)
-        cross_push(x, &x->service_marks, &marks);
     cd->shares_service = v->said.spec.weight_by_pods || v->said.spec.in_place;
     cd->asks_only_proxies = (cd->flags & CANARY_ROUTED) && a->metric_count > 0;
     for (uint32_t i = 0; i < a->metric_count; i++)
@@ -116,144 +42,92 @@ void cross_read_scraped_canary(struct cross *x, const struct canary_view *v,
 
 /* ---- what a monitor selects ---- */
 
-/* A Service or a pod, as a monitor sees it. The texts are lists of words. */
+/* A Service of a Canary, as a monitor sees it. */
 struct scraped {
     const char *name;
-    const char *own; /* " app=shop-canary ": the label that the operator sets, whatever is given */
-    const char *labels; /* " a=b " */
-    const char *ports, *more_ports;
+    const char *own_label; /* the operator sets it to `name`; NULL = the user wrote this Service */
+    const struct node *labels;
 };
-
-/* Has `words` the word that begins at `word`? */
-static bool has_word(const char *words, const char *word)
-{
-    char padded[WORD_MAX];
-
-    (void)snprintf(padded, sizeof padded, " %.*s ", (int)strcspn(word, " "), word);
-    return strstr(words, padded) != NULL;
-}
-
-static const char *next_word(const char *word)
-{
-    word += strcspn(word, " ");
-    return word + strspn(word, " ");
-}
-
-static int key_length(const char *term)
-{
-    return (int)strcspn(term, "=! ");
-}
-
-/* Where the value of a term's label begins, or NULL. */
-static const char *value_in(const char *labels, const char *term)
-{
-    char key[WORD_MAX];
-    const char *at;
-
-    (void)snprintf(key, sizeof key, " %.*s=", key_length(term), term);
-    at = strstr(labels, key);
-    return at ? at + strlen(key) : NULL;
-}
-
-static bool meets(const struct scraped *s, const char *term)
-{
-    const char *own = value_in(s->own, term), *value = own ? own : value_in(s->labels, term);
-    const char *sign = term + key_length(term);
-    bool has = value != NULL;
-
-    if (has && *sign && sign[1] == ',') {
-        char wanted[WORD_MAX];
-        const char *at;
-
-        (void)snprintf(wanted, sizeof wanted, ",%.*s,", (int)strcspn(value, " "), value);
-        at = strstr(sign, wanted);
-        has = at && at < sign + strcspn(sign, " ");
-    }
-    return has != (*sign == '!');
-}
-
-/* The first term of the selector that is not met, or NULL. */
-static const char *unmet_term(const struct cross *x, const struct monitor *m,
-                              const struct scraped *s)
-{
-    for (const char *term = cross_text(x, m->selector); *term; term = next_word(term))
-        if (!meets(s, term))
-            return term;
-    return NULL;
-}
-
-static bool has_port(const struct cross *x, const struct monitor *m, const struct scraped *s)
-{
-    for (const char *port = next_word(cross_text(x, m->ports)); *port; port = next_word(port))
-        if (has_word(s->ports, port) || has_word(s->more_ports, port))
-            return true;
-    return m->ports == 0;
-}
-
-static bool scrapes(const struct cross *x, const struct monitor *m, const struct scraped *s)
-{
-    return !unmet_term(x, m, s) && has_port(x, m, s);
-}
-
-static struct scraped scraped_service(const struct cross *x, const struct summary *o)
-{
-    return (struct scraped){cross_text(x, o->name), "", cross_text(x, o->service.labels),
-                            cross_text(x, o->service.port_names), ""};
-}
-
-/* ---- one Canary ---- */
 
 struct release {
     struct pass *p;
     const struct canary_record *cd;
-    struct service_marks marks;
-    const struct summary *given; /* Service NAME of the files, or NULL */
-    struct scraped pods, apex, canary;
-    char apex_own[WORD_MAX], canary_own[WORD_MAX], canary_name[WORD_MAX], port[WORD_MAX];
+    const struct summary *target,
+        *given; /* `given` is Service NAME of the files; both may be NULL */
+    const struct node *pod_labels;
+    struct scraped apex, canary;
 };
 
-static void describe_services(struct release *r, const struct summary *target)
+static bool asks_for_scrapes(const struct node *metadata)
 {
-    const struct cross *x = r->p->x;
-    const struct canary_record *cd = r->cd;
-    const char *apex = cross_text(x, cd->apex);
-    const char *label = target && (target->flags & FLAG_LABELLED)
-                            ? cross_text(x, target->workload.selector) + 1
-                            : "app";
-    const char *discovered =
-        target && (cd->flags & CANARY_DISCOVERY) ? cross_text(x, target->workload.port_names) : "";
-
-    (void)snprintf(r->apex_own, WORD_MAX, " %.*s=%s ", key_length(label), label, apex);
-    (void)snprintf(r->canary_own, WORD_MAX, " %.*s=%s-canary ", key_length(label), label, apex);
-    (void)snprintf(r->canary_name, WORD_MAX, "%s-canary", apex);
-    (void)snprintf(r->port, WORD_MAX, " %s %s",
-                   r->marks.port_name ? cross_text(x, r->marks.port_name) : "http",
-                   r->given ? cross_text(x, r->given->service.port_names) : "");
-    r->pods =
-        (struct scraped){"", "", target ? cross_text(x, target->workload.pod_labels) : "", "", ""};
-    r->apex = r->given ? scraped_service(x, r->given)
-                       : (struct scraped){apex, r->apex_own, cross_text(x, r->marks.apex_labels),
-                                          r->port, discovered};
-    r->canary = (struct scraped){r->canary_name, r->canary_own,
-                                 cross_text(x, r->marks.canary_labels), r->port, discovered};
+    return node_is(node_at(metadata, "annotations", "prometheus.io/scrape", NULL), "true");
 }
 
-static bool looks_at(const struct release *r, const struct monitor *m)
+static const char *value_of(const struct scraped *s, const char *key)
 {
-    const struct cross *x = r->p->x;
-
-    if (m->spaces && r->cd->ns && !m->everywhere)
-        return has_word(cross_text(x, m->spaces), cross_text(x, r->cd->ns));
-    return m->everywhere || same_namespace(m->ns, r->cd->ns);
+    return is_same_text(key, s->own_label) ? s->name : node_scalar(node_get(s->labels, key));
 }
 
-static bool leads_to_new_pods(const struct release *r, const struct summary *service)
+static bool meets(const struct scraped *s, struct label_term t)
 {
-    const char *word = next_word(cross_text(r->p->x, service->service.selector));
+    return label_term_holds(t, value_of(s, t.key));
+}
 
-    while (*word && has_word(r->pods.labels, word))
-        word = next_word(word);
-    return service->service.selector && !*word;
+static bool selects(const struct monitor *m, const struct scraped *s)
+{
+    for (size_t i = 0; i < label_term_count(m->selector); i++)
+        if (!meets(s, label_term_at(m->selector, i)))
+            return false;
+    return true;
+}
+
+static bool selects_pods(const struct release *r, const struct monitor *m)
+{
+    return node_member_count(r->pod_labels) > 0 &&
+           label_selector_matches(m->selector, r->pod_labels);
+}
+
+static bool wants_container_port(const struct release *r, const struct monitor *m)
+{
+    size_t cursor = 0;
+
+    for (const struct node *c; r->target && (c = cross_next_container(r->target, &cursor));)
+        if (monitor_wants_one_of(m->spec, node_get(c, "ports")))
+            return true;
+    return monitor_wants_port(m->spec, NULL);
+}
+
+static bool has_port(const struct release *r, const struct monitor *m, const struct scraped *s)
+{
+    const char *own = or_default(node_str(node_get(r->cd->service, "portName")), "http");
+
+    if (r->given && monitor_wants_one_of(m->spec, node_at(r->given->root, "spec", "ports", NULL)))
+        return true;
+    if (s->own_label == NULL)
+        return false;
+    return monitor_wants_port(m->spec, own) ||
+           ((r->cd->flags & CANARY_DISCOVERY) && wants_container_port(r, m));
+}
+
+static bool scrapes(const struct release *r, const struct monitor *m, const struct scraped *s)
+{
+    return selects(m, s) && has_port(r, m, s);
+}
+
+/* ---- one Canary ---- */
+
+static void describe_services(struct release *r)
+{
+    const char *apex = cross_text(r->p->x, r->cd->apex);
+    const char *label = or_default(r->target ? cross_version_label(r->target).key : NULL, "app");
+
+    r->pod_labels = r->target ? cross_pod_labels(r->target) : NULL;
+    if (r->given)
+        r->apex = (struct scraped){apex, NULL, node_at(r->given->root, "metadata", "labels", NULL)};
+    else
+        r->apex = (struct scraped){apex, label, node_at(r->cd->service, "apex", "labels", NULL)};
+    r->canary = (struct scraped){check_text(r->p->c, "%s-canary", apex), label,
+                                 node_at(r->cd->service, "canary", "labels", NULL)};
 }
 
 enum others { OTHERS_NONE, OTHERS_ELSEWHERE, OTHERS_TO_NEW_PODS };
@@ -261,18 +135,14 @@ enum others { OTHERS_NONE, OTHERS_ELSEWHERE, OTHERS_TO_NEW_PODS };
 /* Which other Services of the files does it scrape? */
 static enum others other_services(const struct release *r, const struct monitor *m)
 {
-    const struct cross *x = r->p->x;
-    const struct summary *all = x->objects.items;
+    const void *const *list = cross_around(r->p, &r->p->objects, r->cd, cross_key("Service", ""));
     enum others found = OTHERS_NONE;
 
-    for (size_t i = 0; i < x->objects.count; i++) {
-        const struct scraped service = scraped_service(x, &all[i]);
-
-        if (all[i].kind != KIND_SERVICE || all[i].name == r->cd->apex ||
-            !same_namespace(all[i].ns, r->cd->ns) || !scrapes(x, m, &service) ||
-            !cross_belongs(x, r->cd, &all[i].seat))
+    for (const struct summary *o; (o = *list++);) {
+        if (o->name == r->cd->apex || !monitor_scrapes_service(m->spec, o->root) ||
+            !cross_belongs(r->p->x, r->cd, &o->seat))
             continue;
-        if (leads_to_new_pods(r, &all[i]))
+        if (service_selects(node_at(o->root, "spec", "selector", NULL), r->pod_labels))
             return OTHERS_TO_NEW_PODS;
         found = OTHERS_ELSEWHERE;
     }
@@ -282,12 +152,15 @@ static enum others other_services(const struct release *r, const struct monitor 
 /* Once the Service has left the files, the monitor's name or selector tells what it was for. */
 static bool may_be_for(const struct release *r, const struct monitor *m)
 {
-    const struct cross *x = r->p->x;
-
     if (r->given)
-        return scrapes(x, m, &r->apex);
-    return !unmet_term(x, m, &r->apex) || m->name == r->cd->apex || m->name == r->cd->target ||
-           (*r->pods.labels && !unmet_term(x, m, &r->pods));
+        return scrapes(r, m, &r->apex);
+    return selects(m, &r->apex) || m->name == r->cd->apex || m->name == r->cd->target ||
+           selects_pods(r, m);
+}
+
+static const char *joined(const struct release *r, const char *list, const char *item)
+{
+    return check_text(r->p->c, "%s%s%s", list, *list ? ", " : "", item);
 }
 
 /* "a: b, c: d": what the Service must be given for the terms that it does not meet. */
@@ -296,15 +169,15 @@ static const char *labels_to_add(const struct release *r, const struct monitor *
 {
     const char *text = "";
 
-    for (const char *term = cross_text(r->p->x, m->selector); *term; term = next_word(term)) {
-        const char *sign = term + key_length(term), *value = value_in(r->apex.labels, term);
+    for (size_t i = 0; i < label_term_count(m->selector); i++) {
+        const struct label_term t = label_term_at(m->selector, i);
+        const char *value = value_of(&r->apex, t.key);
 
-        if (meets(s, term) || *sign != '=' || value_in(s->own, term))
+        if (meets(s, t) || t.is_negated || is_same_text(t.key, s->own_label))
             continue;
-        if (!value || !meets(&r->apex, term))
-            value = sign[1] == ',' ? sign + 2 : "any";
-        text = check_text(r->p->c, "%s%s%.*s: \"%.*s\"", text, *text ? ", " : "", key_length(term),
-                          term, (int)strcspn(value, ", "), value);
+        if (!meets(&r->apex, t))
+            value = t.values ? label_term_value(t, 0) : "any";
+        text = joined(r, text, check_text(r->p->c, "%s: \"%s\"", t.key, value));
     }
     return text;
 }
@@ -313,22 +186,23 @@ static const char *labels_to_add(const struct release *r, const struct monitor *
 static const char *selector_to_write(const struct release *r, const struct monitor *m,
                                      const struct scraped *s)
 {
-    for (const char *term = cross_text(r->p->x, m->selector); *term; term = next_word(term)) {
-        const char *sign = term + key_length(term), *apex = cross_text(r->p->x, r->cd->apex);
-        const struct scraped fresh = {apex, r->apex_own, "", "", ""};
-        const bool has_values = *sign == '=' && sign[1] == ',';
+    for (size_t i = 0; i < label_term_count(m->selector); i++) {
+        const struct label_term t = label_term_at(m->selector, i);
+        const char *values = "";
 
-        if (meets(s, term) || !value_in(s->own, term))
+        if (meets(s, t) || !is_same_text(t.key, s->own_label))
             continue;
+        for (size_t k = 0; !t.is_negated && label_term_value(t, k); k++)
+            values = joined(r, values, label_term_value(t, k));
+        if (t.is_negated || !label_term_holds(t, r->apex.name))
+            values = joined(r, values, r->apex.name);
+        if (s != &r->apex)
+            values = joined(r, values, s->name);
         return check_text(
             r->p->c,
-            "the operator gives each Service its own name as the label %.*s; select that label "
-            "with matchExpressions: [{key: %.*s, operator: In, values: [%.*s%s%s%s]}]",
-            key_length(term), term, key_length(term), term,
-            has_values ? (int)strcspn(sign + 1, " ") - 1 : 0, has_values ? sign + 2 : "",
-            meets(&fresh, term) ? "" : check_text(r->p->c, " %s", apex),
-            meets(&fresh, term) || s == &r->apex ? "" : ",",
-            s == &r->apex ? "" : check_text(r->p->c, " %s", s->name));
+            "the operator gives each Service its own name as the label %s; select that label "
+            "with matchExpressions: [{key: %s, operator: In, values: [%s]}]",
+            t.key, t.key, values);
     }
     return NULL;
 }
@@ -344,7 +218,7 @@ static const char *way_out(const struct release *r, const struct monitor *m,
 
     if (selector)
         return add ? check_text(r->p->c, "%s; and %s", selector, add) : selector;
-    if (add || has_port(r->p->x, m, s))
+    if (add || has_port(r, m, s))
         return add;
     return "use that name in spec.service.portName, or for a port of the container with "
            "spec.service.portDiscovery: true";
@@ -354,10 +228,9 @@ static void report_missed(const struct release *r, const struct monitor *m, cons
 {
     struct check *c = r->p->c;
     const struct cross *x = r->p->x;
-    const char *port = next_word(cross_text(x, m->ports));
-    const char *lacks = unmet_term(x, m, s)
-                            ? "does not select"
-                            : check_text(c, "finds no port %.*s in", (int)strcspn(port, " "), port);
+    const char *port = node_text(node_get(node_item(node_get(m->spec, "endpoints"), 0), "port"));
+    const char *lacks =
+        selects(m, s) ? check_text(c, "finds no port %s in", port) : "does not select";
 
     check_find_at(c, r->cd->asks_only_proxies ? SEVERITY_INFO : check_rules[CM727].severity, CM727,
                   m->seat.file, m->line, m->col, ".spec.selector", way_out(r, m, s),
@@ -399,17 +272,18 @@ static bool follow_monitor(const struct release *r, const struct monitor *m,
                            const struct monitor **missing)
 {
     struct cross *x = r->p->x;
-    const bool by_apex = r->cd->shares_service && scrapes(x, m, &r->apex);
-    const bool by_canary = scrapes(x, m, &r->canary);
+    const bool by_apex = r->cd->shares_service && scrapes(r, m, &r->apex);
+    const bool by_canary = scrapes(r, m, &r->canary);
     enum others others = OTHERS_NONE;
 
     if (m->of_pods)
-        return *r->pods.labels && !unmet_term(x, m, &r->pods) && cross_belongs(x, r->cd, &m->seat);
+        return selects_pods(r, m) && wants_container_port(r, m) &&
+               cross_belongs(x, r->cd, &m->seat);
     if ((!by_canary && !may_be_for(r, m)) || !cross_belongs(x, r->cd, &m->seat))
         return false;
     if (!by_apex && !by_canary)
         others = other_services(r, m);
-    if (others == OTHERS_ELSEWHERE && unmet_term(x, m, &r->apex))
+    if (others == OTHERS_ELSEWHERE && !selects(m, &r->apex))
         return false;
     cross_use(x, cross_text(x, m->kind), &m->seat, m->ns, m->name);
     if (by_apex && by_canary)
@@ -420,44 +294,37 @@ static bool follow_monitor(const struct release *r, const struct monitor *m,
     return false;
 }
 
-static void check_release(struct pass *p, const struct canary_record *cd,
-                          struct service_marks marks)
+static void check_release(struct release *r)
 {
-    const struct monitor *all = p->x->monitors.items, *missing = NULL;
-    const struct summary *target =
-        cross_meant(p->x, cd, (enum object_kind)cd->target_kind, cd->ns, cd->target);
-    struct release r = {.p = p, .cd = cd, .marks = marks};
-    bool is_scraped = marks.canary_is_annotated;
+    const struct cross *x = r->p->x;
+    const void *const *list = cross_around(r->p, &r->p->monitors, r->cd, cross_key("monitor", ""));
+    const struct monitor *missing = NULL;
+    bool is_scraped = asks_for_scrapes(node_get(r->cd->service, "canary")) ||
+                      (r->target && asks_for_scrapes(node_at(r->target->root, "spec", "template",
+                                                             "metadata", NULL)));
 
-    r.given = cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
-    if (cd->in_place && !r.given) /* its Service is the user's, and is not in these files */
-        return;
-    describe_services(&r, target);
-    for (size_t i = 0; i < p->x->monitors.count; i++)
-        if (looks_at(&r, &all[i]))
-            is_scraped = follow_monitor(&r, &all[i], &missing) || is_scraped;
-    if (is_scraped || (target && (target->flags & FLAG_SCRAPED)))
+    describe_services(r);
+    for (const struct monitor *m; (m = *list++);)
+        if (monitor_looks_at(m->spec, cross_text(x, m->ns), cross_text(x, r->cd->ns)))
+            is_scraped = follow_monitor(r, m, &missing) || is_scraped;
+    if (is_scraped)
         return;
     if (missing)
-        report_missed(&r, missing, cd->shares_service ? &r.apex : &r.canary);
-    else if (r.given && (r.given->flags & FLAG_SCRAPED) && !cd->shares_service)
-        report_annotation(&r);
+        report_missed(r, missing, r->cd->shares_service ? &r->apex : &r->canary);
+    else if (r->given && asks_for_scrapes(node_get(r->given->root, "metadata")) &&
+             !r->cd->shares_service)
+        report_annotation(r);
 }
 
-void cross_check_monitors(struct pass *p)
+void cross_check_monitors(struct pass *p, const struct canary_record *cd)
 {
-    const struct canary_record *all = p->x->canaries.items;
-    const struct service_marks *marks = p->x->service_marks.items;
-    size_t next = 0;
+    struct release r = {.p = p, .cd = cd};
 
-    if (p->x->monitors.count == 0 && !p->have[KIND_SERVICE])
+    if ((p->x->monitors.count == 0 && !p->have[KIND_SERVICE]) || cd->is_worker ||
+        !check_has_template(cd->target_kind))
         return;
-    for (size_t i = 0; i < p->x->canaries.count; i++) {
-        struct service_marks own = {0};
-
-        if (next < p->x->service_marks.count && marks[next].canary == i)
-            own = marks[next++];
-        if (!all[i].is_worker && check_has_template((enum object_kind)all[i].target_kind))
-            check_release(p, &all[i], own);
-    }
+    r.target = cross_target(p->x, cd);
+    r.given = cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
+    if (r.given || !cd->in_place) /* in place, only the user's Service can tell */
+        check_release(&r);
 }

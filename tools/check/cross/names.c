@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "tools/check/cross/cross.h"
-#include "adapters/metrics/template.h"
 #include "engine/hash.h"
 
 void *cross_push(struct cross *x, struct array *a, const void *item)
@@ -45,15 +44,13 @@ static bool grow_table(struct cross *x)
     return true;
 }
 
-static uint32_t keep(struct cross *x, const char *s, size_t len_max)
+uint32_t cross_name(struct cross *x, const char *s)
 {
     size_t len = strlen(s), at;
 
     assert(x->set.arena == NULL); /* it points into the text, which may move */
     if (len == 0)
         return 0;
-    if (len > len_max)
-        len = len_max;
     if (4 * (x->table_count + 1) > 3 * x->table_size && !grow_table(x)) {
         x->failed = true;
         return 0;
@@ -81,14 +78,12 @@ static uint32_t keep(struct cross *x, const char *s, size_t len_max)
     return x->table[at];
 }
 
-uint32_t cross_name(struct cross *x, const char *s)
+struct node *cross_keep(struct cross *x, const struct node *n, uint32_t line_base)
 {
-    return keep(x, s, 1000); /* no name is that long; the schema has said so */
-}
+    struct node *copy = node_copy(x->trees, n, line_base);
 
-uint32_t cross_long_name(struct cross *x, const char *s)
-{
-    return keep(x, s, TEMPLATE_BYTES_MAX);
+    x->failed |= n && !copy;
+    return copy;
 }
 
 struct cross *cross_new(void)
@@ -106,15 +101,15 @@ struct cross *cross_new(void)
     x->routes.size = sizeof(struct route_record);
     x->gateways.size = sizeof(struct gateway_record);
     x->generated.size = sizeof(struct generated_config);
-    x->service_marks.size = sizeof(struct service_marks);
+    x->found.size = sizeof(void *);
     x->monitors.size = sizeof(struct monitor);
-    x->long_reaches.size = sizeof(char *);
     x->bringers.size = sizeof(uint32_t);
     x->text = calloc(1, 64);
     x->text_cap = 64;
     x->text_len = 1;
-    if (x->text == NULL) {
-        free(x);
+    x->trees = arena_new(SIZE_MAX / 2); /* it grows like the input */
+    if (x->text == NULL || x->trees == NULL) {
+        cross_free(x);
         return NULL;
     }
     return x;
@@ -135,8 +130,10 @@ void cross_free(struct cross *x)
     free(x->uses.items);
     free(x->generated.items);
     free(x->monitors.items);
-    free(x->service_marks.items);
-    cross_free_routes(x);
+    free(x->found.items);
+    free(x->routes.items);
+    free(x->gateways.items);
+    arena_free(x->trees);
     free(x->text);
     free(x->table);
     free(x);
@@ -148,7 +145,8 @@ size_t cross_bytes(const struct cross *x)
            x->canaries.cap * x->canaries.size + x->selections.cap * x->selections.size +
            x->claims.cap * x->claims.size + x->bringers.cap * x->bringers.size +
            x->groups.cap * x->groups.size + x->routes.cap * x->routes.size + x->text_cap +
-           x->generated.cap * x->generated.size + x->table_size * sizeof *x->table;
+           x->generated.cap * x->generated.size + x->table_size * sizeof *x->table +
+           arena_used(x->trees);
 }
 
 const char *cross_text(const struct cross *x, uint32_t name)

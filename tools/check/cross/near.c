@@ -86,6 +86,7 @@ bool cross_file_objects(struct pass *p)
         struct object o = entry_of(x, &all[i].seat, all[i].kind, all[i].ns, all[i].name);
 
         o.summary = &all[i];
+        o.root = all[i].root;
         ok = objects_add(&x->set, o);
     }
     for (size_t i = 0; ok && i < canary_count; i++)
@@ -125,7 +126,7 @@ struct object_match cross_match(const struct cross *x, const struct seat *seat,
 static struct summary *mark_used(struct summary *o)
 {
     if (!known_kinds[o->kind].checked)
-        o->flags |= FLAG_USED;
+        o->is_used = true;
     return o;
 }
 
@@ -286,8 +287,7 @@ void cross_missing(struct pass *p, const struct wanted *w)
     if (!whole && !near_ns && (!any || (!near && others_bring(p->x, w))))
         return;
     check_find_at(p->c, whole ? SEVERITY_ERROR : SEVERITY_WARNING, w->rule, w->seat->file, w->line,
-                  w->col, w->path,
-                  whole ? NULL : missing_hint(p, near, near_ns),
+                  w->col, w->path, whole ? NULL : missing_hint(p, near, near_ns),
                   check_text(p->c, "%s %s is not %s", cross_kind_word(w->kind),
                              cross_full_name(p, w->ns, w->name),
                              whole ? "in the cluster" : "among the given files"));

@@ -21,7 +21,7 @@ enum severity cross_pair_severity(struct pass *p, enum rule_id rule, const struc
     enum severity severity;
 
     return cross_pair(p, rule, (struct pair_side){&cd->seat, cd->flags & CANARY_APPLIED},
-                      (struct pair_side){&o->seat, o->flags & FLAG_APPLIED}, &severity)
+                      (struct pair_side){&o->seat, o->is_applied}, &severity)
                ? severity
                : SEVERITY_WARNING;
 }
@@ -185,8 +185,16 @@ static void check_autoscalers(struct pass *p)
 
 struct chosen {
     const struct canary_record *canary;
-    const char *words; /* of its target's selector */
+    const struct node *selector; /* of its target */
+    struct version_label label;
 };
+
+static int compare_labels(const struct chosen *a, const struct chosen *b)
+{
+    const int order = strcmp(a->label.key, b->label.key);
+
+    return order ? order : strcmp(a->label.value, b->label.value);
+}
 
 static int compare_chosen(const void *a, const void *b)
 {
@@ -194,18 +202,19 @@ static int compare_chosen(const void *a, const void *b)
     const uint32_t home = x->canary->seat.home, other = y->canary->seat.home;
     int order = home != other                    ? (home < other ? -1 : 1)
                 : x->canary->ns != y->canary->ns ? (x->canary->ns < y->canary->ns ? -1 : 1)
-                                                 : strcmp(x->words, y->words);
+                                                 : compare_labels(x, y);
+    const size_t count = node_member_count(x->selector), others = node_member_count(y->selector);
 
+    if (order == 0) /* the narrower selector gets the finding */
+        order = (count > others) - (count < others);
     return order ? order : compare_by_name(x->canary, y->canary);
 }
 
 /* Do both rely on one value of one label? */
 static bool same_label(const struct chosen *a, const struct chosen *b)
 {
-    size_t len = strcspn(a->words + 1, " ") + 2;
-
     return a->canary->seat.home == b->canary->seat.home && a->canary->ns == b->canary->ns &&
-           strncmp(a->words, b->words, len) == 0;
+           compare_labels(a, b) == 0;
 }
 
 static void check_chosen(struct pass *p, const struct chosen *a, const struct chosen *b)
@@ -214,18 +223,15 @@ static void check_chosen(struct pass *p, const struct chosen *a, const struct ch
 
     if (a->canary->target == b->canary->target ||
         !is_pair(p, CM715, a->canary, b->canary, &severity) ||
-        (cross_first_missing(p, a->words, b->words) && cross_first_missing(p, b->words, a->words)))
+        !labels_include(b->selector, a->selector))
         return;
     check_find_at(
         p->c, severity, CM715, b->canary->seat.file, b->canary->line, b->canary->col,
         ".spec.targetRef.name",
         "give the selector and the pods of each a label that tells them apart, such as "
         "app.kubernetes.io/instance",
-        check_text(
-            p->c, "the selector of %s fits the pods of %s: one would get the other's users",
-            cross_text(p->x, (cross_first_missing(p, a->words, b->words) ? b : a)->canary->target),
-            cross_text(p->x,
-                       (cross_first_missing(p, a->words, b->words) ? a : b)->canary->target)));
+        check_text(p->c, "the selector of %s fits the pods of %s: one would get the other's users",
+                   cross_text(p->x, a->canary->target), cross_text(p->x, b->canary->target)));
 }
 
 static void check_selectors(struct pass *p)
@@ -240,8 +246,8 @@ static void check_selectors(struct pass *p)
                 ? cross_meant(p->x, &all[i], all[i].target_kind, all[i].ns, all[i].target)
                 : NULL;
 
-        if (o && (o->flags & FLAG_LABELLED))
-            list[used++] = (struct chosen){&all[i], cross_text(p->x, o->workload.selector)};
+        if (o && cross_version_label(o).key)
+            list[used++] = (struct chosen){&all[i], cross_selector(o), cross_version_label(o)};
     }
     if (used > 1)
         qsort(list, used, sizeof *list, compare_chosen);

@@ -23,26 +23,25 @@ void cross_read_mesh_port(const struct canary_view *v, struct canary_record *cd)
         (!json_is_empty(v->said.objects.analysis.match) || v->said.spec.analysis.mirror);
 }
 
-uint32_t cross_read_opaque_ports(struct cross *x, const struct node *root)
+static const char *text_at(const struct node *port, const char *key)
 {
-    const struct node *ports = node_at(root, "spec", "ports", NULL);
-    struct strbuf b = STRBUF_INIT;
-    uint32_t words;
+    return node_text(node_get(port, key));
+}
 
-    if (node_is(node_at(root, "spec", "clusterIP", NULL), "None"))
-        strbuf_adds(&b, " headless ");
-    for (size_t i = 0; ports && ports->kind == NODE_LIST && i < ports->u.list.count; i++) {
-        const struct node *port = ports->u.list.items[i];
-        const char *protocol = node_text(node_get(port, "appProtocol")),
-                   *name = node_text(node_get(port, "name"));
+/* The Service's port of this number, if sidecars read no requests there; else NULL. */
+static const struct node *opaque_port(const struct summary *service, uint16_t number)
+{
+    const struct node *ports = node_at(service->root, "spec", "ports", NULL);
 
-        if (istio_is_opaque(protocol, name) && !node_is(node_get(port, "protocol"), "UDP"))
-            strbuf_addf(&b, " %lld=%s ", (long long)check_int(node_get(port, "port"), 0),
-                        istio_is_tls(protocol, name) ? "tls" : "tcp");
+    for (size_t i = 0; i < node_length(ports); i++) {
+        const struct node *port = node_item(ports, i);
+
+        if (check_int(node_get(port, "port"), 0) == number &&
+            !node_is(node_get(port, "protocol"), "UDP") &&
+            istio_is_opaque(text_at(port, "appProtocol"), text_at(port, "name")))
+            return port;
     }
-    words = b.len > 0 ? cross_name(x, strbuf_str(&b)) : 0;
-    strbuf_release(&b);
-    return words;
+    return NULL;
 }
 
 static void warn(struct pass *p, const struct canary_record *cd, const struct summary *service,
@@ -55,16 +54,17 @@ static void warn(struct pass *p, const struct canary_record *cd, const struct su
 
 void cross_check_mesh_port(struct pass *p, const struct canary_record *cd)
 {
-    const struct summary *o = cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
-    const char *word;
+    const struct summary *o = cd->mesh_port && p->have[KIND_SERVICE]
+                                  ? cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex)
+                                  : NULL;
+    const struct node *port;
 
-    if (o == NULL || o->service.opaque_ports == 0)
+    if (o == NULL)
         return;
-    if (strstr(cross_text(p->x, o->service.opaque_ports), " headless ") != NULL)
+    if (node_is(node_at(o->root, "spec", "clusterIP", NULL), "None"))
         warn(p, cd, o, ".spec.clusterIP", LIMIT_HEADLESS_WHAT, LIMIT_HEADLESS_INSTEAD);
-    word =
-        strstr(cross_text(p->x, o->service.opaque_ports), check_text(p->c, " %d=", cd->mesh_port));
-    if (word == NULL || cd->names_protocol)
+    port = opaque_port(o, cd->mesh_port);
+    if (port == NULL || cd->names_protocol)
         return;
     if (cd->needs_requests)
         check_find_at(p->c, cross_pair_severity(p, CM626, cd, o), CM626, o->seat.file, o->line,
@@ -73,6 +73,6 @@ void cross_check_mesh_port(struct pass *p, const struct canary_record *cd)
                                  "Istio reads no requests on port %d, so Canary %s cannot match or "
                                  "mirror them",
                                  cd->mesh_port, cross_text(p->x, cd->name)));
-    else if (strncmp(strchr(word, '='), "=tls", 4) == 0)
+    else if (istio_is_tls(text_at(port, "appProtocol"), text_at(port, "name")))
         warn(p, cd, o, ".spec.ports", LIMIT_TLS_WHAT, LIMIT_TLS_INSTEAD);
 }

@@ -2,12 +2,10 @@
 #include <errno.h>
 #include <string.h>
 
-#include "adapters/base/words.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/blind.h"
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/defaults.h"
-#include "adapters/router/route_view.h"
 
 static uint16_t column(const struct node *n)
 {
@@ -17,7 +15,7 @@ static uint16_t column(const struct node *n)
 static bool add_ref(struct cross *x, struct canary_record *cd, enum ref_kind kind,
                     const struct node *name, const char *ns, size_t index, uint32_t line_base)
 {
-    struct ref r = {.kind = (uint8_t)kind, .index = index > 255 ? 255 : (uint8_t)index};
+    struct ref r = {.kind = (uint8_t)kind, .index = (uint32_t)index};
 
     if (*node_text(name) == 0 || check_is_variable(name) || cd->ref_count == UINT16_MAX)
         return false;
@@ -36,30 +34,11 @@ static void template_ref(struct cross *x, const struct node *metric, const struc
                          uint32_t line_base)
 {
     struct ref *r = (struct ref *)x->refs.items + x->refs.count - 1;
-    const struct node *variables = node_get(metric, "templateVariables");
-    struct strbuf b = STRBUF_INIT;
-    int64_t ms;
 
-    if (!check_duration(node_get(metric, "interval"), &ms))
-        r->flags |= NO_DURATION;
-    if (node_get(metric, "interval") == NULL)
-        r->flags |= NO_INTERVAL;
-    if (said->observe_only)
-        r->flags |= OBSERVED;
-    r->flags |= (uint8_t)bounds_shape(said);
-    for (enum query_scale scale = SCALE_SHARE; scale < SCALE_COUNT; scale++)
-        r->problems[scale - 1] = (uint8_t)scale_problem_of(scale, &said->range);
-    if (r->line - line_base >= metric->line && r->line - line_base - metric->line <= UINT16_MAX) {
-        r->above = (uint16_t)(r->line - line_base - metric->line);
-        r->metric_col = metric->col > UINT8_MAX ? 0 : (uint8_t)metric->col;
-    }
-    if (variables == NULL || variables->kind != NODE_MAP || variables->u.map.count == 0)
-        return;
-    strbuf_addc(&b, ' ');
-    for (size_t i = 0; i < variables->u.map.count; i++)
-        strbuf_addf(&b, "%.60s ", variables->u.map.members[i].key);
-    r->variables = cross_name(x, strbuf_str(&b));
-    strbuf_release(&b);
+    r->metric = cross_keep(x, metric, line_base);
+    r->range = said->range;
+    r->shape = bounds_shape(said);
+    r->is_observed = said->observe_only;
 }
 
 /* Where the current document belongs. */
@@ -82,7 +61,6 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     const struct file_home *home = check_home_of(c);
     struct canary_record cd = {.seat = seat_of(x, c), .refs = (uint32_t)x->refs.count};
     const struct node *name = node_get(v->metadata, "name");
-    const struct node *port = node_get(v->service, "targetPort");
 
     if (name == NULL)
         name = v->root;
@@ -93,10 +71,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     cd.line = name->line + line_base;
     cd.col = column(name);
     cd.target_kind = (uint8_t)check_kind_of_target(v->workload);
-    if (port && port->kind == NODE_STRING && *port->text) {
-        cd.port = cross_name(x, port->text);
-        cd.port_line = port->line + line_base;
-    }
+    cd.service = cross_keep(x, v->service, line_base);
     cd.deadline = (uint32_t)v->said.spec.progress_deadline_s;
     cd.flags = (uint8_t)((home->applied ? CANARY_APPLIED : 0) | (home->open ? CANARY_OPEN : 0) |
                          (v->said.spec.analysis.step_weight_promotion > 0 || v->skip_analysis ||
@@ -112,7 +87,6 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     /* Without any metrics or hooks, CM301 has said it. */
     cd.may_be_blind =
         (v->metrics || v->webhooks) && canary_is_blind_without_templates(&v->said.spec);
-    cd.flags |= node_get(v->service, "trafficPolicy") ? CANARY_TRAFFIC_POLICY : 0;
     cd.flags |= check_templates_decide(c, v) ? CANARY_TEMPLATES_DECIDE : 0;
     add_ref(x, &cd, REF_TARGET, node_get(v->target, "name"), "", 0, line_base);
     add_ref(x, &cd, REF_SCALER, node_get(v->autoscaler, "name"), "",
@@ -137,141 +111,12 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     if (cd.in_place)
         cross_read_deciding(x, c, v);
     cross_read_hosts(x, v, line_base);
-    cd.reach = cross_read_reach(x, v, cd.ns, cd.apex);
+    cd.reach = cross_read_reach(x, v, cd.ns);
     cross_read_mesh_port(v, &cd);
-    cross_read_scraped_canary(x, v, &cd);
+    cross_read_scraped_canary(v, &cd);
     cross_read_group(x, v, cd.seat.home, line_base);
     cross_push(x, &x->canaries, &cd);
     return x->failed ? -ENOMEM : 0;
-}
-
-/* The label by which a rollout tells versions apart, or NULL. */
-static const struct member *selector_label(const struct node *labels)
-{
-    static const char *const names[] = {"app", "name", "app.kubernetes.io/name"};
-
-    for (size_t i = 0; i < 3; i++)
-        if (node_member(labels, names[i]))
-            return node_member(labels, names[i]);
-    return NULL;
-}
-
-/* " app=shop tier=web ": the selector of a workload, and what is known of that label; flags. */
-static uint8_t read_selector(struct cross *x, const struct node *root, uint32_t *ret_words)
-{
-    const struct node *labels = node_at(root, "spec", "selector", "matchLabels", NULL);
-    const struct member *first = selector_label(labels);
-    struct strbuf b = STRBUF_INIT;
-
-    if (first == NULL)
-        return 0;
-    strbuf_addf(&b, " %s=%s ", first->key, node_text(first->value));
-    for (size_t i = 0; i < labels->u.map.count; i++) {
-        const struct member *m = &labels->u.map.members[i];
-
-        if (m != first)
-            strbuf_addf(&b, "%s=%s ", m->key, node_text(m->value));
-    }
-    *ret_words = cross_name(x, strbuf_str(&b));
-    strbuf_release(&b);
-    return first->value->text_len > 63 - strlen("-primary") ? FLAG_LABELLED | FLAG_LONG_LABEL
-                                                            : FLAG_LABELLED;
-}
-
-/* Seconds until a pod can be ready at the earliest: the longest of its containers' probes. */
-static int64_t probe_seconds(const struct node *root)
-{
-    const struct node *containers = node_at(root, "spec", "template", "spec", "containers", NULL);
-    int64_t most = 0;
-
-    for (size_t i = 0; containers && containers->kind == NODE_LIST && i < containers->u.list.count;
-         i++) {
-        const struct node *item = containers->u.list.items[i];
-        const struct node *ready = node_get(item, "readinessProbe"),
-                          *startup = node_get(item, "startupProbe");
-        int64_t s = check_int(node_get(ready, "initialDelaySeconds"), 0) +
-                    check_int(node_get(startup, "initialDelaySeconds"), 0);
-
-        if (s > most)
-            most = s;
-    }
-    most += check_int(node_at(root, "spec", "minReadySeconds", NULL), 0);
-    return most < 0 || most > 1000000 ? 0 : most;
-}
-
-/* Some containers have ports, and none of those has a preStop hook. */
-static bool lacks_pre_stop(const struct node *root)
-{
-    const struct node *containers = node_at(root, "spec", "template", "spec", "containers", NULL);
-    bool serves = false;
-
-    for (size_t i = 0; containers && containers->kind == NODE_LIST && i < containers->u.list.count;
-         i++) {
-        const struct node *item = containers->u.list.items[i], *ports = node_get(item, "ports");
-        const struct node *hook = node_at(item, "lifecycle", "preStop", NULL);
-
-        if (!ports || ports->kind != NODE_LIST || ports->u.list.count == 0)
-            continue;
-        if (hook && hook->kind == NODE_MAP)
-            return false;
-        serves = true;
-    }
-    return serves;
-}
-
-static uint8_t replica_flags(const struct node *root)
-{
-    int64_t replicas = check_int(node_at(root, "spec", "replicas", NULL), 0);
-    bool recreates = node_is(node_at(root, "spec", "strategy", "type", NULL), "Recreate");
-
-    return (uint8_t)((replicas > 0 ? FLAG_REPLICAS : 0) | (recreates ? FLAG_RECREATES : 0));
-}
-
-/* Of init containers, only sidecars count. */
-static void add_port_names(struct strbuf *b, const struct node *containers, bool init)
-{
-    for (size_t i = 0; containers && containers->kind == NODE_LIST && i < containers->u.list.count;
-         i++) {
-        const struct node *ports = node_get(containers->u.list.items[i], "ports");
-
-        if (init && !node_is(node_get(containers->u.list.items[i], "restartPolicy"), "Always"))
-            continue;
-        for (size_t k = 0; ports && ports->kind == NODE_LIST && k < ports->u.list.count; k++) {
-            strbuf_adds(b, node_text(node_get(ports->u.list.items[k], "name")));
-            strbuf_addc(b, ' ');
-        }
-    }
-}
-
-/* The names of the target's ports, joined by spaces around each: " http grpc ". */
-static uint32_t port_names(struct cross *x, const struct node *root)
-{
-    const struct node *pods = node_at(root, "spec", "template", "spec", NULL);
-    struct strbuf b = STRBUF_INIT;
-    uint32_t name;
-
-    strbuf_addc(&b, ' ');
-    add_port_names(&b, node_get(pods, "containers"), false);
-    add_port_names(&b, node_get(pods, "initContainers"), true);
-    name = cross_name(x, strbuf_str(&b));
-    strbuf_release(&b);
-    return name;
-}
-
-/* The Services an Ingress leads to, as " a b ". */
-static uint32_t backend_names(struct cross *x, struct check *c, const struct node *root)
-{
-    const struct route_rule *rule = route_view_read(check_scratch(c), ROUTE_INGRESS, root).rules;
-    struct strbuf b = STRBUF_INIT;
-    uint32_t name;
-
-    strbuf_addc(&b, ' ');
-    for (; rule != NULL && !rule->is_default; rule = rule->next)
-        if (rule->backends != NULL && rule->backends->kind == BACKEND_SERVICE)
-            strbuf_addf(&b, "%.253s ", rule->backends->name);
-    name = cross_name(x, strbuf_str(&b));
-    strbuf_release(&b);
-    return name;
 }
 
 /* Made by a rollout, or by KEDA: what a cluster holds besides what people wrote. */
@@ -284,60 +129,6 @@ static bool is_made(const struct node *metadata)
             node_is(node_get(owners->u.list.items[i], "kind"), "ScaledObject"))
             return true;
     return false;
-}
-
-uint32_t cross_label_words(struct cross *x, const struct node *labels)
-{
-    struct strbuf b = STRBUF_INIT;
-    uint32_t name = 0;
-
-    strbuf_addc(&b, ' ');
-    for (size_t i = 0; labels && labels->kind == NODE_MAP && i < labels->u.map.count; i++)
-        strbuf_addf(&b, "%s=%s ", labels->u.map.members[i].key,
-                    node_text(labels->u.map.members[i].value));
-    if (b.len > 1)
-        name = cross_name(x, strbuf_str(&b));
-    strbuf_release(&b);
-    return name;
-}
-
-/* The PersistentVolumeClaims that pods mount, as " a b "; 0 = none. */
-static uint32_t claim_names(struct cross *x, const struct node *root)
-{
-    const struct node *volumes = node_at(root, "spec", "template", "spec", "volumes", NULL);
-    struct strbuf b = STRBUF_INIT;
-    uint32_t name = 0;
-
-    for (size_t i = 0; volumes && volumes->kind == NODE_LIST && i < volumes->u.list.count; i++) {
-        const char *claim = node_text(
-            node_at(volumes->u.list.items[i], "persistentVolumeClaim", "claimName", NULL));
-
-        if (*claim)
-            strbuf_addf(&b, " %.253s ", claim);
-    }
-    if (b.len)
-        name = cross_name(x, strbuf_str(&b));
-    strbuf_release(&b);
-    return name;
-}
-
-/* Who may mount a volume at a time, when that is not everybody. */
-static uint8_t access_of(const struct node *root)
-{
-    const struct node *modes = node_at(root, "spec", "accessModes", NULL);
-    uint8_t flags = 0;
-
-    for (size_t i = 0; modes && modes->kind == NODE_LIST && i < modes->u.list.count; i++) {
-        const char *mode = node_text(modes->u.list.items[i]);
-
-        if (strcmp(mode, "ReadWriteOncePod") == 0)
-            flags |= FLAG_ONE_POD;
-        else if (strcmp(mode, "ReadWriteOnce") == 0)
-            flags |= FLAG_ONE_NODE;
-        else
-            return 0;
-    }
-    return flags;
 }
 
 /* Kinds that say how a proxy talks to the Service at the end of a route. */
@@ -410,22 +201,17 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
     }
 }
 
-/* Which variables the query of a MetricTemplate needs, and in which unit it answers. */
-static void read_template(struct cross *x, struct check *c, const struct node *root,
-                          struct summary *o)
+static void analyse_query(struct check *c, struct summary *o)
 {
-    const struct node *query = node_at(root, "spec", "query", NULL);
-    const char *provider = node_text(node_at(root, "spec", "provider", "type", NULL));
-    const char *words = check_template_variables(c, query);
+    const struct node *query = node_at(o->root, "spec", "query", NULL);
 
-    o->source.variables = cross_name(x, words ? words : "?");
-    o->source.query = cross_long_name(x, node_text(query));
-    o->flags = (uint8_t)((check_needs_duration(provider) ? FLAG_DURATION : 0) |
-                         (check_template_window(c, query) ? FLAG_WINDOW : 0));
-    if (*node_text(query) && strcmp(provider, "prometheus") == 0) {
-        o->source.promql = cross_name(x, query->text);
+    o->source.query = node_text(query);
+    o->source.has_window = check_template_window(c, query);
+    o->source.is_promql = *o->source.query &&
+                          node_is(node_at(o->root, "spec", "provider", "type", NULL), "prometheus");
+    if (o->source.is_promql) {
         o->source.scale = query_scale_of(c, rules_filled(c, query));
-        o->flags |= (uint8_t)query_direction(c, rules_filled(c, query));
+        o->source.direction = query_direction(c, rules_filled(c, query));
     }
 }
 
@@ -441,67 +227,31 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
     o.name = cross_name(x, name->text);
     o.line = name->line + line_base;
     o.col = column(name);
-    if (kind == KIND_HPA) {
-        const struct node *ref = node_at(root, "spec", "scaleTargetRef", NULL);
-        int64_t low = check_int(node_at(root, "spec", "minReplicas", NULL), 1);
-        int64_t high = check_int(node_at(root, "spec", "maxReplicas", NULL), 1);
-
-        o.scaler.target_kind = cross_name(x, node_text(node_get(ref, "kind")));
-        o.scaler.target_name = cross_name(x, node_text(node_get(ref, "name")));
-        o.flags =
-            (uint8_t)((low <= 1 ? FLAG_MIN_ONE : 0) | (low > 0 && high > 3 * low ? FLAG_WIDE : 0));
-    } else if (kind == KIND_SCALED_OBJECT) {
-        const struct node *ref = node_at(root, "spec", "scaleTargetRef", NULL);
-
-        o.scaler.target_kind =
-            cross_name(x, or_default(node_text(node_get(ref, "kind")), "Deployment"));
-        o.scaler.target_name = cross_name(x, node_text(node_get(ref, "name")));
-    } else if (check_has_template(kind)) {
-        o.flags = read_selector(x, root, &o.workload.selector);
-        if (!(o.flags & FLAG_LABELLED))
-            o.workload.selector =
-                cross_label_words(x, node_at(root, "spec", "selector", "matchLabels", NULL));
-        if (lacks_pre_stop(root))
-            o.flags |= FLAG_NO_PRE_STOP;
-        if (cross_asks_for_scrapes(node_at(root, "spec", "template", "metadata", NULL)))
-            o.flags |= FLAG_SCRAPED;
-        o.flags |= replica_flags(root);
-        o.workload.probe_seconds = (uint32_t)probe_seconds(root);
-        o.workload.port_names = port_names(x, root);
-        o.workload.pod_labels =
-            cross_label_words(x, node_at(root, "spec", "template", "metadata", "labels", NULL));
-        o.workload.volume_claims = claim_names(x, root);
-        o.workload.configs = cross_read_configs(x, root);
-    } else if (kind == KIND_BUDGET || kind == KIND_POLICY || kind == KIND_SERVICE) {
-        cross_read_selectors(x, kind, root, &o, line_base);
-        if (kind == KIND_SERVICE) {
-            o.service.opaque_ports = cross_read_opaque_ports(x, root);
-            o.service.numbered_port = cross_read_port_number(x, root);
-            cross_read_scraped_service(x, root, &o);
-        }
-    } else if (kind == KIND_SECRET) {
+    o.is_applied = check_home_of(c)->applied;
+    o.root = kind == KIND_SECRET ? NULL : cross_keep(x, root, line_base);
+    if (kind == KIND_HPA || kind == KIND_SCALED_OBJECT)
+        o.scaler.target_name =
+            cross_name(x, node_text(node_at(root, "spec", "scaleTargetRef", "name", NULL)));
+    else if (kind == KIND_BUDGET || kind == KIND_POLICY || kind == KIND_SERVICE)
+        cross_read_selectors(x, &o);
+    else if (kind == KIND_SECRET)
         cross_read_generated(x, "Secret", root,
                              (struct generated_config){.seat = o.seat, .ns = o.ns}, line_base);
-    } else if (kind == KIND_VOLUME_CLAIM) {
-        o.flags = access_of(root);
-    } else if (kind == KIND_INGRESS) {
-        o.ingress.services = backend_names(x, c, root);
+    else if (kind == KIND_INGRESS)
         cross_read_route(x, "Ingress", root, (struct route_record){.seat = o.seat, .ns = o.ns},
                          line_base);
-    } else if (kind == KIND_METRIC_TEMPLATE || kind == KIND_ALERT_PROVIDER) {
-        const struct node *secret =
-            kind == KIND_METRIC_TEMPLATE
-                ? node_at(root, "spec", "provider", "secretRef", "name", NULL)
-                : node_at(root, "spec", "secretRef", "name", NULL);
-
-        if (*node_text(secret)) {
-            o.source.secret = cross_name(x, secret->text);
-            o.source.secret_line = secret->line + line_base;
-        }
-        if (kind == KIND_METRIC_TEMPLATE)
-            read_template(x, c, root, &o);
-    }
-    o.flags |= check_home_of(c)->applied ? FLAG_APPLIED : 0;
+    else if (kind == KIND_METRIC_TEMPLATE)
+        analyse_query(c, &o);
+    if (cross_secret_of(&o)) /* no name can be added later */
+        (void)cross_name(x, node_text(cross_secret_of(&o)));
     cross_push(x, &x->objects, &o);
     return x->failed ? -ENOMEM : 0;
+}
+
+const struct node *cross_secret_of(const struct summary *o)
+{
+    const struct node *spec = node_get(o->root, "spec");
+
+    return node_at(o->kind == KIND_METRIC_TEMPLATE ? node_get(spec, "provider") : spec, "secretRef",
+                   "name", NULL);
 }

@@ -12,49 +12,24 @@
 #include "adapters/router/reach.h"
 #include "engine/hash.h"
 
-enum { NAME_BYTES_MAX = 1000, RIVALS_MAX = 32 };
-
-/*
- * The reaches of most apps differ only in their name and namespace. A reach is kept with these
- * marks in their place, so that those apps share one text. Printed JSON has no control characters.
- */
-enum { NAME_MARK = '\1', NAMESPACE_MARK = '\2' };
-
-static void put_marks(char *text, const char *word, char mark)
-{
-    const size_t len = strlen(word);
-
-    if (len == 0 || strchr(word, NAME_MARK) != NULL)
-        return;
-    for (char *at = text; (at = strstr(at, word)) != NULL; at++) {
-        *at = mark;
-        memmove(at + 1, at + len, strlen(at + len) + 1);
-    }
-}
+enum { RIVALS_MAX = 32 };
 
 /* ---- reading ---- */
 
-/* Takes over `reach`. `ns` and `name` are those of its route. */
-static uint32_t keep_reach(struct cross *x, cJSON *reach, uint32_t ns, uint32_t name)
+static void free_reach(void *reach)
 {
-    char *text = json_print(reach);
-    uint32_t kept = 0;
+    json_free(reach);
+}
 
-    if (text != NULL) {
-        put_marks(text, cross_text(x, name), NAME_MARK);
-        put_marks(text, cross_text(x, ns), NAMESPACE_MARK);
+/* Takes over `reach`. NULL when memory is out. */
+static cJSON *keep_reach(struct cross *x, cJSON *reach)
+{
+    if (reach == NULL || !arena_adopt(x->trees, reach, free_reach)) {
+        x->failed = true;
+        return NULL;
     }
     x->paths_may_differ |= !json_bool(reach, "kept", false) && !reach_has_only_root(reach);
-    x->failed |= text == NULL;
-    if (text != NULL && strlen(text) <= NAME_BYTES_MAX) {
-        kept = cross_name(x, text);
-    } else if (text != NULL && cross_push(x, &x->long_reaches, &text) != NULL) {
-        kept = LONG_REACH | (uint32_t)(x->long_reaches.count - 1);
-        text = NULL;
-    }
-    free(text);
-    json_free(reach);
-    return kept;
+    return reach;
 }
 
 static const char *namespace_text(const struct cross *x, uint32_t ns)
@@ -62,7 +37,7 @@ static const char *namespace_text(const struct cross *x, uint32_t ns)
     return ns ? cross_text(x, ns) : "default";
 }
 
-uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t ns, uint32_t apex)
+cJSON *cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t ns)
 {
     const struct node *annotations = node_get(v->metadata, "annotations");
     cJSON *object =
@@ -73,7 +48,7 @@ uint32_t cross_read_reach(struct cross *x, const struct canary_view *v, uint32_t
     const struct resource *r = v->features ? reach_weighted_resource(&v->said, object) : NULL;
 
     json_free(object);
-    return r ? keep_reach(x, reach_of_canary(&v->said, r, namespace_text(x, ns)), ns, apex) : 0;
+    return r ? keep_reach(x, reach_of_canary(&v->said, r, namespace_text(x, ns))) : NULL;
 }
 
 void cross_read_route(struct cross *x, const char *kind, const struct node *root,
@@ -94,59 +69,8 @@ void cross_read_route(struct cross *x, const char *kind, const struct node *root
         cross_read_gateway(x, root, r);
         return;
     }
-    r.reach = keep_reach(x, reach_of_route(root, route, namespace_text(x, r.ns)), r.ns, r.name);
+    r.reach = keep_reach(x, reach_of_route(root, route, namespace_text(x, r.ns)));
     cross_push(x, &x->routes, &r);
-}
-
-void cross_free_routes(struct cross *x)
-{
-    char **texts = x->long_reaches.items;
-
-    for (size_t i = 0; i < x->long_reaches.count; i++)
-        free(texts[i]);
-    free(texts);
-    free(x->routes.items);
-    free(x->gateways.items);
-}
-
-/* Add the reach as it was printed, without marks. */
-static void add_text(struct strbuf *out, const struct cross *x, const struct route_record *r)
-{
-    static const char marks[] = {NAME_MARK, NAMESPACE_MARK, '\0'};
-    char *const *texts = x->long_reaches.items;
-    const char *at =
-        r->reach & LONG_REACH ? texts[r->reach & ~LONG_REACH] : cross_text(x, r->reach);
-
-    for (const char *mark; (mark = strpbrk(at, marks)) != NULL; at = mark + 1) {
-        strbuf_add(out, at, (size_t)(mark - at));
-        strbuf_adds(out, cross_text(x, *mark == NAME_MARK ? r->name : r->ns));
-    }
-    strbuf_adds(out, at);
-}
-
-static bool may_hide(const struct cross *x, const struct route_record *r)
-{
-    struct strbuf text = STRBUF_INIT;
-    bool may;
-
-    add_text(&text, x, r);
-    may = reach_text_may_hide(strbuf_str(&text));
-    strbuf_release(&text);
-    return may;
-}
-
-/* The caller frees it. */
-static cJSON *reach_of(const struct cross *x, const struct route_record *r)
-{
-    struct strbuf text = STRBUF_INIT;
-    cJSON *reach;
-
-    add_text(&text, x, r);
-    reach = json_parse(strbuf_str(&text), text.len, NULL);
-    strbuf_release(&text);
-    if (reach != NULL && r->canary)
-        reach_name(reach, cross_text(x, r->name));
-    return reach;
 }
 
 /* ---- pairs of routes ---- */
@@ -154,6 +78,7 @@ static cJSON *reach_of(const struct cross *x, const struct route_record *r)
 /* A route under one of its keys: its name, a host at a parent, or a Service. */
 struct entry {
     uint64_t key;
+    uint32_t home; /* only neighbours are compared, so those of one folder stand together */
     uint32_t route;
 };
 
@@ -166,8 +91,11 @@ struct listing {
 static void add_entry(void *ctx, const char *key)
 {
     struct listing *l = ctx;
+    const struct route_record *all = l->x->routes.items;
 
-    cross_push(l->x, &l->entries, &(struct entry){fnv1a_64_text(FNV1A_64_INIT, key), l->route});
+    cross_push(
+        l->x, &l->entries,
+        &(struct entry){fnv1a_64_text(FNV1A_64_INIT, key), all[l->route].seat.home, l->route});
 }
 
 static int compare_entries(const void *a, const void *b)
@@ -176,6 +104,8 @@ static int compare_entries(const void *a, const void *b)
 
     if (x->key != y->key)
         return x->key < y->key ? -1 : 1;
+    if (x->home != y->home)
+        return x->home < y->home ? -1 : 1;
     return (x->route > y->route) - (x->route < y->route);
 }
 
@@ -239,24 +169,22 @@ static void report_bypass(struct pass *p, const struct route_record *cd, struct 
     check_find_at(p->c, check_rules[CM735].severity, CM735, cd->seat.file, cd->line, cd->col,
                   ".spec.service", bypass.hint,
                   check_text(p->c, "%s %s" REACH_LEADS_TO "%s, so %s", json_text(reach, "kind"),
-                             cross_full_name(p, other->ns, other->name),
-                             cross_text(p->x, cd->name), bypass.effect));
+                             cross_full_name(p, other->ns, other->name), cross_text(p->x, cd->name),
+                             bypass.effect));
 }
 
 static void compare(struct pass *p, struct route_record *cd, struct route_record *other)
 {
     bool same_name = cd->name == other->name && same_namespace(cd->ns, other->ns);
     bool same_kind;
-    cJSON *own, *reach;
+    const cJSON *own = cd->reach, *reach = other->reach;
 
     if (!cd->canary || (same_name ? other->canary || other->told : cd->told && other->canary) ||
         !is_beside(p->x, cd, other))
         return;
-    own = reach_of(p->x, cd);
-    reach = reach_of(p->x, other);
-    same_kind = own && reach && !json_bool(reach, "kept", false) && !json_get(reach, "ref") &&
+    same_kind = !json_bool(reach, "kept", false) && !json_get(reach, "ref") &&
                 json_equal(json_get(own, "kind"), json_get(reach, "kind"));
-    if (own && reach && !other->canary && !(same_name && same_kind))
+    if (!other->canary && !(same_name && same_kind))
         report_bypass(p, cd, other, reach, own);
     if (same_kind) {
         if (!other->canary)
@@ -266,8 +194,6 @@ static void compare(struct pass *p, struct route_record *cd, struct route_record
         other->told |= same_name;
         cd->told |= !same_name && !cd->told && report_hidden(p, cd, other, reach, own);
     }
-    json_free(own);
-    json_free(reach);
 }
 
 static void check_pairs(struct pass *p, bool with_others)
@@ -277,7 +203,7 @@ static void check_pairs(struct pass *p, bool with_others)
     const struct entry *e;
 
     for (; l.route < p->x->routes.count; l.route++) {
-        cJSON *reach = reach_of(p->x, &all[l.route]);
+        const cJSON *reach = all[l.route].reach;
 
         if (with_others)
             add_entry(&l, cross_text(p->x, all[l.route].name));
@@ -285,7 +211,6 @@ static void check_pairs(struct pass *p, bool with_others)
         reach_backend_keys(reach, add_entry, &l);
         if (with_others && all[l.route].canary)
             reach_service_keys(reach, add_entry, &l);
-        json_free(reach);
     }
     e = l.entries.items;
     if (l.entries.count > 1)
@@ -309,18 +234,12 @@ void cross_check_routes(struct pass *p)
         struct route_record r = {cd->ns,   cd->apex, cd->name, cd->reach, cd->seat,
                                  cd->line, cd->col,  false,    cd,        0};
 
-        if (cd->reach == 0 || cd->name == 0)
+        if (cd->reach == NULL || cd->name == 0)
             continue;
-        if (p->have[KIND_SERVICE] && cd->mesh_port != 0)
-            cross_check_mesh_port(p, cd);
-        if (p->x->gateways.count > 0) {
-            cJSON *reach = reach_of(p->x, &r);
-
-            cross_check_gateways(p, cd, reach);
-            json_free(reach);
-        }
-        if (with_others || (p->x->paths_may_differ && may_hide(p->x, &r)))
+        if (with_others || (p->x->paths_may_differ && reach_may_hide(cd->reach))) {
+            reach_name(cd->reach, cross_text(p->x, cd->apex));
             cross_push(p->x, &p->x->routes, &r);
+        }
     }
     check_pairs(p, with_others);
 }

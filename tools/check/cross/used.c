@@ -27,22 +27,6 @@ void cross_add_use(struct cross *x, const char *kind, uint32_t file, const char 
     cross_use(x, kind, &(struct seat){.file = file}, cross_name(x, ns), cross_name(x, name));
 }
 
-static const char *kind_of(const struct cross *x, const struct selection *s)
-{
-    if (s->foreign)
-        return cross_text(x, s->foreign);
-    if (s->kind == KIND_SERVICE)
-        return cross_text(x, s->words);
-    if (s->kind == KIND_HPA)
-        return "VerticalPodAutoscaler";
-    return cross_kind_word(s->kind == KIND_OTHER ? KIND_SERVICE : (enum object_kind)s->kind);
-}
-
-void cross_use_selection(struct cross *x, const struct selection *s)
-{
-    cross_use(x, kind_of(x, s), &s->seat, s->ns, s->name);
-}
-
 static int compare_uses(const void *a, const void *b)
 {
     return memcmp(a, b, sizeof(struct use)); /* it has no padding, and zeros follow the kind */
@@ -57,7 +41,7 @@ void cross_use_meant(struct pass *p)
     for (size_t i = 0; p->have[KIND_SERVICE] && i < x->canaries.count; i++)
         (void)cross_meant(x, &canaries[i], KIND_SERVICE, canaries[i].ns, canaries[i].apex);
     for (const struct summary *o = all; o && o < all + x->objects.count; o++)
-        if (!known_kinds[o->kind].checked && (o->flags & FLAG_USED))
+        if (!known_kinds[o->kind].checked && o->is_used)
             cross_use(x, known_kinds[o->kind].name, &o->seat, o->ns, o->name);
 }
 

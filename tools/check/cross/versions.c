@@ -18,12 +18,11 @@ static bool is_blind(struct pass *p, const struct canary_record *cd, const struc
                                        .interval = "1m"};
     const char *query, *unused;
 
-    if (template->source.promql)
-        return query_is_blind(p->c, cross_text(p->x, template->source.promql), target, service);
+    if (template->source.is_promql)
+        return query_is_blind(p->c, template->source.query, target, service);
     if (cd->in_place) /* CM760 speaks of those */
         return false;
-    query = metric_render(check_scratch(p->c), cross_text(p->x, template->source.query), &model,
-                          &unused);
+    query = metric_render(check_scratch(p->c), template->source.query, &model, &unused);
     return query && query_tags_select_both(query, target);
 }
 
@@ -36,7 +35,7 @@ static const struct ref *first_if_all_blind(struct pass *p, const struct canary_
         const struct ref *r = &refs[i];
         const struct summary *o;
 
-        if (r->kind != REF_TEMPLATE || (r->flags & OBSERVED))
+        if (r->kind != REF_TEMPLATE || r->is_observed)
             continue;
         o = cross_meant(p->x, cd, KIND_METRIC_TEMPLATE, r->ns, r->name);
         if (!o || !is_blind(p, cd, o))
@@ -54,11 +53,10 @@ static bool misses_wrong_answers(struct pass *p, const struct canary_record *cd)
         const struct ref *r = &refs[cd->refs + i];
         const struct summary *o;
 
-        if (r->kind != REF_TEMPLATE || (r->flags & OBSERVED))
+        if (r->kind != REF_TEMPLATE || r->is_observed)
             continue;
         o = cross_meant(p->x, cd, KIND_METRIC_TEMPLATE, r->ns, r->name);
-        if (!o || !o->source.promql ||
-            !query_misses_wrong_answers(cross_text(p->x, o->source.promql)))
+        if (!o || !o->source.is_promql || !query_misses_wrong_answers(o->source.query))
             return false;
     }
     return cd->may_be_blind;

@@ -31,9 +31,9 @@ static void note_word(void *ctx, enum template_word kind, const char *name, size
         return;
     if (w->text.len == 0)
         strbuf_addc(&w->text, ' ');
-    strbuf_addf(&padded, " %.60s ", name);
+    strbuf_addf(&padded, " %s ", name);
     if (strstr(strbuf_str(&w->text), strbuf_str(&padded)) == NULL)
-        strbuf_addf(&w->text, "%.60s ", name);
+        strbuf_addf(&w->text, "%s ", name);
     strbuf_release(&padded);
 }
 

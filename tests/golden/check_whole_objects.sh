@@ -1,0 +1,67 @@
+#!/usr/bin/env bash
+# `check` judges all of an object, however long its lists are and however many folders hold it.
+. "$(dirname "$0")/../support/cases.sh"
+application=$root/bench/application.yaml
+
+count() { # RULE: its findings in this folder
+    "$coalmine" check -o json . | jq --arg id "$1" '[.findings[] | select(.id == $id)] | length'
+}
+add() { # API_VERSION KIND NAMESPACE SPEC
+    printf -- '---\n{apiVersion: %s, kind: %s, metadata: {name: more, namespace: %s}, spec: {%s}}\n' "$@" >>app.yaml
+}
+
+test_the_last_of_many_paths_leads_to_the_service() {
+    local paths path='{path: /%s, backend: {service: {name: %s, port: {number: 80}}}}, '
+    paths=$(for i in {1..200}; do echo "${path//%s/some-other-service-$i}"; done | xargs)
+    for last in web:0 wab:1; do
+        sed 's/provider: .*/provider: nginx\n  ingressRef: {apiVersion: networking.k8s.io\/v1, kind: Ingress, name: more}/' "$application" >app.yaml
+        add networking.k8s.io/v1 Ingress shop "rules: [{http: {paths: [$paths ${path//%s/${last%:*}}]}}]"
+        equals "$(count CM702)" "${last#*:}"
+    done
+}
+
+test_the_last_of_many_labels_is_selected() {
+    sed "s/metadata: {labels: {/&$(printf 'a-long-label-%d: with-a-long-value, ' {1..100})/" "$application" >app.yaml
+    equals "$(count CM716)" 1
+}
+
+test_every_operator_of_a_selector_counts() {
+    for term in 'DoesNotExist:1' 'Exists:0' 'NotIn, values: [a]:1' 'In, values: [a, b]:0'; do
+        grep -v PodDisruptionBudget "$application" >app.yaml
+        add policy/v1 PodDisruptionBudget shop "selector: {matchLabels: {app: web}, matchExpressions: [{key: tier, operator: ${term%:*}}]}"
+        equals "$(count CM716)" "${term##*:}"
+    done
+}
+
+test_a_central_monitor_looks_at_any_namespace() {
+    for any in true:1 false:0; do
+        grep -v ServiceMonitor "$application" >app.yaml
+        add monitoring.coreos.com/v1 ServiceMonitor monitoring "selector: {matchLabels: {team: a}}, namespaceSelector: {any: ${any%:*}}"
+        equals "$(count CM727)" "${any#*:}"
+    done
+}
+
+test_a_pod_monitor_counts_only_with_a_port_of_the_application() {
+    for port in 'port: http=0' 'portNumber: 80=0' 'path: /metrics=0' 'port: envoy=1' 'targetPort: 15090=1'; do
+        cp "$application" app.yaml
+        add monitoring.coreos.com/v1 PodMonitor monitoring "selector: {}, namespaceSelector: {any: true}, podMetricsEndpoints: [{${port%=*}}]"
+        equals "$(count CM727)" "${port#*=}"
+    done
+}
+
+test_each_of_many_folders_gets_its_own_findings() {
+    for i in {1..50}; do
+        mkdir -p "e$i/release" "e$i/app"
+        sed '/^---/,$d' "$application" >"e$i/release/canary.yaml"
+        sed '1,/^---/d' "$application" >"e$i/app/app.yaml"
+    done
+    for rule in CM627 CM711 CM716 CM721 CM727 CM735; do
+        equals "$rule $(count $rule)" "$rule 50"
+    done
+    cd e7/app
+    add policy/v1 PodDisruptionBudget shop 'selector: {matchLabels: {app: web-primary}}'
+    cd ../..
+    equals "$(count CM716)" 49
+}
+
+run_cases
