@@ -129,7 +129,7 @@ static const char *const event_texts[EVENT_COUNT] = {
     [EVENT_SILENT] = "No values for %N while it has all users, starting again at the first step",
     [EVENT_LET_THROUGH] = "%T has rolled out without a verdict, and is the promoted version now",
     [EVENT_OLD_ERRORS] =
-        "Wait before the first step of %N: its metrics still see the version that failed",
+        "The first step of %N waits: its metrics still see the version that failed",
     [EVENT_WINDOW_NONE] = "Release of %N takes %d and fits none of its windows",
 };
 

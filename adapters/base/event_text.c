@@ -138,16 +138,21 @@ static void name_metric(const struct spec *spec, struct event_text *h)
             h->index = (uint16_t)i;
 }
 
-struct event_text event_text_read(const struct spec *spec, const char *message)
+const char *event_text_without_prefix(const char *message)
 {
     static const char combined[] = "(combined from similar events): ";
+
+    return strncmp(message, combined, strlen(combined)) == 0 ? message + strlen(combined) : message;
+}
+
+struct event_text event_text_read(const struct spec *spec, const char *message)
+{
     const struct event_text nothing = {.id = EVENT_RAW, .index = EVENT_TEXT_NOTHING, .text = ""};
     struct event_text heard = nothing;
     struct reading reading = {spec, &heard};
     const char *template;
 
-    if (strncmp(message, combined, strlen(combined)) == 0)
-        message += strlen(combined);
+    message = event_text_without_prefix(message);
     for (uint32_t n = 0; (template = render_template(NOTE_EVENT, n)) != NULL; n++) {
         const uint32_t id = render_template_base(n);
 

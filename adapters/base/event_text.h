@@ -22,6 +22,8 @@ struct event_text {
     size_t text_len;
 };
 
+/* The message without the "(combined from similar events): " that frequent Events get. */
+const char *event_text_without_prefix(const char *message);
 /* What `message` tells of a Canary with this spec. */
 struct event_text event_text_read(const struct spec *spec, const char *message);
 /* Another release has begun, or this one anew. */

@@ -524,14 +524,14 @@ static const char *times(struct arena *arena, uint32_t count)
     return count == 1 ? "once" : count == 2 ? "twice" : arena_printf(arena, "%u times", count);
 }
 
-static void say_check(struct explaining *e, const struct why_check *c, struct strbuf *out)
+static void say_check(const struct why_check *c, struct strbuf *out)
 {
     strbuf_addf(out, "%s%s %s", c->is_hook ? "webhook " : "", c->name,
                 c->too_low || c->too_high ? "was " : "");
     strbuf_adds(out, c->was);
     if (c->wanted)
         strbuf_addf(out, " where %s is required", c->wanted);
-    strbuf_addf(out, ", %s", times(e->arena, c->count));
+    strbuf_addf(out, ", in %u check%s", c->count, c->count == 1 ? "" : "s");
     if (c->primary_was)
         strbuf_addf(out, " (the old version failed too, with %s)", c->primary_was);
 }
@@ -575,7 +575,7 @@ static void say_checks(struct explaining *e, struct strbuf *out)
         if (e->why->checks[i].is_extra)
             continue;
         strbuf_adds(out, said++ ? "; " : "");
-        say_check(e, &e->why->checks[i], out);
+        say_check(&e->why->checks[i], out);
         unseen -= (int32_t)e->why->checks[i].count;
     }
     if (e->crashes > 0) {
@@ -603,7 +603,7 @@ static void say_earlier_failures(struct explaining *e, struct strbuf *out)
         if (c->is_extra || !(c->wanted || c->is_hook))
             continue;
         strbuf_adds(out, said++ ? "; " : "; before that, ");
-        say_check(e, c, out);
+        say_check(c, out);
     }
     if (said == 0 && e->failed_checks > 0)
         strbuf_addf(out, "; before that, %d check%s failed", (int)e->failed_checks,

@@ -511,9 +511,9 @@ static void claim_unjudged(struct claiming *c)
     hold_to(c, (int64_t)spec_unjudged_checks(c->spec) + spec_gather_checks(c->spec) + 1 +
                    (c->spec->watch_ms > 0));
     claim_time(c, &q, FROM_TICK,
-               (struct time_words){"users stay on a version that nobody judges for %t at most",
-                                   "users can stay on a version that nobody judges for %t",
-                                   "users can stay on a version that nobody judges without limit"});
+               (struct time_words){"users stay on a version without a verdict for %t at most",
+                                   "users can stay on a version without a verdict for %t",
+                                   "users can stay on a version without a verdict without limit"});
 }
 
 static void claim_unread(struct claiming *c)

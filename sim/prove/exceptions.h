@@ -15,7 +15,7 @@
     X(QUICK_REVERT, "quick-revert", MOVE_FORCED,                            "a quick revert") \
     X(ROUTES,       "routes",       MOVE_OTHER_HAND,                        "routes changed by hand") \
     X(PRIMARY_DOWN, "primary-down", MOVE_PRIMARY_DOWN,                      "a primary that is down") \
-    X(PUSH,         "push",         MOVE_NEW_VERSION | MOVE_WAS_REVERTED,   "a push during a release") \
+    X(PUSH,         "push",         MOVE_NEW_VERSION | MOVE_WAS_REVERTED,   "a deploy during a release") \
     X(EDIT,         "edit",         0,                                      "an edited Canary") \
     X(COMMAND,      "command",      MOVE_COMMAND | MOVE_WAS_PAUSED,         "pauses and other commands") \
     X(CALLS,        "calls",        MOVE_CALL_FAILED | MOVE_OBJECT_REFUSED, "crashes and slow or failed API calls") \
@@ -28,7 +28,7 @@
     X(TURN,         "turn",         0,                                      "waiting for a turn") \
     X(CONFIG,       "config",       0,                                      "a changed ConfigMap or Secret") \
     X(REPLICAS,     "replicas",     0,                                      "scaling or lost old pods") \
-    X(GUARD,        "guard",        0,                                      "a push that no admission policy holds")
+    X(GUARD,        "guard",        0,                                      "a deploy that no admission policy holds")
 /* clang-format on */
 
 enum claim_exception {

@@ -66,7 +66,7 @@ says 0 '' report run.db --picture fleet --keep kept -o run.svg
 "$coalmine" cluster --port 0 --apply "$crd" --apply two.yaml --write-kubeconfig "$KUBECONFIG" >url &
 pid=$!
 until [ -s url ]; do kill -0 $pid || exit 1; sleep 0.1; done
-says 2 'either a rollout or --all' pause web --all
+says 2 'either a release or --all' pause web --all
 says 2 'all' abort --all
 says 0 '"sent":["default/web"]' pause --all -n default -o json
 says 0 'pause asked for 1 Canary; 1 needed no change' pause --all

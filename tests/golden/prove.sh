@@ -25,8 +25,8 @@ sed 's/threshold: 2/threshold: 3/' old.yaml >new.yaml
 
 proves 0 '✗ a closed gate' old.yaml --no-stories --max-weight 30 --gone-within 2m --done-within 6m
 [ ! -e stories ] || fail "--no-stories has written some"
-proves 0 'Not tried: any mishap (--mishaps 1)' old.yaml --no-stories
-proves 0 'Not tried: 2 mishaps before' old.yaml --no-stories --mishaps 1
+proves 0 'Not tried: any disruption (--mishaps 1)' old.yaml --no-stories
+proves 0 'Not tried: 2 disruptions before' old.yaml --no-stories --mishaps 1
 proves 1 'stories/podinfo.test.gates.2.yaml' old.yaml new.yaml --strict
 proves 1 '"overBudget":true,"story":"stories/podinfo.test.gone-within.yaml","ms":120000' old.yaml --gone-within 119s -o json
 proves 1 'takes 6m, longer than 5m' - --done-within 5m <old.yaml
@@ -36,7 +36,7 @@ proves 0 'never exposes users more' old.yaml --against new.yaml
 proves 1 'more than 20 %' old.yaml --against new.yaml --max-weight 20
 proves 4 '20 states, not complete' old.yaml --max-states 20 --max-weight 30
 ! grep -q ✓ out || fail "something holds in a proof that is not complete"
-proves 4 'cannot write a story' old.yaml --stories old.yaml
+proves 4 'cannot write an example' old.yaml --stories old.yaml
 proves 3 'none.yaml' old.yaml --against none.yaml
 proves 3 'named shop' old.yaml --name shop
 proves 2 'a duration such as' old.yaml --gone-within 5

@@ -49,7 +49,7 @@ done
 [ "$(jq 'select(.same == false) | .notes | any(.event == "ABORTED")' "$work/replay")" = true ] || fail "another tick than the abort is decided anew"
 # What is newer than the file: releases are explained all the same, and that it has no seals is said, not failed.
 "$coalmine" why "$work/flight-1.db" default/web --at 2026-12-18T19:04:00Z >"$work/why" 2>"$work/err" || fail "why: $(cat "$work/err")"
-grep -q 'webhook gate said no: Forbidden, twice' "$work/why" || fail "why: $(head -n 2 "$work/why")"
+grep -q 'webhook gate said no: Forbidden, in 2 checks' "$work/why" || fail "why: $(head -n 2 "$work/why")"
 "$coalmine" replay "$work/flight-1.db" --verify >"$work/verify" 2>&1 || fail "a file without seals is refused"
 grep -q '21 ticks have no seals' "$work/verify" || fail "seals: $(cat "$work/verify")"
 for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1; do

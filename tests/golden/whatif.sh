@@ -109,7 +109,7 @@ expect 0 'iterations: ' tune "$work/green.yaml" --runs 500 --load-rps 20 --set a
 expect 1 'only a load test reaches this canary; describe it with --load-rps' tune "$two" --runs 100 --set analysis.iterations=5,10
 "$coalmine" tune "$work/green.yaml" --rps 80 --runs 100 --set analysis.stepWeight=5,10 2>&1 | grep 'no traffic reaches' && fail 'steps bring traffic'
 # too few rollouts are no reason for more traffic
-expect 1 '20 rollouts are too few to judge 1 of them; raise --runs' tune "$two" --rps 20 --runs 20 --set analysis.threshold=5
+expect 1 '20 releases are too few to judge 1 of them; raise --runs' tune "$two" --rps 20 --runs 20 --set analysis.threshold=5
 # with a day's curve the hour counts: at 18 h, a quarter before midnight of its sine, there is a tenth of the traffic
 at() { "$coalmine" sweep "$two" --rps 20 --diurnal 0.9 --start "$1" --error-rate 0.005 --runs 500 -o json | jq '.cells[0].canaryRequests'; }
 night=$(at 18h) day=$(at 6h) any=$(at any)

@@ -74,12 +74,12 @@ operator=
 
 # The day of an upgrade: a look at the cluster, and at the record, which starts nothing
 once() { "$coalmine" operator --kubeconfig "$dir/kubeconfig" --mesh-provider kubernetes --port 0 "$@" >"$dir/out" 2>"$dir/err"; }
-once --dry-run --once && grep -q '✓ none of 8 Canaries would start a rollout' "$dir/out" && ok "no rollout would start" ||
+once --dry-run --once && grep -q '✓ none of 8 Canaries would start a release' "$dir/out" && ok "no rollout would start" ||
     { fail "a look at a cluster at rest"; cat "$dir/out"; tail -n 3 "$dir/err"; }
 curl -fsS -X PATCH -H 'Content-Type: application/merge-patch+json' -d '{"spec":{"template":{"metadata":{"labels":{"new":"yes"}}}}}' \
     "$(head -n 1 "$dir/url")/apis/apps/v1/namespaces/default/deployments/web3" >/dev/null || fail "web3 cannot be changed"
 once --dry-run --once
-[ $? -eq 1 ] && grep -q '✗ default/web3 would start a rollout' "$dir/out" && grep -q '✗ 1 of 8' "$dir/out" &&
+[ $? -eq 1 ] && grep -q '✗ default/web3 would start a release' "$dir/out" && grep -q '✗ 1 of 8' "$dir/out" &&
     ok "a rollout that would start is named" || { fail "a look at a new revision"; cat "$dir/out"; tail -n 3 "$dir/err"; }
 once --dry-run --once
 [ $? -eq 1 ] && ok "a look changes nothing" || fail "the first look changed something"

@@ -73,7 +73,7 @@ told() { events | grep -q "$1"; }
 jq -e '.namespace == "default" and .name == "web" and .asked == "pause"' "$dir/out" >/dev/null && ok "pause as JSON" || fail "pause -o json: $(cat "$dir/out")"
 until_true told 'pause asked for by ann: INC-1' && ok "who asked and why is in an Event" || { fail "no Event of the pause"; tail -n 3 "$dir/log"; }
 paused() { "$coalmine" pause web --kubeconfig "$dir/kubeconfig" >"$dir/out" 2>&1; [ $? -eq 1 ]; } # the namespace is the context's
-until_true paused && grep -q 'default/web: there is nothing to pause: the rollout is .*, and paused' "$dir/out" &&
+until_true paused && grep -q 'default/web: there is nothing to pause: the release is .*, and paused' "$dir/out" &&
     ok "what makes no sense is said, not asked for" || fail "a second pause: $(cat "$dir/out")"
 "$coalmine" abort default/nobody --kubeconfig "$dir/kubeconfig" >"$dir/out" 2>&1
 [ $? -eq 4 ] && grep -q 'default/nobody: .*not found' "$dir/out" || fail "abort of nobody: $(cat "$dir/out")"

@@ -24,7 +24,7 @@ start() {
     : >out
     coalmine playground >out 2>&1 &
     pid=$!
-    eventually says 'in a browser: http://127.0.0.1:'
+    eventually says ' http://127.0.0.1:'
     page=$(grep -om1 'http://[^#]*' out)
     api=$(grep -o 'http://[^"]*' tmp/*/kubeconfig)
 }
@@ -35,22 +35,25 @@ refuses() { # refuses CODE WORDS OPTION...
 }
 
 start
-curl -fsS -o /dev/null "$page"
+curl -fsS -o page.html "$page"
+if grep -q 'built without its page' page.html; then promise='without its web page'; else promise='in a browser'; fi
+says "$promise" || fail "it does not say: $promise"
 refuses 4 'cannot listen' --api-port "${api##*:}"
 refuses 2 'needs the --api-port' --push shop:9
 refuses 2 'the version of --push' --errors 5
 page_port=${page##*:}
 refuses 4 'no playground on port' --push shop:9 --api-port "${page_port%/}"
 eventually says 'Ctrl-C ends the playground'
-tr '\n' ' ' <out | grep -q 'Pushing shop:2.*95.00% < 99%.*Rolled back:.*Pushing shop:3.*weight 20.*weight 50.*Promoted:' || fail 'the tour'
+tr '\n' ' ' <out | grep -q 'Deploying shop:2.*95.00% < 99%.*Rolled back:.*Deploying shop:3.*weight 20.*weight 50.*Promoted:' || fail 'the tour'
 curl -fsS "$api/apis/apps/v1/namespaces/default/deployments/shop-primary" | grep -q '"image":"shop:3"' || fail 'shop:3 does not serve'
-! sed '/^Pushing/q' out | grep -q 'not ready' || fail 'the setup looks like trouble'
+! sed '/^Deploying/q' out | grep -q 'not ready' || fail 'the setup looks like trouble'
 curl -fsS -o /dev/null "$api/apis/gateway.networking.k8s.io/v1/httproutes" || fail 'there is no HTTPRoute'
+! says 'combined from similar' || fail 'an Event has kept its prefix'
 echo 'ok - the bad version is rolled back, and the good one promoted'
 
 printed() { bash -c "$(grep -m1 -- "^    coalmine .*$1" out)" >answer 2>&1 && grep -q -- "$2" answer; }
 printed status Succeeded || fail "status: $(cat answer)"
-printed --latency 'pushed shop:5' || fail "--push: $(cat answer)"
+printed --latency 'deployed shop:5' || fail "--push: $(cat answer)"
 eventually says 'request duration 900ms > 500ms'
 eventually printed why 'request-duration was 900'
 echo 'ok - the commands that it prints work'

@@ -123,7 +123,7 @@ is 'a gate of somebody else is not' true "$(ask rollouts/shop/web/open '{"gate":
 is 'nor one that is not there' '"`gate` must name a webhook of this Canary"' "$(ask rollouts/shop/web/open '{"gate": "x"}' | jq .error)"
 is 'who looked at something else may not act' '"another release has begun since you looked at it"' \
     "$(ask rollouts/shop/web/pause '{"version": "6a32c3bb4a1e0da1"}' | jq .error)"
-is 'nothing is aborted at rest' '"abort makes no sense now: the rollout is Initialized"' "$(ask rollouts/shop/web/abort '{}' | jq .error)"
+is 'nothing is aborted at rest' '"abort makes no sense now: the release is Initialized"' "$(ask rollouts/shop/web/abort '{}' | jq .error)"
 seen=$(ask rollouts/shop/web | jq -r .version)
 is 'a pause is asked for' '"pause asked for; the operator acts within a second"' \
     "$(ask rollouts/shop/web/pause "{\"reason\": \"lunch\", \"version\": \"$seen\"}" | jq .said)"

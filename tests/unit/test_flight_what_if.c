@@ -235,9 +235,10 @@ START_TEST(a_record_with_a_gap_is_explained)
 
     fly("istio", STEPS, 50);
     sql("DELETE FROM ticks WHERE tick = (SELECT min(tick) FROM events WHERE event = 'M_RATE_LOW')");
-    ck_assert_ptr_nonnull(strstr(
-        explain_record(arena), "request-success-rate was 50% where at least 99% is required, once; "
-                               "1 more is not in the record"));
+    ck_assert_ptr_nonnull(
+        strstr(explain_record(arena),
+               "request-success-rate was 50% where at least 99% is required, in 1 check; "
+               "1 more is not in the record"));
     arena_free(arena);
 }
 END_TEST
@@ -434,7 +435,7 @@ START_TEST(what_an_earlier_process_saw_is_told)
     opworld_run_for(&w, 60000);
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Failed");
     ck_assert(opworld_events_hold(&w, "request-success-rate was between 50% and 60% where at least "
-                                      "99% is required, 4 times"));
+                                      "99% is required, in 4 checks"));
     ck_assert(!opworld_events_hold(&w, "had failed before"));
 }
 END_TEST

@@ -197,7 +197,7 @@ START_TEST(a_version_that_is_pushed_during_the_installation_is_explained_too)
     w.later_ms = 1000 + _i * 4000;
     opworld_run_for(&w, 5 * MINUTE_MS);
     ck_assert(opworld_events_hold(&w, "rolled back at 20% of the traffic: request-success-rate was "
-                                      "93% where at least 99% is required, twice"));
+                                      "93% where at least 99% is required, in 2 checks"));
 }
 END_TEST
 
@@ -367,9 +367,9 @@ START_TEST(a_deletion_is_called_safe_only_if_service_and_route_stay)
     opworld_delete(&w, CANARY);
     opworld_run_for(&w, 2 * MINUTE_MS);
     ck_assert_int_eq(simkube_get(w.k, "", "services", "test", "podinfo") != NULL, d->own_service);
-    ck_assert_int_eq(simkube_get(w.k, "networking.istio.io", "virtualservices", "test",
-                                 "podinfo") != NULL,
-                     d->own_route);
+    ck_assert_int_eq(
+        simkube_get(w.k, "networking.istio.io", "virtualservices", "test", "podinfo") != NULL,
+        d->own_route);
 }
 END_TEST
 
@@ -574,9 +574,8 @@ START_TEST(in_place_a_rejected_config_is_pending_until_its_pods_are_gone)
     ask_in_place();
     expect_text("ConfigMap settings is reverted. Restart the old pods");
     refuse_text("nothing is pending");
-    ck_assert_int_eq(sscanf(strstr(strbuf_str(&text), "delete pod "), "delete pod %99s",
-                            pod + strlen(pod)),
-                     1);
+    ck_assert_int_eq(
+        sscanf(strstr(strbuf_str(&text), "delete pod "), "delete pod %99s", pod + strlen(pod)), 1);
     opworld_delete(&w, pod);
     opworld_run_for(&w, MINUTE_MS);
     ask_in_place();

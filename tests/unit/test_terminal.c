@@ -66,12 +66,12 @@ static const struct {
     size_t columns;
     const char *want;
 } tables[] = {
-    {60, "ROLLOUT    PHASE               NEW  FAILED\n"
+    {60, "RELEASE    PHASE               NEW  FAILED\n"
          "prod/shop  Progressing       100 %  1 of 3\n"
          "    next: 100 % of matches, in 5s; gates a, b are open for\n"
          "    every release\n"
          "prod/cart  Initialized         0 %  -\n"},
-    {100, "ROLLOUT    PHASE               NEW  FAILED     HELD BY, OR NEXT\n"
+    {100, "RELEASE    PHASE               NEW  FAILED     HELD BY, OR NEXT\n"
           "prod/shop  Progressing       100 %  1 of 3     next: 100 % of matches, in 5s; gates "
           "a, b are open\n"
           "                                               for every release\n"

@@ -217,7 +217,7 @@ static const struct told {
 } told[] = {
     {{.canary = CANARY(""), .rate = {99.9, 99.9, 97.4}, .duration = {120}},
      "shop.prod was rolled back at 30% of the traffic: request-success-rate was 97.4% where at "
-     "least 99% is required, 3 times; a minimum of 97.4% would have let it go on at 30%, where "
+     "least 99% is required, in 3 checks; a minimum of 97.4% would have let it go on at 30%, where "
      "nobody "
      "has measured request-duration"},
     /* All that it needed has been measured: it had no more steps to take. */
@@ -226,21 +226,24 @@ static const struct told {
       .duration = {120},
       .extras = true},
      "shop.prod was rolled back at 50% of the traffic: request-success-rate was 97.4% where at "
-     "least 99% is required, 3 times; a minimum of 97.4% would have promoted it"},
+     "least 99% is required, in 3 checks; a minimum of 97.4% would have promoted it"},
     {{.canary = CANARY(""), .rate = {99.9, 97.123, 96.5, 98.9}, .duration = {120}},
      "shop.prod was rolled back at 20% of the traffic: request-success-rate was between 96.5% and "
-     "98.9% where at least 99% is required, 3 times; a minimum of 98.9% would have let it go on at "
+     "98.9% where at least 99% is required, in 3 checks; a minimum of 98.9% would have let it go "
+     "on at "
      "20%, where nobody has measured request-duration"
      " (fewer than 3 checks would have failed)"},
     /* 98.57 * 100 is less than 9857 */
     {{.canary = CANARY(""), .rate = {98.57}, .duration = {120}, .extras = true},
      "shop.prod was rolled back at 10% of the traffic: request-success-rate was 98.57% where at "
-     "least 99% is required, 3 times; a minimum of 98.57% would have let it go on to 20%, where "
+     "least 99% is required, in 3 checks; a minimum of 98.57% would have let it go on to 20%, "
+     "where "
      "nobody "
      "has measured it"},
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120, 640}},
      "shop.prod was rolled back at 20% of the traffic: request-duration was 640ms where at most "
-     "500ms is required, 3 times; a maximum of 640ms would have let it go on to 30%, where nobody "
+     "500ms is required, in 3 checks; a maximum of 640ms would have let it go on to 30%, where "
+     "nobody "
      "has "
      "measured it"},
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120}},
@@ -250,7 +253,7 @@ static const struct told {
      "exceeded its progressDeadlineSeconds"},
     {{.canary = CANARY(""), .rate = {99.9, 97, 99.9}, .duration = {120}},
      "shop.prod was promoted, though request-success-rate was 97% where at least 99% is required, "
-     "once"},
+     "in 1 check"},
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120}, .never_ready = 1},
      "shop.prod was rolled back: its pods did not become ready in time: exceeded its "
      "progressDeadlineSeconds"},
@@ -271,17 +274,17 @@ static const struct told {
       .duration = {120},
       .hook_fails_from = 1},
      "shop.prod was rolled back at 20% of the traffic: webhook smoke said no: 3 of 9 tests failed, "
-     "3 times"},
+     "in 3 checks"},
     {{.canary = CANARY(",\"webhooks\":[{\"name\":\"smoke\",\"url\":\"http://t/\"}]"),
       .rate = {99.9},
       .duration = {120},
       .hook_fails_from = 1,
       .hook_text = "POST http://t/... giving up after 1 attempt(s): Post \"http://t/...\": EOF"},
      "shop.prod was rolled back at 20% of the traffic: webhook smoke did not answer: Post "
-     "\"http://t/...\": EOF, 3 times"},
+     "\"http://t/...\": EOF, in 3 checks"},
     {{.canary = CANARY(""), .rate = {99.9, 97.4}, .duration = {120, 640}, .extras = true},
      "shop.prod was rolled back at 20% of the traffic: request-success-rate was 97.4% where at "
-     "least 99% is required, 3 times; a minimum of 97.4%, together with a maximum of 640ms for "
+     "least 99% is required, in 3 checks; a minimum of 97.4%, together with a maximum of 640ms for "
      "request-duration, would have let it go on to 30%, where nobody has measured it"},
     /* It had recovered when the third failure was counted. */
     {{.canary = CANARY(""),
@@ -289,7 +292,7 @@ static const struct told {
       .duration = {120},
       .extras = true},
      "shop.prod was rolled back at 20% of the traffic: request-success-rate was 97.4% where at "
-     "least 99% is required, 3 times; a minimum of 97.4% would have let it go on to 30%, where "
+     "least 99% is required, in 3 checks; a minimum of 97.4% would have let it go on to 30%, where "
      "nobody "
      "has measured it"},
 };

@@ -103,7 +103,7 @@ static const char *read_canary(const struct audit *a, struct audit_entry *e, str
     whatif_files_in_place(&files, &s->source.canary.spec);
     if (s->source.canary.spec.group)
         whatif_note(&s->plan.notes, s->arena, "the rest of its group",
-                    "each member is played alone");
+                    "each member is simulated alone");
     if (a->past.kind != PAST_TYPICAL)
         *ret_series = series_of_primary(s);
     return arena_failed(s->arena) ? "out of memory" : find_blindness(s);

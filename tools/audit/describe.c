@@ -40,7 +40,7 @@ void audit_add_figures(struct strbuf *out, const struct budget *budget, const st
 {
     char good[16], bad[16];
 
-    strbuf_addf(out, "stops %s of the good releases, and %s of those with %g%% more errors",
+    strbuf_addf(out, "stops %s of the good releases, and %s of releases with %g%% more errors",
                 whatif_percent(good, sizeof good, f->false_rollbacks),
                 whatif_percent(bad, sizeof bad, f->caught), 100 * budget->catch_errors);
 }

@@ -201,7 +201,7 @@ int tune_past(struct whatif_setup *s, const struct args *args, const struct budg
         return rc;
     if (s->source.other_count > 0)
         whatif_note(&s->plan.notes, s->arena, "the rest of its group",
-                    "each member is played alone");
+                    "each member is simulated alone");
     while (s->source.other_count > 0)
         whatif_source_release(&s->source.others[--s->source.other_count]);
     rc = backtest_run(s, budget, &a.today);

@@ -69,11 +69,11 @@ void audit_add_summary(struct strbuf *out, const struct audit *a, const struct a
     if (c.over + c.fine > c.mistaken)
         strbuf_addf(out,
                     " The budget: stop at most %g %% of the good releases, and at least %g %% of "
-                    "those with %g %% errors.",
+                    "the bad releases that have %g %% errors.",
                     100 * a->budget.false_rollbacks, 100 * a->budget.catch_share,
                     100 * a->budget.catch_errors);
     if (c.most_scrape_ms > 0 && a->past.kind != PAST_TYPICAL) {
-        strbuf_addf(out, " Checks were played with today's scrape interval, %s",
+        strbuf_addf(out, " Checks were simulated with today's scrape interval, %s",
                     duration_text(c.least_scrape_ms).text);
         if (c.most_scrape_ms > c.least_scrape_ms)
             strbuf_addf(out, " to %s", duration_text(c.most_scrape_ms).text);

@@ -58,7 +58,7 @@ static int send_one(struct alert_job *j, const struct document *d)
     const struct notify_message message = {
         .workload = document_name(d),
         .name_space = document_namespace(d),
-        .text = args_get(j->args, "message", "This is a test: alerts of rollouts arrive here."),
+        .text = args_get(j->args, "message", "This is a test: alerts of releases arrive here."),
         .severity = args_get(j->args, "severity", "info"),
         .fields = &field,
         .field_count = 1,

@@ -93,7 +93,7 @@ static void print_text(const char *ns, const char *name, const char *command,
     strbuf_adds(&line, *a->said ? ": " : "");
     quote_line(&line, a->said);
     if (*a->phase) {
-        strbuf_adds(&line, "\nthe rollout is ");
+        strbuf_adds(&line, "\nthe release is ");
         quote_line(&line, a->phase);
     }
     if (a->group && a->answered && !a->refused && strcmp(command, "abort") == 0)
@@ -163,11 +163,11 @@ static int run_one_or_all(const struct args *args)
     int rc;
 
     if (args_has(args, "all") == (args->value_count > 0))
-        return usage_error(args, "give either a rollout or --all");
+        return usage_error(args, "give either a release or --all");
     if (args->value_count > 0)
         return run(args);
     if (args_has(args, "revision"))
-        return usage_error(args, "--revision is for one rollout, not for --all");
+        return usage_error(args, "--revision is for one release, not for --all");
     arena = arena_new(1u << 20);
     order = order_of(args, arena);
     rc = command_all(args, arena, &order);

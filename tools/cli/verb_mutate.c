@@ -148,7 +148,7 @@ static void report_text(struct strbuf *out, const struct whatif_setup *s, const 
     whatif_write_notes(out, s->plan.notes, "", false);
     if (s->metrics.is_blind)
         strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
-    strbuf_addf(out, "Played under profile %s.\n", whatif_profile(&s->source));
+    strbuf_addf(out, "Simulated under profile %s.\n", whatif_profile(&s->source));
     strbuf_addf(out, "%u of %d faults caught; %u of %u that must be", t->caught, FAULTS,
                 t->musts - t->missed - t->unknown_musts, t->musts);
     if (t->unknown > 0)
@@ -288,7 +288,7 @@ const struct verb verb_mutate = {
             {.name = "must", .value = "FAULT", .repeats = true},
             {.name = "miss", .value = "SHARE", .fallback = "0.05"},
             {.name = "rps", .value = "R", .fallback = "20"},
-            {.name = "error-rate", .value = "E", .hidden = true, .group = "Model"},
+            {.name = "error-rate", .value = "E", .hidden = true, .group = "Faults"},
             OUTPUT_OPTION("text|json"),
             WHATIF_OPTIONS,
             PROFILE_OPTIONS,

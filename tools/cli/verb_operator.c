@@ -517,7 +517,7 @@ static void on_signal(void *ctx, int signo)
 static void tell_start(void *ctx, const char *ns, const char *name, bool again)
 {
     (void)ctx;
-    printf("✗ %s/%s would %s\n", ns, name, again ? "begin its analysis again" : "start a rollout");
+    printf("✗ %s/%s would %s\n", ns, name, again ? "begin its analysis again" : "start a release");
 }
 
 /* --once: wait until each Canary was looked at, say what came of it, and end. */
@@ -533,9 +533,9 @@ static void look_once(struct process *p)
         bool all = operator_survey(p->op, tell_start, p, &s);
 
         if (s.starts)
-            printf("✗ %zu of %zu Canaries would start a rollout\n", s.starts, s.canaries);
+            printf("✗ %zu of %zu Canaries would start a release\n", s.starts, s.canaries);
         else if (all)
-            printf("✓ none of %zu Canaries would start a rollout\n", s.canaries);
+            printf("✓ none of %zu Canaries would start a release\n", s.canaries);
         if (s.restarts)
             printf("✗ %zu of %zu Canaries are under way and would begin their analysis again\n",
                    s.restarts, s.canaries);

@@ -27,14 +27,14 @@ static int push(const struct args *args, unsigned port)
                       port, version.image);
         return EXIT_WORLD;
     }
-    printf("pushed %s; the playground's terminal and page show its release\n", version.image);
+    printf("deployed %s; the playground's terminal and page show its release\n", version.image);
     return EXIT_YES;
 }
 
 static int run(const struct args *args)
 {
     struct playground_options options = {
-        .cluster = &verb_cluster, .operator = &verb_operator, .ui = &verb_ui};
+        .cluster = &verb_cluster, .operator= & verb_operator, .ui = &verb_ui};
     int64_t api_port, page_port;
 
     if (!args_int(args, "api-port", 0, 65535, 0, &api_port) ||

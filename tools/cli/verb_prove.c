@@ -99,7 +99,7 @@ static const char *write_story(struct proving *p, const struct subject *s, const
     path = story_path(p, folder, &s->canary.spec, id);
     story_as_scenario(&text, &s->proved, title, story);
     if (!path || !make_folders(p->manifests.arena, folder) || !file_write(path, &text)) {
-        fprintf(stderr, "coalmine prove: cannot write a story to %s: %s\n", folder,
+        fprintf(stderr, "coalmine prove: cannot write an example to %s: %s\n", folder,
                 strerror(errno));
         p->unknown = true;
         path = NULL;

@@ -207,7 +207,7 @@ static void on_start(void *ctx, const char *ns, const char *name, const char *wh
         print_json_text(name);
         printf(",\"why\":\"%s\"}\n", why);
     } else {
-        printf("✗ %s/%s would start a rollout: %s\n", ns, name, why);
+        printf("✗ %s/%s would start a release: %s\n", ns, name, why);
     }
 }
 
@@ -222,10 +222,10 @@ static int look_ahead(struct job *j, sqlite3 *db)
         return EXIT_INPUT;
     }
     if (!j->json && r.starts)
-        printf("✗ with this program %llu of %llu Canaries would start a rollout\n",
+        printf("✗ with this program %llu of %llu Canaries would start a release\n",
                (unsigned long long)r.starts, (unsigned long long)r.canaries);
     else if (!j->json && j->other_version && r.canaries)
-        printf("✓ with this program none of %llu Canaries would start a rollout\n",
+        printf("✓ with this program none of %llu Canaries would start a release\n",
                (unsigned long long)r.canaries);
     if (j->other_version && r.unhashed + r.undecided > 0)
         fprintf(stderr, "%s: of %llu Canaries the record holds too little to be sure\n", j->file,

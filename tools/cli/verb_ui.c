@@ -107,7 +107,7 @@ static int read_files(struct page *p)
     if (scenarios) {
         p->options.canaries = demo_canaries(p->demo);
         p->options.events = demo_events(p->demo);
-        p->options.title = "scenarios, played as if they were under way";
+        p->options.title = "scenarios, simulated as if they were under way";
         p->options.user = NULL;
         p->options.read_only = true;
     }

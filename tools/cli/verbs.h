@@ -36,7 +36,7 @@
     X(loadtester) \
     X(metric) \
     X(alert) \
-    HEADING("Watch and steer rollouts") \
+    HEADING("Watch and steer releases") \
     X(status) \
     X(ui) \
     X(approve) \

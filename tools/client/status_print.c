@@ -238,7 +238,7 @@ static void add_row(struct strbuf *out, const cJSON *row, int name_columns, size
 void status_print_all(struct strbuf *out, const cJSON *rows, const struct status_form *form)
 {
     static const char gap[] = "     ";
-    size_t count = json_count(rows), longest = strlen("ROLLOUT"), i = 0, state_column = 0;
+    size_t count = json_count(rows), longest = strlen("RELEASE"), i = 0, state_column = 0;
     const cJSON **sorted = calloc(count + 1, sizeof *sorted);
     struct strbuf head = STRBUF_INIT;
 
@@ -251,7 +251,7 @@ void status_print_all(struct strbuf *out, const cJSON *rows, const struct status
     longest = longest < NAME_COLUMNS ? longest : NAME_COLUMNS;
     if (i > 1)
         qsort(sorted, i, sizeof *sorted, in_order);
-    strbuf_addf(&head, "%-*s  %-16s  %5s  FAILED", (int)longest, "ROLLOUT", "PHASE", "NEW");
+    strbuf_addf(&head, "%-*s  %-16s  %5s  FAILED", (int)longest, "RELEASE", "PHASE", "NEW");
     if (form->columns == 0 || head.len + strlen(gap) + STATE_COLUMNS_MIN <= form->columns) {
         state_column = head.len + strlen(gap);
         strbuf_addf(&head, "%sHELD BY, OR NEXT", gap);

@@ -82,7 +82,10 @@ static int print(const struct args *args, struct arena *arena, struct kube_clien
         json_free(answer);
     } else {
         strbuf_addf(&out, "%s/%s is %s: ", c->ns, c->name, phase);
-        quote_line(&out, last.message);
+        /* The last Event of a promotion reads as if it were still under way. */
+        const bool ended_well = strcmp(phase, "Succeeded") == 0 && !last.warning;
+
+        quote_line(&out, ended_well ? "its last release has ended" : last.message);
         add_line(&out, "It ", wait);
         add_line(&out, "Change: ", change);
         for (const cJSON *line = serving ? serving->child : NULL; line; line = line->next)

@@ -164,7 +164,7 @@ static void add_verdicts(struct strbuf *out, const struct side *a, const struct 
 {
     strbuf_addf(out,
                 "Verdicts become right more often in %u of %zu rows and less often in %u. "
-                "%u rollouts each, seed %llu, coalmine %s.\n",
+                "%u releases each, seed %llu, coalmine %s.\n",
                 v->better, a->count, v->worse, a->setup.plan.runs,
                 (unsigned long long)a->setup.plan.seed, COALMINE_VERSION);
 }

@@ -322,7 +322,7 @@ static int recommend(struct strbuf *out, const struct tuning *t)
     else
         strbuf_adds(out, "change nothing; the Canary already has the best of these settings\n");
     add_comparison(out, t, has_patch);
-    strbuf_addf(out, "# %llu rollouts each, seed %llu, coalmine %s\n",
+    strbuf_addf(out, "# %llu releases each, seed %llu, coalmine %s\n",
                 (unsigned long long)c->results->runs, (unsigned long long)t->setup->plan.seed,
                 COALMINE_VERSION);
     if (c->results->capacity.known)
@@ -347,7 +347,7 @@ int tune_write_text(struct strbuf *out, const struct tuning *t)
     if (reason.len > 0)
         whatif_paragraph(out, "", &reason);
     whatif_write_notes(out, t->setup->plan.notes, "", false);
-    strbuf_addf(out, "Played under profile %s.\n", whatif_profile(&t->setup->source));
+    strbuf_addf(out, "Simulated under profile %s.\n", whatif_profile(&t->setup->source));
     write_front(out, t);
     if (t->found)
         return recommend(out, t);
@@ -363,7 +363,7 @@ int tune_write_text(struct strbuf *out, const struct tuning *t)
     }
     if (t->undecided > 0) {
         strbuf_addf(out,
-                    "\nno setting is sure to meet the objective: %llu rollouts are too few to "
+                    "\nno setting is sure to meet the objective: %llu releases are too few to "
                     "judge %zu of them; raise --runs\n",
                     (unsigned long long)t->items[0].results->runs, t->undecided);
         return 0;

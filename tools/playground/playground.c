@@ -11,6 +11,7 @@
 #include "tools/check/embedded.h"
 #include "tools/playground/child.h"
 #include "tools/playground/shop.h"
+#include "tools/ui/ui.h"
 
 #define LOOK_MS 250
 /* The operator writes its Events a moment after the status. */
@@ -35,7 +36,7 @@ static const struct {
 } tour[] = {
     /* A rollback takes fewer steps than a promotion, so the first verdict comes sooner. */
     {{"shop:2", 5, SHOP_USUAL_LATENCY_MS}, "which fails 5% of its requests"},
-    {{"shop:3", 0, SHOP_USUAL_LATENCY_MS}, "which mends that"},
+    {{"shop:3", 0, SHOP_USUAL_LATENCY_MS}, "which fixes that"},
 };
 #define TOUR_LENGTH (sizeof tour / sizeof *tour)
 
@@ -162,10 +163,10 @@ static bool start_parts(struct playground *p, const struct playground_options *o
                            "100000", /* the terminal shows them all */
                            "--metrics-server", arena_printf(p->arena, "%s/prometheus", api), NULL}))
         return false;
-    p->page = start_server(p, &p->parts[PAGE],
-                           (const char *[]){"--kubeconfig", p->kubeconfig, "--record", p->record,
-                                            "--port", arena_printf(p->arena, "%u", o->page_port),
-                                            NULL});
+    p->page =
+        start_server(p, &p->parts[PAGE],
+                     (const char *[]){"--kubeconfig", p->kubeconfig, "--record", p->record,
+                                      "--port", arena_printf(p->arena, "%u", o->page_port), NULL});
     p->shop.port = (unsigned)strtoul(strrchr(api, ':') + 1, NULL, 10);
     p->shop.http = p->page ? http_client_curl_new() : NULL;
     return p->shop.http != NULL;
@@ -193,9 +194,19 @@ static void print_welcome(void)
          "That takes ten seconds.");
 }
 
+static void print_ready(const struct playground *p)
+{
+    if (ui_has_page())
+        printf("\nReady. Watch and steer in a browser: %s\n", p->page);
+    else
+        printf("\nReady. This program was built without its web page; `make ui` adds it.\n"
+               "Only the page's JSON API is at %s\n",
+               p->page);
+}
+
 static void print_invitation(const struct playground *p)
 {
-    printf("\nIt is your turn. Push a version from another terminal:\n"
+    printf("\nIt is your turn. Deploy a version from another terminal:\n"
            "    coalmine playground --api-port %u --push shop:4\n"
            "    coalmine playground --api-port %u --push shop:5 --latency 900ms\n"
            "    coalmine playground --api-port %u --push shop:6 --errors 2%%\n"
@@ -212,7 +223,7 @@ static bool go_on(struct playground *p, enum shop_outcome outcome)
     const size_t step = p->outcome_count++;
 
     if (step == 0)
-        printf("\nReady. Watch and steer in a browser: %s\n", p->page);
+        print_ready(p);
     if (outcome == SHOP_PROMOTED)
         puts("Promoted: all users now get the new version.");
     if (outcome == SHOP_ROLLED_BACK)
@@ -221,7 +232,7 @@ static bool go_on(struct playground *p, enum shop_outcome outcome)
         print_invitation(p);
     if (step >= TOUR_LENGTH)
         return true;
-    printf("\nPushing %s, %s.\n", tour[step].version.image, tour[step].words);
+    printf("\nDeploying %s, %s.\n", tour[step].version.image, tour[step].words);
     if (shop_push(&p->shop, &tour[step].version) || is_ending)
         return true;
     (void)fputs("coalmine playground: cannot change the Deployment shop\n", stderr);
@@ -253,10 +264,10 @@ static bool follow(struct playground *p)
 
 int playground_run(const struct playground_options *options)
 {
-    struct playground p = {.arena = arena_new(0),
-                           .parts = {[CLUSTER] = {.verb = options->cluster},
-                                     [OPERATOR] = {.verb = options->operator},
-                                     [PAGE] = {.verb = options->ui}}};
+    struct playground p = {
+        .arena = arena_new(0),
+        .parts = {[CLUSTER] = {.verb = options->cluster},
+                  [OPERATOR] = {.verb = options->operator}, [PAGE] = {.verb = options->ui}}};
     bool played;
 
     catch_signals();

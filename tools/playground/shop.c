@@ -4,13 +4,14 @@
 #include <string.h>
 
 #include "adapters/base/clock.h"
+#include "adapters/base/event_text.h"
 #include "adapters/base/json.h"
 #include "adapters/base/strbuf.h"
 
 #define TIMEOUT_MS 30000
 #define DEPLOYMENT "/apis/apps/v1/namespaces/default/deployments/shop"
 #define CANARY "/apis/flagger.app/v1beta1/namespaces/default/canaries/shop"
-#define EVENTS "/api/v1/namespaces/default/events"
+#define EVENT_LIST "/api/v1/namespaces/default/events"
 /* Only the simulated cluster has this path. */
 #define PROMETHEUS "/prometheus/api/v1/query?query=vector(1)"
 
@@ -85,7 +86,7 @@ static const cJSON *event_after(const cJSON *events, int64_t version)
 
 void shop_print_events(struct shop *s, FILE *out)
 {
-    cJSON *list = ask(s, EVENTS, NULL);
+    cJSON *list = ask(s, EVENT_LIST, NULL);
     const int64_t seconds = (clock_real()->mono_ms(clock_real()->self) - s->began_ms) / 1000;
     const cJSON *event;
 
@@ -94,7 +95,7 @@ void shop_print_events(struct shop *s, FILE *out)
         if (out &&
             strcmp(json_str_or(json_get(event, "involvedObject"), "kind", ""), "Canary") == 0)
             (void)fprintf(out, "%4lld s  %s\n", (long long)seconds,
-                          json_str_or(event, "message", ""));
+                          event_text_without_prefix(json_str_or(event, "message", "")));
     }
     json_free(list);
 }
@@ -113,7 +114,8 @@ enum shop_outcome shop_next_outcome(struct shop *s)
     cJSON *canary = ask(s, CANARY, NULL);
     const cJSON *status = json_get(canary, "status");
     enum shop_outcome outcome = outcome_of(json_str_or(status, "phase", ""));
-    const char *revision = outcome == SHOP_NO_NEWS ? "" : json_str_or(status, "lastAppliedSpec", "");
+    const char *revision =
+        outcome == SHOP_NO_NEWS ? "" : json_str_or(status, "lastAppliedSpec", "");
 
     if (!canary)
         return SHOP_NO_NEWS;

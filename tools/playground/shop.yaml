@@ -22,5 +22,5 @@ spec:
     threshold: 1
     stepWeights: [20, 50]
     metrics:
-      - {name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}
-      - {name: request-duration, thresholdRange: {max: 500}, interval: 1m}
+      - {name: request-success-rate, thresholdRange: {min: 99}, interval: 30s}
+      - {name: request-duration, thresholdRange: {max: 500}, interval: 30s}

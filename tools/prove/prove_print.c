@@ -37,12 +37,12 @@ static void add_head(struct strbuf *out, const struct proof_report *r)
                     r->proof.incomplete == PROVE_TOO_MANY ? " (--max-states)" : "",
                     r->proof.claim_count > 0 ? ". Known so far:" : "");
     else if (r->ended_at_story)
-        strbuf_adds(out, " states, up to the first story\n");
+        strbuf_adds(out, " states, up to the first ✗\n");
     else if (r->mishaps == 0)
-        strbuf_adds(out, " states, complete without mishaps\n");
+        strbuf_adds(out, " states, complete if nothing disrupts the release\n");
     else
-        strbuf_addf(out, " states, complete for %u mishap%s at a time\n", r->mishaps,
-                    r->mishaps > 1 ? "s" : "");
+        strbuf_addf(out, " states, complete for %u disruption%s at a time, such as a crash\n",
+                    r->mishaps, r->mishaps > 1 ? "s" : "");
 }
 
 static void add_exception_line(struct strbuf *out, const char *head, uint32_t exceptions)
@@ -90,12 +90,13 @@ static void add_in_place(struct strbuf *out, const struct spec *spec)
 static void add_depth(struct strbuf *out, uint32_t mishaps, bool in_place)
 {
     if (mishaps == 0)
-        strbuf_adds(out, "  Not tried: any mishap");
+        strbuf_adds(out, "  Not tried: any disruption");
     else
-        strbuf_addf(out, "  Not tried: %u mishaps before the release has recovered from the first",
+        strbuf_addf(out,
+                    "  Not tried: %u disruptions before the release has recovered from the first",
                     mishaps + 1);
     strbuf_addf(out, " (--mishaps %u).\n", mishaps + 1);
-    strbuf_addf(out, "  A mishap is a failed call, a crash, a newer version, %s.\n",
+    strbuf_addf(out, "  A disruption is a failed call, a crash, a newer version, %s.\n",
                 in_place ? "or a command" : "a command, or routes changed by hand");
 }
 

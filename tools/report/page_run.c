@@ -57,7 +57,7 @@ static void add_headline(struct page *p)
             share_add_words(&p->d, &text, sqlite3_column_int(st, 3), (double)INFINITY);
         }
     } else {
-        strbuf_adds(&text, "No rollout in this run");
+        strbuf_adds(&text, "No release in this run");
     }
     sqlite3_finalize(st);
     html_add(page_slot(p, "headline"), strbuf_str(&text));
@@ -207,7 +207,7 @@ static void add_pod_facts(struct page *p, struct strbuf *out, int weight_max)
     share_add_words(&p->d, &text, weight_max, (double)INFINITY);
     page_fact(out, "highest share", strbuf_str(&text));
     if (drawing_next(&p->d, st))
-        add_fact_time(out, "equal to all traffic for", st, 0);
+        add_fact_time(out, "as if it had served all users for", st, 0);
     sqlite3_finalize(st);
     strbuf_release(&text);
 }
@@ -234,7 +234,7 @@ static void add_facts(struct page *p)
         add_fact_time(out, "first failed check after", st, 5);
         add_fact_time(out, "from there to the end", st, 6);
         if (!by_pods)
-            add_fact_time(out, "equal to all traffic for", st, 7);
+            add_fact_time(out, "as if it had served all users for", st, 7);
         page_fact(out, "profile", sql_column_text(st, 8));
         struct strbuf *threshold = page_slot(p, "threshold");
         strbuf_addf(threshold, "%d", sqlite3_column_int(st, 3));
@@ -330,20 +330,21 @@ static void add_tables(struct page *p)
             "min(seq) AS first, max(seq) AS last FROM hooks WHERE run = ?1 AND canary = ?2 AND "
             "rollout = " LAST_ROLLOUT " GROUP BY hook, type) JOIN hooks l ON l.run = ?1 AND l.seq "
             "= last JOIN runs ON runs.run = ?1 ORDER BY first"),
-        hooks, 7, "Calls of each webhook in this rollout", ROWS_MAX);
-    page_table(p, page_slot(p, "events"),
-               drawing_query(&p->d,
-                             "SELECT (at_ms - epoch_ms) / 1000.0, what, message FROM ("
+        hooks, 7, "Calls of each webhook in this release", ROWS_MAX);
+    page_table(
+        p, page_slot(p, "events"),
+        drawing_query(&p->d, "SELECT (at_ms - epoch_ms) / 1000.0, what, message FROM ("
                              "SELECT seq, at_ms, lower(type) AS what, message FROM events "
                              "WHERE run = ?1 AND canary = ?2 UNION ALL "
                              "SELECT seq, at_ms, 'alert (' || severity || ')', message FROM "
                              "alerts WHERE run = ?1 AND canary = ?2 UNION ALL "
-                             "SELECT seq, at_ms, 'world', text FROM world WHERE run = ?1 AND "
+                             "SELECT seq, at_ms, 'outside', text FROM world WHERE run = ?1 AND "
                              "canary = ?2 UNION ALL "
                              "SELECT seq, at_ms, 'outage', iif(lost > 0, lost || ' % of the "
                              "requests meet no ready pod', 'over') FROM outages WHERE run = "
                              "?1 AND canary = ?2) JOIN runs ON run = ?1 ORDER BY seq"),
-               events, 3, "Events, alerts, and what happened outside", ROWS_MAX);
+        events, 3, "Events, alerts, and what happened outside the operator, such as a deploy",
+        ROWS_MAX);
     page_table(p, page_slot(p, "rollouts"),
                drawing_query(&p->d, "SELECT run_name, canary_name || '.' || namespace, revision, "
                                     "result, took_s, checks, failed_checks, max_weight || ' %' "
@@ -383,7 +384,7 @@ int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
              origin->command ? origin->command : "sqlite3 -box run.db \"SELECT * FROM summary\"");
     add_tables(&p);
     page_figure(&p, page_slot(&p, "timeline"), draw_timeline, &of,
-                "Timeline of the rollout: phases, share of the traffic on the new version, each "
+                "Timeline of the release: phases, share of the traffic on the new version, each "
                 "metric against its bounds, webhooks, warnings and alerts. The tables below hold "
                 "the same figures.",
                 "Phases, share of the traffic, metrics against their bounds (the shaded side is "

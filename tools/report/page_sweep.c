@@ -208,7 +208,7 @@ static void add_facts(struct sweep_page *s)
         drawing_add_rounded(&text, most);
     }
     html_add(page_slot(&s->p, "runs"), strbuf_str(&text));
-    page_fact(out, "rollouts for each cell", strbuf_str(&text));
+    page_fact(out, "releases for each combination", strbuf_str(&text));
     strbuf_clear(&text);
     strbuf_addf(&text, "%lld", (long long)d->seed);
     page_fact(out, "seed", strbuf_str(&text));
@@ -246,7 +246,7 @@ static void add_names(struct sweep_page *s)
     strbuf_adds(title, ": what-if");
     strbuf_adds(kicker, "What-if of ");
     html_add(kicker, s->sweep->canary);
-    strbuf_addf(kicker, " · sweep %lld, %zu cells", (long long)s->sweep->sweep,
+    strbuf_addf(kicker, " · sweep %lld, %zu combinations", (long long)s->sweep->sweep,
                 s->sweep->point_count);
     if ((int64_t)s->sweep->point_count < s->sweep->cells)
         strbuf_addf(kicker, " of %lld (a shard)", (long long)s->sweep->cells);

@@ -84,8 +84,9 @@ static void add_cell(struct fan *f, const struct sweep_data *s, const struct swe
         return;
     f->panels++;
     f->d.keys[1] = p->cell;
-    add_steps(f, drawing_query(&f->d, "SELECT at_s, p10, p25, median, p75, p90 FROM sweep_fan "
-                                      "WHERE sweep = ?1 AND cell = ?2 ORDER BY tick"),
+    add_steps(f,
+              drawing_query(&f->d, "SELECT at_s, p10, p25, median, p75, p90 FROM sweep_fan "
+                                   "WHERE sweep = ?1 AND cell = ?2 ORDER BY tick"),
               false);
     strbuf_adds(&name, bad ? "bad release: " : "healthy release: ");
     sweep_add_percent(&name, p->error_rate);
@@ -174,8 +175,8 @@ int picture_run_fan(sqlite3 *db, int64_t run, int64_t canary, const struct pictu
     st = drawing_query(&f.d, outcomes);
     if (drawing_next(&f.d, st)) {
         if (sqlite3_column_int(st, 0) == 0)
-            drawing_fail(&f.d, -ENOENT, "no rollout to draw");
-        strbuf_addf(&text, "%s: all %d rollouts in the database", sql_column_text(st, 3),
+            drawing_fail(&f.d, -ENOENT, "no release to draw");
+        strbuf_addf(&text, "%s: all %d releases in the database", sql_column_text(st, 3),
                     sqlite3_column_int(st, 0));
         strbuf_addf(&outcome, "%.0f promoted, %.0f failed", sqlite3_column_double(st, 1),
                     sqlite3_column_double(st, 2));
@@ -183,7 +184,7 @@ int picture_run_fan(sqlite3 *db, int64_t run, int64_t canary, const struct pictu
     sqlite3_finalize(st);
     if (!f.d.failed)
         add_steps(&f, drawing_query(&f.d, sql), true);
-    add_panel_name(&f, "recorded rollouts", strbuf_str(&outcome));
+    add_panel_name(&f, "recorded releases", strbuf_str(&outcome));
     strbuf_adds(&f.d.script, "shade[1] = 0\n");
     rc = end(&f, "How far does the new version come?", strbuf_str(&text));
     strbuf_release(&text);

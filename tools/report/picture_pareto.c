@@ -52,9 +52,10 @@ static void choose_pair(struct pareto *p)
     size_t healthy = sweep_hardest(s, p->choice, false), bad = sweep_hardest(s, p->choice, true);
 
     if (healthy == SWEEP_NONE || bad == SWEEP_NONE) {
-        drawing_fail(&p->d, -ENOENT,
-                     "a Pareto front needs cells of a healthy and of a bad release: coalmine sweep "
-                     "--error-rate with one rate that the metrics allow and one that they do not");
+        drawing_fail(
+            &p->d, -ENOENT,
+            "a Pareto front needs figures of a healthy and of a bad release: coalmine sweep "
+            "--error-rate with one rate that the metrics allow and one that they do not");
         return;
     }
     for (size_t i = 0; i < s->point_count; i++) {

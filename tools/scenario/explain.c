@@ -539,7 +539,7 @@ static void add_webhooks(struct strbuf *out, const struct spec *spec, const stru
     for (uint32_t i = 0; i < an->hook_count; i++)
         if ((int)strlen(an->hooks[i].name) > width)
             width = (int)strlen(an->hooks[i].name);
-    strbuf_addf(out, "\n  %-*s  %-24s  called in a good rollout\n", width, "webhook", "type");
+    strbuf_addf(out, "\n  %-*s  %-24s  called in a good release\n", width, "webhook", "type");
     for (uint32_t i = 0; i < an->hook_count; i++) {
         const struct hook_spec *hook = &an->hooks[i];
         struct hook_calls calls = calls_of(f, i);
@@ -564,7 +564,7 @@ static void add_webhooks(struct strbuf *out, const struct spec *spec, const stru
 void explain_text(struct strbuf *out, const struct spec *spec, const struct forecast *f, bool color)
 {
     if (f->tick_count == 0) {
-        strbuf_adds(out, "no rollout ever starts\n");
+        strbuf_adds(out, "no release ever starts\n");
         return;
     }
     add_ladder(out, f, color);
@@ -634,7 +634,7 @@ void explain_markdown(struct strbuf *out, const struct spec *spec, const struct 
     struct strbuf times = STRBUF_INIT;
 
     if (f->tick_count == 0) {
-        strbuf_adds(out, "\nNo rollout ever starts.\n");
+        strbuf_adds(out, "\nNo release ever starts.\n");
         return;
     }
     add_times(&times, spec, f);

@@ -125,9 +125,9 @@ const char *action_why_not(const struct outlook *o)
     const char *phase = *phase_name(o->status.phase) ? phase_name(o->status.phase) : "new";
 
     if (o->canary.spec.suspend)
-        return arena_printf(o->arena, "the rollout is %s, and suspended; remove spec.suspend first",
+        return arena_printf(o->arena, "the release is %s, and suspended; remove spec.suspend first",
                             phase);
-    return arena_printf(o->arena, "the rollout is %s%s%s", phase,
+    return arena_printf(o->arena, "the release is %s%s%s", phase,
                         o->memory.paused ? ", and paused" : "",
                         o->invalid ? ", and its spec is invalid" : "");
 }

@@ -24,7 +24,7 @@ bool action_find(const char *name, enum action *ret_action);
 
 /* Does it make sense now? `gate` = index of the webhook, for ACTION_OPEN and ACTION_CLOSE. */
 bool action_fits(const struct outlook *o, enum action a, uint32_t gate);
-/* The state in which an action does not fit: "the rollout is Failed, and paused". */
+/* The state in which an action does not fit: "the release is Failed, and paused". */
 const char *action_why_not(const struct outlook *o);
 /* What it would do: "skips 3 checks: 30 % → 100 %". In the outlook's arena. */
 const char *action_effect(const struct outlook *o, enum action a, uint32_t gate);

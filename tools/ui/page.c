@@ -70,6 +70,11 @@ static void send_page(struct server_call *call, const struct strbuf *page)
     free(packed);
 }
 
+bool ui_has_page(void)
+{
+    return strstr(ui_page, "<script") != NULL;
+}
+
 void page_answer(struct ui *ui, struct server_call *call)
 {
     struct strbuf page = STRBUF_INIT;

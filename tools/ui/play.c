@@ -135,7 +135,8 @@ static void read_model(struct playing *p, const struct manifests *all, const str
     whatif_files_pods(&files, &p->canary.spec);
     whatif_files_cookie(&files, &p->canary);
     if (p->canary.spec.group)
-        whatif_note(&p->notes, p->arena, "the rest of its group", "only one Canary is played here");
+        whatif_note(&p->notes, p->arena, "the rest of its group",
+                    "only one Canary is simulated here");
 }
 
 static int read_canary(struct playing *p, struct diags *diags)
@@ -157,7 +158,7 @@ static int read_canary(struct playing *p, struct diags *diags)
     if (rc == 0)
         p->object = node_to_json(doc->root);
     if (rc == 0 && !spec_is_playable(&p->canary.spec)) {
-        p->why = "it has too many checks to be played while you wait: at most 64 metrics, 64 "
+        p->why = "it has too many checks to be simulated while you wait: at most 64 metrics, 64 "
                  "webhooks, and "
                  "200,000 of them in one release";
         return -E2BIG;
@@ -193,7 +194,8 @@ static void add_all(struct strbuf *out, struct playing *p)
         play_chances(out, p);
         whatif_write_notes_json(out, p->notes);
     } else if (!p->why) {
-        p->why = rc == -ENOMEM ? "it is too large to be played" : "fix its errors to play it";
+        p->why =
+            rc == -ENOMEM ? "it is too large to be simulated" : "fix its errors to simulate it";
     }
     if (p->why) {
         strbuf_adds(out, ",\n\"why\":");

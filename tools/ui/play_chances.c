@@ -92,10 +92,11 @@ void play_chances(struct strbuf *out, struct playing *p)
     if (rc == 0)
         rc = play_many(p, &other, &other_result);
     if (rc != 0) {
-        p->why = p->why ? p->why
-                        : "chances are not known: this policy is too long to be played often while "
-                          "you wait; ask "
-                          "coalmine sweep";
+        p->why = p->why
+                     ? p->why
+                     : "chances are not known: this policy is too long to be simulated often while "
+                       "you wait; ask "
+                       "coalmine sweep";
         return;
     }
     strbuf_addf(out, ",\n\"chances\":{\"runs\":%u,\"allowedErrors\":", runs_of(p));

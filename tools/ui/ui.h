@@ -62,6 +62,8 @@ void ui_free(struct ui *ui);
 void ui_stop(struct ui *ui);
 /* With options.canaries: one of them came, changed or went. */
 void ui_canary_changed(struct ui *ui, const char *ns, const char *name);
+/* False if the program was built without node, and serves only a note in place of the page. */
+bool ui_has_page(void);
 /* A server_handler. */
 void ui_handle(void *ui, struct server_call *call);
 

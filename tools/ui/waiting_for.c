@@ -184,6 +184,11 @@ static void add_error(struct strbuf *out, const char *text, size_t len)
         strbuf_add(out, text, (size_t)(at - text));
         text = at + strlen(waiting);
     }
+    if (find(text, end, "observed deployment generation less") < end) {
+        strbuf_adds(out, "it had only just changed when the operator looked, which it does once in "
+                         "each interval");
+        return;
+    }
     strbuf_add(out, text, (size_t)(end - text));
 }
 

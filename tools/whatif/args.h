@@ -16,38 +16,38 @@
     {.name = "slo", .value = "SHARE", .fallback = "0.999"}, \
     NAME_OPTIONS, \
     MESH_PROVIDER_OPTION, \
-    {.name = "metric", .value = "NAME=KIND", .repeats = true, .group = "Model"}, \
-    {.name = "latency", .value = "MEDIAN,P99", .group = "Model"}, \
+    {.name = "metric", .value = "NAME=KIND", .repeats = true, .group = "Metrics and gates"}, \
+    {.name = "latency", .value = "MEDIAN,P99", .group = "Latency"}, \
     {.name = "latency-metric", .value = "HOW", .choices = "bucketed|count", \
-     .fallback = "bucketed", .group = "Model"}, \
-    {.name = "latency-histogram", .value = "FILE", .group = "Model"}, \
-    {.name = "latency-unit", .value = "UNIT", .choices = "ms|s", .group = "Model"}, \
-    {.name = "slowdown", .value = "F", .group = "Model"}, \
-    {.name = "base-error-rate", .value = "E", .group = "Model"}, \
-    {.name = "onset", .value = "TIME", .group = "Model"}, \
-    {.name = "onset-weight", .value = "PERCENT", .group = "Model"}, \
-    {.name = "ramp", .value = "TIME", .group = "Model"}, \
-    {.name = "warm-up", .value = "TIME,E", .group = "Model"}, \
-    {.name = "diurnal", .value = "A[,TIME]", .group = "Model"}, \
-    {.name = "start", .value = "TIME", .group = "Model"}, \
-    {.name = "burst", .value = "CHANCE,F", .group = "Model"}, \
-    {.name = "blip", .value = "CHANCE,E", .group = "Model"}, \
-    {.name = "trace", .value = "FILE.csv", .group = "Model"}, \
-    {.name = "history", .value = "FILE", .group = "Model"}, \
-    {.name = "load-rps", .value = "R", .group = "Model"}, \
+     .fallback = "bucketed", .group = "Latency"}, \
+    {.name = "latency-histogram", .value = "FILE", .group = "Latency"}, \
+    {.name = "latency-unit", .value = "UNIT", .choices = "ms|s", .group = "Latency"}, \
+    {.name = "slowdown", .value = "F", .group = "Latency"}, \
+    {.name = "base-error-rate", .value = "E", .group = "Faults"}, \
+    {.name = "onset", .value = "TIME", .group = "Faults"}, \
+    {.name = "onset-weight", .value = "PERCENT", .group = "Faults"}, \
+    {.name = "ramp", .value = "TIME", .group = "Faults"}, \
+    {.name = "warm-up", .value = "TIME,E", .group = "Faults"}, \
+    {.name = "diurnal", .value = "A[,TIME]", .group = "Traffic"}, \
+    {.name = "start", .value = "TIME", .group = "Traffic"}, \
+    {.name = "burst", .value = "CHANCE,F", .group = "Traffic"}, \
+    {.name = "blip", .value = "CHANCE,E", .group = "Faults"}, \
+    {.name = "trace", .value = "FILE.csv", .group = "Traffic"}, \
+    {.name = "history", .value = "FILE", .group = "Traffic"}, \
+    {.name = "load-rps", .value = "R", .group = "Traffic"}, \
     {.name = "pods", .value = "MIN..MAX", .group = "Capacity"}, \
     {.name = "pod-rps", .value = "R", .group = "Capacity"}, \
     {.name = "pod-load", .value = "SHARE", .fallback = "0.7", .group = "Capacity"}, \
     {.name = "pod-start", .value = "TIME", .fallback = "30s", .group = "Capacity"}, \
     {.name = "scale-down-after", .value = "TIME", .fallback = "5m", .group = "Capacity"}, \
-    {.name = "match-percent", .value = "PERCENT", .fallback = "10", .group = "Model"}, \
-    {.name = "scrape", .value = "TIME", .group = "Model"}, \
-    {.name = "outage", .value = "CHANCE", .group = "Model"}, \
+    {.name = "match-percent", .value = "PERCENT", .fallback = "10", .group = "Traffic"}, \
+    {.name = "scrape", .value = "TIME", .group = "Metrics and gates"}, \
+    {.name = "outage", .value = "CHANCE", .group = "Metrics and gates"}, \
     {.name = "sticky", .value = "SIDE", .choices = "none|canary|both", .fallback = "none", \
-     .group = "Model"}, \
-    {.name = "user-rpm", .value = "N", .fallback = "1", .group = "Model"}, \
-    {.name = "gate-closed", .value = "TIME", .group = "Model"}, \
-    {.name = "group-error-rate", .value = "E", .group = "Model"}
+     .group = "Traffic"}, \
+    {.name = "user-rpm", .value = "N", .fallback = "1", .group = "Traffic"}, \
+    {.name = "gate-closed", .value = "TIME", .group = "Metrics and gates"}, \
+    {.name = "group-error-rate", .value = "E", .group = "Faults"}
 /* clang-format on */
 
 /* What the options and the file come to. Everything lives in `arena` but what _release frees. */

@@ -168,7 +168,7 @@ static void write_words(struct strbuf *out, const struct whatif_plan *plan,
     if (r->rolled_back > 0)
         strbuf_addf(&text, ", typically %s after its fault first meets users",
                     whatif_duration(word, sizeof word, r->detection.median_s));
-    strbuf_addf(&text, ". Users see %.1f failed requests during its rollout.", r->bad_mean);
+    strbuf_addf(&text, ". Users see %.1f failed requests during its release.", r->bad_mean);
     whatif_paragraph(out, "", &text);
     strbuf_addc(out, '\n');
 }
@@ -344,7 +344,7 @@ void whatif_write_text(struct strbuf *out, const struct whatif_plan *plan,
     }
     ranks = rank_settings(plan, results, count, rank);
     shown = ranks > 0 ? first_bad(&results[rank[0].first], count - rank[0].first) : NULL;
-    strbuf_addf(out, "Played under profile %s.\n", whatif_profile(plan->source));
+    strbuf_addf(out, "Simulated under profile %s.\n", whatif_profile(plan->source));
     if (wide) {
         write_wide_head(out, count > 0 && results[0].capacity.known);
     } else {

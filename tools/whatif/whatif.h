@@ -24,9 +24,9 @@ struct whatif_traffic {
 };
 
 struct whatif_source {
-    const char *file; /* as the user typed it */
+    const char *file;           /* as the user typed it */
     const struct document *doc; /* borrowed */
-    cJSON *object;    /* the Canary, as the API would hold it */
+    cJSON *object;              /* the Canary, as the API would hold it */
     struct canary_options options;
     struct canary canary;         /* what it says, read with these */
     struct whatif_source *others; /* the other members of its group */
@@ -100,9 +100,9 @@ struct whatif_flaw {
 };
 struct whatif_metrics {
     struct whatif_metric *first;
-    struct whatif_flaw *flaws; /* in the order in which they were found */
+    struct whatif_flaw *flaws;         /* in the order in which they were found */
     const struct known_series *series; /* the Canary's MetricSeries, or NULL */
-    bool is_blind;             /* no check of the Canary can see a wrong answer, for certain */
+    bool is_blind; /* no check of the Canary can see a wrong answer, for certain */
 };
 /* The first flaw of a metric, or NULL. With `stops_good`, the first that stops good releases. */
 const struct whatif_flaw *whatif_metric_flaw(const struct whatif_metrics *all, bool stops_good);
@@ -182,7 +182,7 @@ struct whatif_result {
     double users;                                  /* share of users who met the canary */
     struct whatif_capacity capacity;
     struct window_wait wait; /* before the start, from which all other times are counted */
-    uint32_t others;         /* members of its group that were played with it ... */
+    uint32_t others;         /* members of its group that were simulated with it ... */
     double other_errors;     /* ... and the error rate of their releases */
     double budget;           /* share of the month's error budget that the extra failures cost */
     double allowed_errors, best_s; /* best_s: shortest time to promote, 0 = never */

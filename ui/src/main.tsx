@@ -38,8 +38,8 @@ function Head({ about, at }: { about?: About | null; at: string }) {
         Coalmine
       </strong>
       <nav aria-label="Views">
-        {about?.cluster !== null && link("Now", "#/")}
-        {link("Play", "#/play")}
+        {about?.cluster !== null && link("Releases", "#/")}
+        {link("Simulate", "#/play")}
       </nav>
       {about?.cluster !== null && (
         <span class={`connection ${old ? "lost" : state}`} role="status">
@@ -109,7 +109,7 @@ function Page({ about }: { about?: About | null }) {
   }, [path.join("/")]);
   return (
     <>
-      <Head about={about} at={view === "play" ? "Play" : "Now"} />
+      <Head about={about} at={view === "play" ? "Simulate" : "Releases"} />
       {state === "key" ? (
         <AskKey />
       ) : state === "out" ? (

@@ -33,7 +33,7 @@ const byTime =
   (a, b) =>
     compare(time(a) ?? "9", time(b) ?? "9");
 const columns: { id: string; name: string; order: Order }[] = [
-  { id: "name", name: "Rollout", order: byName },
+  { id: "name", name: "Release", order: byName },
   { id: "phase", name: "Phase", order: (a, b) => compare(a.phase, b.phase) },
   { id: "traffic", name: "New version gets", order: (a, b) => b.weight - a.weight },
   { id: "failed", name: "Failed checks", order: (a, b) => b.failedChecks - a.failedChecks },
@@ -231,7 +231,7 @@ export function Now({ query }: { query: URLSearchParams }) {
 
   return (
     <main id="main" tabIndex={-1}>
-      <h1 class="quiet">Rollouts</h1>
+      <h1 class="quiet">Releases</h1>
       <div class="filters" role="search">
         <div class="groups" role="group" aria-label="Show">
           {groups.map(
@@ -254,7 +254,7 @@ export function Now({ query }: { query: URLSearchParams }) {
       </div>
       <Unheard />
       <table class="rollouts" aria-rowcount={rows.length + 1}>
-        <caption class="unseen">Rollouts, {columns.find(({ id }) => id === sort.replace("-", ""))?.name} first</caption>
+        <caption class="unseen">Releases, {columns.find(({ id }) => id === sort.replace("-", ""))?.name} first</caption>
         <thead>
           <tr aria-rowindex={1}>
             {columns.map(({ id, name }) => {
@@ -282,15 +282,15 @@ export function Now({ query }: { query: URLSearchParams }) {
       {rows.length === 0 && !live.problem && (
         <p class="empty">
           {!live.synced
-            ? "Reading the rollouts …"
+            ? "Reading the releases …"
             : live.rows.size > 0
-              ? "No rollout matches."
+              ? "No release matches."
               : keyIsTold
                 ? "There is no Canary yet that you may see. "
                 : "There is no Canary in this cluster yet. "}
           {live.synced && live.rows.size === 0 && (
             <>
-              <a href="#/play">Play one</a>, change it until it does what you want, and copy its YAML for{" "}
+              <a href="#/play">Simulate one</a>, change it until it does what you want, and copy its YAML for{" "}
               <code>kubectl apply</code>.
             </>
           )}

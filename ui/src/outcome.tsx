@@ -61,7 +61,7 @@ function whyBack(run: Run): string {
 
 export function Verdict({ run, why }: { run?: Run | null; why?: string | null }) {
   const end = run?.canaries[0];
-  if (!run || !end) return <p class="verdict">{why ? sentence(why) : "Nothing to play."}</p>;
+  if (!run || !end) return <p class="verdict">{why ? sentence(why) : "Nothing to simulate."}</p>;
   const after = end.settledMs == null ? "" : ` after ${duration(end.settledMs)}`;
   const most = Math.max(0, ...run.rows.map((row) => (row.kind === "routes" ? shareOf(row) : 0)));
   return end.phase === "Succeeded" ? (

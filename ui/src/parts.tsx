@@ -41,7 +41,7 @@ export function Unheard() {
   const { problem, unheard, rows } = useLive();
   const words = problem
     ? sentence(problem) + (rows.size > 0 ? " What is shown may be old." : "")
-    : unheard && `What holds a rollout, and what has happened, is not known here: ${unheard}`;
+    : unheard && `What holds a release, and what has happened, is not known here: ${unheard}`;
   return words ? (
     <p class="problem" role="alert">
       {words}

@@ -108,7 +108,7 @@ export function Play({ about }: { about: About | null }) {
   };
 
   useEffect(() => {
-    document.title = "Play · Coalmine";
+    document.title = "Simulate · Coalmine";
     void begin(files).then((found) => {
       setPlayed(found.played);
       setTaken(found.taken);
@@ -138,7 +138,7 @@ export function Play({ about }: { about: About | null }) {
           What if … for <a href={address(["rollout", namespace, name])}>{taken.rollout}</a>
         </h1>
       ) : (
-        <h1 class="quiet">Play a release</h1>
+        <h1 class="quiet">Simulate a release</h1>
       )}
       <div class="bench">
         <section class="policy" aria-label="The Canary">
@@ -174,11 +174,11 @@ export function Play({ about }: { about: About | null }) {
             <div class={shown === answer ? "" : "stale"}>
               <div aria-live="polite">
                 <Verdict run={run} why={shown.why} />
-                {shown !== answer && answer.why && <p>{sentence(answer.why)} This is what was played before.</p>}
+                {shown !== answer && answer.why && <p>{sentence(answer.why)} This is what was simulated before.</p>}
                 {!scenario && run && shown.summary.documents > 1 && (
                   <p class="soft">Of this text, the first Canary is played: {run.canaries[0].name}.</p>
                 )}
-                {scenario && <p class="soft">As the scenario plays it. Move a slider to play another release.</p>}
+                {scenario && <p class="soft">This is the release in the scenario. Move a slider to simulate another release.</p>}
               </div>
               {run && <Course run={run} />}
               {shown.chances && <Chances chances={shown.chances} />}

@@ -532,7 +532,7 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
   return (
     <main id="main" tabIndex={-1} class="one">
       <p class="kicker">
-        <a href="#/">Rollouts</a> / <bdi>{namespace}</bdi>
+        <a href="#/">Releases</a> / <bdi>{namespace}</bdi>
         {r &&
           ` · ${[r.strategy, r.inPlace ? "in place" : r.provider && `on ${r.provider}`, r.target].filter(Boolean).join(" · ")}`}
       </p>

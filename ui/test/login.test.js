@@ -100,7 +100,7 @@ test("who has the right acts under their own name, until they log out", async ()
   await page.getByText("Paused by ann@example.com: lunch").waitFor();
 
   // A rollout asks again by itself, at any moment. The list asks only when it is told to.
-  await page.getByRole("link", { name: "Now" }).click();
+  await page.getByRole("banner").getByRole("link", { name: "Releases" }).click();
   const [unseen, other] = [await page.context().newPage(), await page.context().newPage()];
   await unseen.goto(home);
   await unseen.getByRole("link", { name: "cart", exact: true }).waitFor();

@@ -25,7 +25,7 @@ test("two thousand rollouts scroll as a dozen do", { timeout: 300_000 }, async (
     const drawn = () => page.locator("tr.row").count();
     assert.ok((await drawn()) < 100);
     // by name: the last one is at the end
-    await page.getByRole("button", { name: "Rollout", exact: true }).click();
+    await page.getByRole("button", { name: "Release", exact: true }).click();
     await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
     await page.getByRole("link", { name: "app-1999", exact: true }).waitFor();
     assert.ok((await drawn()) < 100);

@@ -212,7 +212,7 @@ test("find a gate that was left open, and close it", async () => {
   await turn("Open gate", /From now on/);
   const notice = page.getByText("Gate release-gate is open for every release.");
   await notice.waitFor();
-  await page.getByRole("main").getByRole("link", { name: "Rollouts" }).click();
+  await page.getByRole("main").getByRole("link", { name: "Releases" }).click();
   await page.getByRole("button", { name: "Gate left open 1" }).click();
   await row(page, "checkout").getByText("Gate left open: release-gate").waitFor();
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
