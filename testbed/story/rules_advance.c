@@ -105,7 +105,7 @@ static bool window_is_closed(const char *window, ms_t now_ms)
 /* A person's promote, a repair and users who follow the pods all pass gates on purpose. */
 static bool may_pass_gates(const struct stage *s, const struct asked *a)
 {
-    return a->skips || a->quick_revert_ms > 0 || is_disturbed(s) ||
+    return a->skips || is_disturbed(s) ||
            story_has(s, PROMOTES | PODS_FALL | BY_HAND | OTHER_TARGET | CLOCK_JUMPS);
 }
 
@@ -125,6 +125,10 @@ void rules_of_advance(struct stage *s, struct watched *w, const struct simkube_w
         return;
     if (in_place_was_let_through(w, stage_workload(s, w->target)))
         return; /* Kubernetes has rolled it out, and the status only records that */
+    if (may_be_quick_revert(w, &a)) { /* confirm-rollout is its only gate */
+        judge_refusals(s, w, &a, advance & STARTS);
+        return;
+    }
     judge_refusals(s, w, &a, advance);
     if (advance == STARTS &&
         window_is_closed(json_text(annotations_of(s, w), "coalmine.dev/window"), simkube_now(s->k)))

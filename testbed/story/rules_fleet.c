@@ -52,6 +52,7 @@ void fleet_change(struct stage *s, struct watched *w, const struct seen *now)
     bool promoted = w->seen.revision[SIDE_PRIMARY] &&
                     now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY];
     bool is_repaired = w->progress.pushed_while_down;
+    const struct asked a = asked_by(s, w);
 
     if (strcmp(now->phase, w->seen.phase) != 0 ||
         now->users.share[SIDE_CANARY] != w->seen.users.share[SIDE_CANARY])
@@ -59,7 +60,7 @@ void fleet_change(struct stage *s, struct watched *w, const struct seen *now)
     if (is_analysing(&w->seen) && strcmp(now->phase, "Failed") == 0)
         tie_to_partners(s, w);
     if (promoted && !story_has(s, COMMANDS | PROMOTES) && !is_repaired &&
-        !asked_by(s, w).quick_revert_ms)
+        !may_be_quick_revert(w, &a))
         judge_ties(s, w);
     if (strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0)
         w->progress.withdrawn =

@@ -14,7 +14,8 @@ static bool is_left_out(const struct stage *s, const struct watched *w, struct w
         return false;
     return other->seen.there && !other->seen.alike && !primary_is_unused(other) &&
            other->pushed_ms < w->progress.began_ms + TICK_MS && a.metrics && !a.skips &&
-           !a.quick_revert_ms && !other->checked[i].vouched && other->checked[i].good == 0;
+           !may_be_quick_revert(other, &a) && !other->checked[i].vouched &&
+           other->checked[i].good == 0;
 }
 
 void group_change(struct stage *s, struct watched *w, const struct seen *now)
@@ -31,7 +32,7 @@ void group_change(struct stage *s, struct watched *w, const struct seen *now)
         return;
     a = asked_by(s, w);
     /* A member whose primary has no pods is repaired without the others. */
-    if (a.skips || a.quick_revert_ms || w->seen.users.ready[SIDE_PRIMARY] == 0 ||
+    if (a.skips || may_be_quick_revert(w, &a) || w->seen.users.ready[SIDE_PRIMARY] == 0 ||
         w->checked[checked_index(w, now->revision[SIDE_CANARY])].vouched ||
         w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].vouched)
         return;

@@ -71,6 +71,18 @@ bool asked_has_hook(const struct asked *a, const char *type);
 /* What the newest answer of the gates of this type is: open or not. */
 bool has_gate(const struct stage *s, const struct asked *a, const char *type, bool open);
 
+/* ---- what a metric's judge makes of a reading: rules_judges.c ---- */
+
+/* The words of its annotation, or NULL. */
+const char *asked_judge(const struct stage *s, const struct watched *w, const char *metric);
+/* The number behind a word such as "gather="; 0 without it. */
+double asked_judge_number(const char *judge, const char *word);
+/* Does each verdict rest on one reading alone? */
+bool judges_keep_no_history(const struct stage *s, const struct watched *w, const struct asked *a);
+/* May the judge wait for more requests? */
+bool reading_has_too_few(const char *judge, const struct story_reading *r, const cJSON *metric);
+bool reading_is_disaster(const char *judge, const struct story_reading *r, const cJSON *metric);
+
 /* ---- what is so, and what has happened: rules_past.c ---- */
 
 bool is_rest(const char *phase);
@@ -112,6 +124,8 @@ const char *group_of(const struct stage *s, const struct watched *w);
 bool is_partner(const struct stage *s, const struct watched *w, const struct watched *other);
 /* The place of this revision in w->checked; it gets one if it has none. */
 size_t checked_index(struct watched *w, uint64_t revision);
+/* Did the primary run the target's revision within the time of a quick revert? */
+bool may_be_quick_revert(const struct watched *w, const struct asked *a);
 /* The checks of the target, as it was seen last, count for this revision too. */
 void checks_carry_over(struct watched *w, uint64_t revision);
 ms_t longer_ms(ms_t a, ms_t b);

@@ -200,6 +200,16 @@ bool is_partner(const struct stage *s, const struct watched *w, const struct wat
     return other != w && *group_of(s, w) && strcmp(group_of(s, w), group_of(s, other)) == 0;
 }
 
+bool may_be_quick_revert(const struct watched *w, const struct asked *a)
+{
+    for (size_t i = 0; a->quick_revert_ms > 0 && i < w->checked_count; i++) {
+        if (w->checked[i].revision == w->seen.revision[SIDE_CANARY] &&
+            w->checked[i].replaced_ms > 0)
+            return w->pushed_ms < w->checked[i].replaced_ms + a->quick_revert_ms + UPDATE_MS;
+    }
+    return false;
+}
+
 size_t checked_index(struct watched *w, uint64_t revision)
 {
     size_t i = 0;

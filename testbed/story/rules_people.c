@@ -208,19 +208,10 @@ void rules_hook(struct stage *s, struct watched *w, const char *url, bool says_y
 }
 
 /* The annotation that names the metric's judge, or NULL. */
-static const char *judge_of(const struct stage *s, const struct watched *w, const char *metric)
-{
-    const cJSON *annotations = annotations_of(s, w);
-    char name[200];
-
-    snprintf(name, sizeof(name), "coalmine.dev/judge.%s", metric);
-    return json_str_or(annotations, name, json_str(annotations, "coalmine.dev/judge"));
-}
-
 /* The requests of a long step add up to whole checks. A reading has a minute's. */
 static bool adds_up(const struct stage *s, const struct watched *w, const struct story_reading *r)
 {
-    const char *least = strstr(judge_of(s, w, r->metric), "min-samples=");
+    const char *least = strstr(asked_judge(s, w, r->metric), "min-samples=");
     const char *step = json_text(annotations_of(s, w), "coalmine.dev/step-lengths");
     int64_t weight = json_int(json_get(stage_canary(s, w->name), "status"), "canaryWeight", 0);
 
@@ -248,7 +239,7 @@ static bool hear_empty_answer(const struct stage *s, struct watched *w, const st
 static bool is_excused(const struct stage *s, const struct watched *w,
                        const struct story_reading *r, const cJSON *metric)
 {
-    const char *judge = judge_of(s, w, r->metric);
+    const char *judge = asked_judge(s, w, r->metric);
     const struct story_reading old = answers_reading(s, r->metric, w->seen.version[SIDE_PRIMARY]);
 
     return judge && strstr(judge, "if-primary-fails=pass") && reading_is_bad(&old, metric);
@@ -259,7 +250,8 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
     struct asked a = asked_by(s, w);
     uint64_t all = 0, bit = 0;
     const cJSON *metric;
-    bool bad = false, is_few;
+    const char *judge = asked_judge(s, w, r->metric);
+    bool bad = false, is_few = false;
 
     cJSON_ArrayForEach(metric, a.metrics)
     {
@@ -269,9 +261,12 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
         if (strcmp(asked_metric_name(metric), r->metric) == 0) {
             bit = (all + 1) >> 1;
             bad = reading_is_bad(r, metric) && !is_excused(s, w, r, metric);
+            is_few = reading_has_too_few(judge, r, metric);
+            w->checks.has_disaster |= reading_is_disaster(judge, r, metric);
         }
     }
-    threshold_hear(s, w, &a, bad);
+    threshold_hear(s, w, &a, bad && !is_few);
+    w->checks.gathers |= is_few || r->kind == READING_NONE;
     if (r->kind == READING_NONE)
         bad = hear_empty_answer(s, w, &a, r);
     else
@@ -285,16 +280,14 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
         w->failed_ms = stage_now(s);
     }
     w->waiting_ms = 0; /* it waits for its metrics, if at all, and not for pods */
-    /* If all of few requests fail, the verdict is certain. */
     if (r->kind != READING_VALUE)
         return;
-    is_few = r->requests >= 0 && r->value > 0 && judge_of(s, w, r->metric);
     if (is_few) {
         w->progress.was_quiet = true;
         if (!adds_up(s, w, r))
             return;
     }
-    if (w->is_in_place && judge_of(s, w, r->metric) &&
+    if (w->is_in_place && judge && !starts_with(judge, "threshold") &&
         r->value < answers_reading(s, r->metric, w->seen.version[SIDE_PRIMARY]).value)
         w->pods.suspect = true; /* a judge may compare the two versions */
     w->heard |= bit;
@@ -306,5 +299,5 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
     w->unjudged_ms = 0;
     if (!is_few) /* they may add up too late for the deadline */
         w->unchecked_ms = 0;
-    w->unread = w->overdue = w->unseen = false;
+    w->unread = w->overdue = w->checks.gathers = w->unseen = false;
 }

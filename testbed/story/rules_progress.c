@@ -92,6 +92,8 @@ static void judge_standstill(struct stage *s, struct watched *w, const struct as
                 s->story->startup_ms * w->seen.wanted[SIDE_PRIMARY] +
                 (a->checks + a->more_checks + a->threshold + 2 + lost_ticks(s)) * a->interval_ms;
 
+    if (w->progress.was_quiet) /* each check of this step may gather requests */
+        most += (a->threshold + a->more_checks) * a->gather_ms;
     count_time(&w->progress.standing_ms,
                due && !waits_for_somebody(s, w, a) && !waits_in_line(s, w), false, ms);
     if (w->progress.standing_ms > most)
@@ -181,7 +183,8 @@ static void judge_approval(struct stage *s, struct watched *w, const struct seen
 {
     size_t i = checked_index(w, now->revision[SIDE_PRIMARY]);
 
-    if (!w->checked[i].approved && !w->checked[i].vouched && !a->skips && !a->quick_revert_ms &&
+    if (!w->checked[i].approved && !w->checked[i].vouched && !a->skips &&
+        !may_be_quick_revert(w, a) &&
         strcmp(now->version[SIDE_PRIMARY], w->seen.version[SIDE_PRIMARY]) != 0 &&
         !story_has(s, BY_HAND))
         rule_broken(s, RULE_WORD, w, "a version is promoted that nobody has approved");
@@ -216,14 +219,14 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
         judge_revert(s, w, &a);
     }
     if (promoted && !w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].vouched &&
-        !a.skips && !a.quick_revert_ms && p->crashes > a.threshold &&
+        !a.skips && !may_be_quick_revert(w, &a) && p->crashes > a.threshold &&
         !has_annotation(s, w, "coalmine.dev/restarts"))
         rule_broken(s, RULE_EVIDENCE, w, "a version is promoted that keeps crashing");
     if (promoted && a.manual_weight > 0 && !primary_is_unused(w))
         judge_approval(s, w, now, &a);
     if (promoted) {
         p->ran_before = w->seen.revision[SIDE_PRIMARY];
-        p->replaced_ms = stage_now(s);
+        p->replaced_ms = w->checked[checked_index(w, p->ran_before)].replaced_ms = stage_now(s);
         p->promotions++;
     }
     if (pushed) {

@@ -1,33 +1,18 @@
 /* A release is rolled back with its `threshold`-th bad check, neither sooner nor later. */
-#include <string.h>
-
-#include "adapters/base/json_build.h"
 #include "engine/least.h"
 #include "testbed/story/rules_parts.h"
 
 #define DUE_REQUESTS 2 /* the operator waits for five, which it estimates from the primary's */
 
-static bool has_judge(const struct stage *s, const struct watched *w)
+/* Does each bad value with enough requests make one failed check? */
+static bool counts_plainly(const struct stage *s, const struct watched *w, const struct asked *a)
 {
-    const cJSON *annotation;
-
-    cJSON_ArrayForEach(annotation, annotations_of(s, w))
-    {
-        if (strncmp(annotation->string, "coalmine.dev/judge", strlen("coalmine.dev/judge")) == 0)
-            return true;
-    }
-    return false;
-}
-
-/* Does each bad value that the operator hears make one failed check? */
-static bool counts_plainly(const struct stage *s, const struct watched *w)
-{
-    return is_prompt(s) && is_plain(s) && lost_ticks(s) == 0 && !has_judge(s, w);
+    return is_prompt(s) && is_plain(s) && lost_ticks(s) == 0 && judges_keep_no_history(s, w, a);
 }
 
 bool threshold_may_be_reached(const struct stage *s, const struct watched *w, const struct asked *a)
 {
-    if (a->watches || !counts_plainly(s, w))
+    if (a->watches || w->checks.has_disaster || !counts_plainly(s, w, a))
         return w->failed > 0;
     return w->failed >= most(a->threshold, 1);
 }
@@ -47,7 +32,7 @@ void threshold_hear(struct stage *s, struct watched *w, const struct asked *a, b
 
     if (!is_analysing(&w->seen) || stage_now(s) < c->bad_ms + a->interval_ms / 2)
         return; /* a check asks for each of its metrics */
-    if (c->bad >= most(a->threshold, 1) && counts_plainly(s, w))
+    if (c->bad >= most(a->threshold, 1) && counts_plainly(s, w, a))
         rule_broken(s, RULE_THRESHOLD, w, "a version is checked again after %d bad checks",
                     (int)c->bad);
     if (is_bad && stage_now(s) > w->pushed_ms + TICK_MS) { /* or it was for the version before */
@@ -60,6 +45,8 @@ void threshold_change(const struct stage *s, struct watched *w, const struct see
 {
     if (!is_analysing(now) || now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY])
         w->checks.bad = 0;
-    if (is_rest(w->seen.phase))
+    if (is_rest(w->seen.phase)) {
         w->checks.value_ms = stage_now(s);
+        w->checks.has_disaster = w->checks.gathers = false;
+    }
 }

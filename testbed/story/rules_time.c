@@ -101,6 +101,8 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
     count_time(&w->unseen_ms, new && w->unseen && !is_blocked(s), false, ms);
     if (w->unread) /* that has a limit of its own, and the other one goes on after it */
         most += longer_ms(most, UNREAD_MS);
+    if (w->checks.gathers) /* so has the wait for requests */
+        most += a->gather_ms;
     if (w->overdue) /* the wait for requests is over, and each empty answer now fails a check */
         most += a->threshold * a->interval_ms;
     if (a->metrics &&

@@ -160,6 +160,8 @@ struct declared_facts {
 /* What the rules about the threshold remember (rules_threshold.c). */
 struct check_facts {
     int64_t bad;   /* checks of the target's revision that are certainly bad, in this analysis */
+    bool has_disaster; /* one of them may end the release alone */
+    bool gathers;      /* a reading since the last whole check had too few requests */
     ms_t bad_ms;   /* when the last of them was */
     ms_t value_ms; /* when the canary last had a value, or its release began */
 };
@@ -213,6 +215,7 @@ struct watched {
     struct {
         uint64_t revision;
         unsigned good; /* checks */
+        ms_t replaced_ms; /* when the primary last left it; 0 = never */
         bool vouched;
         bool confirmed; /* a confirm-promotion webhook has said yes */
         bool by_hand; /* a person has promoted it */

@@ -53,6 +53,7 @@ struct draft {
     bool takes_turns, grouped, autoscaled;
     enum { PORT_NONE, PORT_UNNAMED, PORT_NAMED } port; /* each version listens on its own */
     bool taken_over; /* the app has a Service and a route before the Canary comes */
+    int64_t gather_s; /* about how long a check waits for its requests */
     int64_t opens_s; /* when the window for releases opens; 0 = there is none */
 };
 
@@ -70,6 +71,11 @@ void draft_item(struct strbuf *b, const char *format, ...) __attribute__((format
 /* Another app with a Canary of its own: more members of its container, and of its Canary's spec. */
 void draft_other(struct draft *d, const char *container, const char *spec);
 
+/* first_canary.c */
+void draw_first_canary(struct draft *d);
+void draw_first_releases(struct draft *d);
+/* troubles_verdicts.c */
+void trouble_webhook_says_no(struct draft *d);
 /* troubles.c */
 void trouble_before_its_window(struct draft *d);
 /* troubles_production.c */

@@ -45,7 +45,7 @@ void draft_happen(struct draft *d, int64_t at_ms, const char *format, ...)
 int64_t draft_under_way(struct draft *d)
 {
     return (d->release_s + d->interval_s) * 1000 +
-           draft_between(d, 0, (d->steps + 3) * d->interval_s * 1000);
+           draft_between(d, 0, ((d->steps + 3) * d->interval_s + d->steps * d->gather_s) * 1000);
 }
 
 void draft_item(struct strbuf *b, const char *format, ...)
@@ -285,7 +285,7 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
         write_line(d, &d->lines[i], out);
         last = d->lines[i].at_ms > last ? d->lines[i].at_ms : last;
     }
-    last = last / 1000 + REST_S;
+    last = last / 1000 + REST_S + (d->steps + d->threshold) * d->gather_s;
     strbuf_addf(out, "until: %llds\n", (long long)last);
     if (d->good && d->calm)
         strbuf_addf(
@@ -296,16 +296,38 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
     write_documents(d, out);
 }
 
-void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
+static struct draft *new_draft(uint64_t seed, uint64_t troubles)
 {
     struct draft *d = calloc(1, sizeof(*d));
+
+    if (d == NULL)
+        return NULL;
+    d->r = rng_init(seed, 0, 1);
+    d->good = d->calm = true;
+    d->in_place = (troubles & TROUBLES_IN_PLACE) != 0;
+    return d;
+}
+
+static void write_and_free(struct draft *d, uint64_t seed, struct strbuf *out)
+{
+    write_draft(d, seed, out);
+    strbuf_release(&d->spec);
+    strbuf_release(&d->analysis);
+    strbuf_release(&d->webhooks);
+    strbuf_release(&d->metrics);
+    strbuf_release(&d->hooks);
+    strbuf_release(&d->annotations);
+    strbuf_release(&d->documents);
+    free(d);
+}
+
+void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
+{
+    struct draft *d = new_draft(seed, troubles);
     struct rng steps = rng_init(seed, 0, 8);
 
     if (d == NULL)
         return;
-    d->r = rng_init(seed, 0, 1);
-    d->good = d->calm = true;
-    d->in_place = (troubles & TROUBLES_IN_PLACE) != 0;
     d->has_troubles = (troubles & troubles_all()) != 0;
     draw_canary(d, &steps);
     draw_releases(d);
@@ -320,13 +342,16 @@ void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
     if (troubles & TROUBLES_EVERYDAY)
         draw_everyday(d, seed);
     draw_quota(d);
-    write_draft(d, seed, out);
-    strbuf_release(&d->spec);
-    strbuf_release(&d->analysis);
-    strbuf_release(&d->webhooks);
-    strbuf_release(&d->metrics);
-    strbuf_release(&d->hooks);
-    strbuf_release(&d->annotations);
-    strbuf_release(&d->documents);
-    free(d);
+    write_and_free(d, seed, out);
+}
+
+void story_draw_first_canary(uint64_t seed, uint64_t troubles, struct strbuf *out)
+{
+    struct draft *d = new_draft(seed, troubles);
+
+    if (d == NULL)
+        return;
+    draw_first_canary(d);
+    draw_first_releases(d);
+    write_and_free(d, seed, out);
 }

@@ -10,6 +10,8 @@ struct swarm;
 
 /* The file of a life in which up to three of these troubles happen (a set: troubles.h). */
 void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out);
+/* The same for the Canary that `init` writes. Of `troubles`, only TROUBLES_IN_PLACE counts. */
+void story_draw_first_canary(uint64_t seed, uint64_t troubles, struct strbuf *out);
 /*
  * Leave out line after line of a file while it still goes wrong in the same way, in at most
  * `lives_max` lives. Returns the lives lived.

@@ -54,20 +54,25 @@ int swarm_exit_of(int code)
     return code == 0 ? EXIT_YES : code == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
 }
 
-bool swarm_read_troubles(const char *list, uint64_t *ret_set)
+#define FIRST_CANARY "first-canary"
+
+bool swarm_read_troubles(const char *list, struct swarm_run *run)
 {
     const char *name;
 
-    *ret_set = list ? 0 : troubles_all();
+    run->troubles = list ? 0 : troubles_all();
     for (const char *at = list ? list : ""; *at;) {
         size_t len = strcspn(at, ",");
         uint64_t found = troubles_find(at, len);
 
-        if (found == 0) {
-            fprintf(stderr,
-                    "coalmine swarm: --troubles: unknown trouble \"%.*s\"; there are all, verdicts, "
-                    "everyday",
-                    (int)len, at);
+        if (len == strlen(FIRST_CANARY) && strncmp(at, FIRST_CANARY, len) == 0) {
+            run->first_canary = true;
+        } else if (found == 0) {
+            fprintf(
+                stderr,
+                "coalmine swarm: --troubles: unknown trouble \"%.*s\"; there are all, verdicts, "
+                "everyday, " FIRST_CANARY,
+                (int)len, at);
             for (int i = 0; i < RULE_COUNT && story_rule_switch((enum story_rule)i); i++)
                 fprintf(stderr, ", %s", story_rule_switch((enum story_rule)i));
             for (size_t i = 0; (name = troubles_name(i)) != NULL; i++)
@@ -75,8 +80,13 @@ bool swarm_read_troubles(const char *list, uint64_t *ret_set)
             fprintf(stderr, "\n");
             return false;
         }
-        *ret_set |= found;
+        run->troubles |= found;
         at += len + (at[len] == ',');
+    }
+    if (run->first_canary && (run->troubles & ~TROUBLES_IN_PLACE)) {
+        fprintf(stderr,
+                "coalmine swarm: --troubles: " FIRST_CANARY " combines only with in-place\n");
+        return false;
     }
     return true;
 }
@@ -132,6 +142,7 @@ int swarm_play_story(const struct swarm_run *run, struct arena *arena,
 
 int swarm_live_story(const struct swarm_run *run, uint64_t seed)
 {
+    const char *name = run->troubles & TROUBLES_IN_PLACE ? "in-place-story" : "story";
     struct arena *arena = arena_new(0);
     struct strbuf text = STRBUF_INIT;
     struct story_result result;
@@ -139,7 +150,9 @@ int swarm_live_story(const struct swarm_run *run, uint64_t seed)
     struct story story;
     int code = EXIT_WORLD;
 
-    story_draw(seed, run->troubles, &text);
+    if (run->first_canary)
+        name = run->troubles & TROUBLES_IN_PLACE ? "in-place-" FIRST_CANARY : FIRST_CANARY;
+    (run->first_canary ? story_draw_first_canary : story_draw)(seed, run->troubles, &text);
     file.source = strbuf_str(&text);
     file.len = text.len;
     if (arena && !text.failed)
@@ -148,8 +161,7 @@ int swarm_live_story(const struct swarm_run *run, uint64_t seed)
         printf("FAILED seed=%llu: %s\n", (unsigned long long)seed, result.wrongs[0].text);
         if (!run->whole)
             printf("  shrunk in %u lives\n", story_shrink(run->from, &text, SHRINK_LIVES));
-        code = swarm_print_file(run, run->troubles & TROUBLES_IN_PLACE ? "in-place-story" : "story",
-                                seed, &text);
+        code = swarm_print_file(run, name, seed, &text);
     } else if (code == EXIT_INPUT) {
         fprintf(stderr, "%s", strbuf_str(&text)); /* drawn, and yet no story */
     }

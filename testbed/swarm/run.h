@@ -15,7 +15,7 @@ struct swarm_run {
     const char *keep;  /* the folder for lives that fail, or NULL */
     bool trace, whole; /* do not shrink */
     uint64_t troubles; /* that stories may have: testbed/swarm/troubles.h */
-    bool only_stories;
+    bool only_stories, first_canary;
 };
 
 void swarm_print_line(void *ctx, const char *line);
@@ -27,7 +27,7 @@ int swarm_print_file(const struct swarm_run *run, const char *name, uint64_t see
 int swarm_exit_of(int code);
 
 /* Names with commas; NULL = those that are on. False after saying what is wrong. */
-bool swarm_read_troubles(const char *list, uint64_t *ret_set);
+bool swarm_read_troubles(const char *list, struct swarm_run *run);
 /* Read a story, and print its mistakes. An exit code. */
 int swarm_read_story(struct arena *arena, const struct swarm_text *text, struct story *ret_story);
 void swarm_print_wrongs(FILE *out, const char *path, const struct story_result *r);

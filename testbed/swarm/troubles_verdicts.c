@@ -6,7 +6,7 @@
 #define SUCCESS_RATE "{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}"
 
 /* A webhook says no from the start or from some time on, and may say yes again later. */
-static void webhook_says_no(struct draft *d)
+void trouble_webhook_says_no(struct draft *d)
 {
     static const char *const types[] = {"confirm-rollout", "pre-rollout", "rollout",
                                         "confirm-promotion"};
@@ -110,9 +110,9 @@ static void autoscaler_is_raised_at_rest(struct draft *d)
 
 void draw_verdicts(struct draft *d)
 {
-    static void (*const kinds[])(struct draft *) = {webhook_says_no,
-                                                    webhook_says_no,
-                                                    webhook_says_no,
+    static void (*const kinds[])(struct draft *) = {trouble_webhook_says_no,
+                                                    trouble_webhook_says_no,
+                                                    trouble_webhook_says_no,
                                                     webhook_is_slow,
                                                     webhook_is_slow,
                                                     second_metric,

@@ -31,9 +31,11 @@ static const char *const texts[PLANT_COUNT] = {
  * moves the faults of a seed. Then all are searched, which is slow, so note the new one here.
  */
 #define CRASHES "crashes" /* no trouble, but the lives of crash_breaks() */
+#define FIRST_CANARY "first-canary"
 static const struct known {
     const char *trouble;
     uint64_t seed;
+    bool with_first_canary; /* it must be found with the Canary that `init` writes too */
 } known[PLANT_COUNT] = {
     [PLANT_STATUS_BEFORE_ROUTES] = {.seed = 4},
     [PLANT_NO_FENCE] = {.seed = 120},
@@ -70,17 +72,17 @@ static const struct known {
     [PLANT_RETURN_AT_ONCE] = {.trouble = "production-sent-home"},
     [PLANT_INHERIT_DEADLINE] = {.trouble = "repaired-late"},
     [PLANT_FORGET_UNJUDGED] = {.trouble = "refused-part"},
-    [PLANT_IGNORE_PRE_ROLLOUT] = {.trouble = "verdicts", .seed = 39},
-    [PLANT_IGNORE_ROLLOUT_HOOK] = {.trouble = "verdicts", .seed = 25},
-    [PLANT_IGNORE_ROLLOUT_GATE] = {.trouble = "verdicts", .seed = 13},
-    [PLANT_IGNORE_TRAFFIC_GATE] = {.trouble = "verdicts"},
-    [PLANT_IGNORE_WINDOW] = {.trouble = "verdicts", .seed = 24},
+    [PLANT_IGNORE_PRE_ROLLOUT] = {.trouble = "verdicts", .seed = 39, .with_first_canary = true},
+    [PLANT_IGNORE_ROLLOUT_HOOK] = {.trouble = "verdicts", .seed = 25, .with_first_canary = true},
+    [PLANT_IGNORE_ROLLOUT_GATE] = {.trouble = "verdicts", .seed = 13, .with_first_canary = true},
+    [PLANT_IGNORE_TRAFFIC_GATE] = {.trouble = "verdicts", .with_first_canary = true},
+    [PLANT_IGNORE_WINDOW] = {.trouble = "verdicts", .seed = 24, .with_first_canary = true},
     [PLANT_IGNORE_SECOND_METRIC] = {.trouble = "verdicts", .seed = 19},
     [PLANT_IGNORE_MAXIMUM] = {.trouble = "verdicts", .seed = 16},
     [PLANT_IGNORE_TEMPLATES] = {.trouble = "verdicts"},
     [PLANT_JUDGE_AT_ONCE] = {.trouble = "verdicts", .seed = 104},
-    [PLANT_ROLL_BACK_EARLY] = {.trouble = "verdicts"},
-    [PLANT_ROLL_BACK_LATE] = {.trouble = "verdicts"},
+    [PLANT_ROLL_BACK_EARLY] = {.trouble = "verdicts", .with_first_canary = true},
+    [PLANT_ROLL_BACK_LATE] = {.trouble = "verdicts", .with_first_canary = true},
     [PLANT_NAN_PASSES] = {.trouble = "everyday"},
     [PLANT_EMPTY_PASSES] = {.trouble = "everyday"},
     [PLANT_EMPTY_FAILS] = {.trouble = "everyday"},
@@ -154,14 +156,14 @@ static bool goes_wrong(struct swarm *from, struct arena *arena, const char *text
     return r.wrong_count > 0;
 }
 
-/* And the story. */
+/* And the story. Without troubles, it is that of the first Canary. */
 static bool story_breaks(struct swarm *from, uint64_t seed, uint64_t troubles, struct finding *f)
 {
     struct arena *arena = arena_new(0);
     struct strbuf text = STRBUF_INIT;
     bool wrong;
 
-    story_draw(seed, troubles, &text);
+    (troubles ? story_draw : story_draw_first_canary)(seed, troubles, &text);
     wrong = goes_wrong(from, arena, strbuf_str(&text), text.len, f);
     strbuf_release(&text);
     arena_free(arena);
@@ -175,6 +177,8 @@ static bool breaks(struct swarm *from, enum plant plant, uint64_t seed, const ch
     plant_now = plant;
     if (trouble && strcmp(trouble, CRASHES) == 0)
         return crash_breaks(from, seed, f);
+    if (trouble && strcmp(trouble, FIRST_CANARY) == 0)
+        return story_breaks(from, seed, 0, f);
     if (trouble)
         return story_breaks(from, seed, troubles_find(trouble, strlen(trouble)), f);
     return plan_breaks(from, seed, f) || story_breaks(from, seed, troubles_all(), f) ||
@@ -209,6 +213,8 @@ static bool is_found(struct swarm *from, enum plant plant, bool by_known, uint64
     else
         found = (by_known && look_for(from, plant, NULL, k->seed, k->seed)) ||
                 look_for(from, plant, NULL, 1, last);
+    if (found && k->with_first_canary)
+        found = look_for(from, plant, FIRST_CANARY, 1, CHECKED_SEEDS);
     if (!found)
         printf("%2d  %-62s NOT FOUND\n", plant, texts[plant]);
     fflush(stdout);

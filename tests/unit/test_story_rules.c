@@ -350,13 +350,14 @@ START_TEST(a_refused_promotion_takes_its_configs_back)
 }
 END_TEST
 
-static void play_seeds(uint64_t troubles, uint64_t count)
+static void play_seeds(void (*draw)(uint64_t, uint64_t, struct strbuf *), uint64_t troubles,
+                       uint64_t count)
 {
-    for (uint64_t seed = 1; seed <= count; seed++) {
+    for (uint64_t seed = 1; seed <= count; seed += suite_step()) {
         struct strbuf text = STRBUF_INIT;
         struct story_result r;
 
-        story_draw(seed, troubles, &text);
+        draw(seed, troubles, &text);
         r = play(strbuf_str(&text));
         ck_assert_msg(r.wrong_count == 0, "seed %d: %s\n%s", (int)seed, r.wrongs[0].text,
                       strbuf_str(&text));
@@ -367,22 +368,29 @@ static void play_seeds(uint64_t troubles, uint64_t count)
 /* Releases good and bad, with troubles. */
 START_TEST(no_rule_is_broken_in_lives_of_chance)
 {
-    play_seeds(troubles_all(), SEEDS);
+    play_seeds(story_draw, troubles_all(), SEEDS);
 }
 END_TEST
 
 /* tests/plants shows that these seeds notice an ignored webhook, gate, window or metric. */
 START_TEST(no_rule_is_broken_where_one_answer_decides)
 {
-    play_seeds(TROUBLES_VERDICTS, SEEDS);
-    play_seeds(TROUBLES_VERDICTS | TROUBLES_IN_PLACE, SEEDS / 5);
+    play_seeds(story_draw, TROUBLES_VERDICTS, SEEDS);
+    play_seeds(story_draw, TROUBLES_VERDICTS | TROUBLES_IN_PLACE, SEEDS / 5);
 }
 END_TEST
 
 START_TEST(no_rule_is_broken_on_ordinary_days)
 {
-    play_seeds(TROUBLES_EVERYDAY, SEEDS);
-    play_seeds(TROUBLES_EVERYDAY | TROUBLES_IN_PLACE, SEEDS / 5);
+    play_seeds(story_draw, TROUBLES_EVERYDAY, SEEDS);
+    play_seeds(story_draw, TROUBLES_EVERYDAY | TROUBLES_IN_PLACE, SEEDS / 5);
+}
+END_TEST
+
+START_TEST(no_rule_is_broken_with_the_canary_of_init)
+{
+    play_seeds(story_draw_first_canary, 0, SEEDS);
+    play_seeds(story_draw_first_canary, TROUBLES_IN_PLACE, SEEDS / 5);
 }
 END_TEST
 
@@ -463,6 +471,7 @@ static const struct test tests[] = {
     TEST(no_rule_is_broken_in_lives_of_chance),
     TEST(no_rule_is_broken_where_one_answer_decides),
     TEST(no_rule_is_broken_on_ordinary_days),
+    TEST(no_rule_is_broken_with_the_canary_of_init),
     TEST_EACH(the_seeds_draw_each_kind_of_day, ways),
     TEST_EACH(a_gateway_that_accepts_the_route_excuses_no_rollback, early_rollbacks),
     TEST(a_life_that_goes_wrong_is_made_small),

@@ -555,7 +555,7 @@ static int init_deployment(struct init *in, const struct object *deployment)
         in->files.kustomizations
             ? kustomizations_overlay(in->files.kustomizations, deployment->file)
             : (struct overlay){0};
-    const struct object *former = canary_of(&in->all, deployment);
+    const struct object *former = canary_of_deployment(&in->all, deployment);
     struct app_wishes wishes = {.ns = in->wanted.ns,
                                 .provider = args_get(args, "provider", NULL),
                                 .gateway = args_get(args, "gateway", NULL),

@@ -69,7 +69,8 @@ static int live_plan(const struct swarm_run *run, uint64_t seed)
 
 static int live_seed(const struct swarm_run *run, uint64_t seed)
 {
-    bool has_plan = !run->only_stories || run->troubles == TROUBLES_IN_PLACE;
+    bool has_plan =
+        !run->first_canary && (!run->only_stories || run->troubles == TROUBLES_IN_PLACE);
     int plan = has_plan ? live_plan(run, seed) : EXIT_YES, story = swarm_live_story(run, seed);
 
     return plan > story ? plan : story;
@@ -79,15 +80,18 @@ static int live_seed(const struct swarm_run *run, uint64_t seed)
 static int live_all(const struct swarm_run *run, uint64_t first, uint64_t count, uint64_t offset,
                     uint64_t stride)
 {
-    struct swarm_run in_place = *run;
+    struct swarm_run in_place = *run, first_canary = *run;
     int code = EXIT_YES, one;
 
     in_place.troubles = TROUBLES_IN_PLACE;
+    first_canary.first_canary = true;
     for (uint64_t i = offset; i < count && code != EXIT_WORLD; i += stride) {
         one = live_seed(run, first + i);
         code = one > code ? one : code;
         if (!run->only_stories && (first + i) % IN_PLACE_EVERY == 0)
             one = live_seed(&in_place, first + i);
+        if (!run->only_stories && (first + i) % IN_PLACE_EVERY == 1)
+            one = live_seed(&first_canary, first + i);
         code = one > code ? one : code;
     }
     return code;
@@ -189,7 +193,7 @@ static int run(const struct args *args)
     if (!args_int(args, "seeds", 1, INT64_MAX / 2, 1000, &seeds) ||
         !args_int(args, "seed", 0, INT64_MAX / 2, 1, &first) ||
         !args_int(args, "jobs", 1, 256, 1, &jobs) ||
-        !swarm_read_troubles(args_get(args, "troubles", NULL), &run.troubles))
+        !swarm_read_troubles(args_get(args, "troubles", NULL), &run))
         return EXIT_USAGE;
     run.from = swarm_new();
     if (run.from == NULL)

@@ -109,7 +109,8 @@ bool app_holds_replicas(const struct app *app);
 /* May it come from an overlay that would rename the Canary and its templates too? */
 bool app_may_be_renamed(const struct app *app);
 /* The Canary that releases this Deployment already, or NULL. */
-const struct object *canary_of(const struct objects *all, const struct object *deployment);
+const struct object *canary_of_deployment(const struct objects *all,
+                                          const struct object *deployment);
 /* As object_after and objects_find, from the place of the Deployment. */
 const struct object *app_next(const struct app *app, const struct object *o);
 const struct object *app_object(const struct app *app, const char *group, const char *kind,

@@ -488,7 +488,8 @@ bool app_may_be_renamed(const struct app *app)
     return app->tool != TOOL_HELM && app->tool != TOOL_KUSTOMIZE && !text_is(label, d->name);
 }
 
-const struct object *canary_of(const struct objects *all, const struct object *deployment)
+const struct object *canary_of_deployment(const struct objects *all,
+                                          const struct object *deployment)
 {
     for (const struct object *o = NULL; (o = object_after(all, deployment, o));) {
         const struct node *target = node_get(o->spec, "targetRef");
@@ -536,7 +537,7 @@ static const char *read_objects(struct app *app)
 {
     const struct app_wishes *wishes = app->wishes;
 
-    app->former = canary_of(app->all, app->deployment);
+    app->former = canary_of_deployment(app->all, app->deployment);
     if (app->former && app->all->from_cluster && !wishes->saves_series)
         return arena_printf(
             app->all->arena,

@@ -1,0 +1,97 @@
+/* The Canary that `coalmine init` writes, with users whose single requests chance sends to a side.
+ */
+#include "testbed/swarm/draft.h"
+
+enum { FIRST_WEIGHT = 25, MAX_WAIT_S = 1200 };
+
+static void draw_route(struct draft *d)
+{
+    d->by_pods = d->in_place || draft_chance(d, 50);
+    d->provider = d->by_pods ? "kubernetes" : "istio";
+    d->taken_over = d->in_place;
+    if (d->in_place)
+        draft_item(&d->annotations, "coalmine.dev/in-place: 'true'");
+    else if (d->by_pods)
+        draft_item(&d->annotations, "coalmine.dev/weight-by: pods");
+}
+
+void draw_first_canary(struct draft *d)
+{
+    static const struct {
+        int per_minute, gather;
+    } services[] = {{6, 7}, {30, 40}, {60, 100}, {300, 100}};
+    const int size = draft_number(d, 0, 3), gather = services[size].gather;
+
+    d->strategy = STEPS;
+    d->interval_s = 60;
+    d->deadline_s = 600;
+    d->threshold = 3;
+    d->steps = 2;
+    d->replicas = draft_between(d, 2, 8);
+    d->release_s = draft_between(d, 180, 240);
+    d->traffic = services[size].per_minute;
+    d->gather_s = INT64_C(60) * 100 * gather / (FIRST_WEIGHT * d->traffic);
+    d->judged = true;
+    draw_route(d);
+    draft_item(
+        &d->annotations,
+        "coalmine.dev/rollback: at-once, coalmine.dev/quick-revert: 24h, "
+        "coalmine.dev/judge.request-success-rate: threshold gather=%d max-wait=%ds disaster=50",
+        gather, MAX_WAIT_S);
+    draft_item(&d->analysis, "interval: 1m, threshold: 3, stepWeights: [%d, 50]", FIRST_WEIGHT);
+}
+
+static void is_reverted(struct draft *d)
+{
+    const int64_t at = draft_under_way(d) + (draft_chance(d, 50) ? 0 : 1800000);
+
+    draft_happen(d, at, "deploy: v1");
+    if (draft_chance(d, 50))
+        draft_happen(d, at + draft_between(d, 10000, 900000), "deploy: v2");
+    else
+        d->ends_with = "promoted: v1";
+}
+
+static void is_paused(struct draft *d)
+{
+    const int64_t at = draft_under_way(d);
+
+    draft_happen(d, at, "command: pause");
+    draft_happen(d, at + draft_between(d, 60000, 3000000), "command: resume");
+}
+
+static void is_replaced(struct draft *d)
+{
+    draft_happen(d, draft_under_way(d), "deploy: v3");
+    d->ends_with = "promoted: v3";
+}
+
+static void loses_its_operator(struct draft *d)
+{
+    draft_happen(d, draft_under_way(d), "restart: true");
+}
+
+void draw_first_releases(struct draft *d)
+{
+    static const char *const faults[] = {"request-success-rate: {versions: {v2: 10}}",
+                                         "request-success-rate: {versions: {v2: 70}}"};
+    static void (*const events[])(struct draft *) = {is_reverted,
+                                                     is_paused,
+                                                     is_replaced,
+                                                     loses_its_operator,
+                                                     trouble_webhook_says_no,
+                                                     trouble_webhook_says_no,
+                                                     trouble_before_its_window};
+
+    draft_happen(d, d->release_s * 1000 + draft_between(d, 0, 999), "deploy: v2");
+    d->good = draft_chance(d, 50);
+    if (!d->good) {
+        draft_item(&d->metrics, "%s",
+                   faults[draft_between(d, 0, sizeof faults / sizeof *faults - 1)]);
+        d->ends_with = "promoted: v1";
+    }
+    if (draft_chance(d, 70)) {
+        d->calm = false;
+        events[draft_between(d, 0, sizeof events / sizeof *events - 1)](d);
+    }
+}
