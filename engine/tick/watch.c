@@ -1,5 +1,6 @@
 /* Steps of their own length, and the watch before the promotion. engine/pace.h counts checks. */
 #include "engine/pace.h"
+#include "engine/plant.h"
 #include "engine/tick/tick.h"
 
 /* A canary that stands in for the primary has all users too, but nowhere to send them back to. */
@@ -150,5 +151,5 @@ flow_t watch_at_gate(struct tick *t)
 
 bool uses_up_threshold(const struct tick *t)
 {
-    return t->r->status.failed_checks + 1 >= t->s->analysis.threshold;
+    return t->r->status.failed_checks + 1 - PLANTED(ROLL_BACK_LATE) >= t->s->analysis.threshold;
 }

@@ -39,14 +39,15 @@ static void load_changes(struct draft *d)
         return;
     d->load = draft_between(d, 2, 6);
     if (draft_chance(d, 50)) {
-        draft_item(&d->webhooks, "{name: office, type: confirm-promotion, url: \"http://office/\"}");
-        draft_item(&d->hooks, "office: closed");
+        draft_item(&d->webhooks,
+                   "{name: review, type: confirm-promotion, url: \"http://review/\"}");
+        draft_item(&d->hooks, "review: closed");
         if (d->strategy == STEPS && !d->manual && !d->has_troubles) /* each side has half */
             strbuf_adds(&d->documents,
                         "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: "
                         "podinfo}, spec: {analysis: {maxWeight: 50, stepWeight: 25}}}\n");
         draft_happen(d, d->release_s * 1000 + 420000, "load: %d", draft_number(d, 10, 16));
-        draft_happen(d, d->release_s * 1000 + 1020000, "open: office");
+        draft_happen(d, d->release_s * 1000 + 1020000, "open: review");
         return;
     }
     for (int times = draft_number(d, 1, 3); times > 0; times--) {
