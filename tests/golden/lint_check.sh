@@ -39,29 +39,15 @@ if scripts/tidy no-such-file.c >"$dir/out" 2>&1 || ! grep -q 'no file no-such-fi
     exit 1
 fi
 
-# New is what was added since a commit, however long ago. A move keeps a file's age, also when it is rewritten afterwards.
+# New is every source file that the list of old ones lacks. No history is needed, and what a build leaves does not count.
 new_files=$PWD/scripts/new-files
-mkdir "$dir/history"
-cd "$dir/history"
-export GIT_{AUTHOR,COMMITTER}_{NAME=test,EMAIL=test@example.com,DATE=2001-01-01T00:00:00Z}
-commit() { git add --all && git commit -q --no-gpg-sign -m "$1"; }
-git init -q .
-seq 100 200 >old.c; seq 300 400 >other.c; seq 500 600 >edited.c
-commit 'before the checks'
-since=$(git rev-parse HEAD)
-seq 700 800 >new.c; seq 900 999 >gone.c; echo more >>edited.c
-commit 'add files'
-mv old.c old_moved.c; mv new.c new_moved.c; rm gone.c
-commit 'move files'
-echo rewritten >old_moved.c
-commit 'rewrite one'
-mv other.c other_moved.c; echo 'echo' >untracked.sh
-got=$("$new_files" "$since" | xargs)
-if [ "$got" != 'new_moved.c untracked.sh' ] || ! git diff --cached --quiet; then
+mkdir -p "$dir"/tree/{scripts,build/gen,build-opt,ui/node_modules}
+cd "$dir/tree"
+printf '# a comment\nold.c\ngone.c\n' >scripts/old-files.txt
+touch old.c bold.c notes.md build/gen/page.h build-opt/page.h ui/node_modules/a.ts ui/page.tsx
+echo '#!/bin/sh' >ui/build
+got=$("$new_files" | xargs)
+if [ "$got" != 'bold.c ui/build ui/page.tsx' ]; then
     echo "the new files are: $got"
-    exit 1
-fi
-if "$new_files" >"$dir/out" 2>&1 || ! grep -q 'history does not reach back' "$dir/out"; then
-    echo "new-files does without the history: $(cat "$dir/out")"
     exit 1
 fi
