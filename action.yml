@@ -14,8 +14,8 @@ inputs:
     description: The release to install. Empty takes the version of this action.
     default: ""
   address:
-    description: Where the releases are.
-    default: https://github.com/coalmine-dev/coalmine/releases/download
+    description: Where the releases are. Empty takes the repository that this action came from.
+    default: ""
 runs:
   using: composite
   steps:
@@ -26,4 +26,5 @@ runs:
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_VERSION: ${{ inputs.version }}
         INPUT_ADDRESS: ${{ inputs.address }}
+        ACTION_REPOSITORY: ${{ github.action_repository }}
       run: '"$GITHUB_ACTION_PATH/scripts/package/action"'

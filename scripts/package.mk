@@ -1,4 +1,5 @@
 # Installing, and what a release is made of. docs/start/install.md tells how to use each target.
+# REPOSITORY=OWNER/NAME says who publishes, and everything that is packed follows it (scripts/package/owner.sh).
 
 # ---- make install, make uninstall ---------------------------------------------------------------------------
 DESTDIR ?=
@@ -16,7 +17,7 @@ install: | $(filter all ui,$(MAKECMDGOALS))
 	@STRIP='$(STRIP)' scripts/package/install '$(BUILD)/coalmine' '$(MANUAL)' '$(PLACE)' '$(INSTALLED_PREFIX)'
 uninstall:
 	@scripts/package/uninstall '$(PLACE)'
-CHECK_SCRIPTS += $(patsubst %,tests/package/%.sh,actionlint install published version)
+CHECK_SCRIPTS += $(patsubst %,tests/package/%.sh,actionlint install owner published version)
 
 # ---- packages: make deb, make deb ARCH=arm64, make dist -------------------------------------------------------
 # What is packed is built apart, without debug information: so its bytes do not depend on the folder. Another
@@ -72,7 +73,7 @@ tarball-macos: $(BUILD)/coalmine
 # ---- images: make image, make image-loadtester -------------------------------------------------------------------
 # One file for all of ARCHES, written without a container engine.
 # Where images and charts go. The images are named after it, and the packed charts name the images there.
-REGISTRY ?= ghcr.io/coalmine-dev
+REGISTRY ?= $(shell REPOSITORY='$(REPOSITORY)'; . scripts/package/owner.sh; echo "$$REGISTRY")
 .PHONY: image packages
 packages:
 	+@for arch in $(ARCHES); do $(MAKE) --no-print-directory deb ARCH=$$arch || exit 1; done
@@ -99,7 +100,7 @@ image-loadtester: packages
 # ---- a release: make release builds its files, make push and make publish bring them to people -----------------------
 # ONLY=images: push and sign nothing else
 ONLY     ?=
-.PHONY: charts manifests install-yaml sbom checksums release push sign publish republish
+.PHONY: charts manifests install-yaml sbom checksums release push sign publish keep-fixed republish
 charts: | $(BUILD)/.deps-package
 	@scripts/package/charts $(VERSION) $(REGISTRY) $(RELEASE)
 manifests: | $(BUILD)/.deps-package
@@ -114,8 +115,10 @@ checksums:
 # TAG=v1.2.3 makes sure that the tag is that of the version
 release:
 	@[ -z '$(TAG)' ] || [ '$(TAG)' = 'v$(VERSION)' ] || { echo "the tag is $(TAG), the Makefile has version $(VERSION)" >&2; exit 1; }
+	@. scripts/package/owner.sh; echo "a release of $$HOMEPAGE, with its images in $$REGISTRY"
+	@scripts/package/notes $(VERSION) >/dev/null
 	@rm -rf $(RELEASE)
-	+@for step in dist packages tarballs image image-loadtester sbom charts manifests install-yaml checksums; do $(MAKE) --no-print-directory $$step || exit 1; done
+	+@for step in dist packages tarballs image image-loadtester sbom charts manifests install-yaml checksums; do $(MAKE) --no-print-directory PUBLISHED=1 $$step || exit 1; done
 push:
 	@scripts/package/push $(VERSION) $(REGISTRY) $(RELEASE) $(ONLY)
 sign:
@@ -123,7 +126,10 @@ sign:
 publish:
 	scripts/package/notes $(VERSION) >$(BUILD)/notes.md
 	gh release create v$(VERSION) --title 'Coalmine $(VERSION)' --notes-file $(BUILD)/notes.md $(RELEASE)/*
-# After a rebuild with newer libraries. All files are replaced, so that they fit SHA256SUMS.
+# After a rebuild with newer libraries: keep-fixed drops the files that got no fix, and republish replaces the others.
+keep-fixed:
+	gh release download v$(VERSION) --pattern SHA256SUMS --clobber --output $(BUILD)/released.txt
+	@scripts/package/keep-fixed $(BUILD)/released.txt $(RELEASE)
 republish:
 	gh release upload v$(VERSION) --clobber $(RELEASE)/*
 

@@ -5,6 +5,10 @@ on:
   push:
     branches: [main]
   workflow_call:
+    inputs:
+      ref:
+        description: What to check, if not the commit that started the run.
+        type: string
 permissions:
   contents: read
 
@@ -13,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [check, lint, site]
+        target: [check-all, lint, site]
     runs-on: ubuntu-latest
     container:
       image: debian:12
@@ -22,7 +26,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          fetch-depth: 0 # make lint asks the history which files are new
+          ref: ${{ inputs.ref }}
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: make -s -j"$(nproc)" WERROR=-Werror ${{ matrix.target }}
 
@@ -30,6 +34,8 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          ref: ${{ inputs.ref }}
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version: stable

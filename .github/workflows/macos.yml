@@ -1,9 +1,8 @@
-# Build and test on a Mac, and keep the tarball as an artifact. Its program needs the libraries of Homebrew.
+# Build and test on a Mac, and keep the tarball as an artifact, which the release workflow publishes. Its program needs the libraries of Homebrew.
 name: macos
 on:
   pull_request:
-  push:
-    tags: ["v*"]
+  workflow_call:
   workflow_dispatch:
 permissions:
   contents: read
@@ -20,7 +19,7 @@ jobs:
       - run: build/coalmine test scenarios
       - run: build/tests/test_task && build/tests/test_loop
       - run: tests/simkube/playground.sh
-      - run: gmake tarball-macos
+      - run: gmake tarball-macos REPOSITORY="$GITHUB_REPOSITORY" PUBLISHED=1
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: macos

@@ -1,7 +1,7 @@
 # Every value of Flagger's chart is understood here, under its name: a values file written for Flagger can be given as it is.
 
 image:
-  # Not published yet: build the image and name your registry here (docs/start/install.md).
+  # If you build the image yourself, name your registry here (docs/start/install.md).
   repository: ghcr.io/coalmine-dev/coalmine
   # Empty = the version that this chart is made for.
   tag: ""

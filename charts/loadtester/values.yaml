@@ -4,7 +4,7 @@
 # account has no rights (rbac), until you say otherwise.
 
 image:
-  # Not published yet: build the image and name your registry here (docs/start/install.md).
+  # If you build the image yourself, name your registry here (docs/start/install.md).
   repository: ghcr.io/coalmine-dev/coalmine-loadtester
   # Empty = the version that this chart is made for.
   tag: ""

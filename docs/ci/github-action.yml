@@ -1,4 +1,4 @@
-# .github/workflows/canaries.yml, once Coalmine has a release: the Action installs it, and checks and tests the Canaries in deploy/.
+# .github/workflows/canaries.yml: the Action installs a release of Coalmine, and checks and tests the Canaries in deploy/.
 name: canaries
 on:
   pull_request:

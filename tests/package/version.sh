@@ -17,9 +17,9 @@ for chart in charts/*/Chart.yaml; do
 done
 while IFS=: read -r file line image; do
     [ "${image##*:}" = "$version" ] || fail "$file:$line: $image, the Makefile has $version"
-done < <(grep -rnoE '(ghcr\.io/coalmine-dev|REGISTRY|registry\.example\.com)/coalmine[a-z/-]*:[0-9][0-9A-Za-z.-]*' charts docs README.md)
+done < <(grep -rnoE '(ghcr.io/coalmine-dev|REGISTRY|registry\.example\.com)/coalmine[a-z/-]*:[0-9][0-9A-Za-z.-]*' charts docs README.md)
 for file in docs/operations/migrate/*.yaml docs/ci/github-*.yml; do
     grep -qF ": $version" "$file" || fail "$file does not install $version"
 done
-grep -qF "coalmine@v$version" docs/ci/github-action.yml || fail "docs/ci/github-action.yml does not use the Action of $version"
+grep -qF "uses: coalmine-dev/coalmine@v$version" docs/ci/github-action.yml || fail "docs/ci/github-action.yml does not use the Action of $version"
 exit "$failed"

@@ -19,13 +19,9 @@ commands | grep -q '^make release' || { echo "the job build of the workflow has 
     cat <<END
 export PATH=/opt/$(basename "$(go env GOROOT)")/bin:\$PATH DEBIAN_FRONTEND=noninteractive ${ARCHES:+ARCHES="'$ARCHES'"} ${HOOK_TOOLS:+HOOK_TOOLS="'$HOOK_TOOLS'"}
 ${OPT:+export MAKEFLAGS="'CFLAGS=$OPT PACK_CFLAGS=$OPT'"}
-export GITHUB_WORKSPACE=\$PWD GITHUB_REPOSITORY_OWNER=Example GITHUB_OUTPUT=/tmp/output GITHUB_ENV=/tmp/environment
-git tag -f v$version
-touch \$GITHUB_ENV
+export GITHUB_WORKSPACE=\$PWD REPOSITORY=Example/canaries TAG=v$version
 END
-    # Each step sees what earlier steps wrote to GITHUB_ENV.
-    # shellcheck disable=SC2016 # for the shell in the root
-    commands | sed -e 's/\${{ steps\.tag\.outputs\.tag }}/$(sed -n "s,^tag=,,p" $GITHUB_OUTPUT)/' -e 's/^make /set -a; . $GITHUB_ENV; set +a; &/'
+    commands
     cat <<END
 cd build/release
 sha256sum --check SHA256SUMS
