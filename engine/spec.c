@@ -202,7 +202,7 @@ bool metric_counts_primary(const struct spec *s, const struct metric_spec *m)
 {
     if (s->provider_is_knative)
         return false;
-    if (m->judge_requests)
+    if (m->judge_requests || m->series)
         return true;
     return (metric_is_success_rate(m) || metric_is_duration(m)) &&
            !(s->provider && strcmp(s->provider, "apisix") == 0);

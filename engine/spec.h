@@ -101,7 +101,9 @@ struct metric_spec {
      * NULL = derive the query from the metric.
      */
     const char *judge_requests, *judge_errors, *judge_primary;
-    uint8_t checks; /* cache of metric_checks_of(); 0 = compute it each time */
+    const char *series;   /* the text of coalmine.dev/series, if the metric reads those series */
+    bool is_refusal_rate; /* it is their percentage of 4xx, and the decoder wrote its queries */
+    uint8_t checks;       /* cache of metric_checks_of(); 0 = compute it each time */
 };
 
 enum alert_severity { ALERT_INFO, ALERT_WARN, ALERT_ERROR };
@@ -159,6 +161,7 @@ struct pod_total {
     struct pod_amount surge, unavailable;
 };
 
+struct builtin;
 struct calendar;
 
 struct spec {
@@ -202,6 +205,7 @@ struct spec {
     uint32_t step_length_count;
     uint64_t manual_steps[2]; /* a bit for each weight; see spec_step_is_manual() */
     ms_t watch_ms, quick_revert_ms;
+    const struct builtin *series;      /* what the built-in metrics read */
     const struct calendar *calendar;   /* when releases may run */
     const char *group, *group_key;     /* members of one group have the same key */
     const char *git_secret, *git_path; /* where a failed release is reverted */
@@ -298,6 +302,7 @@ static inline unsigned metric_checks(const struct metric_spec *m)
 ms_t metric_window_ms(const struct metric_spec *m);
 /* Is there a query for the number of the primary's requests? */
 bool metric_counts_primary(const struct spec *s, const struct metric_spec *m);
+#define METRIC_REFUSAL_RATE "request-4xx-rate"
 /* A metric named like a built-in check. */
 bool metric_is_success_rate(const struct metric_spec *m);
 bool metric_is_duration(const struct metric_spec *m);

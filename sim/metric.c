@@ -270,7 +270,7 @@ static const struct version_model *version_of(const struct traffic_model *t, rev
 
 /* The behaviour of a version at one moment. */
 struct behaviour {
-    double errors, slowdown;
+    double errors, refusals, slowdown;
     const struct latency *latency;
 };
 
@@ -287,6 +287,7 @@ static struct behaviour behaviour_at(const struct version_model *v, ms_t scenari
             (v->onset_weight == 0 || weight >= v->onset_weight);
     b.errors = onset ? v->onset_errors : v->errors;
     b.slowdown = onset ? v->onset_slowdown : 1;
+    b.refusals = v->refusals;
     b.latency = &v->latency;
     if (serving_ms >= 0 && serving_ms < v->warmup_ms) {
         /* whole seconds, so that a slice of a second has one behaviour */
@@ -507,6 +508,7 @@ struct served traffic_served(const struct traffic_model *t, const struct metric_
         requests = slice_requests(t, &s, primary);
         all.requests += requests;
         all.errors += requests * b->errors;
+        all.refusals += requests * (1 - b->errors) * b->refusals;
         if (!b->latency)
             continue;
         all.total_ms += requests * latency_mean(b->latency) * b->slowdown;
@@ -562,7 +564,8 @@ static void model_evaluate(const struct metric_source *self, const struct metric
 {
     const struct traffic_metric *m = (const struct traffic_metric *)self;
     const struct traffic_model *t = m->traffic;
-    const struct window span = traffic_scrapes(t, q, q->window_ms);
+    const struct window span =
+        traffic_scrapes(t, q, q->window_ms + (m->counts_all ? t->scrape_ms : 0));
     const ms_t now = q->now_ms - q->epoch_ms, first = span.from_ms, last = span.to_ms;
     struct traffic_sums sums;
     bool primary = m->primary || q->primary;
@@ -601,6 +604,9 @@ static void model_evaluate(const struct metric_source *self, const struct metric
         value = billionths((requests - errors) / requests * 100);
     else if (m->value == MODEL_ERROR_RATE)
         value = billionths(errors / requests * 100);
+    else if (m->value == MODEL_REFUSAL_RATE)
+        value = billionths(traffic_served(t, q, primary, span, NULL, 0, NULL).refusals / requests *
+                           100);
     else if (m->value == MODEL_MEAN_LATENCY)
         value = traffic_served(t, q, primary, span, NULL, 0, NULL).total_ms / requests;
     answer_value(q, value, out);

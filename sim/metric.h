@@ -164,6 +164,7 @@ struct latency {
 struct version_model {
     revision_t revision; /* 0 = every version not named */
     double errors;       /* share of requests that fail, 0..1 */
+    double refusals;     /* share of the other requests that get a 4xx */
     struct latency latency;
     bool has_onset;
     ms_t onset_ms;         /* scenario time; MS_NEVER = not by time */
@@ -200,7 +201,8 @@ enum model_value {
     MODEL_ERROR_RATE,
     MODEL_LATENCY,
     MODEL_REQUEST_RATE,
-    MODEL_MEAN_LATENCY
+    MODEL_MEAN_LATENCY,
+    MODEL_REFUSAL_RATE
 };
 struct traffic_metric {
     struct metric_source source;
@@ -208,6 +210,7 @@ struct traffic_metric {
     enum model_value value;
     double quantile; /* LATENCY */
     bool primary;    /* of the primary instead of the canary */
+    bool counts_all; /* the window begins at the scrape before it, as that of a count does */
 };
 void traffic_metric_init(struct traffic_metric *m, const struct traffic_model *traffic,
                          enum model_value value);
@@ -225,7 +228,7 @@ void traffic_sum(const struct traffic_model *t, const struct exposure *x, ms_t e
 
 /* What one version served between two scrapes: the stuff of its series. */
 struct served {
-    double requests, errors;
+    double requests, errors, refusals;
     double total_ms; /* the time that all requests took */
 };
 /*

@@ -45,25 +45,26 @@ static void keep_annotations(cJSON *to, const cJSON *from)
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
         if (keys[i])
             build_set(to, keys[i], build_copy(json_get(from, keys[i])));
-}
-
-const char *anonymous_metric(struct arena *arena, const struct metric_spec *m, uint32_t index)
-{
-    return metric_is_success_rate(m) || metric_is_duration(m)
-               ? m->name
-               : arena_printf(arena, "metric-%u", index + 1);
-}
-
-const char *anonymous_hook(struct arena *arena, uint32_t index)
-{
-    return arena_printf(arena, "hook-%u", index + 1);
+    if (json_get(from, ANNOTATION_PREFIX "series"))
+        build_set(to, ANNOTATION_PREFIX "series", build_str("requests_seconds_count"));
 }
 
 static bool is_builtin(const char *name)
 {
     const struct metric_spec m = {.name = name};
 
-    return metric_is_success_rate(&m) || metric_is_duration(&m);
+    return metric_is_success_rate(&m) || metric_is_duration(&m) ||
+           strcmp(name, METRIC_REFUSAL_RATE) == 0;
+}
+
+const char *anonymous_metric(struct arena *arena, const struct metric_spec *m, uint32_t index)
+{
+    return is_builtin(m->name) ? m->name : arena_printf(arena, "metric-%u", index + 1);
+}
+
+const char *anonymous_hook(struct arena *arena, uint32_t index)
+{
+    return arena_printf(arena, "hook-%u", index + 1);
 }
 
 /* What the annotations say of one metric's judge, under the metric's new name. */

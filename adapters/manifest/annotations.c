@@ -49,6 +49,11 @@ char *annotation_next(const struct annotation *a, const char **rest, const char 
     return len > 0 ? arena_strndup(a->reader->arena, first, len) : NULL;
 }
 
+struct metric_spec *annotation_metric(struct spec *s, uint32_t index)
+{
+    return (struct metric_spec *)(uintptr_t)&s->analysis.metrics[index];
+}
+
 void annotation_unknown_metric(const struct annotation *a, const struct analysis_spec *analysis,
                                const char *name)
 {
@@ -90,7 +95,8 @@ void annotations_read(struct reader *r, const struct node *root, struct spec *sp
         const struct place at = {&annotations, annotation_keys[i], 0};
         struct annotation a = {r, node_get(map, at.name), &at, ""};
 
-        if (is_flagger && readers[i] != annotation_read_in_place)
+        if (is_flagger && readers[i] != annotation_read_in_place &&
+            readers[i] != annotation_read_series)
             continue;
         if (is_wrong_number(&a, readers[i], spec) || !reader_string(r, a.node, &at, &a.text))
             continue;

@@ -2,9 +2,9 @@
  * adapters/manifest/annotations.h — what a Canary says beyond Flagger's fields.
  *
  * These settings are annotations, so that the same file stays valid for Flagger. Profile
- * flagger-1.44 refuses in-place, and ignores the others. To add one, write a row below, its
- * function, and a row in docs/reference/annotations.md. Judges have one annotation for each metric:
- * judge_spec.h.
+ * flagger-1.44 refuses in-place and series, and ignores the others. To add one, write a row below,
+ * its function, and a row in docs/reference/annotations.md. Judges have one annotation for each
+ * metric: judge_spec.h.
  */
 #ifndef COALMINE_MANIFEST_ANNOTATIONS_H
 #define COALMINE_MANIFEST_ANNOTATIONS_H
@@ -23,6 +23,7 @@
     X("in-place"           , in_place        , true)  \
     X("weight-by"          , weight_by       , true)  \
     X("replicas"           , replicas        , true)  \
+    X("series"             , series          , false) \
     X("metric-error-budget", error_budget    , true)  \
     X("group"              , group           , false) \
     X("group-namespaces"   , group_namespaces, false) \
@@ -57,6 +58,8 @@ bool annotation_wrong(const struct annotation *a, const char *hint, const char *
 bool annotation_needs_copy(const struct annotation *a, const struct spec *s, const char *what);
 /* The next piece of `*rest`, without blanks around it, in the arena; NULL after the last one. */
 char *annotation_next(const struct annotation *a, const char **rest, const char *separators);
+/* A metric of the analysis, for an annotation that changes it. */
+struct metric_spec *annotation_metric(struct spec *s, uint32_t index);
 /* Add the error that the analysis has no metric of this name. */
 void annotation_unknown_metric(const struct annotation *a, const struct analysis_spec *analysis,
                                const char *name);

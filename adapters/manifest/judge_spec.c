@@ -179,6 +179,9 @@ static void read_judge(struct judging *j, const char *text, struct judge_spec *r
     struct judge_spec spec = {.k = 3, .n = 5, .alpha = 0.01, .kappa = 10};
     size_t words = 0;
 
+    /* coalmine.dev/series has set these for request-4xx-rate. */
+    spec.is_error_rate = ret_spec->is_error_rate;
+    spec.excused_by_primary = ret_spec->excused_by_primary;
     for (const char *s = text + strspn(text, " "); *s; s += strspn(s, " "), words++) {
         size_t len = strcspn(s, " ");
         if (words == 0)
@@ -271,7 +274,7 @@ static bool names_side(const char *query)
 static void check_food(struct judging *j, const struct spec *spec, const struct metric_spec *m)
 {
     unsigned inputs = judge_inputs(&m->judge);
-    bool rate = metric_is_success_rate(m), builtin = rate || metric_is_duration(m);
+    bool rate = metric_is_success_rate(m), builtin = rate || metric_is_duration(m) || m->series;
     const bool needs_value = (inputs & INPUT_SAMPLES) != 0 || judge_asks_primary(&m->judge);
     const bool compares = needs_value || (inputs & INPUT_COUNTS) != 0;
 
@@ -279,7 +282,7 @@ static void check_food(struct judging *j, const struct spec *spec, const struct 
         wrong(j, "disaster applies only to a success rate",
               "if this metric is the percentage of good requests, give it only a min and add "
               "kind=success-rate");
-    else if (compares && builtin && !m->judge_errors && !m->judge_primary &&
+    else if (compares && builtin && !m->judge_errors && !m->judge_primary && !m->series &&
              strcmp(spec->provider, "apisix") == 0)
         wrong(j,
               "this judge compares the canary with the primary, and APISIX counts the requests "

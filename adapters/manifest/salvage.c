@@ -110,9 +110,11 @@ int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *dia
                    bool *ret_lacks_checks)
 {
     const struct object_spec objects = canary->objects;
+    /* Without its series, a built-in metric would judge by those of the provider. */
+    const int first = has_mistake(diags, ANNOTATION_PREFIX "series") ? 2 : 0;
     int code = -EINVAL;
 
-    for (int attempt = 0; attempt < 3 && code == -EINVAL; attempt++) {
+    for (int attempt = first; attempt < 3 && code == -EINVAL; attempt++) {
         cJSON *bare = attempt < 2 ? without_wrong_annotations(object, diags, attempt == 0)
                                   : without_checks(object);
 

@@ -8,14 +8,20 @@
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_tree.h"
+#include "adapters/metrics/requests.h"
 #include "adapters/metrics/template.h"
 
 struct builtin {
     const char *name;
-    bool seconds;    /* durations are answered in seconds */
-    bool bare_rate;  /* errors of the rate are not wrapped */
-    bool words_only; /* every other character in the names becomes _ */
-    const char *rate, *duration;
+    bool seconds;                /* durations are answered in seconds */
+    bool bare_rate;              /* errors of the rate are not wrapped */
+    bool words_only;             /* every other character in the names becomes _ */
+    const char *rate, *duration; /* NULL in a struct named_series */
+};
+
+struct named_series {
+    struct builtin builtin;
+    struct requests requests;
 };
 
 /* sum(rate(good)) / sum(rate(all)) * 100 */
@@ -41,8 +47,8 @@ struct builtin {
 #define NGINX "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\", canary!=\"\""
 #define CONTOUR ENVOY_CLUSTER "=~\"{{ namespace }}_{{ service }}-canary_[0-9a-zA-Z-]+\","
 #define GLOO                                                                                       \
-    ENVOY_CLUSTER "=~\"{{ namespace }}-{{ target "                                             \
-    "}}-canaryupstream-[0-9a-zA-Z-]+_[0-9a-zA-Z-]+\","
+    ENVOY_CLUSTER "=~\"{{ namespace }}-{{ target "                                                 \
+                  "}}-canaryupstream-[0-9a-zA-Z-]+_[0-9a-zA-Z-]+\","
 #define TRAEFIK "service=~\"{{ namespace }}-{{ target }}-canary-[0-9a-zA-Z-]+@kubernetescrd\""
 #define OSM                                                                                        \
     "destination_namespace=\"{{ namespace }}\", destination_kind=\"Deployment\", "                 \
@@ -55,7 +61,7 @@ struct builtin {
     "_canary__.*__%s_canary(_[0-9]+)?\" namespace ingress service }}"
 #define SKIPPER_RATE                                                                               \
     " sum(rate(" SKIPPER_REQUESTS "{route=~\"{{ $route }}\"," SKIPPER_GOOD                         \
-    ",le=\"+Inf\"}[{{ interval }}])) / "                                                  \
+    ",le=\"+Inf\"}[{{ interval }}])) / "                                                           \
     "sum(rate(" SKIPPER_REQUESTS "{route=~\"{{ $route }}\","                                       \
     "le=\"+Inf\"}[{{ interval }}])) * 100"
 #define SKIPPER_MEAN                                                                               \
@@ -87,8 +93,8 @@ static const struct builtin builtins[] = {
     {"skipper", false, false, true, SKIPPER_ROUTE("") SKIPPER_RATE, SKIPPER_ROUTE("") SKIPPER_MEAN},
     {"traefik", false, false, false,
      " sum( rate( " TRAEFIK_DURATION "_bucket{ " TRAEFIK ", " TRAEFIK_GOOD
-     ", le=\"+Inf\" }[{{ interval }}] ) ) / sum( rate( " TRAEFIK_DURATION
-     "_bucket{ " TRAEFIK ", le=\"+Inf\" }[{{ interval }}] ) ) * 100",
+     ", le=\"+Inf\" }[{{ interval }}] ) ) / sum( rate( " TRAEFIK_DURATION "_bucket{ " TRAEFIK
+     ", le=\"+Inf\" }[{{ interval }}] ) ) * 100",
      P99(TRAEFIK_DURATION, TRAEFIK) " * 1000"},
     {"osm", false, false, false, RATE(OSM_REQUESTS, OSM, ", " OSM_GOOD), P99(OSM_DURATION, OSM)},
     {"kuma", false, false, false, RATE_COMMA(ENVOY_REQUESTS, KUMA, ENVOY_GOOD),
@@ -112,8 +118,8 @@ static const struct builtin builtins[] = {
     "=~\"{{ target }}\""
 /* Routes and upstreams are named after the Service, which may have another name than the target. */
 #define GLOO_CURRENT                                                                               \
-    ENVOY_CLUSTER "=~\"(kube-upstream_)?{{ namespace }}-{{ service "                           \
-    "}}-canaryupstream-[0-9a-zA-Z-]+_[0-9a-zA-Z_-]+\","
+    ENVOY_CLUSTER "=~\"(kube-upstream_)?{{ namespace }}-{{ service "                               \
+                  "}}-canaryupstream-[0-9a-zA-Z-]+_[0-9a-zA-Z_-]+\","
 #define TRAEFIK_CURRENT                                                                            \
     "service=~\"{{ namespace }}-{{ service }}-canary-[0-9a-zA-Z-]+@kubernetescrd\""
 /* All Services of a pod, each between commas; the label `service` is gone since Kuma 2.9. */
@@ -146,8 +152,7 @@ static const struct builtin current[] = {
      P99(ISTIO_DURATION, ISTIO_CURRENT)},
     {"gloo", false, false, false, SHARE(ENVOY_REQUESTS, GLOO_CURRENT, " " ENVOY_GOOD),
      P99(ENVOY_DURATION, GLOO_CURRENT)},
-    {"traefik", false, false, false,
-     SHARE(TRAEFIK_REQUESTS, TRAEFIK_CURRENT, ", " TRAEFIK_SERVED),
+    {"traefik", false, false, false, SHARE(TRAEFIK_REQUESTS, TRAEFIK_CURRENT, ", " TRAEFIK_SERVED),
      P99(TRAEFIK_DURATION, TRAEFIK_CURRENT) " * 1000"},
     {"kuma", false, false, false, SHARE(ENVOY_REQUESTS, KUMA_CURRENT, " " ENVOY_GOOD),
      P99(ENVOY_DURATION, KUMA_CURRENT)},
@@ -232,6 +237,26 @@ const struct builtin *builtin_find(const char *key, enum builtin_lookup lookup)
     return b && !b->seconds ? b : by_name("istio", 5);
 }
 
+const struct builtin *builtin_new(struct arena *arena, const struct requests *series)
+{
+    struct named_series *named = arena_alloc(arena, sizeof *named);
+
+    if (named == NULL)
+        return NULL;
+    *named = (struct named_series){{.name = or_default(series->family, "http")}, *series};
+    return &named->builtin;
+}
+
+static const struct requests *requests_of(const struct builtin *b)
+{
+    return b && !b->rate ? &((const struct named_series *)b)->requests : NULL;
+}
+
+const struct requests *builtin_named_series(const struct spec *spec)
+{
+    return requests_of(spec->series);
+}
+
 const struct builtin *builtin_of(const struct spec *spec)
 {
     const struct builtin *b =
@@ -239,6 +264,8 @@ const struct builtin *builtin_of(const struct spec *spec)
                      deviates(spec, SERVICE_QUERIES) ? BUILTIN_STRICT : BUILTIN_AS_FLAGGER);
     const struct builtin *better = NULL;
 
+    if (spec->series)
+        return spec->series;
     if (spec->in_place)
         better = FIND_IN(in_place, b->name, strlen(b->name));
     else if (deviates(spec, SAFE_SHARING))
@@ -304,9 +331,39 @@ static int render(const struct builtin *b, bool wrapped, const char *text,
     return rc;
 }
 
+static int render_named(const struct builtin *b, enum builtin_part part, bool primary,
+                        const struct metric_model *model, struct arena *arena,
+                        const char **ret_query, const char **reterr)
+{
+    const struct requests r = requests_of_side(requests_of(b), arena);
+    const struct metric_model side = metric_model_of_side(arena, model, primary);
+    const char *text;
+
+    if (part == BUILTIN_DURATION && r.duration == NULL) {
+        *reterr = "the annotation coalmine.dev/series names no duration";
+        return -EINVAL;
+    }
+    if (part == BUILTIN_RATE)
+        text = requests_success_query(&r, arena);
+    else if (part == BUILTIN_DURATION)
+        text = requests_duration_query(&r, arena);
+    else if (part == BUILTIN_REQUESTS)
+        text = requests_counted(&r, arena, r.matchers);
+    else
+        text = requests_counted(&r, arena, arena_printf(arena, "%s, %s", r.matchers, r.good));
+    if (text == NULL) {
+        *reterr = "out of memory";
+        return -ENOMEM;
+    }
+    return render(b, true, text, &side, arena, ret_query, reterr);
+}
+
 int builtin_render(const struct builtin *b, bool duration, const struct metric_model *model,
                    struct arena *arena, const char **ret_query, const char **reterr)
 {
+    if (requests_of(b))
+        return render_named(b, duration ? BUILTIN_DURATION : BUILTIN_RATE, false, model, arena,
+                            ret_query, reterr);
     return render(b, duration || !b->bare_rate, duration ? b->duration : b->rate, model, arena,
                   ret_query, reterr);
 }
@@ -334,6 +391,14 @@ static const struct promql_tree *first_series(const struct promql_tree *t)
     return NULL;
 }
 
+static bool is_repeated(const struct promql_matcher *m)
+{
+    for (const struct promql_matcher *later = m->next; later; later = later->next)
+        if (strcmp(later->label, m->label) == 0)
+            return true;
+    return false;
+}
+
 const char *builtin_series(struct arena *arena, const struct spec *spec,
                            const struct metric_spec *metric)
 {
@@ -346,9 +411,35 @@ const char *builtin_series(struct arena *arena, const struct spec *spec,
     s = first_series(promql_tree(arena, query, strlen(query)));
     text = s ? s->name : "other series";
     for (const struct promql_matcher *m = s ? s->matchers : NULL; m && text; m = m->next)
-        text = arena_printf(arena, "%s%s%s%s", text, m == s->matchers ? "{" : ", ", m->label,
-                            m->next ? "" : "}");
+        if (!is_repeated(m))
+            text = arena_printf(arena, "%s%s%s%s", text, text == s->name ? "{" : ", ", m->label,
+                                m->next ? "" : "}");
     return text ? text : "";
+}
+
+struct query_meaning builtin_meaning(const struct spec *spec, const struct metric_spec *metric,
+                                     const struct promql_tree *query)
+{
+    const struct requests *r = builtin_named_series(spec);
+    struct query_meaning q = {0};
+
+    if (!r || !metric->series || !query)
+        return query_meaning(query);
+    q.is_native = metric_is_duration(metric) ? r->duration_is_native : r->is_native;
+    q.loses_a_scrape = q.is_native;
+    q.all = first_series(promql_is(query, "/") ? query->first->next : query);
+    if (metric_is_success_rate(metric)) {
+        q.kind = QUERY_SUCCESS_RATE;
+        q.full = 100;
+        q.succeeded = first_series(query);
+    } else if (metric_is_duration(metric)) {
+        q.kind = r->is_mean ? QUERY_MEAN : QUERY_QUANTILE;
+        q.quantile = requests_percentile(r) / 100.0;
+        q.sum = r->is_mean ? first_series(query) : NULL;
+        q.unit_ms = 1;
+        q.series_unit_ms = r->in_seconds ? 1000 : 1;
+    }
+    return q;
 }
 
 /* ---- for judges ---- */
@@ -404,11 +495,12 @@ int builtin_render_part(const struct builtin *b, enum builtin_part part, bool pr
                         const struct metric_model *model, struct arena *arena,
                         const char **ret_query, const char **reterr)
 {
-    const char *text = part == BUILTIN_RATE ? b->rate
-                       : part == BUILTIN_DURATION
-                           ? b->duration
-                           : count_template(b, part == BUILTIN_SUCCEEDED, arena);
+    const char *text = part == BUILTIN_RATE ? b->rate : b->duration;
 
+    if (requests_of(b))
+        return render_named(b, part, primary, model, arena, ret_query, reterr);
+    if (part == BUILTIN_REQUESTS || part == BUILTIN_SUCCEEDED)
+        text = count_template(b, part == BUILTIN_SUCCEEDED, arena);
     if (text && primary && !(text = primary_template(b, text, arena))) {
         *reterr = "the provider does not tell canary and primary apart";
         return -ENOTSUP;

@@ -12,9 +12,11 @@
 #include <stdint.h>
 
 #include "adapters/metrics/metric.h"
+#include "adapters/metrics/query_meaning.h"
 #include "engine/spec.h"
 
 struct builtin;
+struct requests;
 
 /* How to find the queries of a key. */
 enum builtin_lookup {
@@ -22,7 +24,11 @@ enum builtin_lookup {
     BUILTIN_STRICT,     /* ":service" is taken off first */
 };
 const struct builtin *builtin_find(const char *key, enum builtin_lookup lookup);
-/* Those that fit a Canary: its provider, the kind of its target, and its deviations. */
+/* The queries of the series that an annotation names. NULL if memory is out. */
+const struct builtin *builtin_new(struct arena *arena, const struct requests *series);
+/* Those series of a Canary; NULL without the annotation. */
+const struct requests *builtin_named_series(const struct spec *spec);
+/* Those that fit a Canary: its series, or its provider, its kind of target and its deviations. */
 const struct builtin *builtin_of(const struct spec *spec);
 /* "istio", "http", ...: which family it is. */
 const char *builtin_name(const struct builtin *b);
@@ -36,6 +42,9 @@ bool builtin_counts_both(const struct builtin *b);
 /* "NAME{LABEL, LABEL}" of the series that a built-in metric reads. */
 const char *builtin_series(struct arena *arena, const struct spec *spec,
                            const struct metric_spec *metric);
+/* What the query of a metric measures. With named series, the annotation says it. */
+struct query_meaning builtin_meaning(const struct spec *spec, const struct metric_spec *metric,
+                                     const struct promql_tree *query);
 /* Where the templates are for gateways that count the two versions apart. */
 #define GATEWAY_TEMPLATES                                                                          \
     "docs/guides/gateway-metrics has one each for Contour, Istio, Linkerd and Traefik"

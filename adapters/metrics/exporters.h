@@ -10,6 +10,7 @@
 
 #include <stdbool.h>
 
+#define HTTP_NO_FAILURES "[1-4]..|0" /* 0: the client has left before the answer */
 #define HTTP_REFUSALS "4.."
 #define HTTP_FAILURES "5.."
 #define HTTP_FAILURES_OF_FLAGGER "5.*" /* the same statuses */

@@ -22,13 +22,31 @@ const struct promql_tree *promql_source(const struct promql_tree *t)
     return found;
 }
 
-const char *promql_count(struct arena *arena, const char *selector, const char *window)
+static const char *count_text(struct arena *arena, const char *selector, const char *window,
+                              const char *without_past)
 {
     return arena_printf(arena,
                         "last_over_time(%s[%s])\n"
                         "- last_over_time(%s[5m] offset %s) >= 0\n"
-                        "or last_over_time(%s[%s])",
-                        selector, window, selector, window, selector, window);
+                        "%sor last_over_time(%s[%s])",
+                        selector, window, selector, window, without_past, selector, window);
+}
+
+const char *promql_count(struct arena *arena, const char *selector, const char *window)
+{
+    return count_text(arena, selector, window, "");
+}
+
+const char *promql_count_of_old(struct arena *arena, const char *selector, const char *window)
+{
+    const char *without_past =
+        arena_printf(arena,
+                     "or (last_over_time(%s[%s])\n"
+                     "- min_over_time(%s[%s])\n"
+                     "unless on (instance) last_over_time(up[5m] offset %s))\n",
+                     selector, window, selector, window, window);
+
+    return without_past ? count_text(arena, selector, window, without_past) : NULL;
 }
 
 static bool is_plain(const struct promql_tree *t, const char *sign)
@@ -67,17 +85,35 @@ static bool is_same_selector(const struct promql_tree *a, const struct promql_tr
            has_all_matchers(b, a->matchers);
 }
 
+/* Is this the term that promql_count_of_old() adds to the count of `now`? */
+static bool is_gain_without_past(const struct promql_tree *t, const struct promql_tree *now)
+{
+    const struct promql_tree *up, *least;
+
+    if (t->kind != PROMQL_BINARY || !promql_is(t, "unless") || !is_plain(t->first, "-"))
+        return false;
+    up = last_of(t->first->next);
+    least = t->first->first->next;
+    return up && strcmp(up->name, "up") == 0 && !up->matchers && least->kind == PROMQL_CALL &&
+           least->name && promql_is(least, "min_over_time") &&
+           is_same_selector(last_of(t->first->first), now);
+}
+
 void promql_fold_count(struct promql_tree *t)
 {
     const struct promql_tree *filter = t->first, *zero, *before, *whole;
     struct promql_tree *now;
 
-    if (!is_plain(t, "or") || !is_plain(filter, ">=") || !is_plain(filter->first, "-"))
+    if (!is_plain(t, "or"))
+        return;
+    whole = last_of(filter->next);
+    if (is_plain(filter, "or") && is_gain_without_past(filter->first->next, whole))
+        filter = filter->first;
+    if (!is_plain(filter, ">=") || !is_plain(filter->first, "-"))
         return;
     zero = filter->first->next;
     now = last_of(filter->first->first);
     before = last_of(filter->first->first->next);
-    whole = last_of(filter->next);
     if (zero->kind != PROMQL_NUMBER || zero->number > 0 || !is_same_selector(now, before) ||
         !is_same_selector(now, whole) || now->offset_ms != 0 || whole->offset_ms != 0 ||
         before->offset_ms != now->range_ms || whole->range_ms != now->range_ms)

@@ -76,6 +76,11 @@ struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t le
  * other share no request. It does not work for native histograms.
  */
 const char *promql_count(struct arena *arena, const char *selector, const char *window);
+/*
+ * The same for a counter that is older than the release. If the server has no earlier scrape of its
+ * target, as after a loss of its data, the series counts from its first sample.
+ */
+const char *promql_count_of_old(struct arena *arena, const char *selector, const char *window);
 /* For the parser: if `t` is such a count, it becomes increase(SELECTOR[WINDOW]). */
 void promql_fold_count(struct promql_tree *t);
 /* Is it this function, aggregation or operator? */

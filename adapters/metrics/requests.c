@@ -3,18 +3,24 @@
 #include <assert.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/metrics/promql_tree.h"
 
-#define ISTIO(who, reporter)                                                                       \
+/* With "-primary" and a hash, Kubernetes cuts a longer name short in the names of pods. */
+enum { UNCUT_NAME_MAX = 38 };
+
+#define ISTIO(name, who, reporter, outlives)                                                       \
     {                                                                                              \
-        .counted_by = (who), .counter = ISTIO_REQUESTS,                                            \
+        .proxy = (name), .family = "istio", .outlives_pods = (outlives), .counted_by = (who),      \
+        .counter = ISTIO_REQUESTS,                                                                 \
         .matchers = reporter ", " ISTIO_NAMESPACE "=\"{{ namespace }}\", " ISTIO_WORKLOAD          \
                              "=\"{{ target }}\"",                                                  \
         .good = ISTIO_SERVED, .refused = REFUSED(ISTIO_STATUS), .duration = ISTIO_DURATION         \
     }
-#define TRAEFIK(before, after)                                                                     \
+#define TRAEFIK(name, before, after)                                                               \
     {                                                                                              \
-        .counted_by = "Traefik", .counter = TRAEFIK_REQUESTS,                                      \
+        .proxy = (name), .family = "traefik", .outlives_pods = true, .counted_by = "Traefik",      \
+        .counter = TRAEFIK_REQUESTS,                                                               \
         .matchers = "service=~\"" before "{{ namespace }}-{{ service }}-canary-" after "\"",       \
         .trial_matchers = "service=~\"" before "{{ namespace }}-{{ service }}-" after "\"",        \
         .good = TRAEFIK_SERVED, .refused = REFUSED("code"), .duration = TRAEFIK_DURATION,          \
@@ -23,9 +29,13 @@
 
 /* Probes and scrapes pass no gateway, and Istio's agent takes them past the sidecar. */
 static const struct requests proxies[] = {
-    [PROXY_ISTIO_SIDECAR] = ISTIO("the pods' Istio sidecars", "reporter=\"destination\""),
-    [PROXY_ISTIO_CALLER] = ISTIO("the callers' Istio proxies", "reporter=~\"source|waypoint\""),
-    [PROXY_LINKERD] = {.counted_by = "the pods' Linkerd proxies",
+    [PROXY_ISTIO_SIDECAR] =
+        ISTIO("istio", "the pods' Istio sidecars", "reporter=\"destination\"", false),
+    [PROXY_ISTIO_CALLER] =
+        ISTIO("istio-caller", "the callers' Istio proxies", "reporter=~\"source|waypoint\"", true),
+    [PROXY_LINKERD] = {.proxy = "linkerd",
+                       .family = "linkerd",
+                       .counted_by = "the pods' Linkerd proxies",
                        .counter = LINKERD_REQUESTS,
                        .matchers = "namespace=\"{{ namespace }}\", deployment=\"{{ target }}\", "
                                    "direction=\"inbound\", route_name!=\"probe\", "
@@ -35,7 +45,10 @@ static const struct requests proxies[] = {
                        .duration = LINKERD_DURATION,
                        .caveat = "Linkerd has no label for the path, so scrapes of the application "
                                  "count as requests"},
-    [PROXY_CONTOUR] = {.counted_by = "Contour's Envoy",
+    [PROXY_CONTOUR] = {.proxy = "contour",
+                       .family = "contour",
+                       .outlives_pods = true,
+                       .counted_by = "Contour's Envoy",
                        .counter = ENVOY_REQUESTS,
                        .matchers =
                            ENVOY_CLUSTER "=~\"{{ namespace }}_{{ service }}-canary_[0-9a-zA-Z-]+\"",
@@ -44,9 +57,13 @@ static const struct requests proxies[] = {
                        .good = ENVOY_SERVED,
                        .refused = REFUSED(ENVOY_STATUS),
                        .duration = ENVOY_DURATION},
-    [PROXY_TRAEFIK_GATEWAY] = TRAEFIK("(.*-svc-)?", "[0-9a-z-]+@kubernetesgateway"),
-    [PROXY_TRAEFIK] = TRAEFIK("", "[0-9a-zA-Z-]+@kubernetescrd"),
-    [PROXY_NGINX] = {.counted_by = "ingress-nginx",
+    [PROXY_TRAEFIK_GATEWAY] =
+        TRAEFIK("traefik-gateway", "(.*-svc-)?", "[0-9a-z-]+@kubernetesgateway"),
+    [PROXY_TRAEFIK] = TRAEFIK("traefik", "", "[0-9a-zA-Z-]+@kubernetescrd"),
+    [PROXY_NGINX] = {.proxy = "nginx",
+                     .family = "nginx",
+                     .outlives_pods = true,
+                     .counted_by = "ingress-nginx",
                      .counter = NGINX_REQUESTS,
                      .matchers = "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\", "
                                  "canary!=\"\"",
@@ -64,6 +81,43 @@ const struct requests *requests_of_proxy(enum proxy proxy)
     return &proxies[proxy];
 }
 
+const struct requests *requests_of_proxy_named(const char *name)
+{
+    for (enum proxy proxy = 0; proxy < PROXY_NONE; proxy++)
+        if (strcmp(proxies[proxy].proxy, name) == 0)
+            return &proxies[proxy];
+    return NULL;
+}
+
+/*
+ * The hash of a ReplicaSet has no vowels, so NAME-primary and a neighbour NAME-api do not match.
+ * {{ pods }} allows for the cut.
+ */
+const char *requests_pod_pattern(const char *target)
+{
+    return strlen(target) <= UNCUT_NAME_MAX ? "{{ target }}-[^aeiou-]{5,10}-[0-9a-z]{5}"
+                                            : "{{ pods }}";
+}
+
+const char *requests_unit_of(const char *duration)
+{
+    if (ends_with(duration, "_seconds"))
+        return "s";
+    return ends_with(duration, "_milliseconds") || ends_with(duration, "_ms") ? "ms" : NULL;
+}
+
+const char *requests_implied_duration(const struct requests *r, struct arena *arena)
+{
+    const char *stem;
+
+    if (r->duration_is_native)
+        return r->counter;
+    if (!ends_with(r->counter, "_count"))
+        return NULL;
+    stem = arena_strndup(arena, r->counter, strlen(r->counter) - strlen("_count"));
+    return stem && requests_unit_of(stem) ? stem : NULL;
+}
+
 const char *prometheus_quoted(struct arena *arena, const char *name)
 {
     return strchr(name, '.') ? arena_printf(arena, "\"%s\"", name) : name;
@@ -77,12 +131,14 @@ const char *prometheus_selector(struct arena *arena, const char *name, const cha
     return arena_printf(arena, "%s%s{\n  %s}", name, suffix, matchers);
 }
 
-static const char *sum_of(struct arena *arena, const char *by, const char *name, const char *suffix,
-                          const char *matchers)
+static const char *sum_of(const struct requests *r, struct arena *arena, const char *by,
+                          const char *name, const char *suffix, const char *matchers)
 {
     const char *selector = prometheus_selector(arena, name, suffix, matchers);
 
-    return arena_printf(arena, "sum%s(%s)", by, promql_count(arena, selector, "{{ interval }}"));
+    return arena_printf(arena, "sum%s(%s)", by,
+                        r->outlives_pods ? promql_count_of_old(arena, selector, "{{ interval }}")
+                                         : promql_count(arena, selector, "{{ interval }}"));
 }
 
 /* Two native histograms cannot be compared with >=, so they are counted by increase(). */
@@ -97,7 +153,7 @@ const char *requests_counted(const struct requests *r, struct arena *arena, cons
     if (r->is_native)
         return arena_printf(arena, "histogram_count(%s)",
                             native_sum_of(arena, r->counter, matchers));
-    return sum_of(arena, "", r->counter, "", matchers);
+    return sum_of(r, arena, "", r->counter, "", matchers);
 }
 
 /* Until the first such request there is no series of them, which means 0 %. */
@@ -136,10 +192,10 @@ const char *requests_duration_query(const struct requests *r, struct arena *aren
                             requests_percentile(r), native_sum_of(arena, r->duration, matchers));
     if (r->is_mean)
         return arena_printf(arena, "%s%s\n/ %s\n", scale,
-                            sum_of(arena, "", r->duration, "_sum", matchers),
-                            sum_of(arena, "", r->duration, "_count", matchers));
+                            sum_of(r, arena, "", r->duration, "_sum", matchers),
+                            sum_of(r, arena, "", r->duration, "_count", matchers));
     return arena_printf(arena, "%shistogram_quantile(0.%02d, %s)\n", scale, requests_percentile(r),
-                        sum_of(arena, " by (le) ", r->duration, "_bucket", matchers));
+                        sum_of(r, arena, " by (le) ", r->duration, "_bucket", matchers));
 }
 
 static const char *around(struct arena *arena, const char *before, const char *matchers,

@@ -7,6 +7,9 @@
 
 /* Matchers are templates, with {{ target }} and the like. */
 struct requests {
+    const char *proxy;      /* its name in coalmine.dev/series; NULL = the application counts */
+    const char *family;     /* of that proxy's exporter */
+    bool outlives_pods;     /* one counter has the requests of earlier releases too */
     const char *counted_by; /* "the application" */
     const char *counter, *matchers;
     const char *good;    /* more matchers, for the requests that succeed */
@@ -21,6 +24,8 @@ struct requests {
     bool is_mean;                  /* it has no buckets to take a percentile from */
     bool is_native;                /* the counter is a native histogram */
     bool duration_is_native;
+    /* For init: the labels and filters as words of that annotation; NULL = it cannot say them. */
+    const char *words;
     const char *caveat; /* why probes or scrapes may count as requests; or NULL */
 };
 
@@ -35,7 +40,14 @@ enum proxy {
     PROXY_NONE
 };
 const struct requests *requests_of_proxy(enum proxy proxy);
+const struct requests *requests_of_proxy_named(const char *name); /* or NULL */
 
+/* A template of the pattern for the pods of a Deployment of this name, or of its primary. */
+const char *requests_pod_pattern(const char *target);
+/* "s" or "ms" if the end of a duration's name tells its unit; otherwise NULL. */
+const char *requests_unit_of(const char *duration);
+/* The histogram or summary of durations to which the counter itself belongs, or NULL. */
+const char *requests_implied_duration(const struct requests *r, struct arena *arena);
 int requests_percentile(const struct requests *r);
 
 /* Templates of queries: the percentage of requests that succeed or get a 4xx, and milliseconds. */

@@ -44,7 +44,7 @@ static bool same_metric(const struct metric_spec *a, const struct metric_spec *b
     if ((metric_is_compared(a) || metric_is_compared(b)) && !same_comparison(&a->judge, &b->judge))
         return false;
     return same_text(a->name, b->name) && same_text(a->query, b->query) &&
-           same_text(a->template_name, b->template_name) &&
+           same_text(a->series, b->series) && same_text(a->template_name, b->template_name) &&
            same_text(a->template_namespace, b->template_namespace) &&
            metric_window_ms(a) == metric_window_ms(b) &&
            same_pairs(a->variables, a->variable_count, b->variables, b->variable_count);

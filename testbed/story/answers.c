@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/metrics/exporters.h"
 #include "adapters/metrics/statuses.h"
 #include "sim/rng.h"
 #include "testbed/story/watch.h"
@@ -172,7 +173,15 @@ static bool is_about_latency(const char *query)
     return kind == QUERY_QUANTILE || kind == QUERY_MEAN;
 }
 
-/* The metric that is asked: a template's, or one of the two that are built in. */
+/* Does a judge ask for a number of requests? The queries of named series do without increase(). */
+static bool is_count(const char *query)
+{
+    if (strstr(query, "last_over_time") == NULL)
+        return strstr(query, "increase") != NULL;
+    return strncmp(query, "sum(", strlen("sum(")) == 0 && strstr(query, "/ sum(") == NULL;
+}
+
+/* The metric that is asked: a template's, or one that is built in. */
 static const char *metric_of(const struct stage *s, const char *query)
 {
     struct template_search t = {query, NULL};
@@ -180,6 +189,8 @@ static const char *metric_of(const struct stage *s, const char *query)
     simkube_each(s->k, "flagger.app", "metrictemplates", NULL, is_template, &t);
     if (t.name)
         return t.name;
+    if (strstr(query, REFUSED("")))
+        return METRIC_REFUSAL_RATE;
     return is_about_latency(query) ? "request-duration" : "request-success-rate";
 }
 
@@ -197,6 +208,7 @@ struct story_reading answers_reading(const struct stage *s, const char *metric,
                                      const char *version)
 {
     const struct story_reading *found = NULL;
+    const double well = strcmp(metric, METRIC_REFUSAL_RATE) == 0 ? 0 : 100;
 
     for (size_t i = s->past_count; i-- > 0 && found == NULL;) {
         const struct story_event *e = s->past[i].event;
@@ -210,7 +222,7 @@ struct story_reading answers_reading(const struct stage *s, const char *metric,
                 found = r;
         }
     }
-    return found ? *found : (struct story_reading){.metric = metric, .value = 100, .requests = -1};
+    return found ? *found : (struct story_reading){.metric = metric, .value = well, .requests = -1};
 }
 
 /* A judge's count: the good requests, those with errors, or all. */
@@ -328,7 +340,7 @@ static struct story_reading read_side(struct stage *s, const cJSON *canary, cons
     struct story_reading r = answers_reading(s, name, version);
 
     follow_traffic(s, canary, query, side, &r);
-    if (side == SIDE_CANARY && !strstr(query, "increase") &&
+    if (side == SIDE_CANARY && !is_count(query) &&
         strcmp(version, stage_version(s, stage_subject(s, canary))) == 0)
         watch_heard(s, json_text(json_get(canary, "metadata"), "name"), &r);
     return r;
@@ -359,11 +371,11 @@ static int metric(struct stage *s, uint64_t call, const struct http_request *req
     else
         r = read_side(s, c.canary, c.query);
     strbuf_adds(&body, "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\",\"result\":[");
-    if (r.is_nan && !strstr(c.query, "increase"))
+    if (r.is_nan && !is_count(c.query))
         strbuf_adds(&body, "{\"metric\":{},\"value\":[1,\"NaN\"]}");
     else if (r.kind != READING_NONE)
         strbuf_addf(&body, "{\"metric\":{},\"value\":[1,\"%.3f\"]}",
-                    strstr(c.query, "increase") ? count_of(&r, c.query) : r.value);
+                    is_count(c.query) ? count_of(&r, c.query) : r.value);
     strbuf_adds(&body, "]}}");
     if (r.kind == READING_FAULT)
         code = simworld_respond(response, 503, "text/plain", r.fault, strlen(r.fault));

@@ -24,7 +24,7 @@ for app in *.yaml; do
 done
 { printf '\xef\xbb\xbf' && sed 's/$/\r/' gateway.yaml; } | "$coalmine" init - 2>/dev/null | cmp -s - "$work/gateway.yaml" || fail "a BOM and CRLF change the Canary"
 for class in contour traefik; do # the template counts the series of the gateway's class
-    sed "s/gatewayClassName: istio/gatewayClassName: $class/" gateway.yaml | "$coalmine" init - >"$work/class.yaml" 2>/dev/null
+    sed "s/gatewayClassName: istio/gatewayClassName: $class/" gateway.yaml | "$coalmine" init - --queries >"$work/class.yaml" 2>/dev/null
     grep -qF "$(grep -om 1 '[a-z_]*=~"[^"]*-canary[^"]*"' "../../../docs/guides/gateway-metrics/$class.yaml")" "$work/class.yaml" || fail "$class: another query than the manual's"
     "$coalmine" check --fail-on warning "$work/class.yaml" >"$work/checked" || fail "$class: $(head -n 3 "$work/checked")"
 done
@@ -51,7 +51,8 @@ expect 3 'name its Gateway with --gateway' plain.yaml --provider gatewayapi:v1
 expect 3 'needs an Ingress' plain.yaml --provider nginx
 expect 0 $'gatewayRefs:\n    - name: public\n      namespace: infra' plain.yaml --gateway infra/public
 expect 2 'is not [NAMESPACE/]NAME' plain.yaml --gateway infra/
-expect 0 'address: http://thanos:9090' gateway.yaml --metrics-server http://thanos:9090
+expect 0 'address: http://thanos:9090' gateway.yaml --queries --metrics-server http://thanos:9090
+expect 0 'metricsServer: http://thanos:9090' gateway.yaml --metrics-server http://thanos:9090
 expect 2 'is not an address' plain.yaml --metrics-server thanos:9090
 expect 2 "--prometheus: 'thanos' is not an address" plain.yaml --prometheus thanos
 expect 4 'cannot ask Prometheus' plain.yaml --prometheus "http://127.0.0.1:$(../../cluster/free_port)"
@@ -98,9 +99,9 @@ expect 0 'With Helm 4, add --force-conflicts' "$work/rendered"
 if PATH=$helm:$PATH command -v helm >/dev/null; then # Helm renders the result to the Canary of the plain files
     rm "$work/chart/templates/plain.yaml" && cp linkerd.yaml "$work/chart/templates/"
     render() { PATH=$helm:$PATH helm template web "$work/chart" -n "$@"; }
-    render test | "$coalmine" init - -n test --load-tester http://tester.ci/ >"$work/template" 2>/dev/null
+    render test | "$coalmine" init - --queries -n test --load-tester http://tester.ci/ >"$work/template" 2>/dev/null
     cp "$work/template" "$work/chart/templates/canary.yaml"
-    diff <("$coalmine" init linkerd.yaml -n prod --load-tester http://tester.ci/ 2>/dev/null | grep -v '^  namespace: ') \
+    diff <("$coalmine" init linkerd.yaml --queries -n prod --load-tester http://tester.ci/ 2>/dev/null | grep -v '^  namespace: ') \
         <(render prod -s templates/canary.yaml | sed '1,2d; /^$/d') || fail 'the Canary as a template of the chart'
     # In place it follows another release, whether init finds the chart's source or only its labels.
     PATH=$helm:$PATH helm create "$work/app" >/dev/null
@@ -127,7 +128,7 @@ expect 0 "kustomize build $work/test | coalmine init -" "$work/base" "$work/test
 ! "$coalmine" init "$work/base" "$work/test" 2>/dev/null | grep coalmine.dev/replicas || fail "the base's number of pods, which the overlay changes"
 # A second prefix would break a templateRef.
 sed 's/metadata: {name: web/metadata: {name: prod-web/' gateway.yaml >"$work/built.yaml"
-expect 0 $'metricsServer: http://thanos:9090\n  targetRef' "$work/built.yaml" --metrics-server http://thanos:9090
+expect 0 $'metricsServer: http://thanos:9090\n  targetRef' "$work/built.yaml" --queries --metrics-server http://thanos:9090
 sed 's|^metadata: {name: web,|& annotations: {argocd.argoproj.io/tracking-id: a},|' plain.yaml >"$work/argo.yaml"
 expect 0 'Argo CD deploys it' "$work/argo.yaml"
 echo '{apiVersion: batch/v1, kind: CronJob, metadata: {name: web}, spec: {jobTemplate: {spec: {template: {metadata: {labels: {app: web}}}}}}}' >"$work/job.yaml"

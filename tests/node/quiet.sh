@@ -8,6 +8,7 @@ step_init() {
     manifests | "$BUILD/coalmine" init - -n "$ns" --prometheus "$PROMETHEUS" ${by_helm:+--in-place} >"$out/written.yaml"
     [ $? -le 1 ] || return # 1 is a warning
     mv "$out/written.yaml" "$out/canary.yaml"
+    grep -q 'coalmine.dev/series:' "$out/canary.yaml" || { wrong="the Canary does not name its series"; return 1; }
     grep -q 'gather=' "$out/canary.yaml" || { wrong="the Canary does not gather requests"; return 1; }
 }
 step_rare-errors() {

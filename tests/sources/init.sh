@@ -9,6 +9,7 @@ fi
 . "$(dirname "$0")/common.sh"
 recorded=tests/golden/init-servers
 now=$(date +%s)
+long=checkoutservicewithaverylongnamefromahelmchartinproduction
 fail() { echo "FAILED $*"; failed=1; }
 
 # history LABELS [SECONDS] [PAST]: the series on standard input grow by their value at each scrape, until long after now.
@@ -65,6 +66,12 @@ failing() { echo "$1{$2=\"200\"} 98" && echo "$1{$2=\"503\"} 2"; }
     { failing requests_total code && printf '%s\n' 'http_server_duration_sum 4000' 'http_server_duration_count 100'; } | history "$(pod old-otel)"
     { failing http_requests_total code && printf '%s\n' 'http_latency_sum 4' 'http_latency_count 100'; } | history "$(pod unitless)"
     failing http_requests_total code | history "$(pod installed-primary)"
+    # Kubernetes cuts the prefix of a pod's name at 58 characters.
+    for owner in "${long:0:47}" "${long:0:50}" "${long:0:40}-primary"; do
+        prefix=$owner-5d4f8b7c96-
+        failing http_requests_total code | history "namespace=\"shop\",pod=\"${prefix:0:58}x2k4p\""
+    done
+    echo 'http_requests_total{code="500"} 100' | history "namespace=\"shop\",pod=\"${long:0:50}-primaryx2k4p\""
     # Requests until two hours ago, and none since.
     for ((n = -120; n <= 10; n++)); do echo "http_requests_total{$(pod office),code=\"200\"} $((n < -60 ? 1000 * (n + 121) : 61000)) $((now + 120 * n))"; done
     # A new pod fails 10 of its first 100 requests. Another one restarts, and then fails 10 of 100.
@@ -90,15 +97,20 @@ END
 }
 init() { # NAME [OPTION]...
     describe "$1"
+    options=("${@:2}") && rm -f "$dir/queries.yaml"
     "$coalmine" init "$dir/app.yaml" --prometheus "$address" "${@:2}" >"$dir/canary.yaml" 2>"$dir/said"
     "$coalmine" check --fail-on warning "$dir/canary.yaml" >"$dir/checked" || fail "$name: $(cat "$dir/checked")"
 }
 says() { grep -qF -- "$1" "$dir/said" "$dir/canary.yaml" || fail "$name: no '$1' in: $(cat "$dir/said" "$dir/canary.yaml")"; }
 never_says() { ! grep -F -- "$1" "$dir/said" "$dir/canary.yaml" || fail "$name: '$1'"; }
-# measures METRIC LOW HIGH: as the operator would ask it. Today's version must pass.
+# measures METRIC LOW HIGH: as the operator would ask it. Today's version must pass, with the value of the query that --queries writes.
 measures() {
-    "$coalmine" metric --canary "$dir/canary.yaml" --metrics-server "$address" -o json "$1" >"$dir/answer" 2>"$dir/noted"
+    "$coalmine" metric --canary "$dir/canary.yaml" --metrics-server "$address" -o json "request-$1" >"$dir/answer" 2>"$dir/noted"
     jq -e ".verdict == \"pass\" and .value >= $2 and .value <= $3" "$dir/answer" >/dev/null || fail "$name: $1: $(cat "$dir/answer" "$dir/noted")"
+    [ -e "$dir/queries.yaml" ] || "$coalmine" init "$dir/app.yaml" --prometheus "$address" --queries "${options[@]}" >"$dir/queries.yaml" 2>/dev/null
+    "$coalmine" metric --canary "$dir/queries.yaml" --metrics-server "$address" -o json "$1" >>"$dir/answer" 2>"$dir/noted"
+    jq -es --arg metric "$1" '(.[1].value - .[0].value | fabs) < (if $metric == "duration" then 1.001 else 1e-6 end)' "$dir/answer" >/dev/null ||
+        fail "$name: $1 differs when it is written out: $(cat "$dir/answer" "$dir/noted")" # request-duration is cut to milliseconds
 }
 # A request took 20 ms at least. Probes are much faster, so they would pull a mean below that.
 judges_users_only() {
@@ -106,6 +118,7 @@ judges_users_only() {
     measures duration 20 10000
     never_says 'count as requests'
     never_says 'Nothing judges'
+    never_says '{{'
 }
 
 for each in flask fastapi django opentelemetry express annotated; do
@@ -144,6 +157,11 @@ says 'metricsServer: http://mimir:8080' && says 'X-Scope-OrgID: VALUE' && says '
 init installed && mv "$dir/canary.yaml" "$dir/first.yaml"
 init installed "$dir/first.yaml" && says 'last hour   98.00 %' && never_says '-primary-'
 
+init "${long:0:47}" && measures success-rate 97.99 98.01
+init "${long:0:50}" && measures success-rate 97.99 98.01
+init "${long:0:40}" && mv "$dir/canary.yaml" "$dir/first.yaml"
+init "${long:0:40}" "$dir/first.yaml" && says 'last hour   98.00 %'
+
 audits() {
     "$coalmine" audit "$dir/app.yaml" --prometheus "$address" --history "$dir/$name.db" --runs 100 --since 1d -o json >"$dir/answer" 2>"$dir/said"
     jq -e '.notModelled == 0' "$dir/answer" >/dev/null || fail "audit of $name: $(cat "$dir/said" "$dir/answer")"
@@ -154,7 +172,7 @@ proxy=$!
 with_dots() {
     local address=http://127.0.0.1:$proxy_port
     until_true curl -fs "$address/-/ready"
-    init dotted && judges_users_only && says '{"http.server.request.duration_count",' && says '"http.route"!~'
+    init dotted && judges_users_only && says 'http.server.request.duration_count ' && says 'ignore.http.route='
     audits
 }
 with_dots
@@ -162,7 +180,8 @@ kill "$proxy"
 
 # A forwarded port is no address for the operator.
 init flask && never_says 127.0.0.1
-init flask --metrics-server http://thanos:9090 && says 'address: http://thanos:9090' && says 'name: flask-duration'
+init flask --metrics-server http://thanos:9090 && says 'metricsServer: http://thanos:9090'
+init flask --queries --metrics-server http://thanos:9090 && says 'address: http://thanos:9090' && says 'name: flask-duration'
 
 finds_nothing() {
     says "$1"
@@ -179,11 +198,11 @@ NAMESPACE='' init flask && finds_nothing 'several namespaces'
 init broken && says 'warning: only 0.0 % of its requests succeed today'
 
 # In place, only series with the name of a pod tell the versions apart.
-init flask --in-place && says 'pod=~"{{ pods }}"' && judges_users_only
-init meshed --in-place && says istio_requests_total && says 'pod=~"{{ pods }}"' && measures success-rate 97.99 98.01
+init flask --in-place && judges_users_only
+init meshed --in-place && says istio_requests_total && says 'istio pod=pod' && measures success-rate 97.99 98.01
 init istio --in-place && finds_nothing 'no series of the pods istio-*'
 init split --in-place
-rate() { "$coalmine" metric --canary "$dir/canary.yaml" --metrics-server "$address" -o json "$@" success-rate 2>/dev/null | jq '.value | round'; }
+rate() { "$coalmine" metric --canary "$dir/canary.yaml" --metrics-server "$address" -o json "$@" request-success-rate 2>/dev/null | jq '.value | round'; }
 rates="$(rate --hash 5d4f8b7c9) $(rate --hash 6b8c9d7f4) $(rate)"
 [ "$rates" = '98 0 49' ] || fail "the old version, the new one, and both: $rates"
 at=$(date -u -d "@$((now - 3600))" +%FT%TZ)
@@ -197,7 +216,7 @@ for name in nginx traefik contour; do # a gateway is tried with the Service that
 done
 for name in nginx traefik; do # scraped without honorLabels
     sed 's/, namespace: [a-z]*//' "tests/golden/init/$name.yaml" | "$coalmine" init - -n renamed --prometheus "$address" >"$dir/canary.yaml" 2>"$dir/said"
-    says 'last hour   98.00 %' && says '  exported_'
+    says 'last hour   98.00 %' && says 'prefix=exported_'
 done
 
 # A store as Google's and Azure's, behind a proxy that takes no long address.
@@ -240,7 +259,7 @@ stack() {
 community() { prometheus_service old prometheus-server 'selector: {app: prometheus, component: server}, ports: [{port: 80, targetPort: 9090}]' "$@"; }
 init store
 in_cluster init shop/store < <(stack)
-says 'Service monitoring/stack-prometheus' && says 'address: http://stack-prometheus.monitoring:9090' && says 'last hour   98.00 %'
+says 'Service monitoring/stack-prometheus' && says 'metricsServer: http://stack-prometheus.monitoring:9090' && says 'last hour   98.00 %'
 in_cluster init shop/store < <(stack && community)
 says 'service/stack-prometheus' && says 'service/prometheus-server' && says 'metrics: []'
 in_cluster init shop/store --prometheus "$address" < <(community "$address/elsewhere")
@@ -253,7 +272,7 @@ init office && in_cluster audit --runs 100 --since 1d -o json < <(community)
 says 'Service old/prometheus-server' && says '"past":"recorded"' && says '"notModelled":0'
 says '"scrapeSeconds":null' # its queries count every request, whenever the scrapes are
 # A server that was found gets no Secret, so the audit does not look for one.
-init office --metrics-server http://thanos:9090
+init office --queries --metrics-server http://thanos:9090
 { echo --- && sed 's|^    address: .*|&\n    secretRef: {name: nowhere}|' "$dir/canary.yaml"; } >>"$dir/app.yaml"
 grep -q secretRef "$dir/app.yaml" || fail 'the template has no Secret'
 in_cluster audit --runs 100 --since 1d --refresh -o json < <(community)

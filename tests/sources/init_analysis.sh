@@ -75,9 +75,9 @@ sweeps 0.05 "$(sed -n 's/.*errors below \([0-9]*\) % may get through.*/\1/p' "$d
 init young
 says '0.50 requests a second today; Prometheus has less than a day of data'
 
-# The count of a gateway names the side, although the metric's own query does not. The label rules the built-in metrics out.
+# The count of a gateway names the side, although the metric's own query does not.
 name=nginx
-sed 's/, namespace: [a-z]*//' tests/golden/init/nginx.yaml | "$coalmine" init - -n shop --prometheus "$address" --metrics-label ingress=site \
+sed 's/, namespace: [a-z]*//' tests/golden/init/nginx.yaml | "$coalmine" init - -n shop --prometheus "$address" --queries \
     >"$dir/canary.yaml" 2>"$dir/said"
 count=$(sed -n '/judge-requests.success-rate/,/^spec:/{//!p}' "$dir/canary.yaml" | jq -Rs .)
 counted() { # SIDE

@@ -40,7 +40,9 @@ init() { "$coalmine" init "$dir/app.yaml" --metrics-server http://prometheus:909
 
 for name in "${servers[@]}"; do
     write_app "$name"
-    init --prometheus "$address" --save-series "$dir/series.yaml" >"$dir/$name.yaml"
+    init --prometheus "$address" --queries --save-series "$dir/series.yaml" >"$dir/$name.yaml"
+    init --prometheus "$address" >"$dir/named.yaml"
+    "$coalmine" test --require-expect "$dir/named.yaml" "$dir/series.yaml" >"$dir/out" 2>&1 || fail "$name with named series: $(cat "$dir/out")"
     try_edits "$dir/$name.yaml" "$dir/series.yaml" "$dir/$name"
     # A mean has no quantile and no buckets to lose.
     [ "$applied" = "$(grep -q histogram_quantile "$dir/$name.yaml" && echo 10 || echo 8)" ] || fail "$name: $applied edits apply"

@@ -150,7 +150,8 @@ static const char *buckets_beside(struct arena *arena, const char *count)
 
     while (at && !strchr("{\"", at[strlen("_count")]))
         at = strstr(at + 1, "_count");
-    return at ? arena_printf(arena, "%.*s_bucket%s", (int)(at - count), count, at + strlen("_count"))
+    return at ? arena_printf(arena, "%.*s_bucket%s", (int)(at - count), count,
+                             at + strlen("_count"))
               : NULL;
 }
 
@@ -172,7 +173,7 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
     }
     if (!query)
         return why;
-    q = query_meaning(promql_tree(s->arena, query, strlen(query)));
+    q = builtin_meaning(spec, m, promql_tree(s->arena, query, strlen(query)));
     requests = selector_of(s->arena, turn, query, q.all);
     if (q.kind == QUERY_MEAN || (q.kind == QUERY_QUANTILE && !q.is_summary)) {
         if (all->buckets && q.sum && !all->sum)
@@ -233,10 +234,10 @@ static struct primary_series list_series(const struct whatif_setup *s, const str
                 ret_why_not[i] = add_metric(&all, s, spec, i);
     if (!all.of_errors && !all.buckets)
         return all;
-    all.key = or_empty(arena_printf(s->arena, "all: %s\nsucceeded: %s\nfailed: %s\n%s: %s",
-                                    or_empty(all.all), or_empty(all.succeeded),
-                                    or_empty(all.failed), all.sum ? "mean" : "buckets",
-                                    or_empty(all.buckets)));
+    all.key =
+        or_empty(arena_printf(s->arena, "all: %s\nsucceeded: %s\nfailed: %s\n%s: %s",
+                              or_empty(all.all), or_empty(all.succeeded), or_empty(all.failed),
+                              all.sum ? "mean" : "buckets", or_empty(all.buckets)));
     all.own_key = or_empty(arena_printf(s->arena, "%s\nown requests: %s\nown buckets: %s", all.key,
                                         or_empty(all.own_requests), or_empty(all.own_buckets)));
     return all;

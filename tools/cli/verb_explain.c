@@ -117,7 +117,8 @@ static int explain_canary(struct explaining *e, struct arena *arena, const struc
         add_head(e, &canary.spec);
         strbuf_adds(&e->out, strbuf_str(&body));
     }
-    both = both && rc == 0 && !canary.spec.in_place; /* Flagger has no such release */
+    /* The profile of Flagger refuses these two. */
+    both = both && rc == 0 && !canary.spec.in_place && !canary.spec.series;
     if (both)
         rc = explain_in(e, arena, doc, PROFILE_FLAGGER_1_44, &other, &canary);
     if (rc == 0 && both && e->json)

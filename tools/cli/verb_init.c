@@ -565,6 +565,7 @@ static int init_deployment(struct init *in, const struct object *deployment)
                                 .overlay = overlay.folder,
                                 .is_patched = overlay.patches,
                                 .in_place = args_has(args, "in-place"),
+                                .queries = args_has(args, "queries"),
                                 .saves_series = args_has(args, "save-series")};
 
     if (overlay.renames) {
@@ -668,6 +669,7 @@ const struct verb verb_init = {
             {.name = "prometheus", .value = "URL"},
             LOGIN_OPTIONS(NULL),
             {.name = "metrics-label", .value = "NAME=VALUE"},
+            {.name = "queries"},
             {.name = "save-series", .value = "FILE"},
             {.name = "metrics-server", .value = "URL"},
             {.name = "load-tester", .value = "URL"},

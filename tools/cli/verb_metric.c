@@ -232,7 +232,7 @@ static const char *bounds_text(struct arena *arena, const struct asked *q, const
 
 static const char *unit_of(const struct metric_spec *m)
 {
-    if (m->template_name || (m->query && *m->query))
+    if (m->template_name || (m->query && *m->query && !m->is_refusal_rate))
         return "";
     return metric_is_duration(m) ? "ms" : "%";
 }

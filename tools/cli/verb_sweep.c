@@ -142,6 +142,7 @@ const struct verb verb_sweep = {
             {.name = "set", .value = "PATH=VALUES", .repeats = true},
             {.name = "rps", .value = "LIST", .fallback = "1,5,20,100"},
             {.name = "error-rate", .value = "LIST", .fallback = "0.001,0.05"},
+            {.name = "error-status", .value = "CLASS", .choices = "5xx|4xx", .fallback = "5xx"},
             OUTPUT_OPTION("text|wide|json"),
             {.name = "db", .value = "FILE"},
             {.name = "fan"},

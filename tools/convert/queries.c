@@ -48,12 +48,18 @@ static void compare_builtin(const struct rewriting *r, uint32_t index)
 
 /* ---- the user's own queries ---- */
 
+static const char *family_of(struct spec of_provider)
+{
+    of_provider.series = NULL;
+    return builtin_name(builtin_of(&of_provider));
+}
+
 /* The word by which this query reads series of the old provider, or NULL. */
 static const char *old_word_in(const struct rewriting *r, const char *query)
 {
-    const char *old = builtin_name(builtin_of(&r->before.spec));
+    const char *old = family_of(r->before.spec);
 
-    if (strcmp(old, builtin_name(builtin_of(&r->after.spec))) == 0)
+    if (strcmp(old, family_of(r->after.spec)) == 0)
         return NULL;
     for (const char *const *word = exporter_of_family(old)->words; *word; word++) {
         const char *found = strstr(query, *word);
@@ -81,7 +87,10 @@ static void compare_query(const struct rewriting *r, uint32_t index, const char 
     if (word)
         say(r, LOST, index,
             arena_printf(r->arena, "%s still reads %s, which comes from %s", name, word, r->from),
-            "rewrite the query; once those series end, it fails every release or passes every one");
+            r->before.spec.analysis.metrics[index].series
+                ? "name other series in coalmine.dev/series; once those end, no check has a value"
+                : "rewrite the query; once those series end, it fails every release or passes "
+                  "every one");
     else if (strcmp(before, rendered(r, &r->after.spec, index, text)) != 0)
         say(r, CHANGED, index,
             arena_printf(r->arena, "in the query of %s, {{ ingress }} or {{ route }} now means %s",
@@ -117,6 +126,8 @@ void queries_compare(const struct rewriting *r)
             compare_template(r, i);
         else if (m->query && *m->query)
             compare_query(r, i, m->query);
+        else if (m->series)
+            compare_query(r, i, builtin_query(r, &r->before.spec, i));
         else if (metric_is_success_rate(m) || metric_is_duration(m))
             compare_builtin(r, i);
     }

@@ -373,14 +373,13 @@ static void add_checks(const struct app *app, struct strbuf *out)
     if (j->tried && j->why_no_duration)
         strbuf_addf(out, "  latency     not judged: %s\n", j->why_no_duration);
     if (j->tried && j->cluster)
-        strbuf_addf(out, "  cluster     %s; change that in the queries for another cluster\n",
+        strbuf_addf(out, "  cluster     %s; change that in the Canary for another cluster\n",
                     j->cluster);
     if (j->metrics != METRICS_NONE)
         add_server(app, out);
     if (app_speaks_http(app))
         strbuf_addf(out, "  smoke test  %s%s\n",
-                    app->load_tester ? "by "
-                                     : "only as a comment, because no load tester was found",
+                    app->load_tester ? "by " : "none, because no load tester was found",
                     app->load_tester ? app->load_tester : "");
 }
 

@@ -28,6 +28,7 @@ struct app_wishes {
     const char *overlay; /* the folder of the kustomization that lists the Deployment's file */
     bool is_patched;     /* that kustomization may change the objects */
     bool in_place;       /* the Deployment itself keeps serving */
+    bool queries;        /* write them out, instead of naming the series */
     bool saves_series;   /* and if it has a Canary, no other is written */
 };
 
@@ -119,10 +120,6 @@ bool is_load_tester(const struct object *deployment);
 
 /* The Canary and the MetricTemplates that it needs, as YAML with comments. */
 void app_write(const struct app *app, struct strbuf *out);
-
-/* The lines of a query, each of which ends with a newline. */
-void app_add_query(const struct app *app, struct strbuf *out, const char *indent,
-                   const char *query);
 
 /* One line for each thing that was found. */
 void app_summary(const struct app *app, struct strbuf *out);

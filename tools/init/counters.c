@@ -11,12 +11,11 @@
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/statuses.h"
 #include "tools/init/probes.h"
+#include "tools/init/series_words.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 #define DIGITS "0123456789"
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_:." DIGITS
-/* The hash of a ReplicaSet has no vowels, so NAME-primary and a neighbour NAME-api do not match. */
-#define POD_PATTERN "{{ target }}-[^aeiou-]{5,10}-[0-9a-z]{5}"
 #define OTEL_DURATION "http_server_request_duration"
 #define OLD_OTEL_DURATION "http_server_duration"
 
@@ -42,6 +41,7 @@ struct name {
     const char *text, *matchers;
     int rank;
     const char *undotted; /* `text` with underscores for its dots */
+    const char *words;    /* the labels of `matchers`, for the annotation */
 };
 
 struct names {
@@ -191,10 +191,14 @@ static void meet_name(struct search *s, struct names *names, const struct pod_la
         has_name(names, name))
         return;
     added = &names->items[names->count++];
-    *added = (struct name){name,
-                           arena_printf(arena, "%s=~\"%s\"", prometheus_quoted(arena, labels->pod),
-                                        s->app->wishes->in_place ? "{{ pods }}" : POD_PATTERN),
-                           rank_of_name(s->app, undotted), undotted};
+    *added = (struct name){
+        name,
+        arena_printf(arena, "%s=~\"%s\"", prometheus_quoted(arena, labels->pod),
+                     s->app->wishes->in_place ? "{{ pods }}"
+                                              : requests_pod_pattern(s->app->deployment->name)),
+        rank_of_name(s->app, undotted), undotted,
+        series_words_join(arena, series_label_word(arena, "namespace", or_default(label, "none")),
+                          series_label_word(arena, "pod", labels->pod))};
     if (label)
         added->matchers = arena_printf(arena, "%s=\"{{ namespace }}\", %s",
                                        prometheus_quoted(arena, label), added->matchers);
@@ -220,8 +224,9 @@ static void find_names_by(struct search *s, struct names *names, const struct po
         strbuf_addf(&query, ", %s", pod_labels_tried[i].ns);
     if (has_dots)
         strbuf_addf(&query, ", \"%s\"", labels->ns);
-    strbuf_addf(&query, ") (%s{%s=~\"" POD_PATTERN "\"})", only,
-                prometheus_quoted(s->app->all->arena, labels->pod));
+    strbuf_addf(&query, ") (%s{%s=~\"%s\"})", only,
+                prometheus_quoted(s->app->all->arena, labels->pod),
+                requests_pod_pattern(s->app->deployment->name));
     found = search_ask_if_understood(s, strbuf_str(&query), "");
     s->needs_names = s->needs_names || (!found && !has_dots && !*only);
     cJSON_ArrayForEach(series, found) meet_name(s, names, labels, series);
@@ -287,6 +292,7 @@ static void set_status(struct arena *arena, const char *label, const struct stat
 
     r->good = arena_printf(arena, "%s%s", quoted, form->good);
     r->refused = form->refused ? arena_printf(arena, "%s%s", quoted, form->refused) : NULL;
+    r->words = series_words_join(arena, series_label_word(arena, "status", label), form->word);
 }
 
 /* A status code is preferred to a word, which may call a 404 a failure. */
@@ -377,13 +383,14 @@ static void find_duration(struct search *s, const struct names *names, const str
                           struct requests *r)
 {
     struct arena *arena = s->app->all->arena;
+    const char *of_counter = r->words;
     size_t best = 0, asked = 0;
 
     for (size_t i = 0; i < names->count && asked < COUNTERS_MAX; i++) {
         const struct name *name = &names->items[i];
         const bool is_sum = ends_with(name->text, "_sum");
         const size_t common = common_length(name->text, r->counter);
-        struct probe_filter filter = {0};
+        struct probe_filter filter = {.word = ""};
         const char *stem;
         bool has_buckets;
         size_t rank;
@@ -409,6 +416,9 @@ static void find_duration(struct search *s, const struct names *names, const str
         best = rank;
         r->duration = stem;
         r->duration_matchers = without_probes(s->app, name, &filter);
+        r->words = text_is(name->matchers, counter->matchers)
+                       ? series_words_join(arena, of_counter, filter.word)
+                       : NULL;
         r->in_seconds = is_in_seconds(name);
         r->is_mean = !has_buckets;
         r->duration_is_native = !is_sum;
@@ -425,7 +435,7 @@ void counters_find(struct search *s, struct counters *ret_counters)
     for (size_t i = 0; i < names.count && asked < 4 * (size_t)COUNTERS_MAX; i++) {
         const struct name *name = &names.items[i];
         struct requests r = {.counted_by = "the application", .counter = name->text};
-        struct probe_filter filter = {0};
+        struct probe_filter filter = {.word = ""};
         const cJSON *series;
 
         if (ends_with(name->text, "_sum") || ends_with(name->text, "_bucket") ||
@@ -446,6 +456,8 @@ void counters_find(struct search *s, struct counters *ret_counters)
         if (name->rank > RANK_OF_WORK) /* probes are no jobs */
             filter = probe_filter_of(s->app, name->text, series);
         r.matchers = without_probes(s->app, name, &filter);
+        r.words = series_words_join(s->app->all->arena, r.words, name->words);
+        r.words = series_words_join(s->app->all->arena, r.words, filter.word);
         r.caveat = filter.caveat;
         if (r.is_native) {
             r.duration = name->text;

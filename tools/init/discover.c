@@ -220,6 +220,7 @@ static void add_renamed_gateway(struct candidates *c, const struct app *app)
     if (r == NULL || proxy == PROXY_NONE || proxy == PROXY_CONTOUR)
         return;
     *r = requests_with(requests_of_proxy(proxy), app->all->arena, "exported_", "");
+    r->words = "prefix=exported_";
     c->items[c->count++] = r;
 }
 
@@ -240,6 +241,7 @@ static void add_sidecar(struct candidates *c, const struct app *app, enum proxy 
         *r = *requests_of_proxy(proxy);
         r->matchers =
             arena_printf(app->all->arena, "%s,\n  %s=~\"{{ pods }}\"", r->matchers, labels[i]);
+        r->words = arena_printf(app->all->arena, "pod=%s", labels[i]);
         c->items[c->count++] = r;
     }
 }
@@ -335,13 +337,8 @@ static void try_candidates(struct search *s, const struct counters *own, const s
          i++) {
         const struct requests *r = candidates.items[i];
 
-        if (counts_only_probes(r, own) || !try_requests(s, r, past, j))
-            continue;
-        if (j->metrics != METRICS_BUILT_IN || j->proxy == PROXY_NONE || j->cluster ||
-            r != requests_of_proxy(j->proxy) || j->requests.is_mean != r->is_mean)
+        if (!counts_only_probes(r, own) && try_requests(s, r, past, j))
             j->metrics = METRICS_QUERIES;
-        else
-            j->interval = j->window; /* built-in metrics take a rate */
     }
 }
 

@@ -4,6 +4,8 @@
  */
 #include "tools/init/app.h"
 
+#include "tools/init/series_words.h"
+
 static bool has_replicas(const struct app *app)
 {
     return node_get(app->deployment->spec, "replicas") || app->wishes->is_patched;
@@ -52,7 +54,8 @@ static void add_first_step(const struct app *app, struct strbuf *out)
     if (app->tool == TOOL_HELM && app_holds_replicas(app))
         strbuf_adds(out, "     To keep the number of pods in the values, write "
                          "`coalmine.dev/replicas: {{ .Values.replicaCount | quote }}`.\n");
-    if (app->tool == TOOL_HELM && !app->as_helm_template && app->judging.metrics == METRICS_QUERIES)
+    if (app->tool == TOOL_HELM && !app->as_helm_template &&
+        app->judging.metrics == METRICS_QUERIES && !series_words(app))
         strbuf_adds(out, "     Put {{` before and `}} after each query, so that Helm leaves its "
                          "variables alone.\n");
     if (app->tool == TOOL_HELM && route)

@@ -4,6 +4,7 @@
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 #define GRPC_OWN_SERVICES "/?grpc[.](health|reflection)[.].*"
+#define GRPC_OWN_VALUES "*grpc.health.*,*grpc.reflection.*"
 
 enum { PATHS_MAX = 16, PATTERN_MAX = 1000 };
 
@@ -167,9 +168,16 @@ static const char *path_label(const cJSON *series)
     return NULL;
 }
 
-/* `pattern` is "|a|b|". It gets no backslash or quote, so it fits into a query and into YAML. */
-static void add_alternative(struct strbuf *pattern, const char *value)
+/* The values to leave out. */
+struct values {
+    struct strbuf pattern; /* "|a|b|", without a backslash or quote, for a query */
+    struct strbuf list;    /* ",a,b", for the annotation */
+    bool needs_pattern;    /* the annotation cannot say one of them, or Helm would read it */
+};
+
+static void add_value(struct values *values, const char *value)
 {
+    struct strbuf *pattern = &values->pattern;
     struct strbuf one = STRBUF_INIT;
 
     strbuf_addc(&one, '|');
@@ -182,33 +190,42 @@ static void add_alternative(struct strbuf *pattern, const char *value)
             strbuf_addc(&one, '.');
     }
     strbuf_addc(&one, '|');
-    if (pattern->len + one.len < PATTERN_MAX && !strstr(strbuf_str(pattern), strbuf_str(&one)))
+    if (pattern->len + one.len < PATTERN_MAX && !strstr(strbuf_str(pattern), strbuf_str(&one))) {
         strbuf_adds(pattern, strbuf_str(&one) + 1);
+        strbuf_addf(&values->list, ",%s", value);
+        if (value[strspn(value, ALPHANUMERIC "/_-:.*+?(){}[]^$")] || strstr(value, "{{"))
+            values->needs_pattern = true;
+    }
     strbuf_release(&one);
 }
 
-static const char *matcher_of(struct arena *arena, const struct paths *paths, const char *label,
-                              const cJSON *series)
+static struct probe_filter filter_of(struct arena *arena, const struct paths *paths,
+                                     const char *label, const cJSON *series)
 {
-    struct strbuf pattern = STRBUF_INIT;
-    const char *matcher;
+    struct values values = {STRBUF_INIT, STRBUF_INIT, false};
+    struct probe_filter filter = {.word = ""};
     const cJSON *one;
 
-    strbuf_addc(&pattern, '|');
+    strbuf_addc(&values.pattern, '|');
     for (size_t i = 0; i < paths->count; i++)
-        add_alternative(&pattern, paths->items[i]);
+        add_value(&values, paths->items[i]);
     cJSON_ArrayForEach(one, series)
     {
         const char *value = prometheus_label(one, label);
 
         if (value && is_probe(paths, value))
-            add_alternative(&pattern, value);
+            add_value(&values, value);
     }
-    matcher = pattern.len < 2 ? NULL
-                              : arena_printf(arena, "%s!~\"%.*s\"", prometheus_quoted(arena, label),
-                                             (int)pattern.len - 2, strbuf_str(&pattern) + 1);
-    strbuf_release(&pattern);
-    return matcher;
+    if (values.pattern.len >= 2 && values.list.len > 0) {
+        filter.matcher = arena_printf(arena, "%s!~\"%.*s\"", prometheus_quoted(arena, label),
+                                      (int)values.pattern.len - 2, strbuf_str(&values.pattern) + 1);
+        filter.word = values.needs_pattern ? NULL
+                                           : arena_printf(arena, "ignore.%s=%s", label,
+                                                          strbuf_str(&values.list) + 1);
+    }
+    strbuf_release(&values.pattern);
+    strbuf_release(&values.list);
+    return filter;
 }
 
 struct probe_filter probe_filter_of(const struct app *app, const char *name, const cJSON *series)
@@ -216,7 +233,7 @@ struct probe_filter probe_filter_of(const struct app *app, const char *name, con
     struct arena *arena = app->all->arena;
     const struct paths paths = paths_of(app);
     const char *label = path_label(series);
-    struct probe_filter filter = {0};
+    struct probe_filter filter = {.word = ""};
 
     if (label == NULL) {
         filter.caveat = arena_printf(
@@ -227,9 +244,10 @@ struct probe_filter probe_filter_of(const struct app *app, const char *name, con
     if (strstr(name, "rpc_") || strstr(name, "rpc.")) {
         filter.matcher =
             arena_printf(arena, "%s!~\"" GRPC_OWN_SERVICES "\"", prometheus_quoted(arena, label));
+        filter.word = arena_printf(arena, "ignore.%s=" GRPC_OWN_VALUES, label);
         return filter;
     }
-    filter.matcher = matcher_of(arena, &paths, label, series);
+    filter = filter_of(arena, &paths, label, series);
     for (size_t i = 0; i < paths.probe_count && !filter.caveat; i++)
         if (!has_series_of(series, label, paths.items[i]))
             filter.caveat = arena_printf(

@@ -7,6 +7,9 @@
 #include "adapters/yaml/yaml_out.h"
 #include "engine/duration.h"
 #include "tools/init/monitors.h"
+#include "tools/init/series_words.h"
+
+enum { QUERIES_MAX = 3, WORDS_WIDTH = 94 };
 
 /* A port is a number or a name, so digits stay without quotes. */
 static void add_port(struct strbuf *out, const char *key, const char *port)
@@ -42,7 +45,8 @@ static bool follows_release(const struct app *app)
 }
 
 /* Helm would take a query's variables for its own. */
-void app_add_query(const struct app *app, struct strbuf *out, const char *indent, const char *query)
+static void add_query(const struct app *app, struct strbuf *out, const char *indent,
+                      const char *query)
 {
     if (query && app->as_helm_template)
         query = arena_printf(app->all->arena, "{{`%.*s`}}\n", (int)strlen(query) - 1, query);
@@ -186,26 +190,43 @@ static const char *duration_bound(const struct app *app)
                         j->tried ? "" : "; raise it above your usual latency");
 }
 
-static size_t query_metrics(const struct app *app, struct query_metric ret_metrics[2])
+static const char *refusal_bound(const struct app *app)
+{
+    return arena_printf(app->all->arena,
+                        "{max: %d}  # percent; passes if the primary exceeds it too",
+                        app->analysis.refused_max);
+}
+
+static bool writes_queries(const struct app *app)
+{
+    return app->judging.metrics == METRICS_QUERIES && !series_words(app);
+}
+
+static size_t query_metrics(const struct app *app, struct query_metric ret_metrics[QUERIES_MAX])
 {
     struct arena *arena = app->all->arena;
     const struct requests *r = &app->judging.requests;
+    size_t count = 0;
 
-    if (app->judging.metrics != METRICS_QUERIES)
+    if (!writes_queries(app))
         return 0;
-    ret_metrics[0] = (struct query_metric){
+    ret_metrics[count++] = (struct query_metric){
         "success-rate",
         arena_printf(arena, "The percentage of requests that succeed, counted by %s.",
                      r->counted_by),
         success_bound(app), requests_success_query(r, arena)};
-    if (app->judging.duration_max_ms <= 0)
-        return 1;
-    ret_metrics[1] =
-        (struct query_metric){"duration",
-                              r->is_mean ? "The mean duration of the requests."
-                                         : "The 99th percentile of the requests' duration.",
-                              duration_bound(app), requests_duration_query(r, arena)};
-    return 2;
+    if (app->judging.duration_max_ms > 0)
+        ret_metrics[count++] = (struct query_metric){
+            "duration",
+            r->is_mean ? "The mean duration of the requests."
+                       : arena_printf(arena, "The %dth percentile of the requests' duration.",
+                                      requests_percentile(r)),
+            duration_bound(app), requests_duration_query(r, arena)};
+    if (app->analysis.refused_max > 0)
+        ret_metrics[count++] =
+            (struct query_metric){"4xx-rate", "The percentage of requests that get a 4xx.",
+                                  refusal_bound(app), requests_refusal_query(r, arena)};
+    return count;
 }
 
 /*
@@ -214,7 +235,7 @@ static size_t query_metrics(const struct app *app, struct query_metric ret_metri
  */
 static bool has_templates(const struct app *app)
 {
-    return app->metrics_server && !app_may_be_renamed(app);
+    return writes_queries(app) && app->metrics_server && !app_may_be_renamed(app);
 }
 
 static const char *template_name(const struct app *app, const struct query_metric *m)
@@ -224,8 +245,9 @@ static const char *template_name(const struct app *app, const struct query_metri
 
 static void add_bound(const struct app *app, struct strbuf *out, const char *bound)
 {
-    strbuf_addf(out, "        thresholdRange: %s\n        interval: %s\n", bound,
-                app->judging.window);
+    strbuf_addf(out, "        thresholdRange: %s\n", bound);
+    if (!series_words(app) || !text_is(app->judging.window, "1m"))
+        strbuf_addf(out, "        interval: %s\n", app->judging.window);
 }
 
 bool app_has_built_in_success_rate(const struct app *app)
@@ -236,9 +258,12 @@ bool app_has_built_in_success_rate(const struct app *app)
 
 static void add_built_in_metrics(const struct app *app, struct strbuf *out)
 {
-    strbuf_addf(out, "      # The operator's Prometheus must scrape the proxies of %s.\n",
-                app->provider);
-    if (app_has_built_in_success_rate(app)) {
+    const bool is_of_provider = app->judging.metrics == METRICS_BUILT_IN;
+
+    if (is_of_provider)
+        strbuf_addf(out, "      # The operator's Prometheus must scrape the proxies of %s.\n",
+                    app->provider);
+    if (!is_of_provider || app_has_built_in_success_rate(app)) {
         strbuf_adds(out, "      - name: request-success-rate\n");
         add_bound(app, out, success_bound(app));
     } else {
@@ -249,6 +274,10 @@ static void add_built_in_metrics(const struct app *app, struct strbuf *out)
     if (app->judging.duration_max_ms > 0) {
         strbuf_adds(out, "      - name: request-duration\n");
         add_bound(app, out, duration_bound(app));
+    }
+    if (app->analysis.refused_max > 0) {
+        strbuf_adds(out, "      - name: " METRIC_REFUSAL_RATE "\n");
+        add_bound(app, out, refusal_bound(app));
     }
 }
 
@@ -265,13 +294,13 @@ static void add_query_metric(const struct app *app, const struct query_metric *m
     add_bound(app, out, m->bound);
     if (!has_templates(app)) {
         strbuf_adds(out, "        query: |\n");
-        app_add_query(app, out, "          ", m->query);
+        add_query(app, out, "          ", m->query);
     }
 }
 
 static void add_metrics(const struct app *app, struct strbuf *out)
 {
-    struct query_metric metrics[2];
+    struct query_metric metrics[QUERIES_MAX];
     const size_t count = query_metrics(app, metrics);
 
     if (app->judging.metrics == METRICS_NONE) {
@@ -281,10 +310,12 @@ static void add_metrics(const struct app *app, struct strbuf *out)
                              "    metrics: []  # coalmine: ignore CM301 until there is a metric\n");
         return;
     }
-    strbuf_adds(
-        out, "    metrics:\n"
-             "      # No check passes without requests. With little traffic, add a load test.\n");
-    if (app->judging.metrics == METRICS_BUILT_IN)
+    strbuf_adds(out, "    metrics:\n");
+    if (app->analysis.gather == 0)
+        strbuf_adds(
+            out,
+            "      # No check passes without requests. With little traffic, add a load test.\n");
+    if (!writes_queries(app))
         add_built_in_metrics(app, out);
     for (size_t i = 0; i < count; i++)
         add_query_metric(app, &metrics[i], out);
@@ -292,7 +323,7 @@ static void add_metrics(const struct app *app, struct strbuf *out)
 
 static void add_templates(const struct app *app, struct strbuf *out)
 {
-    struct query_metric metrics[2];
+    struct query_metric metrics[QUERIES_MAX];
     const size_t count = has_templates(app) ? query_metrics(app, metrics) : 0;
 
     for (size_t i = 0; i < count; i++) {
@@ -301,36 +332,74 @@ static void add_templates(const struct app *app, struct strbuf *out)
         strbuf_adds(out, "spec:\n  provider:\n    type: prometheus\n");
         add_field(out, "    address: ", app->metrics_server);
         strbuf_adds(out, "  query: |\n");
-        app_add_query(app, out, "    ", metrics[i].query);
+        add_query(app, out, "    ", metrics[i].query);
     }
 }
 
 /* ---- judges ---- */
 
-static void add_count(const struct app *app, const char *metric, struct strbuf *out)
+static void add_judge_query(const struct app *app, const char *what, const char *metric,
+                            const char *query, struct strbuf *out)
 {
-    struct arena *arena = app->all->arena;
-    const struct requests *r = &app->judging.requests;
-    const char *query = requests_counted(r, arena, requests_of_side(r, arena).matchers);
-
-    strbuf_addf(out, "    coalmine.dev/judge-requests.%s: |\n", metric);
-    app_add_query(app, out, "      ", arena_printf(arena, "%s\n", query ? query : ""));
+    strbuf_addf(out, "    coalmine.dev/judge-%s.%s: |\n", what, metric);
+    add_query(app, out, "      ", query);
 }
 
-static void add_judge(const struct app *app, const char *metric, const char *kind,
+static void add_judge_queries(const struct app *app, struct strbuf *out)
+{
+    struct arena *arena = app->all->arena;
+    const struct requests *r = &app->judging.requests, side = requests_of_side(r, arena);
+    const char *counted = arena_printf(arena, "%s\n", requests_counted(r, arena, side.matchers));
+    struct query_metric metrics[QUERIES_MAX];
+    const size_t count = query_metrics(app, metrics);
+
+    strbuf_adds(out, "    # The requests of one version. A check does not fail just because none "
+                     "came.\n");
+    for (size_t i = 0; i < count; i++)
+        add_judge_query(app, "requests", metrics[i].name, counted, out);
+    if (app->analysis.refused_max > 0 && !text_is(side.matchers, r->matchers))
+        add_judge_query(app, "primary", "4xx-rate", requests_refusal_query(&side, arena), out);
+}
+
+/* A judge that would have no words is left out. */
+static void add_judge(const struct app *app, const char *metric, const char *words,
                       struct strbuf *out)
 {
     const struct analysis *a = &app->analysis;
 
+    if (a->gather == 0 && !*words)
+        return;
+    strbuf_addf(out, "    coalmine.dev/judge.%s%s: threshold",
+                writes_queries(app) ? "" : "request-", metric);
     if (a->gather > 0)
-        strbuf_addf(out, "    coalmine.dev/judge.%s: threshold gather=%d max-wait=%s%s\n", metric,
-                    a->gather, duration_text(a->max_wait_ms).text, kind);
+        strbuf_addf(out, " gather=%d max-wait=%s", a->gather, duration_text(a->max_wait_ms).text);
+    strbuf_addf(out, "%s\n", words);
+}
+
+/* A block of YAML takes any word without quotes. */
+static void add_series(const char *words, struct strbuf *out)
+{
+    size_t column = WORDS_WIDTH;
+
+    strbuf_adds(out,
+                "    coalmine.dev/series: >-  # `coalmine metric` shows their queries and values");
+    for (size_t len; *words; words += len + strspn(words + len, " ")) {
+        len = strcspn(words, " ");
+        if (column + len >= WORDS_WIDTH) {
+            strbuf_adds(out, "\n     ");
+            column = 0;
+        }
+        strbuf_addf(out, " %.*s", (int)len, words);
+        column += 1 + len;
+    }
+    strbuf_addc(out, '\n');
 }
 
 static void add_judging(const struct app *app, struct strbuf *out)
 {
     const struct judging *j = &app->judging;
-    const bool own = j->metrics == METRICS_QUERIES;
+    const bool own = writes_queries(app);
+    const char *words = series_words(app);
 
     strbuf_adds(out,
                 "    coalmine.dev/quick-revert: 24h  # going back to a version of the last day "
@@ -342,18 +411,17 @@ static void add_judging(const struct app *app, struct strbuf *out)
     if (app->analysis.gather > 0)
         strbuf_adds(out,
                     "    # Each check waits until the new version has had so many requests.\n");
-    if (own || app_has_built_in_success_rate(app))
-        add_judge(app, own ? "success-rate" : "request-success-rate",
-                  own ? " kind=success-rate" : "", out);
+    if (j->metrics == METRICS_QUERIES || app_has_built_in_success_rate(app))
+        add_judge(app, "success-rate", own && app->analysis.gather > 0 ? " kind=success-rate" : "",
+                  out);
     if (j->duration_max_ms > 0)
-        add_judge(app, own ? "duration" : "request-duration", "", out);
-    if (!own)
-        return;
-    strbuf_adds(out, "    # The requests of one version. A check does not fail just because none "
-                     "came.\n");
-    add_count(app, "success-rate", out);
-    if (j->duration_max_ms > 0)
-        add_count(app, "duration", out);
+        add_judge(app, "duration", "", out);
+    if (app->analysis.refused_max > 0)
+        add_judge(app, "4xx-rate", own ? " if-primary-fails=pass" : "", out);
+    if (own)
+        add_judge_queries(app, out);
+    if (words)
+        add_series(words, out);
 }
 
 /* ---- the smoke test ---- */
@@ -442,7 +510,8 @@ static void add_analysis(const struct app *app, struct strbuf *out)
     add_steps(app, out);
     add_metrics(app, out);
     (void)add_former(app, out, "    ", "analysis", "alerts");
-    if (!add_former(app, out, "    ", "analysis", "webhooks") && app_speaks_http(app))
+    if (!add_former(app, out, "    ", "analysis", "webhooks") && app_speaks_http(app) &&
+        (app->load_tester || !app->judging.tried))
         add_smoke_test(app, out);
 }
 
@@ -476,7 +545,7 @@ void app_write(const struct app *app, struct strbuf *out)
     add_judging(app, out);
     strbuf_adds(out, "spec:\n");
     add_field(out, "  provider: ", app->provider);
-    if (metrics == METRICS_BUILT_IN || (metrics == METRICS_QUERIES && !has_templates(app)))
+    if (metrics != METRICS_NONE && !has_templates(app))
         add_field(out, "  metricsServer: ", app->metrics_server);
     add_reference(out, "targetRef", "apps/v1", app->deployment);
     if (app->autoscaler)

@@ -56,15 +56,18 @@ static const char *strategy_words(const struct spec *spec)
     return "canary";
 }
 
-/* No proxy reports the built-in metrics of these providers. */
+/* The series of built-in metrics, unless they are those of the provider's proxy. */
 static void explain_series(struct strbuf *out, const struct spec *spec)
 {
-    struct arena *arena = builtin_reads_application(builtin_of(spec)) ? arena_new(0) : NULL;
+    struct arena *arena =
+        spec->series || builtin_reads_application(builtin_of(spec)) ? arena_new(0) : NULL;
 
     for (uint32_t i = 0; arena && i < spec->analysis.metric_count; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
 
-        if (!m->template_name && (metric_is_success_rate(m) || metric_is_duration(m)))
+        if (m->series)
+            strbuf_addf(out, "%s reads %s\n", m->name, builtin_series(arena, spec, m));
+        else if (!m->template_name && (metric_is_success_rate(m) || metric_is_duration(m)))
             strbuf_addf(out, "%s needs the application's own series %s\n", m->name,
                         builtin_series(arena, spec, m));
     }

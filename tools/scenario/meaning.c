@@ -53,7 +53,7 @@ static enum query_versions versions_of(struct arena *arena, const struct spec *s
                                        const struct metric_spec *m, const char *text,
                                        const struct promql_tree *tree)
 {
-    if (!text)
+    if (!text || m->series)
         return builtin_counts_both(builtin_of(spec)) ? QUERY_OF_BOTH : QUERY_OF_CANARY;
     if (!spec->in_place)
         return query_versions(tree, spec->target_name, spec->service_name);
@@ -84,7 +84,7 @@ struct metric_meaning metric_meaning_of(struct arena *arena, const struct spec *
     if (!out.tree)
         return out;
     out.query = query;
-    out.measures = query_meaning(out.tree);
+    out.measures = builtin_meaning(spec, m, out.tree);
     out.versions = versions_of(arena, spec, m, text, out.tree);
     if (promql_window_ms(marked) != MEANING_INTERVAL_MS)
         out.own_window_ms = promql_window_ms(promql_as_sent(arena, query, out.is_cut));

@@ -165,11 +165,12 @@ static void read_warmup(struct loader *l, struct version_model *v, const struct 
 
 static void read_version(struct loader *l, struct version_model *v, const struct node *n)
 {
-    static const char *const names[] = {"errors", "latency", "onset", "warmup", NULL};
+    static const char *const names[] = {"errors", "refusals", "latency", "onset", "warmup", NULL};
 
     if (!field_map(&l->r, n, names))
         return;
     field_share(&l->r, node_get(n, "errors"), &v->errors);
+    field_share(&l->r, node_get(n, "refusals"), &v->refusals);
     read_latency(l, &v->latency, node_get(n, "latency"));
     read_onset(l, v, node_get(n, "onset"));
     read_warmup(l, v, node_get(n, "warmup"));

@@ -30,22 +30,31 @@ static const struct node *metrics_node(const struct loader *l)
     return node_get(l->root, "metrics") ? node_get(l->root, "metrics") : l->root;
 }
 
+static enum model_value value_of_builtin(const struct reader *r)
+{
+    if (metric_is_success_rate(r->m))
+        return MODEL_SUCCESS_RATE;
+    if (r->m->is_refusal_rate)
+        return MODEL_REFUSAL_RATE;
+    return r->q.meaning.measures.kind == QUERY_MEAN ? MODEL_MEAN_LATENCY : MODEL_LATENCY;
+}
+
 static void read_builtin(struct reader *r)
 {
-    const bool is_rate = metric_is_success_rate(r->m);
     struct traffic_metric *model;
 
     r->reading->how = READ_BUILTIN;
     if (!r->c->model || (model = arena_alloc(r->l->arena, sizeof *model)) == NULL)
         return;
-    r->reading->sees_errors = is_rate;
-    r->reading->sees_latency = !is_rate;
-    if (!is_rate)
+    r->reading->sees_errors = metric_is_success_rate(r->m);
+    r->reading->sees_latency = metric_is_duration(r->m);
+    if (r->reading->sees_latency || r->m->series)
         r->q.meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, NULL);
-    traffic_metric_init(model, r->c->model,
-                        is_rate                                    ? MODEL_SUCCESS_RATE
-                        : r->q.meaning.measures.kind == QUERY_MEAN ? MODEL_MEAN_LATENCY
-                                                                   : MODEL_LATENCY);
+    traffic_metric_init(model, r->c->model, value_of_builtin(r));
+    if (r->m->series) {
+        model->quantile = r->q.meaning.measures.quantile;
+        model->counts_all = !r->q.meaning.measures.loses_a_scrape;
+    }
     bind_source(r->l, r->c, r->m->name, &model->source);
 }
 
@@ -205,6 +214,14 @@ bool reading_is_to_blame(const struct metric_reading *m, bool knows_latency, dou
 
 /* ---- all metrics ---- */
 
+/* A file of series may lack a name of the annotation. It also knows where the buckets end. */
+static bool needs_known_series(struct reader trial)
+{
+    if (!trial.m->series || !draft_series(trial.l, trial.c) || understand(&trial, NULL) != NULL)
+        return false;
+    return trial.q.selections.mistake || metric_is_duration(trial.m);
+}
+
 /* A judge that its source cannot feed would wait, or pass, for ever. */
 static void check_judge(struct loader *l, const struct canary_draft *c, const struct metric_spec *m)
 {
@@ -249,7 +266,8 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
         return;
     for (uint32_t i = 0; i < an->metric_count; i++) {
         const struct metric_spec *m = &an->metrics[i];
-        const bool is_builtin = metric_is_success_rate(m) || metric_is_duration(m);
+        const bool is_builtin =
+            metric_is_success_rate(m) || metric_is_duration(m) || m->is_refusal_rate;
         struct reader r = {.l = l, .c = c, .m = m, .reading = &items[i]};
 
         items[i] =
@@ -258,11 +276,12 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
                                     .has_query = !is_builtin && (m->query || m->template_name)};
         if (bound_source(c, m->name))
             items[i].how = READ_NAMED_SOURCE;
-        else if (is_builtin)
+        else if (is_builtin && !needs_known_series(r))
             read_builtin(&r);
-        else if (items[i].has_query)
+        else if (is_builtin || items[i].has_query)
             read_query(&r);
-        evaluates = evaluates || items[i].how == READ_EVALUATED;
+        evaluates = evaluates || items[i].how == READ_EVALUATED ||
+                    (m->series && c->model && items[i].how == READ_BUILTIN);
         guesses_version = guesses_version || r.guesses_version;
         if (!l->scenario->manifest_only && items[i].how != READ_ASSUMED)
             check_judge(l, c, m);

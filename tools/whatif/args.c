@@ -429,6 +429,9 @@ static int read_files(struct whatif_setup *s, const struct args *args, const str
     const struct whatif_files files = {s->arena,       all, &s->metrics, &s->plan.model,
                                        &s->plan.notes, NULL};
 
+    s->metrics.errors_are_4xx = strcmp(args_get(args, "error-status", "5xx"), "4xx") == 0;
+    if (s->metrics.errors_are_4xx)
+        whatif_note(&s->plan.notes, s->arena, "every error as an answer with a 4xx", NULL);
     whatif_files_metrics(&files, &s->source);
     if (!args_has(args, "history") && !args_has(args, "prometheus"))
         whatif_files_latency(&files);

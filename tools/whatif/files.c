@@ -19,7 +19,8 @@ static struct metric_meaning meaning_of(const struct whatif_files *f, const stru
 
     files.from = s->doc;
     if (m->template_name)
-        template = manifests_find(&files, "MetricTemplate", m->template_namespace, m->template_name);
+        template =
+            manifests_find(&files, "MetricTemplate", m->template_namespace, m->template_name);
     return metric_meaning_of(f->arena, &s->canary.spec, m, template);
 }
 
@@ -58,6 +59,8 @@ static const char *recognise(const struct whatif_files *f, const struct metric_m
         return "the unit of its query is not known";
     if (meaning->versions == QUERY_OF_PRIMARY)
         return "its query leaves the new version out";
+    if (f->metrics->errors_are_4xx && !meaning->is_builtin && policy_sees_errors(kind_of(q)))
+        return "its query may or may not count a 4xx as an error; say so with --metric";
     ret->kind = kind_of(q);
     ret->quantile = q->kind == QUERY_MEAN ? POLICY_MEAN : q->quantile;
     ret->diluted = meaning->versions == QUERY_OF_BOTH;
@@ -104,22 +107,23 @@ static void read_metrics(const struct whatif_files *f, const struct whatif_sourc
         const char *name;
 
         ret_meanings[i] = meaning;
-        if (m->observe_only ||
-            (meaning.is_builtin && !is_mean && meaning.versions != QUERY_OF_BOTH) ||
+        if (m->observe_only || m->is_refusal_rate ||
+            (meaning.is_builtin && !m->series && !is_mean && meaning.versions != QUERY_OF_BOTH) ||
             whatif_find_metric(f->metrics, spec, m->name))
             continue;
         name = arena_printf(f->arena, "metric %s%s%s", m->name, is_other ? " of " : "",
                             is_other ? spec->name : "");
-        if (meaning.is_builtin) {
+        if (meaning.is_builtin && !m->series) {
             found.kind = metric_is_duration(m) ? POLICY_LATENCY : POLICY_SUCCESS_RATE;
             found.quantile = is_mean ? POLICY_MEAN : 0.99;
             found.diluted = meaning.versions == QUERY_OF_BOTH;
         } else {
             found.why_not = recognise(f, &meaning, &found);
         }
-        found.note =
-            whatif_note(f->notes, f->arena, found.why_not ? name : describe(f->arena, name, &found),
-                        found.why_not);
+        if (!m->series)
+            found.note =
+                whatif_note(f->notes, f->arena,
+                            found.why_not ? name : describe(f->arena, name, &found), found.why_not);
         whatif_add_metric(f->metrics, f->arena, &found);
     }
 }
@@ -149,7 +153,8 @@ static const struct known_series *read_series(const struct whatif_files *f,
 static void read_member(const struct whatif_files *f, const struct whatif_source *s, bool is_other)
 {
     const struct analysis_spec *a = &s->canary.spec.analysis;
-    struct metric_meaning *meanings = arena_alloc(f->arena, (a->metric_count + 1) * sizeof *meanings);
+    struct metric_meaning *meanings =
+        arena_alloc(f->arena, (a->metric_count + 1) * sizeof *meanings);
     struct own_query q = {.spec = &s->canary.spec, .known = read_series(f, s)};
 
     if (!meanings)
@@ -159,10 +164,14 @@ static void read_member(const struct whatif_files *f, const struct whatif_source
     read_metrics(f, s, is_other, meanings);
     whatif_files_flaws(f, s);
     for (uint32_t i = 0; i < a->metric_count; i++) {
+        const struct metric_spec *m = &a->metrics[i];
+        /* Of named series, only the names are in doubt. */
+        const bool is_asked = m->series ? q.known != NULL : !meanings[i].is_builtin;
+
         q.meaning = meanings[i];
-        if (!q.meaning.is_builtin && !a->metrics[i].observe_only &&
-            !own_query_select(&q, f->arena, &a->metrics[i], s->doc->root))
-            whatif_files_answers(f, &a->metrics[i], &q);
+        if (is_asked && !m->observe_only && !own_query_select(&q, f->arena, m, s->doc->root) &&
+            (!m->series || q.selections.mistake))
+            whatif_files_answers(f, m, &q);
     }
 }
 

@@ -83,9 +83,16 @@ void whatif_use_history(struct whatif_setup *s, const struct history *h, const c
 
 int whatif_check_history_options(const struct args *args)
 {
-    static const char *const replaced[] = {
-        "rps",     "trace",          "diurnal", "start", "burst", "scrape", "latency-histogram",
-        "latency", "base-error-rate"};
+    static const char *const replaced[] = {"rps",
+                                           "trace",
+                                           "diurnal",
+                                           "start",
+                                           "burst",
+                                           "scrape",
+                                           "latency-histogram",
+                                           "latency",
+                                           "base-error-rate",
+                                           "error-status"};
 
     for (size_t i = 0; i < sizeof replaced / sizeof *replaced; i++)
         if ((args_has(args, "history") || args_has(args, "prometheus")) &&

@@ -313,6 +313,8 @@ void whatif_choose_metrics(const struct spec *spec, const struct whatif_metrics 
             ret_options->diluted[i] = known->diluted;
             ret_options->windows_ms[i] = known->window_ms;
         }
+        if (given->errors_are_4xx && (m->is_refusal_rate || metric_is_success_rate(m)))
+            ret_options->kinds[i] = m->is_refusal_rate ? POLICY_ERROR_RATE : POLICY_PASSES;
         for (const struct whatif_flaw *f = given->flaws; f; f = f->next)
             if (f->metric && strcmp(f->metric, m->name) == 0 &&
                 strcmp(f->canary, spec->name) == 0 && strcmp(f->ns, spec->ns) == 0)

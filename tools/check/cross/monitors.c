@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "adapters/metrics/builtin.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/monitor.h"
 #include "tools/check/cross/cross.h"
@@ -29,6 +30,13 @@ void cross_read_monitor(struct cross *x, const char *kind, const struct node *ro
     cross_push(x, &x->monitors, &m);
 }
 
+static bool asks_proxy(const struct spec *spec, const struct metric_spec *m)
+{
+    if (m->series)
+        return !builtin_reads_application(builtin_of(spec));
+    return metric_is_success_rate(m) || metric_is_duration(m);
+}
+
 void cross_read_scraped_canary(const struct canary_view *v, struct canary_record *cd)
 {
     const struct analysis_spec *a = &v->said.spec.analysis;
@@ -36,7 +44,7 @@ void cross_read_scraped_canary(const struct canary_view *v, struct canary_record
     cd->shares_service = v->said.spec.weight_by_pods || v->said.spec.in_place;
     cd->asks_only_proxies = (cd->flags & CANARY_ROUTED) && a->metric_count > 0;
     for (uint32_t i = 0; i < a->metric_count; i++)
-        if (!metric_is_success_rate(&a->metrics[i]) && !metric_is_duration(&a->metrics[i]))
+        if (!asks_proxy(&v->said.spec, &a->metrics[i]))
             cd->asks_only_proxies = false;
 }
 

@@ -353,11 +353,12 @@ static void other_service(struct check *c, const struct canary_view *v, const st
 
 /* Ingresses whose own counters the built-in metrics read: requests that do not pass them do not
  * count. */
-static bool ingress_counts(const char *provider)
+static bool ingress_counts(const struct canary_view *v)
 {
     static const char *const families[] = {"nginx",  "traefik", "skipper", "contour",
                                            "apisix", "gloo",    NULL};
-    const char *family = builtin_name(builtin_find(provider, BUILTIN_STRICT));
+    const struct builtin *named = v->said.spec.series;
+    const char *family = builtin_name(named ? named : builtin_find(v->provider, BUILTIN_STRICT));
 
     for (size_t i = 0; families[i]; i++)
         if (strcmp(family, families[i]) == 0)
@@ -396,7 +397,7 @@ static void past_the_ingress(struct check *c, const struct canary_view *v, const
     const char *at = node_text(call->cmd);
     struct host h;
 
-    if (strcmp(call->type, "rollout") != 0 || !makes_load(at) || !ingress_counts(v->provider) ||
+    if (strcmp(call->type, "rollout") != 0 || !makes_load(at) || !ingress_counts(v) ||
         !any_builtin_metric(v) || *v->apex == 0)
         return;
     while ((at = next_host(at, &h)) != NULL) {

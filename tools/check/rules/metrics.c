@@ -5,6 +5,8 @@
 #include "tools/check/internal.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/exporters.h"
+#include "adapters/metrics/requests.h"
+#include "adapters/base/words.h"
 
 static const char *const builtin_names[] = {"request-success-rate", "request-duration", NULL};
 
@@ -94,8 +96,14 @@ static void unknown_metric(struct check *c, const struct metric *m, size_t i)
     const struct node *name = m->name;
     const char *near;
 
-    if (!check_is_unknown_metric(m->node) || !name || !*node_text(name))
+    if (m->said->series || !check_is_unknown_metric(m->node) || !name || !*node_text(name))
         return;
+    if (node_is(name, METRIC_REFUSAL_RATE)) {
+        check_find(c, CM302, name, check_text(c, ".spec.analysis.metrics[%zu].name", i),
+                   "add the annotation, or let `coalmine init --prometheus URL` write it",
+                   "%s needs the annotation coalmine.dev/series: every check fails", name->text);
+        return;
+    }
     near = builtin_meant(name);
     check_find(
         c, CM302, name, check_text(c, ".spec.analysis.metrics[%zu].name", i),
@@ -235,7 +243,7 @@ static void wrong_observer(struct check *c, const struct canary_view *v, const s
 {
     const char *p = v->provider;
 
-    if ((!m->rate && !m->duration) || target_traits(v->workload)->has_pods)
+    if ((!m->rate && !m->duration) || m->said->series || target_traits(v->workload)->has_pods)
         return;
     if (strncmp(p, "appmesh", 7) == 0 || strncmp(p, "gloo", 4) == 0 ||
         strncmp(p, "gatewayapi", 10) == 0 || strcmp(p, "istio") == 0 || strncmp(p, "smi:", 4) == 0)
@@ -250,7 +258,9 @@ static void blind_to_grpc(struct check *c, const struct canary_view *v, const st
                           size_t i)
 {
     const char *family = builtin_name(builtin_find(v->provider, BUILTIN_STRICT));
-    const bool blind = exporter_of_family(family)->misses_grpc;
+    const struct requests *named = builtin_named_series(&v->said.spec);
+    const bool reads_provider = !named || is_same_text(named->family, family);
+    const bool blind = reads_provider && exporter_of_family(family)->misses_grpc;
 
     if (m->rate && blind && node_is(node_get(v->service, "appProtocol"), "grpc"))
         check_find(c, CM313, m->name, check_text(c, ".spec.analysis.metrics[%zu].name", i),
@@ -267,7 +277,8 @@ static void application_series(struct check *c, const struct canary_view *v)
     for (size_t i = 0; i < spec->analysis.metric_count; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
 
-        if (m->template_name || (!metric_is_success_rate(m) && !metric_is_duration(m)) ||
+        if (m->template_name || m->series ||
+            (!metric_is_success_rate(m) && !metric_is_duration(m)) ||
             !builtin_reads_application(builtin_of(spec)))
             continue;
         check_find(c, CM316, node_get(v->metrics->u.list.items[i], "name"),

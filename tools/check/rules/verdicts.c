@@ -1,6 +1,7 @@
 /* Bounds and judges that cannot decide what they seem to: CM213, CM214, CM314, CM315. */
 #include <string.h>
 
+#include "adapters/metrics/builtin.h"
 #include "tools/check/internal.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/judge_spec.h"
@@ -118,7 +119,8 @@ static void buckets(struct check *c, const struct canary_view *v, size_t i)
 {
     const struct metric_spec *m = &v->said.spec.analysis.metrics[i];
 
-    if (!m->range.has_max || !metric_is_duration(m) || strcmp(v->provider, "istio") != 0)
+    if (!m->range.has_max || !metric_is_duration(m) ||
+        strcmp(m->series ? builtin_name(builtin_of(&v->said.spec)) : v->provider, "istio") != 0)
         return;
     for (size_t b = 3; b < MODEL_BUCKETS - 1; b++) { /* below 5 ms the unit is wrong: CM307 */
         double low = model_bucket_bounds[b - 1], high = model_bucket_bounds[b];

@@ -1,0 +1,366 @@
+/*
+ * The annotation coalmine.dev/series (docs/reference/series.md). Its words become the matchers of
+ * a struct requests, from which adapters/metrics writes the queries.
+ */
+#include "adapters/manifest/annotations.h"
+
+#include "adapters/base/chars.h"
+#include "adapters/base/strbuf.h"
+#include "adapters/base/words.h"
+#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/requests.h"
+#include "engine/num.h"
+
+#define BLANKS " \t\r\n"
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
+#define EXAMPLE "for example \"http_requests_total status=code ignore.path=/healthz,/metrics\""
+
+/* Kubernetes keeps 58 characters of a pod's prefix, and "-p" of "-primary" must be among them. */
+enum { TARGET_NAME_MAX = 56 };
+
+enum word {
+    DURATION,
+    UNIT,
+    HISTOGRAM,
+    STATUS,
+    CODES,
+    GOOD,
+    NAMESPACE,
+    POD,
+    PERCENTILE,
+    PREFIX,
+    WORD_COUNT
+};
+static const char *const word_names[] = {
+    "duration", "unit",       "histogram", "status",       "codes",      "good", "namespace",
+    "pod",      "percentile", "prefix",    "ignore.LABEL", "only.LABEL", NULL};
+
+struct words {
+    const struct annotation *a;
+    struct arena *arena;
+    const char *first;
+    const char *values[WORD_COUNT]; /* NULL = not given */
+    struct strbuf filters;          /* the matchers of ignore. and only., each behind a comma */
+};
+
+/* ---- names and values ---- */
+
+static bool is_name(const char *text)
+{
+    return *text && strchr(LETTERS, *text) && text[strspn(text, LETTERS "0123456789.:")] == '\0';
+}
+
+static const char *series_name(const struct words *w, const char *text)
+{
+    if (!is_name(text))
+        annotation_wrong(w->a, EXAMPLE, "'%.100s' is not the name of a series", text);
+    return text;
+}
+
+static const char *label_name(const struct words *w, const char *text)
+{
+    if (!is_name(text) || strchr(text, ':') || starts_with(text, "__"))
+        annotation_wrong(w->a, EXAMPLE, "'%.100s' is not the name of a label", text);
+    return prometheus_quoted(w->arena, text);
+}
+
+/* "/a.b,/c*" becomes "/a[.]b|/c.*". No value can end the string or open a template's action. */
+static const char *pattern_of(const struct words *w, const char *values)
+{
+    struct strbuf out = STRBUF_INIT;
+    const char *pattern;
+
+    if (*values == ',' || ends_with(values, ",") || strstr(values, ",,"))
+        annotation_wrong(w->a, "write no blank after a comma", "'%.100s' has an empty value",
+                         values);
+    for (const char *at = values; *at; at++) {
+        if (strchr("\"'`\\|", *at) || (uint8_t)*at < ' ') {
+            annotation_wrong(
+                w->a, "separate values by commas, without quotes; * stands for any text",
+                "'%.100s' has a quote, a backslash, a bar or a control character", values);
+            break;
+        }
+        if (*at == ',')
+            strbuf_addc(&out, '|');
+        else if (*at == '*')
+            strbuf_adds(&out, ".*");
+        else if (strchr(".+?(){}$", *at))
+            strbuf_addf(&out, "[%c]", *at);
+        else if (strchr("[]^", *at))
+            strbuf_addf(&out, "\\\\%c", *at);
+        else
+            strbuf_addc(&out, *at);
+    }
+    pattern = arena_strdup(w->arena, strbuf_str(&out));
+    strbuf_release(&out);
+    return or_default(pattern, "");
+}
+
+/* Is the word given as `value`? Anything but that and `other` is a mistake. */
+static bool says(const struct words *w, enum word word, const char *value, const char *other)
+{
+    const char *given = or_default(w->values[word], other);
+
+    if (strcmp(given, value) != 0 && strcmp(given, other) != 0)
+        annotation_wrong(w->a, NULL, "%s= is %s or %s, not '%.100s'", word_names[word], other,
+                         value, given);
+    return strcmp(given, value) == 0;
+}
+
+/* ---- the words ---- */
+
+static void add_filter(struct words *w, const char *name, const char *values)
+{
+    const char *label = label_name(w, strchr(name, '.') + 1);
+    const char *pattern = pattern_of(w, values);
+    const char *keeps = strcmp(pattern, values) == 0 ? "=" : "=~";
+
+    strbuf_addf(&w->filters, ",\n  %s%s\"%s\"", label, starts_with(name, "only.") ? keeps : "!~",
+                pattern);
+}
+
+static void unknown_word(const struct words *w, const char *name)
+{
+    const char *near = nearest_name(name, strlen(name), word_names);
+
+    annotation_wrong(w->a,
+                     near ? arena_printf(w->arena, "did you mean %s=?", near)
+                          : "the usual words are duration, status, namespace, pod, percentile, "
+                            "ignore.LABEL and only.LABEL",
+                     "'%.100s' is not a word of this annotation", name);
+}
+
+static void read_word(struct words *w, char *name)
+{
+    char *value = strchr(name, '=');
+    size_t word = 0;
+
+    if (!value || value[1] == '\0') {
+        annotation_wrong(w->a, EXAMPLE, "'%.100s' is not NAME=VALUE", name);
+        return;
+    }
+    *value++ = '\0';
+    while (word < WORD_COUNT && strcmp(name, word_names[word]) != 0)
+        word++;
+    if (starts_with(name, "ignore.") || starts_with(name, "only."))
+        add_filter(w, name, value);
+    else if (word == WORD_COUNT)
+        unknown_word(w, name);
+    else if (w->values[word])
+        annotation_wrong(w->a, NULL, "%s= is given twice", name);
+    else
+        w->values[word] = value;
+}
+
+static void refuse_word(const struct words *w, enum word word)
+{
+    if (w->values[word])
+        annotation_wrong(w->a, "leave it out", "%s= does not apply to %.100s", word_names[word],
+                         w->first);
+}
+
+static const char *pod_matcher(const struct words *w, const struct spec *s)
+{
+    if (s->lacks_pods || s->provider_is_knative)
+        annotation_wrong(w->a, "use a MetricTemplate",
+                         "only a Deployment or a DaemonSet has pods of its own");
+    else if (strlen(s->target_name) > TARGET_NAME_MAX)
+        annotation_wrong(w->a, "shorten the name, or use a MetricTemplate",
+                         "the target's name has more than %d characters, so the names of its pods "
+                         "do not tell the versions apart",
+                         TARGET_NAME_MAX);
+    return arena_printf(w->arena, "%s=~\"%s\"", label_name(w, or_default(w->values[POD], "pod")),
+                        s->in_place || s->runs_per_node ? "{{ pods }}"
+                                                        : requests_pod_pattern(s->target_name));
+}
+
+/* ---- the application's own series ---- */
+
+/* With a misspelt label, `!~` would call every request good. So the label must exist. */
+static void read_status(const struct words *w, struct requests *r)
+{
+    const char *label = label_name(w, or_default(w->values[STATUS], "status"));
+
+    r->matchers = arena_printf(w->arena, "%s, %s!=\"\"", r->matchers, label);
+    if (w->values[GOOD] && w->values[CODES])
+        annotation_wrong(w->a, "keep one of them", "good= and codes= exclude each other");
+    if (w->values[GOOD]) {
+        r->good = arena_printf(w->arena, "%s=~\"%s\"", label, pattern_of(w, w->values[GOOD]));
+    } else if (says(w, CODES, "grpc", "http")) {
+        r->good = arena_printf(w->arena, EXCEPT("%s", GRPC_FAILURE_NUMBERS "|" GRPC_FAILURE_NAMES),
+                               label);
+    } else {
+        r->good = arena_printf(w->arena, "%s=~\"" HTTP_NO_FAILURES "\"", label);
+        r->refused = arena_printf(w->arena, REFUSED("%s"), label);
+    }
+}
+
+static void read_duration(const struct words *w, struct requests *r)
+{
+    const char *given = w->values[DURATION];
+
+    r->duration_is_native = says(w, HISTOGRAM, "native", "classic");
+    r->in_seconds = says(w, UNIT, "s", "ms");
+    r->duration = given ? series_name(w, given) : requests_implied_duration(r, w->arena);
+    r->is_native = r->duration_is_native && is_same_text(r->duration, r->counter);
+    if (given &&
+        (ends_with(given, "_bucket") || ends_with(given, "_sum") || ends_with(given, "_count")))
+        annotation_wrong(w->a, NULL, "write the duration without its %s", strrchr(given, '_'));
+    else if (r->duration && !w->values[UNIT] && !requests_unit_of(r->duration))
+        annotation_wrong(w->a, "add unit=s or unit=ms", "the name %.100s does not tell its unit",
+                         r->duration);
+    else if (r->duration && !w->values[UNIT])
+        r->in_seconds = is_same_text(requests_unit_of(r->duration), "s");
+}
+
+static struct requests of_application(const struct words *w, const struct spec *s)
+{
+    const char *ns = or_default(w->values[NAMESPACE], "namespace");
+    struct requests r = {.counted_by = "the application", .counter = series_name(w, w->first)};
+
+    refuse_word(w, PREFIX);
+    if (ends_with(r.counter, "_bucket") || ends_with(r.counter, "_sum"))
+        annotation_wrong(w->a, "name the series that ends in _count",
+                         "%.100s does not count requests", r.counter);
+    r.matchers = pod_matcher(w, s);
+    if (strcmp(ns, "none") != 0)
+        r.matchers =
+            arena_printf(w->arena, "%s=\"{{ namespace }}\", %s", label_name(w, ns), r.matchers);
+    r.duration_matchers = r.matchers;
+    read_status(w, &r);
+    read_duration(w, &r);
+    return r;
+}
+
+/* ---- those of a proxy ---- */
+
+static struct requests of_proxy(const struct words *w, const struct spec *s,
+                                const struct requests *proxy)
+{
+    const bool is_gateway = proxy->trial_matchers != NULL;
+    const char *pods = "";
+
+    for (enum word word = DURATION; word <= NAMESPACE; word++)
+        refuse_word(w, word);
+    if (!is_gateway)
+        refuse_word(w, PREFIX);
+    if (proxy->outlives_pods)
+        refuse_word(w, POD);
+    if ((proxy->outlives_pods && s->in_place) || (is_gateway && s->provider_is_kubernetes))
+        annotation_wrong(w->a, "name a series of the application, or of a sidecar",
+                         "%s cannot tell the versions of this release apart", w->first);
+    else if (s->in_place || w->values[POD])
+        pods = arena_printf(w->arena, ",\n  %s", pod_matcher(w, s));
+    return requests_with(proxy, w->arena, says(w, PREFIX, "exported_", "none") ? "exported_" : "",
+                         pods);
+}
+
+/* ---- the whole ---- */
+
+static void read_percentile(const struct words *w, struct requests *r)
+{
+    const char *text = w->values[PERCENTILE];
+    int64_t percentile = 0;
+
+    if (text == NULL)
+        return;
+    r->is_mean = strcmp(text, "mean") == 0;
+    if (r->is_mean && r->duration_is_native)
+        annotation_wrong(w->a, "for example percentile=50",
+                         "a native histogram needs a percentile");
+    else if (!r->is_mean && (!num_parse_int(text, strlen(text), &percentile) || percentile < 50 ||
+                             percentile > 99))
+        annotation_wrong(w->a, "for example percentile=95",
+                         "percentile= is a whole number from 50 to 99, or mean, not '%.100s'",
+                         text);
+    else
+        r->percentile = (int)percentile;
+}
+
+/* The engine has no check of its own for the 4xx. It takes the metric for one with a query. */
+static void write_refusal_queries(const struct words *w, const struct requests *r,
+                                  struct metric_spec *m)
+{
+    const struct requests side = requests_of_side(r, w->arena);
+
+    if (r->refused == NULL) {
+        annotation_wrong(w->a, "remove that metric",
+                         METRIC_REFUSAL_RATE " needs the status codes of HTTP");
+        return;
+    }
+    m->judge.is_error_rate = m->judge.excused_by_primary = true;
+    m->query = requests_refusal_query(r, w->arena);
+    m->judge_primary = requests_refusal_query(&side, w->arena);
+    m->judge_requests = requests_counted(r, w->arena, side.matchers);
+    m->interval = or_default(m->interval, "1m");
+    m->checks = metric_checks_of(m);
+}
+
+/* This comes before the words, so that a mistake in them is not reported of each metric too. */
+static void mark_metrics(const struct annotation *a, struct spec *s)
+{
+    for (uint32_t i = 0; i < s->analysis.metric_count; i++) {
+        struct metric_spec *m = annotation_metric(s, i);
+        const bool has_query = (metric_checks(m) & METRIC_CHECKS) != 0;
+
+        m->is_refusal_rate = !has_query && strcmp(m->name, METRIC_REFUSAL_RATE) == 0;
+        if (metric_is_success_rate(m) || metric_is_duration(m) || m->is_refusal_rate)
+            m->series = a->text;
+    }
+}
+
+static void complete_metrics(const struct words *w, const struct requests *r, struct spec *s)
+{
+    for (uint32_t i = 0; i < s->analysis.metric_count; i++) {
+        struct metric_spec *m = annotation_metric(s, i);
+
+        if (m->is_refusal_rate)
+            write_refusal_queries(w, r, m);
+        if (metric_is_duration(m) && r->duration == NULL)
+            annotation_wrong(w->a, "add a word such as duration=http_request_duration_seconds",
+                             "request-duration needs a series that times the requests");
+    }
+}
+
+static struct requests read_words(struct words *w, const char *rest, const struct spec *s)
+{
+    const struct requests *proxy = requests_of_proxy_named(w->first);
+    struct requests r;
+
+    for (char *word; (word = annotation_next(w->a, &rest, BLANKS)) != NULL;)
+        read_word(w, word);
+    r = proxy ? of_proxy(w, s, proxy) : of_application(w, s);
+    read_percentile(w, &r);
+    r = requests_with(&r, w->arena, "", strbuf_str(&w->filters));
+    strbuf_release(&w->filters);
+    return r;
+}
+
+void annotation_read_series(const struct annotation *a, struct spec *s)
+{
+    struct words w = {.a = a, .arena = a->reader->arena, .filters = STRBUF_INIT};
+    const size_t errors = a->reader->errors;
+    const char *rest = a->text;
+    struct requests r;
+
+    if (deviations_decide_alike(s->deviations, PROFILE_FLAGGER_1_44)) {
+        annotation_wrong(
+            a, "use the default profile, or write the queries out with `coalmine init --queries`",
+            "the profile flagger-1.44 cannot read the series that a Canary names");
+        return;
+    }
+    mark_metrics(a, s);
+    w.first = annotation_next(a, &rest, BLANKS);
+    if (w.first == NULL) {
+        annotation_wrong(a, EXAMPLE, "the series that counts the requests is missing");
+        return;
+    }
+    r = read_words(&w, rest, s);
+    if (a->reader->errors > errors)
+        return;
+    s->series = r.matchers ? builtin_new(w.arena, &r) : NULL;
+    if (s->series)
+        complete_metrics(&w, &r, s);
+    else
+        annotation_wrong(a, NULL, "out of memory");
+}

@@ -1,0 +1,14 @@
+/* tools/init/series_words.h — the series that init has found, as words of coalmine.dev/series. */
+#ifndef COALMINE_INIT_SERIES_WORDS_H
+#define COALMINE_INIT_SERIES_WORDS_H
+
+#include "tools/init/app.h"
+
+/* Add those of the words in `more` that `words` lacks. NULL in either gives NULL. */
+const char *series_words_join(struct arena *arena, const char *words, const char *more);
+/* "NAME=VALUE", or "" if the value is the default, which is the name itself. */
+const char *series_label_word(struct arena *arena, const char *name, const char *value);
+/* The annotation's text. NULL if the Canary has no such series, or has its queries written out. */
+const char *series_words(const struct app *app);
+
+#endif
