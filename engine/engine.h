@@ -139,6 +139,7 @@ enum drift {
     DRIFT_TARGET_SERVES, /* the target is stable, and the status does not call it promoted */
     DRIFT_OTHER_SERVES,  /* the status calls the target promoted, and it is not stable */
     DRIFT_OTHER_CONFIGS, /* the target is reverted, but its configs are not those of the primary */
+    DRIFT_SAME_VERSION,  /* the target and its configs are both back at those of the primary */
 };
 
 /* Borrowed for the step. Fields that the ask does not name are ignored. */

@@ -63,10 +63,10 @@ enum save_op {
 
 /*
  * What SYNC records as lastAppliedSpec and trackedConfigs. REVISION_TARGET takes the target as it
- * is at the save. The other two keep a known revision, so that a push during the tick is still
- * detected as a new release.
+ * is at the save. The others keep a known revision, so that a push during the tick is still
+ * detected as a new release. REVISION_REVERTED is the promoted one with the primary's configs.
  */
-enum saved_revision { REVISION_TARGET, REVISION_APPLIED, REVISION_PROMOTED };
+enum saved_revision { REVISION_TARGET, REVISION_APPLIED, REVISION_PROMOTED, REVISION_REVERTED };
 
 /* A status write. The same value can be applied again to a re-read status after a conflict. */
 struct save {

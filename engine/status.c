@@ -132,9 +132,10 @@ void status_apply(struct status *status, const struct save *save, const struct s
         status->iterations = save->iterations;
         if (save->revision == REVISION_TARGET)
             status->applied = target;
-        else if (save->revision == REVISION_PROMOTED)
+        else if (save->revision != REVISION_APPLIED)
             status->applied = status->promoted;
-        if (spec->tracks_configs && save->revision == REVISION_TARGET)
+        if (spec->tracks_configs &&
+            (save->revision == REVISION_TARGET || save->revision == REVISION_REVERTED))
             status->configs = configs;
         if (save->phase == PHASE_INITIALIZED)
             status->promoted = target;

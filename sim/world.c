@@ -253,11 +253,16 @@ bool world_is_changed_by(enum ask_kind kind)
     return (unsigned)kind < ASK_KIND_COUNT && changes[kind];
 }
 
+static revision_t saved_configs(const struct world *w, const struct save *save)
+{
+    return save->revision == REVISION_REVERTED ? w->primary_configs : w->configs;
+}
+
 static void store_status(struct world *w, const struct save *save)
 {
     const struct status before = w->stored;
 
-    status_apply(&w->stored, save, w->spec, w->target, w->configs, w->now_ms);
+    status_apply(&w->stored, save, w->spec, w->target, saved_configs(w, save), w->now_ms);
     traffic_follow(&w->traffic, &before, &w->stored, &save->memory);
 }
 
@@ -318,7 +323,7 @@ static void perform(struct world *w, const struct ask *ask, struct answer *out)
         break;
     case ASK_SAVE:
         out->target = w->target;
-        out->configs = w->configs;
+        out->configs = saved_configs(w, save);
         out->stale_pods = save_outdates_pods(w, save);
         store_status(w, save);
         w->memory = save->memory;
@@ -417,6 +422,8 @@ static ms_t answer_fact(struct world *w, const struct ask *ask, struct answer *o
         out->configs = w->configs;
         if (w->target == w->stored.promoted && w->configs != w->primary_configs)
             out->drift = DRIFT_OTHER_CONFIGS;
+        else if (w->target == w->stored.promoted && w->target == w->primary.revision)
+            out->drift = DRIFT_SAME_VERSION;
         break;
     case ASK_PRIMARY_INIT:
         if (ask->flag)

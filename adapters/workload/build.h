@@ -6,6 +6,7 @@
 #define COALMINE_WORKLOAD_BUILD_H
 
 #include "adapters/base/json_build.h"
+#include "adapters/workload/difference.h"
 #include "adapters/workload/workload.h"
 
 /* The target of a Canary while a plan is made for it. */
@@ -95,6 +96,8 @@ cJSON *pods_revision_of(const struct workload *p, const cJSON *target);
 /* ---- scaler.c ---- */
 /* Did somebody make this autoscaler for the primary by hand? Then it stays as it is. */
 bool scaler_is_hand_made(struct workload *p, const cJSON *live);
+/* Add what a promotion would change in the primary's autoscaler. */
+void scaler_compare(struct workload *p, struct settings_difference *d);
 
 /* ---- replicas.c ---- */
 /* Of a Deployment; 0 for NULL. */
@@ -124,14 +127,19 @@ bool target_is_pushed(const struct workload *p, const cJSON *target);
 bool replicas_note_is_undone(const cJSON *primary);
 /* The pods that the canary starts with, in a release without an autoscaler. */
 int64_t replicas_of_canary(const struct workload *p, const cJSON *target, const cJSON *primary);
+/* At rest: the number that the target's manifest has and production has not got; else 0. */
+int64_t replicas_waiting(const struct workload *p, const cJSON *target, const cJSON *primary);
 
 /* ---- scaler_bounds.c ---- */
 /* The most pods that a side's autoscaler allows, or `without` if it has none to raise. */
 int64_t scaler_maximum(struct workload *p, bool canary, int64_t without);
 /* The fewest pods that a side's autoscaler allows now, and 1 at least; 0 if it has none. */
 int64_t scaler_held_pods(struct workload *p, bool canary);
-/* Note on `copy`, the primary's autoscaler, that it has got the bounds of `spec`. */
-void scaler_note_bounds(const struct workload *p, const cJSON *spec, cJSON *copy);
+/* Note on `copy`, the primary's autoscaler, that it has got `spec`. */
+void scaler_note_spec(const struct workload *p, const cJSON *spec, cJSON *copy);
+/* Add the fields of `spec` that `copy` has not got from the autoscaler `source`. */
+void scaler_compare_spec(const struct workload *p, const cJSON *spec, cJSON *copy,
+                         const char *source, struct settings_difference *d);
 /*
  * The primary's autoscaler `live` with the bounds that an edit has raised, or NULL if nothing is to
  * be written. `spec` is what a promotion would give it.

@@ -229,6 +229,7 @@ static cJSON *primary_object(const struct workload *p, const cJSON *target, cons
     json_free(kept);
     primary = build_object("apiVersion", build_str("apps/v1"), "kind", build_str(r->kind),
                            "metadata", metadata, "spec", new_spec, NULL);
+    settings_note_primary(p, target, primary);
     if (p->traits->has_replicas)
         replicas_create(p, target, replicas_lost(p, target), primary);
     return primary;
@@ -330,6 +331,7 @@ static cJSON *promoted_object(const struct workload *p, const cJSON *target, con
               copies_note(p, live, json_at(spec, "template", "spec", NULL)));
     build_set_or_remove(metadata, "annotations", annotations);
     build_set(metadata, "labels", primary_labels(p, kept));
+    settings_note_primary(p, target, object);
     if (p->traits->has_replicas && !split_promote(p, target, live, object))
         replicas_promote(p, target, live, object);
     json_free(kept);

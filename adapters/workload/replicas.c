@@ -334,6 +334,23 @@ void replicas_keep_next(struct workload *p, const cJSON *target)
     json_free(primary);
 }
 
+int64_t replicas_waiting(const struct workload *p, const cJSON *target, const cJSON *primary)
+{
+    const int64_t has = replicas_of(primary);
+    int64_t asked = replicas_of(target);
+    bool is_edited;
+
+    if (p->spec->scaler.given || p->told->declares_replicas || p->q->primary_has_scaler)
+        return 0;
+    if (asked == 0)
+        asked = replicas_tried(p, target, primary);
+    if (asked == 0)
+        asked = note_in_label(primary, NEXT_NOTE).at[0];
+    is_edited = asked != promoted_replicas_of(primary).given &&
+                asked != note_in_label(primary, NOT_COPIED_NOTE).at[0];
+    return is_edited && asked != has && !is_default_number(p, asked, has) ? asked : 0;
+}
+
 /* Only a change counts, so that people and schedules can still scale the primary. */
 static void follow_declared(struct workload *p, const cJSON *target, const cJSON *primary)
 {

@@ -176,7 +176,7 @@ static cJSON *created(const struct workload *p, const cJSON *source, cJSON *copy
 {
     if (deviates(p->o, WHOLE_PROMOTION)) {
         copy_metadata(p, source, copy);
-        scaler_note_bounds(p, json_get(copy, "spec"), copy);
+        scaler_note_spec(p, json_get(copy, "spec"), copy);
     }
     return copy;
 }
@@ -213,7 +213,7 @@ static cJSON *promoted(struct workload *p, const cJSON *source, const cJSON *liv
         return object;
     object = object ? object : build_copy(live);
     copy_metadata(p, source, object);
-    scaler_note_bounds(p, spec, object);
+    scaler_note_spec(p, spec, object);
     if (json_equal(object, live)) {
         json_free(object);
         return NULL;
@@ -484,6 +484,85 @@ static int reconcile_keda(struct workload *p, const cJSON *scaled, bool init)
     json_free(spec);
     json_free(live);
     return code;
+}
+
+/* ---- between promotions ---- */
+
+struct scaler_pair {
+    const struct resource *resource;
+    char *copy_name;
+    cJSON *source, *copy;
+    cJSON *spec; /* what a promotion would give the copy; NULL = it would update none */
+};
+
+static struct scaler_pair pair_read(struct workload *p)
+{
+    const enum scaler_kind kind = p->spec->scaler_kind;
+    struct scaler_pair s = {.resource =
+                                kind == SCALER_HPA ? &RESOURCE_HPA : &RESOURCE_SCALED_OBJECT};
+
+    if (kind == SCALER_NONE)
+        return s;
+    s.copy_name = build_join(p->spec->scaler.name, "-primary");
+    if (plan_get(p->plan, s.resource, p->spec->scaler.name, &s.source) != 0 ||
+        plan_get(p->plan, s.resource, s.copy_name, &s.copy) != 0 || is_others(p, s.copy) ||
+        scaler_is_hand_made(p, s.copy))
+        return s;
+    s.source = scaler_as_written(p, s.source);
+    s.spec = kind == SCALER_HPA ? hpa_spec(p, s.source) : keda_spec(p, s.source, s.copy_name);
+    return s;
+}
+
+static void pair_release(struct scaler_pair *s)
+{
+    free(s->copy_name);
+    json_free(s->source);
+    json_free(s->copy);
+    json_free(s->spec);
+}
+
+/* Labels are left out, because they do not change how it scales, and KEDA writes its own. */
+static bool lacks_annotations(const struct workload *p, const struct scaler_pair *s)
+{
+    const cJSON *has = json_at(s->copy, "metadata", "annotations", NULL);
+    cJSON *next = build_own(build_copy(s->copy)), *wanted;
+    bool lacks;
+
+    copy_metadata(p, s->source, next);
+    wanted = build_child(json_get(next, "metadata"), "annotations");
+    json_remove(wanted, COPIED_ANNOTATION);
+    build_set(wanted, COPIED_ANNOTATION, build_copy(json_get(has, COPIED_ANNOTATION)));
+    lacks = !maps_equal(wanted, has);
+    json_free(next);
+    return lacks;
+}
+
+void scaler_compare(struct workload *p, struct settings_difference *d)
+{
+    struct scaler_pair s = pair_read(p);
+
+    if (s.spec != NULL) {
+        char *source = build_text("%s %s", s.resource->kind, p->spec->scaler.name);
+
+        scaler_compare_spec(p, s.spec, s.copy, source, d);
+        if (lacks_annotations(p, &s))
+            difference_add(d, "annotations", source);
+        free(source);
+    }
+    pair_release(&s);
+}
+
+int scaler_raise_bounds(const struct workload_request *q, struct object_plan *ret_plan)
+{
+    struct scaler_pair s;
+    struct workload p;
+
+    workload_open(&p, q, ret_plan);
+    s = pair_read(&p);
+    if (s.spec != NULL)
+        follow_edits(&p, s.resource, s.copy_name, s.copy, s.spec);
+    pair_release(&s);
+    return workload_close(&p);
 }
 
 /* ---- the calls ---- */

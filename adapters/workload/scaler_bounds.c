@@ -238,11 +238,23 @@ static void set_bounds_note(cJSON *scaler, struct numbers bounds, int64_t waitin
                          (long long)bounds.at[BOUND_MAX], (long long)waiting));
 }
 
-void scaler_note_bounds(const struct workload *p, const cJSON *spec, cJSON *copy)
+static cJSON *without_bounds(const struct side_scaler *s, const cJSON *spec)
+{
+    cJSON *settings = build_own(build_copy(spec));
+
+    json_remove(settings, s->min);
+    json_remove(settings, s->max);
+    return settings;
+}
+
+void scaler_note_spec(const struct workload *p, const cJSON *spec, cJSON *copy)
 {
     const struct side_scaler s = scaler_of_kind(p, NULL);
+    cJSON *settings = without_bounds(&s, spec);
 
     set_bounds_note(copy, bounds_of(&s, spec), 0);
+    settings_note(settings, copy);
+    json_free(settings);
 }
 
 /* The primary's bounds without a minimum that the operator has raised. */
@@ -311,27 +323,25 @@ cJSON *scaler_follow_bounds(struct workload *p, const cJSON *live, const cJSON *
     return s.object;
 }
 
-void scaler_waiting_bounds(const struct workload_request *q, struct strbuf *out)
+void scaler_compare_spec(const struct workload *p, const cJSON *spec, cJSON *copy,
+                         const char *source, struct settings_difference *d)
 {
-    struct object_plan unused;
-    struct numbers last, own;
-    struct side_scaler s;
-    struct workload p;
+    const struct side_scaler s = scaler_of_kind(p, copy);
+    const struct numbers wanted = bounds_of(&s, spec), own = own_bounds(&s);
+    const struct numbers last = note_in_annotation(copy, BOUNDS_ANNOTATION);
+    cJSON *settings = without_bounds(&s, spec);
 
-    workload_open(&p, q, &unused);
-    s = side_scaler_get(&p, false);
-    last = note_in_annotation(s.object, BOUNDS_ANNOTATION);
-    own = own_bounds(&s);
     for (int i = 0; i < BOUNDS; i++) {
-        if ((last.at[BOUNDS_WAITING] >> i & 1) && last.at[i] < own.at[i])
-            strbuf_addf(out, "%s%s %lld", out->len > 0 ? " and " : "",
-                        i == BOUND_MIN ? s.min : s.max, (long long)last.at[i]);
+        const bool is_edited = wanted.at[i] != last.at[i] || (last.at[BOUNDS_WAITING] >> i & 1);
+
+        if (!is_edited || wanted.at[i] == own.at[i])
+            continue;
+        build_append(d->edits, build_strf("%s %lld", i == BOUND_MIN ? s.min : s.max,
+                                          (long long)wanted.at[i]));
+        d->lower_bounds += wanted.at[i] < own.at[i];
+        d->least = own.at[BOUND_MIN];
+        d->most = own.at[BOUND_MAX];
     }
-    if (out->len > 0)
-        strbuf_addf(out, " will reach %s.%s with the next promotion; until then it has %lld to "
-                         "%lld pods",
-                    p.primary, p.ns, (long long)own.at[BOUND_MIN], (long long)own.at[BOUND_MAX]);
-    json_free(s.object);
-    (void)workload_close(&p);
-    plan_release(&unused);
+    settings_compare(settings, copy, source, d);
+    json_free(settings);
 }

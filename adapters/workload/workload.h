@@ -186,8 +186,8 @@ int workload_drop_copies(const struct workload_request *q, struct object_plan *r
 
 /* ---- the autoscaler; all do nothing without one ---- */
 int scaler_reconcile(const struct workload_request *q, bool init, struct object_plan *ret_plan);
-/* Write into the empty `out` which lowered bounds wait for a promotion, if any do. */
-void scaler_waiting_bounds(const struct workload_request *q, struct strbuf *out);
+/* Only give the primary's autoscaler the bounds that an edit has raised. */
+int scaler_raise_bounds(const struct workload_request *q, struct object_plan *ret_plan);
 int scaler_pause(const struct workload_request *q, struct object_plan *ret_plan);
 int scaler_resume(const struct workload_request *q, struct object_plan *ret_plan);
 /* Has workload_grow raised the minimum? It is put back at once, or when its time is over. */

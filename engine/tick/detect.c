@@ -2,17 +2,34 @@
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
 
+static bool primary_runs_promoted(const struct tick *t)
+{
+    return !((memory(t)->primary_lost || memory(t)->primary_ahead) &&
+             deviates(t->s, REVERT_AFTER_FAILED_PROMOTION));
+}
+
 bool target_changed(const struct tick *t)
 {
     const struct status *st = &t->r->status;
-    bool promoted_counts = !((memory(t)->primary_lost || memory(t)->primary_ahead) &&
-                             deviates(t->s, REVERT_AFTER_FAILED_PROMOTION));
 
     if (st->applied == 0)
         return true;
-    if (t->r->target == st->promoted && promoted_counts)
+    if (t->r->target == st->promoted && primary_runs_promoted(t))
         return false; /* a revert to the promoted revision starts nothing */
     return t->r->target != st->applied;
+}
+
+bool configs_are_reverted(const struct tick *t)
+{
+    return t->a->drift == DRIFT_SAME_VERSION && t->a->configs != t->r->status.configs &&
+           deviates(t->s, KEEP_REVISION) && primary_runs_promoted(t);
+}
+
+enum saved_revision compared_revision(const struct tick *t)
+{
+    if (has(t, F_CONFIGS_REVERTED))
+        return REVISION_REVERTED;
+    return t->r->target == t->r->status.applied ? REVISION_APPLIED : REVISION_PROMOTED;
 }
 
 /* ---- nothing is new ---- */
@@ -28,7 +45,7 @@ static flow_t store_rest(struct tick *t, enum phase phase, int32_t weight, int32
 
     RESUMABLE(t) {
         prepare_sync(t, phase, weight, failed_checks, iterations)->revision =
-            r->target == r->status.applied ? REVISION_APPLIED : REVISION_PROMOTED;
+            (uint8_t)compared_revision(t);
         MUST(ASK_SAVE);
         gauge_status(t, (enum phase)r->stored.phase);
     }
@@ -45,7 +62,7 @@ static flow_t stop_waiting(struct tick *t)
         event(t, EVENT_REVERTED);
         memory(t)->retrying = memory(t)->unmeasured = false;
         forget_waits(t);
-        if (st->applied == st->promoted && !lost)
+        if (st->applied == st->promoted && !lost && !has(t, F_CONFIGS_REVERTED))
             RETURN(store_rest(t, PHASE_SUCCEEDED, 0, 0, 0));
         CALL(store_rest(t, PHASE_FAILED, lost ? st->canary_weight : 0, 0, 0));
     }
@@ -85,7 +102,8 @@ static flow_t rest(struct tick *t)
             refuse_command(t, REFUSED_IN_PHASE);
         if (has(t, F_WAITING))
             RETURN(stop_waiting(t));
-        if (has(t, F_FAILED) && deviates(t->s, KEEP_REVISION) && r->target != st->applied) {
+        if (has(t, F_FAILED) && deviates(t->s, KEEP_REVISION) &&
+            compared_revision(t) != REVISION_APPLIED) {
             /* Back at the promoted revision: the failed one may be tried again later. */
             memory(t)->unmeasured = false;
             RETURN(
@@ -208,8 +226,10 @@ flow_t find_new_revision(struct tick *t)
             r->configs_now = t->a->configs;
             if (revert_leaves_configs(t))
                 return NEXT;
+            if (has(t, F_FAILED | F_WAITING) && configs_are_reverted(t))
+                r->facts |= F_CONFIGS_REVERTED;
         }
-        if (r->configs_now != st->configs) {
+        if (r->configs_now != st->configs && !has(t, F_CONFIGS_REVERTED)) {
             if (!target_is_aborted(t))
                 return NEXT;
             CALL(tell_once_that_configs_wait(t));

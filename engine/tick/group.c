@@ -214,7 +214,7 @@ bool prepare_rejoin(struct tick *t)
 {
     if (!obeys_group(t))
         return false;
-    if (!has(t, F_FAILED) || t->r->target != t->r->status.applied) {
+    if (!has(t, F_FAILED) || compared_revision(t) != REVISION_APPLIED) {
         memory(t)->taken_back = memory(t)->waits_turn = false; /* that revision is gone */
         return false;
     }

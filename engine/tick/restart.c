@@ -62,6 +62,16 @@ static flow_t restart(struct tick *t)
     return END;
 }
 
+/*
+ * The canary's pods keep the configs that they started with. So their users leave between ticks as
+ * after any push, and beside a broken primary only a restart replaces those pods.
+ */
+static bool reverted_configs_cancel(const struct tick *t)
+{
+    return configs_are_reverted(t) && deviates(t->s, REVERT_CANCELS) && t->r->primary_ready &&
+           !has(t, F_REACT);
+}
+
 /* A target or a config that cannot be read counts as unchanged. */
 flow_t restart_if_pushed(struct tick *t)
 {
@@ -70,6 +80,7 @@ flow_t restart_if_pushed(struct tick *t)
     RESUMABLE(t) {
         ASK(ASK_TARGET);
         r->reverted = false;
+        r->facts &= ~(uint32_t)F_CONFIGS_REVERTED;
         if (!failed(t)) {
             r->target = t->a->target;
             memory(t)->primary_ahead |= t->a->drift == DRIFT_OTHER_SERVES;
@@ -82,8 +93,12 @@ flow_t restart_if_pushed(struct tick *t)
         }
         if (t->s->tracks_configs) {
             ASK(ASK_CONFIGS);
-            if (!failed(t) && t->a->configs != r->status.configs)
+            if (failed(t) || t->a->configs == r->status.configs)
+                return NEXT;
+            if (!reverted_configs_cancel(t))
                 RETURN(restart(t));
+            r->reverted = true;
+            r->facts |= F_CONFIGS_REVERTED;
         }
     }
     return NEXT;
@@ -94,7 +109,8 @@ flow_t restart_if_pushed(struct tick *t)
 /* Was only the template reverted? Then the configs that came with it are still to be released. */
 static bool primary_has_other_configs(const struct tick *t)
 {
-    return t->s->tracks_configs && t->a->configs != 0 && t->a->configs != t->r->status.configs;
+    return t->s->tracks_configs && !has(t, F_CONFIGS_REVERTED) && t->a->configs != 0 &&
+           t->a->configs != t->r->status.configs;
 }
 
 flow_t cancel_release(struct tick *t)
@@ -113,7 +129,7 @@ flow_t cancel_release(struct tick *t)
         event(t, EVENT_REVERTED);
         CALL(move_users(t, USERS_LEAVE, 0));
         CALL(stop_canary(t));
-        prepare_end(t, PHASE_SUCCEEDED, 0)->revision = REVISION_PROMOTED;
+        prepare_end(t, PHASE_SUCCEEDED, 0)->revision = (uint8_t)compared_revision(t);
         MUST(ASK_SAVE);
         end_command(t);
         gauge_status(t, PHASE_SUCCEEDED);

@@ -39,6 +39,10 @@ bool person_aborts(const struct tick *t);
 
 /* Does the target, as this tick has read it, need a release? */
 bool target_changed(const struct tick *t);
+/* t->a tells the configs. Has their change made the target what the primary runs? */
+bool configs_are_reverted(const struct tick *t);
+/* What to store for a target that needs no release. */
+enum saved_revision compared_revision(const struct tick *t);
 /* Goes on only if a release should start. */
 flow_t find_new_revision(struct tick *t);
 

@@ -277,6 +277,8 @@ static void perform(struct move *m, struct answer *out)
     } else if (q->kind == ASK_CONFIGS) {
         if (w->target == w->stored.promoted && w->configs != w->primary_configs)
             out->drift = DRIFT_OTHER_CONFIGS;
+        else if (w->target == w->stored.promoted && w->target == w->primary)
+            out->drift = DRIFT_SAME_VERSION;
     } else if (q->kind == ASK_TARGET && m->spec->in_place) {
         out->drift = (uint8_t)sim_drift(&w->stored, w->primary, w->target);
     } else if (q->kind == ASK_ROUTES_GET) {

@@ -20,6 +20,11 @@ static bool in_sync_says(const struct stage *s, const struct watched *w, const c
     return strcmp(json_text(status_condition(s, w, "InSync"), "reason"), reason) == 0;
 }
 
+static bool is_said_to_wait(const struct stage *s, const struct watched *w, const char *field)
+{
+    return strstr(json_text(status_condition(s, w, "Scaled"), "message"), field) != NULL;
+}
+
 /* ---- the template and its configs ---- */
 
 static bool names_copy_of(const char *copy, const char *name)
@@ -157,7 +162,19 @@ static bool lacks_bound(const struct stage *s, const struct watched *w, const ch
         return false; /* a person has set the primary's own */
     if (wanted == 0 || wanted == has)
         return false;
-    return wanted > has || !strstr(json_text(status_condition(s, w, "Scaled"), "message"), bound);
+    /* Without its note, a new process cannot tell a raised bound from one lowered by hand. */
+    if (wanted > has && json_at(copy, "metadata", "annotations", "coalmine.dev/bounds", NULL))
+        return true;
+    return !is_said_to_wait(s, w, bound);
+}
+
+static bool lacks_scaler_setting(const struct stage *s, const struct watched *w, const char *field)
+{
+    const cJSON *wanted = json_at(stage_scaler(s, w->name, SIDE_CANARY), "spec", field, NULL);
+    const cJSON *copy = stage_scaler(s, w->name, SIDE_PRIMARY);
+
+    return wanted && json_at(copy, "metadata", "ownerReferences", NULL) &&
+           !is_copy_of(json_at(copy, "spec", field, NULL), wanted) && !is_said_to_wait(s, w, field);
 }
 
 /* ---- replicas ---- */
@@ -169,9 +186,13 @@ static bool lacks_replicas(const struct stage *s, const struct watched *w, const
 
     if (annotation)
         return !f->scaled_by_hand && now->wanted[SIDE_PRIMARY] != strtoll(annotation, NULL, 10);
-    return now->wanted[SIDE_PRIMARY] < f->pushed_replicas && now->alike &&
-           strcmp(now->phase, "Succeeded") == 0 &&
-           !json_at(stage_canary(s, w->name), "spec", "autoscalerRef", NULL);
+    if (!now->alike || json_at(stage_canary(s, w->name), "spec", "autoscalerRef", NULL))
+        return false;
+    if (now->wanted[SIDE_CANARY] > 1 && now->wanted[SIDE_CANARY] != now->wanted[SIDE_PRIMARY] &&
+        !f->scaled_by_hand && in_sync_says(s, w, "Promoted") &&
+        now->users.ready[SIDE_PRIMARY] > 0 && !is_said_to_wait(s, w, "replicas"))
+        return true;
+    return now->wanted[SIDE_PRIMARY] < f->pushed_replicas && strcmp(now->phase, "Succeeded") == 0;
 }
 
 /* A minimum that the operator has just raised to the same number is no change in the cluster. */
@@ -211,6 +232,8 @@ void declared_event(const struct stage *s, struct watched *w, const struct story
 
 /* ---- all of it ---- */
 
+static const char scaler_bounds[] = "bounds of the autoscaler";
+
 /* What production lacks, and the status does not explain; or NULL. */
 static const char *find_gap(const struct stage *s, const struct watched *w, const struct seen *now)
 {
@@ -221,14 +244,16 @@ static const char *find_gap(const struct stage *s, const struct watched *w, cons
     if (!release_is_explained(s, w, now, has_template)) {
         if (!has_template)
             return "pod template";
-        if (!w->is_in_place && lacks_configs(s, w))
+        if (!w->is_in_place && lacks_configs(s, w) && !is_said_to_wait(s, w, "the configs"))
             return "configs";
     }
     if (w->is_in_place) /* one Deployment has the autoscaler, the replicas and the configs */
         return NULL;
     if ((!w->declared.minimum_is_hidden && lacks_bound(s, w, "minReplicas")) ||
         lacks_bound(s, w, "maxReplicas"))
-        return "bounds of the autoscaler";
+        return scaler_bounds;
+    if (lacks_scaler_setting(s, w, "metrics") || lacks_scaler_setting(s, w, "behavior"))
+        return "settings of the autoscaler";
     return lacks_replicas(s, w, now) ? "replicas" : NULL;
 }
 
@@ -249,8 +274,11 @@ void declared_change(const struct stage *s, struct watched *w, const struct seen
 void declared_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     struct declared_facts *f = &w->declared;
+    const bool is_suspended =
+        json_bool(json_get(stage_canary(s, w->name), "spec"), "suspend", false);
+    const bool may_wait = f->gap == scaler_bounds ? is_suspended : is_halted(s, w);
 
-    count_time(&f->gap_ms, f->gap && !is_halted(s, w) && !is_refusing(s), false, ms);
+    count_time(&f->gap_ms, f->gap && !may_wait && !is_refusing(s), false, ms);
     if (f->gap_ms > GRACE_MS + (2 + lost_ticks(s)) * a->interval_ms)
         rule_broken(s, RULE_DECLARED, w, "production lacks the %s, and the status does not say why",
                     f->gap);

@@ -73,6 +73,13 @@ static bool relieves_failed_version(const struct simkube_write *write)
            strcmp(json_text(was, "lastAppliedSpec"), json_text(now, "lastAppliedSpec")) != 0;
 }
 
+/* A revert may land in the tick that starts a release, or follow a promotion that has failed. */
+static bool revert_may_be_released(const struct stage *s, const struct watched *w)
+{
+    return story_has(s, REVERTS) && (stage_now(s) <= w->pushed_ms + TICK_MS || !is_prompt(s) ||
+                                     was_refused(s) || story_has(s, PODS_FALL));
+}
+
 static void judge_phase(struct stage *s, struct watched *w, const struct simkube_write *write)
 {
     const char *now = json_text(json_get(write->after, "status"), "phase"),
@@ -91,8 +98,8 @@ static void judge_phase(struct stage *s, struct watched *w, const struct simkube
         return;
     /* What starts a rollout is a release: something that the primary does not run yet. */
     if (is_rest(was) && (sides_run_alike(s, w) || w->seen.alike) && !w->in_place.was_opened &&
-        !relieves_failed_version(write) &&
-        !story_has(s, REVERTS | COMMANDS | OTHER_TARGET | BY_HAND))
+        !relieves_failed_version(write) && !revert_may_be_released(s, w) &&
+        !story_has(s, COMMANDS | OTHER_TARGET | BY_HAND))
         rule_broken(s, RULE_BEGINS, w, "%s -> Progressing, and the primary runs it", was);
     /* A canary that holds the traffic may go on holding it only while the primary is broken. */
     written->held = canary_weight_seen(s, w) == 100 &&

@@ -277,6 +277,8 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     if (!is_rest(w->seen.phase) && strcmp(now->phase, "Failed") == 0 &&
         (w->unread || w->progress.was_quiet))
         w->again = true; /* it is tried again when its metrics are back */
+    if (is_rest(now->phase) && now->alike && w->begun != now->whole)
+        w->begun = 0; /* after a complete revert, the same version is a release again */
     if (!starts)
         return;
     /* A revert may land in the very tick that starts the release. */

@@ -545,7 +545,8 @@ START_TEST(a_higher_bound_is_copied_at_once_and_a_lower_one_waits_in_the_status)
     ck_assert_int_eq(primary_bound("minReplicaCount"), 3);
     ck_assert_int_eq(primary_bound("maxReplicaCount"), 100); /* KEDA's default */
     ck_assert_str_eq(scaled_message(), "maxReplicaCount 8 will reach podinfo-primary.test with the "
-                                       "next promotion; until then it has 3 to 100 pods");
+                                       "next promotion; until then it has 3 to 100 pods. To start "
+                                       "a release, change the pod template");
     expect_no_writes();
     release_with(BY_KEDA);
     ck_assert_int_eq(primary_bound("maxReplicaCount"), 8);
@@ -566,6 +567,8 @@ START_TEST(the_primarys_autoscaler_follows_the_annotations_of_its_source)
                   "{\"metadata\":{\"annotations\":{\"theirs\":\"y\"}}}");
     opworld_patch(&w, HPAS "podinfo", "{\"metadata\":{\"annotations\":{\"old\":null}}}");
     release_with(BY_HPA("podinfo"));
+    opworld_patch(&w, HPAS "podinfo-primary", /* test_waiting_edits.c covers these hashes */
+                  "{\"metadata\":{\"annotations\":{\"coalmine.dev/settings\":null}}}");
     copy = get(&RESOURCE_HPA, "podinfo-primary");
     ck_assert_str_eq(
         shown(json_at(copy, "metadata", "annotations", NULL)),

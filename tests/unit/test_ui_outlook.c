@@ -84,7 +84,8 @@ START_TEST(a_lowered_bound_of_the_autoscaler_shows_at_rest)
     opworld_run_for(&w, 20000);
     look(&w, &o);
     ck_assert_pstr_eq(o.holder.sentence, "maxReplicas 4 will reach podinfo-primary.test with the "
-                                         "next promotion; until then it has 2 to 9 pods");
+                                         "next promotion; until then it has 2 to 9 pods. To start "
+                                         "a release, change the pod template");
     ck_assert(!o.holder.needs_person);
     outlook_release(&o);
 }

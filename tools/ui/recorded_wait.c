@@ -180,6 +180,8 @@ const char *failure_with_wait(const struct outlook *o, const char *failure)
     if (o->in_sync && condition_find(json_get(o->object, "status"), REJECTED_CONFIG_TYPE))
         return arena_printf(o->arena, "%s; it has been reverted, but its config is still in use",
                             failure);
+    if (o->in_sync && condition_find(json_get(o->object, "status"), SCALED_TYPE))
+        return arena_printf(o->arena, "%s; it has been reverted", failure);
     if (o->in_sync)
         return arena_printf(o->arena, "%s; it has been reverted, and nothing is pending", failure);
     if (wait == FOR_METRICS || wait == FOR_REQUESTS)

@@ -113,14 +113,17 @@ static const char *rejected_config(const struct outlook *o)
 static void say_in_sync(cJSON *list, const struct versions *v)
 {
     bool failed = v->o->status.phase == PHASE_FAILED;
+    bool edits_wait = condition_find(json_get(v->o->object, "status"), SCALED_TYPE) != NULL;
 
     say_what_serves(list, v, failed ? "the old version" : "this version");
     if (json_bool(v->o->record, "letThrough", false))
         build_append(list, build_str("it has rolled out without a verdict"));
     if (*rejected_config(v->o))
         return;
-    build_append(list, build_strf("%s names the same version%s, so nothing is pending", v->target,
-                                  failed ? " again" : ""));
+    build_append(
+        list,
+        build_strf("%s names the same version%s, %s", v->target, failed ? " again" : "",
+                   edits_wait ? "but other edits wait for a promotion" : "so nothing is pending"));
     say_deletion(list, v);
 }
 

@@ -438,12 +438,14 @@ static struct holder by_route(const struct outlook *o)
     return h;
 }
 
-static struct holder by_bounds(const struct outlook *o)
+static struct holder by_waiting_edits(const struct outlook *o)
 {
     const cJSON *scaled = condition_find(json_get(o->object, "status"), SCALED_TYPE);
+    const bool is_being_released =
+        !phase_is_at_rest(o->status.phase) && !o->memory.paused && !o->canary.spec.suspend;
     struct holder h = {.kind = HOLDER_PERSON};
 
-    if (!phase_is_at_rest(o->status.phase) || *json_text(scaled, "message") == '\0')
+    if (is_being_released || *json_text(scaled, "message") == '\0')
         return (struct holder){0};
     h.sentence = arena_strdup(o->arena, json_text(scaled, "message"));
     (void)kube_time_parse(json_text(scaled, "lastTransitionTime"), &h.since_ms);
@@ -529,14 +531,16 @@ static struct holder by_release(const struct outlook *o, int64_t now_ms)
 
 struct holder holder_find(const struct outlook *o, int64_t now_ms)
 {
-    struct holder h = by_release(o, now_ms), route = by_route(o);
+    struct holder h = by_release(o, now_ms), route = by_route(o), edits = by_waiting_edits(o);
 
-    if (route.sentence == NULL)
-        route = by_bounds(o);
     if (h.sentence == NULL)
-        return route;
-    if (route.sentence != NULL && o->status.phase == PHASE_FAILED)
+        h = route;
+    else if (route.sentence != NULL && o->status.phase == PHASE_FAILED)
         h.sentence = arena_printf(o->arena, "%s; %s", h.sentence, route.sentence);
+    if (h.sentence == NULL)
+        return edits;
+    if (edits.sentence != NULL)
+        h.sentence = arena_printf(o->arena, "%s; %s", h.sentence, edits.sentence);
     return h;
 }
 

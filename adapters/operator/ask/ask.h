@@ -201,8 +201,8 @@ void routes_watch(struct op_tick *t);
 void managed_objects_update(struct op_tick *t);
 /* review.c: Report what keeps users from getting what the status says. */
 void routes_review(struct op_tick *t);
-/* replicas.c: Report bounds of the autoscaler that wait for a promotion. */
-void bounds_review(struct op_tick *t);
+/* waiting_edits.c: Report edits that wait for a promotion. */
+void waiting_edits_review(struct op_tick *t);
 /* git_revert.c: Open the pull request that reverts a failed release, if one is due. */
 void git_revert_request(struct op_tick *t);
 /* old_copies.c: Delete copies of configs that earlier promotions have left behind. */

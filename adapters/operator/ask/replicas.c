@@ -1,6 +1,4 @@
 /* The number of pods outside the steps of a release. */
-#include <string.h>
-
 #include "adapters/operator/ask/perform.h"
 
 bool write_planned(struct op_tick *t,
@@ -51,28 +49,4 @@ void by_routes_follow(struct op_tick *t)
 {
     if (replicas_begin_follow(t))
         replicas_follow(t);
-}
-
-void bounds_review(struct op_tick *t)
-{
-    struct strbuf waiting = STRBUF_INIT;
-    struct requests r;
-
-    if (!deviates(t->spec, WHOLE_PROMOTION) || t->op->o.dry_run || !canary_is_installed(newest(t)) ||
-        t->job->keep->end == END_REPEATED)
-        return;
-    strbuf_clear(&t->reads.failed);
-    if (t->spec->has_autoscaler && !t->spec->in_place) {
-        requests_init(t, &r);
-        scaler_waiting_bounds(&r.workload, &waiting);
-    }
-    if (t->reads.failed.len == 0 &&
-        strcmp(strbuf_str(&waiting), problem_message(t, SCALED_TYPE)) != 0) {
-        if (problem_keep(t, SCALED_TYPE, "LowerBoundWaits", strbuf_str(&waiting)) != 0)
-            t->needs_tick = true;
-        else if (waiting.len > 0)
-            tell_event_for(t, "Replicas", LEVEL_NORMAL, "", strbuf_str(&waiting));
-    }
-    strbuf_clear(&t->reads.failed);
-    strbuf_release(&waiting);
 }

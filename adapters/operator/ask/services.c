@@ -9,36 +9,31 @@
 #include "adapters/base/object.h"
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/service.h"
+#include "adapters/workload/difference.h"
 
 const struct resource *pods_kind(const struct op_tick *t)
 {
     return target_traits(t->spec->target_kind)->resource;
 }
 
-/* The primary says what it was made of. If Flagger made it, or it is gone, the status does. */
 bool target_is_unpromoted(struct op_tick *t)
 {
-    char now[WORKLOAD_HASH_SIZE], promoted[WORKLOAD_HASH_SIZE];
-    cJSON *configs = NULL, *promoted_configs = NULL;
+    struct version_difference d = {0};
     struct strbuf unused = STRBUF_INIT;
+    char now[WORKLOAD_HASH_SIZE];
+    cJSON *configs = NULL;
     struct requests r;
-    bool other;
 
     requests_init(t, &r);
-    if (workload_revision(&r.workload, now, &unused) != 0)
-        other = false;
-    else if (workload_made_of(&r.workload, promoted, &promoted_configs) != 0)
-        other = canary_is_installed(t->canary) &&
-                (text_revision(now) != t->status.promoted ||
-                 (t->status.phase == PHASE_FAILED && t->status.applied == t->status.promoted));
-    else
-        other = strcmp(now, promoted) != 0 ||
-                (promoted_configs && workload_configs(&r.workload, &configs, &unused) == 0 &&
-                 configs && !json_equal(configs, promoted_configs));
+    if (workload_revision(&r.workload, now, &unused) == 0) {
+        (void)workload_configs(&r.workload, &configs, &unused);
+        d = difference_in_version(&r.workload, text_revision(now), configs);
+    }
     json_free(configs);
-    json_free(promoted_configs);
     strbuf_release(&unused);
-    return other;
+    if (d.is_noted)
+        return d.revision || d.configs;
+    return canary_is_installed(t->canary) && (d.revision || d.copies);
 }
 
 /* An undo of a DaemonSet leaves the note of what it was made of, so the images count too. */

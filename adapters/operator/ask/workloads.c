@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "adapters/operator/ask/perform.h"
-#include "adapters/workload/undo.h"
+#include "adapters/workload/difference.h"
 #include "engine/plant.h"
 
 static int read_target(struct op_tick *t, struct requests *r, char hash[WORKLOAD_HASH_SIZE])
@@ -31,21 +31,20 @@ void perform_target(struct op_tick *t, const struct ask *ask, struct answer *ans
         t->job->keep->seen = r.seen;
 }
 
-static bool revert_leaves_configs(const struct op_tick *t, const struct workload_request *q,
-                                  const cJSON *configs)
+/* The status has the configs of the last release. After a revert, those of the primary count. */
+static enum drift drift_of_configs(const struct op_tick *t, const struct workload_request *q,
+                                   const cJSON *configs)
 {
-    char hash[WORKLOAD_HASH_SIZE];
-    cJSON *promoted = NULL;
-    bool leaves;
+    const revision_t target = t->ask->target;
+    struct version_difference d;
 
-    if (configs == NULL || t->ask->target != t->status.promoted ||
-        t->ask->target == t->status.applied)
-        return false;
-    leaves = workload_made_of(q, hash, &promoted) == 0 && promoted != NULL
-                 ? !json_equal(promoted, configs)
-                 : workload_copies_differ(q, configs); /* Flagger's primary has no note */
-    json_free(promoted);
-    return leaves;
+    if (configs == NULL || target != t->status.promoted ||
+        (target == t->status.applied && configs_revision(configs) == t->status.configs))
+        return DRIFT_NONE;
+    d = difference_in_version(q, target, configs);
+    if (difference_is_none(d))
+        return DRIFT_SAME_VERSION;
+    return d.configs || d.copies || d.is_untracked ? DRIFT_OTHER_CONFIGS : DRIFT_NONE;
 }
 
 void perform_configs(struct op_tick *t, const struct ask *ask, struct answer *answer)
@@ -61,8 +60,8 @@ void perform_configs(struct op_tick *t, const struct ask *ask, struct answer *an
         answer->configs = configs_revision(configs);
     else
         answer->outcome = OUTCOME_RETRY;
-    if (deviates(t->spec, KEEP_REVISION) && revert_leaves_configs(t, &r.workload, configs))
-        answer->drift = DRIFT_OTHER_CONFIGS;
+    if (deviates(t->spec, KEEP_REVISION))
+        answer->drift = (uint8_t)drift_of_configs(t, &r.workload, configs);
     json_free(configs);
 }
 

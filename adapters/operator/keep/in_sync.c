@@ -9,7 +9,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "adapters/operator/keep/state.h"
-#include "adapters/workload/undo.h"
+#include "adapters/workload/difference.h"
 
 #define IN_SYNC_TYPE "InSync"
 #define VERSION_SEEN_TYPE "VersionSeen"
@@ -39,11 +39,16 @@ static const struct sync_text {
 }, texts_in_place[] = {
     [SYNC_PROMOTED]  = {"True",  "Promoted",  "The Deployment runs its promoted version, and nothing is pending."},
     [SYNC_REVERTED]  = {"True",  "Reverted",  "The Deployment is back at its promoted version, and nothing is pending."},
+}, texts_with_edits[] = {
+    [SYNC_PROMOTED]  = {"True",  "Promoted",  "The primary runs the target's version. The condition Scaled names edits that wait for a promotion."},
+    [SYNC_REVERTED]  = {"True",  "Reverted",  "The target is back at the primary's version. The condition Scaled names edits that wait for a promotion."},
 };
 /* clang-format on */
 
 static const struct sync_text *text_of(const struct op_tick *t, enum sync_state state)
 {
+    if (state <= SYNC_REVERTED && *problem_message(t, SCALED_TYPE) != '\0')
+        return &texts_with_edits[state];
     return t->spec->in_place && state <= SYNC_REVERTED ? &texts_in_place[state] : &texts[state];
 }
 
@@ -57,33 +62,13 @@ struct comparison {
     cJSON *configs;                /* of the target; NULL = they are not tracked */
 };
 
-/* A primary that Flagger made does not say which configs it has. Then the revert must be seen. */
-static bool revert_was_seen(const struct comparison *c)
-{
-    const cJSON *stored = json_get(newest(c->t), "status");
-
-    return strcmp(json_text(stored, "lastAppliedSpec"), json_text(stored, "lastPromotedSpec")) !=
-               0 ||
-           strcmp(json_text(condition_find(stored, IN_SYNC_TYPE), "reason"),
-                  texts[SYNC_REVERTED].reason) == 0;
-}
-
 static bool primary_agrees(const struct comparison *c)
 {
-    char hash[WORKLOAD_HASH_SIZE];
-    cJSON *configs = NULL;
-    bool agrees;
+    const revision_t target = text_revision(c->hash);
+    const struct version_difference d = difference_in_version(&c->request, target, c->configs);
 
-    if (workload_made_of(&c->request, hash, &configs) != 0)
-        return text_revision(c->hash) == c->status.promoted &&
-               workload_runs_same_images(&c->request) &&
-               (json_is_empty(c->configs) || revert_was_seen(c));
-    /* After an undo the note has old checksums, so the copies themselves are compared. */
-    agrees = strcmp(hash, c->hash) == 0 && (configs == NULL || c->configs == NULL ||
-                                            (json_count(configs) == json_count(c->configs) &&
-                                             !workload_copies_differ(&c->request, c->configs)));
-    json_free(configs);
-    return agrees;
+    /* After an undo the note has old checksums, so only the copies count. */
+    return !d.revision && !d.copies && (d.is_noted || workload_runs_same_images(&c->request));
 }
 
 /*
@@ -92,16 +77,11 @@ static bool primary_agrees(const struct comparison *c)
  */
 static bool primary_was_changed(const struct comparison *c)
 {
-    char hash[WORKLOAD_HASH_SIZE];
-    cJSON *unused = NULL;
-    bool is_undone;
-
     if (c->t->spec->in_place || text_revision(c->hash) != c->status.promoted ||
         c->t->job->rollout->release.memory.primary_ahead)
         return false;
-    is_undone = workload_made_of(&c->request, hash, &unused) == 0 && strcmp(hash, c->hash) != 0;
-    json_free(unused);
-    return is_undone || !workload_runs_same_images(&c->request);
+    return difference_in_version(&c->request, c->status.promoted, NULL).revision ||
+           !workload_runs_same_images(&c->request);
 }
 
 /* After a failed promotion both sides have the same version, which is no success. */

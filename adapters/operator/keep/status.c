@@ -6,6 +6,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "adapters/operator/keep/state.h"
+#include "adapters/workload/difference.h"
 #include "engine/render.h"
 
 /* Replace the first condition, Promoted. The others stay. */
@@ -107,7 +108,7 @@ static void take_installed(struct op_tick *t, struct sync_facts *f)
     if (strcmp(f->applied, hash) != 0)
         memset(&f->seen, 0, sizeof(f->seen));
     memcpy(f->applied, hash, sizeof(f->applied));
-    if (f->configs) {
+    if (f->configs && configs) { /* tracking may have been switched on or off since */
         json_free(f->configs);
         f->configs = configs;
     } else {
@@ -115,12 +116,34 @@ static void take_installed(struct op_tick *t, struct sync_facts *f)
     }
 }
 
+/* A push since the tick's comparison must still start a release, so its configs are not stored. */
+static int check_reverted(struct op_tick *t, const struct sync_facts *f)
+{
+    struct workload_options options = t->op->workload;
+    struct object_reader world;
+    struct workload_request q = request_of(t, &world);
+
+    options.config_self = t;
+    q.options = &options;
+    if (difference_is_none(difference_in_version(&q, text_revision(f->applied), f->configs)))
+        return 0;
+    strbuf_addf(&t->text, "%s.%s has changed since it was reverted", t->spec->target_name,
+                t->job->ns);
+    return -EAGAIN;
+}
+
+static bool save_reads_target(const struct save *save)
+{
+    return save->op == SAVE_SYNC &&
+           (save->revision == REVISION_TARGET || save->revision == REVISION_REVERTED);
+}
+
 static void apply_texts(cJSON *s, const struct save *save, const struct spec *spec,
                         const struct sync_facts *f)
 {
     if (save->op == SAVE_SYNC && save->revision == REVISION_PROMOTED)
         build_set(s, "lastAppliedSpec", build_copy(json_get(s, "lastPromotedSpec")));
-    if (save->op == SAVE_SYNC && save->revision == REVISION_TARGET) {
+    if (save_reads_target(save)) {
         build_set(s, "lastAppliedSpec", build_str(f->applied));
         if (save->phase == PHASE_INITIALIZED)
             build_set(s, "lastPromotedSpec", build_str(f->applied));
@@ -206,9 +229,11 @@ int status_save(struct op_tick *t, const struct save *save, struct answer *answe
 {
     struct sync_facts f = {0};
     struct kube_error error = {0};
-    bool records = save->op == SAVE_SYNC && save->revision == REVISION_TARGET;
+    bool records = save_reads_target(save);
     int code = records ? sync_facts_read(t, &f) : 0;
 
+    if (code == 0 && records && save->revision == REVISION_REVERTED)
+        code = check_reverted(t, &f);
     if (code != 0) {
         json_free(f.configs);
         return code;

@@ -103,7 +103,7 @@ static void after_engine(struct op_tick *t, enum tick_kind kind, enum phase befo
         (void)steered_keep(t);
         old_copies_drop(t);
         routes_review(t);
-        bounds_review(t);
+        waiting_edits_review(t);
     }
 
     /* 5. The Git host may be slow too. A command goes when all that answers it has been said. */

@@ -1,0 +1,203 @@
+#include "adapters/workload/difference.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/workload/build.h"
+#include "adapters/workload/undo.h"
+#include "engine/hash.h"
+
+/*
+ * On the primary and on its autoscaler: {"FIELD": HASH} of the settings that they were last given.
+ * It tells an edit of the source from what admission webhooks and people have done to the copy.
+ */
+#define SETTINGS_ANNOTATION "coalmine.dev/settings"
+#define SCALER_FIELD "autoscalerRef"
+
+/* ---- the version ---- */
+
+struct version_difference difference_in_version(const struct workload_request *q,
+                                                revision_t revision, const cJSON *configs)
+{
+    const char *promoted = json_text(json_get(q->object, "status"), "lastPromotedSpec");
+    char made_of[WORKLOAD_HASH_SIZE];
+    cJSON *noted = NULL;
+    struct version_difference d = {.is_noted = workload_made_of(q, made_of, &noted) == 0};
+
+    d.revision = revision != text_revision(d.is_noted ? made_of : promoted);
+    d.is_untracked = d.is_noted && noted == NULL && !json_is_empty(configs);
+    if (configs != NULL && noted != NULL) {
+        d.configs = !json_equal(noted, configs);
+        d.copies = json_count(noted) != json_count(configs);
+    }
+    d.copies |= !d.is_untracked && workload_copies_differ(q, configs);
+    json_free(noted);
+    return d;
+}
+
+bool difference_is_none(struct version_difference d)
+{
+    return !d.revision && !d.configs && !d.copies && !d.is_untracked;
+}
+
+/* ---- the settings of a copy ---- */
+
+/* 0 = there is no such setting. */
+static int64_t hash_of(const cJSON *setting)
+{
+    char *text = setting ? json_print_sorted(setting) : NULL;
+    const int64_t hash = text ? fnv1a_32_text(FNV1A_32_INIT, text) : 0;
+
+    free(text);
+    return hash;
+}
+
+void settings_note(const cJSON *settings, cJSON *copy)
+{
+    cJSON *note = build_object(NULL);
+    char *text;
+
+    for (const cJSON *s = build_members(settings); s != NULL; s = s->next)
+        build_set(note, s->string, build_int(hash_of(s)));
+    text = json_print_sorted(note);
+    build_set(build_child(build_child(copy, "metadata"), "annotations"), SETTINGS_ANNOTATION,
+              build_str(text));
+    free(text);
+    json_free(note);
+}
+
+/* The caller's; NULL if Flagger or an older operator has written the copy. */
+static cJSON *note_of(const cJSON *copy)
+{
+    const char *text =
+        json_text(json_at(copy, "metadata", "annotations", NULL), SETTINGS_ANNOTATION);
+
+    return json_parse(text, strlen(text), NULL);
+}
+
+/* Has `whole` all that `part` says? Objects in it may have further members. */
+static bool contains(const cJSON *whole, const cJSON *part)
+{
+    const cJSON *item = whole ? whole->child : NULL;
+
+    if (!cJSON_IsObject(part) && !cJSON_IsArray(part))
+        return part == NULL || json_equal(whole, part);
+    if (cJSON_IsArray(part) && cJSON_GetArraySize(whole) != cJSON_GetArraySize(part))
+        return false;
+    for (const cJSON *m = part->child; m != NULL; m = m->next) {
+        if (!contains(cJSON_IsArray(part) ? item : json_get(whole, m->string), m))
+            return false;
+        item = item ? item->next : NULL;
+    }
+    return true;
+}
+
+static bool setting_waits(const char *field, const cJSON *settings, const cJSON *copy,
+                          const cJSON *note)
+{
+    const cJSON *wanted = json_get(settings, field), *has = json_at(copy, "spec", field, NULL);
+
+    if (note == NULL)
+        return !contains(has, wanted);
+    return hash_of(wanted) != json_int(note, field, 0) && !json_equal(has, wanted);
+}
+
+void difference_add(struct settings_difference *d, const char *field, const char *source)
+{
+    build_append(d->edits, build_strf("%s of %s", field, source));
+}
+
+void settings_compare(const cJSON *settings, const cJSON *copy, const char *source,
+                      struct settings_difference *d)
+{
+    cJSON *note = note_of(copy);
+
+    for (const cJSON *s = build_members(settings); s != NULL; s = s->next) {
+        if (setting_waits(s->string, settings, copy, note))
+            difference_add(d, s->string, source);
+    }
+    for (const cJSON *s = build_members(note); s != NULL; s = s->next) {
+        if (!json_get(settings, s->string) && json_at(copy, "spec", s->string, NULL))
+            difference_add(d, s->string, source);
+    }
+    json_free(note);
+}
+
+/* ---- the primary ---- */
+
+static cJSON *settings_of_target(const struct workload *p, const cJSON *target)
+{
+    cJSON *settings = build_object(NULL);
+
+    for (const char *const *field = p->traits->copied; *field != NULL; field++)
+        build_set(settings, *field, build_copy(json_at(target, "spec", *field, NULL)));
+    return settings;
+}
+
+void settings_note_primary(const struct workload *p, const cJSON *target, cJSON *primary)
+{
+    cJSON *settings;
+
+    if (!deviates(p->o, WHOLE_PROMOTION))
+        return;
+    settings = settings_of_target(p, target);
+    if (p->spec->scaler.given)
+        build_set(settings, SCALER_FIELD, build_bool(true));
+    settings_note(settings, primary);
+    json_free(settings);
+}
+
+/* An edit while config tracking was off is in the status, although no release has brought it. */
+static bool has_missed_configs(const struct workload *p, const cJSON *primary)
+{
+    const cJSON *status = json_get(p->q->object, "status");
+    const cJSON *tracked = json_get(status, "trackedConfigs");
+    char revision[WORKLOAD_HASH_SIZE];
+    cJSON *noted = NULL;
+    const bool has_missed = strcmp(json_text(status, "phase"), phase_name(PHASE_FAILED)) != 0 &&
+                            workload_made_of(p->q, revision, &noted) == 0 && noted != NULL &&
+                            strcmp(revision, json_text(status, "lastAppliedSpec")) == 0 &&
+                            !json_equal(noted, tracked) && copies_differ(p->q, primary, tracked);
+
+    json_free(noted);
+    return has_missed;
+}
+
+static void compare_primary(const struct workload *p, const cJSON *target, const cJSON *primary,
+                            bool at_rest, struct settings_difference *d)
+{
+    char *source = build_text("%s %s", p->traits->resource->kind, p->target);
+    cJSON *settings = settings_of_target(p, target), *note = note_of(primary);
+
+    settings_compare(settings, primary, source, d);
+    if (at_rest && has_missed_configs(p, primary))
+        difference_add(d, "the configs", source);
+    if (json_get(note, SCALER_FIELD) && !p->spec->scaler.given)
+        difference_add(d, "the removal", SCALER_FIELD);
+    else if (at_rest && p->traits->has_replicas)
+        d->replicas = replicas_waiting(p, target, primary);
+    if (d->replicas > 0)
+        build_append(d->edits, build_strf("replicas %lld of %s", (long long)d->replicas, source));
+    json_free(settings);
+    json_free(note);
+    free(source);
+}
+
+struct settings_difference difference_in_settings(const struct workload_request *q, bool at_rest)
+{
+    struct settings_difference d = {.edits = build_list(NULL)};
+    cJSON *target = NULL, *primary = NULL;
+    struct object_plan unused;
+    struct workload p;
+
+    workload_open(&p, q, &unused);
+    if (p.traits->has_template && plan_get(p.plan, p.traits->resource, p.target, &target) == 0 &&
+        plan_get(p.plan, p.traits->resource, p.primary, &primary) == 0)
+        compare_primary(&p, target, primary, at_rest, &d);
+    scaler_compare(&p, &d);
+    json_free(target);
+    json_free(primary);
+    (void)workload_close(&p);
+    plan_release(&unused);
+    return d;
+}

@@ -1,0 +1,48 @@
+/*
+ * adapters/workload/difference.h — how production differs from what a promotion would write now.
+ *
+ * A difference in the version starts a release. A difference in the settings starts none, and waits
+ * for the next promotion.
+ */
+#ifndef COALMINE_WORKLOAD_DIFFERENCE_H
+#define COALMINE_WORKLOAD_DIFFERENCE_H
+
+#include "adapters/workload/workload.h"
+
+struct version_difference {
+    bool is_noted;     /* the primary says what it was made of; otherwise the status has to */
+    bool is_untracked; /* it was made without config tracking, and reads the originals */
+    bool revision;     /* it was made of another pod template */
+    bool configs;      /* its pods were started for other values of the configs */
+    bool copies;       /* its copies of them have other values, as they may after an undo */
+};
+
+/* `revision` and `configs` are the target's. With `configs` NULL, they are not compared. */
+struct version_difference difference_in_version(const struct workload_request *q,
+                                                revision_t revision, const cJSON *configs);
+bool difference_is_none(struct version_difference d);
+
+struct settings_difference {
+    cJSON *edits;        /* texts such as "metrics of HorizontalPodAutoscaler web"; the caller's */
+    size_t lower_bounds; /* so many of them are lowered bounds of the autoscaler */
+    int64_t least, most; /* the bounds of the primary, if one of them is a bound; else 0 */
+    int64_t replicas;    /* the target's number, if that is one of them; else 0 */
+};
+
+/* During a release the target's replicas are the operator's, so they count only `at_rest`. */
+struct settings_difference difference_in_settings(const struct workload_request *q, bool at_rest);
+
+/* ---- private to adapters/workload ---- */
+
+struct workload;
+
+/* Note on `copy` which `settings` its spec has got. */
+void settings_note(const cJSON *settings, cJSON *copy);
+/* Add the `settings` of the object `source` that its `copy` has not got yet. */
+void settings_compare(const cJSON *settings, const cJSON *copy, const char *source,
+                      struct settings_difference *d);
+void difference_add(struct settings_difference *d, const char *field, const char *source);
+/* Note on the `primary` what it gets from the `target` beside its version and replicas. */
+void settings_note_primary(const struct workload *p, const cJSON *target, cJSON *primary);
+
+#endif

@@ -1,0 +1,199 @@
+/* An edit that starts no release is named once, and arrives with the next promotion. */
+#include <check.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
+#include "tests/support/opworld.h"
+#include "tests/support/suite.h"
+
+#define CANARY "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo"
+#define TARGET "/apis/apps/v1/namespaces/test/deployments/podinfo"
+#define HPA "/apis/autoscaling/v2/namespaces/test/horizontalpodautoscalers/podinfo"
+#define KEDA "/apis/keda.sh/v1alpha1/namespaces/test/scaledobjects/podinfo"
+#define BY_HPA                                                                                     \
+    "autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: podinfo},"
+#define BY_KEDA "autoscalerRef: {apiVersion: keda.sh/v1alpha1, kind: ScaledObject, name: podinfo},"
+#define SPEC(members) "{\"spec\":{" members "}}"
+#define BEHAVIOR "\"behavior\":{\"scaleDown\":{\"stabilizationWindowSeconds\":900}}"
+#define WITHOUT_NOTE "{\"metadata\":{\"annotations\":{\"coalmine.dev/settings\":null}}}"
+
+static struct opworld w;
+
+static void install(const char *scaler)
+{
+    char text[1200];
+
+    opworld_init(&w, 3);
+    opworld_add_kind(&w, &RESOURCE_SCALED_OBJECT);
+    opworld_apply(&w, opworld_podinfo);
+    opworld_patch(&w, TARGET, SPEC("\"replicas\":4,\"minReadySeconds\":1"));
+    snprintf(
+        text, sizeof(text),
+        "{apiVersion: keda.sh/v1alpha1, kind: ScaledObject,\n"
+        " metadata: {name: podinfo, namespace: test},\n"
+        " spec: {scaleTargetRef: {name: podinfo}, cooldownPeriod: 60, triggers: [{type: cpu}]}}\n"
+        "--- {apiVersion: flagger.app/v1beta1, kind: Canary,\n"
+        " metadata: {name: podinfo, namespace: test},\n"
+        " spec: {provider: istio, %s service: {port: 80},\n"
+        "  targetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo},\n"
+        "  analysis: {interval: 10s, threshold: 2, stepWeights: [20]}}}\n",
+        scaler);
+    opworld_apply(&w, text);
+    if (strcmp(scaler, BY_HPA) == 0)
+        opworld_apply(&w,
+                      "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler,\n"
+                      " metadata: {name: podinfo, namespace: test}, spec: {maxReplicas: 10,\n"
+                      " scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}}}");
+    opworld_run_for(&w, 60000);
+}
+
+static void edit(const char *path, const char *patch)
+{
+    opworld_patch(&w, path, patch);
+    opworld_run_for(&w, 60000);
+}
+
+static const char *condition(const char *type, const char *member)
+{
+    const cJSON *canary = simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo");
+
+    return json_text(condition_find(json_get(canary, "status"), type), member);
+}
+
+static bool count_event(void *count, const cJSON *event)
+{
+    if (strstr(json_text(event, "message"), "with the next promotion"))
+        *(int64_t *)count += json_int(event, "count", 1);
+    return true;
+}
+
+static int64_t times_told(void)
+{
+    int64_t count = 0;
+
+    simkube_each(w.k, "", "events", "test", count_event, &count);
+    return count;
+}
+
+static void expect_waiting(const char *what)
+{
+    const char *message = condition("Scaled", "message");
+
+    ck_assert_msg(strncmp(message, what, strlen(what)) == 0, "want %s, got %s", what, message);
+}
+
+static void release(void)
+{
+    opworld_set_image(&w, "podinfo", "podinfo:next");
+    opworld_run_for(&w, 300000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+}
+
+static const struct edit {
+    const char *scaler, *path, *patch, *named;
+} edits[] = {
+    {"", TARGET, SPEC("\"replicas\":8"), "replicas 8 of Deployment podinfo will"},
+    {"", TARGET, SPEC("\"replicas\":2"), "replicas 2 of Deployment podinfo will"},
+    {"", TARGET, SPEC("\"minReadySeconds\":null"), "minReadySeconds of Deployment podinfo will"},
+    {BY_HPA, HPA, SPEC(BEHAVIOR), "behavior of HorizontalPodAutoscaler podinfo will"},
+    {BY_HPA, HPA, "{\"metadata\":{\"annotations\":{\"a\":\"b\"}}}", "annotations of Horizontal"},
+    {BY_HPA, CANARY, SPEC("\"autoscalerRef\":null"), "the removal of autoscalerRef will"},
+    {BY_KEDA, KEDA, SPEC("\"cooldownPeriod\":null"), "cooldownPeriod of ScaledObject podinfo will"},
+    {BY_KEDA, KEDA, SPEC("\"triggers\":[{\"type\":\"memory\"}]"), "triggers of ScaledObject"},
+};
+
+START_TEST(it_is_named_once_and_arrives_with_the_next_promotion)
+{
+    const struct edit *e = &edits[_i];
+
+    install(e->scaler);
+    edit(e->path, e->patch);
+    expect_waiting(e->named);
+    ck_assert_str_eq(condition("InSync", "status"), "True");
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Initialized");
+    edit(e->path, e->patch);
+    release();
+    edit(e->path, e->patch);
+    ck_assert_str_eq(condition("Scaled", "message"), "");
+    ck_assert_int_eq(times_told(), 1);
+    opworld_release(&w);
+}
+END_TEST
+
+START_TEST(it_is_not_named_if_a_release_brings_it_along)
+{
+    install(BY_HPA);
+    opworld_patch(&w, HPA, SPEC(BEHAVIOR));
+    release();
+    ck_assert_int_eq(times_told(), 0);
+    opworld_release(&w);
+}
+END_TEST
+
+static const struct edit of_production[] = {
+    {"", TARGET "-primary", SPEC("\"replicas\":9"), NULL},
+    {"", TARGET "-primary", SPEC("\"revisionHistoryLimit\":2"), NULL},
+    {BY_HPA, HPA "-primary", SPEC("\"maxReplicas\":30," BEHAVIOR), NULL},
+    {BY_KEDA, KEDA "-primary", WITHOUT_NOTE, NULL},
+};
+
+START_TEST(what_others_do_to_production_is_no_difference)
+{
+    install(of_production[_i].scaler);
+    edit(of_production[_i].path, of_production[_i].patch);
+    edit(TARGET, SPEC("\"replicas\":4"));
+    ck_assert_str_eq(condition("Scaled", "message"), "");
+    ck_assert_int_eq(times_told(), 0);
+    opworld_release(&w);
+}
+END_TEST
+
+START_TEST(the_copy_of_an_older_operator_is_compared_without_its_note)
+{
+    install(BY_KEDA);
+    opworld_patch(&w, KEDA "-primary", WITHOUT_NOTE);
+    edit(KEDA, SPEC("\"cooldownPeriod\":5"));
+    expect_waiting("cooldownPeriod of ScaledObject podinfo will");
+    edit(KEDA, SPEC("\"cooldownPeriod\":60"));
+    ck_assert_str_eq(condition("Scaled", "message"), "");
+    opworld_release(&w);
+}
+END_TEST
+
+static int64_t primary_maximum(void)
+{
+    const cJSON *copy =
+        simkube_get(w.k, "autoscaling", "horizontalpodautoscalers", "test", "podinfo-primary");
+
+    return json_int(json_get(copy, "spec"), "maxReplicas", 0);
+}
+
+START_TEST(a_raised_bound_waits_under_suspend)
+{
+    install(BY_HPA);
+    edit(CANARY, SPEC("\"suspend\":true"));
+    edit(HPA, SPEC("\"maxReplicas\":20"));
+    ck_assert_int_eq(primary_maximum(), 10);
+    expect_waiting("maxReplicas 20 will");
+    ck_assert_ptr_nonnull(strstr(condition("Scaled", "message"), "spec.suspend"));
+    edit(CANARY, SPEC("\"suspend\":false"));
+    ck_assert_int_eq(primary_maximum(), 20);
+    ck_assert_str_eq(condition("Scaled", "message"), "");
+    opworld_release(&w);
+}
+END_TEST
+
+static const struct test tests[] = {
+    TEST_TIMES(it_is_named_once_and_arrives_with_the_next_promotion, COUNT(edits)),
+    TEST(it_is_not_named_if_a_release_brings_it_along),
+    TEST_TIMES(what_others_do_to_production_is_no_difference, COUNT(of_production)),
+    TEST(the_copy_of_an_older_operator_is_compared_without_its_note),
+    TEST(a_raised_bound_waits_under_suspend),
+};
+
+int main(void)
+{
+    return suite_run("waiting edits", tests, COUNT(tests));
+}
