@@ -101,7 +101,7 @@ struct metric_spec {
      * NULL = derive the query from the metric.
      */
     const char *judge_requests, *judge_errors, *judge_primary;
-    const char *series;   /* the text of coalmine.dev/series, if the metric reads those series */
+    const char *series;   /* the query that coalmine.dev/series gives the metric, or NULL */
     bool is_refusal_rate; /* it is their percentage of 4xx, and the decoder wrote its queries */
     uint8_t checks;       /* cache of metric_checks_of(); 0 = compute it each time */
 };

@@ -41,7 +41,10 @@ const char *why_amount(struct arena *arena, const struct metric_spec *m, double 
 
     text_init(&text, data, sizeof(data));
     text_add_float(&text, value);
-    text_adds(&text, metric_is_success_rate(m) ? "%" : metric_is_duration(m) ? "ms" : "");
+    if (metric_is_success_rate(m) || m->is_refusal_rate)
+        text_adds(&text, "%");
+    else if (metric_is_duration(m))
+        text_adds(&text, "ms");
     return arena_strdup(arena, data);
 }
 

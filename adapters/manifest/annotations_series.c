@@ -289,7 +289,7 @@ static void write_refusal_queries(const struct words *w, const struct requests *
         return;
     }
     m->judge.is_error_rate = m->judge.excused_by_primary = true;
-    m->query = requests_refusal_query(r, w->arena);
+    m->series = m->query = requests_refusal_query(r, w->arena);
     m->judge_primary = requests_refusal_query(&side, w->arena);
     m->judge_requests = requests_counted(r, w->arena, side.matchers);
     m->interval = or_default(m->interval, "1m");
@@ -297,7 +297,7 @@ static void write_refusal_queries(const struct words *w, const struct requests *
 }
 
 /* This comes before the words, so that a mistake in them is not reported of each metric too. */
-static void mark_metrics(const struct annotation *a, struct spec *s)
+static void mark_metrics(struct spec *s)
 {
     for (uint32_t i = 0; i < s->analysis.metric_count; i++) {
         struct metric_spec *m = annotation_metric(s, i);
@@ -305,7 +305,7 @@ static void mark_metrics(const struct annotation *a, struct spec *s)
 
         m->is_refusal_rate = !has_query && strcmp(m->name, METRIC_REFUSAL_RATE) == 0;
         if (metric_is_success_rate(m) || metric_is_duration(m) || m->is_refusal_rate)
-            m->series = a->text;
+            m->series = "";
     }
 }
 
@@ -316,7 +316,11 @@ static void complete_metrics(const struct words *w, const struct requests *r, st
 
         if (m->is_refusal_rate)
             write_refusal_queries(w, r, m);
-        if (metric_is_duration(m) && r->duration == NULL)
+        else if (metric_is_success_rate(m))
+            m->series = requests_success_query(r, w->arena);
+        else if (metric_is_duration(m) && r->duration)
+            m->series = requests_duration_query(r, w->arena);
+        else if (metric_is_duration(m))
             annotation_wrong(w->a, "add a word such as duration=http_request_duration_seconds",
                              "request-duration needs a series that times the requests");
     }
@@ -349,7 +353,7 @@ void annotation_read_series(const struct annotation *a, struct spec *s)
             "the profile flagger-1.44 cannot read the series that a Canary names");
         return;
     }
-    mark_metrics(a, s);
+    mark_metrics(s);
     w.first = annotation_next(a, &rest, BLANKS);
     if (w.first == NULL) {
         annotation_wrong(a, EXAMPLE, "the series that counts the requests is missing");

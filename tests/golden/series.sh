@@ -58,6 +58,18 @@ test_check_names_each_mistake() {
     refuses "$usual" 'request-4xx-rate needs the annotation coalmine.dev/series' '/judge/d; /series:/,+1d'
 }
 
+test_a_minimum_of_4xx_is_a_mistake() {
+    canary "$usual" 's/max: 30/min: 30/'
+    exits 1 "$coalmine" check --fail-on warning canary.yaml
+    says 'write max in place of min'
+}
+
+test_convert_says_that_the_series_of_the_old_gateway_end() {
+    canary contour '/weight-by/d; s/provider: kubernetes/provider: contour/'
+    exits 1 "$coalmine" convert --provider istio canary.yaml
+    says 'name other series in coalmine.dev/series'
+}
+
 test_the_profile_of_flagger_refuses_it() {
     canary "$usual"
     exits 3 "$coalmine" explain --profile flagger-1.44 canary.yaml
@@ -85,6 +97,7 @@ test_the_words_give_the_meaning_whatever_the_names_are() {
     ends Failed "$tail"
     stops 100 --error-rate 5%
     stops 100 --error-rate 0 --latency 20,2000
+    stops 0 --error-rate 0 --latency 20,2000 --set "series=$words percentile=80"
     canary "$words percentile=80" /4xx/d
     ends Succeeded "$tail"
     stops 0 --error-rate 0 --latency 20,2000

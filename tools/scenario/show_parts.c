@@ -97,7 +97,7 @@ bool part_is_assumed(const struct scenario_run *run, const struct row *check)
     for (uint32_t i = 0; i < plan->metric_count; i++)
         if (strcmp(plan->metrics[i].name, m->name) == 0)
             return false;
-    return !metric_is_success_rate(m) && !metric_is_duration(m);
+    return !metric_is_success_rate(m) && !metric_is_duration(m) && !m->is_refusal_rate;
 }
 
 const char *part_metric(const struct row *row)

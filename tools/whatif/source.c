@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/requests.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/judge_spec.h"
 #include "tools/whatif/whatif.h"
@@ -297,6 +299,8 @@ struct whatif_metric *whatif_find_metric(const struct whatif_metrics *all, const
 void whatif_choose_metrics(const struct spec *spec, const struct whatif_metrics *given,
                            struct policy_options *ret_options)
 {
+    const struct requests *named = builtin_named_series(spec);
+
     memset(ret_options, 0, sizeof *ret_options);
     for (uint32_t i = 0; i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
@@ -313,6 +317,10 @@ void whatif_choose_metrics(const struct spec *spec, const struct whatif_metrics 
             ret_options->diluted[i] = known->diluted;
             ret_options->windows_ms[i] = known->window_ms;
         }
+        if (known && known->canary && named &&
+            metric_is_duration(m)) /* --set may have changed it */
+            ret_options->quantiles[i] =
+                named->is_mean ? POLICY_MEAN : requests_percentile(named) / 100.0;
         if (given->errors_are_4xx && (m->is_refusal_rate || metric_is_success_rate(m)))
             ret_options->kinds[i] = m->is_refusal_rate ? POLICY_ERROR_RATE : POLICY_PASSES;
         for (const struct whatif_flaw *f = given->flaws; f; f = f->next)

@@ -80,7 +80,8 @@ void rules_bounds(struct check *c, const struct canary_view *v)
         struct scale_finding f;
 
         if (range && scale_problem_of(scale, &m->range) == SCALE_FINE &&
-            bounds_finding(bounds_shape(m), query_direction(c, text), scale, &f))
+            bounds_finding(bounds_shape(m),
+                           m->is_refusal_rate ? QUERY_RISES : query_direction(c, text), scale, &f))
             check_find(c, f.rule, range,
                        check_text(c, ".spec.analysis.metrics[%zu].thresholdRange", i), f.hint, "%s",
                        f.what);
