@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "adapters/base/words.h"
+
 /* clang-format off */
 static const struct exporter exporters[] = {
     {"apisix",  APISIX_REQUESTS,  APISIX_DURATION,  1,    true,  {"apisix"}},
@@ -59,6 +61,9 @@ static const char *const labels_of[][12] = {
     [LABEL_SHARED]   = {"namespace", LIBRARY_NAMESPACE, "exported_namespace", ISTIO_NAMESPACE,
                         "destination_service_namespace", "destination_namespace", "container", "ingress",
                         "host", "cluster", "k8s_namespace_name"},
+    [LABEL_INSTANCE] = {"instance", "service_instance_id", "controller_pod", "pod_ip"},
+    [LABEL_ROUTE]    = {"route", "handler", "path", "uri", "url", "view", "method", "http_route", "http_method",
+                        "http_request_method", "grpc_method"},
 };
 /* clang-format on */
 
@@ -72,7 +77,10 @@ static bool is_label(const char *label, const char *name)
 
 enum label_subject exporter_label_subject(const char *label)
 {
-    for (enum label_subject subject = LABEL_POD; subject <= LABEL_SHARED; subject++)
+    if (starts_with(label, "source_") || starts_with(label, "src_") ||
+        starts_with(label, "client") || starts_with(label, "caller"))
+        return LABEL_CALLER;
+    for (enum label_subject subject = LABEL_POD; subject <= LABEL_ROUTE; subject++)
         for (const char *const *name = labels_of[subject]; *name; name++)
             if (is_label(label, *name))
                 return subject;

@@ -99,8 +99,11 @@ enum label_subject {
     LABEL_WORKLOAD,
     LABEL_APP, /* a label of pods, which has the name of their workload; Services have it too */
     LABEL_SERVICE,
-    LABEL_JOB,    /* often a Service */
-    LABEL_SHARED, /* something that both versions have in common, such as their namespace */
+    LABEL_JOB,      /* often a Service */
+    LABEL_SHARED,   /* something that both versions have in common, such as their namespace */
+    LABEL_INSTANCE, /* a pod, but not by the name of its workload */
+    LABEL_ROUTE,    /* a kind of request */
+    LABEL_CALLER,
 };
 enum label_subject exporter_label_subject(const char *label);
 

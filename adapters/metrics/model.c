@@ -5,7 +5,7 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/metrics/template.h"
 
-static struct metric_pods pods_of(const struct spec *spec)
+struct metric_pods metric_pods_of(const struct spec *spec)
 {
     if (spec->in_place)
         return (struct metric_pods){PODS_OF_HASH, METRIC_SOME_HASH};
@@ -33,7 +33,7 @@ struct metric_model metric_model_of(struct arena *arena, const struct spec *spec
         .interval = metric->interval,
         .variables = variables,
         .variable_count = variables ? metric->variable_count : 0,
-        .pods = pods_of(spec),
+        .pods = metric_pods_of(spec),
     };
 }
 

@@ -11,6 +11,7 @@
 /* With this hash, {{ pods }} matches the pods of every version. */
 #define METRIC_ANY_HASH "[0-9a-z]+"
 
+struct metric_pods metric_pods_of(const struct spec *spec);
 /* Borrows from the spec and the metric. */
 struct metric_model metric_model_of(struct arena *arena, const struct spec *spec,
                                     const struct metric_spec *metric);

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 
+#include "adapters/base/re2_syntax.h"
 #include "adapters/metrics/promql_functions.h"
 #include "adapters/metrics/promql_scan.h"
 #include "adapters/metrics/query_window.h"
@@ -75,6 +76,19 @@ static const char *read_comparison(struct promql_scan *l)
     return NULL;
 }
 
+static const char *read_value(struct promql_scan *l, const char *op)
+{
+    const size_t from = l->pos;
+    const char *value = scan_string(l);
+    const char *problem = value && op[1] == '~' ? re2_problem(value) : NULL;
+
+    if (problem)
+        scan_report(l, from, l->pos - from,
+                    arena_printf(l->arena, "not a regular expression: %s", problem),
+                    strstr(value, "(?!") ? "to leave values out, add a matcher with !~" : NULL);
+    return value;
+}
+
 /* {a="b", c=~"d"}; the opening brace is behind */
 static void read_matchers(struct promql_scan *l, struct promql_tree *series)
 {
@@ -106,7 +120,7 @@ static void read_matchers(struct promql_scan *l, struct promql_tree *series)
             scan_unexpected(l, "a label value in quotes");
             return;
         }
-        m->value = scan_string(l);
+        m->value = read_value(l, m->op);
         if (m->value == NULL)
             return;
         series->matchers = m;
@@ -361,16 +375,48 @@ static struct promql_tree *read_primary(struct promql_scan *l)
     return n ? take_number(l, from, n) : scan_unexpected(l, "an expression");
 }
 
-/* As scan_duration. The length is kept if it is positive and has units. */
-static bool read_duration(struct promql_scan *l, struct promql_tree *t, int64_t *ret_ms)
+static bool skip_duration_sum(struct promql_scan *l);
+
+/* A duration, a sum in parentheses, or a call such as step() or max(1m, 5m). */
+static bool skip_duration(struct promql_scan *l)
+{
+    bool is_call;
+
+    (void)(scan_accept(l, "-") || scan_accept(l, "+"));
+    if (scan_accept_word(l, "step") || scan_accept_word(l, "range"))
+        return scan_want(l, "(", "'('") && scan_want(l, ")", "')'");
+    is_call = scan_accept_word(l, "min") || scan_accept_word(l, "max") ||
+              scan_accept_word(l, "min_of") || scan_accept_word(l, "max_of");
+    if (is_call)
+        return scan_want(l, "(", "'('") && skip_duration_sum(l) && scan_want(l, ",", "a comma") &&
+               skip_duration_sum(l) && scan_want(l, ")", "')'");
+    if (scan_accept(l, "("))
+        return skip_duration_sum(l) && scan_want(l, ")", "')'");
+    return scan_duration(l);
+}
+
+/* Prometheus 3 computes with durations, as in [2 * 1m]. */
+static bool skip_duration_sum(struct promql_scan *l)
+{
+    if (!enter(l))
+        return false;
+    while (skip_duration(l) && (scan_skip(l), scan_at(l, 0)) && strchr("+-*/%^", scan_at(l, 0)))
+        l->pos++;
+    l->depth--;
+    return !l->stopped;
+}
+
+/* The length is kept if it is one positive duration with units. */
+static bool read_duration(struct promql_scan *l, bool (*skip)(struct promql_scan *l),
+                          struct promql_tree *t, int64_t *ret_ms)
 {
     const size_t from = (scan_skip(l), l->pos);
     const char *text;
 
-    if (!scan_duration(l))
+    if (!skip(l))
         return false;
     text = arena_strndup(l->arena, l->text + from, l->pos - from);
-    *ret_ms = text ? query_span_ms(text) : 0;
+    *ret_ms = text && !strpbrk(text, "+-*/%^") ? query_span_ms(text) : 0;
     t->is_partial = t->is_partial || *ret_ms == 0;
     return true;
 }
@@ -379,13 +425,13 @@ static void read_range(struct promql_scan *l, struct promql_tree *t, size_t from
 {
     bool selector = l->selector, subquery;
 
-    if (!read_duration(l, t, &t->range_ms))
+    if (!read_duration(l, skip_duration_sum, t, &t->range_ms))
         return;
     subquery = scan_accept(l, ":");
     if (subquery) {
         t->is_partial = true;
         scan_skip(l);
-        if (scan_at(l, 0) != ']' && !scan_duration(l))
+        if (scan_at(l, 0) != ']' && !skip_duration_sum(l))
             return;
     }
     if (!scan_accept(l, "]")) {
@@ -419,14 +465,14 @@ static struct promql_tree *read_postfix(struct promql_scan *l)
         if (scan_accept(l, "[")) {
             read_range(l, t, from);
         } else if (scan_accept_word(l, "offset")) {
-            read_duration(l, t, &t->offset_ms);
+            read_duration(l, skip_duration, t, &t->offset_ms);
         } else if (scan_accept(l, "@")) {
             size_t n;
 
             t->is_partial = true;
             scan_accept(l, "-");
             scan_skip(l);
-            n = scan_number_len(l);
+            n = scan_duration_len(l) ? scan_duration_len(l) : scan_number_len(l);
             l->pos += n;
             if (!n && (scan_accept_word(l, "start") || scan_accept_word(l, "end"))) {
                 if (scan_want(l, "(", "'('"))
@@ -473,10 +519,11 @@ struct binary_op {
 static const struct binary_op *read_operator(struct promql_scan *l, int least)
 {
     static const struct binary_op signs[] = {
-        {"^", 6, false, false}, {"*", 5, false, false}, {"/", 5, false, false},
-        {"%", 5, false, false}, {"+", 4, false, false}, {"-", 4, false, false},
-        {"==", 3, true, false}, {"!=", 3, true, false}, {"<=", 3, true, false},
-        {">=", 3, true, false}, {"<", 3, true, false},  {">", 3, true, false},
+        {"^", 6, false, false}, {"*", 5, false, false},  {"/", 5, false, false},
+        {"%", 5, false, false}, {"+", 4, false, false},  {"-", 4, false, false},
+        {"==", 3, true, false}, {"!=", 3, true, false},  {"<=", 3, true, false},
+        {">=", 3, true, false}, {"</", 3, false, false}, {">/", 3, false, false},
+        {"<", 3, true, false},  {">", 3, true, false},
     };
     static const struct binary_op words[] = {
         {"atan2", 5, false, false},
@@ -575,6 +622,7 @@ static struct promql_tree *read_expr(struct promql_scan *l, int least)
         bool is_bool = read_modifiers(l, op, t);
 
         right = l->stopped ? &l->nothing : read_expr(l, op->level == 6 ? 6 : op->level + 1);
+        l->operators++;
         t->name = op->sign;
         t->type = combine(l, op, is_bool, left->type, right->type, from);
         t->first = left;
@@ -622,5 +670,5 @@ struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t le
     struct promql_tree *t = read_query(&l);
 
     assert(l.stopped || t != &l.nothing); /* only a stopped scan returns the stand-in */
-    return l.stopped || arena_failed(arena) ? NULL : t;
+    return l.stopped || l.operators > PROMQL_OPERATORS_MAX || arena_failed(arena) ? NULL : t;
 }

@@ -13,7 +13,7 @@ struct promql_scan {
     struct arena *arena;
     const char *text;
     size_t len, pos;
-    unsigned depth;
+    unsigned depth, operators;
     bool stopped; /* a syntax error: nothing after it means anything */
     bool bad;
     bool selector; /* what was read last is a bare selector: the only thing a range may follow */

@@ -126,26 +126,77 @@ void promql_fold_count(struct promql_tree *t)
                               .first = now};
 }
 
-/* `~` marks an expression, which must fit the whole value. */
+/* An expression must fit the whole value. */
+static bool compile(const char *pattern, regex_t *ret_regex)
+{
+    const char *flag = strncmp(pattern, "(?i)", 4) == 0 ? "(?i)" : "";
+    struct strbuf whole = STRBUF_INIT;
+    char why[PATTERN_WHY_MAX];
+    bool compiled;
+
+    strbuf_addf(&whole, "%s^(%s)$", flag, pattern + strlen(flag));
+    compiled = pattern_compile(ret_regex, strbuf_str(&whole), why) == NULL;
+    strbuf_release(&whole);
+    return compiled;
+}
+
+bool promql_is_literal(const struct promql_matcher *m)
+{
+    return m->op[1] != '~' || !strpbrk(m->value, "\\.+*?()|[]{}^$");
+}
+
+bool promql_can_apply(const struct promql_matcher *m)
+{
+    regex_t regex;
+
+    if (promql_is_literal(m))
+        return true;
+    if (!compile(m->value, &regex))
+        return false;
+    regfree(&regex);
+    return true;
+}
+
+uint32_t promql_passing(const struct promql_matcher *m, const char *const *values)
+{
+    const bool is_literal = promql_is_literal(m);
+    uint32_t passing = 0;
+    regex_t regex;
+
+    if (!is_literal && !compile(m->value, &regex))
+        return UINT32_MAX;
+    for (uint32_t i = 0; i < 32 && values[i]; i++) {
+        const bool fits = is_literal ? strcmp(m->value, values[i]) == 0
+                                     : regexec(&regex, values[i], 0, NULL, 0) == 0;
+
+        passing |= (uint32_t)(fits == (m->op[0] == '=')) << i;
+    }
+    if (!is_literal)
+        regfree(&regex);
+    return passing;
+}
+
 bool promql_lets_through(const struct promql_matcher *m, const char *value)
 {
-    bool fits;
+    return promql_passing(m, (const char *const[]){value, NULL}) != 0;
+}
 
-    if (m->op[1] == '~') {
-        struct strbuf whole = STRBUF_INIT;
-        char why[PATTERN_WHY_MAX];
-        regex_t regex;
+const char *promql_fixed_value(const struct promql_tree *selector, const char *label)
+{
+    for (const struct promql_matcher *m = selector->matchers; m; m = m->next)
+        if (strcmp(m->label, label) == 0 && *m->op == '=' && promql_is_literal(m))
+            return m->value;
+    return NULL;
+}
 
-        strbuf_addf(&whole, "^(%s)$", m->value);
-        if (pattern_compile(&regex, strbuf_str(&whole), why) != NULL) {
-            strbuf_release(&whole);
-            return true; /* not an expression of this kind: nothing to say */
-        }
-        fits = regexec(&regex, value, 0, NULL, 0) == 0;
-        regfree(&regex);
-        strbuf_release(&whole);
-    } else {
-        fits = strcmp(m->value, value) == 0;
-    }
-    return fits == (m->op[0] == '=');
+bool promql_lists(const struct promql_label *labels, const char *name)
+{
+    while (labels && strcmp(labels->name, name) != 0)
+        labels = labels->next;
+    return labels != NULL;
+}
+
+bool promql_grouping_keeps(const struct promql_tree *t, const char *label)
+{
+    return promql_lists(t->labels, label) != (t->grouping == PROMQL_WITHOUT);
 }

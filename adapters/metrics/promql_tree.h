@@ -67,7 +67,12 @@ struct promql_tree {
     struct promql_tree *next;
 };
 
-/* NULL when the syntax is wrong or memory is out. A count in the form below becomes increase(). */
+/* Readers of a tree recurse once for each operator in a row. */
+#define PROMQL_OPERATORS_MAX 256
+/*
+ * NULL when the syntax is wrong, there are more operators than that, or memory is out. A count in
+ * the form below becomes increase().
+ */
 struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t len);
 /*
  * The text that counts what the counters of `selector` gained within `window`, such as "1m".
@@ -88,8 +93,19 @@ static inline bool promql_is(const struct promql_tree *t, const char *name)
 {
     return t->kind != PROMQL_SERIES && strcmp(t->name, name) == 0;
 }
+/* Does the matcher compare with one text, even if it is written as an expression? */
+bool promql_is_literal(const struct promql_matcher *m);
+/* False for an expression that only Go can compile. The next two functions then let all through. */
+bool promql_can_apply(const struct promql_matcher *m);
+/* A bit for each of the first 32 values that the matcher lets through. The list ends with NULL. */
+uint32_t promql_passing(const struct promql_matcher *m, const char *const *values);
 /* Does a matcher let a value of its label through? */
 bool promql_lets_through(const struct promql_matcher *m, const char *value);
+/* The only value that a selector allows for a label, or NULL. */
+const char *promql_fixed_value(const struct promql_tree *selector, const char *label);
+bool promql_lists(const struct promql_label *labels, const char *name);
+/* Does this aggregation, or this operator with on(…) or ignoring(…), keep the label? */
+bool promql_grouping_keeps(const struct promql_tree *t, const char *label);
 /* The series that an expression comes from, when there is just one. */
 const struct promql_tree *promql_source(const struct promql_tree *t);
 

@@ -10,6 +10,7 @@
 #include "engine/num.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
+#define TINY 0.001 /* requests a second */
 
 static bool is_near(double a, double b)
 {
@@ -24,6 +25,26 @@ bool query_name_has(const char *name, const char *word)
         if ((at == name || strchr("_:.", at[-1])) && strchr("_:.s", at[len]))
             return true;
     return false;
+}
+
+bool query_compares_pattern(const struct promql_matcher *m)
+{
+    /* Web frameworks put the pattern of a route into these. */
+    static const char *const routes[] = {"route", "path",     "handler", "uri",
+                                         "url",   "endpoint", "view"};
+    const char *v = m->value;
+
+    if (m->op[1] == '~')
+        return false;
+    for (size_t i = 0; i < sizeof routes / sizeof *routes; i++)
+        if (query_name_has(m->label, routes[i]))
+            return strstr(v, "|/") || strcmp(v, ".*") == 0 || strcmp(v, ".+") == 0;
+    if (strstr(v, "bound|") || strstr(v, "||")) /* Istio's clusters: outbound|80||shop */
+        return strstr(v, ".*") || strstr(v, ".+");
+    return strstr(v, ".*") || strstr(v, ".+") || strstr(v, "\\d") || strstr(v, "[0-9") ||
+           strstr(v, "[a-z") || strchr(v, '|') ||
+           ((*v == '[' || (*v >= '1' && *v <= '5')) && (strstr(v, "..") || strchr(v, '*'))) ||
+           (*v >= '1' && *v <= '5' && strchr(v, '['));
 }
 
 /* ---- which requests a series counts ---- */
@@ -43,7 +64,7 @@ static enum query_outcomes outcomes_of(const struct promql_tree *series)
     unsigned left = query_name_outcomes(series->name);
 
     for (const struct promql_matcher *m = series->matchers; m; m = m->next)
-        left &= status_outcomes(m);
+        left &= status_of_selector(series, m->label, NULL).meant;
     return (enum query_outcomes)left;
 }
 
@@ -56,7 +77,7 @@ static bool has_matchers_of(const struct promql_tree *b, const struct promql_tre
         for (const struct promql_matcher *o = b->matchers; o && !found; o = o->next)
             found = strcmp(m->label, o->label) == 0 && m->op[0] == o->op[0] &&
                     strcmp(m->value, o->value) == 0;
-        if (!found && status_outcomes(m) == QUERY_ALL_REQUESTS)
+        if (!found && status_of_selector(a, m->label, NULL).meant == QUERY_ALL_REQUESTS)
             return false;
     }
     return true;
@@ -156,6 +177,9 @@ static struct value value_of_call(const struct promql_tree *t, struct query_mean
 {
     static const char *const same[] = {"sum", "max", "min", "avg", "scalar", "vector", "clamp_min"};
 
+    m->has_floor =
+        m->has_floor || (promql_is(t, "clamp_min") && t->first && t->first->next &&
+                         (t->first->next->kind != PROMQL_NUMBER || t->first->next->number > TINY));
     m->is_instant = m->is_instant || promql_is(t, "irate");
     m->loses_a_scrape = m->loses_a_scrape || m->is_instant || promql_is(t, "rate") ||
                         (promql_is(t, "increase") && !t->is_count);
@@ -199,7 +223,7 @@ static struct value total(struct value a, struct value b)
     struct value rest = a.form == VALUE_NUMBER ? b : a, number = a.form == VALUE_NUMBER ? a : b;
 
     /* People add a tiny number to a count, so that nothing is divided by zero. */
-    if (has_number && rest.form == VALUE_REQUESTS && number.good >= 0 && number.good <= 0.001)
+    if (has_number && rest.form == VALUE_REQUESTS && number.good >= 0 && number.good <= TINY)
         return rest;
     if (has_number ? rest.form != VALUE_RATIO && rest.form != VALUE_NUMBER
                    : a.form != VALUE_REQUESTS || b.form != VALUE_REQUESTS)
@@ -215,7 +239,7 @@ static struct value value_of_binary(const struct promql_tree *t, struct query_me
         return a;
     b = value_of(t->first->next, m);
     if (promql_is(t, ">") || promql_is(t, ">=") || promql_is(t, "!="))
-        return b.form == VALUE_NUMBER && is_near(b.good, 0) ? a : other;
+        return b.form == VALUE_NUMBER && is_near(b.good, 0) && !t->is_bool ? a : other;
     if (promql_is(t, "*") && (a.form == VALUE_NUMBER || b.form == VALUE_NUMBER))
         return a.form == VALUE_NUMBER ? scaled(b, a.good) : scaled(a, b.good);
     if (promql_is(t, "/"))
@@ -310,6 +334,53 @@ const struct promql_tree *query_quantile_without_le(const struct promql_tree *t)
         return t;
     for (const struct promql_tree *part = t->first; part && !found; part = part->next)
         found = query_quantile_without_le(part);
+    return found;
+}
+
+static struct value value_alone(const struct promql_tree *t)
+{
+    struct query_meaning unused = {0};
+
+    return value_of(t, &unused);
+}
+
+/* Is 0 its best value? */
+static bool is_harm(const struct promql_tree *t)
+{
+    const struct value v = value_alone(t);
+
+    return v.form == VALUE_TIME || v.form == VALUE_LATENCY ||
+           ((v.form == VALUE_REQUESTS || v.form == VALUE_RATIO) && is_near(v.good, 0));
+}
+
+/* Does it combine all requests with a number above 0? */
+static bool has_requests_and_number(const struct promql_tree *t)
+{
+    const struct value a = value_alone(t->first), b = value_alone(t->first ? t->first->next : NULL);
+
+    return a.good > 0 && b.good > 0 &&
+           ((a.form == VALUE_REQUESTS && b.form == VALUE_NUMBER) ||
+            (a.form == VALUE_NUMBER && b.form == VALUE_REQUESTS));
+}
+
+static bool is_switch(const struct promql_tree *t)
+{
+    return t->is_bool && has_requests_and_number(t);
+}
+
+const struct promql_tree *query_guard(const struct promql_tree *t)
+{
+    const struct promql_tree *left = t->first, *right = left ? left->next : NULL, *found = NULL;
+
+    if (right && promql_is(t, "/") && (promql_is(right, "clamp_min") || promql_is(right, "+")) &&
+        has_requests_and_number(right) && is_harm(left))
+        return right;
+    if (right && promql_is(t, "*") && is_switch(right) && is_harm(left))
+        return right;
+    if (right && promql_is(t, "*") && is_switch(left) && is_harm(right))
+        return left;
+    for (const struct promql_tree *part = left; part && !found; part = part->next)
+        found = query_guard(part);
     return found;
 }
 

@@ -7,6 +7,7 @@
 #ifndef COALMINE_METRICS_QUERY_MEANING_H
 #define COALMINE_METRICS_QUERY_MEANING_H
 
+#include "adapters/metrics/metric.h"
 #include "adapters/metrics/promql_tree.h"
 
 enum query_kind {
@@ -24,6 +25,7 @@ struct query_meaning {
     double series_unit_ms; /* the same of its series, before the query multiplies them */
     double quantile; /* 0.99 */
     bool is_summary; /* the quantile comes ready from the application */
+    bool has_floor;  /* clamp_min() makes the value differ from that of its kind */
     bool is_native;  /* its series are native histograms */
     bool is_instant; /* irate: only the last two scrapes count, however long the range is */
     bool loses_a_scrape; /* it has a rate, which misses what comes before its first sample */
@@ -37,6 +39,8 @@ struct query_meaning {
 struct query_meaning query_meaning(const struct promql_tree *t);
 /* A histogram_quantile that never has a value, because its buckets have lost `le`; or NULL. */
 const struct promql_tree *query_quantile_without_le(const struct promql_tree *t);
+/* The part that makes errors or a latency look small while there are few requests; or NULL. */
+const struct promql_tree *query_guard(const struct promql_tree *t);
 
 /* Which requests are counted, as bits. */
 enum query_outcomes { QUERY_NO_REQUESTS, QUERY_SUCCEEDED, QUERY_FAILED, QUERY_ALL_REQUESTS };
@@ -55,16 +59,31 @@ enum query_versions {
     QUERY_OF_UNKNOWN, /* a matcher may single it out, such as version="v2" */
     QUERY_OF_BOTH,    /* nothing tells the versions apart */
     QUERY_OF_PRIMARY, /* the new version is left out */
+    QUERY_OF_OTHERS,  /* it names pods or a workload that neither version can have */
 };
-/*
- * Whose requests does the query count? `target` and `service` are the names as they stand in its
- * text. The new version's pods are called TARGET-…, and its Service is SERVICE-canary. Both are
- * NULL for a template that has a row of x in place of each name, as `check` fills it in.
- */
-enum query_versions query_versions(const struct promql_tree *t, const char *target,
-                                   const char *service);
-/* The same for one matcher. */
+
+/* The new version's pods are called TARGET-…, and its Service is SERVICE-canary. */
+struct query_target {
+    const char *name, *service;
+    const struct metric_pods *pods; /* NULL = those of a Deployment or a DaemonSet */
+};
+
+struct selector_versions {
+    enum query_versions versions;
+    const struct promql_matcher *by; /* the matcher that decides, or NULL */
+    bool is_doubtful;                /* it may as well select both versions, or neither */
+};
+struct selector_versions query_selector_versions(const struct promql_tree *selector,
+                                                 const struct query_target *target);
+/* Whose requests does the query count? Its selector that comes closest to the new version tells. */
+struct selector_versions query_versions(const struct promql_tree *t,
+                                        const struct query_target *target);
+/* The same for one matcher alone. */
 enum query_versions query_matcher_versions(const struct promql_matcher *m, const char *target,
                                            const char *service);
+/* Does the text have this name as a whole? Proxies may write `_` for its dashes. */
+bool query_text_names(const char *text, const char *name);
+/* Does the value look like a regular expression, although = or != compares it as a text? */
+bool query_compares_pattern(const struct promql_matcher *m);
 
 #endif

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "adapters/base/chars.h"
+#include "adapters/base/words.h"
 #include "adapters/metrics/exporters.h"
 
 /*
@@ -10,11 +12,12 @@
  */
 /* clang-format off */
 static const struct wording {
-    const char *labels[6], *good, *failed[4], *odd[3];
+    const char *labels[6], *good, *failed[5], *odd[3];
 } wordings[] = {
     {{"grpc"},                        "0",              {"2", "13", "14"},             {NULL}},
-    {{"code", "status"},              "200",            {"500", "503"},                {"404", "400"}},
-    {{"code", "status", "class"},     "2xx",            {"5xx"},                       {NULL}},
+    {{"code", "status"},              "200",            {"500", "503", "502", "504"},  {"404", "400"}},
+    {{"code", "status", "class"},     "2xx",            {"5xx"},                       {"4xx"}},
+    {{"code", "status", "class"},     "2XX",            {"5XX"},                       {"4XX"}},
     {{"code", "status"},              "OK",             {"Internal", "Unavailable", "INTERNAL"}, {NULL}},
     {{"code", "status"},              "STATUS_CODE_OK", {"STATUS_CODE_ERROR"},         {NULL}},
     {{"class"},                       "2",              {"5"},                         {NULL}},
@@ -51,19 +54,153 @@ static bool answers_any(const struct promql_matcher *m, const char *const *value
     return *values != NULL;
 }
 
-enum query_outcomes status_outcomes(const struct promql_matcher *m)
-{
-    for (const struct wording *w = wordings; w < WORDINGS_END; w++) {
-        bool good;
+/* ---- the matchers of a selector ---- */
 
-        if (!is_for(w, m->label))
-            continue;
-        good = promql_lets_through(m, w->good);
-        if (answers_any(m, w->failed, !good))
-            return good ? QUERY_SUCCEEDED : QUERY_FAILED;
-    }
-    return QUERY_ALL_REQUESTS;
+static const struct wording *const http_codes = &wordings[1];
+
+static bool is_code(const char *value, char first)
+{
+    return *value == first && strlen(value) == 3 && strspn(value, "0123456789") == 3;
 }
+
+/* Do all matchers on the label compare with something like 404, 5xx or [45].. ? */
+static bool asks_for_codes(const struct promql_tree *selector, const char *label)
+{
+    for (const struct promql_matcher *m = selector->matchers; m; m = m->next)
+        if (strcmp(m->label, label) == 0 &&
+            (!strpbrk(m->value, "12345") ||
+             m->value[strspn(m->value, "0123456789xX.*+?|[]()-{}^$\\d")] != '\0'))
+            return false;
+    return true;
+}
+
+/* The application may well answer 201, so nobody can say that it does not. */
+static bool asks_for_success(const struct promql_tree *selector, const char *label)
+{
+    for (const struct promql_matcher *m = selector->matchers; m; m = m->next)
+        if (strcmp(m->label, label) == 0 && *m->value == '2' && !strchr(m->value, '5') &&
+            !query_compares_pattern(m))
+            return true;
+    return false;
+}
+
+static struct status_reading apply(const struct promql_tree *selector, const char *label,
+                                   const struct wording *w)
+{
+    enum { GOOD = 1, ODD = 2, FIRST_FAILED = 4 };
+    const char *values[8] = {w->good, w->odd[0] ? w->odd[0] : w->good};
+    uint32_t passing = UINT32_MAX, failed = 0, differing;
+    struct status_reading r = {.is_known = true, .meant = QUERY_ALL_REQUESTS};
+
+    for (size_t i = 0; w->failed[i]; i++) {
+        values[2 + i] = w->failed[i];
+        failed |= (uint32_t)FIRST_FAILED << i;
+    }
+    for (const struct promql_matcher *m = selector->matchers; m; m = m->next)
+        if (strcmp(m->label, label) == 0)
+            passing &= promql_passing(m, values);
+    differing = failed & (passing & GOOD ? ~passing : passing);
+    r.outcomes = passing & GOOD ? QUERY_ALL_REQUESTS : QUERY_NO_REQUESTS;
+    r.takes_refusals = passing & ODD;
+    if (differing)
+        r.meant = passing & GOOD ? QUERY_SUCCEEDED : QUERY_FAILED;
+    r.is_partial = differing && !(differing & FIRST_FAILED) && is_code(w->good, '2');
+    if (differing && !r.is_partial)
+        r.outcomes = r.meant;
+    return r;
+}
+
+static bool is_failure_word(const char *value)
+{
+    for (const struct wording *w = wordings; w < WORDINGS_END; w++)
+        if (is_one_of(value, w->failed))
+            return true;
+    return false;
+}
+
+/* The way in which the listed values write a status. Its `good` is NULL if they do not tell. */
+static struct wording wording_of(const char *label, const char *const *listed)
+{
+    static const char *const successes[] = {"succeeded", "completed", "done", NULL};
+    struct wording found = {0};
+    size_t count = 0;
+
+    for (const struct wording *w = wordings; w < WORDINGS_END && !found.good; w++)
+        if (w->failed[0] && is_for(w, label) && is_one_of(w->good, listed))
+            found = *w;
+    for (const char *const *v = listed; *v && !found.good; v++) {
+        if (is_code(*v, '2'))
+            found = *http_codes;
+        if (is_code(*v, '2') || is_one_of(*v, successes))
+            found.good = *v;
+    }
+    /* Any code may yet occur, but an application has its own words. */
+    for (const char *const *v = listed; *v && found.good && !is_digit(*found.good); v++)
+        if (count < 4 && strcmp(*v, found.good) != 0 && is_failure_word(*v)) {
+            found.failed[count++] = *v;
+            found.failed[count] = NULL;
+        }
+    return found.failed[0] ? found : (struct wording){0};
+}
+
+static bool has_codes_of_proxy(const char *series, const char *label)
+{
+    static const char *const labels[] = {ISTIO_STATUS, ENVOY_STATUS,  "status",
+                                         "code",       "status_code", NULL};
+    const struct exporter *e = exporter_of_series(series);
+
+    return e && e->words[0] && is_one_of(label, labels);
+}
+
+static bool tells_refusals(struct status_reading r)
+{
+    return r.takes_refusals != ((r.outcomes & QUERY_SUCCEEDED) != 0);
+}
+
+/* Without known values, the status is taken to be written as the query writes it. */
+static struct status_reading read_as_written(const struct promql_tree *selector, const char *label)
+{
+    const struct status_reading unknown = {
+        .outcomes = QUERY_ALL_REQUESTS, .meant = QUERY_ALL_REQUESTS, .takes_refusals = true};
+    const bool has_codes = strcmp(label, "le") != 0 && asks_for_codes(selector, label);
+    const bool is_grpc = query_name_has(label, "grpc");
+    struct status_reading r, widest = unknown;
+
+    for (const struct wording *w = wordings; w < WORDINGS_END; w++) {
+        if (!is_for(w, label) && !(has_codes && is_for(w, "code")))
+            continue;
+        r = apply(selector, label, w);
+        if (r.meant != QUERY_ALL_REQUESTS)
+            return r;
+        if (!widest.is_known || r.outcomes > widest.outcomes ||
+            (r.outcomes == widest.outcomes && tells_refusals(r)))
+            widest = r;
+    }
+    if (!is_for(http_codes, label))
+        return unknown;
+    return is_grpc || (has_codes && !asks_for_success(selector, label)) ? widest : unknown;
+}
+
+struct status_reading status_of_selector(const struct promql_tree *selector, const char *label,
+                                         const char *const *listed)
+{
+    const struct status_reading written = read_as_written(selector, label);
+    struct wording real = listed ? wording_of(label, listed) : (struct wording){0};
+    struct status_reading r;
+
+    if (!real.good && has_codes_of_proxy(selector->name, label))
+        real = *http_codes;
+    if (!real.good)
+        return written;
+    r = apply(selector, label, &real);
+    r.lists_class = listed && (is_one_of("5xx", listed) || is_one_of("5XX", listed));
+    if (r.meant != QUERY_ALL_REQUESTS)
+        return r;
+    r.meant = written.meant;
+    return written.is_known ? r : written;
+}
+
+/* ---- one matcher ---- */
 
 bool status_needs_trouble(const struct promql_matcher *m)
 {

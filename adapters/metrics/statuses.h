@@ -8,8 +8,19 @@
 
 #include "adapters/metrics/query_meaning.h"
 
-/* QUERY_ALL_REQUESTS unless the matcher tells successes from failures. */
-enum query_outcomes status_outcomes(const struct promql_matcher *m);
+/* What a selector's matchers on one label let through. */
+struct status_reading {
+    bool is_known;                /* the label is a status, and its values are understood */
+    enum query_outcomes outcomes; /* of the values that the series have; a failure is a 500 */
+    /* QUERY_ALL_REQUESTS unless they tell successes from failures in any known way. */
+    enum query_outcomes meant;
+    bool is_partial;     /* they single out other failures than a 500 */
+    bool takes_refusals; /* a 404 passes */
+    bool lists_class;    /* `listed` has 5xx, which proxies export from the start */
+};
+/* `listed` are values that the label is known to have, up to a NULL; or NULL. */
+struct status_reading status_of_selector(const struct promql_tree *selector, const char *label,
+                                         const char *const *listed);
 /* Does it leave only series that a good release may never have, as code="404" does too? */
 bool status_needs_trouble(const struct promql_matcher *m);
 /* Does it keep the successes and leave out such trouble, as code!="404" does? */

@@ -236,7 +236,7 @@ static double count_of(const struct story_reading *r, const char *query)
     unsigned outcomes = QUERY_ALL_REQUESTS;
 
     for (const struct promql_matcher *m = series ? series->matchers : NULL; m; m = m->next)
-        outcomes &= status_outcomes(m);
+        outcomes &= status_of_selector(series, m->label, NULL).meant;
     arena_free(arena);
     return (outcomes & QUERY_SUCCEEDED ? good : 0) + (outcomes & QUERY_FAILED ? all - good : 0);
 }

@@ -26,7 +26,7 @@ sed 's/ by (le)//' "$here/istio.yaml" | "$coalmine" simulate - 2>&1 | grep -q 'â
 sed 's/ by (le)//' "$here/istio.yaml" | "$coalmine" sweep - --error-rate 0 --rps 100 --runs 20 -o json | jq -e '.cells[0].rollback.p == 1' >/dev/null ||
     fail 'a sweep promotes without le'
 # --metric does not mend a query that divides each series by itself.
-sed -E '/histogram_quantile/!s/sum\(rate/(rate/' "$here/istio.yaml" |
+sed -E '/histogram_quantile/!s/sum\(rate/sum by (response_code) (rate/' "$here/istio.yaml" |
     "$coalmine" sweep - --metric success-rate=success-rate --error-rate 0.5 --rps 100 --runs 20 -o json | jq -e '.cells[0].promote.p == 1' >/dev/null ||
     fail 'a sweep forgets the mistake in a query'
 

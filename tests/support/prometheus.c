@@ -87,6 +87,11 @@ void prometheus_start(void (*write)(FILE *f))
     process = spawn(command);
 }
 
+const char *prometheus_address(void)
+{
+    return url;
+}
+
 void prometheus_stop(void)
 {
     char command[128];

@@ -21,6 +21,7 @@ const char *prometheus_missing(void);
 /* Start it; `write` writes its samples in OpenMetrics, without the last line. */
 void prometheus_start(void (*write)(FILE *f));
 void prometheus_stop(void);
+const char *prometheus_address(void);
 /* Once it answers, the provider to ask; in the arena. */
 struct metric_provider *prometheus_wait(struct arena *arena, struct http_client *http);
 

@@ -102,21 +102,21 @@ static const struct {
     {"x{deployment=\"shop-primary\"}", QUERY_OF_PRIMARY},
     {"x{version=\"v2\"}", QUERY_OF_UNKNOWN},
     {"x{job=\"shop\"}", QUERY_OF_UNKNOWN},
+    {"x{app='shop',database='shop-primary',role='stable'}", QUERY_OF_CANARY},
+    {"x{k8s_cluster='eu-primary'}", QUERY_OF_BOTH},
+    {"x{source_workload='web-canary'}", QUERY_OF_BOTH},
+    {"x{pod=~'gateway-.*',destination_workload='shop'}", QUERY_OF_CANARY},
+    {"x{deployment='shop',dst_deployment='payments'}", QUERY_OF_OTHERS},
+    {"x{pod=~'.*--.*'}", QUERY_OF_OTHERS},
 };
 
 START_TEST(matchers_tell_whose_requests_count)
 {
-    enum query_versions got = query_versions(parse(versions[_i].query), "shop", "web");
+    enum query_versions got =
+        query_versions(parse(versions[_i].query), &(struct query_target){"shop", "web", NULL})
+            .versions;
 
     ck_assert_msg(got == versions[_i].versions, "%s: %d", versions[_i].query, got);
-}
-END_TEST
-
-START_TEST(a_row_of_x_stands_for_any_name)
-{
-    ck_assert(query_versions(parse("a{pod=~\"xxxxxxxxxx-.*\"}"), NULL, NULL) == QUERY_OF_BOTH);
-    ck_assert(query_versions(parse("a{app=\"xxxxxxxxxxxx\"}"), NULL, NULL) == QUERY_OF_CANARY);
-    ck_assert(query_versions(parse("a{app=\"shop\"}"), NULL, NULL) == QUERY_OF_UNKNOWN);
 }
 END_TEST
 
@@ -136,7 +136,10 @@ START_TEST(every_built_in_query_is_recognised)
     ck_assert_int_eq(builtin_render(b, true, &model, arena, &duration, &why), 0);
     m = query_meaning(parse(rate));
     ck_assert_msg(m.kind == QUERY_SUCCESS_RATE && m.full == 100, "%s", rate);
-    ck_assert_msg(query_versions(parse(rate), "shop", "shop") == QUERY_OF_CANARY, "%s", rate);
+    ck_assert_msg(
+        query_versions(parse(rate), &(struct query_target){"shop", "shop", NULL}).versions ==
+            QUERY_OF_CANARY,
+        "%s", rate);
     m = query_meaning(parse(duration));
     ck_assert_msg(m.kind >= QUERY_QUANTILE, "%s", duration);
     ck_assert_ptr_nonnull(exporter_of_family(builtin_name(b)));
@@ -182,7 +185,6 @@ static const struct test tests[] = {
     TEST_EACH(matchers_tell_whose_requests_count, versions),
     TEST(a_count_is_read_as_an_increase),
     TEST_EACH(what_only_resembles_a_count_stays_as_it_is, near_counts),
-    TEST(a_row_of_x_stands_for_any_name),
     TEST_EACH(every_built_in_query_is_recognised, providers),
 };
 

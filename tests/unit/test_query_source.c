@@ -101,7 +101,11 @@ static const struct {
     {"1 - " REQUESTS(NEW ", code!~\"5..\"") " / " REQUESTS(NEW), 0.1},
     {SUM("http_errors_total", NEW) " / " REQUESTS(NEW), 0.1},
     {REQUESTS(NEW ", code!~\"5..\"") " / " REQUESTS(BOTH), 0.18},
-    {RATE("http_requests_total", NEW ", code!~\"5..\"") " / " RATE("http_requests_total", NEW), 1},
+    {RATE("http_requests_total", NEW ", code!~\"5..\"") " / " RATE("http_requests_total", NEW),
+     (double)NAN}, /* a series for each pod */
+    {"min(" RATE("http_requests_total", NEW ", code!~\"5..\"") " / " RATE("http_requests_total",
+                                                                          NEW) ")",
+     1},
     {REQUESTS(NEW ", code=~\"5..\"") " - " REQUESTS(OLD ", code=~\"5..\""), 2 - 1.6},
     {REQUESTS(NEW), 20},
     {"sum(increase(http_requests_total{" NEW "}[5m]))", 6000},

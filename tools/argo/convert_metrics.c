@@ -3,6 +3,7 @@
 
 #include "adapters/yaml/node.h"
 #include "tools/argo/converting.h"
+#include "adapters/metrics/query_labels.h"
 #include "adapters/metrics/query_meaning.h"
 #include "adapters/metrics/query_window.h"
 
@@ -350,6 +351,20 @@ static cJSON *window_of(struct converting *v, struct carried *c)
     return build_str(convert_time_text(v, c->window_ms));
 }
 
+/* A condition of Argo gets a list of values, and a Canary needs one. */
+static void tell_several_series(struct converting *v, const struct carried *c)
+{
+    const struct argo_metric *m = c->source;
+    const struct promql_tree *t = strcmp(m->provider, "prometheus") == 0
+                                      ? promql_tree(v->arena, m->query, strlen(m->query))
+                                      : NULL;
+    const char *label = t ? query_splitting_label(v->arena, t) : NULL;
+
+    if (label)
+        convert_tell(v, MISSING, (struct argo_at){m->at.object, node_get(m->settings, "query")},
+                     QUERY_SPLIT_HINT, QUERY_SPLIT_TEXT, label);
+}
+
 static void add_metric(struct converting *v, struct carried *c)
 {
     const char *template = arena_printf(v->arena, "%s-%s", v->r.object->name, c->name);
@@ -357,6 +372,7 @@ static void add_metric(struct converting *v, struct carried *c)
     cJSON *range = range_of(v, c);
 
     lose_settings(v, c);
+    tell_several_series(v, c);
     c->decides = range && !c->source->dry_run;
     if (!c->decides)
         build_set(v->annotations, ANNOTATION_PREFIX "observe-only",

@@ -214,7 +214,7 @@ static void add_remarks(struct strbuf *out, const struct subject *x)
     const struct advice *shown = shown_advice(x);
 
     for (const struct whatif_note *n = x->setup->plan.notes; n; n = n->next)
-        if (n->is_flaw) {
+        if (n->is_flaw || n->is_simplified) {
             whatif_say_note(out, n);
             strbuf_addc(out, '\n');
         }

@@ -240,13 +240,18 @@ bool bounds_finding(unsigned shape, unsigned direction, enum query_scale scale,
 bool query_is_blind(struct check *c, const char *query, const char *target, const char *service);
 /* Do only MetricTemplates decide about a release, apart from inline queries that are blind? */
 bool check_templates_decide(struct check *c, const struct canary_view *v);
-#define BLIND_TEXT                                                                                 \
-    "no metric singles out the new version: while the primary has most of the traffic, what is "   \
-    "wrong with the new version hardly shows"
-#define BLIND_HINT "add a matcher such as pod=~\"{{ target }}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)\""
+/* What to say if all metrics are blind, and this query is the first. */
+struct scale_finding query_blind_finding(struct check *c, const char *query, const char *target,
+                                         const char *service);
 
 /* The place of a byte of a query's text. */
 struct node check_in_query(struct check *c, const struct node *query, size_t offset);
+/* Can its operators pair their series? Returns true after a finding. */
+bool rules_pairing(struct check *c, const struct node *query, const char *path,
+                   const struct promql_tree *t);
+/* Does it give one series? */
+void rules_one_series(struct check *c, const struct node *query, const char *path,
+                      const struct promql_tree *t);
 /* What the series of a query count. */
 void rules_series(struct check *c, const struct node *query, const char *path,
                   const struct promql_tree *t);

@@ -103,6 +103,10 @@ enum finding_group {
     X(CM415, WARNING, POLICY, "pattern that is compared as a text")                                \
     X(CM416, WARNING, POLICY, "quantile whose buckets have lost their bounds")                     \
     X(CM417, WARNING, POLICY, "comment that hides the rest of a query")                            \
+    X(CM418, WARNING, POLICY, "grouping on one side of an operator")                               \
+    X(CM419, WARNING, POLICY, "query that gives several series")                                   \
+    X(CM420, WARNING, POLICY, "guard that lets a version with few requests pass")                  \
+    X(CM421, WARNING, POLICY, "metrics about another workload")                                    \
     X(CM430, WARNING, POLICY, "bound that points the wrong way")                                   \
     X(CM431, WARNING, POLICY, "latency bound that is far too wide")                                \
     X(CM501, ERROR, POLICY, "webhook url is not a URL")                                            \

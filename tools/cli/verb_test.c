@@ -4,6 +4,7 @@
 
 #include "tools/args/profile.h"
 #include "adapters/base/workers.h"
+#include "adapters/manifest/spelling.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/manifests.h"
 #include "tools/files/scenario_file.h"
@@ -53,6 +54,18 @@ static struct coverage *find_coverage(const struct suite *s)
     return NULL;
 }
 
+static bool read_scrape(const struct args *a, ms_t *ret_ms)
+{
+    const char *text = args_get(a, "scrape-interval", NULL);
+
+    if (!text)
+        *ret_ms = manifests_scrape_ms(a);
+    if (!text || (spelling_length(text, ret_ms) && *ret_ms >= 1000))
+        return true;
+    (void)usage_error(a, "--scrape-interval takes a duration of at least 1s, not '%s'", text);
+    return false;
+}
+
 static int run_test(const struct args *a)
 {
     struct suite s = {
@@ -70,7 +83,7 @@ static int run_test(const struct args *a)
     if (!args_int(a, "threads", 1, WORKERS_MAX, 0, &threads))
         return EXIT_USAGE;
     s.threads = (size_t)threads;
-    if (!provider_option_read(a, "provider"))
+    if (!provider_option_read(a, "provider") || !read_scrape(a, &s.scrape_ms))
         return EXIT_USAGE;
     arena = arena_new(0);
     if (!arena)
@@ -99,6 +112,7 @@ static const struct option_spec options[] = {
     OUTPUT_OPTION("text|tap|junit|json"),
     {.name = "run", .value = "REGEX"},
     {.name = "require-expect"},
+    {.name = "scrape-interval", .value = "DURATION"},
     {.name = "coverage"},
     {.name = "threads", .value = "N"},
     {.name = "update"},

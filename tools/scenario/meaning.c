@@ -53,10 +53,13 @@ static enum query_versions versions_of(struct arena *arena, const struct spec *s
                                        const struct metric_spec *m, const char *text,
                                        const struct promql_tree *tree)
 {
+    const struct metric_pods pods = metric_pods_of(spec);
+    const struct query_target target = {spec->target_name, spec->service_name, &pods};
+
     if (!text || m->series)
         return builtin_counts_both(builtin_of(spec)) ? QUERY_OF_BOTH : QUERY_OF_CANARY;
     if (!spec->in_place)
-        return query_versions(tree, spec->target_name, spec->service_name);
+        return query_versions(tree, &target).versions;
     return query_in_place(
         arena, &(struct in_place_query){text, true, metric_model_of(arena, spec, m), NULL});
 }
@@ -78,9 +81,11 @@ struct metric_meaning metric_meaning_of(struct arena *arena, const struct spec *
         return out;
     out.is_cut = !deviates(spec, REFUSE_BAD_QUERY) && promql_hiding_comment(query);
     marked = promql_as_sent(arena, marked, out.is_cut);
-    if (promql_lint(arena, marked, strlen(marked), NULL, NULL))
-        out.tree = promql_tree(arena, marked, strlen(marked));
-    out.why_not = out.tree ? NULL : "its query is not valid PromQL";
+    out.why_not = "its query is not valid PromQL";
+    if (!promql_lint(arena, marked, strlen(marked), NULL, NULL))
+        return out;
+    out.tree = promql_tree(arena, marked, strlen(marked));
+    out.why_not = out.tree ? NULL : "its query has too many operators to be evaluated";
     if (!out.tree)
         return out;
     out.query = query;

@@ -1,9 +1,11 @@
 #include "tools/scenario/own_query.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/metrics/statuses.h"
 #include "tools/scenario/query_source.h"
 
 #define ASSUMED_RPS 1000
@@ -42,49 +44,83 @@ static bool grows_with_traffic(const struct own_query *q)
     return counts_good && degree_of(q->meaning.tree) != 0;
 }
 
-static bool name_fits(const char *name, const char *pattern)
+/* Does the name of the metric, or of its template, fit? */
+static bool is_named(const struct metric_spec *m, const char *pattern)
 {
-    return promql_lets_through(&(struct promql_matcher){"", "=~", pattern, NULL}, name);
-}
-
-/* A query with the wrong status looks like one for 404s, so only its names tell what it is for. */
-static bool is_named_for_errors(const struct metric_spec *m)
-{
-    static const char errors[] = ".*(success|error|fail|5xx|availab).*";
-    static const char of_clients[] = ".*(4[0-9x]{2}|client|not.?found|throttl).*";
     char name[2 * 128];
 
     snprintf(name, sizeof name, "%.127s %.127s", m->name, m->template_name ? m->template_name : "");
     for (char *c = name; *c; c++)
         *c = lower(*c);
-    return name_fits(name, errors) && !name_fits(name, of_clients);
+    return promql_lets_through(&(struct promql_matcher){"", "=~", pattern, NULL}, name);
 }
 
-static bool is_meant_for_errors(const struct own_query *q, const struct metric_spec *m)
+/* As status=~"401|403" does. */
+static bool lists_client_errors(const struct promql_tree *t)
 {
-    for (const struct selection *one = q->selections.first; one; one = one->next)
-        if (one->outcomes == QUERY_SUCCEEDED || one->outcomes == QUERY_FAILED)
-            return !q->selections.reads_time;
-    if (q->meaning.measures.kind == QUERY_SUCCESS_RATE ||
-        q->meaning.measures.kind == QUERY_ERROR_RATE)
-        return true;
-    return !q->selections.reads_time && is_named_for_errors(m);
+    bool found = false;
+
+    for (const struct promql_matcher *m = t->matchers; m && !found; m = m->next)
+        found = status_may_be_in(m->label) && *m->value == '4' &&
+                !m->value[strspn(m->value, "0123456789|")];
+    for (const struct promql_tree *part = t->first; part && !found; part = part->next)
+        found = lists_client_errors(part);
+    return found;
+}
+
+/* A query with the wrong status looks like one for 404s, so only its names tell what it is for. */
+static bool is_named_for_errors(const struct own_query *q, const struct metric_spec *m)
+{
+    if (is_named(m, ".*(4[0-9x]{2}|client|not.?found|throttl).*"))
+        return false;
+    if (q->meaning.tree && lists_client_errors(q->meaning.tree))
+        return is_named(m, "(.* )?((http|request)s?.)?(success|error|fail|availab).*|.*5xx.*");
+    return is_named(m, ".*(success|error|fail|5xx|availab).*");
+}
+
+static bool reads_only_resources(const struct promql_tree *t)
+{
+    bool only = t->kind != PROMQL_SERIES || query_name_is_about_resources(t->name);
+
+    for (const struct promql_tree *part = t->first; part && only; part = part->next)
+        only = reads_only_resources(part);
+    return only;
+}
+
+static void find_purpose(struct own_query *q, const struct metric_spec *m)
+{
+    const enum query_kind kind = q->meaning.measures.kind;
+    const bool is_rate = kind == QUERY_SUCCESS_RATE || kind == QUERY_ERROR_RATE;
+    const bool is_time = q->selections.reads_time || kind == QUERY_QUANTILE || kind == QUERY_MEAN;
+    const bool is_machine = q->meaning.tree && reads_only_resources(q->meaning.tree);
+
+    q->sees_errors =
+        !is_time && (q->selections.tells_failures || is_rate || is_named_for_errors(q, m));
+    q->may_see_errors =
+        q->sees_errors || !(is_time || is_machine || is_named(m, ".*(latenc|duration).*"));
+    q->may_see_latency = !q->sees_errors && !is_machine;
 }
 
 const char *own_query_select(struct own_query *q, struct arena *arena, const struct metric_spec *m,
                              const struct node *canary)
 {
     const struct node *service = node_at(canary, "spec", "service", NULL);
-    const struct selection_context x = {arena, q->spec, q->known,
-                                        node_is(node_get(service, "appProtocol"), "grpc") ||
-                                            node_is(node_get(service, "portName"), "grpc")};
-    const char *why =
-        q->meaning.why_not ? q->meaning.why_not : selections_of(&x, &q->meaning, &q->selections);
+    const struct selection_context x = {
+        arena,
+        q->spec,
+        q->known,
+        .pod_labels = node_at(q->workload, "spec", "selector", "matchLabels", NULL),
+        .has_namespace = node_at(canary, "metadata", "namespace", NULL) != NULL,
+        .is_grpc = node_is(node_get(service, "appProtocol"), "grpc") ||
+                   node_is(node_get(service, "portName"), "grpc")};
+    const char *why = q->meaning.why_not;
 
+    q->selections = (struct selections){0};
+    why = why ? why : selections_of(&x, &q->meaning, &q->selections);
+    find_purpose(q, m);
     if (why)
         return why;
     q->grows_with_traffic = grows_with_traffic(q);
-    q->sees_errors = is_meant_for_errors(q, m);
     q->sees_other_status =
         !q->sees_errors && !q->selections.reads_time && q->selections.status_labels;
     return NULL;
@@ -92,14 +128,27 @@ const char *own_query_select(struct own_query *q, struct arena *arena, const str
 
 /* ---- what it answers ---- */
 
-struct answer own_query_answer(const struct own_query *q, struct arena *arena, double errors)
+static bool knows_latency(const struct own_query *q)
+{
+    return q->known && q->known->latency.count > 0;
+}
+
+static struct latency slowed(struct latency latency, double factor)
+{
+    for (uint32_t i = 0; i < latency.count; i++)
+        latency.ms[i] *= factor;
+    return latency;
+}
+
+static struct answer answer_of(const struct own_query *q, struct arena *arena, double errors,
+                               double slowdown)
 {
     static const struct latency quick = {.count = 2, .q = {0, 1}, .ms = {0, 100}};
-    const struct latency *latency =
-        q->known && q->known->latency.count > 0 ? &q->known->latency : &quick;
+    const struct latency *latency = knows_latency(q) ? &q->known->latency : &quick;
     const struct rate_step rate = {0, ASSUMED_RPS};
     const struct version_model versions[] = {
-        {.latency = *latency}, {.revision = 1, .errors = errors, .latency = *latency}};
+        {.latency = *latency},
+        {.revision = 1, .errors = errors, .latency = slowed(*latency, slowdown)}};
     const struct traffic_model traffic = {.rates = &rate,
                                           .rate_count = 1,
                                           .versions = versions,
@@ -123,4 +172,60 @@ struct answer own_query_answer(const struct own_query *q, struct arena *arena, d
     if (source)
         source->evaluate(source, &query, &a);
     return a;
+}
+
+struct answer own_query_answer(const struct own_query *q, struct arena *arena, double errors)
+{
+    return answer_of(q, arena, errors, 1);
+}
+
+static bool passes(const struct metric_spec *m, struct answer a)
+{
+    struct threshold_range b;
+
+    metric_bounds(m, &b);
+    return a.outcome == OUTCOME_OK && !(b.has_min && a.value < b.min) &&
+           !(b.has_max && a.value > b.max);
+}
+
+static bool differ(struct answer a, struct answer b)
+{
+    return a.outcome != b.outcome || fabs(a.value - b.value) > 1e-6 * fabs(a.value);
+}
+
+static bool has_only_bounds(const struct metric_spec *m)
+{
+    return (judge_inputs(&m->judge) & (INPUT_COUNTS | INPUT_SAMPLES)) == 0;
+}
+
+/* If nobody has stated the latency, any real one lies between the fastest and the slowest. */
+enum latency_response own_query_latency(const struct own_query *q, struct arena *arena,
+                                        const struct metric_spec *m)
+{
+    const struct answer fastest = answer_of(q, arena, 0, 1e-3),
+                        slowest = answer_of(q, arena, 0, 1e5);
+    struct threshold_range b;
+    bool moves = differ(fastest, slowest);
+
+    metric_bounds(m, &b);
+    if (b.has_min != b.has_max && has_only_bounds(m) && fastest.outcome == OUTCOME_OK && moves &&
+        !passes(m, fastest) && (slowest.value > fastest.value) == b.has_min)
+        return LATENCY_INVERTED;
+    if (knows_latency(q))
+        moves = differ(answer_of(q, arena, 0, 1), answer_of(q, arena, 0, 10));
+    return moves ? LATENCY_MOVES : LATENCY_STAYS;
+}
+
+bool own_query_may_work(const struct own_query *q, struct arena *arena, const struct metric_spec *m)
+{
+    const struct answer healthy = own_query_answer(q, arena, 0);
+
+    if (healthy.outcome != OUTCOME_OK)
+        return false;
+    if (q->selections.reads_time)
+        return own_query_latency(q, arena, m) != LATENCY_INVERTED;
+    if (!q->sees_errors || !has_only_bounds(m))
+        return !q->sees_other_status || passes(m, healthy);
+    return passes(m, healthy) &&
+           (q->meaning.versions == QUERY_OF_PRIMARY || !passes(m, own_query_answer(q, arena, 0.5)));
 }

@@ -5,17 +5,20 @@
 #ifndef COALMINE_SCENARIO_OWN_QUERY_H
 #define COALMINE_SCENARIO_OWN_QUERY_H
 
+#include "tools/scenario/reading.h"
 #include "tools/scenario/selection.h"
 
 struct own_query {
     const struct spec *spec;
     const struct known_series *known; /* or NULL */
+    const struct node *workload;      /* the target, or NULL */
     struct metric_meaning meaning;
 
-    /* Set by own_query_select(). */
+    /* Set by own_query_select(), the first three even if the query cannot be evaluated. */
+    bool sees_errors;                     /* it is meant to, whether it does or not */
+    bool may_see_errors, may_see_latency; /* nothing rules that out */
     struct selections selections;
     bool grows_with_traffic; /* a quotient of two counts does not */
-    bool sees_errors;        /* it is meant to, whether it does or not */
     bool sees_other_status;  /* it picks requests by their status, and treats 500 as it does 200 */
 };
 
@@ -24,5 +27,11 @@ const char *own_query_select(struct own_query *q, struct arena *arena, const str
                              const struct node *canary);
 /* Its answer while each version has half of much traffic, and the new one fails this share. */
 struct answer own_query_answer(const struct own_query *q, struct arena *arena, double errors);
+/* Of a query that reads a latency: how does it answer a slower version? */
+enum latency_response own_query_latency(const struct own_query *q, struct arena *arena,
+                                        const struct metric_spec *m);
+/* If its doubt is unfounded, may it pass a healthy version and stop a bad one? */
+bool own_query_may_work(const struct own_query *q, struct arena *arena,
+                        const struct metric_spec *m);
 
 #endif

@@ -105,16 +105,22 @@ struct making {
     struct arena *arena;
     const struct selection *one;
     const struct buckets *buckets;
+    unsigned version; /* SPLIT_VERSION for the primary */
     struct served served;
     const double *within;
     struct promql_vector *out;
 };
 
-static const struct promql_labels *with_all(struct arena *arena, const struct promql_labels *labels,
-                                            const struct promql_label *names, const char *value)
+/* `part` has a bit of enum series_split for each way in which it is the second of two. */
+static const struct promql_labels *labels_of(const struct making *m, unsigned part,
+                                             const char *status)
 {
-    for (; names; names = names->next)
-        labels = promql_labels_add(arena, labels, names->name, value);
+    static const char *const values[SPLIT_STATUS] = {"a", "b", "c", "d", "e", "f", "g", "h"};
+    const struct promql_labels *labels = NULL;
+
+    for (const struct series_label *l = m->one->labels; l; l = l->next)
+        labels = promql_labels_add(m->arena, labels, l->name,
+                                   l->splits == SPLIT_STATUS ? status : values[part & l->splits]);
     return labels;
 }
 
@@ -141,22 +147,41 @@ static void add_series(const struct making *m, const struct promql_labels *label
         promql_vector_add(m->arena, m->out, promql_labels_add(m->arena, labels, part, "sum"), time);
 }
 
+/* Two pods and two routes share the requests evenly. A summary has `factor` as its value. */
+static void add_parts(const struct making *m, const char *status, double factor)
+{
+    const unsigned splits = m->one->splits & (SPLIT_POD | SPLIT_ROUTE);
+    const double share = (splits & SPLIT_POD ? 0.5 : 1) * (splits & SPLIT_ROUTE ? 0.5 : 1);
+
+    for (unsigned part = 0; part <= splits; part++) {
+        if (part & ~splits)
+            continue;
+        if (m->one->form == SERIES_SUMMARY)
+            promql_vector_add(m->arena, m->out, labels_of(m, part | m->version, status), factor);
+        else
+            add_series(m, labels_of(m, part | m->version, status), factor * share);
+    }
+}
+
 /* A series with a status exists only once a request has ended with that status. */
-static void add_outcomes(const struct making *m, const struct promql_label *status_labels,
-                         const struct promql_labels *labels, double factor)
+static void add_outcomes(const struct making *m, double factor)
 {
     const double errors = m->served.errors / m->served.requests;
-    const double good = m->one->outcomes & QUERY_SUCCEEDED ? 1 - errors : 0;
+    const double refusals = m->served.refusals / m->served.requests;
+    const double refused = m->one->takes_refusals ? refusals : 0;
+    const double good = m->one->outcomes & QUERY_SUCCEEDED ? 1 - errors - refusals : 0;
     const double bad = m->one->outcomes & QUERY_FAILED ? errors : 0;
 
-    if (!status_labels || query_name_outcomes(m->one->selector->name) != QUERY_ALL_REQUESTS) {
-        add_series(m, labels, (good + bad) * factor);
+    if (!(m->one->splits & SPLIT_STATUS)) {
+        add_parts(m, NULL, (good + refused + bad) * factor);
         return;
     }
     if (good > 0)
-        add_series(m, with_all(m->arena, labels, status_labels, "200"), good * factor);
-    if (bad > 0)
-        add_series(m, with_all(m->arena, labels, status_labels, "500"), bad * factor);
+        add_parts(m, "200", good * factor);
+    if (refused > 0)
+        add_parts(m, "404", refused * factor);
+    if (bad > 0 || (m->one->always_has_failures && (m->one->outcomes & QUERY_FAILED)))
+        add_parts(m, "500", bad * factor);
 }
 
 /* Returns what the function makes of one request in *ret_span. */
@@ -179,8 +204,7 @@ static double read_call(const struct check *c, const struct promql_tree *call,
            (double)(span.to_ms - span.from_ms);
 }
 
-static void add_summary(const struct check *c, const struct making *m,
-                        const struct promql_labels *labels, bool primary)
+static void add_summary(const struct check *c, const struct making *m, bool primary)
 {
     struct metric_query query = *c->query;
     struct traffic_metric latency;
@@ -191,22 +215,20 @@ static void add_summary(const struct check *c, const struct making *m,
     query.primary = primary;
     latency.source.evaluate(&latency.source, &query, &a);
     if (a.outcome == OUTCOME_OK)
-        promql_vector_add(m->arena, m->out, labels, a.value / m->one->unit_ms);
+        add_parts(m, "200", a.value / m->one->unit_ms);
 }
 
 static void add_version(const struct check *c, struct making *m, const struct promql_tree *call,
                         bool primary)
 {
-    const struct selections *all = &c->source->selections;
-    const struct promql_labels *labels =
-        with_all(m->arena, NULL, all->version_labels, primary ? "primary" : "canary");
     double *within = arena_alloc(m->arena, (m->buckets->count + 1) * sizeof *within), factor;
     struct window span;
 
+    m->version = primary ? SPLIT_VERSION : 0;
     /* A judge asks the same query about the primary. */
     primary = primary != c->query->primary;
     if (!call) {
-        add_summary(c, m, labels, primary);
+        add_summary(c, m, primary);
         return;
     }
     if (!within)
@@ -216,7 +238,7 @@ static void add_version(const struct check *c, struct making *m, const struct pr
     m->served = traffic_served(c->source->traffic, c->query, primary, span, m->buckets->bounds_ms,
                                m->buckets->count, within);
     if (m->served.requests > 0)
-        add_outcomes(m, all->status_labels, labels, factor);
+        add_outcomes(m, factor);
 }
 
 static void select_series(const void *ctx, struct arena *arena, const struct promql_tree *call,

@@ -50,6 +50,9 @@ static void read_builtin(struct reader *r)
     r->reading->sees_latency = metric_is_duration(r->m);
     if (r->reading->sees_latency || r->m->series)
         r->q.meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, NULL);
+    if (r->reading->sees_latency && r->m->range.has_min && r->m->range.min > 0 &&
+        !r->m->range.has_max)
+        r->reading->latency = LATENCY_INVERTED;
     traffic_metric_init(model, r->c->model, value_of_builtin(r));
     if (r->m->series) {
         model->quantile = r->q.meaning.measures.quantile;
@@ -87,15 +90,24 @@ static bool is_edited(const struct reader *r)
     return false;
 }
 
+static bool is_refused_in_place(const struct reader *r)
+{
+    return r->c->spec->in_place && !r->m->observe_only &&
+           query_in_place_is_refused(r->q.meaning.versions);
+}
+
 /* Returns NULL, or why the query cannot be evaluated. */
 static const char *understand(struct reader *r, const struct document *template)
 {
     const struct known_series *known = draft_series(r->l, r->c);
+    const struct document *workload =
+        draft_object(r->l, r->c, "Deployment", r->c->spec->ns, r->c->spec->target_name);
     const char *why;
 
     r->q =
         (struct own_query){.spec = r->c->spec,
                            .known = known,
+                           .workload = workload ? workload->root : NULL,
                            .meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, template)};
     if (r->q.meaning.is_cut && !r->q.meaning.tree)
         return NULL;
@@ -106,6 +118,10 @@ static const char *understand(struct reader *r, const struct document *template)
         return "an edit in the timeline changes its query";
     if (may_assume(r->l) && r->q.grows_with_traffic && !r->q.meaning.is_cut)
         return "its value depends on the amount of traffic, which no scenario states";
+    /* A query that fails even if the doubt is unfounded keeps its verdict. */
+    if (may_assume(r->l) && r->q.selections.doubt && !is_refused_in_place(r) &&
+        own_query_may_work(&r->q, r->l->arena, r->m))
+        return r->q.selections.doubt;
     if (!r->c->model && r->q.selections.reads_time && may_assume(r->l) &&
         !(known && known->latency.count > 0) &&
         own_query_answer(&r->q, r->l->arena, 0).outcome == OUTCOME_OK)
@@ -143,8 +159,7 @@ static const struct metric_source *source_of_query(struct reader *r)
 {
     if (!r->q.meaning.tree)
         return refusal_of(r, "is not valid PromQL up to its first comment");
-    if (r->c->spec->in_place && !r->m->observe_only &&
-        query_in_place_is_refused(r->q.meaning.versions))
+    if (is_refused_in_place(r))
         return refusal_of(r, query_in_place_fault(r->q.meaning.versions));
     if (!r->c->model)
         return healthy_source(r);
@@ -178,6 +193,16 @@ static void tell_mistake(const struct reader *r, const struct document *template
                   r->q.selections.mistake);
 }
 
+static const char *fault_of(const struct reader *r)
+{
+    const struct selections *s = &r->q.selections;
+
+    if (!s->mistake)
+        return s->empty;
+    return arena_printf(r->l->arena, "it asks for %s%s%s", s->mistake, s->hint ? "; " : "",
+                        or_default(s->hint, ""));
+}
+
 static void read_query(struct reader *r)
 {
     const struct metric_spec *m = r->m;
@@ -187,9 +212,13 @@ static void read_query(struct reader *r)
             : NULL;
     const char *why = understand(r, template);
 
+    r->reading->template = template;
     if (why) {
         r->reading->how = READ_ASSUMED;
         r->reading->why = why;
+        r->reading->is_for_errors = r->q.sees_errors && !r->q.selections.is_elsewhere;
+        r->reading->may_see_errors = r->q.may_see_errors;
+        r->reading->may_see_latency = r->q.may_see_latency;
         r->reading->lacks_template = m->template_name && !template;
         if (!may_assume(r->l))
             ask_for_source(r, template, why);
@@ -199,6 +228,11 @@ static void read_query(struct reader *r)
     r->reading->sees_errors = r->c->model && r->q.sees_errors;
     r->reading->sees_latency = r->c->model && r->q.selections.reads_time;
     r->reading->sees_other_status = r->q.sees_other_status;
+    r->reading->doubt = r->q.selections.doubt;
+    r->reading->fault = fault_of(r);
+    r->reading->own_window_ms = r->q.meaning.own_window_ms;
+    if (r->reading->sees_latency && r->l->options->assume)
+        r->reading->latency = own_query_latency(&r->q, r->l->arena, m);
     r->guesses_version = r->q.selections.guesses_version;
     if (r->q.selections.mistake && !r->c->readings.items)
         tell_mistake(r, template);

@@ -4,6 +4,15 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
+
+struct document;
+
+enum latency_response {
+    LATENCY_MOVES,
+    LATENCY_STAYS,    /* the value is the same for a slower version */
+    LATENCY_INVERTED, /* only slower versions pass */
+};
 
 struct metric_reading {
     const char *name;
@@ -16,6 +25,14 @@ struct metric_reading {
     const char *why; /* READ_ASSUMED: the reason */
     bool has_query;  /* of the user's own */
     bool lacks_template;
+    const struct document *template; /* or NULL */
+    /* READ_ASSUMED: what it is meant for, and what it may notice in a cluster. */
+    bool is_for_errors, may_see_errors, may_see_latency;
+    /* READ_EVALUATED; each text may be NULL. */
+    const char *doubt;             /* why a cluster may answer differently */
+    const char *fault;             /* what may explain a wrong verdict */
+    enum latency_response latency; /* only with scenario_options.assume */
+    int64_t own_window_ms;         /* 0 = the metric's interval */
     /* What it is meant to see, whether its query does or not. False unless the model feeds it. */
     bool sees_errors, sees_latency;
     bool sees_other_status; /* it picks requests by their status, and treats 500 as it does 200 */

@@ -6,8 +6,8 @@
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_eval.h"
+#include "adapters/metrics/query_labels.h"
 #include "adapters/metrics/statuses.h"
-#include "engine/num.h"
 
 enum { SELECTORS_MAX = 32 };
 
@@ -20,6 +20,8 @@ struct filter {
 struct selecting {
     const struct selection_context *x;
     const struct metric_meaning *meaning;
+    struct query_target target;
+    const struct promql_matcher *partial; /* asks for some failures, but not for a 500 */
     struct selections *all;
     const char *why_not;
     size_t count;
@@ -27,113 +29,187 @@ struct selecting {
     const struct filter *filters; /* of the first selector that selects something */
 };
 
-static bool ends_in(const char *name, const char *end)
+static const char *about(const struct selecting *s, const struct promql_matcher *m,
+                         const char *what)
 {
-    return strlen(name) >= strlen(end) && is_same_text(name + strlen(name) - strlen(end), end);
+    return arena_printf(s->x->arena, "%s%s\"%s\" %s", m->label, m->op, m->value, what);
 }
 
-static bool has_any(const char *name, const char *const *words)
+static void select_nothing(struct selection *one)
 {
-    while (*words && !query_name_has(name, *words))
-        words++;
-    return *words != NULL;
+    one->canary = one->primary = false;
 }
 
-static void add_label(struct arena *arena, struct promql_label **list, const char *name)
+static const char *const *listed_values(const struct selection *one, const char *label)
 {
-    while (*list && !is_same_text((*list)->name, name))
-        list = &(*list)->next;
-    if (!*list && (*list = arena_alloc(arena, sizeof **list)) != NULL)
-        (*list)->name = name;
+    return one->family ? known_values_of(one->family, label) : NULL;
 }
 
-/* ---- the status ---- */
-
-static bool looks_like_statuses(const char *value)
+static bool passes_listed_value(const struct selection *one, const struct promql_matcher *m)
 {
-    return strpbrk(value, "12345") && value[strspn(value, "0123456789xX.*+?|[]()-{}^$\\d")] == '\0';
-}
-
-/*
- * Is it a matcher on the status? A request of the model ends with 200 or with 500. A label of any
- * name that tells those two apart is taken for the status.
- */
-static bool read_status(const struct promql_matcher *m, enum query_outcomes *ret_outcomes)
-{
-    static const char *const of_status[] = {"code", "status", NULL};
-    const struct promql_matcher as_status = {"status", m->op, m->value, NULL};
-
-    *ret_outcomes = status_outcomes(m);
-    if (*ret_outcomes != QUERY_ALL_REQUESTS)
-        return true;
-    if (query_name_has(m->label, "grpc") && has_any(m->label, of_status)) {
-        if (!promql_lets_through(m, "OK") && !promql_lets_through(m, "0"))
-            *ret_outcomes = QUERY_NO_REQUESTS;
-        return true;
-    }
-    if (!looks_like_statuses(m->value))
-        return false;
-    *ret_outcomes = status_outcomes(&as_status);
-    if (*ret_outcomes != QUERY_ALL_REQUESTS)
-        return true;
-    /* The application may well answer 201, so the model cannot say that nothing does. */
-    if (!has_any(m->label, of_status) || (*m->value == '2' && !strpbrk(m->value, "|5")))
-        return false;
-    if (!promql_lets_through(m, "200") && !promql_lets_through(m, "2xx"))
-        *ret_outcomes = QUERY_NO_REQUESTS;
-    return true;
-}
-
-static bool has_status(const struct promql_tree *selector, bool of_http_only)
-{
-    enum query_outcomes unused;
-
-    for (const struct promql_matcher *m = selector->matchers; m; m = m->next)
-        if (!(of_http_only && query_name_has(m->label, "grpc")) && read_status(m, &unused))
+    for (const char *const *v = listed_values(one, m->label); v && *v; v++)
+        if (promql_lets_through(m, *v))
             return true;
     return false;
 }
+
+/* ---- the status ---- */
 
 /* A plain HTTP request has no gRPC status, so it passes grpc_status!~"2|14" even if it fails. */
 static bool is_idle_grpc_status(const struct selecting *s, const struct selection *one,
                                 const struct promql_matcher *m)
 {
-    const bool is_grpc = s->x->is_grpc || (one->family && known_values_of(one->family, m->label));
+    const bool is_grpc = s->x->is_grpc || listed_values(one, m->label);
 
-    return !is_grpc && query_name_has(m->label, "grpc") && has_status(one->selector, true) &&
-           promql_lets_through(m, "") && promql_lets_through(m, "0");
+    return !is_grpc && query_name_has(m->label, "grpc") &&
+           selector_has_status(one->selector, true) && promql_lets_through(m, "") &&
+           promql_lets_through(m, "0");
 }
 
-/* ---- the versions ---- */
+/* A proxy has its classes from the start. A new pod gets a series with its first such answer. */
+static bool names_pods(const struct promql_tree *selector)
+{
+    for (const struct promql_matcher *m = selector->matchers; m; m = m->next) {
+        const enum label_subject subject = exporter_label_subject(m->label);
+
+        if (subject >= LABEL_POD && subject <= LABEL_JOB)
+            return true;
+    }
+    return false;
+}
+
+/* Returns false if the matcher is on no status, or on one that is not understood. */
+static bool apply_status(struct selecting *s, struct selection *one, const struct promql_matcher *m)
+{
+    const struct status_reading r =
+        status_of_selector(one->selector, m->label, listed_values(one, m->label));
+
+    if (!r.is_known)
+        return false;
+    query_labels_add(s->x->arena, &s->all->status_labels, m->label);
+    if (is_idle_grpc_status(s, one, m))
+        return true;
+    one->outcomes &= r.is_partial ? r.meant : r.outcomes;
+    one->outcomes_of_500 &= r.outcomes;
+    one->takes_refusals = one->takes_refusals && r.takes_refusals;
+    one->always_has_failures = r.lists_class && !names_pods(one->selector);
+    s->all->tells_failures = s->all->tells_failures || r.meant != QUERY_ALL_REQUESTS;
+    if (r.is_partial)
+        s->partial = m;
+    else if (r.outcomes == QUERY_NO_REQUESTS && !s->all->empty)
+        s->all->empty = about(s, m, "selects neither a 200 nor a 500");
+    else if (r.outcomes == QUERY_ALL_REQUESTS && !s->all->empty)
+        s->all->empty = about(s, m, "selects both a 200 and a 500");
+    return true;
+}
+
+/* Requests fail with a 500. If the query asks only for other failures, it gets those. */
+static void choose_failures(struct selecting *s)
+{
+    bool tells_500 = false;
+
+    for (const struct selection *one = s->all->first; one; one = one->next)
+        tells_500 = tells_500 || one->outcomes_of_500 == QUERY_SUCCEEDED ||
+                    one->outcomes_of_500 == QUERY_FAILED;
+    for (struct selection *one = s->all->first; one && tells_500; one = one->next)
+        one->outcomes = one->outcomes_of_500;
+    s->all->tells_failures = s->all->tells_failures || tells_500;
+    if (s->partial && !tells_500)
+        s->all->doubt = about(s, s->partial, "singles out some failures, but not a 500");
+}
+
+/* ---- whose requests ---- */
 
 static bool names_target(const struct spec *spec, const struct promql_matcher *m)
 {
     return strstr(m->value, spec->target_name) || strstr(m->value, spec->service_name);
 }
 
-static enum query_versions versions_of(const struct spec *spec, const struct promql_matcher *m)
+/* A matcher that fits no series in any cluster, or NULL. Only Services are called TARGET-canary. */
+static const struct promql_matcher *impossible_matcher(const struct selecting *s,
+                                                       const struct selection *one,
+                                                       struct selector_versions whose)
 {
-    if (spec->in_place && strstr(m->value, METRIC_SOME_HASH))
-        return *m->op == '=' ? QUERY_OF_CANARY : QUERY_OF_PRIMARY;
-    return query_matcher_versions(m, spec->target_name, spec->service_name);
+    const char *target = s->x->spec->target_name;
+    const char *name = whose.versions == QUERY_OF_OTHERS ? strstr(whose.by->value, target) : NULL;
+
+    if (name && *whose.by->op == '=' && starts_with(name + strlen(target), "-canary"))
+        return whose.by;
+    for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next) {
+        const bool is_pattern_as_text =
+            *m->op == '=' && query_compares_pattern(m) && !passes_listed_value(one, m);
+
+        if (is_pattern_as_text || (is_same_text(m->op, "!~") && is_same_text(m->value, ".*")))
+            return m;
+    }
+    return NULL;
 }
 
-/* Only Services are called TARGET-canary. */
-static bool asks_for_nobody(const struct spec *spec, const struct promql_matcher *m)
+static bool is_namespace(const struct promql_matcher *m)
 {
-    const enum label_subject subject = exporter_label_subject(m->label);
-    const char *name = strstr(m->value, spec->target_name);
-
-    return *m->op == '=' && (subject == LABEL_POD || subject == LABEL_WORKLOAD) && name &&
-           strncmp(name + strlen(spec->target_name), "-canary", strlen("-canary")) == 0;
+    return strstr(m->label, "namespace") && exporter_label_subject(m->label) != LABEL_CALLER;
 }
 
-static bool selects_nobody(const struct spec *spec, const struct promql_tree *selector)
+/* A proxy's series may have its own namespace, and name ours in another label. */
+static const struct promql_matcher *other_namespace(const struct selecting *s,
+                                                    const struct selection *one)
 {
-    for (const struct promql_matcher *m = selector->matchers; m; m = m->next)
-        if (asks_for_nobody(spec, m) && versions_of(spec, m) == QUERY_OF_UNKNOWN)
-            return true;
+    const struct promql_matcher *other = NULL;
+
+    for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next) {
+        const enum label_subject subject = exporter_label_subject(m->label);
+        const bool is_long_name = (subject == LABEL_OTHER || subject >= LABEL_SERVICE) &&
+                                  strstr(m->value, "canary") &&
+                                  !starts_with(m->value, s->x->spec->service_name);
+
+        if (is_namespace(m) && !promql_lets_through(m, s->x->spec->ns) &&
+            !passes_listed_value(one, m))
+            other = m;
+        else if (is_namespace(m) || (is_long_name && query_text_names(m->value, s->x->spec->ns)))
+            return NULL;
+    }
+    return s->x->has_namespace ? other : NULL;
+}
+
+/* The primary's pods have another value in the label by which the target selects its own. */
+static bool is_label_of_pods(const struct selecting *s, const struct selection *one,
+                             const struct promql_matcher *m)
+{
+    static const char *const keys[][2] = {{"app", "app"},
+                                          {"destination_app", "app"},
+                                          {"name", "name"},
+                                          {"app_kubernetes_io_name", "app.kubernetes.io/name"}};
+
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
+        if (is_same_text(m->label, keys[i][0]) && promql_is_literal(m))
+            return node_is(node_get(s->x->pod_labels, keys[i][1]), m->value) ||
+                   passes_listed_value(one, m);
     return false;
+}
+
+static void apply_versions(struct selecting *s, struct selection *one,
+                           struct selector_versions whose)
+{
+    const struct promql_matcher *ns = other_namespace(s, one);
+
+    if (!one->canary)
+        return;
+    if (ns || whose.versions == QUERY_OF_OTHERS) {
+        s->all->is_elsewhere = true;
+        s->why_not = ns ? about(s, ns, "is not the Canary's namespace")
+                        : about(s, whose.by, "selects neither version");
+        return;
+    }
+    one->canary = whose.versions != QUERY_OF_PRIMARY;
+    one->primary = whose.versions == QUERY_OF_PRIMARY || whose.versions == QUERY_OF_BOTH;
+    if (s->meaning->versions == QUERY_OF_PRIMARY && whose.by)
+        s->all->empty = about(s, whose.by, "selects only the old version");
+    if (whose.versions == QUERY_OF_PRIMARY && s->meaning->versions == QUERY_OF_CANARY)
+        return; /* it compares the two */
+    if (whose.is_doubtful && !is_label_of_pods(s, one, whose.by))
+        s->all->doubt = about(s, whose.by, "may not single out the new version");
+    else if (whose.versions == QUERY_OF_UNKNOWN && !whose.is_doubtful)
+        s->all->guesses_version = true;
 }
 
 /* ---- names that are known ---- */
@@ -149,17 +225,18 @@ static void blame(struct selecting *s, const char *what, const char *word, const
     s->all->hint = near ? arena_printf(s->x->arena, "did you mean \"%s\"?", near) : NULL;
 }
 
-static void select_nothing(struct selection *one)
+/* ingress-nginx fills `canary` only during a release. */
+static bool has_label(const struct selection *one, const char *label)
 {
-    one->canary = one->primary = false;
+    return !one->family || listed_values(one, label) || is_same_text(label, "canary");
 }
 
-/* A label that a series lacks is empty. ingress-nginx fills `canary` only during a release. */
+/* A label that a series lacks is empty. */
 static bool lacks_label(struct selecting *s, struct selection *one, const struct promql_matcher *m)
 {
     bool passes;
 
-    if (!one->family || known_values_of(one->family, m->label) || is_same_text(m->label, "canary"))
+    if (has_label(one, m->label))
         return false;
     passes = promql_lets_through(m, "");
     if (!passes)
@@ -172,50 +249,63 @@ static bool lacks_label(struct selecting *s, struct selection *one, const struct
 
 static void check_values(struct selecting *s, struct selection *one, const struct promql_matcher *m)
 {
-    const char *const *values = one->family ? known_values_of(one->family, m->label) : NULL;
+    const char *const *values = listed_values(one, m->label);
 
-    if (!values || !*values)
+    if (!values || !*values || passes_listed_value(one, m))
         return;
-    for (const char *const *v = values; *v; v++)
-        if (promql_lets_through(m, *v))
-            return;
     select_nothing(one);
     blame(s, arena_printf(s->x->arena, "%s%s\"%s\"", m->label, m->op, m->value), m->value, values);
 }
 
 /* ---- one selector ---- */
 
-/* Returns whether the matcher is a filter. */
-static bool apply(struct selecting *s, struct selection *one, const struct promql_matcher *m,
-                  bool *guessed)
+/* Only failed requests have a label such as error_type. */
+static bool takes_all(const struct promql_matcher *m)
 {
-    const struct spec *spec = s->x->spec;
-    enum query_outcomes outcomes;
+    const bool may_be_empty = strstr(m->label, "error") || strstr(m->label, "exception");
+
+    return is_same_text(m->op, "=~") &&
+           (is_same_text(m->value, ".*") || (is_same_text(m->value, ".+") && !may_be_empty));
+}
+
+static enum query_versions versions_alone(const struct selecting *s, const struct promql_matcher *m)
+{
+    struct promql_matcher alone = {m->label, m->op, m->value, NULL};
+
+    return query_selector_versions(&(struct promql_tree){.name = "", .matchers = &alone},
+                                   &s->target)
+        .versions;
+}
+
+/* `whose` are the versions of the whole selector. Returns whether the matcher is a filter. */
+static bool apply(struct selecting *s, struct selection *one, const struct promql_matcher *m,
+                  enum query_versions whose)
+{
     enum query_versions versions;
 
-    if (lacks_label(s, one, m) || is_same_text(m->value, ".*") || is_same_text(m->value, ".+"))
+    if (!promql_can_apply(m)) {
+        s->why_not = about(s, m, "has an expression that is not evaluated");
+        return false;
+    }
+    if (lacks_label(s, one, m) || takes_all(m))
         return false;
     if (is_same_text(m->label, "le") || is_same_text(m->label, "quantile")) {
         check_values(s, one, m);
         return false;
     }
-    if (read_status(m, &outcomes)) {
-        if (!is_idle_grpc_status(s, one, m))
-            one->outcomes &= outcomes;
-        add_label(s->x->arena, &s->all->status_labels, m->label);
+    if (apply_status(s, one, m) || (is_namespace(m) && promql_lets_through(m, s->x->spec->ns)))
         return false;
+    versions = versions_alone(s, m);
+    if (versions == whose && versions != QUERY_OF_BOTH) {
+        query_labels_add(s->x->arena, &s->all->version_labels, m->label);
+        return versions == QUERY_OF_UNKNOWN;
     }
-    if (strstr(m->label, "namespace") && promql_lets_through(m, spec->ns))
+    if (versions == QUERY_OF_BOTH && names_target(s->x->spec, m))
         return false;
-    versions = versions_of(spec, m);
-    *guessed = *guessed || versions == QUERY_OF_UNKNOWN;
-    one->canary = one->canary && versions != QUERY_OF_PRIMARY;
-    one->primary = one->primary && versions != QUERY_OF_CANARY;
-    if (versions != QUERY_OF_BOTH)
-        add_label(s->x->arena, &s->all->version_labels, m->label);
-    else if (!names_target(spec, m))
+    /* A release brings new versions, and a failure brings a new status. */
+    if (versions != QUERY_OF_UNKNOWN && !status_may_be_in(m->label))
         check_values(s, one, m);
-    return versions == QUERY_OF_UNKNOWN || (versions == QUERY_OF_BOTH && !names_target(spec, m));
+    return true;
 }
 
 static const struct promql_matcher *first_missing(const struct filter *wanted,
@@ -251,81 +341,20 @@ static void compare_filters(struct selecting *s, const struct filter *filters)
                          odd->label, odd->op, odd->value);
 }
 
-static void apply_matchers(struct selecting *s, struct selection *one)
+static void apply_matchers(struct selecting *s, struct selection *one,
+                           struct selector_versions whose)
 {
     struct filter *filters = NULL, *added;
-    bool guessed = false;
 
     for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next)
-        if (apply(s, one, m, &guessed) &&
+        if (apply(s, one, m, whose.versions) &&
             (added = arena_alloc(s->x->arena, sizeof *added)) != NULL) {
             *added = (struct filter){m, filters};
             filters = added;
         }
-    if (guessed && one->canary && one->primary) {
-        one->primary = false;
-        s->all->guesses_version = true;
-    }
-    if ((one->canary || one->primary) && one->outcomes != QUERY_NO_REQUESTS)
+    apply_versions(s, one, whose);
+    if ((one->canary || one->primary) && one->outcomes != QUERY_NO_REQUESTS && !s->why_not)
         compare_filters(s, filters);
-}
-
-static void read_form(struct selection *one, bool in_histogram)
-{
-    const char *name = one->selector->name;
-
-    one->form = ends_in(name, "_bucket") ? SERIES_BUCKETS
-                : ends_in(name, "_sum")  ? SERIES_SUM
-                : in_histogram && !ends_in(name, "_count") && !ends_in(name, "_total")
-                    ? SERIES_NATIVE
-                    : SERIES_COUNT;
-    for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next)
-        if (is_same_text(m->label, "quantile") && one->selector->range_ms == 0 &&
-            num_parse(m->value, strlen(m->value), &one->quantile))
-            one->form = SERIES_SUMMARY;
-}
-
-static bool counts_same_as_status(const struct promql_tree *t, const char *name)
-{
-    bool found = t->kind == PROMQL_SERIES && is_same_text(t->name, name) && has_status(t, false);
-
-    for (const struct promql_tree *part = t->first; part && !found; part = part->next)
-        found = counts_same_as_status(part, name);
-    return found;
-}
-
-static bool resembles_known_name(const struct known_series *known, const char *name)
-{
-    return known && (strstr(name, "request") || strstr(name, "response")) &&
-           nearest_name(name, strlen(name), known->names);
-}
-
-/* Only the name can tell, so a doubt is a no. */
-static bool is_about_requests(const struct selecting *s, const struct selection *one)
-{
-    /* clang-format off */
-    static const char *const others[] = {
-        "byte", "size", "cpu", "memory", "gc", "db", "sql", "queue", "cache", "client", "outgoing",
-        "outbound", "retry", "retries", "connection", "container", "kube", NULL};
-    static const char *const ends[] = {
-        "requests_total", "request_total", "responses_total", "response_total", "requests",
-        "request_count", "requests_count", "_rq", "_rq_total", "handled_total", NULL};
-    static const char *const of_requests[] = {"request", "response", "http", "rpc", "rq", NULL};
-    /* clang-format on */
-    const char *name = one->selector->name;
-
-    if (exporter_of_series(name))
-        return true;
-    if (has_any(name, others) || ends_in(name, "seconds_total") ||
-        (one->form != SERIES_COUNT && !query_name_is_about_time(name) &&
-         !(one->form == SERIES_NATIVE && has_any(name, of_requests))))
-        return false;
-    for (size_t i = 0; ends[i]; i++)
-        if (ends_in(name, ends[i]))
-            return true;
-    return s->meaning->measures.kind != QUERY_OTHER || resembles_known_name(s->x->known, name) ||
-           counts_same_as_status(s->meaning->tree, name) ||
-           (query_name_is_about_time(name) && has_any(name, of_requests));
 }
 
 /* The bucket le="+Inf" has all requests, however long they took. */
@@ -347,8 +376,27 @@ static bool adds_all_buckets(const struct selection *one, const char *histogram)
     return one->form == SERIES_BUCKETS && !histogram;
 }
 
-static void add_selector(struct selecting *s, const struct promql_tree *t, const char *histogram)
+/* A matcher on a label that the series lacks says nothing about versions. */
+static struct selector_versions versions_of(struct selecting *s, const struct selection *one)
 {
+    struct promql_tree present = {.name = one->selector->name};
+
+    for (const struct promql_matcher *m = one->selector->matchers; m; m = m->next) {
+        struct promql_matcher *copy = arena_alloc(s->x->arena, sizeof *copy);
+
+        if (copy && has_label(one, m->label)) {
+            *copy = (struct promql_matcher){m->label, m->op, m->value, present.matchers};
+            present.matchers = copy;
+        }
+    }
+    return query_selector_versions(&present, &s->target);
+}
+
+static void add_selector(struct selecting *s, const struct promql_tree *t, const char *histogram,
+                         const struct promql_tree *aggregation)
+{
+    const struct promql_matcher *impossible;
+    struct selector_versions whose;
     struct arena *arena = s->x->arena;
     struct selection *one = arena_alloc(arena, sizeof *one);
 
@@ -361,13 +409,20 @@ static void add_selector(struct selecting *s, const struct promql_tree *t, const
                               .canary = true,
                               .primary = true,
                               .outcomes = query_name_outcomes(t->name),
+                              .outcomes_of_500 = query_name_outcomes(t->name),
+                              .takes_refusals = query_name_outcomes(t->name) != QUERY_FAILED,
+                              .aggregation = aggregation,
                               .unit_ms = query_name_unit_ms(t->name),
                               .next = s->all->first};
     s->all->first = one;
-    read_form(one, histogram != NULL);
-    if (selects_nobody(s->x->spec, t))
+    selection_read_form(one, histogram != NULL);
+    whose = versions_of(s, one);
+    impossible = impossible_matcher(s, one, whose);
+    if (impossible) {
         select_nothing(one);
-    if (!*t->name || (!one->family && !is_about_requests(s, one))) {
+        s->all->empty = about(s, impossible, "selects nothing");
+    }
+    if (!*t->name || (!one->family && !selection_is_about_requests(one, s->meaning, s->x->known))) {
         if (one->canary) /* of pods that never exist, any series is known: it is empty */
             s->why_not = arena_printf(arena, "%s counts neither requests nor their time",
                                       *t->name ? t->name : "a series without a name");
@@ -385,35 +440,42 @@ static void add_selector(struct selecting *s, const struct promql_tree *t, const
         if (one->unit_ms <= 0)
             s->why_not = arena_printf(arena, "the name %s tells no unit", t->name);
     }
-    apply_matchers(s, one);
+    apply_matchers(s, one, whose);
 }
 
 /* `histogram` is the nearest function around `t` that takes a histogram, or NULL. */
-static void add_selectors(struct selecting *s, const struct promql_tree *t, const char *histogram)
+static void add_selectors(struct selecting *s, const struct promql_tree *t, const char *histogram,
+                          const struct promql_tree *aggregation)
 {
     if (t->kind == PROMQL_SERIES)
-        add_selector(s, t, histogram);
-    if (t->kind == PROMQL_CALL && strncmp(t->name, "histogram_", strlen("histogram_")) == 0)
+        add_selector(s, t, histogram, aggregation);
+    if (t->kind == PROMQL_CALL && starts_with(t->name, "histogram_"))
         histogram = t->name;
+    if (t->aggregates || t->kind == PROMQL_BINARY || promql_is(t, "scalar") || histogram == t->name)
+        aggregation = t->aggregates ? t : NULL;
     for (const struct promql_tree *part = t->first; part && !s->why_not; part = part->next)
-        add_selectors(s, part, histogram);
+        add_selectors(s, part, histogram, aggregation);
 }
 
 const char *selections_of(const struct selection_context *x, const struct metric_meaning *meaning,
                           struct selections *ret_all)
 {
     struct selections all = {0};
-    struct selecting s = {.x = x, .meaning = meaning, .all = &all};
+    const struct metric_pods pods = metric_pods_of(x->spec);
+    struct selecting s = {.x = x,
+                          .target = {x->spec->target_name, x->spec->service_name, &pods},
+                          .meaning = meaning,
+                          .all = &all};
     const char *beyond = promql_beyond_evaluator(x->arena, meaning->tree);
 
     if (beyond)
         s.why_not = arena_printf(x->arena, "its query has %s, which is not evaluated", beyond);
     else
-        add_selectors(&s, meaning->tree, NULL);
-    add_label(x->arena, &all.version_labels, "pod");
+        add_selectors(&s, meaning->tree, NULL, NULL);
+    choose_failures(&s);
+    selections_label(x->arena, meaning->tree, &all);
     if (arena_failed(x->arena))
         return "out of memory";
-    if (!s.why_not)
-        *ret_all = all;
+    *ret_all = s.why_not ? (struct selections){.is_elsewhere = all.is_elsewhere} : all;
     return s.why_not;
 }

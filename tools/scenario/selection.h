@@ -18,12 +18,27 @@ enum series_form {
     SERIES_SUMMARY, /* NAME{quantile="0.99"} */
 };
 
+/* The requests of the model are split in these ways. A label's value may depend on each. */
+enum series_split { SPLIT_POD = 1, SPLIT_ROUTE = 2, SPLIT_VERSION = 4, SPLIT_STATUS = 8 };
+
+struct series_label {
+    const char *name;
+    unsigned splits;
+    struct series_label *next;
+};
+
 struct selection {
     const struct promql_tree *selector;
     const struct known_family *family; /* NULL = its name and labels are assumed */
     enum series_form form;
     bool canary, primary;
     enum query_outcomes outcomes;
+    enum query_outcomes outcomes_of_500;   /* the same, unless it asks for other failures */
+    bool takes_refusals;                   /* it counts a 404 */
+    bool always_has_failures;              /* their series exists before a request fails */
+    const struct promql_tree *aggregation; /* that takes its series first, or NULL */
+    struct series_label *labels;           /* those that the aggregation keeps */
+    unsigned splits;                       /* by which its series differ */
     double unit_ms;  /* of a time */
     double quantile; /* of a summary */
     struct selection *next;
@@ -34,6 +49,10 @@ struct selections {
     /* The labels whose values differ between the versions, and between the outcomes. */
     struct promql_label *version_labels, *status_labels;
     bool reads_time;
+    bool tells_failures;  /* a selector is meant to tell successes from failures */
+    bool is_elsewhere;    /* it asks about another workload or namespace */
+    const char *doubt;    /* why a cluster may answer differently, or NULL */
+    const char *empty;    /* a matcher that selects nothing of the new version, as a sentence */
     bool guesses_version; /* a matcher such as version="v2" is taken to select the new version */
     const char *mistake;  /* a name that the known series lack, as a sentence; or NULL */
     const char *hint;     /* the nearest name; or NULL */
@@ -43,11 +62,22 @@ struct selection_context {
     struct arena *arena;
     const struct spec *spec;
     const struct known_series *known; /* or NULL */
+    const struct node *pod_labels;    /* the selector of the target, or NULL */
+    bool has_namespace;               /* the files say in which namespace the Canary is */
     bool is_grpc;                     /* requests fail by their gRPC status */
 };
 
-/* Returns NULL, or why the simulator cannot make the series of this query. */
+/* Returns NULL, or why the simulator cannot make the series of this query; then only
+ * `is_elsewhere` is set. */
 const char *selections_of(const struct selection_context *x, const struct metric_meaning *meaning,
                           struct selections *ret_all);
+
+/* series_names.c */
+void selection_read_form(struct selection *one, bool in_histogram);
+bool selection_is_about_requests(const struct selection *one, const struct metric_meaning *meaning,
+                                 const struct known_series *known);
+bool selector_has_status(const struct promql_tree *selector, bool of_http_only);
+/* series_labels.c: give each selection the labels that its series have in a cluster. */
+void selections_label(struct arena *arena, const struct promql_tree *query, struct selections *all);
 
 #endif

@@ -2,6 +2,7 @@
  * The test of a Canary that no scenario plays: one healthy release and three bad ones. Each is a
  * scenario that is written here, so it is played as the user's own would be.
  */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "adapters/base/json_build.h"
@@ -13,6 +14,9 @@
 
 #define REQUESTS_PER_SECOND 1000 /* enough for a judge at a weight of 1 % */
 #define LOAD_PER_SECOND 100
+
+/* The time between scrapes that is assumed, and two other common ones. */
+enum { SCRAPE_MS = 15000, SHORT_SCRAPE_MS = 5000, LONG_SCRAPE_MS = 30000 };
 
 const struct release_kind release_kinds[RELEASE_COUNT] = {
     [RELEASE_HEALTHY] = {"healthy", "a healthy release", "0%", 1},
@@ -27,8 +31,13 @@ struct trial {
     struct scenario_options options;
     const struct spec *spec;
     const struct metric_readings *readings;
+    const struct scenario_canary *canary;
     cJSON *excused; /* metrics that fail on something assumed, and pass from then on */
-    bool latency_excused;
+    ms_t scrape_ms;
+    /* Of each release without a verdict: the metric that leaves it open, and how. */
+    struct doubt {
+        const char *metric, *how;
+    } doubts[RELEASE_COUNT];
     struct strbuf timeline; /* of the last release */
 };
 
@@ -72,8 +81,12 @@ static void write_scenario(struct strbuf *out, const struct trial *t,
     cJSON *all = build_object("title", build_str(kind->words), "model", model, "hooks",
                               t->spec ? hooks_of(t->spec) : NULL, "metrics",
                               build_copy(t->excused), NULL);
-    char *text = json_print(all);
+    char scrape[32], *text;
 
+    (void)snprintf(scrape, sizeof scrape, "%lldms", (long long)t->scrape_ms);
+    if (all)
+        build_set(model, "scrape", build_str(scrape));
+    text = json_print(all);
     strbuf_adds(out, text ? text : "");
     free(text);
     json_free(all);
@@ -135,7 +148,6 @@ static enum release_end play_release(struct trial *t, enum release release)
         end = play_approved(t, file.scenario);
     scenario_file_close(&file);
     strbuf_release(&text);
-    t->test->ends[release] = end;
     return end;
 }
 
@@ -161,36 +173,89 @@ static bool excuse(struct trial *t, const struct check_row *check)
     const struct metric_reading *m = check ? &t->readings->items[check->index] : NULL;
 
     if (!m || check->verdict != VERDICT_FAIL || json_get(t->excused, m->name) ||
+        m->latency == LATENCY_INVERTED ||
         reading_is_to_blame(m, t->readings->knows_latency, check->value,
                             check->has_max && check->value > check->max))
         return false;
     build_set(t->excused, m->name, build_str("good"));
-    t->latency_excused = t->latency_excused || m->sees_latency;
     suite_note(t->test, "metric %s was left out: its value %.4g fails at the assumed %s", m->name,
                check->value, m->sees_latency ? "latency" : "traffic");
     return true;
 }
 
-static void fail(struct trial *t)
+static void fail(struct trial *t, const struct metric_reading *culprit)
 {
+    suite_tell_causes(t->player, t->test, t->canary, t->spec, culprit);
     t->test->outcome = CASE_FAILED;
     t->test->mismatches++;
     strbuf_addf(&t->test->report, "\n%s", strbuf_str(&t->timeline));
 }
 
+static bool decides(const struct trial *t, size_t index)
+{
+    return !t->spec->analysis.metrics[index].observe_only;
+}
+
+/* The first deciding metric that got no values, and may change how this release ends. */
+static struct doubt doubt_about(const struct trial *t, enum release release)
+{
+    for (size_t i = 0; i < t->readings->count; i++) {
+        const struct metric_reading *m = &t->readings->items[i];
+        const bool is_excused = json_get(t->excused, m->name) != NULL;
+        const bool may_see = release == RELEASE_SLOW
+                                 ? m->may_see_latency || m->sees_latency
+                                 : m->may_see_errors || (is_excused && !m->sees_latency);
+
+        if (decides(t, i) && (m->how == READ_ASSUMED || is_excused) &&
+            (release == RELEASE_HEALTHY || may_see))
+            return (struct doubt){m->name, is_excused ? "was left out" : "was assumed to pass"};
+    }
+    return (struct doubt){0};
+}
+
+/* ---- the healthy release ---- */
+
 static void fail_healthy(struct trial *t, const struct check_row *check)
 {
+    const struct metric_reading *m = check ? &t->readings->items[check->index] : NULL;
     struct strbuf *line = &t->test->summary;
 
     strbuf_adds(line, "rolls back a healthy release");
-    if (check) {
-        strbuf_addf(line, ", because metric %s ", t->readings->items[check->index].name);
-        if (check->verdict == VERDICT_FAIL)
+    if (m) {
+        strbuf_addf(line, ", because metric %s ", m->name);
+        if (check->verdict == VERDICT_FAIL && m->latency == LATENCY_INVERTED)
+            strbuf_adds(line, "passes only slower versions");
+        else if (check->verdict == VERDICT_FAIL)
             strbuf_addf(line, "fails with the value %.4g", check->value);
         else
-            strbuf_adds(line, check->verdict == VERDICT_ERROR ? "cannot be asked" : "has no value");
+            strbuf_adds(line, check->verdict == VERDICT_ERROR ? "cannot be read" : "has no value");
     }
-    fail(t);
+    fail(t, m);
+}
+
+/* A rate needs two scrapes in its window. */
+static void note_scrapes(struct trial *t, enum release_end end)
+{
+    const ms_t other_ms = end == END_PROMOTED ? LONG_SCRAPE_MS : SHORT_SCRAPE_MS;
+    bool has_short_window = false;
+
+    for (size_t i = 0; i < t->readings->count; i++) {
+        const ms_t own_ms = t->readings->items[i].own_window_ms;
+        const ms_t window_ms = own_ms ? own_ms : metric_window_ms(&t->spec->analysis.metrics[i]);
+
+        has_short_window = has_short_window || window_ms / 2 < LONG_SCRAPE_MS;
+    }
+    if (t->player->suite->scrape_ms > 0 ||
+        !(has_short_window || t->spec->analysis.interval_ms < LONG_SCRAPE_MS))
+        return;
+    t->scrape_ms = other_ms;
+    if (play_release(t, RELEASE_HEALTHY) != end)
+        suite_note(t->test,
+                   "assumed a scrape every %ds; with %ds, a healthy release is %s; state yours "
+                   "with --scrape-interval",
+                   SCRAPE_MS / 1000, (int)(other_ms / 1000),
+                   end == END_PROMOTED ? "not promoted" : "not rolled back");
+    t->scrape_ms = SCRAPE_MS;
 }
 
 /* Returns whether the bad releases are worth playing. */
@@ -201,11 +266,43 @@ static bool test_healthy(struct trial *t)
     while (end == END_ROLLED_BACK && excuse(t, failing_check(t)))
         end = play_release(t, RELEASE_HEALTHY);
     t->test->expectations++;
+    if (end == END_PROMOTED)
+        t->doubts[RELEASE_HEALTHY] = doubt_about(t, RELEASE_HEALTHY);
+    if (!t->doubts[RELEASE_HEALTHY].metric)
+        t->test->ends[RELEASE_HEALTHY] = end;
     if (end == END_ROLLED_BACK)
         fail_healthy(t, failing_check(t));
-    else if (end == END_NEVER)
+    if (end == END_NEVER)
         t->test->idle = t->spec->suspend ? "it is suspended" : "a healthy release does not end";
+    else
+        note_scrapes(t, end);
     return end == END_PROMOTED;
+}
+
+/* ---- the bad releases ---- */
+
+/* A query that fails has not seen what is wrong, so the other metrics must stop the release. */
+static enum release_end judge_release(struct trial *t, enum release release)
+{
+    cJSON *excused = build_copy(t->excused);
+    struct doubt doubt = doubt_about(t, release);
+    enum release_end end = play_release(t, release);
+    const struct check_row *check;
+
+    while (end == END_ROLLED_BACK && (check = failing_check(t)) != NULL &&
+           check->verdict == VERDICT_ERROR &&
+           !json_get(t->excused, t->readings->items[check->index].name)) {
+        doubt = (struct doubt){t->readings->items[check->index].name, "cannot be read then"};
+        build_set(t->excused, doubt.metric, build_str("good"));
+        end = play_release(t, release);
+    }
+    json_free(t->excused);
+    t->excused = excused;
+    if (end == END_PROMOTED && doubt.metric)
+        t->doubts[release] = doubt;
+    else
+        t->test->ends[release] = end;
+    return end;
 }
 
 static void add_releases(struct strbuf *line, const struct test_case *c, enum release_end end,
@@ -230,38 +327,119 @@ static void add_releases(struct strbuf *line, const struct test_case *c, enum re
 static void note_other_statuses(struct trial *t)
 {
     for (size_t i = 0; i < t->readings->count; i++)
-        if (t->readings->items[i].sees_other_status && !t->spec->analysis.metrics[i].observe_only)
+        if (t->readings->items[i].sees_other_status && decides(t, i))
             suite_note(t->test,
                        "metric %s reads the status, but does not count a 500 as a failure; if it "
                        "is meant to, correct its query",
                        t->readings->items[i].name);
 }
 
-static void test_bad(struct trial *t)
+/* The first metric that is meant to see errors; NULL if one of those was not evaluated. */
+static const struct metric_reading *watcher_of_errors(const struct trial *t)
 {
-    const char *watcher = NULL;
+    const struct metric_reading *watcher = NULL;
+
+    for (size_t i = t->readings->count; i-- > 0;) {
+        if (decides(t, i) && t->readings->items[i].is_for_errors)
+            return NULL;
+        if (decides(t, i) && t->readings->items[i].sees_errors)
+            watcher = &t->readings->items[i];
+    }
+    return watcher;
+}
+
+/* A metric that passes only slower versions, or the first one if none sees a slower version. */
+static const struct metric_reading *broken_latency(const struct trial *t)
+{
+    const struct metric_reading *still = NULL;
+    bool moves = false;
+
+    for (size_t i = t->readings->count; i-- > 0;) {
+        const struct metric_reading *m = &t->readings->items[i];
+
+        if (!decides(t, i) || !m->sees_latency)
+            continue;
+        if (m->latency == LATENCY_INVERTED)
+            return m;
+        moves = moves || m->latency == LATENCY_MOVES;
+        still = m;
+    }
+    return moves ? NULL : still;
+}
+
+static void add_doubt(struct strbuf *line, const char *claim, struct doubt doubt)
+{
+    if (doubt.metric)
+        strbuf_addf(line, "; %s not judged, because metric %s %s", claim, doubt.metric, doubt.how);
+}
+
+static void summarize(struct trial *t)
+{
     struct strbuf *line = &t->test->summary;
 
-    for (size_t i = t->readings->count; i-- > 0;)
-        if (t->readings->items[i].sees_errors && !t->spec->analysis.metrics[i].observe_only)
-            watcher = t->readings->items[i].name;
-    t->test->expectations += watcher != NULL;
-    if (play_release(t, RELEASE_HALF) == END_PROMOTED && watcher) {
-        strbuf_addf(line, "promotes a release with 50%% errors, although metric %s is meant to see "
-                          "errors", watcher);
-        fail(t);
-        return;
-    }
-    if (t->test->ends[RELEASE_HALF] == END_PROMOTED)
-        note_other_statuses(t);
-    (void)play_release(t, RELEASE_FIVE);
-    if (!t->latency_excused)
-        (void)play_release(t, RELEASE_SLOW);
     strbuf_adds(line, "promotes a healthy release");
+    if (t->doubts[RELEASE_HEALTHY].metric)
+        strbuf_adds(line, " if the metrics that were not judged pass");
     add_releases(line, t->test, END_ROLLED_BACK, "stops");
     add_releases(line, t->test, END_PROMOTED, "lets through");
     add_releases(line, t->test, END_NEVER, "never ends with");
+    if (t->doubts[RELEASE_HALF].metric)
+        add_doubt(line, "errors", t->doubts[RELEASE_HALF]);
+    else
+        add_doubt(line, "5% errors", t->doubts[RELEASE_FIVE]);
+    add_doubt(line, "latency", t->doubts[RELEASE_SLOW]);
 }
+
+static bool test_errors(struct trial *t)
+{
+    const struct metric_reading *watcher = watcher_of_errors(t);
+
+    t->test->expectations += watcher != NULL;
+    if (judge_release(t, RELEASE_HALF) != END_PROMOTED)
+        return true;
+    if (!watcher) {
+        note_other_statuses(t);
+        return true;
+    }
+    if (t->doubts[RELEASE_HALF].metric == watcher->name)
+        strbuf_addf(&t->test->summary, "metric %s cannot be read when requests fail",
+                    watcher->name);
+    else
+        strbuf_addf(
+            &t->test->summary,
+            "promotes a release with 50%% errors, although metric %s is meant to see errors",
+            watcher->name);
+    fail(t, watcher);
+    return false;
+}
+
+static void test_bad(struct trial *t)
+{
+    const struct metric_reading *latency = broken_latency(t);
+
+    if (!test_errors(t))
+        return;
+    (void)judge_release(t, RELEASE_FIVE);
+    (void)judge_release(t, RELEASE_SLOW);
+    if (latency) {
+        strbuf_addf(&t->test->summary, "metric %s %s", latency->name,
+                    latency->latency == LATENCY_INVERTED
+                        ? "passes only slower versions"
+                        : "does not move for a version that is ten times slower");
+        fail(t, latency);
+        return;
+    }
+    summarize(t);
+    if (t->player->suite->strict && t->test->outcome == CASE_PASSED &&
+        t->test->ends[RELEASE_HALF] != END_ROLLED_BACK) {
+        t->test->outcome = CASE_FAILED;
+        t->test->mismatches++;
+        strbuf_adds(&t->test->report,
+                    "  --require-expect needs a metric that stops 50% errors, or a scenario\n");
+    }
+}
+
+/* ---- a Canary ---- */
 
 /* Returns how many metrics decide, and get their values from the releases. */
 static size_t count_judged(const struct trial *t)
@@ -269,8 +447,7 @@ static size_t count_judged(const struct trial *t)
     size_t count = 0;
 
     for (size_t i = 0; i < t->readings->count; i++)
-        count += t->readings->items[i].how != READ_ASSUMED &&
-                 !t->spec->analysis.metrics[i].observe_only &&
+        count += t->readings->items[i].how != READ_ASSUMED && decides(t, i) &&
                  !json_get(t->excused, t->readings->items[i].name);
     return count;
 }
@@ -282,7 +459,7 @@ static void test_releases(struct trial *t)
         suite_note(t->test, "a load on the canary was assumed, although no webhook makes one");
     if (count_judged(t) > 0 && !test_healthy(t))
         return;
-    if (count_judged(t) > 0)
+    if (count_judged(t) > 0 || broken_latency(t))
         test_bad(t);
     else
         t->test->idle = t->readings->count > 0 ? "none of its metrics can be judged"
@@ -295,6 +472,7 @@ void suite_test_canary(struct player *p, struct test_case *c)
                       .test = c,
                       .options = p->suite->options,
                       .excused = build_object(NULL),
+                      .scrape_ms = p->suite->scrape_ms > 0 ? p->suite->scrape_ms : SCRAPE_MS,
                       .timeline = STRBUF_INIT};
     struct strbuf text = STRBUF_INIT;
     struct scenario_file first;
@@ -305,7 +483,8 @@ void suite_test_canary(struct player *p, struct test_case *c)
     t.options.assume = true;
     if (open_release(&t, &release_kinds[RELEASE_HEALTHY], &text, &first)) {
         t.spec = first.scenario->runs[0].plan.canaries[0].specs[0];
-        t.readings = &first.scenario->canaries[0].readings;
+        t.canary = &first.scenario->canaries[0];
+        t.readings = &t.canary->readings;
         test_releases(&t);
     }
     if (c->outcome == CASE_PASSED && c->idle) {

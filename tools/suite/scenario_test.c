@@ -62,6 +62,9 @@ static bool play_run(struct player *p, struct test_case *c, const struct scenari
     if (trace)
         show_trace(trace, run, &p->record);
     if (c->mismatches > before) {
+        for (uint32_t i = 0; i < f->scenario->canary_count; i++)
+            suite_tell_causes(p, c, &f->scenario->canaries[i], run->plan.canaries[i].specs[0],
+                              NULL);
         strbuf_adds(&c->report, "\n");
         show_timeline(&c->report, f->scenario, run, &p->record, results, false);
     }
@@ -91,6 +94,8 @@ void suite_note_readings(struct test_case *c, const struct metric_readings *read
 
         if (m->how == READ_ASSUMED)
             suite_note(c, "metric %s was assumed to pass: %s", m->name, m->why);
+        else if (m->doubt)
+            suite_note(c, "a cluster may answer metric %s differently: %s", m->name, m->doubt);
         else if (m->how == READ_NAMED_SOURCE && m->has_query)
             suite_note(c, "the query of metric %s was not read: the scenario names its values",
                        m->name);

@@ -53,6 +53,7 @@ struct suite {
     size_t count, cap;
     size_t left_out; /* files below a folder with other objects of Kubernetes */
     size_t threads;  /* 0 = one for each core */
+    ms_t scrape_ms;  /* of the four releases; 0 = nobody has stated it */
     bool update, failed;
     bool strict; /* a scenario that says little fails */
 };
@@ -82,6 +83,9 @@ void suite_test_scenario(struct player *p, struct test_case *c);
 void suite_note(struct test_case *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Note which queries were not read, and what was assumed for the others. */
 void suite_note_readings(struct test_case *c, const struct metric_readings *readings);
+/* causes.c: report what to change in a metric; with NULL, in each one that was evaluated. */
+void suite_tell_causes(struct player *p, struct test_case *c, const struct scenario_canary *canary,
+                       const struct spec *spec, const struct metric_reading *culprit);
 /* canary_test.c */
 void suite_test_canary(struct player *p, struct test_case *c);
 /* golden_trace.c: is there a trace beside the file of this case, or should there be one? */

@@ -79,6 +79,17 @@ static bool fits_kind(const struct asking *a, const struct answer *answer, doubl
     return answer->outcome == OUTCOME_OK && off <= slack && -off <= slack;
 }
 
+static void leave_out(const struct asking *a, const char *why)
+{
+    a->model->kind = POLICY_PASSES;
+    a->model->diluted = false;
+    a->model->why_not = why;
+    if (a->model->note) {
+        a->model->note->what = arena_printf(a->f->arena, "metric %s", a->m->name);
+        a->model->note->why = why;
+    }
+}
+
 static void hold_to_kind(const struct asking *a)
 {
     /* The new version has half of the requests. */
@@ -93,15 +104,31 @@ static void hold_to_kind(const struct asking *a)
               "its value stays the same when requests fail");
         return;
     }
-    a->model->kind = POLICY_PASSES;
-    a->model->diluted = false;
-    a->model->why_not =
-        arena_printf(a->f->arena, "its query is no share of the requests: it gives %.4g without "
-                                  "errors, and %.4g with %g %%",
-                     a->healthy.value, a->failing.value, 100 * SOME_ERRORS);
-    if (a->model->note) {
-        a->model->note->what = arena_printf(a->f->arena, "metric %s", a->m->name);
-        a->model->note->why = a->model->why_not;
+    leave_out(a, arena_printf(a->f->arena,
+                              "its query is no share of the requests: it gives %.4g without "
+                              "errors, and %.4g with %g %%",
+                              a->healthy.value, a->failing.value, 100 * SOME_ERRORS));
+}
+
+/* The figures are those of the metric's kind, so tell what the query has beyond that. */
+static void tell_difference(const struct asking *a, const char *why_not_evaluated)
+{
+    const struct own_query *q = a->q;
+    const char *why = why_not_evaluated ? why_not_evaluated : q->selections.doubt;
+    struct whatif_note *note = a->model->note;
+
+    if (!note || a->model->why_not)
+        return;
+    if (!why && query_guard(q->meaning.tree))
+        why = "its guard against few requests is not modelled";
+    if (q->selections.is_elsewhere) {
+        leave_out(a, why);
+    } else if (q->meaning.measures.has_floor) {
+        leave_out(a, "clamp_min() changes its value");
+    } else if (why) {
+        note->what = arena_printf(a->f->arena, "%s. A cluster may answer differently, because %s",
+                                  note->what, why);
+        note->is_simplified = true;
     }
 }
 
@@ -129,10 +156,14 @@ static void hold_to_bounds(const struct asking *a)
 }
 
 void whatif_files_answers(const struct whatif_files *f, const struct metric_spec *m,
-                          const struct own_query *q)
+                          const struct own_query *q, const char *why_not_evaluated)
 {
     struct asking a = {f, m, q, .model = whatif_find_metric(f->metrics, q->spec, m->name)};
 
+    if (a.model)
+        tell_difference(&a, why_not_evaluated);
+    if (why_not_evaluated)
+        return;
     /* --metric says what a query is meant to measure. Only `passes` sets the query aside. */
     if (!a.model || (!a.model->canary && a.model->kind == POLICY_PASSES) || q->grows_with_traffic ||
         is_blamed(&a, NO_VALUE))

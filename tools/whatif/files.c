@@ -57,7 +57,7 @@ static const char *recognise(const struct whatif_files *f, const struct metric_m
         return "its query is no success rate, error rate or latency";
     if (kind_of(q) == POLICY_PASSES)
         return "the unit of its query is not known";
-    if (meaning->versions == QUERY_OF_PRIMARY)
+    if (meaning->versions >= QUERY_OF_PRIMARY)
         return "its query leaves the new version out";
     if (f->metrics->errors_are_4xx && !meaning->is_builtin && policy_sees_errors(kind_of(q)))
         return "its query may or may not count a 4xx as an error; say so with --metric";
@@ -167,11 +167,14 @@ static void read_member(const struct whatif_files *f, const struct whatif_source
         const struct metric_spec *m = &a->metrics[i];
         /* Of named series, only the names are in doubt. */
         const bool is_asked = m->series ? q.known != NULL : !meanings[i].is_builtin;
+        const char *why;
 
         q.meaning = meanings[i];
-        if (is_asked && !m->observe_only && !own_query_select(&q, f->arena, m, s->doc->root) &&
-            (!m->series || q.selections.mistake))
-            whatif_files_answers(f, m, &q);
+        if (!is_asked || m->observe_only)
+            continue;
+        why = own_query_select(&q, f->arena, m, s->doc->root);
+        if (!m->series || q.selections.mistake)
+            whatif_files_answers(f, m, &q, why);
     }
 }
 

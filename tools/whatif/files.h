@@ -25,7 +25,7 @@ void whatif_files_metrics(const struct whatif_files *f, const struct whatif_sour
 void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source *source);
 /* Then hold what the model takes a metric for to what its query answers (answers.c). */
 void whatif_files_answers(const struct whatif_files *f, const struct metric_spec *m,
-                          const struct own_query *q);
+                          const struct own_query *q, const char *why_not_evaluated);
 /* The usual latency of a MetricSeries, unless the model has one. Call it after the metrics. */
 void whatif_files_latency(const struct whatif_files *f);
 /* Returns false if there is a load test whose rate is not known. */

@@ -2,16 +2,13 @@
  * What `coalmine check` finds wrong with a Canary's metrics and load tests. Without this, the model
  * would play the query that was meant, and not the one that is written.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/metrics/promql_tree.h"
 #include "engine/num.h"
-#include "tools/check/check.h"
+#include "tools/files/policy_findings.h"
 #include "tools/whatif/files.h"
 #include "tools/scenario/load_test.h"
-
-#define CANARY_FILE "canary"
 
 static const struct effect {
     enum rule_id rule;
@@ -30,68 +27,12 @@ static const struct effect {
     {CM412, QUIRK_FINDS_NOTHING, true, "asks for pods that never exist"},
     {CM414, 0, false, "reads a counter without a rate"},
     {CM415, 0, false, "compares with a pattern as text"},
+    {CM420, 0, false, "passes with few requests"},
+    {CM421, 0, false, "asks about another workload"},
     {CM430, 0, true, "has its bound the wrong way round"},
     {CM431, 0, false, "has a bound that is far too wide"},
     {CM760, QUIRK_FINDS_NOTHING, true, "is refused in place"},
 };
-
-static bool add_object(struct check *c, const char *file, const cJSON *object)
-{
-    char *text = object ? json_print(object) : NULL;
-    const bool added = text && file && check_add(c, file, text, strlen(text)) == 0;
-
-    free(text);
-    return added;
-}
-
-/* The name under which `check` gets the template of a metric; NULL if there is none. */
-static const char *template_file(struct arena *arena, const struct metric_spec *m)
-{
-    return m->template_name ? arena_printf(arena, "%s.%s", m->template_name, m->template_namespace)
-                            : NULL;
-}
-
-static bool is_first_of_template(const struct analysis_spec *a, uint32_t index)
-{
-    const struct metric_spec *m = &a->metrics[index];
-
-    for (uint32_t i = 0; i < index; i++)
-        if (a->metrics[i].template_name &&
-            strcmp(a->metrics[i].template_name, m->template_name) == 0 &&
-            strcmp(a->metrics[i].template_namespace, m->template_namespace) == 0)
-            return false;
-    return true;
-}
-
-static void add_templates(struct check *c, const struct whatif_files *f,
-                          const struct whatif_source *s)
-{
-    const struct analysis_spec *a = &s->canary.spec.analysis;
-    struct manifests files = *f->manifests;
-
-    files.from = s->doc;
-    for (uint32_t i = 0; i < a->metric_count; i++) {
-        const struct metric_spec *m = &a->metrics[i];
-        const struct document *doc;
-        cJSON *object;
-
-        if (!m->template_name || !is_first_of_template(a, i))
-            continue;
-        doc = manifests_find(&files, "MetricTemplate", m->template_namespace, m->template_name);
-        object = doc ? node_to_json(doc->root) : NULL;
-        (void)add_object(c, template_file(f->arena, m), object);
-        json_free(object);
-    }
-}
-
-/* Is the finding about this item of the Canary's `metrics` or `webhooks`? */
-static bool is_about_item(struct arena *arena, const struct finding *found, const char *list,
-                          uint32_t index)
-{
-    const char *item = arena_printf(arena, ".%s[%u]", list, index);
-
-    return item && strcmp(found->file, CANARY_FILE) == 0 && strstr(found->path, item);
-}
 
 /* A stand-in value that breaks the bound does no harm: the check fails, as it would without it. */
 static bool passes_without_data(struct arena *arena, const struct metric_spec *m,
@@ -120,16 +61,13 @@ static void blame_metrics(const struct whatif_files *f, const struct spec *spec,
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
         const struct whatif_metric *known = whatif_find_metric(f->metrics, spec, m->name);
-        const char *file = template_file(f->arena, m);
         /* --metric says what a query is meant to measure. It does not mend the query. */
         const bool is_users_word =
             known && !known->canary && (e->quirks == 0 || known->kind == POLICY_PASSES);
         struct whatif_flaw flaw = {spec->name, spec->ns, m->name, .quirks = e->quirks,
                                    .stops_good = e->stops_good};
 
-        if (m->observe_only || is_users_word ||
-            !(is_about_item(f->arena, found, "metrics", i) ||
-              (file && strcmp(file, found->file) == 0)))
+        if (m->observe_only || is_users_word || !finding_is_about_metric(f->arena, found, spec, i))
             continue;
         if (e->rule == CM760 && found->severity != SEVERITY_ERROR)
             continue;
@@ -149,7 +87,7 @@ static void blame_load_tests(const struct whatif_files *f, const struct spec *sp
         const struct hook_spec *hook = &spec->analysis.hooks[i];
         struct whatif_flaw flaw = {spec->name, spec->ns, .hook = hook->name};
 
-        if (!is_about_item(f->arena, found, "webhooks", i) ||
+        if (!finding_is_about_item(f->arena, found, "webhooks", i) ||
             load_test_of(spec, hook).kind == LOAD_NONE)
             continue;
         flaw.brief = arena_printf(f->arena, "load test %s misses the canary (%s)", hook->name,
@@ -164,16 +102,20 @@ static void blame_load_tests(const struct whatif_files *f, const struct spec *sp
 
 void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source *s)
 {
-    const struct check_options options = {.provider = s->options.mesh_provider,
-                                          .objects_only = true};
-    struct check *c = check_new(&options);
+    const struct analysis_spec *a = &s->canary.spec.analysis;
+    struct check *c = policy_check_new(s->object, s->options.mesh_provider, NULL);
+    struct manifests files = *f->manifests;
     const struct findings *all;
 
-    if (!c || !add_object(c, CANARY_FILE, s->object)) {
-        check_free(c);
+    if (!c)
         return;
-    }
-    add_templates(c, f, s);
+    files.from = s->doc;
+    for (uint32_t i = 0; i < a->metric_count; i++)
+        if (a->metrics[i].template_name)
+            policy_check_add(c, f->arena, a, i,
+                             manifests_find(&files, "MetricTemplate",
+                                            a->metrics[i].template_namespace,
+                                            a->metrics[i].template_name));
     check_finish(c);
     all = check_findings(c);
     for (size_t i = 0; i < all->count; i++) {

@@ -130,6 +130,7 @@ struct whatif_note {
     const char *why;  /* it is not modelled; NULL = it is, as `what` says */
     struct whatif_note *next;
     bool is_flaw; /* then `what` is a sentence about a mistake */
+    bool is_simplified; /* the model has less than the query */
 };
 struct whatif_note *whatif_note(struct whatif_note **list, struct arena *arena, const char *what,
                                 const char *why);

@@ -77,6 +77,21 @@ static bool is_blind(struct check *c, const struct argo_rollout *r, const struct
     return *m->query && (!may_name_new_version(r, m->query) || measures_old_version(c, m));
 }
 
+static const char *harm_of(struct check *c, const struct argo_rollout *r,
+                           const struct argo_analysis *a, const struct argo_metric *m)
+{
+    const struct query_target target = {r->object->name, r->object->name, NULL};
+    const struct selector_versions whose =
+        query_versions(promql_tree(check_scratch(c), m->query, strlen(m->query)), &target);
+
+    if (whose.versions == QUERY_OF_OTHERS)
+        return check_text(c, "%.60s%s\"%.80s\" fits neither version", whose.by->label, whose.by->op,
+                          whose.by->value);
+    return a->when == WHEN_BEFORE_SWITCH
+               ? "before the switch, this measures the old one"
+               : "while the old one has most of the traffic, what is wrong hardly shows";
+}
+
 static void blind(struct check *c, const struct argo_rollout *r, const struct argo_analysis *a)
 {
     const struct argo_metric *first = NULL;
@@ -103,9 +118,7 @@ static void blind(struct check *c, const struct argo_rollout *r, const struct ar
                          : "pass valueFrom.podTemplateHashValue: Latest as an argument, and match "
                            "the label rollouts_pod_template_hash",
                      "no metric singles out the new version of %.80s: %s", r->object->name,
-                     a->when == WHEN_BEFORE_SWITCH
-                         ? "before the switch, this measures the old one"
-                         : "while the old one has most of the traffic, what is wrong hardly shows");
+                     harm_of(c, r, a, first));
 }
 
 /* ---- analysis in the background ---- */

@@ -62,6 +62,17 @@ static bool misses_wrong_answers(struct pass *p, const struct canary_record *cd)
     return cd->may_be_blind;
 }
 
+static void tell_blind(struct pass *p, const struct canary_record *cd, const struct ref *r)
+{
+    const struct summary *o = cross_meant(p->x, cd, KIND_METRIC_TEMPLATE, r->ns, r->name);
+    const struct scale_finding f = query_blind_finding(
+        p->c, o ? o->source.query : "", cross_text(p->x, cd->target), cross_text(p->x, cd->apex));
+
+    check_find_at(p->c, check_rules[f.rule].severity, f.rule, cd->seat.file, r->line, r->col,
+                  check_text(p->c, ".spec.analysis.metrics[%u].templateRef.name", r->index), f.hint,
+                  f.what);
+}
+
 void cross_check_versions(struct pass *p)
 {
     const struct canary_record *all = p->x->canaries.items;
@@ -71,10 +82,7 @@ void cross_check_versions(struct pass *p)
             all[i].flags & CANARY_TEMPLATES_DECIDE ? first_if_all_blind(p, &all[i]) : NULL;
 
         if (r)
-            check_find_at(p->c, check_rules[CM413].severity, CM413, all[i].seat.file, r->line,
-                          r->col,
-                          check_text(p->c, ".spec.analysis.metrics[%u].templateRef.name", r->index),
-                          BLIND_HINT, BLIND_TEXT);
+            tell_blind(p, &all[i], r);
         if (misses_wrong_answers(p, &all[i]))
             check_find_at(p->c, check_rules[CM317].severity, CM317, all[i].seat.file, all[i].line,
                           all[i].col, ".spec.analysis", CANARY_BLIND_HINT, CANARY_BLIND_TEXT);

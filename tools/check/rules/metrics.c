@@ -336,10 +336,13 @@ static void blind_inline_queries(struct check *c, const struct canary_view *v)
             return;
         first = i;
     }
-    if (first < a->metric_count && check_templates_decide(c, v))
-        check_find(c, CM413, node_get(v->metrics->u.list.items[first], "query"),
-                   check_text(c, ".spec.analysis.metrics[%zu].query", first), BLIND_HINT,
-                   BLIND_TEXT);
+    if (first < a->metric_count && check_templates_decide(c, v)) {
+        const struct scale_finding f =
+            query_blind_finding(c, a->metrics[first].query, v->target_name, v->apex);
+
+        check_find(c, f.rule, node_get(v->metrics->u.list.items[first], "query"),
+                   check_text(c, ".spec.analysis.metrics[%zu].query", first), f.hint, "%s", f.what);
+    }
 }
 
 void rules_metrics(struct check *c, const struct canary_view *v)

@@ -1,4 +1,4 @@
-/* What a query answers, where its text alone tells: CM404, CM409, CM410, CM415, CM416. */
+/* What a query answers, where its text alone tells: CM404, CM409, CM410, CM415, CM416, CM420. */
 #include <math.h>
 #include <string.h>
 
@@ -84,9 +84,7 @@ static const struct promql_tree *needed_failures(const struct promql_tree *t)
         return NULL;
     }
     if (promql_is(t, "or"))
-        return needed_failures(t->first) && needed_failures(t->first->next)
-                   ? needed_failures(t->first)
-                   : NULL;
+        return needed_failures(t->first->next) ? needed_failures(t->first) : NULL;
     if (promql_is(t, "unless"))
         return needed_failures(t->first);
     for (const struct promql_tree *part = t->first; part && !found; part = part->next)
@@ -159,24 +157,6 @@ static const struct promql_tree *ratio_of_itself(const struct promql_tree *t,
 
 /* ---- patterns behind = and != ---- */
 
-static bool looks_like_a_pattern(const struct promql_matcher *m)
-{
-    /* Web frameworks put the pattern of a route into these. */
-    static const char *const routes[] = {"route", "path",     "handler", "uri",
-                                         "url",   "endpoint", "view"};
-    const char *v = m->value;
-
-    for (size_t i = 0; i < sizeof routes / sizeof *routes; i++)
-        if (query_name_has(m->label, routes[i]))
-            return strstr(v, "|/") != NULL;
-    if (strstr(v, "bound|") || strstr(v, "||")) /* Istio's clusters: outbound|80||shop */
-        return strstr(v, ".*") || strstr(v, ".+");
-    return strstr(v, ".*") || strstr(v, ".+") || strstr(v, "\\d") || strstr(v, "[0-9") ||
-           strstr(v, "[a-z") || strchr(v, '|') ||
-           ((*v == '[' || (*v >= '1' && *v <= '5')) && (strstr(v, "..") || strchr(v, '*'))) ||
-           (*v >= '1' && *v <= '5' && strchr(v, '['));
-}
-
 /* Is the value of the matcher that is written here {{ pods }}? */
 static bool is_pods(const char *written, const struct promql_matcher *m)
 {
@@ -196,7 +176,7 @@ static void patterns_as_texts(struct check *c, const struct node *query, const c
         if (m->op[1] == '~')
             continue;
         written = t->offset < query->text_len ? strstr(query->text + t->offset, m->label) : NULL;
-        if (!looks_like_a_pattern(m) && !(written && is_pods(written, m)))
+        if (!query_compares_pattern(m) && !(written && is_pods(written, m)))
             continue;
         place = check_in_query(c, query, written ? (size_t)(written - query->text) : t->offset);
         check_find(c, CM415, &place, path,
@@ -244,6 +224,20 @@ static void lost_buckets(struct check *c, const struct node *query, const char *
                "a value");
 }
 
+static void guarded(struct check *c, const struct node *query, const char *path,
+                    const struct promql_tree *t)
+{
+    const struct promql_tree *guard = query_guard(t);
+    struct node place;
+
+    if (guard == NULL)
+        return;
+    place = check_in_query(c, query, guard->offset);
+    check_find(c, CM420, &place, path,
+               "leave the guard out; a Canary can wait for requests with gather or min-samples",
+               "this guard lets a version pass that has few requests, or none");
+}
+
 void rules_promql_meaning(struct check *c, const struct node *query, const char *path,
                           const struct promql_tree *t, bool needs_data)
 {
@@ -253,6 +247,7 @@ void rules_promql_meaning(struct check *c, const struct node *query, const char 
 
     patterns_as_texts(c, query, path, t);
     lost_buckets(c, query, path, t);
+    guarded(c, query, path, t);
     if (part) {
         place = check_in_query(c, query, part->offset);
         check_find(c, CM409, &place, path, way_out(t, part),
@@ -273,10 +268,14 @@ void rules_promql_meaning(struct check *c, const struct node *query, const char 
 void rules_promql(struct check *c, const struct node *query, const char *path, const char *text)
 {
     const struct promql_tree *t = promql_tree(check_scratch(c), text, strlen(text));
+    const char *label;
     double value;
 
     if (t == NULL)
         return;
+    if (!rules_pairing(c, query, path, t) && !ratio_of_itself(t, &label) &&
+        !query_quantile_without_le(t))
+        rules_one_series(c, query, path, t);
     if (!answers(t, NULL, &value)) {
         rules_promql_meaning(c, query, path, t, true);
         return;

@@ -328,8 +328,10 @@ void rules_foreign_promql(struct check *c, const struct node *query, const char 
     const struct promql_tree *t;
 
     if (promql_lint(check_scratch(c), text, strlen(text), promql_problem, &j) &&
-        (t = promql_tree(check_scratch(c), text, strlen(text))) != NULL)
+        (t = promql_tree(check_scratch(c), text, strlen(text))) != NULL) {
+        (void)rules_pairing(c, query, path, t);
         rules_promql_meaning(c, query, path, t, needs_data);
+    }
 }
 
 const char *rules_filled(struct check *c, const struct node *query)

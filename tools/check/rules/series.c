@@ -1,12 +1,13 @@
 /*
- * What the series of a query count: CM412 to CM414. The versions of a target are told apart by
- * names: the pods of the new one are called TARGET-…, those of the primary TARGET-primary-…, and
- * only Services are called TARGET-canary.
+ * What the series of a query count: CM412 to CM414, and CM421. The versions of a target are told
+ * apart by names: the pods of the new one are called TARGET-…, those of the primary
+ * TARGET-primary-…, and only Services are called TARGET-canary.
  */
 #include <stdio.h>
 #include <string.h>
 
 #include "tools/check/internal.h"
+#include "adapters/base/words.h"
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/query_meaning.h"
@@ -72,6 +73,9 @@ static void look_at_names(const struct promql_tree *series, struct seen *s)
 {
     char target[TARGET_MAX];
 
+    for (const struct promql_matcher *m = series->matchers; m; m = m->next)
+        if (!promql_can_apply(m))
+            return;
     for (const struct promql_matcher *m = series->matchers; m; m = m->next)
         for (size_t i = 0; i < sizeof namings / sizeof *namings; i++) {
             const struct naming *n = &namings[i];
@@ -201,13 +205,45 @@ static bool is_told(struct check *c, const char *query)
     return s.both && !s.one;
 }
 
-bool query_is_blind(struct check *c, const char *query, const char *target, const char *service)
+static struct selector_versions versions_of(struct check *c, const char *query, const char *target,
+                                            const char *service)
 {
+    /* render() makes these up, and CM412 speaks of pods that are called canary. */
+    static const char *const stand_ins[] = {"canary", "namespace", "ingress", "route", NULL};
     const char *text = *target && !strstr(query, "${") ? render(c, query, target, service) : NULL;
     const struct promql_tree *t = text ? promql_tree(check_scratch(c), text, strlen(text)) : NULL;
-    const enum query_versions versions = query_versions(t, target, service);
+    struct selector_versions whose =
+        query_versions(t, &(struct query_target){target, service, NULL});
 
-    return (versions == QUERY_OF_BOTH || versions == QUERY_OF_PRIMARY) && !is_told(c, query);
+    if (whose.versions == QUERY_OF_OTHERS &&
+        (contains_one_of(whose.by->value, stand_ins) || query_compares_pattern(whose.by)))
+        whose.versions = QUERY_OF_UNKNOWN;
+    return whose;
+}
+
+bool query_is_blind(struct check *c, const char *query, const char *target, const char *service)
+{
+    return versions_of(c, query, target, service).versions > QUERY_OF_UNKNOWN && !is_told(c, query);
+}
+
+struct scale_finding query_blind_finding(struct check *c, const char *query, const char *target,
+                                         const char *service)
+{
+    const struct selector_versions whose = versions_of(c, query, target, service);
+
+    if (whose.versions == QUERY_OF_OTHERS)
+        return (struct scale_finding){
+            .rule = CM421,
+            .what = check_text(
+                c,
+                "no metric selects the new version: %.60s%s\"%.80s\" fits neither version of %.80s",
+                whose.by->label, whose.by->op, whose.by->value, target),
+            .hint = "write {{ pods }} for its pods, or {{ target }} for its workload"};
+    return (struct scale_finding){
+        .rule = CM413,
+        .what = "no metric singles out the new version: while the primary has most of the traffic, "
+                "what is wrong with the new version hardly shows",
+        .hint = "add a matcher such as pod=~\"{{ target }}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)\""};
 }
 
 bool check_templates_decide(struct check *c, const struct canary_view *v)

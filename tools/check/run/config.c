@@ -145,9 +145,9 @@ static bool set_scrape_interval(struct check *c, const struct node *n, struct ch
 {
     int64_t ms;
 
-    (void)ret;
     if (!check_duration(n, &ms) || ms <= 0)
         return false;
+    ret->scrape_ms = ms;
     c->options.scrape_ms = c->options.scrape_told ? c->options.scrape_ms : ms;
     return true;
 }

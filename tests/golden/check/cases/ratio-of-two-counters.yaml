@@ -1,4 +1,4 @@
-# says: nothing
+# says: CM419:7
 apiVersion: flagger.app/v1beta1
 kind: MetricTemplate
 metadata: {name: errors, namespace: prod}

@@ -1,0 +1,30 @@
+/* adapters/metrics/query_labels.h — which labels the result of a PromQL expression has. */
+#ifndef COALMINE_METRICS_QUERY_LABELS_H
+#define COALMINE_METRICS_QUERY_LABELS_H
+
+#include "adapters/metrics/promql_tree.h"
+
+/* Stands for the label that tells apart the pods from which a series is scraped. */
+#define QUERY_POD_LABEL "pod"
+
+enum label_presence {
+    PRESENCE_UNKNOWN,
+    PRESENCE_ALWAYS,
+    PRESENCE_NEVER,
+    PRESENCE_MIXED, /* only one side of an `or` has it */
+};
+/* A label that by(…) or a matcher names is taken to exist. */
+enum label_presence query_label_presence(const struct promql_tree *t, const char *label);
+/* The labels that the matchers, by(…) and on(…) name, each once. One of them is for the pod. */
+struct promql_label *query_named_labels(struct arena *arena, const struct promql_tree *t);
+/* Append a name, unless the list has it. */
+void query_labels_add(struct arena *arena, struct promql_label **list, const char *name);
+
+/* A label by which the result falls into several series, or NULL. */
+const char *query_splitting_label(struct arena *arena, const struct promql_tree *t);
+#define QUERY_SPLIT_TEXT                                                                           \
+    "the result keeps the label '%.40s', so it can have several series, and then the metric "      \
+    "cannot be read"
+#define QUERY_SPLIT_HINT "sum over the label, or take the worst series with max(…) or min(…)"
+
+#endif

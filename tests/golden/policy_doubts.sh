@@ -1,0 +1,181 @@
+#!/usr/bin/env bash
+# What `test`, `check` and `sweep` say about a query: its mistakes, and what they cannot judge.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+new='pod=~"{{ pods }}"'
+requests() { echo "sum(rate(${counter:-http_requests_total}{$1}[{{ interval }}]))"; }
+errors() { echo "100 * ($(requests "$1, ${2:-code=~\"5..\"}") or vector(0)) / $(requests "$1")"; } # PODS [STATUS]
+latency() { echo "histogram_quantile(0.99, sum by (le) (rate(http_request_seconds_bucket{$1}[1m])))"; }
+
+policy() { # (NAME RANGE QUERY)...: writes app/canary.yaml, and app/NAME.yaml with the query in line 3
+    local metrics=
+    rm -rf app
+    mkdir app
+    while [ $# -gt 0 ]; do
+        metrics+="{name: $1, interval: ${window:-1m}, thresholdRange: {$2}, templateRef: {name: $1}},"
+        cat >"app/$1.yaml" <<END
+{apiVersion: flagger.app/v1beta1, kind: MetricTemplate, metadata: {name: $1, namespace: prod},
+ spec: {provider: {type: prometheus, address: "http://prometheus"},
+  query: '$3'}}
+END
+        shift 3
+    done
+    cat >app/canary.yaml <<END
+{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: shop, namespace: prod}, spec: {provider: istio, service: {port: 80},
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}, analysis: {interval: 1m, threshold: 2, stepWeights: [10, 50], metrics: [$metrics]}}}
+END
+}
+series() { # LABELS
+    echo "{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: shop}, spec: {series: [{name: http_requests_total, labels: {$1}}]}}" >app/series.yaml
+}
+tested() { # CODE TEXT [OPTION]...
+    exits "$1" "$coalmine" test app "${@:3}"
+    says "$2"
+}
+finds() { # RULES: the findings about queries
+    equals "$("$coalmine" check app -q -o json | jq -r '[.findings[].id | select(startswith("CM4"))] | unique | join(" ")')" "$1"
+}
+
+test_another_workload_is_not_judged_but_may_be_a_dependency() {
+    policy errors 'max: 1' "$(errors 'pod=~"checkout-.*"')"
+    tested 0 'pod=~"checkout-.*" selects neither version'
+    says 'not tested'
+    finds CM421
+    policy theirs 'max: 1' "$(errors 'pod=~"checkout-.*"')" errors 'max: 1' "$(errors "$new")"
+    tested 0 'stops 50% errors' --require-expect
+    finds ''
+}
+test_the_selector_of_the_deployment_removes_a_doubt() {
+    policy errors 'max: 1' "$(errors 'app="store"')"
+    tested 0 'app="store" may not single out the new version'
+    echo '{apiVersion: apps/v1, kind: Deployment, metadata: {name: shop, namespace: prod},
+      spec: {selector: {matchLabels: {app: store}}, template: {metadata: {labels: {app: store}}}}}' >app/deployment.yaml
+    tested 0 'stops 50% errors'
+}
+test_a_doubt_does_not_hide_a_certain_mistake() {
+    policy errors 'max: 1' "$(errors 'job="shop"' 'code=~"4.."')"
+    tested 1 'app/errors.yaml:3: metric errors: code=~"4.." selects neither'
+}
+test_each_claim_has_its_own_doubt() {
+    policy errors 'max: 1' 'workload:errors:ratio1m' latency 'max: 0.5' "$(latency "$new")"
+    tested 0 'stops 10x latency; errors not judged, because metric errors'
+    tested 1 '--require-expect needs' --require-expect
+    policy errors 'max: 1' "$(errors "$new")" latency 'max: 0.01' "$(latency "$new")"
+    tested 0 'stops 50% errors and 5% errors; latency not judged' --require-expect
+}
+test_a_failed_query_stops_nothing() {
+    policy share 'max: 2' "sum by (code) (rate(http_requests_total{$new}[1m])) / sum by (code) (rate(http_requests_total{$new}[1m]))"
+    tested 0 'errors not judged, because metric share cannot be read'
+    finds CM419
+}
+test_listed_statuses_are_real() {
+    policy success 'min: 99' "$(errors "$new" 'status="completed"')"
+    tested 0 'not tested'
+    series 'pod: [], status: [completed, failed]'
+    tested 0 'stops 50% errors'
+    policy errors 'max: 1' "$(errors "$new" 'status="5XX"')"
+    series 'pod: [], status: [2XX, 5XX]'
+    tested 0 'stops 50% errors'
+    policy errors 'max: 1' "$(errors 'proxy="prod_shop-canary_80"' 'code="5xx"' | sed 's/ or vector(0)//')"
+    tested 1 'or vector(0)) around the failures [CM409]'
+    series 'proxy: [], code: [2xx, 5xx]'
+    tested 0 'stops 50% errors'
+}
+test_istio_writes_numbers() {
+    policy ratio 'max: 1' "$(counter=istio_requests_total errors 'destination_workload="shop"' 'response_code="5xx"')"
+    tested 1 'promotes a release with 50% errors'
+}
+test_a_metric_for_refused_logins_need_not_see_errors() {
+    policy auth-failures 'max: 5' "$(errors "$new" 'code=~"401|403"')"
+    tested 0 'lets through 50% errors'
+}
+test_a_refusal_is_a_404() {
+    echo '{canary: {from: app, name: shop}, model: {requests: 100, versions: {v2: {refusals: 50%}}}, expect: {phase: Failed}}' >refuses.yaml
+    for status in 'code=~"4.."' 'code="4xx"' 'code!="200"'; do
+        policy refused 'max: 40' "$(errors "$new" "$status")"
+        tested 0 '1 passed' refuses.yaml
+    done
+    policy refused 'max: 40' "$(errors "$new")"
+    tested 1 'app/refused.yaml:3: metric refused' refuses.yaml
+}
+test_a_latency_must_move_the_right_way() {
+    policy latency 'min: 0.5' "$(latency "$new")"
+    tested 1 'passes only slower versions'
+    says '[CM430]'
+    policy latency 'max: 0.5' "$(latency 'pod=~"shop-primary-.*"')"
+    tested 1 'does not move'
+    says 'app/latency.yaml:3: metric latency: pod=~"shop-primary-.*" selects only the old version'
+    policy old 'max: 0.5' "$(latency 'pod=~"shop-primary-.*"')" new 'max: 30' "$(latency "$new")"
+    tested 0 'lets through'
+}
+test_the_time_between_scrapes_can_be_stated() {
+    window=30s policy errors 'max: 1' "$(errors "$new")"
+    tested 0 'with 30s, a healthy release is not promoted'
+    window=15s policy errors 'max: 1' "$(errors "$new")"
+    tested 1 'assumed a scrape every 15s'
+    tested 0 'stops 50% errors' --scrape-interval 5s
+    tested 2 'at least 1s' --scrape-interval 1ms
+    echo 'scrapeInterval: 5s' >.coalmine.yaml
+    tested 0 'stops 50% errors'
+    does_not_say 'assumed a scrape'
+}
+test_check_knows_groupings() {
+    policy errors 'max: 1' "$(errors "$new" | sed 's/sum/sum by (namespace)/g')"
+    finds CM418
+    policy latency 'max: 0.5' "$(latency "$new" | sed 's/(le)/(le, route)/')"
+    finds CM419
+    policy latency 'max: 0.5' "max($(latency "$new" | sed 's/(le)/(le, route)/'))"
+    finds ''
+    tested 0 'stops 10x latency'
+}
+test_a_guard_is_found_and_not_swept_as_an_error_rate() {
+    policy errors 'max: 1' "$(errors "$new" | sed 's|/ \(.*\)|/ clamp_min(\1, 1)|')"
+    finds CM420
+    exits 3 "$coalmine" sweep app --runs 5
+    says 'clamp_min'
+    policy errors 'max: 1' "$(errors "$new") * ($(requests "$new") >= bool 20)"
+    finds CM420
+    policy success 'min: 99' "$(errors "$new" 'code="200"' | sed 's|/ \(.*\)|/ clamp_min(\1, 1)|')"
+    finds ''
+}
+test_newer_promql_is_no_error_and_is_not_simplified_in_silence() {
+    for range in '[2 * 1m]' '[(1m + 30s) \/ 2]' '[max(step(), 1m)]' '[1m] offset (1m * 2)' '[1m] @ 1m'; do
+        policy errors 'max: 1' "$(errors "$new" | sed "s/\[{{ interval }}\]/$range/g")"
+        finds ''
+        tested 0 'not tested'
+    done
+    exits 0 "$coalmine" sweep app --runs 5 --rps 10 --error-rate 0 -o json
+    says 'A cluster may answer differently'
+    policy fast 'min: 1' "histogram_count($(requests "$new") </ 0.5)"
+    finds ''
+}
+test_an_invalid_expression_is_an_error() {
+    policy errors 'max: 1' "$(errors 'pod=~"shop-(?!primary).*"')"
+    exits 1 "$coalmine" check app
+    says 'not a regular expression'
+}
+test_a_long_query_is_left_alone_or_refused() {
+    policy long 'max: 1' "$(printf '1+%.0s' {1..30000})1"
+    tested 0 'too many operators'
+    policy long 'max: 1' "$(printf '1+%.0s' {1..100000})1"
+    exits 1 "$coalmine" check app
+    tested 3 '64 KiB'
+}
+test_the_queries_of_a_rollout_get_the_same_warnings() {
+    cat >rollout.yaml <<END
+{apiVersion: argoproj.io/v1alpha1, kind: Rollout, metadata: {name: shop}, spec: {selector: {matchLabels: {app: shop}},
+  template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: app, image: shop, ports: [{containerPort: 80}]}]}},
+  strategy: {canary: {steps: [{setWeight: 20}, {analysis: {templates: [{templateName: errors}]}}]}}}}
+---
+{apiVersion: argoproj.io/v1alpha1, kind: AnalysisTemplate, metadata: {name: errors}, spec: {metrics: [{name: errors, successCondition: "result[0] < 0.01",
+  provider: {prometheus: {address: "http://prometheus", query: 'sum by (route) (rate(requests_total{pod=~".*--.*", code="500"}[1m]))
+    / clamp_min(sum by (route) (rate(requests_total{pod=~".*--.*"}[1m])), 1)'}}}]}}
+END
+    exits 1 "$coalmine" check --argo --fail-on warning rollout.yaml
+    says CM420
+    says 'fits neither version'
+    exits 1 "$coalmine" convert rollout.yaml
+    says "keeps the label 'route'"
+}
+run_cases

@@ -1,0 +1,85 @@
+/* What to change after a test has failed: the place of a metric's query, and what is wrong there.
+ */
+#include "adapters/base/quote.h"
+#include "adapters/base/words.h"
+#include "tools/files/policy_findings.h"
+#include "tools/suite/test_suite.h"
+
+struct causes {
+    struct arena *arena;
+    struct strbuf *out;
+    const struct scenario_canary *canary;
+    const struct spec *spec;
+    size_t start; /* of these lines in `out` */
+};
+
+static const struct node *metric_node(const struct node *canary, uint32_t index)
+{
+    const struct node *list = node_at(canary, "spec", "analysis", "metrics", NULL);
+
+    return list && list->kind == NODE_LIST && index < list->u.list.count ? list->u.list.items[index]
+                                                                         : canary;
+}
+
+static void add_line(const struct causes *x, uint32_t index, bool is_about_query, const char *what)
+{
+    const struct metric_reading *m = &x->canary->readings.items[index];
+    const struct node *query =
+        m->template && is_about_query ? node_at(m->template->root, "spec", "query", NULL) : NULL;
+    const char *line = arena_printf(
+        x->arena, "  %s:%u: metric %s: %s", query ? m->template->file : x->canary->file,
+        (query ? query : metric_node(x->canary->object, index))->line, m->name, or_no_memory(what));
+
+    if (line && strstr(strbuf_str(x->out) + x->start, line))
+        return;
+    quote_line(x->out, or_no_memory(line));
+    strbuf_addc(x->out, '\n');
+}
+
+static void add_metric(const struct causes *x, const struct findings *all, uint32_t index,
+                       bool is_culprit)
+{
+    const struct metric_reading *m = &x->canary->readings.items[index];
+    const size_t before = x->out->len;
+
+    if (m->fault)
+        add_line(x, index, true, m->fault);
+    for (size_t i = 0; i < all->count; i++) {
+        const struct finding *f = &all->items[i];
+
+        if (f->severity == SEVERITY_INFO || !finding_is_about_metric(x->arena, f, x->spec, index) ||
+            (f->rule == CM417 && deviates(x->spec, REFUSE_BAD_QUERY)))
+            continue;
+        add_line(x, index, !finding_is_about_item(x->arena, f, "metrics", index),
+                 arena_printf(x->arena, "%s%s%s [%s]", f->what, f->hint ? "; " : "",
+                              or_default(f->hint, ""), check_rules[f->rule].id));
+    }
+    if (x->out->len > before || !(is_culprit || m->template))
+        return;
+    if (m->template)
+        add_line(x, index, true, "its query is here");
+    add_line(x, index, false, "its bounds and its window are here");
+}
+
+void suite_tell_causes(struct player *p, struct test_case *c, const struct scenario_canary *canary,
+                       const struct spec *spec, const struct metric_reading *culprit)
+{
+    const struct metric_readings *all = &canary->readings;
+    const struct causes x = {arena_new_small(0), &c->report, canary, spec, c->report.len};
+    const uint32_t count = all->count == spec->analysis.metric_count ? (uint32_t)all->count : 0;
+    cJSON *object = node_to_json(canary->object);
+    struct check *check =
+        x.arena ? policy_check_new(object, p->suite->options.provider, p->schemas) : NULL;
+
+    if (check) {
+        for (uint32_t i = 0; i < count; i++)
+            policy_check_add(check, x.arena, &spec->analysis, i, all->items[i].template);
+        check_finish(check);
+        for (uint32_t i = 0; i < count; i++)
+            if (culprit ? culprit == &all->items[i] : all->items[i].how == READ_EVALUATED)
+                add_metric(&x, check_findings(check), i, culprit != NULL);
+    }
+    check_free(check);
+    json_free(object);
+    arena_free(x.arena);
+}
