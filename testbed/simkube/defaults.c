@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/base64.h"
+
 static void set_int(cJSON *o, const char *name, int64_t value)
 {
     if (!json_get(o, name))
@@ -361,27 +363,6 @@ static void binding_defaults(cJSON *tree)
     }
 }
 
-/* Base64 of a secret's stringData. */
-static void add_base64(struct strbuf *b, const char *s)
-{
-    static const char alphabet[] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    size_t len = strlen(s);
-
-    for (size_t i = 0; i < len; i += 3) {
-        uint32_t n = (uint32_t)(unsigned char)s[i] << 16;
-
-        if (i + 1 < len)
-            n |= (uint32_t)(unsigned char)s[i + 1] << 8;
-        if (i + 2 < len)
-            n |= (uint32_t)(unsigned char)s[i + 2];
-        strbuf_addc(b, alphabet[n >> 18]);
-        strbuf_addc(b, alphabet[n >> 12 & 63]);
-        strbuf_addc(b, i + 1 < len ? alphabet[n >> 6 & 63] : '=');
-        strbuf_addc(b, i + 2 < len ? alphabet[n & 63] : '=');
-    }
-}
-
 static void secret_defaults(cJSON *tree)
 {
     cJSON *plain = json_get(tree, "stringData"), *item;
@@ -393,7 +374,7 @@ static void secret_defaults(cJSON *tree)
 
         if (!cJSON_IsString(item))
             continue;
-        add_base64(&b, item->valuestring);
+        base64_add(&b, item->valuestring, strlen(item->valuestring));
         json_set_str(json_child_object(tree, "data"), item->string, strbuf_str(&b));
         strbuf_release(&b);
     }

@@ -11,6 +11,7 @@
 #include "tools/report/fonts.h"
 #include "tools/report/page.h"
 #include "tools/report/picture.h"
+#include "adapters/base/base64.h"
 #include "adapters/store/store.h"
 #include "tests/support/suite.h"
 
@@ -230,14 +231,17 @@ END_TEST
 
 START_TEST(base64_is_that_of_rfc_4648)
 {
-    static const char *const pairs[][2] = {{"", ""},
-                                           {"f", "Zg=="},
-                                           {"fo", "Zm8="},
-                                           {"foo", "Zm9v"},
-                                           {"foob", "Zm9vYg=="},
-                                           {"fooba", "Zm9vYmE="},
-                                           {"foobar", "Zm9vYmFy"},
-                                           {"\xff\xfe\xfd", "//79"}};
+    static const char *const pairs[][2] = {
+        {"", ""},
+        {"f", "Zg=="},
+        {"fo", "Zm8="},
+        {"foo", "Zm9v"},
+        {"foob", "Zm9vYg=="},
+        {"fooba", "Zm9vYmE="},
+        {"foobar", "Zm9vYmFy"},
+        {"a text that is longer than one piece of 48 bytes!",
+         "YSB0ZXh0IHRoYXQgaXMgbG9uZ2VyIHRoYW4gb25lIHBpZWNlIG9mIDQ4IGJ5dGVzIQ=="},
+        {"\xff\xfe\xfd", "//79"}};
 
     for (size_t i = 0; i < sizeof pairs / sizeof *pairs; i++) {
         struct strbuf b = STRBUF_INIT;

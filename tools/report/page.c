@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/base/base64.h"
 #include "adapters/base/quote.h"
 #include "adapters/store/sql.h"
 #include "engine/num.h"
@@ -41,26 +42,6 @@ void words_add_own(struct strbuf *out, const char *text)
     strbuf_adds(out, turns ? "\u2068" : "");
     strbuf_adds(out, text);
     strbuf_adds(out, turns ? "\u2069" : "");
-}
-
-void base64_add(struct strbuf *out, const char *bytes, size_t len)
-{
-    static const char letters[] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-    for (size_t i = 0; i < len; i += 3) {
-        unsigned long v = 0;
-        char four[4];
-        for (size_t k = 0; k < 3; k++)
-            v = v << 8 | (i + k < len ? (unsigned char)bytes[i + k] : 0);
-        for (int k = 0; k < 4; k++)
-            four[k] = letters[v >> (18 - 6 * k) & 63];
-        if (i + 1 >= len)
-            four[2] = '=';
-        if (i + 2 >= len)
-            four[3] = '=';
-        strbuf_add(out, four, 4);
-    }
 }
 
 /* ---- templates ---- */

@@ -43,6 +43,5 @@ void html_add(struct strbuf *out, const char *text);
 void html_add_own(struct strbuf *out, const char *text);
 /* The same in a sentence that html_add will write, or that stands where no tags can. */
 void words_add_own(struct strbuf *out, const char *text);
-void base64_add(struct strbuf *out, const char *bytes, size_t len);
 
 #endif
