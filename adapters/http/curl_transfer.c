@@ -550,6 +550,11 @@ long transfer_port(const struct transfer *t)
     return port;
 }
 
+bool transfer_tls_is_ours(const char *ssl_version)
+{
+    return ssl_version && strstr(ssl_version, "OpenSSL/" OPENSSL_MSTR(OPENSSL_VERSION_MAJOR) ".");
+}
+
 /*
  * libcurl has no way to send one on a connection that transfers use. Between two frames it may be
  * written beside libcurl, and a connection on which nothing moved for seconds is between two
@@ -563,6 +568,8 @@ int transfer_ping(const struct transfer *t)
     const unsigned char *protocol = NULL;
     unsigned len = 0;
 
+    if (!transfer_tls_is_ours(curl_version_info(CURLVERSION_NOW)->ssl_version))
+        return -ENOTSUP;
     if (curl_easy_getinfo(t->easy, CURLINFO_TLS_SSL_PTR, &tls) != CURLE_OK || !tls ||
         tls->backend != CURLSSLBACKEND_OPENSSL || !tls->internals)
         return -ENOTSUP;

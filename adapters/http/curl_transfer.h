@@ -62,6 +62,11 @@ bool transfer_was_redirected(const struct transfer *t, const struct http_respons
 int transfer_status(const struct transfer *t);
 /* Our port of its connection, 0 while there is none. */
 long transfer_port(const struct transfer *t);
+/*
+ * Whether a libcurl that names this TLS library uses the OpenSSL that we link. Apple's reports
+ * OpenSSL's backend too, but its connections are LibreSSL's, and would crash our OpenSSL.
+ */
+bool transfer_tls_is_ours(const char *ssl_version);
 /* Send a ping over its connection: 0, or -ENOTSUP where that is not HTTP/2 over OpenSSL. */
 int transfer_ping(const struct transfer *t);
 void transfer_end(struct transfer *t);

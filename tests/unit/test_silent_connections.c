@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/http/curl_transfer.h"
 #include "adapters/http/loop.h"
 #include "adapters/http/server.h"
 #include "adapters/kube/client.h"
@@ -448,12 +449,22 @@ START_TEST(who_asks_at_once_shares_one_run_of_a_plugin)
 }
 END_TEST
 
+START_TEST(another_tls_library_gets_no_ping)
+{
+    ck_assert(transfer_tls_is_ours(curl_version_info(CURLVERSION_NOW)->ssl_version));
+    ck_assert(!transfer_tls_is_ours("(SecureTransport) LibreSSL/3.3.6"));
+    ck_assert(!transfer_tls_is_ours("OpenSSL/1.1.1w"));
+    ck_assert(!transfer_tls_is_ours(NULL));
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("silent connections", .setup = setup, .teardown = teardown),
     TEST(a_request_that_times_out_in_silence_takes_its_connection_along),
     TEST(silence_is_found_before_a_request_times_out),
     TEST(a_silent_stream_ends_when_nobody_answers),
     TEST(a_connection_that_was_reset_gets_no_ping),
+    TEST(another_tls_library_gets_no_ping),
     TEST(each_stream_has_its_own_fate),
     TEST(a_silent_stream_of_http1_is_ended_in_order),
     TEST(a_renewed_certificate_is_shown_at_once),
