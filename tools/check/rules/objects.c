@@ -55,15 +55,19 @@ static bool service_name(struct check *c, const struct canary_view *v, const cha
 
 /* ---- ports ---- */
 
-/* What an API server wants of the name of a port: letters in it, and 15 characters at most. */
-static bool is_port_name(const char *name)
+/* Any DNS label will do, such as the 80-8080 that `kubectl create service` writes. */
+static bool is_service_port_name(const char *name)
 {
-    static const char letters[] = "abcdefghijklmnopqrstuvwxyz";
     size_t len = strlen(name);
 
-    return len <= 15 && strpbrk(name, letters) != NULL && name[0] != '-' && name[len - 1] != '-' &&
-           strstr(name, "--") == NULL &&
-           name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-")] == '\0';
+    return len <= 63 && name[0] != '-' && name[len - 1] != '-' &&
+           strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-") == len;
+}
+
+static bool is_container_port_name(const char *name)
+{
+    return is_service_port_name(name) && strlen(name) <= 15 &&
+           strpbrk(name, "abcdefghijklmnopqrstuvwxyz") != NULL && strstr(name, "--") == NULL;
 }
 
 /* A target port of 0, or "0", is none: Flagger writes it into Canaries that it gives a finalizer.
@@ -72,23 +76,26 @@ static bool wrong_port(struct check *c, const struct canary_view *v)
 {
     const struct node *name = node_get(v->service, "portName"),
                       *target = node_get(v->service, "targetPort");
-    const char *texts[] = {node_text(name), node_text(target)};
-    const struct node *nodes[] = {name, target};
-    static const char *const paths[] = {".spec.service.portName", ".spec.service.targetPort"};
+    const char *port_name = node_text(name), *target_name = node_text(target);
     bool found = false;
 
-    for (size_t i = 0; i < 2; i++) {
-        if (*texts[i] == '\0' || is_port_name(texts[i]) || (i == 1 && strcmp(texts[i], "0") == 0))
-            continue;
+    if (*port_name && !is_service_port_name(port_name)) {
         found = true;
-        check_find(c, CM621, nodes[i], paths[i],
+        check_find(c, CM621, name, ".spec.service.portName",
+                   "lower case letters, digits and '-', at most 63 characters",
+                   "'%.60s' is not a name for a port: the server refuses the Services", port_name);
+    }
+    if (*target_name && strcmp(target_name, "0") != 0 && !is_container_port_name(target_name)) {
+        found = true;
+        check_find(c, CM621, target, ".spec.service.targetPort",
                    "lower case letters, digits and '-', with a letter, at most 15 characters",
-                   "'%.60s' is not a name for a port: the server refuses the Services", texts[i]);
+                   "'%.60s' is not a name for a port: the server refuses the Services",
+                   target_name);
     }
     if (target && target->kind == NODE_INT &&
         (target->u.integer < 0 || target->u.integer > 65535)) {
         found = true;
-        check_find(c, CM621, target, paths[1], "use 1 to 65535",
+        check_find(c, CM621, target, ".spec.service.targetPort", "use 1 to 65535",
                    "%lld is not a port: the server refuses the Services",
                    (long long)target->u.integer);
     }

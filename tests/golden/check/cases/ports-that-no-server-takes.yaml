@@ -7,7 +7,7 @@ spec:
   provider: istio
   targetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}
   service:
-    portName: http-of-the-frontend
+    portName: http_of_the_frontend
     targetPort: 70000
     port: 80
   analysis:
