@@ -94,6 +94,7 @@ CHECK_SCRIPTS := \
 	tests/docs/fields.sh \
 	tests/docs/links.pl \
 	tests/docs/mistakes.sh \
+	tests/docs/readme.sh \
 	tests/docs/shell.sh \
 	tests/fuzz/replay.sh \
 	tests/mesh/verdicts.sh \

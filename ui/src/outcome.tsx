@@ -131,7 +131,7 @@ export function Ladder({ explain }: { explain: NonNullable<Answer["explain"]> })
   return (
     <details open>
       <summary>
-        <h2>The ladder: a good release, step by step</h2>
+        <h2>A good release, step by step</h2>
       </summary>
       <ol class="course">
         {explain.ticks.map((tick) => (

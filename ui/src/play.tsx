@@ -51,7 +51,7 @@ function Findings({ answer }: { answer: Answer }) {
   if (answer.findings.length === 0)
     return answer.why ? null : (
       <p class="soft findings">
-        <Icon shape="good" /> Nothing to mend.
+        <Icon shape="good" /> No findings.
       </p>
     );
   return (

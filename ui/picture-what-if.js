@@ -1,0 +1,19 @@
+// Makes a picture of `coalmine ui CANARY` for a version with 5 % errors: picture-what-if.js COALMINE CANARY PICTURE
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { open, tab } from "./test/browser.js";
+
+const [coalmine, canary, path] = process.argv.slice(2);
+const server = spawn(coalmine, ["ui", canary, "--port", "0"]);
+process.on("exit", () => server.kill());
+const [address] = String(await once(server.stdout, "data")).match(/http:\S+/);
+const browser = await open();
+const page = await tab(browser, { viewport: { width: 1280, height: 905 } });
+await page.goto(address);
+const errors = page.getByRole("slider", { name: "Its errors" });
+await errors.fill("8");
+await errors.blur();
+await page.waitForTimeout(5000); // the chances arrive after the verdict
+await page.screenshot({ path });
+await browser.close();
+server.kill();
