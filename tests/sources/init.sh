@@ -313,7 +313,7 @@ if prometheus --help 2>&1 | grep -q native-histograms; then
     until_true curl -fs "$address/-/ready"
     perl tests/sources/native.pl $(($(date +%s) + 540)) namespace shop pod native-5d4f8b7c9-x2k4p path /items |
         curl -fs -H 'Content-Encoding: snappy' --data-binary @- "$address/api/v1/write"
-    init native && measures success-rate 100 100 && measures duration 200 250 && says 'max: 500'
+    init native && measures success-rate 100 100 && measures duration 200 250 && says 'max: 400'
     strictly audits # its query of the buckets is too long for an address
 fi
 exit $failed

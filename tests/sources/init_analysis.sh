@@ -79,7 +79,7 @@ says '0.50 requests a second today; Prometheus has less than a day of data'
 name=nginx
 sed 's/, namespace: [a-z]*//' tests/golden/init/nginx.yaml | "$coalmine" init - -n shop --prometheus "$address" --queries \
     >"$dir/canary.yaml" 2>"$dir/said"
-count=$(sed -n '/judge-requests.success-rate/,/^spec:/{//!p}' "$dir/canary.yaml" | jq -Rs .)
+count=$(sed -n '/judge-requests.success-rate/,/^    coalmine.dev/{/^      /p}' "$dir/canary.yaml" | jq -Rs .)
 counted() { # SIDE
     cat >"$dir/count.yaml" <<END
 {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop}, spec: {provider: nginx, service: {port: 80},

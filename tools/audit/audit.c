@@ -53,6 +53,16 @@ static const char *find_blindness(const struct whatif_setup *s)
     return "no metric that could be modelled sees errors";
 }
 
+static void note_refusals(struct whatif_setup *s)
+{
+    const struct analysis_spec *a = &s->source.canary.spec.analysis;
+
+    for (uint32_t i = 0; i < a->metric_count; i++)
+        if (a->metrics[i].is_refusal_rate && !a->metrics[i].observe_only)
+            whatif_note(&s->plan.notes, s->arena, "metric " METRIC_REFUSAL_RATE,
+                        "a history holds no 4xx, so it always passes here");
+}
+
 /*
  * Read the Canary of this number as `sweep` would, but without its group. Returns NULL, or why it
  * cannot be modelled. The entry has no name if it could not even be loaded.
@@ -95,6 +105,7 @@ static const char *read_canary(const struct audit *a, struct audit_entry *e, str
     files = (struct whatif_files){s->arena,       &s->manifests,  &s->metrics,
                                   &s->plan.model, &s->plan.notes, NULL};
     whatif_files_metrics(&files, &s->source);
+    note_refusals(s);
     s->load_unknown = !whatif_files_load(&files, &s->source.canary.spec);
     whatif_files_cookie(&files, &s->source.canary);
     if (s->source.canary.spec.weight_by_pods && !spec_knows_pods(&s->source.canary.spec))

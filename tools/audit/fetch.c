@@ -7,6 +7,7 @@
 
 #include "engine/num.h"
 #include "tools/audit/means.h"
+#include "tools/init/prometheus.h"
 
 #define RECENT_PROBES 2      /* tell today's scrape interval */
 #define QUIET_SLOTS 30       /* with under one request each, a gap behind them is no outage ... */
@@ -130,21 +131,6 @@ static void find_kind(struct fetching *f)
 /* What is counted in the series of a selector. */
 enum counting { COUNTERS, BUCKETS, NATIVE_COUNT, NATIVE_SUM, NATIVE_BUCKETS };
 
-/* A native histogram has no fixed buckets, so the server cuts it at these milliseconds. */
-static void add_native_buckets(struct strbuf *out, const char *sum, double unit_ms)
-{
-    static const int bounds_ms[] = {5,   10,  25,   50,   100,  150,  200,  250,   300,  400,
-                                    500, 750, 1000, 1500, 2000, 3000, 5000, 10000, 30000};
-
-    strbuf_addf(out, "(label_replace(histogram_count(%s), \"le\", \"+Inf\", \"\", \"\")", sum);
-    for (size_t i = 0; i < sizeof bounds_ms / sizeof *bounds_ms; i++)
-        strbuf_addf(out,
-                    " or label_replace(histogram_count(%s) * histogram_fraction(-Inf, %g, %s), "
-                    "\"le\", \"%g\", \"\", \"\")",
-                    sum, bounds_ms[i] / unit_ms, sum, bounds_ms[i] / unit_ms);
-    strbuf_addc(out, ')');
-}
-
 /*
  * The requests of exactly one slot. Prometheus takes a rate between the first and the last sample
  * of a range, so the range is one scrape longer. VictoriaMetrics adds the sample before by itself.
@@ -177,7 +163,7 @@ static const char *query_of(const struct fetching *f, const struct plan *plan, c
     if (arena_failed(f->arena))
         return NULL;
     if (counting == NATIVE_BUCKETS)
-        add_native_buckets(&out, sum, plan->series->bucket_unit_ms);
+        prometheus_add_native_buckets(&out, sum, plan->series->bucket_unit_ms);
     else if (counting == NATIVE_COUNT || counting == NATIVE_SUM)
         strbuf_addf(&out, "histogram_%s(%s)", counting == NATIVE_SUM ? "sum" : "count", sum);
     else

@@ -96,6 +96,15 @@ static void advise_pods(struct advice *a)
                app->autoscaler->name);
 }
 
+static bool lacks_buckets(const struct judging *j)
+{
+    for (size_t i = 0; i < j->tail.count; i++)
+        if (j->tail.bounds[i].ms >= 2 * j->duration_ms && j->tail.bounds[i].ms < j->duration_max_ms)
+            return false;
+    return j->has_tail && !j->requests.duration_is_native && j->duration_ms >= 50 &&
+           j->duration_max_ms > 4 * j->duration_ms;
+}
+
 static void advise_metrics(struct advice *a)
 {
     const struct judging *j = &a->app->judging;
@@ -112,8 +121,7 @@ static void advise_metrics(struct advice *a)
         advise(a, LATER, d, NULL,
                "it had no request in the last %s, and no check passes without; add a load test",
                j->window);
-    if (j->tried && !j->requests.is_mean && !j->requests.duration_is_native &&
-        j->duration_ms >= 50 && j->duration_max_ms > 4 * j->duration_ms)
+    if (lacks_buckets(j))
         advise(a, LATER, d, NULL,
                "%s has no bucket between %.0f and %.0f ms, so a version that is %.0f times as slow "
                "may pass; add buckets there",

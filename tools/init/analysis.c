@@ -1,190 +1,35 @@
 #include "tools/init/analysis.h"
 
-#include "adapters/metrics/query_window.h"
-#include "engine/duration.h"
-#include "sim/stat.h"
-#include "tools/init/counters.h"
+#include "tools/init/forecast.h"
 
-#define MINUTE_MS ((ms_t)60000)
-#define HOUR_MS (60 * MINUTE_MS)
-#define DEADLINE_MS (10 * MINUTE_MS) /* the default of progressDeadlineSeconds */
+#define COUNT(table) (sizeof(table) / sizeof *(table))
+#define RELEASE_MS (30 * MINUTE_MS) /* the longest release that may pay for the budget */
 
-/* The default budget of `audit`, and the longest release that may pay for it. */
-#define STOPPED_MOST 0.02
-#define CATCH_ERRORS 0.05
-#define CAUGHT_LEAST 0.95
-#define RELEASE_MS (30 * MINUTE_MS)
-
-#define ERRORS_LEAST 0.001 /* an hour without errors does not prove that there are none */
-#define SLOW_SHARE 0.001   /* of a healthy version's requests, beyond twice its 99th percentile */
-#define REQUESTS_MOST 2000 /* with more in one verdict, chance hardly matters */
-#define HALF_HOURS_A_DAY 48
+/* Parts of the budget. The rest is left for errors, whose bursts are not measured. */
+#define STOPPED_BY_LATENCY 0.003
+#define STOPPED_BY_REFUSALS 0.001
 
 enum {
-    THRESHOLD = 3,
-    ITERATIONS = 5,
-    BOUND_LEAST = 96, /* a lower one would admit the errors that must be caught */
+    BOUND_LEAST = 96,      /* a lower one would admit the errors that must be caught */
+    DISASTER_PERCENT = 50, /* a cold start stays below this share of errors */
+    DISASTER_FACTOR_LEAST = 10,
+    REFUSED_MARGIN = 20, /* percent, like the next two */
+    REFUSED_STEP = 5,
+    REFUSED_MOST = 90,
 };
 
-/* ---- the traffic ---- */
+/* ---- errors, steps and waits ---- */
 
-static bool ask_week(struct search *s, const char *function, const char *rate, double *ret_value)
+static bool is_quick(const struct app *app, const struct analysis *a)
 {
-    return search_value(s, arena_printf(s->app->all->arena, "%s(%s)[7d:30m])", function, rate),
-                        "30m", ret_value);
+    return forecast_release_ms(app, a, app->judging.traffic.usual) <= RELEASE_MS;
 }
-
-struct traffic traffic_ask(struct search *s, const struct requests *trial, const char *window)
-{
-    struct arena *arena = s->app->all->arena;
-    const char *rate = arena_printf(
-        arena, "%s(sum(rate(%s[{{ interval }}])))", trial->is_native ? "histogram_count" : "",
-        prometheus_selector(arena, trial->counter, "", trial->matchers));
-    struct traffic t = {0};
-    double points = 0;
-
-    t.has_days = ask_week(s, "count_over_time(", rate, &points) && points >= HALF_HOURS_A_DAY &&
-                 ask_week(s, "quantile_over_time(0.5, ", rate, &t.usual) &&
-                 ask_week(s, "quantile_over_time(0.02, ", rate, &t.quiet);
-    if (t.has_days) {
-        /* A service for office hours is idle most of the time. */
-        t.is_known = t.usual > 0 || ask_week(s, "avg_over_time(", rate, &t.usual);
-        return t;
-    }
-    t.is_known =
-        search_value(s, arena_printf(arena, "avg_over_time((%s)[1h:{{ interval }}])", rate), window,
-                     &t.usual) ||
-        search_value(s, rate, window, &t.usual);
-    t.quiet = t.usual / 5;
-    return t;
-}
-
-/* ---- what an analysis comes to ---- */
-
-static ms_t interval_ms(const struct app *app)
-{
-    return query_span_ms(app->judging.interval);
-}
-
-static bool has_steps(const struct app *app)
-{
-    return app->by_pods || app_has_weights(app);
-}
-
-/* A single step gets two checks, so that one lucky check never promotes. */
-static size_t passes_of(const struct app *app, const struct analysis *a)
-{
-    const size_t steps = app->step_count - a->first_step;
-
-    return !has_steps(app) ? ITERATIONS : steps > 1 ? steps : 2;
-}
-
-/* The requests that the new version gets in one interval, at the n-th check that must pass. */
-static double per_check(const struct app *app, const struct analysis *a, size_t n, double rps)
-{
-    const size_t step =
-        a->first_step + n < app->step_count ? a->first_step + n : app->step_count - 1;
-    const int32_t weight = app->steps[step];
-    const int32_t share = app->by_pods && app->pods > 0
-                              ? pod_split_percent(pod_split_of(app->pods, app->split, weight))
-                              : weight;
-
-    return rps * share / 100 * (double)interval_ms(app) / 1000;
-}
-
-/* On average, the last request comes in the middle of an interval. */
-static double checks_for_verdict(const struct app *app, const struct analysis *a, size_t n,
-                                 double rps)
-{
-    const double requests = per_check(app, a, n, rps);
-
-    if (a->gather == 0 || requests >= a->gather)
-        return 1;
-    return requests > 1e-6 ? a->gather / requests + 0.5 : 1e6;
-}
-
-/* The new pods start, the old ones are replaced, and the users return to the primary. */
-static int ticks_beside_checks(const struct app *app)
-{
-    return 2 + !app->wishes->in_place + !has_steps(app) + (app_has_weights(app) && app->autoscaler);
-}
-
-static ms_t usual_ms(const struct app *app, const struct analysis *a)
-{
-    double ticks = ticks_beside_checks(app);
-
-    for (size_t n = 0; n < passes_of(app, a); n++)
-        ticks += checks_for_verdict(app, a, n, app->judging.traffic.usual);
-    return (ms_t)(ticks + 0.5) * interval_ms(app);
-}
-
-/* Each verdict and both waits for pods end just before their limits, and two checks fail. */
-static ms_t longest_ms(const struct app *app, const struct analysis *a)
-{
-    const bool may_wait = app->judging.metrics != METRICS_NONE;
-    const ms_t verdict_ms = a->gather > 0 ? a->max_wait_ms
-                            : may_wait    ? DEADLINE_MS
-                                          : interval_ms(app);
-
-    return (ms_t)(passes_of(app, a) + THRESHOLD - 1) * verdict_ms + 2 * DEADLINE_MS +
-           ticks_beside_checks(app) * interval_ms(app);
-}
-
-static double usual_errors(const struct judging *j)
-{
-    const double errors = j->success < j->success_min ? 0 : 1 - j->success / 100;
-
-    return errors > ERRORS_LEAST ? errors : ERRORS_LEAST;
-}
-
-/* The chance that a release is rolled back, if each verdict has so many requests. */
-static double stop_chance(const struct app *app, const struct analysis *a, uint64_t requests,
-                          double errors, double slow)
-{
-    const uint64_t allowed = requests * (uint64_t)(100 - a->success_min) / 100;
-    const double passes = stat_binomial_cdf(allowed, requests, errors) *
-                          stat_binomial_cdf(requests / 100, requests, slow);
-
-    return 1 - stat_binomial_cdf(THRESHOLD - 1, passes_of(app, a) + THRESHOLD - 1, 1 - passes);
-}
-
-/*
- * A verdict has more requests by day than by night, and 199 of them allow no more errors than 100.
- * So each figure is the worst one between quiet and busy hours.
- */
-struct risk {
-    double stopped, caught;
-};
-
-static struct risk risk_of(const struct app *app, const struct analysis *a, double more_errors)
-{
-    const struct judging *j = &app->judging;
-    const double errors = usual_errors(j), bad = errors + more_errors * (1 - errors);
-    const double slow = j->duration_max_ms > 0 && !j->requests.is_mean ? SLOW_SHARE : 0;
-    const double quiet = per_check(app, a, 0, j->traffic.quiet);
-    const double busy = a->gather + 2 * per_check(app, a, APP_STEPS_MAX, j->traffic.usual);
-    const uint64_t most = busy < REQUESTS_MOST ? (uint64_t)busy : REQUESTS_MOST;
-    const uint64_t least = quiet >= REQUESTS_MOST ? REQUESTS_MOST : (uint64_t)quiet;
-    struct risk worst = {0, 1};
-
-    for (uint64_t n = least > (uint64_t)a->gather ? least : (uint64_t)a->gather; n <= most;
-         n += 1 + n / 200) {
-        const double stopped = stop_chance(app, a, n, errors, slow);
-        const double caught = stop_chance(app, a, n, bad, 0);
-
-        worst.stopped = stopped > worst.stopped ? stopped : worst.stopped;
-        worst.caught = caught < worst.caught ? caught : worst.caught;
-    }
-    return worst;
-}
-
-/* ---- the choice ---- */
 
 /* Lower the bound as far as healthy versions need. False if that is not enough. */
 static bool loosen(const struct app *app, struct analysis *a)
 {
     a->success_min = app->judging.success_min;
-    while (risk_of(app, a, 0).stopped > STOPPED_MOST) {
+    while (forecast_error_risk(app, a, 0).most > STOPPED_MOST) {
         if (a->success_min <= BOUND_LEAST)
             return false;
         a->success_min--;
@@ -198,8 +43,8 @@ static bool find_within_budget(const struct app *app, int gather, struct analysi
     for (size_t first = 0; first < app->step_count; first++) {
         struct analysis a = {.first_step = first, .gather = gather};
 
-        if (usual_ms(app, &a) <= RELEASE_MS && loosen(app, &a) &&
-            risk_of(app, &a, CATCH_ERRORS).caught >= CAUGHT_LEAST) {
+        if (is_quick(app, &a) && loosen(app, &a) &&
+            forecast_error_risk(app, &a, CATCH_ERRORS).least >= CAUGHT_LEAST) {
             *ret = a;
             return true;
         }
@@ -213,84 +58,176 @@ static struct analysis best_effort(const struct app *app)
     struct analysis a = {.first_step = app->step_count - 1};
 
     for (a.gather = 100; a.gather > 1; a.gather--)
-        if (usual_ms(app, &a) <= RELEASE_MS && loosen(app, &a))
+        if (is_quick(app, &a) && loosen(app, &a))
             return a;
     a.success_min = app->judging.success_min;
     return a;
 }
 
-/* Long enough for a quiet night, within reason, and several times the usual wait in any case. */
+/* Several times the usual wait. It lasts through a night, and through two hours of another lull. */
 static ms_t choose_max_wait(const struct app *app, const struct analysis *a)
 {
-    static const ms_t limits[] = {DEADLINE_MS, 30 * MINUTE_MS, HOUR_MS, 2 * HOUR_MS, 6 * HOUR_MS};
+    static const ms_t limits[] = {DEADLINE_MS, 30 * MINUTE_MS, HOUR_MS,
+                                  2 * HOUR_MS, 6 * HOUR_MS,    12 * HOUR_MS};
     const struct traffic *t = &app->judging.traffic;
-    const double usual = checks_for_verdict(app, a, 0, t->usual) * (double)interval_ms(app);
-    const double quiet = checks_for_verdict(app, a, 0, t->quiet) * (double)interval_ms(app);
 
-    for (size_t i = 0; i < sizeof limits / sizeof *limits; i++)
-        if ((double)limits[i] >= 4 * usual &&
-            ((double)limits[i] >= 1.5 * quiet || limits[i] >= 2 * HOUR_MS))
+    for (size_t i = 0; i < COUNT(limits); i++) {
+        const bool lasts_a_lull =
+            limits[i] >= forecast_wait_ms(app, a, t->quiet) * 3 / 2 || limits[i] >= 2 * HOUR_MS;
+        const bool lasts_a_night =
+            !t->has_nights || limits[i] >= 2 * forecast_wait_ms(app, a, t->night);
+
+        if (limits[i] >= 4 * forecast_wait_ms(app, a, t->usual) && lasts_a_lull && lasts_a_night)
             return limits[i];
+    }
     return 24 * HOUR_MS;
 }
 
-void analysis_choose(struct app *app)
+static struct analysis choose_gathering(const struct app *app)
 {
     static const int gathers[] = {100, 200, 400, 50};
-    struct judging *j = &app->judging;
-    struct analysis *a = &app->analysis;
+    struct analysis a;
     bool found = false;
 
-    *a = (struct analysis){.success_min = j->success_min};
-    if (!j->tried || !j->traffic.is_known || j->metrics == METRICS_NONE || !has_steps(app))
-        return;
-    for (size_t i = 0; i < sizeof gathers / sizeof *gathers && !found; i++)
-        found = find_within_budget(app, gathers[i], a);
+    for (size_t i = 0; i < COUNT(gathers) && !found; i++)
+        found = find_within_budget(app, gathers[i], &a);
     if (!found)
-        *a = best_effort(app);
-    a->max_wait_ms = choose_max_wait(app, a);
+        a = best_effort(app);
+    a.max_wait_ms = choose_max_wait(app, &a);
+    return a;
 }
 
-/* ---- the summary ---- */
-
-/* The smallest whole percentage of added errors that is stopped often enough. */
-static int least_caught(const struct app *app)
+static int choose_disaster(int success_min)
 {
-    int percent = 1;
+    const int allowed = 100 - success_min, factor = (DISASTER_PERCENT + allowed - 1) / allowed;
 
-    while (percent < 100 && risk_of(app, &app->analysis, percent / 100.0).caught < CAUGHT_LEAST)
-        percent++;
-    return percent;
+    return factor > DISASTER_FACTOR_LEAST ? factor : DISASTER_FACTOR_LEAST;
 }
 
-static void add_verdict(const struct app *app, struct strbuf *out)
+/* ---- latency ---- */
+
+struct latency {
+    int percentile;
+    double max_ms;
+    double stopped; /* good releases, beside those that errors stop */
+    int slowdown;   /* the smallest that is stopped; 0 = none is known */
+};
+
+static int least_slowdown(const struct app *app, const struct latency *l)
+{
+    static const int slowdowns[] = {CATCH_SLOWDOWN, 4, 5, 7, 10, 20, 50};
+
+    for (size_t i = 0; i < COUNT(slowdowns); i++) {
+        const struct version slower = {
+            .slow = tail_slower_than(&app->judging.tail, l->max_ms / slowdowns[i]),
+            .percentile = l->percentile};
+
+        if (forecast_risk(app, &app->analysis, slower).least >= CAUGHT_LEAST)
+            return slowdowns[i];
+    }
+    return 0;
+}
+
+static struct latency latency_of(const struct app *app, size_t percentile,
+                                 const struct tail_bound *bound, double by_errors)
+{
+    struct latency l = {.percentile = tail_percentiles[percentile], .max_ms = bound->ms};
+    const struct version healthy = {forecast_errors(app, 0), bound->slower, l.percentile};
+
+    l.stopped =
+        forecast_risk(app, &app->analysis, healthy).most - by_errors + bound->broken[percentile];
+    l.slowdown = least_slowdown(app, &l);
+    return l;
+}
+
+/* `l` has a lower percentile than `best`, or the same one and a higher bound. */
+static bool is_better(const struct latency *l, const struct latency *best, double allowance)
+{
+    if (best->stopped > allowance)
+        return l->stopped <= allowance || l->stopped < best->stopped - STOPPED_BY_LATENCY;
+    if (l->stopped > allowance || l->slowdown == 0)
+        return false;
+    if (l->slowdown == CATCH_SLOWDOWN && l->percentile == best->percentile)
+        return true;
+    return best->slowdown == 0 || l->slowdown < best->slowdown;
+}
+
+/* Good releases come first, then the smallest slowdown, the highest percentile and the most room.
+ */
+static void choose_latency(struct app *app)
+{
+    struct judging *j = &app->judging;
+    const double by_errors = forecast_error_risk(app, &app->analysis, 0).most;
+    const double left = STOPPED_MOST - by_errors;
+    const double allowance = left > 0 && left < STOPPED_BY_LATENCY ? left : STOPPED_BY_LATENCY;
+    struct latency best = {0};
+
+    for (size_t p = 0; p < TAIL_PERCENTILES; p++)
+        for (size_t i = 0; i < j->tail.count; i++) {
+            struct latency l;
+
+            if (!tail_has_room(&j->tail, i, tail_percentiles[p]))
+                continue;
+            l = latency_of(app, p, &j->tail.bounds[i], by_errors);
+            if (best.percentile == 0 || is_better(&l, &best, allowance))
+                best = l;
+            if (l.stopped <= allowance && l.slowdown != CATCH_SLOWDOWN)
+                break;
+        }
+    j->requests.percentile = best.percentile;
+    j->duration_max_ms = best.max_ms;
+    app->analysis.slowdown = best.slowdown;
+    app->analysis.stopped_by_latency = best.stopped;
+}
+
+/* ---- 4xx ---- */
+
+/* The primary excuses a high share. So good releases are lost only while it is near the bound. */
+static double stopped_by_refusals(const struct app *app, int bound)
 {
     const struct traffic *t = &app->judging.traffic;
-    const int caught = least_caught(app);
+    const uint64_t requests = forecast_requests(app, &app->analysis);
+    double stopped = 0, total = 0;
 
-    strbuf_addf(out, "  traffic     %.*f requests a second %s\n", t->usual < 10 ? 2 : 0, t->usual,
-                t->has_days ? "are usual" : "today; Prometheus has less than a day of data");
-    strbuf_addf(out,
-                "  verdict     after %d request%s; stops 95 %% of the versions with %d %% errors\n",
-                app->analysis.gather, app->analysis.gather == 1 ? "" : "s", caught);
-    if (caught > (int)(100 * CATCH_ERRORS + 0.5))
-        strbuf_addf(out,
-                    "              errors below %d %% may get through; a load test would help\n",
-                    caught);
+    for (size_t i = 0; i < TRAFFIC_SLOTS; i++)
+        if (t->all[i] > 0) {
+            const double within = forecast_within(requests, bound, t->refused[i] / t->all[i]);
+
+            stopped += t->all[i] * forecast_stopped(app, &app->analysis, (1 - within) * within);
+            total += t->all[i];
+        }
+    return total > 0 ? stopped / total : 0;
 }
 
-void analysis_add_summary(const struct app *app, struct strbuf *out)
+/* The bound is a margin above twice the ordinary share, or above halfway from there to the top. */
+static int choose_refused_max(const struct app *app)
 {
-    const struct analysis *a = &app->analysis;
-    const bool depends = a->gather == 0 && app->judging.metrics != METRICS_NONE;
+    const double percent = 100 * traffic_ordinary_refusals(&app->judging.traffic);
+    const double halfway = (percent + REFUSED_MOST - REFUSED_MARGIN) / 2;
+    const double least = REFUSED_MARGIN + (2 * percent < halfway ? 2 * percent : halfway);
 
+    for (int bound = REFUSED_MARGIN; percent >= 0 && bound <= REFUSED_MOST; bound += REFUSED_STEP)
+        if (bound > least && stopped_by_refusals(app, bound) <= STOPPED_BY_REFUSALS)
+            return bound;
+    return 0;
+}
+
+/* ---- the whole ---- */
+
+void analysis_choose(struct app *app)
+{
+    const struct judging *j = &app->judging;
+    struct analysis *a = &app->analysis;
+
+    *a = (struct analysis){.success_min = j->success_min};
+    if (!j->tried || j->metrics == METRICS_NONE)
+        return;
+    if (j->traffic.is_known && app_has_steps(app))
+        *a = choose_gathering(app);
+    a->disaster = choose_disaster(a->success_min);
+    if (j->has_tail)
+        choose_latency(app);
+    /* Without steps only tests reach the new version, and their 4xx are not those of users. */
     if (a->gather > 0)
-        add_verdict(app, out);
-    if (a->gather > 0 && app->judging.traffic.usual <= 0)
-        strbuf_adds(out, "  duration    unknown without requests");
-    else
-        strbuf_addf(out, "  duration    %s %s", depends ? "with enough requests" : "usually",
-                    duration_text(usual_ms(app, a)).text);
-    strbuf_addf(out, "; at most %s, which is the timeout for deploy tools\n",
-                duration_text(longest_ms(app, a)).text);
+        a->refused_max = choose_refused_max(app);
 }

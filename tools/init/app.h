@@ -12,6 +12,8 @@
 #include "tools/init/obstacle.h"
 #include "tools/init/prometheus.h"
 #include "tools/init/routes.h"
+#include "tools/init/tail.h"
+#include "tools/init/traffic.h"
 
 enum mesh { MESH_NONE, MESH_ISTIO, MESH_LINKERD, MESH_KUMA };
 
@@ -46,6 +48,8 @@ struct judging {
     bool tried;               /* Prometheus has answered with the next two */
     double success, duration_ms;
     struct traffic traffic;
+    bool has_tail; /* a percentile is judged, which follows from the next one */
+    struct tail tail;
     const char *past, *past_name; /* over which they were measured: "1h", "last hour" */
     bool idle;                    /* it had requests then, but none in the last window */
     const char *cluster;          /* the matcher that selects its cluster; or NULL */

@@ -10,6 +10,7 @@
 #include "adapters/base/words.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/statuses.h"
+#include "engine/duration.h"
 #include "tools/init/probes.h"
 #include "tools/init/series_words.h"
 
@@ -54,7 +55,8 @@ static const char *primary_of(const struct app *app, const char *name)
     return arena_printf(app->all->arena, "%s-primary", name);
 }
 
-const cJSON *search_ask(struct search *s, const char *query, const char *window)
+static const cJSON *ask(struct search *s, struct arena *arena, const char *query,
+                        const char *window, const struct metric_range *range)
 {
     const struct app *app = s->app;
     const struct metric_model model = {.name = app->deployment->name,
@@ -71,12 +73,17 @@ const cJSON *search_ask(struct search *s, const char *query, const char *window)
 
     if (s->error)
         return NULL;
-    query = query ? metric_render(app->all->arena, query, &model, &why) : NULL;
+    query = query && arena ? metric_render(arena, query, &model, &why) : NULL;
     if (query)
-        series = prometheus_ask(s->server, app->all->arena, query, &why);
+        series = prometheus_ask(s->server, arena, query, range, &why);
     if (series == NULL)
-        s->error = why;
+        s->error = or_default(arena_strdup(app->all->arena, why), "out of memory");
     return series;
+}
+
+const cJSON *search_ask(struct search *s, const char *query, const char *window)
+{
+    return ask(s, s->app->all->arena, query, window, NULL);
 }
 
 static bool is_refusal(const char *error)
@@ -88,6 +95,17 @@ const cJSON *search_ask_if_understood(struct search *s, const char *query, const
 {
     struct search trial = *s;
     const cJSON *series = search_ask(&trial, query, window);
+
+    if (trial.error && !is_refusal(trial.error))
+        s->error = trial.error;
+    return series;
+}
+
+const cJSON *search_ask_range(struct search *s, struct arena *arena, const char *query,
+                              const struct metric_range *range)
+{
+    struct search trial = *s;
+    const cJSON *series = ask(&trial, arena, query, duration_text(range->step_ms).text, range);
 
     if (trial.error && !is_refusal(trial.error))
         s->error = trial.error;

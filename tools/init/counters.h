@@ -24,6 +24,9 @@ const cJSON *search_ask(struct search *s, const char *query, const char *window)
 const cJSON *search_ask_if_understood(struct search *s, const char *query, const char *window);
 /* The value of the first of those series; false if there is none. */
 bool search_value(struct search *s, const char *query, const char *window, double *ret_value);
+/* A range, with its step as the interval; NULL if it is refused. The large answer is in `arena`. */
+const cJSON *search_ask_range(struct search *s, struct arena *arena, const char *query,
+                              const struct metric_range *range);
 
 enum { COUNTERS_MAX = 12 };
 

@@ -3,10 +3,7 @@
 
 #include <errno.h>
 
-#include "engine/num.h"
 #include "tools/init/clusters.h"
-
-#define DURATION_MIN_MS 100.0
 
 enum { CANDIDATES_MAX = COUNTERS_MAX + 8 };
 
@@ -69,35 +66,7 @@ static double round_up_ms(double ms)
     return bound;
 }
 
-/*
- * The first bucket's bound from `wanted_ms` on; 0 = there is none. A percentile never exceeds the
- * last finite bound, so that one could never fail.
- */
-static double bucket_bound_ms(struct search *s, const struct requests *r, double wanted_ms)
-{
-    const char *query = arena_printf(
-        s->app->all->arena, "count by (le) (%s)",
-        prometheus_selector(s->app->all->arena, r->duration, "_bucket", r->duration_matchers));
-    const cJSON *buckets = search_ask(s, query, ""), *bucket;
-    double first = 0, last = 0;
-
-    cJSON_ArrayForEach(bucket, buckets)
-    {
-        const char *le = prometheus_label(bucket, "le");
-        double ms;
-
-        if (!le || !num_parse(le, strlen(le), &ms) || !num_is_finite(ms))
-            continue;
-        ms *= r->in_seconds ? 1000 : 1;
-        if (ms >= wanted_ms && (first <= 0 || ms < first))
-            first = ms;
-        last = ms > last ? ms : last;
-    }
-    return first < last ? first : 0;
-}
-
-/* The bound is at least twice today's duration. Where the buckets end too early, the mean serves.
- */
+/* Where the buckets end too early for a percentile, the bound is at least twice the mean. */
 static void try_duration(struct search *s, struct requests trial, struct judging *j)
 {
     struct arena *arena = s->app->all->arena;
@@ -113,14 +82,11 @@ static void try_duration(struct search *s, struct requests trial, struct judging
                 : "no histogram or summary times these requests; export one";
         return;
     }
-    if (!trial.is_mean && !trial.duration_is_native &&
-        search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms)) {
-        const double twice_ms = 2 * j->duration_ms;
-
-        j->duration_max_ms =
-            bucket_bound_ms(s, &trial, twice_ms > DURATION_MIN_MS ? twice_ms : DURATION_MIN_MS);
-    }
-    if (j->duration_max_ms > 0)
+    j->has_tail =
+        !trial.is_mean &&
+        search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms) &&
+        tail_ask(s, &trial, &j->tail);
+    if (j->has_tail)
         return;
     j->requests.is_mean = trial.is_mean = !trial.duration_is_native;
     if (search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms))
@@ -182,7 +148,7 @@ static bool try_requests(struct search *s, const struct requests *found, const s
     j->past_name = past->name;
     j->idle = !ask_success(s, &r, j->window, &lately);
     j->success_min = success_min(j->success);
-    j->traffic = traffic_ask(s, &trial, j->window);
+    traffic_ask(s, &trial, j->window, &j->traffic);
     try_duration(s, trial, j);
     return true;
 }

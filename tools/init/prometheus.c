@@ -27,16 +27,23 @@ static const cJSON *list_of(struct arena *arena, const struct http_response *res
     return NULL;
 }
 
-const cJSON *prometheus_ask(const struct prometheus *server, struct arena *arena, const char *query,
-                            const char **reterr)
+struct metric_range prometheus_last(const struct prometheus *server, int count, int64_t step_ms)
 {
     const int64_t at_ms =
         server->at_ms ? server->at_ms : server->clock->wall_ms(server->clock->self);
-    const struct metric_range instant = {at_ms, at_ms, STEP_MS};
+
+    return (struct metric_range){at_ms - (count - 1) * step_ms, at_ms, step_ms};
+}
+
+const cJSON *prometheus_ask(const struct prometheus *server, struct arena *arena, const char *query,
+                            const struct metric_range *range, const char **reterr)
+{
+    const struct metric_range instant = prometheus_last(server, 1, STEP_MS);
     struct http_response response;
     const cJSON *series = NULL;
-    const char *why = metric_provider_range_response(server->provider, server->http, server->clock,
-                                                     query, &instant, TIMEOUT_MS, arena, &response);
+    const char *why =
+        metric_provider_range_response(server->provider, server->http, server->clock, query,
+                                       range ? range : &instant, TIMEOUT_MS, arena, &response);
 
     if (why)
         *reterr = why;
@@ -62,9 +69,8 @@ const cJSON *prometheus_names(const struct prometheus *server, struct arena *are
     return names;
 }
 
-bool prometheus_value(const cJSON *series, double *ret_value)
+static bool value_of(const cJSON *sample, double *ret_value)
 {
-    const cJSON *sample = cJSON_GetArrayItem(json_get(series, "values"), 0);
     const char *text = cJSON_GetStringValue(cJSON_GetArrayItem(sample, 1));
     double value;
 
@@ -74,7 +80,44 @@ bool prometheus_value(const cJSON *series, double *ret_value)
     return true;
 }
 
+bool prometheus_value(const cJSON *series, double *ret_value)
+{
+    return value_of(cJSON_GetArrayItem(json_get(series, "values"), 0), ret_value);
+}
+
+/* A caching frontend may shift the moments, so each sample goes to the nearest one. */
+void prometheus_values(const cJSON *series, const struct metric_range *range, double *ret_values)
+{
+    const int64_t count = (range->end_ms - range->start_ms) / range->step_ms + 1;
+    const cJSON *sample;
+
+    for (int64_t i = 0; i < count; i++)
+        ret_values[i] = -1;
+    cJSON_ArrayForEach(sample, json_get(series, "values"))
+    {
+        const double at_ms = 1000 * cJSON_GetNumberValue(cJSON_GetArrayItem(sample, 0));
+        const double place = (at_ms - (double)range->start_ms) / (double)range->step_ms + 0.5;
+
+        if (place >= 0 && place < (double)count)
+            (void)value_of(sample, &ret_values[(size_t)place]);
+    }
+}
+
 const char *prometheus_label(const cJSON *series, const char *name)
 {
     return json_str(json_get(series, "metric"), name);
+}
+
+void prometheus_add_native_buckets(struct strbuf *out, const char *sum, double unit_ms)
+{
+    static const int bounds_ms[] = {5,   10,  25,   50,   100,  150,  200,  250,   300,  400,
+                                    500, 750, 1000, 1500, 2000, 3000, 5000, 10000, 30000};
+
+    strbuf_addf(out, "(label_replace(histogram_count(%s), \"le\", \"+Inf\", \"\", \"\")", sum);
+    for (size_t i = 0; i < sizeof bounds_ms / sizeof *bounds_ms; i++)
+        strbuf_addf(out,
+                    " or label_replace(histogram_count(%s) * histogram_fraction(-Inf, %g, %s), "
+                    "\"le\", \"%g\", \"\", \"\")",
+                    sum, bounds_ms[i] / unit_ms, sum, bounds_ms[i] / unit_ms);
+    strbuf_addc(out, ')');
 }

@@ -1,4 +1,4 @@
-/* tools/init/prometheus.h — instant queries whose answers keep their labels. */
+/* tools/init/prometheus.h — queries whose answers keep their labels. */
 #ifndef COALMINE_INIT_PROMETHEUS_H
 #define COALMINE_INIT_PROMETHEUS_H
 
@@ -12,18 +12,25 @@ struct prometheus {
     int64_t at_ms; /* ask as of this time, since 1970; 0 = now */
 };
 
+/* So many moments, of which the last one is now. */
+struct metric_range prometheus_last(const struct prometheus *server, int count, int64_t step_ms);
 /*
  * The series that a query returns, as an array that lives as long as `arena`. Each has its labels
- * under "metric". NULL with *reterr if the server fails.
+ * under "metric". Without `range` it asks about now. NULL with *reterr if the server fails.
  */
 const cJSON *prometheus_ask(const struct prometheus *server, struct arena *arena, const char *query,
-                            const char **reterr);
+                            const struct metric_range *range, const char **reterr);
 /* The names of all metrics, as an array of strings; or NULL with *reterr. */
 const cJSON *prometheus_names(const struct prometheus *server, struct arena *arena,
                               const char **reterr);
 /* The value of one such series. False if it is NULL, or has no finite value. */
 bool prometheus_value(const cJSON *series, double *ret_value);
+/* Its value at each moment of the range; -1 where it has none. `series` may be NULL. */
+void prometheus_values(const cJSON *series, const struct metric_range *range, double *ret_values);
 /* A label of one such series, or NULL. */
 const char *prometheus_label(const cJSON *series, const char *name);
+
+/* A native histogram has no fixed buckets. This query cuts `sum` into series with a label `le`. */
+void prometheus_add_native_buckets(struct strbuf *out, const char *sum, double unit_ms);
 
 #endif

@@ -357,6 +357,8 @@ static void add_judge_queries(const struct app *app, struct strbuf *out)
                      "came.\n");
     for (size_t i = 0; i < count; i++)
         add_judge_query(app, "requests", metrics[i].name, counted, out);
+    if (app->analysis.disaster > 0 && !text_is(side.matchers, r->matchers))
+        add_judge_query(app, "primary", "success-rate", requests_success_query(&side, arena), out);
     if (app->analysis.refused_max > 0 && !text_is(side.matchers, r->matchers))
         add_judge_query(app, "primary", "4xx-rate", requests_refusal_query(&side, arena), out);
 }
@@ -374,6 +376,14 @@ static void add_judge(const struct app *app, const char *metric, const char *wor
     if (a->gather > 0)
         strbuf_addf(out, " gather=%d max-wait=%s", a->gather, duration_text(a->max_wait_ms).text);
     strbuf_addf(out, "%s\n", words);
+}
+
+static const char *success_words(const struct app *app)
+{
+    const char *words = arena_printf(app->all->arena, " disaster=%d%s", app->analysis.disaster,
+                                     writes_queries(app) ? " kind=success-rate" : "");
+
+    return words && app->analysis.disaster > 0 ? words : "";
 }
 
 /* A block of YAML takes any word without quotes. */
@@ -409,11 +419,10 @@ static void add_judging(const struct app *app, struct strbuf *out)
                     (int)app->steps[app->step_count - 1],
                     duration_text(2 * query_span_ms(j->interval)).text);
     if (app->analysis.gather > 0)
-        strbuf_adds(out,
-                    "    # Each check waits until the new version has had so many requests.\n");
+        strbuf_adds(out, "    # A check waits for `gather` requests. `disaster` times the allowed "
+                         "errors roll back at once.\n");
     if (j->metrics == METRICS_QUERIES || app_has_built_in_success_rate(app))
-        add_judge(app, "success-rate", own && app->analysis.gather > 0 ? " kind=success-rate" : "",
-                  out);
+        add_judge(app, "success-rate", success_words(app), out);
     if (j->duration_max_ms > 0)
         add_judge(app, "duration", "", out);
     if (app->analysis.refused_max > 0)

@@ -1,0 +1,149 @@
+#include "tools/init/forecast.h"
+
+#include "adapters/metrics/query_window.h"
+#include "sim/stat.h"
+
+#define ERRORS_LEAST 0.001 /* an hour without errors does not prove that there are none */
+
+enum {
+    THRESHOLD = 3,
+    ITERATIONS = 5,
+    REQUESTS_MOST = 2000,   /* with more in one verdict, chance hardly matters */
+    REQUESTS_OF_LOAD = 100, /* assumed where checks do not wait for users */
+};
+
+/* ---- times ---- */
+
+static ms_t interval_ms(const struct app *app)
+{
+    return query_span_ms(app->judging.interval);
+}
+
+bool app_has_steps(const struct app *app)
+{
+    return app->by_pods || app_has_weights(app);
+}
+
+/* A single step gets two checks, so that one lucky check never promotes. */
+static size_t passes_of(const struct app *app, const struct analysis *a)
+{
+    const size_t steps = app->step_count - a->first_step;
+
+    if (!app_has_steps(app))
+        return ITERATIONS;
+    return steps > 1 ? steps : 2;
+}
+
+/* The requests that the new version gets in one interval, at the n-th check that must pass. */
+static double per_check(const struct app *app, const struct analysis *a, size_t n, double rps)
+{
+    const size_t step =
+        a->first_step + n < app->step_count ? a->first_step + n : app->step_count - 1;
+    const int32_t weight = app->steps[step];
+    const int32_t share = app->by_pods && app->pods > 0
+                              ? pod_split_percent(pod_split_of(app->pods, app->split, weight))
+                              : weight;
+
+    return rps * share / 100 * (double)interval_ms(app) / 1000;
+}
+
+/* On average, the last request comes in the middle of an interval. */
+static double checks_for_verdict(const struct app *app, const struct analysis *a, size_t n,
+                                 double rps)
+{
+    const double requests = per_check(app, a, n, rps);
+
+    if (a->gather == 0 || requests >= a->gather)
+        return 1;
+    return requests > 1e-6 ? a->gather / requests + 0.5 : 1e6;
+}
+
+/* The new pods start, the old ones are replaced, and the users return to the primary. */
+static int ticks_beside_checks(const struct app *app)
+{
+    return 2 + !app->wishes->in_place + !app_has_steps(app) +
+           (app_has_weights(app) && app->autoscaler);
+}
+
+ms_t forecast_wait_ms(const struct app *app, const struct analysis *a, double rps)
+{
+    return (ms_t)(checks_for_verdict(app, a, 0, rps) * (double)interval_ms(app));
+}
+
+ms_t forecast_release_ms(const struct app *app, const struct analysis *a, double rps)
+{
+    double ticks = ticks_beside_checks(app);
+
+    for (size_t n = 0; n < passes_of(app, a); n++)
+        ticks += checks_for_verdict(app, a, n, rps);
+    return (ms_t)(ticks + 0.5) * interval_ms(app);
+}
+
+ms_t forecast_longest_ms(const struct app *app, const struct analysis *a)
+{
+    const ms_t check_ms = app->judging.metrics != METRICS_NONE ? DEADLINE_MS : interval_ms(app);
+    const ms_t verdict_ms = a->gather > 0 ? a->max_wait_ms : check_ms;
+
+    return (ms_t)(passes_of(app, a) + THRESHOLD - 1) * verdict_ms + 2 * DEADLINE_MS +
+           ticks_beside_checks(app) * interval_ms(app);
+}
+
+/* ---- chances ---- */
+
+double forecast_stopped(const struct app *app, const struct analysis *a, double fails)
+{
+    return 1 - stat_binomial_cdf(THRESHOLD - 1, passes_of(app, a) + THRESHOLD - 1, fails);
+}
+
+double forecast_within(uint64_t requests, int percent, double bad)
+{
+    return bad > 0
+               ? stat_binomial_cdf(requests * (uint64_t)percent / 100, requests, bad < 1 ? bad : 1)
+               : 1;
+}
+
+static uint64_t capped(double requests)
+{
+    return requests < REQUESTS_MOST ? (uint64_t)requests : REQUESTS_MOST;
+}
+
+uint64_t forecast_requests(const struct app *app, const struct analysis *a)
+{
+    const double quiet = per_check(app, a, 0, app->judging.traffic.quiet);
+
+    if (a->gather == 0)
+        return REQUESTS_OF_LOAD;
+    return capped(quiet > a->gather ? quiet : a->gather);
+}
+
+double forecast_errors(const struct app *app, double more_errors)
+{
+    const struct judging *j = &app->judging;
+    const double today = j->success < j->success_min ? 0 : 1 - j->success / 100;
+    const double errors = today > ERRORS_LEAST ? today : ERRORS_LEAST;
+
+    return errors + more_errors * (1 - errors);
+}
+
+struct risk forecast_risk(const struct app *app, const struct analysis *a, struct version v)
+{
+    const double busy =
+        a->gather + 2 * per_check(app, a, APP_STEPS_MAX, app->judging.traffic.usual);
+    const uint64_t most = a->gather > 0 ? capped(busy) : REQUESTS_MOST;
+    struct risk risk = {1, 0};
+
+    for (uint64_t n = forecast_requests(app, a); n <= most; n += 1 + n / 200) {
+        const double passes = forecast_within(n, 100 - a->success_min, v.errors) *
+                              forecast_within(n, 100 - v.percentile, v.slow);
+        const double stopped = forecast_stopped(app, a, 1 - passes);
+
+        risk.least = stopped < risk.least ? stopped : risk.least;
+        risk.most = stopped > risk.most ? stopped : risk.most;
+    }
+    return risk;
+}
+
+struct risk forecast_error_risk(const struct app *app, const struct analysis *a, double more_errors)
+{
+    return forecast_risk(app, a, (struct version){.errors = forecast_errors(app, more_errors)});
+}

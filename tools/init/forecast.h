@@ -1,0 +1,52 @@
+/* tools/init/forecast.h — how long an analysis takes, and how often it stops a release. */
+#ifndef COALMINE_INIT_FORECAST_H
+#define COALMINE_INIT_FORECAST_H
+
+#include "tools/init/app.h"
+
+#define MINUTE_MS ((ms_t)60000)
+#define HOUR_MS (60 * MINUTE_MS)
+#define DEADLINE_MS (10 * MINUTE_MS) /* the default of progressDeadlineSeconds */
+
+/* The default budget of `audit`, and the slowdown that should be stopped as often as its errors. */
+#define STOPPED_MOST 0.02
+#define CATCH_ERRORS 0.05
+#define CAUGHT_LEAST 0.95
+#define CATCH_SLOWDOWN 3
+
+bool app_has_steps(const struct app *app);
+
+/* At so many requests a second: the wait for the first verdict, and a whole healthy release. */
+ms_t forecast_wait_ms(const struct app *app, const struct analysis *a, double rps);
+ms_t forecast_release_ms(const struct app *app, const struct analysis *a, double rps);
+/* Each verdict and both waits for pods end just before their limits, and two checks fail. */
+ms_t forecast_longest_ms(const struct app *app, const struct analysis *a);
+
+/* The chance of a rollback, if each verdict fails with this chance. */
+double forecast_stopped(const struct app *app, const struct analysis *a, double fails);
+/* The chance that at most `percent` of so many requests are bad, if each is with chance `bad`. */
+double forecast_within(uint64_t requests, int percent, double bad);
+/* The fewest requests of a verdict. */
+uint64_t forecast_requests(const struct app *app, const struct analysis *a);
+
+/* The shares of a version's requests that fail, and that exceed the bound of this percentile. */
+struct version {
+    double errors, slow;
+    int percentile;
+};
+/* The share of errors of a version that has so many more than today's. */
+double forecast_errors(const struct app *app, double more_errors);
+
+/*
+ * The chance that this version is rolled back. A verdict has more requests by day than by night,
+ * and 199 of them allow no more errors than 100. So it has a range.
+ */
+struct risk {
+    double least, most;
+};
+struct risk forecast_risk(const struct app *app, const struct analysis *a, struct version v);
+/* The same for errors alone. */
+struct risk forecast_error_risk(const struct app *app, const struct analysis *a,
+                                double more_errors);
+
+#endif

@@ -1,0 +1,224 @@
+#include "tools/init/tail.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "engine/num.h"
+#include "engine/real.h"
+#include "sim/stat.h"
+#include "tools/init/counters.h"
+
+#define ROOM 1.5 /* a version may be this much slower, and still pass */
+
+enum {
+    SLOT_MS = 300000,
+    SLOTS_AN_HOUR = 12,
+    SLOTS = 3 * 24 * SLOTS_AN_HOUR, /* they reach across a weekend */
+    REQUESTS_LATELY = 1000,
+};
+
+const int tail_percentiles[TAIL_PERCENTILES] = {99, 95, 90};
+
+/* ---- measuring ---- */
+
+/* By slot, the requests that took up to `ms`. */
+struct bucket {
+    double ms;
+    double counts[SLOTS];
+};
+
+static const char *buckets_query(struct arena *arena, const struct requests *r)
+{
+    const char *selector = prometheus_selector(
+        arena, r->duration, r->duration_is_native ? "" : "_bucket", r->duration_matchers);
+    const char *query = arena_printf(arena, "sum by (le) (increase(%s[{{ interval }}]))", selector);
+    struct strbuf cut = STRBUF_INIT;
+
+    if (query == NULL || !r->duration_is_native)
+        return query;
+    prometheus_add_native_buckets(&cut, query, r->in_seconds ? 1000 : 1);
+    query = arena_strdup(arena, strbuf_str(&cut));
+    strbuf_release(&cut);
+    return query;
+}
+
+/* If the days are too much for the server, the last hour must do. */
+static const cJSON *ask_buckets(struct search *s, struct arena *arena, const struct requests *r,
+                                struct metric_range range)
+{
+    const char *query = buckets_query(s->app->all->arena, r);
+    struct search trial = *s;
+    const cJSON *answer = search_ask_range(&trial, arena, query, &range);
+
+    range.start_ms = range.end_ms - (SLOTS_AN_HOUR - 1) * range.step_ms;
+    return answer ? answer : search_ask_range(s, arena, query, &range);
+}
+
+static int by_bound(const void *a, const void *b)
+{
+    const double x = ((const struct bucket *)a)->ms, y = ((const struct bucket *)b)->ms;
+
+    return (x > y) - (x < y);
+}
+
+/* They are sorted. */
+static size_t read_buckets(const cJSON *answer, const struct metric_range *range, double unit_ms,
+                           struct bucket *ret_buckets)
+{
+    const cJSON *series;
+    size_t count = 0;
+
+    cJSON_ArrayForEach(series, answer)
+    {
+        const char *le = prometheus_label(series, "le");
+        struct bucket *b = &ret_buckets[count];
+
+        b->ms = (double)INFINITY;
+        if (!le || !(text_is(le, "+Inf") || (num_parse(le, strlen(le), &b->ms) && b->ms > 0)))
+            continue;
+        b->ms *= unit_ms;
+        prometheus_values(series, range, b->counts);
+        count++;
+    }
+    qsort(ret_buckets, count, sizeof *ret_buckets, by_bound);
+    return count;
+}
+
+static bool is_beyond_chance(double slow, double requests, double share)
+{
+    return slow > share * requests + 3 * stat_sqrt(share * requests) + 1;
+}
+
+static double slow_in(const struct bucket *b, const struct bucket *all, size_t slot)
+{
+    return all->counts[slot] > b->counts[slot] ? all->counts[slot] - b->counts[slot] : 0;
+}
+
+static bool has_requests(const struct bucket *b, const struct bucket *all, size_t slot)
+{
+    return all->counts[slot] > 0 && b->counts[slot] >= 0;
+}
+
+/* Slots that are clearly above `most` are left out. No slow request so far counts as half of one.
+ */
+static double share_slower(const struct bucket *b, const struct bucket *all, size_t first,
+                           double most)
+{
+    double slow = 0.5, requests = 1;
+
+    for (size_t i = first; i < SLOTS; i++)
+        if (has_requests(b, all, i) &&
+            !is_beyond_chance(slow_in(b, all, i), all->counts[i], most)) {
+            slow += slow_in(b, all, i);
+            requests += all->counts[i];
+        }
+    return slow / requests;
+}
+
+static double share_broken(const struct bucket *b, const struct bucket *all, int percentile)
+{
+    int slots = 0, broken = 0;
+
+    for (size_t i = 0; i < SLOTS; i++)
+        if (has_requests(b, all, i)) {
+            slots++;
+            broken += is_beyond_chance(slow_in(b, all, i), all->counts[i], 1 - percentile / 100.0);
+        }
+    return slots > 0 ? (double)broken / slots : 0;
+}
+
+static size_t first_recent_slot(const struct bucket *all)
+{
+    double requests = 0;
+    size_t first = SLOTS;
+
+    while (first > 0 && (SLOTS - first < SLOTS_AN_HOUR || requests < REQUESTS_LATELY)) {
+        first--;
+        requests += all->counts[first] > 0 ? all->counts[first] : 0;
+    }
+    return first;
+}
+
+/* A bucket without the newest requests belonged to an older version, and is left out. */
+static void measure(struct tail *t, const struct bucket *buckets, const struct bucket *all)
+{
+    size_t newest = SLOTS - 1;
+
+    while (newest > 0 && all->counts[newest] <= 0)
+        newest--;
+    for (const struct bucket *b = buckets; b < all && t->count < TAIL_BOUNDS_MAX; b++) {
+        struct tail_bound *bound = &t->bounds[t->count];
+
+        if (!has_requests(b, all, newest))
+            continue;
+        t->count++;
+        bound->ms = b->ms;
+        bound->slower = share_slower(b, all, 0, 3 * share_slower(b, all, 0, 1));
+        bound->slower_lately = share_slower(b, all, first_recent_slot(all), 1);
+        for (size_t p = 0; p < TAIL_PERCENTILES; p++)
+            bound->broken[p] = share_broken(b, all, tail_percentiles[p]);
+    }
+}
+
+bool tail_ask(struct search *s, const struct requests *trial, struct tail *ret_tail)
+{
+    const struct metric_range range = prometheus_last(s->server, SLOTS, SLOT_MS);
+    struct arena *scratch = arena_new(0);
+    const cJSON *answer = ask_buckets(s, scratch, trial, range);
+    struct bucket *buckets = calloc((size_t)cJSON_GetArraySize(answer) + 1, sizeof *buckets);
+    const size_t count =
+        buckets ? read_buckets(answer, &range, trial->in_seconds ? 1000 : 1, buckets) : 0;
+
+    ret_tail->count = 0;
+    if (count > 0 && !num_is_finite(buckets[count - 1].ms))
+        measure(ret_tail, buckets, &buckets[count - 1]);
+    free(buckets);
+    arena_free(scratch);
+    for (size_t i = 0; i < ret_tail->count; i++)
+        if (tail_has_room(ret_tail, i, tail_percentiles[TAIL_PERCENTILES - 1]))
+            return true;
+    return false;
+}
+
+/* ---- between the bounds ---- */
+
+/* The first bound from `ms` on, or the last one. */
+static size_t bound_above(const struct tail *t, double ms)
+{
+    size_t i = 0;
+
+    while (i + 1 < t->count && t->bounds[i].ms < ms)
+        i++;
+    return i;
+}
+
+/* Requests are spread evenly within a bucket here, which errs towards more slow ones. */
+bool tail_has_room(const struct tail *t, size_t bound, int percentile)
+{
+    static const struct tail_bound zero = {.slower = 1, .slower_lately = 1};
+    const double ms = t->bounds[bound].ms / ROOM, allowed = 1 - percentile / 100.0;
+    const size_t i = bound_above(t, ms);
+    const struct tail_bound *high = &t->bounds[i], *low = i > 0 ? high - 1 : &zero;
+    const double part = (ms - low->ms) / (high->ms - low->ms);
+    const bool can_fail =
+        bound + 1 < t->count; /* a percentile never exceeds the last finite bound */
+
+    return can_fail && t->bounds[bound].ms >= DURATION_MIN_MS &&
+           low->slower + part * (high->slower - low->slower) <= allowed &&
+           low->slower_lately + part * (high->slower_lately - low->slower_lately) <= allowed;
+}
+
+/* Here the share falls by a power of the duration, to a hundredth at most within one bucket. */
+double tail_slower_than(const struct tail *t, double ms)
+{
+    const size_t i = bound_above(t, ms);
+    const struct tail_bound *high = &t->bounds[i], *low;
+    double fall;
+
+    if (i == 0 || ms >= high->ms)
+        return high->slower;
+    low = high - 1;
+    fall = high->slower > low->slower / 100 ? high->slower / low->slower : 0.01;
+    return low->slower *
+           real_exp(real_log(fall) * real_log(ms / low->ms) / real_log(high->ms / low->ms));
+}

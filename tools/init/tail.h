@@ -1,0 +1,36 @@
+/* tools/init/tail.h — how many of a service's requests are slow, as its histogram tells. */
+#ifndef COALMINE_INIT_TAIL_H
+#define COALMINE_INIT_TAIL_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct requests;
+struct search;
+
+#define DURATION_MIN_MS 100.0 /* a lower bound would fail on a pod that is still warming up */
+
+enum { TAIL_BOUNDS_MAX = 96, TAIL_PERCENTILES = 3 };
+
+/* Those that a Canary may judge, the highest first. */
+extern const int tail_percentiles[TAIL_PERCENTILES];
+
+struct tail {
+    struct tail_bound {
+        double ms;
+        double slower;        /* the share of the requests, in ordinary minutes of the last days */
+        double slower_lately; /* in the last hour, or in as many hours as bring enough requests */
+        /* The share of the time in which each percentile was above it, and not by chance. */
+        double broken[TAIL_PERCENTILES];
+    } bounds[TAIL_BOUNDS_MAX]; /* the finite ones, growing */
+    size_t count;
+};
+
+/* `trial` has a histogram. False if no percentile has a bound that tail_has_room() accepts. */
+bool tail_ask(struct search *s, const struct requests *trial, struct tail *ret_tail);
+/* Is this bound well above that percentile, and can a slower version exceed it? */
+bool tail_has_room(const struct tail *t, size_t bound, int percentile);
+/* A low estimate of the share of requests that take longer than this. */
+double tail_slower_than(const struct tail *t, double ms);
+
+#endif

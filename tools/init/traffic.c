@@ -1,0 +1,140 @@
+#include "tools/init/traffic.h"
+
+#include <stdlib.h>
+
+#include "tools/init/counters.h"
+
+#define HOUR_MS ((int64_t)3600000)
+#define SLOT_MS (HOUR_MS / 2)
+#define DAY_REQUESTS_LEAST 0.1 /* of the mean day's; a quieter day may have had only scanners */
+
+enum {
+    /* From Saturday 08:00 to Sunday 12:00 UTC, it is weekend in nearly every time zone. */
+    WEEKEND_FIRST_HOUR = 2 * 24 + 8, /* 1970 began on a Thursday */
+    WEEKEND_HOURS = 28,
+    DAYS_FOR_AN_EXCEPTION = 4, /* among so many, the worst day is not taken for an ordinary one */
+};
+
+static const char *rate_of(struct arena *arena, const struct requests *r, const char *matchers)
+{
+    return arena_printf(arena, "%s(sum(rate(%s[{{ interval }}])))",
+                        r->is_native ? "histogram_count" : "",
+                        prometheus_selector(arena, r->counter, "", matchers));
+}
+
+static bool ask_week(struct search *s, const char *rate, const struct metric_range *week,
+                     double *ret_rates)
+{
+    struct arena *scratch = arena_new(0);
+    const cJSON *answer = search_ask_range(s, scratch, rate, week);
+    const bool has_answered = answer != NULL;
+
+    prometheus_values(cJSON_GetArrayItem(answer, 0), week, ret_rates);
+    arena_free(scratch);
+    return has_answered;
+}
+
+static int by_size(const void *a, const void *b)
+{
+    const double x = *(const double *)a, y = *(const double *)b;
+
+    return (x > y) - (x < y);
+}
+
+/* Half of all requests come at this rate or a higher one. But a short peak does not make the day.
+ */
+static double rate_by_day(const double *sorted, size_t count)
+{
+    double total = 0, below = 0;
+    size_t at = 0;
+
+    for (size_t i = 0; i < count; i++)
+        total += sorted[i];
+    while (at < count * 9 / 10 && below + sorted[at] < total / 2)
+        below += sorted[at++];
+    return sorted[at] > 0 ? sorted[at] : total / (double)count;
+}
+
+static void find_days(struct traffic *t)
+{
+    double sorted[TRAFFIC_SLOTS], day;
+    size_t count = 0;
+
+    for (size_t i = 0; i < TRAFFIC_SLOTS; i++)
+        if (t->all[i] >= 0)
+            sorted[count++] = t->all[i];
+    if (count < HALF_HOURS_A_DAY)
+        return;
+    qsort(sorted, count, sizeof *sorted, by_size);
+    day = rate_by_day(sorted, count);
+    t->is_known = t->has_days = true;
+    t->quiet = sorted[count / 50];
+    t->night = sorted[count / 10];
+    t->has_nights = t->night < day / 2;
+    t->usual = t->has_nights ? day : sorted[count / 2];
+}
+
+static void find_weekend(struct traffic *t, int64_t first_ms)
+{
+    double sum = 0;
+    int count = 0;
+
+    for (int i = 0; i < TRAFFIC_SLOTS; i++) {
+        const int64_t hour = (first_ms + i * SLOT_MS) / HOUR_MS % ((int64_t)TRAFFIC_DAYS * 24);
+
+        if (t->all[i] >= 0 && hour >= WEEKEND_FIRST_HOUR &&
+            hour < WEEKEND_FIRST_HOUR + WEEKEND_HOURS) {
+            sum += t->all[i];
+            count++;
+        }
+    }
+    t->has_weekend = count >= HALF_HOURS_A_DAY;
+    t->weekend = t->has_weekend ? sum / count : 0;
+}
+
+void traffic_ask(struct search *s, const struct requests *trial, const char *window,
+                 struct traffic *ret_traffic)
+{
+    struct arena *arena = s->app->all->arena;
+    const struct metric_range week = prometheus_last(s->server, TRAFFIC_SLOTS, SLOT_MS);
+    const char *rate = rate_of(arena, trial, trial->matchers);
+    struct traffic *t = ret_traffic;
+
+    *t = (struct traffic){0};
+    (void)ask_week(s, rate, &week, t->all);
+    if (trial->refused)
+        t->has_refusals = ask_week(
+            s,
+            rate_of(arena, trial, arena_printf(arena, "%s, %s", trial->matchers, trial->refused)),
+            &week, t->refused);
+    find_days(t);
+    find_weekend(t, week.start_ms);
+    if (t->has_days)
+        return;
+    t->is_known =
+        search_value(s, arena_printf(arena, "avg_over_time((%s)[1h:{{ interval }}])", rate), window,
+                     &t->usual) ||
+        search_value(s, rate, window, &t->usual);
+    t->quiet = t->usual / 5;
+}
+
+double traffic_ordinary_refusals(const struct traffic *t)
+{
+    double all[TRAFFIC_DAYS] = {0}, refused[TRAFFIC_DAYS] = {0}, shares[TRAFFIC_DAYS], total = 0;
+    size_t count = 0;
+
+    for (size_t i = 0; i < TRAFFIC_SLOTS; i++) {
+        if (t->all[i] <= 0)
+            continue;
+        total += t->all[i];
+        all[i / HALF_HOURS_A_DAY] += t->all[i];
+        refused[i / HALF_HOURS_A_DAY] += t->refused[i] > 0 ? t->refused[i] : 0;
+    }
+    for (size_t day = 0; day < TRAFFIC_DAYS; day++)
+        if (all[day] > DAY_REQUESTS_LEAST * total / TRAFFIC_DAYS)
+            shares[count++] = refused[day] / all[day];
+    if (count == 0 || !t->has_refusals)
+        return -1;
+    qsort(shares, count, sizeof *shares, by_size);
+    return shares[count - (count >= DAYS_FOR_AN_EXCEPTION ? 2 : 1)];
+}

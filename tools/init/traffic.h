@@ -1,0 +1,32 @@
+/* tools/init/traffic.h — a service's requests in the last week: by day, by night, and their 4xx. */
+#ifndef COALMINE_INIT_TRAFFIC_H
+#define COALMINE_INIT_TRAFFIC_H
+
+#include <stdbool.h>
+
+struct requests;
+struct search;
+
+enum { HALF_HOURS_A_DAY = 48, TRAFFIC_DAYS = 7, TRAFFIC_SLOTS = TRAFFIC_DAYS * HALF_HOURS_A_DAY };
+
+/* Requests a second to the whole service. */
+struct traffic {
+    bool is_known;
+    bool has_days;     /* at least one day of data; otherwise the figures are of the last hour */
+    bool has_nights;   /* they have less than half the traffic of its days */
+    bool has_weekend;  /* the data holds one */
+    bool has_refusals; /* the server has answered about 4xx */
+    double usual;      /* by day, if it has nights */
+    double night, weekend;
+    double quiet; /* of the quietest hours */
+    /* By half hour, the newest last; negative = no data. */
+    double all[TRAFFIC_SLOTS], refused[TRAFFIC_SLOTS];
+};
+
+/* `trial` has matchers for the pods that serve today; `window` holds enough scrapes for a rate. */
+void traffic_ask(struct search *s, const struct requests *trial, const char *window,
+                 struct traffic *ret_traffic);
+/* The share of 4xx on the worst ordinary day; negative if it is not known. */
+double traffic_ordinary_refusals(const struct traffic *t);
+
+#endif
