@@ -9,6 +9,10 @@
 #define PLACES_PER_LOOK 4096 /* at options->must_stop */
 /* Up to here the search for a story tries every combination of counts. */
 #define PLACES_IN_FULL 100000
+/* A wait for requests of more than SKIP_ABOVE checks is followed only at its two ends. */
+#define SKIP_FROM 3
+#define SKIP_ABOVE 12
+#define SKIP_TRIES 3
 #define STORY_RUN_MAX 100000
 #define ENDLESS_TICKS_MIN 20 /* that a story shows of what never ends */
 
@@ -180,7 +184,16 @@ struct runs {
     } * stack;
     size_t length_cap, depth, stack_cap;
     bool failed;
+    int32_t
+        skips_to; /* the count of gathering checks that stands for SKIP_FROM; 0 = none is skipped */
+    int64_t skipped_length; /* the most that each skipped check adds to a run */
 };
+
+static bool skips(const struct runs *r, const struct place *from, uint32_t edge)
+{
+    return r->skips_to > 0 && from->counts[TALLY_GATHERED] == SKIP_FROM - 1 &&
+           label_of(r->g, edge)->counts[TALLY_GATHERED] == TALLY_GROWS;
+}
 
 /* The length from a place that is known. A new one goes on the stack, and PATHS_NONE comes back. */
 static int64_t enter(struct runs *r, const struct place *p)
@@ -243,11 +256,15 @@ static int64_t run_from(struct runs *r, const struct place *start)
         struct place next = top->place;
 
         length = length == PATHS_NONE ? length : length_with(r, top->edge - 1, length);
+        if (length != PATHS_NONE && skips(r, &top->place, top->edge - 1))
+            length = delay_sum(length, (r->skips_to - SKIP_FROM) * r->skipped_length);
         if (length > top->length)
             top->length = length;
         while (top->edge < end && !matches(r->then, label_of(r->g, top->edge)))
             top->edge++;
         if (top->edge < end) {
+            if (skips(r, &next, top->edge))
+                next.counts[TALLY_GATHERED] = r->skips_to - 1;
             length = follow(r->g, &next, top->edge++) ? enter(r, &next) : PATHS_NONE;
         } else {
             length = r->lengths[top->number] = top->length;
@@ -264,9 +281,10 @@ static void runs_release(struct runs *r)
     free(r->stack);
 }
 
-static int64_t longest_run(struct graph *g, const struct question *q, unsigned waits)
+static int64_t longest_of(struct runs *r, const struct question *q)
 {
-    struct runs runs = {.g = g, .then = &q->then, .waits = waits};
+    struct graph *g = r->g;
+    const unsigned waits = r->waits;
     int64_t longest = PATHS_NONE;
 
     for (struct cursor c = {0}; next_asked(g, q, &c);) {
@@ -279,7 +297,7 @@ static int64_t longest_run(struct graph *g, const struct question *q, unsigned w
             p.counts[kind] = label_of(g, c.edge)->counts[kind] == TALLY_RUNS_OUT
                                  ? g->ranges[kind].high
                                  : g->nodes[c.node].counts[kind];
-        length = longest != PROVE_ENDLESS && follow(g, &p, c.edge) ? run_from(&runs, &p) : 0;
+        length = longest != PROVE_ENDLESS && follow(g, &p, c.edge) ? run_from(r, &p) : 0;
         if (!(waits & WAITS_FIRST_HOOKS))
             first.hooks_ms = 0;
         if (waits != 0 && length != PATHS_NONE && length != PROVE_ENDLESS)
@@ -287,6 +305,64 @@ static int64_t longest_run(struct graph *g, const struct question *q, unsigned w
         if (length > longest)
             longest = length;
     }
+    return longest;
+}
+
+/*
+ * The most that one more check of the wait adds to a run, just behind the skipped ones. The same
+ * moves are possible at every count, so by induction no earlier check adds more.
+ */
+static int64_t length_of_one_check(struct runs *r)
+{
+    int64_t most = 0;
+
+    for (uint32_t i = 0; i < r->places.count && !r->failed; i++) {
+        struct place p;
+        int64_t longer;
+
+        memcpy(&p, word_set_row(&r->places, i) + 1, sizeof p);
+        if (p.counts[TALLY_GATHERED] != r->skips_to + 1)
+            continue;
+        p.counts[TALLY_GATHERED]--;
+        longer = run_from(r, &p);
+        if (longer == PROVE_ENDLESS || r->lengths[i] == PROVE_ENDLESS)
+            return PROVE_ENDLESS;
+        if (longer - r->lengths[i] > most)
+            most = longer - r->lengths[i];
+    }
+    return most;
+}
+
+/* A wait of a day has too many places. False if the length of its checks could not be confirmed. */
+static bool longest_by_skipping(struct runs empty, const struct question *q, int64_t *ret_longest)
+{
+    int64_t each = empty.waits == 0 ? 1 : empty.g->spec->analysis.interval_ms;
+
+    for (int tries = 0; tries < SKIP_TRIES && each != PROVE_ENDLESS; tries++) {
+        struct runs runs = empty;
+        int64_t longest;
+
+        runs.skips_to = runs.g->ranges[TALLY_GATHERED].high - 2;
+        runs.skipped_length = each;
+        longest = longest_of(&runs, q);
+        each = longest == PROVE_ENDLESS ? PROVE_ENDLESS : length_of_one_check(&runs);
+        runs_release(&runs);
+        if (each <= runs.skipped_length) {
+            *ret_longest = longest;
+            return true;
+        }
+    }
+    return false;
+}
+
+static int64_t longest_run(struct graph *g, const struct question *q, unsigned waits)
+{
+    struct runs runs = {.g = g, .then = &q->then, .waits = waits};
+    int64_t longest;
+
+    if (g->ranges[TALLY_GATHERED].high > SKIP_ABOVE && longest_by_skipping(runs, q, &longest))
+        return longest;
+    longest = longest_of(&runs, q);
     runs_release(&runs);
     return longest;
 }

@@ -128,6 +128,43 @@ START_TEST(claims_have_the_numbers_of_the_policy)
 }
 END_TEST
 
+#define GATHERING(wait, hooks)                                                                     \
+    CANARY("threshold: 2, stepWeight: 50, maxWeight: 50, " METRIC "webhooks: [" hooks "]",         \
+           "progressDeadlineSeconds: 180, annotations: {coalmine.dev/judge.request-success-rate: " \
+           "threshold gather=100 max-wait=" wait "}")                                              \
+    "model: {requests: 10}\n"
+
+static const char *const long_waits[] = {
+    GATHERING("20m", ""),
+    GATHERING("20m", "{name: slow, url: \"http://h.test/\", timeout: 90s}"),
+};
+
+START_TEST(skipping_the_middle_of_a_wait_changes_no_claim)
+{
+    struct proof exact;
+
+    (void)claim_of(long_waits[_i], "judged-or-ended");
+    options.exact = true;
+    prove(policy.canary.spec, &options, &exact);
+    ck_assert_pstr_eq(exact.incomplete, NULL);
+    ck_assert_uint_eq(proof.claim_count, exact.claim_count);
+    for (uint32_t i = 0; i < exact.claim_count; i++)
+        ck_assert_str_eq(proof.claims[i].text, exact.claims[i].text);
+    proof_release(&exact);
+}
+END_TEST
+
+START_TEST(a_wait_of_a_day_needs_few_states)
+{
+    const struct claim *c;
+
+    options.states_max = 2000;
+    c = claim_of(GATHERING("24h", ""), "judged-or-ended");
+    ck_assert_int_eq(c->verdict, CLAIM_HOLDS);
+    ck_assert_int_eq(c->value, MINUTES(24 * 60));
+}
+END_TEST
+
 START_TEST(without_a_surge_each_later_step_and_the_end_take_a_tick_more)
 {
     struct spec spec;
@@ -371,6 +408,8 @@ END_TEST
 static const struct test tests[] = {
     GROUP("claims", .setup = setup, .teardown = teardown),
     TEST_EACH(claims_have_the_numbers_of_the_policy, numbers),
+    TEST_EACH(skipping_the_middle_of_a_wait_changes_no_claim, long_waits),
+    TEST(a_wait_of_a_day_needs_few_states),
     TEST(without_a_surge_each_later_step_and_the_end_take_a_tick_more),
     TEST(a_webhook_without_a_timeout_can_hold_users_for_good),
     TEST(the_story_of_a_slow_webhook_takes_its_time),
