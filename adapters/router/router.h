@@ -34,7 +34,7 @@ struct service_pods;
 struct router_options {
     bool set_owner_references;
     const char *ingress_class;              /* Contour; NULL or "" = none */
-    const cJSON *apex_selector; /* weight by pods, during a release; NULL = the primary's */
+    const cJSON *apex_selector;             /* if a release moves it; NULL = the primary's */
     const char *ingress_annotations_prefix; /* nginx; NULL = "nginx.ingress.kubernetes.io" */
     const char *selector_label; /* label key that selects the target's pods; NULL = "app" */
     const char *selector_value; /* its value on the target; NULL = the target's name */

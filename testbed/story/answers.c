@@ -340,6 +340,8 @@ static struct story_reading read_side(struct stage *s, const cJSON *canary, cons
     struct story_reading r = answers_reading(s, name, version);
 
     follow_traffic(s, canary, query, side, &r);
+    if (r.kind == READING_VALUE && users_of(s->k, canary).is_cut_off)
+        r.kind = READING_NONE;
     if (side == SIDE_CANARY && !is_count(query) &&
         strcmp(version, stage_version(s, stage_subject(s, canary))) == 0)
         watch_heard(s, json_text(json_get(canary, "metadata"), "name"), &r);

@@ -197,6 +197,8 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
             !(i == SIDE_PRIMARY && (unreleased || u->fixed || unmatched)))
             lost = true;
     }
+    lost |= u->is_cut_off && u->share[SIDE_CANARY] == 100 && u->ready[SIDE_CANARY] > 0 &&
+            !was_refused(s);
     count_time(&w->nowhere_ms, lost && !is_blocked(s), lost, ms);
     w->misled = w->misled && lost;
     /* No watch tells of routes that were changed between two processes. */

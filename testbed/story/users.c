@@ -180,7 +180,7 @@ static void add_nginx(const cJSON *annotation, struct users *u)
         !cJSON_IsString(annotation) ||
         !num_parse(annotation->valuestring, strlen(annotation->valuestring), &weight))
         return;
-    u->known = true;
+    u->known = u->by_nginx = true;
     u->share[SIDE_CANARY] = (int)weight;
     u->share[SIDE_PRIMARY] = 100 - (int)weight;
 }
@@ -283,6 +283,20 @@ static struct users work_of(const struct simkube *k, const char *target)
     return u;
 }
 
+/*
+ * The main Ingress leads to the Service itself. If that has no endpoints, ingress-nginx answers 503
+ * before it looks at the canary's weight (get_balancer in its balancer.lua).
+ */
+static void add_main_ingress(const struct simkube *k, const cJSON *apex, const cJSON *to_canary,
+                             struct users *u)
+{
+    u->is_cut_off = story_ready_pods(k, apex) == 0;
+    if (json_equal(apex, to_canary)) {
+        u->share[SIDE_CANARY] = 100;
+        u->share[SIDE_PRIMARY] = 0;
+    }
+}
+
 static struct users users_of_service(const struct simkube *k, const cJSON *canary)
 {
     const char *service = users_service(canary);
@@ -299,6 +313,8 @@ static struct users users_of_service(const struct simkube *k, const cJSON *canar
     }
     if (json_get(apex, SERVES_LABEL) && sides[SIDE_PRIMARY] && sides[SIDE_CANARY])
         add_pods(k, apex, sides, &u);
+    if (u.by_nginx && apex)
+        add_main_ingress(k, apex, sides[SIDE_CANARY], &u);
     u.fixed = !u.known;
     u.known = u.known || u.share[SIDE_PRIMARY] + u.share[SIDE_CANARY] > 0;
     return u;
@@ -322,7 +338,7 @@ struct users users_of(const struct simkube *k, const cJSON *canary)
 
 bool users_are_lost(const struct users *u)
 {
-    return (u->share[SIDE_PRIMARY] > 0 && u->ready[SIDE_PRIMARY] == 0) ||
+    return u->is_cut_off || (u->share[SIDE_PRIMARY] > 0 && u->ready[SIDE_PRIMARY] == 0) ||
            (u->share[SIDE_CANARY] > 0 && u->ready[SIDE_CANARY] == 0);
 }
 

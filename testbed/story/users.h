@@ -17,6 +17,8 @@ struct users {
     bool known; /* something routes them */
     bool fixed; /* by one Service alone, which knows no shares: they stay at the primary */
     bool work;  /* a worker: the share follows the ready pods, whoever has started them */
+    bool by_nginx;
+    bool is_cut_off; /* the proxy serves nobody, whatever the shares */
     int share[SIDES];
     size_t ready[SIDES];
     size_t left_out; /* ready pods of the primary that a Service for both sides does not select */

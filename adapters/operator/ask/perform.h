@@ -155,6 +155,9 @@ perform_one perform_cookies;
 perform_one perform_revert_router;
 void by_routes_get(struct op_tick *t, struct answer *answer);
 perform_one by_routes_write;
+/* by_nginx.c */
+perform_one by_nginx_write;
+void by_nginx_read_selector(struct op_tick *t);
 
 /* ---- enough_pods.c ---- */
 

@@ -1,6 +1,8 @@
 /* The ways of shifting, and the one place that chooses among them. */
 #include "adapters/operator/ask/shifting.h"
 
+#include <string.h>
+
 #include "adapters/operator/ask/by_pods.h"
 #include "adapters/operator/ask/in_place.h"
 
@@ -55,27 +57,17 @@ static bool always_watch(const struct op_tick *t, const struct status *status)
 /* ---- the rows ---- */
 
 /* A mesh, a gateway or an ingress; also blue/green with plain Services, whose router is empty. */
-static const struct shifting by_routes = {
-    .has_service = true,
-    .side = side_get,
-    .canary_ready = target_ready,
-    .get = by_routes_get,
-    .write = by_routes_write,
-    .read_selector = nothing,
-    .scale_up = by_routes_scale_up,
-    .scale_up_again = by_routes_scale,
-    .promoted = nothing,
-    .ended = nothing_to_end,
-    .is_unreachable = always_reachable,
-    .split = no_split,
-    .trade = no_trade,
-    .primary_has_scaler = no_scaler,
-    .watches_target = no_watch,
-    .watch_more = nothing,
-    .follow = by_routes_follow,
-    .trim = nothing,
-    .hold = nothing,
-};
+#define BY_ROUTES                                                                                  \
+    .has_service = true, .side = side_get, .canary_ready = target_ready, .get = by_routes_get,     \
+    .scale_up = by_routes_scale_up, .scale_up_again = by_routes_scale, .promoted = nothing,        \
+    .ended = nothing_to_end, .is_unreachable = always_reachable, .split = no_split,                \
+    .trade = no_trade, .primary_has_scaler = no_scaler, .watches_target = no_watch,                \
+    .watch_more = nothing, .follow = by_routes_follow, .trim = nothing, .hold = nothing
+
+static const struct shifting by_routes = {BY_ROUTES, .write = by_routes_write,
+                                          .read_selector = nothing};
+static const struct shifting by_nginx = {BY_ROUTES, .moves_selector = true, .write = by_nginx_write,
+                                         .read_selector = by_nginx_read_selector};
 
 static const struct shifting by_pods = {
     .asks = by_pods_asks,
@@ -142,5 +134,9 @@ const struct shifting *shifting_of(const struct op_tick *t)
         return t->spec->is_worker ? &worker_in_place : &in_place;
     if (t->spec->is_worker)
         return &worker;
-    return t->spec->weight_by_pods ? &by_pods : &by_routes;
+    if (t->spec->weight_by_pods)
+        return &by_pods;
+    if (strcmp(t->spec->provider, "nginx") == 0 && deviates(t->spec, USERS_FOLLOW_PODS))
+        return &by_nginx;
+    return &by_routes;
 }
