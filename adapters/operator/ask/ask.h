@@ -103,6 +103,7 @@ struct ask_job {
     struct fleet_member *member; /* NULL = it has no group and no limit */
     int64_t served[2];           /* how many pods served; see struct workload_request */
     int32_t first_bounds[2]; /* see workload_request */
+    int64_t configs_due_ms;  /* the deadline of running pods whose config is gone; 0 = none */
     int64_t primary_due_ms;      /* the deadline of a primary without ready pods; 0 = it has some */
     /* steps wait until then for the canary's missing pods; 0 = none are missing */
     int64_t growth_due_ms;

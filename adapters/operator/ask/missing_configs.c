@@ -1,8 +1,9 @@
-/* Names the ConfigMaps and Secrets that the version under analysis needs, and that do not exist. */
+/* ConfigMaps and Secrets that the version under analysis needs, and that do not exist. */
 #include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
+#include "engine/facts.h"
 
 static const cJSON *stored_configs(const cJSON *canary)
 {
@@ -24,10 +25,27 @@ static const char *missing_names(struct op_tick *t, const cJSON *configs)
     return names;
 }
 
+/* The caller's. A read that fails must not hold the deadline up, so it gives NULL. */
+static cJSON *read_configs(struct op_tick *t, const cJSON *pod_spec)
+{
+    struct requests r;
+    cJSON *configs;
+
+    if (pod_spec == NULL || read_has_failed(t) || !deviates(t->spec, ERRORS_END_TICK))
+        return NULL;
+    requests_init(t, &r);
+    configs = configs_of_pods(&r.workload, pod_spec);
+    strbuf_clear(&t->reads.failed);
+    return configs;
+}
+
 void missing_configs_tell(struct op_tick *t)
 {
-    const char *names = missing_names(t, stored_configs(newest(t))), *message;
+    cJSON *configs = read_configs(t, t->ask->metadata.pod_spec);
+    const char *names = missing_names(t, configs), *message;
 
+    json_free(configs);
+    t->job->ask->configs_due_ms = 0;
     if (names == NULL)
         return;
     message = arena_printf(t->arena,
@@ -38,30 +56,52 @@ void missing_configs_tell(struct op_tick *t)
         tell_event(t, LEVEL_WARNING, "", message);
 }
 
-static void explain(struct op_tick *t, const cJSON *configs)
+void missing_configs_explain_pods(struct op_tick *t, const cJSON *pod_spec)
 {
+    cJSON *configs = read_configs(t, pod_spec);
     const char *names = missing_names(t, configs);
 
     if (names != NULL)
         strbuf_addf(&t->text, " (it lacks %s)", names);
+    json_free(configs);
 }
 
-void missing_configs_explain(struct op_tick *t)
+/* Kubernetes has no deadline for pods that run. A new process counts anew. */
+static void hold_running_pods(struct op_tick *t, const char *names, struct answer *answer)
 {
-    explain(t, stored_configs(newest(t)));
+    int64_t *due_ms = &t->job->ask->configs_due_ms;
+
+    if (*due_ms == 0 || t->job->rollout->release.memory.paused || t->spec->suspend)
+        *due_ms = t->began_ms + (int64_t)t->spec->progress_deadline_s * 1000;
+    answer->outcome = t->began_ms < *due_ms ? OUTCOME_RETRY : OUTCOME_FAILED;
+    answer->ready_pods = PODS_SOME;
+    answer->lack = LACK_HELD;
+    strbuf_clear(&t->text);
+    strbuf_addf(&t->text, "%s.%s cannot be promoted, because it lacks %s", t->spec->target_name,
+                t->job->ns, names);
 }
 
-void missing_configs_explain_pods(struct op_tick *t, const cJSON *pod_spec)
+void missing_configs_answer(struct op_tick *t, struct answer *answer)
 {
-    struct requests r;
-    cJSON *configs;
+    const bool is_analysed = phase_facts[t->job->rollout->stored.phase] & F_ANALYSING;
+    cJSON *configs = is_analysed ? read_configs(t, t->ask->metadata.pod_spec) : NULL;
+    const char *names = missing_names(t, configs);
 
-    if (read_has_failed(t))
+    if (names == NULL || answer->no_pods) {
+        if (configs != NULL)
+            t->job->ask->configs_due_ms = 0;
+        json_free(configs);
         return;
-    requests_init(t, &r);
-    configs = configs_of_pods(&r.workload, pod_spec);
-    strbuf_clear(&t->reads.failed); /* an explanation must not hold the deadline up */
-    explain(t, configs);
+    }
+    if (answer->outcome == OUTCOME_OK || answer->lack == LACK_GROWING)
+        hold_running_pods(t, names, answer);
+    else
+        strbuf_addf(&t->text, " (it lacks %s)", names);
+    /* A version that fails by its checks deserves no second try. */
+    if (answer->outcome == OUTCOME_FAILED || t->status.failed_checks == 0) {
+        json_free(t->keep->lacking);
+        t->keep->lacking = build_copy(configs);
+    }
     json_free(configs);
 }
 

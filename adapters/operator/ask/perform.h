@@ -320,13 +320,13 @@ void step_time_hear(struct op_tick *t, const struct ask *ask, struct answer *ans
 /* Take up what step_time_keep() has stored. */
 void step_time_recall(struct op_tick *t);
 
-/* ---- missing_configs.c: by the checksums in the status ---- */
+/* ---- missing_configs.c ---- */
 
-/* Send an Event that names them, if there are any. */
+/* A release begins. Send an Event that names them, if there are any. */
 void missing_configs_tell(struct op_tick *t);
-/* Add their names to t->text, which says that the canary is not ready. */
-void missing_configs_explain(struct op_tick *t);
-/* The same in place, where the status has no checksums. */
+/* Amend the canary's readiness: without them it is judged, takes no step, and has a deadline. */
+void missing_configs_answer(struct op_tick *t, struct answer *answer);
+/* In place: add their names to t->text, which says that the new pods are not ready. */
 void missing_configs_explain_pods(struct op_tick *t, const cJSON *pod_spec);
 /* Is the only change that missing configs have come? No pod can have started without them. */
 bool configs_have_only_appeared(struct op_tick *t);

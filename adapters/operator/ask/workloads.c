@@ -137,9 +137,9 @@ static void answer_readiness(struct op_tick *t, bool canary, struct answer *answ
     answer->old_errors = canary && measure_sees_old_errors(t);
     if (canary)
         answer_crashes(t, &readiness, answer);
-    if (canary && readiness.state != WORKLOAD_READY)
-        missing_configs_explain(t);
     answer->no_pods = readiness.no_pods && !PLANTED(NO_SCALE_UP);
+    if (canary)
+        missing_configs_answer(t, answer);
     if (!canary && primary_has_all(t) &&
         (deviates(t->spec, ENOUGH_PODS) || deviates(t->spec, CAPACITY_FIRST)))
         t->job->keep->served_all = readiness.available;

@@ -46,6 +46,7 @@ struct keep_job {
 struct keep_tick {
     cJSON *latest;             /* the Canary as our last write left it, or NULL */
     cJSON *state;              /* see state_now() */
+    cJSON *lacking; /* the target's checksums, if a missing config holds its release; or NULL */
     const char *others;        /* whom the release waits for in its group or queue, or NULL */
     const char *state_version; /* the resourceVersion that `state` was read from */
     bool is_storing;           /* `state` is being written, and is newer than the Canary */

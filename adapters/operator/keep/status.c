@@ -181,6 +181,17 @@ static cJSON *saved_state(struct op_tick *t, const void *ctx)
     return state_of_save(t, ((const struct saving *)ctx)->save);
 }
 
+/* A deleted config keeps its checksum, unless a release fails for it. Its return is then news. */
+static void put_missing_configs(const struct op_tick *t, cJSON *status)
+{
+    cJSON *tracked = json_get(status, "trackedConfigs");
+
+    for (const cJSON *c = build_members(t->keep->lacking); c != NULL; c = c->next) {
+        if (config_is_missing(c) && tracked != NULL)
+            build_set(tracked, c->string, build_copy(c));
+    }
+}
+
 static bool put_save(struct op_tick *t, cJSON *s, const void *ctx)
 {
     const struct save *save = ((const struct saving *)ctx)->save;
@@ -207,6 +218,8 @@ static bool put_save(struct op_tick *t, cJSON *s, const void *ctx)
     (void)steered_put(t, s, &save->memory, false);
     hold_put(t, s, &now);
     release_put(t, s, &now, save);
+    if (now.phase == PHASE_FAILED && !save->memory.aborted)
+        put_missing_configs(t, s);
     return true;
 }
 

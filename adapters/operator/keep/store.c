@@ -251,4 +251,5 @@ void keep_tick_release(struct op_tick *t)
 {
     json_free(t->keep->latest);
     json_free(t->keep->state);
+    json_free(t->keep->lacking);
 }

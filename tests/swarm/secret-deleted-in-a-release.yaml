@@ -1,0 +1,12 @@
+life: v1
+title: a Secret that is deleted during the last step ends the release at its deadline, and its return starts it again
+canary: {analysis: {interval: 1m, threshold: 2, stepWeights: [20, 50]}}
+world: {replicas: 4, startup: 10s}
+timeline:
+  - {at: 5m, apply: {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {template: {spec: {containers: [{name: podinfo, image: "podinfo:v2", envFrom: [{secretRef: {name: db}}]}]}}}}}
+  - {at: 7m30s, delete: Secret/db}
+  - {at: 30m, apply: {apiVersion: v1, kind: Secret, metadata: {name: db}, data: {password: b2xk}}}
+until: 50m
+expect: {promoted: v2, event: because it lacks Secret db, states: [{at: 16m, phase: Progressing}, {at: 20m, phase: Failed, canaryWeight: 0, inSync: Rejected}]}
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {template: {spec: {containers: [{name: podinfo, image: "podinfo:v1", envFrom: [{secretRef: {name: db}}]}]}}}}
+--- {apiVersion: v1, kind: Secret, metadata: {name: db}, data: {password: b2xk}}
