@@ -867,7 +867,7 @@ spec:
                           description: The cookie's `Domain`.
                           type: string
                         path:
-                          description: The cookie's `Path`.
+                          description: The cookie's `Path`. It is `/` by default, except in profile `flagger-1.44`.
                           type: string
                         maxAge:
                           description: How many seconds the canary's cookie lives.

@@ -88,8 +88,8 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
           "empty and absent are the same") \
     X(SINGLE_RULE,               IN_ROUTES, "twin-rule",              "The weighted rule is written twice until there is a cookie.", \
           "it is written once") \
-    X(FULL_DELETION_COOKIE,      IN_ROUTES, "bare-deletion-cookie",   "The deletion cookie lacks Domain and Path, so browsers keep the old cookie.", \
-          "it repeats the attributes of the cookie") \
+    X(FULL_DELETION_COOKIE,      IN_ROUTES, "bare-deletion-cookie",   "The deletion cookie lacks Domain and Path, so browsers keep the old cookie. Without `path`, a cookie holds only below the page that set it.", \
+          "it repeats the attributes of the cookie, whose path is / by default") \
     X(SINGLE_RESPONSE_FILTER,    IN_ROUTES, "twin-response-filter",   "With response headers, the deletion rule has two filters of one type, which the server refuses.", \
           "the deletion cookie joins the existing filter") \
     X(MIRROR_ON_WEIGHTED,        IN_ROUTES, "mirror-on-sticky",       "The mirror is put on the sticky rule instead of the weighted one.", \

@@ -93,6 +93,9 @@ static char *cookie_text(const struct call *c, const char *cookie, int64_t max_a
         strbuf_adds(&b, "; Partitioned");
     if (a->path[0] != '\0')
         strbuf_addf(&b, "; Path=%s", a->path);
+    else if (deviates(c->options, FULL_DELETION_COOKIE))
+        strbuf_adds(&b,
+                    "; Path=/"); /* browsers would limit it to the folder of the first request */
     if (a->same_site[0] != '\0')
         strbuf_addf(&b, "; SameSite=%s", a->same_site);
     if (a->secure)

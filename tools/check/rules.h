@@ -195,6 +195,7 @@ enum finding_group {
     X(CM750, INFO, POLICY, "pods that stop while requests still arrive")                           \
     X(CM751, WARNING, POLICY, "Deployment that does not fit weight by pods")                       \
     X(CM752, WARNING, POLICY, "promotion that stops every pod that has users")                     \
+    X(CM753, WARNING, POLICY, "variable that reads the selector's label")                          \
     X(CM760, ERROR, POLICY, "query that selects both versions in place")                           \
     X(CM761, ERROR, POLICY, "strategy Recreate in place")                                          \
     X(CM762, INFO, POLICY, "config that a rollback does not restore")                              \

@@ -72,6 +72,34 @@ static void check_split(struct pass *p, const struct canary_record *cd, const st
                                  name));
 }
 
+/* `list` is a list of containers in the target's pods. */
+static void check_variables(struct pass *p, const struct canary_record *cd, const struct ref *r,
+                            const struct summary *target, const char *list)
+{
+    const struct node *containers = node_get(cross_pod_spec(target), list);
+    const struct version_label label = cross_version_label(target);
+
+    for (size_t i = 0; i < node_length(containers); i++) {
+        const struct node *env = node_get(node_item(containers, i), "env");
+
+        for (size_t k = 0; k < node_length(env); k++) {
+            const struct node *variable = node_item(env, k);
+            const struct node *path = node_at(variable, "valueFrom", "fieldRef", "fieldPath", NULL);
+
+            if (!path || !node_is(path, check_text(p->c, "metadata.labels['%s']", label.key)))
+                continue;
+            check_find_at(p->c, check_rules[CM753].severity, CM753, cd->seat.file, r->line, r->col,
+                          ".spec.targetRef.name", "write the value out, or read another label",
+                          check_text(p->c,
+                                     "variable %s of container %s reads the label %s, so it is "
+                                     "%s-primary in production and %s in each new version",
+                                     node_text(node_get(variable, "name")),
+                                     node_text(node_get(node_item(containers, i), "name")),
+                                     label.key, label.value, label.value));
+        }
+    }
+}
+
 static void check_target(struct pass *p, const struct canary_record *cd, const struct ref *r)
 {
     const struct summary *o = meant(p, cd, r, cd->target_kind);
@@ -103,6 +131,10 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                        "with -primary appended, the selector label of %s %s is longer than the 63 "
                        "characters a label may have",
                        cross_kind_word(o->kind), cross_text(p->x, r->name)));
+    if (label && !cd->in_place) {
+        check_variables(p, cd, r, o, "initContainers");
+        check_variables(p, cd, r, o, "containers");
+    }
     if (cross_lacks_pre_stop(o))
         check_find_at(p->c, check_rules[CM750].severity, CM750, cd->seat.file, r->line, r->col,
                       ".spec.targetRef.name",
