@@ -123,11 +123,26 @@ static cJSON *replaced(const cJSON *live, cJSON *wanted)
     return NULL;
 }
 
+/* Users take a route out of their files once it is the Canary's. service.c sees to the Service. */
+static void protect_route(const struct call *c, const cJSON *live, cJSON *annotations)
+{
+    const cJSON *had = marks_of(live, "annotations");
+    const bool is_new = found_is_untouched(c, live);
+    const bool was_found = json_get(had, FOUND_ANNOTATION) || json_get(had, ISTIO_ANNOTATION) ||
+                           json_get(had, KUBECTL_ANNOTATION);
+
+    if (deviates(c->options, KEEP_SERVING) && deviates(c->options, GIVE_BACK) &&
+        deviates(c->options, KEEP_MARKS) && !object_has_canary(live) && (is_new || was_found))
+        (void)service_protect(annotations, is_new);
+}
+
 void found_note(const struct call *c, const cJSON *live, cJSON *spec, bool marked,
                 cJSON *annotations)
 {
     cJSON *labels, *others, *found;
 
+    if (marked)
+        protect_route(c, live, annotations);
     if (!deviates(c->options, GIVE_BACK) || !found_is_untouched(c, live)) {
         json_free(spec);
         return;
@@ -149,6 +164,7 @@ void found_note_alone(const struct call *c, const cJSON *live, cJSON *object)
 
     found_note(c, live, build_copy(json_get(live, "spec")), false,
                build_child(metadata, "annotations"));
+    protect_route(c, live, json_get(metadata, "annotations"));
     if (json_is_empty(json_get(metadata, "annotations")))
         json_remove(metadata, "annotations");
 }

@@ -27,7 +27,7 @@ bool found_is_untouched(const struct call *c, const cJSON *live);
  * Before an object is first written for this Canary: note in `annotations` the members of its spec
  * that change, and the values that its own labels and annotations lose; `marked`: to those of
  * spec.service.apex. Takes over `spec`; does nothing where the object is a Canary's own, or was
- * written before.
+ * written before. A route is also protected from pruning.
  */
 void found_note(const struct call *c, const cJSON *live, cJSON *spec, bool marked,
                 cJSON *annotations);

@@ -1,6 +1,6 @@
 /*
- * adapters/router/service_protect.h — keeps deploy tools from pruning a Service that a Canary has
- * taken over. Users remove such a Service from Git, and must not lose its address by that.
+ * adapters/router/service_protect.h — keeps deploy tools from pruning a Service or a route that a
+ * Canary has taken over. Users remove both from Git, and must not lose requests by that.
  */
 #ifndef COALMINE_ROUTER_SERVICE_PROTECT_H
 #define COALMINE_ROUTER_SERVICE_PROTECT_H

@@ -197,6 +197,72 @@ START_TEST(the_flagger_profile_adds_nothing)
 }
 END_TEST
 
+/* ---- routes ---- */
+
+static const struct route {
+    const struct resource *resource;
+    const char *provider, *spec;
+} routes[] = {
+    {&RESOURCE_ISTIO_VIRTUAL_SERVICE, "istio",
+     "hosts: [podinfo], http: [{route: [{destination: {host: podinfo}}]}]"},
+    {&RESOURCE_GATEWAY_V1_HTTPROUTE, "gatewayapi:v1",
+     "parentRefs: [{name: web}], rules: [{backendRefs: [{name: podinfo, port: 80}]}]"},
+    {&RESOURCE_CONTOUR_HTTPPROXY, "contour", "routes: [{services: [{name: podinfo, port: 80}]}]"},
+    {&RESOURCE_TRAEFIK_SERVICE, "traefik", "weighted: {services: [{name: podinfo, port: 80}]}"},
+};
+
+static const cJSON *route_annotations(const struct route *r)
+{
+    return json_at(simkube_get(w.k, r->resource->group, r->resource->plural, "test", "podinfo"),
+                   "metadata", "annotations", NULL);
+}
+
+static void install_route(const struct route *r, const char *of_service, bool reverts)
+{
+    char text[400];
+
+    begin(of_service, reverts);
+    opworld_add_kind(&w, r->resource);
+    snprintf(text, sizeof(text),
+             "{apiVersion: %s/%s, kind: %s, metadata: {name: podinfo, namespace: test, " BY_HELM
+             "}, spec: {%s}}",
+             r->resource->group, r->resource->version, r->resource->kind, r->spec);
+    opworld_apply(&w, text);
+    snprintf(text, sizeof(text),
+             "{\"spec\":{\"provider\":\"%s\",\"service\":{\"gatewayRefs\":[{\"name\":\"web\"}]}}}",
+             r->provider);
+    opworld_patch(&w, CANARY, text);
+    opworld_run_for(&w, 60000);
+    ck_assert_str_eq(json_text(route_annotations(r), HELM_POLICY), "keep");
+}
+
+START_TEST(a_route_is_protected_through_a_release_and_goes_with_the_application)
+{
+    const struct route *r = &routes[_i / 2];
+
+    install_route(r, BY_HELM, _i % 2);
+    opworld_set_image(&w, "podinfo", "podinfo:next");
+    opworld_run_for(&w, 180000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+    ck_assert_str_eq(json_text(route_annotations(r), HELM_POLICY), "keep");
+    uninstall();
+    ck_assert(!opworld_has(&w, r->resource->group, r->resource->plural, "podinfo"));
+    opworld_release(&w);
+}
+END_TEST
+
+START_TEST(a_route_stays_with_its_service_and_loses_the_protection)
+{
+    const struct route *r = &routes[_i / 2];
+
+    install_route(r, "labels: {team: a}", _i % 2);
+    uninstall();
+    ck_assert_uint_eq(json_count(route_annotations(r)), 1);
+    ck_assert_str_eq(json_text(route_annotations(r), "meta.helm.sh/release-name"), "shop");
+    opworld_release(&w);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST(each_tool_is_told_not_to_prune),
     TEST(argo_cd_may_still_delete_it_with_the_application),
@@ -207,6 +273,9 @@ static const struct test tests[] = {
     TEST_TIMES(it_stays_if_no_tool_would_have_removed_it, 6),
     TEST_TIMES(it_stays_for_a_workload_that_replaces_the_target, 2),
     TEST(the_flagger_profile_adds_nothing),
+    TEST_TIMES(a_route_is_protected_through_a_release_and_goes_with_the_application,
+               2 * COUNT(routes)),
+    TEST_TIMES(a_route_stays_with_its_service_and_loses_the_protection, 2 * COUNT(routes)),
 };
 
 int main(void)

@@ -30,7 +30,6 @@ static void add_removal(const struct app *app, struct strbuf *out, const char *w
 
 static void add_first_step(const struct app *app, struct strbuf *out)
 {
-    const struct object *route = taken_route(app);
     const char *caution = app->wishes->in_place
                               ? "Change nothing else, because this push is not judged."
                               : "Remove nothing yet.";
@@ -58,11 +57,6 @@ static void add_first_step(const struct app *app, struct strbuf *out)
         app->judging.metrics == METRICS_QUERIES && !series_words(app))
         strbuf_adds(out, "     Put {{` before and `}} after each query, so that Helm leaves its "
                          "variables alone.\n");
-    if (app->tool == TOOL_HELM && route)
-        strbuf_addf(out,
-                    "     In the same upgrade, give %s %s the annotation "
-                    "`helm.sh/resource-policy: keep`.\n",
-                    route->kind, route->name);
 }
 
 static void add_wait(const struct app *app, struct strbuf *out)

@@ -1,7 +1,8 @@
 /*
  * The Service of a Canary that was deleted together with its target. The operator has protected it
  * from pruning, so the deploy tool may have left it behind. Then the Canary becomes its owner, and
- * the garbage collector deletes it like the Services that the operator has made.
+ * the garbage collector deletes it like the Services that the operator has made. A route that was
+ * taken over goes or stays with the Service.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -77,36 +78,82 @@ static bool selects_for_canary(const cJSON *service)
     return selects;
 }
 
-static int put_service(struct op_tick *t, cJSON *service)
+static int put(struct op_tick *t, const struct resource *r, cJSON *object)
 {
     struct object_plan plan = {.ns = t->job->ns};
-    const char *name = t->decoded->objects.apex;
+    const char *name = json_text(json_get(object, "metadata"), "name");
 
-    plan_write(&plan, WRITE_PUT, &RESOURCE_SERVICE, name, service,
-               "service %s update error: ", name);
+    plan_write(&plan, WRITE_PUT, r, name, object, "%s %s update error: ", r->kind, name);
     return write_apart(t, &plan);
 }
 
-/* Another workload may take the target's place. Then the Service stays, as it was found. */
-static int leave_service(struct op_tick *t, const cJSON *live)
+/* Write an object as it was found, and with the Canary as its owner if it `goes`. */
+static int leave(struct op_tick *t, const struct resource *r, const cJSON *as_found, bool goes)
 {
-    bool was_pointed_away = !selects_for_canary(live);
-    cJSON *as_found = service_as_found(live, was_pointed_away);
-    const cJSON *selector = json_at(as_found, "spec", "selector", NULL);
-
-    if (service_goes_with_application(live) && !may_have_other_pods(t, selector) &&
-        (!was_pointed_away || service_has_found_selector(live))) {
+    if (goes) {
         cJSON *owned = build_own(build_copy(as_found));
         int code;
 
         build_set(build_child(owned, "metadata"), "ownerReferences", owner_references(t->canary));
-        code = put_service(t, owned);
-        if (code != -EACCES) { /* some clusters let only those set an owner who may delete */
-            json_free(as_found);
+        code = put(t, r, owned);
+        if (code != -EACCES) /* some clusters let only those set an owner who may delete */
             return code;
-        }
     }
-    return put_service(t, as_found);
+    return put(t, r, build_copy(as_found));
+}
+
+static bool is_protected(const cJSON *live)
+{
+    return json_at(live, "metadata", "annotations", PROTECTED_ANNOTATION, NULL) &&
+           !object_has_canary(live) && !canary_is_deleted(live);
+}
+
+static int leave_route(struct op_tick *t, const struct object_write *w, bool service_goes)
+{
+    struct kube_error unused;
+    cJSON *live = NULL;
+    int code = kube_get(t->op->o.kube, w->resource, t->job->ns, w->name, &live, &unused);
+
+    if (code == 0 && is_protected(live))
+        code =
+            leave(t, w->resource, w->object, service_goes && service_goes_with_application(live));
+    json_free(live);
+    return code == -ENOENT ? 0 : code;
+}
+
+static int leave_routes(struct op_tick *t, bool service_goes)
+{
+    struct object_plan plan;
+    struct requests r;
+    int code = 0;
+
+    if (t->op->o.separate_mesh) /* no Canary can own an object there */
+        return 0;
+    requests_init(t, &r);
+    (void)router_finalize(&r.router, &plan);
+    if (read_has_failed(t) && !t->reads.forbidden)
+        code = -EIO;
+    for (size_t i = 0; i < plan.count && code == 0; i++) {
+        if (plan.writes[i].verb == WRITE_PUT)
+            code = leave_route(t, &plan.writes[i], service_goes);
+    }
+    plan_release(&plan);
+    return code;
+}
+
+/* Another workload may take the target's place. Then the Service stays, as it was found. */
+static int leave_service(struct op_tick *t, const cJSON *live, bool *ret_goes)
+{
+    bool was_pointed_away = !selects_for_canary(live);
+    cJSON *as_found = service_as_found(live, was_pointed_away);
+    const cJSON *selector = json_at(as_found, "spec", "selector", NULL);
+    int code;
+
+    *ret_goes = service_goes_with_application(live) && !may_have_other_pods(t, selector) &&
+                (!was_pointed_away || service_has_found_selector(live));
+    code = leave(t, &RESOURCE_SERVICE, as_found, *ret_goes);
+    json_free(as_found);
+    return code;
 }
 
 int service_uninstall(struct op_tick *t)
@@ -114,19 +161,22 @@ int service_uninstall(struct op_tick *t)
     const char *name = t->decoded->objects.apex;
     struct kube_error error;
     cJSON *live = NULL;
+    bool goes;
     int code;
 
     if (!deviates(&t->op->o, KEEP_SERVING) || !shifting_of(t)->has_service ||
         shared_service_has_others(t->job, name))
         return 0;
     code = kube_get(t->op->o.kube, &RESOURCE_SERVICE, t->job->ns, name, &live, &error);
-    if (code == 0 && !object_has_canary(live) && !canary_is_deleted(live) &&
-        json_at(live, "metadata", "annotations", PROTECTED_ANNOTATION, NULL))
-        code = leave_service(t, live);
+    goes = live == NULL || object_has_canary(live) || canary_is_deleted(live);
+    if (is_protected(live))
+        code = leave_service(t, live, &goes);
     json_free(live);
     if (code == 0 || code == -ENOENT)
-        return 0;
-    strbuf_addf(&t->text, "Service %s.%s could not be given back", name, t->job->ns);
+        code = leave_routes(t, goes);
+    if (code != 0)
+        strbuf_addf(&t->text, "Service %s.%s or its route could not be given back", name,
+                    t->job->ns);
     return code;
 }
 

@@ -17,7 +17,13 @@ roll_back() {
     helm rollback web -n "$ns" >"$dir/helm.log" 2>&1 || fail "helm rollback: $(tail -n 1 "$dir/helm.log")"
     await 180 "nothing is pending" is True in_sync
 }
-is_at_a_step() { [ "$(endpoints | cut -d' ' -f2)" -gt 0 ]; }
+is_at_a_step() {
+    if has_route; then
+        [ "$(get httproute web '{.spec.rules[0].backendRefs[?(@.name=="web-canary")].weight}')" -gt 0 ]
+    else
+        [ "$(endpoints | cut -d' ' -f2)" -gt 0 ]
+    fi
+}
 # An autoscaler gets no metrics here, which Argo CD would call Degraded.
 ignore_hpa_health() { sed -i '/^metadata:/a\  annotations: {argocd.argoproj.io/ignore-healthcheck: "true"}' web/templates/hpa.yaml; }
 write_canary() { # HEADING in the guide
@@ -27,7 +33,10 @@ write_canary() { # HEADING in the guide
     add_test web/templates/canary.yaml
     [[ $tool != @(argocd|flux) ]] || has plain || sed -i "/^  annotations:/r "<(grep '^    coalmine.dev/version:' "$root/docs/guides/deploy-tools.md") web/templates/canary.yaml
 }
-left() { kn get deployments,services,hpa,canaries -o name; }
+left() {
+    kn get deployments,services,hpa,canaries -o name
+    ! has_route || kn get httproutes -o name
+}
 uninstall() {
     helm uninstall web -n "$ns" >"$dir/helm.log" 2>&1 || fail "helm uninstall: $(tail -n 1 "$dir/helm.log")"
     await 180 "nothing is left" is '' left

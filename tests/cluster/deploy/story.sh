@@ -7,7 +7,9 @@ export KUBECONFIG=$config KUBECACHEDIR=$dir/kube-cache HELM_CACHE_HOME=$dir/helm
 ln -s "$root/docs" "$dir/docs"
 cd "$dir" || exit 2
 has() { [[ $ns- = *-$1-* ]]; } # WORD of the life's name
+has_route() { [ "$ns" = helm4 ]; }
 options=()
+! has_route || options=(--set 'providers={gatewayapi}')
 ! has keda || options=(--set keda=true)
 ! has inplace || options=(--set "inPlace.enabled=true,namespace=$ns" -s templates/in-place.yaml -a admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy)
 rights "$ns" --set 'providers={}' "${options[@]}"
@@ -41,6 +43,10 @@ END
     cat >"$dir/gate" <<END
 #!/bin/sh
 [ ! -e $dir/hold ] || tail -n 1 $dir/endpoints | grep -q ' 0$'
+END
+    ! has_route || cat >"$dir/gate" <<END
+#!/bin/sh
+[ ! -e $dir/hold ] || $(command -v kubectl) --kubeconfig $config --cache-dir $KUBECACHEDIR -n $ns get canary/$app -o 'jsonpath={.status.canaryWeight}' | grep -qx 0
 END
     chmod +x "$dir/test" "$dir/gate"
     sed -i "s/^    interval: 1m/    interval: 10s/; s/^    threshold: 3/    threshold: 2/
@@ -76,5 +82,8 @@ target_had_at_most() { # PODS
     had=$(tail -n "+$counted" "$dir/endpoints" | cut -d' ' -f2 | sort -n | tail -n 1)
     [ "$had" -le "$1" ] || fail "the bad version had $had endpoints, but its first step has $1"
 }
-address() { get service "$app" '{.metadata.uid} {.spec.clusterIP}'; }
+address() {
+    get service "$app" '{.metadata.uid} {.spec.clusterIP}'
+    ! has_route || get httproute "$app" ' {.metadata.uid}'
+}
 in_sync() { get canary "$app" '{.status.conditions[?(@.type=="InSync")].status}'; }
