@@ -91,6 +91,11 @@ static void secret_is_rotated(struct draft *d)
     if (draft_chance(d, 50)) {
         make_v2_fail(d);
         draft_happen(d, LATE_MS, "deploy: v1");
+        if (draft_chance(d, 50))
+            draft_happen(d, LATE_MS, "apply: " SECRET("b2xk"));
+    } else if (draft_chance(d, 40)) {
+        draft_happen(d, draft_under_way(d), "delete: Secret/db");
+        draft_happen(d, LATE_MS, "apply: " SECRET("bmV3"));
     }
 }
 
@@ -142,6 +147,10 @@ static void autoscaler_is_edited(struct draft *d)
                      minimum, maximum);
         at += draft_between(d, 1000, 1200000);
     }
+    if (draft_chance(d, 50))
+        draft_happen(d, any_time(d),
+                     "apply: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: "
+                     "{name: podinfo}, spec: {behavior: {scaleDown: {selectPolicy: Min}}}}");
 }
 
 /* The commit of v2 also asks for more pods, and Prometheus is away until after the rollback. */
