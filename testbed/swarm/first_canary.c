@@ -15,6 +15,12 @@ static void draw_route(struct draft *d)
         draft_item(&d->annotations, "coalmine.dev/weight-by: pods");
 }
 
+static void add_judge(struct draft *d, const char *metric, int gather, const char *words)
+{
+    draft_item(&d->annotations, "coalmine.dev/judge.%s: threshold gather=%d max-wait=%ds%s", metric,
+               gather, MAX_WAIT_S, words);
+}
+
 void draw_first_canary(struct draft *d)
 {
     static const struct {
@@ -33,12 +39,17 @@ void draw_first_canary(struct draft *d)
     d->gather_s = INT64_C(60) * 100 * gather / (FIRST_WEIGHT * d->traffic);
     d->judged = true;
     draw_route(d);
-    draft_item(
-        &d->annotations,
-        "coalmine.dev/rollback: at-once, coalmine.dev/quick-revert: 24h, "
-        "coalmine.dev/judge.request-success-rate: threshold gather=%d max-wait=%ds disaster=50",
-        gather, MAX_WAIT_S);
-    draft_item(&d->analysis, "interval: 1m, threshold: 3, stepWeights: [%d, 50]", FIRST_WEIGHT);
+    draft_item(&d->annotations, "coalmine.dev/rollback: at-once, coalmine.dev/quick-revert: 24h, "
+                                "coalmine.dev/series: http_seconds_count status=code");
+    add_judge(d, "request-success-rate", gather, " disaster=50");
+    add_judge(d, "request-duration", gather, "");
+    add_judge(d, "request-4xx-rate", gather, "");
+    draft_item(&d->analysis,
+               "interval: 1m, threshold: 3, stepWeights: [%d, 50], metrics: ["
+               "{name: request-success-rate, thresholdRange: {min: 99}}, "
+               "{name: request-duration, thresholdRange: {max: 500}}, "
+               "{name: request-4xx-rate, thresholdRange: {max: 30}}]",
+               FIRST_WEIGHT);
 }
 
 static void is_reverted(struct draft *d)
@@ -73,8 +84,9 @@ static void loses_its_operator(struct draft *d)
 
 void draw_first_releases(struct draft *d)
 {
-    static const char *const faults[] = {"request-success-rate: {versions: {v2: 10}}",
-                                         "request-success-rate: {versions: {v2: 70}}"};
+    static const char *const faults[] = {
+        "request-success-rate: {versions: {v2: 10}}", "request-success-rate: {versions: {v2: 70}}",
+        "request-duration: {versions: {v2: 5000}}", "request-4xx-rate: {versions: {v2: 100}}"};
     static void (*const events[])(struct draft *) = {is_reverted,
                                                      is_paused,
                                                      is_replaced,
