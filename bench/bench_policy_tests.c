@@ -1,7 +1,11 @@
-/* How long `coalmine test FOLDER` takes for 100 Canaries with two queries each, and no scenario. */
+/*
+ * How long `coalmine test FOLDER` takes for 100 Canaries with two queries each and no scenario, and
+ * how its time grows with applications that have a scenario each.
+ */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -50,9 +54,52 @@ static double children_s(void)
            (double)(used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e6;
 }
 
+/* Every scenario names the folder of all applications. Returns 0 if the test does not pass. */
+static double with_scenarios_s(struct arena *arena, const char *program, const char *top,
+                               const char *text, int count)
+{
+    const char *deploy = arena_printf(arena, "%s/deploy", top);
+    const double before_s = children_s();
+    struct strbuf file = STRBUF_INIT;
+    bool ok = mkdir(deploy, 0700) == 0;
+
+    for (int i = 0; ok && i < count; i++) {
+        strbuf_clear(&file);
+        add_copy(&file, text, i);
+        ok = file_write(arena_printf(arena, "%s/%d.yaml", deploy, i), &file);
+        strbuf_clear(&file);
+        strbuf_addf(&file,
+                    "canary: {from: deploy, name: shop%d/shop}\n"
+                    "model: {requests: 100, versions: {v2: {errors: 50%%}}}\n"
+                    "expect: {phase: Failed}\n",
+                    i);
+        ok = ok && file_write(arena_printf(arena, "%s/%d.yaml", top, i), &file);
+    }
+    ok = ok && passes(program, top);
+    for (int i = 0; i < count; i++) {
+        (void)unlink(arena_printf(arena, "%s/%d.yaml", deploy, i));
+        (void)unlink(arena_printf(arena, "%s/%d.yaml", top, i));
+    }
+    (void)rmdir(deploy);
+    strbuf_release(&file);
+    return ok ? children_s() - before_s : 0;
+}
+
+static bool print_growth(struct arena *arena, const char *program, const char *top,
+                         const char *text)
+{
+    const double few_s = with_scenarios_s(arena, program, top, text, 200);
+    const double many_s = with_scenarios_s(arena, program, top, text, 2000);
+
+    if (few_s == 0 || many_s == 0)
+        return false;
+    figure_at_most("test-2000-scenarios-over-200", many_s / few_s, "times", NO_LIMIT, 13);
+    return true;
+}
+
 int main(void)
 {
-    const char *build = getenv("BUILD"), *text = "", *path;
+    const char *build = getenv("BUILD"), *text = "", *path, *program;
     char folder[] = "/tmp/coalmine-bench-XXXXXX";
     struct arena *arena = arena_new(0);
     struct strbuf all = STRBUF_INIT;
@@ -64,15 +111,18 @@ int main(void)
             add_copy(&all, text, i);
         path = arena_printf(arena, "%s/canaries.yaml", folder);
         ok = path && file_write(path, &all);
-        ok = ok && passes(arena_printf(arena, "%s/coalmine", build ? build : "build"), folder);
+        program = arena_printf(arena, "%s/coalmine", build ? build : "build");
+        ok = ok && passes(program, folder);
         if (ok)
             figure_at_most("test-100-canaries", children_s(), "s", NO_LIMIT, 2);
         if (path)
             (void)unlink(path);
+        ok = ok && print_growth(arena, program, folder, text);
         (void)rmdir(folder);
     }
     if (!ok)
-        fputs("bench_policy_tests: coalmine test has not passed 100 copies of " SAMPLE "\n", stderr);
+        fputs("bench_policy_tests: coalmine test has not passed the copies of " SAMPLE "\n",
+              stderr);
     strbuf_release(&all);
     arena_free(arena);
     return ok ? 0 : 1;

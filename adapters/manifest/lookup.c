@@ -50,15 +50,25 @@ bool manifest_add(struct objects *all, const struct document *doc, const char *p
     return objects_add(all, object_of(doc->root, like));
 }
 
+bool manifest_add_at(struct objects *all, const struct document *doc, const struct file_home *home)
+{
+    if (!manifest_add(all, doc, home->place))
+        return false;
+    if (home->ns && !*home->ns && !document_is(doc, "Canary"))
+        all->items[all->count - 1].ns = NULL;
+    return true;
+}
+
 const struct document *manifests_find(const struct manifests *m, const char *kind, const char *ns,
                                       const char *name)
 {
     struct object_query q = {.kind = kind, .name = name, .ns = ns};
+    /* `from` need not be one of the items, so the pointers cannot be subtracted. */
+    const size_t index = ((uintptr_t)m->from - (uintptr_t)m->items) / sizeof *m->items;
     const struct object *found;
 
     assert(m->objects.count == m->count);
-    for (size_t i = 0; i < m->count && !q.from; i++)
-        q.from = &m->items[i] == m->from ? &m->objects.items[i] : NULL;
+    q.from = index < m->count ? &m->objects.items[index] : NULL;
     found = objects_find(&m->objects, q).object;
     return found ? &m->items[found - m->objects.items] : NULL;
 }

@@ -1,4 +1,5 @@
-/* adapters/manifest/lookup.h — the objects of a user's files, and what a Canary finds among them. */
+/* adapters/manifest/lookup.h — the objects of a user's files, and what a Canary finds among them.
+ */
 #ifndef COALMINE_MANIFEST_LOOKUP_H
 #define COALMINE_MANIFEST_LOOKUP_H
 
@@ -13,7 +14,8 @@ struct manifests {
     const struct document *from; /* whose references are followed; NULL = nobody's */
     const char
         *provider; /* of Canaries that name none: as wanted, or as .coalmine.yaml says; or NULL */
-    int code;      /* 0, or the exit code for what had to be refused, which stderr tells */
+    bool missed_canaries; /* one was left out, as in a chart, and none was read */
+    int code;             /* 0, or the exit code for what had to be refused, which stderr tells */
 };
 
 /*
@@ -24,6 +26,8 @@ void manifest_settle(struct arena *arena, struct node *root, const struct file_h
                      const char *ns);
 /* File a settled object. If it still has no namespace, it is in "default". False: memory is out. */
 bool manifest_add(struct objects *all, const struct document *doc, const char *place);
+/* The same, but in a base that several overlays share, it fits the namespace of each. */
+bool manifest_add_at(struct objects *all, const struct document *doc, const struct file_home *home);
 /*
  * The object that a reference in `from` means: the nearest of that name. Even one of another
  * environment counts if there is no other, because the user has given it. NULL = there is none.

@@ -92,8 +92,8 @@ expect 0 chart
 has '0 documents; 1 chart left out'
 [ -s err ] && { echo "FAILED: a word for a chart that has nothing to do with rollouts:"; cat err; failed=1; }
 echo 'apiVersion: flagger.app/v1beta1' >chart/templates/canary.yaml
-expect 0 chart
-has 'chart/templates left out' err
+expect 3 chart
+has 'chart/templates/canary.yaml:1: warning: this Canary is left out'
 rm chart/templates/canary.yaml
 expect 0 chart/templates
 has 'chart/templates left out' err
@@ -211,22 +211,22 @@ printf 'resources: [../base]\npatches:\n  - path: steps.yaml\n  - path: ../share
 printf 'apiVersion: flagger.app/v1beta1\nkind: Canary\nmetadata: {name: podinfo, namespace: test}\nspec: {analysis: {stepWeight: 5}}\n' |
     tee kust/prod/steps.yaml >kust/shared/name.yaml
 expect 0 kust
-has "kust/prod/steps.yaml left out, a Kustomize patch: run 'kustomize build kust/prod'" err
+has 'kustomization.yaml:3: warning: this Canary patch is left out; run: kustomize build kust/prod '
 has '(1 Canary)'
-expect 0 kust/prod/steps.yaml
+expect 3 kust/prod/steps.yaml
 expect 1 - <kust/prod/steps.yaml
 mkdir kust/prod/patches
 cp kust/prod/steps.yaml kust/prod/patches/deep.yaml
 echo '  - path: patches/deep.yaml' >>kust/prod/kustomization.yaml
-(cd kust/prod/patches && "$program" check deep.yaml) >out 2>err || { echo "FAILED: a patch below its kustomization"; failed=1; }
-has "deep.yaml left out, a Kustomize patch: run 'kustomize build ..'" err
+(cd kust/prod/patches && "$program" check deep.yaml; [ $? = 3 ]) >out 2>err || { echo "FAILED: a patch below its kustomization"; failed=1; }
+has 'warning: this Canary patch is left out; run: kustomize build .. '
 # what every overlay brings may be missing in the base
 mkdir -p half/base half/prod
 sed '/^  analysis:/,$d' "$base" >half/base/canary.yaml
 { printf 'apiVersion: flagger.app/v1beta1\nkind: Canary\nmetadata: {name: podinfo}\nspec:\n'; sed -n '/^  analysis:/,$p' "$base"; } >half/prod/analysis.yaml
 printf 'resources: [../base]\npatches: [{path: analysis.yaml}]\n' >half/prod/kustomization.yaml
 expect 0 half
-has 'no findings in 1 document (1 Canary)'
+has '0 errors, 1 warning, 0 info in 1 document (1 Canary)'
 { printf 'resources: [../base]\npatches:\n  - patch: |\n'; sed 's/^/      /' half/prod/analysis.yaml; } >half/prod/kustomization.yaml
 rm half/prod/analysis.yaml
 expect 0 half
@@ -240,7 +240,7 @@ has ".spec.analysis: 'analysis' is missing [CM004]"
 target='target: {group: flagger.app, version: v1beta1, kind: Canary, name: podinfo}'
 printf 'resources: [../base]\npatches:\n- path: operations.yaml\n  %s\n' "$target" >half/prod/kustomization.yaml
 expect 0 half
-has 'no findings in 1 document (1 Canary)'
+has '0 errors, 1 warning, 0 info in 1 document (1 Canary)'
 expect 1 half/base
 printf 'resources: [../base]\npatchesJson6902:\n- path: operations.yaml\n  %s\n' "${target/podinfo/podinfo-api}" >half/prod/kustomization.yaml
 expect 1 half

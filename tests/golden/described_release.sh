@@ -67,7 +67,7 @@ test_options_do_not_change_a_scenario() {
     printf 'canary: c.yaml\nexpect: {phase: Succeeded}\n' >s.yaml
     exits 2 "$coalmine" simulate s.yaml --errors 5%
     exits 0 "$coalmine" simulate . --errors 5%
-    says 's.yaml is not played'
+    says 's.yaml is not simulated'
     does_not_say Succeeded
 }
 

@@ -79,7 +79,7 @@ expect 3 'CM10' test refused.yaml
 # As Helm prints it: only the reference has a namespace.
 edit 's/, namespace: prod}/}/; s/templateRef: {name: success/&, namespace: prod/'
 expect 0 'stops 50% errors' test -n prod - <edited.yaml
-expect 0 '1 Canary, 4 runs' test -n prod edited.yaml
+expect 0 '1 Canary, 4 releases' test -n prod edited.yaml
 printf 'canary: edited.yaml\nmodel: {requests: 20}\nexpect: {phase: Succeeded}\n' >helm.yaml
 expect 0 '1 passed' test -n prod helm.yaml
 expect 0 'Modelled: metric success' sweep -n prod helm.yaml --runs 5

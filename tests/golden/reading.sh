@@ -64,7 +64,7 @@ for verb in "${verbs[@]}"; do
         { [ $rc -le 1 ] && [ -s out ]; } || fail "$verb $form: exit $rc: $(cat err)"
     done
     run "$verb" overlay
-    grep -q "overlay/prod/patch.yaml left out, a Kustomize patch: run 'kustomize build overlay/prod'" err || fail "$verb: takes a patch for a Canary"
+    grep -q "^overlay/prod/kustomization.yaml:2: warning: .* kustomize build overlay/prod | coalmine $verb - " err || fail "$verb: takes a patch for a Canary"
     # shellcheck disable=SC2046
     "$program" "$verb" $(options "$verb") - <forms/list.yaml >out 2>err
     rc=$?
@@ -81,7 +81,7 @@ cp "$base" chart/canary.yaml
 printf 'image: {tag: 1}\ncanary:\n  enabled: true\n  analysis: {interval: 15s, threshold: 10}\n' >chart/values.yaml
 for verb in "${verbs[@]}"; do
     run "$verb" chart
-    { [ $rc -le 1 ] && ! grep -q 'error\|several' err; } || fail "$verb of a folder with values: exit $rc: $(cat err)"
+    { [ $rc -le 1 ] && ! grep -q 'error:\|several' err; } || fail "$verb of a folder with values: exit $rc: $(cat err)"
 done
 [ "$("$program" explain chart -o json 2>/dev/null | jq '[.[].name] | unique | length')" = 1 ] || fail 'explain: values of a chart as a Canary'
 

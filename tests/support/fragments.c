@@ -3,8 +3,12 @@
 #include <check.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include "adapters/base/file_write.h"
 #include "adapters/base/json.h"
+#include "tools/files/inputs.h"
 
 static cJSON *yaml(const char *text, size_t len)
 {
@@ -155,6 +159,41 @@ static void add_files(struct check *c, const char *text)
     ck_assert_int_eq(check_add(c, path, text, strlen(text)), 0);
 }
 
+/* The same files in a real folder, for the rules about what a search leaves out. */
+static void check_folder(struct check *c, const char *text)
+{
+    static const char mark[] = "# file: ";
+    char top[] = "/tmp/coalmine-page-XXXXXX";
+    const char *made[16] = {mkdtemp(top)};
+    struct arena *arena = arena_new(0);
+    struct inputs in = {0};
+    size_t count = 1;
+
+    ck_assert_ptr_nonnull(made[0]);
+    for (text = strstr(text, mark); text;) {
+        const char *name = text + strlen(mark), *body = strchr(name, '\n');
+        const char *path = arena_printf(arena, "%s/%.*s", top, (int)(body - name), name);
+        struct strbuf bytes = STRBUF_INIT;
+
+        for (const char *at = path + strlen(top); (at = strchr(at + 1, '/')) != NULL;) {
+            made[count] = arena_strndup(arena, path, (size_t)(at - path));
+            count += mkdir(made[count], 0700) == 0;
+        }
+        text = strstr(body, mark);
+        strbuf_add(&bytes, body, text ? (size_t)(text - body) : strlen(body));
+        ck_assert(file_write(path, &bytes));
+        made[count++] = path;
+        strbuf_release(&bytes);
+    }
+    inputs_find(&in, made, 1);
+    inputs_tell(&in, c);
+    check_finish(c);
+    while (count > 0)
+        ck_assert_int_eq(remove(made[--count]), 0);
+    inputs_release(&in);
+    arena_free(arena);
+}
+
 struct check *check_fragment(const char *text, const char *info)
 {
     struct check_options options = {0};
@@ -166,6 +205,10 @@ struct check *check_fragment(const char *text, const char *info)
     options.argo = strstr(info, "argo") != NULL;
     c = check_new(&options);
     ck_assert(c != NULL);
+    if (strstr(info, "folder")) {
+        check_folder(c, text);
+        return c;
+    }
     add_files(c, text);
     check_finish(c);
     return c;

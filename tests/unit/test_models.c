@@ -39,7 +39,7 @@ static void fixture_read(struct fixture *f, const char *path)
     diags_init(&f->diags, f->arena);
     ck_assert_int_eq(file_read(f->arena, path, 0, &text, &len), 0);
     ck_assert_int_eq(node_parse_all(f->arena, &f->diags, path, text, len, NULL, &docs), 0);
-    ck_assert_int_eq(scenario_objects(f->arena, &f->diags, path, &docs, &docs), 0);
+    ck_assert_int_eq(scenario_objects(f->arena, &f->diags, path, &docs, NULL, &docs), 0);
     ck_assert_int_eq(whatif_source_make(&source, f->arena, &f->diags, &docs.items[0], &options), 0);
     f->canary = source.canary;
     whatif_source_release(&source);

@@ -29,8 +29,10 @@ struct check_options {
     bool whole_cluster; /* everything there is has been given: a missing reference is an error */
     bool argo;          /* check the objects of Argo Rollouts, too */
     bool objects_only;  /* leave scenarios alone: the caller reads them himself */
-    const char *scenario_ns; /* of the objects of scenarios that name none; or NULL */
-    struct check *schemas;   /* use the schemas of this check, which must outlive ours; or NULL */
+    const char *scenario_ns;   /* of the objects of scenarios that name none; or NULL */
+    const char *verb;          /* that reads the files, if it is not `check` */
+    struct named_paths *paths; /* what the caller's scenarios have named, or NULL */
+    struct check *schemas;     /* use the schemas of this check, which must outlive ours; or NULL */
 };
 
 struct finding {
@@ -45,6 +47,7 @@ struct finding {
     const char *source;     /* the source line, cut at 300 bytes, or NULL when it is not known */
     const char *origin;     /* the template that Helm made it of, or NULL */
     uint64_t order;         /* of discovery */
+    bool hides_canary;      /* it is about a Canary that was left out */
     bool known;             /* in the baseline */
 };
 
@@ -91,6 +94,17 @@ bool check_was_foreign(const struct check *c);
 void check_at_home(struct check *c, const struct file_home *home);
 /* So much was not read: the templates of charts, which may bring any object, and patches. */
 void check_left_out(struct check *c, size_t charts, size_t patches);
+/* One of those holds an object of ours. It is copied, and becomes a finding. */
+struct left_out;
+void check_add_left_out(struct check *c, const struct left_out *item);
+/* Every verb shows these findings. */
+bool finding_is_left_out(const struct finding *f);
+/* After check_finish: was a Canary left out, and none checked? */
+bool check_missed_all_canaries(const struct check *c);
+/* Had the last file neither a document nor an error? */
+bool check_was_empty(const struct check *c);
+/* Report that as an error, because the file was a pipe. */
+void check_empty_pipe(struct check *c);
 /* A Kustomize patch, before the files: what it brings is not missing in the object it is for. */
 void check_patch(struct check *c, const char *text);
 

@@ -343,6 +343,8 @@ void suppressions_add_config(struct suppressions *s, enum rule_id rule, const ch
 /* Does one of them cover the finding? Marks it as used. */
 bool suppressions_cover(struct suppressions *s, const struct finding *f, uint32_t file);
 /* Report the unused ones as CM015. */
+/* Forget the comments of the last scanned file that are about other rules. */
+void suppressions_keep_only(struct suppressions *s, uint32_t file, enum rule_id rule);
 void suppressions_report(struct suppressions *s, struct check *c);
 
 #endif

@@ -34,6 +34,10 @@ enum finding_group {
     X(CM016, WARNING, POLICY, "suppression that cannot be understood")                             \
     X(CM017, ERROR, SCHEMA, "scenario that cannot be played")                                      \
     X(CM018, INFO, POLICY, "variables that are filled in later")                                   \
+    X(CM019, WARNING, POLICY, "Canary in a Helm chart that was left out")                          \
+    X(CM020, WARNING, POLICY, "patch of a Canary that was left out")                               \
+    X(CM021, WARNING, POLICY, "MetricSeries that no Canary uses")                                  \
+    X(CM022, ERROR, SCHEMA, "MetricSeries that cannot be read")                                    \
     X(CM101, ERROR, POLICY, "stepWeight above 100")                                                \
     X(CM102, ERROR, POLICY, "maxWeight above 100: the rollout never ends")                         \
     X(CM103, WARNING, POLICY, "stepWeight above maxWeight")                                        \

@@ -7,6 +7,7 @@
 
 #include "adapters/manifest/objects.h"
 #include "tools/check/internal.h"
+#include "tools/paths/left_out.h"
 
 enum {
     SOURCE_BYTES_MAX = 300, /* of a line kept with a finding */
@@ -38,7 +39,7 @@ struct check {
     const char **files;
     size_t file_count, file_cap;
     struct file_home home; /* of the current file */
-    bool home_said;         /* for the next one */
+    bool home_said;        /* for the next one */
 
     /* the piece under way */
     const char *source;
@@ -68,13 +69,17 @@ struct check {
     uint32_t scenario_line, scenario_end; /* its lines of the file */
     size_t scenarios;                     /* in all files */
 
+    bool has_content; /* the current file */
+    struct left_outs left_out;
+    struct objects series,
+        targets;         /* the MetricSeries, and the names by which Canaries seek them */
     struct objects argo; /* with the option: Argo's objects and those around them, in `keep` */
 
     size_t documents, argo_documents;
     size_t kind_counts[KIND_COUNT], argo_counts[3];
     struct kind_count *others; /* kinds that are not ours, by name */
     size_t other_count, other_cap;
-    struct kind_count kinds[KIND_COUNT + 68];
+    struct kind_count kinds[KIND_COUNT + 69];
     size_t kind_count;
 };
 
@@ -116,6 +121,16 @@ void check_list_kinds(struct check *c);
 void check_argo_object(struct check *c, const struct node *root);
 void check_argo_other(struct check *c, const struct node *root, enum object_kind k);
 void check_argo_finish(struct check *c);
+
+/* left_out.c */
+void check_flux_patches(struct check *c, const struct node *root);
+void check_left_out_finish(struct check *c);
+
+/* metric_series.c: check an object if it is a MetricSeries, and return whether it is. */
+bool check_metric_series(struct check *c, struct node *root);
+/* `named` is the map of `root` that has the name of its target. */
+void check_series_user(struct check *c, const struct node *root, const struct node *named);
+void check_series_finish(struct check *c);
 
 /* variables.c */
 bool variables_may_be_in(const char *bytes, size_t len);

@@ -35,7 +35,7 @@ static int read_files(struct audit *a, const struct args *args)
     struct manifests files;
 
     manifests_read(&files, args, args->values, args->value_count, &want);
-    a->code = files.code;
+    a->code = files.code == 0 && files.missed_canaries ? EXIT_INPUT : files.code;
     a->options.mesh_provider = files.provider ? arena_strdup(a->arena, files.provider) : NULL;
     manifests_release(&files);
     a->count = spool_number_canaries(a->spool);

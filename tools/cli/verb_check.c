@@ -50,6 +50,8 @@ static void check_file(struct check *c, struct inputs *in, const char *path, FIL
     rc = check_add_stream(c, path, f);
     if (rc)
         inputs_cannot(in, path, strerror(-rc));
+    else
+        inputs_refuse_empty_pipe(in, c, path);
     if (is_stdin)
         *ret_stdin = f;
     else
@@ -181,7 +183,8 @@ static bool has_kind(const struct check *c, const char *kind)
 
 static bool lacks_canary(const struct check *c)
 {
-    return has_kind(c, "Deployment") && !has_kind(c, "Canary") && !has_kind(c, "Rollout");
+    return has_kind(c, "Deployment") && !has_kind(c, "Canary") && !has_kind(c, "Rollout") &&
+           check_findings(c)->charts == 0;
 }
 
 static int check_inputs(struct check *c, const struct args *args)
@@ -211,7 +214,11 @@ static int check_inputs(struct check *c, const struct args *args)
     check_finish(c);
     print_results(c, args, format, piped);
     fflush(stdout);
-    if (lacks_canary(c) && !from_cluster(args) && !args_has(args, "quiet"))
+    if (check_missed_all_canaries(c)) {
+        fputs("coalmine check: a Canary was left out, and none was checked\n", stderr);
+        in.failed = true;
+    }
+    if (!in.failed && lacks_canary(c) && !from_cluster(args) && !args_has(args, "quiet"))
         inputs_point_to_init(args->values, args->value_count);
     if (piped && piped != stdin)
         fclose(piped);

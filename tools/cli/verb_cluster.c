@@ -112,6 +112,7 @@ static int post_files(const struct args *args, struct simkube *k, const char *fi
     int rc;
 
     inputs_find(&files, &file_or_folder, 1);
+    inputs_tell_left_out(&files);
     rc = files.failed ? EXIT_INPUT : EXIT_YES;
     for (size_t i = 0; rc == EXIT_YES && i < files.count; i++)
         rc = post_file(k, files.items[i]);

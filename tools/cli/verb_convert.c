@@ -5,133 +5,58 @@
 #include <string.h>
 
 #include "tools/argo/convert.h"
-#include "adapters/base/resource.h"
 #include "tools/check/check.h"
 #include "tools/cli/verbs.h"
 #include "tools/convert/convert.h"
+#include "tools/files/inputs.h"
 #include "tools/files/manifests.h"
-#include "tools/paths/kustomizations.h"
+#include "tools/scenario/objects.h"
 
-struct file {
-    struct object like; /* its name and place, as its objects have them */
-    const char *text;
-    size_t len;
-    struct documents docs;
-};
-
-static bool is_canary(const struct node *root)
+static struct object like_file(const struct written_file *f, uint32_t number)
 {
-    const char *version = node_str(node_get(root, "apiVersion"));
-
-    return node_is(node_get(root, "kind"), "Canary") && version != NULL &&
-           resource_in_group(version, FLAGGER_GROUP);
+    return (struct object){.file = f->path, .place = f->home.place, .file_number = number};
 }
 
-/* Returns an exit code. */
-static int read_file(struct objects *all, struct file *f)
+static bool add_objects(struct objects *all, const struct written_file *f)
 {
-    struct diags diags;
-    int code = file_read(all->arena, f->like.file, 0, &f->text, &f->len);
-
-    if (code != 0) {
-        fprintf(stderr, "coalmine convert: %s: %s\n", f->like.file, file_problem(code));
-        return EXIT_INPUT;
-    }
-    diags_init(&diags, all->arena);
-    code = node_parse_all(all->arena, &diags, f->like.file, f->text, f->len, NULL, &f->docs);
-    for (size_t k = 0; k < diags.count; k++)
-        diag_print(stderr, &diags.items[k], f->text, f->len, color_wanted(stderr));
-    diags_release(&diags);
-    for (size_t k = 0; code == 0 && k < f->docs.count; k++)
-        code = objects_add_document(all, &f->docs.items[k], f->like) ? 0 : -ENOMEM;
-    return code == 0 ? EXIT_YES : EXIT_INPUT;
+    for (uint32_t number = 0; f; f = f->next, number++)
+        for (size_t i = 0; i < f->docs.count; i++)
+            if (!is_helm_preamble(f->docs.items[i].root) &&
+                !objects_add_document(all, &f->docs.items[i], like_file(f, number)))
+                return false;
+    return true;
 }
 
-static int read_files(const struct args *args, struct objects *all, struct file *files)
-{
-    struct kustomizations *kustomizations = kustomizations_new();
-    int rc = kustomizations ? EXIT_YES : EXIT_WORLD;
-
-    for (size_t i = 0; rc == EXIT_YES && i < args->value_count; i++)
-        kustomizations_learn(kustomizations, args->values[i]);
-    for (uint32_t i = 0; rc == EXIT_YES && i < args->value_count; i++) {
-        struct file_home home;
-
-        kustomizations_home(kustomizations, args->values[i], &home);
-        files[i].like = (struct object){.file = args->values[i],
-                                        .place = arena_strdup(all->arena, home.place),
-                                        .file_number = i};
-        rc = read_file(all, &files[i]);
-    }
-    kustomizations_free(kustomizations);
-    return rc;
-}
-
-struct position {
-    uint32_t line;
-    size_t offset; /* where it begins */
-};
-
-/* Go forward to a line of the file, and return where it begins. */
-static size_t advance(const struct file *f, struct position *p, uint32_t line)
-{
-    for (; p->line < line && p->offset < f->len; p->line++) {
-        const char *end = memchr(f->text + p->offset, '\n', f->len - p->offset);
-
-        p->offset = end ? (size_t)(end - f->text) + 1 : f->len;
-    }
-    return p->offset;
-}
-
-/* The whole file, with its Canaries rewritten. Returns how many there are, or -Exxx. */
-static int convert_file(struct conversion *c, const struct file *f, struct strbuf *out)
-{
-    const struct document *all = f->docs.items;
-    struct position p = {.line = 1};
-    int canaries = 0;
-    size_t at = 0;
-
-    for (size_t i = 0; i < f->docs.count; i++) {
-        const size_t from = advance(f, &p, all[i].line);
-        const size_t to = i + 1 < f->docs.count ? advance(f, &p, all[i + 1].line) : f->len;
-        int code;
-
-        if (!is_canary(all[i].root))
-            continue;
-        strbuf_addf(out, "%.*s", (int)(from - at), f->text + at);
-        code = convert_canary(c, f->like, all[i].line, f->text + from, to - from, out);
-        if (code != 0)
-            return code;
-        at = to;
-        canaries++;
-    }
-    strbuf_addf(out, "%.*s", (int)(f->len - at), f->text + at);
-    return canaries;
-}
-
-static int convert_all(struct conversion *c, const struct args *args, const struct file *files)
+static int convert_all(struct conversion *c, const struct args *args, const struct written_file *f)
 {
     struct strbuf text = STRBUF_INIT;
     int canaries = 0;
 
-    for (size_t i = 0; i < args->value_count; i++) {
+    for (uint32_t number = 0; f; f = f->next, number++) {
         struct strbuf one = STRBUF_INIT;
-        int found = convert_file(c, &files[i], &one);
+        int found = convert_file(c, like_file(f, number), &f->docs, &one);
 
+        if (found > 0 && text.len > 0 && text.data[text.len - 1] != '\n')
+            strbuf_addc(&text, '\n');
         if (found > 0)
             strbuf_addf(&text, "%s%s", canaries > 0 ? "---\n" : "", strbuf_str(&one));
         strbuf_release(&one);
         if (found < 0) {
             fprintf(stderr,
                     "coalmine convert: %s: a Canary has no spec.service, or cannot be read\n",
-                    files[i].like.file);
+                    f->path);
             strbuf_release(&text);
             return found == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
         }
         canaries += found;
     }
     if (canaries == 0) {
+        struct object_walk deployments =
+            objects_walk(c->all, (struct object_query){.kind = "Deployment"});
+
         fputs("coalmine convert: no Canary in the files\n", stderr);
+        if (objects_next(&deployments))
+            inputs_point_to_init(args->values, args->value_count);
         return EXIT_INPUT;
     }
     (void)fwrite(strbuf_str(&text), 1, text.len, stdout);
@@ -143,7 +68,7 @@ static int convert_all(struct conversion *c, const struct args *args, const stru
 static bool is_about_rollouts(const struct conversion *c)
 {
     for (size_t i = 0; c->provider && i < c->all->count; i++)
-        if (c->all->items[i].summary && is_canary(c->all->items[i].root)) /* not in a List */
+        if (convert_is_canary(c->all->items[i].root))
             return false;
     return argo_has_rollout(c->all);
 }
@@ -163,22 +88,22 @@ static int convert_rollouts(const struct conversion *c)
 
 static int run(const struct args *args)
 {
-    struct file *files = calloc(args->value_count, sizeof *files);
+    struct written_file *files = NULL;
+    struct manifests read;
     struct strbuf talk = STRBUF_INIT;
-    struct arena *arena = arena_new(0);
-    struct objects all = {.arena = arena};
+    struct objects all = {0};
     struct conversion c = {.provider = args_get(args, "provider", NULL),
                            .gateway = args_get(args, "gateway", NULL),
                            .all = &all,
                            .talk = &talk};
-    int rc = EXIT_YES;
+    int rc;
 
-    if (files == NULL || arena == NULL)
-        abort();
     if (!provider_option_read(args, "provider"))
-        rc = EXIT_USAGE;
-    if (rc == EXIT_YES)
-        rc = read_files(args, &all, files);
+        return EXIT_USAGE;
+    manifests_read(&read, args, args->values, args->value_count,
+                   &(struct manifests_want){.lenient = true, .written = &files});
+    all.arena = read.arena;
+    rc = read.code == 0 && !add_objects(&all, files) ? EXIT_WORLD : read.code;
     if (rc == EXIT_YES && is_about_rollouts(&c)) {
         rc = c.provider && strcmp(c.provider, "knative") == 0
                  ? usage_error(args, "a Rollout becomes a Deployment, which Knative cannot release")
@@ -186,7 +111,7 @@ static int run(const struct args *args)
     } else if (rc == EXIT_YES && c.provider == NULL) {
         rc = usage_error(args, "--provider=P is missing: the new provider");
     } else if (rc == EXIT_YES) {
-        c.before = manifests_provider(args, arena);
+        c.before = read.provider;
         if (!objects_index(&all))
             abort();
         c.schemas = check_new(NULL);
@@ -195,14 +120,13 @@ static int run(const struct args *args)
     }
     fputs(strbuf_str(&talk), stderr);
     strbuf_release(&talk);
-    free(files);
-    arena_free(arena);
+    manifests_release(&read);
     return rc;
 }
 
 const struct verb verb_convert = {
     .name = "convert",
-    .usage = "[--provider NAME] [OPTION]... FILE|-...",
+    .usage = "[--provider NAME] [OPTION]... FILE|FOLDER|GLOB|-...",
     .options =
         (const struct option_spec[]){
             {.name = "provider", .value = "NAME"},

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "tools/check/check.h"
 #include "tools/cli/verbs.h"
 #include "tools/compare/diff_pair.h"
 #include "tools/files/scenario_file.h"
@@ -17,6 +18,7 @@ enum {
 };
 
 struct diffing {
+    struct strbuf omitted; /* what was left out of the new files, as Markdown */
     const struct args *args;
     struct arena *arena;
     struct manifests a, b;
@@ -333,6 +335,7 @@ static int print(const struct diffing *d)
     struct strbuf out = STRBUF_INIT;
     bool failed, worse = false;
 
+    strbuf_adds(&out, form[0] == 'm' ? strbuf_str(&d->omitted) : "");
     if (form[0] == 'm')
         write_markdown(&out, d);
     else if (form[0] == 't')
@@ -352,14 +355,36 @@ static int print(const struct diffing *d)
 
 /* ---- the verb ---- */
 
+/* The reader of a pull request does not see stderr. */
+static void note_left_out(void *ctx, const struct finding *f)
+{
+    enum { ROOM = 2000 };
+    struct strbuf *omitted = ctx, talk = STRBUF_INIT;
+
+    check_write_finding(f, color_wanted(stderr), &talk);
+    fputs(strbuf_str(&talk), stderr);
+    strbuf_release(&talk);
+    if (omitted->len > ROOM)
+        return;
+    strbuf_adds(omitted, "> Not compared: ");
+    quote_markdown_code(omitted, f->file);
+    strbuf_adds(omitted, ": ");
+    quote_markdown(omitted, f->what);
+    strbuf_adds(omitted, "\n\n");
+    if (omitted->len > ROOM)
+        strbuf_adds(omitted, "> `coalmine check` lists everything that is left out.\n\n");
+}
+
 static int compare(struct diffing *d)
 {
-    const struct manifests_want want = {.provider = args_get(d->args, "mesh-provider", NULL),
-                                        .name = args_get(d->args, "name", NULL),
-                                        .lenient = true};
+    struct manifests_want want = {.provider = args_get(d->args, "mesh-provider", NULL),
+                                  .name = args_get(d->args, "name", NULL),
+                                  .lenient = true};
     int rc;
 
     manifests_read(&d->a, d->args, &d->args->values[0], 1, &want);
+    want.on_left_out = note_left_out;
+    want.ctx = &d->omitted;
     if (d->a.code != EXIT_USAGE)
         manifests_read(&d->b, d->args, &d->args->values[1], 1, &want);
     rc = d->a.code ? d->a.code : d->b.code;
@@ -394,6 +419,7 @@ static int run(const struct args *args)
     }
     free(d.pairs);
     strbuf_release(&d.removed);
+    strbuf_release(&d.omitted);
     manifests_release(&d.a);
     manifests_release(&d.b);
     arena_free(d.arena);

@@ -38,6 +38,7 @@ struct init {
     struct check *check; /* to find what the Canary breaks in the other objects */
     struct rollout_name wanted;
     struct inputs files;
+    struct manifests read; /* owns their documents */
     struct source *sources, *last_source;
 };
 
@@ -54,22 +55,6 @@ static int keep_source(struct init *in, const char *file, const char *ns, const 
     *(in->last_source ? &in->last_source->next : &in->sources) = s;
     in->last_source = s;
     return arena_failed(arena) ? -ENOMEM : 0;
-}
-
-static int add_text(struct init *in, const char *file, struct file_home home, const char *text,
-                    size_t len)
-{
-    struct diags diags;
-    int rc;
-
-    diags_init(&diags, in->all.arena);
-    rc = objects_read(&in->all, &diags, file, home, text, len);
-    if (rc == -EINVAL && !strstr(text, "apiVersion")) /* a file of another program */
-        rc = 0;
-    for (size_t i = 0; rc != 0 && i < diags.count; i++)
-        diag_print(stderr, &diags.items[i], text, len, color_wanted(stderr));
-    diags_release(&diags);
-    return rc != 0 ? rc : keep_source(in, file, home.ns, text, len);
 }
 
 /* All files count as applied together, so that `check` relates them to the new Canary. */
@@ -100,25 +85,30 @@ static bool split_dotted_name(struct init *in)
 
 static int read_files(struct init *in)
 {
-    struct inputs *files = &in->files;
+    struct written_file *files = NULL;
+    const struct manifests_want want = {.lenient = true, .written = &files, .found = &in->files};
 
-    inputs_find(files, in->args->values, in->args->value_count);
-    for (size_t i = 0; i < files->count; i++) {
-        const struct file_home home = inputs_tell_file(files, in->check, files->items[i]);
-        const char *text;
-        size_t len;
-
-        if (!inputs_read(in->args, in->all.arena, files->items[i], &text, &len) ||
-            add_text(in, files->items[i], home, text, len) != 0)
-            files->failed = true;
-    }
+    inputs_find(&in->files, in->args->values, in->args->value_count);
+    manifests_read(&in->read, in->args, (const char *const *)in->files.items, in->files.count,
+                   &want);
+    for (const struct written_file *f = files; f; f = f->next)
+        if (!objects_add_file(&in->all, &f->docs, f->home) ||
+            keep_source(in, f->path, f->home.ns, f->text, f->len) != 0)
+            return EXIT_WORLD;
     (void)split_dotted_name(in);
-    return files->failed ? EXIT_INPUT : EXIT_YES;
+    return in->read.code;
 }
 
 static int on_object(void *ctx, const char *name, const char *text, size_t len)
 {
-    return add_text(ctx, name, (struct file_home){.place = ""}, text, len);
+    struct init *in = ctx;
+    struct diags diags;
+    int rc;
+
+    diags_init(&diags, in->all.arena);
+    rc = objects_read(&in->all, &diags, name, (struct file_home){.place = ""}, text, len);
+    diags_release(&diags);
+    return rc != 0 ? rc : keep_source(in, name, NULL, text, len);
 }
 
 #define KIND(group, version, plural, kind)                                                         \
@@ -650,6 +640,7 @@ static int run(const struct args *args)
         rc = choose_deployment(&in, &deployment);
     if (rc == EXIT_YES && deployment)
         rc = init_deployment(&in, deployment);
+    manifests_release(&in.read);
     inputs_release(&in.files);
     check_free(in.check);
     arena_free(in.all.arena);

@@ -74,6 +74,7 @@ static int read_canary(struct metric_job *j)
     if (!d) {
         fprintf(stderr, "coalmine metric: no Canary%s%s in %s\n", name ? " " : "", name ? name : "",
                 args_get(j->args, "canary", ""));
+        manifests_point_to_init(&j->files, (const char *[]){args_get(j->args, "canary", "")}, 1);
         return EXIT_INPUT;
     }
     if (!profile_of(j->args, PROFILE_DEFAULT, &options.deviations, NULL))

@@ -10,6 +10,7 @@
 #include "tools/cli/verbs.h"
 #include "tools/files/described_release.h"
 #include "tools/files/scenario_inputs.h"
+#include "tools/scenario/named_paths.h"
 #include "tools/scenario/show.h"
 #include "tools/scenario/timeline.h"
 #include "adapters/store/store.h"
@@ -24,6 +25,7 @@ struct simulation {
     struct scenario_options options;
     struct described_release described;
     struct manifests objects; /* of the files that are no scenarios */
+    struct scenario_checker checker;
     struct sim *sim;
     struct record record;
     struct strbuf out;
@@ -89,8 +91,10 @@ static int simulate_life(struct simulation *x, const char *path, const struct sc
     if (x->json || x->store) {
         if (!input_is_named(x->args, path))
             return SKIPPED;
-        fprintf(stderr, "coalmine simulate: %s: a life has only a timeline; leave out %s\n", path,
-                x->json ? "--output" : "--db");
+        fprintf(stderr,
+                "coalmine simulate: %s: a run of the whole operator prints only a timeline; leave "
+                "out %s\n",
+                path, x->json ? "--output" : "--db");
         return EXIT_USAGE;
     }
     rc = life_timeline(&life, &x->options, x->color, &x->out);
@@ -118,7 +122,7 @@ static int simulate_scenario(struct simulation *x, const char *path)
     if (file.source && is_life(file.source, file.source_len)) {
         rc = simulate_life(x, path, &file);
     } else {
-        if (rc == 0 ? scenario_file_refuse(x->args, NULL, &file, &talk)
+        if (rc == 0 ? scenario_file_refuse(x->args, &x->checker, &file, &talk)
                     : file.source && manifests_refuse(x->args, NULL, path, file.source,
                                                       file.source_len, true, &talk))
             rc = EXIT_INPUT;
@@ -142,9 +146,10 @@ static int pass_over_scenario(const struct simulation *x, const char *path)
                            "%s is a scenario, which describes its own release; "
                            "--errors, --latency and --rps are for the files of a Canary",
                            path);
-    fprintf(stderr,
-            "coalmine simulate: scenario %s is not played, because options describe the release\n",
-            path);
+    fprintf(
+        stderr,
+        "coalmine simulate: scenario %s is not simulated, because options describe the release\n",
+        path);
     return SKIPPED;
 }
 
@@ -190,12 +195,14 @@ static int simulate_described(struct simulation *x, const struct scenario *plain
     return rc;
 }
 
-static int simulate_healthy(struct simulation *x, const struct scenario *plain)
+static int simulate_healthy(struct simulation *x, struct scenario *plain)
 {
+    if (!x->json)
+        plain->title = "v2 is healthy";
     if (!x->json)
         fprintf(stderr,
                 "coalmine: %s holds no scenario: v2 is deployed, and all is healthy\n"
-                "hint: --errors 5%% or --latency 900ms plays a bad release\n",
+                "hint: --errors 5%% or --latency 900ms simulates a bad release\n",
                 plain->file);
     for (uint32_t i = 0; !x->json && i < plain->canary_count; i++)
         tell_assumed(x, &plain->canaries[i].readings);
@@ -241,11 +248,25 @@ static int simulate_file(struct simulation *x, const char *path, enum input_kind
     return x->described.is_given ? pass_over_scenario(x, path) : simulate_scenario(x, path);
 }
 
+/* What is left out depends on what the scenarios name. Their mistakes are told later. */
+static void read_named_paths(const struct simulation *x, const char *path)
+{
+    struct strbuf unused = STRBUF_INIT;
+    struct scenario_file file;
+
+    (void)scenario_file_read(path, &x->options, &file, &unused, false);
+    scenario_file_close(&file);
+    strbuf_release(&unused);
+}
+
 /* All objects are read first, because a Canary's Deployment may be in a later file. */
-static int read_objects(struct simulation *x, const struct inputs *in, enum input_kind *ret_kinds,
+static int read_objects(struct simulation *x, struct inputs *in, enum input_kind *ret_kinds,
                         struct arena *arena)
 {
-    const struct manifests_want want = {.name = args_get(x->args, "name", NULL), .limits = true};
+    const struct manifests_want want = {.name = args_get(x->args, "name", NULL),
+                                        .limits = true,
+                                        .found = in,
+                                        .paths = x->options.paths};
     const char **paths = arena_alloc(arena, (in->count + 1) * sizeof *paths);
     size_t count = 0;
 
@@ -255,9 +276,10 @@ static int read_objects(struct simulation *x, const struct inputs *in, enum inpu
         ret_kinds[i] = input_kind_of(x->args, in->items[i]);
         if (ret_kinds[i] != INPUT_SCENARIO)
             paths[count++] = in->items[i];
+        else if (!x->described.is_given)
+            read_named_paths(x, in->items[i]);
     }
-    if (count > 0)
-        manifests_read(&x->objects, x->args, paths, count, &want);
+    manifests_read(&x->objects, x->args, paths, count, &want);
     return x->objects.code == 0 && in->failed ? EXIT_INPUT : x->objects.code;
 }
 
@@ -305,6 +327,7 @@ static int run_simulate(const struct args *a)
         return EXIT_USAGE;
     names = arena_new(0);
     x.options.provider = names ? manifests_provider(a, names) : NULL;
+    x.options.paths = names ? named_paths_new(names) : NULL;
     x.json = strcmp(args_get(a, "output", "text"), "json") == 0;
     x.color = !x.json && isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
     x.sim = sim_new();
@@ -325,6 +348,7 @@ static int run_simulate(const struct args *a)
             rc = EXIT_WORLD;
         }
     }
+    scenario_checker_release(&x.checker);
     store_close(x.store);
     record_release(&x.record);
     strbuf_release(&x.out);

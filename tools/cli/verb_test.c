@@ -8,6 +8,7 @@
 #include "tools/cli/verbs.h"
 #include "tools/files/manifests.h"
 #include "tools/files/scenario_file.h"
+#include "tools/scenario/named_paths.h"
 #include "tools/suite/test_suite.h"
 
 static struct totals count_all(const struct suite *s)
@@ -17,7 +18,8 @@ static struct totals count_all(const struct suite *s)
     for (size_t i = 0; i < s->count; i++) {
         const struct test_case *c = &s->cases[i];
 
-        t.passed += c->outcome == CASE_PASSED;
+        t.passed += c->outcome == CASE_PASSED && !c->is_left_out;
+        t.left_out += c->outcome == CASE_PASSED && c->is_left_out;
         t.failed += c->outcome == CASE_FAILED;
         t.unreadable += c->outcome == CASE_UNREADABLE;
         t.broken += c->outcome == CASE_BROKEN;
@@ -89,6 +91,7 @@ static int run_test(const struct args *a)
     if (!arena)
         return EXIT_WORLD;
     s.options.provider = args_get(a, "provider", manifests_provider(a, arena));
+    s.options.paths = named_paths_new(arena);
     rc = suite_play_all(&s);
     if (rc == 0) {
         struct coverage *coverage = args_has(a, "coverage") ? find_coverage(&s) : NULL;
@@ -97,7 +100,8 @@ static int run_test(const struct args *a)
         suite_report(&s, output, &totals, coverage);
         rc = args_has(a, "coverage") && !coverage ? EXIT_WORLD : verdict(&totals);
         coverage_free(coverage);
-        if (s.count == 0) {
+        if (totals.scenarios + totals.canaries + totals.unreadable == 0) {
+            fflush(stdout);
             fputs("coalmine: there is no scenario to test, and no Canary\n", stderr);
             manifests_point_to_init(&s.files, a->values, a->value_count);
             rc = EXIT_INPUT;

@@ -218,6 +218,7 @@ int corpus_add(struct corpus *c, const char *path, const struct scenario_options
     w.sides[0].options = options_with(*options, &a);
     w.sides[1].options = options_with(*options, &b);
     inputs_find(&in, &path, 1);
+    inputs_tell_left_out(&in);
     for (size_t i = 0; i < in.count; i++) {
         enum input_kind kind = input_kind_below(path, in.items[i]);
 

@@ -1,6 +1,6 @@
 /*
- * tools/convert/convert.h — a Canary rewritten for another provider: the steps of its releases stay,
- * and whatever the new provider cannot do is named.
+ * tools/convert/convert.h — a Canary rewritten for another provider: the steps of its releases
+ * stay, and whatever the new provider cannot do is named.
  */
 #ifndef COALMINE_CONVERT_CONVERT_H
 #define COALMINE_CONVERT_CONVERT_H
@@ -9,13 +9,13 @@
 #include "adapters/manifest/objects.h"
 
 struct conversion {
-    const char *provider; /* of the result */
+    const char *provider;  /* of the result */
     struct check *schemas; /* keeps the compiled schemas from one Canary to the next; or NULL */
-    const char *before;   /* the provider of Canaries that name none, or NULL */
-    const char *gateway;  /* "NAME" or "NAMESPACE/NAME"; NULL = the first Gateway of the files */
+    const char *before;    /* the provider of Canaries that name none, or NULL */
+    const char *gateway;   /* "NAME" or "NAMESPACE/NAME"; NULL = the first Gateway of the files */
     const struct objects *all; /* with their index; an Ingress says what its Canary serves */
-    struct strbuf *talk; /* lines about what is lost, or has to be added by hand */
-    size_t losses;       /* how many of these lines there are */
+    struct strbuf *talk;       /* lines about what is lost, or has to be added by hand */
+    size_t losses;             /* how many of these lines there are */
 };
 
 /*
@@ -24,5 +24,9 @@ struct conversion {
  */
 int convert_canary(struct conversion *c, struct object like, uint32_t line, const char *text,
                    size_t len, struct strbuf *out);
+/* The same for the documents of a file, also in Lists. Returns how many Canaries, or -Exxx. */
+int convert_file(struct conversion *c, struct object like, const struct documents *docs,
+                 struct strbuf *out);
+bool convert_is_canary(const struct node *root);
 
 #endif

@@ -19,6 +19,17 @@ bool input_is_named(const struct args *args, const char *path)
 void inputs_tell(const struct inputs *in, struct check *c)
 {
     check_left_out(c, in->charts, in->patches);
+    for (const struct left_out *item = in->left_out.first; item; item = item->next)
+        if (!inputs_excludes(in, item->file))
+            check_add_left_out(c, item);
+}
+
+void inputs_refuse_empty_pipe(struct inputs *in, struct check *c, const char *path)
+{
+    if (!check_was_empty(c) || !input_is_piped(path))
+        return;
+    check_empty_pipe(c);
+    in->failed = true;
 }
 
 struct file_home inputs_tell_file(struct inputs *in, struct check *c, const char *path)

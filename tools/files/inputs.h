@@ -14,6 +14,8 @@ bool input_is_named(const struct args *args, const char *path);
 /* Tell a check what it needs to know of all files, then of the one it reads next. */
 void inputs_tell(const struct inputs *in, struct check *c);
 struct file_home inputs_tell_file(struct inputs *in, struct check *c, const char *path);
+/* Call it after the check has read the file. The command before such a pipe has probably failed. */
+void inputs_refuse_empty_pipe(struct inputs *in, struct check *c, const char *path);
 
 /* A whole file into `arena`; false when it cannot be read, which stderr says. */
 bool inputs_read(const struct args *args, struct arena *arena, const char *path,

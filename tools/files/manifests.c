@@ -5,7 +5,9 @@
 #include <string.h>
 
 #include "tools/files/inputs.h"
+#include "adapters/base/resource.h"
 #include "adapters/router/router.h"
+#include "tools/scenario/named_paths.h"
 #include "tools/scenario/objects.h"
 
 /* What is kept of an object to tell which findings are about it. */
@@ -36,6 +38,9 @@ struct reading {
     const struct args *args;
     const struct manifests_want *want;
     struct inputs *in; /* NULL for files that a scenario names */
+    const char *const *words;
+    size_t word_count;
+    struct written_file **written_end;
     struct source *sources;
     size_t count;
     struct extent *extents; /* of all sources; the index is the id that a sink gets */
@@ -44,15 +49,13 @@ struct reading {
 
 /* ---- what check says ---- */
 
-static struct check *new_check(const struct args *args, const char *provider, bool objects_only,
-                               struct check *schemas, struct check_config *ret_config)
+static struct check *new_check(const struct args *args, struct check_options options,
+                               struct check_config *ret_config)
 {
-    const struct check_options options = {.provider = provider,
-                                          .objects_only = objects_only,
-                                          .schemas = schemas,
-                                          .scenario_ns = args_get(args, "namespace", NULL)};
-    struct check *c = check_new(&options);
+    struct check *c;
 
+    options.scenario_ns = args_get(args, "namespace", NULL);
+    c = check_new(&options);
     if (c != NULL && !inputs_configure(c, args, ret_config)) {
         check_free(c);
         return NULL;
@@ -89,13 +92,47 @@ static bool about_a_pair(const struct finding *f)
 /* What cannot be played: what is wrong, and what is not yet written. */
 static bool stops(const struct finding *f)
 {
-    return f->rule == CM018 || f->severity == SEVERITY_ERROR;
+    return f->rule == CM018 || (f->severity == SEVERITY_ERROR && !finding_is_left_out(f));
 }
 
 /* What the provider cannot do (adapters/router/limits.h), where it is no error. */
 static bool is_limit(const struct finding *f)
 {
     return f->rule == CM112 || f->rule == CM603 || f->rule == CM604 || f->rule == CM612;
+}
+
+/* Is it about routes, autoscalers, neighbours or alerts, and not about steps and checks? */
+static bool is_beside_policy(const struct finding *f)
+{
+    static const char *const paths[] = {".spec.service",     ".spec.autoscalerRef",
+                                        ".spec.ingressRef",  ".spec.routeRef",
+                                        ".spec.upstreamRef", ".spec.analysis.alerts"};
+    static const enum rule_id rules[] = {CM608, CM609, CM701, CM702, CM709,
+                                         CM711, CM713, CM719, CM730, CM763};
+
+    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
+        if (f->rule == rules[i])
+            return true;
+    for (size_t i = 0; f->rule != CM018 && i < sizeof paths / sizeof *paths; i++)
+        if (strncmp(f->path, paths[i], strlen(paths[i])) == 0)
+            return true;
+    return false;
+}
+
+static void tell_left_out(const struct reading *r, const struct findings *all)
+{
+    struct strbuf talk = STRBUF_INIT;
+
+    for (size_t i = 0; i < all->count; i++) {
+        if (!finding_is_left_out(&all->items[i]))
+            continue;
+        if (r->want->on_left_out)
+            r->want->on_left_out(r->want->ctx, &all->items[i]);
+        else if (!r->want->written || all->items[i].rule != CM021)
+            check_write_finding(&all->items[i], color_wanted(stderr), &talk);
+    }
+    fputs(strbuf_str(&talk), stderr);
+    strbuf_release(&talk);
 }
 
 /* One object that is wrong silences no other of its file. */
@@ -127,7 +164,7 @@ static void refuse(struct reading *r, struct check *c)
             if (!concerns(r, s, f))
                 continue;
             s->told = s->told || stops(f);
-            if (stops(f))
+            if (stops(f) && !(r->want->keeps_policies && is_beside_policy(f)))
                 leave_out(r, s, f->line);
         }
         check_write_finding(f, !r->want->on_error && color_wanted(stderr), &talk);
@@ -213,12 +250,63 @@ static bool add_extent(struct reading *r, struct source *s, const struct documen
     return true;
 }
 
+static bool is_named(const struct reading *r, const struct source *s)
+{
+    if (!r->in)
+        return true;
+    for (size_t i = 0; !r->want->found && i < r->word_count; i++)
+        if (strcmp(r->words[i], s->path) == 0)
+            return true;
+    return input_is_named(r->args, s->path);
+}
+
+/* The values of a chart may look like a scenario, and stand for no Canary. */
+static bool objects_of(const struct reading *r, struct source *s, struct arena *arena,
+                       struct documents docs, struct documents *ret_objects)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < docs.count; i++)
+        if (node_get(docs.items[i].root, "kind") ||
+            is_meant_as_scenario(docs.items[i].root, is_named(r, s)))
+            docs.items[count++] = docs.items[i];
+    docs.count = count;
+    return scenario_objects(arena, &s->diags, s->path, &docs, r->want->paths, ret_objects) !=
+           -ENOMEM;
+}
+
+/* A folder's scenarios, kustomizations and files of other programs are not wanted. */
+static bool has_objects_to_apply(const struct documents *docs)
+{
+    for (size_t i = 0; i < docs->count; i++)
+        if (*document_kind(&docs->items[i]) &&
+            !resource_in_group(document_api_version(&docs->items[i]), "kustomize.config.k8s.io"))
+            return !scenario_root(docs);
+    return false;
+}
+
+static bool keep_written(struct reading *r, struct source *s)
+{
+    struct written_file *f = arena_alloc(r->out->arena, sizeof *f);
+    int rc;
+
+    if (!f)
+        return false;
+    *f = (struct written_file){.path = s->path, .text = s->bytes, .len = s->len, .home = s->home};
+    rc = node_parse_all(r->out->arena, &s->diags, s->path, s->bytes, s->len, NULL, &f->docs);
+    if (rc == 0 && (is_named(r, s) || has_objects_to_apply(&f->docs))) {
+        *r->written_end = f;
+        r->written_end = &f->next;
+    }
+    return rc != -ENOMEM;
+}
+
 static bool keep_objects(struct reading *r, struct source *s)
 {
     struct arena *arena = r->out->arena;
     struct documents docs = {NULL, 0};
     bool ok = node_parse_all(arena, &s->diags, s->path, s->bytes, s->len, NULL, &docs) != -ENOMEM &&
-              scenario_objects(arena, &s->diags, s->path, &docs, &s->objects) != -ENOMEM;
+              objects_of(r, s, arena, docs, &s->objects);
 
     for (size_t i = 0; ok && i < s->objects.count; i++) {
         if (is_repeated(r, s, &s->objects.items[i]))
@@ -245,8 +333,7 @@ static bool pass_document(void *ctx, const struct document *doc)
     struct document own = *doc;
     struct documents objects;
 
-    p->ok = scenario_objects(p->arena, &s->diags, s->path, &(struct documents){&own, 1},
-                             &objects) != -ENOMEM;
+    p->ok = objects_of(r, s, p->arena, (struct documents){&own, 1}, &objects);
     for (size_t i = 0; p->ok && i < objects.count; i++) {
         if (is_repeated(r, s, &objects.items[i]))
             continue;
@@ -284,6 +371,13 @@ static bool pass_objects(struct reading *r, struct check *c, struct source *s)
     return ok && p.ok;
 }
 
+static bool take_contents(struct reading *r, struct check *c, struct source *s)
+{
+    if (r->written_end)
+        return keep_written(r, s);
+    return r->want->sink ? pass_objects(r, c, s) : keep_objects(r, s);
+}
+
 static void read_text(struct reading *r, struct check *c, struct source *s)
 {
     struct arena *arena = r->out->arena;
@@ -293,9 +387,13 @@ static void read_text(struct reading *r, struct check *c, struct source *s)
     s->home.ns = s->home.ns ? arena_strdup(arena, s->home.ns) : NULL;
     if (check_add(c, s->path, s->bytes, s->len) != 0)
         r->out->code = EXIT_WORLD;
-    if (check_was_foreign(c))
-        return; /* another program reads it */
-    if (!(r->want->sink ? pass_objects(r, c, s) : keep_objects(r, s))) {
+    if (r->in && (!r->want->lenient || r->want->written))
+        inputs_refuse_empty_pipe(r->in, c, s->path);
+    /* Another program reads it. But what is written for an application depends on all its objects.
+     */
+    if (check_was_foreign(c) && !(r->want->written && strstr(s->bytes, "apiVersion")))
+        return;
+    if (!take_contents(r, c, s)) {
         s->refused = true;
         r->out->code = EXIT_WORLD;
     }
@@ -359,6 +457,8 @@ static void judge(struct reading *r, struct check *c)
     for (size_t i = 0; i < r->count; i++)
         quote_input(c, &r->sources[i]);
     inputs_quote(c);
+    if (r->in)
+        tell_left_out(r, check_findings(c));
     refuse(r, c);
     for (size_t i = 0; i < r->count; i++)
         tell_own(r, &r->sources[i]);
@@ -407,7 +507,8 @@ static void judge_named(struct reading *r)
                 named.sources[named.count++].path = path;
         }
     if (named.count > 0) {
-        struct check *c = new_check(r->args, r->want->provider, false, NULL, &config);
+        struct check *c =
+            new_check(r->args, (struct check_options){.provider = r->want->provider}, &config);
 
         if (c != NULL)
             judge(&named, c);
@@ -424,33 +525,64 @@ static void judge_named(struct reading *r)
 
 /* ---- all of it ---- */
 
+static bool make_room(struct manifests *m, struct arena *arena, size_t room)
+{
+    m->items = arena_alloc(arena, room * sizeof *m->items);
+    m->objects.arena = arena;
+    return m->items && objects_reserve(&m->objects, room); /* the arena remembers a failure */
+}
+
 /* Leave the objects that nothing is wrong with. Returns whether a Canary is among them. */
 static bool gather(struct reading *r, struct check *c)
 {
-    struct manifests *m = r->out;
+    struct manifests *m = r->out, *refused = r->want->refused;
     const struct manifests_sink *sink = r->want->sink;
     size_t room = sink ? 1 : r->extent_count + 1;
     bool has_canary = false;
 
-    m->items = arena_alloc(m->arena, room * sizeof *m->items);
-    m->objects.arena = m->arena;
-    (void)objects_reserve(&m->objects, room); /* the arena remembers a failure */
-    for (size_t i = 0; m->items && m->objects.items && r->extents && i < r->count; i++)
+    if (!make_room(m, m->arena, room) || (refused && !make_room(refused, m->arena, room)))
+        return false;
+    for (size_t i = 0; r->extents && i < r->count; i++)
         for (size_t k = 0; k < r->sources[i].count; k++) {
             const struct source *s = &r->sources[i];
             bool is_sound = !s->refused && !r->extents[s->first + k].left;
+            struct manifests *to = is_sound ? m : refused;
 
             has_canary = has_canary || (is_sound && r->extents[s->first + k].is_canary);
             if (sink && !is_sound)
                 sink->drop(sink->ctx, s->first + k);
-            if (sink || !is_sound)
+            if (sink || !to)
                 continue;
             store(r, c, s, m->arena, s->objects.items[k].root);
-            if (manifest_add(&m->objects, &s->objects.items[k], s->home.place))
-                m->items[m->count++] = s->objects.items[k];
+            if (manifest_add_at(&to->objects, &s->objects.items[k], &s->home))
+                to->items[to->count++] = s->objects.items[k];
         }
     (void)objects_index(&m->objects);
     return has_canary;
+}
+
+static void read_files(struct reading *r, struct check *c, const char *const *files, size_t count)
+{
+    struct manifests *m = r->out;
+
+    r->sources = arena_alloc(m->arena, (count + 1) * sizeof *r->sources);
+    if (!r->sources)
+        return;
+    for (size_t i = 0; i < count; i++)
+        if (!inputs_excludes(r->in, files[i]))
+            r->sources[r->count++].path = arena_strdup(m->arena, files[i]);
+    m->code = r->in->failed ? EXIT_INPUT : 0;
+    judge(r, c);
+    judge_named(r);
+    m->missed_canaries = check_missed_all_canaries(c);
+    if (!gather(r, c) && check_argo_count(c) > 0 && !r->want->written && !r->want->on_left_out)
+        fprintf(stderr,
+                "coalmine %s: these files are for Argo Rollouts: 'coalmine convert' makes Canaries "
+                "of them, and 'coalmine check --argo' checks them as they are\n",
+                r->args->verb->name);
+    for (size_t i = 0; i < r->count; i++)
+        diags_release(&r->sources[i].diags);
+    free(r->extents);
 }
 
 bool provider_option_read(const struct args *args, const char *name)
@@ -464,12 +596,24 @@ bool provider_option_read(const struct args *args, const char *name)
     return false;
 }
 
+/* The verb that messages suggest behind a pipe. Some need more than "-" to read from one. */
+static const char *piped_verb(const struct args *args)
+{
+    return args->verb->values_min <= 1 && strstr(args->verb->usage, "|-") ? args->verb->name
+                                                                          : "check";
+}
+
 void manifests_read(struct manifests *m, const struct args *args, const char *const *words,
                     size_t count, const struct manifests_want *wanted)
 {
     struct manifests_want whole = *wanted;
     const struct manifests_want *want = &whole;
-    struct reading r = {.out = m, .args = args, .want = want};
+    struct reading r = {.out = m,
+                        .args = args,
+                        .want = want,
+                        .words = words,
+                        .word_count = count,
+                        .written_end = want->written};
     struct check_config config = {0};
     struct inputs in = {.args = args, .may_be_empty = want->lenient};
     struct check *c = NULL;
@@ -481,36 +625,31 @@ void manifests_read(struct manifests *m, const struct args *args, const char *co
         m->code = EXIT_USAGE;
         return;
     }
+    if (m->arena != NULL && !whole.paths)
+        whole.paths = named_paths_new(m->arena);
     if (m->arena != NULL)
-        c = new_check(args, want->provider, false, NULL, &config);
+        c = new_check(args,
+                      (struct check_options){.provider = want->provider,
+                                             .objects_only = want->written != NULL,
+                                             .verb = piped_verb(args),
+                                             .paths = want->paths},
+                      &config);
     if (c == NULL) {
         m->code = m->arena != NULL ? EXIT_INPUT : EXIT_WORLD;
         return;
     }
-    in.exclude = config.exclude;
     m->provider = want->provider    ? want->provider
                   : config.provider ? arena_strdup(m->arena, config.provider)
                                     : NULL;
-    inputs_find(&in, words, count);
-    r.count = in.count;
-    r.sources = arena_alloc(m->arena, (in.count + 1) * sizeof *r.sources);
-    for (size_t i = 0; r.sources != NULL && i < in.count; i++)
-        r.sources[i].path = arena_strdup(m->arena, in.items[i]);
-    m->code = in.failed ? EXIT_INPUT : 0;
-    r.in = &in;
-    if (r.sources != NULL) {
-        judge(&r, c);
-        judge_named(&r);
-        if (!gather(&r, c) && check_argo_count(c) > 0)
-            fprintf(
-                stderr,
-                "coalmine %s: these files are for Argo Rollouts: 'coalmine convert' makes Canaries "
-                "of them, and 'coalmine check --argo' checks them as they are\n",
-                args->verb->name);
-        for (size_t i = 0; i < r.count; i++)
-            diags_release(&r.sources[i].diags);
+    r.in = want->found ? want->found : &in;
+    r.in->exclude = config.exclude;
+    if (want->found) {
+        read_files(&r, c, words, count);
+    } else {
+        inputs_find(&in, words, count);
+        read_files(&r, c, (const char *const *)in.items, in.count);
     }
-    free(r.extents);
+    r.in->exclude = NULL; /* the check owns it */
     inputs_release(&in);
     check_free(c);
     if (arena_failed(m->arena)) {
@@ -531,14 +670,14 @@ void manifests_point_to_init(const struct manifests *m, const char *const *words
 
     for (size_t i = 0; i < m->count; i++)
         has_deployment = has_deployment || strcmp(document_kind(&m->items[i]), "Deployment") == 0;
-    if (has_deployment && m->code == 0 && !manifests_canary(m, NULL, 0))
+    if (has_deployment && m->code == 0 && !m->missed_canaries && !manifests_canary(m, NULL, 0))
         inputs_point_to_init(words, count);
 }
 
 const char *manifests_provider(const struct args *args, struct arena *arena)
 {
     struct check_config config = {0};
-    struct check *c = new_check(args, NULL, true, NULL, &config);
+    struct check *c = new_check(args, (struct check_options){0}, &config);
     const char *provider = c && config.provider ? arena_strdup(arena, config.provider) : NULL;
 
     check_free(c);
@@ -549,7 +688,7 @@ int64_t manifests_scrape_ms(const struct args *args)
 {
     struct check_config config = {0};
 
-    check_free(new_check(args, NULL, true, NULL, &config));
+    check_free(new_check(args, (struct check_options){0}, &config));
     return config.scrape_ms;
 }
 
@@ -558,7 +697,11 @@ bool manifests_refuse(const struct args *args, struct check *schemas, const char
 {
     struct check_config config = {0};
     struct check *c =
-        new_check(args, args_get(args, "mesh-provider", NULL), !whole, schemas, &config);
+        new_check(args,
+                  (struct check_options){.provider = args_get(args, "mesh-provider", NULL),
+                                         .objects_only = !whole,
+                                         .schemas = schemas},
+                  &config);
     const struct findings *all;
     bool refused = false;
 

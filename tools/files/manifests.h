@@ -9,6 +9,16 @@
 #include "adapters/manifest/lookup.h"
 
 struct check;
+struct finding;
+
+/* A file as the user wrote it, for the verbs that print or change its text. */
+struct written_file {
+    const char *path, *text;
+    size_t len;
+    struct file_home home;
+    struct documents docs;
+    struct written_file *next;
+};
 
 /* Takes the objects one at a time, for a verb that must not hold them all in memory. */
 struct manifests_sink {
@@ -28,7 +38,14 @@ struct manifests_want {
     bool lenient; /* refuse only what cannot be read: what is wrong may be what was mended */
     bool pruned;  /* with `lenient`: drop the fields that a cluster drops, as is done without it */
     const struct manifests_sink *sink; /* it gets the objects, and `items` stays empty; or NULL */
-    /* Gets each finding of check as text, in place of stderr; or NULL. */
+    struct written_file **written; /* gets the list of files, and `items` stays empty; or NULL */
+    struct inputs *found;          /* the words are files that this search has found; or NULL */
+    struct named_paths *paths;     /* what the caller's scenarios have named, or NULL */
+    bool keeps_policies;           /* keep a Canary whose errors do not touch how it judges */
+    struct manifests *refused;     /* gets the objects that have errors; or NULL */
+    /* Gets each finding about something that was left out, in place of stderr; or NULL. */
+    void (*on_left_out)(void *ctx, const struct finding *f);
+    /* Gets each other finding of check as text, in place of stderr; or NULL. */
     void (*on_error)(void *ctx, const char *file, const char *text);
     void *ctx;
 };

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "tools/args/profile.h"
+#include "tools/check/check.h"
 #include "tools/files/manifests.h"
 #include "tools/paths/input.h"
 
@@ -90,21 +91,49 @@ int scenario_file_open(const char *path, const struct scenario_options *options,
     return rc;
 }
 
-bool scenario_file_refuse(const struct args *args, struct check *schemas, struct scenario_file *f,
-                          struct strbuf *talk)
+void scenario_checker_release(struct scenario_checker *c)
+{
+    check_free(c->schemas);
+    strbuf_release(&c->file);
+    strbuf_release(&c->talk);
+}
+
+static void check_named_file(const struct args *args, struct scenario_checker *c,
+                             struct arena *arena, const char *file)
+{
+    const char *text;
+    size_t len;
+
+    if (strcmp(strbuf_str(&c->file), file) == 0)
+        return;
+    strbuf_clear(&c->file);
+    strbuf_clear(&c->talk);
+    strbuf_adds(&c->file, file);
+    c->refused = input_read(arena, file, &text, &len) == 0 &&
+                 manifests_refuse(args, c->schemas, file, text, len, false, &c->talk);
+}
+
+bool scenario_file_refuse(const struct args *args, struct scenario_checker *checker,
+                          struct scenario_file *f, struct strbuf *talk)
 {
     const struct scenario *s = f->scenario;
-    bool refused = manifests_refuse(args, schemas, s->file, f->source, f->source_len, false, talk);
+    bool refused;
 
+    if (!checker->schemas)
+        checker->schemas = check_new(NULL);
+    refused =
+        manifests_refuse(args, checker->schemas, s->file, f->source, f->source_len, false, talk);
     for (uint32_t i = 0; i < s->canary_count; i++) {
-        const char *file = s->canaries[i].file, *text;
+        const char *file = s->canaries[i].file;
         bool told = strcmp(file, s->file) == 0;
-        size_t len;
 
         for (uint32_t k = 0; k < i && !told; k++)
             told = strcmp(s->canaries[k].file, file) == 0;
-        if (!told && input_read(f->arena, file, &text, &len) == 0)
-            refused = manifests_refuse(args, schemas, file, text, len, false, talk) || refused;
+        if (told)
+            continue;
+        check_named_file(args, checker, f->arena, file);
+        strbuf_adds(talk, strbuf_str(&checker->talk));
+        refused = refused || checker->refused;
     }
     return refused;
 }

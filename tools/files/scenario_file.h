@@ -8,6 +8,15 @@
 
 struct check;
 
+/* What one thread keeps from one scenario to the next. It begins as {0}. */
+struct scenario_checker {
+    struct check *schemas; /* compiled once */
+    /* The last file that was checked. A rendered one may hold the Canaries of all scenarios. */
+    struct strbuf file, talk;
+    bool refused;
+};
+void scenario_checker_release(struct scenario_checker *c);
+
 struct scenario_file {
     struct arena *arena;
     struct diags diags;
@@ -30,11 +39,11 @@ int scenario_file_parse(const char *path, const char *source, size_t source_len,
 int scenario_file_open(const char *path, const struct scenario_options *options,
                        struct scenario_file *ret_file);
 /*
- * Does `coalmine check` find an error in a file with a Canary of this scenario, which has been read?
- * Such errors are added to `talk`, and so is what the provider cannot do.
+ * Does `coalmine check` find an error in a file with a Canary of this scenario, which has been
+ * read? Such errors are added to `talk`, and so is what the provider cannot do.
  */
-bool scenario_file_refuse(const struct args *args, struct check *schemas, struct scenario_file *f,
-                          struct strbuf *talk);
+bool scenario_file_refuse(const struct args *args, struct scenario_checker *checker,
+                          struct scenario_file *f, struct strbuf *talk);
 void scenario_file_close(struct scenario_file *f);
 /* --profile, --deviate, --comply, --seed and --namespace; false after a usage error. */
 bool scenario_options_of(const struct args *a, struct scenario_options *ret_options);

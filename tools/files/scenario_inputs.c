@@ -21,33 +21,17 @@ static bool is_below_manifests(const struct args *args, const char *path)
     return strncmp(path, "manifests/", strlen("manifests/")) == 0 || strstr(path, "/manifests/");
 }
 
-/* A scenario with a misspelt key is still one. The values of a chart may have `canary` alone. */
-static bool is_meant_as_scenario(const struct documents *docs)
-{
-    static const char *const marks[] = {"timeline", "expect", "swarm"};
-
-    if (scenario_root(docs))
-        return true;
-    for (size_t i = 0; i < docs->count; i++) {
-        const struct node *root = docs->items[i].root, *canary = node_get(root, "canary");
-
-        if (node_get(root, "kind"))
-            continue;
-        if (node_str(canary) || node_get(canary, "from") || node_get(root, "manifests") ||
-            (node_get(canary, "analysis") && !node_get(canary, "enabled")))
-            return true;
-        for (size_t k = 0; k < sizeof marks / sizeof *marks; k++)
-            if (node_get(root, marks[k]))
-                return true;
-    }
-    return false;
-}
+/* How the user has given a file. The shell names many at once, for a glob without quotes. */
+enum given { IN_A_FOLDER, AMONG_OTHERS, ALONE };
 
 static bool has_other_document(const struct documents *docs)
 {
-    for (size_t i = 0; i < docs->count; i++)
-        if (docs->items[i].root->kind != NODE_NULL && !node_get(docs->items[i].root, "kind"))
+    for (size_t i = 0; i < docs->count; i++) {
+        const struct node *root = docs->items[i].root;
+
+        if (root->kind != NODE_NULL && !node_get(root, "kind") && !is_helm_preamble(root))
             return true;
+    }
     return false;
 }
 
@@ -61,24 +45,31 @@ static bool is_meant_as_canary(const struct document *doc)
     return strcasecmp(kind, "Canary") == 0;
 }
 
-static enum input_kind kind_of_documents(struct arena *arena, struct diags *diags, const char *path,
-                                         const struct documents *docs, bool named)
+static void note_object(void *ctx, const struct document *doc)
 {
-    struct documents objects = {NULL, 0};
-    bool has_canary = false;
+    enum input_kind *kind = ctx;
 
-    if (is_meant_as_scenario(docs))
-        return INPUT_SCENARIO;
-    (void)scenario_objects(arena, diags, path, docs, &objects);
-    for (size_t i = 0; i < objects.count; i++)
-        has_canary = has_canary || is_meant_as_canary(&objects.items[i]);
-    if (has_other_document(docs) && (named || has_canary))
-        return INPUT_SCENARIO;
-    if (has_canary)
+    if (*kind != INPUT_CANARIES)
+        *kind = is_meant_as_canary(doc) ? INPUT_CANARIES : INPUT_OBJECTS;
+}
+
+static enum input_kind kind_of_documents(const char *path, const struct documents *docs,
+                                         enum given given)
+{
+    enum input_kind kind = INPUT_FOREIGN;
+
+    for (size_t i = 0; i < docs->count; i++) {
+        if (is_meant_as_scenario(docs->items[i].root, given != IN_A_FOLDER))
+            return INPUT_SCENARIO;
+        document_each_object(docs->items[i], note_object, &kind);
+    }
+    if (has_other_document(docs))
+        return given == ALONE || kind == INPUT_CANARIES ? INPUT_SCENARIO : kind;
+    if (kind != INPUT_FOREIGN)
+        return kind;
+    if (input_is_piped(path)) /* the reader of Canaries says that it is empty */
         return INPUT_CANARIES;
-    if (objects.count > 0)
-        return INPUT_OBJECTS;
-    return named ? INPUT_SCENARIO : INPUT_FOREIGN;
+    return given == IN_A_FOLDER ? INPUT_FOREIGN : INPUT_SCENARIO;
 }
 
 static bool begins_a_line(const char *text, const char *words)
@@ -89,7 +80,7 @@ static bool begins_a_line(const char *text, const char *words)
     return false;
 }
 
-static enum input_kind kind_of_file(struct arena *arena, const char *path, bool named)
+static enum input_kind kind_of_file(struct arena *arena, const char *path, enum given given)
 {
     struct documents docs = {NULL, 0};
     enum input_kind kind = INPUT_FOREIGN;
@@ -103,12 +94,12 @@ static enum input_kind kind_of_file(struct arena *arena, const char *path, bool 
         return INPUT_SCENARIO; /* most are told by this, without being parsed */
     diags_init(&diags, arena);
     if (node_parse_all(arena, &diags, path, text, len, NULL, &docs) == 0)
-        kind = kind_of_documents(arena, &diags, path, &docs, named);
-    else if (begins_a_line(text, "canary:"))
+        kind = kind_of_documents(path, &docs, given);
+    else if (begins_a_line(text, "canary:") && !strstr(text, " enabled:"))
         kind = INPUT_SCENARIO;
     else if (strstr(text, FLAGGER_GROUP))
         kind = INPUT_CANARIES;
-    else if (named)
+    else if (given != IN_A_FOLDER)
         kind = INPUT_SCENARIO;
     diags_release(&diags);
     return kind;
@@ -118,7 +109,9 @@ enum input_kind input_kind_of(const struct args *args, const char *path)
 {
     struct arena *arena = arena_new(0);
     const bool named = input_is_named(args, path);
-    enum input_kind kind = arena ? kind_of_file(arena, path, named) : INPUT_SCENARIO;
+    const enum given if_named = args->value_count == 1 ? ALONE : AMONG_OTHERS;
+    enum input_kind kind =
+        arena ? kind_of_file(arena, path, named ? if_named : IN_A_FOLDER) : INPUT_SCENARIO;
 
     arena_free(arena);
     if (kind == INPUT_SCENARIO && !named && is_below_manifests(args, path))

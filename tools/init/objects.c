@@ -41,26 +41,32 @@ static const char *template_above(struct helm_source *s, struct arena *arena, ui
     return s->file && strstr(s->file, "/templates/") ? s->file : NULL;
 }
 
+bool objects_add_file(struct objects *all, const struct documents *docs, struct file_home home)
+{
+    struct object like = {.place = arena_strdup(all->arena, home.place),
+                          .ns = home.ns ? arena_strdup(all->arena, home.ns) : NULL};
+    struct helm_source source = {.at = docs->count > 0 ? docs->items[0].source : "", .line = 1};
+
+    for (size_t i = 0; i < docs->count; i++) {
+        like.template_file = template_above(&source, all->arena, docs->items[i].root->line);
+        if (!objects_add_document(all, &docs->items[i], like))
+            return false;
+    }
+    return true;
+}
+
 int objects_read(struct objects *all, struct diags *diags, const char *file, struct file_home home,
                  const char *text, size_t len)
 {
-    struct object like = {.file = arena_strdup(all->arena, file),
-                          .place = arena_strdup(all->arena, home.place),
-                          .ns = home.ns ? arena_strdup(all->arena, home.ns) : NULL};
-    struct helm_source source = {.at = arena_strndup(all->arena, text, len), .line = 1};
     struct documents docs = {0};
     int rc;
 
+    file = arena_strdup(all->arena, file);
+    text = arena_strndup(all->arena, text, len);
     if (arena_failed(all->arena))
         return -ENOMEM;
-    rc = node_parse_all(all->arena, diags, like.file, source.at, len, NULL, &docs);
-    for (size_t i = 0; rc == 0 && i < docs.count; i++) {
-        const struct node *root = docs.items[i].root;
-
-        like.template_file = template_above(&source, all->arena, root ? root->line : 0);
-        rc = objects_add_document(all, &docs.items[i], like) ? 0 : -ENOMEM;
-    }
-    return rc;
+    rc = node_parse_all(all->arena, diags, file, text, len, NULL, &docs);
+    return rc != 0 || objects_add_file(all, &docs, home) ? rc : -ENOMEM;
 }
 
 const struct object *object_after(const struct objects *all, const struct object *from,

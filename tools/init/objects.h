@@ -11,6 +11,8 @@
  */
 int objects_read(struct objects *all, struct diags *diags, const char *file, struct file_home home,
                  const char *text, size_t len);
+/* The same for a file that has been read, and outlasts the set. False when memory is out. */
+bool objects_add_file(struct objects *all, const struct documents *docs, struct file_home home);
 /*
  * The object after `o`, or the first one after NULL. It skips objects without a name, and those
  * that have a namesake nearer to `from`. The set must have its index.

@@ -1,15 +1,17 @@
 #include "tools/paths/find.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/glob.h"
 #include "adapters/base/words.h"
 #include "adapters/yaml/node.h"
+#include "tools/paths/folders.h"
+#include "tools/paths/input.h"
 #include "tools/paths/kustomizations.h"
 
 void inputs_release(struct inputs *in)
@@ -18,9 +20,10 @@ void inputs_release(struct inputs *in)
         free(in->items[i]);
     free(in->items);
     kustomizations_free(in->kustomizations);
+    arena_free(in->left_out.arena);
 }
 
-static bool excluded(const struct inputs *in, const char *path)
+bool inputs_excludes(const struct inputs *in, const char *path)
 {
     const char *glob;
 
@@ -35,7 +38,7 @@ static bool excluded(const struct inputs *in, const char *path)
 
 static void add_input(struct inputs *in, const char *path)
 {
-    if (excluded(in, path))
+    if (inputs_excludes(in, path))
         return;
     if (in->count == in->cap) {
         size_t cap = in->cap ? 2 * in->cap : 32;
@@ -71,167 +74,156 @@ void inputs_cannot(struct inputs *in, const char *path, const char *why)
     in->failed = true;
 }
 
-static bool has_ending(const char *name)
+void inputs_tell_left_out(const struct inputs *in)
 {
-    static const char *const endings[] = {".yaml", ".yml", ".json"};
-    size_t len = strlen(name);
+    for (const struct left_out *item = in->left_out.first; item; item = item->next) {
+        struct strbuf what = STRBUF_INIT;
 
-    for (size_t i = 0; i < 3; i++) {
-        size_t n = strlen(endings[i]);
-
-        if (len > n && strcmp(name + len - n, endings[i]) == 0)
-            return true;
+        strbuf_addf(&what, ": %s", left_out_text(in->left_out.arena, item, "check"));
+        tell(in, item->file, strbuf_str(&what));
+        strbuf_release(&what);
     }
-    return false;
 }
 
-static char *join(const char *dir, const char *name)
-{
-    struct strbuf b = STRBUF_INIT;
-
-    if (strcmp(dir, ".") != 0) {
-        strbuf_adds(&b, dir);
-        if (b.len && b.data[b.len - 1] != '/')
-            strbuf_addc(&b, '/');
-    }
-    strbuf_adds(&b, name);
-    return strbuf_detach(&b);
-}
-
-/* The templates of a Helm chart are no YAML before Helm has run. */
-static bool helm_templates(const char *dir, const char *name)
-{
-    char *chart = join(dir, "Chart.yaml");
-    bool yes = strcmp(name, "templates") == 0 && chart && access(chart, F_OK) == 0;
-
-    free(chart);
-    return yes;
-}
-
-/* The same for a folder that is named itself, in whatever words. */
-static bool is_helm_templates(const char *dir)
-{
-    char *above = join(dir, ".."), *same = above ? join(above, "templates") : NULL;
-    struct stat a, b;
-    bool yes = same && stat(dir, &a) == 0 && stat(same, &b) == 0 && a.st_dev == b.st_dev &&
-               a.st_ino == b.st_ino && helm_templates(above, "templates");
-
-    free(same);
-    free(above);
-    return yes;
-}
-
-/* The `canary:` of a chart's values is for its templates, and no scenario's. */
-static bool helm_values(const char *dir, const char *name)
-{
-    char *chart = join(dir, "Chart.yaml");
-    bool yes = strncmp(name, "values", 6) == 0 && chart && access(chart, F_OK) == 0;
-
-    free(chart);
-    return yes;
-}
-
-static char **list_directory(const char *dir, size_t *ret_count)
-{
-    DIR *d = opendir(dir);
-    char **names = NULL;
-    size_t count = 0, cap = 0;
-    struct dirent *entry;
-
-    if (d == NULL)
-        return NULL;
-    while ((entry = readdir(d)) != NULL) { /* lint: ok, sorted below */
-        if (entry->d_name[0] == '.')
-            continue;
-        if (count == cap) {
-            char **more = realloc(names, (cap = cap ? 2 * cap : 64) * sizeof *names);
-
-            if (more == NULL)
-                break;
-            names = more;
-        }
-        names[count] = strdup(entry->d_name);
-        count += names[count] != NULL;
-    }
-    closedir(d);
-    if (names == NULL)
-        names = malloc(sizeof *names);
-    else
-        qsort(names, count, sizeof *names, compare_texts);
-    *ret_count = count;
-    return names;
-}
-
-/* Is there a file for which the question holds, this one or below this folder? */
-static bool any_file(const char *path, unsigned depth, bool (*question)(const char *path))
-{
-    struct stat st;
-    size_t count = 0;
-    bool yes = false;
-    char **names;
-
-    if (stat(path, &st) != 0 || !S_ISDIR(st.st_mode))
-        return question(path);
-    names = depth < 64 ? list_directory(path, &count) : NULL;
-    for (size_t i = 0; names && i < count; i++) {
-        char *below = join(path, names[i]);
-
-        yes = yes || (below && any_file(below, depth + 1, question));
-        free(below);
-        free(names[i]);
-    }
-    free(names);
-    return yes;
-}
-
-/* Does a file speak of an object of flagger.app? */
-static bool speaks_of_us(const char *path)
+static bool file_has(const char *path, const char *words)
 {
     struct arena *arena = arena_new(0);
     const char *text;
     size_t len;
-    bool yes = arena && file_read(arena, path, 0, &text, &len) == 0 && strstr(text, "flagger.app");
+    struct stat st;
+    const bool is_plain_file =
+        stat(path, &st) == 0 && S_ISREG(st.st_mode); /* a pipe is read once */
+    bool yes = is_plain_file && arena && file_read(arena, path, 0, &text, &len) == 0 &&
+               strstr(text, words);
 
     arena_free(arena);
     return yes;
 }
 
-/* `named`: by the user himself, who wants to know why nothing comes of it. */
-static void leave_templates_out(struct inputs *in, const char *path, bool named)
+struct search {
+    struct inputs *in;
+    const char *glob;  /* NULL = all files that look like manifests */
+    const char *chart; /* whose templates are searched */
+};
+
+static void on_unreadable(void *ctx, const char *folder, int error)
 {
-    in->charts++;
-    if (named || any_file(path, 0, speaks_of_us))
-        tell(in, path, " left out: run 'helm template' and pipe its output in");
+    const struct search *s = ctx;
+
+    inputs_cannot(s->in, folder, strerror(error));
 }
 
-/* All files below `dir` that look like manifests and match `glob` (NULL = all). */
-static void walk(struct inputs *in, const char *dir, const char *glob, unsigned depth)
+/* ---- Helm charts: their templates are no YAML before Helm has run ---- */
+
+static const char *below(const struct inputs *in, const char *folder, const char *name)
 {
-    size_t count;
-    char **names = list_directory(dir, &count);
+    return path_shorten(in->left_out.arena, path_join(in->left_out.arena, folder, name));
+}
 
-    if (names == NULL) {
-        inputs_cannot(in, dir, strerror(errno));
-        return;
-    }
-    for (size_t i = 0; i < count; i++) {
-        char *path = join(dir, names[i]);
-        struct stat st;
+static bool is_chart(const struct inputs *in, const char *folder)
+{
+    return access(below(in, folder, "Chart.yaml"), F_OK) == 0;
+}
 
-        if (path && stat(path, &st) == 0) {
-            if (S_ISDIR(st.st_mode) && helm_templates(dir, names[i]) && glob == NULL)
-                leave_templates_out(in, path, false);
-            else if (S_ISDIR(st.st_mode) && depth < 64 && !excluded(in, path))
-                walk(in, path, glob, depth + 1);
-            else if (S_ISREG(st.st_mode) &&
-                     (glob ? glob_matches(glob, path)
-                           : has_ending(names[i]) && !helm_values(dir, names[i])))
-                add_input(in, path);
-        }
-        free(path);
-        free(names[i]);
+/* The chart that has this folder under this name, however the folder is spelt; or NULL. */
+static const char *chart_above(const struct inputs *in, const char *folder, const char *name)
+{
+    const char *chart = below(in, folder, "..");
+
+    if (!is_chart(in, chart))
+        return NULL;
+    return input_id_equal(input_id_of(folder), input_id_of(below(in, chart, name))) ? chart : NULL;
+}
+
+static void leave_template_out(struct inputs *in, const char *chart, const char *path)
+{
+    struct left_out item = {.reason = LEFT_IN_CHART, .file = path};
+    struct arena *arena = arena_new(0);
+    const char *text = "";
+    size_t len;
+    int rc = arena ? file_read(arena, path, 0, &text, &len) : -ENOMEM;
+
+    if (rc == 0)
+        item.kind = left_out_kind_in(text, &item.line);
+    else
+        inputs_cannot(in, path, file_problem(rc));
+    if (item.kind) { /* a subchart needs the values of its parent */
+        item.folder = or_default(chart_above(in, below(in, chart, ".."), "charts"), chart);
+        left_outs_add(&in->left_out, item);
     }
-    free(names);
+    arena_free(arena);
+}
+
+static bool on_template(void *ctx, const struct folder_entry *e)
+{
+    const struct search *s = ctx;
+
+    if (inputs_excludes(s->in, e->path) || strcmp(e->name, "NOTES.txt") == 0)
+        return false;
+    if (!e->is_folder)
+        leave_template_out(s->in, s->chart, e->path);
+    return true;
+}
+
+static void leave_templates_out(struct inputs *in, const char *chart, const char *folder)
+{
+    struct search s = {.in = in, .chart = chart};
+
+    if (!inputs_excludes(in, folder))
+        folders_walk(&(struct folder_walk){&s, on_template, on_unreadable, false}, folder);
+}
+
+/* Returns whether the word names templates. A file without braces is as Helm will leave it. */
+static bool leave_named_templates_out(struct inputs *in, const char *word, bool is_folder)
+{
+    const char *folder =
+        is_folder ? word : arena_strndup(in->left_out.arena, word, place_of_file(word));
+    const char *chart = chart_above(in, or_default(folder, "."), "templates");
+    const size_t before = in->left_out.count;
+
+    if (!chart || (!is_folder && !file_has(word, "{{")))
+        return false;
+    in->charts++;
+    if (is_folder)
+        leave_templates_out(in, chart, word);
+    else
+        leave_template_out(in, chart, word);
+    if (in->left_out.count == before)
+        tell(in, word, " left out: run 'helm template' and pipe its output in");
+    return true;
+}
+
+/* ---- folders and globs ---- */
+
+static bool looks_like_manifest(const struct inputs *in, const struct folder_entry *e)
+{
+    if (strncmp(e->name, "values", strlen("values")) == 0 && is_chart(in, e->folder))
+        return false;
+    return ends_with(e->name, ".yaml") || ends_with(e->name, ".yml") || ends_with(e->name, ".json");
+}
+
+static bool on_entry(void *ctx, const struct folder_entry *e)
+{
+    const struct search *s = ctx;
+
+    if (e->is_folder && !s->glob && strcmp(e->name, "templates") == 0 &&
+        is_chart(s->in, e->folder)) {
+        s->in->charts++;
+        leave_templates_out(s->in, e->folder, e->path);
+        return false;
+    }
+    if (e->is_folder)
+        return !inputs_excludes(s->in, e->path);
+    if (s->glob ? glob_matches(s->glob, e->path) : looks_like_manifest(s->in, e))
+        add_input(s->in, e->path);
+    return false;
+}
+
+static void walk(struct inputs *in, const char *folder, const char *glob)
+{
+    struct search s = {.in = in, .glob = glob};
+
+    folders_walk(&(struct folder_walk){&s, on_entry, on_unreadable, glob != NULL}, folder);
 }
 
 /* The directory part of a glob before its first wildcard. */
@@ -251,21 +243,6 @@ static char *glob_root(const char *glob)
     return root;
 }
 
-/* A template that a hook or a script names by itself. Without braces it is as Helm will leave it.
- */
-static bool is_helm_template(const char *file)
-{
-    const char *slash = strrchr(file, '/'), *text;
-    char *dir = slash ? strndup(file, (size_t)(slash - file) + 1) : strdup(".");
-    struct arena *arena = dir && is_helm_templates(dir) ? arena_new(0) : NULL;
-    size_t len;
-    bool yes = arena && file_read(arena, file, 0, &text, &len) == 0 && strstr(text, "{{");
-
-    arena_free(arena);
-    free(dir);
-    return yes;
-}
-
 static void find_word(struct inputs *in, const char *word)
 {
     size_t before = in->count;
@@ -274,25 +251,20 @@ static void find_word(struct inputs *in, const char *word)
     if (strcmp(word, "-") == 0) {
         add_input(in, "-");
     } else if (stat(word, &st) == 0) {
+        if (leave_named_templates_out(in, word, S_ISDIR(st.st_mode)))
+            return;
         if (!S_ISDIR(st.st_mode)) {
-            if (S_ISREG(st.st_mode) && is_helm_template(word))
-                leave_templates_out(in, word, true);
-            else
-                add_input(in, word);
+            add_input(in, word);
             return;
         }
-        if (is_helm_templates(word)) {
-            leave_templates_out(in, word, true);
-            return;
-        }
-        walk(in, word, NULL, 0);
+        walk(in, word, NULL);
         if (in->count == before && !in->may_be_empty)
             inputs_cannot(in, word, "no .yaml, .yml or .json files in it");
     } else if (strpbrk(word, "*?")) {
         char *root = glob_root(word);
 
         if (root && access(root, R_OK) == 0)
-            walk(in, root, word, 0);
+            walk(in, root, word);
         free(root);
         if (in->count == before)
             inputs_cannot(in, word, "no file matches");
@@ -300,6 +272,8 @@ static void find_word(struct inputs *in, const char *word)
         inputs_cannot(in, word, strerror(errno));
     }
 }
+
+/* ---- Kustomize patches ---- */
 
 /* Show a patch to who wants to know what it brings. */
 static void show_patch(const struct inputs *in, const char *path)
@@ -318,42 +292,36 @@ static void show_patch(const struct inputs *in, const char *path)
 static void leave_patches_out(struct inputs *in)
 {
     struct kustomizations *k = in->kustomizations;
-    const char *told = NULL, *text;
+    const char *text;
     size_t left = 0;
 
     for (size_t i = 0; k && i < in->count; i++) {
-        struct patch_file patch;
-
-        if (!kustomizations_patch(k, in->items[i], &patch)) {
+        if (kustomizations_patch_ours(k))
+            kustomizations_give(k, in->items[i], file_has(in->items[i], "flagger.app/"));
+        if (!kustomizations_is_patch(k, in->items[i])) {
             in->items[left++] = in->items[i];
             continue;
-        }
-        if (patch.ours && (told == NULL || strcmp(told, patch.folder) != 0)) {
-            struct strbuf what = STRBUF_INIT;
-
-            strbuf_addf(&what,
-                        " left out, a Kustomize patch: run 'kustomize build %s' and pipe its "
-                        "output in",
-                        patch.folder);
-            tell(in, in->items[i], strbuf_str(&what));
-            strbuf_release(&what);
-            told = patch.folder;
         }
         in->patches++;
         show_patch(in, in->items[i]);
         free(in->items[i]);
     }
     in->count = k ? left : in->count;
+    if (k)
+        kustomizations_left_out(k, &in->left_out);
     for (size_t i = 0; k && in->on_patch && (text = kustomizations_patch_text(k, i)) != NULL; i++)
         in->on_patch(in->ctx, text);
 }
 
 void inputs_find(struct inputs *in, const char *const *words, size_t count)
 {
-    for (size_t i = 0; i < count; i++)
+    in->left_out.arena = arena_new(0);
+    for (size_t i = 0; in->left_out.arena && i < count; i++)
         find_word(in, words[i]);
     in->kustomizations = kustomizations_new();
     for (size_t i = 0; in->kustomizations && i < in->count; i++)
         kustomizations_learn(in->kustomizations, in->items[i]);
     leave_patches_out(in);
+    if (!in->left_out.arena || arena_failed(in->left_out.arena))
+        inputs_cannot(in, "the files", strerror(ENOMEM));
 }

@@ -7,6 +7,7 @@
 
 #include "adapters/base/strbuf.h"
 #include "tools/args/args.h"
+#include "tools/paths/left_out.h"
 
 /* Files in the order they were named; those of a folder by name. */
 struct inputs {
@@ -19,17 +20,20 @@ struct inputs {
     void *ctx;
     char **items;
     size_t count, cap;
-    size_t charts, patches; /* left out */
+    size_t charts, patches;    /* left out */
+    struct left_outs left_out; /* what those hold of flagger.app */
     struct kustomizations *kustomizations;
     bool failed; /* something could not be read: exit 3 */
 };
 
 /*
  * Add the files that `words` mean: files, folders, globs in quotes, "-" for standard input.
- * Kustomize patches and the templates of a Helm chart are half an object: they are left out. Where
- * that concerns a Canary, stderr says what to run instead.
+ * Kustomize patches and the templates of a Helm chart are half an object: they are left out. The
+ * caller hands `left_out` to a check, or calls inputs_tell_left_out().
  */
 void inputs_find(struct inputs *in, const char *const *words, size_t count);
+void inputs_tell_left_out(const struct inputs *in);
+bool inputs_excludes(const struct inputs *in, const char *path);
 void inputs_release(struct inputs *in);
 /* Say that a file cannot be read, and remember it. */
 void inputs_cannot(struct inputs *in, const char *path, const char *why);

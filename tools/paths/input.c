@@ -4,6 +4,7 @@
 #include <pthread.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "adapters/yaml/node.h"
 
@@ -58,6 +59,15 @@ int input_read(struct arena *arena, const char *path, const char **ret_bytes, si
         *ret_len = p->len;
     }
     return p->code;
+}
+
+bool input_is_piped(const char *path)
+{
+    struct stat st;
+
+    if (strcmp(path, "-") == 0)
+        return fstat(STDIN_FILENO, &st) == 0 && !S_ISCHR(st.st_mode);
+    return stat(path, &st) == 0 && S_ISFIFO(st.st_mode);
 }
 
 struct input_id input_id_of(const char *path)

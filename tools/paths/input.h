@@ -13,6 +13,9 @@
  */
 int input_read(struct arena *arena, const char *path, const char **ret_bytes, size_t *ret_len);
 
+/* Is it a pipe, or standard input that is neither /dev/null nor a terminal? */
+bool input_is_piped(const char *path);
+
 /* Which file a path leads to, however it is spelt. Standard input is all zeros. */
 struct input_id {
     uint64_t device, inode;

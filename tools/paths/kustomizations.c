@@ -7,6 +7,7 @@
 #include "adapters/manifest/place.h"
 #include "adapters/yaml/node.h"
 #include "engine/hash.h"
+#include "tools/paths/folders.h"
 
 enum { FOLDERS_UP = 3, LEVELS_MAX = 16 };
 
@@ -23,6 +24,11 @@ struct folder {
     int above;             /* so many folders above it have been looked at, too */
     bool open;             /* it brings what is in no file */
     bool renames, patches; /* as in struct overlay */
+    const char *file;      /* the name of its kustomization, or NULL */
+    bool is_component;     /* it cannot be built alone */
+    bool is_given;         /* its kustomization, or one of its patches, is among the user's files */
+    bool brings_ours;      /* a given object of flagger.app */
+    struct left_outs ours; /* its patches of such objects */
 };
 
 /* A file or folder that a kustomization lists. */
@@ -43,7 +49,7 @@ struct kustomizations {
     struct entry *entries;
     size_t entry_count, entry_cap;
     struct texts texts; /* patches that are written in a kustomization itself */
-    bool sorted;
+    bool sorted, patches_ours;
 };
 
 struct kustomizations *kustomizations_new(void)
@@ -123,10 +129,20 @@ static const char *whole_path(struct kustomizations *k, const char *folder, cons
 
 /* ---- reading ---- */
 
-static bool is_ours(const char *text)
+static void add_if_ours(struct kustomizations *k, size_t folder, const char *kind,
+                        const struct node *at)
 {
-    return strstr(text, "flagger.app") || strstr(text, "Canary") ||
-           strstr(text, "MetricTemplate") || strstr(text, "AlertProvider");
+    struct folder *f = &k->folders[folder];
+
+    if (!kind)
+        return;
+    k->patches_ours = true;
+    f->ours.arena = k->arena;
+    left_outs_add(&f->ours, (struct left_out){.reason = LEFT_PATCH,
+                                              .kind = kind,
+                                              .file = path_join(k->arena, f->shown, f->file),
+                                              .line = at->line,
+                                              .folder = f->shown});
 }
 
 static void add_entry(struct kustomizations *k, size_t folder, const char *path, bool patch,
@@ -161,14 +177,13 @@ static void add_operations(struct kustomizations *k, const struct node *target, 
 static void read_patch(struct kustomizations *k, size_t folder, const struct node *item)
 {
     const struct node *target = node_get(item, "target");
-    const char *kind = node_str(node_get(target, "kind")),
-               *text = node_str(node_get(item, "patch")),
+    const char *text = node_str(node_get(item, "patch")),
                *file = node_str(item->kind == NODE_MAP ? node_get(item, "path") : item);
     size_t len;
 
     if (file && strchr(file, '\n')) { /* the patch itself */
-        add_text(k, file);
-        return;
+        text = file;
+        file = NULL;
     }
     if (text)
         add_text(k, text);
@@ -178,7 +193,18 @@ static void read_patch(struct kustomizations *k, size_t folder, const struct nod
     if (text)
         add_operations(k, target, text);
     if (file)
-        add_entry(k, folder, file, true, kind ? is_ours(kind) : text && is_ours(text));
+        add_entry(k, folder, file, true, left_out_kind_patched(target, text) != NULL);
+    add_if_ours(k, folder, left_out_kind_patched(target, text), item);
+}
+
+/* A replacement changes its targets as a patch does. */
+static void read_replacements(struct kustomizations *k, size_t folder, const struct node *list)
+{
+    const struct node *item, *target;
+
+    for (size_t i = 0; (item = node_item(list, i)) != NULL; i++)
+        for (size_t n = 0; (target = node_item(node_get(item, "targets"), n)) != NULL; n++)
+            add_if_ours(k, folder, left_out_kind_patched(node_get(target, "select"), NULL), target);
 }
 
 /* github.com/fluxcd/flagger/kustomize?ref=main, https://…, git@…: not among any files. */
@@ -201,6 +227,8 @@ static void read_kustomization(struct kustomizations *k, size_t folder, const st
     const char *ns = node_str(node_get(root, "namespace"));
     const struct node *list;
 
+    k->folders[folder].is_component = node_is(node_get(root, "kind"), "Component");
+    read_replacements(k, folder, node_get(root, "replacements"));
     if (ns && *ns)
         k->folders[folder].ns = arena_strdup(k->arena, ns);
     for (size_t i = 0; i < sizeof makers / sizeof *makers; i++)
@@ -238,6 +266,7 @@ static void read_folder(struct kustomizations *k, size_t folder)
 
         if (path == NULL || file_read(arena, path, 0, &text, &len) != 0)
             continue;
+        k->folders[folder].file = names[i];
         diags_init(&ignored, arena);
         node_parse_all(arena, &ignored, path, text, len, NULL, &documents);
         for (size_t n = 0; n < documents.count; n++)
@@ -357,18 +386,15 @@ const char *kustomizations_patch_text(const struct kustomizations *k, size_t ind
     return index < k->texts.count ? k->texts.items[index] : NULL;
 }
 
-bool kustomizations_patch(struct kustomizations *k, const char *path, struct patch_file *ret_patch)
+bool kustomizations_is_patch(struct kustomizations *k, const char *path)
 {
     const char *whole = whole_path(k, k->here, path);
 
     sort(k);
     for (size_t i = find(k, whole); i < k->entry_count && strcmp(k->entries[i].path, whole) == 0;
          i++)
-        if (k->entries[i].patch) {
-            *ret_patch =
-                (struct patch_file){k->folders[k->entries[i].folder].shown, k->entries[i].ours};
+        if (k->entries[i].patch)
             return true;
-        }
     return false;
 }
 
@@ -453,4 +479,56 @@ struct overlay kustomizations_overlay(struct kustomizations *k, const char *path
 
     sort(k);
     return overlay_above(k, whole_path(k, k->here, path), (struct overlay){0}, &visits);
+}
+
+/* ---- patches of our objects ---- */
+
+bool kustomizations_patch_ours(const struct kustomizations *k)
+{
+    return k->patches_ours;
+}
+
+static void mark_owners(struct kustomizations *k, const char *path, bool has_our_object)
+{
+    for (size_t i = find(k, path); i < k->entry_count && strcmp(k->entries[i].path, path) == 0;
+         i++) {
+        struct folder *f = &k->folders[k->entries[i].folder];
+
+        if (k->entries[i].patch) {
+            f->is_given = f->is_given || k->entries[i].ours;
+        } else if (has_our_object && !f->brings_ours) {
+            f->brings_ours = true;
+            mark_owners(k, f->path, true);
+        }
+    }
+}
+
+void kustomizations_give(struct kustomizations *k, const char *path, bool has_our_object)
+{
+    const char *whole = whole_path(k, k->here, path);
+    const char *folder = arena_strndup(k->arena, whole, place_of_file(whole));
+    const uint32_t number = folder && *whole ? k->table[slot_of(k, folder)] : 0;
+    struct folder *f = number > 0 ? &k->folders[number - 1] : NULL;
+
+    sort(k);
+    if (f && f->file && strcmp(f->file, whole + strlen(folder) + 1) == 0)
+        f->is_given = true;
+    mark_owners(k, whole, has_our_object);
+}
+
+void kustomizations_left_out(struct kustomizations *k, struct left_outs *out)
+{
+    for (size_t i = 0; i < k->folder_count; i++) {
+        const struct folder *f = &k->folders[i];
+        const char *user = f->is_component ? kustomizations_overlay(k, f->path).folder : NULL;
+
+        if (!f->is_given && !f->brings_ours)
+            continue;
+        for (const struct left_out *patch = f->ours.first; patch; patch = patch->next) {
+            struct left_out item = *patch;
+
+            item.folder = user ? user : item.folder;
+            left_outs_add(out, item);
+        }
+    }
 }

@@ -9,6 +9,7 @@
 #include <stddef.h>
 
 #include "adapters/manifest/place.h"
+#include "tools/paths/left_out.h"
 
 struct kustomizations;
 
@@ -17,13 +18,16 @@ void kustomizations_free(struct kustomizations *k);
 /* Read those in the folder of a file and in those above it. All files first, then the questions. */
 void kustomizations_learn(struct kustomizations *k, const char *path);
 
-/* A file that a kustomization lists as a patch. */
-struct patch_file {
-    const char *folder; /* of that kustomization */
-    bool ours;          /* for an object of flagger.app */
-};
-/* False when it is none. */
-bool kustomizations_patch(struct kustomizations *k, const char *path, struct patch_file *ret_patch);
+/* Does a kustomization list this file as a patch? */
+bool kustomizations_is_patch(struct kustomizations *k, const char *path);
+/* Does any of them patch an object of flagger.app? */
+bool kustomizations_patch_ours(const struct kustomizations *k);
+/*
+ * Such a patch concerns the user if they give its file, its kustomization, or an object of
+ * flagger.app that the kustomization brings in. Give every file, and then list those patches.
+ */
+void kustomizations_give(struct kustomizations *k, const char *path, bool has_our_object);
+void kustomizations_left_out(struct kustomizations *k, struct left_outs *out);
 /*
  * The patches that stand in the kustomizations; NULL past the last one. Operations of JSON 6902 are
  * the member `operations` of a Canary with the name, or pattern, of their target.

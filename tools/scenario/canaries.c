@@ -55,7 +55,7 @@ static void play_object(struct loader *l, size_t index)
 {
     struct canary_draft *c;
 
-    if (!is_canary(object_at(l, index)->root) || is_played(l, index))
+    if (index == SIZE_MAX || !is_canary(object_at(l, index)->root) || is_played(l, index))
         return;
     c = add_draft(l, object_at(l, index));
     if (c)
@@ -78,62 +78,87 @@ static void add_inline(struct loader *l, const struct node *object)
                                   .root = (struct node *)(uintptr_t)object});
 }
 
+static struct object_walk walk_canaries(const struct named_source *source, const char *name)
+{
+    return objects_walk(&source->path->objects,
+                        (struct object_query){.kind = "Canary", .name = name});
+}
+
 /* All Canaries of the files that no earlier path has brought. */
 static void add_path(struct loader *l, const struct node *path)
 {
-    size_t first = l->objects.count;
-    struct grow found = {0};
+    const struct named_source *source = add_source(l, path, l->options->ns);
+    const struct object *o;
 
-    add_named_objects(l, path, l->options->ns, &found);
-    for (size_t i = first; i < l->objects.count; i++)
-        play_object(l, i);
-}
-
-static void tell_not_found(struct loader *l, const struct node *n, const struct grow *found)
-{
-    const struct node *name = node_get(n, "name");
-    const char *names[NAMES_MAX + 1], *near;
-    const size_t *indexes = found->items;
-    size_t count = 0;
-
-    for (size_t i = 0; i < found->count && count < NAMES_MAX; i++)
-        if (is_canary(object_at(l, indexes[i])->root))
-            names[count++] = document_name(object_at(l, indexes[i]));
-    names[count] = NULL;
-    near = nearest_name(name->text, name->text_len, names);
-    field_error(&l->r, name, near ? arena_printf(l->arena, "did you mean %s?", near) : NULL,
-                "there is no Canary \"%s\" in %s", name->text, node_str(node_get(n, "from")));
+    if (!source)
+        return;
+    for (struct object_walk w = walk_canaries(source, NULL); (o = objects_next(&w)) != NULL;)
+        if (!came_earlier(l, source, o))
+            play_object(l, take_object(l, source, o));
 }
 
 /* {from: PATH, name: NAME, namespace: NAME}, as with --name and -n. */
+struct choice {
+    const struct node *node;
+    const struct named_source *source;
+    const struct object *found;
+};
+
+static void tell_not_found(struct loader *l, const struct choice *c)
+{
+    const struct node *name = node_get(c->node, "name");
+    struct object_walk w = walk_canaries(c->source, NULL);
+    const char *names[NAMES_MAX + 1], *near;
+    size_t count = 0;
+
+    for (const struct object *o; count < NAMES_MAX && (o = objects_next(&w)) != NULL;)
+        if (is_canary(o->root))
+            names[count++] = o->name;
+    names[count] = NULL;
+    near = nearest_name(name->text, name->text_len, names);
+    field_error(&l->r, name, near ? arena_printf(l->arena, "did you mean %s?", near) : NULL,
+                "there is no Canary \"%s\" in %s", name->text, node_str(node_get(c->node, "from")));
+}
+
+/* NULL is any name, or any namespace. */
+static void play_named(struct loader *l, struct choice *c, const char *name, const char *ns)
+{
+    const struct object *o;
+
+    for (struct object_walk w = walk_canaries(c->source, name); (o = objects_next(&w)) != NULL;) {
+        if (!namespaces_fit(namespace_in(c->source, o), ns) || !is_canary(o->root))
+            continue;
+        if (name && c->found)
+            field_error(&l->r, node_get(c->node, "name"),
+                        "write NAMESPACE/NAME, or a narrower path",
+                        "both %s:%u and %s:%u have a Canary \"%s\"", c->found->file,
+                        c->found->root->line, o->file, o->root->line, name);
+        c->found = o;
+        play_object(l, take_object(l, c->source, o));
+    }
+}
+
 static void add_chosen(struct loader *l, const struct node *n)
 {
     static const char *const keys[] = {"from", "name", "namespace", NULL};
-    const char *name = NULL, *ns = l->options->ns;
-    const struct document *first = NULL;
+    const char *name = NULL, *ns = l->options->ns, *sign;
     size_t errors = l->diags->errors;
-    struct grow found = {0};
+    struct choice c = {.node = n};
 
     if (!field_map(&l->r, n, keys))
         return;
     field_text(&l->r, node_get(n, "name"), &name);
     field_text(&l->r, node_get(n, "namespace"), &ns);
-    add_named_objects(l, node_get(n, "from"), ns, &found);
-    for (size_t i = 0; i < found.count; i++) {
-        size_t index = ((const size_t *)found.items)[i];
-        const struct document *doc = object_at(l, index);
-
-        if (!is_canary(doc->root) || (name && !document_is_named(doc, name)))
-            continue;
-        if (name && first)
-            field_error(&l->r, node_get(n, "name"), "write NAMESPACE/NAME, or a narrower path",
-                        "both %s:%u and %s:%u have a Canary \"%s\"", first->file, first->line,
-                        doc->file, doc->line, name);
-        first = doc;
-        play_object(l, index);
-    }
-    if (name && !first && l->diags->errors == errors)
-        tell_not_found(l, n, &found);
+    c.source = add_source(l, node_get(n, "from"), ns);
+    if (!c.source)
+        return;
+    play_named(l, &c, name, NULL);
+    if (name && (sign = strchr(name, '/')) != NULL)
+        play_named(l, &c, sign + 1, arena_strndup(l->arena, name, (size_t)(sign - name)));
+    if (name && (sign = strrchr(name, '.')) != NULL)
+        play_named(l, &c, arena_strndup(l->arena, name, (size_t)(sign - name)), sign + 1);
+    if (name && !c.found && l->diags->errors == errors)
+        tell_not_found(l, &c);
 }
 
 static struct node *make_text(struct loader *l, const struct node *near, const char *text)
@@ -276,7 +301,7 @@ static void find_scenario(struct loader *l, const struct documents *docs)
     for (size_t i = 0; i < docs->count; i++) {
         const struct node *root = docs->items[i].root;
 
-        if (root->kind == NODE_NULL || is_object(root))
+        if (root->kind == NODE_NULL || is_object(root) || is_helm_preamble(root))
             continue;
         if (l->root)
             field_error(&l->r, root, "a document with apiVersion and kind is an object",
@@ -327,16 +352,41 @@ const struct document *draft_object(struct loader *l, const struct canary_draft 
         files.from = c->chosen;
         found = manifests_find(&files, kind, is_home ? document_namespace(c->chosen) : ns, name);
     }
+    if (found)
+        return found;
+    take_nearest(l, c, kind, ns, name);
     files = own_files(l, c);
-    return found ? found : manifests_find(&files, kind, ns, name);
+    found = manifests_find(&files, kind, ns, name);
+    if (found && l->options->paths && strcmp(kind, KNOWN_SERIES_KIND) == 0)
+        named_paths_use_series(l->options->paths, found);
+    return found;
+}
+
+/* Take what manifests_pods() looks for. */
+static void take_workload(struct loader *l, const struct canary_draft *c)
+{
+    const struct document *canary = object_at(l, c->document);
+    const struct node *spec = node_get(canary->root, "spec");
+    const struct node *refs[] = {node_get(spec, "targetRef"), node_get(spec, "autoscalerRef")};
+    const char *ns = document_namespace(canary),
+               *service = node_text(node_at(spec, "service", "name", NULL));
+
+    for (size_t i = 0; i < 2; i++)
+        take_nearest(l, c, node_text(node_get(refs[i], "kind")), ns,
+                     node_text(node_get(refs[i], "name")));
+    take_nearest(l, c, "Service", ns, *service ? service : node_text(node_get(refs[0], "name")));
 }
 
 /* The pods belong to the scenario's world, also if another policy plays in it. */
 struct pod_total draft_pods(struct loader *l, const struct canary_draft *c)
 {
-    const struct manifests own = own_files(l, c);
+    struct manifests own;
 
-    return own.from ? manifests_pods(&own, own.from) : manifests_pods(l->options->files, c->chosen);
+    if (l->objects.count == 0)
+        return manifests_pods(l->options->files, c->chosen);
+    take_workload(l, c);
+    own = own_files(l, c);
+    return manifests_pods(&own, own.from);
 }
 
 /* ---- another Canary in place of the file's own ---- */
@@ -415,33 +465,21 @@ const char *scenario_folder(struct arena *arena, const char *file)
     return slash ? arena_strndup(arena, file, (size_t)(slash - file) + 1) : "";
 }
 
-/* The values of a chart may have a `canary:` as well, and then other keys beside it. */
-static bool has_scenario_keys(const struct node *n)
+static void take_the_rest(struct loader *l, const struct named_source *source)
 {
-    bool known = n->kind == NODE_MAP && n->u.map.count > 0;
+    const struct objects *all = &source->path->objects;
 
-    for (size_t i = 0; known && i < n->u.map.count; i++) {
-        const char *const *key = scenario_keys;
-
-        while (*key && strcmp(*key, n->u.map.members[i].key) != 0)
-            key++;
-        known = *key != NULL;
-    }
-    return known;
-}
-
-const struct node *scenario_root(const struct documents *docs)
-{
-    for (size_t i = 0; i < docs->count; i++)
-        if (has_scenario_keys(docs->items[i].root))
-            return docs->items[i].root;
-    return NULL;
+    for (size_t i = 0; !source->path->is_handed_out && i < all->count; i++)
+        if (!is_canary(all->items[i].root))
+            (void)take_object(l, source, &all->items[i]);
+    source->path->is_handed_out = true;
 }
 
 int scenario_objects(struct arena *arena, struct diags *diags, const char *file,
-                     const struct documents *docs, struct documents *ret_objects)
+                     const struct documents *docs, struct named_paths *paths,
+                     struct documents *ret_objects)
 {
-    const struct scenario_options options = {0};
+    const struct scenario_options options = {.paths = paths};
     struct scenario scenario = {.file = file};
     struct loader l = {.arena = arena,
                        .diags = diags,
@@ -450,16 +488,14 @@ int scenario_objects(struct arena *arena, struct diags *diags, const char *file,
                        .scenario = &scenario,
                        .root = scenario_root(docs),
                        .folder = scenario_folder(arena, file)};
-    size_t errors = diags->errors, own, count;
+    size_t errors = diags->errors;
 
     for (size_t i = 0; i < docs->count; i++)
         add_own_object(&l, &docs->items[i]);
-    own = count = l.objects.count;
     if (l.root)
         read_own_canaries(&l);
-    for (size_t i = own; i < l.objects.count; i++)
-        if (!is_canary(object_at(&l, i)->root) || is_played(&l, i))
-            *object_at(&l, count++) = *object_at(&l, i);
-    *ret_objects = (struct documents){l.objects.items, count};
+    for (size_t i = 0; i < l.sources.count; i++)
+        take_the_rest(&l, (const struct named_source *)l.sources.items + i);
+    *ret_objects = (struct documents){l.objects.items, l.objects.count};
     return arena_failed(arena) ? -ENOMEM : diags->errors > errors ? -EINVAL : 0;
 }

@@ -4,6 +4,7 @@
 
 #include "tools/scenario/field.h"
 #include "tools/scenario/known_series.h"
+#include "tools/scenario/named_paths.h"
 #include "tools/scenario/scenario.h"
 
 /* A list in the arena that grows by doubling; holes are never freed. */
@@ -64,9 +65,11 @@ struct loader {
     const char *folder;      /* of the file, with the slash at its end */
     struct grow canaries;    /* struct canary_draft */
     struct grow changes;     /* struct change_plan */
-    struct grow objects;     /* struct document: all that the file holds or names, each once */
+    struct grow objects;     /* struct document: what the file holds or has taken, each once */
     struct objects filed;    /* the same, to be found by name */
-    struct grow named_files; /* those that have been read (named_files.c) */
+    struct named_paths *paths;
+    struct grow sources; /* struct named_source, in the order of the file */
+    struct grow taken;   /* which of their objects are among ours (named_files.c) */
     const char *provider, *cluster_name, *metrics_server;
     struct rollout_limits limits;
     ms_t until_ms, limit_ms, last_change_ms;
@@ -100,12 +103,22 @@ struct pod_total draft_pods(struct loader *l, const struct canary_draft *c);
 bool is_object(const struct node *n);
 /* Add an object of the scenario's own file, or the items of a List. */
 void add_own_object(struct loader *l, const struct document *doc);
-/*
- * Add the objects of what a path means: a file, a folder, a glob or "-". `ns` is for those that
- * name none, or NULL. `ret_found` gets their indexes as size_t, also if they were read before.
- */
-void add_named_objects(struct loader *l, const struct node *path, const char *ns,
-                       struct grow *ret_found);
+/* A path of the scenario: a file, a folder, a glob or "-". */
+struct named_source {
+    struct named_path *path;
+    const char *ns; /* of its objects that name none, or NULL */
+};
+/* NULL after a report. The result lasts until the next call. */
+const struct named_source *add_source(struct loader *l, const struct node *path, const char *ns);
+/* Has an earlier path of the scenario brought the file of this object? */
+bool came_earlier(const struct loader *l, const struct named_source *source,
+                  const struct object *o);
+const char *namespace_in(const struct named_source *source, const struct object *o);
+/* Make it one of the loader's objects. Returns its index, or SIZE_MAX when memory is out. */
+size_t take_object(struct loader *l, const struct named_source *source, const struct object *o);
+/* Take from each path what a reference of this Canary may mean. */
+void take_nearest(struct loader *l, const struct canary_draft *c, const char *kind, const char *ns,
+                  const char *name);
 /* The folder of a file, with the slash at its end; "" = where we are. */
 const char *scenario_folder(struct arena *arena, const char *file);
 

@@ -85,7 +85,8 @@ static void read_spec(struct loader *l, struct known_series *known, const struct
             field_error(&l->r, node_get(n, "requests"), NULL,
                         "requests per second cannot be negative");
         read_latency(l, &known->latency, node_get(n, "latency"));
-        read_families(l, known, node_get(n, "series"));
+        if (node_get(n, "series"))
+            read_families(l, known, node_get(n, "series"));
     }
     field_leave(&l->r);
 }
@@ -103,9 +104,9 @@ const struct known_series *known_series_read(struct arena *arena, struct diags *
     if (!known || !l.folder)
         return NULL;
     known->file = doc->file;
-    if (node_at(doc->root, "spec", "series", NULL))
+    if (node_get(doc->root, "spec"))
         read_spec(&l, known, node_get(doc->root, "spec"));
-    else
+    if (diags->errors == errors && !node_at(doc->root, "spec", "series", NULL))
         field_error(&l.r, doc->root,
                     "'coalmine init --prometheus URL --save-series FILE' writes it",
                     "spec.series is missing: the names and labels of the series");
@@ -124,7 +125,8 @@ const struct document *known_series_find(const struct manifests *files, const st
         manifests_find(files, KNOWN_SERIES_KIND, spec->ns, spec->target_name);
 
     return doc ? doc
-               : if_anywhere(manifests_find(files, KNOWN_SERIES_KIND, "default", spec->target_name));
+               : if_anywhere(
+                     manifests_find(files, KNOWN_SERIES_KIND, "default", spec->target_name));
 }
 
 const struct known_series *draft_series(struct loader *l, struct canary_draft *c)

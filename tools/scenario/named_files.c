@@ -1,121 +1,50 @@
-/* The objects that a scenario holds or names. Paths mean what they mean on a command line. */
+/*
+ * The objects that a scenario holds or names. Paths mean what they mean on a command line. Of a
+ * path's objects, which may be thousands, the scenario takes only those that it needs.
+ */
 #include <string.h>
 #include <sys/stat.h>
 
-#include "tools/paths/find.h"
-#include "tools/paths/input.h"
-#include "tools/paths/kustomizations.h"
+#include "adapters/base/words.h"
+#include "tools/paths/folders.h"
 #include "tools/scenario/draft.h"
 #include "tools/scenario/objects.h"
 
-struct named_file {
-    struct input_id id;
-    size_t first, count; /* its objects */
+struct taken_object {
+    struct input_id file;
+    uint32_t line, col;
+    size_t index; /* among the loader's objects */
 };
 
-bool is_object(const struct node *n)
-{
-    return node_get(n, "apiVersion") && node_get(n, "kind");
-}
-
-/* What stands in a List is as good as a document of its own. */
-static const struct node *list_items(const struct node *n)
-{
-    const char *kind = node_str(node_get(n, "kind"));
-    const struct node *items = node_get(n, "items");
-    size_t len = kind ? strlen(kind) : 0;
-
-    return len >= 4 && strcmp(kind + len - 4, "List") == 0 && items && items->kind == NODE_LIST
-               ? items
-               : NULL;
-}
-
-/* NOLINTNEXTLINE(misc-no-recursion): the parser limits how deep Lists are */
-static void add_object(struct loader *l, struct document doc, const struct file_home *home,
+static bool add_object(struct loader *l, const struct document *doc, const struct file_home *home,
                        const char *ns)
 {
-    const struct node *items = list_items(doc.root);
-    struct document *slot;
+    struct document *slot = grow_add(l->arena, &l->objects, sizeof *slot);
 
-    for (size_t i = 0; items && i < items->u.list.count; i++) {
-        doc.root = items->u.list.items[i];
-        add_object(l, doc, home, ns);
-    }
-    if (items || !is_object(doc.root))
-        return;
-    manifest_settle(l->arena, doc.root, home, ns);
-    doc.line = doc.root->line;
-    l->filed.arena = l->arena;
-    slot = grow_add(l->arena, &l->objects, sizeof *slot);
     if (slot == NULL)
-        return;
-    *slot = doc;
-    if (!manifest_add(&l->filed, &doc, home->place))
-        l->objects.count--;
+        return false;
+    manifest_settle(l->arena, doc->root, home, ns);
+    l->filed.arena = l->arena;
+    *slot = *doc;
+    if (manifest_add_at(&l->filed, doc, home))
+        return true;
+    l->objects.count--;
+    return false;
+}
+
+static void add_own_item(void *loader, const struct document *doc)
+{
+    struct loader *l = loader;
+
+    (void)add_object(l, doc, &(struct file_home){.place = ""}, l->options->ns);
 }
 
 void add_own_object(struct loader *l, const struct document *doc)
 {
-    add_object(l, *doc, &(struct file_home){.place = ""}, l->options->ns);
+    document_each_object(*doc, add_own_item, l);
 }
 
-/* A folder also holds other scenarios, and files of other programs, which need not be YAML. */
-static bool is_bystander(struct loader *l, const char *path, const char *bytes, size_t len)
-{
-    struct documents docs = {0};
-    struct diags ignored;
-    bool is_yaml;
-
-    diags_init(&ignored, l->arena);
-    is_yaml = node_parse_all(l->arena, &ignored, path, bytes, len, NULL, &docs) == 0;
-    diags_release(&ignored);
-    return is_yaml ? scenario_root(&docs) != NULL : strstr(bytes, "flagger.app") == NULL;
-}
-
-static void read_file(struct loader *l, const struct node *n, const char *path, bool by_chance,
-                      const struct file_home *home, const char *ns)
-{
-    struct documents docs = {0};
-    const char *bytes = NULL;
-    size_t len = 0;
-    int rc = input_read(l->arena, path, &bytes, &len);
-
-    if (rc != 0) {
-        field_error(&l->r, n, NULL, "%s: %s", path, file_problem(rc));
-        return;
-    }
-    if ((by_chance && is_bystander(l, path, bytes, len)) ||
-        node_parse_all(l->arena, l->diags, path, bytes, len, NULL, &docs) != 0)
-        return;
-    for (size_t i = 0; i < docs.count; i++)
-        add_object(l, docs.items[i], home, ns);
-}
-
-static const struct named_file *read_once(struct loader *l, const struct node *n,
-                                          const struct inputs *in, const char *word,
-                                          const char *found, const char *ns)
-{
-    const struct named_file *known = l->named_files.items;
-    struct named_file file = {.id = input_id_of(found), .first = l->objects.count}, *slot;
-    const char *path = arena_strdup(l->arena, found);
-    struct file_home home = {.place = ""};
-
-    for (size_t i = 0; i < l->named_files.count; i++)
-        if (input_id_equal(known[i].id, file.id))
-            return &known[i];
-    if (in->kustomizations)
-        kustomizations_home(in->kustomizations, found, &home);
-    home.place = arena_strdup(l->arena, home.place);
-    home.ns = home.ns ? arena_strdup(l->arena, home.ns) : NULL;
-    if (!path || !home.place)
-        return NULL;
-    read_file(l, n, path, strcmp(found, word) != 0, &home, ns);
-    file.count = l->objects.count - file.first;
-    slot = grow_add(l->arena, &l->named_files, sizeof *slot);
-    if (slot)
-        *slot = file;
-    return slot;
-}
+/* ---- paths ---- */
 
 /* A slip such as `canary: /` must not search the whole machine. */
 static bool is_absolute_search(const char *path)
@@ -127,37 +56,124 @@ static bool is_absolute_search(const char *path)
     return stat(path, &st) == 0 ? S_ISDIR(st.st_mode) : strpbrk(path, "*?") != NULL;
 }
 
-void add_named_objects(struct loader *l, const struct node *path, const char *ns,
-                       struct grow *ret_found)
+const struct named_source *add_source(struct loader *l, const struct node *path, const char *ns)
 {
-    struct strbuf talk = STRBUF_INIT;
-    struct inputs in = {.talk = &talk};
+    struct named_source *source = l->sources.items;
+    struct named_path *read;
     const char *word;
+    bool is_new = true;
 
     if (!field_text(&l->r, path, &word))
-        return;
+        return NULL;
     if (is_absolute_search(word)) {
         field_error(&l->r, path, "write it as seen from the scenario, such as ../deploy",
                     "%s: the path of a folder or a glob must be relative", word);
-        return;
+        return NULL;
     }
     if (word[0] != '/' && strcmp(word, "-") != 0)
-        word = arena_printf(l->arena, "%s%s", l->folder, word);
-    if (!word)
-        return;
-    inputs_find(&in, &word, 1);
-    if (in.failed || (in.count == 0 && talk.len > 0))
-        field_error(&l->r, path, NULL, "%s", strbuf_str(&talk));
-    for (size_t i = 0; i < in.count; i++) {
-        const struct named_file *file = read_once(l, path, &in, word, in.items[i], ns);
+        word = path_shorten(l->arena, path_join(l->arena, l->folder, word));
+    if (!l->paths)
+        l->paths = l->options->paths ? l->options->paths : named_paths_new(l->arena);
+    read = l->paths ? named_paths_read(l->paths, word) : NULL;
+    if (!read || read->problem)
+        field_error(&l->r, path, NULL, "%s", read ? read->problem : "out of memory");
+    if (!read)
+        return NULL;
+    for (size_t i = 0; i < l->sources.count; i++)
+        is_new = is_new && source[i].path != read;
+    for (size_t i = 0; is_new && i < read->diags.count; i++)
+        diags_add(l->diags, &read->diags.items[i]);
+    source = grow_add(l->arena, &l->sources, sizeof *source);
+    if (source)
+        *source = (struct named_source){read, ns};
+    return source;
+}
 
-        for (size_t k = 0; file && k < file->count; k++) {
-            size_t *index = grow_add(l->arena, ret_found, sizeof *index);
+bool came_earlier(const struct loader *l, const struct named_source *source, const struct object *o)
+{
+    for (const struct named_source *s = l->sources.items; s < source; s++)
+        if (s->path == source->path ||
+            named_path_has_file(s->path, source->path->ids[o->file_number]))
+            return true;
+    return false;
+}
 
-            if (index)
-                *index = file->first + k;
-        }
+/* ---- their objects ---- */
+
+static struct node *copy_map(struct arena *arena, const struct node *map)
+{
+    struct node *copy = arena_alloc(arena, sizeof *copy);
+    struct member *members = arena_alloc(arena, (map->u.map.count + 1) * sizeof *members);
+
+    if (!copy || !members)
+        return NULL;
+    for (size_t i = 0; i < map->u.map.count; i++)
+        members[i] = map->u.map.members[i];
+    *copy = *map;
+    copy->u.map.members = members;
+    return copy;
+}
+
+/* Scenarios share the tree, and each may put it into another namespace. */
+static struct node *with_own_metadata(struct arena *arena, const struct node *root)
+{
+    struct node *copy = copy_map(arena, root);
+
+    for (size_t i = 0; copy && i < copy->u.map.count; i++) {
+        struct member *m = &copy->u.map.members[i];
+
+        if (strcmp(m->key, "metadata") == 0 && m->value->kind == NODE_MAP)
+            m->value = copy_map(arena, m->value);
     }
-    inputs_release(&in);
-    strbuf_release(&talk);
+    return arena_failed(arena) ? NULL : copy;
+}
+
+size_t take_object(struct loader *l, const struct named_source *source, const struct object *o)
+{
+    const struct input_id file = source->path->ids[o->file_number];
+    const struct file_home home = {.place = o->place, .ns = o->ns ? NULL : ""};
+    struct document doc = *(const struct document *)o->summary;
+    struct taken_object *taken = l->taken.items;
+
+    for (size_t i = 0; i < l->taken.count; i++)
+        if (input_id_equal(taken[i].file, file) && taken[i].line == o->root->line &&
+            taken[i].col == o->root->col)
+            return taken[i].index;
+    doc.root = with_own_metadata(l->arena, o->root);
+    taken = grow_add(l->arena, &l->taken, sizeof *taken);
+    if (!doc.root || !taken || !add_object(l, &doc, &home, source->ns))
+        return SIZE_MAX;
+    *taken = (struct taken_object){file, o->root->line, o->root->col, l->objects.count - 1};
+    return taken->index;
+}
+
+const char *namespace_in(const struct named_source *source, const struct object *o)
+{
+    return is_same_text(o->ns, NAMESPACE_UNSTATED) ? or_default(source->ns, "default") : o->ns;
+}
+
+static void take_match(struct loader *l, const struct canary_draft *c,
+                       const struct named_source *source, struct object_query q)
+{
+    const struct object *o;
+
+    q.from = &l->filed.items[c->document];
+    o = objects_find(&source->path->objects, q).object;
+    if (o)
+        (void)take_object(l, source, o);
+}
+
+void take_nearest(struct loader *l, const struct canary_draft *c, const char *kind, const char *ns,
+                  const char *name)
+{
+    const struct named_source *sources = l->sources.items;
+
+    for (size_t i = 0; c->document < l->filed.count && i < l->sources.count; i++) {
+        struct object_query q = {.kind = kind, .name = name, .ns = ns};
+
+        take_match(l, c, &sources[i], q);
+        q.ns = NAMESPACE_UNSTATED;
+        if (is_same_text(ns, or_default(sources[i].ns, "default")))
+            take_match(l, c, &sources[i], q);
+    }
 }

@@ -15,8 +15,8 @@
 
 /* What the command line adds to the file. */
 struct scenario_options {
-    const char *profile;          /* NULL = as the file says */
-    const char *provider;         /* of Canaries that name none, where the file does not say it */
+    const char *profile;  /* NULL = as the file says */
+    const char *provider; /* of Canaries that name none, where the file does not say it */
     struct deviations deviate, comply; /* on top of it */
     bool has_seed;
     uint64_t seed;
@@ -35,6 +35,7 @@ struct scenario_options {
     const struct manifests *files;
     const struct document *const *chosen;
     size_t chosen_count;
+    struct named_paths *paths; /* shared by the scenarios of a run, or NULL */
     bool assume; /* a metric that cannot be judged is assumed to pass, as for a plain Canary */
 };
 
@@ -145,7 +146,7 @@ struct scenario {
         const char *file;
         const struct node *object;
         struct metric_readings readings;
-    } *canaries;
+    } * canaries;
     uint32_t canary_count;
     uint16_t replaced; /* index of the Canary that options.canary stands in for */
     regex_t **regexes;

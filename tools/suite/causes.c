@@ -69,7 +69,7 @@ void suite_tell_causes(struct player *p, struct test_case *c, const struct scena
     const uint32_t count = all->count == spec->analysis.metric_count ? (uint32_t)all->count : 0;
     cJSON *object = node_to_json(canary->object);
     struct check *check =
-        x.arena ? policy_check_new(object, p->suite->options.provider, p->schemas) : NULL;
+        x.arena ? policy_check_new(object, p->suite->options.provider, p->checker.schemas) : NULL;
 
     if (check) {
         for (uint32_t i = 0; i < count; i++)

@@ -118,11 +118,11 @@ static void remember_canaries(struct test_case *c, const struct scenario *s)
 }
 
 /* A test of a Canary that no cluster would take must not pass. */
-static bool is_refused(const struct player *p, struct test_case *c, struct scenario_file *f)
+static bool is_refused(struct player *p, struct test_case *c, struct scenario_file *f)
 {
     struct strbuf talk = STRBUF_INIT;
     bool refused = (c->played_count > 0 || strstr(f->source, "apiVersion")) &&
-                   scenario_file_refuse(p->suite->args, p->schemas, f, &talk);
+                   scenario_file_refuse(p->suite->args, &p->checker, f, &talk);
 
     if (refused)
         strbuf_add(&c->report, strbuf_str(&talk), talk.len);

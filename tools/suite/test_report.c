@@ -15,15 +15,31 @@ static void print_quoted(void (*quote)(struct strbuf *b, const char *s), const c
     strbuf_release(&b);
 }
 
+/* Does one line say what came of it? */
+static bool has_summary(const struct test_case *c)
+{
+    return c->canary || c->is_left_out;
+}
+
+static bool is_skipped(const struct test_case *c)
+{
+    return c->outcome == CASE_PASSED && (c->is_left_out || (c->canary && c->idle));
+}
+
 static void print_name(void (*quote)(struct strbuf *b, const char *s), const struct test_case *c)
 {
-    if (!c->canary) {
-        print_quoted(quote, c->path);
-        return;
-    }
-    print_quoted(quote, document_namespace(c->canary));
-    putchar('/');
-    print_quoted(quote, document_name(c->canary));
+    struct strbuf name = STRBUF_INIT;
+
+    if (c->canary)
+        strbuf_addf(&name, "%s/%s", document_namespace(c->canary), document_name(c->canary));
+    else
+        strbuf_adds(&name, c->path);
+    if (c->is_left_out)
+        strbuf_addf(&name, ":%u", c->line);
+    if (c->has_namesake)
+        strbuf_addf(&name, " (%s:%u)", c->path, c->line);
+    print_quoted(quote, strbuf_str(&name));
+    strbuf_release(&name);
 }
 
 static void print_lines(const char *prefix, const char *text)
@@ -59,7 +75,7 @@ static void print_canary(const struct test_case *c)
 {
     static const char *const marks[] = {"ok", "FAILED", "ERROR", "ERROR"};
 
-    printf("%-6s ", c->outcome == CASE_PASSED && c->idle ? "-" : marks[c->outcome]);
+    printf("%-6s ", is_skipped(c) ? "-" : marks[c->outcome]);
     print_name(quote_line, c);
     fputs(": ", stdout);
     print_quoted(quote_line, strbuf_str(&c->summary));
@@ -72,7 +88,7 @@ static void print_canary(const struct test_case *c)
 static void report_text(const struct suite *s, const struct totals *t)
 {
     for (size_t i = 0; i < s->count; i++) {
-        if (s->cases[i].canary)
+        if (has_summary(&s->cases[i]))
             print_canary(&s->cases[i]);
         else
             print_scenario(&s->cases[i]);
@@ -81,11 +97,17 @@ static void report_text(const struct suite *s, const struct totals *t)
         printf("%zu scenarios, ", t->scenarios);
     if (t->canaries > 0)
         printf("%zu %s, ", t->canaries, t->canaries == 1 ? "Canary" : "Canaries");
-    printf("%llu runs, %llu expectations: %zu passed, %zu failed, %zu unreadable",
-           (unsigned long long)t->runs, (unsigned long long)t->expectations,
-           t->passed - t->not_tested, t->failed, t->unreadable + t->broken);
+    if (t->scenarios > 0 || t->canaries == 0)
+        printf("%llu runs, %llu expectations", (unsigned long long)t->runs,
+               (unsigned long long)t->expectations);
+    else
+        printf("%llu release%s", (unsigned long long)t->runs, t->runs == 1 ? "" : "s");
+    printf(": %zu passed, %zu failed, %zu unreadable", t->passed - t->not_tested, t->failed,
+           t->unreadable + t->broken);
     if (t->not_tested > 0)
         printf(", %zu not tested", t->not_tested);
+    if (t->left_out > 0)
+        printf(", %zu left out", t->left_out);
     if (t->idle > 0)
         printf("; %zu of those that passed tested nothing", t->idle);
     if (s->left_out > 0)
@@ -103,8 +125,8 @@ static void report_tap(const struct suite *s)
 
         printf("%s %zu - ", c->outcome == CASE_PASSED ? "ok" : "not ok", i + 1);
         print_name(quote_tap, c);
-        if (c->canary) {
-            fputs(is_idle ? " # SKIP " : ": ", stdout);
+        if (has_summary(c)) {
+            fputs(is_skipped(c) ? " # SKIP " : ": ", stdout);
             print_quoted(quote_tap, strbuf_str(&c->summary));
         }
         putchar('\n');
@@ -121,12 +143,14 @@ static void print_junit_failure(const struct test_case *c)
     const char *kind = c->outcome == CASE_FAILED ? "failure" : "error";
 
     printf("<%s message=\"", kind);
-    if (c->canary)
+    if (has_summary(c))
         print_quoted(quote_markup, strbuf_str(&c->summary));
     else if (c->outcome == CASE_FAILED)
         printf("%u expectations were not met", c->mismatches);
+    else if (c->is_manifest)
+        fputs("the file has errors", stdout);
     else
-        printf("the %s %s", c->is_manifest ? "file" : "scenario",
+        printf("the scenario %s",
                c->outcome == CASE_UNREADABLE ? "cannot be read" : "could not be played");
     fputs("\">", stdout);
     print_quoted(quote_markup, strbuf_str(&c->report));
@@ -138,21 +162,21 @@ static void print_junit_case(const struct test_case *c)
     const bool passed = c->outcome == CASE_PASSED;
     struct strbuf out = STRBUF_INIT;
 
-    if (passed && (c->canary || c->idle))
-        strbuf_addf(&out, "%s%s", c->canary ? strbuf_str(&c->summary) : c->idle,
+    if (passed && (has_summary(c) || c->idle))
+        strbuf_addf(&out, "%s%s", has_summary(c) ? strbuf_str(&c->summary) : c->idle,
                     c->notes.len > 0 ? "\n" : "");
     strbuf_adds(&out, strbuf_str(&c->notes));
     printf("    <testcase classname=\"%s\" name=\"", c->is_manifest ? "canary" : "scenario");
     print_name(quote_markup, c);
-    if (c->canary) {
+    if (has_summary(c)) {
         fputs("\" file=\"", stdout);
         print_quoted(quote_markup, c->path);
     }
     fputs(passed && out.len == 0 ? "\"/>\n" : "\">", stdout);
     if (!passed)
         print_junit_failure(c);
-    else if (c->canary && c->idle)
-        printf("<skipped message=\"%s\"/>", c->idle);
+    else if (is_skipped(c))
+        printf("<skipped message=\"%s\"/>", c->is_left_out ? "left out" : c->idle);
     if (out.len > 0) {
         fputs("<system-out>", stdout);
         print_quoted(quote_markup, strbuf_str(&out));
@@ -170,8 +194,8 @@ static void report_junit(const struct suite *s, const struct totals *t)
            "  <testsuite name=\"coalmine\" tests=\"%zu\" failures=\"%zu\" errors=\"%zu\"",
            s->count, t->failed, t->unreadable + t->broken, s->count, t->failed,
            t->unreadable + t->broken);
-    if (t->not_tested > 0)
-        printf(" skipped=\"%zu\"", t->not_tested);
+    if (t->not_tested + t->left_out > 0)
+        printf(" skipped=\"%zu\"", t->not_tested + t->left_out);
     fputs(">\n", stdout);
     for (size_t i = 0; i < s->count; i++)
         print_junit_case(&s->cases[i]);
@@ -210,10 +234,31 @@ static void add_json_notes(struct strbuf *b, const char *notes)
         strbuf_addc(b, ']');
 }
 
+static void add_json_left_out(struct strbuf *b, const struct suite *s)
+{
+    size_t written = 0;
+
+    for (size_t i = 0; i < s->count; i++) {
+        const struct test_case *c = &s->cases[i];
+
+        if (!c->is_left_out)
+            continue;
+        strbuf_adds(b, written++ > 0 ? ",\n" : ",\"omitted\":[\n");
+        strbuf_addf(b, "{\"failed\":%s", c->outcome == CASE_FAILED ? "true" : "false");
+        add_json_text(b, "file", c->path);
+        strbuf_addf(b, ",\"line\":%u", c->line);
+        add_json_text(b, "message", strbuf_str(&c->summary));
+        strbuf_addc(b, '}');
+    }
+    if (written > 0)
+        strbuf_addc(b, ']');
+}
+
 static void report_json(const struct suite *s, const struct totals *t,
                         const struct coverage *coverage)
 {
     static const char *const names[] = {"passed", "failed", "unreadable", "broken"};
+    size_t written = 0;
     struct strbuf b = STRBUF_INIT;
 
     strbuf_addf(&b,
@@ -226,7 +271,9 @@ static void report_json(const struct suite *s, const struct totals *t,
     for (size_t i = 0; i < s->count; i++) {
         const struct test_case *c = &s->cases[i];
 
-        strbuf_adds(&b, i > 0 ? ",\n{\"file\":" : "\n{\"file\":");
+        if (c->is_left_out)
+            continue;
+        strbuf_adds(&b, written++ > 0 ? ",\n{\"file\":" : "\n{\"file\":");
         strbuf_add_json(&b, c->path, strlen(c->path));
         strbuf_addf(&b, ",\"outcome\":\"%s\",\"runs\":%u,\"expectations\":%u,\"mismatches\":%u",
                     names[c->outcome], c->runs, c->expectations, c->mismatches);
@@ -242,6 +289,7 @@ static void report_json(const struct suite *s, const struct totals *t,
         strbuf_addc(&b, '}');
     }
     strbuf_addc(&b, ']');
+    add_json_left_out(&b, s);
     if (coverage)
         coverage_write_json(&b, coverage);
     strbuf_adds(&b, "}\n");

@@ -9,6 +9,7 @@
 
 #include "tools/args/args.h"
 #include "adapters/base/strbuf.h"
+#include "tools/files/scenario_file.h"
 #include "tools/paths/input.h"
 #include "tools/suite/test_coverage.h"
 
@@ -39,7 +40,10 @@ struct test_case {
     uint32_t runs, expectations, mismatches;
     struct played_canary *played; /* by a scenario */
     size_t played_count;
-    bool is_manifest;              /* a Canary, or a file of objects that cannot be read */
+    bool is_left_out;  /* a Canary, patch or the like that was not read; `summary` says why */
+    uint32_t line;     /* of that, or of the Canary */
+    bool has_namesake; /* another Canary has the same name and namespace */
+    bool is_manifest;  /* a Canary, or a file of objects that cannot be read */
     const struct document *canary; /* or NULL; the rest is of a Canary */
     struct strbuf summary;         /* what it does with the releases, in one line */
     enum release_end ends[RELEASE_COUNT];
@@ -48,7 +52,8 @@ struct test_case {
 struct suite {
     const struct args *args;
     struct scenario_options options;
-    struct manifests files; /* the objects of the files that are no scenarios */
+    struct manifests files;   /* the objects of the files that are no scenarios */
+    struct manifests refused; /* those with errors */
     struct test_case *cases;
     size_t count, cap;
     size_t left_out; /* files below a folder with other objects of Kubernetes */
@@ -62,6 +67,7 @@ struct suite {
 struct totals {
     size_t passed, failed, unreadable, broken, idle;
     size_t scenarios, canaries, not_tested; /* Canaries that were not tested count as passed */
+    size_t left_out; /* cases; they count neither as passed nor as scenarios */
     uint64_t runs, expectations;
 };
 
@@ -70,7 +76,7 @@ struct player {
     struct suite *suite;
     struct sim *sim;
     struct record record;
-    struct check *schemas; /* compiled once for all its cases */
+    struct scenario_checker checker;
 };
 
 /* cases.c: play the scenarios of the command line, then the Canaries that none of them plays.

@@ -35,7 +35,7 @@ static cJSON *canary_of(struct arena *arena, const struct scenario_file *file, c
 
     diags_init(&ignored, arena);
     if (node_parse_all(arena, &ignored, path, file->source, file->source_len, NULL, &docs) == 0)
-        (void)scenario_objects(arena, &ignored, path, &docs, &docs);
+        (void)scenario_objects(arena, &ignored, path, &docs, NULL, &docs);
     for (size_t i = 0; i < docs.count && !object; i++)
         if (node_is(node_get(docs.items[i].root, "kind"), "Canary"))
             object = node_to_json(docs.items[i].root);
@@ -153,9 +153,9 @@ static void ignore_error(void *ctx, const char *file, const char *text)
 int ui_files_read(const struct args *args, const char *const *words, size_t count,
                   struct arena *arena, struct demo *demo, struct ui_options *ret_options)
 {
-    const struct manifests_want want = {.lenient = true, .on_error = ignore_error};
     const struct scenario_options options = {0};
     struct inputs in = {.args = args};
+    const struct manifests_want want = {.lenient = true, .found = &in, .on_error = ignore_error};
     struct manifests all = {0};
     struct ui_file *files;
     int worst;
@@ -163,8 +163,7 @@ int ui_files_read(const struct args *args, const char *const *words, size_t coun
     inputs_find(&in, words, count);
     files = arena_alloc(arena, (in.count + 1) * sizeof *files);
     worst = in.failed ? EXIT_INPUT : EXIT_YES;
-    if (in.count > 1)
-        manifests_read(&all, args, (const char *const *)in.items, in.count, &want);
+    manifests_read(&all, args, (const char *const *)in.items, in.count, &want);
     for (size_t i = 0; files && i < in.count; i++) {
         const char *path = arena_strdup(arena, in.items[i]);
         struct ui_file *file = &files[ret_options->file_count];
@@ -181,6 +180,7 @@ int ui_files_read(const struct args *args, const char *const *words, size_t coun
         worst = rc > worst ? rc : worst;
         ret_options->file_count++;
     }
+    manifests_point_to_init(&all, words, count);
     ret_options->files = files;
     manifests_release(&all);
     inputs_release(&in);

@@ -178,6 +178,8 @@ static void add_node(struct check *c, enum severity severity, enum rule_id rule,
 
 bool check_is_asked(const struct check *c, enum rule_id rule)
 {
+    if (rule == CM019 || rule == CM020) /* the step that renders sees the same suppressions */
+        return false;
     if (rule == CM707)
         return c->options.cross_refs_blocked || c->severities[rule] != check_rules[rule].severity;
     return rule < CM901 || c->options.argo;

@@ -268,6 +268,13 @@ void suppressions_scan(struct suppressions *s, struct check *c, uint32_t file, c
     }
 }
 
+void suppressions_keep_only(struct suppressions *s, uint32_t file, enum rule_id rule)
+{
+    for (size_t i = s->count; i-- > 0 && s->items[i].file == file;)
+        if (s->items[i].rule != rule)
+            s->items[i] = s->items[--s->count];
+}
+
 bool suppressions_cover(struct suppressions *s, const struct finding *f, uint32_t file)
 {
     bool covered = false;

@@ -8,6 +8,7 @@
 #include "tools/check/state.h"
 #include "adapters/manifest/defaults.h"
 #include "adapters/manifest/place.h"
+#include "tools/scenario/objects.h"
 
 enum {
     PIECE_BYTES =
@@ -32,6 +33,7 @@ struct check *check_new(const struct check_options *options)
     if (c->options.scrape_ms == 0)
         c->options.scrape_ms = 15000;
     c->keep = arena_new(0);
+    c->left_out.arena = c->series.arena = c->targets.arena = c->keep;
     c->doc = arena_new(0);
     c->piece = arena_new(0);
     c->cross = cross_new();
@@ -72,14 +74,6 @@ void check_at_home(struct check *c, const struct file_home *home)
     c->home.place = check_text(c, "%s", home->place);
     c->home.ns = home->ns ? check_text(c, "%s", home->ns) : NULL;
     c->home_said = true;
-}
-
-void check_left_out(struct check *c, size_t charts, size_t patches)
-{
-    c->result.charts = charts;
-    c->result.patches = patches;
-    if (charts)
-        cross_open(c->cross);
 }
 
 int check_begin_file(struct check *c, const char *file)
@@ -135,6 +129,9 @@ static bool on_document(void *ctx, const struct document *doc)
 {
     struct check *c = ctx;
 
+    if (is_helm_preamble(doc->root))
+        return true;
+    c->has_content = c->has_content || doc->root->kind != NODE_NULL;
     c->document = doc;
     if (doc->root->kind == NODE_MAP)
         check_object(c, doc->root, 0);
@@ -200,6 +197,7 @@ static int add_piece(struct check *c, const char *bytes, size_t len, uint32_t li
     arena_clear(c->doc);
     c->foreign = diags.errors > 0 && c->by_chance && !may_be_ours(bytes, len) &&
                  !(c->options.argo && may_be_argos(bytes, len));
+    c->has_content = c->has_content || diags.errors > 0;
     if (c->foreign)
         leave_alone(c, "unreadable");
     else
@@ -219,10 +217,16 @@ bool check_was_foreign(const struct check *c)
     return c->foreign;
 }
 
+bool check_was_empty(const struct check *c)
+{
+    return !c->has_content;
+}
+
 int check_add(struct check *c, const char *file, const char *bytes, size_t len)
 {
     int rc = check_begin_file(c, file);
 
+    c->has_content = false;
     if (rc == 0)
         rc = add_piece(c, bytes, len, 0);
     if (rc == 0 && c->scenario_seen)
@@ -296,6 +300,7 @@ int check_add_stream(struct check *c, const char *file, FILE *stream)
     char *buffer = malloc(cap + 1);
     int rc = check_begin_file(c, file);
 
+    c->has_content = false;
     if (buffer == NULL)
         rc = -ENOMEM;
     while (rc == 0) {

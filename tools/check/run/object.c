@@ -351,6 +351,7 @@ static void check_canary(struct check *c, struct node *root)
     struct canary_view v;
 
     check_schema(c, root, CRD_CANARY);
+    check_series_user(c, root, node_at(root, "spec", "targetRef", NULL));
     view_canary(c, root, &v);
     if (cross_add_canary(c->cross, c, &v, c->line_base))
         c->no_memory = true;
@@ -401,6 +402,11 @@ static bool is_argos(struct check *c, const struct node *root, enum object_kind 
     const size_t first = c->count;
     const enum argo_kind kind = k == KIND_OTHER ? argo_kind_of(root) : ARGO_NONE;
 
+    if (kind == ARGO_ROLLOUT) {
+        const struct node *workload = node_at(root, "spec", "workloadRef", NULL);
+
+        check_series_user(c, root, workload ? workload : node_get(root, "metadata"));
+    }
     c->argo_documents += kind != ARGO_NONE;
     if (c->options.argo && kind == ARGO_NONE)
         check_argo_other(c, root, k);
@@ -446,9 +452,10 @@ void check_object(struct check *c, struct node *root, unsigned depth)
         flagger_group(c, root, api, kind);
     else
         misspelt_group(c, root, api, kind);
-    if (is_argos(c, root, k))
+    if (is_argos(c, root, k) || (k == KIND_OTHER && check_metric_series(c, root)))
         return;
     if (k == KIND_OTHER) {
+        check_flux_patches(c, root);
         cross_add_other(c->cross, c, kind, root, c->line_base);
         check_count_other(c, strncmp(kind, "ENC[", 4) == 0 ? "encrypted" /* by SOPS */
                              : *kind                       ? kind
@@ -506,6 +513,8 @@ void check_list_kinds(struct check *c)
     for (size_t i = 1; i < KIND_COUNT; i++)
         if (c->kind_counts[i])
             list_kind(c, known_kinds[i].name, c->kind_counts[i], known_kinds[i].checked);
+    if (c->series.count > 0)
+        list_kind(c, "MetricSeries", c->series.count, true);
     if (c->scenarios)
         list_kind(c, "scenario", c->scenarios, true);
     for (size_t i = 0; i < c->other_count && i < 64; i++)

@@ -275,6 +275,8 @@ void check_finish(struct check *c)
     if (!cross_finish(c->cross, c))
         c->no_memory = true;
     check_argo_finish(c);
+    check_left_out_finish(c);
+    check_series_finish(c);
     suppress(c);
     suppressions_report(c->suppressions, c);
     sort_findings(c);

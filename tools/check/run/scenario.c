@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "tools/check/state.h"
+#include "tools/scenario/named_paths.h"
 #include "tools/scenario/scenario.h"
 
 static bool has_one(const struct node *root, const char *const *names)
@@ -64,12 +65,15 @@ static void check_own_words(struct check *c, const struct scenario *s, const cha
 
 int check_scenario(struct check *c, const char *bytes, size_t len)
 {
-    const struct scenario_options options = {.ns = c->options.scenario_ns};
+    struct scenario_options options = {.ns = c->options.scenario_ns};
     const uint32_t file = check_file_index(c);
     struct scenario *scenario;
     struct diags diags;
     int rc;
 
+    if (!c->options.paths)
+        c->options.paths = named_paths_new(c->keep);
+    options.paths = c->options.paths;
     check_begin_piece(c, bytes, len, 0);
     arena_clear(c->doc);
     diags_init(&diags, c->doc);

@@ -1,0 +1,156 @@
+/* Findings about what was not read: objects in charts (CM019), and patches (CM020). */
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/resource.h"
+#include "adapters/base/words.h"
+#include "tools/check/state.h"
+#include "tools/scenario/named_paths.h"
+
+bool finding_is_left_out(const struct finding *f)
+{
+    return f->rule == CM019 || f->rule == CM020 || f->rule == CM021;
+}
+
+static enum rule_id rule_of(const struct left_out *item)
+{
+    return item->reason == LEFT_IN_CHART ? CM019 : CM020;
+}
+
+/* The item is of the current file. */
+static void report(struct check *c, const struct left_out *item)
+{
+    const enum rule_id rule = rule_of(item);
+    const bool only_alerts = strcmp(item->kind, "AlertProvider") == 0;
+    const size_t index = c->count;
+
+    check_find_at(
+        c, only_alerts ? SEVERITY_INFO : SEVERITY_WARNING, rule, check_file_index(c), item->line, 0,
+        "",
+        check_text(
+            c, "if another step does that, suppress this; 'coalmine check --explain %s' shows how",
+            check_rules[rule].id),
+        left_out_text(c->keep, item, or_default(c->options.verb, "check")));
+    if (c->count > index)
+        c->items[index].hides_canary = strcmp(item->kind, "Canary") == 0;
+}
+
+void check_left_out(struct check *c, size_t charts, size_t patches)
+{
+    c->result.charts = charts;
+    c->result.patches = patches;
+    if (charts)
+        cross_open(c->cross);
+}
+
+void check_add_left_out(struct check *c, const struct left_out *item)
+{
+    left_outs_add(&c->left_out, *item);
+}
+
+void check_flux_patches(struct check *c, const struct node *root)
+{
+    const struct node *patches = node_at(root, "spec", "patches", NULL), *patch;
+
+    if (!resource_in_group(node_text(node_get(root, "apiVersion")), "kustomize.toolkit.fluxcd.io"))
+        return;
+    for (size_t i = 0; (patch = node_item(patches, i)) != NULL; i++) {
+        const struct left_out item = {
+            .reason = LEFT_FLUX_PATCH,
+            .kind = left_out_kind_patched(node_get(patch, "target"),
+                                          node_str(node_get(patch, "patch"))),
+            .file = check_file_name(c, check_file_index(c)),
+            .line = patch->line + c->line_base,
+            .folder = or_default(node_str(node_at(root, "spec", "path", NULL)), "."),
+            .name = node_text(node_at(root, "metadata", "name", NULL))};
+
+        if (item.kind)
+            report(c, &item);
+    }
+}
+
+/* Nothing else of the file is checked, so only the comments about this rule count. */
+static void report_in_own_file(struct check *c, const struct left_out *item)
+{
+    const char *text;
+    size_t len;
+
+    if (check_begin_file(c, item->file) != 0) {
+        c->no_memory = true;
+        return;
+    }
+    if (file_read(c->doc, item->file, 0, &text, &len) == 0) {
+        const size_t before = c->count;
+
+        suppressions_scan(c->suppressions, c, check_file_index(c), text, len, 0);
+        suppressions_keep_only(c->suppressions, check_file_index(c), rule_of(item));
+        c->count = before; /* a faulty comment is reported where the file is checked */
+    }
+    report(c, item);
+    arena_clear(c->doc);
+}
+
+/* The same file may be spelt in several ways. */
+struct located {
+    const struct left_out *item;
+    struct input_id file, folder;
+};
+
+static int compare_located(const void *left, const void *right)
+{
+    const struct left_out *a = ((const struct located *)left)->item;
+    const struct left_out *b = ((const struct located *)right)->item;
+    const int order = strcmp(a->file, b->file);
+
+    if (order != 0)
+        return order;
+    if (a->line != b->line)
+        return a->line < b->line ? -1 : 1;
+    return strcmp(a->folder, b->folder);
+}
+
+static bool is_repeated(const struct located *first, const struct located *x)
+{
+    for (const struct located *y = x; y > first; y--)
+        if (input_id_equal(x->file, y[-1].file) && input_id_equal(x->folder, y[-1].folder) &&
+            x->item->line == y[-1].item->line)
+            return true;
+    return false;
+}
+
+void check_left_out_finish(struct check *c)
+{
+    const struct left_out *item = c->options.paths ? named_paths_left_out(c->options.paths) : NULL;
+    struct located *all;
+    size_t count = 0;
+
+    for (; item; item = item->next)
+        check_add_left_out(c, item);
+    all = arena_alloc(c->keep, (c->left_out.count + 1) * sizeof *all);
+    if (!all) {
+        c->no_memory = true;
+        return;
+    }
+    for (item = c->left_out.first; item; item = item->next)
+        all[count++] = (struct located){item, input_id_of(item->file), input_id_of(item->folder)};
+    qsort(all, count, sizeof *all, compare_located);
+    for (size_t i = 0; i < count; i++)
+        if (!is_repeated(all, &all[i]))
+            report_in_own_file(c, all[i].item);
+}
+
+bool check_missed_all_canaries(const struct check *c)
+{
+    if (c->kind_counts[KIND_CANARY] > 0 || c->scenarios > 0)
+        return false;
+    for (size_t i = 0; i < c->count; i++)
+        if (c->items[i].hides_canary)
+            return true;
+    return false;
+}
+
+void check_empty_pipe(struct check *c)
+{
+    check_find_at(c, SEVERITY_ERROR, CM001, check_file_index(c), 0, 0, "",
+                  "the command before the pipe may have failed", "the input is empty");
+}

@@ -1,0 +1,39 @@
+/*
+ * tools/paths/left_out.h — an object of flagger.app that cannot be read until Helm or Kustomize
+ * has run. The search for files lists these, and a check turns them into findings for every verb.
+ */
+#ifndef COALMINE_PATHS_LEFT_OUT_H
+#define COALMINE_PATHS_LEFT_OUT_H
+
+#include "adapters/yaml/node.h"
+
+enum left_out_reason { LEFT_IN_CHART, LEFT_PATCH, LEFT_FLUX_PATCH };
+
+struct left_out {
+    enum left_out_reason reason;
+    const char *kind; /* Canary, MetricTemplate or AlertProvider; a constant */
+    const char *file;
+    uint32_t line;
+    const char *folder; /* the chart or overlay to render */
+    const char *name;   /* of Flux's Kustomization */
+    struct left_out *next;
+};
+
+/* {.arena = ...} is an empty list. */
+struct left_outs {
+    struct arena *arena;
+    struct left_out *first, *last;
+    size_t count;
+};
+/* Copies the file and the folder. The arena remembers a failure. */
+void left_outs_add(struct left_outs *list, struct left_out item);
+
+/* What was not read, and the command that gives it to `verb`. */
+const char *left_out_text(struct arena *arena, const struct left_out *item, const char *verb);
+
+/* Which of our kinds a text holds that need not be YAML, a Canary first; or NULL. */
+const char *left_out_kind_in(const char *text, uint32_t *ret_line);
+/* Which of them a patch is for, or NULL. `target` and `text` may be NULL. */
+const char *left_out_kind_patched(const struct node *target, const char *text);
+
+#endif

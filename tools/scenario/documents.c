@@ -1,0 +1,114 @@
+/* What a document is: an object, a scenario, or something of another program. */
+#include <string.h>
+
+#include "adapters/base/chars.h"
+#include "adapters/base/words.h"
+#include "tools/scenario/draft.h"
+#include "tools/scenario/objects.h"
+
+bool is_object(const struct node *n)
+{
+    return node_get(n, "apiVersion") && node_get(n, "kind");
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): the parser limits how deep Lists are */
+void document_each_object(struct document doc, void (*take)(void *ctx, const struct document *doc),
+                          void *ctx)
+{
+    const struct node *items = node_get(doc.root, "items");
+
+    if (ends_with(node_text(node_get(doc.root, "kind")), "List") && items &&
+        items->kind == NODE_LIST) {
+        for (size_t i = 0; i < items->u.list.count; i++) {
+            doc.root = items->u.list.items[i];
+            document_each_object(doc, take, ctx);
+        }
+    } else if (is_object(doc.root)) {
+        doc.line = doc.root->line;
+        take(ctx, &doc);
+    }
+}
+
+static size_t count_keys(const struct node *map, const char *const *keys)
+{
+    size_t count = 0;
+
+    for (; *keys; keys++)
+        count += node_get(map, *keys) != NULL;
+    return count;
+}
+
+bool is_helm_preamble(const struct node *root)
+{
+    static const char *const keys[] = {"Pulled", "Digest", "WARNING", "LAST DEPLOYED", NULL};
+
+    return count_keys(root, keys) > 0 && !node_get(root, "kind") &&
+           count_keys(root, scenario_keys) == 0;
+}
+
+/* Charts switch their parts on with `enabled: true`, and no block of a scenario has that. */
+static bool has_chart_switch(const struct node *map)
+{
+    for (size_t i = 0; i < map->u.map.count; i++) {
+        const struct node *value = node_get(map->u.map.members[i].value, "enabled");
+
+        if (value && value->kind == NODE_BOOL)
+            return true;
+    }
+    return false;
+}
+
+static bool has_only_scenario_keys(const struct node *n)
+{
+    return n->kind == NODE_MAP && n->u.map.count > 0 &&
+           count_keys(n, scenario_keys) == n->u.map.count && !has_chart_switch(n);
+}
+
+const struct node *scenario_root(const struct documents *docs)
+{
+    for (size_t i = 0; i < docs->count; i++)
+        if (has_only_scenario_keys(docs->items[i].root))
+            return docs->items[i].root;
+    return NULL;
+}
+
+static bool has_key_like(const struct node *map, const char *key)
+{
+    for (size_t i = 0; i < map->u.map.count; i++) {
+        const struct member *m = &map->u.map.members[i];
+
+        if (name_distance(m->key, m->key_len, key, strlen(key), 2) <= 2)
+            return true;
+    }
+    return false;
+}
+
+/* A path, a whole object, or a list of Canaries. */
+static bool refers_to_canary(const struct node *root)
+{
+    const struct node *canary = node_get(root, "canary");
+
+    return node_str(canary) || node_get(canary, "from") || is_object(canary) ||
+           node_item(canary, 0) || node_item(node_get(root, "manifests"), 0);
+}
+
+bool is_meant_as_scenario(const struct node *root, bool is_named)
+{
+    static const char *const story[] = {"timeline", "expect", "swarm", NULL};
+    static const char *const also_in_values[] = {"canary", "provider", "clusterName", NULL};
+
+    if (root->kind != NODE_MAP || node_get(root, "kind"))
+        return false;
+    if (count_keys(root, story) > 0 || node_get(node_item(node_get(root, "runs"), 0), "expect"))
+        return true;
+    if (has_chart_switch(root))
+        return false;
+    if (refers_to_canary(root))
+        return true;
+    if (!node_at(root, "canary", "analysis", NULL))
+        return false;
+    if (has_only_scenario_keys(root))
+        return is_named || count_keys(root, also_in_values) < root->u.map.count;
+    return has_key_like(root, "expect") || has_key_like(root, "timeline") ||
+           node_at(root, "model", "versions", NULL);
+}

@@ -1,0 +1,41 @@
+/*
+ * tools/scenario/named_paths.h — the files and folders that the scenarios of one run name. Each is
+ * read once, however many scenarios and threads ask for it.
+ */
+#ifndef COALMINE_SCENARIO_NAMED_PATHS_H
+#define COALMINE_SCENARIO_NAMED_PATHS_H
+
+#include "adapters/manifest/lookup.h"
+#include "tools/paths/input.h"
+#include "tools/paths/left_out.h"
+
+/* Objects without a namespace are filed under this one, because each scenario may choose. */
+#define NAMESPACE_UNSTATED "?"
+
+struct named_path {
+    const char *word;
+    struct objects objects; /* indexed; the summary of each is its document */
+    struct input_id *ids;   /* of the files, by their numbers */
+    size_t id_count;
+    const char *problem; /* why files could not be found or read, or NULL */
+    struct diags diags;  /* of parsing them */
+    bool is_handed_out;  /* by scenario_objects() */
+    struct named_path *next;
+};
+
+struct named_paths;
+
+/* It lives in `arena`, which nobody else may use while threads ask. NULL when that is full. */
+struct named_paths *named_paths_new(struct arena *arena);
+/* Returns NULL when memory is out. */
+struct named_path *named_paths_read(struct named_paths *all, const char *word);
+bool named_path_has_file(const struct named_path *p, struct input_id file);
+/* Remember that a scenario takes the names of its series from this MetricSeries. */
+void named_paths_use_series(struct named_paths *all, const struct document *series);
+
+/* These two are for the time after the last scenario. */
+bool named_paths_uses_series(const struct named_paths *all, const char *file, uint32_t line);
+/* In no certain order, and with repetitions. */
+const struct left_out *named_paths_left_out(const struct named_paths *all);
+
+#endif
