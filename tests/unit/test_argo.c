@@ -6,11 +6,11 @@
 #include "tools/argo/rollout.h"
 #include "tests/support/suite.h"
 
-#define S VERDICT_SUCCESSFUL
-#define F VERDICT_FAILED
-#define I VERDICT_INCONCLUSIVE
-#define E VERDICT_ERROR
-#define U VERDICT_UNKNOWN
+#define S ARGO_VERDICT_SUCCESSFUL
+#define F ARGO_VERDICT_FAILED
+#define I ARGO_VERDICT_INCONCLUSIVE
+#define E ARGO_VERDICT_ERROR
+#define U ARGO_VERDICT_UNKNOWN
 
 /* clang-format off */
 static const struct {

@@ -302,14 +302,14 @@ static enum argo_verdict judge(const struct argo_conditions *c, struct argo_answ
     if (*c->failure)
         failure = evaluate(c->failure, answer, numbers, &of_failure);
     if (of_success == FLAW_NOT_UNDERSTOOD || of_failure == FLAW_NOT_UNDERSTOOD)
-        return VERDICT_UNKNOWN;
+        return ARGO_VERDICT_UNKNOWN;
     if (success.is_error || failure.is_error)
-        return VERDICT_ERROR;
+        return ARGO_VERDICT_ERROR;
     if (holds(failure))
-        return VERDICT_FAILED;
-    return holds(success) ? VERDICT_SUCCESSFUL
-           : *c->failure  ? VERDICT_INCONCLUSIVE
-                          : VERDICT_FAILED;
+        return ARGO_VERDICT_FAILED;
+    return holds(success) ? ARGO_VERDICT_SUCCESSFUL
+           : *c->failure  ? ARGO_VERDICT_INCONCLUSIVE
+                          : ARGO_VERDICT_FAILED;
 }
 
 enum argo_verdict argo_judge(const struct argo_conditions *c, struct argo_answer answer)
@@ -362,10 +362,10 @@ bool argo_bounds_of(const struct argo_conditions *c, bool is_list, struct argo_b
 
         answer.value = probe(&n, i);
         verdict = argo_judge(c, answer);
-        if (verdict == VERDICT_UNKNOWN || verdict == VERDICT_ERROR)
+        if (verdict == ARGO_VERDICT_UNKNOWN || verdict == ARGO_VERDICT_ERROR)
             return false;
-        b.has_inconclusive = b.has_inconclusive || verdict == VERDICT_INCONCLUSIVE;
-        if (verdict != VERDICT_SUCCESSFUL)
+        b.has_inconclusive = b.has_inconclusive || verdict == ARGO_VERDICT_INCONCLUSIVE;
+        if (verdict != ARGO_VERDICT_SUCCESSFUL)
             continue;
         first = successes++ == 0 ? i : first;
         last = i;

@@ -3,7 +3,7 @@
  *
  * Only a part of Argo's expression language is understood: numbers, nil, comparisons, `&&`, `||`,
  * `!`, `result`, `result[0]`, len, isNaN, isInf, isNil, default and asFloat. Everything else gives
- * VERDICT_UNKNOWN, and nothing may be concluded from that.
+ * ARGO_VERDICT_UNKNOWN, and nothing may be concluded from that.
  */
 #ifndef COALMINE_ARGO_CONDITION_H
 #define COALMINE_ARGO_CONDITION_H
@@ -22,11 +22,11 @@ struct argo_answer {
 };
 
 enum argo_verdict {
-    VERDICT_UNKNOWN,
-    VERDICT_SUCCESSFUL,
-    VERDICT_FAILED,
-    VERDICT_INCONCLUSIVE,
-    VERDICT_ERROR
+    ARGO_VERDICT_UNKNOWN,
+    ARGO_VERDICT_SUCCESSFUL,
+    ARGO_VERDICT_FAILED,
+    ARGO_VERDICT_INCONCLUSIVE,
+    ARGO_VERDICT_ERROR
 };
 enum argo_verdict argo_judge(const struct argo_conditions *c, struct argo_answer answer);
 

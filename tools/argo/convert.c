@@ -194,6 +194,26 @@ static void write_result(struct arena *arena, const struct result *r, struct arg
     }
 }
 
+static void hand_over(struct converting *v, size_t first_remark)
+{
+    struct argo_at *queries =
+        arena_alloc(v->arena, (json_count(v->templates) + 1) * sizeof *queries);
+    const struct argo_made made = {.rollout = &v->r,
+                                   .objects = v->templates,
+                                   .queries = queries,
+                                   .target = v->target,
+                                   .deployment = v->deployment,
+                                   .losses = convert_losses_text(v, first_remark),
+                                   .doubts = v->doubts};
+
+    if (!queries)
+        return;
+    for (const struct carried *m = v->metrics; m; m = m->next)
+        *queries++ =
+            argo_member((struct argo_at){m->source->at.object, m->source->settings}, "query");
+    v->c->on_made(v->c->ctx, &made);
+}
+
 int argo_convert(const struct objects *all, struct argo_conversion *c)
 {
     struct arena *arena = all->arena;
@@ -209,13 +229,17 @@ int argo_convert(const struct objects *all, struct argo_conversion *c)
         f.results[i] = (struct result){f.objects[i].summary, node_to_json(f.objects[i].root), NULL};
     for (size_t i = 0; i < all->count && !arena_failed(arena); i++) {
         struct converting v = {arena, &objects, c, .said = &said};
+        const size_t first_remark = said.count;
 
-        if (argo_kind_of(f.objects[i].root) == ARGO_ROLLOUT &&
-            argo_rollout_read(arena, &objects, &f.objects[i], &v.r))
-            fine = convert_rollout(&v, &f, &f.objects[i]) && fine;
+        if (argo_kind_of(f.objects[i].root) != ARGO_ROLLOUT ||
+            !argo_rollout_read(arena, &objects, &f.objects[i], &v.r))
+            continue;
+        fine = convert_rollout(&v, &f, &f.objects[i]) && fine;
+        if (c->on_made)
+            hand_over(&v, first_remark);
     }
     for (size_t i = 0; i < all->count; i++) {
-        if (fine)
+        if (fine && !c->on_made)
             write_result(arena, &f.results[i], &mark, &c->out);
         json_free(f.results[i].object);
         json_free(f.results[i].made);

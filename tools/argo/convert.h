@@ -6,12 +6,33 @@
 #define COALMINE_ARGO_CONVERT_H
 
 #include "adapters/base/strbuf.h"
-#include "adapters/manifest/objects.h"
+#include "tools/argo/rollout.h"
 
 /* With its name, this comment stands above each Canary that was made of a Rollout. */
 #define ARGO_CONVERTED "# Converted from Argo Rollout "
 
+/* Where Argo may decide differently from the Canary. */
+struct argo_doubts {
+    const char *lost_metric;  /* one that decides only under Argo, or NULL */
+    bool passes_without_data; /* a metric does */
+    bool has_inconclusive;    /* some values wait for a person */
+};
+
+/* What one Rollout becomes. Only `doubts` outlasts the call. */
+struct argo_made {
+    const struct argo_rollout *rollout;
+    const cJSON *objects; /* the Canary, then its MetricTemplates; NULL if it cannot be converted */
+    const struct argo_at *queries; /* where the query of each template comes from */
+    const char *target;
+    const cJSON *deployment; /* or NULL */
+    const char *losses;      /* a line each */
+    struct argo_doubts doubts;
+};
+
 struct argo_conversion {
+    /* Gets each Rollout, and `out` stays empty; or NULL. */
+    void (*on_made)(void *ctx, const struct argo_made *made);
+    void *ctx;
     const char *provider; /* NULL = the router of each Rollout */
     const char *gateway;  /* "NAME" or "NAMESPACE/NAME", or NULL */
     struct strbuf out;    /* all objects of the files */

@@ -288,16 +288,18 @@ static cJSON *range_of(struct converting *v, struct carried *c)
             m->name);
         return NULL;
     }
+    v->doubts.has_inconclusive |= b.has_inconclusive;
     if (b.has_inconclusive)
         convert_tell(
             v, LOST, argo_member(m->at, "failureCondition"), NULL,
             "a value between the two conditions now fails its check, and waits for nobody");
     empty = argo_judge(&m->conditions, (struct argo_answer){is_list, true, 0});
-    c->retries_without_data = empty == VERDICT_ERROR;
+    c->retries_without_data = empty == ARGO_VERDICT_ERROR;
     c->passes_without_data =
-        empty == VERDICT_SUCCESSFUL ||
+        empty == ARGO_VERDICT_SUCCESSFUL ||
         argo_judge(&m->conditions, (struct argo_answer){is_list, false, (double)NAN}) ==
-            VERDICT_SUCCESSFUL;
+            ARGO_VERDICT_SUCCESSFUL;
+    v->doubts.passes_without_data |= c->passes_without_data;
     if (c->passes_without_data)
         convert_tell(v, LOST, at, "a load test gives a quiet service some requests",
                      "a check without data now fails");
@@ -374,6 +376,9 @@ static void add_metric(struct converting *v, struct carried *c)
     lose_settings(v, c);
     tell_several_series(v, c);
     c->decides = range && !c->source->dry_run;
+    if (!range && !c->source->dry_run &&
+        (*c->source->conditions.success || *c->source->conditions.failure))
+        v->doubts.lost_metric = c->source->name;
     if (!c->decides)
         build_set(v->annotations, ANNOTATION_PREFIX "observe-only",
                   build_strf("%s%s%s", observed, *observed ? ", " : "", c->name));
@@ -406,6 +411,8 @@ static void carry(struct converting *v, const struct argo_analysis *a, const str
     const char *query = can_be_asked(v, m) ? query_of(v, m) : NULL;
     struct carried **end = &v->metrics, *c;
 
+    if (!query && !m->dry_run)
+        v->doubts.lost_metric = m->name;
     for (; query && *end; end = &(*end)->next)
         if (is_same(*end, a, m, query))
             return;
@@ -418,7 +425,11 @@ static void carry(struct converting *v, const struct argo_analysis *a, const str
 
 void convert_metrics(struct converting *v)
 {
+    for (size_t i = 0; i < v->r.step_count; i++)
+        if (argo_get(v->r.steps[i].at.node, "experiment"))
+            v->doubts.lost_metric = "of an experiment";
     for (const struct argo_analysis *a = v->r.analyses; a; a = a->next) {
+        v->doubts.lost_metric = a->complete ? v->doubts.lost_metric : "of a missing template";
         if (!a->complete)
             convert_tell(
                 v, MISSING, a->missing ? a->missing->reference : a->at,

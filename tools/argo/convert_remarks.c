@@ -144,3 +144,14 @@ void convert_write_remarks(struct arena *arena, const struct remarks *said,
         c->losses += strcmp(r->kind, NOTE) != 0;
     }
 }
+
+const char *convert_losses_text(struct converting *v, size_t first)
+{
+    const char *text = "";
+
+    for (const struct remark *r = v->said->last; text && r && r->number >= first; r = r->before)
+        if (strcmp(r->kind, LOST) == 0)
+            text = arena_printf(v->arena, "%s:%u: %s\n%s", r->file_name, (unsigned)r->line, r->what,
+                                text);
+    return text ? text : "";
+}

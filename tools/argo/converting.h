@@ -38,6 +38,7 @@ struct converting {
     cJSON *annotations, *spec, *analysis; /* of the Canary */
     cJSON *templates;                     /* a list of MetricTemplates */
     struct carried *metrics;
+    struct argo_doubts doubts;
 };
 
 /* The Canary does not do it; somebody has to add it; it differs, and does no harm. */
@@ -48,6 +49,8 @@ void convert_tell(struct converting *v, const char *kind, struct argo_at at, con
                   const char *format, ...) __attribute__((format(printf, 5, 6)));
 /* Name each member of a map as lost that is not among `handled`, a list like " a b ". */
 void convert_lose_members(struct converting *v, struct argo_at map, const char *handled);
+/* A line for each thing that is lost, of the remarks from number `first` on. */
+const char *convert_losses_text(struct converting *v, size_t first);
 /* Into c->talk and c->losses. */
 void convert_write_remarks(struct arena *arena, const struct remarks *said,
                            struct argo_conversion *c);

@@ -27,6 +27,7 @@ static struct totals count_all(const struct suite *s)
         t.not_tested += c->outcome == CASE_PASSED && c->idle && c->canary;
         t.scenarios += !c->is_manifest;
         t.canaries += c->canary != NULL;
+        t.rollouts += c->rollout != NULL;
         t.runs += c->runs;
         t.expectations += c->expectations;
     }
@@ -117,6 +118,7 @@ static const struct option_spec options[] = {
     {.name = "run", .value = "REGEX"},
     {.name = "require-expect"},
     {.name = "scrape-interval", .value = "DURATION"},
+    {.name = "argo"},
     {.name = "coverage"},
     {.name = "threads", .value = "N"},
     {.name = "update"},

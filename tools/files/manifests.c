@@ -7,6 +7,7 @@
 #include "tools/files/inputs.h"
 #include "adapters/base/resource.h"
 #include "adapters/router/router.h"
+#include "tools/argo/objects.h"
 #include "tools/scenario/named_paths.h"
 #include "tools/scenario/objects.h"
 
@@ -16,6 +17,7 @@ struct extent {
     uint32_t line, end_line;
     bool is_canary, is_wanted; /* by its name */
     struct input_id id;        /* of the file */
+    bool is_argos;
     uint32_t col;
     bool left; /* it is refused alone */
 };
@@ -146,6 +148,18 @@ static void leave_out(struct reading *r, struct source *s, uint32_t line)
     s->refused = true;
 }
 
+static bool is_about_argo(const struct reading *r, const struct finding *f)
+{
+    for (size_t i = 0; f->rule != CM001 && i < r->extent_count; i++) {
+        const struct extent *e = &r->extents[i];
+
+        if (e->is_argos && f->line >= e->line && f->line <= e->end_line &&
+            strcmp(e->file, f->file) == 0)
+            return true;
+    }
+    return false;
+}
+
 static void refuse(struct reading *r, struct check *c)
 {
     const struct findings *all = check_findings(c);
@@ -155,6 +169,10 @@ static void refuse(struct reading *r, struct check *c)
     for (size_t i = 0; i < all->count; i++) {
         const struct finding *f = &all->items[i];
 
+        if (r->want->on_argo_finding && is_about_argo(r, f)) {
+            r->want->on_argo_finding(r->want->ctx, f);
+            continue;
+        }
         if (!(stops(f) || (r->want->limits && is_limit(f))) || about_a_pair(f) ||
             (r->want->lenient && f->rule != CM001))
             continue;
@@ -245,6 +263,7 @@ static bool add_extent(struct reading *r, struct source *s, const struct documen
                         .col = doc->root->col,
                         .end_line = doc->root->end_line,
                         .is_canary = document_is(doc, "Canary"),
+                        .is_argos = argo_kind_of(doc->root) != ARGO_NONE,
                         .is_wanted = is_wanted(r, s, doc)};
     s->count++;
     return true;
@@ -575,7 +594,7 @@ static void read_files(struct reading *r, struct check *c, const char *const *fi
     judge(r, c);
     judge_named(r);
     m->missed_canaries = check_missed_all_canaries(c);
-    if (!gather(r, c) && check_argo_count(c) > 0 && !r->want->written && !r->want->on_left_out)
+    if (!gather(r, c) && check_argo_count(c) > 0 && !r->want->written && !r->want->keeps_policies)
         fprintf(stderr,
                 "coalmine %s: these files are for Argo Rollouts: 'coalmine convert' makes Canaries "
                 "of them, and 'coalmine check --argo' checks them as they are\n",
@@ -631,6 +650,7 @@ void manifests_read(struct manifests *m, const struct args *args, const char *co
         c = new_check(args,
                       (struct check_options){.provider = want->provider,
                                              .objects_only = want->written != NULL,
+                                             .argo = want->on_argo_finding != NULL,
                                              .verb = piped_verb(args),
                                              .paths = want->paths},
                       &config);

@@ -45,6 +45,8 @@ struct manifests_want {
     struct manifests *refused;     /* gets the objects that have errors; or NULL */
     /* Gets each finding about something that was left out, in place of stderr; or NULL. */
     void (*on_left_out)(void *ctx, const struct finding *f);
+    /* With this, Argo's objects are checked too, and kept in spite of the findings that it gets. */
+    void (*on_argo_finding)(void *ctx, const struct finding *f);
     /* Gets each other finding of check as text, in place of stderr; or NULL. */
     void (*on_error)(void *ctx, const char *file, const char *text);
     void *ctx;

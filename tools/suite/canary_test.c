@@ -10,7 +10,7 @@
 #include "tools/files/scenario_file.h"
 #include "tools/scenario/load_test.h"
 #include "tools/scenario/show.h"
-#include "tools/suite/test_suite.h"
+#include "tools/suite/rollouts.h"
 
 #define REQUESTS_PER_SECOND 1000 /* enough for a judge at a weight of 1 % */
 #define LOAD_PER_SECOND 100
@@ -196,6 +196,11 @@ static bool decides(const struct trial *t, size_t index)
     return !t->spec->analysis.metrics[index].observe_only;
 }
 
+static const char *lost_metric(const struct trial *t)
+{
+    return t->test->rollout ? t->test->rollout->doubts.lost_metric : NULL;
+}
+
 /* The first deciding metric that got no values, and may change how this release ends. */
 static struct doubt doubt_about(const struct trial *t, enum release release)
 {
@@ -210,7 +215,7 @@ static struct doubt doubt_about(const struct trial *t, enum release release)
             (release == RELEASE_HEALTHY || may_see))
             return (struct doubt){m->name, is_excused ? "was left out" : "was assumed to pass"};
     }
-    return (struct doubt){0};
+    return (struct doubt){lost_metric(t), "was not converted"};
 }
 
 /* ---- the healthy release ---- */
@@ -265,6 +270,10 @@ static bool test_healthy(struct trial *t)
 
     while (end == END_ROLLED_BACK && excuse(t, failing_check(t)))
         end = play_release(t, RELEASE_HEALTHY);
+    if (end == END_ROLLED_BACK && t->test->rollout)
+        t->test->idle = rollout_may_pass(t->test->rollout, failing_check(t));
+    if (t->test->idle)
+        return false;
     t->test->expectations++;
     if (end == END_PROMOTED)
         t->doubts[RELEASE_HEALTHY] = doubt_about(t, RELEASE_HEALTHY);
@@ -345,7 +354,7 @@ static const struct metric_reading *watcher_of_errors(const struct trial *t)
         if (decides(t, i) && t->readings->items[i].sees_errors)
             watcher = &t->readings->items[i];
     }
-    return watcher;
+    return lost_metric(t) ? NULL : watcher;
 }
 
 /* A metric that passes only slower versions, or the first one if none sees a slower version. */
@@ -364,7 +373,7 @@ static const struct metric_reading *broken_latency(const struct trial *t)
         moves = moves || m->latency == LATENCY_MOVES;
         still = m;
     }
-    return moves ? NULL : still;
+    return moves || lost_metric(t) ? NULL : still;
 }
 
 static void add_doubt(struct strbuf *line, const char *claim, struct doubt doubt)
@@ -475,10 +484,11 @@ void suite_test_canary(struct player *p, struct test_case *c)
                       .scrape_ms = p->suite->scrape_ms > 0 ? p->suite->scrape_ms : SCRAPE_MS,
                       .timeline = STRBUF_INIT};
     struct strbuf text = STRBUF_INIT;
+    const struct document *canary = c->rollout ? c->rollout->files.items : c->canary;
     struct scenario_file first;
 
-    t.options.files = &p->suite->files;
-    t.options.chosen = &c->canary;
+    t.options.files = c->rollout ? &c->rollout->files : &p->suite->files;
+    t.options.chosen = &canary;
     t.options.chosen_count = 1;
     t.options.assume = true;
     if (open_release(&t, &release_kinds[RELEASE_HEALTHY], &text, &first)) {

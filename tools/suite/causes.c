@@ -11,6 +11,7 @@ struct causes {
     const struct scenario_canary *canary;
     const struct spec *spec;
     size_t start; /* of these lines in `out` */
+    bool is_converted; /* from a Rollout, so only its queries have lines */
 };
 
 static const struct node *metric_node(const struct node *canary, uint32_t index)
@@ -24,8 +25,9 @@ static const struct node *metric_node(const struct node *canary, uint32_t index)
 static void add_line(const struct causes *x, uint32_t index, bool is_about_query, const char *what)
 {
     const struct metric_reading *m = &x->canary->readings.items[index];
-    const struct node *query =
-        m->template && is_about_query ? node_at(m->template->root, "spec", "query", NULL) : NULL;
+    const struct node *query = m->template && (is_about_query || x->is_converted)
+                                   ? node_at(m->template->root, "spec", "query", NULL)
+                                   : NULL;
     const char *line = arena_printf(
         x->arena, "  %s:%u: metric %s: %s", query ? m->template->file : x->canary->file,
         (query ? query : metric_node(x->canary->object, index))->line, m->name, or_no_memory(what));
@@ -58,14 +60,16 @@ static void add_metric(const struct causes *x, const struct findings *all, uint3
         return;
     if (m->template)
         add_line(x, index, true, "its query is here");
-    add_line(x, index, false, "its bounds and its window are here");
+    if (!x->is_converted)
+        add_line(x, index, false, "its bounds and its window are here");
 }
 
 void suite_tell_causes(struct player *p, struct test_case *c, const struct scenario_canary *canary,
                        const struct spec *spec, const struct metric_reading *culprit)
 {
     const struct metric_readings *all = &canary->readings;
-    const struct causes x = {arena_new_small(0), &c->report, canary, spec, c->report.len};
+    const struct causes x = {arena_new_small(0), &c->report,        canary, spec,
+                             c->report.len,      c->rollout != NULL};
     const uint32_t count = all->count == spec->analysis.metric_count ? (uint32_t)all->count : 0;
     cJSON *object = node_to_json(canary->object);
     struct check *check =

@@ -30,6 +30,8 @@ static void print_name(void (*quote)(struct strbuf *b, const char *s), const str
 {
     struct strbuf name = STRBUF_INIT;
 
+    if (c->rollout)
+        strbuf_adds(&name, "Rollout ");
     if (c->canary)
         strbuf_addf(&name, "%s/%s", document_namespace(c->canary), document_name(c->canary));
     else
@@ -87,6 +89,8 @@ static void print_canary(const struct test_case *c)
 
 static void report_text(const struct suite *s, const struct totals *t)
 {
+    const size_t canaries = t->canaries - t->rollouts;
+
     for (size_t i = 0; i < s->count; i++) {
         if (has_summary(&s->cases[i]))
             print_canary(&s->cases[i]);
@@ -95,8 +99,10 @@ static void report_text(const struct suite *s, const struct totals *t)
     }
     if (t->scenarios > 0 || t->canaries == 0)
         printf("%zu scenarios, ", t->scenarios);
-    if (t->canaries > 0)
-        printf("%zu %s, ", t->canaries, t->canaries == 1 ? "Canary" : "Canaries");
+    if (canaries > 0)
+        printf("%zu %s, ", canaries, canaries == 1 ? "Canary" : "Canaries");
+    if (t->rollouts > 0)
+        printf("%zu Rollout%s, ", t->rollouts, t->rollouts == 1 ? "" : "s");
     if (t->scenarios > 0 || t->canaries == 0)
         printf("%llu runs, %llu expectations", (unsigned long long)t->runs,
                (unsigned long long)t->expectations);
@@ -110,7 +116,7 @@ static void report_text(const struct suite *s, const struct totals *t)
         printf(", %zu left out", t->left_out);
     if (t->idle > 0)
         printf("; %zu of those that passed tested nothing", t->idle);
-    if (s->left_out > 0)
+    if (s->left_out > 0 && t->scenarios > 0)
         printf("; %zu %s with other Kubernetes objects left out", s->left_out,
                s->left_out == 1 ? "file" : "files");
     putchar('\n');
@@ -217,6 +223,8 @@ static void add_json_canary(struct strbuf *b, const struct test_case *c)
 
     add_json_text(b, "canary", document_name(c->canary));
     add_json_text(b, "namespace", document_namespace(c->canary));
+    if (c->rollout)
+        add_json_text(b, "kind", "Rollout");
     add_json_text(b, "summary", strbuf_str(&c->summary));
     strbuf_addf(b, ",\"tested\":%s,\"releases\":{", c->idle || c->runs == 0 ? "false" : "true");
     for (int i = 0; i < RELEASE_COUNT; i++)

@@ -46,6 +46,7 @@ struct test_case {
     bool is_manifest;  /* a Canary, or a file of objects that cannot be read */
     const struct document *canary; /* or NULL; the rest is of a Canary */
     struct strbuf summary;         /* what it does with the releases, in one line */
+    struct rollout_test *rollout;  /* if `canary` is an Argo Rollout */
     enum release_end ends[RELEASE_COUNT];
 };
 
@@ -67,6 +68,7 @@ struct suite {
 struct totals {
     size_t passed, failed, unreadable, broken, idle;
     size_t scenarios, canaries, not_tested; /* Canaries that were not tested count as passed */
+    size_t rollouts;                        /* among `canaries` */
     size_t left_out; /* cases; they count neither as passed nor as scenarios */
     uint64_t runs, expectations;
 };

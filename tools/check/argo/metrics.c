@@ -39,7 +39,7 @@ static enum argo_verdict verdict_of_nothing(const struct argo_metric *m, struct 
     double value;
 
     if (a.tree && query_answers_without_data(a.tree, &value))
-        return isnan(value) ? VERDICT_UNKNOWN : verdict_of(m, a, value);
+        return isnan(value) ? ARGO_VERDICT_UNKNOWN : verdict_of(m, a, value);
     if (a.tree && !a.is_list)
         return verdict_of(m, a, (double)NAN);
     if (!a.tree && strstr(m->query, "default_zero("))
@@ -50,9 +50,9 @@ static enum argo_verdict verdict_of_nothing(const struct argo_metric *m, struct 
 bool argo_needs_data(struct check *c, const struct argo_metric *m)
 {
     const struct answers a = answers_of(c, m);
-    const enum argo_verdict v = a.known ? verdict_of_nothing(m, a) : VERDICT_UNKNOWN;
+    const enum argo_verdict v = a.known ? verdict_of_nothing(m, a) : ARGO_VERDICT_UNKNOWN;
 
-    return v == VERDICT_ERROR || v == VERDICT_FAILED;
+    return v == ARGO_VERDICT_ERROR || v == ARGO_VERDICT_FAILED;
 }
 
 /* ---- conditions that cannot be evaluated ---- */
@@ -193,8 +193,8 @@ static bool is_inverted(struct check *c, const struct argo_metric *m, struct ans
     const double worst = q.kind == QUERY_SUCCESS_RATE ? bottom : top;
     const bool has_failure = *m->conditions.failure != '\0';
 
-    if (q.kind == QUERY_OTHER || m->dry_run || verdict_of(m, a, best) != VERDICT_FAILED ||
-        verdict_of(m, a, worst) != VERDICT_SUCCESSFUL)
+    if (q.kind == QUERY_OTHER || m->dry_run || verdict_of(m, a, best) != ARGO_VERDICT_FAILED ||
+        verdict_of(m, a, worst) != ARGO_VERDICT_SUCCESSFUL)
         return false;
     argo_find_at(
         c, CM917, argo_member(m->at, has_failure ? "failureCondition" : "successCondition"),
@@ -265,8 +265,9 @@ static bool may_be_nan(const struct promql_tree *t)
 
 static bool passes_without_data(const struct argo_metric *m, struct answers a)
 {
-    return a.known && (verdict_of_nothing(m, a) == VERDICT_SUCCESSFUL ||
-                       (may_be_nan(a.tree) && verdict_of(m, a, (double)NAN) == VERDICT_SUCCESSFUL));
+    return a.known &&
+           (verdict_of_nothing(m, a) == ARGO_VERDICT_SUCCESSFUL ||
+            (may_be_nan(a.tree) && verdict_of(m, a, (double)NAN) == ARGO_VERDICT_SUCCESSFUL));
 }
 
 /* One metric that insists on data is enough. Health checks and Jobs say nothing about requests. */
@@ -286,7 +287,7 @@ static void no_data(struct check *c, const struct argo_analysis *analysis)
         a = answers_of(c, m);
         if (!passes_without_data(m, a))
             return;
-        needs_series = needs_series || verdict_of_nothing(m, a) != VERDICT_SUCCESSFUL;
+        needs_series = needs_series || verdict_of_nothing(m, a) != ARGO_VERDICT_SUCCESSFUL;
         of_first = first ? of_first : a;
         first = first ? first : m;
     }

@@ -1,0 +1,259 @@
+/* The cases that are no scenarios: Canaries, Rollouts, files with errors, and what is left out. */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/quote.h"
+#include "adapters/base/words.h"
+#include "tools/files/manifests.h"
+#include "tools/paths/kustomizations.h"
+#include "tools/scenario/known_series.h"
+#include "tools/suite/search.h"
+
+static int by_position(const void *left, const void *right)
+{
+    const struct played_canary *a = left, *b = right;
+    const uint64_t x[] = {a->file.device, a->file.inode, a->line, a->col};
+    const uint64_t y[] = {b->file.device, b->file.inode, b->line, b->col};
+
+    return memcmp(x, y, sizeof x); /* any order serves the search */
+}
+
+static void list_played(struct search *x)
+{
+    const struct suite *s = x->suite;
+    size_t room = 1;
+
+    for (size_t i = 0; i < s->count; i++)
+        room += s->cases[i].played_count;
+    x->played = or_abort(calloc(room, sizeof *x->played));
+    for (size_t i = 0; i < s->count; i++)
+        for (size_t k = 0; k < s->cases[i].played_count; k++)
+            x->played[x->played_count++] = s->cases[i].played[k];
+    qsort(x->played, x->played_count, sizeof *x->played, by_position);
+}
+
+static bool is_played(const struct search *x, const struct document *canary)
+{
+    const struct played_canary key = {input_id_of(canary->file), canary->root->line,
+                                      canary->root->col};
+
+    return bsearch(&key, x->played, x->played_count, sizeof key, by_position) != NULL;
+}
+
+static void add_left_out(void *ctx, const struct finding *f)
+{
+    struct search *x = ctx;
+    struct test_case *c = search_add_case(x, f->file);
+
+    if (!c)
+        return;
+    c->is_manifest = c->is_left_out = true;
+    c->line = f->line;
+    strbuf_addf(&c->summary, "%s [%s]", f->what, check_rules[f->rule].id);
+    suite_note(c, "%s", f->hint);
+    if (f->severity == SEVERITY_ERROR || (f->severity == SEVERITY_WARNING && x->suite->strict))
+        c->outcome = CASE_FAILED;
+}
+
+/* The errors of one file come together, and make one case. */
+static void add_error(void *ctx, const char *path, const char *text)
+{
+    struct search *x = ctx;
+    struct suite *s = x->suite;
+    struct test_case *c = s->count > 0 ? &s->cases[s->count - 1] : NULL;
+
+    if (!x->reads_canaries)
+        return;
+    if (!c || !c->is_manifest || c->is_left_out || c->canary || strcmp(c->path, path) != 0)
+        c = search_add_case(x, path);
+    if (!c)
+        return;
+    c->is_manifest = true;
+    x->has_errors = true;
+    c->outcome = CASE_UNREADABLE;
+    strbuf_adds(&c->report, text);
+}
+
+/* Returns whether the files have the object. If check has refused it, the Canary is not tested. */
+static bool look_for(const struct suite *s, struct test_case *c, const char *kind,
+                     const struct node *ref)
+{
+    const char *name = node_text(node_get(ref, "name"));
+    const char *ns =
+        or_default(node_str(node_get(ref, "namespace")), document_namespace(c->canary));
+    const struct object_query q = {kind, name, ns, NULL,
+                                   &s->files.objects.items[c->canary - s->files.items]};
+    const struct object_match sound = objects_find(&s->files.objects, q);
+    const struct object_match wrong = objects_find(&s->refused.objects, q);
+    const bool is_wrong =
+        wrong.object && (!sound.object || (sound.is_elsewhere && !wrong.is_elsewhere));
+
+    if (is_wrong && !c->idle) {
+        c->idle = "an object that it needs has an error";
+        strbuf_addf(&c->summary, "not tested, because %s %s has an error", kind, name);
+    }
+    return sound.object || wrong.object;
+}
+
+static void look_for_parts(struct search *x, struct test_case *c)
+{
+    const struct node *spec = node_get(c->canary->root, "spec"), *metric;
+    struct strbuf folder = STRBUF_INIT;
+    const char *overlay = NULL;
+
+    (void)look_for(x->suite, c, KNOWN_SERIES_KIND, node_get(spec, "targetRef"));
+    for (size_t i = 0; (metric = node_item(node_at(spec, "analysis", "metrics", NULL), i)); i++) {
+        const struct node *ref = node_get(metric, "templateRef");
+
+        if (ref && !look_for(x->suite, c, "MetricTemplate", ref) && x->in.kustomizations)
+            overlay = kustomizations_overlay(x->in.kustomizations, c->path).folder;
+    }
+    if (!overlay)
+        return;
+    quote_shell(&folder, overlay);
+    suite_note(
+        c, "if Kustomize brings in its MetricTemplates, run: kustomize build %s | coalmine test -",
+        strbuf_str(&folder));
+    strbuf_release(&folder);
+}
+
+static bool has_namesake(const struct objects *all, const struct object *o)
+{
+    struct object_walk w =
+        objects_walk(all, (struct object_query){.kind = o->kind, .name = o->name, .ns = o->ns});
+
+    return objects_next(&w) != o || objects_next(&w) != NULL;
+}
+
+static struct test_case *add_object_case(struct search *x, size_t index)
+{
+    struct suite *s = x->suite;
+    struct test_case *c = search_add_case(x, s->files.items[index].file);
+
+    if (c) {
+        c->is_manifest = true;
+        c->canary = &s->files.items[index];
+        c->line = c->canary->root->line;
+        c->has_namesake = has_namesake(&s->files.objects, &s->files.objects.items[index]);
+        s->left_out = 0; /* they are the files that it stands on */
+    }
+    return c;
+}
+
+static bool is_wanted(const struct suite *s, const struct document *doc)
+{
+    const char *name = args_get(s->args, "name", NULL);
+
+    return !name || document_is_named(doc, name);
+}
+
+static void name_rollouts(struct search *x)
+{
+    const struct suite *s = x->suite;
+    struct test_case *c = NULL;
+
+    for (size_t i = 0; i < s->files.count; i++) {
+        const struct document *doc = &s->files.items[i];
+
+        if (argo_kind_of(doc->root) != ARGO_ROLLOUT || !is_wanted(s, doc))
+            continue;
+        if (!c && (c = search_add_case(x, doc->file)) != NULL) {
+            c->is_manifest = c->is_left_out = true;
+            c->line = doc->root->line;
+        }
+        if (c)
+            strbuf_addf(&c->summary, "%s%s/%s",
+                        c->summary.len > 0 ? ", " : "Argo Rollouts are left out without --argo: ",
+                        document_namespace(doc), document_name(doc));
+    }
+}
+
+static void keep_argo_finding(void *ctx, const struct finding *f)
+{
+    struct search *x = ctx;
+
+    rollout_findings_add(&x->argo_findings, x->suite->files.arena, f);
+}
+
+static void add_rollout(void *ctx, const struct argo_made *made)
+{
+    struct search *x = ctx;
+    const size_t index = (size_t)(made->rollout->object - x->with_rollouts.items);
+    struct test_case *c =
+        is_wanted(x->suite, &x->suite->files.items[index]) ? add_object_case(x, index) : NULL;
+
+    if (c)
+        rollout_prepare(x->suite, c, made, &x->argo_findings);
+}
+
+/* An error in a template that no Rollout uses is one of its file. */
+static void add_unclaimed_errors(struct search *x)
+{
+    for (const struct rollout_finding *f = x->argo_findings.first; f; f = f->next) {
+        struct strbuf text = STRBUF_INIT;
+
+        if (f->is_claimed || f->finding.severity != SEVERITY_ERROR)
+            continue;
+        check_write_finding(&f->finding, false, &text);
+        add_error(x, f->finding.file, strbuf_str(&text));
+        strbuf_release(&text);
+    }
+}
+
+static int add_rollouts(struct search *x)
+{
+    const struct manifests *files = &x->suite->files;
+    struct argo_conversion conversion = {.on_made = add_rollout, .ctx = x};
+    int rc;
+
+    x->with_rollouts.arena = files->arena;
+    for (size_t i = 0; i < files->count; i++) { /* an object without a namespace fits all */
+        const struct object *o = &files->objects.items[i];
+        const struct object like = {.ns = o->ns ? NULL : "", .file = o->file, .place = o->place};
+
+        (void)objects_add(&x->with_rollouts, object_of(o->root, like));
+    }
+    rc = arena_failed(files->arena) ? -ENOMEM : argo_convert(&x->with_rollouts, &conversion);
+    strbuf_release(&conversion.talk);
+    if (!args_has(x->suite->args, "name"))
+        add_unclaimed_errors(x);
+    return rc == -ENOMEM ? EXIT_WORLD : 0;
+}
+
+int search_add_objects(struct search *x)
+{
+    struct suite *s = x->suite;
+    const struct manifests_want want = {.provider = s->options.provider,
+                                        .name = args_get(s->args, "name", NULL),
+                                        .found = &x->in,
+                                        .paths = s->options.paths,
+                                        .keeps_policies = true,
+                                        .refused = &s->refused,
+                                        .on_left_out = add_left_out,
+                                        .on_argo_finding =
+                                            args_has(s->args, "argo") ? keep_argo_finding : NULL,
+                                        .on_error = add_error,
+                                        .ctx = x};
+    bool is_told;
+
+    list_played(x);
+    manifests_read(&s->files, s->args, x->others, x->other_count, &want);
+    is_told = x->has_errors || x->only || !x->reads_canaries;
+    if (s->files.code != 0 && !(s->files.code == EXIT_INPUT && is_told))
+        return s->files.code;
+    for (size_t i = 0; i < s->files.count; i++) {
+        const struct document *doc = &s->files.items[i];
+        struct test_case *c;
+
+        if (!is_wanted(s, doc))
+            continue;
+        if (x->reads_canaries && document_is(doc, "Canary") && !is_played(x, doc) &&
+            (c = add_object_case(x, i)) != NULL)
+            look_for_parts(x, c);
+    }
+    if (want.on_argo_finding)
+        return add_rollouts(x);
+    name_rollouts(x);
+    return 0;
+}

@@ -1,0 +1,27 @@
+/* tools/suite/search.h — the files of `coalmine test`, while their cases are collected. */
+#ifndef COALMINE_SUITE_SEARCH_H
+#define COALMINE_SUITE_SEARCH_H
+
+#include "tools/paths/find.h"
+#include "tools/suite/rollouts.h"
+
+struct search {
+    struct suite *suite;
+    const regex_t *only; /* of --run, or NULL */
+    struct inputs in;
+    const char **others; /* the files that are no scenarios */
+    size_t other_count;
+    bool reads_canaries; /* otherwise the objects matter only as far as scenarios name them */
+    struct played_canary *played; /* by the scenarios, sorted */
+    size_t played_count;
+    bool has_errors;
+    struct objects with_rollouts; /* the objects of the files, as `convert` sees them */
+    struct rollout_findings argo_findings;
+};
+
+/* NULL if --run leaves the path out, or memory is out. */
+struct test_case *search_add_case(struct search *x, const char *path);
+/* Call it after the scenarios have run. Returns 0 or an exit code. */
+int search_add_objects(struct search *x);
+
+#endif
