@@ -76,8 +76,8 @@ void open_ask(struct tick *t, enum ask_kind kind)
     if (kind == ASK_SAVE)
         q->save = r->saving;
     if (asks_for_routes(r)) {
-        q->primary = (int16_t)r->next_primary;
-        q->canary = (int16_t)r->next_canary;
+        q->primary = r->next_primary;
+        q->canary = r->next_canary;
         q->flag = r->next_mirrored;
     }
 }
@@ -178,6 +178,7 @@ void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kin
     r->primary = WEIGHT_TOTAL;
     r->canary = 0;
     r->cursor = 0;
+    r->primary_images = 0;
     r->facts = tick_facts(kind);
     run(&t);
 }

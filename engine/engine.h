@@ -191,7 +191,10 @@ struct answer {
      */
     int64_t measured_from_ms, measured_to_ms;
     ms_t asked_ms; /* ASK_METRIC with ask.since_ms: when that window ended; 0 = with the tick */
+    /* ASK_METRIC if evidence_needs_traffic(): the requests of both sides; 0 = unknown. */
+    uint64_t traffic_per_hour;
     revision_t target, configs;
+    uint32_t images;  /* ASK_PRIMARY_READY with quick reverts: their hash; 0 = unknown */
     const char *text; /* error text, or NULL; the notes of this step point to it */
     uint32_t text_len;
     const char
@@ -258,6 +261,8 @@ void rollout_refuse(struct rollout *r, struct step *out);
 #define UNSEEN_MS 5000
 /* Must the driver begin a TICK_REACT when the target is pushed or loses pods? */
 bool rollout_reacts(const struct status *status, const struct spec *spec);
+/* Is the release under way one that needs no analysis? */
+bool rollout_is_quick_revert(const struct rollout *r, const struct spec *spec);
 /* The weight that the checks see. Pods that work while the first step waits have that step's. */
 int32_t rollout_checked_weight(const struct rollout *r, const struct spec *spec);
 /* May the driver give up the open ask? Not if the tick has begun something that it must finish. */

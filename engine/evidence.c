@@ -1,6 +1,9 @@
 #include "engine/evidence.h"
 
 #include "engine/judge.h"
+#include "engine/pace.h"
+#include "engine/pod_split.h"
+#include "engine/real.h"
 
 #define ROUNDING 1e-6 /* a percentage gives a count back only nearly */
 
@@ -75,4 +78,111 @@ double evidence_best_quantile(const struct judge_spec *judge, double quantile, u
     if (quantile <= 0 || quantile > 1 || (double)requests <= may_be_slow)
         return 0;
     return 1 - may_be_slow / (double)requests;
+}
+
+/* ---- silence ---- */
+
+#define HOUR_MS 3600000
+#define REQUESTS_MAX 1e18
+
+static uint64_t whole(double requests)
+{
+    return (uint64_t)(requests < REQUESTS_MAX ? requests : REQUESTS_MAX);
+}
+
+uint64_t evidence_traffic(double requests, ms_t window_ms)
+{
+    return whole(requests * HOUR_MS /
+                 (double)(window_ms > 0 ? window_ms : METRIC_WINDOW_DEFAULT_MS));
+}
+
+/* The judge anytime has its sums in that place of the state. */
+static bool keeps_traffic(const struct metric_spec *m)
+{
+    return m->judge.kind != JUDGE_ANYTIME;
+}
+
+/* The requests of a window that might have reached the canary, and the surprise if one did not. */
+struct missed {
+    double requests, surprise_of_each;
+};
+
+static struct missed missed_in(uint64_t traffic_per_hour, const struct spec *spec,
+                               struct audience audience, const struct answer *a)
+{
+    const int32_t weight = audience.weight;
+    const int32_t share = weight > 0 && weight < WEIGHT_TOTAL ? spec_share(spec, weight) : 0;
+    const double due = (double)traffic_per_hour * (double)audience.window_ms / HOUR_MS;
+
+    if (pace_gives_all_users(spec, weight, audience.watching) && due > 0)
+        return (struct missed){due, 1};
+    return (struct missed){(double)a->primary_requests,
+                           share < WEIGHT_TOTAL ? -real_log1p(-(double)share / WEIGHT_TOTAL) : 0};
+}
+
+/* A window that gathers keeps its value when the version stops answering. Only its count tells. */
+static double missed_since_last_request(struct judge_state *state, const struct judge_spec *judge,
+                                        uint64_t requests, double missed)
+{
+    if (requests != state->canary_requests || state->primary_requests == 0 ||
+        missed < (double)state->primary_requests) {
+        state->canary_requests = requests;
+        state->primary_requests = whole(missed);
+        return 0;
+    }
+    return requests < judge->min_samples ? missed - (double)state->primary_requests : 0;
+}
+
+static bool counts_requests(const struct spec *spec, const struct metric_spec *m)
+{
+    return deviates(spec, UNKNOWN_CHECKS) && metric_counts_primary(spec, m);
+}
+
+/* Nobody knows when the testers of an A/B test come, so only the limit of the wait ends it. */
+static bool waits_for_testers(const struct spec *spec, const struct metric_spec *m, bool watching)
+{
+    return deviates(spec, UNKNOWN_CHECKS) && judge_gathers(&m->judge) && !watching &&
+           spec_strategy(spec) == STRATEGY_AB && spec_has_routes(spec);
+}
+
+enum silence evidence_of_silence(struct judge_state *state, const struct spec *spec,
+                                 const struct metric_spec *m, struct audience audience,
+                                 const struct answer *a)
+{
+    const bool has_value = a->outcome == OUTCOME_OK, gathers = judge_gathers(&m->judge);
+    struct missed missed;
+    double surprise;
+
+    if (a->traffic_per_hour > 0 && keeps_traffic(m))
+        state->traffic_per_hour = a->traffic_per_hour;
+    if (has_value)
+        state->surprise = 0;
+    if (has_value && (!gathers || m->observe_only))
+        return SILENCE_NONE;
+    missed = missed_in(keeps_traffic(m) ? state->traffic_per_hour : 0, spec, audience, a);
+    if (has_value)
+        missed.requests =
+            missed_since_last_request(state, &m->judge, a->canary_requests, missed.requests);
+    surprise = counts_requests(spec, m) ? missed.requests * missed.surprise_of_each : 0;
+    if (has_value && surprise < SURPRISE_LIMIT)
+        return SILENCE_NONE;
+    if (surprise <= 0)
+        return waits_for_testers(spec, m, audience.watching) ? SILENCE_BY_CHANCE
+                                                             : SILENCE_UNCOUNTED;
+    if (!gathers) { /* a window that gathers holds the earlier ones */
+        surprise = state->surprise / 1000.0 + judge_new_part(spec, m, surprise);
+        state->surprise =
+            (uint16_t)(1000 * (surprise < SURPRISE_LIMIT ? surprise : SURPRISE_LIMIT) + 0.5);
+    }
+    return surprise < SURPRISE_LIMIT ? SILENCE_BY_CHANCE : SILENCE_BEYOND_CHANCE;
+}
+
+bool evidence_needs_traffic(const struct spec *spec, const struct metric_spec *m, int32_t weight,
+                            bool watching)
+{
+    const int32_t next = pace_has_weights(spec) ? pace_next_weight(spec, weight) : 0;
+
+    return (next >= WEIGHT_TOTAL || (next == 0 && spec->watch_ms > 0)) && spec_has_routes(spec) &&
+           !spec->is_worker && keeps_traffic(m) && !m->observe_only && counts_requests(spec, m) &&
+           !pace_gives_all_users(spec, weight, watching);
 }

@@ -32,4 +32,36 @@ bool evidence_may_be_certain(const struct metric_spec *m, const struct answer *a
  */
 double evidence_best_quantile(const struct judge_spec *judge, double quantile, uint64_t requests);
 
+/* ---- silence: an empty answer, or a gathered count that stands still ---- */
+
+/*
+ * The surprise of a silence is -ln of its chance for a healthy version. The limit is one in a
+ * million, because a release that waits at a gate has thousands of checks.
+ */
+#define SURPRISE_LIMIT 13.815
+
+enum silence {
+    SILENCE_NONE,
+    SILENCE_UNCOUNTED, /* nobody knows how many requests were due */
+    SILENCE_BY_CHANCE,
+    SILENCE_BEYOND_CHANCE,
+};
+
+/* Who was sent to the canary in the window of an answer. */
+struct audience {
+    int32_t weight;
+    bool watching;
+    ms_t window_ms;
+};
+
+/* Give it each answer of a metric that could be read. `state` keeps the sums between them. */
+enum silence evidence_of_silence(struct judge_state *state, const struct spec *spec,
+                                 const struct metric_spec *m, struct audience audience,
+                                 const struct answer *a);
+/* Does the next step bring all users? Then only this one can tell how many requests are due. */
+bool evidence_needs_traffic(const struct spec *spec, const struct metric_spec *m, int32_t weight,
+                            bool watching);
+/* So many requests in a window, as answer.traffic_per_hour. 0 stands for the default window. */
+uint64_t evidence_traffic(double requests, ms_t window_ms);
+
 #endif

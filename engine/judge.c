@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "engine/pod_split.h"
-
 #define ERRORS_PER_LOOK_MAX 1000000u
 #define SCALE 1.157920892373162e77 /* 2^256 */
 #define LOG_SCALE 177.445678223346
@@ -284,8 +282,7 @@ static enum verdict look_mann_whitney(const struct judge_state *state, const str
 
 /* ---- few requests ---- */
 
-/* Windows that are longer than the interval overlap, and no request may count twice. */
-static double new_part(const struct spec *spec, const struct metric_spec *m, double requests)
+double judge_new_part(const struct spec *spec, const struct metric_spec *m, double requests)
 {
     const ms_t window_ms = metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
 
@@ -302,7 +299,7 @@ void judge_add_window(struct judge_state *sums, const struct spec *spec,
     if (requests >= metric->judge.min_samples)
         return;
     if (sums->canary_requests > 0)
-        requests = (uint64_t)new_part(spec, metric, (double)requests);
+        requests = (uint64_t)judge_new_part(spec, metric, (double)requests);
     if (requests == 0)
         return;
     sums->value_sum += answer->value * (double)requests;
@@ -315,49 +312,6 @@ void judge_forget_windows(struct judge_state *sums)
 {
     sums->canary_requests = 0;
     sums->value_sum = 0;
-}
-
-/* What the canary should have got beside so many requests of the primary; 0 = nobody knows. */
-static double requests_due(const struct spec *spec, const struct metric_spec *metric,
-                           int32_t weight, double primary_requests)
-{
-    const int32_t share = weight > 0 && weight < WEIGHT_TOTAL ? spec_share(spec, weight) : 0;
-
-    if (!deviates(spec, UNKNOWN_CHECKS) || share >= WEIGHT_TOTAL ||
-        !metric_counts_primary(spec, metric))
-        return 0;
-    return primary_requests * share / (WEIGHT_TOTAL - share);
-}
-
-bool judge_excuses_empty(uint16_t *due, const struct spec *spec, const struct metric_spec *metric,
-                         int32_t weight, double primary_requests)
-{
-    const double requests = requests_due(spec, metric, weight, primary_requests);
-    const double limit = JUDGE_DUE_REQUESTS * 1000;
-    double sum;
-
-    if (requests <= 0)
-        return false;
-    /* A window that gathers holds the earlier ones. */
-    sum = judge_gathers(&metric->judge) ? 1000 * requests
-                                        : *due + 1000 * new_part(spec, metric, requests);
-    *due = (uint16_t)(sum < limit ? sum + 0.999 : limit); /* rounded up, so that thirds add up */
-    return *due < limit;
-}
-
-bool judge_sees_stall(struct judge_state *state, const struct spec *spec,
-                      const struct metric_spec *metric, int32_t weight, const struct answer *answer)
-{
-    if (answer->canary_requests != state->canary_requests || state->primary_requests == 0 ||
-        answer->primary_requests < state->primary_requests) {
-        state->canary_requests = answer->canary_requests;
-        state->primary_requests = answer->primary_requests;
-        return false;
-    }
-    return answer->canary_requests < metric->judge.min_samples &&
-           requests_due(spec, metric, weight,
-                        (double)(answer->primary_requests - state->primary_requests)) >=
-               JUDGE_STALL_REQUESTS;
 }
 
 /* ---- one look ---- */

@@ -40,23 +40,8 @@ static inline bool judge_has_plenty(const struct judge_spec *judge, uint64_t req
 void judge_add_window(struct judge_state *sums, const struct spec *spec,
                       const struct metric_spec *metric, struct answer *answer);
 void judge_forget_windows(struct judge_state *sums);
-/*
- * An answer is empty, while the canary has this weight and the primary has had so many requests. Is
- * that still chance? It is until the canary was due JUDGE_DUE_REQUESTS. `due` keeps the sum between
- * checks, in thousandths; the caller sets it to 0 at a value.
- */
-#define JUDGE_DUE_REQUESTS 5
-bool judge_excuses_empty(uint16_t *due, const struct spec *spec, const struct metric_spec *metric,
-                         int32_t weight, double primary_requests);
-/*
- * A window that gathers keeps its value when the version stops answering. Has its count stood still
- * while JUDGE_STALL_REQUESTS were due? That is more than for an empty answer, because each gap
- * between two of its many requests is a chance for a false alarm.
- */
-#define JUDGE_STALL_REQUESTS 20
-bool judge_sees_stall(struct judge_state *state, const struct spec *spec,
-                      const struct metric_spec *metric, int32_t weight,
-                      const struct answer *answer);
+/* Windows that are longer than the interval overlap, and no request may count twice. */
+double judge_new_part(const struct spec *spec, const struct metric_spec *m, double requests);
 /* Does the judge compare the canary with the primary? Those that do share alpha. */
 static inline bool judge_compares(const struct judge_spec *judge)
 {

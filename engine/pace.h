@@ -65,7 +65,7 @@ ms_t pace_gather_ms(const struct spec *s);
  */
 bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_t primary_requests);
 /*
- * A version that had failed a check lost its traffic `ago_ms` ago. If this release took its first
+ * An earlier version lost its traffic `ago_ms` ago. If this release took its first
  * step now, would the first check still see that traffic? A worker cannot wait: its pods work.
  */
 bool pace_sees_old_errors(const struct spec *s, const struct status *status, ms_t ago_ms);

@@ -46,7 +46,7 @@ const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unkn
     X(UNSUSPEND,   "unsuspend",  "the end of spec.suspend", "remove spec.suspend") \
     X(RETRY,       "retry",      "a retry, because its version was aborted", "run coalmine retry, or push another version") \
     X(APPROVAL,    "approval",   "an approval of its step", "run coalmine approve") \
-    X(OLD_ERRORS,  "old-errors", "the last version's errors to leave the window of its metrics", "coalmine promote skips the analysis") \
+    X(OLD_ERRORS,  "old-errors", "the last version's requests to leave the window of its metrics", "coalmine promote skips the analysis") \
     X(REPLICAS,    "replicas",   "its Deployment, which is scaled to zero", "the version is judged when the Deployment has pods again")
 /* clang-format on */
 
@@ -79,11 +79,15 @@ struct waiting {
 /* Bounded sums of one judged metric. */
 #define JUDGED_METRICS_MAX 8
 struct judge_state {
-    uint64_t history; /* K_OF_N: one bit per check, newest lowest */
-    uint16_t run;     /* CONSECUTIVE: failures in a row */
-    uint16_t due;     /* thousandths of the requests that were due since the last value */
+    uint64_t history;  /* K_OF_N: one bit per check, newest lowest */
+    uint16_t run;      /* CONSECUTIVE: failures in a row */
+    uint16_t surprise; /* of the silence since the last value, in thousandths (engine/evidence.h) */
     uint32_t looks;
-    uint64_t canary_errors, canary_requests, primary_errors, primary_requests;
+    uint64_t canary_errors, canary_requests, primary_requests;
+    union {
+        uint64_t primary_errors;   /* ANYTIME */
+        uint64_t traffic_per_hour; /* other judges: see struct answer */
+    };
     union {
         double log_e;     /* ANYTIME: log of the e-value so far */
         double value_sum; /* other judges: the values of canary_requests, if those were too few */
@@ -166,7 +170,7 @@ enum release_steps {
     X(bool, fell_silent,           "fellSilent", 0) \
     /* A Canary in place is being deleted: enum kept_off (engine/in_place.h). */ \
     X(uint8_t, kept_off,           "keptOff", 0) \
-    /* Checks in a row that have waited while they gathered requests. */ \
+    /* For how many intervals the check has waited while it gathered requests. */ \
     X(uint16_t, gather_checks,     "gatherChecks", 0) \
     /* The return after the promotion has had to wait for pods, so its own deadline runs. */ \
     X(bool, return_waits,          "returnWaits", 0)
@@ -199,13 +203,14 @@ struct release_state {
     struct waiting waiting; /* stored after the tick, if no save has stored it */
     struct gathering gathering;
     struct promoted_version versions[VERSIONS_MAX]; /* newest first */
+    uint32_t images[VERSIONS_MAX];                  /* a hash of the images of each; 0 = unknown */
     struct judge_state judges[JUDGED_METRICS_MAX];
 };
 
 /* When the new version had users. The driver keeps it, because it answers by its own clock. */
 struct traffic_times {
     ms_t since_ms;        /* when it got its first requests; 0 = it has none, or nobody knows */
-    ms_t errors_until_ms; /* when a version with a failed check lost its users; 0 = none did */
+    ms_t errors_until_ms; /* when an earlier version lost its users; 0 = none did */
 };
 
 /* For searches that tell states apart. */

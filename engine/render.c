@@ -128,8 +128,7 @@ static const char *const event_texts[EVENT_COUNT] = {
     [EVENT_WORKER_STOPPED] = "Stopping the pods of worker %N until its first step can begin",
     [EVENT_SILENT] = "No values for %N while it has all users, starting again at the first step",
     [EVENT_LET_THROUGH] = "%T has rolled out without a verdict, and is the promoted version now",
-    [EVENT_OLD_ERRORS] =
-        "The first step of %N waits: its metrics still see the version that failed",
+    [EVENT_OLD_ERRORS] = "The first step of %N waits: its metrics still see the version before",
     [EVENT_WINDOW_NONE] = "Release of %N takes %d and fits none of its windows",
 };
 

@@ -70,10 +70,10 @@ enum saved_revision { REVISION_TARGET, REVISION_APPLIED, REVISION_PROMOTED, REVI
 
 /* A status write. The same value can be applied again to a re-read status after a conflict. */
 struct save {
-    uint8_t op;     /* enum save_op */
-    uint8_t phase;  /* SYNC, PHASE */
+    uint8_t op;       /* enum save_op */
+    uint8_t phase;    /* SYNC, PHASE */
     uint8_t revision; /* SYNC: enum saved_revision */
-    uint8_t stage;  /* all but MEMORY: enum release_stage; UNKNOWN = as the other fields imply */
+    uint8_t stage;    /* all but MEMORY: enum release_stage; UNKNOWN = as the other fields imply */
     /*
      * SYNC writes all three. PHASE writes iterations (WaitingPromotion), and weight if it is not 0.
      * The other ops write the field that they name.
@@ -129,8 +129,9 @@ enum pending_work {
 enum check_gap {
     GAP_UNREAD = 1 << 0,
     GAP_FEW_REQUESTS = 1 << 1,
-    GAP_SILENT = 1 << 2,
-    GAP_GATHERING = 1 << 3
+    GAP_SILENT = 1 << 2, /* the canary has all users, and no values */
+    GAP_GATHERING = 1 << 3,
+    GAP_SILENT_TOO_LONG = 1 << 4, /* so long that the users must leave it */
 };
 
 /* Why routes are written. rollout_yields() and rollout_is_urgent() tell the driver what follows. */
@@ -182,12 +183,12 @@ struct membership {
 
 struct rollout {
     struct status stored;   /* as last saved, or as last loaded */
+    int32_t failed_unsaved; /* the failed checks, if their last save was lost; else 0 */
     uint16_t unjudged_kept; /* release.unjudged as last saved */
     uint8_t command;        /* enum command waiting for the next tick */
     uint8_t blocker;        /* enum release_wait: what kept the last counted tick from its check */
     bool pods_failed;       /* since the last regular tick; the next one takes no step */
     bool forgave;           /* the watch has forgiven a restart */
-    int32_t failed_unsaved; /* the failed checks, if their last save was lost; else 0 */
     struct membership membership;
 
     /* The tick under way. */
@@ -205,7 +206,8 @@ struct rollout {
     struct status status;    /* what this tick decides by; saves change `stored`, not this */
     struct save saving;      /* the open save */
     int32_t primary, canary; /* weights of the routes as read in this tick */
-    int32_t next_primary, next_canary;
+    int16_t next_primary, next_canary;
+    uint32_t primary_images; /* as read in this tick; 0 = unknown */
     bool mirrored;
     bool observed;        /* this tick adds to the duration histogram when it ends */
     bool primary_ready;   /* the primary was seen ready in this tick */

@@ -256,6 +256,8 @@ int32_t spec_unread_checks(const struct spec *s);
 int32_t spec_unjudged_checks(const struct spec *s);
 /* How many checks in a row may wait while they gather requests; 0 = no deciding metric gathers. */
 int32_t spec_gather_checks(const struct spec *s);
+/* The most requests that one of those metrics wants. */
+uint64_t spec_gather_requests(const struct spec *s);
 int32_t spec_last_listed_weight(const struct spec *s); /* of stepWeights */
 /* The weight at which promotion starts. */
 static inline int32_t spec_max_weight(const struct spec *s)

@@ -182,12 +182,15 @@ void traffic_follow(struct traffic_times *times, const struct status *before,
 {
     bool was_analysed =
         before->phase == PHASE_PROGRESSING || before->phase == PHASE_WAITING_PROMOTION;
-    bool had_errors = was_analysed && before->failed_checks > 0 &&
-                      (has_traffic(before, false) || times->since_ms > 0);
+    bool had_traffic = (was_analysed && (has_traffic(before, false) || times->since_ms > 0)) ||
+                       before->phase == PHASE_PROMOTING;
+    /* The same version need not wait for its own good requests to leave the window. */
+    bool starts_over = now->phase == PHASE_PROGRESSING && before->failed_checks == 0 &&
+                       now->applied == before->applied && now->configs == before->configs;
 
     if (!has_traffic(now, memory->mirror_tried)) {
         times->since_ms = 0;
-        if (had_errors && now->phase != PHASE_PROMOTING)
+        if (had_traffic && !starts_over)
             times->errors_until_ms = now->transition_ms;
         return;
     }

@@ -431,6 +431,7 @@ static ms_t answer_fact(struct world *w, const struct ask *ask, struct answer *o
         break;
     case ASK_PRIMARY_READY:
         world_answer_ready(w, true, out);
+        out->images = w->spec->quick_revert_ms > 0 ? (uint32_t)w->primary.revision : 0;
         if (ask->flag && w->primary_configs != w->stored.configs) /* 0 would say "unknown" */
             out->configs = w->primary_configs != 0 ? w->primary_configs : revision_of("");
         if (ask->flag && out->outcome == OUTCOME_RETRY && out->ready_pods == PODS_SOME)

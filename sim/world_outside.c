@@ -245,6 +245,11 @@ void world_answer_metric(struct world *w, const struct ask *ask, struct answer *
         out->is_certain = latency_is_certain(source, query, &metric->judge);
     if (source && evidence_needs_primary(metric, out))
         add_primary_value(source, query, healthy_value(metric, ask), out);
+    if (w->plan->users && out->outcome == OUTCOME_OK &&
+        evidence_needs_traffic(w->spec, metric, w->canary_weight,
+                               pace_is_watching(w->spec, &w->stored)))
+        out->traffic_per_hour = evidence_traffic(
+            (double)out->canary_requests + (double)out->primary_requests, query.window_ms);
     if (source && (ask->flag || out->outcome == OUTCOME_NO_VALUE))
         out->primary_is_quiet = primary_is_quiet(w, &query, out);
     world_prefix_builtin(w, ask, out);

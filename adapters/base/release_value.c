@@ -107,7 +107,7 @@ static cJSON *judges_json(const struct release_state *r, const struct analysis_s
         uint64_t *numbers[JUDGE_NUMBERS], evidence;
         struct strbuf text = STRBUF_INIT;
 
-        if (j.looks == 0 && j.primary_requests == 0)
+        if (j.looks == 0 && j.primary_requests == 0 && j.traffic_per_hour == 0)
             continue;
         memcpy(&evidence, &j.log_e, sizeof evidence);
         judge_numbers(&j, numbers);
@@ -168,6 +168,23 @@ void versions_read(const cJSON *state, struct promoted_version *ret_versions)
     }
 }
 
+/* "IMAGES IMAGES ...", in hex and in the order of the versions. NULL = none are known. */
+static cJSON *images_json(const uint32_t *images)
+{
+    _Static_assert(VERSIONS_MAX == 4, "the text has one number for each version");
+    if ((images[0] | images[1] | images[2] | images[3]) == 0)
+        return NULL;
+    return build_strf("%x %x %x %x", images[0], images[1], images[2], images[3]);
+}
+
+static void images_read(const char *text, uint32_t *ret_images)
+{
+    char *rest;
+
+    for (int i = 0; i < VERSIONS_MAX; i++, text = rest)
+        ret_images[i] = (uint32_t)strtoul(text, &rest, 16);
+}
+
 /* ---- the wait ---- */
 
 cJSON *release_wait_json(const struct waiting *w, const char *name)
@@ -212,6 +229,7 @@ cJSON *release_state_json(const struct release_state *r, const struct analysis_s
     put_number(state, "gatherSince", r->gathering.since_ms);
     put_number(state, "gatherWeight", r->gathering.weight);
     build_set(state, "versions", versions_json(r->versions));
+    build_set(state, "images", images_json(r->images));
     return state;
 }
 
@@ -229,6 +247,7 @@ void release_state_read(const cJSON *state, const cJSON *record, enum phase phas
     if (since_ms > 0 && weight >= 0 && weight <= WEIGHT_TOTAL)
         ret->gathering = (struct gathering){.since_ms = since_ms, .weight = (int32_t)weight};
     versions_read(state, ret->versions);
+    images_read(json_text(state, "images"), ret->images);
     if (ret->versions[0].target == 0) /* 0.5 had only this copy after a replaced manifest */
         versions_read(record, ret->versions);
     for (uint32_t i = 0; i < analysis->metric_count && i < JUDGED_METRICS_MAX; i++) {

@@ -138,13 +138,14 @@ static const struct field judge_fields[] = {
     FIELD(struct judge_state, primary_errors),
     FIELD(struct judge_state, primary_requests),
     FIELD(struct judge_state, log_e),
-    FIELD(struct judge_state, due),
+    FIELD(struct judge_state, surprise),
 };
 static const struct field version_fields[] = {
     FIELD(struct promoted_version, target),
     FIELD(struct promoted_version, configs),
     FIELD(struct promoted_version, replaced_ms),
 };
+static const struct field image_fields[] = {{"hash", 0, IS_U32, NULL}};
 
 /* An array in the rollout. Elements at its end that are all zero are left out. */
 struct list {
@@ -158,6 +159,8 @@ static const struct list rollout_lists[] = {
      JUDGED_METRICS_MAX, judge_fields, COUNT(judge_fields)},
     {"versions", offsetof(struct rollout, release.versions), sizeof(struct promoted_version),
      VERSIONS_MAX, version_fields, COUNT(version_fields)},
+    {"images", offsetof(struct rollout, release.images), sizeof(uint32_t), VERSIONS_MAX,
+     image_fields, COUNT(image_fields)},
 };
 
 /* All but what only a tick under way needs, such as the lines at which it has stopped. */
@@ -199,6 +202,7 @@ static const struct field rollout_fields[] = {
     FIELD(struct rollout, began_ms),
     FIELD(struct rollout, target),
     FIELD(struct rollout, configs_now),
+    FIELD(struct rollout, primary_images),
     FIELD(struct rollout, ticks),
     FIELD(struct rollout, pods_failed),
     FIELD(struct rollout, forgave),
@@ -260,6 +264,8 @@ static const struct field answer_fields[] = {
     FIELD(struct answer, asked_ms),
     FIELD(struct answer, target),
     FIELD(struct answer, configs),
+    FIELD(struct answer, images),
+    FIELD(struct answer, traffic_per_hour),
     FIELD(struct answer, canary_errors),
     FIELD(struct answer, canary_requests),
     FIELD(struct answer, primary_errors),
@@ -750,8 +756,8 @@ static const char *read_list(struct arena *arena, const cJSON *object, const str
 
 const char *decode_rollout(struct arena *arena, const char *text, struct rollout *ret)
 {
-    static const char *const apart[] = {"stored",   "status",  "saving",    "company", "judges",
-                                        "versions", "waiting", "remembers", NULL};
+    static const char *const apart[] = {"stored",   "status", "saving",  "company",   "judges",
+                                        "versions", "images", "waiting", "remembers", NULL};
     struct release_memory *memory = &ret->release.memory;
     cJSON *object = parse(text);
     const char *why;

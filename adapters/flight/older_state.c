@@ -21,7 +21,12 @@ bool older_state_is(const char *text)
         if (name && name > text && name[-1] == '"' && name[strlen(dropped[i])] == '"')
             return true;
     }
-    return false;
+    return older_state_counts_due(text);
+}
+
+bool older_state_counts_due(const char *text)
+{
+    return strstr(text, "\"due\":") != NULL;
 }
 
 bool older_state_lacks_steps(const char *text)
@@ -32,13 +37,14 @@ bool older_state_lacks_steps(const char *text)
 void older_state_upgrade(cJSON *state, struct rollout *r)
 {
     const cJSON *row = json_get(state, "stopped_at");
-    cJSON *membership = json_get(state, "company");
+    cJSON *membership = json_get(state, "company"), *judge;
 
     if (cJSON_IsNumber(row) && row->valuedouble >= 0 &&
         row->valuedouble < (double)sizeof obstacle_of_row)
         r->blocker = obstacle_of_row[(size_t)row->valuedouble];
     for (size_t i = 0; i < DROPPED_COUNT; i++)
         json_remove(state, dropped[i]);
+    cJSON_ArrayForEach(judge, json_get(state, "judges")) json_remove(judge, "due");
     json_remove(membership, "asked");
     json_remove(membership, "resume");
 }

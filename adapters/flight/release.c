@@ -169,7 +169,7 @@ static bool is_known(const struct release *r, const struct ask *ask, const struc
            was->ready_pods == answer->ready_pods && was->recreates == answer->recreates &&
            was->crashes == answer->crashes && was->old_errors == answer->old_errors &&
            was->too_soon == answer->too_soon && was->spares_users == answer->spares_users &&
-           was->blocks_primary == answer->blocks_primary;
+           was->blocks_primary == answer->blocks_primary && was->images == answer->images;
 }
 
 void release_hear(struct release *r, const struct ask *ask, const struct answer *answer,

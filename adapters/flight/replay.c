@@ -121,6 +121,10 @@ static void compare_end(struct again *a)
 
     if (a->t->after && older_state_lacks_steps(a->t->after))
         a->rollout.stored.steps = a->rollout.status.steps = STEPS_UNKNOWN;
+    if (a->t->after && older_state_counts_due(a->t->after)) {
+        for (int i = 0; i < JUDGED_METRICS_MAX; i++)
+            a->rollout.release.judges[i].surprise = 0;
+    }
 
     code_rollout(&after, &a->rollout);
     if (a->t->after)

@@ -110,7 +110,7 @@ bool has_taken_a_step(const struct tick *t)
     return t->r->canary != 0 || iterated || mirror_step_is_done(t);
 }
 
-/* Otherwise a repair would fail for the errors that it repairs. */
+/* Otherwise a repair would fail for the errors that it repairs, and a bad version would pass. */
 static flow_t wait_for_old_errors(struct tick *t)
 {
     event(t, EVENT_OLD_ERRORS);
@@ -185,6 +185,10 @@ flow_t run_check(struct tick *t)
                 return END;
         }
         t->r->observed = true;
+        if (is_quick_revert(t) && t->r->pods_failed) {
+            note_wait(t, FOR_NOTHING);
+            return END; /* an interval with a crash earns nothing */
+        }
         if (is_quick_revert(t)) {
             event(t, EVENT_QUICK_REVERT);
             RETURN(promote(t));

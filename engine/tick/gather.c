@@ -2,8 +2,14 @@
  * A check that gathers requests: its queries look back to the beginning of the step, or to the last
  * verdict, and it waits until they hold enough. The wait has a count and a limit of its own.
  */
+#include "engine/evidence.h"
 #include "engine/judge.h"
+#include "engine/least.h"
 #include "engine/tick/tick.h"
+
+/* A window with the requests for so many verdicts is cut to about so many. */
+#define VERDICTS_MAX 3
+#define VERDICTS_KEPT 1.5
 
 static struct gathering *gathering(const struct tick *t)
 {
@@ -19,6 +25,22 @@ void begin_gathering(struct tick *t, int32_t weight)
         *g = (struct gathering){.since_ms = since_ms, .weight = weight};
 }
 
+/*
+ * The limit is a time, but the interval may be edited, and a tick may outlast it. The wait has
+ * lasted at least since it was recorded, and at most since its window began.
+ */
+static void set_wait_by_clock(struct tick *t)
+{
+    const struct waiting *w = &t->r->release.waiting;
+    const ms_t interval_ms = t->s->analysis.interval_ms;
+    int64_t intervals = memory(t)->gather_checks;
+
+    if (w->what == FOR_REQUESTS)
+        intervals = most(intervals, (t->r->now_ms - w->since_ms) / interval_ms);
+    intervals = least(intervals, (t->r->now_ms - gathering(t)->since_ms - 1) / interval_ms);
+    memory(t)->gather_checks = (uint16_t)least(intervals, spec_gather_checks(t->s) - 1);
+}
+
 void prepare_gathering(struct tick *t)
 {
     struct gathering *g = gathering(t);
@@ -28,6 +50,8 @@ void prepare_gathering(struct tick *t)
     /* The save of the step was lost, or the users were moved without a step. */
     if (g->since_ms == 0 || g->weight != t->r->canary || g->since_ms > t->r->now_ms)
         g->since_ms = t->r->now_ms - t->s->analysis.interval_ms;
+    else if (memory(t)->gather_checks > 0)
+        set_wait_by_clock(t);
     *g = (struct gathering){.since_ms = g->since_ms, .weight = t->r->canary};
 }
 
@@ -37,6 +61,28 @@ ms_t gathered_since_ms(const struct tick *t, const struct judge_spec *judge)
     const ms_t earliest_ms = t->r->now_ms - 2 * judge->max_wait_ms - t->s->analysis.interval_ms;
 
     return gathering(t)->since_ms > earliest_ms ? gathering(t)->since_ms : earliest_ms;
+}
+
+ms_t checked_window_ms(const struct tick *t, const struct metric_spec *m)
+{
+    if (judge_gathers(&m->judge))
+        return t->r->now_ms - gathered_since_ms(t, &m->judge);
+    return metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
+}
+
+/* No check has cut the window during a pause or an outage, so it may hold many verdicts' requests.
+ */
+bool drop_old_requests(struct tick *t, const struct metric_spec *m)
+{
+    const ms_t window_ms = checked_window_ms(t, m), interval_ms = t->s->analysis.interval_ms;
+    const double verdicts = (double)t->a->canary_requests / (double)spec_gather_requests(t->s);
+
+    if (failed(t) || evidence_is_outside(m, t->a->value) || verdicts < VERDICTS_MAX ||
+        window_ms <= (memory(t)->gather_checks + 2) * interval_ms)
+        return false;
+    gathering(t)->since_ms =
+        t->r->now_ms - most(interval_ms, (ms_t)((double)window_ms * VERDICTS_KEPT / verdicts));
+    return true;
 }
 
 void note_gathered(struct tick *t, const struct judge_spec *judge)

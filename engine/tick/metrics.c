@@ -215,35 +215,44 @@ static enum verdict judge_windows_together(struct tick *t, double value)
     return verdict;
 }
 
-static bool is_empty_by_chance(struct tick *t)
+static enum silence silence_of_answer(struct tick *t)
 {
-    struct judge_state *state = judge_at_cursor(t);
-    uint16_t due = 0; /* a metric without a state has only this window */
+    const struct metric_spec *m = metric_at_cursor(t);
+    struct audience audience = {rollout_checked_weight(t->r, t->s), is_watching(t), 0};
+    struct judge_state first = {0}; /* a metric without a state has only this window */
 
-    return judge_excuses_empty(state ? &state->due : &due, t->s, metric_at_cursor(t),
-                               rollout_checked_weight(t->r, t->s), (double)t->a->primary_requests);
+    if (failed(t) || judge_gathers(&m->judge))
+        audience.window_ms = checked_window_ms(t, m);
+    return evidence_of_silence(judge_at_cursor(t) ? judge_at_cursor(t) : &first, t->s, m, audience,
+                               t->a);
 }
 
 /*
- * An empty answer is unknown while the primary has no values either, or while few requests were
- * due. Otherwise it is a bad value.
+ * A silence is the version's fault only if chance does not explain it and the primary is not silent
+ * too. A primary without users cannot tell, so it gets them back (engine/tick/unread.c).
  */
-static enum verdict judge_empty_answer(struct tick *t)
+static enum verdict judge_silence(struct tick *t, enum silence silence)
 {
     const struct judge_spec *judge = &metric_at_cursor(t)->judge;
     const struct answer enough = {.canary_requests = judge->min_samples};
-    bool forgives = judge->kind == JUDGE_CONSECUTIVE || judge->kind == JUDGE_K_OF_N;
+    const bool forgives = judge->kind == JUDGE_CONSECUTIVE || judge->kind == JUDGE_K_OF_N;
+    const bool is_shared = deviates(t->s, UNKNOWN_CHECKS) && t->a->primary_is_quiet;
 
     if (PLANTED(EMPTY_PASSES))
         return VERDICT_PASS;
-    if (deviates(t->s, UNKNOWN_CHECKS) && t->a->primary_is_quiet) {
-        metric_event(t, EVENT_M_QUIET);
-        if (t->a->primary_is_idle && !metric_at_cursor(t)->observe_only)
-            t->r->gaps |= GAP_SILENT;
+    if (silence == SILENCE_BY_CHANCE && !PLANTED(EMPTY_FAILS)) {
+        metric_event(t, is_shared ? EVENT_M_QUIET : EVENT_M_WAIT);
         return VERDICT_WAIT;
     }
-    if (is_empty_by_chance(t) && !PLANTED(EMPTY_FAILS)) {
-        metric_event(t, EVENT_M_WAIT);
+    if (silence == SILENCE_BEYOND_CHANCE && judge_gathers(judge) && canary_has_all_users(t)) {
+        metric_event(t, EVENT_M_QUIET);
+        t->r->gaps |= GAP_SILENT_TOO_LONG;
+        return VERDICT_WAIT;
+    }
+    if (is_shared) {
+        metric_event(t, EVENT_M_QUIET);
+        if (t->a->primary_is_idle)
+            t->r->gaps |= GAP_SILENT;
         return VERDICT_WAIT;
     }
     if (deviates(t->s, UNKNOWN_CHECKS) && forgives &&
@@ -261,35 +270,27 @@ static double seconds(double ms)
     return (double)whole + (ms - (double)whole * 1000) * 1e6 / 1e9;
 }
 
-static bool has_stalled(const struct tick *t)
-{
-    const struct metric_spec *m = metric_at_cursor(t);
-
-    return judge_gathers(&m->judge) && !m->observe_only && judge_at_cursor(t) &&
-           judge_sees_stall(judge_at_cursor(t), t->s, m, rollout_checked_weight(t->r, t->s), t->a);
-}
-
 static enum verdict judge_answer(struct tick *t)
 {
     bool duration = query_at_cursor(t) == METRIC_DURATION;
     double value = t->a->value;
+    enum silence silence;
     struct note *n;
 
+    if (failed(t))
+        return judge_silence(t, silence_of_answer(t));
     if (!num_is_finite(value) && deviates(t->s, FINITE_VALUES) && !PLANTED(NAN_PASSES)) {
         metric_event(t, EVENT_M_NOT_FINITE)->x = value;
         return VERDICT_FAIL;
     }
-    if (judge_at_cursor(t))
-        judge_at_cursor(t)->due = 0;
     if (duration)
         value = whole_ms(value);
     n = add_note(t, NOTE_GAUGE, GAUGE_ANALYSIS);
     n->index = (uint16_t)(t->r->cursor / QUERY_KINDS);
     n->x = duration ? seconds(value) : value;
-    if (has_stalled(t)) {
-        metric_event(t, no_value_event(query_at_cursor(t)));
-        return VERDICT_FAIL;
-    }
+    silence = silence_of_answer(t);
+    if (silence != SILENCE_NONE)
+        return judge_silence(t, silence);
     return adds_windows_up(t) ? judge_windows_together(t, value) : judge_value(t, t->a, value);
 }
 
@@ -336,13 +337,18 @@ static flow_t check_metric(struct tick *t)
             observe_answer(t);
             return NEXT;
         }
+        if (judge_gathers(judge) && drop_old_requests(t, metric_at_cursor(t))) {
+            prepare_query_at_cursor(t);
+            prepare(t, ASK_METRIC)->since_ms = gathered_since_ms(t, judge);
+            ASK(ASK_METRIC);
+        }
         if (judge_gathers(judge))
             note_gathered(t, judge);
         if (failed(t) && t->a->outcome != OUTCOME_NO_VALUE) {
             metric_event(t, error_event(query_at_cursor(t), t->a->cause));
             CALL(source_is_unread(t));
         } else {
-            const enum verdict verdict = failed(t) ? judge_empty_answer(t) : judge_answer(t);
+            const enum verdict verdict = judge_answer(t);
 
             if (verdict == VERDICT_PASS)
                 return NEXT;

@@ -68,6 +68,7 @@ flow_t wait_for_primary(struct tick *t)
         note_blocker(t, FOR_PRIMARY);
         ASK(ASK_PRIMARY_READY);
         note_primary(t);
+        note_primary_images(t);
         if (!failed(t) || (t->s->skip_analysis && !has(t, F_PROMOTING | F_FINALISING)))
             return NEXT;
         report_missing_pods(t, t->a->ready_pods == PODS_SOME);
@@ -190,7 +191,7 @@ flow_t wait_for_canary(struct tick *t)
             RETURN(roll_back(t));
         CALL(follow_pods(t)); /* it asks nothing if it goes on, so t->a is still the readiness */
         if (t->r->reverted)
-            return END; /* a reverted release is not analysed */
+            return END;               /* a reverted release is not analysed */
         CALL(start_over_if_stale(t)); /* it too asks nothing if it goes on */
         if (t->a->no_pods && t->r->canary == 0)
             reset_unjudged(t); /* the count starts when pods are requested */

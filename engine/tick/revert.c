@@ -2,10 +2,13 @@
  * Quick reverts: a version that the primary ran until recently needs no new analysis.
  *
  * rollout.release.versions is a stack with the primary's version on top. A promotion pushes a
- * version. A revert pops the versions above its own, so a version that someone took back is
- * analysed if it comes again.
+ * version. When the primary returns to the images of an earlier version, those above that one are
+ * dropped. So a version that someone took back is analysed if it comes again.
  */
 #include "engine/tick/tick.h"
+
+/* As replaced_ms: the version was taken back, and leaves the stack with the next promotion. */
+#define TAKEN_BACK_MS 1
 
 /* A limit on rollouts needs the versions too, because a revert gets the first turn. */
 static bool keeps_versions(const struct tick *t)
@@ -22,17 +25,23 @@ static uint32_t find_version(const struct rollout *r, revision_t target, revisio
     return VERSIONS_MAX;
 }
 
-static bool ran_lately(const struct tick *t, revision_t target, revision_t configs)
+static bool ran_lately(const struct rollout *r, const struct spec *s, revision_t target,
+                       revision_t configs)
 {
-    uint32_t place = t->s->quick_revert_ms > 0 ? find_version(t->r, target, configs) : VERSIONS_MAX;
+    uint32_t place = s->quick_revert_ms > 0 ? find_version(r, target, configs) : VERSIONS_MAX;
 
     return place > 0 && place < VERSIONS_MAX &&
-           t->r->release.versions[place].replaced_ms >= t->r->now_ms - t->s->quick_revert_ms;
+           r->release.versions[place].replaced_ms >= r->now_ms - s->quick_revert_ms;
+}
+
+bool rollout_is_quick_revert(const struct rollout *r, const struct spec *spec)
+{
+    return ran_lately(r, spec, r->stored.applied, r->stored.configs);
 }
 
 bool is_quick_revert(const struct tick *t)
 {
-    return ran_lately(t, t->r->status.applied, t->r->status.configs);
+    return ran_lately(t->r, t->s, t->r->status.applied, t->r->status.configs);
 }
 
 bool starts_revert(const struct tick *t)
@@ -42,7 +51,7 @@ bool starts_revert(const struct tick *t)
 
     if ((memory(t)->primary_lost || memory(t)->primary_ahead) && revision == r->status.promoted)
         return true; /* it repairs a promotion that failed */
-    return has(t, F_STARTING) ? ran_lately(t, r->target, r->configs_now) : is_quick_revert(t);
+    return has(t, F_STARTING) ? ran_lately(r, t->s, r->target, r->configs_now) : is_quick_revert(t);
 }
 
 bool is_emergency(const struct tick *t)
@@ -64,31 +73,59 @@ void note_revert(struct tick *t)
     struct rollout *r = t->r;
     uint32_t place;
 
-    if (!ran_lately(t, r->target, r->configs_now))
+    if (!ran_lately(r, t->s, r->target, r->configs_now))
         return;
     place = find_version(r, r->target, r->configs_now);
     assert(place < VERSIONS_MAX); /* a version that ran lately is in the stack */
     r->release.versions[place].replaced_ms = r->now_ms;
 }
 
+/* The primary returns to the version at this place. */
+static void take_back_newer(struct promoted_version *stack, uint32_t place)
+{
+    for (uint32_t i = 0; place < VERSIONS_MAX && i < place; i++)
+        stack[i].replaced_ms = TAKEN_BACK_MS;
+}
+
+/* The images may return by a promotion, or because somebody undoes the primary. */
+void note_primary_images(struct tick *t)
+{
+    struct promoted_version *stack = t->r->release.versions;
+    uint32_t place = 0;
+
+    t->r->primary_images = t->a->images;
+    if (t->a->images == 0)
+        return;
+    while (place < VERSIONS_MAX && t->r->release.images[place] != t->a->images)
+        place++;
+    take_back_newer(stack, place);
+}
+
 void note_promoted_version(struct tick *t)
 {
     const struct status *st = &t->r->status;
-    struct promoted_version *stack = t->r->release.versions;
-    uint32_t place = find_version(t->r, st->applied, st->configs);
+    const uint32_t place = find_version(t->r, st->applied, st->configs);
+    struct promoted_version *stack = t->r->release.versions, old[VERSIONS_MAX];
+    uint32_t *images = t->r->release.images, old_images[VERSIONS_MAX], count = 1;
 
-    if (!keeps_versions(t)) {
-        memset(stack, 0, sizeof t->r->release.versions);
+    memcpy(old, stack, sizeof old);
+    memcpy(old_images, images, sizeof old_images);
+    memset(stack, 0, sizeof old);
+    memset(images, 0, sizeof old_images);
+    if (!keeps_versions(t))
         return;
+    take_back_newer(old, place);
+    if (old[0].replaced_ms != TAKEN_BACK_MS) /* keep the top only if the primary ran it */
+        old[0].replaced_ms = old[0].target == st->promoted ? t->r->now_ms : TAKEN_BACK_MS;
+    stack[0] = (struct promoted_version){.target = st->applied, .configs = st->configs};
+    if (has(t, F_PROMOTING | F_FINALISING)) /* or this tick has seen the images before the copy */
+        images[0] = t->r->primary_images;
+    for (uint32_t i = 0; i < VERSIONS_MAX && count < VERSIONS_MAX; i++) {
+        if (i == place || old[i].replaced_ms == TAKEN_BACK_MS)
+            continue;
+        images[count] = old_images[i];
+        stack[count++] = old[i];
     }
-    if (place < VERSIONS_MAX) {
-        memmove(stack, stack + place, (VERSIONS_MAX - place) * sizeof *stack);
-        memset(stack + VERSIONS_MAX - place, 0, place * sizeof *stack);
-    } else if (stack[0].target == st->promoted) { /* keep the top only if the primary ran it */
-        stack[0].replaced_ms = t->r->now_ms;
-        memmove(stack + 1, stack, (VERSIONS_MAX - 1) * sizeof *stack);
-    }
-    stack[0] = (struct promoted_version){st->applied, st->configs, 0};
 }
 
 /*
@@ -99,9 +136,16 @@ static void note_first_version(struct tick *t)
 {
     const struct status *st = &t->r->status;
     bool succeeded = st->phase == PHASE_INITIALIZED || st->phase == PHASE_SUCCEEDED;
+    struct promoted_version *top = &t->r->release.versions[0];
+    uint32_t *images = &t->r->release.images[0];
 
-    if (t->r->release.versions[0].target != st->promoted && (succeeded || st->configs == 0))
-        t->r->release.versions[0] = (struct promoted_version){st->promoted, st->configs, 0};
+    if (top->target != st->promoted && (succeeded || st->configs == 0)) {
+        *images = 0;
+        *top = (struct promoted_version){.target = st->promoted, .configs = st->configs};
+    }
+    if (top->target == st->promoted && *images == 0 && !memory(t)->primary_ahead &&
+        !memory(t)->primary_lost)
+        *images = t->r->primary_images;
 }
 
 /* Read both the target and its configs, because G15 stops at the first that has changed. */

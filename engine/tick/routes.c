@@ -75,8 +75,8 @@ flow_t read_routes(struct tick *t)
 
 static void prepare_routes(struct tick *t, int32_t primary, int32_t canary, bool mirror)
 {
-    t->r->next_primary = primary;
-    t->r->next_canary = canary;
+    t->r->next_primary = (int16_t)primary;
+    t->r->next_canary = (int16_t)canary;
     t->r->next_mirrored = mirror;
 }
 

@@ -81,6 +81,8 @@ bool returns_to_earlier_version(const struct tick *t);
 void note_revert(struct tick *t);
 /* Put the version that has succeeded on top of rollout.release.versions. */
 void note_promoted_version(struct tick *t);
+/* t->a is about the primary. */
+void note_primary_images(struct tick *t);
 
 /* ---- restart.c: the target or the Canary was edited under way ---- */
 
@@ -198,6 +200,9 @@ void begin_gathering(struct tick *t, int32_t weight);
 /* Before the first query of a check. */
 void prepare_gathering(struct tick *t);
 ms_t gathered_since_ms(const struct tick *t, const struct judge_spec *judge);
+ms_t checked_window_ms(const struct tick *t, const struct metric_spec *m);
+/* Shorten the window if the last answer may pass only for its old requests. Then ask again. */
+bool drop_old_requests(struct tick *t, const struct metric_spec *m);
 /* Take the count of the last answer. */
 void note_gathered(struct tick *t, const struct judge_spec *judge);
 void gathering_has_failed(struct tick *t);

@@ -26,16 +26,19 @@ flow_t source_is_unread(struct tick *t)
     return END;
 }
 
-/* One empty window may be chance. */
+/* A single short window may be empty for a lost scrape. */
 static bool has_fallen_silent(const struct tick *t)
 {
-    return (t->r->gaps & GAP_SILENT) && t->r->release.unjudged >= 2 && t->r->primary_ready &&
+    const bool is_repeated = (t->r->gaps & GAP_SILENT) && t->r->release.unjudged >= 2;
+
+    return (is_repeated || (t->r->gaps & GAP_SILENT_TOO_LONG)) && t->r->primary_ready &&
            !memory(t)->stands_in;
 }
 
 /*
  * The canary has all users and no values. It may have stopped answering, or nobody calls. Only a
- * primary with users can tell which, so the steps begin again. A second time is the version's fault.
+ * primary with users can tell which, so the steps begin again. A second time is the version's
+ * fault.
  */
 static flow_t leave_silent_canary(struct tick *t)
 {

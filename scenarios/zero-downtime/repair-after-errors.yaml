@@ -11,5 +11,5 @@ timeline:
 expect:
   phase: Succeeded
   promoted: v3
-  events: [/success rate 70/, /its metrics still see the version that failed/, /Promotion completed/]
+  events: [/success rate 70/, /its metrics still see the version before/, /Promotion completed/]
   states: [{at: 2m05s, canaryWeight: 20}, {at: 6m, canaryWeight: 0}]

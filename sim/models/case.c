@@ -6,9 +6,8 @@
 #include <string.h>
 
 #include "engine/fleet.h"
+#include "engine/pace.h"
 #include "sim/models/internal.h"
-
-#define NEVER_EMPTY 20 /* requests on average: one window in 500 million has none */
 
 static ms_t common_divisor(ms_t a, ms_t b)
 {
@@ -203,12 +202,11 @@ bool case_waits_when_empty(const struct whatif_case *c)
         for (uint32_t k = 0; m->counts_primary && m->kind != POLICY_PASSES && k < c->sampler_count;
              k++) {
             const struct sampler *s = &c->samplers[k];
-            const ms_t new_ms = m->window_ms < c->tick_ms ? m->window_ms : c->tick_ms;
-            const double due = run_share(c, s->weight) * c->model.rps * (double)new_ms / 1000;
             const double seen = s->mean * (double)m->window_ms / (double)c->unit_ms;
+            const bool is_counted =
+                s->weight < WEIGHT_TOTAL || pace_gives_all_users(p->spec, s->weight, false);
 
-            if (s->weight > 0 && s->weight < WEIGHT_TOTAL &&
-                (!c->stationary || (due < JUDGE_DUE_REQUESTS - 1e-9 && seen < NEVER_EMPTY)))
+            if (s->weight > 0 && is_counted && (!c->stationary || seen < SURPRISE_LIMIT))
                 return true;
         }
     }

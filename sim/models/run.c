@@ -541,7 +541,7 @@ static enum check_digit check_canary(struct run *r, uint32_t i, ms_t at_ms, uint
     }
     if (r->seen.n == 0 || finds_no_series(r, m, at_ms))
         return m->quirks & QUIRK_PASSES_EMPTY ? DIGIT_IN : waits_judge_empty(r, i, state, at_ms);
-    r->judges[i].due = 0;
+    r->judges[i].surprise = 0;
     failed = m->quirks & QUIRK_SEES_NO_FAILURES ? 0 : r->seen.counts.failed;
     if (m->judged)
         return run_judge(r, i, at_ms, tick, state->weight, r->seen.n, failed);

@@ -88,17 +88,24 @@ enum check_digit waits_judge_empty(struct run *r, uint32_t metric, const struct 
     const struct policy *p = r->c->policy;
     const struct policy_metric *m = &p->metrics[metric];
     const bool gathers = judge_gathers(&m->spec->judge);
-    double primary;
+    const ms_t window_ms = gathers ? at_ms - r->waits.since_ms : m->window_ms;
+    const struct audience audience = {state->weight, state->watching, window_ms};
+    struct answer empty = {.outcome = OUTCOME_NO_VALUE};
+    double requests;
+    enum silence silence;
+    bool is_quiet;
 
-    if (!m->counts_primary || state->weight <= 0 || state->weight >= WEIGHT_TOTAL)
+    if (!m->counts_primary || state->weight <= 0 || window_ms <= 0)
         return DIGIT_NONE;
     /* A window that is too short for two scrapes is empty at any traffic. */
     if (!gathers && r->c->model.history && m->window_ms < 2 * r->c->model.history->scrape_ms)
         return DIGIT_NONE;
-    primary = (1 - run_share(r->c, state->weight)) *
-              requests_between(r, gathers ? r->waits.since_ms : at_ms - m->window_ms, at_ms);
-    if (primary > 0 &&
-        !judge_excuses_empty(&r->judges[metric].due, p->spec, m->spec, state->weight, primary))
+    requests = requests_between(r, at_ms - window_ms, at_ms);
+    empty.primary_requests = (uint64_t)((1 - run_share(r->c, state->weight)) * requests + 0.5);
+    empty.traffic_per_hour = evidence_traffic(requests, window_ms);
+    silence = evidence_of_silence(&r->judges[metric], p->spec, m->spec, audience, &empty);
+    is_quiet = state->weight < WEIGHT_TOTAL && empty.primary_requests == 0;
+    if (silence != SILENCE_BY_CHANCE && !is_quiet)
         return DIGIT_NONE;
     return gathers ? DIGIT_GATHERS : DIGIT_NOT_DUE;
 }

@@ -4,11 +4,12 @@
  *
  * The releases are played here by Flagger's counting rule, without the engine and the what-if
  * model: steps of 10 % up to 50 %, one check a minute, 99 % success and a P99 of 500 ms. An empty
- * window waits until five requests were due, and ten waits in a row end the release.
+ * window waits until its chance is one in a million, and ten waits in a row end the release.
  */
 #ifndef COALMINE_TEST_SERVICES_H
 #define COALMINE_TEST_SERVICES_H
 
+#include "engine/real.h"
 #include "sim/models/service.h"
 #include "sim/stat.h"
 
@@ -33,7 +34,7 @@ static inline int service_threshold(uint64_t seed)
 enum service_check { SERVICE_PASSES, SERVICE_FAILS, SERVICE_WAITS };
 
 static inline enum service_check service_check(const struct history *h, struct rng *rng,
-                                               uint32_t minute, int weight, double *due)
+                                               uint32_t minute, int weight, double *surprise)
 {
     double share = weight / 100.0 * (double)(h->step_ms - h->scrape_ms) / (double)h->step_ms;
     uint32_t all = history_column(h, HISTORY_REQUESTS)[minute];
@@ -42,9 +43,9 @@ static inline enum service_check service_check(const struct history *h, struct r
     uint64_t failed = stat_binomial(rng, all_failed, share);
     uint64_t n = failed + stat_binomial(rng, all - all_failed, share);
 
-    *due = n == 0 ? *due + all * (weight / 100.0) : 0;
+    *surprise = n == 0 ? *surprise - all * (1 - weight / 100.0) * real_log(1 - weight / 100.0) : 0;
     if (n == 0)
-        return *due < 5 ? SERVICE_WAITS : SERVICE_FAILS;
+        return *surprise < real_log(1e6) ? SERVICE_WAITS : SERVICE_FAILS;
     return failed * 100 > n || stat_binomial(rng, n, (double)all_slow / all) * 100 > n
                ? SERVICE_FAILS
                : SERVICE_PASSES;
@@ -59,10 +60,10 @@ static inline double service_rollbacks(const struct history *h, int threshold, u
 
     for (uint32_t start = first; start + 10 < first + count; start += stride, releases++) {
         int weight = 10, failed = 0, waits = 0;
-        double due = 0;
+        double surprise = 0;
 
         for (uint32_t minute = start; weight <= 50 && failed < threshold && waits < 10; minute++) {
-            enum service_check check = service_check(h, &rng, minute % h->count, weight, &due);
+            enum service_check check = service_check(h, &rng, minute % h->count, weight, &surprise);
 
             waits = check == SERVICE_WAITS ? waits + 1 : 0;
             failed += check == SERVICE_FAILS;

@@ -8,7 +8,7 @@ timeline:
   - {at: 115s, restart: true}
 expect:
   promoted: v3
-  event: its metrics still see the version that failed
+  event: its metrics still see the version before
   states:
     - {at: 94s, canaryWeight: 20, failedChecks: 2}
     - {at: 144s, canaryWeight: 0}

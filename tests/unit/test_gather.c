@@ -130,7 +130,7 @@ START_TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic)
 }
 END_TEST
 
-/* At 10 %, 180 more requests of the primary mean that the canary was due 20. */
+/* At 10 %, 132 requests in a row miss the canary less than once in a million times. */
 START_TEST(a_version_that_stops_answering_during_the_wait_fails_the_check)
 {
     w.counts[0][0] = 41;
@@ -139,7 +139,7 @@ START_TEST(a_version_that_stops_answering_during_the_wait_fails_the_check)
     run_until_weight(10);
     opworld_run_for(&w, 30000);
     w.counts[0][0] += _i == 2;
-    w.counts[1][0] += _i == 0 ? 179 : 180;
+    w.counts[1][0] += _i == 0 ? 131 : 132;
     opworld_run_for(&w, 15000);
     ck_assert(opworld_said(&w, "no values found") == (_i == 1));
 }
@@ -163,13 +163,13 @@ START_TEST(a_certain_failure_does_not_wait)
 }
 END_TEST
 
-/* At 10 %, 18 requests of the primary mean that the canary was due 2. */
-START_TEST(an_empty_answer_fails_once_five_requests_were_due)
+/* Those 132 requests may come in several windows. */
+START_TEST(an_empty_answer_fails_once_chance_cannot_explain_it)
 {
     static const struct {
         double primary;
         int waits;
-    } cases[] = {{18, 2}, {45, 0}, {0, 0}};
+    } cases[] = {{44, 2}, {132, 0}, {0, 0}};
     int waits = 0;
 
     w.canary_has_no_values = true;
@@ -190,7 +190,7 @@ static const struct test tests[] = {
     TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic),
     TEST_TIMES(a_version_that_stops_answering_during_the_wait_fails_the_check, 3),
     TEST_TIMES(a_certain_failure_does_not_wait, 3),
-    TEST_TIMES(an_empty_answer_fails_once_five_requests_were_due, 3),
+    TEST_TIMES(an_empty_answer_fails_once_chance_cannot_explain_it, 3),
 };
 
 int main(void)

@@ -214,7 +214,7 @@ START_TEST(simulation_agrees_with_the_exact_sum)
         struct whatif_exact e;
 
         m.latency = m.latency_counts = _i == 2;
-        empty_windows_fail = m.rps < 5; /* checks that wait are not independent */
+        empty_windows_fail = m.rps <= 5; /* checks that wait are not independent */
         play(_i == 2 ? "tests/golden/whatif/two-metrics.yaml" : pages[_i], m, runs, &t, &e);
         double p = (double)t.rolled_back / runs, se = sqrt(e.rollback * (1 - e.rollback) / runs);
         double bad = (double)t.bad / 1000 / runs;

@@ -75,7 +75,7 @@ static void add_exceptions(struct strbuf *out, const struct proof *proof)
 static void add_old_errors(struct strbuf *out, const struct spec *spec)
 {
     if (pace_sees_old_errors(spec, &(struct status){0}, spec->analysis.interval_ms))
-        strbuf_adds(out, "  Not covered by times: after a version has failed a check, the next one "
+        strbuf_adds(out, "  Not covered by times: soon after another version, a release "
                          "first waits up to a metric's window.\n");
 }
 

@@ -167,7 +167,7 @@ void explain_head(struct strbuf *out, const struct spec *spec)
         strbuf_adds(out, "restarts fail no check; pods must still be ready in time\n");
     explain_series(out, spec);
     if (pace_sees_old_errors(spec, &(struct status){0}, an->interval_ms))
-        strbuf_adds(out, "after a version has failed a check, the next one first waits up to a "
+        strbuf_adds(out, "soon after another version, a release first waits up to a "
                          "metric's window; the times below leave that out\n");
     if (features && features->proxy_setting)
         strbuf_addf(out, "%s\n", features->proxy_setting);
@@ -413,16 +413,10 @@ static void add_annotated(struct strbuf *out, const struct spec *spec)
 static void add_gathering(struct strbuf *out, const struct spec *spec)
 {
     const ms_t limit_ms = spec_gather_checks(spec) * spec->analysis.interval_ms;
-    uint64_t requests = 0;
+    const uint64_t requests = spec_gather_requests(spec);
 
     if (limit_ms == 0 || spec->skip_analysis)
         return;
-    for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
-        const struct metric_spec *m = &spec->analysis.metrics[i];
-
-        if (!m->observe_only && m->judge.max_wait_ms > 0 && m->judge.min_samples > requests)
-            requests = m->judge.min_samples;
-    }
     strbuf_addf(out, "each check waits for %llu requests to the new version, for at most %s\n",
                 (unsigned long long)requests, duration_text(limit_ms).text);
     strbuf_addf(out,

@@ -64,6 +64,18 @@ static void note_available(struct op_tick *t, int64_t available)
 
 /* ---- between two ticks ---- */
 
+/* A quick revert has no checks, so its crashes must count from the moment that its pods are ready.
+ */
+static void note_ready_revert(struct op_tick *t, const struct workload_readiness *now)
+{
+    const struct clock *clock = t->op->o.clock;
+    struct pod_history *history = &seen_of(t)->history;
+
+    if (now->state == WORKLOAD_READY && now->available > 0 && history->ready_before_ms == 0 &&
+        rollout_is_quick_revert(t->job->rollout, t->spec))
+        history->ready_before_ms = history->judged_ms = clock->wall_ms(clock->self) / 1000 * 1000;
+}
+
 bool target_has_news(struct op_tick *t)
 {
     const struct status *status = &t->job->rollout->stored;
@@ -76,6 +88,7 @@ bool target_has_news(struct op_tick *t)
     status_read(t->canary, &t->status);
     perform_target(t, NULL, &target);
     shifting_of(t)->canary_ready(t, &now);
+    note_ready_revert(t, &now);
     strbuf_release(&now.text);
     note_available(t, now.available);
     return (target.outcome == OUTCOME_OK && target.target != status->applied) ||
@@ -111,6 +124,8 @@ static bool is_at_last_step(const struct op_tick *t)
 
     if (s->phase != PHASE_PROGRESSING || s->stage == RELEASE_MANUAL)
         return false;
+    if (rollout_is_quick_revert(t->job->rollout, t->spec))
+        return true;
     return pace_has_weights(t->spec) ? s->canary_weight >= spec_max_weight(t->spec)
                                      : s->iterations == pace_iterations(t->spec);
 }
@@ -149,7 +164,8 @@ static bool note_first_readiness(struct op_tick *t, const cJSON *target)
     int64_t second_ms = clock->wall_ms(clock->self) / 1000 * 1000;
     struct pods_seen *seen = seen_of(t);
 
-    if (seen->version != 0 || has_users(&t->job->rollout->stored) ||
+    if (seen->version != 0 || seen->history.ready_before_ms != 0 ||
+        has_users(&t->job->rollout->stored) ||
         side_available(t, target) < json_int(json_get(target, "status"), all, 0))
         return false;
     seen->version = side_version(target);

@@ -294,6 +294,27 @@ static bool feed_due(struct op_tick *t, const struct measure *m, struct answer *
            feed_side(t, m, true, false, answer);
 }
 
+static bool needs_traffic(struct op_tick *t, const struct measure *m)
+{
+    const struct rollout *r = t->job->rollout;
+
+    return is_under_way(&r->stored) && shifting_of(t)->has_service &&
+           evidence_needs_traffic(t->spec, m->spec, r->canary,
+                                  pace_is_watching(t->spec, &r->stored)) &&
+           can_count_primary(t, m);
+}
+
+static void feed_traffic(struct op_tick *t, const struct measure *m, struct answer *answer)
+{
+    const bool has_count = (judge_inputs(&m->spec->judge) & INPUT_REQUESTS) != 0;
+
+    if ((has_count || feed_side(t, m, false, false, answer)) &&
+        feed_side(t, m, true, false, answer))
+        answer->traffic_per_hour =
+            evidence_traffic((double)(answer->canary_requests + answer->primary_requests),
+                             metric_window_ms(m->spec));
+}
+
 static bool canary_has_all_users(const struct op_tick *t)
 {
     const struct rollout *r = t->job->rollout;
@@ -335,7 +356,9 @@ static void feed_value(struct op_tick *t, const struct measure *m, struct answer
         return;
     if (evidence_may_be_certain(m->spec, answer))
         answer->is_certain = latency_is_certain(t, m, answer->canary_requests);
-    if (judge_gathers(judge) && answer->canary_requests < judge->min_samples)
+    if (!evidence_suffices(m->spec, answer) && needs_traffic(t, m))
+        feed_traffic(t, m, answer);
+    else if (judge_gathers(judge) && answer->canary_requests < judge->min_samples)
         feed_due(t, m, answer);
     if (evidence_needs_primary(m->spec, answer) || ends_release(t, m, answer))
         feed_primary_value(t, m, answer);

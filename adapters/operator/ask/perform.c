@@ -208,6 +208,8 @@ void perform(struct op_tick *t, const struct ask *ask, struct answer *answer)
         own[ask->kind](t, ask, answer);
     else if (performers[ask->kind])
         performers[ask->kind](t, ask, answer);
+    if (ask->kind == ASK_PRIMARY_READY && t->spec->quick_revert_ms > 0)
+        answer->images = release_primary_images(t);
     if (has_moved_users(t, ask))
         t->job->ask->drained_ms = op_now_ms(t->op) + PODS_DRAIN_MS;
     if (read_has_failed(t)) {

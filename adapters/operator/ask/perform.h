@@ -261,7 +261,7 @@ struct measure {
     struct metric_model model;
 };
 perform_one measure_metric;
-/* Would the first check of this release still see a version that has failed? */
+/* Would the first check of this release still see an earlier version? */
 bool measure_sees_old_errors(const struct op_tick *t);
 void measure_open(struct op_tick *t, struct answer *answer);
 void measure_available(struct op_tick *t, struct answer *answer);

@@ -99,6 +99,8 @@ void release_keep(struct op_tick *t);
  * workloads, because a release is announced before its record is written.
  */
 const char *release_change(struct op_tick *t, bool begins);
+/* A hash of the images of the primary's containers, in any order; 0 = unknown. */
+uint32_t release_primary_images(struct op_tick *t);
 
 /* Tell the group what the target is now, even if this Canary cannot release it yet. */
 void group_saw_target(struct op_tick *t);

@@ -40,6 +40,17 @@ static cJSON *images_of(struct op_tick *t, bool of_primary)
     return images;
 }
 
+uint32_t release_primary_images(struct op_tick *t)
+{
+    cJSON *images = read_has_failed(t) ? NULL : images_of(t, true);
+    const cJSON *image;
+    revision_t sum = 0;
+
+    cJSON_ArrayForEach(image, images) sum += text_revision(image->valuestring);
+    json_free(images);
+    return (uint32_t)sum;
+}
+
 static bool list_has(const cJSON *list, const char *text)
 {
     const cJSON *item;
