@@ -644,6 +644,8 @@ static bool begin(struct move *m, const struct spec *spec, const struct prove_st
     m->mishaps = move_is_mishap(before, cause);
     r->now_ms = 0; /* the prover's time may go back, which the engine's never does */
     r->release.gathering.since_ms = 0; /* so only its count says how long a check has waited */
+    /* The key has no copy of the status, but a tick that cannot load it still knows its phase. */
+    r->stored.phase = r->status.phase = before->world.stored.phase;
     if (cause == BY_LOST_PODS)
         return lose_pods(m, now_ms);
     if (cause >= BY_DEPLOY) {
