@@ -92,7 +92,7 @@ static const char *read_value(struct promql_scan *l, const char *op)
 /* {a="b", c=~"d"}; the opening brace is behind */
 static void read_matchers(struct promql_scan *l, struct promql_tree *series)
 {
-    while (!l->stopped && !scan_accept(l, "}")) {
+    for (size_t count = 1; !l->stopped && !scan_accept(l, "}"); count++) {
         struct promql_matcher *m = arena_alloc(l->arena, sizeof(*m));
         bool quoted = (scan_skip(l), is_quote(scan_at(l, 0)));
         const char *label = read_label(l);
@@ -124,6 +124,7 @@ static void read_matchers(struct promql_scan *l, struct promql_tree *series)
         if (m->value == NULL)
             return;
         series->matchers = m;
+        l->has_long_list = l->has_long_list || count > PROMQL_LIST_MAX;
         if (!scan_accept(l, ",") && (scan_skip(l), scan_at(l, 0) != '}'))
             scan_unexpected(l, "a comma or '}'");
     }
@@ -136,7 +137,7 @@ static struct promql_label *read_labels(struct promql_scan *l)
 
     if (!scan_want(l, "(", "'('"))
         return NULL;
-    while (!l->stopped && !scan_accept(l, ")")) {
+    for (size_t count = 1; !l->stopped && !scan_accept(l, ")"); count++) {
         struct promql_label *label = arena_alloc(l->arena, sizeof(*label));
         const char *name = read_label(l);
 
@@ -146,6 +147,7 @@ static struct promql_label *read_labels(struct promql_scan *l)
         }
         *label = (struct promql_label){name, labels};
         labels = label;
+        l->has_long_list = l->has_long_list || count > PROMQL_LIST_MAX;
         if (!scan_accept(l, ",") && (scan_skip(l), scan_at(l, 0) != ')'))
             scan_unexpected(l, "a comma or ')'");
     }
@@ -670,5 +672,7 @@ struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t le
     struct promql_tree *t = read_query(&l);
 
     assert(l.stopped || t != &l.nothing); /* only a stopped scan returns the stand-in */
-    return l.stopped || l.operators > PROMQL_OPERATORS_MAX || arena_failed(arena) ? NULL : t;
+    return l.stopped || l.operators > PROMQL_OPERATORS_MAX || l.has_long_list || arena_failed(arena)
+               ? NULL
+               : t;
 }

@@ -67,10 +67,11 @@ struct promql_tree {
     struct promql_tree *next;
 };
 
-/* Readers of a tree recurse once for each operator in a row. */
+/* Readers of a tree recurse once for each operator in a row, and compare matchers in pairs. */
 #define PROMQL_OPERATORS_MAX 256
+#define PROMQL_LIST_MAX 32
 /*
- * NULL when the syntax is wrong, there are more operators than that, or memory is out. A count in
+ * NULL when the syntax is wrong, the query is beyond these limits, or memory is out. A count in
  * the form below becomes increase().
  */
 struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t len);

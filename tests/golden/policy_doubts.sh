@@ -82,6 +82,27 @@ test_listed_statuses_are_real() {
     series 'proxy: [], code: [2xx, 5xx]'
     tested 0 'stops 50% errors'
 }
+test_an_unknown_word_for_success_is_not_judged() {
+    policy errors 'max: 0.01' "($(requests "$new, status=\"failed\"") or vector(0)) / $(requests "$new, status=~\"paid|failed\"")"
+    tested 0 'has a status that is not known'
+}
+test_a_namespace_is_foreign_only_if_the_files_name_another() {
+    policy errors 'max: 1' "$(errors "$new, namespace=\"eu\"")"
+    tested 0 "is not the Canary's namespace"
+    sed -i 's/, namespace: prod//' app/*.yaml
+    tested 0 'stops 50% errors'
+    echo "{canary: {provider: istio, analysis: {stepWeight: 50, metrics: [{name: errors, interval: 1m, thresholdRange: {max: 1},
+      query: '$(errors "$new, namespace=\"eu\"")'}]}}, model: {requests: 100}, expect: {phase: Succeeded}}" >short.yaml
+    exits 0 "$coalmine" test short.yaml
+}
+test_each_run_evaluates_the_text_that_its_profile_sends() {
+    policy success 'min: 99' "$(errors "$new" 'code="200"' | sed 's| / | # good\n\n  / |')"
+    tested 0 'stops 50% errors'
+    tested 1 '[CM417]' --profile flagger-1.44
+    echo '{canary: {from: app, name: shop}, model: {requests: 100, versions: {v2: {errors: 50%}}},
+      runs: [{profile: default, expect: {phase: Failed}}, {profile: flagger-1.44, expect: {phase: Succeeded}}]}' >both.yaml
+    tested 0 '1 passed' both.yaml
+}
 test_istio_writes_numbers() {
     policy ratio 'max: 1' "$(counter=istio_requests_total errors 'destination_workload="shop"' 'response_code="5xx"')"
     tested 1 'promotes a release with 50% errors'
@@ -89,6 +110,13 @@ test_istio_writes_numbers() {
 test_a_metric_for_refused_logins_need_not_see_errors() {
     policy auth-failures 'max: 5' "$(errors "$new" 'code=~"401|403"')"
     tested 0 'lets through 50% errors'
+}
+test_scenarios_replace_the_four_releases_and_say_so_once() {
+    policy latency 'max: 0.5' "$(latency "$new")"
+    tested 1 'lets through 50% errors' --require-expect
+    echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' | tee a.yaml >b.yaml
+    tested 0 '2 passed' a.yaml b.yaml --require-expect
+    equals "$(grep -c 'did not get the four releases' "$out")" 1
 }
 test_a_refusal_is_a_404() {
     echo '{canary: {from: app, name: shop}, model: {requests: 100, versions: {v2: {refusals: 50%}}}, expect: {phase: Failed}}' >refuses.yaml
@@ -158,6 +186,8 @@ test_an_invalid_expression_is_an_error() {
 test_a_long_query_is_left_alone_or_refused() {
     policy long 'max: 1' "$(printf '1+%.0s' {1..30000})1"
     tested 0 'too many operators'
+    policy long 'max: 1' "$(requests "$(printf 'code!~"4.%d",' {1..3000})")"
+    tested 0 'too many operators or labels'
     policy long 'max: 1' "$(printf '1+%.0s' {1..100000})1"
     exits 1 "$coalmine" check app
     tested 3 '64 KiB'

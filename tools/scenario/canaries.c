@@ -239,6 +239,8 @@ static void add_short_canary(struct loader *l, const struct node *n)
     put(object, "metadata", meta);
     put(object, "spec", spec);
     add_inline(l, object);
+    if (!ns && l->canaries.count > 0)
+        draft_at(l, l->canaries.count - 1)->has_made_up_namespace = true;
 }
 
 /* A path, one Canary of a path, a Canary, or its spec in short. */

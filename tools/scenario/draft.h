@@ -44,6 +44,7 @@ struct canary_draft {
     uint64_t load_hooks;               /* as in its plan */
     const struct known_series *series; /* ask draft_series() */
     bool sought_series;
+    bool has_made_up_namespace;
     struct metric_readings readings;
     ms_t born_ms;
 };

@@ -85,7 +85,7 @@ struct metric_meaning metric_meaning_of(struct arena *arena, const struct spec *
     if (!promql_lint(arena, marked, strlen(marked), NULL, NULL))
         return out;
     out.tree = promql_tree(arena, marked, strlen(marked));
-    out.why_not = out.tree ? NULL : "its query has too many operators to be evaluated";
+    out.why_not = out.tree ? NULL : "its query has too many operators or labels to be evaluated";
     if (!out.tree)
         return out;
     out.query = query;

@@ -12,6 +12,7 @@ struct own_query {
     const struct spec *spec;
     const struct known_series *known; /* or NULL */
     const struct node *workload;      /* the target, or NULL */
+    bool has_made_up_namespace;
     struct metric_meaning meaning;
 
     /* Set by own_query_select(), the first three even if the query cannot be evaluated. */

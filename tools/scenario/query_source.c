@@ -224,6 +224,9 @@ static void add_version(const struct check *c, struct making *m, const struct pr
     double *within = arena_alloc(m->arena, (m->buckets->count + 1) * sizeof *within), factor;
     struct window span;
 
+    if (!within)
+        return;
+    m->within = within;
     m->version = primary ? SPLIT_VERSION : 0;
     /* A judge asks the same query about the primary. */
     primary = primary != c->query->primary;
@@ -231,10 +234,7 @@ static void add_version(const struct check *c, struct making *m, const struct pr
         add_summary(c, m, primary);
         return;
     }
-    if (!within)
-        return;
     factor = read_call(c, call, &span);
-    m->within = within;
     m->served = traffic_served(c->source->traffic, c->query, primary, span, m->buckets->bounds_ms,
                                m->buckets->count, within);
     if (m->served.requests > 0)

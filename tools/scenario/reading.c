@@ -107,6 +107,7 @@ static const char *understand(struct reader *r, const struct document *template)
     r->q =
         (struct own_query){.spec = r->c->spec,
                            .known = known,
+                           .has_made_up_namespace = r->c->has_made_up_namespace,
                            .workload = workload ? workload->root : NULL,
                            .meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, template)};
     if (r->q.meaning.is_cut && !r->q.meaning.tree)

@@ -509,6 +509,11 @@ static bool first_specs(struct loader *l)
     struct run_draft run = {.deviations = PROFILE_DEFAULT};
     const struct node *provider = node_get(l->root, "provider");
 
+    /* The queries are read as the profile of the command line sends them. */
+    override_run(l, &run);
+    run.deviations = deviations_have(&run.deviations, DEV_REFUSE_BAD_QUERY)
+                         ? PROFILE_DEFAULT
+                         : deviations_without(PROFILE_DEFAULT, DEV_REFUSE_BAD_QUERY);
     run.provider = provider && node_str(provider) ? node_str(provider) : l->provider;
     for (size_t i = 0; i < l->canaries.count; i++) {
         struct canary_draft *c = draft_at(l, i);

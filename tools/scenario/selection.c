@@ -22,6 +22,7 @@ struct selecting {
     const struct metric_meaning *meaning;
     struct query_target target;
     const struct promql_matcher *partial; /* asks for some failures, but not for a 500 */
+    const struct promql_matcher *words; /* status=~"paid|failed" is taken to select only failures */
     struct selections *all;
     const char *why_not;
     size_t count;
@@ -94,6 +95,8 @@ static bool apply_status(struct selecting *s, struct selection *one, const struc
     one->takes_refusals = one->takes_refusals && r.takes_refusals;
     one->always_has_failures = r.lists_class && !names_pods(one->selector);
     s->all->tells_failures = s->all->tells_failures || r.meant != QUERY_ALL_REQUESTS;
+    if (r.outcomes == QUERY_FAILED && strchr(m->value, '|') && !strpbrk(m->value, "12345"))
+        s->words = m;
     if (r.is_partial)
         s->partial = m;
     else if (r.outcomes == QUERY_NO_REQUESTS && !s->all->empty)
@@ -116,6 +119,16 @@ static void choose_failures(struct selecting *s)
     s->all->tells_failures = s->all->tells_failures || tells_500;
     if (s->partial && !tells_500)
         s->all->doubt = about(s, s->partial, "singles out some failures, but not a 500");
+}
+
+/* A ratio needs successes, so one of the words must stand for them. */
+static void doubt_words(struct selecting *s)
+{
+    for (const struct selection *one = s->all->first; one; one = one->next)
+        if (one->outcomes & QUERY_SUCCEEDED)
+            return;
+    if (s->words && s->count > 1)
+        s->why_not = about(s, s->words, "has a status that is not known");
 }
 
 /* ---- whose requests ---- */
@@ -202,7 +215,7 @@ static void apply_versions(struct selecting *s, struct selection *one,
     }
     one->canary = whose.versions != QUERY_OF_PRIMARY;
     one->primary = whose.versions == QUERY_OF_PRIMARY || whose.versions == QUERY_OF_BOTH;
-    if (s->meaning->versions == QUERY_OF_PRIMARY && whose.by)
+    if (s->meaning->versions == QUERY_OF_PRIMARY && whose.versions == QUERY_OF_PRIMARY)
         s->all->empty = about(s, whose.by, "selects only the old version");
     if (whose.versions == QUERY_OF_PRIMARY && s->meaning->versions == QUERY_OF_CANARY)
         return; /* it compares the two */
@@ -472,6 +485,8 @@ const char *selections_of(const struct selection_context *x, const struct metric
         s.why_not = arena_printf(x->arena, "its query has %s, which is not evaluated", beyond);
     else
         add_selectors(&s, meaning->tree, NULL, NULL);
+    if (!s.why_not)
+        doubt_words(&s);
     choose_failures(&s);
     selections_label(x->arena, meaning->tree, &all);
     if (arena_failed(x->arena))

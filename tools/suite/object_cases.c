@@ -33,10 +33,28 @@ static void list_played(struct search *x)
     qsort(x->played, x->played_count, sizeof *x->played, by_position);
 }
 
+/* Of several equal entries, the search always finds the same one. */
+static void note_played_once(struct search *x)
+{
+    for (size_t i = 0; i < x->suite->count; i++) {
+        struct test_case *c = &x->suite->cases[i];
+
+        for (size_t k = 0; k < c->played_count; k++) {
+            struct played_canary *p =
+                bsearch(&c->played[k], x->played, x->played_count, sizeof *p, by_position);
+
+            if (!p || p->is_noted)
+                continue;
+            p->is_noted = true;
+            suite_note(c, "its Canary did not get the four releases of a test without scenarios");
+        }
+    }
+}
+
 static bool is_played(const struct search *x, const struct document *canary)
 {
     const struct played_canary key = {input_id_of(canary->file), canary->root->line,
-                                      canary->root->col};
+                                      canary->root->col, false};
 
     return bsearch(&key, x->played, x->played_count, sizeof key, by_position) != NULL;
 }
@@ -238,6 +256,7 @@ int search_add_objects(struct search *x)
     bool is_told;
 
     list_played(x);
+    note_played_once(x);
     manifests_read(&s->files, s->args, x->others, x->other_count, &want);
     is_told = x->has_errors || x->only || !x->reads_canaries;
     if (s->files.code != 0 && !(s->files.code == EXIT_INPUT && is_told))

@@ -112,7 +112,7 @@ static void remember_canaries(struct test_case *c, const struct scenario *s)
 
         if (strcmp(canary->file, s->file) != 0)
             c->played[c->played_count++] = (struct played_canary){
-                input_id_of(canary->file), canary->object->line, canary->object->col};
+                input_id_of(canary->file), canary->object->line, canary->object->col, false};
         suite_note_readings(c, &canary->readings);
     }
 }

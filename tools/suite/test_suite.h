@@ -28,6 +28,7 @@ extern const struct release_kind release_kinds[RELEASE_COUNT];
 struct played_canary {
     struct input_id file;
     uint32_t line, col;
+    bool is_noted;
 };
 
 /* A scenario file, with a run for every way to play it; or a Canary that no scenario plays. */

@@ -7,9 +7,9 @@ static bool cannot_pair(const struct promql_tree *t, const char *label)
 {
     enum label_presence left, right;
 
-    if (t->kind != PROMQL_BINARY || promql_is(t, "or") || promql_is(t, "unless") ||
-        t->first->type != PROMQL_VECTOR || t->first->next->type != PROMQL_VECTOR ||
-        (t->paired && !promql_grouping_keeps(t, label)))
+    if (t->kind != PROMQL_BINARY || !t->first || !t->first->next || promql_is(t, "or") ||
+        promql_is(t, "unless") || t->first->type != PROMQL_VECTOR ||
+        t->first->next->type != PROMQL_VECTOR || (t->paired && !promql_grouping_keeps(t, label)))
         return false;
     left = query_label_presence(t->first, label);
     right = query_label_presence(t->first->next, label);
