@@ -148,3 +148,13 @@ bool config_annotation_keeps(const char *key, const char *value)
         return strcmp(value, FLUX_KEEPS) == 0;
     return strcmp(key, HELM_POLICY) == 0 && strcmp(value, HELM_KEEPS) == 0;
 }
+
+/* ---- the Deployment ---- */
+
+const char *stable_hash_of(const cJSON *deployment)
+{
+    const char *mark =
+        json_text(json_at(deployment, "metadata", "annotations", NULL), STABLE_ANNOTATION);
+
+    return *mark && strcmp(mark, "off") != 0 ? mark : NULL;
+}

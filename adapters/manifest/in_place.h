@@ -22,6 +22,9 @@
 /* The admission policies let writes of this field manager pass. */
 #define IN_PLACE_MANAGER "coalmine-in-place"
 
+/* The hash in a Deployment's STABLE_ANNOTATION. NULL if nothing holds it. */
+const char *stable_hash_of(const cJSON *deployment);
+
 /* Does the annotation of this Canary say "true"? */
 bool canary_asks_in_place(const cJSON *canary);
 /* Set spec.in_place, and all that follows from it. */

@@ -75,7 +75,7 @@ threadiness: ""
 # Any other option of `coalmine operator`.
 extraArgs: []
 
-# Releases in place (docs/guides/in-place.md): four mutating admission policies, and rights on ReplicaSets. Needs Kubernetes 1.36, or the
+# Releases in place (docs/guides/in-place.md): five mutating admission policies, and rights on ReplicaSets. Needs Kubernetes 1.36, or the
 # feature gate MutatingAdmissionPolicy.
 inPlace:
   enabled: false

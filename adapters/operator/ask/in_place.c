@@ -114,6 +114,8 @@ static bool take_over(struct op_tick *t, struct answer *answer)
         return wait_for_rollout(t, s, answer);
     if (may_begin(t, s) && !in_place_is_guarded(t, s))
         return false;
+    if (in_place_job(t)->told_guard == 0)
+        in_place_test_clock(t, s);
     /* The deadline may have passed without an operator, and this tick may take minutes. */
     if (!is_new && !progress_is_running(s->deployment) && !in_place_report(t))
         strbuf_clear(&t->text);

@@ -26,6 +26,7 @@ struct in_place_job {
     revision_t lacks_room;              /* a version whose extra pod was refused for too long */
     revision_t refused;                 /* a version whose release was refused */
     revision_t told_guard, told_config; /* the versions for which those warnings were sent */
+    revision_t tested_clock; /* see in_place_test_clock() */
     revision_t told_queries;            /* the version that the next member is about */
     uint64_t unclear_metrics;           /* a bit for each metric whose query has had its warning */
 };
@@ -76,6 +77,8 @@ void in_place_meanwhile(struct op_tick *t, const struct replica_sets *s);
 
 /* Do the admission policies work? If they do not, it alerts. False also if nobody can tell. */
 bool in_place_is_guarded(struct op_tick *t, const struct replica_sets *s);
+/* Alert, once for each trial, if the policy `clock` fails. The API server ignores its errors. */
+void in_place_test_clock(struct op_tick *t, const struct replica_sets *s);
 /* Is this Deployment unfit for a release in place? Then t->text says why. */
 bool in_place_refuses(struct op_tick *t, const struct replica_sets *s);
 

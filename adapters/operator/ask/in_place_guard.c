@@ -79,6 +79,53 @@ bool in_place_is_guarded(struct op_tick *t, const struct replica_sets *s)
     return false;
 }
 
+/*
+ * Would the API server store that the version on trial is complete? The policy `clock` answers this
+ * by copying the old condition, which is also how it keeps a rejection.
+ */
+static bool accepts_false_success(struct op_tick *t, const cJSON *deployment)
+{
+    const struct kube_patch_options options = {
+        .kind = KUBE_PATCH_MERGE, .subresource = "status", .dry_run = true};
+    cJSON *success =
+        build_object("type", build_str("Progressing"), "status", build_str("True"), "reason",
+                     build_str("NewReplicaSetAvailable"), "message", build_str("probe"), NULL);
+    cJSON *status =
+        build_object("replicas", build_int(INT32_MAX), "updatedReplicas", build_int(INT32_MAX),
+                     "conditions", build_list(success, NULL), NULL);
+    cJSON *patch = build_object("status", status, NULL), *answer = NULL;
+    struct kube_error unused;
+    const bool accepts = kube_patch_with(t->op->o.kube, &RESOURCE_DEPLOYMENT, t->job->ns,
+                                         object_name(deployment), &options, patch, &answer,
+                                         &unused) == 0 &&
+                         stable_hash_of(answer) && json_at(answer, "status", "updatedReplicas", NULL);
+
+    json_free(answer);
+    json_free(patch);
+    return accepts;
+}
+
+void in_place_test_clock(struct op_tick *t, const struct replica_sets *s)
+{
+    revision_t *tested = &in_place_job(t)->tested_clock;
+    const char *text;
+
+    if (*tested == s->target || s->canary == NULL)
+        return;
+    *tested = s->target;
+    if (!accepts_false_success(t, s->deployment))
+        return;
+    text = arena_printf(t->arena,
+                        "The admission policy clock does not work on %s.%s. The release goes on, "
+                        "but a deploy tool may miss its verdict. Upgrade Coalmine's chart, and "
+                        "check that it supports this version of Kubernetes",
+                        t->spec->target_name, t->job->ns);
+    if (text) {
+        tell_event_for(t, "GuardMissing", LEVEL_WARNING, "", text);
+        tell_warning(t, text);
+    }
+}
+
 /* ---- the Deployment ---- */
 
 /* Argo CD and Flux mark what they apply, and obey only annotations with their own prefix. */

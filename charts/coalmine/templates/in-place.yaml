@@ -158,17 +158,25 @@ With one replica, the pod of a trial completes the Deployment once the stable Re
       !object.status.conditions[variables.at].message.contains(oldObject.{{ $stable }}.value())
   - name: unfinished
     expression: oldObject.status.?conditions.orValue([]).filter(c, c.type == 'Progressing' && c.?reason.orValue('') != 'NewReplicaSetAvailable')
+  # The old condition, if it stays. It is copied by its fields, because Kubernetes 1.37 cannot put an object into a patch.
+  - name: kept
+    expression: >-
+      (variables.too_early ? variables.unfinished : variables.rejections).map(c, {
+      {{- range list "status" "reason" "message" "lastUpdateTime" "lastTransitionTime" }}
+      ?'{{ . }}': c.?{{ . }}.orValue(null) == null ? optional.none() : optional.of(string(c.{{ . }})),
+      {{- end }}
+      'type': 'Progressing'})
   mutations:
   - patchType: JSONPatch
     jsonPatch:
       expression: >-
         variables.at < 0 ? [] :
-        variables.too_early && !variables.pushed && size(variables.unfinished) > 0 ?
-        [JSONPatch{op: 'remove', path: '/status/updatedReplicas'}, JSONPatch{op: 'replace', path: variables.path, value: variables.unfinished[0]}] :
+        variables.too_early && !variables.pushed && size(variables.kept) > 0 ?
+        [JSONPatch{op: 'remove', path: '/status/updatedReplicas'}, JSONPatch{op: 'replace', path: variables.path, value: variables.kept[0]}] :
         variables.too_early ?
         [JSONPatch{op: 'remove', path: '/status/updatedReplicas'}, JSONPatch{op: 'remove', path: variables.path}] :
-        variables.held && !variables.pushed && size(variables.rejections) > 0 ?
-        [JSONPatch{op: 'replace', path: variables.path, value: variables.rejections[0]}] :
+        variables.held && !variables.pushed && size(variables.kept) > 0 ?
+        [JSONPatch{op: 'replace', path: variables.path, value: variables.kept[0]}] :
         (variables.held && variables.reason == 'NewReplicaSetAvailable') || (variables.pushed && variables.reason == 'ProgressDeadlineExceeded') ?
         [JSONPatch{op: 'remove', path: variables.path}] :
         variables.unjudged ?
