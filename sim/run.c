@@ -171,10 +171,10 @@ static void on_react(struct sim *s, struct actor *a, uint64_t tick)
     if (!a->born || a->deleting || a->world.gone || a->tick != tick || a->mend_due ||
         !rollout_reacts(&a->world.stored, a->world.spec))
         return;
-    if (a->ticking)
-        push(s, s->now_ms + MEND_MS, EV_REACT, index_of(s, a), tick);
-    else
+    if (!a->ticking)
         actor_begin_tick(s, a, TICK_REACT);
+    else if (!actor_reacts_in_wait(s, a))
+        push(s, s->now_ms + MEND_MS, EV_REACT, index_of(s, a), tick);
 }
 
 static void go_on(struct sim *s, struct actor *a, bool has_answer)

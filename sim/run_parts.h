@@ -31,7 +31,12 @@ struct actor {
     struct step step;
     struct answer answer; /* the answer to the open ask, kept until it is due */
     ms_t took_ms;         /* how long that answer takes */
-    uint32_t waited_id;   /* the last ask that waited for pods */
+    ms_t answer_ms;       /* when it comes */
+    ms_t left_call_ms;    /* when a webhook ends that has outlasted its tick */
+    /* How things stood when the wait for that answer began. */
+    revision_t target_before;
+    int32_t outage_before;
+    uint32_t waited_id; /* the last ask that waited for pods */
     bool born, deleting;
     bool ticking;      /* a tick is under way */
     bool tick_missed;  /* a tick came due while another one was under way */
@@ -138,6 +143,8 @@ void actor_run_tick(struct sim *s, struct actor *a);
 void actor_begin_tick(struct sim *s, struct actor *a, enum tick_kind kind);
 void actor_on_tick(struct sim *s, struct actor *a, uint64_t tag);
 void actor_on_command(struct sim *s, struct actor *a, enum command command);
+/* As in the operator: if users must move, a tick that waits ends, and a TICK_REACT begins. */
+bool actor_reacts_in_wait(struct sim *s, struct actor *a);
 void actor_on_call(struct sim *s, struct actor *a);
 void actor_on_finalize(struct sim *s, struct actor *a);
 

@@ -240,8 +240,14 @@ void actor_run_tick(struct sim *s, struct actor *a)
         if (waits_for_pods(s, a))
             return;
         a->took_ms = answer_ask(s, a);
-        if (a->took_ms > 0) {
-            push(s, s->now_ms + a->took_ms, EV_ANSWER, index_of(s, a), a->serial);
+        a->answer_ms = s->now_ms + a->took_ms;
+        if (a->step.ask.kind == ASK_HOOK && a->left_call_ms > s->now_ms &&
+            a->tick_kind != TICK_COMMAND)
+            a->answer_ms = a->left_call_ms + a->took_ms;
+        if (a->answer_ms > s->now_ms) {
+            a->target_before = a->world.target;
+            a->outage_before = world_outage(&a->world).lost;
+            push(s, a->answer_ms, EV_ANSWER, index_of(s, a), a->serial);
             return;
         }
         actor_deliver(s, a);
@@ -283,10 +289,12 @@ void actor_on_tick(struct sim *s, struct actor *a, uint64_t tag)
         return;
     a->job_ms = s->now_ms;
     push(s, s->now_ms + a->armed_ms, EV_TICK, index_of(s, a), a->schedule);
-    if (a->ticking)
-        a->tick_missed = true; /* one is kept and runs straight away */
-    else
+    if (!a->ticking) {
         actor_begin_tick(s, a, TICK_ANALYSIS);
+        return;
+    }
+    a->tick_missed = true; /* one is kept and runs straight away */
+    (void)actor_reacts_in_wait(s, a);
 }
 
 /* As in the operator: a person cannot have meant a release that has only just come. */
@@ -302,15 +310,47 @@ static bool refuse_unseen(struct sim *s, struct actor *a)
     return true;
 }
 
-static void give_up_tick(struct sim *s, struct actor *a)
+static void end_tick_early(struct sim *s, struct actor *a)
 {
     const struct answer given_up = {.id = a->step.ask.id, .outcome = OUTCOME_GIVEN_UP};
 
     a->serial++; /* the answer on its way is not heard any more */
-    a->tick_missed = true;
     engine_answer(&a->rollout, a->world.spec, &given_up, &a->step);
     actor_put_notes(s, a);
     finish_tick(s, a);
+}
+
+static void give_up_tick(struct sim *s, struct actor *a)
+{
+    a->tick_missed = true;
+    a->left_call_ms = 0;
+    end_tick_early(s, a);
+}
+
+bool actor_reacts_in_wait(struct sim *s, struct actor *a)
+{
+    const struct world *w = &a->world;
+    const struct ask *ask = &a->step.ask;
+    const bool is_replaced = a->rollout.canary > 0 && w->target != a->target_before;
+    const bool tick_missed = a->tick_missed;
+    bool has_fallen;
+
+    if ((ask->kind != ASK_HOOK && ask->kind != ASK_METRIC) || !rollout_yields(&a->rollout) ||
+        !rollout_reacts(&w->stored, w->spec) || !spec_has_routes(w->spec))
+        return false;
+    world_advance(&a->world, s->now_ms);
+    has_fallen = !w->spec->in_place && world_outage(w).lost > a->outage_before;
+    if (!is_replaced && !has_fallen)
+        return false;
+    if (ask->kind == ASK_HOOK &&
+        (!is_replaced || w->spec->analysis.hooks[ask->index].type == HOOK_PRE_ROLLOUT))
+        a->left_call_ms = a->answer_ms;
+    a->tick_missed = false; /* it comes after the users have moved */
+    end_tick_early(s, a);
+    a->tick_missed = tick_missed;
+    if (!a->ticking)
+        actor_begin_tick(s, a, TICK_REACT);
+    return true;
 }
 
 /* As in the operator: at once, and before what the tick under way can ask again. */

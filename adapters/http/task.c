@@ -457,3 +457,15 @@ int task_join(struct tasks *t, uint64_t id, int64_t timeout_ms)
         return 0;
     return cond_wait(t, &task->ended, timeout_ms);
 }
+
+void task_stop(struct tasks *t, uint64_t id)
+{
+    struct task *task;
+
+    assert(id != task_self(t));
+    while ((task = task_find(t, id)) != NULL) {
+        cancel(t, task);
+        cond_enter(&task->ended, t->running);
+        (void)park(t);
+    }
+}

@@ -76,6 +76,8 @@ bool task_is_cancelled(const struct tasks *t);
 int task_sleep(struct tasks *t, int64_t ms);
 /* Wait until task `id` has ended. 0 (also when it has already), -ETIMEDOUT, -ECANCELED. */
 int task_join(struct tasks *t, uint64_t id, int64_t timeout_ms);
+/* Cancel task `id` and wait until it has ended, even if the caller is cancelled too. */
+void task_stop(struct tasks *t, uint64_t id);
 
 /*
  * A place to wait until something may have changed. It remembers nothing: look at the

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/spelling.h"
 #include "engine/pace.h"
@@ -151,7 +152,7 @@ bool config_annotation_keeps(const char *key, const char *value)
 
 /* ---- the Deployment ---- */
 
-const char *stable_hash_of(const cJSON *deployment)
+const char *marked_hash(const cJSON *deployment)
 {
     const char *mark =
         json_text(json_at(deployment, "metadata", "annotations", NULL), STABLE_ANNOTATION);

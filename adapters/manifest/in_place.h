@@ -23,7 +23,7 @@
 #define IN_PLACE_MANAGER "coalmine-in-place"
 
 /* The hash in a Deployment's STABLE_ANNOTATION. NULL if nothing holds it. */
-const char *stable_hash_of(const cJSON *deployment);
+const char *marked_hash(const cJSON *deployment);
 
 /* Does the annotation of this Canary say "true"? */
 bool canary_asks_in_place(const cJSON *canary);

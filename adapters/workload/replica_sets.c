@@ -143,7 +143,7 @@ void sets_sort(const struct workload_request *q, const struct status *status,
         drop_foreign(s);
         s->newest = find_newest(s);
     }
-    s->stable_hash = stable_hash_of(s->deployment);
+    s->stable_hash = marked_hash(s->deployment);
     s->stable = s->canary = NULL;
     for (const cJSON *set = s->all->child; set && s->stable_hash; set = set->next) {
         if (strcmp(set_hash(set), mark) == 0)

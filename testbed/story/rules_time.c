@@ -203,6 +203,9 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     w->misled = w->misled && lost;
     /* No watch tells of routes that were changed between two processes. */
     at_once = w->misled && !restart_hid(s, w, DEED_ROUTES);
+    /* A watch tells of a canary that falls, even while a tick waits. */
+    at_once |= u->ready[SIDE_CANARY] == 0 && is_analysing(&w->seen) && s->processes == 1 &&
+               is_prompt(s) && !w->cannot_run;
     if (w->nowhere_ms >
         (at_once ? 0 : a->interval_ms) + (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS)
         rule_broken(s, rule_of_nowhere(s), w,

@@ -30,6 +30,11 @@ static void webhook_is_slow(struct draft *d)
     d->deadline_s = 600;
     draft_item(&d->webhooks, "{name: slow, type: %s, url: \"http://slow/\", timeout: 5m}", type);
     draft_item(&d->hooks, "slow: {status: 200, takes: %ds}", (int)takes_s);
+    if (draft_chance(d, 40)) {
+        const char *side = draft_chance(d, 70) ? "canary" : "primary";
+
+        draft_happen(d, draft_under_way(d), "during: slow, pods: {%s: down}", side);
+    }
 }
 
 /* The second metric has an upper bound, is built in or a template, and may be the one that fails.

@@ -27,7 +27,7 @@ struct ask_op {
     struct token_store *tokens;          /* tokens that clouds gave to metric providers */
     bool old_kuma;                       /* the last result of mesh_is_old_kuma() */
     int64_t kuma_until_ms;               /* that result is valid until this time */
-    size_t guards;                       /* tasks that run beside a tick */
+    size_t calls;                        /* of webhooks, which may outlast their ticks */
 };
 
 /* What was last seen of the canary's pods in this release (crashes.c). Times are wall times. */
@@ -97,9 +97,8 @@ struct ask_job {
     struct labels_seen labels;
     struct step_time step;
     struct claim *claims;
-    struct written *written;     /* see undone.c */
-    struct op_tick *guarding;    /* the tick that has a `guarded` selector, or NULL */
-    struct op_tick *guards_replicas; /* see by_pods_guard.c; or NULL */
+    struct written *written; /* see undone.c */
+    uint64_t left_call;      /* the task of a webhook whose tick has ended (hook_task.c), or 0 */
     struct fleet_member *member; /* NULL = it has no group and no limit */
     int64_t served[2];           /* how many pods served; see struct workload_request */
     int32_t first_bounds[2]; /* see workload_request */
@@ -109,11 +108,12 @@ struct ask_job {
     int64_t growth_due_ms;
     int64_t grown_to;    /* the most ready pods that it has had during that wait */
     int64_t handed_back, handed_back_ms; /* the primary's ready pods in a trade, and since when */
-    int64_t pods_due_ms; /* returning users wait until then for the primary's pods; 0 = no wait */
-    int64_t drained_ms;  /* by then, all proxies have followed the last move of users */
-    bool emptied;        /* this process has scaled its target to zero */
-    uint8_t refills;     /* how often the finalizer has found its target emptied again */
-    bool told_unchecked; /* it has warned that the deleted Canary's target was not promoted */
+    int64_t pods_due_ms;  /* returning users wait until then for the primary's pods; 0 = no wait */
+    int64_t drained_ms;   /* by then, all proxies have followed the last move of users */
+    bool emptied;         /* this process has scaled its target to zero */
+    bool users_must_move; /* a wait was ended for them, and no TICK_REACT has followed yet */
+    uint8_t refills;      /* how often the finalizer has found its target emptied again */
+    bool told_unchecked;  /* it has warned that the deleted Canary's target was not promoted */
     /* since then no gateway has answered for its route; 0 = one has */
     int64_t unanswered_ms;
     /* Hashes, see shared_target.c; 0 = unknown. */
@@ -130,6 +130,9 @@ struct ask_job {
 
 #define EXTRA_METRICS_MAX 32 /* only this many metrics are queried for the record */
 
+/* Why the second task has ended the tick's wait (meanwhile.c). */
+enum wait_news { WAIT_GOES_ON, WAIT_PODS_FALLEN, WAIT_PODS_REPLACED };
+
 struct ask_tick {
     struct in_place_tick *in_place;    /* see in_place.h; or NULL */
     struct workload_metadata metadata; /* how the target's pods are selected */
@@ -138,23 +141,22 @@ struct ask_tick {
     struct service_pods pods;          /* of both; unknown while its `target` is NULL */
     struct pod_list pod_list;
     struct crash_look crash_look;
-    revision_t guarded_template;       /* the target's, when replicas_guard_begin() saw it */
-    uint64_t replicas_guard;           /* its task */
-    bool knows_scalers, has_scaler;    /* see by_pods_primary_has_scaler() */
+    enum wait_news wait_news;
+    bool saw_no_pods[2]; /* what the engine has last heard of the primary and of the canary */
+    bool knows_scalers, has_scaler; /* see by_pods_primary_has_scaler() */
     bool has_services;              /* the tick has brought all three Services up to date */
     cJSON *apex_metadata;
     cJSON *apex_selector; /* see struct router_options */
     revision_t target;    /* the target's revision that this tick read; 0 = none */
     bool has_found_step;  /* in the routes; `step_before` is what was known until then */
     struct step_time step_before;
-    bool gave_way;        /* the tick stopped for a command or a crash; it runs again at once */
-    cJSON *guarded;       /* the selector that the Service must keep during this tick, or NULL */
-    uint64_t guard;       /* the last task that restored it */
-    bool backs_off;       /* another controller keeps undoing writes that can wait, so they do */
-    bool had_writes;      /* the tick has made such a write, or would have */
-    bool had_update;      /* the open ask has changed an object that was there before */
-    bool brings_back;     /* the tick restores what a deleted Canary left behind */
-    bool checks_ended;    /* a check failed before all checks were made */
+    bool gave_way;     /* the tick stopped for a command or a crash; it runs again at once */
+    cJSON *guarded;    /* the selector that the Service must keep during this tick, or NULL */
+    bool backs_off;    /* another controller keeps undoing writes that can wait, so they do */
+    bool had_writes;   /* the tick has made such a write, or would have */
+    bool had_update;   /* the open ask has changed an object that was there before */
+    bool brings_back;  /* the tick restores what a deleted Canary left behind */
+    bool checks_ended; /* a check failed before all checks were made */
     uint8_t checks_asked[EXTRA_METRICS_MAX]; /* for each metric, a bit for each enum metric_ask */
 };
 
@@ -216,9 +218,13 @@ void extra_metrics_ask(struct op_tick *t);
 void extra_target_note(struct op_tick *t);
 
 /* selector_guard.c: Restore the selector of the Service now, although a tick is running. */
-void selector_guard_wake(struct job *j);
-/* by_pods_guard.c: Likewise give a side its pods, after a push or a sync. */
-void replicas_guard_wake(struct job *j);
+void selector_guard_wake(struct op_tick *t);
+/* meanwhile.c: Look at the pods from this time on, as soon as the tick waits. */
+void meanwhile_look_at(struct op_tick *t, int64_t at_ms);
+/* Start the second task if it is due. Returns when it will be; INT64_MAX = not without a change. */
+int64_t meanwhile_run_due(struct job *j, int64_t now_ms);
+/* hook_task.c: End the call of a webhook that has outlasted its tick. */
+void hook_cancel_left(struct job *j);
 /* undone.c: Send the Events about undone writes that are due; free what is remembered of them. */
 void undone_tell(struct op_tick *t);
 void undone_forget(struct job *j);

@@ -310,7 +310,6 @@ void by_pods_reconcile(struct op_tick *t, struct answer *answer)
 
     if (t->status.phase <= PHASE_INITIALIZING || !read_split(t, &split, answer))
         return;
-    replicas_guard_begin(t, &split);
     moment.users_flee = is_losing_its_pods(t, &split);
     if (is_paused_worker(t, split.weight) ||
         (t->spec->is_worker && (split.noted || counts_of(t).canary.wanted > 0) &&

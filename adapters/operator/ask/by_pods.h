@@ -49,11 +49,6 @@ extern perform_one *const by_pods_asks[ASK_KIND_COUNT];
  */
 int pod_labels_set(struct op_tick *t, int64_t canary_pods, int64_t *ret_serving);
 
-/* ---- by_pods_guard.c ---- */
-
-/* It lasts until replicas_guard_end(), which every tick calls. */
-void replicas_guard_begin(struct op_tick *t, const struct split *split);
-
 /* ---- by_pods_worker.c ---- */
 
 bool worker_watches_target(const struct op_tick *t, const struct status *status);

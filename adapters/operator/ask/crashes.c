@@ -91,7 +91,8 @@ bool target_has_news(struct op_tick *t)
     note_ready_revert(t, &now);
     strbuf_release(&now.text);
     note_available(t, now.available);
-    return (target.outcome == OUTCOME_OK && target.target != status->applied) ||
+    return t->job->ask->users_must_move ||
+           (target.outcome == OUTCOME_OK && target.target != status->applied) ||
            now.available < before || (now.ready_pods == PODS_NONE && status->canary_weight > 0);
 }
 

@@ -5,7 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "adapters/operator/ask/perform.h"
+#include "adapters/operator/ask/in_place.h"
 
 /* ---- opening and closing ---- */
 
@@ -21,6 +21,7 @@ int tick_open(struct whole_tick *w, struct job *j, cJSON *canary)
     t->op = j->op;
     t->job = j;
     t->began_ms = op_now_ms(j->op);
+    t->meanwhile.pods_ms = INT64_MAX;
     if (t->op->o.on_tick)
         t->op->o.on_tick(t->op->o.on_ctx);
     web_open(t);
@@ -47,14 +48,13 @@ static void spec_leave(struct job *j)
 void tick_close(struct op_tick *t)
 {
     selector_guard_end(t);
-    replicas_guard_end(t);
     json_free(t->canary);
     json_free(t->ask->apex_metadata);
     json_free(t->ask->apex_selector);
     json_free(t->ask->ports);
     json_free(t->ask->primary);
     pod_list_forget(t);
-    in_place_close(t);
+    in_place_forget(t);
     strbuf_release(&t->ask->pods.kept);
     workload_metadata_release(&t->ask->metadata);
     keep_tick_release(t);
@@ -128,7 +128,8 @@ static void perform_or_give_way(struct op_tick *t, const struct ask *ask, struct
     } else {
         perform(t, ask, answer);
     }
-    if (answer->outcome == OUTCOME_GIVEN_UP && rollout_yields(r) && !t->lacked)
+    if (answer->outcome == OUTCOME_GIVEN_UP && rollout_yields(r) && !t->lacked &&
+        t->ask->wait_news == WAIT_GOES_ON)
         t->ask->gave_way = true;
 }
 
@@ -169,6 +170,7 @@ static void hear(struct op_tick *t, const struct ask *ask, const struct answer *
     record_answered(t, answer);
     tell_measured(t, ask, answer);
     explain_heard(t, ask, answer);
+    meanwhile_hear(t, ask, answer);
     if (ask->kind == ASK_TARGET && answer->outcome == OUTCOME_OK)
         t->ask->target = answer->target;
     if (answer->outcome != OUTCOME_OK || answer->primary_is_quiet)

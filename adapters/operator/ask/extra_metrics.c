@@ -60,7 +60,8 @@ static void ask_extra(struct op_tick *t, uint32_t index, enum metric_ask what)
 static bool has_time(const struct op_tick *t)
 {
     return op_now_ms(t->op) < t->until_ms && command_waiting(t->job) == NULL && !t->job->gone &&
-           !t->op->stopping && !task_is_cancelled(t->op->o.tasks);
+           t->ask->wait_news == WAIT_GOES_ON && !t->op->stopping &&
+           !task_is_cancelled(t->op->o.tasks);
 }
 
 /*

@@ -197,6 +197,8 @@ bool in_place_stop_trial(struct op_tick *t)
         if (s->pods.has.pods[SET_LEAVING] == 0 || s->pods.leaving_overdue || s->target != target ||
             t->ask->in_place->guard == GUARD_GONE || t->op->o.dry_run)
             return in_place_settle(t);
+        if (progress_is_running(s->deployment) && !in_place_report(t))
+            strbuf_clear(&t->text);
         if (!in_place_wait(t))
             break;
     }

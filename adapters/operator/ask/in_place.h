@@ -26,7 +26,7 @@ struct in_place_job {
     revision_t lacks_room;              /* a version whose extra pod was refused for too long */
     revision_t refused;                 /* a version whose release was refused */
     revision_t told_guard, told_config; /* the versions for which those warnings were sent */
-    revision_t tested_clock; /* see in_place_test_clock() */
+    revision_t tested_clock;            /* see in_place_test_clock() */
     revision_t told_queries;            /* the version that the next member is about */
     uint64_t unclear_metrics;           /* a bit for each metric whose query has had its warning */
 };
@@ -37,10 +37,6 @@ struct in_place_tick {
     enum { GUARD_UNTESTED, GUARD_WORKS, GUARD_GONE } guard;
     bool lacks_stable; /* its ReplicaSet could not be created again */
     bool knows_scalers, scales_by_memory;
-    /* For in_place_meanwhile.c: its task or 0, and the stable side as last seen. */
-    uint64_t task;
-    revision_t configs;
-    bool has_stable, keeps_stable;
 };
 
 /* ---- in_place_sets.c: reading and writing ---- */
@@ -51,10 +47,6 @@ struct in_place_job *in_place_job(struct op_tick *t);
  * look or write. NULL with t->text; if no read has failed, the Deployment is gone.
  */
 const struct replica_sets *in_place_look(struct op_tick *t);
-/* Two parts of a look. The second makes no request, and knows nothing of configs. */
-int in_place_list(struct kube_client *kube, const char *ns, const char *selector,
-                  struct replica_sets *s, struct kube_error *reterr);
-void in_place_sort(struct op_tick *t, struct replica_sets *s);
 /* Make the next look ask the API server. */
 void in_place_forget(struct op_tick *t);
 /* The pod-template-hash of a side, in the tick's arena; NULL = unknown. */
@@ -65,13 +57,6 @@ typedef void in_place_planner(struct op_tick *t, const struct replica_sets *s,
                               struct object_plan *plan);
 /* Look, plan and write, again after a conflict. False with t->text. */
 bool in_place_change(struct op_tick *t, in_place_planner *planner);
-int in_place_send(struct kube_client *kube, const struct object_write *w,
-                  struct kube_error *reterr);
-
-/* ---- in_place_meanwhile.c ---- */
-
-/* After each look: follow the Deployment while this tick waits, until it ends. */
-void in_place_meanwhile(struct op_tick *t, const struct replica_sets *s);
 
 /* ---- in_place_guard.c: what must hold before a release ---- */
 
@@ -101,6 +86,8 @@ bool in_place_note_stable(struct op_tick *t);
 bool in_place_report(struct op_tick *t);
 /* All three, after a run. It also sets the alarms. */
 void in_place_follow(struct op_tick *t);
+/* While a tick waits: trade pods, and keep the Deployment's deadline from passing. */
+void in_place_meanwhile(struct op_tick *t);
 /* Keep the newest template, which is about to become the stable one. False with t->text. */
 bool in_place_note_next(struct op_tick *t, const struct replica_sets *s);
 /* A regular tick sees this, so it needs no tick of its own. */

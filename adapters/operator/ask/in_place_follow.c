@@ -226,6 +226,14 @@ static void hurry_takeover(struct op_tick *t, const struct replica_sets *s)
     j->could_take_over = can_take_over(t, s);
 }
 
+static void watch_leaving_pods(struct op_tick *t)
+{
+    struct in_place_job *j = in_place_job(t);
+
+    if (j->leaving_due_ms != 0 && !t->ask->in_place->sets.pods.leaving_overdue)
+        set_alarm(t, &j->alarms.mend_ms, j->leaving_due_ms - op_now_ms(t->op));
+}
+
 static void set_alarms(struct op_tick *t, const struct replica_sets *s)
 {
     const bool stands_still = t->spec->suspend || t->job->rollout->release.memory.paused;
@@ -234,8 +242,30 @@ static void set_alarms(struct op_tick *t, const struct replica_sets *s)
 
     if (news != NEWS_NONE)
         set_alarm(t, &j->alarms.tick_ms, news == NEWS_FIRST_PODS ? FIRST_PODS_DELAY_MS : 0);
-    if (j->leaving_due_ms != 0 && !s->pods.leaving_overdue)
-        set_alarm(t, &j->alarms.mend_ms, j->leaving_due_ms - op_now_ms(t->op));
+    watch_leaving_pods(t);
+}
+
+void in_place_meanwhile(struct op_tick *t)
+{
+    int64_t *again_ms = &in_place_job(t)->alarms.mend_ms;
+    const struct replica_sets *s;
+    bool is_done;
+
+    if (!canary_is_installed(newest(t)) || canary_is_deleted(t->canary))
+        return;
+    *again_ms = 0;
+    in_place_forget(t);
+    if (t->ask->in_place)
+        t->ask->in_place->guard = GUARD_UNTESTED;
+    is_done = in_place_settle(t);
+    s = in_place_look(t);
+    if (s)
+        watch_leaving_pods(t);
+    if (s && progress_is_running(s->deployment))
+        is_done &= in_place_report(t);
+    plan_retry(t, !is_done || t->ask->in_place->lacks_stable);
+    if (*again_ms != 0)
+        meanwhile_look_at(t, *again_ms);
 }
 
 void in_place_follow(struct op_tick *t)

@@ -95,10 +95,10 @@ static bool accepts_false_success(struct op_tick *t, const cJSON *deployment)
                      "conditions", build_list(success, NULL), NULL);
     cJSON *patch = build_object("status", status, NULL), *answer = NULL;
     struct kube_error unused;
-    const bool accepts = kube_patch_with(t->op->o.kube, &RESOURCE_DEPLOYMENT, t->job->ns,
-                                         object_name(deployment), &options, patch, &answer,
-                                         &unused) == 0 &&
-                         stable_hash_of(answer) && json_at(answer, "status", "updatedReplicas", NULL);
+    const bool accepts =
+        kube_patch_with(t->op->o.kube, &RESOURCE_DEPLOYMENT, t->job->ns, object_name(deployment),
+                        &options, patch, &answer, &unused) == 0 &&
+        marked_hash(answer) && json_at(answer, "status", "updatedReplicas", NULL);
 
     json_free(answer);
     json_free(patch);

@@ -34,21 +34,15 @@ static bool on_set(void *list, cJSON *set)
     return true;
 }
 
-int in_place_list(struct kube_client *kube, const char *ns, const char *selector,
-                  struct replica_sets *s, struct kube_error *reterr)
-{
-    const struct kube_list_options options = {.label_selector = selector};
-
-    s->all = build_list(NULL);
-    return kube_list(kube, &RESOURCE_REPLICASET, ns, &options, on_set, s->all, NULL, reterr);
-}
-
 static bool list_sets(struct op_tick *t, struct replica_sets *s)
 {
-    const char *selector = pod_selector(t->arena, s->deployment);
+    const struct kube_list_options options = {.label_selector =
+                                                  pod_selector(t->arena, s->deployment)};
     struct kube_error error;
 
-    if (in_place_list(t->op->o.kube, t->job->ns, selector, s, &error) == 0)
+    s->all = build_list(NULL);
+    if (kube_list(t->op->o.kube, &RESOURCE_REPLICASET, t->job->ns, &options, on_set, s->all, NULL,
+                  &error) == 0)
         return true;
     t->reads.forbidden = error.reason == KUBE_FORBIDDEN;
     strbuf_addf(&t->text, "listing the ReplicaSets of %s.%s failed: %s%s", t->spec->target_name,
@@ -178,7 +172,7 @@ static void recall_room(struct op_tick *t, struct replica_sets *s)
     s->pods.lacks_room = *refused != 0 && (*refused == s->target || s->canary == NULL);
 }
 
-void in_place_sort(struct op_tick *t, struct replica_sets *s)
+static void sort_sets(struct op_tick *t, struct replica_sets *s)
 {
     struct target_seen seen = t->job->keep->seen;
     struct object_reader world;
@@ -223,10 +217,11 @@ const struct replica_sets *in_place_look(struct op_tick *t)
         }
         k->read_ms = op_now_ms(t->op);
     }
-    in_place_sort(t, &k->sets);
+    sort_sets(t, &k->sets);
     if (k->sets.canary || k->sets.pods.has.pods[SET_LEAVING] > 0)
         look_at_configs(t, &k->sets);
-    in_place_meanwhile(t, &k->sets);
+    if (sets_hold_a_push(&k->sets) && t->meanwhile.task == 0)
+        meanwhile_look_at(t, k->read_ms + FRESH_MS);
     return &k->sets;
 }
 
@@ -255,7 +250,8 @@ cJSON *in_place_side(struct op_tick *t, bool canary)
 
 /* ---- writing ---- */
 
-int in_place_send(struct kube_client *kube, const struct object_write *w, struct kube_error *reterr)
+static int send_write(struct kube_client *kube, const struct object_write *w,
+                      struct kube_error *reterr)
 {
     const struct kube_patch_options options = {.kind = KUBE_PATCH_MERGE,
                                                .subresource =
@@ -278,7 +274,7 @@ static int write_set(void *self, const struct object_write *w, struct strbuf *re
     }
     t->needs_tick = true;
     in_place_forget(t);
-    if (in_place_send(t->op->o.kube, w, &error) == 0)
+    if (send_write(t->op->o.kube, w, &error) == 0)
         return 0;
     strbuf_adds(reterr_text, error.message);
     return error.reason == KUBE_CONFLICT || error.reason == KUBE_ALREADY_EXISTS ? -EAGAIN : -EIO;

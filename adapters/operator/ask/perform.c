@@ -153,9 +153,11 @@ static void perform_outside(struct op_tick *t, const struct ask *ask, struct ans
     bool cut;
 
     t->lacked = false;
+    if (t->job->reads.target == 0) /* this may be the first tick of the process */
+        target_follow(t, &t->job->rollout->stored);
     wait_begin(t, WAIT_TO_KNOW);
     performers[ask->kind](t, ask, answer);
-    cut = wait_end(t);
+    cut = wait_end(t) || t->ask->wait_news != WAIT_GOES_ON;
     if (!cut && !(t->lacked && answer->outcome != OUTCOME_OK))
         return;
     answer->outcome = OUTCOME_GIVEN_UP;
@@ -164,7 +166,11 @@ static void perform_outside(struct op_tick *t, const struct ask *ask, struct ans
                t->job->ns, strbuf_str(&t->text));
     strbuf_clear(&t->reads.failed);
     strbuf_clear(&t->text);
-    strbuf_adds(&t->text, cut ? "ended for a person's command" : "out of memory or descriptors");
+    if (t->ask->wait_news != WAIT_GOES_ON)
+        strbuf_adds(&t->text, "ended because pods have fallen or were replaced");
+    else
+        strbuf_adds(&t->text,
+                    cut ? "ended for a person's command" : "out of memory or descriptors");
 }
 
 /* A router may rewrite its route although the canary had no users and gets none. */

@@ -80,13 +80,17 @@ bool minimum_is_given_up(const struct job *j);
 /* The deadline for the canary's pods has come. If their minimum was undone lately, give it up. */
 void minimum_is_overdue(struct op_tick *t);
 
-/* ---- by_pods_guard.c ---- */
+/* ---- hook_task.c ---- */
 
-void replicas_guard_end(struct op_tick *t);
+struct hook_call;
+struct hook_answer;
+/* Call a webhook, and wait. The texts of the answer are in the tick's arena. */
+void hook_await(struct op_tick *t, enum hook_type type, const struct hook_call *call,
+                struct hook_answer *ret_answer);
 
-/* ---- in_place_meanwhile.c ---- */
+/* ---- meanwhile.c ---- */
 
-void in_place_close(struct op_tick *t);
+void meanwhile_hear(struct op_tick *t, const struct ask *ask, const struct answer *answer);
 
 /* ---- selector_guard.c ---- */
 
@@ -95,6 +99,7 @@ void selector_guard_begin(struct op_tick *t);
 /* A rollback may come without the set-up, which begins the guard. */
 void selector_guard_before_wait(struct op_tick *t);
 void selector_guard_end(struct op_tick *t);
+void selector_guard_restore(struct op_tick *t);
 /* Call it before the target's pods stop, because the guard comes half a second after a change. */
 void selector_guard_check(struct op_tick *t);
 

@@ -2,19 +2,13 @@
  * Restores the selector of a Canary's Service while its tick is busy. A tick may wait a minute for
  * a webhook or for pods, and users must not reach the wrong pods for so long.
  *
- * The guard is a second task. The tick cancels it when it ends, so the guard may use the tick for
- * as long as it is not cancelled. The resourceVersion keeps it from overwriting the tick's writes.
+ * The tick's second task does it (meanwhile.c), at any moment of the tick. The resourceVersion
+ * keeps it from overwriting the tick's writes.
  */
 #include <stdlib.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
-
-struct guard {
-    struct controller *op;
-    struct op_tick *t;
-    char *ns, *name;
-};
 
 static bool has_wrong_selector(const struct op_tick *t, const cJSON *service)
 {
@@ -22,48 +16,41 @@ static bool has_wrong_selector(const struct op_tick *t, const cJSON *service)
            !json_equal(json_at(service, "spec", "selector", NULL), t->ask->guarded);
 }
 
-static void restore(const struct guard *g, struct feed *f, const cJSON *live)
+static void restore(struct op_tick *t, struct feed *f, const cJSON *live)
 {
     struct object_write w = {.verb = WRITE_PUT,
                              .resource = &RESOURCE_SERVICE,
-                             .ns = g->ns,
-                             .name = g->name,
+                             .ns = t->job->ns,
+                             .name = build_dup(t->decoded->objects.apex),
                              .object = build_own(build_copy(live))};
     struct kube_error unused;
     struct rewrite rewrite;
     cJSON *answer = NULL;
 
-    build_set(build_child(w.object, "spec"), "selector", build_copy(g->t->ask->guarded));
-    rewrite_begin(g->t, f, &w, live, &rewrite);
-    rewrite_blame(g->t, &rewrite, live);
-    if (kube_update(f->client, w.resource, w.object, &answer, &unused) == 0 &&
-        !task_is_cancelled(g->op->o.tasks)) {
-        rewrite_end(g->t, &rewrite, answer);
-        cluster_answered(g->t, f, g->ns, g->name, answer);
+    build_set(build_child(w.object, "spec"), "selector", build_copy(t->ask->guarded));
+    rewrite_begin(t, f, &w, live, &rewrite);
+    rewrite_blame(t, &rewrite, live);
+    if (kube_update(f->client, w.resource, w.object, &answer, &unused) == 0) {
+        rewrite_end(t, &rewrite, answer);
+        cluster_answered(t, f, w.ns, w.name, answer);
     }
     json_free(answer);
     json_free(w.object);
+    free(w.name);
 }
 
-/* If this fails, the TICK_MEND after the busy tick does it. */
-static void run_guard(void *arg)
+void selector_guard_restore(struct op_tick *t)
 {
-    struct guard *g = arg;
-    struct controller *o = g->op;
-    struct feed *f = feed_find(o, &RESOURCE_SERVICE, false, NULL);
+    struct feed *f = feed_find(t->op, &RESOURCE_SERVICE, false, NULL);
     struct kube_error unused;
     cJSON *live = NULL;
 
-    if (f != NULL && !task_is_cancelled(o->o.tasks))
-        (void)kube_get(f->client, &RESOURCE_SERVICE, g->ns, g->name, &live, &unused);
-    if (!task_is_cancelled(o->o.tasks) && has_wrong_selector(g->t, live))
-        restore(g, f, live);
+    if (f != NULL && t->ask->guarded != NULL)
+        (void)kube_get(f->client, &RESOURCE_SERVICE, t->job->ns, t->decoded->objects.apex, &live,
+                       &unused);
+    if (has_wrong_selector(t, live))
+        restore(t, f, live);
     json_free(live);
-    free(g->ns);
-    free(g->name);
-    free(g);
-    o->ask->guards--;
-    cond_notify(o->o.tasks, &o->wake);
 }
 
 static bool cache_shows_wrong_selector(struct op_tick *t)
@@ -87,23 +74,10 @@ void selector_guard_check(struct op_tick *t)
         perform_apex(t, NULL, &unused);
 }
 
-void selector_guard_wake(struct job *j)
+void selector_guard_wake(struct op_tick *t)
 {
-    struct op_tick *t = j->ask->guarding;
-    struct guard *g = t && cache_shows_wrong_selector(t) ? malloc(sizeof(*g)) : NULL;
-
-    if (g == NULL)
-        return;
-    *g = (struct guard){j->op, t, build_dup(j->ns), build_dup(t->decoded->objects.apex)};
-    task_cancel(j->op->o.tasks, t->ask->guard);
-    t->ask->guard = task_spawn(j->op->o.tasks, run_guard, g);
-    if (t->ask->guard != 0) {
-        j->op->ask->guards++;
-        return;
-    }
-    free(g->ns);
-    free(g->name);
-    free(g);
+    t->meanwhile.selector_is_due = cache_shows_wrong_selector(t);
+    t->op->hurried |= t->meanwhile.selector_is_due;
 }
 
 void selector_guard_begin(struct op_tick *t)
@@ -114,7 +88,6 @@ void selector_guard_begin(struct op_tick *t)
         return;
     t->ask->guarded =
         build_copy(t->ask->apex_selector ? t->ask->apex_selector : t->ask->metadata.to_primary);
-    t->job->ask->guarding = t;
 }
 
 static bool knows_selectors(struct op_tick *t)
@@ -147,10 +120,7 @@ void selector_guard_before_wait(struct op_tick *t)
 
 void selector_guard_end(struct op_tick *t)
 {
-    if (t->job->ask->guarding != t)
-        return;
-    task_cancel(t->op->o.tasks, t->ask->guard);
     json_free(t->ask->guarded);
     t->ask->guarded = NULL;
-    t->job->ask->guarding = NULL;
+    tick_take_back(t); /* a write of the old selector may be on its way */
 }

@@ -62,7 +62,8 @@ static bool always_watch(const struct op_tick *t, const struct status *status)
     .scale_up = by_routes_scale_up, .scale_up_again = by_routes_scale, .promoted = nothing,        \
     .ended = nothing_to_end, .is_unreachable = always_reachable, .split = no_split,                \
     .trade = no_trade, .primary_has_scaler = no_scaler, .watches_target = no_watch,                \
-    .watch_more = nothing, .follow = by_routes_follow, .trim = nothing, .hold = nothing
+    .watch_more = nothing, .follow = by_routes_follow, .meanwhile = by_routes_follow,              \
+    .trim = nothing, .hold = nothing
 
 static const struct shifting by_routes = {BY_ROUTES, .write = by_routes_write,
                                           .read_selector = nothing};
@@ -90,6 +91,7 @@ static const struct shifting by_pods = {
     .watches_target = no_watch,
     .watch_more = by_pods_watch_primary,
     .follow = by_pods_follow,
+    .meanwhile = by_pods_follow,
     .trim = nothing,
     .hold = nothing,
 };
@@ -115,6 +117,7 @@ static const struct shifting worker = {
     .watches_target = worker_watches_target,
     .watch_more = worker_watch_more,
     .follow = worker_follow,
+    .meanwhile = worker_follow,
     .trim = worker_trim,
     .hold = worker_hold,
 };
@@ -123,7 +126,8 @@ static const struct shifting worker = {
     .asks = in_place_asks, .sizes_sides = true, .selects_hash = true, .holds_pushes = true,        \
     .side = in_place_side, .canary_ready = in_place_canary_ready, .get = in_place_get,             \
     .read_selector = nothing, .primary_has_scaler = no_scaler, .watches_target = always_watch,     \
-    .watch_more = nothing, .follow = nothing, .trim = nothing, .hold = in_place_follow
+    .watch_more = nothing, .follow = nothing, .meanwhile = in_place_meanwhile, .trim = nothing,    \
+    .hold = in_place_follow
 
 static const struct shifting in_place = {IN_PLACE, .has_service = true};
 static const struct shifting worker_in_place = {IN_PLACE};

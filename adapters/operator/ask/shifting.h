@@ -67,6 +67,8 @@ struct shifting {
     void (*watch_more)(struct op_tick *t);
     /* Such a change has come: give both sides the pods that they should have now. */
     void (*follow)(struct op_tick *t);
+    /* The same while a tick waits for a webhook or a metric server (meanwhile.c). */
+    void (*meanwhile)(struct op_tick *t);
     /* In any phase, stop the pods that a sync or a freed autoscaler has added. */
     void (*trim)(struct op_tick *t);
     /* After a run of any kind: stop a rejected or paused worker, or size the ReplicaSets. */

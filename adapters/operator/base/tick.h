@@ -37,7 +37,7 @@ struct controller {
     const char *api_servers[3]; /* addresses of API servers, which texts may show in full */
     struct cond wake;           /* notified when the scheduler has something to do */
     bool stopping;
-    bool hurried;   /* a person's command may have to end a wait */
+    bool hurried;   /* a wait may have to end, or needs its second task */
     size_t waiting; /* how many Canaries wait for a webhook or a chat */
     struct tell_op *tell;
     struct ask_op *ask;
@@ -103,6 +103,7 @@ struct job {
     struct rollout *rollout; /* as the last tick left it */
     struct job_spec *spec;   /* NULL at rest */
     struct queued_command *commands; /* commands, in the order in which they came */
+    struct op_tick *tick;            /* the one under way, or NULL */
     enum job_wait waits;
     bool cut;              /* the wait was ended early, for a command */
     int64_t wait_until_ms; /* the wait ends at this time at the latest */
@@ -134,6 +135,14 @@ static inline int64_t earlier(int64_t a, int64_t b)
 
 /* ---- a tick under way, or the sync of one Canary ---- */
 
+/* The second task of a tick, which looks after the users while the tick waits (ask/meanwhile.c). */
+struct meanwhile {
+    uint64_t task;        /* 0 = none runs */
+    int64_t pods_ms;      /* when to look at the pods; INT64_MAX = there is no need */
+    bool selector_is_due; /* the Service has a wrong one */
+    bool is_lent;         /* see tick_lend() */
+};
+
 struct op_tick {
     struct controller *op;
     struct job *job;
@@ -161,6 +170,7 @@ struct op_tick {
     struct http_client web; /* hooks, metrics, chat */
     bool lacked;            /* a request by `web` failed for lack of memory or descriptors */
     int64_t until_ms;       /* waits end at this time; 0 = they have no end */
+    struct meanwhile meanwhile;
     struct tell_tick *tell;
     struct keep_tick *keep;
     struct ask_tick *ask;

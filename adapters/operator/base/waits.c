@@ -7,16 +7,50 @@
 
 #include "adapters/operator/base/waits.h"
 
+/* ---- the second task ---- */
+
+/* Its own waits lie within the tick's, so they are not counted again. */
+static bool is_second_task(const struct op_tick *t)
+{
+    return t->meanwhile.task != 0 && t->meanwhile.task == task_self(t->op->o.tasks);
+}
+
+void tick_lend(struct op_tick *t)
+{
+    t->meanwhile.is_lent = true;
+    if (t->meanwhile.pods_ms != INT64_MAX)
+        wait_hurry(t->job);
+}
+
+void tick_take_back(struct op_tick *t)
+{
+    const uint64_t task = t->meanwhile.task;
+
+    if (is_second_task(t))
+        return;
+    t->meanwhile.is_lent = false;
+    if (task != 0 && task_join(t->op->o.tasks, task, INT64_MAX) != 0)
+        task_stop(t->op->o.tasks, task);
+}
+
 /* ---- requests ---- */
+
+bool request_has_lacked(int code)
+{
+    return code == -ENOMEM || code == -EMFILE || code == -ENFILE;
+}
 
 static int request(void *self, const struct http_request *req, struct http_response *ret_response)
 {
     struct op_tick *t = self;
     const struct http_client *web = t->op->o.web;
-    int code = web->perform(web->self, req, ret_response);
+    int code;
 
-    if (code == -ENOMEM || code == -EMFILE || code == -ENFILE)
-        t->lacked = true;
+    if (t->job->waits == WAIT_TO_KNOW && !is_second_task(t))
+        tick_lend(t);
+    code = web->perform(web->self, req, ret_response);
+    tick_take_back(t);
+    t->lacked |= request_has_lacked(code);
     return code;
 }
 
@@ -29,14 +63,14 @@ void web_open(struct op_tick *t)
 
 void tick_waits(struct op_tick *t)
 {
-    t->op->waiting++;
+    t->op->waiting += !is_second_task(t);
     cond_notify(t->op->o.tasks, &t->op->wake);
 }
 
 /* More ticks than ticks_max may run until this one ends. */
 void tick_goes_on(struct op_tick *t)
 {
-    t->op->waiting--;
+    t->op->waiting -= !is_second_task(t);
 }
 
 /* ---- a person's command comes first ---- */
@@ -71,6 +105,8 @@ void wait_begin(struct op_tick *t, enum job_wait what)
 {
     struct job *j = t->job;
 
+    if (is_second_task(t))
+        return;
     assert(j->waits == WAIT_NONE); /* a task waits for one thing at a time */
     j->waits = what;
     j->wait_until_ms = t->until_ms ? t->until_ms : INT64_MAX;
@@ -85,6 +121,8 @@ bool wait_end(struct op_tick *t)
     struct job *j = t->job;
     bool was_cut = j->cut;
 
+    if (is_second_task(t))
+        return false;
     j->waits = WAIT_NONE;
     j->cut = false;
     if (was_cut)

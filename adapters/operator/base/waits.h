@@ -10,6 +10,14 @@
 
 /* Set up t->web, which sends the tick's requests to servers outside of the cluster. */
 void web_open(struct op_tick *t);
+/* Has a request failed for lack of memory or descriptors? */
+bool request_has_lacked(int code);
+/*
+ * Between these two, the tick only waits, and its second task may use all of it. The second call
+ * returns when that task has ended. t->web makes both calls for a WAIT_TO_KNOW.
+ */
+void tick_lend(struct op_tick *t);
+void tick_take_back(struct op_tick *t);
 /* A person's command may end the wait between these two. Then wait_end returns true. */
 void wait_begin(struct op_tick *t, enum job_wait what);
 bool wait_end(struct op_tick *t);

@@ -514,6 +514,7 @@ int64_t waits_cut(struct controller *o, int64_t now_ms)
             cut(j);
         else if (due < next)
             next = due;
+        next = earlier(next, meanwhile_run_due(j, now_ms));
     }
     o->hurried = next != INT64_MAX;
     return next;

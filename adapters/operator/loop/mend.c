@@ -24,7 +24,8 @@ static void mend_soon(struct job *j)
     j->loop->mend.due_ms = now;
     j->loop->mend.first_look &= !j->loaded;
     job_place(j);
-    selector_guard_wake(j);
+    if (j->tick)
+        selector_guard_wake(j->tick);
 }
 
 static void react_soon(struct job *j)
@@ -32,7 +33,8 @@ static void react_soon(struct job *j)
     job_rouse(j, op_now_ms(j->op));
     j->loop->mend.reacts = true;
     job_place(j);
-    replicas_guard_wake(j);
+    if (j->tick)
+        meanwhile_look_at(j->tick, op_now_ms(j->op));
 }
 
 static int64_t gathered_ms(const struct foreign_changes *changes)
@@ -52,9 +54,10 @@ int64_t mend_look(struct controller *o, int64_t now)
 void react_run(struct job *j, bool before_tick)
 {
     j->loop->mend.reacts = false;
-    if (!before_tick && !j->gone && j->loop->state != JOB_CHANGED &&
+    if ((!before_tick || j->ask->users_must_move) && !j->gone && j->loop->state != JOB_CHANGED &&
         j->loop->finalize_ms == INT64_MAX)
         (void)job_tick(j, TICK_REACT);
+    j->ask->users_must_move = false;
 }
 
 /*

@@ -213,6 +213,7 @@ static void job_free(struct job *j)
     free(j->loop->service_name);
     json_free(j->loop->last);
     keep_job_release(j);
+    hook_cancel_left(j);
     claims_forget(j);
     undone_forget(j);
     pods_seen_forget(j);

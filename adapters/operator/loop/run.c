@@ -251,7 +251,10 @@ bool job_tick(struct job *j, enum tick_kind kind)
     } else if (code != 0) {
         end_unread(j);
     } else {
+        j->tick = t;
         rests = run_once(t, kind);
+        j->tick = NULL;
+        tick_take_back(t);
         if (!t->refused && !t->obstacle)
             in_sync_keep(t);
         else if (in_sync_refuse(t) != 0)
@@ -260,7 +263,7 @@ bool job_tick(struct job *j, enum tick_kind kind)
         j->loop->left_overs = t->reads.met_left_over ? count_up(j->loop->left_overs) : 0;
         shifting_of(t)->hold(t);
         target_follow(t, &j->rollout->stored);
-        j->loop->mend.reacts |= t->ask->pod_list.is_outdated;
+        j->loop->mend.reacts |= t->ask->pod_list.is_outdated || t->ask->wait_news != WAIT_GOES_ON;
         if (kind != TICK_REACT)
             count_tick(t);
     }

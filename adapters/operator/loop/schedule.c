@@ -315,6 +315,8 @@ static void cancel_work(struct controller *o)
 {
     for (const struct job *j = o->loop->queue.running; j; j = j->loop->running_next)
         task_cancel(o->o.tasks, j->loop->task);
+    for (size_t i = 0; i < o->jobs.count; i++)
+        hook_cancel_left(o->jobs.items[i]);
     event_queue_cancel(o);
     alert_queue_cancel(o);
 }
@@ -331,7 +333,7 @@ static void wind_up(struct controller *o)
     cancel_work(o);
     feeds_stop(o);
     while (o->loop->queue.running_count > 0 || !feeds_ended(o) || event_queue_is_busy(o) ||
-           alert_queue_is_busy(o) || o->ask->guards > 0) {
+           alert_queue_is_busy(o) || o->ask->calls > 0) {
         if (cond_wait(o->o.tasks, &o->wake, 1000) == -ECANCELED)
             break;
         feeds_stop(o); /* a tick may have started another watch since */

@@ -1,0 +1,132 @@
+/*
+ * A webhook is called by a task of its own, so that the call can go on when the tick ends for the
+ * sake of its users (meanwhile.c). The Canary's next webhook waits for such a call. So a migration
+ * finishes, and two load tests never overlap.
+ */
+#include "adapters/hook/hook.h"
+#include "adapters/operator/ask/perform.h"
+
+struct hook_task {
+    struct arena *arena; /* holds this struct and all that it points to */
+    int owners;          /* the task and the tick; the last one frees it */
+    struct controller *op;
+    struct hook_call call;
+    struct hook_answer answer;
+    bool lacked;
+};
+
+static void let_go(struct hook_task *h)
+{
+    if (--h->owners == 0)
+        arena_free(h->arena);
+}
+
+static int request(void *self, const struct http_request *req, struct http_response *ret_response)
+{
+    struct hook_task *h = self;
+    const struct http_client *web = h->op->o.web;
+    const int code = web->perform(web->self, req, ret_response);
+
+    h->lacked |= request_has_lacked(code);
+    return code;
+}
+
+static void run_call(void *arg)
+{
+    struct hook_task *h = arg;
+    struct controller *o = h->op;
+
+    if (!task_is_cancelled(o->o.tasks))
+        hook_perform(&h->call, &(struct http_client){.self = h, .perform = request}, o->o.clock,
+                     h->arena, &h->answer);
+    let_go(h);
+    o->ask->calls--;
+    cond_notify(o->o.tasks, &o->wake);
+}
+
+static const char *copy_of(struct arena *arena, const char *text)
+{
+    const char *copy = text ? arena_strdup(arena, text) : NULL;
+
+    return copy ? copy : "";
+}
+
+/* Returns the task, or 0 when memory is out. */
+static uint64_t begin_call(struct controller *o, const struct hook_call *call,
+                           struct hook_task **ret_task)
+{
+    struct arena *arena = arena_new(0);
+    struct hook_task *h = arena ? arena_alloc(arena, sizeof *h) : NULL;
+    uint64_t task = 0;
+
+    if (h) {
+        *h = (struct hook_task){.arena = arena, .owners = 2, .op = o, .call = *call};
+        h->call.url = copy_of(arena, call->url);
+        h->call.timeout = copy_of(arena, call->timeout);
+        h->call.body = copy_of(arena, call->body);
+        task = arena_failed(arena) ? 0 : task_spawn(o->o.tasks, run_call, h);
+    }
+    if (task == 0) {
+        arena_free(arena);
+        return 0;
+    }
+    o->ask->calls++;
+    *ret_task = h;
+    return task;
+}
+
+/* False if the wait was ended. */
+static bool wait_for(struct op_tick *t, uint64_t task)
+{
+    int code;
+
+    tick_lend(t);
+    code = task_join(t->op->o.tasks, task, INT64_MAX);
+    tick_take_back(t);
+    return code == 0 && t->ask->wait_news == WAIT_GOES_ON;
+}
+
+/* A test of pods that are replaced is of no use. But a pre-rollout hook may be a migration. */
+static bool goes_on(const struct op_tick *t, enum hook_type type)
+{
+    if (t->op->stopping)
+        return false;
+    return t->ask->wait_news == WAIT_PODS_FALLEN ||
+           (t->ask->wait_news == WAIT_PODS_REPLACED && type == HOOK_PRE_ROLLOUT);
+}
+
+void hook_cancel_left(struct job *j)
+{
+    if (j->ask->left_call != 0)
+        task_cancel(j->op->o.tasks, j->ask->left_call);
+    j->ask->left_call = 0;
+}
+
+void hook_await(struct op_tick *t, enum hook_type type, const struct hook_call *call,
+                struct hook_answer *ret_answer)
+{
+    uint64_t *left = &t->job->ask->left_call, task;
+    struct hook_task *h;
+
+    *ret_answer = (struct hook_answer){.text = "the call was given up", .body = ""};
+    if (t->kind == TICK_COMMAND) /* a person waits for no webhook */
+        hook_cancel_left(t->job);
+    if (*left != 0 && !wait_for(t, *left))
+        return;
+    *left = 0;
+    task = begin_call(t->op, call, &h);
+    t->lacked = task == 0;
+    if (task == 0)
+        return;
+    if (wait_for(t, task)) {
+        *ret_answer = h->answer;
+        ret_answer->text = copy_of(t->arena, h->answer.text);
+        ret_answer->body = copy_of(t->arena, h->answer.body);
+        t->lacked = h->lacked;
+    } else if (goes_on(t, type)) {
+        *left = task;
+    } else {
+        task_stop(t->op->o.tasks, task);
+    }
+    let_go(h);
+}
