@@ -140,6 +140,7 @@ enum drift {
     DRIFT_OTHER_SERVES,  /* the status calls the target promoted, and it is not stable */
     DRIFT_OTHER_CONFIGS, /* the target is reverted, but its configs are not those of the primary */
     DRIFT_SAME_VERSION,  /* the target and its configs are both back at those of the primary */
+    DRIFT_LET_THROUGH,   /* during the analysis, the target has become stable without a promotion */
 };
 
 /* Borrowed for the step. Fields that the ask does not name are ignored. */
@@ -182,6 +183,8 @@ struct answer {
     bool spares_users;
     /* ASK_CANARY_READY in a promotion by pods: the canary holds the room that the primary needs. */
     bool blocks_primary;
+    bool target_paused; /* ASK_LOAD in place: the Deployment is paused */
+    /* ASK_ROUTES_GET: the weights. ASK_CANARY_READY in place: the ready pods, for explanations. */
     int32_t primary, canary;
     double value;         /* metric: rate in percent, duration in milliseconds, else as queried */
     double primary_value; /* the same of the primary, in the same window */

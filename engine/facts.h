@@ -17,7 +17,8 @@ enum fact {
 
     /* What people had asked for by then. */
     F_SUSPEND = 1 << 12,
-    F_COMMAND = 1 << 13, /* a person's command, a pause or an unfinished rollback */
+    F_COMMAND = 1 << 13,       /* a person's command, a pause or an unfinished rollback */
+    F_TARGET_PAUSED = 1 << 14, /* in place, `kubectl rollout pause` holds the release */
 
     /* The kind of tick. */
     F_UNCHECKED = 1 << 16,    /* TICK_UNCHECKED: the tick ends before the cluster is touched */

@@ -139,7 +139,8 @@ bool member_waits_for_person(const struct fleet_member *m)
 {
     uint8_t wait = m->rollout->release.waiting.what;
 
-    if (wait == FOR_SPEC || wait == FOR_TARGET || m->rollout->release.waiting.alerted)
+    if (wait == FOR_SPEC || wait == FOR_TARGET || wait == FOR_UNPAUSE ||
+        m->rollout->release.waiting.alerted)
         return true;
     if (member_is(m, F_INITIALISING)) /* an installation may never end */
         return true;

@@ -169,7 +169,7 @@ enum kept_off in_place_kept_off(const struct spec *s, const struct status *statu
 
     if (m->kept_off != KEPT_UNKNOWN || status->phase == PHASE_TERMINATING)
         return (enum kept_off)m->kept_off;
-    if (m->paused || s->suspend)
+    if (m->paused || s->suspend || wait == FOR_UNPAUSE)
         return KEPT_PAUSED;
     if (status->phase == PHASE_WAITING)
         return wait == FOR_WINDOW || wait == FOR_TURN ? KEPT_NOTHING : KEPT_WAITING;

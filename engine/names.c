@@ -204,6 +204,7 @@ static const struct {
     [ALERT_NEW_REVISION] = {"NEWREV", ALERT_INFO, true},
     [ALERT_DONE] = {"DONE", ALERT_INFO, false},
     [ALERT_SKIPPED] = {"SKIPPED", ALERT_INFO, false},
+    [ALERT_LET_THROUGH] = {"LET_THROUGH", ALERT_WARN, false},
     [ALERT_THRESHOLD] = {"THRESHOLD", ALERT_ERROR, false},
     [ALERT_MANUAL] = {"MANUAL", ALERT_WARN, false},
     [ALERT_PROMOTION_FAILED] = {"PROMO_FAILED", ALERT_ERROR, false},

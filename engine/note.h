@@ -165,6 +165,7 @@ enum alert_id {
     ALERT_WAIT_LATE,
     ALERT_MANUAL_STEP,
     ALERT_DISASTER,
+    ALERT_LET_THROUGH,
     ALERT_ID_COUNT
 };
 const char *alert_severity_name(enum alert_severity s); /* "info", "warn", "error" */
@@ -197,6 +198,7 @@ enum refusal {
     REFUSED_CHANGED,    /* the target has changed since the command was given */
     REFUSED_AT_REST,    /* no rollout begins while it is paused */
     REFUSED_NO_MANUAL_STEP,
+    REFUSED_TARGET_PAUSED,
 };
 
 /* EVENT_RAW: note.detail says which words stand before the error. */

@@ -47,7 +47,8 @@ const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unkn
     X(RETRY,       "retry",      "a retry, because its version was aborted", "run coalmine retry, or push another version") \
     X(APPROVAL,    "approval",   "an approval of its step", "run coalmine approve") \
     X(OLD_ERRORS,  "old-errors", "the last version's requests to leave the window of its metrics", "coalmine promote skips the analysis") \
-    X(REPLICAS,    "replicas",   "its Deployment, which is scaled to zero", "the version is judged when the Deployment has pods again")
+    X(REPLICAS,    "replicas",   "its Deployment, which is scaled to zero", "the version is judged when the Deployment has pods again") \
+    X(UNPAUSE,     "unpause",    "its Deployment, which is paused", "run kubectl rollout resume, or coalmine abort")
 /* clang-format on */
 
 enum release_wait {

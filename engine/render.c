@@ -136,6 +136,7 @@ static const char *const alert_texts[ALERT_ID_COUNT] = {
     [ALERT_INITIALIZED] = "New %K detected, initialization completed.",
     [ALERT_NEW_REVISION] = "New revision detected, progressing canary analysis.",
     [ALERT_DONE] = "Canary analysis completed successfully, promotion finished.",
+    [ALERT_LET_THROUGH] = "The new version has rolled out without a verdict.",
     [ALERT_SKIPPED] = "Canary analysis was skipped, promotion finished.",
     [ALERT_THRESHOLD] = "Failed checks threshold reached %a",
     [ALERT_MANUAL] = "Rolling back manual webhook invoked",
@@ -295,6 +296,8 @@ static const char *const refusal_texts[] = {
     [REFUSED_ROLLBACK] = "Too late to %c %N: it is being rolled back",
     [REFUSED_PROMOTED] = "Too late to %c %N: the new revision has been promoted",
     [REFUSED_CHANGED] = "Did not %c %N: its target has changed since",
+    [REFUSED_TARGET_PAUSED] =
+        "Cannot %c %N while its Deployment is paused; run kubectl rollout resume",
     [REFUSED_AT_REST] = "Nothing to %c: %N is paused, and no rollout begins before it is resumed",
     [REFUSED_NO_MANUAL_STEP] = "Nothing to %c: %N does not wait at a manual step",
 };
@@ -310,7 +313,7 @@ static const char *event_text(const struct spec *spec, const struct note *n)
         if (in_place_texts[i].id == n->id)
             return in_place_texts[i].text;
     }
-    if (n->id == EVENT_COMMAND_REFUSED && n->detail <= REFUSED_NO_MANUAL_STEP)
+    if (n->id == EVENT_COMMAND_REFUSED && n->detail < sizeof refusal_texts / sizeof *refusal_texts)
         return refusal_texts[n->detail];
     if (n->id == EVENT_RAW && n->detail == RAW_SYNC_FAILED)
         return sync_failed;

@@ -242,6 +242,7 @@ static const struct field answer_fields[] = {
     FIELD(struct answer, drift),
     FIELD(struct answer, spares_users),
     FIELD(struct answer, blocks_primary),
+    FIELD(struct answer, target_paused),
     FIELD(struct answer, ready_pods),
     FIELD(struct answer, lack),
     FIELD(struct answer, can_serve),

@@ -153,6 +153,8 @@ bool ask_is_effect(enum ask_kind k)
 /* What a play knows without being told: its own status and routes, and effects that worked. */
 static bool goes_without_saying(const struct ask *ask, const struct answer *answer)
 {
+    if (answer->target_paused)
+        return false;
     return answer->outcome == OUTCOME_OK && (ask_is_effect((enum ask_kind)ask->kind) ||
                                              ask->kind == ASK_LOAD || ask->kind == ASK_ROUTES_GET);
 }
@@ -169,6 +171,7 @@ static bool is_known(const struct release *r, const struct ask *ask, const struc
            was->ready_pods == answer->ready_pods && was->recreates == answer->recreates &&
            was->crashes == answer->crashes && was->old_errors == answer->old_errors &&
            was->too_soon == answer->too_soon && was->spares_users == answer->spares_users &&
+           was->primary == answer->primary && was->canary == answer->canary &&
            was->blocks_primary == answer->blocks_primary && was->images == answer->images;
 }
 

@@ -245,7 +245,10 @@ static void add_revisions(struct player *p, struct answer *a)
 static bool own_answer(struct player *p, const struct ask *ask, struct answer *a)
 {
     if (ask->kind == ASK_LOAD) {
+        const struct answer *then = p->how->as_recorded ? NULL : recorded_answer(p, ask);
+
         a->status = &p->rollout.stored;
+        a->target_paused = then && then->target_paused;
     } else if (ask->kind == ASK_ROUTES_GET) {
         a->primary = p->primary;
         a->canary = p->canary;

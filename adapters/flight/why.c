@@ -721,6 +721,28 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
     }
 }
 
+/* In place, the pods that last served. In an outage they differ from the step's. Zero = unknown. */
+static struct pod_split counted_pods(const struct explaining *e)
+{
+    for (uint32_t i = e->release->heard_count; i > 0; i--) {
+        const struct heard *h = &e->release->heard[i - 1];
+
+        if (h->kind == ASK_CANARY_READY && h->answer.canary > 0 && h->answer.primary >= 0)
+            return (struct pod_split){.canary = h->answer.canary, .primary = h->answer.primary};
+    }
+    return (struct pod_split){0};
+}
+
+/* NULL unless it was rolled back, and its pods were counted. */
+static const char *counted_share(const struct explaining *e)
+{
+    const struct pod_split pods = counted_pods(e);
+
+    if (pods.canary == 0 || e->why->ending != ENDING_ROLLED_BACK || e->why->is_late)
+        return NULL;
+    return pod_split_words(e->arena, pods);
+}
+
 static const char *sentence(struct explaining *e, bool cause_only)
 {
     static const char *const endings[] = {
@@ -734,12 +756,14 @@ static const char *sentence(struct explaining *e, bool cause_only)
     };
     const struct why *w = e->why;
     struct strbuf out = STRBUF_INIT;
-    const char *text;
+    const char *counted = counted_share(e), *text;
 
     strbuf_addf(&out, "%s.%s %s", w->name, w->ns,
                 w->is_late ? "missed the deadline of its promotion" : endings[w->ending]);
-    if (e->weight > 0 && (w->ending == ENDING_ROLLED_BACK || w->ending == ENDING_NONE) && e->spec &&
-        spec_strategy(e->spec) == STRATEGY_CANARY && !w->is_late)
+    if (counted)
+        strbuf_addf(&out, " at %s", counted);
+    else if (e->weight > 0 && (w->ending == ENDING_ROLLED_BACK || w->ending == ENDING_NONE) &&
+             e->spec && spec_strategy(e->spec) == STRATEGY_CANARY && !w->is_late)
         strbuf_addf(&out, " at %s%s", why_share(e, e->weight),
                     share_of_pods(e, e->weight) ? "" : " of the traffic");
     if (e->in_watch && (w->ending == ENDING_ROLLED_BACK || w->ending == ENDING_NONE))
@@ -895,6 +919,8 @@ struct why *why_explain(const struct release *release, const struct why_about *a
         w->pods_max = share_of_pods(&e, e.weight);
     }
     w->is_late = w->ending == ENDING_ROLLED_BACK && played.status.stage == RELEASE_PROMOTION_LATE;
+    if (counted_share(&e) && pod_split_percent(counted_pods(&e)) > w->weight_max)
+        w->pods_max = counted_share(&e);
     add_earlier(&e, about);
     settle_cause(&e);
     say_values(&e);

@@ -159,3 +159,40 @@ const char *marked_hash(const cJSON *deployment)
 
     return *mark && strcmp(mark, "off") != 0 ? mark : NULL;
 }
+
+bool deployment_is_paused(const cJSON *deployment)
+{
+    return json_bool(json_get(deployment, "spec"), "paused", false);
+}
+
+const char *deployment_left_paused(const cJSON *deployment)
+{
+    const cJSON *labels = json_at(deployment, "metadata", "labels", NULL);
+
+    return deployment_is_paused(deployment) ? json_str(labels, HELD_LABEL) : NULL;
+}
+
+static void drop_reloader_variables(cJSON *container)
+{
+    static const char prefix[] = "STAKATER_";
+    cJSON *env = json_get(container, "env");
+
+    for (cJSON *variable = env ? env->child : NULL, *next; variable; variable = next) {
+        next = variable->next;
+        if (strncmp(json_text(variable, "name"), prefix, strlen(prefix)) == 0)
+            json_free(cJSON_DetachItemViaPointer(env, variable));
+    }
+    if (json_count(env) == 0)
+        json_remove(container, "env");
+}
+
+cJSON *pod_spec_without_stamps(const cJSON *workload)
+{
+    cJSON *spec = build_copy(json_at(workload, "spec", "template", "spec", NULL)), *container;
+
+    cJSON_ArrayForEach(container, json_get(spec, "containers"))
+    {
+        drop_reloader_variables(container);
+    }
+    return spec;
+}

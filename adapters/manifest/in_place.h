@@ -19,11 +19,23 @@
 #define RESTORED_LABEL "coalmine.dev/restored"
 /* On a Deployment that was paused when its Canary went. A policy resumes it at the next push. */
 #define HELD_LABEL "coalmine.dev/held"
+/* Its value if the version has changed an image. Then a new stamp is no push. Otherwise "true". */
+#define HELD_IMAGE "image"
+/* On a ReplicaSet whose version must not roll out when the Canary goes: "rejected" or "gated". */
+#define KEPT_OFF_LABEL "coalmine.dev/kept-off"
 /* The admission policies let writes of this field manager pass. */
 #define IN_PLACE_MANAGER "coalmine-in-place"
 
 /* The hash in a Deployment's STABLE_ANNOTATION. NULL if nothing holds it. */
 const char *marked_hash(const cJSON *deployment);
+bool deployment_is_paused(const cJSON *deployment);
+/* The value of HELD_LABEL, if a deleted Canary has left this Deployment paused; else NULL. */
+const char *deployment_left_paused(const cJSON *deployment);
+/*
+ * The spec of a workload's pods without their stamps; the caller frees it. Stamps are what charts
+ * and reloaders change to restart pods: annotations, labels, and Reloader's variables.
+ */
+cJSON *pod_spec_without_stamps(const cJSON *workload);
 
 /* Does the annotation of this Canary say "true"? */
 bool canary_asks_in_place(const cJSON *canary);

@@ -87,3 +87,23 @@ void progress_plan_verdict(const cJSON *deployment, int64_t now_ms, const char *
         plan_condition(deployment, now_ms, true, build_strf(VERDICT " this version: %s", why),
                        plan);
 }
+
+void progress_plan_left(const cJSON *deployment, struct object_plan *plan)
+{
+    cJSON *status = build_object(
+        "conditions", build_copy(json_at(deployment, "status", "conditions", NULL)), NULL);
+    cJSON *condition = condition_find(status, "Progressing");
+
+    if (condition == NULL) {
+        json_free(status);
+        return;
+    }
+    build_set(condition, "message",
+              build_strf("Coalmine paused this Deployment when its Canary was deleted, because its "
+                         "version was not promoted. Deploy another version, or release this one "
+                         "with: kubectl -n %s rollout resume deploy/%s",
+                         plan->ns, object_name(deployment)));
+    plan_write(plan, WRITE_PATCH, &RESOURCE_DEPLOYMENT, object_name(deployment),
+               patch_of(deployment, "status", status),
+               "updating the status of %s.%s failed: ", object_name(deployment), plan->ns);
+}

@@ -82,8 +82,50 @@ static const cJSON *find_newest(struct replica_sets *s)
     return newest;
 }
 
-static void name_revisions(const struct workload_request *q, struct replica_sets *s)
+static void revision_of(struct workload *p, const cJSON *set, char ret_hash[WORKLOAD_HASH_SIZE])
 {
+    cJSON *bare = bare_of(set);
+
+    revision_hash(p, bare, ret_hash);
+    json_free(bare);
+}
+
+static const cJSON *find_applied(struct workload *p, const struct replica_sets *s,
+                                 revision_t applied)
+{
+    const bool matters = s->kept_off == KEPT_REJECTED || s->kept_off == KEPT_GATED;
+    char hash[WORKLOAD_HASH_SIZE];
+
+    if (s->target == applied)
+        return s->newest;
+    for (const cJSON *set = s->all->child; set && matters; set = set->next) {
+        revision_of(p, set, hash);
+        if (text_revision(hash) == applied)
+            return set;
+    }
+    return NULL;
+}
+
+static const cJSON *find_serving(const struct replica_sets *s)
+{
+    const cJSON *serving = NULL;
+
+    if (*mark_of(s->deployment) || !deployment_is_paused(s->deployment))
+        return NULL;
+    for (const cJSON *set = s->all->child; set; set = set->next) {
+        if (replicas_of(set) == 0)
+            continue;
+        if (serving || set == s->newest)
+            return NULL;
+        serving = set;
+    }
+    return serving;
+}
+
+static void name_revisions(const struct workload_request *q, const struct status *status,
+                           struct replica_sets *s)
+{
+    const cJSON *stable = s->serving ? s->serving : s->stable;
     struct object_plan unused;
     struct workload p;
 
@@ -96,16 +138,13 @@ static void name_revisions(const struct workload_request *q, struct replica_sets
     }
     revision_name(&p, s->deployment, s->target_revision);
     s->target = text_revision(s->target_revision);
-    if (s->stable == NULL) {
+    s->applied = find_applied(&p, s, status->applied);
+    if (stable == NULL)
         *s->stable_revision = '\0';
-    } else if (s->stable == s->newest) {
+    else if (stable == s->newest)
         memcpy(s->stable_revision, s->target_revision, sizeof s->stable_revision);
-    } else {
-        cJSON *bare = bare_of(s->stable);
-
-        revision_hash(&p, bare, s->stable_revision);
-        json_free(bare);
-    }
+    else
+        revision_of(&p, stable, s->stable_revision);
     (void)workload_close(&p);
     plan_release(&unused);
 }
@@ -121,11 +160,10 @@ static enum set_role role_of(const struct replica_sets *s, const cJSON *set)
 
 static void count_pods(const struct spec *spec, const struct status *status, struct replica_sets *s)
 {
-    s->pods = (struct in_place_pods){
-        .total = pod_total_of(s->deployment),
-        .weight = s->canary ? in_place_weight(spec, status) : 0,
-        .is_worker = spec->is_worker,
-        .is_paused = json_bool(json_get(s->deployment, "spec"), "paused", false)};
+    s->pods = (struct in_place_pods){.total = pod_total_of(s->deployment),
+                                     .weight = s->canary ? in_place_weight(spec, status) : 0,
+                                     .is_worker = spec->is_worker,
+                                     .is_paused = deployment_is_paused(s->deployment)};
     for (const cJSON *set = s->all->child; set; set = set->next) {
         s->pods.has.pods[role_of(s, set)] += replicas_of(set);
         s->pods.ready.pods[role_of(s, set)] += replicas_serving(set);
@@ -149,7 +187,8 @@ void sets_sort(const struct workload_request *q, const struct status *status,
         if (strcmp(set_hash(set), mark) == 0)
             s->stable = set;
     }
-    name_revisions(q, s);
+    s->serving = find_serving(s);
+    name_revisions(q, status, s);
     s->has_release = status->phase > PHASE_INITIALIZED && status->applied == s->target;
     if (analyses && sets_hold_a_push(s) && s->target == status->applied &&
         strcmp(label_of(s->newest, SIDE_LABEL), "canary") == 0)
@@ -257,6 +296,7 @@ static void plan_size(const struct replica_sets *s, const cJSON *set, int64_t po
         patch_key(patch, set, "annotations", STABLE_ANNOTATION, s->stable_hash);
     if (set != s->newest || role == SET_STABLE)
         patch_key(patch, set, "labels", RESTORED_LABEL, "");
+    patch_key(patch, set, "labels", KEPT_OFF_LABEL, set_kept_off_label(s, set));
     if (role != SET_CANARY)
         patch_key(patch, set, "labels", SIDE_LABEL,
                   role == SET_LEAVING && pods > 0 ? "leaving" : "");
@@ -294,10 +334,7 @@ static void plan_role(const struct replica_sets *s, enum set_role role, int64_t 
 /* Towards the stable version, Kubernetes rolls and scales by itself. */
 static bool is_ordinary(const struct replica_sets *s)
 {
-    const int64_t *has = s->pods.has.pods;
-
-    return !sets_hold_a_push(s) && has[SET_LEAVING] == 0 &&
-           !(s->pods.is_paused && has[SET_RETIRING] > 0);
+    return !sets_hold_a_push(s) && s->pods.has.pods[SET_LEAVING] == 0;
 }
 
 /* Those that shrink come first, so that the budget holds after each write. */
@@ -323,11 +360,11 @@ void sets_plan_trial(const struct replica_sets *s, bool begins, struct object_pl
     plan_patch(plan, &RESOURCE_REPLICASET, set, patch);
 }
 
-void sets_plan_stable(const struct replica_sets *s, struct object_plan *plan)
+void sets_plan_stable(const struct replica_sets *s, const cJSON *set, struct object_plan *plan)
 {
     cJSON *patch = build_object(NULL);
 
-    patch_key(patch, s->deployment, "annotations", STABLE_ANNOTATION, set_hash(s->newest));
+    patch_key(patch, s->deployment, "annotations", STABLE_ANNOTATION, set_hash(set));
     plan_patch(plan, &RESOURCE_DEPLOYMENT, s->deployment, patch);
 }
 
@@ -348,7 +385,8 @@ void sets_plan_leave(const struct replica_sets *s, bool stays_off, struct object
 
     patch_key(patch, s->deployment, "annotations", STABLE_ANNOTATION, "");
     if (stays_off && !s->pods.is_paused) { /* no push may end a pause that the user has set */
-        patch_key(patch, s->deployment, "labels", HELD_LABEL, "true");
+        patch_key(patch, s->deployment, "labels", HELD_LABEL,
+                  sets_change_an_image(s) ? HELD_IMAGE : "true");
         build_set(patch, "spec", build_object("paused", build_bool(true), NULL));
     }
     plan_patch(plan, &RESOURCE_DEPLOYMENT, s->deployment, patch);
@@ -362,6 +400,8 @@ void sets_plan_unmark(const struct replica_sets *s, struct object_plan *plan)
         if (strcmp(mark_of(set), mark_of(s->deployment)) != 0) /* Kubernetes would copy it again */
             patch_key(patch, set, "annotations", STABLE_ANNOTATION, "");
         patch_key(patch, set, "labels", SIDE_LABEL, "");
+        if (!s->pods.is_paused) /* a Canary that returns must know of the rejection */
+            patch_key(patch, set, "labels", KEPT_OFF_LABEL, "");
         plan_patch(plan, &RESOURCE_REPLICASET, set, patch);
     }
 }

@@ -16,6 +16,7 @@
 struct replica_sets {
     cJSON *deployment;
     cJSON *all; /* an array; sets_sort() drops those of other owners */
+    enum kept_off kept_off; /* what the Canary says, see in_place_kept_off() */
 
     /* sets_sort() finds the rest. Each pointer may be NULL. */
     const char *stable_hash; /* NULL = the Deployment is not taken over, or is let through */
@@ -24,6 +25,8 @@ struct replica_sets {
     bool awaits_adoption;    /* a ReplicaSet from a backup has no owner yet, and is not in `all` */
     bool has_release;        /* the status tells of a release of the newest one */
     const cJSON *stable, *canary;
+    const cJSON *serving; /* has all pods of a paused Deployment that is not taken over */
+    const cJSON *applied; /* the version of the last release, if `kept_off` may be about it */
     revision_t target;
     /* As the status would name them; "" = unknown. */
     char target_revision[WORKLOAD_HASH_SIZE], stable_revision[WORKLOAD_HASH_SIZE];
@@ -54,12 +57,21 @@ void sets_plan_restored(const struct replica_sets *s, struct object_plan *plan);
 void sets_plan_sizes(const struct replica_sets *s, struct object_plan *plan);
 /* Begin the trial of the newest ReplicaSet, or end the canary's. */
 void sets_plan_trial(const struct replica_sets *s, bool begins, struct object_plan *plan);
-/* Make the newest ReplicaSet the stable one. This one write is the takeover, and the promotion. */
-void sets_plan_stable(const struct replica_sets *s, struct object_plan *plan);
+/* Make this ReplicaSet the stable one. This one write is the takeover, and the promotion. */
+void sets_plan_stable(const struct replica_sets *s, const cJSON *set, struct object_plan *plan);
 /* Remove the Deployment's mark, and pause it if its version must stay off. */
 void sets_plan_leave(const struct replica_sets *s, bool stays_off, struct object_plan *plan);
 /* Remove the marks of the ReplicaSets, once the Deployment has none or says "off". */
 void sets_plan_unmark(const struct replica_sets *s, struct object_plan *plan);
+
+/* ---- kept_off.c: which versions must not roll out when the Canary is deleted ---- */
+
+/* The value that KEPT_OFF_LABEL should have on this ReplicaSet; "" = none. */
+const char *set_kept_off_label(const struct replica_sets *s, const cJSON *set);
+/* Was the Deployment's version rejected or gated, in any try and under any stamp? */
+enum kept_off sets_recall_kept_off(const struct replica_sets *s);
+/* Does the Deployment name other images than the stable version has? */
+bool sets_change_an_image(const struct replica_sets *s);
 
 /* ---- stable_template.c: the PodTemplates that outlive the stable ReplicaSet ---- */
 
@@ -72,8 +84,27 @@ int stable_note_next(const struct workload_request *q, const struct replica_sets
 /* Create the stable ReplicaSet again. */
 void stable_plan_restore(const struct workload_request *q, const struct replica_sets *s,
                          struct object_plan *plan);
-/* Name a config that has changed or gone since the note. 0, or -Exxx if that cannot be told. */
+/* `key` is "configmap/NAME". The checksum of a missing config is "". */
+int stable_config_facts(const struct workload_request *q, const char *key,
+                        struct config_facts *ret_facts, struct strbuf *reterr_text);
+
+/* ---- config_edits.c: which edits of the stable version's configs have come with a push ---- */
+
+/* Times are wall times. */
+struct config_moment {
+    int64_t now_ms;
+    bool was_watching;   /* so an edit that is not noted yet has been made just now */
+    bool awaits_verdict; /* of a push */
+    const char *blamed;  /* the message of the condition RejectedConfig, or "" */
+    int64_t started_ms;  /* the last start of a stable pod that is ready; 0 = unknown */
+};
+/* Bring the PodTemplate's list of edits up to date. An ordinary plan, which is opened. */
+int stable_note_edits(const struct workload_request *q, const struct replica_sets *s,
+                      const struct config_moment *m, struct object_plan *ret_plan);
+/* Name a config with which stable pods might not start. 0, or -Exxx if that cannot be told. */
 int stable_changed_config(const struct workload_request *q, struct strbuf *out);
+/* The same for a config that has changed with a push, and when. 0 ms = it may have been earlier. */
+int stable_pushed_config(const struct workload_request *q, struct strbuf *out, int64_t *ret_at_ms);
 
 /* ---- progress.c: the Deployment's condition Progressing, which deploy tools wait for ---- */
 
@@ -83,5 +114,7 @@ bool progress_is_running(const cJSON *deployment);
 int64_t progress_plan_renew(const cJSON *deployment, int64_t now_ms, struct object_plan *plan);
 void progress_plan_verdict(const cJSON *deployment, int64_t now_ms, const char *why,
                            struct object_plan *plan);
+/* Say why a deleted Canary has left it paused. The status and the reason stay as they are. */
+void progress_plan_left(const cJSON *deployment, struct object_plan *plan);
 
 #endif

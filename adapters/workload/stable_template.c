@@ -42,9 +42,8 @@ struct note_of_set {
     bool has_checksums;
 };
 
-/* `key` is "configmap/NAME". The checksum of a missing config is "". */
-static int checksum_of(const struct workload_request *q, const char *key,
-                       struct config_facts *ret_facts, struct strbuf *reterr_text)
+int stable_config_facts(const struct workload_request *q, const char *key,
+                        struct config_facts *ret_facts, struct strbuf *reterr_text)
 {
     const struct workload_options *o = q->options;
     int code;
@@ -67,7 +66,7 @@ static char *made_of(const struct workload_request *q, const struct note_of_set 
     for (const cJSON *c = n->has_checksums ? build_members(named) : NULL; c && plan->code == 0;
          c = c->next) {
         struct config_facts facts;
-        int code = checksum_of(q, c->string, &facts, &plan->api_error);
+        int code = stable_config_facts(q, c->string, &facts, &plan->api_error);
 
         if (code != 0)
             plan_fail(plan, code, "reading %s failed: %s", c->string, plan_api_error(plan));
@@ -129,7 +128,7 @@ static int keep_note(const struct workload_request *q, const struct note_of_set 
 int stable_note(const struct workload_request *q, const struct replica_sets *s,
                 struct object_plan *ret_plan)
 {
-    struct note_of_set n = {STABLE_SUFFIX, s->stable, s->stable_revision,
+    struct note_of_set n = {STABLE_SUFFIX, s->serving ? s->serving : s->stable, s->stable_revision,
                             !q->options->no_config_tracking};
 
     if (s->stable_hash == NULL && sets_are_rolled_out(s)) { /* it is about to be taken over */
@@ -203,24 +202,4 @@ void stable_plan_restore(const struct workload_request *q, const struct replica_
                     object_name(set), plan->ns);
     }
     json_free(note);
-}
-
-int stable_changed_config(const struct workload_request *q, struct strbuf *out)
-{
-    struct strbuf unused = STRBUF_INIT;
-    char revision[WORKLOAD_HASH_SIZE];
-    cJSON *noted = NULL;
-    int code = q->options->no_config_tracking ? 0 : workload_made_of(q, revision, &noted);
-
-    for (const cJSON *c = build_members(noted); c && code == 0 && out->len == 0; c = c->next) {
-        struct config_facts now;
-
-        code = strchr(c->string, '/') ? checksum_of(q, c->string, &now, &unused) : -EINVAL;
-        if (code == 0 && strcmp(now.checksum, json_text(noted, c->string)) != 0)
-            strbuf_addf(out, "%s %s has %s", configs_resource(c->string)->kind,
-                        strchr(c->string, '/') + 1, *now.checksum ? "changed" : "gone");
-    }
-    strbuf_release(&unused);
-    json_free(noted);
-    return code;
 }

@@ -27,7 +27,7 @@ void finish_command(struct tick *t, enum command command)
 /* After a command the tick goes on, unless the Canary is paused or it was a TICK_COMMAND. */
 static flow_t after_command(const struct tick *t)
 {
-    return memory(t)->paused || has(t, F_COMMAND_ONLY) ? END : NEXT;
+    return memory(t)->paused || has(t, F_TARGET_PAUSED | F_COMMAND_ONLY) ? END : NEXT;
 }
 
 /* ---- pause and resume ---- */
@@ -142,13 +142,15 @@ flow_t obey_command(struct tick *t)
             return after_command(t);
         }
         if (r->command == COMMAND_NONE)
-            return memory(t)->paused ? END : NEXT;
+            return is_paused(t) ? END : NEXT;
         if (has(t, F_SUSPEND))
             refuse_command(t, REFUSED_SUSPENDED);
         else if (!command_fits(t))
             refuse_command(t, rests_paused(t) ? REFUSED_AT_REST : REFUSED_IN_PHASE);
         else if (memory(t)->rolling_back && r->command != COMMAND_ABORT)
             refuse_command(t, REFUSED_ROLLBACK);
+        else if (has(t, F_TARGET_PAUSED) && person_promotes(t))
+            refuse_command(t, REFUSED_TARGET_PAUSED);
         if (r->command == COMMAND_NONE)
             return after_command(t);
         if (is_paused(t))

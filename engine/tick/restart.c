@@ -83,6 +83,8 @@ flow_t restart_if_pushed(struct tick *t)
         r->facts &= ~(uint32_t)F_CONFIGS_REVERTED;
         if (!failed(t)) {
             r->target = t->a->target;
+            if (t->a->drift == DRIFT_LET_THROUGH)
+                event(t, EVENT_LET_THROUGH);
             memory(t)->primary_ahead |= t->a->drift == DRIFT_OTHER_SERVES;
             if (target_changed(t))
                 RETURN(restart(t));

@@ -41,6 +41,8 @@ static void take_status(struct tick *t)
     r->iterations = t->s->analysis.iterations;
     r->match = t->s->analysis.match_count > 0;
     set_facts(t);
+    if (t->a->target_paused && has(t, F_IN_PROGRESS))
+        r->facts |= F_TARGET_PAUSED | F_COMMAND;
     if (!has(t, F_ANALYSING))
         r->failed_unsaved = 0;
     if (!has(t, F_ANALYSING) && deviates(t->s, ONLY_FORWARD)) /* left by a promotion found late */

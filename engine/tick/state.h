@@ -56,6 +56,8 @@ static inline bool person_promotes(const struct tick *t)
 /* A promote goes past a pause. It may still be refused, so only its save ends the pause. */
 static inline bool is_paused(const struct tick *t)
 {
+    if (has(t, F_TARGET_PAUSED))
+        return true;
     return memory(t)->paused && !(person_promotes(t) && deviates(t->s, KEEP_WORD));
 }
 

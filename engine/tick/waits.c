@@ -14,8 +14,9 @@ static enum release_wait wait_after_tick(const struct tick *t)
     const struct rollout *r = t->r;
     bool in_progress =
         r->stored.phase < PHASE_COUNT && (phase_facts[r->stored.phase] & F_IN_PROGRESS);
-    bool was_held =
-        r->release.waiting.what == FOR_RESUME || r->release.waiting.what == FOR_UNSUSPEND;
+    bool was_held = r->release.waiting.what == FOR_RESUME ||
+                    r->release.waiting.what == FOR_UNSUSPEND ||
+                    r->release.waiting.what == FOR_UNPAUSE;
 
     if (r->stored.phase <= PHASE_INITIALIZING)
         return FOR_NOTHING; /* the installation has an alert of its own */
@@ -23,6 +24,8 @@ static enum release_wait wait_after_tick(const struct tick *t)
         return in_progress ? FOR_UNSUSPEND : FOR_NOTHING;
     if (memory(t)->paused)
         return in_progress ? FOR_RESUME : FOR_NOTHING;
+    if (has(t, F_TARGET_PAUSED))
+        return in_progress ? FOR_UNPAUSE : FOR_NOTHING;
     if (!in_progress && has(t, F_IN_PROGRESS)) /* the release has just ended */
         return r->stored.stage == RELEASE_PROMOTION_LATE ? FOR_PRIMARY : FOR_NOTHING;
     if (r->waits != FOR_UNSEEN)

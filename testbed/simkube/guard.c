@@ -17,7 +17,9 @@
 #define DESIRED "deployment.kubernetes.io/desired-replicas"
 #define REJECTION "Coalmine rejected"
 #define UNJUDGED                                                                                   \
-    "Coalmine has not judged this version: its operator is not running, or cannot run the Canary."
+    "Coalmine has not judged this version: its operator is not running, or the Canary is gone or " \
+    "cannot run. To roll it out unchecked, run: kubectl -n %s annotate --overwrite deployment/%s " \
+    "replicaset/%s-%s " STABLE_ANNOTATION "=off"
 #define TIMED_OUT "ProgressDeadlineExceeded"
 
 void simkube_set_guard(struct simkube *k, bool is_installed)
@@ -188,6 +190,15 @@ static cJSON *template_without_restarts(const cJSON *deployment)
     return template;
 }
 
+/* The part whose change ends the pause. The caller frees it. */
+static cJSON *version_of(const cJSON *deployment, bool is_judged, const char *held)
+{
+    if (is_judged)
+        return json_copy(json_at(deployment, "spec", "template", NULL));
+    return strcmp(held, HELD_IMAGE) == 0 ? pod_spec_without_stamps(deployment)
+                                         : template_without_restarts(deployment);
+}
+
 static void resume(const cJSON *old, cJSON *deployment)
 {
     cJSON *metadata = json_get(deployment, "metadata"), *labels = json_get(metadata, "labels");
@@ -195,8 +206,8 @@ static void resume(const cJSON *old, cJSON *deployment)
 
     if (old == NULL || json_get(labels, HELD_LABEL) == NULL)
         return;
-    was = template_without_restarts(old);
-    is = template_without_restarts(deployment);
+    was = version_of(old, is_guarded(old), json_text(labels, HELD_LABEL));
+    is = version_of(deployment, is_guarded(old), json_text(labels, HELD_LABEL));
     if (!json_bool(spec, "paused", false) || !json_equal(was, is)) {
         json_remove(spec, "paused");
         json_remove(labels, HELD_LABEL);
@@ -261,7 +272,9 @@ static void correct_clock(const cJSON *old, cJSON *deployment)
              (pushed && has_reason(is, TIMED_OUT)))
         json_free(cJSON_DetachItemViaPointer(list, is));
     else if (held && is_unjudged(old, is))
-        json_set_str(is, "message", UNJUDGED);
+        build_set(is, "message",
+                  build_strf(UNJUDGED, json_text(json_get(old, "metadata"), "namespace"),
+                             object_name(old), object_name(old), marked_hash(old)));
 }
 
 static bool applies_to(const struct simkube *k, const char *manager)

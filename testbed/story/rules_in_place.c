@@ -147,8 +147,10 @@ static void note_kept_version(const struct stage *s, struct watched *w, const st
     if (!is_against && weight_of(s, w) >= 0 && o->newest &&
         json_at(o->newest, "metadata", "labels", SIDE_LABEL, NULL))
         f->judged_ms = stage_now(s);
-    f->may_be_kept = is_against || strcmp(phase, "Waiting") == 0 || is_halted(s, w) ||
-                     has_happened(s, DEED_COMMAND) || f->leaving_pods.now > 0;
+    if (is_against)
+        f->objected |= bit_of(w, o->deployment);
+    f->may_be_kept = (f->objected & bit_of(w, o->deployment)) || strcmp(phase, "Waiting") == 0 ||
+                     is_halted(s, w) || has_happened(s, DEED_COMMAND) || f->leaving_pods.now > 0;
     (void)snprintf(f->kept_version, sizeof f->kept_version, "%s",
                    is_against && f->pushed_ms < f->judged_ms ? f->pushed_version : "");
 }
@@ -161,7 +163,6 @@ static void note_push(const struct stage *s, struct watched *w, const struct own
     if (strcmp(version, f->pushed_version) != 0) {
         (void)snprintf(f->pushed_version, sizeof f->pushed_version, "%s", version);
         f->pushed_ms = stage_now(s);
-        w->begun = 0; /* after a revert, the same version is a release again */
         f->awaits_first_pod = is_rest(w->seen.phase) && !in_place_stays_rejected(w) &&
                               (int64_t)w->seen.users.ready[SIDE_PRIMARY] == o->replicas &&
                               in_place_is_at_rest(s, w);
@@ -246,6 +247,11 @@ static const char *secret_name(const cJSON *pod_spec)
     return name;
 }
 
+static int64_t ready_pods_of(const cJSON *set)
+{
+    return json_int(json_get(set, "status"), "readyReplicas", 0);
+}
+
 /* The operator learns a version's config when it first writes that version into its PodTemplate. */
 static void note_config(const struct stage *s, struct watched *w, const struct simkube_write *write)
 {
@@ -261,6 +267,13 @@ static void note_config(const struct stage *s, struct watched *w, const struct s
                        secret_name(json_get(is, "spec")));
         f->config = config_of(s, f);
     }
+    if (config_of(s, f) != f->config_now) {
+        f->config_now = config_of(s, f);
+        f->edited_ms = stage_now(s);
+        f->started_with_edit = false;
+    }
+    f->started_with_edit |= ready_pods_of(write->after) > ready_pods_of(write->before) &&
+                            strcmp(owned_set_hash(write->after), f->config_reader) == 0;
     note(s, &f->config_changed, (*f->config_name || *f->secret_name) && config_of(s, f) != f->config);
 }
 
@@ -331,6 +344,9 @@ void in_place_rules_write(struct stage *s, struct watched *w, const struct simku
     if (write_is_operators(write) && (is_of_target || is_of(write, "services", w->service, "") ||
                                       is_of(write, "horizontalpodautoscalers", w->target, "")))
         judge_spec(s, w, write);
+    if (is_of_target && !json_equal(json_at(write->before, "spec", "template", NULL),
+                                    json_at(write->after, "spec", "template", NULL)))
+        w->begun = 0; /* a new stamp is a release too, and so is a version after its revert */
     if (*o.stable_hash && strcmp(o.stable_hash, w->in_place.stable_hash) != 0)
         judge_mark(s, w, &o);
     if (is_of_own_set(w, write) && !w->in_place.is_open)

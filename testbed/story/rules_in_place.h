@@ -48,6 +48,10 @@ struct in_place_facts {
     char config_reader[16];                /* the hash of a version ... */
     char config_name[64], secret_name[64]; /* ... what it reads ... */
     uint64_t config;                       /* ... and their values when it became stable */
+    uint64_t config_now;
+    ms_t edited_ms;         /* when they last changed */
+    bool started_with_edit; /* a pod of that version has become ready since */
+    uint64_t objected;      /* by the index of a version: it was rejected or gated in some try */
     struct recent replicas, weight, config_changed, leaving_pods;
     /* None of the stable version's pods is ready, and nothing holds the version on trial back. */
     struct recent outage;

@@ -6,6 +6,8 @@
 #include "engine/least.h"
 #include "testbed/story/rules_parts.h"
 
+#define WITH_PUSH_MS 300000 /* an earlier edit of a config was made at rest */
+
 struct resizing {
     struct stage *stage;
     struct watched *watched;
@@ -160,9 +162,10 @@ static void judge_starts(const struct resizing *r)
 static void judge_config(const struct resizing *r)
 {
     const struct in_place_facts *f = &r->watched->in_place;
+    const bool is_proven = f->started_with_edit && f->edited_ms + WITH_PUSH_MS < f->pushed_ms;
 
-    if (r->is_stable && r->size < r->replicas.least && r->stage->options.config_tracking &&
-        strcmp(f->config_reader, f->stable_hash) == 0 &&
+    if (!is_proven && r->is_stable && r->size < r->replicas.least &&
+        r->stage->options.config_tracking && strcmp(f->config_reader, f->stable_hash) == 0 &&
         recent_of(r->stage, f->config_changed).least > 0)
         rule_broken(r->stage, RULE_OLD_CONFIG, r->watched,
                     "a pod of the stable version is stopped");

@@ -95,7 +95,7 @@ static void deployment_paused(struct draft *d)
     int64_t at = any_time(d);
 
     draft_happen(d, at, "apply: " DEPLOYMENT("paused: true"));
-    draft_happen(d, at + draft_between(d, 1000, 120000), "apply: " DEPLOYMENT("paused: false"));
+    draft_happen(d, at + draft_between(d, 1000, 900000), "apply: " DEPLOYMENT("paused: false"));
 }
 
 static void sizes_refused(struct draft *d)

@@ -7,5 +7,5 @@ timeline:
   - {at: 45s, command: pause}
   - {at: 70s, delete: true}
 until: 4m
-expect: {rollout: paused, canaryPods: 0, primaryPods: 5, event: was held by a paused Canary}
+expect: {rollout: paused, canaryPods: 0, primaryPods: 5, event: was held by a pause}
 --- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/in-place: 'true'}}}

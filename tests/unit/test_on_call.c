@@ -561,7 +561,10 @@ START_TEST(in_place_a_rejected_config_is_pending_until_its_pods_are_gone)
     char pod[200] = "/api/v1/namespaces/test/pods/";
 
     settle_in_place();
-    opworld_patch(&w, settings, "{\"data\":{\"mistake\":\"yes\"}}");
+    w.later_path = settings; /* an operator must run, to see when it is edited */
+    w.later_patch = "{\"data\":{\"mistake\":\"yes\"}}";
+    w.later_ms = MINUTE_MS / 2;
+    opworld_run_for(&w, MINUTE_MS);
     fail_a_release();
     opworld_patch(&w, TARGET, "{\"spec\":{\"replicas\":5}}");
     opworld_run_for(&w, MINUTE_MS);

@@ -369,6 +369,31 @@ START_TEST(events_of_others_are_waited_for_by_nobody)
 }
 END_TEST
 
+static void push_during_a_query(struct opworld *v)
+{
+    while (!opworld_said(v, "canary weight 20"))
+        ck_assert_int_eq(task_sleep(v->tasks, 1000), 0);
+    v->slow_query = "query";
+    task_sleep(v->tasks, 15000);
+    ck_assert(!opworld_said(v, "canary weight 40") && !opworld_said(v, "all traffic to primary"));
+    opworld_set_image(v, "podinfo", "podinfo:3");
+    task_sleep(v->tasks, 1000);
+    ck_assert(opworld_said(v, "all traffic to primary"));
+    v->slow_query = NULL;
+}
+
+START_TEST(users_leave_replaced_pods_while_a_metric_server_hangs)
+{
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_run_for(&w, 60000);
+    release(&w);
+    w.later = push_during_a_query;
+    opworld_run_for(&w, 180000);
+    ck_assert(opworld_said(&w, "Restarting analysis"));
+    ck_assert_str_eq(phase(), "Succeeded");
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("ticks", .setup = setup, .teardown = teardown),
     TEST(a_canary_at_rest_costs_no_request),
@@ -381,6 +406,8 @@ static const struct test tests[] = {
     TEST_TIMES(own_limits_are_no_failed_checks, 2),
     TEST(hooks_that_hang_delay_nobody_else),
     TEST(events_of_others_are_waited_for_by_nobody),
+    GROUP("waits", .setup = setup, .teardown = teardown),
+    TEST(users_leave_replaced_pods_while_a_metric_server_hangs),
 };
 
 int main(void)

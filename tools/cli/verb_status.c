@@ -12,6 +12,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/terminal.h"
 #include "tools/cli/verbs.h"
+#include "tools/client/held_deployments.h"
 #include "tools/client/rollout_find.h"
 #include "tools/client/status_print.h"
 #include "tools/ui/detail.h"
@@ -254,12 +255,27 @@ static cJSON *read_with_gates(struct view *v, int64_t now_ms)
     return read_answer(v, now_ms);
 }
 
+/* A watch would list all Deployments at each change. A user may lack the right to read them. */
+static void name_held_deployments(struct view *v)
+{
+    struct held_search held = {.ns = v->ns, .name = v->rollout.name, .out = stderr};
+    const struct kube_entry *entry;
+    struct kube_error unused;
+
+    if (args_has(v->args, "watch"))
+        return;
+    for (size_t i = 0; (entry = kube_cache_at(v->canaries, i)) != NULL; i++)
+        (void)held_note_canary(&held, kube_cache_look(v->canaries, entry));
+    (void)held_print(&held, v->kube, &unused);
+}
+
 static int show_one(struct view *v, const struct status_form *form)
 {
     cJSON *detail = read_with_gates(v, form->now_ms);
 
     if (!detail) {
         fprintf(stderr, "coalmine status: there is no Canary %s/%s\n", v->ns, v->rollout.name);
+        name_held_deployments(v);
         return EXIT_INPUT;
     }
     print(v, detail, true, form);
@@ -286,6 +302,7 @@ static int show_all(struct view *v, const struct status_form *form)
                 v->ns ? v->ns : "");
     print(v, rows, false, form);
     json_free(rows);
+    name_held_deployments(v);
     return EXIT_YES;
 }
 

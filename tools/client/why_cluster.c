@@ -116,6 +116,11 @@ static int ask(const struct args *args, struct arena *arena, struct rollout_name
         rc = print(args, arena, kube, canary, c);
     else if (kube)
         fprintf(stderr, "coalmine why: %s/%s: %s\n", c->ns, c->name, error.message);
+    if (kube && canary == NULL && error.reason == KUBE_NOT_FOUND)
+        fprintf(
+            stderr,
+            "hint: coalmine status -n %s names Deployments that a deleted Canary has left held\n",
+            c->ns);
     json_free(canary);
     kube_client_free(kube);
     http_client_curl_free(http);

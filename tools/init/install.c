@@ -129,7 +129,8 @@ static void add_steps_in_place(const struct app *app, struct strbuf *out)
     add_wait(app, out);
     strbuf_adds(out, "  3. Raise the timeout of each tool that waits for the Deployment, because "
                      "it now waits for the verdict (docs/guides/in-place.md).\n"
-                     "Your other manifests stay where they are, and no pod restarts.\n");
+                     "Your other manifests stay where they are, and no pod restarts, unless your "
+                     "chart changes the pods' annotations or labels at every upgrade.\n");
 }
 
 void app_install_steps(const struct app *app, struct strbuf *out)

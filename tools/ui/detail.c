@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/flight/pod_words.h"
 #include "adapters/yaml/yaml_out.h"
 #include "adapters/flight/why.h"
 #include "adapters/operator/stored.h"
@@ -297,8 +298,23 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
     return row;
 }
 
+/* In an outage, the version on trial has more of the users than its step would give it. */
+static void correct_share(cJSON *detail, const struct outlook *o, const cJSON *pods)
+{
+    const struct pod_split now = {.canary = json_int(json_get(pods, "canary"), "withUsers", 0),
+                                  .primary = json_int(json_get(pods, "primary"), "withUsers", -1)};
+    const int32_t weight = outlook_working_weight(o);
+
+    if (!o->canary.spec.in_place || weight == 0 || now.canary <= 0 || now.primary < 0 ||
+        pod_split_percent(now) <= spec_share(&o->canary.spec, weight))
+        return;
+    build_set(detail, "weight", build_int(pod_split_percent(now)));
+    build_set(detail, "podShare", build_str(pod_split_words(o->arena, now)));
+}
+
 void detail_add_pods(cJSON *detail, const struct outlook *o, const cJSON *pods)
 {
     build_set(detail, "pods", pods ? build_copy(pods) : cJSON_CreateNull());
     build_set(detail, "serving", serving_build(o, pods));
+    correct_share(detail, o, pods);
 }

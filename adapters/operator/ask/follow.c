@@ -5,10 +5,8 @@
 #include "adapters/operator/ask/perform.h"
 
 /* The keys are "configmap/NAME" and "secret/NAME". */
-static void follow_configs(struct op_tick *t)
+static void follow_configs(struct op_tick *t, const cJSON *configs)
 {
-    const cJSON *configs = json_at(newest(t), "status", "trackedConfigs", NULL);
-
     for (const cJSON *c = build_members(configs); c != NULL; c = c->next) {
         const char *slash = strchr(c->string, '/');
 
@@ -16,6 +14,19 @@ static void follow_configs(struct op_tick *t)
             workload_changes_follow_too(
                 t->job, *c->string == 's' ? &RESOURCE_SECRET : &RESOURCE_CONFIGMAP, slash + 1);
     }
+}
+
+/* In place, the time of an edit tells whether it belongs to a push. */
+static void follow_stable_configs(struct op_tick *t)
+{
+    char unused[WORKLOAD_HASH_SIZE];
+    cJSON *configs = NULL;
+    struct requests r;
+
+    requests_init(t, &r);
+    if (canary_is_installed(newest(t)) && workload_made_of(&r.workload, unused, &configs) == 0)
+        follow_configs(t, configs);
+    json_free(configs);
 }
 
 void target_follow(struct op_tick *t, const struct status *status)
@@ -31,7 +42,9 @@ void target_follow(struct op_tick *t, const struct status *status)
         pods_seen_forget(t->job);
     workload_changes_follow(t->job, watches ? pods_kind(t) : NULL, t->spec->target_name);
     if (expects_push)
-        follow_configs(t);
+        follow_configs(t, json_at(newest(t), "status", "trackedConfigs", NULL));
+    if (shifting_of(t)->holds_pushes)
+        follow_stable_configs(t);
     if (reacts)
         shifting_of(t)->watch_more(t);
 }

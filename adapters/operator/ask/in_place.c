@@ -31,6 +31,22 @@ bool in_place_wait(struct op_tick *t)
 
 /* ---- the set-up ---- */
 
+/* If the Deployment cannot be read, a later ask says so. */
+static void perform_load_with_pause(struct op_tick *t, const struct ask *ask, struct answer *answer)
+{
+    cJSON *deployment = NULL;
+
+    perform_load(t, ask, answer);
+    if (answer->outcome != OUTCOME_OK || read_has_failed(t) || !is_under_way(&t->status))
+        return;
+    (void)cluster_get(t, &RESOURCE_DEPLOYMENT, t->job->ns, t->spec->target_name, &deployment,
+                      &t->text);
+    answer->target_paused = deployment_is_paused(deployment);
+    json_free(deployment);
+    strbuf_clear(&t->text);
+    strbuf_clear(&t->reads.failed);
+}
+
 static void plan_service(struct op_tick *t, const struct replica_sets *s, struct object_plan *plan)
 {
     struct workload_metadata *m = &t->ask->metadata;
@@ -125,7 +141,10 @@ static bool take_over(struct op_tick *t, struct answer *answer)
     s = in_place_look(t);
     if (s && s->stable_hash == NULL)
         return wait_for_rollout(t, s, answer);
-    return s && in_place_note_stable(t);
+    if (s == NULL || !in_place_note_stable(t))
+        return false;
+    (void)in_place_note_edits(t);
+    return true;
 }
 
 static void perform_take_over(struct op_tick *t, const struct ask *ask, struct answer *answer)
@@ -135,6 +154,14 @@ static void perform_take_over(struct op_tick *t, const struct ask *ask, struct a
 }
 
 /* ---- facts ---- */
+
+static bool was_let_through(struct op_tick *t, const struct replica_sets *s)
+{
+    const struct status *status = &t->job->rollout->stored;
+
+    return in_place_job(t)->let_through == s->target && status->applied == s->target &&
+           (status->phase == PHASE_PROGRESSING || status->phase == PHASE_WAITING_PROMOTION);
+}
 
 static void perform_revision(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
@@ -150,7 +177,7 @@ static void perform_revision(struct op_tick *t, const struct ask *ask, struct an
     if (answer->target != s->target || s->stable_hash == NULL || s->newest == NULL)
         return;
     if (s->newest == s->stable && s->target != promoted)
-        answer->drift = DRIFT_TARGET_SERVES;
+        answer->drift = was_let_through(t, s) ? DRIFT_LET_THROUGH : DRIFT_TARGET_SERVES;
     else if (s->newest != s->stable && s->target == promoted)
         answer->drift = DRIFT_OTHER_SERVES;
 }
@@ -213,8 +240,11 @@ static void perform_stop(struct op_tick *t, const struct ask *ask, struct answer
 
 static void plan_promote(struct op_tick *t, const struct replica_sets *s, struct object_plan *plan)
 {
-    if (s->canary)
-        sets_plan_stable(s, plan);
+    if (s->canary && s->pods.is_paused)
+        plan_fail(plan, -ECANCELED, "%s.%s is paused, and is not promoted before it is resumed",
+                  t->spec->target_name, t->job->ns);
+    else if (s->canary)
+        sets_plan_stable(s, s->newest, plan);
     else if (text_revision(s->stable_revision) != t->job->rollout->stored.applied)
         plan_fail(plan, -ECANCELED, "%s.%s has changed since it was analysed, and is not promoted",
                   t->spec->target_name, t->job->ns);
@@ -226,10 +256,12 @@ static void perform_promote(struct op_tick *t, const struct ask *ask, struct ans
     const bool is_noted = s && (s->canary == NULL || in_place_note_next(t, s));
 
     (void)ask;
+    in_place_job(t)->let_through = 0;
     answer_with(answer, is_noted && in_place_change(t, plan_promote));
 }
 
 perform_one *const in_place_asks[ASK_KIND_COUNT] = {
+    [ASK_LOAD] = perform_load_with_pause,
     [ASK_SERVICES] = perform_service,
     [ASK_PRIMARY_INIT] = perform_take_over,
     [ASK_SCALER_RESUME] = perform_nothing,

@@ -26,7 +26,9 @@ struct in_place_job {
     revision_t lacks_room;              /* a version whose extra pod was refused for too long */
     revision_t refused;                 /* a version whose release was refused */
     revision_t told_guard, told_config; /* the versions for which those warnings were sent */
-    revision_t tested_clock;            /* see in_place_test_clock() */
+    revision_t let_through;  /* a version that Kubernetes has rolled out during a release */
+    bool watches_configs;    /* they were compared at the last run, so an edit is news */
+    revision_t tested_clock; /* see in_place_test_clock() */
     revision_t told_queries;            /* the version that the next member is about */
     uint64_t unclear_metrics;           /* a bit for each metric whose query has had its warning */
 };
@@ -103,11 +105,15 @@ perform_one in_place_perform_primary_ready;
 
 /* ---- in_place_config.c ---- */
 
+/* Note when the stable version's configs change. False if that has failed, which stops no tick. */
+bool in_place_note_edits(struct op_tick *t);
 /* Name the config of a rejected push, and the pods that have read it. False = try it again. */
 bool in_place_follow_config(struct op_tick *t);
 
 /* ---- in_place_leave.c ---- */
 
+/* What would keep a version off if the Canary were deleted with this status. */
+enum kept_off in_place_objection(struct op_tick *t, const struct status *status);
 perform_one in_place_perform_leave;
 
 /* ---- in_place.c ---- */

@@ -2,20 +2,19 @@
  * A rollback in place does not restore a config, and old pods that start afterwards read the
  * rejected one. A condition names the config and those pods until both are gone:
  *
- *     reason: Changed     the config is not back; lastTransitionTime is the time of the push
+ *     reason: Changed     the config is not back; lastTransitionTime is the time of the edit
  *     reason: Reverted    it is back since lastUpdateTime, and some of those pods still run
+ *     reason: Undated     nobody knows whether it has changed with the push, so there is no advice
  */
 #include <errno.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/object.h"
-#include "adapters/base/release_record.h"
 #include "adapters/base/time.h"
 #include "adapters/operator/ask/in_place.h"
 #include "adapters/workload/pod_status.h"
 
-#define APPLY_MS 10000 /* deploy tools write a config just before the Deployment */
 #define NAMED_MAX 20
 
 struct search {
@@ -63,14 +62,58 @@ static bool find_pods(struct op_tick *t, struct search *q)
     return list->code == 0 || list->code == -EACCES;
 }
 
-static int64_t push_ms_of(const cJSON *status)
-{
-    cJSON *record = release_record_parse(status);
-    const int64_t began_ms = json_time(record, "began");
+/* ---- when the configs have changed ---- */
 
-    json_free(record);
-    return began_ms > APPLY_MS ? began_ms - APPLY_MS : 0;
+/* 0 if no config has changed, or the pods cannot be listed. */
+static int64_t last_good_start_ms(struct op_tick *t, const struct replica_sets *s)
+{
+    struct strbuf changed = STRBUF_INIT;
+    const cJSON *pods = NULL;
+    int64_t start_ms = 0;
+    struct requests r;
+
+    requests_init(t, &r);
+    if (stable_changed_config(&r.workload, &changed) == 0 && changed.len > 0)
+        pods = pod_list_get(t, s->newest)->primary;
+    for (const cJSON *pod = pods ? pods->child : NULL; pod; pod = pod->next) {
+        if (pod_is_ready(pod) && last_start_ms(pod) > start_ms)
+            start_ms = last_start_ms(pod);
+    }
+    strbuf_release(&changed);
+    return start_ms;
 }
+
+bool in_place_note_edits(struct op_tick *t)
+{
+    const struct status *status = &t->job->rollout->stored;
+    const struct replica_sets *s = in_place_look(t);
+    const struct clock *clock = t->op->o.clock;
+    bool *watches = &in_place_job(t)->watches_configs;
+    struct config_moment m = {.now_ms = clock->wall_ms(clock->self),
+                              .was_watching = *watches,
+                              .blamed = problem_message(t, REJECTED_CONFIG_TYPE)};
+    struct answer answer = {0};
+    struct requests r;
+    struct change c;
+
+    if (s == NULL || s->stable == NULL || read_has_failed(t))
+        return false;
+    m.awaits_verdict = sets_hold_a_push(s) && !sets_hold_restored(s) &&
+                       (status->phase != PHASE_FAILED || status->applied != s->target);
+    if (m.awaits_verdict && s->newest && s->canary == NULL)
+        m.started_ms = last_good_start_ms(t, s);
+    change_begin(t, &c);
+    do {
+        requests_init(t, &r);
+        (void)stable_note_edits(&r.workload, s, &m, &c.plan);
+    } while (change_write(t, &c, &answer));
+    *watches = answer.outcome == OUTCOME_OK && !read_has_failed(t);
+    strbuf_clear(&t->text);
+    strbuf_clear(&t->reads.failed);
+    return *watches;
+}
+
+/* ---- the condition ---- */
 
 /* `text` begins with the config, if that is not back. It stays empty if nothing is left to do. */
 static void add_advice(const struct op_tick *t, const struct search *q, const char *config,
@@ -118,7 +161,7 @@ static bool store(struct op_tick *t, const struct problem *p, const cJSON *old)
     return true;
 }
 
-static bool follow_config(struct op_tick *t, const cJSON *stable, const cJSON *old,
+static bool follow_config(struct op_tick *t, const cJSON *stable, const cJSON *old, int64_t edit_ms,
                           struct strbuf *text)
 {
     const struct clock *clock = t->op->o.clock;
@@ -128,8 +171,7 @@ static bool follow_config(struct op_tick *t, const cJSON *stable, const cJSON *o
     struct search q = {.set = stable, .until_ms = INT64_MAX};
     bool is_done;
 
-    q.from_ms = old ? json_time(old, "lastTransitionTime")
-                    : push_ms_of(json_get(newest(t), "status"));
+    q.from_ms = old ? json_time(old, "lastTransitionTime") : edit_ms;
     p.since_ms = q.from_ms;
     if (is_back)
         q.until_ms = was_back ? json_time(old, "lastUpdateTime") : clock->wall_ms(clock->self);
@@ -142,12 +184,28 @@ static bool follow_config(struct op_tick *t, const cJSON *stable, const cJSON *o
     return is_done;
 }
 
+static bool tell_undated(struct op_tick *t, const struct replica_sets *s, const cJSON *old,
+                         struct strbuf *text)
+{
+    if (text->len == 0 || !sets_hold_a_push(s))
+        return problem_keep(t, REJECTED_CONFIG_TYPE, "", "") == 0;
+    strbuf_addf(
+        text,
+        " since %s became the stable version, and a rollback restores no config. The "
+        "operator did not see when, so it cannot tell whether that was part of the rejected "
+        "deploy",
+        object_name(s->stable));
+    return store(
+        t, &(struct problem){REJECTED_CONFIG_TYPE, "True", "Undated", strbuf_str(text), 0, 0}, old);
+}
+
 bool in_place_follow_config(struct op_tick *t)
 {
     const cJSON *old = condition_find(json_get(newest(t), "status"), REJECTED_CONFIG_TYPE);
     const struct replica_sets *s = in_place_look(t);
     struct strbuf text = STRBUF_INIT;
     struct requests r;
+    int64_t edit_ms;
     bool is_done;
 
     if (s == NULL || s->stable == NULL)
@@ -158,8 +216,12 @@ bool in_place_follow_config(struct op_tick *t)
     if (!old && (t->job->rollout->stored.phase != PHASE_FAILED || !sets_hold_a_push(s)))
         return true;
     requests_init(t, &r);
-    is_done = stable_changed_config(&r.workload, &text) != 0 || (text.len == 0 && !old) ||
-              follow_config(t, s->stable, old, &text);
+    if (stable_pushed_config(&r.workload, &text, &edit_ms) != 0 || (text.len == 0 && !old))
+        is_done = true;
+    else if (text.len > 0 ? edit_ms == 0 : strcmp(json_text(old, "reason"), "Undated") == 0)
+        is_done = tell_undated(t, s, old, &text);
+    else
+        is_done = follow_config(t, s->stable, old, edit_ms, &text);
     strbuf_release(&text);
     return is_done;
 }

@@ -87,7 +87,11 @@ static void plan_takeover(struct op_tick *t, const struct replica_sets *s, struc
         set_alarm(t, &in_place_job(t)->alarms.tick_ms, 0);
         return;
     }
-    if (!sets_are_rolled_out(s) || canary_is_deleted(t->canary))
+    if (canary_is_deleted(t->canary) || t->ask->brings_back)
+        return;
+    if (s->serving) /* an earlier Canary may have left it paused */
+        sets_plan_stable(s, s->serving, plan);
+    if (!sets_are_rolled_out(s))
         return;
     if (s->stable_hash && (!sets_hold_a_push(s) || s->pods.total.replicas == 0))
         return;
@@ -97,7 +101,9 @@ static void plan_takeover(struct op_tick *t, const struct replica_sets *s, struc
     /* A note that cannot be written must not leave the Deployment open to every push. */
     if (canary_is_installed(t->canary) && !in_place_note_next(t, s))
         strbuf_clear(&t->text);
-    sets_plan_stable(s, plan);
+    sets_plan_stable(s, s->newest, plan);
+    if (is_under_way(&t->job->rollout->stored))
+        in_place_job(t)->let_through = s->target;
     if (canary_is_installed(t->canary) && t->kind != TICK_ANALYSIS)
         set_alarm(t, &in_place_job(t)->alarms.tick_ms, 0);
 }
@@ -205,7 +211,7 @@ static enum in_place_news take_news(struct op_tick *t, const struct replica_sets
 
 static bool can_take_over(const struct op_tick *t, const struct replica_sets *s)
 {
-    return sets_are_rolled_out(s) || is_restored(t, s);
+    return sets_are_rolled_out(s) || s->serving || is_restored(t, s);
 }
 
 void in_place_saw(struct op_tick *t, const struct replica_sets *s)
@@ -236,7 +242,9 @@ static void watch_leaving_pods(struct op_tick *t)
 
 static void set_alarms(struct op_tick *t, const struct replica_sets *s)
 {
-    const bool stands_still = t->spec->suspend || t->job->rollout->release.memory.paused;
+    const bool stands_still =
+        t->spec->suspend || t->job->rollout->release.memory.paused ||
+        (s->pods.is_paused && t->job->rollout->release.waiting.what == FOR_UNPAUSE);
     const enum in_place_news news = stands_still ? NEWS_NONE : take_news(t, s);
     struct in_place_job *j = in_place_job(t);
 
@@ -258,6 +266,7 @@ void in_place_meanwhile(struct op_tick *t)
     if (t->ask->in_place)
         t->ask->in_place->guard = GUARD_UNTESTED;
     is_done = in_place_settle(t);
+    (void)in_place_note_edits(t);
     s = in_place_look(t);
     if (s)
         watch_leaving_pods(t);
@@ -288,7 +297,8 @@ void in_place_follow(struct op_tick *t)
         is_done &= in_place_report(t);
         is_done &= in_place_note_stable(t);
         is_done &= correct_installed(t);
-        is_done &= in_place_follow_config(t);
+        if (in_place_note_edits(t))
+            is_done &= in_place_follow_config(t);
     }
     plan_retry(t, !is_done || t->ask->in_place->lacks_stable);
     strbuf_clear(&t->reads.failed);

@@ -9,28 +9,36 @@
 #define OBSERVE_LOOKS 10
 
 /* A Canary that had no finalizer is gone, and only its last status is known. */
-static enum kept_off kept_off_of(struct op_tick *t, struct status *ret_status)
+enum kept_off in_place_objection(struct op_tick *t, const struct status *status)
 {
     struct release_state release = {0};
     cJSON *record;
 
-    status_read(newest(t), ret_status);
     if (!t->ask->brings_back)
-        return in_place_kept_off(t->spec, ret_status, &t->job->rollout->release);
+        return in_place_kept_off(t->spec, status, &t->job->rollout->release);
     record = release_record_parse(json_get(t->canary, "status"));
     release.memory = memory_read(t->canary);
     release.waiting = release_record_waiting(record);
     json_free(record);
-    return in_place_kept_off(t->spec, ret_status, &release);
+    return in_place_kept_off(t->spec, status, &release);
+}
+
+/* KEPT_NOTHING if the Deployment's version may roll out. */
+static enum kept_off why_kept(struct op_tick *t, const struct replica_sets *s)
+{
+    struct status status;
+
+    if (!sets_hold_a_push(s))
+        return KEPT_NOTHING;
+    status_read(newest(t), &status);
+    if (in_place_keeps_off(s->kept_off, &status, s->target))
+        return s->kept_off;
+    return sets_hold_restored(s) ? KEPT_UNKNOWN : sets_recall_kept_off(s);
 }
 
 static bool stays_off(struct op_tick *t, const struct replica_sets *s)
 {
-    struct status status;
-    const enum kept_off kept = kept_off_of(t, &status);
-
-    return sets_hold_restored(s) ||
-           (sets_hold_a_push(s) && in_place_keeps_off(kept, &status, s->target));
+    return why_kept(t, s) != KEPT_NOTHING;
 }
 
 static const char *reason_of(enum kept_off kept)
@@ -39,21 +47,28 @@ static const char *reason_of(enum kept_off kept)
         return "has failed a check or was rolled back";
     if (kept == KEPT_GATED || kept == KEPT_WAITING)
         return "was waiting for an approval";
-    return kept == KEPT_PAUSED ? "was held by a paused Canary" : "was not promoted";
+    return kept == KEPT_PAUSED ? "was held by a pause" : "was not promoted";
+}
+
+static const char *what_resumes(const struct replica_sets *s)
+{
+    if (s->pods.is_paused && !deployment_left_paused(s->deployment))
+        return "It was paused before, so no push resumes it.";
+    if (sets_change_an_image(s))
+        return "A deploy that changes only the pods' annotations, their labels or a reloader's "
+               "variable changes no pod. Any other deploy or a revert resumes it while Coalmine is "
+               "installed.";
+    return "The next push or revert resumes it while Coalmine is installed.";
 }
 
 static void tell_paused(struct op_tick *t, const struct replica_sets *s)
 {
     const char *name = t->spec->target_name, *ns = t->job->ns;
-    struct status unused;
     const char *text = arena_printf(
         t->arena,
         "Canary %s.%s is deleted, and Deployment %s is left paused because its version %s. %s To "
         "roll out the version that it names, run: kubectl -n %s rollout resume deploy/%s",
-        t->job->name, ns, name, reason_of(kept_off_of(t, &unused)),
-        s->pods.is_paused ? "It was paused before, so no push resumes it."
-                          : "The next push or revert resumes it while Coalmine is installed.",
-        ns, name);
+        t->job->name, ns, name, reason_of(why_kept(t, s)), what_resumes(s), ns, name);
 
     if (text == NULL || t->job->ask->told_unchecked)
         return;
@@ -72,6 +87,14 @@ static void plan_deployment(struct op_tick *t, const struct replica_sets *s, str
     sets_plan_leave(s, is_kept, plan);
 }
 
+static void plan_condition(struct op_tick *t, const struct replica_sets *s,
+                           struct object_plan *plan)
+{
+    (void)t;
+    if (deployment_left_paused(s->deployment))
+        progress_plan_left(s->deployment, plan);
+}
+
 /* Until Kubernetes has seen the Deployment without its mark, it would copy the mark again. */
 static bool leave(struct op_tick *t, const struct replica_sets *s)
 {
@@ -86,7 +109,7 @@ static bool leave(struct op_tick *t, const struct replica_sets *s)
             return false;
         }
     }
-    return s && in_place_settle(t);
+    return s && in_place_settle(t) && in_place_change(t, plan_condition);
 }
 
 /* The PodTemplate is written before any mark, and outlasts them all. */

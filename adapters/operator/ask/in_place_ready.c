@@ -126,6 +126,12 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
     answer->no_pods = r.no_pods;
     answer->ready_pods = (uint8_t)r.ready_pods;
     answer->lack = (uint8_t)r.lack;
+    if (r.available > 0) {
+        const int64_t *ready = t->ask->in_place->sets.pods.ready.pods;
+
+        answer->canary = (int32_t)r.available;
+        answer->primary = (int32_t)(ready[SET_STABLE] + ready[SET_RETIRING] + ready[SET_LEAVING]);
+    }
     /* A step gets its pods a few at a time, so each new one starts the deadline again. */
     if (r.lack == LACK_STANDING && r.available > *most_ready)
         answer->lack = LACK_HELD;
@@ -159,7 +165,7 @@ static void answer_promotion(struct op_tick *t, const struct replica_sets *s, st
 
     if (in_place_is_promoted(t->spec, &s->pods))
         return;
-    if (j->gained_ms == 0 || ready > j->stable_ready) {
+    if (j->gained_ms == 0 || s->pods.is_paused || ready > j->stable_ready) {
         j->stable_ready = ready;
         j->gained_ms = now_ms;
     }

@@ -180,6 +180,7 @@ static void sort_sets(struct op_tick *t, struct replica_sets *s)
     struct status status;
 
     status_read(newest(t), &status);
+    s->kept_off = in_place_objection(t, &status);
     if (canary_is_deleted(t->canary))
         status.phase = PHASE_TERMINATING;
     q.object = newest(t);

@@ -87,12 +87,26 @@ static enum wait_news news_of(struct op_tick *t)
 
 /* ---- the task ---- */
 
+/* The tick's list of pods is too old for this. It keeps that list unless there is a newer one. */
+static void size_sides(struct op_tick *t)
+{
+    const struct pod_list old = t->ask->pod_list;
+
+    t->ask->pod_list = (struct pod_list){0};
+    shifting_of(t)->meanwhile(t);
+    if (t->ask->pod_list.canary == NULL) {
+        t->ask->pod_list = old;
+        return;
+    }
+    json_free(old.canary);
+    json_free(old.primary);
+}
+
 static void look_at_pods(struct op_tick *t)
 {
     enum wait_news news;
 
-    pod_list_forget(t);
-    shifting_of(t)->meanwhile(t);
+    size_sides(t);
     strbuf_clear(&t->reads.failed);
     news = news_of(t);
     if (news == WAIT_GOES_ON || t->reads.failed.len > 0)

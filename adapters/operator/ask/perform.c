@@ -24,7 +24,7 @@ void ask_close(struct controller *o)
     free(o->ask);
 }
 
-static void perform_load(struct op_tick *t, const struct ask *ask, struct answer *answer)
+void perform_load(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     cJSON *canary = kube_cache_read(t->op->cluster.canaries->cache, t->job->ns, t->job->name);
 

@@ -80,6 +80,10 @@ bool minimum_is_given_up(const struct job *j);
 /* The deadline for the canary's pods has come. If their minimum was undone lately, give it up. */
 void minimum_is_overdue(struct op_tick *t);
 
+/* ---- perform.c ---- */
+
+perform_one perform_load;
+
 /* ---- hook_task.c ---- */
 
 struct hook_call;

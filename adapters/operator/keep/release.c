@@ -162,9 +162,8 @@ static cJSON *begin_record(struct op_tick *t, cJSON *last, const cJSON *before, 
                                  NULL);
 
     /* A release that an older version began may get its record only after the copy. */
-    if (t->tell->lets_through)
-        build_set(record, "letThrough", build_bool(true));
-    else if (!phase_is(status, PHASE_PROMOTING) && !phase_is(status, PHASE_FINALISING))
+    if (!t->tell->lets_through && !phase_is(status, PHASE_PROMOTING) &&
+        !phase_is(status, PHASE_FINALISING))
         build_set(record, "before", images_of(t, true));
     build_set(record, "after", images_of(t, false));
     set_configs(record, changed_configs(t, before, unpromoted(last)));
@@ -439,6 +438,10 @@ static cJSON *record_follow(struct op_tick *t, cJSON *record, const struct statu
         build_set(
             record, "result",
             build_str(t->tell->cancels ? RELEASE_CANCELLED : phase_name((enum phase)now->phase)));
+    if (t->tell->lets_through)
+        replace(record, "letThrough", build_bool(true));
+    if (t->tell->skips_checks && t->spec->in_place && now->phase == PHASE_PROMOTING)
+        replace(record, "skipped", build_bool(true));
     note_traffic(t, record, now, memory);
     replace(record, "lastStep",
             now->steps == STEPS_UNKNOWN ? NULL : build_bool(now->steps == STEPS_TAKEN));

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/release_record.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/notify/notify.h"
 #include "adapters/operator/tell/queues.h"
@@ -402,16 +403,34 @@ static const char *reason_for(const struct note *n)
     return answers_command(n) ? "Command" : NULL;
 }
 
+/* The engine ends every promotion in the same words. The record knows whether checks led to it. */
+static struct note as_it_ended(const struct op_tick *t, struct note n)
+{
+    const bool is_alert = n.kind == NOTE_ALERT && n.id == ALERT_DONE;
+    cJSON *record;
+
+    if (!t->spec->in_place || !(is_alert || (n.kind == NOTE_EVENT && n.id == EVENT_DONE)))
+        return n;
+    record = release_record_parse(json_get(t->canary, "status"));
+    if (json_bool(record, "letThrough", false))
+        n.id = is_alert ? ALERT_LET_THROUGH : EVENT_LET_THROUGH;
+    else if (json_bool(record, "skipped", false) && is_alert)
+        n.id = ALERT_SKIPPED;
+    json_free(record);
+    return n;
+}
+
 void tell_notes(struct op_tick *t, const struct step *step)
 {
     for (uint32_t i = 0; i < step->note_count; i++) {
-        const struct note *n = &step->notes[i];
+        const struct note note = as_it_ended(t, step->notes[i]), *n = &note;
         char *message;
 
         switch ((enum note_kind)n->kind) {
         case NOTE_EVENT:
             t->tell->cancels = t->tell->cancels || n->id == EVENT_REVERTED;
             t->tell->lets_through = t->tell->lets_through || n->id == EVENT_LET_THROUGH;
+            t->tell->skips_checks |= n->id == EVENT_PROMOTED_NOW || n->id == EVENT_QUICK_REVERT;
             message = message_of(t, n);
             if (message)
                 tell_event_for(t, reason_for(n), event_level((enum event_id)n->id),

@@ -61,6 +61,7 @@ struct tell_tick {
     const char *change; /* "app:1 → app:2", for alerts; NULL = unknown */
     bool cancels;       /* it has said that the target went back */
     bool lets_through;  /* it has said that a version has rolled out without a verdict */
+    bool skips_checks;  /* it promotes for a person, or as a quick revert */
     struct flight_tick *flight; /* NULL = not recorded */
     ms_t flight_at_ms;          /* when this tick began, by the record */
     struct strbuf flight_notes, flight_ask;

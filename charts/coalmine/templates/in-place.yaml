@@ -95,7 +95,8 @@ releases of this chart may each install them. Only `adopt` has a paramKind: the 
 
 {{- /*
 A deleted Canary leaves a rejected version paused, with a label. Helm does not wait for a paused Deployment, and never resumes it.
-So the next template ends that pause, unless it is only a restart. The label goes with the pause, and a later pause is the user's.
+So the next template ends that pause, unless it is only a restart. If the version has changed an image, new annotations, labels and
+variables of Reloader are a restart too. A Canary that has returned judges any change. The label goes with the pause, and a later pause is the user's.
 */}}
 {{ include "coalmine.policy" (list . "resume" "deployments" "UPDATE" "Fail") }}
   - name: held
@@ -109,8 +110,28 @@ So the next template ends that pause, unless it is only a restart. The label goe
     expression: oldObject.spec.template.metadata.?annotations.orValue({})
   - name: restarts
     expression: "['kubectl.kubernetes.io/restartedAt', 'reloader.stakater.com/last-reloaded-from']"
+  {{- range $name, $object := dict "pod" "object" "old_pod" "oldObject" }}
+  - name: {{ $name }}
+    expression: {{ $object }}.spec.template.spec
+  - name: {{ $name }}_reloads
+    expression: variables.{{ $name }}.containers.map(c, c.?env.orValue([]).filter(e, e.name.startsWith('STAKATER_')))
+  {{- end }}
+  # CEL cannot compare all fields but one. Reloader changes nothing else, so these only matter if a deploy also drops its variable.
+  - name: reloaded
+    expression: >-
+      variables.pod_reloads != variables.old_pod_reloads && size(variables.pod.containers) == size(variables.old_pod.containers) &&
+      {{- range list "initContainers" "volumes" "serviceAccountName" "securityContext" "nodeSelector" "affinity" "tolerations" }}
+      variables.pod.?{{ . }} == variables.old_pod.?{{ . }} &&
+      {{- end }}
+      variables.pod.containers.all(c, variables.old_pod.containers.exists(o, c.name == o.name &&
+      {{- range list "image" "command" "args" "envFrom" "ports" "resources" "volumeMounts" "securityContext" "lifecycle" "startupProbe" "readinessProbe" "livenessProbe" }}
+      c.?{{ . }} == o.?{{ . }} &&
+      {{- end }}
+      c.?env.orValue([]).filter(e, !e.name.startsWith('STAKATER_')) == o.?env.orValue([]).filter(e, !e.name.startsWith('STAKATER_'))))
   - name: pushed
     expression: >-
+      oldObject.{{ $stable }}.orValue('off') != 'off' ? object.spec.template != oldObject.spec.template :
+      object.metadata.labels['coalmine.dev/held'] == 'image' ? variables.pod != variables.old_pod && !variables.reloaded :
       object.spec.template.spec != oldObject.spec.template.spec ||
       object.spec.template.metadata.labels != oldObject.spec.template.metadata.labels ||
       variables.notes.exists(k, !(k in variables.restarts) && (!(k in variables.old_notes) || variables.old_notes[k] != variables.notes[k])) ||
@@ -180,5 +201,7 @@ With one replica, the pod of a trial completes the Deployment once the stable Re
         (variables.held && variables.reason == 'NewReplicaSetAvailable') || (variables.pushed && variables.reason == 'ProgressDeadlineExceeded') ?
         [JSONPatch{op: 'remove', path: variables.path}] :
         variables.unjudged ?
-        [JSONPatch{op: 'replace', path: variables.path + '/message', value: 'Coalmine has not judged this version: its operator is not running, or cannot run the Canary.'}] : []
+        [JSONPatch{op: 'replace', path: variables.path + '/message', value:
+         'Coalmine has not judged this version: its operator is not running, or the Canary is gone or cannot run. To roll it out unchecked, run: kubectl -n ' +
+         request.namespace + ' annotate --overwrite deployment/' + request.name + ' replicaset/' + request.name + '-' + oldObject.{{ $stable }}.value() + ' coalmine.dev/stable=off'}] : []
 {{- end }}

@@ -1,0 +1,16 @@
+life: v1
+title: an edit whose time nobody knows is named without advice
+canary: {provider: kubernetes, analysis: {alerts: [{name: chat, severity: warn, providerRef: {name: chat}}]}}
+world: {replicas: 4, startup: 3s}
+metrics: {request-success-rate: {versions: {v2: 10}}}
+timeline:
+  - {at: 1m, away: 6m}
+  - {at: 2m, apply: {apiVersion: v1, kind: Secret, metadata: {name: cert}, data: {crt: bmV3}}}
+  - {at: 8m, deploy: v2}
+  - {at: 10m, deploy: v1}
+until: 11m
+expect: {promoted: v1, alerts: 2, alert: cannot tell whether that was part of the rejected deploy}
+--- {apiVersion: flagger.app/v1beta1, kind: AlertProvider, metadata: {name: chat}, spec: {type: slack, channel: c, address: 'http://chat/'}}
+--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/in-place: 'true'}}}
+--- {apiVersion: v1, kind: Secret, metadata: {name: cert}, data: {crt: b2xk}}
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {template: {spec: {volumes: [{name: cert, secret: {secretName: cert}}], containers: [{name: podinfo, image: 'podinfo:v1'}]}}}}

@@ -1,0 +1,22 @@
+/* tools/client/held_deployments.h — Deployments that are still held although their Canary is gone.
+ */
+#ifndef COALMINE_CLIENT_HELD_DEPLOYMENTS_H
+#define COALMINE_CLIENT_HELD_DEPLOYMENTS_H
+
+#include <stdio.h>
+
+#include "adapters/kube/client.h"
+
+struct held_search {
+    const char *ns, *name; /* NULL = all */
+    FILE *out;
+    cJSON *targets;      /* see held_note_canary() */
+    bool needs_policies; /* the result: only the admission policies hold one of them */
+};
+
+/* Leave out the Deployment that this Canary releases in place. False if there is none. */
+bool held_note_canary(struct held_search *search, const cJSON *canary);
+/* Print each with the command that frees it, and end the search. Returns 0 or -Exxx. */
+int held_print(struct held_search *search, struct kube_client *kube, struct kube_error *reterr);
+
+#endif
