@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # What init, check, render, convert, metric and sweep make of a release in place.
 set -u
+# shellcheck source=tests/support/init_passes.sh
+. "$(dirname "$0")/../support/init_passes.sh"
 coalmine=$(realpath "${BUILD:-build}")/coalmine
 apps=$(realpath "$(dirname "$0")/init")
 work=$(mktemp -d)
@@ -139,8 +141,8 @@ echo '{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {nam
 run 0 init --in-place app.yaml scaler.yaml && says 'stepWeights: \[10, 25, 50\]' 'with 2 pods, the smallest step gives the new version 50 %'
 for name in plain worker istio gateway nginx linkerd; do
     run 0 init --in-place "$apps/$name.yaml" && says 'provider: kubernetes' && never_says "$about_the_copy"
-    "$coalmine" init --in-place "$apps/$name.yaml" >canary.yaml 2>/dev/null
-    run 0 check --fail-on warning canary.yaml
+    "$coalmine" init --in-place "$apps/$name.yaml" >canary.yaml 2>advice
+    init_passes canary.yaml advice || fail "init --in-place $name.yaml"
 done
 sed '1i# Source: shop/templates/app.yaml' app.yaml >chart.yaml
 run 0 init --in-place chart.yaml && says templates/canary.yaml && never_says "$about_the_copy"

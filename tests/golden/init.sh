@@ -3,6 +3,8 @@
 # `tests/golden/init.sh --update` rewrites them: read the difference before you commit it.
 # `check` must have no warning for a Canary that init wrote, and `render` must be able to make its routes.
 set -u
+# shellcheck source=tests/support/init_passes.sh
+. "$(dirname "$0")/../support/init_passes.sh"
 coalmine=$(realpath "${BUILD:-build}")/coalmine
 helm=$("$(dirname "$0")/../cluster/tools") || helm=
 cd "$(dirname "$0")/init" || exit 1
@@ -19,7 +21,7 @@ for app in *.yaml; do
     { cat "$work/$name.yaml" && sed 's/^/# /' "$work/said" && echo "# exit $rc"; } >"$work/out"
     [ "${1:-}" != --update ] || cp "$work/out" "$name.out"
     diff -u "$name.out" "$work/out" || fail "$name: differs"
-    "$coalmine" check --fail-on warning "$work/$name.yaml" >"$work/checked" || fail "$name: $(head -n 3 "$work/checked")"
+    init_passes "$work/$name.yaml" "$work/said" >"$work/checked" || fail "$name: $(head -n 3 "$work/checked")"
     "$coalmine" render "$work/$name.yaml" "$app" >/dev/null 2>"$work/said" || fail "$name: $(head -n 3 "$work/said")"
 done
 { printf '\xef\xbb\xbf' && sed 's/$/\r/' gateway.yaml; } | "$coalmine" init - 2>/dev/null | cmp -s - "$work/gateway.yaml" || fail "a BOM and CRLF change the Canary"
@@ -62,7 +64,7 @@ expect 4 'cannot ask Prometheus' plain.yaml --prometheus "http://127.0.0.1:$(../
 last() { "$coalmine" init "$@" 2>&1 | tail -n 1; }
 [[ $(last plain.yaml) == 'Nothing judges the answers'*'--prometheus URL'* ]] || fail "without a check: $(last plain.yaml)"
 [[ $(last plain.yaml --load-tester http://tester.ci/) != 'Nothing judges'* ]] || fail 'a smoke test judges answers'
-"$coalmine" check "$work/plain.yaml" | grep -q 'info: .*CM317' || fail 'check does not say that nothing judges the answers'
+"$coalmine" check "$work/plain.yaml" | grep -q 'warning: .*CM317' || fail 'check does not say that nothing judges the answers'
 "$coalmine" explain "$work/plain.yaml" | grep -q 'no check can see a wrong answer' || fail 'explain does not say that nothing judges the answers'
 ! "$coalmine" explain "$work/gateway.yaml" | grep 'wrong answer' || fail 'a success rate sees wrong answers'
 "$coalmine" explain "$work/istio.yaml" | grep 'requests that hang' && fail 'a latency bound sees requests that hang'

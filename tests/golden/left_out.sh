@@ -139,7 +139,7 @@ test_files_without_canaries_pass() {
     put web/templates/role.yaml 'kind: Role' 'rules: [{apiGroups: [flagger.app]}]'
     put web/templates/probe.yaml 'apiVersion: canaries.flanksource.com/v1' 'kind: Canary'
     put prod/kustomization.yaml 'patches:' '- patch: "{kind: ConfigMap, metadata: {annotations: {flagger.app/config-tracking: disabled}}}"'
-    exits 0 "$coalmine" check --fail-on info .
+    exits 0 "$coalmine" check --fail-on info . "$root/charts/coalmine"
 }
 
 test_a_metric_series_may_serve_a_scenario_alone() {

@@ -95,11 +95,13 @@ describe() {
     readinessProbe: {httpGet: {path: "${PROBE:-/healthz}", port: 8080}}}]}}}}
 END
 }
+# shellcheck source=tests/support/init_passes.sh
+. tests/support/init_passes.sh
 init() { # NAME [OPTION]...
     describe "$1"
     options=("${@:2}") && rm -f "$dir/queries.yaml"
     "$coalmine" init "$dir/app.yaml" --prometheus "$address" "${@:2}" >"$dir/canary.yaml" 2>"$dir/said"
-    "$coalmine" check --fail-on warning "$dir/canary.yaml" >"$dir/checked" || fail "$name: $(cat "$dir/checked")"
+    init_passes "$dir/canary.yaml" "$dir/said" >"$dir/checked" || fail "$name: $(cat "$dir/checked")"
 }
 says() { grep -qF -- "$1" "$dir/said" "$dir/canary.yaml" || fail "$name: no '$1' in: $(cat "$dir/said" "$dir/canary.yaml")"; }
 never_says() { ! grep -F -- "$1" "$dir/said" "$dir/canary.yaml" || fail "$name: '$1'"; }

@@ -55,7 +55,7 @@ grep -q '^  requests: 3.33 ' "$dir/series.yaml" || fail "the usual traffic: $(ca
 init "$dir/flask.yaml" --prometheus "$address" --save-series "$dir/again.yaml" >"$dir/out" || fail "a refresh: $(cat "$dir/said")"
 cmp "$dir/series.yaml" "$dir/again.yaml" || fail 'a refresh writes another file'
 [ ! -s "$dir/out" ] || fail 'a refresh prints a Canary'
-"$coalmine" check --fail-on warning "$dir/series.yaml" >"$dir/out" || fail "check: $(cat "$dir/out")"
+"$coalmine" check --fail-on warning "$dir/flask.yaml" "$dir/series.yaml" >"$dir/out" || fail "check: $(cat "$dir/out")"
 
 # With --cluster, the Deployment, its Prometheus and then its Canary come from the API server.
 cat >"$dir/services.yaml" <<END

@@ -20,6 +20,8 @@
 bool canary_is_blind(const struct spec *spec, const cJSON *templates);
 /* The same if the queries of its MetricTemplates all miss wrong answers. */
 bool canary_is_blind_without_templates(const struct spec *spec);
+/* Does somebody have to approve the start or a step? Later gates count as checks. */
+bool canary_needs_approval(const struct spec *spec);
 /* `query` is a template of PromQL. */
 bool query_misses_wrong_answers(const char *query);
 

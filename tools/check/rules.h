@@ -89,7 +89,7 @@ enum finding_group {
     X(CM314, INFO, POLICY, "latency bound between two buckets")                                    \
     X(CM315, WARNING, POLICY, "tolerance that reaches beyond the bound")                           \
     X(CM316, INFO, POLICY, "built-in metric that the application must export")                     \
-    X(CM317, INFO, POLICY, "no check can see a wrong answer")                                      \
+    X(CM317, WARNING, POLICY, "no check can see a wrong answer")                                   \
     X(CM401, ERROR, POLICY, "query template that cannot be read")                                  \
     X(CM402, ERROR, POLICY, "unknown function or variable in a query template")                    \
     X(CM403, ERROR, POLICY, "query that is not PromQL")                                            \

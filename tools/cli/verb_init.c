@@ -285,6 +285,8 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
     if (f->severity == SEVERITY_INFO && f->rule != CM622 && f->rule != CM629 && f->rule != CM726 &&
         f->rule != CM727 && f->rule != CM762 && f->rule != CM764)
         return false;
+    if (f->rule == CM317) /* the summary says it */
+        return false;
     if (f->rule == CM751) /* the steps cover `replicas` */
         return false;
     if (f->rule == CM765 && app->all->from_cluster) /* there, every Deployment has replicas */

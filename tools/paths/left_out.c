@@ -62,16 +62,21 @@ static bool states_kind(const char *at, const char *kind)
     return strncmp(at, kind, strlen(kind)) == 0 && strchr("\"' \t\r\n,}", at[strlen(kind)]);
 }
 
-/* 0 if only comments state the kind, or nothing does. */
+/* Or 0. An indented kind only refers to an object, unless the text has that object's fields. */
 static uint32_t line_of_kind(const char *text, const char *kind)
 {
-    bool is_comment = false;
+    const bool has_fields =
+        strstr(text, "analysis:") || strstr(text, "query:") || strstr(text, "\"spec\":");
+    bool is_skipped = false;
     uint32_t line = 1;
 
     for (const char *at = text; *at; at++) {
-        if (!is_comment && states_kind(at, kind))
+        if (!is_skipped && states_kind(at, kind))
             return line;
-        is_comment = *at == '#' || (is_comment && *at != '\n');
+        if (*at == '\n')
+            is_skipped = at[1] == ' ' && !has_fields;
+        else if (*at == '#')
+            is_skipped = true;
         line += *at == '\n';
     }
     return 0;

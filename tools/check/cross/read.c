@@ -85,8 +85,9 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     cd.in_place = v->said.spec.in_place;
     cd.is_worker = v->said.spec.is_worker;
     /* Without any metrics or hooks, CM301 has said it. */
-    cd.may_be_blind =
-        (v->metrics || v->webhooks) && canary_is_blind_without_templates(&v->said.spec);
+    cd.may_be_blind = (v->metrics || v->webhooks) && !cd.is_worker &&
+                      !canary_needs_approval(&v->said.spec) &&
+                      canary_is_blind_without_templates(&v->said.spec);
     cd.flags |= check_templates_decide(c, v) ? CANARY_TEMPLATES_DECIDE : 0;
     add_ref(x, &cd, REF_TARGET, node_get(v->target, "name"), "", 0, line_base);
     add_ref(x, &cd, REF_SCALER, node_get(v->autoscaler, "name"), "",

@@ -81,12 +81,17 @@ static bool runs_in_background(const struct hook_spec *h)
     return check_takes_tasks(h->url);
 }
 
+static bool may_refuse(const struct hook_spec *h)
+{
+    return !runs_in_background(h) && check_fixed_answer(h->url) != 1;
+}
+
 /* Somebody else's hook may test anything, if the new version runs and its answer counts. */
 static bool hook_may_see(const struct hook_spec *h)
 {
     if (h->type == HOOK_CONFIRM_ROLLOUT || h->type == HOOK_POST_ROLLOUT || h->type == HOOK_EVENT)
         return false;
-    return !runs_in_background(h) && check_fixed_answer(h->url) != 1;
+    return may_refuse(h);
 }
 
 bool canary_is_blind_without_templates(const struct spec *spec)
@@ -100,6 +105,17 @@ bool canary_is_blind_without_templates(const struct spec *spec)
         if (hook_may_see(&a->hooks[i]))
             return false;
     return !spec->skip_analysis;
+}
+
+bool canary_needs_approval(const struct spec *spec)
+{
+    for (uint32_t i = 0; i < spec->analysis.hook_count; i++) {
+        const struct hook_spec *h = &spec->analysis.hooks[i];
+
+        if (h->type == HOOK_CONFIRM_ROLLOUT && may_refuse(h))
+            return true;
+    }
+    return spec_has_manual_steps(spec);
 }
 
 static bool template_is_blind(const struct metric_spec *m, const cJSON *templates)
