@@ -105,6 +105,8 @@ if PATH=$helm:$PATH command -v helm >/dev/null; then # Helm renders the result t
     cp "$work/template" "$work/chart/templates/canary.yaml"
     diff <("$coalmine" init linkerd.yaml --queries -n prod --load-tester http://tester.ci/ 2>/dev/null | grep -v '^  namespace: ') \
         <(render prod -s templates/canary.yaml | sed '1,2d; /^$/d') || fail 'the Canary as a template of the chart'
+    PATH=$helm:$PATH helm template web ../../../docs/guides/helm --set gateway=public >"$work/rendered"
+    expect 0 'HTTPRoute web (web/templates/route.yaml)' "$work/rendered" -n shop # its Gateway is in that namespace too
     # In place it follows another release, whether init finds the chart's source or only its labels.
     PATH=$helm:$PATH helm create "$work/app" >/dev/null
     sed -i '0,/^metadata:/s//&\n  namespace: {{ .Release.Namespace }}/' "$work/app/templates/deployment.yaml"

@@ -152,6 +152,7 @@ struct route_record {
     uint16_t col;
     bool told;
     const struct canary_record *of; /* with `canary` */
+    const struct node *root;        /* of an object without a namespace; else NULL */
     uint32_t bypassed;              /* name of the last Canary that it was said to bypass */
 };
 

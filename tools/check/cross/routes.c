@@ -70,6 +70,7 @@ void cross_read_route(struct cross *x, const char *kind, const struct node *root
         return;
     }
     r.reach = keep_reach(x, reach_of_route(root, route, namespace_text(x, r.ns)));
+    r.root = r.ns ? NULL : cross_keep(x, root, line_base);
     cross_push(x, &x->routes, &r);
 }
 
@@ -124,6 +125,13 @@ static void report_loss(struct pass *p, const struct route_record *found, const 
 {
     struct strbuf what = STRBUF_INIT, instead = STRBUF_INIT;
 
+    /* A route without a namespace is applied beside the Canary that takes it over. */
+    if (found->root != NULL) {
+        const enum route_kind kind = route_kind_of(node_text(node_get(found->root, "apiVersion")),
+                                                   node_text(node_get(found->root, "kind")));
+
+        reach = keep_reach(p->x, reach_of_route(found->root, kind, json_text(own, "ns")));
+    }
     if (reach_is_lost(reach, own, &what, &instead))
         check_find_at(p->c, check_rules[CM722].severity, CM722, found->seat.file, found->line,
                       found->col, ".metadata.name", check_text(p->c, "%s", strbuf_str(&instead)),
@@ -231,8 +239,8 @@ void cross_check_routes(struct pass *p)
     bool with_others = p->x->routes.count > 0;
 
     for (size_t i = 0; i < p->x->canaries.count; i++, cd++) {
-        struct route_record r = {cd->ns,   cd->apex, cd->name, cd->reach, cd->seat,
-                                 cd->line, cd->col,  false,    cd,        0};
+        struct route_record r = {cd->ns,  cd->apex, cd->name, cd->reach, cd->seat, cd->line,
+                                 cd->col, false,    cd,       NULL,      0};
 
         if (cd->reach == NULL || cd->name == 0)
             continue;

@@ -1,5 +1,5 @@
 # A config fails, and is changed back. Flagger compares it with the failed one, and releases what the primary already runs.
-title: "keep-revision: a config that is changed back starts no release"
+title: a config that is changed back starts no release
 canary:
   provider: istio
   analysis:
