@@ -60,8 +60,10 @@ static void prepare_failure(struct tick *t, int32_t weight, bool primary_is_lost
 
     if (tries_again && lacks_requests(t))
         enter_stage(t, RELEASE_LACKS_REQUESTS);
-    if (has(t, F_PROMOTING | F_FINALISING) && deviates(t->s, WAITS_END))
+    if (has(t, F_PROMOTING | F_FINALISING) && deviates(t->s, WAITS_END)) {
         enter_stage(t, RELEASE_PROMOTION_LATE);
+        begin_wait(t, FOR_PRIMARY); /* the next process decides by it, if this one dies */
+    }
     save = prepare_end(t, PHASE_FAILED, weight);
     save->memory.primary_lost = primary_is_lost && memory(t)->primary_lost;
     save->memory.stands_in = primary_is_lost && memory(t)->stands_in;

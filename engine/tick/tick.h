@@ -179,6 +179,8 @@ void note_closed_gate(struct tick *t);
 void tell_late_wait(struct tick *t);
 /* As the tick ends: update rollout.release.waiting, and alert if its deadline has passed. */
 void record_wait(struct tick *t);
+/* Begin this wait before the tick ends, unless it runs already. */
+void begin_wait(struct tick *t, enum release_wait wait);
 
 /* ---- unjudged.c: the count of ticks without a complete check ---- */
 

@@ -79,6 +79,22 @@ static ms_t patience_ms(const struct tick *t, enum release_wait wait)
            (wait == FOR_METRICS ? spec_unread_checks(t->s) - 1 : spec_unjudged_checks(t->s));
 }
 
+void begin_wait(struct tick *t, enum release_wait wait)
+{
+    struct waiting *w = &t->r->release.waiting;
+    /* A release that waits for a new try has already alerted. */
+    const bool limited =
+        release_wait_has_deadline(wait) && !(has(t, F_FAILED) && wait >= FOR_METRICS);
+
+    if (wait == w->what || !deviates(t->s, RELEASE_RECORD))
+        return;
+    w->what = (uint8_t)wait;
+    w->since_ms = wait == FOR_NOTHING ? 0 : t->r->now_ms;
+    w->alerted = false;
+    if (wait != FOR_WINDOW)
+        w->until_ms = limited ? t->r->now_ms + patience_ms(t, wait) : 0;
+}
+
 void record_wait(struct tick *t)
 {
     struct waiting *w = &t->r->release.waiting;
@@ -87,17 +103,7 @@ void record_wait(struct tick *t)
     if (!deviates(t->s, RELEASE_RECORD) || has(t, F_FINALIZER))
         return;
     wait = wait_after_tick(t);
-    /* A release that waits for a new try has already alerted. */
-    if (wait != w->what) {
-        bool limited =
-            release_wait_has_deadline(wait) && !(has(t, F_FAILED) && wait >= FOR_METRICS);
-
-        w->what = (uint8_t)wait;
-        w->since_ms = wait == FOR_NOTHING ? 0 : t->r->now_ms;
-        w->alerted = false;
-        if (wait != FOR_WINDOW)
-            w->until_ms = limited ? t->r->now_ms + patience_ms(t, wait) : 0;
-    }
+    begin_wait(t, wait);
     if (t->r->stored.stage == RELEASE_PROMOTION_LATE)
         w->until_ms = 0; /* it has missed its deadline, and has alerted */
     if (wait != FOR_GATE)
