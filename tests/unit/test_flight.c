@@ -9,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "adapters/flight/older_state.h"
 #include "adapters/flight/code.h"
 #include "adapters/flight/known_specs.h"
 #include "adapters/flight/seal.h"
@@ -631,6 +632,19 @@ START_TEST(all_of_the_state_is_recorded)
 }
 END_TEST
 
+START_TEST(a_state_that_counts_due_requests_still_opens)
+{
+    static const char state[] = "{\"judges\":[{\"looks\":2,\"due\":5000}]}";
+    struct arena *arena = arena_new(0);
+    struct rollout r;
+
+    ck_assert(older_state_is(state));
+    ck_assert_ptr_null(decode_rollout(arena, state, &r));
+    ck_assert_uint_eq(r.release.judges[0].looks, 2);
+    arena_free(arena);
+}
+END_TEST
+
 START_TEST(numbers_come_back_bit_for_bit)
 {
     static const double values[] = {0.1,  1e308, -0.0,        5e-324,      1.0 / 3,
@@ -742,6 +756,7 @@ static const struct test tests[] = {
     TEST(a_full_disk_stops_the_record_and_not_the_operator),
     TEST(a_copy_is_whole_while_the_operator_writes),
     TEST(no_secret_is_recorded_logged_or_told),
+    TEST(a_state_that_counts_due_requests_still_opens),
     TEST(all_of_the_state_is_recorded),
     TEST_TIMES(numbers_come_back_bit_for_bit, 10),
 };

@@ -163,6 +163,19 @@ START_TEST(a_certain_failure_does_not_wait)
 }
 END_TEST
 
+/* Of 100 requests, 1.5 may be slow with the margin. That is a quarter of six, and more than one. */
+START_TEST(a_slow_version_is_asked_for_its_best_case)
+{
+    w.counts[0][0] = _i == 0 ? 6 : 1;
+    w.metric = 900;
+    release("coalmine.dev/judge.request-duration: threshold gather=100",
+            "{name: request-duration, thresholdRange: {max: 500}}");
+    opworld_run_for(&w, 120000);
+    ck_assert((strstr(strbuf_str(&w.queries), "0.74999") != NULL) == (_i == 0));
+    ck_assert_str_eq(status("phase"), _i == 0 ? "Failed" : "Progressing");
+}
+END_TEST
+
 /* Those 132 requests may come in several windows. */
 START_TEST(an_empty_answer_fails_once_chance_cannot_explain_it)
 {
@@ -190,6 +203,7 @@ static const struct test tests[] = {
     TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic),
     TEST_TIMES(a_version_that_stops_answering_during_the_wait_fails_the_check, 3),
     TEST_TIMES(a_certain_failure_does_not_wait, 3),
+    TEST_TIMES(a_slow_version_is_asked_for_its_best_case, 2),
     TEST_TIMES(an_empty_answer_fails_once_chance_cannot_explain_it, 3),
 };
 
