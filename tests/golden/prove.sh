@@ -43,7 +43,7 @@ proves 2 'a duration such as' old.yaml --gone-within 5
 proves 4 '(--max-states)' old.yaml --max-states 20
 proves 0 'a/b/podinfo.test.gates.yaml' old.yaml --stories a/b
 proves 0 '; 1 failed check does not stop a promotion' old.yaml --no-stories
-proves 0 'Not covered: a promotion by hand, routes changed by hand, a primary that is down, a push' old.yaml --no-stories
+proves 0 'Not covered: a promotion by hand, routes changed by hand, a primary that is down, a deploy' old.yaml --no-stories
 proves 0 '"checks":3,"exceptions":["promote","routes","primary-down","edit"]' old.yaml --no-stories -o json
 sed 's/type: confirm-promotion/timeout: 10s/' old.yaml >quick.yaml
 sed 's/type: confirm-promotion/timeout: 30m/' old.yaml >slow.yaml
