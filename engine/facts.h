@@ -28,7 +28,7 @@ enum fact {
     F_FINALIZER = 1 << 19,    /* TICK_FINALIZE */
 
     /* How far the tick has got. */
-    F_CONFIGS_REVERTED = 1 << 23, /* the configs have changed, and the primary runs that version */
+    F_CONFIGS_REVERTED = 1 << 22, /* the configs have changed, and the primary runs that version */
     F_DISASTER = 1 << 23,         /* its check has failed so badly that no other one is needed */
     F_COUNTED =
         1 << 24, /* this tick is counted in rollout.release.unjudged until it completes a check */
