@@ -12,7 +12,7 @@ static ms_t duration_of(const char *text, ms_t otherwise)
     size_t unit_len;
     int64_t ns;
 
-    return *text && duration_parse(text, strlen(text), &ns, &unit, &unit_len) == DURATION_OK
+    return *text && duration_parse(text, strcspn(text, " "), &ns, &unit, &unit_len) == DURATION_OK
                ? ns / 1000000
                : otherwise;
 }

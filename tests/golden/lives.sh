@@ -19,7 +19,7 @@ shows 0 'podinfo.test: Initialized at 1m15s' tests/swarm/another-target.yaml
 shows 0 'podinfo.test: Failed at 1m45s' - <tests/swarm/config-tracking-switched-on.yaml
 shows 0 'podinfo.test: Succeeded at 1.m' --profile flagger-1.44 tests/swarm/config-tracking-switched-on.yaml
 shows 0 '⚠ some requests meet no ready pod' tests/swarm/canary-crashes.yaml
-shows 2 'a life has only a timeline; leave out --db' tests/swarm/peak.yaml --db "$work/run.db"
+shows 2 'a run of the whole operator prints only a timeline; leave out --db' tests/swarm/peak.yaml --db "$work/run.db"
 shows 2 'leave out --output' tests/swarm/peak.yaml -o json
 printf 'life: v1\ntimeline: [{at: 1m, deplyo: v2}]\n' >"$work/typo.yaml"
 shows 3 'typo.yaml:2:21: error' "$work/typo.yaml"
