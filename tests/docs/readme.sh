@@ -55,4 +55,10 @@ test_a_new_helm_chart_is_tested_and_checked() {
     says 'web-chart.shop: Failed'
     says 'stops 50% errors and 5% errors'
 }
+test_the_route_of_a_new_chart_is_in_the_namespace_of_its_release() {
+    helm create chart
+    helm template web ./chart -n shop --set httpRoute.enabled=true >rendered.yaml
+    exits 0 coalmine init -n shop rendered.yaml
+    does_not_say CM722
+}
 run_cases
