@@ -91,6 +91,20 @@ START_TEST(a_lowered_bound_of_the_autoscaler_shows_at_rest)
 }
 END_TEST
 
+START_TEST(a_primary_that_was_just_made_is_told_in_plain_words)
+{
+    struct outlook o;
+
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_run_for(&w, 5000);
+    look(&w, &o);
+    ck_assert_pstr_eq(o.holder.sentence,
+                      "podinfo-primary.test not ready: it had only just changed when the operator "
+                      "looked, which it does once in each interval");
+    outlook_release(&o);
+}
+END_TEST
+
 /* ---- what comes ---- */
 
 static struct second {
@@ -815,6 +829,7 @@ static const struct test tests[] = {
     TEST(an_observed_metric_shows_its_verdict_and_holds_nobody),
     TEST(a_rollback_that_is_due_happens),
     TEST_EACH(it_is_told_who_holds_it, held),
+    TEST(a_primary_that_was_just_made_is_told_in_plain_words),
     TEST(a_lost_alert_hides_nobody),
     TEST(a_gate_still_holds_after_other_news),
     TEST(a_source_that_cannot_be_read_is_trouble),

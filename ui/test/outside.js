@@ -34,7 +34,8 @@ export async function outside(values) {
     }
     const query = url.searchParams.get("query") ?? new URLSearchParams(await read(request)).get("query") ?? "";
     const name = Object.keys(values).find((name) => query.includes(name));
-    const value = query.includes("histogram_quantile") ? 230 : query === "vector(1)" ? 1 : (values[name] ?? 99.9);
+    const rate = query.includes("-primary") ? 99.9 : (values[name] ?? 99.9); // only the new version is bad
+    const value = query.includes("histogram_quantile") ? 230 : query === "vector(1)" ? 1 : rate;
     const result = values[name] === "none" ? [] : [{ metric: {}, value: [Date.now() / 1000, String(value)] }];
     response.statusCode = values[name] === "error" ? 503 : 200;
     response.setHeader("Content-Type", "application/json");
