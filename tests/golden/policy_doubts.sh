@@ -42,6 +42,8 @@ test_another_workload_is_not_judged_but_may_be_a_dependency() {
     tested 0 'pod=~"checkout-.*" selects neither version'
     says 'not tested'
     finds CM421
+    exits 3 "$coalmine" sweep app --runs 5
+    says 'metric errors is not modelled'
     policy theirs 'max: 1' "$(errors 'pod=~"checkout-.*"')" errors 'max: 1' "$(errors "$new")"
     tested 0 'stops 50% errors' --require-expect
     finds ''
@@ -175,6 +177,7 @@ test_newer_promql_is_no_error_and_is_not_simplified_in_silence() {
     done
     exits 0 "$coalmine" sweep app --runs 5 --rps 10 --error-rate 0 -o json
     says 'A cluster may answer differently'
+    "$coalmine" audit app --generate --since 1d --runs 100 | tr -s ' \n' ' ' | grep -q 'A cluster may answer differently'
     policy fast 'min: 1' "histogram_count($(requests "$new") </ 0.5)"
     finds ''
 }

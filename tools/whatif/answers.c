@@ -121,7 +121,8 @@ static void tell_difference(const struct asking *a, const char *why_not_evaluate
         return;
     if (!why && query_guard(q->meaning.tree))
         why = "its guard against few requests is not modelled";
-    if (q->selections.is_elsewhere) {
+    if (q->selections.is_elsewhere ||
+        (why_not_evaluated && q->meaning.versions == QUERY_OF_OTHERS)) {
         leave_out(a, why);
     } else if (q->meaning.measures.has_floor) {
         leave_out(a, "clamp_min() changes its value");

@@ -57,7 +57,7 @@ static const char *recognise(const struct whatif_files *f, const struct metric_m
         return "its query is no success rate, error rate or latency";
     if (kind_of(q) == POLICY_PASSES)
         return "the unit of its query is not known";
-    if (meaning->versions >= QUERY_OF_PRIMARY)
+    if (meaning->versions == QUERY_OF_PRIMARY)
         return "its query leaves the new version out";
     if (f->metrics->errors_are_4xx && !meaning->is_builtin && policy_sees_errors(kind_of(q)))
         return "its query may or may not count a 4xx as an error; say so with --metric";
