@@ -738,7 +738,8 @@ static const char *counted_share(const struct explaining *e)
 {
     const struct pod_split pods = counted_pods(e);
 
-    if (pods.canary == 0 || e->why->ending != ENDING_ROLLED_BACK || e->why->is_late)
+    if (!e->spec || !e->spec->in_place || pods.canary == 0 ||
+        e->why->ending != ENDING_ROLLED_BACK || e->why->is_late)
         return NULL;
     return pod_split_words(e->arena, pods);
 }

@@ -31,11 +31,6 @@ static struct split_notes notes_of(const struct workload *p, const cJSON *primar
     return n;
 }
 
-struct split split_of_primary(const cJSON *canary, const cJSON *primary)
-{
-    return split_notes_read(canary, primary).split;
-}
-
 int64_t split_whole_replicas(const cJSON *canary, const cJSON *primary)
 {
     return split_notes_read(canary, primary).split.total;

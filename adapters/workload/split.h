@@ -15,8 +15,6 @@
  */
 #define SERVES_LABEL "coalmine.dev/serves"
 
-/* What the notes on the primary say, without the mode and the budget. */
-struct split split_of_primary(const cJSON *canary, const cJSON *primary);
 /* The replicas that the primary would have without a release. */
 int64_t split_whole_replicas(const cJSON *canary, const cJSON *primary);
 /* Does the primary need new pods although none is starting? A full quota looks like that. */
