@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/resource.h"
 #include "tools/argo/convert.h"
 #include "tools/check/check.h"
 #include "tools/cli/verbs.h"
@@ -17,11 +18,20 @@ static struct object like_file(const struct written_file *f, uint32_t number)
     return (struct object){.file = f->path, .place = f->home.place, .file_number = number};
 }
 
-static bool add_objects(struct objects *all, const struct written_file *f)
+/* A folder also holds kustomizations and the files of other programs, which are not printed. */
+static bool is_wanted(const struct args *args, const struct document *doc)
+{
+    if (input_is_named(args, doc->file))
+        return !is_helm_preamble(doc->root);
+    return *document_kind(doc) &&
+           !resource_in_group(document_api_version(doc), "kustomize.config.k8s.io");
+}
+
+static bool add_objects(const struct args *args, struct objects *all, const struct written_file *f)
 {
     for (uint32_t number = 0; f; f = f->next, number++)
         for (size_t i = 0; i < f->docs.count; i++)
-            if (!is_helm_preamble(f->docs.items[i].root) &&
+            if (is_wanted(args, &f->docs.items[i]) &&
                 !objects_add_document(all, &f->docs.items[i], like_file(f, number)))
                 return false;
     return true;
@@ -103,7 +113,7 @@ static int run(const struct args *args)
     manifests_read(&read, args, args->values, args->value_count,
                    &(struct manifests_want){.lenient = true, .written = &files});
     all.arena = read.arena;
-    rc = read.code == 0 && !add_objects(&all, files) ? EXIT_WORLD : read.code;
+    rc = read.code == 0 && !add_objects(args, &all, files) ? EXIT_WORLD : read.code;
     if (rc == EXIT_YES && is_about_rollouts(&c)) {
         rc = c.provider && strcmp(c.provider, "knative") == 0
                  ? usage_error(args, "a Rollout becomes a Deployment, which Knative cannot release")

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "tools/files/inputs.h"
-#include "adapters/base/resource.h"
 #include "adapters/router/router.h"
 #include "tools/argo/objects.h"
 #include "tools/scenario/named_paths.h"
@@ -294,16 +293,6 @@ static bool objects_of(const struct reading *r, struct source *s, struct arena *
            -ENOMEM;
 }
 
-/* A folder's scenarios, kustomizations and files of other programs are not wanted. */
-static bool has_objects_to_apply(const struct documents *docs)
-{
-    for (size_t i = 0; i < docs->count; i++)
-        if (*document_kind(&docs->items[i]) &&
-            !resource_in_group(document_api_version(&docs->items[i]), "kustomize.config.k8s.io"))
-            return !scenario_root(docs);
-    return false;
-}
-
 static bool keep_written(struct reading *r, struct source *s)
 {
     struct written_file *f = arena_alloc(r->out->arena, sizeof *f);
@@ -313,7 +302,7 @@ static bool keep_written(struct reading *r, struct source *s)
         return false;
     *f = (struct written_file){.path = s->path, .text = s->bytes, .len = s->len, .home = s->home};
     rc = node_parse_all(r->out->arena, &s->diags, s->path, s->bytes, s->len, NULL, &f->docs);
-    if (rc == 0 && (is_named(r, s) || has_objects_to_apply(&f->docs))) {
+    if (rc == 0 && (is_named(r, s) || !scenario_root(&f->docs))) {
         *r->written_end = f;
         r->written_end = &f->next;
     }
