@@ -346,6 +346,10 @@ int64_t replicas_waiting(const struct workload *p, const cJSON *target, const cJ
         asked = replicas_tried(p, target, primary);
     if (asked == 0)
         asked = note_in_label(primary, NEXT_NOTE).at[0];
+    /* A number that came with another version shares its fate, which InSync tells. */
+    if (target_is_pushed(p, target) || (asked == replicas_tried(p, target, primary) &&
+                                        !has_revision(p, target, "lastPromotedSpec")))
+        return 0;
     is_edited = asked != promoted_replicas_of(primary).given &&
                 asked != note_in_label(primary, NOT_COPIED_NOTE).at[0];
     return is_edited && asked != has && !is_default_number(p, asked, has) ? asked : 0;

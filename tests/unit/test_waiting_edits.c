@@ -132,6 +132,27 @@ START_TEST(it_is_not_named_if_a_release_brings_it_along)
 }
 END_TEST
 
+START_TEST(a_rejected_config_is_not_said_to_wait)
+{
+    install("");
+    opworld_apply(&w,
+                  "{apiVersion: v1, kind: ConfigMap, metadata: {name: flags, namespace: test}}");
+    opworld_patch(&w, TARGET,
+                  SPEC("\"template\":{\"spec\":{\"volumes\":[{\"name\":\"v\",\"configMap\":{"
+                       "\"name\":\"flags\"}}]}}"));
+    release();
+    w.metric = 10;
+    opworld_patch(
+        &w, CANARY,
+        SPEC("\"analysis\":{\"metrics\":[{\"name\":\"request-success-rate\",\"threshold\":99}]}"));
+    edit("/api/v1/namespaces/test/configmaps/flags", "{\"data\":{\"a\":\"b\"}}");
+    opworld_run_for(&w, 120000);
+    ck_assert_str_eq(condition("InSync", "reason"), "Rejected");
+    ck_assert_int_eq(times_told(), 0);
+    opworld_release(&w);
+}
+END_TEST
+
 static const struct edit of_production[] = {
     {"", TARGET "-primary", SPEC("\"replicas\":9"), NULL},
     {"", TARGET "-primary", SPEC("\"revisionHistoryLimit\":2"), NULL},
@@ -188,6 +209,7 @@ END_TEST
 static const struct test tests[] = {
     TEST_TIMES(it_is_named_once_and_arrives_with_the_next_promotion, COUNT(edits)),
     TEST(it_is_not_named_if_a_release_brings_it_along),
+    TEST(a_rejected_config_is_not_said_to_wait),
     TEST_TIMES(what_others_do_to_production_is_no_difference, COUNT(of_production)),
     TEST(the_copy_of_an_older_operator_is_compared_without_its_note),
     TEST(a_raised_bound_waits_under_suspend),

@@ -89,6 +89,7 @@ void waiting_edits_review(struct op_tick *t)
     if (is_paused && !t->spec->suspend && !t->refused)
         raise_bounds_in_pause(t);
     requests_init(t, &r);
+    r.workload.object = newest(t); /* this tick may have ended a release */
     d = difference_in_settings(&r.workload, !is_under_way(stored) && stored->canary_weight == 0);
     if (t->reads.failed.len == 0)
         report(t, &d);
