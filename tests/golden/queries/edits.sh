@@ -7,7 +7,7 @@ edits=(
     'asks the primary@s/(pod[a-z_]*|workload)(=~?)"\{\{ target \}\}/\1\2"{{ target }}-primary/; s/canary!=""/canary=""/'
     'takes the primary too@s/(pod[a-z_]*|workload)=~?"\{\{ target \}\}[^"]*"/\1=~"{{ target }}.*"/; s/, canary!=""//'
     'the wrong unit@s/1000 \* //; s| / 1000||'
-    'the median@s/quantile\(0\.9[0-9]/quantile(0.5/'
+    'the median@s/quantile\(0\.9[0-9]?/quantile(0.5/'
     'no by (le)@s/ by \(le\)//'
     'a misspelt status label@s/(!~"(5\.\.|Unknown))/x\1/'
     'a misspelt label for the workload@s/(pod[a-z_]*|workload)(=~?"\{\{ target)/\1x\2/; s/canary!=/canery!=/'

@@ -17,7 +17,7 @@ static const char *const operators[] = {
     "serves",        "old-copies", "too-large",   "values",   "waiting-ports",
     "protected",     "asked",      "side",        "stable",   "not-copied",
     "earlier-ports", "held",       "kept-off",    "restored", "bounds",
-    "tried-with",    NULL};
+    "tried-with",    "settings",   NULL};
 
 static bool is_among(const char *key, const char *const *names)
 {
