@@ -16,3 +16,8 @@ step_rare-errors() {
     "$BUILD/coalmine" why "$ns/$name" | tee "$out/why"
     grep -qE 'success-rate was (between )?[0-9]' "$out/why" || { wrong="why does not name a success rate"; return 1; }
 }
+step_refusing() {
+    push refusing && ends Failed && rests "$at_rest" "$serving" || return
+    "$BUILD/coalmine" why "$ns/$name" | tee "$out/why"
+    grep -q 'request-4xx-rate was 100%' "$out/why" || { wrong="why does not name the share of 4xx"; return 1; }
+}

@@ -32,7 +32,7 @@ func duration(name string) time.Duration {
 	return d
 }
 
-var all, good, bad atomic.Int64
+var all, good, refused, bad atomic.Int64
 
 // Answers one request or job.
 func work(mayFail bool) (int, string) {
@@ -41,6 +41,10 @@ func work(mayFail bool) (int, string) {
 		percent = 100
 	}
 	time.Sleep(5 * time.Millisecond)
+	if os.Getenv("VERSION") == "refusing" {
+		refused.Add(1)
+		return http.StatusNotFound, "shop refusing"
+	}
 	if all.Add(1)*percent%100 < percent && mayFail {
 		bad.Add(1)
 		return http.StatusInternalServerError, "shop " + os.Getenv("VERSION")
@@ -85,7 +89,7 @@ func serve() {
 	})
 	http.HandleFunc("/metrics", func(w http.ResponseWriter, _ *http.Request) {
 		const series = "http_request_duration_seconds_count{status=\"%d\"} %d\n"
-		fmt.Fprintf(w, series+series, 200, good.Load(), 500, bad.Load())
+		fmt.Fprintf(w, series+series+series, 200, good.Load(), 404, refused.Load(), 500, bad.Load())
 	})
 	port := os.Getenv("PORT")
 	if port == "" {
