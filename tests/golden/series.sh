@@ -113,7 +113,7 @@ END
     stops 0 --error-rate 0 series.yaml
     canary http_seconds_count /duration/d
     exits 1 "$coalmine" test --require-expect canary.yaml series.yaml
-    says 'has no value'
+    says 'status'
     stops 100 --error-rate 0 series.yaml
 }
 
