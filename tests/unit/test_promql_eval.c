@@ -222,7 +222,7 @@ START_TEST(drawn_queries_give_what_prometheus_gives)
         struct rng rng = rng_init(seed, 0, 0);
         const char *query = draw_vector(&rng, 1 + (int)(seed % 3)), *why = NULL, *error;
         const struct promql_tree *tree = promql_tree(arena, query, strlen(query));
-        const cJSON *all = prometheus_ask(&server, arena, query, &why);
+        const cJSON *all = prometheus_ask(&server, arena, query, NULL, &why);
         struct promql_vector v = {0};
         int count = 0;
 
@@ -247,7 +247,8 @@ START_TEST(a_count_sees_first_errors_a_restart_and_a_lone_sample)
     struct http_client *http = http_client_curl_new();
     const struct prometheus server = server_of(http);
     const char *why = NULL;
-    const cJSON *all = prometheus_ask(&server, arena, promql_count(arena, "young", "1m"), &why);
+    const cJSON *all =
+        prometheus_ask(&server, arena, promql_count(arena, "young", "1m"), NULL, &why);
     double value;
 
     ck_assert_msg(cJSON_GetArraySize(all) == 3, "%s", why ? why : "not three series");
