@@ -405,8 +405,12 @@ void app_summary(const struct app *app, struct strbuf *out)
             "  port        %s of the pods; no Service was found, and users need one of yours\n",
             app->port);
     else if (app->port)
-        strbuf_addf(out, "  port        %s of %s %s\n", app->port,
-                    app->service ? "Service" : "the new Service", app->service_name);
+        strbuf_addf(
+            out, "  port        %s of %s %s%s\n", app->port,
+            app->service ? "Service" : "the new Service", app->service_name,
+            app->service
+                ? ""
+                : "; if you have a Service, give init its file too, or its port may change");
     else
         add_found(out, "port", NULL);
     add_found(out, "autoscaler", app->autoscaler);
