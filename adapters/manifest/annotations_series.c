@@ -7,6 +7,7 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/base/words.h"
+#include "adapters/manifest/series_filters.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/requests.h"
 #include "engine/num.h"
@@ -39,8 +40,9 @@ struct words {
     const struct annotation *a;
     struct arena *arena;
     const char *first;
-    const char *values[WORD_COUNT]; /* NULL = not given */
-    struct strbuf filters;          /* the matchers of ignore. and only., each behind a comma */
+    const char *values[WORD_COUNT];     /* NULL = not given */
+    struct strbuf filters;              /* the matchers of ignore. and only., each behind a comma */
+    struct promql_matcher *filter_list; /* the same, to be checked */
 };
 
 /* ---- names and values ---- */
@@ -114,7 +116,14 @@ static void add_filter(struct words *w, const char *name, const char *values)
     const char *label = label_name(w, strchr(name, '.') + 1);
     const char *pattern = pattern_of(w, values);
     const char *keeps = strcmp(pattern, values) == 0 ? "=" : "=~";
+    struct promql_matcher *m = arena_alloc(w->arena, sizeof *m);
 
+    if (m) {
+        *m =
+            (struct promql_matcher){strchr(name, '.') + 1, starts_with(name, "only.") ? "=~" : "!~",
+                                    pattern, w->filter_list};
+        w->filter_list = m;
+    }
     strbuf_addf(&w->filters, ",\n  %s%s\"%s\"", label, starts_with(name, "only.") ? keeps : "!~",
                 pattern);
 }
@@ -185,7 +194,12 @@ static void read_status(const struct words *w, struct requests *r)
     if (w->values[GOOD] && w->values[CODES])
         annotation_wrong(w->a, "keep one of them", "good= and codes= exclude each other");
     if (w->values[GOOD]) {
-        r->good = arena_printf(w->arena, "%s=~\"%s\"", label, pattern_of(w, w->values[GOOD]));
+        const struct promql_matcher good = {label, "=~", pattern_of(w, w->values[GOOD]), NULL};
+
+        if (promql_can_apply(&good) && promql_lets_through(&good, "500"))
+            annotation_wrong(w->a, "list only the values that mean success",
+                             "good= counts even a 500 as a success");
+        r->good = arena_printf(w->arena, "%s=~\"%s\"", label, good.value);
     } else if (says(w, CODES, "grpc", "http")) {
         r->good = arena_printf(w->arena, EXCEPT("%s", GRPC_FAILURE_NUMBERS "|" GRPC_FAILURE_NAMES),
                                label);
@@ -326,6 +340,24 @@ static void complete_metrics(const struct words *w, const struct requests *r, st
     }
 }
 
+static void check_labels(const struct words *w, const struct requests *r, const struct spec *s)
+{
+    struct series_filters f = {.first = w->filter_list};
+
+    if (!r->outlives_pods)
+        f.pod = or_default(w->values[POD], "pod");
+    if (!r->proxy) {
+        f.status = or_default(w->values[STATUS], "status");
+        f.usual_status = is_same_text(w->values[CODES], "grpc") ? "grpc_code" : "status";
+        f.ns = or_default(w->values[NAMESPACE], "namespace");
+        if (is_same_text(f.status, f.pod) || is_same_text(f.status, f.ns) ||
+            is_same_text(f.pod, f.ns))
+            annotation_wrong(w->a, NULL,
+                             "status=, pod= and namespace= need three different labels");
+    }
+    series_filters_check(w->a, &f, s);
+}
+
 static struct requests read_words(struct words *w, const char *rest, const struct spec *s)
 {
     const struct requests *proxy = requests_of_proxy_named(w->first);
@@ -360,6 +392,8 @@ void annotation_read_series(const struct annotation *a, struct spec *s)
         return;
     }
     r = read_words(&w, rest, s);
+    if (a->reader->errors == errors)
+        check_labels(&w, &r, s);
     if (a->reader->errors > errors)
         return;
     s->series = r.matchers ? builtin_new(w.arena, &r) : NULL;

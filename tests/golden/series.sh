@@ -58,6 +58,32 @@ test_check_names_each_mistake() {
     refuses "$usual" 'request-4xx-rate needs the annotation coalmine.dev/series' '/judge/d; /series:/,+1d'
 }
 
+test_no_word_may_blind_a_metric() {
+    for words in "$usual "{ignore.code=5\*,only.code=200,only.outcome=SUCCESS} 'istio ignore.response_code=500' \
+        'a_seconds_count status=how ignore.how=5*' "$usual codes=grpc only.code=OK" "$usual good=ok only.code=ok"; do
+        refuses "$words" 'leaves out the requests that fail' /4xx/d
+    done
+    refuses "$usual ignore.code=2*" 'leaves out the requests that succeed'
+    refuses "$usual ignore.code=4*" 'leaves out the requests that get a 4xx'
+    refuses "$usual ignore.path=/a,*" 'leaves out every request'
+    refuses "$usual only.pod=web-primary-*" 'leaves out the new version'
+    refuses "$usual only.service=web-primary" 'leaves out the new version'
+    refuses "$usual only.namespace=other" "must hold the Canary's namespace"
+    refuses "$usual only.path=/a only.path=/b" 'only.path= is given twice'
+    refuses "$usual pod=code" 'three different labels'
+    refuses "$usual good=*" 'even a 500' /4xx/d
+}
+
+test_harmless_filters_pass() {
+    for word in ignore.code={404,503,0,1\*} 'only.code=2*,4*,5*' only.cluster={eu,\*}-primary \
+        'ignore.pod=web-api-*' 'only.job=web*' 'ignore.path=/**,/[a' 'namespace=none only.namespace=edge'; do
+        canary "$usual $word"
+        exits 0 "$coalmine" check canary.yaml
+    done
+    canary "$usual only.code=200" '/4xx/d; /success/d'
+    exits 0 "$coalmine" check canary.yaml
+}
+
 test_a_minimum_of_4xx_is_a_mistake() {
     canary "$usual" 's/max: 30/min: 30/'
     exits 1 "$coalmine" check --fail-on warning canary.yaml
