@@ -66,6 +66,7 @@ test_no_word_may_blind_a_metric() {
     refuses "$usual ignore.code=2*" 'leaves out the requests that succeed'
     refuses "$usual ignore.code=4*" 'leaves out the requests that get a 4xx'
     refuses "$usual ignore.path=/a,*" 'leaves out every request'
+    refuses "$usual ignore.uri=/**" 'leaves out every path'
     refuses "$usual only.pod=web-primary-*" 'leaves out the new version'
     refuses "$usual only.service=web-primary" 'leaves out the new version'
     refuses "$usual only.namespace=other" "must hold the Canary's namespace"
@@ -76,7 +77,7 @@ test_no_word_may_blind_a_metric() {
 
 test_harmless_filters_pass() {
     for word in ignore.code={404,503,0,1\*} 'only.code=2*,4*,5*' only.cluster={eu,\*}-primary \
-        'ignore.pod=web-api-*' 'only.job=web*' 'ignore.path=/**,/[a' 'namespace=none only.namespace=edge'; do
+        'ignore.pod=web-api-*' 'only.job=web*' 'ignore.path=/,/actuator/**,/[a' 'namespace=none only.namespace=edge'; do
         canary "$usual $word"
         exits 0 "$coalmine" check canary.yaml
     done
@@ -98,8 +99,11 @@ test_convert_says_that_the_series_of_the_old_gateway_end() {
 
 test_the_profile_of_flagger_refuses_it() {
     canary "$usual"
-    exits 3 "$coalmine" explain --profile flagger-1.44 canary.yaml
-    says 'coalmine init --queries'
+    for verb in explain test; do
+        exits 3 "$coalmine" $verb --profile flagger-1.44 canary.yaml
+        says canary.yaml:11:
+        says 'coalmine init --queries'
+    done
 }
 
 test_a_4xx_fails_only_if_the_primary_has_fewer() {

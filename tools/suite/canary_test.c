@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "engine/pace.h"
 #include "tools/files/scenario_file.h"
 #include "tools/scenario/load_test.h"
@@ -74,13 +75,12 @@ static void write_scenario(struct strbuf *out, const struct trial *t,
 {
     cJSON *version = build_object("errors", build_str(kind->errors), "onset",
                                   build_object("slowdown", build_int(kind->slowdown), NULL), NULL);
-    cJSON *model =
-        build_object("requests", build_int(REQUESTS_PER_SECOND), "load",
-                     build_int(t->spec && needs_load(t->spec) ? LOAD_PER_SECOND : 0), "versions",
-                     build_object("v2", version, NULL), NULL);
-    cJSON *all = build_object("title", build_str(kind->words), "model", model, "hooks",
-                              t->spec ? hooks_of(t->spec) : NULL, "metrics",
-                              build_copy(t->excused), NULL);
+    cJSON *model = build_object("requests", build_int(REQUESTS_PER_SECOND), "load",
+                                build_int(t->spec && needs_load(t->spec) ? LOAD_PER_SECOND : 0),
+                                "versions", build_object("v2", version, NULL), NULL);
+    cJSON *all =
+        build_object("title", build_str(kind->words), "model", model, "hooks",
+                     t->spec ? hooks_of(t->spec) : NULL, "metrics", build_copy(t->excused), NULL);
     char scrape[32], *text;
 
     (void)snprintf(scrape, sizeof scrape, "%lldms", (long long)t->scrape_ms);
@@ -90,6 +90,21 @@ static void write_scenario(struct strbuf *out, const struct trial *t,
     strbuf_adds(out, text ? text : "");
     free(text);
     json_free(all);
+}
+
+/* A mistake in the scenario that is written here has no line in the user's file. */
+static void add_mistake(struct test_case *c, const struct diag *d)
+{
+    const bool is_in_object =
+        d->path && (starts_with(d->path, ".metadata") || starts_with(d->path, ".spec"));
+
+    strbuf_adds(&c->report, "  ");
+    if (is_in_object && d->file && !c->rollout)
+        strbuf_addf(&c->report, "%s:%u: ", d->file, d->line);
+    strbuf_adds(&c->report, d->what);
+    if (is_in_object && d->hint)
+        strbuf_addf(&c->report, "; %s", d->hint);
+    strbuf_addc(&c->report, '\n');
 }
 
 /* `text` must outlast the file. Returns false after it has made the test an error. */
@@ -104,8 +119,8 @@ static bool open_release(struct trial *t, const struct release_kind *kind, struc
                              ret_file, &talk, false);
     if (rc != 0) {
         t->test->outcome = rc == EXIT_INPUT ? CASE_UNREADABLE : CASE_BROKEN;
-        for (size_t i = 0; i < ret_file->diags.count; i++) /* their lines are not the file's */
-            strbuf_addf(&t->test->report, "  %s\n", ret_file->diags.items[i].what);
+        for (size_t i = 0; i < ret_file->diags.count; i++)
+            add_mistake(t->test, &ret_file->diags.items[i]);
     }
     strbuf_release(&talk);
     return rc == 0;
