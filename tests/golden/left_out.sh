@@ -182,6 +182,27 @@ test_helms_documents_are_no_scenarios() {
     says 'did you mean expect?'
 }
 
+test_what_may_be_a_scenario_is_played_or_named() {
+    local spec='canary: {analysis: {threshold: 2, stepWeights: [10]}}'
+    canary api.yaml
+    put bare.yaml "$spec"
+    put misspelt.yaml "$spec" 'metrcs: {}'
+    put values-prod.yaml "$spec"
+    for verb in test simulate explain; do
+        exits 0 "$coalmine" $verb .
+        says "bare.yaml: left out as Helm's values"
+        says "misspelt.yaml: left out as Helm's values"
+        does_not_say values-prod
+    done
+    put a.yaml 'title: a' 'canary: {skipAnalysis: true}'
+    put b.yaml 'title: b' "${spec/analysis/canaryAnalysis}"
+    exits 0 "$coalmine" test .
+    says '2 scenarios'
+    put c.yaml 'trace: true' "${spec/analysis/analysys}"
+    exits 3 "$coalmine" test .
+    says analysys
+}
+
 test_only_an_error_in_the_policy_withholds_the_verdict() {
     canary api.yaml 's/^spec:/&\n  autoscalerRef: {apiVersion: autoscaling\/v2, kind: HorizontalPodAutoscaler, name: podinfo}/'
     put hpa.yaml '{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: podinfo, namespace: test},' \

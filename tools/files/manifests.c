@@ -278,6 +278,17 @@ static bool is_named(const struct reading *r, const struct source *s)
     return input_is_named(r->args, s->path);
 }
 
+/* Only a file's name can tell some scenarios from the values of a chart. */
+static void tell_taken_for_values(const struct reading *r, const struct source *s)
+{
+    const char *slash = strrchr(s->path, '/');
+
+    if (r->in && !strstr(slash ? slash : s->path, "values"))
+        fprintf(stderr,
+                "coalmine %s: %s: left out as Helm's values; if it is a scenario, add `expect:`\n",
+                r->args->verb->name, s->path);
+}
+
 /* The values of a chart may look like a scenario, and stand for no Canary. */
 static bool objects_of(const struct reading *r, struct source *s, struct arena *arena,
                        struct documents docs, struct documents *ret_objects)
@@ -288,6 +299,8 @@ static bool objects_of(const struct reading *r, struct source *s, struct arena *
         if (node_get(docs.items[i].root, "kind") ||
             is_meant_as_scenario(docs.items[i].root, is_named(r, s)))
             docs.items[count++] = docs.items[i];
+        else if (may_be_scenario(docs.items[i].root))
+            tell_taken_for_values(r, s);
     docs.count = count;
     return scenario_objects(arena, &s->diags, s->path, &docs, r->want->paths, ret_objects) !=
            -ENOMEM;

@@ -92,10 +92,32 @@ static bool refers_to_canary(const struct node *root)
            node_item(canary, 0) || node_item(node_get(root, "manifests"), 0);
 }
 
+static bool has_canary_spec(const struct node *root)
+{
+    static const char *const marks[] = {"analysis", "canaryAnalysis", "skipAnalysis", "targetRef",
+                                        NULL};
+    const struct node *canary = node_get(root, "canary");
+
+    return canary && canary->kind == NODE_MAP && count_keys(canary, marks) > 0;
+}
+
+bool may_be_scenario(const struct node *root)
+{
+    if (root->kind != NODE_MAP || has_chart_switch(root))
+        return false;
+    if (has_canary_spec(root))
+        return true;
+    return has_only_scenario_keys(root) &&
+           (node_get(root, "canary") || node_get(root, "manifests") ||
+            node_at(root, "model", "versions", NULL));
+}
+
 bool is_meant_as_scenario(const struct node *root, bool is_named)
 {
     static const char *const story[] = {"timeline", "expect", "swarm", NULL};
     static const char *const also_in_values[] = {"canary", "provider", "clusterName", NULL};
+    static const char *const never_in_values[] = {"trace",   "runs",   "world",
+                                                  "deviate", "comply", NULL};
 
     if (root->kind != NODE_MAP || node_get(root, "kind"))
         return false;
@@ -105,7 +127,9 @@ bool is_meant_as_scenario(const struct node *root, bool is_named)
         return false;
     if (refers_to_canary(root))
         return true;
-    if (!node_at(root, "canary", "analysis", NULL))
+    if (may_be_scenario(root) && count_keys(root, never_in_values) > 0)
+        return true;
+    if (!has_canary_spec(root))
         return false;
     if (has_only_scenario_keys(root))
         return is_named || count_keys(root, also_in_values) < root->u.map.count;

@@ -23,6 +23,8 @@ const struct node *scenario_root(const struct documents *docs);
  * nothing beside it may be either, so it counts only in a file that the user has named.
  */
 bool is_meant_as_scenario(const struct node *root, bool is_named);
+/* Is it so like a scenario that the user must be told if it is left out? */
+bool may_be_scenario(const struct node *root);
 /* The lines that Helm prints before its manifests, such as `Pulled:`. */
 bool is_helm_preamble(const struct node *root);
 /* Call `take` for the document's object, or for each one of a List. */
