@@ -101,6 +101,14 @@ void note_primary_images(struct tick *t)
     take_back_newer(stack, place);
 }
 
+/* Edits of a config must not push earlier images off the stack, or their return goes unnoticed. */
+static bool oldest_makes_room(const uint32_t *images, uint32_t earlier)
+{
+    const uint32_t oldest = images[VERSIONS_MAX - 1];
+
+    return oldest == images[VERSIONS_MAX - 2] && earlier != 0 && earlier != oldest;
+}
+
 void note_promoted_version(struct tick *t)
 {
     const struct status *st = &t->r->status;
@@ -120,9 +128,14 @@ void note_promoted_version(struct tick *t)
     stack[0] = (struct promoted_version){.target = st->applied, .configs = st->configs};
     if (has(t, F_PROMOTING | F_FINALISING)) /* or this tick has seen the images before the copy */
         images[0] = t->r->primary_images;
-    for (uint32_t i = 0; i < VERSIONS_MAX && count < VERSIONS_MAX; i++) {
+    for (uint32_t i = 0; i < VERSIONS_MAX; i++) {
         if (i == place || old[i].replaced_ms == TAKEN_BACK_MS)
             continue;
+        if (count == VERSIONS_MAX) {
+            if (!oldest_makes_room(images, old_images[i]))
+                break;
+            count--;
+        }
         images[count] = old_images[i];
         stack[count++] = old[i];
     }

@@ -14,7 +14,7 @@
 /* ---- the two versions ---- */
 
 /* {"CONTAINER": "IMAGE"}; NULL if the workload has no pods of its own, or cannot be read. */
-static cJSON *images_of(struct op_tick *t, bool of_primary)
+static cJSON *images_in(struct op_tick *t, bool of_primary, const char *list)
 {
     const bool is_noted = of_primary && t->spec->in_place;
     const char *suffix = is_noted ? STABLE_SUFFIX : "-primary";
@@ -29,7 +29,7 @@ static cJSON *images_of(struct op_tick *t, bool of_primary)
         (void)cluster_get(t, is_noted ? &RESOURCE_POD_TEMPLATE : kind->resource, t->job->ns, name,
                           &workload, &unused);
     template = json_get(is_noted ? workload : json_get(workload, "spec"), "template");
-    cJSON_ArrayForEach(container, json_at(template, "spec", "containers", NULL))
+    cJSON_ArrayForEach(container, json_at(template, "spec", list, NULL))
     {
         images = images ? images : build_object(NULL);
         build_set(images, json_text(container, "name"), build_str(json_text(container, "image")));
@@ -40,15 +40,27 @@ static cJSON *images_of(struct op_tick *t, bool of_primary)
     return images;
 }
 
-uint32_t release_primary_images(struct op_tick *t)
+static cJSON *images_of(struct op_tick *t, bool of_primary)
 {
-    cJSON *images = read_has_failed(t) ? NULL : images_of(t, true);
+    return images_in(t, of_primary, "containers");
+}
+
+static uint32_t hash_of_primary(struct op_tick *t, const char *list)
+{
+    cJSON *images = read_has_failed(t) ? NULL : images_in(t, true, list);
     const cJSON *image;
     revision_t sum = 0;
 
     cJSON_ArrayForEach(image, images) sum += text_revision(image->valuestring);
     json_free(images);
     return (uint32_t)sum;
+}
+
+uint32_t release_primary_images(struct op_tick *t)
+{
+    const uint32_t hash = hash_of_primary(t, "containers");
+
+    return hash == 0 ? 0 : hash + hash_of_primary(t, "initContainers");
 }
 
 static bool list_has(const cJSON *list, const char *text)
