@@ -344,6 +344,12 @@ bool judge_is_certain(const struct judge_spec *judge, const struct answer *a)
     return a->is_certain || (certain > 0 && errors + 1e-6 >= (double)certain);
 }
 
+/* The judge was edited under way, and the one before has left its traffic in primary_errors. */
+static bool holds_traffic(const struct judge_state *s)
+{
+    return s->log_e == 0 && s->traffic_per_hour > s->primary_requests;
+}
+
 static enum verdict look(struct judge_state *state, const struct judge_spec *judge, bool outside,
                          const struct answer *answer)
 {
@@ -360,6 +366,8 @@ static enum verdict look(struct judge_state *state, const struct judge_spec *jud
         state->history = (state->history << 1 | outside) & window;
         return count_bits(state->history) >= judge->k ? VERDICT_FAIL : VERDICT_PASS;
     case JUDGE_ANYTIME:
+        if (holds_traffic(state))
+            *state = (struct judge_state){.looks = state->looks};
         return look_anytime(state, judge, answer);
     case JUDGE_MANN_WHITNEY:
         verdict = look_mann_whitney(state, judge, outside, answer);

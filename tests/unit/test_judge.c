@@ -45,6 +45,15 @@ START_TEST(evidence_is_the_beta_mixture_of_lindon_and_malek)
 }
 END_TEST
 
+START_TEST(anytime_does_not_take_the_traffic_of_another_judge_for_errors)
+{
+    struct judge_state s = {.traffic_per_hour = 60000};
+    const struct answer a = {.canary_errors = 100, .canary_requests = 500, .primary_requests = 500};
+
+    ck_assert_int_eq(judge_look(&s, &anytime, false, &a), VERDICT_FAIL);
+}
+END_TEST
+
 /* Shares climb from 5 to 50 %, thirty looks: no more false alarms than promised. */
 START_TEST(anytime_test_keeps_its_promise_when_weights_change)
 {
@@ -416,6 +425,7 @@ END_TEST
 static const struct test tests[] = {
     TEST(evidence_is_the_beta_mixture_of_lindon_and_malek),
     TEST(anytime_test_keeps_its_promise_when_weights_change),
+    TEST(anytime_does_not_take_the_traffic_of_another_judge_for_errors),
     TEST_EACH(judges_that_compare_keep_the_bounds, alike),
     TEST_TIMES(anytime_test_finds_a_difference_in_time, 4),
     TEST(mann_whitney_keeps_its_level_and_has_power),
