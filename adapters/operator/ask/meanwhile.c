@@ -5,7 +5,8 @@
  *
  * The scheduler starts the task when something has changed. The task ends before its tick does.
  */
-#include "adapters/operator/ask/perform.h"
+#include "adapters/operator/ask/in_place.h"
+#include "engine/facts.h"
 
 /* ---- must the wait end? ---- */
 
@@ -70,6 +71,20 @@ static bool is_replaced(struct op_tick *t)
     return now.outcome == OUTCOME_OK && t->ask->target != 0 && now.target != t->ask->target;
 }
 
+/*
+ * The tick began before `kubectl rollout pause`, and would still take its step. The first step adds
+ * no pod, so it is not worth a second call of a pre-rollout hook.
+ */
+static bool is_newly_paused(struct op_tick *t)
+{
+    const struct rollout *r = t->job->rollout;
+    const bool may_step = t->spec->in_place && r->stored.canary_weight > 0 &&
+                          (r->facts & F_ANALYSING) && !(r->facts & F_TARGET_PAUSED);
+    const struct replica_sets *s = may_step ? in_place_look(t) : NULL;
+
+    return s != NULL && s->pods.is_paused;
+}
+
 static enum wait_news news_of(struct op_tick *t)
 {
     const struct rollout *r = t->job->rollout;
@@ -80,6 +95,8 @@ static enum wait_news news_of(struct op_tick *t)
         return WAIT_GOES_ON;
     if (canary_has_users(t) && is_replaced(t))
         return WAIT_PODS_REPLACED;
+    if (is_newly_paused(t))
+        return WAIT_PODS_FALLEN;      /* the tick ends, but its webhook may finish */
     if (shifting_of(t)->selects_hash) /* the user's Service has the ready pods of both sides */
         return WAIT_GOES_ON;
     return users_are_stranded(t) ? WAIT_PODS_FALLEN : WAIT_GOES_ON;

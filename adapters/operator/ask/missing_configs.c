@@ -71,7 +71,7 @@ static void hold_running_pods(struct op_tick *t, const char *names, struct answe
 {
     int64_t *due_ms = &t->job->ask->configs_due_ms;
 
-    if (*due_ms == 0 || t->job->rollout->release.memory.paused || t->spec->suspend)
+    if (*due_ms == 0)
         *due_ms = t->began_ms + (int64_t)t->spec->progress_deadline_s * 1000;
     answer->outcome = t->began_ms < *due_ms ? OUTCOME_RETRY : OUTCOME_FAILED;
     answer->ready_pods = PODS_SOME;

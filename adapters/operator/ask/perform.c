@@ -167,7 +167,7 @@ static void perform_outside(struct op_tick *t, const struct ask *ask, struct ans
     strbuf_clear(&t->reads.failed);
     strbuf_clear(&t->text);
     if (t->ask->wait_news != WAIT_GOES_ON)
-        strbuf_adds(&t->text, "ended because pods have fallen or were replaced");
+        strbuf_adds(&t->text, "ended because pods have fallen, or the target has changed");
     else
         strbuf_adds(&t->text,
                     cut ? "ended for a person's command" : "out of memory or descriptors");
@@ -214,6 +214,8 @@ void perform(struct op_tick *t, const struct ask *ask, struct answer *answer)
         own[ask->kind](t, ask, answer);
     else if (performers[ask->kind])
         performers[ask->kind](t, ask, answer);
+    if (t->job->rollout->release.memory.paused || t->spec->suspend)
+        t->job->ask->configs_due_ms = 0; /* that deadline begins again after a pause */
     if (ask->kind == ASK_PRIMARY_READY && t->spec->quick_revert_ms > 0)
         answer->images = release_primary_images(t);
     if (has_moved_users(t, ask))
