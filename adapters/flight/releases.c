@@ -18,6 +18,8 @@ struct reader {
     struct strbuf said;
     struct strbuf change, next_change; /* of this release, and of one that the tick has begun */
     bool reverted, go_on;
+    /* Another version has failed a check in the last tick, which this one might not fail. */
+    bool may_differ;
     struct status before; /* the status at the start of the tick */
 };
 
@@ -120,7 +122,7 @@ static void keep_said(struct reader *r)
 
 /* ---- from tick to release ---- */
 
-/* Ticks are missing, or somebody else changed the status. */
+/* Ticks are missing, somebody else changed the status, or another version has decided. */
 static void note_gap(struct release *release, const struct rollout *before)
 {
     struct rollout *stood = arena_alloc(release->arena, sizeof(*stood));
@@ -177,8 +179,10 @@ static int add_tick(struct reader *r, const struct recorded_tick *t, const struc
         begin(r, t, before);
     release_add_tick(r->release, &spec->decoded->spec, t->kind, t->at_ms,
                      (enum command)before->command);
-    if (release_goes_on && !same_place(&r->out.end, &before->stored))
+    if (release_goes_on && (r->may_differ || !same_place(&r->out.end, &before->stored)))
         note_gap(r->release, before);
+    r->may_differ = after->stored.failed_checks > before->stored.failed_checks && spec->version &&
+                    strcmp(spec->version, COALMINE_VERSION) != 0;
     strbuf_clear(&r->said);
     rc = hear(r, t);
     if (rc == 0)

@@ -10,6 +10,8 @@
 #   flight-VERSION.db      a group of two is promoted; then one is paused and aborted, and takes the other back; then both fail
 # tests/unit/test_release_record.c reads what 0.4.1 and 0.5.1 stored in a Canary at 30 %, after two bad values for `consecutive k=3`:
 #   judged-VERSION.json, and paused-VERSION.json after a pause
+# Of 0.7.2 (commit 59688aef), which failed five checks that would wait today:
+#   flight-0.7.2.db        its life tests/swarm/no-values-with-little-traffic.yaml
 # And an audit with the tables of commit 15ab749:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -19,7 +21,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1; do
+for name in audit-1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -56,4 +58,6 @@ for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1; do
     "$coalmine" replay "$work/$name.db" >"$work/$name" 2>&1 || fail "$name: $(tail -n 3 "$work/$name")"
 done
 grep -q 'no check was completed in 10m0s: its objects could not be written' "$work/flight-unjudged" || fail "the reason of an old rollback is lost"
+"$coalmine" why "$work/flight-0.7.2.db" test/podinfo >"$work/why" 2>&1
+grep -q 'rolled back at 10% of the traffic: 5 checks failed' "$work/why" || fail "an old rollback has a new reason: $(head -n 2 "$work/why")"
 [ $failures -eq 0 ]
