@@ -345,7 +345,7 @@ static void check_sources(struct init *in, const struct app *app)
         for (const struct object *o = NULL; app->former && (o = object_after(&in->all, NULL, o));)
             if (text_is(o->file, s->file) && is_replaced(app, o))
                 blank_document(s->text, o->root->line);
-        place_together(in, s->ns ? s->ns : app->ns);
+        place_together(in, s->ns);
         (void)check_add(in->check, s->file, s->text, s->len);
     }
 }
