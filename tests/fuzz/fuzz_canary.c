@@ -62,12 +62,10 @@ static void check_result(const struct diags *diags, size_t before, int err)
     assert((err == -EINVAL) == (diags->errors > before));
 }
 
-static bool on_document(void *ctx, const struct document *doc)
+static void read_canary(struct diags *diags, const struct document *doc,
+                        struct canary_options strict)
 {
-    struct canary_options strict = {.deviations = PROFILE_DEFAULT}, lenient = {.lenient = true};
-    struct diags *diags = ctx;
-    struct metric_template t;
-    struct alert_provider p;
+    const struct canary_options lenient = {.deviations = strict.deviations, .lenient = true};
     struct canary c;
     size_t before = diags->errors, strict_errors;
     int err = canary_read(diags->arena, diags, doc, &strict, &c);
@@ -80,6 +78,17 @@ static bool on_document(void *ctx, const struct document *doc)
     check_result(diags, before, err);
     check_spec(&c.spec);
     assert(diags->errors - before <= strict_errors);
+}
+
+static bool on_document(void *ctx, const struct document *doc)
+{
+    struct diags *diags = ctx;
+    struct metric_template t;
+    struct alert_provider p;
+    size_t before;
+
+    read_canary(diags, doc, (struct canary_options){.deviations = PROFILE_DEFAULT});
+    read_canary(diags, doc, (struct canary_options){0}); /* Flagger's profile refuses more */
     before = diags->errors;
     check_result(diags, before, metric_template_decode(diags->arena, diags, doc, &t));
     assert(t.name && t.ns && t.provider_type && t.query);
