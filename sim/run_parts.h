@@ -33,6 +33,10 @@ struct actor {
     ms_t took_ms;         /* how long that answer takes */
     ms_t answer_ms;       /* when it comes */
     ms_t left_call_ms;    /* when a webhook ends that has outlasted its tick */
+    /* If that is a pre-rollout hook, its answer is kept for the same release. */
+    bool keeps_hook;
+    uint8_t kept_outcome;
+    uint32_t kept_index;
     /* How things stood when the wait for that answer began. */
     revision_t target_before;
     int32_t outage_before;

@@ -33,10 +33,39 @@ void actor_update_others(struct sim *s, struct actor *a)
     queue_called(s);
 }
 
+static bool asks_pre_rollout_hook(const struct actor *a)
+{
+    const struct ask *ask = &a->step.ask;
+
+    return ask->kind == ASK_HOOK &&
+           a->world.spec->analysis.hooks[ask->index].type == HOOK_PRE_ROLLOUT;
+}
+
+/* As in the operator, pods that fall cause no second call of a pre-rollout hook. */
+static bool take_kept_answer(struct actor *a)
+{
+    const struct ask *ask = &a->step.ask;
+
+    if (ask->kind == ASK_SAVE && ask->save.op == SAVE_SYNC && ask->save.revision == REVISION_TARGET)
+        a->keeps_hook = false;
+    if (!a->keeps_hook || !asks_pre_rollout_hook(a))
+        return false;
+    a->keeps_hook = ask->index < a->kept_index;
+    a->answer = (struct answer){.id = ask->id, .text = ""};
+    if (!a->keeps_hook && a->kept_outcome != OUTCOME_OK) {
+        a->answer.outcome = a->kept_outcome;
+        a->answer.text = "the earlier call has failed";
+        a->answer.text_len = (uint32_t)strlen(a->answer.text);
+    }
+    return ask->index <= a->kept_index;
+}
+
 static ms_t answer_ask(struct sim *s, struct actor *a)
 {
     struct text why;
 
+    if (take_kept_answer(a))
+        return 0;
     if (a->step.ask.kind != ASK_OTHERS)
         return world_answer(&a->world, &a->step.ask, &a->answer);
     text_init(&why, a->world.text, sizeof a->world.text);
@@ -342,9 +371,13 @@ bool actor_reacts_in_wait(struct sim *s, struct actor *a)
     has_fallen = !w->spec->in_place && world_outage(w).lost > a->outage_before;
     if (!is_replaced && !has_fallen)
         return false;
-    if (ask->kind == ASK_HOOK &&
-        (!is_replaced || w->spec->analysis.hooks[ask->index].type == HOOK_PRE_ROLLOUT))
+    if (ask->kind == ASK_HOOK && (!is_replaced || asks_pre_rollout_hook(a)))
         a->left_call_ms = a->answer_ms;
+    if (!is_replaced && !a->keeps_hook && asks_pre_rollout_hook(a)) {
+        a->keeps_hook = true;
+        a->kept_index = ask->index;
+        a->kept_outcome = a->answer.outcome;
+    }
     a->tick_missed = false; /* it comes after the users have moved */
     end_tick_early(s, a);
     a->tick_missed = tick_missed;

@@ -99,6 +99,7 @@ struct ask_job {
     struct claim *claims;
     struct written *written; /* see undone.c */
     uint64_t left_call;      /* the task of a webhook whose tick has ended (hook_task.c), or 0 */
+    struct hook_task *kept_call; /* a pre-rollout hook whose answer no tick has taken, or NULL */
     struct fleet_member *member; /* NULL = it has no group and no limit */
     int64_t served[2];           /* how many pods served; see struct workload_request */
     int32_t first_bounds[2]; /* see workload_request */
@@ -225,6 +226,8 @@ void meanwhile_look_at(struct op_tick *t, int64_t at_ms);
 int64_t meanwhile_run_due(struct job *j, int64_t now_ms);
 /* hook_task.c: End the call of a webhook that has outlasted its tick. */
 void hook_cancel_left(struct job *j);
+/* Drop the answer of such a call, which holds only for its own release. */
+void hook_forget_kept(struct job *j);
 /* undone.c: Send the Events about undone writes that are due; free what is remembered of them. */
 void undone_tell(struct op_tick *t);
 void undone_forget(struct job *j);

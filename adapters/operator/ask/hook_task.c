@@ -2,17 +2,23 @@
  * A webhook is called by a task of its own, so that the call can go on when the tick ends for the
  * sake of its users (meanwhile.c). The Canary's next webhook waits for such a call. So a migration
  * finishes, and two load tests never overlap.
+ *
+ * If pods fall during a pre-rollout hook, the call is kept. When the engine asks for those hooks
+ * again, the earlier ones have passed, and the kept call answers for its own.
  */
 #include "adapters/hook/hook.h"
 #include "adapters/operator/ask/perform.h"
 
 struct hook_task {
     struct arena *arena; /* holds this struct and all that it points to */
-    int owners;          /* the task and the tick; the last one frees it */
+    int owners;          /* the task, and the tick or the job; the last one frees it */
     struct controller *op;
     struct hook_call call;
     struct hook_answer answer;
     bool lacked;
+    bool is_finished;   /* and was not cancelled */
+    uint32_t index;     /* of a kept call: its place among the webhooks */
+    int64_t generation; /* of the Canary that had those webhooks */
 };
 
 static void let_go(struct hook_task *h)
@@ -39,6 +45,7 @@ static void run_call(void *arg)
     if (!task_is_cancelled(o->o.tasks))
         hook_perform(&h->call, &(struct http_client){.self = h, .perform = request}, o->o.clock,
                      h->arena, &h->answer);
+    h->is_finished = !task_is_cancelled(o->o.tasks);
     let_go(h);
     o->ask->calls--;
     cond_notify(o->o.tasks, &o->wake);
@@ -102,9 +109,56 @@ void hook_cancel_left(struct job *j)
     j->ask->left_call = 0;
 }
 
-void hook_await(struct op_tick *t, enum hook_type type, const struct hook_call *call,
+void hook_forget_kept(struct job *j)
+{
+    if (j->ask->kept_call != NULL)
+        let_go(j->ask->kept_call);
+    j->ask->kept_call = NULL;
+}
+
+static int64_t canary_generation(const struct op_tick *t)
+{
+    return json_int(json_get(t->canary, "metadata"), "generation", 0);
+}
+
+static void keep_call(struct op_tick *t, uint32_t index, struct hook_task *h)
+{
+    h->owners++;
+    h->index = index;
+    h->generation = canary_generation(t);
+    t->job->ask->kept_call = h;
+}
+
+static void take_answer(struct op_tick *t, const struct hook_task *h,
+                        struct hook_answer *ret_answer)
+{
+    *ret_answer = h->answer;
+    ret_answer->text = copy_of(t->arena, h->answer.text);
+    ret_answer->body = copy_of(t->arena, h->answer.body);
+    t->lacked = h->lacked;
+}
+
+/* False if the pre-rollout hook must be called. No call is kept then. */
+static bool take_kept_answer(struct op_tick *t, uint32_t index, struct hook_answer *ret_answer)
+{
+    const struct hook_task *h = t->job->ask->kept_call;
+    const bool is_current = h != NULL && h->generation == canary_generation(t);
+    const bool has_answer = is_current && index == h->index && h->is_finished;
+
+    if (is_current && index < h->index) {
+        *ret_answer = (struct hook_answer){.ok = true, .text = "", .body = ""};
+        return true;
+    }
+    if (has_answer)
+        take_answer(t, h, ret_answer);
+    hook_forget_kept(t->job);
+    return has_answer;
+}
+
+void hook_await(struct op_tick *t, uint32_t index, const struct hook_call *call,
                 struct hook_answer *ret_answer)
 {
+    const enum hook_type type = t->spec->analysis.hooks[index].type;
     uint64_t *left = &t->job->ask->left_call, task;
     struct hook_task *h;
 
@@ -114,17 +168,18 @@ void hook_await(struct op_tick *t, enum hook_type type, const struct hook_call *
     if (*left != 0 && !wait_for(t, *left))
         return;
     *left = 0;
+    if (type == HOOK_PRE_ROLLOUT && take_kept_answer(t, index, ret_answer))
+        return;
     task = begin_call(t->op, call, &h);
     t->lacked = task == 0;
     if (task == 0)
         return;
     if (wait_for(t, task)) {
-        *ret_answer = h->answer;
-        ret_answer->text = copy_of(t->arena, h->answer.text);
-        ret_answer->body = copy_of(t->arena, h->answer.body);
-        t->lacked = h->lacked;
+        take_answer(t, h, ret_answer);
     } else if (goes_on(t, type)) {
         *left = task;
+        if (type == HOOK_PRE_ROLLOUT && t->ask->wait_news == WAIT_PODS_FALLEN)
+            keep_call(t, index, h);
     } else {
         task_stop(t->op->o.tasks, task);
     }

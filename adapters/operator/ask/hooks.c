@@ -45,7 +45,7 @@ void perform_hook(struct op_tick *t, const struct ask *ask, struct answer *answe
                               .body_len = body.len};
     selector_guard_before_wait(t);
     tick_waits(t);
-    hook_await(t, h->type, &call, &got);
+    hook_await(t, ask->index, &call, &got);
     tick_goes_on(t);
     if (!got.ok && !(PLANTED(TIMEOUT_APPROVES) && got.status == 0)) {
         answer->outcome = OUTCOME_RETRY;

@@ -75,6 +75,8 @@ static void perform_save(struct op_tick *t, const struct ask *ask, struct answer
     int code;
 
     tell_settle_briefly(t);
+    if (save.op == SAVE_SYNC && save.revision == REVISION_TARGET) /* it may be another version */
+        hook_forget_kept(t->job);
     if (records)
         perform_configs(t, ask, &now);
     answer->stale_pods = records && configs_outdate_pods(t, now.configs);

@@ -89,7 +89,7 @@ perform_one perform_load;
 struct hook_call;
 struct hook_answer;
 /* Call a webhook, and wait. The texts of the answer are in the tick's arena. */
-void hook_await(struct op_tick *t, enum hook_type type, const struct hook_call *call,
+void hook_await(struct op_tick *t, uint32_t index, const struct hook_call *call,
                 struct hook_answer *ret_answer);
 
 /* ---- meanwhile.c ---- */

@@ -214,6 +214,7 @@ static void job_free(struct job *j)
     json_free(j->loop->last);
     keep_job_release(j);
     hook_cancel_left(j);
+    hook_forget_kept(j);
     claims_forget(j);
     undone_forget(j);
     pods_seen_forget(j);
