@@ -143,8 +143,8 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
         answer_crashes(t, &r, answer);
     if (r.lack == LACK_STANDING)
         look_for_room(t);
-    if (r.lack == LACK_STANDING && r.available == 0)
-        missing_configs_explain_pods(t, pod_spec_of(t->ask->in_place->sets.deployment));
+    if (!r.no_pods)
+        missing_configs_answer(t, pod_spec_of(t->ask->in_place->sets.deployment), answer);
     if (t->ask->in_place->sets.canary)
         in_place_time_step(t, &t->ask->in_place->sets);
     if (r.state == WORKLOAD_READY)

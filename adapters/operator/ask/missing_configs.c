@@ -45,7 +45,6 @@ void missing_configs_tell(struct op_tick *t)
     const char *names = missing_names(t, configs), *message;
 
     json_free(configs);
-    t->job->ask->configs_due_ms = 0;
     if (names == NULL)
         return;
     message = arena_printf(t->arena,
@@ -54,16 +53,6 @@ void missing_configs_tell(struct op_tick *t)
                            t->spec->target_name, t->job->ns, names);
     if (message != NULL)
         tell_event(t, LEVEL_WARNING, "", message);
-}
-
-void missing_configs_explain_pods(struct op_tick *t, const cJSON *pod_spec)
-{
-    cJSON *configs = read_configs(t, pod_spec);
-    const char *names = missing_names(t, configs);
-
-    if (names != NULL)
-        strbuf_addf(&t->text, " (it lacks %s)", names);
-    json_free(configs);
 }
 
 /* Kubernetes has no deadline for pods that run. A new process counts anew. */
@@ -81,10 +70,10 @@ static void hold_running_pods(struct op_tick *t, const char *names, struct answe
                 t->job->ns, names);
 }
 
-void missing_configs_answer(struct op_tick *t, struct answer *answer)
+void missing_configs_answer(struct op_tick *t, const cJSON *pod_spec, struct answer *answer)
 {
     const bool is_analysed = phase_facts[t->job->rollout->stored.phase] & F_ANALYSING;
-    cJSON *configs = is_analysed ? read_configs(t, t->ask->metadata.pod_spec) : NULL;
+    cJSON *configs = is_analysed ? read_configs(t, pod_spec) : NULL;
     const char *names = missing_names(t, configs);
 
     if (names == NULL || answer->no_pods) {

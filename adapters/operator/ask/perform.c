@@ -75,8 +75,10 @@ static void perform_save(struct op_tick *t, const struct ask *ask, struct answer
     int code;
 
     tell_settle_briefly(t);
-    if (save.op == SAVE_SYNC && save.revision == REVISION_TARGET) /* it may be another version */
+    if (save.op == SAVE_SYNC && save.revision == REVISION_TARGET) { /* it may be another version */
         hook_forget_kept(t->job);
+        t->job->ask->configs_due_ms = 0;
+    }
     if (records)
         perform_configs(t, ask, &now);
     answer->stale_pods = records && configs_outdate_pods(t, now.configs);

@@ -334,9 +334,7 @@ void step_time_recall(struct op_tick *t);
 /* A release begins. Send an Event that names them, if there are any. */
 void missing_configs_tell(struct op_tick *t);
 /* Amend the canary's readiness: without them it is judged, takes no step, and has a deadline. */
-void missing_configs_answer(struct op_tick *t, struct answer *answer);
-/* In place: add their names to t->text, which says that the new pods are not ready. */
-void missing_configs_explain_pods(struct op_tick *t, const cJSON *pod_spec);
+void missing_configs_answer(struct op_tick *t, const cJSON *pod_spec, struct answer *answer);
 /* Is the only change that missing configs have come? No pod can have started without them. */
 bool configs_have_only_appeared(struct op_tick *t);
 

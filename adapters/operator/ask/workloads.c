@@ -139,7 +139,7 @@ static void answer_readiness(struct op_tick *t, bool canary, struct answer *answ
         answer_crashes(t, &readiness, answer);
     answer->no_pods = readiness.no_pods && !PLANTED(NO_SCALE_UP);
     if (canary)
-        missing_configs_answer(t, answer);
+        missing_configs_answer(t, t->ask->metadata.pod_spec, answer);
     if (!canary && primary_has_all(t) &&
         (deviates(t->spec, ENOUGH_PODS) || deviates(t->spec, CAPACITY_FIRST)))
         t->job->keep->served_all = readiness.available;
