@@ -237,8 +237,8 @@ START_TEST(a_record_with_a_gap_is_explained)
     sql("DELETE FROM ticks WHERE tick = (SELECT min(tick) FROM events WHERE event = 'M_RATE_LOW')");
     ck_assert_ptr_nonnull(
         strstr(explain_record(arena),
-               "request-success-rate was 50% where at least 99% is required, in 1 check; "
-               "1 more is not in the record"));
+               "request-success-rate was 50% where at least 99% is required, in 1 check "
+               "(the old version failed too, with 50%); 1 more is not in the record"));
     arena_free(arena);
 }
 END_TEST
@@ -310,7 +310,8 @@ START_TEST(a_long_record_is_read_from_near_its_end)
     start_recording((struct flight_options){0});
     install("istio", STEPS);
     for (int i = 2; i < 40; i++) {
-        opworld_run_for(&w, 70000);
+        /* Each release must end, and its first step may wait for the metrics' window of 1m. */
+        opworld_run_for(&w, 130000);
         snprintf(image, sizeof image, "podinfo:%d", i);
         opworld_set_image(&w, "podinfo", image);
     }

@@ -76,6 +76,7 @@ START_TEST(routes_of_the_rollout_before_are_no_step_of_this_one)
     run_until("Progressing", 20);
     w.old_version = simkube_version(w.k);
     run_until("Succeeded", 0);
+    opworld_run_for(&w, 60000); /* or the first step waits until the metrics forget podinfo:2 */
     opworld_set_image(&w, "podinfo", "podinfo:3");
     opworld_run_for(&w, 5000);
     ck_assert_str_eq(phase(), "Progressing");

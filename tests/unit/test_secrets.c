@@ -474,7 +474,8 @@ static void live(void)
         snprintf(image, sizeof image, "podinfo:%d", i + 2);
         opworld_set_image(&w, "podinfo", image);
         opworld_set_image(&w, "other", image);
-        opworld_run_for(&w, 90000);
+        /* Each release must end, and its first step may wait for the metrics' window of 1m. */
+        opworld_run_for(&w, 150000);
     }
 }
 
