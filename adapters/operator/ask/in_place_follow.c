@@ -240,6 +240,17 @@ static void watch_leaving_pods(struct op_tick *t)
         set_alarm(t, &j->alarms.mend_ms, j->leaving_due_ms - op_now_ms(t->op));
 }
 
+/* The next tick promotes a quick revert, so its first pods need time to show a crash. */
+static int64_t first_pods_delay_ms(const struct op_tick *t, const struct replica_sets *s)
+{
+    enum { REVERT_DELAY_MS = 30000 }; /* as in sim/run_ticks.c */
+    const bool old_pods_serve = s->pods.ready.pods[SET_STABLE] > 0;
+
+    return old_pods_serve && rollout_is_quick_revert(t->job->rollout, t->spec)
+               ? REVERT_DELAY_MS
+               : FIRST_PODS_DELAY_MS;
+}
+
 static void set_alarms(struct op_tick *t, const struct replica_sets *s)
 {
     const bool stands_still =
@@ -249,7 +260,7 @@ static void set_alarms(struct op_tick *t, const struct replica_sets *s)
     struct in_place_job *j = in_place_job(t);
 
     if (news != NEWS_NONE)
-        set_alarm(t, &j->alarms.tick_ms, news == NEWS_FIRST_PODS ? FIRST_PODS_DELAY_MS : 0);
+        set_alarm(t, &j->alarms.tick_ms, news == NEWS_FIRST_PODS ? first_pods_delay_ms(t, s) : 0);
     watch_leaving_pods(t);
 }
 
