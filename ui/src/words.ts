@@ -98,9 +98,9 @@ export const openGates = (names: string[]) =>
   `${names.length > 1 ? "Gates" : "Gate"} ${nameList.format(names)} ${names.length > 1 ? "are" : "is"} open for every release.`;
 
 const metricUnits: Record<string, string> = {
-    "request-success-rate" : "\u00a0%",
-    "request-duration" : "\u00a0ms",
-    "request-4xx-rate" : "\u00a0%",
+  "request-success-rate": "\u00a0%",
+  "request-duration": "\u00a0ms",
+  "request-4xx-rate": "\u00a0%",
 };
 export const unitOf = (metric: string) => metricUnits[metric] ?? "";
 export function bounds(c: { metric: string; min?: number | null; max?: number | null }): string {
