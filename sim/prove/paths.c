@@ -9,9 +9,9 @@
 #define PLACES_PER_LOOK 4096 /* at options->must_stop */
 /* Up to here the search for a story tries every combination of counts. */
 #define PLACES_IN_FULL 100000
-/* A wait for requests of more than SKIP_ABOVE checks is followed only at its two ends. */
+/* A wait for requests is followed only at its two ends, if its end begins above SKIP_ABOVE. */
 #define SKIP_FROM 3
-#define SKIP_ABOVE 12
+#define SKIP_ABOVE 10
 #define SKIP_TRIES 3
 #define STORY_RUN_MAX 100000
 #define ENDLESS_TICKS_MIN 20 /* that a story shows of what never ends */
@@ -333,6 +333,18 @@ static int64_t length_of_one_check(struct runs *r)
     return most;
 }
 
+/*
+ * The count from which the end of a wait is followed. In place, two ticks in a row with a refused
+ * object stop the first pods, so each check makes room for one such tick until the deadline is used
+ * up. The end must hold all those checks, or every skipped check would count twice.
+ */
+static int32_t end_of_skip(const struct graph *g)
+{
+    const int32_t alternating = g->spec->in_place ? g->ranges[TALLY_UNJUDGED].high + 1 : 0;
+
+    return g->ranges[TALLY_GATHERED].high - 2 - alternating;
+}
+
 /* A wait of a day has too many places. False if the length of its checks could not be confirmed. */
 static bool longest_by_skipping(struct runs empty, const struct question *q, int64_t *ret_longest)
 {
@@ -342,7 +354,7 @@ static bool longest_by_skipping(struct runs empty, const struct question *q, int
         struct runs runs = empty;
         int64_t longest;
 
-        runs.skips_to = runs.g->ranges[TALLY_GATHERED].high - 2;
+        runs.skips_to = end_of_skip(runs.g);
         runs.skipped_length = each;
         longest = longest_of(&runs, q);
         each = longest == PROVE_ENDLESS ? PROVE_ENDLESS : length_of_one_check(&runs);
@@ -360,7 +372,7 @@ static int64_t longest_run(struct graph *g, const struct question *q, unsigned w
     struct runs runs = {.g = g, .then = &q->then, .waits = waits};
     int64_t longest;
 
-    if (g->ranges[TALLY_GATHERED].high > SKIP_ABOVE && longest_by_skipping(runs, q, &longest))
+    if (end_of_skip(g) > SKIP_ABOVE && longest_by_skipping(runs, q, &longest))
         return longest;
     longest = longest_of(&runs, q);
     runs_release(&runs);
@@ -496,7 +508,8 @@ static uint32_t run_on(struct search *s, struct place *p, int64_t more)
 /* What never ends is shown until every deadline has passed twice. */
 static int64_t run_to_show(const struct search *s)
 {
-    int64_t twice = 2 * ((int64_t)spec_unjudged_checks(s->g->spec) + spec_gather_checks(s->g->spec));
+    int64_t twice =
+        2 * ((int64_t)spec_unjudged_checks(s->g->spec) + spec_gather_checks(s->g->spec));
     int64_t run = s->run != PROVE_ENDLESS     ? s->run
                   : twice > ENDLESS_TICKS_MIN ? twice
                                               : ENDLESS_TICKS_MIN;

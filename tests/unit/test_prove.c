@@ -165,6 +165,25 @@ START_TEST(a_wait_of_a_day_needs_few_states)
 }
 END_TEST
 
+/* Behind a closed gate, checks that gather can alternate with ticks whose objects are refused. */
+START_TEST(a_skipped_check_in_place_counts_once)
+{
+    static const char canary[] =
+        CANARY("threshold: 1, stepWeights: [50], " METRIC
+               "webhooks: [" HOOK("confirm-traffic-increase") "]",
+               "provider: kubernetes, progressDeadlineSeconds: 360, annotations: {"
+               "coalmine.dev/in-place: 'true', coalmine.dev/judge.request-success-rate: "
+               "threshold gather=100 max-wait=25m}") "model: {requests: 10}\n";
+    const struct claim *c;
+
+    options.mishaps = 1;
+    c = claim_of(canary, "judged-or-ended");
+    ck_assert_msg(c->verdict == CLAIM_HOLDS, "%s", c->text);
+    /* The wait, the deadline, the rollback's tick, and three ticks before checks begin. */
+    ck_assert_int_eq(c->value, MINUTES(25 + 6 + 1 + 3));
+}
+END_TEST
+
 START_TEST(without_a_surge_each_later_step_and_the_end_take_a_tick_more)
 {
     struct spec spec;
@@ -410,6 +429,7 @@ static const struct test tests[] = {
     TEST_EACH(claims_have_the_numbers_of_the_policy, numbers),
     TEST_EACH(skipping_the_middle_of_a_wait_changes_no_claim, long_waits),
     TEST(a_wait_of_a_day_needs_few_states),
+    TEST(a_skipped_check_in_place_counts_once),
     TEST(without_a_surge_each_later_step_and_the_end_take_a_tick_more),
     TEST(a_webhook_without_a_timeout_can_hold_users_for_good),
     TEST(the_story_of_a_slow_webhook_takes_its_time),
