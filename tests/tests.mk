@@ -153,6 +153,8 @@ lint: $(BUILD)/.deps-check $(BUILD)/.deps-lint $(EMBEDDED_HEADERS) $(BUILD)/gen/
 
 # ---- the same tests under other eyes ------------------------------------------------------------------------
 SANITIZE = -O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
+# Such code is several times slower, and a suite's time limit is only there to end a hang.
+sanitize sanitize-quick: export CK_TIMEOUT_MULTIPLIER = 5
 sanitize:
 	+$(MAKE) BUILD=$(BUILD)/sanitize CFLAGS='$(SANITIZE)' check-all
 sanitize-quick:
