@@ -76,6 +76,8 @@ enum in_place_news {
 };
 /* The pre-rollout hooks call the canary's Service, and proxies must know its endpoints by then. */
 #define FIRST_PODS_DELAY_MS 2000
+/* The next tick promotes a quick revert, so its first pods need time to show a crash. */
+#define REVERT_DELAY_MS 30000
 /* A driver begins one tick each time this answer or `target` changes. The interval starts anew. */
 enum in_place_news in_place_news_of(const struct spec *s, const struct rollout *r,
                                     revision_t target, const struct in_place_pods *p);

@@ -97,7 +97,6 @@ static enum in_place_news take_news(struct actor *a)
 
 static ms_t first_pods_delay_ms(const struct actor *a)
 {
-    enum { REVERT_DELAY_MS = 30000 }; /* as in the operator's in_place_follow.c */
     const bool old_pods_serve = a->world.in_place.sets.pods.ready.pods[SET_STABLE] > 0;
 
     return old_pods_serve && rollout_is_quick_revert(&a->rollout, a->world.spec)

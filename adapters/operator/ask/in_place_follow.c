@@ -240,10 +240,8 @@ static void watch_leaving_pods(struct op_tick *t)
         set_alarm(t, &j->alarms.mend_ms, j->leaving_due_ms - op_now_ms(t->op));
 }
 
-/* The next tick promotes a quick revert, so its first pods need time to show a crash. */
 static int64_t first_pods_delay_ms(const struct op_tick *t, const struct replica_sets *s)
 {
-    enum { REVERT_DELAY_MS = 30000 }; /* as in sim/run_ticks.c */
     const bool old_pods_serve = s->pods.ready.pods[SET_STABLE] > 0;
 
     return old_pods_serve && rollout_is_quick_revert(t->job->rollout, t->spec)
