@@ -206,6 +206,19 @@ static enum in_place_news news_of_analysis(const struct spec *s, const struct ro
     return in_place_canary_is_ready(s, p) ? NEWS_FIRST_PODS : NEWS_NONE;
 }
 
+/* The pre-rollout hooks call the canary's Service, and proxies must know its endpoints by then. */
+#define FIRST_PODS_DELAY_MS 2000
+/* The next tick promotes a quick revert, so its first pods need time to show a crash. */
+#define REVERT_DELAY_MS 30000
+
+ms_t in_place_first_pods_delay_ms(const struct spec *s, const struct rollout *r,
+                                  const struct in_place_pods *p)
+{
+    const bool old_pods_serve = p->ready.pods[SET_STABLE] > 0;
+
+    return old_pods_serve && rollout_is_quick_revert(r, s) ? REVERT_DELAY_MS : FIRST_PODS_DELAY_MS;
+}
+
 enum in_place_news in_place_news_of(const struct spec *s, const struct rollout *r,
                                     revision_t target, const struct in_place_pods *p)
 {

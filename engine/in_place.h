@@ -70,14 +70,12 @@ enum in_place_news {
     NEWS_NONE,
     NEWS_PUSH,
     NEWS_NO_CANARY,  /* the release has started over, and has not asked for pods yet */
-    NEWS_FIRST_PODS, /* begin it FIRST_PODS_DELAY_MS later */
+    NEWS_FIRST_PODS, /* begin it in_place_first_pods_delay_ms() later */
     NEWS_ROLLBACK,
     NEWS_PROMOTED,
 };
-/* The pre-rollout hooks call the canary's Service, and proxies must know its endpoints by then. */
-#define FIRST_PODS_DELAY_MS 2000
-/* The next tick promotes a quick revert, so its first pods need time to show a crash. */
-#define REVERT_DELAY_MS 30000
+ms_t in_place_first_pods_delay_ms(const struct spec *s, const struct rollout *r,
+                                  const struct in_place_pods *p);
 /* A driver begins one tick each time this answer or `target` changes. The interval starts anew. */
 enum in_place_news in_place_news_of(const struct spec *s, const struct rollout *r,
                                     revision_t target, const struct in_place_pods *p);

@@ -95,15 +95,6 @@ static enum in_place_news take_news(struct actor *a)
     return a->news == last ? NEWS_NONE : news;
 }
 
-static ms_t first_pods_delay_ms(const struct actor *a)
-{
-    const bool old_pods_serve = a->world.in_place.sets.pods.ready.pods[SET_STABLE] > 0;
-
-    return old_pods_serve && rollout_is_quick_revert(&a->rollout, a->world.spec)
-               ? REVERT_DELAY_MS
-               : FIRST_PODS_DELAY_MS;
-}
-
 /* In place, a tick that judges nothing does not wait for its interval. */
 void actor_follow_news(struct sim *s, struct actor *a)
 {
@@ -115,7 +106,9 @@ void actor_follow_news(struct sim *s, struct actor *a)
         a->deleting || w->spec->suspend || a->rollout.release.memory.paused)
         return;
     news = take_news(a);
-    at_ms = s->now_ms + (news == NEWS_FIRST_PODS ? first_pods_delay_ms(a) : 0);
+    at_ms = s->now_ms;
+    if (news == NEWS_FIRST_PODS)
+        at_ms += in_place_first_pods_delay_ms(w->spec, &a->rollout, &w->in_place.sets.pods);
     if (news != NEWS_NONE && at_ms < a->job_ms + a->armed_ms)
         actor_arm(s, a, at_ms);
 }

@@ -240,15 +240,6 @@ static void watch_leaving_pods(struct op_tick *t)
         set_alarm(t, &j->alarms.mend_ms, j->leaving_due_ms - op_now_ms(t->op));
 }
 
-static int64_t first_pods_delay_ms(const struct op_tick *t, const struct replica_sets *s)
-{
-    const bool old_pods_serve = s->pods.ready.pods[SET_STABLE] > 0;
-
-    return old_pods_serve && rollout_is_quick_revert(t->job->rollout, t->spec)
-               ? REVERT_DELAY_MS
-               : FIRST_PODS_DELAY_MS;
-}
-
 static void set_alarms(struct op_tick *t, const struct replica_sets *s)
 {
     const bool stands_still =
@@ -257,8 +248,11 @@ static void set_alarms(struct op_tick *t, const struct replica_sets *s)
     const enum in_place_news news = stands_still ? NEWS_NONE : take_news(t, s);
     struct in_place_job *j = in_place_job(t);
 
-    if (news != NEWS_NONE)
-        set_alarm(t, &j->alarms.tick_ms, news == NEWS_FIRST_PODS ? first_pods_delay_ms(t, s) : 0);
+    if (news == NEWS_FIRST_PODS)
+        set_alarm(t, &j->alarms.tick_ms,
+                  in_place_first_pods_delay_ms(t->spec, t->job->rollout, &s->pods));
+    else if (news != NEWS_NONE)
+        set_alarm(t, &j->alarms.tick_ms, 0);
     watch_leaving_pods(t);
 }
 
