@@ -1,4 +1,5 @@
 /* The Deployment that takes over the pods of a Rollout: a new one, or that of its workloadRef. */
+#include "adapters/manifest/labels.h"
 #include "tools/argo/converting.h"
 #include "adapters/manifest/pod_total.h"
 #include "engine/pod_split.h"
@@ -28,18 +29,12 @@ void convert_remove_live_parts(cJSON *object)
         json_remove(metadata, "annotations");
 }
 
-bool convert_version_label(const struct node *labels)
-{
-    return node_get(labels, "app") || node_get(labels, "name") ||
-           node_get(labels, "app.kubernetes.io/name");
-}
-
 /* A selector cannot be changed, but that of a new Deployment is ours to write. */
 static void add_selector_label(struct converting *v, cJSON *spec)
 {
     cJSON *labels = build_child(build_child(spec, "selector"), "matchLabels"), *own;
 
-    if (convert_version_label(node_at(v->r.spec, "selector", "matchLabels", NULL)))
+    if (version_label_of(node_at(v->r.spec, "selector", "matchLabels", NULL)))
         return;
     own = build_child(build_child(build_child(spec, "template"), "metadata"), "labels");
     if (!json_str(own, "app"))
@@ -136,7 +131,7 @@ static void name_woken_settings(struct converting *v, const struct object *deplo
         convert_tell(v, MISSING, (struct argo_at){deployment, node_get(spec, "paused")},
                      "remove it",
                      "Argo ignored this, and a paused Deployment starts no new version");
-    if (!convert_version_label(node_at(spec, "selector", "matchLabels", NULL)))
+    if (!version_label_of(node_at(spec, "selector", "matchLabels", NULL)))
         convert_tell(
             v, MISSING, argo_member((struct argo_at){deployment, spec}, "selector"),
             "a selector cannot be changed: use a Deployment with another name",

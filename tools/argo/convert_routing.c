@@ -1,6 +1,7 @@
 /* How users reach the pods: the provider, the Service and the router's objects. */
 #include "adapters/router/route_view.h"
 #include "adapters/yaml/node.h"
+#include "adapters/manifest/labels.h"
 #include "tools/argo/converting.h"
 
 #define GATEWAY_PLUGIN "argoproj-labs/gatewayAPI"
@@ -65,7 +66,7 @@ static const char *apex_of(const struct converting *v)
 static void name_if_emptied(struct converting *v, const struct object *o)
 {
     if (o && strcmp(o->name, v->apex) != 0 &&
-        convert_version_label(node_at(o->root, "spec", "selector", NULL)))
+        version_label_of(node_at(o->root, "spec", "selector", NULL)))
         convert_tell(
             v, MISSING, (struct argo_at){o, o->root},
             "let it select a label that both versions have, or delete it",

@@ -74,8 +74,6 @@ void convert_adopt_deployment(struct converting *v, const struct object *deploym
 /* Say how many pods a release by pods has at most. `last_weight` is 100 for a switch. */
 void convert_name_peak(struct converting *v, int32_t last_weight);
 void convert_remove_live_parts(cJSON *object);
-/* Is one of these the label by which a Canary tells the versions apart? */
-bool convert_version_label(const struct node *labels);
 
 /* In this order: each needs what those before it have found. */
 void convert_routing(struct converting *v); /* apex, provider, spec.service */
