@@ -91,6 +91,37 @@ cJSON *filter_strip(const cJSON *map)
     return out;
 }
 
+static bool is_about_itself(const char *key)
+{
+    static const char *const prefixes[] = {"kubectl.kubernetes.io/",
+                                           "deployment.kubernetes.io/",
+                                           "deprecated.daemonset.template.generation",
+                                           "autoscaling.alpha.kubernetes.io/",
+                                           "autoscaling.keda.sh/paused",
+                                           "scaledobject.keda.sh/name",
+                                           "meta.helm.sh/",
+                                           "argocd.argoproj.io/tracking-id",
+                                           "coalmine.dev/",
+                                           NULL};
+
+    for (const char *const *prefix = prefixes; *prefix != NULL; prefix++) {
+        if (strncmp(key, *prefix, strlen(*prefix)) == 0)
+            return true;
+    }
+    return false;
+}
+
+cJSON *filter_own(const cJSON *map)
+{
+    cJSON *out = build_object(NULL);
+
+    for (const cJSON *m = build_members(map); m; m = m->next) {
+        if (!is_flux_key(m->string) && !is_about_itself(m->string))
+            build_set(out, m->string, build_copy(m));
+    }
+    return out;
+}
+
 cJSON *primary_labels(const struct workload *p, const cJSON *map)
 {
     cJSON *out = filter_strip(map);

@@ -51,6 +51,8 @@ bool has_whole_labels(const struct workload *p, const cJSON *target);
 /* Metadata filters; each makes a new map. */
 cJSON *filter_prefix(const struct workload *p, const cJSON *map);
 cJSON *filter_strip(const cJSON *map);
+/* Like filter_strip, and without what programs write about the object itself. */
+cJSON *filter_own(const cJSON *map);
 cJSON *primary_labels(const struct workload *p, const cJSON *map);
 
 /* ---- configs.c ---- */

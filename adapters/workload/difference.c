@@ -13,8 +13,28 @@
  */
 #define SETTINGS_ANNOTATION "coalmine.dev/settings"
 #define SCALER_FIELD "autoscalerRef"
+/* On a primary that reads the originals of its configs: their checksums when tracking began. */
+#define ORIGINALS_ANNOTATION "coalmine.dev/originals"
+
+/* The caller's; NULL if there is none. */
+static cJSON *parse_annotation(const cJSON *object, const char *key)
+{
+    const char *text = json_text(json_at(object, "metadata", "annotations", NULL), key);
+
+    return json_parse(text, strlen(text), NULL);
+}
 
 /* ---- the version ---- */
+
+static bool originals_are(const struct workload_request *q, const cJSON *configs)
+{
+    cJSON *primary = primary_of(q), *noted = parse_annotation(primary, ORIGINALS_ANNOTATION);
+    const bool are_same = json_equal(noted, configs);
+
+    json_free(noted);
+    json_free(primary);
+    return are_same;
+}
 
 struct version_difference difference_in_version(const struct workload_request *q,
                                                 revision_t revision, const cJSON *configs)
@@ -23,14 +43,15 @@ struct version_difference difference_in_version(const struct workload_request *q
     char made_of[WORKLOAD_HASH_SIZE];
     cJSON *noted = NULL;
     struct version_difference d = {.is_noted = workload_made_of(q, made_of, &noted) == 0};
+    const bool reads_originals = d.is_noted && noted == NULL && !json_is_empty(configs);
 
     d.revision = revision != text_revision(d.is_noted ? made_of : promoted);
-    d.is_untracked = d.is_noted && noted == NULL && !json_is_empty(configs);
+    d.is_untracked = reads_originals && !originals_are(q, configs);
     if (configs != NULL && noted != NULL) {
         d.configs = !json_equal(noted, configs);
         d.copies = json_count(noted) != json_count(configs);
     }
-    d.copies |= !d.is_untracked && workload_copies_differ(q, configs);
+    d.copies |= !reads_originals && workload_copies_differ(q, configs);
     json_free(noted);
     return d;
 }
@@ -38,6 +59,42 @@ struct version_difference difference_in_version(const struct workload_request *q
 bool difference_is_none(struct version_difference d)
 {
     return !d.revision && !d.configs && !d.copies && !d.is_untracked;
+}
+
+/* During and after a release that is not promoted, the status has the configs of that release. */
+static bool lacks_originals(const struct workload_request *q, const cJSON *primary)
+{
+    const cJSON *status = json_get(q->object, "status");
+    const char *phase = json_text(status, "phase");
+    cJSON *made_of = parse_annotation(primary, MADE_OF_ANNOTATION);
+    const bool is_untracked = json_get(made_of, "configs") == NULL;
+    const bool is_described =
+        json_equal(json_get(made_of, "revision"), json_get(status, "lastAppliedSpec")) &&
+        (strcmp(phase, phase_name(PHASE_INITIALIZED)) == 0 ||
+         strcmp(phase, phase_name(PHASE_SUCCEEDED)) == 0);
+
+    json_free(made_of);
+    return is_untracked && is_described && !json_is_empty(json_get(status, "trackedConfigs")) &&
+           !json_at(primary, "metadata", "annotations", ORIGINALS_ANNOTATION, NULL);
+}
+
+int difference_note_originals(const struct workload_request *q, struct object_plan *ret_plan)
+{
+    cJSON *primary = primary_of(q);
+    struct workload p;
+
+    workload_open(&p, q, ret_plan);
+    if (lacks_originals(q, primary)) {
+        char *text = json_print_sorted(json_at(q->object, "status", "trackedConfigs", NULL));
+        cJSON *note = build_object(ORIGINALS_ANNOTATION, build_str(text), NULL);
+
+        plan_write(p.plan, WRITE_PATCH, p.traits->resource, p.primary,
+                   patch_of(primary, "metadata", build_object("annotations", note, NULL)),
+                   "updating %s %s.%s failed: ", p.traits->noun, p.primary, p.ns);
+        free(text);
+    }
+    json_free(primary);
+    return workload_close(&p);
 }
 
 /* ---- the settings of a copy ---- */
@@ -69,10 +126,7 @@ void settings_note(const cJSON *settings, cJSON *copy)
 /* The caller's; NULL if Flagger or an older operator has written the copy. */
 static cJSON *note_of(const cJSON *copy)
 {
-    const char *text =
-        json_text(json_at(copy, "metadata", "annotations", NULL), SETTINGS_ANNOTATION);
-
-    return json_parse(text, strlen(text), NULL);
+    return parse_annotation(copy, SETTINGS_ANNOTATION);
 }
 
 /* Has `whole` all that `part` says? Objects in it may have further members. */
@@ -123,12 +177,42 @@ void settings_compare(const cJSON *settings, const cJSON *copy, const char *sour
     json_free(note);
 }
 
+/* A promotion adds labels to the copy and removes none. Flagger's copy keeps its first ones. */
+bool scaler_lacks_labels(const cJSON *source, const cJSON *copy)
+{
+    cJSON *labels = filter_own(json_at(source, "metadata", "labels", NULL));
+    const bool lacks = json_at(copy, "metadata", "annotations", SETTINGS_ANNOTATION, NULL) &&
+                       !contains(json_at(copy, "metadata", "labels", NULL), labels);
+
+    json_free(labels);
+    return lacks;
+}
+
 /* ---- the primary ---- */
 
-static cJSON *settings_of_target(const struct workload *p, const cJSON *target)
+static cJSON *metadata_of_target(const struct workload *p, const cJSON *target)
 {
-    cJSON *settings = build_object(NULL);
+    const cJSON *metadata = json_get(target, "metadata");
 
+    return build_object("labels", filter_prefix(p, json_get(metadata, "labels")), "annotations",
+                        filter_own(json_get(metadata, "annotations")), NULL);
+}
+
+static void compare_metadata(const struct workload *p, const cJSON *target, const cJSON *note,
+                             const char *source, struct settings_difference *d)
+{
+    cJSON *metadata = metadata_of_target(p, target);
+
+    for (const cJSON *map = metadata->child; map != NULL; map = map->next) {
+        if (json_get(note, map->string) && json_int(note, map->string, 0) != hash_of(map))
+            difference_add(d, map->string, source);
+    }
+    json_free(metadata);
+}
+
+/* Returns `settings`, with the fields of the spec that a promotion copies. */
+static cJSON *with_copied_fields(const struct workload *p, const cJSON *target, cJSON *settings)
+{
     for (const char *const *field = p->traits->copied; *field != NULL; field++)
         build_set(settings, *field, build_copy(json_at(target, "spec", *field, NULL)));
     return settings;
@@ -140,7 +224,7 @@ void settings_note_primary(const struct workload *p, const cJSON *target, cJSON 
 
     if (!deviates(p->o, WHOLE_PROMOTION))
         return;
-    settings = settings_of_target(p, target);
+    settings = with_copied_fields(p, target, metadata_of_target(p, target));
     if (p->spec->scaler.given)
         build_set(settings, SCALER_FIELD, build_bool(true));
     settings_note(settings, primary);
@@ -167,9 +251,11 @@ static void compare_primary(const struct workload *p, const cJSON *target, const
                             bool at_rest, struct settings_difference *d)
 {
     char *source = build_text("%s %s", p->traits->resource->kind, p->target);
-    cJSON *settings = settings_of_target(p, target), *note = note_of(primary);
+    cJSON *settings = with_copied_fields(p, target, build_object(NULL)), *note = note_of(primary);
 
     settings_compare(settings, primary, source, d);
+    compare_metadata(p, target, note, source, d);
+    d->lacks_note = lacks_originals(p->q, primary);
     if (at_rest && has_missed_configs(p, primary))
         difference_add(d, "the configs", source);
     if (json_get(note, SCALER_FIELD) && !p->spec->scaler.given)

@@ -11,7 +11,7 @@
 
 struct version_difference {
     bool is_noted;     /* the primary says what it was made of; otherwise the status has to */
-    bool is_untracked; /* it was made without config tracking, and reads the originals */
+    bool is_untracked; /* it reads the originals, and they may have changed under it */
     bool revision;     /* it was made of another pod template */
     bool configs;      /* its pods were started for other values of the configs */
     bool copies;       /* its copies of them have other values, as they may after an undo */
@@ -22,7 +22,14 @@ struct version_difference difference_in_version(const struct workload_request *q
                                                 revision_t revision, const cJSON *configs);
 bool difference_is_none(struct version_difference d);
 
+/*
+ * A primary that was made without config tracking does not say which values its pods have read.
+ * Note those that the status has for it, so that a revert to them is seen to be complete.
+ */
+int difference_note_originals(const struct workload_request *q, struct object_plan *ret_plan);
+
 struct settings_difference {
+    bool lacks_note;     /* difference_note_originals is due */
     cJSON *edits;        /* texts such as "metrics of HorizontalPodAutoscaler web"; the caller's */
     size_t lower_bounds; /* so many of them are lowered bounds of the autoscaler */
     int64_t least, most; /* the bounds of the primary, if one of them is a bound; else 0 */
@@ -41,6 +48,7 @@ void settings_note(const cJSON *settings, cJSON *copy);
 /* Add the `settings` of the object `source` that its `copy` has not got yet. */
 void settings_compare(const cJSON *settings, const cJSON *copy, const char *source,
                       struct settings_difference *d);
+bool scaler_lacks_labels(const cJSON *source, const cJSON *copy);
 void difference_add(struct settings_difference *d, const char *field, const char *source);
 /* Note on the `primary` what it gets from the `target` beside its version and replicas. */
 void settings_note_primary(const struct workload *p, const cJSON *target, cJSON *primary);

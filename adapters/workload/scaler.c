@@ -121,30 +121,12 @@ bool scaler_is_hand_made(struct workload *p, const cJSON *live)
 
 static cJSON *rewritten_query(const struct workload *p, const char *query);
 
-/* Does an annotation speak of the object that it stands on, and not of how to scale? */
-static bool is_about_itself(const char *key)
-{
-    static const char *const prefixes[] = {"kubectl.kubernetes.io/",
-                                           "autoscaling.alpha.kubernetes.io/",
-                                           "autoscaling.keda.sh/paused",
-                                           "meta.helm.sh/",
-                                           "argocd.argoproj.io/tracking-id",
-                                           "coalmine.dev/",
-                                           NULL};
-
-    for (const char *const *prefix = prefixes; *prefix != NULL; prefix++) {
-        if (strncmp(key, *prefix, strlen(*prefix)) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* Give a copy the labels and annotations of its source. Those that others have added stay. */
 static void copy_metadata(const struct workload *p, const cJSON *source, cJSON *copy)
 {
     cJSON *metadata = json_get(copy, "metadata"), *own = build_child(metadata, "annotations");
     cJSON *labels = filter_strip(json_at(source, "metadata", "labels", NULL)),
-          *given = filter_strip(json_at(source, "metadata", "annotations", NULL));
+          *given = filter_own(json_at(source, "metadata", "annotations", NULL));
     char *before = build_dup(json_text(own, COPIED_ANNOTATION)), *rest = NULL;
     struct strbuf names = STRBUF_INIT;
 
@@ -154,8 +136,6 @@ static void copy_metadata(const struct workload *p, const cJSON *source, cJSON *
         bool is_query = strncmp(a->string, "metric-config.", strlen("metric-config.")) == 0 &&
                         strstr(a->string, "/query") != NULL && cJSON_IsString(a);
 
-        if (is_about_itself(a->string))
-            continue;
         build_set(own, a->string, is_query ? rewritten_query(p, a->valuestring) : build_copy(a));
         strbuf_addf(&names, "%s%s", names.len > 0 ? " " : "", a->string);
     }
@@ -521,7 +501,6 @@ static void pair_release(struct scaler_pair *s)
     json_free(s->spec);
 }
 
-/* Labels are left out, because they do not change how it scales, and KEDA writes its own. */
 static bool lacks_annotations(const struct workload *p, const struct scaler_pair *s)
 {
     const cJSON *has = json_at(s->copy, "metadata", "annotations", NULL);
@@ -545,6 +524,8 @@ void scaler_compare(struct workload *p, struct settings_difference *d)
         char *source = build_text("%s %s", s.resource->kind, p->spec->scaler.name);
 
         scaler_compare_spec(p, s.spec, s.copy, source, d);
+        if (scaler_lacks_labels(s.source, s.copy))
+            difference_add(d, "labels", source);
         if (lacks_annotations(p, &s))
             difference_add(d, "annotations", source);
         free(source);

@@ -21,8 +21,7 @@ bool copies_differ(const struct workload_request *q, const cJSON *primary, const
     return differ;
 }
 
-/* NULL if there is none; the caller's. */
-static cJSON *primary_of(const struct workload_request *q)
+cJSON *primary_of(const struct workload_request *q)
 {
     struct object_plan unused;
     struct workload p;

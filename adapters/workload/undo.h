@@ -18,6 +18,8 @@ bool workload_is_half_undone(const struct workload_request *q, const cJSON *conf
 
 /* ---- private to adapters/workload ---- */
 
+/* NULL if there is none; the caller's. */
+cJSON *primary_of(const struct workload_request *q);
 bool copies_differ(const struct workload_request *q, const cJSON *primary, const cJSON *configs);
 
 #endif

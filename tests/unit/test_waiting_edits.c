@@ -16,6 +16,7 @@
     "autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: podinfo},"
 #define BY_KEDA "autoscalerRef: {apiVersion: keda.sh/v1alpha1, kind: ScaledObject, name: podinfo},"
 #define SPEC(members) "{\"spec\":{" members "}}"
+#define METADATA(map, key) "{\"metadata\":{\"" map "\":{\"" key "\":\"b\"}}}"
 #define BEHAVIOR "\"behavior\":{\"scaleDown\":{\"stabilizationWindowSeconds\":900}}"
 #define WITHOUT_NOTE "{\"metadata\":{\"annotations\":{\"coalmine.dev/settings\":null}}}"
 
@@ -23,9 +24,11 @@ static struct opworld w;
 
 static void install(const char *scaler)
 {
+    static const char *const prefixes[] = {"team", NULL};
     char text[1200];
 
     opworld_init(&w, 3);
+    w.options.include_prefixes = prefixes;
     opworld_add_kind(&w, &RESOURCE_SCALED_OBJECT);
     opworld_apply(&w, opworld_podinfo);
     opworld_patch(&w, TARGET, SPEC("\"replicas\":4,\"minReadySeconds\":1"));
@@ -99,6 +102,9 @@ static const struct edit {
     {"", TARGET, SPEC("\"minReadySeconds\":null"), "minReadySeconds of Deployment podinfo will"},
     {BY_HPA, HPA, SPEC(BEHAVIOR), "behavior of HorizontalPodAutoscaler podinfo will"},
     {BY_HPA, HPA, "{\"metadata\":{\"annotations\":{\"a\":\"b\"}}}", "annotations of Horizontal"},
+    {BY_HPA, HPA, METADATA("labels", "a"), "labels of HorizontalPodAutoscaler podinfo will"},
+    {"", TARGET, METADATA("annotations", "a"), "annotations of Deployment podinfo will"},
+    {"", TARGET, METADATA("labels", "team"), "labels of Deployment podinfo will"},
     {BY_HPA, CANARY, SPEC("\"autoscalerRef\":null"), "the removal of autoscalerRef will"},
     {BY_KEDA, KEDA, SPEC("\"cooldownPeriod\":null"), "cooldownPeriod of ScaledObject podinfo will"},
     {BY_KEDA, KEDA, SPEC("\"triggers\":[{\"type\":\"memory\"}]"), "triggers of ScaledObject"},
@@ -158,6 +164,11 @@ static const struct edit of_production[] = {
     {"", TARGET "-primary", SPEC("\"revisionHistoryLimit\":2"), NULL},
     {BY_HPA, HPA "-primary", SPEC("\"maxReplicas\":30," BEHAVIOR), NULL},
     {BY_KEDA, KEDA "-primary", WITHOUT_NOTE, NULL},
+    {"", TARGET "-primary", METADATA("annotations", "a"), NULL},
+    {BY_HPA, HPA "-primary", METADATA("labels", "a"), NULL},
+    {"", TARGET, METADATA("labels", "not-copied"), NULL},
+    {"", TARGET, METADATA("annotations", "kubectl.kubernetes.io/last-applied-configuration"), NULL},
+    {BY_KEDA, KEDA, METADATA("labels", "scaledobject.keda.sh/name"), NULL},
 };
 
 START_TEST(what_others_do_to_production_is_no_difference)

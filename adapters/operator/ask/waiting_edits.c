@@ -61,12 +61,12 @@ static void report(struct op_tick *t, const struct settings_difference *d)
     strbuf_release(&message);
 }
 
-/* A paused tick ends before its set-up. But an incident is just when production needs more pods. */
-static void raise_bounds_in_pause(struct op_tick *t)
+static void write_or_warn(struct op_tick *t,
+                          int (*plan)(const struct workload_request *, struct object_plan *))
 {
     struct answer answer = {0};
 
-    if (!write_planned(t, scaler_raise_bounds, &answer)) {
+    if (!write_planned(t, plan, &answer)) {
         tell_event(t, LEVEL_WARNING, "", strbuf_str(&t->text));
         t->needs_tick = true;
     }
@@ -86,8 +86,9 @@ void waiting_edits_review(struct op_tick *t)
     if (is_under_way(stored) && !is_paused && !t->spec->suspend)
         return; /* this release brings them along */
     strbuf_clear(&t->reads.failed);
+    /* A paused tick ends before its set-up. But in an incident, production needs more pods. */
     if (is_paused && !t->spec->suspend && !t->refused)
-        raise_bounds_in_pause(t);
+        write_or_warn(t, scaler_raise_bounds);
     requests_init(t, &r);
     r.workload.object = newest(t); /* this tick may have ended a release */
     d = difference_in_settings(&r.workload, !is_under_way(stored) && stored->canary_weight == 0);
@@ -95,6 +96,8 @@ void waiting_edits_review(struct op_tick *t)
         report(t, &d);
     else
         t->needs_tick = true;
+    if (d.lacks_note && !t->spec->suspend && !t->refused)
+        write_or_warn(t, difference_note_originals);
     strbuf_clear(&t->reads.failed);
     json_free(d.edits);
 }
