@@ -70,7 +70,7 @@ static void add_wait(const struct app *app, struct strbuf *out)
 
 static void add_later_steps(const struct app *app, struct strbuf *out)
 {
-    const struct object *d = app->deployment;
+    const struct object *d = app->deployment, *route = taken_route(app);
     const bool is_helm = app->tool == TOOL_HELM;
 
     add_wait(app, out);
@@ -81,8 +81,8 @@ static void add_later_steps(const struct app *app, struct strbuf *out)
             add_removal(app, out, "`replicas` of ", d, node_get(d->spec, "replicas"));
         if (app->service)
             add_removal(app, out, "", app->service, NULL);
-        if (taken_route(app))
-            add_removal(app, out, "", taken_route(app), NULL);
+        if (route)
+            add_removal(app, out, "", route, NULL);
         strbuf_adds(out, "     The operator manages them now, so delete nothing in the cluster. "
                          "Before step 2, this would take pods from your users.\n");
     }
