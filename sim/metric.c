@@ -562,7 +562,7 @@ static double billionths(double value)
 static void model_evaluate(const struct metric_source *self, const struct metric_query *q,
                            struct answer *out)
 {
-    const struct traffic_metric *m = (const struct traffic_metric *)self;
+    const struct traffic_metric *m = (const void *)self;
     const struct traffic_model *t = m->traffic;
     const struct window span =
         traffic_scrapes(t, q, q->window_ms + (m->counts_all ? t->scrape_ms : 0));

@@ -413,7 +413,7 @@ static struct note as_it_ended(const struct op_tick *t, struct note n)
         return n;
     record = release_record_parse(json_get(t->canary, "status"));
     if (json_bool(record, "letThrough", false))
-        n.id = is_alert ? ALERT_LET_THROUGH : EVENT_LET_THROUGH;
+        n.id = is_alert ? (int)ALERT_LET_THROUGH : (int)EVENT_LET_THROUGH;
     else if (json_bool(record, "skipped", false) && is_alert)
         n.id = ALERT_SKIPPED;
     json_free(record);
