@@ -7,6 +7,7 @@ jq_defs='def id: [.kind, .metadata.name];
   def objects: if .kind == "List" then .items[] else . end;
   def list: {apiVersion: "v1", kind: "List", items: .};
   def flux_off($what): .metadata.annotations["kustomize.toolkit.fluxcd.io/" + $what] == "disabled";
+  def is_part_of($found): . as $wanted | all(paths(scalars != null); . as $path | ($wanted | getpath($path)) == ($found | getpath($path)));
   def not_in($others): select(id as $id | any($others[] | objects; id == $id) | not);'
 pick() { jq -c "${@:2}" "$jq_defs $1"; } # FILTER [OPTION]...
 delete_these() { pick '[inputs] | list | select(.items != [])' -n | while read -r list; do kn delete --wait=false "$@" -f - <<<"$list"; done; }
@@ -34,8 +35,10 @@ flux_pass() { # APP WANTED BEFORE
 
 # Argo CD applies as kubectl does. It prunes what has its tracking annotation and no owner. If the file APP.ignores exists, the Application has
 # the settings of deploy-tools.md: three fields keep their live values, and it prunes in the background.
-argo_pass() { # APP WANTED
-    local kinds=deployments,daemonsets,services,configmaps,hpa,ingresses,canaries live=$2.live cascade=foreground
+# Between commits it then applies only what differs. Otherwise a live value that was read before a write of the operator would undo that write.
+argo_pass() { # APP WANTED BEFORE
+    local kinds=deployments,daemonsets,services,configmaps,hpa,ingresses,canaries live=$2.live cascade=foreground is_new=true
+    ! cmp -s "$2" "$3" || is_new=false
     ! k get crd virtualservices.networking.istio.io >/dev/null 2>&1 || kinds+=,virtualservices.networking.istio.io,destinationrules
     : >"$live"
     if [ -e "${2%.*}.ignores" ]; then
@@ -44,8 +47,10 @@ argo_pass() { # APP WANTED
     fi
     pick 'objects | id as $id | {Deployment: "replicas", Service: "selector", HorizontalPodAutoscaler: "minReplicas"}[.kind] as $ignored
       | reduce ($live[] | objects | select($ignored and id == $id)) as $found (.; .spec[$ignored] = $found.spec[$ignored])
-      | .metadata.annotations["argocd.argoproj.io/tracking-id"] = "\($app):/\(.kind):\(.metadata.name)"' --arg app "$1" --slurpfile live "$live" <"$2" |
-        kn apply --field-manager argocd-controller --validate=false -f - || return
+      | .metadata.annotations["argocd.argoproj.io/tracking-id"] = "\($app):/\(.kind):\(.metadata.name)"
+      | select($is_new or ([is_part_of($live[] | objects | select(id == $id))] | any | not))' \
+        --arg app "$1" --argjson is_new $is_new --slurpfile live "$live" <"$2" >"$2.due" || return
+    [ ! -s "$2.due" ] || kn apply --field-manager argocd-controller --validate=false -f - <"$2.due" || return
     kn get "$kinds" -o json |
         pick 'objects | select(.metadata.annotations["argocd.argoproj.io/tracking-id"] == "\($app):/\(.kind):\(.metadata.name)")
           | not_in($wanted) | select(.metadata.ownerReferences == null)
