@@ -73,7 +73,8 @@ static double canary_rps(const struct fitting *f, int32_t weight)
 static int most_requests(const struct fitting *f, const struct spec *steps)
 {
     const double interval_s = (double)steps->analysis.interval_ms / 1000;
-    double left_s = f->budget->duration_s - TICKS_BESIDE_CHECKS * interval_s, each_s = 0, requests;
+    double left_s = f->budget->duration_s - (double)TICKS_BESIDE_CHECKS * interval_s, each_s = 0,
+           requests;
 
     for (int32_t before = 0, weight; (weight = pace_next_weight(steps, before)) > before;
          before = weight) {
@@ -81,7 +82,7 @@ static int most_requests(const struct fitting *f, const struct spec *steps)
         left_s -= pace_step_checks(steps, weight) * interval_s / 2;
     }
     requests = left_s > 0 ? 0.9 * left_s / each_s : 0;
-    return requests < GATHER_MOST ? (int)requests : GATHER_MOST;
+    return requests < (double)GATHER_MOST ? (int)requests : GATHER_MOST;
 }
 
 /* Whole hours, and enough for a quarter of a quiet hour's traffic. */
@@ -215,7 +216,7 @@ static bool choose_metrics(struct fitting *f)
         if (!f->gathers[i] && options.kinds[i] != POLICY_PASSES)
             return false;
         lacks_requests =
-            lacks_requests || (f->gathers[i] && requests > 0 && requests < GATHER_MOST);
+            lacks_requests || (f->gathers[i] && requests > 0 && requests < (double)GATHER_MOST);
     }
     return lacks_requests;
 }

@@ -203,8 +203,8 @@ static double stopped_by_refusals(const struct app *app, int bound)
 static int choose_refused_max(const struct app *app)
 {
     const double percent = 100 * traffic_ordinary_refusals(&app->judging.traffic);
-    const double halfway = (percent + REFUSED_MOST - REFUSED_MARGIN) / 2;
-    const double least = REFUSED_MARGIN + (2 * percent < halfway ? 2 * percent : halfway);
+    const double halfway = (percent + (double)REFUSED_MOST - (double)REFUSED_MARGIN) / 2;
+    const double least = (double)REFUSED_MARGIN + (2 * percent < halfway ? 2 * percent : halfway);
 
     for (int bound = REFUSED_MARGIN; percent >= 0 && bound <= REFUSED_MOST; bound += REFUSED_STEP)
         if (bound > least && stopped_by_refusals(app, bound) <= STOPPED_BY_REFUSALS)

@@ -104,7 +104,7 @@ double forecast_within(uint64_t requests, int percent, double bad)
 
 static uint64_t capped(double requests)
 {
-    return requests < REQUESTS_MOST ? (uint64_t)requests : REQUESTS_MOST;
+    return requests < (double)REQUESTS_MOST ? (uint64_t)requests : REQUESTS_MOST;
 }
 
 uint64_t forecast_requests(const struct app *app, const struct analysis *a)

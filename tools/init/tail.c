@@ -132,7 +132,7 @@ static size_t first_recent_slot(const struct bucket *all)
     double requests = 0;
     size_t first = SLOTS;
 
-    while (first > 0 && (SLOTS - first < SLOTS_AN_HOUR || requests < REQUESTS_LATELY)) {
+    while (first > 0 && (SLOTS - first < SLOTS_AN_HOUR || requests < (double)REQUESTS_LATELY)) {
         first--;
         requests += all->counts[first] > 0 ? all->counts[first] : 0;
     }

@@ -131,7 +131,7 @@ double traffic_ordinary_refusals(const struct traffic *t)
         refused[i / HALF_HOURS_A_DAY] += t->refused[i] > 0 ? t->refused[i] : 0;
     }
     for (size_t day = 0; day < TRAFFIC_DAYS; day++)
-        if (all[day] > DAY_REQUESTS_LEAST * total / TRAFFIC_DAYS)
+        if (all[day] > DAY_REQUESTS_LEAST * total / (double)TRAFFIC_DAYS)
             shares[count++] = refused[day] / all[day];
     if (count == 0 || !t->has_refusals)
         return -1;
