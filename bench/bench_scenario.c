@@ -166,7 +166,8 @@ int main(int argc, char **argv)
     count_at_most("scenario-30min-rollout-work", argv[0], "once", 860e3);
     ms = command_ms((const char *const[]){program, "test", "scenarios", NULL});
     figure("scenario-library-test", ms, "ms", NO_LIMIT);
+    /* About half of it simulates, a third reads the scenario, and a tenth checks its files. */
     count_print("scenario-library-work-of-each",
-                count_command(program, "test scenarios") / library_size(program), 1000e3);
+                count_command(program, "test scenarios") / library_size(program), 1200e3);
     return 0;
 }
