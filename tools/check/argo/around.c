@@ -2,6 +2,7 @@
  * A Rollout and the objects around it: CM901, CM915 and CM916. A Service, an Ingress or a
  * VirtualService is judged only if it is among the files.
  */
+#include "adapters/manifest/labels.h"
 #include "adapters/router/route_view.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/argo/argo.h"
@@ -43,22 +44,28 @@ static bool may_equal(const char *a, const char *b)
 
 /* ---- Services ---- */
 
+static bool may_hold(struct label_term term, const char *value)
+{
+    return label_term_holds(term, value) || argo_has_variable(value) ||
+           argo_has_variable(argo_text(term.values));
+}
+
 static void selector(const struct around *a, const struct object *service)
 {
-    const struct node *wanted = node_at(service->root, "spec", "selector", NULL);
+    const struct label_selector wanted = {.labels =
+                                              node_at(service->root, "spec", "selector", NULL)};
 
-    for (size_t i = 0; wanted && wanted->kind == NODE_MAP && i < wanted->u.map.count; i++) {
-        const struct member *m = &wanted->u.map.members[i];
-        const struct node *own = node_get(a->labels, m->key);
+    for (size_t i = 0; i < label_term_count(wanted); i++) {
+        const struct label_term term = label_term_at(wanted, i);
+        const struct node *own = node_get(a->labels, term.key);
 
-        if (strcmp(m->key, ARGO_HASH_LABEL) == 0 ||
-            (own && may_equal(argo_text(own), argo_text(m->value))))
+        if (strcmp(term.key, ARGO_HASH_LABEL) == 0 || (own && may_hold(term, argo_text(own))))
             continue;
-        argo_find_at(a->c, CM901, (struct argo_at){service, m->value},
+        argo_find_at(a->c, CM901, (struct argo_at){service, term.values},
                      "remove it from the selector, or add it to the pod template",
                      "the pods of %.80s do not have the label %.80s=%.80s, so Argo refuses the "
                      "Rollout",
-                     a->r->object->name, m->key, argo_text(m->value));
+                     a->r->object->name, term.key, argo_text(term.values));
     }
 }
 
