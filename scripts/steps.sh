@@ -3,17 +3,23 @@
 steps_dir=$(mktemp -d) steps_beside=()
 trap 'rm -rf "$steps_dir"' EXIT
 
-step() { # COMMAND...
-    local start=$SECONDS status=0 verdict=ok words=$*
-    echo "== $words"
-    "$@" || status=$?
-    case $status in
-    0) ;;
-    77) verdict=skipped ;;
-    *) verdict=FAILED ;;
+# A goal of make also succeeds if it could run nothing, or only a part. Its last line says so.
+step_verdict() { # STATUS LAST_LINE
+    case $1:$2 in
+    77:* | '0:0 passed,'* | '0:skipped: '* | 0:*': SKIPPED: '*) echo skipped ;;
+    0:*' failed, '[1-9]*' skipped'*) echo 'in part' ;;
+    0:*) echo ok ;;
+    *) echo FAILED ;;
     esac
-    printf '%5d s  %-7s  %s\n' $((SECONDS - start)) $verdict "${words:0:100}" | tee -a "$steps_dir/times"
-    return $status
+}
+step() { # COMMAND...
+    local start=$SECONDS output=$steps_dir/output-$BASHPID words=$* status verdict
+    echo "== $words"
+    "$@" | tee "$output"
+    status=${PIPESTATUS[0]}
+    verdict=$(step_verdict "$status" "$(grep -av '^make.*: Leaving directory' "$output" | tail -n 1)")
+    printf '%5d s  %-7s  %s\n' $((SECONDS - start)) "$verdict" "${words:0:100}" | tee -a "$steps_dir/times"
+    return "$status"
 }
 # The same in the background. Its output follows at the end.
 beside() { # COMMAND...
