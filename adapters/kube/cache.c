@@ -175,21 +175,32 @@ static char *item_text(const struct kube_cache *c, const struct item *i)
     return i->tree ? json_print(i->tree->json) : NULL;
 }
 
-/* Half of the samples are spread over the table. The others are trees, which are squeezed next. */
+/* The items that are squeezed next. A tree that was only read has its text already. */
+static size_t find_written(const struct kube_cache *c, const struct item **ret_items, size_t max)
+{
+    size_t count = 0;
+
+    for (const struct tree *t = c->freshest; t && count < max; t = t->older) {
+        if (t->item->text == NULL)
+            ret_items[count++] = t->item;
+    }
+    return count;
+}
+
+/* Half of the samples are spread over the table. The others are what is squeezed next. */
 static void learn(struct kube_cache *c)
 {
     char *texts = malloc(SQUEEZE_SAMPLES * SAMPLE_MAX);
     size_t sizes[SQUEEZE_SAMPLES] = {0}, len = 0;
-    const struct tree *tree = c->freshest;
+    const struct item *written[SQUEEZE_SAMPLES / 2];
+    const size_t written_count = find_written(c, written, SQUEEZE_SAMPLES / 2);
 
     for (size_t n = 0; texts && n < SQUEEZE_SAMPLES; n++) {
         const struct item *sample = c->items[n * c->count / SQUEEZE_SAMPLES];
         char *text;
 
-        if (tree != NULL && n % 2 == 1) {
-            sample = tree->item;
-            tree = tree->older;
-        }
+        if (written_count > 0 && n % 2 == 1)
+            sample = written[n / 2 % written_count];
         text = item_text(c, sample);
         if (text == NULL)
             continue;

@@ -15,7 +15,7 @@
 
 /* A squeezed text begins with the number of its model. */
 struct model {
-    ZSTD_CDict *to;
+    ZSTD_CDict *to; /* large, so only the current model keeps it */
     ZSTD_DDict *from;
     size_t texts; /* that need it */
 };
@@ -113,8 +113,13 @@ void squeezer_learn(struct squeezer *s, const char *texts, const size_t sizes[SQ
     model_forget(m);
     m->to = ZSTD_createCDict(learned, len, LEVEL);
     m->from = ZSTD_createDDict(learned, len);
-    if (m->to && m->from)
-        s->current = number;
+    if (m->to == NULL || m->from == NULL)
+        return;
+    if (s->current >= 0) {
+        ZSTD_freeCDict(s->models[s->current].to);
+        s->models[s->current].to = NULL;
+    }
+    s->current = number;
 }
 
 /* ---- there and back ---- */

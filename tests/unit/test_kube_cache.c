@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/rng.h"
 #include "tests/support/script.h"
 #include "tests/support/suite.h"
 
@@ -382,6 +383,46 @@ START_TEST(texts_that_nobody_reads_are_squeezed)
 }
 END_TEST
 
+static void observe_with_note(char family, int number, const char *note)
+{
+    char text[1200];
+
+    snprintf(text, sizeof(text),
+             "{\"metadata\":{\"name\":\"%c%d\",\"namespace\":\"t\",\"resourceVersion\":\"1\"},"
+             "\"note\":\"%s\"}",
+             family, number, note);
+    observe(text);
+}
+
+/* As when ticks create primaries, and later ticks read their targets. */
+START_TEST(new_objects_shrink_although_old_ones_were_read_since)
+{
+    enum { OLD = 30000, NEW = 40, ROUNDS = 20 };
+    struct rng rng = rng_init(1, 0, 0);
+    char note[1000] = "";
+    size_t before = 0;
+
+    for (size_t i = 0; i + 1 < sizeof(note); i++) /* only a dictionary can shrink this much */
+        note[i] = (char)('a' + rng_next(&rng) % 26);
+    start(NULL, 0);
+    cache = (kube_cache_free(cache),
+             kube_cache_new(client,
+                            &(struct kube_cache_options){.watch = {.resource = &RESOURCE_POD}}));
+    for (int i = 0; i < OLD; i++)
+        observe_with_note('a', i, "old");
+    kube_cache_cool(cache, true);
+    for (int round = 0; round < ROUNDS; round++) {
+        before = kube_cache_bytes(cache);
+        for (int i = 0; i < NEW; i++)
+            observe_with_note('b', round * NEW + i, note);
+        for (size_t i = 0; i < 2 * NEW; i++)
+            ck_assert_ptr_nonnull(kube_cache_look(cache, kube_cache_at(cache, i)));
+    }
+    ck_assert_uint_lt(kube_cache_bytes(cache) - before, NEW * sizeof(note) / 4);
+    finish();
+}
+END_TEST
+
 static void changed(enum watch_event type, const char *text)
 {
     const struct watch_sink *sink = kube_cache_sink(cache);
@@ -541,6 +582,7 @@ static const struct test tests[] = {
     TEST(a_list_made_before_our_write_does_not_remove_it),
     TEST(what_came_and_went_does_not_rise_again),
     TEST(what_is_not_kept_does_not_exist),
+    TEST(new_objects_shrink_although_old_ones_were_read_since),
     TEST(many_entries_stay_in_order),
     TEST_EACH(a_stream_is_cut_into_events_however_it_arrives, stream_cases),
 };
