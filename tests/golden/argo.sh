@@ -81,6 +81,7 @@ finds CM918:26 "$hash; 30,33d; s/interval: 1m/count: 1/; /failureLimit/d
     s/setWeight: 10/analysis: {templates: [{templateName: success}], args: [{name: service, valueFrom: {podTemplateHashValue: Latest}}]}/"
 # the objects around a Rollout count only if they are given
 finds CM901:56 '56s/app: shop/app: shop, tier: web/'
+finds CM901:56 '56s/app: shop/app: [shop]/'
 finds '' '56s/app: shop/app: shop, rollouts-pod-template-hash: abc/'
 finds '' "56s/app: shop/app: \"\${name}\"/"
 finds CM901:24 's/service: {name: shop,/service: {name: other,/'

@@ -46,6 +46,8 @@ static bool may_equal(const char *a, const char *b)
 
 static bool may_hold(struct label_term term, const char *value)
 {
+    if (node_length(term.values) > 0) /* a Service cannot select by a list of values */
+        return false;
     return label_term_holds(term, value) || argo_has_variable(value) ||
            argo_has_variable(argo_text(term.values));
 }
