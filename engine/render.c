@@ -258,8 +258,7 @@ static void add_place(struct text *t, const struct spec *s, const struct note *n
     }
 }
 
-static void add_filled(struct text *t, const struct spec *s, const struct note *n,
-                       const char *format)
+void render_filled(struct text *t, const struct spec *s, const struct note *n, const char *format)
 {
     for (; *format; format++) {
         const char *percent = strchr(format, '%');
@@ -354,9 +353,9 @@ const char *render_template(enum note_kind kind, uint32_t n)
 void render_message(struct text *t, const struct spec *spec, const struct note *note)
 {
     if (note->kind == NOTE_ALERT)
-        add_filled(t, spec, note, note->id < ALERT_ID_COUNT ? alert_texts[note->id] : "");
+        render_filled(t, spec, note, note->id < ALERT_ID_COUNT ? alert_texts[note->id] : "");
     else if (note->kind == NOTE_EVENT)
-        add_filled(t, spec, note, event_text(spec, note));
+        render_filled(t, spec, note, event_text(spec, note));
 }
 
 /* Returns false when neither step form is configured: the field is left out. */
@@ -452,7 +451,7 @@ void render_condition(struct text *t, const struct spec *spec, enum phase phase)
         return;
     }
     memset(&none, 0, sizeof none);
-    add_filled(t, spec, &none,
+    render_filled(t, spec, &none,
                (unsigned)phase < PHASE_COUNT && texts[phase]
                    ? texts[phase]
                    : "New %K detected, starting initialization.");

@@ -5,6 +5,7 @@
 #include "adapters/base/strbuf.h"
 #include "tools/scenario/scenario.h"
 #include "tools/scenario/show.h"
+#include "tools/scenario/wordings.h"
 #include "engine/duration.h"
 
 /* One expectation being judged. */
@@ -54,6 +55,20 @@ static bool matched(const struct matcher *m, const char *text)
     if (m->is_regex)
         return regexec(m->regex, text, 0, NULL, 0) == 0;
     return strcmp(m->text, text) == 0;
+}
+
+/* Does an Event or alert match, as it is worded today or as it once was? */
+static bool row_matched(const struct matcher *m, const struct row *row)
+{
+    struct strbuf message = STRBUF_INIT;
+    bool found;
+
+    show_message(&message, row);
+    found = matched(m, strbuf_str(&message));
+    for (uint32_t n = 0; !found && wording_earlier(&message, row, n); n++)
+        found = matched(m, strbuf_str(&message));
+    strbuf_release(&message);
+    return found;
 }
 
 static const char *phase_or_none(uint8_t phase)
@@ -268,12 +283,6 @@ static bool is_text_row(const struct judging *j, const struct row *row)
     return mine(j, row) && row->kind == (j->e->kind == EXPECT_ALERTS ? ROW_ALERT : ROW_EVENT);
 }
 
-static void message_of(struct strbuf *b, const struct row *row)
-{
-    strbuf_clear(b);
-    show_message(b, row);
-}
-
 /* A text of the user, or of an answer, on a line of its own. */
 static void add_line(struct strbuf *b, const char *before, const char *text)
 {
@@ -297,7 +306,8 @@ static const char *text_diff(struct judging *j, const struct event_want *missing
             add_line(&b, "  - expected here or later: ", missing->matcher.text);
             missing = NULL;
         }
-        message_of(&message, row);
+        strbuf_clear(&message);
+        show_message(&message, row);
         strbuf_adds(&b, "    ");
         strbuf_adds(&b, duration_text(row->at_ms - j->epoch_ms).text);
         add_line(&b, "  ", strbuf_str(&message));
@@ -314,7 +324,6 @@ static const char *text_diff(struct judging *j, const struct event_want *missing
 
 static void judge_count(struct judging *j, const struct event_want *w)
 {
-    struct strbuf message = STRBUF_INIT;
     int32_t count = 0;
 
     for (size_t i = 0; i < j->record->count; i++) {
@@ -322,20 +331,17 @@ static void judge_count(struct judging *j, const struct event_want *w)
 
         if (!is_text_row(j, row) || (w->has_at && row->at_ms - j->epoch_ms != w->at_ms))
             continue;
-        message_of(&message, row);
-        count += matched(&w->matcher, strbuf_str(&message));
+        count += row_matched(&w->matcher, row);
     }
     if (count != w->count)
         mismatch(j, w->line,
                  arena_printf(j->out->arena, "\"%s\" came %d times, expected %d", w->matcher.text,
                               count, w->count),
                  text_diff(j, NULL, 0));
-    strbuf_release(&message);
 }
 
 static void judge_texts(struct judging *j)
 {
-    struct strbuf message = STRBUF_INIT;
     size_t at = 0;
 
     for (uint32_t k = 0; k < j->e->count; k++) {
@@ -352,8 +358,7 @@ static void judge_texts(struct judging *j)
 
             if (!is_text_row(j, row) || (w->has_at && row->at_ms - j->epoch_ms != w->at_ms))
                 continue;
-            message_of(&message, row);
-            found = matched(&w->matcher, strbuf_str(&message));
+            found = row_matched(&w->matcher, row);
         }
         if (!found) {
             mismatch(j, w->line,
@@ -365,7 +370,6 @@ static void judge_texts(struct judging *j)
             at = from;
         }
     }
-    strbuf_release(&message);
 }
 
 /* ---- hooks, checks, counts ---- */
@@ -571,7 +575,7 @@ static bool violates(struct judging *j, const struct row *row, struct strbuf *va
         if (row->kind != (e->state.fields == STATE_EVENT ? ROW_EVENT : ROW_ALERT))
             return false;
         show_message(value, row);
-        return matched(&e->never.matcher, strbuf_str(value));
+        return row_matched(&e->never.matcher, row);
     case STATE_HOOK:
         if (row->kind != ROW_HOOK || strcmp(hook_of(row), e->name) != 0)
             return false;

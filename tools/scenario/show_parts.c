@@ -6,8 +6,6 @@
 #include "adapters/base/strbuf.h"
 #include "engine/render.h"
 
-#define MESSAGE_MAX 4096
-
 void show_message(struct strbuf *out, const struct row *row)
 {
     char bytes[MESSAGE_MAX];

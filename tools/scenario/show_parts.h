@@ -7,6 +7,8 @@
 
 #include "tools/scenario/show.h"
 
+#define MESSAGE_MAX 4096
+
 /* `s` and blanks up to `width`; blanks first when `right`. */
 void part_padded(struct strbuf *out, const char *s, size_t width, bool right);
 void part_int(struct strbuf *out, int64_t value, size_t width);

@@ -5,7 +5,7 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/strbuf.h"
 #include "tools/scenario/draft.h"
-#include "engine/render.h"
+#include "tools/scenario/wordings.h"
 
 #define ANYTHING '\001' /* in a pattern: whatever the run puts there */
 
@@ -119,7 +119,7 @@ static void search_spec(struct search *x, const struct spec *s, enum note_kind k
 {
     const char *text;
 
-    for (uint32_t n = 0; !x->found && (text = render_template(kind, n)) != NULL; n++) {
+    for (uint32_t n = 0; !x->found && (text = wording_template(kind, n)) != NULL; n++) {
         bool hooks = strstr(text, "%h"), metrics = strstr(text, "%m");
         uint32_t count = hooks ? s->analysis.hook_count : metrics ? s->analysis.metric_count : 1;
 
@@ -189,7 +189,7 @@ static bool is_possible(const struct canary_draft *c, enum note_kind kind, const
     for (; *names && !found; names++)
         found = strstr(*names, word) != NULL;
     for (size_t i = 0; i < c->specs.count && !found; i++)
-        for (uint32_t k = 0; !found && (text = render_template(kind, k)) != NULL; k++) {
+        for (uint32_t k = 0; !found && (text = wording_template(kind, k)) != NULL; k++) {
             fill(&pattern, specs[i], text, "", "");
             found = strstr(strbuf_str(&pattern), word) != NULL;
         }
@@ -234,7 +234,7 @@ static const char *near_word(struct loader *l, const struct canary_draft *c, enu
     struct strbuf pattern = STRBUF_INIT;
     const char *text, *found = NULL;
 
-    for (uint32_t k = 0; !found && (text = render_template(kind, k)) != NULL; k++) {
+    for (uint32_t k = 0; !found && (text = wording_template(kind, k)) != NULL; k++) {
         if (c->specs.count > 0)
             fill(&pattern, specs[0], text, "", "");
         for (const char *at = strbuf_str(&pattern); *at && !found;) {

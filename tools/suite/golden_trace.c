@@ -41,24 +41,47 @@ static char *read_all(const char *path, size_t *ret_len)
 #define DIFF_CONTEXT 3
 #define DIFF_LINES 40
 
-/* The first stretch in which two texts differ, with a few lines around it. */
-static void trace_diff(struct strbuf *out, const char *want, const char *got)
+static bool is_same_line(const char *a, const char *b)
 {
-    const char *context[DIFF_CONTEXT];
+    size_t len = (size_t)(line_end(a) - a);
+
+    return (size_t)(line_end(b) - b) == len && strncmp(a, b, len) == 0;
+}
+
+/* Is the stored line the one that was played, perhaps in an Event's earlier wording? */
+static bool line_agrees(const char *want, const char *got, const struct trace *trace)
+{
+    if (is_same_line(want, got))
+        return true;
+    for (const char *pair = strbuf_str(&trace->reworded); *pair; pair = line_end(line_end(pair)))
+        if (is_same_line(pair, got) && is_same_line(line_end(pair), want))
+            return true;
+    return false;
+}
+
+static bool is_same_trace(const char *want, const struct trace *trace)
+{
+    const char *got = strbuf_str(&trace->lines);
+
+    for (; *want && *got && line_agrees(want, got, trace); got = line_end(got))
+        want = line_end(want);
+    return !*want && !*got;
+}
+
+/* The first stretch in which two texts differ, with a few lines around it. */
+static void trace_diff(struct strbuf *out, const char *want, const struct trace *trace)
+{
+    const char *context[DIFF_CONTEXT], *got = strbuf_str(&trace->lines);
     size_t contexts = 0, lines = 0;
 
-    while (*want && *got) {
-        size_t len = (size_t)(line_end(want) - want);
-
-        if (strncmp(want, got, len) != 0 || (size_t)(line_end(got) - got) != len)
-            break;
+    while (*want && *got && line_agrees(want, got, trace)) {
         if (contexts == DIFF_CONTEXT)
             memmove(context, context + 1, (DIFF_CONTEXT - 1) * sizeof *context);
         else
             contexts++;
         context[contexts - 1] = want;
-        want += len;
-        got += len;
+        want = line_end(want);
+        got = line_end(got);
     }
     for (size_t i = 0; i < contexts; i++) {
         strbuf_adds(out, "      ");
@@ -86,7 +109,7 @@ bool suite_has_trace(const struct test_case *c, const struct scenario *scenario)
 }
 
 void suite_judge_trace(struct suite *s, struct test_case *c, const struct scenario *scenario,
-                       const struct strbuf *trace)
+                       const struct trace *trace)
 {
     char *path = trace_path(c->path), *old;
     size_t len = 0;
@@ -97,16 +120,16 @@ void suite_judge_trace(struct suite *s, struct test_case *c, const struct scenar
     if (old || scenario->golden)
         c->idle = NULL; /* the trace is what it expects */
     if (s->update && (old || scenario->golden)) {
-        if (!file_write(path, trace)) {
+        if (!file_write(path, &trace->lines)) {
             strbuf_addf(&c->report, "  %s: %s\n", path, strerror(errno));
             c->outcome = CASE_BROKEN;
         }
     } else if (!old && scenario->golden) {
         strbuf_addf(&c->report, "  %s is missing; coalmine test --update writes it\n", path);
         c->mismatches++;
-    } else if (old && (len != trace->len || memcmp(old, strbuf_str(trace), len) != 0)) {
+    } else if (old && (len != strlen(old) || !is_same_trace(old, trace))) {
         strbuf_addf(&c->report, "  the timeline differs from %s (- expected, + actual)\n", path);
-        trace_diff(&c->report, old, strbuf_str(trace));
+        trace_diff(&c->report, old, trace);
         c->mismatches++;
     }
     free(old);

@@ -6,6 +6,7 @@
 #include "adapters/base/quote.h"
 #include "tools/files/scenario_file.h"
 #include "tools/scenario/show.h"
+#include "tools/scenario/wordings.h"
 #include "tools/suite/test_suite.h"
 
 static void report_mismatches(struct test_case *c, const struct scenario_run *run,
@@ -45,7 +46,7 @@ bool suite_play(struct player *p, const struct scenario_run *run, struct canary_
 }
 
 static bool play_run(struct player *p, struct test_case *c, const struct scenario_file *f,
-                     const struct scenario_run *run, struct strbuf *trace)
+                     const struct scenario_run *run, struct trace *trace)
 {
     struct canary_result *results = arena_alloc(f->arena, run->plan.canary_count * sizeof *results);
     struct mismatches mismatches = {.arena = f->arena};
@@ -59,8 +60,10 @@ static bool play_run(struct player *p, struct test_case *c, const struct scenari
         c->idle = scenario_idle(run, &p->record);
     c->runs++;
     c->expectations += run->expect_count;
-    if (trace)
-        show_trace(trace, run, &p->record);
+    if (trace) {
+        show_trace(&trace->lines, run, &p->record);
+        wording_add_trace_pairs(&trace->reworded, run, &p->record);
+    }
     if (c->mismatches > before) {
         for (uint32_t i = 0; i < f->scenario->canary_count; i++)
             suite_tell_causes(p, c, &f->scenario->canaries[i], run->plan.canaries[i].specs[0],
@@ -132,7 +135,7 @@ static bool is_refused(struct player *p, struct test_case *c, struct scenario_fi
 
 void suite_test_scenario(struct player *p, struct test_case *c)
 {
-    struct strbuf trace = STRBUF_INIT;
+    struct trace trace = {STRBUF_INIT, STRBUF_INIT};
     struct scenario_file f;
     int rc = scenario_file_read(c->path, &p->suite->options, &f, &c->report, false);
 
@@ -162,5 +165,6 @@ void suite_test_scenario(struct player *p, struct test_case *c)
             c->outcome = CASE_FAILED;
     }
     scenario_file_close(&f);
-    strbuf_release(&trace);
+    strbuf_release(&trace.lines);
+    strbuf_release(&trace.reworded);
 }

@@ -99,9 +99,13 @@ void suite_tell_causes(struct player *p, struct test_case *c, const struct scena
 void suite_test_canary(struct player *p, struct test_case *c);
 /* golden_trace.c: is there a trace beside the file of this case, or should there be one? */
 bool suite_has_trace(const struct test_case *c, const struct scenario *scenario);
+struct trace {
+    struct strbuf lines;
+    struct strbuf reworded; /* see wording_add_trace_pairs */
+};
 /* Hold the runs of such a case to its trace, or write that anew. */
 void suite_judge_trace(struct suite *s, struct test_case *c, const struct scenario *scenario,
-                       const struct strbuf *trace);
+                       const struct trace *trace);
 /* test_report.c: `output` is text, tap, junit or json; `coverage` may be NULL. */
 void suite_report(const struct suite *s, const char *output, const struct totals *totals,
                   const struct coverage *coverage);

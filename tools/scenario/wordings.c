@@ -1,0 +1,95 @@
+#include "tools/scenario/wordings.h"
+
+#include "adapters/base/quote.h"
+#include "engine/render.h"
+#include "tools/scenario/show_parts.h"
+
+/*
+ * An Event's text may only grow at its end. When it does, add its old text here, or
+ * tests/golden/promise.sh fails. Rows are never removed.
+ */
+static const struct wording {
+    enum note_kind kind;
+    int id;
+    const char *text;
+    enum refusal refusal; /* for EVENT_COMMAND_REFUSED */
+    bool only_in_place;
+} wordings[] = {
+    /* clang-format off */
+    {NOTE_EVENT, EVENT_OLD_ERRORS,
+     .text = "Wait before the first step of %N: its metrics still see the version that failed"},
+    {NOTE_EVENT, EVENT_OLD_ERRORS,
+     .text = "The first step of %N waits: its metrics still see the version that failed"},
+    {NOTE_EVENT, EVENT_RB_UNREAD,
+     .text = "Rolling back %N metrics could not be read in %a checks"},
+    {NOTE_EVENT, EVENT_NEWREV, .only_in_place = true,
+     .text = "New revision detected! Starting its first pods in %T"},
+    /* clang-format on */
+};
+enum { WORDING_COUNT = sizeof wordings / sizeof *wordings };
+
+const char *wording_template(enum note_kind kind, uint32_t n)
+{
+    uint32_t today = 0;
+
+    if (render_template(kind, n))
+        return render_template(kind, n);
+    while (render_template(kind, today))
+        today++;
+    for (size_t i = 0; i < WORDING_COUNT; i++)
+        if (wordings[i].kind == kind && today++ == n)
+            return wordings[i].text;
+    return NULL;
+}
+
+static bool is_wording_of(const struct wording *w, const struct row *row)
+{
+    const struct note *note = &row->u.note;
+
+    if (row->kind != (w->kind == NOTE_EVENT ? ROW_EVENT : ROW_ALERT) || note->id != w->id)
+        return false;
+    if (row->kind == ROW_EVENT && note->id == EVENT_COMMAND_REFUSED)
+        return note->detail == w->refusal;
+    return !w->only_in_place || row->spec->in_place;
+}
+
+bool wording_earlier(struct strbuf *out, const struct row *row, uint32_t n)
+{
+    for (size_t i = 0; i < WORDING_COUNT; i++) {
+        if (is_wording_of(&wordings[i], row) && n-- == 0) {
+            char bytes[MESSAGE_MAX];
+            struct text t;
+
+            text_init(&t, bytes, sizeof bytes);
+            render_filled(&t, row->spec, &row->u.note, wordings[i].text);
+            strbuf_clear(out);
+            strbuf_adds(out, bytes);
+            return true;
+        }
+    }
+    return false;
+}
+
+void wording_add_trace_pairs(struct strbuf *out, const struct scenario_run *run,
+                             const struct record *record)
+{
+    struct strbuf earlier = STRBUF_INIT, line = STRBUF_INIT, today = STRBUF_INIT;
+
+    for (size_t i = 0; i < record->count; i++) {
+        const struct row *row = &record->rows[i];
+
+        for (uint32_t n = 0; wording_earlier(&earlier, row, n); n++) {
+            strbuf_clear(&line);
+            strbuf_clear(&today);
+            show_row(&line, record, row, run->plan.canary_count > 1);
+            part_message(&today, row);
+            strbuf_addf(out, "%s\n", strbuf_str(&line));
+            strbuf_add(out, strbuf_str(&line), line.len - today.len);
+            quote_line(out, strbuf_str(&earlier));
+            strbuf_addc(out, '\n');
+        }
+    }
+    strbuf_release(&earlier);
+    strbuf_release(&line);
+    strbuf_release(&today);
+}

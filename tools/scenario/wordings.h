@@ -1,0 +1,19 @@
+/*
+ * tools/scenario/wordings.h — what Events and alerts said in earlier releases. A scenario that
+ * expects such a text still passes.
+ */
+#ifndef COALMINE_TOOLS_SCENARIO_WORDINGS_H
+#define COALMINE_TOOLS_SCENARIO_WORDINGS_H
+
+#include "adapters/base/strbuf.h"
+#include "tools/scenario/show.h"
+
+/* The n-th template that a scenario may expect: earlier ones and today's. NULL past the last. */
+const char *wording_template(enum note_kind kind, uint32_t n);
+/* Replaces `out` by the n-th earlier message of this row. Returns false past the last one. */
+bool wording_earlier(struct strbuf *out, const struct row *row, uint32_t n);
+/* Adds two lines for each earlier message in a run: today's line of its trace, and the old one. */
+void wording_add_trace_pairs(struct strbuf *out, const struct scenario_run *run,
+                             const struct record *record);
+
+#endif
