@@ -33,4 +33,12 @@ for name in a b c; do
     program $name "touch $name.began; until [ -e a.began ] && [ -e b.began ] && [ -e c.began ]; do sleep 0.1; done"
 done
 says 0 '^3 passed' ./a --waiting ./b ./c
+
+mkdir -p checkout/tests checkout/build
+cp "$run" checkout/tests/run
+run=$PWD/checkout/tests/run
+program tidy 'touch checkout/build/output'
+says 0 '^1 passed, 0 failed' ./tidy
+program untidy 'touch checkout/history.db'
+says 1 '^\./history.db$' ./untidy
 exit $failed
