@@ -11,14 +11,16 @@
 /* clang-format off */
 #define VERBS(X, HEADING) \
     HEADING("Start with these") \
-    X(playground) \
     X(init) \
-    X(check) \
-    X(audit) \
-    HEADING("More questions about a Canary") \
-    X(explain) \
     X(simulate) \
     X(test) \
+    X(check) \
+    X(ui) \
+    X(status) \
+    X(playground) \
+    HEADING("More questions about a Canary") \
+    X(explain) \
+    X(audit) \
     X(prove) \
     X(sweep) \
     X(mutate) \
@@ -36,9 +38,7 @@
     X(loadtester) \
     X(metric) \
     X(alert) \
-    HEADING("Watch and steer releases") \
-    X(status) \
-    X(ui) \
+    HEADING("Steer releases") \
     X(approve) \
     X(promote) \
     X(abort) \
