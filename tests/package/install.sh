@@ -19,6 +19,10 @@ done >>"$work/texts"
 "$coalmine" simulate --comply=zzzzzzzzzzzz x.yaml 2>>"$work/texts"
 sed 's/\\-/-/g' "$prefix/share/man/man1/coalmine.1" >>"$work/texts"
 
+plugin=("$prefix/bin/kubectl-coalmine")
+! command -v kubectl >/dev/null || plugin=(env "PATH=$prefix/bin:$PATH" kubectl coalmine)
+[ "$("${plugin[@]}" --version)" = "$("$coalmine" --version)" ] || fail "kubectl coalmine does not run the program"
+
 # The examples of --help run as printed, also outside a checkout.
 for verb in init explain render simulate prove ui cluster; do
     example=$("$coalmine" "$verb" --help | sed -n '/^Example:/ { n; s/^  coalmine //p; }')
