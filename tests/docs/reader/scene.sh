@@ -80,6 +80,13 @@ docs/guides/first-canary.md)
     { sed '/^---$/,$d' first.yaml; sed '1,/^<!-- add to: canary.yaml -->$/d; /^```yaml$/d; /^```$/,$d' "$ROOT/$page"; sed -n '/^---$/,$p' first.yaml; } >canary.yaml
     coalmine check --fail-on warning canary.yaml
     ;;
+docs/guides/many-services.md)
+    rm -rf deploy
+    mkdir deploy policy
+    cp "$ROOT/docs/guides/shop/app.yaml" deploy/web.yaml
+    sed 's/\bweb\b/cart/g' deploy/web.yaml >deploy/cart.yaml
+    sed '1,/^<!-- file: /d; /^```yaml$/d; /^```$/,$d' "$ROOT/$page" >policy/kustomization.yaml
+    ;;
 docs/operations/revert.md) another shop ;;
 docs/start/install.md) # each way to install gets an empty cluster
     make_cluster
