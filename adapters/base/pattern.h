@@ -1,21 +1,34 @@
-/* adapters/base/pattern.h — regular expressions as Go writes them (RE2), for regcomp. */
+/*
+ * adapters/base/pattern.h — regular expressions as Go writes them (RE2).
+ *
+ * Tenants write some of them, so the C library's regcomp() is no choice: a few dozen characters
+ * make it use up the stack, the memory or hours. Here, memory grows with the length of the
+ * expression, and time with that length times the length of the text.
+ *
+ * Two things differ from Go: a dot also matches a line break, and (?i) covers ASCII letters only.
+ */
 #ifndef COALMINE_BASE_PATTERN_H
 #define COALMINE_BASE_PATTERN_H
 
-#include <regex.h>
 #include <stdbool.h>
 
+#define PATTERN_BYTES_MAX (256U * 1024U)
+/* How many steps all repetitions in braces may add. `[a-z]{1,63}` adds 124. */
+#define PATTERN_COPIES_MAX 4000U
+
+struct pattern;
+
 /*
- * The same expression for POSIX, as far as finding a match goes: \d \w \s and their opposites, also
- * in brackets, (?:...), (?i) at the start, lazy quantifiers, \A and \z. Freed by the caller. NULL
- * with *reterr for what POSIX has no words for, such as \p{L} or a flag in the midst.
+ * NULL with *reterr for a wrong expression, for one beyond the limits above, and for one with a
+ * class of Unicode or the flag m.
  */
-char *pattern_for_posix(const char *re2, bool *ret_ignore_case, const char **reterr);
-/*
- * Compile it, to be freed with regfree. NULL, or what is wrong with it, in `why`, which holds
- * PATTERN_WHY_MAX bytes.
- */
-#define PATTERN_WHY_MAX 128
-const char *pattern_compile(regex_t *ret_regex, const char *re2, char *why);
+struct pattern *pattern_compile(const char *re2, const char **reterr);
+/* NULL is fine. */
+void pattern_free(struct pattern *p);
+
+/* Does it match somewhere in the text? */
+bool pattern_is_in(const struct pattern *p, const char *text);
+/* Does it match the whole text, as Prometheus demands? */
+bool pattern_fits(const struct pattern *p, const char *text);
 
 #endif

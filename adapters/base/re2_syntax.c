@@ -2,11 +2,13 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/pattern_steps.h"
 
-enum { REPEAT_MAX = 1000, DEPTH_MAX = 200, RUNE_MAX = 0x10ffff, NO_RUNE = -1 };
+enum { REPEAT_MAX = 1000, DEPTH_MAX = 200, NO_RUNE = -1 };
 
 #define DIGITS "0123456789"
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -14,6 +16,8 @@ enum { REPEAT_MAX = 1000, DEPTH_MAX = 200, RUNE_MAX = 0x10ffff, NO_RUNE = -1 };
 struct reader {
     const char *at;
     const char *problem; /* the first one */
+    struct pattern *out; /* NULL if only the syntax matters */
+    bool ignores_case;
 };
 
 static int fail(struct reader *r, const char *problem)
@@ -45,17 +49,6 @@ static bool is_word_of(const char *words, const char *word, size_t len)
 }
 
 /* ---- single characters ---- */
-
-static int read_rune(struct reader *r)
-{
-    int rune = (unsigned char)*r->at++;
-
-    if (rune >= 0xc0)
-        rune &= rune >= 0xf0 ? 0x07 : rune >= 0xe0 ? 0x0f : 0x1f;
-    for (int i = 0; i < 3 && ((unsigned char)*r->at & 0xc0) == 0x80; i++)
-        rune = rune << 6 | (*r->at++ & 0x3f);
-    return rune;
-}
 
 /* Up to `most` digits; NO_RUNE when there are fewer than `least`, or the number is too large. */
 static int read_number(struct reader *r, int base, size_t least, size_t most)
@@ -109,6 +102,37 @@ static int read_escape(struct reader *r)
 
 /* ---- classes ---- */
 
+/* The ends of their ranges, in pairs and in order. No text has a NUL, so the first is \1. */
+static const struct named_class {
+    const char *name, *ends;
+} escaped_classes[] = {{"d", "09"}, {"s", "\t\n\f\r  "}, {"w", "09AZ__az"}, {NULL, NULL}},
+  posix_classes[] = {
+      {"alnum", "09AZaz"},   {"alpha", "AZaz"},           {"ascii", "\1\177"},
+      {"blank", "\t\t  "},   {"cntrl", "\1\37\177\177"},  {"digit", "09"},
+      {"graph", "!~"},       {"lower", "az"},             {"print", " ~"},
+      {"punct", "!/:@[`{~"}, {"space", "\t\r  "},         {"upper", "AZ"},
+      {"word", "09AZ__az"},  {"xdigit", "09AFaf"},        {NULL, NULL},
+};
+
+/* False when the table has no such class. */
+static bool add_class(struct reader *r, const struct named_class *c, const char *name, size_t len,
+                      bool is_negated)
+{
+    int gap = 0;
+
+    while (c->name && (strncmp(c->name, name, len) != 0 || c->name[len] != '\0'))
+        c++;
+    if (!c->name)
+        return false;
+    for (const char *ends = c->ends; *ends; ends += 2) {
+        pattern_add_range(r->out, is_negated ? gap : ends[0], is_negated ? ends[0] - 1 : ends[1]);
+        gap = ends[1] + 1;
+    }
+    if (is_negated)
+        pattern_add_range(r->out, gap, RUNE_MAX);
+    return true;
+}
+
 /* Scripts such as Greek are not listed. The names that Java and PCRE have besides are. */
 static bool is_unicode_class(const char *name, size_t len)
 {
@@ -133,8 +157,12 @@ static bool read_class_escape(struct reader *r)
     if (r->at[0] != '\\' || !is_in_set(r->at[1], "dDsSwWpP"))
         return false;
     r->at += 2;
-    if (!is_in_set(r->at[-1], "pP"))
-        return true;
+    if (!is_in_set(r->at[-1], "pP")) {
+        const char letter = (char)(r->at[-1] | 0x20);
+
+        return add_class(r, escaped_classes, &letter, 1, letter != r->at[-1]);
+    }
+    pattern_refuse(r->out, "Coalmine does not know the classes of Unicode");
     braces = take(r, "{^") || take(r, "{");
     len = braces ? strcspn(r->at, "}") : *r->at != '\0';
     if (!is_unicode_class(r->at, len) || (braces && r->at[len] != '}'))
@@ -146,14 +174,14 @@ static bool read_class_escape(struct reader *r)
 
 static bool read_posix_class(struct reader *r)
 {
-    static const char names[] =
-        " alnum alpha ascii blank cntrl digit graph lower print punct space upper word xdigit ";
     const char *end = strncmp(r->at, "[:", 2) == 0 ? strstr(r->at + 2, ":]") : NULL;
+    bool is_negated;
 
     if (end == NULL)
         return false;
-    r->at += r->at[2] == '^' ? 3 : 2;
-    if (is_word_of(names, r->at, (size_t)(end - r->at)))
+    r->at += 2;
+    is_negated = take(r, "^");
+    if (add_class(r, posix_classes, r->at, (size_t)(end - r->at), is_negated))
         r->at = end + 2;
     else
         fail(r, "RE2 does not know the class between [: and :]");
@@ -164,21 +192,40 @@ static int read_class_rune(struct reader *r)
 {
     if (*r->at == '\0')
         return fail(r, "a [ is not closed");
-    return take(r, "\\") ? read_escape(r) : read_rune(r);
+    return take(r, "\\") ? read_escape(r) : pattern_next_rune(&r->at);
+}
+
+/* A step that takes a character of the ranges that were just added. */
+static void add_rune_step(struct reader *r, bool is_negated)
+{
+    pattern_add_step(r->out, (struct pattern_step){.kind = STEP_RUNE,
+                                                   .is_negated = is_negated,
+                                                   .ignores_case = r->ignores_case});
+}
+
+static void add_literal(struct reader *r, int rune)
+{
+    pattern_add_range(r->out, rune, rune);
+    add_rune_step(r, false);
 }
 
 static void read_brackets(struct reader *r)
 {
-    (void)take(r, "^");
+    const bool is_negated = take(r, "^");
+
     do {
-        int low;
+        int low, high;
 
         if (read_posix_class(r) || read_class_escape(r))
             continue;
-        low = read_class_rune(r);
-        if (strncmp(r->at, "-]", 2) != 0 && take(r, "-") && read_class_rune(r) < low)
+        high = low = read_class_rune(r);
+        if (strncmp(r->at, "-]", 2) != 0 && take(r, "-"))
+            high = read_class_rune(r);
+        if (high < low)
             fail(r, "a range in brackets runs backwards");
+        pattern_add_range(r->out, low, high);
     } while (r->problem == NULL && !take(r, "]"));
+    add_rune_step(r, is_negated);
 }
 
 /* ---- repetitions and groups ---- */
@@ -195,23 +242,53 @@ static int read_count(struct reader *r)
     return count;
 }
 
-/* How many copies a repetition makes at most; -1 when none stands here. Other braces are text. */
-static int read_repetition(struct reader *r)
+struct repetition {
+    int least, most; /* or UNBOUNDED */
+};
+
+/* False when none stands here. Other braces are text. */
+static bool read_repetition(struct reader *r, struct repetition *ret)
 {
     struct reader ahead = *r;
     int least, most;
 
-    if (take(r, "*") || take(r, "+") || take(r, "?"))
-        return 1;
+    if (is_in_set(*r->at, "*+?")) {
+        *ret = (struct repetition){*r->at == '+', *r->at == '?' ? 1 : UNBOUNDED};
+        r->at++;
+        return true;
+    }
     if (!take(&ahead, "{") || (least = read_count(&ahead)) < 0)
-        return -1;
-    most = take(&ahead, ",") && *ahead.at != '}' ? read_count(&ahead) : least;
-    if (most < 0 || !take(&ahead, "}"))
-        return -1;
+        return false;
+    if (take(&ahead, ",}")) {
+        most = UNBOUNDED;
+    } else {
+        most = take(&ahead, ",") ? read_count(&ahead) : least;
+        if (most < 0 || !take(&ahead, "}"))
+            return false;
+    }
     r->at = ahead.at;
-    if (most < least)
+    if (most != UNBOUNDED && most < least)
         fail(r, "a repetition in braces runs backwards");
-    return most;
+    *ret = (struct repetition){least, most};
+    return true;
+}
+
+/* The copies within a part, after it is repeated so. */
+static int copies_after(int copies, struct repetition times)
+{
+    if (times.most == UNBOUNDED)
+        return times.least > 1 ? copies * times.least : copies;
+    return times.most == 0 ? 1 : copies * times.most;
+}
+
+static void read_flags(struct reader *r, bool is_set)
+{
+    for (; is_in_set(*r->at, "imsU"); r->at++) {
+        if (*r->at == 'i')
+            r->ignores_case = is_set;
+        if (*r->at == 'm' && is_set)
+            pattern_refuse(r->out, "Coalmine does not know the flag m");
+    }
 }
 
 /* Read what follows a parenthesis. False when it only set flags, and is closed already. */
@@ -232,9 +309,9 @@ static bool open_group(struct reader *r)
             fail(r, "the name of a group takes letters, digits and _");
         return true;
     }
-    r->at += strspn(r->at, "imsU");
-    if (*r->at == '-' && is_in_set(r->at[1], "imsU"))
-        r->at += 1 + strspn(r->at + 1, "imsU");
+    read_flags(r, true);
+    if (*r->at == '-' && is_in_set(r->at[1], "imsU") && take(r, "-"))
+        read_flags(r, false);
     if (take(r, ":"))
         return true;
     if (!take(r, ")"))
@@ -242,70 +319,132 @@ static bool open_group(struct reader *r)
     return false;
 }
 
-/* Skip \Q...\E. False when it holds nothing. */
-static bool read_quoted(struct reader *r)
-{
-    const char *begin = r->at, *end = strstr(begin, "\\E");
+/* The last thing in a sequence, to which a repetition applies. */
+struct part {
+    int32_t first_step;
+    int copies; /* the most that its repetitions make of anything in it; 0 = there is no part */
+};
 
-    r->at = end ? end + 2 : begin + strlen(begin);
-    return end != begin && *begin != '\0';
+/* Read \Q...\E. Each of its characters is a part. */
+static void read_quoted(struct reader *r, struct part *last)
+{
+    while (*r->at != '\0' && !take(r, "\\E")) {
+        *last = (struct part){pattern_here(r->out), 1};
+        add_literal(r, pattern_next_rune(&r->at));
+    }
+}
+
+static bool read_place(struct reader *r)
+{
+    static const struct {
+        const char *text;
+        enum step_kind kind;
+    } places[] = {{"^", STEP_BEGIN}, {"\\A", STEP_BEGIN},     {"$", STEP_END},
+                  {"\\z", STEP_END}, {"\\b", STEP_WORD_EDGE}, {"\\B", STEP_NO_WORD_EDGE}};
+
+    for (size_t i = 0; is_in_set(*r->at, "^$\\") && i < sizeof places / sizeof *places; i++) {
+        if (take(r, places[i].text)) {
+            pattern_add_step(r->out, (struct pattern_step){.kind = (uint8_t)places[i].kind});
+            return true;
+        }
+    }
+    return false;
 }
 
 static void read_atom(struct reader *r)
 {
-    if (read_class_escape(r) || take(r, "\\A") || take(r, "\\z") || take(r, "\\b") ||
-        take(r, "\\B"))
-        return;
-    if (take(r, "["))
+    if (read_class_escape(r))
+        add_rune_step(r, false);
+    else if (take(r, "."))
+        add_rune_step(r, true);
+    else if (take(r, "["))
         read_brackets(r);
-    else
-        (void)(take(r, "\\") ? read_escape(r) : read_rune(r));
+    else if (!read_place(r))
+        add_literal(r, read_class_rune(r));
+}
+
+static void repeat(struct reader *r, struct part *last, struct repetition times, bool is_second)
+{
+    if (last->copies == 0)
+        fail(r, "a repetition has nothing before it, as in * for .*");
+    else if (is_second)
+        fail(r, "RE2 has no repetition right after another");
+    (void)take(r, "?");
+    last->copies = copies_after(last->copies, times);
+    if (last->copies > REPEAT_MAX)
+        fail(r, "RE2 repeats a part 1000 times at most");
+    if (r->problem == NULL)
+        pattern_repeat(r->out, last->first_step, times.least, times.most);
 }
 
 /* Read up to a closing parenthesis. Returns the most copies that its repetitions make of a part. */
 static int read_sequence(struct reader *r, int depth)
 {
-    int most = 1, last = 0; /* the copies within the last part; 0 = there is none to repeat */
-    bool repeated = false;
+    int32_t choice = pattern_here(r->out), exits = NO_STEP;
+    struct part last = {0};
+    bool was_repeated = false;
+    int most = 1;
 
     while (*r->at != '\0' && *r->at != ')') {
-        int times = read_repetition(r);
+        const int32_t here = pattern_here(r->out);
+        const bool ignored_case = r->ignores_case;
+        struct repetition times;
+        const bool is_repeated = read_repetition(r, &times);
 
-        if (times >= 0 && last == 0) {
-            fail(r, "a repetition has nothing before it, as in * for .*");
-        } else if (times >= 0 && repeated) {
-            fail(r, "RE2 has no repetition right after another");
-        } else if (times >= 0) {
-            (void)take(r, "?");
-            last = times == 0 ? 1 : last * times;
+        if (is_repeated) {
+            repeat(r, &last, times, was_repeated);
         } else if (take(r, "|")) {
-            last = 0;
+            exits = pattern_add_choice(r->out, choice, exits);
+            choice = pattern_here(r->out);
+            last.copies = 0;
         } else if (take(r, "\\Q")) {
-            last = read_quoted(r) ? 1 : last;
+            read_quoted(r, &last);
         } else if (!take(r, "(")) {
             read_atom(r);
-            last = 1;
+            last = (struct part){here, 1};
         } else if (depth == DEPTH_MAX) {
             fail(r, "its groups are nested too deeply");
         } else if (open_group(r)) {
-            last = read_sequence(r, depth + 1);
+            last = (struct part){here, read_sequence(r, depth + 1)};
+            r->ignores_case = ignored_case;
             if (!take(r, ")"))
                 fail(r, "a ( is not closed");
         }
-        repeated = times >= 0;
-        if (last > REPEAT_MAX)
-            fail(r, "RE2 repeats a part 1000 times at most");
-        most = last > most ? last : most;
+        was_repeated = is_repeated;
+        most = last.copies > most ? last.copies : most;
     }
+    pattern_end_choices(r->out, exits);
     return most;
 }
 
-const char *re2_problem(const char *pattern)
+static const char *read_whole(const char *text, struct pattern *out)
 {
-    struct reader r = {pattern, NULL};
+    struct reader r = {.at = text, .out = out};
 
     (void)read_sequence(&r, 0);
     if (*r.at == ')')
         fail(&r, "a ) closes nothing");
     return r.problem;
+}
+
+const char *re2_problem(const char *pattern)
+{
+    return read_whole(pattern, NULL);
+}
+
+struct pattern *pattern_compile(const char *re2, const char **reterr)
+{
+    struct pattern *p = calloc(1, sizeof *p);
+    const char *problem;
+
+    if (!p) {
+        *reterr = "out of memory";
+        return NULL;
+    }
+    problem = strlen(re2) > PATTERN_BYTES_MAX ? "it is longer than 256 KiB" : read_whole(re2, p);
+    if (!problem && !p->problem)
+        return p;
+    *reterr = problem ? problem : p->problem;
+    pattern_free(p);
+    return NULL;
 }

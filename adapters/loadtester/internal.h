@@ -3,7 +3,6 @@
 #define COALMINE_LOADTESTER_INTERNAL_H
 
 #include <pthread.h>
-#include <regex.h>
 #include <stdatomic.h>
 #include <sys/types.h>
 
@@ -28,8 +27,7 @@ struct gate_entry {
 
 struct loadtester {
     struct loadtester_options options;
-    regex_t namespaces;
-    bool has_regexp;
+    struct pattern *namespaces; /* NULL = all */
     atomic_bool stopping;
     pthread_mutex_t lock; /* over all below */
     struct gate_entry *gates;

@@ -286,7 +286,7 @@ static bool is_from_web_page(const struct server_call *c)
 
 static bool is_served(const struct loadtester *l, const struct payload *p)
 {
-    return !l->has_regexp || regexec(&l->namespaces, p->name_space, 0, NULL, 0) == 0;
+    return !l->namespaces || pattern_is_in(l->namespaces, p->name_space);
 }
 
 /* ---- calls ---- */
@@ -379,8 +379,6 @@ struct loadtester *loadtester_new(const struct loadtester_options *options, cons
 {
     const char *text = options->namespace_regexp;
     struct loadtester *l = calloc(1, sizeof *l);
-    bool ignore_case = false;
-    char *pattern;
 
     *reterr = "out of memory";
     if (!l)
@@ -390,14 +388,8 @@ struct loadtester *loadtester_new(const struct loadtester_options *options, cons
     if (l->options.tasks_max == 0)
         l->options.tasks_max = LOADTESTER_TASKS_DEFAULT;
     if (text && *text) {
-        pattern = pattern_for_posix(text, &ignore_case, reterr);
-        if (pattern)
-            *reterr = "it is none";
-        l->has_regexp =
-            pattern && regcomp(&l->namespaces, pattern,
-                               REG_EXTENDED | REG_NOSUB | (ignore_case ? REG_ICASE : 0)) == 0;
-        free(pattern);
-        if (!l->has_regexp) {
+        l->namespaces = pattern_compile(text, reterr);
+        if (!l->namespaces) {
             free(l);
             return NULL;
         }
@@ -430,8 +422,7 @@ void loadtester_free(struct loadtester *l)
         free(g->only_for);
         free(g);
     }
-    if (l->has_regexp)
-        regfree(&l->namespaces);
+    pattern_free(l->namespaces);
     pthread_mutex_destroy(&l->lock);
     pthread_mutex_destroy(&l->secrets_lock);
     secrets_free(l->secrets);

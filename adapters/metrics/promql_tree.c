@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "adapters/base/pattern.h"
-#include "adapters/base/strbuf.h"
 
 const struct promql_tree *promql_source(const struct promql_tree *t)
 {
@@ -126,20 +125,6 @@ void promql_fold_count(struct promql_tree *t)
                               .first = now};
 }
 
-/* An expression must fit the whole value. */
-static bool compile(const char *pattern, regex_t *ret_regex)
-{
-    const char *flag = strncmp(pattern, "(?i)", 4) == 0 ? "(?i)" : "";
-    struct strbuf whole = STRBUF_INIT;
-    char why[PATTERN_WHY_MAX];
-    bool compiled;
-
-    strbuf_addf(&whole, "%s^(%s)$", flag, pattern + strlen(flag));
-    compiled = pattern_compile(ret_regex, strbuf_str(&whole), why) == NULL;
-    strbuf_release(&whole);
-    return compiled;
-}
-
 bool promql_is_literal(const struct promql_matcher *m)
 {
     return m->op[1] != '~' || !strpbrk(m->value, "\\.+*?()|[]{}^$");
@@ -147,32 +132,30 @@ bool promql_is_literal(const struct promql_matcher *m)
 
 bool promql_can_apply(const struct promql_matcher *m)
 {
-    regex_t regex;
+    const char *unused;
+    struct pattern *pattern = promql_is_literal(m) ? NULL : pattern_compile(m->value, &unused);
+    const bool can = pattern || promql_is_literal(m);
 
-    if (promql_is_literal(m))
-        return true;
-    if (!compile(m->value, &regex))
-        return false;
-    regfree(&regex);
-    return true;
+    pattern_free(pattern);
+    return can;
 }
 
 uint32_t promql_passing(const struct promql_matcher *m, const char *const *values)
 {
+    const char *unused;
     const bool is_literal = promql_is_literal(m);
+    struct pattern *pattern = is_literal ? NULL : pattern_compile(m->value, &unused);
     uint32_t passing = 0;
-    regex_t regex;
 
-    if (!is_literal && !compile(m->value, &regex))
+    if (!is_literal && !pattern)
         return UINT32_MAX;
     for (uint32_t i = 0; i < 32 && values[i]; i++) {
-        const bool fits = is_literal ? strcmp(m->value, values[i]) == 0
-                                     : regexec(&regex, values[i], 0, NULL, 0) == 0;
+        const bool fits =
+            is_literal ? strcmp(m->value, values[i]) == 0 : pattern_fits(pattern, values[i]);
 
         passing |= (uint32_t)(fits == (m->op[0] == '=')) << i;
     }
-    if (!is_literal)
-        regfree(&regex);
+    pattern_free(pattern);
     return passing;
 }
 

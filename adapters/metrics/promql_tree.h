@@ -96,7 +96,7 @@ static inline bool promql_is(const struct promql_tree *t, const char *name)
 }
 /* Does the matcher compare with one text, even if it is written as an expression? */
 bool promql_is_literal(const struct promql_matcher *m);
-/* False for an expression that only Go can compile. The next two functions then let all through. */
+/* False for an expression that pattern_compile() refuses. The next two then let all through. */
 bool promql_can_apply(const struct promql_matcher *m);
 /* A bit for each of the first 32 values that the matcher lets through. The list ends with NULL. */
 uint32_t promql_passing(const struct promql_matcher *m, const char *const *values);

@@ -81,8 +81,8 @@ enum { ACCEPTED_SLOTS = 32, ACCEPTED_BYTES = 24 };
 
 /* A regular expression, compiled when first needed, and short texts that it has accepted. */
 struct schema_pattern {
-    regex_t regex;
-    bool tried, compiled;
+    struct pattern *compiled;
+    bool tried;
     char accepted[ACCEPTED_SLOTS][ACCEPTED_BYTES];
 };
 
@@ -90,15 +90,15 @@ static void pattern_release(void *pattern)
 {
     struct schema_pattern *p = pattern;
 
-    if (p->compiled)
-        regfree(&p->regex);
+    pattern_free(p->compiled);
     free(p);
 }
 
 bool schema_pattern_accepts(const struct schema *s, const char *text, size_t len)
 {
     struct schema_pattern *p = s->pattern;
-    char why[PATTERN_WHY_MAX], *slot = NULL;
+    const char *unused;
+    char *slot = NULL;
 
     if (!p)
         return true;
@@ -109,9 +109,9 @@ bool schema_pattern_accepts(const struct schema *s, const char *text, size_t len
     if (slot && strcmp(slot, text) == 0)
         return true;
     if (!p->tried)
-        p->compiled = pattern_compile(&p->regex, s->pattern_text, why) == NULL;
+        p->compiled = pattern_compile(s->pattern_text, &unused);
     p->tried = true;
-    if (p->compiled && regexec(&p->regex, text, 0, NULL, 0) != 0)
+    if (p->compiled && !pattern_is_in(p->compiled, text))
         return false;
     if (slot)
         memcpy(slot, text, len + 1);

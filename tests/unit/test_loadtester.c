@@ -1,71 +1,13 @@
-/* The load tester: whose namespaces it serves, and tests that it has run elsewhere. */
+/* The load tester: tests that it has run elsewhere. */
 #include <check.h>
 #include <poll.h>
-#include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "adapters/loadtester/loadtester.h"
-#include "adapters/base/pattern.h"
 #include "tests/support/suite.h"
-
-/* ---- expressions ---- */
-
-static const char *const names[] = {"",     "team-42", "team-x", "dev-a",    "test",
-                                    "prod", "PRODuct", "a",      "b1",       "1x",
-                                    "xxx",  "a.b",     "aab",    "my-dev-1", "_x-"};
-
-/* What Go's regexp.MatchString answered for each name above: y or -. */
-static const struct pattern_case {
-    const char *re2, *want;
-} pattern_cases[] = {
-    {"^team-\\d+$", "-y-------------"},  {"(?:dev|test)-\\w+", "---y---------y-"},
-    {"^(?:a|b)$", "-------y-------"},    {"[\\d_]x", "---------y----y"},
-    {"[^\\d]$", "--yyyyyy-yyyy-y"},      {"(?i)^PROD", "-----yy--------"},
-    {"a+?b", "------------y--"},         {"x{2,3}?$", "----------y----"},
-    {"\\Aprod\\z", "-----y---------"},   {"^\\D+$", "--yyyyyy--yyy-y"},
-    {"\\.", "-----------y---"},          {"[[:alpha:]]\\d", "--------y------"},
-    {"prod|test", "----yy---------"},    {"^$", "y--------------"},
-    {"\\S", "-yyyyyyyyyyyyyy"},          {"[a-c\\w]-", "-yyy---------yy"},
-    {"^[a-z\\-_]+$", "--yyyy-y--y-y-y"}, {"^[\\-_]", "--------------y"},
-    {"\\bdev\\b", "---y---------y-"},    {"te?s*t", "----y----------"},
-};
-
-START_TEST(expressions_mean_what_they_mean_to_go)
-{
-    const struct pattern_case *c = &pattern_cases[_i];
-    const char *why = "";
-    bool ignore_case;
-    char *posix = pattern_for_posix(c->re2, &ignore_case, &why);
-    regex_t re;
-
-    ck_assert_msg(posix != NULL, "%s: %s", c->re2, why);
-    ck_assert_int_eq(regcomp(&re, posix, REG_EXTENDED | REG_NOSUB | (ignore_case ? REG_ICASE : 0)),
-                     0);
-    for (int i = 0; i < COUNT(names); i++) {
-        char got = regexec(&re, names[i], 0, NULL, 0) == 0 ? 'y' : '-';
-
-        ck_assert_msg(got == c->want[i], "%s as %s, '%s': got %c, Go %c", c->re2, posix, names[i],
-                      got, c->want[i]);
-    }
-    regfree(&re);
-    free(posix);
-}
-END_TEST
-
-START_TEST(what_posix_cannot_say_is_refused)
-{
-    static const char *const patterns[] = {"\\p{Greek}", "a(?i)b", "(?P<x>a)",
-                                           "[\\D]",      "a\\",    "[a"};
-    const char *why = NULL;
-    bool ignore_case;
-
-    ck_assert_ptr_null(pattern_for_posix(patterns[_i], &ignore_case, &why));
-    ck_assert_ptr_nonnull(why);
-}
-END_TEST
 
 /* ---- tests that run elsewhere ---- */
 
@@ -288,8 +230,6 @@ END_TEST
 
 static const struct test tests[] = {
     GROUP("expressions"),
-    TEST_EACH(expressions_mean_what_they_mean_to_go, pattern_cases),
-    TEST_TIMES(what_posix_cannot_say_is_refused, 6),
     GROUP("elsewhere", .setup = setup, .teardown = teardown),
     TEST_EACH(concord_runs_a_process_to_its_end, ends),
     TEST(concord_says_what_is_missing),

@@ -218,14 +218,15 @@ static bool names_dry_run(const struct node *holder, const char *name)
 
     for (size_t i = 0; !found && (entry = node_item(node_get(holder, "dryRun"), i)) != NULL; i++) {
         const char *pattern = argo_text(node_get(entry, "metricName"));
-        char why[PATTERN_WHY_MAX];
-        regex_t regex;
+        const char *unused;
 
         if (strpbrk(pattern, ".*+[|^$") == NULL) {
             found = strcmp(pattern, name) == 0;
-        } else if (pattern_compile(&regex, pattern, why) == NULL) {
-            found = regexec(&regex, name, 0, NULL, 0) == 0;
-            regfree(&regex);
+        } else {
+            struct pattern *compiled = pattern_compile(pattern, &unused);
+
+            found = compiled && pattern_is_in(compiled, name);
+            pattern_free(compiled);
         }
     }
     return found;

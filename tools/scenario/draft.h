@@ -75,7 +75,7 @@ struct loader {
     struct rollout_limits limits;
     ms_t until_ms, limit_ms, last_change_ms;
     ms_t clock_ms;       /* date and time at 0s; 0 = not given */
-    struct grow regexes; /* regex_t * */
+    struct grow regexes; /* struct pattern * */
     struct grow traces;  /* struct trace_draft */
     bool specs_said;     /* what is wrong with the Canaries has been reported */
 };

@@ -53,7 +53,7 @@ static bool mine(const struct judging *j, const struct row *row)
 static bool matched(const struct matcher *m, const char *text)
 {
     if (m->is_regex)
-        return regexec(m->regex, text, 0, NULL, 0) == 0;
+        return pattern_is_in(m->regex, text);
     return strcmp(m->text, text) == 0;
 }
 

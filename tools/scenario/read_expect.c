@@ -36,10 +36,9 @@ static struct expectation *add(struct expecting *x, enum expect_kind kind, const
 
 bool read_matcher(struct loader *l, const struct node *n, struct matcher *out)
 {
-    regex_t *regex, **slot;
+    struct pattern *regex, **slot;
     char *pattern;
     size_t len;
-    char room[PATTERN_WHY_MAX];
     const char *why;
 
     if (!field_text(&l->r, n, &out->text))
@@ -48,16 +47,12 @@ bool read_matcher(struct loader *l, const struct node *n, struct matcher *out)
     if (len < 3 || out->text[0] != '/' || out->text[len - 1] != '/')
         return true;
     pattern = arena_strndup(l->arena, out->text + 1, len - 2);
-    regex = calloc(1, sizeof *regex);
     slot = grow_add(l->arena, &l->regexes, sizeof *slot);
-    if (!pattern || !regex || !slot) {
-        free(regex);
+    if (!pattern || !slot)
         return false;
-    }
-    why = pattern_compile(regex, pattern, room);
-    if (why) {
+    regex = pattern_compile(pattern, &why);
+    if (!regex) {
         field_error(&l->r, n, NULL, "bad regular expression: %s", why);
-        free(regex);
         l->regexes.count--;
         return false;
     }

@@ -679,9 +679,7 @@ void scenario_free(struct scenario *s)
 {
     if (!s)
         return;
-    for (uint32_t i = 0; i < s->regex_count; i++) {
-        regfree(s->regexes[i]);
-        free(s->regexes[i]);
-    }
+    for (uint32_t i = 0; i < s->regex_count; i++)
+        pattern_free(s->regexes[i]);
     s->regex_count = 0;
 }

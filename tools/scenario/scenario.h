@@ -5,10 +5,10 @@
 #ifndef COALMINE_SCENARIO_SCENARIO_H
 #define COALMINE_SCENARIO_SCENARIO_H
 
-#include <regex.h>
 
 #include "adapters/base/diag.h"
 #include "adapters/base/json.h"
+#include "adapters/base/pattern.h"
 #include "adapters/manifest/lookup.h"
 #include "sim/run.h"
 #include "tools/scenario/reading.h"
@@ -43,7 +43,7 @@ struct scenario_options {
 struct matcher {
     const char *text; /* as written, slashes included */
     bool is_regex;
-    regex_t *regex; /* of is_regex; freed by scenario_free */
+    struct pattern *regex; /* of is_regex; freed by scenario_free */
 };
 
 enum expect_kind {
@@ -149,7 +149,7 @@ struct scenario {
     } * canaries;
     uint32_t canary_count;
     uint16_t replaced; /* index of the Canary that options.canary stands in for */
-    regex_t **regexes;
+    struct pattern **regexes;
     uint32_t regex_count;
 };
 

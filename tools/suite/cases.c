@@ -11,7 +11,7 @@ struct test_case *search_add_case(struct search *x, const char *path)
     struct suite *s = x->suite;
     char *own;
 
-    if (x->only && regexec(x->only, path, 0, NULL, 0) != 0)
+    if (x->only && !pattern_is_in(x->only, path))
         return NULL;
     if (s->count == s->cap) {
         size_t cap = s->cap ? s->cap * 2 : 64;
@@ -122,13 +122,13 @@ int suite_play_all(struct suite *s)
 {
     const char *wanted = args_get(s->args, "run", NULL);
     struct search x = {.suite = s, .in = {.args = s->args, .may_be_empty = true}};
-    char why[PATTERN_WHY_MAX];
-    regex_t pattern;
+    const char *unused;
+    struct pattern *pattern = wanted ? pattern_compile(wanted, &unused) : NULL;
     int rc;
 
-    if (wanted && pattern_compile(&pattern, wanted, why) != NULL)
+    if (wanted && !pattern)
         return usage_error(s->args, "--run=%s: not a regular expression", wanted);
-    x.only = wanted ? &pattern : NULL;
+    x.only = pattern;
     inputs_find(&x.in, s->args->values, s->args->value_count);
     x.others = (const char **)calloc(x.in.count + 1, sizeof *x.others);
     if (x.in.failed)
@@ -138,8 +138,7 @@ int suite_play_all(struct suite *s)
     free((void *)x.others);
     free(x.played);
     inputs_release(&x.in);
-    if (wanted)
-        regfree(&pattern);
+    pattern_free(pattern);
     return rc;
 }
 

@@ -7,7 +7,7 @@
 
 struct search {
     struct suite *suite;
-    const regex_t *only; /* of --run, or NULL */
+    const struct pattern *only; /* of --run, or NULL */
     struct inputs in;
     const char **others; /* the files that are no scenarios */
     size_t other_count;
