@@ -45,9 +45,9 @@ finds CM906:44 's/successCondition: result\[0\] >= 0.99/failureCondition: result
 finds CM906:48 's/^              \/ sum.*/& or vector(1)/'
 finds '' 's/^              \/ sum.*/& or vector(0)/'
 finds CM907:43 's/failureLimit: 2/count: 5/'
-finds CM908:41 's/successCondition.*/#/'
-finds CM908:43 's/failureLimit: 2/failureLimit: 15/'
-finds CM908:44 's/>= 0.99/>= 0/'
+finds 'CM908:31 CM908:41' 's/successCondition.*/#/'
+finds 'CM908:31 CM908:43' 's/failureLimit: 2/failureLimit: 15/'
+finds 'CM908:31 CM908:44' 's/>= 0.99/>= 0/'
 finds CM305:44 's/>= 0.99/>= 99/'
 finds CM415:49 's/code!~/code!=/'
 finds 'CM910:21 CM909:26' "$no_router"
@@ -71,8 +71,8 @@ finds CM904:33 "$hash; s/Latest/latest/"
 finds CM905:33 "$hash; s/Latest/Stable/"
 finds '' "$hash; s/Latest/Stable/; s/_hash=/_hash!=/"
 finds CM904:33 's/value: shop-canary/valueFrom: {fieldRef: {fieldPath: metadata.labels.app}}/'
-finds CM908:31 's/startingStep: 1/startingStep: 4/'
-finds CM908:31 's/startingStep: 1/startingStep: 9/'
+finds 'CM908:31 CM908:31' 's/startingStep: 1/startingStep: 4/'
+finds 'CM908:31 CM908:31' 's/startingStep: 1/startingStep: 9/'
 finds CM908:31 's/startingStep: 1/dryRun: [{metricName: ".*"}]/'
 finds CM918:31 "$hash; s/setWeight: 10/setWeight: 0/"
 finds '' "$hash; s/setWeight: 10/setCanaryScale: {replicas: 1}/"

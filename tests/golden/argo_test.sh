@@ -70,7 +70,7 @@ test_a_lost_metric_may_stop_what_the_others_miss() {
 }
 
 test_what_only_the_canary_would_stop_is_not_judged() {
-    rollout 's/failureLimit: 2/&\n      count: 2/'
+    rollout 's/failureLimit: 2/&\n      count: 2/; s/^  metrics:/&\n    - {name: smoke, successCondition: result, provider: {web: {url: "http:\/\/shop-canary\/"}}}/'
     is_not_tested 'one of its metrics cannot fail'
     rollout 's/service="{{args.service}}"/app="shop"/'
     is_not_tested 'its queries do not single out'
@@ -81,6 +81,17 @@ test_what_only_the_canary_would_roll_back_is_not_judged() {
     is_not_tested 'a query has no value'
     rollout 's/sum(/sum by (pod) (/'
     is_not_tested 'a Canary cannot read'
+}
+
+test_a_rollout_fails_if_none_of_its_metrics_can() {
+    for edit in 's/failureLimit: 2/&\n      count: 2/' 's/failureLimit: 2/failureLimit: 500/' \
+        '/successCondition/d' 's/>= 0.99/>= 0/' 's/startingStep: 1/startingStep: 20/'; do
+        rollout "$edit"
+        exits 1 "$coalmine" test --argo r.yaml
+        says 'FAILED Rollout prod/shop: does not work under Argo: no metric of shop can fail [CM908]'
+        exits 1 "$coalmine" check --argo --fail-on warning r.yaml
+        says 'no metric of shop can fail'
+    done
 }
 
 run_cases

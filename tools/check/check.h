@@ -48,6 +48,7 @@ struct finding {
     const char *origin;     /* the template that Helm made it of, or NULL */
     uint64_t order;         /* of discovery */
     bool hides_canary;      /* it is about a Canary that was left out */
+    bool stops_nothing;     /* it says that no metric of a Rollout can fail */
     bool known;             /* in the baseline */
 };
 

@@ -60,10 +60,11 @@ static void take_finding(struct test_case *c, const struct finding *f)
         c->rollout->unlike_canary = unlike_canary(f->rule);
     if (f->rule == CM018)
         c->idle = "it has variables that are filled in later";
-    if (f->severity == SEVERITY_WARNING)
-        suite_note(c, "%s:%u: %s [%s]", f->file, f->line, f->what, id);
-    if (f->severity != SEVERITY_ERROR)
+    if (f->severity != SEVERITY_ERROR && !f->stops_nothing) {
+        if (f->severity == SEVERITY_WARNING)
+            suite_note(c, "%s:%u: %s [%s]", f->file, f->line, f->what, id);
         return;
+    }
     if (c->mismatches++ == 0)
         strbuf_addf(&c->summary, "does not work under Argo: %s [%s]", f->what, id);
     c->outcome = CASE_FAILED;

@@ -26,11 +26,16 @@ void argo_refused_analysis(struct check *c, const struct argo_analysis *a);
 /* around.c: the Services, the routes and the autoscaler of a Rollout. */
 void argo_rules_around(struct check *c, const struct argo_objects *all,
                        const struct argo_rollout *r);
-/* metrics.c: what conditions make of the answers. */
-void argo_rules_metrics(struct check *c, const struct argo_analysis *a);
+/* metrics.c: what conditions make of the answers. `r` is NULL for a template that no Rollout uses.
+ * Returns false if it is known that no metric can fail. */
+bool argo_rules_metrics(struct check *c, const struct argo_rollout *r,
+                        const struct argo_analysis *a);
 /* Is a metric known to fail or err when its query finds no series? */
 bool argo_needs_data(struct check *c, const struct argo_metric *m);
-/* release.c: what the steps and the analyses do together. */
-void argo_rules_release(struct check *c, const struct argo_rollout *r);
+/* release.c: what the steps and the analyses do together. `may_fail` is true if any metric may. */
+void argo_rules_release(struct check *c, const struct argo_rollout *r, bool may_fail);
+/* False if the release ends before the metric can fail. A finding says why. */
+bool argo_has_time_to_fail(struct check *c, const struct argo_rollout *r,
+                           const struct argo_analysis *a, const struct argo_metric *m);
 
 #endif

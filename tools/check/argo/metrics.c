@@ -156,7 +156,8 @@ static bool has_flaw(struct check *c, const struct argo_metric *m, const char *f
 
 /* ---- metrics that cannot fail ---- */
 
-static void bounds(struct check *c, const struct argo_metric *m, struct answers a)
+/* Returns whether a value can break them. */
+static bool bounds(struct check *c, const struct argo_metric *m, struct answers a)
 {
     const struct argo_at at =
         argo_member(m->at, *m->conditions.success ? "successCondition" : "failureCondition");
@@ -166,20 +167,21 @@ static void bounds(struct check *c, const struct argo_metric *m, struct answers 
     struct argo_bounds b;
 
     if (!argo_bounds_of(&m->conditions, a.is_list, &b))
-        return;
+        return true;
     if (!b.max.given && (b.min.given ? scale != SCALE_UNKNOWN && b.min.value <= 0 && !b.min.strict
                                      : !strstr(m->conditions.success, "len("))) {
         argo_find_at(c, CM908, at, "compare the result with a bound", "every value succeeds");
-        return;
+        return false;
     }
     problem = scale_problem_of(scale, &(struct threshold_range){.has_min = b.min.given,
                                                                 .min = b.min.value,
                                                                 .has_max = b.max.given,
                                                                 .max = b.max.value});
     if (problem == SCALE_FINE)
-        return;
+        return true;
     f = scale_finding_of(scale, problem);
     argo_find_at(c, f.rule == CM304 ? CM908 : f.rule, at, f.hint, "%s", f.what);
+    return f.rule != CM304;
 }
 
 /* ---- metrics that reject good versions ---- */
@@ -218,29 +220,33 @@ static void address(struct check *c, const struct argo_analysis *a, const struct
                      "'%.80s' is not a URL" ABORTS, url);
 }
 
-static void metric(struct check *c, const struct argo_analysis *analysis,
-                   const struct argo_metric *m)
+static bool is_measured_too_seldom(struct check *c, const struct argo_metric *m)
+{
+    if (!m->numbers_known || m->success_limit != 0 || argo_measurements(m) <= 0 ||
+        argo_measurements(m) > m->failure_limit || (m->count != 0 && m->count != m->failure_limit))
+        return false;
+    argo_find_at(c, CM908, argo_member(m->at, "failureLimit"), "raise count, or lower failureLimit",
+                 "it takes %lld failures to abort, and this metric is measured only %lld time%s",
+                 (long long)m->failure_limit + 1, (long long)argo_measurements(m),
+                 argo_measurements(m) == 1 ? "" : "s");
+    return true;
+}
+
+/* Returns false if they are known to let every answer succeed. */
+static bool conditions(struct check *c, const struct argo_metric *m)
 {
     const struct answers a = answers_of(c, m);
     bool flawed;
 
-    if (m->numbers_known && m->success_limit == 0 && argo_measurements(m) > 0 &&
-        argo_measurements(m) <= m->failure_limit && (m->count == 0 || m->count == m->failure_limit))
-        argo_find_at(
-            c, CM908, argo_member(m->at, "failureLimit"), "raise count, or lower failureLimit",
-            "it takes %lld failures to abort, and this metric is measured only %lld time%s",
-            (long long)m->failure_limit + 1, (long long)argo_measurements(m),
-            argo_measurements(m) == 1 ? "" : "s");
-    if (*m->query && !*m->conditions.success && !*m->conditions.failure)
-        argo_find_at(c, CM908, m->at, "add a successCondition",
-                     "this metric has no condition, so every answer succeeds");
-    address(c, analysis, m);
-    if (!*m->conditions.success && !*m->conditions.failure)
-        return;
+    if (!*m->conditions.success && !*m->conditions.failure) {
+        if (*m->query)
+            argo_find_at(c, CM908, m->at, "add a successCondition",
+                         "this metric has no condition, so every answer succeeds");
+        return !*m->query;
+    }
     flawed = has_flaw(c, m, "successCondition", m->conditions.success, a);
     flawed = has_flaw(c, m, "failureCondition", m->conditions.failure, a) || flawed;
-    if (a.known && !flawed && !is_inverted(c, m, a))
-        bounds(c, m, a);
+    return !a.known || flawed || is_inverted(c, m, a) || bounds(c, m, a);
 }
 
 /* ---- analyses that pass without data ---- */
@@ -312,10 +318,20 @@ static void no_data(struct check *c, const struct argo_analysis *analysis)
                 : "no data, or NaN, counts as a success: a version that serves nothing passes");
 }
 
-void argo_rules_metrics(struct check *c, const struct argo_analysis *a)
+bool argo_rules_metrics(struct check *c, const struct argo_rollout *r,
+                        const struct argo_analysis *a)
 {
-    for (const struct argo_metric *m = a->metrics; m; m = m->next)
-        metric(c, a, m);
+    bool may_fail = !a->complete || !a->metrics;
+
+    for (const struct argo_metric *m = a->metrics; m; m = m->next) {
+        const bool is_seldom = is_measured_too_seldom(c, m);
+        const bool has_conditions = conditions(c, m);
+        const bool has_time = !r || argo_has_time_to_fail(c, r, a, m);
+
+        address(c, a, m);
+        may_fail = may_fail || (!m->dry_run && !is_seldom && has_conditions && has_time);
+    }
     if (a->complete)
         no_data(c, a);
+    return may_fail;
 }

@@ -192,12 +192,13 @@ void check_argo_other(struct check *c, const struct node *root, enum object_kind
 
 /* ---- at the end ---- */
 
-static void check_analysis(struct check *c, const struct argo_analysis *a, bool *used)
+static bool check_analysis(struct check *c, const struct argo_rollout *r,
+                           const struct argo_analysis *a, bool *used)
 {
     for (const struct argo_metric *m = a->metrics; m; m = m->next)
         used[m->at.object - c->argo.items] = true;
     argo_refused_analysis(c, a);
-    argo_rules_metrics(c, a);
+    return argo_rules_metrics(c, r, a);
 }
 
 void check_argo_finish(struct check *c)
@@ -212,21 +213,23 @@ void check_argo_finish(struct check *c)
         used = NULL;
     }
     for (size_t i = 0; used && i < all.set.count; i++, arena_clear(c->doc)) {
+        bool may_fail = false;
+
         if (argo_kind_of(all.set.items[i].root) != ARGO_ROLLOUT ||
             !argo_rollout_read(c->doc, &all, &all.set.items[i], &r) || !r.spec ||
             r.spec->kind != NODE_MAP)
             continue;
         argo_refused_rollout(c, &r);
         argo_rules_around(c, &all, &r);
-        argo_rules_release(c, &r);
         for (a = r.analyses; a; a = a->next)
-            check_analysis(c, a, used);
+            may_fail = check_analysis(c, &r, a, used) || may_fail;
+        argo_rules_release(c, &r, may_fail);
     }
     for (size_t i = 0; used && i < all.set.count; i++, arena_clear(c->doc)) {
         const struct argo_at spec = {&all.set.items[i], argo_get(all.set.items[i].root, "spec")};
 
         if (!used[i] && spec.node && argo_kind_of(all.set.items[i].root) >= ARGO_TEMPLATE &&
             (a = argo_analysis_read(c->doc, &all, spec, WHEN_UNUSED)) != NULL)
-            check_analysis(c, a, used);
+            (void)check_analysis(c, NULL, a, used);
     }
 }

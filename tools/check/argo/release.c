@@ -1,5 +1,6 @@
 /* What steps and analyses do together: CM905, CM907 to CM910, CM912, CM913 and CM918. */
 #include "tools/check/argo/argo.h"
+#include "tools/check/state.h"
 #include "adapters/metrics/query_meaning.h"
 #include "engine/duration.h"
 
@@ -169,40 +170,49 @@ static void ends_early(struct check *c, const struct argo_analysis *a, const str
                             : check_text(c, "last %s", duration_text(rest.ms).text));
 }
 
-static void too_short(struct check *c, const struct argo_analysis *a, const struct argo_metric *m,
-                      struct remainder rest)
+static bool starts_too_late(const struct argo_rollout *r, const struct argo_analysis *a)
 {
+    return r->step_count > 0 && a->step >= r->step_count;
+}
+
+bool argo_has_time_to_fail(struct check *c, const struct argo_rollout *r,
+                           const struct argo_analysis *a, const struct argo_metric *m)
+{
+    const struct remainder rest = remainder_from(r, a->step);
     ms_t needed_ms;
 
-    if (rest.waits || !rest.is_known || m->failure_limit < 0 || m->failure_limit > 100000)
-        return;
+    if (a->when != WHEN_BACKGROUND)
+        return true;
+    if (starts_too_late(r, a))
+        return false;
+    if (m->dry_run || !m->numbers_known || rest.waits || !rest.is_known || m->failure_limit < 0 ||
+        m->failure_limit > 100000)
+        return true;
     needed_ms = m->delay_ms + m->failure_limit * m->interval_ms;
-    if (needed_ms > 0 && needed_ms >= rest.ms)
-        argo_find_at(
-            c, CM908, argo_member(m->at, m->failure_limit ? "failureLimit" : "initialDelay"),
-            "lengthen the pauses, or add the analysis as a step",
-            "this metric needs %s to fail, and the steps of %.80s last %s: nobody waits for "
-            "an analysis in the background",
-            duration_text(needed_ms).text, a->at.object->name, duration_text(rest.ms).text);
+    if (needed_ms <= 0 || needed_ms < rest.ms)
+        return true;
+    argo_find_at(c, CM908, argo_member(m->at, m->failure_limit ? "failureLimit" : "initialDelay"),
+                 "lengthen the pauses, or add the analysis as a step",
+                 "this metric needs %s to fail, and the steps of %.80s last %s: nobody waits for "
+                 "an analysis in the background",
+                 duration_text(needed_ms).text, a->at.object->name, duration_text(rest.ms).text);
+    return false;
 }
 
 static void background(struct check *c, const struct argo_rollout *r, const struct argo_analysis *a)
 {
     const struct remainder rest = remainder_from(r, a->step);
 
-    if (r->step_count > 0 && a->step >= r->step_count) {
+    if (starts_too_late(r, a)) {
         argo_find_at(c, CM908, argo_member(a->at, "startingStep"),
                      "steps count from 0, and a pause is a step",
                      "the last step is number %zu, so this analysis %s", r->step_count - 1,
                      a->step > r->step_count ? "never starts" : "starts when all steps are over");
         return;
     }
-    for (const struct argo_metric *m = a->metrics; m; m = m->next) {
-        if (m->dry_run || !m->numbers_known)
-            continue;
-        ends_early(c, a, m, rest);
-        too_short(c, a, m, rest);
-    }
+    for (const struct argo_metric *m = a->metrics; m; m = m->next)
+        if (!m->dry_run && m->numbers_known)
+            ends_early(c, a, m, rest);
 }
 
 /* ---- analysis before the first weight ---- */
@@ -332,7 +342,23 @@ static bool all_are_dry_runs(const struct argo_rollout *r)
     return r->analyses != NULL;
 }
 
-void argo_rules_release(struct check *c, const struct argo_rollout *r)
+/* Dry runs beside a person who decides are meant as advice. */
+static void stops_nothing(struct check *c, const struct argo_rollout *r)
+{
+    const size_t index = c->count;
+
+    if (!all_are_dry_runs(r))
+        argo_find_at(c, CM908, r->analyses->at, "mend one of the metrics that this rule names",
+                     "no metric of %.80s can fail", r->object->name);
+    else if (!decides_beside_analyses(r))
+        argo_find_at(c, CM908, argo_member(r->analyses->at, "dryRun"),
+                     "take one metric out of dryRun",
+                     "every metric is a dry run: every version that starts is promoted");
+    if (c->count > index)
+        c->items[index].stops_nothing = true;
+}
+
+void argo_rules_release(struct check *c, const struct argo_rollout *r, bool may_fail)
 {
     const struct argo_at spec = {r->object, r->spec};
 
@@ -343,10 +369,8 @@ void argo_rules_release(struct check *c, const struct argo_rollout *r)
         if (a->when == WHEN_BACKGROUND || a->when == WHEN_STEP)
             too_early(c, r, a);
     }
-    if (all_are_dry_runs(r) && !decides_beside_analyses(r))
-        argo_find_at(c, CM908, argo_member(r->analyses->at, "dryRun"),
-                     "take one metric out of dryRun",
-                     "every metric is a dry run: every version that starts is promoted");
+    if (r->analyses && !may_fail)
+        stops_nothing(c, r);
     if (r->canary && !r->routing)
         by_pods(c, r);
     if ((r->canary || r->blue_green) && !r->analyses && !decides_beside_analyses(r))
