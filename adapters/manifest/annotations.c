@@ -4,9 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
+#include "adapters/base/words.h"
 #include "adapters/manifest/judge_spec.h"
+#include "adapters/manifest/spelling.h"
 
-#define BLANKS " \t\r\n"
 #define TEXT_MAX 4096
 
 #define KEY(name, id, anonymous) (ANNOTATION_PREFIX name),
@@ -40,13 +42,56 @@ char *annotation_next(const struct annotation *a, const char **rest, const char 
     const char *first = *rest;
     size_t len;
 
-    while (*first && (strchr(separators, *first) || strchr(BLANKS, *first)))
+    while (*first && (strchr(separators, *first) || strchr(ANNOTATION_BLANKS, *first)))
         first++;
     len = strcspn(first, separators);
     *rest = first + len;
-    while (len > 0 && strchr(BLANKS, first[len - 1]))
+    while (len > 0 && strchr(ANNOTATION_BLANKS, first[len - 1]))
         len--;
     return len > 0 ? arena_strndup(a->reader->arena, first, len) : NULL;
+}
+
+/* Was only a blank typed between two parts of one setting? `after` follows the second part. */
+static bool is_one_setting(const char *first, const char *second, const char *after,
+                           const char *joined)
+{
+    const char *equals = strchr(first, '=');
+    const char last = first[strlen(first) - 1];
+    ms_t unused;
+
+    if (!equals)
+        return *second == '=' || *second == '%';
+    if (strchr(second, '=') || after[strspn(after, ANNOTATION_BLANKS "%")] == '=')
+        return false;
+    if (equals[1] == '\0' || last == ',')
+        return true;
+    if (is_digit(*second)) /* 1h 30m */
+        return !is_digit(last) && spelling_length(equals + 1, &unused);
+    return is_digit(last) && spelling_length(strchr(joined, '=') + 1, &unused); /* 30 min */
+}
+
+char *annotation_next_setting(const struct annotation *a, const char **rest, const char *separators)
+{
+    char *setting = annotation_next(a, rest, separators), *more;
+    const char *after = *rest;
+
+    while (setting && (more = annotation_next(a, &after, separators)) != NULL) {
+        char *joined = arena_printf(a->reader->arena, "%s%s", setting, more);
+
+        if (!joined || !is_one_setting(setting, more, after, joined))
+            break;
+        setting = joined;
+        *rest = after;
+    }
+    return setting;
+}
+
+bool annotation_take_text(struct annotation *a, const char *text)
+{
+    if (strlen(text) > TEXT_MAX)
+        return annotation_wrong(a, NULL, "the text is longer than %d bytes", TEXT_MAX);
+    a->text = or_default(spelling_blanks(a->reader->arena, text), "");
+    return true;
 }
 
 struct metric_spec *annotation_metric(struct spec *s, uint32_t index)
@@ -100,9 +145,7 @@ void annotations_read(struct reader *r, const struct node *root, struct spec *sp
             continue;
         if (is_wrong_number(&a, readers[i], spec) || !reader_string(r, a.node, &at, &a.text))
             continue;
-        if (strlen(a.text) > TEXT_MAX)
-            annotation_wrong(&a, NULL, "the text is longer than %d bytes", TEXT_MAX);
-        else
+        if (annotation_take_text(&a, a.text))
             readers[i](&a, spec);
     }
     if (!is_flagger)

@@ -13,6 +13,7 @@
 #include "engine/spec.h"
 
 #define ANNOTATION_PREFIX "coalmine.dev/"
+#define ANNOTATION_BLANKS " \n" /* all that annotation_take_text() leaves */
 
 /* clang-format off */
 /*
@@ -58,6 +59,11 @@ bool annotation_wrong(const struct annotation *a, const char *hint, const char *
 bool annotation_needs_copy(const struct annotation *a, const struct spec *s, const char *what);
 /* The next piece of `*rest`, without blanks around it, in the arena; NULL after the last one. */
 char *annotation_next(const struct annotation *a, const char **rest, const char *separators);
+/* The same for NAME=VALUE. It may have blanks around `=`, after a comma, and within a time. */
+char *annotation_next_setting(const struct annotation *a, const char **rest,
+                              const char *separators);
+/* Set a->text, with plain blanks and none around it. Returns false after an error. */
+bool annotation_take_text(struct annotation *a, const char *text);
 /* A metric of the analysis, for an annotation that changes it. */
 struct metric_spec *annotation_metric(struct spec *s, uint32_t index);
 /* Add the error that the analysis has no metric of this name. */

@@ -121,10 +121,9 @@ static bool read_manual_promotion(const struct annotation *a, struct spec *s, co
 
     if (strncasecmp(entry, "promotion", strlen("promotion")) != 0)
         return false;
-    equals += strspn(equals, " ");
     while (pace_has_weights(s) && pace_next_weight(s, last) > 0)
         last = pace_next_weight(s, last);
-    if (*equals == '=' && spelling_is(equals + 1 + strspn(equals + 1, " "), "manual"))
+    if (*equals == '=' && spelling_is(equals + 1, "manual"))
         make_manual(a, s, last);
     else
         annotation_wrong(a, "write promotion=manual", "'%.60s' is not a manual step", entry);
@@ -145,14 +144,14 @@ static bool read_step(const struct annotation *a, struct spec *s, const char *en
                       struct step_length *ret_step)
 {
     size_t digits = strspn(entry, "0123456789");
-    const char *equals = entry + digits + strspn(entry + digits, " %"), *length;
+    const char *equals = entry + digits + strspn(entry + digits, "%"), *length;
     int64_t weight;
 
     if (*equals != '=' || !num_parse_int(entry, digits, &weight))
         return annotation_wrong(a, STEPS_HINT, "'%.60s' is not WEIGHT=LENGTH", entry);
     if (!is_step(a, s, weight))
         return false;
-    length = equals + 1 + strspn(equals + 1, " ");
+    length = equals + 1;
     if (spelling_is(length, "manual")) {
         make_manual(a, s, (int32_t)weight);
         return false;
@@ -178,7 +177,7 @@ void annotation_read_step_lengths(const struct annotation *a, struct spec *s)
     const char *rest = plain_text(a), *entry;
 
     s->step_lengths = steps;
-    while (steps && (entry = annotation_next(a, &rest, ",;\n")) != NULL) {
+    while (steps && (entry = annotation_next_setting(a, &rest, ",;" ANNOTATION_BLANKS)) != NULL) {
         if (read_manual_promotion(a, s, entry))
             continue;
         if (!has_steps(a, s))

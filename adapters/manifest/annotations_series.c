@@ -12,7 +12,6 @@
 #include "adapters/metrics/requests.h"
 #include "engine/num.h"
 
-#define BLANKS " \t\r\n"
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
 #define EXAMPLE "for example \"http_requests_total status=code ignore.path=/healthz,/metrics\""
 
@@ -73,7 +72,7 @@ static const char *pattern_of(const struct words *w, const char *values)
     const char *pattern;
 
     if (*values == ',' || ends_with(values, ",") || strstr(values, ",,"))
-        annotation_wrong(w->a, "write no blank after a comma", "'%.100s' has an empty value",
+        annotation_wrong(w->a, "remove the extra comma", "'%.100s' has an empty value",
                          values);
     for (const char *at = values; *at; at++) {
         if (strchr("\"'`\\|", *at) || (uint8_t)*at < ' ') {
@@ -363,7 +362,7 @@ static struct requests read_words(struct words *w, const char *rest, const struc
     const struct requests *proxy = requests_of_proxy_named(w->first);
     struct requests r;
 
-    for (char *word; (word = annotation_next(w->a, &rest, BLANKS)) != NULL;)
+    for (char *word; (word = annotation_next_setting(w->a, &rest, ANNOTATION_BLANKS)) != NULL;)
         read_word(w, word);
     r = proxy ? of_proxy(w, s, proxy) : of_application(w, s);
     read_percentile(w, &r);
@@ -386,7 +385,7 @@ void annotation_read_series(const struct annotation *a, struct spec *s)
         return;
     }
     mark_metrics(s);
-    w.first = annotation_next(a, &rest, BLANKS);
+    w.first = annotation_next(a, &rest, ANNOTATION_BLANKS);
     if (w.first == NULL) {
         annotation_wrong(a, EXAMPLE, "the series that counts the requests is missing");
         return;

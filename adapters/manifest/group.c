@@ -10,9 +10,10 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
+#include "adapters/manifest/spelling.h"
 
 #define NAMESPACES_MAX 32
-#define SEPARATORS ", \t\r\n"
+#define SEPARATORS "," ANNOTATION_BLANKS
 #define LABEL_HINT "use up to 63 lower-case letters, digits and dashes"
 
 static bool is_label(const char *name)
@@ -54,16 +55,28 @@ bool group_key_spans(const char *key, const char *ns)
     return false;
 }
 
+static const char *annotation_of(struct arena *arena, const cJSON *canary, const char *key)
+{
+    const char *text = json_str(json_at(canary, "metadata", "annotations", NULL), key);
+
+    return text ? or_default(spelling_blanks(arena, text), "") : "";
+}
+
+const char *group_name_of(struct arena *arena, const cJSON *canary)
+{
+    const char *name = annotation_of(arena, canary, GROUP_ANNOTATION);
+
+    return is_label(name) ? name : NULL;
+}
+
 const char *group_key_of(struct arena *arena, const cJSON *canary)
 {
-    const cJSON *metadata = json_get(canary, "metadata");
-    const cJSON *annotations = json_get(metadata, "annotations");
-    const char *name = json_text(annotations, GROUP_ANNOTATION);
+    const char *name = group_name_of(arena, canary);
 
-    if (!is_label(name))
+    if (name == NULL)
         return NULL;
-    return make_key(arena, name, json_text(metadata, "namespace"),
-                    json_text(annotations, GROUP_NAMESPACES_ANNOTATION));
+    return make_key(arena, name, json_text(json_get(canary, "metadata"), "namespace"),
+                    annotation_of(arena, canary, GROUP_NAMESPACES_ANNOTATION));
 }
 
 void annotation_read_group(const struct annotation *a, struct spec *s)

@@ -13,6 +13,8 @@
  * group, or memory is out.
  */
 const char *group_key_of(struct arena *arena, const cJSON *canary);
+/* What spec.group says, in the same way. */
+const char *group_name_of(struct arena *arena, const cJSON *canary);
 /* Is this one of the namespaces of the key? */
 bool group_key_spans(const char *key, const char *ns);
 

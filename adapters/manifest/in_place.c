@@ -9,25 +9,11 @@
 
 /* ---- the annotation ---- */
 
-static bool says(const char *text, const char *word)
-{
-    char plain[8];
-    size_t len;
-
-    text += strspn(text, " \t\r\n");
-    len = strcspn(text, " \t\r\n");
-    if (len >= sizeof plain || text[len + strspn(text + len, " \t\r\n")] != '\0')
-        return false;
-    memcpy(plain, text, len);
-    plain[len] = '\0';
-    return spelling_is(plain, word);
-}
-
 bool canary_asks_in_place(const cJSON *canary)
 {
     const cJSON *annotations = json_at(canary, "metadata", "annotations", NULL);
 
-    return says(json_str_or(annotations, IN_PLACE_ANNOTATION, ""), "true");
+    return spelling_says(json_str_or(annotations, IN_PLACE_ANNOTATION, ""), "true");
 }
 
 void spec_make_in_place(struct spec *s)
@@ -105,9 +91,9 @@ void annotation_read_in_place(const struct annotation *a, struct spec *s)
 {
     static const char *const words[] = {"true", "false", NULL};
 
-    if (says(a->text, "false"))
+    if (spelling_says(a->text, "false"))
         return;
-    if (!says(a->text, "true")) {
+    if (!spelling_says(a->text, "true")) {
         reader_unknown_word(a->reader, a->node, a->at, "value", words);
         return;
     }

@@ -4,6 +4,7 @@
 
 #include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
+#include "adapters/manifest/spelling.h"
 #include "engine/duration.h"
 #include "engine/judge.h"
 #include "engine/num.h"
@@ -89,15 +90,14 @@ static void read_number(struct judging *j, const char *s, size_t len, double min
         *ret_value = v;
 }
 
-static void read_max_wait(struct judging *j, const char *s, size_t len)
+static void read_max_wait(struct judging *j, const char *text)
 {
-    int64_t ns;
+    ms_t ms;
 
-    if (duration_parse(s, len, &ns, NULL, NULL) == DURATION_OK && ns / NS_PER_MS >= 1000 &&
-        ns / NS_PER_MS <= (ms_t)MAX_WAIT_MAX_MS)
-        j->max_wait_ms = ns / NS_PER_MS;
+    if (spelling_length(text, &ms) && ms >= 1000 && ms <= (ms_t)MAX_WAIT_MAX_MS)
+        j->max_wait_ms = ms;
     else
-        wrong(j, arena_printf(j->r->arena, "'%.*s' is not a time from 1s to 24h", (int)len, s),
+        wrong(j, arena_printf(j->r->arena, "'%s' is not a time from 1s to 24h", text),
               "for example max-wait=30m");
 }
 
@@ -122,7 +122,7 @@ static void read_option(struct judging *j, const char *word, size_t len, struct 
     } else if (part_is(word, name, "gather") && equals) {
         read_count(j, value, rest, INT32_MAX, &j->gather);
     } else if (part_is(word, name, "max-wait") && equals) {
-        read_max_wait(j, value, rest);
+        read_max_wait(j, value);
     } else if (part_is(word, name, "kind") && equals) {
         spec->says_success_rate = part_is(value, rest, "success-rate");
         if (!spec->says_success_rate)
@@ -177,18 +177,21 @@ static void read_gathering(struct judging *j, struct judge_spec *spec)
 static void read_judge(struct judging *j, const char *text, struct judge_spec *ret_spec)
 {
     struct judge_spec spec = {.k = 3, .n = 5, .alpha = 0.01, .kappa = 10};
+    struct annotation a = {j->r, j->node, j->at, ""};
+    const char *rest, *word;
     size_t words = 0;
 
+    if (!annotation_take_text(&a, text))
+        return;
     /* coalmine.dev/series has set these for request-4xx-rate. */
     spec.is_error_rate = ret_spec->is_error_rate;
     spec.excused_by_primary = ret_spec->excused_by_primary;
-    for (const char *s = text + strspn(text, " "); *s; s += strspn(s, " "), words++) {
-        size_t len = strcspn(s, " ");
+    rest = or_default(spelling_plain(j->r->arena, a.text), "");
+    for (; (word = annotation_next_setting(&a, &rest, ANNOTATION_BLANKS)) != NULL; words++) {
         if (words == 0)
-            read_kind(j, s, len, &spec);
+            read_kind(j, word, strlen(word), &spec);
         else
-            read_option(j, s, len, &spec);
-        s += len;
+            read_option(j, word, strlen(word), &spec);
     }
     if (words == 0)
         wrong(j, "the judge is empty", "for example \"consecutive k=3\"");

@@ -53,12 +53,13 @@ static bool is_one_of(const char *words, const char *s, size_t len)
     return false;
 }
 
-static char next_plain(const char **s)
+static char next_plain(const char **s, bool with_dashes)
 {
     for (size_t i = 0; i < sizeof lookalikes / sizeof *lookalikes; i++) {
         size_t len = strlen(lookalikes[i].typed);
 
-        if (strncmp(*s, lookalikes[i].typed, len) == 0) {
+        if ((with_dashes || lookalikes[i].plain == ' ') &&
+            strncmp(*s, lookalikes[i].typed, len) == 0) {
             *s += len;
             return lookalikes[i].plain;
         }
@@ -66,7 +67,7 @@ static char next_plain(const char **s)
     return *(*s)++;
 }
 
-char *spelling_plain(struct arena *arena, const char *text)
+static char *plain_copy(struct arena *arena, const char *text, bool with_dashes)
 {
     char *plain = arena_alloc(arena, strlen(text) + 1);
     size_t len = 0;
@@ -74,10 +75,39 @@ char *spelling_plain(struct arena *arena, const char *text)
     if (plain == NULL)
         return NULL;
     while (*text)
-        plain[len++] = next_plain(&text);
+        plain[len++] = next_plain(&text, with_dashes);
     while (len > 0 && (plain[len - 1] == ' ' || plain[len - 1] == '\n'))
         plain[--len] = '\0';
     return plain + strspn(plain, " \n");
+}
+
+char *spelling_blanks(struct arena *arena, const char *text)
+{
+    return plain_copy(arena, text, false);
+}
+
+char *spelling_plain(struct arena *arena, const char *text)
+{
+    return plain_copy(arena, text, true);
+}
+
+bool spelling_says(const char *text, const char *word)
+{
+    char plain[32] = "";
+    size_t len = 0;
+    bool has_ended = false;
+
+    while (*text) {
+        const char c = next_plain(&text, true);
+
+        if (c == ' ' || c == '\n')
+            has_ended = len > 0;
+        else if (has_ended || len == sizeof plain - 1)
+            return false;
+        else
+            plain[len++] = c;
+    }
+    return spelling_is(plain, word);
 }
 
 void spelling_join_ranges(char *text)

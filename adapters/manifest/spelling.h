@@ -13,11 +13,15 @@
  * blank than a line break. NULL when the arena is full.
  */
 char *spelling_plain(struct arena *arena, const char *text);
+/* The same, but dashes stay, as the names of users need them. */
+char *spelling_blanks(struct arena *arena, const char *text);
 /* Close the gaps in a plain text: "Mon - Fri" and "9 am to 5 pm" become "Mon-Fri" and "9am-5pm". */
 void spelling_join_ranges(char *text);
 
 /* Is the text this word, in any case, and with " " or "_" for "-"? */
 bool spelling_is(const char *text, const char *word);
+/* The same for one word in a text that may have any blanks around it. */
+bool spelling_says(const char *text, const char *word);
 /* A Go duration that is not negative, "1d", "10 min" or "1 hour 30 minutes", rounded up. */
 bool spelling_length(const char *text, ms_t *ret_ms);
 /* 0 for "Mon" or "monday", up to 6; or -1. */

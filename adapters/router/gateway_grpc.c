@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/manifest/spelling.h"
 #include "adapters/router/gateway_rules.h"
 
 const struct resource *gateway_route_kind(const char *provider, const cJSON *canary)
@@ -11,7 +12,7 @@ const struct resource *gateway_route_kind(const char *provider, const cJSON *can
 
     if (strncmp(provider, "gatewayapi:v1beta1", strlen("gatewayapi:v1beta1")) == 0)
         return &RESOURCE_GATEWAY_V1BETA1_HTTPROUTE;
-    return strcmp(json_text(annotations, ROUTE_KIND_ANNOTATION), "GRPCRoute") == 0
+    return spelling_says(json_text(annotations, ROUTE_KIND_ANNOTATION), "GRPCRoute")
                ? &RESOURCE_GATEWAY_V1_GRPCROUTE
                : &RESOURCE_GATEWAY_V1_HTTPROUTE;
 }

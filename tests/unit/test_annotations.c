@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "adapters/base/time.h"
+#include "adapters/base/words.h"
 #include "adapters/manifest/canary.h"
 #include "adapters/manifest/zone.h"
 #include "engine/pace.h"
@@ -62,6 +63,9 @@ static const char *const mistakes[][3] = {
     {"step-lengths: 1=1m, 1=2m", STEPS, "two lengths"},
     {"step-lengths: 1=0s", STEPS, "takes no time"},
     {"step-lengths: 1=5m", "analysis: {iterations: 2}", "no weights"},
+    {"judge.request-duration: consecutive k=3 5", STEPS, "'5' is not an option"},
+    {"judge.request-duration: threshold gather=9 max-wait=2d", STEPS, "from 1s to 24h"},
+    {"series: a_ms_count ignore.path= only.zone=a", STEPS, "'ignore.path=' is not NAME=VALUE"},
     {"observe-only: request-duraton", STEPS, "did you mean request-duration?"},
     {"window: ''", STEPS, "no days and no hours"},
     {"window: Montag 9-16", STEPS, "'Montag' is neither"},
@@ -91,6 +95,9 @@ START_TEST(a_mistake_is_reported_at_its_line)
 }
 END_TEST
 
+#define JUDGE "judge.request-duration: "
+#define GATHER "threshold gather=100 max-wait="
+
 /* As somebody typed it, and as the manual writes it. */
 static const char *const spellings[][2] = {
     {"window: monday-friday 9-17 utc", "window: Mon-Fri 9-17"},
@@ -105,18 +112,32 @@ static const char *const spellings[][2] = {
     {"step-lengths: 1 % = 1 day; 10=2 hrs", "step-lengths: 1=24h, 10=2h"},
     {"metric-error-budget: 30 min", "metric-error-budget: 30m"},
     {"rollback: At once", "rollback: at-once"},
+    {"step-lengths: >\n      1=1h 30 min\n      10 = 5m", "step-lengths: 1=90m, 10=5m"},
+    {JUDGE ">\n      threshold gather=100\n      max-wait=30m", JUDGE GATHER "30m"},
+    {JUDGE "\"threshold\\tgather = 100\\r\\nmax-wait=1 h\\u00a030 min\"", JUDGE GATHER "90m"},
+    {JUDGE GATHER "1d", JUDGE GATHER "24h"},
+    {"series: |\n      a_ms_count\u00a0status = code\n      ignore.path=/a, /b",
+     "series: a_ms_count status=code ignore.path=/a,/b"},
+    {"group: >\n      checkout", "group: checkout"},
+    {"git-path: >\n      apps/shop", "git-path: apps/shop"},
+    {"observe-only: \"\\u00a0request-duration\\r\\n\"", "observe-only: request-duration"},
 };
 
 static const char *meaning_of(const char *annotation)
 {
     const struct spec *s = &canary.spec;
+    const struct metric_spec *metric;
     const char *text;
 
     ck_assert_msg(read_canary(annotation, STEPS) == 0, "%s is refused", annotation);
+    metric = &s->analysis.metrics[0];
     text = arena_printf(arena, "%lld %lld %lld %d %d %s", (long long)pace_release_ms(s),
                         (long long)s->watch_ms, (long long)s->quick_revert_ms,
                         (int)s->analysis.unread_checks, s->rolls_back_at_once,
                         s->calendar ? s->calendar->zone.name : "");
+    text = arena_printf(arena, "%s %s %s %lld %d %s", text, or_default(s->group_key, ""),
+                        or_default(s->git_path, ""), (long long)metric->judge.max_wait_ms,
+                        metric->observe_only, or_default(metric->series, ""));
     for (uint32_t i = 0; s->calendar && i < s->calendar->window_count; i++)
         text = arena_printf(arena, "%s %lld+%lld", text, (long long)s->calendar->windows[i].from_ms,
                             (long long)s->calendar->windows[i].length_ms);

@@ -163,9 +163,7 @@ struct command_answer command_await(struct kube_client *kube, struct arena *aren
     }
     a.answered = !has_command(canary);
     a.phase = arena_strdup(arena, json_text(json_get(canary, "status"), "phase"));
-    if (group_key_of(arena, canary))
-        a.group = arena_strdup(
-            arena, json_text(json_at(canary, "metadata", "annotations", NULL), GROUP_ANNOTATION));
+    a.group = group_name_of(arena, canary);
     read_events(kube, arena, canary, order, &a);
     if (!a.answered && !command_is_open(canary, order))
         a.said = "another command has replaced it";

@@ -311,9 +311,8 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
     rc = decode(o, &options->canary);
     if (rc != 0)
         return rc;
-    if (group_key_of(o->arena, canary) &&
-        !deviations_decide_alike(options->canary.deviations, PROFILE_FLAGGER_1_44))
-        o->group = json_text(json_get(metadata, "annotations"), GROUP_ANNOTATION);
+    if (!deviations_decide_alike(options->canary.deviations, PROFILE_FLAGGER_1_44))
+        o->group = group_name_of(o->arena, canary);
     if (!o->readable) {
         obstacles_find(o, options->now_ms);
         return 0;

@@ -117,7 +117,8 @@ static struct fleet_group *group_take(struct controller *o, const cJSON *canary)
         return NULL;
     arena = or_abort(arena_new_small(0));
     key = group_key_of(arena, canary);
-    group = key ? &shared_take(o, key, name)->u.group : NULL;
+    name = group_name_of(arena, canary);
+    group = key && name ? &shared_take(o, key, name)->u.group : NULL;
     arena_free(arena);
     return group;
 }

@@ -5,6 +5,7 @@
 #include "engine/judge.h"
 #include "tools/check/internal.h"
 #include "adapters/manifest/annotations.h"
+#include "adapters/manifest/spelling.h"
 #include "engine/calendar.h"
 #include "engine/duration.h"
 #include "engine/pace.h"
@@ -65,7 +66,8 @@ static void idle_route_kind(struct check *c, const struct canary_view *v, const 
 {
     const bool provider_known = v->provider_given || check_options(c)->provider_told;
 
-    if (!node_is(m->value, "GRPCRoute") && !node_is(m->value, "HTTPRoute"))
+    if (!spelling_says(node_text(m->value), "GRPCRoute") &&
+        !spelling_says(node_text(m->value), "HTTPRoute"))
         idle(c, m, "write GRPCRoute", "there is no such kind of route");
     else if (provider_known && (strncmp(v->provider, "gatewayapi", strlen("gatewayapi")) != 0 ||
                                 strcmp(v->provider, "gatewayapi:v1beta1") == 0))
