@@ -18,7 +18,7 @@ static const struct {
     {"wrk2 -d 60 -R 100 http://a/", {LOAD_ROUTED, 100, 60000}},
     {"hey -z 1m -c 2 http://a-canary/", {LOAD_UNKNOWN, 0, 0}},
     {"hey -z 1m -q $RATE http://a-canary/", {LOAD_UNKNOWN, 0, 0}},
-    {"hey -z 1m -q 1 -c 1 http://b-canary.test/", {LOAD_ELSEWHERE, 0, 0}},
+    {"hey -z 1m -q 1 -c 1 http://b-canary.test/", {LOAD_ASTRAY, 0, 0}},
     {"hey -z 1m -q 1 -c 1 http://b.test.svc.cluster.local:80/", {LOAD_ELSEWHERE, 0, 0}},
     {"hey -z 1m -q 1 -c 1 http://a-primary/", {LOAD_ELSEWHERE, 0, 0}},
     {"hey -z 1m -q 1 -c 1 http://shop.test.example.com/", {LOAD_ROUTED, 1, 60000}},
@@ -30,11 +30,13 @@ static const struct {
 
 START_TEST(a_command_tells_its_rate)
 {
-    const struct spec spec = {
-        .ns = "test", .service_name = "a", .analysis = {.interval_ms = 60000, .step_weight = 10}};
+    const struct canary canary = {.spec = {.ns = "test",
+                                           .service_name = "a",
+                                           .analysis = {.interval_ms = 60000, .step_weight = 10}},
+                                  .objects.apex = "a"};
     const struct pair cmd = {"cmd", commands[_i].cmd};
     const struct hook_spec hook = {.type = HOOK_ROLLOUT, .metadata = &cmd, .metadata_count = 1};
-    struct load_test got = load_test_of(&spec, &hook);
+    struct load_test got = load_test_of((struct callee){&canary, "test"}, &hook);
 
     ck_assert_msg(got.kind == commands[_i].want.kind, "%s: kind %d", cmd.value, got.kind);
     ck_assert_double_eq_tol(got.rps, commands[_i].want.rps, 1e-9);

@@ -103,10 +103,10 @@ static const char *read_canary(const struct audit *a, struct audit_entry *e, str
     if (s->source.canary.spec.analysis.metric_count > POLICY_METRICS_MAX)
         return "it has more than six metrics";
     files = (struct whatif_files){s->arena,       &s->manifests,  &s->metrics,
-                                  &s->plan.model, &s->plan.notes, NULL};
+                                  &s->plan.model, &s->plan.notes, NULL, false};
     whatif_files_metrics(&files, &s->source);
     note_refusals(s);
-    s->load_unknown = !whatif_files_load(&files, &s->source.canary.spec);
+    s->load_unknown = !whatif_files_load(&files, &s->source);
     whatif_files_cookie(&files, &s->source.canary);
     if (s->source.canary.spec.weight_by_pods && !spec_knows_pods(&s->source.canary.spec))
         whatif_note(&s->plan.notes, s->arena, "the number of its pods",

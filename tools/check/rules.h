@@ -133,6 +133,7 @@ enum finding_group {
     X(CM518, WARNING, POLICY, "request to a Service of another Canary")                            \
     X(CM519, WARNING, POLICY, "name from another namespace")                                       \
     X(CM520, WARNING, POLICY, "k6 test that cannot fail")                                          \
+    X(CM521, WARNING, POLICY, "load test that misses the new version")                             \
     X(CM601, ERROR, POLICY, "A/B testing that the provider cannot do")                             \
     X(CM602, ERROR, POLICY, "matcher that the provider does not understand")                       \
     X(CM603, WARNING, POLICY, "more match conditions than the provider takes")                     \

@@ -31,7 +31,8 @@ static int read_files(struct audit *a, const struct args *args)
     const struct manifests_want want = {.provider = a->options.mesh_provider,
                                         .name = args_get(args, "name", NULL),
                                         .ns = args_get(args, "namespace", NULL),
-                                        .sink = &sink};
+                                        .sink = &sink,
+                                        .keeps_policies = true};
     struct manifests files;
 
     manifests_read(&files, args, args->values, args->value_count, &want);

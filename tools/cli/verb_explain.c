@@ -176,7 +176,8 @@ static int run(const struct args *args)
     struct explaining e = {.args = args, .out = STRBUF_INIT};
     const struct manifests_want want = {.provider = args_get(args, "mesh-provider", NULL),
                                         .name = args_get(args, "name", NULL),
-                                        .limits = true};
+                                        .limits = true,
+                                        .keeps_policies = true};
     struct deviations deviations;
     struct manifests manifests;
     int rc;

@@ -256,7 +256,8 @@ static int mutate_all(struct mutation *m, const struct manifests *files, const c
 static int run(const struct args *args)
 {
     const struct manifests_want want = {.provider = args_get(args, "mesh-provider", NULL),
-                                        .name = args_get(args, "name", NULL)};
+                                        .name = args_get(args, "name", NULL),
+                                        .keeps_policies = true};
     struct mutation m = {.args = args,
                          .json = strcmp(args_get(args, "output", "text"), "json") == 0,
                          .out = STRBUF_INIT};
@@ -267,14 +268,16 @@ static int run(const struct args *args)
         return EXIT_USAGE;
     manifests_read(&files, args, args->values, args->value_count, &want);
     rc = files.code;
-    if (rc == 0 && !manifests_canary(&files, want.name, 0)) {
+    if (manifests_canary(&files, want.name, 0)) {
+        const int answer = mutate_all(&m, &files, want.name);
+
+        rc = rc == 0 ? answer : rc;
+    } else if (rc == 0) {
         fprintf(stderr, "coalmine mutate: no Canary%s%s (flagger.app/v1beta1) in the files\n",
                 want.name ? " " : "", want.name ? want.name : "");
         manifests_point_to_init(&files, args->values, args->value_count);
         rc = EXIT_INPUT;
     }
-    if (rc == 0)
-        rc = mutate_all(&m, &files, want.name);
     manifests_release(&files);
     strbuf_release(&m.out);
     return rc;

@@ -207,7 +207,8 @@ static int read_files(struct proving *p, struct manifests *m, const char *const 
     const struct manifests_want want = {.provider = args_get(p->args, "mesh-provider", NULL),
                                         .name = args_get(p->args, "name", NULL),
                                         .lenient = m == &p->old,
-                                        .pruned = true};
+                                        .pruned = true,
+                                        .keeps_policies = true};
 
     manifests_read(m, p->args, words, count, &want);
     p->unreadable |= m->code != 0;

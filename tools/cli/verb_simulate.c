@@ -265,6 +265,7 @@ static int read_objects(struct simulation *x, struct inputs *in, enum input_kind
 {
     const struct manifests_want want = {.name = args_get(x->args, "name", NULL),
                                         .limits = true,
+                                        .keeps_policies = true,
                                         .found = in,
                                         .paths = x->options.paths};
     const char **paths = arena_alloc(arena, (in->count + 1) * sizeof *paths);

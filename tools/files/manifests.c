@@ -596,7 +596,7 @@ static void read_files(struct reading *r, struct check *c, const char *const *fi
     judge(r, c);
     judge_named(r);
     m->missed_canaries = check_missed_all_canaries(c);
-    if (!gather(r, c) && check_argo_count(c) > 0 && !r->want->written && !r->want->keeps_policies)
+    if (!gather(r, c) && check_argo_count(c) > 0 && !r->want->written && !r->want->refused)
         fprintf(stderr,
                 "coalmine %s: these files are for Argo Rollouts: 'coalmine convert' makes Canaries "
                 "of them, and 'coalmine check --argo' checks them as they are\n",

@@ -41,7 +41,9 @@ struct manifests_want {
     struct written_file **written; /* gets the list of files, and `items` stays empty; or NULL */
     struct inputs *found;          /* the words are files that this search has found; or NULL */
     struct named_paths *paths;     /* what the caller's scenarios have named, or NULL */
-    bool keeps_policies;           /* keep a Canary whose errors do not touch how it judges */
+    /* For the verbs that say how releases go: keep a Canary whose errors do not touch how it
+     * judges. The errors are told all the same, and set `code`. */
+    bool keeps_policies;
     struct manifests *refused;     /* gets the objects that have errors; or NULL */
     /* Gets each finding about something that was left out, in place of stderr; or NULL. */
     void (*on_left_out)(void *ctx, const struct finding *f);

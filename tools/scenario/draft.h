@@ -32,6 +32,7 @@ struct canary_draft {
     size_t document;               /* its index among the loader's objects, unless it is `chosen` */
     const struct document *chosen; /* among options->files, or NULL */
     struct grow objects;     /* const struct node *: the Canary after each edit, first as it is */
+    const struct canary *canary; /* `object`, as it was read */
     const struct spec *spec; /* of the first run, to check names against */
     struct grow specs;       /* const struct spec *: the same after each edit */
     struct world_plan world;
@@ -41,6 +42,7 @@ struct canary_draft {
     struct grow hooks;     /* struct hook_draft */
     struct grow faults;    /* struct fault_plan */
     struct traffic_model *model;
+    struct load load;
     uint64_t load_hooks;               /* as in its plan */
     const struct known_series *series; /* ask draft_series() */
     bool sought_series;

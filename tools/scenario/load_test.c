@@ -122,20 +122,43 @@ static bool calls_elsewhere(const struct spec *spec, const char *cmd)
            (ns[1 + strlen(spec->ns)] != '.' || after_label(ns + 1, spec->ns, ".svc"));
 }
 
-struct load_test load_test_of(const struct spec *spec, const struct hook_spec *hook)
+/* `ret_word` is where its name stands. */
+static const struct tool *tool_of(const char *cmd, struct word *ret_word)
 {
+    for (*ret_word = word_after((struct word){cmd, 0}); ret_word->len > 0;
+         *ret_word = word_after(*ret_word))
+        if (tool_named(*ret_word))
+            return tool_named(*ret_word);
+    return NULL;
+}
+
+bool load_is_made_by(const char *cmd)
+{
+    return tool_of(cmd, &(struct word){0}) != NULL;
+}
+
+/* A webhook for k6 has a script in place of a command. */
+static const char *text_of(const struct hook_spec *hook)
+{
+    return hook_metadata(hook, *hook_metadata(hook, "cmd") ? "cmd" : "script");
+}
+
+struct load_test load_test_of(struct callee to, const struct hook_spec *hook)
+{
+    const struct spec *spec = &to.canary->spec;
     const char *cmd = hook_metadata(hook, "cmd");
-    struct word w = word_after((struct word){cmd, 0});
+    const bool is_script = hook->type == HOOK_ROLLOUT && *hook_metadata(hook, "script");
     struct load_test load = {LOAD_UNKNOWN, 0, 0};
-    const struct tool *tool = NULL;
+    struct word w;
+    const struct tool *tool = tool_of(cmd, &w);
     double total;
 
-    while (w.len > 0 && (tool = tool_named(w)) == NULL)
-        w = word_after(w);
-    if (hook->type == HOOK_ROLLOUT && *hook_metadata(hook, "script")) /* of k6 */
-        return load;
-    if (!tool || (hook->type != HOOK_ROLLOUT && hook->type != HOOK_PRE_ROLLOUT))
+    if (!is_script && (!tool || (hook->type != HOOK_ROLLOUT && hook->type != HOOK_PRE_ROLLOUT)))
         return (struct load_test){LOAD_NONE, 0, 0};
+    if (wrong_call_in(to, text_of(hook), hook->url ? hook->url : "").kind != CALL_IS_RIGHT)
+        return (struct load_test){LOAD_ASTRAY, 0, 0};
+    if (is_script)
+        return load;
     if (calls_elsewhere(spec, cmd))
         return (struct load_test){LOAD_ELSEWHERE, 0, 0};
     load.rps = number(option(w, tool->rate), tool->usual_rate) *
@@ -155,4 +178,60 @@ struct load_test load_test_of(const struct spec *spec, const struct hook_spec *h
                     ? LOAD_CANARY
                     : LOAD_ROUTED;
     return load;
+}
+
+bool load_is_needed(const struct spec *spec)
+{
+    return spec_strategy(spec) == STRATEGY_BLUE_GREEN && !spec->analysis.mirror &&
+           spec->analysis.metric_count > 0 && !spec->skip_analysis && !spec->is_worker;
+}
+
+static bool calls(struct callee to, const char *text, const char *suffix)
+{
+    struct host h;
+
+    while ((text = host_next(text, &h)) != NULL)
+        if (host_is_own(to, &h, suffix))
+            return true;
+    return false;
+}
+
+/* A host outside the cluster may lead to either version, so it proves nothing. */
+static bool misses(struct callee to, const struct hook_spec *hook, enum load_kind kind)
+{
+    const struct spec *spec = &to.canary->spec;
+    const char *text = text_of(hook);
+
+    if (kind == LOAD_ASTRAY)
+        return true;
+    return !strstr(text, "-canary") &&
+           (kind == LOAD_ELSEWHERE || (load_is_needed(spec) && !spec->in_place &&
+                                       (calls(to, text, "") || calls(to, text, "-primary"))));
+}
+
+struct load load_of(struct callee to)
+{
+    const struct spec *spec = &to.canary->spec;
+    struct load load = {LOAD_IS_ABSENT, 0};
+    bool arrives = !load_is_needed(spec), may_arrive = false;
+
+    for (uint32_t i = spec->analysis.hook_count; i-- > 0;) {
+        const struct hook_spec *hook = &spec->analysis.hooks[i];
+        const enum load_kind kind = load_test_of(to, hook).kind;
+
+        if (kind == LOAD_NONE)
+            may_arrive = may_arrive || (hook->type == HOOK_ROLLOUT &&
+                                        (calls(to, text_of(hook), "-canary") ||
+                                         calls(to, hook->url ? hook->url : "", "-canary")));
+        else if (misses(to, hook, kind))
+            load = (struct load){LOAD_MISSES, i};
+        else if (kind == LOAD_UNKNOWN && hook->type == HOOK_ROLLOUT)
+            return (struct load){LOAD_HAS_NO_RATE, i};
+        else
+            may_arrive = true;
+        arrives = arrives || kind == LOAD_CANARY;
+    }
+    if (arrives)
+        return (struct load){LOAD_IS_KNOWN, 0};
+    return may_arrive ? (struct load){LOAD_IS_ABSENT, 0} : load;
 }

@@ -1,8 +1,13 @@
-/* tools/scenario/load_test.h — how much load the webhooks of a Canary make, by their commands. */
+/*
+ * tools/scenario/load_test.h — how much load the webhooks of a Canary make, by their commands, and
+ * whether it reaches the new version. Every verb and the page ask here.
+ */
 #ifndef COALMINE_SCENARIO_LOAD_TEST_H
 #define COALMINE_SCENARIO_LOAD_TEST_H
 
-#include "engine/spec.h"
+#include "tools/scenario/called_hosts.h"
+
+#define LOAD_ASSUMED_RPS 100 /* where an answer needs a load whose rate is not known */
 
 enum load_kind {
     LOAD_NONE,      /* the webhook starts no load test */
@@ -10,6 +15,7 @@ enum load_kind {
     LOAD_CANARY,    /* all of it reaches the canary */
     LOAD_ROUTED,    /* it takes the users' route */
     LOAD_ELSEWHERE, /* it calls the primary, or another Service of the namespace */
+    LOAD_ASTRAY,    /* it has a wrong call (called_hosts.h) */
 };
 
 struct load_test {
@@ -18,6 +24,22 @@ struct load_test {
     ms_t length_ms; /* after each check */
 };
 
-struct load_test load_test_of(const struct spec *spec, const struct hook_spec *hook);
+struct load_test load_test_of(struct callee to, const struct hook_spec *hook);
+/* Does this command start a load generator? */
+bool load_is_made_by(const char *cmd);
+/* In blue/green, users reach the new version only after its metrics have judged it. */
+bool load_is_needed(const struct spec *spec);
+
+/* All load tests of a Canary together. */
+struct load {
+    enum {
+        LOAD_IS_KNOWN,    /* or none is needed */
+        LOAD_HAS_NO_RATE, /* that of `hook` may reach the new version at any rate */
+        LOAD_MISSES,      /* one is needed, and `hook` and all others are seen to go elsewhere */
+        LOAD_IS_ABSENT,   /* one is needed, and no webhook is seen to make it */
+    } reach;
+    uint32_t hook;
+};
+struct load load_of(struct callee to);
 
 #endif

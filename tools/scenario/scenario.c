@@ -8,7 +8,6 @@
 #include "adapters/base/time.h"
 #include "adapters/manifest/canary.h"
 #include "tools/scenario/draft.h"
-#include "tools/scenario/load_test.h"
 #include "engine/calendar.h"
 #include "engine/pace.h"
 
@@ -109,9 +108,9 @@ static void tell_new_errors(struct loader *l, const struct diags *said)
             diags_add(l->diags, &said->items[i]);
 }
 
-static const struct spec *make_spec(struct loader *l, const struct canary_draft *c,
-                                    const struct node *object, struct deviations deviations,
-                                    const char *provider)
+static const struct canary *make_canary(struct loader *l, const struct canary_draft *c,
+                                        const struct node *object, struct deviations deviations,
+                                        const char *provider)
 {
     struct document *doc = arena_alloc(l->arena, sizeof *doc);
     struct canary *canary = arena_alloc(l->arena, sizeof *canary);
@@ -132,7 +131,17 @@ static const struct spec *make_spec(struct loader *l, const struct canary_draft 
     canary_read(l->arena, l->specs_said ? &said : l->diags, doc, &options, canary);
     tell_new_errors(l, &said);
     diags_release(&said);
-    return &canary->spec; /* as far as it could be read */
+    return canary; /* as far as it could be read */
+}
+
+/* Of a later edit or run. Without memory, it is the first spec. */
+static const struct spec *make_spec(struct loader *l, const struct canary_draft *c,
+                                    const struct node *object, struct deviations deviations,
+                                    const char *provider)
+{
+    const struct canary *canary = make_canary(l, c, object, deviations, provider);
+
+    return canary ? &canary->spec : c->spec;
 }
 
 /* ---- what concerns one Canary ---- */
@@ -265,11 +274,8 @@ static void make_canary_plan(struct loader *l, struct canary_draft *c, const str
 
     if (!specs || !plans)
         return;
-    for (size_t i = 0; i < c->objects.count; i++) {
+    for (size_t i = 0; i < c->objects.count; i++)
         specs[i] = make_spec(l, c, objects[i], run->deviations, run->provider);
-        if (!specs[i])
-            specs[i] = c->spec;
-    }
     for (size_t i = 0; i < c->hooks.count; i++)
         plans[i] = (struct hook_plan){.name = hooks[i].name,
                                       .calls = hooks[i].calls.items,
@@ -406,7 +412,7 @@ static void keep_canaries(struct loader *l)
 
     for (size_t i = 0; kept && i < l->canaries.count; i++)
         kept[i] = (struct scenario_canary){draft_at(l, i)->file, draft_at(l, i)->object,
-                                           draft_at(l, i)->readings};
+                                           draft_at(l, i)->readings, draft_at(l, i)->load};
     l->scenario->canaries = kept;
     l->scenario->canary_count = kept ? (uint32_t)l->canaries.count : 0;
 }
@@ -518,9 +524,10 @@ static bool first_specs(struct loader *l)
     for (size_t i = 0; i < l->canaries.count; i++) {
         struct canary_draft *c = draft_at(l, i);
 
-        c->spec = make_spec(l, c, c->object, run.deviations, run.provider);
-        if (!c->spec)
+        c->canary = make_canary(l, c, c->object, run.deviations, run.provider);
+        if (!c->canary)
             return false;
+        c->spec = &c->canary->spec;
     }
     l->specs_said = true;
     return true;
@@ -542,11 +549,16 @@ static void add_load_tests(struct loader *l, struct canary_draft *c)
 {
     const struct analysis_spec *an = &c->spec->analysis;
     const struct node *own = node_at(l->root, "canaries", c->name, "model", NULL);
+    const bool has_ns = node_at(c->object, "metadata", "namespace", NULL) && !c->has_made_up_namespace;
+    const struct callee to = {c->canary, has_ns ? c->spec->ns : NULL};
 
+    c->load = load_of(to);
     if (!c->model || node_get(own ? own : node_get(l->root, "model"), "load"))
         return;
+    if (l->options->assume && c->load.reach == LOAD_HAS_NO_RATE)
+        c->model->load_per_second = LOAD_ASSUMED_RPS;
     for (uint32_t i = 0; i < an->hook_count && i < 64; i++) {
-        struct load_test load = load_test_of(c->spec, &an->hooks[i]);
+        struct load_test load = load_test_of(to, &an->hooks[i]);
 
         if (load.kind != LOAD_CANARY && load.kind != LOAD_ROUTED)
             continue;
@@ -571,7 +583,6 @@ static void later_specs(struct loader *l, struct canary_draft *c)
         if (!slot)
             return;
         *slot = i > 0 ? make_spec(l, c, objects[i], PROFILE_DEFAULT, l->provider) : c->spec;
-        *slot = *slot ? *slot : c->spec;
     }
 }
 

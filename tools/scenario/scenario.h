@@ -11,6 +11,7 @@
 #include "adapters/base/pattern.h"
 #include "adapters/manifest/lookup.h"
 #include "sim/run.h"
+#include "tools/scenario/load_test.h"
 #include "tools/scenario/reading.h"
 
 /* What the command line adds to the file. */
@@ -146,6 +147,7 @@ struct scenario {
         const char *file;
         const struct node *object;
         struct metric_readings readings;
+        struct load load;
     } * canaries;
     uint32_t canary_count;
     uint16_t replaced; /* index of the Canary that options.canary stands in for */

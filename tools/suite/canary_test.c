@@ -9,12 +9,10 @@
 #include "adapters/base/words.h"
 #include "engine/pace.h"
 #include "tools/files/scenario_file.h"
-#include "tools/scenario/load_test.h"
 #include "tools/scenario/show.h"
 #include "tools/suite/rollouts.h"
 
 #define REQUESTS_PER_SECOND 1000 /* enough for a judge at a weight of 1 % */
-#define LOAD_PER_SECOND 100
 
 /* The time between scrapes that is assumed, and two other common ones. */
 enum { SCRAPE_MS = 15000, SHORT_SCRAPE_MS = 5000, LONG_SCRAPE_MS = 30000 };
@@ -42,21 +40,10 @@ struct trial {
     struct strbuf timeline; /* of the last release */
 };
 
-/* In blue/green, users reach the canary only after its checks. */
-static bool needs_load(const struct spec *spec)
+/* Something that the files do not show may call the new version. */
+static bool assumes_load(const struct trial *t)
 {
-    return spec_strategy(spec) == STRATEGY_BLUE_GREEN && !spec->analysis.mirror;
-}
-
-static bool has_load_test(const struct spec *spec)
-{
-    for (uint32_t i = 0; i < spec->analysis.hook_count; i++) {
-        enum load_kind kind = load_test_of(spec, &spec->analysis.hooks[i]).kind;
-
-        if (kind == LOAD_CANARY || kind == LOAD_UNKNOWN)
-            return true;
-    }
-    return false;
+    return t->canary && t->canary->load.reach == LOAD_IS_ABSENT;
 }
 
 /* Every webhook answers 200 unless it is named here, and to a rollback webhook that means yes. */
@@ -76,7 +63,7 @@ static void write_scenario(struct strbuf *out, const struct trial *t,
     cJSON *version = build_object("errors", build_str(kind->errors), "onset",
                                   build_object("slowdown", build_int(kind->slowdown), NULL), NULL);
     cJSON *model = build_object("requests", build_int(REQUESTS_PER_SECOND), "load",
-                                build_int(t->spec && needs_load(t->spec) ? LOAD_PER_SECOND : 0),
+                                assumes_load(t) ? build_int(LOAD_ASSUMED_RPS) : NULL,
                                 "versions", build_object("v2", version, NULL), NULL);
     cJSON *all =
         build_object("title", build_str(kind->words), "model", model, "hooks",
@@ -404,6 +391,8 @@ static void summarize(struct trial *t)
     strbuf_adds(line, "promotes a healthy release");
     if (t->doubts[RELEASE_HEALTHY].metric)
         strbuf_adds(line, " if the metrics that were not judged pass");
+    else if (assumes_load(t))
+        strbuf_adds(line, " if something sends it requests");
     add_releases(line, t->test, END_ROLLED_BACK, "stops");
     add_releases(line, t->test, END_PROMOTED, "lets through");
     add_releases(line, t->test, END_NEVER, "never ends with");
@@ -476,10 +465,28 @@ static size_t count_judged(const struct trial *t)
     return count;
 }
 
+/* Whatever its metrics measure, they measure a version that nobody calls. */
+static void fail_load(struct trial *t)
+{
+    const struct hook_spec *hook = &t->spec->analysis.hooks[t->canary->load.hook];
+
+    strbuf_addf(&t->test->summary,
+                "the new version gets no requests, because load test %s misses it", hook->name);
+    strbuf_addf(&t->test->report,
+                "  %s:%u: send the load to %s-canary; 'coalmine check' says what is wrong\n",
+                t->canary->file, t->canary->object->line, t->spec->service_name);
+    t->test->outcome = CASE_FAILED;
+    t->test->mismatches++;
+}
+
 static void test_releases(struct trial *t)
 {
+    if (t->canary->load.reach == LOAD_MISSES) {
+        fail_load(t);
+        return;
+    }
     suite_note_readings(t->test, t->readings);
-    if (count_judged(t) > 0 && needs_load(t->spec) && !has_load_test(t->spec))
+    if (count_judged(t) > 0 && assumes_load(t))
         suite_note(t->test, "a load on the canary was assumed, although no webhook makes one");
     if (count_judged(t) > 0 && !test_healthy(t))
         return;

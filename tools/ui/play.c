@@ -12,7 +12,6 @@
 #include "tools/ui/answer.h"
 #include "tools/ui/outlook.h"
 #include "tools/ui/play_parts.h"
-#include "tools/scenario/load_test.h"
 
 #define ARENA_BYTES (64u << 20)
 #define NODES_MAX 50000 /* aliases make much of little */
@@ -98,40 +97,16 @@ int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
     return rc;
 }
 
-/* Without a load test, a release that no user meets before its promotion would find no values. */
-static void read_load(struct playing *p)
-{
-    const struct spec *spec = &p->canary.spec;
-
-    for (uint32_t i = 0; i < spec->analysis.hook_count; i++) {
-        const struct hook_spec *hook = &spec->analysis.hooks[i];
-        struct load_test load = load_test_of(spec, hook);
-
-        if (load.kind == LOAD_NONE || hook->type != HOOK_ROLLOUT)
-            continue;
-        p->model.load_rps += load.kind == LOAD_UNKNOWN  ? PLAY_LOAD
-                             : load.kind == LOAD_CANARY ? load.rps
-                                                        : 0;
-        p->model.routed_load_rps += load.kind == LOAD_ROUTED ? load.rps : 0;
-        if (load.kind == LOAD_UNKNOWN)
-            whatif_note(&p->notes, p->arena,
-                        arena_printf(p->arena, "the true load of webhook %s", hook->name),
-                        arena_printf(p->arena,
-                                     "its command sets no rate; %.0f requests a second are assumed",
-                                     PLAY_LOAD));
-    }
-}
-
 /* As `coalmine sweep` reads its files. */
 static void read_model(struct playing *p, const struct manifests *all, const struct document *doc)
 {
-    const struct whatif_files files = {p->arena, all, &p->metrics, &p->model, &p->notes, NULL};
+    const struct whatif_files files = {p->arena, all, &p->metrics, &p->model, &p->notes, NULL, true};
     const struct whatif_source source = {.doc = doc, .canary = p->canary};
 
     p->files = *all;
     p->model = whatif_model_default();
     whatif_files_metrics(&files, &source);
-    read_load(p);
+    (void)whatif_files_load(&files, &source);
     whatif_files_pods(&files, &p->canary.spec);
     whatif_files_cookie(&files, &p->canary);
     if (p->canary.spec.group)

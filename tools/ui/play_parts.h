@@ -10,7 +10,6 @@
 #define PLAY_BAD_ERRORS 0.05    /* of a release that must not pass */
 #define PLAY_GOOD_P99_MS 250.0
 #define PLAY_MEDIAN_SHARE 0.4 /* of the 99th percentile */
-#define PLAY_LOAD 10.0        /* requests per second of a load test that sets no rate */
 
 struct playing {
     struct arena *arena;

@@ -398,12 +398,13 @@ static int add_canary(struct whatif_setup *s, const struct args *args, const str
 
 /* Returns false if the rate of a load test is not known. */
 static bool read_traffic(const struct whatif_files *files, const struct args *args,
-                         const struct canary *canary)
+                         const struct whatif_source *source)
 {
+    const struct canary *canary = &source->canary;
     bool known;
 
     whatif_files_pods(files, &canary->spec);
-    known = args_has(args, "load-rps") || whatif_files_load(files, &canary->spec);
+    known = args_has(args, "load-rps") || whatif_files_load(files, source);
     if (!args_has(args, "sticky"))
         whatif_files_cookie(files, canary);
     return known;
@@ -417,7 +418,7 @@ static void read_other_traffic(struct whatif_files files, const struct args *arg
 
     files.model = &model;
     files.whose = arena_printf(files.arena, " of %s", other->canary.spec.name);
-    known = read_traffic(&files, args, &other->canary);
+    known = read_traffic(&files, args, other);
     other->traffic = (struct whatif_traffic){model.load_rps, model.routed_load_rps, model.load_ms,
                                              model.sticky, !known};
 }
@@ -427,7 +428,7 @@ static int read_files(struct whatif_setup *s, const struct args *args, const str
 {
     const struct whatif_model of_options = s->plan.model;
     const struct whatif_files files = {s->arena,       all, &s->metrics, &s->plan.model,
-                                       &s->plan.notes, NULL};
+                                       &s->plan.notes, NULL, false};
 
     s->metrics.errors_are_4xx = strcmp(args_get(args, "error-status", "5xx"), "4xx") == 0;
     if (s->metrics.errors_are_4xx)
@@ -435,7 +436,7 @@ static int read_files(struct whatif_setup *s, const struct args *args, const str
     whatif_files_metrics(&files, &s->source);
     if (!args_has(args, "history") && !args_has(args, "prometheus"))
         whatif_files_latency(&files);
-    s->load_unknown = !read_traffic(&files, args, &s->source.canary);
+    s->load_unknown = !read_traffic(&files, args, &s->source);
     for (size_t i = 0; i < s->source.other_count; i++)
         read_other_traffic(files, args, of_options, &s->source.others[i]);
     if (s->plan.model.trace && args_has(args, "rps") &&
@@ -455,15 +456,16 @@ static int read_canary(struct whatif_setup *s, const struct args *args, const ch
                                      .deviations = deviations};
     const struct manifests_want want = {.provider = options.mesh_provider,
                                         .name = args_get(args, "name", NULL),
-                                        .ns = args_get(args, "namespace", NULL)};
+                                        .ns = args_get(args, "namespace", NULL),
+                                        .keeps_policies = true};
     int rc;
 
     if (!doc) {
         manifests_read(&s->manifests, args, words, count, &want);
-        if (s->manifests.code != 0)
-            return s->manifests.code;
         options.mesh_provider = s->manifests.provider;
         doc = manifests_canary(&s->manifests, want.name, 0);
+        if (!doc && s->manifests.code != 0)
+            return s->manifests.code;
     }
     if (!doc) {
         fprintf(stderr, "coalmine %s: no Canary%s%s (flagger.app/v1beta1) in the files\n",
@@ -535,6 +537,8 @@ int whatif_setup_run(const struct args *args, const struct whatif_usual *usual,
 
     if (rc == 0)
         rc = play(&s, args);
+    if (rc <= EXIT_NO && s.manifests.code != 0)
+        rc = s.manifests.code;
     whatif_setup_release(&s);
     return rc;
 }
@@ -575,17 +579,9 @@ static void tell_unknown(const struct whatif_setup *s, const struct analysis_spe
     }
 }
 
-/* Do users bring the canary no requests, although metrics judge it? */
-static bool needs_load(const struct spec *spec, bool has_steps)
-{
-    return !has_steps && spec->analysis.match_count == 0 && !spec->analysis.mirror &&
-           spec->analysis.metric_count > 0;
-}
-
 bool whatif_is_silent(const struct whatif_setup *s)
 {
-    const struct spec *spec = &s->source.canary.spec;
-    bool has_steps = spec_strategy(spec) == STRATEGY_CANARY;
+    struct spec spec = s->source.canary.spec;
 
     /* What --set puts in its place counts. */
     for (size_t i = 0; i < s->grid.axis_count; i++) {
@@ -594,18 +590,16 @@ bool whatif_is_silent(const struct whatif_setup *s)
         if (a->count == 0 || cJSON_IsNull(a->values[0]))
             continue;
         if (strcmp(a->path, "analysis.iterations") == 0)
-            has_steps = false;
+            spec.analysis.iterations = 1;
         else if (strncmp(a->path, "analysis.stepWeight", strlen("analysis.stepWeight")) == 0)
-            has_steps = true;
+            spec.analysis.iterations = 0;
     }
-    return needs_load(spec, has_steps) && s->plan.model.load_rps <= 0;
+    return load_is_needed(&spec) && s->plan.model.load_rps <= 0;
 }
 
 static bool is_other_silent(const struct whatif_source *other)
 {
-    const struct spec *spec = &other->canary.spec;
-
-    return needs_load(spec, spec_strategy(spec) == STRATEGY_CANARY) && other->traffic.load_rps <= 0;
+    return load_is_needed(&other->canary.spec) && other->traffic.load_rps <= 0;
 }
 
 void whatif_tell_metrics(const struct whatif_setup *s, const struct args *args)

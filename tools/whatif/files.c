@@ -4,7 +4,6 @@
 
 #include "adapters/router/features.h"
 #include "tools/check/blind.h"
-#include "tools/scenario/load_test.h"
 #include "engine/pod_split.h"
 
 #define USUAL_SCRAPE_MS 15000
@@ -231,35 +230,35 @@ void whatif_files_latency(const struct whatif_files *f)
                 NULL);
 }
 
-static bool goes_astray(const struct whatif_files *f, const struct spec *spec,
-                        const struct hook_spec *hook)
+static void note_unknown_load(const struct whatif_files *f, const char *name)
 {
-    for (const struct whatif_flaw *flaw = f->metrics->flaws; flaw; flaw = flaw->next)
-        if (flaw->hook && strcmp(flaw->hook, hook->name) == 0 &&
-            strcmp(flaw->canary, spec->name) == 0 && strcmp(flaw->ns, spec->ns) == 0)
-            return true;
-    return false;
+    const char *cure = "give --load-rps";
+
+    if (f->assumes_load) {
+        f->model->load_rps += LOAD_ASSUMED_RPS;
+        cure = arena_printf(f->arena, "%d requests a second are assumed", LOAD_ASSUMED_RPS);
+    }
+    whatif_note(f->notes, f->arena, name,
+                arena_printf(f->arena, "its command sets no rate; %s", cure));
 }
 
-bool whatif_files_load(const struct whatif_files *f, const struct spec *spec)
+bool whatif_files_load(const struct whatif_files *f, const struct whatif_source *s)
 {
+    const struct spec *spec = &s->canary.spec;
+    const struct callee to = whatif_callee(s);
+    const struct load all = load_of(to);
     struct whatif_model *m = f->model;
-    bool known = true;
 
     for (uint32_t i = 0; i < spec->analysis.hook_count; i++) {
         const struct hook_spec *hook = &spec->analysis.hooks[i];
-        struct load_test load = load_test_of(spec, hook);
+        struct load_test load = load_test_of(to, hook);
         const char *name = arena_printf(f->arena, "the load test of webhook %s%s", hook->name,
                                         f->whose ? f->whose : "");
 
-        if (goes_astray(f, spec, hook))
-            continue;
         if (load.kind == LOAD_ELSEWHERE)
             whatif_note(f->notes, f->arena, name, "it calls another Service");
-        if (load.kind == LOAD_UNKNOWN && hook->type == HOOK_ROLLOUT) {
-            known = false;
-            whatif_note(f->notes, f->arena, name, "its command sets no rate; give --load-rps");
-        }
+        if (all.reach == LOAD_HAS_NO_RATE && all.hook == i)
+            note_unknown_load(f, name);
         if (load.kind != LOAD_CANARY && load.kind != LOAD_ROUTED)
             continue;
         *(load.kind == LOAD_CANARY ? &m->load_rps : &m->routed_load_rps) += load.rps;
@@ -270,7 +269,7 @@ bool whatif_files_load(const struct whatif_files *f, const struct spec *spec)
                          load.kind == LOAD_CANARY ? "to the canary" : "by the users' route"),
             NULL);
     }
-    return known;
+    return all.reach != LOAD_HAS_NO_RATE || f->assumes_load;
 }
 
 void whatif_files_cookie(const struct whatif_files *f, const struct canary *canary)

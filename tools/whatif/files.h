@@ -6,6 +6,7 @@
 #define COALMINE_COMPARE_WHATIF_FILES_H
 
 #include "tools/files/manifests.h"
+#include "tools/scenario/load_test.h"
 #include "tools/scenario/own_query.h"
 #include "tools/whatif/whatif.h"
 
@@ -17,7 +18,15 @@ struct whatif_files {
     struct whatif_model *model;
     struct whatif_note **notes;
     const char *whose; /* " of NAME" for another member of the group, or NULL */
+    bool assumes_load; /* of a load test without a rate, as a single release does */
 };
+
+static inline struct callee whatif_callee(const struct whatif_source *s)
+{
+    const bool has_ns = node_at(s->doc->root, "metadata", "namespace", NULL) != NULL;
+
+    return (struct callee){&s->canary, has_ns ? s->canary.spec.ns : NULL};
+}
 
 /* Of the Canary and the other members of its group. */
 void whatif_files_metrics(const struct whatif_files *f, const struct whatif_source *source);
@@ -29,7 +38,7 @@ void whatif_files_answers(const struct whatif_files *f, const struct metric_spec
 /* The usual latency of a MetricSeries, unless the model has one. Call it after the metrics. */
 void whatif_files_latency(const struct whatif_files *f);
 /* Returns false if there is a load test whose rate is not known. */
-bool whatif_files_load(const struct whatif_files *f, const struct spec *spec);
+bool whatif_files_load(const struct whatif_files *f, const struct whatif_source *s);
 void whatif_files_cookie(const struct whatif_files *f, const struct canary *canary);
 /* Only notes: the shares of weight by pods come with the spec. */
 void whatif_files_pods(const struct whatif_files *f, const struct spec *spec);

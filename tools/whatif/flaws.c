@@ -8,7 +8,6 @@
 #include "engine/num.h"
 #include "tools/files/policy_findings.h"
 #include "tools/whatif/files.h"
-#include "tools/scenario/load_test.h"
 
 static const struct effect {
     enum rule_id rule;
@@ -80,15 +79,17 @@ static void blame_metrics(const struct whatif_files *f, const struct spec *spec,
     }
 }
 
-static void blame_load_tests(const struct whatif_files *f, const struct spec *spec,
+static void blame_load_tests(const struct whatif_files *f, const struct whatif_source *s,
                              const struct finding *found)
 {
+    const struct spec *spec = &s->canary.spec;
+
     for (uint32_t i = 0; i < spec->analysis.hook_count; i++) {
         const struct hook_spec *hook = &spec->analysis.hooks[i];
         struct whatif_flaw flaw = {spec->name, spec->ns, .hook = hook->name};
 
         if (!finding_is_about_item(f->arena, found, "webhooks", i) ||
-            load_test_of(spec, hook).kind == LOAD_NONE)
+            load_test_of(whatif_callee(s), hook).kind == LOAD_NONE)
             continue;
         flaw.brief = arena_printf(f->arena, "load test %s misses the canary (%s)", hook->name,
                                   check_rules[found->rule].id);
@@ -121,8 +122,8 @@ void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source
     for (size_t i = 0; i < all->count; i++) {
         const struct finding *found = &all->items[i];
 
-        if (found->rule == CM518 || found->rule == CM519)
-            blame_load_tests(f, &s->canary.spec, found);
+        if (found->rule == CM518 || found->rule == CM519 || found->rule == CM521)
+            blame_load_tests(f, s, found);
         for (size_t k = 0; k < sizeof effects / sizeof *effects; k++)
             if (effects[k].rule == found->rule)
                 blame_metrics(f, &s->canary.spec, found, &effects[k]);

@@ -1,10 +1,10 @@
-/* Whom the hooks talk to, and what that one can answer: CM514 to CM519. */
+/* Whom the hooks talk to, and what that one can answer: CM514 to CM519, and CM521. */
 #include <string.h>
 
-#include "adapters/base/chars.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/builtin.h"
+#include "tools/scenario/load_test.h"
 
 struct call {
     const struct node *url, *name, *cmd, *script; /* cmd: of the load tester, script: of k6 */
@@ -183,172 +183,60 @@ static void rollback(struct check *c, const struct canary_view *v, const struct 
 
 /* ---- the Services that requests are sent to ---- */
 
-static bool name_character(char ch)
+static struct callee callee_of(const struct canary_view *v)
 {
-    return (ch >= 'a' && ch <= 'z') || (ch >= '0' && ch <= '9') || ch == '-';
-}
-
-/* A Service as a command names it: podinfo-canary.test, also with .svc behind it. */
-struct host {
-    const char *name, *ns; /* ns: "" when the command has none */
-    size_t name_len, ns_len;
-};
-
-static bool is_world(const struct host *h)
-{
-    static const char *const ends[] = {"com", "org", "net", "io", NULL};
-
-    for (size_t i = 0; ends[i]; i++)
-        if (strlen(ends[i]) == h->ns_len && memcmp(h->ns, ends[i], h->ns_len) == 0)
-            return true;
-    return false;
-}
-
-/*
- * Where an address begins: behind ://, or, as gRPC tools have it, a word that is followed by a
- * port, podinfo-canary.test:9898.
- */
-static const char *next_address(const char *at)
-{
-    while ((at = strpbrk(at, ": =\t\n\"'")) != NULL) {
-        const char *end = at;
-
-        if (strncmp(at, "://", 3) == 0)
-            return at + 3;
-        for (end++; name_character(*end) || *end == '.';)
-            end++;
-        if (*at != ':' && end > at + 1 && end[0] == ':' && end[1] >= '0' && end[1] <= '9')
-            return at + 1;
-        at++;
-    }
-    return NULL;
-}
-
-/* The next host of the cluster in a command, from `at` on; returns where to go on, or NULL. */
-static const char *next_host(const char *at, struct host *ret)
-{
-    while ((at = next_address(at)) != NULL) {
-        const char *end;
-
-        ret->name = at;
-        while (name_character(*at))
-            at++;
-        ret->name_len = (size_t)(at - ret->name);
-        ret->ns = *at == '.' ? ++at : at;
-        while (name_character(*at))
-            at++;
-        ret->ns_len = (size_t)(at - ret->ns);
-        end = strncmp(at, ".svc", 4) == 0 ? at + 4 : at;
-        if (ret->name_len > 0 && !is_world(ret) &&
-            (end == at ? *end == 0 || strchr(":/?\"' \t\n", *end) : !name_character(*end)))
-            return at; /* further labels make it a host of the world outside */
-    }
-    return NULL;
-}
-
-/* Is the host the Service `apex` + `suffix` of this Canary? */
-static bool is_own(const struct canary_view *v, const struct host *h, const char *suffix)
-{
-    size_t apex = strlen(v->apex), tail = strlen(suffix);
-    bool ns_known = v->ns_given && h->ns_len > 0;
-
-    return h->name_len == apex + tail && memcmp(h->name, v->apex, apex) == 0 &&
-           memcmp(h->name + apex, suffix, tail) == 0 &&
-           (!ns_known || (h->ns_len == strlen(v->ns) && memcmp(h->ns, v->ns, h->ns_len) == 0));
-}
-
-/* The port that is asked of a host which ends at `at`; 0 = nobody can say. */
-static int64_t port_asked(const char *text, const struct host *h, const char *at)
-{
-    size_t before = (size_t)(h->name - text);
-    int64_t port = 0;
-
-    while (name_character(*at) || *at == '.')
-        at++;
-    if (*at == ':') {
-        for (at++; *at >= '0' && *at <= '9' && port < 100000; at++)
-            port = port * 10 + (*at - '0');
-        return port;
-    }
-    return before >= 7 && memcmp(h->name - 7, "http://", 7) == 0    ? 80
-           : before >= 8 && memcmp(h->name - 8, "https://", 8) == 0 ? 443
-                                                                    : 0;
-}
-
-/* The Services have the port of the Canary, and with portDiscovery those of the pods. */
-static bool other_port(struct check *c, const struct canary_view *v, const struct call *call,
-                       const struct node *text, const char *path, const struct host *h,
-                       const char *at)
-{
-    const int64_t port = check_int(node_get(v->service, "port"), 0),
-                  asked = port_asked(node_text(text), h, at);
-
-    if (port == 0 || asked == 0 || asked == port ||
-        check_bool(node_get(v->service, "portDiscovery")))
-        return false;
-    check_find(c, CM518, text, check_text(c, ".spec.analysis.webhooks[%zu]%s", call->index, path),
-               check_text(c, "write %.*s:%d", (int)(at - h->name), h->name, (int)port),
-               "the Services of this Canary have port %d, and not %d: nobody answers", (int)port,
-               (int)asked);
-    return true;
-}
-
-/*
- * A tester looks a name without a namespace up in its own, where the Canary has no Service. That of
- * an address is looked up by the operator, wherever it runs.
- */
-static bool no_namespace(struct check *c, const struct canary_view *v, const struct call *call,
-                         const struct node *text, const char *path, const struct host *h)
-{
-    struct host tester;
-
-    if (h->ns_len > 0 || text == call->url || !v->ns_given ||
-        next_host(node_text(call->url), &tester) == NULL || tester.ns_len == 0 ||
-        (tester.ns_len == strlen(v->ns) && memcmp(tester.ns, v->ns, tester.ns_len) == 0))
-        return false;
-    check_find(c, CM519, text, check_text(c, ".spec.analysis.webhooks[%zu]%s", call->index, path),
-               check_text(c, "write %.*s.%.60s", (int)h->name_len, h->name, v->ns),
-               "'%.*s' is looked up in namespace %.*s, where the tester runs: there is no such "
-               "Service",
-               (int)h->name_len, h->name, (int)tester.ns_len, tester.ns);
-    return true;
+    return (struct callee){&v->said, v->ns_given ? v->ns : NULL};
 }
 
 static void other_service(struct check *c, const struct canary_view *v, const struct call *call,
-                          const struct node *text, const char *path)
+                          const struct node *text, const char *field)
 {
-    const char *at = node_text(text);
-    struct host h;
+    const struct wrong_call w = wrong_call_in(callee_of(v), node_text(text),
+                                              text == call->url ? "" : node_text(call->url));
+    const struct host *h = &w.host;
+    const int port = (int)v->said.objects.service.port;
+    const char *path;
 
-    if (*v->apex == 0 || target_traits(v->workload)->is_service)
+    if (w.kind == CALL_IS_RIGHT)
         return;
-    while ((at = next_host(at, &h)) != NULL) {
-        const char *suffix = part_ends_with(h.name, h.name_len, "-canary")    ? "-canary"
-                             : part_ends_with(h.name, h.name_len, "-primary") ? "-primary"
-                                                                              : NULL;
-
-        if (v->said.spec.in_place && is_own(v, &h, "-primary")) {
-            check_find(c, CM518, text,
-                       check_text(c, ".spec.analysis.webhooks[%zu]%s", call->index, path),
-                       check_text(c, "call %.60s-canary for the new version, or %.60s for both",
-                                  v->apex, v->apex),
-                       "a release in place has no Service %.60s-primary", v->apex);
-            return;
-        }
-        if (is_own(v, &h, suffix ? suffix : "") && no_namespace(c, v, call, text, path, &h))
-            return;
-        if (suffix && is_own(v, &h, suffix) && other_port(c, v, call, text, path, &h, at))
-            return;
-        if (suffix == NULL || is_own(v, &h, suffix))
-            continue;
-        check_find(c, CM518, text,
-                   check_text(c, ".spec.analysis.webhooks[%zu]%s", call->index, path),
-                   check_text(c, "the Service of this Canary is %.60s%s%s%.60s", v->apex, suffix,
+    path = check_text(c, ".spec.analysis.webhooks[%zu]%s", call->index, field);
+    if (w.kind == CALL_NO_PRIMARY)
+        check_find(c, CM518, text, path,
+                   check_text(c, "call %.60s-canary for the new version, or %.60s for both",
+                              v->apex, v->apex),
+                   "a release in place has no Service %.60s-primary", v->apex);
+    else if (w.kind == CALL_NO_NAMESPACE)
+        check_find(c, CM519, text, path,
+                   check_text(c, "write %.*s.%.60s", (int)h->name_len, h->name, v->ns),
+                   "'%.*s' is looked up in namespace %.*s, where the tester runs: there is no such "
+                   "Service",
+                   (int)h->name_len, h->name, (int)w.tester.ns_len, w.tester.ns);
+    else if (w.kind == CALL_OTHER_PORT)
+        check_find(c, CM518, text, path,
+                   check_text(c, "write %.*s:%d", host_length(h), h->name, port),
+                   "the Services of this Canary have port %d, and not %d: nobody answers", port,
+                   (int)w.port);
+    else
+        check_find(c, CM518, text, path,
+                   check_text(c, "the Service of this Canary is %.60s%s%s%.60s", v->apex, w.suffix,
                               v->ns_given ? "." : "", v->ns_given ? v->ns : ""),
                    "'%.*s' is not a Service of this Canary: another version is tested, or none",
-                   (int)(h.name_len + (h.ns_len ? 1 + h.ns_len : 0)), h.name);
+                   host_length(h), h->name);
+}
+
+static void missing_load(struct check *c, const struct canary_view *v, const struct call *call)
+{
+    const struct load load = load_of(callee_of(v));
+
+    if (load.reach != LOAD_MISSES || load.hook != call->index ||
+        load_test_of(callee_of(v), &v->said.spec.analysis.hooks[load.hook]).kind == LOAD_ASTRAY)
         return;
-    }
+    check_find(c, CM521, call->cmd ? call->cmd : call->script,
+               check_text(c, ".spec.analysis.webhooks[%zu].metadata.%s", call->index,
+                          call->cmd ? "cmd" : "script"),
+               check_text(c, "send the load to %.60s-canary", v->apex),
+               "in blue/green, users and this load reach only the old version: the metrics of the "
+               "new one have no value, and every release is rolled back");
 }
 
 /* Ingresses whose own counters the built-in metrics read: requests that do not pass them do not
@@ -377,31 +265,16 @@ static bool any_builtin_metric(const struct canary_view *v)
     return false;
 }
 
-static bool makes_load(const char *cmd)
-{
-    static const char *const tools[] = {"hey ",        "wrk ",    "ab -",   "k6 ",
-                                        "fortio ",     "vegeta ", "siege ", "oha ",
-                                        "bombardier ", "ghz ",    NULL};
-
-    for (size_t i = 0; tools[i]; i++) {
-        const char *at = strstr(cmd, tools[i]);
-
-        if (at && (at == cmd || !name_character(at[-1])))
-            return true;
-    }
-    return false;
-}
-
 static void past_the_ingress(struct check *c, const struct canary_view *v, const struct call *call)
 {
     const char *at = node_text(call->cmd);
     struct host h;
 
-    if (strcmp(call->type, "rollout") != 0 || !makes_load(at) || !ingress_counts(v) ||
+    if (strcmp(call->type, "rollout") != 0 || !load_is_made_by(at) || !ingress_counts(v) ||
         !any_builtin_metric(v) || *v->apex == 0)
         return;
-    while ((at = next_host(at, &h)) != NULL) {
-        if (!is_own(v, &h, "-canary") && !is_own(v, &h, ""))
+    while ((at = host_next(at, &h)) != NULL) {
+        if (!host_is_own(callee_of(v), &h, "-canary") && !host_is_own(callee_of(v), &h, ""))
             continue;
         check_find(c, CM517, call->cmd, CALL_PATH(".metadata.cmd"),
                    "send the load to the ingress, with the host name of the service",
@@ -432,5 +305,6 @@ void rules_calls(struct check *c, const struct canary_view *v)
         other_service(c, v, call, call->cmd, ".metadata.cmd");
         other_service(c, v, call, call->script, ".metadata.script");
         past_the_ingress(c, v, call);
+        missing_load(c, v, call);
     }
 }

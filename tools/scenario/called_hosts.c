@@ -1,0 +1,129 @@
+#include "tools/scenario/called_hosts.h"
+
+#include <string.h>
+
+#include "adapters/base/chars.h"
+#include "adapters/manifest/targets.h"
+
+static bool name_character(char ch)
+{
+    return (ch >= 'a' && ch <= 'z') || (ch >= '0' && ch <= '9') || ch == '-';
+}
+
+static bool is_world(const struct host *h)
+{
+    static const char *const ends[] = {"com", "org", "net", "io", NULL};
+
+    for (size_t i = 0; ends[i]; i++)
+        if (strlen(ends[i]) == h->ns_len && memcmp(h->ns, ends[i], h->ns_len) == 0)
+            return true;
+    return false;
+}
+
+/*
+ * Where an address begins: behind ://, or, as gRPC tools have it, a word that is followed by a
+ * port, podinfo-canary.test:9898.
+ */
+static const char *next_address(const char *at)
+{
+    while ((at = strpbrk(at, ": =\t\n\"'")) != NULL) {
+        const char *end = at;
+
+        if (strncmp(at, "://", 3) == 0)
+            return at + 3;
+        for (end++; name_character(*end) || *end == '.';)
+            end++;
+        if (*at != ':' && end > at + 1 && end[0] == ':' && end[1] >= '0' && end[1] <= '9')
+            return at + 1;
+        at++;
+    }
+    return NULL;
+}
+
+const char *host_next(const char *at, struct host *ret)
+{
+    while ((at = next_address(at)) != NULL) {
+        const char *end;
+
+        ret->name = at;
+        while (name_character(*at))
+            at++;
+        ret->name_len = (size_t)(at - ret->name);
+        ret->ns = *at == '.' ? ++at : at;
+        while (name_character(*at))
+            at++;
+        ret->ns_len = (size_t)(at - ret->ns);
+        end = strncmp(at, ".svc", 4) == 0 ? at + 4 : at;
+        if (ret->name_len > 0 && !is_world(ret) &&
+            (end == at ? *end == 0 || strchr(":/?\"' \t\n", *end) : !name_character(*end)))
+            return at; /* further labels make it a host of the world outside */
+    }
+    return NULL;
+}
+
+static bool is_in(const struct host *h, const char *ns)
+{
+    return h->ns_len == strlen(ns) && memcmp(h->ns, ns, h->ns_len) == 0;
+}
+
+bool host_is_own(struct callee to, const struct host *h, const char *suffix)
+{
+    const char *apex = to.canary->objects.apex;
+    const size_t len = strlen(apex), tail = strlen(suffix);
+
+    return h->name_len == len + tail && memcmp(h->name, apex, len) == 0 &&
+           memcmp(h->name + len, suffix, tail) == 0 &&
+           (!to.ns || h->ns_len == 0 || is_in(h, to.ns));
+}
+
+/* The port that is asked of a host which ends at `at`; 0 = nobody can say. */
+static int64_t port_asked(const char *text, const struct host *h, const char *at)
+{
+    const size_t before = (size_t)(h->name - text);
+    int64_t port = 0;
+
+    while (name_character(*at) || *at == '.')
+        at++;
+    if (*at == ':') {
+        for (at++; *at >= '0' && *at <= '9' && port < 100000; at++)
+            port = port * 10 + (*at - '0');
+        return port;
+    }
+    if (part_ends_with(text, before, "http://"))
+        return 80;
+    return part_ends_with(text, before, "https://") ? 443 : 0;
+}
+
+static const char *suffix_of(const struct host *h)
+{
+    if (part_ends_with(h->name, h->name_len, "-canary"))
+        return "-canary";
+    return part_ends_with(h->name, h->name_len, "-primary") ? "-primary" : "";
+}
+
+struct wrong_call wrong_call_in(struct callee to, const char *text, const char *tester_url)
+{
+    const struct object_spec *o = &to.canary->objects;
+    struct wrong_call w = {.kind = CALL_IS_RIGHT};
+    const bool tester_is_elsewhere =
+        to.ns && host_next(tester_url, &w.tester) && w.tester.ns_len > 0 && !is_in(&w.tester, to.ns);
+    /* The Services have the port of the Canary, and with portDiscovery those of the pods. */
+    const bool has_one_port = o->service.port != 0 && !o->service.port_discovery;
+    const char *at = text;
+
+    if (*o->apex == 0 || target_traits(to.canary->spec.target_kind)->is_service)
+        return w;
+    while (w.kind == CALL_IS_RIGHT && (at = host_next(at, &w.host)) != NULL) {
+        w.suffix = suffix_of(&w.host);
+        w.port = port_asked(text, &w.host, at);
+        if (!host_is_own(to, &w.host, w.suffix))
+            w.kind = *w.suffix ? CALL_OTHER_CANARY : CALL_IS_RIGHT;
+        else if (to.canary->spec.in_place && strcmp(w.suffix, "-primary") == 0)
+            w.kind = CALL_NO_PRIMARY;
+        else if (w.host.ns_len == 0 && tester_is_elsewhere)
+            w.kind = CALL_NO_NAMESPACE;
+        else if (*w.suffix && has_one_port && w.port != 0 && w.port != o->service.port)
+            w.kind = CALL_OTHER_PORT;
+    }
+    return w;
+}

@@ -1,0 +1,44 @@
+/* tools/scenario/called_hosts.h — which Services the address or the command of a webhook calls. */
+#ifndef COALMINE_SCENARIO_CALLED_HOSTS_H
+#define COALMINE_SCENARIO_CALLED_HOSTS_H
+
+#include "adapters/manifest/canary.h"
+
+/* The Canary whose Services are meant. */
+struct callee {
+    const struct canary *canary;
+    const char *ns; /* NULL = the files do not tell */
+};
+
+/* A Service as a command names it: podinfo-canary.test, also with .svc behind it. */
+struct host {
+    const char *name, *ns; /* ns: "" when the command has none */
+    size_t name_len, ns_len;
+};
+
+static inline int host_length(const struct host *h)
+{
+    return (int)(h->name_len + (h->ns_len > 0 ? 1 + h->ns_len : 0));
+}
+
+/* The next host of the cluster in a command, from `at` on; returns where to go on, or NULL. */
+const char *host_next(const char *at, struct host *ret);
+/* Is it the Service of this Canary that ends with `suffix`? That is "", "-canary" or "-primary". */
+bool host_is_own(struct callee to, const struct host *h, const char *suffix);
+
+struct wrong_call {
+    enum {
+        CALL_IS_RIGHT,
+        CALL_NO_PRIMARY,   /* a release in place has no such Service */
+        CALL_NO_NAMESPACE, /* `tester` looks the name up in its own */
+        CALL_OTHER_PORT,   /* it asks for `port` */
+        CALL_OTHER_CANARY, /* the host ends with `suffix`, and is not of this Canary */
+    } kind;
+    struct host host, tester;
+    const char *suffix;
+    int64_t port;
+};
+/* The first call in `text` that cannot arrive. `tester_url` is who runs it; "" = the operator. */
+struct wrong_call wrong_call_in(struct callee to, const char *text, const char *tester_url);
+
+#endif
