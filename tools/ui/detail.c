@@ -259,6 +259,32 @@ static cJSON *build_stay(const struct outlook *o)
                         "of", build_int(checks), NULL);
 }
 
+/* The number of the present step, and the steps that remain; NULL = it takes no steps now. */
+static cJSON *build_progress(const struct outlook *o)
+{
+    const struct spec *spec = &o->canary.spec;
+    struct status at = {.phase = PHASE_PROGRESSING};
+    int32_t taken = 0, count = 0;
+    cJSON *remaining;
+
+    if (!pace_has_weights(spec) || spec->skip_analysis || !phase_moves(o->status.phase) ||
+        o->status.phase == PHASE_PROMOTING || o->status.phase == PHASE_FINALISING)
+        return NULL;
+    remaining = build_list(NULL);
+    while (count < WEIGHT_TOTAL && (at.canary_weight = pace_next_weight(spec, at.canary_weight))) {
+        count++;
+        if (at.canary_weight <= o->status.canary_weight)
+            taken++;
+        else
+            build_append(remaining,
+                         build_object("weight", build_int(spec_share(spec, at.canary_weight)),
+                                      "manual", build_bool(pace_is_at_manual_step(spec, &at)),
+                                      NULL));
+    }
+    return build_object("step", build_int(taken), "of", build_int(count), "remaining", remaining,
+                        NULL);
+}
+
 cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct access_memory *rights)
 {
     const struct spec *spec = &o->canary.spec;
@@ -287,6 +313,7 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
                   build_object("done", build_int(o->status.iterations), "of",
                                build_int(spec->analysis.iterations), NULL));
     build_set(row, "stay", build_stay(o));
+    build_set(row, "progress", build_progress(o));
     build_set(row, "why", build_text_or_null(o->failure));
     build_set(row, "checks", build_checks(&tell));
     build_set(row, "course", build_course(o));

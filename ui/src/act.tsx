@@ -1,5 +1,4 @@
 // What a person may do with a rollout. Each button says its effect before it is pressed, and a reason is asked for and kept.
-import { Fragment } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { address, replaceAddress, useAddress } from "./address";
 import { post, rolloutPath, type Action, type Rollout } from "./api";
@@ -18,6 +17,9 @@ const verbs: Record<string, string> = {
 };
 const REASON_BYTES_MAX = 900; // as the server has it
 const nameOf = (a: Action) => [verbs[a.action] ?? a.action, a.gate].filter(Boolean).join(" ");
+
+/** Each command keeps its place, also while it does not apply. Promote is far from Approve, in case the page shifts. */
+const places = [["approve"], ["pause", "resume"], ["abort"], ["retry"], ["promote"]];
 
 /** The way to other thresholds: it changes nothing, so everybody has it. */
 const WhatIf = ({ rollout }: { rollout: Rollout }) => (
@@ -41,13 +43,13 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
   const [said, say] = useState("");
   const [refused, refuse] = useState("");
   const [busy, setBusy] = useState(false);
-  // What lets go on whoever waits comes first; of a release that fails, its end.
+  // The button that lets a waiting release go on, or ends a failing one, is highlighted.
   const helps = (a: Action) =>
     a.action === "resume" ||
     a.action === "approve" ||
     (a.action === "open" && a.gate === (rollout.holder?.name ?? "")) ||
     (a.action === "abort" && rollout.trouble > 0);
-  const possible = rollout.actions.filter((a) => a.allowed).sort((a, b) => Number(helps(b)) - Number(helps(a)));
+  const possible = rollout.actions.filter((a) => a.allowed);
 
   const ask = (action: Action) => {
     // The release that was looked at: if it is another by the time of the click, the server refuses.
@@ -99,6 +101,26 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
     done();
   };
 
+  const button = (action: Action) => (
+    <button key={nameOf(action)} class={`${action.action}${helps(action) ? " helps" : ""}`} onClick={() => ask(action)}>
+      <b>{nameOf(action)}</b>
+      <small>
+        {action.state && `it is ${action.state}; this `}
+        {told(action.effect)}
+      </small>
+    </button>
+  );
+  const place = (names: string[]) => {
+    const action = possible.find((a) => names.includes(a.action));
+    if (action) return button(action);
+    return (
+      <button key={`no ${names[0]}`} disabled>
+        <b>{verbs[names[0]]}</b>
+        <small>does not apply now</small>
+      </button>
+    );
+  };
+
   return (
     <section class="act" aria-label="What you can do">
       {possible.length === 0 && rollout.actions.length > 0 && (
@@ -106,19 +128,9 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
           {live.problem ? "Your permissions cannot be checked right now." : "You do not have permission to change it."}
         </p>
       )}
-      {possible.map((action) => (
-        <Fragment key={nameOf(action)}>
-          <button class={`${action.action}${helps(action) ? " helps" : ""}`} onClick={() => ask(action)}>
-            <b>{nameOf(action)}</b>
-            <small>
-              {action.state && `it is ${action.state}; this `}
-              {told(action.effect)}
-            </small>
-          </button>
-          {action.action === "retry" && <WhatIf rollout={rollout} />}
-        </Fragment>
-      ))}
-      {!possible.some(({ action }) => action === "retry") && <WhatIf rollout={rollout} />}
+      {possible.some(({ gate }) => gate === null) && places.map(place)}
+      <WhatIf rollout={rollout} />
+      {possible.filter(({ gate }) => gate !== null).map(button)}
       <p role="status" class="said" ref={status} tabIndex={-1}>
         {said}
       </p>
@@ -134,7 +146,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
               </p>
             )}
             <p>
-              {present ? sentence(present.effect) : `${nameOf(chosen)} no longer applies: the rollout is now ${rollout.phase}.`}
+              {present ? sentence(present.effect) : `${nameOf(chosen)} no longer applies: the release is now ${rollout.phase}.`}
             </p>
             {chosen.action === "open" && (
               <fieldset>
@@ -152,7 +164,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
               </fieldset>
             )}
             <label>
-              Reason, kept with the rollout
+              Reason, kept with the release
               <textarea
                 name="reason"
                 required

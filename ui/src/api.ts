@@ -170,6 +170,8 @@ export interface Rollout extends Row {
   intervalMs: number | null;
   /** Of a blue/green or an A/B test. */
   iterations?: { done: number; of: number };
+  /** Of a release by weights; `step` is 0 before the first one. */
+  progress?: { step: number; of: number; remaining: { weight: number; manual: boolean }[] };
   stay?: { watch: boolean; done: number; of: number };
   /** The other members of its group that the user may see. */
   members?: (Row & { goesBack: boolean })[];

@@ -116,6 +116,18 @@ function Traffic({ p, x, width, top }: { p: Props; x: (at: number) => number; wi
   );
 }
 
+const LABEL_WIDTH = 48;
+
+/** The points that get their value written: the newest, and going back from it each other value that has room. */
+function labelled<P extends { at: number; value: number }>(points: P[], x: (at: number) => number) {
+  const named: P[] = [];
+  for (const p of points.toReversed()) {
+    const later = named.at(-1);
+    if (!later || (x(later.at) - x(p.at) >= LABEL_WIDTH && number(later.value) !== number(p.value))) named.push(p);
+  }
+  return named;
+}
+
 function Metric({ s, x, width, top }: { s: Series; x: (at: number) => number; width: number; top: number }) {
   const old = s.old ?? [];
   const values = [...[...s.points, ...old].map((p) => p.value), s.min, s.max].filter((v): v is number => v != null);
@@ -130,6 +142,7 @@ function Metric({ s, x, width, top }: { s: Series; x: (at: number) => number; wi
   const drawn = s.points.filter((p): p is { at: number; value: number; good?: boolean } => p.value != null);
   const line = (points: { at: number; value: number }[]) =>
     points.map((p, i) => `${i ? "L" : "M"}${x(p.at)} ${y(p.value)}`).join("");
+  const tip = (value: number) => <title>{number(value) + unitOf(s.metric)}</title>;
   return (
     <g>
       <rect class="panel" x={LEFT} y={top} width={width - LEFT} height={height} />
@@ -150,16 +163,32 @@ function Metric({ s, x, width, top }: { s: Series; x: (at: number) => number; wi
       )}
       {old.length > 0 && <path class="values old" d={line(old)} />}
       {old.map((p) => (
-        <rect class="old" x={x(p.at) - 3} y={y(p.value) - 3} width={6} height={6} />
+        <rect class="old" x={x(p.at) - 3} y={y(p.value) - 3} width={6} height={6}>
+          {tip(p.value)}
+        </rect>
       ))}
       <path class="values" d={line(drawn)} />
       {drawn.map((p) =>
         p.good !== false ? (
-          <circle class={p.good ? "good" : "value"} cx={x(p.at)} cy={y(p.value)} r={3.5} />
+          <circle class={p.good ? "good" : "value"} cx={x(p.at)} cy={y(p.value)} r={3.5}>
+            {tip(p.value)}
+          </circle>
         ) : (
-          <path class="bad" d={`M${x(p.at)} ${y(p.value) - 5}l5 5-5 5-5-5z`} />
+          <path class="bad" d={`M${x(p.at)} ${y(p.value) - 5}l5 5-5 5-5-5z`}>
+            {tip(p.value)}
+          </path>
         ),
       )}
+      {labelled(drawn, x).map((p) => (
+        <text
+          class={p.good === false ? "point bad" : "point"}
+          x={Math.max(x(p.at), LEFT + LABEL_WIDTH)}
+          y={y(p.value) + (y(p.value) < top + height / 2 ? 17 : -9)}
+          text-anchor="end"
+        >
+          {number(p.value)}
+        </text>
+      ))}
     </g>
   );
 }

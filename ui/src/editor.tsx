@@ -54,6 +54,7 @@ export function Editor({ text, findings, change }: Props) {
           EditorView.cspNonce.of(document.querySelector<HTMLMetaElement>('meta[name="coalmine-nonce"]')!.content),
           lineNumbers(),
           lintGutter(),
+          EditorView.lineWrapping,
           history(),
           drawSelection(),
           highlightActiveLine(),

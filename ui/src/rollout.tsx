@@ -66,7 +66,7 @@ function useRollout(namespace: string, name: string) {
       },
       (error: Error) => {
         if (end.signal.aborted) return;
-        setProblem(error instanceof Refusal && error.status === 404 ? "There is no such rollout, or it is gone." : error.message);
+        setProblem(error instanceof Refusal && error.status === 404 ? "There is no such Canary, or it is gone." : error.message);
       },
     );
     return () => end.abort();
@@ -100,6 +100,18 @@ function NextStep({ r, step, now }: { r: Shown; step: Step; now: number }) {
   );
 }
 
+const NAMED_STEPS = 5;
+
+function Progress({ step, of, remaining }: NonNullable<One["progress"]>) {
+  const names = remaining.map(({ weight, manual }) => `${percent(weight)}${manual ? " (manual)" : ""}`);
+  if (names.length > NAMED_STEPS) names.splice(NAMED_STEPS - 2, names.length - NAMED_STEPS + 1, "…");
+  return (
+    <Fact name="Progress" note={`to come: ${[...names, "the promotion"].join(", ")}`}>
+      {step > 0 ? `step ${step} of ${of}` : `before step 1 of ${of}`}
+    </Fact>
+  );
+}
+
 function Facts({ r, now }: { r: Shown; now: number }) {
   const left = Math.max(0, r.threshold - r.failedChecks);
   const promotionAt = r.promotionAt && earliest({ ...r, promotionAt: r.promotionAt }, now);
@@ -110,6 +122,7 @@ function Facts({ r, now }: { r: Shown; now: number }) {
           <Share weight={r.weight} matched={r.matched} />
         </Fact>
       )}
+      {r.progress && r.progress.of > 0 && <Progress {...r.progress} />}
       {isUnderWay(r.phase) && hasRelease(r.phase) && !r.stay?.watch && (
         <Fact
           name="Failed checks"
@@ -119,7 +132,7 @@ function Facts({ r, now }: { r: Shown; now: number }) {
         </Fact>
       )}
       {isUnderWay(r.phase) && r.unreadChecks > 0 && (
-        <Fact name="Unread checks" note="its metrics cannot be read">
+        <Fact name="Checks without an answer" note="its metrics cannot be read">
           {r.unreadChecks} of {r.unreadThreshold}
         </Fact>
       )}
@@ -162,7 +175,7 @@ function Members({ r }: { r: One }) {
       <table class="plain cards">
         <thead>
           <tr>
-            <th scope="col">rollout</th>
+            <th scope="col">Canary</th>
             <th scope="col">phase</th>
             <th scope="col">new version gets</th>
             <th scope="col">what holds it</th>

@@ -55,6 +55,7 @@ test("watch a release fail, and read why", async () => {
     .getByText(/rolled back at \d+% of the traffic: request-success-rate was 96\.5%/)
     .first()
     .waitFor();
+  await page.locator(".chart text.point.bad").getByText("96.5").waitFor();
   const metric = page.getByRole("row", { name: /^request-success-rate/ });
   await eventually(async () => assert.match(await metric.innerText(), /96\.5\s%[^]*at least 99\s%[^]*beyond its bound/));
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
@@ -76,10 +77,16 @@ test("see the true share of a step by pods, and approve it", async () => {
     assert.equal(await canary.getByText(/, has users/).count(), 1);
     assert.equal(await canary.getByText(/, no users/).count(), 2);
   });
+  await page.getByText("step 1 of 2").waitFor();
+  await page.getByText(/^to come: 27\s% \(manual\), the promotion$/).waitFor();
+  const places = () =>
+    page.locator(".act > button").evaluateAll((all) => all.map((b) => `${b.querySelector("b").textContent} ${b.offsetLeft}`));
+  const before = await places();
   await page.getByRole("button", { name: "Approve" }).click();
   await page.getByRole("textbox", { name: /Reason/ }).fill("the dashboards look good");
   await page.getByRole("dialog").getByRole("button", { name: "Approve" }).click();
   await page.getByText("Approve asked for; the operator acts").waitFor();
+  assert.deepEqual(await places(), before, "no button takes the place of another");
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
