@@ -145,6 +145,7 @@ struct command_order {
     const char *who, *why;
     const char *release; /* the release that the person saw; NULL = the current one */
     int64_t now_ms;
+    const char *target; /* its revision, if the sender has read it; "" = it cannot be read */
 };
 /* Give the operator a command by an annotation of the Canary. 0, or -Exxx with reterr. */
 int operator_command(struct kube_client *kube, const char *ns, const char *name,

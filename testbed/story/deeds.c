@@ -515,7 +515,7 @@ static void give_command(void *arg)
     const char *name = stage_canary_name(s, c->event->canary);
     struct command_order order = {c->event->text, "ann", "a story",
                                   release_seen(s, name, c->event->seen),
-                                  clock->wall_ms(clock->self)};
+                                  clock->wall_ms(clock->self), NULL};
     struct kube_error error = {0};
 
     if (operator_command(kube, story_namespace_of(s->k, "flagger.app", "canaries", name), name,

@@ -69,6 +69,10 @@ static int run_main(int argc, const char *const *argv)
         fprintf(stderr, "coalmine: no %s '%s'", name[0] == '-' ? "option" : "verb", name);
         if (near)
             fprintf(stderr, "; did you mean %s?", near);
+        if (strcmp(name, "rollback") == 0 || strcmp(name, "undo") == 0)
+            fputs("\nabort stops a release before its promotion. After that, revert the deploy; "
+                  "coalmine promote then skips its checks",
+                  stderr);
         fputs("\ntry 'coalmine --help'\n", stderr);
         return EXIT_USAGE;
     }

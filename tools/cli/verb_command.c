@@ -12,43 +12,9 @@
 #include "tools/cli/verbs.h"
 #include "tools/client/command_all.h"
 #include "tools/client/command_answer.h"
+#include "tools/client/command_check.h"
 #include "tools/client/rollout_find.h"
 #include "adapters/operator/operator.h"
-#include "adapters/operator/stored.h"
-#include "tools/ui/actions.h"
-
-/*
- * Is there nothing that the command could do now? Then it is said. Somebody who may not read the
- * Canary asks all the same: the operator refuses in an Event.
- */
-static bool is_pointless(const struct args *args, const char *ns, const char *name,
-                         struct kube_client *kube)
-{
-    const struct clock *clock = clock_real();
-    struct outlook_options options = {.canary = {.deviations = PROFILE_DEFAULT},
-                                      .now_ms = clock->wall_ms(clock->self)};
-    cJSON *canary = NULL;
-    enum action action = ACTION_COUNT;
-    struct kube_error error;
-    struct outlook o = {0};
-    bool pointless = false;
-
-    if (action_find(args->verb->name, &action) &&
-        kube_get(kube, &RESOURCE_CANARY, ns, name, &canary, &error) == 0 &&
-        !json_at(canary, "metadata", "annotations", COMMAND_ANNOTATION, NULL) && /* one waits */
-        outlook_read(&o, &options, canary, NULL) == 0 && !o.invalid)
-        pointless = !action_fits(&o, action, 0);
-    if (pointless)
-        fprintf(stderr, "coalmine: %s/%s: %s %s: %s%s\n", ns, name,
-                o.canary.spec.suspend ? "cannot" : "there is nothing to", args->verb->name,
-                action_why_not(&o),
-                action == ACTION_APPROVE && phase_moves(o.status.phase) && !o.canary.spec.suspend
-                    ? ", and does not wait at a manual step"
-                    : "");
-    outlook_release(&o);
-    json_free(canary);
-    return pointless;
-}
 
 static struct command_order order_of(const struct args *args, struct arena *arena)
 {
@@ -67,7 +33,8 @@ static void print_json(const char *ns, const char *name, const char *command,
     cJSON *object = build_object("namespace", build_str(ns), "name", build_str(name), "asked",
                                  build_str(command), "answered", build_bool(a->answered), "refused",
                                  build_bool(a->refused), "phase", build_str(a->phase), "said",
-                                 build_str(a->said), NULL);
+                                 build_str(a->said), "taken", build_bool(a->taken), "images",
+                                 build_given(a->images), NULL);
     char *text = json_print(object);
 
     puts(text ? text : "");
@@ -75,57 +42,93 @@ static void print_json(const char *ns, const char *name, const char *command,
     json_free(object);
 }
 
+static const char *outcome_of(const struct command_answer *a)
+{
+    if (a->is_unreadable)
+        return "asked for, but the answer cannot be read";
+    if (a->is_replaced)
+        return "asked for";
+    if (a->refused)
+        return "was refused";
+    if (a->answered)
+        return *a->said ? "was carried out" : "was answered";
+    if (a->taken)
+        return "has begun, but is not carried out yet";
+    if (a->lacks_events)
+        return "asked for, and is not carried out yet; only an Event says whether it has begun, "
+               "and they cannot be listed";
+    return "asked for, but no operator has answered; it waits in the Canary until one does";
+}
+
 static void print_text(const char *ns, const char *name, const char *command,
                        const struct command_answer *a)
 {
     struct strbuf line = STRBUF_INIT;
-    bool waits = !a->answered && !*a->said;
 
-    strbuf_addf(&line, "%s/%s: %s %s", ns, name, command,
-                a->refused                ? "was refused"
-                : a->answered && *a->said ? "was carried out"
-                : a->answered             ? "was answered"
-                : a->is_unreadable        ? "asked for, but the answer cannot be read"
-                : waits && a->taken       ? "has begun, but is not carried out yet"
-                : waits ? "asked for, but no operator has answered; it waits in the "
-                          "Canary until one does"
-                        : "asked for");
+    strbuf_addf(&line, "%s/%s: %s %s", ns, name, command, outcome_of(a));
     strbuf_adds(&line, *a->said ? ": " : "");
     quote_line(&line, a->said);
     if (*a->phase) {
         strbuf_adds(&line, "\nthe release is ");
         quote_line(&line, a->phase);
     }
-    if (a->group && a->answered && !a->refused && strcmp(command, "abort") == 0)
+    if (a->group && a->taken && !a->refused && strcmp(command, "abort") == 0)
         strbuf_addf(&line, "; the members of group %s that are under way go back, too", a->group);
+    if (a->images && *a->images) {
+        strbuf_addf(&line, "\n%s means ", command);
+        quote_line(&line, a->images);
+    }
     puts(strbuf_str(&line));
     strbuf_release(&line);
+}
+
+static int exit_code_of(const struct command_answer *a)
+{
+    if (a->is_replaced || a->is_unreadable)
+        return EXIT_WORLD;
+    if (a->refused)
+        return EXIT_NO;
+    return a->answered || a->taken ? EXIT_YES : EXIT_WORLD;
 }
 
 static int send_command(const struct args *args, struct arena *arena, const char *ns,
                         const char *name, struct kube_client *kube)
 {
-    const struct command_order order = order_of(args, arena);
+    struct command_order order = order_of(args, arena);
+    struct command_sent sent = {kube, arena, ns, name, &order, NULL};
+    struct target_version target = {0};
+    enum command_outlook outlook;
     struct command_answer answer;
     struct kube_error error;
     int64_t patience_ms;
+    cJSON *last_answer;
 
     if (!command_patience(args, &patience_ms))
         return EXIT_USAGE;
-    if (is_pointless(args, ns, name, kube))
+    outlook = command_check(kube, ns, name, &order, &target);
+    if (outlook == COMMAND_POINTLESS)
         return EXIT_NO;
+    if (*target.revision && order.release == NULL)
+        order.target = target.revision;
+    sent.last_answer = last_answer = command_last_answer(kube, arena, ns, name);
     if (operator_command(kube, ns, name, &order, &error) != 0) {
         fprintf(stderr, "coalmine: %s/%s: %s\n", ns, name, error.message);
+        json_free(last_answer);
         return EXIT_WORLD;
     }
-    answer = command_await(kube, arena, ns, name, &order, patience_ms);
+    answer = command_await(&sent, patience_ms);
+    json_free(last_answer);
+    if (*target.revision && (!order.release || release_fits(target.revision, order.release)))
+        answer.images = target.images;
+    else if (strcmp(order.command, "promote") != 0)
+        answer.images = NULL;
     if (strcmp(args_get(args, "output", "text"), "json") == 0)
         print_json(ns, name, order.command, &answer);
     else
         print_text(ns, name, order.command, &answer);
-    if (!args_has(args, "wait"))
-        return EXIT_YES;
-    return !answer.answered ? EXIT_WORLD : answer.refused ? EXIT_NO : EXIT_YES;
+    if (outlook == COMMAND_MAY_FIT && answer.refused)
+        return EXIT_NO; /* there was nothing to do */
+    return args_has(args, "wait") ? exit_code_of(&answer) : EXIT_YES;
 }
 
 static int run(const struct args *args)
@@ -181,7 +184,7 @@ static const struct option_spec options[] = {
     {.name = "namespace", .letter = 'n', .value = "NAME", .fallback = "the context's"},
     {.name = "reason", .letter = 'm', .value = "TEXT"},
     {.name = "who", .value = "NAME", .fallback = "user@host"},
-    {.name = "revision", .value = "HASH", .fallback = "the current one"},
+    {.name = "revision", .value = "HASH", .fallback = "the target's"},
     {.name = "wait"},
     {.name = "timeout", .value = "DURATION", .fallback = "5s, or 30s with --wait"},
     OUTPUT_OPTION("text|json"),

@@ -8,13 +8,12 @@
 
 #include "tools/args/prove_args.h"
 #include "adapters/base/json_build.h"
-#include "adapters/base/time.h"
+#include "adapters/base/release_record.h"
 #include "adapters/manifest/group.h"
 #include "adapters/operator/stored.h"
 
 #define LOOK_MS 100
 #define LOOK_MAX_MS 1000
-#define CLOCKS_DIFFER_MS 30000
 
 bool command_patience(const struct args *args, int64_t *ret_ms)
 {
@@ -50,31 +49,63 @@ static bool is_newer(const cJSON *event, const cJSON *than)
                                 json_text(json_get(than, "metadata"), "resourceVersion")) > 0;
 }
 
-/* The newest Event that begins with these words and may be about the order, or NULL. */
-static const cJSON *find_recent(const cJSON *events, const char *words, int64_t sent_ms)
+/* NULL if they may not be listed. The caller frees them. */
+static cJSON *list_answers(struct kube_client *kube, struct arena *arena, const char *ns,
+                           const char *name)
 {
-    const cJSON *asked = NULL;
+    const struct kube_list_options options = {
+        .field_selector =
+            arena_printf(arena, "involvedObject.kind=Canary,involvedObject.name=%s", name)};
+    cJSON *events = build_list(NULL);
+    struct kube_error unused;
 
-    for (const cJSON *e = events->child; e; e = e->next) {
-        int64_t at_ms = 0;
-
-        (void)kube_time_parse(json_text(e, "lastTimestamp"), &at_ms);
-        if (at_ms >= sent_ms - CLOCKS_DIFFER_MS && is_newer(e, asked) &&
-            strncmp(json_text(e, "message"), words, strlen(words)) == 0)
-            asked = e;
-    }
-    return asked;
+    if (kube_list(kube, &RESOURCE_EVENT, ns, &options, keep_answer, events, NULL, &unused) == 0)
+        return events;
+    json_free(events);
+    return NULL;
 }
 
-/* The first Event after it is the answer. */
+/* The newest Event that begins with these words and is newer than `after`, or NULL. */
+static const cJSON *find_newest(const cJSON *events, const char *words, const cJSON *after)
+{
+    const cJSON *found = after;
+
+    for (const cJSON *e = events->child; e; e = e->next) {
+        if (is_newer(e, found) && strncmp(json_text(e, "message"), words, strlen(words)) == 0)
+            found = e;
+    }
+    return found == after ? NULL : found;
+}
+
+cJSON *command_last_answer(struct kube_client *kube, struct arena *arena, const char *ns,
+                           const char *name)
+{
+    cJSON *events = list_answers(kube, arena, ns, name);
+    cJSON *last = events ? build_copy(find_newest(events, "", NULL)) : NULL;
+
+    json_free(events);
+    return last;
+}
+
+static const cJSON *find_next(const cJSON *events, const cJSON *after)
+{
+    const cJSON *next = NULL;
+
+    for (const cJSON *e = events->child; e; e = e->next) {
+        if (is_newer(e, after) && (next == NULL || is_newer(next, e)))
+            next = e;
+    }
+    return next;
+}
+
+/* The answer is the last Event before somebody asks for something else. */
 static const cJSON *find_answer(const cJSON *events, const cJSON *asked)
 {
     const cJSON *answer = NULL;
 
-    for (const cJSON *e = events->child; e; e = e->next) {
-        if (is_newer(e, asked) && (answer == NULL || is_newer(answer, e)))
-            answer = e;
-    }
+    for (const cJSON *e = find_next(events, asked);
+         e && !strstr(json_text(e, "message"), " asked for by "); e = find_next(events, e))
+        answer = e;
     return answer;
 }
 
@@ -96,31 +127,25 @@ static bool is_refusal(const cJSON *event, const char *command, struct arena *ar
 }
 
 /* Without the right to list Events, `a` keeps what the annotation has shown. */
-static void read_events(struct kube_client *kube, struct arena *arena, const cJSON *canary,
-                        const struct command_order *order, struct command_answer *a)
+static void read_events(const struct command_sent *sent, struct command_answer *a)
 {
-    const cJSON *metadata = json_get(canary, "metadata"), *asked, *answer, *refusal;
-    const struct kube_list_options options = {
-        .field_selector = arena_printf(arena, "involvedObject.kind=Canary,involvedObject.name=%s",
-                                       json_text(metadata, "name"))};
-    const char *words = arena_printf(arena, "%s asked for by ", order->command);
-    const char *refusing = arena_printf(arena, "cannot %s: ", order->command);
-    cJSON *events = build_list(NULL);
-    struct kube_error unused;
+    const char *command = sent->order->command;
+    const char *words = arena_printf(sent->arena, "%s asked for by ", command);
+    const char *refusing = arena_printf(sent->arena, "cannot %s: ", command);
+    cJSON *events = list_answers(sent->kube, sent->arena, sent->ns, sent->name);
+    const cJSON *asked, *answer, *refusal;
 
-    if (words && refusing &&
-        kube_list(kube, &RESOURCE_EVENT, json_text(metadata, "namespace"), &options, keep_answer,
-                  events, NULL, &unused) == 0) {
-        asked = find_recent(events, words, order->now_ms);
+    a->lacks_events = events == NULL;
+    if (words && refusing && events) {
+        asked = find_newest(events, words, sent->last_answer);
         answer = asked ? find_answer(events, asked) : NULL;
         /* A Canary that gets no tick refuses a command without taking it. */
-        refusal = find_recent(events, refusing, order->now_ms);
-        if (refusal && is_newer(refusal, asked))
-            answer = refusal;
-        a->taken = asked != NULL && answer == NULL;
-        if (a->answered && answer) {
-            a->said = arena_strdup(arena, json_text(answer, "message"));
-            a->refused = is_refusal(answer, order->command, arena);
+        refusal = find_newest(events, refusing, asked ? asked : sent->last_answer);
+        answer = refusal ? refusal : answer;
+        a->taken = asked != NULL;
+        if (answer) {
+            a->said = arena_strdup(sent->arena, json_text(answer, "message"));
+            a->refused = is_refusal(answer, command, sent->arena);
         }
     }
     json_free(events);
@@ -133,10 +158,26 @@ static bool has_command(const cJSON *canary)
     return json_at(canary, "metadata", "annotations", COMMAND_ANNOTATION, NULL) != NULL;
 }
 
-struct command_answer command_await(struct kube_client *kube, struct arena *arena, const char *ns,
-                                    const char *name, const struct command_order *order,
-                                    int64_t patience_ms)
+/* The images of the release that the record names; NULL = it names none. */
+static const char *recorded_images(struct arena *arena, const cJSON *canary)
 {
+    cJSON *record = release_record_parse(json_get(canary, "status"));
+    const char *images = NULL;
+
+    for (const cJSON *i = build_members(json_get(record, "after")); i; i = i->next) {
+        if (cJSON_IsString(i))
+            images = arena_printf(arena, "%s%s%s", images ? images : "", images ? ", " : "",
+                                  i->valuestring);
+    }
+    json_free(record);
+    return images;
+}
+
+struct command_answer command_await(const struct command_sent *sent, int64_t patience_ms)
+{
+    struct kube_client *kube = sent->kube;
+    struct arena *arena = sent->arena;
+    const struct command_order *order = sent->order;
     const struct clock *clock = kube_client_clock(kube);
     int64_t end_ms = clock->mono_ms(clock->self) + patience_ms;
     struct command_answer a = {.phase = "", .said = ""};
@@ -148,7 +189,7 @@ struct command_answer command_await(struct kube_client *kube, struct arena *aren
 
         json_free(canary);
         canary = NULL;
-        (void)kube_get(kube, &RESOURCE_CANARY, ns, name, &canary, &error);
+        (void)kube_get(kube, &RESOURCE_CANARY, sent->ns, sent->name, &canary, &error);
         left_ms = end_ms - clock->mono_ms(clock->self);
         if (left_ms <= 0 ||
             (canary ? !command_is_open(canary, order)
@@ -164,9 +205,12 @@ struct command_answer command_await(struct kube_client *kube, struct arena *aren
     a.answered = !has_command(canary);
     a.phase = arena_strdup(arena, json_text(json_get(canary, "status"), "phase"));
     a.group = group_name_of(arena, canary);
-    read_events(kube, arena, canary, order, &a);
-    if (!a.answered && !command_is_open(canary, order))
+    read_events(sent, &a);
+    a.is_replaced = !a.answered && !command_is_open(canary, order);
+    if (a.is_replaced)
         a.said = "another command has replaced it";
+    if (a.taken && !a.refused && !strstr(a.said, "waits until its release begins"))
+        a.images = recorded_images(arena, canary);
     json_free(canary);
     return a;
 }

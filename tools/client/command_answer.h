@@ -8,7 +8,10 @@
 
 struct command_answer {
     bool answered, refused;
-    bool taken;         /* not answered yet, but the operator has begun */
+    bool taken;         /* the operator has begun, however long the pods will take */
+    bool is_replaced;   /* by another command */
+    bool lacks_events;  /* the user may not list Events, so `taken` is not known */
+    const char *images; /* of the release that the operator obeys it for; NULL = not known */
     const char *phase;  /* of the Canary at the last look; "" = not known */
     const char *group;  /* its group, or NULL */
     const char *said;   /* the operator's words, or why the Canary cannot be read; "" = none */
@@ -19,9 +22,19 @@ struct command_answer {
 bool command_patience(const struct args *args, int64_t *ret_ms);
 /* Does this Canary's annotation still hold the order? */
 bool command_is_open(const cJSON *canary, const struct command_order *order);
+
+/* The newest Event that answers an earlier command, or NULL. The caller frees it. */
+cJSON *command_last_answer(struct kube_client *kube, struct arena *arena, const char *ns,
+                           const char *name);
+
+struct command_sent {
+    struct kube_client *kube;
+    struct arena *arena;
+    const char *ns, *name;
+    const struct command_order *order;
+    const cJSON *last_answer; /* from before the order was sent */
+};
 /* Wait until the order has been answered, or the time is over. The texts are in the arena. */
-struct command_answer command_await(struct kube_client *kube, struct arena *arena, const char *ns,
-                                    const char *name, const struct command_order *order,
-                                    int64_t patience_ms);
+struct command_answer command_await(const struct command_sent *sent, int64_t patience_ms);
 
 #endif

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/operator/command_advice.h"
 #include "adapters/operator/stored.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
@@ -130,6 +131,27 @@ const char *action_why_not(const struct outlook *o)
     return arena_printf(o->arena, "the release is %s%s%s", phase,
                         o->memory.paused ? ", and paused" : "",
                         o->invalid ? ", and its spec is invalid" : "");
+}
+
+const char *action_instead(const struct outlook *o, enum action a)
+{
+    static const enum command commands[ACTION_COUNT] = {
+        COMMAND_PROMOTE, COMMAND_ABORT, COMMAND_RETRY, COMMAND_PAUSE, COMMAND_RESUME, COMMAND_APPROVE};
+    enum refusal why = REFUSED_IN_PHASE;
+
+    if (o->canary.spec.suspend)
+        return "Then send the command again";
+    if (o->invalid)
+        return "Correct the spec first; abort, pause and resume work meanwhile";
+    if (a == ACTION_APPROVE)
+        why = REFUSED_NO_MANUAL_STEP;
+    else if (a == ACTION_RESUME)
+        why = REFUSED_NOT_PAUSED;
+    else if (a == ACTION_PAUSE && o->memory.paused)
+        why = REFUSED_PAUSED;
+    else if (a == ACTION_PAUSE && o->memory.rolling_back)
+        why = REFUSED_ROLLBACK;
+    return command_advice(commands[a], why, o->status.phase);
 }
 
 static const char *pause_effect(const struct outlook *o)

@@ -26,6 +26,8 @@ bool action_find(const char *name, enum action *ret_action);
 bool action_fits(const struct outlook *o, enum action a, uint32_t gate);
 /* The state in which an action does not fit: "the release is Failed, and paused". */
 const char *action_why_not(const struct outlook *o);
+/* What works instead of a command that does not fit: a sentence without its full stop. */
+const char *action_instead(const struct outlook *o, enum action a);
 /* What it would do: "skips 3 checks: 30 % → 100 %". In the outlook's arena. */
 const char *action_effect(const struct outlook *o, enum action a, uint32_t gate);
 /* The right that it takes. */

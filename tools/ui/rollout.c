@@ -290,7 +290,7 @@ static void tell_of_gate(struct asked *a, const struct wish *wish)
 static int send_command(struct asked *a, const struct wish *wish, struct kube_error *reterr)
 {
     const struct command_order order = {action_name(wish->action), a->user->name, wish->reason,
-                                        a->outlook.release, ui_now_ms(a->ui)};
+                                        a->outlook.release, ui_now_ms(a->ui), NULL};
 
     return operator_command(a->user->kube, a->ns, a->name, &order, reterr);
 }

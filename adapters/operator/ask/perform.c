@@ -196,6 +196,13 @@ static bool has_moved_users(const struct op_tick *t, const struct ask *ask)
             (installs && (ask->kind == ASK_APEX || ask->kind == ASK_ROUTES_RECONCILE)));
 }
 
+/* A release that begins only to be aborted needs no pods, and a worker's would start to work. */
+static bool starts_aborted_pods(const struct op_tick *t, const struct ask *ask)
+{
+    return (ask->kind == ASK_SCALE_UP || ask->kind == ASK_SCALER_RESUME) &&
+           t->job->rollout->command == COMMAND_ABORT && deviates(t->spec, SCALE_UP_AGAIN);
+}
+
 void perform(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     const struct clock *clock = t->op->o.clock;
@@ -207,6 +214,8 @@ void perform(struct op_tick *t, const struct ask *ask, struct answer *answer)
     strbuf_clear(&t->text);
     strbuf_clear(&t->reads.failed);
     t->op->tell->figures.asks[ask->kind]++;
+    if (starts_aborted_pods(t, ask))
+        return;
     if (ask->wait_ms > 0)
         clock->sleep_ms(clock->self, ask->wait_ms);
     t->ask->had_update = false;

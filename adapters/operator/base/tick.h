@@ -77,6 +77,9 @@ struct queued_command {
     revision_t uid;    /* of the Canary that had the annotation */
     int64_t seen_ms;
     enum command_state state;
+    enum command command;
+    bool was_watched;                /* this process saw it arrive */
+    bool is_deferred;                /* it is taken, but the engine does not have it yet */
     bool lets_ticks_pass;            /* only its Events are left, and no process would repeat it */
     bool is_in_the_way;              /* in place, a tick that cannot wait is due behind it */
     char release[RELEASE_NAME_SIZE]; /* the release that it is meant for; "" = not known yet */

@@ -12,6 +12,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
+#include "adapters/operator/target_version.h"
 #include "engine/enough_pods.h"
 
 /* ---- the target as it was seen last ---- */
@@ -28,24 +29,6 @@ static cJSON *seen_json(const struct op_tick *t)
              (unsigned long long)s->hash, (unsigned long long)s->uid,
              (unsigned long long)s->generation);
     return build_str(text);
-}
-
-static struct target_seen seen_recall(const cJSON *state)
-{
-    const char *text = json_text(state, "target");
-    struct target_seen s = {0};
-    uint64_t numbers[4] = {0};
-    int count = 0;
-    char *end;
-
-    for (; count < 4 && *text; count++, text = end) {
-        numbers[count] = strtoull(text, &end, 16);
-        if (end == text)
-            break; /* not written by us */
-    }
-    if (count == 4 && numbers[3] <= INT64_MAX)
-        s = (struct target_seen){numbers[0], numbers[1], numbers[2], (int64_t)numbers[3], true};
-    return s;
 }
 
 /* ---- where the rollout under way began ---- */
@@ -452,7 +435,7 @@ void state_recall(struct op_tick *t)
     if (has_state) { /* an older version has stored the memory in several places */
         release->memory = memory_read(t->canary);
         j->keep->served_all = pods > 0 && pods <= INT32_MAX ? pods : 0;
-        j->keep->seen = seen_recall(state);
+        j->keep->seen = target_seen_read(state);
     }
     if (deviates(&t->op->o, TELL_THE_END) && end_undo(&t->canary)) {
         j->keep->end = END_REPEATED;

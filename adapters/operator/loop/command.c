@@ -66,20 +66,15 @@ static bool was_replaced(const struct job *j, const cJSON *canary)
            may_work(j->op) && canary_is_installed(canary) && state_annotation_text(canary) == NULL;
 }
 
-/* These hold only for the very revision that the person saw, with its configs. */
-static bool lets_release_go_on(enum command command)
-{
-    return command == COMMAND_PROMOTE || command == COMMAND_APPROVE;
-}
-
-/* Such a command may wait behind another command, so bind it now to the release under way. */
-static void bind_promote(struct queued_command *w, const cJSON *canary)
+/* A promote may wait behind another command, so bind it now to the release under way. */
+static void read_command(struct queued_command *w, const cJSON *canary)
 {
     cJSON *parsed = json_parse(w->text, strlen(w->text), NULL);
     struct status s;
 
     status_read(canary, &s);
-    if (lets_release_go_on(command_of(parsed)) && is_under_way(&s))
+    w->command = command_of(parsed);
+    if (command_lets_release_go_on(w->command) && is_under_way(&s))
         release_read(canary, w->release);
     json_free(parsed);
 }
@@ -100,7 +95,8 @@ void command_seen(struct job *j, const cJSON *canary)
         memcpy(w->text, text, size);
         w->seen_ms = op_now_ms(j->op);
         w->uid = canary_uid(canary);
-        bind_promote(w, canary);
+        w->was_watched = j->op->cluster.synced;
+        read_command(w, canary);
         while (*end)
             end = &(*end)->next;
         *end = w;
@@ -185,14 +181,13 @@ static void tell_refused(struct op_tick *t, const struct queued_command *w, cons
 /* Give up an unfinished command, because a newer one has come. */
 static void give_way(struct op_tick *t)
 {
-    struct rollout *r = t->job->rollout;
     struct strbuf message = STRBUF_INIT;
 
     strbuf_addf(&message, "%s is given up: another command has come",
-                command_name((enum command)r->command));
+                command_name(t->job->commands->command));
     tell(t, true, strbuf_str(&message));
     strbuf_release(&message);
-    rollout_command(r, COMMAND_NONE);
+    rollout_command(t->job->rollout, COMMAND_NONE);
     drop_first(t->job);
 }
 
@@ -221,53 +216,56 @@ static void note_answered(const struct op_tick *t, const struct queued_command *
         steered_answer(t->job, command_hash(w->text));
 }
 
-/* A name without configs fits any configs. An unknown name fits too. */
-static bool fits(const char *meant, const char *release)
+static void refuse_replaced(struct op_tick *t, struct queued_command *w)
 {
-    size_t len = strlen(meant);
+    struct strbuf message = STRBUF_INIT;
 
-    return len == 0 || *release == '\0' ||
-           (strncmp(meant, release, len) == 0 && (release[len] == '\0' || release[len] == '.'));
+    strbuf_addf(&message,
+                "Did not promote %s.%s: its target has changed since. A push has just replaced "
+                "the running release; to promote the new version, add --revision %s",
+                t->job->name, t->job->ns, w->release);
+    tell(t, true, strbuf_str(&message));
+    strbuf_release(&message);
+    w->state = QUEUED_DONE;
 }
 
-/*
- * Would the command hit a different release than it is meant for? A command that names none is
- * bound here to the release under way, or at rest to the one that came with it.
- */
-static bool is_outdated(struct op_tick *t, struct queued_command *w, enum command command)
+/* A tick has to end the release before, or replace it. */
+static void defer(struct op_tick *t, struct queued_command *w)
 {
-    char shown[RELEASE_NAME_SIZE], target[RELEASE_NAME_SIZE] = "";
-    struct status s;
-    bool started;
+    struct job *j = t->job;
+    struct strbuf message = STRBUF_INIT;
 
-    status_read(t->canary, &s);
-    started = s.phase == PHASE_PROGRESSING || s.phase == PHASE_WAITING_PROMOTION;
-    release_read(t->canary, shown);
-    if (!lets_release_go_on(command)) /* changed configs must not block an abort or a retry */
-        w->release[strcspn(w->release, ".")] = '\0';
-    if (command == COMMAND_RETRY)
-        return s.phase == PHASE_FAILED && !fits(w->release, shown);
-    if (command == COMMAND_ABORT && (started || *w->release == '\0'))
-        return !fits(w->release, shown);
-    if (!started && s.phase != PHASE_WAITING && !phase_is_at_rest(s.phase))
-        return false; /* the engine refuses it */
-    t->reads.past_caches++;
-    (void)release_of_target(t, target);
-    t->reads.past_caches--;
-    if (*w->release == '\0')
-        memcpy(w->release, is_under_way(&s) && *shown ? shown : target, sizeof(w->release));
-    return !fits(w->release, target) || (started && !fits(w->release, shown)) ||
-           (command == COMMAND_PROMOTE && s.phase == PHASE_WAITING && waiting_is_unseen(t));
+    rollout_command(j->rollout, COMMAND_NONE);
+    if (w->is_deferred)
+        return;
+    w->is_deferred = true;
+    strbuf_addf(&message, "%s means the new version of %s.%s, and waits until its release begins",
+                command_name(w->command), j->name, j->ns);
+    tell(t, false, strbuf_str(&message));
+    strbuf_release(&message);
+    if (j->loop->next_ms != INT64_MAX && j->rollout->stored.phase < PHASE_PROMOTING)
+        j->loop->next_ms = earlier(j->loop->next_ms, op_now_ms(t->op));
 }
 
 /* Pause and resume apply to the Canary, whatever it releases. */
-static void refuse_if_outdated(struct op_tick *t, struct queued_command *w)
+static void hand_to_engine(struct op_tick *t, struct queued_command *w)
 {
-    enum command command = t->job->rollout->command;
+    const bool fits_any = w->command == COMMAND_PAUSE || w->command == COMMAND_RESUME;
+    const enum command_fit fit =
+        fits_any || PLANTED(PROMOTE_UNSEEN) ? FIT_NOW : command_fit_of(t, w);
     struct step step;
 
-    if (command == COMMAND_NONE || command == COMMAND_PAUSE || command == COMMAND_RESUME ||
-        PLANTED(PROMOTE_UNSEEN) || !is_outdated(t, w, command))
+    if (fit == FIT_LATER) {
+        defer(t, w);
+        return;
+    }
+    if (w->is_deferred) { /* its time begins now */
+        w->is_deferred = false;
+        w->seen_ms = op_now_ms(t->op);
+        t->job->loop->command_pause_ms = 0;
+    }
+    rollout_command(t->job->rollout, w->command);
+    if (fit == FIT_NOW)
         return;
     rollout_refuse(t->job->rollout, &step);
     tell_notes(t, &step);
@@ -279,13 +277,11 @@ static void refuse_if_outdated(struct op_tick *t, struct queued_command *w)
 static void take_new(struct op_tick *t, struct queued_command *w)
 {
     cJSON *parsed = json_parse(w->text, strlen(w->text), NULL);
-    enum command command = command_of(parsed);
+    const enum command command = w->command;
     const char *refused =
         command == COMMAND_PROMOTE || command == COMMAND_RETRY ? t->refused : NULL;
 
     w->state = QUEUED_TAKEN;
-    if (*json_text(parsed, "revision"))
-        snprintf(w->release, sizeof(w->release), "%s", json_text(parsed, "revision"));
     if (json_get(parsed, "replaces")) /* perhaps no process has finished that one */
         steered_answer(t->job, (uint32_t)json_int(parsed, "replaces", 0));
     if (counts_once(t, w) && steered_has_answered(t, w->text))
@@ -294,11 +290,14 @@ static void take_new(struct op_tick *t, struct queued_command *w)
     tell_asked(t, command, parsed);
     if (refused)
         tell_refused(t, w, refused);
+    rollout_command(t->job->rollout, COMMAND_NONE);
     if (refused || command == COMMAND_NONE)
         w->state = QUEUED_DONE;
-    rollout_command(t->job->rollout, refused ? COMMAND_NONE : command);
+    else if (command_bind(t, w, parsed))
+        hand_to_engine(t, w);
+    else
+        refuse_replaced(t, w);
     json_free(parsed);
-    refuse_if_outdated(t, w);
 }
 
 void command_take(struct op_tick *t)
@@ -317,8 +316,9 @@ void command_take(struct op_tick *t)
     }
     if (w && w->state == QUEUED_WAITS)
         take_new(t, w);
-    else if (w && w->state == QUEUED_TAKEN && lets_release_go_on(j->rollout->command))
-        refuse_if_outdated(t, w); /* the target may change while its pods start */
+    else if (w && w->state == QUEUED_TAKEN &&
+             (w->is_deferred || command_lets_release_go_on(j->rollout->command)))
+        hand_to_engine(t, w); /* the target may change while its pods start */
 }
 
 /* Remove the annotation, but only if it still has the command that was obeyed. 0 or -Exxx. */
@@ -443,8 +443,10 @@ void command_close(struct op_tick *t)
     }
     if (PLANTED(FORGET_COMMAND))
         rollout_command(j->rollout, COMMAND_NONE);
-    if (w->state == QUEUED_TAKEN && j->rollout->command == COMMAND_NONE)
-        w->state = QUEUED_DONE;
+    if (w->state == QUEUED_TAKEN && j->rollout->command == COMMAND_NONE && !w->is_deferred) {
+        w->is_deferred = command_leaves_push(t, w);
+        w->state = w->is_deferred ? QUEUED_TAKEN : QUEUED_DONE;
+    }
     if (w->state == QUEUED_TAKEN) {
         command_note_events(t); /* a later tick may finish the command without another Event */
         note_wiped_out(t, w);

@@ -5,7 +5,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "adapters/operator/pause_all.h"
-#include "adapters/operator/stored.h"
+#include "adapters/operator/target_version.h"
 
 #define RETRY_MS 100
 #define TRIES_MAX 5
@@ -61,6 +61,8 @@ cJSON *command_patch(const struct command_order *order, const char *release, uin
     value = build_object("command", build_str(order->command), "who", build_str(order->who), "why",
                          build_str(order->why), "at", build_str(at), "id", build_int(order->now_ms),
                          "revision", build_given(release), NULL);
+    if (order->target)
+        build_set(value, "target", build_str(order->target));
     if (replaces != 0)
         build_set(value, "replaces", build_int(replaces));
     text = json_print(value);
@@ -71,15 +73,42 @@ cJSON *command_patch(const struct command_order *order, const char *release, uin
     return build_object("metadata", build_object("annotations", annotations, NULL), NULL);
 }
 
+/* Promote and abort mean the target, unless the person names a release. */
+static bool means_target(const struct command_order *order)
+{
+    return order->release == NULL &&
+           (strcmp(order->command, "promote") == 0 || strcmp(order->command, "abort") == 0);
+}
+
+static struct target_version read_target(struct kube_client *kube, const char *ns, const char *name)
+{
+    struct target_version version = {0};
+    struct kube_error unused;
+    cJSON *canary = NULL;
+
+    if (kube_get(kube, &RESOURCE_CANARY, ns, name, &canary, &unused) == 0)
+        version = target_version_read(kube, canary);
+    json_free(canary);
+    return version;
+}
+
 int operator_command(struct kube_client *kube, const char *ns, const char *name,
                      const struct command_order *order, struct kube_error *reterr)
 {
+    struct command_order whole = *order;
+    struct target_version version;
     char shown[RELEASE_NAME_SIZE];
-    uint32_t replaces = wait_for_turn(kube, ns, name, shown);
-    cJSON *patch = command_patch(order, order->release ? order->release : shown, replaces);
-    int code =
-        kube_patch(kube, &RESOURCE_CANARY, ns, name, NULL, KUBE_PATCH_MERGE, patch, NULL, reterr);
+    uint32_t replaces;
+    cJSON *patch;
+    int code;
 
+    if (order->target == NULL && means_target(order)) {
+        version = read_target(kube, ns, name);
+        whole.target = version.revision;
+    }
+    replaces = wait_for_turn(kube, ns, name, shown);
+    patch = command_patch(&whole, order->release ? order->release : shown, replaces);
+    code = kube_patch(kube, &RESOURCE_CANARY, ns, name, NULL, KUBE_PATCH_MERGE, patch, NULL, reterr);
     json_free(patch);
     return code;
 }

@@ -8,6 +8,7 @@
 #include "adapters/base/release_record.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/notify/notify.h"
+#include "adapters/operator/command_advice.h"
 #include "adapters/operator/tell/queues.h"
 #include "engine/render.h"
 
@@ -176,7 +177,11 @@ static char *message_of(struct op_tick *t, const struct note *n)
         return NULL;
     text_init(&text, message, MESSAGE_MAX + n->text_len);
     render_message(&text, t->spec, n);
-    return message;
+    if (n->kind != NOTE_EVENT || n->id != EVENT_COMMAND_REFUSED)
+        return message;
+    return arena_printf(t->arena, "%s. %s", message,
+                        command_advice((enum command)n->a, (enum refusal)n->detail,
+                                       (enum phase)t->job->rollout->stored.phase));
 }
 
 /* ---- alerts ---- */

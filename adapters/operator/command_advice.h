@@ -1,0 +1,10 @@
+/* adapters/operator/command_advice.h — what a person can do instead of a refused command. */
+#ifndef COALMINE_OPERATOR_COMMAND_ADVICE_H
+#define COALMINE_OPERATOR_COMMAND_ADVICE_H
+
+#include "engine/engine.h"
+
+/* A sentence without its full stop. */
+const char *command_advice(enum command command, enum refusal why, enum phase phase);
+
+#endif

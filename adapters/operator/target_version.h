@@ -1,0 +1,29 @@
+/*
+ * adapters/operator/target_version.h — the version that a Canary's target has now, as a user of the
+ * cluster reads it. The status names it only once its release has begun.
+ */
+#ifndef COALMINE_OPERATOR_TARGET_VERSION_H
+#define COALMINE_OPERATOR_TARGET_VERSION_H
+
+#include "adapters/kube/client.h"
+#include "adapters/operator/stored.h"
+#include "adapters/workload/workload.h"
+
+/* Configs are not part of it, because few users may read Secrets. */
+struct target_version {
+    char revision[WORKLOAD_HASH_SIZE]; /* as in lastAppliedSpec; "" = the target cannot be read */
+    char images[512];                  /* "shop:1.5, proxy:2"; "" = it has none */
+};
+struct target_version target_version_read(struct kube_client *kube, const cJSON *canary);
+
+/* Is `meant` this release? A name without configs fits any configs. An unknown name fits too. */
+bool release_fits(const char *meant, const char *release);
+/*
+ * Has a push replaced a running release so lately that a person may still mean the old one?
+ * `target` names what the target has now.
+ */
+bool release_was_just_replaced(const cJSON *canary, const char *target, int64_t now_ms);
+/* The target as the operator saw it last, from a state (stored.h). */
+struct target_seen target_seen_read(const cJSON *state);
+
+#endif

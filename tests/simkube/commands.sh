@@ -1,0 +1,70 @@
+#!/usr/bin/env bash
+# promote and abort as a person types them: right after a deploy, without waiting for a tick.
+. "$(dirname "$0")/../support/cases.sh"
+. "$root/tests/support/playground.sh"
+playground_start aborted config fix idle narrow replaced slow
+
+test_abort_right_after_a_deploy_fails_that_version() {
+    deploy aborted shop:2
+    exits 0 "$coalmine" abort aborted --wait
+    says 'abort was carried out'
+    says 'abort means shop:2'
+    has_phase aborted Failed
+}
+
+test_promote_right_after_a_deploy_promotes_that_version() {
+    deploy fix shop:2
+    exits 0 "$coalmine" promote fix --wait
+    says 'promote was carried out'
+    says 'promote means shop:2'
+    exits 1 "$coalmine" abort fix
+    says 'To go back, revert the deploy'
+}
+
+test_a_changed_config_is_a_deploy_too() {
+    merge api/v1/namespaces/default/configmaps/config '{"data": {"mode": "b"}}'
+    exits 0 "$coalmine" abort config --wait
+    has_phase config Failed
+}
+
+test_without_a_deploy_the_refusal_says_what_works() {
+    exits 1 "$coalmine" promote idle
+    says 'Deploy the new version first'
+    exits 2 "$coalmine" rollback idle
+    says 'revert the deploy'
+}
+
+test_promote_needs_the_revision_of_a_push_that_replaces_a_release() {
+    deploy replaced shop:2
+    until_true has_phase replaced Progressing
+    deploy replaced shop:3
+    exits 1 "$coalmine" promote replaced
+    says 'To promote shop:3, add --revision'
+    exits 0 "$coalmine" promote replaced --wait --revision "$(sed -n 's/.*--revision //p' "$err")"
+    says 'promote was carried out'
+    curl -sf "$api/apis/apps/v1/namespaces/default/deployments/replaced-primary" | grep -q shop:3
+}
+
+test_a_command_is_acknowledged_before_the_pods_are_ready() {
+    deploy slow shop:2 never
+    exits 0 "$coalmine" promote slow --wait --timeout 3s
+    says 'promote has begun'
+}
+
+test_the_sender_need_not_read_the_target() {
+    local rbac=$api/apis/rbac.authorization.k8s.io/v1/namespaces/default
+    curl -sf -o /dev/null -H 'Content-Type: application/json' "$rbac/roles" -d '{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role",
+        "metadata": {"name": "steer"}, "rules": [{"apiGroups": ["flagger.app"], "resources": ["canaries"], "verbs": ["get", "patch"]},
+        {"apiGroups": [""], "resources": ["events"], "verbs": ["list"]}]}'
+    curl -sf -o /dev/null -H 'Content-Type: application/json' "$rbac/rolebindings" -d '{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding",
+        "metadata": {"name": "steer"}, "subjects": [{"kind": "User", "name": "ann"}], "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": "steer"}}'
+    jq -n --arg server "$api" '{apiVersion: "v1", kind: "Config", "current-context": "c", clusters: [{name: "c", cluster: {server: $server}}],
+        users: [{name: "ann", user: {token: "ann"}}], contexts: [{name: "c", context: {cluster: "c", user: "ann"}}]}' >ann
+    equals "$(curl -s -o /dev/null -w '%{http_code}' -H 'Authorization: Bearer ann' "$api/apis/apps/v1/namespaces/default/deployments/narrow")" 403
+    deploy narrow shop:2
+    exits 0 "$coalmine" promote narrow --wait --kubeconfig ann
+    says 'promote was carried out'
+    says 'promote means shop:2'
+}
+
+run_cases

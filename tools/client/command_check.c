@@ -1,0 +1,130 @@
+#include "tools/client/command_check.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/quote.h"
+#include "tools/ui/actions.h"
+
+#define IN_SYNC_LAG_MS 1500 /* the operator notices a push within this time */
+#define LOOK_MS 250
+
+static const char *in_sync_reason(const cJSON *canary)
+{
+    return json_text(condition_find(json_get(canary, "status"), "InSync"), "reason");
+}
+
+/* Edited configs show only in the condition InSync, so wait a moment for it. */
+static bool operator_notices_push(struct kube_client *kube, const struct outlook *o)
+{
+    const struct clock *clock = kube_client_clock(kube);
+    bool is_pending = strcmp(in_sync_reason(o->object), "Pending") == 0;
+
+    for (int waited_ms = 0; !is_pending && waited_ms < IN_SYNC_LAG_MS; waited_ms += LOOK_MS) {
+        struct kube_error unused;
+        cJSON *canary = NULL;
+
+        clock->sleep_ms(clock->self, LOOK_MS);
+        (void)kube_get(kube, &RESOURCE_CANARY, o->canary.spec.ns, o->canary.spec.name, &canary,
+                       &unused);
+        is_pending = strcmp(in_sync_reason(canary), "Pending") == 0 ||
+                     strcmp(in_sync_reason(canary), "Releasing") == 0;
+        json_free(canary);
+    }
+    return is_pending;
+}
+
+/* Could the target have a version whose release has not begun? */
+static bool push_may_wait(struct kube_client *kube, const struct outlook *o, enum action action,
+                          const char *target)
+{
+    const cJSON *status = json_get(o->object, "status");
+    const bool is_applied = strcmp(target, json_text(status, "lastAppliedSpec")) == 0;
+    const bool is_promoted = strcmp(target, json_text(status, "lastPromotedSpec")) == 0;
+
+    if (o->canary.spec.suspend)
+        return false;
+    if (o->status.phase == PHASE_PROMOTING || o->status.phase == PHASE_FINALISING)
+        return is_applied ? o->status.configs != 0 : !is_promoted || action == ACTION_PROMOTE;
+    if (!phase_is_at_rest(o->status.phase))
+        return false;
+    if (*target != '\0' && !is_applied && !is_promoted)
+        return true;
+    if (*in_sync_reason(o->object) == '\0')
+        return *target == '\0' || o->status.configs != 0;
+    return operator_notices_push(kube, o);
+}
+
+static void say_why_not(const struct outlook *o, enum action action)
+{
+    const struct spec *spec = &o->canary.spec;
+
+    fprintf(stderr, "coalmine: %s/%s: %s %s: %s%s\n%s.\n", spec->ns, spec->name,
+            spec->suspend ? "cannot" : "there is nothing to", action_name(action),
+            action_why_not(o),
+            action == ACTION_APPROVE && phase_moves(o->status.phase) && !spec->suspend
+                ? ", and does not wait at a manual step"
+                : "",
+            action_instead(o, action));
+}
+
+static bool must_name_revision(const struct outlook *o, const struct command_order *order,
+                               const struct target_version *target)
+{
+    struct strbuf images = STRBUF_INIT;
+
+    if (order->release || !workload_revision_is_ours(target->revision) ||
+        !workload_revision_is_ours(o->release) || o->memory.rolling_back ||
+        !release_was_just_replaced(o->object, target->revision, order->now_ms))
+        return false;
+    quote_line(&images, *target->images ? target->images : "the new version");
+    fprintf(stderr,
+            "coalmine: %s/%s: promote was refused: a push has just replaced the running release\n"
+            "To promote %s, add --revision %s\n",
+            o->canary.spec.ns, o->canary.spec.name, strbuf_str(&images), target->revision);
+    strbuf_release(&images);
+    return true;
+}
+
+static enum command_outlook check_action(struct kube_client *kube, const struct outlook *o,
+                                         enum action action, const struct command_order *order,
+                                         const struct target_version *target)
+{
+    const bool means_target = action == ACTION_PROMOTE || action == ACTION_ABORT;
+
+    if (action == ACTION_PROMOTE && !o->canary.spec.suspend && must_name_revision(o, order, target))
+        return COMMAND_POINTLESS;
+    if (action_fits(o, action, 0))
+        return COMMAND_FITS;
+    if (means_target && push_may_wait(kube, o, action, target->revision))
+        return COMMAND_MAY_FIT;
+    say_why_not(o, action);
+    return COMMAND_POINTLESS;
+}
+
+enum command_outlook command_check(struct kube_client *kube, const char *ns, const char *name,
+                                   const struct command_order *order,
+                                   struct target_version *ret_target)
+{
+    const struct outlook_options options = {.canary = {.deviations = PROFILE_DEFAULT},
+                                            .now_ms = order->now_ms};
+    enum action action = ACTION_COUNT;
+    struct kube_error unused;
+    struct outlook o = {0};
+    cJSON *canary = NULL;
+    enum command_outlook result = COMMAND_FITS;
+
+    if (!action_find(order->command, &action) ||
+        kube_get(kube, &RESOURCE_CANARY, ns, name, &canary, &unused) != 0)
+        return COMMAND_FITS;
+    if (action == ACTION_PROMOTE || action == ACTION_ABORT)
+        *ret_target = target_version_read(kube, canary);
+    /* A command that waits may change the phase. */
+    if (!json_at(canary, "metadata", "annotations", COMMAND_ANNOTATION, NULL) &&
+        outlook_read(&o, &options, canary, NULL) == 0 && !o.invalid)
+        result = check_action(kube, &o, action, order, ret_target);
+    outlook_release(&o);
+    json_free(canary);
+    return result;
+}

@@ -1,0 +1,18 @@
+/* tools/client/command_check.h — can a command do anything now? Checked before it is sent. */
+#ifndef COALMINE_CLIENT_COMMAND_CHECK_H
+#define COALMINE_CLIENT_COMMAND_CHECK_H
+
+#include "adapters/operator/operator.h"
+#include "adapters/operator/target_version.h"
+
+enum command_outlook {
+    COMMAND_FITS,
+    COMMAND_MAY_FIT,  /* only if the operator finds a push that the sender cannot see */
+    COMMAND_POINTLESS /* stderr has said why, and what works instead */
+};
+/* Whatever cannot be read is left to the operator. For promote and abort, this reads the target. */
+enum command_outlook command_check(struct kube_client *kube, const char *ns, const char *name,
+                                   const struct command_order *order,
+                                   struct target_version *ret_target);
+
+#endif
