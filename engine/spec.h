@@ -164,6 +164,11 @@ struct pod_total {
 struct builtin;
 struct calendar;
 
+/* An object that a rule of the Gateway API refers to as a filter. */
+struct route_filter {
+    const char *group, *kind, *name;
+};
+
 struct spec {
     const char *name, *ns;
     const char *target_name;
@@ -209,6 +214,8 @@ struct spec {
     const struct calendar *calendar;   /* when releases may run */
     const char *group, *group_key;     /* members of one group have the same key */
     const char *git_secret, *git_path; /* where a failed release is reverted */
+    const struct route_filter *route_filters; /* NULL = the route keeps those that it has */
+    uint32_t route_filter_count;
 };
 
 /* A release without weights has one step that can be manual: the one before its promotion. */

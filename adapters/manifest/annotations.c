@@ -141,7 +141,7 @@ void annotations_read(struct reader *r, const struct node *root, struct spec *sp
         struct annotation a = {r, node_get(map, at.name), &at, ""};
 
         if (is_flagger && readers[i] != annotation_read_in_place &&
-            readers[i] != annotation_read_series)
+            readers[i] != annotation_read_series && readers[i] != annotation_read_route_filters)
             continue;
         if (is_wrong_number(&a, readers[i], spec) || !reader_string(r, a.node, &at, &a.text))
             continue;

@@ -2,9 +2,9 @@
  * adapters/manifest/annotations.h — what a Canary says beyond Flagger's fields.
  *
  * These settings are annotations, so that the same file stays valid for Flagger. Profile
- * flagger-1.44 refuses in-place and series, and ignores the others. To add one, write a row below,
- * its function, and a row in docs/reference/annotations.md. Judges have one annotation for each
- * metric: judge_spec.h.
+ * flagger-1.44 refuses in-place, series and route-filters, and ignores the others. To add one,
+ * write a row below, its function, and a row in docs/reference/annotations.md. Judges have one
+ * annotation for each metric: judge_spec.h.
  */
 #ifndef COALMINE_MANIFEST_ANNOTATIONS_H
 #define COALMINE_MANIFEST_ANNOTATIONS_H
@@ -14,6 +14,7 @@
 
 #define ANNOTATION_PREFIX "coalmine.dev/"
 #define ANNOTATION_BLANKS " \n" /* all that annotation_take_text() leaves */
+#define FILTERS_ANNOTATION ANNOTATION_PREFIX "route-filters"
 
 /* clang-format off */
 /*
@@ -33,6 +34,7 @@
     X("observe-only"       , observe_only    , false) \
     X("restarts"           , restarts        , true)  \
     X("rollback"           , rollback        , true)  \
+    X("route-filters"      , route_filters   , false) \
     X("step-lengths"       , step_lengths    , true)  \
     X("watch"              , watch           , true)  \
     X("quick-revert"       , quick_revert    , true)  \

@@ -8,6 +8,7 @@
 
 #include "adapters/router/build.h"
 #include "adapters/router/found.h"
+#include "adapters/router/gateway_filters.h"
 #include "adapters/router/gateway_grpc.h"
 #include "adapters/router/gateway_rules.h"
 #include "adapters/router/route_status.h"
@@ -257,12 +258,26 @@ static bool is_analysing(const struct call *c)
            strcmp(c->phase, "WaitingPromotion") == 0;
 }
 
+/* A login must reach the route at once, even while a mirror hides the other filters. */
+static void keep_only_extensions(const struct call *c, cJSON *rule)
+{
+    cJSON *kept = build_list(NULL);
+    const cJSON *filter;
+
+    cJSON_ArrayForEach(filter, json_get(rule, "filters"))
+    {
+        if (gateway_is_extension(filter) && deviates(c->options, KEEP_SERVING))
+            build_append(kept, build_copy(filter));
+    }
+    build_set_or_remove(rule, "filters", kept);
+}
+
 static void ignore_in_rule(const struct call *c, cJSON *rule)
 {
     cJSON *backends = json_get(rule, "backendRefs");
 
     if (c->analysis->mirror && is_analysing(c))
-        json_remove(rule, "filters");
+        keep_only_extensions(c, rule);
     for (cJSON *b = backends == NULL ? NULL : backends->child; b != NULL; b = b->next) {
         json_remove(b, "weight");
         if (c->affinity != NULL)
@@ -490,12 +505,16 @@ static int gateway_reconcile(struct call *c)
         return plan_fail(c->plan, -EINVAL,
                          "GatewayRefs must be specified when using Gateway API as a provider.");
     code = look_at_parents(c);
-    if (code == 0)
-        code = gateway_spec_at_rest(c, &spec);
     if (code != 0)
         return code;
     code = plan_get(c->plan, resource_of_route(c), apex, &live);
-    if (code == -ENOENT) {
+    if (code != 0 && code != -ENOENT)
+        return plan_fail(c->plan, code, "%s %s.%s get error: %s", resource_of_route(c)->kind, apex,
+                         c->ns, plan_api_error(c->plan));
+    code = gateway_look_at_filters(c, live);
+    if (code == 0)
+        code = gateway_spec_at_rest(c, &spec);
+    if (code == 0 && live == NULL) {
         shape_encode(shape_of_route(c), spec);
         plan_write(c->plan, WRITE_POST, resource_of_route(c), apex,
                    call_new_object(c, resource_of_route(c), apex, call_labels(c),
@@ -503,10 +522,7 @@ static int gateway_reconcile(struct call *c)
                    "%s %s.%s create error: ", resource_of_route(c)->kind, apex, c->ns);
         return 0;
     }
-    if (code != 0)
-        (void)plan_fail(c->plan, code, "%s %s.%s get error: %s", resource_of_route(c)->kind, apex, c->ns,
-                        plan_api_error(c->plan));
-    else
+    if (code == 0)
         update_route(c, live, spec);
     json_free(spec);
     json_free(live);
@@ -543,6 +559,8 @@ static int gateway_set(struct call *c, const struct routing *routing)
                          plan_api_error(c->plan));
     code = look_at_parents(c);
     if (code == 0)
+        code = gateway_look_at_filters(c, live);
+    if (code == 0)
         code = gateway_rules(c, routing, &rules);
     if (code == 0) {
         spec = gateway_spec(c, rules);
@@ -556,9 +574,22 @@ static int gateway_set(struct call *c, const struct routing *routing)
     return code;
 }
 
+/* The route from before the Canary lacks the filters that came later. */
 static int gateway_finalize(struct call *c)
 {
-    return found_give_back(c, resource_of_route(c), c->names.apex);
+    cJSON *live = NULL;
+    int code = found_give_back(c, resource_of_route(c), c->names.apex);
+
+    if (code != 0 || c->plan->count == 0)
+        return code;
+    code = plan_get(c->plan, resource_of_route(c), c->names.apex, &live);
+    if (code != 0)
+        return plan_fail(c->plan, code, "%s %s.%s get error: %s", resource_of_route(c)->kind,
+                         c->names.apex, c->ns, plan_api_error(c->plan));
+    code = gateway_look_at_filters(c, live);
+    gateway_add_filters(c, json_at(c->plan->writes[0].object, "spec", "rules", NULL));
+    json_free(live);
+    return code;
 }
 
 const struct router router_gateway = {"gatewayapi", gateway_reconcile, gateway_get, gateway_set,

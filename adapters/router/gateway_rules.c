@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "adapters/router/affinity.h"
+#include "adapters/router/gateway_filters.h"
 #include "adapters/router/gateway_grpc.h"
 #include "adapters/router/gateway_server.h"
 #include "engine/num.h"
@@ -575,6 +576,7 @@ static int finish_rules(struct call *c, cJSON *rules, const cJSON *matches, cJSO
     int code = c->match != NULL ? add_ab(c, rules, matches) : 0;
 
     if (code == 0) {
+        gateway_add_filters(c, rules);
         rules = gateway_spread_rules(c, rules);
         code = gateway_check_rules(c, rules);
     }

@@ -9,6 +9,9 @@
  * `lacks` names a setting that no Canary can repeat. `written` marks a route that leads to a
  * primary already. `backends` lists the Services that get requests without a split, as {service:
  * "NAME.NAMESPACE", port}; behind one of Gloo's Upstreams, the Service is "NAMESPACE-NAME".
+ * A rule of Istio or the Gateway API also has the `services` that it leads to, and the `headers`
+ * that it changes. In the Gateway API it has its `name`, and its ExtensionRefs as `filters`; `late`
+ * marks one that follows another filter. A Canary has `headers` and `filters` once for all rules.
  * `mirrors` marks a Canary that copies requests.
  * `kept` marks a kind of route that no Canary replaces; it has only backends. `meshed` marks an
  * Ingress that is set up for a mesh. A Canary has `ref`, the route that it refers to, `nginx` with
@@ -162,16 +165,22 @@ static void add_matches(cJSON *reach, const cJSON *like, const struct route_matc
         add_rule(reach, like, path_form_key(m->form), m->path, when || m->when);
 }
 
+/* Takes over `item`. */
+static void add_to(cJSON *object, const char *list, cJSON *item)
+{
+    if (json_get(object, list) == NULL)
+        build_set(object, list, build_list(NULL));
+    build_append(json_get(object, list), item);
+}
+
 /* Takes over `service`. `port` is a number, a name, or "". */
 static void add_backend(cJSON *reach, cJSON *service, const char *port)
 {
     const int64_t number = strtoll(port, NULL, 10);
 
-    if (json_get(reach, "backends") == NULL)
-        build_set(reach, "backends", build_list(NULL));
-    build_append(json_get(reach, "backends"),
-                 build_object("service", service, "port", number ? build_int(number) : NULL,
-                              "portName", number ? NULL : build_given(port), NULL));
+    add_to(reach, "backends",
+           build_object("service", service, "port", number ? build_int(number) : NULL, "portName",
+                        number ? NULL : build_given(port), NULL));
 }
 
 /* Gloo's discovery calls the Upstream of a Service NAMESPACE-NAME-PORT. */
@@ -205,6 +214,10 @@ static void note_backend(cJSON *reach, cJSON *like, const struct route_backend *
         note_upstream(reach, like, to->name);
         return;
     }
+    if (to->kind == BACKEND_SERVICE && !json_is_empty(json_get(reach, "hosts")))
+        add_to(like, "services", build_strf("%s.%s", to->name, ns));
+    if (node_length(node_get(to->node, "filters")) > 0)
+        build_set(like, "backendFilter", build_str(to->name));
     if (to->kind == BACKEND_SERVICE && !is(suffix, "-primary") && !is(suffix, "-canary"))
         add_backend(reach, build_strf("%s.%s", to->name, ns), to->port);
     if (is(suffix, "-primary"))
@@ -247,6 +260,30 @@ static void note_lacks(cJSON *like, const struct node *object, const char *const
     }
 }
 
+/* `changes` has a list or a map under set, add and remove. Notes each as "request set x-user". */
+static void note_headers(cJSON *like, const char *side, const cJSON *changes)
+{
+    for (const cJSON *change = build_members(changes); change != NULL; change = change->next) {
+        for (const cJSON *h = change->child; h != NULL; h = h->next) {
+            const char *name = h->string ? h->string : json_str_or(h, "name", h->valuestring);
+            char *text = build_text("%s %s %s", side, change->string, name ? name : "");
+
+            for (char *letter = text; *letter != '\0'; letter++)
+                *letter = (char)(*letter >= 'A' && *letter <= 'Z' ? *letter - 'A' + 'a' : *letter);
+            add_to(like, "headers", build_str(text));
+            free(text);
+        }
+    }
+}
+
+static void note_headers_of(cJSON *like, const char *side, const struct node *changes)
+{
+    cJSON *json = changes ? node_to_json(changes) : NULL;
+
+    note_headers(like, side, json);
+    json_free(json);
+}
+
 /* istio.c keeps `timeout` and `retries`, but only one of each for all rules. */
 static void note_istio_settings(cJSON *like, const struct node *rule)
 {
@@ -256,6 +293,8 @@ static void note_istio_settings(cJSON *like, const struct node *rule)
     note_treatment(like, "retries", node_get(rule, "retries"), NULL);
     for (const char *const *name = repeated; *name != NULL; name++)
         note_treatment(like, *name, node_get(rule, *name), *name);
+    note_headers_of(like, "request", node_at(rule, "headers", "request", NULL));
+    note_headers_of(like, "response", node_at(rule, "headers", "response", NULL));
 }
 
 /* A filter that no field of a Canary repeats goes by its own name. */
@@ -263,22 +302,39 @@ static const char *field_of_filter(const char *type)
 {
     return is(type, "URLRewrite")           ? "rewrite"
            : is(type, "CORS")               ? "corsPolicy"
+           : is(type, "RequestMirror")      ? "mirror"
            : strstr(type, "HeaderModifier") ? "headers"
                                             : type;
+}
+
+static void note_filter(cJSON *like, const struct node *filter, size_t index)
+{
+    const char *type = node_text(node_get(filter, "type"));
+    const struct node *ref = node_get(filter, "extensionRef");
+
+    if (!is(type, "ExtensionRef")) {
+        note_treatment(like, "", filter, *type ? field_of_filter(type) : NULL);
+        note_headers_of(like, "request", node_get(filter, "requestHeaderModifier"));
+        note_headers_of(like, "response", node_get(filter, "responseHeaderModifier"));
+        return;
+    }
+    note_treatment(like, "", filter, NULL);
+    if (json_count(json_get(like, "filters")) < index)
+        build_set(like, "late", build_bool(true));
+    add_to(like, "filters",
+           build_strf("%s/%s/%s", node_text(node_get(ref, "group")),
+                      node_text(node_get(ref, "kind")), node_text(node_get(ref, "name"))));
 }
 
 static void note_gateway_settings(cJSON *like, const struct node *rule)
 {
     const struct node *filters = node_get(rule, "filters");
 
+    build_set(like, "name", build_given(node_text(node_get(rule, "name"))));
     note_treatment(like, "request", node_at(rule, "timeouts", "request", NULL), "timeout");
     note_lacks(like, rule, (const char *const[]){"retry", "sessionPersistence", NULL});
-    for (size_t i = 0; filters && filters->kind == NODE_LIST && i < filters->u.list.count; i++) {
-        const char *type = node_str(node_get(filters->u.list.items[i], "type"));
-
-        if (type != NULL && !is(type, "RequestMirror"))
-            note_treatment(like, "", filters->u.list.items[i], field_of_filter(type));
-    }
+    for (size_t i = 0; i < node_length(filters); i++)
+        note_filter(like, node_item(filters, i), i);
 }
 
 /* contour.c keeps what the routes do, but only if all of them do the same. */
@@ -415,6 +471,15 @@ static void add_own_matches(cJSON *reach, const cJSON *list, bool when)
     end_reading(arena);
 }
 
+static void add_own_filters(cJSON *reach, const struct spec *s)
+{
+    for (uint32_t i = 0; i < s->route_filter_count; i++) {
+        const struct route_filter *f = &s->route_filters[i];
+
+        add_to(reach, "filters", build_strf("%s/%s/%s", f->group, f->kind, f->name));
+    }
+}
+
 cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, const char *ns)
 {
     const struct service_spec *s = &canary->objects.service;
@@ -449,6 +514,7 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
     build_set(says, "rewrite", s->rewrite ? build_bool(true) : NULL);
     build_set(says, "corsPolicy", s->cors_policy ? build_bool(true) : NULL);
     build_set(says, "headers", s->headers ? build_bool(true) : NULL);
+    build_set(says, "mirror", json_is_empty(s->mirror) ? NULL : build_bool(true));
     build_set(says, "timeout", *s->timeout ? build_bool(true) : NULL);
     build_set(says, "hosts", json_is_empty(s->hosts) ? NULL : build_bool(true));
     build_set(says, "delegation", s->delegation ? build_bool(true) : NULL);
@@ -457,14 +523,17 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
         return reach;
     }
     add_own_matches(reach, s->match, false);
+    if (analysis->affinity.given || !json_is_empty(analysis->match))
+        add_own_matches(reach, s->match, true);
+    note_headers(reach, "request", json_get(s->headers, "request"));
+    note_headers(reach, "response", json_get(s->headers, "response"));
     if (r != &RESOURCE_ISTIO_VIRTUAL_SERVICE) {
         add_gateway_places(reach, s->hosts, s->gateway_refs);
+        add_own_filters(reach, &canary->spec);
         build_set(reach, "mirrors", canary->spec.analysis.mirror ? build_bool(true) : NULL);
         return reach;
     }
     add_istio_places(reach, s->hosts, s->gateways);
-    if (analysis->affinity.given || !json_is_empty(analysis->match))
-        add_own_matches(reach, s->match, true);
     if (istio_is_opaque(s->app_protocol, s->port_name))
         add_rule(reach, NULL, "tcp", "", false);
     return reach;

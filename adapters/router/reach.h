@@ -43,6 +43,18 @@ void reach_service_keys(const cJSON *own, void (*found)(void *ctx, const char *k
  */
 bool reach_is_lost(const cJSON *found, const cJSON *canary, struct strbuf *what,
                    struct strbuf *instead);
+/*
+ * May the Canary's route get requests that `other`, which has another name, leads to its Service?
+ * Only the rule `rule_name` counts, unless that is "".
+ */
+bool reach_takes(const cJSON *other, const cJSON *own, const char *rule_name);
+#define REACH_OPENS " takes those requests without that"
+/* Would those requests lose a filter, or the name of their rule? The texts are as above. */
+bool reach_opens(const cJSON *other, const cJSON *own, const char *canary, struct strbuf *what,
+                 struct strbuf *instead);
+/* Has any of its rules for that Service such a filter or name? Then advice ends with REACH_KEEP. */
+bool reach_is_protected(const cJSON *other, const cJSON *own);
+#define REACH_KEEP ", but keep each rule with a name, or with a filter that the Canary's route lacks"
 /* Does `other` take requests that `own` is meant for, if it is the older one? `what` says which. */
 bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what);
 

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/manifest/annotations.h"
 #include "adapters/router/reach.h"
 
 static bool is(const cJSON *object, const char *member, const char *text)
@@ -68,6 +69,7 @@ struct loss {
     struct strbuf *what, *instead;
 };
 
+#define NO_SUCH_FILTER "a Canary has no such filter, so use a policy of the gateway"
 #define SPLIT_IT "move that rule into a route with another name"
 
 /* The first entry of this list of the route that the Canary's list lacks, or NULL. */
@@ -119,19 +121,94 @@ static bool is_taken(const struct loss *l, const cJSON *rule)
     return false;
 }
 
-static const char *first_unsaid(const struct loss *l, const cJSON *rule)
+/* The first field of spec.service that the rule needs and the Canary lacks, or NULL. */
+static const char *first_unsaid(const struct loss *l, const cJSON *rule, const char *except)
 {
     const cJSON *field = build_members(json_get(rule, "needs"));
 
-    while (field != NULL && says(l->canary, field->string))
+    while (field != NULL && (says(l->canary, field->string) || strcmp(field->string, except) == 0))
         field = field->next;
     return field ? field->string : NULL;
+}
+
+/* The first entry of this list of the rule that the Canary's list lacks, or NULL. */
+static const char *first_dropped(const struct loss *l, const cJSON *rule, const char *list)
+{
+    const cJSON *entry = first_of(rule, list);
+
+    while (entry != NULL && json_list_holds(json_get(l->canary, list), entry->valuestring))
+        entry = entry->next;
+    return entry ? entry->valuestring : NULL;
+}
+
+/* The Canary may have more filters between them. */
+static bool keeps_order(const struct loss *l, const cJSON *rule)
+{
+    const cJSON *filter = first_of(rule, "filters");
+
+    for (const cJSON *own = first_of(l->canary, "filters"); own && filter; own = own->next) {
+        if (json_equal(own, filter))
+            filter = filter->next;
+    }
+    return filter == NULL;
+}
+
+static bool loses_extension(const struct loss *l, const cJSON *rule)
+{
+    const char *path = json_text(rule, "path");
+    const cJSON *first = first_of(rule, "filters");
+
+    if (first_dropped(l, rule, "filters") != NULL) {
+        strbuf_addf(l->what, "applies ExtensionRef to %s", path);
+        strbuf_adds(l->instead, NO_SUCH_FILTER ", or ");
+    } else if (!keeps_order(l, rule)) {
+        strbuf_addf(l->what, "applies its filters to %s in another order", path);
+    } else if (json_bool(rule, "late", false)) {
+        strbuf_addf(l->what, "applies another filter to %s before an ExtensionRef", path);
+        strbuf_adds(l->instead, "put the ExtensionRefs first in that rule");
+        return true;
+    } else {
+        return false;
+    }
+    strbuf_adds(l->instead, "give the Canary the annotation " FILTERS_ANNOTATION ":");
+    for (const cJSON *f = first; f != NULL; f = f->next)
+        strbuf_addf(l->instead, "%s %s", f == first ? "" : ",", f->valuestring);
+    return true;
+}
+
+/* Has the rule a filter or a name that the Canary's rules lack? `except` is a field, or "". */
+static bool loses_protection(const struct loss *l, const cJSON *rule, const char *except)
+{
+    const char *path = json_text(rule, "path"), *field = first_unsaid(l, rule, except);
+    const char *header = first_dropped(l, rule, "headers");
+
+    if (loses_extension(l, rule))
+        return true;
+    if (field != NULL) {
+        strbuf_addf(l->what, "applies %s to %s", field, path);
+        if (*field >= 'a') /* the types of filters have capitals */
+            strbuf_addf(l->instead, "repeat that in spec.service.%s", field);
+        else
+            strbuf_adds(l->instead, NO_SUCH_FILTER);
+    } else if (header != NULL) {
+        strbuf_addf(l->what, "applies headers (%s) to %s", header, path);
+        strbuf_adds(l->instead, "repeat that in spec.service.headers");
+    } else if (json_str(rule, "backendFilter")) {
+        strbuf_addf(l->what, "has filters on the backend %s for %s",
+                    json_text(rule, "backendFilter"), path);
+        strbuf_adds(l->instead, "move them from the backend to its rule");
+    } else if (json_str(rule, "name")) {
+        strbuf_addf(l->what, "has the name %s on its rule for %s", json_text(rule, "name"), path);
+        strbuf_adds(l->instead, "policies may attach to that name; if none does, remove it, and "
+                                "otherwise attach them to the Canary's whole route first");
+    }
+    return l->what->len > 0;
 }
 
 static bool loses_rule(const struct loss *l, const cJSON *rule)
 {
     const char *path = is(rule, "form", "tcp") ? "TCP" : json_text(rule, "path"),
-               *to = json_str(rule, "to"), *field = first_unsaid(l, rule);
+               *to = json_str(rule, "to");
     int64_t own_port = json_int(l->canary, "port", 0), port = json_int(rule, "port", own_port);
 
     if (to != NULL) {
@@ -157,13 +234,8 @@ static bool loses_rule(const struct loss *l, const cJSON *rule)
         strbuf_adds(l->instead, is(rule, "form", "tcp")
                                     ? "set spec.service.appProtocol to TCP"
                                     : "add it to spec.service.match, or " SPLIT_IT);
-    } else if (field != NULL) {
-        strbuf_addf(l->what, "applies %s to %s", field, path);
-        if (*field >= 'a') /* the types of filters have capitals */
-            strbuf_addf(l->instead, "repeat that in spec.service.%s", field);
-        else
-            strbuf_adds(l->instead, "a Canary has no such filter, so use a policy of the gateway");
-    } else if (json_int(rule, "how", 0) != json_int(first_of(l->found, "rules"), "how", 0)) {
+    } else if (!loses_protection(l, rule, "") &&
+               json_int(rule, "how", 0) != json_int(first_of(l->found, "rules"), "how", 0)) {
         strbuf_addf(l->what, "treats %s differently from %s", path,
                     json_text(first_of(l->found, "rules"), "path"));
         strbuf_adds(l->instead, SPLIT_IT);
@@ -208,6 +280,143 @@ bool reach_is_lost(const cJSON *found, const cJSON *canary, struct strbuf *what,
                     json_text(found, "kind"), json_text(found, "name"), strbuf_str(&detail));
     strbuf_release(&detail);
     return lost;
+}
+
+/* ---- a route with another name, whose requests the Canary's route takes ---- */
+
+static bool is_istio(const cJSON *reach)
+{
+    return is(reach, "kind", "VirtualService");
+}
+
+static bool leads_to_app(const cJSON *rule, const cJSON *own)
+{
+    const char *name = json_text(own, "name");
+    const size_t len = strlen(name);
+
+    for (const cJSON *s = first_of(rule, "services"); s != NULL; s = s->next) {
+        if (strncmp(s->valuestring, name, len) == 0 && s->valuestring[len] == '.' &&
+            is(own, "ns", s->valuestring + len + 1))
+            return true;
+    }
+    return false;
+}
+
+enum overlap {
+    OVERLAP_NONE,
+    OVERLAP_SAME, /* where they meet, the other route has the same host or listener */
+    OVERLAP_PART  /* the Canary's is wider or narrower, so that paths do not decide between them */
+};
+
+static enum overlap overlap_of(const cJSON *other, const cJSON *own, const char *list,
+                               bool (*covers)(const char *wide, const char *one))
+{
+    enum overlap found = OVERLAP_NONE;
+
+    for (const cJSON *a = first_of(own, list); a != NULL; a = a->next) {
+        bool meets = false;
+
+        for (const cJSON *b = first_of(other, list); b != NULL; b = b->next)
+            meets |= covers(a->valuestring, b->valuestring) ||
+                     covers(b->valuestring, a->valuestring);
+        if (meets && !json_list_holds(json_get(other, list), a->valuestring))
+            return OVERLAP_PART;
+        found = meets ? OVERLAP_SAME : found;
+    }
+    return found;
+}
+
+/* The Gateway API compares whole parts of a path, and ignores a slash at the end of a prefix. */
+static bool prefix_covers(const cJSON *wide, const cJSON *rule, bool istio)
+{
+    const char *prefix = json_text(wide, "path"), *path = json_text(rule, "path");
+    size_t len = strlen(prefix);
+
+    if (istio || !is(wide, "form", "prefix"))
+        return path_covers(wide, rule);
+    len -= len > 0 && prefix[len - 1] == '/';
+    return strncmp(path, prefix, len) == 0 && (path[len] == '\0' || path[len] == '/');
+}
+
+/*
+ * May `own` get a request that `other` matches? `by_path` says that the more exact match wins. Age
+ * is never relied on, and proxies differ in the rank of regular expressions.
+ */
+static bool rule_takes(const cJSON *own, const cJSON *other, bool istio, bool by_path)
+{
+    const bool is_wider = prefix_covers(own, other, istio),
+               is_narrower = prefix_covers(other, own, istio);
+
+    if (is(own, "form", "tcp") || is(other, "form", "tcp"))
+        return false;
+    if (is(own, "form", "regex") || is(other, "form", "regex"))
+        return true;
+    if (!by_path || (istio && (!has_all_paths(own) || is_conditional(own))))
+        return is_wider || is_narrower;
+    if (is_wider && is_narrower)
+        return is_conditional(own) || !is_conditional(other);
+    return is_narrower;
+}
+
+/* The first rule after `rule`, or the first of all after NULL, that loses requests to `own`. */
+static const cJSON *next_taken(const cJSON *other, const cJSON *own, const cJSON *rule)
+{
+    const enum overlap hosts = overlap_of(other, own, "hosts", host_covers),
+                       parents = overlap_of(other, own, "parents", parent_covers);
+    /* A sidecar follows one VirtualService for each host. */
+    const bool in_mesh = json_list_holds(json_get(other, "parents"), "mesh") &&
+                         json_list_holds(json_get(own, "parents"), "mesh");
+    const bool by_path = hosts == OVERLAP_SAME && parents == OVERLAP_SAME;
+
+    if (hosts == OVERLAP_NONE || parents == OVERLAP_NONE || is_istio(other) != is_istio(own))
+        return NULL;
+    for (rule = rule ? rule->next : first_of(other, "rules"); rule != NULL; rule = rule->next) {
+        for (const cJSON *mine = leads_to_app(rule, own) ? first_of(own, "rules") : NULL;
+             mine != NULL; mine = mine->next) {
+            if (in_mesh || rule_takes(mine, rule, is_istio(own), by_path))
+                return rule;
+        }
+    }
+    return NULL;
+}
+
+bool reach_takes(const cJSON *other, const cJSON *own, const char *rule_name)
+{
+    const cJSON *rule = next_taken(other, own, NULL);
+
+    while (rule != NULL && *rule_name != '\0' && !is(rule, "name", rule_name))
+        rule = next_taken(other, own, rule);
+    return rule != NULL;
+}
+
+bool reach_opens(const cJSON *other, const cJSON *own, const char *canary, struct strbuf *what,
+                 struct strbuf *instead)
+{
+    struct strbuf detail = STRBUF_INIT;
+    const struct loss l = {other, own, &detail, instead};
+    const cJSON *rule = next_taken(other, own, NULL);
+
+    while (rule != NULL && !loses_protection(&l, rule, "timeout"))
+        rule = next_taken(other, own, rule);
+    if (rule != NULL)
+        strbuf_addf(what, "%s %s.%s %s, and the route of Canary %s" REACH_OPENS,
+                    json_text(other, "kind"), json_text(other, "name"), json_text(other, "ns"),
+                    strbuf_str(&detail), canary);
+    strbuf_release(&detail);
+    return rule != NULL;
+}
+
+bool reach_is_protected(const cJSON *other, const cJSON *own)
+{
+    struct strbuf what = STRBUF_INIT, instead = STRBUF_INIT;
+    const struct loss l = {other, own, &what, &instead};
+    const cJSON *rule = first_of(other, "rules");
+
+    while (rule != NULL && !(leads_to_app(rule, own) && loses_protection(&l, rule, "timeout")))
+        rule = rule->next;
+    strbuf_release(&what);
+    strbuf_release(&instead);
+    return rule != NULL;
 }
 
 /* ---- two routes for one host ---- */
@@ -339,7 +548,12 @@ static void find_backend(void *ctx, const char *service)
                     is(b, "portName", json_str_or(s->own, "portName", "http")));
 }
 
-static const char *bypass_hint(const cJSON *own)
+#define MOVE_TO_ISTIO                                                                              \
+    "move its hosts and gateways into spec.service, or let it delegate to the Canary's route and " \
+    "set spec.service.delegation"
+#define MOVE_TO_GATEWAY "move its hosts and paths into spec.service, and remove that rule"
+
+static const char *bypass_hint(const cJSON *other, const cJSON *own)
 {
     if (json_get(own, "ref") != NULL)
         return "let those requests in through the route that the Canary refers to";
@@ -349,10 +563,9 @@ static const char *bypass_hint(const cJSON *own)
         return "delegate those requests to the Canary's RouteTable";
     if (is(own, "kind", "HTTPProxy"))
         return "let those requests in through an HTTPProxy that includes the Canary's";
-    return is(own, "kind", "VirtualService")
-               ? "move its hosts and gateways into spec.service, or let it delegate to the "
-                 "Canary's route and set spec.service.delegation"
-               : "move its hosts and paths into spec.service, and remove that rule";
+    if (is_istio(own))
+        return reach_is_protected(other, own) ? MOVE_TO_ISTIO REACH_KEEP : MOVE_TO_ISTIO;
+    return reach_is_protected(other, own) ? MOVE_TO_GATEWAY REACH_KEEP : MOVE_TO_GATEWAY;
 }
 
 bool reach_bypasses(const cJSON *other, const cJSON *own, struct reach_bypass *ret_bypass)
@@ -374,7 +587,7 @@ bool reach_bypasses(const cJSON *other, const cJSON *own, struct reach_bypass *r
             "add the controller to the mesh, and give the Ingress the annotation "
             "nginx.ingress.kubernetes.io/service-upstream: \"true\""};
     else
-        *ret_bypass =
-            (struct reach_bypass){"its requests never reach the new version", bypass_hint(own)};
+        *ret_bypass = (struct reach_bypass){"its requests never reach the new version",
+                                            bypass_hint(other, own)};
     return true;
 }

@@ -172,6 +172,8 @@ static int read_cluster(struct init *in)
         (void)list(&reader, optional_kinds[i], ns, every);
     for (const struct resource *kind = kinds_that_select_pods; ok && kind->plural; kind++)
         (void)list(&reader, kind, ns, every);
+    for (const struct resource *kind = kinds_that_attach; ok && kind->plural; kind++)
+        (void)list(&reader, kind, ns, every);
     if (ok) { /* the namespace's sidecars, the Gateways' classes, and the operator's Prometheus */
         (void)list(&reader, &RESOURCE_NAMESPACE, NULL,
                    (struct kube_list_options){
@@ -294,7 +296,7 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
     if (f->rule == CM735 && app_advice_covers_bypass(app, f->what))
         return false;
     if (f->rule == CM722)
-        return route && text_is(f->file, route->file);
+        return (route && text_is(f->file, route->file)) || strstr(f->what, named);
     /* The route that the Canary replaces must stay until the new one serves. */
     if (f->rule == CM723 && app_replaces_route(app) && strstr(f->what, route->name))
         return false;

@@ -41,6 +41,16 @@ const struct resource kinds_that_select_pods[] = {
     {NULL, NULL, NULL, NULL, false},
 };
 
+const struct resource kinds_that_attach[] = {
+    {"gateway.envoyproxy.io", "v1alpha1", "securitypolicies", "SecurityPolicy", false},
+    {"gateway.envoyproxy.io", "v1alpha1", "backendtrafficpolicies", "BackendTrafficPolicy", false},
+    {"gateway.kgateway.dev", "v1alpha1", "trafficpolicies", "TrafficPolicy", false},
+    {"kuadrant.io", "v1", "authpolicies", "AuthPolicy", false},
+    {"gateway.networking.k8s.io", "v1", "backendtlspolicies", "BackendTLSPolicy", false},
+    {"networking.gke.io", "v1", "gcpbackendpolicies", "GCPBackendPolicy", false},
+    {NULL, NULL, NULL, NULL, false},
+};
+
 static const struct resource kinds_that_select_services[] = {
     {"monitoring.coreos.com", "v1", "servicemonitors", "ServiceMonitor", false},
     {"azmonitoring.coreos.com", "v1", "servicemonitors", "ServiceMonitor", false},
@@ -105,6 +115,8 @@ bool check_cluster(struct check *c, const struct args *args)
     for (const struct resource *const *kind = neighbours; ok && *kind != NULL; kind++)
         read_if_allowed(&reader, *kind, ns);
     for (const struct resource *kind = kinds_that_select_pods; ok && kind->plural; kind++)
+        read_if_allowed(&reader, kind, ns);
+    for (const struct resource *kind = kinds_that_attach; ok && kind->plural; kind++)
         read_if_allowed(&reader, kind, ns);
     if (ok)
         read_service_monitors(&reader, ns);

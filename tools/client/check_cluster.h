@@ -13,6 +13,8 @@
 bool check_cluster(struct check *c, const struct args *args);
 /* Kinds that may miss the primary. A cluster may lack any of them. The last has no plural. */
 extern const struct resource kinds_that_select_pods[];
+/* The same for well-known policies of routes and Services. */
+extern const struct resource kinds_that_attach[];
 
 struct cluster_reader;
 /* Monitors may select the Services of `ns` from any namespace. Reads those that the user may see.

@@ -1,5 +1,6 @@
 /* Say what was found around a Deployment, and what must change there once it has a Canary. */
 #include "adapters/base/words.h"
+#include "adapters/router/attachment.h"
 #include "adapters/router/reach.h"
 #include "adapters/yaml/node.h"
 #include "tools/init/app.h"
@@ -251,20 +252,63 @@ static void advise_aws(struct advice *a, const struct object *o, const char *ann
                a->app->service_name);
 }
 
+/* Append what the route has that the new Canary's route does not get by itself. */
+static void add_protections(const struct app *app, struct strbuf *out)
+{
+    const struct route *r = &app->route;
+    struct strbuf repeated = STRBUF_INIT;
+    bool keeps_filters = route_filters(r, &repeated);
+    struct attachment to;
+
+    for (size_t i = 0; i < r->rule_count; i++) {
+        const struct node *filters = node_get(r->rules[i], "filters");
+
+        for (size_t k = 0; k < node_length(filters); k++)
+            keeps_filters = keeps_filters && node_get(node_item(filters, k), "extensionRef");
+    }
+    strbuf_adds(out, keeps_filters ? "" : " and has this route's filters");
+    for (const struct object *o = NULL; (o = app_next(app, o));) {
+        bool names_it = false;
+
+        for (size_t cursor = 0; attachment_next(o->spec, &cursor, &to);)
+            names_it |= text_is(to.kind, r->object->kind) && node_is(to.name, r->object->name) &&
+                        namespaces_fit(*to.ns ? to.ns : o->ns, r->object->ns);
+        if (names_it)
+            strbuf_addf(out, " and %s %s names %s %s", o->kind, o->name, r->object->kind,
+                        app->service_name);
+    }
+    strbuf_release(&repeated);
+}
+
+/* A Canary gives all its rules the same filters. */
+static void advise_filters(struct advice *a)
+{
+    const struct route *r = &a->app->route;
+    struct strbuf unused = STRBUF_INIT;
+
+    if (!route_filters(r, &unused))
+        advise(a, FIRST, r->object, r->rules[0],
+               "these rules differ in their filters, and a Canary has one set for all; run init "
+               "with --provider kubernetes for steps by pods, which leave the route alone");
+    strbuf_release(&unused);
+}
+
 static void advise_replaced_route(struct advice *a)
 {
     const struct route *r = &a->app->route;
     const struct object *o = r->object;
-    struct strbuf lost = STRBUF_INIT;
+    struct strbuf lost = STRBUF_INIT, first = STRBUF_INIT;
 
+    add_protections(a->app, &first);
     json_free(route_as_service(r, a->app->ns, &lost));
     if (lost.len > 0)
         advise(a, FIRST, o, r->rules[0],
                "the Canary lacks this route's %s; write what you need into its spec.service",
                strbuf_str(&lost));
     advise(a, LATER, o, r->rules[0],
-           "once the Canary is Initialized, delete %s%s %s; it would hide the operator's route",
-           r->shared ? "this Service's rules from " : "", o->kind, o->name);
+           "once the Canary is Initialized%s, delete %s%s %s; it would hide the operator's route",
+           strbuf_str(&first), r->shared ? "this Service's rules from " : "", o->kind, o->name);
+    strbuf_release(&first);
     strbuf_release(&lost);
 }
 
@@ -274,6 +318,8 @@ static void advise_route(struct advice *a, const struct route *r)
     const struct object *o = r->object;
 
     advise_aws(a, o, "alb.ingress.kubernetes.io/target-type");
+    if (o == app->route.object && app_replaces_route(app))
+        advise_filters(a);
     if (o == app->route.object && app_takes_route_over(app)) /* `check` says what would be lost */
         return;
     if (o == app->route.object && app_replaces_route(app))

@@ -162,10 +162,43 @@ static bool is_one_of(const char *key, const char *const *names)
     return *names != NULL;
 }
 
+static void add_extensions(const struct node *rule, struct strbuf *out)
+{
+    const struct node *filter;
+
+    for (size_t i = 0; (filter = node_item(node_get(rule, "filters"), i)) != NULL; i++) {
+        const struct node *ref = node_get(filter, "extensionRef");
+
+        if (ref != NULL)
+            strbuf_addf(out, "%s%s/%s/%s", out->len > 0 ? ", " : "",
+                        node_text(node_get(ref, "group")), node_text(node_get(ref, "kind")),
+                        node_text(node_get(ref, "name")));
+    }
+}
+
+bool route_filters(const struct route *r, struct strbuf *out)
+{
+    struct strbuf first = STRBUF_INIT, other = STRBUF_INIT;
+    bool agree = true;
+
+    add_extensions(r->rules[0], &first);
+    for (size_t i = 1; i < r->rule_count && agree; i++) {
+        strbuf_clear(&other);
+        add_extensions(r->rules[i], &other);
+        agree = text_is(strbuf_str(&first), strbuf_str(&other));
+    }
+    strbuf_adds(out, agree ? strbuf_str(&first) : "");
+    strbuf_release(&first);
+    strbuf_release(&other);
+    return agree;
+}
+
 /* A Canary has one set of settings for all its matches, so only those of a single rule fit. */
 static void add_settings(cJSON *service, const struct route *r, struct strbuf *lost)
 {
-    static const char *const read[] = {"name", "match", "matches", "route", "backendRefs", NULL};
+    /* `check` names the filters and the names that would be lost. */
+    static const char *const read[] = {"name",        "match",   "matches", "route",
+                                       "backendRefs", "filters", NULL};
     static const char *const as_in_istio[] = {"rewrite", "retries",    "timeout",
                                               "headers", "corsPolicy", NULL};
 

@@ -28,6 +28,11 @@ bool route_read(const struct object *o, const struct object *service, struct rou
  *   ret_lost  gets the names of the rules' settings that were not carried over
  */
 cJSON *route_as_service(const struct route *r, const char *canary_ns, struct strbuf *ret_lost);
+/*
+ * Append the value of coalmine.dev/route-filters that repeats the ExtensionRefs of its rules. False
+ * if the rules differ in them.
+ */
+bool route_filters(const struct route *r, struct strbuf *out);
 /* Give spec.service the path prefix of this HTTPProxy, if it has one. */
 void route_add_prefix(cJSON *service, const struct route *r);
 

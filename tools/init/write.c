@@ -1,6 +1,7 @@
 /* Write the first Canary of an application, with comments that say what to adjust. */
 #include "tools/init/app.h"
 
+#include "adapters/manifest/annotations.h"
 #include "adapters/metrics/query_window.h"
 #include "adapters/router/features.h"
 #include "adapters/yaml/node.h"
@@ -524,6 +525,22 @@ static void add_analysis(const struct app *app, struct strbuf *out)
         add_smoke_test(app, out);
 }
 
+/* The former Canary may be the only file that still has them. */
+static void add_route_filters(const struct app *app, struct strbuf *out)
+{
+    const struct node *former = app->former ? node_get(app->former->root, "metadata") : NULL;
+    const char *had = text_of(node_get(former, "annotations"), FILTERS_ANNOTATION);
+    struct strbuf filters = STRBUF_INIT;
+
+    if (had && text_starts(app->provider, "gatewayapi"))
+        strbuf_adds(&filters, had);
+    else if (app_replaces_route(app))
+        (void)route_filters(&app->route, &filters);
+    if (filters.len > 0)
+        add_field(out, "    " FILTERS_ANNOTATION ": ", strbuf_str(&filters));
+    strbuf_release(&filters);
+}
+
 static void add_annotations(const struct app *app, struct strbuf *out)
 {
     if (app->wishes->in_place) {
@@ -540,6 +557,7 @@ static void add_annotations(const struct app *app, struct strbuf *out)
                     (int)app->pods);
     if (app_replaces_route(app) && app->route.kind == ROUTE_GRPC)
         strbuf_adds(out, "    coalmine.dev/route-kind: GRPCRoute\n");
+    add_route_filters(app, out);
     if (app->by_pods)
         strbuf_adds(out, "    coalmine.dev/weight-by: pods  # steps without a mesh or gateway\n");
 }

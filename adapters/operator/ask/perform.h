@@ -129,6 +129,11 @@ int services_bridge(struct op_tick *t, cJSON *promoted, struct strbuf *reterr_te
 perform_one perform_services;
 perform_one perform_apex;
 
+/* ---- review.c ---- */
+
+/* Fail `plan` if the Canary's route would take requests from another route without its filters. */
+int refuse_opening(struct op_tick *t, struct object_plan *plan);
+
 /* ---- takeover.c ---- */
 
 /* Not 0 when a new Canary would cut users off. `plan` has the reason. */

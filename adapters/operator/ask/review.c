@@ -1,7 +1,7 @@
 /*
  * After a tick: do users get what the status says? What speaks against that goes into an Event,
  * once, and stays in the condition Routed. Only caches are read, so a tick costs the API server
- * nothing.
+ * nothing. The same search stops a new Canary whose route would open what another one protects.
  */
 #include <errno.h>
 #include <string.h>
@@ -14,7 +14,8 @@
 /* A gateway has this long to answer for a new route. */
 #define ANSWER_MS 60000
 
-enum { BYPASSES_MAX = 4, PROBLEMS_MAX = 4 + BYPASSES_MAX };
+enum { LIST_WAIT_MS = 100, LIST_WAITS = 300 };
+enum { BYPASSES_MAX = 4, PROBLEMS_MAX = 5 + BYPASSES_MAX };
 
 struct review {
     struct op_tick *t;
@@ -87,7 +88,7 @@ struct search {
     struct feed *feed;  /* of the kind that is searched */
     const char *except; /* the name of the Canary's route if it has that kind, or "" */
     cJSON *found;
-    const char *hidden, *bypasses[BYPASSES_MAX]; /* sentences, or NULL */
+    const char *opened, *hidden, *bypasses[BYPASSES_MAX]; /* sentences, or NULL */
 };
 
 static void find_rivals(void *ctx, const char *key)
@@ -122,6 +123,19 @@ static void add_bypass(struct search *s, const char *text)
     }
 }
 
+static void note_opened(struct search *s, const cJSON *other)
+{
+    struct strbuf what = STRBUF_INIT, instead = STRBUF_INIT;
+
+    if (reach_opens(other, s->own, s->t->job->name, &what, &instead)) {
+        strbuf_addf(&what, ": %s", strbuf_str(&instead));
+        if (s->opened == NULL || strcmp(strbuf_str(&what), s->opened) < 0)
+            s->opened = arena_strdup(s->t->arena, strbuf_str(&what));
+    }
+    strbuf_release(&what);
+    strbuf_release(&instead);
+}
+
 static void compare(struct search *s, const cJSON *rival)
 {
     struct op_tick *t = s->t;
@@ -136,6 +150,8 @@ static void compare(struct search *s, const cJSON *rival)
         s->hidden =
             arena_printf(t->arena, "%s %s is older and takes %s, whatever the Canary's weights",
                          kind->kind, rival->string, strbuf_str(&what));
+    if (!object_has_canary(rival))
+        note_opened(s, other);
     /* A route that a Canary has made is not the user's to change, and may repeat the user's. */
     if (!object_has_canary(rival) && reach_bypasses(other, s->own, &bypass))
         add_bypass(s, arena_printf(t->arena, "%s %s" REACH_LEADS_TO "%s.%s, so %s; %s", kind->kind,
@@ -146,7 +162,7 @@ static void compare(struct search *s, const cJSON *rival)
 }
 
 /* A new process keeps what the status says until it has the list, so that no Event is repeated. */
-static void keep_known_bypasses(struct search *s)
+static void keep_known_problems(struct search *s)
 {
     const char *rest = problem_message(s->t, ROUTED_TYPE);
 
@@ -156,6 +172,8 @@ static void keep_known_bypasses(struct search *s)
 
         if (line && starts_with(line, s->feed->resource->kind) && strstr(line, REACH_LEADS_TO))
             add_bypass(s, line);
+        if (line && starts_with(line, s->feed->resource->kind) && strstr(line, REACH_OPENS))
+            s->opened = line;
         rest += len + (rest[len] == '\n');
     }
 }
@@ -167,7 +185,7 @@ static void search_feed(struct search *s, struct feed *feed)
     s->feed = feed;
     s->found = build_object(NULL);
     if (!feed->absent && !kube_cache_has_synced(feed->cache))
-        keep_known_bypasses(s);
+        keep_known_problems(s);
     if (s->route != NULL)
         reach_keys(s->own, find_rivals, s);
     reach_service_keys(s->own, find_rivals, s);
@@ -210,10 +228,55 @@ static void review_rivals(struct review *v)
         if (t->op->o.watch_all_routes && strcmp(route_kinds[i]->kind, kind->kind) != 0)
             search_feed(&s, feed_find_optional(t->op, route_kinds[i]));
     }
+    add_problem(v, "RouteUnprotected", s.opened);
     add_problem(v, "RouteHidden", s.hidden);
     for (size_t i = 0; i < BYPASSES_MAX; i++)
         add_problem(v, "RouteBypassed", s.bypasses[i]);
     json_free(own);
+}
+
+/* ---- before the first write ---- */
+
+/* A kind that the cluster lacks, or that the operator may not read, never gets a list. */
+static bool has_answered(struct feed *f)
+{
+    for (int i = 0; i < LIST_WAITS && !f->absent && !f->failing && !f->ended; i++) {
+        if (kube_cache_has_synced(f->cache) ||
+            cond_wait(f->op->o.tasks, &f->changed, LIST_WAIT_MS) == -ECANCELED)
+            break;
+    }
+    return f->absent || kube_cache_has_synced(f->cache);
+}
+
+static int search_before_writing(struct search *s, struct feed *feed, struct object_plan *plan)
+{
+    if (feed == NULL || !has_answered(feed))
+        return plan_fail(plan, -EAGAIN,
+                         "the routes that the Canary may take requests from cannot be listed");
+    search_feed(s, feed);
+    return s->opened ? plan_fail(plan, -EEXIST, "%s", s->opened) : 0;
+}
+
+int refuse_opening(struct op_tick *t, struct object_plan *plan)
+{
+    const struct resource *kind = reach_resource(t->decoded, t->canary);
+    const struct resource *sibling = kind == &RESOURCE_GATEWAY_V1_GRPCROUTE
+                                         ? &RESOURCE_GATEWAY_V1_HTTPROUTE
+                                         : &RESOURCE_GATEWAY_V1_GRPCROUTE;
+    struct search s = {.t = t, .except = t->decoded->objects.apex};
+    cJSON *own;
+    int code;
+
+    if (kind == NULL || !reach_has_hosts(kind))
+        return 0;
+    s.own = own = reach_of_canary(t->decoded, kind, t->job->ns);
+    reach_name(own, t->decoded->objects.apex);
+    code = search_before_writing(&s, feed_find(t->op, kind, false, NULL), plan);
+    s.except = "";
+    if (code == 0 && kind != &RESOURCE_ISTIO_VIRTUAL_SERVICE && t->op->o.watch_all_routes)
+        code = search_before_writing(&s, feed_find_optional(t->op, sibling), plan);
+    json_free(own);
+    return code;
 }
 
 /* ---- all of it ---- */

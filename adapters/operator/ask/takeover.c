@@ -114,6 +114,8 @@ int refuse_takeover(struct op_tick *t, struct object_plan *plan)
     if (t->job->reads.missing) { /* no route is there, and the ask for the routes reports that */
         t->job->reads.missing = NULL;
         strbuf_clear(&t->reads.failed);
+    } else if (code == 0) {
+        code = refuse_opening(t, plan);
     }
     if (code == 0 && t->ask->metadata.pod_spec && services && feed_is_usable(services) &&
         target_serves(t))

@@ -93,7 +93,7 @@ enum selector_role {
     ROLE_BUDGET,
     ROLE_NETWORK_POLICY,
     ROLE_FOREIGN,    /* of another project */
-    ROLE_ATTACHMENT, /* a policy that names a Service */
+    ROLE_ATTACHMENT, /* a policy that names a Service or a route */
     ROLE_SIZER       /* a VerticalPodAutoscaler, which names a workload */
 };
 
@@ -105,6 +105,7 @@ struct selection {
     uint32_t kind, ns, name; /* of the object */
     struct seat seat;
     uint32_t line, col;
+    uint32_t section; /* ROLE_ATTACHMENT: the name of a rule or a port; 0 = all of it */
     bool guards; /* ROLE_FOREIGN: it allows or refuses requests */
     bool plain;  /* ROLE_FOREIGN: it may not know matchExpressions */
     bool peer;   /* it selects those who are let in or out */
@@ -154,6 +155,7 @@ struct route_record {
     const struct canary_record *of; /* with `canary` */
     const struct node *root;        /* of an object without a namespace; else NULL */
     uint32_t bypassed;              /* name of the last Canary that it was said to bypass */
+    uint32_t compared;              /* name of the last Canary that may take its requests */
 };
 
 /* A ConfigMap or Secret whose name ends in a hash, or gets one from Kustomize. */

@@ -132,14 +132,6 @@ static bool is_made(const struct node *metadata)
     return false;
 }
 
-/* Kinds that say how a proxy talks to the Service at the end of a route. */
-static bool is_backend_policy(const char *kind)
-{
-    return (strstr(kind, "Backend") && strstr(kind, "Policy")) ||
-           strcmp(kind, "HealthCheckPolicy") == 0 || strcmp(kind, "UpstreamSettingsPolicy") == 0 ||
-           strcmp(kind, "DestinationRule") == 0;
-}
-
 /* Objects of other programs that make objects: a HelmRelease, an Application, an ExternalSecret. */
 void cross_add_other(struct cross *x, struct check *c, const char *kind, const struct node *root,
                      uint32_t line_base)
@@ -184,7 +176,7 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
             x, kind, root,
             (struct generated_config){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)},
             line_base);
-    if (is_backend_policy(kind) && !is_made(metadata))
+    if (spec != NULL && !is_made(metadata))
         cross_read_attachment(
             x, kind, root,
             (struct selection){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)},

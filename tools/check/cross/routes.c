@@ -1,6 +1,7 @@
 /*
  * Routes in the files beside those of Canaries: CM722 for one that a takeover would break, CM723
- * for one that hides another, and CM735 for one that bypasses the weights.
+ * for one that hides another, CM735 for one that bypasses the weights, and CM737 for a policy that
+ * attaches to one.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -120,6 +121,103 @@ static bool is_beside(const struct cross *x, const struct route_record *cd,
     return cross_belongs(x, cd->of, &other->seat);
 }
 
+/* ---- policies that attach to a route ---- */
+
+static const void *const *attached_to(struct pass *p, const struct route_record *cd,
+                                      const struct route_record *route)
+{
+    return cross_around(p, &p->selections, cd->of,
+                        cross_key(json_text(route->reach, "kind"), cross_text(p->x, route->name)));
+}
+
+/* Does the policy also name the whole of the Canary's route, or does another one of its kind? */
+static bool is_carried_over(struct pass *p, const struct route_record *cd,
+                            const struct selection *policy)
+{
+    const void *const *list = attached_to(p, cd, cd);
+
+    for (const struct selection *s; (s = *list++) != NULL;) {
+        if (s->kind == policy->kind && s->section == 0 && cross_belongs(p->x, cd->of, &s->seat) &&
+            (s->name == policy->name || policy->section == 0))
+            return true;
+    }
+    return false;
+}
+
+static void report_policy(struct pass *p, const struct route_record *cd,
+                          const struct route_record *route, const struct selection *s)
+{
+    const char *rule = s->section ? check_text(p->c, "rule %s of ", cross_text(p->x, s->section)) : "";
+
+    check_find_at(p->c, check_rules[CM737].severity, CM737, s->seat.file, s->line, s->col, ".spec",
+                  check_text(p->c,
+                             "it must also name %s %s, without a sectionName, before the Canary "
+                             "is applied",
+                             json_text(cd->reach, "kind"), cross_text(p->x, cd->name)),
+                  check_text(p->c, "%s %s is for %s%s %s, but Canary %s takes those requests into %s",
+                             cross_text(p->x, s->kind), cross_text(p->x, s->name), rule,
+                             json_text(route->reach, "kind"), cross_text(p->x, route->name),
+                             cross_text(p->x, cd->canary),
+                             route->name == cd->name ? "a rule without a name" : "its own route"));
+}
+
+/*
+ * The first policy of `route` that the Canary's route lacks, or NULL. With `reports`, each one whose
+ * requests the Canary takes gets a finding.
+ */
+static const struct selection *check_policies(struct pass *p, const struct route_record *cd,
+                                              const struct route_record *route, bool reports)
+{
+    const void *const *list = attached_to(p, cd, route);
+    const struct selection *first = NULL;
+
+    for (const struct selection *s; (s = *list++) != NULL;) {
+        if (!same_namespace(s->ns, route->ns) || !cross_belongs(p->x, cd->of, &s->seat))
+            continue;
+        cross_use(p->x, cross_text(p->x, s->kind), &s->seat, s->ns, s->name);
+        if (is_carried_over(p, cd, s))
+            continue;
+        first = first ? first : s;
+        if (reports && (route == cd || reach_takes(route->reach, cd->reach, cross_text(p->x, s->section))))
+            report_policy(p, cd, route, s);
+    }
+    return first;
+}
+
+/* Nobody is told to remove a route without being told what goes with it. */
+static const char *with_policy(struct pass *p, const struct route_record *cd,
+                               const struct route_record *route, const char *hint)
+{
+    const struct selection *s = check_policies(p, cd, route, false);
+
+    return s == NULL ? hint
+                     : check_text(p->c, "%s; %s %s attaches to it, and must first name %s %s too",
+                                  hint, cross_text(p->x, s->kind), cross_text(p->x, s->name),
+                                  json_text(cd->reach, "kind"), cross_text(p->x, cd->name));
+}
+
+/* ---- what one route does to another ---- */
+
+static bool report_opened(struct pass *p, const struct route_record *cd, struct route_record *other)
+{
+    struct strbuf what = STRBUF_INIT, instead = STRBUF_INIT;
+    const bool opens =
+        reach_opens(other->reach, cd->reach, cross_text(p->x, cd->canary), &what, &instead);
+
+    if (opens && other->compared != cd->canary)
+        check_find_at(p->c, check_rules[CM722].severity, CM722, other->seat.file, other->line,
+                      other->col, ".metadata.name", check_text(p->c, "%s", strbuf_str(&instead)),
+                      check_text(p->c, "%s", strbuf_str(&what)));
+    if (opens)
+        cross_use(p->x, json_text(other->reach, "kind"), &other->seat, other->ns, other->name);
+    if (other->compared != cd->canary)
+        (void)check_policies(p, cd, other, true);
+    other->compared = cd->canary;
+    strbuf_release(&what);
+    strbuf_release(&instead);
+    return opens;
+}
+
 static void report_loss(struct pass *p, const struct route_record *found, const cJSON *reach,
                         const cJSON *own)
 {
@@ -153,10 +251,13 @@ static bool report_hidden(struct pass *p, const struct route_record *cd,
             p->c, check_rules[CM723].severity, CM723, cd->seat.file, cd->line, cd->col,
             ".spec.service",
             other->canary ? "give each its own host, or use provider gatewayapi:v1"
-                          : check_text(p->c,
-                                       "remove that route, or name it %s so that the Canary "
-                                       "takes it over",
-                                       cross_text(p->x, cd->name)),
+                          : with_policy(p, cd, other,
+                                        check_text(p->c,
+                                                   "remove that route, or name it %s so that the "
+                                                   "Canary takes it over%s",
+                                                   cross_text(p->x, cd->name),
+                                                   reach_is_protected(reach, own) ? REACH_KEEP
+                                                                                  : "")),
             check_text(p->c, "if %s %s is older, it takes %s, whatever the weights of Canary %s",
                        other->canary ? "Canary" : json_text(reach, "kind"),
                        cross_full_name(p, other->ns, other->canary ? other->canary : other->name),
@@ -175,7 +276,7 @@ static void report_bypass(struct pass *p, const struct route_record *cd, struct 
     other->bypassed = cd->canary;
     cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
     check_find_at(p->c, check_rules[CM735].severity, CM735, cd->seat.file, cd->line, cd->col,
-                  ".spec.service", bypass.hint,
+                  ".spec.service", with_policy(p, cd, other, bypass.hint),
                   check_text(p->c, "%s %s" REACH_LEADS_TO "%s, so %s", json_text(reach, "kind"),
                              cross_full_name(p, other->ns, other->name), cross_text(p->x, cd->name),
                              bypass.effect));
@@ -192,8 +293,11 @@ static void compare(struct pass *p, struct route_record *cd, struct route_record
         return;
     same_kind = !json_bool(reach, "kept", false) && !json_get(reach, "ref") &&
                 json_equal(json_get(own, "kind"), json_get(reach, "kind"));
-    if (!other->canary && !(same_name && same_kind))
+    if (!other->canary && !(same_name && same_kind)) {
+        if (report_opened(p, cd, other))
+            return; /* the other findings advise to remove it */
         report_bypass(p, cd, other, reach, own);
+    }
     if (same_kind) {
         if (!other->canary)
             cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
@@ -240,10 +344,12 @@ void cross_check_routes(struct pass *p)
 
     for (size_t i = 0; i < p->x->canaries.count; i++, cd++) {
         struct route_record r = {cd->ns,  cd->apex, cd->name, cd->reach, cd->seat, cd->line,
-                                 cd->col, false,    cd,       NULL,      0};
+                                 cd->col, false,    cd,       NULL,      0,        0};
 
         if (cd->reach == NULL || cd->name == 0)
             continue;
+        if (p->x->selections.count > 0)
+            (void)check_policies(p, &r, &r, true);
         if (with_others || (p->x->paths_may_differ && reach_may_hide(cd->reach))) {
             reach_name(cd->reach, cross_text(p->x, cd->apex));
             cross_push(p->x, &p->x->routes, &r);

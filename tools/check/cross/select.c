@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/router/attachment.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 
@@ -127,19 +128,27 @@ static void attach(struct cross *x, struct selection s, const struct node *host,
 void cross_read_attachment(struct cross *x, const char *kind, const struct node *root,
                            struct selection s, uint32_t line_base)
 {
-    const struct node *spec = node_get(root, "spec"), *list = node_get(spec, "targetRefs");
-    size_t count = list && list->kind == NODE_LIST ? list->u.list.count : 0;
+    const struct node *spec = node_get(root, "spec");
+    const bool is_for_host = strcmp(kind, "DestinationRule") == 0 && node_get(spec, "trafficPolicy");
+    struct attachment to;
+    size_t cursor = 0;
 
+    if (!is_for_host && !attachment_next(spec, &(size_t){0}, &to))
+        return;
     s.role = ROLE_ATTACHMENT;
     s.kind = cross_name(x, kind);
     s.name = cross_name(x, node_text(node_at(root, "metadata", "name", NULL)));
-    if (node_get(spec, "trafficPolicy"))
+    if (is_for_host)
         attach(x, s, node_get(spec, "host"), line_base);
-    for (size_t i = 0; i <= count; i++) {
-        const struct node *ref = i < count ? list->u.list.items[i] : node_get(spec, "targetRef");
+    while (attachment_next(spec, &cursor, &to)) {
+        struct selection one = s;
 
-        if (node_is(node_get(ref, "kind"), "Service"))
-            attach(x, s, node_get(ref, "name"), line_base);
+        one.key = cross_key(to.kind, to.name->text);
+        one.ns = *to.ns ? cross_name(x, to.ns) : s.ns;
+        one.section = cross_name(x, to.section);
+        one.line = to.name->line + line_base;
+        one.col = to.name->col;
+        cross_push(x, &x->selections, &one);
     }
 }
 

@@ -1,0 +1,20 @@
+/*
+ * adapters/router/attachment.h — what an object of any kind attaches to: the Services, routes and
+ * rules that its target references name.
+ */
+#ifndef COALMINE_ROUTER_ATTACHMENT_H
+#define COALMINE_ROUTER_ATTACHMENT_H
+
+#include "adapters/yaml/node.h"
+
+struct attachment {
+    const char *kind; /* Service, HTTPRoute or GRPCRoute */
+    const struct node *name;
+    const char *ns;      /* "" = the object's */
+    const char *section; /* the name of a rule or a port; "" = all of it */
+};
+
+/* The next one of the object with this spec. `*cursor` begins at 0. False after the last one. */
+bool attachment_next(const struct node *spec, size_t *cursor, struct attachment *ret_attachment);
+
+#endif

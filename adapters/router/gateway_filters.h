@@ -1,0 +1,19 @@
+/*
+ * adapters/router/gateway_filters.h — the ExtensionRef filters that every rule of a Canary's route
+ * begins with, such as a login. Private to adapters/router.
+ */
+#ifndef COALMINE_ROUTER_GATEWAY_FILTERS_H
+#define COALMINE_ROUTER_GATEWAY_FILTERS_H
+
+#include "adapters/router/build.h"
+
+/*
+ * Set c->filters to those of coalmine.dev/route-filters. If that is missing or wrong, they are the
+ * ones of the `live` route, which may be NULL. 0, or the code of the call's error.
+ */
+int gateway_look_at_filters(struct call *c, const cJSON *live);
+/* Put those of c->filters that it lacks at the front of each rule that leads to the app. */
+void gateway_add_filters(const struct call *c, cJSON *rules);
+bool gateway_is_extension(const cJSON *filter);
+
+#endif

@@ -1,0 +1,123 @@
+#!/usr/bin/env bash
+# `check` and `init` name each filter and policy that a Canary's route would lack, and their advice keeps it.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+to_web='backendRefs: [{name: web, port: 80}]'
+login='filters: [{type: ExtensionRef, extensionRef: {group: traefik.io, kind: Middleware, name: login}}]'
+admin='matches: [{path: {value: /admin}}]'
+
+object() { printf -- '---\n{apiVersion: %s, kind: %s, metadata: {name: %s, namespace: shop}, spec: {%s}}\n' "$@" >>app.yaml; }
+route() { object gateway.networking.k8s.io/v1 HTTPRoute "$1" "parentRefs: [{name: public}], hostnames: [shop.example.com], rules: [$2]"; }
+policy() { object gateway.envoyproxy.io/v1alpha1 SecurityPolicy login "targetRefs: [$1]"; }
+application() {
+    : >app.yaml
+    object apps/v1 Deployment web 'replicas: 4, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}},
+      spec: {containers: [{name: web, image: "web:1", ports: [{containerPort: 80}], lifecycle: {preStop: {sleep: {seconds: 10}}}}]}}'
+    object v1 Service web 'selector: {app: web}, ports: [{name: http, port: 80}]'
+}
+canary() { # [ANNOTATIONS [PROVIDER]]
+    echo "{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop, annotations: {${1:-}}},
+      spec: {provider: '${2:-gatewayapi:v1}', targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, skipAnalysis: true,
+        analysis: {interval: 1m, threshold: 3, stepWeights: [25, 50]},
+        service: {port: 80, hosts: [shop.example.com], gatewayRefs: [{name: public}]}}}" >canary.yaml
+}
+
+test_a_filter_on_a_route_of_another_name_is_named_and_repeated() {
+    application
+    route front "{$login, $to_web}"
+    canary
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    says 'HTTPRoute front.shop applies ExtensionRef to /'
+    says 'coalmine.dev/route-filters: traefik.io/Middleware/login'
+    does_not_say 'remove that route'
+    canary 'coalmine.dev/route-filters: traefik.io/Middleware/login'
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    does_not_say CM722
+    exits 0 "$coalmine" init app.yaml
+    says '    coalmine.dev/route-filters: traefik.io/Middleware/login'
+}
+
+test_init_keeps_the_filters_when_only_the_former_canary_has_them() {
+    application
+    canary 'coalmine.dev/route-filters: traefik.io/Middleware/login'
+    exits 0 "$coalmine" init app.yaml canary.yaml --provider gatewayapi:v1
+    says '    coalmine.dev/route-filters: traefik.io/Middleware/login'
+}
+
+test_rules_that_differ_in_their_filters_lead_to_steps_by_pods() {
+    application
+    route front "{$admin, $login, $to_web}, {$to_web}"
+    exits 1 "$coalmine" init app.yaml
+    says 'run init with --provider kubernetes'
+    says "once the Canary is Initialized and has this route's filters, delete"
+    exits 0 "$coalmine" init app.yaml --provider kubernetes
+    says 'coalmine.dev/weight-by: pods'
+    canary
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    says 'but keep each rule with a name, or with a filter'
+}
+
+test_a_policy_on_a_route_of_another_name_is_named_until_it_names_both() {
+    application
+    route front "{$to_web}"
+    cp app.yaml without.yaml
+    policy '{kind: HTTPRoute, name: front}'
+    exits 1 "$coalmine" init app.yaml
+    says 'it must also name HTTPRoute web'
+    says 'and SecurityPolicy login names HTTPRoute web, delete HTTPRoute front'
+    canary
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    says CM737
+    says 'SecurityPolicy login attaches to it, and must first name HTTPRoute web too'
+    cp without.yaml app.yaml
+    policy '{kind: HTTPRoute, name: front}, {kind: HTTPRoute, name: web}'
+    exits 0 "$coalmine" init app.yaml
+}
+
+test_a_policy_on_a_named_rule_is_named() {
+    application
+    route web "{name: admin, $admin, $to_web}, {$to_web}"
+    policy '{kind: HTTPRoute, name: web, sectionName: admin}'
+    exits 1 "$coalmine" init app.yaml
+    says 'has the name admin on its rule for /admin'
+    says 'SecurityPolicy login is for rule admin of HTTPRoute web'
+}
+
+test_a_route_with_a_longer_path_keeps_its_policy() {
+    application
+    route admin "{$admin, $to_web}"
+    policy '{kind: HTTPRoute, name: admin}'
+    canary
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    does_not_say CM737
+    says 'remove that rule; SecurityPolicy login attaches to it'
+}
+
+test_an_object_of_any_kind_that_names_the_service_is_named() {
+    application
+    route web "{$to_web}"
+    object gateway.k8s.aws/v1beta1 TargetGroupConfiguration pods 'targetReference: {name: web}'
+    object example.com/v1 Quota limit 'targetRef: {kind: Service, name: web}'
+    object example.com/v1 Other knative 'targetRef: {group: serving.knative.dev, kind: Service, name: web}'
+    exits 1 "$coalmine" init app.yaml
+    says 'TargetGroupConfiguration pods is for Service web'
+    says 'Quota limit is for Service web'
+    does_not_say knative
+}
+
+test_a_wrong_value_is_an_error() {
+    for value in login Middleware/login traefik.io/middleware/login traefik.io/Middleware/ a/B/c/d 'none, a/B/c'; do
+        canary "coalmine.dev/route-filters: '$value'"
+        exits 1 "$coalmine" check canary.yaml
+        says 'is not GROUP/KIND/NAME'
+    done
+    canary "coalmine.dev/route-filters: '$(printf 'a/B/c%d, ' $(seq 11))'"
+    exits 1 "$coalmine" check canary.yaml
+    says 'more than 10 filters'
+    canary 'coalmine.dev/route-filters: a/B/c' istio
+    exits 1 "$coalmine" check canary.yaml
+    says 'only routes of the Gateway API have filters'
+}
+
+run_cases
