@@ -7,6 +7,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "engine/hash.h"
 
 #define LENGTH_MIN 6
@@ -465,6 +466,7 @@ static void add_words(struct secrets *s, const char *value, bool urls)
 {
     static const char *const schemes[] = {"apikey", "basic", "digest", "geniekey",
                                           "splunk", "token", NULL};
+    static const char *const before_user[] = {"-u", "--user", "-a", "-A", NULL}; /* curl, hey, ab */
     bool announced = false, user = false;
 
     for (value = after_gap(value); *value; value = after_gap(value)) {
@@ -480,7 +482,7 @@ static void add_words(struct secrets *s, const char *value, bool urls)
             secrets_add(s, word);
         announced =
             !address && (scheme || announces_secret(word, value) || (user && *value == ':'));
-        user = strcmp(word, "-u") == 0 || strcmp(word, "--user") == 0;
+        user = is_one_of(word, before_user);
         free(word);
     }
 }

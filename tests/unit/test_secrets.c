@@ -126,6 +126,7 @@ static const struct command_case {
     {"hey -H 'authorization: my-own-token'", "authorization my-own-token",
      "authorization (secret)"},
     {"curl -u tester:open-sesame http://podinfo/", "tester open-sesame", "tester (secret)"},
+    {"hey -a tester:open-sesame http://podinfo/", "tester open-sesame", "tester (secret)"},
     {"k6 run --password open-sesame podinfo.js", "k6 open-sesame podinfo.js",
      "k6 (secret) podinfo.js"},
     {"k6 run -e API_KEY=open-sesame podinfo.js", "open-sesame podinfo.js", "(secret) podinfo.js"},
