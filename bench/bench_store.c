@@ -115,6 +115,7 @@ static double time_ours(const char *path, const struct record *records)
     struct store *s;
     double start = wall_s();
 
+    unlink(path);
     if (store_open(path, STORE_REPLACE, &s, error, sizeof error) != 0)
         die(error);
     for (int i = 0; i < RUNS; i++)

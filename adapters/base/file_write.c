@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 static bool write_all(const char *path, const struct strbuf *text)
 {
@@ -22,7 +23,7 @@ bool file_write(const char *path, const struct strbuf *text)
     /* A rename would replace a device or a pipe, such as /dev/null, with a file. */
     if (!text->failed && stat(path, &found) == 0 && !S_ISREG(found.st_mode))
         return write_all(path, text);
-    strbuf_addf(&temporary, "%s.tmp", path);
+    strbuf_addf(&temporary, "%s.%ld.tmp", path, (long)getpid());
     errno = ENOMEM;
     ok = !text->failed && !temporary.failed && write_all(strbuf_str(&temporary), text) &&
          rename(strbuf_str(&temporary), path) == 0;

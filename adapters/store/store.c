@@ -163,6 +163,23 @@ static void open_temporary(struct store *s)
     create_schema(s);
 }
 
+/* The tables of runs are those of our schema that begin with the column `run`. */
+static void drop_runs(struct store *s)
+{
+    static const char made[] = "CREATE TABLE IF NOT EXISTS ", first[] = " (\n    run ";
+    char sql[128];
+
+    for (const char *name = schema_sql; (name = strstr(name, made)) != NULL;) {
+        int len;
+
+        name += strlen(made);
+        len = (int)strcspn(name, " ");
+        snprintf(sql, sizeof sql, "DROP TABLE IF EXISTS %.*s", len, name);
+        if (strncmp(name + len, first, strlen(first)) == 0)
+            run_sql(s, sql);
+    }
+}
+
 static void open_existing(struct store *s)
 {
     if (sqlite3_open_v2(s->path, &s->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, NULL) !=
@@ -173,6 +190,8 @@ static void open_existing(struct store *s)
     sqlite3_busy_timeout(s->db, BUSY_MS);
     run_sql(s, "BEGIN IMMEDIATE");
     s->in_transaction = s->failed == 0;
+    if (s->mode == STORE_REPLACE)
+        drop_runs(s);
     /* A file of an older Coalmine gets the tables that it does not have, and today's views. */
     if (s->failed == 0)
         create_schema(s);
@@ -199,7 +218,7 @@ int store_open(const char *path, enum store_mode mode, struct store **ret_store,
         return -ENOMEM;
     }
     memcpy(s->path, path, strlen(path) + 1);
-    if (mode == STORE_REPLACE)
+    if (mode == STORE_REPLACE && kind != FILE_OURS)
         open_temporary(s);
     else
         open_existing(s);
@@ -319,7 +338,7 @@ int store_commit(struct store *s)
         rows_flush_ticks(s);
     if (s->in_transaction && run_sql(s, "COMMIT"))
         s->in_transaction = false;
-    if (s->failed == 0 && s->mode == STORE_REPLACE && !s->committed)
+    if (s->failed == 0 && s->temporary)
         put_in_place(s);
     s->committed = s->failed == 0;
     return s->failed;

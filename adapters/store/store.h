@@ -27,7 +27,7 @@
 struct store;
 
 enum store_mode {
-    STORE_REPLACE, /* a new file takes the place of the old one at commit, in one rename */
+    STORE_REPLACE, /* the new runs replace the old ones at commit; all other tables stay */
     STORE_APPEND,  /* runs are added to what is there; may commit again and again */
 };
 

@@ -3,9 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "tools/cli/verbs.h"
 #include "tools/files/inputs.h"
+#include "adapters/base/words.h"
 #include "adapters/manifest/targets.h"
 #include "adapters/yaml/node.h"
 #include "testbed/simkube/serve.h"
@@ -128,10 +130,52 @@ static void on_signal(void *ctx, int signo)
     simkube_host_stop(ctx);
 }
 
+/* kubectl may have rewritten our kubeconfig, as it does to choose a namespace. */
+static bool is_our_kubeconfig(const struct node *config)
+{
+    const struct node *clusters = node_get(config, "clusters"), *users = node_get(config, "users");
+    const struct node *cluster = node_item(clusters, 0), *user = node_item(users, 0);
+
+    return !node_item(clusters, 1) && !node_item(users, 1) &&
+           is_same_text(node_text(node_get(cluster, "name")), "simulated") &&
+           is_same_text(node_text(node_get(node_get(user, "user"), "token")), "admin");
+}
+
+static bool holds_something_else(const char *path)
+{
+    struct documents docs = {0};
+    struct arena *arena;
+    struct diags diags;
+    struct stat found;
+    const char *text;
+    size_t len;
+    bool is_ours;
+
+    if (stat(path, &found) != 0 || !S_ISREG(found.st_mode) || found.st_size == 0)
+        return false;
+    arena = arena_new(0);
+    diags_init(&diags, arena);
+    is_ours = arena && file_read(arena, path, 0, &text, &len) == 0 &&
+              node_parse_all(arena, &diags, path, text, len, NULL, &docs) == 0 &&
+              (docs.count == 0 || (docs.count == 1 && is_our_kubeconfig(docs.items[0].root)));
+    diags_release(&diags);
+    arena_free(arena);
+    return !is_ours;
+}
+
 static int write_kubeconfig(const char *path, unsigned port)
 {
-    FILE *f = fopen(path, "w");
+    FILE *f;
 
+    if (holds_something_else(path)) {
+        fprintf(stderr,
+                "coalmine cluster: --write-kubeconfig: %s holds something other than the simulated "
+                "cluster, so it is not replaced\n"
+                "hint: name a new file, as after export KUBECONFIG=$(mktemp)\n",
+                path);
+        return EXIT_WORLD;
+    }
+    f = fopen(path, "w");
     if (!f) {
         fprintf(stderr, "coalmine: cannot write %s\n", path);
         return EXIT_WORLD;

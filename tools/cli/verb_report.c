@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/base/file_write.h"
 #include "adapters/base/chars.h"
 #include "adapters/base/diag.h"
 #include "tools/cli/verbs.h"
@@ -284,22 +285,12 @@ static int failed(const struct report *r, int rc)
     return rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
 }
 
-/* The finished bytes take the place of `out` in one rename. */
 static int put_in_place(const struct report *r, const struct strbuf *bytes)
 {
-    char temporary[PATH_BYTES];
-
-    snprintf(temporary, sizeof temporary, "%s.%ld.tmp", r->out, (long)getpid());
-    FILE *f = fopen(temporary, "wb");
-    bool ok = f && fwrite(strbuf_str(bytes), 1, bytes->len, f) == bytes->len;
-    if (f)
-        ok = fclose(f) == 0 && ok;
-    if (!ok || rename(temporary, r->out) != 0) {
-        fprintf(stderr, "coalmine report: %s: %s\n", r->out, strerror(errno));
-        unlink(temporary);
-        return EXIT_WORLD;
-    }
-    return 0;
+    if (file_write(r->out, bytes))
+        return 0;
+    fprintf(stderr, "coalmine report: %s: %s\n", r->out, strerror(errno));
+    return EXIT_WORLD;
 }
 
 static int draw_picture(struct report *r)
@@ -314,10 +305,10 @@ static int draw_picture(struct report *r)
         return failed(r, rc);
     if (keep)
         rc = gnuplot_keep(&picture, keep);
+    if (rc == 0 && r->format != PICTURE_SVG)
+        fonts_box_missing(&picture);
     if (rc == 0)
-        if (r->format != PICTURE_SVG)
-            fonts_box_missing(&picture);
-    rc = gnuplot_draw(&picture, r->format, &bytes);
+        rc = gnuplot_draw(&picture, r->format, &bytes);
     if (rc == 0)
         rc = put_in_place(r, &bytes);
     picture_release(&picture);

@@ -8,6 +8,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "adapters/base/chars.h"
+#include "adapters/base/file_write.h"
 #include "tools/args/args.h"
 
 #define PATH_BYTES 4096
@@ -40,8 +42,7 @@ static int write_file(const char *directory, const char *name, const struct strb
     char path[PATH_BYTES];
 
     snprintf(path, sizeof path, "%s/%s", directory, name);
-    FILE *f = fopen(path, "w");
-    if (!f || fwrite(strbuf_str(text), 1, text->len, f) != text->len || fclose(f) != 0) {
+    if (!file_write(path, text)) {
         fprintf(stderr, "coalmine report: %s: %s\n", path, strerror(errno));
         return EXIT_WORLD;
     }
@@ -105,6 +106,24 @@ static int read_made(const char *made, struct strbuf *ret_bytes)
     return ok ? 0 : EXIT_WORLD;
 }
 
+/* gnuplot exits with 0 even if the disk is full, so look for the last bytes of the format. */
+static int check_whole(const struct strbuf *bytes, enum picture_format format, const char *made)
+{
+    static const char *const ends[] = {"IEND\xae\x42\x60\x82", "</svg>", "%%EOF"};
+    const size_t end_len = strlen(ends[format]);
+    size_t len = bytes->len;
+
+    while (len > 0 && is_in_set(bytes->data[len - 1], "\r\n"))
+        len--;
+    if (len >= end_len && memcmp(bytes->data + len - end_len, ends[format], end_len) == 0)
+        return 0;
+    fprintf(stderr,
+            "coalmine report: %s: gnuplot wrote only a part of the picture\n"
+            "hint: free that disk, or set TMPDIR to another one\n",
+            made);
+    return EXIT_WORLD;
+}
+
 /* gnuplot writes `>` as it is, and `]]>` ends no text in XML. */
 static void mend_svg(struct strbuf *svg)
 {
@@ -150,6 +169,8 @@ int gnuplot_draw(const struct picture *p, enum picture_format format, struct str
         rc = run_gnuplot(directory);
     if (rc == 0)
         rc = read_made(made, ret_bytes);
+    if (rc == 0)
+        rc = check_whole(ret_bytes, format, made);
     if (rc == 0 && format == PICTURE_SVG)
         mend_svg(ret_bytes);
     remove_directory(directory, p, made);

@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# No verb destroys what it did not write, or replaces a whole file by a part of one.
+. "$(dirname "$0")/../support/cases.sh"
+. "$root/tests/support/until.sh"
+command -v sqlite3 gnuplot >/dev/null || skip 'needs sqlite3 and gnuplot'
+canary=$root/docs/whatif/gloo.yaml
+
+start_and_stop_a_cluster() {
+    : >url
+    "$coalmine" cluster --port 0 --write-kubeconfig config >url &
+    until_true test -s url
+    kill $!
+    wait $!
+    grep -qF "$(cat url)" config
+}
+
+test_a_kubeconfig_with_other_clusters_stays() {
+    start_and_stop_a_cluster
+    sed 's/^clusters: \[\(.*\)\]/clusters: [\1, {name: production}]/' config >both
+    sed 's/^users: \[\(.*\)\]/users: [\1, {name: ann}]/' config >users
+    echo 'clusters: [{name: production}]' >other
+    echo '{ no YAML' >notes
+    for file in both users other notes; do
+        cp "$file" before
+        exits 4 timeout 60 "$coalmine" cluster --port 0 --write-kubeconfig "$file"
+        says "$file holds something other than the simulated cluster"
+        cmp "$file" before
+    done
+}
+
+test_an_empty_file_and_our_own_kubeconfig_are_replaced() {
+    touch config
+    start_and_stop_a_cluster
+    sed -i 's/user: admin}/user: admin, namespace: shop}/' config
+    start_and_stop_a_cluster
+}
+
+test_simulate_replaces_only_the_runs() {
+    exits 0 "$coalmine" simulate "$canary" --db fresh.db
+    exits 0 "$coalmine" sweep "$canary" --runs 20 --db a.db
+    sqlite3 a.db "CREATE TABLE mine (run); INSERT INTO mine VALUES (7)"
+    others() { sqlite3 a.db '.dump sweep% histor% audit% mine' | grep ^INSERT; }
+    others >before
+    exits 0 "$coalmine" simulate "$canary" --errors 50% --db a.db
+    exits 0 "$coalmine" simulate "$canary" --db a.db
+    others | cmp - before
+    equals "$(sqlite3 a.db .dump | grep ^INSERT | grep -vxFf before | sort)" "$(sqlite3 fresh.db .dump | grep ^INSERT | sort)"
+}
+
+test_a_picture_that_was_cut_short_replaces_none() {
+    exits 0 "$coalmine" simulate "$canary" --db a.db
+    mkdir bin
+    printf '#!/bin/sh\n%s "$@" && truncate -s -20 picture.[ps][ndv][gf]\n' "$(command -v gnuplot)" >bin/gnuplot
+    chmod +x bin/gnuplot
+    for picture in a.png a.svg a.pdf; do
+        exits 0 "$coalmine" report a.db -o "$picture"
+        cp "$picture" before
+        PATH=$PWD/bin:$PATH exits 4 "$coalmine" report a.db -o "$picture"
+        says 'only a part of the picture'
+        cmp "$picture" before
+    done
+}
+
+run_cases
