@@ -47,7 +47,7 @@ struct flight {
     pthread_t writer;
     pthread_mutex_t lock;
     pthread_cond_t more;
-    bool running, stopping;
+    bool running, stopping, has_log;
     struct flight_tick *first, *last;
     size_t waiting;
     bool specs_lost; /* a transaction failed: what was known may not be in the file */
@@ -125,22 +125,38 @@ static int prepare(struct flight *f)
                : -EIO;
 }
 
+/* Writing into a damaged file could destroy what can still be read of it. */
+static int check_whole(sqlite3 *db, const char *path, char *reterr, size_t reterr_size)
+{
+    if (sql_query_int(db, "SELECT quick_check = 'ok' FROM pragma_quick_check(1)", 0) == 1)
+        return 0;
+    return flight_fail(db, -EIO, path, "the file is damaged", reterr, reterr_size);
+}
+
 static int open_file(struct flight *f, const struct flight_options *o,
                      const struct flight_process *process, char *reterr, size_t reterr_size)
 {
     struct stat st;
+    bool has_room;
     int rc;
 
     if (stat(o->path, &st) == 0 && !S_ISREG(st.st_mode))
         return flight_fail(NULL, -EEXIST, o->path, "not a file", reterr, reterr_size);
-    flight_make_private(o->path);
+    has_room = flight_make_private(o->path);
     rc = sqlite3_open_v2(o->path, &f->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, NULL);
     if (rc != SQLITE_OK)
-        return flight_fail(f->db, -EIO, o->path, NULL, reterr, reterr_size);
+        return flight_fail(f->db, has_room ? -EACCES : -EIO, o->path, NULL, reterr, reterr_size);
     sqlite3_busy_timeout(f->db, FLIGHT_BUSY_MS);
+    sqlite3_db_config(f->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
     rc = flight_look(f->db, o->path, reterr, reterr_size);
+    if (rc == -EEXIST && sqlite3_errcode(f->db) == SQLITE_NOTADB)
+        return -EIO; /* damage may have hit the header */
     if (rc < 0)
         return rc;
+    if (check_whole(f->db, o->path, reterr, reterr_size) != 0)
+        return -EIO;
+    f->has_log = true;
+    sqlite3_db_config(f->db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, NULL);
     sqlite3_exec(f->db, "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL", NULL, NULL, NULL);
     if (rc == 1 && (rc = flight_create(f->db, o->path, reterr, reterr_size)) != 0)
         return rc;
@@ -376,18 +392,13 @@ static bool start_writer(struct flight *f)
     return f->running;
 }
 
-int flight_open(const struct flight_options *options, const struct flight_process *process,
-                struct flight **ret_flight, char *reterr, size_t reterr_size)
+struct flight *flight_without_file(void)
 {
     struct flight *f = calloc(1, sizeof(*f));
     pthread_condattr_t monotonic;
-    int rc;
 
     if (f == NULL)
-        return flight_fail(NULL, -ENOMEM, options->path, "out of memory", reterr, reterr_size);
-    f->bytes_max = options->bytes_max ? options->bytes_max : BYTES_MAX;
-    f->waiting_max = options->waiting_bytes ? options->waiting_bytes : WAITING_MAX;
-    f->keep_ms = options->keep_ms;
+        return NULL;
     pthread_mutex_init(&f->lock, NULL);
     pthread_condattr_init(&monotonic);
 #ifndef __APPLE__                                           /* there gather does not wait */
@@ -395,6 +406,20 @@ int flight_open(const struct flight_options *options, const struct flight_proces
 #endif
     pthread_cond_init(&f->more, &monotonic);
     pthread_condattr_destroy(&monotonic);
+    return f;
+}
+
+int flight_open(const struct flight_options *options, const struct flight_process *process,
+                struct flight **ret_flight, char *reterr, size_t reterr_size)
+{
+    struct flight *f = flight_without_file();
+    int rc;
+
+    if (f == NULL)
+        return flight_fail(NULL, -ENOMEM, options->path, "out of memory", reterr, reterr_size);
+    f->bytes_max = options->bytes_max ? options->bytes_max : BYTES_MAX;
+    f->waiting_max = options->waiting_bytes ? options->waiting_bytes : WAITING_MAX;
+    f->keep_ms = options->keep_ms;
     rc = open_file(f, options, process, reterr, reterr_size);
     if (rc == 0 && !start_writer(f))
         rc = flight_fail(NULL, -ENOMEM, options->path, "no thread for the recorder", reterr,
@@ -423,7 +448,8 @@ void flight_close(struct flight *f)
     sqlite3_finalize(f->put_step);
     sqlite3_finalize(f->put_aside);
     sealer_free(f->sealer);
-    if (f->db) /* the log goes into the file, which can then be read where nothing may be written */
+    /* The log goes into the file, which can then be read where nothing may be written. */
+    if (f->has_log)
         sqlite3_exec(f->db, "PRAGMA journal_mode = DELETE", NULL, NULL, NULL);
     sqlite3_close(f->db);
     pthread_cond_destroy(&f->more);
@@ -504,7 +530,9 @@ void flight_end(struct flight *f, struct flight_tick *t, const char *after)
         t->after = keep(t, after);
     bytes = t ? tick_bytes(t) : 0;
     pthread_mutex_lock(&f->lock);
-    if (t == NULL || t->failed || f->waiting + bytes > f->waiting_max) {
+    if (f->db == NULL) {
+        f->counts.dropped += t == NULL || !t->is_aside;
+    } else if (t == NULL || t->failed || f->waiting + bytes > f->waiting_max) {
         f->counts.dropped++;
         f->specs_lost = true;
         snprintf(f->trouble, sizeof(f->trouble), "a tick was not recorded: %s",

@@ -41,10 +41,13 @@ struct flight_options {
 
 /*
  * Open for recording; the file is made when absent. Returns 0, or -EEXIST (something else stands
- * there), -EPROTO (a newer schema), -EIO, -ENOMEM with the reason in `reterr`.
+ * there), -EPROTO (a newer schema), -EACCES (no file may be written there), -EIO (the disk is full
+ * or the file is damaged) or -ENOMEM, with the reason in `reterr`.
  */
 int flight_open(const struct flight_options *options, const struct flight_process *process,
                 struct flight **ret_flight, char *reterr, size_t reterr_size);
+/* In place of a record that cannot be opened: it counts each tick as dropped. Or NULL. */
+struct flight *flight_without_file(void);
 /* Write what waits, and end. NULL is fine. */
 void flight_close(struct flight *f);
 

@@ -65,12 +65,14 @@ int flight_complete(sqlite3 *db, const char *path, char *reterr, size_t reterr_s
 
 /* What rollouts were told is nobody else's. SQLite takes the rights of its other files from this
  * one; why it cannot be made, SQLite says. */
-void flight_make_private(const char *path)
+bool flight_make_private(const char *path)
 {
     int fd = open(path, O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0600);
 
-    if (fd >= 0)
-        close(fd);
+    if (fd < 0)
+        return errno != ENOSPC && errno != EDQUOT;
+    close(fd);
+    return true;
 }
 
 /* ---- reading ---- */

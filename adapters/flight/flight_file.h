@@ -3,6 +3,7 @@
 #ifndef COALMINE_FLIGHT_FLIGHT_FILE_H
 #define COALMINE_FLIGHT_FLIGHT_FILE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -19,6 +20,7 @@ int flight_look(sqlite3 *db, const char *path, char *reterr, size_t reterr_size)
 int flight_create(sqlite3 *db, const char *path, char *reterr, size_t reterr_size);
 /* What files of earlier releases lack. */
 int flight_complete(sqlite3 *db, const char *path, char *reterr, size_t reterr_size);
-void flight_make_private(const char *path);
+/* False if the disk is full. */
+bool flight_make_private(const char *path);
 
 #endif

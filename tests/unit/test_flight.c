@@ -244,7 +244,7 @@ START_TEST(other_files_are_left_alone)
 
     fputs("not a database, but a text that is long enough to be one", f);
     fclose(f);
-    ck_assert_int_eq(flight_open(&options, &process, &flight, error, sizeof(error)), -EEXIST);
+    ck_assert_int_eq(flight_open(&options, &process, &flight, error, sizeof(error)), -EIO);
     ck_assert_ptr_nonnull(strstr(error, "not a flight record"));
     unlink(path);
     sql("PRAGMA application_id = 5; CREATE TABLE a (b); INSERT INTO a VALUES (1)");

@@ -50,6 +50,7 @@ struct process {
     struct server_options listen;
     struct server *server;
     struct flight *flight;
+    const char *record_problem; /* why it has no file; or NULL */
     struct operator_ui *ui; /* NULL: nobody wants a page */
     int exit_code;
     bool stopping;
@@ -279,6 +280,7 @@ static int start_recorder(struct process *p)
     struct flight_options o = {.path = args_get(p->args, "record", NULL)};
     char error[600];
     int64_t mib;
+    int rc;
 
     if (!args_int(p->args, "record-size", 1, 1 << 20, 256, &mib) ||
         !duration_option(p->args, "record-keep", "336h", &o.keep_ms))
@@ -286,7 +288,14 @@ static int start_recorder(struct process *p)
     o.bytes_max = (size_t)mib << 20;
     if (o.path == NULL)
         return EXIT_YES;
-    if (flight_open(&o, &life, &p->flight, error, sizeof(error)) != 0) {
+    rc = flight_open(&o, &life, &p->flight, error, sizeof(error));
+    if (rc == -EIO) { /* rollbacks matter more than their record */
+        p->record_problem = arena_printf(p->arena,
+                                         "--record: %s; no tick is recorded until you free the "
+                                         "disk or move the file away, and restart the operator",
+                                         error);
+        p->flight = flight_without_file();
+    } else if (rc != 0) {
         fprintf(stderr, "coalmine operator: --record: %s\n", error);
         return EXIT_WORLD;
     }
@@ -601,6 +610,8 @@ static int serve(struct process *p)
     if (p->op == NULL || !start_server(p))
         return EXIT_WORLD;
     warn_of_provider(p);
+    if (p->record_problem)
+        operator_warn(p->op, p->record_problem);
     loop_on_signal(p->loop, SIGTERM, on_signal, p);
     loop_on_signal(p->loop, SIGINT, on_signal, p);
     sigaction(SIGPIPE, &ignore, NULL); /* a peer that went away is an error like others */
