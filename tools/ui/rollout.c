@@ -8,6 +8,7 @@
 #include "adapters/operator/operator.h"
 #include "tools/ui/actions.h"
 #include "tools/ui/detail.h"
+#include "tools/ui/hide.h"
 #include "tools/ui/members.h"
 #include "tools/ui/past.h"
 #include "tools/ui/pods.h"
@@ -101,6 +102,8 @@ static void answer_json(struct asked *a, int status, cJSON *value)
 {
     struct strbuf json = STRBUF_INIT;
 
+    if (a->ui->o.hides_secrets)
+        hide_in_answer(value, a->canary, &a->ui->o.canary);
     json_add_to(&json, value);
     strbuf_addc(&json, '\n');
     json_free(value);
@@ -162,8 +165,8 @@ static bool sees(const void *user, const char *ns)
 static cJSON *find_members(struct asked *a)
 {
     const struct outlook_options options = ui_outlook_options(a->ui);
-    const struct members_source source = {a->ui->canaries, a->ui->events, a->ui->o.ns, sees,
-                                          a->user};
+    const struct members_source source = {
+        a->ui->canaries, a->ui->events, a->ui->o.ns, sees, a->user, a->ui->o.hides_secrets};
 
     turns_name_ahead(&a->outlook, &source);
     return members_build(&a->outlook, &options, &source);
@@ -323,7 +326,8 @@ static void run_action(void *arg)
         tell_of_gate(a, &wish);
     }
     if (rc != 0)
-        ui_refuse(a->call, error.reason == KUBE_FORBIDDEN ? 403 : 502, error.message);
+        answer_json(a, error.reason == KUBE_FORBIDDEN ? 403 : 502,
+                    build_object("error", build_str(error.message), NULL));
     else
         answer_json(a, 202,
                     build_object("said",

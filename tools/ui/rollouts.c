@@ -6,6 +6,7 @@
 #include "adapters/base/time.h"
 #include "adapters/flight/pod_words.h"
 #include "tools/scenario/explain.h"
+#include "tools/ui/hide.h"
 #include "tools/ui/internal.h"
 #include "tools/ui/turns.h"
 #include "engine/pod_split.h"
@@ -152,6 +153,8 @@ const struct strbuf *rollouts_row(struct ui *ui, const struct kube_entry *entry)
         struct strbuf json = STRBUF_INIT;
         cJSON *built = build_row(&o);
 
+        if (ui->o.hides_secrets)
+            hide_in_answer(built, canary, &ui->o.canary);
         json_add_to(&json, built);
         json_free(built);
         row = rows_keep(&ui->rows, entry->ns, entry->name, &json, row_ends(ui, &o));

@@ -45,6 +45,7 @@ struct ui_options {
     const char *title;
     struct canary_options canary; /* how the operator reads a Canary */
     bool read_only;               /* nothing can be done here, whoever asks */
+    bool hides_secrets;           /* the readers are unknown: filter answers as hide.h says */
     const char *record;           /* a flight record, for what has ended; NULL = none */
     const struct ui_file *files;
     size_t file_count;

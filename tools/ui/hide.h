@@ -1,0 +1,15 @@
+/*
+ * tools/ui/hide.h — the filter of the operator's logs, for what its page tells of a Canary.
+ *
+ * The page's process reads no Secret, so only the Canary itself can bring passwords into an answer.
+ */
+#ifndef COALMINE_UI_HIDE_H
+#define COALMINE_UI_HIDE_H
+
+#include "adapters/base/json.h"
+#include "adapters/manifest/canary.h"
+
+/* Change the texts of `answer` in place. `canary` is the object, and may be invalid. */
+void hide_in_answer(cJSON *answer, const cJSON *canary, const struct canary_options *options);
+
+#endif
