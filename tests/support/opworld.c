@@ -213,6 +213,9 @@ static int api_perform(void *self, const struct http_request *req,
     if (w->undeletable && req->method && strcmp(req->method, "DELETE") == 0 &&
         strstr(req->url, w->undeletable))
         return http_response_fill(ret_response, 403, NULL, 0, refused, strlen(refused));
+    if (w->refuses_owners && req->method && strcmp(req->method, "PUT") == 0 &&
+        strstr(req->url, "/services/") && strstr(req->body, "ownerReferences"))
+        return http_response_fill(ret_response, 403, NULL, 0, refused, strlen(refused));
     if (++w->calls == w->act_at)
         w->act(w);
     call(w, req, &reply);

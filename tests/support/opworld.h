@@ -77,6 +77,7 @@ struct opworld {
     const char *user;        /* whose rights the operator has; NULL = all */
     uint64_t refusals;       /* how many of its calls these rights have refused */
     const char *undeletable; /* a DELETE whose path holds this is forbidden; NULL = none is */
+    bool refuses_owners;     /* a PUT of a Service with an owner is forbidden, as on OpenShift */
     /* How the API server prints pod templates: as simkube does; with a null in their metadata, as
      * up to Kubernetes 1.33; without it, and with a default that this release knows nothing of. */
     enum { PRINT_PLAIN, PRINT_OLD, PRINT_NEW } print;

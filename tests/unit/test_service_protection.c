@@ -154,6 +154,17 @@ START_TEST(it_goes_with_the_application)
 }
 END_TEST
 
+START_TEST(it_stays_with_a_warning_if_the_operator_may_not_set_its_owner)
+{
+    install(BY_HELM, _i);
+    w.refuses_owners = true;
+    uninstall();
+    ck_assert_str_eq(selected_app(), "podinfo");
+    ck_assert(opworld_events_hold(&w, "Service podinfo.test stays, because the cluster does not"));
+    opworld_release(&w);
+}
+END_TEST
+
 START_TEST(it_stays_if_no_tool_would_have_removed_it)
 {
     static const char *const kept[] = {
@@ -270,6 +281,7 @@ static const struct test tests[] = {
     TEST(options_that_git_restores_are_not_fought_over),
     TEST_TIMES(it_is_given_back_with_the_users_own_annotations, 2 * COUNT(users_own)),
     TEST_TIMES(it_goes_with_the_application, 6),
+    TEST_TIMES(it_stays_with_a_warning_if_the_operator_may_not_set_its_owner, 2),
     TEST_TIMES(it_stays_if_no_tool_would_have_removed_it, 6),
     TEST_TIMES(it_stays_for_a_workload_that_replaces_the_target, 2),
     TEST(the_flagger_profile_adds_nothing),

@@ -98,6 +98,12 @@ static int leave(struct op_tick *t, const struct resource *r, const cJSON *as_fo
         code = put(t, r, owned);
         if (code != -EACCES) /* some clusters let only those set an owner who may delete */
             return code;
+        tell_event(t, LEVEL_WARNING, "",
+                   arena_printf(t->arena,
+                                "%s %s.%s stays, because the cluster does not let the operator set "
+                                "its owner: delete it yourself",
+                                r->kind, json_text(json_get(as_found, "metadata"), "name"),
+                                t->job->ns));
     }
     return put(t, r, build_copy(as_found));
 }
