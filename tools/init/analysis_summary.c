@@ -41,6 +41,8 @@ static void add_verdict(const struct app *app, struct strbuf *out)
     strbuf_addf(out,
                 "  verdict     after %d request%s; stops 95 %% of the versions with %d %% errors\n",
                 a->gather, a->gather == 1 ? "" : "s", caught);
+    strbuf_adds(out, "              fewer if Prometheus lacks the first sample of a series, as "
+                     "Google's does\n");
     if (caught > (int)(100 * CATCH_ERRORS + 0.5))
         strbuf_addf(out,
                     "              errors below %d %% may get through; a load test would help\n",

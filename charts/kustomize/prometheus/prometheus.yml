@@ -12,10 +12,12 @@ scrape_configs:
   - {action: replace, source_labels: [__meta_kubernetes_pod_annotation_prometheus_io_path], regex: "(.+)", target_label: __metrics_path__}
   - action: replace
     source_labels: [__address__, __meta_kubernetes_pod_annotation_prometheus_io_port]
-    regex: "([^:]+)(?::[0-9]+)?;([0-9]+)"
+    regex: '(\[.+\]|[^:]+)(?::[0-9]+)?;([0-9]+)'
     replacement: "$1:$2"
     target_label: __address__
   - {action: labelmap, regex: __meta_kubernetes_pod_label_(.+)}
+  # The operator labels pods that already run. That would begin new series, whose whole past would count as new requests.
+  - {action: labeldrop, regex: coalmine_dev_.+}
   - {action: replace, source_labels: [__meta_kubernetes_namespace], target_label: kubernetes_namespace}
   - {action: replace, source_labels: [__meta_kubernetes_pod_name], target_label: kubernetes_pod_name}
 
@@ -24,8 +26,9 @@ scrape_configs:
   kubernetes_sd_configs: [{role: pod}]
   relabel_configs:
   - {action: keep, source_labels: [__meta_kubernetes_pod_container_name], regex: envoy}
-  - {action: replace, source_labels: [__address__], regex: "([^:]+)(?::[0-9]+)?", replacement: "$1:9901", target_label: __address__}
+  - {action: replace, source_labels: [__address__], regex: '(\[.+\]|[^:]+)(?::[0-9]+)?', replacement: "$1:9901", target_label: __address__}
   - {action: labelmap, regex: __meta_kubernetes_pod_label_(.+)}
+  - {action: labeldrop, regex: coalmine_dev_.+}
   - {action: replace, source_labels: [__meta_kubernetes_namespace], target_label: kubernetes_namespace}
   - {action: replace, source_labels: [__meta_kubernetes_pod_name], target_label: kubernetes_pod_name}
   metric_relabel_configs:
