@@ -419,7 +419,7 @@ cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char 
     const char *name = node_str(node_at(root, "metadata", "name", NULL));
     cJSON *reach = reach_new(route_kind_name(kind), ns);
     const bool is_kept = kind == ROUTE_INGRESS || kind == ROUTE_TRAEFIK || kind == ROUTE_APISIX ||
-                         kind == ROUTE_GLOO;
+                         kind == ROUTE_GLOO || kind == ROUTE_OPENSHIFT;
 
     build_set(reach, "name", build_str(name ? name : ""));
     add_places(reach, kind, &view);

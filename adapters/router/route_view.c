@@ -369,6 +369,28 @@ static void read_apisix(struct reader *r, const struct node *spec)
     add_rules(r, ".spec.http", node_get(spec, "http"), apisix_rule);
 }
 
+/* ---- OpenShift ---- */
+
+/* A number in targetPort is a port of the pods, so only a name says which port of the Service. */
+static void openshift_rule(struct reader *r, const struct node *spec)
+{
+    const char *port = node_text(node_at(spec, "port", "targetPort", NULL));
+    const struct node *to = node_get(spec, "to");
+
+    if (port[strspn(port, "0123456789")] == '\0')
+        port = "";
+    add_match(r, (struct route_match){text_at(spec, "host"), PATH_PREFIX,
+                                      .path = text_at(spec, "path")});
+    for (size_t i = 0; to != NULL; to = node_item(node_get(spec, "alternateBackends"), i++))
+        add_backend(
+            r, (struct route_backend){BACKEND_SERVICE, text_at(to, "name"), "", port, .node = to});
+}
+
+static void read_openshift(struct reader *r, const struct node *spec)
+{
+    add_rule(r, ".spec", spec, openshift_rule);
+}
+
 /* ---- Ingresses ---- */
 
 static void ingress_backend(struct reader *r, const struct node *to)
@@ -442,6 +464,7 @@ static const struct {
     [ROUTE_TRAEFIK]         = {"IngressRoute",   "traefik.io",                "traefik.containo.us", read_traefik},
     [ROUTE_CONTOUR]         = {"HTTPProxy",      "projectcontour.io",         NULL,                  read_contour},
     [ROUTE_APISIX]          = {"ApisixRoute",    "apisix.apache.org",         NULL,                  read_apisix},
+    [ROUTE_OPENSHIFT]       = {"Route",          "route.openshift.io",        NULL,                  read_openshift},
     [ROUTE_INGRESS]         = {"Ingress",        "networking.k8s.io",         NULL,                  read_ingress},
     [ROUTE_TRAEFIK_SERVICE] = {"TraefikService", "traefik.io",                NULL,                  read_traefik_service},
     [ROUTE_GLOO]            = {"VirtualService", "gateway.solo.io",           NULL,                  read_gloo},

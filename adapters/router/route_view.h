@@ -18,6 +18,7 @@ enum route_kind {
     ROUTE_TRAEFIK, /* IngressRoute */
     ROUTE_CONTOUR,
     ROUTE_APISIX,
+    ROUTE_OPENSHIFT,
     ROUTE_INGRESS,
     ROUTE_TRAEFIK_SERVICE,
     ROUTE_GLOO, /* Gloo's VirtualService */

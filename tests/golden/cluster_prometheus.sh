@@ -25,7 +25,9 @@ init_beside() { # SERVICE SPEC STATUS BODY: that Service gives this answer to ev
     cat >objects.yaml <<END
 {apiVersion: v1, kind: Namespace, metadata: {name: shop}}
 ---
-{apiVersion: v1, kind: Service, metadata: {name: $1, namespace: shop, annotations: {test/backend: 'http://127.0.0.1:$(cat port)'}}, spec: {$2}}
+{apiVersion: v1, kind: Namespace, metadata: {name: openshift-monitoring}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: $1, namespace: ${home:-shop}, annotations: {test/backend: 'http://127.0.0.1:$(cat port)'}}, spec: {$2}}
 ---
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: shop}, spec: {replicas: 2, selector: {matchLabels: {app: web}},
   template: {metadata: {labels: {app: web}}, spec: {containers: [{name: app, image: app, ports: [{name: http, containerPort: 8080}]}]}}}}
@@ -46,6 +48,12 @@ test_a_refusal_of_the_mesh_needs_a_port_forward() {
     init_beside prometheus 'selector: {component: prometheus}, ports: [{name: admin-http, port: 9090}]' 403 ''
     says 'kubectl -n shop port-forward service/prometheus 9090:9090'
     does_not_say services/proxy
+}
+
+test_openshifts_monitoring_is_asked_by_its_querier() {
+    home=openshift-monitoring init_beside prometheus-k8s 'selector: {app.kubernetes.io/name: prometheus}, ports: [{name: web, port: 9091}]' 400 ''
+    says 'the Route thanos-querier'
+    does_not_say 'unknown reason'
 }
 
 test_a_refusal_with_a_status_needs_a_right() {

@@ -139,7 +139,7 @@ echo '{apiVersion: batch/v1, kind: CronJob, metadata: {name: web}, spec: {jobTem
 expect 0 "the pods of CronJob web have the application's labels" plain.yaml "$work/job.yaml"
 echo '{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, annotations: {alb.ingress.kubernetes.io/target-type: ip}},
   spec: {ingressClassName: alb, rules: [{http: {paths: [{backend: {service: {name: web, port: {number: 80}}}}]}}]}}' >"$work/alb.yaml"
-expect 0 'may have no healthy target' plain.yaml "$work/alb.yaml"
+expect 1 'may have no healthy target' plain.yaml "$work/alb.yaml"
 sed 's/name: http, port/name: grpc, port/' plain.yaml >"$work/grpc.yaml"
 expect 0 'gRPC clients keep their connections' "$work/grpc.yaml"
 echo '{apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: web}, spec: {scaleTargetRef: {name: web}, minReplicaCount: 2}}' >"$work/keda.yaml"

@@ -126,6 +126,7 @@ static const struct resource *const optional_kinds[] = {
     &RESOURCE_CONTOUR_HTTPPROXY,
     &RESOURCE_APISIX_ROUTE,
     KIND("traefik.io", "v1alpha1", "ingressroutes", "IngressRoute"),
+    KIND("route.openshift.io", "v1", "routes", "Route"),
     KIND("batch", "v1", "cronjobs", "CronJob"),
     KIND("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim"),
 };

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/words.h"
 
 #define GIVE_ONE "; name a server with --prometheus URL"
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-"
@@ -24,6 +25,7 @@ struct servers {
     struct arena *arena;
     struct server items[SERVERS_MAX];
     size_t count;
+    bool is_openshift; /* its monitoring was seen, which takes only HTTPS with a token */
 };
 
 static const char *label_of(const cJSON *selector, const char *key, const char *old_key)
@@ -103,7 +105,9 @@ static bool on_service(void *ctx, cJSON *service)
     const char *ns = json_str_or(metadata, "namespace", ""),
                *name = json_str_or(metadata, "name", "");
 
-    if (port && selector && is_name(ns) && is_name(name) && is_prometheus(name, selector)) {
+    if (starts_with(ns, "openshift-") && ends_with(ns, "-monitoring")) {
+        all->is_openshift = true;
+    } else if (port && selector && is_name(ns) && is_name(name) && is_prometheus(name, selector)) {
         char *pods = json_print_sorted(selector);
         const struct server s = {
             .ns = arena_strdup(all->arena, ns),
@@ -219,6 +223,15 @@ static void say_several(const struct servers *all, const char *verb)
     fputs("hint: run one of these, and add --prometheus http://localhost:9090\n", stderr);
 }
 
+static void say_openshift(const char *verb)
+{
+    fprintf(stderr,
+            "coalmine %s: OpenShift's monitoring needs a token, so it was not asked\n"
+            "hint: add --prometheus https://HOST with the host of the Route thanos-querier in "
+            "openshift-monitoring, and --metrics-token-file with what `oc whoami -t` prints\n",
+            verb);
+}
+
 bool cluster_prometheus_open(struct cluster_prometheus *p, const struct args *args,
                              struct arena *arena)
 {
@@ -236,7 +249,9 @@ bool cluster_prometheus_open(struct cluster_prometheus *p, const struct args *ar
                 error.message);
         return false;
     }
-    if (all.count == 0)
+    if (all.count == 0 && all.is_openshift)
+        say_openshift(verb);
+    else if (all.count == 0)
         fprintf(stderr, "coalmine %s: the cluster has no Service of a Prometheus" GIVE_ONE "\n",
                 verb);
     if (all.count > 1)

@@ -4,6 +4,7 @@
 #include "adapters/router/reach.h"
 #include "adapters/yaml/node.h"
 #include "tools/init/app.h"
+#include "tools/init/balancers.h"
 
 struct advice {
     const struct app *app;
@@ -240,16 +241,17 @@ static void advise_service(struct advice *a)
     }
 }
 
-/* Such a load balancer drains the old pods before it has found the new ones healthy. */
-static void advise_aws(struct advice *a, const struct object *o, const char *annotation)
+/* With a former Canary, the Service has most likely been taken over. */
+static void advise_balancer(struct advice *a)
 {
-    const struct node *type = node_at(o->root, "metadata", "annotations", annotation, NULL);
+    struct balancer found;
 
-    if (node_is(type, "ip"))
-        advise(a, LATER, o, type,
-               "with the target type ip, AWS's load balancer may have no healthy target for a "
-               "while when the operator points Service %s at the primary; use the type instance",
-               a->app->service_name);
+    if (balancer_find(a->app, &found))
+        advise(a, a->app->former ? LATER : FIRST, found.object, NULL,
+               "%s's load balancer routes to pods, so it may have no healthy target for a while "
+               "when the operator points Service %s at the primary; run init with --in-place, "
+               "which leaves the Service alone, or see docs/start/clouds.md",
+               found.cloud, a->app->service_name);
 }
 
 /* Append what the route has that the new Canary's route does not get by itself. */
@@ -317,7 +319,6 @@ static void advise_route(struct advice *a, const struct route *r)
     const struct app *app = a->app;
     const struct object *o = r->object;
 
-    advise_aws(a, o, "alb.ingress.kubernetes.io/target-type");
     if (o == app->route.object && app_replaces_route(app))
         advise_filters(a);
     if (o == app->route.object && app_takes_route_over(app)) /* `check` says what would be lost */
@@ -360,8 +361,7 @@ bool app_advise(const struct app *app, struct strbuf *out)
         advise_protocol(&a);
     if (app->service) {
         advise_service(&a);
-        advise_aws(&a, app->service,
-                   "service.beta.kubernetes.io/aws-load-balancer-nlb-target-type");
+        advise_balancer(&a);
     }
     for (const struct object *o = NULL; app->service && (o = app_next(app, o));)
         if (route_read(o, app->service, &route))
