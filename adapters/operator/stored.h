@@ -10,6 +10,8 @@
 #include "engine/rollout.h"
 
 #define COMMAND_ANNOTATION "coalmine.dev/command"
+/* A value that the user's chart changes with each version. The status repeats it. */
+#define VERSION_ANNOTATION "coalmine.dev/version"
 #define STATE_ANNOTATION "coalmine.dev/state"
 
 void status_read(const cJSON *canary, struct status *ret_status);

@@ -9,12 +9,16 @@
 #include "adapters/operator/stored.h"
 #include "adapters/workload/workload.h"
 
-/* Configs are not part of it, because few users may read Secrets. */
 struct target_version {
     char revision[WORKLOAD_HASH_SIZE]; /* as in lastAppliedSpec; "" = the target cannot be read */
     char images[512];                  /* "shop:1.5, proxy:2"; "" = it has none */
+    bool knows_configs;
+    revision_t configs; /* as in struct status */
 };
+/* This reads no configs, because few users may read Secrets. */
 struct target_version target_version_read(struct kube_client *kube, const cJSON *canary);
+struct target_version target_version_read_with_configs(struct kube_client *kube,
+                                                       const cJSON *canary);
 
 /* Is `meant` this release? A name without configs fits any configs. An unknown name fits too. */
 bool release_fits(const char *meant, const char *release);

@@ -1,13 +1,36 @@
 #!/bin/sh
-# wait.sh NAMESPACE CANARY: wait for the outcome of the release that a pipeline has just applied. Exit 0: promoted; 1: rolled back, or not
-# begun within SEEN (5m).
+# wait.sh NAMESPACE CANARY: wait for the verdict on what a pipeline has just applied. It needs only kubectl.
+# Exit 0: production runs it. Exit 1: it was rolled back or replaced, or cannot be released.
+# If no release is under way, it waits SEEN (5m) for one to begin, because the status may still describe the deploy before.
 set -eu
-wait_for() { kubectl -n "$1" wait "canary/$2" --for="condition=promoted$3" --timeout="$4"; }
-# Until the operator has seen the release, the condition still describes the previous one.
-wait_for "$1" "$2" =unknown "${SEEN:-5m}"
-until wait_for "$1" "$2" =true 10s 2>/dev/null; do
-    if [ "$(kubectl -n "$1" get canary "$2" -o 'jsonpath={.status.phase}')" = Failed ]; then
-        kubectl -n "$1" get canary "$2" -o 'jsonpath={.status.conditions[0].message}{"\n"}'
-        exit 1
-    fi
+ns=$1 canary=$2
+get() { kubectl -n "$ns" get "$1" -o "jsonpath=$2"; }
+condition() { echo "{.status.conditions[?(@.type==\"$1\")].$2}"; }
+images() { get "$1" '{.spec.template.spec.containers[*].image}' 2>/dev/null || true; }
+end() { # EXIT TEXT
+    echo "$2"
+    exit "$1"
+}
+
+target=$(get "canary/$canary" '{.spec.targetRef.kind}/{.spec.targetRef.name}')
+began=yes
+kubectl -n "$ns" wait "canary/$canary" --for=condition=promoted=unknown --timeout="${SEEN:-5m}" 2>/dev/null || began=no
+wanted=$(images "$target")
+
+while :; do
+    # Flagger writes no condition InSync, so there the phase decides.
+    state=$(get "canary/$canary" "$(condition InSync reason)/{.status.phase}")
+    case $state in
+    Promoted/* | Reverted/* | /Succeeded | /Initialized) break ;;
+    Rejected/* | /Failed) end 1 "$(get "canary/$canary" '{.status.conditions[0].message}')" ;;
+    Invalid/* | Refused/* | Diverged/*) end 1 "$(get "canary/$canary" "$(condition InSync message)")" ;;
+    esac
+    began=yes
+    sleep 2
 done
+
+[ "$(images "$target")" = "$wanted" ] || end 1 "$wanted was replaced or reverted before its verdict"
+runs=$(images "$target-primary")
+[ -z "$runs" ] || [ "$runs" = "$wanted" ] || end 1 "no release of $wanted has begun; is the operator running?"
+[ $began = yes ] || end 0 "nothing changed, or its release had ended: production runs the target's version"
+end 0 "promoted: production runs the target's version"

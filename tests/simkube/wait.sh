@@ -24,7 +24,11 @@ status() { # PHASE CONDITION MESSAGE
 
 status Succeeded True before
 SEEN=1s docs/ci/wait.sh default web >"$dir/log" 2>&1
-[ $? = 1 ] || fail "without a release it does not say so"
+[ $? = 0 ] && grep -q 'nothing changed' "$dir/log" || fail "a release that has ended, or none, is not exit 0"
+status Failed False "rolled back before"
+SEEN=1s docs/ci/wait.sh default web >"$dir/log" 2>&1
+[ $? = 1 ] && grep -q 'rolled back before' "$dir/log" || fail "a rollback that it missed is not exit 1"
+echo "ok - a release that it missed has its verdict"
 release() { # PHASE CONDITION: exit status of wait.sh, where a release ends like that
     docs/ci/wait.sh default web >"$dir/log" 2>&1 &
     local waiting=$!
@@ -39,3 +43,12 @@ release Failed False
 [ $? = 1 ] || fail "a release that was rolled back is not exit 1"
 grep -q 'as it ended' "$dir/log" || fail "it does not say what happened"
 echo "ok - exit 1 when it is rolled back"
+status Failed False "reverted since"
+kubectl patch canary web --subresource=status --type=json -p '[{"op": "add", "path": "/status/conditions/-", "value": {"type": "InSync",
+    "status": "True", "reason": "Reverted", "message": "back"}}]' >/dev/null || fail "no InSync"
+SEEN=1s docs/ci/wait.sh default web >"$dir/log" 2>&1 || fail "the revert after a rollback is not exit 0"
+echo "ok - exit 0 when the target is back at production's version"
+for side in web=web:2 web-primary=web:1; do kubectl create deployment "${side%=*}" --image "${side#*=}" >/dev/null || fail "no Deployment"; done
+SEEN=1s docs/ci/wait.sh default web >"$dir/log" 2>&1
+[ $? = 1 ] && grep -q 'no release of web:2 has begun' "$dir/log" || fail "a deploy that no operator has seen is not exit 1"
+echo "ok - exit 1 when no operator has seen the deploy"

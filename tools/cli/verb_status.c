@@ -15,6 +15,7 @@
 #include "tools/client/held_deployments.h"
 #include "tools/client/rollout_find.h"
 #include "tools/client/status_print.h"
+#include "tools/client/status_wait.h"
 #include "tools/ui/detail.h"
 #include "tools/ui/pods.h"
 #include "tools/ui/turns.h"
@@ -410,7 +411,7 @@ static int look(struct view *v)
     return v->rc;
 }
 
-static int run(const struct args *args)
+static int show_status(const struct args *args)
 {
     struct view v = {.args = args, .arena = arena_new(0), .loop = loop_new(NULL), .rc = EXIT_WORLD};
     int rc = EXIT_WORLD;
@@ -432,12 +433,22 @@ static int run(const struct args *args)
     return rc;
 }
 
+static int run(const struct args *args)
+{
+    if (args_has(args, "wait") || args_has(args, "timeout") || args_has(args, "version"))
+        return status_wait(args);
+    return show_status(args);
+}
+
 const struct verb verb_status = {
     .name = "status",
     .usage = "[OPTION]... [[NAMESPACE/]NAME]",
     .options =
         (const struct option_spec[]){
             {.name = "watch", .letter = 'w'},
+            {.name = "wait"},
+            {.name = "version", .value = "VALUE", .fallback = "the target's version at the call"},
+            {.name = "timeout", .value = "DURATION", .fallback = "1h"},
             {.name = "namespace",
              .letter = 'n',
              .value = "NAME",

@@ -8,6 +8,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
 #include "adapters/base/time.h"
+#include "adapters/manifest/salvage.h"
 
 #define JUST_REPLACED_MS 30000
 
@@ -34,9 +35,10 @@ struct target_seen target_seen_read(const cJSON *state)
 struct reading {
     struct kube_client *kube;
     struct strbuf images;
+    bool has_failed; /* an object may exist, and cannot be read */
 };
 
-static int get_target(void *self, const struct resource *resource, const char *ns, const char *name,
+static int get_object(void *self, const struct resource *resource, const char *ns, const char *name,
                       cJSON **ret_object, struct strbuf *reterr_text)
 {
     struct reading *r = self;
@@ -45,7 +47,8 @@ static int get_target(void *self, const struct resource *resource, const char *n
     const int code = kube_get(r->kube, resource, ns, name, ret_object, &unused);
 
     (void)reterr_text;
-    if (code != 0)
+    r->has_failed |= code != 0 && code != -ENOENT;
+    if (code != 0 || r->images.len > 0)
         return code;
     cJSON_ArrayForEach(container,
                        json_at(*ret_object, "spec", "template", "spec", "containers", NULL))
@@ -55,13 +58,29 @@ static int get_target(void *self, const struct resource *resource, const char *n
     return 0;
 }
 
-struct target_version target_version_read(struct kube_client *kube, const cJSON *canary)
+static void read_configs(const struct workload_request *q, struct target_version *version)
 {
-    const struct canary_options lenient = {.lenient = true};
-    const struct workload_options options = {0};
+    const struct reading *reading = q->world->self;
+    struct strbuf unused = STRBUF_INIT;
+    cJSON *configs = NULL;
+
+    version->knows_configs = workload_configs(q, &configs, &unused) == 0 && !reading->has_failed;
+    version->configs = configs_revision(configs);
+    json_free(configs);
+    strbuf_release(&unused);
+}
+
+static struct target_version read_version(struct kube_client *kube, const cJSON *canary,
+                                          bool with_configs)
+{
+    const bool is_default = condition_find(json_get(canary, "status"), "InSync") != NULL ||
+                            !json_at(canary, "status", "lastAppliedSpec", NULL);
+    const struct deviations profile = is_default ? PROFILE_DEFAULT : PROFILE_FLAGGER_1_44;
+    const struct canary_options lenient = {.lenient = true, .deviations = profile};
+    const struct workload_options options = {.deviations = profile};
     struct arena *arena = arena_new(0);
-    struct reading reading = {kube, STRBUF_INIT};
-    const struct object_reader world = {&reading, get_target};
+    struct reading reading = {kube, STRBUF_INIT, false};
+    const struct object_reader world = {&reading, get_object};
     cJSON *state = state_parse(canary);
     struct target_seen seen = target_seen_read(state);
     struct canary decoded;
@@ -70,21 +89,38 @@ struct target_version target_version_read(struct kube_client *kube, const cJSON 
     struct target_version version = {0};
     struct strbuf unused = STRBUF_INIT;
     struct diags diags;
+    bool dropped;
+    int code;
 
     json_free(state);
     if (arena == NULL)
         return version;
     diags_init(&diags, arena);
-    if (canary_read(arena, &diags, document_of_json(arena, "", canary), &lenient, &decoded) == 0 &&
-        workload_revision(&q, version.revision, &unused) == 0)
+    code = canary_read(arena, &diags, document_of_json(arena, "", canary), &lenient, &decoded);
+    if (code != 0 && code != -ENOMEM) /* abort works with a broken spec too */
+        code = canary_salvage(arena, arena, &diags, canary, &lenient, &decoded, &dropped);
+    if (code == 0 && workload_revision(&q, version.revision, &unused) == 0)
         snprintf(version.images, sizeof version.images, "%s", strbuf_str(&reading.images));
     else
         *version.revision = '\0';
+    if (with_configs && *version.revision)
+        read_configs(&q, &version);
     diags_release(&diags);
     strbuf_release(&unused);
     strbuf_release(&reading.images);
     arena_free(arena);
     return version;
+}
+
+struct target_version target_version_read(struct kube_client *kube, const cJSON *canary)
+{
+    return read_version(kube, canary, false);
+}
+
+struct target_version target_version_read_with_configs(struct kube_client *kube,
+                                                       const cJSON *canary)
+{
+    return read_version(kube, canary, true);
 }
 
 /* ---- comparing it with the status ---- */

@@ -185,8 +185,6 @@ bool tick_is_orphan(const struct op_tick *t);
 /* ---- what a Canary says: spec.c ---- */
 
 revision_t canary_uid(const cJSON *canary);
-/* A value that the user's chart changes with each version. The status repeats it. */
-#define VERSION_ANNOTATION "coalmine.dev/version"
 /*
  * A hash of Coalmine's annotations, except state, command and version. Editing them does not raise
  * the generation.
