@@ -2,6 +2,7 @@
  * The Deployment controller. Source: pkg/controller/deployment of Kubernetes 1.35 (rolling.go,
  * recreate.go, progress.go, sync.go).
  */
+#include "adapters/base/json_build.h"
 #include "adapters/base/quantity.h"
 #include "adapters/base/time.h"
 #include "testbed/simkube/workload.h"
@@ -701,6 +702,21 @@ static void judge_progress(struct rollout *r, const struct counts *was, const st
                     NULL);
 }
 
+/* The controller repeats why a ReplicaSet cannot create pods. */
+static void note_replica_failure(struct rollout *r, cJSON *status)
+{
+    const cJSON *failure = NULL;
+    cJSON *list = json_get(status, "conditions"), *old = condition_find(status, "ReplicaFailure");
+
+    for (size_t i = 0; i < r->count && failure == NULL; i++)
+        failure = sk_condition(r->sets[i]->tree, "ReplicaFailure");
+    if (failure)
+        set_condition(r, "ReplicaFailure", "True", json_str_or(failure, "reason", ""),
+                      json_str_or(failure, "message", ""), false);
+    else if (old)
+        cJSON_Delete(cJSON_DetachItemViaPointer(list, old));
+}
+
 static void update_status(struct rollout *r, bool judge)
 {
     cJSON *status = json_child_object(r->tree, "status");
@@ -725,6 +741,7 @@ static void update_status(struct rollout *r, bool judge)
     else
         set_condition(r, "Available", "False", "MinimumReplicasUnavailable",
                       "Deployment does not have minimum availability.", false);
+    note_replica_failure(r, status);
     if (judge)
         judge_progress(r, &was, &is);
     if (judge && complete(r, &is)) {

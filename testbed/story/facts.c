@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/held.h"
 #include "adapters/base/json_build.h"
 #include "testbed/story/watch.h"
 
@@ -179,6 +180,7 @@ static int64_t number_of(const struct stage *s, const struct story_expectation *
     case FACT_PHASE:
     case FACT_ROLLOUT:
     case FACT_IN_SYNC:
+    case FACT_HELD:
     case FACT_APPLIED:
     case FACT_PROMOTED:
     case FACT_CONFIG:
@@ -227,6 +229,14 @@ static bool look(const struct stage *s, const struct story_expectation *x, struc
     } else if (x->fact == FACT_IN_SYNC) {
         strbuf_adds(is, json_text(condition_find(json_get(canary, "status"), "InSync"), "reason"));
         right = strcmp(strbuf_str(is), x->text) == 0;
+    } else if (x->fact == FACT_HELD) {
+        const struct held_by held = held_read(json_get(canary, "status"));
+
+        if (held.reason == FOR_NOTHING)
+            strbuf_adds(is, "nothing");
+        else
+            strbuf_addf(is, "%s: %s", held_reason_name(held.reason), held.message);
+        right = strstr(strbuf_str(is), x->text) != NULL;
     } else if (x->fact == FACT_ALERT) {
         right = strstr(strbuf_str(&s->alerts), x->text) != NULL;
         strbuf_adds(is, right ? "one" : "none");

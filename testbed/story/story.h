@@ -165,6 +165,7 @@ struct story_event {
     X(STARTS, "starts", true)                                                                      \
     X(ROLLOUT, "rollout", false)                                                                   \
     X(IN_SYNC, "inSync", false)                                                                    \
+    X(HELD, "held", false)                                                                         \
     X(OUTAGE, "outage", true)                                                                      \
     X(ALERTS, "alerts", true)                                                                      \
     X(CONFIG, "config", false)                                                                     \

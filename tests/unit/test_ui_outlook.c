@@ -322,7 +322,8 @@ static const struct held {
      true, NULL},
     {never_be_ready, 25000, HOLDER_PODS, "canary deployment podinfo.test not ready: 0 of 2 ", false,
      "skips 2 checks: 0 % → 100 %"},
-    {suspend, 25000, HOLDER_PERSON, "its spec says suspend", false, NULL},
+    {suspend, 25000, HOLDER_PERSON,
+     "its spec says suspend; a new version waits until you remove spec.suspend", true, NULL},
     {pause_it, 15000, HOLDER_PERSON, "paused by ", true, "skips 2 checks: 20 % → 100 %"},
 };
 

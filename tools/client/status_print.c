@@ -430,6 +430,20 @@ static void add_holder(struct strbuf *out, const cJSON *detail, const struct sta
     strbuf_release(&line);
 }
 
+/* The sentences about other holders quote their answers. */
+static void add_answer_of_gate(struct strbuf *out, const cJSON *holder,
+                               const struct status_form *form)
+{
+    struct strbuf line = STRBUF_INIT;
+
+    if (strcmp(json_text(holder, "kind"), "gate") != 0 || !json_str(holder, "answer"))
+        return;
+    strbuf_adds(&line, "the gate answers: ");
+    quote_line(&line, json_text(holder, "answer"));
+    add_line(out, &line, "", form);
+    strbuf_release(&line);
+}
+
 static void add_serving(struct strbuf *out, const cJSON *sentences, const struct status_form *form)
 {
     const cJSON *sentence;
@@ -502,6 +516,7 @@ void status_print_one(struct strbuf *out, const cJSON *detail, const struct stat
         add_line(out, &line, "", form);
     }
     add_holder(out, detail, form);
+    add_answer_of_gate(out, json_get(detail, "holder"), form);
     strbuf_clear(&line);
     add_open_gates(&line, detail, "");
     if (line.len > 0)

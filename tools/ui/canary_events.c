@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/held.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "adapters/kube/events.h"
@@ -25,7 +26,7 @@ bool canary_events_keep(void *ctx, cJSON *event)
 bool canary_event_is_aside(const struct canary_event *event)
 {
     return strcmp(event->reason, "Command") == 0 || strcmp(event->reason, "Alert") == 0 ||
-           strcmp(event->reason, "Revert") == 0;
+           strcmp(event->reason, "Revert") == 0 || strcmp(event->reason, HELD_TYPE) == 0;
 }
 
 size_t canary_events_name_length(const char *event_name)

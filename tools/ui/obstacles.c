@@ -61,15 +61,42 @@ static void find_refusal(struct outlook *o)
 {
     const cJSON *in_sync = condition_find(json_get(o->object, "status"), "InSync");
 
-    if (o->canary.spec.in_place && strcmp(json_text(in_sync, "reason"), "Refused") == 0)
+    if (strcmp(json_text(in_sync, "reason"), "Refused") == 0)
         o->holder = (struct holder){.kind = HOLDER_PERSON,
                                     .needs_person = true,
                                     .sentence = json_text(in_sync, "message")};
 }
 
+static void find_uncheckable(struct outlook *o)
+{
+    const char *before = o->failure ? arena_printf(o->arena, "%s; now ", o->failure) : "";
+
+    if (o->held.reason == HELD_UNCHECKABLE && before != NULL)
+        o->holder = (struct holder){
+            .kind = HOLDER_PERSON,
+            .needs_person = true,
+            .is_stuck = !o->in_sync,
+            .since_ms = o->held.since_ms,
+            .sentence = arena_printf(o->arena, "%s%s: %s", before,
+                                     phase_moves(o->status.phase) ? "the release cannot go on"
+                                                                  : "no release can begin",
+                                     o->held.message)};
+}
+
+/* A push at rest has no record yet, so nothing else says that there is something to hold. */
+static void find_waiting_push(struct outlook *o)
+{
+    if (o->is_pending && (o->memory.paused || o->canary.spec.suspend) && o->holder.sentence)
+        o->holder.sentence =
+            arena_printf(o->arena, "%s; a new version waits until you %s", o->holder.sentence,
+                         o->canary.spec.suspend ? "remove spec.suspend" : "run coalmine resume");
+}
+
 void obstacles_find(struct outlook *o, int64_t now_ms)
 {
+    find_waiting_push(o);
     find_refusal(o);
+    find_uncheckable(o);
     if (o->has_diverged)
         o->holder = (struct holder){.kind = HOLDER_PERSON,
                                     .needs_person = true,

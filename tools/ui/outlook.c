@@ -278,6 +278,7 @@ static void read_record(struct outlook *o)
 {
     o->record = release_record_parse(json_get(o->object, "status"));
     o->waiting = release_record_waiting(o->record);
+    o->held = held_read(json_get(o->object, "status"));
     o->cancelled = strcmp(json_text(o->record, "result"), RELEASE_CANCELLED) == 0;
     o->change = release_record_change(o->arena, o->record);
 }
@@ -287,6 +288,7 @@ static void read_sync(struct outlook *o)
     const cJSON *condition = condition_find(json_get(o->object, "status"), "InSync");
 
     o->in_sync = strcmp(json_text(condition, "status"), "True") == 0;
+    o->is_pending = strcmp(json_text(condition, "reason"), "Pending") == 0;
     o->is_rejected = strcmp(json_text(condition, "reason"), "Rejected") == 0;
     o->has_diverged = strcmp(json_text(condition, "reason"), "Diverged") == 0;
 }

@@ -8,6 +8,7 @@
 #include "adapters/manifest/canary.h"
 #include "adapters/operator/stored.h"
 #include "adapters/base/event_text.h"
+#include "adapters/base/held.h"
 #include "adapters/base/last_check.h"
 #include "adapters/base/release_record.h"
 #include "tools/ui/canary_events.h"
@@ -55,9 +56,11 @@ struct outlook {
     struct status status;
     cJSON *record;          /* of the release; NULL = its operator writes none */
     struct waiting waiting; /* from the record */
+    struct held_by held;
     const char *change;     /* "app:1 → app:2"; NULL = not known */
     bool cancelled;         /* the target of its newest release went back */
     bool in_sync;           /* target and primary agree, and nothing is pending */
+    bool is_pending;        /* the target has changed, and its release has not begun */
     bool is_rejected;       /* the target is known to have the version that failed */
     bool has_diverged;      /* the primary was changed without a release */
     struct release_memory memory;

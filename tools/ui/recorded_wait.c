@@ -37,12 +37,38 @@ static struct holder in_plain_words(const struct outlook *o, enum holder_kind ki
                                      : arena_printf(o->arena, "it waits for %s", what)};
 }
 
+/* The words of whoever has refused, or NULL. An older operator leaves the condition as it was. */
+static const char *stored_cause(const struct outlook *o)
+{
+    const unsigned wait = o->held.reason == HELD_GATE_DOWN ? FOR_GATE : o->held.reason;
+
+    return wait == o->waiting.what && held_has_words(&o->held) ? o->held.message : NULL;
+}
+
 /* The last check says more than the record, if it is about the same thing. */
 static struct holder with_details(const struct outlook *o, enum holder_kind kind)
 {
-    struct holder h = by_last_check(o);
+    const struct holder checked = by_last_check(o);
+    struct holder h = in_plain_words(o, kind);
 
-    return h.kind == kind && *wait_name(o) == '\0' ? h : in_plain_words(o, kind);
+    if (*wait_name(o) != '\0')
+        return h;
+    if (checked.kind == kind)
+        return checked;
+    if (stored_cause(o))
+        h.sentence = arena_printf(o->arena, "%s: %s", h.sentence, stored_cause(o));
+    return h;
+}
+
+static struct holder with_answer(const struct outlook *o, struct holder gate)
+{
+    const char *cause = stored_cause(o);
+
+    if (cause && o->held.reason == HELD_GATE_DOWN)
+        gate.sentence = arena_printf(o->arena, "gate %s does not answer: %s", wait_name(o), cause);
+    else
+        gate.answer = cause;
+    return gate;
 }
 
 static struct holder at_gate(const struct outlook *o)
@@ -91,7 +117,7 @@ static struct holder by_wait(const struct outlook *o)
     const char *name = wait_name(o);
 
     if (wait == FOR_GATE)
-        return at_gate(o);
+        return with_answer(o, at_gate(o));
     if (wait == FOR_WINDOW)
         return before_window(o);
     if (wait == FOR_TURN)
@@ -140,6 +166,8 @@ static const char *advice_for(const struct outlook *o)
 {
     const char *advice = release_wait_advice((enum release_wait)o->waiting.what);
 
+    if (o->waiting.what == FOR_GATE && o->held.reason == HELD_GATE_DOWN)
+        return "repair the gate or its URL, or run coalmine promote";
     if (o->waiting.what == FOR_REQUESTS && spec_gather_checks(&o->canary.spec) > 0)
         return "wait, or send traffic to get the verdict sooner";
     if (o->waiting.what == FOR_REQUESTS && has_min_samples(&o->canary.spec) &&
@@ -162,8 +190,8 @@ struct holder holder_of_record(const struct outlook *o)
     h.since_ms = w->since_ms;
     h.until_ms = w->until_ms;
     h.advice = advice_for(o);
-    h.is_stuck =
-        w->alerted || w->what == FOR_OBJECTS || w->what == FOR_TARGET || w->what == FOR_SPEC;
+    h.is_stuck = w->alerted || w->what == FOR_OBJECTS || w->what == FOR_TARGET ||
+                 w->what == FOR_SPEC || o->held.reason == HELD_GATE_DOWN;
     h.needs_person =
         h.kind == HOLDER_GATE || h.kind == HOLDER_PERSON || w->alerted || w->what == FOR_TARGET;
     return h;

@@ -127,17 +127,23 @@ static void say_in_sync(cJSON *list, const struct versions *v)
     say_deletion(list, v);
 }
 
+static void say_not_begun(cJSON *list, const struct versions *v)
+{
+    say_what_serves(list, v, "the old version");
+    build_append(list,
+                 build_strf("%s names %s, whose release has not begun yet", v->target, v->named));
+}
+
 static void say_rolled_back(cJSON *list, const struct versions *v)
 {
     const struct outlook *o = v->o;
     const struct spec *spec = &o->canary.spec;
 
-    say_what_serves(list, v, "the old version");
     if (v->differ && v->is_newer) {
-        build_append(
-            list, build_strf("%s names %s, whose release has not begun yet", v->target, v->named));
+        say_not_begun(list, v);
         return;
     }
+    say_what_serves(list, v, "the old version");
     if (v->differ)
         build_append(list,
                      build_strf("%s still names %s, which was rolled back", v->target, v->named));
@@ -261,5 +267,7 @@ cJSON *serving_build(const struct outlook *o, const cJSON *pods)
         say_failed(list, &v);
     else if (o->in_sync && !v.differ)
         say_in_sync(list, &v);
+    else if (v.differ && pods != NULL)
+        say_not_begun(list, &v);
     return list;
 }

@@ -263,6 +263,11 @@ static struct holder by_person(const struct outlook *o)
                        .since_ms = o->waiting.since_ms,
                        .sentence = "paused"};
 
+    if (o->held.reason == FOR_RESUME && held_has_words(&o->held)) {
+        h.sentence = o->held.message;
+        h.since_ms = o->held.since_ms;
+        return h;
+    }
     for (size_t i = o->events.count; i > 0; i--) {
         const struct canary_event *t = &o->events.items[i - 1];
 
@@ -280,8 +285,8 @@ static const char *with_who_aborted(const struct outlook *o, const char *sentenc
 {
     static const char asked[] = "abort asked for by ";
 
-    if (!strstr(sentence, PERSON_ASKED))
-        return sentence;
+    if (!strstr(sentence, PERSON_ASKED) || strstr(sentence, PERSON_ASKED " ("))
+        return sentence; /* only an older operator does not say who */
     for (size_t i = o->events.count; i > 0; i--) {
         const char *message = o->events.items[i - 1].message;
 
@@ -515,13 +520,15 @@ static struct holder by_release(const struct outlook *o, int64_t now_ms)
 
         h.sentence = failure_with_wait(o, h.sentence);
         h.needs_person = h.needs_person && !o->in_sync;
+        if (o->memory.paused && o->is_pending)
+            h.sentence = arena_printf(o->arena, "%s; now %s", h.sentence, by_person(o).sentence);
         return h;
     }
     if (o->memory.paused)
         return by_person(o);
     if (o->canary.spec.suspend)
         return (struct holder){.kind = HOLDER_PERSON,
-                               .needs_person = phase_moves(o->status.phase),
+                               .needs_person = phase_moves(o->status.phase) || o->is_pending,
                                .since_ms = o->waiting.since_ms,
                                .sentence = "its spec says suspend"};
     if (o->record && (o->last_check.message || o->waiting.what != FOR_NOTHING))

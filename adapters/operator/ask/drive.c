@@ -169,6 +169,7 @@ static void hear(struct op_tick *t, const struct ask *ask, const struct answer *
 {
     record_answered(t, answer);
     tell_measured(t, ask, answer);
+    held_hear(t, ask, answer);
     explain_heard(t, ask, answer);
     meanwhile_hear(t, ask, answer);
     if (ask->kind == ASK_TARGET && answer->outcome == OUTCOME_OK)

@@ -16,6 +16,12 @@ static bool leads_to_promotion(enum hook_type type)
            type == HOOK_CONFIRM_PROMOTION;
 }
 
+/* A proxy answers 502 to 504 for a server that is down. Gates also say no with 500. */
+static bool is_down(const struct hook_answer *got)
+{
+    return got->status == 0 || (got->status >= 502 && got->status <= 504) || got->is_login;
+}
+
 void perform_hook(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     const struct hook_spec *h;
@@ -47,6 +53,8 @@ void perform_hook(struct op_tick *t, const struct ask *ask, struct answer *answe
     tick_waits(t);
     hook_await(t, ask->index, &call, &got);
     tick_goes_on(t);
+    if (h->type != HOOK_ROLLBACK)
+        t->keep->hook_is_down = is_down(&got);
     if (!got.ok && !(PLANTED(TIMEOUT_APPROVES) && got.status == 0)) {
         answer->outcome = OUTCOME_RETRY;
         strbuf_adds(&t->text,

@@ -26,19 +26,18 @@ bool mesh_is_missing(struct op_tick *t)
 {
     struct job *j = t->job;
     const struct resource *r = j->reads.missing;
-    struct strbuf unused = STRBUF_INIT;
     cJSON *object = NULL;
 
+    strbuf_clear(&t->text);
     if (op_now_ms(t->op) < j->ask->refused_ms)
         return true;
     if (r == NULL)
         return false;
     j->reads.missing = NULL; /* the read below sets it again if the kind is still missing */
     t->reads.past_caches++;
-    (void)cluster_get(t, r, j->ns, j->name, &object, &unused);
+    (void)cluster_get(t, r, j->ns, j->name, &object, &t->text);
     t->reads.past_caches--;
     strbuf_clear(&t->reads.failed);
-    strbuf_release(&unused);
     json_free(object);
     return j->reads.missing != NULL;
 }

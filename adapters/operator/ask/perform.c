@@ -227,6 +227,7 @@ void perform(struct op_tick *t, const struct ask *ask, struct answer *answer)
         own[ask->kind](t, ask, answer);
     else if (performers[ask->kind])
         performers[ask->kind](t, ask, answer);
+    pod_trouble_add(t, ask, answer);
     if (t->job->rollout->release.memory.paused || t->spec->suspend)
         t->job->ask->configs_due_ms = 0; /* that deadline begins again after a pause */
     if (ask->kind == ASK_PRIMARY_READY && t->spec->quick_revert_ms > 0)

@@ -6,6 +6,7 @@
  */
 #include <string.h>
 
+#include "adapters/base/held.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "adapters/operator/keep/state.h"
@@ -45,11 +46,21 @@ static const struct sync_text {
 };
 /* clang-format on */
 
-static const struct sync_text *text_of(const struct op_tick *t, enum sync_state state)
+/* A Canary that cannot be checked stays healthy until there is something to release. */
+static struct sync_text text_of(const struct op_tick *t, enum sync_state state)
 {
-    if (state <= SYNC_REVERTED && *problem_message(t, SCALED_TYPE) != '\0')
-        return &texts_with_edits[state];
-    return t->spec->in_place && state <= SYNC_REVERTED ? &texts_in_place[state] : &texts[state];
+    const struct held_by held = held_read(json_get(newest(t), "status"));
+    const char *cause = held.reason == HELD_UNCHECKABLE
+                            ? arena_printf(t->arena, "No release can begin: %s", held.message)
+                            : NULL;
+
+    if (state == SYNC_PENDING && cause != NULL)
+        return (struct sync_text){"False", INVALID_REASON, cause};
+    if (state != SYNC_PROMOTED && state != SYNC_REVERTED)
+        return texts[state];
+    if (*problem_message(t, SCALED_TYPE) != '\0')
+        return texts_with_edits[state];
+    return t->spec->in_place ? texts_in_place[state] : texts[state];
 }
 
 /* ---- which state it is ---- */
@@ -194,6 +205,13 @@ static bool has_reason(const cJSON *canary, const char *reason)
     return strcmp(json_text(in_sync, "reason"), reason) == 0;
 }
 
+bool in_sync_is_true(const cJSON *canary)
+{
+    const cJSON *in_sync = condition_find(json_get(canary, "status"), IN_SYNC_TYPE);
+
+    return strcmp(json_text(in_sync, "status"), "True") == 0;
+}
+
 bool in_sync_says_invalid(const cJSON *canary)
 {
     return has_reason(canary, INVALID_REASON);
@@ -231,6 +249,7 @@ static bool find_refusal(struct op_tick *t, struct sync_text *ret_text)
         return false;
     strbuf_adds(&sentence, t->refused ? t->refused : t->obstacle);
     clean_text(t, &sentence);
+    cause_shorten(&sentence);
     *ret_text = (struct sync_text){"False", t->refused ? INVALID_REASON : REFUSED_REASON,
                                    arena_strdup(t->arena, strbuf_str(&sentence))};
     strbuf_release(&sentence);
@@ -242,18 +261,19 @@ void in_sync_put(struct op_tick *t, cJSON *canary)
     cJSON *status = json_get(canary, "status");
     const bool moves = !json_equal(json_get(status, "phase"),
                                    json_at(newest(t), "status", "phase", NULL));
-    struct sync_text refusal;
+    struct sync_text text;
     enum sync_state state;
 
-    if (find_refusal(t, &refusal)) {
-        set_condition(t, status, IN_SYNC_TYPE, &refusal);
+    if (find_refusal(t, &text)) {
+        set_condition(t, status, IN_SYNC_TYPE, &text);
     } else if (has_reason(canary, REFUSED_REASON) && !moves) {
         return; /* only the end of a tick knows that the obstacle is gone */
     } else if (!has_condition(t, canary)) {
         (void)remove_condition(status, IN_SYNC_TYPE);
         (void)remove_condition(status, VERSION_SEEN_TYPE);
     } else if ((state = state_of(t, canary)) != SYNC_UNKNOWN) {
-        set_condition(t, status, IN_SYNC_TYPE, text_of(t, state));
+        text = text_of(t, state);
+        set_condition(t, status, IN_SYNC_TYPE, &text);
     }
 }
 
@@ -309,6 +329,7 @@ int in_sync_refuse(struct op_tick *t)
 void in_sync_keep(struct op_tick *t)
 {
     const bool is_pushed = version_is_unseen(newest(t));
+    struct sync_text text;
     enum sync_state state;
 
     /* Only a regular tick that could read all objects has looked for an obstacle. */
@@ -321,13 +342,13 @@ void in_sync_keep(struct op_tick *t)
         return;
     }
     state = state_after_push(t, is_pushed);
+    text = text_of(t, state);
     if (state == SYNC_UNKNOWN ||
-        (!is_pushed && says(json_get(newest(t), "status"), IN_SYNC_TYPE, text_of(t, state))))
+        (!is_pushed && says(json_get(newest(t), "status"), IN_SYNC_TYPE, &text)))
         return;
     /* When hundreds are pushed at once, running releases come first. The next tick says it. */
     if (t->kind == TICK_REACT && kube_client_is_throttled(t->op->o.kube))
         return;
     /* If this fails, the next tick does it. */
-    (void)canary_store(t, &(struct canary_change){.edit = put_both, .ctx = text_of(t, state)},
-                       NULL);
+    (void)canary_store(t, &(struct canary_change){.edit = put_both, .ctx = &text}, NULL);
 }

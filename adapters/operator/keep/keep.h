@@ -35,12 +35,25 @@ struct keep_job {
     struct pod_total pods;           /* weight by pods: as last read, for the record */
     bool pods_late;                  /* users have waited in vain for pods in this release */
     uint32_t answered[UNSTORED_MAX]; /* hashes of answered commands that are not stored yet */
+    uint32_t told_hold;              /* a hash of the held version that an Event has named */
     enum job_end end;
     bool moved;    /* the spec differs from `place` */
     bool compared; /* this process has checked how the checksums of the configs were made */
     char *place;   /* the values that the rollout began with (hold_edits.c), or NULL */
     struct target_seen seen;
     struct fleet_member *member; /* only if it has a group; its set is stored in the record */
+};
+
+/* Who has refused an ask. */
+enum refuser {
+    REFUSER_NOBODY, /* its no holds nothing up */
+    REFUSER_HOOK,
+    REFUSER_PRIMARY,
+    REFUSER_CANARY,
+    REFUSER_CAPACITY,
+    REFUSER_METRICS,
+    REFUSER_CLUSTER,
+    REFUSER_COUNT
 };
 
 struct keep_tick {
@@ -50,6 +63,10 @@ struct keep_tick {
     const char *others;        /* whom the release waits for in its group or queue, or NULL */
     const char *state_version; /* the resourceVersion that `state` was read from */
     bool is_storing;           /* `state` is being written, and is newer than the Canary */
+    bool hook_is_down;         /* the last webhook has said neither yes nor no */
+    bool has_looked;           /* `uncheckable` is known */
+    const char *uncheckable;   /* why no release can be checked ("" = as before), or NULL */
+    const char *refusals[REFUSER_COUNT]; /* the last words of each in this tick, or NULL */
 };
 
 void keep_tick_release(struct op_tick *t);
@@ -120,6 +137,14 @@ bool steered_has_answered(const struct op_tick *t, const char *command);
 /* Store a pause, an abort and the commands that were answered. 0 or -Exxx. */
 int steered_keep(struct op_tick *t);
 
+/* ---- the condition Held: held.c ---- */
+
+void held_hear(struct op_tick *t, const struct ask *ask, const struct answer *answer);
+/* After a tick: write the condition if it is out of date. */
+void held_keep(struct op_tick *t);
+/* After InSync is written: tell once that a push is held, and why. */
+void held_tell(struct op_tick *t);
+
 /* ---- the conditions InSync and VersionSeen: in_sync.c ---- */
 
 /* Put InSync into a Canary whose status is about to be written. */
@@ -128,6 +153,7 @@ void in_sync_put(struct op_tick *t, cJSON *canary);
 void in_sync_keep(struct op_tick *t);
 /* If the Canary is refused, store that with the sentence. 0, or the error of the write. */
 int in_sync_refuse(struct op_tick *t);
+bool in_sync_is_true(const cJSON *canary);
 bool in_sync_says_invalid(const cJSON *canary);
 bool version_is_unseen(const cJSON *canary);
 

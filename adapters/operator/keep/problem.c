@@ -18,9 +18,8 @@ const char *problem_message(const struct op_tick *t, const char *type)
     return json_text(condition_find(json_get(newest(t), "status"), type), "message");
 }
 
-static bool put_problem(struct op_tick *t, cJSON *status, const void *ctx)
+void problem_put(const struct op_tick *t, cJSON *status, const struct problem *p)
 {
-    const struct problem *p = ctx;
     const struct clock *clock = t->op->o.clock;
     cJSON *list = json_get(status, "conditions"), *old = condition_find(status, p->type);
     cJSON *now = kube_time_json(p->until_ms ? p->until_ms : clock->wall_ms(clock->self));
@@ -37,6 +36,11 @@ static bool put_problem(struct op_tick *t, cJSON *status, const void *ctx)
         build_append(list, condition);
     else
         json_free(condition);
+}
+
+static bool put_problem(struct op_tick *t, cJSON *status, const void *problem)
+{
+    problem_put(t, status, problem);
     return true;
 }
 

@@ -255,15 +255,18 @@ static const char *name_of_wait(const struct op_tick *t, const cJSON *stored)
     return "";
 }
 
-/* A save in the middle of a tick that has got past its wait no longer names that wait. */
-static cJSON *wait_json(const struct op_tick *t, const cJSON *stored)
+bool wait_is_over(const struct op_tick *t)
 {
     const struct rollout *r = t->job->rollout;
-    const struct waiting *w = &r->release.waiting;
 
-    if (r->ask_kind == ASK_SAVE && r->waits != w->what && r->waits != FOR_UNSEEN)
+    return r->ask_kind == ASK_SAVE && r->waits != r->release.waiting.what && r->waits != FOR_UNSEEN;
+}
+
+static cJSON *wait_json(const struct op_tick *t, const cJSON *stored)
+{
+    if (wait_is_over(t))
         return NULL;
-    return release_wait_json(w, name_of_wait(t, stored));
+    return release_wait_json(&t->job->rollout->release.waiting, name_of_wait(t, stored));
 }
 
 /* ---- the group's release ---- */

@@ -45,8 +45,16 @@ void release_put(struct op_tick *t, cJSON *status, const struct status *now,
                  const struct save *save);
 /* The same for a status whose phase and counts are as they are stored. */
 void release_put_stored(struct op_tick *t, cJSON *status);
+/* Is this a save in the middle of a tick that has got past its wait? */
+bool wait_is_over(const struct op_tick *t);
 /* Give the Canary's member of a group the set of revisions that the record has. */
 void release_recall_set(struct op_tick *t, const cJSON *record);
+
+/* ---- held.c, problem.c ---- */
+
+void held_put(struct op_tick *t, cJSON *status);
+/* Set a condition of a status that is about to be written, or remove it if it has no message. */
+void problem_put(const struct op_tick *t, cJSON *status, const struct problem *p);
 
 /* ---- adopt.c ---- */
 

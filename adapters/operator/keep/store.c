@@ -139,6 +139,7 @@ static int status_send(struct op_tick *t, const struct canary_change *c, cJSON *
     cJSON *object = build_copy(newest(t)), *answer = NULL;
     int code;
 
+    held_put(t, status);
     build_set(object, "status", status);
     if (c->is_save)
         in_sync_put(t, object);

@@ -53,6 +53,15 @@ static bool is_held(struct op_tick *t)
     return j->loop->held != 0;
 }
 
+/* If it is, t->text has the cause. */
+static bool note_uncheckable(struct op_tick *t, bool is_uncheckable)
+{
+    t->keep->has_looked = true;
+    t->keep->uncheckable = is_uncheckable ? arena_strdup(t->arena, strbuf_str(&t->text)) : NULL;
+    strbuf_clear(&t->text);
+    return is_uncheckable;
+}
+
 /*
  * Is this tick unable to check anything? Then a Canary at rest is left alone. Under way, users are
  * on a version that nobody judges, so such ticks are counted and commands are obeyed. If only the
@@ -68,7 +77,7 @@ static bool cannot_check(struct op_tick *t)
     if (t->refused)
         return !is_under_way(&j->rollout->stored) || phase == PHASE_WAITING ||
                (j->spec->lacks_checks && phase != PHASE_PROMOTING && phase != PHASE_FINALISING);
-    return is_held(t) || (!j->commands && mesh_is_missing(t));
+    return !j->commands && note_uncheckable(t, is_held(t) || mesh_is_missing(t));
 }
 
 /* A spec that cannot be run gets no more ticks once its release has ended, only corrections. */
@@ -122,6 +131,8 @@ static bool run_once(struct op_tick *t, enum tick_kind kind)
     assert(j->loaded == t->uid); /* the rollout belongs to this Canary */
     t->kind = kind;
     if (kind == TICK_MEND || kind == TICK_REACT) {
+        if (kind == TICK_REACT && j->loop->held) /* the push may have mended the template too */
+            (void)note_uncheckable(t, measure_is_refused(t));
         mend_tick(t);
         if (kind == TICK_REACT && !tick_is_orphan(t))
             others_hear_of_push(t);
@@ -255,10 +266,12 @@ bool job_tick(struct job *j, enum tick_kind kind)
         rests = run_once(t, kind);
         j->tick = NULL;
         tick_take_back(t);
+        held_keep(t);
         if (!t->refused && !t->obstacle)
             in_sync_keep(t);
         else if (in_sync_refuse(t) != 0)
             mend_stores_refusal(j);
+        held_tell(t);
         rests &= !t->needs_tick;
         j->loop->left_overs = t->reads.met_left_over ? count_up(j->loop->left_overs) : 0;
         shifting_of(t)->hold(t);

@@ -4,6 +4,8 @@
  */
 #include <string.h>
 
+#include "adapters/base/held.h"
+#include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
 #include "adapters/flight/pod_words.h"
 #include "adapters/flight/why.h"
@@ -85,6 +87,34 @@ static struct pod_total pods_of(const struct op_tick *t)
     return pods;
 }
 
+const char *command_sender(const struct op_tick *t, enum command command)
+{
+    const struct queued_command *w = t->job->commands;
+    cJSON *parsed =
+        w && w->state != QUEUED_WAITS ? json_parse(w->text, strlen(w->text), NULL) : NULL;
+    const char *who = json_text(parsed, "who"), *why = json_text(parsed, "why"), *sender = NULL;
+
+    if (strcmp(json_text(parsed, "command"), command_name(command)) == 0)
+        sender = arena_printf(t->arena, "%s%s%s", *who ? who : "somebody", *why ? ": " : "", why);
+    json_free(parsed);
+    return sender;
+}
+
+/* The Event of the command expires, and the reason of the rollback is stored. */
+static void add_who_aborted(const struct op_tick *t, struct strbuf *out)
+{
+    const char *sender = command_sender(t, COMMAND_ABORT);
+    struct strbuf words = STRBUF_INIT;
+
+    if (sender == NULL)
+        return;
+    strbuf_adds(&words, sender);
+    secrets_hide(tick_secrets(t), &words);
+    cause_shorten(&words);
+    strbuf_addf(out, " (%s)", strbuf_str(&words));
+    strbuf_release(&words);
+}
+
 void explain_rollback(struct op_tick *t, const struct step *step, const struct why_failed *earlier,
                       size_t earlier_count)
 {
@@ -112,6 +142,8 @@ void explain_rollback(struct op_tick *t, const struct step *step, const struct w
                 : NULL;
     if (why && why->cause != WHY_NOTHING) {
         strbuf_adds(&clean, why->sentence);
+        if (why->cause == WHY_PERSON)
+            add_who_aborted(t, &clean);
         secrets_hide(tick_secrets(t), &clean);
         t->tell->why = arena_strdup(t->arena, strbuf_str(&clean));
     }

@@ -116,6 +116,8 @@ bool explain_is_due(const struct step *step);
  * or before an edit of the Canary. */
 void explain_rollback(struct op_tick *t, const struct step *step, const struct why_failed *earlier,
                       size_t earlier_count);
+/* "ann: lunch", if this tick obeys such a command; else NULL. It lives in the tick's arena. */
+const char *command_sender(const struct op_tick *t, enum command command);
 void explain_end(struct op_tick *t, const struct status *before);
 void explain_forget(struct job *j);
 

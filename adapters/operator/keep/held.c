@@ -1,0 +1,230 @@
+/*
+ * Writes the condition Held (adapters/base/held.h). A tick notes what each refusal said, and the
+ * engine says what the release waits for. The words that belong to that wait are its cause.
+ *
+ * Every write of the status takes the condition along, so it seldom costs a request of its own.
+ */
+#include "adapters/base/held.h"
+
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
+#include "adapters/flight/why.h"
+#include "adapters/operator/keep/state.h"
+
+/* An answer may differ each time, by a request's id. That alone is worth a write only this often. */
+#define REWORDING_MS 300000
+
+/* ---- what the tick has heard ---- */
+
+static enum refuser refuser_of(const struct op_tick *t, const struct ask *ask)
+{
+    const struct analysis_spec *a = &t->spec->analysis;
+    const unsigned kind = ask->kind;
+
+    if (kind == ASK_HOOK)
+        return ask->index < a->hook_count && a->hooks[ask->index].type != HOOK_ROLLBACK
+                   ? REFUSER_HOOK
+                   : REFUSER_NOBODY;
+    if (kind == ASK_PRIMARY_READY)
+        return REFUSER_PRIMARY;
+    if (kind == ASK_CANARY_READY)
+        return REFUSER_CANARY;
+    if (kind == ASK_CAPACITY)
+        return REFUSER_CAPACITY;
+    if (kind == ASK_METRIC || kind == ASK_METRICS_OPEN)
+        return REFUSER_METRICS;
+    return kind == ASK_PROVIDERS || kind == ASK_OTHERS ? REFUSER_NOBODY : REFUSER_CLUSTER;
+}
+
+void held_hear(struct op_tick *t, const struct ask *ask, const struct answer *answer)
+{
+    if (answer->outcome != OUTCOME_OK && answer->outcome != OUTCOME_NO_VALUE &&
+        answer->outcome != OUTCOME_GIVEN_UP && answer->text_len > 0)
+        t->keep->refusals[refuser_of(t, ask)] =
+            arena_strdup(t->arena, why_root(answer->text, answer->text_len));
+}
+
+/* ---- what holds the Canary ---- */
+
+/* NULL if this tick has heard nothing about the wait. */
+static const char *words_of_wait(const struct op_tick *t, unsigned wait)
+{
+    const char *const *said = t->keep->refusals;
+
+    if (wait == FOR_GATE)
+        return said[REFUSER_HOOK];
+    if (wait == FOR_METRICS)
+        return said[REFUSER_METRICS];
+    if (wait == FOR_PRIMARY)
+        return said[REFUSER_PRIMARY] ? said[REFUSER_PRIMARY] : said[REFUSER_CAPACITY];
+    if (wait == FOR_CANARY || wait == FOR_MISSING_PODS)
+        return said[REFUSER_CANARY] ? said[REFUSER_CANARY] : said[REFUSER_CAPACITY];
+    if (wait == FOR_OBJECTS || wait == FOR_ROUTES || wait == FOR_TARGET)
+        return said[REFUSER_CLUSTER];
+    if (wait == FOR_TURN || wait == FOR_GROUP)
+        return t->keep->others;
+    return wait == FOR_SPEC ? t->refused : NULL;
+}
+
+static const char *pause_in_words(const struct op_tick *t)
+{
+    const char *sender = command_sender(t, COMMAND_PAUSE);
+
+    return sender ? arena_printf(t->arena, "paused by %s", sender) : NULL;
+}
+
+/* Only a regular tick without a command looks at templates and the mesh. */
+static bool is_uncheckable(const struct op_tick *t, const struct held_by *stored)
+{
+    return t->keep->has_looked ? t->keep->uncheckable != NULL : stored->reason == HELD_UNCHECKABLE;
+}
+
+/* The message is NULL if this tick has no news about the reason. A pause hides all else. */
+static struct held_by find_holder(const struct op_tick *t, const struct held_by *stored)
+{
+    const struct release_state *release = &t->job->rollout->release;
+    const unsigned wait = wait_is_over(t) ? FOR_NOTHING : release->waiting.what;
+    const char *words = words_of_wait(t, wait);
+
+    if (release->memory.paused)
+        return (struct held_by){.reason = FOR_RESUME, .message = pause_in_words(t)};
+    if (t->spec->suspend)
+        return (struct held_by){.reason = FOR_UNSUSPEND};
+    if (is_uncheckable(t, stored))
+        return (struct held_by){.reason = HELD_UNCHECKABLE, .message = t->keep->uncheckable};
+    if (wait == FOR_GATE && (words ? t->keep->hook_is_down : stored->reason == HELD_GATE_DOWN))
+        return (struct held_by){.reason = HELD_GATE_DOWN, .message = words};
+    if (wait == FOR_RESUME || wait == FOR_UNSUSPEND)
+        return (struct held_by){.reason = FOR_NOTHING}; /* a person has just ended it */
+    return (struct held_by){.reason = wait, .message = words};
+}
+
+static int64_t wall_ms(const struct op_tick *t)
+{
+    return t->op->o.clock->wall_ms(t->op->o.clock->self);
+}
+
+/* The message lives as long as the tick and `stored`. */
+static struct held_by held_now(const struct op_tick *t, const struct held_by *stored)
+{
+    struct strbuf message = STRBUF_INIT;
+    struct held_by now = {.message = ""};
+    bool has_words;
+
+    if (deviates(&t->op->o, RELEASE_RECORD))
+        now = t->job->loaded == t->uid ? find_holder(t, stored) : *stored;
+    has_words = now.message != NULL && *now.message != '\0';
+    /* A write that the mesh has refused is not tried in each tick, and its words still hold. */
+    if (!has_words && now.reason == HELD_UNCHECKABLE && stored->reason == FOR_OBJECTS)
+        return *stored;
+    if (!has_words && now.reason == stored->reason)
+        return *stored;
+    if (now.reason == FOR_NOTHING)
+        return (struct held_by){.message = ""};
+    if (has_words)
+        strbuf_adds(&message, now.message);
+    else
+        held_add_plain_words(now.reason, &message);
+    clean_text(t, &message);
+    cause_shorten(&message);
+    now.message = arena_strdup(t->arena, strbuf_str(&message));
+    now.worded_ms = wall_ms(t);
+    now.since_ms = now.reason == stored->reason ? stored->since_ms : now.worded_ms;
+    strbuf_release(&message);
+    return now.message ? now : *stored;
+}
+
+/* ---- the condition ---- */
+
+static bool is_same(const struct held_by *a, const struct held_by *b)
+{
+    return a->reason == b->reason && strcmp(a->message, b->message) == 0;
+}
+
+void held_put(struct op_tick *t, cJSON *status)
+{
+    const struct held_by stored = held_read(status), now = held_now(t, &stored);
+
+    if (!is_same(&now, &stored) && json_count(json_get(status, "conditions")) > 0)
+        problem_put(t, status,
+                    &(struct problem){HELD_TYPE, "True", held_reason_name(now.reason), now.message,
+                                      now.since_ms, now.worded_ms});
+}
+
+static bool is_begun(struct op_tick *t, cJSON *status, const void *unused)
+{
+    (void)t;
+    (void)unused;
+    return json_count(json_get(status, "conditions")) > 0; /* Promoted comes first */
+}
+
+static bool is_worth_a_write(const struct held_by *now, const struct held_by *stored)
+{
+    if (is_same(now, stored))
+        return false;
+    return now->reason != stored->reason || now->reason == HELD_UNCHECKABLE ||
+           now->reason == FOR_RESUME || now->worded_ms < stored->worded_ms ||
+           now->worded_ms >= stored->worded_ms + REWORDING_MS;
+}
+
+void held_keep(struct op_tick *t)
+{
+    const struct held_by stored = held_read(json_get(newest(t), "status")), now = held_now(t, &stored);
+
+    /* If this fails, the next tick writes it. */
+    if (is_worth_a_write(&now, &stored) && !t->op->o.dry_run && t->job->keep->end == END_NONE &&
+        !tick_is_orphan(t) && !canary_is_deleted(t->canary))
+        (void)canary_store(t, &(struct canary_change){.edit = is_begun}, NULL);
+}
+
+/* ---- the Event ---- */
+
+/* NULL if nothing holds the push, or if the engine has an Event of its own for it. */
+static const char *untold_cause(const struct op_tick *t, const struct held_by *held)
+{
+    if (t->refused)
+        return t->refused;
+    if (held->reason == HELD_GATE_DOWN)
+        return arena_printf(t->arena, "its gate does not answer: %s", held->message);
+    if (held->reason == FOR_RESUME || held->reason == FOR_UNSUSPEND ||
+        held->reason == HELD_UNCHECKABLE)
+        return held->message;
+    return NULL;
+}
+
+/* A hash of the target's version, if that waits to be released; else 0. */
+static revision_t waiting_version(struct op_tick *t, const struct held_by *held)
+{
+    const cJSON *status = json_get(newest(t), "status");
+    char target[RELEASE_NAME_SIZE], started[RELEASE_NAME_SIZE];
+
+    if (!canary_is_installed(newest(t)) || in_sync_is_true(newest(t)) ||
+        !workload_revision_is_ours(json_text(status, "lastAppliedSpec")) ||
+        !release_of_target(t, target))
+        return 0;
+    release_read(newest(t), started);
+    return held->reason == HELD_GATE_DOWN || strcmp(target, started) != 0 ? text_revision(target)
+                                                                          : 0;
+}
+
+void held_tell(struct op_tick *t)
+{
+    const struct held_by held = held_read(json_get(newest(t), "status"));
+    const char *cause = deviates(&t->op->o, RELEASE_RECORD) ? untold_cause(t, &held) : NULL;
+    const revision_t version = cause && !tick_is_orphan(t) ? waiting_version(t, &held) : 0;
+    const uint32_t key = version ? (uint32_t)version + held.reason : 0;
+    const bool is_news = key != 0 && key != t->job->keep->told_hold;
+    const char *message;
+
+    t->job->keep->told_hold = key;
+    message = is_news ? arena_printf(t->arena, "The new version of %s.%s is held: %s",
+                                     t->spec->target_name, t->job->ns, cause)
+                      : NULL;
+    if (message == NULL)
+        return;
+    tell_event_for(t, HELD_TYPE, LEVEL_WARNING, json_text(json_get(newest(t), "status"), "phase"),
+                   message);
+    tell_rest(t);
+}
