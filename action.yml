@@ -10,6 +10,12 @@ inputs:
   fail-on:
     description: The least severe finding that fails the job.
     default: warning
+  require-expect:
+    description: With `true`, a Canary fails the test unless it stops a release with 50% errors. We recommend it.
+    default: "false"
+  argo:
+    description: With `true`, Argo Rollouts are checked and tested too.
+    default: "false"
   version:
     description: The release to install. Empty takes the version of this action.
     default: ""
@@ -24,6 +30,8 @@ runs:
         INPUT_CHECK: ${{ inputs.check }}
         INPUT_TEST: ${{ inputs.test }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
+        INPUT_REQUIRE_EXPECT: ${{ inputs.require-expect }}
+        INPUT_ARGO: ${{ inputs.argo }}
         INPUT_VERSION: ${{ inputs.version }}
         INPUT_ADDRESS: ${{ inputs.address }}
         ACTION_REPOSITORY: ${{ github.action_repository }}

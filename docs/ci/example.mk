@@ -1,7 +1,8 @@
-# For a Makefile: `make check-canaries` renders every overlay and checks what a cluster would get.
+# For a Makefile: `make check-canaries` renders every overlay and checks and tests what a cluster would get.
 OVERLAYS := $(wildcard overlays/*)
 CHECKED := $(OVERLAYS:%=%.checked)
 .PHONY: check-canaries $(CHECKED)
 check-canaries: $(CHECKED)
 $(CHECKED): %.checked: %
-	manifests=$$(kustomize build $<) && printf '%s\n' "$$manifests" | coalmine check --fail-on warning -
+	manifests=$$(kustomize build $<) && printf '%s\n' "$$manifests" | coalmine check --fail-on warning - && \
+		printf '%s\n' "$$manifests" | coalmine test --require-expect -

@@ -15,3 +15,4 @@ jobs:
           version: 0.9.0
           check: deploy/
           test: deploy/
+          require-expect: true

@@ -34,7 +34,7 @@ jobs:
           coalmine check --output sarif deploy/ > coalmine.sarif || true
           coalmine check --output github --fail-on warning deploy/
       - name: Test Canaries
-        run: coalmine test deploy/
+        run: coalmine test --require-expect deploy/
       - uses: github/codeql-action/upload-sarif@8aad20d150bbac5944a9f9d289da16a4b0d87c1e # v4.36.2; leave it out where there is no code scanning
         if: always() && hashFiles('coalmine.sarif') != ''
         with:

@@ -10,7 +10,8 @@ canaries:
       changes: [deploy/**/*, .coalmine.yaml]
   script:
     - coalmine check --output junit --fail-on warning deploy/ > coalmine.xml
+    - coalmine test --output junit --require-expect deploy/ > coalmine-test.xml
   artifacts:
     when: always
     reports:
-      junit: coalmine.xml
+      junit: [coalmine.xml, coalmine-test.xml]

@@ -111,5 +111,21 @@ for which in good bad settled; do
     git_hook
     makefile
 done
+
+# check finds nothing in a Canary whose only metric cannot be judged, so only test --require-expect stops it.
+which=untested
+mkdir -p "$work/$which/deploy" "$work/$which/overlays/prod" "$work/$which/bin"
+cd "$work/$which" || exit 1
+sed 's/- name: request-success-rate/- name: recorded\n        query: ratio{pod=~"{{ pods }}"}/' "$base" | tee overlays/prod/app.yaml >deploy/app.yaml
+printf 'ignore:\n  - id: CM014\n    reason: settled\n' >.coalmine.yaml
+printf '#!/bin/sh\nexec cat "$2"/*.yaml\n' >bin/kustomize && chmod +x bin/kustomize
+git init -q . && git add deploy
+expect 0 check coalmine check --fail-on warning deploy/
+expect 0 'plain test' coalmine test deploy/
+expect 1 'GitHub step' sh -ec "$(value github-workflow.yml 'name: Test Canaries' run)"
+expect 1 'GitLab job' sh -ec "$(value gitlab-ci.yml 'stage: test' script)"
+expect 1 "pre-commit's entry" sh -ec "$(value pre-commit-config.yaml coalmine-test entry)"
+expect 1 'git hook' sh "$here/git-hook.sh"
+PATH="$PWD/bin:$PATH" expect 2 Makefile make -s -f "$here/example.mk" check-canaries
 [ $failed = 0 ] && echo "docs/ci: every example does what it says"
 exit $failed

@@ -41,6 +41,13 @@ action 0 ' 0 failed' INPUT_CHECK=good INPUT_TEST="$root/scenarios/demo"
 installed=$(cat path)/../share/doc/coalmine
 action 1 '^::error file=bad one/base.yaml.*CM101' INPUT_CHECK=$'good\nbad one\n'
 action 3 nowhere.yaml INPUT_CHECK=good INPUT_TEST=nowhere.yaml
+sed 's/min: 99/max: 500/; s/request-success-rate/request-duration/' good/base.yaml >blind.yaml
+action 0 'lets through 50% errors' INPUT_TEST=blind.yaml
+action 1 'require-expect needs' INPUT_TEST=blind.yaml INPUT_REQUIRE_EXPECT=true
+action 2 "is true or false, not 'yes'" INPUT_TEST=blind.yaml INPUT_REQUIRE_EXPECT=yes
+sed '/successCondition/d' "$root/docs/migrate/rollout.yaml" >rollout.yaml
+action 1 '^::warning.*CM908' INPUT_CHECK=rollout.yaml INPUT_ARGO=true
+action 1 'FAILED Rollout' INPUT_TEST=rollout.yaml INPUT_ARGO=true
 action 4 'cannot download' INPUT_VERSION=v0.0.1
 action 4 "input 'address'" ACTION_REPOSITORY=
 action 0 ' 0 failed' INPUT_TEST="$root/scenarios/demo" ACTION_REPOSITORY=another/fork INPUT_ADDRESS="$address/$REPOSITORY/releases/download"
