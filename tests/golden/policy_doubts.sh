@@ -114,11 +114,40 @@ test_a_metric_for_refused_logins_need_not_see_errors() {
     tested 0 'lets through 50% errors'
 }
 test_scenarios_replace_the_four_releases_and_say_so_once() {
-    policy latency 'max: 0.5' "$(latency "$new")"
-    tested 1 'lets through 50% errors' --require-expect
+    policy errors 'max: 90' "$(errors "$new")"
     echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' | tee a.yaml >b.yaml
-    tested 0 '2 passed' a.yaml b.yaml --require-expect
+    tested 0 '2 passed' a.yaml b.yaml
     equals "$(grep -c 'did not get the four releases' "$out")" 1
+}
+test_with_require_expect_a_scenario_hides_no_failure() {
+    echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' >a.yaml
+    policy errors 'max: 90' "$(errors "$new")"
+    tested 1 'promotes a release with 50% errors' a.yaml --require-expect
+    does_not_say 'did not get the four releases'
+    exits 0 "$coalmine" test --require-expect a.yaml
+    policy latency 'max: 0.5' "$(latency "$new")"
+    tested 1 'lets through 50% errors' a.yaml --require-expect
+    does_not_say 'or a scenario'
+}
+test_with_require_expect_a_scenario_settles_a_doubt() {
+    policy errors 'max: 1' 'workload:errors:ratio1m'
+    tested 1 'not tested' --require-expect
+    echo '{canary: {from: app, name: shop}, metrics: {errors: bad}, expect: {phase: Failed}}' >a.yaml
+    tested 0 'not tested' a.yaml --require-expect
+}
+test_a_metric_of_both_versions_stops_nothing() {
+    for both in 'namespace="prod"' 'service="shop"' 'pod=~"shop-.*"'; do
+        policy errors 'max: 1' "$(errors "$both")"
+        finds CM413
+        tested 0 'not tested, because its metrics count the primary too [CM413]'
+        tested 1 'not tested' --require-expect
+    done
+    policy errors 'max: 1' "$(errors 'namespace="prod"')" latency 'max: 0.5' "$(latency "$new")"
+    tested 1 'stops 10x latency; errors not judged, because metric errors counts the primary too' --require-expect
+    policy whole 'max: 1' "$(errors 'namespace="prod"')" errors 'max: 1' "$(errors "$new")"
+    tested 0 'stops 50% errors and 5% errors' --require-expect
+    policy errors 'max: 30' "$(errors 'namespace="prod"')"
+    tested 1 'promotes a release with 50% errors'
 }
 test_a_refusal_is_a_404() {
     echo '{canary: {from: app, name: shop}, model: {requests: 100, versions: {v2: {refusals: 50%}}}, expect: {phase: Failed}}' >refuses.yaml

@@ -230,6 +230,7 @@ static void read_query(struct reader *r)
     r->reading->sees_latency = r->c->model && r->q.selections.reads_time;
     r->reading->sees_other_status = r->q.sees_other_status;
     r->reading->doubt = r->q.selections.doubt;
+    r->reading->mixes_versions = selections_mix_versions(&r->q.selections);
     r->reading->fault = fault_of(r);
     r->reading->own_window_ms = r->q.meaning.own_window_ms;
     if (r->reading->sees_latency && r->l->options->assume)

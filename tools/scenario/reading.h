@@ -32,6 +32,7 @@ struct metric_reading {
     const char *doubt;             /* why a cluster may answer differently */
     const char *fault;             /* what may explain a wrong verdict */
     enum latency_response latency; /* only with scenario_options.assume */
+    bool mixes_versions;           /* no selector has the new version alone */
     int64_t own_window_ms;         /* 0 = the metric's interval */
     /* What it is meant to see, whether its query does or not. False unless the model feeds it. */
     bool sees_errors, sees_latency;

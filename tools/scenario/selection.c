@@ -494,3 +494,15 @@ const char *selections_of(const struct selection_context *x, const struct metric
     *ret_all = s.why_not ? (struct selections){.is_elsewhere = all.is_elsewhere} : all;
     return s.why_not;
 }
+
+bool selections_mix_versions(const struct selections *all)
+{
+    bool mixes = false;
+
+    for (const struct selection *one = all->first; one; one = one->next) {
+        if (one->canary && !one->primary)
+            return false;
+        mixes = mixes || one->canary;
+    }
+    return mixes;
+}

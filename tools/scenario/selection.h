@@ -71,6 +71,8 @@ struct selection_context {
  * `is_elsewhere` is set. */
 const char *selections_of(const struct selection_context *x, const struct metric_meaning *meaning,
                           struct selections *ret_all);
+/* Do some count both versions, and none the new one alone? */
+bool selections_mix_versions(const struct selections *all);
 
 /* series_names.c */
 void selection_read_form(struct selection *one, bool in_histogram);

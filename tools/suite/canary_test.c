@@ -1,6 +1,6 @@
 /*
- * The test of a Canary that no scenario plays: one healthy release and three bad ones. Each is a
- * scenario that is written here, so it is played as the user's own would be.
+ * The test of a Canary by one healthy release and three bad ones. Each is a scenario that is
+ * written here, so it is played as the user's own would be.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -292,18 +292,33 @@ static bool test_healthy(struct trial *t)
 
 /* ---- the bad releases ---- */
 
-/* A query that fails has not seen what is wrong, so the other metrics must stop the release. */
+static const char mixes_versions[] = "counts the primary too";
+
+/*
+ * Why this failed check does not show that the release is stopped, or NULL. A query that fails has
+ * not seen what is wrong. In a cluster, a query of both versions may count other services as well.
+ */
+static const char *proves_nothing(const struct trial *t, const struct check_row *check)
+{
+    const struct metric_reading *m = check ? &t->readings->items[check->index] : NULL;
+
+    if (!m || json_get(t->excused, m->name))
+        return NULL;
+    if (check->verdict == VERDICT_ERROR)
+        return "cannot be read then";
+    return m->mixes_versions ? mixes_versions : NULL;
+}
+
+/* If a check proves nothing, the other metrics must stop the release. */
 static enum release_end judge_release(struct trial *t, enum release release)
 {
     cJSON *excused = build_copy(t->excused);
     struct doubt doubt = doubt_about(t, release);
     enum release_end end = play_release(t, release);
-    const struct check_row *check;
+    const char *how;
 
-    while (end == END_ROLLED_BACK && (check = failing_check(t)) != NULL &&
-           check->verdict == VERDICT_ERROR &&
-           !json_get(t->excused, t->readings->items[check->index].name)) {
-        doubt = (struct doubt){t->readings->items[check->index].name, "cannot be read then"};
+    while (end == END_ROLLED_BACK && (how = proves_nothing(t, failing_check(t))) != NULL) {
+        doubt = (struct doubt){t->readings->items[failing_check(t)->index].name, how};
         build_set(t->excused, doubt.metric, build_str("good"));
         end = play_release(t, release);
     }
@@ -408,7 +423,8 @@ static bool test_errors(struct trial *t)
     const struct metric_reading *watcher = watcher_of_errors(t);
 
     t->test->expectations += watcher != NULL;
-    if (judge_release(t, RELEASE_HALF) != END_PROMOTED)
+    if (judge_release(t, RELEASE_HALF) != END_PROMOTED ||
+        t->doubts[RELEASE_HALF].how == mixes_versions)
         return true;
     if (!watcher) {
         note_other_statuses(t);
@@ -424,6 +440,35 @@ static bool test_errors(struct trial *t)
             watcher->name);
     fail(t, watcher);
     return false;
+}
+
+/* Returns how many metrics decide, and get their values from the releases. */
+static size_t count_judged(const struct trial *t, bool with_mixed)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < t->readings->count; i++) {
+        const struct metric_reading *m = &t->readings->items[i];
+
+        count += m->how != READ_ASSUMED && decides(t, i) && !json_get(t->excused, m->name) &&
+                 (with_mixed || !m->mixes_versions);
+    }
+    return count;
+}
+
+/* A scenario can settle a doubt, but not undo a verdict. */
+static void require_a_stop(struct trial *t)
+{
+    struct test_case *c = t->test;
+    const bool is_open = c->ends[RELEASE_HALF] == END_NOT_PLAYED;
+
+    if (!t->player->suite->strict || c->outcome != CASE_PASSED ||
+        c->ends[RELEASE_HALF] == END_ROLLED_BACK || (is_open && c->has_scenario))
+        return;
+    c->outcome = CASE_FAILED;
+    c->mismatches++;
+    strbuf_addf(&c->report, "  --require-expect needs a metric that stops 50%% errors%s\n",
+                is_open ? ", or a scenario" : "");
 }
 
 static void test_bad(struct trial *t)
@@ -442,28 +487,16 @@ static void test_bad(struct trial *t)
         fail(t, latency);
         return;
     }
-    summarize(t);
-    if (t->player->suite->strict && t->test->outcome == CASE_PASSED &&
-        t->test->ends[RELEASE_HALF] != END_ROLLED_BACK) {
-        t->test->outcome = CASE_FAILED;
-        t->test->mismatches++;
-        strbuf_adds(&t->test->report,
-                    "  --require-expect needs a metric that stops 50% errors, or a scenario\n");
+    if (count_judged(t, false) == 0) {
+        t->test->idle = "its metrics count the primary too [CM413]";
+        memset(t->test->ends, 0, sizeof t->test->ends);
+        return;
     }
+    summarize(t);
+    require_a_stop(t);
 }
 
 /* ---- a Canary ---- */
-
-/* Returns how many metrics decide, and get their values from the releases. */
-static size_t count_judged(const struct trial *t)
-{
-    size_t count = 0;
-
-    for (size_t i = 0; i < t->readings->count; i++)
-        count += t->readings->items[i].how != READ_ASSUMED && decides(t, i) &&
-                 !json_get(t->excused, t->readings->items[i].name);
-    return count;
-}
 
 /* Whatever its metrics measure, they measure a version that nobody calls. */
 static void fail_load(struct trial *t)
@@ -486,11 +519,11 @@ static void test_releases(struct trial *t)
         return;
     }
     suite_note_readings(t->test, t->readings);
-    if (count_judged(t) > 0 && assumes_load(t))
+    if (count_judged(t, true) > 0 && assumes_load(t))
         suite_note(t->test, "a load on the canary was assumed, although no webhook makes one");
-    if (count_judged(t) > 0 && !test_healthy(t))
+    if (count_judged(t, true) > 0 && !test_healthy(t))
         return;
-    if (count_judged(t) > 0 || broken_latency(t))
+    if (count_judged(t, true) > 0 || broken_latency(t))
         test_bad(t);
     else
         t->test->idle = t->readings->count > 0 ? "none of its metrics can be judged"
@@ -521,8 +554,8 @@ void suite_test_canary(struct player *p, struct test_case *c)
     }
     if (c->outcome == CASE_PASSED && c->idle) {
         strbuf_addf(&c->summary, "not tested, because %s", c->idle);
-        c->outcome = p->suite->strict ? CASE_FAILED : CASE_PASSED;
-        c->mismatches += p->suite->strict;
+        c->outcome = p->suite->strict && !c->has_scenario ? CASE_FAILED : CASE_PASSED;
+        c->mismatches += c->outcome == CASE_FAILED;
     } else if (c->outcome == CASE_UNREADABLE || c->outcome == CASE_BROKEN) {
         strbuf_clear(&c->summary);
         strbuf_adds(&c->summary, "cannot be played");

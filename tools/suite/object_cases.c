@@ -51,12 +51,12 @@ static void note_played_once(struct search *x)
     }
 }
 
-static bool is_played(const struct search *x, const struct document *canary)
+static struct played_canary *find_played(const struct search *x, const struct document *canary)
 {
     const struct played_canary key = {input_id_of(canary->file), canary->root->line,
                                       canary->root->col, false};
 
-    return bsearch(&key, x->played, x->played_count, sizeof key, by_position) != NULL;
+    return bsearch(&key, x->played, x->played_count, sizeof key, by_position);
 }
 
 static void add_left_out(void *ctx, const struct finding *f)
@@ -159,6 +159,19 @@ static struct test_case *add_object_case(struct search *x, size_t index)
     return c;
 }
 
+/* With --require-expect, a scenario adds to the four releases. Otherwise it replaces them. */
+static void add_canary(struct search *x, size_t index)
+{
+    struct played_canary *played = find_played(x, &x->suite->files.items[index]);
+    struct test_case *c = !played || x->suite->strict ? add_object_case(x, index) : NULL;
+
+    if (!c)
+        return;
+    if (played)
+        c->has_scenario = played->is_noted = true;
+    look_for_parts(x, c);
+}
+
 static bool is_wanted(const struct suite *s, const struct document *doc)
 {
     const char *name = args_get(s->args, "name", NULL);
@@ -256,21 +269,17 @@ int search_add_objects(struct search *x)
     bool is_told;
 
     list_played(x);
-    note_played_once(x);
     manifests_read(&s->files, s->args, x->others, x->other_count, &want);
     is_told = x->has_errors || x->only || !x->reads_canaries;
     if (s->files.code != 0 && !(s->files.code == EXIT_INPUT && is_told))
         return s->files.code;
     for (size_t i = 0; i < s->files.count; i++) {
         const struct document *doc = &s->files.items[i];
-        struct test_case *c;
 
-        if (!is_wanted(s, doc))
-            continue;
-        if (x->reads_canaries && document_is(doc, "Canary") && !is_played(x, doc) &&
-            (c = add_object_case(x, i)) != NULL)
-            look_for_parts(x, c);
+        if (x->reads_canaries && document_is(doc, "Canary") && is_wanted(s, doc))
+            add_canary(x, i);
     }
+    note_played_once(x);
     if (want.on_argo_finding)
         return add_rollouts(x);
     name_rollouts(x);

@@ -44,6 +44,7 @@ struct test_case {
     bool is_left_out;  /* a Canary, patch or the like that was not read; `summary` says why */
     uint32_t line;     /* of that, or of the Canary */
     bool has_namesake; /* another Canary has the same name and namespace */
+    bool has_scenario; /* it may judge what the four releases of this Canary leave open */
     bool is_manifest;  /* a Canary, or a file of objects that cannot be read */
     const struct document *canary; /* or NULL; the rest is of a Canary */
     struct strbuf summary;         /* what it does with the releases, in one line */
