@@ -83,6 +83,7 @@
 struct exporter {
     const char *family; /* of the built-in queries that read it (builtin.h) */
     const char *requests, *duration;
+    const char *status;   /* the label with the HTTP status; NULL = the application chooses it */
     double unit_ms;       /* of the duration */
     bool misses_grpc;     /* it knows only the HTTP status, so a failed gRPC call is a success */
     const char *words[4]; /* in its series, also as Datadog and others name them; ends with NULL */

@@ -67,7 +67,7 @@ static bool is_code(const char *value, char first)
 static bool asks_for_codes(const struct promql_tree *selector, const char *label)
 {
     for (const struct promql_matcher *m = selector->matchers; m; m = m->next)
-        if (strcmp(m->label, label) == 0 &&
+        if (strcmp(m->label, label) == 0 && (*m->value || *m->op == '=') &&
             (!strpbrk(m->value, "12345") ||
              m->value[strspn(m->value, "0123456789xX.*+?|[]()-{}^$\\d")] != '\0'))
             return false;
@@ -150,6 +150,31 @@ static bool has_codes_of_proxy(const char *series, const char *label)
     const struct exporter *e = exporter_of_series(series);
 
     return e && e->words[0] && is_one_of(label, labels);
+}
+
+/* Any application may call a series response_total, but only Linkerd's has a direction. */
+static bool is_of_linkerd(const struct promql_tree *selector)
+{
+    const struct promql_matcher *m = selector->matchers;
+
+    while (m && strcmp(m->label, "direction") != 0)
+        m = m->next;
+    return m != NULL;
+}
+
+const char *status_label_instead(const struct promql_tree *selector, const char *label)
+{
+    static const char *const usual[] = {
+        "status",      "code",      "status_code",      "statusCode",      ISTIO_STATUS, ENVOY_STATUS,
+        "http_status", "http_code", "http_status_code", "response_status", NULL};
+    const struct exporter *e = is_one_of(label, usual) ? exporter_of_series(selector->name) : NULL;
+
+    if (!e || !e->status || strcmp(label, e->status) == 0)
+        return NULL;
+    /* Istio's own Envoys leave the prefix out. */
+    if (strcmp(e->status, ENVOY_STATUS) == 0 && strcmp(label, ISTIO_STATUS) == 0)
+        return NULL;
+    return strcmp(e->family, "linkerd") != 0 || is_of_linkerd(selector) ? e->status : NULL;
 }
 
 static bool tells_refusals(struct status_reading r)

@@ -21,6 +21,8 @@ struct status_reading {
 /* `listed` are values that the label is known to have, up to a NULL; or NULL. */
 struct status_reading status_of_selector(const struct promql_tree *selector, const char *label,
                                          const char *const *listed);
+/* The label with the status, if `label` is meant as that and the series of a proxy lacks it. */
+const char *status_label_instead(const struct promql_tree *selector, const char *label);
 /* Does it leave only series that a good release may never have, as code="404" does too? */
 bool status_needs_trouble(const struct promql_matcher *m);
 /* Does it keep the successes and leave out such trouble, as code!="404" does? */

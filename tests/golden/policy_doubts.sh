@@ -109,6 +109,16 @@ test_istio_writes_numbers() {
     policy ratio 'max: 1' "$(counter=istio_requests_total errors 'destination_workload="shop"' 'response_code="5xx"')"
     tested 1 'promotes a release with 50% errors'
 }
+test_a_proxy_has_its_own_label_for_the_status() {
+    policy errors 'max: 1' "$(counter=istio_requests_total errors 'destination_workload="shop"' 'status=~"5.."')"
+    finds CM422
+    tested 1 'write response_code [CM422]'
+    policy errors 'max: 1' "$(counter=response_total errors "$new, direction=\"inbound\"")"
+    finds CM422
+    policy errors 'max: 1' "$(counter=response_total errors "$new")"
+    finds ''
+    tested 0 'stops 50% errors'
+}
 test_a_metric_for_refused_logins_need_not_see_errors() {
     policy auth-failures 'max: 5' "$(errors "$new" 'code=~"401|403"')"
     tested 0 'lets through 50% errors'

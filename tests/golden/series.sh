@@ -147,4 +147,89 @@ END
     stops 100 --error-rate 0 series.yaml
 }
 
+real_names() { # [STATUSES]: writes series.yaml
+    local labels="namespace: [], pod: [], path: [/healthz, /cart], code: [${1-200, 500}]"
+    cat >series.yaml <<END
+{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: web, namespace: shop},
+  spec: {latency: {p50: 80ms, p99: 240ms}, series: [{name: http_seconds_count, labels: {$labels}},
+    {name: http_seconds_bucket, labels: {$labels, le: [0.1, 0.25, 0.5, 5, +Inf]}}]}}
+END
+}
+test_a_file_of_series_tests_the_query_like_a_written_one() {
+    real_names
+    canary "$usual good=2xx,3xx" /4xx/d
+    exits 1 "$coalmine" test canary.yaml series.yaml
+    says 'code=~"2xx|3xx" selects neither a 200 nor a 500'
+    real_names '2xx, 5xx'
+    exits 0 "$coalmine" test --require-expect canary.yaml series.yaml
+    real_names
+    for good in 2.. 200-399 201; do
+        canary "$usual good=$good" /4xx/d
+        exits 1 "$coalmine" test canary.yaml series.yaml
+        says 'rolls back a healthy release'
+    done
+    real_names 'fine, bad'
+    canary "$usual good=fine" /4xx/d
+    exits 0 "$coalmine" test --require-expect canary.yaml series.yaml
+    real_names
+    canary "$usual ignore.path=/health.* ignore.uri=/metrics"
+    exits 0 "$coalmine" test canary.yaml series.yaml
+    says 'ignore.path= leaves nothing out: series.yaml lists no such value of http_seconds_count'
+    says 'ignore.uri= leaves nothing out: series.yaml lists no such label of http_seconds_count'
+    for way in '' "$in_place"; do
+        canary "$usual ignore.path=/health*,/metrics" "$way"
+        exits 0 "$coalmine" test --require-expect canary.yaml series.yaml
+        says 'stops 50% errors, 5% errors and 10x latency'
+        does_not_say 'note:'
+        for version in 'Failed refusals: 100%' 'Failed errors: 5%' 'Succeeded errors: 0.1%'; do
+            echo "{canary: canary.yaml, manifests: [series.yaml], model: {requests: 10, versions: {v2: {${version#* }}}},
+              expect: {phase: ${version%% *}}}" >release.yaml
+            exits 0 "$coalmine" test release.yaml
+        done
+        echo '{canary: canary.yaml, manifests: [series.yaml], model: {requests: 10, versions: {default: {refusals: 60%}}},
+          expect: {phase: Succeeded}}' >crawlers.yaml
+        exits 0 "$coalmine" test crawlers.yaml
+    done
+}
+test_a_wrong_unit_needs_no_file_of_series() {
+    canary "$usual unit=ms"
+    exits 0 "$coalmine" test canary.yaml
+    says 'lets through 10x latency'
+}
+
+is_respelt() { # WORD RIGHT [COUNTER]: check warns of the word, and not of the one in its hint
+    canary "${3-$usual} $1" /4xx/d
+    exits 1 "$coalmine" check --fail-on warning -o json canary.yaml
+    equals "$(jq -r '.findings[] | select(.severity == "warning") | .hint | split(", or")[0]' "$out")" "write $2"
+    [[ $2 != codes=* ]] || set -- "$1" "$1 $2" "${@:3}"
+    canary "${3-$usual} $2" /4xx/d
+    exits 0 "$coalmine" check --fail-on warning canary.yaml
+}
+test_check_spells_a_word_that_does_not_do_what_it_seems() {
+    is_respelt unit=ms unit=s
+    is_respelt unit=s unit=ms "$usual duration=time_ms"
+    is_respelt status=grpc_code codes=grpc rpc_seconds_count
+    is_respelt 'good=2..' 'good=2*'
+    is_respelt 'good=[23]..,404' 'good=2*,3*,404'
+    is_respelt 'good=[1-3][0-9]{2}' 'good=1*,2*,3*'
+    is_respelt 'good=200-399' 'good=2*,3*'
+    is_respelt 'good=200-311' 'good=2*,30*,310,311'
+    is_respelt 'good=[200-204]' 'good=200,201,202,203,204'
+    is_respelt 'ignore.path=/health.*' 'ignore.path=/health*'
+    is_respelt 'ignore.path=^/ready$,.*/live.+' 'ignore.path=/ready,*/live*'
+    is_respelt 'ignore.path=/users/[0-9]+/photo' 'ignore.path=/users/*/photo'
+    is_respelt 'ignore.path=[/healthz, /metrics]' 'ignore.path=/healthz,/metrics'
+    is_respelt 'ignore.view={ready,live}' 'ignore.view=ready,live'
+    is_respelt 'only.path=/healthz,/metrics' 'ignore.path=/healthz,/metrics'
+    is_respelt 'ignore.status=404' 'ignore.response_code=404' istio
+    is_respelt 'status=code' 'status=status' 'nginx_ingress_controller_requests duration=time_seconds'
+}
+test_real_values_may_look_like_expressions() {
+    for word in 'ignore.route=^healthz/$' 'ignore.service=grpc.health.*' 'ignore.path=/[id],/favicon.ico,/{id}' \
+        'ignore.path=(unmatched)' 'ignore.path=/*.css' 'good=2xx,3xx' 'only.zone=100-200' unit=s; do
+        canary "$usual $word" /4xx/d
+        exits 0 "$coalmine" check --fail-on warning canary.yaml
+    done
+}
+
 run_cases

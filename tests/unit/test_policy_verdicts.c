@@ -152,7 +152,7 @@ static const struct edit {
     {"GOOD", "GOOD", JUDGED}, {"BAD", "BAD", JUDGED}, {"UNIT", "UNIT", JUDGED},
     {"VERSION",   "pod=~\"shop-primary-.*\"", JUDGED},
     {"VERSION",   "workload=\"shop-primary\"", JUDGED},
-    {"VERSION",   "pod=~\"shop-.*\"", JUDGED},
+    {"VERSION",   "pod=~\"shop-.*\"", MAY_DOUBT},
     {"VERSION",   "pod=~\"shop-canary-.*\"", JUDGED},
     {"VERSION",   "pod=\"{{ pods }}\"", JUDGED},
     {"VERSION",   "pod=~\"shop\"", MAY_DOUBT},

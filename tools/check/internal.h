@@ -171,6 +171,7 @@ bool check_needs_duration(const char *provider_type);
     X(steps) \
     X(timing) \
     X(annotations) \
+    X(series_words) \
     X(metrics) \
     X(bounds) \
     X(verdicts) \

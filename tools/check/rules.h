@@ -73,6 +73,7 @@ enum finding_group {
     X(CM220, ERROR, POLICY, "release that fits no window")                                         \
     X(CM221, WARNING, POLICY, "annotation without effect")                                         \
     X(CM222, WARNING, POLICY, "window that is open at other hours than it seems")                  \
+    X(CM223, WARNING, POLICY, "word of the series that does not do what it seems")                 \
     X(CM301, WARNING, POLICY, "nothing is measured")                                               \
     X(CM302, ERROR, POLICY, "metric neither built-in nor with a query or template")                \
     X(CM303, WARNING, POLICY, "metric without a bound")                                            \
@@ -111,6 +112,7 @@ enum finding_group {
     X(CM419, WARNING, POLICY, "query that gives several series")                                   \
     X(CM420, WARNING, POLICY, "guard that lets a version with few requests pass")                  \
     X(CM421, WARNING, POLICY, "metrics about another workload")                                    \
+    X(CM422, WARNING, POLICY, "status label that the proxy's series lacks")                        \
     X(CM430, WARNING, POLICY, "bound that points the wrong way")                                   \
     X(CM431, WARNING, POLICY, "latency bound that is far too wide")                                \
     X(CM501, ERROR, POLICY, "webhook url is not a URL")                                            \

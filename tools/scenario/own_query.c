@@ -112,6 +112,7 @@ const char *own_query_select(struct own_query *q, struct arena *arena, const str
         .pod_labels = node_at(q->workload, "spec", "selector", "matchLabels", NULL),
         .has_namespace =
             node_at(canary, "metadata", "namespace", NULL) && !q->has_made_up_namespace,
+        .is_generated = m->series != NULL,
         .is_grpc = node_is(node_get(service, "appProtocol"), "grpc") ||
                    node_is(node_get(service, "portName"), "grpc")};
     const char *why = q->meaning.why_not;

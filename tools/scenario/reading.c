@@ -1,6 +1,7 @@
 /* Give a source of values to each metric for which the scenario names none. */
 #include "tools/scenario/reading.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "adapters/base/words.h"
@@ -250,12 +251,20 @@ bool reading_is_to_blame(const struct metric_reading *m, bool knows_latency, dou
 
 /* ---- all metrics ---- */
 
-/* A file of series may lack a name of the annotation. It also knows where the buckets end. */
-static bool needs_known_series(struct reader trial)
+/*
+ * A query that coalmine.dev/series has written is read like one of the user's own. If nothing is
+ * wrong with it, the model gives the same value. A file of series also knows where the buckets end.
+ */
+static bool differs_from_model(struct reader trial)
 {
-    if (!trial.m->series || !draft_series(trial.l, trial.c) || understand(&trial, NULL) != NULL)
+    const struct selections *s = &trial.q.selections;
+
+    if (!trial.m->series || understand(&trial, NULL) != NULL)
         return false;
-    return trial.q.selections.mistake || metric_is_duration(trial.m);
+    trial.reading->idle_words = s->idle_words;
+    if (trial.q.known)
+        return s->mistake || s->empty || metric_is_duration(trial.m);
+    return s->reads_time && fabs(s->first->unit_ms - trial.q.meaning.measures.series_unit_ms) > 1;
 }
 
 /* A judge that its source cannot feed would wait, or pass, for ever. */
@@ -312,7 +321,7 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
                                     .has_query = !is_builtin && (m->query || m->template_name)};
         if (bound_source(c, m->name))
             items[i].how = READ_NAMED_SOURCE;
-        else if (is_builtin && !needs_known_series(r))
+        else if (is_builtin && !differs_from_model(r))
             read_builtin(&r);
         else if (is_builtin || items[i].has_query)
             read_query(&r);

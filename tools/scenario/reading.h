@@ -26,6 +26,7 @@ struct metric_reading {
     bool has_query;  /* of the user's own */
     bool lacks_template;
     const struct document *template; /* or NULL */
+    const char *idle_words;          /* see struct selections */
     /* READ_ASSUMED: what it is meant for, and what it may notice in a cluster. */
     bool is_for_errors, may_see_errors, may_see_latency;
     /* READ_EVALUATED; each text may be NULL. */

@@ -106,6 +106,33 @@ static bool apply_status(struct selecting *s, struct selection *one, const struc
     return true;
 }
 
+/* A generated query asks that its status label is not empty. */
+static bool demands_status(const struct promql_matcher *m)
+{
+    return is_same_text(m->op, "!=") && !*m->value;
+}
+
+/* The word good= of coalmine.dev/series says which values succeed, whatever they are. */
+static bool apply_good(struct selecting *s, struct selection *one, const struct promql_matcher *m)
+{
+    const char *const *listed = listed_values(one, m->label);
+    const struct promql_matcher *status = one->selector->matchers;
+
+    while (status && !demands_status(status))
+        status = status->next;
+    if (!s->x->is_generated || !status || !is_same_text(m->label, status->label) || *m->op != '=')
+        return false;
+    query_labels_add(s->x->arena, &s->all->status_labels, m->label);
+    s->all->tells_failures = true;
+    one->takes_refusals = false;
+    one->outcomes = one->outcomes_of_500 = QUERY_SUCCEEDED;
+    if (listed && *listed && !passes_listed_value(one, m)) {
+        one->outcomes = one->outcomes_of_500 = QUERY_NO_REQUESTS;
+        s->all->empty = about(s, m, "selects none of the listed statuses");
+    }
+    return true;
+}
+
 /* Requests fail with a 500. If the query asks only for other failures, it gets those. */
 static void choose_failures(struct selecting *s)
 {
@@ -241,7 +268,9 @@ static void blame(struct selecting *s, const char *what, const char *word, const
 /* ingress-nginx fills `canary` only during a release. */
 static bool has_label(const struct selection *one, const char *label)
 {
-    return !one->family || listed_values(one, label) || is_same_text(label, "canary");
+    if (!one->family)
+        return !status_label_instead(one->selector, label);
+    return listed_values(one, label) || is_same_text(label, "canary");
 }
 
 /* A label that a series lacks is empty. */
@@ -254,10 +283,35 @@ static bool lacks_label(struct selecting *s, struct selection *one, const struct
     passes = promql_lets_through(m, "");
     if (!passes)
         select_nothing(one);
-    if (!passes || nearest_name(m->label, strlen(m->label), one->family->labels))
+    if (!one->family)
+        s->all->empty = about(s, m,
+                              arena_printf(s->x->arena, "is on a label that %s lacks",
+                                           one->selector->name));
+    else if (!passes || nearest_name(m->label, strlen(m->label), one->family->labels))
         blame(s, arena_printf(s->x->arena, "label %s of %s", m->label, one->selector->name),
               m->label, one->family->labels);
     return true;
+}
+
+/* A word ignore.LABEL of coalmine.dev/series that matches nothing lets probes count as users. */
+static void check_ignored(struct selecting *s, const struct selection *one,
+                          const struct promql_matcher *m)
+{
+    const char *const *values = listed_values(one, m->label);
+    const char *note;
+
+    if (!s->x->is_generated || !one->family || !is_same_text(m->op, "!~") ||
+        status_may_be_in(m->label) || (values && !*values))
+        return;
+    for (const char *const *v = values; v && *v; v++)
+        if (!promql_lets_through(m, *v))
+            return;
+    note = arena_printf(s->x->arena, "ignore.%s= leaves nothing out: %s lists no such %s of %s\n",
+                        m->label, s->x->known->file, values ? "value" : "label",
+                        one->selector->name);
+    if (note && !strstr(or_default(s->all->idle_words, ""), note))
+        s->all->idle_words =
+            arena_printf(s->x->arena, "%s%s", or_default(s->all->idle_words, ""), note);
 }
 
 static void check_values(struct selecting *s, struct selection *one, const struct promql_matcher *m)
@@ -300,13 +354,15 @@ static bool apply(struct selecting *s, struct selection *one, const struct promq
         s->why_not = about(s, m, "has an expression that is not evaluated");
         return false;
     }
-    if (lacks_label(s, one, m) || takes_all(m))
+    check_ignored(s, one, m);
+    if (lacks_label(s, one, m) || takes_all(m) || (s->x->is_generated && demands_status(m)))
         return false;
     if (is_same_text(m->label, "le") || is_same_text(m->label, "quantile")) {
         check_values(s, one, m);
         return false;
     }
-    if (apply_status(s, one, m) || (is_namespace(m) && promql_lets_through(m, s->x->spec->ns)))
+    if (apply_status(s, one, m) || apply_good(s, one, m) ||
+        (is_namespace(m) && promql_lets_through(m, s->x->spec->ns)))
         return false;
     versions = versions_alone(s, m);
     if (versions == whose && versions != QUERY_OF_BOTH) {
@@ -408,6 +464,8 @@ static struct selector_versions versions_of(struct selecting *s, const struct se
 static void add_selector(struct selecting *s, const struct promql_tree *t, const char *histogram,
                          const struct promql_tree *aggregation)
 {
+    const enum query_outcomes named =
+        s->x->is_generated ? QUERY_ALL_REQUESTS : query_name_outcomes(t->name);
     const struct promql_matcher *impossible;
     struct selector_versions whose;
     struct arena *arena = s->x->arena;
@@ -421,9 +479,9 @@ static void add_selector(struct selecting *s, const struct promql_tree *t, const
                               .family = s->x->known ? known_family_of(s->x->known, t->name) : NULL,
                               .canary = true,
                               .primary = true,
-                              .outcomes = query_name_outcomes(t->name),
-                              .outcomes_of_500 = query_name_outcomes(t->name),
-                              .takes_refusals = query_name_outcomes(t->name) != QUERY_FAILED,
+                              .outcomes = named,
+                              .outcomes_of_500 = named,
+                              .takes_refusals = named != QUERY_FAILED,
                               .aggregation = aggregation,
                               .unit_ms = query_name_unit_ms(t->name),
                               .next = s->all->first};

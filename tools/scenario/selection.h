@@ -56,6 +56,7 @@ struct selections {
     bool guesses_version; /* a matcher such as version="v2" is taken to select the new version */
     const char *mistake;  /* a name that the known series lack, as a sentence; or NULL */
     const char *hint;     /* the nearest name; or NULL */
+    const char *idle_words; /* of coalmine.dev/series, a sentence on each line; or NULL */
 };
 
 struct selection_context {
@@ -65,6 +66,7 @@ struct selection_context {
     const struct node *pod_labels;    /* the selector of the target, or NULL */
     bool has_namespace;               /* the files say in which namespace the Canary is */
     bool is_grpc;                     /* requests fail by their gRPC status */
+    bool is_generated;                /* coalmine.dev/series has written the query */
 };
 
 /* Returns NULL, or why the simulator cannot make the series of this query; then only

@@ -102,6 +102,8 @@ void suite_note_readings(struct test_case *c, const struct metric_readings *read
         else if (m->how == READ_NAMED_SOURCE && m->has_query)
             suite_note(c, "the query of metric %s was not read: the scenario names its values",
                        m->name);
+        for (const char *line = m->idle_words; line && *line; line = line_end(line))
+            suite_note(c, "%.*s", (int)strcspn(line, "\n"), line);
     }
     if (readings->assumption)
         suite_note(c, "%s", readings->assumption);

@@ -1,6 +1,6 @@
 /*
- * What the series of a query count: CM412 to CM414, and CM421. The versions of a target are told
- * apart by names: the pods of the new one are called TARGET-…, those of the primary
+ * What the series of a query count: CM412 to CM414, CM421 and CM422. The versions of a target are
+ * told apart by names: the pods of the new one are called TARGET-…, those of the primary
  * TARGET-primary-…, and only Services are called TARGET-canary.
  */
 #include <stdio.h>
@@ -11,6 +11,7 @@
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/query_meaning.h"
+#include "adapters/metrics/statuses.h"
 
 enum { TARGET_MAX = 64 };
 
@@ -66,6 +67,8 @@ static bool counts(const struct promql_tree *series, const struct naming *n, con
 struct seen {
     const struct promql_tree *nobody, *both, *raw;
     const struct naming *of_nobody, *of_both;
+    const struct promql_tree *lacking; /* a series of a proxy, which lacks this label */
+    const char *lacked;
     bool one; /* some series counts one version alone: the query compares */
 };
 
@@ -143,6 +146,11 @@ static void walk(const struct promql_tree *t, struct seen *s)
 {
     if (t->kind == PROMQL_SERIES)
         look_at_names(t, s);
+    for (const struct promql_matcher *m = t->matchers; m && !s->lacking; m = m->next)
+        if (status_label_instead(t, m->label)) {
+            s->lacking = t;
+            s->lacked = m->label;
+        }
     for (const struct promql_tree *part = t->first; part; part = part->next)
         walk(part, s);
 }
@@ -165,6 +173,13 @@ void rules_series(struct check *c, const struct node *query, const char *path,
         check_find(c, CM413, &place, path, s.of_both->way_out,
                    "this counts the primary, too: while it has most of the traffic, what is wrong "
                    "with the new version hardly shows");
+    }
+    if (s.lacking) {
+        place = check_in_query(c, query, s.lacking->offset);
+        check_find(c, CM422, &place, path,
+                   check_text(c, "write %s", status_label_instead(s.lacking, s.lacked)),
+                   "%.80s has no label %s, so this cannot tell failures from successes",
+                   s.lacking->name, s.lacked);
     }
     if (s.raw) {
         place = check_in_query(c, query, s.raw->offset);
