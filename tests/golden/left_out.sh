@@ -313,4 +313,87 @@ test_init_reads_globs_and_lists_but_no_scenarios() {
     says 'deploy/service.yaml:'
 }
 
+test_a_hidden_folder_is_named() {
+    canary deploy/canary.yaml
+    canary deploy/.k8s/prod/canary.yaml 's/podinfo/other/'
+    is_named_everywhere 'deploy/.k8s'
+    exits 1 "$coalmine" check --fail-on warning deploy
+    says 'its folder is hidden; run: coalmine check deploy/.k8s [CM023]'
+    for words in 'deploy deploy/.k8s' 'deploy ./deploy/.k8s/prod/' 'deploy deploy/.k8s/prod/canary.yaml' '--exclude deploy/.k8s deploy'; do
+        # shellcheck disable=SC2086 # several words
+        exits 0 "$coalmine" check --fail-on warning $words
+    done
+    rm deploy/canary.yaml
+    exits 3 "$coalmine" check deploy
+    says CM023
+}
+test_other_hidden_files_are_skipped_in_silence() {
+    canary canary.yaml
+    canary .git/canary.yaml
+    canary ..data/canary.yaml
+    canary .backup.yaml
+    put .github/broken.yaml '{{ not YAML'
+    mkdir .schemas
+    "$coalmine" schema canary >.schemas/canary.json
+    exits 0 "$coalmine" check --fail-on warning .
+    exits 0 "$coalmine" test --require-expect .
+}
+test_with_argo_a_rollout_is_named_like_a_canary() {
+    put chart/Chart.yaml 'name: shop'
+    put chart/templates/rollout.yaml "$(sed 's/replicas: 4/replicas: {{ .Values.pods }}/' "$root/docs/migrate/rollout.yaml")"
+    put chart/templates/scaler.yaml 'kind: ScaledObject' 'spec:' '  scaleTargetRef:' '    apiVersion: argoproj.io/v1alpha1' \
+        '    kind: Rollout' '  triggers: [{metadata: {query: up}}]'
+    exits 0 "$coalmine" check --fail-on warning chart
+    exits 3 "$coalmine" check --argo chart
+    says 'rollout.yaml:3: warning: this Rollout is left out, because it is in a Helm chart; run: helm template chart | coalmine check --argo - [CM019]'
+    does_not_say scaler.yaml
+    put base/kustomization.yaml 'resources: [rollout.yaml]'
+    cp "$root/docs/migrate/rollout.yaml" base/
+    exits 1 "$coalmine" test --argo --require-expect base chart
+    says 'coalmine test --argo - [CM019]'
+    put prod/steps.yaml 'apiVersion: argoproj.io/v1alpha1' 'kind: Rollout' 'metadata: {name: shop}' 'spec: {strategy: {canary: {steps: []}}}'
+    for patch in 'path: steps.yaml' 'target: {kind: AnalysisTemplate}, patch: "[]"' 'target: {name: shop}, patch: "[{op: remove, path: /spec/strategy/canary/analysis}]"'; do
+        put prod/kustomization.yaml 'resources: [../base]' "patches: [{$patch}]"
+        exits 0 "$coalmine" check --fail-on warning base prod
+        exits 1 "$coalmine" check --argo --fail-on warning base prod
+        says 'kustomize build prod | coalmine check --argo - [CM020]'
+        rm -f prod/steps.yaml
+    done
+}
+test_a_foreign_file_with_a_key_of_scenarios_is_skipped() {
+    canary canary.yaml
+    put en.json '{"home": "Home", "timeline": "Timeline", "salary": "Salary"}'
+    put story.yaml 'title: Our story' 'timeline:' '  - {at: 2019, text: founded}'
+    put load.yaml 'url: http://shop' 'expect:' '  status: 200'
+    put broken.yaml 'expect: {{ .Status }}' '- x'
+    exits 0 "$coalmine" test --require-expect .
+    exits 0 "$coalmine" check --fail-on warning .
+    exits 0 "$coalmine" explain .
+    exits 3 "$coalmine" test load.yaml
+}
+test_a_misspelt_scenario_still_breaks_the_test() {
+    canary canary.yaml
+    for text in 'canery: canary.yaml|expect: {phaze: Failed}' 'cnr: canary.yaml|expect: {phase: Failed}' 'expect: {phase: Failed}' \
+        'canary: canary.yaml|expect: Failed' 'manifest: [canary.yaml]|timeline: []' 'timeline: [{at: 1m, deploy: v2}]' \
+        'canary: canary.yaml|expekt: {phase: Failed}' 'runs: [{expect: {phase: Failed}}]' 'canary: [|expect: {phase: Failed}'; do
+        tr '|' '\n' <<<"$text" >scenario.yaml
+        exits 3 "$coalmine" test .
+        says scenario.yaml
+    done
+}
+test_the_report_of_helm_install_gets_one_line() {
+    local head=('NAME: web' 'STATUS: pending-install' 'COMPUTED VALUES:' 'canary:' '  weight: 10' 'HOOKS:' 'MANIFEST:' --- '# Source: web/templates/canary.yaml' "$(cat "$base")")
+    put report "${head[@]}"
+    exits 0 "$coalmine" test --require-expect - <report
+    for notes in $'1. Run:\n  echo "Then open: the address"' '  Thank you.'; do
+        put report "${head[@]}" '' NOTES: "$notes"
+        for verb in check test explain simulate render sweep; do
+            "$coalmine" $verb - <report >"$out" 2>"$err" && fail "$verb takes it"
+            says "helm template"
+            does_not_say templates/canary.yaml
+            equals "$(cat "$out" "$err" | grep -c 'error: ')" 1
+        done
+    done
+}
+
 run_cases

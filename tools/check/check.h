@@ -47,7 +47,7 @@ struct finding {
     const char *source;     /* the source line, cut at 300 bytes, or NULL when it is not known */
     const char *origin;     /* the template that Helm made it of, or NULL */
     uint64_t order;         /* of discovery */
-    bool hides_canary;      /* it is about a Canary that was left out */
+    bool hides_canary;      /* it is about a Canary or Rollout that was left out */
     bool stops_nothing;     /* it says that no metric of a Rollout can fail */
     bool known;             /* in the baseline */
 };

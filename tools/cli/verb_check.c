@@ -215,7 +215,8 @@ static int check_inputs(struct check *c, const struct args *args)
     print_results(c, args, format, piped);
     fflush(stdout);
     if (check_missed_all_canaries(c)) {
-        fputs("coalmine check: a Canary was left out, and none was checked\n", stderr);
+        fprintf(stderr, "coalmine check: a Canary%s was left out, and none was checked\n",
+                args_has(args, "argo") ? " or Rollout" : "");
         in.failed = true;
     }
     if (!in.failed && lacks_canary(c) && !from_cluster(args) && !args_has(args, "quiet"))

@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "adapters/base/resource.h"
+#include "adapters/base/words.h"
 #include "tools/scenario/objects.h"
 
 /* Only the part of the path below the folder that the user has named counts. */
@@ -82,20 +83,26 @@ static bool begins_a_line(const char *text, const char *words)
 
 static enum input_kind kind_of_file(struct arena *arena, const char *path, enum given given)
 {
+    static const char *const signs[] = {"anar", "manifests", "phase", "deploy:", NULL};
     struct documents docs = {NULL, 0};
     enum input_kind kind = INPUT_FOREIGN;
     const char *text = NULL;
     struct diags diags;
     size_t len = 0;
+    bool has_story;
 
     if (input_read(arena, path, &text, &len) != 0)
         return INPUT_SCENARIO;
-    if (begins_a_line(text, "expect:") || begins_a_line(text, "timeline:"))
+    if (begins_a_line(text, "MANIFEST:")) /* of Helm, after values with any keys */
+        return INPUT_CANARIES;
+    has_story = begins_a_line(text, "expect:") || begins_a_line(text, "timeline:");
+    if (has_story && (given != IN_A_FOLDER || begins_a_line(text, "canary:")))
         return INPUT_SCENARIO; /* most are told by this, without being parsed */
     diags_init(&diags, arena);
     if (node_parse_all(arena, &diags, path, text, len, NULL, &docs) == 0)
         kind = kind_of_documents(path, &docs, given);
-    else if (begins_a_line(text, "canary:") && !strstr(text, " enabled:"))
+    else if (has_story ? contains_one_of(text, signs)
+                       : begins_a_line(text, "canary:") && !strstr(text, " enabled:"))
         kind = INPUT_SCENARIO;
     else if (strstr(text, FLAGGER_GROUP))
         kind = INPUT_CANARIES;

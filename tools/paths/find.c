@@ -79,6 +79,8 @@ void inputs_tell_left_out(const struct inputs *in)
     for (const struct left_out *item = in->left_out.first; item; item = item->next) {
         struct strbuf what = STRBUF_INIT;
 
+        if (left_out_is_argos(item))
+            continue;
         strbuf_addf(&what, ": %s", left_out_text(in->left_out.arena, item, "check"));
         tell(in, item->file, strbuf_str(&what));
         strbuf_release(&what);
@@ -104,6 +106,7 @@ struct search {
     struct inputs *in;
     const char *glob;  /* NULL = all files that look like manifests */
     const char *chart; /* whose templates are searched */
+    const char *hidden; /* the hidden folder that is searched */
 };
 
 static void on_unreadable(void *ctx, const char *folder, int error)
@@ -170,7 +173,7 @@ static void leave_templates_out(struct inputs *in, const char *chart, const char
     struct search s = {.in = in, .chart = chart};
 
     if (!inputs_excludes(in, folder))
-        folders_walk(&(struct folder_walk){&s, on_template, on_unreadable, false}, folder);
+        folders_walk(&(struct folder_walk){&s, on_template, on_unreadable, false, NULL}, folder);
 }
 
 /* Returns whether the word names templates. A file without braces is as Helm will leave it. */
@@ -219,11 +222,63 @@ static bool on_entry(void *ctx, const struct folder_entry *e)
     return false;
 }
 
+/* ---- hidden folders: tools keep copies there, so they are read only if they are named ---- */
+
+static bool is_named(const struct inputs *in, const char *path)
+{
+    const struct input_id id = input_id_of(path);
+
+    for (size_t i = 0; i < in->word_count; i++)
+        if (input_id_equal(id, input_id_of(in->words[i])) || glob_matches(in->words[i], path))
+            return true;
+    return false;
+}
+
+static bool on_hidden_entry(void *ctx, const struct folder_entry *e)
+{
+    const struct search *s = ctx;
+    struct left_out item = {.reason = LEFT_HIDDEN, .file = e->path, .folder = s->hidden};
+    struct arena *arena;
+    const char *text;
+    size_t len;
+
+    if (inputs_excludes(s->in, e->path))
+        return false;
+    if (e->is_folder)
+        return !is_named(s->in, e->path);
+    arena = looks_like_manifest(s->in, e) ? arena_new(0) : NULL;
+    if (arena && file_read(arena, e->path, 0, &text, &len) == 0)
+        item.kind = left_out_kind_in(text, &item.line);
+    if (item.kind && !is_named(s->in, e->path))
+        left_outs_add(&s->in->left_out, item);
+    arena_free(arena);
+    return false;
+}
+
+/* Nobody has asked for this folder, so it need not be readable. */
+static void ignore_error(void *ctx, const char *folder, int error)
+{
+    (void)ctx, (void)folder, (void)error;
+}
+
+static void on_hidden(void *ctx, const struct folder_entry *e)
+{
+    struct search s = {.in = ((const struct search *)ctx)->in, .hidden = e->path};
+
+    if (!inputs_excludes(s.in, e->path) && !is_named(s.in, e->path))
+        folders_walk(&(struct folder_walk){&s, on_hidden_entry, ignore_error, false, NULL},
+                     e->path);
+}
+
+/* ---- the words ---- */
+
 static void walk(struct inputs *in, const char *folder, const char *glob)
 {
     struct search s = {.in = in, .glob = glob};
 
-    folders_walk(&(struct folder_walk){&s, on_entry, on_unreadable, glob != NULL}, folder);
+    folders_walk(
+        &(struct folder_walk){&s, on_entry, on_unreadable, glob != NULL, glob ? NULL : on_hidden},
+        folder);
 }
 
 /* The directory part of a glob before its first wildcard. */
@@ -258,7 +313,7 @@ static void find_word(struct inputs *in, const char *word)
             return;
         }
         walk(in, word, NULL);
-        if (in->count == before && !in->may_be_empty)
+        if (in->count == before && !in->may_be_empty && !in->left_out.first)
             inputs_cannot(in, word, "no .yaml, .yml or .json files in it");
     } else if (strpbrk(word, "*?")) {
         char *root = glob_root(word);
@@ -297,7 +352,9 @@ static void leave_patches_out(struct inputs *in)
 
     for (size_t i = 0; k && i < in->count; i++) {
         if (kustomizations_patch_ours(k))
-            kustomizations_give(k, in->items[i], file_has(in->items[i], "flagger.app/"));
+            kustomizations_give(k, in->items[i],
+                                file_has(in->items[i], "flagger.app/") ||
+                                    file_has(in->items[i], "argoproj.io/"));
         if (!kustomizations_is_patch(k, in->items[i])) {
             in->items[left++] = in->items[i];
             continue;
@@ -315,6 +372,8 @@ static void leave_patches_out(struct inputs *in)
 
 void inputs_find(struct inputs *in, const char *const *words, size_t count)
 {
+    in->words = words;
+    in->word_count = count;
     in->left_out.arena = arena_new(0);
     for (size_t i = 0; in->left_out.arena && i < count; i++)
         find_word(in, words[i]);

@@ -18,10 +18,12 @@ struct inputs {
     /* Is told each patch that is left out, or stands in a kustomization; or NULL. */
     void (*on_patch)(void *ctx, const char *text);
     void *ctx;
+    const char *const *words; /* borrowed during inputs_find() */
+    size_t word_count;
     char **items;
     size_t count, cap;
     size_t charts, patches;    /* left out */
-    struct left_outs left_out; /* what those hold of flagger.app */
+    struct left_outs left_out; /* what those and hidden folders hold */
     struct kustomizations *kustomizations;
     bool failed; /* something could not be read: exit 3 */
 };

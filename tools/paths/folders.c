@@ -68,9 +68,11 @@ static int by_name(const struct dirent **a, const struct dirent **b)
     return strcmp((*a)->d_name, (*b)->d_name);
 }
 
-static int is_visible(const struct dirent *entry)
+/* Names such as ..data are Kubernetes' own copies of a mounted ConfigMap. */
+static int is_of_user(const struct dirent *entry)
 {
-    return entry->d_name[0] != '.';
+    return strcmp(entry->d_name, ".") != 0 && !starts_with(entry->d_name, "..") &&
+           strcmp(entry->d_name, ".git") != 0;
 }
 
 static bool was_seen(const struct walking *w, struct input_id id)
@@ -91,7 +93,9 @@ static const char *meet(struct walking *w, const char *folder, const char *name)
     if (stat(entry.path, &st) != 0 || !(S_ISDIR(st.st_mode) || S_ISREG(st.st_mode)))
         return NULL;
     entry.is_folder = S_ISDIR(st.st_mode);
-    if (!w->how->on_entry(w->how->ctx, &entry) || !entry.is_folder)
+    if (*name == '.' && entry.is_folder && w->how->on_hidden)
+        w->how->on_hidden(w->how->ctx, &entry);
+    if (*name == '.' || !w->how->on_entry(w->how->ctx, &entry) || !entry.is_folder)
         return NULL;
     if (w->follows_links || lstat(entry.path, &st) != 0 || !S_ISLNK(st.st_mode))
         return entry.path;
@@ -116,7 +120,7 @@ static void enter(struct walking *w, const char *folder, unsigned depth)
         return;
     *visit = (struct visit){folder, id, w->seen};
     w->seen = visit;
-    count = scandir(folder, &names, is_visible, by_name);
+    count = scandir(folder, &names, is_of_user, by_name);
     if (count < 0)
         w->how->on_error(w->how->ctx, folder, errno);
     for (int i = 0; i < count; i++) {

@@ -21,6 +21,8 @@ struct folder_walk {
      * under every name that makes no circle, because a glob may match only one of them.
      */
     bool by_every_name;
+    /* Is told of each folder that is skipped for the dot in its name; or NULL. */
+    void (*on_hidden)(void *ctx, const struct folder_entry *entry);
 };
 void folders_walk(const struct folder_walk *how, const char *folder);
 

@@ -4,10 +4,15 @@
 
 #include "adapters/base/quote.h"
 #include "adapters/base/resource.h"
+#include "adapters/base/words.h"
 
 #define API_LINE "apiVersion: " FLAGGER_GROUP "/"
+#define ARGO_GROUP "argoproj.io"
 
 static const char *const kinds[] = {"Canary", "MetricTemplate", "AlertProvider", NULL};
+/* The longer of two names that share their end comes first. */
+static const char *const argo_kinds[] = {"Rollout", "ClusterAnalysisTemplate", "AnalysisTemplate",
+                                         NULL};
 
 void left_outs_add(struct left_outs *list, struct left_out item)
 {
@@ -24,12 +29,20 @@ void left_outs_add(struct left_outs *list, struct left_out item)
     list->count++;
 }
 
+bool left_out_is_argos(const struct left_out *item)
+{
+    return is_one_of(item->kind, argo_kinds);
+}
+
 const char *left_out_text(struct arena *arena, const struct left_out *item, const char *verb)
 {
+    const char *option = left_out_is_argos(item) ? " --argo" : "";
     struct strbuf b = STRBUF_INIT;
     const char *text;
 
-    if (item->reason == LEFT_IN_CHART)
+    if (item->reason == LEFT_HIDDEN)
+        strbuf_addf(&b, "this %s is left out, because its folder is hidden; run: ", item->kind);
+    else if (item->reason == LEFT_IN_CHART)
         strbuf_addf(&b, "this %s is left out, because it is in a Helm chart; run: ", item->kind);
     else
         strbuf_addf(&b, "this %s patch is left out; run: ", item->kind);
@@ -39,11 +52,14 @@ const char *left_out_text(struct arena *arena, const struct left_out *item, cons
         strbuf_adds(&b, " --dry-run --kustomization-file ");
         quote_shell(&b, item->file);
         strbuf_adds(&b, " --path ");
+    } else if (item->reason == LEFT_HIDDEN) {
+        strbuf_addf(&b, "coalmine %s%s ", verb, option);
     } else {
         strbuf_adds(&b, item->reason == LEFT_IN_CHART ? "helm template " : "kustomize build ");
     }
     quote_shell(&b, item->folder);
-    strbuf_addf(&b, " | coalmine %s -", verb);
+    if (item->reason != LEFT_HIDDEN)
+        strbuf_addf(&b, " | coalmine %s%s -", verb, option);
     text = arena_strdup(arena, strbuf_str(&b));
     strbuf_release(&b);
     return text ? text : "";
@@ -65,8 +81,10 @@ static bool states_kind(const char *at, const char *kind)
 /* Or 0. An indented kind only refers to an object, unless the text has that object's fields. */
 static uint32_t line_of_kind(const char *text, const char *kind)
 {
+    static const char *const of_rollouts[] = {"canary:", "blueGreen:", "\"strategy\":", NULL};
+    static const char *const of_others[] = {"analysis:", "query:", "\"spec\":", NULL};
     const bool has_fields =
-        strstr(text, "analysis:") || strstr(text, "query:") || strstr(text, "\"spec\":");
+        contains_one_of(text, strcmp(kind, "Rollout") == 0 ? of_rollouts : of_others);
     bool is_skipped = false;
     uint32_t line = 1;
 
@@ -82,14 +100,9 @@ static uint32_t line_of_kind(const char *text, const char *kind)
     return 0;
 }
 
-const char *left_out_kind_in(const char *text, uint32_t *ret_line)
+static const char *first_kind_in(const char *text, const char *const *kind, uint32_t *ret_line)
 {
-    /* Other groups have a Canary too, and a template may compute its apiVersion. */
-    const bool is_ours = strstr(text, FLAGGER_GROUP "/") || strstr(text, "analysis:");
-
-    if (!is_ours || line_of_kind(text, "CustomResourceDefinition") > 0)
-        return NULL;
-    for (const char *const *kind = kinds; *kind; kind++) {
+    for (; *kind; kind++) {
         const uint32_t line = line_of_kind(text, *kind);
 
         if (line > 0) {
@@ -97,26 +110,49 @@ const char *left_out_kind_in(const char *text, uint32_t *ret_line)
             return *kind;
         }
     }
-    if (!strstr(text, "\n" API_LINE) && strncmp(text, API_LINE, strlen(API_LINE)) != 0)
+    return NULL;
+}
+
+const char *left_out_kind_in(const char *text, uint32_t *ret_line)
+{
+    /* Other groups have a Canary too, and a template may compute its apiVersion. */
+    const bool is_ours = strstr(text, FLAGGER_GROUP "/") || strstr(text, "analysis:");
+    const bool is_argos = strstr(text, ARGO_GROUP "/") != NULL;
+    const char *kind;
+
+    if (!(is_ours || is_argos) || line_of_kind(text, "CustomResourceDefinition") > 0)
         return NULL;
-    *ret_line = 1;
-    return "Canary"; /* the kind is computed or misspelt */
+    kind = is_ours ? first_kind_in(text, kinds, ret_line) : NULL;
+    if (!kind && (strstr(text, "\n" API_LINE) || starts_with(text, API_LINE))) {
+        *ret_line = 1;
+        return "Canary"; /* the kind is computed or misspelt */
+    }
+    return kind || !is_argos ? kind : first_kind_in(text, argo_kinds, ret_line);
+}
+
+static const char *first_kind_of_pattern(const char *pattern, const char *const *kind)
+{
+    while (*kind && !strstr(pattern, *kind))
+        kind++;
+    return *kind;
 }
 
 const char *left_out_kind_patched(const struct node *target, const char *text)
 {
     const char *pattern = node_text(node_get(target, "kind"));
     const char *group = node_text(node_get(target, "group"));
+    const char *kind = NULL;
     uint32_t line;
 
-    if (*group && !strstr(group, "flagger"))
-        return NULL;
-    for (const char *const *kind = kinds; *kind; kind++)
-        if (strstr(pattern, *kind))
-            return *kind;
-    if (*pattern && !strchr(pattern, '*'))
-        return NULL;
+    if (!*group || strstr(group, "flagger"))
+        kind = first_kind_of_pattern(pattern, kinds);
+    if (!kind && (!*group || strstr(group, "argoproj")))
+        kind = first_kind_of_pattern(pattern, argo_kinds);
+    if (kind || (*group && !strstr(group, "flagger")) || (*pattern && !strchr(pattern, '*')))
+        return kind;
     if (*group || (text && strstr(text, "/spec/analysis")))
         return "Canary";
+    if (text && strstr(text, "/spec/strategy/canary"))
+        return "Rollout";
     return text ? left_out_kind_in(text, &line) : NULL;
 }

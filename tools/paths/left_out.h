@@ -1,20 +1,21 @@
 /*
- * tools/paths/left_out.h — an object of flagger.app that cannot be read until Helm or Kustomize
- * has run. The search for files lists these, and a check turns them into findings for every verb.
+ * tools/paths/left_out.h — an object of flagger.app or of Argo Rollouts that cannot be read until
+ * Helm or Kustomize has run, or that is in a hidden folder. The search for files lists these, and a
+ * check turns them into findings for every verb.
  */
 #ifndef COALMINE_PATHS_LEFT_OUT_H
 #define COALMINE_PATHS_LEFT_OUT_H
 
 #include "adapters/yaml/node.h"
 
-enum left_out_reason { LEFT_IN_CHART, LEFT_PATCH, LEFT_FLUX_PATCH };
+enum left_out_reason { LEFT_IN_CHART, LEFT_PATCH, LEFT_FLUX_PATCH, LEFT_HIDDEN };
 
 struct left_out {
     enum left_out_reason reason;
-    const char *kind; /* Canary, MetricTemplate or AlertProvider; a constant */
+    const char *kind; /* such as Canary or Rollout; a constant */
     const char *file;
     uint32_t line;
-    const char *folder; /* the chart or overlay to render */
+    const char *folder; /* the chart or overlay to render, or the hidden folder */
     const char *name;   /* of Flux's Kustomization */
     struct left_out *next;
 };
@@ -27,6 +28,9 @@ struct left_outs {
 };
 /* Copies the file and the folder. The arena remembers a failure. */
 void left_outs_add(struct left_outs *list, struct left_out item);
+
+/* Those of Argo Rollouts matter only to a run that was asked to read them. */
+bool left_out_is_argos(const struct left_out *item);
 
 /* What was not read, and the command that gives it to `verb`. */
 const char *left_out_text(struct arena *arena, const struct left_out *item, const char *verb);

@@ -42,6 +42,8 @@ bool is_helm_preamble(const struct node *root)
 {
     static const char *const keys[] = {"Pulled", "Digest", "WARNING", "LAST DEPLOYED", NULL};
 
+    if (node_get(root, "HOOKS") && node_get(root, "MANIFEST")) /* its values may have any key */
+        return true;
     return count_keys(root, keys) > 0 && !node_get(root, "kind") &&
            count_keys(root, scenario_keys) == 0;
 }
@@ -72,12 +74,12 @@ const struct node *scenario_root(const struct documents *docs)
     return NULL;
 }
 
-static bool has_key_like(const struct node *map, const char *key)
+static bool has_key_like(const struct node *map, const char *key, size_t edits)
 {
     for (size_t i = 0; i < map->u.map.count; i++) {
         const struct member *m = &map->u.map.members[i];
 
-        if (name_distance(m->key, m->key_len, key, strlen(key), 2) <= 2)
+        if (name_distance(m->key, m->key_len, key, strlen(key), edits) <= edits)
             return true;
     }
     return false;
@@ -112,6 +114,25 @@ bool may_be_scenario(const struct node *root)
             node_at(root, "model", "versions", NULL));
 }
 
+/* Other programs have the keys `expect` and `timeline` too, so a second sign is needed. */
+static bool has_second_sign(const struct node *root)
+{
+    static const char *const subjects[] = {"canary", "canaries", "manifests", NULL};
+    static const char *const of_ours[] = {"phase",        "phases",       "weights", "promoted",
+                                          "canaryWeight", "failedChecks", "never",   NULL};
+    const struct node *step, *first_run = node_item(node_get(root, "runs"), 0);
+
+    for (const char *const *key = subjects; *key; key++)
+        if (has_key_like(root, *key, 1))
+            return true;
+    for (size_t i = 0; (step = node_item(node_get(root, "timeline"), i)) != NULL; i++)
+        if (node_get(step, "at") && node_get(step, "deploy"))
+            return true;
+    return count_keys(node_get(root, "expect"), of_ours) > 0 ||
+           count_keys(node_get(first_run, "expect"), of_ours) > 0 ||
+           node_at(root, "model", "versions", NULL);
+}
+
 bool is_meant_as_scenario(const struct node *root, bool is_named)
 {
     static const char *const story[] = {"timeline", "expect", "swarm", NULL};
@@ -122,7 +143,7 @@ bool is_meant_as_scenario(const struct node *root, bool is_named)
     if (root->kind != NODE_MAP || node_get(root, "kind"))
         return false;
     if (count_keys(root, story) > 0 || node_get(node_item(node_get(root, "runs"), 0), "expect"))
-        return true;
+        return is_named || has_second_sign(root);
     if (has_chart_switch(root))
         return false;
     if (refers_to_canary(root))
@@ -133,6 +154,6 @@ bool is_meant_as_scenario(const struct node *root, bool is_named)
         return false;
     if (has_only_scenario_keys(root))
         return is_named || count_keys(root, also_in_values) < root->u.map.count;
-    return has_key_like(root, "expect") || has_key_like(root, "timeline") ||
+    return has_key_like(root, "expect", 2) || has_key_like(root, "timeline", 2) ||
            node_at(root, "model", "versions", NULL);
 }

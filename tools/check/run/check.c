@@ -183,6 +183,25 @@ static bool may_be_argos(const char *bytes, size_t len)
            (has_word(bytes, len, "Rollout") || has_word(bytes, len, "AnalysisTemplate"));
 }
 
+/* `helm install --dry-run` and `helm get all` end with the chart's notes, which are no YAML. */
+static bool has_helms_notes(struct check *c, const char *bytes, size_t len)
+{
+    struct documents docs = {NULL, 0};
+    struct diags diags;
+    bool harms;
+
+    if (!has_word(bytes, len, "\nMANIFEST:") || !has_word(bytes, len, "\nNOTES:"))
+        return false;
+    diags_init(&diags, c->piece);
+    harms = node_parse_all(c->doc, &diags, "", bytes, len, NULL, &docs) != 0;
+    for (size_t i = 0; !harms && i < docs.count; i++)
+        harms = node_get(docs.items[i].root, "NOTES") &&
+                resource_in_group(document_api_version(&docs.items[i]), FLAGGER_GROUP);
+    diags_release(&diags);
+    arena_clear(c->doc);
+    return harms;
+}
+
 static int add_piece(struct check *c, const char *bytes, size_t len, uint32_t line_base)
 {
     struct diags diags;
@@ -190,6 +209,15 @@ static int add_piece(struct check *c, const char *bytes, size_t len, uint32_t li
 
     check_begin_piece(c, bytes, len, line_base);
     arena_clear(c->piece);
+    if (has_helms_notes(c, bytes, len)) {
+        c->has_content = true;
+        c->foreign = false;
+        c->source = NULL;
+        check_find_at(c, SEVERITY_ERROR, CM001, check_file_index(c), 0, 0, "", NULL,
+                      "this is Helm's report with the chart's notes; use 'helm template' or "
+                      "'helm get manifest' instead");
+        return c->no_memory ? -ENOMEM : 0;
+    }
     diags_init(&diags, c->piece);
     suppressions_scan(c->suppressions, c, check_file_index(c), bytes, len, line_base);
     rc =

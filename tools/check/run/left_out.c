@@ -1,4 +1,4 @@
-/* Findings about what was not read: objects in charts (CM019), and patches (CM020). */
+/* Findings about what was not read: charts (CM019), patches (CM020), hidden folders (CM023). */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,11 +9,13 @@
 
 bool finding_is_left_out(const struct finding *f)
 {
-    return f->rule == CM019 || f->rule == CM020 || f->rule == CM021;
+    return f->rule == CM019 || f->rule == CM020 || f->rule == CM021 || f->rule == CM023;
 }
 
 static enum rule_id rule_of(const struct left_out *item)
 {
+    if (item->reason == LEFT_HIDDEN)
+        return CM023;
     return item->reason == LEFT_IN_CHART ? CM019 : CM020;
 }
 
@@ -24,6 +26,8 @@ static void report(struct check *c, const struct left_out *item)
     const bool only_alerts = strcmp(item->kind, "AlertProvider") == 0;
     const size_t index = c->count;
 
+    if (left_out_is_argos(item) && !c->options.argo)
+        return;
     check_find_at(
         c, only_alerts ? SEVERITY_INFO : SEVERITY_WARNING, rule, check_file_index(c), item->line, 0,
         "",
@@ -32,7 +36,8 @@ static void report(struct check *c, const struct left_out *item)
             check_rules[rule].id),
         left_out_text(c->keep, item, or_default(c->options.verb, "check")));
     if (c->count > index)
-        c->items[index].hides_canary = strcmp(item->kind, "Canary") == 0;
+        c->items[index].hides_canary =
+            strcmp(item->kind, "Canary") == 0 || strcmp(item->kind, "Rollout") == 0;
 }
 
 void check_left_out(struct check *c, size_t charts, size_t patches)
@@ -45,7 +50,8 @@ void check_left_out(struct check *c, size_t charts, size_t patches)
 
 void check_add_left_out(struct check *c, const struct left_out *item)
 {
-    left_outs_add(&c->left_out, *item);
+    if (c->options.argo || !left_out_is_argos(item))
+        left_outs_add(&c->left_out, *item);
 }
 
 void check_flux_patches(struct check *c, const struct node *root)
@@ -141,7 +147,8 @@ void check_left_out_finish(struct check *c)
 
 bool check_missed_all_canaries(const struct check *c)
 {
-    if (c->kind_counts[KIND_CANARY] > 0 || c->scenarios > 0)
+    if (c->kind_counts[KIND_CANARY] > 0 || c->scenarios > 0 ||
+        (c->options.argo && c->argo_counts[0] > 0)) /* Rollouts */
         return false;
     for (size_t i = 0; i < c->count; i++)
         if (c->items[i].hides_canary)

@@ -110,7 +110,8 @@ static const char *hint_for(struct check *c, const struct object *series)
 static bool may_have_unseen_user(const struct check *c)
 {
     for (const struct left_out *item = c->left_out.first; item; item = item->next)
-        if (item->reason == LEFT_IN_CHART && strcmp(item->kind, "Canary") == 0)
+        if ((item->reason == LEFT_IN_CHART || item->reason == LEFT_HIDDEN) &&
+            (strcmp(item->kind, "Canary") == 0 || strcmp(item->kind, "Rollout") == 0))
             return true;
     for (size_t i = 0; i < c->targets.count; i++)
         if (check_has_variable(c->targets.items[i].name))
