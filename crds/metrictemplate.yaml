@@ -59,6 +59,7 @@ spec:
                         - dynatrace
                         - keptn
                         - splunk
+                        - azuremonitor
                     address:
                       description: The server's base URL. Prometheus needs it; hosted services such as Datadog have a default.
                       type: string

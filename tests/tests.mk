@@ -110,6 +110,7 @@ WAITING_SUITES := $(addprefix $(BUILD)/tests/test_,silent_connections traffic_li
 LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/web/login.sh tests/docs/shell.sh $(SLOW_SUITES)
 # These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
 WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
+	tests/sources/clouds.sh \
 	$(patsubst %,tests/simkube/%.sh,advice back chart health migrate monitoring playground playground_poll ui ui_apart wait)
 .PHONY: check check-all crash-everywhere lint poison quick same sanitize sanitize-quick valgrind
 # TESTS="..." runs only those.

@@ -20,15 +20,18 @@ static const struct {
     {"us-isob-", "sc2s.sgov.gov"}, {"eu-isoe-", "cloud.adc-e.uk"}, {"us-isof-", "csp.hci.ic.gov"},
 };
 
-const char *aws_endpoint(const char *service, const char *region, struct arena *arena)
+const char *aws_domain(const char *region)
 {
-    const char *domain = "amazonaws.com";
-
     for (size_t i = 0; i < sizeof clouds / sizeof *clouds; i++) {
         if (strncmp(region, clouds[i].regions, strlen(clouds[i].regions)) == 0)
-            domain = clouds[i].domain;
+            return clouds[i].domain;
     }
-    return provider_text(arena, "https://%s.%s.%s/", service, region, domain);
+    return "amazonaws.com";
+}
+
+const char *aws_endpoint(const char *service, const char *region, struct arena *arena)
+{
+    return provider_text(arena, "https://%s.%s.%s/", service, region, aws_domain(region));
 }
 
 void aws_post(const struct metric_provider *p, const char *endpoint, struct url_query *form,
@@ -290,9 +293,9 @@ static const char *use_profile(const struct search *s, const char *name, bool *r
 
 /* ---- in their order ---- */
 
-const char *aws_find_credentials(const struct metric_provider *p, const struct http_client *http,
-                                 int64_t now_ms, struct arena *arena,
-                                 struct aws_credentials *ret_credentials)
+static const char *find_credentials(const struct metric_provider *p, const struct http_client *http,
+                                    int64_t now_ms, struct arena *arena,
+                                    struct aws_credentials *ret_credentials)
 {
     static const char id[] = "AWS_ACCESS_KEY_ID", secret[] = "AWS_SECRET_ACCESS_KEY",
                       token[] = "AWS_SESSION_TOKEN";
@@ -324,4 +327,19 @@ const char *aws_find_credentials(const struct metric_provider *p, const struct h
         return ask_agent(&s, agent);
     return "no credentials: neither the Secret nor the environment has AWS_ACCESS_KEY_ID and "
            "AWS_SECRET_ACCESS_KEY, and there is no shared file of credentials";
+}
+
+const char *aws_authorize(const struct metric_provider *p, const struct http_client *http,
+                          const struct clock *clock, struct arena *arena,
+                          struct metric_provider *ret_signing)
+{
+    struct aws_credentials c = {0};
+    const char *why = find_credentials(p, http, clock->wall_ms(clock->self), arena, &c);
+
+    *ret_signing = *p;
+    ret_signing->account = c.id;
+    ret_signing->key = c.secret;
+    ret_signing->key2 = c.token;
+    ret_signing->token_name = c.name;
+    return why;
 }

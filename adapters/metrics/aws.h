@@ -16,16 +16,18 @@ struct aws_credentials {
     const char *name; /* under which they are kept, see tokens.h; NULL = they are not */
 };
 
-/* NULL, or why there are none. */
-const char *aws_find_credentials(const struct metric_provider *p, const struct http_client *http,
-                                 int64_t now_ms, struct arena *arena,
-                                 struct aws_credentials *ret_credentials);
+/* `p` with the id in `account`, the secret in `key` and the token in `key2`. NULL, or why not. */
+const char *aws_authorize(const struct metric_provider *p, const struct http_client *http,
+                          const struct clock *clock, struct arena *arena,
+                          struct metric_provider *ret_signing);
 /* A form to be sent. */
 void aws_post(const struct metric_provider *p, const char *endpoint, struct url_query *form,
               struct arena *arena, struct http_request *ret_request);
 /* The client is to sign it: libcurl has Amazon's signature. */
 void aws_sign(struct http_request *req, const struct aws_credentials *c, const char *region,
               const char *service, struct arena *arena);
+/* "amazonaws.com", or the domain of another of Amazon's clouds. */
+const char *aws_domain(const char *region);
 /* "https://monitoring.eu-west-1.amazonaws.com/" */
 const char *aws_endpoint(const char *service, const char *region, struct arena *arena);
 /* What the first element `name` that stands directly in `xml` holds; NULL: there is none. */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/metrics/oauth.h"
 #include "adapters/yaml/node.h"
 
 #define SCOPE "https://www.googleapis.com/auth/monitoring.read"
@@ -84,74 +85,40 @@ const char *google_assertion(const char *mail, const char *key_id, const char *p
 
 /* ---- tokens ---- */
 
-/* The name under which a token for this key, or of this server, is kept: no secret itself. */
-static const char *name_of(const char *source, struct arena *arena)
-{
-    unsigned char hash[32] = {0};
-
-    (void)EVP_Digest(source, strlen(source), hash, NULL, EVP_sha256(), NULL);
-    return provider_text(arena, "google %s", pack(hash, sizeof hash, arena));
-}
-
-/* Kept from before? */
-static bool recall(const struct metric_provider *p, int64_t now_ms, struct arena *arena,
-                   struct google_access *access)
-{
-    struct cloud_token t;
-
-    if (!tokens_find(p->spec.tokens, access->name, now_ms, arena, &t))
-        return false;
-    access->token = t.token;
-    return true;
-}
-
-static const char *exchange(const struct metric_provider *p, const struct http_client *http,
-                            struct http_request *req, int64_t now_ms, struct arena *arena,
-                            struct google_access *access)
-{
-    struct http_response r;
-    const char *why = provider_perform(http, req, arena, &r);
-    cJSON *json = why ? NULL : json_parse(r.body, r.body_len, NULL);
-    struct cloud_token t = {0};
-
-    t.token = access->token = arena_strdup(arena, json_text(json, "access_token"));
-    if (!why && (r.status != 200 || !t.token || !*t.token))
-        why = provider_text(arena, "no token was given: status %d: %s", r.status,
-                            r.status == 200 ? "an answer without one" : r.body);
-    t.until_ms = now_ms + json_int(json, "expires_in", 0) * 1000;
-    if (!why)
-        tokens_keep(p->spec.tokens, access->name, &t);
-    json_free(json);
-    http_response_release(&r);
-    return why;
-}
-
-static const char *use_key(const struct metric_provider *p, const struct http_client *http,
-                           const cJSON *key, int64_t now_ms, struct arena *arena,
-                           struct google_access *access)
+static const char *use_key(struct oauth *o, const char *text, const cJSON *key)
 {
     const char *uri = json_text(key, "token_uri"), *why = NULL, *assertion;
     struct url_query q = {0};
-    struct http_request req;
 
     if (strcmp(json_text(key, "type"), "service_account") != 0)
         return "the key is not that of a service account";
-    uri = arena_strdup(arena, *uri ? uri : TOKEN_URI);
-    access->project = arena_strdup(arena, json_text(key, "project_id"));
-    if (recall(p, now_ms, arena, access))
+    if (oauth_recall(o, text))
         return NULL;
+    uri = *uri ? uri : TOKEN_URI;
     assertion = google_assertion(json_text(key, "client_email"), json_text(key, "private_key_id"),
-                                 json_text(key, "private_key"), uri, now_ms, arena, &why);
+                                 json_text(key, "private_key"), uri, o->now_ms, o->arena, &why);
     if (!assertion)
         return why;
-    url_query_add(arena, &q, "grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer");
-    url_query_add(arena, &q, "assertion", assertion);
-    provider_get(p, uri, &req);
-    req.method = "POST";
-    req.body = url_query_encode(arena, &q);
-    req.body_len = strlen(req.body);
-    provider_add_header(&req, arena, "Content-Type", "application/x-www-form-urlencoded");
-    return exchange(p, http, &req, now_ms, arena, access);
+    url_query_add(o->arena, &q, "grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer");
+    url_query_add(o->arena, &q, "assertion", assertion);
+    return oauth_post(o, uri, &q, assertion);
+}
+
+static const char *ask_machine(struct oauth *o)
+{
+    const char *host = provider_variable(o->p, "GCE_METADATA_HOST"), *url;
+    struct http_request req;
+
+    if (!host)
+        return "no credentials: the Secret has no serviceAccountKey, and the environment neither "
+               "GOOGLE_APPLICATION_CREDENTIALS nor GCE_METADATA_HOST";
+    url = provider_text(
+        o->arena, "http://%s/computeMetadata/v1/instance/service-accounts/default/token", host);
+    if (oauth_recall(o, url))
+        return NULL;
+    provider_get(o->p, url, &req);
+    provider_add_header(&req, o->arena, "Metadata-Flavor", "Google");
+    return oauth_ask(o, &req);
 }
 
 const char *google_find_access(const struct metric_provider *p, const struct http_client *http,
@@ -159,9 +126,8 @@ const char *google_find_access(const struct metric_provider *p, const struct htt
                                struct google_access *ret_access)
 {
     const char *file = provider_variable(p, "GOOGLE_APPLICATION_CREDENTIALS"),
-               *host = provider_variable(p, "GCE_METADATA_HOST"),
                *project = provider_variable(p, "GOOGLE_CLOUD_PROJECT"), *why;
-    struct http_request req;
+    struct oauth o = {p, http, now_ms, arena, NULL, NULL};
     size_t len = 0;
 
     *ret_access = (struct google_access){.project = project ? project : ""};
@@ -170,23 +136,13 @@ const char *google_find_access(const struct metric_provider *p, const struct htt
     if (key) {
         cJSON *json = json_parse(key, strlen(key), NULL);
 
-        ret_access->name = name_of(key, arena);
-        why = use_key(p, http, json, now_ms, arena, ret_access);
+        ret_access->project = arena_strdup(arena, json_text(json, "project_id"));
+        why = use_key(&o, key, json);
         json_free(json);
-        return why;
+    } else {
+        why = ask_machine(&o);
     }
-    if (!host)
-        return "no credentials: the Secret has no serviceAccountKey, and the environment neither "
-               "GOOGLE_APPLICATION_CREDENTIALS nor GCE_METADATA_HOST";
-    ret_access->name = name_of(host, arena);
-    if (recall(p, now_ms, arena, ret_access))
-        return NULL;
-    provider_get(p,
-                 provider_text(arena,
-                               "http://%s/computeMetadata/v1/instance/service-accounts/default/"
-                               "token",
-                               host),
-                 &req);
-    provider_add_header(&req, arena, "Metadata-Flavor", "Google");
-    return exchange(p, http, &req, now_ms, arena, ret_access);
+    ret_access->token = o.token;
+    ret_access->name = o.name;
+    return why;
 }

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <stdarg.h>
 #include <string.h>
+#include <strings.h>
 
 #include "adapters/base/gotext.h"
 #include "adapters/base/quote.h"
@@ -66,6 +67,20 @@ void metric_reading(struct metric_provider_spec *spec, const struct deviations *
     spec->any_window = !deviations_have(set, DEV_NEWEST_WINDOW);
     spec->any_part = !deviations_have(set, DEV_WHOLE_ANSWERS);
     spec->keeps_comments = !deviations_have(set, DEV_REFUSE_BAD_QUERY);
+    spec->any_type = spec->keeps_comments;
+}
+
+static const char *unknown_type(const char *type, struct arena *arena)
+{
+    struct strbuf names = STRBUF_INIT;
+    const char *text;
+
+    for (const struct provider_entry *e = metric_providers; e->type; e++)
+        strbuf_addf(&names, "%s%s", names.len ? ", " : "", e->type);
+    text = provider_text(arena, "unknown metric provider '%.63s'; this version knows %s", type,
+                         strbuf_str(&names));
+    strbuf_release(&names);
+    return text;
 }
 
 struct metric_provider *metric_provider_new(struct arena *arena,
@@ -84,9 +99,9 @@ struct metric_provider *metric_provider_new(struct arena *arena,
     p->url = (struct url){.scheme = "", .host = "", .path = ""};
     p->interval_ms = interval_of(p->spec.interval, arena);
     p->ops = find(p->type);
-    if (!p->ops)
-        p->ops = &provider_prometheus; /* for a type that is none, as Flagger does */
-    *reterr = p->ops->build(p, arena);
+    if (!p->ops && (spec->any_type || !*p->type))
+        p->ops = &provider_prometheus;
+    *reterr = p->ops ? p->ops->build(p, arena) : unknown_type(p->type, arena);
     return *reterr ? NULL : p;
 }
 
@@ -119,6 +134,24 @@ const char *provider_variable(const struct metric_provider *p, const char *name)
             return *e + len + 1;
     }
     return NULL;
+}
+
+bool provider_environment_names(const struct metric_provider *p, const char *variable,
+                                const struct url *u, struct arena *arena)
+{
+    const char *text = provider_variable(p, variable), *why;
+    struct url named;
+
+    return text && url_parse(arena, text, &named, &why) == 0 && *named.host &&
+           strcmp(named.scheme, u->scheme) == 0 && strcmp(named.host, u->host) == 0;
+}
+
+bool provider_has_header(const struct metric_provider_spec *spec, const char *name)
+{
+    for (size_t i = 0; i < spec->header_count; i++)
+        if (strcasecmp(spec->headers[i].name, name) == 0)
+            return true;
+    return false;
 }
 
 const char *provider_read_interval(struct metric_provider *p, struct arena *arena)
@@ -299,7 +332,7 @@ int metric_provider_request(const struct metric_provider *p, const char *query, 
 
 bool metric_provider_has_past(const struct metric_provider *p)
 {
-    return p->ops == &provider_prometheus || (metric_type_find(p->type)->used & SET_WINDOW);
+    return metric_provider_has_ranges(p) || (metric_type_find(p->type)->used & SET_WINDOW);
 }
 
 #define SECRET_MIN 8 /* shorter ones stand in every text */

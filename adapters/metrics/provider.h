@@ -33,8 +33,7 @@ struct metric_secret {
 
 /* spec.provider of a MetricTemplate, and what goes with it. Borrowed while the provider lives. */
 struct metric_provider_spec {
-    const char
-        *type; /* "prometheus", ...; an unknown one is taken as prometheus, as Flagger does */
+    const char *type;                  /* "prometheus", ... */
     const char *address;               /* NULL reads as "" */
     const char *region;                /* cloudwatch */
     const struct http_header *headers; /* prometheus only */
@@ -57,6 +56,7 @@ struct metric_provider_spec {
     bool any_window;     /* older and unfinished windows count (newest-window) */
     bool any_part;       /* parts of an answer and one of several series count (whole-answers) */
     bool keeps_comments; /* a comment hides the rest of a PromQL query (refuse-bad-query) */
+    bool any_type;       /* an unknown type is taken as prometheus (refuse-bad-query) */
     /* for providers that are Kubernetes APIs (keptn, externalmetrics): the operator's way to its
      * own; NULL = it has none */
     struct kube_client *kube;

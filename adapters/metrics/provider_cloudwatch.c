@@ -42,19 +42,14 @@ static const struct param data_query[] = {{"Id", false, NULL},
  */
 static bool is_trusted(const struct metric_provider *p, struct arena *arena)
 {
-    static const char *const variables[] = {"AWS_ENDPOINT_URL_CLOUDWATCH", "AWS_ENDPOINT_URL"};
     const char *region = p->spec.region, *why;
     struct url u, own;
 
     if (url_parse(arena, p->endpoint, &u, &why) != 0)
         return false;
-    for (size_t i = 0; i < sizeof variables / sizeof *variables; i++) {
-        const char *named = provider_variable(p, variables[i]);
-
-        if (named && url_parse(arena, named, &own, &why) == 0 &&
-            strcmp(own.scheme, u.scheme) == 0 && strcmp(own.host, u.host) == 0)
-            return true;
-    }
+    if (provider_environment_names(p, "AWS_ENDPOINT_URL_CLOUDWATCH", &u, arena) ||
+        provider_environment_names(p, "AWS_ENDPOINT_URL", &u, arena))
+        return true;
     if (strcmp(u.scheme, "https") != 0 || strncmp(region, "s3", 2) == 0 || !strchr(region, '-') ||
         url_parse(arena, aws_endpoint(SERVICE, region, arena), &own, &why) != 0)
         return false;
@@ -274,21 +269,6 @@ static const char *next_page(const struct metric_provider *p, const struct http_
 }
 
 /* `p` with the credentials that are valid now. NULL, or why there are none. */
-static const char *authorize(const struct metric_provider *p, const struct http_client *http,
-                             const struct clock *clock, struct arena *arena,
-                             struct metric_provider *ret_signing)
-{
-    struct aws_credentials c = {0};
-    const char *why = aws_find_credentials(p, http, clock->wall_ms(clock->self), arena, &c);
-
-    *ret_signing = *p;
-    ret_signing->account = c.id;
-    ret_signing->key = c.secret;
-    ret_signing->key2 = c.token;
-    ret_signing->token_name = c.name;
-    return why;
-}
-
 /* A server that knows us refuses an empty list with 400, and others with 403. */
 static const char *online(const struct metric_provider *p, const struct http_client *http,
                           const struct clock *clock, struct arena *arena)
@@ -296,7 +276,7 @@ static const char *online(const struct metric_provider *p, const struct http_cli
     struct metric_provider signing;
     struct http_response r = {0};
     struct http_request req;
-    const char *why = authorize(p, http, clock, arena, &signing);
+    const char *why = aws_authorize(p, http, clock, arena, &signing);
 
     if (!why && request(&signing, "[]", clock->wall_ms(clock->self), arena, &req, &why) == 0)
         why = provider_perform(http, &req, arena, &r);
@@ -325,7 +305,7 @@ const struct provider_ops provider_cloudwatch = {
     .read = read,
     .misread = misread,
     .next_page = next_page,
-    .authorize = authorize,
+    .authorize = aws_authorize,
     .query_error = "error requesting cloudwatch: ",
     .online = online,
 };

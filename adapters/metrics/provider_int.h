@@ -67,12 +67,15 @@ struct provider_ops {
     const char *query_error; /* put before that of `authorize` */
 };
 
+enum cloud { CLOUD_NONE, CLOUD_GOOGLE, CLOUD_AMAZON, CLOUD_AZURE };
+
 struct metric_provider {
     const struct provider_ops *ops;
     struct metric_provider_spec spec;
     const char *type;     /* the name that the template has */
     struct url url;       /* the address, of providers that check it */
     const char *endpoint; /* address and path, of the others */
+    enum cloud cloud;     /* whose login a Prometheus needs (cloud_store.h) */
     /* From the Secret, as build() finds them. */
     const char *account;    /* the account, or the user */
     const char *key;        /* the key, the password or the token */
@@ -113,6 +116,11 @@ const char *provider_check_namespace(const struct metric_provider *p, const char
 const char *provider_secret(const struct metric_provider *p, const char *key);
 /* A variable of the environment; NULL when it is unset or empty. */
 const char *provider_variable(const struct metric_provider *p, const char *name);
+/* Does this variable hold an address with the scheme, host and port of `u`? */
+bool provider_environment_names(const struct metric_provider *p, const char *variable,
+                                const struct url *u, struct arena *arena);
+/* Does the spec bring a header of this name? */
+bool provider_has_header(const struct metric_provider_spec *spec, const char *name);
 /* Parse spec.interval into window_ns. NULL or the error. */
 const char *provider_read_interval(struct metric_provider *p, struct arena *arena);
 /* Parse the address into url. NULL or "TYPE address ADDRESS is not a valid URL". */

@@ -6,7 +6,8 @@
 
 #include "adapters/metrics/answer_json.h"
 #include "adapters/base/gotext.h"
-#include "adapters/metrics/google.h"
+#include "adapters/metrics/azure.h"
+#include "adapters/metrics/cloud_store.h"
 #include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/query_window.h"
 #include "engine/num.h"
@@ -48,45 +49,68 @@ static const struct go_type response_type = {
     .name = "prometheusResponse",
     .fields = (const struct go_field[]){{"Data", &data_type}, {0}}};
 
-#define GOOGLE "monitoring.googleapis.com"
+/* ---- the login ---- */
 
-/* Google Cloud Monitoring wants tokens that end after an hour. That of the operator is for Google
- * alone; who brings a key may say where its token goes. */
-static bool wants_google(const struct metric_provider *p)
+/* A token or a password that was given for this address wins over a cloud's login. */
+static bool has_given_login(const struct metric_provider *p)
 {
-    return provider_secret(p, "serviceAccountKey") ||
-           (!p->spec.has_secret && strcmp(p->url.scheme, "https") == 0 &&
-            strcmp(p->url.host, GOOGLE) == 0);
+    return p->url.user || provider_has_header(&p->spec, "Authorization") ||
+           provider_secret(p, "token");
 }
 
-static const char *authorize(const struct metric_provider *p, const struct http_client *http,
-                             const struct clock *clock, struct arena *arena,
-                             struct metric_provider *ret_known)
+/* A Secret that lacks a store's keys must not fall back on the identity of the process. */
+static bool secret_suits(const struct metric_provider *p, enum cloud store)
 {
-    struct google_access access;
-    const char *why;
+    if (store == CLOUD_AMAZON && provider_secret(p, "AWS_ACCESS_KEY_ID") &&
+        provider_secret(p, "AWS_SECRET_ACCESS_KEY"))
+        return true;
+    return !p->spec.has_secret || (store == CLOUD_AZURE && provider_secret(p, "clientId"));
+}
 
-    if (!wants_google(p))
-        return NULL;
-    why = google_find_access(p, http, provider_secret(p, "serviceAccountKey"),
-                             clock->wall_ms(clock->self), arena, &access);
-    ret_known->key2 = access.token;
-    ret_known->token_name = access.name;
-    return why;
+/* Anyone who brings a key of Google may say where its token goes. */
+static enum cloud cloud_to_log_in(struct metric_provider *p, struct arena *arena)
+{
+    const enum cloud store = cloud_store_find(p, arena);
+
+    if (provider_secret(p, "serviceAccountKey"))
+        return CLOUD_GOOGLE;
+    return secret_suits(p, store) ? store : CLOUD_NONE;
+}
+
+static const char *choose_login(struct metric_provider *p, enum cloud cloud, struct arena *arena)
+{
+    if (cloud != CLOUD_NONE && !has_given_login(p)) {
+        p->cloud = cloud;
+        p->spec.refuses_redirects = true;
+        return cloud == CLOUD_AZURE ? azure_check_secret(p, arena) : NULL;
+    }
+    p->tls.insecure = p->spec.insecure_skip_verify;
+    p->key2 = p->spec.has_secret ? provider_secret(p, "token") : NULL;
+    return p->key2 || cloud != CLOUD_NONE ? NULL : provider_read_login(p, arena);
 }
 
 static const char *build(struct metric_provider *p, struct arena *arena)
 {
     const char *wrong = provider_read_address(p, arena);
 
+    return wrong ? wrong : choose_login(p, cloud_to_log_in(p, arena), arena);
+}
+
+static const char *build_azure(struct metric_provider *p, struct arena *arena)
+{
+    const char *wrong = provider_read_address(p, arena);
+
     if (wrong)
         return wrong;
-    if (provider_secret(p, "serviceAccountKey"))
-        return NULL;
-    p->tls.insecure = p->spec.insecure_skip_verify;
-    p->key2 = p->spec.has_secret ? provider_secret(p, "token") : NULL;
-    return p->key2 ? NULL : provider_read_login(p, arena);
+    if (p->spec.insecure_skip_verify)
+        return "azuremonitor does not allow insecureSkipVerify";
+    if (cloud_store_find(p, arena) != CLOUD_AZURE)
+        return "azuremonitor needs an https address below prometheus.monitor.azure.com, .us or "
+               ".cn; for a proxy that logs in, use the type prometheus";
+    return choose_login(p, CLOUD_AZURE, arena);
 }
+
+/* ---- the request ---- */
 
 /* Go keeps these for itself, whatever the headers say. */
 static bool is_reserved(const char *name)
@@ -131,7 +155,9 @@ static int build_request(const struct metric_provider *p, const char *path, cons
         if (!is_reserved(name) && !(basic && strcasecmp(name, "Authorization") == 0))
             provider_add_header(ret_request, arena, name, p->spec.headers[i].value);
     }
-    if (p->key2 && *p->key2)
+    if (p->cloud == CLOUD_AMAZON)
+        cloud_store_sign(p, arena, ret_request);
+    else if (p->key2 && *p->key2)
         provider_add_header(ret_request, arena, "Authorization",
                             provider_text(arena, "Bearer %s", p->key2));
     else if (basic)
@@ -340,26 +366,19 @@ static const char *misread(const struct http_response *r, struct arena *arena)
     return provider_lacks(r, arena, "data");
 }
 
-static const struct provider_key keys[] = {{"username", true},
-                                           {"password", false},
-                                           {"token", false},
-                                           {"serviceAccountKey", false},
-                                           {NULL, false}};
+/* clang-format off */
+static const struct provider_key keys[] = {
+    {"username", true}, {"password", false}, {"token", false}, {"serviceAccountKey", false},
+    {"AWS_ACCESS_KEY_ID", false}, {"AWS_SECRET_ACCESS_KEY", false}, {"AWS_SESSION_TOKEN", false},
+    {"clientId", true}, {"tenantId", true}, {"clientSecret", false}, {NULL, false}};
+/* clang-format on */
 
-const struct provider_ops provider_prometheus = {
-    .keys = keys,
-    .online_error = "running query failed: ",
-    .authorize = authorize,
-    .query_error = "request failed: ",
-    .build = build,
-    .request = request,
-    .read = read,
-    .flagger = TAKES_LAST,
-    .nan_is_none = true,
-    .misread = misread,
-    .online_request = online_request,
-    .online_answer = online_answer,
-    .names_request = names_request,
-    .range_request = range_request,
-    .range_answer = range_answer,
-};
+#define PROMETHEUS_OPS                                                                             \
+    .keys = keys, .online_error = "running query failed: ", .authorize = cloud_store_log_in,       \
+    .query_error = "request failed: ", .request = request, .read = read, .flagger = TAKES_LAST,    \
+    .nan_is_none = true, .misread = misread, .online_request = online_request,                     \
+    .online_answer = online_answer, .names_request = names_request,                                \
+    .range_request = range_request, .range_answer = range_answer
+
+const struct provider_ops provider_prometheus = {.build = build, PROMETHEUS_OPS};
+const struct provider_ops provider_azuremonitor = {.build = build_azure, PROMETHEUS_OPS};

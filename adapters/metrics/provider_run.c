@@ -150,6 +150,7 @@ static void ask_range(const struct metric_provider *p, const struct http_client 
         ret_values->error = why;
     else
         metric_provider_range_answer(&known, &response, arena, ret_values);
+    ret_values->error = provider_hide(&known, ret_values->error, arena);
     http_response_release(&response);
 }
 
@@ -174,8 +175,10 @@ static const char *ask_online(const struct metric_provider *p, const struct http
         why = provider_text(arena, "%s%s", p->ops->online_error, why);
     if (!why)
         why = metric_provider_online_answer(p, &response, arena);
+    if (why && known.token_name)
+        tokens_drop(p->spec.tokens, known.token_name);
     http_response_release(&response);
-    return why;
+    return provider_hide(&known, why, arena);
 }
 
 /* ---- each answer has its own memory, so that a large one cannot use up the caller's ---- */

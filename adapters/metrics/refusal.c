@@ -29,6 +29,8 @@ const char *metric_refusal(const struct metric_provider_spec *spec, const char *
     struct metric_provider_spec whole = {.type = spec->type,
                                          .address = spec->address,
                                          .region = spec->region,
+                                         .insecure_skip_verify = spec->insecure_skip_verify,
+                                         .environment = spec->environment,
                                          .interval = "1m",
                                          .has_secret = true,
                                          .secret = secret,

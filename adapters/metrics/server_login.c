@@ -1,8 +1,8 @@
 #include "adapters/metrics/server_login.h"
 
 #include <string.h>
-#include <strings.h>
 
+#include "adapters/metrics/provider_int.h"
 #include "adapters/yaml/node.h"
 
 #define TOKEN_BYTES_MAX 65536
@@ -26,14 +26,6 @@ static const char *read_token(const char *path, struct arena *arena, const char 
     return token ? NULL : "out of memory";
 }
 
-static bool has_header(const struct metric_provider_spec *spec, const char *name)
-{
-    for (size_t i = 0; i < spec->header_count; i++)
-        if (strcasecmp(spec->headers[i].name, name) == 0)
-            return true;
-    return false;
-}
-
 const char *server_login_add(const struct server_login *login, struct arena *arena,
                              struct metric_provider_spec *spec, const char **ret_token)
 {
@@ -43,7 +35,7 @@ const char *server_login_add(const struct server_login *login, struct arena *are
 
     if (login->header_count == 0 && !login->token_file)
         return NULL;
-    if (login->token_file && !spec->has_secret && !has_header(spec, "Authorization"))
+    if (login->token_file && !spec->has_secret && !provider_has_header(spec, "Authorization"))
         wrong = read_token(login->token_file, arena, &token);
     headers = arena_alloc(arena, (count + login->header_count + 1) * sizeof *headers);
     if (wrong || !headers)
@@ -51,7 +43,7 @@ const char *server_login_add(const struct server_login *login, struct arena *are
     for (size_t i = 0; i < count; i++)
         headers[i] = spec->headers[i];
     for (size_t i = 0; i < login->header_count; i++)
-        if (!has_header(spec, login->headers[i].name))
+        if (!provider_has_header(spec, login->headers[i].name))
             headers[count++] = login->headers[i];
     if (token)
         headers[count++] =
@@ -62,4 +54,24 @@ const char *server_login_add(const struct server_login *login, struct arena *are
     if (ret_token)
         *ret_token = token;
     return arena_failed(arena) ? "out of memory" : NULL;
+}
+
+struct metric_provider *server_open(const struct server_access *access,
+                                    struct metric_provider_spec *spec, struct arena *arena,
+                                    const char **reterr)
+{
+    const char *token = NULL;
+    const char *wrong = access->login ? server_login_add(access->login, arena, spec, &token) : NULL;
+
+    if (wrong) {
+        *reterr = wrong;
+        return NULL;
+    }
+    if (access->secrets)
+        secrets_add(access->secrets, token);
+    if (access->deviations)
+        metric_reading(spec, access->deviations);
+    spec->environment = access->environment;
+    spec->tokens = access->tokens;
+    return metric_provider_new(arena, spec, reterr);
 }

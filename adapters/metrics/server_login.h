@@ -1,12 +1,14 @@
 /*
- * adapters/metrics/server_login.h — a tenant header or a token for the Prometheus that the command
- * line names. Use it for that address alone, never for one that a manifest names.
+ * adapters/metrics/server_login.h — the one way in which the operator and the verbs open a metric
+ * server, with all that they have to log in.
  */
 #ifndef COALMINE_METRICS_SERVER_LOGIN_H
 #define COALMINE_METRICS_SERVER_LOGIN_H
 
+#include "adapters/base/secrets.h"
 #include "adapters/metrics/provider.h"
 
+/* A tenant header or a token for the Prometheus that the command line names. */
 struct server_login {
     const struct http_header *headers;
     size_t header_count;
@@ -19,5 +21,19 @@ struct server_login {
  */
 const char *server_login_add(const struct server_login *login, struct arena *arena,
                              struct metric_provider_spec *spec, const char **ret_token);
+
+/* What the process brings. Each may be NULL. */
+struct server_access {
+    const struct server_login *login; /* must be NULL for an address that a manifest names */
+    char *const *environment;         /* has the identities of clouds */
+    struct token_store *tokens;
+    const struct deviations *deviations;
+    struct secrets *secrets; /* is told the token of `login` */
+};
+
+/* As metric_provider_new(), after `access` has been added to `spec`. */
+struct metric_provider *server_open(const struct server_access *access,
+                                    struct metric_provider_spec *spec, struct arena *arena,
+                                    const char **reterr);
 
 #endif

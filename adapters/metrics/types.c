@@ -17,6 +17,11 @@ const struct metric_type *metric_type_find(const char *name)
     return &types[i];
 }
 
+bool metric_type_is_promql(const char *name)
+{
+    return name && (metric_type_find(name)->used & SET_PROMQL);
+}
+
 const char *metric_setting_words(enum metric_setting setting)
 {
     return setting == SET_ADDRESS  ? "an address"

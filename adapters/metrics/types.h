@@ -22,13 +22,16 @@ enum metric_setting {
     SET_INSECURE = 1 << 4,
     SET_WINDOW = 1 << 5, /* computes with the metric's interval, which must be a duration */
     SET_URL = 1 << 6,    /* an address is a URL */
-    SET_AMBIENT = 1 << 7 /* credentials may also come from the machine */
+    SET_AMBIENT = 1 << 7, /* credentials may also come from the machine */
+    SET_PROMQL = 1 << 8   /* it speaks the API of Prometheus */
 };
+
+#define SET_OF_PROMETHEUS (SET_PROMQL | SET_URL | SET_SECRET | SET_HEADERS | SET_INSECURE)
 
 /* X(name, needed, used): provider_NAME asks it. In the order of the schema. */
 /* clang-format off */
 #define METRIC_TYPES(X) \
-    X(prometheus,      SET_ADDRESS,              SET_URL | SET_SECRET | SET_HEADERS | SET_INSECURE) \
+    X(prometheus,      SET_ADDRESS,              SET_OF_PROMETHEUS) \
     X(influxdb,        SET_ADDRESS,              SET_URL | SET_SECRET) \
     X(datadog,         SET_SECRET,               SET_URL | SET_WINDOW) \
     X(externalmetrics, 0,                        SET_SECRET | SET_INSECURE) \
@@ -38,7 +41,8 @@ enum metric_setting {
     X(graphite,        SET_ADDRESS,              SET_URL | SET_SECRET | SET_INSECURE) \
     X(dynatrace,       SET_ADDRESS | SET_SECRET, SET_URL | SET_WINDOW) \
     X(keptn,           0,                        0) \
-    X(splunk,          SET_ADDRESS | SET_SECRET, SET_WINDOW)
+    X(splunk,          SET_ADDRESS | SET_SECRET, SET_WINDOW) \
+    X(azuremonitor,    SET_ADDRESS,              SET_OF_PROMETHEUS)
 /* clang-format on */
 
 struct metric_type {
@@ -47,6 +51,8 @@ struct metric_type {
 };
 /* Never NULL: an unknown name has a row of its own, with a NULL name. */
 const struct metric_type *metric_type_find(const char *name);
+/* Are its queries PromQL? NULL is fine. */
+bool metric_type_is_promql(const char *name);
 /* "an address", of those settings that may be needed. */
 const char *metric_setting_words(enum metric_setting setting);
 /*

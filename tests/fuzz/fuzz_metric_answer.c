@@ -28,7 +28,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct metric_secret secrets[KEYS_MAX];
     static const int statuses[] = {200, 202, 404, 500};
-    struct metric_provider_spec spec = {.address = "http://metrics.test",
+    struct metric_provider_spec spec = {.address = "https://made-up.prometheus.monitor.azure.com",
                                         .region = "eu-west-1",
                                         .has_secret = true,
                                         .secret = secrets,

@@ -15,7 +15,7 @@ trap finish EXIT
 trap 'exit 1' INT TERM
 # Nothing of this machine's user, and no address but those the script sets: no cloud, no proxy, no home.
 unset http_proxy https_proxy HTTP_PROXY HTTPS_PROXY
-for name in $(compgen -e | grep -E '^(AWS|GOOGLE|GCE|CLOUDSDK)_'); do unset "$name"; done
+for name in $(compgen -e | grep -E '^(AWS|AZURE|GOOGLE|GCE|CLOUDSDK)_'); do unset "$name"; done
 export HOME=$dir
 port=$(tests/cluster/free_port)
 address=http://127.0.0.1:$port

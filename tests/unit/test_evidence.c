@@ -200,6 +200,7 @@ static const struct {
     const char *name;
     const struct source *source;
 } sources[] = {
+#define source_azuremonitor source_prometheus
 #define SOURCE_HERE(name, needed, used) {#name, &source_##name},
     METRIC_TYPES(SOURCE_HERE)
 #undef SOURCE_HERE
@@ -235,6 +236,7 @@ static int64_t since_ms;
 
 static struct metric_provider_spec spec_of(const char *type, struct kube_client *kube)
 {
+    static const struct http_header login = {"Authorization", "Bearer given"};
     static char *environment[3];
     static const struct metric_secret secret[] = {
         {"datadog_api_key", "a"},     {"datadog_application_key", "b"}, {"dynatrace_token", "c"},
@@ -243,9 +245,13 @@ static struct metric_provider_spec spec_of(const char *type, struct kube_client 
 
     environment[0] = arena_printf(arena, "GCE_METADATA_HOST=%s", address + strlen("http://"));
     environment[1] = arena_printf(arena, "CLOUDSDK_API_ENDPOINT_OVERRIDES_MONITORING=%s", address);
+    if (metric_type_is_promql(type))
+        environment[1] = arena_printf(arena, "COALMINE_AZURE_MONITOR_URL=%s", address);
     return (struct metric_provider_spec){.type = type,
                                          .environment = environment,
                                          .address = address,
+                                         .headers = &login,
+                                         .header_count = metric_type_is_promql(type),
                                          .interval = "1m",
                                          .since_ms = since_ms,
                                          .secret = secret,

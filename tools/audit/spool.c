@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "adapters/manifest/document.h"
+#include "adapters/metrics/types.h"
 #include "adapters/store/sql.h"
 #include "tools/argo/convert.h"
 
@@ -261,7 +262,7 @@ void spool_each_reference(const struct document *doc, spool_on_reference *visit,
         node_get(analysis ? analysis : node_get(spec, "canaryAnalysis"), "metrics");
 
     if (document_is(doc, "MetricTemplate") &&
-        node_is(node_at(spec, "provider", "type", NULL), "prometheus"))
+        metric_type_is_promql(node_text(node_at(spec, "provider", "type", NULL))))
         visit_reference(doc, node_at(spec, "provider", "secretRef", NULL),
                         (struct reference){.api_version = "v1", .kind = "Secret"}, visit, ctx);
     if (!document_is(doc, "Canary"))

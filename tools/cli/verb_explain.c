@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/metrics/types.h"
 #include "tools/args/profile.h"
 #include "adapters/base/quote.h"
 #include "tools/check/blind.h"
@@ -88,7 +89,7 @@ static void add_other_source(struct explaining *e)
     for (const cJSON *t = e->templates ? e->templates->child : NULL; t; t = t->next) {
         const char *type = json_str(json_get(t, "provider"), "type");
 
-        if (type && strcmp(type, "prometheus") != 0) {
+        if (type && !metric_type_is_promql(type)) {
             strbuf_adds(&e->out, "it may read other values from ");
             (e->markdown ? quote_markdown : quote_line)(&e->out, type);
             strbuf_adds(&e->out, " (docs/reference/metric-sources.md)\n");

@@ -491,6 +491,7 @@ static int write_with_prometheus(struct init *in, const struct object *deploymen
     if (rc != 0)
         return rc;
     rc = EXIT_WORLD;
+    asking.tokens = tokens_new();
     server.provider = asking_server(&asking, &why);
     options.reach = HTTP_REACH_NO_LINK_LOCAL;
     server.http = http = http_client_curl_new_with(&options);
@@ -506,6 +507,7 @@ static int write_with_prometheus(struct init *in, const struct object *deploymen
         fprintf(stderr, "coalmine init: cannot ask Prometheus: %s\n", why);
     if (http)
         http_client_curl_free(http);
+    tokens_free(asking.tokens);
     return rc;
 }
 

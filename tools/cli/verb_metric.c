@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "adapters/metrics/promql_text.h"
+#include "adapters/metrics/types.h"
 #include "tools/args/flight_args.h"
 #include "tools/args/login_args.h"
 #include "tools/args/process.h"
@@ -292,7 +293,7 @@ static void print_window(const struct asked *q)
 static const char *one_line(const struct metric_job *j, struct arena *arena, const struct asked *q)
 {
     const char *line =
-        strcmp(q->source, "prometheus") == 0
+        metric_type_is_promql(q->source)
             ? promql_as_sent(arena, q->query, !deviates(j->asking.spec, REFUSE_BAD_QUERY))
             : go_fold_space(arena, q->query);
 

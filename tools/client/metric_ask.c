@@ -4,6 +4,7 @@
 
 #include "tools/args/process.h"
 #include "adapters/base/url.h"
+#include "adapters/base/words.h"
 #include "tools/files/file_secret.h"
 #include "adapters/http/url_text.h"
 #include "adapters/manifest/templates.h"
@@ -109,17 +110,27 @@ void asking_release(struct asking *a)
     kube_config_free(a->config);
 }
 
+static struct metric_provider *open_server(const struct asking *a, bool is_named_by_option,
+                                           struct metric_provider_spec *spec, const char **reterr)
+{
+    const struct server_access access = {.login = is_named_by_option ? &a->login : NULL,
+                                         .environment = environ,
+                                         .tokens = a->tokens,
+                                         .deviations = a->spec ? &a->spec->deviations : NULL};
+
+    spec->at_ms = a->at_ms;
+    return server_open(&access, spec, a->arena, reterr);
+}
+
 static struct metric_provider *open_template(struct asking *a, const struct metric_spec *m,
                                              const char **ret_query, struct asked *ret,
                                              const char **reterr)
 {
     const struct document *d = metric_template_of(a->files, m);
-    struct metric_provider_spec spec = {
-        .interval = m->interval, .environment = environ, .tokens = a->tokens, .at_ms = a->at_ms};
+    struct metric_provider_spec spec = {.interval = m->interval};
     struct metric_template t;
     struct diags diags;
 
-    metric_reading(&spec, &a->spec->deviations);
     ret->verdict = ASKED_NOBODY;
     if (!d) {
         ret->source = "-";
@@ -139,29 +150,24 @@ static struct metric_provider *open_template(struct asking *a, const struct metr
     spec.insecure_skip_verify = t.insecure_skip_verify;
     if (!a->anonymous)
         read_headers(a, &t, &spec);
+    if (is_same_text(spec.type, "azuremonitor") && !is_same_text(spec.address, t.address)) {
+        spec.type = "prometheus"; /* another server is asked in the workspace's place */
+        t.secret_name = NULL;
+    }
     if (t.secret_name && !a->anonymous && !read_secret(a, &t, &spec)) {
         *reterr = arena_printf(a->arena, "Secret %s.%s is not in the files", t.secret_name, t.ns);
         return NULL;
     }
     ret->verdict = ASKED_FAILED;
-    *reterr = a->one_server ? server_login_add(&a->login, a->arena, &spec, NULL) : NULL;
-    *reterr = *reterr ? *reterr : find_cluster(a, &spec);
-    return *reterr ? NULL : metric_provider_new(a->arena, &spec, reterr);
+    *reterr = find_cluster(a, &spec);
+    return *reterr ? NULL : open_server(a, a->one_server, &spec, reterr);
 }
 
 struct metric_provider *asking_server(const struct asking *a, const char **reterr)
 {
-    struct metric_provider_spec spec = {
-        .type = "prometheus", .address = a->metrics_server, .at_ms = a->at_ms};
-    const char *wrong = server_login_add(&a->login, a->arena, &spec, NULL);
+    struct metric_provider_spec spec = {.type = "prometheus", .address = a->metrics_server};
 
-    if (wrong) {
-        *reterr = wrong;
-        return NULL;
-    }
-    if (a->spec)
-        metric_reading(&spec, &a->spec->deviations);
-    return metric_provider_new(a->arena, &spec, reterr);
+    return open_server(a, true, &spec, reterr);
 }
 
 struct metric_provider *metric_source_of(struct asking *a, const struct metric_spec *m,

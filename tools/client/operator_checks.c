@@ -78,14 +78,17 @@ void operator_check_metrics(const struct controller *op, const struct operator_o
 {
     struct metric_provider_spec spec = {.type = "prometheus", .address = o->metrics_server};
     struct arena *arena = arena_new(0);
-    const char *token = NULL;
-    const char *why =
-        arena ? server_login_add(&o->metrics_login, arena, &spec, &token) : "out of memory";
-    const struct metric_provider *server = why ? NULL : metric_provider_new(arena, &spec, &why);
+    const struct server_access access = {
+        .login = &o->metrics_login, .environment = o->environment, .secrets = secrets_new()};
+    const char *why = "out of memory";
+    const struct metric_provider *server = arena ? server_open(&access, &spec, arena, &why) : NULL;
+    struct strbuf clean = STRBUF_INIT;
 
     if (server)
         why = metric_provider_online(server, o->web, o->clock, arena);
-    if (why && token && strstr(why, token))
+    strbuf_adds(&clean, why ? why : "");
+    secrets_hide(access.secrets, &clean);
+    if (why && strcmp(why, strbuf_str(&clean)) != 0)
         why = "it refuses the token";
     if (why)
         say(op, LEVEL_WARN,
@@ -94,5 +97,7 @@ void operator_check_metrics(const struct controller *op, const struct operator_o
                        o->metrics_server, why));
     else
         say(op, LEVEL_INFO, build_text("Connected to metrics server %s", o->metrics_server));
+    strbuf_release(&clean);
+    secrets_free(access.secrets);
     arena_free(arena);
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/metrics/types.h"
 #include "tools/args/flight_args.h"
 #include "tools/args/process.h"
 #include "tools/args/profile.h"
@@ -71,7 +72,7 @@ static struct metric_spec asked_here(struct past *p, const struct metric_spec *m
     const struct node *spec = d ? node_get(d->root, "spec") : NULL;
     struct metric_spec here = *m;
 
-    if (spec && node_is(node_at(spec, "provider", "type", NULL), "prometheus")) {
+    if (spec && metric_type_is_promql(node_text(node_at(spec, "provider", "type", NULL)))) {
         here.template_name = NULL;
         here.query = node_str(node_get(spec, "query"));
     }

@@ -9,6 +9,7 @@
 #include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/query_in_place.h"
 #include "adapters/metrics/query_window.h"
+#include "adapters/metrics/types.h"
 
 #define INTERVAL_MARK "7919h" /* MEANING_INTERVAL_MS, which nobody writes */
 
@@ -28,7 +29,7 @@ static const char *text_of(struct arena *arena, const struct metric_spec *m,
     diags_init(&diags, arena);
     (void)metric_template_decode(arena, &diags, template, &t); /* check judges it */
     diags_release(&diags);
-    if (t.provider_type && strcmp(t.provider_type, "prometheus") == 0 && t.query)
+    if (metric_type_is_promql(t.provider_type) && t.query)
         return t.query;
     *reterr = arena_printf(arena, "it asks %s, and only PromQL is understood",
                            t.provider_type ? t.provider_type : "another source");

@@ -4,6 +4,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/query_in_place.h"
+#include "adapters/metrics/types.h"
 #include "adapters/operator/ask/in_place.h"
 
 static const struct node *selector_of(struct op_tick *t)
@@ -65,7 +66,7 @@ const char *in_place_query_refusal(struct op_tick *t, const struct metric_spec *
 
     if (!t->spec->in_place || m->observe_only)
         return NULL;
-    q.is_promql = strcmp(type, "prometheus") == 0;
+    q.is_promql = metric_type_is_promql(type);
     q.model = metric_model_of(t->arena, t->spec, m);
     if (text && *text)
         why = refusal_of(t, m, "the query", &q);

@@ -20,21 +20,21 @@ static const char *metrics_server(const struct op_tick *t)
     return t->spec->metrics_server ? t->spec->metrics_server : t->op->o.metrics_server;
 }
 
+/* `login` is for the operator's own server, because anyone who writes a manifest can name theirs. */
+static struct metric_provider *open_server(struct op_tick *t, const struct server_login *login,
+                                           struct metric_provider_spec *spec, const char **reterr)
+{
+    const struct server_access access = {login, t->op->o.environment, t->op->ask->tokens,
+                                         &t->op->o.deviations, tick_secrets(t)};
+
+    return server_open(&access, spec, t->arena, reterr);
+}
+
 static struct metric_provider *prometheus(struct op_tick *t, const char **reterr)
 {
     struct metric_provider_spec spec = {.type = "prometheus", .address = metrics_server(t)};
-    const char *token = NULL, *wrong = NULL;
 
-    if (!t->spec->metrics_server) /* anyone who writes a Canary could name a server of their own */
-        wrong = server_login_add(&t->op->o.metrics_login, t->arena, &spec, &token);
-    if (wrong) {
-        *reterr = wrong;
-        return NULL;
-    }
-    if (token)
-        secrets_add(tick_secrets(t), token);
-    metric_reading(&spec, &t->op->o.deviations);
-    return metric_provider_new(t->arena, &spec, reterr);
+    return open_server(t, t->spec->metrics_server ? NULL : &t->op->o.metrics_login, &spec, reterr);
 }
 
 static void model_of(struct op_tick *t, const struct metric_spec *m, struct metric_model *ret)
@@ -312,7 +312,6 @@ static void source_open(struct op_tick *t, const struct metric_spec *m, struct s
     const char *why = "";
 
     memset(s, 0, sizeof(*s));
-    metric_reading(&spec, &t->op->o.deviations);
     if (is_foreign(t, m->template_namespace)) {
         source_fail(t, s, CAUSE_TEMPLATE_GET, foreign_refusal(t));
         return;
@@ -331,8 +330,6 @@ static void source_open(struct op_tick *t, const struct metric_spec *m, struct s
     spec.only_namespace = t->op->o.no_cross_namespace_refs ? t->job->ns : NULL;
     spec.refusal = foreign_refusal(t);
     spec.guards_identity = !deviations_decide_alike(t->op->o.deviations, PROFILE_FLAGGER_1_44);
-    spec.environment = t->op->o.environment;
-    spec.tokens = t->op->ask->tokens;
     spec.kube = t->op->o.kube;
     spec.kube_tls = t->op->o.config ? kube_config_tls(t->op->o.config) : NULL;
     decode_headers(t, json_get(provider, "headers"), &spec);
@@ -340,7 +337,7 @@ static void source_open(struct op_tick *t, const struct metric_spec *m, struct s
         source_secret(t, m, s, &spec);
     if (s->why)
         return;
-    s->provider = metric_provider_new(t->arena, &spec, &why);
+    s->provider = open_server(t, NULL, &spec, &why);
     if (s->provider == NULL)
         source_fail(t, s, CAUSE_TEMPLATE_PROVIDER, why);
 }
@@ -355,7 +352,7 @@ static const char *gather_refusal(const struct metric_spec *m, const char *type,
 {
     if (!judge_gathers(&m->judge))
         return NULL;
-    if (strcmp(type, "prometheus") != 0)
+    if (!metric_type_is_promql(type))
         return "a judge with gather needs the provider prometheus";
     return strstr(query, "interval") ? NULL
                                      : "a judge with gather needs [{{ interval }}] in the query";
@@ -508,9 +505,12 @@ static bool available_template(struct op_tick *t, const struct metric_spec *m)
 static const char *refusal_of(struct op_tick *t, const struct metric_spec *m, const cJSON *object)
 {
     const cJSON *provider = json_at(object, "spec", "provider", NULL);
-    const struct metric_provider_spec spec = {.type = json_text(provider, "type"),
-                                              .address = json_text(provider, "address"),
-                                              .region = json_text(provider, "region")};
+    const struct metric_provider_spec spec = {
+        .type = json_text(provider, "type"),
+        .address = json_text(provider, "address"),
+        .region = json_text(provider, "region"),
+        .insecure_skip_verify = json_bool(provider, "insecureSkipVerify", false),
+        .environment = t->op->o.environment};
     unsigned given = (*spec.address ? SET_ADDRESS : 0u) | (*spec.region ? SET_REGION : 0u) |
                      (json_get(provider, "secretRef") ? SET_SECRET : 0u);
     enum metric_setting missing = metric_type_lacks(spec.type, given);

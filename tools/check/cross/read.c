@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/metrics/types.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/blind.h"
 #include "tools/check/cross/cross.h"
@@ -200,8 +201,9 @@ static void analyse_query(struct check *c, struct summary *o)
 
     o->source.query = node_text(query);
     o->source.has_window = check_template_window(c, query);
-    o->source.is_promql = *o->source.query &&
-                          node_is(node_at(o->root, "spec", "provider", "type", NULL), "prometheus");
+    o->source.is_promql =
+        *o->source.query &&
+        metric_type_is_promql(node_text(node_at(o->root, "spec", "provider", "type", NULL)));
     if (o->source.is_promql) {
         o->source.scale = query_scale_of(c, rules_filled(c, query));
         o->source.direction = query_direction(c, rules_filled(c, query));

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/metrics/statuses.h"
+#include "adapters/metrics/types.h"
 #include "tools/check/internal.h"
 
 enum { DEPTH_MAX = 32 };
@@ -126,7 +127,7 @@ static bool template_is_blind(const struct metric_spec *m, const cJSON *template
     strbuf_addf(&key, "%s/%s", m->template_namespace, m->template_name);
     found = json_get(templates, strbuf_str(&key));
     strbuf_release(&key);
-    return strcmp(json_str_or(json_get(found, "provider"), "type", ""), "prometheus") == 0 &&
+    return metric_type_is_promql(json_str(json_get(found, "provider"), "type")) &&
            query_misses_wrong_answers(json_str_or(found, "query", ""));
 }
 

@@ -346,7 +346,7 @@ void rules_query(struct check *c, const struct node *query, const char *path, co
 {
     struct template_error error;
     struct template *t = NULL;
-    bool prometheus = strcmp(provider, "prometheus") == 0;
+    bool prometheus = metric_type_is_promql(provider);
 
     if (strstr(query->text, "{{") || query->text_len > TEMPLATE_BYTES_MAX) {
         t = template_parse(check_scratch(c), query->text, query->text_len, &error);

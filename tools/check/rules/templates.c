@@ -47,6 +47,8 @@ static void provider_settings(struct check *c, const struct node *provider, cons
     }
 }
 
+extern char **environ;
+
 /* Not where something is missing or no URL: that was said. */
 static void refused(struct check *c, const struct node *provider, const char *type,
                     const struct node *query)
@@ -54,7 +56,11 @@ static void refused(struct check *c, const struct node *provider, const char *ty
     const struct node *address = node_get(provider, "address"),
                       *region = node_get(provider, "region");
     const struct metric_provider_spec spec = {
-        .type = type, .address = node_text(address), .region = node_text(region)};
+        .type = type,
+        .address = node_text(address),
+        .region = node_text(region),
+        .insecure_skip_verify = check_bool(node_get(provider, "insecureSkipVerify")),
+        .environment = environ}; /* it may name a mock */
     const unsigned given =
         (*spec.address ? SET_ADDRESS : 0u) | (*spec.region ? SET_REGION : 0u) | SET_SECRET;
     const char *why;
