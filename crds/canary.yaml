@@ -32,6 +32,7 @@ spec:
         - {name: StepWeights, type: string, jsonPath: .spec.analysis.stepWeights, priority: 1}
         - {name: MaxWeight, type: string, jsonPath: .spec.analysis.maxWeight, priority: 1}
         - {name: LastTransitionTime, type: string, jsonPath: .status.lastTransitionTime}
+        - {name: Sync, type: string, jsonPath: '.status.conditions[?(@.type=="InSync")].reason'}
       schema:
         openAPIV3Schema:
           description: "How a new version of one workload reaches its users: step by step, with checks, and back again if it fails."

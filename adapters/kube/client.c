@@ -196,10 +196,20 @@ static int fail(struct kube_error *e, enum kube_reason reason, int code, const c
     return reason == KUBE_TRANSPORT ? code : kube_reason_errno(reason);
 }
 
+/*
+ * Not found, a conflict and an expired watch come in normal work. A patch is sent as a dry run to
+ * see that an admission policy refuses it.
+ */
+static bool is_expected(const struct api_call *call, int status)
+{
+    return status == 404 || status == 409 || status == 410 ||
+           (call->dry_run && call->verb == KUBE_PATCH && (status == 403 || status == 422));
+}
+
 static void count(struct kube_client *c, const struct api_call *call, int status)
 {
     c->counts->requests[call->verb]++;
-    if (status == 0 || status >= 400)
+    if (status == 0 || (status >= 400 && !is_expected(call, status)))
         c->counts->failures[call->verb]++;
     if (call->resource == &RESOURCE_LEASE)
         c->counts->lease_requests++;

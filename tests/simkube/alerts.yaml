@@ -2,7 +2,30 @@
 rule_files: [../../charts/coalmine/files/alerts.yaml]
 evaluation_interval: 1m
 tests:
-- name: a rollout that does not end, and one that does
+- name: deploys that wait unplanned, one of them across two operators, and deploys that wait as planned
+  interval: 1m
+  input_series:
+  - {series: 'coalmine_canary_in_sync{name="gated", namespace="shop", canary="gated", reason="Releasing", pod="a"}', values: 1x60 stale}
+  - {series: 'coalmine_canary_held{name="gated", namespace="shop", canary="gated", reason="Gate", planned="false", pod="a"}', values: 1x60 stale}
+  - {series: 'coalmine_canary_in_sync{name="gated", namespace="shop", canary="gated", reason="Releasing", pod="b"}', values: _x60 1x100}
+  - {series: 'coalmine_canary_held{name="gated", namespace="shop", canary="gated", reason="GateDown", planned="false", pod="b"}', values: _x60 1x100}
+  - {series: 'coalmine_canary_in_sync{name="web", namespace="shop", canary="invalid", reason="Invalid"}', values: 1x160}
+  - {series: 'coalmine_canary_in_sync{name="night", namespace="shop", canary="night", reason="Releasing"}', values: 1x160}
+  - {series: 'coalmine_canary_held{name="night", namespace="shop", canary="night", reason="Requests", planned="true"}', values: 1x160}
+  - {series: 'flagger_canary_status{name="night", namespace="shop"}', values: 0x160}
+  - {series: 'coalmine_canary_in_sync{name="long-steps", namespace="shop", canary="long-steps", reason="Releasing"}', values: 1x160}
+  - {series: 'coalmine_canary_in_sync{name="no-push", namespace="shop", canary="no-push", reason="Promoted"}', values: 1x160}
+  - {series: 'coalmine_canary_held{name="no-push", namespace="shop", canary="no-push", reason="Paused", planned="false"}', values: 1x160}
+  alert_rule_test:
+  - {eval_time: 1h55m, alertname: RolloutStuck, exp_alerts: []}
+  - eval_time: 2h5m
+    alertname: RolloutStuck
+    exp_alerts:
+    - exp_labels: {name: gated, namespace: shop, canary: gated, severity: warning}
+      exp_annotations: {summary: shop/gated has been held up for two hours, description: "`coalmine status shop/gated` says what holds it."}
+    - exp_labels: {name: web, namespace: shop, canary: invalid, severity: warning}
+      exp_annotations: {summary: shop/web has been held up for two hours, description: "`coalmine status shop/invalid` says what holds it."}
+- name: in Flagger's profile, a rollout that does not end, and one that does
   interval: 1m
   input_series:
   - {series: 'flagger_info{version="1"}', values: 1x300}
@@ -14,7 +37,7 @@ tests:
     alertname: RolloutStuck
     exp_alerts:
     - exp_labels: {name: stuck, namespace: shop, severity: warning}
-      exp_annotations: {summary: shop/stuck has been under way for two hours}
+      exp_annotations: {summary: shop/stuck has been held up for two hours, description: "`coalmine status shop/stuck` says what holds it."}
 - name: the operator goes
   interval: 1m
   input_series:

@@ -67,7 +67,7 @@ expect "apply again changes nothing" 'deployment.apps/web unchanged' apply -f "$
 expect "a Deployment becomes available" 'condition met' wait --for=condition=Available deployment/web --timeout=20s
 expect "get prints columns" 'web +2/2 +2 +2' get deployment web
 expect "get prints a Service" 'web +ClusterIP +10\.96\.' get service web
-expect "get prints a Canary's columns" 'NAME +STATUS +WEIGHT' get canary web
+expect "get prints a Canary's columns" 'NAME +STATUS +WEIGHT +LASTTRANSITIONTIME +SYNC' get canary web
 (k get canaries --watch --no-headers --output-watch-events >"$dir/watch") & watcher=$!
 sleep 1
 expect "apply patches" 'deployment.apps/web configured' apply -f "$dir/new.yaml"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A real Prometheus scrapes a real operator while it takes one release to its end and rolls another back: every query of the dashboards and of
-# the alerts then has data, the alerts fire for what went wrong and for nothing else, and docs/operations/monitoring.md lists every series.
+# A real Prometheus scrapes a real operator while it takes one release to its end, rolls another back and holds a third: every query
+# of the dashboards and of the alerts then has data, the alerts fire for what went wrong and for nothing else, and docs/operations/monitoring.md lists every series.
 #   HOLD=1   goes on until it is interrupted, to try queries by hand
 # shellcheck disable=SC2016,SC2317 # queries have dollars; until_true and trap call functions
 set -u
@@ -22,10 +22,10 @@ ok() { [ $failed = 1 ] || echo "ok - $*"; }
 die() { fail "$*"; tail -n 5 "$dir"/*.log | cut -c1-300; exit 1; }
 . tests/support/until.sh
 
-# ---- two Canaries on ingress-nginx; the metric server says 99 for one and 10 for the other --------------------------
+# ---- three Canaries on ingress-nginx; the metric server says 99 for one and 10 for the others -----------------------
 port=$(tests/cluster/free_port)
 prometheus=http://127.0.0.1:$port
-for name in good bad; do
+for name in good bad held; do
     query="vector(99)"
     [ $name = good ] || query="vector(10)"
     cat <<Y
@@ -90,23 +90,25 @@ count() { ask "$1" | jq -e '.data.result | length'; }
 
 # ---- one release of each ----------------------------------------------------------------------------------------------
 phases() { [ "$(curl -sf --noproxy '*' "$api/apis/flagger.app/v1beta1/namespaces/default/canaries" | jq -r '[.items[].status.phase] | join(" ")')" = "$1" ]; }
-until_true phases "Initialized Initialized" || die "the Canaries were not taken up"
-for name in good bad; do
-    curl -sf --noproxy '*' -X PATCH -H 'Content-Type: application/merge-patch+json' "$api/apis/apps/v1/namespaces/default/deployments/$name" \
-        -d '{"spec": {"template": {"spec": {"containers": [{"name": "c", "image": "x:2"}]}}}}' >/dev/null || die "no release of $name"
-done
-until_true phases "Failed Succeeded" || die "the releases did not end as they should"
-scraped() { [ "$(count 'flagger_canary_successes_total or flagger_canary_failures_total')" = 2 ]; }
+until_true phases "Initialized Initialized Initialized" || die "the Canaries were not taken up"
+push() { # NAME IMAGE
+    curl -sf --noproxy '*' -X PATCH -H 'Content-Type: application/merge-patch+json' "$api/apis/apps/v1/namespaces/default/deployments/$1" \
+        -d '{"spec": {"template": {"spec": {"containers": [{"name": "c", "image": "'"$2"'"}]}}}}' >/dev/null || die "no release of $1"
+}
+"$build/coalmine" pause default/held --kubeconfig "$dir/kubeconfig" >"$dir/pause.log" 2>&1 || die "no pause"
+for name in good bad held; do push $name x:2; done
+until_true phases "Failed Succeeded Initialized" || die "the releases did not end as they should"
+scraped() { [ "$(count 'flagger_canary_successes_total or flagger_canary_failures_total')" = 2 ] && [ "$(count 'ALERTS{alertname="RolloutFailed"}')" = 1 ]; }
 until_true scraped || die "Prometheus has not seen the ends of the releases"
 if [ -n "${HOLD:-}" ]; then echo "$prometheus, $operator"; wait; fi
 ended=$(($(date +%s) + 1)) # the next whole second: what has been scraped lies before it
 
 # ---- the dashboards ---------------------------------------------------------------------------------------------------
-# The numbers that a query gave at any time of the run, for either Canary. What stands in for nothing, `or vector(0)`, is no answer.
+# The numbers that a query gave at any time of the run, for any Canary. What stands in for nothing, `or vector(0)`, is no answer.
 numbers() {
     local query name
-    for name in good bad; do
-        query=$(sed -e 's/ or vector(0)$//' -e 's/\$__rate_interval/30s/g' -e 's/\$namespace/default/g' -e "s/\\\$name/$name/g" <<<"$1")
+    for name in good bad held; do
+        query=$(sed -e 's/\$metric/share/g' -e 's/ or vector(0)$//' -e 's/\$__rate_interval/30s/g' -e 's/\$namespace/default/g' -e "s/\\\$name/$name/g" <<<"$1")
         curl -sf --noproxy '*' --data-urlencode "query=$query" -d "start=$((ended - 300))" -d "end=$ended" -d step=1 "$prometheus/api/v1/query_range" |
             jq -r '.data.result[].values[][1] | select(. != "NaN")'
     done
@@ -116,8 +118,9 @@ for board in "$files"/dashboards/*.json; do
     # Without colours of its own, Grafana paints a number green below 80 and red from there.
     jq -e 'all(.panels[] | select(.type == "stat" and .options.colorMode != "none"); .fieldConfig.defaults | .mappings or .thresholds)' "$board" >/dev/null ||
         fail "$board has a number in Grafana's default colours"
-    [ "${board##*/}" != sides.json ] || continue # it needs the series of meshes: tests/unit/test_builtin_series.c
-    jq -r '(.panels[].targets[].expr), (.templating.list[].query.query? // empty | capture("^label_values\\((?<q>.*), *[a-z]+\\)$").q)' "$board" >"$dir/queries" ||
+    # The panels that need the series of meshes are in tests/unit/test_builtin_series.c.
+    jq -r '(.uid as $board | .panels[] | select($board != "coalmine-sides" or .repeat) | .targets[].expr),
+           (.templating.list[].query.query? // empty | capture("^label_values\\((?<q>.*), *[a-z]+\\)$").q)' "$board" >"$dir/queries" ||
         fail "$board cannot be read"
     while IFS= read -r query; do
         [ -n "$(numbers "$query")" ] || fail "$(basename "$board"): no data for $query"
@@ -126,6 +129,14 @@ for board in "$files"/dashboards/*.json; do
 done
 [ $queries -gt 30 ] || fail "only $queries queries were found"
 ok "$queries queries of the dashboards have data"
+value() { ask "$1" | jq -r '[.data.result[].value[1]] | join(" ")'; }
+panel() { # BOARD TITLE TARGET NAME: what it shows now
+    value "$(jq -r --arg title "$2" "first(.panels[] | select(.title == \$title)).targets[$3].expr" "$files/dashboards/$1.json" |
+        sed -e 's/\$namespace/default/g' -e "s/\\\$name/$4/g" -e 's/\$metric/share/g')"
+}
+[ "$(panel rollout '$metric' 0 bad), $(panel rollout '$metric' 1 bad)" = "10, 50" ] || fail "the metric is not drawn with its bound"
+[ "$(panel rollout State 0 held) $(panel rollout State 0 good) $(panel rollout State 0 bad)" = "0 1 2" ] || fail "the states are wrong"
+ok "a metric is drawn with its bound, and a held push is under way"
 
 # ---- the alerts -------------------------------------------------------------------------------------------------------
 promtool check rules "$files/files/alerts.yaml" >"$dir/promtool" 2>&1 || fail "promtool: $(cat "$dir/promtool")"
@@ -134,7 +145,14 @@ curl -sf --noproxy '*' "$prometheus/api/v1/rules" >"$dir/rules"
 jq -e '[.data.groups[].rules[] | select(.health != "ok")] == []' "$dir/rules" >/dev/null || fail "an alert cannot be evaluated: $(cat "$dir/rules")"
 firing=$(jq -r '[.data.groups[].rules[].alerts[] | select(.state == "firing") | .labels.alertname + " " + (.labels.name // "")] | join(", ")' "$dir/rules")
 [ "$firing" = "RolloutFailed bad" ] || fail "these alerts fire: $firing"
+[ "$(value 'count by (name) (ALERTS{alertname="RolloutStuck", name="held"})')" = 1 ] || fail "RolloutStuck does not count the hours of the held push"
+[ "$(value 'sum(coalmine_api_failures_total)')" = 0 ] || fail "expected answers count as failures: $(ask coalmine_api_failures_total)"
 ok "the alerts fire for the release that failed, and for nothing else"
+push bad x:1
+has_ended() { [ "$(count 'ALERTS{alertname="RolloutFailed"}')" = 0 ]; }
+until_true has_ended || fail "RolloutFailed goes on after the revert"
+[ "$(value 'flagger_canary_status{name="bad"}') $(panel rollout State 0 bad)" = "2 1" ] || fail "the revert shows wrongly"
+ok "RolloutFailed ends with the revert, and Flagger's series keeps its value"
 
 # ---- the page ---------------------------------------------------------------------------------------------------------
 page=docs/operations/monitoring.md

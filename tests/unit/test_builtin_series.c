@@ -305,7 +305,8 @@ START_TEST(the_dashboard_tells_primary_from_canary)
     p = prometheus_wait(arena, http);
     ck_assert_int_eq(file_read(arena, "charts/coalmine/dashboards/sides.json", 0, &text, &len), 0);
     board = json_parse(text, len, NULL);
-    ck_assert_int_eq(cJSON_GetArraySize(json_get(board, "panels")), COUNT(wanted) + 1); /* a note */
+    /* The last two are a note and the operator's own values. */
+    ck_assert_int_eq(cJSON_GetArraySize(json_get(board, "panels")), COUNT(wanted) + 2);
     for (size_t i = first; i < COUNT(wanted); i++) {
         const cJSON *panel = cJSON_GetArrayItem(json_get(board, "panels"), (int)i);
         double got = panel_value(p, panel, s);

@@ -313,6 +313,38 @@ START_TEST(a_push_to_an_invalid_canary_gets_an_event)
 }
 END_TEST
 
+/* ---- series ---- */
+
+#define LABELS "{name=\"podinfo\",namespace=\"test\","
+
+START_TEST(the_series_follow_both_conditions)
+{
+    set_gate(gates[0], "http://chat/");
+    push(MINUTE_MS);
+    expect_in(strbuf_str(&w.metrics),
+              "coalmine_canary_in_sync" LABELS "canary=\"podinfo\",reason=\"Releasing\"} 1\n");
+    expect_in(strbuf_str(&w.metrics), "coalmine_canary_held" LABELS
+                                      "canary=\"podinfo\",reason=\"GateDown\",planned=\"false\"} 1\n");
+    set_gate(gates[0], "http://hook/");
+    opworld_run_for(&w, 3 * MINUTE_MS);
+    ck_assert_ptr_null(strstr(strbuf_str(&w.metrics), "coalmine_canary_held{"));
+}
+END_TEST
+
+START_TEST(a_bound_has_the_unit_of_its_value)
+{
+    opworld_patch(&w, CANARY,
+                  "{\"spec\":{\"analysis\":{\"metrics\":[{\"name\":\"request-duration\","
+                  "\"thresholdRange\":{\"max\":250}}]}}}");
+    push(MINUTE_MS);
+    expect_in(strbuf_str(&w.metrics),
+              "flagger_canary_metric_analysis" LABELS "metric=\"request-duration\"} 0.1\n");
+    expect_in(strbuf_str(&w.metrics), "coalmine_canary_metric_bound" LABELS
+                                      "metric=\"request-duration\",bound=\"max\"} 0.25\n");
+    ck_assert_ptr_null(strstr(strbuf_str(&w.metrics), "bound=\"min\""));
+}
+END_TEST
+
 /* ---- the other profile ---- */
 
 START_TEST(flaggers_profile_stores_no_cause)
@@ -347,6 +379,8 @@ static const struct test tests[] = {
     TEST(a_push_that_mends_the_template_is_never_invalid),
     TEST(a_missing_mesh_is_named),
     TEST(a_push_to_an_invalid_canary_gets_an_event),
+    TEST(the_series_follow_both_conditions),
+    TEST(a_bound_has_the_unit_of_its_value),
     TEST(flaggers_profile_stores_no_cause),
     TEST(every_wait_is_a_reason),
 };

@@ -5,7 +5,7 @@
 
 #include "adapters/operator/base/tick.h"
 
-static size_t lower_bound(const struct jobs *t, const char *ns, const char *name)
+size_t jobs_place(const struct jobs *t, const char *ns, const char *name)
 {
     size_t low = 0, high = t->count;
 
@@ -26,7 +26,7 @@ static size_t lower_bound(const struct jobs *t, const char *ns, const char *name
 
 struct job *jobs_find(const struct jobs *t, const char *ns, const char *name)
 {
-    size_t at = lower_bound(t, ns, name);
+    size_t at = jobs_place(t, ns, name);
 
     if (at == t->count || strcmp(t->items[at]->ns, ns) != 0 ||
         strcmp(t->items[at]->name, name) != 0)
@@ -36,14 +36,14 @@ struct job *jobs_find(const struct jobs *t, const char *ns, const char *name)
 
 bool jobs_any_in(const struct jobs *t, const char *ns)
 {
-    size_t at = lower_bound(t, ns, "");
+    size_t at = jobs_place(t, ns, "");
 
     return at < t->count && strcmp(t->items[at]->ns, ns) == 0;
 }
 
 bool jobs_insert(struct jobs *t, struct job *j)
 {
-    size_t at = lower_bound(t, j->ns, j->name);
+    size_t at = jobs_place(t, j->ns, j->name);
 
     if (t->count == t->cap) {
         size_t cap = t->cap ? t->cap * 2 : 16;
@@ -62,7 +62,7 @@ bool jobs_insert(struct jobs *t, struct job *j)
 
 void jobs_take_out(struct jobs *t, const struct job *j)
 {
-    size_t at = lower_bound(t, j->ns, j->name);
+    size_t at = jobs_place(t, j->ns, j->name);
 
     assert(at < t->count && t->items[at] == j);
     t->count--;

@@ -119,6 +119,8 @@ struct job {
 
 /* NULL when there is none. */
 struct job *jobs_find(const struct jobs *t, const char *ns, const char *name);
+/* The index of the first Canary that does not come before this name. */
+size_t jobs_place(const struct jobs *t, const char *ns, const char *name);
 bool jobs_any_in(const struct jobs *t, const char *ns);
 /* False when memory is out. */
 bool jobs_insert(struct jobs *t, struct job *j);

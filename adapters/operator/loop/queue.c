@@ -219,7 +219,7 @@ static void job_free(struct job *j)
     undone_forget(j);
     pods_seen_forget(j);
     free(j->ask->in_place);
-    explain_forget(j);
+    tell_job_release(j);
     job_reads_release(j);
     job_forget_spec(j);
     free(j);

@@ -78,6 +78,7 @@ static void job_changed(struct job *j, const cJSON *canary)
         j->loop->mend.reacts = true;
     if (version_is_unseen(canary) && in_sync_says_invalid(canary) && !j->loaded)
         job_look_again(j, INT64_MIN); /* it has no tick that could see the version */
+    sync_series_see(j, canary);
     shared_mark(j, canary);
     command_seen(j, canary);
     others_seen(j, canary);

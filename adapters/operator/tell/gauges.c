@@ -34,6 +34,8 @@ static const struct family families[] = {
     {"flagger_canary_duration_seconds", "histogram", "Time spent in one tick of an analysis"},
     {"flagger_canary_successes_total", "counter", "Finished promotions"},
     {"flagger_canary_failures_total", "counter", "Failed rollouts"},
+    {"coalmine_canary_metric_bound", "gauge",
+     "Bound of a metric check, in the unit of flagger_canary_metric_analysis"},
 };
 
 #define FAMILY_COUNT (sizeof(families) / sizeof(families[0]))
@@ -63,7 +65,7 @@ static void add_label_value(struct strbuf *b, const char *s)
     }
 }
 
-static void labels_text(struct strbuf *b, const struct label *labels, size_t count)
+void labels_text(struct strbuf *b, const struct label *labels, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         strbuf_adds(b, i ? "," : "");
@@ -224,6 +226,18 @@ void registry_observe(struct registry *r, const char *family, const struct label
         return;
     s->buckets[bucket_of(seconds)]++;
     s->value += seconds;
+}
+
+bool registry_has(const struct registry *r, const char *family, const struct label *labels,
+                  size_t count)
+{
+    struct strbuf text = STRBUF_INIT;
+    bool has;
+
+    labels_text(&text, labels, count);
+    has = index_find(r, family_of(family), strbuf_str(&text)) != NULL;
+    strbuf_release(&text);
+    return has;
 }
 
 void registry_forget(struct registry *r, const char *family, const struct label *labels,

@@ -20,11 +20,16 @@ struct label {
     const char *name, *value;
 };
 
+/* `name="x",namespace="y"` */
+void labels_text(struct strbuf *b, const struct label *labels, size_t count);
+
 void registry_release(struct registry *r);
 void registry_set(struct registry *r, const char *family, const struct label *labels, size_t count,
                   double value);
 void registry_add(struct registry *r, const char *family, const struct label *labels, size_t count,
                   double value);
+bool registry_has(const struct registry *r, const char *family, const struct label *labels,
+                  size_t count);
 /* Add to a histogram with Prometheus' default buckets. */
 void registry_observe(struct registry *r, const char *family, const struct label *labels,
                       size_t count, double seconds);

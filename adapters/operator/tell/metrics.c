@@ -36,7 +36,7 @@ static void write_api(const struct controller *o, struct strbuf *out)
     for (unsigned v = 0; v < KUBE_VERB_COUNT; v++)
         strbuf_addf(out, "coalmine_api_requests_total{verb=\"%s\"} %llu\n",
                     kube_verb_name((enum kube_verb)v), (unsigned long long)n->requests[v]);
-    strbuf_adds(out, "# HELP coalmine_api_failures_total Requests without an answer or refused\n"
+    strbuf_adds(out, "# HELP coalmine_api_failures_total Requests without an answer, or refused unexpectedly\n"
                      "# TYPE coalmine_api_failures_total counter\n");
     for (unsigned v = 0; v < KUBE_VERB_COUNT; v++)
         strbuf_addf(out, "coalmine_api_failures_total{verb=\"%s\"} %llu\n",
@@ -115,7 +115,8 @@ static void write_own(const struct controller *o, uint64_t slept, struct strbuf 
 struct metrics_page {
     const struct controller *op;
     struct registry_reader series;
-    bool is_headed;
+    struct sync_reader conditions;
+    bool is_headed, is_in_registry;
     uint64_t slept;
 };
 
@@ -127,6 +128,7 @@ struct metrics_page *metrics_open(struct controller *o, uint64_t slept)
         return NULL;
     page->op = o;
     page->slept = slept;
+    page->is_in_registry = true;
     registry_reader_init(&page->series, &o->tell->registry);
     return page;
 }
@@ -136,15 +138,21 @@ void metrics_page_free(struct metrics_page *page)
     if (page == NULL)
         return;
     registry_reader_release(&page->series);
+    sync_reader_release(&page->conditions);
     free(page);
 }
 
 bool metrics_page_more(struct metrics_page *page, struct strbuf *out)
 {
+    const size_t enough = out->len + PIECE_BYTES;
+
     if (!page->is_headed)
         write_head(page->op, out);
     page->is_headed = true;
-    if (registry_read(&page->series, out, out->len + PIECE_BYTES))
+    if (page->is_in_registry && registry_read(&page->series, out, enough))
+        return true;
+    page->is_in_registry = false;
+    if (sync_series_read(page->op, &page->conditions, out, enough))
         return true;
     write_own(page->op, page->slept, out);
     return false;
@@ -160,6 +168,7 @@ void metrics_forget(struct controller *o, const cJSON *canary, const char *ns)
         return; /* Flagger keeps these series for ever */
     registry_forget(&o->tell->registry, "flagger_canary_status", labels, 2);
     registry_forget(&o->tell->registry, "flagger_canary_metric_analysis", labels, 2);
+    registry_forget(&o->tell->registry, "coalmine_canary_metric_bound", labels, 2);
     registry_forget(&o->tell->registry, "flagger_canary_duration_seconds", labels, 2);
     registry_forget(&o->tell->registry, "flagger_canary_successes_total", labels, 2);
     registry_forget(&o->tell->registry, "flagger_canary_failures_total", labels, 2);

@@ -345,6 +345,34 @@ static void set_weights(struct op_tick *t, const struct note *n)
     registry_set(&t->op->tell->registry, "flagger_canary_weight", b, 2, n->b);
 }
 
+static void set_bound(struct op_tick *t, const struct metric_spec *m, const char *side, bool has,
+                      double bound)
+{
+    static const char family[] = "coalmine_canary_metric_bound";
+    struct registry *r = &t->op->tell->registry;
+    const struct label labels[] = {{"name", t->spec->target_name},
+                                   {"namespace", t->job->ns},
+                                   {"metric", m->name},
+                                   {"bound", side}};
+
+    if (has)
+        registry_set(r, family, labels, 4, metric_is_duration(m) ? bound / 1000 : bound);
+    else if (registry_has(r, family, labels, 4)) /* an edit has removed it */
+        registry_forget(r, family, labels, 4);
+}
+
+static void set_bounds(struct op_tick *t, uint32_t index)
+{
+    const struct analysis_spec *a = &t->spec->analysis;
+    struct threshold_range b;
+
+    if (index >= a->metric_count || !deviates(&t->op->o, TELL_VALUES))
+        return;
+    metric_bounds(&a->metrics[index], &b);
+    set_bound(t, &a->metrics[index], "min", b.has_min, b.min);
+    set_bound(t, &a->metrics[index], "max", b.has_max, b.max);
+}
+
 static void tell_gauge(struct op_tick *t, const struct note *n)
 {
     struct registry *r = &t->op->tell->registry;
@@ -362,6 +390,7 @@ static void tell_gauge(struct op_tick *t, const struct note *n)
                                                  ? t->spec->analysis.metrics[n->index].name
                                                  : ""};
         registry_set(r, "flagger_canary_metric_analysis", labels, 3, n->x);
+        set_bounds(t, n->index);
         break;
     case GAUGE_DURATION:
         registry_observe(r, "flagger_canary_duration_seconds", labels, 2,

@@ -54,4 +54,15 @@ struct told {
 /* Send it now. A tick that obeys a person's command must not wait, and sends it at its end. */
 void tell_others(struct op_tick *t, const struct told *w);
 
+/* ---- sync_series.c ---- */
+
+struct sync_reader {
+    size_t family;
+    struct strbuf ns, name; /* of the next Canary; empty at the start of a family */
+};
+/* Add text to `out` until it is `enough` long. False at the end. */
+bool sync_series_read(const struct controller *o, struct sync_reader *r, struct strbuf *out,
+                      size_t enough);
+void sync_reader_release(struct sync_reader *r);
+
 #endif

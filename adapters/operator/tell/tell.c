@@ -22,6 +22,12 @@ void tell_close(struct controller *o)
     free(o->tell);
 }
 
+void tell_job_release(struct job *j)
+{
+    explain_forget(j);
+    free(j->tell->target);
+}
+
 void tell_tick_release(struct op_tick *t)
 {
     strbuf_release(&t->tell->values);

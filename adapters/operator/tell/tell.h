@@ -47,6 +47,8 @@ struct tell_job {
     uint32_t alerts_sent;    /* a bit for each enum alert_id that was sent about them */
     int32_t flight_pods;     /* by pods: the number that the flight record has for this release */
     char flight_hash[20];    /* that spec's hash in the flight record; "" = never recorded */
+    uint8_t sync_reason, held_reason; /* as the watch showed them last; see sync_series.c */
+    char *target;                     /* its name; NULL = the same as the Canary's */
 };
 
 struct tell_tick {
@@ -70,6 +72,7 @@ struct tell_tick {
 /* False when memory is out. Call tell_close in any case. */
 bool tell_open(struct controller *o);
 void tell_close(struct controller *o);
+void tell_job_release(struct job *j);
 void tell_tick_release(struct op_tick *t);
 
 /* ---- notes of the engine, and Events beside them: notes.c ---- */
@@ -135,6 +138,8 @@ void record_end(struct op_tick *t, bool whole);
 /* Begin a page; see operator.h. `slept` counts the ticks that were skipped because nothing had
  * changed. */
 struct metrics_page *metrics_open(struct controller *o, uint64_t slept);
+/* Let the series of InSync and Held follow a Canary that the watch shows. */
+void sync_series_see(struct job *j, const cJSON *canary);
 /* Forget the series of a deleted Canary. */
 void metrics_forget(struct controller *o, const cJSON *canary, const char *ns);
 

@@ -3,17 +3,30 @@
 groups:
 - name: coalmine
   rules:
+  # The last line of the first two rules is for profile flagger-1.44, which has only the phase.
   - alert: RolloutFailed
-    expr: flagger_canary_status == 2
+    expr: |
+      max without (instance, pod, reason) (
+        coalmine_canary_in_sync{reason="Rejected"}
+        or (flagger_canary_status == 2 unless ignoring (canary, reason) coalmine_canary_in_sync))
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.namespace }}/{{ $labels.name }} was rolled back"
+      description: >-
+        `coalmine status {{ $labels.namespace }}/{{ or $labels.canary $labels.name }}` says why. Push a fix or revert.
+        If the old version failed too, run `coalmine retry` when that incident is over.
   - alert: RolloutStuck
-    expr: flagger_canary_status == 0
+    expr: |
+      max without (instance, pod, reason) (
+        coalmine_canary_in_sync{reason=~"Invalid|Refused|Diverged"}
+        or (coalmine_canary_in_sync{reason="Pending"} unless ignoring (reason, planned) coalmine_canary_held{planned="true"})
+        or (coalmine_canary_in_sync{reason="Releasing"} and ignoring (reason, planned) coalmine_canary_held{planned="false"})
+        or (flagger_canary_status == 0 unless ignoring (canary, reason) coalmine_canary_in_sync))
     for: 2h
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.namespace }}/{{ $labels.name }} has been under way for two hours"
+      summary: "{{ $labels.namespace }}/{{ $labels.name }} has been held up for two hours"
+      description: "`coalmine status {{ $labels.namespace }}/{{ or $labels.canary $labels.name }}` says what holds it."
   - alert: OperatorDown
     expr: absent(flagger_info)
     for: 5m
