@@ -216,6 +216,7 @@ struct spec {
     const char *git_secret, *git_path; /* where a failed release is reverted */
     const struct route_filter *route_filters; /* NULL = the route keeps those that it has */
     uint32_t route_filter_count;
+    const char *tester_header, *tester_value; /* who reaches the canary at any weight above 0 */
 };
 
 /* A release without weights has one step that can be manual: the one before its promotion. */

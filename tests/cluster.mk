@@ -10,7 +10,7 @@ LONELY_DRIVE := tests/cluster/drives/many.sh
 # installs two charts for the whole cluster, as users do
 LAST_DRIVE := tests/cluster/drives/migrate.sh
 # gitops.sh and the drives that send requests to pods are played on a network of their own
-CLUSTER_DRIVES = $(LONG_DRIVES) $(filter-out $(LONG_DRIVES) $(LONELY_DRIVE) $(LAST_DRIVE) %/traffic.sh %/shares.sh %/leave-nginx.sh %/route-filters.sh %/from-argo.sh %/gitops.sh,$(sort $(wildcard tests/cluster/drives/*.sh))) \
+CLUSTER_DRIVES = $(LONG_DRIVES) $(filter-out $(LONG_DRIVES) $(LONELY_DRIVE) $(LAST_DRIVE) %/traffic.sh %/shares.sh %/leave-nginx.sh %/route-filters.sh %/testers.sh %/from-argo.sh %/gitops.sh,$(sort $(wildcard tests/cluster/drives/*.sh))) \
 	-- $(LONELY_DRIVE) -- $(LAST_DRIVE)
 
 .PHONY: cluster-programs cluster-check cluster-measure release-check

@@ -138,7 +138,7 @@ void annotations_read(struct reader *r, const struct node *root, struct spec *sp
     is_flagger = deviations_decide_alike(spec->deviations, PROFILE_FLAGGER_1_44);
     for (size_t i = 0; annotation_keys[i]; i++) {
         const struct place at = {&annotations, annotation_keys[i], 0};
-        struct annotation a = {r, node_get(map, at.name), &at, ""};
+        struct annotation a = {r, node_get(map, at.name), &at, "", root};
 
         if (is_flagger && readers[i] != annotation_read_in_place &&
             readers[i] != annotation_read_series && readers[i] != annotation_read_route_filters)

@@ -15,6 +15,7 @@
 #define ANNOTATION_PREFIX "coalmine.dev/"
 #define ANNOTATION_BLANKS " \n" /* all that annotation_take_text() leaves */
 #define FILTERS_ANNOTATION ANNOTATION_PREFIX "route-filters"
+#define TESTERS_ANNOTATION ANNOTATION_PREFIX "testers"
 
 /* clang-format off */
 /*
@@ -36,6 +37,7 @@
     X("rollback"           , rollback        , true)  \
     X("route-filters"      , route_filters   , false) \
     X("step-lengths"       , step_lengths    , true)  \
+    X("testers"            , testers         , false) \
     X("watch"              , watch           , true)  \
     X("quick-revert"       , quick_revert    , true)  \
     X("window"             , window          , true)
@@ -47,6 +49,7 @@ struct annotation {
     const struct node *node;
     const struct place *at;
     const char *text;
+    const struct node *canary; /* the whole document; NULL for a judge */
 };
 
 #define ANNOTATION_FUNCTION(name, id, anonymous)                                                   \
@@ -71,6 +74,9 @@ struct metric_spec *annotation_metric(struct spec *s, uint32_t index);
 /* Add the error that the analysis has no metric of this name. */
 void annotation_unknown_metric(const struct annotation *a, const struct analysis_spec *analysis,
                                const char *name);
+
+/* Can coalmine.dev/testers have this header and value? */
+bool testers_can_send(const char *header, const char *value);
 
 /* The full keys of the table, then NULL. */
 extern const char *const annotation_keys[];

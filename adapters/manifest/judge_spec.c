@@ -177,7 +177,7 @@ static void read_gathering(struct judging *j, struct judge_spec *spec)
 static void read_judge(struct judging *j, const char *text, struct judge_spec *ret_spec)
 {
     struct judge_spec spec = {.k = 3, .n = 5, .alpha = 0.01, .kappa = 10};
-    struct annotation a = {j->r, j->node, j->at, ""};
+    struct annotation a = {j->r, j->node, j->at, "", NULL};
     const char *rest, *word;
     size_t words = 0;
 
@@ -409,7 +409,8 @@ static void read_annotation(struct judging *j, const char *key, const struct nod
                            JUDGED_METRICS_MAX),
               NULL);
     else if (!metric)
-        annotation_unknown_metric(&(struct annotation){j->r, j->node, j->at, ""}, analysis, name);
+        annotation_unknown_metric(&(struct annotation){j->r, j->node, j->at, "", NULL}, analysis,
+                                  name);
     else if (!node_str(value))
         wrong(j, kind == ANNOTATES_JUDGE ? "a judge is a text" : "a query is a text", NULL);
     else if (kind == ANNOTATES_JUDGE) {

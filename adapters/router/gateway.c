@@ -13,6 +13,7 @@
 #include "adapters/router/gateway_rules.h"
 #include "adapters/router/route_status.h"
 #include "adapters/router/service_found.h"
+#include "adapters/router/testers.h"
 
 /* ---- what Flagger knows of the types ---- */
 
@@ -361,6 +362,7 @@ static bool mirrors_to_canary(const struct call *c, const cJSON *rule)
     return false;
 }
 
+/* The weights are in the last rule with both sides, so rules for testers do not count. */
 static void read_spec(const struct call *c, const cJSON *spec, struct routing *ret_routing)
 {
     const cJSON *rules = json_get(spec, "rules"), *weighted = NULL;
@@ -460,12 +462,15 @@ static void update_route(struct call *c, const cJSON *live, cJSON *spec)
 {
     cJSON *labels = call_labels(c), *annotations = call_annotations(c);
     cJSON *live_spec = shape_decode(shape_of_route(c), json_get(live, "spec"));
+    struct routing now;
 
+    read_spec(c, live_spec, &now);
     if (deviates(c->options, KEEP_MARKS))
         marks_keep(c, live, labels, annotations);
     else
         keep_annotations(live, annotations);
-    if (specs_differ(c, spec, live_spec) || metadata_differs(live, labels, annotations)) {
+    if (specs_differ(c, spec, live_spec) || metadata_differs(live, labels, annotations) ||
+        testers_are_astray(c, json_get(live_spec, "rules"), now.canary)) {
         cJSON *object;
 
         carry_routing(c, live_spec, spec);

@@ -10,6 +10,7 @@
 #include "adapters/router/gateway_filters.h"
 #include "adapters/router/gateway_grpc.h"
 #include "adapters/router/gateway_server.h"
+#include "adapters/router/testers.h"
 #include "engine/num.h"
 
 #define CORS_AGE_DEFAULT 5 /* what the server would fill in */
@@ -570,12 +571,33 @@ static int add_ab(struct call *c, cJSON *rules, const cJSON *matches)
     return 0;
 }
 
-/* The A/B rule where there is to be one; takes `rules` over. */
-static int finish_rules(struct call *c, cJSON *rules, const cJSON *matches, cJSON **ret_rules)
+/* The first of two rules with equally many headers wins, so this one goes before those of cookies. */
+static void add_testers(struct call *c, cJSON *rules, const cJSON *matches, int64_t weight)
+{
+    cJSON *entries = testers_match(&c->request->canary->spec), *condition, *rule;
+    struct strbuf unused = STRBUF_INIT;
+
+    if (entries == NULL)
+        return;
+    condition = map_matches(entries, &unused);
+    weight = testers_weight(weight);
+    rule = make_rule(c, merge_matches(c, condition, matches, true), make_filters(c),
+                     both_backends(c, 100 - weight, weight));
+    if (!cJSON_InsertItemInArray(rules, 0, rule))
+        abort();
+    json_free(condition);
+    json_free(entries);
+    strbuf_release(&unused);
+}
+
+/* The rules for an A/B test or for testers, where there are to be any; takes `rules` over. */
+static int finish_rules(struct call *c, cJSON *rules, const cJSON *matches, int64_t weight,
+                        cJSON **ret_rules)
 {
     int code = c->match != NULL ? add_ab(c, rules, matches) : 0;
 
     if (code == 0) {
+        add_testers(c, rules, matches, weight);
         gateway_add_filters(c, rules);
         rules = gateway_spread_rules(c, rules);
         code = gateway_check_rules(c, rules);
@@ -614,7 +636,7 @@ int gateway_rules(struct call *c, const struct routing *r, cJSON **ret_rules)
     else
         rules = rules_after_run(c, weighted);
     if (code == 0)
-        code = finish_rules(c, rules, matches, ret_rules);
+        code = finish_rules(c, rules, matches, r->canary, ret_rules);
     json_free(matches);
     return code;
 }
@@ -628,7 +650,7 @@ int gateway_spec_at_rest(struct call *c, cJSON **ret_spec)
         return code;
     rules = build_list(make_rule(c, build_copy(matches), make_filters(c), both_backends(c, 100, 0)),
                        NULL);
-    code = finish_rules(c, rules, matches, &rules);
+    code = finish_rules(c, rules, matches, 0, &rules);
     json_free(matches);
     if (code == 0)
         *ret_spec = gateway_spec(c, rules);

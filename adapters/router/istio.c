@@ -13,6 +13,7 @@
 #include "adapters/router/found.h"
 #include "adapters/router/istio_ports.h"
 #include "adapters/router/string_match.h"
+#include "adapters/router/testers.h"
 
 #define KUBECTL_ANNOTATION "kubectl.kubernetes.io/last-applied-configuration"
 #define CONFIG_ANNOTATION "flagger.kubernetes.io/original-configuration"
@@ -300,6 +301,21 @@ static cJSON *weighted_route(const struct call *c, int64_t primary, int64_t cana
     return make_http(c, service_match(c), both_targets(c, primary, canary));
 }
 
+/* Istio takes the first route that matches. Takes over `https`. */
+static cJSON *with_testers(const struct call *c, cJSON *https, int64_t weight)
+{
+    cJSON *condition = testers_match(&c->request->canary->spec);
+
+    weight = testers_weight(weight);
+    if (condition != NULL &&
+        !cJSON_InsertItemInArray(
+            https, 0,
+            make_http(c, merge_match(c, condition, true), both_targets(c, 100 - weight, weight))))
+        abort();
+    json_free(condition);
+    return https;
+}
+
 /* ---- session affinity ---- */
 
 /* The entries of spec.service.match, each narrowed to requests that carry the cookie. */
@@ -451,7 +467,7 @@ static int make_https(struct call *c, const struct routing *r, cJSON **ret_https
             shares_headers(c))
             delete_cookie_everywhere(c, https);
     }
-    *ret_https = istio_part_routes(c, https);
+    *ret_https = istio_part_routes(c, with_testers(c, https, r->canary));
     return 0;
 }
 
@@ -489,7 +505,9 @@ static cJSON *make_spec_at_rest(const struct call *c)
     else if (c->match != NULL)
         build_set(spec, "http", istio_part_routes(c, ab_routes(c, 100, 0, 100)));
     else
-        set_https(c, spec, istio_part_routes(c, build_list(weighted_route(c, 100, 0), NULL)),
+        set_https(c, spec,
+                  istio_part_routes(
+                      c, with_testers(c, build_list(weighted_route(c, 100, 0), NULL), 0)),
                   &(struct routing){100, 0, false});
     return spec;
 }
@@ -578,7 +596,10 @@ static void read_weights(const struct call *c, const cJSON *route, bool with_hea
     }
 }
 
-/* The weights that stand in a spec in normal form; false when it routes to neither version. */
+/*
+ * The weights that stand in a spec in normal form; false when it routes to neither version. They are
+ * in the last route to the canary, so routes for testers do not count.
+ */
 static bool read_spec(const struct call *c, const cJSON *spec, struct routing *ret_routing)
 {
     const cJSON *routes = json_get(spec, is_tcp(c) ? "tcp" : "http"), *found = NULL;
@@ -665,6 +686,7 @@ static void update_virtual_service(struct call *c, const cJSON *live, cJSON *spe
 {
     cJSON *labels = call_labels(c), *annotations = call_annotations(c);
     cJSON *live_spec = shape_decode(&virtual_service_shape, json_get(live, "spec"));
+    struct routing now;
     bool spec_differs;
 
     if (is_delegate(c) && !deviates(c->options, CLEAR_DELEGATE)) {
@@ -674,7 +696,9 @@ static void update_virtual_service(struct call *c, const cJSON *live, cJSON *spe
     carry_annotation(live, annotations, KUBECTL_ANNOTATION);
     carry_annotation(live, annotations, CONFIG_ANNOTATION);
     marks_keep(c, live, labels, annotations);
-    spec_differs = specs_differ_strictly(c, comparable(c, spec), comparable(c, live_spec));
+    spec_differs = specs_differ_strictly(c, comparable(c, spec), comparable(c, live_spec)) ||
+                   (read_spec(c, live_spec, &now) &&
+                    testers_are_astray(c, json_get(live_spec, "http"), now.canary));
     if (spec_differs || metadata_differs(live, labels, annotations)) {
         cJSON *object;
 

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "adapters/router/build.h"
+#include "adapters/router/testers.h"
 
 static bool leads_to(const cJSON *destination, const char *service)
 {
@@ -41,6 +42,7 @@ struct turn {
     char *primary, *canary; /* the names of the two Services */
     int64_t weight;         /* of the canary */
     bool done;              /* a weight was set */
+    const struct spec *spec;
 };
 
 /* True when the list leads nowhere but to the canary: no weight helps. */
@@ -70,11 +72,14 @@ static bool turn_split(struct turn *t, cJSON *list)
  */
 static bool turn(struct turn *t, cJSON *v)
 {
+    const int64_t weight = t->weight;
     bool goes = false;
     cJSON *next;
 
     if (is_split(v))
         return turn_split(t, v);
+    if (cJSON_IsObject(v) && testers_own_rule(t->spec, v))
+        t->weight = testers_weight(weight);
     for (cJSON *child = v->child; child != NULL; child = next) {
         next = child->next;
         if (!turn(t, child))
@@ -84,6 +89,7 @@ static bool turn(struct turn *t, cJSON *v)
         else
             goes = true;
     }
+    t->weight = weight;
     return goes;
 }
 
@@ -159,7 +165,8 @@ static void turn_what_is_read(const struct router_request *q, struct turn *t,
 int router_set_weight(const struct router_request *q, int64_t canary, struct object_plan *ret_plan)
 {
     const char *apex = q->canary->objects.apex;
-    struct turn t = {build_join(apex, "-primary"), build_join(apex, "-canary"), canary, false};
+    struct turn t = {build_join(apex, "-primary"), build_join(apex, "-canary"), canary, false,
+                     &q->canary->spec};
     int code = router_set(q, &(struct routing){100 - canary, canary, false}, ret_plan);
 
     if (code != 0)

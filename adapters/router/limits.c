@@ -6,11 +6,12 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/re2_syntax.h"
 #include "adapters/base/strbuf.h"
+#include "adapters/manifest/annotations.h"
 #include "adapters/router/features.h"
 #include "adapters/router/istio_ports.h"
 
 struct search {
-    bool by_pods;
+    bool by_pods, has_testers;
     const char *provider;
     const struct provider_features *features;
     const struct analysis_spec *analysis;
@@ -71,6 +72,10 @@ static void impossible_strategy(const struct search *s)
     if (s->tcp && s->match)
         say(s, LIMIT_TCP, true, ".spec.analysis.match", "remove match, or name an HTTP protocol",
             "TCP traffic cannot do A/B testing: its connections have no headers to match");
+    if (s->tcp && s->has_testers)
+        say(s, LIMIT_TCP, true, ".spec.service",
+            "remove the annotation " TESTERS_ANNOTATION ", or name an HTTP protocol",
+            "TCP traffic cannot tell testers apart: its connections have no headers to match");
     if (s->tcp && s->analysis->mirror)
         say(s, LIMIT_TCP, false, ".spec.analysis.mirror", "remove it, or name an HTTP protocol",
             "TCP traffic cannot be mirrored: the new version would get no copy");
@@ -318,6 +323,7 @@ static struct search search_of(const struct canary *canary, bool opaque, limit_f
     struct search s = {.provider = provider,
                        .features = provider_features_find(provider),
                        .by_pods = canary->spec.weight_by_pods,
+                       .has_testers = canary->spec.tester_header != NULL,
                        .analysis = &canary->spec.analysis,
                        .service = &canary->objects.service,
                        .match = json_is_empty(match) ? NULL : match,

@@ -523,7 +523,7 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
         return reach;
     }
     add_own_matches(reach, s->match, false);
-    if (analysis->affinity.given || !json_is_empty(analysis->match))
+    if (analysis->affinity.given || !json_is_empty(analysis->match) || canary->spec.tester_header)
         add_own_matches(reach, s->match, true);
     note_headers(reach, "request", json_get(s->headers, "request"));
     note_headers(reach, "response", json_get(s->headers, "response"));

@@ -387,7 +387,7 @@ bool render_is_sure(const struct canary *canary)
     bool faulty = false;
 
     if (f == NULL || s->delegation || o->analysis.affinity.given ||
-        !json_is_empty(o->analysis.match) ||
+        !json_is_empty(o->analysis.match) || canary->spec.tester_header != NULL ||
         (s->port == 0 && !target_traits(o->target_kind)->is_service))
         return false;
     provider_faults(canary, false, note_fault, &faulty);

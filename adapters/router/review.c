@@ -35,7 +35,8 @@ static bool has_opaque_port(const struct call *c)
     struct call look;
     bool opaque;
 
-    if (c->router != &router_istio || (c->match == NULL && !c->analysis->mirror))
+    if (c->router != &router_istio ||
+        (c->match == NULL && !c->analysis->mirror && !c->request->canary->spec.tester_header))
         return false;
     call_begin(&look, c->request, &unused);
     opaque = service_look_at_ports(&look) == 0 && look.is_opaque;

@@ -216,6 +216,10 @@ static void doubt_weight(struct claiming *c, int64_t weight)
                      "these weights");
         claim_doubt(c);
     }
+    if (c->spec->tester_header && weight > 0 && weight < WEIGHT_TOTAL) {
+        claim_say(c, "; anybody who sends the testers' header adds to these weights");
+        claim_doubt(c);
+    }
     if (c->spec->weight_by_pods && !spec_knows_pods(c->spec) && weight > 0 &&
         weight < WEIGHT_TOTAL) {
         claim_say(c, "; few pods give it more, and the files do not say how many there are");

@@ -44,6 +44,8 @@
     X(READY,       NULL, "no traffic to a side without ready pods") \
     X(STATUS,      NULL, "the status says what the routes do") \
     X(COOKIES,     NULL, "cookies are saved before they are used") \
+    X(FILTERS,     NULL, "no rule of a route lacks its filters") \
+    X(TESTERS,     NULL, "testers are on the canary exactly while it has a weight") \
     X(SCALED_DOWN, NULL, "a side with traffic is not scaled to zero") \
     X(SERVICE,     NULL, "no Service loses its pods") \
     X(SERVES,      "serves", "what served before still serves") \

@@ -134,6 +134,40 @@ static void judge_cookies(struct stage *s, const struct watched *w, const cJSON 
     free(text);
 }
 
+static const char *annotation_of(struct stage *s, const struct watched *w, const char *key)
+{
+    return json_text(json_at(stage_canary(s, w->name), "metadata", "annotations", NULL), key);
+}
+
+static void judge_filters(struct stage *s, const struct watched *w, const cJSON *routes)
+{
+    const cJSON *rule;
+
+    if (strchr(annotation_of(s, w, "coalmine.dev/route-filters"), '/') == NULL)
+        return;
+    cJSON_ArrayForEach(rule, json_at(routes, "spec", "rules", NULL))
+    {
+        if (!json_get(cJSON_GetArrayItem(json_get(rule, "filters"), 0), "extensionRef"))
+            rule_broken(s, RULE_FILTERS, w, "a rule does not begin with an ExtensionRef");
+    }
+}
+
+static void judge_testers(struct stage *s, const struct watched *w, const cJSON *routes, int weight)
+{
+    const cJSON *spec = json_get(routes, "spec");
+    const cJSON *rules = json_get(spec, json_get(spec, "http") ? "http" : "rules");
+    cJSON *only_first;
+    int share;
+
+    if (*annotation_of(s, w, "coalmine.dev/testers") == '\0')
+        return;
+    only_first = build_object("spec", build_copy(cJSON_GetArrayItem(rules, 0)), NULL);
+    share = users_in_object(only_first, w->service).weight;
+    if (share != (weight > 0 ? 100 : 0))
+        rule_broken(s, RULE_TESTERS, w, "the first rule gives %d %% at weight %d", share, weight);
+    json_free(only_first);
+}
+
 static void judge_routes(struct stage *s, struct watched *w, const struct simkube_write *write)
 {
     struct route_shares was = users_in_object(write->before, w->service),
@@ -151,6 +185,8 @@ static void judge_routes(struct stage *s, struct watched *w, const struct simkub
         return;
     judge_sides(s, w, &was, &now);
     judge_cookies(s, w, write->after);
+    judge_filters(s, w, write->after);
+    judge_testers(s, w, write->after, now.weight);
 }
 
 static size_t ready_behind(const struct stage *s, const cJSON *service)

@@ -95,6 +95,17 @@ static bool can_split_pods(const struct swarm_plan *p)
            !swarm_plan_has(p, ACT_EDIT_PROVIDER);
 }
 
+static bool can_have_filters(const struct swarm_plan *p)
+{
+    return p->provider == SWARM_GATEWAY && !swarm_plan_has(p, ACT_EDIT_PROVIDER);
+}
+
+static bool can_have_testers(const struct swarm_plan *p)
+{
+    return p->strategy == SWARM_CANARY &&
+           (p->provider == SWARM_ISTIO || p->provider == SWARM_GATEWAY);
+}
+
 static bool needs_copy(enum swarm_act act)
 {
     return act == ACT_BAD_CONFIG || act == ACT_EDIT_PROVIDER || act == ACT_EDIT_TARGET;
@@ -127,6 +138,10 @@ size_t swarm_plan_conflicts(const struct swarm_plan *plan,
         ret_texts[n++] = "a watch needs by_pods, and no worker";
     if (plan->provider == SWARM_TRAEFIK && plan->strategy == SWARM_AB)
         ret_texts[n++] = "provider traefik has no strategy ab";
+    if (plan->filters && !can_have_filters(plan))
+        ret_texts[n++] = "filters need provider gatewayapi:v1, and no edit-provider";
+    if (plan->testers && !can_have_testers(plan))
+        ret_texts[n++] = "testers need strategy canary, and provider istio or gatewayapi:v1";
     if (plan->daemonset && plan->autoscaler)
         ret_texts[n++] = "a daemonset has no autoscaler";
     if (plan->strategy == SWARM_CANARY && !plan->uneven && plan->step > 0 &&
@@ -352,7 +367,8 @@ void swarm_plan_draw(struct swarm_plan *plan, uint64_t seed)
     struct rng r = rng_init(seed, 0, 1), commands = rng_init(seed, 0, 2),
                absences = rng_init(seed, 0, 3), silence = rng_init(seed, 0, 4),
                edits = rng_init(seed, 0, 5), names = rng_init(seed, 0, 6),
-               replaced = rng_init(seed, 0, 7), pods = rng_init(seed, 0, 8);
+               replaced = rng_init(seed, 0, 7), pods = rng_init(seed, 0, 8),
+               rules = rng_init(seed, 0, 12);
 
     swarm_plan_calm(plan);
     plan->seed = seed;
@@ -377,6 +393,8 @@ void swarm_plan_draw(struct swarm_plan *plan, uint64_t seed)
     }
     plan->renamed = plan->configs && rng_chance(&names, 500000);
     draw_by_pods(&pods, plan);
+    plan->filters = rng_chance(&rules, 500000) && can_have_filters(plan);
+    plan->testers = rng_chance(&rules, 400000) && can_have_testers(plan);
 }
 
 static void draw_in_place_acts(struct rng *r, struct swarm_plan *p)
@@ -409,6 +427,7 @@ void swarm_plan_draw_in_place(struct swarm_plan *plan, uint64_t seed)
     plan->provider = SWARM_KUBERNETES;
     plan->strategy = SWARM_CANARY;
     plan->daemonset = plan->mirror = plan->affinity = plan->watch = plan->renamed = false;
+    plan->filters = plan->testers = false;
     plan->promotion_step = 0;
     plan->replicas = between(&r, 1, 5);
     plan->no_surge = rng_chance(&r, 300000) && plan->replicas > 1;

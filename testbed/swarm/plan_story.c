@@ -142,10 +142,17 @@ static void add_service(const struct swarm_plan *p, struct strbuf *b)
     strbuf_adds(b, swarm_plan_has(p, ACT_EDIT_TARGET) ? ", name: podinfo}" : "}");
 }
 
+#define FILTERS "coalmine.dev/route-filters: traefik.io/Middleware/login"
+#define TESTERS "coalmine.dev/testers: x-tester=yes"
+
 static const char *annotations_of(const struct swarm_plan *p)
 {
     if (p->in_place)
         return ", annotations: {coalmine.dev/in-place: 'true'}";
+    if (p->filters && p->testers)
+        return ", annotations: {" FILTERS ", " TESTERS "}";
+    if (p->filters || p->testers)
+        return p->filters ? ", annotations: {" FILTERS "}" : ", annotations: {" TESTERS "}";
     if (p->watch)
         return ", annotations: {coalmine.dev/weight-by: pods, coalmine.dev/watch: 20s}";
     return p->by_pods ? ", annotations: {coalmine.dev/weight-by: pods}" : "";

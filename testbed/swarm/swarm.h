@@ -52,6 +52,8 @@ enum swarm_provider { SWARM_KUBERNETES, SWARM_ISTIO, SWARM_GATEWAY, SWARM_CONTOU
     X(canary, worker, FLAG, 0, 1, 0)                                                               \
     X(canary, no_surge, FLAG, 0, 1, 0)                                                             \
     X(canary, watch, FLAG, 0, 1, 0)                                                                \
+    X(canary, filters, FLAG, 0, 1, 0)                                                              \
+    X(canary, testers, FLAG, 0, 1, 0)                                                              \
     X(canary, hooks, INT, 0, 255, 0)                                                               \
     X(world, operators, INT, 1, 2, 1)                                                              \
     X(world, latency, MS, 1, 10000, 2)                                                             \
@@ -163,7 +165,7 @@ bool swarm_plan_has(const struct swarm_plan *plan, enum swarm_act act);
 /* The act of a command by its number, from 1: promote, abort, retry, pause, resume. */
 enum swarm_act swarm_command_act(int64_t command);
 /* What does not go together in a plan: only some providers and strategies can do everything. */
-enum { SWARM_CONFLICTS_MAX = 10 };
+enum { SWARM_CONFLICTS_MAX = 12 };
 size_t swarm_plan_conflicts(const struct swarm_plan *plan,
                             const char *ret_texts[SWARM_CONFLICTS_MAX]);
 /* To which edit-provider goes. */

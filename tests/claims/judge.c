@@ -132,7 +132,7 @@ static bool is_failed_check(const char *text)
 static bool is_watched(const struct judge *j)
 {
     if (j->spec->watch_ms == 0 || !pace_has_weights(j->spec) || j->release.was_copied ||
-        j->spec->analysis.has_session_affinity)
+        j->spec->analysis.has_session_affinity || j->spec->tester_header)
         return false;
     for (int32_t w = pace_next_weight(j->spec, 0); w > 0; w = pace_next_weight(j->spec, w))
         if (w >= WEIGHT_TOTAL)

@@ -140,7 +140,7 @@ static void advanced(struct judge *j, bool is_first_step)
 /* A life sees the highest share of any rule, and a rule for a header or a cookie has 100 %. */
 static bool shows_weights(const struct spec *s)
 {
-    return s->analysis.match_count == 0 && !s->analysis.has_session_affinity;
+    return s->analysis.match_count == 0 && !s->analysis.has_session_affinity && !s->tester_header;
 }
 
 static void check_step(struct judge *j, int weight)

@@ -21,10 +21,10 @@ for_traefik=127.0.0.1:$port for_nginx=127.0.0.1:$((port + 1))
 "$build/cluster/shop" 0.0.0.0 9898 >"$dir/shop.port" &
 pids+=($!)
 
-start_traefik() { # NAMESPACES
+start_traefik() { # NAMESPACES [OPTION]...
     KUBECONFIG=$config "$traefik" --entrypoints.web.address="$for_traefik" --providers.kubernetescrd --providers.kubernetescrd.namespaces="$1" \
         --providers.kubernetesgateway --providers.kubernetesgateway.namespaces="$1" --providers.providersthrottleduration=300ms \
-        --global.checknewversion=false --global.sendanonymoususage=false --log.level=INFO >"$dir/traefik.log" 2>&1 &
+        --global.checknewversion=false --global.sendanonymoususage=false --log.level=INFO "${@:2}" >"$dir/traefik.log" 2>&1 &
     pids+=($!)
 }
 configure_nginx() { # 1 = nothing has changed

@@ -3,9 +3,11 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
+#include "adapters/manifest/annotations.h"
 #include "adapters/manifest/in_place.h"
 #include "tools/check/check.h"
 #include "tools/convert/rewriting.h"
@@ -215,6 +217,44 @@ static void spell_cookies(struct rewriting *r)
     }
 }
 
+/* The one exact header of an analysis with steps, or NULL. */
+static const struct member *header_beside_steps(const struct rewriting *r)
+{
+    const struct node *match = node_get(r->analysis, "match");
+    const struct node *headers = node_get(node_item(match, 0), "headers");
+    const struct member *header = node_member_count(headers) == 1 ? headers->u.map.members : NULL;
+
+    if (header == NULL || node_length(match) != 1 || node_member_count(node_item(match, 0)) != 1 ||
+        r->before.spec.analysis.iterations > 0 || strcasecmp(header->key, "cookie") == 0)
+        return NULL;
+    return testers_can_send(header->key, convert_text(node_get(header->value, "exact"))) ? header
+                                                                                         : NULL;
+}
+
+/* ingress-nginx lets those who match in beside the weights. */
+static void keep_testers(struct rewriting *r)
+{
+    const struct node *metadata = node_get(r->root, "metadata");
+    const struct node *annotations = node_get(metadata, "annotations");
+    const struct member *header = header_beside_steps(r);
+    cJSON *added;
+
+    if (header == NULL || r->old->ab != MATCH_LOGIC_NGINX ||
+        (r->new != &features_istio && !r->new->gateway_refs))
+        return;
+    added = build_object(
+        TESTERS_ANNOTATION,
+        build_strf("%s=%s", header->key, convert_text(node_get(header->value, "exact"))), NULL);
+    if (node_member_count(annotations) > 0)
+        yaml_insert(&r->edits, annotations, TESTERS_ANNOTATION, added->child);
+    else if (node_member(metadata, "annotations") != NULL)
+        yaml_replace_member(&r->edits, metadata, "annotations", "annotations", added);
+    else
+        yaml_insert(&r->edits, metadata, "annotations", added);
+    yaml_remove(&r->edits, r->analysis, "match");
+    json_free(added);
+}
+
 /* What provider kubernetes makes of a Canary without iterations, for one that would read it
  * otherwise. */
 static void keep_blue_green(struct rewriting *r)
@@ -400,6 +440,7 @@ static int rewrite(struct rewriting *r, struct strbuf *out)
     attach(r);
     drop_references(r);
     spell_cookies(r);
+    keep_testers(r);
     keep_blue_green(r);
     code = name_losses(r);
     if (code != 0)

@@ -165,6 +165,11 @@ void explain_head(struct strbuf *out, const struct spec *spec)
         explain_judge(out, &an->metrics[i]);
     if (spec->ignores_restarts)
         strbuf_adds(out, "restarts fail no check; pods must still be ready in time\n");
+    if (spec->tester_header)
+        strbuf_addf(out,
+                    "requests with %s: %s reach the new version at every weight above 0; "
+                    "the shares here leave them out\n",
+                    spec->tester_header, spec->tester_value);
     explain_series(out, spec);
     if (pace_sees_old_errors(spec, &(struct status){0}, an->interval_ms))
         strbuf_adds(out, "soon after another version, a release first waits up to a "
@@ -753,6 +758,8 @@ void explain_json(struct strbuf *out, const struct spec *spec, const struct fore
         strbuf_adds(out, "\"inPlace\":true,");
     if (spec->calendar)
         explain_window_json(out, spec);
+    json_given(out, "testerHeader", spec->tester_header);
+    json_given(out, "testerValue", spec->tester_value);
     json_given(out, "group", spec->group);
     json_given(out, "gitPath", spec->git_secret ? spec->git_path : NULL);
     json_ticks(out, f);

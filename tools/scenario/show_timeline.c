@@ -381,6 +381,7 @@ static void add_summary(struct canvas *c, uint16_t canary, const struct canary_r
     strbuf_addf(out, "; %u %s, %u failed; the canary got at most ", n->checks,
                 n->checks == 1 ? "check" : "checks", n->failed);
     add_share(out, n->highest);
+    strbuf_adds(out, spec->tester_header ? ", and testers, who are not simulated" : "");
     if (r->outage_ms > 0) {
         strbuf_adds(out, "; for ");
         strbuf_adds(out, duration_text(r->outage_ms).text);

@@ -305,6 +305,8 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
     build_set(row, "provider", build_str(spec->provider));
     build_set(row, "strategy", build_str(strategy_name(spec_strategy(spec))));
     build_set(row, "target", build_strf("%s %s", spec->target_kind_name, spec->target_name));
+    if (spec->tester_header)
+        build_set(row, "testers", build_strf("%s: %s", spec->tester_header, spec->tester_value));
     if (spec->in_place)
         build_set(row, "inPlace", build_bool(true));
     build_set(row, "intervalMs", build_int(spec->analysis.interval_ms));

@@ -278,6 +278,10 @@ void whatif_files_cookie(const struct whatif_files *f, const struct canary *cana
     const struct affinity_spec *a = &canary->objects.analysis.affinity;
     bool both;
 
+    if (canary->spec.tester_header)
+        whatif_note(f->notes, f->arena,
+                    arena_printf(f->arena, "the requests of testers%s", f->whose ? f->whose : ""),
+                    "the files do not tell how many they are; they add to every weight above 0");
     if (!a->given || !can || can->affinity == AFFINITY_NONE ||
         spec_strategy(&canary->spec) != STRATEGY_CANARY)
         return;

@@ -165,6 +165,7 @@ export interface Rollout extends Row {
   version: string;
   provider: string | null;
   strategy: string | null;
+  testers?: string;
   target: string | null;
   inPlace?: boolean;
   intervalMs: number | null;

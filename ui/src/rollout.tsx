@@ -547,7 +547,7 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
       <p class="kicker">
         <a href="#/">Releases</a> / <bdi>{namespace}</bdi>
         {r &&
-          ` · ${[r.strategy, r.inPlace ? "in place" : r.provider && `on ${r.provider}`, r.target].filter(Boolean).join(" · ")}`}
+          ` · ${[r.strategy, r.inPlace ? "in place" : r.provider && `on ${r.provider}`, r.target, r.testers && `testers send ${r.testers}`].filter(Boolean).join(" · ")}`}
       </p>
       <h1>
         <bdi>{name}</bdi> {shown && <Phase phase={shown.phase} paused={shown.paused} fails={shown.trouble > 0} />}
