@@ -1,7 +1,6 @@
 /*
  * engine/evidence.h — what an answer proves about the new version, as opposed to the service, its
- * traffic or chance. The tick decides by it. The operator, the simulator and the sweeps learn from
- * it what else to measure.
+ * traffic or chance. engine/metric_check.h measures and judges by it.
  */
 #ifndef COALMINE_ENGINE_EVIDENCE_H
 #define COALMINE_ENGINE_EVIDENCE_H

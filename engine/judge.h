@@ -47,6 +47,11 @@ static inline bool judge_compares(const struct judge_spec *judge)
 {
     return judge->kind == JUDGE_ANYTIME || judge->kind == JUDGE_MANN_WHITNEY;
 }
+/* Does the judge decide by earlier checks that were out of bounds? */
+static inline bool judge_remembers_checks(const struct judge_spec *judge)
+{
+    return judge->kind == JUDGE_CONSECUTIVE || judge->kind == JUDGE_K_OF_N;
+}
 /* Can the primary's value change what a value out of bounds means? */
 static inline bool judge_asks_primary(const struct judge_spec *judge)
 {

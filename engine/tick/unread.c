@@ -3,6 +3,7 @@
  * until they answer or its time is up. A release that ended this way gets one more try when they
  * are back. So does one that had too few requests, when the primary has enough.
  */
+#include "engine/metric_judge.h"
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
 
@@ -26,12 +27,9 @@ flow_t source_is_unread(struct tick *t)
     return END;
 }
 
-/* A single short window may be empty for a lost scrape. */
 static bool has_fallen_silent(const struct tick *t)
 {
-    const bool is_repeated = (t->r->gaps & GAP_SILENT) && t->r->release.unjudged >= 2;
-
-    return (is_repeated || (t->r->gaps & GAP_SILENT_TOO_LONG)) && t->r->primary_ready &&
+    return gaps_show_silence(t->r->gaps, t->r->release.unjudged) && t->r->primary_ready &&
            !memory(t)->stands_in;
 }
 

@@ -132,9 +132,10 @@ static void name_series(struct op_tick *t, const struct metric_spec *m, bool quo
         tell_event_for(t, "NoValues", LEVEL_WARNING, "", text);
 }
 
-static void measure_builtin(struct op_tick *t, const struct metric_spec *m, uint16_t index,
-                            bool duration, struct answer *answer)
+static void measure_builtin(struct op_tick *t, const struct metric_spec *m, const struct ask *ask,
+                            struct answer *answer)
 {
+    const bool duration = ask->metric == METRIC_DURATION;
     const struct builtin *b = builtin_of(t->spec);
     struct metric_answer got;
     struct metric_model model;
@@ -142,7 +143,7 @@ static void measure_builtin(struct op_tick *t, const struct metric_spec *m, uint
     const char *query = "", *why = "";
 
     model_of(t, m, &model);
-    if (builtin_query(t, index, b, duration, &model, &query, &why) != 0) {
+    if (builtin_query(t, ask->index, b, duration, &model, &query, &why) != 0) {
         fail(t, answer, CAUSE_QUERY, why);
         return;
     }
@@ -157,12 +158,12 @@ static void measure_builtin(struct op_tick *t, const struct metric_spec *m, uint
     set_answer(t, &got, answer);
     if (got.outcome == ANSWER_VALUE && duration)
         answer->value = (double)builtin_duration_ms(b, got.value);
-    judge_feed(t, &(struct measure){m, index, p, b, duration, NULL, model}, answer);
+    judge_feed(t, &(struct measure){m, ask, p, b, duration, NULL, model}, answer);
     if (answer->outcome == OUTCOME_NO_VALUE && deviates(t->spec, CURRENT_SERIES))
         name_series(t, m, !duration && !answer->primary_is_quiet);
 }
 
-static void measure_inline(struct op_tick *t, const struct metric_spec *m, uint16_t index,
+static void measure_inline(struct op_tick *t, const struct metric_spec *m, const struct ask *ask,
                            struct answer *answer)
 {
     struct metric_answer got;
@@ -183,7 +184,7 @@ static void measure_inline(struct op_tick *t, const struct metric_spec *m, uint1
     }
     metric_provider_query(p, &t->web, t->op->o.clock, query ? query : "", t->arena, &got);
     set_answer(t, &got, answer);
-    judge_feed(t, &(struct measure){m, index, p, NULL, false, m->query, model}, answer);
+    judge_feed(t, &(struct measure){m, ask, p, NULL, false, m->query, model}, answer);
 }
 
 /* ---- templates ---- */
@@ -358,7 +359,7 @@ static const char *gather_refusal(const struct metric_spec *m, const char *type,
                                      : "a judge with gather needs [{{ interval }}] in the query";
 }
 
-static void measure_template(struct op_tick *t, const struct metric_spec *m, uint16_t index,
+static void measure_template(struct op_tick *t, const struct metric_spec *m, const struct ask *ask,
                              struct answer *answer)
 {
     struct metric_answer got;
@@ -385,7 +386,7 @@ static void measure_template(struct op_tick *t, const struct metric_spec *m, uin
         metric_provider_query(s.provider, &t->web, t->op->o.clock, query, t->arena, &got);
         metric_keep_no(m, &got);
         set_answer(t, &got, answer);
-        judge_feed(t, &(struct measure){m, index, s.provider, NULL, false, s.query, model}, answer);
+        judge_feed(t, &(struct measure){m, ask, s.provider, NULL, false, s.query, model}, answer);
     }
     source_close(&s);
 }
@@ -431,13 +432,13 @@ void measure_metric(struct op_tick *t, const struct ask *ask, struct answer *ans
     switch ((enum metric_ask)ask->metric) {
     case METRIC_RATE:
     case METRIC_DURATION:
-        measure_builtin(t, m, ask->index, ask->metric == METRIC_DURATION, answer);
+        measure_builtin(t, m, ask, answer);
         break;
     case METRIC_INLINE:
-        measure_inline(t, m, ask->index, answer);
+        measure_inline(t, m, ask, answer);
         break;
     case METRIC_TEMPLATE:
-        measure_template(t, m, ask->index, answer);
+        measure_template(t, m, ask, answer);
         break;
     }
 }

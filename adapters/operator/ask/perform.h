@@ -269,7 +269,7 @@ perform_one perform_hook;
 /* One metric, and the provider to ask. */
 struct measure {
     const struct metric_spec *spec;
-    uint16_t index;
+    const struct ask *ask;
     struct metric_provider *provider;
     const struct builtin *builtin; /* NULL = the metric has a query of its own */
     bool duration;
@@ -281,7 +281,7 @@ perform_one measure_metric;
 bool measure_sees_old_errors(const struct op_tick *t);
 void measure_open(struct op_tick *t, struct answer *answer);
 void measure_available(struct op_tick *t, struct answer *answer);
-/* Add counts and samples to an answer that has a value. If they cannot be had, the check fails. */
+/* Complete the answer about the canary's value: metric_measure() with the metric's server. */
 void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answer);
 
 /* ---- mesh.c ---- */

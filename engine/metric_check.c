@@ -1,0 +1,196 @@
+#include "engine/metric_check.h"
+
+#include "engine/judge.h"
+#include "engine/num.h"
+#include "engine/pace.h"
+
+struct metric_check metric_check_of(const struct rollout *r, const struct spec *spec,
+                                    const struct ask *ask, ms_t window_ms)
+{
+    const bool is_under_way = !phase_is_at_rest(r->stored.phase);
+
+    return (struct metric_check){
+        .spec = spec,
+        .metric = &spec->analysis.metrics[ask->index],
+        .query = (enum metric_ask)ask->metric,
+        .weight = is_under_way ? r->canary : 0,
+        .audience = {rollout_checked_weight(r, spec), pace_is_watching(spec, &r->stored),
+                     window_ms > 0 ? window_ms : METRIC_WINDOW_DEFAULT_MS},
+        .awaits_traffic = ask->flag,
+    };
+}
+
+struct measuring {
+    const struct metric_check *c;
+    const struct metric_reader *reader;
+    void *self;
+    struct answer *a;
+};
+
+static bool leave_unread(const struct measuring *m)
+{
+    m->a->outcome = OUTCOME_FAILED;
+    m->a->cause = CAUSE_QUERY;
+    return false;
+}
+
+static bool lacks_primary(const struct measuring *m)
+{
+    if (deviates(m->c->spec, UNKNOWN_CHECKS) && evidence_suffices(m->c->metric, m->a))
+        return false;
+    return leave_unread(m);
+}
+
+/* A worker's primary keeps its pods, and so its work, at every weight. */
+static bool primary_is_idle(const struct metric_check *c)
+{
+    return !c->spec->is_worker && pace_gives_all_users(c->spec, c->weight, c->audience.watching);
+}
+
+/* ---- counts ---- */
+
+static bool count_canary(const struct measuring *m, bool with_errors)
+{
+    struct request_count count = {0};
+
+    if (!m->reader->count(m->self, OF_CANARY, m->c->audience.window_ms, with_errors, &count))
+        return leave_unread(m);
+    m->a->canary_requests = count.requests;
+    m->a->canary_errors = count.errors;
+    return true;
+}
+
+static bool count_primary(const struct measuring *m, bool with_errors)
+{
+    struct request_count count = {0};
+
+    if (!m->reader->count(m->self, OF_PRIMARY, m->c->audience.window_ms, with_errors, &count))
+        return lacks_primary(m);
+    m->a->primary_requests = count.requests;
+    m->a->primary_errors = count.errors;
+    return true;
+}
+
+/* The primary's count tells how many requests the canary was due. */
+static bool count_due(const struct measuring *m)
+{
+    const struct metric_check *c = m->c;
+
+    return c->audience.weight > 0 && c->audience.weight < WEIGHT_TOTAL &&
+           deviates(c->spec, UNKNOWN_CHECKS) && metric_counts_primary(c->spec, c->metric) &&
+           m->reader->has_primary_count(m->self) && count_primary(m, false);
+}
+
+static bool needs_traffic(const struct measuring *m)
+{
+    const struct metric_check *c = m->c;
+
+    return evidence_needs_traffic(c->spec, c->metric, c->weight, c->audience.watching) &&
+           !evidence_suffices(c->metric, m->a) && m->reader->has_primary_count(m->self);
+}
+
+static void count_traffic(const struct measuring *m, bool has_canary_count)
+{
+    if ((has_canary_count || count_canary(m, false)) && count_primary(m, false))
+        m->a->traffic_per_hour = evidence_traffic(
+            (double)m->a->canary_requests + (double)m->a->primary_requests,
+            m->c->audience.window_ms);
+}
+
+/* ---- further values ---- */
+
+static bool read_samples(const struct measuring *m)
+{
+    const enum read_result got = m->reader->samples(m->self, m->a);
+
+    if (got == READ_REFUSED)
+        return leave_unread(m);
+    return got != READ_FAILED || lacks_primary(m);
+}
+
+static bool read_primary_value(const struct measuring *m)
+{
+    double value = 0;
+    const enum read_result got = m->reader->primary_value(m->self, &value);
+
+    if (got == READ_FAILED || got == READ_REFUSED)
+        return lacks_primary(m);
+    m->a->has_primary_value = got == READ_VALUE && num_is_finite(value);
+    m->a->primary_value = m->a->has_primary_value ? value : 0;
+    m->a->primary_is_quiet = got == READ_NOTHING && m->a->outcome == OUTCOME_NO_VALUE;
+    return true;
+}
+
+static bool latency_is_certain(const struct measuring *m)
+{
+    double best;
+
+    return m->reader->best_quantile(m->self, m->a->canary_requests, &best) &&
+           best > m->c->metric->judge.bound;
+}
+
+static bool explains_end(const struct measuring *m)
+{
+    const struct metric_check *c = m->c;
+
+    return c->explains_end && deviates(c->spec, UNKNOWN_CHECKS) && !c->metric->observe_only &&
+           !primary_is_idle(c) && evidence_suffices(c->metric, m->a);
+}
+
+/* ---- what each answer needs ---- */
+
+static void complete_value(const struct measuring *m)
+{
+    const struct metric_spec *metric = m->c->metric;
+    const unsigned inputs = judge_inputs(&metric->judge);
+    const bool counts = inputs & INPUT_REQUESTS, compares_counts = inputs & INPUT_COUNTS;
+
+    if (counts && !count_canary(m, compares_counts))
+        return;
+    if (compares_counts && !count_primary(m, true))
+        return;
+    if ((inputs & INPUT_SAMPLES) && !read_samples(m))
+        return;
+    if (evidence_may_be_certain(metric, m->a))
+        m->a->is_certain = latency_is_certain(m);
+    if (needs_traffic(m))
+        count_traffic(m, counts);
+    else if (judge_gathers(&metric->judge) && m->a->canary_requests < metric->judge.min_samples)
+        count_due(m);
+    if (evidence_needs_primary(metric, m->a) || explains_end(m))
+        read_primary_value(m);
+}
+
+static void complete_empty_answer(const struct measuring *m)
+{
+    const bool has_value = m->reader->has_primary_value(m->self);
+
+    if (has_value && !read_primary_value(m))
+        return;
+    if (m->a->primary_is_quiet)
+        m->a->primary_is_idle = primary_is_idle(m->c);
+    else if (count_due(m) && !has_value)
+        m->a->primary_is_quiet = m->a->primary_requests == 0;
+}
+
+static bool traffic_has_returned(const struct measuring *m)
+{
+    return count_primary(m, false) &&
+           pace_has_traffic(m->c->spec, m->c->metric, m->a->primary_requests);
+}
+
+void metric_measure(const struct metric_check *c, const struct metric_reader *reader, void *self,
+                    struct answer *a)
+{
+    const struct measuring m = {c, reader, self, a};
+    const bool asks_more = deviates(c->spec, UNKNOWN_CHECKS);
+
+    if (a->outcome != OUTCOME_OK && a->outcome != OUTCOME_NO_VALUE)
+        return;
+    if (c->awaits_traffic && asks_more && c->metric->judge.min_samples > 0)
+        a->primary_is_quiet = !traffic_has_returned(&m);
+    else if (a->outcome == OUTCOME_OK)
+        complete_value(&m);
+    else if (asks_more)
+        complete_empty_answer(&m);
+}

@@ -1,0 +1,62 @@
+/*
+ * engine/metric_check.h — one metric in one check, and what is measured for it.
+ *
+ * The operator, the simulator and the sweeps all go this way. A driver asks for the canary's value,
+ * and lets metric_measure() complete that answer through its reader. The tick, or a run of a sweep,
+ * then gets the verdict from engine/metric_judge.h.
+ */
+#ifndef COALMINE_ENGINE_METRIC_CHECK_H
+#define COALMINE_ENGINE_METRIC_CHECK_H
+
+#include "engine/evidence.h"
+
+struct metric_check {
+    const struct spec *spec;
+    const struct metric_spec *metric;
+    enum metric_ask query;
+    int32_t weight;           /* of the routes; 0 if no release is under way */
+    struct audience audience; /* whom the answer covers */
+    bool awaits_traffic; /* the release has ended for lack of requests, and may be tried again */
+    bool explains_end;   /* a failure ends the release, and its reason tells of the primary */
+};
+
+/* The check that the open ASK_METRIC belongs to. `window_ms` is the window of its query. */
+struct metric_check metric_check_of(const struct rollout *r, const struct spec *spec,
+                                    const struct ask *ask, ms_t window_ms);
+
+enum metric_side { OF_CANARY, OF_PRIMARY };
+
+enum read_result {
+    READ_VALUE,
+    READ_NOTHING,
+    READ_FAILED,
+    READ_REFUSED, /* the Canary asks for something that its source can never answer */
+};
+
+struct request_count {
+    uint64_t requests, errors;
+};
+
+/* What a driver supplies. After a failure, it keeps the reason for the answer's text. */
+struct metric_reader {
+    /* Can the primary's value, or its count, be told from the canary's? */
+    bool (*has_primary_value)(void *self);
+    bool (*has_primary_count)(void *self);
+    enum read_result (*primary_value)(void *self, double *ret_value);
+    /* The requests of a side in the last `window_ms`. No value counts as 0. False = it failed. */
+    bool (*count)(void *self, enum metric_side side, ms_t window_ms, bool with_errors,
+                  struct request_count *ret_count);
+    /* Set the samples of both sides in `a`. */
+    enum read_result (*samples)(void *self, struct answer *a);
+    /* The canary's value at evidence_best_quantile(). False if the metric is no such quantile. */
+    bool (*best_quantile)(void *self, uint64_t requests, double *ret_value);
+};
+
+/*
+ * Add all that the verdict needs to `a`, which has the canary's outcome and value. If something
+ * cannot be read, the outcome becomes OUTCOME_FAILED, unless the canary's own value fails the check.
+ */
+void metric_measure(const struct metric_check *c, const struct metric_reader *reader, void *self,
+                    struct answer *a);
+
+#endif

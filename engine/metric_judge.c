@@ -1,0 +1,206 @@
+#include "engine/metric_judge.h"
+
+#include <string.h>
+
+#include "engine/num.h"
+#include "engine/pace.h"
+#include "engine/plant.h"
+
+/* ---- bounds ---- */
+
+/*
+ * Cut milliseconds to whole ones, as Go on amd64 does when it makes a Duration. A value that does
+ * not fit an int64 becomes 0, and the product with a million wraps.
+ */
+static double whole_ms(double ms)
+{
+    uint64_t wrapped;
+    int64_t ns;
+
+    if (ms > -9e12 && ms < 9e12)
+        return (double)(int64_t)ms;
+    if (!(ms > -9.2e18 && ms < 9.2e18))
+        return 0;
+    wrapped = (uint64_t)(int64_t)ms * 1000000u;
+    memcpy(&ns, &wrapped, sizeof ns);
+    return (double)ns / 1e6;
+}
+
+double metric_judged_value(enum metric_ask query, double value)
+{
+    return query == METRIC_DURATION ? whole_ms(value) : value;
+}
+
+void metric_bounds(const struct metric_spec *m, struct threshold_range *ret_bounds)
+{
+    unsigned checks = metric_checks(m);
+    bool rate = checks & 1u << METRIC_RATE, duration = !rate && (checks & 1u << METRIC_DURATION);
+    struct threshold_range b = m->range;
+
+    if (!m->has_range) {
+        b = (struct threshold_range){.has_min = rate, .has_max = !rate};
+        b.min = b.max = m->threshold;
+    }
+    if (duration) {
+        b.min = whole_ms(b.min);
+        b.max = whole_ms(b.max);
+    }
+    *ret_bounds = b;
+}
+
+/* The event for the bound that a value breaks, or EVENT_COUNT. *ret_bound gets the bound. */
+static enum event_id broken_bound(const struct metric_spec *m, enum metric_ask what, double value,
+                                  double *ret_bound)
+{
+    bool duration = what == METRIC_DURATION, rate = what == METRIC_RATE;
+    /* The deprecated threshold: a minimum for the rate, a maximum elsewhere. */
+    bool has_min = m->has_range ? m->range.has_min : rate;
+    bool has_max = m->has_range ? m->range.has_max : !rate;
+
+    if (has_min) {
+        double min = m->has_range ? m->range.min : m->threshold;
+        min = duration ? whole_ms(min) : min;
+        if (value < min) {
+            *ret_bound = min;
+            return rate ? EVENT_M_RATE_LOW : duration ? EVENT_M_DUR_LOW : EVENT_M_VAL_LOW;
+        }
+    }
+    if (has_max && !PLANTED(IGNORE_MAXIMUM)) {
+        double max = m->has_range ? m->range.max : m->threshold;
+        max = duration ? whole_ms(max) : max;
+        if (value > max) {
+            *ret_bound = max;
+            return rate ? EVENT_M_RATE_HIGH : duration ? EVENT_M_DUR_HIGH : EVENT_M_VAL_HIGH;
+        }
+    }
+    if (!m->has_range)
+        *ret_bound = duration ? whole_ms(m->threshold) : m->threshold;
+    return EVENT_COUNT;
+}
+
+/* ---- verdicts ---- */
+
+static void decide(struct metric_verdict *v, enum verdict verdict, enum event_id reason, double x)
+{
+    v->verdict = verdict;
+    v->reason = reason;
+    v->x = x;
+}
+
+static bool canary_has_all_users(const struct metric_check *c)
+{
+    return pace_gives_all_users(c->spec, c->weight, c->audience.watching);
+}
+
+/* Judge v->value. */
+static void judge_value(const struct metric_check *c, struct judge_state *state,
+                        const struct answer *a, struct metric_verdict *v)
+{
+    const struct metric_spec *m = c->metric;
+    double bound = 0;
+    const enum event_id broken = broken_bound(m, c->query, v->value, &bound);
+    bool outside = broken != EVENT_COUNT;
+    enum verdict verdict;
+
+    if (m->judge.kind == JUDGE_THRESHOLD && m->judge.min_samples == 0 && !outside)
+        return;
+    if (outside && m->judge.excused_by_primary) {
+        if (!a->has_primary_value && canary_has_all_users(c) && !m->observe_only) {
+            decide(v, VERDICT_WAIT, EVENT_M_UNCOMPARED, v->value);
+            return;
+        }
+        v->is_excused = evidence_is_shared(m, a);
+        outside = !v->is_excused;
+    }
+    verdict = judge_look(state, &m->judge, outside, a);
+    if (verdict == VERDICT_WAIT)
+        decide(v, verdict, EVENT_M_WAIT, (double)a->canary_requests);
+    if (verdict == VERDICT_FAIL) {
+        decide(v, verdict, outside && judge_uses_bounds(&m->judge) ? broken : EVENT_M_JUDGED,
+               v->value);
+        v->bound = bound;
+    }
+}
+
+/* Judge the mean of this window and of those before it that had no verdict, by their requests. */
+static void judge_windows_together(const struct metric_check *c, struct judge_state *sums,
+                                   const struct answer *a, struct metric_verdict *v)
+{
+    struct answer all = *a;
+
+    all.value = v->value;
+    judge_add_window(sums, c->spec, c->metric, &all);
+    v->value = all.value;
+    judge_value(c, sums, &all, v);
+    if (v->verdict != VERDICT_WAIT)
+        judge_forget_windows(sums);
+}
+
+static enum event_id no_value_event(enum metric_ask what)
+{
+    static const uint8_t ids[] = {EVENT_M_RATE_NONE, EVENT_M_DUR_NONE, EVENT_M_INL_NONE,
+                                  EVENT_M_TPL_NONE};
+
+    return (enum event_id)ids[what];
+}
+
+/*
+ * A silence is the version's fault only if chance does not explain it and the primary is not silent
+ * too. A primary without users cannot tell, so it gets them back (engine/tick/unread.c).
+ */
+static void judge_silence(const struct metric_check *c, struct judge_state *state,
+                          const struct answer *a, enum silence silence, struct metric_verdict *v)
+{
+    const struct judge_spec *judge = &c->metric->judge;
+    const struct answer enough = {.canary_requests = judge->min_samples};
+    const bool forgives = deviates(c->spec, UNKNOWN_CHECKS) && judge_remembers_checks(judge);
+    const bool is_shared = deviates(c->spec, UNKNOWN_CHECKS) && a->primary_is_quiet;
+
+    if (PLANTED(EMPTY_PASSES))
+        return;
+    if (silence == SILENCE_BY_CHANCE && !PLANTED(EMPTY_FAILS)) {
+        decide(v, VERDICT_WAIT, is_shared ? EVENT_M_QUIET : EVENT_M_WAIT, 0);
+    } else if (silence == SILENCE_BEYOND_CHANCE && judge_gathers(judge) &&
+               canary_has_all_users(c)) {
+        decide(v, VERDICT_WAIT, EVENT_M_QUIET, 0);
+        v->gaps = GAP_SILENT_TOO_LONG;
+    } else if (is_shared) {
+        decide(v, VERDICT_WAIT, EVENT_M_QUIET, 0);
+        v->gaps = a->primary_is_idle ? GAP_SILENT : 0;
+    } else if (!forgives || judge_look(state, judge, true, &enough) != VERDICT_PASS) {
+        decide(v, VERDICT_FAIL, no_value_event(c->query), 0);
+    }
+}
+
+static void judge_answer(const struct metric_check *c, struct judge_state *state,
+                         const struct answer *a, struct metric_verdict *v)
+{
+    struct judge_state first = {0}; /* a metric without a state has only this window */
+    enum silence silence;
+
+    if (a->outcome == OUTCOME_OK && !num_is_finite(a->value) &&
+        deviates(c->spec, FINITE_VALUES) && !PLANTED(NAN_PASSES)) {
+        decide(v, VERDICT_FAIL, EVENT_M_NOT_FINITE, a->value);
+        return;
+    }
+    silence = evidence_of_silence(state ? state : &first, c->spec, c->metric, c->audience, a);
+    if (silence != SILENCE_NONE)
+        judge_silence(c, state, a, silence, v);
+    else if (state &&
+             pace_adds_windows_up(c->spec, &c->metric->judge, c->weight, c->audience.watching))
+        judge_windows_together(c, state, a, v);
+    else
+        judge_value(c, state, a, v);
+}
+
+struct metric_verdict metric_judge(const struct metric_check *c, struct judge_state *state,
+                                   const struct answer *a)
+{
+    struct metric_verdict v = {.verdict = VERDICT_PASS, .value = metric_judged_value(c->query, a->value)};
+
+    judge_answer(c, state, a, &v);
+    if (v.verdict == VERDICT_WAIT)
+        v.gaps |= judge_gathers(&c->metric->judge) ? GAP_GATHERING : GAP_FEW_REQUESTS;
+    v.is_disaster = v.verdict == VERDICT_FAIL && evidence_is_disaster(c->metric, a);
+    return v;
+}
